@@ -18,9 +18,16 @@ type Grid struct {
 	Headings []string // by column; the rows of the header are joined
 	Rows     []GridRow
 	Cut      bool // the sheet has more rows than were read
+	Extent   Extent
 
 	head  *sheet
-	dates dateFormat
+	dates []gridDates // by column
+}
+
+// gridDates is the format of the dates in a column of a Grid.
+type gridDates struct {
+	dateFormat
+	unsure bool // the file leaves the order of day and month open
 }
 
 // A GridRow is a row of a Grid that has at least two values and is not a total or a signature.
@@ -29,23 +36,56 @@ type GridRow struct {
 	Section string // the last row above it that has a single text, such as "II. Người chết"
 }
 
-// Grids returns the tables in t that have a column of names. It reads at most limit rows of a sheet.
+// Grids returns the tables in t that have a column of names. It reads at most limit rows from the
+// top of a sheet, and from each header further down that differs from the earlier ones.
 func Grids(t *tablereader.Table, limit int) (grids []*Grid) {
-	for _, s := range t.Sheets {
-		var rows []tablereader.Row
-		for r := range s.Rows() {
-			if len(rows) == limit {
-				break
+	for i, s := range t.Sheets {
+		found := gridsOf(s, topRows(s, limit))
+		for k, g := range found {
+			if g.Extent.Sheet = i; k > 0 {
+				found[k-1].Extent.Until = g.Extent.From
 			}
-			r.Cells = slices.Clone(r.Cells)
-			rows = append(rows, r)
 		}
-		grids = append(grids, gridsOf(s, rows)...)
+		grids = append(grids, found...)
+	}
+	var file cellvalue.DateVotes
+	for _, g := range grids {
+		for i := range g.head.cols {
+			g.detectFont(i)
+			g.voteDates(&file, i)
+		}
 	}
 	for _, g := range grids {
-		g.detectFormats()
+		g.detectDates(&file)
 	}
 	return grids
+}
+
+// topRows returns the rows of s that Grids reads.
+func topRows(s *tablereader.Sheet, limit int) (rows []tablereader.Row) {
+	const maxTitles = 4
+	var titles []tablereader.Row // skipped rows that may be the titles of the next table
+	headers, left := make(map[string]bool), limit
+	for r := range s.Rows() {
+		if slices.ContainsFunc(r.Cells, func(c tablereader.Cell) bool { return c.Text != "" && c.Text[0] >= '0' && c.Text[0] <= '9' }) && left == 0 {
+			titles = nil
+			continue
+		}
+		r.Cells = slices.Clone(r.Cells)
+		texts := distinct(r.Cells)
+		if key := strings.Join(texts, "\t"); len(headers) < maxParts && !headers[key] && headerAt([]tablereader.Row{r}) != nil {
+			headers[key], rows, titles, left = true, append(rows, titles...), nil, limit
+		}
+		switch {
+		case left > 0:
+			rows, left = append(rows, r), left-1
+		case len(texts) <= 2:
+			titles = append(titles[max(0, len(titles)-maxTitles+1):], r)
+		default:
+			titles = nil
+		}
+	}
+	return rows
 }
 
 func gridsOf(s *tablereader.Sheet, rows []tablereader.Row) (grids []*Grid) {
@@ -56,7 +96,7 @@ func gridsOf(s *tablereader.Sheet, rows []tablereader.Row) (grids []*Grid) {
 		texts := distinct(rows[i].Cells)
 		if head := headerAt(rows[i:]); head != nil {
 			i += len(head) - 1
-			next := &Grid{Sheet: s.Name, Hidden: s.Hidden, Titles: titles, Cut: len(rows) < s.Len(), head: newSheet(s, head, nil)}
+			next := &Grid{Sheet: s.Name, Hidden: s.Hidden, Titles: titles, Cut: len(rows) < s.Len(), Extent: Extent{From: head[0].line}, head: newSheet(s, head, nil)}
 			for _, c := range next.head.cols {
 				next.Headings = append(next.Headings, c.header)
 			}
@@ -108,19 +148,55 @@ func headsNames(text string) bool {
 	return meaning(text) == ColName || hasPhrase(words, "ho ten", "ho va ten", "chu dem") && !hasPhrase(words, "ky", "ghi ro")
 }
 
-func (g *Grid) detectFormats() {
-	var dates cellvalue.DateVotes
-	for i := range g.head.cols {
-		var v fontVotes
-		for _, r := range g.Rows {
-			c := cellAt(r.Cells, i)
-			if v.add(c.Text); isFullDate(c) || hasPhrase(foldHeader(g.Headings[i]), "ngay") {
-				dates.Add(c)
-			}
-		}
-		g.head.cols[i].font = v.font()
+func (g *Grid) detectFont(column int) {
+	var v fontVotes
+	for _, r := range g.Rows {
+		v.add(cellAt(r.Cells, column).Text)
 	}
-	g.dates.DateFormat, _ = dates.Decide("") // day first, if the dates allow both
+	g.head.cols[column].font = v.font()
+}
+
+// voteDates adds the dates of a column to v.
+func (g *Grid) voteDates(v *cellvalue.DateVotes, column int) {
+	dated := hasPhrase(foldHeader(g.Headings[column]), "ngay", "nam sinh", "thoi gian", "date")
+	for _, r := range g.Rows {
+		if c := g.dateCell(r, column); dated || isFullDate(c) {
+			v.Add(c)
+		}
+	}
+}
+
+// detectDates sets the format of each column. The order of day and month comes from the column's own
+// dates or, if they leave it open, from those of the grid, or else of the file.
+func (g *Grid) detectDates(file *cellvalue.DateVotes) {
+	var grid cellvalue.DateVotes
+	for i := range g.head.cols {
+		g.voteDates(&grid, i)
+	}
+	common, _ := grid.Decide("")
+	for i := range g.head.cols {
+		var own cellvalue.DateVotes
+		g.voteDates(&own, i)
+		order := file
+		if own.ProvesOrder() {
+			order = &own
+		} else if grid.ProvesOrder() {
+			order = &grid
+		}
+		how, _ := own.Decide("")
+		proven, unsure := order.Decide("")
+		how.MonthFirst, how.Swapped = proven.MonthFirst, how.Swapped || common.Swapped
+		g.dates = append(g.dates, gridDates{dateFormat{how}, unsure})
+	}
+}
+
+// dateCell returns a cell without the time in "5 giờ 30, ngày 3/4/2026".
+func (g *Grid) dateCell(r GridRow, column int) tablereader.Cell {
+	c := g.head.cellAt(r.Row, column)
+	if _, day, ok := strings.Cut(strings.ToLower(c.Text), "ngày"); ok {
+		c.Text = day
+	}
+	return c
 }
 
 // Text returns the text of a cell, or "" for a placeholder such as "không rõ".
@@ -134,14 +210,22 @@ func (g *Grid) Text(r GridRow, column int) string {
 
 // Date parses a cell as a date. The result is zero if the cell is empty or invalid.
 func (g *Grid) Date(r GridRow, column int, today population.Date) population.Date {
-	c := g.head.cellAt(r.Row, column)
-	if _, day, ok := strings.Cut(strings.ToLower(c.Text), "ngày"); ok { // after a time: "5 giờ 30, ngày 3/4/2026"
-		c.Text = day
-	}
-	if d, _, _ := g.dates.read(c, today); d.Valid() {
+	if d, _, _ := g.dates[column].read(g.dateCell(r, column), today); d.Valid() {
 		return d
 	}
 	return population.Date{}
+}
+
+// MaySwap reports whether a cell of r holds date d, read day first, and may as well be meant month first.
+func (g *Grid) MaySwap(r GridRow, d, today population.Date) bool {
+	for i, f := range g.dates {
+		if f.MonthFirst = true; f.unsure && !d.IsZero() && g.Date(r, i, today) == d {
+			if other, _, why := f.read(g.dateCell(r, i), today); why == "" && other != d && other.After(today) != population.Yes {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Persons parses one person from each row, with the columns at the given indexes.
@@ -164,7 +248,11 @@ func (g *Grid) Persons(columns map[Column]int, today population.Date) []Person {
 		p.words[c] = &values{list: list, seen: make(map[string]*CodedValue), said: func(w string) (string, bool) { return p.said(c, w) }}
 	}
 	s.detectFormats(nil, &p.codes)
-	s.dates = g.dates
+	for _, c := range []Column{ColFemale, ColMale, ColBorn} {
+		if i, ok := columns[c]; ok {
+			s.dates.MonthFirst, s.dates.Swapped = g.dates[i].MonthFirst, g.dates[i].Swapped
+		}
+	}
 	r := reader{plan: p, sheet: &s, words: p.words}
 	for i, row := range g.Rows {
 		r.place = hamletOf(row.Section)

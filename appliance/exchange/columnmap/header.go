@@ -43,6 +43,7 @@ type sheet struct {
 	from   int               // first line of the part
 	until  int               // first line of the next part; 0 if there is none
 	shape  string            // the folded headings
+	events []Extent          // the tables of events that are not read
 
 	topic     Column         // the subject of all rows, according to the title
 	uncrossed population.Sex // default for a row without a sex

@@ -21,6 +21,10 @@ type Options struct {
 	House bool            // read households: their numbers, heads and hamlets
 	Book  bool            // the register has persons to whom a health list can refer
 
+	// Events locates the tables that list events. They are not read, except as health lists or if the
+	// answer to AskEvents is "take".
+	Events []Extent
+
 	// Unattended answers the questions that have a safe default and lists them in Plan.Defaults.
 	Unattended bool
 }
@@ -47,6 +51,7 @@ type Plan struct {
 	words   map[Column]*values
 	codes   codeVotes
 	hidden  bool            // a hidden sheet has a list
+	events  bool            // a table of events would be read as residents
 	bare    map[Column]bool // screenings that do not name their diseases
 	marked  map[Reason]*Question
 }
@@ -84,10 +89,16 @@ func Analyze(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	}
 	shape := sha256.Sum256([]byte(p.sheets[0].shape))
 	p.Shape = hex.EncodeToString(shape[:16])
+	if err := p.skipEvents(func(s *sheet) bool { return s.hasHealth || s.topic != "" }); err != nil {
+		return nil, err
+	}
 	for _, s := range p.sheets {
 		s.detectFormats(m.Answers, &p.codes)
 	}
 	p.findLists()
+	if err := p.skipEvents(func(s *sheet) bool { return s.list }); err != nil {
+		return nil, err
+	}
 	for c, list := range coded {
 		p.words[c] = &values{list: list, seen: make(map[string]*CodedValue), said: func(w string) (string, bool) { return p.said(c, w) }}
 	}

@@ -13,6 +13,7 @@ const (
 	AskStruck       = "struck-rows"
 	AskHidden       = "hidden-rows"
 	AskHiddenSheets = "hidden-sheets"
+	AskEvents       = "event-rows"
 	AskTemporary    = "temporary"
 	AskMethodCodes  = "method-codes"
 	AskKind         = "kind"
@@ -34,7 +35,7 @@ var (
 	skipOrTake    = []string{"skip", "take"}
 	markQuestions = map[Reason]string{MarkedGone: AskGone, Struck: AskStruck, Hidden: AskHidden}
 	choices       = map[string][]string{
-		AskGone: skipOrTake, AskStruck: skipOrTake, AskHidden: skipOrTake, AskHiddenSheets: skipOrTake,
+		AskGone: skipOrTake, AskStruck: skipOrTake, AskHidden: skipOrTake, AskHiddenSheets: skipOrTake, AskEvents: skipOrTake,
 		AskTemporary: {"long", "short", "unknown"}, AskMethodCodes: {"circular", "mis", "unknown"}, AskKind: {"book", "list"},
 		string(ColPrenatal) + diseasesSuffix: {"4", "3", "unknown"}, string(ColNewborn) + diseasesSuffix: {"5", "3", "unknown"},
 	}
@@ -167,6 +168,9 @@ func (p *Plan) ask() {
 
 // assume adds to p.Defaults the questions that have a safe default answer.
 func (p *Plan) assume() {
+	if p.events {
+		p.Defaults = append(p.Defaults, Question{ID: AskEvents, Choices: skipOrTake, Default: "skip"})
+	}
 	if p.hidden {
 		p.Defaults = append(p.Defaults, Question{ID: AskHiddenSheets, Choices: skipOrTake, Default: "skip"})
 	}

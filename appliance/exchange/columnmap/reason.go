@@ -55,6 +55,7 @@ const (
 	LoneText    Reason = "lone_text"
 	NoListHere  Reason = "no_list_here"
 	HiddenSheet Reason = "hidden_sheet"
+	ListsEvents Reason = "lists_events"
 )
 
 // Reasons for suspecting that a row's person has died or moved away: a remark, strikethrough or hidden row.

@@ -19,7 +19,7 @@ type SkippedRow struct {
 
 // Doubtful reports whether the user should verify that the row holds no person.
 func (a SkippedRow) Doubtful() bool {
-	return slices.Contains([]Reason{AboveHeader, LoneText, NoName, NoListHere, HiddenSheet}, a.Reason)
+	return slices.Contains([]Reason{AboveHeader, LoneText, NoName, NoListHere, HiddenSheet, ListsEvents}, a.Reason)
 }
 
 func asideOf(s *sheet, row tablereader.Row, why Reason) SkippedRow {
@@ -43,6 +43,14 @@ var facts = []Column{ColRelation, ColSex, ColMale, ColFemale, ColBorn, ColYear, 
 
 // classify returns the reason why a row holds no person, or "" if it holds one.
 func (s *sheet) classify(r tablereader.Row) Reason {
+	if why := s.classifyCells(r); why != "" || !s.listsEvent(r.Line) {
+		return why
+	}
+	return ListsEvents
+}
+
+// classifyCells is like classify, but ignores whether the row is in a table of events.
+func (s *sheet) classifyCells(r tablereader.Row) Reason {
 	switch {
 	case r.Line < s.first && len(distinct(r.Cells)) > 2:
 		return AboveHeader

@@ -161,6 +161,9 @@ func (c *comparer) compare(it *Item, f found) {
 	if it.Clear() && it.Registered {
 		it.Reason = Registered
 	}
+	if it.Clear() && it.MaySwap {
+		it.Reason = DateOrder
+	}
 }
 
 // resolve returns the person whom a match means. Of several candidates it picks the only one who has an

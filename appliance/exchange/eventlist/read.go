@@ -57,22 +57,32 @@ type Row struct {
 	Order    int    // birth order
 
 	Registered bool // Date is the day of registration
+	MaySwap    bool // the file leaves open whether Date has the month first
 	Struck     bool // the row is struck through
 }
 
 // Read parses the events in t. If kind is not "", it is the kind of the tables that Recognize cannot
-// identify or, if there are none, of all tables.
+// identify or, if there are none, of all tables. A register or health list is read only if the file has
+// no other table.
 func Read(t *tablereader.Table, kind Kind, today population.Date) (*List, error) {
 	list := new(List)
 	for _, w := range t.Warnings {
 		list.Warnings = append(list.Warnings, i18n.Text{Vi: w.Text("vi"), En: w.Text("en")})
 	}
 	grids := slices.DeleteFunc(columnmap.Grids(t, MaxRows+100), func(g *columnmap.Grid) bool { return len(g.Rows) == 0 })
-	override := kind != "" && !slices.ContainsFunc(grids, func(g *columnmap.Grid) bool { return !g.Hidden && layoutOf(g).rowKinds(today) == nil })
+	var known, unknown bool // of the tables that are no register or health list
+	for _, g := range grids {
+		if l := layoutOf(g); !g.Hidden && l.rowKinds(today) != nil {
+			known = true
+		} else if !g.Hidden && !l.isRegister() && !l.isHealthList() {
+			unknown = true
+		}
+	}
 	for _, g := range grids {
 		l := layoutOf(g)
 		kinds := l.rowKinds(today)
-		if kind != "" && (kinds == nil || override) {
+		residents := kinds == nil && (l.isRegister() || l.isHealthList()) && (known || unknown)
+		if kind != "" && !residents && (kinds == nil || !unknown) {
 			kinds = slices.Repeat([]Kind{kind}, len(g.Rows))
 		}
 		if kinds == nil || g.Hidden {
@@ -138,6 +148,7 @@ func (l *layout) read(kinds []Kind, today population.Date) []Row {
 			r.Place = from
 			r.Person.defaultHome(columnmap.HamletOf(to), to)
 		}
+		r.MaySwap = l.MaySwap(cells, r.Date, today)
 		rows[i] = r
 	}
 	return rows

@@ -2,6 +2,7 @@ package eventlist
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -57,13 +58,18 @@ var lists = []struct{ name, file, want string }{
 	{"moves by their dates", "Họ tên,Năm sinh,Ngày đến,Ngày đi\nNgô Văn Khang,1998,,13/05/2026\nLý Thị Mơ,2000,14/05/2026,\n", "departures 13/05/2026 | Ngô Văn Khang 1998\narrivals 14/05/2026 | Lý Thị Mơ 2000"},
 	{"two tables", "BIẾN ĐỘNG NHÂN KHẨU\nI. Người chết\nHọ tên,Năm sinh,Ngày chết\nLê Văn An,1944,15/02/2026\nII. Chuyển đi\nHọ tên,Năm sinh,Ngày chuyển,Nơi đến\nNgô Văn Khang,1998,13/05/2026,Huế\n",
 		"deaths 15/02/2026 | Lê Văn An 1944\ndepartures 13/05/2026 | Ngô Văn Khang 1998 Huế"},
+	{"month first in another table", "Họ tên,Năm sinh,Ngày chết\nLê Văn An,1944,2/3/2026\nChuyển đi\nHọ tên,Năm sinh,Ngày đi\nNgô Văn Khang,1998,5/13/2026\n",
+		"deaths 03/02/2026 | Lê Văn An 1944\ndepartures 13/05/2026 | Ngô Văn Khang 1998"},
+	{"month first in one column", "Họ tên,Ngày sinh,Ngày chết\nLê Văn An,22/05/1944,2/3/2026\nVũ Thị Hiền,04/10/1939,3/20/2026\n",
+		"deaths 03/02/2026 | Lê Văn An 22/05/1944\ndeaths 20/03/2026 | Vũ Thị Hiền 04/10/1939"},
+	{"serial numbers in one column", "Họ tên,Ngày sinh,Ngày chết\nLê Văn An,22/05/1944,46068\n", "deaths 15/02/2026 | Lê Văn An 22/05/1944"},
 	{"a bad date", "Ho ten,Nam sinh,Ngay chet\nLe Van An,1944,31/02/2026\n", "deaths | Le Van An 1944"},
 }
 
 func TestRead(t *testing.T) {
 	for _, c := range lists {
-		if got := Recognize(table(t, c.file), today); got != OnlyEvents {
-			t.Errorf("%s: got content %d, want %d", c.name, got, OnlyEvents)
+		if got := Recognize(table(t, c.file), today); got != Events {
+			t.Errorf("%s: got content %d, want %d", c.name, got, Events)
 		}
 		if l, err := Read(table(t, c.file), "", today); err != nil {
 			t.Errorf("%s: %v", c.name, err)
@@ -108,6 +114,53 @@ func TestOtherListsAreNotRecognized(t *testing.T) {
 		if got := Recognize(table(t, c.file), today); got != c.want {
 			t.Errorf("%s: got content %d, want %d", c.name, got, c.want)
 		}
+	}
+}
+
+func TestImportSkipsTablesOfEvents(t *testing.T) {
+	const (
+		head    = "Hộ số,Họ và tên,Quan hệ với chủ hộ,Giới tính,Ngày sinh\n"
+		row     = "1,Hồ Thị Bình,Chủ hộ,Nữ,13/08/1948\n"
+		deaths  = "DANH SÁCH NGƯỜI CHẾT\nHọ và tên,Giới tính,Ngày sinh,Ngày chết\nLê Văn An,Nam,22/05/1944,15/02/2026\n"
+		aligned = "DANH SÁCH NGƯỜI CHẾT\nHộ số,Họ và tên,Quan hệ với chủ hộ,Giới tính,Ngày sinh,Ngày chết\n1,Lê Văn An,Chồng,Nam,22/05/1944,15/02/2026\n"
+		health  = "Họ và tên,Năm sinh,Biện pháp tránh thai\nĐỗ Thị Dung,1993,Vòng\n"
+	)
+	sheets := func(files ...string) *tablereader.Table {
+		all := new(tablereader.Table)
+		for _, file := range files {
+			all.Sheets = append(all.Sheets, table(t, file).Sheets...)
+		}
+		return all
+	}
+	for _, c := range []struct {
+		name             string
+		table            *tablereader.Table
+		question, answer string
+		want             string
+	}{
+		{"another sheet", sheets(deaths, head+row), "", "", "1 read, 1 set aside"},
+		{"another sheet of a book", sheets(head+row, deaths), columnmap.AskKind, "book", "1 read, 1 set aside"},
+		{"with a health list", sheets(health, deaths), "", "", "1 read, 1 set aside"},
+		{"below", sheets(head + row + deaths), "", "", "1 read, 1 set aside"},
+		{"above", sheets(deaths + head + row), "", "", "1 read, 1 set aside"},
+		{"far below", sheets(head + strings.Repeat(row, 600) + aligned), "", "", "600 read, 1 set aside"},
+		{"taken", sheets(head+row, deaths), columnmap.AskEvents, "take", "2 read, 0 set aside"},
+		{"alone", sheets(deaths), "", "", columnmap.ErrOnlyEvents.Error()},
+		{"alone as a book", sheets(deaths), columnmap.AskKind, "book", "1 read, 0 set aside"},
+	} {
+		p, err := columnmap.Analyze(c.table, columnmap.Mapping{Answers: map[string]string{c.question: c.answer}},
+			columnmap.Options{Today: today, House: true, Book: true, Events: Tables(c.table, today)})
+		got := fmt.Sprint(err)
+		if err == nil {
+			aside := slices.DeleteFunc(p.Aside, func(a columnmap.SkippedRow) bool { return a.Reason != columnmap.ListsEvents })
+			got = fmt.Sprintf("%d read, %d set aside", p.Lines, len(aside))
+		}
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+	if l, err := Read(sheets(head+row, "Họ tên,Năm sinh,Ngày đăng ký\nLê Văn An,1944,15/02/2026\n"), Death, today); err != nil || len(l.Rows) != 1 {
+		t.Errorf("a register next to the deaths: got %v, %v, want one death", l, err)
 	}
 }
 

@@ -15,10 +15,9 @@ type Content uint8
 
 // The values of Content, from the least to the most certain list of events.
 const (
-	Persons    Content = iota // no events
-	Undecided                 // perhaps events of one kind; the user must say which
-	SomeEvents                // events, and also households or health data that can be imported
-	OnlyEvents                // events, and nothing that can be imported
+	Persons   Content = iota // no events
+	Undecided                // perhaps events of one kind; the user must say which
+	Events                   // events, and perhaps other tables
 )
 
 // sampleRows is the number of rows of a sheet that Recognize reads.
@@ -28,27 +27,38 @@ const sampleRows = 500
 // register of households is no list of events, even if it has a column for dates of death or
 // arrival. Neither is a list of contraceptive users, pregnancies or screenings.
 func Recognize(t *tablereader.Table, today population.Date) Content {
-	var events, importable, undecided bool
+	var events, undecided bool
 	for _, g := range columnmap.Grids(t, sampleRows) {
-		if g.Hidden || len(g.Rows) == 0 {
-			continue
-		}
-		if l := layoutOf(g); l.rowKinds(today) != nil {
-			events, importable = true, importable || l.health
-		} else {
-			importable = importable || l.isRegister() || l.isHealthList()
-			undecided = undecided || l.mayListEvents()
+		if l := layoutOf(g); !g.Hidden && len(g.Rows) > 0 {
+			events, undecided = events || l.rowKinds(today) != nil, undecided || l.mayListEvents()
 		}
 	}
 	switch {
-	case events && !importable:
-		return OnlyEvents
 	case events:
-		return SomeEvents
+		return Events
 	case undecided:
 		return Undecided
 	}
 	return Persons
+}
+
+// Tables locates the tables of t that an import must not read as residents, for columnmap.Options.Events:
+// those that list events and, if there are any, those that may.
+func Tables(t *tablereader.Table, today population.Date) (tables []columnmap.Extent) {
+	var doubtful []columnmap.Extent
+	for _, g := range columnmap.Grids(t, sampleRows) {
+		switch l := layoutOf(g); {
+		case len(g.Rows) == 0:
+		case l.rowKinds(today) != nil:
+			tables = append(tables, g.Extent)
+		case l.mayListEvents():
+			doubtful = append(doubtful, g.Extent)
+		}
+	}
+	if tables == nil {
+		return nil
+	}
+	return append(tables, doubtful...)
 }
 
 func (l *layout) title() columnmap.Words { return columnmap.WordsOf(strings.Join(l.Titles, " ")) }

@@ -47,6 +47,7 @@ const (
 	Unsure        Reason = "unsure"
 	Elsewhere     Reason = "elsewhere"
 	NoDate        Reason = "no_date"
+	DateOrder     Reason = "date_order"
 	NoKind        Reason = "no_kind"
 	NoHousehold   Reason = "no_household"
 	Registered    Reason = "registration_date"
@@ -75,6 +76,7 @@ var reasons = map[Reason]i18n.Text{
 	Unsure:        {Vi: "hãy xem có đúng người này không", En: "check that this is the right person"},
 	Elsewhere:     {Vi: "địa chỉ ở xã khác", En: "the address is in another commune"},
 	NoDate:        {Vi: "ngày thiếu hoặc sai", En: "the date is missing or invalid"},
+	DateOrder:     {Vi: "hãy xem ngày và tháng có bị đảo không", En: "check the order of day and month"},
 	NoKind:        {Vi: "không rõ loại biến động", En: "the kind of event is unknown"},
 	NoHousehold:   {Vi: "chưa rõ thuộc hộ nào", En: "the household is unknown"},
 	Registered:    {Vi: "danh sách chỉ có ngày đăng ký; hãy sửa thành ngày chết", En: "the list has only the day of registration; enter the day of death"},

@@ -188,6 +188,20 @@ func TestNoRowLeadsToADoubleOrFalseEvent(t *testing.T) {
 	s.expect(deaths+"Lê Văn An,22/05/1944,15/11/2026,\n"+births+"Phạm Thị Na,Nữ,16/11/2026,Phạm Thị Giang,25/04/2003\n", "settled on_slip", "settled on_slip")
 }
 
+func TestDamagedNamesAndOpenDatesNeedAReview(t *testing.T) {
+	s := newVillage(t, 6)
+	for row, name := range map[string]string{"Lý Thị Ngaa,15/03/1992": "Lý Thị Nga", "Hồ Thị Bìhn,13/08/1948": "Hồ Thị Bình", "Ngô Long,1960": "Ngô Văn Long"} {
+		r, err := s.Review(t.Context(), s.request(deaths+row+",15/02/2026,\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if it := &r.Items[0]; it.Clear() || !slices.Contains(it.Summary().Persons, s.ids[name]) {
+			t.Errorf("%s: got %+v, want a question about %s", row, it.Summary(), name)
+		}
+	}
+	s.expect(deaths+"Lê Văn An,1944,3/4/2026,Thôn 1\nHồ Thị Bình,1948,5/5/2026,Thôn 1\n", "missing date_order", "missing")
+}
+
 func TestTwinsAreTwoBirthsInEitherOrder(t *testing.T) {
 	const thuy, thuy2 = "Tạ Thị Thúy,Nữ,14/03/2026,Lý Thị Nga,15/03/1992\n", "Tạ Thị Thùy,Nữ,14/03/2026,Lý Thị Nga,15/03/1992\n"
 	s := newVillage(t, 6)

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -164,6 +165,10 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	if id := sh.values.Get(vitalField); id != "" { // opened from a certificate, so return to their list
 		hide(vitalField, id)
 		body.Cancel, body.Next = pagekit.VitalPath, false
+	}
+	if tab := sh.values.Get(importpages.TabField); tab != "" {
+		hide(importpages.TabField, tab)
+		body.Cancel, body.Next = pagekit.ComparePath+"?xem="+url.QueryEscape(tab), false
 	}
 	body.Cancel = cmp.Or(body.Cancel, "/ghi")
 	for _, fd := range sh.form.Fields {
@@ -347,6 +352,9 @@ func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, f *forms.F
 	}
 	if r.PostForm.Has(vitalField) {
 		to = pagekit.VitalPath + "?saved=1"
+	}
+	if tab := r.PostForm.Get(importpages.TabField); tab != "" {
+		to = pagekit.ComparePath + "?" + url.Values{"xem": {tab}, "saved": {seq}}.Encode()
 	}
 	w.Header().Set("X-Saved", seq)
 	return localui.Redirect(w, r, to)

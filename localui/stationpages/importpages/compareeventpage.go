@@ -41,6 +41,7 @@ type eventsBody struct {
 	Clear     string // indexes of the clear rows
 	NumClear  int
 	Recorded  string // the result of the last action
+	Saved     uint64 // the entry that a form has just recorded, or 0
 	Accepted  uint64 // the operation that can be undone, or 0
 	Minutes   uint64 // the stored minutes, if they are current
 	Estimates []string
@@ -141,6 +142,10 @@ func (s *Pages) eventsBody(r *http.Request, v *localui.Visit, now intakeView, f 
 	b.Save = s.DownloadButton(v.Localizer, "so-danh-sach", url.Values{"xem": {b.Tab}})
 	skip, _ := strconv.Atoi(q.Get("sau"))
 	return b, s.View(r.Context(), func(book *register.View) error {
+		saved, _ := strconv.ParseUint(q.Get("saved"), 10, 64)
+		if _, live := book.Entry(saved); live {
+			b.Saved = saved
+		}
 		rows := s.eventRows(v.Localizer, book, review, shown)
 		skip = min(max(skip, 0), len(rows))
 		if b.Rows = rows[skip:]; len(b.Rows) > pagekit.RowsPerPage {
@@ -261,6 +266,18 @@ func (s *Pages) eventOf(no string) (*eventFile, int) {
 		return nil, 0
 	}
 	return f, i
+}
+
+// TabField is the hidden field of a form that was filled from a list of events. It names the tab of the
+// comparison to return to.
+const TabField = "_xem"
+
+// tabOf returns the tab on which row i was last shown.
+func (f *eventFile) tabOf(i int) string {
+	if review := f.shown.Load(); review != nil {
+		return eventTabs[review.Items[i].Group]
+	}
+	return eventTabs[eventlist.Missing]
 }
 
 // fillForm prefills a form from row i.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/fieldwork/listcheck"
@@ -57,12 +58,12 @@ func (s *Pages) readEvents(t *tablereader.Table, v intakeView) any {
 // listsEvents is the result of reading an upload to the import that lists events.
 type listsEvents struct{}
 
-// refuseEvents keeps a list of events from being imported as persons.
-func (s *Pages) refuseEvents(t *tablereader.Table, _ intakeView) any {
-	if eventlist.Recognize(t, s.Today()) == eventlist.OnlyEvents {
-		return listsEvents{}
+// importAnyway reads a file that seems to list events as a list of residents.
+func (s *Pages) importAnyway(_ *http.Request, _ *localui.Visit, now intakeView) (string, error) {
+	if _, ok := now.Found.(listsEvents); !ok {
+		return "", nil
 	}
-	return nil
+	return "", s.imports.correct(columnmap.Mapping{Answers: map[string]string{columnmap.AskEvents: "take"}})
 }
 
 // compareInstead moves a list of events from the import to the comparison.

@@ -78,6 +78,16 @@ func TestCompareAsksForKindSourceAndSpan(t *testing.T) {
 	b.Post("/so-danh-sach/luu", formAt(t, page, "/so-danh-sach/luu")).Is(200).MustContain("In biên bản", "Các lần đối chiếu")
 }
 
+func TestSavedFormReturnsToTheComparison(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	w.AddVillage()
+	b := w.Login("nam")
+	page := b.UploadList("/so-danh-sach", "khai tu.csv", deathList).Is(200)
+	form := formAt(t, b.Get(hrefOf(t, page, `/ghi/chet\?dong=p2[^"]*`)), "/ghi/chet")
+	form.Set("date", "14/01/2027")
+	b.Post("/ghi/chet", form).Is(200).MustContain("Đã lưu tại trạm", "Đã xử lý <b>1</b>", `?xem=thieu" aria-current`)
+}
+
 func TestImportPointsAListOfEventsToTheComparison(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	w.AddVillage()
@@ -87,4 +97,8 @@ func TestImportPointsAListOfEventsToTheComparison(t *testing.T) {
 		t.Errorf("got record %d, want %d", w.LastSeq(), last)
 	}
 	b.WaitForTask(b.Post("/nhap/so-sanh", nil)).Is(200).MustContain("khai tu.csv", "Chưa có trong sổ <b>3</b>")
+	b.UploadList("/nhap", "khai tu.csv", deathList).Is(200).MustContain("/nhap/van-nhap")
+	b.WaitForTask(b.Post("/nhap/van-nhap", nil)).Is(200).MustContain("khai tu.csv: 4 người")
+	b.UploadList("/nhap", "so.csv", "Thôn,Hộ số,Họ và tên,Quan hệ với chủ hộ,Giới tính,Ngày sinh\nThôn 1,90,Hồ Thị Sen,Chủ hộ,Nữ,13/08/1948\n"+deathList).
+		Is(200).MustContain("so.csv: 1 người", "Tệp có cả danh sách biến động")
 }

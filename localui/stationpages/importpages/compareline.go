@@ -94,6 +94,7 @@ func (s *Pages) lineOf(no string) (*comparison, int) {
 // index, not personal data.
 func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	if file, i := s.eventOf(no); file != nil {
+		values.Set(TabField, file.tabOf(i))
 		file.fillForm(i, strings.HasPrefix(no, preparedForm), f, values)
 		return
 	}

@@ -12,9 +12,11 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
@@ -102,9 +104,9 @@ func (s *Pages) importOptions(v intakeView, stage i18n.Text, progress localui.Pr
 }
 
 // readingOptions sets the options for parsing a list to import: that it must name households, whether
-// the book already has data, and the date that the user entered.
-func (s *Pages) readingOptions(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error {
-	o.House, o.Date = true, answeredDate(said)
+// the book already has data, the date that the user entered, and which tables list events.
+func (s *Pages) readingOptions(ctx context.Context, t *tablereader.Table, o *columnmap.Options, said columnmap.Mapping) error {
+	o.House, o.Date, o.Events = true, answeredDate(said), eventlist.Tables(t, o.Today)
 	return s.View(ctx, func(b *register.View) error {
 		o.Book = b.Opening().Period != 0
 		return nil

@@ -24,7 +24,7 @@ func (s *Pages) importRoutes() {
 	if s.Lists == nil {
 		return
 	}
-	s.imports = &intake{kind: "import", o: s.Lists, today: s.Today, options: s.readingOptions, analyze: s.previewImport, divert: s.refuseEvents, log: s.Log}
+	s.imports = &intake{kind: "import", o: s.Lists, today: s.Today, options: s.readingOptions, analyze: s.previewImport, log: s.Log}
 	s.missing.Query = s.countMissing
 	s.intakeRoutes(localui.ImportPath, s.imports)
 	s.Handle("GET "+localui.ImportPath, pagekit.RolesWrite, s.importPage)
@@ -32,6 +32,7 @@ func (s *Pages) importRoutes() {
 	s.handleForm(localui.ImportPath, "/ngay", s.imports, s.datePost)
 	s.handleForm(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost)
 	s.handleForm(localui.ImportPath, "/tiep", s.imports, s.continuePost)
+	s.handleForm(localui.ImportPath, "/van-nhap", s.imports, s.importAnyway)
 	s.Handle("POST "+localui.ImportPath+"/so-sanh", pagekit.RolesWrite, s.compareInstead)
 	s.Handle("POST "+localui.ImportPath+"/lay-lai", pagekit.RolesWrite, s.undoPost)
 	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung", Up: localui.Link{Href: localui.ImportPath, Label: "import.title"},

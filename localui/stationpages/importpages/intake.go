@@ -30,11 +30,12 @@ type intake struct {
 	o     *ListOptions
 	today func() population.Date
 	log   *slog.Logger
-	// options adjusts the parsing options using the book and the user's answers. It may be nil.
-	options func(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error
+	// options adjusts the parsing options using the table, the book and the user's answers. It may be nil.
+	options func(ctx context.Context, t *tablereader.Table, o *columnmap.Options, said columnmap.Mapping) error
 	// analyze computes the preview or comparison once the plan has no open questions.
 	analyze func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
 	// divert returns a result for a table that is no list of persons, or else nil. Such a table has no plan.
+	// It may be nil.
 	divert func(t *tablereader.Table, v intakeView) any
 
 	task localui.Task // the background task; one at a time
@@ -250,16 +251,21 @@ func (in *intake) parse(ctx context.Context, v intakeView) (p *columnmap.Plan, d
 	if err != nil {
 		return nil, nil, err
 	}
-	if diverted = in.divert(t, v); diverted != nil {
-		return nil, diverted, nil
+	if in.divert != nil {
+		if diverted = in.divert(t, v); diverted != nil {
+			return nil, diverted, nil
+		}
 	}
 	o := columnmap.Options{Today: in.today()}
 	if in.options != nil {
-		if err := in.options(ctx, &o, v.Mapping); err != nil {
+		if err := in.options(ctx, t, &o, v.Mapping); err != nil {
 			return nil, nil, err
 		}
 	}
 	p, _, err = in.o.Memory.Analyze(t, v.Mapping, o)
+	if errors.Is(err, columnmap.ErrOnlyEvents) {
+		return nil, listsEvents{}, nil
+	}
 	return p, nil, err
 }
 

@@ -45,11 +45,13 @@ func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return inLanguage(err, call.lang)
 	}
-	if eventlist.Recognize(t, o.Today) == eventlist.OnlyEvents {
-		return hint.Wrap(cliout.Refusedf("%s", listsEvents.In(call.lang)), "nothing was written; use 'tramxa station compare FILE'")
-	}
+	o.Events = eventlist.Tables(t, o.Today)
 	memory := &importer.MappingStore{Dir: n.Dir, Inventory: n.Store().Inventory()}
 	plan, remembered, err := memory.Analyze(t, said, o)
+	if errors.Is(err, columnmap.ErrOnlyEvents) {
+		return hint.Wrap(cliout.Refusedf("%s", listsEvents.In(call.lang)),
+			"nothing was written; use 'tramxa station compare FILE', or add --answer event-rows=take if the rows are residents")
+	}
 	if errors.Is(err, columnmap.ErrMapping) {
 		return cliout.Usagef("%v", err)
 	}
