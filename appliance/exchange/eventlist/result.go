@@ -42,61 +42,63 @@ type Reason string
 
 // The reasons.
 const (
-	NotFound      Reason = "not_found"
-	SeveralFit    Reason = "several_fit"
-	Unsure        Reason = "unsure"
-	Elsewhere     Reason = "elsewhere"
-	NoDate        Reason = "no_date"
-	DateOrder     Reason = "date_order"
-	NoKind        Reason = "no_kind"
-	NoHousehold   Reason = "no_household"
-	Registered    Reason = "registration_date"
-	Repeated      Reason = "repeated"
-	TwoDates      Reason = "two_dates"
-	Struck        Reason = "struck"
-	Twin          Reason = "twin"
-	OnSlip        Reason = "on_slip"
-	NotAsEvent    Reason = "not_as_event"
-	BeforeOpening Reason = "before_opening"
-	NotResident   Reason = "not_resident"
-	Resident      Reason = "resident"
-	WithinCommune Reason = "within_commune"
-	SameStatus    Reason = "same_status"
-	OtherSpouse   Reason = "other_spouse"
-	Contradicts   Reason = "contradicts"
-	Incomplete    Reason = "incomplete"
-	Confirm       Reason = "confirm"
-	Added         Reason = "added"
-	Dismissed     Reason = "dismissed"
+	NotFound        Reason = "not_found"
+	SeveralFit      Reason = "several_fit"
+	Unsure          Reason = "unsure"
+	Elsewhere       Reason = "elsewhere"
+	NoDate          Reason = "no_date"
+	DateOrder       Reason = "date_order"
+	NoKind          Reason = "no_kind"
+	NoHousehold     Reason = "no_household"
+	Registered      Reason = "registration_date"
+	Repeated        Reason = "repeated"
+	TwoDates        Reason = "two_dates"
+	Struck          Reason = "struck"
+	Twin            Reason = "twin"
+	OnSlip          Reason = "on_slip"
+	NotAsEvent      Reason = "not_as_event"
+	BeforeOpening   Reason = "before_opening"
+	NotResident     Reason = "not_resident"
+	Resident        Reason = "resident"
+	WithinCommune   Reason = "within_commune"
+	SameStatus      Reason = "same_status"
+	OtherSpouse     Reason = "other_spouse"
+	Contradicts     Reason = "contradicts"
+	Incomplete      Reason = "incomplete"
+	Confirm         Reason = "confirm"
+	Added           Reason = "added"
+	Dismissed       Reason = "dismissed"
+	DismissedBefore Reason = "dismissed_before"
 )
 
 var reasons = map[Reason]i18n.Text{
-	NotFound:      {Vi: "không tìm thấy trong sổ", En: "not found in the book"},
-	SeveralFit:    {Vi: "không chắc là ai trong sổ", En: "several persons may be meant"},
-	Unsure:        {Vi: "hãy xem có đúng người này không", En: "check that this is the right person"},
-	Elsewhere:     {Vi: "địa chỉ ở xã khác", En: "the address is in another commune"},
-	NoDate:        {Vi: "ngày thiếu hoặc sai", En: "the date is missing or invalid"},
-	DateOrder:     {Vi: "hãy xem ngày và tháng có bị đảo không", En: "check the order of day and month"},
-	NoKind:        {Vi: "không rõ loại biến động", En: "the kind of event is unknown"},
-	NoHousehold:   {Vi: "chưa rõ thuộc hộ nào", En: "the household is unknown"},
-	Registered:    {Vi: "danh sách chỉ có ngày đăng ký; hãy sửa thành ngày chết", En: "the list has only the day of registration; enter the day of death"},
-	Repeated:      {Vi: "trùng với một dòng khác", En: "repeats another row"},
-	TwoDates:      {Vi: "một dòng khác ghi ngày khác", En: "another row has another date"},
-	Struck:        {Vi: "dòng bị gạch", En: "the row is struck through"},
-	Twin:          {Vi: "mẹ có một con khác sinh gần ngày này: sinh đôi hay ghi trùng?", En: "the mother has another child of about this date: twins, or the same child?"},
-	OnSlip:        {Vi: "có trên phiếu thu tin chưa duyệt", En: "on a slip that is not approved yet"},
-	NotAsEvent:    {Vi: "đã có tên trong sổ, nhưng chưa được tính là trẻ sinh ra", En: "in the book, but not counted as a birth"},
-	BeforeOpening: {Vi: "xảy ra trước ngày mở sổ", En: "happened before the book was opened"},
-	NotResident:   {Vi: "ngày đó không ở trong xã", En: "did not live in the commune on that day"},
-	Resident:      {Vi: "đã ở trong xã từ trước", En: "already lived in the commune"},
-	WithinCommune: {Vi: "chuyển trong xã", En: "a move within the commune"},
-	SameStatus:    {Vi: "sổ đã ghi tình trạng hôn nhân này từ trước", En: "the book already had this marital status"},
-	OtherSpouse:   {Vi: "hãy xem lại vợ hoặc chồng", En: "check the spouse"},
-	Contradicts:   {Vi: "trái với điều sổ đã ghi", En: "contradicts the book"},
-	Incomplete:    {Vi: "phiếu còn thiếu thông tin", En: "the form needs more data"},
-	Confirm:       {Vi: "cần xem lại trên phiếu", En: "needs a review on the form"},
-	Added:         {Vi: "đã ghi bổ sung", En: "recorded after a comparison"},
-	Dismissed:     {Vi: "đã bỏ qua", En: "dismissed"},
+	NotFound:        {Vi: "không tìm thấy trong sổ", En: "not found in the book"},
+	SeveralFit:      {Vi: "không chắc là ai trong sổ", En: "several persons may be meant"},
+	Unsure:          {Vi: "hãy xem có đúng người này không", En: "check that this is the right person"},
+	Elsewhere:       {Vi: "địa chỉ ở xã khác", En: "the address is in another commune"},
+	NoDate:          {Vi: "ngày thiếu hoặc sai", En: "the date is missing or invalid"},
+	DateOrder:       {Vi: "hãy xem ngày và tháng có bị đảo không", En: "check the order of day and month"},
+	NoKind:          {Vi: "không rõ loại biến động", En: "the kind of event is unknown"},
+	NoHousehold:     {Vi: "chưa rõ thuộc hộ nào", En: "the household is unknown"},
+	Registered:      {Vi: "danh sách chỉ có ngày đăng ký; hãy sửa thành ngày chết", En: "the list has only the day of registration; enter the day of death"},
+	Repeated:        {Vi: "trùng với một dòng khác", En: "repeats another row"},
+	TwoDates:        {Vi: "một dòng khác ghi ngày khác", En: "another row has another date"},
+	Struck:          {Vi: "dòng bị gạch", En: "the row is struck through"},
+	Twin:            {Vi: "mẹ có một con khác sinh gần ngày này: sinh đôi hay ghi trùng?", En: "the mother has another child of about this date: twins, or the same child?"},
+	OnSlip:          {Vi: "có trên phiếu thu tin chưa duyệt", En: "on a slip that is not approved yet"},
+	NotAsEvent:      {Vi: "đã có tên trong sổ, nhưng chưa được tính là trẻ sinh ra", En: "in the book, but not counted as a birth"},
+	BeforeOpening:   {Vi: "xảy ra trước ngày mở sổ", En: "happened before the book was opened"},
+	NotResident:     {Vi: "ngày đó không ở trong xã", En: "did not live in the commune on that day"},
+	Resident:        {Vi: "đã ở trong xã từ trước", En: "already lived in the commune"},
+	WithinCommune:   {Vi: "chuyển trong xã", En: "a move within the commune"},
+	SameStatus:      {Vi: "sổ đã ghi tình trạng hôn nhân này từ trước", En: "the book already had this marital status"},
+	OtherSpouse:     {Vi: "hãy xem lại vợ hoặc chồng", En: "check the spouse"},
+	Contradicts:     {Vi: "trái với điều sổ đã ghi", En: "contradicts the book"},
+	Incomplete:      {Vi: "phiếu còn thiếu thông tin", En: "the form needs more data"},
+	Confirm:         {Vi: "cần xem lại trên phiếu", En: "needs a review on the form"},
+	Added:           {Vi: "đã ghi bổ sung", En: "recorded after a comparison"},
+	Dismissed:       {Vi: "đã bỏ qua", En: "dismissed"},
+	DismissedBefore: {Vi: "lần trước đã bỏ qua", En: "was dismissed before"},
 }
 
 // Text returns the reason in a few words.

@@ -108,7 +108,9 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 			case slices.Contains(q.Dismissed, i) && (it.Group == eventlist.Missing || it.Group == eventlist.Unclear || it.Group == eventlist.Differs):
 				it.Group, it.Reason = eventlist.Settled, eventlist.Dismissed
 			case it.Group == eventlist.Missing || it.Group == eventlist.Unclear:
-				open = append(open, i)
+				if open = append(open, i); it.Clear() && r.wasDismissed(it) {
+					it.Reason = eventlist.DismissedBefore
+				}
 			}
 		}
 		for _, rows := range r.commands(v, open) {
@@ -129,6 +131,14 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 	}
 	r.summarize(onlyBook)
 	return r, c.LogAccess(ctx)
+}
+
+// wasDismissed reports whether the stored minutes say that a user dismissed the row.
+func (r *Review) wasDismissed(it *eventlist.Item) bool {
+	return r.Stored != nil && slices.ContainsFunc(r.Stored.Lines, func(l eventlist.Line) bool {
+		return (l.Reason == eventlist.Dismissed || l.Reason == eventlist.DismissedBefore) && l.Kind == it.Kind && l.Date == it.Date &&
+			population.PlainNameKey(l.Name) == population.PlainNameKey(it.Person.Name)
+	})
 }
 
 func (c Clerk) authorize(v *register.View) error {

@@ -202,6 +202,18 @@ func TestDamagedNamesAndOpenDatesNeedAReview(t *testing.T) {
 	s.expect(deaths+"Lê Văn An,1944,3/4/2026,Thôn 1\nHồ Thị Bình,1948,5/5/2026,Thôn 1\n", "missing date_order", "missing")
 }
 
+func TestDismissedRowIsNotAcceptedLater(t *testing.T) {
+	s := newVillage(t, 6)
+	const file = deaths + "Lê Văn An,22/05/1944,15/02/2026,\n"
+	q := s.request(file)
+	q.Dismissed = []int{0}
+	if _, err := s.Keep(t.Context(), q); err != nil {
+		t.Fatal(err)
+	}
+	s.accept(file, 0)
+	s.expect(file, "missing dismissed_before")
+}
+
 func TestTwinsAreTwoBirthsInEitherOrder(t *testing.T) {
 	const thuy, thuy2 = "Tạ Thị Thúy,Nữ,14/03/2026,Lý Thị Nga,15/03/1992\n", "Tạ Thị Thùy,Nữ,14/03/2026,Lý Thị Nga,15/03/1992\n"
 	s := newVillage(t, 6)
