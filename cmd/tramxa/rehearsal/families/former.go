@@ -2,6 +2,7 @@ package families
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -151,6 +152,8 @@ func (c *MergedCommune) OpeningLists() (lists []*List) {
 		var lines, women []Line
 		for _, a := range f.Areas {
 			for _, h := range a.Households {
+				// A wedding since January may have added a second young couple.
+				h.Intricate = h.Intricate || countFunc(h.Members, func(p *Person) bool { return strings.HasPrefix(p.Relation, "Con ") }) > 1
 				c.opening[h] = c.linesOf(h)
 				lines, women = append(lines, c.opening[h]...), append(women, c.opening[h]...)
 				for _, at := range c.second {
