@@ -38,6 +38,12 @@ type member struct {
 // returns reports whether m had left and the user has accepted her return.
 func (m *member) returns() bool { return m.state == rowGone && m.item != nil && m.item.Written() }
 
+// mayBeNamesake reports whether m may be another person than the resident whom she matches in another
+// household. Her row changes nothing until the user has decided where she lives.
+func (m *member) mayBeNamesake() bool {
+	return m.alone && !m.placed && (m.item == nil || !m.item.Decided)
+}
+
 // kin returns the family's members with their stated and inferred mothers and spouses.
 func (f *family) kin() []population.Member {
 	if f.inferred == nil {

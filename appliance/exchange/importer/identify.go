@@ -31,9 +31,10 @@ type plan struct {
 
 // A row is the match of one member of a household in the file.
 type row struct {
-	person population.ID // 0 for rowNew and rowHeld
+	person population.ID // 0 for rowNew, rowHeld and rowSkipped
 	record population.ID // the matched record, which may have been merged into person
 	state  rowState
+	alone  bool // only her name and birthday confirm the match
 }
 
 type rowState uint8
@@ -43,7 +44,8 @@ const (
 	rowKnown                   // a resident
 	rowGone                    // dead, departed or removed
 	rowMerged                  // a duplicate record of a resident
-	rowHeld                    // uncertain or skipped
+	rowHeld                    // uncertain
+	rowSkipped                 // left out by the user
 	rowWritten                 // added by the interrupted import
 )
 
@@ -173,19 +175,20 @@ func (r *run) settle(v *register.View, line int, m rowmatch.Result, answer strin
 		return row{state: rowNew}
 	case answer == SkipRow, m.Verdict != rowmatch.Sure:
 		doubt.Reason = [...]Reason{rowmatch.None: NoMatch, rowmatch.Ambiguous: Ambiguous, rowmatch.Likely: Similar, rowmatch.Sure: ""}[m.Verdict]
+		state := rowHeld
 		if answer == SkipRow {
-			doubt.Reason = Skipped
+			doubt.Reason, state = Skipped, rowSkipped
 		}
 		r.doubt(v, doubt, 0, withFirst(m.Candidates, m.Person))
 		r.res.Refused = append(r.res.Refused, Refusal{Line: line, Reason: doubt.Reason})
-		return row{record: m.Record, state: rowHeld}
+		return row{record: m.Record, state: state}
 	case answer != "":
 		r.doubt(v, doubt, m.Person, nil)
 	case m.Alone:
 		doubt.Reason = Similar
 		r.doubt(v, doubt, m.Person, nil)
 	}
-	out := row{m.Person, m.Record, rowKnown}
+	out := row{m.Person, m.Record, rowKnown, m.Alone}
 	switch p := v.Person(m.Person); {
 	case p == nil || !p.Active():
 		out.state = rowGone

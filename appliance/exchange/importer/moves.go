@@ -111,7 +111,7 @@ func (u *unit) planMoves(f *family) {
 		movers = slices.DeleteFunc(movers, func(m *member) bool { return !elsewhere(m) })
 	}
 	if arrives && f.have != nil {
-		u.changeHead(f, head.item, phaseMembers)
+		u.changeHead(f, head.item, phaseMoves)
 	}
 }
 

@@ -28,7 +28,7 @@ func (u *unit) planNewHousehold(f *family) {
 		return
 	}
 	departed := f.id != 0 && head != nil && head.state == rowGone && head.p != nil && !head.p.Dead // the household has left
-	if departed && head.item != nil && head.item.Open() {
+	if departed && head.item != nil && head.item.Open() || head != nil && head.state == rowHeld {
 		return
 	}
 	if why := u.areas[f.Area].refusal; why != nil {

@@ -33,8 +33,10 @@ func (u *unit) planPersons(f *family) {
 		if m.state == rowKnown {
 			u.out.Known++
 			u.drop(m.lost...)
-			u.planValues(f, m)
-			u.planLinks(f, m)
+			if !m.mayBeNamesake() {
+				u.planValues(f, m)
+				u.planLinks(f, m)
+			}
 		}
 	}
 }

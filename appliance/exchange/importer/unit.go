@@ -44,7 +44,7 @@ func (u *unit) do(ctx context.Context, families []*family, patients []*patient) 
 		}
 		for _, f := range families {
 			for _, m := range f.members {
-				if p := u.patients[m.id]; p != nil && (m.placed || m.state == rowKnown || m.state == rowWritten) {
+				if p := u.patients[m.id]; p != nil && (m.placed || m.state == rowKnown && !m.mayBeNamesake() || m.state == rowWritten) {
 					patients = append(patients, p)
 				}
 			}
