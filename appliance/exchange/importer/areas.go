@@ -170,7 +170,7 @@ func (r *run) weighAreas(v *register.View, d *rowmatch.Directory, s survey, form
 		if r.empty {
 			continue
 		}
-		found := r.overlaps(v, d, i)
+		found := r.overlaps(d, i)
 		at := slices.IndexFunc(found, func(o overlapping) bool {
 			return o.matches() || o.Number == h.Number && slices.Contains(e.named, o.Area)
 		})

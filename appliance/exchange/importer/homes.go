@@ -21,7 +21,7 @@ type home struct {
 
 // An overlapping is a household of the register that has, or had, members of a household of the file.
 type overlapping struct {
-	*population.Household
+	*rowmatch.Household
 	shared   int // members in common
 	current  int // of these, members who have not moved on
 	size     int // its members, and the shared ones who are not there any more
@@ -30,13 +30,13 @@ type overlapping struct {
 }
 
 // overlaps returns the register's households that share members with household i of the file.
-func (r *run) overlaps(v *register.View, d *rowmatch.Directory, i int) (list []overlapping) {
+func (r *run) overlaps(d *rowmatch.Directory, i int) (list []overlapping) {
 	h := &r.book.Households[i]
 	for k, row := range r.rowsOf(i) {
-		for n, id := range d.Households(row.record) {
-			at := slices.IndexFunc(list, func(o overlapping) bool { return o.ID == id })
+		for n, have := range d.Households(row.record) {
+			at := slices.IndexFunc(list, func(o overlapping) bool { return o.ID == have.ID })
 			if at < 0 {
-				at, list = len(list), append(list, overlapping{Household: v.Household(id), size: len(v.Members(id)), listed: len(h.Members)})
+				at, list = len(list), append(list, overlapping{Household: have, size: int(have.Size), listed: len(h.Members)})
 			}
 			o := &list[at]
 			if o.shared++; n == 0 {
@@ -63,16 +63,16 @@ func (o overlapping) matches() bool {
 func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 	type bid struct {
 		household int
-		id        population.ID
-		rank      int
+		*rowmatch.Household
+		rank int
 	}
 	var bids []bid
 	for i := 0; i < len(r.homes) && !r.empty; i++ {
 		h, a := &r.book.Households[i], r.areas[r.book.Households[i].Area]
-		at := func(o *population.Household) bool {
+		at := func(o *rowmatch.Household) bool {
 			return !h.Renumber && o.Number == h.Number && slices.Contains(a.same, o.Area)
 		}
-		list := r.overlaps(v, d, i)
+		list := r.overlaps(d, i)
 		for _, o := range list {
 			if placed := at(o.Household); o.matches() || placed && (o.sameHead || 2*o.shared > min(o.listed, o.size)) {
 				rank := min(o.shared, 1<<10)<<11 | min(o.current, 1<<10)
@@ -81,21 +81,21 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 						rank |= 1 << (24 + bit)
 					}
 				}
-				bids = append(bids, bid{i, o.ID, rank})
+				bids = append(bids, bid{i, o.Household, rank})
 			}
 		}
 		// Rows without a head are new members of the household that has their number.
 		if len(list) == 0 && h.Members[0].Relation != population.RelHead && !h.headGone && !h.Renumber && a.known() {
 			if id := v.HouseholdAt(a.id, h.Number); id != 0 {
-				bids = append(bids, bid{i, id, 0})
+				bids = append(bids, bid{i, &rowmatch.Household{ID: id, Area: a.id, Number: h.Number}, 0})
 			}
 		}
 	}
 	slices.SortStableFunc(bids, func(a, b bid) int { return b.rank - a.rank })
-	owners := make(map[population.ID]int)
+	owners, found := make(map[population.ID]int), make([]*rowmatch.Household, len(r.homes))
 	for _, b := range bids {
-		if _, taken := owners[b.id]; !taken && r.homes[b.household].id == 0 {
-			owners[b.id], r.homes[b.household].id = b.household, b.id
+		if _, taken := owners[b.ID]; !taken && r.homes[b.household].id == 0 {
+			owners[b.ID], r.homes[b.household].id, found[b.household] = b.household, b.ID, b.Household
 		}
 	}
 	root := func(i int) int {
@@ -110,7 +110,7 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 			if row.state != rowKnown {
 				continue
 			}
-			from := d.Households(row.person)[0]
+			from := d.Home(row.person)
 			if _, taken := owners[from]; !taken {
 				owners[from] = i
 			}
@@ -121,11 +121,12 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 	for i := range r.homes {
 		r.homes[i].unit = root(i)
 	}
+	r.numberHomes(v, found)
 }
 
 // numberHomes gives each new household a number that is free in its area, and finds the known
-// households that can take the area and number that the file gives them.
-func (r *run) numberHomes(v *register.View) {
+// households that can take the area and number that the file gives them. found holds the known ones.
+func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
 	type key struct {
 		area population.ID
 		n    population.HouseholdNumber
@@ -139,7 +140,7 @@ func (r *run) numberHomes(v *register.View) {
 			h, home := &r.book.Households[i], &r.homes[i]
 			a := r.areas[h.Area]
 			k := key{a.id, h.Number}
-			have := v.Household(home.id)
+			have := found[i]
 			if (have != nil && !have.Closed) != known {
 				continue
 			}

@@ -98,7 +98,6 @@ func (r *run) match(ctx context.Context, v *register.View) error {
 	}
 	r.findAreas(v, d)
 	r.findHomes(v, d)
-	r.numberHomes(v)
 	r.findLinks(v)
 	if err := r.findMarked(ctx, v, d); err != nil {
 		return err
@@ -149,7 +148,7 @@ func (r *run) matchMembers(ctx context.Context, v *register.View, d *rowmatch.Di
 	rows := make([]row, 0, n)
 	for _, h := range r.book.Households {
 		for _, line := range h.Lines {
-			rows = append(rows, r.settle(v, line, found[len(rows)], answers[line]))
+			rows = append(rows, r.settle(v, d, line, found[len(rows)], answers[line]))
 		}
 	}
 	r.rows = rows
@@ -157,7 +156,7 @@ func (r *run) matchMembers(ctx context.Context, v *register.View, d *rowmatch.Di
 }
 
 // settle combines the match of a household's row with the user's answer, and lists what is uncertain.
-func (r *run) settle(v *register.View, line int, m rowmatch.Result, answer string) row {
+func (r *run) settle(v *register.View, d *rowmatch.Directory, line int, m rowmatch.Result, answer string) row {
 	doubt := UncertainMatch{Line: line, Reason: Chosen, MayAdd: true}
 	if answer == "" && m.Verdict == rowmatch.Ambiguous && !slices.ContainsFunc(m.Candidates, func(id population.ID) bool { return !r.wrote(v, v.Person(id)) }) {
 		m.Verdict = rowmatch.None // as it would have been without the interruption
@@ -189,12 +188,12 @@ func (r *run) settle(v *register.View, line int, m rowmatch.Result, answer strin
 		r.doubt(v, doubt, m.Person, nil)
 	}
 	out := row{m.Person, m.Record, rowKnown, m.Alone}
-	switch p := v.Person(m.Person); {
-	case p == nil || !p.Active():
+	switch {
+	case d.Home(m.Person) == 0:
 		out.state = rowGone
 	case m.Record != m.Person:
 		out.state = rowMerged
-	case r.wrote(v, p):
+	case r.res.Resumed && r.wrote(v, v.Person(m.Person)):
 		out.state = rowWritten
 	}
 	return out
@@ -214,7 +213,7 @@ func (r *run) wrote(v *register.View, p *population.Person) bool {
 func (r *run) importedBefore(v *register.View) map[int]population.ID {
 	ids := make(map[int]population.ID)
 	ops := r.before
-	if r.res.Resumed || r.dry && r.op != 0 {
+	if r.res.Resumed {
 		ops = append(slices.Clone(ops), r.op)
 	}
 	for i := 0; i < len(r.book.Households) && len(ops) > 0; i++ {

@@ -203,6 +203,7 @@ func (r *run) check(ctx context.Context) (*Result, error) {
 		return nil, nil
 	}
 	trial := newRun(r.book, r.o)
+	trial.res.Resumed = r.res.Resumed
 	trial.dry, trial.op, trial.before, trial.imports = true, r.op, r.before, r.imports
 	switch err := trial.all(ctx); {
 	case err != nil:

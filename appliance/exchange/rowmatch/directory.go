@@ -2,6 +2,7 @@ package rowmatch
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 
@@ -36,10 +37,16 @@ type record struct {
 }
 
 type house struct {
-	id population.ID
-	area   int32
-	number population.HouseholdNumber
-	size   int32 // current members
+	Household
+	area int32
+}
+
+// A Household holds what matching knows about a household of the register.
+type Household struct {
+	ID, Area, Head population.ID
+	Number         population.HouseholdNumber
+	Size           int32 // current members
+	Closed         bool
 }
 
 type area struct {
@@ -70,7 +77,7 @@ func ReadDirectory(v *register.View) (*Directory, error) {
 	err := v.Households(func(h *population.Household) bool {
 		if at, ok := areas[h.Area]; ok {
 			houses[h.ID] = int32(len(d.houses))
-			d.houses = append(d.houses, house{id: h.ID, area: at, number: h.Number})
+			d.houses = append(d.houses, house{Household{ID: h.ID, Area: h.Area, Head: h.Head, Number: h.Number, Closed: h.Closed}, at})
 		}
 		return true
 	})
@@ -98,7 +105,7 @@ func ReadDirectory(v *register.View) (*Directory, error) {
 func (d *Directory) add(r record) {
 	d.people, d.byID = append(d.people, r), nil
 	if !r.gone {
-		d.houses[r.houses[0]].size++
+		d.houses[r.houses[0]].Size++
 	}
 }
 
@@ -109,7 +116,7 @@ func (d *Directory) AddHousehold(number uint32, hamlet string, n population.Hous
 	if at < 0 {
 		at, d.areas = len(d.areas), append(d.areas, area{[2]uint32{number}, []HamletName{name}})
 	}
-	d.houses = append(d.houses, house{area: int32(at), number: n})
+	d.houses = append(d.houses, house{Household{Number: n}, int32(at)})
 	for i := range members {
 		m := &members[i]
 		d.added[m.ID] = m
@@ -117,16 +124,25 @@ func (d *Directory) AddHousehold(number uint32, hamlet string, n population.Hous
 	}
 }
 
-// Households returns the last household of a Result's Record, followed by earlier ones.
-func (d *Directory) Households(record population.ID) (ids []population.ID) {
-	if at := d.find(record); at >= 0 {
-		for _, h := range d.people[at].houses {
-			if h >= 0 {
-				ids = append(ids, d.houses[h].id)
+// Households iterates over the last household of a Result's Record, followed by earlier ones.
+func (d *Directory) Households(record population.ID) iter.Seq2[int, *Household] {
+	return func(yield func(int, *Household) bool) {
+		if at := d.find(record); at >= 0 {
+			for i, h := range d.people[at].houses {
+				if h < 0 || !yield(i, &d.houses[h].Household) {
+					return
+				}
 			}
 		}
 	}
-	return ids
+}
+
+// Home returns the household in which a person lives, or 0.
+func (d *Directory) Home(person population.ID) population.ID {
+	if at := d.find(person); at >= 0 && !d.people[at].gone {
+		return d.houses[d.people[at].houses[0]].ID
+	}
+	return 0
 }
 
 // Empty reports whether the directory has no persons.
@@ -160,7 +176,7 @@ func (d *Directory) sort() {
 	d.byID, d.byName, d.byNumber, d.byInsurance, d.byHouse = by(idOf), by(nameOf), by(numberOf), by(insuranceOf), by(houseOf)
 	d.housesByNumber, d.places = make(map[uint32][]int32), make(map[place][]vote)
 	for i, h := range d.houses {
-		d.housesByNumber[h.number.Number] = append(d.housesByNumber[h.number.Number], int32(i))
+		d.housesByNumber[h.Number.Number] = append(d.housesByNumber[h.Number.Number], int32(i))
 	}
 }
 
@@ -235,7 +251,7 @@ func (d *Directory) addressed(r *Row, least vote) (list []int32) {
 	}
 	votes := d.placeVotes(r)
 	for _, h := range d.housesByNumber[r.House.Number] {
-		if votes[d.houses[h].area] >= least && (r.Group == 0 || d.houses[h].number == r.House) {
+		if votes[d.houses[h].area] >= least && (r.Group == 0 || d.houses[h].Number == r.House) {
 			list = append(list, h)
 		}
 	}

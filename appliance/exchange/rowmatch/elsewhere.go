@@ -86,7 +86,7 @@ func (m *matching) matchElsewhere(ctx context.Context, families []family) error 
 					}
 					continue
 				}
-				alone := f.to-f.from == 1 && h.size == int32(count(!p.gone)) && (!p.gone || len(m.members(p.houses[0])) == 1)
+				alone := f.to-f.from == 1 && h.Size == int32(count(!p.gone)) && (!p.gone || len(m.members(p.houses[0])) == 1)
 				b := bid{row: int32(i), at: at, score: int32(8*e.weight() + 4*count(here) + 2*count(missed) + count(e.spelling))}
 				switch {
 				case e.day == agrees && e.spelling && (missed || here || alone || votes[h.area] == agrees || m.relatives(&r, at) == agrees),

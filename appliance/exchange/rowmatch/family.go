@@ -137,7 +137,7 @@ func (m *matching) exactBids(f *family, bids []bid) []bid {
 		}
 	}
 	supports = slices.DeleteFunc(supports, func(s support) bool {
-		most := 2*s.rows > min(f.to-f.from, int(m.houses[s.house].size))
+		most := 2*s.rows > min(f.to-f.from, int(m.houses[s.house].Size))
 		if s.addressed && (most || s.weight >= 3) || s.rows >= 2 && (most && s.weight >= 3 || s.weight >= 5) {
 			return false
 		}

@@ -129,7 +129,7 @@ func (m *matching) candidates(i int, similar *similarity) []evidence {
 		}
 		h := m.houses[p.houses[0]]
 		e.place = places[h.area]
-		e.house = voteOf(r.House.Number != 0, r.House.Number == h.number.Number && e.place != against)
+		e.house = voteOf(r.House.Number != 0, r.House.Number == h.Number.Number && e.place != against)
 		if similar != nil || e.born != against || e.house == agrees || len(near) <= maxNamesakes {
 			e.kin = m.relatives(&r, at)
 		}
