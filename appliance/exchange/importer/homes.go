@@ -134,6 +134,11 @@ func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
 	used := make(map[key]bool)
 	highest := make(map[population.ID]uint32)
 	free := func(k key) bool { return !used[k] && (isPlanned(k.area) || v.HouseholdAt(k.area, k.n) == 0) }
+	for _, home := range r.homes { // a household that returns has its old number again
+		if h := v.Household(home.id); h != nil && h.Closed {
+			used[key{h.Area, h.Number}] = true
+		}
+	}
 	var clashes []int
 	for _, known := range []bool{false, true} {
 		for i := range r.homes {
@@ -149,7 +154,7 @@ func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
 			}
 			switch highest[k.area] = max(highest[k.area], k.n.Number); {
 			case known && (h.Renumber || k == key{have.Area, have.Number}):
-			case free(k):
+			case free(k), have != nil && k == key{have.Area, have.Number} && v.HouseholdAt(k.area, k.n) == 0:
 				home.number, used[k] = k.n, true
 			case !known:
 				clashes = append(clashes, i)

@@ -51,7 +51,7 @@ func (u *unit) changeHead(f *family, it *Item, when phase) {
 		if m := f.find(id); m != nil {
 			relation = m.Relation
 		}
-		if p != nil && relation != p.Relation {
+		if p != nil && (relation != p.Relation || p.Household() != f.id) { // a move has made her relation other
 			e.Relations = append(e.Relations, population.MemberRelation{Person: id, Relation: relation})
 			it.Changes = append(it.Changes, Change{columnmap.ColRelation, p.Name + ": " + relationLabel(p.Relation), relationLabel(relation)})
 		}

@@ -29,9 +29,9 @@ func (u *unit) house(id population.ID) *household {
 func (u *unit) moveKind(f *family, m *member, usual Kind) Kind {
 	stays := m.p.Stays
 	now := stays[len(stays)-1]
-	area := u.v.Household(now.Household).Area
+	hers := func(a area) bool { return slices.Contains(a.same, u.v.Household(now.Household).Area) }
 	// A later list of her own area tells where she has gone.
-	follows := now.From.Before(u.book.options.Date) == population.Yes && slices.Contains(u.areas[f.Area].same, area)
+	follows := now.From.Before(u.book.options.Date) == population.Yes && slices.ContainsFunc(u.areas, hers)
 	switch {
 	case slices.ContainsFunc(stays, func(s population.Stay) bool { return s.Household == f.id }),
 		now.In != population.CauseRegistered && u.book.options.Date.Before(now.From) == population.Yes:
@@ -132,7 +132,7 @@ func (u *unit) move(f *family, movers []*member, split bool, date population.Dat
 		}
 	}
 	var c command
-	if len(from.members) > 0 && !slices.Contains(from.members, from.head) {
+	if len(from.members) > 0 && slices.ContainsFunc(movers, func(m *member) bool { return m.id == from.head }) {
 		c.entries = append(c.entries, u.successor(id, date, it))
 	}
 	// A household that the file still has keeps its sheet for the members who are to join it.
@@ -186,6 +186,10 @@ func (u *unit) successor(id population.ID, date population.Date, it *Item) popul
 	}
 	if old := u.v.Person(h.head); old != nil {
 		it.Changes = append(it.Changes, Change{columnmap.ColHead, old.Name, next.Name})
+	}
+	for _, r := range e.Relations[1:] {
+		p := u.v.Person(r.Person)
+		it.Changes = append(it.Changes, Change{columnmap.ColRelation, p.Name + ": " + relationLabel(p.Relation), relationLabel(r.Relation)})
 	}
 	h.head, h.related = next.ID, true
 	return e

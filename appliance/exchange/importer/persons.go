@@ -83,6 +83,7 @@ func (u *unit) add(f *family, m *member, how Choice) {
 	reopens := m.p != nil && f.have == nil && !isPlanned(f.target)
 	switch {
 	case m.Relation == population.RelHead && reopens:
+		s.phase = phaseOpen
 	case m.Relation == population.RelHead && f.headed && f.have != nil: // a step makes her the head
 		m.Relation, s.phase = population.RelOther, phaseOpen
 	case m.Relation != population.RelOther && (!f.headed || m.Relation == population.RelHead):

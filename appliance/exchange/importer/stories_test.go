@@ -1,6 +1,7 @@
 package importer_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -94,6 +95,14 @@ func TestStories(t *testing.T) {
 			want: "0 |  | 4:similar 9:waiting"},
 		{name: "one head follows another", accept: []importer.Kind{importer.KindMove, importer.KindSplit}, want: "0 | move:2 accept, split:8 accept | ",
 			list: edited("Lê Văn An;Chủ hộ;Nam;02/03/1960;Có vợ;064060001234", "Tô Văn Minh;Chủ hộ;Nam;14/10/1957", "3;Tô Văn Minh;Chủ hộ;Nam;14/10/1957", "4;Lê Văn An;Chủ hộ;Nam;02/03/1960")},
+		{name: "new head while a member moves", accept: []importer.Kind{importer.KindHead, importer.KindMove}, want: "1 | head:2 accept, person:2 accept, move:6 accept | ",
+			list: "Làng Kép;1;1;Lê Văn Tổ;Chủ hộ;Nam;1938\n" + edited("An;Chủ hộ", "An;Con", "Bình;Vợ", "Bình;Con dâu", "Hùng;Con", "Hùng;Cháu", "1;Lê Thị Thúy;Con", "3;Lê Thị Thúy;Cháu")},
+		{name: "mother and daughter take over a household", accept: []importer.Kind{importer.KindMove}, want: "0 | move:3 accept, move:5 accept | ",
+			list: edited("1;Trần Thị Bình;Vợ", "2;Trần Thị Bình;Chủ hộ", "1;Lê Thị Thúy", "2;Lê Thị Thúy", "Giang;Chủ hộ", "Giang;Khác", "Hoa;Vợ", "Hoa;Khác")},
+		{name: "move into a household that returns", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindMove},
+			list: edited("3;Tô Văn Minh;Chủ hộ", "2;Tô Văn Minh;Bố"), want: "0 | return:6 accept, return:7 accept, move:8 accept | "},
+		{name: "number of a household that returns", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindPlace},
+			list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 | return:6 accept, return:7 accept | 8:number_taken"},
 		{name: "numbers swapped", list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 |  | 6:number_taken 8:number_taken"},
 		{name: "widow of a living man", list: edited("1963;Có chồng", "1963;Góa"), want: "0 | override:3 | 3:book_differs"},
 		{name: "child of a household that left", between: householdLeaves, list: firstList + daughter,
@@ -131,6 +140,11 @@ func TestStories(t *testing.T) {
 			}
 			if got := fmt.Sprintf("%d | %s | %s", res.Taken, items(res), strings.Join(left, " ")); got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
+			}
+			o := s.options()
+			o.Decisions = d
+			if _, err := importer.Run(t.Context(), s.list(storyHeader+test.list, date), o); !errors.Is(err, importer.ErrAlreadyImported) {
+				t.Errorf("the same list again: got %v, want %v", err, importer.ErrAlreadyImported)
 			}
 		})
 	}
