@@ -34,30 +34,37 @@ func (u *unit) planHead(f *family) {
 	}
 	it := u.item(kind, head.line, head.Name, head.person)
 	it.Changes = append(it.Changes, Change{columnmap.ColHead, old.Name, head.Name})
-	if it.Written() {
-		u.changeHead(f, it, phaseHeads)
-	}
+	u.changeHead(f, it, phaseHeads)
 }
 
-// changeHead plans the step that gives a known household the file's head and relations.
+// changeHead adds to it the relations that change with the file's head, and plans the step if it is written.
+// Members without a row keep their relation only if the new head is the old one's spouse.
 func (u *unit) changeHead(f *family, it *Item, when phase) {
 	house := u.house(f.id)
 	e := population.HeadChanged{Household: f.id, Head: f.members[0].id, Date: later(u.asOf(), u.lastChange(f.id))}
+	spouse := f.members[0].p != nil && f.members[0].p.Household() == f.id && f.members[0].p.Relation == population.RelSpouse
 	for _, id := range house.members {
-		if id == e.Head {
+		p, relation := u.v.Person(id), population.RelOther
+		if id == e.Head || p == nil {
 			continue
 		}
-		p, relation := u.v.Person(id), population.RelOther
-		if m := f.find(id); m != nil {
+		switch m := f.find(id); {
+		case m != nil && m.Relation != population.RelOther:
 			relation = m.Relation
+		case spouse && id == house.head:
+			relation = population.RelSpouse
+		case spouse && p.Household() == f.id:
+			relation = p.Relation
 		}
-		if p != nil && (relation != p.Relation || p.Household() != f.id) { // a move has made her relation other
+		if relation != p.Relation || p.Household() != f.id { // a move has made her relation other
 			e.Relations = append(e.Relations, population.MemberRelation{Person: id, Relation: relation})
 			it.Changes = append(it.Changes, Change{columnmap.ColRelation, p.Name + ": " + relationLabel(p.Relation), relationLabel(relation)})
 		}
 	}
-	house.head, house.related, f.headed = e.Head, true, true
-	u.carryOut(it, &step{phase: when, build: fixed(e)})
+	if it.Written() {
+		house.head, house.related, f.headed = e.Head, true, true
+		u.carryOut(it, &step{phase: when, build: fixed(e)})
+	}
 }
 
 func relationLabel(c population.Code) string { return codelist.Label(codelist.Relation, c, "vi") }

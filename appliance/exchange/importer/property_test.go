@@ -438,3 +438,17 @@ func TestChangedBookStopsImport(t *testing.T) {
 		t.Errorf("got %v, want ErrPlanChanged and no change", err)
 	}
 }
+
+func TestSpouseBecomesHead(t *testing.T) {
+	const rows = "1;Làng Kép;1;Lê Văn An;%s;Nam;02/03/1985;;;;\n1;Làng Kép;1;Trần Thị Bình;%s;Nữ;11/07/1988;;;;\n"
+	s := newestStation(t)
+	s.review(s.list(villageHeader+fmt.Sprintf(rows, "Chủ hộ", "Vợ")+"1;Làng Kép;1;Lê Thị Cúc;Con;Nữ;23/12/2015;;;;\n", day(1, 1)), nil)
+	s.review(s.list(villageHeader+fmt.Sprintf(rows, "Chồng", "Chủ hộ"), day(7, 1)), importer.Decisions{"head": importer.Accept})
+	got := make(map[string]string)
+	for _, p := range s.snapshot() {
+		got[p["name"]] = p["relation"]
+	}
+	if want := map[string]string{"Trần Thị Bình": "1", "Lê Văn An": "2", "Lê Thị Cúc": "3"}; !maps.Equal(got, want) {
+		t.Errorf("got the relations %v, want %v", got, want)
+	}
+}

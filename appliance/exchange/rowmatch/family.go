@@ -298,7 +298,7 @@ func (m *matching) judge(i int, at int32, home bool) (Verdict, int32) {
 		}
 	case !p.gone && e.day == agrees && (cut || unnamed || similar && !m.mayBeSiblings(i, at)), e.born == agrees && role && cut:
 		verdict = Sure
-	case e.spelling, e.day == agrees, (similar || unnamed) && (e.born != against || near && role):
+	case e.spelling, e.day == agrees, (similar || unnamed) && (e.born != against || near && (role || p.relation == population.RelOther)):
 		verdict = Likely
 	}
 	return verdict, int32(16 * score)
