@@ -43,7 +43,8 @@ func stamp(seq journal.Seq) uint64 { return uint64(seq) + 1 }
 func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) badger.Options {
 	o := badger.DefaultOptions(dir).
 		WithSyncWrites(false). // durability comes from the journal
-		WithMemTableSize(size.MemTable).WithNumMemtables(2).WithBaseTableSize(2 << 20).
+		WithMemTableSize(size.MemTable).WithNumMemtables(2).
+		WithBaseTableSize(512 << 10). // a compaction holds up to 18 builders, each several times this size
 		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(4).WithNumCompactors(2).
 		WithValueThreshold(1 << 20).WithValueLogFileSize(16 << 20).
 		WithBlockCacheSize(size.BlockCache).WithIndexCacheSize(size.IndexCache).
@@ -53,7 +54,7 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 		WithNumGoroutines(2).WithCompactL0OnClose(true).
 		WithEncryptionKey(key).WithEncryptionKeyRotationDuration(math.MaxInt64). // always use the key from ensureDataKey
 		WithLogger(badgerLog{log})
-	o.TableSizeMultiplier = 1 // a table's builder takes twice its size; with 2 that is 128 MiB at the lowest level
+	o.TableSizeMultiplier = 1 // a table's builder takes twice its size; with 2 that is 32 MiB at the lowest level
 	return o
 }
 

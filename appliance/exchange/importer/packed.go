@@ -5,9 +5,11 @@ import (
 	"encoding/gob"
 	"fmt"
 	"slices"
+
+	"github.com/klauspost/compress/s2"
 )
 
-// During Run the households are stored as encoded bytes, which the garbage collector does not
+// During Run the households are stored as compressed bytes, which the garbage collector does not
 // scan. Scanning every person of a large file repeatedly would take longer than the import
 // itself.
 
@@ -30,7 +32,7 @@ func (b *Book) pack() error {
 		if err := gob.NewEncoder(&to).Encode(list); err != nil {
 			return fmt.Errorf("encode households: %w", err)
 		}
-		b.packed = append(b.packed, bytes.Clone(to.Bytes()))
+		b.packed = append(b.packed, bytes.Clone(s2.Encode(nil, to.Bytes())))
 	}
 	b.Households = nil
 	return nil
@@ -38,7 +40,11 @@ func (b *Book) pack() error {
 
 func unpack(b []byte) []Household {
 	var list []packed
-	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(&list); err != nil {
+	b, err := s2.Decode(nil, b)
+	if err == nil {
+		err = gob.NewDecoder(bytes.NewReader(b)).Decode(&list)
+	}
+	if err != nil {
 		panic(fmt.Sprintf("importer: internal error: decode households: %v", err))
 	}
 	out := make([]Household, len(list))
