@@ -59,3 +59,20 @@ func limitMemory(lines int) (end func()) {
 		}
 	}
 }
+
+// writeRoom is the room in bytes that the register needs while a large file is written, most of it for
+// badger's compactions.
+const writeRoom = 84 << 20
+
+// tightenMemory lowers the limit that limitMemory set for a large file, once its rows are packed.
+func tightenMemory(lines int) {
+	gcState.Lock()
+	defer gcState.Unlock()
+	if lines <= large || gcState.running != 1 {
+		return
+	}
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), int64(m.HeapAlloc)+writeRoom))
+}

@@ -33,6 +33,8 @@ type Options struct {
 	Decisions  Decisions                           // may be nil
 	// Shown, if not nil, is the preview that the user saw. Run writes exactly that, or returns ErrPlanChanged.
 	Shown *Result
+	// Brief makes Run omit plain additions beyond the first few thousand from Result.Items, to save memory.
+	Brief bool
 }
 
 // Stages passed to Options.Progress.
@@ -59,9 +61,10 @@ type Result struct {
 	Confirmed  map[string]int // soft findings that the import confirmed, by rule
 	Resumed    bool           // an interrupted import was resumed
 
-	Items  []*Item         // the differences between the file and the register, by line
-	Places []Place         // indexed like Book.Areas
-	Former *FormerQuestion // nil if no places collide, or the question is answered
+	Items   []*Item         // the differences between the file and the register, by line
+	Omitted map[Kind]int    // written items that Options.Brief left out
+	Places  []Place         // indexed like Book.Areas
+	Former  *FormerQuestion // nil if no places collide, or the question is answered
 
 	basis   basis
 	sum     [sha256.Size]byte // of a preview; see digest
@@ -131,7 +134,7 @@ func newRun(b *Book, o Options) *run {
 		o.Progress = func(string, int, int) {}
 	}
 	b.open()
-	return &run{o: o, book: b, res: &Result{Lines: b.Count, Refused: slices.Clone(b.Refused), Confirmed: make(map[string]int)}}
+	return &run{o: o, book: b, res: &Result{Lines: b.Count, Refused: slices.Clone(b.Refused), Confirmed: make(map[string]int), Omitted: make(map[Kind]int)}}
 }
 
 // Run imports b into the register and leaves b.Households empty. After an error, calling Run
@@ -246,6 +249,7 @@ func (r *run) writeHouseholds(ctx context.Context) error {
 		if err := r.book.pack(); err != nil {
 			return err
 		}
+		tightenMemory(r.book.Count)
 	}
 	if !r.dry && r.empty {
 		if _, err := r.o.Store.Update(ctx, func(tx *store.Tx) error { next = tx.NextID(); return nil }); err != nil {

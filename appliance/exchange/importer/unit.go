@@ -76,7 +76,16 @@ func (u *unit) report() {
 	res.Taken, res.Known, res.Changed, res.Households = res.Taken+out.Taken, res.Known+out.Known, res.Changed+out.Changed, res.Households+out.Households
 	res.Health.add(out.Health)
 	res.Refused, res.Lost, res.Duplicates = append(res.Refused, out.Refused...), append(res.Lost, out.Lost...), append(res.Duplicates, out.Duplicates...)
-	res.Items = append(res.Items, slices.DeleteFunc(out.Items, func(it *Item) bool { return len(it.Changes) == 0 })...)
+	for _, it := range out.Items {
+		const brief = 5000
+		switch {
+		case len(it.Changes) == 0:
+		case u.o.Brief && !u.dry && len(res.Items) >= brief && it.Kind.Adds() && !it.Decided:
+			res.Omitted[it.Kind]++
+		default:
+			res.Items = append(res.Items, it)
+		}
+	}
 	for _, rule := range u.confirmed {
 		res.Confirmed[rule]++
 	}

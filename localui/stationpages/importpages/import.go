@@ -313,6 +313,7 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 		}
 		o.Shown = dated.result.Summary()
 	}
+	o.Brief = true
 	res, err := importer.Run(ctx, f.book, o)
 	if err != nil {
 		return err
@@ -336,6 +337,9 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 		}
 	}
 	done.Items.N = len(res.Items)
+	for _, n := range res.Omitted {
+		done.Items.N += n
+	}
 	return s.imports.finish(done, done.Open > 0)
 }
 

@@ -104,7 +104,7 @@ func (c *importCall) reportPlan(ctx context.Context, lines columnmap.Lines, res 
 			}
 			listed = listed[:min(len(listed), maxItems)]
 		}
-		c.report(ImportLine{Group: &groupLine{Kind: g.Kind, Text: g.Kind.Title(c.lang), Count: len(g.Items), Open: g.Open, Written: g.Written,
+		c.report(ImportLine{Group: &groupLine{Kind: g.Kind, Text: g.Kind.Title(c.lang), Count: len(g.Items) + res.Omitted[g.Kind], Open: g.Open, Written: g.Written + res.Omitted[g.Kind],
 			Listed: len(listed), Choices: g.Kind.Choices()}}, true)
 		for some := range slices.Chunk(listed, itemsPerLine) {
 			c.report(ImportLine{Items: itemLines(lines, some)}, true)
