@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
 	"tramxa/appliance/register"
 )
 
@@ -89,8 +90,8 @@ func linkOf(e population.Entry) (link population.SamePerson, ok bool) {
 }
 
 // mergeEntries returns the entries that copy details and redirect relatives for each merge in es. v
-// must already contain es.
-func mergeEntries(v *register.View, es []population.Entry) []population.Entry {
+// must already contain es. inferred is the result of inferredMothers before es.
+func mergeEntries(v *register.View, es []population.Entry, inferred []kin.DatedLink) []population.Entry {
 	var out []population.Entry
 	for _, e := range es {
 		link, ok := linkOf(e)
@@ -109,7 +110,57 @@ func mergeEntries(v *register.View, es []population.Entry) []population.Entry {
 		}
 		out = append(out, relinkFamily(v, keep, other, link.Date)...)
 	}
+	for _, l := range inferred {
+		child, mother := v.Person(canonicalID(v, l.Person)), canonicalID(v, l.Other)
+		merged := child.ID != l.Person || mother != l.Other
+		if merged && child.Active() && child.ID != mother && lacksMother(v, child, out) {
+			out = append(out, population.Normalize(population.InformationChanged{Person: child.ID,
+				Changed: []population.Field{population.FieldMother}, To: population.Facts{Mother: mother}, Date: l.Day}))
+		}
+	}
 	return out[:min(len(out), maxDerived)]
+}
+
+// inferredMothers returns the inferred links between the persons whom es merges and their mothers and
+// children, dated like the merge. They rest on the duplicate's household, so the merge has to state them.
+func inferredMothers(v *register.View, es []population.Entry) (links []kin.DatedLink) {
+	for _, e := range es {
+		link, ok := linkOf(e)
+		if !ok {
+			continue
+		}
+		for _, id := range []population.ID{link.Other, link.Canonical} {
+			p := v.Person(id)
+			if p == nil {
+				continue
+			}
+			if l := kin.Mother(v, p); l.Other != 0 {
+				links = append(links, kin.DatedLink{Link: l, Day: link.Date})
+			}
+			children, _ := kin.Children(v, p)
+			for _, child := range children {
+				links = append(links, kin.DatedLink{Link: kin.Link{Person: child, Other: id}, Day: link.Date})
+			}
+		}
+	}
+	return links
+}
+
+// lacksMother reports whether neither the register nor a pending entry says who p's mother is or may be,
+// or that she is not in the register.
+func lacksMother(v *register.View, p *population.Person, pending []population.Entry) bool {
+	states := func(e population.Entry) bool {
+		switch e := e.(type) {
+		case population.InformationChanged:
+			return e.Person == p.ID && slices.Contains(e.Changed, population.FieldMother)
+		case population.Birth:
+			return e.Child.ID == p.ID && e.MotherName != ""
+		}
+		return false
+	}
+	l := kin.Mother(v, p)
+	return p.Mother == 0 && l.Other == 0 && len(l.Candidates) == 0 && !slices.ContainsFunc(pending, states) &&
+		!slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID}), func(l population.LiveEntry) bool { return states(l.Entry) })
 }
 
 // maxDerived limits how many entries the registrar adds to a command that merges duplicates.

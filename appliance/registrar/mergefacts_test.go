@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 // The canonical record must gain the duplicate's facts and relatives, and an unmerge or
@@ -112,4 +113,53 @@ func TestMergeKeepsContraception(t *testing.T) {
 			t.Errorf("parted, the other has %+v", h)
 		}
 	})
+}
+
+// A merge must keep an inferred mother, whether the child or the mother is the duplicate, and even on the
+// day of the lists. An unmerge must restore the previous state.
+func TestMergeKeepsInferredMother(t *testing.T) {
+	const m, f = population.Male, population.Female
+	p := appliancetest.Member
+	for _, on := range []population.Date{day(2026, 1, 1), day(2026, 1, 20)} {
+		s := newStation(t).withOfficer()
+		open := func(number uint32, members ...population.Member) []population.ID {
+			return s.MustConfirm(2, "đã hỏi", population.HouseholdOpened{Type: population.KindFamily, Area: area1,
+				Number: population.HouseholdNumber{Number: number}, Date: day(2026, 1, 1), Members: members}).IDs[1:]
+		}
+		parents := open(1, p("Lê Văn Sơn", population.RelHead, m, day(1970, 3, 2), population.Married), p("Hồ Thị Bình", population.RelSpouse, f, day(1973, 8, 13), population.Married),
+			p("Lê Thị Mai", population.RelChild, f, day(2000, 6, 5), population.NeverMarried), p("Lê Văn Út", population.RelChild, m, day(2003, 6, 5), population.NeverMarried))
+		couple := open(2, p("Vũ Văn Bảo", population.RelHead, m, day(1998, 2, 14), population.Married), p("Lê Thị Mai", population.RelSpouse, f, day(2000, 6, 5), population.Married))
+		lodger := open(3, p("Tạ Văn Minh", population.RelHead, m, day(1990, 2, 14), population.NeverMarried), p("Hồ Thị Bình", population.RelOther, f, day(1973, 8, 13), population.Married))[1]
+		mother, bride := parents[1], couple[1]
+		check := func(when string, mother population.ID, want int) {
+			t.Helper()
+			s.View(func(v *register.View) {
+				if got := timeline.LivingChildren(v, mother).Total; got != want {
+					t.Errorf("merged on %v, %s: got %d living children, want %d", on, when, got, want)
+				}
+			})
+		}
+		record := func(e population.Entry) {
+			t.Helper()
+			if a := s.act(e); a.Status != registrar.StatusRecorded {
+				t.Fatalf("%v: got %+v, want it recorded", e.Kind(), a.Findings)
+			}
+		}
+		all := append(append([]population.ID{lodger}, parents...), couple...)
+		before := s.state(all...)
+		for _, pair := range [][3]population.ID{{bride, parents[2], mother}, {lodger, mother, lodger}} {
+			record(population.SamePerson{Canonical: pair[0], Other: pair[1], Date: on})
+			check("after the merge", pair[2], 2)
+			if got := s.person(bride).Mother; pair[0] == bride && got != mother {
+				t.Errorf("merged on %v: got the mother %v, want %v", on, got, mother)
+			}
+			record(population.SamePersonUndone{Canonical: pair[0], Other: pair[1], Date: on})
+			if after := s.state(all...); !same(before, after) {
+				t.Errorf("after the unmerge: got %+v, want %+v", after, before)
+			}
+		}
+		record(population.SamePerson{Canonical: bride, Other: parents[2], Date: on})
+		record(population.Death{Person: bride, Date: day(2026, 2, 1)})
+		check("after her death", mother, 1)
+	}
 }
