@@ -25,8 +25,8 @@ func CompletenessText(n eventlist.Counts) i18n.Text {
 
 // CompletenessCaveat must accompany CompletenessText.
 var CompletenessCaveat = i18n.Text{
-	Vi: "Tính trước khi ghi bổ sung. Nếu danh sách và sổ chép lẫn nhau, con số này cao hơn thực tế.",
-	En: "Counted before the missed events were added. If the list and the book copy each other, it is too high.",
+	Vi: "Tính trước khi ghi bổ sung, trừ dòng đã bỏ qua. Nếu danh sách và sổ chép lẫn nhau, con số này cao hơn thực tế.",
+	En: "Counted before the missed events were added, without dismissed rows. If the list and the book copy each other, it is too high.",
 }
 
 // LineText describes a row of a comparison, without its position.

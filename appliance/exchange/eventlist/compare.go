@@ -296,7 +296,8 @@ func (c *comparer) count(out *Comparison, k Kind) {
 	opening := c.v.Opening()
 	counts := func(d population.Date) bool { return c.o.Span.contains(d) && !opening.IsAfter(d) }
 	n := Counts{Kind: k}
-	for _, it := range out.Items {
+	for i := range out.Items {
+		it := &out.Items[i]
 		switch e := it.Event; {
 		case it.Kind != k:
 		case e != nil && !e.added:
@@ -306,6 +307,7 @@ func (c *comparer) count(out *Comparison, k Kind) {
 			}
 		case it.happened && counts(it.Date):
 			n.OnlyList++
+			it.Missed = true
 		case it.Group == Unclear && (counts(it.Date) || it.Date.IsZero()):
 			n.Unclear++
 		}

@@ -121,6 +121,7 @@ type Item struct {
 	Event       *Event           // the register's event, or nil
 	Listed      population.Facts // what the row says about the person of Event
 	Differences []Difference
+	Missed      bool // the row counts in Counts.OnlyList
 
 	happened bool // the event belongs to this commune, although the register may lack it
 }
@@ -154,6 +155,9 @@ type Counts struct {
 	OnlyList uint32 `json:"only_list"`
 	OnlyBook uint32 `json:"only_book"`
 	Unclear  uint32 `json:"unclear"` // rows that are in neither Both nor OnlyList
+
+	// Dismissed is the number of missing events that a user dismissed. They are not in OnlyList.
+	Dismissed uint32 `json:"dismissed,omitempty"`
 }
 
 // A Comparison is the result of Compare.

@@ -85,6 +85,7 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 	r := &Review{Forms: make(map[int]Form), Findings: make(map[int][]rules.Finding)}
 	var proposals []proposal
 	var onlyBook []eventlist.Line
+	dismissed := make(map[eventlist.Kind]uint32) // missed events
 	err := c.View(ctx, func(v *register.View) error {
 		if err := c.authorize(v); err != nil {
 			return err
@@ -104,13 +105,18 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 		var open []int
 		for i := range r.Items {
 			it := &r.Items[i]
+			// A child who is in the register without a birth was missed, whatever the user does with the row.
+			missed := it.Missed && it.Group != eventlist.Differs
 			switch {
 			case slices.Contains(q.Dismissed, i) && (it.Group == eventlist.Missing || it.Group == eventlist.Unclear || it.Group == eventlist.Differs):
 				it.Group, it.Reason = eventlist.Settled, eventlist.Dismissed
 			case it.Group == eventlist.Missing || it.Group == eventlist.Unclear:
-				if open = append(open, i); it.Clear() && r.wasDismissed(it) {
+				if open = append(open, i); (it.Clear() || it.Reason == eventlist.Unsure) && r.wasDismissed(it) {
 					it.Reason = eventlist.DismissedBefore
 				}
+			}
+			if missed && (it.Reason == eventlist.Dismissed || it.Reason == eventlist.DismissedBefore) {
+				dismissed[it.Kind]++
 			}
 		}
 		for _, rows := range r.commands(v, open) {
@@ -129,7 +135,7 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 			return nil, err
 		}
 	}
-	r.summarize(onlyBook)
+	r.summarize(onlyBook, dismissed)
 	return r, c.LogAccess(ctx)
 }
 
@@ -198,11 +204,17 @@ func (c Clerk) check(ctx context.Context, r *Review, p proposal) error {
 	return nil
 }
 
-// summarize completes the minutes.
-func (r *Review) summarize(onlyBook []eventlist.Line) {
+// summarize completes the minutes. Stored counts change only by the number of dismissed events.
+func (r *Review) summarize(onlyBook []eventlist.Line, dismissed map[eventlist.Kind]uint32) {
 	m := r.Minutes
 	if r.Stored != nil && r.Stored.Span == m.Span {
-		r.Counts = r.Stored.Counts
+		r.Counts = slices.Clone(r.Stored.Counts)
+	}
+	for i := range r.Counts {
+		n := &r.Counts[i]
+		missed := n.OnlyList + n.Dismissed
+		n.Dismissed = min(dismissed[n.Kind], missed)
+		n.OnlyList = missed - n.Dismissed
 	}
 	m.Counts, m.Rows = r.Counts, map[eventlist.Group]int{eventlist.OnlyBook: len(onlyBook)}
 	for i := range r.Items {

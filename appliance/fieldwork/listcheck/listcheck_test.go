@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/completeness"
 	"tramxa/appliance/synthetic/appliancetest"
 )
 
@@ -212,6 +213,35 @@ func TestDismissedRowIsNotAcceptedLater(t *testing.T) {
 	}
 	s.accept(file, 0)
 	s.expect(file, "missing dismissed_before")
+}
+
+func TestDismissedRowIsNotMissed(t *testing.T) {
+	s := newVillage(t, 6)
+	s.MustRecord(2, population.Death{Person: s.ids["Hồ Thị Bình"], Date: day(2026, 1, 20)})
+	const file = deaths + "Hồ Thị Bình,13/08/1948,20/01/2026,\nNgô Văn Khang,14/07/1998,15/03/2026,\nLý Thị Nga,15/03/1992,15/03/2026,\nPhạm Thị Giang,,15/03/2026,\n"
+	check := func(when string, missed uint32, dismissed ...int) {
+		t.Helper()
+		q := s.request(file)
+		q.Dismissed = dismissed
+		r, _, err := s.Accept(t.Context(), q, []int{1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := eventlist.Counts{Kind: eventlist.Death, Both: 1, OnlyList: missed, Dismissed: 3 - missed}
+		if got := r.Stored.Counts; len(got) != 1 || got[0] != want {
+			t.Errorf("%s: got %+v in the minutes, want %+v", when, got, want)
+		}
+		s.Station.View(func(v *register.View) {
+			if got := completeness.Comparisons(v); len(got) != 1 || got[0].Both != 1 || got[0].OnlyList != missed {
+				t.Errorf("%s: got %+v for the quality page, want 1 common and %d missed events", when, got, missed)
+			}
+		})
+	}
+	check("dismissed at once", 2, 2)
+	check("dismissed after the minutes", 1, 2, 3)
+	check("the same list again", 1)
+	s.MustRecord(2, population.Death{Person: s.ids["Lý Thị Nga"], Date: day(2026, 3, 15)})
+	check("recorded after all", 2)
 }
 
 func TestTwinsAreTwoBirthsInEitherOrder(t *testing.T) {
