@@ -47,3 +47,44 @@ func TestCandidatesByPaperNumbers(t *testing.T) {
 		t.Errorf("got the doubts %+v, want one that offers Nguyễn Trinh", res.Doubts)
 	}
 }
+
+// TestReasonForNamesake checks that a doubt calls a person different only if she is.
+func TestReasonForNamesake(t *testing.T) {
+	const heading = "Thôn;Địa bàn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh\n"
+	const parents = "Làng Kép;1;1;Lê Văn Sơn;Chủ hộ;Nam;02/03/1970\nLàng Kép;1;1;Hồ Thị Bình;Vợ;Nữ;13/08/1972\n"
+	for _, tt := range []struct {
+		before, name string
+		want         importer.Reason
+	}{
+		{"", "Lê Thị Mai", importer.NamesakeAdded},
+		{parents, "Lê Thị Mai", importer.NamesakeTaken},
+		{parents, "Lê Thị Mài", importer.Similar},
+	} {
+		s := newestStation(t)
+		s.take(heading + parents + "Làng Kép;1;1;Lê Thị Mai;Con;Nữ;05/06/2000\n")
+		file := heading + tt.before + "Làng Ốp;2;7;Vũ Văn Bảo;Chủ hộ;Nam;14/02/1998\nLàng Ốp;2;7;" + tt.name + ";Vợ;Nữ;05/06/2000\n"
+		res, err := importer.Preview(t.Context(), s.assemble(file), s.options())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(res.Doubts) != 1 || res.Doubts[0].Reason != tt.want {
+			t.Errorf("%s: got the doubts %+v, want one with the reason %s", file, res.Doubts, tt.want)
+		}
+	}
+}
+
+// TestBrideInTwoFilesKeepsHerMother moves a bride to her husband on the day of her parents' list.
+func TestBrideInTwoFilesKeepsHerMother(t *testing.T) {
+	const heading = "Thôn;Địa bàn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;Số CCCD\n"
+	s := newestStation(t)
+	s.take(heading + "Làng Kép;1;1;Lê Văn Sơn;Chủ hộ;Nam;02/03/1970\nLàng Kép;1;1;Hồ Thị Bình;Vợ;Nữ;13/08/1973;064173000456\nLàng Kép;1;1;Lê Thị Mai;Con;Nữ;05/06/2000;064300000123\n")
+	o := s.options()
+	o.Decisions = importer.Decisions{string(importer.KindTwice): importer.Accept}
+	s.run(s.assemble(heading+"Làng Ốp;1;1;Vũ Văn Bảo;Chủ hộ;Nam;14/02/1998\nLàng Ốp;1;1;Lê Thị Mai;Vợ;Nữ;05/06/2000;064300000123\n", columnmap.AskFormer, "Trà Vi"), o)
+	s.View(func(v *register.View) {
+		bride, mother := v.Person(v.ByPersonalNumber("064300000123")[0]), v.ByPersonalNumber("064173000456")[0]
+		if got := v.WithKin(bride).Mother; got != mother || len(bride.Stays) != 2 {
+			t.Errorf("got the mother %v and %d stays, want %v and 2", got, len(bride.Stays), mother)
+		}
+	})
+}

@@ -20,7 +20,7 @@ const (
 // number or name, SkipRow, or NewRow.
 type UncertainMatch struct {
 	Line       int
-	Reason     Reason // NoMatch, Ambiguous, Similar, Chosen or Skipped
+	Reason     Reason // NoMatch, Ambiguous, Similar, one of the Namesake reasons, Chosen or Skipped
 	Chosen     string // Ref of the matched person, NewRow, or "" if the row is not imported
 	MayAdd     bool   // NewRow is a valid answer
 	Candidates []Candidate

@@ -147,16 +147,34 @@ func (r *run) matchMembers(ctx context.Context, v *register.View, d *rowmatch.Di
 	}
 	rows := make([]row, 0, n)
 	for _, h := range r.book.Households {
-		for _, line := range h.Lines {
-			rows = append(rows, r.settle(v, d, line, found[len(rows)], answers[line]))
+		for k, line := range h.Lines {
+			m := found[len(rows)]
+			rows = append(rows, r.settle(v, d, line, m, answers[line], func() bool { return r.hasNamesake(v, &h, k, m) }))
 		}
 	}
 	r.rows = rows
 	return nil
 }
 
+// hasNamesake reports whether m, the match of member k of h, offers a person with exactly her name and
+// birthday in another household.
+func (r *run) hasNamesake(v *register.View, h *Household, k int, m rowmatch.Result) bool {
+	listed, hamlet := &h.Members[k], r.book.Areas[h.Area].Hamlet
+	return listed.Born.Exact() && slices.ContainsFunc(withFirst(m.Candidates, m.Person), func(id population.ID) bool {
+		c := r.candidate(v, id)
+		return c.Born == listed.Born && population.StrictNameKey(c.Name) == population.StrictNameKey(listed.Name) &&
+			(len(h.Members) > 1 || c.Number != h.Number || !sameName(c.Hamlet, hamlet))
+	})
+}
+
 // settle combines the match of a household's row with the user's answer, and lists what is uncertain.
-func (r *run) settle(v *register.View, d *rowmatch.Directory, line int, m rowmatch.Result, answer string) row {
+func (r *run) settle(v *register.View, d *rowmatch.Directory, line int, m rowmatch.Result, answer string, hasNamesake func() bool) row {
+	similarOr := func(namesake Reason) Reason {
+		if hasNamesake() {
+			return namesake
+		}
+		return Similar
+	}
 	doubt := UncertainMatch{Line: line, Reason: Chosen, MayAdd: true}
 	if answer == "" && m.Verdict == rowmatch.Ambiguous && !slices.ContainsFunc(m.Candidates, func(id population.ID) bool { return !r.wrote(v, v.Person(id)) }) {
 		m.Verdict = rowmatch.None // as it would have been without the interruption
@@ -167,13 +185,13 @@ func (r *run) settle(v *register.View, d *rowmatch.Directory, line int, m rowmat
 			return row{state: rowNew}
 		}
 		if doubt.Chosen = NewRow; answer == "" {
-			doubt.Reason = Similar
+			doubt.Reason = similarOr(NamesakeAdded)
 			r.res.Duplicates = append(r.res.Duplicates, Duplicate{Line: line, Other: m.Candidates[0]})
 		}
 		r.doubt(v, doubt, 0, withFirst(m.Candidates, m.Person))
 		return row{state: rowNew}
 	case answer == SkipRow, m.Verdict != rowmatch.Sure:
-		doubt.Reason = [...]Reason{rowmatch.None: NoMatch, rowmatch.Ambiguous: Ambiguous, rowmatch.Likely: Similar, rowmatch.Sure: ""}[m.Verdict]
+		doubt.Reason = [...]Reason{rowmatch.None: NoMatch, rowmatch.Ambiguous: Ambiguous, rowmatch.Likely: similarOr(NamesakeHeld), rowmatch.Sure: ""}[m.Verdict]
 		state := rowHeld
 		if answer == SkipRow {
 			doubt.Reason, state = Skipped, rowSkipped
@@ -184,7 +202,7 @@ func (r *run) settle(v *register.View, d *rowmatch.Directory, line int, m rowmat
 	case answer != "":
 		r.doubt(v, doubt, m.Person, nil)
 	case m.Alone:
-		doubt.Reason = Similar
+		doubt.Reason = similarOr(NamesakeTaken)
 		r.doubt(v, doubt, m.Person, nil)
 	}
 	out := row{m.Person, m.Record, rowKnown, m.Alone}

@@ -132,6 +132,13 @@ func (u *unit) move(f *family, movers []*member, split bool, date population.Dat
 		}
 	}
 	var c command
+	for _, m := range movers {
+		if mother := u.motherLeftBehind(f, m, date); mother != nil && slices.Contains(from.members, mother.ID) {
+			c.entries = append(c.entries, population.InformationChanged{Person: m.id, Changed: []population.Field{population.FieldMother},
+				To: population.Facts{Mother: mother.ID}, Date: date})
+			m.item.Changes = append(m.item.Changes, Change{Column: columnmap.ColMother, New: mother.Name})
+		}
+	}
 	if len(from.members) > 0 && slices.ContainsFunc(movers, func(m *member) bool { return m.id == from.head }) {
 		c.entries = append(c.entries, u.successor(id, date, it))
 	}
@@ -161,6 +168,17 @@ func (u *unit) move(f *family, movers []*member, split bool, date population.Dat
 				u.drop(DroppedValue{Line: m.line, Column: columnmap.ColNumber, Written: f.Number.String(), Reason: RuleRefused, Finding: found.Rule})
 			}
 		}})
+}
+
+// motherLeftBehind returns the inferred mother of a child of the head, such as a bride who is in two
+// files, if a move on date would end the link. Package kin infers links from the members at the end of a day.
+func (u *unit) motherLeftBehind(f *family, m *member, date population.Date) *population.Person {
+	named := f.named(m.index).Kin
+	if m.p.Mother != 0 || m.p.Relation != population.RelChild || m.Relation == population.RelChild ||
+		m.p.Stays[len(m.p.Stays)-1].From != date || named != nil && named.Mother.Name != "" {
+		return nil
+	}
+	return u.v.Person(u.v.WithKin(m.p).Mother)
 }
 
 // successor returns the entry that gives a household a new head before its head leaves:

@@ -36,6 +36,9 @@ const (
 	NoMatch       Reason = "no_match"
 	Ambiguous     Reason = "ambiguous"
 	Similar       Reason = "similar"
+	NamesakeAdded Reason = "namesake_added"
+	NamesakeHeld  Reason = "namesake_held"
+	NamesakeTaken Reason = "namesake_taken"
 	Chosen        Reason = "chosen"
 	Skipped       Reason = "skipped"
 	NeedsUpdate   Reason = "needs_update"
@@ -66,7 +69,7 @@ type Refusal struct {
 
 // Held reports whether the row waits for a decision, or was left out by one.
 func (r Refusal) Held() bool {
-	return slices.Contains([]Reason{NewBirth, Waiting, Rejected, Similar, Ambiguous, Skipped}, r.Reason)
+	return slices.Contains([]Reason{NewBirth, Waiting, Rejected, Similar, NamesakeHeld, Ambiguous, Skipped}, r.Reason)
 }
 
 //go:embed reasons.json
