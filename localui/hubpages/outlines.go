@@ -135,7 +135,7 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 	}
 	if len(done.ByName) > 0 && !confirmed {
 		b.Matches, b.Upload, b.Missing = done.ByName, h.pendingOutlines.put(files), ""
-		if done.Outlines == 0 {
+		if done.Outlines == 0 && h.nation == nil { // the nation counts provinces, but may have stored communes
 			return nil
 		}
 	}
