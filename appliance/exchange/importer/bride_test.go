@@ -73,18 +73,31 @@ func TestReasonForNamesake(t *testing.T) {
 	}
 }
 
-// TestBrideInTwoFilesKeepsHerMother moves a bride to her husband on the day of her parents' list.
+// TestBrideInTwoFilesKeepsHerMother imports the lists of a bride's parents and of her husband on one day,
+// in either order. She ends up with her husband.
 func TestBrideInTwoFilesKeepsHerMother(t *testing.T) {
-	const heading = "Thôn;Địa bàn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;Số CCCD\n"
-	s := newestStation(t)
-	s.take(heading + "Làng Kép;1;1;Lê Văn Sơn;Chủ hộ;Nam;02/03/1970\nLàng Kép;1;1;Hồ Thị Bình;Vợ;Nữ;13/08/1973;064173000456\nLàng Kép;1;1;Lê Thị Mai;Con;Nữ;05/06/2000;064300000123\n")
-	o := s.options()
-	o.Decisions = importer.Decisions{string(importer.KindTwice): importer.Accept}
-	s.run(s.assemble(heading+"Làng Ốp;1;1;Vũ Văn Bảo;Chủ hộ;Nam;14/02/1998\nLàng Ốp;1;1;Lê Thị Mai;Vợ;Nữ;05/06/2000;064300000123\n", columnmap.AskFormer, "Trà Vi"), o)
-	s.View(func(v *register.View) {
-		bride, mother := v.Person(v.ByPersonalNumber("064300000123")[0]), v.ByPersonalNumber("064173000456")[0]
-		if got := v.WithKin(bride).Mother; got != mother || len(bride.Stays) != 2 {
-			t.Errorf("got the mother %v and %d stays, want %v and 2", got, len(bride.Stays), mother)
-		}
-	})
+	const (
+		heading = "Thôn;Địa bàn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;Số CCCD\n"
+		parents = "Làng Kép;1;1;Lê Văn Sơn;Chủ hộ;Nam;02/03/1970\nLàng Kép;1;1;Hồ Thị Bình;Vợ;Nữ;13/08/1973;064173000456\nLàng Kép;1;1;Lê Thị Mai;Con;Nữ;05/06/2000;064300000123\n"
+		husband = "Làng Ốp;1;1;Vũ Văn Bảo;Chủ hộ;Nam;14/02/1998\nLàng Ốp;1;1;Lê Thị Mai;Vợ;Nữ;05/06/2000;064300000123\n"
+	)
+	for _, tt := range []struct {
+		first, second string
+		decisions     importer.Decisions
+	}{
+		{parents, husband, importer.Decisions{string(importer.KindTwice): importer.Accept}},
+		{husband, parents, importer.Decisions{string(importer.KindTwice): importer.Reject}},
+	} {
+		s := newestStation(t)
+		s.take(heading + tt.first)
+		o := s.options()
+		o.Decisions = tt.decisions
+		s.run(s.assemble(heading+tt.second, columnmap.AskFormer, "Trà Vi"), o)
+		s.View(func(v *register.View) {
+			bride, mother := v.Person(v.ByPersonalNumber("064300000123")[0]), v.ByPersonalNumber("064173000456")[0]
+			if got := v.WithKin(bride).Mother; got != mother || bride.Relation != population.RelSpouse {
+				t.Errorf("%v: got the mother %v and the relation %d, want %v and a wife", tt.decisions, got, bride.Relation, mother)
+			}
+		})
+	}
 }

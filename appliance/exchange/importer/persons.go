@@ -148,6 +148,20 @@ func (u *unit) add(f *family, m *member, how Choice) {
 	u.carryOut(m.item, s)
 }
 
+// motherInOtherFile returns the mother that f implies for a child of its head who is in two files and, by
+// the user's decision, stays in her other household. It returns 0 if the register has her mother.
+func (u *unit) motherInOtherFile(f *family, m *member) population.ID {
+	if m.item == nil || m.item.Kind != KindTwice || !m.item.Decided || m.item.Written() ||
+		m.Relation != population.RelChild || m.p.Relation == population.RelChild ||
+		u.v.WithKin(m.p).Mother != 0 || setByHand(u.v, m.id, population.FieldMother) {
+		return 0
+	}
+	if mother := f.find(f.kin()[m.index].Mother); mother != nil && mother.placed {
+		return mother.id
+	}
+	return 0
+}
+
 // planLinks links a known person to the mother and the spouse that her row names.
 func (u *unit) planLinks(f *family, m *member) {
 	l := u.links[m.line]
@@ -162,6 +176,7 @@ func (u *unit) planLinks(f *family, m *member) {
 		l.mother = cmp.Or(l.mother, added(f.kin()[m.index].Mother, m.p.Mother, k.Mother, population.FieldMother))
 		l.spouse = cmp.Or(l.spouse, added(f.kin()[m.index].Spouse, m.p.Spouse, k.Spouse, population.FieldSpouse))
 	}
+	l.mother = cmp.Or(l.mother, u.motherInOtherFile(f, m))
 	if u.wedded[m.id] || u.wedded[l.spouse] || !m.placed {
 		l.spouse = 0
 	}
