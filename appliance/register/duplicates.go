@@ -18,9 +18,9 @@ type duplicateIndex struct {
 
 // A DuplicateCache shares the index of merged duplicates between the views of one register. The zero value is ready to use.
 type DuplicateCache struct {
-	mu    sync.Mutex
-	seq   uint64 // the committed record at which index is valid
-	index *duplicateIndex
+	mu         sync.Mutex
+	since, seq uint64 // the first and last committed record at which index is valid
+	index      *duplicateIndex
 }
 
 // duplicates is one view's reference to the index of merged duplicates.
@@ -62,6 +62,9 @@ func (v *View) refreshDuplicates() {
 	if c := d.shared; c != nil && d.index == nil {
 		c.mu.Lock()
 		d.seq, d.index = c.seq, c.index
+		if c.since <= d.committed { // a view that began before the last update need not scan
+			d.seq = min(d.seq, d.committed)
+		}
 		c.mu.Unlock()
 	}
 	if d.index == nil || !v.sameLinks(d.seq, newest) {
@@ -72,6 +75,9 @@ func (v *View) refreshDuplicates() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if (c.index == nil || c.seq < d.committed) && v.sameLinks(d.committed, newest) {
+			if c.index != d.index {
+				c.since = d.committed
+			}
 			c.seq, c.index = d.committed, d.index
 		}
 	}

@@ -1,11 +1,11 @@
 package importer
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 )
 
 // A family is a household of the file while its unit is planned and written.
@@ -138,8 +138,8 @@ func describePlace(area uint32, hamlet string, n population.HouseholdNumber) str
 
 // placeOf describes where a household of the register is.
 func (u *unit) placeOf(h *population.Household) string {
-	a := cmp.Or(u.v.Area(h.Area), new(population.Area))
-	return describePlace(a.Number, a.Hamlet, h.Number)
+	a := u.lands.Area(h.Area, territory.Now)
+	return describePlace(a.Number, a.HamletName, h.Number)
 }
 
 // newPlace describes where the file puts a new or renumbered household.

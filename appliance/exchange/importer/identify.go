@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/rowmatch"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
@@ -22,6 +23,7 @@ type plan struct {
 	rows       []row  // the members of all households, in order
 	homes      []home // indexed like Book.Households
 	areas      []area // indexed like Book.Areas
+	lands      *territory.Map
 	origins    []population.AreaOriginSet
 	links      map[int]link // by line, for known persons
 	patients   map[population.ID]*patient
@@ -79,7 +81,7 @@ type markedRow struct {
 // match makes the run's plan.
 func (r *run) match(ctx context.Context, v *register.View) error {
 	o := r.book.options
-	r.opening = v.Opening()
+	r.opening, r.lands = v.Opening(), v.Territory()
 	r.opened = cmp.Or(r.opening.Date, o.Date.First(), population.PeriodOf(o.Today).First())
 	d, err := rowmatch.ReadDirectory(v)
 	if err != nil {

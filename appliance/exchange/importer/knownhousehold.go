@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/population"
-	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/rules"
 )
 
@@ -19,8 +18,11 @@ func (u *unit) planHead(f *family) {
 		f.headed = !f.headGone
 		return
 	}
+	if f.headed = head.person == f.have.Head; f.headed {
+		return
+	}
 	old := u.v.Person(f.have.Head)
-	if f.headed = old != nil && head.person == timeline.CanonicalID(u.v, old.ID); f.headed || old == nil || !head.placed && !head.returns() && (head.state != rowNew || head.item != nil) {
+	if old == nil || !head.placed && !head.returns() && (head.state != rowNew || head.item != nil) {
 		return
 	}
 	kind := KindHead
