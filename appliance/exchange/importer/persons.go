@@ -27,6 +27,7 @@ func (u *unit) planPersons(f *family) {
 			u.taken(f, m)
 		case rowMerged:
 			u.out.Known++
+			u.reportMerged(m)
 		}
 	}
 	for _, m := range f.members {

@@ -452,3 +452,16 @@ func TestSpouseBecomesHead(t *testing.T) {
 		t.Errorf("got the relations %v, want %v", got, want)
 	}
 }
+
+func TestValueOfMergedRecordIsReported(t *testing.T) {
+	const text = villageHeader + "1;Làng Kép;1;Lê Thị Cúc;Chủ hộ;Nữ;23/12/1995;;;;\n1;Làng Kép;2;Lê Văn An;Chủ hộ;Nam;02/03/1965;;;;\n1;Làng Kép;2;Lê Cúc;Con;Nữ;23/12/1995;%s;;;\n"
+	s := newestStation(t)
+	s.review(s.list(fmt.Sprintf(text, ""), day(1, 1)), nil)
+	if _, err := s.App.Registrar().Merge(t.Context(), 2, noKey, s.resident("Lê Thị Cúc").ID, s.resident("Lê Cúc").ID, "trùng"); err != nil {
+		t.Fatal(err)
+	}
+	res := s.review(s.list(fmt.Sprintf(text, "064195004321"), day(7, 1)), nil)
+	if got, want := told(res.Refused, res.Lost), "4 -id_number merged_record"; got != want || s.members() != 2 {
+		t.Errorf("got %q and %d persons, want %q and 2", got, s.members(), want)
+	}
+}

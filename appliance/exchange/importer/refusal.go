@@ -55,6 +55,7 @@ const (
 	NewBirth      Reason = "birth"
 	Waiting       Reason = "waiting"
 	Rejected      Reason = "rejected"
+	MergedRecord  Reason = "merged_record"
 	AlreadyIn     Reason = "already_in" // for the whole file; see ErrAlreadyImported
 )
 

@@ -198,3 +198,19 @@ func (u *unit) planMarriage(f *family, m *member, it *Item) {
 	}
 	u.carryOut(it, &step{phase: phaseEvents, build: fixed(e)})
 }
+
+// reportMerged lists the new values in the row of a merged record. The register keeps the person under
+// another record, whose own row may be in another file.
+func (u *unit) reportMerged(m *member) {
+	record := u.v.Person(m.record)
+	if record == nil {
+		return
+	}
+	changed := rowmatch.Compare(record.Facts, m.Facts)
+	for _, d := range rowmatch.Compare(m.p.Facts, m.Facts) {
+		if slices.ContainsFunc(changed, func(c rowmatch.Difference) bool { return c.Field == d.Field }) {
+			f := fieldOf(d.Field)
+			u.drop(DroppedValue{Line: m.line, Column: f.column, Written: f.text(&m.Member), Reason: MergedRecord})
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package rowmatch
+
+import (
+	"slices"
+	"testing"
+
+	"tramxa/appliance/population"
+)
+
+func TestCompare(t *testing.T) {
+	type facts = population.Facts
+	name := func(s string) facts { return facts{Name: s} }
+	born := func(year uint16, month, day uint8) facts {
+		return facts{Born: population.Date{Year: year, Month: month, Day: day}}
+	}
+	for _, test := range []struct {
+		book, list facts
+		want       []Difference
+	}{
+		{name("Lê Thị Hòa"), name("LÊ THỊ HOÀ"), nil},
+		{name("Lê Thị Hòa"), name("Le Thi Hoa"), nil},
+		{name("Lê Thị Hòa"), name("Gái"), nil},
+		{name("Le Thi Hoa"), name("Lê Thị Hòa"), []Difference{{population.FieldName, Refined, false}}},
+		{name("Lê Thị Hòa"), name("Lê Thị Hoa"), []Difference{{population.FieldName, Replaced, false}}},
+		{name("Lê Thị Hòa"), name("Lê Hòa"), []Difference{{population.FieldName, Replaced, true}}},
+		{born(1985, 3, 2), born(1985, 0, 0), nil},
+		{born(1985, 3, 2), born(1985, 1, 1), nil},
+		{born(1985, 3, 2), facts{}, nil},
+		{facts{}, born(1985, 0, 0), []Difference{{population.FieldBorn, Filled, false}}},
+		{born(1985, 0, 0), born(1985, 3, 2), []Difference{{population.FieldBorn, Refined, false}}},
+		{born(1985, 3, 2), born(1986, 0, 0), []Difference{{population.FieldBorn, Replaced, true}}},
+		{facts{Number: "064085000123"}, facts{Number: "230123456"}, nil},
+		{facts{Number: "230123456"}, facts{Number: "064085000123"}, []Difference{{population.FieldNumber, Refined, false}}},
+		{facts{Insurance: "DT2646421234567"}, facts{Insurance: "6421234567"}, nil},
+		{facts{Ethnicity: 10}, facts{Ethnicity: 99}, nil},
+		{facts{Residence: population.ResLongTerm}, facts{Residence: population.ResTemporary}, nil},
+	} {
+		if got := Compare(test.book, test.list); !slices.Equal(got, test.want) {
+			t.Errorf("Compare(%+v, %+v): got %v, want %v", test.book, test.list, got, test.want)
+		}
+	}
+}
+
+func TestSameHamlet(t *testing.T) {
+	for _, test := range []struct {
+		a, b string
+		want bool
+	}{
+		{"Thôn Hòa Bình", "thôn  Hoà Bình", true},
+		{"Thôn Hòa Bình", "HOA BINH", true},
+		{"Tổ dân phố 01", "TDP 1", true},
+		{"Thôn Đông", "Thôn Đồng", false},
+		{"Thôn 1", "Xóm 1", false},
+	} {
+		if got := ParseHamlet(test.a).Same(ParseHamlet(test.b)); got != test.want {
+			t.Errorf("%q and %q: got %v, want %v", test.a, test.b, got, test.want)
+		}
+	}
+}
