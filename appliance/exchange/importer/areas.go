@@ -88,6 +88,11 @@ func (r *run) findAreas(v *register.View, d *rowmatch.Directory) {
 			a.id, a.own = id, true
 		} else {
 			a.id = e.elected(s)
+			// The user's word outweighs a few families that are in both communes' files.
+			mine, theirs := cmp.Or(e.Former, former), cmp.Or(s.area(a.id).Former, ofBook)
+			if mine != "" && theirs != "" && !sameName(mine, theirs) && 2*e.known <= e.Households {
+				a.id = 0
+			}
 		}
 		if a.id != 0 {
 			recognized++
@@ -172,7 +177,7 @@ func (r *run) weighAreas(v *register.View, d *rowmatch.Directory, s survey, form
 		}
 		found := r.overlaps(d, i)
 		at := slices.IndexFunc(found, func(o overlapping) bool {
-			return o.matches() || o.Number == h.Number && slices.Contains(e.named, o.Area)
+			return o.matches() || o.Number == h.Number && slices.Contains(e.named, o.Area) && o.matchesInPlace()
 		})
 		switch {
 		case at >= 0:
@@ -185,13 +190,14 @@ func (r *run) weighAreas(v *register.View, d *rowmatch.Directory, s survey, form
 	return list
 }
 
-// isNewFamily reports whether the register lacks more than half of the members of household i of the file.
+// isNewFamily reports whether the register lacks more than half of the members of household i of the file,
+// or half of them and the head.
 func (r *run) isNewFamily(i int) bool {
 	known := 0
 	for _, row := range r.rowsOf(i) {
 		known += count(row.record != 0)
 	}
-	return 2*known < r.homes[i].size
+	return 2*known < r.homes[i].size || 2*known == r.homes[i].size && r.rowsOf(i)[0].record == 0
 }
 
 // adds reports whether household i of the file has a new person and is not rejected.

@@ -58,6 +58,9 @@ func (o overlapping) matches() bool {
 	return most || o.sameHead && (o.shared >= 2 && (2*o.shared >= o.listed || 2*o.shared > o.size) || o.size == 1 && o.listed == 2)
 }
 
+// matchesInPlace reports whether o is the file's household, given that both have one area and number.
+func (o overlapping) matchesInPlace() bool { return o.sameHead || 2*o.shared > min(o.listed, o.size) }
+
 // findHomes gives each household of the register to at most one of the file, and joins into units the
 // households between which persons may move.
 func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
@@ -74,7 +77,7 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 		}
 		list := r.overlaps(d, i)
 		for _, o := range list {
-			if placed := at(o.Household); o.matches() || placed && (o.sameHead || 2*o.shared > min(o.listed, o.size)) {
+			if placed := at(o.Household); o.matches() || placed && o.matchesInPlace() {
 				rank := min(o.shared, 1<<10)<<11 | min(o.current, 1<<10)
 				for bit, set := range []bool{placed, o.sameHead, !o.Closed} {
 					if set {

@@ -21,7 +21,7 @@ func (u *unit) planPersons(f *family) {
 			if m.returns() && f.target != 0 {
 				u.add(f, m, AsArrival)
 			} else {
-				u.refuse(m, Refusal{Reason: LeftBook})
+				u.refuse(m, Refusal{Reason: LeftBook, dead: m.p != nil && m.p.Dead})
 			}
 		case rowWritten:
 			u.taken(f, m)

@@ -465,3 +465,19 @@ func TestValueOfMergedRecordIsReported(t *testing.T) {
 		t.Errorf("got %q and %d persons, want %q and 2", got, s.members(), want)
 	}
 }
+
+// TestBrideDoesNotJoinAreas has a bride under one area and household number in two communes' files.
+func TestBrideDoesNotJoinAreas(t *testing.T) {
+	const bride = "1;Thôn 1;1;Nguyễn Thị Hoa;%s;Nữ;14/02/2001;068301000104;;;\n"
+	first := villageHeader + "1;Thôn 1;1;Nguyễn Văn Bình;Chủ hộ;Nam;12/03/1970;;;;\n1;Thôn 1;1;Lê Thị Cúc;Vợ;Nữ;05/06/1978;;;;\n" + fmt.Sprintf(bride, "Con") +
+		"1;Thôn 1;2;Trần Văn Giang;Chủ hộ;Nam;01/09/1988;;;;\n"
+	second := villageHeader + "1;Thôn 1;1;Phan Văn Chiến;Chủ hộ;Nam;10/10/1997;;;;\n" + fmt.Sprintf(bride, "Vợ") + "1;Thôn 1;2;Võ Văn Đạt;Chủ hộ;Nam;06/06/1940;;;;\n"
+	for want, answers := range map[string][]string{"Thôn 1 (2)": nil, "Thôn 1 (Phú Sơn)": {columnmap.AskFormer, "Phú Sơn", columnmap.AskFormerBook, "Tân Lập"}} {
+		s := newestStation(t)
+		s.review(s.list(first, day(1, 1)), nil)
+		res := s.review(s.list(second, day(1, 1), answers...), nil)
+		if p := res.Places[0]; p.Name != want || p.To != 2 || res.Taken != 2 {
+			t.Errorf("got %d persons in %+v, want 2 in area 2 of %s", res.Taken, p, want)
+		}
+	}
+}

@@ -66,6 +66,7 @@ type Refusal struct {
 	Reason  Reason           //
 	Finding *rules.Finding   // set for RuleRefused
 	Person  population.ID    // set for StillInBook
+	dead    bool             // for LeftBook
 }
 
 // Held reports whether the row waits for a decision, or was left out by one.
@@ -88,6 +89,9 @@ var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
 func (r Refusal) Text(lang string) string {
 	if r.Finding != nil {
 		return rules.FindingText(*r.Finding, lang)
+	}
+	if r.dead {
+		return ReasonText("dead_in_book", lang)
 	}
 	return ReasonText(r.Reason, lang)
 }
