@@ -155,7 +155,7 @@ func meaning(header string) Column {
 			return c
 		}
 	}
-	if c := healthMeaning(words); c != "" && !hasPhrase(words, "ho ten", "ho va ten") {
+	if c := healthMeaning(header, words); c != "" && !hasPhrase(words, "ho ten", "ho va ten") {
 		return c
 	}
 	if c := kinMeaning(words); c != "" {

@@ -116,9 +116,50 @@ func methodOf(words string) population.Code {
 	if code := methodWords[squash(words)]; code != 0 {
 		return code
 	}
-	return methodWords[squash(without(words, "bien phap", "tranh thai", "su dung", "ap dung", "hien dai", "bptt", "khhgd", "dang", "da", "dung",
-		"dat", "thay", "thuoc", "bp", "tt", "sd"))]
+	return methodWords[squash(without(words, methodFillers...))]
 }
+
+// methodFillers are the words that may surround a method's name.
+var methodFillers = []string{"bien phap", "tranh thai", "su dung", "ap dung", "hien dai", "bptt", "khhgd", "dang", "da", "dung", "dat", "thay", "thuoc", "bp", "tt", "sd"}
+
+// undated removes the words for a date from a normalized heading.
+func undated(words string) string { return without(words, "ngay", "thang", "bat dau", "thoi gian") }
+
+// mentionsContraception reports whether a normalized text has a general term for contraception.
+func mentionsContraception(words string) bool {
+	return hasPhrase(words, "bptt", "tranh thai", "khhgd", "bien phap", "ke hoach hoa")
+}
+
+// methodInHeading returns the method that a heading names, or 0. words is the normalized heading. Without
+// diacritics, some abbreviations equal ordinary words, such as TU (thuốc uống) and "từ" (since).
+func methodInHeading(header, words string) population.Code {
+	header = population.StrictNameKey(header)
+	switch without(undated(words), methodFillers...) {
+	case "tu":
+		if !mentionsContraception(words) || undated(words) != words || !hasPhrase(header, "tu") {
+			return 0
+		}
+	case "vu", "dv", "bao", "que", "vien":
+		if !mentionsContraception(words) && !hasPhrase(words, "dung", "dat", "thay", "thuoc", "tt") {
+			return 0
+		}
+	case "truyen thong":
+		if hasPhrase(header, population.StrictNameKey("thông")) {
+			return 0
+		}
+	}
+	return cmp.Or(methodOf(words), methodOf(undated(words)))
+}
+
+// isVagueMethod reports whether a method's heading is also common in other lists, as "Ngày tiêm" is in
+// a list of vaccinations.
+func isVagueMethod(header string) bool {
+	return slices.Contains([]string{"tiem", "uong", "cay", "khac", "tu nhien", "truyen thong", "ts", "ts nam", "ts nu", "ds nam", "ds nu"},
+		without(undated(foldHeader(header)), "da", "dang"))
+}
+
+// isBareSince reports whether a normalized heading says only "since", as "Từ ngày" does.
+func isBareSince(words string) bool { return without(undated(words), "nam", "ke", "khi") == "tu" }
 
 // without removes whole words and phrases from a normalized text.
 func without(words string, drop ...string) string {
@@ -158,10 +199,10 @@ func checkOf(words string) Column {
 	return ""
 }
 
-// healthMeaning returns the mục II column that a normalized heading denotes, or "".
-func healthMeaning(words string) Column {
+// healthMeaning returns the mục II column that a heading denotes, or "". words is the normalized heading.
+func healthMeaning(header, words string) Column {
 	when := hasPhrase(words, "ngay", "thang", "nam", "thoi gian", "thoi diem", "tu")
-	method := hasPhrase(words, "bptt", "tranh thai", "khhgd", "bien phap", "ke hoach hoa")
+	method := mentionsContraception(words)
 	result, followUp := hasPhrase(words, "ket qua", "kq"), hasPhrase(words, "theo doi", "quan ly", "quan li")
 	if d := diseaseOf(words); d != 0 {
 		return diseases[d-1]
@@ -177,10 +218,7 @@ func healthMeaning(words string) Column {
 		}
 		return c
 	}
-	named := methodOf(words)
-	if named == 0 {
-		named = methodOf(without(words, "ngay", "thang", "bat dau", "thoi gian"))
-	}
+	named := methodInHeading(header, words)
 	switch {
 	case hasPhrase(words, "du kien sinh", "du sinh", "dks", "sinh du kien", "du kien de", "du kien ngay sinh"):
 		return ColDue
@@ -203,14 +241,17 @@ func healthMeaning(words string) Column {
 		return colOther
 	case named == noMethod && (method || hasPhrase(words, "dung")):
 		return ColNoMethod
-	case named != 0 && named <= otherMethod && !slices.Contains([]string{"tu", "vu", "dv", "bao", "que", "vien"}, words):
+	case named != 0 && named <= otherMethod:
 		return methodColumns[named-1]
 	case hasPhrase(words, "moi hay thay", "moi thay"):
 		return ColHow
 	case hasPhrase(words, "noi thuc hien", "noi cung cap", "noi dat"), method && hasPhrase(words, "noi"):
 		return ColPlace
-	case when && (method || hasPhrase(words, "su dung", "ap dung", "dat", "sd")) && !hasPhrase(words, "the", "bhyt", "cccd", "dat dai"), words == "bat dau":
+	case when && (method || hasPhrase(words, "su dung", "ap dung", "dat", "sd")) && !hasPhrase(words, "the", "bhyt", "cccd", "dat dai"), words == "bat dau",
+		hasPhrase(words, "dung tu") && isBareSince(without(words, "dung")):
 		return ColSince
+	case isBareSince(words):
+		return colDate
 	case named == sterilised && words != "ts":
 		return ColSterilized
 	case method && !hasPhrase(words, "ly do", "li do"):
@@ -293,8 +334,19 @@ func (s *sheet) readTitle() {
 // topic is that of the nearest health column to the left, else of the title, else of the nearest to the
 // right.
 func (s *sheet) placeHealth(in *sample) {
+	hasMethods := s.topic == ColUntil || s.topic.marksMethod() || mentionsContraception(foldHeader(strings.Join(s.titles, " ")+" "+s.Name)) ||
+		slices.ContainsFunc(s.cols, func(c column) bool { return topicOf(c.means) == ColSince && !isVagueMethod(c.header) })
 	for i := range s.cols {
 		c := &s.cols[i]
+		if c.means.marksMethod() && !c.said && !hasMethods {
+			c.means = colForeign
+		}
+		if c.means == colDate && isBareSince(foldHeader(c.header)) { // may also date an insurance card or a stay
+			c.means = colForeign
+			if !s.means(ColSince) && (i > 0 && topicOf(s.cols[i-1].means) == ColSince || s.topic.marksMethod()) {
+				c.means = ColSince
+			}
+		}
 		if c.means == colOther && i > 0 && s.cols[i-1].means.marksMethod() {
 			c.means = methodColumns[otherMethod-1]
 		}
