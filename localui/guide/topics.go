@@ -52,7 +52,7 @@ var topics = map[string]topic{
 	"/xa-cu":          {"viec-khac", "Ghi xã cũ của địa bàn"},
 	"/dien-thoai":     {"viec-khac", "Mời cộng tác viên dùng điện thoại"},
 	"/nhap/co-quan":   {"viec-khac", "Lập danh sách cho cơ quan khác"},
-	"/so-danh-sach":   {"viec-khac", "So sổ với một danh sách người"},
+	"/so-danh-sach":   {"viec-khac", "Đối chiếu biến động với công an, tư pháp, biên phòng"},
 	"/mau-moi":        {"viec-khac", "Áp dụng mẫu biểu mới"},
 	"/ho-so-du-lieu":  {"viec-khac", "Trả lời người hỏi về dữ liệu của mình"},
 	"/tai-khoan":      {"viec-khac", "Đổi mật khẩu"},

@@ -2,7 +2,6 @@ package printout
 
 import (
 	"fmt"
-	"math"
 	"strings"
 
 	"tramxa/appliance/exchange/eventlist"
@@ -11,22 +10,36 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// CompletenessText returns the estimate of the register's completeness for one kind of event, with its interval.
+// CompletenessText returns how many listed events of one kind the register had, and the estimate of its
+// completeness, rounded as on the quality page.
 func CompletenessText(n eventlist.Counts) i18n.Text {
+	if n.Both == 0 && n.OnlyList == 0 {
+		return i18n.Sprintf("%s: danh sách không có biến động nào để tính.", "%s: the list has no event that counts.", n.Kind.Label())
+	}
+	had := i18n.Sprintf("%s: sổ tự ghi được %d trong %d biến động của danh sách.", "%s: the book had %d of the list's %d events.",
+		n.Kind.Label(), n.Both, n.Both+n.OnlyList)
 	e, ok := completeness.Chapman(n.Both, n.OnlyList, n.OnlyBook)
 	if !ok {
-		return i18n.Sprintf("%s: chưa ước tính được, vì sổ và danh sách không có biến động nào chung.",
-			"%s: no estimate, because the book and the list have no event in common.", n.Kind.Label())
+		return i18n.Sprintf("%s Chưa ước tính được độ đầy đủ.", "%s There is no estimate of completeness.", had)
 	}
-	return i18n.Sprintf("%s: sổ tự ghi được khoảng %d%% (từ %d%% đến %d%%, độ tin cậy 95%%).",
-		"%s: the book had about %d%% (95%% interval: %d%% to %d%%).", n.Kind.Label(),
-		int(math.Round(100*e.Value)), int(math.Floor(100*e.Low)), int(math.Ceil(100*e.High)))
+	percent := func(share float64) i18n.Text {
+		s := fmt.Sprintf("%.1f", 100*share)
+		return i18n.Text{Vi: strings.Replace(s, ".", ",", 1), En: s}
+	}
+	text := i18n.Sprintf("%s Đầy đủ khoảng %s%% (%s–%s%%, độ tin cậy 95%%).", "%s It is about %s%% complete (95%% interval: %s–%s%%).",
+		had, percent(e.Value), percent(e.Low), percent(e.High))
+	if completeness.IsSmall(n.Both, n.OnlyList) {
+		return i18n.Sprintf("%s Quá ít để kết luận.", "%s The events are too few to tell.", text)
+	}
+	return text
 }
 
 // CompletenessCaveat must accompany CompletenessText.
 var CompletenessCaveat = i18n.Text{
-	Vi: "Tính trước khi ghi bổ sung, trừ dòng đã bỏ qua. Nếu danh sách và sổ chép lẫn nhau, con số này cao hơn thực tế.",
-	En: "Counted before the missed events were added, without dismissed rows. If the list and the book copy each other, it is too high.",
+	Vi: "Tính trước khi ghi bổ sung. Không tính dòng đã bỏ qua, biến động ngoài thời kỳ hoặc trước ngày mở sổ, kể cả khi khớp. " +
+		"Nếu danh sách và sổ chép lẫn nhau, độ đầy đủ cao hơn thực tế.",
+	En: "Counted before the missed events were added. Dismissed rows, and events outside the span or before the book's opening, " +
+		"do not count, even if they agree. If the list and the book copy each other, the estimate is too high.",
 }
 
 // LineText describes a row of a comparison, without its position.
@@ -86,29 +99,44 @@ func Minutes(m *eventlist.Minutes, place, officer string) ([]byte, error) {
 	}
 	p.text(style{size: 10, colour: grey}, CompletenessCaveat.Vi)
 
+	for _, g := range []eventlist.Group{eventlist.Agrees, eventlist.Ignored} {
+		if m.Rows[g] > 0 {
+			p.text(style{size: 11}, fmt.Sprintf("%s: %d dòng, không liệt kê.", g.Label().Vi, m.Rows[g]))
+		}
+	}
+
+	// The last row stays on the page of the signatures.
+	const signatures, lastRow, heading = 36, 11, 11
+	left := len(m.Lines)
 	for _, g := range eventlist.Groups {
-		if m.Rows[g] == 0 {
+		if m.Rows[g] == 0 || g == eventlist.Agrees || g == eventlist.Ignored {
 			continue
+		}
+		if left == 1 {
+			p.reserve(heading + lastRow + signatures)
 		}
 		p.heading(fmt.Sprintf("%s: %d", g.Label().Vi, m.Rows[g]))
 		for _, l := range m.Lines {
 			if l.Group != g {
 				continue
 			}
+			if left--; left == 0 {
+				p.reserve(lastRow + signatures)
+			}
 			at := ""
 			if l.Line != 0 {
 				at = strings.TrimSpace(fmt.Sprintf("%s dòng %d", l.Sheet, l.Line))
 			}
 			// The fonts have no arrow.
-			p.row(5.5, cell{margin, 24, style{size: 10, colour: grey}, at}, cell{margin + 26, textWidth - 26, style{size: 11}, strings.ReplaceAll(LineText(l, "vi"), "→", "->")})
+			p.row(5.5, cell{margin, 32, style{size: 10, colour: grey}, at}, cell{margin + 34, textWidth - 34, style{size: 11}, strings.ReplaceAll(LineText(l, "vi"), "→", "->")})
 		}
 	}
-	p.reserve(45)
+	p.reserve(signatures)
 	for i, who := range []string{"Đại diện cơ quan cung cấp", "Người đối chiếu", "Trưởng trạm"} {
 		const width = textWidth / 3.0
 		x := margin + float64(i)*width
-		p.line(p.y+10, 6, cell{x, width, style{face: pdf.Bold, size: 11, centered: true}, who})
-		p.line(p.y+16, 5, cell{x, width, style{size: 10, colour: grey, centered: true}, "(ký, ghi rõ họ tên)"})
+		p.line(p.y+6, 6, cell{x, width, style{face: pdf.Bold, size: 11, centered: true}, who})
+		p.line(p.y+12, 5, cell{x, width, style{size: 10, colour: grey, centered: true}, "(ký, ghi rõ họ tên)"})
 	}
 	return p.bytes()
 }

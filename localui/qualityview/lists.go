@@ -47,6 +47,9 @@ func NewListLine(w localui.Localizer, c completeness.Comparison) ListLine {
 	}
 	if e := c.Estimate; e != nil {
 		l.Value, l.Interval = Percent(w, 100*e.Value), decimal(w, 100*e.Low)+"–"+decimal(w, 100*e.High)
+		if completeness.IsSmall(uint32(c.Both), uint32(c.OnlyList)) {
+			l.Counts += "; " + w.Text("quality.list_small")
+		}
 	}
 	return l
 }

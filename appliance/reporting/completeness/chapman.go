@@ -10,6 +10,9 @@ type Estimate struct {
 	Total float64 `json:"total"` // the estimated number of events, including those that both sources missed
 }
 
+// IsSmall reports whether a list has too few events for its estimate to tell much.
+func IsSmall(both, onlyList uint32) bool { return uint64(both)+uint64(onlyList) < 20 }
+
 // Chapman estimates a register's completeness from its overlap with another list of the same events. It
 // reports false if the list has no events, or if the two have none in common, which suggests that they
 // cover different places or dates.

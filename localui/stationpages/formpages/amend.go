@@ -63,7 +63,8 @@ func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows"))
 		forms.EnsureRows(f, values, rows)
 		sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, amends: true}
-		return s.showForm(w, v, http.StatusOK, sh, formBody{Action: r.URL.Path, Amends: seq})
+		listed := s.ImportPages.FillAmendment(v.Localizer, r.URL.Query().Get("dong"), seq, values)
+		return s.showForm(w, v, http.StatusOK, sh, formBody{Action: r.URL.Path, Amends: seq, Listed: listed})
 	})
 }
 

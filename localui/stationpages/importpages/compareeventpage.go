@@ -44,6 +44,7 @@ type eventsBody struct {
 	Saved     uint64 // the entry that a form has just recorded, or 0
 	Accepted  uint64 // the operation that can be undone, or 0
 	Minutes   uint64 // the stored minutes, if they are current
+	Outdated  uint64 // the stored minutes, if they are not
 	Estimates []string
 	Caveat    string
 
@@ -56,7 +57,7 @@ type eventsBody struct {
 
 type eventRow struct {
 	No                int
-	Line              string
+	Line, At          string // the row's position, for a download and for the page
 	Event, Name, Born string
 	With, Where       string
 	Clear             bool
@@ -131,6 +132,8 @@ func (s *Pages) eventsBody(r *http.Request, v *localui.Visit, now intakeView, f 
 	}
 	if review.IsStored() {
 		b.Minutes = review.Stored.Op
+	} else if review.Stored != nil {
+		b.Outdated = review.Stored.Op
 	}
 	shown := shownGroup(q.Get("xem"), m)
 	b.Tab = eventTabs[shown]
@@ -173,6 +176,7 @@ func (s *Pages) eventRows(w localui.Localizer, book *register.View, review *list
 		}
 		if l.Line != 0 {
 			row.Line = strings.TrimSpace(l.Sheet + " " + strconv.Itoa(l.Line))
+			row.At = strings.TrimSuffix(w.Text("compare.line")+" "+strconv.Itoa(l.Line)+" · "+l.Sheet, " · ")
 		}
 		if l.Reason != "" {
 			row.Notes = []string{l.Reason.Text().In(w.Lang)}
@@ -247,7 +251,7 @@ func (s *Pages) eventLinks(w localui.Localizer, review *listcheck.Review, i int)
 	}
 	isDate := func(d eventlist.Difference) bool { return d.Field == "date" }
 	if slices.ContainsFunc(it.Differences, isDate) {
-		links = append(links, localui.Link{Href: fmt.Sprint("/dinh-chinh/", it.Event.Seq), Label: w.Text("compare.amend")})
+		links = append(links, localui.Link{Href: fmt.Sprint("/dinh-chinh/", it.Event.Seq, "?dong=", row), Label: w.Text("compare.amend")})
 	}
 	if slices.ContainsFunc(it.Differences, func(d eventlist.Difference) bool { return !isDate(d) }) {
 		links = append(links, localui.Link{Href: "/ghi/doi-thong-tin?nguoi=" + it.Who.String() + "&dong=" + row, Label: w.Text("compare.correct")})
@@ -297,6 +301,24 @@ func (f *eventFile) fillForm(i int, prepared bool, form *forms.Form, values url.
 	default:
 		listcheck.FillForm(review.Items[i].Row, form.Slug, review.Minutes.Source, values)
 	}
+}
+
+// FillAmendment prefills the form that amends entry seq with the date of a row of the uploaded list. It
+// returns a note with both dates, or "" if the row is not about that entry's date.
+func (s *Pages) FillAmendment(w localui.Localizer, no string, seq uint64, values url.Values) string {
+	f, i := s.eventOf(no)
+	if f == nil || f.shown.Load() == nil {
+		return ""
+	}
+	it := &f.shown.Load().Items[i]
+	for _, d := range it.Differences {
+		if d.Field == "date" && it.Event.Seq == seq {
+			values.Set(map[bool]string{true: "child.born", false: "date"}[it.Kind == eventlist.Birth], d.List)
+			values.Set(TabField, f.tabOf(i))
+			return w.Text("compare.amend_filled", "list", d.List, "book", d.Book)
+		}
+	}
+	return ""
 }
 
 // eventLine shows the page on which the user chooses the person or household of row i.

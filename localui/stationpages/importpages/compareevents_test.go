@@ -30,7 +30,7 @@ func TestCompareAListOfDeaths(t *testing.T) {
 	w.MustRecord(2, population.Death{Person: ids["Lê Văn Hùng"], Date: pagetest.Day(2027, 2, 13)})
 	b := w.Login("nam")
 	page := b.UploadList("/so-danh-sach", "khai tu.csv", deathList).Is(200).MustContain("Chưa có trong sổ <b>2</b>", "Chưa rõ <b>1</b>", "Khác thông tin <b>1</b>",
-		"Chỉ có trong sổ <b>1</b>", "Khớp <b>0</b>", "Tư pháp – hộ tịch · 01/01/2027 – 31/03/2027", "autofocus>Ghi 2 biến động rõ ràng", "Chết: sổ tự ghi được khoảng 40%", "chép lẫn nhau")
+		"Chỉ có trong sổ <b>1</b>", "Khớp <b>0</b>", "Tư pháp – hộ tịch · 01/01/2027 – 31/03/2027", "autofocus>Ghi 2 biến động rõ ràng", "Chết: sổ tự ghi được 1 trong 3 biến động của danh sách. Đầy đủ khoảng 40,0%", "Quá ít để kết luận", "chép lẫn nhau")
 	pagetest.CheckPage(t, page, "vi")
 	b.Get(hrefOf(t, page, `/ghi/chet\?[^"]*`)).Is(200).MustContain(`value="15/02/2027"`, "Theo danh sách đối chiếu", "Lê Văn Tám")
 	b.Get("/so-danh-sach?xem=khac").MustContain("13/01/2027 → 14/01/2027", "/dinh-chinh/")
@@ -40,7 +40,7 @@ func TestCompareAListOfDeaths(t *testing.T) {
 
 	accept := formAt(t, page, "/so-danh-sach/ghi")
 	w.Login("kiem").Post("/so-danh-sach/ghi", accept).Is(403)
-	page = b.Post("/so-danh-sach/ghi", accept).Is(200).MustContain("Đã ghi 2 biến động", "Chưa có trong sổ <b>0</b>", "Đã xử lý <b>2</b>", "khoảng 40%")
+	page = b.Post("/so-danh-sach/ghi", accept).Is(200).MustContain("Đã ghi 2 biến động", "Chưa có trong sổ <b>0</b>", "Đã xử lý <b>2</b>", "khoảng 40,0%")
 	last := w.LastSeq()
 	if b.Post("/so-danh-sach/ghi", accept).Is(200); w.LastSeq() != last {
 		t.Errorf("a second click: got record %d, want %d", w.LastSeq(), last)
@@ -48,7 +48,7 @@ func TestCompareAListOfDeaths(t *testing.T) {
 	b.Get("/phieu-thu-tin/2027-03/giao-ban").Is(200).MustContain("Tư pháp – hộ tịch báo: Mạc Thị Mơ, chết 14/01/2027")
 
 	undo := formAt(t, page, "/so-danh-sach/lay-lai")
-	page = b.Post("/so-danh-sach/bo", nil).Is(200).MustContain("Các lần đối chiếu", "khai tu.csv", "khoảng 40%")
+	page = b.Post("/so-danh-sach/bo", nil).Is(200).MustContain("Các lần đối chiếu", "khai tu.csv", "khoảng 40,0%")
 	minutes := b.Get(hrefOf(t, page, `/so-danh-sach/bien-ban/[0-9]+`)).Is(200)
 	minutes.MustBePDF()
 	b.Post("/so-danh-sach/lay-lai", undo).Is(200)
@@ -58,7 +58,7 @@ func TestCompareAListOfDeaths(t *testing.T) {
 		}
 	})
 	text := pagetest.PDFText(t, []byte(minutes.Body))
-	for _, want := range []string{"BIÊN BẢN ĐỐI CHIẾU", "Trần Văn Nam", "Mạc Thị Mơ", "khoảng 40%"} {
+	for _, want := range []string{"BIÊN BẢN ĐỐI CHIẾU", "Trần Văn Nam", "Mạc Thị Mơ", "khoảng 40,0%"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("got the minutes %q, want %q in them", text, want)
 		}
@@ -86,6 +86,26 @@ func TestSavedFormReturnsToTheComparison(t *testing.T) {
 	form := formAt(t, b.Get(hrefOf(t, page, `/ghi/chet\?dong=p2[^"]*`)), "/ghi/chet")
 	form.Set("date", "14/01/2027")
 	b.Post("/ghi/chet", form).Is(200).MustContain("Đã lưu tại trạm", "Đã xử lý <b>1</b>", `?xem=thieu" aria-current`)
+}
+
+func TestAmendADateFromTheComparison(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers().Finalize()
+	w.MustRecord(2, population.Death{Person: w.AddVillage()["Phạm Thị Mai"], Date: pagetest.Day(2027, 1, 13)})
+	b := w.Login("nam")
+	const counts = "sổ tự ghi được 1 trong 3"
+	b.UploadList("/so-danh-sach", "khai tu.csv", deathList).Is(200).MustContain(counts)
+	href := hrefOf(t, b.Get("/so-danh-sach?xem=khac"), `/dinh-chinh/[^"]*`)
+	action, _, _ := strings.Cut(href, "?")
+	form := formAt(t, b.Get(href).Is(200).MustContain(`value="14/01/2027"`, "Sổ đang ghi 13/01/2027"), action)
+	form.Set("date", "14/01/2027")
+	page := b.Post(action, form).Is(200).MustContain("Đã lưu tại trạm", "Khớp <b>1</b>", `?xem=khac" aria-current`, counts)
+
+	b.Post("/so-danh-sach/luu", formAt(t, page, "/so-danh-sach/luu")).Is(200)
+	page = b.Post("/so-danh-sach/xong", url.Values{"dong": {"3"}}).Is(200).MustContain("Chưa có thay đổi mới", "In bản cũ")
+	page = b.Post("/so-danh-sach/luu", formAt(t, page, "/so-danh-sach/luu")).Is(200)
+	if strings.Contains(page.Body, "In bản cũ") {
+		t.Error("after saving: got outdated minutes, want current ones")
+	}
 }
 
 func TestImportPointsAListOfEventsToTheComparison(t *testing.T) {
