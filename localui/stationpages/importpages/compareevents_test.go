@@ -1,6 +1,7 @@
 package importpages_test
 
 import (
+	"maps"
 	"net/url"
 	"regexp"
 	"strings"
@@ -101,11 +102,26 @@ func TestAmendADateFromTheComparison(t *testing.T) {
 	page := b.Post(action, form).Is(200).MustContain("Đã lưu tại trạm", "Khớp <b>1</b>", `?xem=khac" aria-current`, counts)
 
 	b.Post("/so-danh-sach/luu", formAt(t, page, "/so-danh-sach/luu")).Is(200)
-	page = b.Post("/so-danh-sach/xong", url.Values{"dong": {"3"}}).Is(200).MustContain("Chưa có thay đổi mới", "In bản cũ")
+	page = b.Post("/so-danh-sach/xong", url.Values{"dong": {"3"}}).Is(200).MustContain("Biên bản đã cũ", "In bản cũ")
 	page = b.Post("/so-danh-sach/luu", formAt(t, page, "/so-danh-sach/luu")).Is(200)
 	if strings.Contains(page.Body, "In bản cũ") {
 		t.Error("after saving: got outdated minutes, want current ones")
 	}
+}
+
+func TestAmendABirthDateFromTheComparison(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	mother := w.AddVillage()["Phạm Thị Mai"]
+	b := w.Login("nam")
+	const list = "DANH SÁCH ĐĂNG KÝ KHAI SINH QUÝ I NĂM 2027\nHọ và tên,Giới tính,Ngày sinh,Họ tên mẹ,Ngày sinh mẹ\nLê Văn Khôi,Nam,14/02/2027,Phạm Thị Mai,06/05/2000\n"
+	page := b.UploadList("/so-danh-sach", "sinh.csv", list).Is(200)
+	form := formAt(t, b.Get(hrefOf(t, page, `/ghi/sinh\?[^"]*`)), "/ghi/sinh")
+	maps.Copy(form, url.Values{"child.name": {"Lê Văn Khôi"}, "child.sex": {"male"}, "child.born": {"13/02/2027"}, "child.relation": {"3"}})
+	form.Set("child.mother", mother.String())
+	b.Post("/ghi/sinh", form).Is(200)
+	b.Post("/so-danh-sach/bo", nil).Is(200)
+	page = b.UploadList("/so-danh-sach", "sinh.csv", list).Is(200)
+	b.Get(hrefOf(t, page, `/dinh-chinh/[^"]*`)).Is(200).MustContain(`name="child.born" value="14/02/2027"`, "Sổ đang ghi 13/02/2027")
 }
 
 func TestImportPointsAListOfEventsToTheComparison(t *testing.T) {
