@@ -134,8 +134,8 @@ func TestLabels(t *testing.T) {
 	for _, b := range readFiles(t, os.DirFS(".."), regexp.MustCompile(`[/.]vi\.json$|templates/.*\.html$`)) {
 		texts.Write(b)
 	}
-	// The forms define the labels of some fields.
-	for _, b := range readFiles(t, os.DirFS("../../appliance/fieldwork"), regexp.MustCompile(`^(forms|slip)/[^_]*\.go$`)) {
+	// The forms define the labels of some fields, and the import those of its questions and decisions.
+	for _, b := range readFiles(t, os.DirFS("../../appliance"), regexp.MustCompile(`^fieldwork/(forms|slip)/[^_]*\.go$|/importer/reviewtext\.go$|/columnmap/words\.json$`)) {
 		texts.Write(b)
 	}
 	product := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(texts.String(), "…")
