@@ -46,7 +46,8 @@ type outcome struct {
 	Changed    int                   `json:"changed,omitempty"`
 	Households int                   `json:"households"`
 	Refused    issueList             `json:"refused"`
-	Counted    issueList             `json:"counted"` // rejected lines whose persons the book still counts
+	Counted    issueList             `json:"counted"`       // rejected lines whose persons the book still counts
+	Gone       issueList             `json:"gone,omitzero"` // lines of persons who have died or left
 	Lost       issueList             `json:"lost"`
 	Doubles    issueList             `json:"doubles"`
 	Aside      issueList             `json:"aside"`
@@ -55,8 +56,33 @@ type outcome struct {
 	Date       population.Date       `json:"date,omitzero"`
 	TakenBack  uint64                `json:"taken_back,omitempty"` // the operation that undid it
 	Written    int                   `json:"written,omitempty"`    // items that are written
+	Decided    []decidedCount        `json:"decided,omitempty"`    // the written items that needed a decision
+	Later      bool                  `json:"later,omitempty"`      // Date is not the book's opening date
 	Open       int                   `json:"open,omitempty"`       // items and rows that wait for a decision
 	Items      issueList             `json:"items,omitzero"`       // of an import; a preview has them in its groups
+}
+
+// decidedCount counts the items of one kind that are written with the same choice.
+type decidedCount struct {
+	Kind   importer.Kind   `json:"kind"`
+	Choice importer.Choice `json:"choice"`
+	N      int             `json:"n"`
+}
+
+// Label names the kind, and the choice unless it is the usual one.
+func (c decidedCount) Label(lang string) string {
+	if c.Choice == importer.Accept {
+		return strings.ToLower(c.Kind.Title(lang))
+	}
+	return strings.ToLower(c.Kind.Title(lang) + ": " + c.Kind.Label(c.Choice, lang))
+}
+
+func (o *outcome) countDecided(it *importer.Item) {
+	i := slices.IndexFunc(o.Decided, func(c decidedCount) bool { return c.Kind == it.Kind && c.Choice == it.Choice })
+	if i < 0 {
+		i, o.Decided = len(o.Decided), append(o.Decided, decidedCount{Kind: it.Kind, Choice: it.Choice})
+	}
+	o.Decided[i].N++
 }
 
 // issueList counts the lines that need attention and holds the first maxIssues of them.
@@ -81,8 +107,6 @@ type issueLine struct {
 type storedText struct{ Vi, En string }
 
 func (t storedText) In(lang string) string { return i18n.Text(t).In(lang) }
-
-func (o outcome) HasHealth() bool { return o.Health != importer.HealthCounts{} }
 
 const maxIssues = 5000
 
@@ -179,7 +203,14 @@ func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *i
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}
 	open, kept := make(map[int]bool), make(map[int]bool) // lines with an open item, and with one that is not written
+	returns := make(map[int]*importer.Item)
 	for _, it := range res.Items {
+		if it.Kind == importer.KindReturn {
+			returns[it.Line] = it
+		}
+		if it.Written() && it.Kind.NeedsDecision() {
+			o.countDecided(it)
+		}
 		if it.Written() {
 			o.Written++
 		} else {
@@ -195,7 +226,8 @@ func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *i
 		}
 	}
 	refused := slices.DeleteFunc(slices.Clone(res.Refused), func(r importer.Refusal) bool {
-		return r.Reason == importer.NewBirth || r.Reason == importer.Rejected // the groups show them
+		staysAway := r.Reason == importer.LeftBook && returns[r.Line] != nil && !returns[r.Line].Written()
+		return r.Reason == importer.NewBirth || r.Reason == importer.Rejected || staysAway // the groups show them
 	})
 	at := func(line int, c columnmap.Column, why storedText) issueLine {
 		h := issueLine{Why: why}
@@ -208,6 +240,10 @@ func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *i
 	}
 	for _, r := range refused {
 		h := at(r.Line, r.Column, storedText{Vi: r.Text("vi"), En: r.Text("en")})
+		if r.Reason == importer.LeftBook && returns[r.Line] == nil || r.Reason == columnmap.MarkedGone {
+			o.Gone.add(h)
+			continue
+		}
 		if r.Person != 0 {
 			h.Href = "/nguoi/" + r.Person.String()
 			o.Counted.add(h)
@@ -321,6 +357,7 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 	var done outcome
 	err = s.View(ctx, func(b *register.View) error {
 		done = outcomeOf(b, now.Plan, f.labels, res)
+		done.Later = date != b.Opening().Date
 		return nil
 	})
 	if err != nil {
@@ -377,10 +414,21 @@ func (s *Pages) startUndo(by uint32, op uint64) {
 // An undoRefusal holds the findings that prevent an undo. They name the later work.
 type undoRefusal []rules.Finding
 
-func (e undoRefusal) Error() string { return e.Text("en") }
+func (e undoRefusal) Error() string { return e.Text("en") + " " + pagekit.FindingsText(e, "en") }
 
+// Text returns the heading for the list of reasons.
 func (e undoRefusal) Text(lang string) string {
-	return i18n.Text{Vi: "Chưa lấy lại được: ", En: "The import cannot be undone yet: "}.In(lang) + pagekit.FindingsText(e, lang)
+	return i18n.Text{Vi: "Chưa lấy lại được:", En: "The import cannot be undone yet:"}.In(lang)
+}
+
+// reasons returns the distinct texts of the findings.
+func (e undoRefusal) reasons(lang string) (list []string) {
+	for _, f := range e {
+		if text := pagekit.FindingText(f, lang); !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	return list
 }
 
 // abortImport ends an interrupted import so that it can be undone.
@@ -397,11 +445,19 @@ func (s *Pages) abortImport(ctx context.Context, by uint32, op uint64) error {
 	return s.Registrar.EndOperation(ctx, by, population.OperationEnded{Operation: op, Broken: true})
 }
 
+// undoForm is the form that undoes an import once the user has confirmed it.
+type undoForm struct {
+	At     string
+	Op     uint64
+	Closed string // the last closed month, or ""
+}
+
 type pastImport struct {
 	Op      uint64
 	File    string
 	When    string
-	Taken   int
+	Rows    int
+	Taken   int // persons added or changed
 	Undone  bool
 	Unended bool
 }
@@ -412,7 +468,7 @@ func earlierImports(w localui.Localizer, book *register.View, st pagekit.Status)
 		if o.What != "import" {
 			continue
 		}
-		e := pastImport{Op: o.ID, File: o.Source, Taken: int(o.Taken), Undone: book.IsOperationUndone(o.ID), Unended: !o.Ended}
+		e := pastImport{Op: o.ID, File: o.Source, Rows: int(o.Rows), Taken: int(o.Taken), Undone: book.IsOperationUndone(o.ID), Unended: !o.Ended}
 		if m, ok := book.Meta(o.ID); ok {
 			e.When = w.Clock(clock.RecordTime(m.Envelope.At, m.Envelope.Offset), st.Now)
 		}

@@ -98,7 +98,7 @@ func TestRefusedUndoNamesTheLaterImport(t *testing.T) {
 	first := o.Get("/nhap").HiddenFields().Get("op")
 	o.submit(o.submit(o.preview(listWithBirths), "quyet-dinh", "qd.birth", "accept"), "vao")
 	page := o.submit(o.Get("/nhap"), "bo")
-	o.submit(page, "lay-lai", "op", first).MustContain("lấy lại lần nhập “moi.csv”")
+	o.submit(page, "lay-lai", "op", first).MustContain("Chưa lấy lại được:<ul><li>", "lấy lại lần nhập “moi.csv”")
 	o.wantPeople(6)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"iter"
 	"net/http"
 	"net/url"
@@ -20,6 +21,13 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
+// replayPrefix starts the paths of forms that the login page keeps and posts again if the session has
+// ended. The forms that hold choices for many rows post there.
+const replayPrefix = "/ghi"
+
+// undoneParam names the operation whose undo was requested.
+const undoneParam = "da-lay"
+
 func (s *Pages) importRoutes() {
 	if s.Lists == nil {
 		return
@@ -31,6 +39,8 @@ func (s *Pages) importRoutes() {
 	s.handleForm(localui.ImportPath, "/vao", s.imports, s.importPost)
 	s.handleForm(localui.ImportPath, "/ngay", s.imports, s.datePost)
 	s.handleForm(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost)
+	s.Handle("POST "+replayPrefix+localui.ImportPath+"/cot", pagekit.RolesWrite, formHandler(localui.ImportPath, "/cot", s.imports, s.imports.correctPost))
+	s.Handle("POST "+replayPrefix+localui.ImportPath+"/quyet-dinh", pagekit.RolesWrite, formHandler(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost))
 	s.handleForm(localui.ImportPath, "/tiep", s.imports, s.continuePost)
 	s.handleForm(localui.ImportPath, "/van-nhap", s.imports, s.importAnyway)
 	s.Handle("POST "+localui.ImportPath+"/so-sanh", pagekit.RolesWrite, s.compareInstead)
@@ -45,6 +55,9 @@ type importBody struct {
 	At      string
 	Task    localui.TaskView
 	Fault   string
+	Reasons []string // of Fault
+	Undone  string   // the file whose import was just undone
+	Closed  string   // the last closed month, or ""
 	NoFile  bool
 	Events  bool // the file lists events
 	Plan    *planView
@@ -56,6 +69,8 @@ type importBody struct {
 	Month   string // the first month in which the file counts
 	Doubts  []uncertainRowView
 	Doubted int
+	Asks    bool          // some of the Doubts have no answer
+	Kind    *questionView // what the file is; see columnmap.AskKind
 	Sample  []sampleHome
 	Done    *outcome
 	File    string
@@ -77,6 +92,9 @@ type importBody struct {
 	Groups    []*groupView // the overview
 	Group     *groupView   // the group whose rows are listed
 }
+
+// UndoForm returns the form that undoes the import op.
+func (b importBody) UndoForm(op uint64) undoForm { return undoForm{At: b.At, Op: op, Closed: b.Closed} }
 
 // causeView explains why many rows are refused.
 type causeView struct {
@@ -108,6 +126,9 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if b.Fault = fileProblem(v.Localizer, err); err != nil && b.Fault == "" {
 		b.Fault = v.Text("intake.broken")
 	}
+	if refusal := undoRefusal(nil); errors.As(err, &refusal) {
+		b.Reasons = refusal.reasons(v.Lang)
+	}
 	if now.Plan != nil {
 		b.Plan = viewOfPlan(v.Localizer, localui.ImportPath, now.File, now.Plan)
 		b.Plan.Stamp = b.Stamp
@@ -131,10 +152,18 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.Before = earlierImports(v.Localizer, book, s.Status())
+		if last := book.LastClosed(); last != 0 {
+			b.Closed = v.Period(last)
+		}
 		return nil
 	})
 	if err != nil {
 		return err
+	}
+	for _, e := range b.Before {
+		if e.Undone && b.Done == nil && b.Fault == "" && strconv.FormatUint(e.Op, 10) == q.Get(undoneParam) {
+			b.Undone = e.File
+		}
 	}
 	b.Missing, _, _ = s.missing.Get(s.Status().Head, true)
 	return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
@@ -158,6 +187,11 @@ func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview
 		b.Plan.Complete = false
 	}
 	b.Doubts, b.Doubted = uncertainRowViews(w, f.doubts), len(f.result.Doubts)
+	b.Asks = slices.ContainsFunc(f.doubts, func(d uncertainRow) bool { return !d.answered() })
+	if i := slices.IndexFunc(b.Plan.Defaults, func(q questionView) bool { return q.ID == columnmap.AskKind }); i >= 0 {
+		kind := b.Plan.Defaults[i]
+		b.Kind, b.Plan.Defaults = &kind, slices.Delete(b.Plan.Defaults, i, i+1)
+	}
 	b.Places, b.Moved = placeViews(w, f.result.Places)
 	if f.cause != nil && !now.Begun {
 		b.Cause = &causeView{Cause: f.cause, Why: f.cause.Text(w.Lang), Next: f.cause.Remedy(w.Lang)}
@@ -166,7 +200,11 @@ func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview
 		b.Groups = groupOverview(w, f, now.Decisions, importer.Kind(q.Get(focusParam)))
 	}
 	b.Focused = slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Focus })
-	b.Leads = now.Begun || b.Cause == nil && !slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Open > 0 })
+	choice := slices.IndexFunc(f.doubts, func(d uncertainRow) bool { return !d.answered() && len(d.Candidates) > 0 })
+	if choice >= 0 && !b.Focused && !now.Begun {
+		b.Doubts[choice].Focus = true
+	}
+	b.Leads = now.Begun || b.Cause == nil && choice < 0 && !slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Open > 0 })
 }
 
 // sample returns the first households, so that the user can see whether the file was parsed correctly.
@@ -234,7 +272,7 @@ func (s *Pages) undoPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return localui.ErrBadInput
 	}
 	s.startUndo(v.User.Number, op)
-	return localui.Redirect(w, r, localui.ImportPath)
+	return localui.Redirect(w, r, localui.ImportPath+"?"+undoneParam+"="+strconv.FormatUint(op, 10))
 }
 
 // writeIssues exports the lines of the file that need attention, and the plan. The plan includes health
@@ -256,7 +294,7 @@ func (s *Pages) writeIssues(r *http.Request, v *localui.Visit, out tablewriter.W
 	for _, part := range []struct {
 		label string
 		issueList
-	}{{v.Text("import.refused"), o.Refused}, {v.Text("import.lost"), o.Lost}, {v.Text("import.doubles"), o.Doubles}, {v.Text("intake.aside"), o.Aside}} {
+	}{{v.Text("import.refused"), o.Refused}, {v.Text("import.gone"), o.Gone}, {v.Text("import.lost"), o.Lost}, {v.Text("import.doubles"), o.Doubles}, {v.Text("intake.aside"), o.Aside}} {
 		for _, l := range part.Lines {
 			if err := out.Row(part.label, l.Sheet, strconv.Itoa(l.Line), l.Name, l.Column.In(v.Lang), l.Written, l.Why.In(v.Lang)); err != nil {
 				return "", err

@@ -33,6 +33,7 @@ type groupView struct {
 	Title, Href       string
 	N, Open, Written  int
 	Rejected          int
+	More              int // items that the overview omits
 	Adds, Focus       bool
 	Choices           []localui.OptionView // for the whole group
 	Items             []itemView
@@ -49,6 +50,7 @@ type itemView struct {
 	Changes    []string
 	State      string
 	Focus      bool
+	InForm     bool // the row is among unsaved choices
 	Choices    []localui.OptionView
 }
 
@@ -99,7 +101,9 @@ func groupOverview(w localui.Localizer, f *preview, d importer.Decisions, focus 
 		if g.Kind.Adds() {
 			n = 0
 		}
-		list = append(list, viewOfGroup(w, f.book.Lines, g, g.Items[:n], d[string(g.Kind)]))
+		b := viewOfGroup(w, f.book.Lines, g, g.Items[:n], d[string(g.Kind)])
+		b.More = len(g.Items) - n
+		list = append(list, b)
 	}
 	i := slices.IndexFunc(list, func(g *groupView) bool { return g.Kind == focus })
 	if i < 0 {
@@ -122,6 +126,9 @@ func groupPage(w localui.Localizer, f *preview, d importer.Decisions, q url.Valu
 	page = min(max(page, 0), (len(g.Items)-1)/itemsPerPage)
 	from, to := page*itemsPerPage, min((page+1)*itemsPerPage, len(g.Items))
 	b := viewOfGroup(w, f.book.Lines, g, g.Items[from:to], d[string(g.Kind)])
+	for k := range b.Items {
+		b.Items[k].InForm = true
+	}
 	if b.Page = page; page > 0 {
 		b.Prev = groupURL(g.Kind, page-1)
 	}

@@ -52,6 +52,25 @@ func TestReviewByKeyboard(t *testing.T) {
 	h.WaitPage("/nhap", ".saved")
 	o.wantPeople(5)
 
+	// The names of known persons are links, which Tab skips.
+	o.preview(strings.NewReplacer("21/07/1988", "22/07/1988", "23/12/1992", "24/12/1992").Replace(firstList))
+	h.Go(srv.URL + "/nhap?nhom=correct")
+	check("review-links")
+	h.Eval(`String(document.querySelector("[name='qd.correct:3']:checked").focus())`)
+	h.Press("Tab")
+	if got := h.Eval(`document.activeElement.outerHTML`); !strings.Contains(got, `name="qd.correct:5"`) {
+		t.Errorf("after Tab: got the focus on %s, want the next row's choice", got)
+	}
+
+	o.preview(strings.NewReplacer("Số định danh\n", "Số định danh;BPTT\n", "1992;;\n", "1992;;;Vòng\n").Replace(namesake))
+	h.Go(srv.URL + "/nhap")
+	h.WaitFocus("select[name='hoi.line-3']")
+	check("review-namesake")
+	o.submit(o.Get("/nhap"), "bo")
+	h.Go(srv.URL + "/nhap")
+	h.Click(".undo summary")
+	check("review-undo")
+
 	o.preview(listHeader + "7;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;;\n7;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;;\n")
 	h.Go(srv.URL + "/nhap")
 	h.WaitFocus("#former")

@@ -22,6 +22,11 @@ type uncertainRow struct {
 // isOpen reports whether the row is neither matched, added nor skipped.
 func isOpen(d importer.UncertainMatch) bool { return d.Chosen == "" && d.Reason != importer.Skipped }
 
+// answered reports whether the user has decided the row.
+func (d uncertainRow) answered() bool {
+	return d.Reason == importer.Chosen || d.Reason == importer.Skipped
+}
+
 // uncertainRows describes the first maxUncertainRows doubtful rows: the open ones, then those with a
 // default, then the decided ones.
 func uncertainRows(lines columnmap.Lines, labels *rowLabels, list []importer.UncertainMatch) []uncertainRow {
@@ -56,6 +61,7 @@ type uncertainRowView struct {
 	uncertainRow
 	Field   string
 	Why     string
+	Focus   bool
 	Open    bool // the row is neither matched nor skipped
 	Options []localui.OptionView
 }

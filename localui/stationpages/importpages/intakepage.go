@@ -35,13 +35,15 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 		}
 		return localui.Redirect(w, r, at)
 	})
-	s.handleForm(at, "/cot", in, func(r *http.Request, _ *localui.Visit, now intakeView) (string, error) {
-		if now.Plan == nil {
-			return "", nil
-		}
-		return "", in.correct(corrections(r.PostForm, now.Plan))
-	})
+	s.handleForm(at, "/cot", in, in.correctPost)
 	s.handleForm(at, "/bo", in, func(*http.Request, *localui.Visit, intakeView) (string, error) { return "", in.drop() })
+}
+
+func (in *intake) correctPost(r *http.Request, _ *localui.Visit, now intakeView) (string, error) {
+	if now.Plan == nil {
+		return "", nil
+	}
+	return "", in.correct(corrections(r.PostForm, now.Plan))
 }
 
 const (
@@ -56,10 +58,17 @@ const (
 // errStale means that a form shows an upload, decisions or a preview that have been replaced.
 var errStale = errors.New("the form is out of date")
 
-// handleForm serves a form of the page at that changes an uploaded list. change returns the page to show
-// next, or "" for at. A form whose stamp is out of date changes nothing.
-func (s *Pages) handleForm(at, action string, in *intake, change func(r *http.Request, v *localui.Visit, now intakeView) (next string, err error)) {
-	s.Handle("POST "+at+action, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+// A changeFunc applies a form to an uploaded list. It returns the page to show next, or "" for the form's own.
+type changeFunc func(r *http.Request, v *localui.Visit, now intakeView) (next string, err error)
+
+func (s *Pages) handleForm(at, action string, in *intake, change changeFunc) {
+	s.Handle("POST "+at+action, pagekit.RolesWrite, formHandler(at, action, in, change))
+}
+
+// formHandler serves a form of the page at that changes an uploaded list. A form whose stamp is out of
+// date changes nothing.
+func formHandler(at, action string, in *intake, change changeFunc) func(http.ResponseWriter, *http.Request, *localui.Visit) error {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		next, err := func() (string, error) {
 			in.posts.Lock()
 			defer in.posts.Unlock()
@@ -85,7 +94,7 @@ func (s *Pages) handleForm(at, action string, in *intake, change func(r *http.Re
 			in.wait(r.Context(), formWait)
 		}
 		return localui.Redirect(w, r, cmp.Or(next, at))
-	})
+	}
 }
 
 // receiveFile streams the uploaded file into the intake, so that it is never fully in memory
