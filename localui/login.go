@@ -173,9 +173,10 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 }
 
 // isReplayable reports whether a form posted to path with an expired session is posted again after
-// login. That holds for forms that write to the register, and never for forms with passwords.
+// login. That holds for forms that write to the register or hold a review's choices, and never for forms with passwords.
 func isReplayable(path string) bool {
-	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/")
+	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/") ||
+		path == ImportPath+"/cot" || path == ImportPath+"/quyet-dinh"
 }
 
 func hiddenFields(form url.Values) []HiddenField {

@@ -21,10 +21,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// replayPrefix starts the paths of forms that the login page keeps and posts again if the session has
-// ended. The forms that hold choices for many rows post there.
-const replayPrefix = "/ghi"
-
 // undoneParam names the operation whose undo was requested.
 const undoneParam = "da-lay"
 
@@ -39,8 +35,6 @@ func (s *Pages) importRoutes() {
 	s.handleForm(localui.ImportPath, "/vao", s.imports, s.importPost)
 	s.handleForm(localui.ImportPath, "/ngay", s.imports, s.datePost)
 	s.handleForm(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost)
-	s.Handle("POST "+replayPrefix+localui.ImportPath+"/cot", pagekit.RolesWrite, formHandler(localui.ImportPath, "/cot", s.imports, s.imports.correctPost))
-	s.Handle("POST "+replayPrefix+localui.ImportPath+"/quyet-dinh", pagekit.RolesWrite, formHandler(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost))
 	s.handleForm(localui.ImportPath, "/tiep", s.imports, s.continuePost)
 	s.handleForm(localui.ImportPath, "/van-nhap", s.imports, s.importAnyway)
 	s.Handle("POST "+localui.ImportPath+"/so-sanh", pagekit.RolesWrite, s.compareInstead)

@@ -47,11 +47,11 @@ func TestQuestionsAboutPersonsPrecedeTheImportButton(t *testing.T) {
 	precedes := func(page pagetest.Response) bool {
 		return strings.Index(page.Body, "hoi.line-3") < strings.Index(page.Body, "/nhap/vao")
 	}
-	page := o.preview(namesake).MustContain(`value="new" selected`, "“Người mới” được thêm vào sổ", `formaction="/ghi/nhap/cot"`)
+	page := o.preview(namesake).MustContain(`value="new" selected`, "“Người mới” được thêm vào sổ", `action="/nhap/cot"`)
 	if !precedes(page.MustContain(`aria-label="Đỗ Thị Tươi" autofocus`)) {
 		t.Error("got the open question after the button, want it before")
 	}
-	page = o.WaitForTask(o.Post("/ghi/nhap/cot", url.Values{"hoi.line-3": {"", "new"}})).MustContain("autofocus>Nhập 2 người")
+	page = o.WaitForTask(o.Post("/nhap/cot", url.Values{"hoi.line-3": {"", "new"}})).MustContain("autofocus>Nhập 2 người")
 	if precedes(page) {
 		t.Error("got the answered question before the button, want it after")
 	}
@@ -61,16 +61,16 @@ func TestChoicesSurviveALogin(t *testing.T) {
 	o := newOfficer(t, firstList)
 	o.preview(listWithBirths)
 	form := url.Values{"nhom": {"birth"}, "qd.birth:6": {"accept"}, "qd.birth:7": {"reject"}}
-	form.Set("ban", o.Get("/nhap?nhom=birth").MustContain(`formaction="/ghi/nhap/quyet-dinh"`).HiddenFields().Get("ban"))
+	form.Set("ban", o.Get("/nhap?nhom=birth").MustContain(`action="/nhap/quyet-dinh"`).HiddenFields().Get("ban"))
 	overview := o.Get("/nhap").HiddenFields()
 	o.restart()
 	b := o.w.NewBrowser()
 	b.Post("/nhap/vao", overview).Is(401).MustContain(`name="next" value="/nhap"`)
-	kept := b.Post("/ghi/nhap/quyet-dinh", form).Is(401).MustContain("Đăng nhập và lưu tiếp").HiddenFields()
+	kept := b.Post("/nhap/quyet-dinh", form).Is(401).MustContain("Đăng nhập và lưu tiếp").HiddenFields()
 	kept.Set("_login", "nam")
 	kept.Set("_password", pagetest.Password)
-	o.wantChoices(b.Post("/ghi/nhap/quyet-dinh", kept).Is(200), "birth:6=accept birth:7=reject")
-	o.w.Login("kiem").Post("/ghi/nhap/quyet-dinh", form).Is(403)
+	o.wantChoices(b.Post("/nhap/quyet-dinh", kept).Is(200), "birth:6=accept birth:7=reject")
+	o.w.Login("kiem").Post("/nhap/quyet-dinh", form).Is(403)
 }
 
 func TestRowsOfDeadAndDepartedPersonsAreNotRefused(t *testing.T) {
@@ -80,7 +80,7 @@ func TestRowsOfDeadAndDepartedPersonsAreNotRefused(t *testing.T) {
 	o.w.RecordConfirmed(population.Death{Person: all["Trần Thị Bình"].ID, Date: pagetest.Day(2026, 3, 5)})
 	o.w.RecordConfirmed(population.Departure{Household: left.Stays[0].Household, Persons: []population.ID{left.ID}, Date: pagetest.Day(2026, 2, 2), To: "Pleiku"})
 	page := o.preview(listWithBirths).MustContain("người đã chết hoặc đã đi: 1", "Người đã đi, nay có tên lại: 1")
-	o.wantNone(page, "dòng không nhập", "Sửa trong tệp")
+	o.wantNone(page, "dòng không nhập", "sửa trong tệp")
 	o.Post("/tai-ve/nhap", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).MustContain("người đã chết hoặc đã đi,,3,Trần Thị Bình")
 }
 

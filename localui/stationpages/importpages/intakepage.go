@@ -61,14 +61,10 @@ var errStale = errors.New("the form is out of date")
 // A changeFunc applies a form to an uploaded list. It returns the page to show next, or "" for the form's own.
 type changeFunc func(r *http.Request, v *localui.Visit, now intakeView) (next string, err error)
 
-func (s *Pages) handleForm(at, action string, in *intake, change changeFunc) {
-	s.Handle("POST "+at+action, pagekit.RolesWrite, formHandler(at, action, in, change))
-}
-
-// formHandler serves a form of the page at that changes an uploaded list. A form whose stamp is out of
+// handleForm registers a form of the page at that changes an uploaded list. A form whose stamp is out of
 // date changes nothing.
-func formHandler(at, action string, in *intake, change changeFunc) func(http.ResponseWriter, *http.Request, *localui.Visit) error {
-	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) handleForm(at, action string, in *intake, change changeFunc) {
+	s.Handle("POST "+at+action, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		next, err := func() (string, error) {
 			in.posts.Lock()
 			defer in.posts.Unlock()
@@ -94,7 +90,7 @@ func formHandler(at, action string, in *intake, change changeFunc) func(http.Res
 			in.wait(r.Context(), formWait)
 		}
 		return localui.Redirect(w, r, cmp.Or(next, at))
-	}
+	})
 }
 
 // receiveFile streams the uploaded file into the intake, so that it is never fully in memory
