@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/snappy"
 )
 
 // During Run the households are stored as compressed bytes, which the garbage collector does not
@@ -32,7 +32,7 @@ func (b *Book) pack() error {
 		if err := gob.NewEncoder(&to).Encode(list); err != nil {
 			return fmt.Errorf("encode households: %w", err)
 		}
-		b.packed = append(b.packed, bytes.Clone(s2.Encode(nil, to.Bytes())))
+		b.packed = append(b.packed, bytes.Clone(snappy.Encode(nil, to.Bytes())))
 	}
 	b.Households = nil
 	return nil
@@ -40,7 +40,7 @@ func (b *Book) pack() error {
 
 func unpack(b []byte) []Household {
 	var list []packed
-	b, err := s2.Decode(nil, b)
+	b, err := snappy.Decode(nil, b)
 	if err == nil {
 		err = gob.NewDecoder(bytes.NewReader(b)).Decode(&list)
 	}
