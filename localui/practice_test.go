@@ -14,7 +14,7 @@ func TestEveryFormHasPracticeField(t *testing.T) {
 	free := map[string]bool{"/tap-lam": true, "/tap-lam/ra": true, "/dang-xuat": true, "/bat-dau": true, // these write to no register
 		"{{.At}}/tep": true, "{{.At}}/cot": true, "{{.At}}/bo": true, "{{$b.At}}/cot": true, "{{$b.At}}/xong": true, "{{$b.At}}/vao": true, "{{$b.At}}/lay-lai": true, // the practice commune has no list import
 		"{{$b.At}}/quyet-dinh": true, "{{$b.At}}/ngay": true, "{{$b.At}}/tiep": true,
-		"{{.At}}/loai": true, "{{.At}}/nguon": true, "{{.At}}/ghi": true, "{{.At}}/luu": true, "{{.At}}/lay-lai": true, "{{$at}}/lay-lai": true, "{{.At}}/so-sanh": true,
+		"{{.At}}/loai": true, "{{.At}}/nguon": true, "{{.At}}/ghi": true, "{{.At}}/luu": true, "{{$at}}/luu": true, "{{.At}}/lay-lai": true, "{{$at}}/lay-lai": true, "{{.At}}/so-sanh": true,
 		"/mau-moi": true, "/mau-moi/ap-dung": true, "/mang-di/tra-loi": true, "/trang-thai/giay-moi": true, // nor a hub
 		"/so-lieu-truoc/tep": true,                       // not offered there
 		"/giay-to":           true, "/giay-to/tep": true, // nor certificates
