@@ -142,7 +142,7 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 		do = importer.Preview
 	}
 	res, err := do(ctx, book, importer.Options{Registrar: c.node.Registrar(), Store: c.node.Store(), Actor: c.actor, Source: q.Get("source"),
-		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Decisions: c.decisions, Brief: !c.whole, Progress: func(stage string, done, total int) {
+		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Decisions: c.decisions, Brief: true, Progress: func(stage string, done, total int) {
 			c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
 		}})
 	if res != nil && (err == nil || errors.Is(err, importer.ErrAlreadyImported)) {
