@@ -139,6 +139,16 @@ func (u *unit) move(f *family, movers []*member, split bool, date population.Dat
 			m.item.Changes = append(m.item.Changes, Change{Column: columnmap.ColMother, New: mother.Name})
 		}
 	}
+	for _, m := range movers {
+		const others = 3 // entries of the command that follow
+		for _, child := range u.childrenLeftBehind(m, from, date) {
+			if len(c.entries) < population.MaxCommandEntries-others {
+				c.entries = append(c.entries, population.InformationChanged{Person: child.ID, Changed: []population.Field{population.FieldMother},
+					To: population.Facts{Mother: m.id}, Date: date})
+				m.item.Changes = append(m.item.Changes, Change{Column: columnmap.ColMother, New: m.Name + " (" + child.Name + ")"})
+			}
+		}
+	}
 	if len(from.members) > 0 && slices.ContainsFunc(movers, func(m *member) bool { return m.id == from.head }) {
 		c.entries = append(c.entries, u.successor(id, date, it))
 	}
@@ -168,6 +178,20 @@ func (u *unit) move(f *family, movers []*member, split bool, date population.Dat
 				u.drop(DroppedValue{Line: m.line, Column: columnmap.ColNumber, Written: f.Number.String(), Reason: RuleRefused, Finding: found.Rule})
 			}
 		}})
+}
+
+// childrenLeftBehind returns the members of from whose inferred mother is m, if she leaves it on the day
+// on which she joined it. Nothing could infer the link afterwards.
+func (u *unit) childrenLeftBehind(m *member, from *household, date population.Date) (list []*population.Person) {
+	if m.p.Sex != population.Female || m.p.Stays[len(m.p.Stays)-1].From != date {
+		return nil
+	}
+	for _, id := range from.members {
+		if p := u.v.Person(id); p != nil && p.Mother == 0 && u.v.WithKin(p).Mother == m.id {
+			list = append(list, p)
+		}
+	}
+	return list
 }
 
 // motherLeftBehind returns the inferred mother of a child of the head, such as a bride who is in two

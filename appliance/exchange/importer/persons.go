@@ -14,6 +14,7 @@ func (u *unit) planPersons(f *family) {
 	for _, m := range f.members {
 		switch m.state {
 		case rowNew:
+			m.Mother = f.motherElsewhere(m)
 			if !m.placed {
 				u.planAddition(f, m)
 			}
@@ -147,6 +148,17 @@ func (u *unit) add(f *family, m *member, how Choice) {
 		u.refuse(m, Refusal{Reason: RuleRefused, Finding: &found})
 	}
 	u.carryOut(m.item, s)
+}
+
+// motherElsewhere returns the mother that f implies for its new member m, if she is in two files and, by
+// the user's decision, stays in her other household. Otherwise it returns 0.
+func (f *family) motherElsewhere(m *member) population.ID {
+	for _, o := range f.members {
+		if o.state == rowKnown && o.item != nil && o.item.Kind == KindTwice && o.item.Choice == Reject && f.kin()[m.index].Mother == o.id {
+			return o.id
+		}
+	}
+	return 0
 }
 
 // motherInOtherFile returns the mother that f implies for a child of its head who is in two files and, by

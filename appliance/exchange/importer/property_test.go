@@ -481,3 +481,20 @@ func TestBrideDoesNotJoinAreas(t *testing.T) {
 		}
 	}
 }
+
+// TestMotherInTwoFilesKeepsHerChild has a woman with her husband and child in one file, and with her father,
+// where she lives, in the other.
+func TestMotherInTwoFilesKeepsHerChild(t *testing.T) {
+	const her = ";Lê Thị Cúc;%s;Nữ;23/12/1995;064195004321;Có chồng;;\n"
+	family := villageHeader + "1;Làng Kép;1;Vũ Văn Sơn;Chủ hộ;Nam;20/10/1990;;Có vợ;;\n1;Làng Kép;1" + fmt.Sprintf(her, "Vợ") + "1;Làng Kép;1;Vũ Văn Chung;Con;Nam;17/06/2018;;;;\n"
+	father := villageHeader + "2;Thôn Đông;1;Lê Văn An;Chủ hộ;Nam;22/03/1965;;Góa;;\n2;Thôn Đông;1" + fmt.Sprintf(her, "Con")
+	for choice, files := range map[importer.Choice][2]string{importer.Accept: {family, father}, importer.Reject: {father, family}} {
+		s := newestStation(t)
+		s.review(s.list(files[0], day(1, 1)), nil)
+		s.review(s.list(files[1], day(1, 1)), importer.Decisions{"twice": choice})
+		child, mother := s.resident("Vũ Văn Chung"), s.resident("Lê Thị Cúc")
+		if child.Mother != mother.ID || child.Household() == mother.Household() {
+			t.Errorf("%s: got mother %q and household %s, want %s and another than hers", choice, child.Mother, child.Household(), mother.ID)
+		}
+	}
+}
