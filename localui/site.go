@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
@@ -21,7 +22,7 @@ import (
 // Errors that a Handler returns to select an error page.
 var (
 	ErrNotFound  = errors.New("no such page")
-	ErrForbidden = errors.New("the user's role does not allow this action")
+	ErrForbidden = access.ErrForbidden
 	ErrTooLarge  = errors.New("the request body is too large")
 	ErrBadInput  = errors.New("invalid input")
 	// ErrNoStation is returned by a Board that does not know the station.
@@ -332,3 +333,6 @@ func IsForbidden(err error) bool { return errors.Is(err, registrar.ErrForbidden)
 func (s *Site) more(w http.ResponseWriter, _ *http.Request, v *Visit) error {
 	return s.Show(w, v, http.StatusOK, "more", v.Text("menu.all"), nil)
 }
+
+// Caller returns the visit's user as the caller of an action.
+func (v *Visit) Caller() access.Caller { return access.As(v.User) }

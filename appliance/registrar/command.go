@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/rules"
@@ -19,7 +20,7 @@ const (
 
 // Errors returned by the registrar, in addition to those of the store.
 var (
-	ErrForbidden  = errors.New("permission denied")
+	ErrForbidden  = access.ErrForbidden
 	ErrBadCommand = errors.New("command is not understood")
 	ErrConflict   = errors.New("the register changed concurrently") // the caller may retry
 )

@@ -3,6 +3,7 @@ package stationpages
 import (
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
@@ -40,7 +41,7 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		return f
 	}
 	f.Search = true
-	writes, reads, head := pagekit.MayWrite(v.User), slices.Contains(pagekit.RolesWholeBook, v.User.Role), v.User.Role == population.RoleHead
+	writes, reads, head := pagekit.MayWrite(v.User), slices.Contains(access.WholeBook, v.User.Role), v.User.Role == population.RoleHead
 	lists := writes && s.o.Lists != nil
 	group("", true, page(true, "/", "menu.today"))
 	group("menu.write", true,

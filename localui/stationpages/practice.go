@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // Practice controls the practice commune: a separate station with a synthetic book and the same
@@ -71,6 +71,6 @@ func (s *station) practiceRoutes() {
 		s.Mux.HandleFunc("POST /tap-lam/ra", s.leavePractice)
 		s.Handle("POST /tap-lam/lam-lai", nil, s.resetPractice)
 	default:
-		s.Handle("POST /tap-lam", pagekit.RolesRead, s.enterPractice)
+		s.Handle("POST /tap-lam", access.Read, s.enterPractice)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -17,12 +18,12 @@ import (
 )
 
 func (s *Pages) caseRoutes() {
-	s.Handle("GET "+pagekit.CasesPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+pagekit.CasesPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		person, _ := population.ParseID(r.URL.Query().Get("nguoi"))
 		return s.casesShow(w, r, v, casesBody{Person: person})
 	})
-	s.Handle("POST "+pagekit.CasesPath, pagekit.RolesWrite, s.caseNote)
-	s.Handle("GET "+pagekit.CasesPath+"/kiem-tra", pagekit.RolesWrite, s.assessment)
+	s.Handle("POST "+pagekit.CasesPath, access.Write, s.caseNote)
+	s.Handle("GET "+pagekit.CasesPath+"/kiem-tra", access.Write, s.assessment)
 }
 
 // Codes of the kinds of case (codelist.Case) and of the steps that open and close a case

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -36,7 +37,7 @@ type joinView struct {
 // whole book to the inviting hub, so in that case only the station's head may.
 func rolesJoin(st pagekit.Status) []population.Role {
 	if st.Line == pagekit.LineNone {
-		return pagekit.RolesHead
+		return access.Head
 	}
 	return rolesOperate
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -40,8 +41,8 @@ func (s *Pages) leftRoutes() {
 	if s.Leftovers == nil {
 		return
 	}
-	s.Handle("GET "+pagekit.LeftoverPath, pagekit.RolesWrite, s.leftPage)
-	s.Handle("POST "+pagekit.LeftoverPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	s.Handle("GET "+pagekit.LeftoverPath, access.Write, s.leftPage)
+	s.Handle("POST "+pagekit.LeftoverPath, access.Write, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 		if err := s.Leftovers.Done(); err != nil {
 			return err
 		}
@@ -99,7 +100,7 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			if about := population.Subjects(l.Entry); len(about) > 0 {
 				who = about[0]
 			}
-			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, who); err != nil {
+			if err := s.LogAccess(r.Context(), v, access.KindHealth, who); err != nil {
 				return err
 			}
 		}

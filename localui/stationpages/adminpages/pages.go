@@ -5,6 +5,7 @@ package adminpages
 import (
 	"embed"
 
+	"tramxa/appliance/access"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages/pagekit"
@@ -37,10 +38,10 @@ type Pages struct {
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.Handle("GET /nguoi-dung", pagekit.RolesHead, s.users)
-	s.Handle("POST /nguoi-dung", pagekit.RolesHead, s.userAdd)
-	s.Handle("POST /nguoi-dung/{so}", pagekit.RolesHead, s.userChange)
-	s.Handle("POST /nguoi-dung/{so}/mat-khau", pagekit.RolesHead, s.userPassword)
+	s.Handle("GET /nguoi-dung", access.Head, s.users)
+	s.Handle("POST /nguoi-dung", access.Head, s.userAdd)
+	s.Handle("POST /nguoi-dung/{so}", access.Head, s.userChange)
+	s.Handle("POST /nguoi-dung/{so}/mat-khau", access.Head, s.userPassword)
 	s.Handle("GET "+pagekit.PasswordPath, nil, s.passwordPage)
 	s.Handle("POST "+pagekit.PasswordPath, nil, s.passwordPost)
 	s.Mux.HandleFunc("GET /live", s.live)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -43,11 +44,11 @@ type Access struct {
 func (a Access) kind() string {
 	switch {
 	case a.List && a.Download:
-		return pagekit.AccessExport + ":query:" + a.Purpose
+		return access.KindExport + ":query:" + a.Purpose
 	case a.List:
-		return pagekit.AccessList
+		return access.KindList
 	case a.Download:
-		return pagekit.AccessExport + ":query"
+		return access.KindExport + ":query"
 	}
 	return ""
 }
@@ -72,7 +73,7 @@ func (a Access) Events() (events []appliance.AccessEvent) {
 	}
 	whats := append(appliance.QuestionAccesses(text), appliance.QueryAccesses(codes)...)
 	if health {
-		whats = append(whats, pagekit.AccessHealth)
+		whats = append(whats, access.KindHealth)
 	}
 	if kind != "" {
 		whats = append(whats, kind)
@@ -83,9 +84,9 @@ func (a Access) Events() (events []appliance.AccessEvent) {
 	if !health {
 		return events
 	}
-	what := pagekit.AccessHealthList
+	what := access.KindHealthList
 	if a.Download {
-		what = pagekit.AccessHealthExport
+		what = access.KindHealthExport
 	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(a.Persons))) {
 		if id != 0 {
@@ -135,9 +136,9 @@ func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit
 	kind, subject, codes, encoded := parts[0], query.Subject(parts[1]), parts[2], parts[3]
 
 	action := w.Text("asklog.table")
-	if purpose, ok := strings.CutPrefix(kind, pagekit.AccessExport+":query:"); ok {
+	if purpose, ok := strings.CutPrefix(kind, access.KindExport+":query:"); ok {
 		action = w.Text("asklog.list_download", "purpose", w.Text("purpose."+purpose))
-	} else if kind == pagekit.AccessList {
+	} else if kind == access.KindList {
 		action = w.Text("asklog.list")
 	} else if kind != "" {
 		action = w.Text("asklog.table_download")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/paulmach/orb"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -41,12 +42,12 @@ func (s *Pages) Routes() {
 		o.Library = library{s.Questions}
 	}
 	for pattern, page := range querypages.Pages(o) {
-		s.Handle(pattern, pagekit.RolesRead, page)
+		s.Handle(pattern, access.Read, page)
 	}
-	s.Handle("GET "+querypages.ListPath, pagekit.RolesRead, s.listPage)
-	s.Handle("POST "+querypages.ListPath, pagekit.RolesRead, s.downloadList)
+	s.Handle("GET "+querypages.ListPath, access.Read, s.listPage)
+	s.Handle("POST "+querypages.ListPath, access.Read, s.downloadList)
 	if s.QueryLog != nil {
-		s.Handle("GET "+LogPath, pagekit.RolesHead, s.logPage)
+		s.Handle("GET "+LogPath, access.Head, s.logPage)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -41,7 +42,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if !pagekit.MayWrite(v.User) {
 			return localui.ErrForbidden
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindHealth, 0); err != nil {
 			return err
 		}
 	}

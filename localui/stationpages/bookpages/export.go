@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -16,8 +17,8 @@ import (
 // exportRoutes registers the downloads. They use POST so that search text never appears in a
 // URL and prefetching adds nothing to the access log.
 func (s *Pages) exportRoutes() {
-	s.Handle("POST /tai-ve/so", pagekit.RolesWrite, s.DownloadHandler("register", "export.register", s.writeRegister))
-	s.Handle("POST /tai-ve/tim", pagekit.RolesRead, s.DownloadHandler("search", "export.search", s.writeSearch))
+	s.Handle("POST /tai-ve/so", access.Write, s.DownloadHandler("register", "export.register", s.writeRegister))
+	s.Handle("POST /tai-ve/tim", access.Read, s.DownloadHandler("search", "export.search", s.writeSearch))
 }
 
 // writeRegister exports the whole book. It includes part II (health) only if the purpose is the
@@ -33,7 +34,7 @@ func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter
 		return err
 	})
 	if err == nil && health {
-		err = s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0)
+		err = s.LogAccess(r.Context(), v, access.KindHealth, 0)
 	}
 	return "so-a0-" + s.Status().Today.String(), err
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
@@ -47,7 +48,7 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		if p == nil || !p.Exists() {
 			return localui.ErrNotFound
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessPrint, id); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindPrint, id); err != nil {
 			return err
 		}
 		if b.personBody, err = s.personData(book, v, p); err != nil {
@@ -55,7 +56,7 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		}
 		for _, l := range append(timeline.LiveEntries(book, population.TypeHealth, id), timeline.LiveEntries(book, population.TypeChildren, id)...) {
 			if len(b.OfHealth) == 0 {
-				if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, id); err != nil {
+				if err := s.LogAccess(r.Context(), v, access.KindHealth, id); err != nil {
 					return err
 				}
 			}
@@ -90,13 +91,13 @@ func (s *Pages) accessLines(ctx context.Context, w localui.Localizer, of []popul
 	lines := make([]accessLine, 0, len(list))
 	for _, l := range slices.Backward(list) {
 		what, _, _ := strings.Cut(l.Kind, ":")
-		if !slices.Contains([]string{pagekit.AccessPerson, pagekit.AccessHousehold, pagekit.AccessHealth, pagekit.AccessExport}, what) {
+		if !slices.Contains([]string{access.KindPerson, access.KindHousehold, access.KindHealth, access.KindExport}, what) {
 			what = "other"
 		}
 		switch l.Kind {
-		case pagekit.AccessHealthList:
+		case access.KindHealthList:
 			what = "health_list"
-		case pagekit.AccessHealthExport:
+		case access.KindHealthExport:
 			what = "health_export"
 		}
 		lines = append(lines, accessLine{w.Clock(l.At, time.Time{}), cmp.Or(names[l.Actor], w.Text("look.technician")), w.Text("look." + what)})

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -94,7 +95,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if !pagekit.MayViewArea(v, area) {
 		return localui.ErrForbidden
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, of); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindHealth, of); err != nil {
 		return err
 	}
 	today := s.Status().Today

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/lib/smallsort"
@@ -52,12 +53,12 @@ type goneRow struct {
 }
 
 func (s *Pages) household(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.showHousehold(w, r, v, pagekit.AccessHousehold)
+	return s.showHousehold(w, r, v, access.KindHousehold)
 }
 
 // householdPaper serves the printable household page, with unmasked identity numbers.
 func (s *Pages) householdPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.showHousehold(w, r, v, pagekit.AccessPrint)
+	return s.showHousehold(w, r, v, access.KindPrint)
 }
 
 func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit, look string) error {
@@ -76,7 +77,7 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
 			return err
 		}
-		body, err := s.HouseholdData(book, v, h, look == pagekit.AccessPrint)
+		body, err := s.HouseholdData(book, v, h, look == access.KindPrint)
 		if err != nil {
 			return err
 		}

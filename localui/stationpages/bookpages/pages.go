@@ -6,6 +6,7 @@ import (
 	"context"
 	"embed"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -31,21 +32,21 @@ type Pages struct {
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.Handle("GET /tim", pagekit.RolesRead, s.search)
-	s.Handle("GET /ho/{id}", pagekit.RolesRead, s.household)
-	s.Handle("GET /ho/{id}/in", pagekit.RolesRead, s.householdPaper)
-	s.Handle("GET /nguoi/{id}", pagekit.RolesRead, s.person)
-	s.Handle("GET /nguoi/{id}/trich-luc", pagekit.RolesWrite, s.extract)
-	s.Handle("GET /dia-ban", pagekit.RolesRead, s.areas)
-	s.Handle("GET /bien-dong", pagekit.RolesWholeBook, s.events)
+	s.Handle("GET /tim", access.Read, s.search)
+	s.Handle("GET /ho/{id}", access.Read, s.household)
+	s.Handle("GET /ho/{id}/in", access.Read, s.householdPaper)
+	s.Handle("GET /nguoi/{id}", access.Read, s.person)
+	s.Handle("GET /nguoi/{id}/trich-luc", access.Write, s.extract)
+	s.Handle("GET /dia-ban", access.Read, s.areas)
+	s.Handle("GET /bien-dong", access.WholeBook, s.events)
 
 	s.Handle("GET /ho/{id}/suc-khoe", rolesHealth, s.householdHealth)
 	s.Handle("GET /nguoi/{id}/suc-khoe", rolesHealth, s.personHealth)
 
 	s.exportRoutes()
 
-	s.Handle("GET "+pagekit.PrintPath, pagekit.RolesWrite, s.printPage)
-	s.Handle("POST "+pagekit.PrintPath, pagekit.RolesWrite, s.printPost)
-	s.Handle("POST "+pagekit.PrintPath+"/ho/{id}", pagekit.RolesWrite, s.printHousehold)
-	s.Handle("POST "+pagekit.PrintPath+"/tep", pagekit.RolesWrite, s.printedFile)
+	s.Handle("GET "+pagekit.PrintPath, access.Write, s.printPage)
+	s.Handle("POST "+pagekit.PrintPath, access.Write, s.printPost)
+	s.Handle("POST "+pagekit.PrintPath+"/ho/{id}", access.Write, s.printHousehold)
+	s.Handle("POST "+pagekit.PrintPath+"/tep", access.Write, s.printedFile)
 }

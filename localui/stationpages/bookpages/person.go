@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -47,7 +48,7 @@ func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if !pagekit.MayViewArea(v, pagekit.AreaOf(book, p)) {
 			return localui.ErrForbidden
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessPerson, id); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindPerson, id); err != nil {
 			return err
 		}
 		body, err := s.personData(book, v, p)

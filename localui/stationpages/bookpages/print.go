@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
@@ -197,7 +198,7 @@ func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return s.showPrint(w, r, v, http.StatusUnprocessableEntity, printBody{Fault: fault, Kind: f.Get("loai"), Since: f.Get("tu-ngay"), Blank: blank}, f.Get("noi"))
 	}
 	if o.Blank == 0 {
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessExport+":a0:"+purpose, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindExport+":a0:"+purpose, 0); err != nil {
 			return err
 		}
 	}
@@ -271,7 +272,7 @@ func (s *Pages) printHousehold(w http.ResponseWriter, r *http.Request, v *localu
 	if err != nil {
 		return localui.ErrNotFound
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessPrint, id); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindPrint, id); err != nil {
 		return err
 	}
 	made := s.sheetsOf(r.Context(), A0Options{Household: id})

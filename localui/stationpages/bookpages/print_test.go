@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/localui/stationpages/pagekit"
+	"tramxa/appliance/access"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -17,7 +17,7 @@ func TestPrintTheA0Book(t *testing.T) {
 	nam := w.Login("nam")
 	nam.Get("/ho/" + home.String()).MustContain(`action="/in-so/ho/` + home.String() + `"`)
 	nam.Post("/in-so/ho/"+home.String(), nil).MustBePDF()
-	if last := w.AccessLog[len(w.AccessLog)-1]; last != pagekit.AccessPrint+" "+home.String() {
+	if last := w.AccessLog[len(w.AccessLog)-1]; last != access.KindPrint+" "+home.String() {
 		t.Errorf("the access log has %q", last)
 	}
 	nam.Post("/in-so/ho/12-9999-W", nil).Is(http.StatusNotFound)

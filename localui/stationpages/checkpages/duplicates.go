@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -127,7 +128,7 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 		b.Next = path + "trang=" + strconv.Itoa(b.Page+1)
 	}
 	if len(b.Pairs) > 0 {
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 			return err
 		}
 	}

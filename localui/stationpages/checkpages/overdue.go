@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
@@ -65,7 +66,7 @@ func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindHealth, 0); err != nil {
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "list", b.Title, b)

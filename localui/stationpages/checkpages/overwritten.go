@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/overwritten"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -36,7 +37,7 @@ func (s *Pages) OverwrittenTodos(v *localui.Visit, _ *register.View) ([]pagekit.
 
 func (s *Pages) repairer(v *localui.Visit) overwritten.Repairer {
 	return overwritten.Repairer{View: s.View, Registrar: s.Registrar, User: v.User.Number,
-		LogList: func(ctx context.Context) error { return s.LogAccess(ctx, v, pagekit.AccessList, 0) }}
+		LogList: func(ctx context.Context) error { return s.LogAccess(ctx, v, access.KindList, 0) }}
 }
 
 type overwrittenBody struct {

@@ -7,6 +7,7 @@ import (
 	"embed"
 	"sync"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/bookpages"
@@ -36,32 +37,32 @@ type Pages struct {
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
 	s.duplicates.Query = findDuplicates(s.Book)
-	s.Handle("GET /nguoi-trung", pagekit.RolesWholeBook, s.duplicatesPage)
-	s.Handle("POST /nguoi-trung", pagekit.RolesWrite, s.duplicatesPost)
-	s.Handle("GET /nguoi-trung/da-tra-loi", pagekit.RolesWholeBook, s.answeredPage)
+	s.Handle("GET /nguoi-trung", access.WholeBook, s.duplicatesPage)
+	s.Handle("POST /nguoi-trung", access.Write, s.duplicatesPost)
+	s.Handle("GET /nguoi-trung/da-tra-loi", access.WholeBook, s.answeredPage)
 
 	s.kinOpen.Query = s.countKinQuestions
-	s.Handle("GET "+pagekit.KinPath, pagekit.RolesWrite, s.kinPage)
-	s.Handle("POST "+pagekit.KinPath, pagekit.RolesWrite, s.kinPost)
+	s.Handle("GET "+pagekit.KinPath, access.Write, s.kinPage)
+	s.Handle("POST "+pagekit.KinPath, access.Write, s.kinPost)
 
 	s.visitors.Query = s.countVisitors
-	s.Handle("GET "+pagekit.VisitorsPath, pagekit.RolesWrite, s.visitorsPage)
-	s.Handle("POST "+pagekit.VisitorsPath, pagekit.RolesWrite, s.visitorsPost)
+	s.Handle("GET "+pagekit.VisitorsPath, access.Write, s.visitorsPage)
+	s.Handle("POST "+pagekit.VisitorsPath, access.Write, s.visitorsPost)
 
 	s.overwritten.Query = s.countOverwritten
-	s.Handle("GET "+overwrittenPath, pagekit.RolesWrite, s.overwrittenPage)
-	s.Handle("POST "+overwrittenPath, pagekit.RolesWrite, s.overwrittenPost)
+	s.Handle("GET "+overwrittenPath, access.Write, s.overwrittenPage)
+	s.Handle("POST "+overwrittenPath, access.Write, s.overwrittenPost)
 
 	s.overdue.Query = s.countOverdue
-	s.Handle("GET "+pagekit.OverduePath, pagekit.RolesWrite, s.overduePage)
+	s.Handle("GET "+pagekit.OverduePath, access.Write, s.overduePage)
 
-	s.Handle("GET "+pagekit.ReviewPath, pagekit.RolesWrite, s.reviewPage)
-	s.Handle("POST "+pagekit.ReviewPath, pagekit.RolesWrite, s.reviewPost)
-	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}", pagekit.RolesWrite, s.reviewArea)
-	s.Handle("POST "+pagekit.ReviewPath+"/dia-ban/{id}", pagekit.RolesWrite, s.reviewNumbers)
-	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}/tiep", pagekit.RolesWrite, s.reviewNext)
-	s.Handle("GET "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewHousehold)
-	s.Handle("POST "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewConfirm)
+	s.Handle("GET "+pagekit.ReviewPath, access.Write, s.reviewPage)
+	s.Handle("POST "+pagekit.ReviewPath, access.Write, s.reviewPost)
+	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}", access.Write, s.reviewArea)
+	s.Handle("POST "+pagekit.ReviewPath+"/dia-ban/{id}", access.Write, s.reviewNumbers)
+	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}/tiep", access.Write, s.reviewNext)
+	s.Handle("GET "+pagekit.ReviewPath+"/ho/{id}", access.Write, s.reviewHousehold)
+	s.Handle("POST "+pagekit.ReviewPath+"/ho/{id}", access.Write, s.reviewConfirm)
 
 	s.sampleRoutes()
 }

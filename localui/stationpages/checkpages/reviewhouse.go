@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -95,7 +96,7 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 		if h.Closed { // a closed household needs no review
 			return localui.Redirect(w, r, nextAfter(h))
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessHousehold, id); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindHousehold, id); err != nil {
 			return err
 		}
 		s.reviewing.Store(v.User.Number, reviewPlace{home: id})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -17,14 +18,14 @@ import (
 
 func (s *Pages) sampleRoutes() {
 	const one = pagekit.QualityPath + "/{sample}"
-	s.Handle("GET "+pagekit.QualityPath, pagekit.RolesWholeBook, s.qualityPage)
-	s.Handle("GET "+one, pagekit.RolesWrite, s.samplePage)
-	s.Handle("POST "+one+"/in", pagekit.RolesWrite, s.samplePrint)
-	s.Handle("POST "+one+"/xong", pagekit.RolesWrite, s.sampleFinish)
-	s.Handle("GET "+one+"/ho/{id}", pagekit.RolesWrite, s.sampleHousehold)
-	s.Handle("POST "+one+"/ho/{id}", pagekit.RolesWrite, s.sampleVisit)
-	s.Handle("GET "+one+"/doan/{n}", pagekit.RolesWrite, s.segmentPage)
-	s.Handle("POST "+one+"/doan/{n}", pagekit.RolesWrite, s.segmentPost)
+	s.Handle("GET "+pagekit.QualityPath, access.WholeBook, s.qualityPage)
+	s.Handle("GET "+one, access.Write, s.samplePage)
+	s.Handle("POST "+one+"/in", access.Write, s.samplePrint)
+	s.Handle("POST "+one+"/xong", access.Write, s.sampleFinish)
+	s.Handle("GET "+one+"/ho/{id}", access.Write, s.sampleHousehold)
+	s.Handle("POST "+one+"/ho/{id}", access.Write, s.sampleVisit)
+	s.Handle("GET "+one+"/doan/{n}", access.Write, s.segmentPage)
+	s.Handle("POST "+one+"/doan/{n}", access.Write, s.segmentPost)
 }
 
 func sampleURL(one *sample.Sample) string { return pagekit.QualityPath + "/" + one.ID() }
@@ -191,7 +192,7 @@ func (s *Pages) samplePage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return nil
 	})
 	if err == nil {
-		err = s.LogAccess(r.Context(), v, pagekit.AccessList, 0)
+		err = s.LogAccess(r.Context(), v, access.KindList, 0)
 	}
 	if err != nil {
 		return err

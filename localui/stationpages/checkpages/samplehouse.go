@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // sampleBar is the toolbar above the sheet of a sampled household.
@@ -76,7 +76,7 @@ func (s *Pages) sampleHousehold(w http.ResponseWriter, r *http.Request, v *local
 		if one.Finished() {
 			return localui.Redirect(w, r, "/ho/"+h.ID.String())
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessHousehold, h.ID); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindHousehold, h.ID); err != nil {
 			return err
 		}
 		body, err1 := s.BookPages.HouseholdData(book, v, h, false)

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 	"tramxa/localui/printout/p0form"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // samplePrint returns the visitors' sheets as a PDF, in Vietnamese. Each area starts on a new page.
@@ -35,7 +35,7 @@ func (s *Pages) samplePrint(w http.ResponseWriter, r *http.Request, v *localui.V
 			if len(tables) == 0 {
 				continue
 			}
-			if err := s.LogAccess(r.Context(), v, pagekit.AccessExport+":sample", a.ID); err != nil {
+			if err := s.LogAccess(r.Context(), v, access.KindExport+":sample", a.ID); err != nil {
 				return err
 			}
 			sheets = append(sheets, p0form.Slip{Commune: cmp.Or(localui.UnitName(s.Place), s.Place), Area: vi.AreaName(a), Month: sampleTitle(vi, one), Tables: tables,

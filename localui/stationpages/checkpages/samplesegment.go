@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 type segmentBody struct {
@@ -113,7 +113,7 @@ func (s *Pages) segmentPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		if !b.Finished {
 			s.reviewing.Store(v.User.Number, reviewPlace{area: segment.Area, sample: b.Action})
 		}
-		return s.LogAccess(r.Context(), v, pagekit.AccessList, segment.Area)
+		return s.LogAccess(r.Context(), v, access.KindList, segment.Area)
 	})
 	if err != nil {
 		return err

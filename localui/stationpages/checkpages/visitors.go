@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"sync"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -119,7 +120,7 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 		return nil
 	})
 	if err == nil {
-		err = s.LogAccess(r.Context(), v, pagekit.AccessList, 0)
+		err = s.LogAccess(r.Context(), v, access.KindList, 0)
 	}
 	if err != nil {
 		return err

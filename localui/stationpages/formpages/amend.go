@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -221,5 +222,5 @@ func (s *Pages) authorizeEntry(ctx context.Context, v *localui.Visit, book *regi
 	if !pagekit.MayWrite(v.User) {
 		return localui.ErrForbidden
 	}
-	return s.LogAccess(ctx, v, pagekit.AccessHealth, who)
+	return s.LogAccess(ctx, v, access.KindHealth, who)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/localui"
@@ -24,11 +25,11 @@ func (s *Pages) communesRoutes() {
 	if s.Communes == nil {
 		return
 	}
-	s.Handle("GET "+localui.CommunesPath, pagekit.RolesWrite, func(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+localui.CommunesPath, access.Write, func(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
 		return s.showCommunes(w, v, communesBody{})
 	})
-	s.Handle("POST "+localui.CommunesPath, pagekit.RolesWrite, s.importCommunes)
-	s.Handle("POST "+localui.CommunesPath+"/bo", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	s.Handle("POST "+localui.CommunesPath, access.Write, s.importCommunes)
+	s.Handle("POST "+localui.CommunesPath+"/bo", access.Write, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 		if err := s.Communes.SetLocal(nil); err != nil {
 			return err
 		}

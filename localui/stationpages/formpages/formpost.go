@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/fieldwork/forms"
@@ -301,7 +302,7 @@ func (s *Pages) redisplay(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, amends: target != 0}
 		body := formBody{Action: r.URL.Path, Amends: target, Again: true, Hints: hints}
 		if f.Kind.Group() == population.Health && sub.Person != nil {
-			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, sub.Person.ID); err != nil {
+			if err := s.LogAccess(r.Context(), v, access.KindHealth, sub.Person.ID); err != nil {
 				return err
 			}
 		}
@@ -423,15 +424,15 @@ func (s *Pages) logFormAccess(ctx context.Context, v *localui.Visit, f *forms.Fo
 		}
 	}
 	if f.Kind.Group() == population.Health && sub.Person != nil { // the form is prefilled with health data
-		return s.LogAccess(ctx, v, pagekit.AccessHealth, sub.Person.ID)
+		return s.LogAccess(ctx, v, access.KindHealth, sub.Person.ID)
 	}
 	if !bare {
 		return nil
 	}
 	if f.About == forms.AboutPerson && sub.Person != nil {
-		return s.LogAccess(ctx, v, pagekit.AccessPerson, sub.Person.ID)
+		return s.LogAccess(ctx, v, access.KindPerson, sub.Person.ID)
 	}
-	return s.LogAccess(ctx, v, pagekit.AccessHousehold, house)
+	return s.LogAccess(ctx, v, access.KindHousehold, house)
 }
 
 // ShowArrivalForm shows the form for an arriving household, filled in from its moving slip.

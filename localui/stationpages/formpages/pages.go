@@ -16,6 +16,7 @@ import (
 	"context"
 	"embed"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -42,17 +43,17 @@ type Pages struct {
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.Handle("GET /ghi", pagekit.RolesWrite, s.formList)
-	s.Handle("GET /ghi/{phieu}", pagekit.RolesWrite, s.formPage)
-	s.Handle("POST /ghi/{phieu}", pagekit.RolesWrite, s.formPost)
-	s.Handle("POST /kiem-tra", pagekit.RolesWrite, s.checkPost)
-	s.Handle("POST /goi-y", pagekit.RolesRead, s.suggest)
-	s.Handle("GET /da-luu/{so}", pagekit.RolesWholeBook, s.savedPage)
-	s.Handle("GET /dinh-chinh/{so}", pagekit.RolesWrite, s.amendPage)
-	s.Handle("POST /dinh-chinh/{so}", pagekit.RolesWrite, s.amendPost)
-	s.Handle("GET /huy/{so}", pagekit.RolesWrite, s.annulPage)
-	s.Handle("POST /huy/{so}", pagekit.RolesWrite, s.annulPost)
-	s.Handle("POST /noi-khac", pagekit.RolesWrite, s.countedPost)
+	s.Handle("GET /ghi", access.Write, s.formList)
+	s.Handle("GET /ghi/{phieu}", access.Write, s.formPage)
+	s.Handle("POST /ghi/{phieu}", access.Write, s.formPost)
+	s.Handle("POST /kiem-tra", access.Write, s.checkPost)
+	s.Handle("POST /goi-y", access.Read, s.suggest)
+	s.Handle("GET /da-luu/{so}", access.WholeBook, s.savedPage)
+	s.Handle("GET /dinh-chinh/{so}", access.Write, s.amendPage)
+	s.Handle("POST /dinh-chinh/{so}", access.Write, s.amendPost)
+	s.Handle("GET /huy/{so}", access.Write, s.annulPage)
+	s.Handle("POST /huy/{so}", access.Write, s.annulPost)
+	s.Handle("POST /noi-khac", access.Write, s.countedPost)
 	s.vitalRoutes()
 	s.communesRoutes()
 }

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/cryptfile"
@@ -33,10 +34,10 @@ func (s *Pages) vitalRoutes() {
 	if !s.acceptsCertificates() {
 		return
 	}
-	s.Handle("GET "+pagekit.VitalPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error { return s.vitalShow(w, r, v, nil) })
-	s.Handle("POST "+localui.VitalPath, pagekit.RolesWrite, s.vitalUpload)
-	s.Handle("POST "+pagekit.VitalPath, pagekit.RolesWrite, s.vitalConfirm)
-	s.Handle("POST "+pagekit.VitalPath+"/bo", pagekit.RolesWrite, s.vitalDrop)
+	s.Handle("GET "+pagekit.VitalPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error { return s.vitalShow(w, r, v, nil) })
+	s.Handle("POST "+localui.VitalPath, access.Write, s.vitalUpload)
+	s.Handle("POST "+pagekit.VitalPath, access.Write, s.vitalConfirm)
+	s.Handle("POST "+pagekit.VitalPath+"/bo", access.Write, s.vitalDrop)
 }
 
 func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
@@ -123,7 +124,7 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
 	})
 	if b.Lines != nil {
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 			return err
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 const noticesPath = "/thong-bao"
@@ -18,7 +18,7 @@ type noticeView struct {
 
 func (s *Pages) noticeRoutes() {
 	if s.Notices != nil {
-		s.Handle("POST "+noticesPath, pagekit.RolesWrite, s.noticeRead)
+		s.Handle("POST "+noticesPath, access.Write, s.noticeRead)
 	}
 }
 

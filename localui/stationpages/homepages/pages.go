@@ -5,6 +5,7 @@ package homepages
 import (
 	"embed"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/notice"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
@@ -39,6 +40,6 @@ type Pages struct {
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
 	s.Handle("GET /{$}", nil, s.home)
-	s.Handle("POST "+stepsPath, pagekit.RolesWrite, s.stepPost)
+	s.Handle("POST "+stepsPath, access.Write, s.stepPost)
 	s.noticeRoutes()
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/eventlist"
@@ -87,18 +88,18 @@ func (s *Pages) compareInstead(w http.ResponseWriter, r *http.Request, v *localu
 
 func (s *Pages) eventRoutes() {
 	const at = pagekit.ComparePath
-	s.Handle("POST "+at+"/loai", pagekit.RolesWrite, s.setListKind)
-	s.Handle("POST "+at+"/nguon", pagekit.RolesWrite, s.setListSource)
-	s.Handle("POST "+at+"/ghi", pagekit.RolesWrite, s.eventAction(acceptEvents))
-	s.Handle("POST "+at+"/luu", pagekit.RolesWrite, s.eventAction(keepMinutes))
-	s.Handle("POST "+at+"/lay-lai", pagekit.RolesWrite, s.undoComparison)
-	s.Handle("GET "+at+"/bien-ban/{so}", pagekit.RolesWholeBook, s.minutesPDF)
+	s.Handle("POST "+at+"/loai", access.Write, s.setListKind)
+	s.Handle("POST "+at+"/nguon", access.Write, s.setListSource)
+	s.Handle("POST "+at+"/ghi", access.Write, s.eventAction(acceptEvents))
+	s.Handle("POST "+at+"/luu", access.Write, s.eventAction(keepMinutes))
+	s.Handle("POST "+at+"/lay-lai", access.Write, s.undoComparison)
+	s.Handle("GET "+at+"/bien-ban/{so}", access.WholeBook, s.minutesPDF)
 }
 
 func (s *Pages) clerk(v *localui.Visit) listcheck.Clerk {
 	st := s.Status()
 	return listcheck.Clerk{View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: st.Today, Level: st.Level,
-		LogAccess: func(ctx context.Context) error { return s.LogAccess(ctx, v, pagekit.AccessList, 0) },
+		LogAccess: func(ctx context.Context) error { return s.LogAccess(ctx, v, access.KindList, 0) },
 		Slips:     s.Slips, Communes: s.CommuneList(), Commune: s.Place, Unit: communes.ParseCode(st.Unit)}
 }
 
@@ -233,7 +234,7 @@ func (s *Pages) minutesPDF(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport+":compare:minutes", 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindExport+":compare:minutes", 0); err != nil {
 		return err
 	}
 	w.Header().Set("Content-Type", "application/pdf")

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -22,10 +23,10 @@ func (s *Pages) compareRoutes() {
 	s.compares = &intake{kind: "compare", o: s.Lists, today: s.Today, analyze: s.compare, divert: s.readEvents, log: s.Log}
 	s.eventRoutes()
 	s.intakeRoutes(pagekit.ComparePath, s.compares)
-	s.Handle("GET "+pagekit.ComparePath, pagekit.RolesWrite, s.comparePage)
-	s.Handle("GET "+pagekit.ComparePath+"/dong/{so}", pagekit.RolesWrite, s.comparedLine)
-	s.Handle("POST "+pagekit.ComparePath+"/xong", pagekit.RolesWrite, s.dismissLine)
-	s.Handle("POST /tai-ve/so-danh-sach", pagekit.RolesWrite, s.DownloadHandler("compare", "export.compare", s.writeCompared))
+	s.Handle("GET "+pagekit.ComparePath, access.Write, s.comparePage)
+	s.Handle("GET "+pagekit.ComparePath+"/dong/{so}", access.Write, s.comparedLine)
+	s.Handle("POST "+pagekit.ComparePath+"/xong", access.Write, s.dismissLine)
+	s.Handle("POST /tai-ve/so-danh-sach", access.Write, s.DownloadHandler("compare", "export.compare", s.writeCompared))
 }
 
 // compareTab is a tab of the comparison page. Word is its value in the URL.
@@ -107,7 +108,7 @@ func (s *Pages) showCompare(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	if c != nil {
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 			return err
 		}
 		if err := s.View(r.Context(), func(book *register.View) error { return s.fillCompare(book, v, now, c, r.URL.Query(), &b) }); err != nil {

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/tablewriter"
@@ -31,18 +32,18 @@ func (s *Pages) importRoutes() {
 	s.imports = &intake{kind: "import", o: s.Lists, today: s.Today, options: s.readingOptions, analyze: s.previewImport, log: s.Log}
 	s.missing.Query = s.countMissing
 	s.intakeRoutes(localui.ImportPath, s.imports)
-	s.Handle("GET "+localui.ImportPath, pagekit.RolesWrite, s.importPage)
+	s.Handle("GET "+localui.ImportPath, access.Write, s.importPage)
 	s.handleForm(localui.ImportPath, "/vao", s.imports, s.importPost)
 	s.handleForm(localui.ImportPath, "/ngay", s.imports, s.datePost)
 	s.handleForm(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost)
 	s.handleForm(localui.ImportPath, "/tiep", s.imports, s.continuePost)
 	s.handleForm(localui.ImportPath, "/van-nhap", s.imports, s.importAnyway)
-	s.Handle("POST "+localui.ImportPath+"/so-sanh", pagekit.RolesWrite, s.compareInstead)
-	s.Handle("POST "+localui.ImportPath+"/lay-lai", pagekit.RolesWrite, s.undoPost)
+	s.Handle("POST "+localui.ImportPath+"/so-sanh", access.Write, s.compareInstead)
+	s.Handle("POST "+localui.ImportPath+"/lay-lai", access.Write, s.undoPost)
 	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung", Up: localui.Link{Href: localui.ImportPath, Label: "import.title"},
 		Title: "import.missing", About: "import.missing_about", Empty: "import.nothing_missing",
-		Sheet: "export.missing", File: "can-bo-sung", Log: "missing", List: s.missingList}, pagekit.RolesWrite)
-	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.DownloadHandler("import", "export.import", s.writeIssues))
+		Sheet: "export.missing", File: "can-bo-sung", Log: "missing", List: s.missingList}, access.Write)
+	s.Handle("POST /tai-ve/nhap", access.Write, s.DownloadHandler("import", "export.import", s.writeIssues))
 }
 
 type importBody struct {
@@ -317,7 +318,7 @@ func (s *Pages) writeIssues(r *http.Request, v *localui.Visit, out tablewriter.W
 		err = out.Row(v.Text("import.omitted", "n", v.Num(left), "most", v.Num(maxIssues)), "", "", "", "", "", "")
 	}
 	if err == nil && health {
-		err = s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0)
+		err = s.LogAccess(r.Context(), v, access.KindHealth, 0)
 	}
 	return "nhap-so-" + s.Today().String(), err
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
@@ -161,14 +162,14 @@ func (s *Pages) logReview(r *http.Request, v *localui.Visit, b *importBody) erro
 		}
 	}
 	if health {
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindHealth, 0); err != nil {
 			return err
 		}
 	}
 	if !book {
 		return nil
 	}
-	return s.LogAccess(r.Context(), v, pagekit.AccessList, 0)
+	return s.LogAccess(r.Context(), v, access.KindList, 0)
 }
 
 // withChoices returns a copy of d with the choices in a submitted form, and the kind of one of them.

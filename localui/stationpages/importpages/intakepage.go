@@ -9,19 +9,19 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // uploadTimeout bounds an upload, which can take minutes on a slow network.
 const uploadTimeout = 15 * time.Minute
 
 func (s *Pages) intakeRoutes(at string, in *intake) {
-	s.Handle("POST "+at+"/tep", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("POST "+at+"/tep", access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // on failure, the server's deadline applies
 		name, err := receiveFile(r, in, v.User.Number)
 		if errors.Is(err, cryptfile.ErrTooLarge) {
@@ -64,7 +64,7 @@ type changeFunc func(r *http.Request, v *localui.Visit, now intakeView) (next st
 // handleForm registers a form of the page at that changes an uploaded list. A form whose stamp is out of
 // date changes nothing.
 func (s *Pages) handleForm(at, action string, in *intake, change changeFunc) {
-	s.Handle("POST "+at+action, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("POST "+at+action, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		next, err := func() (string, error) {
 			in.posts.Lock()
 			defer in.posts.Unlock()

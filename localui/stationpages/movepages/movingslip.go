@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/fieldwork/forms"
@@ -30,12 +31,12 @@ func (s *Pages) handoverRoutes() {
 	if s.SignSlip == nil {
 		return
 	}
-	s.Handle("GET "+pagekit.GiveSlipPath+"{so}", pagekit.RolesWrite, s.givePage)
-	s.Handle("POST "+pagekit.GiveSlipPath+"{so}", pagekit.RolesWrite, s.givePost)
-	s.Handle("GET "+pagekit.TakeSlipPath, pagekit.RolesWrite, func(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+pagekit.GiveSlipPath+"{so}", access.Write, s.givePage)
+	s.Handle("POST "+pagekit.GiveSlipPath+"{so}", access.Write, s.givePost)
+	s.Handle("GET "+pagekit.TakeSlipPath, access.Write, func(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
 		return s.Show(w, v, http.StatusOK, "take", v.Text("take.title"), takeBody{})
 	})
-	s.Handle("POST "+pagekit.TakeSlipPath, pagekit.RolesWrite, s.takePost)
+	s.Handle("POST "+pagekit.TakeSlipPath, access.Write, s.takePost)
 }
 
 // SupportsMovingSlips reports whether the station can issue and accept moving slips.
@@ -97,7 +98,7 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if err != nil {
 			return err
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessPrint, d.Household); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindPrint, d.Household); err != nil {
 			return err
 		}
 		b := giveBody{Seq: seq, Date: v.Date(d.Date), To: d.To}

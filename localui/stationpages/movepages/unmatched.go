@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -17,10 +18,10 @@ import (
 
 func (s *Pages) unmatchedRoutes() {
 	if s.Unmatched != nil {
-		s.Handle("GET "+pagekit.UnmatchedPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		s.Handle("GET "+pagekit.UnmatchedPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 			return s.unmatchedShow(w, r, v, unmatched.Kind(r.URL.Query().Get("loai")), nil)
 		})
-		s.Handle("POST "+pagekit.UnmatchedPath, pagekit.RolesWrite, s.unmatchedPost)
+		s.Handle("POST "+pagekit.UnmatchedPath, access.Write, s.unmatchedPost)
 	}
 }
 
@@ -121,7 +122,7 @@ func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui
 		return nil
 	})
 	if err == nil && len(b.Cards) > 0 {
-		err = s.LogAccess(r.Context(), v, pagekit.AccessList, 0)
+		err = s.LogAccess(r.Context(), v, access.KindList, 0)
 	}
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -66,7 +67,7 @@ func (s *Station) SendList(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err := out.Close(); err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, AccessExport+":"+list+":"+purpose, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.Export(list, purpose), 0); err != nil {
 		return err
 	}
 	sendFile(w, name+"."+format, tablewriter.ContentType(format), b.Bytes())

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"path"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -49,7 +50,7 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 		if err != nil {
 			return err
 		}
-		if err := s.LogAccess(r.Context(), v, AccessList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 			return err
 		}
 		return s.Show(w, v, http.StatusOK, "list", b.Title, b)

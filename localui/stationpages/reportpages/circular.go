@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -35,11 +36,11 @@ func (s *Pages) circularRoutes() {
 	if s.Circulars == nil {
 		return
 	}
-	s.Handle("GET "+pagekit.CircularPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+pagekit.CircularPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.circularPage(w, r, v, circularBody{Done: r.URL.Query().Get("xong")})
 	})
-	s.Handle("POST "+pagekit.CircularPath, pagekit.RolesWrite, s.circularPreview)
-	s.Handle("POST "+pagekit.CircularPath+"/ap-dung", pagekit.RolesWrite, s.circularAdopt)
+	s.Handle("POST "+pagekit.CircularPath, access.Write, s.circularPreview)
+	s.Handle("POST "+pagekit.CircularPath+"/ap-dung", access.Write, s.circularAdopt)
 }
 
 // circularBody is the data of the page that adopts the province's forms and code lists.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -49,11 +50,11 @@ func (s *Pages) dashboardRoutes() {
 	}
 	mayPlace := func(v *localui.Visit) bool { return s.Documents != nil && pagekit.MayWrite(v.User) }
 	for pattern, page := range dashboard.Pages(dashboard.Options{Site: s.Site, Hamlets: true, Read: read, PlacesPath: pagekit.PointsPath, CanEditPlaces: mayPlace}) {
-		s.Handle(pattern, pagekit.RolesWholeBook, page)
+		s.Handle(pattern, access.WholeBook, page)
 	}
 	if s.Documents != nil {
-		s.Handle("GET "+pagekit.PointsPath, pagekit.RolesWrite, s.pointsPage)
-		s.Handle("POST "+pagekit.PointsPath, pagekit.RolesWrite, s.pointsPost)
+		s.Handle("GET "+pagekit.PointsPath, access.Write, s.pointsPage)
+		s.Handle("POST "+pagekit.PointsPath, access.Write, s.pointsPost)
 	}
 }
 

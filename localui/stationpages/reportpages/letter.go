@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store/inventory"
@@ -134,7 +135,7 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if saveOnly {
 		return localui.Redirect(w, r, pagekit.LetterURL(m)+"&xong=1")
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
 		return err
 	}
 	localui.ServePDF(w, "cong-van-"+m.String()+".pdf", out.Bytes())

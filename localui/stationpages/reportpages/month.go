@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -118,12 +119,12 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			if !pagekit.MayWrite(v.User) {
 				return localui.ErrForbidden
 			}
-			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
+			if err := s.LogAccess(r.Context(), v, access.KindHealth, 0); err != nil {
 				return err
 			}
 			return b.open(book, v.Localizer, rep, o, s.Today(), r.URL.Query())
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 			return err
 		}
 		b.Download = s.DownloadButton(v.Localizer, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})

@@ -6,6 +6,7 @@ package reportpages
 import (
 	"embed"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
@@ -33,33 +34,33 @@ type Pages struct {
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.Handle("GET /thang", pagekit.RolesWholeBook, s.monthPage)
-	s.Handle("GET /thang.csv", pagekit.RolesWholeBook, s.monthCSV)
-	s.Handle("GET /thang.xlsx", pagekit.RolesWholeBook, s.reportXLSX)
-	s.Handle("GET /thang.pdf", pagekit.RolesWholeBook, s.reportPDF)
-	s.Handle("POST /tai-ve/thang", pagekit.RolesWholeBook, s.DownloadHandler("month", "export.month", s.writeMonth))
-	s.Handle("GET /thang/khoa", pagekit.RolesWrite, s.closePage)
-	s.Handle("POST /thang/khoa", pagekit.RolesWrite, s.closePost)
-	s.Handle("GET "+pagekit.LetterPath, pagekit.RolesWrite, s.letterPage)
-	s.Handle("POST "+pagekit.LetterPath, pagekit.RolesWrite, s.letterPDF)
-	s.Handle("GET "+pagekit.SignerPath, pagekit.RolesWrite, s.signerPage)
-	s.Handle("POST "+pagekit.SignerPath, pagekit.RolesWrite, s.signerPost)
+	s.Handle("GET /thang", access.WholeBook, s.monthPage)
+	s.Handle("GET /thang.csv", access.WholeBook, s.monthCSV)
+	s.Handle("GET /thang.xlsx", access.WholeBook, s.reportXLSX)
+	s.Handle("GET /thang.pdf", access.WholeBook, s.reportPDF)
+	s.Handle("POST /tai-ve/thang", access.WholeBook, s.DownloadHandler("month", "export.month", s.writeMonth))
+	s.Handle("GET /thang/khoa", access.Write, s.closePage)
+	s.Handle("POST /thang/khoa", access.Write, s.closePost)
+	s.Handle("GET "+pagekit.LetterPath, access.Write, s.letterPage)
+	s.Handle("POST "+pagekit.LetterPath, access.Write, s.letterPDF)
+	s.Handle("GET "+pagekit.SignerPath, access.Write, s.signerPage)
+	s.Handle("POST "+pagekit.SignerPath, access.Write, s.signerPost)
 	s.documentRoutes()
 
-	s.Handle("GET "+pagekit.FiguresPath, pagekit.RolesWrite, s.figuresPage)
-	s.Handle("POST "+pagekit.FiguresPath, pagekit.RolesWrite, s.figuresPost)
+	s.Handle("GET "+pagekit.FiguresPath, access.Write, s.figuresPage)
+	s.Handle("POST "+pagekit.FiguresPath, access.Write, s.figuresPost)
 
-	s.Handle("GET "+pagekit.TargetsPath, pagekit.RolesWrite, s.targetsPage)
-	s.Handle("POST "+pagekit.TargetsPath, pagekit.RolesWrite, s.targetsPost)
+	s.Handle("GET "+pagekit.TargetsPath, access.Write, s.targetsPage)
+	s.Handle("POST "+pagekit.TargetsPath, access.Write, s.targetsPost)
 
-	s.Handle("GET "+pagekit.OpeningPath, pagekit.RolesWrite, s.openingPage)
-	s.Handle("POST "+pagekit.OpeningPath, pagekit.RolesWrite, s.openingPost)
-	s.Handle("GET "+pagekit.TotalsPath, pagekit.RolesWrite, s.totalsPage)
-	s.Handle("POST "+pagekit.TotalsPath, pagekit.RolesWrite, s.totalsPost)
-	s.Handle("POST "+pagekit.TotalsPath+"/tep", pagekit.RolesWrite, s.totalsFilePost)
+	s.Handle("GET "+pagekit.OpeningPath, access.Write, s.openingPage)
+	s.Handle("POST "+pagekit.OpeningPath, access.Write, s.openingPost)
+	s.Handle("GET "+pagekit.TotalsPath, access.Write, s.totalsPage)
+	s.Handle("POST "+pagekit.TotalsPath, access.Write, s.totalsPost)
+	s.Handle("POST "+pagekit.TotalsPath+"/tep", access.Write, s.totalsFilePost)
 
-	s.Handle("GET "+agencyPath, pagekit.RolesWrite, s.agencyPage)
-	s.Handle("POST /tai-ve/co-quan", pagekit.RolesWrite, s.agencyFile)
+	s.Handle("GET "+agencyPath, access.Write, s.agencyPage)
+	s.Handle("POST /tai-ve/co-quan", access.Write, s.agencyFile)
 
 	s.dashboardRoutes()
 	s.circularRoutes()

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -115,7 +116,7 @@ func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return s.noForm(w, v, reports.PeriodName(v.Localizer, report.Months{From: o.From, To: o.To}), err)
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, o.Scope.Area); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindExport, o.Scope.Area); err != nil {
 		return err
 	}
 	w.Header().Set("Content-Disposition", `attachment; filename="`+rep.Form+"-"+report.Months{From: rep.From, To: rep.To}.String()+"."+ending+`"`)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
@@ -14,7 +15,6 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // PDFOptions holds the parts of a printed report other than its numbers.
@@ -102,7 +102,7 @@ func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
 		return err
 	}
 	localui.ServePDF(w, "bao-cao-"+m.String()+".pdf", out.Bytes())

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
@@ -40,8 +41,8 @@ func (s *Pages) documentRoutes() {
 	if s.Documents == nil {
 		return
 	}
-	s.Handle("POST "+documentPath, pagekit.RolesWrite, s.documentPost)
-	s.Handle("GET "+documentPath+"/{so}", pagekit.RolesWholeBook, s.documentGet)
+	s.Handle("POST "+documentPath, access.Write, s.documentPost)
+	s.Handle("GET "+documentPath+"/{so}", access.WholeBook, s.documentGet)
 }
 
 type documentLine struct {
@@ -222,7 +223,7 @@ func (s *Pages) documentGet(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
 		return err
 	}
 	localui.ServePDF(w, "bao-cao-da-ky-"+e.Period.String()+".pdf", file)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/visits"
@@ -55,9 +56,9 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	only, err := population.ParseID(r.URL.Query().Get("diaban"))
 	b := meetingBody{Taken: v.Period(month), Next: v.Period(month.Next()), One: err == nil, Health: s.SupportsHealthData()}
-	look := pagekit.AccessList
+	look := access.KindList
 	if b.Health {
-		look = pagekit.AccessHealth
+		look = access.KindHealth
 	}
 	if err := s.LogAccess(r.Context(), v, look, 0); err != nil {
 		return err

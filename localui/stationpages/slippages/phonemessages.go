@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
@@ -21,7 +22,6 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/printout"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // offlineInput holds phone messages delivered without a network: a file, pasted text, or the
@@ -134,7 +134,7 @@ func (s *Pages) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
 		return err
 	}
 	b, err := s.Phones.Post.ExportBook(r.Context(), one.ID())

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/phonemsg"
@@ -46,18 +47,18 @@ func (s *Pages) phoneRoutes() {
 	if s.Phones == nil || s.Slips == nil {
 		return
 	}
-	s.Handle("GET "+pagekit.PhonesPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+pagekit.PhonesPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.phonesShow(w, r, v, phonesBody{})
 	})
-	s.Handle("POST "+pagekit.PhonesPath, pagekit.RolesWrite, s.phoneInvite)
-	s.Handle("POST "+localui.PhoneMessagesPath, pagekit.RolesWrite, s.phoneMessages)
-	s.Handle("POST "+localui.ScanQRPath, pagekit.RolesWrite, readPicture)
-	s.Handle("GET "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("POST "+pagekit.PhonesPath, access.Write, s.phoneInvite)
+	s.Handle("POST "+localui.PhoneMessagesPath, access.Write, s.phoneMessages)
+	s.Handle("POST "+localui.ScanQRPath, access.Write, readPicture)
+	s.Handle("GET "+pagekit.PhonesPath+"/{id}", access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.phoneShow(w, r, v, "")
 	})
-	s.Handle("GET "+pagekit.PhonesPath+"/{id}/tep", pagekit.RolesWrite, s.phoneFile)
-	s.Handle("GET "+pagekit.PhonesPath+"/{id}/ma", pagekit.RolesWrite, s.phoneCodesPage)
-	s.Handle("POST "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, s.phonePost)
+	s.Handle("GET "+pagekit.PhonesPath+"/{id}/tep", access.Write, s.phoneFile)
+	s.Handle("GET "+pagekit.PhonesPath+"/{id}/ma", access.Write, s.phoneCodesPage)
+	s.Handle("POST "+pagekit.PhonesPath+"/{id}", access.Write, s.phonePost)
 }
 
 type phonesBody struct {
@@ -109,7 +110,7 @@ func phoneHref(one phones.Phone) string {
 func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b phonesBody) error {
 	b.Unknown = s.Phones.Unknown != nil && s.Phones.Unknown()
 	b.Health, b.Fetches, b.Site = s.SupportsHealthData(), s.Phones.Fetch != nil, s.Phones.Site()
-	if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 		return err
 	}
 	list := s.Phones.Post.Phones().List()

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
@@ -24,14 +25,14 @@ func (s *Pages) slipRoutes() {
 	}
 	s.slips.Approver = slipentry.Approver{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today,
 		CommuneCode: func(address string) uint32 { return s.CommuneList().Code(address) }}
-	s.Handle("GET "+pagekit.SlipPath, pagekit.RolesWrite, s.slipList)
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", pagekit.RolesWrite, s.meetingPage)
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", pagekit.RolesWrite, s.blankSlips)
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipPage))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipPaper))
-	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipPost))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipHome))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipViewers))
+	s.Handle("GET "+pagekit.SlipPath, access.Write, s.slipList)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", access.Write, s.meetingPage)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", access.Write, s.blankSlips)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipPage))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipPaper))
+	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipPost))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipHome))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipViewers))
 }
 
 // slipSessions holds the in-memory state of the slip pages.

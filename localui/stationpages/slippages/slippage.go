@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
@@ -105,9 +106,9 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	others, first := s.slips.markPresent(k, v.User.Number, time.Now())
 	if first {
-		look := pagekit.AccessList
+		look := access.KindList
 		if slices.ContainsFunc(now.Rows, func(row slip.Row) bool { t, _ := slipentry.TableByNumber(row.Table); return t.Form != "" && t.Health() }) {
-			look = pagekit.AccessHealth
+			look = access.KindHealth
 		}
 		if err := s.LogAccess(r.Context(), v, look, 0); err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
@@ -53,7 +54,7 @@ func (s *Pages) blankSlips(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 func (s *Pages) printSlips(w http.ResponseWriter, r *http.Request, v *localui.Visit, name string, list []slip.Slip, blank bool) error {
 	if !blank {
-		if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
 			return err
 		}
 	}

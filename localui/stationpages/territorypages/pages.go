@@ -6,6 +6,7 @@ import (
 	"embed"
 	"sync"
 
+	"tramxa/appliance/access"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -23,15 +24,15 @@ type Pages struct {
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.Handle("GET "+pagekit.HamletsPath, pagekit.RolesWholeBook, s.hamletsPage)
-	s.Handle("GET "+pagekit.HamletsPath+"/{id}", pagekit.RolesWrite, s.hamletPage)
-	s.Handle("POST "+pagekit.HamletsPath+"/{id}", pagekit.RolesWrite, s.hamletPost)
-	s.Handle("GET /dia-ban/{id}/chuyen", pagekit.RolesWrite, s.areaMovePage)
-	s.Handle("POST /dia-ban/{id}/chuyen", pagekit.RolesWrite, s.areaMovePost)
-	s.Handle("GET "+originsPath, pagekit.RolesWrite, s.originsPage)
-	s.Handle("POST "+originsPath, pagekit.RolesWrite, s.originsPost)
-	s.Handle("GET "+pagekit.CollaboratorsPath, pagekit.RolesWholeBook, s.collaboratorsPage)
-	s.Handle("GET "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPage)
-	s.Handle("POST "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPost)
-	s.Handle("POST "+localui.StaffListPath, pagekit.RolesWrite, s.staffListPost)
+	s.Handle("GET "+pagekit.HamletsPath, access.WholeBook, s.hamletsPage)
+	s.Handle("GET "+pagekit.HamletsPath+"/{id}", access.Write, s.hamletPage)
+	s.Handle("POST "+pagekit.HamletsPath+"/{id}", access.Write, s.hamletPost)
+	s.Handle("GET /dia-ban/{id}/chuyen", access.Write, s.areaMovePage)
+	s.Handle("POST /dia-ban/{id}/chuyen", access.Write, s.areaMovePost)
+	s.Handle("GET "+originsPath, access.Write, s.originsPage)
+	s.Handle("POST "+originsPath, access.Write, s.originsPost)
+	s.Handle("GET "+pagekit.CollaboratorsPath, access.WholeBook, s.collaboratorsPage)
+	s.Handle("GET "+pagekit.CollaboratorsPath+"/{so}", access.Write, s.collaboratorPage)
+	s.Handle("POST "+pagekit.CollaboratorsPath+"/{so}", access.Write, s.collaboratorPost)
+	s.Handle("POST "+localui.StaffListPath, access.Write, s.staffListPost)
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/fieldwork/listcheck"
@@ -75,7 +76,7 @@ func (n *Node) listClerk(ctx context.Context, login string) (c listcheck.Clerk, 
 	if c.User, err = n.actor(ctx, login); err != nil {
 		return c, err
 	}
-	c.LogAccess = func(ctx context.Context) error { return n.logAccess(ctx, c.User, pagekit.AccessList, 0) }
+	c.LogAccess = func(ctx context.Context) error { return n.logAccess(ctx, c.User, access.KindList, 0) }
 	c.Slips, err = n.slips()
 	return c, err
 }

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -28,7 +28,7 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return cliout.Usagef("%v", err)
 	}
-	if err := n.logAccess(r.Context(), 0, pagekit.AccessExport, 0); err != nil {
+	if err := n.logAccess(r.Context(), 0, access.KindExport, 0); err != nil {
 		return err
 	}
 	persons, health, reader := 0, r.URL.Query().Get("health") != "false", uint32(0)
@@ -48,7 +48,7 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 		return err
 	})
 	if err == nil && health {
-		err = n.logAccess(r.Context(), reader, pagekit.AccessHealth, 0)
+		err = n.logAccess(r.Context(), reader, access.KindHealth, 0)
 		w.Header().Set(HealthHeader, "true")
 	}
 	if err == nil {

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -87,8 +87,8 @@ func join[S ~string](list []S, sep string) string {
 // c.whole is set, it omits plain additions and lists only the first items of the other groups.
 func (c *importCall) reportPlan(ctx context.Context, lines columnmap.Lines, res *importer.Result) error {
 	for what, discloses := range map[string]func(*importer.Item) bool{
-		pagekit.AccessList:   func(it *importer.Item) bool { return it.Person != 0 },
-		pagekit.AccessHealth: func(it *importer.Item) bool { return it.Person != 0 && it.IsHealth() },
+		access.KindList:   func(it *importer.Item) bool { return it.Person != 0 },
+		access.KindHealth: func(it *importer.Item) bool { return it.Person != 0 && it.IsHealth() },
 	} {
 		if slices.ContainsFunc(res.Items, func(it *importer.Item) bool { return (c.whole || !it.Kind.Adds()) && discloses(it) }) {
 			if err := c.node.LogAccess(ctx, c.actor, appliance.AccessEvent{What: what}); err != nil {

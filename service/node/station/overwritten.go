@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/overwritten"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
@@ -33,7 +34,7 @@ type OverwrittenPerson struct {
 func (n *Node) repairer(r *http.Request) (overwritten.Repairer, error) {
 	actor, err := n.actor(r.Context(), r.URL.Query().Get("as"))
 	return overwritten.Repairer{View: n.View, Registrar: n.Registrar(), User: actor, LogList: func(ctx context.Context) error {
-		return n.LogAccess(ctx, actor, appliance.AccessEvent{What: pagekit.AccessList})
+		return n.LogAccess(ctx, actor, appliance.AccessEvent{What: access.KindList})
 	}}, err
 }
 

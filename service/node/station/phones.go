@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/fieldwork/phonemsg"
@@ -20,7 +21,6 @@ import (
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/slippages"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -130,7 +130,7 @@ func (n *Node) openPost(slips *slip.Store) (*phonesync.Syncer, error) {
 			return offlinebook.Extract(v, offlinebook.Options{IDs: areas, Health: health, Today: n.Status().Today})
 		},
 		LogAccess: func(ctx context.Context, user uint32, area population.ID) error {
-			return n.logAccess(ctx, user, pagekit.AccessExport+":phone", area)
+			return n.logAccess(ctx, user, access.KindExport+":phone", area)
 		},
 	})
 }

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages/bookpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -65,9 +65,9 @@ func (n *Node) logA0Access(ctx context.Context, o bookpages.A0Options) error {
 	case o.Blank > 0:
 		return nil
 	case o.Household != 0:
-		return n.logAccess(ctx, 0, pagekit.AccessPrint, o.Household)
+		return n.logAccess(ctx, 0, access.KindPrint, o.Household)
 	}
-	return n.logAccess(ctx, 0, pagekit.AccessExport+":a0", 0)
+	return n.logAccess(ctx, 0, access.KindExport+":a0", 0)
 }
 
 func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error) {

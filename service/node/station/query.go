@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -12,7 +13,6 @@ import (
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/askpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -34,8 +34,8 @@ func (n *Node) handleQuery(r *http.Request) (result any, err error) {
 	if err != nil {
 		return nil, control.QuestionError(err, lang)
 	}
-	access := askpages.Access{Download: r.FormValue("download") != "", List: r.FormValue("list") != "", Purpose: r.FormValue("purpose")}
-	if access.List && !slices.Contains(export.Purposes(), access.Purpose) {
+	read := askpages.Access{Download: r.FormValue("download") != "", List: r.FormValue("list") != "", Purpose: r.FormValue("purpose")}
+	if read.List && !slices.Contains(export.Purposes(), read.Purpose) {
 		return nil, cliout.Usagef("--purpose must be one of %s; the access log records it", strings.Join(export.Purposes(), ", "))
 	}
 	var user population.User
@@ -45,23 +45,23 @@ func (n *Node) handleQuery(r *http.Request) (result any, err error) {
 		}
 		rights := askpages.Rights(user)
 		q = rights.Restrict(q)
-		health := q.Health() || access.List && query.HasHealthColumn(q.Subject, columns)
+		health := q.Health() || read.List && query.HasHealthColumn(q.Subject, columns)
 		if !rights.Allows(q) || health && !rights.Health {
 			return cliout.Refusedf("the question uses health data (mục II), which the role of user %q does not allow", user.Login)
 		}
 		today, _ := n.Clock().Today()
 		unit := n.Store().Genesis().Unit
 		src := query.StationSource(v, today, unit, n.Config.Place(unit))
-		src.Areas, access.Question = askpages.Areas(user), q
-		if !access.List {
+		src.Areas, read.Question = askpages.Areas(user), q
+		if !read.List {
 			result, err = query.Run(r.Context(), src, q)
 			return err
 		}
 		purposes := askpages.Purposes(user, health)
 		switch {
-		case health && access.Purpose != askpages.HealthPurpose:
+		case health && read.Purpose != askpages.HealthPurpose:
 			return cliout.Refusedf("a list with health data (mục II) is only for the station's own work (--purpose %s)", askpages.HealthPurpose)
-		case purposes == nil && access.Download:
+		case purposes == nil && read.Download:
 			return cliout.Refusedf("user %q may view a list with health data (mục II) but not download it; omit --csv and --out", user.Login)
 		}
 		list, err := query.ListPersons(r.Context(), v, src, q, query.Cell{Undecided: r.FormValue("list") == "undecided"}, columns, lang)
@@ -69,19 +69,19 @@ func (n *Node) handleQuery(r *http.Request) (result any, err error) {
 			return err
 		}
 		// A list with full names counts as a download wherever it is printed.
-		if access.Download = purposes != nil; !access.Download {
+		if read.Download = purposes != nil; !read.Download {
 			maskListing(list)
 		}
 		for _, c := range list.Columns {
 			if f := query.FieldOf(q.Subject, c.Key); f != nil {
-				access.Columns = append(access.Columns, f)
+				read.Columns = append(read.Columns, f)
 			}
 		}
-		result, access.Persons = list, list.Persons
+		result, read.Persons = list, list.Persons
 		return nil
 	})
 	if err == nil {
-		err = n.LogAccesses(r.Context(), user.Number, access.Events())
+		err = n.LogAccesses(r.Context(), user.Number, read.Events())
 	}
 	return result, control.QuestionError(err, lang)
 }
@@ -96,7 +96,7 @@ func queryUser(v *register.View, login string) (population.User, error) {
 	switch {
 	case u == nil || u.Disabled:
 		return population.User{}, cliout.Usagef("no user %q in the book", login)
-	case !slices.Contains(pagekit.RolesRead, u.Role):
+	case !slices.Contains(access.Read, u.Role):
 		return population.User{}, cliout.Refusedf("user %q is a technician and may not query the register", login)
 	}
 	user := *u

@@ -10,12 +10,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -39,7 +39,7 @@ func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 			return cliout.Usagef("%v, json", err)
 		}
 	}
-	if err := n.logAccess(r.Context(), 0, pagekit.AccessExport+":"+list.Name+":"+q.Get("purpose"), 0); err != nil {
+	if err := n.logAccess(r.Context(), 0, access.Export(list.Name, q.Get("purpose")), 0); err != nil {
 		return err
 	}
 	var found agencylist.Selection

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/appliance/lib/hint"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/vitalforms"
 	"tramxa/service/node/cliout"
 )
@@ -34,7 +34,7 @@ func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 	}
 	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.signerRoots()}
 	acts := make([]vitalforms.Proposal, len(q.Papers))
-	err := n.logAccess(r.Context(), user, pagekit.AccessList, 0)
+	err := n.logAccess(r.Context(), user, access.KindList, 0)
 	for i := 0; i < len(acts) && err == nil; i++ {
 		if p := q.Papers[i]; slices.Contains(q.Confirm, p.ID()) {
 			acts[i], err = c.Confirm(r.Context(), p, q.Reason)
