@@ -17,7 +17,6 @@ import (
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/hubnode"
 )
 
 // queryCall is a hub command whose flags are sent to the node as query parameters.
@@ -101,61 +100,4 @@ func monthNotes(s submissions.Station) string {
 		notes = append(notes, fmt.Sprintf("%d %s (usually %.1f)", o.Count, o.Term, o.Usual))
 	}
 	return strings.Join(notes, ", ")
-}
-
-func Remind(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("remind", "Remind the stations that have not signed a month, at most once a day", "--period 2026-03 --dir hub")
-	c := newQueryCall(f, std)
-	c.queryFlag("period", dueMonthUsage)
-	nodecli.CommuneFlag(f, c.query)
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return queryHub(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r submissions.RemindResult) {
-			fmt.Fprintf(w, "stations reminded: %v; each gets one reminder a day\n", r.Sent)
-			if len(r.Refused) > 0 {
-				fmt.Fprintf(w, "fenced, or their mailbox is full: %v\n", r.Refused)
-			}
-		})
-	})
-}
-
-func Deadline(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("deadline", "Show or set when reports are due", "--days 5 --from 2026-03 --dir hub")
-	c := newQueryCall(f, std)
-	c.queryFlag("days", "`number` of working days after the end of a month")
-	c.queryFlag("from", "apply --days from the report of "+dueMonthUsage)
-	c.queryFlag("holidays", "`days` to add as holidays, such as 2026-09-02,2027-02-05..2027-02-11")
-	c.queryFlag("workdays", "weekend `days` to add as working days")
-	c.queryFlag("ordinary", "`days` to remove from both lists")
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		method := http.MethodGet
-		if len(c.query) > len(c.query["from"]) {
-			method = http.MethodPost
-		}
-		return queryHub(ctx, c, method, "/v1/deadline", func(w io.Writer, d hubnode.Deadlines) {
-			fmt.Fprintln(w, "month\tworking days\tdue")
-			for _, m := range d.Coming {
-				fmt.Fprintf(w, "%s\t%d\t%s\n", m.Month, m.Days, m.Due)
-			}
-			fmt.Fprintf(w, "holidays: %v\nworkdays: %v\n", d.Holidays, d.Workdays)
-		})
-	})
-}
-
-func Signed(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("signed", "Compare a station's signed report with the hub's own count", "--station 1 --period 2026-03 --dir hub")
-	c := newQueryCall(f, std)
-	c.queryFlag("station", "`number` of the station")
-	c.queryFlag("period", "a quarter, a year or "+dueMonthUsage)
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return queryHub(ctx, c, http.MethodGet, "/v1/signed", func(w io.Writer, c submissions.Comparison) {
-			if c.Unread {
-				fmt.Fprintln(w, "the signed rows make no sense here: ask the station to sign again")
-				return
-			}
-			fmt.Fprintf(w, "%s: %d lines differ\nline\tsigned\tcounted\t\n", c.Form, c.Differs)
-			for _, p := range c.Lines {
-				fmt.Fprintf(w, "%s\t%d\t%d\t%s\n", p.Code, p.Signed, p.Counted, p.Vi)
-			}
-		})
-	})
 }

@@ -87,12 +87,13 @@ type Call struct {
 	Dir  *string
 	JSON *bool
 	Out  io.Writer
+	std  cliout.Stdio
 	open func(dir string) control.Opener
 }
 
 // NewCall defines the flags. of names the node in their help, and open is used if no process serves the directory.
 func NewCall(f *pflag.FlagSet, std cliout.Stdio, of string, open func(dir string) control.Opener) Call {
-	return Call{DirFlag(f, of), JSONFlag(f), std.Out, open}
+	return Call{DirFlag(f, of), JSONFlag(f), std.Out, std, open}
 }
 
 func NewHubCall(f *pflag.FlagSet, std cliout.Stdio) Call {

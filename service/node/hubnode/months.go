@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -18,14 +20,16 @@ import (
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 func (n *Node) openMonths(w *components) {
 	w.run(func(ctx context.Context) { submissions.Run(ctx, n.Hub, n.Hub.Now, w.log.For("months", n.Config.ID)) })
 	n.office().Register(w.handle)
+	op.Server{Node: n, Handle: w.handle, Explain: n.office().ExplainError, Audit: func(ctx context.Context, what, about string) error {
+		return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: what, About: about})
+	}}.Register(Remind, Signed, Deadline)
 	for pattern, ask := range map[string]func(*http.Request) (any, error){
-		"POST /v1/remind": n.remind, "GET /v1/signed": n.signed,
-		"GET /v1/deadline": n.deadlines, "POST /v1/deadline": n.setDeadline,
 		"GET /v1/borders": n.listBorders, "POST /v1/borders": n.enterBorder, "DELETE /v1/borders": n.removeBorder,
 		"POST /v1/borders/preview": n.previewBorder,
 	} {
@@ -36,22 +40,69 @@ func (n *Node) openMonths(w *components) {
 	}
 }
 
-func (n *Node) remind(r *http.Request) (any, error) {
-	month, err := n.office().MonthParam(r, "period")
-	if err != nil {
-		return nil, err
-	}
-	return submissions.Remind(r.Context(), n.Hub, month, n.Hub.Now(), r.URL.Query()["commune"]...)
+func (n *Node) orDue(p population.Period) population.Period {
+	return cmp.Or(p, submissions.DueMonth(n.Hub.Now()))
 }
 
-func (n *Node) signed(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	station, err1 := strconv.ParseUint(q.Get("station"), 10, 24)
-	m, err2 := report.ParseMonths(cmp.Or(q.Get("period"), submissions.DueMonth(n.Hub.Now()).String()))
-	if err1 != nil || err2 != nil {
-		return nil, cliout.Usagef("--station must be a number, and --period a month, quarter or year such as 2026-Q1")
+// Remind is the command 'hub remind'.
+var Remind = op.Op{Use: "remind", Short: "Remind the stations that have not signed a month, at most once a day", Example: "--period 2026-03 --dir hub",
+	Route: "POST /v1/remind", Audit: "month.remind", Action: op.Do((*Node).remind, showReminded)}
+
+type remindRequest struct {
+	Month    population.Period `name:"period" help:"a {month} such as 2026-03 (default: last month)"`
+	Communes []string          `name:"commune" help:"{codes} of communes, comma-separated or repeated (default: all)"`
+}
+
+func (n *Node) remind(ctx context.Context, q remindRequest) (submissions.RemindResult, error) {
+	return submissions.Remind(ctx, n.Hub, n.orDue(q.Month), n.Hub.Now(), q.Communes...)
+}
+
+func showReminded(w io.Writer, r submissions.RemindResult) error {
+	_, err := fmt.Fprintf(w, "stations reminded: %v; each gets one reminder a day\n", r.Sent)
+	if len(r.Refused) > 0 {
+		fmt.Fprintf(w, "fenced, or their mailbox is full: %v\n", r.Refused)
 	}
-	return submissions.Compare(n.Hub, journal.Station(station), m)
+	return err
+}
+
+// Signed is the command 'hub signed'.
+var Signed = op.Op{Use: "signed", Short: "Compare a station's signed report with the hub's own count", Example: "--station 1 --period 2026-03 --dir hub",
+	Route: "GET /v1/signed", Action: op.Do((*Node).signed, op.Table(showSigned))}
+
+type signedRequest struct {
+	Station journal.Station `name:"station" help:"{number} of the station"`
+	Period  string          `name:"period" help:"a quarter, a year or a {month} such as 2026-03 (default: last month)"`
+}
+
+func (n *Node) signed(_ context.Context, q signedRequest) (c submissions.Comparison, err error) {
+	m, err := report.ParseMonths(cmp.Or(q.Period, n.orDue(0).String()))
+	if err != nil || q.Station == 0 {
+		return c, cliout.Usagef("--station must be a number, and --period a month, quarter or year such as 2026-Q1")
+	}
+	return submissions.Compare(n.Hub, q.Station, m)
+}
+
+func showSigned(w io.Writer, c submissions.Comparison) {
+	if c.Unread {
+		fmt.Fprintln(w, "the signed rows make no sense here: ask the station to sign again")
+		return
+	}
+	fmt.Fprintf(w, "%s: %d lines differ\nline\tsigned\tcounted\t\n", c.Form, c.Differs)
+	for _, p := range c.Lines {
+		fmt.Fprintf(w, "%s\t%d\t%d\t%s\n", p.Code, p.Signed, p.Counted, p.Vi)
+	}
+}
+
+// Deadline is the command 'hub deadline'.
+var Deadline = op.Op{Use: "deadline", Short: "Show or set when reports are due", Example: "--days 5 --from 2026-03 --dir hub",
+	Route: "POST /v1/deadline", ReadRoute: "GET /v1/deadline", Audit: "deadline.set", Action: op.Do((*Node).deadline, op.Table(showDeadlines))}
+
+type deadlineRequest struct {
+	From     population.Period `name:"from" help:"apply --days from the report of a {month} such as 2026-03 (default: last month)"`
+	Days     op.Joined         `name:"days" changes:"" audit:"" help:"{number} of working days after the end of a month"`
+	Holidays op.Joined         `name:"holidays" changes:"" help:"{days} to add as holidays, such as 2026-09-02,2027-02-05..2027-02-11"`
+	Workdays op.Joined         `name:"workdays" changes:"" help:"weekend {days} to add as working days"`
+	Ordinary op.Joined         `name:"ordinary" changes:"" help:"{days} to remove from both lists"`
 }
 
 // Deadlines is the output of 'hub deadline'.
@@ -60,40 +111,31 @@ type Deadlines struct {
 	Coming []submissions.Deadline `json:"coming"`
 }
 
-func (n *Node) deadlines(r *http.Request) (any, error) {
-	from, err := n.office().MonthParam(r, "from")
-	if err != nil {
-		return nil, err
+func (n *Node) deadline(ctx context.Context, q deadlineRequest) (d Deadlines, err error) {
+	holidays, err1 := submissions.ParseDays(string(q.Holidays))
+	workdays, err2 := submissions.ParseDays(string(q.Workdays))
+	plain, err3 := submissions.ParseDays(string(q.Ordinary))
+	if err = cmp.Or(err1, err2, err3); err == nil && q.Days+q.Holidays+q.Workdays+q.Ordinary != "" {
+		err = submissions.ChangeCalendar(ctx, n.Hub, func(c *calendar.Calendar) {
+			if q.Days != "" {
+				days, _ := strconv.Atoi(string(q.Days)) // 0 is rejected
+				c.AddRule(calendar.Rule{From: n.orDue(q.From), Days: days})
+			}
+			gone := func(d population.Date) bool { return slices.Contains(plain, d) }
+			c.Holidays, c.Workdays = append(slices.DeleteFunc(c.Holidays, gone), holidays...), append(slices.DeleteFunc(c.Workdays, gone), workdays...)
+		})
 	}
-	c, err1 := submissions.ReadCalendar(n.Hub)
-	coming, err2 := submissions.Deadlines(n.Hub, from, 6)
-	return Deadlines{c, coming}, cmp.Or(err1, err2)
+	d.Calendar, err1 = submissions.ReadCalendar(n.Hub)
+	d.Coming, err2 = submissions.Deadlines(n.Hub, n.orDue(q.From), 6)
+	return d, cmp.Or(err, err1, err2)
 }
 
-func (n *Node) setDeadline(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	from, err := n.office().MonthParam(r, "from")
-	holidays, err1 := submissions.ParseDays(q.Get("holidays"))
-	workdays, err2 := submissions.ParseDays(q.Get("workdays"))
-	plain, err3 := submissions.ParseDays(q.Get("ordinary"))
-	if err := cmp.Or(err, err1, err2, err3); err != nil {
-		return nil, err
+func showDeadlines(w io.Writer, d Deadlines) {
+	fmt.Fprintln(w, "month\tworking days\tdue")
+	for _, m := range d.Coming {
+		fmt.Fprintf(w, "%s\t%d\t%s\n", m.Month, m.Days, m.Due)
 	}
-	err = submissions.ChangeCalendar(r.Context(), n.Hub, func(c *calendar.Calendar) {
-		if q.Has("days") {
-			days, _ := strconv.Atoi(q.Get("days")) // 0 is rejected
-			c.AddRule(calendar.Rule{From: from, Days: days})
-		}
-		gone := func(d population.Date) bool { return slices.Contains(plain, d) }
-		c.Holidays, c.Workdays = append(slices.DeleteFunc(c.Holidays, gone), holidays...), append(slices.DeleteFunc(c.Workdays, gone), workdays...)
-	})
-	if err == nil {
-		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "deadline.set", About: q.Get("days")})
-	}
-	if err != nil {
-		return nil, err
-	}
-	return n.deadlines(r)
+	fmt.Fprintf(w, "holidays: %v\nworkdays: %v\n", d.Holidays, d.Workdays)
 }
 
 // Borders is the output of 'hub borders list'.

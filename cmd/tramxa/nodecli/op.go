@@ -1,0 +1,111 @@
+package nodecli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+	"net/url"
+	"reflect"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tramxa/cmd/internal/cli"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/op"
+)
+
+// Command returns the command that o declares. The other parameters are those of NewCall.
+func Command(o op.Op, std cliout.Stdio, of string, open func(dir string) control.Opener) *cobra.Command {
+	cmd, f := cli.New(o.Use, o.Short, o.Example)
+	cmd.Long = o.Long
+	c := NewCall(f, std, of, open)
+	if o.Route != "" {
+		cli.Run(cmd, c.action(f, o, o.Sub != nil))
+	}
+	if c.AddOps(cmd, o.Sub...); o.Route == "" {
+		cli.SetDefault(cmd.Commands()[0])
+	}
+	return cmd
+}
+
+// AddOps adds ops to parent as subcommands. c must have been made with the flags of parent.
+func (c Call) AddOps(parent *cobra.Command, ops ...op.Op) {
+	for _, o := range ops {
+		cli.AddSubcommand(parent, o.Use, o.Short, o.Example, c.action(parent.PersistentFlags(), o, true)).Long = o.Long
+	}
+}
+
+// A textFlag collects the values of a flag. Package op parses them.
+type textFlag struct {
+	kind   string
+	values []string
+	users  string // the commands that take it
+}
+
+func (t *textFlag) String() string     { return "" }
+func (t *textFlag) Type() string       { return t.kind }
+func (t *textFlag) Set(s string) error { t.values = append(t.values, s); return nil }
+
+// action defines those flags of o that f lacks, and returns the action that runs o. If other
+// commands share f, their help leaves out the flags that they do not take.
+func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
+	flags := make(map[string]*textFlag)
+	for _, p := range op.Params(o.Request) {
+		name := p.Flag()
+		if name == "" {
+			continue
+		}
+		if f.Lookup(name) == nil {
+			defineFlag(f, p)
+		}
+		t := f.Lookup(name).Value.(*textFlag)
+		if flags[name] = t; shared && !p.Has("all") {
+			t.users += " " + strings.Fields(o.Use)[0]
+			cli.LimitFlagsTo(f, t.users, name)
+		}
+	}
+	return func(ctx context.Context, args []string) error {
+		values := url.Values{}
+		for name, t := range flags {
+			values[name] = t.values
+		}
+		m, err := o.NewMessage(op.Client{Stdio: c.std, Dir: *c.Dir, JSON: *c.JSON}, values, args)
+		defer m.Close()
+		if err != nil {
+			return err
+		}
+		return c.With(ctx, func(node *control.Client) error { return c.send(ctx, node, m, o.Show) })
+	}
+}
+
+func defineFlag(f *pflag.FlagSet, p op.Param) {
+	kind := cmp.Or(map[reflect.Kind]string{reflect.Bool: "bool", reflect.Int: "int"}[p.Type.Kind()], "string")
+	g := f.VarPF(&textFlag{kind: kind}, p.Flag(), "", strings.NewReplacer("{", "`", "}", "`").Replace(p.Tag.Get("help")))
+	if kind == "bool" {
+		g.NoOptDefVal, g.DefValue = "true", "false"
+	}
+	if value := p.Tag.Get("default"); value != "" { // pflag prints the default only of its own types
+		if kind == "string" {
+			value = `"` + value + `"`
+		}
+		g.Usage += " (default " + value + ")"
+	}
+}
+
+func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, show func(io.Writer, []byte) error) error {
+	var response bytes.Buffer
+	if err := node.Call(ctx, m.Method, m.Path, m.Query, m.Body, &response); err != nil {
+		return err
+	}
+	if show != nil && !*c.JSON {
+		return show(c.Out, response.Bytes())
+	}
+	if _, err := c.Out.Write(response.Bytes()); err != nil || show == nil {
+		return err
+	}
+	return show(io.Discard, response.Bytes())
+}
