@@ -78,7 +78,8 @@ type Renderer struct {
 	Assets  *assets
 	sets    map[string]pageSet // by language
 
-	reworded sync.Map // the results of Reworded
+	mu       sync.Mutex
+	reworded map[string]*Renderer // the results of Reworded
 }
 
 // A pageSet maps a page's name to a function that returns its templates. Each page needs its own
@@ -101,7 +102,7 @@ func newRenderer() (*Renderer, error) {
 }
 
 func rendererOf(locales map[string]Locale, a *assets) (r *Renderer, err error) {
-	r = &Renderer{Locales: locales, Assets: a, sets: make(map[string]pageSet)}
+	r = &Renderer{reworded: make(map[string]*Renderer), Locales: locales, Assets: a, sets: make(map[string]pageSet)}
 	for lang, l := range locales {
 		if r.sets[lang], err = parsePages(lang, l, a); err != nil {
 			return nil, err

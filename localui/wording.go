@@ -12,8 +12,10 @@ import (
 // Later wordings take precedence.
 func (r *Renderer) Reworded(wordings ...string) (*Renderer, error) {
 	id := strings.Join(wordings, " ")
-	if cached, ok := r.reworded.Load(id); ok {
-		return cached.(*Renderer), nil
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if cached, ok := r.reworded[id]; ok {
+		return cached, nil
 	}
 	locales := make(map[string]Locale)
 	for lang, usual := range r.Locales {
@@ -28,7 +30,7 @@ func (r *Renderer) Reworded(wordings ...string) (*Renderer, error) {
 	}
 	reworded, err := rendererOf(locales, r.Assets)
 	if err == nil {
-		r.reworded.Store(id, reworded)
+		r.reworded[id] = reworded
 	}
 	return reworded, err
 }

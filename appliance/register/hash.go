@@ -7,13 +7,14 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 )
 
 // EachRow calls fn for each flushed row of a station in key order; these rows make up a
 // checkpoint. key and val are valid until fn returns. Rows stops at the first error from fn and
 // returns it.
-func EachRow(txn *badger.Txn, station journal.Station, fn func(key, val []byte) error) error {
-	it := txn.NewIterator(badger.IteratorOptions{Prefix: KeyPrefix(station)})
+func EachRow(txn kv.Txn, station journal.Station, fn func(key, val []byte) error) error {
+	it := kv.NewIterator(txn, badger.IteratorOptions{Prefix: KeyPrefix(station)})
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
 		item := it.Item()
@@ -27,7 +28,7 @@ func EachRow(txn *badger.Txn, station journal.Station, fn func(key, val []byte) 
 // Hash returns the hash and the number of a station's rows. Registers built from the same
 // records have the same hash. It is the SHA-256 of the data level followed by every key and
 // value in key order, each prefixed with its length (8 bytes, big endian).
-func Hash(txn *badger.Txn, station journal.Station) (h journal.Hash, rows int, err error) {
+func Hash(txn kv.Txn, station journal.Station) (h journal.Hash, rows int, err error) {
 	return HashOf(func(row func(key, val []byte) error) error { return EachRow(txn, station, row) })
 }
 

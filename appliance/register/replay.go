@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/dgraph-io/badger/v4"
-
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/population"
 )
 
@@ -58,4 +57,4 @@ func (t *Tx) Spill(write func(key, val []byte) error) error {
 }
 
 // Continue resumes after Spill with a new transaction, which must include the spilled rows.
-func (t *Tx) Continue(txn *badger.Txn) { t.book.txn = txn }
+func (t *Tx) Continue(txn kv.Txn) { t.book.txn = txn }

@@ -9,6 +9,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
 )
@@ -34,7 +35,7 @@ type undo struct {
 // rows is a badger transaction with a write buffer, the overlay. Reads check the overlay first.
 type rows struct {
 	key
-	txn       *badger.Txn
+	txn       kv.Txn
 	overlay   map[string]change
 	bytes     int // size of the keys and values in overlay
 	log       []undo
@@ -49,7 +50,7 @@ type rows struct {
 	deriveSearch func() error // adds the omitted search rows to the overlay; nil if that is not needed
 }
 
-func newRows(txn *badger.Txn, station journal.Station) *rows {
+func newRows(txn kv.Txn, station journal.Station) *rows {
 	return &rows{key: key{station}, txn: txn}
 }
 
@@ -76,7 +77,7 @@ func (r *rows) stored(key []byte) ([]byte, error) {
 	if r.isUnallocated(key) {
 		return nil, nil
 	}
-	item, err := r.txn.Get(key)
+	item, err := kv.Get(r.txn, key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		r.cache.put(key, nil)
 		return nil, nil
@@ -374,7 +375,7 @@ func (r *rows) keys(prefix []byte, fn func(key []byte) (bool, error)) error {
 	if len(r.overlay) > 0 {
 		return r.scan(prefix, false, func(r row) (bool, error) { return fn(r.key) })
 	}
-	it := r.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})
+	it := kv.NewIterator(r.txn, badger.IteratorOptions{Prefix: prefix})
 	defer it.Close()
 	for it.Seek(prefix); it.ValidForPrefix(prefix); it.Next() {
 		if more, err := fn(it.Item().Key()); err != nil || !more {
@@ -387,7 +388,7 @@ func (r *rows) keys(prefix []byte, fn func(key []byte) (bool, error)) error {
 // read returns up to size rows of the transaction, starting at seek, and the next key, which is
 // nil at the end.
 func (r *rows) read(prefix, seek []byte, size int, values bool) (chunk []row, next []byte, err error) {
-	it := r.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // no prefetching: it starts a goroutine per row, and rows are small
+	it := kv.NewIterator(r.txn, badger.IteratorOptions{Prefix: prefix}) // no prefetching: it starts a goroutine per row, and rows are small
 	defer it.Close()
 	for it.Seek(seek); it.ValidForPrefix(prefix); it.Next() {
 		item := it.Item()

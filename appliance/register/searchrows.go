@@ -1,9 +1,8 @@
 package register
 
 import (
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/population"
 )
 
@@ -36,7 +35,7 @@ func (t *Tx) DeleteSearchRows(most int) (left bool, err error) {
 
 // NewReplicaView is like NewView for a register that was written after [Tx.OmitSearchRows]. It gives
 // the same results, but its first search or hash reads all persons.
-func NewReplicaView(txn *badger.Txn, station journal.Station) *View {
+func NewReplicaView(txn kv.Txn, station journal.Station) *View {
 	v := NewView(txn, station)
 	v.book.deriveSearch = v.deriveSearchRows
 	return v

@@ -3,9 +3,8 @@ package register
 import (
 	"math"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
 )
@@ -19,7 +18,7 @@ type Tx struct {
 }
 
 // Begin returns a Tx for a station's register in txn. Its active data level is MaxLevel.
-func Begin(txn *badger.Txn, station journal.Station) *Tx {
+func Begin(txn kv.Txn, station journal.Station) *Tx {
 	b := &book{rows: newRows(txn, station), inForce: maxLevel}
 	b.cache.vals = make(map[string][]byte)
 	return &Tx{view: &View{book: b}, book: b}

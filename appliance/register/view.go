@@ -3,9 +3,8 @@ package register
 import (
 	"encoding/binary"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/population"
 )
 
@@ -20,7 +19,7 @@ type View struct {
 }
 
 // NewView returns a View of a station's register in txn, which may be read-only.
-func NewView(txn *badger.Txn, station journal.Station) *View {
+func NewView(txn kv.Txn, station journal.Station) *View {
 	return &View{book: &book{rows: newRows(txn, station)}}
 }
 

@@ -16,10 +16,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
@@ -139,7 +138,7 @@ type backup struct {
 	access journal.Seq
 
 	view    *view // held from the snapshot until release
-	txn     *badger.Txn
+	txn     kv.Txn
 	release func()
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/dgraph-io/ristretto/v2/z"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
@@ -88,7 +89,7 @@ func (s *Store) checkpointOf(ctx context.Context, v *view) (seq journal.Seq, mad
 }
 
 // saveRows writes the rows of v that txn sees as the checkpoint at seq.
-func (s *Store) saveRows(ctx context.Context, v *view, txn *badger.Txn, seq journal.Seq) (rows uint64, err error) {
+func (s *Store) saveRows(ctx context.Context, v *view, txn kv.Txn, seq journal.Seq) (rows uint64, err error) {
 	chain, err := s.lanes[journal.LaneRegister].HashAt(seq)
 	if err != nil {
 		return 0, err
@@ -254,7 +255,7 @@ type loader struct {
 const loadBuffer = 1 << 20
 
 func newLoader(v *view, seq journal.Seq, progress func(int64)) *loader {
-	l := &loader{sw: v.db.NewStreamWriter(), buf: z.NewBuffer(loadBuffer+maxRowValue, "checkpoint"), seq: seq, progress: progress}
+	l := &loader{sw: kv.Badger(v.db).NewStreamWriter(), buf: z.NewBuffer(loadBuffer+maxRowValue, "checkpoint"), seq: seq, progress: progress}
 	l.err = l.sw.Prepare()
 	return l
 }

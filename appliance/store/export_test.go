@@ -12,6 +12,7 @@ import (
 	"github.com/dgraph-io/badger/v4/options"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/register"
 )
 
@@ -82,7 +83,7 @@ func (s *Store) Compact() {
 	s.viewMu.RLock()
 	defer s.viewMu.RUnlock()
 	if s.view != nil {
-		_ = s.view.db.Flatten(1)
+		_ = kv.Badger(s.view.db).Flatten(1)
 	}
 }
 

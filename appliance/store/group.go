@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
 )
@@ -70,7 +69,7 @@ func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (CommittedRange,
 // group collects the commands whose records one append makes durable.
 type group struct {
 	s      *Store
-	txn    *badger.Txn
+	txn    kv.Txn
 	sum    rowsum.Sum // of the rows as txn leaves them
 	reg    *register.Tx
 	next   journal.Seq

@@ -6,10 +6,9 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -130,7 +129,7 @@ func (v *view) hasFoldablePending(station journal.Station) (waits bool) {
 	return waits && err == nil
 }
 
-func levelOf(txn *badger.Txn, station journal.Station) (uint32, error) {
+func levelOf(txn kv.Txn, station journal.Station) (uint32, error) {
 	reg := register.NewView(txn, station)
 	level := uint32(reg.Level())
 	return level, reg.Err()

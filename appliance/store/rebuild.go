@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
@@ -124,7 +125,7 @@ func (s *Store) compareFiles(want []viewFile) error {
 }
 
 func (v *view) loadState(station journal.Station) (err error) {
-	txn := v.db.NewTransactionAt(^uint64(0)-1, false)
+	txn := kv.Begin(v.db, ^uint64(0)-1, false)
 	defer txn.Discard()
 	reg := register.Begin(txn, station)
 	seq := reg.Applied()

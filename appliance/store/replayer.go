@@ -3,9 +3,8 @@ package store
 import (
 	"fmt"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -18,7 +17,7 @@ import (
 type replayer struct {
 	v      *view
 	origin journal.Origin
-	txn    *badger.Txn // for reads
+	txn    kv.Txn // for reads
 	sum    rowsum.Sum
 	reg    *register.Tx
 	last   journal.Seq
@@ -34,7 +33,7 @@ const (
 
 func newReplayer(v *view, origin journal.Origin) *replayer {
 	f := &replayer{v: v, origin: origin, sum: v.sum, last: v.seq(), at: stamp(v.seq())}
-	f.txn = v.db.NewTransactionAt(f.at, false)
+	f.txn = kv.Begin(v.db, f.at, false)
 	f.reg = register.Begin(f.txn, origin.Station)
 	f.reg.TrackChecksum(&f.sum)
 	return f
@@ -75,7 +74,7 @@ func (f *replayer) flushIfFull() error {
 		return err
 	}
 	f.txn.Discard()
-	f.txn = f.v.db.NewTransactionAt(f.at, false)
+	f.txn = kv.Begin(f.v.db, f.at, false)
 	f.reg.Continue(f.txn)
 	return nil
 }
@@ -91,12 +90,12 @@ func (f *replayer) finish() error {
 	if err := f.write(stamp(f.last)); err != nil {
 		return err
 	}
-	return f.v.commit(f.v.db.NewTransactionAt(f.at, true), f.last, f.sum)
+	return f.v.commit(kv.Begin(f.v.db, f.at, true), f.last, f.sum)
 }
 
 // write commits the buffered rows at timestamp at, in as many transactions as necessary.
 func (f *replayer) write(at uint64) error {
-	w := f.v.db.NewTransactionAt(f.at, true)
+	w := kv.Begin(f.v.db, f.at, true)
 	defer func() { w.Discard() }()
 	rows, bytes := 0, 0
 	err := f.reg.Spill(func(key, val []byte) error {
@@ -104,7 +103,7 @@ func (f *replayer) write(at uint64) error {
 			if err := w.CommitAt(at, nil); err != nil {
 				return err
 			}
-			w = f.v.db.NewTransactionAt(f.at, true)
+			w = kv.Begin(f.v.db, f.at, true)
 			rows, bytes = 1, len(key)+len(val)
 		}
 		if val == nil {

@@ -11,16 +11,18 @@ import (
 	"github.com/dgraph-io/badger/v4/table"
 	"github.com/dgraph-io/badger/v4/y"
 	"google.golang.org/protobuf/proto"
+
+	"tramxa/appliance/lib/kv"
 )
 
 // verifyIndexes verifies the index of every table on disk. Badger verifies an index when it
 // opens the table, but not when it rereads it, so a flipped bit in a Bloom filter could hide an
 // existing row.
 func (v *view) verifyIndexes() error {
-	for _, t := range v.db.Tables() {
+	for _, t := range kv.Badger(v.db).Tables() {
 		err := verifyIndex(table.NewFilename(t.ID, v.dir))
 		same := func(now badger.TableInfo) bool { return now.ID == t.ID }
-		if err != nil && slices.ContainsFunc(v.db.Tables(), same) { // else a compaction has removed it
+		if err != nil && slices.ContainsFunc(kv.Badger(v.db).Tables(), same) { // else a compaction has removed it
 			return fmt.Errorf("%w: index of table %d: %w", errBadView, t.ID, err)
 		}
 	}

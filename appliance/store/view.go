@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
 )
@@ -21,7 +22,7 @@ import (
 // view is the open badger database that holds the register. A record's commit timestamp is its
 // sequence plus 1, so that sequence 0 has a timestamp too.
 type view struct {
-	db  *badger.DB
+	db  kv.DB
 	dir string
 
 	applied       atomic.Uint64 // sequence of the last committed record
@@ -114,13 +115,13 @@ func (v *view) close() error {
 func (v *view) seq() journal.Seq { return journal.Seq(v.applied.Load()) }
 
 // read begins a read transaction at the applied sequence. done must be called.
-func (v *view) read() (txn *badger.Txn, seq journal.Seq, done func()) {
+func (v *view) read() (txn kv.Txn, seq journal.Seq, done func()) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	seq = v.seq()
 	at := stamp(seq)
 	v.readers[at]++
-	txn = v.db.NewTransactionAt(at, false)
+	txn = kv.Begin(v.db, at, false)
 	return txn, seq, func() {
 		txn.Discard()
 		v.mu.Lock()
@@ -132,11 +133,11 @@ func (v *view) read() (txn *badger.Txn, seq journal.Seq, done func()) {
 }
 
 // write begins the next write transaction.
-func (v *view) write() *badger.Txn { return v.db.NewTransactionAt(stamp(v.seq()), true) }
+func (v *view) write() kv.Txn { return kv.Begin(v.db, stamp(v.seq()), true) }
 
 // commit makes txn visible as the rows at sequence last, with checksum sum, and lets badger
 // discard versions that no reader needs.
-func (v *view) commit(txn *badger.Txn, last journal.Seq, sum rowsum.Sum) error {
+func (v *view) commit(txn kv.Txn, last journal.Seq, sum rowsum.Sum) error {
 	err := txn.Set(sumKey, sum.Encode(uint64(last)))
 	if err == nil {
 		err = txn.CommitAt(stamp(last), nil)

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
 )
@@ -37,8 +38,8 @@ func recoverBadView(err *error) {
 }
 
 // sumAt reads the row checksum in txn and checks that it is for sequence seq.
-func (v *view) sumAt(txn *badger.Txn, seq journal.Seq) (rowsum.Sum, error) {
-	item, err := txn.Get(sumKey)
+func (v *view) sumAt(txn kv.Txn, seq journal.Seq) (rowsum.Sum, error) {
+	item, err := kv.Get(txn, sumKey)
 	if errors.Is(err, badger.ErrKeyNotFound) && seq == 0 {
 		return rowsum.Sum{}, nil
 	}
@@ -59,7 +60,7 @@ func (v *view) sumAt(txn *badger.Txn, seq journal.Seq) (rowsum.Sum, error) {
 
 // rows calls fn, in key order, for each row of the register in txn, which is at sequence seq.
 // It returns errBadView if the rows do not match their checksum.
-func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, fn func(key, val []byte) error) (err error) {
+func (v *view) rows(txn kv.Txn, seq journal.Seq, station journal.Station, fn func(key, val []byte) error) (err error) {
 	defer recoverBadView(&err)
 	met := badblocks.Count()
 	want, err := v.sumAt(txn, seq)
@@ -90,7 +91,7 @@ func (v *view) verify(station journal.Station) error {
 	return v.rows(txn, seq, station, func(_, _ []byte) error { return nil })
 }
 
-func (v *view) state(txn *badger.Txn, seq journal.Seq, station journal.Station) (State, error) {
+func (v *view) state(txn kv.Txn, seq journal.Seq, station journal.Station) (State, error) {
 	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(txn, seq, station, row) })
 	if err != nil {
 		return State{}, fmt.Errorf("%w: %w", errBadView, err)

@@ -20,13 +20,13 @@ type pkg struct {
 	Imports, Deps   []string
 }
 
-// listPackages returns the module's packages, without the imports of their tests.
-func listPackages(t *testing.T) []pkg {
+// goList returns the output of 'go list' in the module's root.
+func goList(t *testing.T, args ...string) []byte {
 	t.Helper()
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("skipped: the go command is not on the path, it lists the packages")
 	}
-	cmd := exec.Command("go", "list", "-deps", "-json=ImportPath,Doc,Imports,Deps,Module", "./...")
+	cmd := exec.Command("go", append([]string{"list"}, args...)...)
 	cmd.Dir = moduleRoot(t)
 	cmd.Env = append(os.Environ(), "GOPROXY=off")
 	var stderr bytes.Buffer
@@ -35,6 +35,13 @@ func listPackages(t *testing.T) []pkg {
 	if err != nil {
 		t.Fatalf("go list: %v\n%s", err, stderr.String())
 	}
+	return out
+}
+
+// listPackages returns the module's packages, without the imports of their tests.
+func listPackages(t *testing.T) []pkg {
+	t.Helper()
+	out := goList(t, "-deps", "-json=ImportPath,Doc,Imports,Deps,Module", "./...")
 	var list []pkg
 	dec := json.NewDecoder(bytes.NewReader(out))
 	for {
@@ -208,6 +215,28 @@ func TestImportRules(t *testing.T) {
 	for _, dep := range []string{"appliance/population", "appliance/store/.", "github.com/hashicorp/raft", "std:net/http"} {
 		if found, _ := (importRule{from: []string{"cmd/tramxa/."}, deny: []string{dep}}).violations(packages); len(found) == 0 {
 			t.Errorf("a rule against %s finds no violation", dep)
+		}
+	}
+}
+
+// TestPagesCompileNoStorageCode checks that no field or method of a shared type reaches the
+// generic types of badger or raft-wal, which every importer would compile again. See package kv.
+func TestPagesCompileNoStorageCode(t *testing.T) {
+	t.Parallel()
+	const control = "tramxa/appliance/lib/kv"
+	out := goList(t, "-export", "-f", "{{.ImportPath}} {{.Export}}", control, "./localui/stationpages/...", "./localui/hubpages",
+		"./localui/districtpages", "./localui/nationpages")
+	for line := range strings.Lines(string(out)) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		object, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatalf("%s: %v", path, err)
+		}
+		if got, want := bytes.Contains(object, []byte("ristretto/v2.(*Cache[")), path == control; got != want {
+			t.Errorf("%s compiles badger's cache: got %v, want %v", path, got, want)
+		}
+		if bytes.Contains(object, []byte("immutable.(*SortedMap[")) {
+			t.Errorf("%s compiles raft-wal's map: got true, want false", path)
 		}
 	}
 }

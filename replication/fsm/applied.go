@@ -4,9 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/lib/tuple"
 )
@@ -89,7 +88,7 @@ func (l ledgerEntry) key() []byte { return ledgerKey(uint16(l.number % txnHistor
 
 // readTxnHistory returns the newest entry of the transaction history after checking that no earlier one
 // is missing. It returns the zero entry for an empty database.
-func readTxnHistory(txn *badger.Txn) (ledgerEntry, error) {
+func readTxnHistory(txn kv.Txn) (ledgerEntry, error) {
 	slots := map[uint64]ledgerEntry{}
 	var newest ledgerEntry
 	v := View{txn: txn}

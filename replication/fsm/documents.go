@@ -5,6 +5,7 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/tuple"
 )
 
@@ -127,7 +128,7 @@ func (v *View) Document(name string) (Document, error) {
 // It iterates in name order, reversed if backward is set, and starts at the name from unless
 // that is empty.
 func (v *View) Documents(prefix, from string, backward bool, fn func(Document) bool) error {
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: documentKey(prefix), Reverse: backward})
+	it := kv.NewIterator(v.txn, badger.IteratorOptions{Prefix: documentKey(prefix), Reverse: backward})
 	defer it.Close()
 	start := documentKey(max(prefix, from))
 	if backward && from == "" {

@@ -7,6 +7,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/tuple"
 	"tramxa/replication/stationfiles"
 )
@@ -139,7 +140,7 @@ func (v *View) ReadFiles(s journal.Station, q stationfiles.Request) (a stationfi
 // listFiles returns one page of a station's file list, starting after the ID after[0] if that is given.
 func (v *View) listFiles(s journal.Station, after []stationfiles.ID) (list []stationfiles.Entry, err error) {
 	start := be32(stateKey(tableFile), s)
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: start})
+	it := kv.NewIterator(v.txn, badger.IteratorOptions{Prefix: start})
 	defer it.Close()
 	if len(after) > 0 {
 		start = append(fileKey(s, after[0]), 0)

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
@@ -233,7 +234,7 @@ func (f *FSM) pin() (*pinned, error) {
 	if f.closed || !f.db.pin(f.applied.at) {
 		return nil, fmt.Errorf("%w: closed", ErrStopped)
 	}
-	return &pinned{View{f.db.NewTransactionAt(f.applied.at, false), f.applied, f.batchCache, f.o.OnRegister}, f, f.db}, nil
+	return &pinned{View{kv.Begin(f.db.DB, f.applied.at, false), f.applied, f.batchCache, f.o.OnRegister}, f, f.db}, nil
 }
 
 func (p *pinned) release() {

@@ -8,6 +8,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/tuple"
 )
 
@@ -234,7 +235,7 @@ func (v *View) messageHeaders(box BoxID, after uint64, fn func(number uint64, l 
 	if after == math.MaxUint64 {
 		return nil
 	}
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})
+	it := kv.NewIterator(v.txn, badger.IteratorOptions{Prefix: prefix})
 	defer it.Close()
 	for it.Seek(messageKey(box, after+1, 0)); it.Valid(); {
 		key := it.Item().Key()

@@ -8,6 +8,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 )
 
 // Release returns the row of a release.
@@ -57,7 +58,7 @@ const maxSequence = uint64(math.MaxUint64)
 // running that station s may install: one that has reached s's ring, can be installed directly, and has
 // not failed on s since it was last resumed.
 func (v *View) OfferedReleases(s journal.Station, running uint64, fn func(ReleaseRow) (enough bool, err error)) error {
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: stateKey(tableRelease), Reverse: true, PrefetchValues: true, PrefetchSize: 8})
+	it := kv.NewIterator(v.txn, badger.IteratorOptions{Prefix: stateKey(tableRelease), Reverse: true, PrefetchValues: true, PrefetchSize: 8})
 	defer it.Close()
 	prefix := stateKey(tableRelease)
 	for it.Seek(releaseKey(tableRelease, maxSequence)); it.Valid(); it.Next() {

@@ -10,6 +10,7 @@ import (
 	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/ristretto/v2/z"
 
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
@@ -70,7 +71,7 @@ func TrialRestore(o Options, from io.Reader, fn func(*View) error) error {
 	if err != nil {
 		return err
 	}
-	txn := db.NewTransactionAt(applied.at, false)
+	txn := kv.Begin(db.DB, applied.at, false)
 	defer txn.Discard()
 	return fn(&View{txn: txn, at: applied, batchCache: new(batchCache)})
 }
@@ -82,7 +83,7 @@ func build(dir string, o Options, from io.Reader) error {
 	if err != nil {
 		return err
 	}
-	err = fillDatabase(db.DB, from)
+	err = fillDatabase(kv.Badger(db.DB), from)
 	if cerr := db.Close(); err == nil {
 		err = cerr
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/dgraph-io/badger/v4/options"
 	"github.com/dgraph-io/ristretto/v2/z"
 
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -43,7 +44,7 @@ const (
 
 // database is an open badger database that tracks its readers.
 type database struct {
-	*badger.DB
+	kv.DB
 	dir string
 
 	mu     sync.Mutex

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 )
 
@@ -20,7 +21,7 @@ type writeTxn struct {
 // begin starts a transaction that reads at the newest timestamp, including partly applied commands.
 func (f *FSM) begin() *writeTxn {
 	ts := max(f.ledger.at, f.Applied().at)
-	return &writeTxn{View: View{txn: f.db.NewTransactionAt(ts, true), at: f.Applied(), batchCache: f.batchCache}, f: f, ts: ts, rows: f.rows, badBlocks: badblocks.Count()}
+	return &writeTxn{View: View{txn: kv.Begin(f.db.DB, ts, true), at: f.Applied(), batchCache: f.batchCache}, f: f, ts: ts, rows: f.rows, badBlocks: badblocks.Count()}
 }
 
 func (w *writeTxn) discard() { w.txn.Discard() }

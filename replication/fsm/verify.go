@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 )
 
@@ -69,7 +68,7 @@ func compareSums(got, want rowsum.Sum) error {
 // transaction or row is missing.
 func loadPosition(db *database) (a AppliedPosition, t tip, err error) {
 	defer recoverDamage(&err)
-	txn := db.NewTransactionAt(math.MaxUint64, false)
+	txn := kv.Begin(db.DB, math.MaxUint64, false)
 	defer txn.Discard()
 	if t.ledger, err = readTxnHistory(txn); err != nil {
 		return a, t, err
@@ -93,7 +92,7 @@ func loadPosition(db *database) (a AppliedPosition, t tip, err error) {
 }
 
 func countAt(db *database, at uint64) (rowsum.Sum, error) {
-	txn := db.NewTransactionAt(at, false)
+	txn := kv.Begin(db.DB, at, false)
 	defer txn.Discard()
 	return (&View{txn: txn}).count(skipRow)
 }
@@ -132,7 +131,7 @@ func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err erro
 	return got, err
 }
 
-func verifyChecksums(db *badger.DB) (err error) {
+func verifyChecksums(db kv.DB) (err error) {
 	defer recoverDamage(&err)
 	if err := db.VerifyChecksum(); err != nil {
 		return fmt.Errorf("%w: %w", ErrDamaged, err)

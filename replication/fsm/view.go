@@ -10,6 +10,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/register"
 	"tramxa/replication/batch"
 )
@@ -17,7 +18,7 @@ import (
 // View is a read-only view of the state at one raft index. It is valid only inside the function
 // that received it, and is not safe for concurrent use.
 type View struct {
-	txn        *badger.Txn
+	txn        kv.Txn
 	at         AppliedPosition
 	batchCache *batchCache
 	onRegister func(*View, *register.View) // see Options.OnRegister
@@ -27,7 +28,7 @@ type View struct {
 func (v *View) Applied() AppliedPosition { return v.at }
 
 func (v *View) get(key []byte) ([]byte, bool, error) {
-	item, err := v.txn.Get(key)
+	item, err := kv.Get(v.txn, key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		return nil, false, nil
 	}
@@ -118,7 +119,7 @@ func (v *View) Batches(s journal.Station, e journal.Epoch, l journal.Lane, from 
 	}
 	prefix := lanePrefix(tableBatch, s, e, l)
 	opt := badger.IteratorOptions{Prefix: prefix, PrefetchValues: true, PrefetchSize: 4}
-	it := v.txn.NewIterator(opt)
+	it := kv.NewIterator(v.txn, opt)
 	defer it.Close()
 	for it.Seek(be64(clone(prefix), start)); it.Valid(); it.Next() {
 		first := journal.Seq(binary.BigEndian.Uint64(it.Item().Key()[len(prefix):]))
@@ -159,7 +160,7 @@ func scan[T any](v *View, prefix []byte, idSize int, fn func(T) error, decode fu
 
 // each calls fn for the rows under prefix in key order. key and value are valid only during the call.
 func (v *View) each(prefix []byte, values bool, fn func(key, value []byte) error) error {
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // prefetching would start a goroutine for each row
+	it := kv.NewIterator(v.txn, badger.IteratorOptions{Prefix: prefix}) // prefetching would start a goroutine for each row
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
 		item := it.Item()
@@ -188,7 +189,7 @@ func (v *View) each(prefix []byte, values bool, fn func(key, value []byte) error
 // at or before at. first is 0 if there is none.
 func (v *View) findBatch(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) (first journal.Seq, end indexRow, err error) {
 	prefix := lanePrefix(tableIndex, s, e, l)
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix, Reverse: true, PrefetchValues: true, PrefetchSize: 1})
+	it := kv.NewIterator(v.txn, badger.IteratorOptions{Prefix: prefix, Reverse: true, PrefetchValues: true, PrefetchSize: 1})
 	defer it.Close()
 	it.Seek(be64(clone(prefix), at))
 	if !it.Valid() {

@@ -19,9 +19,18 @@ import (
 	"tramxa/replication/fsm"
 )
 
+// walStore is a *wal.WAL. Naming that type in a field would compile its generic map in every
+// package that uses a Hub (see package kv).
+type walStore interface {
+	raft.LogStore
+	raft.MonotonicLogStore
+	raft.StableStore
+	Close() error
+}
+
 // raftStore is raft's log and stable store on disk.
 type raftStore struct {
-	*wal.WAL
+	walStore
 	meta       *metadb.BoltMetaDB
 	checkSpace func() error // returns an error while the disk is too full for new entries; may be nil
 
@@ -44,13 +53,13 @@ func (s *raftStore) StoreLogs(l []*raft.Log) error {
 	if i := slices.IndexFunc(l, s.isDamaged); i >= 0 {
 		return fmt.Errorf("raft log entry %d fails its checksum", l[i].Index)
 	}
-	return s.WAL.StoreLogs(l)
+	return s.walStore.StoreLogs(l)
 }
 
 // GetLog reads an entry, and notes a damaged one for Hub.repairLog. raft-wal verifies
 // checksums only at the end of the log.
 func (s *raftStore) GetLog(index uint64, l *raft.Log) error {
-	err := s.WAL.GetLog(index, l)
+	err := s.walStore.GetLog(index, l)
 	if errors.Is(err, raft.ErrLogNotFound) || errors.Is(err, wal.ErrClosed) {
 		return err
 	}
@@ -118,12 +127,12 @@ func openLogOn(disk types.VFS, dir string, segmentSize int, log hclog.Logger) (*
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("raft log: %w", err), meta.Close())
 	}
-	return &raftStore{WAL: w, meta: meta}, nil
+	return &raftStore{walStore: w, meta: meta}, nil
 }
 
 // Close closes the log and its meta database, also where raft-wal had closed
 // neither because opening failed.
-func (s *raftStore) Close() error { return errors.Join(s.WAL.Close(), s.meta.Close()) }
+func (s *raftStore) Close() error { return errors.Join(s.walStore.Close(), s.meta.Close()) }
 
 // recoveringFiler opens segments that were sealed by a truncation. Before 0.4.1, raft-wal
 // sealed them without writing an index and could not reopen them (hashicorp/raft-wal issue 31),

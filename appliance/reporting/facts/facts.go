@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"sync"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -32,7 +31,7 @@ type Facts struct {
 	links     [linkKinds][]link
 
 	places *placesCache
-	memos  *sync.Map // see Memo
+	memos  memoMap // see Memo
 }
 
 type personRecorded struct {

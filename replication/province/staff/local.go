@@ -41,8 +41,13 @@ func (o *Service) merge(a Account, own auth.Account) Account {
 		return a
 	}
 	if a.Login == "" {
-		name, _ := o.names.LoadOrStore(own.Login, own.Login)
-		a = Account{Profile: Profile{Login: own.Login, Name: name.(string), Role: Operator}, Local: true, Suspended: own.Suspended}
+		o.namesMu.Lock()
+		name, ok := o.names[own.Login]
+		o.namesMu.Unlock()
+		if !ok {
+			name = own.Login
+		}
+		a = Account{Profile: Profile{Login: own.Login, Name: name, Role: Operator}, Local: true, Suspended: own.Suspended}
 	}
 	switch { // if two nodes restored their local accounts, the confirmed one wins
 	case own.Suspended && !a.Suspended:
@@ -91,7 +96,9 @@ func (o *Service) setLocal(ctx context.Context, p Profile, password string) erro
 	for _, n := range o.auth.Logins() {
 		number = max(number, n+1)
 	}
-	o.names.Store(p.Login, p.Name)
+	o.namesMu.Lock()
+	o.names[p.Login] = p.Name
+	o.namesMu.Unlock()
 	return o.auth.SetPassword(ctx, number, p.Login, password)
 }
 

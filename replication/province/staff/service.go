@@ -22,7 +22,9 @@ type Service struct {
 	now   func() time.Time
 
 	moving sync.Mutex // held while local accounts are changed or migrated
-	names  sync.Map   // login → name for local accounts, whose file stores no names
+
+	namesMu sync.Mutex
+	names   map[string]string // by login, for local accounts, whose file stores no names
 
 	flushing sync.Mutex // held while waiting entries are written
 
@@ -34,7 +36,7 @@ type Service struct {
 
 // New returns the Service of a node. If h is nil, it uses only the accounts in this node's file.
 func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Service {
-	o := &Service{hub: h, auth: a, now: now, steps: make(map[string]int64)}
+	o := &Service{hub: h, auth: a, now: now, names: make(map[string]string), steps: make(map[string]int64)}
 	if h != nil {
 		o.store, o.node = h, h.Status().Node
 	}
