@@ -120,45 +120,8 @@ func validateEntry(e Entry) *FieldError {
 // already zero.
 func (e InformationChanged) only() (InformationChanged, bool) {
 	to, relation := e.To, e.Relation
-	e.To, e.Relation = Facts{}, 0
-	for _, f := range e.Changed {
-		if f == FieldRelation {
-			e.Relation = relation
-			continue
-		}
-		copyField(&e.To, &to, f)
-	}
+	e.To, e.Relation = copyFields(Facts{}, 0, e.AsMember(), e.Changed)
 	return e, e.To == to && e.Relation == relation
-}
-
-// copyField copies field f between two Facts. It ignores FieldRelation, which is not part of Facts.
-func copyField(to, from *Facts, f Field) {
-	switch f {
-	case FieldName:
-		to.Name = from.Name
-	case FieldSex:
-		to.Sex = from.Sex
-	case FieldBorn:
-		to.Born = from.Born
-	case FieldEthnicity:
-		to.Ethnicity = from.Ethnicity
-	case FieldNumber:
-		to.Number = from.Number
-	case FieldInsurance:
-		to.Insurance = from.Insurance
-	case FieldEducation:
-		to.Education = from.Education
-	case FieldMarital:
-		to.Marital = from.Marital
-	case FieldResidence:
-		to.Residence = from.Residence
-	case FieldMother:
-		to.Mother = from.Mother
-	case FieldFather:
-		to.Father = from.Father
-	case FieldSpouse:
-		to.Spouse = from.Spouse
-	}
 }
 
 // reasonOf returns the text of err without the ErrInvalid or ErrMalformed prefix of a FieldError.

@@ -1,5 +1,7 @@
 package population
 
+import "slices"
+
 // FoldPerson computes a person's state from the live entries that refer to the person, given in
 // any order. It has no side effects and never fails, even on contradictory entries.
 //
@@ -76,13 +78,7 @@ func (p *personFold) applyFacts(l LiveEntry) {
 	case Divorce:
 		p.Marital, p.Spouse = Divorced, 0
 	case InformationChanged:
-		for _, f := range e.Changed {
-			if f == FieldRelation {
-				p.Relation = e.Relation
-				continue
-			}
-			copyField(&p.Facts, &e.To, f)
-		}
+		p.Facts, p.Relation = copyFields(p.Facts, p.Relation, e.AsMember(), e.Changed)
 	case SamePerson:
 		if e.Other == p.ID && e.Canonical != p.ID && !p.undone(l.Seq, e) {
 			p.leave(l, CauseSame)
@@ -184,13 +180,7 @@ func mergeFacts(facts, before Facts) Facts {
 	if before == (Facts{}) {
 		return facts
 	}
-	zero := Facts{}
-	for f := FieldName; f < FieldRelation; f++ {
-		one := Facts{}
-		copyField(&one, &facts, f)
-		if one == zero {
-			copyField(&facts, &before, f)
-		}
-	}
+	m := &Member{Facts: facts}
+	facts, _ = copyFields(facts, 0, &Member{Facts: before}, slices.DeleteFunc(PersonFields(), m.Has))
 	return facts
 }

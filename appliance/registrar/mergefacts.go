@@ -39,29 +39,25 @@ func betterFields(keep, other *population.Person) []population.Field {
 	// A status of never married is always the older one.
 	married := keep.Marital < other.Marital && keep.Marital <= population.NeverMarried
 	same := married || keep.Marital == 0 || keep.Marital == other.Marital
-	var out []population.Field
-	for _, f := range []struct {
-		field population.Field
-		more  bool
-	}{
-		{population.FieldName, unnamed(keep) && !unnamed(other) && other.Name != ""},
-		{population.FieldSex, keep.Sex == population.SexUnknown && other.Sex != population.SexUnknown},
-		{population.FieldBorn, isMorePrecise(other.Born, keep.Born)},
-		{population.FieldEthnicity, (keep.Ethnicity == 0 || keep.Ethnicity == unknownEthnicity) && other.Ethnicity != 0 && other.Ethnicity != keep.Ethnicity},
-		{population.FieldNumber, len(other.Number) > len(keep.Number)}, // a 12-digit number replaces an old 9-digit one
-		{population.FieldInsurance, keep.Insurance == "" && other.Insurance != ""},
-		{population.FieldEducation, keep.Education == 0 && other.Education != 0},
-		{population.FieldMarital, married},
-		{population.FieldResidence, keep.Residence == 0 && other.Residence != 0},
-		{population.FieldMother, keep.Mother == 0 && other.Mother != 0 && other.Mother != keep.ID},
-		{population.FieldFather, keep.Father == 0 && other.Father != 0 && other.Father != keep.ID},
-		{population.FieldSpouse, same && keep.Spouse == 0 && other.Spouse != 0 && other.Spouse != keep.ID},
-	} {
-		if f.more {
-			out = append(out, f.field)
+	a, b := keep.AsMember(), other.AsMember()
+	better := func(f population.Field) bool {
+		switch f {
+		case population.FieldRelation: // belongs to the duplicate's household
+			return false
+		case population.FieldName:
+			return unnamed(keep) && !unnamed(other)
+		case population.FieldBorn:
+			return isMorePrecise(other.Born, keep.Born)
+		case population.FieldEthnicity:
+			return keep.Ethnicity == 0 || keep.Ethnicity == unknownEthnicity && other.Ethnicity != unknownEthnicity
+		case population.FieldNumber: // a 12-digit number replaces an old 9-digit one
+			return len(other.Number) > len(keep.Number)
+		case population.FieldMarital:
+			return married
 		}
+		return !a.Has(f) && b.Get(f) != any(keep.ID) && (same || f != population.FieldSpouse)
 	}
-	return out
+	return slices.DeleteFunc(population.PersonFields(), func(f population.Field) bool { return !b.Has(f) || !better(f) })
 }
 
 // unknownEthnicity is the code for "not stated".

@@ -23,13 +23,6 @@ type slot struct {
 	field string
 }
 
-// factFields names the fields of population.Facts, from population.FieldName on.
-var factFields = [...]string{"name", "sex", "born", "ethnicity", "number", "insurance", "education", "marital", "residence", "mother", "father", "spouse"}
-
-func factValues(f population.Facts) [len(factFields)]any {
-	return [...]any{f.Name, f.Sex, f.Born, f.Ethnicity, f.Number, f.Insurance, f.Education, f.Marital, f.Residence, f.Mother, f.Father, f.Spouse}
-}
-
 func settingsOf(e population.Entry) []setting {
 	var list []setting
 	set := func(t population.EntityType, id population.ID, field string, value any, path string) {
@@ -43,23 +36,18 @@ func settingsOf(e population.Entry) []setting {
 			}
 		}
 	}
-	unknown := factValues(population.Facts{})
 	for _, m := range membersOf(e) {
-		for i, value := range factValues(m.Facts) {
-			if value != unknown[i] {
-				set(population.TypePerson, m.ID, factFields[i], value, m.path+"."+factFields[i])
+		for _, f := range population.PersonFields() {
+			if m.Has(f) || f == population.FieldRelation {
+				set(population.TypePerson, m.ID, f.Key(), m.Get(f), m.path+"."+f.Key())
 			}
 		}
-		set(population.TypePerson, m.ID, "relation", m.Relation, m.path+".relation")
 	}
 	switch e := e.(type) {
 	case population.InformationChanged:
+		to := e.AsMember()
 		for _, f := range e.Changed {
-			if i := int(f - population.FieldName); i < len(factFields) {
-				set(population.TypePerson, e.Person, factFields[i], factValues(e.To)[i], "to."+factFields[i])
-			} else if f == population.FieldRelation {
-				set(population.TypePerson, e.Person, "relation", e.Relation, "relation")
-			}
+			set(population.TypePerson, e.Person, f.Key(), to.Get(f), f.Path())
 		}
 	case population.HouseholdOpened:
 		household(e.ID, e.Area, e.Number, e.Type, e.Address)
@@ -99,10 +87,7 @@ func (x *Validation) holds(s setting) bool {
 		if p == nil {
 			return true // another rule reports it
 		}
-		if i := slices.Index(factFields[:], s.field); i >= 0 {
-			return factValues(p.Facts)[i] == s.value
-		}
-		return p.Relation == s.value
+		return p.AsMember().Get(population.FieldByKey(s.field)) == s.value
 	case population.TypeHousehold:
 		if h := x.v.Household(id); h != nil {
 			now = map[string]any{"area": h.Area, "number": h.Number, "type": h.Type, "address": h.Address, "head": h.Head, "closed": h.Closed}

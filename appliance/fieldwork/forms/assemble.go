@@ -1,6 +1,7 @@
 package forms
 
 import (
+	"slices"
 	"strconv"
 
 	"tramxa/appliance/population"
@@ -111,20 +112,16 @@ func areaDefined(rd *Parser) {
 	}
 }
 
-func everyField() []population.Field {
-	var list []population.Field
-	for f := population.FieldName; f <= population.FieldRelation; f++ {
-		list = append(list, f)
-	}
-	return list
+// everyField returns the entry that sets each field to the value that p has.
+func everyField(p *population.Person) population.InformationChanged {
+	return population.InformationChanged{Person: p.ID, Changed: population.PersonFields(), To: p.Facts, Relation: p.Relation}
 }
 
 func fillFacts(sub *Subject, set func(string, string)) {
 	if sub.Person == nil {
 		return
 	}
-	e := population.InformationChanged{Person: sub.Person.ID, Changed: everyField(), To: sub.Person.Facts, Relation: sub.Person.Relation}
-	for path, value := range ValuesOf(e) {
+	for path, value := range ValuesOf(everyField(sub.Person)) {
 		set(path, value)
 	}
 }
@@ -142,44 +139,25 @@ func informationChanged(rd *Parser) {
 	if was == nil {
 		return
 	}
-	rd.tree["changed"] = FieldNames()
+	rd.tree["changed"] = fieldKeys(population.PersonFields())
 	e, err := rd.entry(rd.tree)
 	if err != nil {
 		return
 	}
-	is := e.(population.InformationChanged)
-	before := population.Normalize(population.InformationChanged{Person: was.ID, Changed: everyField(), To: was.Facts, Relation: was.Relation}).(population.InformationChanged)
-	changed := []any{}
-	for i, f := range everyField() {
-		if !sameColumn(f, is, before) {
-			changed = append(changed, FieldNames()[i])
-		}
-	}
+	is := population.Normalize(e).(population.InformationChanged).AsMember()
+	before := population.Normalize(everyField(was)).(population.InformationChanged).AsMember()
+	changed := slices.DeleteFunc(population.PersonFields(), func(f population.Field) bool { return is.Get(f) == before.Get(f) })
 	if len(changed) == 0 {
 		rd.fail("", "fault.unchanged")
 		return
 	}
-	rd.tree["changed"] = changed
+	rd.tree["changed"] = fieldKeys(changed)
 }
 
-// sameColumn reports whether a and b have the same value in field f. It uses Tidy to clear the
-// other fields, so it works for a field of any type.
-func sameColumn(f population.Field, a, b population.InformationChanged) bool {
-	only := func(e population.InformationChanged) (population.Facts, population.Code) {
-		e.Changed = []population.Field{f}
-		t := population.Normalize(e).(population.InformationChanged)
-		if f != population.FieldRelation {
-			return t.To, 0
-		}
-		return population.Facts{}, t.Relation
+// fieldKeys returns the keys of fields as a JSON list.
+func fieldKeys(fields []population.Field) (keys []any) {
+	for _, f := range fields {
+		keys = append(keys, f.Key())
 	}
-	fa, ra := only(a)
-	fb, rb := only(b)
-	return fa == fb && ra == rb
-}
-
-// FieldNames returns the JSON names of the fields of a person that a form can change.
-func FieldNames() []any {
-	return []any{"name", "sex", "born", "ethnicity", "number", "insurance", "education",
-		"marital", "residence", "mother", "father", "spouse", "relation"}
+	return keys
 }

@@ -130,20 +130,24 @@ var (
 // columns returns the fields of a person in mục I of the A0 book. The most common fields come
 // first, so that the user can skip the rest with Ctrl+Enter.
 func columns(prefix string) []Field {
+	column := func(f population.Field, input Field) Field {
+		input.Path, input.Label, input.List = prefix+f.Key(), "f."+f.Key(), f.List()
+		return input
+	}
 	return []Field{
-		{Path: prefix + "name", Type: TypeName, Label: "f.name", Must: true},
-		{Path: prefix + "sex", Type: TypeWord, Words: sexWords, Label: "f.sex", Span: 3},
-		{Path: prefix + "born", Type: typeDate, Label: "f.born", Help: "help.date", Span: 3},
-		{Path: prefix + "relation", Type: TypeCode, List: codelist.Relation, Label: "f.relation", Must: true, Span: 3},
-		{Path: prefix + "marital", Type: TypeCode, List: codelist.Marital, Label: "f.marital", Span: 3},
-		{Path: prefix + "spouse", Type: TypePerson, Label: "f.spouse"},
-		{Path: prefix + "ethnicity", Type: TypeCode, List: codelist.Ethnicity, Label: "f.ethnicity", Span: 3},
-		{Path: prefix + "education", Type: TypeCode, List: codelist.Education, Label: "f.education", Span: 3},
-		{Path: prefix + "number", Type: TypeNumber, Label: "f.number", Span: 3},
-		{Path: prefix + "insurance", Type: TypeNumber, Label: "f.insurance", Span: 3},
-		{Path: prefix + "residence", Type: TypeCode, List: codelist.Residence, Label: "f.residence", Span: 4},
-		{Path: prefix + "mother", Type: TypePerson, Label: "f.mother", Span: 4},
-		{Path: prefix + "father", Type: TypePerson, Label: "f.father", Span: 4},
+		column(population.FieldName, Field{Type: TypeName, Must: true}),
+		column(population.FieldSex, Field{Type: TypeWord, Words: sexWords, Span: 3}),
+		column(population.FieldBorn, Field{Type: typeDate, Help: "help.date", Span: 3}),
+		column(population.FieldRelation, Field{Type: TypeCode, Must: true, Span: 3}),
+		column(population.FieldMarital, Field{Type: TypeCode, Span: 3}),
+		column(population.FieldSpouse, Field{Type: TypePerson}),
+		column(population.FieldEthnicity, Field{Type: TypeCode, Span: 3}),
+		column(population.FieldEducation, Field{Type: TypeCode, Span: 3}),
+		column(population.FieldNumber, Field{Type: TypeNumber, Span: 3}),
+		column(population.FieldInsurance, Field{Type: TypeNumber, Span: 3}),
+		column(population.FieldResidence, Field{Type: TypeCode, Span: 4}),
+		column(population.FieldMother, Field{Type: TypePerson, Span: 4}),
+		column(population.FieldFather, Field{Type: TypePerson, Span: 4}),
 	}
 }
 

@@ -66,16 +66,12 @@ func AmendmentValues(f *Form, e population.Entry, sub *Subject) url.Values {
 	if c, ok := e.(population.InformationChanged); ok {
 		// Unchanged fields show their previous values.
 		if was, err := sub.V.PersonAsOf(c.Person, population.Date{}, sub.Base); err == nil && was != nil {
-			for path, v := range ValuesOf(population.InformationChanged{Person: c.Person, Changed: everyField(), To: was.Facts, Relation: was.Relation}) {
+			for path, v := range ValuesOf(everyField(was)) {
 				values.Set(path, v)
 			}
 		}
-		for _, name := range c.Changed {
-			n := FieldNames()[int(name)-1].(string)
-			if n != "relation" {
-				n = "to." + n
-			}
-			values.Del(n)
+		for _, field := range c.Changed {
+			values.Del(field.Path())
 		}
 	}
 	for path, v := range ValuesOf(e) {

@@ -80,11 +80,7 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 			then, now = population.Normalize(state(was)), population.Normalize(state(is))
 		}
 		for _, f := range e.Changed {
-			name := forms.FieldNames()[f-1].(string)
-			if f != population.FieldRelation {
-				name = "to." + name
-			}
-			inputs = append(inputs, name)
+			inputs = append(inputs, f.Path())
 		}
 	case population.HouseholdChanged, population.HeadChanged:
 		id := pagekit.HouseholdOf(e)

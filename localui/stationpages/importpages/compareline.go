@@ -106,7 +106,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	if f.Kind == population.KindInformationChanged {
 		var fields []string
 		for _, field := range l.differs {
-			fields = append(fields, forms.FieldNames()[field-1].(string))
+			fields = append(fields, field.Key())
 		}
 		fillCorrection(l.Member.Facts, fields, values)
 		return

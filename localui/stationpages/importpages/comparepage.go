@@ -201,7 +201,7 @@ func rowOfCompare(w localui.Localizer, book *register.View, c *comparison, i int
 		line := w.PersonLineWithHousehold(book, p, today)
 		row.Person = &line
 		for _, f := range left {
-			row.Differences = append(row.Differences, difference{w.Text("f." + pagekit.FieldName(f)), factLine(w, f, p.Facts), factLine(w, f, m.Facts)})
+			row.Differences = append(row.Differences, difference{pagekit.FieldLabel(w, f), factLine(w, f, p.Facts), factLine(w, f, m.Facts)})
 		}
 	}
 	line := "&dong=" + strconv.Itoa(i)
@@ -236,10 +236,5 @@ func (l *listLine) form(today population.Date) (slug, label string) {
 
 // factLine formats one field of a person, with numbers masked.
 func factLine(w localui.Localizer, f population.Field, p population.Facts) string {
-	s := map[population.Field]string{population.FieldName: p.Name, population.FieldSex: w.Sex(p.Sex), population.FieldBorn: p.Born.Vi(),
-		population.FieldNumber: localui.Mask(p.Number), population.FieldInsurance: localui.Mask(p.Insurance)}[f]
-	if s == "" {
-		return "–"
-	}
-	return s
+	return cmp.Or(pagekit.FieldText(w, nil, &population.Member{Facts: p}, f), "–")
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
@@ -92,7 +93,7 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 	switch e := e.(type) {
 	case population.InformationChanged:
 		for _, f := range e.Changed {
-			add(w.Text("f."+FieldName(f)) + ": " + changedValue(w, v, f, e))
+			add(FieldLabel(w, f) + ": " + cmp.Or(FieldText(w, v, e.AsMember(), f), "–"))
 		}
 	case population.HouseholdChanged:
 		if a := v.Area(e.Area); e.Area != 0 && a != nil {
@@ -207,27 +208,25 @@ func describeFields(w localui.Localizer, e population.Entry, add func(string)) {
 	}
 }
 
-// FieldName returns the name of a person's field. Its label has the locale key "f." + name.
-func FieldName(f population.Field) string {
-	return forms.FieldNames()[int(f)-1].(string)
-}
+// FieldLabel returns the label of a person's field.
+func FieldLabel(w localui.Localizer, f population.Field) string { return w.Text("f." + f.Key()) }
 
-func changedValue(w localui.Localizer, v *register.View, f population.Field, e population.InformationChanged) string {
-	person := func(id population.ID) string {
-		if p := v.Person(id); p != nil {
+// FieldText returns field f of m as a list shows it, with numbers masked. It returns "" for an unknown value.
+// v is read only for the name of a relative.
+func FieldText(w localui.Localizer, v *register.View, m *population.Member, f population.Field) string {
+	switch value := m.Get(f).(type) {
+	case population.Sex:
+		return w.Sex(value)
+	case population.ID:
+		if p := v.Person(value); value != 0 && p != nil {
 			return p.Name
 		}
-		return ""
+	case string:
+		if f.IsIdentifier() {
+			return localui.Mask(value)
+		}
 	}
-	s := map[population.Field]string{
-		population.FieldName: e.To.Name, population.FieldSex: w.Sex(e.To.Sex), population.FieldBorn: e.To.Born.Vi(),
-		population.FieldEthnicity: w.Code("ethnicity", e.To.Ethnicity), population.FieldNumber: localui.Mask(e.To.Number),
-		population.FieldInsurance: localui.Mask(e.To.Insurance), population.FieldEducation: w.Code("education", e.To.Education),
-		population.FieldMarital: w.Code("marital", e.To.Marital), population.FieldResidence: w.Code("residence", e.To.Residence),
-		population.FieldMother: person(e.To.Mother), population.FieldFather: person(e.To.Father), population.FieldSpouse: person(e.To.Spouse),
-		population.FieldRelation: w.Code("relation", e.Relation),
-	}[f]
-	return cmp.Or(s, "–")
+	return codelist.FieldText(m, f, w.Lang)
 }
 
 // RoleName returns the translated name of r, or "" for an unknown role.

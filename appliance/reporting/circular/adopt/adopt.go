@@ -164,11 +164,12 @@ func count(v *register.View, codes map[key]int) error {
 	}
 	err := v.Persons(func(p *population.Person) bool {
 		if p.Active() {
-			add(codelist.Relation, p.Relation)
-			add(codelist.Education, p.Education)
-			add(codelist.Marital, p.Marital)
-			add(codelist.Residence, p.Residence)
-			add(codelist.Ethnicity, p.Ethnicity)
+			m := p.AsMember()
+			for _, f := range population.PersonFields() {
+				if code, ok := m.Get(f).(population.Code); ok {
+					add(f.List(), code)
+				}
+			}
 		}
 		return true
 	})
