@@ -29,13 +29,6 @@ type fileRow struct {
 }
 
 // cost returns the bytes that f counts against the quota.
-func (f fileRow) cost() int64 {
-	if !f.Exists() {
-		return 0
-	}
-	return int64(f.Size) + fileOverhead
-}
-
 func (f fileRow) write(w *tuple.Writer) {
 	f.Write(w)
 	w.Uint(uint64(f.slot))
@@ -57,7 +50,7 @@ func decodeFile(b []byte) (fileRow, error) {
 
 // FileUsage summarizes the files of one station.
 type FileUsage struct {
-	Bytes  int64  // counted against FileQuota
+	Bytes  int64  // counted against stationfiles.Quota
 	Digest uint32 // see stationfiles.Entry.Digest
 	upload upload
 }

@@ -12,14 +12,6 @@ import (
 const (
 	// FilesFold is the fold version from which the hub stores stations' files.
 	FilesFold = 5
-	// FileQuota bounds the bytes of one station's files.
-	FileQuota = 256 << 20
-	// largeFileQuota is the usage above which large files are refused, so that signed
-	// reports cannot crowd out slips.
-	largeFileQuota = 160 << 20
-	largeFile      = 32 << 10
-	// fileOverhead is charged for each file, which bounds their number.
-	fileOverhead = 128
 	// fileChunkSize keeps rows out of badger's value log, which never shrinks.
 	fileChunkSize = 3840
 )
@@ -114,7 +106,7 @@ func (w *writeTxn) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) 
 	if !p.Append {
 		err = w.dropChunks(s, old, old.Size)
 	}
-	u.Bytes += next.cost() - old.cost()
+	u.Bytes += next.Cost() - old.Cost()
 	u.Digest ^= old.Digest() ^ next.Digest()
 	return stationfiles.Result{Status: stationfiles.Stored}, errors.Join(err, w.set(fileKey(s, p.ID), next.encode()))
 }
@@ -122,16 +114,12 @@ func (w *writeTxn) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) 
 // check returns the status of a file write that is refused or redundant, or 0 if next may replace old.
 func (u FileUsage) check(old, next fileRow, p stationfiles.Put) stationfiles.Status {
 	based := old.Exists() && slices.Contains(p.Bases, old.Tag)
-	quota := int64(FileQuota)
-	if !p.Append && next.Size > largeFile {
-		quota = largeFileQuota
-	}
-	switch growth := next.cost() - old.cost(); {
+	switch growth := next.Cost() - old.Cost(); {
 	case old.Exists() && old.Tag == p.Tag:
 		return stationfiles.Stored
 	case p.Append && !based, old.Version > 0 && (!based || p.Version <= old.Version):
 		return stationfiles.Conflict
-	case next.Size > stationfiles.MaxSize, growth > 0 && u.Bytes+growth > quota:
+	case next.Size > stationfiles.MaxSize, growth > 0 && u.Bytes+growth > stationfiles.QuotaFor(next.Size, p.Append):
 		return stationfiles.Full
 	}
 	return 0

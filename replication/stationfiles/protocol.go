@@ -28,6 +28,24 @@ const (
 	CourierData = 240 << 10
 )
 
+// Limits of the bytes that a hub stores for one station. They are part of the hub's state machine,
+// so changing one needs a new fold version.
+const (
+	// Quota bounds all files.
+	Quota = 256 << 20
+	// LargeQuota is the usage above which large files are refused, so that signed reports cannot
+	// crowd out slips.
+	LargeQuota = 160 << 20
+)
+
+// QuotaFor returns the usage up to which a hub stores a file of size bytes.
+func QuotaFor(size uint32, appended bool) int64 {
+	if !appended && size > 32<<10 {
+		return LargeQuota
+	}
+	return Quota
+}
+
 // ErrMalformed is wrapped by every decoding error.
 var ErrMalformed = errors.New("malformed file replication message")
 
@@ -47,6 +65,14 @@ type Entry struct {
 
 // Exists reports whether the hub has the file.
 func (e Entry) Exists() bool { return e.Size > 0 }
+
+// Cost returns the bytes that the file counts against the quota. A charge for each file bounds their number.
+func (e Entry) Cost() int64 {
+	if !e.Exists() {
+		return 0
+	}
+	return int64(e.Size) + 128
+}
 
 // Digest returns a checksum of the file's ID and tag. XORed over all files, it summarizes what the hub has.
 func (e Entry) Digest() uint32 {

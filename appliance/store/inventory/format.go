@@ -13,8 +13,14 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 )
 
-// MaxSize is the size in bytes of the largest file that an Inventory reads or writes.
-const MaxSize = 8 << 20
+// Size limits in bytes.
+const (
+	// MaxSize bounds a file that an Inventory reads or writes.
+	MaxSize = 32 << 20
+	// MaxSignedPDF bounds the content of a SignedPDF. Encrypted, it must fit in MaxSize and in one
+	// file at the hub.
+	MaxSignedPDF = 25 << 20
+)
 
 // A format converts between a file and its content. Both functions take the station's data
 // key and the file's base name. decode verifies the file.
