@@ -78,6 +78,12 @@ func (h *Tab) Reload() {
 	navigate(h, page.Reload, page.ReloadParams{})
 }
 
+// ForceReload is like [Tab.Reload] but bypasses the cache and the service worker.
+func (h *Tab) ForceReload() {
+	h.t.Helper()
+	navigate(h, page.Reload, page.ReloadParams{IgnoreCache: new(true)})
+}
+
 // navigate runs a navigation command and waits for the new document. Unlike
 // chromedp.Navigate, it does not wait for the load event, and it accepts the browser's
 // error page.

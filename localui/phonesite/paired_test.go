@@ -120,6 +120,21 @@ func TestASlowPhone(t *testing.T) {
 	timed("from the PIN to the households", "a.home", func() { h.fill("Mã PIN 6 số", pin) })
 }
 
+// TestAPageWithoutControllerGetsTheRules covers a page that loads while the service worker becomes
+// active, which the worker's first claim misses. A forced reload leaves a page in the same state.
+func TestAPageWithoutControllerGetsTheRules(t *testing.T) {
+	w := newFixture(t)
+	w.noRules.Store(true)
+	h := newThumb(t, start(t, ""))
+	h.pair(w, w.invite())
+	h.installed()
+	h.ForceReload()
+	h.shows("Mã PIN 6 số")
+	w.noRules.Store(false)
+	h.fill("Mã PIN 6 số", pin)
+	h.hasRules()
+}
+
 // TestRulesRunOffline checks that the rules are downloaded once, check rows saved earlier, and
 // run offline before a save.
 func TestRulesRunOffline(t *testing.T) {

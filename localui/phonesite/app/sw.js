@@ -29,6 +29,7 @@ self.addEventListener('activate', (e) => e.waitUntil((async () => {
   await self.clients.claim();
 })()));
 self.addEventListener('message', (e) => e.waitUntil((async () => { // alone, or another tab may have a form open
+  if (e.data === 'claim') await self.clients.claim();
   if (e.data === 'go' && (await self.clients.matchAll({type: 'window', includeUncontrolled: true})).length < 2) await self.skipWaiting();
 })()));
 

@@ -12,5 +12,11 @@ export async function adopt() {
 
 export async function install() {
   if (!('serviceWorker' in navigator)) return null;
-  return navigator.serviceWorker.register('/sw.js', {updateViaCache: 'none'});
+  const reg = await navigator.serviceWorker.register('/sw.js', {updateViaCache: 'none'});
+  // A page that was loading while the worker became active, or after a forced reload, has no
+  // controller and would never get the rules. The worker claims it if both are of one release.
+  if (reg.active && !navigator.serviceWorker.controller) {
+    reg.update().then(() => reg.installing || reg.waiting || reg.active.postMessage('claim')).catch(() => {});
+  }
+  return reg;
 }
