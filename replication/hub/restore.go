@@ -26,7 +26,7 @@ type BackupID struct {
 type Restore struct {
 	Backup   BackupID  `json:"backup,omitzero"`
 	Lineage  string    `json:"lineage,omitempty"`  // hex
-	Started  time.Time `json:"started,omitzero"`   // when the restore was written to the audit log; zero until the document store is writable
+	Started  time.Time `json:"started,omitzero"`   // the time of the restore's audit log entry; zero until the document store is writable
 	Reviewed []string  `json:"reviewed,omitempty"` // see package access
 }
 

@@ -15,7 +15,8 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// AuditRestore writes the latest restore to the audit log, once. Any node may call it.
+// AuditRestore writes the latest restore to the audit log, once. Any node may call it. The entry is
+// dated at the node's start, so that it precedes the changes that the node accepted before this call.
 func (o *Service) AuditRestore(ctx context.Context) error {
 	return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := hub.Restores.Get(v, hub.RestoreKey)
@@ -25,6 +26,9 @@ func (o *Service) AuditRestore(ctx context.Context) error {
 		b := d.Value.Backup
 		about := fmt.Sprintf("%s #%d, %s", b.Node, b.Number, b.Made.In(clock.Country).Format(time.DateTime))
 		e := o.entry(staff.Actor{Login: staff.Console}, "hub.restore", about)
+		if !o.Started.IsZero() && o.Started.Before(e.At) {
+			e.At = o.Started
+		}
 		d.Value.Started = e.At.UTC()
 		return []docstore.Edit{hub.Restores.Put(d), e.Edit()}, nil
 	})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/journal"
@@ -79,6 +80,7 @@ type Service struct {
 	Agency   agency.Service
 	Stations *stations.Service
 	Feed     pgfeed.Feed
+	Started  time.Time // when this node started
 }
 
 // Status returns what awaits confirmation after the latest restore, or nil if the hub was never restored.

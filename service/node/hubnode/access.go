@@ -26,7 +26,7 @@ const closePhonesEvery = 5
 
 func (n *Node) openAccess(w *components) {
 	o := &access.Service{Staff: n.accounts, Agency: agency.Service{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.StationService(),
-		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}}
+		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}, Started: n.Hub.Now()}
 	w.pages.Staff.Access = o
 	handleJSON(w, "access/list", func(context.Context, struct{}) (any, error) {
 		s, err := o.Status()
