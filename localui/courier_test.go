@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/recovery/replay"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagetest"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -43,7 +43,7 @@ func (c stationCourier) Export(ctx context.Context, to io.Writer) (uint64, error
 	return k.Write(ctx, to)
 }
 
-func (c stationCourier) Import(ctx context.Context, file []byte) (*adminpages.LateFile, error) {
+func (c stationCourier) Import(ctx context.Context, file []byte) (*replay.LateFile, error) {
 	k, err := c.open()
 	if err == nil {
 		_, err = k.Read(ctx, file)
@@ -54,19 +54,19 @@ func (c stationCourier) Import(ctx context.Context, file []byte) (*adminpages.La
 // lateCourier returns the result that a test has queued for a replaced PC's file.
 type lateCourier struct {
 	stationCourier
-	results chan adminpages.LateFile
+	results chan replay.LateFile
 }
 
-func (c lateCourier) Import(context.Context, []byte) (*adminpages.LateFile, error) {
+func (c lateCourier) Import(context.Context, []byte) (*replay.LateFile, error) {
 	res := <-c.results
 	return &res, nil
 }
 
 // TestLateFileCounts checks that the page shows a tick only if no entry is missing.
 func TestLateFileCounts(t *testing.T) {
-	results := make(chan adminpages.LateFile, 2)
-	results <- adminpages.LateFile{Recorded: 2, Present: 1, NotRecorded: 4}
-	results <- adminpages.LateFile{Present: 7}
+	results := make(chan replay.LateFile, 2)
+	results <- replay.LateFile{Recorded: 2, Present: 1, NotRecorded: 4}
+	results <- replay.LateFile{Present: 7}
 	b := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Courier = lateCourier{stationCourier{w}, results}
 	}).WithUsers().Login("nam")

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
-	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
 )
 
 // TestDailyTrafficBudget limits the contacts and payload bytes of whole days, in simulated
@@ -53,7 +53,7 @@ func TestDailyTrafficBudget(t *testing.T) {
 			office := newOffice(t, c.metered)
 			s.files = office.mirror
 			office.mirror.Flush() // older modification times, which are not the bubble's, then count as now
-			s.pace = station.SyncSchedule(61, c.metered, clock.New(clock.Options{}))
+			s.pace = uplink.SyncSchedule(61, c.metered, clock.New(clock.Options{}))
 			if err := s.run(c.metered); err != nil {
 				t.Fatal(err)
 			}

@@ -19,7 +19,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/stationfiles/mirror"
-	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
 )
 
 // office holds a station's data outside the journal: a slip and an access log.
@@ -41,7 +41,7 @@ func newOffice(t *testing.T, metered bool) *office {
 	o.slips, err = slip.Open(slip.Options{Dir: dir, Key: key, Ledger: inv})
 	o.check(err)
 	o.mirror, err = mirror.New(mirror.Options{Key: key, Store: mirror.InventoryStore(inv, dir), AccessLog: o, StateFile: filepath.Join(dir, mirror.StateFileName),
-		Metered: func() bool { return metered }, SendAt: station.FileSchedule(61, metered, clock.New(clock.Options{})), Now: time.Now})
+		Metered: func() bool { return metered }, SendAt: uplink.FileSchedule(61, metered, clock.New(clock.Options{})), Now: time.Now})
 	o.check(err)
 	return o
 }

@@ -28,7 +28,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/restoresource"
-	"tramxa/service/node/station"
+	"tramxa/service/node/stationbackup"
 )
 
 func backupCommand(std cliout.Stdio) *cobra.Command {
@@ -66,7 +66,7 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
 			return err
 		}
-		var m station.BackupResponse
+		var m stationbackup.Result
 		if err := json.Unmarshal(b.Bytes(), &m); err != nil {
 			return err
 		}

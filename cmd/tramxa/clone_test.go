@@ -16,6 +16,7 @@ import (
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
@@ -23,7 +24,7 @@ import (
 // onPC runs the station in base on a PC with the given board serial number until done returns true.
 func onPC(t *testing.T, base installdir.Base, serial string, done func(n *station.Node) bool) (moved bool) {
 	t.Helper()
-	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
 	r.UseInstalledPaths(false)
 	if err := r.InspectMachine(t.Context()); err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/station"
+	"tramxa/service/node/importapi"
 )
 
 func stationCompareCommand(std cliout.Stdio) *cobra.Command {
@@ -42,7 +42,7 @@ func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 	}
 	cli.AddSubcommand(cmd, "list", "List the stored comparisons", "--dir station", func(ctx context.Context, _ []string) error {
 		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			return nodecli.PrintOrJSON(ctx, c, "/v1/comparisons", *asJSON, std.Out, func(w io.Writer, list []station.Comparison) error {
+			return nodecli.PrintOrJSON(ctx, c, "/v1/comparisons", *asJSON, std.Out, func(w io.Writer, list []importapi.Comparison) error {
 				for _, one := range list {
 					one.Show(w, *lang)
 					fmt.Fprintln(w)
@@ -80,7 +80,7 @@ func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 		if tooLarge, ok := errors.AsType[*tablereader.Error](tablereader.CheckSize(file)); ok {
 			return errors.New(tooLarge.Text(*lang))
 		}
-		var result station.Comparison
+		var result importapi.Comparison
 		err = nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return c.Decode(ctx, http.MethodPost, "/v1/compare", q, file, &result) })
 		if err != nil {
 			return err

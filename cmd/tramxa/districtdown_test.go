@@ -39,6 +39,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
 )
 
 // A relayScene is a hub and a district server whose uplink can be cut.
@@ -165,7 +166,7 @@ func (x *relayStation) do(into any, input string, args ...string) {
 // exitNotAtHub is the exit code for an unreachable hub.
 const exitNotAtHub = 4
 
-func (x *relayStation) sync(want int, texts ...string) (r station.SyncResult) {
+func (x *relayStation) sync(want int, texts ...string) (r uplink.SyncResult) {
 	x.t.Helper()
 	code, out := x.try(&r, "", "station", "sync")
 	if code != want || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(out, text) }) {

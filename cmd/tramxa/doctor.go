@@ -24,8 +24,8 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/rescuedialog"
-	"tramxa/service/node/station"
 )
 
 func doctorCommand(std cliout.Stdio) *cobra.Command {
@@ -59,7 +59,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 		case *branch:
 			return runBranch(ctx, *dir, std)
 		}
-		var d station.Diagnosis
+		var d diagnosis.Report
 		err := nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			return c.Decode(ctx, http.MethodPost, "/v1/verify", nil, nil, &d)
 		})
@@ -123,21 +123,21 @@ func fileExists(name string) bool {
 }
 
 // examineClosed verifies the journals of a station that is too damaged to open.
-func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (station.Diagnosis, error) {
+func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (diagnosis.Report, error) {
 	c, err := config.ReadStation(dir)
 	if err != nil {
-		return station.Diagnosis{}, err
+		return diagnosis.Report{}, err
 	}
 	show := &cliout.ProgressPrinter{W: std.Err}
 	var reports []journal.VerifyReport
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
 		rep, err := store.VerifyLane(ctx, store.Options{Dir: dir, KeyFile: c.Key}, lane, cliout.StoreProgress(show))
 		if err != nil && len(rep.Damage) == 0 {
-			return station.Diagnosis{}, err
+			return diagnosis.Report{}, err
 		}
 		reports = append(reports, rep)
 	}
-	var d station.Diagnosis
+	var d diagnosis.Report
 	d.AddLanes(reports)
 	keys, err := store.ReadKeys(vfs.OS, c.Key)
 	if err == nil {
@@ -146,7 +146,7 @@ func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (station.D
 	return d, err
 }
 
-func showDiagnosis(w io.Writer, d station.Diagnosis) error {
+func showDiagnosis(w io.Writer, d diagnosis.Report) error {
 	if d.Whole {
 		_, err := fmt.Fprintf(w, "whole: %d records verified, the view equals the journal folded anew at %d, %d checkpoints good\n", d.Records, d.Sequence, d.Checkpoints-len(d.Bad))
 		return err

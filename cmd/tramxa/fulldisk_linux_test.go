@@ -13,6 +13,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/station"
 )
 
@@ -36,7 +37,7 @@ func (h *heldStation) BackupTo(ctx context.Context, to store.Sink) (store.Manife
 func TestStopDuringBackup(t *testing.T) {
 	t.Parallel()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
-	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
 	r.UseInstalledPaths(false)
 	if _, err := config.InitStation(r.Dir, config.Station{Key: r.Key, Listen: "127.0.0.1:0", Reserve: 1}, 7, 7, "23764"); err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/station"
+	"tramxa/service/node/importapi"
 )
 
 func stationImportCommand(std cliout.Stdio) *cobra.Command {
@@ -76,7 +76,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	show := &importOutput{out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
 	cmd.PersistentPreRun = func(*cobra.Command, []string) {
 		if show.asJSON = *asJSON; f.Changed("lang") {
-			show.in = station.Language(*lang)
+			show.in = importapi.Language(*lang)
 		}
 	}
 	cli.AddSubcommand(cmd, "undo OPERATION", "Undo a whole import", "2 --dir station", func(ctx context.Context, args []string) error {
@@ -139,9 +139,9 @@ type importOutput struct {
 	asJSON   bool
 	out      io.Writer
 	progress *cliout.ProgressPrinter
-	in       station.Language
+	in       importapi.Language
 	lines    cliout.LineSplitter
-	last     station.ImportLine
+	last     importapi.ImportLine
 }
 
 func (s *importOutput) Write(b []byte) (int, error) {
@@ -151,17 +151,17 @@ func (s *importOutput) Write(b []byte) (int, error) {
 		}
 	}
 	s.lines.Add(b, func(line []byte) {
-		s.last = station.ImportLine{}
+		s.last = importapi.ImportLine{}
 		if json.Unmarshal(line, &s.last) != nil || s.asJSON {
 			return
 		}
 		if s.last.Stage != "" {
 			s.progress.Show(s.last.Stage, int64(s.last.Done), int64(s.last.Total))
 		}
-		station.ShowColumns(s.out, s.last.Columns, s.in)
-		station.ShowQuestions(s.out, s.last.Questions, s.in)
+		importapi.ShowColumns(s.out, s.last.Columns, s.in)
+		importapi.ShowQuestions(s.out, s.last.Questions, s.in)
 		s.last.ShowPlan(s.out, s.in)
-		station.ShowRejectedRows(s.out, s.last.Refusals, s.in)
+		importapi.ShowRejectedRows(s.out, s.last.Refusals, s.in)
 	})
 	return len(b), nil
 }
@@ -191,7 +191,7 @@ func (s *importOutput) finish(err error) error {
 	return errors.New("the import ended without a result; import the same file again to resume")
 }
 
-func (s *importOutput) undone(u *station.UndoOutcome) error {
+func (s *importOutput) undone(u *importapi.UndoOutcome) error {
 	if len(u.Findings) > 0 {
 		var texts []string
 		for _, f := range u.Findings {

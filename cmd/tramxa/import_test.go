@@ -20,6 +20,7 @@ import (
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/importapi"
 	"tramxa/service/node/station"
 )
 
@@ -68,7 +69,7 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 	if err != nil || c == nil {
 		t.Fatalf("the running station is not reached: %v", err)
 	}
-	var got station.ImportLine
+	var got importapi.ImportLine
 	post(t, c, "/v1/import", url.Values{"source": {"book.csv"}, "date": {"2026-01-01"}}, &book, &got)
 	if got.Outcome == nil {
 		t.Fatalf("no outcome: %s", got.Problem)
@@ -86,7 +87,7 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 		unit, rows, got.Outcome.Taken, got.Outcome.Refused, got.Outcome.Seconds, got.Outcome.RSS)
 	compareHub(t, d, want)
 
-	var undone, redone station.ImportLine
+	var undone, redone importapi.ImportLine
 	post(t, c, "/v1/undo", url.Values{"op": {fmt.Sprint(got.Outcome.Operation)}}, nil, &undone)
 	if undone.Undone == nil || len(undone.Undone.Findings) > 0 {
 		t.Fatalf("not undone: %s %+v", undone.Problem, undone.Undone)
@@ -101,12 +102,12 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 }
 
 // post sends body and decodes the last line of the response.
-func post(t *testing.T, c *control.Client, path string, q url.Values, body io.Reader, last *station.ImportLine) {
+func post(t *testing.T, c *control.Client, path string, q url.Values, body io.Reader, last *importapi.ImportLine) {
 	t.Helper()
 	var lines cliout.LineSplitter
 	err := c.Call(t.Context(), http.MethodPost, path, q, body, writerFunc(func(b []byte) {
 		lines.Add(b, func(line []byte) {
-			*last = station.ImportLine{}
+			*last = importapi.ImportLine{}
 			if err := json.Unmarshal(line, last); err != nil {
 				t.Errorf("answer %q: %v", line, err)
 			}

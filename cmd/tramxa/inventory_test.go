@@ -23,7 +23,9 @@ import (
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
 )
 
 // A savedItem is one saved item of a durable kind. Both functions use only pages and commands.
@@ -164,7 +166,7 @@ func (u *usedStation) record(entry string) (a station.RecordResult) {
 }
 
 func (u *usedStation) accessRecords() uint64 {
-	var d station.Diagnosis
+	var d diagnosis.Report
 	noError(u.t, json.Unmarshal(u.command("", "doctor", "--dir", u.dir, "--json"), &d))
 	return d.Lanes[1].Records
 }
@@ -377,7 +379,7 @@ func (u *usedStation) returnFromHub(folder string) {
 	u.dir = filepath.Join(u.root, folder)
 	u.command("", "hub", "station", "1", "replace", "--dir", u.hub)
 	var out struct {
-		Files station.RestoredFiles `json:"from_hub"`
+		Files uplink.RestoredFiles `json:"from_hub"`
 	}
 	noError(u.t, json.Unmarshal(u.command(u.code+"\n", "station", "return", "--station", "1", "--hub", u.link, "--dir", u.dir, "--json"), &out))
 	if f := out.Files; f.Fetched == 0 || len(f.Missing) > 0 || f.Problem != "" {

@@ -21,6 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/practice"
 	"tramxa/service/node/station"
 )
 
@@ -82,7 +83,7 @@ func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	if err := n.Auth.AddAccount(ctx, 1, "lan", "gạo trắng nước trong"); err != nil {
 		t.Fatal(err)
 	}
-	n.PracticeCommune = &station.Practice{Dir: filepath.Join(dir, config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
+	n.PracticeCommune = n.NewPractice()
 	d, err := httpserver.Open(n.Config, dir, "Xã Ia Grai", cliout.NewLogger(nil, 0), io.Discard)
 	if err != nil {
 		t.Fatal(err)
@@ -114,7 +115,7 @@ func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	if !homes.MatchString(page) {
 		t.Errorf("nobody lives there:\n%s", page)
 	}
-	if err := n.PracticeCommune.Current.Node.RecordConfirmed(ctx, population.Normalize(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
+	if err := practice.RecordConfirmed(ctx, n.PracticeCommune.Current.Node.Registrar, population.Normalize(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(c.get("/dia-ban"), "Thôn Mới") {

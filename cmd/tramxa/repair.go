@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/service/node/cliout"
@@ -173,7 +174,7 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) e
 	if h == nil {
 		return hint.Wrap(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.FileName+" of its directory")
 	}
-	if err := station.PrepareRejoin(m.c); err != nil {
+	if err := replay.PrepareRejoin(m.c); err != nil {
 		return err
 	}
 	done, err := store.Rejoin(ctx, store.RejoinOptions{Options: m.c, Hub: h})

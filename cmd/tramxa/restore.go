@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
 )
 
 type restoreOptions struct {
@@ -62,7 +63,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		}
 		incomplete := itemsError("the station is restored and can be used, but it is not whole", s.Items,
 			"'tramxa doctor --heal --from BACKUP --dir "+r.shown+"' takes the rest from another backup")
-		var fetched *station.RestoredFiles
+		var fetched *uplink.RestoredFiles
 		if r.fromHub { // the hub stores files separately
 			incomplete = nil
 			fetched = new(station.FetchFiles(ctx, r.dir, cliout.NewLogger(std.Err, slog.LevelWarn)))

@@ -23,6 +23,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
@@ -45,7 +46,7 @@ func startFirst(t *testing.T, base installdir.Base) *firstStart {
 	t.Setenv("TRAMXA_LAN_HELP", "127.0.0.1:0")
 	ctx, stop := context.WithCancel(context.Background())
 	said, say := io.Pipe()
-	recent := station.NewRecentLog()
+	recent := diagnosis.NewRecentLog()
 	r := &station.Process{Base: base, Out: say, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
 	r.UseInstalledPaths(false)
 	if err := r.InspectMachine(ctx); err != nil {

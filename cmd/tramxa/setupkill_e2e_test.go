@@ -23,6 +23,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
@@ -116,7 +117,7 @@ func TestKilledDuringSetup(t *testing.T) {
 // founder returns a setup over an empty base, without its pages.
 func founder(t *testing.T) *setup.Wizard {
 	t.Helper()
-	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
 	r.UseInstalledPaths(false)
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {

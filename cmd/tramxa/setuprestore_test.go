@@ -20,6 +20,7 @@ import (
 	"tramxa/localui/setuppages"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/rescuedialog"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
@@ -61,7 +62,7 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 func emptyPC(t *testing.T) *setup.Wizard {
 	t.Helper()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
-	recent := station.NewRecentLog()
+	recent := diagnosis.NewRecentLog()
 	r := &station.Process{Base: base, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
 	r.UseInstalledPaths(false)
 	return &setup.Wizard{Process: r}

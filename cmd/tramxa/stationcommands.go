@@ -18,6 +18,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
 )
 
 func stationStatusCommand(std cliout.Stdio) *cobra.Command {
@@ -123,7 +124,7 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			var r station.SyncResult
+			var r uplink.SyncResult
 			err := c.Decode(ctx, http.MethodPost, "/v1/sync", nil, nil, &r)
 			switch {
 			case err != nil:
@@ -144,7 +145,7 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showSync(w io.Writer, r station.SyncResult) error {
+func showSync(w io.Writer, r uplink.SyncResult) error {
 	_, err := fmt.Fprintf(w, "moved: %d\npending: %d\n", r.Moved, r.Waiting)
 	if why := "'tramxa station status --json' lists them"; r.FilesWaiting > 0 {
 		if r.OldHub {

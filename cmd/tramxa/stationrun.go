@@ -14,6 +14,7 @@ import (
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
@@ -27,7 +28,7 @@ TRAMXA_LAN_HELP override them.`
 	key := f.String("key", "", "file for the keys of a station that is about to be set up (default: next to the directory)")
 	base := f.String("base", "", "installation directory; if set, the setup pages are served until a station exists")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		r := &station.Process{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
+		r := &station.Process{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: diagnosis.NewRecentLog()}
 		if r.Report != nil {
 			r.Out = std.Err // the launcher reads standard output
 		}

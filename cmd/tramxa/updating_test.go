@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/service/node/station"
+	"tramxa/service/node/updater"
 )
 
 func TestUpdatesRunAtNight(t *testing.T) {
@@ -24,7 +25,7 @@ func TestUpdatesRunAtNight(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := station.InUpdateWindow(at, c.after); got != c.night {
+		if got := updater.InUpdateWindow(at, c.after); got != c.night {
 			t.Errorf("%s, after %s: night %v", c.at, c.after, got)
 		}
 	}
@@ -36,7 +37,7 @@ func TestApplyDuringAutomaticUpdateCheck(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
 	u := station.NewUpdater(n, nil)
-	u.Stage, u.Offer = "checking", &station.AvailableRelease{}
+	u.Stage, u.Offer = "checking", &updater.AvailableRelease{}
 	if err := u.Apply(t.Context()); err != nil || len(u.Requested) != 1 {
 		t.Errorf("from the province: %v, %d wanted", err, len(u.Requested))
 	}

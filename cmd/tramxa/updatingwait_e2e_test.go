@@ -16,7 +16,9 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/synthetic"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/importapi"
 	"tramxa/service/node/station"
+	"tramxa/service/node/updater"
 )
 
 // TestRestartWaitsForImportAndUndo checks that a restart waits while an import reads its file,
@@ -46,7 +48,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 		if !slices.Equal(*restarts, []string{why}) || n.Tasks.RestartPending() {
 			t.Errorf("restarts after the end: %q, not %q", *restarts, why)
 		}
-		*restarts, n.Tasks = nil, station.LongTasks{} // as the station has them that starts then
+		*restarts, n.Tasks = nil, updater.LongTasks{} // as the station has them that starts then
 	}
 
 	var book bytes.Buffer
@@ -65,13 +67,13 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 		_ = typing.CloseWithError(err)
 	}()
 	// follow does one long work and asks in its midst.
-	follow := func(path string, q url.Values, body io.Reader, why, work string) (last station.ImportLine) {
+	follow := func(path string, q url.Values, body io.Reader, why, work string) (last importapi.ImportLine) {
 		t.Helper()
 		asked := false
 		var lines cliout.LineSplitter
 		if err := c.Call(t.Context(), http.MethodPost, path, q, body, writerFunc(func(b []byte) {
 			lines.Add(b, func(line []byte) {
-				last = station.ImportLine{}
+				last = importapi.ImportLine{}
 				if err := json.Unmarshal(line, &last); err != nil {
 					t.Error(err)
 				}

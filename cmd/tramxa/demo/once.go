@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
+	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
-	"tramxa/service/node/station"
 )
 
 // Result is the output of 'demo --once'.
@@ -61,7 +61,7 @@ func (d *Demo) once(ctx context.Context) (Result, error) {
 		return res, err
 	}
 	res.Seconds = time.Since(d.started).Seconds()
-	res.RSS = station.PeakRSS() >> 20
+	res.RSS = cliout.PeakRSS() >> 20
 	return res, nil
 }
 

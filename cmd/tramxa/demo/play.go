@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
-	"tramxa/service/node/station"
+	"tramxa/service/node/practice"
 )
 
 func sameReport(a, b *report.Report) (bool, error) {
@@ -75,7 +75,7 @@ func (d *Demo) PlayMonth(ctx context.Context) error {
 	last := time.Now()
 	for i := over; i < len(list); i++ {
 		// The user may have edited the register. Skip events that conflict with those edits.
-		if err := d.Station.RecordConfirmed(ctx, list[i]...); err != nil && !errors.Is(err, station.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
+		if err := d.Station.RecordConfirmed(ctx, list[i]...); err != nil && !errors.Is(err, practice.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
 			return err
 		}
 		if time.Since(last) > 5*time.Second || i == len(list)-1 {

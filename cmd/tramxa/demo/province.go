@@ -27,7 +27,6 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
-	"tramxa/service/node/station"
 )
 
 // Province is a demo with one station for each commune of a synthetic province.
@@ -290,7 +289,7 @@ type provinceResult struct {
 func (d *Province) result(stations []*Commune) provinceResult {
 	r := provinceResult{Communes: len(stations), From: d.Data.First.String(), To: d.Data.Last.String(),
 		States:  !slices.ContainsFunc(stations, func(c *Commune) bool { return c.differs }),
-		Seconds: time.Since(d.started).Seconds(), RSS: station.PeakRSS() >> 20}
+		Seconds: time.Since(d.started).Seconds(), RSS: cliout.PeakRSS() >> 20}
 	for _, c := range stations {
 		r.Persons, r.Recorded = r.Persons+c.Persons, r.Recorded+uint64(c.records)
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/courier"
@@ -22,18 +23,7 @@ type Courier interface {
 	Export(ctx context.Context, to io.Writer) (records uint64, err error)
 	// Import also accepts a file that a replaced PC wrote for the province, and then returns a
 	// LateFile.
-	Import(ctx context.Context, file []byte) (*LateFile, error)
-}
-
-// LateFile is the result of importing a courier file from a PC that this station has since replaced.
-type LateFile struct {
-	Records int `json:"records"` // records that this journal lacked
-	Left    int `json:"left"`    // commands pending in Pages.Leftovers
-
-	// Each command in those records is counted in one of these fields.
-	Recorded    int `json:"recorded"`     // recorded again by this import
-	Present     int `json:"present"`      // already in the book
-	NotRecorded int `json:"not_recorded"` // listed in Pages.Leftovers
+	Import(ctx context.Context, file []byte) (*replay.LateFile, error)
 }
 
 // lateCounts is the format in which a redirect URL carries the three counts of a LateFile.
@@ -46,7 +36,7 @@ func (s *Pages) courierRoutes() {
 	roles := []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
 	s.Handle("GET "+pagekit.CourierPath, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		b := courierBody{Done: r.URL.Query().Get("xong") != ""}
-		var late LateFile
+		var late replay.LateFile
 		if _, err := fmt.Sscanf(r.URL.Query().Get("may-cu"), lateCounts, &late.Recorded, &late.Present, &late.NotRecorded); err == nil {
 			b.Late = &late
 		}
@@ -60,7 +50,7 @@ type courierBody struct {
 	pagekit.Status
 	Waiting uint64
 	Done    bool
-	Late    *LateFile
+	Late    *replay.LateFile
 	Wrong   string
 }
 
@@ -86,7 +76,7 @@ func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui
 	if err == nil && file == nil {
 		return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.none")})
 	}
-	var late *LateFile
+	var late *replay.LateFile
 	if err == nil {
 		late, err = s.Courier.Import(r.Context(), file)
 	}

@@ -3,37 +3,20 @@ package adminpages
 import (
 	"fmt"
 	"net/http"
-	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rules"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Leftover describes a command that this machine recorded before it replaced a lost station,
-// and that could not be recorded again in the restored book: it duplicates an entry there, or
-// needs a user's decision.
-type Leftover struct {
-	At     time.Time
-	Unsure bool // the clock was untrusted
-	Actor  uint32
-	Entry  population.Entry // the command's first entry
-	Why    []rules.Finding  // empty if only a user can decide
-	Slip   bool             // a row of a slip, which can be approved again
-
-	Imported bool   // written by an import, which can be repeated
-	File     string // the imported file
-	Area     uint32 // number of the area in which Entry opens a household; the book may lack that area
-}
-
 // Leftovers lists the commands that could not be recorded again after a station was replaced.
 // The station retains them until a user has handled them all and Done is called.
 type Leftovers interface {
-	List() []Leftover
+	List() []replay.Leftover
 	Done() error
 }
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/rules"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -19,13 +19,13 @@ type left struct {
 	list atomic.Value // the pages also ask in the background
 }
 
-func (l *left) List() []adminpages.Leftover {
-	list, _ := l.list.Load().([]adminpages.Leftover)
+func (l *left) List() []replay.Leftover {
+	list, _ := l.list.Load().([]replay.Leftover)
 	return list
 }
 
 func (l *left) Done() error {
-	l.list.Store([]adminpages.Leftover(nil))
+	l.list.Store([]replay.Leftover(nil))
 	return nil
 }
 
@@ -54,7 +54,7 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	b.Get("/trang-thai").Is(http.StatusOK).MustContain("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
 	stopped.Store("")
 
-	l.list.Store([]adminpages.Leftover{
+	l.list.Store([]replay.Leftover{
 		{At: time.Date(2027, 3, 2, 3, 0, 0, 0, time.UTC), Actor: 2, Entry: population.Death{Person: ids[1], Date: pagetest.Day(2027, 3, 1)}, Why: []rules.Finding{{Rule: "P07", Hard: true}}},
 		{Actor: 1, Unsure: true, Entry: population.UserCreated{Number: 9, Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer}},
 		{Actor: 2, Imported: true, File: "ho.csv", Area: 4, Entry: population.HouseholdOpened{Number: population.HouseholdNumber{Number: 241}, Members: []population.Member{

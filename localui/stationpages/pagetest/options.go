@@ -32,7 +32,6 @@ import (
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/importpages"
-	"tramxa/localui/stationpages/reportpages"
 	"tramxa/localui/stationpages/slippages"
 )
 
@@ -163,10 +162,10 @@ func (w *Station) PagesDuringUpdate(stage string) http.Handler {
 type FakeProvince struct {
 	w    *Station
 	key  ed25519.PrivateKey
-	Sent []reportpages.CircularFile // circulars that the station has received
+	Sent []adopt.File // circulars that the station has received
 }
 
-func (p *FakeProvince) Pending(v *register.View) []reportpages.CircularFile {
+func (p *FakeProvince) Pending(v *register.View) []adopt.File {
 	if len(v.AdoptedCirculars()) > 0 {
 		return nil
 	}

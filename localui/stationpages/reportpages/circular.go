@@ -23,13 +23,7 @@ type Circulars interface {
 	Preview(ctx context.Context, file []byte) (*adopt.Change, error)
 	Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error)
 	// Pending returns the circulars that were received from the hub and are not adopted yet.
-	Pending(book *register.View) []CircularFile
-}
-
-// CircularFile is a signed circular distributed by the province.
-type CircularFile struct {
-	Name string // of the file
-	File []byte
+	Pending(book *register.View) []adopt.File
 }
 
 func (s *Pages) circularRoutes() {

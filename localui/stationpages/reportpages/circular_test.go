@@ -9,8 +9,8 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/circular/adopt"
 	"tramxa/localui/stationpages/pagetest"
-	"tramxa/localui/stationpages/reportpages"
 )
 
 // newCircular returns a circular of the largest realistic size, which changes every line of the
@@ -36,7 +36,7 @@ func TestCircularInTheBrowser(t *testing.T) {
 	b.Get("/them").Is(200).MustContain(`href="/mau-moi"`)
 	b.Get("/mau-moi").Is(200).MustContain(`type="file"`)
 	file := p.Sign(t, newCircular(t))
-	p.Sent = []reportpages.CircularFile{{Name: "thong-tu-thu.tramxa-tt", File: []byte(file)}}
+	p.Sent = []adopt.File{{Name: "thong-tu-thu.tramxa-tt", File: []byte(file)}}
 	b.Get("/").Is(200).MustContain("Tỉnh gửi mẫu biểu mới, chưa áp dụng: 1")
 	b.Get("/mau-moi").Is(200).MustContain("thong-tu-thu.tramxa-tt")
 	b.Post("/mau-moi", url.Values{"cua-tinh": {"thong-tu-thu.tramxa-tt"}}).Is(200).MustContain("Mẫu 03-DSX từ 03/2027: 92 dòng")

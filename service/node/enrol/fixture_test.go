@@ -23,6 +23,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/hubnode"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
@@ -130,7 +131,7 @@ func emptyPC(t *testing.T) (_ *browser, _ *station.Process, off func()) {
 	for name, value := range map[string]string{"LISTEN": addr, "LAN": "127.0.0.1:0", "LAN_HELP": "127.0.0.1:0"} {
 		t.Setenv("TRAMXA_"+name, value)
 	}
-	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: quiet, Recent: station.NewRecentLog()}
+	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: quiet, Recent: diagnosis.NewRecentLog()}
 	r.UseInstalledPaths(false)
 	must(0, r.InspectMachine(t.Context()))
 	ctx, stop := context.WithCancel(t.Context())

@@ -16,8 +16,8 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/restoresource"
-	"tramxa/service/node/station"
 )
 
 // Command holds the options and environment of one run of 'tramxa rescue'.
@@ -141,13 +141,13 @@ func (c *Command) printResult(v any) error {
 
 func (c *Command) check(ctx context.Context, f rescue.Found) error {
 	r := rescue.Check(ctx, f, rescue.CheckOptions{KeyFile: c.Keys.File, Log: c.Log, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err})})
-	d := station.Diagnosis{Whole: r.Intact, Items: r.Items}
+	d := diagnosis.Report{Whole: r.Intact, Items: r.Items}
 	for _, l := range r.Lanes {
 		d.Records += l.Records
-		d.Lanes = append(d.Lanes, station.LaneDiagnosis{Lane: l.Lane, Records: l.Records})
+		d.Lanes = append(d.Lanes, diagnosis.Lane{Lane: l.Lane, Records: l.Records})
 	}
 	for _, bad := range r.Damage {
-		d.Damage = append(d.Damage, station.DamagedRange{Segment: bad.Segment, From: bad.From, To: bad.To, Offset: bad.Offset, Length: bad.Length})
+		d.Damage = append(d.Damage, diagnosis.DamagedRange{Segment: bad.Segment, From: bad.From, To: bad.To, Offset: bad.Offset, Length: bad.Length})
 	}
 	if err := c.printResult(d); err != nil {
 		return err

@@ -10,19 +10,17 @@ import (
 	"net/http"
 	"time"
 
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/rules"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
-	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/importapi"
+	"tramxa/service/node/stationbackup"
 )
 
 // Handler returns the station's control port handler, which serves the 'tramxa station' commands.
@@ -36,11 +34,12 @@ func Handler(n *Node) http.Handler {
 		return cliout.WriteJSON(w, RestartWaiting{n.Tasks.RestartPending()})
 	})
 	handle("POST /v1/record", n.handleRecord)
-	handle("POST /v1/import", n.longHandler("import", n.handleImport))
-	handle("POST /v1/undo", n.longHandler("undo", n.handleUndo))
-	handle("POST /v1/compare", n.longHandler("compare", n.handleCompare))
-	handle("POST /v1/compare/undo", n.longHandler("undo", n.handleCompareUndo))
-	handle("GET /v1/comparisons", control.JSONHandler(n.handleComparisons))
+	lists := importapi.Handlers{Station: n.Station, Dir: n.Dir, Actor: n.actor, Clerk: n.listClerk}
+	handle("POST /v1/import", n.longHandler("import", lists.Import))
+	handle("POST /v1/undo", n.longHandler("undo", lists.Undo))
+	handle("POST /v1/compare", n.longHandler("compare", lists.Compare))
+	handle("POST /v1/compare/undo", n.longHandler("undo", lists.CompareUndo))
+	handle("GET /v1/comparisons", control.JSONHandler(lists.Comparisons))
 	handle("GET /v1/users", control.JSONHandler(func(r *http.Request) ([]UserInfo, error) { return n.Users(r.Context()) }))
 	handle("POST /v1/users", n.handleAddUser)
 	handle("POST /v1/password", n.handlePassword)
@@ -107,7 +106,7 @@ type Status struct {
 	Level    uint8  `json:"level"`              // data level that is written
 	Finalize string `json:"finalize,omitempty"` // the newest level waits for: trial, contact, hub or ready
 
-	Backup *backupState `json:"backup,omitempty"` // nil if no backup was ever attempted
+	Backup *stationbackup.Summary `json:"backup,omitempty"` // nil if no backup was ever attempted
 }
 
 // Summary returns the output of 'station status'.
@@ -116,8 +115,8 @@ func (n *Node) Summary() Status {
 	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
-	s.Keys, s.Files, s.FactsRepaired = province{n}.Keys(), n.fileSummary(), n.facts.Repaired()
-	s.Level, s.Finalize = n.Store().Level(), string(n.finalizeState())
+	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired()
+	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()
 	}
@@ -128,11 +127,11 @@ func (n *Node) Summary() Status {
 			s.Problem = ss.LastError.Error()
 		}
 	}
-	if d, _ := n.districtStatus(n.conn.district.current()); d.Address != "" {
+	if d := n.District(); d.Address != "" {
 		s.District, s.AtDistrict = &d, pagekit.Status{Head: s.Saved, Acked: s.Acked, District: d}.AtDistrict()
 	}
-	if s.Forgotten = n.delivery().ForgottenByHub(); s.Forgotten {
-		s.Problem = errForgotten.Error() + "; " + n.rejoinHint()
+	if problem := n.Forgotten(); problem != "" {
+		s.Forgotten, s.Problem = true, problem
 	}
 	return s
 }
@@ -177,33 +176,14 @@ func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
 
 // RecordResult is the output of 'station record' for one input line.
 type RecordResult struct {
-	Line     int             `json:"line"`
-	Key      string          `json:"key,omitempty"`
-	Status   string          `json:"status"` // recorded, ask, refused, error
-	Seqs     []uint64        `json:"seqs,omitempty"`
-	IDs      []population.ID `json:"ids,omitempty"`
-	Repeat   bool            `json:"repeat,omitempty"`
-	Findings []findingLine   `json:"findings,omitempty"`
-	Error    string          `json:"error,omitempty"`
-}
-
-type findingLine struct {
-	Rule  string `json:"rule"`
-	Level string `json:"level"`
-	Field string `json:"field,omitempty"`
-	Text  string `json:"text"`
-}
-
-func findingLines(list []rules.Finding, lang string) []findingLine {
-	out := make([]findingLine, 0, len(list))
-	for _, f := range list {
-		level := "soft"
-		if f.Hard {
-			level = "hard"
-		}
-		out = append(out, findingLine{Rule: f.Rule, Level: level, Field: f.Field, Text: rules.FindingText(f, lang)})
-	}
-	return out
+	Line     int                  `json:"line"`
+	Key      string               `json:"key,omitempty"`
+	Status   string               `json:"status"` // recorded, ask, refused, error
+	Seqs     []uint64             `json:"seqs,omitempty"`
+	IDs      []population.ID      `json:"ids,omitempty"`
+	Repeat   bool                 `json:"repeat,omitempty"`
+	Findings []cliout.FindingLine `json:"findings,omitempty"`
+	Error    string               `json:"error,omitempty"`
 }
 
 // maxLine is the maximum length of a command, as in registrar.ParseCommand.
@@ -274,7 +254,7 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 		return RecordResult{Key: cmd.Key.String(), Status: "error", Error: err.Error()}
 	}
 	return RecordResult{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
-		Findings: findingLines(a.Findings, lang)}
+		Findings: cliout.FindingLines(a.Findings, lang)}
 }
 
 // actor returns the number of the user with the given login or, if login is "", of the only
@@ -300,108 +280,6 @@ func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 		return nil // 0 only on a station without users, where the rules allow only creating the first
 	})
 	return number, err
-}
-
-// syncTimeout is how long 'station sync' waits without progress. It is longer than a leader election.
-const syncTimeout = 30 * time.Second
-
-// rejectedTimeout is how long 'station sync' retries a rejected key when nothing is pending.
-// A hub node may not have applied a new registration yet.
-const rejectedTimeout = 5 * time.Second
-
-func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
-	before := n.Status().Acked.Seq
-	n.redeem(r.Context())
-	n.refreshTime(r.Context())
-	sp := n.Spoke.Load()
-	via := &districtSync{n: n, hubDown: func() bool { return sp == nil || sp.Status().Failing() }}
-	defer via.close()
-	if len(n.Config.Hub) == 0 && via.assigned() {
-		result, err := via.run(r.Context(), uint64(before))
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, result)
-	}
-	if sp == nil {
-		if len(n.Config.Hub) == 0 {
-			return cliout.Usagef("this station has no hub: put it into %s", config.FileName)
-		}
-		ctx, stop := context.WithCancel(r.Context())
-		defer stop()
-		var err error
-		if sp, err = n.newSpoke(); err != nil {
-			return err
-		}
-		ended := make(chan struct{})
-		go func() { defer close(ended); _ = sp.Run(ctx) }()
-		defer func() { stop(); <-ended }() // let it save its state before the station closes
-	}
-	asked := time.Now()
-	flushed := n.flushFiles()
-	sp.SyncNow()
-	moved, since := n.Status().Acked.Seq, asked
-	for {
-		line, st := sp.Status(), n.Status()
-		before = min(before, st.Acked.Seq)
-		// The cursor is not reliable until the hub confirms it: the hub may have been restored.
-		checked := line.Connected || !line.Checked.Before(asked)
-		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().ForgottenByHub() {
-			return cliout.UnreachableError(errForgotten, n.rejoinHint())
-		}
-		rejected := checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered)
-		if checked && !rejected && line.Failing() && via.assigned() {
-			result, err := via.run(r.Context(), uint64(before))
-			if err != nil {
-				return err
-			}
-			if result != nil {
-				return cliout.WriteJSON(w, result)
-			}
-			since, checked = time.Now(), false // the direct link is back
-		}
-		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
-			return cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
-		}
-		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
-			ctx, stop := context.WithTimeout(r.Context(), syncExtrasTimeout)
-			if err := (circulars{n}).fetch(ctx); err != nil {
-				n.log.Info("cannot fetch circulars", "error", err)
-			}
-			n.syncDocuments(ctx)
-			stop()
-			n.syncPhones(r.Context())
-			n.depositNow(r.Context())
-			files, err := n.awaitFiles(r.Context(), sp, flushed)
-			if err != nil {
-				return err
-			}
-			via.visit(r.Context())
-			return cliout.WriteJSON(w, SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && n.hubLacksFiles()})
-		}
-		if line.Stage == spoke.StageStopped && checked {
-			return &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
-		}
-		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
-			sp.SyncNow()
-		}
-		if st.Acked.Seq != moved {
-			moved, since = st.Acked.Seq, time.Now()
-		}
-		if st.Waiting > 0 && time.Since(since) > syncTimeout {
-			return cliout.UnreachableError(fmt.Errorf("%d records have not reached the hub, and none was sent for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
-		}
-		if !ctxtime.Sleep(r.Context(), 50*time.Millisecond) {
-			return r.Context().Err()
-		}
-	}
-}
-
-func lineProblem(err error) error {
-	if err == nil {
-		return errors.New("the connection is slow")
-	}
-	return err
 }
 
 // ConsoleStatus is the status that the console of the bootable image shows.

@@ -1,3 +1,4 @@
-// Package station runs a station as a process. It serves the pages and the control API, syncs
-// with the hub, and manages backups, updates and the practice commune. It defines no flags.
+// Package station assembles a station's process. It opens the store, connects the features to each
+// other, to the pages and to the control port, and runs the background jobs. The rules are in the
+// features' packages. It defines no flags.
 package station

@@ -7,9 +7,13 @@ import (
 	"strconv"
 	"sync"
 
+	"tramxa/appliance/access"
+	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/localui/stationpages/importpages"
+	"tramxa/service/node/updater"
 )
 
 // listsDir is the subdirectory that holds uploaded lists while a user works on them.
@@ -17,12 +21,12 @@ const listsDir = "lists"
 
 // jobRunner runs the pages' background jobs while the station is serving.
 type jobRunner struct {
-	works *LongTasks
+	works *updater.LongTasks
 	jobs  chan func(context.Context)
 	over  chan struct{}
 }
 
-func newJobRunner(works *LongTasks) *jobRunner {
+func newJobRunner(works *updater.LongTasks) *jobRunner {
 	return &jobRunner{works: works, jobs: make(chan func(context.Context)), over: make(chan struct{})}
 }
 
@@ -78,4 +82,17 @@ func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context
 		return nil
 	}
 	return o, []func(context.Context) error{e.Run, sweep}, nil
+}
+
+func (n *Node) listClerk(ctx context.Context, login string) (c listcheck.Clerk, err error) {
+	unit := n.Store().Genesis().Unit
+	c = listcheck.Clerk{View: n.View, Registrar: n.Registrar(), Today: n.Status().Today, Level: n.Store().Level(),
+		Commune: n.Config.Place(unit), Unit: communes.ParseCode(unit)}
+	c.Communes, _ = n.Communes().Lists()
+	if c.User, err = n.actor(ctx, login); err != nil {
+		return c, err
+	}
+	c.LogAccess = func(ctx context.Context) error { return n.logAccess(ctx, c.User, access.KindList, 0) }
+	c.Slips, err = n.slips()
+	return c, err
 }

@@ -3,7 +3,6 @@ package station
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"sync"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/updater"
 )
 
@@ -66,7 +66,7 @@ func NewMaintenance(r *Process, n *Node) (*Maintenance, error) {
 func (c *Maintenance) recordMachine() {
 	if c.pc.StationMoved() {
 		c.n.log.Warn("this station last ran on another machine; the province must decide which of the two continues")
-		if err := errors.Join(c.n.Store().ResetCopyID(), c.n.clearConnectionCache(), config.NewInstallID(c.n.Dir)); err != nil {
+		if err := errors.Join(c.n.Store().ResetCopyID(), c.n.ClearConnectionCache(), config.NewInstallID(c.n.Dir)); err != nil {
 			c.n.log.Error("cannot mark the station as a clone yet", "error", err)
 			return
 		}
@@ -80,27 +80,8 @@ func (n *Node) BackupInfo() backups.Info {
 		Hub: n.Config.Hub, HubPin: n.Config.HubPin, Metered: n.Metered(), Program: cliout.ReadVersion().Version}
 }
 
-// targets returns the available backup destinations: other disks and USB drives first, then the
-// station's own disk.
 func (c *Maintenance) targets() []backups.Target {
-	var list []backups.Target
-	for _, dir := range c.n.Config.Backup {
-		list = append(list, backups.Target{Dir: dir, Kind: backups.Disk, Label: dir})
-	}
-	sticks, err := machine.RemovableVolumes(context.Background())
-	if err != nil {
-		c.n.log.Warn("cannot list USB drives", "error", err)
-	}
-	for _, v := range sticks {
-		dir := filepath.Join(v.Dir, backups.USBFolder)
-		if fi, err := os.Stat(dir); err == nil && fi.IsDir() {
-			list = append(list, backups.Target{Dir: dir, Kind: backups.USB, Label: v.Label})
-		}
-	}
-	if c.base != "" {
-		list = append(list, backups.Target{Dir: c.base.Backups(), Kind: backups.Local})
-	}
-	return list
+	return stationbackup.Targets(c.n.Config, c.base, c.n.log)
 }
 
 // Run runs the periodic maintenance tasks until ctx is done.
@@ -154,7 +135,7 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
 		Backups:     c.backupStatus,
 		BackupNow:   c.BackupNow,
-		Diagnosis:   c.n.diagnosis,
+		Diagnosis:   c.n.writeBundle,
 
 		Inventory: c.n.Store().Inventory(),
 		RepairItems: func(ctx context.Context) error {
@@ -162,9 +143,9 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 			return err
 		},
 
-		FinalizeState: c.n.finalizeState,
+		FinalizeState: c.n.finalizer.State,
 		Finalize: func(ctx context.Context) error {
-			_, err := c.n.finalize(ctx, "")
+			_, err := c.n.finalizer.Finalize(ctx, "")
 			return err
 		},
 	}

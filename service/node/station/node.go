@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,51 +17,48 @@ import (
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/factstore"
 	"tramxa/appliance/store"
-	"tramxa/replication/link"
-	"tramxa/replication/spoke"
 	"tramxa/service"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/diagnosis"
+	"tramxa/service/node/finalize"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
+	"tramxa/service/node/practice"
 	"tramxa/service/node/restoresource"
+	"tramxa/service/node/updater"
+	"tramxa/service/node/uplink"
 )
 
 // Node is an open station with its configuration, accounts and connection to the hub.
 type Node struct {
 	*appliance.Station
+	*uplink.Uplink
 	Dir             string
 	Config          config.Station
 	Auth            *auth.Auth
-	Spoke           atomic.Pointer[spoke.Spoke] // nil if there is no hub or the station is not serving
-	Wire            *link.Meter
-	conn            connection
-	enrollment      enrollState
-	Practice        bool          // the data are synthetic, and every page says so
-	PracticeCommune *Practice     // the practice commune of a real station; may be nil
-	PageAddr        string        // local address of the pages, once they are served
-	Notices         *notice.Board // notices from the province
+	Practice        bool              // the data are synthetic, and every page says so
+	PracticeCommune *practice.Commune // the practice commune of a real station; may be nil
+	PageAddr        string            // local address of the pages, once they are served
+	Notices         *notice.Board     // notices from the province
 	log             cliout.Logger
 	lazy            lazyStores
 	facts           *factstore.Store
 
 	Launcher    *service.Reporter                        // nil without a launcher
-	recent      *RecentLog                               // may be nil
+	recent      *diagnosis.RecentLog                     // may be nil
 	Maintenance *Maintenance                             // nil if maintenance is not running
 	server      atomic.Pointer[httpserver.StationServer] // nil while the pages are not served
 	code        atomic.Pointer[string]                   // setup code for the first account
 	Restart     func(why string)                         // exits immediately for a restart; set by Serve; see RestartWhenIdle
-	Tasks       LongTasks                                // the tasks that RestartWhenIdle waits for
+	Tasks       updater.LongTasks                        // the tasks that RestartWhenIdle waits for
 
-	heardLevel    hubLevelCache
-	documentCache documentCache
-	finalizing    sync.Mutex
+	finalizer *finalize.Finalizer
 
 	canRejoin   bool      // the caller of Serve handles *behindError
 	rejoinAfter time.Time // earliest time of the next rejoin
-	left        *branchReplayer
 }
 
 // Open opens the station in dir. If tune is not nil, it may modify the options first.
@@ -72,7 +68,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 		return nil, err
 	}
 	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20}
-	if len(c.Hub) == 0 { // otherwise the hub sets the level; see spokeOptions
+	if len(c.Hub) == 0 { // otherwise the hub sets the level; see package uplink
 		o.Level = config.MaxDataLevel(dir)
 	}
 	if tune != nil {
@@ -106,7 +102,11 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	version := cliout.ReadVersion()
 	stored := factstore.Open(ctx, s.Store(), dir, version.Version+" "+version.Commit, log.For("facts", dir))
 	s.OnNight(stored.Verify)
-	return &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, Notices: board, Wire: &link.Meter{}, conn: connection{metered: c.Metered}, log: log}, nil
+	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, Notices: board, log: log}
+	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail,
+		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
+	n.finalizer = &finalize.Finalizer{Uplink: n.Uplink, Tasks: &n.Tasks, BackupInfo: n.BackupInfo, Log: log}
+	return n, nil
 }
 
 // Close saves the facts if that is worthwhile, and closes the station.

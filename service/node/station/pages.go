@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/exchange/handover"
@@ -17,7 +16,6 @@ import (
 	"tramxa/localui/stationpages/bookpages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
-	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/httpserver"
 )
@@ -37,14 +35,14 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if o.Questions, err = n.SavedQuestions(); err != nil {
 		return err
 	}
-	o.Calendar, o.SampleOrders = n.provinceCalendar, n.sampleOrders
-	o.Communes = n.communeLists()
+	o.Calendar, o.SampleOrders = n.ProvinceCalendar, n.SampleOrders
+	o.Communes = n.Communes()
 	if len(n.Config.Hub) > 0 {
-		o.Counted = (&countedClient{n: n}).ask
+		o.Counted = n.CountedElsewhere()
 	}
 	o.Clock = &adminpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
 	if !n.Practice {
-		o.Courier, o.Enrollment, o.Files = carrier{n}, province{n}, stationFiles{n}
+		o.Courier, o.Enrollment, o.Files = n.Courier(), n.Enrollment(), n.Files()
 		o.SetDistrict = n.SetDistrict
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
@@ -54,26 +52,24 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		o.Documents.SetLedger(n.Store().Inventory())
 	}
 	if m, err := n.phones(); err == nil {
-		o.Phones = m.pages()
+		o.Phones = m.Pages()
 	} else { // the register must stay usable
 		n.log.Error("phone sync is disabled until the next start", "error", err)
 	}
 	if len(n.Config.Hub) > 0 && !n.Practice {
-		o.SetMetered = n.setMetered
+		o.SetMetered = n.SetMetered
 	}
 	if n.Config.HubPin != "" && !n.Practice {
-		o.Circulars, o.SignerRoots = circulars{n}, n.signerRoots
+		o.Circulars, o.SignerRoots = n.Circulars(), n.SignerRoots
 	}
 	if n.PracticeCommune != nil {
-		n.PracticeCommune.hosts = n.Config.Names
 		o.PracticeOf = n.PracticeCommune
 	}
 	if n.Maintenance != nil {
 		o.Maintenance = n.Maintenance.pages(d)
 	}
 	if n.canRejoin {
-		n.left = &branchReplayer{n: n}
-		o.Leftovers = n.left
+		o.Leftovers = n.Replayer
 	}
 	h, err := stationpages.New(o)
 	if err != nil {
@@ -105,17 +101,6 @@ func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Acces
 	return out, err
 }
 
-// SyncNow starts an exchange with the hub or the district.
-func (n *Node) SyncNow() {
-	if sp := n.Spoke.Load(); sp != nil {
-		n.flushFiles()
-		sp.SyncNow()
-	}
-	if l := n.conn.district.current(); l != nil {
-		l.SyncNow()
-	}
-}
-
 func (n *Node) pageStatus() pagekit.Status {
 	st := n.Status()
 	s := pagekit.Status{
@@ -124,33 +109,13 @@ func (n *Node) pageStatus() pagekit.Status {
 		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineNone,
 		Full: st.Full, FreeMB: st.Free >> 20, Rebuilding: st.Rebuilding, Checkpoint: uint64(st.Checkpoint), Version: cliout.ReadVersion().Version, Level: n.Store().Level(),
 	}
-	s.FilesWaiting, s.FactsRepaired = n.filesWaiting(), n.facts.Repaired()
+	s.FilesWaiting, s.FactsRepaired = n.FilesWaiting(), n.facts.Repaired()
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()
 	}
-	if n.left != nil {
-		s.Left = len(n.left.List())
+	if n.canRejoin {
+		s.Left = len(n.Replayer.List())
 	}
-	if sp := n.Spoke.Load(); sp != nil {
-		line := sp.Status()
-		s.Line, s.Connected, s.Hub, s.Leaves = lineOf(line, time.Now()), line.Connected, line.Hub, line.NextSend
-		if wall, _ := n.Clock().Now(); !s.Leaves.IsZero() { // the spoke plans by the system clock
-			s.Leaves = s.Leaves.Add(st.Now.Sub(wall))
-		}
-		s.Takes, s.Metered = line.Left, n.Metered()
-		if line.LastError != nil {
-			s.Problem = line.LastError.Error()
-		}
-		if line.Stage == spoke.StageStopped || isUnknown(line, s.Acked) {
-			s.Line, s.Stopped = pagekit.LineStopped, stopReason(line.LastError)
-		}
-	}
-	n.showDistrict(&s)
-	if n.delivery().ForgottenByHub() {
-		s.Stopped = pagekit.StoppedForgotten
-		if s.Line != pagekit.LineNone {
-			s.Line = pagekit.LineStopped
-		}
-	}
+	n.ShowConnection(&s)
 	return s
 }

@@ -44,14 +44,14 @@ func (n *Node) handlePhones(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := m.post.RevokeFormerCollaborators(r.Context()); err != nil {
-		m.log.Error("phones of retired users were not closed", "error", err)
+	if err := m.Post.RevokeFormerCollaborators(r.Context()); err != nil {
+		n.log.Error("phones of retired users were not closed", "error", err)
 	}
 	list := []PhoneInfo{}
 	err = n.View(r.Context(), func(v *register.View) error {
 		known := v.Phones()
-		for _, one := range m.post.Phones().List() {
-			l := PhoneInfo{ID: hex.EncodeToString(one.Box), State: phoneState(one, m.n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
+		for _, one := range m.Post.Phones().List() {
+			l := PhoneInfo{ID: hex.EncodeToString(one.Box), State: phoneState(one, n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
 			if u := v.User(one.User); u != nil {
 				l.User, l.Name = u.Login, u.Name
 			}
@@ -100,7 +100,7 @@ func (n *Node) handlePhoneInvite(w http.ResponseWriter, r *http.Request) error {
 	if int(n.Store().Level()) < population.KindPhonePaired.Level() {
 		return hint.Wrap(cliout.Refusedf("this station writes no entries about phones yet"), "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); a new station needs only 'tramxa station sync'")
 	}
-	one, err := m.post.Invite(r.Context(), by, user, q.Get("health") != "")
+	one, err := m.Post.Invite(r.Context(), by, user, q.Get("health") != "")
 	switch {
 	case errors.Is(err, phonesync.ErrNotCollaborator):
 		return hint.Wrap(cliout.Refusedf("%q is not a collaborator of this station", q.Get("user")), "'tramxa station user list' names them")
@@ -109,12 +109,12 @@ func (n *Node) handlePhoneInvite(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return err
 	}
-	i, err := m.post.Invitation(r.Context(), one.ID())
+	i, err := m.Post.Invitation(r.Context(), one.ID())
 	if err != nil {
 		return err
 	}
 	out := PhoneInvitation{ID: hex.EncodeToString(one.Box), Code: i.Code.String(), Until: time.Unix(int64(one.Until)*24*60*60, 0).UTC().Format(time.DateOnly)}
-	if site := m.post.Phones().Mailbox().Site; site != "" {
+	if site := m.Post.Phones().Mailbox().Site; site != "" {
 		out.Link = i.Link(site)
 	}
 	return cliout.WriteJSON(w, out)
@@ -130,10 +130,10 @@ func (n *Node) handlePhoneClose(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	id := r.URL.Query().Get("id")
-	for _, one := range m.post.Phones().List() {
+	for _, one := range m.Post.Phones().List() {
 		if full := hex.EncodeToString(one.Box); len(id) >= 8 && strings.HasPrefix(full, id) {
 			const lost population.Code = 1
-			if err := m.post.RevokePhone(r.Context(), by, one.ID(), lost); err != nil {
+			if err := m.Post.RevokePhone(r.Context(), by, one.ID(), lost); err != nil {
 				return err
 			}
 			return cliout.WriteJSON(w, map[string]string{"closed": full})
@@ -165,7 +165,7 @@ func (n *Node) handlePhoneLetters(w http.ResponseWriter, r *http.Request) error 
 	}
 	out := []phoneMessageResult{}
 	for _, l := range list {
-		t, err := m.post.Receive(r.Context(), l)
+		t, err := m.Post.Receive(r.Context(), l)
 		if err != nil {
 			return err
 		}

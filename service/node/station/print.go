@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages/bookpages"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // headCode returns the short code of the journal's hash chain at record seq, for the footer of printouts.
@@ -28,7 +29,7 @@ func (n *Node) headCode(seq uint64) (string, error) {
 // handlePrintA0 serves the A0 register sheets as a PDF. The PDF is buffered, so that a failure
 // cannot yield a partial register that looks complete.
 func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
-	began, report := time.Now(), n.reporter(w)
+	began, report := time.Now(), control.Reporter(w)
 	var out bytes.Buffer
 	var sheets int
 	var code string
@@ -52,10 +53,10 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 		err = cliout.Refusedf("no household matches the selection")
 	}
 	if err != nil {
-		report(A0Line{Problem: problemOf(err)}, true)
+		report(A0Line{Problem: control.ProblemJSON(err)}, true)
 		return nil
 	}
-	report(A0Line{Sheets: sheets, Bytes: int64(out.Len()), Code: code, Seconds: time.Since(began).Seconds(), RSS: PeakRSS() >> 20}, true)
+	report(A0Line{Sheets: sheets, Bytes: int64(out.Len()), Code: code, Seconds: time.Since(began).Seconds(), RSS: cliout.PeakRSS() >> 20}, true)
 	_, _ = out.WriteTo(w)
 	return nil
 }

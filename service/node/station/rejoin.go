@@ -5,17 +5,13 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/store"
-	"tramxa/localui/stationpages/pagekit"
-	"tramxa/replication/spoke"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
-	"tramxa/service/node/restoresource"
 )
 
 // A restored station lacks the records that the lost PC sent after its last backup. Once the
@@ -33,91 +29,26 @@ func (*behindError) Error() string {
 	return "the hub has records of this station that are missing here"
 }
 
-// Retry intervals after a failed fetch and a failed rejoin. A rejoin interrupts the pages, so
-// it is retried less often.
-const (
-	fetchRetry  = time.Minute
-	rejoinRetry = 15 * time.Minute
-)
+// rejoinRetry is the pause after a failed rejoin, which interrupts the pages.
+const rejoinRetry = 15 * time.Minute
 
 // watchBehind returns a *behindError once the missing records are fetched and no long task is running.
 func (n *Node) watchBehind(ctx context.Context) error {
 	if !ctxtime.Sleep(ctx, time.Until(n.rejoinAfter)) {
 		return nil
 	}
-	for {
-		changed := n.Changed()
-		var again <-chan time.Time
-		if sp := n.Spoke.Load(); sp != nil && isBehind(sp.Status().LastError) {
-			switch hub, err := n.fetchMissing(ctx); {
-			case err != nil:
-				n.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", fetchRetry)
-			case hub == nil: // no longer behind
-				sp.SyncNow()
-			default:
-				idle := make(chan struct{})
-				n.Tasks.RestartWhenIdle(func([]string) { close(idle) })
-				select {
-				case <-ctx.Done():
-					return nil
-				case <-idle:
-					return &behindError{config: n.Config, place: n.Config.Place(n.Store().Genesis().Unit), hub: hub}
-				}
-			}
-			changed, again = nil, time.After(fetchRetry)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-changed:
-		case <-again:
-		}
+	hub := n.AwaitMissingRecords(ctx)
+	if hub == nil {
+		return nil
 	}
-}
-
-// isBehind reports whether syncing stopped because the hub has more records, or different ones.
-func isBehind(err error) bool {
-	return errors.Is(err, spoke.ErrRewound) || errors.Is(err, spoke.ErrForked)
-}
-
-// isUnknown reports whether the hub does not know the station. A node that is still catching up
-// responds the same way, so a station that has synced before waits for offlineAfter first.
-func isUnknown(line spoke.Status, acked uint64) bool {
-	return errors.Is(line.LastError, spoke.ErrUnregistered) && !line.Down.IsZero() && (acked == 0 || time.Since(line.Down) > offlineAfter)
-}
-
-func stopReason(err error) string {
-	switch {
-	case isBehind(err):
-		return pagekit.StoppedBehind
-	case errors.Is(err, spoke.ErrUnregistered):
-		return pagekit.StoppedUnknown
-	case errors.Is(err, spoke.ErrClosed):
-		return pagekit.StoppedClosed
-	case errors.Is(err, spoke.ErrReplaced):
-		return pagekit.StoppedReplaced
-	case errors.Is(err, spoke.ErrFenced):
-		return pagekit.StoppedCopy
+	idle := make(chan struct{})
+	n.Tasks.RestartWhenIdle(func([]string) { close(idle) })
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-idle:
+		return &behindError{config: n.Config, place: n.Config.Place(n.Store().Genesis().Unit), hub: hub}
 	}
-	return ""
-}
-
-// fetchMissing fetches all records that the station lacks from the hub. It returns nil if there
-// are none.
-func (n *Node) fetchMissing(ctx context.Context) (store.Source, error) {
-	id, err := os.ReadFile(filepath.Join(n.Dir, config.InstallFile))
-	if err != nil {
-		return nil, err
-	}
-	hub, err := restoresource.HubRecords(n.Config, n.Store().Keys(), id, n.log.For("fetch", n.Dir))
-	if err != nil {
-		return nil, err
-	}
-	kept := &store.CachingSource{From: hub}
-	if ahead, err := n.Store().HubIsAhead(ctx, kept); err != nil || !ahead {
-		return nil, err
-	}
-	return kept, nil
 }
 
 // rejoin applies the hub's records to the closed station while serving a placeholder page. A failure
@@ -133,7 +64,7 @@ func (r *Process) rejoin(ctx context.Context, b *behindError) (*httpserver.Stati
 	o := store.Options{Dir: r.Dir, KeyFile: b.config.Key, Reserve: b.config.Reserve << 20, Log: r.Log.For("station", r.Dir)}
 	var lanes []store.RejoinedLane
 	for end := time.Now().Add(lockTimeout); ; time.Sleep(100 * time.Millisecond) {
-		if err = PrepareRejoin(o); err == nil {
+		if err = replay.PrepareRejoin(o); err == nil {
 			lanes, err = store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: b.hub})
 		}
 		if !errors.Is(err, store.ErrLocked) || time.Now().After(end) { // a command may hold the lock

@@ -2,40 +2,33 @@ package station
 
 import (
 	"context"
+	"errors"
+	"io"
+	"net/http"
 	"path/filepath"
 
 	"tramxa/appliance/recovery/backups"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/diagnosis"
+	"tramxa/service/node/stationbackup"
+	"tramxa/service/node/uplink"
 )
 
 // RepairItems restores damaged and missing items from the given backups, then from the
 // station's own nightly backups, and finally from the hub.
 func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backups.RepairResult, error) {
-	g := n.Store().Genesis()
-	for _, dir := range n.backupPlaces() {
-		own, _, err := backups.List(nil, filepath.Join(dir, backups.FolderName(g.Origin.Station, g.Key)))
-		if err != nil {
-			n.log.Warn("cannot read a backup folder", "place", dir, "error", err)
-		}
-		list = append(list, own...)
+	var places []backups.Target
+	if n.Maintenance != nil {
+		places = n.Maintenance.targets()
+	} else {
+		installed := backups.Target{Dir: filepath.Join(filepath.Dir(n.Dir), "backups")}
+		places = append([]backups.Target{installed}, stationbackup.Targets(n.Config, "", n.log)...)
 	}
-	done, err := backups.RepairItems(ctx, n.Store(), list)
+	done, err := stationbackup.Repair(ctx, n.Store(), list, places, n.log)
 	if err != nil {
 		return done, err
 	}
-	return n.repairFromHub(ctx, done), nil
-}
-
-// backupPlaces returns the folders that may hold nightly backups of the station.
-func (n *Node) backupPlaces() (dirs []string) {
-	care := n.Maintenance
-	if care == nil {
-		care = &Maintenance{n: n}
-		dirs = append(dirs, filepath.Join(filepath.Dir(n.Dir), "backups")) // of an installed station
-	}
-	for _, t := range care.targets() {
-		dirs = append(dirs, t.Dir)
-	}
-	return dirs
+	return n.RepairFromHub(ctx, done), nil
 }
 
 // checkItems verifies the inventory once after the start, so that the pages need not wait
@@ -50,4 +43,28 @@ func (n *Node) checkItems(ctx context.Context) error {
 		n.Store().Notify()
 	}
 	return nil
+}
+
+// FetchFiles downloads the files of the stopped station in dir from the hub. If it fails, the
+// station fetches them when it next runs.
+func FetchFiles(ctx context.Context, dir string, log cliout.Logger) (r uplink.RestoredFiles) {
+	n, err := Open(ctx, dir, log, nil)
+	if err == nil {
+		r, err = n.RestoreFiles(ctx)
+		err = errors.Join(err, n.Close())
+	}
+	r.SetProblem(err)
+	return r
+}
+
+func (n *Node) handleVerify(w http.ResponseWriter, r *http.Request) error {
+	d, err := diagnosis.Verify(r.Context(), n.Store())
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, d)
+}
+
+func (n *Node) writeBundle(_ context.Context, w io.Writer) error {
+	return diagnosis.WriteBundle(w, n.Dir, n.recent, diagnosis.Part{Name: "status.json", Value: n.Summary()}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
 }

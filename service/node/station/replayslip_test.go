@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
@@ -52,7 +53,7 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 		"member.name": {"Lê Văn Mới"}, "member.sex": {"male"}, "member.relation": {"1"}, "member.born": {"1990"}, "member.marital": {"1"}}}))
 	must(desk.Slips.SetState(k, 1, slip.HandedIn, ""))
 	must(desk.Approve(ctx, 1, k, "đã hỏi"))
-	must(nil, errors.Join(n.Close(), PrepareRejoin(o)))
+	must(nil, errors.Join(n.Close(), replay.PrepareRejoin(o)))
 	hub, err := store.OpenBackupFrom(o.FS, filepath.Join(root, "hub"), o)
 	must(nil, err)
 	must(store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: hub}))
@@ -60,8 +61,8 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 	n, desk = open(o.Dir)
 	defer n.Close()
 	for _, want := range []slip.State{slip.Undone, slip.Approved} { // each start looks again
-		left := &branchReplayer{n: n}
-		must(left.replayAll(ctx))
+		left := n.newReplayer()
+		must(nil, left.Run(ctx))
 		if now, err := desk.Slips.Get(k); err != nil || now.State() != want || len(left.List()) != 1 || !left.List()[0].Slip {
 			t.Fatalf("the slip is %s, want %s; left %+v; %v", now.State(), want, left.List(), err)
 		}

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
 )
@@ -34,7 +34,7 @@ type Process struct {
 	Report *service.Reporter
 	Out    io.Writer // messages for the user, not the launcher protocol
 	Log    cliout.Logger
-	Recent *RecentLog
+	Recent *diagnosis.RecentLog
 	PC     *pc.PC
 
 	rejoinAfter time.Time // earliest time of the next rejoin
@@ -100,7 +100,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 	}
 	defer n.Close()
 	n.recent, n.Launcher, n.canRejoin, n.rejoinAfter = r.Recent, r.Report, true, r.rejoinAfter
-	n.PracticeCommune = &Practice{Dir: filepath.Join(n.Dir, config.PracticeDir), Unit: n.Store().Genesis().Unit, Log: r.Log, level: n.Store().Level}
+	n.PracticeCommune = n.NewPractice()
 	if n.Maintenance, err = NewMaintenance(r, n); err != nil { // the register must stay usable
 		n.log.Error("backups, hardware monitoring and updates are disabled until the next start", "error", err)
 		n.Maintenance = nil
@@ -192,9 +192,10 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		return err
 	}
 	n.Launcher.Ready()
-	parts = append(parts, n.RunSync, n.runDistrict, n.runEnrollment, n.followHub, n.Run, n.facts.Run, n.checkItems, n.health, circulars{n}.watch, n.watchDocuments)
+	parts = append(parts, n.Loops()...)
+	parts = append(parts, n.finalizer.FollowHub, n.Run, n.facts.Run, n.checkItems, n.health)
 	if m, err := n.phones(); err == nil {
-		parts = append(parts, m.run, m.compareApp)
+		parts = append(parts, m.Run, m.CompareApp)
 	}
 	if n.PracticeCommune != nil {
 		parts = append(parts, n.PracticeCommune.Run)
@@ -203,7 +204,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		parts = append(parts, n.Maintenance.Run)
 	}
 	if n.canRejoin {
-		parts = append(parts, n.watchBehind, n.left.run)
+		parts = append(parts, n.watchBehind, n.Replayer.Run)
 	}
 	var running sync.WaitGroup
 	for _, part := range parts {

@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/appliance/store/inventory"
-	"tramxa/replication/link"
 )
 
 // SavedQuestions returns the store of the questions that the station's users have saved and that the
@@ -23,9 +22,6 @@ func (n *Node) SavedQuestions() (*savedquery.Store, error) {
 		return nil, err
 	}
 	dir.SetLedger(n.Store().Inventory())
-	n.lazy.questions = savedquery.NewStore(dir, func() savedquery.List {
-		sent, _ := n.documents().get(link.QuestionsDocument).value.(savedquery.List)
-		return sent
-	})
+	n.lazy.questions = savedquery.NewStore(dir, n.ProvinceQuestions)
 	return n.lazy.questions, nil
 }

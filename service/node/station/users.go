@@ -119,7 +119,7 @@ func (n *Node) AddUser(ctx context.Context, req UserRequest, role population.Rol
 	}
 	if a.Status != registrar.StatusRecorded {
 		var errs []error
-		for _, f := range findingLines(a.Findings, "en") {
+		for _, f := range cliout.FindingLines(a.Findings, "en") {
 			errs = append(errs, errors.New(f.Text))
 		}
 		return 0, cliout.Refusedf("%w", errors.Join(errs...))

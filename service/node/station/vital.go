@@ -32,7 +32,7 @@ func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.signerRoots()}
+	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.SignerRoots()}
 	acts := make([]vitalforms.Proposal, len(q.Papers))
 	err := n.logAccess(r.Context(), user, access.KindList, 0)
 	for i := 0; i < len(acts) && err == nil; i++ {

@@ -1,0 +1,306 @@
+// Package replay records again what a restored station wrote before it rejoined the hub's history.
+//
+// Those records become a branch (store.Branch). They are replayed under the same IDs, and the
+// commands that the rules reject are listed for the user.
+package replay
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/clock"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/appliance/store"
+)
+
+// branchesFile lists the branches that need no more attention. If it is missing, no branch is
+// replayed, because earlier versions left all branches to the user.
+const branchesFile = "branches.json"
+
+type branchesDone struct {
+	Version int      `json:"version"`
+	Done    []string `json:"done"` // folders
+}
+
+// PrepareRejoin marks the existing branches as finished, unless that was done before. Call it
+// before a station rejoins, so that only the new branch is replayed at the next start.
+func PrepareRejoin(o store.Options) error {
+	name := filepath.Join(o.Dir, branchesFile)
+	if b, err := readBranchesFile(name); err != nil || b != nil {
+		return err
+	}
+	older, err := store.Branches(o)
+	if err != nil {
+		return err
+	}
+	f := branchesDone{Version: 1, Done: []string{}}
+	for _, b := range older {
+		f.Done = append(f.Done, filepath.Base(b.Folder))
+	}
+	return f.write(name)
+}
+
+// readBranchesFile returns nil if the file does not exist.
+func readBranchesFile(name string) ([]byte, error) {
+	b, err := vfs.ReadFile(vfs.OS, name, 1<<20)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return b, err
+}
+
+func (f branchesDone) write(name string) error {
+	b, err := store.EncodeJSON(f)
+	if err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
+}
+
+// Leftover describes a command that this machine recorded before it replaced a lost station,
+// and that could not be recorded again in the restored book: it duplicates an entry there, or
+// needs a user's decision.
+type Leftover struct {
+	At     time.Time
+	Unsure bool // the clock was untrusted
+	Actor  uint32
+	Entry  population.Entry // the command's first entry
+	Why    []rules.Finding  // empty if only a user can decide
+	Slip   bool             // a row of a slip, which can be approved again
+
+	Imported bool   // written by an import, which can be repeated
+	File     string // the imported file
+	Area     uint32 // number of the area in which Entry opens a household; the book may lack that area
+}
+
+// A Replayer replays a running station's branches and tracks the entries that need manual
+// attention.
+type Replayer struct {
+	Station      *appliance.Station
+	Dir, KeyFile string
+	Log          *slog.Logger
+	// ReopenSlip is called for each operation that is not replayed. It reports whether the operation
+	// approved a slip, and if so lets the slip be approved again.
+	ReopenSlip func(ctx context.Context, op uint64, begun population.OperationBegun, by uint32) (bool, error)
+
+	adding sync.Mutex // held by Add
+
+	mu   sync.Mutex
+	open []string // branch folders with such entries
+	list []Leftover
+}
+
+// List returns the entries that could not be replayed.
+func (l *Replayer) List() []Leftover {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.list
+}
+
+// Done marks all remaining entries as handled.
+func (l *Replayer) Done() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := l.finish(l.open); err != nil {
+		return err
+	}
+	l.open, l.list = nil, nil
+	l.Station.Store().Notify()
+	return nil
+}
+
+func (l *Replayer) storeOptions() store.Options {
+	return store.Options{Dir: l.Dir, KeyFile: l.KeyFile, Log: l.Log}
+}
+
+func (l *Replayer) file() string { return filepath.Join(l.Dir, branchesFile) }
+
+// finished reads branchesFile. A damaged file counts as empty.
+func (l *Replayer) finished() (f branchesDone, there bool, err error) {
+	b, err := readBranchesFile(l.file())
+	if err != nil || b == nil {
+		return f, false, err
+	}
+	if store.DecodeJSON(b, &f) != nil {
+		f = branchesDone{}
+	}
+	return f, true, nil
+}
+
+func (l *Replayer) finish(folders []string) error {
+	f, _, err := l.finished()
+	if err != nil || len(folders) == 0 {
+		return err
+	}
+	return branchesDone{Version: 1, Done: append(f.Done, folders...)}.write(l.file())
+}
+
+// reopen marks a branch as unfinished, so that replayAll replays it and lists its remaining entries.
+func (l *Replayer) reopen(folder string) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	f, _, err := l.finished()
+	if err != nil || !slices.Contains(f.Done, folder) {
+		return err
+	}
+	f.Done = slices.DeleteFunc(f.Done, func(done string) bool { return done == folder })
+	return f.write(l.file())
+}
+
+// retryInterval is the pause after a failed replay.
+const retryInterval = time.Minute
+
+// Run replays all unfinished branches, retrying until it succeeds or ctx is done.
+func (l *Replayer) Run(ctx context.Context) error {
+	for ctx.Err() == nil {
+		_, err := l.replayAll(ctx)
+		if err == nil {
+			return nil
+		}
+		l.Log.Warn("cannot replay the records written before the rejoin yet", "error", err, "again", retryInterval)
+		ctxtime.Sleep(ctx, retryInterval)
+	}
+	return nil
+}
+
+type replayResult struct {
+	recorded int // by this replay
+	present  int // in the book before this replay
+	left     []Leftover
+}
+
+// replayAll replays the unfinished branches and returns the results by folder name.
+func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, error) {
+	finished, some, err := l.finished()
+	if err != nil || !some {
+		return nil, err
+	}
+	o := l.storeOptions()
+	branches, err := store.Branches(o)
+	if err != nil {
+		return nil, err
+	}
+	results := map[string]replayResult{}
+	var open, whole []string
+	var left []Leftover
+	for _, b := range branches {
+		name := filepath.Base(b.Folder)
+		if b.Lane != journal.LaneRegister || slices.Contains(finished.Done, name) {
+			continue
+		}
+		res, err := l.replayBranch(ctx, o, b)
+		if err != nil {
+			return nil, err
+		}
+		results[name] = res
+		if len(res.left) == 0 {
+			whole = append(whole, name)
+			continue
+		}
+		open, left = append(open, name), append(left, res.left...)
+	}
+	l.mu.Lock()
+	l.open, l.list = open, left
+	l.mu.Unlock()
+	l.Station.Store().Notify()
+	return results, l.finish(whole)
+}
+
+func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Branch) (res replayResult, err error) {
+	again := l.Station.Registrar().NewReplayer(b.From - 1)
+	var cmd []registrar.OrphanedEntry
+	imports := newBranchImports(uint64(b.From))
+	slips := map[uint64]bool{} // operations that approved a slip
+	record := func() error {
+		if len(cmd) == 0 {
+			return nil
+		}
+		a, err := again.Record(ctx, cmd)
+		switch {
+		case errors.Is(err, registrar.ErrBadCommand), errors.Is(err, registrar.ErrForbidden):
+		case err != nil:
+			return err
+		case a.Status == registrar.StatusRecorded:
+			if a.Repeat {
+				res.present++
+			} else {
+				res.recorded++
+			}
+			cmd = nil
+			return nil
+		}
+		env := cmd[0].Envelope
+		begun, begins := cmd[0].Entry.(population.OperationBegun)
+		if begins {
+			if slips[cmd[0].Seq], err = l.ReopenSlip(ctx, cmd[0].Seq, begun, env.Actor); err != nil {
+				return err
+			}
+		}
+		switch {
+		case slips[cmd[0].Seq]:
+		case begins && begun.What == importOperation:
+			imports.files[cmd[0].Seq] = begun.Source
+		case cmd[0].Entry.Kind() != population.KindOperationEnded:
+			left := Leftover{At: clock.RecordTime(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
+			present := false
+			err := l.Station.View(ctx, func(v *register.View) error {
+				left.File, left.Imported = imports.file(v, uint64(env.Op))
+				left.Area = imports.areaNumber(v, left.Entry)
+				present = left.Imported && !slices.ContainsFunc(cmd, func(o registrar.OrphanedEntry) bool { return !imports.inBook(v, o.Entry) })
+				return v.Err()
+			})
+			if err != nil {
+				return err
+			}
+			if present {
+				res.present++
+			} else {
+				res.left = append(res.left, left)
+			}
+		}
+		cmd = nil
+		return nil
+	}
+	mint := population.Mint(l.Station.Store().Origin().Mint)
+	err = store.ReadBranch(ctx, o, b, func(r journal.Record) error {
+		old := registrar.OrphanedEntry{Seq: uint64(r.Seq)}
+		env, err := r.Envelope()
+		if err != nil {
+			return err
+		}
+		old.Envelope = env
+		if old.Entry, err = population.DecodeBody(mint, population.Kind(env.Kind), env.Version, r.Body); err != nil {
+			return err
+		}
+		if len(cmd) > 0 && (env.DeviceSeq == 0 || env.Device != cmd[0].Envelope.Device || env.DeviceSeq != cmd[0].Envelope.DeviceSeq) {
+			if err := record(); err != nil {
+				return err
+			}
+		}
+		if a, ok := old.Entry.(population.AreaDefined); ok {
+			imports.areas[a.ID] = a.Number
+		}
+		cmd = append(cmd, old)
+		return nil
+	})
+	if err == nil {
+		err = record()
+	}
+	if err == nil {
+		l.Log.Info("replayed the records written before the rejoin", "commands", res.recorded+res.present, "left", len(res.left))
+	}
+	return res, err
+}

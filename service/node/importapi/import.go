@@ -1,0 +1,376 @@
+package importapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/eventlist"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+// Import imports a file. It writes nothing if a preview is requested or the file raises
+// questions that the user must answer.
+func (h Handlers) Import(w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	call := importCall{node: h, began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: control.Reporter(w),
+		whole: q.Get("whole") == "true"}
+	var err error
+	if call.decisions, err = parseDecisions(q["decide"]); err != nil {
+		return err
+	}
+	if call.actor, err = h.Actor(r.Context(), q.Get("as")); err != nil {
+		return err
+	}
+	o, said, err := h.importOptions(r.Context(), q)
+	if err != nil {
+		return err
+	}
+	t, err := tablereader.Read(r.Body)
+	if err != nil {
+		return inLanguage(err, call.lang)
+	}
+	o.Events = eventlist.Tables(t, o.Today)
+	memory := &importer.MappingStore{Dir: h.Dir, Inventory: h.Store().Inventory()}
+	plan, remembered, err := memory.Analyze(t, said, o)
+	if errors.Is(err, columnmap.ErrOnlyEvents) {
+		return hint.Wrap(cliout.Refusedf("%s", listsEvents.In(call.lang)),
+			"nothing was written; use 'tramxa station compare FILE', or add --answer event-rows=take if the rows are residents")
+	}
+	if errors.Is(err, columnmap.ErrMapping) {
+		return cliout.Usagef("%v", err)
+	}
+	if err != nil {
+		return inLanguage(err, call.lang)
+	}
+	if o.Date.IsZero() && o.Book {
+		err = h.View(r.Context(), func(v *register.View) error {
+			o.Date = importer.ProposeDate(v, o.Today, plan.LastBorn, population.Date{})
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	call.unread = unreadOf(plan, call.lang)
+	if len(plan.Questions) > 0 || call.preview {
+		call.report(ImportLine{Columns: columnLines(plan, call.lang), Questions: questionLines(plan.Questions, call.lang)}, true)
+	}
+	if len(plan.Questions) > 0 && !call.preview {
+		call.report(ImportLine{Problem: control.ProblemJSON(&cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(plan.Questions[0].Text(call.lang)),
+			"nothing was written; answer the questions above and import again")})}, true)
+		return nil
+	}
+	call.remembered = remembered
+	if !call.preview {
+		if err := memory.Save(plan.Shape, plan.Mapping()); err != nil {
+			return err
+		}
+	}
+	// Nothing below may hold the plan: the table is as large as the file.
+	return call.run(r.Context(), importer.Assemble(plan, o), q)
+}
+
+// inLanguage translates an error about a file to lang, if it has a translation.
+func inLanguage(err error, lang string) error {
+	var words interface{ Text(lang string) string }
+	if errors.As(err, &words) {
+		return errors.New(words.Text(lang))
+	}
+	return err
+}
+
+func (h Handlers) importOptions(ctx context.Context, q url.Values) (o columnmap.Options, said columnmap.Mapping, err error) {
+	o.House, o.Unattended = true, true
+	o.Today, _ = h.Clock().Today()
+	if d := q.Get("date"); d != "" {
+		if o.Date, err = population.ParseDate(d); err != nil {
+			o.Date, err = importer.ParseDate(d, o.Today)
+		}
+		if err != nil {
+			return o, said, cliout.Usagef("--date is a day such as 2026-01-01")
+		}
+	}
+	err = h.View(ctx, func(v *register.View) error {
+		o.Book = v.Opening().Period != 0
+		return nil
+	})
+	if err != nil {
+		return o, said, err
+	}
+	if m := q.Get("map"); m != "" {
+		said, err = columnmap.ParseMapping([]byte(m))
+	}
+	return o, said, err
+}
+
+type importCall struct {
+	node       Handlers
+	began      time.Time
+	lang       string
+	preview    bool
+	whole      bool // report every item of the plan
+	decisions  importer.Decisions
+	remembered bool
+	unread     unread
+	actor      uint32
+	report     func(v any, always bool)
+}
+
+func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values) error {
+	unit, err := strconv.ParseUint(c.node.Store().Genesis().Unit, 10, 32)
+	if err != nil {
+		return err
+	}
+	do := importer.Run
+	if c.preview {
+		do = importer.Preview
+	}
+	res, err := do(ctx, book, importer.Options{Registrar: c.node.Registrar(), Store: c.node.Store(), Actor: c.actor, Source: q.Get("source"),
+		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Decisions: c.decisions, Brief: true, Progress: func(stage string, done, total int) {
+			c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
+		}})
+	if res != nil && (err == nil || errors.Is(err, importer.ErrAlreadyImported)) {
+		if err := c.reportPlan(ctx, book.Lines, res); err != nil {
+			c.report(ImportLine{Problem: control.ProblemJSON(err)}, true)
+			return nil
+		}
+	}
+	if errors.Is(err, importer.ErrAlreadyImported) && res != nil && len(res.StillInBook()) > 0 {
+		c.report(ImportLine{Refusals: refusalLines(book.Lines, res.StillInBook(), c.lang)}, true)
+	}
+	if err != nil {
+		c.report(ImportLine{Problem: control.ProblemJSON(importHint(err))}, true)
+		return nil
+	}
+	out := importOutcome{Preview: c.preview, Operation: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed,
+		Refused: res.RefusedLines(), Households: res.Households, Areas: res.Areas, Resumed: res.Resumed, Remembered: c.remembered, Confirmed: res.Confirmed,
+		Refusals: refusalLines(book.Lines, res.Refused, c.lang), Missing: missingLines(book.Lines, res.Lost, c.lang), Doubles: duplicateRows(book.Lines, res.Duplicates)}
+	out.unread, out.Date, out.Doubts = c.unread, book.Date().String(), doubtLines(book.Lines, res.Doubts, c.lang)
+	out.setPlan(res, c.decisions, c.lang)
+	if res.Health != (importer.HealthCounts{}) {
+		out.Health = &res.Health
+	}
+	out.Seconds, out.RSS = time.Since(c.began).Seconds(), cliout.PeakRSS()>>20
+	c.report(ImportLine{Outcome: &out}, true)
+	return nil
+}
+
+func importHint(err error) error {
+	if errors.Is(err, importer.ErrAlreadyImported) {
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyImported, "undo the import first to import the file again")}
+	}
+	if errors.Is(err, registrar.ErrForbidden) {
+		return err
+	}
+	return hint.Wrap(err, "import the same file again to resume")
+}
+
+func columnLines(p *columnmap.Plan, lang string) []columnLine {
+	var out []columnLine
+	for _, c := range p.Columns {
+		l := columnLine{Header: c.Header, Means: string(c.Means), Filled: c.Filled, Unread: c.Unread, Values: valueTexts(c.Values)}
+		if c.Means != "" {
+			l.Label = c.Means.Label(lang)
+		}
+		for _, n := range c.Reading {
+			l.Reading = append(l.Reading, n.Text(lang))
+		}
+		out = append(out, l)
+	}
+	return out
+}
+
+func questionLines(list []columnmap.Question, lang string) []questionLine {
+	var out []questionLine
+	for _, q := range list {
+		l := questionLine{ID: q.ID, Text: q.Text(lang), Answers: q.Choices, Values: valueTexts(q.Values), Rows: q.Rows, Default: q.Default, Columns: q.Headers}
+		if q.Rows > 0 {
+			l.Examples = q.Examples
+		}
+		for _, c := range q.Choices {
+			l.Meanings = append(l.Meanings, q.Choice(c, lang))
+		}
+		out = append(out, l)
+	}
+	return out
+}
+
+// valueTexts returns the first 20 values in list as they are written in the imported file.
+func valueTexts(list []columnmap.CodedValue) []string {
+	const most = 20
+	var out []string
+	for _, v := range list[:min(len(list), most)] {
+		out = append(out, v.Written)
+	}
+	return out
+}
+
+// Undo undoes an import, or an earlier undo.
+func (h Handlers) Undo(w http.ResponseWriter, r *http.Request) error {
+	began, q := time.Now(), r.URL.Query()
+	op, err := strconv.ParseUint(q.Get("op"), 10, 64)
+	if err != nil || op == 0 {
+		return cliout.Usagef("the operation must be the number that the import printed")
+	}
+	actor, err := h.Actor(r.Context(), q.Get("as"))
+	if err != nil {
+		return err
+	}
+	report := control.Reporter(w)
+	u, err := h.Registrar().UndoOperation(r.Context(), actor, journal.Seq(op), func(done, total int) {
+		report(ImportLine{Stage: "undo", Done: done, Total: total}, false)
+	})
+	if err != nil {
+		report(ImportLine{Problem: control.ProblemJSON(err)}, true)
+		return nil
+	}
+	report(ImportLine{Undone: &UndoOutcome{Operation: uint64(u.Op), Entries: u.Entries, Findings: cliout.FindingLines(u.Findings, q.Get("lang")),
+		Seconds: time.Since(began).Seconds()}}, true)
+	return nil
+}
+
+// ImportLine is one line of the JSON output of an import or its undo: progress lines, followed
+// by one line with the outcome.
+type ImportLine struct {
+	Stage     string          `json:"stage,omitempty"` // progress
+	Done      int             `json:"done,omitempty"`
+	Total     int             `json:"total,omitempty"`
+	Columns   []columnLine    `json:"columns,omitempty"`   // of a preview: how the file is read
+	Questions []questionLine  `json:"questions,omitempty"` // questions to answer before importing
+	Refusals  []refusalLine   `json:"refusals,omitempty"`  // of a repeated import: marked rows whose persons are still counted
+	Group     *groupLine      `json:"group,omitempty"`     // a kind of difference between the file and the book
+	Items     []itemLine      `json:"items,omitempty"`     // of the last group
+	Outcome   *importOutcome  `json:"outcome,omitempty"`
+	Undone    *UndoOutcome    `json:"undone,omitempty"`
+	Problem   json.RawMessage `json:"problem,omitempty"`
+}
+
+type importOutcome struct {
+	Preview    bool                   `json:"preview,omitempty"` // nothing was written
+	Operation  uint64                 `json:"operation,omitempty"`
+	Lines      int                    `json:"lines"`
+	Taken      int                    `json:"taken"`
+	Known      int                    `json:"known,omitempty"`   // in the book already
+	Changed    int                    `json:"changed,omitempty"` // of these, with new values
+	Refused    int                    `json:"refused"`
+	Households int                    `json:"households"`
+	Areas      int                    `json:"areas"`
+	Resumed    bool                   `json:"resumed,omitempty"`
+	Remembered bool                   `json:"remembered,omitempty"` // the mapping of an earlier file with the same columns was used
+	Confirmed  map[string]int         `json:"confirmed,omitempty"`  // soft findings accepted with the reason "import", by rule
+	Refusals   []refusalLine          `json:"refusals,omitempty"`
+	Missing    []refusalLine          `json:"missing,omitempty"` // values that imported persons lack
+	Doubles    []duplicateRow         `json:"doubles,omitempty"`
+	Date       string                 `json:"date,omitempty"` // the file's reference date; "" if none was given
+	Health     *importer.HealthCounts `json:"health,omitempty"`
+	Doubts     []doubtLine            `json:"doubts,omitempty"`
+	Undecided  int                    `json:"undecided,omitempty"` // items that are not written, because they wait for a decision
+	Unmatched  []string               `json:"unmatched,omitempty"` // decisions about items that the plan lacks
+	Places     []placeLine            `json:"places,omitempty"`
+	Cause      string                 `json:"cause,omitempty"` // why more than a tenth of the rows are refused, and the remedy
+	unread
+	Seconds float64 `json:"seconds"`
+	RSS     int64   `json:"rss_mb"` // peak memory use
+}
+
+type refusalLine struct {
+	Sheet  string `json:"sheet,omitempty"`
+	Line   int    `json:"line"`
+	Column string `json:"column,omitempty"`
+	Reason string `json:"reason"`
+	Text   string `json:"text"`
+	Person string `json:"person,omitempty"` // the id of a marked person who is still in the book
+	Held   bool   `json:"held,omitempty"`   // the row waits for a decision, or was rejected
+}
+
+// duplicateRow is a row whose person may be a duplicate.
+type duplicateRow struct {
+	Sheet string `json:"sheet,omitempty"`
+	Line  int    `json:"line"`
+	Other int    `json:"other,omitempty"` // the other row; 0 if the other person is in the register
+}
+
+type columnLine struct {
+	Header  string   `json:"header"`
+	Means   string   `json:"means,omitempty"`
+	Label   string   `json:"label,omitempty"`
+	Reading []string `json:"reading,omitempty"`
+	Filled  int      `json:"filled"`
+	Unread  int      `json:"unread,omitempty"`
+	Values  []string `json:"values,omitempty"` // not understood
+}
+
+type questionLine struct {
+	ID       string   `json:"id"`
+	Text     string   `json:"text"`
+	Answers  []string `json:"answers,omitempty"`
+	Values   []string `json:"values,omitempty"`
+	Meanings []string `json:"meanings,omitempty"` // of the answers
+	Rows     int      `json:"rows,omitempty"`
+	Examples []string `json:"examples,omitempty"` // these rows, as "name (line)"
+	Columns  []string `json:"columns,omitempty"`  // headings of the columns that it is about
+	Default  string   `json:"default,omitempty"`  // the answer in force, if none is required
+}
+
+// UndoOutcome is the result of undoing an import.
+type UndoOutcome struct {
+	Operation uint64               `json:"operation"` // undo this operation to redo the import
+	Entries   int                  `json:"entries"`
+	Findings  []cliout.FindingLine `json:"findings,omitempty"`
+	Seconds   float64              `json:"seconds"`
+}
+
+func refusalLines(p columnmap.Lines, list []importer.Refusal, lang string) []refusalLine {
+	out := make([]refusalLine, 0, len(list))
+	for _, r := range list {
+		l := refusalLine{Column: string(r.Column), Reason: string(r.Reason), Text: r.Text(lang), Held: r.Held()}
+		if r.Finding != nil {
+			l.Reason, l.Text = r.Finding.Rule, rules.FindingText(*r.Finding, lang)
+		}
+		if r.Person != 0 {
+			l.Person = r.Person.String()
+		}
+		l.Sheet, l.Line = p.Locate(r.Line)
+		out = append(out, l)
+	}
+	return out
+}
+
+func missingLines(p columnmap.Lines, list []importer.DroppedValue, lang string) []refusalLine {
+	out := make([]refusalLine, 0, len(list))
+	for _, x := range list {
+		l := refusalLine{Column: string(x.Column), Reason: cmp.Or(x.Finding, string(x.Reason)), Text: x.Text(lang)}
+		l.Sheet, l.Line = p.Locate(x.Line)
+		out = append(out, l)
+	}
+	return out
+}
+
+func duplicateRows(p columnmap.Lines, list []importer.Duplicate) []duplicateRow {
+	out := make([]duplicateRow, 0, len(list))
+	for _, d := range list {
+		var l duplicateRow
+		l.Sheet, l.Line = p.Locate(d.Line)
+		if d.OtherLine > 0 {
+			_, l.Other = p.Locate(d.OtherLine)
+		}
+		out = append(out, l)
+	}
+	return out
+}

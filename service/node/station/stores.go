@@ -1,0 +1,92 @@
+package station
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
+	"tramxa/appliance/reporting/savedquery"
+	"tramxa/service/node/phonemail"
+)
+
+// lazyStores holds the stores that are opened on first use. Each is opened only once, because
+// it caches what it reads.
+type lazyStores struct {
+	mu        sync.Mutex
+	slips     *slip.Store
+	suspense  *unmatched.List
+	questions *savedquery.Store
+	mail      atomic.Pointer[phonemail.Mail]
+}
+
+func (n *Node) slips() (*slip.Store, error) {
+	n.lazy.mu.Lock()
+	defer n.lazy.mu.Unlock()
+	return n.openSlips()
+}
+
+func (n *Node) openSlips() (*slip.Store, error) {
+	if n.lazy.slips != nil {
+		return n.lazy.slips, nil
+	}
+	key := n.Store().Keys().Data.Bytes
+	s, err := slip.Open(slip.Options{Dir: n.Dir, Key: key[:], Now: n.now, Ledger: n.Store().Inventory()})
+	if err == nil {
+		n.lazy.slips = s
+	}
+	return s, err
+}
+
+func (n *Node) phones() (*phonemail.Mail, error) {
+	suspense := n.unmatchedMoves()
+	n.lazy.mu.Lock()
+	defer n.lazy.mu.Unlock()
+	if m := n.lazy.mail.Load(); m != nil {
+		return m, nil
+	}
+	slips, err := n.openSlips()
+	if err != nil {
+		return nil, err
+	}
+	m, err := phonemail.Open(n.Uplink, slips, n.Notices, suspense, n.log.For("phones", n.Dir))
+	n.lazy.mail.Store(m)
+	return m, err
+}
+
+// onMail passes the hub's announcement to the phones' mail, if that is open.
+func (n *Node) onMail(newest uint64) {
+	if m := n.lazy.mail.Load(); m != nil {
+		m.Announce(newest)
+	}
+}
+
+func (n *Node) newReplayer() *replay.Replayer {
+	return &replay.Replayer{Station: n.Station, Dir: n.Dir, KeyFile: n.Config.Key, Log: n.log.For("station", n.Dir),
+		ReopenSlip: func(ctx context.Context, op uint64, begun population.OperationBegun, by uint32) (bool, error) {
+			if begun.What != slipentry.Operation {
+				return false, nil
+			}
+			slips, err := n.slips()
+			if err != nil {
+				return true, err
+			}
+			return true, slipentry.Approver{View: n.View, Slips: slips}.Reopen(ctx, op, begun, by)
+		}}
+}
+
+// unmatchedMoves returns the hub's list of unmatched moves and duplicates, or nil if the
+// station has no hub.
+func (n *Node) unmatchedMoves() *unmatched.List {
+	n.lazy.mu.Lock()
+	defer n.lazy.mu.Unlock()
+	if n.lazy.suspense == nil && n.HasProvince() {
+		key := n.Store().Keys().Data.Bytes
+		n.lazy.suspense = unmatched.Open(n.Dir, key[:])
+	}
+	return n.lazy.suspense
+}

@@ -1,0 +1,72 @@
+package stationbackup
+
+import (
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/service/node/cliout"
+)
+
+// Summary is the backup section of 'station status'.
+type Summary struct {
+	Made      time.Time            `json:"made"`
+	AgeHours  int                  `json:"age_hours"` // by the station's clock; 0 if Made is in the future
+	Sequence  uint64               `json:"sequence"`
+	Proven    backups.Verification `json:"proven"`
+	MB        int64                `json:"mb"`
+	Place     string               `json:"place"`
+	Elsewhere bool                 `json:"elsewhere"` // a verified backup exists on another disk
+	Problems  []string             `json:"problems,omitempty"`
+}
+
+// StoredStatus returns the status that the nightly backups of the station in dir have saved.
+func StoredStatus(dir string, station journal.Station) (st backups.Status) {
+	for _, home := range []string{filepath.Join(dir, "backups"), filepath.Join(filepath.Dir(dir), "backups")} {
+		if s, err := backups.ReadStatus(nil, filepath.Join(home, backups.StatusName)); err == nil && s.Station == uint32(station) {
+			st = s
+		}
+	}
+	return st
+}
+
+// Summarize summarizes st. It returns nil if no backup was ever attempted.
+func Summarize(st backups.Status, now time.Time) *Summary {
+	if len(st.Places) == 0 {
+		return nil
+	}
+	b := &Summary{Proven: backups.Unverified, Elsewhere: st.VerifiedOnOtherDrive()}
+	if best, ok := st.MostCompleteTarget(); ok {
+		age, _ := best.Age(now)
+		b.Made, b.AgeHours, b.Sequence, b.Proven = best.Made, int(age.Hours()), best.Sequence, best.Verified
+		b.MB, b.Place = best.Bytes>>20, best.Dir
+	}
+	for _, p := range st.Places {
+		if p.Problem != backups.NoProblem {
+			b.Problems = append(b.Problems, fmt.Sprintf("%s: %s", p.Dir, p.Error))
+		}
+	}
+	return b
+}
+
+// Show writes b, which may be nil, to w as text.
+func (b *Summary) Show(w io.Writer) {
+	switch {
+	case b == nil:
+		fmt.Fprintln(w, "backup: none yet")
+		return
+	case b.Proven == backups.Unverified:
+		fmt.Fprintln(w, "backup: none that is proven")
+	default:
+		fmt.Fprintf(w, "backup: %s (%d h old), up to record %d, proven: %s, %d MB in %s\n", cliout.ShortTime(b.Made.Local()), b.AgeHours, b.Sequence, b.Proven, b.MB, b.Place)
+	}
+	if !b.Elsewhere {
+		fmt.Fprintln(w, "backup: no copy lies on another disk or stick; a dead disk takes all")
+	}
+	for _, p := range b.Problems {
+		fmt.Fprintf(w, "backup problem: %s\n", p)
+	}
+}

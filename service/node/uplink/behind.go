@@ -1,0 +1,66 @@
+package uplink
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/store"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+)
+
+// fetchRetry is the pause after a failed download of the station's own records.
+const fetchRetry = time.Minute
+
+// AwaitMissingRecords waits until the hub reports records that the station lacks, and returns them
+// once they are downloaded. It returns nil when ctx is done.
+func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
+	for {
+		changed := u.Changed()
+		var again <-chan time.Time
+		if sp := u.Spoke.Load(); sp != nil && isBehind(sp.Status().LastError) {
+			switch hub, err := u.fetchMissing(ctx); {
+			case err != nil:
+				u.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", fetchRetry)
+			case hub == nil: // no longer behind
+				sp.SyncNow()
+			default:
+				return hub
+			}
+			changed, again = nil, time.After(fetchRetry)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		case <-again:
+		}
+	}
+}
+
+// isBehind reports whether syncing stopped because the hub has more records, or different ones.
+func isBehind(err error) bool {
+	return errors.Is(err, spoke.ErrRewound) || errors.Is(err, spoke.ErrForked)
+}
+
+// fetchMissing fetches all records that the station lacks from the hub. It returns nil if there
+// are none.
+func (u *Uplink) fetchMissing(ctx context.Context) (store.Source, error) {
+	id, err := os.ReadFile(filepath.Join(u.Dir, config.InstallFile))
+	if err != nil {
+		return nil, err
+	}
+	hub, err := restoresource.HubRecords(*u.Config, u.Store().Keys(), id, u.log.For("fetch", u.Dir))
+	if err != nil {
+		return nil, err
+	}
+	kept := &store.CachingSource{From: hub}
+	if ahead, err := u.Store().HubIsAhead(ctx, kept); err != nil || !ahead {
+		return nil, err
+	}
+	return kept, nil
+}

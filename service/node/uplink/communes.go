@@ -1,0 +1,80 @@
+package uplink
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"tramxa/appliance/exchange/communes"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/store/inventory"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/link"
+)
+
+func decodeCommunes(content []byte) (any, error) {
+	if len(content) == 0 {
+		return nil, nil
+	}
+	list := new(communes.List)
+	return list, json.Unmarshal(content, list)
+}
+
+// communeLists implements pagekit.Communes. It merges the province's list with the one imported at the station.
+type communeLists struct {
+	u *Uplink
+
+	mu                       sync.Mutex
+	province, local, current *communes.List
+}
+
+// Communes loads the national list of communes.
+func (u *Uplink) Communes() pagekit.Communes {
+	c := &communeLists{u: u}
+	b, err := vfs.ReadFile(vfs.OS, c.path(), 2*link.MaxLargeDocument)
+	if err == nil {
+		err = crcjson.Decode(b, &c.local)
+	}
+	if err != nil {
+		if c.local = nil; !errors.Is(err, fs.ErrNotExist) {
+			u.log.Warn("cannot read the list of communes; import it again", "error", err)
+		}
+	}
+	c.current = c.local
+	return c
+}
+
+func (c *communeLists) path() string { return filepath.Join(c.u.Dir, inventory.CommunesName) }
+
+func (c *communeLists) Lists() (merged, local *communes.List) {
+	province, _ := c.u.documents().get(link.CommunesDocument).value.(*communes.List)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if province != c.province {
+		c.province, c.current = province, communes.Merge(province, c.local)
+	}
+	return c.current, c.local
+}
+
+func (c *communeLists) SetLocal(list *communes.List) (err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var b []byte
+	if list == nil {
+		if err = os.Remove(c.path()); errors.Is(err, fs.ErrNotExist) {
+			err = nil
+		}
+	} else if b, err = crcjson.Encode(list); len(b) > 2*link.MaxLargeDocument {
+		err = errors.New("the list of communes is too large")
+	} else if err == nil {
+		err = vfs.WriteFileAtomic(vfs.OS, c.path(), b, 0o600)
+	}
+	if err == nil {
+		c.local, c.current = list, communes.Merge(c.province, list)
+	}
+	return err
+}

@@ -1,0 +1,70 @@
+package uplink
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+)
+
+const (
+	countedTimeout = 10 * time.Second
+	// A form repeats its questions as it is filled in, so the answers are cached.
+	countedCacheTTL  = 10 * time.Minute
+	countedCacheSize = 100
+)
+
+// countedClient asks the hub whether another commune counts a person.
+type countedClient struct {
+	u *Uplink
+
+	mu    sync.Mutex // one question at a time
+	cache []countedEntry
+}
+
+type countedEntry struct {
+	query  link.CountedQuery
+	answer pagekit.Counted
+	at     time.Time
+}
+
+// CountedElsewhere returns a function that asks the hub whether another commune counts a person.
+func (u *Uplink) CountedElsewhere() func(context.Context, uint32, population.Facts) pagekit.Counted {
+	return (&countedClient{u: u}).ask
+}
+
+// ask implements stationpages.Options.Counted. It opens no connection while the link is down, so
+// a metered station pays for none.
+func (c *countedClient) ask(ctx context.Context, user uint32, p population.Facts) pagekit.Counted {
+	sp := c.u.Spoke.Load()
+	if sp == nil || !sp.Status().Connected {
+		return pagekit.Counted{}
+	}
+	ctx, cancel := context.WithTimeout(ctx, countedTimeout)
+	defer cancel()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	q := link.CountedQuery{Number: p.Number, Name: p.Name, Born: p.Born.String(), User: user}
+	c.cache = slices.DeleteFunc(c.cache, func(e countedEntry) bool { return time.Since(e.at) > countedCacheTTL })
+	if i := slices.IndexFunc(c.cache, func(e countedEntry) bool { return e.query == q }); i >= 0 {
+		return c.cache[i].answer
+	}
+	dialer, err := c.u.Dialer()
+	var a link.CountedAnswer
+	if err == nil { // try the node that has the link first
+		client := &spoke.UpdateClient{Dialer: dialer, Addresses: append([]string{sp.Status().Hub}, c.u.Config.Hub...)}
+		a, err = client.Counted(ctx, q)
+	}
+	if err != nil {
+		c.u.log.Debug("cannot ask the hub about a person", "error", err)
+		return pagekit.Counted{}
+	}
+	answer := pagekit.Counted(a)
+	c.cache = append(c.cache[max(len(c.cache)+1-countedCacheSize, 0):], countedEntry{q, answer, time.Now()})
+	return answer
+}

@@ -1,0 +1,68 @@
+package uplink
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"tramxa/appliance/recovery/replay"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/identity"
+	"tramxa/replication/spoke"
+)
+
+// Courier returns the station's exchange of courier files.
+func (u *Uplink) Courier() adminpages.Courier { return carrier{u} }
+
+type carrier struct{ u *Uplink }
+
+func (c carrier) open(withFiles bool) (*spoke.Courier, error) {
+	o, err := c.u.spokeOptions()
+	if err != nil {
+		return nil, err
+	}
+	if !withFiles {
+		o.Files = nil
+	}
+	return c.u.newCourier(o)
+}
+
+func (u *Uplink) newCourier(o spoke.Options) (*spoke.Courier, error) {
+	s, err := spoke.NewCourier(o)
+	s.SetAcked, s.AckedAt = u.Outbox().SetAckedByCourier, u.Store().Acked().At
+	if pin, err := identity.ParsePin(u.Config.HubPin); err == nil {
+		s.Pin = &pin
+	}
+	return s, err
+}
+
+// Export writes a courier file with the records that the hub has not acknowledged, and returns
+// their number.
+func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
+	s, err := c.open(!c.u.hubLacksFiles())
+	if err != nil {
+		return 0, err
+	}
+	return s.Write(ctx, to)
+}
+
+// Import imports the hub's response file, or a file that a replaced PC wrote for the hub.
+func (c carrier) Import(ctx context.Context, file []byte) (*replay.LateFile, error) {
+	s, err := c.open(true)
+	if err != nil {
+		return nil, err
+	}
+	before := c.u.Outbox().Acked()
+	_, err = s.Read(ctx, file)
+	if errors.Is(err, spoke.ErrNotResponse) {
+		records, err := s.MissingRecords(file)
+		if err != nil || len(records) == 0 {
+			return &replay.LateFile{}, err
+		}
+		return c.u.Replayer.Add(ctx, records)
+	}
+	if c.u.Outbox().Acked() != before { // otherwise the connection keeps its old cursor
+		c.u.conn.reconnect()
+	}
+	return nil, err
+}

@@ -1,0 +1,245 @@
+package uplink
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/district"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/config"
+)
+
+// districtFile holds pagekit.District.Setting. It is not part of tramxa.toml, because older
+// versions reject unknown settings there, and a station may be rolled back.
+const districtFile = "district.txt"
+
+// districtState holds the link to the station's district server.
+type districtState struct {
+	mu      sync.Mutex
+	setting string              // cached content of districtFile
+	link    *spoke.DistrictLink // nil while none is running
+	restart func()              // stops link, which runDistrict then replaces; may be nil
+}
+
+var errNoPin = i18n.NewError("Trạm chưa có khóa của tỉnh. Hãy gõ ĐỊA-CHỈ#KHÓA, với khóa (txhub1-…) do tỉnh cho.",
+	"the station does not have the province's key; give ADDRESS#KEY, with the key (txhub1-…) from the province")
+
+func decodeDistrict(content []byte) (any, error) {
+	if len(content) == 0 {
+		return district.Assignment{}, nil
+	}
+	return decodeDocument[district.Assignment](content)
+}
+
+// assignedDistrict returns the district that the station uses, whose Address is "" if there is
+// none, and the setting that selects it.
+func (u *Uplink) assignedDistrict() (a district.Assignment, setting string) {
+	d := &u.conn.district
+	d.mu.Lock()
+	if d.setting == "" {
+		b, _ := config.ReadIfExists(filepath.Join(u.Dir, districtFile), 1<<10) // an unreadable file means the default
+		d.setting = cmp.Or(strings.TrimSpace(string(b)), pagekit.DistrictAuto)
+	}
+	setting = d.setting
+	d.mu.Unlock()
+	if setting == pagekit.DistrictNone {
+		return a, setting
+	}
+	assigned, _ := u.documents().get(link.DistrictDocument).value.(district.Assignment)
+	a, err := district.ParseAssignment(setting)
+	if setting == pagekit.DistrictAuto || err != nil {
+		a = assigned
+	}
+	a.Pin = cmp.Or(u.Config.HubPin, a.Pin, assigned.Pin)
+	return a, setting
+}
+
+// SetDistrict selects the station's district server; see pagekit.District.Setting.
+func (u *Uplink) SetDistrict(setting string) error {
+	if setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone {
+		a, err := district.ParseAssignment(setting)
+		if err != nil {
+			return err
+		}
+		if current, _ := u.assignedDistrict(); cmp.Or(u.Config.HubPin, a.Pin, current.Pin) == "" {
+			return errNoPin
+		} else if setting = a.Address; u.Config.HubPin == "" {
+			setting += "#" + cmp.Or(a.Pin, current.Pin)
+		}
+	}
+	if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(u.Dir, districtFile), []byte(setting+"\n"), 0o600); err != nil {
+		return err
+	}
+	u.conn.district.mu.Lock()
+	u.conn.district.setting = setting
+	u.conn.district.mu.Unlock()
+	u.conn.district.reconnect()
+	return nil
+}
+
+// reconnect restarts the link with the current settings.
+func (d *districtState) reconnect() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.restart != nil {
+		d.restart()
+	}
+}
+
+// current returns the running link, or nil.
+func (d *districtState) current() *spoke.DistrictLink {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.link
+}
+
+func (d *districtState) set(l *spoke.DistrictLink, restart func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.link, d.restart = l, restart
+}
+
+// runDistrict keeps a link to the station's district until ctx is done.
+func (u *Uplink) runDistrict(ctx context.Context) error {
+	d := &u.conn.district
+	defer d.set(nil, nil)
+	for ctx.Err() == nil {
+		once, restart := context.WithCancel(ctx)
+		d.set(nil, restart)
+		l, err := u.newDistrictLink(u.hubDown)
+		if err != nil {
+			u.log.Error("cannot use the district server", "error", err)
+		}
+		d.set(l, restart)
+		if u.Store().Notify(); l != nil {
+			l.Run(once)
+		}
+		<-once.Done()
+		restart()
+	}
+	return nil
+}
+
+// hubDown reports whether the station fails to reach the hub directly.
+func (u *Uplink) hubDown() bool { return len(u.Config.Hub) == 0 || u.DirectStatus().Failing() }
+
+// newDistrictLink returns nil if the station has no district.
+func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, error) {
+	a, _ := u.assignedDistrict()
+	if a.Address == "" {
+		return nil, nil
+	}
+	pin, err := identity.ParsePin(a.Pin)
+	if err != nil {
+		return nil, errNoPin
+	}
+	o, err := u.spokeOptions()
+	if err != nil {
+		return nil, err
+	}
+	o.Metered, o.OnChange = u.Metered(), u.Store().Notify
+	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.Config.Gather, u.Clock()).pace()
+	c, err := u.newCourier(o)
+	if err != nil {
+		return nil, err
+	}
+	c.Pin = &pin
+	client, err := district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: o.Origin.Station, Key: o.Signer, Install: o.Install,
+		Clock: identity.Clock{Now: u.Clock().Now, Floor: u.Clock().Floor}, Metered: o.Metered, NetDial: u.Wire.Dial(nil)})
+	if err != nil {
+		return nil, err
+	}
+	return spoke.NewDistrictLink(spoke.DistrictOptions{OnContact: u.summarySender(), Address: a.Address, Client: client, Courier: c, HubDown: hubDown,
+		AckedAt: func() time.Time { return u.Store().Acked().At },
+		OnCursor: func() {
+			if u.DirectStatus().Connected { // an open link keeps its old cursor
+				u.conn.reconnect()
+			}
+		}})
+}
+
+// districtStatus returns the state of the station's district for the pages and commands. l may be nil.
+func (u *Uplink) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.DistrictStatus) {
+	a, setting := u.assignedDistrict()
+	if a.Address == "" {
+		return pagekit.District{Setting: setting}, spoke.DistrictStatus{}
+	}
+	st := u.delivery().District(a.Address, u.Outbox())
+	if l != nil {
+		st = l.Status()
+	}
+	d := pagekit.District{Address: a.Address, Name: cmp.Or(st.Name, a.Name), Setting: setting, InUse: st.InUse, Held: uint64(st.Held), Contact: st.Contact, CutOff: st.CutOff}
+	err := cmp.Or(st.Err, st.Refused)
+	switch {
+	case err == nil:
+		return d, st
+	case errors.Is(err, district.ErrUntrusted), errors.As(err, new(tls.RecordHeaderError)):
+		d.Problem = pagekit.DistrictWrongServer
+	case errors.Is(err, district.ErrUnreachable):
+		d.Problem = pagekit.DistrictUnreachable
+	case errors.Is(err, district.ErrFull):
+		d.Problem = pagekit.DistrictFull
+	case errors.Is(err, district.ErrNotMember), errors.Is(err, district.NotMember.Err()):
+		d.Problem = pagekit.DistrictNotMember
+	case isBehind(err), errors.Is(err, district.Mismatch.Err()):
+		d.Problem = pagekit.DistrictBehind
+	case st.Err == nil:
+		d.Problem = pagekit.DistrictRefused
+	default:
+		d.Problem = pagekit.DistrictFailed
+	}
+	d.Error = err.Error()
+	return d, st
+}
+
+// showDistrict adds the district to s. While the district takes the station's records, the station
+// is not shown as offline.
+func (u *Uplink) showDistrict(s *pagekit.Status) {
+	d, st := u.districtStatus(u.conn.district.current())
+	switch s.District = d; {
+	case !d.InUse || s.Line == pagekit.LineStopped:
+	case st.Err != nil:
+		s.Line = pagekit.LineWaiting
+	case st.Refused != nil:
+		if s.Line, s.Stopped = pagekit.LineStopped, stopReason(st.Refused); d.Problem == pagekit.DistrictBehind {
+			s.Stopped = "" // it cannot rejoin through a district
+		}
+	case st.Sending:
+		s.Line, s.Takes = pagekit.LineSending, 0
+	default:
+		s.Line, s.Leaves = pagekit.LineIdle, st.NextSend
+		if wall, _ := u.Clock().Now(); !s.Leaves.IsZero() { // the link plans by the system clock
+			s.Leaves = s.Leaves.Add(s.Now.Sub(wall))
+		}
+	}
+}
+
+// District returns the state of the station's district server.
+func (u *Uplink) District() pagekit.District {
+	d, _ := u.districtStatus(u.conn.district.current())
+	return d
+}
+
+// StoredDistrict is like District, but ignores the running link, which SetDistrict may be replacing.
+func (u *Uplink) StoredDistrict() pagekit.District {
+	d, _ := u.districtStatus(nil)
+	return d
+}
+
+// SyncDistrictIfHubDown starts an exchange with the district if the hub cannot be reached directly.
+func (u *Uplink) SyncDistrictIfHubDown() {
+	if l := u.conn.district.current(); l != nil && u.hubDown() {
+		l.SyncNow()
+	}
+}

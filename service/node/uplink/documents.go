@@ -1,0 +1,240 @@
+package uplink
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"tramxa/appliance/fieldwork/sample"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/savedquery"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+)
+
+const (
+	documentFileVersion = 1
+
+	// An open link brings no new welcome, so an unmetered station also polls.
+	documentPoll = 30 * time.Minute
+
+	// largeRetry is how long a metered station waits before it downloads a large document again.
+	largeRetry = 24 * time.Hour
+)
+
+// documentDecoders has a function for each of link.Documents that decodes and validates its content.
+var documentDecoders = map[link.Document]func([]byte) (any, error){
+	link.CalendarDocument:  decodeDocument[calendar.Calendar],
+	link.QuestionsDocument: decodeDocument[savedquery.List],
+	link.SamplesDocument:   decodeDocument[sample.Orders],
+	link.DistrictDocument:  decodeDistrict,
+	link.CommunesDocument:  decodeCommunes,
+}
+
+func decodeDocument[T interface{ Check() error }](content []byte) (any, error) {
+	var value T
+	if len(content) > 0 {
+		if err := json.Unmarshal(content, &value); err != nil {
+			return nil, err
+		}
+	}
+	return value, value.Check()
+}
+
+// documentFile is the format of NAME.json, the station's copy of a link.Document.
+type documentFile struct {
+	Version int             `json:"version"`
+	Of      string          `json:"of"`    // link.DocumentVersion of the hub's document
+	AsOf    time.Time       `json:"as_of"` // when the hub had it
+	Content json.RawMessage `json:"content,omitempty"`
+
+	value any // Content, decoded
+}
+
+// documentCache holds the station's copies of the province's documents. The zero value is ready.
+type documentCache struct {
+	once     sync.Once
+	outdated chan struct{} // signaled by a welcome that names another version
+
+	mu    sync.Mutex
+	files map[link.Document]documentFile
+
+	announced link.Welcome // the last one
+	largeAt   time.Time    // when a metered station last started to download a large document
+}
+
+// documents returns the document cache, loading it on first use. A damaged file is fetched again.
+func (u *Uplink) documents() *documentCache {
+	c := &u.documentCache
+	c.once.Do(func() {
+		c.outdated, c.files = make(chan struct{}, 1), make(map[link.Document]documentFile)
+		for d, decode := range documentDecoders {
+			var f documentFile
+			b, err := vfs.ReadFile(vfs.OS, u.documentPath(d), 2*link.MaxLargeDocument)
+			if err != nil || crcjson.Decode(b, &f) != nil || f.Version != documentFileVersion {
+				continue
+			}
+			if f.value, err = decode(f.Content); err == nil {
+				c.files[d] = f
+			}
+		}
+	})
+	return c
+}
+
+func (u *Uplink) documentPath(d link.Document) string { return filepath.Join(u.Dir, d.Name+".json") }
+
+func (c *documentCache) get(d link.Document) documentFile {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.files[d]
+}
+
+// ProvinceCalendar returns the province's deadlines and holidays as last received.
+func (u *Uplink) ProvinceCalendar() calendar.Calendar {
+	c, _ := u.documents().get(link.CalendarDocument).value.(calendar.Calendar)
+	return c
+}
+
+// SampleOrders returns the province's current orders for a second visit.
+func (u *Uplink) SampleOrders() sample.Orders {
+	orders, _ := u.documents().get(link.SamplesDocument).value.(sample.Orders)
+	return orders
+}
+
+// storeDocument stores the content that d had at the hub at time asOf, unless a later one is stored: a
+// courier file can be weeks old. A zero asOf means now.
+func (u *Uplink) storeDocument(d link.Document, content []byte, asOf time.Time) error {
+	now := u.now()
+	carried := !asOf.IsZero()
+	if !carried || asOf.After(now) {
+		asOf = now
+	}
+	value, err := documentDecoders[d](content)
+	if err != nil {
+		return fmt.Errorf("decode the province's %s: %w", d.Name, err)
+	}
+	f := documentFile{Version: documentFileVersion, Of: link.DocumentVersion(content), AsOf: asOf.UTC(), Content: content, value: value}
+	c := u.documents()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if stored := c.files[d].AsOf; carried && f.AsOf.Before(stored) && !stored.After(now) {
+		return nil
+	}
+	b, err := crcjson.Encode(f)
+	if err == nil {
+		err = vfs.WriteFileAtomic(vfs.OS, u.documentPath(d), b, 0o600)
+	}
+	if err == nil {
+		if d == link.DistrictDocument && c.files[d].Of != f.Of {
+			u.conn.district.reconnect()
+		}
+		c.files[d] = f
+	}
+	return err
+}
+
+// noteDocuments wakes watchDocuments if the hub's welcome announces another version of a document.
+func (u *Uplink) noteDocuments(w link.Welcome) {
+	c := u.documents()
+	c.mu.Lock()
+	c.announced = w
+	c.mu.Unlock()
+	for _, d := range link.Documents {
+		if c.lacks(d, u.Metered()) {
+			c.markOutdated()
+		}
+	}
+}
+
+// lacks reports whether the last welcome announced another version of d, which may be downloaded now.
+func (c *documentCache) lacks(d link.Document, metered bool) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	version := c.announced.DocumentVersion(d)
+	return version != "" && version != c.files[d].Of && !(d.Large && metered && time.Since(c.largeAt) < largeRetry)
+}
+
+func (c *documentCache) markOutdated() {
+	select {
+	case c.outdated <- struct{}{}:
+	default:
+	}
+}
+
+// fetchDocuments downloads the documents that have changed. Errors are logged; the next welcome retries.
+func (u *Uplink) fetchDocuments(ctx context.Context) {
+	for _, d := range link.Documents {
+		if err := u.fetchDocument(ctx, d); err != nil && ctx.Err() == nil {
+			u.log.Info("cannot fetch a document of the province", "document", d.Name, "error", err)
+		}
+	}
+}
+
+func (u *Uplink) fetchDocument(ctx context.Context, d link.Document) error {
+	if c := u.documents(); d.Large && u.Metered() {
+		if !c.lacks(d, true) {
+			return nil
+		}
+		c.mu.Lock()
+		c.largeAt = time.Now()
+		c.mu.Unlock()
+	}
+	dialer, err := u.Dialer()
+	if err != nil {
+		return err
+	}
+	client := &spoke.UpdateClient{Dialer: dialer, Addresses: u.Config.Hub, Log: u.log.For(d.Name, u.Dir)}
+	content, changed, err := client.Document(ctx, d, u.documents().get(d).Of)
+	if !changed {
+		return err
+	}
+	return u.storeDocument(d, content, time.Time{})
+}
+
+// syncDocuments fetches the documents for 'station sync'. A metered station does so only if the hub has
+// announced another version.
+func (u *Uplink) syncDocuments(ctx context.Context) {
+	if u.Metered() {
+		select {
+		case <-u.documents().outdated:
+		default:
+			return
+		}
+	}
+	u.fetchDocuments(ctx)
+}
+
+// watchDocuments keeps the documents current until ctx ends.
+func (u *Uplink) watchDocuments(ctx context.Context) error {
+	poll := time.NewTicker(documentPoll)
+	defer poll.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-u.documents().outdated:
+		case <-poll.C:
+			if sp := u.Spoke.Load(); u.Metered() || sp == nil || !sp.Status().Connected {
+				continue
+			}
+		}
+		fetch, cancel := context.WithTimeout(ctx, 2*time.Minute)
+		u.fetchDocuments(fetch)
+		cancel()
+	}
+}
+
+// ProvinceQuestions returns the saved questions that the province has sent.
+func (u *Uplink) ProvinceQuestions() savedquery.List {
+	sent, _ := u.documents().get(link.QuestionsDocument).value.(savedquery.List)
+	return sent
+}
+
+// DocumentsChanged makes the station fetch the province's documents soon.
+func (u *Uplink) DocumentsChanged() { u.documents().markOutdated() }

@@ -1,0 +1,109 @@
+package uplink
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"sync"
+	"time"
+
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/replication/spoke"
+)
+
+// hubLevelFile is the encrypted JSON file that stores the hub's data levels. It lets a station be
+// finalized after a restart, or days after a courier's visit. The next welcome replaces a lost or
+// damaged file.
+const hubLevelFile = "level"
+
+// HubLevel holds the data levels from the hub's last welcome message.
+type HubLevel struct {
+	Level   uint8 `json:"level"`   // the hub's level; 0 if unknown
+	Ordered uint8 `json:"ordered"` // the level to which the station must finalize; 0 if none
+}
+
+// hubLevelCache caches hubLevelFile. The zero value is ready to use.
+type hubLevelCache struct {
+	mu       sync.Mutex
+	loaded   bool
+	value    HubLevel
+	welcomes int // received by this process
+}
+
+// HubLevel returns the levels from the last welcome, and the number of welcomes that this
+// process has received.
+func (u *Uplink) HubLevel() (l HubLevel, welcomes int) {
+	c := &u.heardLevel
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.loaded {
+		var err error
+		if c.value, err = u.readHubLevel(); err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
+			u.log.Info("the hub's data level is unknown until the next contact", "error", err)
+		}
+		c.loaded = true
+	}
+	return c.value, c.welcomes
+}
+
+func (u *Uplink) readHubLevel() (l HubLevel, err error) {
+	b, err := u.readConnectionFile(hubLevelFile)
+	if err != nil {
+		return l, err
+	}
+	if err := json.Unmarshal(b, &l); err != nil {
+		return HubLevel{}, err
+	}
+	return l, nil
+}
+
+// setHubLevel records a welcome.
+func (u *Uplink) setHubLevel(l HubLevel) {
+	old, _ := u.HubLevel()
+	c := &u.heardLevel
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.value = l
+	c.welcomes++
+	if l == old {
+		return
+	}
+	b, _ := json.Marshal(l) // cannot fail
+	if err := u.WriteConnectionFile(hubLevelFile, b); err != nil {
+		u.log.Info("the hub's data level is not saved", "error", err)
+	}
+}
+
+// askHubTimeout limits the wait for a welcome when a user finalizes.
+const askHubTimeout = 20 * time.Second
+
+// AskHub reconnects to the hub and waits for its welcome, at most askHubTimeout.
+func (u *Uplink) AskHub(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, askHubTimeout)
+	defer cancel()
+	_, before := u.HubLevel()
+	old := u.Spoke.Load()
+	current := u.Spoke.Load
+	if old != nil {
+		u.conn.reconnect()
+	} else { // the station is not serving
+		sp, err := u.newSpoke()
+		if err != nil {
+			u.log.Warn("cannot query the hub's data level", "error", err)
+			return
+		}
+		ended := make(chan struct{})
+		go func() { defer close(ended); _ = sp.Run(ctx) }()
+		defer func() { cancel(); <-ended }()
+		current = func() *spoke.Spoke { return sp }
+	}
+	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
+		if _, welcomes := u.HubLevel(); welcomes != before {
+			return
+		}
+		if sp := current(); sp != old {
+			old = sp
+			sp.SyncNow() // a metered connection does not dial by itself
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package uplink
+
+import (
+	"context"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/district"
+)
+
+// summarySender returns a function that gives the district the summaries that it lacks, newest month first.
+// Calls must not overlap. The function reads nothing if the register has not changed.
+func (u *Uplink) summarySender() func(context.Context, *district.Client, district.State) error {
+	var sender summary.Sender
+	return func(ctx context.Context, c *district.Client, st district.State) error {
+		status := u.Status()
+		if !status.Trusted || status.Rebuilding || st.Full { // a wrong date or a partial register would withdraw months
+			return nil
+		}
+		held, err := summary.ParseIndex(st.Summaries)
+		if err != nil {
+			return err
+		}
+		var changed []summary.Signed
+		err = u.View(ctx, func(v *register.View) error {
+			hash, err := u.Store().Journal(journal.LaneRegister).HashAt(v.Applied())
+			if err == nil {
+				changed, err = sender.Changed(v, hash, status.Now, u.Store().Keys().Signer, held)
+			}
+			return err
+		})
+		for i := 0; err == nil && i < len(changed); i++ {
+			err = c.PutSummary(ctx, changed[i].Data)
+		}
+		return err
+	}
+}

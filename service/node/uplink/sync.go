@@ -1,0 +1,163 @@
+package uplink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"tramxa/appliance/lib/ctxtime"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// SyncResult is the output of 'station sync'.
+type SyncResult struct {
+	Moved        uint64 `json:"moved"`   // records that the hub acknowledged
+	Waiting      uint64 `json:"waiting"` // records that it lacks
+	FilesWaiting int    `json:"files_waiting,omitempty"`
+	OldHub       bool   `json:"hub_not_finalized,omitempty"`
+
+	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
+	District   *pagekit.District `json:"district,omitempty"`    // set if the sync went through the district
+}
+
+// syncTimeout is how long 'station sync' waits without progress. It is longer than a leader election.
+const syncTimeout = 30 * time.Second
+
+// rejectedTimeout is how long 'station sync' retries a rejected key when nothing is pending.
+// A hub node may not have applied a new registration yet.
+const rejectedTimeout = 5 * time.Second
+
+// Sync exchanges everything with the hub or the district, and waits until that is done.
+func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
+	before := u.Status().Acked.Seq
+	u.redeem(ctx)
+	u.refreshTime(ctx)
+	sp := u.Spoke.Load()
+	via := &districtSync{u: u, hubDown: func() bool { return sp == nil || sp.Status().Failing() }}
+	defer via.close()
+	if len(u.Config.Hub) == 0 && via.assigned() {
+		return via.run(ctx, uint64(before))
+	}
+	if sp == nil {
+		if len(u.Config.Hub) == 0 {
+			return nil, cliout.Usagef("this station has no hub: put it into %s", config.FileName)
+		}
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		var err error
+		if sp, err = u.newSpoke(); err != nil {
+			return nil, err
+		}
+		ended := make(chan struct{})
+		go func() { defer close(ended); _ = sp.Run(ctx) }()
+		defer func() { stop(); <-ended }() // let it save its state before the station closes
+	}
+	asked := time.Now()
+	flushed := u.flushFiles()
+	sp.SyncNow()
+	moved, since := u.Status().Acked.Seq, asked
+	for {
+		line, st := sp.Status(), u.Status()
+		before = min(before, st.Acked.Seq)
+		// The cursor is not reliable until the hub confirms it: the hub may have been restored.
+		checked := line.Connected || !line.Checked.Before(asked)
+		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && u.delivery().ForgottenByHub() {
+			return nil, cliout.UnreachableError(errForgotten, u.rejoinHint())
+		}
+		rejected := checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered)
+		if checked && !rejected && line.Failing() && via.assigned() {
+			if result, err := via.run(ctx, uint64(before)); result != nil || err != nil {
+				return result, err
+			}
+			since, checked = time.Now(), false // the direct link is back
+		}
+		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
+			return nil, cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
+		}
+		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
+			extras, stop := context.WithTimeout(ctx, syncExtrasTimeout)
+			if err := u.fetchCirculars(extras); err != nil {
+				u.log.Info("cannot fetch circulars", "error", err)
+			}
+			u.syncDocuments(extras)
+			stop()
+			u.syncMail(ctx)
+			u.depositNow(ctx)
+			files, err := u.awaitFiles(ctx, sp, flushed)
+			if err != nil {
+				return nil, err
+			}
+			via.visit(ctx)
+			return &SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && u.hubLacksFiles()}, nil
+		}
+		if line.Stage == spoke.StageStopped && checked {
+			return nil, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
+		}
+		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
+			sp.SyncNow()
+		}
+		if st.Acked.Seq != moved {
+			moved, since = st.Acked.Seq, time.Now()
+		}
+		if st.Waiting > 0 && time.Since(since) > syncTimeout {
+			return nil, cliout.UnreachableError(fmt.Errorf("%d records have not reached the hub, and none was sent for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
+		}
+		if !ctxtime.Sleep(ctx, 50*time.Millisecond) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+func lineProblem(err error) error {
+	if err == nil {
+		return errors.New("the connection is slow")
+	}
+	return err
+}
+
+// welcomeTimeout is how long 'station sync' waits for the hub's time.
+const welcomeTimeout = 5 * time.Second
+
+// refreshTime reconnects to the hub if the station's clock is untrusted or differs from the hub's. It
+// waits for the welcome, the only message that carries the hub's time.
+func (u *Uplink) refreshTime(ctx context.Context) {
+	old := u.Spoke.Load()
+	if c := u.Clock().Status(); old == nil || !old.Status().Connected || c.Doubt == "" && c.Hub.IsZero() {
+		return
+	}
+	u.conn.reconnect()
+	ctx, cancel := context.WithTimeout(ctx, welcomeTimeout)
+	defer cancel()
+	for ctx.Err() == nil {
+		if sp := u.Spoke.Load(); sp != old && (!sp.Status().LastAck.IsZero() || sp.Status().LastError != nil) {
+			return
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+}
+
+// SyncNow starts an exchange with the hub or the district.
+func (u *Uplink) SyncNow() {
+	if sp := u.Spoke.Load(); sp != nil {
+		u.flushFiles()
+		sp.SyncNow()
+	}
+	if l := u.conn.district.current(); l != nil {
+		l.SyncNow()
+	}
+}
+
+// syncMail exchanges phone messages at the end of Sync. Errors are only logged.
+func (u *Uplink) syncMail(ctx context.Context) {
+	m, err := u.Mail()
+	if err == nil {
+		err = m.ExchangeNow(ctx)
+	}
+	if err != nil {
+		u.log.Info("cannot exchange phone messages", "error", err)
+	}
+}
