@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/tuple"
 	"tramxa/appliance/population"
@@ -63,28 +64,34 @@ func ParseAccessEvent(b []byte) (AccessEvent, error) {
 	return l, nil
 }
 
-// LogAccess records in the access log that the user actor read personal data. The record is
-// durable when LogAccess returns nil.
+// LogAccess records in the access log that the user actor read personal data. The record is durable
+// when LogAccess returns nil, unless its kind is an access.Page; see pageDelay.
 func (s *Station) LogAccess(ctx context.Context, actor uint32, l AccessEvent) error {
+	if _, _, ok := access.ParsePage(l.What); ok {
+		return s.logPage(ctx, pageKey{actor, l})
+	}
 	return s.LogAccesses(ctx, actor, []AccessEvent{l})
 }
 
-// LogAccesses is like LogAccess for several events. The first journal.MaxGroup of them are adjacent in the log.
-func (s *Station) LogAccesses(ctx context.Context, actor uint32, events []AccessEvent) error {
-	now, trusted := s.clock.Time()
+// LogAccesses durably records several events. The first journal.MaxGroup of them are adjacent in the log.
+func (s *Station) LogAccesses(ctx context.Context, actor uint32, events []AccessEvent) (err error) {
 	drafts := make([]journal.Draft, len(events))
 	for i, l := range events {
-		body, err := l.Body()
-		if err != nil {
+		if drafts[i], err = s.accessDraft(actor, l); err != nil {
 			return err
 		}
-		drafts[i] = journal.Draft{
-			Envelope: journal.Envelope{Class: journal.ClassOrdinary, Trusted: trusted, At: now.Unix(), Kind: KindAccess, Version: accessVersion, Actor: actor},
-			Body:     body,
-		}
 	}
-	if len(drafts) == 1 {
-		return s.store.AppendAccess(ctx, drafts[0])
+	if err = s.store.AccessLog().Append(ctx, drafts); err == nil && len(events) > 0 {
+		access.MarkLogged(ctx)
 	}
-	return s.store.AccessLog().Append(ctx, drafts)
+	return err
+}
+
+func (s *Station) accessDraft(actor uint32, l AccessEvent) (journal.Draft, error) {
+	now, trusted := s.clock.Time()
+	body, err := l.Body()
+	return journal.Draft{
+		Envelope: journal.Envelope{Class: journal.ClassOrdinary, Trusted: trusted, At: now.Unix(), Kind: KindAccess, Version: accessVersion, Actor: actor},
+		Body:     body,
+	}, err
 }

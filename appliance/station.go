@@ -54,6 +54,7 @@ type Station struct {
 	clockFile clockSaver
 	registrar *registrar.Registrar
 	log       *slog.Logger
+	pages     pageLog
 	closing   sync.Once
 	nightly   func(context.Context) error // see OnNight; may be nil
 }
@@ -99,6 +100,9 @@ func (s *Station) Changed() <-chan struct{} { return s.store.Changed() }
 // Close shuts the station down cleanly. The caller must first stop the web pages, the link and Run.
 func (s *Station) Close() error {
 	s.closing.Do(func() { _ = s.saveClock() }) // on failure, the next start derives the state from the journal
+	if err := s.closePages(); err != nil {
+		s.log.Error("appliance: cannot write the access log", "error", err)
+	}
 	return s.store.Close()
 }
 

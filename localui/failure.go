@@ -5,10 +5,25 @@ import (
 	"errors"
 	"io/fs"
 	"net"
+	"net/http"
 	"syscall"
 
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/i18n"
 )
+
+// StatusDiskFull is the status of a request that was refused for lack of disk space. It is no server
+// error: the user can free space and send the request again.
+const StatusDiskFull = http.StatusConflict
+
+// NotSaved returns the message and the HTTP status for a write that failed with err. The message names
+// the disk if that is the cause, and is otherwise the text for the locale key.
+func (w Localizer) NotSaved(err error, key string) (message string, status int) {
+	if diskspace.IsFull(err) {
+		return w.Text("failure.not_saved_disk"), StatusDiskFull
+	}
+	return w.Text(key), http.StatusServiceUnavailable
+}
 
 // ErrorMessage returns a localized message for err. An i18n.Error is shown as is; other errors are
 // reduced to their class, because their text is English. The caller logs err.
@@ -18,7 +33,7 @@ func (w Localizer) ErrorMessage(err error) string {
 	}
 	key := "failure.other"
 	switch {
-	case errors.Is(err, syscall.ENOSPC):
+	case diskspace.IsFull(err):
 		key = "failure.disk_full"
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
 		key = "failure.permission"

@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
 	"tramxa/localui/guide"
@@ -300,6 +301,8 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 		status, key = http.StatusConflict, "other_book"
 	case errors.Is(err, ErrBadInput):
 		status, key = http.StatusBadRequest, "bad_input"
+	case diskspace.IsFull(err):
+		status, key = StatusDiskFull, "disk_full"
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		status, key = http.StatusServiceUnavailable, "busy"
 	default:

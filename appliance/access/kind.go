@@ -1,5 +1,10 @@
 package access
 
+import (
+	"strconv"
+	"strings"
+)
+
 // Kinds of entry in the access log. The values are stored.
 const (
 	KindPerson    = "person"
@@ -15,3 +20,26 @@ const (
 
 // Export returns the kind of entry for a download of the named list.
 func Export(list, purpose string) string { return KindExport + ":" + list + ":" + purpose }
+
+const pagePrefix = "page:"
+
+// MaxViews is the largest number of views that one entry for a page states.
+const MaxViews = 99999
+
+// Page returns the kind of entry for a page that names persons and has no kind of its own. It names the
+// page by the first element of its path. The access log summarizes such entries: it appends a colon and
+// the number of views.
+func Page(path string) string {
+	name, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	name, _, _ = strings.Cut(name, "{")
+	return pagePrefix + name[:min(len(name), 20)]
+}
+
+// ParsePage returns the page that a kind of entry names, and the number of views if it has one. ok is false for other kinds.
+func ParsePage(kind string) (name string, views int, ok bool) {
+	if kind, ok = strings.CutPrefix(kind, pagePrefix); ok {
+		name, kind, _ = strings.Cut(kind, ":")
+		views, _ = strconv.Atoi(kind)
+	}
+	return name, views, ok
+}

@@ -38,5 +38,5 @@ func (v *View) ChangesSince(seq uint64, fn func(Change) bool) error {
 			break
 		}
 	}
-	return v.err
+	return v.Err()
 }

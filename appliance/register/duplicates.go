@@ -52,7 +52,7 @@ func (v *View) links() *duplicateIndex {
 	d := &v.book.duplicates
 	// Only a Tx sees new records.
 	if d.index == nil || v.book.inForce != 0 {
-		v.refreshDuplicates()
+		v.Whole().refreshDuplicates()
 	}
 	return d.index
 }

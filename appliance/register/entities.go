@@ -14,6 +14,9 @@ import (
 // are none. That state ignores births, spouses and duplicates, so it serves only as an index; package
 // timeline computes the full history.
 func (v *View) Health(person population.ID) *population.HealthState {
+	if v.refuses(person) {
+		return nil
+	}
 	h, err := state(v.book.rows, tabHealth, person, parseHealth)
 	v.setErr(err)
 	return h
@@ -21,7 +24,7 @@ func (v *View) Health(person population.ID) *population.HealthState {
 
 // EachHealth calls fn for each stored health state in id order, until fn returns false.
 func (v *View) EachHealth(fn func(*population.HealthState) bool) error {
-	return walk(v, tabHealth, parseHealth, fn)
+	return walk(v, tabHealth, parseHealth, func(h *population.HealthState) bool { return v.Hides(h.ID) || fn(h) })
 }
 
 // ContraceptionUsers returns the sorted ids of the persons who ever started one of the given

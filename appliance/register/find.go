@@ -73,7 +73,7 @@ func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 		}
 		add(RankBirth, ids...)
 	}
-	return found, cut, v.err
+	return found, cut, v.Err()
 }
 
 // sheets returns the households with number n in the areas with the given number or paper number, or in

@@ -69,7 +69,7 @@ func (v *View) PersonAsOf(id population.ID, on population.Date, known uint64) (*
 	if err != nil {
 		return nil, err
 	}
-	return foldPerson(id, live), nil
+	return v.admit(id, foldPerson(id, live)), nil
 }
 
 // PersonInPeriod returns the state of a person after the entries that count in period p or earlier,
@@ -77,13 +77,13 @@ func (v *View) PersonAsOf(id population.ID, on population.Date, known uint64) (*
 func (v *View) PersonInPeriod(id population.ID, p population.Period) *population.Person {
 	live, err := v.book.liveEntries(population.Ref{Type: population.TypePerson, ID: id}, latest)
 	v.setErr(err)
-	return foldPerson(id, slices.DeleteFunc(live, func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) > p }))
+	return v.admit(id, foldPerson(id, slices.DeleteFunc(live, func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) > p })))
 }
 
 // HouseholdAsOf is like PersonAsOf for a household.
 func (v *View) HouseholdAsOf(id population.ID, on population.Date, known uint64) (*population.Household, error) {
 	live, err := v.asOf(population.Ref{Type: population.TypeHousehold, ID: id}, on, known)
-	if err != nil {
+	if err != nil || v.refuses(id) {
 		return nil, err
 	}
 	return foldHousehold(id, live), nil

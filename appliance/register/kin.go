@@ -14,7 +14,7 @@ import (
 func (v *View) Children(mother population.ID) []population.ID {
 	ids := v.StatedChildren(mother)
 	if p := v.Person(mother); p != nil && p.Sex != population.Male {
-		inferred, _ := kin.Children(v, p)
+		inferred, _ := kin.Children(v.Whole(), p)
 		ids = append(ids, inferred...)
 		slices.Sort(ids)
 	}
@@ -30,7 +30,7 @@ func (v *View) StatedChildren(mother population.ID) []population.ID {
 // confirmation.
 func (v *View) DoubtfulChildren(mother population.ID) (ids []population.ID) {
 	if p := v.Person(mother); p != nil && p.Sex != population.Male {
-		_, ids = kin.Children(v, p)
+		_, ids = kin.Children(v.Whole(), p)
 	}
 	return ids
 }
@@ -43,7 +43,7 @@ func (v *View) WithKin(p *population.Person) *population.Person {
 	}
 	with := *p
 	if with.Mother == 0 {
-		with.Mother = kin.Mother(v, p).Other
+		with.Mother = kin.Mother(v.Whole(), p).Other
 	}
 	with.Spouse = v.SpouseOf(p)
 	return &with
@@ -54,14 +54,14 @@ func (v *View) SpouseOf(p *population.Person) population.ID {
 	if p.Spouse != 0 {
 		return p.Spouse
 	}
-	return kin.Spouse(v, p).Other
+	return kin.Spouse(v.Whole(), p).Other
 }
 
 // MaritalStatusIn returns the marital status of p, which is a person's state in the given period. A
 // person recorded as married is widowed or divorced from the period in which the spouse's death
 // or divorce counts.
 func (v *View) MaritalStatusIn(p *population.Person, period population.Period) population.Code {
-	if end, ok := kin.FindMarriageEnd(v, p); ok && end.Period <= period {
+	if end, ok := kin.FindMarriageEnd(v.Whole(), p); ok && end.Period <= period {
 		return end.Status
 	}
 	return p.Marital

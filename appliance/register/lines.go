@@ -37,7 +37,7 @@ func (v *View) SheetLines(household population.ID) []population.ID {
 		} else {
 			e.line, lines = len(lines), append(lines, 0)
 		}
-		if p := v.Person(e.id); p != nil && slices.ContainsFunc(p.Stays, func(s population.Stay) bool { return s.Household == household }) {
+		if p := v.Whole().Person(e.id); p != nil && slices.ContainsFunc(p.Stays, func(s population.Stay) bool { return s.Household == household }) {
 			lines[e.line] = e.id
 		} else {
 			void = append(void, e)

@@ -24,7 +24,7 @@ func (v *View) NeedsRefold(was, is uint8) (waits bool, err error) {
 		return !waits
 	})
 	if err == nil {
-		err = v.err
+		err = v.Err()
 	}
 	return waits, err
 }

@@ -14,10 +14,9 @@ type Query struct {
 	// (12, hộ 12, 12.1), optionally with its area (3-12); or a personal identification or
 	// insurance number. A name may be combined with a year.
 	Text   string
-	Area   population.ID // only members of households in this area
-	Active bool          // only persons who are currently registered
-	Limit  int           // maximum number of hits; 0 means 50
-	Offset int           // number of hits to skip
+	Active bool // only persons who are currently registered
+	Limit  int  // maximum number of hits; 0 means 50
+	Offset int  // number of hits to skip
 }
 
 // Rank is the quality of a match. Lower is better.
@@ -64,7 +63,7 @@ func (v *View) Search(q Query) (hits []Hit, more bool, err error) {
 	}
 	for _, f := range found {
 		h := Hit{Person: v.Person(f.id), Rank: f.rank}
-		if h.Person == nil || !t.matches(&h) || q.Active && !h.Person.Active() || q.Area != 0 && !v.livesIn(&h, q.Area) {
+		if h.Person == nil || !t.matches(&h) || q.Active && !h.Person.Active() {
 			continue
 		}
 		if len(hits) >= maxHits && !f.whole {
@@ -77,7 +76,7 @@ func (v *View) Search(q Query) (hits []Hit, more bool, err error) {
 	for i := range hits {
 		v.loadHousehold(&hits[i])
 	}
-	return hits, cut || rest, v.err
+	return hits, cut || rest, v.Err()
 }
 
 // FindPersons returns up to limit persons that Search finds for text.
@@ -94,13 +93,13 @@ func (v *View) FindPersons(text string, active bool, limit int) (list []*populat
 func (v *View) HouseholdsByNumber(s string) ([]population.ID, error) {
 	area, n, ok := ParseHouseholdQuery(s)
 	if !ok {
-		return nil, v.err
+		return nil, v.Err()
 	}
 	ids, err := v.sheets(area, n)
 	if err != nil {
 		return nil, err
 	}
-	return ids, v.err
+	return ids, v.Err()
 }
 
 // ParseHouseholdQuery parses search text that consists only of a household number: 12, hộ 12,
@@ -115,11 +114,6 @@ func (v *View) loadHousehold(h *Hit) {
 	if at := h.Person.Household(); at != 0 && h.Household == nil {
 		h.Household = v.Household(at)
 	}
-}
-
-func (v *View) livesIn(h *Hit, area population.ID) bool {
-	v.loadHousehold(h)
-	return h.Household != nil && h.Household.Area == area
 }
 
 func rankHits(hits []Hit) []Hit {

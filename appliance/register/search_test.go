@@ -64,7 +64,6 @@ func TestSearchFindsByAnySpelling(t *testing.T) {
 		{register.Query{Text: "TE1646412345678"}, []uint32{22}},
 		{register.Query{Text: "6412345678"}, []uint32{22}}, // the ten digits of the same card
 		{register.Query{Text: "6412345679"}, nil},
-		{register.Query{Text: "hoa", Area: id(2)}, []uint32{32}},
 		{register.Query{Text: "ngu", Limit: 1}, []uint32{11}},
 		{register.Query{Text: "ngu", Offset: 1, Limit: 5}, []uint32{13, 31}},
 		{register.Query{Text: "xyz"}, nil},

@@ -14,8 +14,9 @@ import (
 // which are shared. A View is valid while its transaction is open and is not safe for
 // concurrent use.
 type View struct {
-	book *book
-	err  error
+	book  *book
+	err   error
+	scope *scope // nil for the whole book
 }
 
 // NewView returns a View of a station's register in txn, which may be read-only.
@@ -24,10 +25,10 @@ func NewView(txn kv.Txn, station journal.Station) *View {
 }
 
 // Err returns the first error encountered by a method that has no error result.
-func (v *View) Err() error { return v.err }
+func (v *View) Err() error { return v.Whole().err }
 
 func (v *View) setErr(err error) {
-	if v.err == nil {
+	if v = v.Whole(); v.err == nil {
 		v.err = err
 	}
 }
@@ -70,11 +71,14 @@ func (v *View) Level() uint8 {
 func (v *View) Person(id population.ID) *population.Person {
 	p, err := state(v.book.rows, tabPerson, id, parsePerson)
 	v.setErr(err)
-	return p
+	return v.admit(id, p)
 }
 
 // Household returns the state of a household.
 func (v *View) Household(id population.ID) *population.Household {
+	if v.refuses(id) {
+		return nil
+	}
 	h, err := state(v.book.rows, tabHousehold, id, parseHousehold)
 	v.setErr(err)
 	return h

@@ -22,7 +22,7 @@ func walk[T any](v *View, t table, parse func(population.ID, []byte) (*T, error)
 
 // Persons calls fn for each current or former resident in id order, until fn returns false.
 func (v *View) Persons(fn func(*population.Person) bool) error {
-	return walk(v, tabPerson, parsePerson, fn)
+	return walk(v, tabPerson, parsePerson, func(p *population.Person) bool { return v.admit(p.ID, p) == nil || fn(p) })
 }
 
 // PersonSummaries is like Persons but about three times faster. It sets only the fields that
@@ -38,12 +38,12 @@ func (v *View) PersonSummaries(fn func(*population.Person) bool) error {
 		}
 		p.Residence = population.Code(r.byte())
 		return &p, r.err
-	}, fn)
+	}, func(p *population.Person) bool { return v.Hides(p.ID) || fn(p) })
 }
 
 // Households calls fn for each open or closed household in id order, until fn returns false.
 func (v *View) Households(fn func(*population.Household) bool) error {
-	return walk(v, tabHousehold, parseHousehold, fn)
+	return walk(v, tabHousehold, parseHousehold, func(h *population.Household) bool { return v.HidesArea(h.Area) || fn(h) })
 }
 
 // HouseholdsOf returns the open households of an area, ordered by number.
@@ -59,7 +59,7 @@ func (v *View) HouseholdsOf(area population.ID) []*population.Household {
 				list = append(list, h)
 			}
 		}
-		return true, v.err
+		return true, v.Err()
 	}))
 	return list
 }
@@ -77,7 +77,7 @@ func (v *View) Areas() []*population.Area {
 				list = append(list, a)
 			}
 		}
-		return true, v.err
+		return true, v.Err()
 	}))
 	return list
 }

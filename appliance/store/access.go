@@ -33,10 +33,16 @@ func (l AccessLog) Append(ctx context.Context, drafts []journal.Draft) error {
 	return nil
 }
 
+// CheckSpace returns ErrFull if there is no disk space for the log. The log may use the reserve, so that
+// reading continues when writing has stopped, but it leaves the space that the view needs.
+func (l AccessLog) CheckSpace() error {
+	return l.s.space.CheckFree(min(l.s.space.Reserve, viewHeadroom))
+}
+
 func (l AccessLog) append(ctx context.Context, group []journal.Draft) error {
 	l.s.access.Lock()
 	defer l.s.access.Unlock()
-	if err := cmp.Or(ctx.Err(), l.s.space.Check()); err != nil {
+	if err := cmp.Or(ctx.Err(), l.CheckSpace()); err != nil {
 		return err
 	}
 	_, err := l.s.lanes[journal.LaneAccess].Append(group)

@@ -296,14 +296,5 @@ func (s *Store) whyNoView() error {
 // AppendAccess appends one record to the access log (lane 1); it is durable when nil
 // is returned.
 func (s *Store) AppendAccess(ctx context.Context, d journal.Draft) error {
-	s.access.Lock()
-	defer s.access.Unlock()
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	if err := s.space.Check(); err != nil {
-		return err
-	}
-	_, err := s.lanes[journal.LaneAccess].Append([]journal.Draft{d})
-	return wrapFull(err)
+	return s.AccessLog().append(ctx, []journal.Draft{d})
 }

@@ -81,5 +81,5 @@ func (h *hubPages) formError(v *localui.Visit, err error) (text string, status i
 		return v.Text("problem.border."+f.Key, "what", f.What), http.StatusUnprocessableEntity
 	}
 	h.Log.Warn("cannot save a form", "err", err)
-	return v.Text("deadline.unsaved"), http.StatusServiceUnavailable
+	return v.NotSaved(err, "deadline.unsaved")
 }

@@ -193,15 +193,23 @@ func (h History) space() *Warning {
 		return nil
 	}
 	d := h.Days[len(h.Days)-1]
-	free := strconv.FormatUint(d.Free>>20, 10)
-	switch {
-	case d.Free < d.Reserve:
-		return warning(Alarm, "warn.space.full", "free", free)
-	case d.Free < 2*d.Reserve:
-		return warning(Warn, "warn.space", "free", free)
+	if w := SpaceWarning(d.Free, d.Reserve); w != nil {
+		return w
 	}
 	if left, ok := h.daysLeft(); ok && left < soonFull {
-		return warning(Warn, "warn.space.soon", "free", free, "days", strconv.Itoa(left))
+		return warning(Warn, "warn.space.soon", "free", strconv.FormatUint(d.Free>>20, 10), "days", strconv.Itoa(left))
+	}
+	return nil
+}
+
+// SpaceWarning returns a warning if fewer bytes are free than twice the reserve, and otherwise nil.
+func SpaceWarning(free, reserve uint64) *Warning {
+	mb := strconv.FormatUint(free>>20, 10)
+	switch {
+	case free < reserve:
+		return warning(Alarm, "warn.space.full", "free", mb)
+	case free/2 < reserve:
+		return warning(Warn, "warn.space", "free", mb)
 	}
 	return nil
 }

@@ -25,6 +25,9 @@ const (
 // work, and writes succeed again once space is freed.
 var ErrFull = errors.New("disk is nearly full")
 
+// IsFull reports whether err is ErrFull, or the system's error for a full disk.
+func IsFull(err error) bool { return errors.Is(err, ErrFull) || vfs.IsNoSpace(err) }
+
 // Reserve returns the number of bytes to leave free on the disk that holds dir: max(512 MiB,
 // min(5% of the disk, 2 GiB)).
 func Reserve(dir string) uint64 {

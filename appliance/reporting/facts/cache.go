@@ -16,8 +16,9 @@ type Source interface {
 }
 
 // Of returns the facts of v. They come from the Source attached to v, or else from a Cache that v shares
-// with the other views of its store, if it has one.
+// with the other views of its store, if it has one. They are the facts of the whole book, even if v is limited.
 func Of(v *register.View) (*Facts, error) {
+	v = v.Whole()
 	if s := sourceOf(v); s != nil {
 		return s.Facts(v)
 	}

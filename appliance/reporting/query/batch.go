@@ -125,7 +125,9 @@ func (s *scanner) countBatch(rows []uint32) []uint32 {
 }
 
 // canBatch reports whether countBatch can count the current book.
-func (s *scanner) canBatch() bool { return s.visit == nil && len(s.book.Communes) == 1 }
+func (s *scanner) canBatch() bool {
+	return s.visit == nil && s.limit == nil && len(s.book.Communes) == 1
+}
 
 // readBatch returns a field's raw values for rows.
 func (s *scanner) readBatch(c column, rows []uint32) []uint16 {

@@ -40,7 +40,7 @@ func (f *Field) isPlace() bool { return f.Kind == Place || f.Code == "urban" }
 
 // addBooks sets p.books to the books that count in the question's months, with their slots.
 // Unless byArea is set, a book has one slot in each of its communes.
-func (p *plan) addBooks(only []population.ID, byArea bool) {
+func (p *plan) addBooks(byArea bool) {
 	communes := make(map[string]*Commune)
 	for i := range p.region.Communes {
 		communes[p.region.Communes[i].Code] = &p.region.Communes[i]
@@ -65,8 +65,8 @@ func (p *plan) addBooks(only []population.ID, byArea bool) {
 			shared := slices.ContainsFunc(booksOf[code], func(o *bookPlan) bool { return o != b && o.first <= b.last && b.first <= o.last })
 			for _, a := range areas {
 				b.slots = append(b.slots, slot{book: b, commune: communes[code], area: a, shared: shared,
-					open:     a.Opened && !a.Closed && (len(b.Communes) == 1 || b.CommuneOf(0, a.ID) == code),
-					rejected: communes[code] == nil || only != nil && !slices.Contains(only, a.ID)})
+					open:     a.Opened && !a.Closed && (len(b.Communes) == 1 || b.CommuneOf(0, a.ID) == code) && (p.limit == nil || !p.limit.view.HidesArea(a.ID)),
+					rejected: communes[code] == nil || p.limit != nil && p.limit.view.HidesArea(a.ID) && !p.limit.former[a.ID]})
 			}
 		}
 	}
@@ -245,7 +245,7 @@ func (p *plan) noSuchPlace(f *Field, input string, names []string) error {
 	if known == nil {
 		known = []string{"–"}
 	}
-	if p.limited {
+	if p.limit != nil {
 		return i18n.Errorf("Các địa bàn được giao cho bạn không có %s “%s”. Hãy chọn trong: %s.", "%[4]s %[2]q is not in your assigned areas; choose from: %[3]s",
 			lower(f.Label), input, strings.Join(known, ", "), f.Code)
 	}

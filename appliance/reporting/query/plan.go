@@ -27,7 +27,7 @@ type plan struct {
 	today    population.Date
 	from, to population.Period
 	region   *Region
-	limited  bool // to some areas
+	limit    *limit // nil if the user reads the whole book
 
 	books      []*bookPlan
 	slots      []*slot                // in display order
@@ -64,7 +64,7 @@ type rowGroup struct {
 // load returns a plan that has only its question, books and slots. Slots tell areas apart only if byArea
 // is set or the question needs it.
 func load(ctx context.Context, src Source, q Question, byArea bool) (_ *plan, err error) {
-	p := &plan{today: src.Today, limited: src.Areas != nil, placeNames: make(map[string][]i18n.Text)}
+	p := &plan{today: src.Today, placeNames: make(map[string][]i18n.Text)}
 	if p.q, err = q.Normalize(); err != nil {
 		return nil, err
 	}
@@ -75,7 +75,12 @@ func load(ctx context.Context, src Source, q Question, byArea bool) (_ *plan, er
 		return nil, err
 	}
 	p.reads = p.q.Fields()
-	p.addBooks(src.Areas, byArea || p.limited || p.uses("hamlet", "area", "former-commune"))
+	if src.Areas != nil {
+		if p.limit, err = newLimit(src.register.Within(src.Areas), p.region.Books[0].Facts, p.from, p.to); err != nil {
+			return nil, err
+		}
+	}
+	p.addBooks(byArea || p.limit != nil || p.uses("hamlet", "area", "former-commune"))
 	return p, nil
 }
 

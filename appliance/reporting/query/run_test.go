@@ -147,7 +147,8 @@ func check(t *testing.T, src query.Source, tables map[string]string) {
 }
 
 func TestUnknownIsNotZero(t *testing.T) {
-	src := stationOf(newRegister(t, smallCommune()), day("2026-08-10"))
+	v := newRegister(t, smallCommune())
+	src := stationOf(v, day("2026-08-10"))
 	check(t, src, map[string]string{
 		"daughters=2":                                     "1 +2?",
 		"daughters=2-3":                                   "2 +1?",
@@ -167,7 +168,7 @@ func TestUnknownIsNotZero(t *testing.T) {
 		"when=2026-05&hamlet=lang kep&rows=area":          "Địa bàn 2|1; Tổng số|1",
 		"subject=events&when=2026-02..2026-06&rows=month": "02/2026 (chưa mở sổ)|–; 03/2026|0; 04/2026|0; 05/2026|1; 06/2026 (thiếu một phần)|–; Tổng số|1",
 	})
-	src.Areas = []population.ID{population.NewID(1, 2)}
+	src = query.StationSource(v.Within([]population.ID{population.NewID(1, 2)}), src.Today, "23764", "Xã Ia Grai")
 	check(t, src, map[string]string{"rows=hamlet": "Làng Mới|1; Tổng số|1"})
 	if _, err := query.Run(t.Context(), src, must(query.ParseQuery("hamlet=Thôn 3"))); err == nil {
 		t.Error("a collaborator can select a hamlet outside her areas")

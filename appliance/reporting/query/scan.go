@@ -70,7 +70,7 @@ func (s *scanner) count(t *facts.Traits, area uint16) bool {
 		commune := slices.Index(b.Communes, b.CommuneOf(s.facts.Households[s.household], s.facts.Areas[area]))
 		at = &b.slots[max(commune, 0)*b.areas+index]
 	}
-	if at.rejected {
+	if at.rejected || s.limit != nil && s.q.Subject != Households && !s.limit.persons[s.person] {
 		return false
 	}
 	missing := at.missing
@@ -139,7 +139,7 @@ func (s *scanner) scanHouseholds() {
 	var headless facts.Traits
 	rows, heads, batched := s.batch.rows[:0], s.headColumn(), s.canBatch()
 	for i, h := range s.homes {
-		if h.size == 0 {
+		if h.size == 0 || s.limit != nil && !s.limit.households[i] {
 			continue
 		}
 		if batched && heads[h.member] == rawBase+codeYes {
@@ -151,7 +151,7 @@ func (s *scanner) scanHouseholds() {
 		}
 		m := &s.facts.Residents[h.member]
 		t := &m.Traits
-		if s.person, s.household = m.Person, uint32(i); !t.Flags.Has(facts.Head) {
+		if s.person, s.household = m.Person, uint32(i); !t.Flags.Has(facts.Head) || s.limit != nil && !s.limit.persons[m.Person] {
 			headless.Flags = t.Flags & (facts.Family | facts.Collective)
 			s.person, t = 0, &headless
 		}

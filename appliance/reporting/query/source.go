@@ -16,10 +16,12 @@ import (
 // A Source provides the registers of a station or a province.
 type Source struct {
 	Today population.Date
-	// Areas restricts a station's register to a collaborator's areas if it is not nil.
+	// Areas, if not nil, limits a station's register as [register.View.Within] does.
 	Areas []population.ID
 	// Load returns the communes and books for the months [from, to], within the borders at the end of to.
 	Load func(ctx context.Context, from, to population.Period) (*Region, error)
+
+	register *register.View // of a station
 }
 
 // A Region is a province with its communes, or a station's single commune.
@@ -62,15 +64,15 @@ func (b *Book) months(from, to population.Period) (first, last population.Period
 	return max(from, b.From, b.Span.First()), min(to, cmp.Or(b.To, to))
 }
 
-// StationSource returns the Source for a station's register. It is valid as long as v is. code
+// StationSource returns the Source for a station's register. It has the limits of v, and is valid as long as v is. code
 // is the commune's code and name is the name of the station.
 func StationSource(v *register.View, today population.Date, code, name string) Source {
-	return Source{Today: today, Load: func(_ context.Context, from, to population.Period) (*Region, error) {
+	return Source{Today: today, Areas: v.OnlyAreas(), register: v, Load: func(_ context.Context, from, to population.Period) (*Region, error) {
 		f, err := facts.Of(v)
 		if err != nil {
 			return nil, err
 		}
-		span, err := coverage.SpanOf(v, today)
+		span, err := coverage.SpanOf(v.Whole(), today)
 		return &Region{
 			Communes: []Commune{{code, name, kindIn(name), span.State(from, to)}},
 			Books:    []Book{{Facts: f, Territory: v.Territory(), Span: span, Communes: []string{code}}},

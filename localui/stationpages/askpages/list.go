@@ -86,7 +86,7 @@ func (s *Pages) listing(ctx context.Context, book *register.View, v *localui.Vis
 		columns = append(columns, c)
 	}
 	from.mask = maskHealth && l.health()
-	src, cell := s.source(book, v), querypages.ParseCell(params)
+	src, cell := s.source(book), querypages.ParseCell(params)
 	if l.table, err = query.Run(ctx, src, q); err != nil {
 		return nil, err
 	}

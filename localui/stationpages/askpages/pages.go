@@ -53,15 +53,13 @@ func (s *Pages) Routes() {
 
 func rightsOf(v *localui.Visit) querypages.Rights { return Rights(v.User) }
 
-func (s *Pages) source(book *register.View, v *localui.Visit) query.Source {
+func (s *Pages) source(book *register.View) query.Source {
 	status := s.Status()
-	src := query.StationSource(book, status.Today, status.Unit, s.Place)
-	src.Areas = Areas(v.User)
-	return src
+	return query.StationSource(book, status.Today, status.Unit, s.Place)
 }
 
-func (s *Pages) read(ctx context.Context, v *localui.Visit, fn func(query.Source) error) error {
-	return s.View(ctx, func(book *register.View) error { return fn(s.source(book, v)) })
+func (s *Pages) read(ctx context.Context, _ *localui.Visit, fn func(query.Source) error) error {
+	return s.View(ctx, func(book *register.View) error { return fn(s.source(book)) })
 }
 
 func (s *Pages) areas(ctx context.Context, _ population.Date) (map[string]chart.Area, error) {

@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -16,7 +17,7 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 	opened := r.URL.Query().Get("mo")
 	err := s.View(r.Context(), func(book *register.View) error {
 		for _, a := range book.Areas() {
-			if !pagekit.MayViewArea(v, a.ID) {
+			if book.HidesArea(a.ID) {
 				continue
 			}
 			homes := book.HouseholdsOf(a.ID)
@@ -26,6 +27,9 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 			b.Areas = append(b.Areas, l)
 			if l.ID != opened {
 				continue
+			}
+			if err := s.LogAccess(r.Context(), v, access.Page(r.URL.Path), a.ID); err != nil {
+				return err
 			}
 			b.Open = &l
 			if len(homes) > 0 {

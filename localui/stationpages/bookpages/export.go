@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
-	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -42,21 +41,14 @@ func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter
 // writeSearch exports all results of a search, not only the displayed page.
 func (s *Pages) writeSearch(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	text := strings.TrimSpace(r.PostForm.Get("q"))
-	areas := []population.ID{0}
-	if v.User.Role == population.RoleCollaborator {
-		areas = v.User.Areas
-	}
 	err := s.View(r.Context(), func(book *register.View) error {
-		list, cut := s.NewPersonWriter(book, v, out), false
-		for _, area := range areas {
-			hits, more, err := book.Search(register.Query{Text: text, Area: area, Active: r.PostForm.Get("tat-ca") == "", Limit: pagekit.MaxExport})
-			if err != nil {
-				return err
-			}
-			cut = cut || more
-			for _, h := range hits {
-				list.Add(h.Person)
-			}
+		hits, cut, err := book.Search(register.Query{Text: text, Active: r.PostForm.Get("tat-ca") == "", Limit: pagekit.MaxExport})
+		if err != nil {
+			return err
+		}
+		list := s.NewPersonWriter(book, v, out)
+		for _, h := range hits {
+			list.Add(h.Person)
 		}
 		if cut && list.Err == nil {
 			list.Err = out.Row(v.Text("export.cut"))

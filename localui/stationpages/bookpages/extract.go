@@ -94,6 +94,9 @@ func (s *Pages) accessLines(ctx context.Context, w localui.Localizer, of []popul
 		if !slices.Contains([]string{access.KindPerson, access.KindHousehold, access.KindHealth, access.KindExport}, what) {
 			what = "other"
 		}
+		if _, _, ok := access.ParsePage(l.Kind); ok {
+			what = access.KindHousehold
+		}
 		switch l.Kind {
 		case access.KindHealthList:
 			what = "health_list"

@@ -66,7 +66,7 @@ func (s *Pages) householdHealth(w http.ResponseWriter, r *http.Request, v *local
 				people = append(people, p)
 			}
 		}
-		return s.showHealth(w, r, v, book, h.Area, id, b, people)
+		return s.showHealth(w, r, v, book, id, b, people)
 	})
 }
 
@@ -85,16 +85,13 @@ func (s *Pages) personHealth(w http.ResponseWriter, r *http.Request, v *localui.
 		if h := book.Household(p.Stays[len(p.Stays)-1].Household); h != nil {
 			b.Home = v.HouseholdLine(book, h)
 		}
-		return s.showHealth(w, r, v, book, pagekit.AreaOf(book, p), id, b, []*population.Person{p})
+		return s.showHealth(w, r, v, book, id, b, []*population.Person{p})
 	})
 }
 
-// showHealth checks that the user may view the area, logs the access, and renders the health page of a
+// showHealth logs the access, and renders the health page of a
 // household or person.
-func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit, book *register.View, area, of population.ID, b healthBody, people []*population.Person) error {
-	if !pagekit.MayViewArea(v, area) {
-		return localui.ErrForbidden
-	}
+func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit, book *register.View, of population.ID, b healthBody, people []*population.Person) error {
 	if err := s.LogAccess(r.Context(), v, access.KindHealth, of); err != nil {
 		return err
 	}
@@ -112,12 +109,12 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	for i := range b.Months {
 		b.Months[i] = i + 1
 	}
-	timelines := timeline.NewReader(book)
+	timelines := timeline.NewReader(book.Whole()) // a husband or child in another area counts too
 	for _, p := range people {
 		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.StatusOn(p, today)
 		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: statusText(v.Localizer, status), Forms: s.healthForms(v.Localizer, p, today)}
 		// A husband's method appears in his wife's row.
-		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].AppliesTo(p, today)) && (p.Sex != population.Male || book.Person(book.SpouseOf(p)) == nil) {
+		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].AppliesTo(p, today)) && (p.Sex != population.Male || book.Whole().Person(book.SpouseOf(p)) == nil) {
 			b.Couples = append(b.Couples, couple(v.Localizer, book, g, status, first))
 		}
 		if s.Forms["so-con"].AppliesTo(p, today) {
@@ -137,7 +134,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 // healthHistory lists the health entries of a person and the person's duplicates, newest first.
 func healthHistory(w localui.Localizer, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	var past []register.HistoryEntry
-	for _, record := range timeline.MergedIDs(book, id) {
+	for _, record := range timeline.MergedIDs(book.Whole(), id) {
 		for _, t := range []population.EntityType{population.TypeHealth, population.TypeChildren} {
 			more, err := book.History(population.Ref{Type: t, ID: record})
 			if err != nil {

@@ -71,9 +71,6 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		if h == nil || !h.Exists() {
 			return localui.ErrNotFound
 		}
-		if !pagekit.MayViewArea(v, h.Area) {
-			return localui.ErrForbidden
-		}
 		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
 			return err
 		}

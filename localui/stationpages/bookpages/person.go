@@ -45,9 +45,6 @@ func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if p == nil || !p.Exists() {
 			return localui.ErrNotFound
 		}
-		if !pagekit.MayViewArea(v, pagekit.AreaOf(book, p)) {
-			return localui.ErrForbidden
-		}
 		if err := s.LogAccess(r.Context(), v, access.KindPerson, id); err != nil {
 			return err
 		}
@@ -92,13 +89,15 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	kin := func(key string, id population.ID, inferred bool) {
 		if o := book.Person(id); id != 0 && o != nil {
 			b.Kin = append(b.Kin, kinLine{v.Text(key), v.PersonLineWithHousehold(book, o, today), inferred})
+		} else if book.Hides(id) {
+			add(key, v.Text("entry.elsewhere"))
 		}
 	}
 	with := book.WithKin(p)
-	kin("f.mother", timeline.CanonicalID(book, with.Mother), p.Mother == 0)
+	kin("f.mother", timeline.CanonicalID(book.Whole(), with.Mother), p.Mother == 0)
 	kin("f.father", p.Father, false)
-	kin("f.spouse", timeline.NewReader(book).Spouse(p, timeline.Always), p.Spouse == 0)
-	for _, child := range timeline.Children(book, p.ID) {
+	kin("f.spouse", timeline.NewReader(book.Whole()).Spouse(p, timeline.Always), p.Spouse == 0)
+	for _, child := range timeline.Children(book.Whole(), p.ID) {
 		kin("person.child", child.ID, child.Mother == 0)
 	}
 	if p.Active() {

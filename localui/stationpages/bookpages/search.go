@@ -112,7 +112,7 @@ func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody)
 		err = s.View(r.Context(), func(book *register.View) error {
 			ids, err := s.numbered(book, body.Text)
 			for _, id := range ids {
-				if h := book.Household(id); h != nil && h.Exists() && !h.Closed && pagekit.MayViewArea(v, h.Area) {
+				if h := book.Household(id); h != nil && h.Exists() && !h.Closed {
 					l := v.HouseholdLine(book, h)
 					body.Homes = append(body.Homes, localui.Link{Href: home + l.ID, Label: strings.Join([]string{v.Text("household.title", "n", localui.HouseholdLabel(book, h)), l.Head, l.Area}, " · ")})
 				}

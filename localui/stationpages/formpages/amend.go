@@ -204,8 +204,9 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
 	case err != nil:
 		s.Log.Error("localui: cannot record an annulment", "error", err)
-		body.Error = v.Text("form.not_saved")
-		return s.annulShow(w, r, v, http.StatusServiceUnavailable, body, nil)
+		var status int
+		body.Error, status = v.NotSaved(err, "form.not_saved")
+		return s.annulShow(w, r, v, status, body, nil)
 	case a.Status == registrar.StatusRecorded:
 		return localui.Redirect(w, r, "/da-luu/"+strconv.FormatUint(a.Seqs[0], 10))
 	}

@@ -236,7 +236,7 @@ func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit,
 	case errors.Is(at.err, registrar.ErrForbidden):
 		return localui.ErrForbidden
 	case at.err != nil && !errors.Is(at.err, registrar.ErrBadCommand):
-		status = http.StatusServiceUnavailable
+		_, status = v.NotSaved(at.err, "form.not_saved")
 	}
 	return s.redisplay(w, r, v, f, target, status, at)
 }
@@ -331,7 +331,7 @@ func (s *Pages) explain(book *register.View, sh *formRenderer, at *attempt, body
 			sh.values.Del("key") // issue a new key
 		}
 	default:
-		body.Message = sh.Text("form.not_saved")
+		body.Message, _ = sh.NotSaved(at.err, "form.not_saved")
 		s.Log.Error("localui: cannot record a form", "form", sh.form.Slug, "error", at.err)
 	}
 }

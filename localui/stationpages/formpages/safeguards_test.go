@@ -76,7 +76,7 @@ func TestFormWithNumbersIsLogged(t *testing.T) {
 	ids := w.AddFamily()
 	w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldNumber}, To: population.Facts{Number: "052312000117"}, Date: pagetest.Day(2027, 3, 1)})
 	b := w.Login("nam")
-	for path, want := range map[string]string{"/ghi/doi-thong-tin?nguoi=": "person " + ids[3].String(), "/ghi/chet?nguoi=": ""} {
+	for path, want := range map[string]string{"/ghi/doi-thong-tin?nguoi=": "person " + ids[3].String(), "/ghi/chet?nguoi=": "page:ghi " + ids[0].String()} {
 		w.AccessLog = nil
 		b.Get(path + ids[3].String()).Is(http.StatusOK)
 		if got := strings.Join(w.AccessLog, "\n"); got != want {

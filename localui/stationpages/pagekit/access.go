@@ -2,7 +2,6 @@ package pagekit
 
 import (
 	"context"
-	"slices"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/population"
@@ -12,15 +11,10 @@ import (
 // MayWrite reports whether u may record entries.
 func MayWrite(u population.User) bool { return access.As(u).May(access.Write) }
 
-// MayViewArea reports whether the user may see the households of an area. A collaborator sees only her
-// own areas.
-func MayViewArea(v *localui.Visit, area population.ID) bool {
-	return v.User.Role != population.RoleCollaborator || slices.Contains(v.User.Areas, area)
-}
-
 // LogAccess records in the access log that the user read personal data. kind is one of the
 // kinds in package access. If it fails, the caller must not show the data.
 func (s *Station) LogAccess(ctx context.Context, v *localui.Visit, kind string, ref population.ID) error {
+	access.MarkLogged(ctx)
 	if s.Access == nil {
 		return nil
 	}

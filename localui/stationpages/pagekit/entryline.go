@@ -57,7 +57,12 @@ func DescribeEntry(w localui.Localizer, v *register.View, seq uint64, e populati
 			l.Late = !l.NotNew
 		}
 	}
-	for _, id := range population.Subjects(e) {
+	subjects := population.Subjects(e)
+	private := len(subjects) > 0 && !slices.ContainsFunc(subjects, func(id population.ID) bool { return !v.Hides(id) })
+	if private {
+		l.Note, l.Text = "", ""
+	}
+	for _, id := range subjects {
 		if id == about || about != 0 && e.Kind() == population.KindHouseholdOpened {
 			continue
 		}
@@ -67,7 +72,9 @@ func DescribeEntry(w localui.Localizer, v *register.View, seq uint64, e populati
 		}
 		if p := v.Person(id); p != nil && p.Exists() {
 			l.People = append(l.People, localui.Link{Href: "/nguoi/" + id.String(), Label: p.Name})
-		} else if name := nameIn(e, id); name != "" { // annulled, so no longer in the book
+		} else if v.Hides(id) {
+			l.People = append(l.People, localui.Link{Label: w.Text("entry.elsewhere")})
+		} else if name := nameIn(e, id); name != "" && !v.Hides(HouseholdOf(e)) { // annulled, so no longer in the book
 			l.People = append(l.People, localui.Link{Label: name})
 		}
 	}
@@ -75,6 +82,9 @@ func DescribeEntry(w localui.Localizer, v *register.View, seq uint64, e populati
 		l.House = &localui.Link{Href: "/ho/" + h.ID.String(), Label: w.Text("household.short", "n", localui.HouseholdLabel(v, h))}
 	}
 	for _, c := range e.CommonFields().Confirmed {
+		if private {
+			break
+		}
 		key, reason := "entry.confirmed", c.Reason
 		if label := programReasons[reason]; label != "" {
 			key, reason = "entry.automatic", w.Text(label)

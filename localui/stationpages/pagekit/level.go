@@ -1,9 +1,6 @@
 package pagekit
 
 import (
-	"errors"
-	"net/http"
-
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
@@ -28,17 +25,6 @@ var finalizeTexts = map[FinalizeState]string{
 	FinalizeContact: "finalize.wait_contact",
 	FinalizeHub:     "finalize.wait_hub",
 	FinalizeReady:   "finalize.wait_ready",
-}
-
-// Handle is like Site.Handle, but on a *registrar.LevelError it shows the page for finalizing an update.
-func (s *Station) Handle(pattern string, roles []population.Role, h localui.Handler) {
-	s.Site.Handle(pattern, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		err := h(w, r, v)
-		if errors.As(err, new(*registrar.LevelError)) {
-			return s.LevelErrorPage(w, r, v)
-		}
-		return err
-	})
 }
 
 // CanRecord reports whether the station's data level includes the kind.

@@ -4,11 +4,14 @@
 package pagekit
 
 import (
+	"cmp"
 	"context"
 	"embed"
+	"errors"
 	"net/http"
 	"unicode/utf8"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
@@ -48,13 +51,17 @@ type Book interface {
 	View(ctx context.Context, fn func(*register.View) error) error
 }
 
-// View calls fn with a snapshot of the book. It returns fn's error, or else the first read error.
+// View calls fn with a snapshot of the book that is limited to what the request's user may read; see Handle.
+// It returns fn's error, or else the first read error. If fn finds nothing because of the limit,
+// localui.ErrNotFound becomes localui.ErrForbidden.
 func (s *Station) View(ctx context.Context, fn func(v *register.View) error) error {
 	return s.Book.View(ctx, func(v *register.View) error {
-		if err := fn(v); err != nil {
-			return err
+		v = access.Limit(ctx, v)
+		err := fn(v)
+		if errors.Is(err, localui.ErrNotFound) && v.Refused() {
+			return localui.ErrForbidden
 		}
-		return v.Err()
+		return cmp.Or(err, v.Err())
 	})
 }
 
@@ -72,21 +79,12 @@ func (s *Station) SearchPersons(r *http.Request, v *localui.Visit, text string, 
 	}
 	today := s.Status().Today
 	err = s.View(r.Context(), func(book *register.View) error {
-		areas := []population.ID{0}
-		if v.User.Role == population.RoleCollaborator {
-			areas = v.User.Areas
+		hits, rest, err := book.Search(register.Query{Text: text, Active: active, Limit: limit, Offset: from})
+		more = rest
+		for _, h := range hits {
+			lines = append(lines, v.PersonLineWithHousehold(book, h.Person, today))
 		}
-		for _, area := range areas {
-			hits, rest, err := book.Search(register.Query{Text: text, Area: area, Active: active, Limit: limit, Offset: from})
-			if err != nil {
-				return err
-			}
-			more = more || rest
-			for _, h := range hits {
-				lines = append(lines, v.PersonLineWithHousehold(book, h.Person, today))
-			}
-		}
-		return nil
+		return err
 	})
 	return lines, more, err
 }

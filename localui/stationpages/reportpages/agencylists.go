@@ -48,7 +48,7 @@ func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	var doubts *pagekit.ListBody
 	err := s.View(r.Context(), func(book *register.View) error {
 		lists := agencylist.Lists()
-		found, err := agencylist.Find(book, day, lists...)
+		found, err := agencylist.Find(book.Whole(), day, lists...)
 		if err != nil {
 			return err
 		}

@@ -102,7 +102,7 @@ func (s *Pages) figuresRecord(w http.ResponseWriter, r *http.Request, v *localui
 		}
 	case err != nil:
 		s.Log.Error("localui: cannot record figures", "error", err)
-		b.Message, status = v.Text("form.not_saved"), http.StatusServiceUnavailable
+		b.Message, status = v.NotSaved(err, "form.not_saved")
 	case a.Status == registrar.StatusRecorded:
 		return localui.Redirect(w, r, pagekit.FiguresURL(quarter)+"&saved="+strconv.FormatUint(a.Seqs[0], 10))
 	default:

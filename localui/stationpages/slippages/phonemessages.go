@@ -94,7 +94,7 @@ func (s *Pages) phoneMessages(w http.ResponseWriter, r *http.Request, v *localui
 		t, err := s.Phones.Post.Receive(r.Context(), l)
 		if err != nil {
 			s.Log.Error("localui: cannot import a phone message", "error", err)
-			b.Wrong = v.Text("phone.not_taken")
+			b.Wrong, _ = v.NotSaved(err, "phone.not_taken")
 			return s.phonesShow(w, r, v, b)
 		}
 		said, err := s.describeMessage(r.Context(), v.Localizer, t)

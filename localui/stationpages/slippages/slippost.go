@@ -9,7 +9,7 @@ import (
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
-	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -96,8 +96,8 @@ func slipProblem(err error) (key string, status int) {
 		return "fault.malformed", http.StatusUnprocessableEntity
 	case errors.Is(err, localui.ErrBadInput), localui.IsForbidden(err):
 		return "", 0
-	case vfs.IsNoSpace(err):
-		return "slip.disk", http.StatusInsufficientStorage
+	case diskspace.IsFull(err):
+		return "failure.not_saved_disk", localui.StatusDiskFull
 	}
 	return "slip.not_saved", http.StatusServiceUnavailable
 }

@@ -70,7 +70,7 @@ func (n *Node) problems() []districtpages.Problem {
 			En: "The accounts file was damaged and has been replaced with an empty one. Create the accounts again, then delete " + documentsFile + damagedSuffix + "."}})
 	}
 	if n.o.PC != nil {
-		for _, w := range n.o.PC.Warnings() {
+		for _, w := range n.o.PC.Warnings(n.diskSpace()) {
 			if w.Bad {
 				list = append(list, districtpages.Problem{Code: "machine", Text: w.Text})
 			}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"time"
 
@@ -153,9 +154,14 @@ func stateOf(l machine.Severity) string {
 }
 
 // Warnings returns the hardware problems that need attention.
-func (p *PC) Warnings() []adminpages.Warning {
+// It judges the disk by the given bytes, because the daily measurement may be out of date.
+func (p *PC) Warnings(free, reserve uint64) []adminpages.Warning {
+	list := slices.DeleteFunc(p.Watch.Warnings(), func(w machine.Warning) bool { return w.Key == "warn.space" || w.Key == "warn.space.full" })
+	if w := machine.SpaceWarning(free, reserve); w != nil {
+		list = slices.Insert(list, 0, *w)
+	}
 	var out []adminpages.Warning
-	for _, w := range p.Watch.Warnings() {
+	for _, w := range list {
 		out = append(out, adminpages.Warning{Text: localized(w.Key, w.Values), Bad: w.Level == machine.Alarm})
 	}
 	return out

@@ -128,7 +128,7 @@ func (c *Maintenance) backUpOnRequest(ctx context.Context) {
 
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
 	p := adminpages.Maintenance{
-		Warnings:    c.pc.Warnings,
+		Warnings:    func() []adminpages.Warning { st := c.n.Status(); return c.pc.Warnings(st.Free, st.Reserve) },
 		Machine:     c.pc.HealthSections,
 		Moved:       func() bool { return c.pc.Watch.History().Moved },
 		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.MoveAccepted{}) },

@@ -1,0 +1,53 @@
+package query
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
+)
+
+// A limit selects the rows of the facts that a limited view allows. It depends on where persons and
+// households are today, and not on where they were in the months of the question.
+type limit struct {
+	view                *register.View
+	persons, households []bool                 // by index in the facts
+	former              map[population.ID]bool // the areas in which those rows are in the months of the question
+}
+
+func newLimit(v *register.View, f *facts.Facts, from, to population.Period) (*limit, error) {
+	l := &limit{v, make([]bool, len(f.Persons)), make([]bool, len(f.Households)), make(map[population.ID]bool)}
+	err := v.Households(func(h *population.Household) bool {
+		if i, ok := slices.BinarySearch(f.Households, h.ID); ok {
+			l.households[i] = true
+		}
+		return true
+	})
+	rows := func(fn func(person, household uint32, area uint16, asked bool)) {
+		for _, spells := range []facts.Spells{f.Residents, f.Visitors} {
+			for i := range spells {
+				s := &spells[i]
+				fn(s.Person, s.Household, s.Area, s.From <= to && to < s.To)
+			}
+		}
+		for i := range f.Events {
+			e := &f.Events[i]
+			fn(e.Person, e.Household, e.Area, from <= e.Period && e.Period <= to)
+		}
+	}
+	// To save reads, ask only about persons who have been in one of the households.
+	read := make([]bool, len(f.Persons))
+	rows(func(person, household uint32, _ uint16, _ bool) {
+		if l.households[household] && !read[person] {
+			read[person], l.persons[person] = true, v.Person(f.Persons[person]) != nil
+		}
+	})
+	rows(func(person, household uint32, area uint16, asked bool) {
+		if asked && (l.persons[person] || l.households[household]) {
+			l.former[f.Areas[area]] = true
+		}
+	})
+	return l, cmp.Or(err, v.Err())
+}
