@@ -12,7 +12,6 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/chart"
 	"tramxa/localui/querypages"
-	"tramxa/replication/link"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/querysource"
 	"tramxa/replication/province/questions"
@@ -140,20 +139,9 @@ func (q *questionPages) send(w http.ResponseWriter, r *http.Request, v *localui.
 		s.Query = question.Encode()
 		err = questions.Send(r.Context(), q.o.Hub, q.actor(r, v), s)
 	}
-	return q.finishSending(w, r, v, err)
+	return q.pages.Finish(w, r, v, err)
 }
 
 func (q *questionPages) recall(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return q.finishSending(w, r, v, questions.Recall(r.Context(), q.o.Hub, q.actor(r, v), r.FormValue(querypages.NameParam)))
-}
-
-// finishSending prompts the connected stations to fetch the questions. Without the prompt they still do
-// so at their next contact or poll.
-func (q *questionPages) finishSending(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
-	if err == nil {
-		if _, err := q.o.Hub.NotifyStations(r.Context(), []byte(link.DocumentsChanged)); err != nil {
-			q.Log.Info("cannot prompt all stations to fetch the questions", "error", err)
-		}
-	}
-	return q.pages.Finish(w, r, v, err)
+	return q.pages.Finish(w, r, v, questions.Recall(r.Context(), q.o.Hub, q.actor(r, v), r.FormValue(querypages.NameParam)))
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/exchange/communes"
@@ -14,13 +13,13 @@ import (
 	"tramxa/replication/link"
 )
 
+// nationalList is the collection of downlink.Communes, undecoded so that an unchanged list is recognized.
 var nationalList = docstore.Collection[json.RawMessage](link.CommunesDocument.Name)
 
 // PublishCommunes updates the national list that stations receive, from the hub's table of units and
 // from conversion, which may be nil. It publishes nothing while these cover only one province, and
 // returns the size of the published list.
 func (h *Hub) PublishCommunes(ctx context.Context, conversion *communes.List) (size communes.Size, err error) {
-	changed := false
 	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err := nationalList.Get(v, StationDocumentKey)
 		list := new(communes.List)
@@ -42,17 +41,11 @@ func (h *Hub) PublishCommunes(ctx context.Context, conversion *communes.List) (s
 			return nil, err
 		}
 		content, err := json.Marshal(list)
-		if err == nil && len(content) > link.MaxLargeDocument {
-			err = fmt.Errorf("%w: the list of communes would take %d bytes, and the limit is %d", ErrRefused, len(content), link.MaxLargeDocument)
-		}
-		if changed = !bytes.Equal(content, doc.Value); err != nil || !changed {
+		if err != nil || bytes.Equal(content, doc.Value) {
 			return nil, err
 		}
 		doc.Value = content
 		return []docstore.Edit{nationalList.Put(doc)}, nil
 	})
-	if err == nil && changed {
-		_, _ = h.NotifyStations(ctx, []byte(link.DocumentsChanged)) // the next welcome announces it too
-	}
 	return size, err
 }

@@ -13,7 +13,6 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/link"
 )
 
 // maxStations limits the stations of a district, so that one command can change them all.
@@ -27,7 +26,7 @@ func (o *Service) Assign(ctx context.Context, id ID, stations ...journal.Station
 	}
 	stations = slices.Compact(slices.Sorted(slices.Values(stations)))
 	o.Hub.CatchUp(ctx)
-	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) (edits []docstore.Edit, err error) {
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) (edits []docstore.Edit, err error) {
 		list, err := List(v, o.now())
 		if err != nil {
 			return nil, err
@@ -73,10 +72,6 @@ func (o *Service) Assign(ctx context.Context, id ID, stations ...journal.Station
 		}
 		return edits, nil
 	})
-	if err == nil {
-		o.notify(ctx, stations)
-	}
-	return err
 }
 
 func checkStation(v *fsm.View, s journal.Station) error {
@@ -90,13 +85,6 @@ func checkStation(v *fsm.View, s journal.Station) error {
 
 func (o *Service) assignment(r record) district.Assignment {
 	return district.Assignment{District: r.ID, Name: r.Name, Address: r.Address, Pin: o.Node.Pin.String()}
-}
-
-// notify makes connected stations fetch their assignment now. The others get it at their next contact.
-func (o *Service) notify(ctx context.Context, stations []journal.Station) {
-	for _, s := range stations {
-		_, _ = o.Hub.NotifyStations(ctx, []byte(link.DocumentsChanged), s)
-	}
 }
 
 // Edit changes a district's name and address. An empty argument changes nothing.
@@ -120,13 +108,13 @@ func (o *Service) Remove(ctx context.Context, id ID, giveUp bool) error {
 // rewrite edits a district's record and updates the assignments of its stations.
 func (o *Service) rewrite(ctx context.Context, id ID, edit func(*fsm.View, *record, District) error) error {
 	o.Hub.CatchUp(ctx)
-	var d District
-	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err1 := getRecord(v, id)
 		list, err2 := List(v, o.now())
 		if err := cmp.Or(err1, err2); err != nil {
 			return nil, err
 		}
+		var d District
 		for _, other := range list {
 			if other.ID == id {
 				d = other
@@ -149,8 +137,4 @@ func (o *Service) rewrite(ctx context.Context, id ID, edit func(*fsm.View, *reco
 		}
 		return edits, nil
 	})
-	if err == nil {
-		o.notify(ctx, d.Stations)
-	}
-	return err
 }

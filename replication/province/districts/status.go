@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
+	"tramxa/replication/downlink"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -23,7 +24,7 @@ const (
 )
 
 // assignments has the district of each station, including invited ones.
-const assignments docstore.Collection[district.Assignment] = "district" // link.DistrictDocument
+var assignments = downlink.District.Collection
 
 // A record is the stored form of a district.
 type record struct {

@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/replication/docstore"
+	"tramxa/replication/downlink"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
@@ -31,7 +32,7 @@ import (
 const history docstore.Collection[*sample.Order] = "sample-order"
 
 // current holds the orders that each station fetches.
-var current = docstore.Collection[sample.Orders](link.SamplesDocument.Name)
+var current = downlink.Samples.Collection
 
 // DefaultDays is the time that a station has for a sample, unless the request sets a due date.
 const DefaultDays = 30
@@ -122,8 +123,6 @@ func Place(ctx context.Context, h *hub.Hub, r Request) (Placed, error) {
 				return p, err
 			}
 			p.Orders = append(p.Orders, Drawn{s, o})
-			// This only saves time: the station also learns of the order when it connects or polls.
-			_, _ = h.NotifyStations(ctx, []byte(link.DocumentsChanged), s)
 		}
 		if len(p.Orders) == before {
 			p.Skipped = append(p.Skipped, c.Code)

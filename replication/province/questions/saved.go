@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/replication/docstore"
+	"tramxa/replication/downlink"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
@@ -21,7 +22,7 @@ import (
 const saved docstore.Collection[savedquery.Saved] = "saved-question"
 
 // sent holds the questions that the stations receive, as one document.
-var sent = docstore.Collection[savedquery.List](link.QuestionsDocument.Name)
+var sent = downlink.Questions.Collection
 
 func keyOf(name string) string {
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(savedquery.Key(name))))

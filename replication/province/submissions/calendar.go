@@ -11,13 +11,13 @@ import (
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
+	"tramxa/replication/downlink"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/link"
 	"tramxa/replication/province/borders"
 )
 
-var calendars = docstore.Collection[calendar.Calendar](link.CalendarDocument.Name)
+var calendars = downlink.Calendar.Collection
 
 const calendarKey = hub.StationDocumentKey
 

@@ -1,7 +1,6 @@
 package uplink
 
 import (
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
@@ -13,16 +12,9 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/downlink"
 	"tramxa/replication/link"
 )
-
-func decodeCommunes(content []byte) (any, error) {
-	if len(content) == 0 {
-		return nil, nil
-	}
-	list := new(communes.List)
-	return list, json.Unmarshal(content, list)
-}
 
 // communeLists implements pagekit.Communes. It merges the province's list with the one imported at the station.
 type communeLists struct {
@@ -51,7 +43,7 @@ func (u *Uplink) Communes() pagekit.Communes {
 func (c *communeLists) path() string { return filepath.Join(c.u.Dir, inventory.CommunesName) }
 
 func (c *communeLists) Lists() (merged, local *communes.List) {
-	province, _ := c.u.documents().get(link.CommunesDocument).value.(*communes.List)
+	province := downlink.Communes.Get(c.u.documents())
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if province != c.province {

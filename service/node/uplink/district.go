@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/district"
+	"tramxa/replication/downlink"
 	"tramxa/replication/identity"
-	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/config"
 )
@@ -35,13 +35,6 @@ type districtState struct {
 var errNoPin = i18n.NewError("Trạm chưa có khóa của tỉnh. Hãy gõ ĐỊA-CHỈ#KHÓA, với khóa (txhub1-…) do tỉnh cho.",
 	"the station does not have the province's key; give ADDRESS#KEY, with the key (txhub1-…) from the province")
 
-func decodeDistrict(content []byte) (any, error) {
-	if len(content) == 0 {
-		return district.Assignment{}, nil
-	}
-	return decodeDocument[district.Assignment](content)
-}
-
 // assignedDistrict returns the district that the station uses, whose Address is "" if there is
 // none, and the setting that selects it.
 func (u *Uplink) assignedDistrict() (a district.Assignment, setting string) {
@@ -56,7 +49,7 @@ func (u *Uplink) assignedDistrict() (a district.Assignment, setting string) {
 	if setting == pagekit.DistrictNone {
 		return a, setting
 	}
-	assigned, _ := u.documents().get(link.DistrictDocument).value.(district.Assignment)
+	assigned := downlink.District.Get(u.documents())
 	a, err := district.ParseAssignment(setting)
 	if setting == pagekit.DistrictAuto || err != nil {
 		a = assigned

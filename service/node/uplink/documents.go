@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/savedquery"
+	"tramxa/replication/downlink"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -26,25 +27,6 @@ const (
 	// largeRetry is how long a metered station waits before it downloads a large document again.
 	largeRetry = 24 * time.Hour
 )
-
-// documentDecoders has a function for each of link.Documents that decodes and validates its content.
-var documentDecoders = map[link.Document]func([]byte) (any, error){
-	link.CalendarDocument:  decodeDocument[calendar.Calendar],
-	link.QuestionsDocument: decodeDocument[savedquery.List],
-	link.SamplesDocument:   decodeDocument[sample.Orders],
-	link.DistrictDocument:  decodeDistrict,
-	link.CommunesDocument:  decodeCommunes,
-}
-
-func decodeDocument[T interface{ Check() error }](content []byte) (any, error) {
-	var value T
-	if len(content) > 0 {
-		if err := json.Unmarshal(content, &value); err != nil {
-			return nil, err
-		}
-	}
-	return value, value.Check()
-}
 
 // documentFile is the format of NAME.json, the station's copy of a link.Document.
 type documentFile struct {
@@ -73,13 +55,13 @@ func (u *Uplink) documents() *documentCache {
 	c := &u.documentCache
 	c.once.Do(func() {
 		c.outdated, c.files = make(chan struct{}, 1), make(map[link.Document]documentFile)
-		for d, decode := range documentDecoders {
+		for _, d := range link.Documents {
 			var f documentFile
 			b, err := vfs.ReadFile(vfs.OS, u.documentPath(d), 2*link.MaxLargeDocument)
 			if err != nil || crcjson.Decode(b, &f) != nil || f.Version != documentFileVersion {
 				continue
 			}
-			if f.value, err = decode(f.Content); err == nil {
+			if f.value, err = downlink.Decode(d, f.Content); err == nil {
 				c.files[d] = f
 			}
 		}
@@ -95,16 +77,17 @@ func (c *documentCache) get(d link.Document) documentFile {
 	return c.files[d]
 }
 
+// Value implements downlink.Copies.
+func (c *documentCache) Value(d link.Document) any { return c.get(d).value }
+
 // ProvinceCalendar returns the province's deadlines and holidays as last received.
 func (u *Uplink) ProvinceCalendar() calendar.Calendar {
-	c, _ := u.documents().get(link.CalendarDocument).value.(calendar.Calendar)
-	return c
+	return downlink.Calendar.Get(u.documents())
 }
 
 // SampleOrders returns the province's current orders for a second visit.
 func (u *Uplink) SampleOrders() sample.Orders {
-	orders, _ := u.documents().get(link.SamplesDocument).value.(sample.Orders)
-	return orders
+	return downlink.Samples.Get(u.documents())
 }
 
 // storeDocument stores the content that d had at the hub at time asOf, unless a later one is stored: a
@@ -115,7 +98,7 @@ func (u *Uplink) storeDocument(d link.Document, content []byte, asOf time.Time) 
 	if !carried || asOf.After(now) {
 		asOf = now
 	}
-	value, err := documentDecoders[d](content)
+	value, err := downlink.Decode(d, content)
 	if err != nil {
 		return fmt.Errorf("decode the province's %s: %w", d.Name, err)
 	}
@@ -232,8 +215,7 @@ func (u *Uplink) watchDocuments(ctx context.Context) error {
 
 // ProvinceQuestions returns the saved questions that the province has sent.
 func (u *Uplink) ProvinceQuestions() savedquery.List {
-	sent, _ := u.documents().get(link.QuestionsDocument).value.(savedquery.List)
-	return sent
+	return downlink.Questions.Get(u.documents())
 }
 
 // DocumentsChanged makes the station fetch the province's documents soon.
