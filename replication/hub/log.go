@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
-	walfs "github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
@@ -36,6 +35,7 @@ type raftStore struct {
 
 	verify    bool          // entries are commands of package fsm, with checksums
 	damaged   atomic.Uint64 // index of the newest damaged entry that was read; 0: none
+	sealed    atomic.Bool   // a new segment could not be started, which is retried only by openLog
 	repairing sync.Mutex    // held by Hub.repairLog
 }
 
@@ -53,7 +53,11 @@ func (s *raftStore) StoreLogs(l []*raft.Log) error {
 	if i := slices.IndexFunc(l, s.isDamaged); i >= 0 {
 		return fmt.Errorf("raft log entry %d fails its checksum", l[i].Index)
 	}
-	return s.walStore.StoreLogs(l)
+	err := s.walStore.StoreLogs(l)
+	if errors.Is(err, types.ErrSealed) {
+		s.sealed.Store(true)
+	}
+	return err
 }
 
 // GetLog reads an entry, and notes a damaged one for Hub.repairLog. raft-wal verifies
@@ -116,14 +120,21 @@ func (h *Hub) newRaft(conf *raft.Config) (r *raft.Raft, err error) {
 // openLog opens or creates the store in dir. It blocks if another process has the store open,
 // so callers open the state database first, which fails in that case.
 func openLog(dir string, segmentSize int, log hclog.Logger) (*raftStore, error) {
-	return openLogOn(walfs.New(), dir, segmentSize, log)
+	return openLogOn(logFS{}, dir, segmentSize, log)
 }
 
 // openLogOn is openLog on the given file system, for tests.
 func openLogOn(disk types.VFS, dir string, segmentSize int, log hclog.Logger) (*raftStore, error) {
 	meta := new(metadb.BoltMetaDB)
 	filer := recoveringFiler{segment.NewFiler(dir, disk)}
-	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithLogger(log), wal.WithSegmentSize(segmentSize))
+	err := createMeta(dir)
+	if err == nil {
+		err = finishRotation(dir, meta, filer)
+	}
+	var w *wal.WAL
+	if err == nil {
+		w, err = wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithLogger(log), wal.WithSegmentSize(segmentSize))
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("raft log: %w", err), meta.Close())
 	}
@@ -133,16 +144,3 @@ func openLogOn(disk types.VFS, dir string, segmentSize int, log hclog.Logger) (*
 // Close closes the log and its meta database, also where raft-wal had closed
 // neither because opening failed.
 func (s *raftStore) Close() error { return errors.Join(s.walStore.Close(), s.meta.Close()) }
-
-// recoveringFiler opens segments that were sealed by a truncation. Before 0.4.1, raft-wal
-// sealed them without writing an index and could not reopen them (hashicorp/raft-wal issue 31),
-// and hubs still have such logs. It scans them like an unsealed segment. The next segment's
-// base index hides the truncated entries.
-type recoveringFiler struct{ *segment.Filer }
-
-func (f recoveringFiler) Open(info types.SegmentInfo) (types.SegmentReader, error) {
-	if info.IndexStart == 0 {
-		return f.RecoverTail(info)
-	}
-	return f.Filer.Open(info)
-}

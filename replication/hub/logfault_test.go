@@ -8,7 +8,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
-	walfs "github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/types"
 )
 
@@ -56,7 +55,7 @@ func TestLogRecoversFromFailedWrite(t *testing.T) {
 	for _, fault := range []string{"write", "sync"} {
 		t.Run(fault, func(t *testing.T) {
 			dir := t.TempDir()
-			disk := &faultyDisk{VFS: walfs.New()}
+			disk := &faultyDisk{VFS: logFS{}}
 			s, err := openLogOn(disk, dir, 16<<10, hclog.NewNullLogger())
 			if err != nil {
 				t.Fatal(err)

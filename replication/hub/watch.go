@@ -42,6 +42,10 @@ func (h *Hub) watch() {
 			h.fail(err)
 			return
 		}
+		if h.logs.sealed.Load() {
+			h.fail(fmt.Errorf("cannot start a new raft log file in %s; check the disk and restart the node", h.o.Dir))
+			return
+		}
 		h.watchSpace()
 		h.syncMembers()
 		h.repairLog()
