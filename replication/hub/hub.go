@@ -61,6 +61,7 @@ type Hub struct {
 	slots      chan struct{}
 	validating sync.Mutex
 	calls      chan raft.RPC // RPCs from other nodes that throttle has passed to raft
+	delivering sync.Mutex    // held by deliver
 	mail       mailState
 	unknown    unknownStations
 
@@ -161,6 +162,13 @@ func (h *Hub) open() error {
 	h.calls = make(chan raft.RPC)
 	if h.raft, err = h.newRaft(conf); err != nil {
 		return err
+	}
+	if restore { // the state was unusable when openPort checked the lineage against it
+		lineage, err := h.lineage()
+		if err != nil {
+			return errors.Join(err, h.raft.Shutdown().Error())
+		}
+		h.stream.setLineage(lineage)
 	}
 	h.stream.open.Store(true)
 	if h.fresh {

@@ -37,10 +37,7 @@ func (h *Hub) throttle() {
 				if more, ok := call.Command.(*raft.AppendEntriesRequest); ok && len(more.Entries) > 0 {
 					h.waitForBacklog()
 				}
-				select {
-				case h.calls <- call:
-				case <-h.stop:
-				}
+				h.deliver(call)
 			})
 		}
 	}
