@@ -299,7 +299,7 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 		status, key = http.StatusConflict, "other_user"
 	case errors.Is(err, errOtherBook):
 		status, key = http.StatusConflict, "other_book"
-	case errors.Is(err, ErrBadInput):
+	case errors.Is(err, ErrBadInput), errors.Is(err, access.ErrPurpose):
 		status, key = http.StatusBadRequest, "bad_input"
 	case diskspace.IsFull(err):
 		status, key = StatusDiskFull, "disk_full"

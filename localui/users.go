@@ -24,10 +24,15 @@ type UserLine struct {
 // PasswordError returns the localized reason why a new password is rejected, or "". known holds
 // the user's login and name.
 func (w Localizer) PasswordError(password string, known ...string) string {
-	switch err := auth.CheckNewPassword(password, known...); {
+	return w.PasswordRefusal(auth.CheckNewPassword(password, known...))
+}
+
+// PasswordRefusal returns the localized text of an error about a new password, and "" for other errors.
+func (w Localizer) PasswordRefusal(err error) string {
+	switch {
 	case errors.Is(err, auth.ErrCommonPassword):
 		return w.Text("password.common")
-	case err != nil:
+	case errors.Is(err, auth.ErrPasswordLength):
 		return w.Text("first.weak", "min", auth.MinPassword)
 	}
 	return ""

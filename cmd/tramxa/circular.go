@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net/http"
 	"net/url"
 	"os"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -20,7 +18,7 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
 func hubCircularCommand(std cliout.Stdio) *cobra.Command {
@@ -77,22 +75,10 @@ func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 }
 
 func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("adopt FILE", "Adopt forms and code lists that the province signed", "tt.tramxa-tt --preview --dir station")
-	dir := nodecli.DirFlag(f, "station")
-	as := f.String("as", "", "login of the user who adopts the circular")
-	preview := f.Bool("preview", false, "show what would change and write nothing")
-	f.Bool("json", true, "the output is always JSON")
-	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		file, err := os.Open(args[0])
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		q := url.Values{"as": {*as}, "preview": {strconv.FormatBool(*preview)}}
-		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			return c.Call(ctx, http.MethodPost, "/v1/circular", q, file, std.Out)
-		})
-	})
+	cmd := stationOp(station.AdoptCommand, std)
+	f := cmd.Flag("json")
+	f.Usage, f.DefValue = "the output is always JSON", "true"
+	return cmd
 }
 
 // readCircular reads a file, stopping one byte past the size limit of a circular.

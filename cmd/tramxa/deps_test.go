@@ -95,7 +95,7 @@ type importRule struct {
 
 // core is the part of appliance that stores and validates the register.
 var core = []string{"appliance/.", "appliance/access", "appliance/auth", "appliance/clock", "appliance/codelist", "appliance/journal", "appliance/match",
-	"appliance/population", "appliance/register", "appliance/registrar", "appliance/rules", "appliance/store"}
+	"appliance/population", "appliance/register", "appliance/registrar", "appliance/rules", "appliance/store", "appliance/users"}
 
 // importRules are described in docs/architecture.md.
 func importRules() []importRule {

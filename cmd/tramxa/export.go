@@ -26,7 +26,7 @@ func stationExportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("export", "Export the register as a table that 'station import' reads", "--out so.xlsx --dir station")
 	dir := nodecli.DirFlag(f, "station")
 	out := f.String("out", "", "file to write or replace, .xlsx or .csv")
-	as := f.String("as", "", "login of the user who gets the file; only a head or an officer gets health data")
+	as := f.String("as", "", "login of the head or officer who gets the file")
 	noHealth := f.Bool("no-health", false, "leave out health data (mục II): methods, pregnancies, children, checks")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -13,6 +14,9 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/op"
+	"tramxa/service/node/station"
 )
 
 func stationCommand(std cliout.Stdio) *cobra.Command {
@@ -20,8 +24,16 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRunCommand(std),
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
-		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationUserCommand(std),
-		stationOverwrittenCommand(std), stationPhoneCommand(std), stationClockCommand(std))
+		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
+		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), stationClockCommand(std))
+}
+
+func stationOp(o op.Op, std cliout.Stdio) *cobra.Command {
+	return nodecli.Command(o, std, "station", stationOpener(std))
+}
+
+func stationOpener(std cliout.Stdio) func(dir string) control.Opener {
+	return func(dir string) control.Opener { return station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn)) }
 }
 
 func stationInitCommand(std cliout.Stdio) *cobra.Command {

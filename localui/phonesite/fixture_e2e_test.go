@@ -188,7 +188,7 @@ func (w *fixture) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 // invite creates an invitation.
 func (w *fixture) invite() phonesync.Invitation {
 	w.t.Helper()
-	one, err := w.post.Invite(context.Background(), officer, w.user, true)
+	one, err := w.post.Invite(context.Background(), access.As(population.User{Number: officer, Role: population.RoleOfficer}), w.user, true)
 	if err != nil {
 		w.t.Fatal(err)
 	}

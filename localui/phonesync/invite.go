@@ -1,12 +1,14 @@
 package phonesync
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/population"
@@ -21,8 +23,12 @@ const (
 	maxWaiting = 200 // limit on unused invitations
 )
 
-// Invite creates an invitation for user's phone. by is the inviting user.
-func (p *Syncer) Invite(ctx context.Context, by, user uint32, health bool) (phones.Phone, error) {
+// Invite creates an invitation for user's phone. It returns a *registrar.LevelError if the station
+// could not record the pairing.
+func (p *Syncer) Invite(ctx context.Context, by access.Caller, user uint32, health bool) (phones.Phone, error) {
+	if err := cmp.Or(by.Require(access.Write), p.o.Registrar.RequireLevel(population.KindPhonePaired)); err != nil {
+		return phones.Phone{}, err
+	}
 	gone, err := p.isFormerCollaborator(ctx, user)
 	if err == nil && gone {
 		err = ErrNotCollaborator
@@ -57,7 +63,7 @@ func (p *Syncer) Invite(ctx context.Context, by, user uint32, health bool) (phon
 		return phones.Phone{}, err
 	}
 	now := p.o.Now().UTC().Truncate(time.Second)
-	phone := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by, Invited: now, Until: phonemsg.UnixDay(now) + InvitationDays, Code: code.String(), UserSeq: seq}
+	phone := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by.Number, Invited: now, Until: phonemsg.UnixDay(now) + InvitationDays, Code: code.String(), UserSeq: seq}
 	return phone, p.o.Phones.Add(phone)
 }
 
@@ -98,7 +104,14 @@ func (p *Syncer) Invitation(ctx context.Context, id phonemsg.MailboxID) (i Invit
 
 // RevokePhone ends a phone's pairing and withdraws its invitation. The phone gets no more messages, and
 // slip rows that still arrive from it are held for the officer to decide. RevokePhone is idempotent.
-func (p *Syncer) RevokePhone(ctx context.Context, by uint32, id phonemsg.MailboxID, reason population.Code) error {
+func (p *Syncer) RevokePhone(ctx context.Context, by access.Caller, id phonemsg.MailboxID, reason population.Code) error {
+	if err := by.Require(access.Write); err != nil {
+		return err
+	}
+	return p.revoke(ctx, by.Number, id, reason)
+}
+
+func (p *Syncer) revoke(ctx context.Context, by uint32, id phonemsg.MailboxID, reason population.Code) error {
 	p.closeMu.Lock()
 	defer p.closeMu.Unlock()
 	phone, ok := p.o.Phones.Get(id)

@@ -48,7 +48,7 @@ func (p *Syncer) closeRegistered(ctx context.Context, id phonemsg.MailboxID) err
 		_, _, err := p.recreatePhone(ctx, id) // closeIfRetired finds the new file
 		return err
 	}
-	return p.RevokePhone(ctx, 0, id, reasonRetired) // records nothing: the register has it revoked
+	return p.revoke(ctx, 0, id, reasonRetired) // records nothing: the register has it revoked
 }
 
 // closeIfRetired revokes a phone if its user is no longer a collaborator, and reports whether it is revoked.
@@ -72,7 +72,7 @@ func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed
 	case err != nil:
 		return false, err
 	case closed:
-		return true, p.RevokePhone(ctx, by, phone.ID(), reasonRetired)
+		return true, p.revoke(ctx, by, phone.ID(), reasonRetired)
 	case phone.UserSeq == 0: // a file of an earlier release
 		_, err = p.o.Phones.Update(phone.ID(), func(f *phones.Phone) error { f.UserSeq = newest; return nil })
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/phonetest"
@@ -93,7 +94,7 @@ func (o *office) open() {
 // invited returns a phone that has read an invitation.
 func (o *office) invited(user uint32, health bool) *phonetest.Phone {
 	o.T.Helper()
-	phone, err := o.post.Invite(context.Background(), officer, user, health)
+	phone, err := o.post.Invite(context.Background(), access.As(population.User{Number: officer, Role: population.RoleOfficer}), user, health)
 	if err != nil {
 		o.T.Fatal(err)
 	}
@@ -374,7 +375,7 @@ func TestForeignMessagesAreRejected(t *testing.T) {
 	if got := o.take([]byte("hello"), nil); got.Outcome != phonesync.Invalid {
 		t.Errorf("%+v", got)
 	}
-	if err := o.post.RevokePhone(context.Background(), officer, p.Invitation.Token.Box, 1); err != nil {
+	if err := o.post.RevokePhone(context.Background(), access.As(population.User{Number: officer, Role: population.RoleOfficer}), p.Invitation.Token.Box, 1); err != nil {
 		t.Fatal(err)
 	}
 	if got := o.take(late, nil); got.Outcome != phonesync.Closed || len(o.now1().Rows) != 0 {
@@ -401,7 +402,7 @@ func TestNewPhoneContinuesSlip(t *testing.T) {
 	s := p.Slip(o.area, o.slip.Month)
 	p.Put(s, "a", 6, values("ho", "12", "nguoi", "1", "what", "name", "value", "Nguyễn Văn Ân", "date", "10"))
 	o.take(p.Send(s))
-	if err := o.post.RevokePhone(context.Background(), officer, p.Invitation.Token.Box, 1); err != nil {
+	if err := o.post.RevokePhone(context.Background(), access.As(population.User{Number: officer, Role: population.RoleOfficer}), p.Invitation.Token.Box, 1); err != nil {
 		t.Fatal(err)
 	}
 	next := o.phone(blin, false)

@@ -8,8 +8,10 @@ package vitalforms
 import (
 	"context"
 	"net/url"
+	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/appliance/fieldwork/forms"
@@ -56,23 +58,42 @@ type Registrar interface {
 // Clerk checks and records certificates on behalf of a user. All fields except Roots are required.
 type Clerk struct {
 	localui.Localizer
-	View      func(context.Context, func(*register.View) error) error
+	access.Station
 	Registrar Registrar
-	User      uint32
-	Today     population.Date
+	By        access.Caller
 	Roots     signers.Roots // may be empty
+}
+
+// Review logs the access, confirms the certificates whose IDs are in confirm, and previews the others.
+func (c Clerk) Review(ctx context.Context, papers []vitalcert.Certificate, confirm []string, reason string) ([]Proposal, error) {
+	err := c.By.Require(access.Write)
+	if err == nil && len(papers) > 0 {
+		err = c.Log(ctx, c.By.Number, access.KindList, 0)
+	}
+	list := make([]Proposal, len(papers))
+	for i := 0; i < len(papers) && err == nil; i++ {
+		if slices.Contains(confirm, papers[i].ID()) {
+			list[i], err = c.Confirm(ctx, papers[i], reason)
+		} else {
+			list[i], err = c.Preview(ctx, papers[i])
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return list, nil
 }
 
 // Preview matches a birth or death certificate against the register and runs the rules. It writes nothing.
 func (c Clerk) Preview(ctx context.Context, p vitalcert.Certificate) (a Proposal, err error) {
-	err = c.View(ctx, func(v *register.View) error {
+	err = c.Read(ctx, c.By, access.Write, func(v *register.View) error {
 		a = c.Propose(v, p)
-		return v.Err()
+		return nil
 	})
 	if err != nil || a.command.Entries == nil {
 		return a, err
 	}
-	answer, err := c.Registrar.DryRun(ctx, c.User, a.command)
+	answer, err := c.Registrar.DryRun(ctx, c.By.Number, a.command)
 	if answer.Status != registrar.StatusPassed {
 		for _, f := range answer.Findings {
 			a.doubt(rules.FindingText(rules.WithVietnameseDates(f), c.Lang))
@@ -88,12 +109,12 @@ func (c Clerk) Confirm(ctx context.Context, p vitalcert.Certificate, reason stri
 	if err != nil || a.command.Entries == nil || a.State == NeedsReview && reason == "" {
 		return a, err
 	}
-	answer, err := c.Registrar.Record(ctx, c.User, a.command)
+	answer, err := c.Registrar.Record(ctx, c.By.Number, a.command)
 	if answer.Status == registrar.StatusAsk && reason != "" {
 		for _, f := range answer.Findings {
 			a.command.Confirm = append(a.command.Confirm, population.Confirmation{Rule: f.Rule, Reason: reason})
 		}
-		answer, err = c.Registrar.Record(ctx, c.User, a.command)
+		answer, err = c.Registrar.Record(ctx, c.By.Number, a.command)
 	}
 	if err != nil {
 		return a, err

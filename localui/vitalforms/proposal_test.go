@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -42,9 +43,9 @@ type book struct {
 
 func open(t *testing.T) book {
 	s := appliancetest.New(t, appliancetest.Options{Number: 1, Mint: 1, Now: time.Now}).App
-	b := book{vitalforms.Clerk{Localizer: localui.Localizer{Locale: must(localui.LoadLocales())["en"], Lang: "en"}, View: s.View, Registrar: s.Registrar(), Today: s.Status().Today}, t, s}
+	b := book{vitalforms.Clerk{Localizer: localui.Localizer{Locale: must(localui.LoadLocales())["en"], Lang: "en"}, Station: access.Station{View: s.View, Today: s.Status().Today}, Registrar: s.Registrar()}, t, s}
 	b.write(`{"kind":"user_created","number":1,"login":"lan","name":"Trần Thị Lan","role":"head"}`)
-	b.User = 1
+	b.By = access.As(population.User{Number: 1, Role: population.RoleHead})
 	b.write(`{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}`)
 	b.write(`{"kind":"household_opened","area":"1-1-H","number":"1","type":"family","date":"2026-03-01","members":[
 		{"relation":1,"name":"Puih Thưn","sex":"male","born":"1990","ethnicity":10,"marital":2,"residence":1},
@@ -55,7 +56,7 @@ func open(t *testing.T) book {
 
 func (b book) write(entry string) {
 	b.t.Helper()
-	if a := must(b.Registrar.Record(b.t.Context(), b.User, must(registrar.ParseCommand([]byte(`{"entry":`+entry+`}`))))); a.Status != registrar.StatusRecorded {
+	if a := must(b.Registrar.Record(b.t.Context(), b.By.Number, must(registrar.ParseCommand([]byte(`{"entry":`+entry+`}`))))); a.Status != registrar.StatusRecorded {
 		b.t.Fatalf("%+v", a)
 	}
 }

@@ -111,7 +111,3 @@ func line(a *population.Area, h *population.Household, place int, p *population.
 		p.Name, word(codelist.Relation, p.Relation), sex, p.Born.Vi(), word(codelist.Ethnicity, p.Ethnicity), p.Number, p.Insurance,
 		word(codelist.Education, p.Education), word(codelist.Marital, p.Marital), word(codelist.Residence, p.Residence)}
 }
-
-// Purposes returns the purposes that a user can state when exporting personal data, the most
-// common first. The access log records the choice.
-func Purposes() []string { return []string{"work", "check", "report", "office", "move"} }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/overwritten"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -44,7 +45,8 @@ func damaged(t *testing.T, daughter string, rows ...string) *book {
 	b := &book{Station: appliancetest.New(t, appliancetest.Options{Mint: 12, Now: func() time.Time { return now }, Built: now, Level: 5})}
 	b.AddUsers()
 	r := b.App.Registrar()
-	b.Repairer = overwritten.Repairer{View: b.App.View, Registrar: r, User: 2, LogList: func(context.Context) error { b.logged++; return nil }}
+	b.Repairer = overwritten.Repairer{Registrar: r, By: access.As(population.User{Number: 2, Role: population.RoleOfficer}),
+		Station: access.Station{View: b.App.View, Log: func(context.Context, uint32, string, population.ID) error { b.logged++; return nil }}}
 	ids := b.MustConfirm(2, "nhập", population.HouseholdOpened{Type: population.KindFamily, Area: b.AddArea(), Number: population.HouseholdNumber{Number: 1}, Date: opening,
 		Members: []population.Member{
 			appliancetest.Member("Lê Văn An", population.RelHead, population.Male, population.Date{Year: 1985, Month: 3, Day: 2}, population.Married),
@@ -212,7 +214,7 @@ func TestDismiss(t *testing.T) {
 func TestOtherRolesAreRefused(t *testing.T) {
 	b := damaged(t, thuy, sister)
 	b.MustRecord(1, population.UserCreated{Login: "kiem", Name: "Hồ Văn Kiểm", Role: population.RoleAuditor})
-	b.Station.View(func(v *register.View) { b.User = v.UserByLogin("kiem") })
+	b.Station.View(func(v *register.View) { b.By = access.As(*v.User(v.UserByLogin("kiem"))) })
 	_, list := b.List(t.Context())
 	_, separate := b.Separate(t.Context(), b.girl)
 	_, dismiss := b.Dismiss(t.Context(), b.girl)

@@ -2,9 +2,9 @@ package overwritten
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
@@ -16,32 +16,21 @@ import (
 var ErrNoCase = i18n.NewError("Người này không còn trong danh sách bị ghi đè.", "this person is not on the list of overwritten records")
 
 // A Repairer lists and answers cases for a user who may write to the register. Its methods return
-// registrar.ErrForbidden for other users. All fields are required.
+// access.ErrForbidden for other users. All fields are required.
 type Repairer struct {
-	View      func(context.Context, func(*register.View) error) error
+	access.Station
 	Registrar *registrar.Registrar
-	LogList   func(context.Context) error // records in the access log that User read a list of persons
-	User      uint32
+	By        access.Caller
 }
 
-func (r Repairer) authorize(v *register.View) error {
-	if u := v.User(r.User); u == nil || u.Disabled || u.Role != population.RoleHead && u.Role != population.RoleOfficer {
-		return fmt.Errorf("%w: only the head and officers may see overwritten records", registrar.ErrForbidden)
-	}
-	return nil
-}
-
-// List returns the open cases.
+// List returns the open cases, and logs the access if there are any.
 func (r Repairer) List(ctx context.Context) (list []Case, err error) {
-	err = r.View(ctx, func(v *register.View) error {
-		if err := r.authorize(v); err != nil {
-			return err
-		}
+	err = r.Read(ctx, r.By, access.Write, func(v *register.View) error {
 		list, err = Find(v)
 		return err
 	})
 	if err == nil && len(list) > 0 {
-		err = r.LogList(ctx)
+		err = r.Log(ctx, r.By.Number, access.KindList, 0)
 	}
 	if err != nil {
 		return nil, err
@@ -77,10 +66,7 @@ func (r Repairer) Dismiss(ctx context.Context, person population.ID) (registrar.
 
 func (r Repairer) answer(ctx context.Context, person population.ID, entries func(*register.View, Case) []population.Entry) (registrar.Result, error) {
 	cmd := registrar.Command{ConfirmAll: "đã xem giá trị cũ và mới"}
-	err := r.View(ctx, func(v *register.View) error {
-		if err := r.authorize(v); err != nil {
-			return err
-		}
+	err := r.Read(ctx, r.By, access.Write, func(v *register.View) error {
 		c, ok := caseOf(v, person)
 		if !ok {
 			return ErrNoCase
@@ -93,7 +79,7 @@ func (r Repairer) answer(ctx context.Context, person population.ID, entries func
 	if err != nil {
 		return registrar.Result{}, err
 	}
-	return r.Registrar.Record(ctx, r.User, cmd)
+	return r.Registrar.Record(ctx, r.By.Number, cmd)
 }
 
 // change returns the entry that sets fields to the values of m and closes the case. It has the date

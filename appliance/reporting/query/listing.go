@@ -64,12 +64,17 @@ func RegisterColumns() (columns []Value) {
 	return columns
 }
 
-// HasHealthColumn reports whether any of the columns for [ListPersons] shows health data.
-func HasHealthColumn(s Subject, columns []string) bool {
-	return slices.ContainsFunc(columns, func(name string) bool {
-		f, err := findField(s, name)
-		return err == nil && f.Health
-	})
+// ColumnFields returns the fields among the columns for [ListPersons].
+func ColumnFields(s Subject, columns []string) (fields []*Field) {
+	if len(columns) == 0 {
+		columns = defaultColumns[s]
+	}
+	for _, name := range columns {
+		if f, err := findField(s, name); err == nil && !slices.ContainsFunc(registerColumns, func(c registerColumn) bool { return c.code == name }) {
+			fields = append(fields, f)
+		}
+	}
+	return fields
 }
 
 var defaultColumns = map[Subject][]string{

@@ -75,7 +75,7 @@ func pushValueSet(ctx context.Context, c nodecli.Call, p hubnode.DHIS2PushReques
 	if !*c.JSON {
 		fmt.Fprintln(std.Err, "mã truy cập DHIS2 / token or user:password:")
 	}
-	if p.Secret, err = nodecli.ReadSecret(std.In); err != nil {
+	if p.Secret, err = cliout.ReadSecret(std.In); err != nil {
 		return err
 	}
 	e, err := nodecli.Post[dhis2.Export](ctx, c, "dhis2/push", p)

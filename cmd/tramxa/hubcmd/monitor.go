@@ -69,7 +69,7 @@ func Alerts(std cliout.Stdio) *cobra.Command {
 		"--smtp mail.example:587 --from hub@example.org --to it@example.org --dir hub", func(ctx context.Context, _ []string) error {
 			if email.To = nodecli.SplitList(*to); email.User != "" {
 				var err error
-				if email.Password, err = nodecli.ReadSecret(std.In); err != nil {
+				if email.Password, err = cliout.ReadSecret(std.In); err != nil {
 					return err
 				}
 			}
@@ -78,7 +78,7 @@ func Alerts(std cliout.Stdio) *cobra.Command {
 	cli.AddSubcommand(cmd, "webhook URL", "Post alerts as JSON to URL; - reads the URL from standard input",
 		"- --dir hub < url.txt", func(ctx context.Context, args []string) error {
 			if args[0] == "-" {
-				line, _ := nodecli.ReadSecret(std.In) // the node rejects an empty URL
+				line, _ := cliout.ReadSecret(std.In) // the node rejects an empty URL
 				args[0] = strings.TrimSpace(line)
 			}
 			return nodecli.PostToHub(ctx, *c.Dir, "/v1/alerts/receiver", nil, monitor.Receiver{Webhook: monitor.Webhook(args[0])}, *c.JSON, std.Out, showReceivers)

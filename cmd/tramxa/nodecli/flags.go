@@ -3,9 +3,7 @@
 package nodecli
 
 import (
-	"bufio"
 	"cmp"
-	"io"
 	"net/url"
 	"os"
 	"os/user"
@@ -65,12 +63,4 @@ func CommuneFlag(f *pflag.FlagSet, q url.Values) {
 		}
 		return nil
 	})
-}
-
-func ReadSecret(in io.Reader) (string, error) {
-	s := bufio.NewScanner(io.LimitReader(in, 1<<10))
-	if !s.Scan() {
-		return "", cliout.Usagef("expected a password on standard input")
-	}
-	return s.Text(), s.Err()
 }

@@ -59,7 +59,7 @@ func sendOperator(ctx context.Context, c *control.Client, q staffctl.OperatorReq
 		if !asJSON {
 			fmt.Fprintln(std.Err, "mật khẩu mới / new password:")
 		}
-		if q.Password, err = ReadSecret(std.In); err != nil {
+		if q.Password, err = cliout.ReadSecret(std.In); err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@ package adminpages
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/users"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/territorypages"
@@ -86,43 +88,33 @@ func readAreas(r *http.Request) []population.ID {
 	return out
 }
 
-// userAdd records a new user in the book and sets the first password. If only the first step
-// succeeds, userPassword can complete the second.
+func (s *Pages) manager(v *localui.Visit) users.Manager {
+	return users.Manager{Station: s.Actions(v), Registrar: s.Registrar, Auth: s.Auth}
+}
+
 func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
-	b := usersBody{New: localui.UserLine{Login: strings.ToLower(strings.TrimSpace(f.Get("login"))), Name: strings.TrimSpace(f.Get("name")), RoleCode: f.Get("role")}}
+	b := usersBody{New: localui.UserLine{Login: f.Get("login"), Name: f.Get("name"), RoleCode: f.Get("role")}}
 	role, ok := roleNames[b.New.RoleCode]
-	if !ok {
+	key, err := registrar.ParseKey(f.Get("key"))
+	if !ok || err != nil {
 		return localui.ErrBadInput
 	}
-	b.Error = v.PasswordError(f.Get("password"), b.New.Login, b.New.Name)
-	if b.Error != "" {
-		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
-	}
-	a, err := s.TerritoryPages.RecordFrom(r, v, func(book *register.View) []population.Entry {
-		return s.TerritoryPages.LoginEntries(book, population.UserCreated{Login: b.New.Login, Name: b.New.Name, Role: role, Areas: readAreas(r)}, f.Get("ctv"))
-	})
-	if err != nil {
+	collaborator, _ := strconv.ParseUint(f.Get("ctv"), 10, 32)
+	a, err := s.TerritoryPages.AddUser(r.Context(), s.manager(v), v.Caller(), users.New{Key: key, Password: f.Get("password"), Collaborator: uint32(collaborator),
+		UserCreated: population.UserCreated{Login: b.New.Login, Name: b.New.Name, Role: role, Areas: readAreas(r)}})
+	switch b.Error = v.PasswordRefusal(err); {
+	case b.Error != "":
+	case errors.Is(err, registrar.ErrBadCommand):
+		return localui.ErrBadInput
+	case err != nil:
 		return err
-	}
-	if a.Status != registrar.StatusRecorded {
+	case a.Status == registrar.StatusRecorded:
+		return localui.Redirect(w, r, "/nguoi-dung?xong=1")
+	default:
 		b.Error = pagekit.FindingsText(a.Findings, v.Lang)
-		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
-	var number uint32
-	err = s.View(r.Context(), func(book *register.View) error {
-		number = book.UserByLogin(b.New.Login)
-		return nil
-	})
-	if _, has := s.Auth.Logins()[b.New.Login]; err == nil && !(has && a.Repeat) {
-		// An existing account belongs to a user who is no longer in the book. Overwrite it, so
-		// that the old password does not work for the new user.
-		err = s.Auth.SetPassword(r.Context(), number, b.New.Login, f.Get("password"))
-	}
-	if err != nil {
-		return err
-	}
-	return localui.Redirect(w, r, "/nguoi-dung?xong=1")
+	return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
 }
 
 // userChange updates a user's name, role, areas and disabled flag, and ends the user's sessions
@@ -167,10 +159,10 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if uint32(number) == v.User.Number && !s.InPractice {
 		return s.changeOwnPassword(w, r, v)
 	}
-	var login, name string
+	var login string
 	err = s.View(r.Context(), func(book *register.View) error {
 		if u := book.User(uint32(number)); u != nil {
-			login, name = u.Login, u.Name
+			login = u.Login
 		}
 		return nil
 	})
@@ -180,10 +172,11 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if login == "" {
 		return localui.ErrNotFound
 	}
-	if fault := v.PasswordError(r.PostForm.Get("password"), login, name); fault != "" {
+	err = s.manager(v).SetPassword(r.Context(), v.Caller(), login, r.PostForm.Get("password"))
+	if fault := v.PasswordRefusal(err); fault != "" {
 		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: fault})
 	}
-	if err := s.Auth.SetPassword(r.Context(), uint32(number), login, r.PostForm.Get("password")); err != nil {
+	if err != nil {
 		return err
 	}
 	if uint32(number) == v.User.Number { // Auth.Set has ended this user's sessions

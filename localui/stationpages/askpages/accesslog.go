@@ -40,6 +40,9 @@ type Access struct {
 	Persons []population.ID // on a list; zeros are ignored
 }
 
+// Health reports whether the answer has health data.
+func (a Access) Health() bool { return revealsHealth(a.Question, a.Columns) }
+
 // kind returns the kind of access, or "" for viewing a table.
 func (a Access) kind() string {
 	switch {
@@ -62,7 +65,7 @@ func (a Access) Events() (events []appliance.AccessEvent) {
 			codes = append(codes, f.Code)
 		}
 	}
-	kind, health := a.kind(), revealsHealth(a.Question, a.Columns)
+	kind, health := a.kind(), a.Health()
 	if codes == nil && kind == "" && !health {
 		return nil
 	}
@@ -94,14 +97,6 @@ func (a Access) Events() (events []appliance.AccessEvent) {
 		}
 	}
 	return events
-}
-
-// log records a. If it fails, the caller must withhold the answer.
-func (s *Pages) log(ctx context.Context, v *localui.Visit, a Access) error {
-	if s.QueryLog == nil {
-		return nil
-	}
-	return s.QueryLog.LogAccesses(ctx, v.User.Number, a.Events())
 }
 
 // logPage lists the logged questions, newest first.

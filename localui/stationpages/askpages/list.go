@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -30,10 +29,7 @@ const (
 
 var listParams = slices.Concat(querypages.CellParams, []string{columnsParam, sortParam, pagekit.PageParam, "lang"})
 
-var (
-	errRefused = errors.New("the user's role does not allow a field of the list")
-	errTooLong = i18n.NewError("Danh sách dài quá. Hãy chia theo thôn rồi tải từng thôn.", "The list is too long. Group it by hamlet and download each hamlet.")
-)
+var errTooLong = i18n.NewError("Danh sách dài quá. Hãy chia theo thôn rồi tải từng thôn.", "The list is too long. Group it by hamlet and download each hamlet.")
 
 // A listing is the list behind a cell, with the columns that the user chose.
 type listing struct {
@@ -47,29 +43,23 @@ type listing struct {
 	shown     []population.ID // the persons whose rows have been read
 }
 
-// listing returns the list that params select. Its rows read from book.
-func (s *Pages) listing(ctx context.Context, book *register.View, v *localui.Visit, params url.Values, maskHealth bool) (*listing, error) {
+// listing returns the list that params select, and logs a with the rows that read has read.
+func (s *Pages) listing(ctx context.Context, v *localui.Visit, params url.Values, a Access, read func(*listing) error) (*listing, error) {
 	q, err := querypages.ParseQuestion(params, listParams...)
 	if err != nil {
 		return nil, err
 	}
 	rights := rightsOf(v)
-	if !rights.Allows(q) {
-		return nil, errRefused
-	}
 	chosen := params[columnsParam]
 	if chosen == nil {
 		chosen = defaultColumns(q)
 	}
-	l, from := &listing{question: q}, &registerColumns{Localizer: v.Localizer, book: book}
+	l, from := &listing{question: q}, &registerColumns{Localizer: v.Localizer}
 	var columns []column
 	var codes []string
 	for i, c := range from.all(q.Subject) {
 		on := i == 0 || slices.Contains(chosen, c.code)
-		if c.field != nil && !rights.AllowsField(c.field) {
-			if on {
-				return nil, errRefused
-			}
+		if c.field != nil && !rights.AllowsField(c.field) && !on {
 			continue
 		}
 		if i > 0 {
@@ -85,15 +75,23 @@ func (s *Pages) listing(ctx context.Context, book *register.View, v *localui.Vis
 		}
 		columns = append(columns, c)
 	}
-	from.mask = maskHealth && l.health()
-	src, cell := s.source(book), querypages.ParseCell(params)
-	if l.table, err = query.Run(ctx, src, q); err != nil {
-		return nil, err
-	}
-	items, err := query.List(ctx, src, q, cell, codes...)
-	l.cell, l.undecided = describeCell(v.Localizer, l.table, cell), cell.Undecided
-	l.fill(columns, items)
-	return l, err
+	a.Question, a.List, a.Columns = q, true, l.fields
+	return l, s.asker(v).Ask(ctx, &a, func(book *register.View, src query.Source) (err error) {
+		from.book, from.mask = book, !a.Download && l.health()
+		if l.table, err = query.Run(ctx, src, q); err != nil {
+			return err
+		}
+		cell := querypages.ParseCell(params)
+		items, err := query.List(ctx, src, q, cell, codes...)
+		if err != nil {
+			return err
+		}
+		l.cell, l.undecided = describeCell(v.Localizer, l.table, cell), cell.Undecided
+		l.fill(columns, items)
+		err = read(l)
+		a.Persons = l.shown
+		return err
+	})
 }
 
 func (l *listing) health() bool { return revealsHealth(l.question, l.fields) }
@@ -178,18 +176,12 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, name := range []string{sortParam, pagekit.PageParam, "lang"} {
 		kept.Del(name)
 	}
-	var l *listing
-	err := s.View(r.Context(), func(book *register.View) (err error) {
-		if l, err = s.listing(r.Context(), book, v, params, true); err == nil {
-			b.List = l.View(v.Localizer, querypages.ListPath, kept, params, "")
-		}
-		return err
+	l, err := s.listing(r.Context(), v, params, Access{}, func(l *listing) error {
+		b.List = l.View(v.Localizer, querypages.ListPath, kept, params, "")
+		return nil
 	})
 	if err != nil {
 		return s.showError(w, v, err)
-	}
-	if err := s.log(r.Context(), v, Access{Question: l.question, List: true, Columns: l.fields, Persons: l.shown}); err != nil {
-		return err
 	}
 	kept.Del(columnsParam)
 	b.Back, b.Title, b.Question, b.Cell = querypages.Path+"?"+l.question.Encode(), l.title(v.Localizer), l.table.Sentence.In(v.Lang), l.cell
@@ -197,14 +189,14 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		b.Undecided = querypages.UndecidedLink(v.Localizer, l.table)
 	}
 	b.Health, b.Hidden, b.Columns = l.health(), querypages.HiddenFields(kept), l.choices
-	for _, p := range Purposes(v.User, l.health()) {
+	for _, p := range Purposes(v.Caller(), l.health()) {
 		b.Purposes = append(b.Purposes, localui.OptionView{Value: p, Label: v.Text("purpose." + p)})
 	}
 	return s.Show(w, v, http.StatusOK, "ask-list", b.Title, b)
 }
 
 func (s *Pages) showError(w http.ResponseWriter, v *localui.Visit, err error) error {
-	if errors.Is(err, errRefused) {
+	if errors.Is(err, ErrHealth) || errors.Is(err, ErrHealthPurpose) || errors.Is(err, ErrViewOnly) {
 		return querypages.Refuse(s.Site, w, v)
 	}
 	wrong, err := querypages.Explain(v.Localizer, err)
@@ -236,28 +228,19 @@ func (fileRows) Close() error             { return nil }
 
 func (s *Pages) downloadList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	params, format, purpose := r.URL.Query(), r.PostForm.Get(formatParam), r.PostForm.Get(purposeParam)
-	if !slices.Contains(export.Purposes(), purpose) || format != "xlsx" && format != "pdf" {
+	if format != "xlsx" && format != "pdf" {
 		return localui.ErrBadInput
 	}
 	today := s.Today()
 	f := &querypages.File{Name: "danh-sach-" + today.String(), Labels: 1, Footer: v.Text("ask.footer", "place", s.Place, "day", today.Vi())}
-	var l *listing
-	err := s.View(r.Context(), func(book *register.View) (err error) {
-		switch l, err = s.listing(r.Context(), book, v, params, false); {
-		case err != nil:
-			return err
-		case !slices.Contains(Purposes(v.User, l.health()), purpose):
-			return errRefused
-		case l.Count > pagekit.MaxExport:
+	l, err := s.listing(r.Context(), v, params, Access{Download: true, Purpose: purpose}, func(l *listing) error {
+		if l.Count > pagekit.MaxExport {
 			return errTooLong
 		}
 		return l.Write(v.Localizer, params, fileRows{f})
 	})
 	if err != nil {
 		return s.showError(w, v, err)
-	}
-	if err := s.log(r.Context(), v, Access{Question: l.question, Download: true, List: true, Purpose: purpose, Columns: l.fields, Persons: l.shown}); err != nil {
-		return err
 	}
 	f.Title = l.title(v.Localizer)
 	f.Notes = slices.DeleteFunc([]string{l.table.Sentence.In(v.Lang), l.cell, l.caveat(v.Localizer), v.Text("asklist.confidential")}, func(s string) bool { return s == "" })

@@ -51,15 +51,15 @@ func (s *Pages) Routes() {
 	}
 }
 
-func rightsOf(v *localui.Visit) querypages.Rights { return Rights(v.User) }
+func rightsOf(v *localui.Visit) querypages.Rights { return Rights(v.Caller()) }
 
-func (s *Pages) source(book *register.View) query.Source {
-	status := s.Status()
-	return query.StationSource(book, status.Today, status.Unit, s.Place)
+func (s *Pages) asker(v *localui.Visit) Asker {
+	return Asker{Station: s.Actions(v), Unit: s.Status().Unit, QueryLog: s.QueryLog, By: v.Caller()}
 }
 
-func (s *Pages) read(ctx context.Context, _ *localui.Visit, fn func(query.Source) error) error {
-	return s.View(ctx, func(book *register.View) error { return fn(s.source(book)) })
+func (s *Pages) read(ctx context.Context, v *localui.Visit, fn func(query.Source) error) error {
+	k := s.asker(v)
+	return k.Read(ctx, k.By, access.Read, func(book *register.View) error { return fn(k.source(book)) })
 }
 
 func (s *Pages) areas(ctx context.Context, _ population.Date) (map[string]chart.Area, error) {
@@ -73,7 +73,7 @@ func (s *Pages) areas(ctx context.Context, _ population.Date) (map[string]chart.
 }
 
 func (s *Pages) logAnswer(r *http.Request, v *localui.Visit, q query.Question, download bool) error {
-	return s.log(r.Context(), v, Access{Question: q, Download: download})
+	return s.asker(v).log(r.Context(), &Access{Question: q, Download: download})
 }
 
 // library implements querypages.Library. Head and officers share the station's questions.

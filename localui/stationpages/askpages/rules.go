@@ -1,39 +1,80 @@
 package askpages
 
 import (
-	"tramxa/appliance/exchange/export"
+	"context"
+	"errors"
+	"slices"
+
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/query"
 	"tramxa/localui/querypages"
-	"tramxa/localui/stationpages/pagekit"
 )
 
-// This file has the rules that the pages share with the command 'station query'.
-
-// HealthPurpose is the only purpose for which a list with health data can be downloaded.
-const HealthPurpose = "work"
+// Refusals of [Asker.Ask].
+var (
+	ErrHealth        = errors.New("the user's role does not allow health data")
+	ErrHealthPurpose = errors.New("a list with health data is only for the station's own work")
+	ErrViewOnly      = errors.New("the user may view a list with health data but not download it")
+)
 
 // Rights follows the household pages: every reader sees part I, and an auditor does not see part II.
-func Rights(u population.User) querypages.Rights {
-	writes := pagekit.MayWrite(u)
-	return querypages.Rights{Health: writes || u.Role == population.RoleCollaborator, Sensitive: true, Save: writes}
+func Rights(by access.Caller) querypages.Rights {
+	writes := by.May(access.Write)
+	return querypages.Rights{Health: writes || by.Role == population.RoleCollaborator, Sensitive: true, Save: writes}
 }
 
-// Areas returns the value of query.Source.Areas for u, whose Areas must be current.
-func Areas(u population.User) []population.ID {
-	if u.Role != population.RoleCollaborator {
-		return nil
-	}
-	return append([]population.ID{}, u.Areas...) // nil would mean all areas
-}
-
-// Purposes returns the purposes for which u may download a list with or without health data. A user who has
+// Purposes returns the purposes for which by may download a list with or without health data. A user who has
 // none may only view the list, with abbreviated names.
-func Purposes(u population.User, health bool) []string {
+func Purposes(by access.Caller, health bool) []string {
 	switch {
 	case !health:
-		return export.Purposes()
-	case pagekit.MayWrite(u):
-		return []string{HealthPurpose}
+		return access.Purposes
+	case by.May(access.Write):
+		return []string{access.PurposeWork}
 	}
 	return nil
+}
+
+// An Asker answers a user's questions, for the pages and for 'station query'.
+type Asker struct {
+	access.Station
+	Unit     string // the commune's code
+	QueryLog Log    // if nil, questions are not logged
+	By       access.Caller
+}
+
+// Ask checks that the user may have the answer that a describes, calls answer to compute it, and logs
+// a. answer must set a.Persons for a list. After an error the caller must withhold the answer.
+func (k Asker) Ask(ctx context.Context, a *Access, answer func(*register.View, query.Source) error) error {
+	err := k.Read(ctx, k.By, access.Read, func(book *register.View) error {
+		rights, health, stated := Rights(k.By), a.Health(), a.List && (a.Download || a.Purpose != "")
+		switch {
+		case stated && !slices.Contains(access.Purposes, a.Purpose):
+			return access.ErrPurpose
+		case !rights.Allows(a.Question) || health && !rights.Health:
+			return ErrHealth
+		case stated && health && a.Purpose != access.PurposeWork:
+			return ErrHealthPurpose
+		case a.List && a.Download && Purposes(k.By, health) == nil:
+			return ErrViewOnly
+		}
+		return answer(book, k.source(book))
+	})
+	if err != nil {
+		return err
+	}
+	return k.log(ctx, a)
+}
+
+func (k Asker) source(book *register.View) query.Source {
+	return query.StationSource(book, k.Today, k.Unit, k.Place)
+}
+
+func (k Asker) log(ctx context.Context, a *Access) error {
+	if k.QueryLog == nil {
+		return nil
+	}
+	return k.QueryLog.LogAccesses(ctx, k.By.Number, a.Events())
 }

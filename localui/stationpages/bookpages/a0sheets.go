@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/lib/smallsort"
@@ -39,6 +40,37 @@ type A0Options struct {
 
 // ErrNoSheets is returned when no household matches the options.
 var ErrNoSheets = errors.New("no household matches the options")
+
+// MaxBlank is the maximum number of blank sheets in one printout.
+const MaxBlank = 1000
+
+// An A0Printer writes the sheets that PrintA0 has allowed, and returns their number. progress may be nil.
+type A0Printer func(ctx context.Context, w io.Writer, progress func(done, total int)) (sheets int, err error)
+
+// PrintA0 checks that by may print the selected sheets and logs the access. Writing them can take
+// minutes, so it is a second step. A single household and blank sheets need no purpose.
+func PrintA0(ctx context.Context, st access.Station, by access.Caller, o A0Options, purpose string) (A0Printer, error) {
+	err := by.Require(access.Write)
+	switch {
+	case err != nil, o.Blank > 0:
+	case o.Household != 0:
+		err = st.Log(ctx, by.Number, access.KindPrint, o.Household)
+	default:
+		err = st.LogExport(ctx, by, "a0", purpose)
+	}
+	if err != nil {
+		return nil, err
+	}
+	o.Blank, o.Today, o.Place, o.HeadCode = min(o.Blank, MaxBlank), st.Today, st.Place, st.HeadCode
+	return func(ctx context.Context, w io.Writer, progress func(done, total int)) (sheets int, err error) {
+		o.Progress = progress
+		err = st.Read(ctx, by, access.Write, func(book *register.View) (err error) {
+			sheets, err = WriteA0(ctx, w, book, o)
+			return err
+		})
+		return sheets, err
+	}, nil
+}
 
 // WriteA0 writes the selected sheets as a PDF and returns their number. Personal numbers are
 // not masked, so the caller must record the access in the access log.

@@ -2,7 +2,6 @@ package bookpages
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"tramxa/appliance/access"
@@ -16,26 +15,15 @@ import (
 // exportRoutes registers the downloads. They use POST so that search text never appears in a
 // URL and prefetching adds nothing to the access log.
 func (s *Pages) exportRoutes() {
-	s.Handle("POST /tai-ve/so", access.Write, s.DownloadHandler("register", "export.register", s.writeRegister))
+	s.Handle("POST /tai-ve/so", access.Write, s.downloadRegister)
 	s.Handle("POST /tai-ve/tim", access.Read, s.DownloadHandler("search", "export.search", s.writeSearch))
 }
 
-// writeRegister exports the whole book. It includes part II (health) only if the purpose is the
-// station's own work or a move to another machine, and then logs an access to health data.
-func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
-	health := slices.Contains([]string{"work", "move"}, r.PostForm.Get("muc-dich"))
-	err := s.View(r.Context(), func(book *register.View) (err error) {
-		if health {
-			_, health, err = export.WriteRegisterWithHealth(book, out, s.Today())
-		} else {
-			_, err = export.WriteRegister(book, out)
-		}
-		return err
+func (s *Pages) downloadRegister(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return pagekit.SendTable(w, r, v.Text("export.register"), func(purpose string, out tablewriter.Writer) (string, error) {
+		_, err := export.Register(r.Context(), s.Actions(v), v.Caller(), export.Request{Purpose: purpose}, out)
+		return "so-a0-" + s.Today().String(), err
 	})
-	if err == nil && health {
-		err = s.LogAccess(r.Context(), v, access.KindHealth, 0)
-	}
-	return "so-a0-" + s.Status().Today.String(), err
 }
 
 // writeSearch exports all results of a search, not only the displayed page.

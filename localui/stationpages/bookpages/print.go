@@ -12,8 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/access"
-	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -129,8 +127,6 @@ const (
 	printBlank = "trong"
 )
 
-const maxBlankSheets = 1000
-
 func (s *Pages) printPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	today := s.Status().Today
 	return s.showPrint(w, r, v, http.StatusOK, printBody{Kind: printAll, Blank: 10, Since: population.Date{Year: today.Year, Month: today.Month, Day: 1}.Vi()}, r.URL.Query().Get("noi"))
@@ -188,25 +184,23 @@ func printPlaces(w localui.Localizer, book *register.View, chosen string) []loca
 // printPost starts a print job. It serves the PDF if the job ends within printWait, and
 // otherwise redirects to the progress page.
 func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	f, purpose := r.PostForm, r.PostForm.Get("muc-dich")
+	f := r.PostForm
 	o, fault, err := s.printOptions(v, f)
-	if err != nil || !slices.Contains(export.Purposes(), purpose) {
-		return errors.Join(err, localui.ErrBadInput)
+	if err != nil {
+		return err
 	}
 	if fault != "" {
 		blank, _ := strconv.Atoi(f.Get("so-to"))
 		return s.showPrint(w, r, v, http.StatusUnprocessableEntity, printBody{Fault: fault, Kind: f.Get("loai"), Since: f.Get("tu-ngay"), Blank: blank}, f.Get("noi"))
 	}
-	if o.Blank == 0 {
-		if err := s.LogAccess(r.Context(), v, access.KindExport+":a0:"+purpose, 0); err != nil {
-			return err
-		}
+	write, err := PrintA0(r.Context(), s.Actions(v), v.Caller(), o, f.Get("muc-dich"))
+	if err != nil {
+		return err
 	}
 	over, started := s.prints.start(v.User.Number, func(ctx context.Context, say localui.Progress) printResult {
-		o.Progress = func(done, total int) {
+		made := sheetsOf(ctx, write, func(done, total int) {
 			say(i18n.Text{Vi: "Đang soạn các tờ Sổ A0", En: "Making the sheets of the A0 book"}, int64(done), int64(total))
-		}
-		made := s.sheetsOf(ctx, o)
+		})
 		if made.err == nil && o.Covers && f.Get("noi") == "" {
 			s.sheetsPrinted(ctx, v.User.Number)
 		}
@@ -244,8 +238,8 @@ func (s *Pages) printOptions(v *localui.Visit, f url.Values) (o A0Options, fault
 			fault = v.Text("print.since_wrong")
 		}
 	case printBlank:
-		if o.Blank, err = strconv.Atoi(strings.TrimSpace(f.Get("so-to"))); err != nil || o.Blank < 1 || o.Blank > maxBlankSheets {
-			fault = v.Text("print.blank_wrong", "max", v.Num(maxBlankSheets))
+		if o.Blank, err = strconv.Atoi(strings.TrimSpace(f.Get("so-to"))); err != nil || o.Blank < 1 || o.Blank > MaxBlank {
+			fault = v.Text("print.blank_wrong", "max", v.Num(MaxBlank))
 		}
 	default:
 		return o, "", localui.ErrBadInput
@@ -254,14 +248,9 @@ func (s *Pages) printOptions(v *localui.Visit, f url.Values) (o A0Options, fault
 }
 
 // sheetsOf renders a PDF from the current book.
-func (s *Pages) sheetsOf(ctx context.Context, o A0Options) (made printResult) {
-	o.Today, o.Place, o.HeadCode = s.Status().Today, s.Place, s.HeadCode
+func sheetsOf(ctx context.Context, write A0Printer, progress func(done, total int)) (made printResult) {
 	var out bytes.Buffer
-	made.err = s.View(ctx, func(book *register.View) (err error) {
-		made.sheets, err = WriteA0(ctx, &out, book, o)
-		return err
-	})
-	if made.err == nil {
+	if made.sheets, made.err = write(ctx, &out, progress); made.err == nil {
 		made.pdf = out.Bytes()
 	}
 	return made
@@ -272,10 +261,11 @@ func (s *Pages) printHousehold(w http.ResponseWriter, r *http.Request, v *localu
 	if err != nil {
 		return localui.ErrNotFound
 	}
-	if err := s.LogAccess(r.Context(), v, access.KindPrint, id); err != nil {
+	write, err := PrintA0(r.Context(), s.Actions(v), v.Caller(), A0Options{Household: id}, "")
+	if err != nil {
 		return err
 	}
-	made := s.sheetsOf(r.Context(), A0Options{Household: id})
+	made := sheetsOf(r.Context(), write, nil)
 	if errors.Is(made.err, ErrNoSheets) {
 		return localui.ErrNotFound
 	}

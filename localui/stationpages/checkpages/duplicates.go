@@ -5,10 +5,10 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/access"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -88,9 +88,9 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	found, known, looking := s.duplicates.Get(head, q.Has("moi") || s.duplicates.Peek(head).left == 0)
 	b.Looking, b.Unknown = looking, !known
 	page, _ := strconv.Atoi(q.Get("trang"))
-	err := s.View(r.Context(), func(book *register.View) error {
-		open := groupDuplicates(book, match.UnresolvedDuplicates(book, found.list))
-		others := groupDuplicates(book, match.UnresolvedDuplicates(book, found.lessSure))
+	err := match.Review(r.Context(), s.Actions(v), v.Caller(), slices.Concat(found.list, found.lessSure), func(book *register.View, pairs []match.Duplicate) (bool, error) {
+		sure := slices.DeleteFunc(slices.Clone(pairs), match.Duplicate.BelowThreshold)
+		open, others := groupDuplicates(book, sure), groupDuplicates(book, pairs[len(sure):])
 		left := len(open)
 		s.duplicates.Update(func(f *duplicateSet) { f.left = left })
 		if b.LessSure {
@@ -102,14 +102,14 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 		for _, d := range open[from:min(from+duplicatesPerPage, len(open))] {
 			card, err := s.duplicateCard(book, v, d)
 			if err != nil {
-				return err
+				return false, err
 			}
 			b.Pairs = append(b.Pairs, card)
 		}
 		if n, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
 			b.Said = decisionAt(v.Localizer, book, n)
 		}
-		return nil
+		return len(b.Pairs) > 0, nil
 	})
 	if err == nil && b.Said != nil {
 		b.Said.Key, err = s.NewFormKey(v)
@@ -126,11 +126,6 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	}
 	if (b.Page+1)*duplicatesPerPage < b.Total {
 		b.Next = path + "trang=" + strconv.Itoa(b.Page+1)
-	}
-	if len(b.Pairs) > 0 {
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
-			return err
-		}
 	}
 	return s.Show(w, v, http.StatusOK, "doubles", v.Text("doubles.title"), b)
 }

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strconv"
 
-	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/overwritten"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -36,8 +35,7 @@ func (s *Pages) OverwrittenTodos(v *localui.Visit, _ *register.View) ([]pagekit.
 }
 
 func (s *Pages) repairer(v *localui.Visit) overwritten.Repairer {
-	return overwritten.Repairer{View: s.View, Registrar: s.Registrar, User: v.User.Number,
-		LogList: func(ctx context.Context) error { return s.LogAccess(ctx, v, access.KindList, 0) }}
+	return overwritten.Repairer{Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller()}
 }
 
 type overwrittenBody struct {

@@ -41,7 +41,7 @@ func (s *Pages) vitalRoutes() {
 }
 
 func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
-	return vitalforms.Clerk{Localizer: v.Localizer, View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: s.Status().Today, Roots: s.SignerRoots()}
+	return vitalforms.Clerk{Localizer: v.Localizer, Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller(), Roots: s.SignerRoots()}
 }
 
 // storedCertificates returns the uploaded certificates. If they cannot be read, it returns nil
@@ -105,11 +105,11 @@ type vitalLine struct {
 
 func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong []string) error {
 	b, status, written := vitalBody{Wrong: wrong}, http.StatusOK, 0
-	for _, p := range s.storedCertificates() {
-		a, err := s.vitalClerk(v).Preview(r.Context(), p)
-		if err != nil {
-			return err
-		}
+	list, err := s.vitalClerk(v).Review(r.Context(), s.storedCertificates(), nil, "")
+	if err != nil {
+		return err
+	}
+	for _, a := range list {
 		if a.State == vitalforms.Ready {
 			b.Ready++
 		} else if a.Seq != 0 {
@@ -123,11 +123,6 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	smallsort.StableFunc(b.Lines, func(x, y vitalLine) int {
 		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
 	})
-	if b.Lines != nil {
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
-			return err
-		}
-	}
 	if wrong != nil {
 		status = http.StatusUnprocessableEntity
 	}

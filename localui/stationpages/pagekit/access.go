@@ -20,3 +20,11 @@ func (s *Station) LogAccess(ctx context.Context, v *localui.Visit, kind string, 
 	}
 	return s.Access(ctx, v.User.Number, kind, ref)
 }
+
+// Actions returns the station as the actions of v's user use it.
+func (s *Station) Actions(v *localui.Visit) access.Station {
+	return access.Station{View: s.View, Today: s.Today(), Place: s.Place, HeadCode: s.HeadCode,
+		Log: func(ctx context.Context, _ uint32, kind string, ref population.ID) error {
+			return s.LogAccess(ctx, v, kind, ref)
+		}}
+}

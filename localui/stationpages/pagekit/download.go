@@ -11,7 +11,6 @@ import (
 	"strconv"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -32,7 +31,7 @@ func (s *Station) DownloadButton(w localui.Localizer, list string, of url.Values
 	for _, name := range slices.Sorted(maps.Keys(of)) {
 		d.Hidden = append(d.Hidden, localui.HiddenField{Name: name, Value: of.Get(name)})
 	}
-	for i, p := range export.Purposes() {
+	for i, p := range access.Purposes {
 		d.Purposes = append(d.Purposes, localui.OptionView{Value: p, Label: w.Text("purpose." + p), On: i == 0})
 	}
 	return d
@@ -41,33 +40,34 @@ func (s *Station) DownloadButton(w localui.Localizer, list string, of url.Values
 // ListWriter writes the requested list and returns the file's name without extension.
 type ListWriter func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (name string, err error)
 
-// DownloadHandler returns a handler that sends a list as a file, using SendList. title is a locale key.
+// DownloadHandler returns a handler that sends a list as a file, and logs the access with its purpose.
+// title is a locale key.
 func (s *Station) DownloadHandler(list, title string, write ListWriter) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		return s.SendList(w, r, v, list, v.Text(title), write)
+		return SendTable(w, r, v.Text(title), func(purpose string, out tablewriter.Writer) (string, error) {
+			name, err := write(r, v, out)
+			if err != nil {
+				return "", err
+			}
+			return name, s.Actions(v).LogExport(r.Context(), v.Caller(), list, purpose)
+		})
 	}
 }
 
-// SendList sends a list as a file. It builds the whole file, and logs the access with its purpose,
-// before it sends the first byte.
-func (s *Station) SendList(w http.ResponseWriter, r *http.Request, v *localui.Visit, list, title string, write ListWriter) error {
-	format, purpose := r.PostForm.Get("kieu"), r.PostForm.Get("muc-dich")
-	if !slices.Contains(export.Purposes(), purpose) {
-		return localui.ErrBadInput
-	}
+// SendTable answers a DownloadButton. It builds the whole file before it sends the first byte. write
+// must log the access, and returns the file's name without extension.
+func SendTable(w http.ResponseWriter, r *http.Request, title string, write func(purpose string, out tablewriter.Writer) (string, error)) error {
 	var b bytes.Buffer
+	format := r.PostForm.Get("kieu")
 	out, err := tablewriter.New(format, &b, title)
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	name, err := write(r, v, out)
+	name, err := write(r.PostForm.Get("muc-dich"), out)
 	if err != nil {
 		return err
 	}
 	if err := out.Close(); err != nil {
-		return err
-	}
-	if err := s.LogAccess(r.Context(), v, access.Export(list, purpose), 0); err != nil {
 		return err
 	}
 	sendFile(w, name+"."+format, tablewriter.ContentType(format), b.Bytes())

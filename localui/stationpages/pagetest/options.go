@@ -24,7 +24,6 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/circular/adopt"
 	"tramxa/localui"
@@ -160,7 +159,6 @@ func (w *Station) PagesDuringUpdate(stage string) http.Handler {
 
 // FakeProvince signs circulars and implements reportpages.Circulars for a test station.
 type FakeProvince struct {
-	w    *Station
 	key  ed25519.PrivateKey
 	Sent []adopt.File // circulars that the station has received
 }
@@ -172,21 +170,7 @@ func (p *FakeProvince) Pending(v *register.View) []adopt.File {
 	return p.Sent
 }
 
-func (p *FakeProvince) Preview(ctx context.Context, file []byte) (c *adopt.Change, err error) {
-	err = p.w.App.View(ctx, func(v *register.View) error {
-		c, err = adopt.Preview(v, file, p.key.Public().(ed25519.PublicKey), Day(2027, 3, 20))
-		return err
-	})
-	return c, err
-}
-
-func (p *FakeProvince) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
-	c, err := p.Preview(ctx, file)
-	if err == nil {
-		_, err = p.w.App.Registrar().Record(ctx, actor, registrar.Command{Key: key, Entries: []population.Entry{c.Entry()}})
-	}
-	return c, err
-}
+func (p *FakeProvince) Province() ed25519.PublicKey { return p.key.Public().(ed25519.PublicKey) }
 
 func (p *FakeProvince) Sign(t *testing.T, data string) string {
 	t.Helper()
@@ -200,7 +184,7 @@ func (p *FakeProvince) Sign(t *testing.T, data string) string {
 // WithProvince enables circulars, signed with a test key by p.
 func WithProvince(p *FakeProvince) func(*Station, *stationpages.Options) {
 	p.key = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{3}, 32))
-	return func(w *Station, o *stationpages.Options) { p.w, o.Circulars = w, p }
+	return func(_ *Station, o *stationpages.Options) { o.Circulars = p }
 }
 
 // BookCSV is a book to import. It has a doubtful value, an unreadable value and a row without a name.

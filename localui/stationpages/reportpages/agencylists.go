@@ -2,6 +2,7 @@ package reportpages
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
@@ -111,14 +112,14 @@ func (s *Pages) agencyUncertain(book *register.View, w localui.Localizer, l agen
 func (s *Pages) agencyFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	l, ok := agencylist.Lookup(r.PostForm.Get("ds"))
 	day, err := population.ParseDate(r.PostForm.Get("ngay"))
-	if !ok || err != nil || !day.Exact() {
+	if !ok || err != nil {
 		return localui.ErrBadInput
 	}
-	return s.SendList(w, r, v, l.Name, l.Vi, func(r *http.Request, _ *localui.Visit, out tablewriter.Writer) (string, error) {
-		err := s.View(r.Context(), func(book *register.View) error {
-			_, err := l.Write(book, day, out)
-			return err
-		})
+	return pagekit.SendTable(w, r, l.Vi, func(purpose string, out tablewriter.Writer) (string, error) {
+		err := l.Export(r.Context(), s.Actions(v), v.Caller(), day, purpose, out, nil)
+		if errors.Is(err, agencylist.ErrDay) {
+			err = localui.ErrBadInput
+		}
 		return strings.ReplaceAll(population.PlainNameKey(l.Vi), " ", "-") + "-" + day.String(), err
 	})
 }

@@ -1,7 +1,7 @@
 package reportpages
 
 import (
-	"context"
+	"crypto/ed25519"
 	"errors"
 	"net/http"
 	"net/url"
@@ -17,11 +17,9 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Circulars previews and adopts circular files signed by the province. Errors are those of
-// package adopt.
+// Circulars is the source of the circular files that the province has signed.
 type Circulars interface {
-	Preview(ctx context.Context, file []byte) (*adopt.Change, error)
-	Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error)
+	Province() ed25519.PublicKey // as in adopt.Clerk
 	// Pending returns the circulars that were received from the hub and are not adopted yet.
 	Pending(book *register.View) []adopt.File
 }
@@ -35,6 +33,10 @@ func (s *Pages) circularRoutes() {
 	})
 	s.Handle("POST "+pagekit.CircularPath, access.Write, s.circularPreview)
 	s.Handle("POST "+pagekit.CircularPath+"/ap-dung", access.Write, s.circularAdopt)
+}
+
+func (s *Pages) circularClerk(v *localui.Visit) adopt.Clerk {
+	return adopt.Clerk{Station: s.Actions(v), Registrar: s.Registrar, Province: s.Circulars.Province(), By: v.Caller()}
 }
 
 // circularBody is the data of the page that adopts the province's forms and code lists.
@@ -90,7 +92,7 @@ func (s *Pages) circularPreview(w http.ResponseWriter, r *http.Request, v *local
 	if len(file) == 0 {
 		return s.circularPage(w, r, v, circularBody{Wrong: v.Text("intake.none")})
 	}
-	change, err := s.Circulars.Preview(r.Context(), file)
+	change, err := s.circularClerk(v).Preview(r.Context(), file)
 	if err != nil {
 		return s.circularError(w, r, v, err)
 	}
@@ -111,7 +113,7 @@ func (s *Pages) circularAdopt(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil || bad != nil {
 		return localui.ErrBadInput
 	}
-	change, err := s.Circulars.Adopt(r.Context(), v.User.Number, key, file)
+	change, err := s.circularClerk(v).Adopt(r.Context(), key, file)
 	if err != nil {
 		return s.circularError(w, r, v, err)
 	}

@@ -178,13 +178,6 @@ func (b *monthBody) open(book *register.View, w localui.Localizer, rep *report.R
 	return nil
 }
 
-func (s *Pages) monthCSV(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.reportFile(w, r, v, "csv", func(rep *report.Report, out http.ResponseWriter) error {
-		out.Header().Set("Content-Type", "text/csv; charset=utf-8")
-		return rep.WriteCSV(out)
-	})
-}
-
 // writeMonth exports the persons counted in one row of a report.
 func (s *Pages) writeMonth(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	o, err := s.ReportOptions(r.PostForm)

@@ -35,8 +35,8 @@ type Pages struct {
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
 	s.Handle("GET /thang", access.WholeBook, s.monthPage)
-	s.Handle("GET /thang.csv", access.WholeBook, s.monthCSV)
-	s.Handle("GET /thang.xlsx", access.WholeBook, s.reportXLSX)
+	s.Handle("GET /thang.csv", access.WholeBook, s.reportFile("csv"))
+	s.Handle("GET /thang.xlsx", access.WholeBook, s.reportFile("xlsx"))
 	s.Handle("GET /thang.pdf", access.WholeBook, s.reportPDF)
 	s.Handle("POST /tai-ve/thang", access.WholeBook, s.DownloadHandler("month", "export.month", s.writeMonth))
 	s.Handle("GET /thang/khoa", access.Write, s.closePage)

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"slices"
 
-	"tramxa/appliance/access"
 	"tramxa/appliance/lib/smallsort"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -94,33 +94,21 @@ func (s *Pages) noForm(w http.ResponseWriter, v *localui.Visit, name string, err
 	return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ErrorPageData{Title: name, Hint: v.Text("months.no_form")})
 }
 
-func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.reportFile(w, r, v, "xlsx", func(rep *report.Report, out http.ResponseWriter) error {
-		out.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
-		return rep.WriteXLSX(out)
-	})
-}
-
-func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, ending string, write func(*report.Report, http.ResponseWriter) error) error {
-	o, err := s.ReportOptions(r.URL.Query())
-	if err != nil {
-		return err
-	}
-	var rep *report.Report
-	err = s.View(r.Context(), func(book *register.View) error {
-		if rep, err = report.Read(book, o); err == nil {
-			rep.Cover = report.CoverOf(book, rep, s.Place, s.Today())
+// reportFile returns the handler that sends a report as csv or xlsx.
+func (s *Pages) reportFile(format string) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		o, err := s.ReportOptions(r.URL.Query())
+		if err != nil {
+			return err
 		}
-		return err
-	})
-	if err != nil {
-		return s.noForm(w, v, reports.PeriodName(v.Localizer, report.Months{From: o.From, To: o.To}), err)
+		rep, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, format)
+		if err != nil {
+			return s.noForm(w, v, reports.PeriodName(v.Localizer, report.Months{From: o.From, To: o.To}), err)
+		}
+		localui.SetAttachment(w, tablewriter.ContentType(format), rep.Form+"-"+report.Months{From: rep.From, To: rep.To}.String()+"."+format)
+		_, _ = w.Write(file)
+		return nil
 	}
-	if err := s.LogAccess(r.Context(), v, access.KindExport, o.Scope.Area); err != nil {
-		return err
-	}
-	w.Header().Set("Content-Disposition", `attachment; filename="`+rep.Form+"-"+report.Months{From: rep.From, To: rep.To}.String()+"."+ending+`"`)
-	return write(rep, w)
 }
 
 // hamletOptions lists by name the hamlets that exist on a date, and the chosen one even if it does not.

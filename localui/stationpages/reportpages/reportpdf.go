@@ -2,6 +2,7 @@ package reportpages
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net/http"
 	"slices"
@@ -82,29 +83,43 @@ func headName(book *register.View) string {
 	return heads[0].Name
 }
 
+// ExportReport returns a report as a file in the format csv, xlsx or pdf, and logs the access.
+func ExportReport(ctx context.Context, st access.Station, by access.Caller, o report.Options, format string) (rep *report.Report, file []byte, err error) {
+	var out bytes.Buffer
+	err = st.Read(ctx, by, access.WholeBook, func(book *register.View) (err error) {
+		if rep, err = report.Read(book, o); err != nil {
+			return err
+		}
+		if format != "pdf" || !o.Scope.Whole() {
+			rep.Cover = report.CoverOf(book, rep, st.Place, st.Today)
+		}
+		switch format {
+		case "csv":
+			return rep.WriteCSV(&out)
+		case "xlsx":
+			return rep.WriteXLSX(&out)
+		}
+		return WriteReport(&out, book, rep, PDFOptions{Place: st.Place, HeadCode: st.HeadCode, Author: by.Name})
+	})
+	if err == nil {
+		err = st.Log(ctx, by.Number, access.KindExport, o.Scope.Area)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return rep, out.Bytes(), nil
+}
+
 func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := s.ReportOptions(r.URL.Query())
 	if err != nil || o.Scope.Area != 0 || o.Layout == report.Overview {
 		return localui.ErrNotFound
 	}
 	m := report.Months{From: o.From, To: o.To}
-	var out bytes.Buffer
-	err = s.View(r.Context(), func(book *register.View) error {
-		rep, err := report.Read(book, o)
-		if err != nil {
-			return err
-		}
-		if !o.Scope.Whole() {
-			rep.Cover = report.CoverOf(book, rep, s.Place, s.Today())
-		}
-		return WriteReport(&out, book, rep, PDFOptions{Place: s.Place, HeadCode: s.HeadCode, Author: v.User.Name})
-	})
+	_, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, "pdf")
 	if err != nil {
 		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
 	}
-	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
-		return err
-	}
-	localui.ServePDF(w, "bao-cao-"+m.String()+".pdf", out.Bytes())
+	localui.ServePDF(w, "bao-cao-"+m.String()+".pdf", file)
 	return nil
 }

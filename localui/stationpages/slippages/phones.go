@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages/pagekit"
@@ -208,11 +209,10 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	if !s.CanRecord(population.KindPhonePaired) {
-		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.not_yet") + " " + s.DataLevelMessage(v.Localizer)})
-	}
-	one, err := s.Phones.Post.Invite(r.Context(), v.User.Number, uint32(user), r.PostForm.Get("suc-khoe") != "")
+	one, err := s.Phones.Post.Invite(r.Context(), v.Caller(), uint32(user), r.PostForm.Get("suc-khoe") != "")
 	switch {
+	case errors.As(err, new(*registrar.LevelError)):
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.not_yet") + " " + s.DataLevelMessage(v.Localizer)})
 	case errors.Is(err, phonesync.ErrNoAreas):
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_areas")})
 	case errors.Is(err, phonesync.ErrTooManyInvitations):
@@ -267,7 +267,7 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if _, ok := codelist.Lookup(codelist.PhoneClosed, population.Code(reason)); e != nil || !ok {
 			return localui.ErrBadInput
 		}
-		err = s.Phones.Post.RevokePhone(r.Context(), v.User.Number, one.ID(), population.Code(reason))
+		err = s.Phones.Post.RevokePhone(r.Context(), v.Caller(), one.ID(), population.Code(reason))
 	case "chuyen":
 		_, err = s.Phones.Post.MovePendingRow(r.Context(), one.ID(), ref)
 	case "xong":

@@ -1,14 +1,17 @@
 package territorypages
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/users"
 	"tramxa/localui"
 )
 
@@ -20,29 +23,6 @@ func CollaboratorWithoutLogin(m *territory.Map, number string) territory.Collabo
 		return c
 	}
 	return territory.Collaborator{}
-}
-
-// LoginEntries returns the entries that create a user. The login is linked to the collaborator
-// with the given number, or else to a collaborator without a login who has the same name and
-// one of the chosen areas.
-func (s *Pages) LoginEntries(book *register.View, e population.UserCreated, number string) []population.Entry {
-	m := book.Territory()
-	c := CollaboratorWithoutLogin(m, number)
-	for _, id := range e.Areas {
-		if holder := m.Area(id, territory.Now).Collaborator; c.Number == 0 && holder.User == 0 && population.StrictNameKey(holder.Name) == population.StrictNameKey(e.Name) {
-			c = holder
-		}
-	}
-	if c.Number == 0 || e.Role != population.RoleCollaborator {
-		return []population.Entry{e}
-	}
-	e.Number = uint32(len(book.Users()) + 1)
-	c.Name, c.User = e.Name, e.Number
-	entries := []population.Entry{e, c.Entry(s.Today())}
-	if lost := without(m.AreasOf(c.Number), e.Areas); len(lost) > 0 {
-		entries = append(entries, population.AreasAssigned{Areas: lost, Date: s.Today()})
-	}
-	return entries
 }
 
 // UserEntries returns the entries that leave a user with exactly the areas in e. A UserChanged
@@ -78,4 +58,12 @@ func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*regist
 		return registrar.Result{}, err
 	}
 	return s.Record(r, v, entries...)
+}
+
+// AddUser calls m.Add, and blocks other changes to hamlets and areas meanwhile.
+func (s *Pages) AddUser(ctx context.Context, m users.Manager, by access.Caller, q users.New) (registrar.Result, error) {
+	s.territoryMu.Lock()
+	defer s.territoryMu.Unlock()
+	_, r, err := m.Add(ctx, by, q)
+	return r, err
 }

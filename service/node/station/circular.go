@@ -1,34 +1,48 @@
 package station
 
 import (
+	"context"
 	"io"
-	"net/http"
 
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/circular/adopt"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
 
-// handleCircular adopts a circular, unless a preview is requested, and returns its changes.
-func (n *Node) handleCircular(w http.ResponseWriter, r *http.Request) error {
-	file, err := io.ReadAll(io.LimitReader(r.Body, circular.MaxFile+1))
+// AdoptCommand is 'station adopt'.
+var AdoptCommand = op.Op{
+	Use: "adopt FILE", Short: "Adopt forms and code lists that the province signed", Example: "tt.tramxa-tt --preview --dir station",
+	Route: "POST /v1/circular", Action: op.Do((*Node).adopt, nil),
+}
+
+type adoptRequest struct {
+	File    op.File `arg:""`
+	As      string  `name:"as" help:"login of the user who adopts the circular"`
+	Preview bool    `name:"preview" help:"show what would change and write nothing"`
+}
+
+func (n *Node) adopt(ctx context.Context, q adoptRequest) (change *adopt.Change, err error) {
+	file, err := io.ReadAll(io.LimitReader(q.File, circular.MaxFile+1))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	c := n.Circulars()
-	var change *adopt.Change
-	if r.URL.Query().Get("preview") == "true" {
-		change, err = c.Preview(r.Context(), file)
+	caller := n.writer
+	if q.Preview {
+		caller = n.reader
+	}
+	c := adopt.Clerk{Station: n.actions(), Registrar: n.Registrar(), Province: n.Circulars().Province()}
+	if c.By, err = caller(ctx, q.As); err != nil {
+		return nil, err
+	}
+	if q.Preview {
+		change, err = c.Preview(ctx, file)
 	} else {
-		var actor uint32
-		if actor, err = n.actor(r.Context(), r.URL.Query().Get("as")); err != nil {
-			return err
-		}
-		change, err = c.Adopt(r.Context(), actor, registrar.Key{}, file)
+		change, err = c.Adopt(ctx, registrar.Key{}, file)
 	}
 	if err != nil {
-		return cliout.Refusedf("%w; nothing was changed", err)
+		return nil, cliout.Refusedf("%w; nothing was changed", err)
 	}
-	return cliout.WriteJSON(w, change)
+	return change, nil
 }

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"time"
@@ -13,13 +12,13 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/importapi"
+	"tramxa/service/node/op"
 	"tramxa/service/node/stationbackup"
 )
 
@@ -40,9 +39,6 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/compare", n.longHandler("compare", lists.Compare))
 	handle("POST /v1/compare/undo", n.longHandler("undo", lists.CompareUndo))
 	handle("GET /v1/comparisons", control.JSONHandler(lists.Comparisons))
-	handle("GET /v1/users", control.JSONHandler(func(r *http.Request) ([]UserInfo, error) { return n.Users(r.Context()) }))
-	handle("POST /v1/users", n.handleAddUser)
-	handle("POST /v1/password", n.handlePassword)
 	handle("GET /v1/clock", n.handleClock)
 	handle("POST /v1/clock", n.handleClock)
 	handle("POST /v1/sync", n.handleSync)
@@ -58,18 +54,11 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/export", n.handleExport)
 	handle("GET /v1/list", n.handleList)
 	handle("GET /v1/print/a0", n.handlePrintA0)
-	handle("GET /v1/print/check", control.JSONHandler(n.handlePrintCheck))
-	handle("POST /v1/circular", n.handleCircular)
 	handle("GET /v1/doubles", n.handleDuplicates)
-	handle("GET /v1/overwritten", control.JSONHandler(n.handleOverwritten))
-	handle("POST /v1/overwritten", control.JSONHandler(n.handleOverwrittenAnswer))
 	handle("GET /v1/report", n.handleReport)
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
-	handle("GET /v1/phones", control.JSONHandler(n.handlePhones))
-	handle("POST /v1/phones", n.handlePhoneInvite)
-	handle("POST /v1/phones/close", n.handlePhoneClose)
-	handle("POST /v1/phones/letters", n.handlePhoneLetters)
+	op.Server{Node: n, Handle: handle}.Register(UserCommand, PhoneCommand, OverwrittenCommand, AdoptCommand, PrintCheckCommand)
 	return mux
 }
 
@@ -255,31 +244,6 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 	}
 	return RecordResult{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
 		Findings: cliout.FindingLines(a.Findings, lang)}
-}
-
-// actor returns the number of the user with the given login or, if login is "", of the only
-// user who may write.
-func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
-	var number uint32
-	err := n.View(ctx, func(v *register.View) error {
-		if login != "" {
-			if number = v.UserByLogin(login); number == 0 {
-				return fmt.Errorf("no user %q in the book", login)
-			}
-			return nil
-		}
-		for _, u := range v.Users() {
-			if u.Disabled || (u.Role != population.RoleHead && u.Role != population.RoleOfficer) {
-				continue
-			}
-			if number != 0 {
-				return hint.Wrap(cliout.Usagef("several users may write to the register, so one must be named"), "choose one with --as LOGIN")
-			}
-			number = u.Number
-		}
-		return nil // 0 only on a station without users, where the rules allow only creating the first
-	})
-	return number, err
 }
 
 // ConsoleStatus is the status that the console of the bootable image shows.

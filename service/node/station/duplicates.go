@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -54,11 +55,11 @@ func (n *Node) handleDuplicates(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	var lines []DuplicatePair
-	err = n.View(r.Context(), func(v *register.View) error {
-		for _, d := range match.UnresolvedDuplicates(v, list) {
+	err = match.Review(r.Context(), n.actions(), access.Console, list, func(v *register.View, open []match.Duplicate) (bool, error) {
+		for _, d := range open {
 			lines = append(lines, DuplicatePair{personOf(v, d.A), personOf(v, d.B), math.Round(d.Similarity*1e4) / 1e4, d.Reasons, d.BelowThreshold()})
 		}
-		return v.Err()
+		return len(lines) > 0, nil
 	})
 	for i := range lines {
 		if err == nil {

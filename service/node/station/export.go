@@ -9,8 +9,6 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
-	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/service/node/cliout"
 )
 
@@ -28,36 +26,21 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return cliout.Usagef("%v", err)
 	}
-	if err := n.logAccess(r.Context(), 0, access.KindExport, 0); err != nil {
+	by, err := n.reader(r.Context(), r.FormValue("as"))
+	if err != nil {
 		return err
 	}
-	persons, health, reader := 0, r.URL.Query().Get("health") != "false", uint32(0)
-	err = n.View(r.Context(), func(v *register.View) error {
-		if login := r.URL.Query().Get("as"); login != "" {
-			u := v.User(v.UserByLogin(login))
-			if u == nil || u.Disabled {
-				return cliout.Usagef("no user %q in the book", login)
-			}
-			reader, health = u.Number, health && (u.Role == population.RoleHead || u.Role == population.RoleOfficer)
-		}
-		if today, _ := n.Clock().Today(); health {
-			persons, health, err = export.WriteRegisterWithHealth(v, table, today)
-		} else {
-			persons, err = export.WriteRegister(v, table)
-		}
-		return err
-	})
-	if err == nil && health {
-		err = n.logAccess(r.Context(), reader, access.KindHealth, 0)
-		w.Header().Set(HealthHeader, "true")
-	}
+	made, err := export.Register(r.Context(), n.actions(), by, export.Request{Purpose: access.PurposeWork, NoHealth: r.FormValue("health") == "false"}, table)
 	if err == nil {
 		err = table.Close()
 	}
 	if err != nil {
-		return err
+		return refusal(err)
 	}
-	w.Header().Set(PersonsHeader, strconv.Itoa(persons))
+	if made.Health {
+		w.Header().Set(HealthHeader, "true")
+	}
+	w.Header().Set(PersonsHeader, strconv.Itoa(made.Persons))
 	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
 	_, _ = io.Copy(w, &b)
 	return nil

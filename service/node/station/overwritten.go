@@ -2,17 +2,37 @@ package station
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
-	"net/http"
+	"fmt"
+	"io"
 
-	"tramxa/appliance"
-	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/overwritten"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
+
+// OverwrittenCommand is 'station overwritten'.
+var OverwrittenCommand = op.Op{
+	Use: "overwritten", Short: "List or separate persons whom an import overwrote with another", Example: "--dir station",
+	Route: "POST /v1/overwritten", ReadRoute: "GET /v1/overwritten", Action: op.Do((*Node).overwritten, showOverwritten),
+}
+
+type overwrittenRequest struct {
+	As       string `name:"as" help:"login of the user (default: the only one who may write)"`
+	Separate string `name:"separate" changes:"" help:"restore the record with this id, and add the other person to the household"`
+	Same     string `name:"same" changes:"" help:"confirm that the record with this id describes one person"`
+}
+
+func (q *overwrittenRequest) Prepare(op.Client) error {
+	if q.Separate != "" && q.Same != "" {
+		return cliout.Usagef("give either --separate or --same")
+	}
+	return nil
+}
 
 // OverwrittenRecord is a person record in which an import replaced one person with another.
 type OverwrittenRecord struct {
@@ -31,19 +51,41 @@ type OverwrittenPerson struct {
 	Number string          `json:"number,omitempty"`
 }
 
-func (n *Node) repairer(r *http.Request) (overwritten.Repairer, error) {
-	actor, err := n.actor(r.Context(), r.URL.Query().Get("as"))
-	return overwritten.Repairer{View: n.View, Registrar: n.Registrar(), User: actor, LogList: func(ctx context.Context) error {
-		return n.LogAccess(ctx, actor, appliance.AccessEvent{What: access.KindList})
-	}}, err
-}
-
-func (n *Node) handleOverwritten(r *http.Request) ([]OverwrittenRecord, error) {
-	repairer, err := n.repairer(r)
+// overwritten returns the JSON of a []OverwrittenRecord or, for an answer, of a registrar.Result.
+func (n *Node) overwritten(ctx context.Context, q overwrittenRequest) (json.RawMessage, error) {
+	by, err := n.writer(ctx, q.As)
 	if err != nil {
 		return nil, err
 	}
-	cases, err := repairer.List(r.Context())
+	repairer := overwritten.Repairer{Station: n.actions(), Registrar: n.Registrar(), By: by}
+	answer, text := repairer.Separate, q.Separate
+	if text == "" {
+		answer, text = repairer.Dismiss, q.Same
+	}
+	if text == "" {
+		return listOverwritten(ctx, repairer)
+	}
+	id, err := population.ParseID(text)
+	if err != nil {
+		return nil, cliout.Usagef("%q is not a person's id; 'tramxa station overwritten' lists them", text)
+	}
+	switch a, err := answer(ctx, id); {
+	case errors.Is(err, overwritten.ErrNoCase):
+		return nil, cliout.Refusedf("%s is not on the list of overwritten records", id)
+	case err != nil:
+		return nil, err
+	case a.Status != registrar.StatusRecorded:
+		return nil, cliout.Refusedf("%s", pagekit.FindingsText(a.Findings, "en"))
+	default:
+		return json.Marshal(a)
+	}
+}
+
+func listOverwritten(ctx context.Context, repairer overwritten.Repairer) (json.RawMessage, error) {
+	cases, err := repairer.List(ctx)
+	if err != nil {
+		return nil, err
+	}
 	list := []OverwrittenRecord{}
 	for _, c := range cases {
 		line := OverwrittenRecord{c.Person, c.File, c.Date, OverwrittenPerson{c.Old.Name, c.Old.Born, c.Old.Number}, []OverwrittenPerson{}, c.Since}
@@ -52,28 +94,33 @@ func (n *Node) handleOverwritten(r *http.Request) ([]OverwrittenRecord, error) {
 		}
 		list = append(list, line)
 	}
-	return list, err
+	return json.Marshal(list)
 }
 
-func (n *Node) handleOverwrittenAnswer(r *http.Request) (a registrar.Result, err error) {
-	repairer, err := n.repairer(r)
-	if err != nil {
-		return a, err
+func showOverwritten(w io.Writer, response json.RawMessage) error {
+	var answer registrar.Result
+	if json.Unmarshal(response, &answer) == nil && len(answer.Seqs) > 0 {
+		_, err := fmt.Fprintf(w, "recorded as entry %d\n", answer.Seqs[0])
+		return err
 	}
-	q := r.URL.Query()
-	answer, text := repairer.Separate, q.Get("separate")
-	if text == "" {
-		answer, text = repairer.Dismiss, q.Get("same")
+	var list []OverwrittenRecord
+	if err := json.Unmarshal(response, &list); err != nil {
+		return err
 	}
-	id, err := population.ParseID(text)
-	if err != nil {
-		return a, cliout.Usagef("%q is not a person's id; 'tramxa station overwritten' lists them", text)
+	for _, c := range list {
+		fmt.Fprintf(w, "%s  import of %q, %s\n", c.ID, c.File, c.Date.Vi())
+		label := "old"
+		for _, p := range append([]OverwrittenPerson{c.Old}, c.Others...) {
+			fmt.Fprintf(w, "  %s  %-10s %-12s %s\n", label, p.Born.Vi(), p.Number, p.Name)
+			label = "new"
+		}
+		if len(c.Since) > 0 {
+			fmt.Fprintf(w, "  later entries that stay with the old person: %v\n", c.Since)
+		}
 	}
-	switch a, err = answer(r.Context(), id); {
-	case errors.Is(err, overwritten.ErrNoCase):
-		err = cliout.Refusedf("%s is not on the list of overwritten records", id)
-	case err == nil && a.Status != registrar.StatusRecorded:
-		err = cliout.Refusedf("%s", pagekit.FindingsText(a.Findings, "en"))
+	_, err := fmt.Fprintf(w, "records: %d\n", len(list))
+	if len(list) > 0 {
+		fmt.Fprintln(w, "hint: answer each with --separate ID or --same ID")
 	}
-	return a, err
+	return err
 }

@@ -1,22 +1,43 @@
 package station
 
 import (
+	"cmp"
+	"context"
 	"encoding/hex"
 	"errors"
-	"net/http"
+	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"tramxa/appliance/auth"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
 	"tramxa/localui/phonesync"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
+
+// PhoneCommand is 'station phone'.
+var PhoneCommand = op.Op{Use: "phone", Short: "Manage the collaborators' phones", Sub: []op.Op{{
+	Use: "list", Short: "List the phones", Example: "--dir station",
+	Route: "GET /v1/phones", Action: op.Do((*Node).listPhones, op.Table(showPhones)),
+}, {
+	Use: "invite LOGIN", Short: "Create an invitation, valid for one phone and seven days", Example: "hoa --dir station",
+	Route: "POST /v1/phones", Action: op.Do((*Node).invitePhone, nil),
+}, {
+	Use: "close ID", Short: "Revoke a phone's access, for example when it is lost", Example: "ID --dir station",
+	Route: "POST /v1/phones/close", Action: op.Do((*Node).closePhone, nil),
+}, {
+	Use: "take FILE", Short: "Import the slips that a phone saved to a file", Example: "FILE --dir station",
+	Route: "POST /v1/phones/letters", Action: op.Do((*Node).takePhoneFile, nil),
+}}}
 
 // PhoneInfo describes a collaborator's phone in the output of 'station phone list'.
 type PhoneInfo struct {
@@ -39,16 +60,16 @@ type PhoneInvitation struct {
 	Until string `json:"until"` // last day of validity
 }
 
-func (n *Node) handlePhones(r *http.Request) (any, error) {
+func (n *Node) listPhones(ctx context.Context, _ struct{}) ([]PhoneInfo, error) {
 	m, err := n.phones()
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Post.RevokeFormerCollaborators(r.Context()); err != nil {
+	if err := m.Post.RevokeFormerCollaborators(ctx); err != nil {
 		n.log.Error("phones of retired users were not closed", "error", err)
 	}
 	list := []PhoneInfo{}
-	err = n.View(r.Context(), func(v *register.View) error {
+	err = n.View(ctx, func(v *register.View) error {
 		known := v.Phones()
 		for _, one := range m.Post.Phones().List() {
 			l := PhoneInfo{ID: hex.EncodeToString(one.Box), State: phoneState(one, n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
@@ -70,6 +91,13 @@ func (n *Node) handlePhones(r *http.Request) (any, error) {
 	return list, err
 }
 
+func showPhones(w io.Writer, list []PhoneInfo) {
+	fmt.Fprintln(w, "id\tcollaborator\tphone\tstate\tlast letter\trows that came late")
+	for _, p := range list {
+		fmt.Fprintf(w, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, p.Device, p.State, cliout.ShortTime(p.Heard.Local()), p.Late)
+	}
+}
+
 func phoneState(one phones.Phone, now time.Time) string {
 	switch {
 	case one.Closed:
@@ -82,64 +110,64 @@ func phoneState(one phones.Phone, now time.Time) string {
 	return "invited"
 }
 
-func (n *Node) handlePhoneInvite(w http.ResponseWriter, r *http.Request) error {
-	m, err := n.phones()
-	if err != nil {
-		return err
-	}
-	q := r.URL.Query()
-	by, err := n.actor(r.Context(), q.Get("as"))
-	if err != nil {
-		return err
-	}
+type inviteRequest struct {
+	User   string `name:"user" arg:""`
+	As     string `name:"as" help:"login of the officer who does this"`
+	Health bool   `name:"health" help:"also send the health tables to the phone"`
+}
+
+func (n *Node) invitePhone(ctx context.Context, q inviteRequest) (*PhoneInvitation, error) {
+	m, err1 := n.phones()
+	by, err2 := n.writer(ctx, q.As)
 	var user uint32
-	err = n.View(r.Context(), func(v *register.View) error { user = v.UserByLogin(q.Get("user")); return v.Err() })
-	if err != nil {
-		return err
+	err3 := n.View(ctx, func(v *register.View) error { user = v.UserByLogin(auth.NormalizeLogin(q.User)); return v.Err() })
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return nil, err
 	}
-	if int(n.Store().Level()) < population.KindPhonePaired.Level() {
-		return hint.Wrap(cliout.Refusedf("this station writes no entries about phones yet"), "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); a new station needs only 'tramxa station sync'")
-	}
-	one, err := m.Post.Invite(r.Context(), by, user, q.Get("health") != "")
+	one, err := m.Post.Invite(ctx, by, user, q.Health)
 	switch {
+	case errors.As(err, new(*registrar.LevelError)):
+		return nil, hint.Wrap(cliout.Refusedf("this station writes no entries about phones yet"), "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); a new station needs only 'tramxa station sync'")
 	case errors.Is(err, phonesync.ErrNotCollaborator):
-		return hint.Wrap(cliout.Refusedf("%q is not a collaborator of this station", q.Get("user")), "'tramxa station user list' names them")
+		return nil, hint.Wrap(cliout.Refusedf("%q is not a collaborator of this station", q.User), "'tramxa station user list' names them")
 	case errors.Is(err, phonesync.ErrNoAreas):
-		return cliout.Refusedf("%q has no area yet", q.Get("user"))
+		return nil, cliout.Refusedf("%q has no area yet", q.User)
 	case err != nil:
-		return err
+		return nil, refusal(err)
 	}
-	i, err := m.Post.Invitation(r.Context(), one.ID())
+	i, err := m.Post.Invitation(ctx, one.ID())
 	if err != nil {
-		return err
+		return nil, err
 	}
-	out := PhoneInvitation{ID: hex.EncodeToString(one.Box), Code: i.Code.String(), Until: time.Unix(int64(one.Until)*24*60*60, 0).UTC().Format(time.DateOnly)}
+	out := &PhoneInvitation{ID: hex.EncodeToString(one.Box), Code: i.Code.String(), Until: time.Unix(int64(one.Until)*24*60*60, 0).UTC().Format(time.DateOnly)}
 	if site := m.Post.Phones().Mailbox().Site; site != "" {
 		out.Link = i.Link(site)
 	}
-	return cliout.WriteJSON(w, out)
+	return out, nil
 }
 
-func (n *Node) handlePhoneClose(w http.ResponseWriter, r *http.Request) error {
-	m, err := n.phones()
-	if err != nil {
-		return err
+type closeRequest struct {
+	ID string `name:"id" arg:""`
+	As string `name:"as" help:"login of the officer who does this"`
+}
+
+func (n *Node) closePhone(ctx context.Context, q closeRequest) (map[string]string, error) {
+	m, err1 := n.phones()
+	by, err2 := n.writer(ctx, q.As)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
 	}
-	by, err := n.actor(r.Context(), r.URL.Query().Get("as"))
-	if err != nil {
-		return err
-	}
-	id := r.URL.Query().Get("id")
 	for _, one := range m.Post.Phones().List() {
-		if full := hex.EncodeToString(one.Box); len(id) >= 8 && strings.HasPrefix(full, id) {
+		if full := hex.EncodeToString(one.Box); len(q.ID) >= 8 && strings.HasPrefix(full, q.ID) {
 			const lost population.Code = 1
-			if err := m.Post.RevokePhone(r.Context(), by, one.ID(), lost); err != nil {
-				return err
-			}
-			return cliout.WriteJSON(w, map[string]string{"closed": full})
+			return map[string]string{"closed": full}, refusal(m.Post.RevokePhone(ctx, by, one.ID(), lost))
 		}
 	}
-	return hint.Wrap(cliout.Refusedf("there is no phone %q", id), "'tramxa station phone list' names them; eight digits are enough")
+	return nil, hint.Wrap(cliout.Refusedf("there is no phone %q", q.ID), "'tramxa station phone list' names them; eight digits are enough")
+}
+
+type fileRequest struct {
+	File op.File `arg:""`
 }
 
 type phoneMessageResult struct {
@@ -150,26 +178,26 @@ type phoneMessageResult struct {
 	Late    int               `json:"late,omitempty"`
 }
 
-func (n *Node) handlePhoneLetters(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) takePhoneFile(ctx context.Context, q fileRequest) ([]phoneMessageResult, error) {
 	m, err := n.phones()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	text, err := bounded.ReadAll(r.Body, 2<<20, cliout.Usagef("the text exceeds 2 MiB; split it between messages and import each part"))
+	text, err := bounded.ReadAll(q.File, 2<<20, cliout.Usagef("the text exceeds 2 MiB; split it between messages and import each part"))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	list, err := phonemsg.ParseText(text)
 	if err != nil {
-		return cliout.Usagef("%v", err)
+		return nil, cliout.Usagef("%v", err)
 	}
 	out := []phoneMessageResult{}
 	for _, l := range list {
-		t, err := m.Post.Receive(r.Context(), l)
+		t, err := m.Post.Receive(ctx, l)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		out = append(out, phoneMessageResult{t.Outcome, t.New, t.Removed, t.Conflicts, t.Pending})
 	}
-	return cliout.WriteJSON(w, out)
+	return out, nil
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -14,11 +16,13 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages/bookpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // headCode returns the short code of the journal's hash chain at record seq, for the footer of printouts.
@@ -31,24 +35,25 @@ func (n *Node) headCode(seq uint64) (string, error) {
 func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 	began, report := time.Now(), control.Reporter(w)
 	var out bytes.Buffer
+	var o bookpages.A0Options
+	var write bookpages.A0Printer
 	var sheets int
 	var code string
-	err := n.View(r.Context(), func(v *register.View) error {
-		o, err := a0Options(v, r.URL.Query())
-		if err != nil {
-			return err
-		}
-		if err := n.logA0Access(r.Context(), o); err != nil {
-			return err
-		}
-		o.Today, o.Place, o.HeadCode = n.Status().Today, n.Config.Place(n.Store().Genesis().Unit), func(seq uint64) (_ string, err error) {
-			code, err = n.headCode(seq)
-			return code, err
-		}
-		o.Progress = func(done, total int) { report(A0Line{Done: done, Total: total}, false) }
-		sheets, err = bookpages.WriteA0(r.Context(), &out, v, o)
+	st := n.actions()
+	st.HeadCode = func(seq uint64) (_ string, err error) {
+		code, err = n.headCode(seq)
+		return code, err
+	}
+	err := n.View(r.Context(), func(v *register.View) (err error) {
+		o, err = a0Options(v, r.URL.Query())
 		return err
 	})
+	if err == nil {
+		write, err = bookpages.PrintA0(r.Context(), st, access.Console, o, access.PurposeWork)
+	}
+	if err == nil {
+		sheets, err = write(r.Context(), &out, func(done, total int) { report(A0Line{Done: done, Total: total}, false) })
+	}
 	if errors.Is(err, bookpages.ErrNoSheets) {
 		err = cliout.Refusedf("no household matches the selection")
 	}
@@ -59,16 +64,6 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 	report(A0Line{Sheets: sheets, Bytes: int64(out.Len()), Code: code, Seconds: time.Since(began).Seconds(), RSS: cliout.PeakRSS() >> 20}, true)
 	_, _ = out.WriteTo(w)
 	return nil
-}
-
-func (n *Node) logA0Access(ctx context.Context, o bookpages.A0Options) error {
-	switch {
-	case o.Blank > 0:
-		return nil
-	case o.Household != 0:
-		return n.logAccess(ctx, 0, access.KindPrint, o.Household)
-	}
-	return n.logAccess(ctx, 0, access.KindExport+":a0", 0)
 }
 
 func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error) {
@@ -96,7 +91,7 @@ func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error
 		}
 	}
 	blank, err := strconv.ParseUint(q.Get("blank"), 10, 16)
-	o.Blank = int(min(blank, MaxBlank))
+	o.Blank = int(blank)
 	return o, err
 }
 
@@ -128,20 +123,39 @@ func householdNamed(v *register.View, s string) (population.ID, error) {
 	return id, nil
 }
 
-func (n *Node) handlePrintCheck(r *http.Request) (any, error) {
+// PrintCheckCommand is 'station print check'.
+var PrintCheckCommand = op.Op{
+	Use: "check CODE", Short: "Verify by the code in its footer that a sheet is from this register", Example: "3-1A2B3C4D --dir station",
+	Route: "GET /v1/print/check", Action: op.Do((*Node).checkSheet, showSheet),
+}
+
+type sheetRequest struct {
+	Code string `name:"code" arg:""`
+}
+
+func showSheet(w io.Writer, a HeadCodeResponse) error {
+	if !a.Known {
+		return hint.Wrap(cliout.Refusedf("this book never stood as the code says"),
+			"check the code; otherwise the sheet is from another station, or from records that a restored backup lacked")
+	}
+	_, err := fmt.Fprintf(w, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At.Local()), a.Since)
+	return err
+}
+
+func (n *Node) checkSheet(ctx context.Context, q sheetRequest) (a HeadCodeResponse, err error) {
 	j := n.Store().Journal(journal.LaneRegister)
-	seq, known, err := j.CheckHeadCode(r.URL.Query().Get("code"))
+	seq, known, err := j.CheckHeadCode(q.Code)
 	if errors.Is(err, journal.ErrHeadCode) {
-		return nil, cliout.Usagef("%v", err)
+		return a, cliout.Usagef("%v", err)
 	}
 	if err != nil {
-		return nil, err
+		return a, err
 	}
-	a := HeadCodeResponse{Known: known, Record: uint64(seq)}
+	a = HeadCodeResponse{Known: known, Record: uint64(seq)}
 	if known {
 		head, _ := j.Head()
 		a.Since = uint64(head - seq)
-		err = n.View(r.Context(), func(v *register.View) error {
+		err = n.View(ctx, func(v *register.View) error {
 			if m, ok := v.Meta(uint64(seq)); ok {
 				a.At = clock.RecordTime(m.Envelope.At, m.Envelope.Offset)
 			}
@@ -150,9 +164,6 @@ func (n *Node) handlePrintCheck(r *http.Request) (any, error) {
 	}
 	return a, err
 }
-
-// MaxBlank is the maximum number of blank sheets per request.
-const MaxBlank = 1000
 
 // A0Line is a JSON line in the response to 'print a0'. Progress lines are followed by a line
 // with the document's length, and then by the document.

@@ -1,9 +1,9 @@
 package station
 
 import (
-	"bytes"
 	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/stationpages/reportpages"
@@ -19,29 +19,23 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	asPDF := q.Get("format") == "pdf"
-	if asPDF && !o.Scope.Whole() {
+	switch format := q.Get("format"); {
+	case format == "pdf" && !o.Scope.Whole():
 		return cliout.Usagef("--format pdf is available only for the whole commune")
+	case format == "pdf", format == "csv", format == "xlsx":
+		_, file, err := reportpages.ExportReport(r.Context(), n.actions(), access.Console, o, format)
+		if err == nil {
+			_, _ = w.Write(file)
+		}
+		return err
 	}
 	var rep *report.Report
-	var paper bytes.Buffer
-	err = n.View(r.Context(), func(v *register.View) error {
-		today, _ := n.Clock().Today()
-		place := n.Config.Place(n.Store().Genesis().Unit)
-		if rep, err = report.Read(v, o); err == nil && q.Get("format") == "xlsx" {
-			rep.Cover = report.CoverOf(v, rep, place, today)
-		}
-		if err != nil || !asPDF {
-			return err
-		}
-		return reportpages.WriteReport(&paper, v, rep, reportpages.PDFOptions{Place: place, HeadCode: n.headCode})
+	err = n.View(r.Context(), func(v *register.View) (err error) {
+		rep, err = report.Read(v, o)
+		return err
 	})
 	if err != nil {
 		return err
-	}
-	if asPDF {
-		_, _ = paper.WriteTo(w)
-		return nil
 	}
 	return control.WriteReport(w, rep, q.Get("format"))
 }

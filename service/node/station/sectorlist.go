@@ -5,14 +5,11 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/agencylist"
-	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -23,63 +20,52 @@ import (
 // but lack the data to decide.
 const UnsureHeader = "Tramxa-Unsure"
 
-// handleList serves a list for another agency. It first records the access and its purpose in
-// the access log, and buffers the list so that a failure sends nothing.
+// handleList serves a list for another agency. It buffers the list, so that a failure sends nothing.
 func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
-	q := r.URL.Query()
-	list, day, err := parseListQuery(q)
-	if err != nil {
-		return err
-	}
-	var b bytes.Buffer
-	doc := &listJSON{List: list.Name, Date: day, Rows: [][]string{}, out: &b}
-	var table tablewriter.Writer = doc
-	if format := q.Get("format"); format != "json" {
-		if table, err = tablewriter.New(format, &b, list.Vi); err != nil {
-			return cliout.Usagef("%v, json", err)
-		}
-	}
-	if err := n.logAccess(r.Context(), 0, access.Export(list.Name, q.Get("purpose")), 0); err != nil {
-		return err
-	}
-	var found agencylist.Selection
-	err = n.View(r.Context(), func(v *register.View) error {
-		found, err = list.Write(v, day, table)
-		for _, u := range found.Unsure {
-			doc.Unsure = append(doc.Unsure, unsureLine{personOf(v, u.Person), u.Missing.En})
-		}
-		return errors.Join(err, v.Err())
-	})
-	if err == nil {
-		err = table.Close()
-	}
-	if err != nil {
-		return err
-	}
-	w.Header().Set(PersonsHeader, strconv.Itoa(len(found.Persons)))
-	w.Header().Set(UnsureHeader, strconv.Itoa(len(found.Unsure)))
-	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
-	_, _ = io.Copy(w, &b)
-	return nil
-}
-
-// parseListQuery parses the list's name and date, and requires a valid purpose.
-func parseListQuery(q url.Values) (list agencylist.List, day population.Date, err error) {
-	list, ok := agencylist.Lookup(q.Get("name"))
+	list, ok := agencylist.Lookup(r.FormValue("name"))
 	if !ok {
 		var names []string
 		for _, l := range agencylist.Lists() {
 			names = append(names, l.Name)
 		}
-		return list, day, cliout.Usagef("unknown list; the lists are: %s", strings.Join(names, ", "))
+		return cliout.Usagef("unknown list; the lists are: %s", strings.Join(names, ", "))
 	}
-	if day, err = population.ParseDate(q.Get("date")); err != nil || !day.Exact() {
-		return list, day, cliout.Usagef("--date is a day such as 2026-12-31")
+	errDay := cliout.Usagef("--date is a day such as 2026-12-31")
+	day, err := population.ParseDate(r.FormValue("date"))
+	if err != nil {
+		return errDay
 	}
-	if !slices.Contains(export.Purposes(), q.Get("purpose")) {
-		return list, day, cliout.Usagef("--purpose says what the list is for, the access log keeps it: one of %s", strings.Join(export.Purposes(), ", "))
+	var b bytes.Buffer
+	doc := &listJSON{List: list.Name, Date: day, Rows: [][]string{}, out: &b}
+	var table tablewriter.Writer = doc
+	if format := r.FormValue("format"); format != "json" {
+		if table, err = tablewriter.New(format, &b, list.Vi); err != nil {
+			return cliout.Usagef("%v, json", err)
+		}
 	}
-	return list, day, nil
+	persons := 0
+	err = list.Export(r.Context(), n.actions(), access.Console, day, r.FormValue("purpose"), table, func(v *register.View, found agencylist.Selection) {
+		persons = len(found.Persons)
+		for _, u := range found.Unsure {
+			doc.Unsure = append(doc.Unsure, unsureLine{personOf(v, u.Person), u.Missing.En})
+		}
+	})
+	switch {
+	case errors.Is(err, agencylist.ErrDay):
+		return errDay
+	case errors.Is(err, access.ErrPurpose):
+		return cliout.Usagef("--purpose says what the list is for, the access log keeps it: one of %s", strings.Join(access.Purposes, ", "))
+	case err != nil:
+		return err
+	}
+	if err := table.Close(); err != nil {
+		return err
+	}
+	w.Header().Set(PersonsHeader, strconv.Itoa(persons))
+	w.Header().Set(UnsureHeader, strconv.Itoa(len(doc.Unsure)))
+	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
+	_, _ = io.Copy(w, &b)
+	return nil
 }
 
 // listJSON is a list for another office as JSON.

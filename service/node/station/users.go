@@ -2,19 +2,33 @@ package station
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
-	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/users"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
+
+// UserCommand is 'station user'.
+var UserCommand = op.Op{Use: "user", Short: "Manage the station's users",
+	Long: "add and reset read the password from standard input and print JSON. Common passwords are rejected.",
+	Sub: []op.Op{{
+		Use: "list", Short: "List the users", Example: "--dir station", Route: "GET /v1/users",
+		Action: op.Do(func(n *Node, ctx context.Context, _ struct{}) ([]UserInfo, error) { return n.Users(ctx) }, op.Table(showUsers)),
+	}, {
+		Use: "add LOGIN", Short: "Add a user; reads the password from standard input", Example: "lan --name 'Trần Thị Lan' --role head --dir station < password.txt",
+		Route: "POST /v1/users", JSONBody: true, Action: op.Do((*Node).addUser, nil),
+	}, {
+		Use: "reset LOGIN", Short: "Set a new password, read from standard input", Example: "lan --dir station",
+		Route: "POST /v1/password", JSONBody: true, Action: op.Do((*Node).resetPassword, nil),
+	}}}
 
 var roleNames = map[string]population.Role{
 	"collaborator": population.RoleCollaborator, "officer": population.RoleOfficer, "head": population.RoleHead,
@@ -40,8 +54,19 @@ type UserInfo struct {
 	Account  bool   `json:"account"` // has a password here
 }
 
-// UserRequest is the request body of the 'station user' commands.
-type UserRequest struct{ Login, Name, Role, Password, As string }
+func showUsers(w io.Writer, list []UserInfo) {
+	fmt.Fprintln(w, "number\tlogin\trole\tstate")
+	for _, u := range list {
+		state := "may log in"
+		switch {
+		case u.Disabled:
+			state = "disabled"
+		case !u.Account:
+			state = "no password here"
+		}
+		fmt.Fprintf(w, "%d\t%s\t%s\t%s\n", u.Number, u.Login, u.Role, state)
+	}
+}
 
 // Users returns the register's users and whether each has an account on this machine.
 func (n *Node) Users(ctx context.Context) ([]UserInfo, error) {
@@ -57,106 +82,71 @@ func (n *Node) Users(ctx context.Context) ([]UserInfo, error) {
 	return list, err
 }
 
-func readUserRequest(r *http.Request) (UserRequest, error) {
-	var req UserRequest
-	dec := json.NewDecoder(io.LimitReader(r.Body, 64<<10))
-	dec.DisallowUnknownFields()
-	err := dec.Decode(&req)
-	return req, err
+// UserRequest is the request of 'station user add'.
+type UserRequest struct {
+	Login    string `arg:""`
+	Name     string `flag:"name" help:"the user's full name"`
+	Role     string `flag:"role" default:"officer" help:"head, officer, collaborator, technician or auditor"`
+	As       string `flag:"as" help:"login of the head under whose name the user is added (default: the first active head)"`
+	Password string
 }
 
-func (n *Node) handleAddUser(w http.ResponseWriter, r *http.Request) error {
-	req, err := readUserRequest(r)
-	if err != nil {
-		return err
-	}
-	role, ok := roleNames[req.Role]
+// Prepare implements op.Preparer.
+func (q *UserRequest) Prepare(c op.Client) (err error) {
+	q.Password, err = cliout.ReadSecret(c.In)
+	return err
+}
+
+func (n *Node) userManager() users.Manager {
+	return users.Manager{Station: n.actions(), Registrar: n.Registrar(), Auth: n.Auth}
+}
+
+func (n *Node) addUser(ctx context.Context, q UserRequest) (map[string]any, error) {
+	role, ok := roleNames[q.Role]
 	if !ok {
-		return cliout.Usagef("--role must be head, officer, collaborator, technician or auditor")
+		return nil, cliout.Usagef("--role must be head, officer, collaborator, technician or auditor")
 	}
-	if req.Name == "" {
-		return cliout.Usagef("--name says who the user is, as on paper")
+	if q.Name == "" {
+		return nil, cliout.Usagef("--name says who the user is, as on paper")
 	}
-	number, err := n.AddUser(r.Context(), req, role)
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, map[string]any{"number": number, "login": req.Login})
+	u, err := n.AddUser(ctx, q, role)
+	return map[string]any{"number": u.Number, "login": u.Login}, err
 }
 
-// AddUser records the user in the register and then sets the password. If the second step
-// fails, 'station user reset' completes it.
-func (n *Node) AddUser(ctx context.Context, req UserRequest, role population.Role) (uint32, error) {
-	if err := auth.CheckNewPassword(req.Password, req.Login, req.Name); err != nil {
-		return 0, err // check before recording the user
-	}
-	var actor uint32
-	next := uint32(1)
-	err := n.View(ctx, func(v *register.View) error {
-		users := v.Users()
-		next += uint32(len(users))
-		if len(users) == 0 {
-			return nil
+// AddUser adds a user on behalf of q.As, which a station without users ignores.
+func (n *Node) AddUser(ctx context.Context, q UserRequest, role population.Role) (population.User, error) {
+	by := access.Console
+	err := n.View(ctx, func(v *register.View) (err error) {
+		if q.As != "" && v.User(1) != nil {
+			by, err = users.Lookup(v, q.As)
 		}
-		if req.As != "" {
-			actor = v.UserByLogin(req.As)
-			return nil
-		}
-		for _, u := range users {
-			if u.Role == population.RoleHead && !u.Disabled && actor == 0 {
-				actor = u.Number
-			}
-		}
-		return nil
+		return err
 	})
 	if err != nil {
-		return 0, err
+		return population.User{}, err
 	}
-	a, err := n.Registrar().Record(ctx, actor, registrar.Command{Entries: []population.Entry{
-		population.UserCreated{Number: next, Login: req.Login, Name: req.Name, Role: role}}})
-	if err != nil {
-		return 0, err
+	u, r, err := n.userManager().Add(ctx, by, users.New{UserCreated: population.UserCreated{Login: q.Login, Name: q.Name, Role: role}, Password: q.Password})
+	if err == nil && r.Status != registrar.StatusRecorded {
+		err = cliout.Refusedf("%s", pagekit.FindingsText(r.Findings, "en"))
 	}
-	if a.Status != registrar.StatusRecorded {
-		var errs []error
-		for _, f := range cliout.FindingLines(a.Findings, "en") {
-			errs = append(errs, errors.New(f.Text))
-		}
-		return 0, cliout.Refusedf("%w", errors.Join(errs...))
-	}
-	if err := n.Auth.SetPassword(ctx, next, req.Login, req.Password); err != nil {
-		return 0, hint.Wrap(err, "the user is in the book; give the password with 'tramxa station user reset "+req.Login+"'")
-	}
-	return next, nil
+	return u, err
 }
 
-func (n *Node) handlePassword(w http.ResponseWriter, r *http.Request) error {
-	req, err := readUserRequest(r)
-	if err != nil {
-		return err
-	}
-	if err := n.SetPassword(r.Context(), req); err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, map[string]string{"login": req.Login})
+type passwordRequest struct {
+	Login    string `arg:""`
+	Password string
 }
 
-// SetPassword sets a user's password, creating the local account if there is none, as after a restore.
-func (n *Node) SetPassword(ctx context.Context, req UserRequest) error {
-	var number uint32
-	if err := n.View(ctx, func(v *register.View) error {
-		if number = v.UserByLogin(req.Login); number != 0 {
-			req.Name = v.User(number).Name
-		}
-		return nil
-	}); err != nil {
-		return err
-	}
-	if number == 0 {
-		return fmt.Errorf("no user %q in the book", req.Login)
-	}
-	if err := auth.CheckNewPassword(req.Password, req.Login, req.Name); err != nil {
-		return err
-	}
-	return n.Auth.SetPassword(ctx, number, req.Login, req.Password)
+func (q *passwordRequest) Prepare(c op.Client) (err error) {
+	q.Password, err = cliout.ReadSecret(c.In)
+	return err
+}
+
+func (n *Node) resetPassword(ctx context.Context, q passwordRequest) (map[string]string, error) {
+	return map[string]string{"login": auth.NormalizeLogin(q.Login)}, n.SetPassword(ctx, UserRequest{Login: q.Login, Password: q.Password})
+}
+
+// SetPassword sets a user's password from the console.
+func (n *Node) SetPassword(ctx context.Context, q UserRequest) error {
+	return n.userManager().SetPassword(ctx, access.Console, q.Login, q.Password)
 }

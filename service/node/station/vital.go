@@ -3,9 +3,9 @@ package station
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
-	"slices"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/vitalcert"
@@ -27,20 +27,15 @@ func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 	if err := json.NewDecoder(io.LimitReader(r.Body, vitalcert.MaxFile)).Decode(&q); err != nil {
 		return err
 	}
-	user, err1 := n.actor(r.Context(), q.As)
+	by, err1 := n.writer(r.Context(), q.As)
 	locales, err2 := localui.LoadLocales()
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.SignerRoots()}
-	acts := make([]vitalforms.Proposal, len(q.Papers))
-	err := n.logAccess(r.Context(), user, access.KindList, 0)
-	for i := 0; i < len(acts) && err == nil; i++ {
-		if p := q.Papers[i]; slices.Contains(q.Confirm, p.ID()) {
-			acts[i], err = c.Confirm(r.Context(), p, q.Reason)
-		} else {
-			acts[i], err = c.Preview(r.Context(), p)
-		}
+	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, Station: n.actions(), Registrar: n.Registrar(), By: by, Roots: n.SignerRoots()}
+	acts, err := c.Review(r.Context(), q.Papers, q.Confirm, q.Reason)
+	if errors.Is(err, access.ErrForbidden) {
+		return err
 	}
 	if err != nil {
 		return hint.Wrap(err, "it can be run again: nothing is written twice")

@@ -16,15 +16,13 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/circular"
-	"tramxa/appliance/rules"
 )
 
 // circularDir is the subdirectory of a station that holds the received circulars.
 const circularDir = "circulars"
 
-// An Inbox stores the circulars that a station has received from the province, and adopts them.
+// An Inbox stores the circulars that a station has received from the province.
 type Inbox struct {
 	Station *appliance.Station
 	Dir     string            // of the station
@@ -37,34 +35,8 @@ type File struct {
 	File []byte
 }
 
-// Preview verifies a circular and returns what adopting it would change.
-func (c Inbox) Preview(ctx context.Context, file []byte) (change *Change, err error) {
-	if c.Key == nil {
-		return nil, ErrNoProvince
-	}
-	today, _ := c.Station.Clock().Today()
-	err = c.Station.View(ctx, func(v *register.View) error {
-		change, err = Preview(v, file, c.Key, today)
-		return err
-	})
-	return change, err
-}
-
-// Adopt records a signed circular in the journal, which puts it in force. key is the idempotency key.
-func (c Inbox) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*Change, error) {
-	change, err := c.Preview(ctx, file)
-	if err != nil {
-		return nil, err
-	}
-	a, err := c.Station.Registrar().Record(ctx, actor, registrar.Command{Key: key, Entries: []population.Entry{change.Entry()}})
-	if err != nil {
-		return nil, err
-	}
-	if a.Status != registrar.StatusRecorded {
-		return nil, errors.New(rules.FindingText(a.Findings[0], "en"))
-	}
-	return change, c.Station.View(ctx, circular.LoadCodes)
-}
+// Province returns c.Key.
+func (c Inbox) Province() ed25519.PublicKey { return c.Key }
 
 // Add verifies a circular from the hub and stores it, unless the station has it.
 func (c Inbox) Add(ctx context.Context, file []byte) error {

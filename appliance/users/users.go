@@ -1,0 +1,125 @@
+// Package users adds a station's users and sets their passwords. A user is an entry in the register;
+// her password is an account in package auth, and stays on this machine.
+package users
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+)
+
+// ErrUnknown is wrapped by the error about a login that no user has.
+var ErrUnknown = errors.New("no user")
+
+// Lookup returns the user with the given login, in any case, and her areas of today. She may be disabled.
+func Lookup(v *register.View, login string) (access.Caller, error) {
+	u := v.User(v.UserByLogin(auth.NormalizeLogin(login)))
+	if u == nil {
+		return access.Caller{}, fmt.Errorf("%w %q in the book", ErrUnknown, login)
+	}
+	by := access.As(*u)
+	by.Areas = v.Territory().AreasOf(u.Number)
+	return by, nil
+}
+
+// A Manager changes users on behalf of the head. Its methods return an error of
+// [auth.CheckNewPassword] for a weak password.
+type Manager struct {
+	access.Station
+	Registrar *registrar.Registrar
+	Auth      *auth.Auth
+}
+
+// New describes a user to add.
+type New struct {
+	population.UserCreated
+	Password     string
+	Collaborator uint32        // the collaborator without a login who gets this one; may be 0
+	Key          registrar.Key // may be zero
+}
+
+// Add records a user and, unless the Result has findings, sets her password. If only the first step
+// succeeds, SetPassword completes the second. The console acts as the first head who is not disabled.
+func (m Manager) Add(ctx context.Context, by access.Caller, q New) (u population.User, r registrar.Result, err error) {
+	q.Login = auth.NormalizeLogin(q.Login)
+	actor, cmd := by.Number, registrar.Command{Key: q.Key}
+	err = m.Read(ctx, by, access.Head, func(v *register.View) error {
+		for _, u := range v.Users() {
+			if actor == 0 && access.As(*u).May(access.Head) {
+				actor = u.Number
+			}
+		}
+		for _, e := range m.entries(v, q) {
+			cmd.Entries = append(cmd.Entries, population.Normalize(e))
+		}
+		return auth.CheckNewPassword(q.Password, q.Login, q.Name)
+	})
+	if err != nil {
+		return u, r, err
+	}
+	if r, err = m.Registrar.Record(ctx, actor, cmd); err != nil || r.Status != registrar.StatusRecorded {
+		return u, r, err
+	}
+	// Unless the request is a repeat, an existing account belongs to a user who is no longer in the
+	// book. Overwrite it, so that the old password does not work for the new user.
+	if u, err = m.find(ctx, by, q.Login); err == nil && !(r.Repeat && m.Auth.Logins()[u.Login] != 0) {
+		err = m.Auth.SetPassword(ctx, u.Number, u.Login, q.Password)
+	}
+	return u, r, hint.Wrap(err, "the user is in the book; give the password with 'tramxa station user reset "+q.Login+"'")
+}
+
+// entries returns the entries that create a user. They link her to q.Collaborator, or else to a
+// collaborator without a login who has the same name and one of her areas.
+func (m Manager) entries(v *register.View, q New) []population.Entry {
+	e, t := q.UserCreated, v.Territory()
+	c := t.Collaborator(q.Collaborator, territory.Now)
+	if c.User != 0 {
+		c = territory.Collaborator{}
+	}
+	for _, id := range e.Areas {
+		if holder := t.Area(id, territory.Now).Collaborator; c.Number == 0 && holder.User == 0 && population.StrictNameKey(holder.Name) == population.StrictNameKey(e.Name) {
+			c = holder
+		}
+	}
+	if c.Number == 0 || e.Role != population.RoleCollaborator {
+		return []population.Entry{e}
+	}
+	e.Number = uint32(len(v.Users()) + 1)
+	c.Name, c.User = e.Name, e.Number
+	entries := []population.Entry{e, c.Entry(m.Today)}
+	if lost := slices.DeleteFunc(slices.Clone(t.AreasOf(c.Number)), func(id population.ID) bool { return slices.Contains(e.Areas, id) }); len(lost) > 0 {
+		entries = append(entries, population.AreasAssigned{Areas: lost, Date: m.Today})
+	}
+	return entries
+}
+
+func (m Manager) find(ctx context.Context, by access.Caller, login string) (population.User, error) {
+	var u access.Caller
+	err := m.Read(ctx, by, access.Head, func(v *register.View) (err error) {
+		u, err = Lookup(v, login)
+		return err
+	})
+	return u.User, err
+}
+
+// SetPassword sets a user's password and ends her sessions. It creates her account if this machine
+// has none, as after a restore.
+func (m Manager) SetPassword(ctx context.Context, by access.Caller, login, password string) error {
+	u, err := m.find(ctx, by, login)
+	if err == nil {
+		err = auth.CheckNewPassword(password, u.Login, u.Name)
+	}
+	if err != nil {
+		return err
+	}
+	return m.Auth.SetPassword(ctx, u.Number, u.Login, password)
+}
