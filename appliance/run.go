@@ -6,23 +6,15 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/schedule"
 )
 
-// Nightly maintenance starts at 02:00 Vietnam time. A wrong clock only moves it to another hour.
-const (
-	nightHour   = 2
-	countryZone = 7 * time.Hour
-	watchEvery  = time.Minute
-)
+const watchEvery = time.Minute
 
-// Run does the station's background work until ctx is done, and returns ctx's error. It
-// monitors disk space and the clock, and calls RunNightly every night.
+// Run monitors disk space and the clock until ctx is done, and returns ctx's error.
 func (s *Station) Run(ctx context.Context) error {
 	watch := time.NewTicker(watchEvery)
 	defer watch.Stop()
-	now, _ := s.clock.Time()
-	night := time.NewTimer(untilNight(now))
-	defer night.Stop()
 	full, doubt := false, s.clock.Status().Doubt
 	for {
 		select {
@@ -30,22 +22,8 @@ func (s *Station) Run(ctx context.Context) error {
 			return ctx.Err()
 		case <-watch.C:
 			full, doubt = s.watchDisk(full), s.watchClock(doubt)
-		case <-night.C:
-			if err := s.RunNightly(ctx); err != nil && ctx.Err() == nil {
-				s.log.Error("appliance: nightly verification failed", "cause", err)
-			}
-			now, _ := s.clock.Time()
-			night.Reset(untilNight(now))
 		}
 	}
-}
-
-// untilNight returns the time until the next 02:00, at most a day.
-func untilNight(now time.Time) time.Duration {
-	const day = 24 * time.Hour
-	sinceMidnight := time.Duration(now.UTC().Unix())*time.Second + countryZone
-	sinceMidnight = (sinceMidnight%day + day) % day
-	return (nightHour*time.Hour-sinceMidnight+day-1)%day + 1
 }
 
 // watchDisk logs once when writing stops for lack of disk space, and once when it resumes.
@@ -60,8 +38,18 @@ func (s *Station) watchDisk(was bool) (full bool) {
 	return st.Full
 }
 
-// OnNight makes RunNightly call check after the view has been verified. It must be called before Run.
+// OnNight makes RunNightly call check after the view has been verified. It must be called before the first run.
 func (s *Station) OnNight(check func(context.Context) error) { s.nightly = check }
+
+// NightlyJob returns the job that calls RunNightly. Damage is logged, and does not make the job repeat.
+func (s *Station) NightlyJob() schedule.Job {
+	return schedule.Job{Name: "check", At: 2 * time.Hour, Run: func(ctx context.Context) error {
+		if err := s.RunNightly(ctx); err != nil && ctx.Err() == nil {
+			s.log.Error("appliance: nightly verification failed", "cause", err)
+		}
+		return nil
+	}}
+}
 
 // RunNightly verifies that the journal, checkpoints and view are intact and consistent, and
 // then writes a checkpoint, which also replaces a damaged one.

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"tramxa/appliance"
@@ -200,40 +199,8 @@ func TestRunEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestUntilNight(t *testing.T) {
-	for _, c := range []struct{ now, wait string }{
-		{"2027-03-05T18:59:00Z", "1m"}, // 01:59 in Vietnam
-		{"2027-03-05T19:00:00Z", "24h"},
-		{"2027-03-05T19:00:01Z", "23h59m59s"},
-		{"1960-01-01T00:00:00Z", "19h"},
-	} {
-		now, err := time.Parse(time.RFC3339, c.now)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := appliance.UntilNight(now); got.String() != mustDuration(t, c.wait).String() {
-			t.Errorf("at %s the night is %v away, want %s", c.now, got, c.wait)
-		}
-	}
-	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(appliance.UntilNight(time.Now()))
-		if h := time.Now().UTC().Add(7 * time.Hour).Hour(); h != 2 {
-			t.Errorf("it is %d o'clock", h)
-		}
-	})
-}
-
 func textLog(w io.Writer) *slog.Logger {
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelDebug}))
-}
-
-func mustDuration(t *testing.T, s string) time.Duration {
-	t.Helper()
-	d, err := time.ParseDuration(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return d
 }
 
 func TestLogContainsNoNames(t *testing.T) {

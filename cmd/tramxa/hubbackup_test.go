@@ -351,14 +351,10 @@ func TestNightlyHubBackups(t *testing.T) {
 	if list = c.Status(); list[0].Number != 3 || list[0].Problem != "" {
 		t.Errorf("%+v", list)
 	}
-	third := time.Date(2026, 11, 22, 3, 0, 0, 0, time.UTC)
 	c.Peers = nil
 	c.Config.ID, c.Config.Peers = "n3", []config.Peer{{ID: "n3"}, {ID: "n1"}, {ID: "n2"}}
-	if at := hubnode.NextBackupTime(third, 0); at != third.AddDate(0, 0, 1) {
-		t.Errorf("the night after is %v", at)
-	}
-	if at := hubnode.NextBackupTime(third, c.StartOffset()); at != third.Add(80*time.Minute) {
-		t.Errorf("the third node begins at %v", at)
+	if job := c.Job(); job.At != 4*time.Hour+20*time.Minute || job.Delay != 80*time.Minute {
+		t.Errorf("third node's backup: got time of day %v and delay %v, want 4h20m and 1h20m", job.At, job.Delay)
 	}
 }
 

@@ -35,7 +35,7 @@ func seededFollower(t *testing.T) (dir string, start func() *Hub) {
 		noError(t, err)
 		h, err := Open(Options{Dir: dir, Node: node, Listener: l, Peers: peers, Timeouts: Timeouts{Heartbeat: time.Hour},
 			Dial:       func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed },
-			BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 16 << 20, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 1 << 20, NoNightly: true, WatchDisk: -1})
+			BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 16 << 20, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 1 << 20, WatchDisk: -1})
 		noError(t, err)
 		t.Cleanup(func() { noError(t, h.Kill()) })
 		return h

@@ -30,8 +30,8 @@ func (h *Hub) maintainFacts() {
 }
 
 // verifyFactsNightly calls VerifyFacts and logs the result.
-func (h *Hub) verifyFactsNightly() {
-	ctx, cancel := h.timeoutContext(4 * time.Hour)
+func (h *Hub) verifyFactsNightly(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 4*time.Hour)
 	defer cancel()
 	differing, err := h.VerifyFacts(ctx)
 	if len(differing) > 0 {

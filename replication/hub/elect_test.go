@@ -31,7 +31,7 @@ func TestSingleNodeLeadsAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		h, err := Open(Options{Dir: dir, Node: node, Listener: l, Peers: []Peer{{ID: "n1", Raft: "127.0.0.1:1"}}, Bootstrap: true,
-			Timeouts: Timeouts{Heartbeat: time.Hour}, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 1 << 20, NoNightly: true, WatchDisk: -1})
+			Timeouts: Timeouts{Heartbeat: time.Hour}, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 1 << 20, WatchDisk: -1})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ func TestFullDisk(t *testing.T) {
 	}
 	o := hub.Options{Dir: disk, Node: node, Bind: "127.0.0.1:0", Peers: []hub.Peer{{ID: "node-1", Raft: "127.0.0.1:1"}}, Bootstrap: true,
 		Timeouts:   hub.Timeouts{Heartbeat: 200 * time.Millisecond, Commit: 5 * time.Millisecond},
-		BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 8 << 20, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 16 << 20, NoNightly: true}
+		BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 8 << 20, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 16 << 20}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*replicationtest.Timeout)
 	defer cancel()
 	open := func() *hub.Hub {

@@ -129,9 +129,6 @@ func (h *Hub) start(take func() error) {
 	h.work.Go(h.rollout)
 	h.work.Go(h.maintainMail)
 	h.work.Go(h.maintainFacts)
-	if !h.o.NoNightly {
-		h.work.Go(h.nightly)
-	}
 }
 
 // open opens the state, log and snapshots, then the raft port, over which a damaged state may

@@ -31,7 +31,7 @@ func TestLeaderInitIsRetried(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, err := prepare(Options{Dir: dir, Node: node, Listener: ln, Peers: []Peer{{ID: "node-1", Raft: "127.0.0.1:1"}}, Bootstrap: true, NoNightly: true,
+	h, err := prepare(Options{Dir: dir, Node: node, Listener: ln, Peers: []Peer{{ID: "node-1", Raft: "127.0.0.1:1"}}, Bootstrap: true,
 		Timeouts:   Timeouts{Heartbeat: 100 * time.Millisecond, Commit: 5 * time.Millisecond},
 		BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 32 << 20, LogSegment: 256 << 10})
 	if err != nil {

@@ -43,7 +43,7 @@ func TestNewNodeAmongOldOnes(t *testing.T) {
 	for i := range 2 {
 		go hangUp(ports[i], identity.PeerTLS(nodes[i], identity.Clock{}, nil))
 	}
-	h, err := Open(Options{Dir: filepath.Join(dir, "node-3"), Node: nodes[2], Listener: ports[2], Peers: peers, Bootstrap: true, NoNightly: true,
+	h, err := Open(Options{Dir: filepath.Join(dir, "node-3"), Node: nodes[2], Listener: ports[2], Peers: peers, Bootstrap: true,
 		BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 32 << 20, LogSegment: 256 << 10})
 	if err != nil {
 		t.Fatal(err)

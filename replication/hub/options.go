@@ -57,7 +57,6 @@ type Options struct {
 	SnapshotEvery  uint64        // raft entries after which a snapshot is taken; 0: 16,384
 	SnapshotCheck  time.Duration // how often SnapshotEvery is checked; 0: 10 min
 	TrailingLogs   uint64        // entries kept behind a snapshot for slow nodes; 0: 10,240
-	NoNightly      bool          // no snapshot and state comparison at two in the morning
 	WatchDisk      time.Duration // how often the disk is probed; 0: 2 s, negative: never
 	ContactEvery   time.Duration // how often a station's contact time is committed; 0: 5 min
 	MaxInFlight    int           // batches proposed at once; 0: 32

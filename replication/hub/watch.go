@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -113,29 +114,18 @@ func (h *Hub) probeDisk(start time.Time, begun *atomic.Int64) {
 	}
 }
 
-// nightly verifies the state and the facts and takes a snapshot at two in the morning. The leader also
-// compares the states of all nodes.
-func (h *Hub) nightly() {
-	for {
-		now := h.o.Now()
-		next := time.Date(now.Year(), now.Month(), now.Day(), 2, 0, 0, 0, now.Location())
-		if !next.After(now) {
-			next = next.AddDate(0, 0, 1)
-		}
-		select {
-		case <-h.stop:
-			return
-		case <-h.down:
-			return
-		case <-time.After(next.Sub(now)):
-		}
-		h.runNightly()
-		h.verifyFactsNightly()
-	}
+// NightlyJob returns the job that verifies the state and the facts and takes a snapshot. The leader
+// also compares the states of all nodes. Failures are logged, and do not make the job repeat.
+func (h *Hub) NightlyJob() schedule.Job {
+	return schedule.Job{Name: "check", At: 2 * time.Hour, Run: func(ctx context.Context) error {
+		h.runNightly(ctx)
+		h.verifyFactsNightly(ctx)
+		return nil
+	}}
 }
 
-func (h *Hub) runNightly() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+func (h *Hub) runNightly(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Hour)
 	defer cancel()
 	if err := h.Verify(); err != nil {
 		h.o.Log.Error("nightly state verification failed", "error", err)

@@ -1,10 +1,9 @@
 // Package cryptfile stores encrypted files in a directory. Each file has its own key, derived from the
 // station's key, and writes are atomic and durable. Uploaded lists are stored in a directory that
-// [Dir.SweepHourly] clears of files older than a day; signed documents are never removed.
+// [Dir.Sweep] clears of files older than a day; signed documents are never removed.
 package cryptfile
 
 import (
-	"context"
 	"crypto/hkdf"
 	"crypto/rand"
 	"crypto/sha256"
@@ -18,7 +17,6 @@ import (
 
 	"github.com/minio/sio"
 
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -158,19 +156,6 @@ func (d *Dir) Remove(name string) error {
 		return err
 	}
 	return nil
-}
-
-// SweepHourly calls Sweep immediately and then every hour until ctx is canceled. It passes errors to
-// failed and continues.
-func (d *Dir) SweepHourly(ctx context.Context, failed func(error)) {
-	for {
-		if err := d.Sweep(); err != nil {
-			failed(err)
-		}
-		if !ctxtime.Sleep(ctx, time.Hour) {
-			return
-		}
-	}
 }
 
 // Sweep removes the files older than MaxAge, including partial files left by a power failure.

@@ -2,7 +2,6 @@ package backups
 
 import (
 	"io"
-	"time"
 
 	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/store"
@@ -23,9 +22,3 @@ func (c Backup) Marshal() ([]byte, error) { return c.marshal() }
 
 // ParseStatus is parseStatus.
 var ParseStatus = parseStatus
-
-// Due calls schedule.due for a process whose last attempt was at tried.
-func Due(tried time.Time, good bool, tick, now time.Time, trusted bool, st Status) bool {
-	s := schedule{tried: tried, good: good}
-	return s.due(tick, now, trusted, st)
-}

@@ -42,22 +42,20 @@ type Options struct {
 	Targets       func() []Target // the available targets in order of preference; USB drives are always used last
 	Home          string          // directory for status.json and the temporary test restore
 
-	Keep       RetentionPolicy          // zero: DefaultPolicy
-	Reserve    uint64                   // bytes to leave free on Local targets; 0: 1 GiB
-	Now        func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted
-	StartDelay time.Duration            // how long Run waits before its first backup; 0: 10 minutes
-	FS         vfs.FS                   // of the targets; nil: vfs.OS
-	Running    func(bool)               // called with true when a run starts and false when it ends; may be nil
-	Log        *slog.Logger
+	Keep    RetentionPolicy          // zero: DefaultPolicy
+	Reserve uint64                   // bytes to leave free on Local targets; 0: 1 GiB
+	Now     func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted
+	FS      vfs.FS                   // of the targets; nil: vfs.OS
+	Running func(bool)               // called with true when a run starts and false when it ends; may be nil
+	Log     *slog.Logger
 }
 
 // StatusName is the name of the status file in Options.Home.
 const StatusName = "status.json"
 
 const (
-	localReserve      = 1 << 30
-	mediumReserve     = 4 << 20
-	defaultStartDelay = 10 * time.Minute
+	localReserve  = 1 << 30
+	mediumReserve = 4 << 20
 )
 
 // A Scheduler makes, verifies and prunes a station's nightly backups. It is safe for concurrent use.
@@ -83,7 +81,6 @@ func New(o Options) (*Scheduler, error) {
 	if o.Now == nil {
 		o.Now = func() (time.Time, bool) { return time.Now(), true }
 	}
-	o.StartDelay = cmp.Or(o.StartDelay, defaultStartDelay)
 	o.FS = cmp.Or(o.FS, vfs.OS)
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if err := os.MkdirAll(o.Home, 0o700); err != nil {

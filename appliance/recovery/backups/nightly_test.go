@@ -47,7 +47,7 @@ func newFixtureIn(t *testing.T, root string, segment int64, tune func(*fixture, 
 	}
 	w.targets = []backups.Target{{Dir: local, Kind: backups.Local}, {Dir: w.stick, Kind: backups.USB, Label: "KINGSTON"}}
 	w.open(t)
-	o := backups.Options{Station: w.s, KeyFile: w.o.KeyFile, Home: local, Reserve: 1, StartDelay: time.Nanosecond,
+	o := backups.Options{Station: w.s, KeyFile: w.o.KeyFile, Home: local, Reserve: 1,
 		EncryptedKeys: filepath.Join(w.o.Dir, backups.KeysFileName),
 		Targets:       func() []backups.Target { return w.targets },
 		Info: func() backups.Info {

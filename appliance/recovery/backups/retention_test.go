@@ -2,7 +2,6 @@ package backups_test
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -235,42 +234,7 @@ func TestNoTargetIsAnError(t *testing.T) {
 	if _, err := backups.New(backups.Options{}); err == nil {
 		t.Error("made of nothing")
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	if err := w.night.Run(ctx); !errors.Is(err, context.Canceled) {
-		t.Errorf("run: %v", err)
-	}
-}
-
-func TestBackupSchedule(t *testing.T) {
-	night := day1 // 03:00 in Vietnam
-	noon := day1.Add(9 * time.Hour)
-	fresh := func(at time.Time) backups.Status {
-		return backups.Status{Places: []backups.TargetStatus{{Verified: backups.VerifiedByRestore, Made: at}}}
-	}
-	tick := time.Now()
-	for _, c := range []struct {
-		name    string
-		tried   time.Time
-		good    bool
-		now     time.Time
-		trusted bool
-		st      backups.Status
-		want    bool
-	}{
-		{"never one", time.Time{}, false, noon, true, backups.Status{}, true},
-		{"started at noon, last night's is there", time.Time{}, false, noon, true, fresh(noon.Add(-9 * time.Hour)), false},
-		{"the PC is off at night", time.Time{}, false, noon, true, fresh(noon.Add(-24 * time.Hour)), true},
-		{"night, yesterday's by day", time.Time{}, false, night, true, fresh(night.Add(-15 * time.Hour)), true},
-		{"the last is of the future", time.Time{}, false, noon, true, fresh(noon.Add(time.Hour)), true},
-		{"a clock nobody trusts", time.Time{}, false, noon, false, fresh(noon.Add(-time.Hour)), true},
-		{"this process did, the clock jumped a year", tick.Add(-time.Hour), true, noon.AddDate(1, 0, 0), true, fresh(noon), false},
-		{"this process did, a day ago", tick.Add(-21 * time.Hour), true, noon, false, fresh(noon), true},
-		{"this process failed just now", tick.Add(-time.Hour), false, noon, true, backups.Status{}, false},
-		{"this process failed, try again", tick.Add(-4 * time.Hour), false, noon, true, backups.Status{}, true},
-	} {
-		if got := backups.Due(c.tried, c.good, tick, c.now, c.trusted, c.st); got != c.want {
-			t.Errorf("%s: due %v", c.name, got)
-		}
+	if err := w.night.Jobs()[0].Run(t.Context()); err == nil {
+		t.Error("the nightly job without a target: got nil, want an error, so that it is repeated")
 	}
 }

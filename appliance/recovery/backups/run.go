@@ -1,72 +1,40 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 
-	"tramxa/appliance/clock"
-	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/schedule"
 )
 
-const (
-	lookEvery  = 5 * time.Minute
-	everyDay   = 20 * time.Hour // a new backup is due at this age
-	retryAfter = 3 * time.Hour  // after a failed run
-	nightFrom  = 3              // hour of the day; the station verifies itself at 02:00
-	nightTo    = 5
-)
-
-// Run makes a backup each night, or during the day if the PC is off at night, and copies the
-// newest backup to USB drives that are plugged in later. It runs until ctx is done and returns
-// ctx's error.
-func (n *Scheduler) Run(ctx context.Context) error {
-	if !ctxtime.Sleep(ctx, n.o.StartDelay) {
-		return ctx.Err()
-	}
-	var s schedule
-	for {
-		now, trusted := n.o.Now()
-		tick := time.Now()
-		if s.due(tick, now, trusted, n.Status()) {
-			s.tried = tick
-			st, _ := n.RunOnce(ctx) // errors are logged and recorded in the status
-			s.good = st.lastRunVerified()
-			s.seen = dirsOf(n.o.Targets())
-		} else if err := n.copyToNewTargets(ctx, &s); err != nil && ctx.Err() == nil {
-			n.o.Log.Error("backups: cannot copy the backup to a newly connected drive", "cause", err)
+// Jobs returns the jobs that make a backup each night, and copy the newest one to USB drives that
+// are plugged in later. They must not run concurrently.
+func (n *Scheduler) Jobs() []schedule.Job {
+	var seen map[string]bool // targets present at the last check
+	backUp := func(ctx context.Context) error {
+		st, err := n.RunOnce(ctx)
+		if seen = dirsOf(n.o.Targets()); st.lastRunVerified() && len(seen) > 0 {
+			return nil // the status shows the targets that failed
 		}
-		if !ctxtime.Sleep(ctx, lookEvery) {
-			return ctx.Err()
+		return cmp.Or(err, errors.New("no backup was verified"))
+	}
+	copyToNew := func(ctx context.Context) error {
+		targets, before := n.o.Targets(), seen
+		seen = dirsOf(targets)
+		fresh := slices.DeleteFunc(slices.Clone(targets), func(t Target) bool { return before[t.Dir] || t.Kind == Local })
+		if len(fresh) == 0 {
+			return nil
 		}
+		return n.CopyNewest(ctx, fresh)
 	}
-}
-
-// schedule records this process's backup attempts, by the monotonic clock.
-type schedule struct {
-	tried time.Time // zero: not yet
-	good  bool
-	seen  map[string]bool // targets present at the last check
-}
-
-// due reports whether to make a backup now. It goes by the time since this process last tried or,
-// before the first try, by the age of the newest backup.
-func (s *schedule) due(tick, now time.Time, trusted bool, st Status) bool {
-	night := now.In(clock.Country).Hour() >= nightFrom && now.In(clock.Country).Hour() < nightTo
-	if !s.tried.IsZero() {
-		since := tick.Sub(s.tried)
-		if !s.good {
-			return since >= retryAfter
-		}
-		return since >= everyDay || night && since >= everyDay/2
+	return []schedule.Job{
+		{Name: "backup", At: 3 * time.Hour, Retry: 3 * time.Hour, Run: backUp},
+		{Name: "backup-to-new-drive", Every: 5 * time.Minute, Run: copyToNew},
 	}
-	best, ok := st.MostCompleteTarget()
-	age, sane := best.Age(now)
-	if !ok || !sane || !trusted {
-		return true
-	}
-	return age >= everyDay || night && age >= everyDay/2
 }
 
 func dirsOf(list []Target) map[string]bool {
@@ -75,26 +43,6 @@ func dirsOf(list []Target) map[string]bool {
 		m[t.Dir] = true
 	}
 	return m
-}
-
-// copyToNewTargets copies the newest verified backup to targets that have appeared since the
-// last check.
-func (n *Scheduler) copyToNewTargets(ctx context.Context, s *schedule) error {
-	targets := n.o.Targets()
-	before := s.seen
-	if s.seen = dirsOf(targets); before == nil {
-		before = map[string]bool{}
-	}
-	var fresh []Target
-	for _, t := range targets {
-		if !before[t.Dir] && t.Kind != Local {
-			fresh = append(fresh, t)
-		}
-	}
-	if len(fresh) == 0 {
-		return nil
-	}
-	return n.CopyNewest(ctx, fresh)
 }
 
 // CopyNewest copies the newest verified backup to targets, such as a USB drive that was just

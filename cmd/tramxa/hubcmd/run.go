@@ -101,7 +101,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 	defer pages.Close()
 	var background sync.WaitGroup
 	background.Go(func() { life.Serve(ctx, n, pages.Addr, log) })
-	background.Go(func() { n.Backups.RunNightly(ctx) })
+	background.Go(func() { n.RunJobs(ctx) })
 	defer func() { // stop the probes and backups before the node closes
 		stop()
 		background.Wait()

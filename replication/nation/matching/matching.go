@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/population"
 	"tramxa/replication/nation"
 	"tramxa/replication/postgres"
@@ -30,10 +31,8 @@ const (
 	lockKey = 0x74786d61
 	// passTimeout bounds a pass, in case a server hangs.
 	passTimeout = 12 * time.Hour
-	// nightHour is the hour in Vietnam from which the day's pass is due.
-	nightHour = 2
-	// retryAfter is the pause after a pass that failed or could not read every province.
-	retryAfter = time.Hour
+	// nightTime is the time of day in Vietnam from which the day's pass is due.
+	nightTime = 2 * time.Hour
 )
 
 // A Matcher runs passes and reads their results. It is safe for concurrent use.
@@ -57,36 +56,34 @@ func (m *Matcher) Request() {
 	}
 }
 
-// Run runs a pass every night and after each Request, until ctx is canceled. It catches up on a missed night.
+// Run runs a pass after each Request, until ctx is canceled.
 func (m *Matcher) Run(ctx context.Context, log *slog.Logger) {
-	var tried time.Time
-	for checked := time.Now(); ctxtime.Sleep(ctx, 200*time.Millisecond); {
-		requested := len(m.requested) > 0
-		if !requested {
-			if time.Since(checked) < time.Minute || time.Since(tried) < retryAfter {
-				continue
-			}
-			checked = time.Now()
-			if s, err := m.Status(ctx); err != nil || !s.due(m.now()) {
-				continue
-			}
-		}
-		r, err := m.Match(ctx)
-		if tried = time.Now(); requested {
+	for ctxtime.Sleep(ctx, 200*time.Millisecond) {
+		if len(m.requested) > 0 {
+			m.matchAndLog(ctx, log)
 			<-m.requested
-		}
-		if err == nil {
-			log.Info("matched the provinces", "seconds", r.Seconds, "unavailable", r.Unavailable())
-		} else if ctx.Err() == nil {
-			log.Warn("matching the provinces failed; will retry", "error", err)
 		}
 	}
 }
 
-// due reports whether no complete pass has started since the last nightHour.
-func (s Status) due(now time.Time) bool {
-	year, month, day := now.In(clock.Country).Add(-nightHour * time.Hour).Date()
-	return s.Result == nil || len(s.Unavailable()) > 0 || s.At.Before(time.Date(year, month, day, nightHour, 0, 0, 0, clock.Country))
+// Job returns the job that runs a pass every night. Several servers may share the database, so the
+// job looks there each hour for the last complete pass.
+func (m *Matcher) Job(log *slog.Logger) schedule.Job {
+	return schedule.Job{Name: "matching", Every: time.Hour, Run: func(ctx context.Context) error {
+		s, err := m.Status(ctx)
+		if err == nil && (s.Result == nil || len(s.Unavailable()) > 0 || schedule.Missed(nightTime, s.At, m.now())) {
+			m.matchAndLog(ctx, log)
+		}
+		return err
+	}}
+}
+
+func (m *Matcher) matchAndLog(ctx context.Context, log *slog.Logger) {
+	if r, err := m.Match(ctx); err == nil {
+		log.Info("matched the provinces", "seconds", r.Seconds, "unavailable", r.Unavailable())
+	} else if ctx.Err() == nil {
+		log.Warn("matching the provinces failed", "error", err)
+	}
 }
 
 // Match runs a pass, after any that this Matcher is running. If it fails, the findings stay as they were.

@@ -84,7 +84,7 @@ func (w *Fixture) openHub() {
 	w.Hub, err = hub.Open(hub.Options{Dir: dir, Node: node, Listener: l, Peers: []hub.Peer{{ID: "n1", Raft: l.Addr().String(), Link: "127.0.0.1:1"}},
 		Bootstrap: true, Timeouts: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
 		BlockCache: 16 << 20, IndexCache: 8 << 20, ValueLogFile: 32 << 20, LogSegment: 4 << 20, Reserve: 64 << 20, Ballast: 1 << 20,
-		NoNightly: true, WatchDisk: -1, ProposeTimeout: time.Minute, RolloutEvery: time.Second, Now: w.Now})
+		WatchDisk: -1, ProposeTimeout: time.Minute, RolloutEvery: time.Second, Now: w.Now})
 	w.must(err)
 	w.t.Cleanup(func() { _ = w.Hub.Close() }) // a test may have closed it
 	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)

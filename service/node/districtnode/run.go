@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/service"
@@ -131,16 +132,15 @@ func (n *Node) maintainStaff(ctx context.Context) {
 	}
 }
 
-// watchMachine records the start, and measures the machine after five minutes and then daily.
+// watchMachine records the start, and measures the machine every night.
 func (n *Node) watchMachine(ctx context.Context) {
 	if n.o.PC == nil {
 		return
 	}
-	n.o.PC.RecordStart(clock.New(clock.Options{Floor: n.Roster().Issued}).Floor())
-	for wait := 5 * time.Minute; ctxtime.Sleep(ctx, wait); wait = 24 * time.Hour {
-		free, reserve := n.diskSpace()
-		n.o.PC.Measure(ctx, free, reserve)
-	}
+	c := clock.New(clock.Options{Floor: n.Roster().Issued})
+	n.o.PC.RecordStart(c.Floor())
+	s := schedule.Scheduler{Dir: n.Dir, Now: c.Time, Log: n.o.Log.For("schedule", n.Dir), Jobs: []schedule.Job{n.o.PC.MeasureJob(n.diskSpace)}}
+	_ = s.Run(ctx) // only returns ctx's error
 }
 
 // reportHealth tells the launcher that the server responds. A broken uplink counts as healthy, because a

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -176,19 +176,26 @@ const (
 	backupStagger = 40 * time.Minute
 )
 
-// RunNightly backs up to each configured folder every night until ctx is done. It also backs up
-// soon after starting if the newest backup is about a day old or older.
-func (h *backupRunner) RunNightly(ctx context.Context) {
-	if len(h.Config.Backup) == 0 {
-		return
-	}
-	h.refresh()
+// Job returns the job that backs up to each configured folder. A failed backup raises an alert, and
+// waits for the next night.
+func (h *backupRunner) Job() schedule.Job {
 	turn := h.StartOffset()
-	wait := 10*time.Minute + turn
-	for ctxtime.Sleep(ctx, wait) {
-		h.BackUpStale(ctx, time.Now(), 23*time.Hour)
-		wait = time.Until(NextBackupTime(time.Now(), turn))
+	return schedule.Job{Name: "backup", At: backupHour*time.Hour + turn, Delay: turn, Run: func(ctx context.Context) error {
+		h.BackUpStale(ctx, time.Now(), time.Hour)
+		return nil
+	}}
+}
+
+// RunJobs runs the node's nightly check and backup until ctx is done.
+func (n *Node) RunJobs(ctx context.Context) {
+	h := n.Backups
+	s := schedule.Scheduler{Dir: h.dir, Now: func() (time.Time, bool) { return n.Hub.Now(), true }, Log: h.log.For("schedule", h.Config.ID),
+		Jobs: []schedule.Job{n.Hub.NightlyJob()}}
+	if len(h.Config.Backup) > 0 {
+		h.refresh()
+		s.Jobs = append(s.Jobs, h.Job())
 	}
+	_ = s.Run(ctx) // only returns ctx's error
 }
 
 func (h *backupRunner) members() (all []hub.Peer) {
@@ -209,15 +216,6 @@ func (h *backupRunner) StartOffset() (after time.Duration) {
 		}
 	}
 	return after
-}
-
-// NextBackupTime returns the time of the next nightly backup, delayed by the node's offset turn.
-func NextBackupTime(now time.Time, turn time.Duration) time.Time {
-	next := time.Date(now.Year(), now.Month(), now.Day(), backupHour, int(turn/time.Minute), 0, 0, now.Location())
-	if !next.After(now) {
-		next = next.AddDate(0, 0, 1)
-	}
-	return next
 }
 
 // BackUpStale backs up to each configured folder that has a problem or whose newest backup is

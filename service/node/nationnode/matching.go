@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
@@ -41,7 +42,15 @@ func (n *Node) matchingStatus(ctx context.Context) *MatchingStatus {
 	return &MatchingStatus{s.At, s.Unavailable(), s.Error}
 }
 
-func (n *Node) matchNightly(ctx context.Context) { n.Matcher.Run(ctx, n.log.For("matching", "nation")) }
+func (n *Node) matchOnRequest(ctx context.Context) {
+	n.Matcher.Run(ctx, n.log.For("matching", "nation"))
+}
+
+func (n *Node) matchNightly(ctx context.Context) {
+	log := n.log.For("matching", "nation")
+	s := schedule.Scheduler{Dir: n.dir, Now: func() (time.Time, bool) { return time.Now(), true }, Log: log, Jobs: []schedule.Job{n.Matcher.Job(log)}}
+	_ = s.Run(ctx) // only returns ctx's error
+}
 
 func (n *Node) serveMatch(w http.ResponseWriter, r *http.Request) error {
 	entry := n.console()

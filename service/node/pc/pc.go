@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
@@ -84,8 +85,17 @@ func (p *PC) RecordStart(floor time.Time) {
 	p.Observe(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.FingerprintOf(p.Facts)})
 }
 
-// Measure records the daily measurements: disk health, fsync latency, temperature and free space.
-func (p *PC) Measure(ctx context.Context, free, reserve uint64) {
+// MeasureJob returns the job that records the daily measurements: disk health, fsync latency,
+// temperature, and the free space that space returns.
+func (p *PC) MeasureJob(space func() (free, reserve uint64)) schedule.Job {
+	return schedule.Job{Name: "machine", At: 4 * time.Hour, Run: func(ctx context.Context) error {
+		free, reserve := space()
+		p.measure(ctx, free, reserve)
+		return nil
+	}}
+}
+
+func (p *PC) measure(ctx context.Context, free, reserve uint64) {
 	f := machine.Inspect(ctx, p.dir)
 	m := machine.Measured{At: time.Now(), Flush: f.Flush.Median, Free: free, Reserve: reserve, Heat: f.Heat}
 	if s := p.smart(ctx); s.Verdict != machine.HealthUnknown {

@@ -7,38 +7,31 @@ import (
 	"net/http"
 	"time"
 
-	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/phonesite"
 )
 
-const (
-	// appCheckInterval is how often the phone app served by the hub is compared with the one in
-	// this binary. Metered connections skip the download.
-	appCheckInterval = 24 * time.Hour
-	// appCheckDelay keeps the check from slowing down startup.
-	appCheckDelay   = 10 * time.Minute
-	appCheckTimeout = 5 * time.Minute
-)
+const appCheckTimeout = 5 * time.Minute
 
-// CompareApp periodically verifies the phone app that the hub serves, until ctx is done.
-func (m *Mail) CompareApp(ctx context.Context) error {
-	own, err := phonesite.NewSite(nil)
-	if err != nil { // the station keeps running
-		m.log.Error("the phones' app in this program cannot be read", "error", err)
-		return nil
-	}
-	// The response is compared byte for byte, so the server need not be authenticated, and this
-	// station may not know the site's CA.
-	client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	for wait := appCheckDelay; ctxtime.Sleep(ctx, wait); wait = appCheckInterval {
+// AppCheckJob returns the job that compares the phone app that the hub serves with the one in this
+// binary. Its result is not stored, so it also runs after each start. A metered station skips it.
+func (m *Mail) AppCheckJob() schedule.Job {
+	return schedule.Job{Name: "phone-app", At: 5 * time.Hour, Every: 24 * time.Hour, Run: func(ctx context.Context) error {
 		site := m.Post.Phones().Mailbox().Site
 		if site == "" || m.n.Metered() {
-			continue
+			return nil
 		}
+		own, err := phonesite.NewSite(nil)
+		if err != nil {
+			return err
+		}
+		// The response is compared byte for byte, so the server need not be authenticated, and this
+		// station may not know the site's CA.
+		client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+		defer client.CloseIdleConnections()
 		m.recordAppCheck(own.Compare(ctx, client, site))
-		client.CloseIdleConnections()
-	}
-	return nil
+		return nil
+	}}
 }
 
 // recordAppCheck stores whether the hub's phone app matches the release. If the hub's site was

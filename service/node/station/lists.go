@@ -6,12 +6,14 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/service/node/updater"
 )
@@ -61,8 +63,8 @@ func (e *jobRunner) Run(ctx context.Context) error {
 }
 
 // lists returns the options for importing lists on the pages, and the background tasks that the
-// caller must run.
-func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context) error, err error) {
+// caller must run. It adds the removal of old uploads to jobs.
+func (n *Node) lists(jobs *schedule.Scheduler) (o *importpages.ListOptions, parts []func(context.Context) error, err error) {
 	unit, err := strconv.ParseUint(n.Store().Genesis().Unit, 10, 32)
 	if err != nil {
 		return nil, nil, err
@@ -77,11 +79,11 @@ func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context
 		Import: func() importer.Options {
 			return importer.Options{Registrar: n.Registrar(), Store: n.Store(), Unit: uint32(unit)}
 		}}
-	sweep := func(ctx context.Context) error {
-		d.SweepHourly(ctx, func(err error) { n.log.Error("cannot remove expired uploaded lists", "error", err) })
-		return nil
+	if err := d.Sweep(); err != nil { // the pages must not offer a list that expired while the PC was off
+		n.log.Error("cannot remove expired uploaded lists", "error", err)
 	}
-	return o, []func(context.Context) error{e.Run, sweep}, nil
+	jobs.Jobs = append(jobs.Jobs, schedule.Job{Name: "uploads", Every: time.Hour, Run: func(context.Context) error { return d.Sweep() }})
+	return o, []func(context.Context) error{e.Run}, nil
 }
 
 func (n *Node) listClerk(ctx context.Context, login string) (c listcheck.Clerk, err error) {

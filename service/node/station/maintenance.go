@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/installdir"
@@ -84,24 +83,21 @@ func (c *Maintenance) targets() []backups.Target {
 	return stationbackup.Targets(c.n.Config, c.base, c.n.log)
 }
 
-// Run runs the periodic maintenance tasks until ctx is done.
+// Run installs updates and makes the requested backups until ctx is done. It waits for a running
+// backup, so that the store is not closed during one.
 func (c *Maintenance) Run(ctx context.Context) error {
-	var parts sync.WaitGroup
-	defer parts.Wait()
-	parts.Go(func() { c.measure(ctx) })
-	parts.Go(func() { c.backUpOnRequest(ctx) })
+	var updating sync.WaitGroup
+	defer updating.Wait()
 	if c.updates != nil {
-		parts.Go(func() { _ = c.updates.Run(ctx) }) // only returns ctx's error
+		updating.Go(func() { _ = c.updates.Run(ctx) }) // only returns ctx's error
 	}
-	return c.Backups.Run(ctx)
-}
-
-// measure measures the machine five minutes after startup, when the startup load is over, and
-// then daily.
-func (c *Maintenance) measure(ctx context.Context) {
-	for wait := 5 * time.Minute; ctxtime.Sleep(ctx, wait); wait = 24 * time.Hour {
-		st := c.n.Status()
-		c.pc.Measure(ctx, st.Free, st.Reserve)
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-c.wanted:
+			_, _ = c.Backups.RunOnce(ctx) // errors are logged and shown in the status
+		}
 	}
 }
 
@@ -110,19 +106,6 @@ func (c *Maintenance) BackupNow() {
 	select {
 	case c.wanted <- struct{}{}:
 	default:
-	}
-}
-
-// backUpOnRequest runs the requested backups until ctx is done. Run waits for it, so the store
-// is not closed during a backup.
-func (c *Maintenance) backUpOnRequest(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-c.wanted:
-			_, _ = c.Backups.RunOnce(ctx) // errors are logged and shown in the status
-		}
 	}
 }
 

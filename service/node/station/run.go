@@ -184,7 +184,8 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		return err
 	}
 	defer stopControl()
-	lists, parts, err := n.lists()
+	jobs := n.scheduler()
+	lists, parts, err := n.lists(jobs)
 	if err != nil { // the register must stay usable
 		n.log.Error("importing lists on the pages is disabled until the next start", "error", err)
 	}
@@ -193,9 +194,9 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	}
 	n.Launcher.Ready()
 	parts = append(parts, n.Loops()...)
-	parts = append(parts, n.finalizer.FollowHub, n.Run, n.facts.Run, n.checkItems, n.health)
+	parts = append(parts, jobs.Run, n.finalizer.FollowHub, n.Run, n.facts.Run, n.checkItems, n.health)
 	if m, err := n.phones(); err == nil {
-		parts = append(parts, m.Run, m.CompareApp)
+		parts = append(parts, m.Run)
 	}
 	if n.PracticeCommune != nil {
 		parts = append(parts, n.PracticeCommune.Run)

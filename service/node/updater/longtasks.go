@@ -77,6 +77,13 @@ func (l *LongTasks) remaining(w *longTask) time.Duration {
 	return TaskTimeout - max(time.Since(w.began), time.Since(l.asked))
 }
 
+// Busy reports whether a task is running that has not timed out.
+func (l *LongTasks) Busy() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.names(func(w *longTask) bool { return time.Since(w.began) < TaskTimeout })) > 0
+}
+
 // RestartPending reports whether a restart is pending.
 func (l *LongTasks) RestartPending() bool {
 	l.mu.Lock()

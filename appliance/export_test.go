@@ -1,4 +1,0 @@
-package appliance
-
-// UntilNight is untilNight.
-var UntilNight = untilNight
