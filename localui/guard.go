@@ -1,13 +1,10 @@
 package localui
 
 import (
-	"mime"
 	"net"
 	"net/http"
 	"slices"
 	"strings"
-
-	"tramxa/appliance/lib/tablereader"
 )
 
 // MaxBody is the default size limit of a request body in bytes. The form of a household of
@@ -91,9 +88,6 @@ func IsLoopback(r *http.Request) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-// uploads lists the URL paths that accept a file upload, and therefore a larger request body.
-var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", SignedReportPath, PhoneMessagesPath, ScanQRPath, CourierReplyPath, CourierUploadPath, OutlinesPath, InvitationPath, VitalPath, DHIS2MappingPath, StaffListPath, SignersPath, CommunesPath}
-
 // Upload paths for files carried by hand: messages from phones, the hub's reply to a courier
 // file, and, at the hub, a station's courier file.
 const (
@@ -126,19 +120,5 @@ const StaffListPath = "/cong-tac-vien/nhap"
 // ScanQRPath accepts a camera image and responds with the text of its QR code.
 const ScanQRPath = "/doc-ma"
 
-// SignedReportPath is the upload path for a signed report of at most MaxSignedReport bytes.
-const (
-	SignedReportPath = "/thang/ban-ky"
-	MaxSignedReport  = 4 << 20
-)
-
-func bodyLimit(r *http.Request) int64 {
-	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	if err == nil && kind == "multipart/form-data" && slices.Contains(uploads, r.URL.Path) {
-		return tablereader.MaxFile + MaxBody
-	}
-	if r.URL.Path == "/ghi/chuyen-di" || r.URL.Path == "/kiem-tra" { // the form lists every member of a dormitory
-		return 8 * MaxBody
-	}
-	return MaxBody
-}
+// SignedReportPath is the upload path for a signed report.
+const SignedReportPath = "/thang/ban-ky"

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -172,8 +173,11 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 		if err == nil && roles != nil && !slices.Contains(roles, v.User.Role) {
 			err = ErrForbidden
 		}
-		if limit := bodyLimit(r); err == nil && r.ContentLength > limit && limit > MaxBody {
-			err = ErrTooLarge // before the upload is read
+		if err == nil && isUpload(r) {
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // on failure, the server's deadline applies
+			if r.ContentLength > bodyLimit(r) {
+				err = ErrTooLarge // before the upload is read
+			}
 		}
 		if err == nil {
 			err = h(w, r, v)
@@ -185,17 +189,7 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 }
 
 // ParseForm parses the request's form. It returns ErrTooLarge or ErrBadInput on failure.
-func ParseForm(r *http.Request) error {
-	err := r.ParseForm()
-	var large *http.MaxBytesError
-	switch {
-	case errors.As(err, &large):
-		return ErrTooLarge
-	case err != nil:
-		return ErrBadInput
-	}
-	return nil
-}
+func ParseForm(r *http.Request) error { return BodyError(r.ParseForm()) }
 
 // composeForm converts a form's values to NFC. Some Vietnamese keyboards type a letter and its
 // marks as separate characters.
@@ -290,11 +284,8 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 		status, key = http.StatusNotFound, "not_found"
 	case errors.Is(err, ErrForbidden):
 		status, key = http.StatusForbidden, "forbidden"
-	case errors.Is(err, ErrTooLarge):
-		status, key = http.StatusRequestEntityTooLarge, "too_large"
-		if bodyLimit(r) > MaxBody {
-			key = "file_too_large"
-		}
+	case BodyError(err) == ErrTooLarge:
+		status = http.StatusRequestEntityTooLarge
 	case errors.Is(err, ErrOtherUser):
 		status, key = http.StatusConflict, "other_user"
 	case errors.Is(err, errOtherBook):
@@ -311,6 +302,9 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 	}
 	l := s.Locales[lang]
 	body := ErrorPageData{Title: l.Text(s.key("problem." + key)), Hint: l.Text(s.key("problem." + key + ".hint"))}
+	if status == http.StatusRequestEntityTooLarge {
+		body = Localizer{l, lang}.TooLarge(r)
+	}
 	p := s.anonymousPage(r, lang, body.Title, body)
 	if v != nil {
 		p = s.Page(v, body.Title, body)

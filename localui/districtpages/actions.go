@@ -53,15 +53,14 @@ func (p *pages) exportBundle(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (p *pages) importBundle(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	file, _, err := r.FormFile("tep")
-	if errors.As(err, new(*http.MaxBytesError)) {
-		return localui.ErrTooLarge
-	}
+	_, file, err := localui.ReadUpload(r)
 	if err != nil {
+		return err
+	}
+	if file == nil {
 		return p.showStatus(w, r, v, message{Failed: v.Text("courier.none")})
 	}
-	defer file.Close()
-	confirmed, err := p.o.Server.ImportBundle(file)
+	confirmed, err := p.o.Server.ImportBundle(bytes.NewReader(file))
 	if err != nil {
 		p.Log.Warn("cannot import the province's bundle", "error", err)
 		return p.showStatus(w, r, v, message{Failed: v.ErrorMessage(err)})

@@ -79,10 +79,8 @@ func (b *borderBody) readList(r *http.Request, lang string) error {
 // borderPost previews a change of commune borders, stores it once it is confirmed, or removes one.
 func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
 	// The limit keeps an uploaded list in memory instead of a temporary file.
-	if err := r.ParseMultipartForm(tablereader.MaxFile + localui.MaxBody); errors.As(err, new(*http.MaxBytesError)) {
-		return localui.ErrTooLarge
-	} else if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return localui.ErrBadInput
+	if err := r.ParseMultipartForm(tablereader.MaxFile + localui.MaxBody); err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return localui.BodyError(err)
 	}
 	f := r.PostForm
 	b := borderBody{Station: f.Get("tram"), Order: borders.Request{Kind: borders.Kind(f.Get("viec")), Day: f.Get("ngay"), To: f.Get("den"), List: f.Get("ho"),

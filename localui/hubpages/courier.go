@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"html/template"
-	"io"
 	"net/http"
 	"strconv"
 
@@ -57,7 +56,7 @@ func (h *hubPages) courierShow(w http.ResponseWriter, v *localui.Visit, status i
 }
 
 func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	file, err := uploadedFile(r)
+	_, file, err := localui.ReadUpload(r)
 	if err != nil {
 		return err
 	}
@@ -95,22 +94,4 @@ func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localu
 		b.Refused = v.Text("carried.refused", "why", c.Refused)
 	}
 	return h.courierShow(w, v, http.StatusOK, b)
-}
-
-func uploadedFile(r *http.Request) ([]byte, error) {
-	parts, err := r.MultipartReader()
-	if err != nil {
-		return nil, nil // the upload was interrupted by a login
-	}
-	for {
-		part, err := parts.NextPart()
-		switch {
-		case errors.Is(err, io.EOF):
-			return nil, nil
-		case err != nil:
-			return nil, localui.ErrTooLarge
-		case part.FormName() == "tep" && part.FileName() != "":
-			return io.ReadAll(part)
-		}
-	}
 }

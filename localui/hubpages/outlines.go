@@ -88,11 +88,11 @@ var outlineFaults = map[error]string{
 	figures.ErrNoCommunes: "outlines.no_communes", figures.ErrProvinces: "outlines.provinces",
 }
 
-// outlineFault returns the locale key for an error that the user's files caused, or "".
-func outlineFault(err error) string {
+// outlineFault returns the message for an error that the user's files caused, or "".
+func outlineFault(w localui.Localizer, err error) string {
 	for fault, key := range outlineFaults {
 		if errors.Is(err, fault) {
-			return key
+			return w.Text(key, "size", w.Size(geo.MaxFile), "points", w.Num(geo.MaxPoints))
 		}
 	}
 	return ""
@@ -100,6 +100,9 @@ func outlineFault(err error) string {
 
 func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
 	files, err := uploadedOutlines(r)
+	if localui.BodyError(err) == localui.ErrTooLarge {
+		return err
+	}
 	confirmed := err == nil && r.FormValue("theo-ten") != ""
 	if confirmed {
 		files = h.pendingOutlines.take(r.FormValue("theo-ten"))
@@ -117,8 +120,7 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 		return nil
 	}
 	done, err := h.storeOutlines(r.Context(), day, confirmed, files)
-	if key := outlineFault(err); key != "" {
-		b.Wrong = v.Text(key)
+	if b.Wrong = outlineFault(v.Localizer, err); b.Wrong != "" {
 		return nil
 	}
 	if err != nil {
@@ -126,7 +128,7 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 	}
 	b.Done, b.Total, b.Borders, b.Missing = done.Outlines, done.Total, done.Borders.Vi(), someNames(done.Missing)
 	for _, s := range done.Skipped {
-		reason := v.Text(outlineFault(s.Err))
+		reason := outlineFault(v.Localizer, s.Err)
 		i := slices.IndexFunc(b.Skipped, func(o skippedOutlines) bool { return o.Reason == reason })
 		if i < 0 {
 			i, b.Skipped = len(b.Skipped), append(b.Skipped, skippedOutlines{Reason: reason})

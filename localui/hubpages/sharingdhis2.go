@@ -66,13 +66,11 @@ func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *local
 }
 
 func (h *hubPages) dhis2Import(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if r.ContentLength > dhis2.MaxFileSize+localui.MaxBody {
-		return h.dhis2Show(w, r, v, dhis2.Export{}, dhis2.ErrTooLarge)
+	_, file, err := localui.ReadUpload(r)
+	if err != nil {
+		return err
 	}
-	file, err := uploadedFile(r)
-	if err == nil {
-		_, err = dhis2.ImportMapping(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, file)
-	}
+	_, err = dhis2.ImportMapping(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, file)
 	if err != nil {
 		return h.dhis2Show(w, r, v, dhis2.Export{}, err)
 	}

@@ -2,7 +2,6 @@ package hubpages
 
 import (
 	"errors"
-	"io"
 	"net/http"
 
 	"tramxa/appliance/exchange/signers"
@@ -38,11 +37,9 @@ func (h *hubPages) signersShow(w http.ResponseWriter, v *localui.Visit, status i
 }
 
 func (h *hubPages) signersImport(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	var file []byte
-	if parts, err := r.MultipartReader(); err == nil {
-		if part, err := parts.NextPart(); err == nil {
-			file, _ = io.ReadAll(io.LimitReader(part, signers.MaxRoots+1)) // a truncated file does not parse
-		}
+	_, file, err := localui.ReadUpload(r)
+	if err != nil {
+		return err
 	}
 	roots, err := signers.ReadRoots(file)
 	if err == nil {
@@ -72,7 +69,7 @@ func (h *hubPages) signersResult(w http.ResponseWriter, r *http.Request, v *loca
 	case errors.Is(err, signers.ErrNotAuthority):
 		b.Error = v.Text("signers.not_authority")
 	case errors.Is(err, signers.ErrTooLarge):
-		b.Error = v.Text("signers.too_large", "kb", signers.MaxRoots/1000)
+		b.Error = v.Text("signers.too_large", "size", v.Size(signers.MaxRoots))
 	default:
 		b.Error, status = h.formError(v, err)
 	}

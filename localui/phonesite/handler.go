@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/replication/link"
 )
 
@@ -164,6 +165,9 @@ func writeError(w http.ResponseWriter, err error) int {
 			break
 		}
 	}
+	if limit, ok := errors.AsType[bounded.LimitError](err); ok {
+		say += " Tối đa " + bounded.Size(int64(limit)) + "."
+	}
 	if number, ok := errors.AsType[*link.NumberError](err); ok {
 		status, say, again = http.StatusConflict, "Số thư này đã dùng.", 0
 		w.Header().Set("Tx-Number", strconv.FormatUint(number.Last, 10))
@@ -308,8 +312,9 @@ func keyOf(r *http.Request) (k link.BoxKey, ok bool) {
 }
 
 func (h *handler) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, error) {
+	tooLarge := errors.Join(errTooLarge, bounded.LimitError(max))
 	if r.ContentLength > max {
-		return nil, errTooLarge
+		return nil, tooLarge
 	}
 	size := r.ContentLength
 	if size < 0 {
@@ -321,7 +326,7 @@ func (h *handler) body(w http.ResponseWriter, r *http.Request, max int64) ([]byt
 	case err != nil:
 		return nil, errMalformed // broken connection; the response is lost anyway
 	case int64(len(b)) > max:
-		return nil, errTooLarge
+		return nil, tooLarge
 	case len(b) == 0:
 		return nil, errMalformed
 	}

@@ -156,7 +156,7 @@ func (s *setup) filePost(v *setupVisit) error {
 		return localui.ErrBadInput
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, localui.MaxBody))
+	b, err := io.ReadAll(f)
 	if err != nil {
 		return localui.ErrBadInput
 	}

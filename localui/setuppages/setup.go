@@ -178,12 +178,13 @@ func parseSetupForm(r *http.Request) error {
 	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data") {
 		return localui.ParseForm(r)
 	}
-	err := r.ParseMultipartForm(localui.MaxBody)
-	switch {
-	case errors.As(err, new(*http.MaxBytesError)):
-		return localui.ErrTooLarge
-	case err != nil:
-		return localui.ErrBadInput
+	if err := r.ParseMultipartForm(localui.MaxBody); err != nil {
+		return localui.BodyError(err)
+	}
+	for _, files := range r.MultipartForm.File {
+		if files[0].Size > localui.UploadLimit(r.URL.Path) {
+			return localui.ErrTooLarge
+		}
 	}
 	return nil
 }
@@ -273,7 +274,7 @@ func (s *setup) writeError(v *setupVisit, err error) {
 	case errors.Is(err, localui.ErrNotFound):
 		status, title, hint = http.StatusNotFound, "problem.not_found", "setup.not_found.hint"
 	case errors.Is(err, localui.ErrTooLarge):
-		status, title, hint = http.StatusRequestEntityTooLarge, "problem.too_large", "problem.too_large.hint"
+		status = http.StatusRequestEntityTooLarge
 	case errors.Is(err, localui.ErrBadInput):
 		status, title, hint = http.StatusBadRequest, "problem.bad_input", "problem.bad_input.hint"
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
@@ -282,6 +283,9 @@ func (s *setup) writeError(v *setupVisit, err error) {
 		s.o.Log.Error("setup: page failed", "method", v.r.Method, "page", v.r.Pattern, "error", err)
 	}
 	body := localui.ErrorPageData{Title: v.Text(title), Hint: v.Text(hint)}
+	if status == http.StatusRequestEntityTooLarge {
+		body = v.TooLarge(v.r)
+	}
 	if err := s.Write(v.w, status, "problem", s.page(v, body.Title, body)); err != nil {
 		http.Error(v.w, body.Title, status)
 	}

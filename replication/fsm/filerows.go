@@ -28,7 +28,6 @@ type fileRow struct {
 	slot byte // 0 or 1: which of the file's two key ranges holds its bytes
 }
 
-// cost returns the bytes that f counts against the quota.
 func (f fileRow) write(w *tuple.Writer) {
 	f.Write(w)
 	w.Uint(uint64(f.slot))

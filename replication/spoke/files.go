@@ -58,8 +58,8 @@ func (s *Spoke) filesDue(ctx context.Context, at time.Time) time.Time {
 	return at
 }
 
-// courierFileBytes bounds the station files in one courier file, which must fit through a
-// messaging app.
+// courierFileBytes bounds the station files that start in one courier file, which must fit through a
+// messaging app. With the rest of the last one, they stay far below courier.MaxFile.
 const courierFileBytes = 16 << 20
 
 func (c *Courier) writeFiles(ctx context.Context, w *courier.Writer) error {

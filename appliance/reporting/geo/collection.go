@@ -99,7 +99,7 @@ func (c *Collection) add(name string, r io.Reader, depth int) error {
 			points += len(ring)
 		}
 	}
-	if points > 2*maxRead {
+	if points > 2*MaxPoints {
 		return ErrLarge
 	}
 	if len(rings) == 0 {

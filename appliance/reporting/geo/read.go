@@ -23,14 +23,15 @@ import (
 // Limits on a map file: its size in bytes, the points joined from its arcs, and its JSON objects.
 const (
 	MaxFile    = 32 << 20
-	maxRead    = 2_000_000
+	MaxPoints  = 2_000_000
 	maxObjects = 100_000
 )
 
 // Errors returned by Collection.Add.
 var (
-	ErrFormat  = errors.New("not GeoJSON or TopoJSON with outlines: save the map as GeoJSON")
-	ErrLarge   = errors.New("the map is too large: save this province alone, simplify it, or import it in several parts")
+	ErrFormat = errors.New("not GeoJSON or TopoJSON with outlines: save the map as GeoJSON")
+	ErrLarge  = fmt.Errorf("the map is too large: a file is limited to %s, %d points and %d objects; save this province alone, simplify it, or import it in several parts",
+		bounded.Size(MaxFile), MaxPoints, maxObjects)
 	ErrCodes   = hint.New("no outline has the code of a commune of this province, or a name that identifies one", "add a column with the five digits")
 	ErrDegrees = errors.New("the points are not longitude and latitude in Viet Nam: save the map in WGS 84 (EPSG:4326)")
 )
@@ -209,7 +210,7 @@ func (r *reader) joined(f *object) (rings []orb.Ring, err error) {
 				return nil, ErrFormat
 			}
 			arc := slices.Clone(r.arcs[max(n, ^n)])
-			if r.points += len(arc); r.points > maxRead {
+			if r.points += len(arc); r.points > MaxPoints {
 				return nil, ErrLarge
 			}
 			if n < 0 {

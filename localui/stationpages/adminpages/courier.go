@@ -72,7 +72,7 @@ func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, _ *localui.V
 }
 
 func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	file, err := pagekit.ReadUpload(r, courier.MaxFile)
+	_, file, err := localui.ReadUpload(r)
 	if err == nil && file == nil {
 		return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.none")})
 	}

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationfiles"
 	"tramxa/replication/stationfiles/mirror"
 )
 
@@ -90,7 +91,8 @@ func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error)
 					card.More++
 					continue
 				}
-				l := fileLine{Title: v.Text("files.unnamed"), State: v.Text(state.key, "kb", v.Num(int(it.Size>>10)+1)), Class: state.class}
+				l := fileLine{Title: v.Text("files.unnamed"), Class: state.class,
+					State: v.Text(state.key, "kb", v.Num(int(it.Size>>10)+1), "quota", v.Size(stationfiles.Quota), "large", v.Size(stationfiles.LargeQuota))}
 				if k := inventory.KindOf(it.Name); k != nil {
 					named := s.damagedLine(v, book, inventory.Problem{Name: it.Name, Kind: k.ID})
 					l.Title, l.Href = named.Title, named.Href

@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // communesBody is the data of the page that imports the national list of communes.
@@ -48,7 +47,7 @@ func (s *Pages) showCommunes(w http.ResponseWriter, v *localui.Visit, b communes
 }
 
 func (s *Pages) importCommunes(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	data, err := pagekit.ReadUpload(r, communes.MaxFile)
+	_, data, err := localui.ReadUpload(r)
 	if err != nil {
 		return err
 	}

@@ -68,8 +68,12 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	papers, wrong := s.storedCertificates(), []string(nil)
 	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
-		if err != nil || len(wrong) > vitalcert.MaxCertificates {
-			return localui.ErrTooLarge
+		if err != nil {
+			return localui.BodyError(err)
+		}
+		if len(wrong) > vitalcert.MaxCertificates {
+			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName()+" …", vitalcert.ErrTooLarge))
+			break
 		}
 		more, err := vitalcert.Read(part)
 		if err == nil {

@@ -17,12 +17,8 @@ import (
 	"tramxa/localui"
 )
 
-// uploadTimeout bounds an upload, which can take minutes on a slow network.
-const uploadTimeout = 15 * time.Minute
-
 func (s *Pages) intakeRoutes(at string, in *intake) {
 	s.Handle("POST "+at+"/tep", access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // on failure, the server's deadline applies
 		name, err := receiveFile(r, in, v.User.Number)
 		if errors.Is(err, cryptfile.ErrTooLarge) {
 			return localui.ErrTooLarge
@@ -112,9 +108,6 @@ func receiveFile(r *http.Request, in *intake, by uint32) (name string, err error
 		err = in.upload(name, part, by)
 		if errors.Is(err, cryptfile.ErrEmpty) {
 			return "", nil
-		}
-		if errors.As(err, new(*http.MaxBytesError)) {
-			err = cryptfile.ErrTooLarge
 		}
 		return name, err
 	}

@@ -6,31 +6,11 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
 
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/reporting/circular"
 )
-
-// ReadUpload reads up to limit+1 bytes of the file in the form field "tep". It returns nil if there is
-// no file.
-func ReadUpload(r *http.Request, limit int64) ([]byte, error) {
-	parts, err := r.MultipartReader()
-	if err != nil {
-		return nil, nil // an intervening login dropped the file
-	}
-	for {
-		part, err := parts.NextPart()
-		if err != nil {
-			return nil, nil
-		}
-		if part.FormName() == "tep" && part.FileName() != "" {
-			return io.ReadAll(io.LimitReader(part, limit+1))
-		}
-	}
-}
 
 // EncodeHiddenFile compresses and encodes a file for a hidden form field.
 func EncodeHiddenFile(file []byte) string {

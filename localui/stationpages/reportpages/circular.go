@@ -75,7 +75,7 @@ func (s *Pages) circularPage(w http.ResponseWriter, r *http.Request, v *localui.
 
 // circularPreview shows what an uploaded or received file would change.
 func (s *Pages) circularPreview(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	file, err := pagekit.ReadUpload(r, circular.MaxFile)
+	_, file, err := localui.ReadUpload(r)
 	if name := r.PostForm.Get("cua-tinh"); name != "" && err == nil {
 		err = s.View(r.Context(), func(book *register.View) error {
 			for _, w := range s.Circulars.Pending(book) {

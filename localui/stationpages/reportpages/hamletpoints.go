@@ -145,5 +145,5 @@ func (s *Pages) savePoints(points map[string]orb.Point) error {
 	}
 	pointsMu.Lock()
 	defer pointsMu.Unlock()
-	return s.Documents.Put(pointsFile, bytes.NewReader(file), localui.MaxSignedReport)
+	return s.Documents.Put(pointsFile, bytes.NewReader(file), maxDocument)
 }

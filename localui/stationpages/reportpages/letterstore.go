@@ -14,7 +14,6 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store/inventory"
-	"tramxa/localui"
 	"tramxa/localui/reports"
 )
 
@@ -94,5 +93,5 @@ func (s *Pages) saveLetter(m report.Months, draft []reports.Section, form url.Va
 	if err != nil {
 		return err
 	}
-	return s.Documents.Put(letterName(m), bytes.NewReader(b), localui.MaxSignedReport)
+	return s.Documents.Put(letterName(m), bytes.NewReader(b), maxDocument)
 }

@@ -8,13 +8,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strconv"
-	"strings"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -27,13 +24,13 @@ import (
 )
 
 // The office signs a report's PDF with its own software and uploads it here. The file is stored
-// if its pages match the signed report, even if its signature does not verify.
+// if its pages match the signed report or are scanned, even if its signature does not verify.
 
 const (
 	documentPath   = localui.SignedReportPath
 	reportDocument = 1 // of codelist.Document
 
-	maxDocument = localui.MaxSignedReport
+	maxDocument = inventory.MaxSignedPDF
 	maxInEntry  = 60_000 // larger files are stored in Pages.Documents
 )
 
@@ -63,6 +60,9 @@ func (s *Pages) documents(w localui.Localizer, book *register.View, signed *repo
 			line.Labels = []signatureLabel{{"bad", w.Text("signers.unreadable")}}
 		} else {
 			line.Labels = signatureLabels(w, s.SignerRoots(), file, signed.Date, d.Date)
+			if pdf.IsScan(file) {
+				line.Labels = append(line.Labels, signatureLabel{"warn", w.Text("paper.scan")})
+			}
 		}
 		out = append(out, line)
 	}
@@ -75,7 +75,7 @@ func (s *Pages) documentPost(w http.ResponseWriter, r *http.Request, v *localui.
 	if err != nil || badKey != nil || m.Form() == "" {
 		return localui.ErrBadInput
 	}
-	name, file, err := readDocumentUpload(r)
+	name, file, err := localui.ReadUpload(r)
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func (s *Pages) documentFault(book *register.View, k *population.StoredReport, f
 		return "", err
 	}
 	switch {
-	case !pdf.ContainsPages(file, ours.Bytes()):
+	case !pdf.IsScan(file) && !pdf.ContainsPages(file, ours.Bytes()):
 		return "khac", nil
 	case !bytes.Contains(file, []byte("/ByteRange")): // every PDF signature has one
 		return "khong-ky", nil
@@ -151,32 +151,6 @@ func (s *Pages) recordDocument(r *http.Request, v *localui.Visit, key registrar.
 		return "khac", nil
 	}
 	return "", err
-}
-
-// readDocumentUpload returns the uploaded file and its name, or zero values if there is none.
-func readDocumentUpload(r *http.Request) (name string, file []byte, err error) {
-	parts, err := r.MultipartReader()
-	if err != nil {
-		return "", nil, nil // an intervening login dropped the file
-	}
-	for {
-		part, err := parts.NextPart()
-		if errors.Is(err, io.EOF) {
-			return "", nil, nil
-		}
-		if err != nil {
-			return "", nil, localui.ErrTooLarge
-		}
-		if part.FormName() != "tep" {
-			continue
-		}
-		file, err = bounded.ReadAll(part, maxDocument, localui.ErrTooLarge)
-		if err != nil {
-			return "", nil, localui.ErrTooLarge
-		}
-		name = localui.CleanLine(path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")))
-		return name, file, nil
-	}
 }
 
 func (s *Pages) readDocument(e population.DocumentKept) ([]byte, error) {

@@ -334,7 +334,7 @@ func totalsUpload(r *http.Request) (t *tablereader.Table, period report.Months, 
 		case errors.Is(err, io.EOF) && t != nil:
 			return t, period, nil
 		case err != nil:
-			return nil, period, localui.ErrBadInput
+			return nil, period, localui.BodyError(err)
 		case part.FormName() == "tep":
 			if t, err = tablereader.Read(part); err != nil {
 				return nil, period, err

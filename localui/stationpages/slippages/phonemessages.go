@@ -28,8 +28,6 @@ import (
 // texts of QR codes, one per line.
 type offlineInput struct{ file, text, codes string }
 
-const maxOfflineFile = 2 << 20
-
 func readOfflineInput(r *http.Request) (c offlineInput, err error) {
 	parts, err := r.MultipartReader()
 	if err != nil { // without a file
@@ -41,7 +39,7 @@ func readOfflineInput(r *http.Request) (c offlineInput, err error) {
 			return c, nil
 		}
 		if err != nil {
-			return c, localui.ErrBadInput
+			return c, localui.BodyError(err)
 		}
 		if err := c.add(part); err != nil {
 			return c, err
@@ -50,9 +48,9 @@ func readOfflineInput(r *http.Request) (c offlineInput, err error) {
 }
 
 func (c *offlineInput) add(part *multipart.Part) error {
-	b, err := bounded.ReadAll(part, maxOfflineFile, localui.ErrTooLarge)
+	b, err := bounded.ReadAll(part, localui.UploadLimit(localui.PhoneMessagesPath), localui.ErrTooLarge)
 	if err != nil {
-		return localui.ErrTooLarge
+		return localui.BodyError(err)
 	}
 	switch part.FormName() {
 	case "tep":

@@ -79,9 +79,9 @@ func (k keys) encode(name string, content []byte, from int) []byte {
 	if from > 0 {
 		from += len(name) + 1
 	}
-	plain := bytes.NewBuffer([]byte{segmentVersion})
-	w, _ := flate.NewWriterDict(plain, flate.BestCompression, dictionary(text[:from])) // the level is valid
-	w.Write(text[from:])                                                               // a Buffer does not fail
+	plain := bytes.NewBuffer(append(make([]byte, 0, len(text)-from+len(text)/1000+64), segmentVersion)) // room for a scan, which does not compress
+	w, _ := flate.NewWriterDict(plain, flate.BestCompression, dictionary(text[:from]))                  // the level is valid
+	w.Write(text[from:])                                                                                // a Buffer does not fail
 	w.Close()
 	id := k.id(name)
 	nonce := k.sum('n', id[:], plain.Bytes())[:k.aead.NonceSize()]

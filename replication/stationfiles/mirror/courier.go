@@ -10,7 +10,8 @@ import (
 
 // ExportForCourier passes to put the encoded requests for a courier file: every file change that the
 // hub has not confirmed, small files first, and then a request for the hub's file list. Changes beyond
-// limit bytes are left for a later courier file, and so are large files if metered is set.
+// limit bytes are left for a later courier file, and so are large files if metered is set. A file that
+// starts within the limit is completed, because a courier cannot ask where to resume it.
 func (m *Mirror) ExportForCourier(ctx context.Context, limit int, metered bool, put func([]byte) error) error {
 	m.running.Lock()
 	defer m.running.Unlock()
@@ -21,7 +22,7 @@ func (m *Mirror) ExportForCourier(ctx context.Context, limit int, metered bool, 
 	errLimit := errors.New("the courier's file is full")
 	r := &round{Mirror: m, metered: metered, writeCourier: func(q stationfiles.Request) error {
 		b := q.Marshal()
-		if limit -= len(b); limit < 0 {
+		if limit -= len(b); limit < 0 && q.Puts[0].Offset == 0 {
 			return errLimit
 		}
 		return put(b)

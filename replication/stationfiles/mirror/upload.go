@@ -58,7 +58,7 @@ func (r *round) send(ctx context.Context, f localFile, content []byte, canAppend
 		u.Data = r.keys.encode(f.Name, content, 0)
 	}
 	switch {
-	case len(u.Data) > stationfiles.MaxSize || len(content) > stationfiles.MaxSize:
+	case len(u.Data) > stationfiles.MaxSize || len(content) > stationfiles.MaxSize, r.call == nil && !r.fitsQuota(f.id, len(u.Data)):
 		return r.postpone(ctx, f, Full)
 	case len(u.Data) > largeSize && r.metered:
 		return r.postpone(ctx, f, Large)
@@ -68,6 +68,19 @@ func (r *round) send(ctx context.Context, f localFile, content []byte, canAppend
 		rec.name, rec.sent = f.Name, append(sent[max(0, len(sent)-(stationfiles.MaxBases-3)):], v)
 	})
 	return r.enqueue(ctx, u)
+}
+
+// fitsQuota reports whether the hub has room to replace a file with size bytes. The response to a
+// courier file has no results, so a file that does not fit would be sent again and again.
+func (r *round) fitsQuota(id stationfiles.ID, size int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	next := stationfiles.Entry{Size: uint32(size)}
+	growth, used := next.Cost()-r.records[id].hub.Cost(), int64(0)
+	for _, rec := range r.records {
+		used += rec.hub.Cost()
+	}
+	return growth <= 0 || used+growth <= stationfiles.QuotaFor(next.Size, false)
 }
 
 func (r *round) postpone(ctx context.Context, f localFile, why State) error {

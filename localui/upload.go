@@ -1,0 +1,134 @@
+package localui
+
+import (
+	"errors"
+	"io"
+	"mime"
+	"net/http"
+	"path"
+	"strconv"
+	"strings"
+	"time"
+
+	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/store/inventory"
+)
+
+// An upload describes the files that one URL path accepts.
+type upload struct {
+	file   int64  // bytes of one file: the smallest limit on its way
+	total  int64  // bytes of all files, if the form takes several
+	advice string // locale key of the next step after a refusal; "" for "file.check"
+}
+
+var tableUpload = upload{file: tablereader.MaxFile, advice: "file.split"}
+
+// uploads lists every URL path that accepts a file. A number repeats the limit of a package that
+// localui does not import; TestUploadLimits compares the two.
+var uploads = map[string]upload{
+	"/dia-gioi":             tableUpload,
+	"/nhap/tep":             tableUpload,
+	"/so-lieu-truoc/tep":    tableUpload,
+	"/so-danh-sach/tep":     tableUpload,
+	StaffListPath:           tableUpload,
+	CommunesPath:            {file: 16 << 20, advice: "file.split"},
+	SignedReportPath:        {file: inventory.MaxSignedPDF, advice: "file.rescan"},
+	VitalPath:               {file: 16 << 20, total: 64 << 20, advice: "file.batches"},
+	OutlinesPath:            {file: 32 << 20, total: 64 << 20, advice: "file.batches"},
+	CourierReplyPath:        {file: 64 << 20},
+	CourierUploadPath:       {file: 64 << 20},
+	PhoneMessagesPath:       {file: 2 << 20},
+	ScanQRPath:              {file: 4 << 20},
+	DHIS2MappingPath:        {file: 1 << 20},
+	SignersPath:             {file: 60_000},
+	"/mau-moi":              {file: 60_000},
+	InvitationPath:          {file: 64 << 20},
+	"/cai-dat/khu-vuc":      {file: MaxBody},
+	"/cai-dat/noi-tinh/tep": {file: MaxBody},
+}
+
+// uploadTimeout bounds an upload, which can take minutes on a slow network.
+const uploadTimeout = 15 * time.Minute
+
+// UploadLimit returns the size in bytes of the largest file that a URL path accepts, or 0.
+func UploadLimit(path string) int64 { return uploads[path].file }
+
+func isUpload(r *http.Request) bool {
+	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	return err == nil && kind == "multipart/form-data" && UploadLimit(r.URL.Path) > 0
+}
+
+func bodyLimit(r *http.Request) int64 {
+	switch u := uploads[r.URL.Path]; {
+	case isUpload(r):
+		return max(u.file, u.total) + MaxBody // for the other fields
+	case r.URL.Path == "/ghi/chuyen-di" || r.URL.Path == "/kiem-tra": // the form lists every member of a dormitory
+		return 8 * MaxBody
+	}
+	return MaxBody
+}
+
+// ReadUpload returns the name and content of the first file in a form, or zero values if there is
+// none. It returns ErrTooLarge if the file exceeds the UploadLimit of the request's path.
+func ReadUpload(r *http.Request) (name string, file []byte, err error) {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return "", nil, nil // an intervening login dropped the file
+	}
+	for {
+		part, err := parts.NextPart()
+		if errors.Is(err, io.EOF) {
+			return "", nil, nil
+		}
+		if err != nil {
+			return "", nil, BodyError(err)
+		}
+		if part.FileName() != "" {
+			file, err = bounded.ReadAll(part, UploadLimit(r.URL.Path), ErrTooLarge)
+			return CleanLine(path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))), file, BodyError(err)
+		}
+	}
+}
+
+// BodyError converts an error from reading a request's body to ErrTooLarge or ErrBadInput.
+func BodyError(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, ErrTooLarge), errors.As(err, new(*http.MaxBytesError)):
+		return ErrTooLarge
+	}
+	return ErrBadInput
+}
+
+// TooLarge returns the page that refuses r for its size.
+func (w Localizer) TooLarge(r *http.Request) ErrorPageData {
+	if isUpload(r) {
+		return ErrorPageData{Title: w.Text("problem.file_too_large"), Hint: w.uploadRefusal(r.URL.Path)}
+	}
+	return ErrorPageData{Title: w.Text("problem.too_large"), Hint: w.Text("problem.too_large.hint", "size", w.Size(bodyLimit(r)))}
+}
+
+// uploadRefusal names the limits of an upload path and the next step.
+func (w Localizer) uploadRefusal(path string) string {
+	u := uploads[path]
+	advice := w.Text("file.check")
+	if u.advice != "" {
+		advice = w.Text(u.advice, "total", w.Size(u.total))
+	}
+	return w.Text("file.too_large", "size", w.Size(u.file), "advice", advice)
+}
+
+// Size formats a limit of n bytes without rounding.
+func (w Localizer) Size(n int64) string {
+	if n%(1<<10) != 0 {
+		return w.Text("size.bytes", "n", w.Num(n))
+	}
+	return bounded.Size(n)
+}
+
+// uploadMB returns the UploadLimit of a path in the unit of filesize.js.
+func uploadMB(path string) string {
+	return strconv.FormatFloat(float64(UploadLimit(path))/(1<<20), 'f', -1, 64)
+}
