@@ -115,9 +115,10 @@ func (r *reader) read(row tablereader.Row) *Person {
 		r.headSex = p.Member.Sex
 	}
 	r.born(row)
-	m := &p.Member
-	m.Ethnicity, m.Education = r.word(row, ColEthnicity), r.word(row, ColEducation)
-	m.Marital, m.Residence = r.word(row, ColMarital), r.residence(row)
+	for _, f := range wordFields {
+		p.Member.Set(f, r.word(row, ColumnOf(f)))
+	}
+	p.Member.Residence = r.residence(row)
 	r.numbers(row)
 	r.kin(row)
 	r.health(row)
@@ -396,13 +397,11 @@ func (r *reader) numbers(row tablereader.Row) {
 
 // Value returns the person's value for column c as display text in the given language.
 func (p *Person) Value(c Column, lang string) string {
-	m := p.Member
 	if c.IsHealth() {
 		return p.Health.value(c, lang)
 	}
-	if list, ok := coded[c]; ok {
-		return codelist.Label(list, map[Column]population.Code{ColRelation: m.Relation, ColEthnicity: m.Ethnicity, ColEducation: m.Education,
-			ColMarital: m.Marital, ColResidence: m.Residence}[c], lang)
+	if f := c.field(); f != 0 {
+		return codelist.FieldText(&p.Member, f, lang)
 	}
 	switch c {
 	case ColArea:
@@ -420,17 +419,6 @@ func (p *Person) Value(c Column, lang string) string {
 		return p.House
 	case ColAddress:
 		return p.Address
-	case ColName, ColSurname, ColGiven:
-		return m.Name
-	case ColSex, ColMale, ColFemale:
-		text, _ := translate("sex "+itoa(int(m.Sex)), lang)
-		return text
-	case ColBorn, ColDay, ColMonth, ColYear:
-		return m.Born.Vi()
-	case ColID:
-		return m.Number
-	case ColInsurance:
-		return m.Insurance
 	case ColHead:
 		return p.Head
 	}

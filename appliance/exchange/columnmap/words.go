@@ -2,6 +2,7 @@ package columnmap
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/codelist"
@@ -10,14 +11,52 @@ import (
 )
 
 // coded maps each column whose values are labels from a code list to that list.
-var coded = map[Column]codelist.List{
-	ColRelation: codelist.Relation, ColEthnicity: codelist.Ethnicity, ColEducation: codelist.Education,
-	ColMarital: codelist.Marital, ColResidence: codelist.Residence,
-	ColMethod: codelist.Contraception, ColHow: codelist.ContraceptionStart, ColPlace: codelist.ServicePlace,
-}
+var coded = func() map[Column]codelist.List {
+	lists := map[Column]codelist.List{ColMethod: codelist.Contraception, ColHow: codelist.ContraceptionStart, ColPlace: codelist.ServicePlace}
+	for _, f := range population.PersonFields() {
+		if f.List() != "" {
+			lists[ColumnOf(f)] = f.List()
+		}
+	}
+	return lists
+}()
 
 // List returns the code list for the column's values, or "" if the column is not coded.
 func (c Column) List() codelist.List { return coded[c] }
+
+// ColumnOf returns the column that holds a person's field.
+func ColumnOf(f population.Field) Column {
+	if f == population.FieldNumber {
+		return ColID
+	}
+	return Column(f.Key())
+}
+
+// field returns the person's field that c holds in whole or in part, or 0. A relative's column holds
+// a name, not the field.
+func (c Column) field() population.Field {
+	switch c {
+	case ColNumber: // of the household
+		return 0
+	case ColID:
+		return population.FieldNumber
+	case ColSurname, ColGiven:
+		return population.FieldName
+	case ColMale, ColFemale:
+		return population.FieldSex
+	case ColDay, ColMonth, ColYear:
+		return population.FieldBorn
+	}
+	if f := population.FieldByKey(string(c)); !f.IsKin() {
+		return f
+	}
+	return 0
+}
+
+// wordFields lists the coded fields whose cells hold only a label of their code list.
+var wordFields = slices.DeleteFunc(population.PersonFields(), func(f population.Field) bool {
+	return f.List() == "" || f == population.FieldRelation || f == population.FieldResidence
+})
 
 // maxValues limits the number of distinct values cached per column.
 const maxValues = 20_000

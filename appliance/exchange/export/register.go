@@ -16,8 +16,22 @@ import (
 // Headings returns the column headings that WriteRegister writes: the household's location and the
 // personal data of mục I of the A0 book. The importer recognizes these headings.
 func Headings() []string {
-	return []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT", "Họ và tên", "Quan hệ với chủ hộ", "Giới tính", "Ngày sinh",
-		"Dân tộc", "Số định danh", "Số thẻ BHYT", "Trình độ học vấn", "Tình trạng hôn nhân", "Tình trạng cư trú", "Họ tên mẹ", "Họ tên cha"}
+	heads := []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT"}
+	for _, c := range personColumns {
+		heads = append(heads, c.heading)
+	}
+	return heads
+}
+
+// personColumns lists a person's fields in the order of the A0 book. See spouses for the spouse.
+var personColumns = []struct {
+	field   population.Field
+	heading string
+}{
+	{population.FieldName, "Họ và tên"}, {population.FieldRelation, "Quan hệ với chủ hộ"}, {population.FieldSex, "Giới tính"},
+	{population.FieldBorn, "Ngày sinh"}, {population.FieldEthnicity, "Dân tộc"}, {population.FieldNumber, "Số định danh"},
+	{population.FieldInsurance, "Số thẻ BHYT"}, {population.FieldEducation, "Trình độ học vấn"}, {population.FieldMarital, "Tình trạng hôn nhân"},
+	{population.FieldResidence, "Tình trạng cư trú"}, {population.FieldMother, "Họ tên mẹ"}, {population.FieldFather, "Họ tên cha"},
 }
 
 // WriteRegister writes one row for each current resident, ordered by area and household, and returns
@@ -79,7 +93,7 @@ func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons i
 				if err := v.Err(); err != nil {
 					return persons, nil, err
 				}
-				cells := append(line(a, h, i+1, p), nameOf(v, p.Mother), nameOf(v, p.Father))
+				cells := line(v, a, h, i+1, p.AsMember())
 				for _, x := range used {
 					cells = append(cells, x.cells(p)...)
 				}
@@ -100,14 +114,18 @@ func nameOf(v *register.View, id population.ID) string {
 	return ""
 }
 
-func line(a *population.Area, h *population.Household, place int, p *population.Person) []string {
-	word := func(l codelist.List, c population.Code) string { return codelist.Label(l, c, "vi") }
+func line(v *register.View, a *population.Area, h *population.Household, place int, m *population.Member) []string {
 	kind := "Hộ gia đình"
 	if h.Type == population.KindCollective {
 		kind = "Hộ tập thể"
 	}
-	sex := map[population.Sex]string{population.Male: "Nam", population.Female: "Nữ"}[p.Sex]
-	return []string{strconv.FormatUint(uint64(a.Number), 10), a.Hamlet, h.Number.String(), h.Address, kind, strconv.Itoa(place),
-		p.Name, word(codelist.Relation, p.Relation), sex, p.Born.Vi(), word(codelist.Ethnicity, p.Ethnicity), p.Number, p.Insurance,
-		word(codelist.Education, p.Education), word(codelist.Marital, p.Marital), word(codelist.Residence, p.Residence)}
+	cells := []string{strconv.FormatUint(uint64(a.Number), 10), a.Hamlet, h.Number.String(), h.Address, kind, strconv.Itoa(place)}
+	for _, c := range personColumns {
+		text := codelist.FieldText(m, c.field, "vi")
+		if c.field.IsKin() {
+			text = nameOf(v, m.Get(c.field).(population.ID))
+		}
+		cells = append(cells, text)
+	}
+	return cells
 }

@@ -28,7 +28,7 @@ func (u *unit) imported(seq uint64) bool {
 func (u *unit) sourceOf(id population.ID, live []population.LiveEntry, f field) (s source) {
 	value := func(entries []population.LiveEntry) string {
 		p := population.FoldPerson(id, entries)
-		return f.text(&population.Member{Relation: p.Relation, Facts: p.Facts})
+		return f.text(p.AsMember())
 	}
 	last := ""
 	for i, l := range live {
@@ -103,14 +103,14 @@ func (u *unit) planValues(f *family, m *member) {
 	}
 	live := population.InFoldOrder(u.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID}))
 	c := &correction{unit: u, m: m, items: make(map[population.Field]*Item), date: later(u.book.options.Date, p.Stays[len(p.Stays)-1].From)}
-	have := population.Member{Relation: p.Relation, Facts: p.Facts}
+	have := p.AsMember()
 	for _, d := range list {
 		if !m.placed && d.Change == rowmatch.Replaced || d.Field == population.FieldMarital && u.wedded[p.ID] {
 			continue
 		}
 		field := fieldOf(d.Field)
 		s := u.sourceOf(p.ID, live, field)
-		kind, change := u.kindOf(m, d, s), Change{field.column, field.text(&have), field.text(&m.Member)}
+		kind, change := u.kindOf(m, d, s), Change{field.column, field.text(have), field.text(&m.Member)}
 		it := u.item(kind, m.line, m.Name, p.ID)
 		it.Changes = append(it.Changes, change)
 		switch {
@@ -143,7 +143,7 @@ func (c *correction) build() command {
 	var to population.Member
 	e := population.InformationChanged{Person: c.m.id, Date: c.date}
 	for number := range c.items {
-		fieldOf(number).copy(&to, &c.m.Member)
+		to.Set(number, c.m.Member.Get(number))
 		e.Changed = append(e.Changed, number)
 	}
 	slices.Sort(e.Changed)

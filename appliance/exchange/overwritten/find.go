@@ -165,7 +165,7 @@ func lostFields(old, after, now population.Member) (fields []population.Field) {
 		copyField(&mixed, b, f)
 		return mixed == a
 	}
-	for f := population.FieldName; f <= population.FieldRelation; f++ {
+	for _, f := range population.PersonFields() {
 		head := f == population.FieldRelation && (old.Relation == population.RelHead || now.Relation == population.RelHead)
 		if !equal(old, now, f) && !head && (slices.Contains(identity, f) || equal(after, now, f)) {
 			fields = append(fields, f)
@@ -176,27 +176,8 @@ func lostFields(old, after, now population.Member) (fields []population.Field) {
 
 // copyField copies a field that a list can give.
 func copyField(to *population.Member, from population.Member, f population.Field) {
-	switch f {
-	case population.FieldName:
-		to.Name = from.Name
-	case population.FieldSex:
-		to.Sex = from.Sex
-	case population.FieldBorn:
-		to.Born = from.Born
-	case population.FieldEthnicity:
-		to.Ethnicity = from.Ethnicity
-	case population.FieldNumber:
-		to.Number = from.Number
-	case population.FieldInsurance:
-		to.Insurance = from.Insurance
-	case population.FieldEducation:
-		to.Education = from.Education
-	case population.FieldMarital:
-		to.Marital = from.Marital
-	case population.FieldResidence:
-		to.Residence = from.Residence
-	case population.FieldRelation:
-		to.Relation = from.Relation
+	if !f.IsKin() {
+		to.Set(f, from.Get(f))
 	}
 }
 

@@ -47,25 +47,45 @@ func Compare(book, list population.Facts) (out []Difference) {
 		}
 		add(f, c, false)
 	}
-	if book.Name != list.Name {
-		c, poorer := compareNames(book.Name, list.Name)
-		add(population.FieldName, c, poorer)
+	if book == list {
+		return nil
 	}
-	add(population.FieldSex, change(book.Sex, list.Sex), false)
-	add(population.FieldBorn, compareBorn(book.Born, list.Born), precision(list.Born) < precision(book.Born))
-	code(population.FieldEthnicity, book.Ethnicity, list.Ethnicity, unknownEthnicity)
-	number := change(book.Number, list.Number)
-	if number == Replaced && len(book.Number) != len(list.Number) { // twelve digits supersede the nine of the old card
-		number = Change(count(len(list.Number) > len(book.Number))) * Refined
-	}
-	add(population.FieldNumber, number, false)
-	add(population.FieldInsurance, change(population.InsuranceCore(book.Insurance), population.InsuranceCore(list.Insurance)), false)
-	code(population.FieldEducation, book.Education, list.Education, 0)
-	code(population.FieldMarital, book.Marital, list.Marital, 0)
-	if temporary := func(c population.Code) bool { return c >= population.ResTemporary }; temporary(book.Residence) && temporary(list.Residence) {
-		code(population.FieldResidence, book.Residence, list.Residence, population.ResTemporary)
-	} else {
-		add(population.FieldResidence, change(book.Residence, list.Residence), list.Residence == population.ResTemporary)
+	a, b := &population.Member{Facts: book}, &population.Member{Facts: list}
+	for _, f := range population.PersonFields() {
+		if !b.Has(f) || f.IsKin() {
+			continue
+		}
+		switch f {
+		case population.FieldName:
+			if book.Name != list.Name {
+				c, poorer := compareNames(book.Name, list.Name)
+				add(f, c, poorer)
+			}
+		case population.FieldBorn:
+			add(f, compareBorn(book.Born, list.Born), precision(list.Born) < precision(book.Born))
+		case population.FieldEthnicity:
+			code(f, book.Ethnicity, list.Ethnicity, unknownEthnicity)
+		case population.FieldNumber:
+			number := change(book.Number, list.Number)
+			if number == Replaced && len(book.Number) != len(list.Number) { // twelve digits supersede the nine of the old card
+				number = Change(count(len(list.Number) > len(book.Number))) * Refined
+			}
+			add(f, number, false)
+		case population.FieldInsurance:
+			add(f, change(population.InsuranceCore(book.Insurance), population.InsuranceCore(list.Insurance)), false)
+		case population.FieldResidence:
+			if min(book.Residence, list.Residence) >= population.ResTemporary {
+				code(f, book.Residence, list.Residence, population.ResTemporary)
+			} else {
+				add(f, change(book.Residence, list.Residence), list.Residence == population.ResTemporary)
+			}
+		default:
+			if a.Has(f) {
+				add(f, change(a.Get(f), b.Get(f)), false)
+			} else {
+				add(f, Filled, false)
+			}
+		}
 	}
 	return out
 }

@@ -17,8 +17,7 @@ import (
 // PersonsFromSlip converts the members of a moving slip to the form used in an Item.
 func PersonsFromSlip(s handover.Slip) (list []Person) {
 	for _, m := range s.Members {
-		p := Person{ID: m.ID, Relation: m.Relation, Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Ethnicity: m.Ethnicity,
-			Insurance: m.Insurance, Education: m.Education, Marital: m.Marital, Mother: m.Mother, Father: m.Father, Spouse: m.Spouse}
+		p := personOf(m)
 		for _, use := range s.Methods {
 			if use.Person == m.ID {
 				p.Method, p.Since = use.Method, use.Date

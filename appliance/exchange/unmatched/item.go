@@ -172,7 +172,21 @@ func (it Item) identify(book *register.View, p Person) population.ID {
 	return 0
 }
 
+// personOf is the inverse of Person.Member. It omits the residence status, which is about the old home.
+func personOf(m population.Member) Person {
+	return Person{ID: m.ID, Relation: m.Relation, Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Ethnicity: m.Ethnicity,
+		Insurance: m.Insurance, Education: m.Education, Marital: m.Marital, Mother: m.Mother, Father: m.Father, Spouse: m.Spouse}
+}
+
+// Member returns p's fields as the other commune has them.
+func (p Person) Member() population.Member {
+	return population.Member{ID: p.ID, Relation: p.Relation, Facts: population.Facts{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number, Ethnicity: p.Ethnicity,
+		Insurance: p.Insurance, Education: p.Education, Marital: p.Marital, Mother: p.Mother, Father: p.Father, Spouse: p.Spouse}}
+}
+
+// member returns p as a resident of this commune, without the links that only the other one can resolve.
 func (p Person) member() population.Member {
-	return population.Member{ID: p.ID, Facts: population.Facts{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number,
-		Ethnicity: p.Ethnicity, Insurance: p.Insurance, Education: p.Education, Marital: p.Marital, Residence: population.ResPresent}}
+	m := p.Member()
+	m.Relation, m.Mother, m.Father, m.Spouse, m.Residence = 0, 0, 0, 0, population.ResPresent
+	return m
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -64,13 +65,15 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 		b.Facts = append(b.Facts, pagekit.LabeledValue{Label: v.Text(key), Value: value})
 	}
 	add("f.born", p.Born.Vi())
-	add("f.sex", v.Sex(p.Sex))
-	add("f.ethnicity", v.Code("ethnicity", p.Ethnicity))
-	add("f.number", p.Facts.Number)
-	add("f.insurance", p.Insurance)
-	add("f.education", v.Code("education", p.Education))
-	add("f.marital", v.Code("marital", p.Marital))
-	add("f.residence", v.Code("residence", p.Residence))
+	for _, f := range population.PersonFields() {
+		switch {
+		case f == population.FieldName, f == population.FieldBorn, f == population.FieldRelation, f.IsKin(): // shown apart
+		case f.IsIdentifier():
+			add("f."+f.Key(), codelist.FieldText(p.AsMember(), f, v.Lang))
+		default:
+			add("f."+f.Key(), pagekit.FieldText(v.Localizer, book, p.AsMember(), f))
+		}
+	}
 	add("f.relation", b.Relation)
 	if p.Dead {
 		b.Died = v.Date(p.Died)

@@ -221,18 +221,11 @@ func sideBySide(w localui.Localizer, book *register.View, a, b *population.Perso
 	both := func(key string, of func(p *population.Person) string) { add(key, of(a), of(b), "", "") }
 	add("f.name", a.Name, b.Name, "/nguoi/"+a.ID.String(), "/nguoi/"+b.ID.String())
 	both("f.born", func(p *population.Person) string { return w.Date(p.Born) })
-	both("f.sex", func(p *population.Person) string { return w.Sex(p.Sex) })
-	both("f.number", func(p *population.Person) string { return localui.Mask(p.Number) })
-	both("f.insurance", func(p *population.Person) string { return localui.Mask(p.Insurance) })
-	kin := func(id population.ID) string {
-		if p := book.Person(id); id != 0 && p != nil {
-			return p.Name
+	for _, f := range population.PersonFields() {
+		if f == population.FieldSex || f.IsIdentifier() || f.IsKin() {
+			both("f."+f.Key(), func(p *population.Person) string { return pagekit.FieldText(w, book, p.AsMember(), f) })
 		}
-		return ""
 	}
-	both("f.mother", func(p *population.Person) string { return kin(p.Mother) })
-	both("f.father", func(p *population.Person) string { return kin(p.Father) })
-	both("f.spouse", func(p *population.Person) string { return kin(p.Spouse) })
 	home := func(p *population.Person) (name, href string) {
 		if h := book.Household(p.Household()); h != nil {
 			return localui.HouseholdLabel(book, h), "/ho/" + h.ID.String()

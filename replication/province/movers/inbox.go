@@ -161,9 +161,8 @@ func handOverFromAbroad(it unmatched.Item, cases []*Case) (unmatched.Item, error
 	it.Slip, it.Digest = cases[0].far.Slip, cases[0].far.Digest
 	var people []*population.Person
 	for _, c := range cases {
-		p := c.far.AtFrom
-		people = append(people, &population.Person{ID: p.ID, Relation: p.Relation, Facts: population.Facts{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number,
-			Education: p.Education, Marital: p.Marital, Mother: p.Mother, Father: p.Father, Spouse: p.Spouse}})
+		m := c.far.AtFrom.Member()
+		people = append(people, &population.Person{ID: m.ID, Relation: m.Relation, Facts: m.Facts})
 	}
 	smallsort.StableFunc(people, func(a, b *population.Person) int { return cmp.Compare(a.ID, b.ID) })
 	slip, err := handover.New(handover.Slip{}, people, func(*population.Person) *timeline.MethodUse { return nil })

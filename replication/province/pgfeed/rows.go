@@ -33,7 +33,7 @@ var (
 	ofBook = [...]table{
 		areas:      {"area", "id, number, unit, hamlet, closed"},
 		households: {"household", "id, area, number, sheet, kind, head, closed"},
-		persons:    {"person", "id, present, name, sex, born, born_latest, number, household, relation, marital, education, residence, mother, father, spouse, died, same_as"},
+		persons:    {"person", PersonColumns},
 		stays:      {"stay", "person, n, household, came, came_on, came_month, went, went_on, went_month"},
 		events:     {"event", "seq, person, kind, day, day_latest, month, birth_order, mother, other_unit, backlog"},
 		tallies:    {"tally", "month, what, code, n"},
@@ -130,12 +130,20 @@ func (p *update) household(h *population.Household) bool {
 	return true
 }
 
+// PersonColumns lists the columns of the table person.
+const PersonColumns = "id, present, name, sex, born, born_latest, number, household, relation, marital, education, residence, mother, father, spouse, died, same_as"
+
+// PersonRow returns the values of PersonColumns.
+func PersonRow(x *population.Person) []any {
+	return []any{int64(x.ID), x.Active(), x.Name, code(x.Sex), x.Born, latest(x.Born), x.Number, code(x.Household()),
+		code(x.Relation), code(x.Marital), code(x.Education), code(x.Residence), code(x.Mother), code(x.Father), code(x.Spouse), x.Died, code(x.Same)}
+}
+
 func (p *update) person(x *population.Person) bool {
 	if x.Active() {
 		p.present++
 	}
-	p.sheets[persons].add(uint64(x.ID), int64(x.ID), x.Active(), x.Name, code(x.Sex), x.Born, latest(x.Born), x.Number, code(x.Household()),
-		code(x.Relation), code(x.Marital), code(x.Education), code(x.Residence), code(x.Mother), code(x.Father), code(x.Spouse), x.Died, code(x.Same))
+	p.sheets[persons].add(uint64(x.ID), PersonRow(x)...)
 	for i, s := range p.counted.Stays(x) {
 		p.sheets[stays].add(uint64(x.ID), int64(x.ID), int64(i+1), code(s.Household), causes[s.In], s.From, s.FromPer, causes[s.Out], s.To, s.ToPer)
 	}
