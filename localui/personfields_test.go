@@ -76,7 +76,7 @@ func TestEveryFieldOnEveryPath(t *testing.T) {
 		pagetest.Resident("Lê Văn Tám", population.RelHead, population.Male, 1945),
 		pagetest.Resident("Lê Văn Bảy", population.RelChild, population.Male, 1970),
 		pagetest.Resident("Đỗ Thị Hoa", population.RelOther, population.Female, 1972),
-		pagetest.Resident("Vũ Văn Sơn", population.RelOther, population.Male, 1998),
+		pagetest.Member("Vũ Văn Sơn", population.RelOther, population.Male, pagetest.Day(1998, 1, 15)),
 		population.Member{Relation: population.RelOther, Facts: population.Facts{Name: "Lê Chi"}})
 	home, chi := ids[0], ids[5]
 	b := w.Login("nam")
@@ -167,8 +167,8 @@ func TestEveryFieldOnEveryPath(t *testing.T) {
 			if i < 0 {
 				return "", s.value
 			}
-			if id, ok := row[i].(int64); ok && f.IsKin() {
-				return v.Person(population.ID(id)).Name, s.value
+			if f.IsKin() {
+				return fmt.Sprint(row[i]), fmt.Sprintf("%d", personNamed(w, s.value).ID)
 			}
 			return fmt.Sprint(row[i]), s.value
 		})

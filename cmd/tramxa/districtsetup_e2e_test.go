@@ -93,6 +93,7 @@ func TestSetupCreatesDistrict(t *testing.T) {
 	noError(t, err)
 	shows(c.upload("/mang-den", "tep", string(response)), "Đã đọc gói: không có tệp nào mới") // no file waited
 	shows(c.upload("/mang-den", "tep", key), "Đây không phải gói")
+	uploadRoute{"/mang-den", "tep", 64 << 20, "64 MB"}.check(t, c.http.Jar, c.base)
 	f.end()
 
 	f = startFirst(t, base)

@@ -208,7 +208,7 @@ func (u *usedStation) closeMonth(month string) {
 func (u *usedStation) signMonth() {
 	u.closeMonth(u.month)
 	action := regexp.MustCompile(`action="(/thang/ban-ky[^"]*)"`).FindStringSubmatch(u.c.get("/thang?ky=" + u.month))[1]
-	u.pdf = u.c.get("/thang.pdf?ky="+u.month) + "\n%/ByteRange " + strings.Repeat("0123456789", 6000)
+	u.pdf = u.c.get("/thang.pdf?ky="+u.month) + "\n%/ByteRange " + strings.Repeat("0123456789", 1<<20)
 	var body bytes.Buffer
 	w := multipart.NewWriter(&body)
 	part, err := w.CreateFormFile("tep", "ky.pdf")

@@ -78,4 +78,17 @@ func TestReturnedPDFIsLabelled(t *testing.T) {
 	}
 	hand("b.pdf", signed+"4 0 obj<<>>endobj").MustContain("b.pdf</a>", "được thêm vào sau chữ ký")
 	hand("c.pdf", strings.Replace(signed, "99 0 obj", "98 0 obj", 1)).MustContain("c.pdf</a>", "Chữ ký số không hợp lệ")
+
+	// A scan is stored with a warning. A picture does not turn another month's report into one.
+	if strings.Contains(page().Body, "Bản quét") {
+		t.Error("got a warning about a scan, want none before one is uploaded")
+	}
+	const picture = "\n50 0 obj\n<</Subtype/Image/Width 2480/Height 3508/Filter/DCTDecode>>\nstream\n"
+	scan := "%PDF-1.4" + picture + strings.Repeat("\xff\xd8scan", 20<<20/6) + "\nendstream\nendobj\n"
+	hand("d.pdf", scan[:1000]).MustContain("chưa có chữ ký số")
+	signed, _ = signPDF(t, scan, "Lê Thị Hoa")
+	hand("d.pdf", signed).MustContain("d.pdf</a>", "Lê Thị Hoa", "Bản quét: trạm không so được số liệu")
+	b.SignReport("2027-02").Is(http.StatusOK)
+	signed, _ = signPDF(t, b.Get("/thang.pdf?ky=2027-02").Is(http.StatusOK).Body+picture+"x\nendstream\nendobj\n", "Lê Thị Hoa")
+	hand("e.pdf", signed).MustContain("có số khác")
 }

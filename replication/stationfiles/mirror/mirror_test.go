@@ -24,6 +24,7 @@ func TestMirror(t *testing.T) {
 		"everything comes back": testReturn, "appends are small": testAppend, "deletion": testDeletion, "damage": testDamage,
 		"old backup": testOldBackup, "backup ahead of the hub": testBackupAhead, "conflict": testConflict, "restored hub": testRestoredHub,
 		"fenced": testFenced, "large file": testLarge, "cuts": testCuts, "courier": testCourier, "many files": testMany, "abandoned uploads": testAbandoned,
+		"courier with a small share": testCourierShare, "courier to a full hub": testCourierToFullHub,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, h.newStation(t)) })
 	}
@@ -319,6 +320,52 @@ func testCourier(t *testing.T, p *pc) {
 	back := p.fetched()
 	back.want(name, pdf)
 	back.want(pointsName, "4")
+}
+
+// carry delivers a courier file with a share of limit bytes for files, and returns its size.
+func carry(t *testing.T, p *pc, limit int, others ...stationfiles.Entry) (size int) {
+	var last stationfiles.Reply
+	check(t, p.ExportForCourier(t.Context(), limit, false, func(b []byte) error {
+		size += len(b)
+		q, err := stationfiles.ParseRequest(b)
+		check(t, err)
+		last, err = p.call(t.Context(), q)
+		return err
+	}))
+	last.Entries = append(last.Entries, others...)
+	check(t, p.ImportFromCourier([][]byte{last.Marshal()}))
+	return size
+}
+
+// Each courier file delivers one of the files that exceed its share.
+func testCourierShare(t *testing.T, p *pc) {
+	small, a := paper(600_000)
+	large, b := paper(700_000)
+	p.write(small, a)
+	p.write(large, b)
+	carry(t, p, 300_000)
+	p.wantItems("waiting " + large)
+	carry(t, p, 300_000)
+	p.wantItems()
+	p.fetched().want(large, b)
+}
+
+func testCourierToFullHub(t *testing.T, p *pc) {
+	var stored []stationfiles.Entry // 160 MB less 100 kB
+	for id := range byte(8) {
+		stored = append(stored, stationfiles.Entry{ID: stationfiles.ID{id}, Version: 1, Size: 20<<20 - 12_500})
+	}
+	carry(t, p, 1<<20, stored...)
+	name, pdf := paper(200_000)
+	p.write(name, pdf)
+	if got := carry(t, p, 1<<20, stored...); got > 1000 {
+		t.Errorf("got a courier file of %d bytes, want only the file's name", got)
+	}
+	st, err := p.Status(t.Context(), false)
+	check(t, err)
+	if !slices.ContainsFunc(st.Items, func(it Item) bool { return it.Name == name && it.State == Full }) {
+		t.Errorf("got %+v, want %s reported as not fitting", st.Items, name)
+	}
 }
 
 // testMany fills more than one page of the hub's list.
