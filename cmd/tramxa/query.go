@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"maps"
 	"net/url"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/lib/textenc"
@@ -208,7 +208,7 @@ func (c *queryCommand) readQuestion() (query.Question, error) {
 		defer file.Close()
 		in = file
 	}
-	data, err := io.ReadAll(io.LimitReader(textenc.NewReader(in), 1<<20))
+	data, err := bounded.Read(textenc.NewReader(in), 1<<20)
 	if err != nil {
 		return query.Question{}, err
 	}

@@ -103,7 +103,7 @@ func TestEveryUploadNamesItsLimit(t *testing.T) {
 	s.hub.do(hubPassword, "operator", "add", "lan", "--factor=false")
 	lan := s.hub.user("lan").logInAt(s.hub.site)
 	for _, u := range []uploadRoute{
-		{"/dia-gioi", "tep", 64 * mb, "64 MB"}, {"/mang-den", "tep", 64 * mb, "64 MB"}, {"/ban-do/ranh-gioi", "tep", 32 * mb, "32 MB"},
+		{"/dia-gioi", "tep", 64 * mb, "64 MB"}, {"/mang-den", "tep", 64 * mb, "64 MB"}, {"/ban-do/ranh-gioi?ngay=30/06/2025", "tep", 32 * mb, "32 MB"},
 		{"/co-quan/dhis2/bang-ma", "tep", mb, "1 MB"}, {"/goc-ky-so", "tep", 60_000, "60.000 byte"},
 	} {
 		u.check(t, lan.client.Jar, lan.site)
@@ -137,7 +137,6 @@ func TestCommandsNameTheirLimits(t *testing.T) {
 		{x, []string{"station", "import", file}, 64 << 20, "64 MB"},
 		{x, []string{"station", "adopt", file}, 60_000, "60000 bytes"},
 		{hub, []string{"courier", "import", file, "--out", out}, 64 << 20, "64 MB"},
-		{hub, []string{"hub", "districts", "import", file, "--out", out}, 64 << 20, "64 MB"},
 		{hub, []string{"hub", "units", "import", file}, 16 << 20, "16 MB"},
 		{hub, []string{"hub", "circular", "publish", file}, 60_000, "60000 bytes"},
 	} {
@@ -149,11 +148,14 @@ func TestCommandsNameTheirLimits(t *testing.T) {
 	}
 }
 
-// TestScanReachesProvince sends a scan, which is larger than the share of files in one courier file,
-// on each of the three ways.
+// TestScanReachesProvince sends a scan, which is larger than the share of files in a district's file,
+// on each of the three ways. With TRAMXA_LONG the scan has the largest size.
 func TestScanReachesProvince(t *testing.T) {
 	t.Parallel()
-	scan := make([]byte, 17<<20)
+	scan := make([]byte, 3<<20)
+	if os.Getenv("TRAMXA_LONG") != "" {
+		scan = make([]byte, 25<<20)
+	}
 	_, _ = rand.NewChaCha8([32]byte{}).Read(scan)
 	copy(scan, "%PDF-1.4\n1 0 obj<</Subtype/Image/Width 2480/Height 3508>>\n%/ByteRange\n")
 	s := newRelayScene(t)

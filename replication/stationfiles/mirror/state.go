@@ -6,6 +6,7 @@ import (
 	"errors"
 	"hash/crc32"
 	"io/fs"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -192,7 +193,8 @@ func (m *Mirror) learnAll(list []stationfiles.Entry) {
 		m.records[id] = r
 	}
 	m.stale, m.unsaved, m.scanned = false, true, time.Time{}
-	clear(m.holds)
+	// A file that did not fit is reported as such until the next attempt to send it.
+	maps.DeleteFunc(m.holds, func(id stationfiles.ID, h hold) bool { return h.state != Full || entries[id].Version > 0 })
 }
 
 // digest returns the checksum of the station's files that the hub should report. The caller holds m.mu.

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
@@ -177,6 +178,9 @@ type Problem struct {
 
 // NewProblem returns the Problem for err.
 func NewProblem(err error) Problem {
+	if large, ok := errors.AsType[*http.MaxBytesError](err); ok { // its text has no number
+		err = bounded.LimitError(large.Limit)
+	}
 	text, advice := hint.Split(err)
 	return Problem{Error: text, Hint: advice, Code: cliout.ExitCode(err)}
 }

@@ -26,7 +26,7 @@ func (n *Node) controlACME(w http.ResponseWriter, r *http.Request) (err error) {
 	case "start":
 		var s acmecert.Settings
 		if err := json.NewDecoder(io.LimitReader(r.Body, 128<<10)).Decode(&s); err != nil {
-			return cliout.Usagef("the ACME settings are too long or not valid JSON")
+			return cliout.Usagef("the ACME settings are longer than 128 KB or not valid JSON")
 		}
 		err = n.acme.Start(r.Context(), staff.Console, s)
 	case "renew":

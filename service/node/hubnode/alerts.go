@@ -67,7 +67,7 @@ func (n *Node) listAlerts(*http.Request) (any, error) {
 func (n *Node) setReceiver(r *http.Request) (any, error) {
 	var receiver monitor.Receiver
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&receiver); err != nil {
-		return nil, cliout.Usagef("the alert settings are too long or not valid JSON")
+		return nil, cliout.Usagef("the alert settings are longer than 16 KB or not valid JSON")
 	}
 	err := monitor.SetReceiver(r.Context(), n.Hub, staff.Console, receiver)
 	if errors.Is(err, monitor.ErrInvalid) {

@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
@@ -62,7 +62,7 @@ func explainCourierError(err error) error {
 }
 
 func importCourier(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
-	file, err := io.ReadAll(io.LimitReader(r.Body, courier.MaxFile+1))
+	file, err := bounded.Read(r.Body, courier.MaxFile)
 	if err != nil {
 		return err
 	}

@@ -66,7 +66,7 @@ func (n *Node) console() staff.Entry { return staff.Entry{At: n.now(), Who: staf
 
 func readRequest(r *http.Request, v any) error {
 	if json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(v) != nil {
-		return cliout.Usagef("the request is too long or not valid JSON")
+		return cliout.Usagef("the request is longer than 16 KB or not valid JSON")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"os"
 	"reflect"
@@ -154,10 +155,14 @@ func decode(in reflect.Value, query url.Values, body io.Reader, jsonBody bool) e
 			}
 		}
 	}
-	if target != nil && json.NewDecoder(body).Decode(target) != nil {
-		return cliout.Usagef("the request is too long or not valid JSON")
+	if target == nil {
+		return nil
 	}
-	return nil
+	err := json.NewDecoder(body).Decode(target)
+	if err != nil && !errors.As(err, new(*http.MaxBytesError)) {
+		return cliout.Usagef("the request is not valid JSON")
+	}
+	return err
 }
 
 // parse sets v from texts. Unless v is a slice, the last text counts, and an empty one is ignored.

@@ -71,7 +71,7 @@ func (h Handlers) listOperators(r *http.Request) (any, error) {
 func (h Handlers) changeOperator(r *http.Request) (any, error) {
 	var q OperatorRequest
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
-		return nil, cliout.Usagef("the request is too long or not valid JSON")
+		return nil, cliout.Usagef("the request is longer than 16 KB or not valid JSON")
 	}
 	o, err := h.Accounts()
 	if err == nil {

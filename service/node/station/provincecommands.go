@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
@@ -25,7 +26,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 
 func (n *Node) handleDistrict(w http.ResponseWriter, r *http.Request) error {
 	if r.Method == http.MethodPost {
-		setting, err := io.ReadAll(io.LimitReader(r.Body, 1<<10))
+		setting, err := bounded.Read(r.Body, 1<<10)
 		if err == nil {
 			err = n.SetDistrict(string(setting))
 		}
@@ -55,7 +56,7 @@ type JoinResponse struct {
 
 func (n *Node) handleJoin(w http.ResponseWriter, r *http.Request) error {
 	var typed JoinRequest
-	if err := json.NewDecoder(io.LimitReader(r.Body, maxLine)).Decode(&typed); err != nil {
+	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxLine)).Decode(&typed); err != nil {
 		return err
 	}
 	restart, err := n.Enrollment().Join(r.Context(), typed.Text, typed.Addresses)
@@ -89,7 +90,7 @@ func (n *Node) handleCourierExport(w http.ResponseWriter, r *http.Request) error
 }
 
 func (n *Node) handleCourierImport(w http.ResponseWriter, r *http.Request) error {
-	file, err := io.ReadAll(io.LimitReader(r.Body, courier.MaxFile+1))
+	file, err := bounded.Read(r.Body, courier.MaxFile)
 	if err != nil {
 		return err
 	}
