@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/province/agency"
@@ -86,7 +87,7 @@ func handleJSON[Order any](w *components, verb string, do func(context.Context, 
 	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
 		var order Order
 		if err := json.NewDecoder(r.Body).Decode(&order); err != nil {
-			return cliout.Usagef("the request is too long or not valid JSON")
+			return cliout.Usagef("the request is longer than %s or not valid JSON", bounded.Size(control.MaxUpload))
 		}
 		switch result, err := do(r.Context(), order); {
 		case errors.As(err, new(dhis2.UnreachableError)):

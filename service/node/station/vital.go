@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"io"
 	"net/http"
 
 	"tramxa/appliance/access"
@@ -24,7 +23,7 @@ type CertificatesRequest struct {
 
 func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 	var q CertificatesRequest
-	if err := json.NewDecoder(io.LimitReader(r.Body, vitalcert.MaxFile)).Decode(&q); err != nil {
+	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, vitalcert.MaxFile)).Decode(&q); err != nil {
 		return err
 	}
 	by, err1 := n.writer(r.Context(), q.As)
