@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net/http"
 
-	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/province/agency"
@@ -86,8 +85,10 @@ func handleOpenData(w *components, o agency.Service) {
 func handleJSON[Order any](w *components, verb string, do func(context.Context, Order) (any, error)) {
 	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
 		var order Order
-		if err := json.NewDecoder(r.Body).Decode(&order); err != nil {
-			return cliout.Usagef("the request is longer than %s or not valid JSON", bounded.Size(control.MaxUpload))
+		if err := json.NewDecoder(r.Body).Decode(&order); errors.As(err, new(*http.MaxBytesError)) {
+			return err
+		} else if err != nil {
+			return cliout.Usagef("the request is not valid JSON")
 		}
 		switch result, err := do(r.Context(), order); {
 		case errors.As(err, new(dhis2.UnreachableError)):
