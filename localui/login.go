@@ -115,6 +115,7 @@ type loginBody struct {
 	Kept   []HiddenField
 	Ended  bool
 	Hub    bool // also ask for the second factor
+	Sheet  bool // offer the reset with the recovery sheet
 }
 
 // HiddenField is a form field that a page posts again unchanged.
@@ -126,7 +127,7 @@ func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, SafeRedirectPath(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
 	}
-	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: knownLogin(r), Next: SafeRedirectPath(r.URL.Query().Get("next"))}
+	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: knownLogin(r), Next: SafeRedirectPath(r.URL.Query().Get("next"))}
 	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.writeError(w, r, nil, lang, err)
 	}
@@ -152,7 +153,7 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
 	l := Localizer{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
-	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: SafeRedirectPath(r.PostForm.Get("next"))}
+	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: SafeRedirectPath(r.PostForm.Get("next"))}
 	if kept != nil && isReplayable(r.URL.Path) {
 		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
 		body.Kept = hiddenFields(kept)

@@ -11,7 +11,7 @@ import (
 // practice input out of the real register.
 func TestEveryFormHasPracticeField(t *testing.T) {
 	form := regexp.MustCompile(`(?s)<form method="post" action="([^"]+)"[^>]*>(.{0,60})`)
-	free := map[string]bool{"/tap-lam": true, "/tap-lam/ra": true, "/dang-xuat": true, "/bat-dau": true, // these write to no register
+	free := map[string]bool{"/tap-lam": true, "/tap-lam/ra": true, "/dang-xuat": true, "/bat-dau": true, "/dang-nhap/quen": true, // these write to no register
 		"{{.At}}/tep": true, "{{.At}}/cot": true, "{{.At}}/bo": true, "{{$b.At}}/cot": true, "{{$b.At}}/xong": true, "{{$b.At}}/vao": true, "{{$b.At}}/lay-lai": true, // the practice commune has no list import
 		"{{$b.At}}/quyet-dinh": true, "{{$b.At}}/ngay": true, "{{$b.At}}/tiep": true,
 		"{{.At}}/loai": true, "{{.At}}/nguon": true, "{{.At}}/ghi": true, "{{.At}}/luu": true, "{{$at}}/luu": true, "{{.At}}/lay-lai": true, "{{$at}}/lay-lai": true, "{{.At}}/so-sanh": true,

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/registrar"
 	"tramxa/localui/guide"
 )
@@ -43,7 +44,8 @@ type Site struct {
 	Log            *slog.Logger
 	Mux            *http.ServeMux
 	hasGuide       bool
-	firstAccountMu sync.Mutex // serializes the creation of the first account
+	sheet          *headreset.Resetter // may be nil
+	firstAccountMu sync.Mutex          // serializes the creation of the first account
 
 	User               func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
 	CreateFirstAccount func(ctx context.Context, f FirstAccount) error                                 // creates the first user and account

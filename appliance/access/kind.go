@@ -16,6 +16,10 @@ const (
 
 	KindHealthList   = "health:list"   // the person was on a list with health data
 	KindHealthExport = "health:export" // the person was on a downloaded list with health data
+
+	KindLossAcknowledged = "loss:acknowledged" // the head has seen that saved records are lost
+	KindSheetReset       = "password:sheet"    // the head's password was reset with the recovery sheet
+	KindSheetRefused     = "password:refused"  // a wrong recovery code was given for that
 )
 
 // Export returns the kind of entry for a download of the named list.

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"maps"
+	"strings"
 	"time"
 )
 
@@ -122,11 +123,25 @@ func (a *Auth) failed(key string) {
 	}
 	f := a.failures[key]
 	f.count++
-	if over := f.count - FreeAttempts; over >= 0 {
-		wait := time.Minute << min(over, 4)
-		f.until = now.Add(min(wait, MaxLock))
+	if wait := Lockout(f.count); wait > 0 {
+		f.until = now.Add(wait)
 	}
 	a.failures[key] = f
+}
+
+// Lockout returns how long to refuse attempts after the given number of failures.
+func Lockout(failures int) time.Duration {
+	if failures < FreeAttempts {
+		return 0
+	}
+	return min(time.Minute<<min(failures-FreeAttempts, 4), MaxLock)
+}
+
+// Unlock forgets the failed attempts of a login.
+func (a *Auth) Unlock(login string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.failures, func(key string, _ failure) bool { return strings.HasPrefix(key, NormalizeLogin(login)+"\x00") })
 }
 
 func keyOf(token string) (sessionKey, bool) {

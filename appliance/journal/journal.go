@@ -77,6 +77,9 @@ func (j *Journal) Head() (Seq, Hash) {
 	return j.chain.Seq, j.chain.Hash
 }
 
+// Segment returns the number of the newest segment file. Only the goroutine that appends may call it.
+func (j *Journal) Segment() uint32 { return j.number }
+
 // Genesis returns the signed genesis of the journal's epoch.
 func (j *Journal) Genesis() Genesis { return j.genesis }
 

@@ -45,6 +45,6 @@ func (l AccessLog) append(ctx context.Context, group []journal.Draft) error {
 	if err := cmp.Or(ctx.Err(), l.CheckSpace()); err != nil {
 		return err
 	}
-	_, err := l.s.lanes[journal.LaneAccess].Append(group)
+	_, err := l.s.append(journal.LaneAccess, group)
 	return wrapFull(err)
 }

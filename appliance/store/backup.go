@@ -88,6 +88,8 @@ func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) 
 	if err := errors.Join(b.cursor(), b.items(ctx)); err != nil {
 		return Manifest{}, State{}, err
 	}
+	s.MarkCopied(journal.LaneRegister)
+	s.MarkCopied(journal.LaneAccess)
 	return b.manifest(), state, nil
 }
 

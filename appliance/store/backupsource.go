@@ -47,7 +47,7 @@ func OpenBackupWithKeys(src vfs.FS, dir string, keys Keys) (*BackupSource, error
 // Records implements Source. It verifies the lane's whole hash chain before it returns the
 // first record.
 func (b *BackupSource) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
-	if s.Epoch != b.m.Epoch {
+	if s.Epoch != b.m.Epoch || s.From > [...]journal.Seq{b.m.Seq, b.m.Access}[s.Lane] {
 		return nil
 	}
 	jo := journal.Options{FS: b.fs, Dir: laneDir(b.dir, b.m.Epoch, s.Lane), Lane: s.Lane, Key: b.keys.Data, Secret: b.keys.Secret}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
 )
@@ -43,9 +44,11 @@ func BenchmarkSave(b *testing.B) {
 }
 
 func benchmarkSave(b *testing.B, writers int) {
-	s := open(b, onDisk(b))
+	o, disk := onDisk(b), &syncCounter{FS: vfs.OS}
+	o.FS, o.CheckpointEvery = disk, 1<<30
+	s := open(b, o)
 	mustSave(b, s, 100, 1, 10)
-	before := s.Status()
+	before := disk.syncs.Load()
 	var next atomic.Int64
 	var wg sync.WaitGroup
 	b.ResetTimer()
@@ -61,9 +64,8 @@ func benchmarkSave(b *testing.B, writers int) {
 	}
 	wg.Wait()
 	b.StopTimer()
-	after := s.Status()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "saves/s")
-	b.ReportMetric(float64(after.Groups-before.Groups)/float64(b.N), "syncs/save")
+	b.ReportMetric(float64(disk.syncs.Load()-before)/float64(b.N), "syncs/save")
 }
 
 // BenchmarkSumOfASave measures the cost of the row checksum by repeating each save in memory

@@ -124,6 +124,7 @@ func (s *Store) finalCheckpoint(v *view) (missed, bad error) {
 func (s *Store) closeLanes() error {
 	s.access.Lock()
 	defer s.access.Unlock()
+	s.closeWitnesses()
 	var errs []error
 	for _, j := range s.lanes {
 		if j != nil {

@@ -322,3 +322,40 @@ func FuzzSmallFiles(f *testing.F) {
 		_ = decodeJSON(b, &c)
 	})
 }
+
+func TestWitnessFormatIsFrozen(t *testing.T) {
+	want := witness{lane: [8]byte{1, 2, 3, 4, 5, 6, 7, 8}, swaps: 2, seq: 4711, hash: journal.Hash{9, 31: 10}}
+	b := golden(t, "witness-v1.txw", want.marshal())
+	if got, ok := parseWitness(b); !ok || got != want {
+		t.Errorf("parseWitness: got %+v, %v, want %+v", got, ok, want)
+	}
+	for bit := range 8 * len(b) {
+		flipped := bytes.Clone(b)
+		flipped[bit/8] ^= 1 << (bit % 8)
+		_, whole := parseWitness(flipped)
+		if _, cut := parseWitness(b[:bit/8]); whole || cut {
+			t.Errorf("bit %d: got a valid witness from a flipped or truncated file, want none", bit)
+		}
+	}
+}
+
+func TestLossFormatIsFrozen(t *testing.T) {
+	want := lostRange{Lane: journal.LaneAccess, From: 5, To: 9, Pre: hexHash{1}, Chain: hexHash{2}, Since: 1800000000, Acknowledged: true}
+	b, err := encodeJSON(lossFile{Version: lossVersion, Lost: []lostRange{want}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got lossFile
+	if err := decodeJSON(golden(t, "lost-v1.json", b), &got); err != nil || len(got.Lost) != 1 || got.Lost[0] != want {
+		t.Errorf("got %+v, %v, want %+v", got, err, want)
+	}
+}
+
+func FuzzWitness(f *testing.F) {
+	f.Add(witness{seq: 1}.marshal())
+	f.Fuzz(func(t *testing.T, b []byte) {
+		if w, ok := parseWitness(b); ok && !bytes.Equal(w.marshal(), b) {
+			t.Errorf("got %x after a round trip, want %x", w.marshal(), b)
+		}
+	})
+}

@@ -214,7 +214,7 @@ func (g *group) commit() error {
 	}
 	s := g.s
 	last := g.next - 1
-	first, err := s.lanes[journal.LaneRegister].Append(g.drafts)
+	first, err := s.append(journal.LaneRegister, g.drafts)
 	if err != nil {
 		if errors.Is(err, journal.ErrStopped) {
 			s.fail(err)

@@ -21,6 +21,8 @@ import (
 //	checkpoints/<sequence>.txc      the two newest
 //	clean.json                      only after a clean shutdown
 //	cursor.json                     last record acknowledged by the hub
+//	head<lane>[-copied].txw         witnesses of the journals' ends
+//	lost.json                       saved records that no source had
 //	level.json                      data level for new entries; only if above 1
 //	mint.json                       this copy's id and mint; see mintFile
 //	verify-*/                       while Verify runs
@@ -35,6 +37,7 @@ const (
 	cursorName = "cursor.json"
 	levelName  = "level.json"
 	mintName   = "mint.json"
+	lossName   = "lost.json"
 	lockName   = "lock"
 )
 

@@ -123,7 +123,7 @@ func (l *crashRun) run() error {
 		}
 	}()
 	if err := l.check(s); err != nil {
-		return err
+		return ignoreInjected(err) // Open does not fail for a cut while it writes a witness
 	}
 	for range l.rng.IntN(30) {
 		next := l.answered + 1

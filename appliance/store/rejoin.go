@@ -2,10 +2,10 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"tramxa/appliance/journal"
 )
@@ -62,6 +62,9 @@ func Rejoin(ctx context.Context, ro RejoinOptions) (done []RejoinedLane, err err
 		}
 		if r.result.Fetched > 0 {
 			done = append(done, r.result)
+			if _, err := editLosses(o.FS, o.Dir, recovered(h.kept.Hash, r.result.Head, r.hash)); err != nil {
+				return done, err
+			}
 		}
 	}
 	return done, nil
@@ -73,6 +76,7 @@ type rejoiner struct {
 	own    *journal.Journal
 	hub    Source
 	result RejoinedLane
+	hash   journal.Hash // chain hash at result.Head
 }
 
 func (r *rejoiner) rejoin(ctx context.Context) error {
@@ -99,7 +103,7 @@ func (r *rejoiner) rejoin(ctx context.Context) error {
 	w := rewriter{h: r.h, to: r.own}
 	err = w.fetch(ctx, 0)
 	r.result.Fetched = r.h.result.Fetched
-	r.result.Head, _ = r.own.Head()
+	r.result.Head, r.hash = r.own.Head()
 	closed = true
 	return errors.Join(err, r.own.Close())
 }
@@ -130,6 +134,9 @@ func (r *rejoiner) compare(ctx context.Context) (behind bool, err error) {
 		}
 	}
 	r.result.Common = low
+	if r.h.kept.Hash, err = r.own.HashAt(low); err != nil {
+		return false, err
+	}
 	_, behind, err = r.hubHashAt(ctx, low+1)
 	return behind, err
 }
@@ -172,6 +179,10 @@ func (r *rejoiner) replace(ctx context.Context) error {
 			err = removeFolder(r.h.o.FS, left)
 		}
 	}
+	if head, _ := r.own.Head(); err == nil { // the swap would hide a lost tail
+		r.h.tail, err = readTail(r.h.o.FS, r.h.o.Dir, r.h.genesis, r.h.lane)
+		err = cmp.Or(err, r.h.tail.check(head))
+	}
 	if err == nil {
 		err = r.join(ctx, temp)
 	}
@@ -182,14 +193,14 @@ func (r *rejoiner) replace(ctx context.Context) error {
 		return err
 	}
 	if r.h.lane == journal.LaneRegister {
-		if err := r.forgetBranch(); err != nil {
+		if err := r.h.forgetAfter(r.result.Common); err != nil {
 			return err
 		}
 	}
 	r.result.Fetched = r.h.result.Fetched
 	head, _ := r.own.Head()
 	r.result.Branched = uint64(head - r.result.Common)
-	r.result.Aside, err = swapFolder(r.h.o.FS, r.h.dir, fmt.Sprintf("%s%d-", branchExt, r.result.Common+1), r.h.o.Now())
+	r.result.Aside, err = r.h.swap(fmt.Sprintf("%s%d-", branchExt, r.result.Common+1))
 	return err
 }
 
@@ -212,22 +223,6 @@ func (r *rejoiner) join(ctx context.Context, dir string) error {
 	if err == nil || errors.Is(err, errStopRead) {
 		err = w.fetch(ctx, 0)
 	}
-	r.result.Head, _ = j.Head()
+	r.result.Head, r.hash = j.Head()
 	return errors.Join(err, j.Close())
-}
-
-// forgetBranch removes the files that depend on the branch's records: the clean marker and
-// later checkpoints. The next start rebuilds the view.
-func (r *rejoiner) forgetBranch() error {
-	o := r.h.o
-	if err := removeFile(o.FS, filepath.Join(o.Dir, cleanName)); err != nil {
-		return err
-	}
-	seqs, err := checkpoints(o.FS, o.Dir)
-	for _, seq := range seqs {
-		if err == nil && seq > r.result.Common {
-			err = removeFile(o.FS, ckptPath(o.Dir, seq))
-		}
-	}
-	return err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -26,7 +27,8 @@ type RepairOptions struct {
 	Options
 	Sources []Source // tried in this order
 	// AcceptEnd accepts a journal with a damaged end as complete once all sources are
-	// exhausted, although later records may have existed.
+	// exhausted, although later records may have existed. Records that are known to be lost
+	// become a Loss.
 	AcceptEnd bool
 }
 
@@ -47,16 +49,22 @@ var ErrLost = errors.New("damaged records are nowhere else, in no backup or hub 
 type LostError struct {
 	Lane     journal.Lane
 	From, To journal.Seq // To is 0 if the number of lost records, possibly none, is unknown
+	End      bool        // the records are the journal's last, so AcceptEnd gives them up
 }
 
 func (e *LostError) Error() string { return e.Unwrap().Error() }
 
 func (e *LostError) Unwrap() error {
+	err := fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To)
 	if e.To == 0 {
-		return hint.Wrap(fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From),
-			fmt.Sprintf("nothing was changed; accept the end at %d, or restore a newer backup", e.From-1))
+		err = fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From)
 	}
-	return hint.Wrap(fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To), "nothing was changed; provide a backup that has them")
+	if e.End {
+		return hint.Wrap(err, "Chưa có gì bị thay đổi. Hãy thử bản sao lưu mới hơn, hoặc bỏ phần cuối bằng 'tramxa doctor --heal --accept-end'. / "+
+			fmt.Sprintf("nothing was changed; try a newer backup, or accept the end at %d with --accept-end", e.From-1))
+	}
+	return hint.Wrap(err, "Chưa có gì bị thay đổi. Hãy đưa bản sao lưu có các bản ghi này, hoặc khôi phục trạm bằng 'tramxa rescue'. / "+
+		"nothing was changed; provide a backup that has them, or restore the station with 'tramxa rescue'")
 }
 
 // RepairJournal rebuilds the damaged journals of a stopped station from their intact records
@@ -128,6 +136,9 @@ type repairer struct {
 	genesis   journal.Genesis
 	known     journal.Seq // last record known to have existed
 	open      bool        // later records may have existed too
+	tail      tail
+	kept      journal.Chain // the last record before the damaged end
+	loss      *lostRange    // the end that was given up; may be nil
 	result    RepairedLane
 }
 
@@ -153,13 +164,66 @@ func (h *repairer) repair(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if h.open && h.lane == journal.LaneRegister { // lost records may have allocated ids
+	if h.loss != nil {
+		if err := h.giveUp(head, hash); err != nil {
+			return err
+		}
+	}
+	if (h.open || h.known > h.kept.Seq) && h.lane == journal.LaneRegister { // lost records may have allocated ids
 		if err := ResetCopyID(h.o.FS, h.o.Dir); err != nil {
 			return err
 		}
 	}
 	h.result.Head, h.result.Hash = head, hash
-	h.result.Aside, err = swapFolder(h.o.FS, h.dir, asideExt, h.o.Now())
+	if h.result.Aside, err = h.swap(asideExt); err != nil || h.tail.seq > h.kept.Seq {
+		return err
+	}
+	_, err = editLosses(h.o.FS, h.o.Dir, recovered(h.kept.Hash, head, hash)) // see probe
+	return err
+}
+
+// swap puts the rebuilt journal in place, and removes the witnesses of the old one.
+func (h *repairer) swap(ext string) (aside string, err error) {
+	if err := h.o.FS.SyncDir(h.dir); err != nil {
+		return "", err
+	}
+	if aside, err = swapFolder(h.o.FS, h.dir, ext, h.o.Now()); err != nil {
+		return "", err
+	}
+	return aside, errors.Join(removeFile(h.o.FS, witnessPath(h.o.Dir, liveWitness, h.lane)), removeFile(h.o.FS, witnessPath(h.o.Dir, copiedWitness, h.lane)))
+}
+
+// giveUp stores h.loss, and then takes back every claim to records after head, the end of the
+// rebuilt journal, whose chain hash is hash. The swap voids the witnesses.
+func (h *repairer) giveUp(head journal.Seq, hash journal.Hash) error {
+	if _, err := editLosses(h.o.FS, h.o.Dir, h.loss.add); err != nil || h.lane != journal.LaneRegister {
+		return err
+	}
+	if h.loss.From == 0 { // the records after the kept ones are from another history
+		head, hash = h.kept.Seq, h.kept.Hash
+	}
+	c, _, err := readCursor(h.o.FS, h.o.Dir)
+	if err == nil && c.Seq > head { // the hub has the rest, and Rejoin fetches it
+		err = writeCursor(h.o.FS, h.o.Dir, Cursor{Seq: head, Hash: hash, At: c.At})
+	}
+	if err != nil {
+		return err
+	}
+	return h.forgetAfter(head)
+}
+
+// forgetAfter removes the clean marker, and moves the checkpoints after record last to the journal
+// that is about to be set aside. The next start rebuilds the view.
+func (h *repairer) forgetAfter(last journal.Seq) error {
+	if err := removeFile(h.o.FS, filepath.Join(h.o.Dir, cleanName)); err != nil {
+		return err
+	}
+	seqs, err := checkpoints(h.o.FS, h.o.Dir)
+	for _, seq := range seqs {
+		if name := ckptPath(h.o.Dir, seq); err == nil && seq > last {
+			err = errors.Join(h.o.FS.Rename(name, filepath.Join(h.dir, filepath.Base(name))), h.o.FS.SyncDir(h.dir), syncParent(h.o.FS, name))
+		}
+	}
 	return err
 }
 
@@ -173,13 +237,12 @@ func (h *repairer) examine(ctx context.Context) (err error) {
 		return err
 	}
 	h.result.Damage = r.Damage
-	h.known = r.Head
-	if h.lane == journal.LaneRegister {
-		known, _, err := knownDurable(h.o.FS, h.o.Dir, h.genesis.Origin)
-		if err != nil {
-			return err
-		}
-		h.known = max(h.known, known)
+	if h.tail, err = readTail(h.o.FS, h.o.Dir, h.genesis, h.lane); err != nil {
+		return err
+	}
+	h.known = max(r.Head, h.tail.seq)
+	if len(r.Damage) == 0 {
+		return h.probe(ctx, r)
 	}
 	for _, d := range r.Damage {
 		if h.open = h.open || d.Open; !d.Open || d.To > d.From {
@@ -187,6 +250,24 @@ func (h *repairer) examine(ctx context.Context) (err error) {
 		}
 	}
 	return nil
+}
+
+// probe asks the sources for the record after an intact journal's end, if that end is in doubt: it has
+// no witness, or records were lost there. If a source has the record, probe reports it as damage.
+func (h *repairer) probe(ctx context.Context, r journal.VerifyReport) error {
+	lost, err := readLosses(h.o.FS, h.o.Dir)
+	if err != nil || h.tail.live != (witness{}) && !slices.ContainsFunc(lost, func(l lostRange) bool { return l.Pre == hexHash(r.Hash) }) {
+		return err
+	}
+	next := journal.Range{Epoch: h.genesis.Origin.Epoch, Lane: h.lane, From: r.Head + 1, To: r.Head + 1, Pre: r.Hash}
+	for _, source := range h.sources {
+		_ = source.Records(ctx, next, func(journal.Record) error { h.known = next.From; return nil }) // a source that fails shows nothing
+		if h.known == next.From {
+			h.result.Damage = []*journal.Damage{{Segment: "the newest segment", From: next.From, To: next.To, Cause: "a copy has later records, detected"}}
+			break
+		}
+	}
+	return ctx.Err()
 }
 
 func (h *repairer) options(dir string) journal.Options {

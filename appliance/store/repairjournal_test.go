@@ -191,7 +191,9 @@ func TestRepairWithMissingLastSegments(t *testing.T) {
 	if !errors.As(err, &lost) || lost.To == 0 { // the clean marker tells how many there were
 		t.Fatalf("%v", err)
 	}
-	remove(t, filepath.Join(o.Dir, "clean.json"))
+	for _, name := range []string{"clean.json", "head0.txw", "head0-copied.txw"} {
+		remove(t, filepath.Join(o.Dir, name))
+	}
 	spoil(t, all[len(all)-3], int(size(t, all[len(all)-3]))-200, 190)
 	_, err = repairJournal(o)
 	if !errors.As(err, &lost) || lost.To != 0 {

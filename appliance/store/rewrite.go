@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 )
 
 // A rewriter appends the salvaged records of a damaged journal to a new one, in order, and
@@ -49,23 +50,53 @@ func (w *rewriter) checkHash(ctx context.Context, seq journal.Seq, hash journal.
 	return err
 }
 
-// end fetches the records lost at the damaged journal's end. It returns a *LostError if any may be missing.
+// end fetches the records lost at the damaged journal's end. If any may be missing, it returns a
+// *LostError or, with acceptEnd, sets the repairer's loss to those that are known.
 func (w *rewriter) end(ctx context.Context) error {
-	if w.next() <= w.h.known || w.h.open {
-		if err := w.fetch(ctx, 0); err != nil {
-			return err
-		}
-	}
+	h := w.h
 	if err := w.flush(); err != nil {
 		return err
 	}
-	switch {
-	case w.next() <= w.h.known:
-		return &LostError{Lane: w.h.lane, From: w.next(), To: w.h.known}
-	case w.h.open && !w.h.acceptEnd:
-		return &LostError{Lane: w.h.lane, From: w.next()}
+	h.kept.Seq, h.kept.Hash = w.to.Head()
+	if h.kept.Seq >= h.known && !h.open {
+		return nil
 	}
-	return nil
+	switch err := w.fetch(ctx, 0); {
+	case errors.Is(err, errSource) && (h.open || w.next() <= h.known):
+		return hint.Wrap(err, "Chưa có gì bị thay đổi. Hãy thử lại khi có mạng hoặc với bản sao lưu khác, hoặc làm tiếp ngay bằng 'tramxa doctor --heal --accept-end'. / "+
+			"nothing was changed; try again with a connection or another backup, or go on without the records with --accept-end")
+	case err != nil && !errors.Is(err, errSource):
+		return err
+	}
+	head, hash := w.to.Head()
+	lost := &LostError{Lane: h.lane, From: head + 1, End: true}
+	switch witnessed, _ := w.to.HashAt(h.tail.seq); {
+	case head < h.known:
+		lost.To = h.known
+		h.loss = &lostRange{Lane: h.lane, From: head + 1, To: h.known, Pre: hexHash(hash), Since: w.lastTime(ctx)}
+		if h.known == h.tail.seq {
+			h.loss.Chain = hexHash(h.tail.hash)
+		}
+	case h.tail.seq > h.kept.Seq && witnessed != h.tail.hash: // the source has another history, as from before a restore
+		lost.From, lost.To = h.kept.Seq+1, h.tail.seq
+		h.loss = &lostRange{Lane: h.lane}
+	case !h.open:
+		return nil
+	}
+	if h.acceptEnd {
+		return nil
+	}
+	return lost
+}
+
+// lastTime returns the time of the new journal's last record, or 0 if it cannot be read.
+func (w *rewriter) lastTime(ctx context.Context) (at int64) {
+	_ = w.to.Read(ctx, w.next()-1, func(r journal.Record) error {
+		e, err := r.Envelope()
+		at = e.At + int64(e.Offset)
+		return err
+	})
+	return at
 }
 
 // fill fetches the missing records up to sequence to.
@@ -81,6 +112,8 @@ func (w *rewriter) fill(ctx context.Context, to journal.Seq) error {
 	}
 	return nil
 }
+
+var errSource = errors.New("cannot be had from the hub or a backup")
 
 // fetch requests the next records, up to sequence to, from each source in turn; 0 means all. A
 // source's error is returned only if the other sources do not supply the records.
@@ -112,10 +145,13 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 			failed = errors.Join(failed, err)
 		}
 	}
-	if short := to == 0 && (w.next() <= w.h.known || !w.h.acceptEnd); failed != nil && (short || w.next() <= to) {
-		return fmt.Errorf("records from %d on cannot be had from the hub or a backup: %w", w.next(), failed)
+	if err := w.flush(); err != nil {
+		return err
 	}
-	return w.flush()
+	if failed != nil && (to == 0 && !w.h.acceptEnd || w.next() <= to) {
+		return fmt.Errorf("records from %d on %w: %w", w.next(), errSource, failed)
+	}
+	return nil
 }
 
 func (w *rewriter) add(r journal.Record) error {

@@ -35,6 +35,11 @@ type Store struct {
 	lanes  [2]*journal.Journal
 	origin journal.Origin // of lane 0
 
+	witnesses [2]witnessWriter
+	copiedMu  sync.Mutex // serializes MarkCopied
+	lossMu    sync.Mutex
+	lost      []lostRange
+
 	viewMu    sync.RWMutex // read-locked while the view is in use, write-locked while it is replaced
 	view      *view
 	viewState ViewState // how the view was obtained; guarded by statusMu
@@ -72,8 +77,8 @@ type Store struct {
 // unless it is trusted, and starts the writer. Recovery from a power cut is automatic.
 //
 // Open fails, without changing any record, if the journal is damaged (*journal.Damage gives the
-// range), the key is wrong, another process has the directory (ErrLocked), or the journal has
-// records of a newer version (journal.ErrNewer).
+// range; see also ErrLostTail), the key is wrong, another process has the directory (ErrLocked), or
+// the journal has records of a newer version (journal.ErrNewer).
 func Open(ctx context.Context, o Options) (*Store, error) {
 	o, err := o.defaults()
 	if err != nil {
@@ -115,21 +120,14 @@ func (s *Store) open(ctx context.Context) error {
 			return err
 		}
 	}
-	if _, err := journal.ReadGenesis(s.fs, laneDir(s.dir, s.keys.Epoch, journal.LaneRegister)); err != nil {
+	g, err := journal.ReadGenesis(s.fs, laneDir(s.dir, s.keys.Epoch, journal.LaneRegister))
+	if err != nil {
 		return noStation(s.dir, err)
 	}
-	if err := s.openLanes(ctx); err != nil {
+	if err := s.openLanes(ctx, g); err != nil {
 		return err
 	}
 	if err := s.openCursor(); err != nil {
-		return err
-	}
-	known, source, err := knownDurable(s.fs, s.dir, s.origin)
-	if err != nil {
-		return err
-	}
-	head, _ := s.lanes[journal.LaneRegister].Head()
-	if err := checkTail(head, known, source); err != nil {
 		return err
 	}
 	if err := s.rejectNewer(ctx); err != nil {
@@ -141,7 +139,7 @@ func (s *Store) open(ctx context.Context) error {
 	if err := s.rejectPending(); err != nil {
 		return err
 	}
-	if err := errors.Join(s.openLevel(), s.openMinting()); err != nil {
+	if err := errors.Join(s.openLevel(), s.openMinting(), s.openLosses(), s.openWitnesses()); err != nil {
 		return err
 	}
 	s.markReady(s.view.seq())
@@ -168,23 +166,14 @@ func (s *Store) laneOptions(lane journal.Lane) journal.Options {
 	}
 }
 
-func (s *Store) openLanes(ctx context.Context) error {
+func (s *Store) openLanes(ctx context.Context, g journal.Genesis) error {
 	for lane := range s.lanes {
 		s.o.Progress(Progress{Stage: StageJournal, Done: int64(lane), Total: int64(len(s.lanes))})
-		o := s.laneOptions(journal.Lane(lane))
-		if lane > 0 {
-			o.Genesis = s.lanes[0].Genesis()
-		}
-		j, _, err := journal.Open(ctx, o)
-		if err != nil {
+		if err := s.openLane(ctx, journal.Lane(lane), g); err != nil {
 			return fmt.Errorf("lane %d: %w", lane, err)
 		}
-		s.lanes[lane] = j
-		if lane == int(journal.LaneRegister) {
-			s.origin = j.Origin()
-		}
 	}
-	g := s.lanes[0].Genesis()
+	s.origin = s.lanes[journal.LaneRegister].Origin()
 	if g.Origin.Station != s.keys.Station || g.Origin.Epoch != s.keys.Epoch {
 		return fmt.Errorf("%w: the keys belong to station %d, epoch %d", journal.ErrWrongKey, s.keys.Station, s.keys.Epoch)
 	}

@@ -108,18 +108,15 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 	if err != nil {
 		return journal.VerifyReport{}, err
 	}
-	var known journal.Seq // read first, because the journal may grow concurrently
-	var source string
-	if lane == journal.LaneRegister {
-		if known, source, err = knownDurable(o.FS, o.Dir, g.Origin); err != nil {
-			return journal.VerifyReport{}, err
-		}
+	t, err := readTail(o.FS, o.Dir, g, lane) // read first, because the journal may grow concurrently
+	if err != nil {
+		return journal.VerifyReport{}, err
 	}
 	r, err := journal.Verify(ctx, jo, func(done, total int64) { progress(Progress{Stage: StageJournal, Done: done, Total: total}) })
 	if err != nil {
 		return r, err
 	}
-	err = checkTail(r.Head, known, source)
+	err = t.check(r.Head)
 	if d, ok := errors.AsType[*journal.Damage](err); ok {
 		r.Damage = append(r.Damage, d)
 	}

@@ -36,7 +36,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 	heal := f.Bool("heal", false, "repair the journals and files from a backup or the hub; stop the station first")
 	from := f.String("from", "", "with --heal: a backup, or a folder of nightly backups")
 	acceptEnd := f.Bool("accept-end", false, "with --heal: drop the damaged end of a journal if no source has those records")
-	acceptLoss := f.Bool("accept-loss", false, "with --heal: give up damaged slips and other files that no backup has")
+	acceptLoss := f.Bool("accept-loss", false, "with --heal: give up lost records, damaged slips and other files that no backup has")
 	rejoin := f.Bool("rejoin", false, "after a restore, fetch the newer records that the hub has; stop the station first")
 	branch := f.Bool("branch", false, "print the records written between a restore and --rejoin, as JSON lines")
 	base := f.String("base", string(installdir.Default()), "installation directory to search for a station when --dir is not set")
@@ -74,12 +74,18 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 		} else {
 			err = showDiagnosis(std.Out, d)
 		}
+		if err == nil && len(d.Lost) > 0 {
+			return errLostRecords
+		}
 		if err == nil && !d.Whole {
 			return hint.New("the station is damaged", "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
 		}
 		return err
 	})
 }
+
+var errLostRecords = hint.New("saved records are lost", "Dừng trạm rồi chạy 'tramxa doctor --heal --from BẢN-SAO-LƯU'. Nếu không bản nào có, hãy ghi lại từ giấy tờ; trưởng trạm xác nhận ở trang Hôm nay. / "+
+	"stop the station and run 'tramxa doctor --heal --from BACKUP'; if no backup has them, enter them again from paper, and acknowledge the loss on Home or with --accept-loss")
 
 // findStation returns dir if it holds a station. Otherwise it searches the installation directory,
 // other disks and USB drives.
@@ -152,8 +158,13 @@ func showDiagnosis(w io.Writer, d diagnosis.Report) error {
 		return err
 	}
 	for _, r := range d.Damage {
+		if r.Length == 0 && r.From > 0 {
+			fmt.Fprintf(w, "damaged: %s, records %d to %d are missing: %v\n", r.Segment, r.From, r.To, store.Loss{Lane: r.Lane, Records: uint64(r.To-r.From) + 1})
+			continue
+		}
 		fmt.Fprintf(w, "damaged: %s, bytes %d to %d, records %d to %d\n", r.Segment, r.Offset, r.Offset+r.Length, r.From, r.To)
 	}
+	showLosses(w, d.Lost)
 	showProblems(w, d.Items)
 	for _, seq := range d.Bad {
 		fmt.Fprintf(w, "damaged: the checkpoint at %d; others serve, and the next one takes its place\n", seq)
@@ -162,6 +173,12 @@ func showDiagnosis(w io.Writer, d diagnosis.Report) error {
 		fmt.Fprintln(w, "the view differs from the journal; it is made again at the next start")
 	}
 	return nil
+}
+
+func showLosses(w io.Writer, list []store.Loss) {
+	for _, l := range list {
+		fmt.Fprintf(w, "lost: %v\n", l)
+	}
 }
 
 func showProblems(w io.Writer, list inventory.Problems) {

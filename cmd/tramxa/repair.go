@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
@@ -116,6 +117,9 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	} else {
 		items.show(std.Out)
 	}
+	if err == nil && len(items.Lost) > 0 && !acceptEnd && !acceptLoss {
+		return errLostRecords
+	}
 	return cmp.Or(err, itemsError("the station is still not whole", items.Left,
 		"try another backup with --from, or run this again when the hub is reachable; if no copy has it, --accept-loss keeps what can be read, and the rest must be entered again from paper"))
 }
@@ -125,6 +129,7 @@ type itemRepairs struct {
 	Repaired []backups.RepairResult `json:"repaired_items,omitempty"`
 	Accepted inventory.Problems     `json:"accepted_losses,omitempty"`
 	Left     inventory.Problems     `json:"damaged_items,omitempty"`
+	Lost     []store.Loss           `json:"lost_records,omitempty"` // also those that --accept-loss has just acknowledged
 }
 
 func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Backup, acceptLoss bool) (r itemRepairs, err error) {
@@ -137,8 +142,8 @@ func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Backup,
 		return r, err
 	}
 	inv := n.Store().Inventory()
-	if acceptLoss {
-		r.Accepted = inv.Problems()
+	if r.Lost = n.Losses(); acceptLoss {
+		r.Accepted, err = inv.Problems(), n.AcknowledgeLosses(ctx, access.Console)
 	}
 	for _, p := range r.Accepted {
 		err = errors.Join(err, inv.AcceptLoss(p.Name))
@@ -158,6 +163,7 @@ func (r itemRepairs) show(w io.Writer) {
 	for _, p := range r.Accepted {
 		fmt.Fprintf(w, "loss accepted: %s\n", p.Name)
 	}
+	showLosses(w, r.Lost)
 	showProblems(w, r.Left)
 }
 

@@ -13,12 +13,14 @@ import (
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
 	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/homepages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/reportpages"
@@ -96,4 +98,7 @@ type Options struct {
 	// If nil, forms do not ask.
 	Counted func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
 	Log     *slog.Logger
+
+	Losses    homepages.Losses    // may be nil
+	HeadReset *headreset.Resetter // if nil, the login page offers no reset
 }

@@ -78,7 +78,7 @@ func New(o Options) (http.Handler, error) {
 		Documents: o.Documents, Circulars: o.Circulars}
 	ask := &askpages.Pages{Station: kit, Questions: o.Questions, QueryLog: o.QueryLog, HamletPoints: reports.HamletPoints}
 	home := &homepages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, MovePages: moves,
-		ReportPages: reports, SlipPages: slips, Notices: o.Notices, HasPractice: o.PracticeOf != nil}
+		ReportPages: reports, SlipPages: slips, Notices: o.Notices, Losses: o.Losses, HeadReset: o.HeadReset, HasPractice: o.PracticeOf != nil}
 	if o.Lists != nil {
 		entry.Uploads = o.Lists.Uploads
 	}
@@ -96,6 +96,9 @@ func New(o Options) (http.Handler, error) {
 	site.User, site.HasUsers, site.CreateFirstAccount, site.Frame = s.currentUser, s.hasUsers, s.createFirstAccount, s.frameOf
 	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
 	s.practiceRoutes()
+	if o.HeadReset != nil {
+		site.ServeHeadReset(o.HeadReset)
+	}
 	return site.Handler(), nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"sync"
 
@@ -103,6 +104,26 @@ func (c *Client) finish(ctx context.Context, u Upload) error {
 		c.unfinished = nil
 	}
 	return err
+}
+
+// Download returns the courier file that f describes, or nil if the district cannot supply it.
+func (c *Client) Download(ctx context.Context, f File) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("%s?pc=%s&range=%s", filePath, Installation(c.o.Install), f.name()), nil)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := c.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(io.LimitReader(resp.Body, int64(maxEntry)))
+	if err != nil {
+		return nil, fmt.Errorf("%w (%s: %w)", ErrUnreachable, c.o.Address, err)
+	}
+	d := decoder{b: b}
+	_, size := d.entryHead()
+	return d.take(size), nil
 }
 
 // Acknowledge tells the district that the station has read the responses in st.

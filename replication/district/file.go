@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"math"
 	"time"
 
@@ -28,6 +29,9 @@ type File struct {
 
 // IsExtras reports whether f has no records.
 func (f File) IsExtras() bool { return f.Last == 0 }
+
+// name identifies f among the files of its installation.
+func (f File) name() string { return fmt.Sprintf("%d-%d", f.After, f.Last) }
 
 // An ID is the start of the SHA-256 of an upload. It names the upload and detects damage.
 type ID [8]byte

@@ -127,6 +127,24 @@ func (s *Server) serveAcknowledge(w http.ResponseWriter, r *http.Request, v visi
 	w.WriteHeader(http.StatusNoContent)
 }
 
+// serveDownload returns a records file to the installation that uploaded it.
+func (s *Server) serveDownload(w http.ResponseWriter, r *http.Request, v visitor) {
+	_, release := s.turns.Take(uint32(v.Station), w, r)
+	defer release()
+	var entry []byte
+	s.mu.Lock()
+	if q := s.spool.find(v.Station, v.install); q != nil {
+		if i := slices.IndexFunc(q.files, func(f spooled) bool { return f.name() == r.URL.Query().Get("range") }); i >= 0 {
+			entry, _ = s.spool.read(q, q.files[i])
+		}
+	}
+	s.mu.Unlock()
+	if entry == nil {
+		w.WriteHeader(http.StatusNotFound)
+	}
+	_, _ = w.Write(entry) // the station asks again
+}
+
 func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request, v visitor) {
 	body, release := s.turns.Take(uint32(v.Station), w, r)
 	defer release()

@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/district"
 )
 
-// DistrictOptions configure a DistrictLink. Only OnContact may be nil.
+// DistrictOptions configure a DistrictLink. Only OnContact, Lost and OnFound may be nil.
 type DistrictOptions struct {
 	Address string // of the district server
 	Client  *district.Client
@@ -27,6 +27,10 @@ type DistrictOptions struct {
 	OnContact func(context.Context, *district.Client, district.State) error
 	// OnCursor is called after a response has moved the cursor.
 	OnCursor func()
+	// Lost reports whether the station has lost the records after seq and can take them back. If the
+	// district has them, OnFound gets them, and the link sends nothing that would replace them.
+	Lost    func(seq journal.Seq) bool
+	OnFound func([]journal.Record)
 }
 
 // A DistrictLink sends courier files to the station's district server while the hub is unreachable,

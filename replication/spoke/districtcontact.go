@@ -52,6 +52,9 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 	if err := d.o.Client.Acknowledge(ctx, st); err != nil {
 		return err
 	}
+	if found, err := d.findLost(ctx, st); found || err != nil {
+		return err
+	}
 	var records, extras bool
 	if v.inUse {
 		if refused == nil {
@@ -80,6 +83,31 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 		}
 	}
 	return err
+}
+
+// findLost downloads the files in st whose records the station has lost, and passes those to OnFound.
+func (d *DistrictLink) findLost(ctx context.Context, st district.State) (found bool, err error) {
+	var pieces []courier.Chunk
+	for _, f := range st.Files {
+		wanted := len(pieces) > 0
+		for seq := f.After; seq < f.Last && !wanted && d.o.Lost != nil; seq++ {
+			wanted = d.o.Lost(seq)
+		}
+		if !wanted || f.IsExtras() || f.Refused != "" || bytes.Equal(shortHash(d.s.o.Outbox, f.Last), f.Hash[:]) {
+			continue
+		}
+		file, err := d.o.Client.Download(ctx, f)
+		if err != nil {
+			return false, err
+		}
+		more, _ := courier.Read(file, d.s.o.Secret) // a file that is gone or damaged has no records
+		pieces = append(pieces, more...)
+	}
+	records, _ := d.c.missingIn(pieces) // use those before a gap
+	if found = len(records) > 0 && d.o.Lost(records[0].Seq-1); found {
+		d.o.OnFound(records)
+	}
+	return found, nil
 }
 
 // scheduleFollowUp decides when to look for the hub's response before the next periodic contact.

@@ -15,7 +15,7 @@ import (
 // equal before the first of them. It returns ErrNotResponse for a file from this installation,
 // and ErrRewound if this journal lacks the records that precede the file's.
 func (c *Courier) MissingRecords(file []byte) ([]journal.Record, error) {
-	o, l := c.s.o, c.s.lanes[0]
+	o := c.s.o
 	pieces, err := courier.Read(file, o.Secret)
 	if err != nil {
 		return nil, err
@@ -30,7 +30,13 @@ func (c *Courier) MissingRecords(file []byte) ([]journal.Record, error) {
 	if hello.Install == o.Install {
 		return nil, ErrNotResponse
 	}
-	var late []journal.Record
+	return c.missingIn(pieces)
+}
+
+// missingIn returns the records in the batches among pieces that are not in this journal. With an
+// error, it returns those that precede the fault.
+func (c *Courier) missingIn(pieces []courier.Chunk) (late []journal.Record, err error) {
+	o, l := c.s.o, c.s.lanes[0]
 	var end journal.Hash // of the batch before
 	for _, p := range pieces {
 		if p.Kind != courier.Batch {
@@ -41,7 +47,7 @@ func (c *Courier) MissingRecords(file []byte) ([]journal.Record, error) {
 			err = b.Verify(o.Signer.Public().(ed25519.PublicKey), o.Secret)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", courier.ErrAltered, err)
+			return late, fmt.Errorf("%w: %w", courier.ErrAltered, err)
 		}
 		if b.Origin != l.origin {
 			continue
@@ -49,10 +55,10 @@ func (c *Courier) MissingRecords(file []byte) ([]journal.Record, error) {
 		shared := 0
 		switch {
 		case len(late) > 0 && b.PreHash != end:
-			return nil, courier.ErrAltered
+			return late, courier.ErrAltered
 		case len(late) > 0:
 		case l.checkWatermark(b.First-1, b.PreHash) != nil:
-			return nil, fmt.Errorf("%w: the courier file starts at record %d", ErrRewound, b.First)
+			return late, fmt.Errorf("%w: the courier file starts at record %d", ErrRewound, b.First)
 		default:
 			hashes := b.Hashes(o.Secret)
 			for shared < len(b.Records) && l.checkWatermark(b.Records[shared].Seq, hashes[shared+1]) == nil {

@@ -56,6 +56,7 @@ const (
 	PointsName   = "hamlet-points-1" // in PapersDir
 	LetterPrefix = "letter-"         // in PapersDir; the report's months follow
 
+	ResetsName      = "resets.json" // see package headreset
 	FactsDir        = "facts"
 	SignerRootsName = "signer-roots.json"
 	CommunesName    = "communes-imported.json"
@@ -89,7 +90,7 @@ var Kinds = []*Kind{
 	{ID: "view", Class: Derived, Scratch: true, Patterns: []string{"view/", "view.bad-*/"}},
 	{ID: "facts", Class: Derived, Scratch: true, Patterns: []string{FactsDir + "/"}}, // see package factstore
 	{ID: "checkpoint", Class: Derived, Patterns: []string{"checkpoints/"}},
-	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", "branches.json", "schedule.json"}},
+	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", "branches.json", "schedule.json", "head*.txw", "lost.json"}},
 
 	// Data that users save outside the journal.
 	{ID: Slip, Class: Durable, Patterns: []string{slip.Dir + "/*_*.txp"}, format: slipFile, Backup: true, Replicated: true, AppendOnly: true},
@@ -110,6 +111,7 @@ var Kinds = []*Kind{
 	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt"}}, // parsed at each start
 
 	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
+	{ID: "password-resets", Class: Derived, Patterns: []string{ResetsName}},
 	{ID: "lan-certificate", Class: Derived, Patterns: []string{"lan.pem"}},
 	{ID: "replication-state", Class: Derived, Patterns: []string{"mirror.state"}, format: opaqueFile, Backup: true},
 	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true},            // the hub sends it again

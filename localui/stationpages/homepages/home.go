@@ -31,6 +31,7 @@ type homeBody struct {
 	Today    string
 	Last     string // last closed month
 	CanTry   bool   // there is a practice commune to enter
+	Alerts   alerts
 	Notices  []noticeView
 	Warnings []adminpages.WarningLine
 	Backups  *adminpages.BackupView
@@ -85,7 +86,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	if v.User.Role == population.RoleCollaborator {
 		return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
 	}
-	b.Notices = s.notices(v.Localizer)
+	b.Alerts, b.Notices = s.alerts(r, v), s.notices(v.Localizer)
 	b.Warnings = adminpages.LocalizeWarnings(v.Localizer, s.AdminPages.Maintenance)
 	if s.AdminPages.Maintenance.Backups != nil {
 		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance.Backups(), st.Now)

@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/recovery/headreset"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/checkpages"
@@ -32,6 +33,8 @@ type Pages struct {
 	ReportPages *reportpages.Pages
 	SlipPages   *slippages.Pages
 	Notices     *notice.Board
+	Losses      Losses
+	HeadReset   *headreset.Resetter
 	HasPractice bool // the station has a practice commune
 
 	month, monthBefore reportCache
@@ -41,5 +44,6 @@ type Pages struct {
 func (s *Pages) Routes() {
 	s.Handle("GET /{$}", nil, s.home)
 	s.Handle("POST "+stepsPath, access.Write, s.stepPost)
+	s.Handle("POST "+lossPath, access.Write, s.lossPost)
 	s.noticeRoutes()
 }

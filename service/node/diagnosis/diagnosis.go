@@ -22,6 +22,7 @@ type Report struct {
 	Lanes       []Lane         `json:"lanes,omitempty"`
 
 	Items inventory.Problems `json:"damaged_items,omitempty"`
+	Lost  []store.Loss       `json:"lost_records,omitempty"` // until the head acknowledges them
 }
 
 // Lane holds the number of records in one lane of the journal.
@@ -32,12 +33,13 @@ type Lane struct {
 
 // DamagedRange is an unreadable range of a journal segment.
 type DamagedRange struct {
-	Segment string      `json:"segment"`
-	From    journal.Seq `json:"from"`
-	To      journal.Seq `json:"to"`
-	Offset  int64       `json:"offset"`
-	Length  int64       `json:"length"`
-	What    string      `json:"what,omitempty"`
+	Segment string       `json:"segment"`
+	From    journal.Seq  `json:"from"`
+	To      journal.Seq  `json:"to"`
+	Offset  int64        `json:"offset"`
+	Length  int64        `json:"length"`
+	What    string       `json:"what,omitempty"`
+	Lane    journal.Lane `json:"lane"`
 }
 
 // Verify verifies an open store. Damage is reported in the result, not as an error.
@@ -46,9 +48,9 @@ func Verify(ctx context.Context, s *store.Store) (Report, error) {
 	if err != nil && !errors.As(err, new(inventory.Problems)) && len(v.Lanes[0].Damage)+len(v.Lanes[1].Damage)+len(v.Bad) == 0 {
 		return Report{}, err
 	}
-	d := Report{Sequence: v.Seq, ViewAgrees: v.View == v.Fold, Checkpoints: len(v.Checkpoints), Bad: v.Bad, Items: v.Items}
+	d := Report{Sequence: v.Seq, ViewAgrees: v.View == v.Fold, Checkpoints: len(v.Checkpoints), Bad: v.Bad, Items: v.Items, Lost: s.Losses()}
 	d.AddLanes(v.Lanes[:])
-	d.Whole = d.ViewAgrees && len(d.Damage) == 0 && len(d.Bad) == 0 && len(d.Items) == 0
+	d.Whole = d.ViewAgrees && len(d.Damage) == 0 && len(d.Bad) == 0 && len(d.Items) == 0 && len(d.Lost) == 0
 	return d, nil
 }
 
@@ -58,7 +60,7 @@ func (d *Report) AddLanes(reports []journal.VerifyReport) {
 		d.Records += uint64(rep.Records)
 		d.Lanes = append(d.Lanes, Lane{Lane: journal.Lane(lane), Records: uint64(rep.Records)})
 		for _, bad := range rep.Damage {
-			d.Damage = append(d.Damage, DamagedRange{Segment: bad.Segment, From: bad.From, To: bad.To, Offset: bad.Offset, Length: bad.Length})
+			d.Damage = append(d.Damage, DamagedRange{Lane: journal.Lane(lane), Segment: bad.Segment, From: bad.From, To: bad.To, Offset: bad.Offset, Length: bad.Length})
 		}
 	}
 }

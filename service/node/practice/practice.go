@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
@@ -190,6 +191,9 @@ func (p *Commune) start(ctx context.Context, dir string) (*book, error) {
 		}
 	}
 	n, err := p.Open(ctx, data)
+	if errors.Is(err, journal.ErrDamaged) && !fresh && os.Remove(filepath.Join(dir, ReadyFile)) == nil { // its data are synthetic
+		return p.start(ctx, dir)
+	}
 	if err != nil {
 		return nil, err
 	}

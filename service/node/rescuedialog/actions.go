@@ -143,7 +143,7 @@ func (m *Menu) repairJournal(ctx context.Context, f rescue.Found, file string, s
 	healed, err := store.RepairJournal(ctx, o)
 	if lost, ok := errors.AsType[*store.LostError](err); ok {
 		m.say(rtLost, err)
-		if lost.To != 0 {
+		if !lost.End {
 			return err
 		}
 		m.say(rtEnd)
@@ -197,7 +197,7 @@ func (m *Menu) moveStation(ctx context.Context) error {
 	}
 	t.Sources = m.sources(list, f, keys)
 	_, err = moveHere(ctx, f, keys, t, true)
-	if lost, ok := errors.AsType[*store.LostError](err); ok && lost.To == 0 {
+	if lost, ok := errors.AsType[*store.LostError](err); ok && lost.End {
 		m.say(rtLost, err)
 		m.say(rtEnd)
 		if err := m.confirm("CHAP NHAN"); err != nil {

@@ -47,7 +47,7 @@ Use a newer rescue USB drive. This backup ends at record %d; later records will 
 	rtMend    = i18n.Text{Vi: "Sẽ làm với trạm ở %s: kiểm tra nhật ký; phần hỏng lấy lại từ bản sao lưu hoặc máy chủ tỉnh; dựng lại sổ từ nhật ký. Nhật ký cũ được giữ bên cạnh, không xóa.",
 		En: "To be done to the station at %s: check the journal; restore damaged records from a backup or the province; rebuild the register from the journal. The old journal is kept; nothing is deleted."}
 	rtLost = i18n.Text{Vi: "Thiếu bản ghi không nơi nào có: %v", En: "Records are missing that no backup or server has: %v"}
-	rtEnd  = i18n.Text{Vi: "Không ai biết sau bản ghi cuối đọc được còn gì không. Chấp nhận kết thúc ở đó?", En: "It is unknown whether more records followed the last readable one. Accept the end there?"}
+	rtEnd  = i18n.Text{Vi: "Không lấy lại được gì sau bản ghi cuối đọc được. Chấp nhận kết thúc ở đó?", En: "Nothing after the last readable record can be recovered. Accept the end there?"}
 	rtTo   = i18n.Text{Vi: `  1  Sang máy này
   2  Ra USB (chỉ chép, máy cũ không bị thay đổi)`, En: `  1  To this PC
   2  To a USB drive (copies the station and leaves the old PC unchanged)`}

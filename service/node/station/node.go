@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/factstore"
 	"tramxa/appliance/store"
@@ -56,6 +57,7 @@ type Node struct {
 	Tasks       updater.LongTasks                        // the tasks that RestartWhenIdle waits for
 
 	finalizer *finalize.Finalizer
+	headReset *headreset.Resetter
 
 	canRejoin   bool      // the caller of Serve handles *behindError
 	rejoinAfter time.Time // earliest time of the next rejoin
@@ -102,7 +104,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	version := cliout.ReadVersion()
 	stored := factstore.Open(ctx, s.Store(), dir, version.Version+" "+version.Commit, log.For("facts", dir))
 	s.OnNight(stored.Verify)
-	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, Notices: board, log: log}
+	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
 	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
 	n.finalizer = &finalize.Finalizer{Uplink: n.Uplink, Tasks: &n.Tasks, BackupInfo: n.BackupInfo, Log: log}
@@ -140,6 +142,8 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 
 func explainOpen(err error, dir string) error {
 	switch {
+	case errors.Is(err, store.ErrLostTail): // has its own hint
+		return err
 	case errors.Is(err, store.ErrLocked):
 		return hint.Wrap(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
 	case errors.Is(err, journal.ErrDamaged):

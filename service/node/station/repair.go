@@ -3,32 +3,50 @@ package station
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
-	"path/filepath"
 
 	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/uplink"
 )
 
-// RepairItems restores damaged and missing items from the given backups, then from the
-// station's own nightly backups, and finally from the hub.
+// RepairItems restores lost records and damaged or missing items from the given backups, then from
+// the station's own nightly backups, and finally from the hub.
 func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backups.RepairResult, error) {
 	var places []backups.Target
 	if n.Maintenance != nil {
 		places = n.Maintenance.targets()
 	} else {
-		installed := backups.Target{Dir: filepath.Join(filepath.Dir(n.Dir), "backups")}
-		places = append([]backups.Target{installed}, stationbackup.Targets(n.Config, "", n.log)...)
+		places = stationbackup.Places(n.Dir, n.Config, n.log)
 	}
-	done, err := stationbackup.Repair(ctx, n.Store(), list, places, n.log)
+	done, err := stationbackup.Repair(ctx, n.Replayer, list, places, n.log)
 	if err != nil {
 		return done, err
 	}
 	return n.RepairFromHub(ctx, done), nil
+}
+
+// openRepairing is like Open, but first repairs a journal that has lost its end. It logs what remains lost.
+func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
+	n, err := Open(ctx, r.Dir, r.Log, r.Tune)
+	if errors.Is(err, store.ErrLostTail) {
+		r.Log.Error("repairing the journal", "error", err)
+		if err := stationbackup.RepairTail(ctx, r.Dir, r.Log, func(p store.Progress) { r.Report.Starting(fmt.Sprintf("%s %d/%d", p.Stage, p.Done, p.Total)) }); err != nil {
+			return nil, err
+		}
+		n, err = Open(ctx, r.Dir, r.Log, r.Tune)
+	}
+	if err == nil {
+		for _, l := range n.Losses() {
+			r.Log.Error(l.String(), "hint", "'tramxa doctor --heal --from BACKUP'")
+		}
+	}
+	return n, err
 }
 
 // checkItems verifies the inventory once after the start, so that the pages need not wait

@@ -140,7 +140,7 @@ var DiskFullRetry = 15 * time.Second
 // because the previous one may need less space.
 func (r *Process) open(ctx context.Context, d *httpserver.StationServer) (*Node, *httpserver.StationServer, error) {
 	for {
-		n, err := Open(ctx, r.Dir, r.Log, r.Tune)
+		n, err := r.openRepairing(ctx)
 		if !errors.Is(err, store.ErrFull) || r.Base == "" || r.Report.Trial() {
 			return n, d, err
 		}

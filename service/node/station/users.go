@@ -28,7 +28,7 @@ var UserCommand = op.Op{Use: "user", Short: "Manage the station's users",
 	}, {
 		Use: "reset LOGIN", Short: "Set a new password, read from standard input", Example: "lan --dir station",
 		Route: "POST /v1/password", JSONBody: true, Action: op.Do((*Node).resetPassword, nil),
-	}}}
+	}, recoverCommand}}
 
 var roleNames = map[string]population.Role{
 	"collaborator": population.RoleCollaborator, "officer": population.RoleOfficer, "head": population.RoleHead,

@@ -1,5 +1,5 @@
 // Package stationbackup finds a station's backup folders, writes a backup on request, repairs files
-// from backups, and summarizes the backups for 'station status'.
+// and lost records from backups, and summarizes the backups for 'station status'.
 package stationbackup
 
 import (
@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/service/installdir"
@@ -83,16 +85,37 @@ func Targets(c config.Station, base installdir.Base, log cliout.Logger) []backup
 	return list
 }
 
-// Repair restores damaged and missing items from the given backups, and then from the station's own
-// in the folders places.
-func Repair(ctx context.Context, s *store.Store, list []backups.Backup, places []backups.Target, log cliout.Logger) ([]backups.RepairResult, error) {
-	g := s.Genesis()
+// Places returns the folders that may hold nightly backups of the station in dir, which may be installed.
+func Places(dir string, c config.Station, log cliout.Logger) []backups.Target {
+	return Targets(c, installdir.Base(filepath.Dir(dir)), log)
+}
+
+// own returns the backups in places of the station with genesis g.
+func own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []backups.Backup) {
 	for _, t := range places {
-		own, _, err := backups.List(nil, filepath.Join(t.Dir, backups.FolderName(g.Origin.Station, g.Key)))
+		found, _, err := backups.List(nil, filepath.Join(t.Dir, backups.FolderName(g.Origin.Station, g.Key)))
 		if err != nil {
 			log.Warn("cannot read a backup folder", "place", t.Dir, "error", err)
 		}
-		list = append(list, own...)
+		list = append(list, found...)
+	}
+	return list
+}
+
+// Repair restores lost records and damaged or missing items from the given backups, and then from the
+// station's own in the folders places.
+func Repair(ctx context.Context, r *replay.Replayer, list []backups.Backup, places []backups.Target, log cliout.Logger) ([]backups.RepairResult, error) {
+	s := r.Station.Store()
+	list = append(list, own(s.Genesis(), places, log)...)
+	found, err := s.RecoverLosses(ctx, sources(list, s.Keys()), func(ctx context.Context, records []journal.Record) error {
+		_, err := r.Add(ctx, records)
+		return err
+	})
+	if found > 0 {
+		log.Warn("lost records were found in a backup and recorded again", "records", found, "for_review", len(r.List()))
+	}
+	if err != nil {
+		return nil, err
 	}
 	return backups.RepairItems(ctx, s, list)
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/store"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/config"
@@ -16,11 +17,14 @@ import (
 // fetchRetry is the pause after a failed download of the station's own records.
 const fetchRetry = time.Minute
 
-// AwaitMissingRecords waits until the hub reports records that the station lacks, and returns them
-// once they are downloaded. It returns nil when ctx is done.
+// AwaitMissingRecords waits until the hub or the district has records that the station lacks, and
+// returns them once they are downloaded. It returns nil when ctx is done.
 func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
 	for {
 		changed := u.Changed()
+		if history := u.takeFound(ctx); history != nil {
+			return history
+		}
 		var again <-chan time.Time
 		if sp := u.Spoke.Load(); sp != nil && isBehind(sp.Status().LastError) {
 			switch hub, err := u.fetchMissing(ctx); {
@@ -40,6 +44,33 @@ func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
 		case <-again:
 		}
 	}
+}
+
+func (u *Uplink) foundAtDistrict(records []journal.Record) {
+	d := &u.conn.district
+	d.mu.Lock()
+	d.found = records
+	d.mu.Unlock()
+	u.Store().Notify()
+}
+
+// takeFound returns the history that ends in the lost records that the district has, or nil. The hub
+// will get those records, so the station rejoins that history as it would the hub's.
+func (u *Uplink) takeFound(ctx context.Context) store.Source {
+	d := &u.conn.district
+	d.mu.Lock()
+	records := d.found
+	d.found = nil
+	d.mu.Unlock()
+	if records == nil {
+		return nil
+	}
+	history, err := u.Store().HistoryWith(ctx, records)
+	if err != nil {
+		u.log.Warn("cannot use the district's copy of the lost records", "error", err)
+		return nil
+	}
+	return history
 }
 
 // isBehind reports whether syncing stopped because the hub has more records, or different ones.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/spoke"
@@ -29,7 +30,10 @@ func (u *Uplink) rejoinHint() string {
 func (u *Uplink) delivery() *spoke.State {
 	s := &u.conn.state
 	u.conn.loadState.Do(func() {
-		s.Save = func(data []byte) error { return u.WriteConnectionFile(deliveryFile, data) }
+		s.Save = func(data []byte) error { // for each courier file and each upload to the district
+			u.Store().MarkCopied(journal.LaneRegister)
+			return u.WriteConnectionFile(deliveryFile, data)
+		}
 		if err := u.LoadConnectionFile(deliveryFile, s.Load); err != nil {
 			u.log.Info("the delivery state starts empty", "error", err)
 		}

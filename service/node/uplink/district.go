@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/stationpages/pagekit"
@@ -30,6 +31,7 @@ type districtState struct {
 	setting string              // cached content of districtFile
 	link    *spoke.DistrictLink // nil while none is running
 	restart func()              // stops link, which runDistrict then replaces; may be nil
+	found   []journal.Record    // lost records that the district has, until AwaitMissingRecords takes them
 }
 
 var errNoPin = i18n.NewError("Trạm chưa có khóa của tỉnh. Hãy gõ ĐỊA-CHỈ#KHÓA, với khóa (txhub1-…) do tỉnh cho.",
@@ -155,6 +157,7 @@ func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, erro
 	}
 	return spoke.NewDistrictLink(spoke.DistrictOptions{OnContact: u.summarySender(), Address: a.Address, Client: client, Courier: c, HubDown: hubDown,
 		AckedAt: func() time.Time { return u.Store().Acked().At },
+		Lost:    u.Store().MayRejoinAfter, OnFound: u.foundAtDistrict,
 		OnCursor: func() {
 			if u.DirectStatus().Connected { // an open link keeps its old cursor
 				u.conn.reconnect()

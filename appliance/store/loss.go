@@ -1,0 +1,241 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
+)
+
+// A Loss describes saved records that vanished from the end of a journal and that no source had.
+// The station has gone on without them, so their sequences may belong to other records.
+type Loss struct {
+	Lane    journal.Lane `json:"lane"`
+	Records uint64       `json:"records"`        // a lower bound; 0 if unknown
+	Since   time.Time    `json:"since,omitzero"` // time of the last record before them; zero if unknown
+}
+
+// String describes the loss in Vietnamese and English.
+func (l Loss) String() string {
+	vi, en := "sổ", "the register"
+	if l.Lane == journal.LaneAccess {
+		vi, en = "nhật ký truy cập", "the access log"
+	}
+	if l.Records == 0 {
+		return vi + " bị mất một số bản ghi / " + en + " has lost some records"
+	}
+	vi, en = fmt.Sprintf("%s bị mất ít nhất %d bản ghi", vi, l.Records), fmt.Sprintf("%s has lost at least %d records", en, l.Records)
+	if !l.Since.IsZero() {
+		since := l.Since.In(time.FixedZone("", 7*60*60)).Format("15:04 02/01/2006")
+		vi, en = vi+" lưu từ "+since, en+" saved since "+since
+	}
+	return vi + " / " + en
+}
+
+// lostRange is the stored form of a Loss. It is retained after the acknowledgment, because a backup
+// may turn up later.
+type lostRange struct {
+	Lane         journal.Lane `json:"lane"`
+	From         journal.Seq  `json:"from"` // 0 if the range is unknown
+	To           journal.Seq  `json:"to"`
+	Pre          hexHash      `json:"pre"`   // chain hash before From
+	Chain        hexHash      `json:"chain"` // chain hash at To; zero if unknown
+	Since        int64        `json:"since"` // seconds since 1970 UTC
+	Acknowledged bool         `json:"acknowledged"`
+}
+
+// lossFile is the JSON of lost.json, version 1, frozen.
+type lossFile struct {
+	Version int         `json:"version"`
+	Lost    []lostRange `json:"lost"`
+}
+
+const lossVersion = 1
+
+// readLosses reads lost.json. A damaged file still shows that something was lost.
+func readLosses(fsys vfs.FS, dir string) ([]lostRange, error) {
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, lossName), maxSmallFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
+		return nil, fmt.Errorf("read the list of lost records: %w", err)
+	}
+	var f lossFile
+	if decodeJSON(b, &f) != nil || f.Version != lossVersion || slices.ContainsFunc(f.Lost, func(l lostRange) bool { return l.Lane > journal.LaneAccess || l.To < l.From }) {
+		return []lostRange{{}}, nil
+	}
+	return f.Lost, nil
+}
+
+// editLosses applies edit to the list in lost.json and returns the result. It writes only a changed list.
+func editLosses(fsys vfs.FS, dir string, edit func([]lostRange) []lostRange) ([]lostRange, error) {
+	old, err := readLosses(fsys, dir)
+	if err != nil {
+		return nil, err
+	}
+	list, name := edit(slices.Clone(old)), filepath.Join(dir, lossName)
+	switch {
+	case slices.Equal(list, old):
+		return list, nil
+	case len(list) == 0:
+		return nil, removeFile(fsys, name)
+	}
+	b, err := encodeJSON(lossFile{Version: lossVersion, Lost: list})
+	if err == nil {
+		err = vfs.WriteFileAtomic(fsys, name, b, 0o600)
+	}
+	return list, err
+}
+
+// add returns list with l, unless an interrupted repair has already added it.
+func (l lostRange) add(list []lostRange) []lostRange {
+	if slices.Contains(list, l) {
+		return list
+	}
+	return append(list, l)
+}
+
+// recovered returns an edit for editLosses that records that the records after the chain hash pre
+// are back, up to the sequence last with chain hash hash. A range that they cover is removed only if
+// its end cannot be checked; openLosses removes the others.
+func recovered(pre journal.Hash, last journal.Seq, hash journal.Hash) func([]lostRange) []lostRange {
+	return func(list []lostRange) []lostRange {
+		list = slices.DeleteFunc(list, func(l lostRange) bool {
+			return l.Pre == hexHash(pre) && l.To <= last && (l.Chain == hexHash{} || l.Chain == hexHash(hash))
+		})
+		for i, l := range list {
+			if l.Pre == hexHash(pre) && l.From <= last && last < l.To {
+				list[i].From, list[i].Pre = last+1, hexHash(hash)
+			}
+		}
+		return list
+	}
+}
+
+// openLosses reads the losses and drops those whose records are in the journal again.
+func (s *Store) openLosses() error {
+	return s.editLosses(func(list []lostRange) []lostRange {
+		return slices.DeleteFunc(list, func(l lostRange) bool {
+			hash, err := s.lanes[l.Lane].HashAt(l.To)
+			return err == nil && hexHash(hash) == l.Chain
+		})
+	})
+}
+
+func (s *Store) editLosses(edit func([]lostRange) []lostRange) error {
+	s.lossMu.Lock()
+	defer s.lossMu.Unlock()
+	list, err := editLosses(s.fs, s.dir, edit)
+	if err == nil {
+		s.lost = list
+	}
+	return err
+}
+
+func (s *Store) lostRanges() []lostRange {
+	s.lossMu.Lock()
+	defer s.lossMu.Unlock()
+	return s.lost
+}
+
+// Losses returns the losses that no user has acknowledged, oldest first.
+func (s *Store) Losses() (list []Loss) {
+	for _, l := range s.lostRanges() {
+		switch {
+		case l.Acknowledged:
+		case l.From == 0:
+			list = append(list, Loss{Lane: l.Lane})
+		default:
+			list = append(list, Loss{Lane: l.Lane, Records: uint64(l.To-l.From) + 1, Since: fromUnix(l.Since)})
+		}
+	}
+	return list
+}
+
+// AcknowledgeLosses durably empties the list that Losses returns.
+func (s *Store) AcknowledgeLosses() error {
+	return s.editLosses(func(list []lostRange) []lostRange {
+		for i := range list {
+			list[i].Acknowledged = true
+		}
+		return list
+	})
+}
+
+// RecoverLosses looks in the sources for lost records, acknowledged or not, and returns how many it
+// found. It appends those of the access log, and passes those of the register to replay, which must
+// keep them as AddBranch does. A source that fails is skipped.
+func (s *Store) RecoverLosses(ctx context.Context, sources []Source, replay func(context.Context, []journal.Record) error) (found int, err error) {
+	for _, source := range sources {
+		for _, l := range s.lostRanges() {
+			records, end := s.fetchLost(ctx, source, l)
+			if len(records) == 0 {
+				continue
+			}
+			if l.Lane == journal.LaneRegister {
+				err = replay(ctx, records)
+			} else {
+				err = s.mergeAccess(ctx, records)
+			}
+			if err == nil {
+				err = s.editLosses(recovered(journal.Hash(l.Pre), end.Seq, end.Hash))
+			}
+			if err != nil {
+				return found, err
+			}
+			found += len(records)
+		}
+	}
+	return found, ctx.Err()
+}
+
+// fetchLost returns the records of l that source has, and the chain at the last of them.
+func (s *Store) fetchLost(ctx context.Context, source Source, l lostRange) (records []journal.Record, end journal.Chain) {
+	j := s.lanes[l.Lane]
+	if pre, err := j.HashAt(l.From - 1); l.From == 0 || err != nil || pre != journal.Hash(l.Pre) {
+		return nil, end
+	}
+	end = journal.Chain{Secret: s.keys.Secret, Lane: l.Lane, Seq: l.From - 1, Hash: journal.Hash(l.Pre)}
+	reused, _ := j.HashAt(l.From) // zero if nothing was saved since
+	err := source.Records(ctx, journal.Range{Epoch: s.keys.Epoch, Lane: l.Lane, From: l.From, To: l.To, Pre: end.Hash}, func(r journal.Record) error {
+		if end.Add(r.Head, r.Body) == reused { // a copy that was made after the loss
+			return errStopRead
+		}
+		records = append(records, r)
+		return nil
+	})
+	if err != nil || end.Seq == l.To && l.Chain != (hexHash{}) && l.Chain != hexHash(end.Hash) {
+		return nil, end
+	}
+	return records, end
+}
+
+// mergeAccess appends lost records to the access log, except those that have come back another way,
+// such as from the hub's copy.
+func (s *Store) mergeAccess(ctx context.Context, records []journal.Record) error {
+	err := s.lanes[journal.LaneAccess].Read(ctx, records[0].Seq, func(have journal.Record) error {
+		if i := slices.IndexFunc(records, func(r journal.Record) bool { return bytes.Equal(r.Head, have.Head) && bytes.Equal(r.Body, have.Body) }); i >= 0 {
+			records = slices.Delete(records, i, i+1)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	drafts := make([]journal.Draft, len(records))
+	for i, r := range records {
+		if drafts[i].Envelope, err = r.Envelope(); err != nil {
+			return err
+		}
+		drafts[i].Body = r.Body
+	}
+	return s.AccessLog().Append(ctx, drafts)
+}

@@ -1,0 +1,70 @@
+package localui
+
+import (
+	"errors"
+	"net/http"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/recovery/headreset"
+)
+
+// sheetPath is the page on which the head resets her password with the recovery sheet.
+const sheetPath = "/dang-nhap/quen"
+
+// ServeHeadReset adds the page on which the head resets her password.
+func (s *Site) ServeHeadReset(sheet *headreset.Resetter) {
+	s.sheet = sheet
+	s.Mux.HandleFunc("GET "+sheetPath, s.sheetPage)
+	s.Mux.HandleFunc("POST "+sheetPath, s.sheetPage)
+}
+
+func (s *Site) offersSheet(r *http.Request) bool {
+	return s.sheet != nil && isDirectLoopback(r) && s.sheet.Available()
+}
+
+type sheetBody struct {
+	Login, Error string
+	Min          int
+	Offered      bool
+}
+
+func (s *Site) sheetPage(w http.ResponseWriter, r *http.Request) {
+	lang := Language(w, r)
+	l := Localizer{s.Locales[lang], lang}
+	status, body := http.StatusOK, sheetBody{Min: auth.MinPassword, Offered: s.offersSheet(r)}
+	err := ParseForm(r)
+	if composeForm(r.PostForm); err == nil && r.Method == http.MethodPost {
+		f := r.PostForm
+		status, body.Login, body.Error = http.StatusUnprocessableEntity, auth.NormalizeLogin(f.Get("login")), l.PasswordError(f.Get("password"))
+		if f.Get("password") != f.Get("again") {
+			body.Error = l.Text("first.differ")
+		}
+		if body.Error == "" {
+			q := headreset.Request{Login: body.Login, Code: f.Get("code"), Password: f.Get("password"), Local: isDirectLoopback(r)}
+			if err = s.sheet.Reset(r.Context(), q); err == nil {
+				f.Set("_login", body.Login)
+				f.Set("_password", f.Get("password"))
+				_, _, _ = s.tryLogin(w, r) // otherwise the home page asks her to log in
+				http.Redirect(w, r, "/", http.StatusSeeOther)
+				return
+			}
+		}
+	}
+	if locked, ok := errors.AsType[*auth.LockedError](err); ok {
+		status, body.Error, err = http.StatusTooManyRequests, l.Text("login.locked", "minutes", l.Num(int(locked.Wait.Minutes())+1)), nil
+	} else if refused, ok := errors.AsType[*i18n.Error](err); ok {
+		body.Error, err = refused.Text.In(lang), nil
+	} else if errors.Is(err, auth.ErrCommonPassword) {
+		body.Error, err = l.Text("password.common"), nil
+	}
+	if !body.Offered {
+		status = http.StatusForbidden
+	}
+	if err == nil {
+		err = s.Write(w, status, "headreset", s.anonymousPage(r, lang, l.Text("headreset.title"), body))
+	}
+	if err != nil {
+		s.writeError(w, r, nil, lang, err)
+	}
+}
