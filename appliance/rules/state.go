@@ -46,15 +46,36 @@ func (x *Validation) personViolations(id population.ID) []violation {
 	for _, r := range personRules {
 		out = append(out, r(x, p)...)
 	}
+	for _, r := range indexRules {
+		if x.mayChange(r.fields) {
+			out = append(out, r.rule(x, p)...)
+		}
+	}
 	return out
+}
+
+// mayChange reports whether the entry can affect a rule that reads only the given fields, and who lives where.
+func (x *Validation) mayChange(fields []population.Field) bool {
+	e, ok := x.given.(population.InformationChanged)
+	return !ok || slices.ContainsFunc(e.Changed, func(f population.Field) bool { return slices.Contains(fields, f) })
 }
 
 // A personRule checks the state of an active person.
 type personRule func(x *Validation, p *population.Person) []violation
 
 var personRules = []personRule{
-	ruleAge, ruleSexGiven, ruleNameOfSex, ruleSchooling, ruleEverMarriedUnderAge,
-	ruleNumberUnique, ruleInsuranceUnique, ruleNumberAgrees, ruleDuplicates,
+	ruleAge, ruleSexGiven, ruleNameOfSex, ruleSchooling, ruleEverMarriedUnderAge, ruleNumberAgrees,
+}
+
+// indexRules compare an active person with the whole register. Their lookups miss the cache in a large
+// register, so they run only if the entry can change their result.
+var indexRules = []struct {
+	rule   personRule
+	fields []population.Field
+}{
+	{ruleNumberUnique, []population.Field{population.FieldNumber}},
+	{ruleInsuranceUnique, []population.Field{population.FieldInsurance}},
+	{ruleDuplicates, []population.Field{population.FieldName, population.FieldSex, population.FieldBorn, population.FieldMother, population.FieldRelation}},
 }
 
 type householdRule func(x *Validation, h *population.Household, members []*population.Person) []violation
