@@ -17,7 +17,7 @@ type chart struct {
 	*patient
 	*unit
 	entries  []population.LiveEntry
-	timeline timeline.Timeline // of the register's entries
+	timeline timeline.Timeline // of the register's entries and the planned children
 	spouse   *population.HealthState
 	count    timeline.ChildCount // children now
 	dated    bool                // the register has her wedding date
@@ -31,7 +31,7 @@ func (u *unit) planHealth(p *patient) {
 	if person := v.Person(p.id); person != nil {
 		c.sex, c.born = cmp.Or(person.Sex, p.sex), cmp.Or(person.Born, p.born)
 		c.entries = slices.Concat(timeline.LiveEntries(v, population.TypeHealth, p.id), timeline.LiveEntries(v, population.TypeChildren, p.id))
-		if c.timeline = timeline.ForPerson(v, p.id); len(c.entries) > 0 {
+		if c.timeline = timeline.WithChildren(v, p.id, u.births[p.id]); len(c.entries) > 0 {
 			c.count = timeline.NewReader(v).Children(person, population.PeriodOf(u.book.options.Today))
 		}
 		c.wed = person.Marital == population.Married || p.wed && (person.Marital == 0 || u.writesMarital(p.id))

@@ -14,9 +14,11 @@ type home struct {
 	first, size int           // its part of plan.rows
 	id          population.ID // the register's household; 0 for a new one
 	unit        int           // the last household of the file that is planned together with this one
-	// number is the number of a new household, or the free number to propose for a known one that the
+	// number is the number of a new household, or the number to propose for a known one that the
 	// file has elsewhere. It is zero if there is none.
-	number population.HouseholdNumber
+	number  population.HouseholdNumber
+	holder  population.ID // the household that must give up number first
+	chained bool          // it has a holder, or is one
 }
 
 // An overlapping is a household of the register that has, or had, members of a household of the file.
@@ -143,6 +145,7 @@ func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
 		}
 	}
 	var clashes []int
+	wanted := make(map[int]population.ID)
 	for _, known := range []bool{false, true} {
 		for i := range r.homes {
 			h, home := &r.book.Households[i], &r.homes[i]
@@ -161,9 +164,12 @@ func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
 				home.number, used[k] = k.n, true
 			case !known:
 				clashes = append(clashes, i)
+			case !used[k]:
+				wanted[i], used[k] = v.HouseholdAt(k.area, k.n), true
 			}
 		}
 	}
+	r.chainHomes(wanted)
 	seen := make(map[population.ID]bool)
 	for _, i := range clashes {
 		id := r.areas[r.book.Households[i].Area].id

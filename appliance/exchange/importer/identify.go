@@ -281,15 +281,19 @@ func addedBy(e population.Entry) []population.Member {
 	return nil
 }
 
-// findLinks finds the relatives that the rows of known persons name.
+// findLinks finds the relatives that the rows of known persons name, present or not.
 func (r *run) findLinks(v *register.View) {
 	r.links = make(map[int]link)
 	wed := make(map[population.ID]bool)
 	for i := 0; i < len(r.book.Households) && !r.empty; i++ {
 		h := &r.book.Households[i]
 		for k, row := range r.rowsOf(i) {
-			if n := h.named(k); n.Kin != nil && row.state == rowKnown {
-				if l := findLink(v, v.Person(row.person), n, wed); l != (link{}) {
+			if n := h.named(k); n.Kin != nil && (row.state == rowKnown || row.state == rowGone && v.Person(row.person) != nil) {
+				taken := wed
+				if row.state == rowGone { // she may not return, so she must not take a resident's spouse
+					taken = map[population.ID]bool{row.person: true}
+				}
+				if l := findLink(v, v.Person(row.person), n, taken); l != (link{}) {
 					r.links[n.Line] = l
 				}
 			}

@@ -110,8 +110,14 @@ func (u *unit) planPlace(f *family) {
 	}
 	e.Date = later(u.book.options.Date, u.lastChange(f.id))
 	it := u.item(kind, m.line, m.Name, m.person)
-	if it.Changes = append(it.Changes, changes...); it.Written() {
-		u.carryOut(it, &step{phase: phaseHeads, key: firstItem + 1<<43 + uint64(m.line), build: fixed(e), fail: func(found rules.Finding) {
+	switch it.Changes = append(it.Changes, changes...); {
+	case !it.Written():
+	case f.chained && !e.Number.IsZero():
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		u.renumberings = append(u.renumberings, &renumbering{e, f.holder, f.have.Area, it, f.Number.String(), u.touched})
+	default:
+		u.carryOut(it, &step{phase: phaseHeads, key: firstPlace + uint64(m.line), build: fixed(e), fail: func(found rules.Finding) {
 			it.Changes = slices.DeleteFunc(it.Changes, func(c Change) bool { return slices.Contains(changes, c) })
 			u.drop(DroppedValue{Line: m.line, Column: changes[0].Column, Written: changes[0].New, Reason: RuleRefused, Finding: found.Rule})
 		}})

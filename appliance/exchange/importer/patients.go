@@ -106,15 +106,15 @@ func (r *run) findPatients(ctx context.Context, v *register.View, d *rowmatch.Di
 		var stated []population.Member
 		for k, line := range h.Lines {
 			at, found := slices.BinarySearchFunc(r.book.health, line, func(row healthRow, line int) int { return row.line - line })
-			if !rows[k].takesHealth() || !found && len(listed) == 0 {
+			if !rows[k].takesHealth() && rows[k].state != rowGone || !found && len(listed) == 0 {
 				continue
 			}
 			if stated == nil {
 				stated = h.family(idsOf(h, rows), false)
 				if len(listed) > 0 || r.hasMansRow(h) {
 					inferred := h.family(idsOf(h, rows), true)
-					for _, m := range inferred {
-						if w := slices.IndexFunc(inferred, func(o population.Member) bool { return o.ID == m.Spouse }); w >= 0 && m.Sex == population.Male && rows[w].takesHealth() {
+					for j, m := range inferred {
+						if w := slices.IndexFunc(inferred, func(o population.Member) bool { return o.ID == m.Spouse }); w >= 0 && m.Sex == population.Male && rows[j].takesHealth() && rows[w].takesHealth() {
 							wives[m.ID] = &stated[w]
 						}
 					}

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/rules"
 )
 
@@ -32,13 +33,14 @@ func (u *unit) planPersons(f *family) {
 		}
 	}
 	for _, m := range f.members {
-		if m.state == rowKnown {
-			u.out.Known++
-			u.drop(m.lost...)
-			if !m.mayBeNamesake() {
-				u.planValues(f, m)
-				u.planLinks(f, m)
-			}
+		if m.state != rowKnown && !(m.returns() && m.placed) {
+			continue
+		}
+		u.out.Known += count(m.state == rowKnown) // a return counts when it is written
+		u.drop(m.lost...)
+		if !m.mayBeNamesake() {
+			u.planValues(f, m)
+			u.planLinks(f, m)
 		}
 	}
 }
@@ -98,6 +100,12 @@ func (u *unit) add(f *family, m *member, how Choice) {
 	}
 	if !date.IsZero() {
 		date = later(later(date, f.since), m.Born.First())
+	}
+	if mother := f.find(f.kin()[m.index].Mother); mother != nil && m.p == nil && !m.Born.IsZero() {
+		if u.births == nil {
+			u.births = make(map[population.ID][]timeline.PlannedChild)
+		}
+		u.births[mother.id] = append(u.births[mother.id], timeline.PlannedChild{Born: m.Born, Here: how == Accept})
 	}
 	if how == Accept {
 		s.phase = phaseBirths
@@ -196,7 +204,7 @@ func (u *unit) planLinks(f *family, m *member) {
 	if l == (link{}) {
 		return
 	}
-	names, date := make(map[population.ID]string), later(u.book.options.Date, m.p.Stays[len(m.p.Stays)-1].From)
+	names, date := make(map[population.ID]string), u.changeDate(f, m)
 	for _, id := range []population.ID{l.mother, l.spouse} {
 		if p := u.v.Person(id); p != nil {
 			names[id] = p.Name

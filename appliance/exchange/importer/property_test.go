@@ -334,6 +334,14 @@ func (x *trial) repeatAndUndo(t *testing.T) {
 		if diff := x.snapshot().diff(x.after); diff != "" || res.Taken+res.Changed > 0 {
 			t.Errorf("%s: got %s and the items %s, want no change", name, diff, items(res))
 		}
+		for _, it := range res.Items {
+			if it.Kind == importer.KindPlace && slices.ContainsFunc(x.res.Items, func(o *importer.Item) bool { return o.Kind == importer.KindReturn && o.Written() }) {
+				continue // a household returns under its old number
+			}
+			if was := x.item(it.Line, it.Kind); name != "the export" && (was == nil || was.Written()) {
+				t.Errorf("%s: got the item %s %+v, want only those that were left open; the first import had %s", name, it.ID(), it.Changes, items(x.res))
+			}
+		}
 		if name == "the export" && len(res.Items)+len(res.Doubts)+len(res.Refused) > 0 {
 			t.Errorf("the export: got %s, %s and %s, want nothing to decide", items(res), doubts(res), told(res.Refused, nil))
 		}
@@ -436,6 +444,33 @@ func TestChangedBookStopsImport(t *testing.T) {
 	before := s.snapshot()
 	if _, err := importer.Run(t.Context(), b, o); !errors.Is(err, importer.ErrPlanChanged) || s.snapshot().diff(before) != "" {
 		t.Errorf("got %v, want ErrPlanChanged and no change", err)
+	}
+}
+
+// TestRenumbering imports a list that permutes the households' numbers within each area, some onto free ones.
+func TestRenumbering(t *testing.T) {
+	for seed := range seeds() / 2 {
+		v, s := newVillage(seed, 40), newestStation(t)
+		text, _ := file(v.cottages, own)
+		s.review(s.list(text, day(1, 1)), nil)
+		v.identify(s)
+		before := s.snapshot()
+		numbers := [][]int{v.Perm(10), v.Perm(10), v.Perm(11), v.Perm(13)}
+		for _, c := range v.cottages {
+			c.number = 1 + numbers[c.area-1][c.number-1]
+		}
+		text, _ = file(v.cottages, own)
+		res := s.review(s.list(text, day(7, 1)), importer.Decisions{"place": importer.Accept})
+		after := s.snapshot()
+		for _, c := range v.cottages {
+			if got, want := after[c.people[0].id]["place"], fmt.Sprint(c.area, "-", c.number); got != want {
+				t.Errorf("seed %d, %s: got household %s, want %s; %s", seed, c.people[0].name, got, want, told(res.Refused, res.Lost))
+			}
+		}
+		s.undo(res)
+		if diff := s.snapshot().diff(before); diff != "" {
+			t.Errorf("seed %d: after the undo, %s", seed, diff)
+		}
 	}
 }
 

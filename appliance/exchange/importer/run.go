@@ -100,13 +100,14 @@ const reason = "import"
 // which takes one fsync.
 const inFlight = journal.MaxGroup
 
-// Bases for the idempotency keys of the commands that create areas, link relatives, write other items and
-// record health data. A command that adds persons is keyed by its first row's number.
+// Bases for the idempotency keys of the commands that create areas, link relatives, write other items, renumber
+// households and record health data. A command that adds persons is keyed by its first row's number.
 const (
-	firstArea = 1 << 40
-	firstLink = 1 << 41
-	firstItem = 1 << 44
-	firstFact = 1 << 48
+	firstArea  = 1 << 40
+	firstLink  = 1 << 41
+	firstItem  = 1 << 44
+	firstPlace = firstItem + 1<<43
+	firstFact  = 1 << 48
 )
 
 // A run is one preview or import. It matches the whole file with the register, and then plans and
@@ -127,6 +128,8 @@ type run struct {
 	res   *Result
 	done  int
 	added []addedRow
+
+	renumberings []*renumbering
 }
 
 func newRun(b *Book, o Options) *run {
@@ -224,7 +227,7 @@ func (r *run) all(ctx context.Context) error {
 	if err := r.o.Store.View(ctx, func(v *register.View) error { return r.match(ctx, v) }); err != nil {
 		return err
 	}
-	for _, stage := range []func(context.Context) error{r.writeAreas, r.writeHouseholds, r.writePatients, r.linkAdded} {
+	for _, stage := range []func(context.Context) error{r.writeAreas, r.writeHouseholds, r.writeRenumberings, r.writePatients, r.linkAdded} {
 		if err := stage(ctx); err != nil {
 			return err
 		}

@@ -103,7 +103,11 @@ func TestStories(t *testing.T) {
 			list: edited("3;Tô Văn Minh;Chủ hộ", "2;Tô Văn Minh;Bố"), want: "0 | return:6 accept, return:7 accept, move:8 accept | "},
 		{name: "number of a household that returns", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindPlace},
 			list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 | return:6 accept, return:7 accept | 8:number_taken"},
-		{name: "numbers swapped", list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 |  | 6:number_taken 8:number_taken"},
+		{name: "numbers swapped", list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 | place:6, place:8 | "},
+		{name: "numbers rotated", accept: []importer.Kind{importer.KindPlace}, list: edited("1;1;", "1;2;", "1;2;", "1;3;", "1;3;", "1;1;"),
+			want: "0 | place:2 accept, place:6 accept, place:8 accept | "},
+		{name: "numbers shifted", accept: []importer.Kind{importer.KindPlace}, list: edited("1;1;", "1;2;", "1;2;", "1;3;", "1;3;", "1;4;"),
+			want: "0 | place:2 accept, place:6 accept, place:8 accept | "},
 		{name: "widow of a living man", list: edited("1963;Có chồng", "1963;Góa"), want: "0 | override:3 | 3:book_differs"},
 		{name: "child of a household that left", between: householdLeaves, list: firstList + daughter,
 			want: "0 | return:6, return:7 | 6:left_book 7:left_book 9:waiting"},
@@ -113,6 +117,12 @@ func TestStories(t *testing.T) {
 			want: "1 | return:6 accept, return:7 accept, person:9 accept | "},
 		{name: "head returns", between: headLeaves, list: firstList, accept: []importer.Kind{importer.KindReturn, importer.KindOverride},
 			want: "0 | override:6 accept, return:6 accept | "},
+		{name: "return with a number and a method", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindMethod},
+			list: edited("Có chồng;;Thuốc uống", "Có chồng;064188004321;Vòng tránh thai"), want: "0 | return:6 accept, fill:7 accept, method:7 accept, return:7 accept | "},
+		{name: "method after a birth", accept: []importer.Kind{importer.KindBirth, importer.KindMethod},
+			list: firstList + "Làng Kép;1;2;Phạm Thị Bé;Con;Nữ;03/03/2026\n", want: "1 | method:7 accept, birth:9 accept | "},
+		{name: "dated method after a birth", accept: []importer.Kind{importer.KindBirth},
+			list: edited("Thuốc uống", "Thuốc uống;15/05/2026") + "Làng Kép;1;2;Phạm Thị Bé;Con;Nữ;03/03/2026\n", want: "1 | health:7 accept, birth:9 accept | "},
 		{name: "method of a pregnant woman", between: wifeConceives, list: edited("Có vợ;064060001234", "Có vợ;"), want: "0 | method:7 | 7:other_in_book"},
 		{name: "method after a pregnancy", between: wifeMiscarries, list: edited("Thuốc uống", "Thuốc uống;15/05/2026"), want: "0 | health:7 accept | "},
 	} {
@@ -142,7 +152,9 @@ func TestStories(t *testing.T) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 			o := s.options()
-			o.Decisions = d
+			if o.Decisions = d; d["return"] != "" {
+				delete(d, "place") // a household returns under its old number
+			}
 			if _, err := importer.Run(t.Context(), s.list(storyHeader+test.list, date), o); !errors.Is(err, importer.ErrAlreadyImported) {
 				t.Errorf("the same list again: got %v, want %v", err, importer.ErrAlreadyImported)
 			}

@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/rules"
 )
 
@@ -18,8 +19,9 @@ type unit struct {
 	v        *register.View // while it is planned
 	families []*family
 	steps    []*step
-	houses   map[population.ID]*household // the register's households as the planned steps leave them
-	wedded   map[population.ID]bool       // persons with a planned wedding or divorce
+	houses   map[population.ID]*household              // the register's households as the planned steps leave them
+	wedded   map[population.ID]bool                    // persons with a planned wedding or divorce
+	births   map[population.ID][]timeline.PlannedChild // by mother
 
 	ids    map[population.ID]population.ID // by planned ID
 	passed []command                       // in a preview
@@ -46,6 +48,10 @@ func (u *unit) do(ctx context.Context, families []*family, patients []*patient) 
 			for _, m := range f.members {
 				if p := u.patients[m.id]; p != nil && (m.placed || m.state == rowKnown && !m.mayBeNamesake() || m.state == rowWritten) {
 					patients = append(patients, p)
+				} else if p := u.patients[plannedPerson(m.line)]; p != nil && m.placed && m.returns() {
+					back := *p
+					back.id = m.id
+					patients = append(patients, &back)
 				}
 			}
 		}

@@ -93,7 +93,7 @@ func (u *unit) planValues(f *family, m *member) {
 		m.Born = population.Date{}
 	}
 	list := rowmatch.Compare(p.Facts, m.Facts)
-	stays := m.placed && p.Household() == f.id
+	stays := m.state == rowKnown && m.placed && p.Household() == f.id
 	if h := u.houses[f.id]; stays && f.headed && (h == nil || !h.related) && m.Relation != p.Relation &&
 		m.Relation != population.RelOther && m.Relation != population.RelHead && p.Relation != population.RelHead {
 		list = append(list, rowmatch.Difference{Field: population.FieldRelation, Change: rowmatch.Replaced})
@@ -102,7 +102,7 @@ func (u *unit) planValues(f *family, m *member) {
 		return
 	}
 	live := population.InFoldOrder(u.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID}))
-	c := &correction{unit: u, m: m, items: make(map[population.Field]*Item), date: later(u.book.options.Date, p.Stays[len(p.Stays)-1].From)}
+	c := &correction{unit: u, m: m, items: make(map[population.Field]*Item), date: u.changeDate(f, m)}
 	have := p.AsMember()
 	for _, d := range list {
 		if !m.placed && d.Change == rowmatch.Replaced || d.Field == population.FieldMarital && u.wedded[p.ID] {
@@ -123,9 +123,21 @@ func (u *unit) planValues(f *family, m *member) {
 		}
 	}
 	if len(c.items) > 0 {
-		u.steps = append(u.steps, &step{phase: phaseValues, key: firstItem + 1<<41 + uint64(m.line), build: c.build, repair: c.repair,
+		phase := phaseValues
+		if m.returns() {
+			phase = phaseBirths // after her arrival
+		}
+		u.steps = append(u.steps, &step{phase: phase, key: firstItem + 1<<41 + uint64(m.line), build: c.build, repair: c.repair,
 			done: func([]rules.Finding) { u.changed(m.line) }})
 	}
+}
+
+// changeDate returns the date of a change to a known person: the file's, but not before she came or returns.
+func (u *unit) changeDate(f *family, m *member) population.Date {
+	if m.returns() {
+		return later(u.asOf(), f.since)
+	}
+	return later(u.book.options.Date, m.p.Stays[len(m.p.Stays)-1].From)
 }
 
 // A correction is the step that changes a person's fields.

@@ -90,6 +90,24 @@ func ForPersonUntil(b Book, id population.ID, day population.Date) Timeline {
 	return build(b, records, slices.DeleteFunc(entries, func(l population.LiveEntry) bool { return day.Before(l.Entry.When()) == population.Yes }))
 }
 
+// A PlannedChild is a child who is about to be added to the register.
+type PlannedChild struct {
+	Born population.Date
+	Here bool // she is recorded as a birth
+}
+
+// WithChildren is like ForPerson, as if the given children of the person were in the register.
+func WithChildren(b Book, id population.ID, planned []PlannedChild) Timeline {
+	records := MergedIDs(b, id)
+	entries := withBirths(live(b, population.TypeHealth, records), childrenOf(b, b.Children, records))
+	for _, c := range planned {
+		e := birth{here: c.Here}
+		e.Child.Born = c.Born
+		entries = append(entries, population.LiveEntry{Seq: math.MaxUint64, Entry: e})
+	}
+	return build(b, records, entries)
+}
+
 // MethodOn returns the method in use at the end of a day, or nil. An inexact date stands for its last day.
 func (t Timeline) MethodOn(day population.Date) *MethodUse {
 	if t.PregnancyOn(day) != nil {
