@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -192,12 +191,8 @@ func (s *importOutput) finish(err error) error {
 }
 
 func (s *importOutput) undone(u *importapi.UndoOutcome) error {
-	if len(u.Findings) > 0 {
-		var texts []string
-		for _, f := range u.Findings {
-			texts = append(texts, f.Text)
-		}
-		return cliout.Refusedf("the operation cannot be undone: %s", strings.Join(slices.Compact(texts), "\n"))
+	if err := u.Err(); err != nil {
+		return err
 	}
 	if !s.asJSON {
 		fmt.Fprintf(s.out, "taken back: %d entries, %.1f s\nhint: 'tramxa station import undo %d' does it again\n", u.Entries, u.Seconds, u.Operation)

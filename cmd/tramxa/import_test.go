@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -227,5 +229,36 @@ func compareHub(t *testing.T, d *demo.Demo, want stock) {
 				t.Errorf("node %s: %s: hub counts %d, the spreadsheet none", n.Config.ID, key, got[key])
 			}
 		}
+	}
+}
+
+// TestRefusedUndoHasAProblem checks both fields in which released versions report an undo that a later list prevents.
+func TestRefusedUndoHasAProblem(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	station := func(want int, input string, args ...string) (last importapi.ImportLine) {
+		t.Helper()
+		var out, errs bytes.Buffer
+		args = append(append([]string{"station"}, args...), "--dir", filepath.Join(root, "xa"))
+		if got := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(input), Out: &out, Err: &errs}); got != want {
+			t.Fatalf("%q: got exit code %d, want %d\n%s%s", args, got, want, &out, &errs)
+		}
+		if lines := strings.Split(strings.TrimSpace(out.String()), "\n"); slices.Contains(args, "--json") {
+			noError(t, json.Unmarshal([]byte(lines[len(lines)-1]), &last))
+		}
+		return last
+	}
+	list := func(method string) importapi.ImportLine {
+		name := filepath.Join(root, "list.csv")
+		noError(t, os.WriteFile(name, []byte("Địa bàn;Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh;BPTT\n1;Làng Kép;1;Đỗ Thị Hoa;Chủ hộ;Nữ;19/12/1988;"+method+"\n"), 0o600))
+		return station(0, "", "import", name, "--date", "2026-01-01", "--json")
+	}
+	station(0, "", "init", "--station", "1", "--unit", "23764")
+	station(0, "gạo trắng nước trong", "user", "add", "lan", "--name", "Lan", "--role", "head")
+	first := list("")
+	list("Thuốc uống")
+	got := station(cliout.ExitRefused, "", "import", "undo", fmt.Sprint(first.Outcome.Operation), "--json")
+	if got.Undone == nil || len(got.Undone.Findings) != 1 || !strings.Contains(string(got.Problem), "list.csv") {
+		t.Errorf("got %+v and the problem %s, want the later list in both", got.Undone, got.Problem)
 	}
 }

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"tramxa/appliance/exchange/columnmap"
@@ -240,9 +242,25 @@ func (h Handlers) Undo(w http.ResponseWriter, r *http.Request) error {
 		report(ImportLine{Problem: control.ProblemJSON(err)}, true)
 		return nil
 	}
-	report(ImportLine{Undone: &UndoOutcome{Operation: uint64(u.Op), Entries: u.Entries, Findings: cliout.FindingLines(u.Findings, q.Get("lang")),
-		Seconds: time.Since(began).Seconds()}}, true)
+	line := ImportLine{Undone: &UndoOutcome{Operation: uint64(u.Op), Entries: u.Entries, Findings: cliout.FindingLines(u.Findings, q.Get("lang")),
+		Seconds: time.Since(began).Seconds()}}
+	if err := line.Undone.Err(); err != nil {
+		line.Problem = control.ProblemJSON(err)
+	}
+	report(line, true)
 	return nil
+}
+
+// Err returns the refusal that u's findings describe, or nil.
+func (u *UndoOutcome) Err() error {
+	if len(u.Findings) == 0 {
+		return nil
+	}
+	var texts []string
+	for _, f := range u.Findings {
+		texts = append(texts, f.Text)
+	}
+	return cliout.Refusedf("the operation cannot be undone: %s", strings.Join(slices.Compact(texts), "\n"))
 }
 
 // ImportLine is one line of the JSON output of an import or its undo: progress lines, followed
