@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 
+	"tramxa/appliance"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/exchange/notice"
@@ -19,7 +20,6 @@ import (
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
-	"tramxa/localui/stationpages/bookpages"
 	"tramxa/localui/stationpages/homepages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -53,7 +53,7 @@ type Options struct {
 	Access func(ctx context.Context, actor uint32, look string, ref population.ID) error
 	// Accesses returns the logged accesses to the given persons and households, oldest first.
 	// If nil, extracts list none.
-	Accesses func(ctx context.Context, of ...population.ID) ([]bookpages.Access, error)
+	Accesses func(ctx context.Context, of ...population.ID) ([]appliance.AccessRecord, error)
 	// QueryLog is the access log for free questions. If nil, they are not logged.
 	QueryLog askpages.Log
 	// HeadCode returns the code that identifies the book as of record seq on printouts
@@ -89,7 +89,7 @@ type Options struct {
 	Files   adminpages.FileReplication // nil if no files are replicated
 	// Circulars adopts forms and code lists signed by the province. It is nil without a hub.
 	Circulars reportpages.Circulars
-	Clock     *adminpages.Clock        // if nil, the pages cannot confirm the time
+	Clock     adminpages.Clock         // if nil, the pages cannot confirm the time
 	Calendar  func() calendar.Calendar // the province's deadlines and holidays; may be nil
 	// SampleOrders returns the province's current orders for a second visit. It may be nil.
 	SampleOrders func() sample.Orders

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/fieldwork/slip"
@@ -25,17 +26,14 @@ import (
 
 // A Clerk compares lists on behalf of a user, who must be an officer or the head.
 type Clerk struct {
-	View      func(context.Context, func(*register.View) error) error
+	access.Station
 	Registrar *registrar.Registrar
-	LogAccess func(context.Context) error // records that the user read a list of persons
-	User      uint32
-	Today     population.Date
+	By        access.Caller
 	Level     uint8 // the station's data level
 
 	Slips    *slip.Store    // may be nil
 	Communes *communes.List // may be nil
-	Commune  string         // the commune's name; may be ""
-	Unit     uint32         // its code
+	Unit     uint32         // the commune's code
 }
 
 // A Request is a list with the user's answers about it.
@@ -87,7 +85,7 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 	var onlyBook []eventlist.Line
 	dismissed := make(map[eventlist.Kind]uint32) // missed events
 	err := c.View(ctx, func(v *register.View) error {
-		if err := c.authorize(v); err != nil {
+		if err := c.authorize(); err != nil {
 			return err
 		}
 		if err := r.begin(v, q, c.Today); err != nil {
@@ -98,7 +96,7 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 			return err
 		}
 		r.Comparison, err = eventlist.Compare(ctx, v, q.List, eventlist.Options{Today: c.Today, Span: r.Minutes.Span, Since: r.Minutes.Since,
-			OnSlips: onSlips, Commune: c.Commune, Unit: c.Unit, UnitOf: c.Communes.Code})
+			OnSlips: onSlips, Commune: c.Place, Unit: c.Unit, UnitOf: c.Communes.Code})
 		if err != nil {
 			return err
 		}
@@ -136,7 +134,7 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 		}
 	}
 	r.summarize(onlyBook, dismissed)
-	return r, c.LogAccess(ctx)
+	return r, c.Log(ctx, c.By.Number, access.KindList, 0)
 }
 
 // wasDismissed reports whether the stored minutes say that a user dismissed the row.
@@ -147,8 +145,8 @@ func (r *Review) wasDismissed(it *eventlist.Item) bool {
 	})
 }
 
-func (c Clerk) authorize(v *register.View) error {
-	if u := v.User(c.User); u == nil || u.Disabled || u.Role != population.RoleHead && u.Role != population.RoleOfficer {
+func (c Clerk) authorize() error {
+	if !c.By.May(access.Write) {
 		return fmt.Errorf("%w: only an officer or the head may compare lists", registrar.ErrForbidden)
 	}
 	return nil
@@ -182,7 +180,7 @@ func (c Clerk) check(ctx context.Context, r *Review, p proposal) error {
 	group, reason := eventlist.Missing, eventlist.Incomplete
 	var findings []rules.Finding
 	if p.entries != nil {
-		res, err := c.Registrar.DryRun(ctx, c.User, registrar.Command{Entries: p.entries})
+		res, err := c.Registrar.DryRun(ctx, c.By.Number, registrar.Command{Entries: p.entries})
 		if err != nil || res.Status == registrar.StatusPassed {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/fieldwork/slip"
@@ -44,8 +45,8 @@ func newStation(t *testing.T, level uint8) *station {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Clerk = listcheck.Clerk{View: s.App.View, Registrar: s.App.Registrar(), LogAccess: func(context.Context) error { return nil },
-		User: 2, Today: today, Level: s.App.Store().Level(), Slips: slips, Commune: "Xã Ia Grai", Unit: 23764}
+	s.Clerk = listcheck.Clerk{Station: access.Station{View: s.App.View, Today: today, Place: "Xã Ia Grai", Log: func(context.Context, uint32, string, population.ID) error { return nil }},
+		Registrar: s.App.Registrar(), By: access.As(population.User{Number: 2, Role: population.RoleOfficer}), Level: s.App.Store().Level(), Slips: slips, Unit: 23764}
 	return s
 }
 
@@ -326,7 +327,7 @@ func TestOnlyOfficersCompare(t *testing.T) {
 	s := newVillage(t, 6)
 	op := s.accept(deaths+"Hồ Thị Bình,13/08/1948,15/02/2026,\n", 1).Accepted
 	s.MustRecord(1, population.UserCreated{Login: "kiem", Name: "Lê Thị Kiểm", Role: population.RoleAuditor})
-	s.User = 3
+	s.By = access.As(population.User{Number: 3, Role: population.RoleAuditor})
 	_, _, err1 := s.Accept(t.Context(), s.request(allKinds), nil)
 	_, err2 := s.Keep(t.Context(), s.request(allKinds))
 	_, err3 := s.Undo(t.Context(), op)

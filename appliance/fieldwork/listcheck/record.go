@@ -77,7 +77,7 @@ func (c Clerk) record(ctx context.Context, r *Review, rows []int) (n int, err er
 			continue
 		}
 		var res registrar.Result
-		if res, err = c.Registrar.Record(ctx, c.User, registrar.Command{Key: registrar.OperationKey(op, uint64(i+1)), Entries: p.entries, Op: op}); err != nil {
+		if res, err = c.Registrar.Record(ctx, c.By.Number, registrar.Command{Key: registrar.OperationKey(op, uint64(i+1)), Entries: p.entries, Op: op}); err != nil {
 			break
 		}
 		if res.Status == registrar.StatusRecorded {
@@ -85,14 +85,14 @@ func (c Clerk) record(ctx context.Context, r *Review, rows []int) (n int, err er
 		}
 	}
 	end := population.OperationEnded{Operation: uint64(op), Taken: uint32(n), Refused: uint32(len(rows) - n), Broken: err != nil}
-	return n, errors.Join(err, c.Registrar.EndOperation(ctx, c.User, end))
+	return n, errors.Join(err, c.Registrar.EndOperation(ctx, c.By.Number, end))
 }
 
 func (c Clerk) begin(ctx context.Context, what string, m *eventlist.Minutes, rows int) (journal.Seq, error) {
 	const maxSource = 200 // bytes
 	source := strings.Join(strings.FieldsFunc(m.File, func(r rune) bool { return r <= ' ' || r == 0x7F }), " ")
 	source = strings.ToValidUTF8(source[:min(len(source), maxSource)], "")
-	return c.Registrar.BeginOperation(ctx, c.User, population.OperationBegun{What: what, Source: source, Digest: m.Digest, Rows: uint32(rows)})
+	return c.Registrar.BeginOperation(ctx, c.By.Number, population.OperationBegun{What: what, Source: source, Digest: m.Digest, Rows: uint32(rows)})
 }
 
 func (c Clerk) supports(k population.Kind) bool { return k.Level() <= int(c.Level) }
@@ -143,17 +143,17 @@ func (c Clerk) store(ctx context.Context, r *Review) error {
 	}
 	for i := 0; i < len(entries) && err == nil; i++ {
 		var res registrar.Result
-		res, err = c.Registrar.Record(ctx, c.User, registrar.Command{Key: registrar.OperationKey(op, uint64(i+1)), Entries: entries[i : i+1], Op: op, ConfirmAll: "đối chiếu"})
+		res, err = c.Registrar.Record(ctx, c.By.Number, registrar.Command{Key: registrar.OperationKey(op, uint64(i+1)), Entries: entries[i : i+1], Op: op, ConfirmAll: "đối chiếu"})
 		if err == nil && res.Status != registrar.StatusRecorded {
 			err = fmt.Errorf("minutes: %s was rejected: %v", entries[i].Kind(), res.Findings)
 		}
 	}
-	if err = errors.Join(err, c.Registrar.EndOperation(ctx, c.User, population.OperationEnded{Operation: uint64(op), Broken: err != nil})); err != nil {
+	if err = errors.Join(err, c.Registrar.EndOperation(ctx, c.By.Number, population.OperationEnded{Operation: uint64(op), Broken: err != nil})); err != nil {
 		return err
 	}
-	m.Op, m.By, r.Stored = uint64(op), c.User, m
+	m.Op, m.By, r.Stored = uint64(op), c.By.Number, m
 	if old != nil {
-		_, err = c.Registrar.UndoOperation(ctx, c.User, journal.Seq(old.Op), nil)
+		_, err = c.Registrar.UndoOperation(ctx, c.By.Number, journal.Seq(old.Op), nil)
 	}
 	return err
 }
@@ -169,15 +169,15 @@ func (c Clerk) Undo(ctx context.Context, op uint64) (findings []rules.Finding, e
 			return fmt.Errorf("%w: %d", eventlist.ErrNoMinutes, op)
 		}
 		undone = v.IsOperationUndone(op)
-		return c.authorize(v)
+		return c.authorize()
 	})
 	if err != nil || undone {
 		return nil, err
 	}
 	ctx = context.WithoutCancel(ctx)
-	if err := c.Registrar.EndOperation(ctx, c.User, population.OperationEnded{Operation: op, Broken: true}); err != nil { // after a power cut
+	if err := c.Registrar.EndOperation(ctx, c.By.Number, population.OperationEnded{Operation: op, Broken: true}); err != nil { // after a power cut
 		return nil, err
 	}
-	res, err := c.Registrar.UndoOperation(ctx, c.User, journal.Seq(op), nil)
+	res, err := c.Registrar.UndoOperation(ctx, c.By.Number, journal.Seq(op), nil)
 	return res.Findings, err
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/localui"
@@ -103,7 +104,7 @@ func (s *Pages) casesOfTheYear(w localui.Localizer, book *register.View) string 
 	return w.Text("assess.cases.text", "requests", w.Num(requests), "incidents", w.Num(incidents), "late", w.Num(late))
 }
 
-func backupSummary(w localui.Localizer, st BackupStatus, now time.Time) string {
+func backupSummary(w localui.Localizer, st backups.Status, now time.Time) string {
 	var parts []string
 	for _, l := range NewBackupView(w, st, now).Lines {
 		parts = append(parts, l.Name+": "+l.When+" ("+l.Text+")")

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance"
 	"tramxa/appliance/population"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/bookpages"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -18,12 +18,12 @@ import (
 func TestDataRequestCase(t *testing.T) {
 	var w *pagetest.Station
 	w = pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Accesses = func(_ context.Context, of ...population.ID) (list []bookpages.Access, err error) {
+		o.Accesses = func(_ context.Context, of ...population.ID) (list []appliance.AccessRecord, err error) {
 			for _, look := range w.AccessLog { // the format of the fixture's access log
 				what, id, _ := strings.Cut(look, " ")
 				for _, wanted := range of {
 					if id == wanted.String() {
-						list = append(list, bookpages.Access{At: pagetest.Start, Actor: 2, Kind: what})
+						list = append(list, appliance.AccessRecord{At: pagetest.Start, Actor: 2, AccessEvent: appliance.AccessEvent{What: what}})
 					}
 				}
 			}

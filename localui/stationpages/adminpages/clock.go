@@ -18,10 +18,10 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Clock holds the functions with which the pages read and confirm the station's time.
-type Clock struct {
-	Status  func() clock.Status
-	Confirm func(time.Time) error
+// A Clock is the station's clock, whose time the pages show and confirm. *appliance.Station implements it.
+type Clock interface {
+	Clock() *clock.Clock
+	ConfirmClock(time.Time) error
 }
 
 func (s *Pages) clockRoutes() {
@@ -41,7 +41,7 @@ func (s *Pages) ClockAlert(v *localui.Visit) localui.Link {
 	if s.Clock == nil {
 		return localui.Link{}
 	}
-	switch c := s.Clock.Status(); {
+	switch c := s.Clock.Clock().Status(); {
 	case c.Doubt != "":
 		return localui.Link{Href: pagekit.ClockPath, Label: v.Text("clock.alert", "system", formatTime(c.Wall))}
 	case !c.Hub.IsZero():
@@ -66,7 +66,7 @@ func (s *Pages) clockPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 }
 
 func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b clockBody) error {
-	c := s.Clock.Status()
+	c := s.Clock.Clock().Status()
 	b.Doubt, b.Time, b.System, b.Floor, b.Shown = string(c.Doubt), formatTime(c.Time), formatTime(c.Wall), formatTime(c.Floor), c.Wall.Unix()
 	b.CanSet = slices.Contains(rolesOperate, v.User.Role)
 	b.CanConfirm = b.CanSet && c.Wall.After(clock.Earliest) && (c.Doubt != "" || !clock.WithinTolerance(c.Wall, c.Time))
@@ -94,7 +94,7 @@ func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 }
 
 func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	f, wall := r.PostForm, s.Clock.Status().Wall
+	f, wall := r.PostForm, s.Clock.Clock().Status().Wall
 	b := clockBody{Date: localui.CleanLine(f.Get("ngay")), Hour: localui.CleanLine(f.Get("gio"))}
 	t := wall
 	if f.Has("dung") { // the button confirms the time that it showed, not a later jump
@@ -110,7 +110,7 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		t = time.Date(int(day.Year), time.Month(day.Month), int(day.Day), hour, minute, 0, 0, clock.Country)
 	}
 	if b.Error == "" {
-		if err := s.Clock.Confirm(t); errors.Is(err, clock.ErrImplausible) {
+		if err := s.Clock.ConfirmClock(t); errors.Is(err, clock.ErrImplausible) {
 			b.Error = v.Text("clock.implausible")
 		} else if err != nil {
 			return err

@@ -10,12 +10,11 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagetest"
 )
 
 func withClock(w *pagetest.Station, o *stationpages.Options) {
-	o.Clock = &adminpages.Clock{Status: w.App.Clock().Status, Confirm: w.App.ConfirmClock}
+	o.Clock = w.App
 }
 
 // A station worked in the wrong year. Once its clock is right it signs nothing until the

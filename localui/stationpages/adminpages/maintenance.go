@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -119,25 +120,25 @@ var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "dam
 	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
 
 // NewBackupView formats the backup status for display. now is the station's time.
-func NewBackupView(w localui.Localizer, st BackupStatus, now time.Time) *BackupView {
+func NewBackupView(w localui.Localizer, st backups.Status, now time.Time) *BackupView {
 	b := &BackupView{Running: st.Running}
 	for _, p := range st.Places {
-		l := backupLine{Name: p.Name, When: w.Clock(p.At, now), Size: w.Bytes(p.Bytes)}
+		l := backupLine{Name: p.Label, When: w.Clock(p.Made, now), Size: w.Bytes(p.Bytes)}
 		if p.Problem != "" {
-			l.Problem = w.Text(cmp.Or(backupProblems[p.Problem], "backup.problem.failed"))
+			l.Problem = w.Text(cmp.Or(backupProblems[string(p.Problem)], "backup.problem.failed"))
 		}
-		if p.Name == "" {
+		if p.Label == "" {
 			l.Name = w.Text("backup.here")
 		}
 		switch {
-		case p.At.IsZero():
+		case p.Made.IsZero():
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.never")
-		case !p.Verified:
+		case p.Verified != backups.VerifiedByRestore && p.Verified != backups.VerifiedByRead:
 			l.Class, l.Sign, l.Text = "bad", "✕", w.Text("backup.bad")
-		case p.Problem == "incomplete":
+		case p.Problem == backups.Incomplete:
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.incomplete")
-		case now.Sub(p.At) > 72*time.Hour:
-			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.old", "days", int(now.Sub(p.At).Hours()/24))
+		case now.Sub(p.Made) > 72*time.Hour:
+			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.old", "days", int(now.Sub(p.Made).Hours()/24))
 		default:
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.good")
 		}

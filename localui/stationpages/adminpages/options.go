@@ -3,9 +3,9 @@ package adminpages
 import (
 	"context"
 	"io"
-	"time"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -31,7 +31,7 @@ type Maintenance struct {
 	// of the TLS certificate.
 	Addresses func() (urls []string, print string)
 
-	Backups   func() BackupStatus
+	Backups   func() backups.Status
 	BackupNow func() // starts a backup unless one is running
 
 	Updates        func() UpdateStatus
@@ -53,22 +53,6 @@ type Maintenance struct {
 type Warning struct {
 	Text i18n.Text
 	Bad  bool // urgent
-}
-
-// BackupStatus describes the station's backups.
-type BackupStatus struct {
-	Running bool
-	Places  []BackupLocation // the newest backup in each location
-}
-
-// BackupLocation describes the newest backup in one location.
-type BackupLocation struct {
-	Name     string // display name, such as a USB drive's label; "" for this disk
-	At       time.Time
-	Bytes    int64
-	Verified bool   // verified by restoring and comparing
-	Problem  string // why the last run left no good backup: "", no_room, damaged, read_only, gone, unproven, incomplete, failed
-	Other    bool   // on a different disk from the book
 }
 
 // UpdateStatus describes the running version and the available update and rollback.

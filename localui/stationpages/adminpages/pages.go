@@ -22,7 +22,7 @@ type Pages struct {
 	*pagekit.Station
 	TerritoryPages *territorypages.Pages
 	Maintenance    Maintenance
-	Clock          *Clock
+	Clock          Clock
 	Courier        Courier
 	Files          FileReplication
 	Leftovers      Leftovers

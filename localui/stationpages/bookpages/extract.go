@@ -16,13 +16,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Access is an access log entry about a person's data.
-type Access struct {
-	At    time.Time
-	Actor uint32 // 0 for a technician at the command line
-	Kind  string // one of the pagekit.Access… constants, optionally followed by a colon and details
-}
-
 // extractBody is the data of the extract given to a person on request: the person's data in the
 // book and the accesses to it.
 type extractBody struct {
@@ -90,14 +83,14 @@ func (s *Pages) accessLines(ctx context.Context, w localui.Localizer, of []popul
 	}
 	lines := make([]accessLine, 0, len(list))
 	for _, l := range slices.Backward(list) {
-		what, _, _ := strings.Cut(l.Kind, ":")
+		what, _, _ := strings.Cut(l.What, ":")
 		if !slices.Contains([]string{access.KindPerson, access.KindHousehold, access.KindHealth, access.KindExport}, what) {
 			what = "other"
 		}
-		if _, _, ok := access.ParsePage(l.Kind); ok {
+		if _, _, ok := access.ParsePage(l.What); ok {
 			what = access.KindHousehold
 		}
-		switch l.Kind {
+		switch l.What {
 		case access.KindHealthList:
 			what = "health_list"
 		case access.KindHealthExport:

@@ -5,6 +5,7 @@ package bookpages
 import (
 	"context"
 	"embed"
+	"tramxa/appliance"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/review"
@@ -22,7 +23,7 @@ func init() { localui.RegisterTemplates(files) }
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
 	*pagekit.Station
-	Accesses func(ctx context.Context, of ...population.ID) ([]Access, error)
+	Accesses func(ctx context.Context, of ...population.ID) ([]appliance.AccessRecord, error)
 	// SlipNote returns a warning about the moving slip with which a household arrived, or nil.
 	SlipNote func(w localui.Localizer, book *register.View, household population.ID) *pagekit.Note
 

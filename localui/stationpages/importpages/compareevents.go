@@ -98,9 +98,8 @@ func (s *Pages) eventRoutes() {
 
 func (s *Pages) clerk(v *localui.Visit) listcheck.Clerk {
 	st := s.Status()
-	return listcheck.Clerk{View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: st.Today, Level: st.Level,
-		LogAccess: func(ctx context.Context) error { return s.LogAccess(ctx, v, access.KindList, 0) },
-		Slips:     s.Slips, Communes: s.CommuneList(), Commune: s.Place, Unit: communes.ParseCode(st.Unit)}
+	return listcheck.Clerk{Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller(), Level: st.Level,
+		Slips: s.Slips, Communes: s.CommuneList(), Unit: communes.ParseCode(st.Unit)}
 }
 
 func requestOf(now intakeView, f *eventFile) listcheck.Request {

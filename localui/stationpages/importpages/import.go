@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/exchange/importer"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
@@ -118,13 +118,26 @@ func (h *issueList) add(l issueLine) {
 	}
 }
 
-// importOptions returns the options for an import by the user who uploaded the list. stage
-// labels its progress.
-func (s *Pages) importOptions(v intakeView, stage i18n.Text, progress localui.Progress) importer.Options {
-	o := s.Lists.Import()
-	o.Actor, o.Source, o.Decisions = v.By, v.File, v.Decisions
-	o.Progress = func(_ string, done, total int) { progress(stage, int64(done), int64(total)) }
-	return o
+// importClerk returns the clerk of the given user, with the rights that the user has now: an import
+// runs in the background, and may be resumed after a restart.
+func (s *Pages) importClerk(ctx context.Context, user uint32) (importer.Clerk, error) {
+	c := importer.Clerk{Options: s.Lists.Import}
+	err := s.View(ctx, func(b *register.View) error {
+		if u := b.User(user); u != nil {
+			c.By = access.As(*u)
+		}
+		return nil
+	})
+	c.Station = s.Actions(&localui.Visit{User: c.By.User})
+	return c, err
+}
+
+// listClerk returns the clerk of the user who uploaded the list. stage labels its progress.
+func (s *Pages) listClerk(ctx context.Context, v intakeView, stage i18n.Text, progress localui.Progress) (importer.Clerk, error) {
+	c, err := s.importClerk(ctx, v.By)
+	c.Options.Source, c.Options.Decisions = v.File, v.Decisions
+	c.Options.Progress = func(_ string, done, total int) { progress(stage, int64(done), int64(total)) }
+	return c, err
 }
 
 // readingOptions sets the options for parsing a list to import: that it must name households, whether
@@ -163,7 +176,11 @@ func (s *Pages) previewBook(ctx context.Context, v intakeView, from *preview, pr
 	book, labels, first := from.book, from.labels, from.first
 	const candidates = 20 * sampleHomes
 	homes := slices.Clone(book.Households[:min(len(book.Households), candidates)])
-	res, err := importer.Preview(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, progress))
+	c, err := s.listClerk(ctx, v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, progress)
+	if err != nil {
+		return nil, err
+	}
+	res, err := c.Preview(ctx, book)
 	if err != nil {
 		return nil, err
 	}
@@ -337,8 +354,11 @@ func (s *Pages) startImport(now intakeView, f *preview, by uint32, date populati
 
 // runImport writes what f shows and stores the outcome, or returns importer.ErrPlanChanged.
 func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date population.Date, progress localui.Progress) error {
-	o := s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress)
-	o.Shown = f.result
+	c, err := s.listClerk(ctx, now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress)
+	if err != nil {
+		return err
+	}
+	c.Options.Shown, c.Options.Brief = f.result, true
 	if f.book.SetDate(date); date != f.Date {
 		dated, err := s.previewBook(ctx, now, f, progress)
 		if err != nil {
@@ -347,10 +367,9 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 		if dated.result.Fingerprint() != f.result.Fingerprint() {
 			return importer.ErrPlanChanged
 		}
-		o.Shown = dated.result.Summary()
+		c.Options.Shown = dated.result.Summary()
 	}
-	o.Brief = true
-	res, err := importer.Run(ctx, f.book, o)
+	res, err := c.Import(ctx, f.book)
 	if err != nil {
 		return err
 	}
@@ -384,10 +403,11 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 // import did.
 func (s *Pages) startUndo(by uint32, op uint64) {
 	s.imports.work(func(ctx context.Context, progress localui.Progress) error {
-		if err := s.abortImport(ctx, by, op); err != nil {
+		c, err := s.importClerk(ctx, by)
+		if err != nil {
 			return err
 		}
-		u, err := s.Registrar.UndoOperation(ctx, by, journal.Seq(op), func(done, total int) {
+		u, err := c.Undo(ctx, op, func(done, total int) {
 			progress(i18n.Text{Vi: "Đang lấy lại", En: "undoing the import"}, int64(done), int64(total))
 		})
 		if err != nil {
@@ -429,20 +449,6 @@ func (e undoRefusal) reasons(lang string) (list []string) {
 		}
 	}
 	return list
-}
-
-// abortImport ends an interrupted import so that it can be undone.
-func (s *Pages) abortImport(ctx context.Context, by uint32, op uint64) error {
-	var open bool
-	err := s.View(ctx, func(b *register.View) error {
-		o := b.Operation(op)
-		open = o != nil && !o.Ended
-		return nil
-	})
-	if err != nil || !open {
-		return err
-	}
-	return s.Registrar.EndOperation(ctx, by, population.OperationEnded{Operation: op, Broken: true})
 }
 
 // undoForm is the form that undoes an import once the user has confirmed it.

@@ -18,8 +18,8 @@ type ListOptions struct {
 	// Work runs fn in the background. A restart for an update waits for fn; a shutdown cancels
 	// ctx and then waits. Work returns an error if no task may start now.
 	Work func(name string, fn func(ctx context.Context)) error
-	// Import returns the options that identify the target book: its registrar, store and unit.
-	Import func() importer.Options
+	// Import holds the options that identify the target book: its registrar, store and unit.
+	Import importer.Options
 }
 
 // MappingStore analyzes lists using the column mappings saved for earlier ones. Package importer implements it.

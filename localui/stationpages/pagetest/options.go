@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/circular/adopt"
@@ -46,9 +47,7 @@ func WithLists(w *Station, o *stationpages.Options) {
 	o.Lists = &importpages.ListOptions{Uploads: d, Memory: &importer.MappingStore{Dir: w.T.TempDir()}, Work: func(_ string, fn func(context.Context)) error {
 		works.Go(func() { fn(ctx) })
 		return nil
-	}, Import: func() importer.Options {
-		return importer.Options{Registrar: w.App.Registrar(), Store: w.App.Store(), Unit: 23764}
-	}}
+	}, Import: importer.Options{Registrar: w.App.Registrar(), Store: w.App.Store(), Unit: 23764}}
 }
 
 // WithDocuments enables storing signed documents.
@@ -119,11 +118,11 @@ func (w *Station) FakeMaintenance(asked *[]string) adminpages.Maintenance {
 				{Label: i18n.Text{Vi: "Kiểu", En: "Kind"}, Value: i18n.Text{Vi: "đĩa cứng", En: "hard disk"}, State: "warn", Hint: i18n.Text{Vi: "thay ổ", En: "replace it"}}}}}
 		},
 		Addresses: func() ([]string, string) { return []string{"https://192.168.1.10:8443"}, "AB CD EF 01" },
-		Backups: func() adminpages.BackupStatus {
-			return adminpages.BackupStatus{Places: []adminpages.BackupLocation{
-				{At: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Verified: true},
-				{Name: "USB KINGSTON", At: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Verified: true, Other: true},
-				{Name: "USB CU", At: Start, Bytes: 1, Problem: "damaged", Other: true}}}
+		Backups: func() backups.Status {
+			return backups.Status{Places: []backups.TargetStatus{
+				{Made: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Verified: backups.VerifiedByRestore},
+				{Label: "USB KINGSTON", Made: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Verified: backups.VerifiedByRestore, Kind: backups.USB},
+				{Label: "USB CU", Made: Start, Bytes: 1, Problem: "damaged", Kind: backups.USB}}}
 		},
 		Moved:       func() bool { return true },
 		ConfirmMove: func() error { do("moved"); return nil },

@@ -69,7 +69,7 @@ func comparisonOf(m *eventlist.Minutes) Comparison {
 func (h Handlers) Compare(w http.ResponseWriter, r *http.Request) error {
 	ctx, query := r.Context(), r.URL.Query()
 	lang := query.Get("lang")
-	c, err := h.Clerk(ctx, query.Get("as"))
+	c, err := h.Comparer(ctx, query.Get("as"))
 	if err != nil {
 		return err
 	}
@@ -162,7 +162,7 @@ func (h Handlers) CompareUndo(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return cliout.Usagef("the operation must be a number that 'station compare' printed")
 	}
-	c, err := h.Clerk(r.Context(), q.Get("as"))
+	c, err := h.Comparer(r.Context(), q.Get("as"))
 	if err != nil {
 		return err
 	}

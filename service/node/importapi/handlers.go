@@ -6,13 +6,14 @@ import (
 	"context"
 
 	"tramxa/appliance"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
 )
 
 // Handlers holds what the handlers need from a station.
 type Handlers struct {
 	*appliance.Station
-	Dir   string
-	Actor func(ctx context.Context, login string) (uint32, error) // resolves --as
-	Clerk func(ctx context.Context, login string) (listcheck.Clerk, error)
+	Dir      string
+	Importer func(ctx context.Context, login string) (importer.Clerk, error) // login is the value of --as
+	Comparer func(ctx context.Context, login string) (listcheck.Clerk, error)
 }

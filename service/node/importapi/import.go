@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -15,7 +16,6 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/exchange/importer"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
@@ -30,14 +30,19 @@ import (
 // questions that the user must answer.
 func (h Handlers) Import(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	call := importCall{node: h, began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: control.Reporter(w),
+	call := importCall{began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: control.Reporter(w),
 		whole: q.Get("whole") == "true"}
 	var err error
 	if call.decisions, err = parseDecisions(q["decide"]); err != nil {
 		return err
 	}
-	if call.actor, err = h.Actor(r.Context(), q.Get("as")); err != nil {
+	if call.clerk, err = h.Importer(r.Context(), q.Get("as")); err != nil {
 		return err
+	}
+	if err := call.clerk.Authorize(); err != nil { // before the file's mapping is saved
+		_, _ = io.Copy(io.Discard, r.Body)
+		call.report(ImportLine{Problem: control.ProblemJSON(err)}, true)
+		return nil
 	}
 	o, said, err := h.importOptions(r.Context(), q)
 	if err != nil {
@@ -122,7 +127,6 @@ func (h Handlers) importOptions(ctx context.Context, q url.Values) (o columnmap.
 }
 
 type importCall struct {
-	node       Handlers
 	began      time.Time
 	lang       string
 	preview    bool
@@ -130,28 +134,23 @@ type importCall struct {
 	decisions  importer.Decisions
 	remembered bool
 	unread     unread
-	actor      uint32
+	clerk      importer.Clerk
 	report     func(v any, always bool)
 }
 
 func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values) error {
-	unit, err := strconv.ParseUint(c.node.Store().Genesis().Unit, 10, 32)
-	if err != nil {
-		return err
+	o := &c.clerk.Options
+	o.Source, o.KnownAreas, o.Decisions, o.Brief = q.Get("source"), q.Get("known") == "true", c.decisions, true
+	o.Progress = func(stage string, done, total int) {
+		c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
 	}
-	do := importer.Run
+	do := c.clerk.Import
 	if c.preview {
-		do = importer.Preview
+		do = c.clerk.Preview
 	}
-	res, err := do(ctx, book, importer.Options{Registrar: c.node.Registrar(), Store: c.node.Store(), Actor: c.actor, Source: q.Get("source"),
-		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Decisions: c.decisions, Brief: true, Progress: func(stage string, done, total int) {
-			c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
-		}})
+	res, err := do(ctx, book)
 	if res != nil && (err == nil || errors.Is(err, importer.ErrAlreadyImported)) {
-		if err := c.reportPlan(ctx, book.Lines, res); err != nil {
-			c.report(ImportLine{Problem: control.ProblemJSON(err)}, true)
-			return nil
-		}
+		c.reportPlan(book.Lines, res)
 	}
 	if errors.Is(err, importer.ErrAlreadyImported) && res != nil && len(res.StillInBook()) > 0 {
 		c.report(ImportLine{Refusals: refusalLines(book.Lines, res.StillInBook(), c.lang)}, true)
@@ -230,14 +229,17 @@ func (h Handlers) Undo(w http.ResponseWriter, r *http.Request) error {
 	if err != nil || op == 0 {
 		return cliout.Usagef("the operation must be the number that the import printed")
 	}
-	actor, err := h.Actor(r.Context(), q.Get("as"))
+	c, err := h.Importer(r.Context(), q.Get("as"))
 	if err != nil {
 		return err
 	}
 	report := control.Reporter(w)
-	u, err := h.Registrar().UndoOperation(r.Context(), actor, journal.Seq(op), func(done, total int) {
+	u, err := c.Undo(r.Context(), op, func(done, total int) {
 		report(ImportLine{Stage: "undo", Done: done, Total: total}, false)
 	})
+	if errors.Is(err, importer.ErrRunning) {
+		err = cliout.Refusedf("%w", inLanguage(err, q.Get("lang")))
+	}
 	if err != nil {
 		report(ImportLine{Problem: control.ProblemJSON(err)}, true)
 		return nil

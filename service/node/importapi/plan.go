@@ -1,15 +1,12 @@
 package importapi
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
 	"strings"
 
-	"tramxa/appliance"
-	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/service/node/cliout"
@@ -83,19 +80,9 @@ func join[S ~string](list []S, sep string) string {
 	return strings.Join(texts, sep)
 }
 
-// reportPlan logs the access to the book's values in res, and reports each group with its items. Unless
+// reportPlan reports each group of res with its items. Unless
 // c.whole is set, it omits plain additions and lists only the first items of the other groups.
-func (c *importCall) reportPlan(ctx context.Context, lines columnmap.Lines, res *importer.Result) error {
-	for what, discloses := range map[string]func(*importer.Item) bool{
-		access.KindList:   func(it *importer.Item) bool { return it.Person != 0 },
-		access.KindHealth: func(it *importer.Item) bool { return it.Person != 0 && it.IsHealth() },
-	} {
-		if slices.ContainsFunc(res.Items, func(it *importer.Item) bool { return (c.whole || !it.Kind.Adds()) && discloses(it) }) {
-			if err := c.node.LogAccess(ctx, c.actor, appliance.AccessEvent{What: what}); err != nil {
-				return err
-			}
-		}
-	}
+func (c *importCall) reportPlan(lines columnmap.Lines, res *importer.Result) {
 	for _, g := range res.Groups() {
 		listed := g.Items
 		if !c.whole {
@@ -110,7 +97,6 @@ func (c *importCall) reportPlan(ctx context.Context, lines columnmap.Lines, res 
 			c.report(ImportLine{Items: itemLines(lines, some)}, true)
 		}
 	}
-	return nil
 }
 
 func itemLines(lines columnmap.Lines, items []*importer.Item) []itemLine {

@@ -33,7 +33,7 @@ func Handler(n *Node) http.Handler {
 		return cliout.WriteJSON(w, RestartWaiting{n.Tasks.RestartPending()})
 	})
 	handle("POST /v1/record", n.handleRecord)
-	lists := importapi.Handlers{Station: n.Station, Dir: n.Dir, Actor: n.actor, Clerk: n.listClerk}
+	lists := importapi.Handlers{Station: n.Station, Dir: n.Dir, Importer: n.importer, Comparer: n.comparer}
 	handle("POST /v1/import", n.longHandler("import", lists.Import))
 	handle("POST /v1/undo", n.longHandler("undo", lists.Undo))
 	handle("POST /v1/compare", n.longHandler("compare", lists.Compare))

@@ -116,7 +116,7 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		Moved:       func() bool { return c.pc.Watch.History().Moved },
 		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.MoveAccepted{}) },
 		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
-		Backups:     c.backupStatus,
+		Backups:     c.Backups.Status,
 		BackupNow:   c.BackupNow,
 		Diagnosis:   c.n.writeBundle,
 
@@ -136,17 +136,6 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		p.Updates, p.UpdateCheck, p.UpdateApply, p.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
 	}
 	return p
-}
-
-func (c *Maintenance) backupStatus() adminpages.BackupStatus {
-	st := c.Backups.Status()
-	out := adminpages.BackupStatus{Running: st.Running}
-	for _, p := range st.Places {
-		l := adminpages.BackupLocation{Name: p.Label, At: p.Made, Bytes: p.Bytes, Verified: p.Verified == backups.VerifiedByRestore || p.Verified == backups.VerifiedByRead,
-			Problem: string(p.Problem), Other: p.Kind != backups.Local}
-		out.Places = append(out.Places, l)
-	}
-	return out
 }
 
 // maintenanceReport is the machine and backup section of the diagnosis bundle.

@@ -12,8 +12,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/adminpages"
-	"tramxa/localui/stationpages/bookpages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
@@ -29,7 +27,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	}
 	o := stationpages.Options{
 		Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
-		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.seen, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
+		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.AccessHistory, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Unmatched: n.unmatchedMoves(), Log: n.log.For("pages", n.Dir),
 	}
 	if o.Questions, err = n.SavedQuestions(); err != nil {
@@ -40,7 +38,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if len(n.Config.Hub) > 0 {
 		o.Counted = n.CountedElsewhere()
 	}
-	o.Clock = &adminpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
+	o.Clock = n.Station
 	if !n.Practice {
 		o.Courier, o.Enrollment, o.Files = n.Courier(), n.Enrollment(), n.Files()
 		o.SetDistrict, o.Losses, o.HeadReset = n.SetDistrict, n.Station, n.headReset
@@ -90,15 +88,6 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 
 func (n *Node) logAccess(ctx context.Context, actor uint32, look string, ref population.ID) error {
 	return n.LogAccess(ctx, actor, appliance.AccessEvent{What: look, Of: ref})
-}
-
-func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Access, error) {
-	list, err := n.AccessHistory(ctx, of...)
-	out := make([]bookpages.Access, len(list))
-	for i, l := range list {
-		out[i] = bookpages.Access{At: l.At, Actor: l.Actor, Kind: l.What}
-	}
-	return out, err
 }
 
 func (n *Node) pageStatus() pagekit.Status {
