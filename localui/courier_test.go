@@ -21,6 +21,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/replication/spoke"
 )
@@ -81,7 +82,7 @@ func TestLateFileCounts(t *testing.T) {
 // hubCourier implements courier files for the hub's pages, on the current leader.
 type hubCourier struct{ w *replicationtest.Cluster }
 
-func (c hubCourier) Import(_ context.Context, file []byte) (got hubpages.CourierResult, refused error) {
+func (c hubCourier) Import(_ context.Context, _ staff.Actor, file []byte) (got hubpages.CourierResult, refused error) {
 	c.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		var b bytes.Buffer
 		t, err := h.ImportCourier(ctx, file, &b)

@@ -14,6 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // fakeReleases holds releases in memory. The tests of cmd/tramxa use a real hub.
@@ -25,9 +26,9 @@ type fakeReleases struct {
 
 func (s *fakeReleases) List(context.Context) ([]hub.ReleaseStatus, error) { return s.list, nil }
 
-func (s *fakeReleases) SetRing(_ context.Context, sequence uint64, ring int, by string) error {
+func (s *fakeReleases) SetRing(_ context.Context, sequence uint64, ring int, by staff.Actor) error {
 	if s.err == nil {
-		s.set = append(s.set, fmt.Sprintf("%d to %d by %s", sequence, ring, by))
+		s.set = append(s.set, fmt.Sprintf("%d to %d by %s", sequence, ring, by.Login))
 	}
 	return s.err
 }

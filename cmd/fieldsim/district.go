@@ -28,6 +28,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -271,13 +272,13 @@ type districtProcess struct {
 }
 
 func startDistrict(ctx context.Context, node *hubnode.Node, dir string, stations []journal.Station) (*districtProcess, error) {
-	i, err := node.Districts.Invite(ctx, "Khu vực", "127.0.0.1")
+	i, err := node.Districts.Invite(ctx, staff.AtConsole, "Khu vực", "127.0.0.1")
 	if err != nil {
 		return nil, err
 	}
 	_, err1 := district.Join(ctx, dir, i.Text)
 	self, err2 := os.Executable()
-	if err := cmp.Or(err1, err2, node.Districts.Assign(ctx, i.District, stations...)); err != nil {
+	if err := cmp.Or(err1, err2, node.Districts.Assign(ctx, staff.AtConsole, i.District, stations...)); err != nil {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, self, "district", "--serve", dir)

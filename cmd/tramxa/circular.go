@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net/url"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -18,6 +17,7 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 	"tramxa/service/node/station"
 )
 
@@ -27,17 +27,13 @@ func hubCircularCommand(std cliout.Stdio) *cobra.Command {
 	c := nodecli.NewHubCall(f, std)
 	ca := f.String("ca", "", "file with the key of the hub's certificate authority")
 	out := f.String("out", "", "signed file to create, such as tt-05-2027"+circular.Extension)
-	by := nodecli.ByFlag(f)
 	cli.LimitFlagsTo(f, "sign", "ca", "out")
-	cli.LimitFlagsTo(f, "publish", "by", "dir")
+	cli.LimitFlagsTo(f, "publish", "dir")
 	cli.AddSubcommand(cmd, "sign FILE", "Sign a circular, given as JSON, so that stations can adopt it",
 		"tt.json --ca ca.key --out tt.tramxa-tt", func(_ context.Context, args []string) error {
 			return signCircular(args[0], *ca, *out, *c.JSON, std)
 		})
-	cli.AddSubcommand(cmd, "publish FILE", "Publish a signed circular; each station fetches it within hours",
-		"tt.tramxa-tt --dir hub", func(ctx context.Context, args []string) error {
-			return c.SendFile(ctx, "/v1/circulars", url.Values{"by": {by()}}, args[0])
-		})
+	c.AddOps(cmd, hubnode.PublishCircularCommand)
 	return cmd
 }
 

@@ -33,6 +33,7 @@ import (
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -265,7 +266,7 @@ func (o fixture) browser(t *testing.T) {
 }
 
 func (o fixture) names(t *testing.T) {
-	must(borders.Apply(t.Context(), o.Hub, borders.Request{Kind: borders.Rename, Day: o.Today.String(), From: []string{"99001"}, To: `99001 Xã =1+1 <i>"&`}))
+	must(borders.Apply(t.Context(), o.Hub, staff.AtConsole, borders.Request{Kind: borders.Rename, Day: o.Today.String(), From: []string{"99001"}, To: `99001 Xã =1+1 <i>"&`}))
 	for _, page := range pages {
 		if strings.Contains(o.get(t, page+"?noi=99001", `<i>"&`)+workbook(t, o.get(t, page+"?noi=99001&tep=xlsx")), "<i>") {
 			t.Errorf("%s takes a name for markup", page)

@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 // The books open during 2025. In June 2026, one commune merges with another that has no book.
@@ -20,7 +21,7 @@ func TestLabelsSayWhatFiguresCover(t *testing.T) {
 	if strings.Contains(o.get(t, "/thong-ke?ky=2025")+o.get(t, "/hoi?when=2025"), "Theo địa giới hiện nay") {
 		t.Error("a page speaks of borders that have not changed")
 	}
-	must(borders.Apply(t.Context(), o.Hub, borders.Request{Kind: borders.Merge, Day: o.Last.First().String(), From: []string{"99001", "99004"}, To: "99001 Xã Hợp Nhất"}))
+	must(borders.Apply(t.Context(), o.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: o.Last.First().String(), From: []string{"99001", "99004"}, To: "99001 Xã Hợp Nhất"}))
 
 	o.get(t, "/thong-ke/bang?ky=2026&chi-so=births", "01/2025 – 07/2025, chỉ cùng sổ, cùng tháng")
 	o.get(t, "/thong-ke?ky=2026&noi=99001", "Xã Hợp Nhất: phần sáp nhập vào chưa có sổ", "Cùng kỳ năm trước, chỉ cùng sổ", ">Tất cả các xã (3 xã")

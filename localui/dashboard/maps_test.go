@@ -20,6 +20,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 func (o fixture) openTab(t *testing.T) *browsertest.Tab {
@@ -73,7 +74,7 @@ func TestMapPage(t *testing.T) {
 		{Kind: borders.Split, From: []string{"99003"}, To: "99060 Xã Mới Tách", List: "1-1\n1-2"},
 	} {
 		r.Day = day.String()
-		must(borders.Apply(t.Context(), o.Hub, r))
+		must(borders.Apply(t.Context(), o.Hub, staff.AtConsole, r))
 	}
 	before := "/ban-do?ky=" + o.Last.Prev().String()
 	page := o.get(t, before, ">Hợp Nhất</text>", ">Mới Tách</text>", ">Chưa tham gia</text>", ">* Ít trường hợp</text>", "chưa có ranh giới mới: ", "Xem theo địa giới của kỳ này")

@@ -23,10 +23,10 @@ const hubTimeout = 20 * time.Second
 func (p *pages) send(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	ctx, cancel := context.WithTimeout(r.Context(), hubTimeout)
 	defer cancel()
-	err := p.o.Server.Sync(ctx)
+	err := p.o.Relay.Sync(ctx, p.Actor(r, v))
 	switch {
 	case ctx.Err() != nil:
-		p.o.Server.Wake()
+		p.o.Relay.Server.Wake()
 		return p.showStatus(w, r, v, message{Done: v.Text("relay.sending")})
 	case err != nil:
 		return p.showStatus(w, r, v, message{Failed: v.Text("relay.not_sent", "why", v.ErrorMessage(err))})
@@ -34,22 +34,15 @@ func (p *pages) send(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	return p.showStatus(w, r, v, message{Done: v.Text("relay.sent")})
 }
 
-// attach writes an action to the audit log and makes the response a download. Its name ends in suffix.
-func (p *pages) attach(w http.ResponseWriter, r *http.Request, v *localui.Visit, action, suffix string) error {
-	name := fmt.Sprintf("khu-vuc-%d-%s%s", p.o.Server.Identity().District, p.o.Tier.Now().In(clock.Country).Format("20060102-1504"), suffix)
-	if err := p.Record(r, v, action, name); err != nil {
-		return err
-	}
+// attach makes the response a download whose name ends in suffix.
+func (p *pages) attach(w http.ResponseWriter, suffix string) {
+	name := fmt.Sprintf("khu-vuc-%d-%s%s", p.o.Relay.Server.Identity().District, p.o.Tier.Now().In(clock.Country).Format("20060102-1504"), suffix)
 	localui.SetAttachment(w, "application/octet-stream", name)
-	return nil
 }
 
 func (p *pages) exportBundle(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := p.attach(w, r, v, "district.export", district.BundleExtension); err != nil {
-		return err
-	}
-	_, err := p.o.Server.ExportBundle(w)
-	return err
+	p.attach(w, district.BundleExtension)
+	return p.o.Relay.ExportBundle(r.Context(), p.Actor(r, v), w)
 }
 
 func (p *pages) importBundle(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -60,7 +53,7 @@ func (p *pages) importBundle(w http.ResponseWriter, r *http.Request, v *localui.
 	if file == nil {
 		return p.showStatus(w, r, v, message{Failed: v.Text("courier.none")})
 	}
-	confirmed, err := p.o.Server.ImportBundle(bytes.NewReader(file))
+	confirmed, err := p.o.Relay.ImportBundle(r.Context(), p.Actor(r, v), bytes.NewReader(file))
 	if err != nil {
 		p.Log.Warn("cannot import the province's bundle", "error", err)
 		return p.showStatus(w, r, v, message{Failed: v.ErrorMessage(err)})
@@ -75,7 +68,7 @@ func (p *pages) importBundle(w http.ResponseWriter, r *http.Request, v *localui.
 func (p *pages) exportRefused(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var b bytes.Buffer // a slow browser must not block the spool
 	archive := zip.NewWriter(&b)
-	err := p.o.Server.EachRefused(func(name string, content []byte) error {
+	err := p.o.Relay.ExportRefused(r.Context(), p.Actor(r, v), func(name string, content []byte) error {
 		f, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: p.o.Tier.Now()})
 		if err == nil {
 			_, err = f.Write(content)
@@ -85,9 +78,7 @@ func (p *pages) exportRefused(w http.ResponseWriter, r *http.Request, v *localui
 	if err := errors.Join(err, archive.Close()); err != nil {
 		return err
 	}
-	if err := p.attach(w, r, v, "district.export", "-bi-tu-choi.zip"); err != nil {
-		return err
-	}
+	p.attach(w, "-bi-tu-choi.zip")
 	_, err = b.WriteTo(w)
 	return err
 }
@@ -100,19 +91,17 @@ func (p *pages) discardRefused(w http.ResponseWriter, r *http.Request, v *localu
 	if r.PostForm.Get("chac") == "" {
 		return p.showStatus(w, r, v, message{Failed: v.Text("relay.discard_unsure")})
 	}
-	if err := p.Record(r, v, "district.discard", strconv.FormatUint(station, 10)); err != nil {
+	n, err := p.o.Relay.DiscardRefused(r.Context(), p.Actor(r, v), journal.Station(station))
+	if err != nil {
 		return err
 	}
-	n := p.o.Server.DiscardRefused(journal.Station(station))
 	return p.showStatus(w, r, v, message{Done: v.Text("relay.discarded", "n", v.Num(n))})
 }
 
 func (p *pages) exportKey(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b, err := p.o.Server.Credentials()
+	b, err := p.o.Relay.Key(r.Context(), p.Actor(r, v))
 	if err == nil {
-		err = p.attach(w, r, v, "district.key", ".key")
-	}
-	if err == nil {
+		p.attach(w, ".key")
 		_, err = w.Write(b)
 	}
 	return err
@@ -121,7 +110,7 @@ func (p *pages) exportKey(w http.ResponseWriter, r *http.Request, v *localui.Vis
 func (p *pages) rejoin(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	ctx, cancel := context.WithTimeout(r.Context(), hubTimeout)
 	defer cancel()
-	if err := p.o.Rejoin(ctx, r.PostForm.Get("code"), r.PostForm.Get("hub")); err != nil {
+	if err := p.o.Rejoin(ctx, p.Actor(r, v), r.PostForm.Get("code"), r.PostForm.Get("hub")); err != nil {
 		return p.showStatus(w, r, v, message{Failed: v.ErrorMessage(err)})
 	}
 	r.PostForm = nil

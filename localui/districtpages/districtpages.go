@@ -10,7 +10,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages/adminpages"
-	"tramxa/replication/district"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
 )
 
@@ -22,9 +22,9 @@ func init() { localui.RegisterTemplates(pageFiles) }
 // Options configure New. All fields are required.
 type Options struct {
 	Tier        hubpages.TierOptions // with Now and Log; New sets Pill
-	Server      *district.Server
+	Relay       districts.Relay
 	Status      func() Status
-	Rejoin      func(ctx context.Context, code, hub string) error // replaces the server's key and restarts the site
+	Rejoin      func(ctx context.Context, by staff.Actor, code, hub string) error // replaces the server's key and restarts the site
 	Maintenance adminpages.Maintenance
 }
 

@@ -1,7 +1,6 @@
 package hubpages
 
 import (
-	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -97,22 +96,18 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 		return h.borderShow(w, v, status, b)
 	}
 	var plan borders.Change
-	what := "border.enter"
-	if f.Has("huy") {
-		what, err = "border.remove", borders.Remove(r.Context(), h.o.Hub, f.Get("huy"))
+	if by := actorOf(r, v); f.Has("huy") {
+		err = borders.Remove(r.Context(), h.o.Hub, by, f.Get("huy"))
 	} else if err = h.o.Hub.View(func(view *fsm.View) error { plan, err = borders.Plan(h.o.Hub, view, b.Order); return err }); err == nil {
 		if b.Plan = &plan; f.Get("ghi") != plan.ID {
 			return h.borderShow(w, v, http.StatusOK, b)
 		}
-		_, err = borders.Apply(r.Context(), h.o.Hub, b.Order)
+		_, err = borders.Apply(r.Context(), h.o.Hub, by, b.Order)
 	}
 	if err != nil {
 		var status int
 		b.Error, status = h.formError(v, err)
 		return h.borderShow(w, v, status, b)
-	}
-	if err := h.record(r, v, what, cmp.Or(plan.ID, f.Get("huy"))); err != nil {
-		return err
 	}
 	return localui.Redirect(w, r, "/dia-gioi?xong")
 }

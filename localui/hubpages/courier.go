@@ -3,7 +3,6 @@ package hubpages
 import (
 	"context"
 	"errors"
-	"fmt"
 	"html/template"
 	"net/http"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/replication/district"
+	"tramxa/replication/province/staff"
 )
 
 // CourierResult is the result of importing a courier file that a station sent by USB drive or phone.
@@ -29,7 +29,7 @@ type Courier interface {
 	// Import imports a courier file. It returns a *NotLeaderError if another node is the
 	// leader. For an unacceptable file it returns an *i18n.Error or an error that wraps
 	// localui.ErrBadInput.
-	Import(ctx context.Context, file []byte) (CourierResult, error)
+	Import(ctx context.Context, by staff.Actor, file []byte) (CourierResult, error)
 }
 
 // NotLeaderError reports that another node, Node, is the leader.
@@ -66,7 +66,7 @@ func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localu
 	if district.IsBundle(file) && h.o.Stations.Districts != nil {
 		return h.importBundle(w, r, v, file)
 	}
-	c, err := h.o.Courier.Import(r.Context(), file)
+	c, err := h.o.Courier.Import(r.Context(), actorOf(r, v), file)
 	var elsewhere *NotLeaderError
 	var no *i18n.Error
 	switch {
@@ -87,9 +87,6 @@ func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localu
 		return h.courierShow(w, v, http.StatusUnprocessableEntity, b)
 	case c.Late > 0:
 		b.Done, b.Refused = "", v.Text("carried.late", "n", v.Num(c.Late))
-		if err := h.record(r, v, "station.late", fmt.Sprintf("%d (%d)", c.Station, c.Late)); err != nil {
-			return err
-		}
 	case c.Refused != "":
 		b.Refused = v.Text("carried.refused", "why", c.Refused)
 	}

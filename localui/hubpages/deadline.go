@@ -58,13 +58,10 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	workdays, err2 := submissions.ParseDays(b.Workdays)
 	err := cmp.Or(err1, err2)
 	if err == nil {
-		err = submissions.ChangeCalendar(r.Context(), h.o.Hub, func(c *calendar.Calendar) {
+		err = submissions.ChangeCalendar(r.Context(), h.o.Hub, actorOf(r, v), func(c *calendar.Calendar) {
 			c.AddRule(calendar.Rule{From: reports.ParseMonth(b.From), Days: days})
 			c.Holidays, c.Workdays = holidays, workdays
 		})
-	}
-	if err == nil {
-		err = h.record(r, v, "deadline.set", strconv.Itoa(days))
 	}
 	if err == nil {
 		return localui.Redirect(w, r, "/han-nop?xong")

@@ -118,14 +118,13 @@ func (h *hubPages) districtsPost(w http.ResponseWriter, r *http.Request, v *loca
 		return localui.ErrBadInput
 	}
 	id, do, name := districts.ID(number), f.Get("do"), localui.CleanLine(f.Get("name"))
-	b, about := districtsBody{}, fmt.Sprint(id)
+	b, by := districtsBody{}, actorOf(r, v)
 	var i districts.Invitation
 	switch {
 	case do == "invite":
-		if i, err = office.Invite(ctx, name, f.Get("address")); err != nil {
+		if i, err = office.Invite(ctx, by, name, f.Get("address")); err != nil {
 			b.Name, b.Address = name, f.Get("address")
 		}
-		about = fmt.Sprint(i.District)
 	case do == "assign":
 		stations := make([]journal.Station, len(f["station"]))
 		for n, text := range f["station"] {
@@ -133,15 +132,15 @@ func (h *hubPages) districtsPost(w http.ResponseWriter, r *http.Request, v *loca
 				return localui.ErrBadInput
 			}
 		}
-		about, err = fmt.Sprintf("%v → %d", stations, id), office.Assign(ctx, id, stations...)
+		err = office.Assign(ctx, by, id, stations...)
 	case do == "edit":
-		b.Tried, err = id, office.Edit(ctx, id, name, f.Get("address"))
+		b.Tried, err = id, office.Edit(ctx, by, id, name, f.Get("address"))
 	case f.Get("sure") == "":
 		b.Tried, err = id, errNotSure
 	case do == "replace":
-		i, err = office.Replace(ctx, id)
+		i, err = office.Replace(ctx, by, id)
 	case do == "remove":
-		b.Tried, err = id, office.Remove(ctx, id, f.Has("give_up"))
+		b.Tried, err = id, office.Remove(ctx, by, id, f.Has("give_up"))
 	default:
 		return localui.ErrBadInput
 	}
@@ -149,9 +148,6 @@ func (h *hubPages) districtsPost(w http.ResponseWriter, r *http.Request, v *loca
 		var file []byte
 		file, err = office.Credentials(ctx, i.District)
 		b.Credentials = dataURL(file)
-	}
-	if err == nil {
-		err = h.record(r, v, "district."+do, about)
 	}
 	switch {
 	case err != nil:
@@ -169,7 +165,7 @@ func dataURL(file []byte) template.URL {
 
 // importBundle imports a district's bundle that was uploaded in place of a courier file.
 func (h *hubPages) importBundle(w http.ResponseWriter, r *http.Request, v *localui.Visit, file []byte) error {
-	got, err := h.o.Stations.Districts.ImportBundle(r.Context(), bytes.NewReader(file))
+	got, err := h.o.Stations.Districts.ImportBundle(r.Context(), actorOf(r, v), bytes.NewReader(file))
 	if refusal, ok := errors.AsType[*i18n.Error](err); ok {
 		return h.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: refusal.In(v.Lang)})
 	}

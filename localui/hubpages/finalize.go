@@ -47,11 +47,7 @@ func (h *hubPages) finalizeShow(w http.ResponseWriter, r *http.Request, v *local
 }
 
 func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	do, what := h.o.Staff.Finalize, "finalize"
-	if r.PostForm.Get("viec") == "cac-tram" {
-		do, what = h.o.Hub.FinalizeStations, "finalize.stations"
-	}
-	switch err := do(r.Context()); {
+	switch err := h.o.Staff.Finalize(r.Context(), actorOf(r, v), r.PostForm.Get("viec") == "cac-tram"); {
 	case errors.As(err, new(hub.BlockedError)):
 		return h.finalizeShow(w, r, v, v.Text("finalize.hub.blocked"))
 	case errors.Is(err, ErrNoBackupKey):
@@ -62,7 +58,5 @@ func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *local
 	case err != nil:
 		return err
 	}
-	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, what, ""))
-	callOf(r).recorded = true
 	return localui.Redirect(w, r, finalizePath)
 }

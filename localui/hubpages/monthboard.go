@@ -244,12 +244,12 @@ func dueNotes(w localui.Localizer, b *submissions.Board, s submissions.Station) 
 	return notes
 }
 
-func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	month, err := h.requestedMonth(r)
 	if err != nil {
 		return err
 	}
-	done, err := submissions.Remind(r.Context(), h.o.Hub, month, h.o.Now(), r.PostForm["xa"]...)
+	done, err := submissions.Remind(r.Context(), h.o.Hub, actorOf(r, v), month, h.o.Now(), r.PostForm["xa"]...)
 	if errors.Is(err, submissions.ErrCommune) {
 		return localui.ErrNotFound
 	}

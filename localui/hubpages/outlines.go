@@ -18,6 +18,7 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -119,7 +120,7 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 		b.Wrong = v.Text("atlas.wrong_day", "text", b.Day)
 		return nil
 	}
-	done, err := h.storeOutlines(r.Context(), day, confirmed, files)
+	done, err := h.storeOutlines(r.Context(), actorOf(r, v), day, confirmed, files)
 	if b.Wrong = outlineFault(v.Localizer, err); b.Wrong != "" {
 		return nil
 	}
@@ -137,20 +138,21 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 	}
 	if len(done.ByName) > 0 && !confirmed {
 		b.Matches, b.Upload, b.Missing = done.ByName, h.pendingOutlines.put(files), ""
-		if done.Outlines == 0 && h.nation == nil { // the nation counts provinces, but may have stored communes
-			return nil
-		}
+	}
+	// At a hub the action writes the entry. The nation counts provinces, but may have stored communes.
+	if h.tier == nil || done.Outlines == 0 && b.Matches != nil && h.nation == nil {
+		return nil
 	}
 	return h.record(r, v, "outlines.import", done.Borders.String())
 }
 
-func (h *hubPages) storeOutlines(ctx context.Context, day population.Date, byName bool, upload []heldFile) (figures.ImportResult, error) {
+func (h *hubPages) storeOutlines(ctx context.Context, by staff.Actor, day population.Date, byName bool, upload []heldFile) (figures.ImportResult, error) {
 	var files []figures.OutlineFile
 	for _, f := range upload {
 		files = append(files, figures.OutlineFile{Name: f.name, Reader: bytes.NewReader(f.data)})
 	}
 	if h.tier == nil {
-		return figures.ImportOutlineFiles(ctx, h.o.Hub, day, figures.OutlineOptions{ByName: byName}, files...)
+		return figures.ImportOutlineFiles(ctx, h.o.Hub, by, day, figures.OutlineOptions{ByName: byName}, files...)
 	}
 	all, err := h.scopes(ctx)
 	if err != nil {

@@ -219,13 +219,10 @@ func (h *hubPages) orderPost(w http.ResponseWriter, r *http.Request, v *localui.
 		b.Error = v.Text("quality.bad_due")
 		return h.orderShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
-	placed, err := quality.Place(r.Context(), h.o.Hub, q)
+	placed, err := quality.Place(r.Context(), h.o.Hub, actorOf(r, v), q)
 	if invalid, ok := errors.AsType[*i18n.Error](err); ok {
 		b.Error = invalid.In(v.Lang)
 		return h.orderShow(w, r, v, http.StatusUnprocessableEntity, b)
-	}
-	if err == nil {
-		err = h.record(r, v, "sample.order", placed.Round)
 	}
 	if err != nil {
 		return err

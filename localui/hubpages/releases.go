@@ -10,6 +10,7 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // Releases lists software releases and controls their rollout. Package hubnode implements it on
@@ -20,7 +21,7 @@ type Releases interface {
 	// SetRing rolls a release out to ring 1, 2 or 3, even if it was stopped; ring 0 stops it.
 	// SetRing returns once the change is committed, or ErrNotLeader if this node is not the
 	// leader.
-	SetRing(ctx context.Context, sequence uint64, ring int, by string) error
+	SetRing(ctx context.Context, sequence uint64, ring int, by staff.Actor) error
 }
 
 // ErrNotLeader is returned when a change is requested on a node that is not the leader.
@@ -102,7 +103,7 @@ func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui
 	if err1 != nil || err2 != nil || ring < 0 || ring > 3 {
 		return localui.ErrNotFound
 	}
-	err := h.o.Releases.SetRing(r.Context(), sequence, ring, v.User.Login)
+	err := h.o.Releases.SetRing(r.Context(), sequence, ring, actorOf(r, v))
 	if err == nil {
 		return localui.Redirect(w, r, "/phat-hanh?xong=1")
 	}

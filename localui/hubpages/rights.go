@@ -31,6 +31,7 @@ var errNarrow = errors.New("this session can open only the servers page")
 type pageCall struct {
 	http.ResponseWriter
 	right    right
+	role     staff.Role
 	status   int
 	recorded bool
 }
@@ -60,7 +61,8 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 			return localui.Redirect(w, r, elsewhere)
 		}
 		if err == nil {
-			err = h.callPage(&pageCall{ResponseWriter: w, right: need}, r, v, page)
+			a, _ := h.o.Staff.Office.SessionAccount(v.Session) // without an account, the role has no rights
+			err = h.callPage(&pageCall{ResponseWriter: w, right: need, role: a.Role}, r, v, page)
 		}
 		if status, key := hubErrorText(err); key != "" {
 			w.Header().Del("Content-Disposition")
@@ -143,6 +145,5 @@ func (h *hubPages) record(r *http.Request, v *localui.Visit, what, about string)
 }
 
 func (h *hubPages) auditEntry(r *http.Request, v *localui.Visit, what, about string) staff.Entry {
-	by := actorOf(r, v)
-	return staff.Entry{At: h.o.Now(), Who: by.Login, What: what, About: about, Why: by.Why, From: by.From}
+	return actorOf(r, v).Entry(h.o.Now(), what, about)
 }

@@ -1,12 +1,14 @@
 package hubpages
 
 import (
+	"bytes"
 	"errors"
 	"net/http"
 
 	"tramxa/appliance/exchange/signers"
 	"tramxa/localui"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/stations"
 )
 
 // signersBody lists the certificate authorities that the province trusts.
@@ -41,22 +43,11 @@ func (h *hubPages) signersImport(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
-	roots, err := signers.ReadRoots(file)
-	if err == nil {
-		err = h.o.Hub.AddSignerRoots(r.Context(), roots)
-	}
-	for i := 0; i < len(roots) && err == nil; i++ {
-		err = h.record(r, v, "signers.add", signers.AuditLabel(roots[i]))
-	}
-	return h.signersResult(w, r, v, err)
+	return h.signersResult(w, r, v, stations.AddSignerRoots(r.Context(), h.o.Hub, actorOf(r, v), bytes.NewReader(file)))
 }
 
 func (h *hubPages) signersRemove(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	removed, err := h.o.Hub.RemoveSignerRoot(r.Context(), r.PostForm.Get("dau"))
-	if err == nil {
-		err = h.record(r, v, "signers.remove", signers.AuditLabel(removed))
-	}
-	return h.signersResult(w, r, v, err)
+	return h.signersResult(w, r, v, stations.RemoveSignerRoot(r.Context(), h.o.Hub, actorOf(r, v), r.PostForm.Get("dau")))
 }
 
 func (h *hubPages) signersResult(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {

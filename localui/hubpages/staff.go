@@ -19,8 +19,9 @@ type StaffOptions struct {
 	Servers *servers.Watcher // if nil, the servers page shows only this node
 	Access  *access.Service  // nil disables the page that confirms access after a restore
 
-	// Finalize backs up the hub and finalizes its update. If it is nil, the finalize page is disabled.
-	Finalize func(context.Context) error
+	// Finalize backs up the hub and finalizes its update, and if stations is set, theirs. If it is nil, the
+	// finalize page is disabled.
+	Finalize func(ctx context.Context, by staff.Actor, stations bool) error
 }
 
 const (
@@ -119,7 +120,7 @@ func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 // actorOf returns the user for a change that writes its own audit entry, and marks the request as audited.
 func actorOf(r *http.Request, v *localui.Visit) staff.Actor {
 	callOf(r).recorded = true
-	return staff.Actor{Login: v.User.Login, From: localui.ClientIP(r), Why: r.Form.Get("why")}
+	return staff.Actor{Login: v.User.Login, Role: callOf(r).role, From: localui.ClientIP(r), Why: r.Form.Get("why")}
 }
 
 // accountFault returns a localized explanation of a rejected account change, or "" for other errors.

@@ -3,7 +3,6 @@ package hubpages
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"html/template"
 	"net/http"
 	"strconv"
@@ -132,13 +131,12 @@ func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui
 	if err := cmp.Or(err1, err2); err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
-	unit, _, _ := strings.Cut(strings.TrimSpace(r.PostForm.Get("unit")), " ") // the list offers code and name
-	l, err := h.o.Stations.Office.Invite(r.Context(), stations.InviteRequest{Station: s, Unit: unit, Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old})
+	l, err := h.o.Stations.Office.Invite(r.Context(), actorOf(r, v), stations.InviteRequest{Station: s, Unit: r.PostForm.Get("unit"), Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old})
 	if err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
 	qr, err := printout.QRSVG(l.Text)
-	if err := cmp.Or(err, h.record(r, v, "station.invite", fmt.Sprint(l.Station))); err != nil {
+	if err != nil {
 		return err
 	}
 	return h.Show(w, v, http.StatusOK, "invitation", v.Text("tram.letter", "n", l.Station), invitationBody{l, h.viewOfInvited(l.PendingInvitation).Ends, qr})
@@ -147,10 +145,7 @@ func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui
 func (h *hubPages) withdrawPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	s, err := parseStation(r.PostForm.Get("station"))
 	if err == nil {
-		err = h.o.Stations.Office.WithdrawInvitation(r.Context(), s)
-	}
-	if err == nil {
-		err = h.record(r, v, "station.withdraw", fmt.Sprint(s))
+		err = h.o.Stations.Office.WithdrawInvitation(r.Context(), actorOf(r, v), s)
 	}
 	if err != nil {
 		return h.stationsShow(w, r, v, err)

@@ -137,34 +137,23 @@ func (h *hubPages) standingPost(w http.ResponseWriter, r *http.Request, v *local
 
 var errNotSure = i18n.NewError("Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", "Nothing was done. Tick the box and press again.")
 
-func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stations.Status) (err error) {
+func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stations.Status) error {
 	if r.PostForm.Get("sure") == "" {
 		return errNotSure
 	}
-	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
-	switch do {
+	switch office, by := h.o.Stations.Office, actorOf(r, v); r.PostForm.Get("do") {
 	case "replace":
-		var gaveUp bool
-		if gaveUp, err = office.UnbindPC(r.Context(), s.Station, r.PostForm.Has("give_up")); gaveUp && err == nil {
-			err = h.record(r, v, "station.give_up", about)
-		}
+		return office.UnbindPC(r.Context(), by, s.Station, r.PostForm.Has("give_up"))
 	case "close":
-		err = office.Close(r.Context(), s.Station)
+		return office.Close(r.Context(), by, s.Station)
 	case "succeed":
-		by, err1 := parseStation(r.PostForm.Get("by"))
+		next, err1 := parseStation(r.PostForm.Get("by"))
 		from, err2 := population.ParsePeriod(r.PostForm.Get("from"))
-		if err1 != nil || err2 != nil {
-			return localui.ErrBadInput
+		if err1 == nil && err2 == nil {
+			return office.SetSuccessor(r.Context(), by, hub.Succession{Old: s.Station, New: next, From: from}, r.PostForm.Has("anyway"))
 		}
-		about = fmt.Sprintf("%d → %d, %s", s.Station, by, from)
-		err = office.SetSuccessor(r.Context(), hub.Succession{Old: s.Station, New: by, From: from}, r.PostForm.Has("anyway"))
-	default:
-		err = localui.ErrBadInput
 	}
-	if err != nil || !h.o.Hub.HasDocuments() { // the audit log needs the document store
-		return err
-	}
-	return h.record(r, v, "station."+do, about)
+	return localui.ErrBadInput
 }
 
 // bookForSuccessor exports section I (mục I) of a closed station's register as a table that

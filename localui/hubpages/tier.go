@@ -92,10 +92,8 @@ func (t *Tier) Add(pages ...Page) {
 // May reports whether the user has a permission.
 func (t *Tier) May(v *localui.Visit, need staff.Permission) bool { return t.h.may(v, need) }
 
-// Record writes an action or a data access to the audit log. If it fails, the page must not show personal data.
-func (t *Tier) Record(r *http.Request, v *localui.Visit, what, about string) error {
-	return t.h.record(r, v, what, about)
-}
+// Actor returns the user for an action, which writes the request's audit log entry.
+func (t *Tier) Actor(r *http.Request, v *localui.Visit) staff.Actor { return actorOf(r, v) }
 
 // patternPath returns the path of a pattern such as "GET /tram".
 func patternPath(pattern string) string {

@@ -264,7 +264,7 @@ func (w *fixture) divided(t *testing.T) {
 	second := agency.Grant{Communes: []string{"99002"}, Lists: voters.Lists, Persons: true}
 	before := w.issue(t, second)
 	one, two := count("99001"), count("99002")
-	_, err := borders.Apply(t.Context(), w.Hub, borders.Request{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99002", List: "1-1\n1-2\n1-3"})
+	_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99002", List: "1-1\n1-2\n1-3"})
 	must(t, err)
 	w.want(t, http.StatusForbidden, "lists/voters/99002/persons", before.Secret)
 	w.want(t, http.StatusOK, "lists/voters/99002/persons", w.issue(t, second).Secret)

@@ -51,13 +51,13 @@ func (d *Province) startDistrict(ctx context.Context, k *District, dir string) e
 	var invitation districts.Invitation
 	err := d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) (err error) {
 		if invitation.District == 0 { // the address is corrected when the server has its port
-			invitation, err = lead.Districts.Invite(ctx, k.Name, filepath.Base(dir)+".invalid"+config.DefaultStations)
+			invitation, err = lead.Districts.Invite(ctx, staff.AtConsole, k.Name, filepath.Base(dir)+".invalid"+config.DefaultStations)
 			if err != nil {
 				invitation.District = 0
 				return err
 			}
 		}
-		return lead.Districts.Assign(ctx, invitation.District, stations...)
+		return lead.Districts.Assign(ctx, staff.AtConsole, invitation.District, stations...)
 	})
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (d *Province) startDistrict(ctx context.Context, k *District, dir string) e
 		return err
 	}
 	err = d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error {
-		return lead.Districts.Edit(ctx, invitation.District, "", k.Node.StationsAddr)
+		return lead.Districts.Edit(ctx, staff.AtConsole, invitation.District, "", k.Node.StationsAddr)
 	})
 	if err != nil {
 		return err

@@ -23,6 +23,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -167,11 +168,11 @@ func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	}
 	if m := d.Data.Merger; m != nil {
 		merger := borders.Request{Kind: borders.Merge, Day: m.Day.String(), From: []string{m.From[0].Code(), m.From[1].Code()}, To: m.To.Code() + " " + m.To.Title(), By: Login}
-		if _, err := borders.Apply(ctx, lead.Hub, merger); err != nil {
+		if _, err := borders.Apply(ctx, lead.Hub, staff.AtConsole, merger); err != nil {
 			return err
 		}
 	}
-	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.AddRule(calendar.Rule{From: d.Data.First, Days: 5}) })
+	return submissions.ChangeCalendar(ctx, lead.Hub, staff.AtConsole, func(c *calendar.Calendar) { c.AddRule(calendar.Rule{From: d.Data.First, Days: 5}) })
 }
 
 // run runs the stations that are to appear offline if silent is set, or else the others, a few at a time.

@@ -22,6 +22,7 @@ import (
 	"tramxa/service/node/control"
 	"tramxa/service/node/districtnode"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/op"
 	"tramxa/service/node/pc"
 )
 
@@ -30,8 +31,9 @@ const node = "district server"
 // Command returns the command group.
 func Command(std cliout.Stdio) *cobra.Command {
 	open := opener(std)
-	cmd := cli.Group("district", "Run and manage a district server (máy chủ khu vực)", initCommand(std), runCommand(std), statusCommand(std),
-		syncCommand(std), exportCommand(std), importCommand(std), refusedCommand(std), keyCommand(std),
+	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, node, open) }
+	cmd := cli.Group("district", "Run and manage a district server (máy chủ khu vực)", initCommand(std), runCommand(std), of(districtnode.StatusCommand),
+		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), refusedCommand(std), keyCommand(std),
 		nodecli.Operator(std, "district", open), nodecli.Audit(std, "district", open))
 	cmd.AddCommand(hubcmd.Office{Level: "district", Node: node, Open: open}.Commands(std)...)
 	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) (err error) {

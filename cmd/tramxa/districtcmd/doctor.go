@@ -8,6 +8,7 @@ import (
 	"tramxa/localui/districtpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/districtnode"
 )
 
 // Doctor runs 'tramxa doctor' for a district server. It prints the status, and fails if the PC has a problem.
@@ -16,7 +17,7 @@ func Doctor(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) erro
 	var s districtpages.Status
 	err := nodecli.WithControl(ctx, dir, opener(std)(dir), func(c *control.Client) error { return c.Get(ctx, "/v1/district/status", nil, &s) })
 	if err == nil {
-		err = nodecli.Print(nodecli.Call{JSON: &asJSON, Out: std.Out}, s, showStatus)
+		err = nodecli.Print(nodecli.Call{JSON: &asJSON, Out: std.Out}, s, districtnode.ShowStatus)
 	}
 	if err == nil && len(s.Problems) > 0 {
 		return hint.New("the district server has a problem", s.Problems[0].Text.En)

@@ -2,13 +2,16 @@ package hubcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
@@ -130,4 +133,15 @@ func showBorderChange(w io.Writer, c borders.Change) {
 		fmt.Fprintf(w, ", %d households of station %d", c.Listed, c.Station)
 	}
 	fmt.Fprintln(w)
+}
+
+type stationList []journal.Station
+
+func (l *stationList) Set(s string) error {
+	n, err := strconv.ParseUint(s, 10, 24)
+	if err != nil || n == 0 {
+		return errors.New("the station must be a positive number")
+	}
+	*l = append(*l, journal.Station(n))
+	return nil
 }

@@ -15,34 +15,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/completeness"
 	"tramxa/cmd/internal/cli"
-	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/quality"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
-
-func Sample(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("sample", "Order a second visit to a random sample of households and segments", "--commune 23764 --households 100 --dir hub")
-	cmd.Long = `The order replaces each commune's previous one. 'tramxa hub quality' shows the results.`
-	c := newQueryCall(f, std)
-	nodecli.CommuneFlag(f, c.query)
-	c.queryFlag("households", fmt.Sprintf("`number` of households from each book (default %d)", sample.DefaultHouseholds))
-	c.queryFlag("segments", fmt.Sprintf("`number` of segments of about 20 households to walk door to door (default %d)", sample.DefaultSegments))
-	c.queryFlag("due", fmt.Sprintf("last `day` for the visits, such as 2027-01-31 (default: in %d days)", quality.DefaultDays))
-	c.queryFlag("seed", "`text` that determines the draw (default: random)")
-	c.queryFlag("round", "`id` of a round to add communes to; those that have its sample keep it (default: a new round)")
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return queryHub(ctx, c, http.MethodPost, "/v1/samples", func(w io.Writer, p quality.Placed) {
-			fmt.Fprintf(w, "round %s\ncommune\tstation\thouseholds\tsegments\tdue\tseed\n", p.Round)
-			for _, o := range p.Orders {
-				fmt.Fprintf(w, "%s\t%d\t%d of %d\t%d of %d\t%s\t%s\n", o.Commune, o.Station, len(o.Households), o.Frame.Households, len(o.Segments), o.Frame.Segments, o.Due, o.Seed)
-			}
-			if len(p.Skipped) > 0 {
-				fmt.Fprintf(w, "communes without a register at the hub: %d\n", len(p.Skipped))
-			}
-		})
-	})
-}
 
 func Quality(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("quality", "Show each commune's error rates, missing values and late events", "--out chat-luong.xlsx --dir hub")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net/url"
 	"sync"
 	"text/tabwriter"
 	"time"
@@ -154,17 +153,13 @@ func showHubStatus(w io.Writer, s hubnode.StatusResponse) error {
 		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
 		err = errors.Join(err, err2)
 	}
-	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknownStations(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
+	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), hubnode.ShowRestore(w, s.Restore), hubnode.ShowUnknownStations(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
 		hubnode.ShowMonitoring(w, s.Monitoring))
 }
 
 func Stations(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("stations", "List, register, fence and replace stations")
 	c := nodecli.NewHubCall(f, std)
-	name := f.String("name", "", "name of the station on the board")
-	cli.LimitFlagsTo(f, "add", "name")
-	giveUp := f.Bool("give-up-files", false, giveUpUsage)
-	cli.LimitFlagsTo(f, "replace", "give-up-files")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the stations, including unregistered ones that tried to connect",
 		"--dir hub", func(ctx context.Context, _ []string) error {
 			if err := nodecli.Get(ctx, c, "/v1/stations", showStations); err != nil || *c.JSON {
@@ -172,28 +167,8 @@ func Stations(std cliout.Stdio) *cobra.Command {
 			}
 			return nodecli.Get(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknownStations)
 		}))
-	cli.AddSubcommand(cmd, "new", "Allocate a station number, an epoch and a nationally unique mint number",
-		"--dir hub", func(ctx context.Context, _ []string) error {
-			return nodecli.PostQuery(ctx, c, "/v1/numbers", nil, showGranted)
-		})
-	cli.AddSubcommand(cmd, "add FILE", "Register a station from its registration file",
-		"registration.json --dir hub", func(ctx context.Context, args []string) error {
-			return c.SendFile(ctx, "/v1/stations", url.Values{"name": {*name}}, args[0])
-		})
-	cli.AddSubcommand(cmd, "fence STATION EPOCH", "Stop accepting records from a station", "7 1 --dir hub", func(ctx context.Context, args []string) error {
-		return c.Send(ctx, "/v1/fence", url.Values{"station": {args[0]}, "epoch": {args[1]}})
-	})
-	cli.AddSubcommand(cmd, "replace STATION EPOCH", "Let a new disk take a station's place",
-		"7 1 --dir hub", func(ctx context.Context, args []string) error {
-			return c.Send(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}, "give_up": {fmt.Sprint(*giveUp)}})
-		})
+	c.AddOps(cmd, hubnode.StationsCommands...)
 	return cmd
-}
-
-func showGranted(out io.Writer, g hub.StationGrant) error {
-	_, err := fmt.Fprintf(out, "station %d, epoch %d, mint number %d: kept for a new station\nhint: type them in its setup, or 'tramxa station init --station %d --mint %d …'; then 'hub stations add' its registration\n",
-		g.Station, g.Epoch, g.Mint, g.Station, g.Mint)
-	return err
 }
 
 func showStations(w io.Writer, list []hub.StationStatus) error {

@@ -16,9 +16,9 @@ import (
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
-	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func Units(std cliout.Stdio) *cobra.Command {
@@ -26,9 +26,8 @@ func Units(std cliout.Stdio) *cobra.Command {
 	c := nodecli.NewHubCall(f, std)
 	preview := f.Bool("preview", false, "list the units, skipped rows and unused columns, and write nothing")
 	cli.LimitFlagsTo(f, "import", "preview")
-	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the communes", "--dir hub", func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/units", showUnits)
-	}))
+	c.AddOps(cmd, hubnode.ListUnitsCommand)
+	cli.SetDefault(cmd.Commands()[0])
 	cli.AddSubcommand(cmd, "import FILE", "Import communes from an Excel or CSV file",
 		"units.xlsx --dir hub", func(ctx context.Context, args []string) error {
 			return importUnits(ctx, args[0], *c.Dir, *preview, *c.JSON, std)
@@ -121,13 +120,4 @@ func (u unitImport) show(w io.Writer) {
 	for _, line := range append(u.Review.Notes("en"), u.Invalid...) {
 		fmt.Fprintln(w, line)
 	}
-}
-
-func showUnits(w io.Writer, list []fsm.UnitRow) error {
-	for _, u := range list {
-		if _, err := fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", u.Code, u.Kind, u.Name, u.Province); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -162,12 +162,14 @@ func passwordCommand(std cliout.Stdio) *cobra.Command {
 
 // settingFlags are the flags that change tramxa.toml.
 type settingFlags struct {
+	f             *pflag.FlagSet
 	page, metrics *string
 	office        *nodecli.SiteFlags
 }
 
 func newSettingFlags(f *pflag.FlagSet) settingFlags {
 	return settingFlags{
+		f:       f,
 		page:    f.String("page", "", "address of the pages on this machine (default: "+config.DefaultNationPage+")"),
 		metrics: f.String("metrics", "", "serve Prometheus metrics and /readyz at this internal address; none turns them off"),
 		office:  nodecli.NewSiteFlags(f, "office", "the pages"),
@@ -183,12 +185,28 @@ func (s settingFlags) apply(c *config.Nation) (err error) {
 	return err
 }
 
+// given lists the settings on the command line.
+func (s settingFlags) given() (list string) {
+	s.f.VisitAll(func(g *pflag.Flag) {
+		if g.Changed && g.Name != "dir" && g.Name != "json" {
+			list += " --" + g.Name + " " + g.Value.String()
+		}
+	})
+	return list
+}
+
 func pagesCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("pages", "Show or change the addresses of the pages and metrics; changes apply at the next start", "--office :8443 --office-name dan-so.example --dir nation")
 	c := newCall(f, std)
 	settings := newSettingFlags(f)
-	return cli.Run(cmd, func(context.Context, []string) error {
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		sites, err := nationnode.Configure(*c.Dir, settings.apply)
+		if changed := settings.given(); err == nil && changed != "" {
+			// The addresses must be changeable while PostgreSQL is down.
+			if err := nationnode.RecordCommand(ctx, *c.Dir, "pages.set", changed); err != nil {
+				fmt.Fprintln(std.Err, "warning: the change is saved, but missing from the audit log:", err)
+			}
+		}
 		switch {
 		case err != nil:
 			return err

@@ -29,7 +29,8 @@ func matchCommand(std cliout.Stdio) *cobra.Command {
 	cmd.Long = "Each hub fetches its findings with its next feed pass. The exit code is 1 if a province could not be read; its findings then stay as they were."
 	c := newCall(f, std)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		a, err := nodecli.Post[nationnode.MigrationResponse](ctx, c, "match", nil)
+		var a nationnode.MigrationResponse
+		err := c.With(ctx, func(node *control.Client) error { return node.Post(ctx, "/v1/match", nil, &a) })
 		if err == nil {
 			err = nodecli.Print(c, a, showMatching)
 		}

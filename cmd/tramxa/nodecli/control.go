@@ -1,10 +1,7 @@
 package nodecli
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -105,10 +102,6 @@ func (c Call) With(ctx context.Context, fn func(*control.Client) error) error {
 	return WithControl(ctx, *c.Dir, c.open(*c.Dir), fn)
 }
 
-func (c Call) Send(ctx context.Context, path string, q url.Values) error {
-	return c.With(ctx, func(node *control.Client) error { return node.Call(ctx, http.MethodPost, path, q, nil, c.Out) })
-}
-
 func (c Call) SendFile(ctx context.Context, path string, q url.Values, name string) error {
 	return c.With(ctx, func(node *control.Client) error { return SendFile(ctx, node, path, q, name, c.Out) })
 }
@@ -124,45 +117,10 @@ func PostQuery[T any](ctx context.Context, c Call, path string, q url.Values, sh
 	})
 }
 
-func Post[T any](ctx context.Context, c Call, path string, request any) (result T, err error) {
-	err = c.With(ctx, func(node *control.Client) error { return node.Post(ctx, "/v1/"+path, request, &result) })
-	return result, err
-}
-
-func PostAndPrint[T any](ctx context.Context, c Call, path string, request any, show func(io.Writer, T) error) error {
-	result, err := Post[T](ctx, c, path, request)
-	if err != nil {
-		return err
-	}
-	return Print(c, result, show)
-}
-
+// Print prints a result as JSON or with show.
 func Print[T any](c Call, result T, show func(io.Writer, T) error) error {
 	if *c.JSON {
 		return cliout.WriteJSON(c.Out, result)
 	}
 	return show(c.Out, result)
-}
-
-// PostToHub posts request as JSON and prints the result. An error from show is the command's
-// error, also with --json.
-func PostToHub[T any](ctx context.Context, dir, path string, query url.Values, request any, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	return WithHub(ctx, dir, func(node *control.Client) error {
-		var body, response bytes.Buffer
-		var result T
-		if err := cliout.WriteJSON(&body, request); err != nil {
-			return err
-		}
-		if err := node.Call(ctx, http.MethodPost, path, query, &body, &response); err != nil {
-			return err
-		}
-		if err := json.Unmarshal(response.Bytes(), &result); err != nil {
-			return err
-		}
-		if !asJSON {
-			return show(out, result)
-		}
-		_, err := response.WriteTo(out)
-		return cmp.Or(err, show(io.Discard, result))
-	})
 }

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"io"
+	"net/http"
 	"net/url"
-	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,7 +28,7 @@ func Command(o op.Op, std cliout.Stdio, of string, open func(dir string) control
 	if o.Route != "" {
 		cli.Run(cmd, c.action(f, o, o.Sub != nil))
 	}
-	if c.AddOps(cmd, o.Sub...); o.Route == "" {
+	if c.AddOps(cmd, o.Sub...); o.Route == "" && !o.NoDefault {
 		cli.SetDefault(cmd.Commands()[0])
 	}
 	return cmd
@@ -60,7 +62,7 @@ func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
 			continue
 		}
 		if f.Lookup(name) == nil {
-			defineFlag(f, p)
+			defineFlag(f, p, o.HelpArgs[name])
 		}
 		t := f.Lookup(name).Value.(*textFlag)
 		if flags[name] = t; shared && !p.Has("all") {
@@ -73,18 +75,26 @@ func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
 		for name, t := range flags {
 			values[name] = t.values
 		}
-		m, err := o.NewMessage(op.Client{Stdio: c.std, Dir: *c.Dir, JSON: *c.JSON}, values, args)
+		client := op.Client{Stdio: c.std, Dir: *c.Dir, JSON: *c.JSON}
+		m, err := o.NewMessage(client, values, args)
 		defer m.Close()
 		if err != nil {
 			return err
 		}
-		return c.With(ctx, func(node *control.Client) error { return c.send(ctx, node, m, o.Show) })
+		if o.Local != nil {
+			return o.Local(client, m.Request)
+		}
+		return c.With(ctx, func(node *control.Client) error { return c.send(ctx, node, m, o) })
 	}
 }
 
-func defineFlag(f *pflag.FlagSet, p op.Param) {
-	kind := cmp.Or(map[reflect.Kind]string{reflect.Bool: "bool", reflect.Int: "int"}[p.Type.Kind()], "string")
-	g := f.VarPF(&textFlag{kind: kind}, p.Flag(), "", strings.NewReplacer("{", "`", "}", "`").Replace(p.Tag.Get("help")))
+func defineFlag(f *pflag.FlagSet, p op.Param, helpArgs []any) {
+	kind := cmp.Or(map[string]string{"bool": "bool", "int": "int", "time.Duration": "duration"}[p.Type.String()], "string")
+	help := strings.NewReplacer("{", "`", "}", "`").Replace(p.Tag.Get("help"))
+	if helpArgs != nil {
+		help = fmt.Sprintf(help, helpArgs...)
+	}
+	g := f.VarPF(&textFlag{kind: kind}, p.Flag(), "", help)
 	if kind == "bool" {
 		g.NoOptDefVal, g.DefValue = "true", "false"
 	}
@@ -96,16 +106,29 @@ func defineFlag(f *pflag.FlagSet, p op.Param) {
 	}
 }
 
-func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, show func(io.Writer, []byte) error) error {
+func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, o op.Op) error {
 	var response bytes.Buffer
 	if err := node.Call(ctx, m.Method, m.Path, m.Query, m.Body, &response); err != nil {
 		return err
 	}
-	if show != nil && !*c.JSON {
-		return show(c.Out, response.Bytes())
+	if o.Show != nil && (!*c.JSON || o.ShowJSON) {
+		return o.Show(op.Output{Writer: c.Out, Err: c.std.Err}, response.Bytes())
 	}
-	if _, err := c.Out.Write(response.Bytes()); err != nil || show == nil {
+	if _, err := c.Out.Write(response.Bytes()); err != nil || o.Show == nil || m.Method != http.MethodPost {
 		return err
 	}
-	return show(io.Discard, response.Bytes())
+	return o.Show(io.Discard, response.Bytes())
+}
+
+// Strict makes the subcommands of cmd reject the flags that their help leaves out, and returns cmd.
+func Strict(cmd *cobra.Command) *cobra.Command {
+	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) (err error) {
+		cmd.PersistentFlags().VisitAll(func(g *pflag.Flag) {
+			if t, ok := g.Value.(*textFlag); ok && t.values != nil && !slices.Contains(strings.Fields(t.users), sub.Name()) {
+				err = cliout.Usagef("%s does not take --%s", sub.Name(), g.Name)
+			}
+		})
+		return err
+	}
+	return cmd
 }

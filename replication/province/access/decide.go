@@ -68,10 +68,7 @@ func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []
 		case OpenData:
 			return opendata.Withdraw(ctx, o.Agency, by.Login, number)
 		}
-		if err := o.Stations.WithdrawInvitation(ctx, journal.Station(number)); err != nil {
-			return err
-		}
-		return staff.Record(ctx, o.Agency.Hub, o.entry(by, "station.withdraw", key))
+		return o.Stations.WithdrawInvitation(ctx, by, journal.Station(number))
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 type world struct {
@@ -59,7 +60,7 @@ func order(kind borders.Kind, day, from, to, list string) borders.Request {
 
 func (w world) enter(o borders.Request) borders.Change {
 	w.t.Helper()
-	c, err := borders.Apply(w.t.Context(), w.Hub, o)
+	c, err := borders.Apply(w.t.Context(), w.Hub, staff.AtConsole, o)
 	w.must(err)
 	return c
 }
@@ -99,11 +100,11 @@ func TestHouseholdFollowsMergeSplitAndRename(t *testing.T) {
 	if later := w.on("2026-06-01"); later.Communes[2].Title() != "Phường Hợp Nhất" || later.Stamp == m.Stamp {
 		t.Errorf("%+v", later)
 	}
-	if borders.Remove(t.Context(), w.Hub, changes[0].ID) == nil {
+	if borders.Remove(t.Context(), w.Hub, staff.AtConsole, changes[0].ID) == nil {
 		t.Error("the merger went from under the split")
 	}
 	for i := range changes {
-		w.must(borders.Remove(t.Context(), w.Hub, changes[2-i].ID))
+		w.must(borders.Remove(t.Context(), w.Hub, staff.AtConsole, changes[2-i].ID))
 	}
 	if w.is("2026-06-30", old).Stamp != first.Stamp {
 		t.Error("what was taken back left a trace")
@@ -165,7 +166,7 @@ func TestInvalidRequestErrors(t *testing.T) {
 		"line":    order(borders.Split, "2026-04-01", "99003", "99002", "1-9999\nLàng Không Có"),
 		"twice":   order(borders.Split, "2026-04-01", "99003", "99060 Xã Mới", "1"),
 	} {
-		_, err := borders.Apply(t.Context(), w.Hub, o)
+		_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, o)
 		if f, ok := errors.AsType[*borders.Error](err); !ok || f.Key != key || f.Error() == "" {
 			t.Errorf("%s: %v", key, err)
 		}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
@@ -12,6 +13,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // Kind is the type of a border change.
@@ -99,22 +101,24 @@ func LastNumber(v *fsm.View) (int, error) {
 
 // Apply validates and stores the requested border change. It is idempotent. An invalid request returns
 // an *Error.
-func Apply(ctx context.Context, h *hub.Hub, o Request) (c Change, err error) {
-	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+func Apply(ctx context.Context, h *hub.Hub, by staff.Actor, o Request) (c Change, err error) {
+	o.By, o.Source = by.Login, strings.TrimSpace(o.Source)
+	err = by.Change(ctx, h, "border.enter", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
 		if c, err = Plan(h, v, o); err != nil || c.Number != 0 {
 			return nil, err
 		}
 		last, err := counter.Get(v, counterKey)
 		last.Value++
-		c.Number = last.Value
+		c.Number, *about = last.Value, c.ID
 		return []docstore.Edit{counter.Put(last), changeDocs.Set(c.ID, c)}, err
 	})
 	return c, err
 }
 
 // Remove deletes a border change, unless a later one depends on the commune that it created.
-func Remove(ctx context.Context, h *hub.Hub, id string) error {
-	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+func Remove(ctx context.Context, h *hub.Hub, by staff.Actor, id string) error {
+	return by.Change(ctx, h, "border.remove", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+		*about = id
 		d, err := changeDocs.Get(v, id)
 		if err != nil {
 			return nil, err

@@ -13,6 +13,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -113,7 +114,7 @@ func TestLaterEventsLeaveEarlierMonthsUnchanged(t *testing.T) {
 
 	second := s.enter(order(borders.Split, "2026-12-01", "99060", "99061", "55-4"))
 	s.want("0/0 3/0 7/0 6/0 6/0 2/4")
-	s.must(borders.Remove(t.Context(), s.Hub, second.ID))
+	s.must(borders.Remove(t.Context(), s.Hub, staff.AtConsole, second.ID))
 	s.want("0/0 3/0 7/0 6/0 6/0 6/0")
 }
 

@@ -13,6 +13,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // maxStations limits the stations of a district, so that one command can change them all.
@@ -20,13 +21,14 @@ const maxStations = 200
 
 // Assign moves stations to a district, or out of theirs if id is 0. They must be registered or invited. A
 // station's former district may still forward the files that it has.
-func (o *Service) Assign(ctx context.Context, id ID, stations ...journal.Station) error {
+func (o *Service) Assign(ctx context.Context, by staff.Actor, id ID, stations ...journal.Station) error {
 	if len(stations) == 0 || len(stations) > maxStations {
 		return refusal("Hãy chọn từ 1 đến %d trạm.", "choose between 1 and %d stations", maxStations)
 	}
 	stations = slices.Compact(slices.Sorted(slices.Values(stations)))
 	o.Hub.CatchUp(ctx)
-	return docstore.Change(ctx, o.Hub, func(v *fsm.View) (edits []docstore.Edit, err error) {
+	return by.Change(ctx, o.Hub, "district.assign", func(v *fsm.View, about *string) (edits []docstore.Edit, err error) {
+		*about = fmt.Sprintf("%v → %d", stations, id)
 		list, err := List(v, o.now())
 		if err != nil {
 			return nil, err
@@ -88,14 +90,14 @@ func (o *Service) assignment(r record) district.Assignment {
 }
 
 // Edit changes a district's name and address. An empty argument changes nothing.
-func (o *Service) Edit(ctx context.Context, id ID, name, address string) error {
-	return o.rewrite(ctx, id, func(v *fsm.View, r *record, _ District) error { return describe(v, r, name, address) })
+func (o *Service) Edit(ctx context.Context, by staff.Actor, id ID, name, address string) error {
+	return o.rewrite(ctx, by, "district.edit", id, func(v *fsm.View, r *record, _ District) error { return describe(v, r, name, address) })
 }
 
 // Remove removes a district and its assignments. Unless giveUp is set, it returns ErrFilesWait if files
 // waited there at its last report. The stations that work send those records again.
-func (o *Service) Remove(ctx context.Context, id ID, giveUp bool) error {
-	return o.rewrite(ctx, id, func(_ *fsm.View, r *record, d District) error {
+func (o *Service) Remove(ctx context.Context, by staff.Actor, id ID, giveUp bool) error {
+	return o.rewrite(ctx, by, "district.remove", id, func(_ *fsm.View, r *record, d District) error {
 		if waiting, refused := d.Files(); waiting+refused > 0 && !giveUp {
 			return fmt.Errorf("%w; %w", refusal("Chưa gỡ. Máy chủ của %s còn giữ %d tệp mà tỉnh chưa có. Hãy chờ khu vực chuyển xong, hoặc chọn bỏ các tệp ấy.",
 				"%s has %d files that the province lacks; wait until it has forwarded them", coverage.District.Name(d.Name), waiting+refused), ErrFilesWait)
@@ -106,9 +108,10 @@ func (o *Service) Remove(ctx context.Context, id ID, giveUp bool) error {
 }
 
 // rewrite edits a district's record and updates the assignments of its stations.
-func (o *Service) rewrite(ctx context.Context, id ID, edit func(*fsm.View, *record, District) error) error {
+func (o *Service) rewrite(ctx context.Context, by staff.Actor, what string, id ID, edit func(*fsm.View, *record, District) error) error {
 	o.Hub.CatchUp(ctx)
-	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	return by.Change(ctx, o.Hub, what, func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+		*about = fmt.Sprint(id)
 		doc, err1 := getRecord(v, id)
 		list, err2 := List(v, o.now())
 		if err := cmp.Or(err1, err2); err != nil {

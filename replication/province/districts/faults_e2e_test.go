@@ -21,6 +21,7 @@ import (
 	"tramxa/replication/enrolment"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/spoke"
 )
 
@@ -123,7 +124,7 @@ func losePC(t *testing.T, p *province) (d *site, lost, fresh *pc, replace func(g
 	lost.write(10)
 	must(t, lost.visit().Err)
 	replace = func(giveUp bool) error {
-		gaveUp, err := districts.ReplacePC(t.Context(), p.office().Hub, lost.Origin.Station, 1, giveUp)
+		gaveUp, err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, lost.Origin.Station, 1, giveUp)
 		if err == nil && gaveUp != giveUp {
 			t.Errorf("gave up: %v", gaveUp)
 		}
@@ -256,9 +257,9 @@ func movedStation(t *testing.T, p *province) {
 	s := pcs[0]
 	head := s.write(10)
 	must(t, s.visit().Err)
-	must(t, p.office().Assign(t.Context(), next.id, s.Origin.Station))
+	must(t, p.office().Assign(t.Context(), staff.AtConsole, next.id, s.Origin.Station))
 	next.sync()
-	if _, err := districts.ReplacePC(t.Context(), p.office().Hub, s.Origin.Station, 1, false); !errors.Is(err, districts.ErrFilesWait) {
+	if _, err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, s.Origin.Station, 1, false); !errors.Is(err, districts.ErrFilesWait) {
 		t.Errorf("replace while files wait at the former district: %v", err)
 	}
 	credentials, err := old.Credentials()
@@ -276,7 +277,7 @@ func movedStation(t *testing.T, p *province) {
 		t.Errorf("the former district: %+v", old.of(s))
 	}
 	p.expect(t, s, head)
-	if err := p.office().Remove(t.Context(), old.id, false); !errors.Is(err, districts.ErrFilesWait) {
+	if err := p.office().Remove(t.Context(), staff.AtConsole, old.id, false); !errors.Is(err, districts.ErrFilesWait) {
 		t.Errorf("remove a district with files: %v", err)
 	}
 	s.site = next
@@ -284,7 +285,7 @@ func movedStation(t *testing.T, p *province) {
 	if old.sync(); old.Status().Files != 0 {
 		t.Errorf("the former district keeps files that the hub has: %+v", old.Status())
 	}
-	must(t, p.office().Remove(t.Context(), old.id, false))
+	must(t, p.office().Remove(t.Context(), staff.AtConsole, old.id, false))
 	if err := old.Sync(t.Context()); !errors.Is(err, district.ErrNoDistrict) {
 		t.Errorf("a removed district: %v", err)
 	}
@@ -384,7 +385,7 @@ func bundle(t *testing.T, p *province) {
 		must(t, s.visit().Err)
 	}
 	carry := func(up []byte) (districts.BundleResult, error) {
-		return p.office().ImportBundle(t.Context(), bytes.NewReader(up))
+		return p.office().ImportBundle(t.Context(), staff.AtConsole, bytes.NewReader(up))
 	}
 	export := func() []byte {
 		var b bytes.Buffer
@@ -425,7 +426,7 @@ func bundle(t *testing.T, p *province) {
 
 	// A query about a lost PC goes down in one bundle, and its answer comes up in the next.
 	for trips := 0; ; trips++ {
-		_, err := districts.ReplacePC(t.Context(), p.office().Hub, pcs[0].Origin.Station, 1, false)
+		_, err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, pcs[0].Origin.Station, 1, false)
 		if (err == nil) != (trips == 2) {
 			t.Fatalf("replace after %d trips: %v", trips, err)
 		} else if err == nil {
@@ -452,14 +453,14 @@ func invitations(t *testing.T, p *province) {
 	head := pcs[0].write(5)
 	must(t, pcs[0].visit().Err)
 	for _, bad := range [][2]string{{"", "10.0.0.1"}, {"a\nb", "10.0.0.1"}, {"A", ""}, {"A", "10.0.0.1:0"}, {"A", "a b"}, {d.Roster().Name, "10.0.0.1"}} {
-		if _, err := p.office().Invite(t.Context(), bad[0], bad[1]); !errors.Is(err, hub.ErrRefused) {
+		if _, err := p.office().Invite(t.Context(), staff.AtConsole, bad[0], bad[1]); !errors.Is(err, hub.ErrRefused) {
 			t.Errorf("invite %q: %v", bad, err)
 		}
 	}
-	if err := p.office().Assign(t.Context(), d.id, 999); !errors.Is(err, hub.ErrRefused) {
+	if err := p.office().Assign(t.Context(), staff.AtConsole, d.id, 999); !errors.Is(err, hub.ErrRefused) {
 		t.Errorf("assign an unknown station: %v", err)
 	}
-	i, err := p.office().Replace(t.Context(), d.id)
+	i, err := p.office().Replace(t.Context(), staff.AtConsole, d.id)
 	must(t, err)
 	if err := d.Sync(t.Context()); !errors.Is(err, district.ErrNoDistrict) || d.Status().Error.Vi != district.ErrNoDistrict.Vi {
 		t.Errorf("a revoked key: %v, %+v", err, d.Status())

@@ -25,6 +25,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/replication/spoke"
 )
@@ -149,7 +150,7 @@ var sites atomic.Int32
 func (p *province) newSite(t *testing.T, n int) (*site, []*pc) {
 	t.Helper()
 	number := sites.Add(1)
-	i, err := p.office().Invite(t.Context(), fmt.Sprintf("Khu vực %d", number), fmt.Sprintf("127.0.0.1:%d", number)) // stations dial site.addr
+	i, err := p.office().Invite(t.Context(), staff.AtConsole, fmt.Sprintf("Khu vực %d", number), fmt.Sprintf("127.0.0.1:%d", number)) // stations dial site.addr
 	must(t, err)
 	d := &site{t: t, p: p, id: i.District, dir: t.TempDir(), disk: crashfs.New(crashfs.Options{})}
 	_, err = district.Join(t.Context(), d.dir, i.Text)
@@ -157,7 +158,7 @@ func (p *province) newSite(t *testing.T, n int) (*site, []*pc) {
 	var pcs []*pc
 	for range n {
 		s := p.Stations[p.taken.Add(1)-1]
-		must(t, p.office().Assign(t.Context(), d.id, s.Origin.Station))
+		must(t, p.office().Assign(t.Context(), staff.AtConsole, d.id, s.Origin.Station))
 		pcs = append(pcs, d.newPC(s, 1))
 	}
 	d.start()

@@ -2,10 +2,12 @@ package districts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
+	"tramxa/replication/province/staff"
 )
 
 // importParcel imports the files of a parcel. skew is how far the district's clock is behind the hub's.
@@ -126,7 +129,10 @@ type BundleResult struct {
 
 // ImportBundle imports a bundle that a district has exported. It is idempotent. On a follower it returns
 // hub.ErrNotLeader.
-func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResult, error) {
+func (o *Service) ImportBundle(ctx context.Context, by staff.Actor, from io.Reader) (BundleResult, error) {
+	if err := by.MayManage(); err != nil {
+		return BundleResult{}, err
+	}
 	if !o.Hub.IsLeader() {
 		return BundleResult{}, hub.ErrNotLeader
 	}
@@ -168,6 +174,9 @@ func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResul
 		}
 		return nil
 	})
+	if err == nil || sum.New > 0 { // the files before a damaged one stay imported
+		err = cmp.Or(err, by.Record(ctx, o.Hub, "district.import", fmt.Sprintf("%d (%d/%d)", d.ID, sum.New, sum.Files+sum.Refused)))
+	}
 	if err != nil {
 		return sum, badBundle(err)
 	}

@@ -5,15 +5,19 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"fmt"
 	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
+	"tramxa/replication/province/staff"
 )
 
 // InvitationTTL is how long an invitation remains valid.
@@ -38,7 +42,7 @@ var (
 
 // describe validates and sets the name and address of r. An empty argument changes nothing.
 func describe(v *fsm.View, r *record, name, address string) error {
-	r.Name = cmp.Or(strings.TrimSpace(name), r.Name)
+	r.Name = cmp.Or(norm.NFC.String(strings.TrimSpace(name)), r.Name)
 	if r.Name == "" || len(r.Name) > maxName || !utf8.ValidString(r.Name) || strings.ContainsFunc(r.Name, unicode.IsControl) {
 		return errName
 	}
@@ -57,14 +61,15 @@ func describe(v *fsm.View, r *record, name, address string) error {
 }
 
 // Invite adds a district and returns its invitation. Its stations will connect to address.
-func (o *Service) Invite(ctx context.Context, name, address string) (i Invitation, err error) {
+func (o *Service) Invite(ctx context.Context, by staff.Actor, name, address string) (i Invitation, err error) {
 	o.Hub.CatchUp(ctx)
-	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	err = by.Change(ctx, o.Hub, "district.invite", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
 		last, err := records.List(v, docstore.Range{Backward: true, Limit: 1})
 		r := record{ID: 1}
 		if len(last) > 0 {
 			r.ID = last[0].Value.ID + 1
 		}
+		*about = fmt.Sprint(r.ID)
 		if err = cmp.Or(err, describe(v, &r, name, address)); err == nil {
 			i, err = o.invite(&r)
 		}
@@ -75,10 +80,15 @@ func (o *Service) Invite(ctx context.Context, name, address string) (i Invitatio
 
 // Replace returns a new invitation for a district whose PC or key is lost. The hub refuses the old key from
 // now on. The district keeps its number and stations.
-func (o *Service) Replace(ctx context.Context, id ID) (i Invitation, err error) {
-	err = o.change(ctx, id, func(r *record) error {
-		i, err = o.invite(r)
-		return err
+func (o *Service) Replace(ctx context.Context, by staff.Actor, id ID) (i Invitation, err error) {
+	o.Hub.CatchUp(ctx)
+	err = by.Change(ctx, o.Hub, "district.replace", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+		*about = fmt.Sprint(id)
+		doc, err := getRecord(v, id)
+		if err == nil {
+			i, err = o.invite(&doc.Value)
+		}
+		return []docstore.Edit{records.Put(doc)}, err
 	})
 	return i, err
 }
@@ -92,7 +102,8 @@ func (o *Service) invite(r *record) (i Invitation, err error) {
 }
 
 // Credentials returns a file with which district.Install sets up a district's server without a network.
-// The file has a new key, and the hub refuses any earlier key or invitation from now on.
+// The file has a new key, and the hub refuses any earlier key or invitation from now on. It follows
+// Invite or Replace, whose audit log entry covers it.
 func (o *Service) Credentials(ctx context.Context, id ID) ([]byte, error) {
 	public, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -135,21 +146,35 @@ func (o *Service) Admit(ctx context.Context, k enrolment.Hello) (enrolment.Admis
 		if info.Chain, err = o.Node.CertifyDistrict(invited.ID, key, o.now()); err != nil {
 			return info, enrolment.ErrMismatch
 		}
-		return info, o.change(ctx, invited.ID, func(r *record) error {
-			switch {
-			case !bytes.Equal(r.Secret, invited.Secret):
-				return enrolment.ErrNotInvited
-			case bytes.Equal(r.Key, key):
-				return nil
-			case r.Key != nil:
-				return enrolment.ErrUsed
-			case r.Until.Sub(o.now()).Abs() > 2*InvitationTTL || o.now().After(r.Until):
-				return enrolment.ErrExpired
-			}
-			r.Key, r.Joined, r.Until = key, o.now(), time.Time{}
-			return nil
-		})
+		return info, o.join(ctx, invited, key)
 	}}, nil
+}
+
+// join binds an invitation to a server's key. A retry with the same key writes nothing.
+func (o *Service) join(ctx context.Context, invited record, key []byte) error {
+	o.Hub.CatchUp(ctx)
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+		doc, err := getRecord(v, invited.ID)
+		r := &doc.Value
+		switch {
+		case err != nil:
+			return nil, err
+		case !bytes.Equal(r.Secret, invited.Secret):
+			return nil, enrolment.ErrNotInvited
+		case bytes.Equal(r.Key, key):
+			return nil, nil
+		case r.Key != nil:
+			return nil, enrolment.ErrUsed
+		case r.Until.Sub(o.now()).Abs() > 2*InvitationTTL || o.now().After(r.Until):
+			return nil, enrolment.ErrExpired
+		}
+		e := staff.Entry{At: o.Hub.Now(), Who: fmt.Sprintf("district:%d", r.ID), What: "district.join", About: fmt.Sprint(r.ID)}
+		if !r.Joined.IsZero() {
+			e.What = "district.return"
+		}
+		r.Key, r.Joined, r.Until = key, o.now(), time.Time{}
+		return []docstore.Edit{records.Put(doc), e.Edit()}, nil
+	})
 }
 
 // change edits a district's record. edit may be called more than once.

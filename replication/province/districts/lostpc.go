@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // ErrFilesWait means that a district has, or may have, files that the hub would refuse after an operation.
@@ -32,20 +33,27 @@ type query struct {
 }
 
 // ReplacePC is like hub.Hub.UnbindInstall, but returns ErrFilesWait while a district may have files of the
-// old PC, which the hub would refuse afterwards. If giveUp is set, it proceeds and reports that it did.
-func ReplacePC(ctx context.Context, h *hub.Hub, s journal.Station, epoch journal.Epoch, giveUp bool) (gaveUp bool, err error) {
+// old PC, which the hub would refuse afterwards. If giveUp is set, it proceeds and logs that it did.
+func ReplacePC(ctx context.Context, h *hub.Hub, by staff.Actor, s journal.Station, epoch journal.Epoch, giveUp bool) error {
+	if err := by.MayManage(); err != nil {
+		return err
+	}
 	if !h.HasDocuments() {
-		return false, h.UnbindInstall(ctx, s, epoch)
+		return h.UnbindInstall(ctx, s, epoch)
 	}
 	h.CatchUp(ctx)
-	err = awaitFiles(ctx, h, s, epoch)
-	if gaveUp = giveUp && errors.Is(err, ErrFilesWait); err != nil && !gaveUp {
-		return false, err
+	err := awaitFiles(ctx, h, s, epoch)
+	gaveUp := giveUp && errors.Is(err, ErrFilesWait)
+	if err != nil && !gaveUp {
+		return err
 	}
-	if err := h.UnbindInstall(ctx, s, epoch); err != nil {
-		return false, err
+	if err = h.UnbindInstall(ctx, s, epoch); err != nil {
+		return err
 	}
-	return gaveUp, RetryFiles(ctx, h, s)
+	if gaveUp {
+		err = by.Record(ctx, h, "station.give_up", fmt.Sprint(s))
+	}
+	return errors.Join(err, by.Record(ctx, h, "station.replace", fmt.Sprint(s)), RetryFiles(ctx, h, s))
 }
 
 // awaitFiles returns nil if no district has files of a station whose PC is about to be replaced, and

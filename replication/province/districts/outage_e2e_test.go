@@ -19,6 +19,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/staff"
 )
 
 // emptyDisk restarts the server on a new disk with only its credentials.
@@ -125,11 +126,11 @@ func TestDistrictAfterHubRestore(t *testing.T) {
 	if err := d.Sync(t.Context()); !errors.Is(err, district.ErrNoDistrict) || d.Status().Files != 1 {
 		t.Fatalf("%v: %+v", err, d.Status())
 	}
-	d.rejoin(p.office().Invite(t.Context(), "Ia Grai", "127.0.0.1"))
+	d.rejoin(p.office().Invite(t.Context(), staff.AtConsole, "Ia Grai", "127.0.0.1"))
 	if d.sync(); d.of(s).Refused != district.NotMember {
 		t.Errorf("before the station is assigned again: %+v", d.of(s))
 	}
-	must(t, p.office().Assign(t.Context(), d.id, s.Origin.Station))
+	must(t, p.office().Assign(t.Context(), staff.AtConsole, d.id, s.Origin.Station))
 	d.sync()
 	if must(t, s.visit().Err); s.Acked() != 0 {
 		t.Errorf("the cursor is at %d, but the hub has no records", s.Acked())

@@ -13,6 +13,7 @@ import (
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -35,7 +36,7 @@ func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
 		{Kind: borders.Split, From: []string{"99003"}, To: "99050 Xã Mới", List: "1-1\n1-2\n1-3\n1-4"},
 	} {
 		o.Day = w.Last.First().String()
-		if _, err := borders.Apply(t.Context(), w.Hub, o); err != nil {
+		if _, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, o); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/staff"
 )
 
 // Errors of an import before the first station has joined.
@@ -68,13 +69,13 @@ type SkippedFile struct {
 
 // ImportOutlines is like ImportOutlineFiles for a single file.
 func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (ImportResult, error) {
-	return ImportOutlineFiles(ctx, h, day, OutlineOptions{}, OutlineFile{Reader: file})
+	return ImportOutlineFiles(ctx, h, staff.AtConsole, day, OutlineOptions{}, OutlineFile{Reader: file})
 }
 
 // ImportOutlineFiles adds the outlines in files to the map of the borders on a day. The outlines of other
 // communes remain. If the files have more communes of other borders, such as those before a merger, they
 // are stored for these. If no file is usable, the error is ErrNoCommunes, ErrProvinces or one of package geo.
-func ImportOutlineFiles(ctx context.Context, h *hub.Hub, day population.Date, o OutlineOptions, files ...OutlineFile) (ImportResult, error) {
+func ImportOutlineFiles(ctx context.Context, h *hub.Hub, by staff.Actor, day population.Date, o OutlineOptions, files ...OutlineFile) (ImportResult, error) {
 	var lists []communeList
 	err := h.View(func(v *fsm.View) (err error) {
 		lists, err = communeLists(h, v, day)
@@ -116,7 +117,10 @@ func ImportOutlineFiles(ctx context.Context, h *hub.Hub, day population.Date, o 
 		return ImportResult{}, err
 	}
 	if done.Outlines = len(shapes); len(shapes) > 0 && !o.Preview {
-		err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) { return addOutlines(v, list.day, shapes) })
+		err = by.Change(ctx, h, "outlines.import", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+			*about = list.day.String()
+			return addOutlines(v, list.day, shapes)
+		})
 		if err != nil {
 			return ImportResult{}, err
 		}

@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 // strip returns a file with one commune: a rectangle between two longitudes, in tenths of a degree from 107.
@@ -43,14 +44,14 @@ func (a atlas) must(err error) {
 
 func (a atlas) add(files ...figures.OutlineFile) figures.ImportResult {
 	a.t.Helper()
-	done, err := figures.ImportOutlineFiles(a.t.Context(), a.Hub, a.Today, figures.OutlineOptions{}, files...)
+	done, err := figures.ImportOutlineFiles(a.t.Context(), a.Hub, staff.AtConsole, a.Today, figures.OutlineOptions{}, files...)
 	a.must(err)
 	return done
 }
 
 func (a atlas) change(kind borders.Kind, from, to, list string) {
 	a.t.Helper()
-	_, err := borders.Apply(a.t.Context(), a.Hub, borders.Request{Kind: kind, Day: a.Last.First().String(), From: strings.Split(from, ","), To: to, List: list})
+	_, err := borders.Apply(a.t.Context(), a.Hub, staff.AtConsole, borders.Request{Kind: kind, Day: a.Last.First().String(), From: strings.Split(from, ","), To: to, List: list})
 	a.must(err)
 }
 
@@ -139,7 +140,7 @@ func TestOutlinesBeforeAnyStation(t *testing.T) {
 	a := atlas{provincetest.Open(t, p), t}
 	refuses := func(want error, files ...figures.OutlineFile) {
 		t.Helper()
-		if _, err := figures.ImportOutlineFiles(t.Context(), a.Hub, a.Today, figures.OutlineOptions{}, files...); !errors.Is(err, want) {
+		if _, err := figures.ImportOutlineFiles(t.Context(), a.Hub, staff.AtConsole, a.Today, figures.OutlineOptions{}, files...); !errors.Is(err, want) {
 			t.Errorf("%v, want %v", err, want)
 		}
 	}
@@ -167,7 +168,7 @@ func TestOutlinesByName(t *testing.T) {
 		for i, name := range names {
 			files = append(files, figures.OutlineFile{Name: name, Reader: strip("", i, i+1).Reader})
 		}
-		return figures.ImportOutlineFiles(t.Context(), a.Hub, a.Today, o, files...)
+		return figures.ImportOutlineFiles(t.Context(), a.Hub, staff.AtConsole, a.Today, o, files...)
 	}
 	if _, err := send(figures.OutlineOptions{ByName: true}, "tan_an.json"); !errors.Is(err, figures.ErrProvinces) {
 		t.Errorf("a name of two provinces: got %v, want %v", err, figures.ErrProvinces)

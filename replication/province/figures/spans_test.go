@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -138,7 +139,7 @@ func TestFiguresCoverTheObservedSpans(t *testing.T) {
 		if err := w.Hub.Fence(t.Context(), pair[1].station, 1); err != nil { // it never had a book
 			t.Fatal(err)
 		}
-		if _, err := borders.Apply(t.Context(), w.Hub, borders.Request{Kind: borders.Merge, Day: "2025-07-01", From: []string{pair[0].code(), pair[1].code()}, To: pair[0].code()}); err != nil {
+		if _, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2025-07-01", From: []string{pair[0].code(), pair[1].code()}, To: pair[0].code()}); err != nil {
 			t.Fatal(err)
 		}
 	}

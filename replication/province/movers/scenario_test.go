@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 // scenario is three small communes without unmatched moves, and their stations' lists.
@@ -207,7 +208,7 @@ func TestUnmatchedArrival(t *testing.T) {
 
 func TestAllStationsOfAMergedCommuneAreAsked(t *testing.T) {
 	s := newScenario(t)
-	must(borders.Apply(t.Context(), s.Hub, borders.Request{Kind: borders.Merge, Day: "2026-07-01", From: []string{"99002", "99003"}, To: "99002"}))
+	must(borders.Apply(t.Context(), s.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-07-01", From: []string{"99002", "99003"}, To: "99002"}))
 	s.leave(1, s.enter(1, woman("Lò Thị Mận", ""), ""), "xã Đồi Sim")
 	s.expect(1, 0, 3)
 	s.Write(2, s.only(2, unmatched.Coming).Answer(unmatched.Denied, s.Today))

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -52,7 +53,7 @@ func TestBorderChangesReachTheDatabase(t *testing.T) {
 	} {
 		o.Day = day.String()
 		var err error
-		merger, err = borders.Apply(t.Context(), w.Hub, o)
+		merger, err = borders.Apply(t.Context(), w.Hub, staff.AtConsole, o)
 		must(t, err)
 	}
 	move(last, w.Last-1)
@@ -90,7 +91,7 @@ func TestBorderChangesReachTheDatabase(t *testing.T) {
 			t.Errorf("%s: %s, want %s", sql, got, want)
 		}
 	}
-	must(t, borders.Remove(t.Context(), w.Hub, merger.ID))
+	must(t, borders.Remove(t.Context(), w.Hub, staff.AtConsole, merger.ID))
 	db.pass(f, fed, false)
 	if got := db.ask("SELECT array_agg(DISTINCT commune) FROM tramxa.resident_commune"); got != "{99001,99002,99003,99060}" {
 		t.Errorf("after the merger was removed, the communes are %s", got)

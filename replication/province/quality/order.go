@@ -25,6 +25,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -93,7 +94,18 @@ type Drawn struct {
 
 // Place draws a sample from each register of the requested communes and offers it to the station,
 // in place of the commune's previous order. It returns an *i18n.Error for an invalid request.
-func Place(ctx context.Context, h *hub.Hub, r Request) (Placed, error) {
+func Place(ctx context.Context, h *hub.Hub, by staff.Actor, r Request) (Placed, error) {
+	if err := by.MayManage(); err != nil {
+		return Placed{}, err
+	}
+	p, err := r.placeAll(ctx, h)
+	if len(p.Orders) > 0 { // also if a later commune failed
+		err = cmp.Or(err, by.Record(ctx, h, "sample.order", p.Round))
+	}
+	return p, err
+}
+
+func (r Request) placeAll(ctx context.Context, h *hub.Hub) (Placed, error) {
 	h.CatchUp(ctx)
 	now := h.Now().UTC()
 	today := submissions.VietnamDate(now)

@@ -43,9 +43,9 @@ func states(o *Overview) (list []State) {
 func TestOrdersAndOverview(t *testing.T) {
 	w := newProvince(t)
 	request := Request{Round: "A", Seed: "s", Households: 10, Segments: 2, Communes: []string{w.Places[0].Code(), w.Places[1].Code(), "99999"}}
-	first := must(Place(t.Context(), w.Hub, request))
+	first := must(Place(t.Context(), w.Hub, staff.AtConsole, request))
 	request.Seed = "other"
-	again := must(Place(t.Context(), w.Hub, request))
+	again := must(Place(t.Context(), w.Hub, staff.AtConsole, request))
 	if len(first.Orders) != 2 || !slices.Equal(first.Skipped, []string{"99999"}) || !slices.Equal(first.Orders[0].Households, again.Orders[0].Households) {
 		t.Fatalf("placed %+v, and then %+v", first, again)
 	}

@@ -10,13 +10,6 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Actor identifies the user who makes a change, for the audit log.
-type Actor struct {
-	Login string // or Console
-	From  string // client address
-	Why   string
-}
-
 // Add creates an account. On a hub without a document store it can create only operators without a
 // second factor, who exist only on this node.
 func (o *Service) Add(ctx context.Context, by Actor, p Profile, password string) error {

@@ -8,12 +8,14 @@ import (
 	"errors"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/staff"
 )
 
 const sealedKeys docstore.Collection[deposit] = "sealed-keys"
@@ -109,7 +111,7 @@ func (o *Service) join(ctx context.Context, i invitation, load []byte) error {
 		}
 		err = doc.Value.usable(o.Now())
 		doc.Value.Used = r.GenesisHash[:]
-		return []docstore.Edit{invitations.Put(doc)}, err
+		return []docstore.Edit{invitations.Put(doc), o.entry(i.Station, "station.join").Edit()}, err
 	})
 	if err != nil {
 		return err
@@ -147,9 +149,15 @@ func (o *Service) admitStation(ctx context.Context, v *fsm.View, k enrolment.Hel
 	}
 	a.EncryptedKeys = kept.Value.Sealed
 	a.Do = func([]byte) (enrolment.StationInfo, error) {
-		return enrolment.StationInfo{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis}, nil
+		return enrolment.StationInfo{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis},
+			staff.RecordOnce(ctx, o.Hub, o.entry(row.Station, "station.return"))
 	}
 	return a, nil
+}
+
+// entry returns an audit log entry for something that a station does.
+func (o *Service) entry(s journal.Station, what string) staff.Entry {
+	return staff.Entry{At: o.Now(), Who: "station:" + keyOf(s), What: what, About: keyOf(s)}
 }
 
 func (o *Service) storeKeys(ctx context.Context, row fsm.StationRow, was deposit, sealed []byte) error {

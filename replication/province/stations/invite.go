@@ -11,12 +11,15 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // InvitationTTL is how long an invitation remains valid.
@@ -72,15 +75,16 @@ var (
 
 // Invite creates an invitation. It replaces any earlier invitation for the same station number,
 // whose values fill the empty fields of the request.
-func (o *Service) Invite(ctx context.Context, wish InviteRequest) (l NewInvitation, err error) {
+func (o *Service) Invite(ctx context.Context, by staff.Actor, wish InviteRequest) (l NewInvitation, err error) {
 	o.Hub.CatchUp(ctx)
 	var mint uint32
-	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	err = by.Change(ctx, o.Hub, "station.invite", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
 		doc, err := o.resolveRequest(v, wish)
 		if err != nil {
 			return nil, err
 		}
 		w := doc.Value.InviteRequest
+		*about = keyOf(w.Station)
 		code := enrolment.NewInvitation(w.Station, o.Addresses(), o.Pin)
 		l = NewInvitation{PendingInvitation{w, o.Now().Add(InvitationTTL).UTC().Truncate(time.Second)}, code.Code(), code.Text(), code.Hub}
 		if mint, err = o.mintFor(v, w.Unit); err != nil {
@@ -123,7 +127,8 @@ func (o *Service) resolveRequest(v *fsm.View, w InviteRequest) (doc docstore.Doc
 		return doc, err
 	}
 	was := doc.Value
-	w.Unit, w.Name = cmp.Or(strings.TrimSpace(w.Unit), was.Unit), cmp.Or(strings.TrimSpace(w.Name), was.Name)
+	w.Unit, _, _ = strings.Cut(strings.TrimSpace(w.Unit), " ") // the commune's name may follow
+	w.Unit, w.Name = cmp.Or(w.Unit, was.Unit), cmp.Or(norm.NFC.String(strings.TrimSpace(w.Name)), was.Name)
 	if w.Succeeds = cmp.Or(w.Succeeds, was.Succeeds); w.Succeeds != 0 {
 		var old fsm.StationRow
 		old, err = rowOf(v, w.Succeeds)
@@ -189,9 +194,10 @@ func (o *Service) waiting(keep func(invitation) bool) ([]PendingInvitation, erro
 
 // WithdrawInvitation invalidates an invitation. Its station number is not reused. If the station has
 // joined to replace another but has not yet done so, it is counted as a separate station from now on.
-func (o *Service) WithdrawInvitation(ctx context.Context, s journal.Station) error {
+func (o *Service) WithdrawInvitation(ctx context.Context, by staff.Actor, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
-	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	return by.Change(ctx, o.Hub, "station.withdraw", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+		*about = keyOf(s)
 		doc, err1 := invitations.Get(v, keyOf(s))
 		_, known, err2 := v.Station(s)
 		all, err3 := hub.Successions.Get(v, hub.SuccessionsKey)

@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/staff"
 )
 
 var (
@@ -35,30 +36,37 @@ var (
 var ErrLoss = errors.New("use --anyway to proceed")
 
 // UnbindPC unbinds a station from its PC, so that the next PC with the station's keys or
-// recovery code can take over. See districts.ReplacePC for giveUp and gaveUp.
-func (o *Service) UnbindPC(ctx context.Context, s journal.Station, giveUp bool) (gaveUp bool, err error) {
-	row, err := o.row(ctx, s)
+// recovery code can take over. See districts.ReplacePC for giveUp.
+func (o *Service) UnbindPC(ctx context.Context, by staff.Actor, s journal.Station, giveUp bool) error {
+	row, err := o.row(ctx, by, s)
 	if err != nil || row.Fenced {
-		return false, cmp.Or[error](err, errClosed)
+		return cmp.Or[error](err, errClosed)
 	}
-	return districts.ReplacePC(ctx, o.Hub, s, row.Epoch, giveUp)
+	return districts.ReplacePC(ctx, o.Hub, by, s, row.Epoch, giveUp)
 }
 
 // ReadmitPCs lets a station's earlier PCs connect again, after UnbindPC was called by mistake.
-func (o *Service) ReadmitPCs(ctx context.Context, s journal.Station) error {
-	row, err := o.row(ctx, s)
+func (o *Service) ReadmitPCs(ctx context.Context, by staff.Actor, s journal.Station) error {
+	row, err := o.row(ctx, by, s)
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
 	if err := o.Hub.ReadmitInstalls(ctx, s); err != nil {
 		return err
 	}
-	return districts.RetryFiles(ctx, o.Hub, s)
+	return errors.Join(by.Record(ctx, o.Hub, "station.readmit", keyOf(s)), districts.RetryFiles(ctx, o.Hub, s))
 }
 
 // Close permanently stops all exchange with a station. Its register counts until another station replaces it.
-func (o *Service) Close(ctx context.Context, s journal.Station) error {
-	row, err := o.row(ctx, s)
+func (o *Service) Close(ctx context.Context, by staff.Actor, s journal.Station) error {
+	if err := o.fence(ctx, by, s); err != nil {
+		return err
+	}
+	return by.Record(ctx, o.Hub, "station.close", keyOf(s))
+}
+
+func (o *Service) fence(ctx context.Context, by staff.Actor, s journal.Station) error {
+	row, err := o.row(ctx, by, s)
 	if err != nil {
 		return err
 	}
@@ -68,7 +76,11 @@ func (o *Service) Close(ctx context.Context, s journal.Station) error {
 	return o.Hub.Execute(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
 }
 
-func (o *Service) row(ctx context.Context, s journal.Station) (row fsm.StationRow, err error) {
+// row returns the current row of a station that by is about to change.
+func (o *Service) row(ctx context.Context, by staff.Actor, s journal.Station) (row fsm.StationRow, err error) {
+	if err := by.MayManage(); err != nil {
+		return row, err
+	}
 	o.Hub.CatchUp(ctx)
 	err = o.Hub.View(func(v *fsm.View) error {
 		row, err = rowOf(v, s)
@@ -85,12 +97,13 @@ func (o *Service) CurrentMonth() population.Period {
 // SetSuccessor counts station s.New instead of s.Old from the month s.From (0 for the current
 // month), and closes s.Old. Calling it again changes the month. Unless force is set, it returns
 // ErrLoss if persons or events would drop out of the counts.
-func (o *Service) SetSuccessor(ctx context.Context, s hub.Succession, force bool) error {
+func (o *Service) SetSuccessor(ctx context.Context, by staff.Actor, s hub.Succession, force bool) error {
 	if s.From = cmp.Or(s.From, o.CurrentMonth()); s.From > o.CurrentMonth() {
 		return errMonth
 	}
 	o.Hub.CatchUp(ctx)
-	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	err := by.Change(ctx, o.Hub, "station.succeed", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+		*about = fmt.Sprintf("%d → %d, %s", s.Old, s.New, s.From)
 		old, err1 := rowOf(v, s.Old)
 		next, err2 := rowOf(v, s.New)
 		if err := cmp.Or(err1, err2); err != nil {
@@ -108,7 +121,7 @@ func (o *Service) SetSuccessor(ctx context.Context, s hub.Succession, force bool
 	if err != nil {
 		return err
 	}
-	return o.Close(ctx, s.Old)
+	return o.fence(ctx, by, s.Old)
 }
 
 // checkBooks refuses to replace a station if persons or events would vanish from the province's counts.

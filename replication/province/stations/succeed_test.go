@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 	"tramxa/replication/replicationtest"
 )
@@ -36,7 +37,7 @@ func TestEachMonthCountsOneRegister(t *testing.T) {
 	}
 	was, wasBefore, old := total(now), total(before), must(o.Population(1))
 
-	l := must(o.Invite(ctx, InviteRequest{Succeeds: 1}))
+	l := must(o.Invite(ctx, staff.AtConsole, InviteRequest{Succeeds: 1}))
 	next := replicationtest.NewStation(l.Station, 1)
 	next.SetGenesis(uint32(l.Station), l.Unit, w.Now())
 	must(0, w.Hub.RegisterStation(ctx, next.Registration(), l.Name))
@@ -52,18 +53,18 @@ func TestEachMonthCountsOneRegister(t *testing.T) {
 
 	for s, want := range map[hub.Succession]error{{Old: 1, New: 1}: errSuccessor, {Old: 1, New: 2}: errSuccessor, {Old: 1, New: 9}: ErrNoStation,
 		{Old: 1, New: 3}: ErrLoss, {Old: 3, New: 1}: errTwice, {Old: 1, New: 3, From: before}: errEmpty, {Old: 1, New: 3, From: now.Next()}: errMonth} {
-		if err := o.SetSuccessor(ctx, s, false); !errors.Is(err, want) {
+		if err := o.SetSuccessor(ctx, staff.AtConsole, s, false); !errors.Is(err, want) {
 			t.Errorf("%+v: %v, want %v", s, err, want)
 		}
 	}
-	must(0, o.WithdrawInvitation(ctx, 3))
+	must(0, o.WithdrawInvitation(ctx, staff.AtConsole, 3))
 	if got := total(now); got != was+1 {
 		t.Errorf("when it counts on its own: %d, want %d", got, was+1)
 	}
-	if err := o.SetSuccessor(ctx, hub.Succession{Old: 3, New: 1}, true); !errors.Is(err, errOwnPast) {
+	if err := o.SetSuccessor(ctx, staff.AtConsole, hub.Succession{Old: 3, New: 1}, true); !errors.Is(err, errOwnPast) {
 		t.Errorf("a successor with a past: %v", err)
 	}
-	must(0, o.SetSuccessor(ctx, hub.Succession{Old: 1, New: 3}, true))
+	must(0, o.SetSuccessor(ctx, staff.AtConsole, hub.Succession{Old: 1, New: 3}, true))
 	if a, b := total(before), total(now); a != wasBefore || b != was-old+1 {
 		t.Errorf("before and after: %d and %d, want %d and %d", a, b, wasBefore, was-old+1)
 	}

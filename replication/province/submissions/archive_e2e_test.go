@@ -23,6 +23,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 func readBoard(t testing.TB, w *provincetest.Fixture, s Source, month population.Period) *Board {
@@ -121,7 +122,7 @@ func TestSummariesEqualRegisters(t *testing.T) {
 		{Kind: borders.Merge, Day: (w.Last - 4).First().AddDays(14).String(), From: []string{"99004", "99006"}, To: "99061 Xã Gộp"},
 		{Kind: borders.Split, Day: (w.Last - 1).First().String(), From: []string{"99001"}, To: "99060 Xã Mới", List: "1-2, 1-3, 1-5"},
 	} {
-		_, err := borders.Apply(t.Context(), w.Hub, r)
+		_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, r)
 		must(t, err)
 	}
 	t.Run("new borders", func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 // troubles are the problems to plant, by station number modulo 12.
@@ -40,7 +41,7 @@ func TestBoardFindsPlantedProblems(t *testing.T) {
 	if b := board(t, w, w.Last); b.Days != 15 || slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Late }) {
 		t.Errorf("somebody is late before %s", b.Due)
 	}
-	must(t, ChangeCalendar(t.Context(), w.Hub, func(c *calendar.Calendar) { c.AddRule(calendar.Rule{From: w.First, Days: 5}) }))
+	must(t, ChangeCalendar(t.Context(), w.Hub, staff.AtConsole, func(c *calendar.Calendar) { c.AddRule(calendar.Rule{From: w.First, Days: 5}) }))
 	must(t, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99900", Kind: "xa", Name: "Chưa Có", Province: synthetic.ProvinceCode}}))
 	planted := map[string][]string{"99900": {"late, open", string(NoStation)}}
 	for _, p := range w.Places {

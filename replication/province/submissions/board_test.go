@@ -18,6 +18,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 func board(t testing.TB, w *provincetest.Fixture, month population.Period) *Board {
@@ -61,7 +62,7 @@ func TestUnsignedStationsAreRemindedOnceADay(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 6, Persons: 60, Months: 3, Signed: 1})
 	remind := func(want []journal.Station, codes ...string) {
 		t.Helper()
-		done, err := Remind(t.Context(), w.Hub, w.Last, w.Now(), codes...)
+		done, err := Remind(t.Context(), w.Hub, staff.AtConsole, w.Last, w.Now(), codes...)
 		if slices.Sort(done.Sent); err != nil || !slices.Equal(done.Sent, want) {
 			t.Fatalf("%+v, %v; want %v", done, err, want)
 		}

@@ -3,6 +3,8 @@ package submissions
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +17,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/staff"
 )
 
 var calendars = downlink.Calendar.Collection
@@ -33,16 +36,35 @@ func ReadCalendar(h *hub.Hub) (calendar.Calendar, error) {
 }
 
 // ChangeCalendar applies edit to the calendar and stores the result. edit may be called more than once.
-func ChangeCalendar(ctx context.Context, h *hub.Hub, edit func(*calendar.Calendar)) error {
-	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+func ChangeCalendar(ctx context.Context, h *hub.Hub, by staff.Actor, edit func(*calendar.Calendar)) error {
+	return by.Change(ctx, h, "deadline.set", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
 		d, err := calendars.Get(v, calendarKey)
 		if err != nil {
 			return nil, err
 		}
+		was := d.Value.Sorted()
 		edit(&d.Value)
 		d.Value = d.Value.Sorted()
+		for _, r := range d.Value.Rules {
+			if !slices.Contains(was.Rules, r) {
+				*about += fmt.Sprintf("%d (%s) ", r.Days, r.From)
+			}
+		}
+		*about += changedDays(was.Holidays, d.Value.Holidays) + changedDays(was.Workdays, d.Value.Workdays)
 		return []docstore.Edit{calendars.Put(d)}, d.Value.Check()
 	})
+}
+
+// changedDays lists the added and removed days for the audit log.
+func changedDays(was, is []population.Date) (text string) {
+	for _, d := range slices.Concat(is, was) {
+		if !slices.Contains(was, d) {
+			text += "+" + d.String() + " "
+		} else if !slices.Contains(is, d) {
+			text += "-" + d.String() + " "
+		}
+	}
+	return text
 }
 
 // Deadline is when the report of a month is due.

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 func TestFormsInOldAndNewBorders(t *testing.T) {
@@ -27,7 +28,7 @@ func TestFormsInOldAndNewBorders(t *testing.T) {
 		{Kind: borders.Merge, Day: "2026-07-01", From: []string{"99002", "99004"}, To: "99002"},
 		{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99060 Xã Mới", List: "1"},
 	} {
-		_, err := borders.Apply(t.Context(), w.Hub, o)
+		_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, o)
 		must(t, err)
 	}
 	for i, a := range asks {

@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 )
 
@@ -89,7 +90,7 @@ func TestASuccessorTakesOverInTheMiddleOfAQuarter(t *testing.T) {
 	q := report.QuarterOf(w.Last)
 	old := form(t, w, Query{Form: report.Form02DSX, Months: one(q.From), Communes: []string{"99001"}})
 	next := form(t, w, Query{Form: report.Form02DSX, Months: report.Months{From: q.From + 1, To: q.To}, Communes: []string{"99002"}})
-	_, err := borders.Apply(t.Context(), w.Hub, borders.Request{Kind: borders.Merge, Day: "2026-01-01", From: []string{"99002"}, To: "99001"})
+	_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-01-01", From: []string{"99002"}, To: "99001"})
 	must(t, err)
 	must(t, docstore.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 1, New: 2, From: q.From + 1}})))
 	sum := form(t, w, Query{Months: q})

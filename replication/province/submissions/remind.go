@@ -1,6 +1,7 @@
 package submissions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 type reminder struct {
@@ -39,8 +41,11 @@ func (b *Board) Remindable(s Station) bool {
 
 // Remind sends a reminder to each Remindable station of the communes with the given codes, or
 // of all communes if there are none.
-func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (RemindResult, error) {
+func Remind(ctx context.Context, h *hub.Hub, by staff.Actor, month population.Period, now time.Time, codes ...string) (RemindResult, error) {
 	done := RemindResult{[]journal.Station{}, []journal.Station{}}
+	if err := by.MayManage(); err != nil {
+		return done, err
+	}
 	b, err := ReadBoard(ctx, FromHub(h), month, now)
 	if err != nil {
 		return done, err
@@ -49,10 +54,18 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 	if err != nil {
 		return done, err
 	}
+	err = b.remind(ctx, h, list, now, &done)
+	if err == nil || len(done.Sent) > 0 {
+		err = cmp.Or(err, by.Record(ctx, h, "month.remind", fmt.Sprintf("%s %v", month, done.Sent)))
+	}
+	return done, err
+}
+
+func (b *Board) remind(ctx context.Context, h *hub.Hub, list []Station, now time.Time, done *RemindResult) error {
 	for _, s := range list {
 		letter, err := b.reminder(s).Marshal()
 		if err != nil {
-			return done, err
+			return err
 		}
 		if _, err = h.NotifyStations(ctx, letter, s.Station); errors.Is(err, hub.ErrRefused) {
 			done.Refused = append(done.Refused, s.Station)
@@ -60,13 +73,13 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 		}
 		if err == nil {
 			done.Sent = append(done.Sent, s.Station)
-			err = docstore.Write(ctx, h, reminders.Set(keyOf(s.Station), reminder{month, now.UTC()}))
+			err = docstore.Write(ctx, h, reminders.Set(keyOf(s.Station), reminder{b.Month, now.UTC()}))
 		}
 		if err != nil && !errors.Is(err, hub.ErrOldNodes) { // reminders also work without a document store
-			return done, err
+			return err
 		}
 	}
-	return done, nil
+	return nil
 }
 
 // NumRemindable returns how many stations may be sent a reminder today.

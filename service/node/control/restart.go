@@ -47,3 +47,23 @@ func UntilStopped(ctx context.Context, report *service.Reporter) (context.Contex
 	}
 	return ctx, stop
 }
+
+// RestartResponse reports whether the process restarts now, or which tasks it waits for.
+type RestartResponse struct {
+	Restarting bool     `json:"restarting"`
+	WaitsFor   []string `json:"waits_for,omitempty"`
+}
+
+// RestartWaiting reports whether a restart is waiting for a running task.
+type RestartWaiting struct {
+	Waiting bool `json:"waiting"`
+}
+
+// ConsoleStatus is the status that the console of the bootable image shows.
+type ConsoleStatus struct {
+	Stage     string   `json:"stage"` // setup, running
+	Code      string   `json:"code,omitempty"`
+	Addresses []string `json:"addresses"`
+	Mark      string   `json:"fingerprint,omitempty"`
+	Place     string   `json:"place,omitempty"`
+}

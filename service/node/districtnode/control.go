@@ -3,27 +3,16 @@ package districtnode
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
-	"strconv"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
-	"tramxa/appliance/lib/i18n"
-	"tramxa/replication/district"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 	"tramxa/service/node/staffctl"
-	"tramxa/service/node/station"
 )
-
-// ImportResult is the output of 'district import'.
-type ImportResult struct {
-	Confirmed int `json:"confirmed"` // waiting files that the bundle confirmed
-	Files     int `json:"files"`     // files that still wait
-}
 
 // RefusedFile is a courier file that the province has refused.
 type RefusedFile struct {
@@ -34,15 +23,18 @@ type RefusedFile struct {
 // handler returns the handler of the control port.
 func (n *Node) handler() http.Handler {
 	mux := http.NewServeMux()
-	handle := func(pattern string, h control.HandlerFunc) { mux.Handle(pattern, h) }
-	handle("GET /v1/district/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Status()) })
-	handle("POST /v1/district/sync", n.handleSync)
-	handle("POST /v1/district/export", n.handleExport)
-	handle("POST /v1/district/import", n.handleImport)
-	handle("GET /v1/district/refused", n.handleRefused)
-	handle("POST /v1/district/discard", n.handleDiscard)
-	handle("GET /v1/district/credentials", func(w http.ResponseWriter, _ *http.Request) error {
-		b, err := n.Credentials()
+	n.routes(func(pattern string, h control.HandlerFunc) { mux.Handle(pattern, h) })
+	return mux
+}
+
+func (n *Node) routes(handle func(string, control.HandlerFunc)) {
+	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, DiscardCommand)
+	handle("POST /v1/district/export", func(w http.ResponseWriter, r *http.Request) error {
+		return n.relay().ExportBundle(r.Context(), staff.AtConsole, w)
+	})
+	handle("GET /v1/district/refused", control.JSONHandler(n.exportRefused))
+	handle("GET /v1/district/credentials", func(w http.ResponseWriter, r *http.Request) error {
+		b, err := n.relay().Key(r.Context(), staff.AtConsole)
 		if err == nil {
 			_, err = w.Write(b)
 		}
@@ -51,66 +43,29 @@ func (n *Node) handler() http.Handler {
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
 	handle("GET /v1/restart", func(w http.ResponseWriter, _ *http.Request) error {
-		return cliout.WriteJSON(w, station.RestartWaiting{Waiting: n.restarting.Load()})
+		return cliout.WriteJSON(w, control.RestartWaiting{Waiting: n.restarting.Load()})
 	})
 	staffctl.Handlers{Accounts: func() (*staff.Service, error) { return n.staff, nil }, Store: n.documents, Node: "district",
 		Flush: func(ctx context.Context) { _ = n.staff.Flush(ctx) }}.Register(handle)
 	n.registerReports(handle)
-	return mux
 }
 
-func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
-	err := n.Sync(r.Context())
-	switch {
-	case errors.Is(err, district.ErrNoDistrict):
-		return &cliout.ExitError{Code: cliout.ExitRefused, Err: err}
-	case err != nil:
-		return cliout.UnreachableError(err, "nothing is lost; the server retries by itself, and 'tramxa district export' takes the files by USB drive")
-	}
-	return cliout.WriteJSON(w, n.Status())
+func (n *Node) relay() districts.Relay {
+	return districts.Relay{Server: n.Server, Staff: n.staff, Store: n.documents, Now: n.o.Now}
 }
 
-func (n *Node) handleExport(w http.ResponseWriter, _ *http.Request) error {
-	_, err := n.ExportBundle(w)
-	return err
-}
-
-func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
-	confirmed, err := n.ImportBundle(r.Body)
-	if errors.As(err, new(*i18n.Error)) {
-		return &cliout.ExitError{Code: cliout.ExitRefused, Err: err}
-	}
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, ImportResult{confirmed, n.Server.Status().Files})
-}
-
-func (n *Node) handleRefused(w http.ResponseWriter, _ *http.Request) error {
+func (n *Node) exportRefused(r *http.Request) ([]RefusedFile, error) {
 	list := []RefusedFile{}
-	err := n.EachRefused(func(name string, content []byte) error {
+	err := n.relay().ExportRefused(r.Context(), staff.AtConsole, func(name string, content []byte) error {
 		list = append(list, RefusedFile{name, bytes.Clone(content)})
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, list)
-}
-
-func (n *Node) handleDiscard(w http.ResponseWriter, r *http.Request) error {
-	number, err := strconv.ParseUint(r.FormValue("station"), 10, 32)
-	if err != nil {
-		return cliout.Usagef("the station must be a number")
-	}
-	files := n.DiscardRefused(journal.Station(number))
-	n.staff.Log(r.Context(), staff.Entry{Who: staff.Console, What: "district.discard", About: fmt.Sprintf("%d (%d)", number, files)})
-	return cliout.WriteJSON(w, map[string]int{"discarded": files})
+	return list, err
 }
 
 // screen returns the status for the machine's console.
-func (n *Node) screen() station.ConsoleStatus {
-	s := station.ConsoleStatus{Stage: "running", Place: n.place()}
+func (n *Node) screen() control.ConsoleStatus {
+	s := control.ConsoleStatus{Stage: "running", Place: n.place()}
 	if n.pages != nil {
 		s.Addresses, s.Mark = n.pages.Addresses(), n.pages.Fingerprint()
 	}
@@ -125,5 +80,5 @@ func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
 		return hint.New("this district server was started by hand", "stop it and start it again yourself")
 	}
 	defer n.restart(r.URL.Query().Get("why"))
-	return cliout.WriteJSON(w, station.RestartResponse{Restarting: true})
+	return cliout.WriteJSON(w, control.RestartResponse{Restarting: true})
 }

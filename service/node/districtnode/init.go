@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
+	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
@@ -44,11 +47,26 @@ func Init(ctx context.Context, dir string, i Invitation, c config.District) (id 
 	if _, err := os.Stat(filepath.Join(dir, "journal")); err == nil {
 		return id, errOccupied
 	}
-	if id, err = i.redeem(ctx, dir); err != nil || exists {
+	if id, err = i.redeem(ctx, dir); err != nil {
 		return id, err
 	}
+	if exists {
+		return id, recordStopped(ctx, dir, "district.return", id)
+	}
 	c.Stations, c.Listen = cmp.Or(c.Stations, config.DefaultStations), cmp.Or(c.Listen, config.DefaultPage)
-	return id, config.Write(dir, config.File{District: &c})
+	if err := config.Write(dir, config.File{District: &c}); err != nil {
+		return id, err
+	}
+	return id, recordStopped(ctx, dir, "district.join", id)
+}
+
+// recordStopped writes an entry to the audit log of a server that is not open.
+func recordStopped(ctx context.Context, dir, what string, id district.Identity) error {
+	documents, err := openDocuments(filepath.Join(dir, documentsFile), cliout.NewLogger(nil, 0))
+	if err != nil {
+		return err
+	}
+	return errors.Join(staff.Record(ctx, documents, staff.AtConsole.Entry(time.Now(), what, fmt.Sprint(id.District))), documents.Close())
 }
 
 // redeem stores the district's key and certificate in dir.

@@ -2,6 +2,7 @@ package districtnode
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"tramxa/appliance/reporting/coverage"
@@ -9,6 +10,7 @@ import (
 	"tramxa/localui/districtpages"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/province/staff"
 )
 
 // site returns the handler of the pages.
@@ -21,7 +23,7 @@ func (n *Node) site() (http.Handler, error) {
 		m.Updates, m.UpdateCheck, m.UpdateApply, m.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
 	}
 	return districtpages.New(districtpages.Options{
-		Tier: n.tierOptions(), Server: n.Server, Status: n.Status, Rejoin: n.rejoin, Maintenance: m,
+		Tier: n.tierOptions(), Relay: n.relay(), Status: n.Status, Rejoin: n.rejoin, Maintenance: m,
 	})
 }
 
@@ -31,10 +33,15 @@ func (n *Node) tierOptions() hubpages.TierOptions {
 }
 
 // rejoin replaces the server's key with a new invitation's, and makes Run open the server again.
-func (n *Node) rejoin(ctx context.Context, code, hub string) error {
-	if _, err := (Invitation{Code: code, Hub: hub}).redeem(ctx, n.Dir); err != nil {
+func (n *Node) rejoin(ctx context.Context, by staff.Actor, code, hub string) error {
+	if err := by.MayManage(); err != nil {
 		return err
 	}
+	id, err := Invitation{Code: code, Hub: hub}.redeem(ctx, n.Dir)
+	if err != nil {
+		return err
+	}
+	n.staff.Log(ctx, by.Entry(n.o.Now(), "district.return", fmt.Sprint(id.District)))
 	n.stop(errReopen)
 	return nil
 }

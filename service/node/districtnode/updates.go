@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
-	"tramxa/service/node/station"
 	"tramxa/service/node/updater"
 )
 
@@ -14,7 +13,7 @@ func (n *Node) openUpdates() {
 	if n.o.Base == "" {
 		return
 	}
-	slots, err := station.OpenSlots(n.o.Base)
+	slots, err := updater.OpenSlots(n.o.Base)
 	if err == nil {
 		_, err = slots.State()
 	}

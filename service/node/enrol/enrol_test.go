@@ -23,6 +23,7 @@ import (
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/config"
@@ -130,7 +131,7 @@ func TestInvitationIsSingleUse(t *testing.T) {
 	var letters [3]stations.NewInvitation
 	for i, n := range nodes {
 		all.Go(func() {
-			letters[i] = must(n.StationService().Invite(t.Context(), stations.InviteRequest{Unit: "23764"}))
+			letters[i] = must(n.StationService().Invite(t.Context(), staff.AtConsole, stations.InviteRequest{Unit: "23764"}))
 		})
 	}
 	all.Wait()
@@ -158,12 +159,12 @@ func TestInvitationIsSingleUse(t *testing.T) {
 		t.Errorf("%d PCs became the station", won)
 	}
 
-	want(nodes[0].StationService().WithdrawInvitation(t.Context(), b.Station), nil)
+	want(nodes[0].StationService().WithdrawInvitation(t.Context(), staff.AtConsole, b.Station), nil)
 	want(join(t, b, nodes[0], pc(b, 0, b.Unit)), enrolment.ErrNotInvited)
 
 	past := *nodes[2].StationService()
 	past.Now = func() time.Time { return time.Now().Add(-stations.InvitationTTL - time.Minute) }
-	old := must(past.Invite(t.Context(), stations.InviteRequest{Station: c.Station}))
+	old := must(past.Invite(t.Context(), staff.AtConsole, stations.InviteRequest{Station: c.Station}))
 	want(join(t, c, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrProof)
 	want(join(t, old, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrExpired)
 }

@@ -1,48 +1,120 @@
 package hubnode
 
 import (
-	"encoding/json"
+	"context"
 	"errors"
+	"fmt"
 	"io"
-	"net/http"
+	"slices"
+	"strings"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/op"
 )
 
 func (n *Node) openACME(w *components) {
 	n.acme = acmecert.New(n.Hub, w.log.For("acme", n.Config.ID))
 	w.run(n.acme.Run)
-	w.handle("POST /v1/acme/{command}", n.controlACME)
+	n.serve(acmeError, ACMECommand)
 }
 
-// controlACME runs a command of 'hub acme'. Start and renew wait for the CA.
-func (n *Node) controlACME(w http.ResponseWriter, r *http.Request) (err error) {
-	switch command := r.PathValue("command"); command {
-	case "status":
-		return cliout.WriteJSON(w, n.acme.Status())
-	case "start":
-		var s acmecert.Settings
-		if err := json.NewDecoder(io.LimitReader(r.Body, 128<<10)).Decode(&s); err != nil {
-			return cliout.Usagef("the ACME settings are longer than 128 KB or not valid JSON")
-		}
-		err = n.acme.Start(r.Context(), staff.Console, s)
-	case "renew":
-		err = n.acme.Renew(r.Context(), staff.Console)
-	case "stop":
-		err = n.acme.Stop(r.Context(), staff.Console)
-	default:
-		return cliout.Usagef("this node does not know 'hub acme %s'", command)
+// ACMECommand is 'hub acme'. Start and renew wait for the CA.
+var ACMECommand = op.Op{Use: "acme", Short: "Obtain and renew the public certificate for all nodes", Sub: []op.Op{
+	{Use: "status", Short: "Show the certificate; exit with 1 after a failed attempt", Example: "--dir hub", Route: "POST /v1/acme/status",
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (acmecert.Status, error) { return n.acme.Status(), nil }, showACME)},
+	{Use: "start", Short: "Obtain a certificate and keep renewing it", Example: "--directory https://ca.example/acme/directory --agree-tos --dir hub", Route: "POST /v1/acme/start",
+		Action: op.Do(func(n *Node, ctx context.Context, q acmeRequest) (acmecert.Status, error) {
+			return n.acmeAfter(ctx, n.acme.Start(ctx, staff.Console, q.Body))
+		}, showACME)},
+	{Use: "renew", Short: "Order a new certificate now", Example: "--dir hub", Route: "POST /v1/acme/renew",
+		Action: op.Do(func(n *Node, ctx context.Context, _ struct{}) (acmecert.Status, error) {
+			return n.acmeAfter(ctx, n.acme.Renew(ctx, staff.Console))
+		}, showACME)},
+	{Use: "stop", Short: "Stop renewing the certificate", Example: "--dir hub", Route: "POST /v1/acme/stop",
+		Action: op.Do(func(n *Node, ctx context.Context, _ struct{}) (acmecert.Status, error) {
+			return n.acmeAfter(ctx, n.acme.Stop(ctx, staff.Console))
+		}, showACME)},
+}}
+
+// acmeAfter waits for the outcome of an action, unless that failed.
+func (n *Node) acmeAfter(ctx context.Context, failed error) (acmecert.Status, error) {
+	if failed != nil {
+		return acmecert.Status{}, failed
 	}
+	return n.acme.Wait(ctx), nil
+}
+
+func acmeError(err error) error {
 	switch {
 	case errors.Is(err, acmecert.ErrInvalid):
 		return cliout.Usagef("%v", err)
 	case errors.Is(err, acmecert.ErrOff):
 		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, "turn it on with 'tramxa hub acme start'")}
-	case err != nil:
+	}
+	return err
+}
+
+type acmeRequest struct {
+	Directory string            `flag:"directory" help:"URL of the CA's ACME directory (required)"`
+	Email     string            `flag:"email" help:"contact address for the CA"`
+	Names     []string          `flag:"name" help:"comma-separated DNS names (default: those of the phones' site)"`
+	Roots     string            `flag:"roots" help:"PEM file with the root certificates of a private CA's directory"`
+	Agreed    bool              `flag:"agree-tos" help:"accept the CA's terms of service"`
+	Body      acmecert.Settings `body:""`
+}
+
+// Prepare fills in the settings from the flags and the node's configuration.
+func (q *acmeRequest) Prepare(client op.Client) error {
+	if q.Directory == "" || !q.Agreed {
+		return cliout.Usagef("name the CA with --directory URL, read its terms of service and accept them with --agree-tos")
+	}
+	c, err := config.ReadHub(client.Dir)
+	if err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, n.acme.Wait(r.Context()))
+	site := config.Site{Names: slices.DeleteFunc(q.Names, func(s string) bool { return s == "" })}
+	if len(site.Names) == 0 && c.Phones != nil {
+		site = *c.Phones
+	}
+	if q.Body = (acmecert.Settings{Directory: q.Directory, Email: q.Email, Names: site.Hosts()}); len(q.Body.Names) == 0 {
+		return cliout.Usagef("this node serves no site for phones: set it up with 'tramxa hub pages --phones … --phones-cert acme', or give --name")
+	}
+	if q.Roots == "" {
+		return nil
+	}
+	pem, err := vfs.ReadFile(vfs.OS, q.Roots, 64<<10)
+	if q.Body.Roots = string(pem); err == nil && len(pem) == 0 {
+		return cliout.Usagef("%s is empty", q.Roots)
+	}
+	return err
+}
+
+func showACME(w io.Writer, s acmecert.Status) error {
+	var b strings.Builder
+	if s.State == acmecert.Off {
+		b.WriteString("ACME is off\n")
+	} else {
+		fmt.Fprintf(&b, "ACME is on for %s at %s\n", strings.Join(s.Names, ", "), s.Directory)
+	}
+	if s.Serial != "" {
+		fmt.Fprintf(&b, "certificate %s is valid until %s\n", s.Serial, cliout.ShortTime(s.Until.Local()))
+	}
+	switch s.State {
+	case acmecert.Valid:
+		fmt.Fprintf(&b, "next renewal: %s\n", cliout.ShortTime(s.NextAttempt.Local()))
+	case acmecert.Ordering:
+		b.WriteString("a certificate is being ordered; this needs a leader that runs this version\n")
+	case acmecert.Failing:
+		fmt.Fprintf(&b, "failed attempts: %d; next attempt: %s\n", s.Failures, cliout.ShortTime(s.NextAttempt.Local()))
+	}
+	if _, err := io.WriteString(w, b.String()); err != nil || s.State != acmecert.Failing {
+		return err
+	}
+	return hint.Wrap(errors.New(s.Error),
+		"the nodes must reach the CA, and the CA must reach the site by its name on port 443 or 80; 'tramxa hub acme renew' retries now")
 }

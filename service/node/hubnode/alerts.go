@@ -1,11 +1,8 @@
 package hubnode
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"path/filepath"
 	"strings"
 
@@ -13,9 +10,6 @@ import (
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/pgfeed"
-	"tramxa/replication/province/staff"
-	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 )
 
 // alertsFile records which alerts were sent. If it is lost, the node gets the record from its peers.
@@ -32,19 +26,7 @@ func (n *Node) openAlerts(w *components) {
 		Snapshot: n.snapshot, Share: w.pages.Staff.Servers.ShareAlerts, Log: w.log.For("alerts", n.Config.ID)})
 	w.pages.Monitor = n.monitor
 	w.run(n.monitor.Run)
-	w.handle("GET /v1/alerts", control.JSONHandler(n.listAlerts))
-	w.handle("POST /v1/alerts/receiver", control.JSONHandler(n.setReceiver))
-	w.handle("POST /v1/alerts/off", control.JSONHandler(func(r *http.Request) (any, error) {
-		n.CatchUp(r.Context())
-		if err := monitor.RemoveReceiver(r.Context(), n.Hub, staff.Console, r.URL.Query().Get("channel")); err != nil {
-			return nil, err
-		}
-		return n.listAlerts(r)
-	}))
-	w.handle("POST /v1/alerts/test", control.JSONHandler(func(r *http.Request) (any, error) {
-		n.CatchUp(r.Context())
-		return n.monitor.SendTestAlert(r.Context())
-	}))
+	n.serve(nil, AlertsCommand)
 }
 
 // snapshot collects the health of the nodes, stations, PostgreSQL feed and ACME for the alert monitor.
@@ -57,26 +39,6 @@ func (n *Node) snapshot() monitor.Snapshot {
 		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Paused, ACMEFailing: n.acme.Status().State == acmecert.Failing,
 		Unreadable: err1 != nil || err2 != nil || err3 != nil,
 	}
-}
-
-func (n *Node) listAlerts(*http.Request) (any, error) {
-	receivers, err := n.monitor.Deliveries()
-	return AlertsResponse{n.monitor.Alerts(), receivers}, err
-}
-
-func (n *Node) setReceiver(r *http.Request) (any, error) {
-	var receiver monitor.Receiver
-	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&receiver); err != nil {
-		return nil, cliout.Usagef("the alert settings are longer than 16 KB or not valid JSON")
-	}
-	err := monitor.SetReceiver(r.Context(), n.Hub, staff.Console, receiver)
-	if errors.Is(err, monitor.ErrInvalid) {
-		return nil, cliout.Usagef("%v", err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return n.listAlerts(r)
 }
 
 // Monitoring is the part of 'hub status' about alerts, metrics and ACME.

@@ -50,6 +50,23 @@ func QueueAudit(dir string, e staff.Entry) error {
 	return nil
 }
 
+// console returns the actor of a command.
+func (n *Node) console() staff.Actor { return staff.Actor{Login: staff.Console, From: n.Config.ID} }
+
+// audit records a change that the node has made. If the hub cannot write now, the entry is queued.
+func (n *Node) audit(ctx context.Context, by staff.Actor, what, about string) error {
+	e := by.Entry(n.Hub.Now(), what, about)
+	if _, led := n.Leader(); led && n.HasDocuments() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
+		defer cancel()
+		// The queue uses the same id, so an entry is stored once even if this write only seems to fail.
+		if b, err := json.Marshal(e); err == nil && docstore.Write(ctx, n.Hub, e.EditWithID(auditID(b))) == nil {
+			return nil
+		}
+	}
+	return QueueAudit(n.components.dir, e)
+}
+
 func auditID(entry []byte) string {
 	sum := sha256.Sum256(entry)
 	return hex.EncodeToString(sum[:8])

@@ -28,6 +28,11 @@ func (n *Node) openClock(w *components) {
 			return err
 		}
 		s, problem := k.Status()
+		if r.Method == http.MethodPost {
+			if err := n.audit(r.Context(), n.console(), "clock.confirm", r.URL.Query().Get("set")); err != nil {
+				return err
+			}
+		}
 		c := cliout.NewClockStatus(s)
 		c.Problem = problem
 		return cliout.WriteJSON(w, c)

@@ -7,6 +7,7 @@ import (
 	"tramxa/localui/hubpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // components collects the node's features other than record replication. Each feature adds its
@@ -24,13 +25,20 @@ type components struct {
 func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logger) {
 	w := &components{dir: dir, log: log, requests: make(map[string]control.HandlerFunc), pages: hubpages.Options{Hub: n.Hub}}
 	n.components = w
-	for _, open := range []func(*components){n.openClock, n.openStaff, n.openAccess, n.openStations, n.openDistricts, n.openMonths, n.openMovers, n.openFigures, n.openQueries, n.openSharing, n.openFeed, n.openSigners, n.openFinalize,
+	for _, open := range []func(*components){n.openClock, n.openStaff, n.openAccess, n.openStations, n.openDistricts, n.openMonths, n.openMovers, n.openFigures, n.openQueries, n.openSharing, n.openFeed, n.openBasics, n.openFinalize,
 		n.openQuality, n.openACME, n.openAlerts, n.openMetrics} {
 		open(w)
 	}
 	for _, job := range w.jobs {
 		w.running.Go(func() { job(ctx) })
 	}
+}
+
+// serve adds the routes of commands. explain may be nil.
+func (n *Node) serve(explain func(error) error, ops ...op.Op) {
+	op.Server{Node: n, Handle: n.components.handle, Explain: explain, Audit: func(ctx context.Context, what, about string) error {
+		return n.audit(ctx, n.console(), what, about)
+	}}.Register(ops...)
 }
 
 func (w *components) handle(pattern string, r control.HandlerFunc) { w.requests[pattern] = r }

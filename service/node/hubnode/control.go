@@ -2,82 +2,50 @@ package hubnode
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
-	"strconv"
 
-	"tramxa/appliance/exchange/communes"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
-	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/identity"
-	"tramxa/replication/province/districts"
-	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // Handler returns the node's control port handler, which serves the 'tramxa hub' commands.
 func Handler(n *Node) http.Handler {
-	h := n.Hub
 	mux := http.NewServeMux()
-	handle := limitedRoutes(mux, control.MaxUpload, func(err error) error { return hubError(h, err) })
-	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
-	handle("POST /v1/backup", n.Backups.handle)
-	sites := siteControl{n.Backups.dir, n.pages.Load, n.Backups.log}
-	handle("GET /v1/pages", sites.list)
-	handle("POST /v1/pages", sites.set)
-	handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) { return h.Stations() }))
-	handle("POST /v1/numbers", control.JSONHandler(func(r *http.Request) (any, error) { return h.GrantStation(r.Context()) }))
-	handle("GET /v1/moves", control.JSONHandler(func(*http.Request) (any, error) { return movers.Handovers(h) }))
-	handle("POST /v1/stations", func(w http.ResponseWriter, r *http.Request) error { return addStation(h, w, r) })
-	handle("POST /v1/courier", func(w http.ResponseWriter, r *http.Request) error { return importCourier(h, w, r) })
-	handle("POST /v1/fence", func(w http.ResponseWriter, r *http.Request) error {
-		return serveEpochAction(w, r, "fenced", n.withAudit("close", h.Fence))
-	})
-	handle("POST /v1/replace", func(w http.ResponseWriter, r *http.Request) error {
-		return serveEpochAction(w, r, "replaced", n.withAudit("replace", func(ctx context.Context, s journal.Station, e journal.Epoch) error {
-			gaveUp, err := districts.ReplacePC(ctx, h, s, e, r.URL.Query().Get("give_up") == "true")
-			return n.auditGiveUp(ctx, s, gaveUp, err)
-		}))
-	})
-	handle("GET /v1/members", func(w http.ResponseWriter, r *http.Request) error { return cliout.WriteJSON(w, h.Members(r.Context())) })
-	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })
-	handle("GET /v1/units", control.JSONHandler(func(*http.Request) (any, error) { return listUnits(h) }))
-	handle("POST /v1/units", func(w http.ResponseWriter, r *http.Request) error { return importUnits(h, w, r) })
-	handle("POST /v1/units/former", control.JSONHandler(func(r *http.Request) (any, error) {
-		var conversion communes.List
-		if err := json.NewDecoder(r.Body).Decode(&conversion); err != nil {
-			return nil, err
-		}
-		national, err := h.PublishCommunes(r.Context(), &conversion)
-		return map[string]any{"national": national}, err
-	}))
-	handle("POST /v1/circulars", func(w http.ResponseWriter, r *http.Request) error { return publishCircular(h, w, r) })
-	handle("POST /v1/notices", func(w http.ResponseWriter, r *http.Request) error { return notify(h, w, r) })
 	for pattern, fn := range n.components.requests {
-		handle(pattern, fn)
-	}
-	releaseRoutes(mux, h)
-	return mux
-}
-
-// limitedRoutes returns a function that adds handlers to mux. Their request bodies are limited to
-// maxBody bytes, and their errors pass through explain.
-func limitedRoutes(mux *http.ServeMux, maxBody int64, explain func(error) error) func(string, control.HandlerFunc) {
-	return func(pattern string, fn control.HandlerFunc) {
+		maxBody := int64(control.MaxUpload)
+		if pattern == publishRoute {
+			maxBody = maxBundle
+		}
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			r.Body = http.MaxBytesReader(w, r.Body, maxBody)
 			if err := fn(w, r); err != nil {
-				control.WriteProblem(w, explain(err))
+				control.WriteProblem(w, hubError(n.Hub, err))
 			}
 		})
 	}
+	return mux
+}
+
+// openBasics adds the routes of the features that need no setup.
+func (n *Node) openBasics(w *components) {
+	w.handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
+	w.handle("POST /v1/backup", n.Backups.handle)
+	sites := siteControl{w.dir, n.pages.Load, w.log}
+	w.handle("GET /v1/pages", sites.list)
+	w.handle("POST /v1/pages", sites.set)
+	w.handle("POST /v1/courier", control.JSONHandler(n.importCourier))
+	w.handle("GET /v1/members", control.JSONHandler(func(r *http.Request) (any, error) { return n.Members(r.Context()), nil }))
+	w.handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(n.Hub, w, r) })
+	w.handle("POST /v1/units", control.JSONHandler(n.importUnits))
+	n.serve(nil, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand)
+	n.serve(signersError, SignersCommand)
+	n.serve(releaseError, ReleaseCommand)
 }
 
 // hubError adds a hint or exit code to errors that the operator can act on.
@@ -96,81 +64,25 @@ func hubError(h *hub.Hub, err error) error {
 	return err
 }
 
-func addStation(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
-	b, err := io.ReadAll(r.Body)
-	if err != nil {
-		return err
-	}
-	reg, err := identity.ParseRegistration(b)
-	if err != nil {
-		return hint.Wrap(err, "give the registration file that 'tramxa station init' wrote")
-	}
-	if err := h.RegisterStation(r.Context(), reg, r.URL.Query().Get("name")); err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, map[string]any{"station": reg.Station, "epoch": reg.Epoch, "unit": reg.Unit})
+// PublishCircularCommand is 'hub circular publish'.
+var PublishCircularCommand = op.Op{Use: "publish FILE", Short: "Publish a signed circular; each station fetches it within hours", Example: "tt.tramxa-tt --dir hub",
+	Route: "POST /v1/circulars", Audit: "circular.publish", Action: op.Do((*Node).publishCircular, nil)}
+
+type publishedCircular struct {
+	Name string `json:"published" audit:""`
 }
 
-func publishCircular(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
-	file, err := io.ReadAll(io.LimitReader(r.Body, circular.MaxFile+1))
+func (n *Node) publishCircular(ctx context.Context, q struct {
+	File op.File `arg:""`
+	op.ByFlag
+}) (publishedCircular, error) {
+	file, err := io.ReadAll(io.LimitReader(q.File, circular.MaxFile+1))
 	if err != nil {
-		return err
+		return publishedCircular{}, err
 	}
-	c, err := h.PublishCircular(r.Context(), file, r.URL.Query().Get("by"))
+	c, err := n.PublishCircular(ctx, file, q.By)
 	if err != nil {
-		return err
+		return publishedCircular{}, err
 	}
-	return cliout.WriteJSON(w, map[string]any{"published": c.Name})
-}
-
-type epochAction = func(context.Context, journal.Station, journal.Epoch) error
-
-func (n *Node) withAudit(what string, do epochAction) epochAction {
-	return func(ctx context.Context, s journal.Station, e journal.Epoch) error {
-		if err := do(ctx, s, e); err != nil {
-			return err
-		}
-		return n.auditStation(ctx, what, s)
-	}
-}
-
-func serveEpochAction(w http.ResponseWriter, r *http.Request, what string, do epochAction) error {
-	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
-	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)
-	if err := errors.Join(err1, err2); err != nil {
-		return cliout.Usagef("the station and the epoch must be numbers")
-	}
-	if err := do(r.Context(), journal.Station(station), journal.Epoch(epoch)); err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, map[string]any{"station": station, "epoch": epoch, what: true})
-}
-
-func listUnits(h *hub.Hub) ([]fsm.UnitRow, error) {
-	units := []fsm.UnitRow{}
-	err := h.View(func(v *fsm.View) error {
-		return v.Units(func(u fsm.UnitRow) error {
-			units = append(units, u)
-			return nil
-		})
-	})
-	return units, err
-}
-
-func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
-	taken, bad, err := h.ImportUnits(r.Context(), r.Body)
-	if err != nil {
-		return err
-	}
-	if len(bad) > 0 {
-		return hint.Wrap(fmt.Errorf("%d lines are invalid, the first: %w", len(bad), bad[0]), "nothing was imported; correct the file and import it again")
-	}
-	national, err := h.PublishCommunes(r.Context(), nil)
-	if errors.Is(err, hub.ErrOldNodes) { // the table does not need the document store
-		national, err = communes.Size{}, nil
-	}
-	if err != nil {
-		return hint.Wrap(err, "the hub has the units, but its stations do not; import the file again")
-	}
-	return cliout.WriteJSON(w, map[string]any{"taken": taken, "national": national})
+	return publishedCircular{c.Name}, nil
 }

@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/courier"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
-	"tramxa/service/node/cliout"
+	"tramxa/replication/province/stations"
 )
 
 // CourierResponse is the result of importing a courier file, with the file to return to the station.
@@ -27,9 +27,9 @@ type CourierResponse struct {
 // Courier implements hubpages.Courier on a hub.
 type Courier struct{ H *hub.Hub }
 
-func (c Courier) Import(ctx context.Context, file []byte) (hubpages.CourierResult, error) {
+func (c Courier) Import(ctx context.Context, by staff.Actor, file []byte) (hubpages.CourierResult, error) {
 	var b bytes.Buffer
-	got, err := c.H.ImportCourier(ctx, file, &b)
+	got, err := stations.ImportCourier(ctx, c.H, by, file, &b)
 	switch {
 	case errors.Is(err, hub.ErrNotLeader):
 		p, _ := c.H.Leader()
@@ -61,19 +61,16 @@ func explainCourierError(err error) error {
 	return fmt.Errorf("%w: %w", localui.ErrBadInput, err)
 }
 
-func importCourier(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+func (n *Node) importCourier(r *http.Request) (any, error) {
 	file, err := bounded.Read(r.Body, courier.MaxFile)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var b bytes.Buffer
-	c, err := h.ImportCourier(r.Context(), file, &b)
+	c, err := stations.ImportCourier(r.Context(), n.Hub, n.console(), file, &b)
 	unknown := errors.Is(err, hub.ErrUnknownStation)
-	if c.Late > 0 {
-		err = errors.Join(err, staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "station.late", About: fmt.Sprintf("%d (%d)", c.Station, c.Late)}))
-	}
 	if err != nil && !unknown {
-		return err
+		return nil, err
 	}
-	return cliout.WriteJSON(w, CourierResponse{c, b.Bytes(), unknown})
+	return CourierResponse{c, b.Bytes(), unknown}, nil
 }

@@ -2,8 +2,6 @@ package hubnode
 
 import (
 	"cmp"
-	"context"
-	"fmt"
 	"net/http"
 	"strconv"
 
@@ -13,7 +11,6 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/figures"
-	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -34,7 +31,7 @@ func (n *Node) openDistricts(w *components) {
 	}))
 	w.handle("POST /v1/districts/invite", control.JSONHandler(n.inviteDistrict))
 	w.handle("POST /v1/districts/change", control.JSONHandler(n.changeDistrict))
-	w.handle("POST /v1/districts/import", control.JSONHandler(func(r *http.Request) (any, error) { return n.Districts.ImportBundle(r.Context(), r.Body) }))
+	w.handle("POST /v1/districts/import", control.JSONHandler(func(r *http.Request) (any, error) { return n.Districts.ImportBundle(r.Context(), n.console(), r.Body) }))
 }
 
 // DistrictInvitation is the output of 'hub districts invite' and 'hub districts replace'. It has either a
@@ -53,10 +50,6 @@ func districtParam(r *http.Request) (districts.ID, error) {
 	return districts.ID(id), nil
 }
 
-func (n *Node) auditDistrict(ctx context.Context, what, about string) error {
-	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "district." + what, About: about})
-}
-
 func (n *Node) inviteDistrict(r *http.Request) (any, error) {
 	ctx, q := r.Context(), r.URL.Query()
 	id, err := districtParam(r)
@@ -64,21 +57,16 @@ func (n *Node) inviteDistrict(r *http.Request) (any, error) {
 		return nil, err
 	}
 	var i DistrictInvitation
-	what := "replace"
 	if id == 0 {
-		what = "invite"
-		i.Invitation, err = n.Districts.Invite(ctx, q.Get("name"), q.Get("address"))
+		i.Invitation, err = n.Districts.Invite(ctx, n.console(), q.Get("name"), q.Get("address"))
 	} else {
-		i.Invitation, err = n.Districts.Replace(ctx, id)
+		i.Invitation, err = n.Districts.Replace(ctx, n.console(), id)
 	}
 	if err == nil && q.Get("file") == "true" {
 		i.Invitation = districts.Invitation{District: i.District, Name: i.Name, Address: i.Address}
 		i.Credentials, err = n.Districts.Credentials(ctx, i.District)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return i, n.auditDistrict(ctx, what, fmt.Sprint(i.District))
+	return i, err
 }
 
 func (n *Node) changeDistrict(r *http.Request) (any, error) {
@@ -94,30 +82,18 @@ func (n *Node) changeDistrict(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	about := fmt.Sprint(id)
 	switch q.Get("do") {
 	case "assign":
-		about, err = fmt.Sprintf("%v → %d", stations, id), n.Districts.Assign(ctx, id, stations...)
+		err = n.Districts.Assign(ctx, n.console(), id, stations...)
 	case "edit":
-		err = n.Districts.Edit(ctx, id, q.Get("name"), q.Get("address"))
+		err = n.Districts.Edit(ctx, n.console(), id, q.Get("name"), q.Get("address"))
 	case "remove":
-		err = n.Districts.Remove(ctx, id, q.Get("give_up") == "true")
+		err = n.Districts.Remove(ctx, n.console(), id, q.Get("give_up") == "true")
 	default:
 		err = cliout.Usagef("unknown change %q", q.Get("do"))
-	}
-	if err == nil {
-		err = n.auditDistrict(ctx, q.Get("do"), about)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return districts.All(n.Hub)
-}
-
-// auditGiveUp records that an operator gave up a station's files at its district, unless err is set.
-func (n *Node) auditGiveUp(ctx context.Context, s journal.Station, gaveUp bool, err error) error {
-	if err != nil || !gaveUp {
-		return err
-	}
-	return n.auditStation(ctx, "give_up", s)
 }

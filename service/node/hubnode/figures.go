@@ -53,5 +53,5 @@ func (n *Node) importOutlines(r *http.Request) (any, error) {
 	}
 	q := r.URL.Query()
 	o := figures.OutlineOptions{ByName: q.Has("by-name"), Preview: q.Has("preview")}
-	return figures.ImportOutlineFiles(r.Context(), n.Hub, day, o, figures.OutlineFile{Name: q.Get("name"), Reader: r.Body})
+	return figures.ImportOutlineFiles(r.Context(), n.Hub, n.console(), day, o, figures.OutlineFile{Name: q.Get("name"), Reader: r.Body})
 }

@@ -28,8 +28,8 @@ type FinalizeResponse struct {
 
 func (n *Node) openFinalize(w *components) {
 	w.handle("POST /v1/finalize", control.JSONHandler(n.handleFinalize))
-	w.pages.Staff.Finalize = func(ctx context.Context) error {
-		_, err := n.finalize(ctx, "")
+	w.pages.Staff.Finalize = func(ctx context.Context, by staff.Actor, stations bool) error {
+		_, err := n.finalize(ctx, by, "", stations)
 		return err
 	}
 }
@@ -40,29 +40,19 @@ func (n *Node) handleFinalize(r *http.Request) (_ any, err error) {
 		return nil, cliout.Usagef("the backup folder must be an absolute path")
 	}
 	var a FinalizeResponse
-	if a.Backup, err = n.finalize(ctx, to); err != nil {
-		return nil, err
-	}
-	note := func(what string) error {
-		return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: what, From: n.Config.ID})
-	}
-	if a.Backup != "" {
-		err = note("finalize")
-	}
-	if err == nil && r.URL.Query().Get("stations") == "true" {
-		if err = n.FinalizeStations(ctx); err == nil {
-			err = note("finalize.stations")
-		}
-	}
-	if err != nil {
+	if a.Backup, err = n.finalize(ctx, n.console(), to, r.URL.Query().Get("stations") == "true"); err != nil {
 		return nil, err
 	}
 	a.Levels, err = n.Levels()
 	return a, err
 }
 
-// finalize backs up the hub to the given folder, raises its data level, and returns the backup's path.
-func (n *Node) finalize(ctx context.Context, to string) (backup string, err error) {
+// finalize backs up the hub to the given folder, raises its data level, and returns the backup's path. If
+// stations is set, it then orders the stations to finalize.
+func (n *Node) finalize(ctx context.Context, by staff.Actor, to string, stations bool) (backup string, err error) {
+	if err := by.MayManage(); err != nil {
+		return "", err
+	}
 	err = n.Finalize(ctx, func(ctx context.Context) error {
 		if _, err := os.Stat(filepath.Join(n.Backups.dir, hubbackup.KeyName)); errors.Is(err, os.ErrNotExist) {
 			return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(hubpages.ErrNoBackupKey,
@@ -78,6 +68,14 @@ func (n *Node) finalize(ctx context.Context, to string) (backup string, err erro
 		backup = c.Path()
 		return nil
 	})
+	if err == nil && backup != "" {
+		err = n.audit(ctx, by, "finalize", "")
+	}
+	if err == nil && stations {
+		if err = n.FinalizeStations(ctx); err == nil {
+			err = n.audit(ctx, by, "finalize.stations", "")
+		}
+	}
 	return backup, err
 }
 

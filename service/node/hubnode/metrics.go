@@ -3,6 +3,8 @@ package hubnode
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -19,6 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/op"
 )
 
 type collector struct{ monitor *monitor.Monitor }
@@ -73,13 +76,40 @@ func (n *Node) openMetrics(w *components) {
 	s := &metricsServer{dir: w.dir, handler: mux, log: w.log.For("metrics", n.Config.ID), status: MetricsResponse{Listen: n.Config.Metrics}}
 	n.metrics = s
 	w.run(s.run)
-	w.handle("GET /v1/metrics", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, s.answer()) })
-	w.handle("POST /v1/metrics", func(w http.ResponseWriter, r *http.Request) error {
-		if err := s.move(r.URL.Query().Get("listen")); err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, s.answer())
-	})
+	n.serve(nil, MetricsCommand)
+	w.handle(MetricsCommand.ReadRoute, func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, s.answer()) }) // to the action, no address means off
+}
+
+// MetricsCommand is 'hub metrics'.
+var MetricsCommand = op.Op{Use: "metrics", Short: "Show or change the address of this node's Prometheus metrics", Example: "--listen 10.52.0.11:8493 --dir hub",
+	Route: "POST /v1/metrics", ReadRoute: "GET /v1/metrics", Audit: "metrics.set", Action: op.Do((*Node).moveMetrics, showMetrics)}
+
+type metricsRequest struct {
+	Listen string `name:"listen" changes:"" audit:"" help:"serve /metrics at this internal address, such as 10.52.0.11:8493; none turns metrics off"`
+}
+
+func (q *metricsRequest) Prepare(op.Client) error {
+	if q.Listen == "none" {
+		q.Listen = ""
+	}
+	return nil
+}
+
+func (n *Node) moveMetrics(_ context.Context, q metricsRequest) (MetricsResponse, error) {
+	err := n.metrics.move(q.Listen)
+	return n.metrics.answer(), err
+}
+
+func showMetrics(w io.Writer, m MetricsResponse) (err error) {
+	switch {
+	case m.Problem != "":
+		return errors.New(m.Problem)
+	case m.Listen == "":
+		_, err = fmt.Fprintln(w, "metrics are off\nhint: 'tramxa hub metrics --listen ADDRESS' turns them on")
+	default:
+		_, err = fmt.Fprintf(w, "metrics: http://%s/metrics\n", m.Listen)
+	}
+	return err
 }
 
 func (s *metricsServer) answer() MetricsResponse {

@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -26,9 +25,7 @@ import (
 func (n *Node) openMonths(w *components) {
 	w.run(func(ctx context.Context) { submissions.Run(ctx, n.Hub, n.Hub.Now, w.log.For("months", n.Config.ID)) })
 	n.office().Register(w.handle)
-	op.Server{Node: n, Handle: w.handle, Explain: n.office().ExplainError, Audit: func(ctx context.Context, what, about string) error {
-		return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: what, About: about})
-	}}.Register(Remind, Signed, Deadline)
+	n.serve(n.office().ExplainError, RemindCommand, SignedCommand, DeadlineCommand)
 	for pattern, ask := range map[string]func(*http.Request) (any, error){
 		"GET /v1/borders": n.listBorders, "POST /v1/borders": n.enterBorder, "DELETE /v1/borders": n.removeBorder,
 		"POST /v1/borders/preview": n.previewBorder,
@@ -44,9 +41,9 @@ func (n *Node) orDue(p population.Period) population.Period {
 	return cmp.Or(p, submissions.DueMonth(n.Hub.Now()))
 }
 
-// Remind is the command 'hub remind'.
-var Remind = op.Op{Use: "remind", Short: "Remind the stations that have not signed a month, at most once a day", Example: "--period 2026-03 --dir hub",
-	Route: "POST /v1/remind", Audit: "month.remind", Action: op.Do((*Node).remind, showReminded)}
+// RemindCommand is 'hub remind'.
+var RemindCommand = op.Op{Use: "remind", Short: "Remind the stations that have not signed a month, at most once a day", Example: "--period 2026-03 --dir hub",
+	Route: "POST /v1/remind", Action: op.Do((*Node).remind, showReminded)}
 
 type remindRequest struct {
 	Month    population.Period `name:"period" help:"a {month} such as 2026-03 (default: last month)"`
@@ -54,7 +51,7 @@ type remindRequest struct {
 }
 
 func (n *Node) remind(ctx context.Context, q remindRequest) (submissions.RemindResult, error) {
-	return submissions.Remind(ctx, n.Hub, n.orDue(q.Month), n.Hub.Now(), q.Communes...)
+	return submissions.Remind(ctx, n.Hub, n.console(), n.orDue(q.Month), n.Hub.Now(), q.Communes...)
 }
 
 func showReminded(w io.Writer, r submissions.RemindResult) error {
@@ -65,8 +62,8 @@ func showReminded(w io.Writer, r submissions.RemindResult) error {
 	return err
 }
 
-// Signed is the command 'hub signed'.
-var Signed = op.Op{Use: "signed", Short: "Compare a station's signed report with the hub's own count", Example: "--station 1 --period 2026-03 --dir hub",
+// SignedCommand is 'hub signed'.
+var SignedCommand = op.Op{Use: "signed", Short: "Compare a station's signed report with the hub's own count", Example: "--station 1 --period 2026-03 --dir hub",
 	Route: "GET /v1/signed", Action: op.Do((*Node).signed, op.Table(showSigned))}
 
 type signedRequest struct {
@@ -93,13 +90,13 @@ func showSigned(w io.Writer, c submissions.Comparison) {
 	}
 }
 
-// Deadline is the command 'hub deadline'.
-var Deadline = op.Op{Use: "deadline", Short: "Show or set when reports are due", Example: "--days 5 --from 2026-03 --dir hub",
-	Route: "POST /v1/deadline", ReadRoute: "GET /v1/deadline", Audit: "deadline.set", Action: op.Do((*Node).deadline, op.Table(showDeadlines))}
+// DeadlineCommand is 'hub deadline'.
+var DeadlineCommand = op.Op{Use: "deadline", Short: "Show or set when reports are due", Example: "--days 5 --from 2026-03 --dir hub",
+	Route: "POST /v1/deadline", ReadRoute: "GET /v1/deadline", Action: op.Do((*Node).deadline, op.Table(showDeadlines))}
 
 type deadlineRequest struct {
 	From     population.Period `name:"from" help:"apply --days from the report of a {month} such as 2026-03 (default: last month)"`
-	Days     op.Joined         `name:"days" changes:"" audit:"" help:"{number} of working days after the end of a month"`
+	Days     op.Joined         `name:"days" changes:"" help:"{number} of working days after the end of a month"`
 	Holidays op.Joined         `name:"holidays" changes:"" help:"{days} to add as holidays, such as 2026-09-02,2027-02-05..2027-02-11"`
 	Workdays op.Joined         `name:"workdays" changes:"" help:"weekend {days} to add as working days"`
 	Ordinary op.Joined         `name:"ordinary" changes:"" help:"{days} to remove from both lists"`
@@ -116,7 +113,7 @@ func (n *Node) deadline(ctx context.Context, q deadlineRequest) (d Deadlines, er
 	workdays, err2 := submissions.ParseDays(string(q.Workdays))
 	plain, err3 := submissions.ParseDays(string(q.Ordinary))
 	if err = cmp.Or(err1, err2, err3); err == nil && q.Days+q.Holidays+q.Workdays+q.Ordinary != "" {
-		err = submissions.ChangeCalendar(ctx, n.Hub, func(c *calendar.Calendar) {
+		err = submissions.ChangeCalendar(ctx, n.Hub, n.console(), func(c *calendar.Calendar) {
 			if q.Days != "" {
 				days, _ := strconv.Atoi(string(q.Days)) // 0 is rejected
 				c.AddRule(calendar.Rule{From: n.orDue(q.From), Days: days})
@@ -171,21 +168,14 @@ func (n *Node) previewBorder(r *http.Request) (any, error) {
 }
 
 func (n *Node) enterBorder(r *http.Request) (any, error) {
-	o := borders.Request{By: staff.Console}
+	var o borders.Request
 	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
 		return nil, cliout.Usagef("invalid request to change commune borders: %v", err)
 	}
-	c, err := borders.Apply(r.Context(), n.Hub, o)
-	if err != nil {
-		return nil, err
-	}
-	return c, staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "border.enter", About: c.ID})
+	return borders.Apply(r.Context(), n.Hub, n.console(), o)
 }
 
 func (n *Node) removeBorder(r *http.Request) (any, error) {
 	id := r.URL.Query().Get("id")
-	if err := borders.Remove(r.Context(), n.Hub, id); err != nil {
-		return nil, err
-	}
-	return map[string]string{"removed": id}, staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "border.remove", About: id})
+	return map[string]string{"removed": id}, borders.Remove(r.Context(), n.Hub, n.console(), id)
 }

@@ -2,9 +2,12 @@ package hubnode
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
+	"text/tabwriter"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
@@ -13,6 +16,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
 
 func (n *Node) openMovers(w *components) {
@@ -70,4 +74,35 @@ func (n *Node) serveMovers(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return cliout.WriteJSON(w, a)
+}
+
+// MovesCommand is 'hub moves'.
+var MovesCommand = op.Op{Use: "moves", Short: "List households that moved with a slip: who left, arrived or is expected", Example: "--dir hub",
+	Long: `In JSON, a move is "confirmed" once both sides agree.`, Route: "GET /v1/moves",
+	Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]movers.Handover, error) {
+		return movers.Handovers(n.Hub)
+	}, showMoves)}
+
+func showMoves(w io.Writer, list []movers.Handover) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintln(t, "slip\tfrom station\tleft\tpersons\tto station\tarrived\tpersons\tstate")
+	for _, m := range list {
+		state := "arrived"
+		switch {
+		case m.Altered:
+			state = "not what was signed"
+		case m.Also != 0:
+			state = fmt.Sprintf("station %d took them in too", m.Also)
+		case !m.Accepted():
+			state = "awaited"
+		case m.Place != "" && m.From == 0:
+			state = "arrived from " + m.Place
+		case m.Place != "" && m.To == 0:
+			state = "arrived in " + m.Place
+		case m.From == 0:
+			state = "from another province, not confirmed"
+		}
+		fmt.Fprintf(t, "%s\t%d\t%s\t%d\t%d\t%s\t%d\t%s\n", m.Slip, m.From, m.Given, m.Persons, m.To, m.Taken, m.Arrived, state)
+	}
+	return t.Flush()
 }

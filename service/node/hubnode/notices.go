@@ -1,38 +1,62 @@
 package hubnode
 
 import (
-	"encoding/json"
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
 	"io"
-	"net/http"
+	"slices"
 
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
-	"tramxa/replication/hub"
+	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
 
-// NoticeRequest is the request body of 'hub notice'.
-type NoticeRequest struct {
-	notice.Notice
-	To []journal.Station `json:"to"` // empty means all stations
+// NoticeCommand is 'hub notice'.
+var NoticeCommand = op.Op{Use: "notice TEXT", Short: "Show a notice on the stations' home page", Example: "'Thứ ba tới, 8 giờ.' --title 'Tập huấn' --dir hub",
+	Long: "If TEXT is -, it is read from standard input.", Route: "POST /v1/notices", Action: op.Do((*Node).notify, nil)}
+
+type noticeRequest struct {
+	Text  string            `arg:""`
+	Title string            `flag:"title" help:"short title"`
+	By    string            `flag:"by" help:"sender's name, as officers know it"`
+	Until string            `flag:"until" help:"last day on which it is shown, such as 2027-01-31 (default: until it is read)"`
+	To    []journal.Station `flag:"station" help:"{number} of a station; may be repeated (default: all)"`
+	Body  struct {
+		notice.Notice
+		To []journal.Station `json:"to"` // empty means all stations
+	} `body:""`
 }
 
-func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
-	b, err := io.ReadAll(r.Body)
+func (q *noticeRequest) Prepare(c op.Client) error {
+	if q.Text == "-" {
+		b, err := io.ReadAll(io.LimitReader(c.In, 8*notice.MaxText))
+		if err != nil {
+			return err
+		}
+		q.Text = string(bytes.TrimSpace(b))
+	}
+	if slices.ContainsFunc(q.To, func(s journal.Station) bool { return s == 0 || s > fsm.MaxStation }) {
+		return cliout.Usagef("the station must be a positive number")
+	}
+	q.Body.Notice, q.Body.To = notice.Notice{Title: q.Title, Text: q.Text, By: q.By, Until: q.Until}, q.To
+	if _, err := q.Body.Marshal(); err != nil {
+		return cliout.Usagef("%v", err)
+	}
+	return nil
+}
+
+func (n *Node) notify(ctx context.Context, q noticeRequest) (any, error) {
+	letter, err := q.Body.Marshal()
 	if err != nil {
-		return err
+		return nil, cliout.Refusedf("%w", err)
 	}
-	var o NoticeRequest
-	if err := json.Unmarshal(b, &o); err != nil {
-		return cliout.Usagef("invalid notice: %v", err)
+	done, err := n.NotifyStations(ctx, letter, q.Body.To...)
+	if err == nil || len(done) > 0 { // a full mailbox stops the sending halfway
+		err = cmp.Or(err, n.audit(ctx, n.console(), "notice.send", fmt.Sprintf("%s %v", q.Body.Title, done)))
 	}
-	letter, err := o.Marshal()
-	if err != nil {
-		return cliout.Refusedf("%w", err)
-	}
-	done, err := h.NotifyStations(r.Context(), letter, o.To...)
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, map[string]any{"notice": o.Title, "stations": done})
+	return map[string]any{"notice": q.Body.Title, "stations": done}, err
 }

@@ -1,18 +1,21 @@
 package hubnode
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
-	"net/http"
 	"strconv"
+	"text/tabwriter"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 	"tramxa/service/update"
 )
 
@@ -20,45 +23,114 @@ import (
 // and root file system images.
 const maxBundle = 4 << 30
 
-func releaseRoutes(mux *http.ServeMux, h *hub.Hub) {
-	handle := limitedRoutes(mux, maxBundle, func(err error) error { return releaseError(h, err) })
-	handle("GET /v1/releases", control.JSONHandler(func(*http.Request) (any, error) { return h.Releases() }))
-	handle("POST /v1/releases", func(w http.ResponseWriter, r *http.Request) error {
-		q := r.URL.Query()
-		c, err := h.PublishFrom(r.Context(), r.Body, q.Get("by"), q.Get("insist") == "true")
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, map[string]any{"release": c.Sequence, "version": c.Version, "parts": len(c.Parts), "ring": fsm.RingOne})
-	})
-	handle("POST /v1/releases/ring", func(w http.ResponseWriter, r *http.Request) error { return setRing(h, w, r) })
+const publishRoute = "POST /v1/releases"
+
+// ReleaseCommand is 'hub release'.
+var ReleaseCommand = op.Op{Use: "release", Short: "Roll out program releases to the stations", Sub: []op.Op{
+	{Use: "list", Short: "List the releases and their progress", Example: "--dir hub", Route: "GET /v1/releases",
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]hub.ReleaseStatus, error) { return n.Releases() }, showReleases)},
+	{Use: "publish BUNDLE", Short: "Upload a release bundle to the hub", Example: "BUNDLE --dir hub",
+		Route: publishRoute, Audit: "release.publish", Action: op.Do((*Node).publishRelease, nil)},
+	{Use: "ring NUMBER 1|2|3|stop", Short: "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it", Example: "12 2 --dir hub",
+		Route: "POST /v1/releases/ring", Action: op.Do((*Node).changeRing, nil)},
+	{Use: "resume NUMBER", Short: "Resume a stopped release", Example: "12 --dir hub",
+		Route: "POST /v1/releases/ring?ring=resume", Audit: "release.resume", Action: op.Do((*Node).resumeRelease, nil)},
+}}
+
+type publishedRelease struct {
+	Parts   int      `json:"parts"`
+	Release uint64   `json:"release" audit:""`
+	Ring    fsm.Ring `json:"ring"`
+	Version string   `json:"version" audit:""`
 }
 
-func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
-	q := r.URL.Query()
-	sequence, err := strconv.ParseUint(q.Get("release"), 10, 60)
+func (n *Node) publishRelease(ctx context.Context, q struct {
+	Bundle op.File `arg:""`
+	Insist bool    `name:"insist" help:"publish even if a hub node is unreachable"`
+	op.ByFlag
+}) (publishedRelease, error) {
+	c, err := n.PublishFrom(ctx, q.Bundle, q.By, q.Insist)
+	return publishedRelease{len(c.Parts), c.Sequence, fsm.RingOne, c.Version}, err
+}
+
+type releaseRequest struct {
+	Release string `name:"release" arg:"" audit:""`
+	op.ByFlag
+}
+
+func (q releaseRequest) sequence() (uint64, error) {
+	sequence, err := strconv.ParseUint(q.Release, 10, 60)
 	if err != nil {
-		return hint.Wrap(cliout.Usagef("the release must be given by its number"), "'tramxa hub release list' shows them")
+		return 0, hint.Wrap(cliout.Usagef("the release must be given by its number"), "'tramxa hub release list' shows them")
 	}
-	word := q.Get("ring")
-	switch word {
-	case "resume":
-		err = h.ResumeRelease(r.Context(), sequence, q.Get("by"))
-	case "stop":
-		err = h.SetRing(r.Context(), sequence, fsm.RingStop, q.Get("by"), q.Get("reason"))
-	case "1", "2", "3":
-		err = h.SetRing(r.Context(), sequence, fsm.Ring(word[0]-'0'), q.Get("by"), "")
-	default:
-		return cliout.Usagef("the ring must be 1, 2 or 3, or stop to halt the rollout")
+	return sequence, nil
+}
+
+func (n *Node) resumeRelease(ctx context.Context, q releaseRequest) (any, error) {
+	sequence, err := q.sequence()
+	if err == nil {
+		err = n.ResumeRelease(ctx, sequence, q.By)
 	}
-	if err != nil {
+	return map[string]any{"release": sequence, "ring": "resume"}, err
+}
+
+func (n *Node) changeRing(ctx context.Context, q struct {
+	releaseRequest
+	Ring   string `name:"ring" arg:""`
+	Reason string `name:"reason" help:"reason for stopping a release"`
+}) (any, error) {
+	sequence, err := q.sequence()
+	ring, ok := map[string]fsm.Ring{"stop": fsm.RingStop, "1": 1, "2": 2, "3": 3}[q.Ring]
+	if err != nil || !ok {
+		return nil, cmp.Or(err, cliout.Usagef("the ring must be 1, 2 or 3, or stop to halt the rollout"))
+	}
+	by := n.console()
+	if ring == fsm.RingStop {
+		by.Why = q.Reason
+	}
+	return map[string]any{"release": sequence, "ring": q.Ring}, n.setRing(ctx, by, q.By, sequence, ring)
+}
+
+// setRing offers a release to a ring, or stops it. The list of releases shows name as the operator.
+func (n *Node) setRing(ctx context.Context, by staff.Actor, name string, sequence uint64, ring fsm.Ring) error {
+	if err := by.MayManage(); err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, map[string]any{"release": sequence, "ring": word})
+	if err := n.SetRing(ctx, sequence, ring, name, by.Why); err != nil {
+		return err
+	}
+	if ring == fsm.RingStop {
+		return n.audit(ctx, by, "release.stop", fmt.Sprint(sequence))
+	}
+	return n.audit(ctx, by, "release.ring", fmt.Sprintf("%d → %d", sequence, ring))
+}
+
+func showReleases(w io.Writer, list []hub.ReleaseStatus) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintln(t, "release\tversion\tring\tconfirmed\tunder way\trefused\twent back\tparts here\tstate")
+	for _, r := range list {
+		var all fsm.RingTally
+		for _, one := range r.Rings {
+			all.Stations += one.Stations
+			all.Confirmed += one.Confirmed
+			all.Underway += one.Underway
+			all.Refused += one.Refused
+			all.Bad += one.Bad
+		}
+		state := "goes out"
+		switch {
+		case r.Stopped:
+			state = "stopped: " + r.Why
+		case r.Retired:
+			state = "replaced"
+		}
+		fmt.Fprintf(t, "%d\t%s\t%d\t%d/%d\t%d\t%d\t%d\t%d/%d\t%s\n", r.Sequence, r.Version, r.Ring, all.Confirmed, all.Stations, all.Underway, all.Refused, all.Bad, r.Held, r.Parts, state)
+	}
+	return t.Flush()
 }
 
 // releaseError adds a hint or exit code to errors of 'hub release'.
-func releaseError(h *hub.Hub, err error) error {
+func releaseError(err error) error {
 	switch {
 	case errors.Is(err, hub.ErrOldPeer):
 		return hint.Wrap(err, "update that node first; --insist publishes anyway, and a node with an older version then stops until it is updated")
@@ -69,7 +141,7 @@ func releaseError(h *hub.Hub, err error) error {
 	case errors.Is(err, update.ErrFormat), errors.Is(err, update.ErrUnsigned), errors.Is(err, update.ErrDevelopment):
 		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
-	return hubError(h, err)
+	return err
 }
 
 // OpenBundle verifies a release bundle with the keys built into this binary.
@@ -107,8 +179,8 @@ type ReleaseAdapter struct{ N *Node }
 
 func (s ReleaseAdapter) List(context.Context) ([]hub.ReleaseStatus, error) { return s.N.Releases() }
 
-func (s ReleaseAdapter) SetRing(ctx context.Context, sequence uint64, ring int, by string) error {
-	err := s.N.SetRing(ctx, sequence, fsm.Ring(ring), by, "")
+func (s ReleaseAdapter) SetRing(ctx context.Context, sequence uint64, ring int, by staff.Actor) error {
+	err := s.N.setRing(ctx, by, by.Login, sequence, fsm.Ring(ring))
 	if errors.Is(err, hub.ErrNotLeader) {
 		err = hubpages.ErrNotLeader
 	}

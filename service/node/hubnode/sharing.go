@@ -1,10 +1,13 @@
 package hubnode
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"net/http"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/hubpages"
@@ -13,92 +16,85 @@ import (
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
-
-// OpenDataRequest selects a year of open data to draft, publish or withdraw.
-type OpenDataRequest struct {
-	Year       int  `json:"year"`
-	Incomplete bool `json:"incomplete"`
-}
-
-// OpenDataDraft is an unpublished preview of a year of open data.
-type OpenDataDraft struct {
-	opendata.Edition
-	CSV string `json:"csv"`
-}
-
-// DHIS2PushRequest asks the node to send a period's figures to a DHIS2 server.
-type DHIS2PushRequest struct {
-	dhis2.Server
-	Period string `json:"period"`
-	DryRun bool   `json:"dry_run"`
-}
-
-// ValueSet is a DHIS2 data value set with a summary of the data that it omits.
-type ValueSet struct {
-	dhis2.Export
-	File dhis2.Set `json:"file"`
-}
 
 func (n *Node) openSharing(w *components) {
 	o := agency.Service{Hub: n.Hub, Now: n.Hub.Now, OnDenied: n.refused}
 	w.pages.Sharing = hubpages.SharingOptions{Office: o, Public: func() string { return n.pages.Load().PhoneSite() }}
-	handleJSON(w, "token/list", func(context.Context, struct{}) (any, error) { return o.Tokens() })
-	handleJSON(w, "token/issue", func(ctx context.Context, g agency.Grant) (any, error) {
-		return o.Issue(ctx, staff.Console, agency.NewTokenID(), g)
-	})
-	handleJSON(w, "token/revoke", func(ctx context.Context, id string) (any, error) { return o.Revoke(ctx, staff.Console, id) })
-	handleJSON(w, "token/keep-exact", func(ctx context.Context, id string) (any, error) { return o.SetExact(ctx, staff.Console, id, true) })
-	handleJSON(w, "token/hide-small", func(ctx context.Context, id string) (any, error) { return o.SetExact(ctx, staff.Console, id, false) })
-	handleOpenData(w, o)
-	handleJSON(w, "dhis2/mapping", func(context.Context, struct{}) (any, error) { return dhis2.EditableMapping(o) })
-	handleJSON(w, "dhis2/import", func(ctx context.Context, file []byte) (any, error) {
-		return dhis2.ImportMapping(ctx, o, staff.Console, file)
-	})
-	handleJSON(w, "dhis2/file", func(ctx context.Context, period string) (any, error) {
-		e, err := dhis2.BuildExport(ctx, o, period)
-		return ValueSet{e, e.Set}, err
-	})
-	handleJSON(w, "dhis2/push", func(ctx context.Context, p DHIS2PushRequest) (any, error) {
-		return dhis2.Push(ctx, o, staff.Console, p.Period, p.Server, p.DryRun)
-	})
+	n.serve(sharingError, OpenDataCommand, DHIS2Command)
 }
 
-func handleOpenData(w *components, o agency.Service) {
-	handleJSON(w, "opendata/list", func(context.Context, struct{}) (any, error) { return opendata.Editions(o.Hub) })
-	handleJSON(w, "opendata/draft", func(ctx context.Context, y OpenDataRequest) (any, error) {
-		e, csv, err := opendata.Preview(ctx, o, y.Year)
-		return OpenDataDraft{e, string(csv)}, err
-	})
-	handleJSON(w, "opendata/publish", func(ctx context.Context, y OpenDataRequest) (any, error) {
-		e, err := opendata.Publish(ctx, o, staff.Console, y.Year, y.Incomplete)
-		return []opendata.Edition{e}, err
-	})
-	handleJSON(w, "opendata/withdraw", func(ctx context.Context, y OpenDataRequest) (any, error) {
-		if err := opendata.Withdraw(ctx, o, staff.Console, y.Year); err != nil {
-			return nil, err
-		}
-		return opendata.Editions(o.Hub)
-	})
+func (n *Node) sharing() agency.Service { return n.components.pages.Sharing.Office }
+
+func sharingError(err error) error {
+	switch {
+	case errors.As(err, new(dhis2.UnreachableError)):
+		return cliout.UnreachableError(err, "")
+	case errors.As(err, new(*i18n.Error)):
+		return cliout.Refusedf("%w", err)
+	}
+	return err
 }
 
-func handleJSON[Order any](w *components, verb string, do func(context.Context, Order) (any, error)) {
-	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
-		var order Order
-		if err := json.NewDecoder(r.Body).Decode(&order); errors.As(err, new(*http.MaxBytesError)) {
+// OpenDataCommand is 'hub opendata'.
+var OpenDataCommand = op.Op{Use: "opendata", Short: "Publish yearly open data as CSV, with small cells suppressed", Sub: []op.Op{
+	{Use: "list", Short: "List the published years", Example: "--dir hub", Route: "POST /v1/opendata/list", JSONBody: true,
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]opendata.Edition, error) {
+			return opendata.Editions(n.Hub)
+		}, showEditions)},
+	{Use: "draft YEAR", Short: "Print a year's CSV without publishing it", Example: "2026 --dir hub", Route: "POST /v1/opendata/draft", JSONBody: true,
+		Action: op.Do((*Node).draftYear, func(w io.Writer, d openDataDraft) error {
+			_, err := io.WriteString(w, d.CSV)
 			return err
-		} else if err != nil {
-			return cliout.Usagef("the request is not valid JSON")
-		}
-		switch result, err := do(r.Context(), order); {
-		case errors.As(err, new(dhis2.UnreachableError)):
-			return cliout.UnreachableError(err, "")
-		case errors.As(err, new(*i18n.Error)):
-			return cliout.Refusedf("%w", err)
-		case err != nil:
-			return err
-		default:
-			return cliout.WriteJSON(w, result)
-		}
-	})
+		})},
+	{Use: "publish YEAR", Short: "Publish a year", Example: "2026 --dir hub", Route: "POST /v1/opendata/publish", JSONBody: true, Action: op.Do((*Node).publishYear, showEditions)},
+	{Use: "withdraw YEAR", Short: "Withdraw a published year", Example: "2026 --dir hub", Route: "POST /v1/opendata/withdraw", JSONBody: true, Action: op.Do((*Node).withdrawYear, showEditions)},
+}}
+
+type yearArg struct {
+	Text string `json:"-" arg:""`
+	Year int    `json:"year"`
+}
+
+func (q *yearArg) Prepare(op.Client) error {
+	if q.Year, _ = strconv.Atoi(q.Text); q.Year == 0 {
+		return cliout.Usagef("hub opendata takes a year such as 2026")
+	}
+	return nil
+}
+
+type openDataDraft struct {
+	opendata.Edition
+	CSV string `json:"csv"`
+}
+
+func (n *Node) draftYear(ctx context.Context, q yearArg) (openDataDraft, error) {
+	e, csv, err := opendata.Preview(ctx, n.sharing(), q.Year)
+	return openDataDraft{e, string(csv)}, err
+}
+
+func (n *Node) publishYear(ctx context.Context, q struct {
+	yearArg
+	Incomplete bool `json:"incomplete" flag:"incomplete" help:"publish even if some communes have not closed the whole year"`
+}) ([]opendata.Edition, error) {
+	e, err := opendata.Publish(ctx, n.sharing(), staff.Console, q.Year, q.Incomplete)
+	return []opendata.Edition{e}, err
+}
+
+func (n *Node) withdrawYear(ctx context.Context, q yearArg) ([]opendata.Edition, error) {
+	if err := opendata.Withdraw(ctx, n.sharing(), staff.Console, q.Year); err != nil {
+		return nil, err
+	}
+	return opendata.Editions(n.Hub)
+}
+
+func showEditions(w io.Writer, list []opendata.Edition) error {
+	var b strings.Builder
+	for _, e := range list {
+		fmt.Fprintf(&b, "%d: published %s; %d of %d communes complete; %d of %d cells hidden; borders as of %d-12-31\n",
+			e.Year, e.Counted, e.Complete, e.Communes, e.Hidden, e.Cells, e.Year)
+	}
+	_, err := io.WriteString(w, cmp.Or(b.String(), "no year is published: the open-data page is off\n"))
+	return err
 }

@@ -1,63 +1,67 @@
 package hubnode
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"io"
-	"net/http"
 
 	"tramxa/appliance/exchange/signers"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/staff"
+	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
-// openSigners adds the 'hub signers' handlers, each of which returns the resulting list of signers.
-func (n *Node) openSigners(w *components) {
-	w.handle("GET /v1/signers", control.JSONHandler(n.listSigners))
-	w.handle("POST /v1/signers", control.JSONHandler(n.addSigners))
-	w.handle("DELETE /v1/signers", control.JSONHandler(n.removeSigner))
-}
+// SignersCommand is 'hub signers'. Each subcommand shows the resulting list.
+var SignersCommand = op.Op{Use: "signers", Short: "Manage the certificate authorities that stations trust for signed PDF and XML files", Sub: []op.Op{
+	{Use: "list", Short: "List the authorities", Example: "--dir hub", Route: "GET /v1/signers", Action: op.Do((*Node).listSigners, op.Table(showSigners))},
+	{Use: "import FILE", Short: "Import authorities from a PEM, DER or PKCS #7 file", Example: "roots.pem --dir hub",
+		Route: "POST /v1/signers", Action: op.Do((*Node).addSigners, op.Table(showSigners))},
+	{Use: "remove FINGERPRINT", Short: "Remove an authority", Example: "e5:98:e8:dd --dir hub",
+		Route: "DELETE /v1/signers", Action: op.Do((*Node).removeSigner, op.Table(showSigners))},
+}}
 
-func (n *Node) listSigners(*http.Request) (any, error) {
+func (n *Node) listSigners(context.Context, struct{}) ([]signers.Authority, error) {
 	roots, err := n.SignerRoots()
-	if err != nil {
-		return nil, err
-	}
-	return roots.List(), nil
+	return roots.List(), err
 }
 
-func (n *Node) addSigners(r *http.Request) (any, error) {
-	file, err := io.ReadAll(io.LimitReader(r.Body, signers.MaxRoots+1))
-	if err != nil {
+func (n *Node) addSigners(ctx context.Context, q struct {
+	File op.File `arg:""`
+}) ([]signers.Authority, error) {
+	if err := stations.AddSignerRoots(ctx, n.Hub, n.console(), q.File); err != nil {
 		return nil, err
 	}
-	roots, err := signers.ReadRoots(file)
-	if err != nil {
-		return nil, cliout.Refusedf("%w; nothing was changed", err)
-	}
-	if err = n.AddSignerRoots(r.Context(), roots); errors.Is(err, signers.ErrTooLarge) {
-		return nil, cliout.Refusedf("%w; nothing was changed", err)
-	}
-	for i := 0; i < len(roots) && err == nil; i++ {
-		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.add", About: signers.AuditLabel(roots[i])})
-	}
-	if err != nil {
-		return nil, err
-	}
-	return n.listSigners(r)
+	return n.listSigners(ctx, struct{}{})
 }
 
-func (n *Node) removeSigner(r *http.Request) (any, error) {
-	removed, err := n.RemoveSignerRoot(r.Context(), r.URL.Query().Get("fingerprint"))
-	if errors.Is(err, hub.ErrUnknownRoot) {
-		return nil, cliout.Usagef("%v", err)
-	}
-	if err == nil {
-		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.remove", About: signers.AuditLabel(removed)})
-	}
-	if err != nil {
+func (n *Node) removeSigner(ctx context.Context, q struct {
+	Prefix string `name:"fingerprint" arg:""`
+}) ([]signers.Authority, error) {
+	if err := stations.RemoveSignerRoot(ctx, n.Hub, n.console(), q.Prefix); err != nil {
 		return nil, err
 	}
-	return n.listSigners(r)
+	return n.listSigners(ctx, struct{}{})
+}
+
+func signersError(err error) error {
+	switch {
+	case errors.Is(err, signers.ErrTooLarge), errors.Is(err, signers.ErrNoCertificate), errors.Is(err, signers.ErrNotAuthority):
+		return cliout.Refusedf("%w; nothing was changed", err)
+	case errors.Is(err, hub.ErrUnknownRoot):
+		return cliout.Usagef("%v", err)
+	}
+	return err
+}
+
+func showSigners(w io.Writer, list []signers.Authority) {
+	if len(list) == 0 {
+		fmt.Fprintln(w, "no certificate authority is imported; stations show \"signer not checked\"")
+		return
+	}
+	fmt.Fprintln(w, "name\tvalid until\tSHA-256 fingerprint")
+	for _, a := range list {
+		fmt.Fprintf(w, "%s\t%s\t%s\n", a.Name, a.Until, a.Fingerprint)
+	}
 }

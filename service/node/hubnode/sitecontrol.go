@@ -5,8 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
+	"time"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
@@ -55,6 +58,15 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if err := config.UpdateHub(s.dir, func(c *config.Hub) { c.Office, c.Phones = want.Office, want.Phones }); err != nil {
+		return err
+	}
+	var about string
+	for _, site := range []*config.Site{want.Office, want.Phones} {
+		if site != nil {
+			about += site.Listen + " " + strings.Join(site.Names, ",") + " "
+		}
+	}
+	if err := QueueAudit(s.dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "pages.set", About: about, From: c.ID}); err != nil {
 		return err
 	}
 	if p := s.pages(); p != nil {

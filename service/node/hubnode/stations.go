@@ -6,19 +6,19 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
-	"strconv"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
-	"tramxa/replication/province/staff"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 func officeOf(h *hub.Hub, pin identity.Pin) *stations.Service {
@@ -30,10 +30,8 @@ func (n *Node) StationService() *stations.Service { return officeOf(n.Hub, n.Bac
 
 func (n *Node) openStations(w *components) {
 	w.pages.Stations.Office = n.StationService()
-	w.handle("GET /v1/invitations", control.JSONHandler(n.listInvited))
-	w.handle("POST /v1/invitations", control.JSONHandler(n.invite))
-	w.handle("POST /v1/invitations/withdraw", control.JSONHandler(n.withdraw))
-	w.handle("POST /v1/station", n.serveStation)
+	n.serve(nil, append(StationsCommands, InviteCommand, StationCommand)...)
+	w.handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) { return n.Stations() }))
 	w.handle("GET /v1/stations/unknown", control.JSONHandler(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
 
@@ -51,53 +49,87 @@ func ShowUnknownStations(w io.Writer, list []hub.UnknownStation) error {
 	return nil
 }
 
-// stationParam parses the named station number parameter. A missing parameter yields 0.
-func stationParam(q url.Values, name string) (journal.Station, error) {
-	n, err := strconv.ParseUint(cmp.Or(q.Get(name), "0"), 10, 32)
+// StationsCommands are the subcommands of 'hub stations' other than list.
+var StationsCommands = []op.Op{
+	{Use: "new", Short: "Allocate a station number, an epoch and a nationally unique mint number", Example: "--dir hub",
+		Route: "POST /v1/numbers", Action: op.Do((*Node).grantStation, showGranted)},
+	{Use: "add FILE", Short: "Register a station from its registration file", Example: "registration.json --dir hub",
+		Route: "POST /v1/stations", Audit: "station.add", Action: op.Do((*Node).addStation, nil)},
+	{Use: "fence STATION EPOCH", Short: "Stop accepting records from a station", Example: "7 1 --dir hub",
+		Route: "POST /v1/fence", Audit: "station.close", Action: op.Do((*Node).fence, nil)},
+	{Use: "replace STATION EPOCH", Short: "Let a new disk take a station's place", Example: "7 1 --dir hub",
+		Route: "POST /v1/replace", Action: op.Do((*Node).replaceDisk, nil)},
+}
+
+func (n *Node) grantStation(ctx context.Context, _ struct{}) (hub.StationGrant, error) {
+	g, err := n.GrantStation(ctx)
 	if err != nil {
-		return 0, cliout.Usagef("%q is not a station number", q.Get(name))
+		return g, err
 	}
-	return journal.Station(n), nil
+	return g, n.audit(ctx, n.console(), "station.number", fmt.Sprint(g.Station))
 }
 
-func (n *Node) auditStation(ctx context.Context, what string, s journal.Station) error {
-	if !n.HasDocuments() { // the audit log needs the document store
-		return nil
-	}
-	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "station." + what, About: strconv.FormatUint(uint64(s), 10)})
+func showGranted(out io.Writer, g hub.StationGrant) error {
+	_, err := fmt.Fprintf(out, "station %d, epoch %d, mint number %d: kept for a new station\nhint: type them in its setup, or 'tramxa station init --station %d --mint %d …'; then 'hub stations add' its registration\n",
+		g.Station, g.Epoch, g.Mint, g.Station, g.Mint)
+	return err
 }
 
-func (n *Node) listInvited(*http.Request) (any, error) {
-	return n.StationService().PendingInvitations()
+type addedStation struct {
+	Epoch   journal.Epoch   `json:"epoch"`
+	Station journal.Station `json:"station" audit:""`
+	Unit    string          `json:"unit" audit:""`
 }
 
-func (n *Node) invite(r *http.Request) (any, error) {
-	q := r.URL.Query()
-	s, err1 := stationParam(q, "station")
-	old, err2 := stationParam(q, "succeeds")
-	if err := cmp.Or(err1, err2); err != nil {
-		return nil, err
-	}
-	l, err := n.StationService().Invite(r.Context(), stations.InviteRequest{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
-	if err == nil {
-		err = n.auditStation(r.Context(), "invite", l.Station)
-	}
-	return l, err
-}
-
-func (n *Node) withdraw(r *http.Request) (any, error) {
-	s, err := stationParam(r.URL.Query(), "station")
-	if err == nil {
-		err = n.StationService().WithdrawInvitation(r.Context(), s)
-	}
-	if err == nil {
-		err = n.auditStation(r.Context(), "withdraw", s)
-	}
+func (n *Node) addStation(ctx context.Context, q struct {
+	File op.File `arg:""`
+	Name string  `name:"name" help:"name of the station on the board"`
+}) (addedStation, error) {
+	b, err := io.ReadAll(q.File)
 	if err != nil {
-		return nil, err
+		return addedStation{}, err
 	}
-	return n.listInvited(r)
+	reg, err := identity.ParseRegistration(b)
+	if err != nil {
+		return addedStation{}, hint.Wrap(err, "give the registration file that 'tramxa station init' wrote")
+	}
+	return addedStation{reg.Epoch, reg.Station, reg.Unit}, n.RegisterStation(ctx, reg, q.Name)
 }
+
+type stationArg struct {
+	Station journal.Station `name:"station" arg:"" audit:""`
+}
+
+type epochArgs struct {
+	stationArg
+	Epoch journal.Epoch `name:"epoch" arg:""`
+}
+
+type giveUpFlag struct {
+	GiveUp bool `name:"give_up" flag:"give-up-files" help:"proceed although a district server may have records that the hub lacks"`
+}
+
+func (n *Node) fence(ctx context.Context, q epochArgs) (any, error) {
+	return map[string]any{"station": q.Station, "epoch": q.Epoch, "fenced": true}, n.Fence(ctx, q.Station, q.Epoch)
+}
+
+func (n *Node) replaceDisk(ctx context.Context, q struct {
+	epochArgs
+	giveUpFlag
+}) (any, error) {
+	return map[string]any{"station": q.Station, "epoch": q.Epoch, "replaced": true}, districts.ReplacePC(ctx, n.Hub, n.console(), q.Station, q.Epoch, q.GiveUp)
+}
+
+// StationCommand is 'hub station'.
+var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and who must do what", Example: "7 --dir hub\n7 replace --dir hub",
+	Long: "The number may come before or after a subcommand.", Route: "POST /v1/station", Action: op.Do((*Node).readStation, showStation), Sub: []op.Op{
+		{Use: "replace N", Short: "Admit a new PC in place of the station's current one", Example: "7 --dir hub",
+			Route: "POST /v1/station?do=replace", Action: op.Do((*Node).replacePC, showStation)},
+		{Use: "readmit N", Short: "Admit a replaced PC again", Example: "7 --dir hub", Route: "POST /v1/station?do=readmit", Action: op.Do((*Node).readmit, showStation)},
+		{Use: "close N", Short: "Close a station permanently", Example: "7 --dir hub", Route: "POST /v1/station?do=close", Action: op.Do((*Node).closeStation, showStation)},
+		{Use: "succeed N NEW", Short: "Count station NEW in place of station N", Example: "7 8 --from 2026-03 --dir hub",
+			Route: "POST /v1/station?do=succeed", Action: op.Do((*Node).succeed, showStation)},
+	}}
 
 // StationResponse is the output of 'hub station'.
 type StationResponse struct {
@@ -105,42 +137,46 @@ type StationResponse struct {
 	Advice string `json:"advice"` // the action needed, and by whom
 }
 
-func (n *Node) serveStation(w http.ResponseWriter, r *http.Request) error {
-	s, err := stationParam(r.URL.Query(), "station")
-	if err == nil {
-		err = n.applyStationAction(r.Context(), s, r.URL.Query())
-	}
-	if do := r.URL.Query().Get("do"); err == nil && do != "" {
-		err = n.auditStation(r.Context(), do, s)
-	}
-	if err != nil {
-		return err
-	}
+// stationAfter returns the state of a station after an action, unless that failed.
+func (n *Node) stationAfter(s journal.Station, failed error) (StationResponse, error) {
 	standing, err1 := n.StationService().Status(s)
 	pages, err2 := localui.SharedRenderer()
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
+	if err := cmp.Or(failed, err1, err2); err != nil {
+		return StationResponse{}, err
 	}
-	return cliout.WriteJSON(w, StationResponse{standing, hubpages.StationAdvice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, standing)})
+	return StationResponse{standing, hubpages.StationAdvice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, standing)}, nil
 }
 
-func (n *Node) applyStationAction(ctx context.Context, s journal.Station, q url.Values) error {
-	switch q.Get("do") {
-	case "replace":
-		gaveUp, err := n.StationService().UnbindPC(ctx, s, q.Get("give_up") == "true")
-		return n.auditGiveUp(ctx, s, gaveUp, err)
-	case "readmit":
-		return n.StationService().ReadmitPCs(ctx, s)
-	case "close":
-		return n.StationService().Close(ctx, s)
-	case "succeed":
-		by, err1 := stationParam(q, "by")
-		from, err2 := population.ParsePeriod(q.Get("from"))
-		if err := cmp.Or(err1, err2); err != nil {
-			return cliout.Usagef("%v", err)
-		}
-		return n.StationService().SetSuccessor(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
-	}
+func (n *Node) readStation(ctx context.Context, q stationArg) (StationResponse, error) {
 	n.CatchUp(ctx)
-	return nil
+	return n.stationAfter(q.Station, nil)
+}
+
+func (n *Node) replacePC(ctx context.Context, q struct {
+	stationArg
+	giveUpFlag
+}) (StationResponse, error) {
+	return n.stationAfter(q.Station, n.StationService().UnbindPC(ctx, n.console(), q.Station, q.GiveUp))
+}
+
+func (n *Node) readmit(ctx context.Context, q stationArg) (StationResponse, error) {
+	return n.stationAfter(q.Station, n.StationService().ReadmitPCs(ctx, n.console(), q.Station))
+}
+
+func (n *Node) closeStation(ctx context.Context, q stationArg) (StationResponse, error) {
+	return n.stationAfter(q.Station, n.StationService().Close(ctx, n.console(), q.Station))
+}
+
+func (n *Node) succeed(ctx context.Context, q struct {
+	stationArg
+	New    journal.Station   `name:"by" arg:""`
+	From   population.Period `name:"from" help:"first month in which the new station counts (default: this month)"`
+	Anyway bool              `name:"anyway" help:"proceed even if persons or events drop out of the counts"`
+}) (StationResponse, error) {
+	return n.stationAfter(q.Station, n.StationService().SetSuccessor(ctx, n.console(), hub.Succession{Old: q.Station, New: q.New, From: q.From}, q.Anyway))
+}
+
+func showStation(w io.Writer, s StationResponse) error {
+	_, err := fmt.Fprintf(w, "station %d of commune %s: %s; %d records\n%s\n", s.Station, s.Unit, s.State, s.Watermark, s.Advice)
+	return err
 }

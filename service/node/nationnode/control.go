@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 	"tramxa/service/node/staffctl"
 	"tramxa/service/node/tlssite"
 )
@@ -34,13 +35,16 @@ type KeyRequest struct {
 // Handler returns the handler of the control port.
 func (n *Node) Handler() http.Handler {
 	mux := http.NewServeMux()
-	handle := func(pattern string, h control.HandlerFunc) {
+	n.routes(func(pattern string, h control.HandlerFunc) {
 		mux.Handle(pattern, control.HandlerFunc(func(w http.ResponseWriter, r *http.Request) error { return Explain(h(w, r)) }))
-	}
+	})
+	return mux
+}
+
+func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 	handle("GET /v1/status", n.serveStatus)
 	handle("POST /v1/key", n.acceptKey)
-	handle("GET /v1/regions", n.serveRegions)
-	handle("POST /v1/regions", n.changeRegion)
+	op.Server{Node: n, Handle: handle}.Register(RegionsCommand)
 	handle("POST /v1/match", n.serveMatch)
 	handle("GET /v1/migration", n.serveMigration)
 	n.registerOffice(handle)
@@ -48,7 +52,6 @@ func (n *Node) Handler() http.Handler {
 		Accounts: func() (*staff.Service, error) { return n.Staff, nil }, Store: n.Store, Node: "nation",
 		Flush: func(ctx context.Context) { _ = n.Staff.Flush(ctx) }, // the entries stay queued
 	}.Register(handle)
-	return mux
 }
 
 func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) error {
@@ -80,23 +83,4 @@ func (n *Node) acceptKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return n.serveStatus(w, r)
-}
-
-func (n *Node) serveRegions(w http.ResponseWriter, _ *http.Request) error {
-	list, err := n.Store.Regions()
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, list)
-}
-
-func (n *Node) changeRegion(w http.ResponseWriter, r *http.Request) error {
-	var c nation.RegionChange
-	if err := readRequest(r, &c); err != nil {
-		return err
-	}
-	if err := n.Store.ChangeRegion(r.Context(), n.console(), c); err != nil {
-		return err
-	}
-	return n.serveRegions(w, r)
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/nation"
@@ -73,7 +74,20 @@ func Init(ctx context.Context, dir string, o InitOptions) (InitResult, error) {
 	if c.Database = result.NodeURL; c.Database != "" { // the role has this password even if a later check failed
 		err = errors.Join(err, config.WriteNation(dir, c))
 	}
+	if err == nil {
+		err = RecordCommand(ctx, dir, "nation.init", strings.Join(result.Issued, " "))
+	}
 	return result, Explain(err)
+}
+
+// RecordCommand writes an audit log entry for a command that needs no running server.
+func RecordCommand(ctx context.Context, dir, what, about string) error {
+	n, err := Open(dir, Options{})
+	if err != nil {
+		return err
+	}
+	defer n.Close()
+	return staff.Record(ctx, n.Store, staff.AtConsole.Entry(n.now(), what, about))
 }
 
 // Configure changes the settings in dir and returns the status that the HTTPS site will have.

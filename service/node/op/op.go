@@ -13,9 +13,11 @@
 //	body:""         the field is the request's body, as JSON unless it is a File
 //	audit:""        the field's value is part of the audit log entry; also in a response
 //
-// A field is a string, bool, integer, encoding.TextUnmarshaler or a slice of these. The fields
-// of an embedded struct count as the request's own. An updated binary may talk to a process that
-// runs the previous one, so routes and parameter names never change.
+// A field is a string, bool, integer, time.Duration, encoding.TextUnmarshaler or a slice
+// of these. The fields of an embedded struct count as the request's own.
+//
+// An updated binary may talk to a process that runs the previous one, so routes and
+// parameter names never change.
 package op
 
 import (
@@ -26,6 +28,7 @@ import (
 	"net/http"
 	"net/url"
 	"reflect"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -43,12 +46,16 @@ type Op struct {
 	Route     string
 	ReadRoute string // used instead of Route if no flag with the tag "changes" is given
 	JSONBody  bool   // the whole request is sent as JSON
+	ShowJSON  bool   // Show writes JSON itself, so --json changes nothing
 
 	// Audit is the action that the server records in its audit log when Route succeeds. It is
 	// empty if the command changes nothing, or calls an action that writes its own entry.
 	Audit string
 
-	Sub []Op
+	HelpArgs map[string][]any // by flag: the operands of a help text that is a format
+
+	Sub       []Op
+	NoDefault bool // the group needs a subcommand
 	Action
 }
 
@@ -56,11 +63,12 @@ type Op struct {
 type Action struct {
 	Request reflect.Type
 	Show    func(w io.Writer, response []byte) error // nil if the output is always JSON
+	Local   func(c Client, request any) error        // nil unless the command needs no node
 	run     func(ctx context.Context, node, request any) (any, error)
 }
 
 // Do returns the Action that calls run on the server and prints the result with show, which may
-// be nil. An error from show is the command's error, also with --json.
+// be nil. An error from show is the command's error; after a POST, also with --json.
 func Do[N, In, Out any](run func(N, context.Context, In) (Out, error), show func(io.Writer, Out) error) Action {
 	a := Action{Request: reflect.TypeFor[In]()}
 	a.run = func(ctx context.Context, n, in any) (any, error) { return run(n.(N), ctx, *in.(*In)) }
@@ -74,6 +82,25 @@ func Do[N, In, Out any](run func(N, context.Context, In) (Out, error), show func
 		}
 	}
 	return a
+}
+
+// Local returns the Action of a subcommand that needs no node, and has no route.
+func Local[In any](run func(Client, In) error) Action {
+	return Action{Request: reflect.TypeFor[In](), Local: func(c Client, in any) error { return run(c, *in.(*In)) }}
+}
+
+// Output is the writer that a show function gets, unless --json discards what it writes.
+type Output struct {
+	io.Writer
+	Err io.Writer
+}
+
+// Stderr returns the writer for the notes of a show function that got w.
+func Stderr(w io.Writer) io.Writer {
+	if o, ok := w.(Output); ok {
+		return o.Err
+	}
+	return io.Discard
 }
 
 // Table returns a show function that aligns the tab-separated columns that show writes.
@@ -118,7 +145,11 @@ func (s Server) Register(ops ...Op) {
 	routes := make(map[string][]route)
 	for _, o := range All(ops...) {
 		pattern, when := SplitRoute(o.Route)
-		routes[pattern] = append(routes[pattern], route{o.Action, when, o.JSONBody, o.Audit})
+		at := len(routes[pattern])
+		if len(when) > 0 {
+			at = 0 // before a route that matches every query
+		}
+		routes[pattern] = slices.Insert(routes[pattern], at, route{o.Action, when, o.JSONBody, o.Audit})
 		if o.ReadRoute != "" {
 			routes[o.ReadRoute] = []route{{Action: o.Action}}
 		}

@@ -11,9 +11,11 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/user"
 	"reflect"
 	"strconv"
 	"strings"
+	"time"
 
 	"tramxa/service/node/cliout"
 )
@@ -57,6 +59,7 @@ type Message struct {
 	Method, Path string
 	Query        url.Values
 	Body         io.Reader // may be nil
+	Request      any       // a pointer to the parsed request
 	file         *os.File
 }
 
@@ -83,9 +86,12 @@ func (o Op) NewMessage(c Client, flags url.Values, args []string) (*Message, err
 		case texts == nil && p.Has("default"):
 			texts = []string{p.Tag.Get("default")}
 		case texts != nil && v.Kind() == reflect.Slice:
-			texts = strings.Split(strings.ReplaceAll(strings.Join(texts, ","), " ", ""), ",")
+			texts = strings.Split(strings.Join(texts, ","), ",")
+			for i := range texts {
+				texts[i] = strings.TrimSpace(texts[i])
+			}
 		}
-		if p.Has("changes") && texts != nil {
+		if p.Has("changes") && strings.Join(texts, "") != "" {
 			route = o.Route
 		}
 		var err error
@@ -104,6 +110,7 @@ func (o Op) NewMessage(c Client, flags url.Values, args []string) (*Message, err
 			return m, err
 		}
 	}
+	m.Request = in.Interface()
 	route, m.Query = SplitRoute(route)
 	m.Method, m.Path, _ = strings.Cut(route, " ")
 	return m, m.encode(in.Elem(), o.JSONBody)
@@ -192,6 +199,10 @@ func parseText(v reflect.Value, text string) error {
 	switch u, ok := v.Addr().Interface().(encoding.TextUnmarshaler); {
 	case ok:
 		return u.UnmarshalText([]byte(text))
+	case v.Type() == reflect.TypeFor[time.Duration]():
+		d, err := time.ParseDuration(text)
+		v.SetInt(int64(d))
+		return err
 	case v.Kind() == reflect.Bool:
 		b, err := strconv.ParseBool(text)
 		v.SetBool(b)
@@ -218,4 +229,21 @@ func format(v reflect.Value) string {
 		return fmt.Sprintf("%d", v.Interface())
 	}
 	return fmt.Sprint(v)
+}
+
+// ByFlag is the flag --by, for embedding in a request.
+type ByFlag struct {
+	By string `name:"by" help:"operator name to record (default: the current system user)"`
+}
+
+// Prepare sets the default. The lookup can be slow on Windows, so the help does not show it.
+func (b *ByFlag) Prepare(Client) error {
+	if b.By != "" {
+		return nil
+	}
+	b.By = "operator"
+	if u, err := user.Current(); err == nil && u.Username != "" {
+		b.By = u.Username[:min(len(u.Username), 64)]
+	}
+	return nil
 }

@@ -30,7 +30,7 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
 	handle("GET /v1/restart", func(w http.ResponseWriter, _ *http.Request) error {
-		return cliout.WriteJSON(w, RestartWaiting{n.Tasks.RestartPending()})
+		return cliout.WriteJSON(w, RestartWaiting{Waiting: n.Tasks.RestartPending()})
 	})
 	handle("POST /v1/record", n.handleRecord)
 	lists := importapi.Handlers{Station: n.Station, Dir: n.Dir, Importer: n.importer, Comparer: n.comparer}
@@ -137,16 +137,11 @@ func (n *Node) screen() ConsoleStatus {
 	return s
 }
 
-// RestartResponse reports whether the station restarts now, or which tasks it waits for.
-type RestartResponse struct {
-	Restarting bool     `json:"restarting"`
-	WaitsFor   []string `json:"waits_for,omitempty"`
-}
+// RestartResponse is control.RestartResponse.
+type RestartResponse = control.RestartResponse
 
-// RestartWaiting reports whether a restart is waiting for a running task.
-type RestartWaiting struct {
-	Waiting bool `json:"waiting"`
-}
+// RestartWaiting is control.RestartWaiting.
+type RestartWaiting = control.RestartWaiting
 
 // handleRestart exits the process after an update, so that the launcher restarts it. It fails
 // without a launcher. The restart waits for long tasks and for this response.
@@ -246,11 +241,5 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 		Findings: cliout.FindingLines(a.Findings, lang)}
 }
 
-// ConsoleStatus is the status that the console of the bootable image shows.
-type ConsoleStatus struct {
-	Stage     string   `json:"stage"` // setup, running
-	Code      string   `json:"code,omitempty"`
-	Addresses []string `json:"addresses"`
-	Mark      string   `json:"fingerprint,omitempty"`
-	Place     string   `json:"place,omitempty"`
-}
+// ConsoleStatus is control.ConsoleStatus.
+type ConsoleStatus = control.ConsoleStatus

@@ -1,23 +1,9 @@
 package station
 
-import (
-	"os"
+import "tramxa/service/node/updater"
 
-	"tramxa/service/installdir"
-	"tramxa/service/node/config"
-	"tramxa/service/update"
+// These are the functions of package updater, under the names that 'tramxa update' uses.
+var (
+	LauncherFiles = updater.LauncherFiles
+	OpenSlots     = updater.OpenSlots
 )
-
-// LauncherFiles returns the files that the launcher saves before it tries a new version.
-func LauncherFiles(base installdir.Base) []string {
-	names := []string{base.Setup()}
-	for _, name := range []string{config.FileName, config.AccountsFile, config.InstallFile, config.RegistrationFile, "cursor.json"} {
-		names = append(names, base.Station()+string(os.PathSeparator)+name)
-	}
-	return names
-}
-
-// OpenSlots opens an installation's update slots for a process other than the launcher.
-func OpenSlots(base installdir.Base) (*update.Store, error) {
-	return update.Open(update.Options{Dir: base.App(), Small: LauncherFiles(base)})
-}

@@ -1,46 +1,60 @@
-package hubcmd
+package hubnode
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 
-	"github.com/spf13/cobra"
-
-	"tramxa/cmd/internal/cli"
-	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/access"
+	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/hubnode"
+	"tramxa/service/node/op"
 )
 
-func Access(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("access", "Review accounts, tokens and other access after a restore")
-	c := nodecli.NewHubCall(f, std)
-	why := f.String("why", "", "reason to record in the audit log")
-	cli.LimitFlagsTo(f, "confirm revoke", "why")
-	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List what is suspended or needs review", "--dir hub", func(ctx context.Context, _ []string) error {
-		return nodecli.PostAndPrint(ctx, c, "access/list", nil, showAccess)
-	}))
-	cli.AddSubcommand(cmd, "confirm KIND [KEY...]", "Reactivate suspended access, or record a review",
-		"account lan --dir hub", func(ctx context.Context, args []string) error {
-			return nodecli.PostAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
-		}).Long = "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review."
-	cli.AddSubcommand(cmd, "revoke KIND [KEY...]", "Revoke a suspended account, token, opendata year or invitation",
-		"account lan --dir hub", func(ctx context.Context, args []string) error {
-			return nodecli.PostAndPrint(ctx, c, "access/revoke", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
-		})
-	return cmd
+// AccessCommand is 'hub access'.
+var AccessCommand = op.Op{Use: "access", Short: "Review accounts, tokens and other access after a restore", Sub: []op.Op{
+	{Use: "list", Short: "List what is suspended or needs review", Example: "--dir hub", Route: "POST /v1/access/list", JSONBody: true, Action: op.Do((*Node).listAccess, showAccess)},
+	{Use: "confirm KIND [KEY...]", Short: "Reactivate suspended access, or record a review", Example: "account lan --dir hub",
+		Long:  "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review.",
+		Route: "POST /v1/access/confirm", JSONBody: true, Action: op.Do((*Node).confirmAccess, showAccess)},
+	{Use: "revoke KIND [KEY...]", Short: "Revoke a suspended account, token, opendata year or invitation", Example: "account lan --dir hub",
+		Route: "POST /v1/access/revoke", JSONBody: true, Action: op.Do((*Node).revokeAccess, showAccess)},
+}}
+
+type accessRequest struct {
+	Kind access.Kind `json:"kind" arg:""`
+	Keys []string    `json:"keys" arg:""`
+	Why  string      `json:"why" flag:"why" help:"reason to record in the audit log"`
 }
 
-// stepsAfterRestore returns the steps that give the operator access to a restored hub.
-func stepsAfterRestore(dir string) []string {
-	return []string{
-		"all accounts, tokens, invitations and open data are suspended, because some may have been revoked after the backup",
-		"start the nodes; 'tramxa hub access --dir " + dir + "' lists what waits, and the stations, phones and other access to review",
-		"confirm one operator with 'tramxa hub access confirm account LOGIN --dir " + dir + "'; she can confirm the rest on the page /sau-khoi-phuc",
+func (n *Node) listAccess(context.Context, struct{}) (*access.Status, error) {
+	s, err := n.components.pages.Staff.Access.Status()
+	return cmp.Or(s, &access.Status{Waiting: []access.Group{}}), err
+}
+
+func (n *Node) confirmAccess(ctx context.Context, q accessRequest) (*access.Status, error) {
+	return n.decideAccess(ctx, q, n.components.pages.Staff.Access.Confirm)
+}
+
+func (n *Node) revokeAccess(ctx context.Context, q accessRequest) (*access.Status, error) {
+	return n.decideAccess(ctx, q, n.components.pages.Staff.Access.Revoke)
+}
+
+func (n *Node) decideAccess(ctx context.Context, q accessRequest, do func(context.Context, staff.Actor, access.Kind, []string) error) (*access.Status, error) {
+	if err := do(ctx, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why}, q.Kind, q.Keys); err != nil {
+		return nil, err
 	}
+	return n.listAccess(ctx, struct{}{})
+}
+
+func accessError(err error) error {
+	if errors.As(err, new(staff.RequestError)) {
+		return cliout.Refusedf("%w", err)
+	}
+	return sharingError(err)
 }
 
 // accessHints names the commands that confirm or revoke each kind of access after a hub is restored.
@@ -96,8 +110,8 @@ func showAccess(w io.Writer, s *access.Status) error {
 	return err
 }
 
-// showRestore prints the restore section of 'hub status' while any access needs confirmation.
-func showRestore(w io.Writer, s *access.Status) error {
+// ShowRestore prints the restore section of 'hub status' while any access needs confirmation.
+func ShowRestore(w io.Writer, s *access.Status) error {
 	if s == nil || len(s.Waiting) == 0 {
 		return nil
 	}

@@ -2,15 +2,18 @@ package stations
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
+	"tramxa/replication/province/staff"
 )
 
 // StoreCourierKeys implements hub.Options.StoreKeys. Courier files arrive late and more than once,
@@ -29,4 +32,23 @@ func StoreCourierKeys(ctx context.Context, h *hub.Hub, s fsm.StationRow, sealed 
 		err = fmt.Errorf("%w: %w", link.ErrConflict, err)
 	}
 	return err == nil, err
+}
+
+// ImportCourier is hub.Hub.ImportCourier for a file that an operator brings. One audit log entry
+// stands for the file and its reply. The files that a district forwards get none.
+func ImportCourier(ctx context.Context, h *hub.Hub, by staff.Actor, file []byte, reply io.Writer) (hub.CourierResult, error) {
+	if err := by.MayManage(); err != nil {
+		return hub.CourierResult{}, err
+	}
+	c, err := h.ImportCourier(ctx, file, reply)
+	what, about := "courier.import", fmt.Sprintf("%d (%d/%d)", c.Station, c.New, c.Batches)
+	switch {
+	case errors.Is(err, hub.ErrUnknownStation):
+		what, about = "courier.unknown", keyOf(c.Station)
+	case c.Late > 0:
+		what, about = "station.late", fmt.Sprintf("%d (%d)", c.Station, c.Late)
+	case err != nil && c.New == 0:
+		return c, err
+	}
+	return c, cmp.Or(by.Record(ctx, h, what, about), err)
 }

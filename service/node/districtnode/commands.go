@@ -1,0 +1,119 @@
+package districtnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"text/tabwriter"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui/districtpages"
+	"tramxa/replication/district"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
+)
+
+// Commands of 'tramxa district'. DiscardCommand belongs to 'district refused'.
+var (
+	StatusCommand = op.Op{Use: "status", Short: "Show the connection to the province, and what waits for each station", Example: "--dir district", Route: "GET /v1/district/status",
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (districtpages.Status, error) { return n.Status(), nil }, ShowStatus)}
+	SyncCommand = op.Op{Use: "sync", Short: "Forward the waiting files to the province now", Example: "--dir district",
+		Route: "POST /v1/district/sync", Action: op.Do((*Node).sync, ShowStatus)}
+	ImportCommand = op.Op{Use: "import FILE", Short: "Import the province's response to a bundle", Example: "/media/usb/tra-loi.tramxa-goi --dir district",
+		Route: "POST /v1/district/import", Action: op.Do((*Node).importBundle, showImported)}
+	DiscardCommand = op.Op{Use: "discard STATION", Short: "Delete those of one station", Example: "7 --dir district",
+		Route: "POST /v1/district/discard", Action: op.Do((*Node).discard, showDiscarded)}
+)
+
+func (n *Node) sync(ctx context.Context, _ struct{}) (districtpages.Status, error) {
+	err := n.relay().Sync(ctx, staff.AtConsole)
+	if errors.Is(err, district.ErrNoDistrict) {
+		err = &cliout.ExitError{Code: cliout.ExitRefused, Err: err}
+	} else if err != nil {
+		err = cliout.UnreachableError(err, "nothing is lost; the server retries by itself, and 'tramxa district export' takes the files by USB drive")
+	}
+	return n.Status(), err
+}
+
+// ImportResult is the output of 'district import'.
+type ImportResult struct {
+	Confirmed int `json:"confirmed"` // waiting files that the bundle confirmed
+	Files     int `json:"files"`     // files that still wait
+}
+
+func (n *Node) importBundle(ctx context.Context, q struct {
+	File op.File `arg:""`
+}) (ImportResult, error) {
+	confirmed, err := n.relay().ImportBundle(ctx, staff.AtConsole, q.File)
+	if errors.As(err, new(*i18n.Error)) {
+		err = &cliout.ExitError{Code: cliout.ExitRefused, Err: err}
+	}
+	return ImportResult{confirmed, n.Server.Status().Files}, err
+}
+
+func showImported(w io.Writer, r ImportResult) error {
+	if r.Confirmed == 0 {
+		_, err := fmt.Fprintf(w, "nothing new: the bundle confirms no waiting file; %d wait\n", r.Files)
+		return err
+	}
+	_, err := fmt.Fprintf(w, "the province confirmed %d files; %d wait\n", r.Confirmed, r.Files)
+	return err
+}
+
+func (n *Node) discard(ctx context.Context, q struct {
+	Station journal.Station `name:"station" arg:""`
+}) (map[string]int, error) {
+	files, err := n.relay().DiscardRefused(ctx, staff.AtConsole, q.Station)
+	return map[string]int{"discarded": files}, err
+}
+
+func showDiscarded(w io.Writer, r map[string]int) error {
+	_, err := fmt.Fprintf(w, "deleted %d files\n", r["discarded"])
+	return err
+}
+
+func showTime(t time.Time) string {
+	if t.IsZero() {
+		return "-"
+	}
+	return t.In(clock.Country).Format("2006-01-02 15:04")
+}
+
+// ShowStatus prints the output of 'district status'.
+func ShowStatus(w io.Writer, s districtpages.Status) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintf(t, "district %d: %s\nstations connect to: %s\nlast exchange with the province: %s\n", s.District, s.Name, s.Address, showTime(s.LastSync))
+	if !s.CutOff.IsZero() {
+		fmt.Fprintf(t, "cut off since: %s\n", showTime(s.CutOff))
+	}
+	if s.Error.En != "" {
+		fmt.Fprintf(t, "problem: %s\n", s.Error.En)
+	}
+	for _, p := range s.Problems {
+		fmt.Fprintf(t, "problem: %s\n", p.Text.En)
+	}
+	fmt.Fprintf(t, "waiting: %d records in %d files, %d bytes\nfree disk: %d MB\n", s.Waiting, s.Files, s.Bytes, s.FreeMB)
+	if len(s.Stations) == 0 {
+		fmt.Fprintln(t, "hint: there is no station yet; the province assigns them with 'tramxa hub districts assign'")
+		return t.Flush()
+	}
+	fmt.Fprintln(t, "station\tcommune\tlast contact\twaiting\tsince\tthe province has\tfigures up to")
+	for _, m := range s.Stations {
+		month := "none"
+		if m.Summary != 0 {
+			month = m.Summary.String()
+		}
+		fmt.Fprintf(t, "%d\t%s\t%s\t%d\t%s\t%d\t%s\n", m.Station, m.Commune, showTime(m.Contact), m.Waiting, showTime(m.Oldest), m.Confirmed.Seq, month)
+	}
+	for _, m := range s.Stations {
+		if m.Refused != "" {
+			fmt.Fprintf(t, "refused, station %d: %s\n", m.Station, m.Refused.Err().En)
+		}
+	}
+	return t.Flush()
+}

@@ -1,0 +1,107 @@
+package hubnode
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"tramxa/appliance/population"
+	"tramxa/replication/province/access"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/op"
+)
+
+// TokenCommand is 'hub token'.
+var TokenCommand = op.Op{Use: "token", Short: "Manage the tokens with which other agencies read figures and lists", Sub: []op.Op{
+	{Use: "list", Short: "List all tokens and their use", Example: "--dir hub", Route: "POST /v1/token/list", JSONBody: true,
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]agency.Token, error) { return n.sharing().Tokens() }, showTokenList)},
+	{Use: "issue", Short: "Create a token and print it once", Example: "--agency 'Sở Nội vụ' --purpose 'Bầu cử' --list voters --dir hub",
+		HelpArgs: map[string][]any{"list": {strings.Join(agency.ListNames(), ", ")}}, Route: "POST /v1/token/issue", Action: op.Do((*Node).issueToken, showIssued)},
+	changeToken("revoke", "Revoke a token on all nodes", agency.Service.Revoke),
+	changeToken("hide-small", "Hide small counts from a token that gets exact ones",
+		func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error) {
+			return o.SetExact(ctx, by, id, false)
+		}),
+	changeToken("keep-exact", "Confirm that a token from an earlier release keeps exact counts",
+		func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error) {
+			return o.SetExact(ctx, by, id, true)
+		}),
+	{Use: "confirm ID", Short: "Reactivate a token that a restore suspended", Example: "ID --dir hub", Route: "POST /v1/access/confirm",
+		Action: op.Do(func(n *Node, ctx context.Context, q confirmTokenRequest) (*access.Status, error) {
+			return n.confirmAccess(ctx, q.Body)
+		}, showAccess)},
+}}
+
+func changeToken(name, short string, do func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error)) op.Op {
+	type request struct {
+		ID string `arg:"" body:""`
+	}
+	return op.Op{Use: name + " ID", Short: short, Example: "ID --dir hub", Route: "POST /v1/token/" + name, Action: op.Do(
+		func(n *Node, ctx context.Context, q request) (agency.Token, error) {
+			return do(n.sharing(), ctx, staff.Console, q.ID)
+		},
+		func(w io.Writer, t agency.Token) error { return showTokens(w, []agency.Token{t}) })}
+}
+
+type confirmTokenRequest struct {
+	IDs  []string      `arg:""`
+	Body accessRequest `body:""`
+}
+
+func (q *confirmTokenRequest) Prepare(op.Client) error {
+	q.Body = accessRequest{Kind: access.Token, Keys: q.IDs}
+	return nil
+}
+
+type issueRequest struct {
+	Agency    string          `flag:"agency" help:"agency that gets the token"`
+	Purpose   string          `flag:"purpose" help:"purpose, recorded in the audit log with each request"`
+	Until     population.Date `flag:"until" help:"last {day} of validity, such as 2027-06-30 (default: in 90 days)"`
+	Communes  []string        `flag:"commune" help:"comma-separated {codes} of the communes that it covers (default: all)"`
+	Lists     []string        `flag:"list" help:"comma-separated {lists} that it may count: %s"`
+	Day       population.Date `flag:"list-day" help:"{day} on which ages are computed for the lists (default: the day of each request)"`
+	Persons   bool            `flag:"persons" help:"also give access to the persons on its lists"`
+	Ground    string          `flag:"ground" help:"legal ground for --persons"`
+	Ethnicity bool            `flag:"ethnicity" help:"include the ethnic group, where the list has it"`
+	Exact     bool            `flag:"exact" help:"give exact counts; by default, counts from 1 to 4 are hidden as in open data"`
+	Body      agency.Grant    `body:""`
+}
+
+func (q *issueRequest) Prepare(op.Client) error {
+	q.Body = agency.Grant{Agency: q.Agency, Purpose: q.Purpose, Until: q.Until, Communes: q.Communes, Lists: q.Lists,
+		Day: q.Day, Persons: q.Persons, Ground: q.Ground, Ethnicity: q.Ethnicity, Exact: q.Exact}
+	return nil
+}
+
+func (n *Node) issueToken(ctx context.Context, q issueRequest) (agency.Issued, error) {
+	return n.sharing().Issue(ctx, staff.Console, agency.NewTokenID(), q.Body)
+}
+
+func showIssued(w io.Writer, t agency.Issued) error {
+	fmt.Fprintf(op.Stderr(w), "token %s holds until %s; it is shown this once\n", t.ID, t.Until)
+	_, err := fmt.Fprintln(w, t.Secret)
+	return err
+}
+
+func showTokenList(w io.Writer, list []agency.Token) error {
+	for _, t := range list {
+		if t.Review {
+			fmt.Fprintf(op.Stderr(w), "review: %s (%s) gets exact small counts; run 'tramxa hub token keep-exact %[1]s' or 'tramxa hub token hide-small %[1]s'\n", t.ID, t.Agency)
+		}
+	}
+	return showTokens(w, list)
+}
+
+func showTokens(w io.Writer, list []agency.Token) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintln(t, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact")
+	for _, k := range list {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
+			cmp.Or(strings.Join(k.Lists, ","), "none"), cmp.Or(strings.Join(k.Communes, ","), "all"), k.Exact)
+	}
+	return t.Flush()
+}
