@@ -15,8 +15,9 @@ import (
 
 type hubPages struct {
 	*localui.Site
-	o    Options
-	menu []menuEntry
+	o        Options
+	menu     []menuEntry
+	patterns []string
 
 	// store and scopes are nil on a hub node without the replicated state.
 	store  docstore.Store
@@ -28,7 +29,13 @@ type hubPages struct {
 	pendingOutlines pendingUpload
 }
 
-// New returns the handler for a hub node's pages.
+// A Handler serves the pages of a hub node, district or nation.
+type Handler struct {
+	http.Handler
+	Patterns []string // of the pages that need a login
+}
+
+// New returns the Handler for a hub node's pages.
 func New(o Options) (http.Handler, error) {
 	if o.Board == nil {
 		return nil, errors.New("hubpages: Board is required")
@@ -65,5 +72,5 @@ func New(o Options) (http.Handler, error) {
 		}
 		h.Mux.Handle("GET "+TrustPath, http.StripPrefix(strings.TrimSuffix(TrustPath, "/"), trust))
 	}
-	return base.Handler(), nil
+	return Handler{base.Handler(), h.patterns}, nil
 }

@@ -55,6 +55,7 @@ func callOf(r *http.Request) *pageCall {
 // handle registers a page that requires a login and a permission. If the handler changes data without
 // calling record, the request is written to the audit log under its URL path.
 func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
+	h.patterns = append(h.patterns, pattern)
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		elsewhere, err := h.authorize(r, v, need)
 		if elsewhere != "" {

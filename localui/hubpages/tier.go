@@ -89,6 +89,9 @@ func (t *Tier) Add(pages ...Page) {
 	}
 }
 
+// Handler returns the site's handler.
+func (t *Tier) Handler() Handler { return Handler{t.Site.Handler(), t.h.patterns} }
+
 // May reports whether the user has a permission.
 func (t *Tier) May(v *localui.Visit, need staff.Permission) bool { return t.h.may(v, need) }
 

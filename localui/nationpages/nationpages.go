@@ -5,7 +5,6 @@ package nationpages
 import (
 	"embed"
 	"errors"
-	"net"
 	"net/http"
 	"strings"
 	"time"
@@ -72,8 +71,7 @@ func (p *pages) unlessDown(next http.Handler) http.Handler {
 
 // actor returns an audit log entry with the user and the time of a request.
 func (p *pages) actor(r *http.Request, v *localui.Visit) staff.Entry {
-	from, _, _ := net.SplitHostPort(r.RemoteAddr) // the address is optional
-	return staff.Entry{At: p.o.Now(), Who: v.User.Login, From: from}
+	return p.Actor(r, v).Entry(p.o.Now(), "", "")
 }
 
 // refusal returns the text of an error about the user's input, or "".

@@ -124,9 +124,14 @@ func losePC(t *testing.T, p *province) (d *site, lost, fresh *pc, replace func(g
 	lost.write(10)
 	must(t, lost.visit().Err)
 	replace = func(giveUp bool) error {
-		gaveUp, err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, lost.Origin.Station, 1, giveUp)
+		err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, lost.Origin.Station, 1, giveUp)
+		gaveUp := false
+		must(t, staff.WalkAuditLog(t.Context(), p.office().Hub, staff.Query{Text: "station.give_up"}, func(string, staff.Entry) bool {
+			gaveUp = true
+			return false
+		}))
 		if err == nil && gaveUp != giveUp {
-			t.Errorf("gave up: %v", gaveUp)
+			t.Errorf("the audit log says that files were given up: got %v, want %v", gaveUp, giveUp)
 		}
 		return err
 	}
@@ -259,7 +264,7 @@ func movedStation(t *testing.T, p *province) {
 	must(t, s.visit().Err)
 	must(t, p.office().Assign(t.Context(), staff.AtConsole, next.id, s.Origin.Station))
 	next.sync()
-	if _, err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, s.Origin.Station, 1, false); !errors.Is(err, districts.ErrFilesWait) {
+	if err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, s.Origin.Station, 1, false); !errors.Is(err, districts.ErrFilesWait) {
 		t.Errorf("replace while files wait at the former district: %v", err)
 	}
 	credentials, err := old.Credentials()
@@ -426,7 +431,7 @@ func bundle(t *testing.T, p *province) {
 
 	// A query about a lost PC goes down in one bundle, and its answer comes up in the next.
 	for trips := 0; ; trips++ {
-		_, err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, pcs[0].Origin.Station, 1, false)
+		err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, pcs[0].Origin.Station, 1, false)
 		if (err == nil) != (trips == 2) {
 			t.Fatalf("replace after %d trips: %v", trips, err)
 		} else if err == nil {
