@@ -27,11 +27,7 @@ func newWine(t *testing.T) *wine {
 	if w.root == "" {
 		t.Skip("skipped: TRAMXA_WINE_ROOT names no Debian with wine 10")
 	}
-	build := exec.Command("go", "build", "-o", filepath.Join(w.shared, "tramxa.exe"), ".")
-	build.Env = append(os.Environ(), "GOPROXY=off", "GOOS=windows", "GOARCH=amd64")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	w.compile("build", "-o", filepath.Join(w.shared, "tramxa.exe"), ".")
 	w.run("", "wineboot", "-i")
 	w.run("", "wineserver", "-w") // its session must be over before another begins
 	t.Cleanup(func() {
@@ -41,27 +37,53 @@ func newWine(t *testing.T) *wine {
 	return w
 }
 
-// run runs a command in the root. Output goes to a file, because Wine's background processes
-// would keep a pipe open.
-func (w *wine) run(in, name string, args ...string) []byte {
+// compile runs the go command for Windows.
+func (w *wine) compile(args ...string) {
 	w.t.Helper()
+	cmd := exec.Command("go", args...)
+	cmd.Env = append(os.Environ(), "GOPROXY=off", "GOOS=windows", "GOARCH=amd64")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		w.t.Fatalf("go %s: %v\n%s", args[0], err, out)
+	}
+}
+
+// command returns a command that runs in the root.
+func (w *wine) command(name string, args ...string) *exec.Cmd {
 	const script = `mount --bind /proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --bind "$1" "$0/mnt" && root=$0 && shift &&
 exec chroot "$root" env -i LC_ALL=C.UTF-8 PATH=/usr/bin:/bin HOME=/mnt WINEPREFIX=/mnt/prefix WINEDEBUG=-all DISPLAY= XDG_RUNTIME_DIR=/tmp "$@"`
+	return exec.Command("unshare", append([]string{"-m", "sh", "-c", script, w.root, w.shared, "timeout", "900", name}, args...)...)
+}
+
+// try runs a command in the root. Output goes to a file, because Wine's background processes
+// would keep a pipe open.
+func (w *wine) try(in, name string, args ...string) ([]byte, error) {
+	w.t.Helper()
 	out, err := os.CreateTemp(w.shared, "out")
 	noError(w.t, err)
 	defer out.Close()
 	errs, err := os.CreateTemp(w.shared, "err")
 	noError(w.t, err)
 	defer errs.Close()
-	cmd := exec.Command("unshare", append([]string{"-m", "sh", "-c", script, w.root, w.shared, "timeout", "900", name}, args...)...)
+	cmd := w.command(name, args...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(in), out, errs
-	if err := cmd.Run(); err != nil && name == "wine" {
-		said, _ := os.ReadFile(errs.Name())
-		w.t.Fatalf("%s: %v\n%s", strings.Join(args, " "), err, said)
-	}
+	runErr := cmd.Run()
 	b, err := os.ReadFile(out.Name())
 	noError(w.t, err)
-	return b
+	if runErr != nil {
+		said, _ := os.ReadFile(errs.Name())
+		return b, fmt.Errorf("%s: %w\n%s%s", strings.Join(args, " "), runErr, b, said)
+	}
+	return b, nil
+}
+
+// run is like try, but fails the test if a Windows program fails.
+func (w *wine) run(in, name string, args ...string) []byte {
+	w.t.Helper()
+	out, err := w.try(in, name, args...)
+	if name == "wine" {
+		noError(w.t, err)
+	}
+	return out
 }
 
 func (w *wine) tramxa(in string, args ...string) []byte {
