@@ -63,7 +63,7 @@ func (n *testNode) start() error {
 	if n.steady {
 		tuning.Times.Heartbeat, tuning.Times.Election, tuning.Times.Lease = 3*time.Second, 3*time.Second, 3*time.Second
 	}
-	tuning.OpenBundle = replicationtest.OpenBundle
+	tuning.OpenBundle, tuning.PartsSyncEvery = replicationtest.OpenBundle, 200*time.Millisecond
 	if n.Node, err = hubnode.Open(n.t.Context(), n.dir, c, tuning, log); err != nil {
 		return err
 	}

@@ -83,6 +83,7 @@ type Tuning struct {
 	BlockCache, IndexCache  int64
 	LogSegment              int
 	WatchDisk, ContactEvery time.Duration
+	PartsSyncEvery          time.Duration
 	Now                     func() time.Time // defaults to time.Now
 
 	// OpenBundle verifies release bundles. The default uses the keys built into this binary.
@@ -125,7 +126,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	h, err := hub.Open(hub.Options{
 		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
 		Timeouts: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
-		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
+		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, PartsSyncEvery: tune.PartsSyncEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Program:   version.Version + " " + version.Commit,
 		Invited:   stations.CreatedByInvitation,
 		StoreKeys: stations.StoreCourierKeys,
