@@ -1,4 +1,4 @@
-// Package users adds a station's users and sets their passwords. A user is an entry in the register;
+// Package users lists and adds a station's users and sets their passwords. A user is an entry in the register;
 // her password is an account in package auth, and stays on this machine.
 package users
 
@@ -37,6 +37,17 @@ type Manager struct {
 	access.Station
 	Registrar *registrar.Registrar
 	Auth      *auth.Auth
+}
+
+// List calls fn for each user, and tells whether she has an account on this machine.
+func (m Manager) List(ctx context.Context, by access.Caller, fn func(v *register.View, u *population.User, account bool)) error {
+	accounts := m.Auth.Logins()
+	return m.Read(ctx, by, access.Head, func(v *register.View) error {
+		for _, u := range v.Users() {
+			fn(v, u, accounts[auth.NormalizeLogin(u.Login)] != 0)
+		}
+		return nil
+	})
 }
 
 // New describes a user to add.

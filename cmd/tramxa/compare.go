@@ -42,7 +42,7 @@ func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 	}
 	cli.AddSubcommand(cmd, "list", "List the stored comparisons", "--dir station", func(ctx context.Context, _ []string) error {
 		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			return nodecli.PrintOrJSON(ctx, c, "/v1/comparisons", *asJSON, std.Out, func(w io.Writer, list []importapi.Comparison) error {
+			return nodecli.CallAndShow(ctx, c, http.MethodGet, "/v1/comparisons", url.Values{"as": {*as}}, nil, *asJSON, std.Out, func(w io.Writer, list []importapi.Comparison) error {
 				for _, one := range list {
 					one.Show(w, *lang)
 					fmt.Fprintln(w)

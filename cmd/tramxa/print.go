@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/cmd/internal/cli"
@@ -26,7 +27,7 @@ import (
 
 func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("print", "Print and verify the sheets of the A0 book")
-	call := nodecli.NewCall(f, std, "station", stationOpener(std))
+	dir := nodecli.DirFlag(f, "station")
 	p := printA0{std: std}
 	f.StringVar(&p.out, "out", "", "PDF file to write or replace")
 	f.StringVar(&p.hamlet, "hamlet", "", "one hamlet, by its current or a former name")
@@ -35,6 +36,7 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&p.household, "household", "", "one household, by area and number (3-100) or by ID")
 	f.StringVar(&p.since, "changed-since", "", "only sheets that changed since this day, with the changes marked")
 	f.UintVar(&p.blank, "blank", 0, "print this many blank sheets instead")
+	f.BoolVar(&p.asJSON, "json", false, nodecli.JSONUsage)
 	cli.LimitFlagsTo(f, "a0", "out", "hamlet", "area", "collaborator", "household", "changed-since", "blank")
 	cli.AddSubcommand(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
 		"--out so.pdf --household 3-100 --dir station", func(ctx context.Context, _ []string) error {
@@ -44,10 +46,12 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 			if err := p.check(); err != nil {
 				return err
 			}
-			p.asJSON = *call.JSON
-			return call.With(ctx, func(c *control.Client) error { return p.run(ctx, c) })
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
 		})
-	call.AddOps(cmd, station.PrintCheckCommand)
+	cli.AddSubcommand(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
+		"3-1A2B3C4D --dir station", func(ctx context.Context, args []string) error {
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return checkSheet(ctx, c, args[0], p.asJSON, std.Out) })
+		})
 	return cmd
 }
 
@@ -114,4 +118,25 @@ func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, 
 	}
 	_, err = io.CopyN(w, in, last.Bytes)
 	return last, err
+}
+
+func checkSheet(ctx context.Context, c *control.Client, code string, asJSON bool, out io.Writer) error {
+	var a station.HeadCodeResponse
+	if err := c.Get(ctx, "/v1/print/check", url.Values{"code": {code}}, &a); err != nil {
+		return err
+	}
+	if asJSON {
+		if err := cliout.WriteJSON(out, a); err != nil {
+			return err
+		}
+	}
+	if !a.Known {
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(fmt.Errorf("this book never stood as %s says", code),
+			"check the code; otherwise the sheet is from another station, or from records that a restored backup lacked")}
+	}
+	if asJSON {
+		return nil
+	}
+	_, err := fmt.Fprintf(out, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At.Local()), a.Since)
+	return err
 }

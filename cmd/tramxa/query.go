@@ -150,7 +150,7 @@ func (c *queryCommand) run(ctx context.Context, args []string, params url.Values
 	return connect(func(node *control.Client) error {
 		if *c.questions {
 			var saved savedquery.List
-			if err := node.Get(ctx, "/v1/questions", nil, &saved); err != nil {
+			if err := node.Get(ctx, "/v1/questions", url.Values{"as": params["as"]}, &saved); err != nil {
 				return err
 			}
 			return c.showQuestions(saved)

@@ -181,3 +181,27 @@ func writer(v *register.View, by uint32) uint32 {
 	}
 	return by
 }
+
+// List returns the station's phones and invitations.
+func (p *Syncer) List(by access.Caller) ([]phones.Phone, error) {
+	if err := by.Require(access.Write); err != nil {
+		return nil, err
+	}
+	return p.o.Phones.List(), nil
+}
+
+// Import receives messages that a user has brought without a network. After an error it returns the
+// results of the messages before it.
+func (p *Syncer) Import(ctx context.Context, by access.Caller, messages [][]byte) (results []Result, err error) {
+	if err := by.Require(access.Write); err != nil {
+		return nil, err
+	}
+	for _, m := range messages {
+		r, err := p.Receive(ctx, m)
+		if err != nil {
+			return results, err
+		}
+		results = append(results, r)
+	}
+	return results, nil
+}

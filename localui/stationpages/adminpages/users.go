@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
@@ -49,20 +48,21 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b.Key, b.Min = key, auth.MinPassword
 	b.Roles = roleOptions(v.Localizer, b.New.RoleCode)
-	accounts := s.Auth.Logins()
 	err = s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
 		if b.For = territorypages.CollaboratorWithoutLogin(m, r.Form.Get("ctv")); b.For.Number != 0 {
 			b.New.Name, b.Roles = cmp.Or(b.New.Name, b.For.Name), roleOptions(v.Localizer, "1")
 		}
 		b.Areas = territorypages.AreaOptions(v.Localizer, book, b.For.Number, append(m.AreasOf(b.For.Number), readAreas(r)...))
-		for _, u := range book.Users() {
-			_, has := accounts[strings.ToLower(u.Login)]
-			code := strconv.Itoa(int(u.Role))
-			b.Users = append(b.Users, localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: code,
-				Roles: roleOptions(v.Localizer, code), Areas: territorypages.AreaOptions(v.Localizer, book, u.Number, m.AreasOf(u.Number)), Disabled: u.Disabled, Account: has, Self: u.Number == v.User.Number})
-		}
 		return nil
+	})
+	if err != nil {
+		return err
+	}
+	err = s.manager(v).List(r.Context(), v.Caller(), func(book *register.View, u *population.User, account bool) {
+		code, areas := strconv.Itoa(int(u.Role)), book.Territory().AreasOf(u.Number)
+		b.Users = append(b.Users, localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: code,
+			Roles: roleOptions(v.Localizer, code), Areas: territorypages.AreaOptions(v.Localizer, book, u.Number, areas), Disabled: u.Disabled, Account: account, Self: u.Number == v.User.Number})
 	})
 	if err != nil {
 		return err

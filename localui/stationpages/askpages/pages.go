@@ -80,7 +80,7 @@ func (s *Pages) logAnswer(r *http.Request, v *localui.Visit, q query.Question, d
 type library struct{ store *savedquery.Store }
 
 func (l library) Entries(v *localui.Visit) (entries []querypages.Entry, err error) {
-	list, err := l.store.List()
+	list, err := Saved(v.Caller(), l.store)
 	for _, q := range list {
 		entries = append(entries, querypages.Entry{Saved: q, Editable: pagekit.MayWrite(v.User) && !q.FromProvince})
 	}

@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/reporting/savedquery"
 	"tramxa/localui/querypages"
 )
 
@@ -35,6 +36,14 @@ func Purposes(by access.Caller, health bool) []string {
 		return []string{access.PurposeWork}
 	}
 	return nil
+}
+
+// Saved returns the saved questions and those from the province.
+func Saved(by access.Caller, store *savedquery.Store) (savedquery.List, error) {
+	if err := by.Require(access.Read); err != nil {
+		return nil, err
+	}
+	return store.List()
 }
 
 // An Asker answers a user's questions, for the pages and for 'station query'.

@@ -88,13 +88,12 @@ func (s *Pages) phoneMessages(w http.ResponseWriter, r *http.Request, v *localui
 		b.Wrong = v.Text("phone.no_letter")
 		return s.phonesShow(w, r, v, b)
 	}
-	for _, l := range list {
-		t, err := s.Phones.Post.Receive(r.Context(), l)
-		if err != nil {
-			s.Log.Error("localui: cannot import a phone message", "error", err)
-			b.Wrong, _ = v.NotSaved(err, "phone.not_taken")
-			return s.phonesShow(w, r, v, b)
-		}
+	results, err := s.Phones.Post.Import(r.Context(), v.Caller(), list)
+	if err != nil {
+		s.Log.Error("localui: cannot import a phone message", "error", err)
+		b.Wrong = v.Text("phone.not_taken")
+	}
+	for _, t := range results {
 		said, err := s.describeMessage(r.Context(), v.Localizer, t)
 		if err != nil {
 			return err

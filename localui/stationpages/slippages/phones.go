@@ -114,8 +114,11 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
 		return err
 	}
-	list := s.Phones.Post.Phones().List()
-	err := s.View(r.Context(), func(book *register.View) error {
+	list, err := s.Phones.Post.List(v.Caller())
+	if err != nil {
+		return err
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
 		for _, u := range book.Users() {
 			if u.Role != population.RoleCollaborator || u.Disabled {
 				continue

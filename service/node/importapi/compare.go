@@ -1,6 +1,7 @@
 package importapi
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/lib/hint"
@@ -143,9 +145,9 @@ func compareRequest(query url.Values, file io.Reader, today population.Date) (q 
 }
 
 // Comparisons returns the stored comparisons, without their rows.
-func (h Handlers) Comparisons(r *http.Request) (list []Comparison, err error) {
+func Comparisons(ctx context.Context, st access.Station, by access.Caller) (list []Comparison, err error) {
 	list = []Comparison{}
-	err = h.View(r.Context(), func(v *register.View) error {
+	err = st.Read(ctx, by, access.Write, func(v *register.View) error {
 		history, err := eventlist.History(v, population.Date{})
 		for _, m := range history {
 			list = append(list, comparisonOf(m))

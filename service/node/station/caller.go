@@ -17,7 +17,7 @@ func (n *Node) actions() access.Station {
 	return access.Station{View: n.View, Log: n.logAccess, Today: today, Place: n.Config.Place(n.Store().Genesis().Unit), HeadCode: n.headCode}
 }
 
-// reader returns the caller of a command that only reads: the user whom --as names, or the console.
+// reader returns the caller of a command that records no entry: the user whom --as names, or the console.
 func (n *Node) reader(ctx context.Context, login string) (access.Caller, error) {
 	if login == "" {
 		return access.Console, nil

@@ -38,7 +38,14 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/undo", n.longHandler("undo", lists.Undo))
 	handle("POST /v1/compare", n.longHandler("compare", lists.Compare))
 	handle("POST /v1/compare/undo", n.longHandler("undo", lists.CompareUndo))
-	handle("GET /v1/comparisons", control.JSONHandler(lists.Comparisons))
+	handle("GET /v1/comparisons", control.JSONHandler(func(r *http.Request) ([]importapi.Comparison, error) {
+		by, err := n.reader(r.Context(), r.FormValue("as"))
+		if err != nil {
+			return nil, err
+		}
+		list, err := importapi.Comparisons(r.Context(), n.actions(), by)
+		return list, refusal(err)
+	}))
 	handle("GET /v1/clock", n.handleClock)
 	handle("POST /v1/clock", n.handleClock)
 	handle("POST /v1/sync", n.handleSync)
@@ -54,11 +61,12 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/export", n.handleExport)
 	handle("GET /v1/list", n.handleList)
 	handle("GET /v1/print/a0", n.handlePrintA0)
+	handle("GET /v1/print/check", control.JSONHandler(n.handlePrintCheck))
 	handle("GET /v1/doubles", n.handleDuplicates)
 	handle("GET /v1/report", n.handleReport)
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
-	op.Server{Node: n, Handle: handle}.Register(UserCommand, PhoneCommand, OverwrittenCommand, AdoptCommand, PrintCheckCommand)
+	op.Server{Node: n, Handle: handle}.Register(UserCommand, PhoneCommand, OverwrittenCommand, AdoptCommand)
 	return mux
 }
 

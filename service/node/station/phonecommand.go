@@ -60,18 +60,27 @@ type PhoneInvitation struct {
 	Until string `json:"until"` // last day of validity
 }
 
-func (n *Node) listPhones(ctx context.Context, _ struct{}) ([]PhoneInfo, error) {
-	m, err := n.phones()
-	if err != nil {
+type asOfficer struct {
+	As string `name:"as" help:"login of the officer who does this"`
+}
+
+func (n *Node) listPhones(ctx context.Context, q asOfficer) ([]PhoneInfo, error) {
+	m, err1 := n.phones()
+	by, err2 := n.reader(ctx, q.As)
+	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
 	if err := m.Post.RevokeFormerCollaborators(ctx); err != nil {
 		n.log.Error("phones of retired users were not closed", "error", err)
 	}
+	all, err := m.Post.List(by)
+	if err != nil {
+		return nil, refusal(err)
+	}
 	list := []PhoneInfo{}
 	err = n.View(ctx, func(v *register.View) error {
 		known := v.Phones()
-		for _, one := range m.Post.Phones().List() {
+		for _, one := range all {
 			l := PhoneInfo{ID: hex.EncodeToString(one.Box), State: phoneState(one, n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
 			if u := v.User(one.User); u != nil {
 				l.User, l.Name = u.Login, u.Name
@@ -111,9 +120,9 @@ func phoneState(one phones.Phone, now time.Time) string {
 }
 
 type inviteRequest struct {
-	User   string `name:"user" arg:""`
-	As     string `name:"as" help:"login of the officer who does this"`
-	Health bool   `name:"health" help:"also send the health tables to the phone"`
+	User string `name:"user" arg:""`
+	asOfficer
+	Health bool `name:"health" help:"also send the health tables to the phone"`
 }
 
 func (n *Node) invitePhone(ctx context.Context, q inviteRequest) (*PhoneInvitation, error) {
@@ -148,7 +157,7 @@ func (n *Node) invitePhone(ctx context.Context, q inviteRequest) (*PhoneInvitati
 
 type closeRequest struct {
 	ID string `name:"id" arg:""`
-	As string `name:"as" help:"login of the officer who does this"`
+	asOfficer
 }
 
 func (n *Node) closePhone(ctx context.Context, q closeRequest) (map[string]string, error) {
@@ -168,6 +177,7 @@ func (n *Node) closePhone(ctx context.Context, q closeRequest) (map[string]strin
 
 type fileRequest struct {
 	File op.File `arg:""`
+	asOfficer
 }
 
 type phoneMessageResult struct {
@@ -179,8 +189,9 @@ type phoneMessageResult struct {
 }
 
 func (n *Node) takePhoneFile(ctx context.Context, q fileRequest) ([]phoneMessageResult, error) {
-	m, err := n.phones()
-	if err != nil {
+	m, err1 := n.phones()
+	by, err2 := n.reader(ctx, q.As)
+	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
 	text, err := bounded.ReadAll(q.File, 2<<20, cliout.Usagef("the text exceeds 2 MiB; split it between messages and import each part"))
@@ -191,13 +202,10 @@ func (n *Node) takePhoneFile(ctx context.Context, q fileRequest) ([]phoneMessage
 	if err != nil {
 		return nil, cliout.Usagef("%v", err)
 	}
+	results, err := m.Post.Import(ctx, by, list)
 	out := []phoneMessageResult{}
-	for _, l := range list {
-		t, err := m.Post.Receive(ctx, l)
-		if err != nil {
-			return nil, err
-		}
+	for _, t := range results {
 		out = append(out, phoneMessageResult{t.Outcome, t.New, t.Removed, t.Conflicts, t.Pending})
 	}
-	return out, nil
+	return out, refusal(err)
 }

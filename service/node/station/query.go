@@ -1,6 +1,7 @@
 package station
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strings"
@@ -15,12 +16,14 @@ import (
 	"tramxa/service/node/control"
 )
 
-func (n *Node) handleQuestions(*http.Request) (savedquery.List, error) {
-	store, err := n.SavedQuestions()
-	if err != nil {
+func (n *Node) handleQuestions(r *http.Request) (savedquery.List, error) {
+	store, err1 := n.SavedQuestions()
+	by, err2 := n.reader(r.Context(), r.FormValue("as"))
+	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	return store.List()
+	list, err := askpages.Saved(by, store)
+	return list, refusal(err)
 }
 
 // handleQuery serves 'station query': a table or, if the parameter "list" is set, the persons behind it.

@@ -21,7 +21,7 @@ var UserCommand = op.Op{Use: "user", Short: "Manage the station's users",
 	Long: "add and reset read the password from standard input and print JSON. Common passwords are rejected.",
 	Sub: []op.Op{{
 		Use: "list", Short: "List the users", Example: "--dir station", Route: "GET /v1/users",
-		Action: op.Do(func(n *Node, ctx context.Context, _ struct{}) ([]UserInfo, error) { return n.Users(ctx) }, op.Table(showUsers)),
+		Action: op.Do((*Node).listUsers, op.Table(showUsers)),
 	}, {
 		Use: "add LOGIN", Short: "Add a user; reads the password from standard input", Example: "lan --name 'Trần Thị Lan' --role head --dir station < password.txt",
 		Route: "POST /v1/users", JSONBody: true, Action: op.Do((*Node).addUser, nil),
@@ -69,17 +69,22 @@ func showUsers(w io.Writer, list []UserInfo) {
 }
 
 // Users returns the register's users and whether each has an account on this machine.
-func (n *Node) Users(ctx context.Context) ([]UserInfo, error) {
-	accounts := n.Auth.Logins()
+func (n *Node) Users(ctx context.Context) ([]UserInfo, error) { return n.listUsers(ctx, asHead{}) }
+
+type asHead struct {
+	As string `name:"as" help:"login of the head who does this (default: the first active head)"`
+}
+
+func (n *Node) listUsers(ctx context.Context, q asHead) ([]UserInfo, error) {
+	by, err := n.reader(ctx, q.As)
+	if err != nil {
+		return nil, err
+	}
 	list := []UserInfo{}
-	err := n.View(ctx, func(v *register.View) error {
-		for _, u := range v.Users() {
-			_, has := accounts[u.Login]
-			list = append(list, UserInfo{Number: u.Number, Login: u.Login, Name: u.Name, Role: roleName(u.Role), Disabled: u.Disabled, Account: has})
-		}
-		return nil
+	err = n.userManager().List(ctx, by, func(_ *register.View, u *population.User, account bool) {
+		list = append(list, UserInfo{Number: u.Number, Login: u.Login, Name: u.Name, Role: roleName(u.Role), Disabled: u.Disabled, Account: account})
 	})
-	return list, err
+	return list, refusal(err)
 }
 
 // UserRequest is the request of 'station user add'.
@@ -87,7 +92,7 @@ type UserRequest struct {
 	Login    string `arg:""`
 	Name     string `flag:"name" help:"the user's full name"`
 	Role     string `flag:"role" default:"officer" help:"head, officer, collaborator, technician or auditor"`
-	As       string `flag:"as" help:"login of the head under whose name the user is added (default: the first active head)"`
+	As       string `flag:"as" help:"login of the head who does this (default: the first active head)"`
 	Password string
 }
 
@@ -134,6 +139,7 @@ func (n *Node) AddUser(ctx context.Context, q UserRequest, role population.Role)
 
 type passwordRequest struct {
 	Login    string `arg:""`
+	As       string `flag:"as" help:"login of the head who does this (default: the first active head)"`
 	Password string
 }
 
@@ -143,10 +149,14 @@ func (q *passwordRequest) Prepare(c op.Client) (err error) {
 }
 
 func (n *Node) resetPassword(ctx context.Context, q passwordRequest) (map[string]string, error) {
-	return map[string]string{"login": auth.NormalizeLogin(q.Login)}, n.SetPassword(ctx, UserRequest{Login: q.Login, Password: q.Password})
+	return map[string]string{"login": auth.NormalizeLogin(q.Login)}, n.SetPassword(ctx, UserRequest{Login: q.Login, Password: q.Password, As: q.As})
 }
 
-// SetPassword sets a user's password from the console.
+// SetPassword sets a user's password on behalf of q.As or the console.
 func (n *Node) SetPassword(ctx context.Context, q UserRequest) error {
-	return n.userManager().SetPassword(ctx, access.Console, q.Login, q.Password)
+	by, err := n.reader(ctx, q.As)
+	if err != nil {
+		return err
+	}
+	return refusal(n.userManager().SetPassword(ctx, by, q.Login, q.Password))
 }
