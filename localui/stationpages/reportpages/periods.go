@@ -101,7 +101,7 @@ func (s *Pages) reportFile(format string) localui.Handler {
 		if err != nil {
 			return err
 		}
-		rep, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, format)
+		rep, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, format, true)
 		if err != nil {
 			return s.noForm(w, v, reports.PeriodName(v.Localizer, report.Months{From: o.From, To: o.To}), err)
 		}

@@ -83,14 +83,15 @@ func headName(book *register.View) string {
 	return heads[0].Name
 }
 
-// ExportReport returns a report as a file in the format csv, xlsx or pdf, and logs the access.
-func ExportReport(ctx context.Context, st access.Station, by access.Caller, o report.Options, format string) (rep *report.Report, file []byte, err error) {
+// ExportReport returns a report as a file in the format csv, xlsx or pdf, and logs the access. If cover
+// is true, the file also states the place and how complete its data is.
+func ExportReport(ctx context.Context, st access.Station, by access.Caller, o report.Options, format string, cover bool) (rep *report.Report, file []byte, err error) {
 	var out bytes.Buffer
 	err = st.Read(ctx, by, access.WholeBook, func(book *register.View) (err error) {
 		if rep, err = report.Read(book, o); err != nil {
 			return err
 		}
-		if format != "pdf" || !o.Scope.Whole() {
+		if cover {
 			rep.Cover = report.CoverOf(book, rep, st.Place, st.Today)
 		}
 		switch format {
@@ -116,7 +117,7 @@ func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return localui.ErrNotFound
 	}
 	m := report.Months{From: o.From, To: o.To}
-	_, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, "pdf")
+	_, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, "pdf", !o.Scope.Whole())
 	if err != nil {
 		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
 	}

@@ -23,7 +23,7 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 	case format == "pdf" && !o.Scope.Whole():
 		return cliout.Usagef("--format pdf is available only for the whole commune")
 	case format == "pdf", format == "csv", format == "xlsx":
-		_, file, err := reportpages.ExportReport(r.Context(), n.actions(), access.Console, o, format)
+		_, file, err := reportpages.ExportReport(r.Context(), n.actions(), access.Console, o, format, format == "xlsx")
 		if err == nil {
 			_, _ = w.Write(file)
 		}
