@@ -55,12 +55,6 @@ func (n *Node) writer(ctx context.Context, login string) (access.Caller, error) 
 	return by, nil
 }
 
-// actor returns the user number of the writer.
-func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
-	by, err := n.writer(ctx, login)
-	return by.Number, err
-}
-
 // refusal gives an action's refusal of its caller the exit code of a refusal.
 func refusal(err error) error {
 	if errors.Is(err, access.ErrForbidden) {

@@ -184,7 +184,7 @@ const maxLine = 64 << 10
 // handleRecord records commands in order and writes each result as soon as it is durable. An
 // invalid line gets an error result and is skipped.
 func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
-	actor, err := n.actor(r.Context(), r.URL.Query().Get("as"))
+	by, err := n.writer(r.Context(), r.URL.Query().Get("as"))
 	if err != nil {
 		return err
 	}
@@ -195,7 +195,7 @@ func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
 	for line := 1; ; line++ {
 		b, err := readLine(in)
 		if len(b) > 0 || err == nil || errors.Is(err, errLongLine) {
-			a := n.recordLine(r.Context(), actor, b, err, lang)
+			a := n.recordLine(r.Context(), by.Number, b, err, lang)
 			a.Line = line
 			if a.Status != "" {
 				if err := cliout.WriteJSON(w, a); err != nil {
