@@ -159,7 +159,7 @@ func importRules() []importRule {
 		reason: "a hub node and a station communicate only over the network",
 	}, {
 		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "localui/stationpages/pagetest", "github.com/chromedp", "appliance/lib/testfiles",
-			"appliance/synthetic/appliancetest"},
+			"appliance/synthetic/appliancetest", "service/node/audittest"},
 		reason: "the product links no test support",
 	}, {
 		from: []string{"cmd/tramxa/rehearsal/families"}, deny: layers,

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -79,6 +80,10 @@ func TestHubReleaseCommands(t *testing.T) {
 	typed(t, cliout.ExitOK, "hub", "release", "resume", "9", "--dir", dir, "--by", "lan")
 	typed(t, cliout.ExitOK, "hub", "release", "ring", "9", "3", "--dir", dir)
 	typed(t, cliout.ExitOK, "hub", "release", "ring", "9", "stop", "--reason", "chờ xem", "--by", "lan", "--dir", dir)
+	logged := regexp.MustCompile(`(?s)release.stop +chờ xem +9.*release.ring +9 → 3.*release.resume +9.*release.publish +9`)
+	if got := typed(t, cliout.ExitOK, "hub", "audit", "--dir", dir); !logged.MatchString(got) {
+		t.Errorf("got the audit log\n%s\nwant a match of %s", got, logged)
+	}
 	var list []hub.ReleaseStatus
 	if err := json.Unmarshal([]byte(typed(t, cliout.ExitOK, "hub", "release", "list", "--json", "--dir", dir)), &list); err != nil {
 		t.Fatal(err)

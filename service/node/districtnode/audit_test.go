@@ -1,0 +1,106 @@
+package districtnode
+
+import (
+	"bytes"
+	"io"
+	"maps"
+	"net/url"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"tramxa/appliance/register"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/node/audittest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+)
+
+func ok[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func openHub(t *testing.T) *hubnode.Node {
+	const quick = 200 * time.Millisecond // a single node never loses leadership
+	tune := hubnode.Tuning{Raft: ok(replicationtest.Listen()), Links: ok(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
+		Times: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond}}
+	p, dir := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}, t.TempDir()
+	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
+	ok(hubnode.Init(dir, filepath.Join(t.TempDir(), "ca"), c))
+	n := ok(hubnode.Open(t.Context(), dir, c, tune, cliout.NewLogger(nil, 0)))
+	t.Cleanup(func() { _ = n.Shutdown() })
+	for end := time.Now().Add(2 * time.Minute); !n.IsLeader() || n.Status().Fold < uint32(register.MaxLevel()); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("got the status %+v, want a leader at the newest data level", n.Status())
+		}
+	}
+	return n
+}
+
+// wantLog compares the number of entries of each action. The log must have no others.
+func wantLog(t *testing.T, store docstore.Store, want map[string]int) {
+	t.Helper()
+	got := make(map[string]int)
+	ok(0, staff.WalkAuditLog(t.Context(), store, staff.Query{}, func(_ string, e staff.Entry) bool {
+		got[e.Who+" "+e.What]++
+		return true
+	}))
+	if !maps.Equal(got, want) {
+		t.Errorf("got the audit log entries %v, want %v", got, want)
+	}
+}
+
+func TestEveryChangeIsAudited(t *testing.T) {
+	ctx, dir, province := t.Context(), t.TempDir(), openHub(t)
+	invitation := ok(province.Districts.Invite(ctx, staff.AtConsole, "Ia Grai", "127.0.0.1:1"))
+	ok(Init(ctx, dir, Invitation{Code: invitation.Text}, config.District{Stations: "127.0.0.1:0", Listen: "127.0.0.1:0"}))
+	invitation = ok(province.Districts.Replace(ctx, staff.AtConsole, invitation.District))
+	ok(Init(ctx, dir, Invitation{Code: invitation.Text}, config.District{}))
+	n := ok(Open(dir, Options{}))
+	t.Cleanup(func() { _ = n.Close() })
+	wantLog(t, n.documents, map[string]int{"(console) district.join": 1, "(console) district.return": 1})
+	ok(0, n.Start(ctx, nil, io.Discard))
+
+	w := &audittest.Walk{T: t, Store: n.documents, Control: n.handler(), Site: n.PageAddr, Routes: ok(n.site()).(hubpages.Handler).Patterns}
+	n.routes(func(pattern string, _ control.HandlerFunc) { w.Routes = append(w.Routes, pattern) })
+	w.Login()
+	w.Page("POST /nguoi-dung", "login=Hoa&name=Hoa&role=analyst&password="+audittest.Password, "operator.add")
+	w.Page("POST /nguoi-dung/sua", "login=hoa&name=Hoa&role=auditor", "operator.change")
+	w.Page("POST /nguoi-dung/dat-lai", "login=hoa&password=bay tam chin muoi mot", "operator.password")
+	w.Page("POST /tai-khoan", "old="+audittest.Password+"&password=bay tam chin muoi hai&again=bay tam chin muoi hai", "operator.password")
+
+	w.Command("POST /v1/district/sync", "", "district.send")
+	w.Command("POST /v1/district/sync", "") // a retry
+	w.Page("POST /khu-vuc/gui", "", "district.send")
+	carry := func(bundle []byte) []byte {
+		return ok(province.Districts.ImportBundle(ctx, staff.AtConsole, bytes.NewReader(bundle))).Bundle
+	}
+	w.Command("POST /v1/district/import", string(carry(w.Command("POST /v1/district/export", "", "district.export"))), "district.reply")
+	w.Upload("POST /mang-den", carry(w.Page("POST /khu-vuc/goi", "", "district.export")), "district.reply")
+	w.Command("GET /v1/district/refused", "", "district.export_refused")
+	w.Page("POST /khu-vuc/bi-tu-choi", "", "district.export_refused")
+	w.Command("POST /v1/district/discard?station=7", "", "district.discard")
+	w.Page("POST /khu-vuc/bo", "tram=7&chac=1", "district.discard")
+	w.Command("GET /v1/district/credentials", "", "district.key")
+	w.Page("POST /khu-vuc/khoa", "", "district.key")
+	invitation = ok(province.Districts.Replace(ctx, staff.AtConsole, invitation.District))
+	w.Page("POST /khu-vuc/giay-moi", url.Values{"code": {invitation.Text}}.Encode(), "district.return")
+	w.Finish(map[string]string{
+		"POST /v1/restart":        "changes no data",
+		"POST /ky-thuat/cap-nhat": "needs an installed program; logged by its path, like every form without an action",
+		"POST /ban-do/ranh-gioi":  "needs the communes' summaries; checked in localui/dashboard",
+	})
+
+	// The uploads of the running server have added nothing.
+	wantLog(t, province.Hub, map[string]int{"(console) district.invite": 1, "(console) district.replace": 2, "(console) district.import": 2,
+		"district:1 district.join": 1, "district:1 district.return": 2})
+}

@@ -1,0 +1,198 @@
+package hubnode
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math/big"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"tramxa/appliance/exchange/communes"
+	"tramxa/appliance/exchange/signers"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/stations"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/node/audittest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// openWalk runs a hub of one node, with its pages.
+func openWalk(t *testing.T) (*Node, *audittest.Walk) {
+	const quick = 200 * time.Millisecond // a single node never loses leadership
+	tune := Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
+		Times: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond}}
+	p, dir, log := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}, t.TempDir(), cliout.NewLogger(nil, 0)
+	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
+	must(Init(dir, filepath.Join(t.TempDir(), "ca"), c))
+	n := must(Open(t.Context(), dir, c, tune, log))
+	t.Cleanup(func() { _ = n.Shutdown() })
+	for end := time.Now().Add(2 * time.Minute); !n.IsLeader() || n.Status().Fold < uint32(register.MaxLevel()); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("got the status %+v, want a leader at the newest data level", n.Status())
+		}
+	}
+	pages := must(ServePages(dir, n, false, nil, log))
+	t.Cleanup(pages.Close)
+	routes := slices.AppendSeq(must(hubpages.New(pages.options)).(hubpages.Handler).Patterns, maps.Keys(n.components.requests))
+	return n, &audittest.Walk{T: t, Store: n.Hub, Control: Handler(n), Site: pages.Addr, Routes: routes}
+}
+
+func TestEveryChangeIsAudited(t *testing.T) {
+	n, w := openWalk(t)
+	w.Login()
+
+	w.Page("POST /nguoi-dung", "login=Hoa&name=Hoa&role=analyst&password="+audittest.Password, "operator.add")
+	w.Page("POST /nguoi-dung/sua", "login=hoa&name=Hoa&role=auditor", "operator.change")
+	w.Page("POST /nguoi-dung/dat-lai", "login=hoa&password=bay tam chin muoi mot", "operator.password")
+	w.Page("POST /tai-khoan", "old="+audittest.Password+"&password=bay tam chin muoi hai&again=bay tam chin muoi hai", "operator.password")
+
+	w.Command("POST /v1/units", "Mã xã;Tên xã;Mã tỉnh\n23764;Xã Ia Grai;52\n23767;Xã Ia Hrung;52\n", "units.import")
+	w.Command("POST /v1/units/former", string(must(json.Marshal(new(communes.List)))), "units.former")
+	for s := range journal.Station(4) {
+		pc := replicationtest.NewStation(s+1, 1)
+		pc.SetGenesis(uint32(s+1), "23764", time.Now())
+		w.Command("POST /v1/stations", string(must(pc.Registration().Marshal())), "station.add")
+	}
+	w.Command("POST /v1/numbers", "", "station.number")
+	w.Command("POST /v1/invitations?unit=23767&station=20", "", "station.invite")
+	w.Page("POST /tram/moi", "unit=23767 Xã Ia Hrung&station=21", "station.invite")
+	w.Command("POST /v1/invitations/withdraw?station=20", "", "station.withdraw")
+	w.Page("POST /tram/thu-hoi", "station=21", "station.withdraw")
+
+	w.Command("POST /v1/districts/invite?name=A&address=127.0.0.1:1&file=true", "", "district.invite")
+	w.Page("POST /tram/khu-vuc", "do=invite&name=B&address=127.0.0.1:2", "district.invite")
+	for id, do := range []func(form, want string){
+		func(form, want string) { w.Command("POST /v1/districts/change?"+form, "", want) },
+		func(form, want string) { w.Page("POST /tram/khu-vuc", form+"&sure=1", want) },
+	} {
+		district := fmt.Sprint("&district=", id+1)
+		do("do=assign&station=1"+district, "district.assign")
+		do("do=edit&name=C"+district, "district.edit")
+		do("do=remove"+district, "district.remove")
+	}
+
+	w.Command("POST /v1/notices", `{"title":"Tập huấn","text":"Thứ ba tới."}`, "notice.send")
+	w.Command("POST /v1/remind", "", "month.remind")
+	w.Page("POST /nhac", "", "month.remind")
+	w.Command("POST /v1/deadline?days=6", "", "deadline.set")
+	w.Command("GET /v1/deadline", "")
+	w.Page("POST /han-nop", "ngay=5&tu=03/2026", "deadline.set")
+	w.Page("POST /lien-he", "ten.23764=Hoa&so.23764=0912345678", "contacts.set")
+
+	w.Command("POST /v1/station?station=1", "")
+	w.Command("POST /v1/station?station=1&do=replace", "", "station.replace")
+	w.Command("POST /v1/station?station=1&do=readmit", "", "station.readmit")
+	w.Command("POST /v1/replace?station=1&epoch=1", "", "station.replace")
+	w.Page("POST /tram/1", "do=replace&sure=1", "station.replace")
+	w.Command("POST /v1/station?station=1&do=succeed&by=2", "", "station.succeed")
+	w.Command("POST /v1/fence?station=3&epoch=1", "", "station.close")
+	w.Page("POST /tram/4", "do=close&sure=1", "station.close")
+	w.Page("POST /tram/4/so.xlsx", "", "station.book")
+
+	outlines := geo.SyntheticMap([]string{"23764", "23767"})
+	w.Command("POST /v1/outlines?preview=1", string(outlines))
+	w.Command("POST /v1/outlines", string(outlines), "outlines.import")
+	w.Upload("POST /ban-do/ranh-gioi?ngay=2026-01-01", outlines, "outlines.import")
+
+	const rename = `{"kind":"rename","from":["23767"],"to":"23767 Phường Ia Hrung","day":"2026-07-01"}`
+	var made struct{ ID string }
+	must(0, json.Unmarshal(w.Command("POST /v1/borders", rename, "border.enter"), &made))
+	w.Command("POST /v1/borders", rename) // a retry changes nothing
+	w.Command("DELETE /v1/borders?id="+made.ID, "", "border.remove")
+	form := "viec=rename&tu=23767&den=23767 Phường Ia Hrung&ngay=01/07/2026"
+	w.Page("POST /dia-gioi", form) // the preview
+	w.Page("POST /dia-gioi", form+"&ghi="+made.ID, "border.enter")
+	w.Page("POST /dia-gioi", "huy="+made.ID, "border.remove")
+
+	public, key, _ := ed25519.GenerateKey(nil)
+	ca := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "CA"}, IsCA: true, BasicConstraintsValid: true, NotAfter: time.Now().AddDate(1, 0, 0)}
+	root := must(x509.ParseCertificate(must(x509.CreateCertificate(rand.Reader, ca, ca, public, key))))
+	w.Command("POST /v1/signers", string(root.Raw), "signers.add")
+	w.Command("DELETE /v1/signers?fingerprint="+signers.Fingerprint(root), "", "signers.remove")
+	w.Upload("POST /goc-ky-so", root.Raw, "signers.add")
+	w.Page("POST /goc-ky-so/bo", "dau="+signers.Fingerprint(root), "signers.remove")
+
+	must(0, json.Unmarshal(w.Command("POST /v1/token/issue", `{"agency":"Sở Nội vụ","purpose":"Bầu cử","exact":true}`, "token.issue"), &made))
+	w.Command("POST /v1/token/hide-small", `"`+made.ID+`"`, "token.hide_small")
+	w.Command("POST /v1/token/revoke", `"`+made.ID+`"`, "token.revoke")
+	field := regexp.MustCompile(`name="id" value="(\w+)"`)
+	id := "id=" + string(field.FindSubmatch(w.Get("/co-quan/cap"))[1])
+	w.Page("POST /co-quan/cap", id+"&agency=Sở Nội vụ&purpose=Bầu cử&exact=1", "token.issue")
+	w.Page("POST /co-quan/so-nho", id, "token.hide_small")
+	w.Page("POST /co-quan/thu-hoi", id, "token.revoke")
+	mapping := []byte("kind,key,name,dhis2_id,category_option_combo\nunit,23764,,Commune0001,\n")
+	w.Command("POST /v1/dhis2/import", string(must(json.Marshal(mapping))), "dhis2.mapping")
+	w.Upload("POST /co-quan/dhis2/bang-ma", bytes.ReplaceAll(mapping, []byte("0001"), []byte("0002")), "dhis2.mapping")
+
+	w.Page("POST /hoi/da-luu", "viec=luu&ten=A&cau-hoi=rows%3Dsex", "question.save", "question.ask") // then shows the answer
+	w.Page("POST /hoi/gui", "ten=A", "question.send")
+	w.Page("POST /hoi/thoi-gui", "ten=A", "question.recall")
+
+	w.Command("POST /v1/acme/start", `{"directory":"https://`+w.Site+`","names":["hub.example"]}`, "acme.start") // the pages are no CA
+	w.Command("POST /v1/acme/renew", "", "acme.renew")
+	w.Command("POST /v1/acme/stop", "", "acme.stop")
+	w.Command("POST /v1/clock", "", "clock.confirm")
+	w.Command("POST /v1/metrics?listen=", "", "metrics.set")
+	w.Command("POST /v1/pages", "{}", "pages.set")
+	w.Command("POST /v1/alerts/receiver", `{"webhook":"http://`+w.Site+`/healthz"}`, "alerts.set")
+	w.Command("POST /v1/alerts/off?channel=webhook", "", "alerts.remove")
+	w.Command("POST /v1/finalize?stations=true", "", "finalize.stations")
+	w.Page("POST /hoan-tat", "viec=cac-tram", "finalize.stations")
+
+	const (
+		reads    = "changes nothing"
+		book     = "needs a station's book; its action is checked in cmd/tramxa/testdata/script/"
+		courier  = "needs a station's file; its action is checked in cmd/tramxa/testdata/script/courier.txtar"
+		feed     = "needs PostgreSQL; its action is checked in package pgfeed"
+		members  = "needs a second node; the entry precedes the change"
+		releases = "needs a signed release; its action is checked by TestHubReleaseCommands"
+		restored = "needs a backup or a restored hub; its action is checked in cmd/tramxa/hubaccess_test.go"
+		table    = "needs a station's book; package questions commits the entry with the change"
+	)
+	w.Finish(map[string]string{
+		"POST /v1/access/list": reads, "POST /v1/acme/status": reads, "POST /v1/alerts/test": reads, "POST /v1/borders/preview": reads,
+		"POST /v1/dhis2/file": reads, "POST /v1/dhis2/mapping": reads, "POST /v1/feed/check": reads, "POST /v1/feed/status": reads,
+		"POST /v1/opendata/draft": reads, "POST /v1/opendata/list": reads, "POST /v1/token/list": reads,
+
+		"POST /v1/opendata/publish": book + "sharing.txtar", "POST /v1/opendata/withdraw": book + "sharing.txtar", "POST /co-quan/du-lieu-mo": book + "sharing.txtar",
+		"POST /v1/dhis2/push": book + "sharing.txtar", "POST /co-quan/dhis2": book + "sharing.txtar",
+		"POST /v1/samples": book + "sample.txtar", "POST /chat-luong/chon-mau": book + "sample.txtar",
+		"POST /hoi/xem-truoc": table, "POST /hoi/cong-bo/{id}": table,
+		"POST /v1/courier": courier, "POST /mang-den": courier,
+		"POST /v1/feed/start": feed, "POST /v1/feed/stop": feed, "POST /v1/feed/run": feed,
+		"POST /v1/members": members, "POST /trang-thai/may": members,
+		"POST /v1/releases": releases, "POST /v1/releases/ring": releases, "POST /phat-hanh": releases,
+		"POST /v1/backup": restored, "POST /v1/access/confirm": restored, "POST /v1/access/revoke": restored, "POST /sau-khoi-phuc": restored,
+		"POST /v1/circulars":        "needs a signed circular; checked in cmd/tramxa/testdata/script/circular.txtar",
+		"POST /v1/districts/import": "needs a district server; its action is checked in package districtnode",
+		"POST /v1/token/keep-exact": "needs a token of an earlier release; calls the action of hide-small",
+	})
+
+	analyst := staff.Actor{Login: "hoa", Role: staff.Analyst}
+	if _, err := n.StationService().Invite(t.Context(), analyst, stations.InviteRequest{Unit: "23764"}); !errors.Is(err, staff.ErrNotAllowed) {
+		t.Errorf("an analyst invites a station: got %v, want %v", err, staff.ErrNotAllowed)
+	}
+}
