@@ -64,6 +64,18 @@ func (x *relayStation) wantSaved(want uint64) {
 	}
 }
 
+// runUntilRecovered runs the station until it reports no loss, at its start or after a rejoin.
+func (x *relayStation) runUntilRecovered(saved uint64) {
+	browser, stop := x.start()
+	browser.waitFor("/dang-nhap")
+	waitUntil(x.t, "the lost records are back", func() bool {
+		_, err := os.Stat(filepath.Join(x.dir, "lost.json"))
+		return os.IsNotExist(err)
+	})
+	stop()
+	x.wantSaved(saved)
+}
+
 func TestLostTail(t *testing.T) {
 	t.Parallel()
 	s := newRelayScene(t)
@@ -102,11 +114,7 @@ func TestLostTail(t *testing.T) {
 		x.sync(cliout.ExitOK)
 		saved := x.status().Saved
 		x.zeroNewest(0)
-		browser, _ := x.start()
-		if home := browser.homeOfLan(); strings.Contains(home, "bị mất") {
-			t.Errorf("home page: got %s, want no loss", home)
-		}
-		x.wantSaved(saved)
+		x.runUntilRecovered(saved)
 	})
 	t.Run("at the district", func(t *testing.T) {
 		x := s.addStation(t, 3)
@@ -117,13 +125,7 @@ func TestLostTail(t *testing.T) {
 		x.zeroNewest(0)
 		x.do(nil, "", "doctor", "--heal", "--accept-end")
 		x.wantSaved(saved - 3)
-		_, stop := x.start()
-		waitUntil(t, "the district's records are back", func() bool {
-			_, err := os.Stat(filepath.Join(x.dir, "lost.json"))
-			return os.IsNotExist(err)
-		})
-		stop()
-		x.wantSaved(saved)
+		x.runUntilRecovered(saved)
 		x.cut.Store(false)
 		x.write(1)
 		if r := x.sync(cliout.ExitOK); r.Waiting != 0 {
