@@ -43,6 +43,7 @@ type Site struct {
 	InPractice     bool // a station's practice commune, entered from the real register
 	Log            *slog.Logger
 	Mux            *http.ServeMux
+	routes         []string // the patterns passed to Handle
 	hasGuide       bool
 	sheet          *headreset.Resetter // may be nil
 	firstAccountMu sync.Mutex          // serializes the creation of the first account
@@ -139,14 +140,23 @@ func (s *Site) ServeGuide() {
 // Handler returns the site's handler, wrapped in WithRequestChecks. Until an account exists it
 // redirects to the first-account page.
 func (s *Site) Handler() http.Handler {
-	return WithRequestChecks(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return siteHandler{s, WithRequestChecks(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !openWithoutAccount(r.URL.Path) && s.hasNoAccounts() {
 			http.Redirect(w, r, "/bat-dau", http.StatusSeeOther)
 			return
 		}
 		s.Mux.ServeHTTP(w, r)
-	}))
+	}))}
 }
+
+type siteHandler struct {
+	site *Site
+	http.Handler
+}
+
+// Routes returns the patterns of the pages that need a login, for tests that visit them all. h must come
+// from Site.Handler.
+func Routes(h http.Handler) []string { return h.(siteHandler).site.routes }
 
 func openWithoutAccount(path string) bool {
 	return path == "/bat-dau" || path == "/healthz" || strings.HasPrefix(path, "/static/") || strings.HasPrefix(path, guide.Prefix)
@@ -154,6 +164,7 @@ func openWithoutAccount(path string) bool {
 
 // Handle registers a page that requires login and, if roles is not nil, one of the roles.
 func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
+	s.routes = append(s.routes, pattern)
 	s.Mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		lang := Language(w, r)
 		if err := ParseForm(r); err != nil {

@@ -47,12 +47,24 @@ func (r *Reading) add(p *population.Person) {
 	if p != nil && len(p.Stays) > 0 {
 		household = p.Stays[len(p.Stays)-1].Household
 	}
+	r.addHousehold(household)
+}
+
+func (r *Reading) addHousehold(household population.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.read && r.household != household {
 		household = 0
 	}
 	r.read, r.household = true, household
+}
+
+// MarkRead tells ctx's Reading, if there is one, that the request shows persons whom it does not look up in
+// a view, such as those of an uploaded file or a raw entry. household may be 0.
+func MarkRead(ctx context.Context, household population.ID) {
+	if r, ok := ctx.Value(readingKey{}).(*Reading); ok {
+		r.addHousehold(household)
+	}
 }
 
 // MarkLogged tells ctx's Reading, if there is one, that the request has written to the access log.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/localui"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
@@ -113,6 +114,7 @@ func (h *hubPages) authorize(r *http.Request, v *localui.Visit, need right) (els
 // The key is "" for other errors.
 func hubErrorText(err error) (status int, key string) {
 	switch {
+	case diskspace.IsFull(err): // the general error page names the disk
 	case errors.Is(err, hub.ErrOldNodes):
 		return http.StatusServiceUnavailable, "hindrance.old"
 	case errors.Is(err, staff.ErrUnrecorded):

@@ -92,7 +92,7 @@ func (o Options) resolvePlaces(ctx context.Context, v *localui.Visit, sections [
 			limited := false
 			if err == nil && slices.ContainsFunc(q.Fields(), func(f *query.Field) bool { return f.Kind == query.Place && q.Filter(f.Code) != nil }) {
 				err = o.Read(ctx, v, func(src query.Source) error {
-					limited = src.Areas != nil
+					limited = src.Limited()
 					sentence, err := query.Describe(ctx, src, q)
 					if err == nil {
 						e.Sentence = sentence.In(v.Lang)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -37,11 +38,17 @@ func (h *Hub) Execute(ctx context.Context, c fsm.Command) error {
 		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrBusy) {
 			return err
 		}
+		if errors.Is(err, diskspace.ErrFull) && len(h.others()) == 0 { // no other node can take over
+			return err
+		}
 		select {
 		case <-time.After(retryInterval):
 			continue
 		case <-ctx.Done():
 		case <-h.stop:
+		}
+		if full := h.disk.Check(); errors.Is(full, diskspace.ErrFull) { // a leader's error arrives without its cause
+			err = full
 		}
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}

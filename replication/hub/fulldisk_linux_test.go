@@ -99,6 +99,9 @@ func TestFullDisk(t *testing.T) {
 	if v := take(51); v != link.ResultBusy {
 		t.Errorf("on a full disk a batch is answered with %v", v)
 	}
+	if err := h.Execute(ctx, fsm.FenceStation{At: 1, Station: 1, Epoch: 1}); !errors.Is(err, diskspace.ErrFull) || errors.Is(err, hub.ErrUnknownOutcome) {
+		t.Errorf("a command on a full disk: got %v, want ErrFull without retries", err)
+	}
 	if st := h.Status(); !strings.Contains(st.Disk, "nearly full") {
 		t.Errorf("%+v", st)
 	}

@@ -25,7 +25,7 @@ const months = 12
 
 // Extract returns the encoded offline book for the areas in a.
 func Extract(v *register.View, a Options) ([]byte, error) {
-	c := extractor{View: v, people: make(map[population.ID]bool), homes: make(map[population.ID]bool), found: make(map[uint64]population.Entry)}
+	c := extractor{View: v, own: v.Within(a.IDs), people: make(map[population.ID]bool), homes: make(map[population.ID]bool), found: make(map[uint64]population.Entry)}
 	if c.since = a.Today; c.since.Year > 0 {
 		c.since.Year -= months / 12
 	}
@@ -66,6 +66,7 @@ func Extract(v *register.View, a Options) ([]byte, error) {
 
 type extractor struct {
 	*register.View
+	own    *register.View // limited to the areas
 	since  population.Date
 	people map[population.ID]bool
 	homes  map[population.ID]bool
@@ -83,7 +84,7 @@ func (c *extractor) home(id population.ID) {
 			if r.Type != population.TypePerson || c.people[r.ID] {
 				continue
 			}
-			p := c.Person(r.ID)
+			p := c.own.Person(r.ID)
 			if p == nil || p.Active() || len(p.Stays) == 0 {
 				continue
 			}

@@ -114,7 +114,11 @@ func (r *round) relatives(doubts []kin.Question) {
 			ask.Topic = Husband
 		}
 		for _, id := range q.Candidates {
-			ask.Names = append(ask.Names, r.v.Person(id).Name)
+			name := "…" // the list goes to a collaborator, who may not read other areas
+			if p := r.v.Within([]population.ID{r.about.Household.Area}).Person(id); p != nil {
+				name = p.Name
+			}
+			ask.Names = append(ask.Names, name)
 		}
 		r.add(ask)
 	}

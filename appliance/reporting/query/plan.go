@@ -75,8 +75,9 @@ func load(ctx context.Context, src Source, q Question, byArea bool) (_ *plan, er
 		return nil, err
 	}
 	p.reads = p.q.Fields()
-	if src.Areas != nil {
-		if p.limit, err = newLimit(src.register.Within(src.Areas), p.region.Books[0].Facts, p.from, p.to); err != nil {
+	// Within drops the view's callback: counting shows no person.
+	if v := src.register; src.Limited() {
+		if p.limit, err = newLimit(v.Within(v.OnlyAreas()), p.region.Books[0].Facts, p.from, p.to); err != nil {
 			return nil, err
 		}
 	}

@@ -16,13 +16,14 @@ import (
 // A Source provides the registers of a station or a province.
 type Source struct {
 	Today population.Date
-	// Areas, if not nil, limits a station's register as [register.View.Within] does.
-	Areas []population.ID
 	// Load returns the communes and books for the months [from, to], within the borders at the end of to.
 	Load func(ctx context.Context, from, to population.Period) (*Region, error)
 
-	register *register.View // of a station
+	register *register.View // of a station; its limits apply to the counts
 }
+
+// Limited reports whether s counts only a collaborator's households and persons; see [register.View.Within].
+func (s Source) Limited() bool { return s.register != nil && s.register.OnlyAreas() != nil }
 
 // A Region is a province with its communes, or a station's single commune.
 type Region struct {
@@ -67,7 +68,7 @@ func (b *Book) months(from, to population.Period) (first, last population.Period
 // StationSource returns the Source for a station's register. It has the limits of v, and is valid as long as v is. code
 // is the commune's code and name is the name of the station.
 func StationSource(v *register.View, today population.Date, code, name string) Source {
-	return Source{Today: today, Areas: v.OnlyAreas(), register: v, Load: func(_ context.Context, from, to population.Period) (*Region, error) {
+	return Source{Today: today, register: v, Load: func(_ context.Context, from, to population.Period) (*Region, error) {
 		f, err := facts.Of(v)
 		if err != nil {
 			return nil, err

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -23,7 +24,9 @@ type Options struct {
 	Mint   population.Mint // 0: 12
 	Now    func() time.Time
 	Built  time.Time // see appliance.Options
-	Level  uint8     // see appliance.Options
+	// Free, if not nil, gives the free bytes of the disk, which then has a reserve of 512 MiB.
+	Free  func() uint64
+	Level uint8 // see appliance.Options
 }
 
 // Station is an open station of commune 23764. It is closed when the test ends.
@@ -45,8 +48,19 @@ func Create(t testing.TB, o Options) appliance.Options {
 	root := t.TempDir()
 	dir, key := filepath.Join(root, "station"), filepath.Join(root, "keys", "station.key")
 	Init(t, store.InitOptions{Dir: dir, KeyFile: key, Station: o.Number, Mint: uint32(o.Mint), Now: o.Now()})
-	return appliance.Options{Dir: dir, KeyFile: key, Reserve: 1, Ballast: -1, Now: o.Now, Built: o.Built, Level: o.Level}
+	out := appliance.Options{Dir: dir, KeyFile: key, Reserve: 1, Ballast: -1, Now: o.Now, Built: o.Built, Level: o.Level}
+	if o.Free != nil {
+		out.FS, out.Reserve = sizedDisk{vfs.OS, o.Free}, 512<<20
+	}
+	return out
 }
+
+type sizedDisk struct {
+	vfs.FS
+	free func() uint64
+}
+
+func (d sizedDisk) Free(string) (uint64, error) { return d.free(), nil }
 
 // Init calls store.Init with the default station number, mint and commune.
 func Init(t testing.TB, o store.InitOptions) {

@@ -92,5 +92,6 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
+	access.MarkRead(r.Context(), 0)
 	return s.Show(w, v, http.StatusOK, "left", v.Text("left.title"), lines)
 }

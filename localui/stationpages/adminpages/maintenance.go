@@ -213,7 +213,8 @@ func userMessage(w localui.Localizer, err error) string {
 	if r, ok := errors.AsType[*i18n.Error](err); ok {
 		return r.In(w.Lang)
 	}
-	return w.Text("update.failed")
+	message, _ := w.NotSaved(err, "update.failed")
+	return message
 }
 
 // diagnosis streams the diagnostics archive, a few hundred kilobytes. An error after the first

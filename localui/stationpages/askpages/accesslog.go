@@ -99,7 +99,7 @@ func (a Access) Events() (events []appliance.AccessEvent) {
 	return events
 }
 
-// logPage lists the logged questions, newest first.
+// logPage lists the logged questions, searches, lists and downloads, newest first.
 func (s *Pages) logPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	history, err := s.QueryLog.AccessHistory(r.Context(), 0)
 	if err != nil {
@@ -116,6 +116,18 @@ func (s *Pages) logPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		return err
 	}
 	asked := appliance.Questions(history)
+	questions := make(map[[2]int64]bool)
+	for _, q := range asked {
+		questions[[2]int64{q.At.Unix(), int64(q.Actor)}] = true
+	}
+	for _, e := range history {
+		_, _, page := access.ParsePage(e.What)
+		// A question has its own entry for its list or download.
+		if page || readText(v.Localizer, e.What) != "" && !questions[[2]int64{e.At.Unix(), int64(e.Actor)}] {
+			asked = append(asked, e)
+		}
+	}
+	slices.SortStableFunc(asked, func(a, b appliance.AccessRecord) int { return a.At.Compare(b.At) })
 	slices.Reverse(asked)
 	list := pagekit.List{Count: len(asked),
 		Columns: []pagekit.Column{{Label: "asklog.when", Class: "mono"}, {Label: "asklog.who", Class: "lead"}, {Label: "asklog.action"}, {Label: "asklog.question"}, {Label: "asklog.fields"}},
@@ -125,7 +137,34 @@ func (s *Pages) logPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	return s.Show(w, v, http.StatusOK, "ask-log", v.Text("asklog.title"), list.View(v.Localizer, LogPath, url.Values{}, r.URL.Query(), ""))
 }
 
+// pageLabels maps the name of an access.Page to the locale key for what its user did.
+var pageLabels = map[string]string{"tim": "asklog.search", "goi-y": "asklog.suggestions", "dia-ban": "asklog.area", "bien-dong": "asklog.events",
+	"da-luu": "asklog.entry", "huy": "asklog.entry", "dinh-chinh": "asklog.entry", "ghi": "asklog.form", "kiem-tra": "asklog.form", "": "asklog.home"}
+
+// readText describes an entry for a page, list or download. It returns "" for other entries and for questions.
+func readText(w localui.Localizer, kind string) string {
+	if name, views, ok := access.ParsePage(kind); ok {
+		text := w.Text(cmp.Or(pageLabels[name], "asklog.page"), "path", "/"+name)
+		if views > 1 {
+			text = w.Text("asklog.times", "what", text, "n", w.Num(views))
+		}
+		return text
+	}
+	switch parts := strings.Split(kind, ":"); {
+	case kind == access.KindList:
+		return w.Text("asklog.list")
+	case parts[0] != access.KindExport || strings.Contains(kind, " "): // only a question's text has spaces
+		return ""
+	case len(parts) == 3 && w.Locale["purpose."+parts[2]] != "":
+		return w.Text("asklog.download_for", "purpose", w.Text("purpose."+parts[2]))
+	}
+	return w.Text("asklog.download")
+}
+
 func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit.Cell {
+	if text := readText(w, r.What); text != "" {
+		return []pagekit.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: text}, {Text: "–"}, {}}
+	}
 	var parts [4]string
 	copy(parts[:], strings.SplitN(r.What, " ", len(parts)))
 	kind, subject, codes, encoded := parts[0], query.Subject(parts[1]), parts[2], parts[3]

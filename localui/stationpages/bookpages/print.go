@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -159,6 +160,9 @@ func (s *Pages) showPrint(w http.ResponseWriter, r *http.Request, v *localui.Vis
 func printFault(w localui.Localizer, err error) string {
 	if errors.Is(err, ErrNoSheets) {
 		return w.Text("print.none")
+	}
+	if diskspace.IsFull(err) {
+		return w.ErrorMessage(err)
 	}
 	return w.Text("print.broken")
 }

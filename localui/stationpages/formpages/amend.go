@@ -29,6 +29,7 @@ func (s *Pages) target(r *http.Request, book *register.View) (uint64, population
 	if e == nil {
 		return 0, nil, nil, false
 	}
+	access.MarkRead(r.Context(), pagekit.HomeOf(book.Whole(), e))
 	f := forms.ForEntry(e)
 	if f != nil {
 		f = s.Forms[f.Slug]

@@ -91,6 +91,7 @@ func (s *Pages) showCompare(w http.ResponseWriter, r *http.Request, v *localui.V
 		return s.Show(w, v, http.StatusOK, "compare", v.Text("compare.title"), b)
 	}
 	if now.Plan != nil {
+		access.MarkRead(r.Context(), 0)
 		b.Plan = viewOfPlan(v.Localizer, pagekit.ComparePath, now.File, now.Plan)
 	}
 	if f, ok := now.Found.(*eventFile); ok {

@@ -125,6 +125,7 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Reasons = refusal.reasons(v.Lang)
 	}
 	if now.Plan != nil {
+		access.MarkRead(r.Context(), 0)
 		b.Plan = viewOfPlan(v.Localizer, localui.ImportPath, now.File, now.Plan)
 		b.Plan.Stamp = b.Stamp
 	}
@@ -137,6 +138,7 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	_, b.Events = now.Found.(listsEvents)
 	var o outcome
 	if json.Unmarshal(now.Result, &o) == nil && o.Op != 0 {
+		access.MarkRead(r.Context(), 0)
 		b.Done = &o
 	}
 	if b.Plan == nil && b.Done == nil {

@@ -310,5 +310,6 @@ func fileProblem(w localui.Localizer, err error) string {
 	case errors.Is(err, cryptfile.ErrNotFound), errors.Is(err, cryptfile.ErrDamaged):
 		return w.Text("intake.gone")
 	}
-	return w.Text("intake.broken")
+	message, _ := w.NotSaved(err, "intake.broken")
+	return message
 }

@@ -213,6 +213,7 @@ func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if there := acceptedHousehold(v.Localizer, book, of, digest); there != nil {
 			return s.Show(w, v, http.StatusConflict, "take", v.Text("take.title"), takeBody{Message: v.Text("take.before"), There: there})
 		}
+		access.MarkRead(r.Context(), 0)
 		return s.ShowArrivalForm(w, v, book, of, text)
 	})
 }

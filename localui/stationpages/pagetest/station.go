@@ -33,8 +33,9 @@ type Station struct {
 	Auth        *auth.Auth
 	Pages       http.Handler
 	Server      *httptest.Server
-	Now         time.Time    // the clock of Auth
-	ClockOffset atomic.Int64 // the station's time since Start, as a time.Duration
+	Now         time.Time     // the clock of Auth
+	ClockOffset atomic.Int64  // the station's time since Start, as a time.Duration
+	DiskFree    atomic.Uint64 // the free bytes that the store sees; its reserve is 512 MiB
 	AccessLog   []string
 	StopWork    func() // cancels background tasks, as a shutdown does
 }
@@ -49,7 +50,8 @@ func New(t testing.TB, tune ...func(*Station, *stationpages.Options)) *Station {
 func NewNumbered(t testing.TB, number journal.Station, mint population.Mint, tune ...func(*Station, *stationpages.Options)) *Station {
 	t.Helper()
 	w := &Station{Now: Start}
-	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: 2,
+	w.DiskFree.Store(10 << 30)
+	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: 2, Free: w.DiskFree.Load,
 		Now: func() time.Time { return Start.Add(time.Duration(w.ClockOffset.Load())) }, Built: Start.Add(-time.Hour)})
 	var err error
 	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: func() time.Time { return w.Now }, Cheap: true}); err != nil {
@@ -59,7 +61,7 @@ func NewNumbered(t testing.TB, number journal.Station, mint population.Mint, tun
 		Changed: w.App.Changed, Place: "Xã Ia Grai", Hosts: []string{"tram.lan"}, SetupCode: "724 118", QueryLog: queryLog{w.App, w},
 		Access: func(_ context.Context, _ uint32, look string, ref population.ID) error {
 			w.AccessLog = append(w.AccessLog, look+" "+ref.String())
-			return nil
+			return w.App.Store().AccessLog().CheckSpace()
 		}}
 	for _, fn := range tune {
 		fn(w, &o)
