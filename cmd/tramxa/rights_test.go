@@ -272,7 +272,7 @@ func newRightsStation(t *testing.T) *rightsStation {
 		areas = append(areas, s.record(population.AreaDefined{Number: i + 1, Unit: 23764, Hamlet: fmt.Sprint("Thôn ", i+1), Date: s.today})[0])
 	}
 	for i, name := range []string{"Lê Thị Mai", "Vũ Thị Đào", "Vũ Thị Đào"} {
-		m := appliancetest.Member(name, population.RelHead, population.Female, population.Date{Year: s.today.Year - 30, Month: 3, Day: uint8(min(i, 1) + 1)}, population.Married)
+		m := appliancetest.Member(name, population.RelHead, population.Female, population.Date{Year: 1990, Month: 3, Day: uint8(min(i, 1) + 1)}, population.Married)
 		if i == 0 {
 			m.Number = "064190001234"
 		}
@@ -332,7 +332,7 @@ func (s *rightsStation) circular() string {
 
 // deaths returns a new list of deaths from the civil registry.
 func (s *rightsStation) deaths() string {
-	return fmt.Sprintf("Họ và tên;Giới tính;Ngày sinh;Ngày chết;Số\nLê Thị Mai;Nữ;01/03/%d;%s;%d\n", s.today.Year-30, s.today.Vi(), s.next())
+	return fmt.Sprintf("Họ và tên;Giới tính;Ngày sinh;Ngày chết;Số\nLê Thị Mai;Nữ;01/03/1990;%s;%d\n", s.today.Vi(), s.next())
 }
 
 // imported imports a household into a new area and returns the operation.
