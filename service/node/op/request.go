@@ -82,7 +82,7 @@ func (o Op) NewMessage(c Client, flags url.Values, args []string) (*Message, err
 			if v.Kind() == reflect.Slice {
 				n = len(args)
 			}
-			texts, args, name = args[:n], args[n:], cmp.Or(p.Tag.Get("name"), strings.ToLower(p.Name))
+			texts, args, name = args[:n], args[n:], strings.ToLower(p.Name)
 		case texts == nil && p.Has("default"):
 			texts = []string{p.Tag.Get("default")}
 		case texts != nil && v.Kind() == reflect.Slice:
