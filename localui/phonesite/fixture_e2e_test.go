@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
