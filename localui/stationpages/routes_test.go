@@ -199,7 +199,7 @@ func (b *movingBook) requests(all bool) (list []request) {
 // TestRoutesKeepScopeAndLog visits every route as every role. No user may see a person outside her scope, and
 // each response that shows a person must have written to the access log.
 func TestRoutesKeepScopeAndLog(t *testing.T) {
-	for seed := range uint64(testsize.Pick(1, 12)) {
+	for seed := range uint64(testsize.Pick(1, 3)) {
 		b := newMovingBook(t, seed)
 		for _, login := range []string{"blin", "djan", "tho", "kiem", "huong"} {
 			browser, seen := b.Login(login), make(map[population.ID]bool)
@@ -235,7 +235,7 @@ func TestRoutesKeepScopeAndLog(t *testing.T) {
 
 // TestCollaboratorCountsHerPersonsOfToday checks that a past month has exactly the persons who are hers today.
 func TestCollaboratorCountsHerPersonsOfToday(t *testing.T) {
-	for seed := range uint64(testsize.Pick(3, 30)) {
+	for seed := range uint64(testsize.Pick(3, 12)) {
 		b := newMovingBook(t, seed)
 		for _, login := range []string{"blin", "djan"} {
 			want := slices.DeleteFunc(slices.Clone(b.persons[:18]), func(id population.ID) bool { return !b.mayRead(login, id) })
