@@ -21,7 +21,7 @@ func TestEveryFormHasPracticeField(t *testing.T) {
 		"/thang/ban-ky?ky={{$.Body.Ky}}&amp;key={{.}}": true} // nor signed reports
 	seen := 0
 	for name, text := range readFiles(t, ".html", ".") {
-		if dir, _, _ := strings.Cut(name, "/"); slices.Contains([]string{"hubpages", "districtpages", "nationpages", "setuppages"}, dir) || name == "templates/login.html" {
+		if dir, _, _ := strings.Cut(name, "/"); slices.Contains([]string{"hubpages", "districtpages", "nationpages", "repairpages", "setuppages"}, dir) || name == "templates/login.html" {
 			continue
 		}
 		for _, m := range form.FindAllStringSubmatch(text, -1) {

@@ -19,6 +19,7 @@ import (
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/strictjson"
 	"tramxa/appliance/lib/vfs"
 )
@@ -30,6 +31,7 @@ var (
 	ErrLoginExists    = errors.New("login is already in use")
 	ErrUnknownLogin   = errors.New("no such login")
 	ErrSessionEnded   = errors.New("login session has ended")
+	ErrDamaged        = errors.New("accounts file is damaged")
 	// ErrSuspended is returned only to a caller whose credentials were right.
 	ErrSuspended = errors.New("the account is suspended until it is confirmed after the hub's restore")
 )
@@ -49,6 +51,8 @@ type Options struct {
 	FS   vfs.FS           // nil: the real file system
 	File string           // the accounts file; created if absent
 	Now  func() time.Time // nil: time.Now; used only to measure durations
+	// Spare keeps the second copy of the file up to date; see the function Spare.
+	Spare bool
 	// Cheap selects fast, insecure password hashing, for tests only.
 	Cheap bool
 }
@@ -78,6 +82,7 @@ type file struct {
 type Auth struct {
 	fs     vfs.FS
 	name   string
+	spare  bool
 	now    func() time.Time
 	hasher hasher
 	cost   cost
@@ -94,7 +99,7 @@ func Open(o Options) (*Auth, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	a := &Auth{fs: o.FS, name: o.File, now: o.Now, hasher: newHasher(), cost: defaultCost,
+	a := &Auth{fs: o.FS, name: o.File, spare: o.Spare, now: o.Now, hasher: newHasher(), cost: defaultCost,
 		file:     file{Version: fileVersion},
 		sessions: make(map[sessionKey]*Session), failures: make(map[string]failure)}
 	if o.Cheap {
@@ -108,7 +113,7 @@ func Open(o Options) (*Auth, error) {
 		return nil, fmt.Errorf("read accounts: %w", err)
 	}
 	if a.file, err = parse(b); err != nil {
-		return nil, hint.Wrap(fmt.Errorf("accounts file %s: %w", o.File, err),
+		return nil, hint.Wrap(fmt.Errorf("%w: %s: %w", ErrDamaged, o.File, err),
 			"the book is not affected, but no backup holds passwords: remove the file and set new ones with 'tramxa station user reset'")
 	}
 	return a, a.skip(oldDevices)
@@ -151,12 +156,25 @@ func parse(b []byte) (file, error) {
 	return f, nil
 }
 
+// Spare returns the named accounts file with its second copy. An older copy never heals it, because a
+// password that was changed must not work again.
+func Spare(name string) spare.File {
+	return spare.File{Name: name, Verify: VerifyAccountsFile, Exact: true}
+}
+
 func (a *Auth) save(f file) error {
 	b, err := json.MarshalIndent(f, "", " ")
 	if err != nil {
 		return err
 	}
-	if err := vfs.WriteFileAtomic(a.fs, a.name, crcjson.AppendWhitespaceChecksum(b), 0o600); err != nil {
+	if b = crcjson.AppendWhitespaceChecksum(b); a.spare {
+		both := Spare(a.name)
+		both.FS = a.fs
+		err = both.Write(b)
+	} else {
+		err = vfs.WriteFileAtomic(a.fs, a.name, b, 0o600)
+	}
+	if err != nil {
 		return fmt.Errorf("write accounts: %w", err)
 	}
 	a.file = f

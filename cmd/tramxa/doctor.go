@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -25,6 +24,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/diagnosis"
+	"tramxa/service/node/repair"
 	"tramxa/service/node/rescuedialog"
 )
 
@@ -47,6 +47,15 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 				return err
 			}
 		}
+		defer func() {
+			w := std.Out
+			if *asJSON || *branch {
+				w = std.Err
+			}
+			for _, line := range repair.Healed(*dir) {
+				fmt.Fprintf(w, "healed small file: %s\n", line)
+			}
+		}()
 		switch {
 		case config.IsDistrict(*dir) && !*heal && !*rejoin && !*branch:
 			return districtcmd.Doctor(ctx, *dir, *asJSON, std)
@@ -90,7 +99,7 @@ var errLostRecords = hint.New("saved records are lost", "Dừng trạm rồi ch�
 // findStation returns dir if it holds a station. Otherwise it searches the installation directory,
 // other disks and USB drives.
 func findStation(ctx context.Context, dir string, base installdir.Base, std cliout.Stdio) (string, error) {
-	if _, err := os.Stat(filepath.Join(dir, config.FileName)); err == nil {
+	if config.Exists(dir) {
 		return dir, nil
 	}
 	if config.IsDistrict(base.Station()) {

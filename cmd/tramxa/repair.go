@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/store/inventory"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/repair"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/station"
 )
@@ -43,6 +44,7 @@ func openStopped(dir string, std cliout.Stdio) (*stoppedStation, error) {
 		return nil, err
 	}
 	l := cliout.NewLogger(std.Err, slog.LevelWarn)
+	repair.Heal(dir, l.For("station", dir))
 	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: l.For("station", dir), Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 	return &stoppedStation{c: o, s: c, l: l}, nil
 }

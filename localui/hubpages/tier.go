@@ -33,6 +33,8 @@ type TierOptions struct {
 	Now       func() time.Time // defaults to time.Now
 	Log       *slog.Logger
 
+	LostAccounts bool // the accounts were lost, which the page of the first account says
+
 	Pill  func(*localui.Visit) localui.Pill // the status badge; may be nil
 	Pages []Page                            // the server's own pages; see also Tier.Add
 }
@@ -67,6 +69,7 @@ func NewTier(o TierOptions) (*Tier, error) {
 	if site.Renderer, err = site.Reworded("tier", string(o.Level)); err != nil {
 		return nil, err
 	}
+	site.HasUsers = func(context.Context) bool { return o.LostAccounts }
 	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff}}, store: o.Store, scopes: o.Scopes, tier: &o}
 	h.addAccounts()
 	h.addReports()

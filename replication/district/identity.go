@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
@@ -79,6 +80,11 @@ func parseCredentials(b []byte) (Identity, error) {
 	return id, nil
 }
 
+// CredentialsFile returns the file with the key of the district server in dir.
+func CredentialsFile(dir string) spare.File {
+	return spare.File{Name: filepath.Join(dir, credentialsFile), Verify: func(b []byte) error { _, err := parseCredentials(b); return err }}
+}
+
 // LoadIdentity reads what Join or Install wrote to dir. If neither has, the error wraps fs.ErrNotExist.
 func LoadIdentity(dir string) (Identity, error) {
 	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, credentialsFile), maxMessage)
@@ -101,7 +107,7 @@ func Install(dir string, file []byte) (Identity, error) {
 	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
 		return id, err
 	}
-	return id, vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, credentialsFile), file, 0o600)
+	return id, CredentialsFile(dir).Write(file)
 }
 
 // Join is like Install, but gets the credentials from the hub with an invitation. It can be repeated

@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -166,7 +167,7 @@ func (w *walk) file(dir, base string) {
 				w.sealeds = append(w.sealeds, sealedAt{name, info})
 			}
 		}
-	case filepath.Ext(base) == ".key":
+	case filepath.Ext(strings.TrimSuffix(base, spare.Suffix)) == ".key":
 		if k, err := store.ReadKeys(vfs.OS, name); err == nil {
 			w.keys = append(w.keys, keyAt{name, k})
 		}

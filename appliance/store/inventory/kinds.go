@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/savedquery"
 )
@@ -60,6 +61,7 @@ const (
 	FactsDir        = "facts"
 	SignerRootsName = "signer-roots.json"
 	CommunesName    = "communes-imported.json"
+	HealedName      = "healed.log"
 )
 
 // IDs of the kinds that callers treat specially.
@@ -109,6 +111,8 @@ var Kinds = []*Kind{
 	{ID: "sealed-keys", Class: Durable, Patterns: []string{"keys.sealed"}, format: sealedKeysFile,
 		Remedy: "'tramxa backup code' makes a new recovery code"},
 	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt"}}, // parsed at each start
+	{ID: "second-copy", Class: Derived, Patterns: []string{"tramxa.toml" + spare.Suffix, "accounts.json" + spare.Suffix, "install.id" + spare.Suffix,
+		"district.txt" + spare.Suffix, "registration.json" + spare.Suffix, "mint.json" + spare.Suffix, HealedName}},
 
 	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
 	{ID: "password-resets", Class: Derived, Patterns: []string{ResetsName}},
@@ -128,7 +132,7 @@ var Kinds = []*Kind{
 	{ID: "machine-history", Class: Derived, Patterns: []string{"machine.json*", "takeoff.json"}},
 	{ID: "local-backups", Class: Derived, Scratch: true, Patterns: []string{"backups/"}},
 	{ID: "ledger", Class: Derived, Patterns: []string{LedgerName}},
-	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/"}},
+	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/", "tramxa.toml.old", "accounts.json.damaged"}},
 }
 
 // OperationSource returns the name of the item, such as a slip, that is the source of an operation in

@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/hubnode"
 	"tramxa/service/node/op"
 	"tramxa/service/node/pc"
+	"tramxa/service/node/repair"
 )
 
 const node = "district server"
@@ -37,7 +38,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 		nodecli.Operator(std, "district", open), nodecli.Audit(std, "district", open))
 	cmd.AddCommand(hubcmd.Office{Level: "district", Node: node, Open: open}.Commands(std)...)
 	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) (err error) {
-		if dir := sub.Flag("dir"); dir != nil && sub.Name() != "init" {
+		if dir := sub.Flag("dir"); dir != nil && sub.Name() != "init" && (sub.Name() != "run" || !repair.IsDistrict(dir.Value.String())) { // run serves the repair page
 			_, err = config.ReadDistrict(dir.Value.String())
 		}
 		return err

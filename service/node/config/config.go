@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -16,7 +15,6 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"tramxa/appliance/lib/hint"
-	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
@@ -96,10 +94,9 @@ const (
 	DefaultLANHelp = ":8481"
 )
 
-// Read reads the configuration file in dir and applies the environment variables.
+// Read reads the configuration file in dir, or its second copy if it is Destroyed, and applies the environment variables.
 func Read(dir string) (File, error) {
-	name := filepath.Join(dir, FileName)
-	b, err := os.ReadFile(name)
+	b, _, err := readText(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return File{}, hint.Wrap(fmt.Errorf("%s holds no station and no hub", dir),
 			"make one with 'tramxa station init' or 'tramxa hub init', or give its --dir")
@@ -107,23 +104,9 @@ func Read(dir string) (File, error) {
 	if err != nil {
 		return File{}, err
 	}
-	var c File
-	dec := toml.NewDecoder(bytes.NewReader(textenc.UTF8(b)))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&c); err != nil {
-		if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok {
-			err = errors.New(strings.TrimSpace(strict.String()))
-		}
-		return File{}, fmt.Errorf("%s: %w", name, err)
-	}
-	sections := 0
-	for _, present := range []bool{c.Station != nil, c.Hub != nil, c.District != nil, c.Nation != nil} {
-		if present {
-			sections++
-		}
-	}
-	if sections != 1 {
-		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one, or else [district] or [nation]", name)
+	c, err := parse(filepath.Join(dir, FileName), b)
+	if err != nil {
+		return File{}, err
 	}
 	return c, c.ApplyEnv(os.Getenv)
 }
@@ -184,7 +167,7 @@ func Write(dir string, c File) error {
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
+	return Spare(dir).Write(b)
 }
 
 // updateMu serializes UpdateHub calls within this process.

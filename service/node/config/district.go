@@ -1,11 +1,7 @@
 package config
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 
 	"tramxa/appliance/lib/hint"
 )
@@ -32,7 +28,7 @@ func (c District) Pages() Station {
 
 // ReadDistrict reads the configuration in dir and returns its district section. It fails if dir holds another kind of node.
 func ReadDistrict(dir string) (District, error) {
-	if _, err := os.Stat(filepath.Join(dir, FileName)); errors.Is(err, fs.ErrNotExist) {
+	if !Exists(dir) {
 		return District{}, hint.Wrap(fmt.Errorf("%s holds no district server", dir), "make one with 'tramxa district init', or give its --dir")
 	}
 	c, err := Read(dir)

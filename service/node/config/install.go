@@ -15,7 +15,7 @@ import (
 func NewInstallID(dir string) error {
 	id := make([]byte, 16)
 	rand.Read(id)
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600)
+	return InstallID(dir).Write(id)
 }
 
 // PendingInstallID returns the installation ID stored in the named file, creating it if
@@ -51,6 +51,6 @@ func StationFilesWriter(c Station, keys store.Keys, install []byte) func(dir str
 		if _, err := WriteStationFiles(dir, c, g, keys); err != nil || install == nil {
 			return err
 		}
-		return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), install, 0o600)
+		return InstallID(dir).Write(install)
 	}
 }

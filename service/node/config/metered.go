@@ -3,7 +3,6 @@ package config
 import (
 	"bytes"
 	"os"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"strconv"
@@ -11,7 +10,6 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"tramxa/appliance/lib/textenc"
-	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
 
@@ -26,8 +24,7 @@ func SetMetered(dir string, metered bool) error {
 	if os.Getenv("TRAMXA_METERED") != "" {
 		return cliout.Usagef("TRAMXA_METERED is set for this station and overrides %s", FileName)
 	}
-	name := filepath.Join(dir, FileName)
-	old, err := os.ReadFile(name)
+	old, _, err := readText(dir)
 	if err != nil {
 		return err
 	}
@@ -54,5 +51,5 @@ func SetMetered(dir string, metered bool) error {
 			return err
 		}
 	}
-	return vfs.WriteFileAtomic(vfs.OS, name, text, 0o600)
+	return Spare(dir).Write(text)
 }

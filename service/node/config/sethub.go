@@ -1,21 +1,16 @@
 package config
 
 import (
-	"os"
-	"path/filepath"
-
 	"github.com/pelletier/go-toml/v2"
 
 	"tramxa/appliance/lib/textenc"
-	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
 
 // SetHub stores the hub's addresses and public key in a station's configuration file. It
 // preserves the other values but not comments.
 func SetHub(dir string, hub []string, pin string) error {
-	name := filepath.Join(dir, FileName)
-	b, err := os.ReadFile(name)
+	b, _, err := readText(dir)
 	if err != nil {
 		return err
 	}
@@ -30,5 +25,5 @@ func SetHub(dir string, hub []string, pin string) error {
 	if b, err = toml.Marshal(c); err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
+	return Spare(dir).Write(b)
 }

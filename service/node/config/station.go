@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -39,7 +38,7 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 		c.Key = abs + ".key"
 	}
 	mint = cmp.Or(mint, number)
-	if _, err := os.Stat(filepath.Join(dir, FileName)); err == nil {
+	if Exists(dir) {
 		return identity.Registration{}, hint.Wrap(fmt.Errorf("%s holds a station or hub already", dir), "choose another --dir; an existing one is never overwritten")
 	}
 	g, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: c.Key, Station: journal.Station(number), Mint: mint, Unit: unit, Now: time.Now()})

@@ -34,8 +34,7 @@ var errOccupied = &cliout.ExitError{Code: cliout.ExitRefused, Err: i18n.NewError
 // Init makes dir the directory of a district server with the configuration c. If it already is one, Init
 // only replaces its key, and keeps its configuration and the files that wait.
 func Init(ctx context.Context, dir string, i Invitation, c config.District) (id district.Identity, err error) {
-	_, err = os.Stat(filepath.Join(dir, config.FileName))
-	exists := err == nil
+	exists := config.Exists(dir)
 	if exists {
 		if _, err := config.ReadDistrict(dir); err != nil {
 			return id, err

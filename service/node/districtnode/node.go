@@ -27,6 +27,7 @@ import (
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
+	"tramxa/service/node/repair"
 	"tramxa/service/node/updater"
 	"tramxa/service/update"
 )
@@ -86,6 +87,7 @@ func Open(dir string, o Options) (_ *Node, err error) {
 		o.Log = cliout.NewLogger(nil, 0)
 	}
 	n := &Node{Dir: dir, o: o}
+	repair.Heal(dir, o.Log.For("district", dir))
 	if n.Config, err = config.ReadDistrict(dir); err != nil {
 		return nil, err
 	}
@@ -95,11 +97,12 @@ func Open(dir string, o Options) (_ *Node, err error) {
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
+	repair.Keep(dir, "", o.Log.For("district", dir))
 	return n, nil
 }
 
 func (n *Node) open() error {
-	accounts, err := auth.Open(auth.Options{File: filepath.Join(n.Dir, config.AccountsFile)})
+	accounts, err := auth.Open(auth.Options{File: filepath.Join(n.Dir, config.AccountsFile), Spare: true})
 	if err != nil {
 		return err
 	}
@@ -121,8 +124,15 @@ func (n *Node) open() error {
 	return err
 }
 
-// openDocuments opens a document file. A damaged one is renamed and replaced, because forwarding must go on.
+// openDocuments opens a document file. A damaged or deleted one is replaced, because forwarding must go on.
+// The file with damagedSuffix then shows the loss.
 func openDocuments(name string, log cliout.Logger) (*docstore.File, error) {
+	if exists(filepath.Join(filepath.Dir(name), summariesFile)) && !exists(name) && !exists(name+damagedSuffix) { // the summaries are created later
+		log.Error("replacing a missing file with an empty one", "file", name)
+		if err := vfs.WriteFileAtomic(vfs.OS, name+damagedSuffix, nil, 0o600); err != nil {
+			return nil, err
+		}
+	}
 	f, err := docstore.OpenFile(name)
 	switch {
 	case errors.Is(err, docstore.ErrLocked):
@@ -136,6 +146,14 @@ func openDocuments(name string, log cliout.Logger) (*docstore.File, error) {
 	}
 	return f, err
 }
+
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// lostAccounts reports whether the document file has been replaced with an empty one.
+func (n *Node) lostAccounts() bool { return exists(filepath.Join(n.Dir, documentsFile+damagedSuffix)) }
 
 // Close stops what Start has started, and closes the files.
 func (n *Node) Close() (err error) {

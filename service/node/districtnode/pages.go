@@ -29,7 +29,7 @@ func (n *Node) site() (http.Handler, error) {
 
 func (n *Node) tierOptions() hubpages.TierOptions {
 	return hubpages.TierOptions{Level: coverage.District, Scopes: n.scopes, Store: n.documents, Auth: n.staff.Auth(), Staff: n.staff,
-		Place: n.place(), Hosts: localui.LowerAll(n.Config.Names), SetupCode: n.setupCode, Practice: n.o.Practice, Now: n.o.Now, Log: n.o.Log.For("pages", n.Dir)}
+		Place: n.place(), Hosts: localui.LowerAll(n.Config.Names), SetupCode: n.setupCode, LostAccounts: n.lostAccounts(), Practice: n.o.Practice, Now: n.o.Now, Log: n.o.Log.For("pages", n.Dir)}
 }
 
 // rejoin replaces the server's key with a new invitation's, and makes Run open the server again.

@@ -19,20 +19,42 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/repair"
 )
 
 // errReopen stops a node whose key has been replaced.
 var errReopen = errors.New("the district server must be opened again")
 
 // Run serves the district server in dir until ctx is done. pages is nil, or has the open listeners of
-// the setup.
+// the setup. A server that cannot open serves the repair page; see repair.Run.
 func Run(ctx context.Context, dir string, o Options, pages *httpserver.StationServer, out io.Writer) error {
+	c := config.District{Stations: config.DefaultStations, Listen: config.DefaultPage}
+	if o.Base != "" {
+		c.LAN, c.LANHelp = config.DefaultLAN, config.DefaultLANHelp
+	}
+	if o.Log.Logger == nil {
+		o.Log = cliout.NewLogger(nil, 0)
+	}
+	try := func(context.Context) error {
+		n, err := Open(dir, o)
+		if err != nil {
+			return err
+		}
+		return n.Close()
+	}
+	return repair.Run(ctx, repair.Options{Dir: dir, Defaults: config.File{District: &c}, Launcher: o.Launcher, Log: o.Log, Out: out, Try: try,
+		Serve: func(ctx context.Context, pages *httpserver.StationServer) error {
+			return serve(ctx, dir, o, pages, out)
+		}}, pages)
+}
+
+func serve(ctx context.Context, dir string, o Options, pages *httpserver.StationServer, out io.Writer) error {
 	for {
 		n, err := openWaiting(ctx, dir, o)
 		if err != nil {
-			return errors.Join(err, pages.Close())
+			return repair.CannotOpen(errors.Join(err, pages.Close()))
 		}
-		if err = n.Start(ctx, pages, out); err == nil {
+		if err = repair.CannotOpen(n.Start(ctx, pages, out)); err == nil {
 			<-n.stopped.Done()
 			if err = context.Cause(n.stopped); ctx.Err() != nil {
 				err = nil

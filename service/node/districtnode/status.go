@@ -3,8 +3,6 @@ package districtnode
 import (
 	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"tramxa/appliance/clock"
@@ -64,7 +62,7 @@ func (n *Node) problems() []districtpages.Problem {
 			Vi: "Đồng hồ của máy bị chậm, nên ngày giờ và hạn báo cáo trên các trang bị sai. Hãy chỉnh đồng hồ; nếu lại sai sau khi tắt máy thì thay pin CMOS.",
 			En: "The PC's clock is behind, so the pages show wrong dates and deadlines. Set the clock; if it is wrong again after a power cut, replace the CMOS battery."}})
 	}
-	if _, err := os.Stat(filepath.Join(n.Dir, documentsFile+damagedSuffix)); err == nil {
+	if n.lostAccounts() {
 		list = append(list, districtpages.Problem{Code: "accounts", Text: i18n.Text{
 			Vi: "Tệp tài khoản bị hỏng và đã được thay bằng tệp trống. Hãy lập lại các tài khoản, rồi xóa tệp " + documentsFile + damagedSuffix + ".",
 			En: "The accounts file was damaged and has been replaced with an empty one. Create the accounts again, then delete " + documentsFile + damagedSuffix + "."}})

@@ -114,6 +114,9 @@ func (d *StationServer) Addresses() []string {
 	return list
 }
 
+// Hosts returns the configured names of the machine on the LAN.
+func (d *StationServer) Hosts() []string { return d.names }
+
 // Fingerprint returns the fingerprint of the LAN certificate, or "" if the LAN is not served.
 func (d *StationServer) Fingerprint() string {
 	if d.cert == nil {

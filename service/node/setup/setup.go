@@ -35,6 +35,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/repair"
 	"tramxa/service/node/station"
 	"tramxa/service/seed"
 )
@@ -42,18 +43,31 @@ import (
 // Run serves the setup pages while an installation is empty, and then runs its station or district server.
 func Run(ctx context.Context, r *station.Process) error {
 	var d *httpserver.StationServer
-	if _, err := os.Stat(filepath.Join(r.Dir, config.FileName)); r.Base != "" && errors.Is(err, os.ErrNotExist) {
+	if r.Base != "" && !config.Exists(r.Dir) && !repair.WasOpened(r.Dir) {
+		var err error
 		if d, err = setup(ctx, r); err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
-	if r.Base != "" && config.IsDistrict(r.Dir) {
+	if r.Base != "" && repair.IsDistrict(r.Dir) {
 		return runDistrict(ctx, r, d)
 	}
 	if err := CompleteInterrupted(r); err != nil { // the next start retries
 		r.Log.Error("setup is incomplete: the recovery sheet does not work yet", "error", err)
 	}
-	return r.Run(ctx, d)
+	dir, _ := filepath.Abs(r.Dir) // without a working directory the station does not open either
+	c := config.Station{Key: cmp.Or(r.Key, dir+".key"), Listen: config.DefaultPage}
+	if r.Base != "" {
+		c.LAN, c.LANHelp = config.DefaultLAN, config.DefaultLANHelp
+	}
+	try := func(ctx context.Context) error {
+		n, err := station.Open(ctx, r.Dir, r.Log, r.Tune)
+		if err != nil {
+			return err
+		}
+		return n.Close()
+	}
+	return repair.Run(ctx, repair.Options{Dir: r.Dir, Defaults: config.File{Station: &c}, Launcher: r.Report, Log: r.Log, Out: r.Out, Try: try, Serve: r.Run}, d)
 }
 
 // Wizard implements the actions of the setup pages, which an installation serves until it has a

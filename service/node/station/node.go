@@ -28,6 +28,7 @@ import (
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
 	"tramxa/service/node/practice"
+	"tramxa/service/node/repair"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/updater"
 	"tramxa/service/node/uplink"
@@ -65,6 +66,7 @@ type Node struct {
 
 // Open opens the station in dir. If tune is not nil, it may modify the options first.
 func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*appliance.Options)) (*Node, error) {
+	repair.Heal(dir, log.For("station", dir))
 	c, err := config.ReadStation(dir)
 	if err != nil {
 		return nil, err
@@ -80,10 +82,11 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	if err != nil {
 		return nil, explainOpen(err, dir)
 	}
-	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})
+	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile), Spare: true})
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+	repair.Keep(dir, c.Key, log.For("station", dir))
 	if err := s.View(ctx, circular.LoadCodes); err != nil {
 		log.For("station", dir).Warn("a circular that was adopted cannot be read; update the program", "err", err)
 	}
@@ -146,6 +149,8 @@ func explainOpen(err error, dir string) error {
 		return err
 	case errors.Is(err, store.ErrLocked):
 		return hint.Wrap(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
+	case errors.Is(err, store.ErrBadKeys), errors.Is(err, journal.ErrFormat) && !errors.Is(err, journal.ErrNewer):
+		return hint.Wrap(err, "nothing was changed; 'tramxa restore BACKUP --code --set-aside --dir "+dir+"' restores the station and its key from a backup")
 	case errors.Is(err, journal.ErrDamaged):
 		return hint.Wrap(err, "nothing was changed; copy the directory, then 'tramxa doctor --dir "+dir+"' lists the damage; damaged records can be restored from the province or from a backup")
 	}

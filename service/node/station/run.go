@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
+	"tramxa/service/node/repair"
 )
 
 // Process holds the settings of a station's process, from startup until it exits.
@@ -96,7 +97,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 		return d.Close()
 	}
 	if err != nil {
-		return errors.Join(err, d.Close())
+		return repair.CannotOpen(errors.Join(err, d.Close()))
 	}
 	defer n.Close()
 	n.recent, n.Launcher, n.canRejoin, n.rejoinAfter = r.Recent, r.Report, true, r.rejoinAfter
@@ -107,7 +108,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 	}
 	if d == nil {
 		if d, err = httpserver.Open(n.Config, n.Dir, n.Config.Place(n.Store().Genesis().Unit), r.Log, r.Out); err != nil {
-			return err
+			return repair.CannotOpen(err)
 		}
 	}
 	return Serve(ctx, n, d, r.Out)
@@ -181,7 +182,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	}
 	stopControl, err := control.Serve(n.Dir, Handler(n))
 	if err != nil {
-		return err
+		return repair.CannotOpen(err)
 	}
 	defer stopControl()
 	jobs := n.scheduler()
@@ -190,7 +191,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		n.log.Error("importing lists on the pages is disabled until the next start", "error", err)
 	}
 	if err := n.showPages(d, lists, out); err != nil {
-		return err
+		return repair.CannotOpen(err)
 	}
 	n.Launcher.Ready()
 	parts = append(parts, n.Loops()...)

@@ -5,14 +5,12 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/district"
 	"tramxa/replication/downlink"
@@ -21,14 +19,10 @@ import (
 	"tramxa/service/node/config"
 )
 
-// districtFile holds pagekit.District.Setting. It is not part of tramxa.toml, because older
-// versions reject unknown settings there, and a station may be rolled back.
-const districtFile = "district.txt"
-
 // districtState holds the link to the station's district server.
 type districtState struct {
 	mu      sync.Mutex
-	setting string              // cached content of districtFile
+	setting string              // cached content of config.DistrictChoice
 	link    *spoke.DistrictLink // nil while none is running
 	restart func()              // stops link, which runDistrict then replaces; may be nil
 	found   []journal.Record    // lost records that the district has, until AwaitMissingRecords takes them
@@ -43,7 +37,7 @@ func (u *Uplink) assignedDistrict() (a district.Assignment, setting string) {
 	d := &u.conn.district
 	d.mu.Lock()
 	if d.setting == "" {
-		b, _ := config.ReadIfExists(filepath.Join(u.Dir, districtFile), 1<<10) // an unreadable file means the default
+		b, _ := config.ReadIfExists(config.DistrictChoice(u.Dir).Name, 1<<10) // an unreadable file means the default
 		d.setting = cmp.Or(strings.TrimSpace(string(b)), pagekit.DistrictAuto)
 	}
 	setting = d.setting
@@ -73,7 +67,7 @@ func (u *Uplink) SetDistrict(setting string) error {
 			setting += "#" + cmp.Or(a.Pin, current.Pin)
 		}
 	}
-	if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(u.Dir, districtFile), []byte(setting+"\n"), 0o600); err != nil {
+	if err := config.DistrictChoice(u.Dir).Write([]byte(setting + "\n")); err != nil {
 		return err
 	}
 	u.conn.district.mu.Lock()

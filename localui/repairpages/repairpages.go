@@ -1,0 +1,111 @@
+// Package repairpages is the only page of a station or district server that cannot open. It says what is
+// damaged, what is safe and what to do. Only a browser on the same machine sees the cause and the repairs.
+package repairpages
+
+import (
+	"embed"
+	"net/http"
+	"sync/atomic"
+
+	"tramxa/localui"
+)
+
+//go:embed templates/*.html locale
+var pageFiles embed.FS
+
+func init() { localui.RegisterTemplates(pageFiles) }
+
+// A Fault is the reason why a node cannot open.
+type Fault struct {
+	Kind     string // selects the texts "unopened.KIND…"
+	District bool
+	Dir      string
+	Line     int // of the configuration file; 0 if unknown
+	Actions  []Action
+	Cause    error
+	Failed   error // of the last repair; may be nil
+}
+
+// An Action is a repair that the page offers as a button.
+type Action struct {
+	Name string // selects the texts "unopened.do.NAME…"
+	Asks bool   // it needs a code
+}
+
+// A Request is a press of a button. An Action that the page does not offer means "try again".
+type Request struct{ Action, Input string }
+
+// Site serves the page at every address.
+type Site struct {
+	http.Handler
+	Visited  chan struct{} // receives a value when a browser on this machine asks for the page
+	Requests chan Request  // after each, the page shows that it is busy until Show is called
+
+	renderer *localui.Renderer
+	fault    atomic.Pointer[Fault] // nil while busy
+}
+
+// New returns a Site. hosts are the machine's configured names.
+func New(hosts []string) (*Site, error) {
+	r, err := localui.SharedRenderer()
+	if err != nil {
+		return nil, err
+	}
+	s := &Site{renderer: r, Visited: make(chan struct{}, 1), Requests: make(chan Request, 1)}
+	mux := http.NewServeMux()
+	mux.Handle("GET /static/", r.Assets)
+	// The process is healthy while it reopens the node.
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		if s.fault.Load() != nil {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	})
+	mux.HandleFunc("POST /sua-chua", s.repair)
+	mux.HandleFunc("/", s.page)
+	s.Handler = localui.WithRequestChecks(localui.LowerAll(hosts), mux)
+	return s, nil
+}
+
+// Show makes the page show f.
+func (s *Site) Show(f Fault) { s.fault.Store(&f) }
+
+func (s *Site) repair(w http.ResponseWriter, r *http.Request) {
+	if !localui.IsLoopback(r) {
+		s.page(w, r)
+		return
+	}
+	request := Request{r.PostFormValue("viec"), r.PostFormValue("ma")}
+	if s.fault.Swap(nil) != nil { // a second press does nothing
+		s.Requests <- request
+	}
+	http.Redirect(w, r, "/", http.StatusSeeOther)
+}
+
+func (s *Site) page(w http.ResponseWriter, r *http.Request) {
+	lang := localui.Language(w, r)
+	l := localui.Localizer{Locale: s.renderer.Locales[lang], Lang: lang}
+	body := struct {
+		*Fault
+		Far    bool
+		Reason string // why the last repair failed
+	}{Far: !localui.IsLoopback(r)}
+	if !body.Far {
+		select {
+		case s.Visited <- struct{}{}:
+		default:
+		}
+		if body.Fault = s.fault.Load(); body.Fault == nil {
+			w.Header().Set("Refresh", "2")
+		} else if body.Failed != nil {
+			body.Reason = l.ErrorMessage(body.Failed)
+		}
+	}
+	other := localui.Languages[0]
+	if lang == other {
+		other = localui.Languages[1]
+	}
+	p := localui.Page{Lang: lang, OtherLang: other, LangHref: "/?lang=" + other, Title: l.Text("unopened.title"), Body: body}
+	if err := s.renderer.Write(w, http.StatusServiceUnavailable, "unopened", p); err != nil {
+		http.Error(w, p.Title, http.StatusServiceUnavailable)
+	}
+}

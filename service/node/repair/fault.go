@@ -1,0 +1,207 @@
+package repair
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/localui/repairpages"
+	"tramxa/replication/district"
+	"tramxa/service/installdir"
+	"tramxa/service/machine"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+)
+
+// A fault is what the page shows, with the function of each of its buttons.
+type fault struct {
+	repairpages.Fault
+	repairs map[string]func(ctx context.Context, input string) error
+}
+
+func (f *fault) offer(a repairpages.Action, do func(context.Context, string) error) {
+	f.Actions, f.repairs[a.Name] = append(f.Actions, a), do
+}
+
+// diagnose describes cause, the error of opening. failed is the error of the last repair, or nil.
+func (o Options) diagnose(cause, failed error) *fault {
+	f := &fault{repairpages.Fault{Kind: "other", District: o.Defaults.District != nil, Dir: o.Dir, Cause: cause, Failed: failed},
+		map[string]func(context.Context, string) error{}}
+	c, bad := config.Read(o.Dir)
+	invalid, _ := errors.AsType[*config.InvalidError](bad)
+	switch {
+	case errors.Is(cause, journal.ErrNewer):
+		f.Kind = "newer"
+	case errors.Is(cause, store.ErrFull), errors.Is(cause, syscall.ENOSPC):
+		f.Kind = "full"
+	case errors.Is(cause, fs.ErrPermission), errors.Is(cause, syscall.EROFS):
+		f.Kind = "permission"
+	case invalid != nil && invalid.Line > 0 && config.Spare(o.Dir).Copy() != nil:
+		f.Kind, f.Line = "typo", invalid.Line
+	case bad != nil, c.Station != nil && c.Station.Key == "":
+		if f.Kind = "settings"; invalid != nil {
+			f.Line = invalid.Line
+		}
+		if config.Spare(o.Dir).Copy() == nil {
+			f.offer(repairpages.Action{Name: "defaults"}, o.writeDefaults)
+		}
+	case errors.As(cause, new(*net.OpError)):
+		f.Kind = "address"
+	case errors.Is(cause, auth.ErrDamaged):
+		f.Kind = "accounts"
+		_, err := o.unseal("")
+		f.offer(repairpages.Action{Name: "accounts", Asks: !errors.Is(err, fs.ErrNotExist)}, o.resetAccounts)
+	case f.District && (errors.Is(cause, district.ErrCredentials) || errors.Is(cause, fs.ErrNotExist)):
+		f.Kind = "credentials"
+		f.offer(repairpages.Action{Name: "join", Asks: true}, func(ctx context.Context, invitation string) error {
+			_, err := district.Join(ctx, o.Dir, invitation)
+			return err
+		})
+	case errors.Is(cause, store.ErrNoKeys), errors.Is(cause, store.ErrBadKeys), errors.Is(cause, journal.ErrWrongKey):
+		f.Kind = "keys"
+		f.offer(repairpages.Action{Name: "keys", Asks: true}, o.restoreKeys)
+	case errors.Is(cause, journal.ErrDamaged):
+		f.Kind = "journal"
+		f.offer(repairpages.Action{Name: "journal"}, func(ctx context.Context, _ string) error { return o.repairJournal(ctx, false) })
+		if failed != nil {
+			f.Kind = "lost"
+			f.offer(repairpages.Action{Name: "accept"}, func(ctx context.Context, _ string) error { return o.repairJournal(ctx, true) })
+		}
+	}
+	text, _ := os.ReadFile(filepath.Join(o.Dir, config.FileName))
+	if previous := config.Spare(o.Dir).Copy(); previous != nil && !bytes.Equal(text, previous) {
+		f.offer(repairpages.Action{Name: "previous"}, func(context.Context, string) error { return config.Replace(o.Dir, previous) })
+	}
+	return f
+}
+
+// backups returns the backups of the station with the given genesis, newest first, from the folders in c, the
+// installation's folder and USB drives.
+func (o Options) backups(ctx context.Context, c config.Station, g journal.Genesis) (list []rescue.Found) {
+	roots := append([]string{installdir.Base(filepath.Dir(o.Dir)).Backups(), filepath.Join(o.Dir, "backups")}, c.Backup...)
+	drives, _ := machine.RemovableVolumes(ctx) // search those that are listed
+	for _, v := range drives {
+		roots = append(roots, v.Dir)
+	}
+	found, _ := rescue.Find(ctx, rescue.FindOptions{Roots: roots, MaxFolders: 5000})
+	for _, f := range found {
+		if f.Kind == rescue.Backup && f.Genesis.Key.Equal(g.Key) {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+// writeDefaults replaces a configuration that has no second copy. A station's hub comes from its newest backup.
+func (o Options) writeDefaults(ctx context.Context, _ string) error {
+	c := o.Defaults
+	if c.Station != nil {
+		s := *c.Station
+		keys, _ := store.ReadKeys(vfs.OS, s.Key) // the page asks for them next
+		if g, ok := genesisOf(o.Dir, keys); ok {
+			for _, f := range o.backups(ctx, s, g) {
+				if info, err := f.Backup.Info(); err == nil {
+					s.Name, s.Hub, s.HubPin, s.Metered = info.Name, info.Hub, info.HubPin, info.Metered
+					break
+				}
+			}
+		}
+		c.Station = &s
+	}
+	text, err := toml.Marshal(c)
+	if err != nil {
+		return err
+	}
+	return config.Replace(o.Dir, text)
+}
+
+var errWrongCode = i18n.NewError("Mã khôi phục chưa đúng. Xem lại trên phiếu mới nhất.", "The recovery code is wrong. Check the newest sheet.")
+
+// unseal decrypts the station's keys with a recovery code. The error wraps fs.ErrNotExist if there is no code.
+func (o Options) unseal(typed string) (store.Keys, error) {
+	sealed, err := vfs.ReadFile(vfs.OS, filepath.Join(o.Dir, backups.KeysFileName), backups.KeysFileSize)
+	if err != nil {
+		return store.Keys{}, err
+	}
+	code, err := backups.ParseRecoveryCode(typed)
+	if err != nil {
+		return store.Keys{}, errWrongCode
+	}
+	keys, err := backups.OpenKeys(sealed, code)
+	if _, ok := genesisOf(o.Dir, keys); err != nil || !ok {
+		return store.Keys{}, errWrongCode
+	}
+	return keys, nil
+}
+
+// resetAccounts sets the damaged accounts file aside, so that the head can choose a password. If the station
+// has a recovery code, the user must know it.
+func (o Options) resetAccounts(_ context.Context, code string) error {
+	if _, err := o.unseal(code); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	name := filepath.Join(o.Dir, config.AccountsFile)
+	return vfs.OS.Rename(name, name+".damaged")
+}
+
+// restoreKeys writes the key file from the recovery code. It keeps the existing file, which may be another station's.
+func (o Options) restoreKeys(_ context.Context, code string) error {
+	keys, err := o.unseal(code)
+	if err != nil {
+		return err
+	}
+	c, err := config.ReadStation(o.Dir)
+	if err != nil {
+		return err
+	}
+	aside := c.Key + ".aside"
+	for !missing(aside) {
+		aside += "x"
+	}
+	if err := vfs.OS.Rename(c.Key, aside); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return store.PutKeys(vfs.OS, c.Key, keys)
+}
+
+// repairJournal is 'doctor --heal' with every backup that can be found, and the hub.
+func (o Options) repairJournal(ctx context.Context, acceptEnd bool) error {
+	c, err := config.ReadStation(o.Dir)
+	if err != nil {
+		return err
+	}
+	keys, err := store.ReadKeys(vfs.OS, c.Key)
+	if err != nil {
+		return err
+	}
+	log := o.Log.For("repair", o.Dir)
+	r := store.RepairOptions{Options: store.Options{Dir: o.Dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: log}, AcceptEnd: acceptEnd}
+	g, _ := genesisOf(o.Dir, keys)
+	list := o.backups(ctx, c, g)
+	for _, f := range list[:min(len(list), 3)] { // each is verified in full
+		r.Sources = append(r.Sources, restoresource.LazyBackup{F: f, Keys: keys})
+	}
+	if id, err := os.ReadFile(config.InstallID(o.Dir).Name); err == nil && len(c.Hub) > 0 {
+		hub, err := restoresource.HubRecords(c, keys, id, log)
+		if err != nil {
+			return err
+		}
+		r.Sources = append(r.Sources, hub)
+	}
+	_, err = store.RepairJournal(ctx, r)
+	return restoresource.ExplainRepairError(err)
+}
