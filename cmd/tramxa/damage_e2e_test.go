@@ -1,0 +1,319 @@
+//go:build e2e
+
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/store"
+	"tramxa/localui/districtpages"
+	"tramxa/service"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/districtnode"
+	"tramxa/service/node/station"
+)
+
+// A diskImage holds a directory tree in memory. Trailing zeros are left out, because a killed view has
+// large sparse files.
+type diskImage struct {
+	root  string
+	names []string
+	files map[string]imageFile
+}
+
+type imageFile struct {
+	info    fs.FileInfo
+	content []byte
+}
+
+// readImage reads what the patterns match in root.
+func readImage(t *testing.T, root string, patterns ...string) diskImage {
+	m := diskImage{root: root, files: make(map[string]imageFile)}
+	for _, p := range patterns {
+		tops, _ := fs.Glob(os.DirFS(root), p)
+		for _, top := range tops {
+			noError(t, fs.WalkDir(os.DirFS(root), top, func(name string, e fs.DirEntry, err error) error {
+				if err != nil {
+					return err
+				}
+				var f imageFile
+				if f.info, err = e.Info(); err == nil && !e.IsDir() && e.Name() != "ballast" {
+					f.content, err = os.ReadFile(filepath.Join(root, name))
+					f.content = bytes.Clone(bytes.TrimRight(f.content, "\x00"))
+				}
+				m.names, m.files[name] = append(m.names, name), f
+				return err
+			}))
+		}
+	}
+	return m
+}
+
+// write copies the image to a new directory, to which it also points the paths in the configuration.
+func (m diskImage) write(t *testing.T) (root string) {
+	root = t.TempDir()
+	for _, name := range m.names {
+		f, to := m.files[name], filepath.Join(root, name)
+		if f.info.IsDir() {
+			noError(t, os.MkdirAll(to, 0o700))
+			continue
+		}
+		size := f.info.Size()
+		if strings.Contains(name, "tramxa.toml") {
+			f.content = bytes.ReplaceAll(f.content, []byte(m.root), []byte(root))
+			size = int64(len(f.content))
+		}
+		noError(t, os.WriteFile(to, f.content, 0o600))
+		noError(t, os.Truncate(to, size))
+		noError(t, os.Chtimes(to, f.info.ModTime(), f.info.ModTime()))
+	}
+	return root
+}
+
+// damageEach calls check for a copy of each image in which one file, whose name starts with prefix, is damaged
+// in one way.
+func damageEach(t *testing.T, images map[string]diskImage, prefix string, check func(t *testing.T, root, name string)) {
+	var trials sync.WaitGroup
+	slots := make(chan struct{}, 8) // some trials wait for the unreachable hub
+	for stop, m := range images {
+		for _, name := range m.names {
+			for _, d := range damages {
+				if f := m.files[name]; f.info.IsDir() || !strings.HasPrefix(name, prefix) || f.info.Size() == 0 && d.name != "deleted" {
+					continue
+				}
+				slots <- struct{}{}
+				trials.Go(func() {
+					defer func() { <-slots }()
+					t.Run(stop+"/"+d.name+"/"+name, func(t *testing.T) {
+						root := m.write(t)
+						noError(t, d.apply(filepath.Join(root, name)))
+						check(t, root, name)
+					})
+				})
+			}
+		}
+	}
+	trials.Wait()
+}
+
+// unreachable returns an address that closes every connection.
+func unreachable(t *testing.T) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	noError(t, err)
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			c.Close()
+		}
+	}()
+	return l.Addr().String()
+}
+
+func editFile(t *testing.T, name, pattern, with string) {
+	b, err := os.ReadFile(name)
+	noError(t, err)
+	noError(t, os.WriteFile(name, regexp.MustCompile(pattern).ReplaceAllLiteral(b, []byte(with)), 0o600))
+}
+
+// TestEachStationFileIsDamaged damages each file of a used station in turn, after a kill and after a clean stop,
+// does what the pages say, and reads everything back. The hub is unreachable, so that the copies do not meet there.
+func TestEachStationFileIsDamaged(t *testing.T) {
+	t.Parallel()
+	u := newUsedStation(t)
+	u.command("", "station", "sync", "--dir", u.dir)
+	u.kill()
+	synced := readImage(t, u.root, "xa*")
+	t.Run("from the hub", func(t *testing.T) {
+		c := u.copyIn(t, synced.write(t))
+		segments, _ := filepath.Glob(filepath.Join(c.dir, "journal/e1/lane0/*.txj"))
+		noError(t, resize(segments[0], 0, 2))
+		c.wantWhole()
+	})
+
+	dead := unreachable(t)
+	editFile(t, filepath.Join(u.dir, "tramxa.toml"), `(?m)^hub = .*$`, fmt.Sprintf("hub = ['%s']\nbackup = ['%s']", dead, filepath.Join(u.root, "usb")))
+	noError(t, os.Mkdir(filepath.Join(u.root, "usb"), 0o700))
+	u.command("", "station", "district", dead, "--dir", u.dir)
+	noError(t, store.ResetCopyID(vfs.OS, u.dir)) // as after a restore
+	setCheapPassword(t, u.dir, damagePassword, true)
+	u.start()
+	u.c.post("/ky-thuat/sao-luu", nil)
+	waitUntil(t, "the backup", func() bool {
+		code, _ := u.run("backup", "verify", filepath.Join(u.root, "usb"), "--dir", u.dir)
+		return code == 0
+	})
+	want := u.status()
+	u.kill()
+	images := map[string]diskImage{"killed": readImage(t, u.root, "xa*", "usb")}
+	u.status() // opens and closes it
+	images["stopped"] = readImage(t, u.root, "xa*", "usb")
+
+	damageEach(t, images, "xa", func(t *testing.T, root, name string) {
+		c := u.copyIn(t, root)
+		same := make(map[string][]byte)
+		for _, name := range []string{"xa/install.id", "xa/registration.json", "xa/district.txt", "xa.key"} {
+			same[name] = images["killed"].files[name].content
+		}
+		c.wantWhole()
+		if got := c.status(); got.Saved != want.Saved || got.Accounts != want.Accounts || got.Level != want.Level {
+			t.Errorf("got %d records, %d accounts and level %d, want %d, %d and %d", got.Saved, got.Accounts, got.Level, want.Saved, want.Accounts, want.Level)
+		}
+		for name, want := range same {
+			if got, _ := os.ReadFile(filepath.Join(root, name)); !bytes.Equal(bytes.TrimRight(got, "\x00"), want) {
+				t.Errorf("%s: got %q, want %q", name, got, want)
+			}
+		}
+		if got, _ := os.ReadFile(filepath.Join(c.dir, "tramxa.toml")); !bytes.Contains(got, []byte(dead)) || !fileExists(filepath.Join(c.dir, "mint.json")) {
+			t.Errorf("got the settings %q or no mint of its own, want the hub's address and a mint", got)
+		}
+		c.files()
+	})
+}
+
+// copyIn returns the copy of u that is in root.
+func (u *usedStation) copyIn(t *testing.T, root string) *usedStation {
+	c := *u
+	c.killing, c.root = &killing{t: t, dir: filepath.Join(root, "xa"), area: u.area}, root
+	return &c
+}
+
+func (u *usedStation) status() (s station.Status) {
+	noError(u.t, json.Unmarshal(u.command("", "station", "status", "--json", "--dir", u.dir), &s))
+	return s
+}
+
+// wantWhole starts the station, does what its pages say, and reads every sample back.
+func (u *usedStation) wantWhole() {
+	n := startDamagedStation(u.t, u.dir, false)
+	if n.follow(u.code); !n.logsIn(damagePassword) {
+		u.t.Fatalf("got a refusal, want a login with the password\n%s", n.log())
+	}
+	u.c = n.c
+	if code, report := u.run("doctor", "--dir", u.dir); code != 0 { // it also finishes the check that follows a start
+		switch {
+		case strings.Contains(report, "the checkpoint at"): // others serve
+		case !u.shows("/", `href="/tep-hong"`):
+			u.t.Fatalf("got a home page without a warning, want one about:\n%s", report)
+		case strings.Contains(report, "tramxa backup code"):
+			wantOnPage(u.t, u.body("/tep-hong"), "tramxa doctor")
+			u.command("", "backup", "code", "--dir", u.dir)
+			u.command("", "doctor", "--dir", u.dir)
+		default:
+			wantOnPage(u.t, u.c.post("/tep-hong", url.Values{"viec": {"lay-lai"}}), "Không thấy tệp nào hỏng")
+		}
+	}
+	u.wantSamples("the damage and its repair")
+}
+
+// TestEachDistrictFileIsDamaged is like TestEachStationFileIsDamaged for a district server with a waiting file.
+func TestEachDistrictFileIsDamaged(t *testing.T) {
+	t.Parallel()
+	scene := newRelayScene(t)
+	x := scene.addStation(t, 1)
+	x.write(3)
+	x.reach(unreachable(t))
+	scene.stop()
+	root := t.TempDir()
+	k := &killing{t: t, program: buildProgram(t), dir: filepath.Join(root, "kv")}
+	k.command("", "district", "init", "--file", scene.path("kv.key"), "--stations", "127.0.0.1:0", "--listen", "127.0.0.1:0", "--dir", k.dir)
+	k.command(damagePassword+"\n", "district", "operator", "add", "lan", "--name", "Trần Thị Lan", "--dir", k.dir)
+	k.command("", "district", "sync", "--dir", k.dir)
+	scene.hub.shut()
+	sender := readImage(t, filepath.Dir(x.dir), filepath.Base(x.dir)+"*")
+	// send makes a copy of the station send to the district server at address.
+	send := func(t *testing.T, address string) {
+		dir := filepath.Join(sender.write(t), filepath.Base(x.dir))
+		(&killing{t: t}).command("", "station", "district", address, "--dir", dir)
+		var out bytes.Buffer
+		if run(t.Context(), []string{"station", "sync", "--json", "--dir", dir}, cliout.Stdio{Out: &out, Err: &out}); !strings.Contains(out.String(), `"at_district":`) {
+			t.Fatalf("station sync: got %s, want records at the district", &out)
+		}
+	}
+	status := func(t *testing.T, dir string) (s districtpages.Status) {
+		noError(t, json.Unmarshal((&killing{t: t}).command("", "district", "status", "--json", "--dir", dir), &s))
+		return s
+	}
+	server := exec.Command(k.program, "district", "run", "--dir", k.dir)
+	out, err := server.StdoutPipe()
+	noError(t, err)
+	noError(t, server.Start())
+	kill := sync.OnceFunc(func() { _, _ = server.Process.Kill(), server.Wait() })
+	defer kill()
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if address, ok := strings.CutPrefix(lines.Text(), "stations: "); ok {
+			send(t, address)
+			break
+		}
+	}
+	kill()
+	images := map[string]diskImage{"killed": readImage(t, root, "kv")}
+	status(t, k.dir)
+	images["stopped"] = readImage(t, root, "kv")
+	want := x.status().Waiting
+
+	damageEach(t, images, "kv", func(t *testing.T, root, name string) {
+		dir := filepath.Join(root, "kv")
+		n := startDamaged(t, func(ctx context.Context, log cliout.Logger, out io.Writer) error {
+			return districtnode.Run(ctx, dir, districtnode.Options{Log: log}, nil, out)
+		})
+		if page := n.follow(""); strings.Contains(page, `action="/bat-dau"`) && name == "kv/documents.db" {
+			wantOnPage(t, page, "Tệp tài khoản của máy này bị hỏng hoặc mất")
+			n.createFirstAccount(damagePassword)
+		} else if !n.logsIn(damagePassword) {
+			t.Fatalf("got a refusal, want a login with the password\n%s", n.log())
+		}
+		wantOnPage(t, n.c.get("/"), "Khu vực Chư Sê")
+		if strings.HasPrefix(name, "kv/spool/") { // the station sends again by itself
+			waitUntil(t, "the stations' port", func() bool { address, _ := n.printed("stations: "); return address != "" })
+			address, _ := n.printed("stations: ")
+			send(t, address)
+		}
+		if got := status(t, dir); got.Waiting != want || want == 0 {
+			t.Errorf("got %d waiting records, want %d", got.Waiting, want)
+		}
+	})
+}
+
+// TestRepairPageUnderLauncher checks that a version on trial fails, so that it is rolled back, and that a
+// confirmed one keeps its launcher waiting while it serves the page.
+func TestRepairPageUnderLauncher(t *testing.T) {
+	t.Parallel()
+	s := newSmallStation(t)
+	editFile(t, s.path("tramxa.toml"), `listen =`, "listen")
+	command := func(env ...string) (*exec.Cmd, io.Closer, *lockedBuffer) {
+		cmd, out := exec.Command(buildProgram(t), "station", "run", "--base", filepath.Dir(s.dir)), &lockedBuffer{}
+		cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), append(env, service.EnvSupervised+"=1")...), out, out
+		in, err := cmd.StdinPipe()
+		noError(t, err)
+		noError(t, cmd.Start())
+		t.Cleanup(func() { _ = cmd.Process.Kill() })
+		return cmd, in, out
+	}
+	cmd, _, out := command(service.EnvTrial + "=1")
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != cliout.ExitFailed || strings.Contains(out.String(), "tramxa/1 ready") {
+		t.Errorf("on trial: got %v, want exit code 1 before it is ready\n%s", err, out)
+	}
+	cmd, in, out := command()
+	waitUntil(t, "the report to the launcher", func() bool { return strings.Contains(out.String(), "tramxa/1 failing cannot open") })
+	wantOnPage(t, out.String(), "pages: http://127.0.0.1:", "tramxa/1 ready\ntramxa/1 alive\n")
+	noError(t, in.Close())
+	if err := cmd.Wait(); err != nil {
+		t.Errorf("stopped by the launcher: got %v, want exit code 0\n%s", err, out)
+	}
+}
