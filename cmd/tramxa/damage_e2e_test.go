@@ -20,8 +20,10 @@ import (
 	"sync"
 	"testing"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui/districtpages"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
@@ -87,13 +89,17 @@ func (m diskImage) write(t *testing.T) (root string) {
 }
 
 // damageEach calls check for a copy of each image in which one file, whose name starts with prefix, is damaged
-// in one way.
+// in one way. Unless TRAMXA_LONG is set, a file that is the same after both stops is damaged after one of them.
 func damageEach(t *testing.T, images map[string]diskImage, prefix string, check func(t *testing.T, root, name string)) {
 	var trials sync.WaitGroup
 	slots := make(chan struct{}, 8) // some trials wait for the unreachable hub
 	for stop, m := range images {
 		for _, name := range m.names {
-			for _, d := range damages {
+			for i, d := range damages {
+				if a, b := images["killed"].files[name], images["stopped"].files[name]; !long() && a.info != nil && b.info != nil &&
+					bytes.Equal(a.content, b.content) && !strings.Contains(name, "journal") && (stop == "killed") == (i == 2) {
+					continue
+				}
 				if f := m.files[name]; f.info.IsDir() || !strings.HasPrefix(name, prefix) || f.info.Size() == 0 && d.name != "deleted" {
 					continue
 				}
@@ -143,7 +149,7 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 		c := u.copyIn(t, synced.write(t))
 		segments, _ := filepath.Glob(filepath.Join(c.dir, "journal/e1/lane0/*.txj"))
 		noError(t, resize(segments[0], 0, 2))
-		c.wantWhole()
+		c.wantWhole("")
 	})
 
 	dead := unreachable(t)
@@ -153,6 +159,7 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 	noError(t, store.ResetCopyID(vfs.OS, u.dir)) // as after a restore
 	setCheapPassword(t, u.dir, damagePassword, true)
 	u.start()
+	u.looks = u.accessRecords()
 	u.c.post("/ky-thuat/sao-luu", nil)
 	waitUntil(t, "the backup", func() bool {
 		code, _ := u.run("backup", "verify", filepath.Join(u.root, "usb"), "--dir", u.dir)
@@ -170,7 +177,7 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 		for _, name := range []string{"xa/install.id", "xa/registration.json", "xa/district.txt", "xa.key"} {
 			same[name] = images["killed"].files[name].content
 		}
-		c.wantWhole()
+		c.wantWhole(name)
 		if got := c.status(); got.Saved != want.Saved || got.Accounts != want.Accounts || got.Level != want.Level {
 			t.Errorf("got %d records, %d accounts and level %d, want %d, %d and %d", got.Saved, got.Accounts, got.Level, want.Saved, want.Accounts, want.Level)
 		}
@@ -198,27 +205,33 @@ func (u *usedStation) status() (s station.Status) {
 	return s
 }
 
-// wantWhole starts the station, does what its pages say, and reads every sample back.
-func (u *usedStation) wantWhole() {
+// wantWhole starts the station, whose file name is damaged, does what its pages say, and reads every sample back.
+func (u *usedStation) wantWhole(name string) {
 	n := startDamagedStation(u.t, u.dir, false)
 	if n.follow(u.code); !n.logsIn(damagePassword) {
 		u.t.Fatalf("got a refusal, want a login with the password\n%s", n.log())
 	}
 	u.c = n.c
-	if code, report := u.run("doctor", "--dir", u.dir); code != 0 { // it also finishes the check that follows a start
-		switch {
-		case strings.Contains(report, "the checkpoint at"): // others serve
-		case !u.shows("/", `href="/tep-hong"`):
-			u.t.Fatalf("got a home page without a warning, want one about:\n%s", report)
-		case strings.Contains(report, "tramxa backup code"):
+	if k := inventory.KindOf(strings.TrimPrefix(name, "xa/")); k.Managed() && k.Class == inventory.Durable && k.ID != "accounts" {
+		waitUntil(u.t, "the warning on the home page", func() bool { return u.shows("/", `href="/tep-hong"`) })
+		if k.Backup {
+			wantOnPage(u.t, u.c.post("/tep-hong", url.Values{"viec": {"lay-lai"}}), "Không thấy tệp nào hỏng")
+		} else {
 			wantOnPage(u.t, u.body("/tep-hong"), "tramxa doctor")
+			u.refuses("tramxa backup code", "doctor", "--dir", u.dir)
 			u.command("", "backup", "code", "--dir", u.dir)
 			u.command("", "doctor", "--dir", u.dir)
-		default:
-			wantOnPage(u.t, u.c.post("/tep-hong", url.Values{"viec": {"lay-lai"}}), "Không thấy tệp nào hỏng")
 		}
 	}
-	u.wantSamples("the damage and its repair")
+	log, err := store.VerifyLane(u.t.Context(), store.Options{Dir: u.dir, KeyFile: u.dir + ".key"}, journal.LaneAccess, nil)
+	if uint64(log.Head) < u.looks {
+		u.t.Errorf("access log: got %d records and %v, want at least %d", log.Head, err, u.looks)
+	}
+	for _, s := range samples {
+		if s.kind != "access-log" && !s.there(u) {
+			u.t.Errorf("%s: got nothing, want what was saved", s.kind)
+		}
+	}
 }
 
 // TestEachDistrictFileIsDamaged is like TestEachStationFileIsDamaged for a district server with a waiting file.

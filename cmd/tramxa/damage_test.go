@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"html"
 	"io"
 	"io/fs"
@@ -19,10 +20,12 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/journal"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/diagnosis"
+	"tramxa/service/node/repair"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
@@ -195,10 +198,10 @@ type smallStation struct {
 func newSmallStation(t *testing.T) *smallStation {
 	s := &smallStation{t: t, dir: filepath.Join(t.TempDir(), "station")}
 	s.do("", "station", "init", "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0")
-	s.do(`{"entry":{"kind":"user_created","number":1,"login":"lan","name":"Trần Thị Lan","role":"head"}}
-{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}
+	s.do(`{"entry":{"kind":"user_created","number":1,"login":"lan","name":"Trần Thị Lan","role":"head"}}`, "station", "record")
+	s.do(`{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}
 {"entry":{"kind":"household_opened","area":"1-1-H","number":"1","type":"family","date":"2026-03-01","members":[{"relation":1,"name":"Puih Thưn","sex":"male","born":"1980","ethnicity":10,"marital":1,"residence":1}]}}
-`, "station", "record")
+`, "station", "record", "--as", "lan")
 	setCheapPassword(t, s.dir, damagePassword, true)
 	return s
 }
@@ -332,6 +335,21 @@ func TestLostSettingsDoNotStartTheSetup(t *testing.T) {
 	wantOnPage(t, n.page(), "tramxa.toml bị mất")
 	n.follow("")
 	s.wantOpen(n, damagePassword)
+}
+
+// TestUnattendedStationExits checks that a script gets the exit code of a station that cannot open.
+func TestUnattendedStationExits(t *testing.T) {
+	defer func(d time.Duration) { repair.Unattended = d }(repair.Unattended)
+	repair.Unattended = time.Millisecond
+	s := newSmallStation(t)
+	noError(t, resize(s.path("journal/e1/lane0/00000001.txj"), 0, 2))
+	n := startDamagedStation(t, s.dir, false)
+	for done := false; !done; time.Sleep(5 * time.Millisecond) {
+		_, done = n.printed("")
+	}
+	if err := n.stop(); !errors.Is(err, journal.ErrDamaged) || cliout.ExitCode(err) != cliout.ExitFailed {
+		t.Errorf("got %v, want the journal's damage and exit code 1", err)
+	}
 }
 
 func TestBusyLANAddressIsExplained(t *testing.T) {

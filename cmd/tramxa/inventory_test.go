@@ -279,10 +279,12 @@ func TestEveryKindOfState(t *testing.T) {
 		u.refuses(filepath.Base(name), "doctor", "--dir", u.dir)
 		u.command("", "doctor", "--heal", "--from", good, "--dir", u.dir)
 	}
-	for _, kind := range []string{"accounts", "sealed-keys"} { // in no backup; doctor names the remedy
-		u.flip(files[kind][0])
-		u.refuses(files[kind][0], "doctor", "--dir", u.dir)
-		u.flip(files[kind][0])
+	u.flip("keys.sealed") // in no backup; doctor names the remedy
+	u.refuses("keys.sealed", "doctor", "--dir", u.dir)
+	u.flip("keys.sealed")
+	u.flip("accounts.json")
+	if got := u.command("", "doctor", "--dir", u.dir); !bytes.HasSuffix(got, []byte(" accounts.json\n")) {
+		t.Errorf("doctor: got %q, want a line about the healed accounts.json", got)
 	}
 	u.start()
 	u.wantSamples("a flipped bit and doctor --heal")

@@ -2,9 +2,12 @@ package hub
 
 import (
 	"errors"
+	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft-wal/metadb"
@@ -58,8 +61,13 @@ func (logFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 // same, and then sync the directory.
 func createMeta(dir string) error {
 	name := filepath.Join(dir, metadb.FileName)
-	if _, err := vfs.OS.Stat(name); !errors.Is(err, fs.ErrNotExist) {
+	if size, err := vfs.OS.Stat(name); err == nil {
+		return checkMeta(name, size)
+	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
+	}
+	if names, _ := vfs.OS.ReadDir(dir); slices.ContainsFunc(names, func(n string) bool { return filepath.Ext(n) == ".wal" }) {
+		return fmt.Errorf("%w: %s is missing", ErrLogLost, name) // raft-wal would delete the segments
 	}
 	temp := name + ".tmp"
 	if err := os.RemoveAll(temp); err != nil {
@@ -81,6 +89,26 @@ func createMeta(dir string) error {
 		return err
 	}
 	return vfs.OS.SyncDir(dir)
+}
+
+// checkMeta returns ErrLogLost if the meta database is unreadable or truncated, on which bbolt would crash.
+func checkMeta(name string, size int64) error {
+	db, err := bbolt.Open(name, 0o600, &bbolt.Options{ReadOnly: true})
+	if errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	if err == nil {
+		err = errors.Join(db.View(func(tx *bbolt.Tx) error {
+			if tx.Size() > size {
+				return io.ErrUnexpectedEOF
+			}
+			return nil
+		}), db.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %s is damaged: %w", ErrLogLost, name, err)
+	}
+	return nil
 }
 
 // finishRotation starts a new segment if the last one is full. Raft-wal seals a full segment and

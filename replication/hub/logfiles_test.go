@@ -2,6 +2,7 @@ package hub
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -116,5 +117,36 @@ func TestLogFilesAreCompatible(t *testing.T) {
 		}
 		noError(t, w.Close())
 		extendLog(t, dir, first+100)
+	}
+}
+
+func TestDamagedMetaIsLostLog(t *testing.T) {
+	t.Parallel()
+	for name, damage := range map[string]func(file string, size int64) error{
+		"deleted":   func(file string, _ int64) error { return os.Remove(file) },
+		"emptied":   func(file string, _ int64) error { return os.Truncate(file, 0) },
+		"zeroed":    func(file string, size int64) error { return os.WriteFile(file, make([]byte, size), 0o600) },
+		"truncated": func(file string, _ int64) error { return os.Truncate(file, 3*int64(os.Getpagesize())) },
+	} {
+		dir := t.TempDir()
+		s, err := openLog(dir, testSegment, hclog.NewNullLogger())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(s.StoreLog(&raft.Log{Index: 1, Term: 1}), s.Close()); err != nil {
+			t.Fatal(err)
+		}
+		file := filepath.Join(dir, "wal-meta.db")
+		info, err := os.Stat(file)
+		if err == nil {
+			err = damage(file, info.Size())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = openLog(dir, testSegment, hclog.NewNullLogger())
+		if segments, _ := filepath.Glob(filepath.Join(dir, "*.wal")); !errors.Is(err, ErrLogLost) || len(segments) != 1 {
+			t.Errorf("%s: got %v and %d segments, want ErrLogLost and 1", name, err, len(segments))
+		}
 	}
 }

@@ -112,7 +112,7 @@ var Kinds = []*Kind{
 		Remedy: "'tramxa backup code' makes a new recovery code"},
 	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt"}}, // parsed at each start
 	{ID: "second-copy", Class: Derived, Patterns: []string{"tramxa.toml" + spare.Suffix, "accounts.json" + spare.Suffix, "install.id" + spare.Suffix,
-		"district.txt" + spare.Suffix, "registration.json" + spare.Suffix, "mint.json" + spare.Suffix, HealedName}},
+		"district.txt" + spare.Suffix, "registration.json" + spare.Suffix, "mint.json" + spare.Suffix, "level.json" + spare.Suffix, HealedName}},
 
 	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
 	{ID: "password-resets", Class: Derived, Patterns: []string{ResetsName}},

@@ -52,7 +52,7 @@ type Options struct {
 //
 // It returns the error at once if another process has the directory, if the directory was never a node's, and
 // in a version on trial, which the launcher must roll back. Without a launcher it also returns the error if no
-// browser asks for the page within unattended, so that scripts get their exit code.
+// browser asks for the page within Unattended, so that scripts get their exit code.
 func Run(ctx context.Context, o Options, pages *httpserver.StationServer) error {
 	for {
 		err := o.Serve(ctx, pages)
@@ -126,8 +126,10 @@ func (o Options) listen() (*httpserver.StationServer, config.Station) {
 	return nil, config.Station{}
 }
 
+// Unattended is how long a process without a launcher waits for a browser. Tests shorten it.
+var Unattended = time.Minute
+
 const (
-	unattended = time.Minute
 	// restartAfter is how long the page waits for a browser before the launcher starts the program again, which
 	// may be a newer version.
 	restartAfter = 5 * time.Minute
@@ -147,7 +149,7 @@ func (o Options) wait(ctx context.Context, pages *httpserver.StationServer, caus
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go o.reportFailing(ctx, cause)
-	idle := time.NewTimer(unattended)
+	idle := time.NewTimer(Unattended)
 	defer idle.Stop()
 	if o.Launcher != nil {
 		idle.Reset(restartAfter)
