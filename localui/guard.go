@@ -88,9 +88,9 @@ func IsLoopback(r *http.Request) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-// isDirectLoopback reports whether a browser on this PC sent the request. A proxy on this PC also
+// IsDirectLoopback reports whether a browser on this PC sent the request. A proxy on this PC also
 // connects from loopback, but passes on another Host or adds a header.
-func isDirectLoopback(r *http.Request) bool {
+func IsDirectLoopback(r *http.Request) bool {
 	for name := range r.Header {
 		if name == "Via" || strings.Contains(name, "Forwarded") || strings.HasSuffix(name, "-Ip") {
 			return false

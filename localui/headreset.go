@@ -20,7 +20,7 @@ func (s *Site) ServeHeadReset(sheet *headreset.Resetter) {
 }
 
 func (s *Site) offersSheet(r *http.Request) bool {
-	return s.sheet != nil && isDirectLoopback(r) && s.sheet.Available()
+	return s.sheet != nil && IsDirectLoopback(r) && s.sheet.Available()
 }
 
 type sheetBody struct {
@@ -41,7 +41,7 @@ func (s *Site) sheetPage(w http.ResponseWriter, r *http.Request) {
 			body.Error = l.Text("first.differ")
 		}
 		if body.Error == "" {
-			q := headreset.Request{Login: body.Login, Code: f.Get("code"), Password: f.Get("password"), Local: isDirectLoopback(r)}
+			q := headreset.Request{Login: body.Login, Code: f.Get("code"), Password: f.Get("password"), Local: IsDirectLoopback(r)}
 			if err = s.sheet.Reset(r.Context(), q); err == nil {
 				f.Set("_login", body.Login)
 				f.Set("_password", f.Get("password"))

@@ -70,7 +70,7 @@ func New(hosts []string) (*Site, error) {
 func (s *Site) Show(f Fault) { s.fault.Store(&f) }
 
 func (s *Site) repair(w http.ResponseWriter, r *http.Request) {
-	if !localui.IsLoopback(r) {
+	if !localui.IsDirectLoopback(r) {
 		s.page(w, r)
 		return
 	}
@@ -88,7 +88,7 @@ func (s *Site) page(w http.ResponseWriter, r *http.Request) {
 		*Fault
 		Far    bool
 		Reason string // why the last repair failed
-	}{Far: !localui.IsLoopback(r)}
+	}{Far: !localui.IsDirectLoopback(r)}
 	if !body.Far {
 		select {
 		case s.Visited <- struct{}{}:

@@ -15,7 +15,7 @@ func TestOnlyThisPCRepairs(t *testing.T) {
 	}
 	s.Show(Fault{Kind: "journal", Cause: errors.New("<b>cause</b>"), Actions: []Action{{Name: "journal"}}})
 	send := func(method, from, site string) string {
-		r := httptest.NewRequest(method, "https://tram.lan/sua-chua", strings.NewReader("viec=journal"))
+		r := httptest.NewRequest(method, "https://localhost/sua-chua", strings.NewReader("viec=journal"))
 		r.RemoteAddr = from + ":1234"
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		r.Header.Set("Sec-Fetch-Site", site)

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/pelletier/go-toml/v2"
@@ -17,14 +18,11 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/localui/repairpages"
 	"tramxa/replication/district"
-	"tramxa/service/installdir"
-	"tramxa/service/machine"
 	"tramxa/service/node/config"
-	"tramxa/service/node/restoresource"
+	"tramxa/service/node/stationbackup"
 )
 
 // A fault is what the page shows, with the function of each of its buttons.
@@ -74,12 +72,16 @@ func (o Options) diagnose(cause, failed error) *fault {
 	case errors.Is(cause, store.ErrNoKeys), errors.Is(cause, store.ErrBadKeys), errors.Is(cause, journal.ErrWrongKey):
 		f.Kind = "keys"
 		f.offer(repairpages.Action{Name: "keys", Asks: true}, o.restoreKeys)
-	case errors.Is(cause, journal.ErrDamaged):
+	case errors.Is(cause, journal.ErrDamaged), errors.Is(cause, store.ErrLost):
 		f.Kind = "journal"
-		f.offer(repairpages.Action{Name: "journal"}, func(ctx context.Context, _ string) error { return o.repairJournal(ctx, false) })
+		f.offer(repairpages.Action{Name: "journal"}, func(ctx context.Context, _ string) error {
+			return stationbackup.RepairJournal(ctx, o.Dir, o.Log, false)
+		})
 		if failed != nil {
 			f.Kind = "lost"
-			f.offer(repairpages.Action{Name: "accept"}, func(ctx context.Context, _ string) error { return o.repairJournal(ctx, true) })
+		}
+		if lost, _ := errors.AsType[*store.LostError](failed); failed != nil && (lost == nil || lost.End) {
+			f.offer(repairpages.Action{Name: "accept"}, func(ctx context.Context, _ string) error { return stationbackup.RepairJournal(ctx, o.Dir, o.Log, true) })
 		}
 	}
 	text, _ := os.ReadFile(filepath.Join(o.Dir, config.FileName))
@@ -89,32 +91,17 @@ func (o Options) diagnose(cause, failed error) *fault {
 	return f
 }
 
-// backups returns the backups of the station with the given genesis, newest first, from the folders in c, the
-// installation's folder and USB drives.
-func (o Options) backups(ctx context.Context, c config.Station, g journal.Genesis) (list []rescue.Found) {
-	roots := append([]string{installdir.Base(filepath.Dir(o.Dir)).Backups(), filepath.Join(o.Dir, "backups")}, c.Backup...)
-	drives, _ := machine.RemovableVolumes(ctx) // search those that are listed
-	for _, v := range drives {
-		roots = append(roots, v.Dir)
-	}
-	found, _ := rescue.Find(ctx, rescue.FindOptions{Roots: roots, MaxFolders: 5000})
-	for _, f := range found {
-		if f.Kind == rescue.Backup && f.Genesis.Key.Equal(g.Key) {
-			list = append(list, f)
-		}
-	}
-	return list
-}
-
 // writeDefaults replaces a configuration that has no second copy. A station's hub comes from its newest backup.
-func (o Options) writeDefaults(ctx context.Context, _ string) error {
+func (o Options) writeDefaults(_ context.Context, _ string) error {
 	c := o.Defaults
 	if c.Station != nil {
 		s := *c.Station
 		keys, _ := store.ReadKeys(vfs.OS, s.Key) // the page asks for them next
 		if g, ok := genesisOf(o.Dir, keys); ok {
-			for _, f := range o.backups(ctx, s, g) {
-				if info, err := f.Backup.Info(); err == nil {
+			list := stationbackup.Own(g, stationbackup.Places(o.Dir, s, o.Log), o.Log)
+			slices.SortFunc(list, func(a, b backups.Backup) int { return b.CreatedAt().Compare(a.CreatedAt()) })
+			for _, b := range list {
+				if info, err := b.Info(); err == nil {
 					s.Name, s.Hub, s.HubPin, s.Metered = info.Name, info.Hub, info.HubPin, info.Metered
 					break
 				}
@@ -176,32 +163,4 @@ func (o Options) restoreKeys(_ context.Context, code string) error {
 		return err
 	}
 	return store.PutKeys(vfs.OS, c.Key, keys)
-}
-
-// repairJournal is 'doctor --heal' with every backup that can be found, and the hub.
-func (o Options) repairJournal(ctx context.Context, acceptEnd bool) error {
-	c, err := config.ReadStation(o.Dir)
-	if err != nil {
-		return err
-	}
-	keys, err := store.ReadKeys(vfs.OS, c.Key)
-	if err != nil {
-		return err
-	}
-	log := o.Log.For("repair", o.Dir)
-	r := store.RepairOptions{Options: store.Options{Dir: o.Dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: log}, AcceptEnd: acceptEnd}
-	g, _ := genesisOf(o.Dir, keys)
-	list := o.backups(ctx, c, g)
-	for _, f := range list[:min(len(list), 3)] { // each is verified in full
-		r.Sources = append(r.Sources, restoresource.LazyBackup{F: f, Keys: keys})
-	}
-	if id, err := os.ReadFile(config.InstallID(o.Dir).Name); err == nil && len(c.Hub) > 0 {
-		hub, err := restoresource.HubRecords(c, keys, id, log)
-		if err != nil {
-			return err
-		}
-		r.Sources = append(r.Sources, hub)
-	}
-	_, err = store.RepairJournal(ctx, r)
-	return restoresource.ExplainRepairError(err)
 }

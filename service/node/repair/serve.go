@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/store"
 	"tramxa/localui/repairpages"
@@ -172,7 +173,7 @@ func (o Options) wait(ctx context.Context, pages *httpserver.StationServer, caus
 				o.Log.Warn("a repair was run from the page", "repair", r.Action, "error", failed)
 			}
 			err := o.Try(ctx)
-			if err == nil {
+			if err == nil || errors.Is(err, store.ErrLostTail) && !errors.Is(cause, journal.ErrDamaged) { // Serve repairs a lost tail
 				return nil
 			}
 			cause, f = err, o.diagnose(err, failed)

@@ -90,8 +90,8 @@ func Places(dir string, c config.Station, log cliout.Logger) []backups.Target {
 	return Targets(c, installdir.Base(filepath.Dir(dir)), log)
 }
 
-// own returns the backups in places of the station with genesis g.
-func own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []backups.Backup) {
+// Own returns the backups in places of the station with genesis g.
+func Own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []backups.Backup) {
 	for _, t := range places {
 		found, _, err := backups.List(nil, filepath.Join(t.Dir, backups.FolderName(g.Origin.Station, g.Key)))
 		if err != nil {
@@ -106,7 +106,7 @@ func own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []
 // station's own in the folders places.
 func Repair(ctx context.Context, r *replay.Replayer, list []backups.Backup, places []backups.Target, log cliout.Logger) ([]backups.RepairResult, error) {
 	s := r.Station.Store()
-	list = append(list, own(s.Genesis(), places, log)...)
+	list = append(list, Own(s.Genesis(), places, log)...)
 	found, err := s.RecoverLosses(ctx, sources(list, s.Keys()), func(ctx context.Context, records []journal.Record) error {
 		_, err := r.Add(ctx, records)
 		return err

@@ -22,6 +22,16 @@ const hubTimeout = 15 * time.Second
 // RepairTail lets the stopped station in dir open after store.ErrLostTail. It takes the missing records
 // from the station's own backups and the hub. Those that neither has become a store.Loss.
 func RepairTail(ctx context.Context, dir string, log cliout.Logger, progress func(store.Progress)) error {
+	return repair(ctx, dir, log, progress, true, func(hub store.Source) store.Source { return timedHub{hub} })
+}
+
+// RepairJournal is like RepairTail for any damage of a journal, and waits for the hub. For acceptEnd,
+// see store.RepairOptions.
+func RepairJournal(ctx context.Context, dir string, log cliout.Logger, acceptEnd bool) error {
+	return repair(ctx, dir, log, nil, acceptEnd, func(hub store.Source) store.Source { return hub })
+}
+
+func repair(ctx context.Context, dir string, log cliout.Logger, progress func(store.Progress), acceptEnd bool, limit func(hub store.Source) store.Source) error {
 	c, err := config.ReadStation(dir)
 	if err != nil {
 		return err
@@ -34,16 +44,16 @@ func RepairTail(ctx context.Context, dir string, log cliout.Logger, progress fun
 	if err != nil {
 		return err
 	}
-	from := sources(own(g, Places(dir, c, log), log), keys)
+	from := sources(Own(g, Places(dir, c, log), log), keys)
 	if id, err := os.ReadFile(filepath.Join(dir, config.InstallFile)); err == nil && len(c.Hub) > 0 {
 		if hub, err := restoresource.HubRecords(c, keys, id, log.For("fetch", dir)); err == nil { // the station reports bad settings
-			from = append(from, timedHub{hub})
+			from = append(from, limit(hub))
 		}
 	}
 	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: log.For("station", dir), Progress: progress}
-	lanes, err := store.RepairJournal(ctx, store.RepairOptions{Options: o, Sources: from, AcceptEnd: true})
+	lanes, err := store.RepairJournal(ctx, store.RepairOptions{Options: o, Sources: from, AcceptEnd: acceptEnd})
 	for _, l := range lanes {
-		log.Warn("the journal had lost its end and was rebuilt", "lane", uint8(l.Lane), "recovered", l.Fetched, "old", l.Aside)
+		log.Warn("a damaged journal was rebuilt", "lane", uint8(l.Lane), "recovered", l.Fetched, "old", l.Aside)
 	}
 	return err
 }
