@@ -141,7 +141,7 @@ func editFile(t *testing.T, name, pattern, with string) {
 // does what the pages say, and reads everything back. The hub is unreachable, so that the copies do not meet there.
 func TestEachStationFileIsDamaged(t *testing.T) {
 	t.Parallel()
-	u := newUsedStation(t)
+	u := newUsedStation(t, 60_000)
 	u.command("", "station", "sync", "--dir", u.dir)
 	u.kill()
 	synced := readImage(t, u.root, "xa*")

@@ -94,11 +94,13 @@ type usedStation struct {
 	month, thisMonth string
 	looks            uint64
 	pdf, pdfAt       string
+	pdfSize          int
 }
 
-func newUsedStation(t *testing.T) *usedStation {
+// newUsedStation returns a running station whose signed PDF has more than pdfSize bytes.
+func newUsedStation(t *testing.T, pdfSize int) *usedStation {
 	root, now := t.TempDir(), time.Now().In(time.FixedZone("", 7*3600))
-	u := &usedStation{killing: &killing{t: t, program: buildProgram(t), dir: filepath.Join(root, "xa")}, root: root, hub: filepath.Join(root, "tinh"),
+	u := &usedStation{killing: &killing{t: t, program: buildProgram(t), dir: filepath.Join(root, "xa")}, root: root, pdfSize: pdfSize, hub: filepath.Join(root, "tinh"),
 		link: replicationtest.FreeAddress(t), month: now.AddDate(0, -2, 1-now.Day()).Format("2006-01"), thisMonth: now.Format("2006-01")}
 	u.command("", "hub", "init", "--dir", u.hub, "--id", "n1", "--ca", filepath.Join(root, "ca.key"), "--page", "127.0.0.1:0",
 		"--peer", "n1="+replicationtest.FreeAddress(t)+","+u.link)
@@ -208,7 +210,7 @@ func (u *usedStation) closeMonth(month string) {
 func (u *usedStation) signMonth() {
 	u.closeMonth(u.month)
 	action := regexp.MustCompile(`action="(/thang/ban-ky[^"]*)"`).FindStringSubmatch(u.c.get("/thang?ky=" + u.month))[1]
-	u.pdf = u.c.get("/thang.pdf?ky="+u.month) + "\n%/ByteRange " + strings.Repeat("0123456789", 1<<20)
+	u.pdf = u.c.get("/thang.pdf?ky="+u.month) + "\n%/ByteRange " + strings.Repeat("0123456789", u.pdfSize/10)
 	var body bytes.Buffer
 	w := multipart.NewWriter(&body)
 	part, err := w.CreateFormFile("tep", "ky.pdf")
@@ -259,7 +261,7 @@ func TestEveryKindOfState(t *testing.T) {
 			t.Errorf("the durable kind %s has no sample", k.ID)
 		}
 	}
-	u := newUsedStation(t)
+	u := newUsedStation(t, 10<<20)
 	u.kill()
 	u.files()
 	u.start()

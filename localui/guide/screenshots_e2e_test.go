@@ -16,6 +16,7 @@ import (
 	"image/png"
 	"io"
 	"maps"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -28,6 +29,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
+	"tramxa/localui/repairpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
@@ -55,6 +57,7 @@ func TestGuideScreenshots(t *testing.T) {
 	o.dailyWork()
 	o.monthEnd()
 	o.yearEnd()
+	o.cannotOpen()
 
 	files, err := filepath.Glob(pictures + "/*")
 	if err != nil {
@@ -65,6 +68,20 @@ func TestGuideScreenshots(t *testing.T) {
 			t.Errorf("this test does not generate %s", file)
 		}
 	}
+}
+
+// cannotOpen shows the repair page. It leaves the station's pages for good.
+func (o *officer) cannotOpen() {
+	site, err := repairpages.New(nil)
+	if err != nil {
+		o.t.Fatal(err)
+	}
+	site.Show(repairpages.Fault{Kind: "journal", Cause: errors.New("journal is damaged"), Actions: []repairpages.Action{{Name: "journal"}}})
+	server := httptest.NewServer(site)
+	defer server.Close()
+	o.url = server.URL
+	o.open("/")
+	o.shot("chua-mo-duoc", "Lấy lại", ".card.calm")
 }
 
 func (o *officer) firstDay() {
