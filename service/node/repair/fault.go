@@ -142,7 +142,14 @@ func (o Options) resetAccounts(_ context.Context, code string) error {
 		return err
 	}
 	name := filepath.Join(o.Dir, config.AccountsFile)
-	return vfs.OS.Rename(name, name+".damaged")
+	if err := vfs.OS.Rename(name, name+".damaged"); err != nil {
+		return err
+	}
+	empty, err := auth.Open(auth.Options{File: name})
+	if err == nil {
+		_, err = empty.NextDevice() // writes the file, which the inventory would report as missing
+	}
+	return err
 }
 
 // restoreKeys writes the key file from the recovery code. It keeps the existing file, which may be another station's.
