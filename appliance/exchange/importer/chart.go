@@ -199,10 +199,23 @@ func (c *chart) method(row healthRow) bool {
 		return c.lose(row, columnmap.ColMethod, written, OtherInBook)
 	case differs, !row.Stopped && c.outdated(row.Since):
 		return c.changeMethod(row, e)
-	case row.Stopped:
-		return c.add(row, columnmap.ColMethod, written, e, stop)
 	}
-	return c.add(row, columnmap.ColMethod, written, e)
+	change, entries := Change{Column: columnmap.ColMethod, New: written}, []population.Entry{e}
+	if row.Stopped {
+		entries = append(entries, stop)
+	}
+	switch now := c.timeline.OpenMethod(); {
+	case now == nil || row.Since.IsZero():
+	case now.From.Before(row.Since) != population.Yes:
+		change.New += " (đã dùng trước đây)"
+	case now.Method == row.Method || c.imported(now.Seq):
+		change.Old, change.New = c.status(), written+" từ "+row.Since.Vi()
+	case row.Stopped:
+		return c.lose(row, columnmap.ColMethod, written, OtherInBook)
+	default: // the row would end a method that a user typed
+		return c.changeMethod(row, e)
+	}
+	return c.propose(KindHealth, row, change, entries...)
 }
 
 // latest returns the last day on which the register has a method or a pregnancy begin or end, or the zero date.

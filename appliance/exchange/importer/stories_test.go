@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -56,6 +57,10 @@ func headLeaves(s *station) {
 
 func wifeConceives(s *station) {
 	s.MustConfirm(2, "test", population.PregnancyNoticed{Person: s.resident("Đỗ Thị Hoa").ID, Date: day(2, 1)})
+}
+
+func wifeChangesMethod(s *station) {
+	s.MustConfirm(2, "test", population.ContraceptionStarted{Person: s.resident("Đỗ Thị Hoa").ID, Method: 4, How: columnmap.HowReplaced, Date: day(2, 1)})
 }
 
 func wifeMiscarries(s *station) {
@@ -123,6 +128,7 @@ func TestStories(t *testing.T) {
 			list: firstList + "Làng Kép;1;2;Phạm Thị Bé;Con;Nữ;03/03/2026\n", want: "1 | method:7 accept, birth:9 accept | "},
 		{name: "dated method after a birth", accept: []importer.Kind{importer.KindBirth},
 			list: edited("Thuốc uống", "Thuốc uống;15/05/2026") + "Làng Kép;1;2;Phạm Thị Bé;Con;Nữ;03/03/2026\n", want: "1 | health:7 accept, birth:9 accept | "},
+		{name: "later method than a typed one", between: wifeChangesMethod, list: edited("Thuốc uống", "Vòng tránh thai;15/05/2026"), want: "0 | method:7 | 7:other_in_book"},
 		{name: "method of a pregnant woman", between: wifeConceives, list: edited("Có vợ;064060001234", "Có vợ;"), want: "0 | method:7 | 7:other_in_book"},
 		{name: "method after a pregnancy", between: wifeMiscarries, list: edited("Thuốc uống", "Thuốc uống;15/05/2026"), want: "0 | health:7 accept | "},
 	} {
@@ -159,5 +165,15 @@ func TestStories(t *testing.T) {
 				t.Errorf("the same list again: got %v, want %v", err, importer.ErrAlreadyImported)
 			}
 		})
+	}
+}
+
+func TestLaterMethodIsShownAsReplacement(t *testing.T) {
+	s := newestStation(t)
+	s.run(s.list(storyHeader+firstList, day(1, 1)), s.options())
+	res := s.review(s.list(storyHeader+edited("Thuốc uống", "Vòng tránh thai;15/05/2026"), day(7, 1)), nil)
+	want := importer.Change{Column: columnmap.ColMethod, Old: "Thuốc uống tránh thai", New: "Vòng tránh thai từ 15/05/2026"}
+	if len(res.Items) != 1 || !res.Items[0].Written() || res.Items[0].Changes[0] != want {
+		t.Errorf("got the items %s, want one that writes %+v", items(res), want)
 	}
 }
