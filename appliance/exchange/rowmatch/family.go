@@ -161,7 +161,9 @@ func (m *matching) exactBids(f *family, bids []bid) []bid {
 			}
 		}
 		// Sisters may differ in one tone mark. Without a full birthday, only the spelling tells them apart.
-		if !e.numbered() && (home == 0 || !e.spelling && (e.born == silent || e.day != agrees && m.mayBeSiblings(int(b.row), b.at))) {
+		// With one they may be twins, unless the list has the whole household and so would have a row for each.
+		doubtful := e.day != agrees || p.gone || f.to-f.from < int(m.houses[p.houses[0]].Size)
+		if !e.numbered() && (home == 0 || !e.spelling && (e.born == silent || doubtful && m.mayBeSiblings(int(b.row), b.at))) {
 			continue
 		}
 		b.verdict = Sure
