@@ -260,14 +260,19 @@ func TestListsAreMatchedToPersons(t *testing.T) {
 	}
 }
 
+func worksheet(name, rows string) string {
+	rows = strings.ReplaceAll(strings.ReplaceAll(strings.TrimSpace(rows), ";", "</Data></Cell><Cell><Data>"), "\n", "</Data></Cell></Row><Row><Cell><Data>")
+	return `<Worksheet ss:Name="` + name + `"><Table><Row><Cell><Data>` + rows + `</Data></Cell></Row></Table></Worksheet>`
+}
+
+func workbook(sheets ...string) string {
+	return `<?xml version="1.0"?><Workbook xmlns:ss="urn:schemas-microsoft-com:office:spreadsheet">` + strings.Join(sheets, "") + "</Workbook>"
+}
+
 func TestListOnASecondSheet(t *testing.T) {
-	sheet := func(name, rows string) string {
-		rows = strings.ReplaceAll(strings.ReplaceAll(strings.TrimSpace(rows), ";", "</Data></Cell><Cell><Data>"), "\n", "</Data></Cell></Row><Row><Cell><Data>")
-		return `<Worksheet ss:Name="` + name + `"><Table><Row><Cell><Data>` + rows + `</Data></Cell></Row></Table></Worksheet>`
-	}
 	s := newestStation(t)
-	r := s.take(`<?xml version="1.0"?><Workbook xmlns:ss="urn:schemas-microsoft-com:office:spreadsheet">`+
-		sheet("Mục II", "Hộ số;Họ tên vợ;Năm sinh;BPTT\n2;Lê Thị Hoa;1990;Vòng\n;Lê Thị Hoa;1990;BCS")+sheet("Mục I", bookWith())+"</Workbook>", "line-3", strconv.Itoa(1<<21|3))
+	r := s.take(workbook(worksheet("Mục II", "Hộ số;Họ tên vợ;Năm sinh;BPTT\n2;Lê Thị Hoa;1990;Vòng\n;Lê Thị Hoa;1990;BCS"), worksheet("Mục I", bookWith())),
+		"line-3", strconv.Itoa(1<<21|3))
 	if got := s.rows("02-DSX", 3, "2", "18.1", "18.7"); got != "2=9 18.1=1 18.7=1" || r.Lines != 11 || r.RefusedLines() != 0 {
 		t.Errorf("%s; %+v", got, r)
 	}

@@ -129,6 +129,21 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 	r.numberHomes(v, found)
 }
 
+// reopened returns the last household of the head of the file's household i, if she had left and the
+// user has accepted her return. Otherwise it returns 0.
+func (r *run) reopened(v *register.View, i int) population.ID {
+	h, head := &r.book.Households[i], r.rowsOf(i)[0]
+	if head.state != rowGone || h.Members[0].Relation != population.RelHead {
+		return 0
+	}
+	it := Item{Kind: KindReturn, Line: h.Lines[0]}
+	r.o.Decisions.decide(&it)
+	if p := v.Person(head.person); p != nil && it.Written() {
+		return p.Stays[len(p.Stays)-1].Household
+	}
+	return 0
+}
+
 // numberHomes gives each new household a number that is free in its area, and finds the known
 // households that can take the area and number that the file gives them. found holds the known ones.
 func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
@@ -139,9 +154,11 @@ func (r *run) numberHomes(v *register.View, found []*rowmatch.Household) {
 	used := make(map[key]bool)
 	highest := make(map[population.ID]uint32)
 	free := func(k key) bool { return !used[k] && (isPlanned(k.area) || v.HouseholdAt(k.area, k.n) == 0) }
-	for _, home := range r.homes { // a household that returns has its old number again
-		if h := v.Household(home.id); h != nil && h.Closed {
-			used[key{h.Area, h.Number}] = true
+	for i, home := range r.homes { // a household that returns has its old number again
+		for _, id := range []population.ID{home.id, r.reopened(v, i)} {
+			if h := v.Household(id); h != nil && h.Closed {
+				used[key{h.Area, h.Number}] = true
+			}
 		}
 	}
 	var clashes []int

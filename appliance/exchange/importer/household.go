@@ -119,7 +119,9 @@ func (u *unit) planHousehold(f *family) {
 		return
 	}
 	u.planHead(f)
-	u.planPlace(f)
+	if first := slices.IndexFunc(f.members, func(m *member) bool { return m.placed }); first >= 0 {
+		u.planPlace(f, f.have, f.members[first])
+	}
 	if head := f.members[0]; head.state == rowWritten && head.p.Stays[0].Household == f.id && u.v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: f.id})[0].Seq > uint64(u.op) {
 		u.out.Households++
 	}

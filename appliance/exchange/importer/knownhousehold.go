@@ -79,43 +79,48 @@ func (u *unit) lastChange(household population.ID) (date population.Date) {
 	return date
 }
 
-// planPlace fills a known household's empty address, and proposes another address, area or number.
-func (u *unit) planPlace(f *family) {
-	first := slices.IndexFunc(f.members, func(m *member) bool { return m.placed })
-	if first < 0 {
-		return
-	}
-	m, a := f.members[first], u.areas[f.Area]
-	e := population.HouseholdChanged{Household: f.id}
+// isAt reports whether h has the area and the number that the file gives f.
+func (u *unit) isAt(f *family, h *population.Household) bool {
+	return h.Number == f.Number && slices.Contains(u.areas[f.Area].same, h.Area)
+}
+
+// planPlace fills the empty address of have, the family's known or reopened household, and proposes
+// another address, area or number. The item is on the line of m.
+func (u *unit) planPlace(f *family, have *population.Household, m *member) {
+	a := u.areas[f.Area]
+	e := population.HouseholdChanged{Household: have.ID}
 	var changes []Change
 	if !f.number.IsZero() && a.refusal == nil {
-		if e.Number = f.number; !slices.Contains(a.same, f.have.Area) {
+		if e.Number = f.number; !slices.Contains(a.same, have.Area) || have.Closed && have.Area != a.id { // see numberHomes
 			e.Area = a.id
 		}
-		changes = append(changes, Change{columnmap.ColNumber, u.placeOf(f.have), u.newPlace(f)})
+		changes = append(changes, Change{columnmap.ColNumber, u.placeOf(have), u.newPlace(f)})
 	}
-	if f.number.IsZero() && !f.Renumber && f.Number != f.have.Number { // another household has the number
+	if f.number.IsZero() && !f.Renumber && !u.isAt(f, have) { // another household has the number
 		u.drop(DroppedValue{Line: m.line, Column: columnmap.ColNumber, Written: f.Number.String(), Reason: NumberTaken})
 	}
-	if f.Address != "" && !sameName(f.Address, f.have.Address) && !strings.Contains(population.PlainNameKey(f.have.Address), population.PlainNameKey(f.Address)) {
+	if f.Address != "" && !sameName(f.Address, have.Address) && !strings.Contains(population.PlainNameKey(have.Address), population.PlainNameKey(f.Address)) {
 		e.Address = f.Address
-		changes = append(changes, Change{columnmap.ColAddress, f.have.Address, f.Address})
+		changes = append(changes, Change{columnmap.ColAddress, have.Address, f.Address})
 	}
 	if len(changes) == 0 {
 		return
 	}
 	kind := KindPlace
-	if e.Number.IsZero() && f.have.Address == "" {
+	if e.Number.IsZero() && have.Address == "" {
 		kind = KindFill
 	}
-	e.Date = later(u.book.options.Date, u.lastChange(f.id))
+	e.Date = later(u.book.options.Date, u.lastChange(have.ID))
+	if have.Closed {
+		e.Date = later(e.Date, f.since)
+	}
 	it := u.item(kind, m.line, m.Name, m.person)
 	switch it.Changes = append(it.Changes, changes...); {
 	case !it.Written():
 	case f.chained && !e.Number.IsZero():
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		u.renumberings = append(u.renumberings, &renumbering{e, f.holder, f.have.Area, it, f.Number.String(), u.touched})
+		u.renumberings = append(u.renumberings, &renumbering{e, f.holder, have.Area, it, f.Number.String(), u.touched})
 	default:
 		u.carryOut(it, &step{phase: phaseHeads, key: firstPlace + uint64(m.line), build: fixed(e), fail: func(found rules.Finding) {
 			it.Changes = slices.DeleteFunc(it.Changes, func(c Change) bool { return slices.Contains(changes, c) })

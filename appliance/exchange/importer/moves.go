@@ -54,8 +54,8 @@ func (u *unit) describeMove(f *family, m *member) []Change {
 
 // targetPlace describes where a family's members go.
 func (u *unit) targetPlace(f *family) string {
-	if f.have != nil {
-		return u.placeOf(f.have)
+	if h := u.v.Household(f.target); h != nil {
+		return u.placeOf(h)
 	}
 	return u.newPlace(f)
 }
@@ -256,6 +256,11 @@ func (u *unit) planReopening(f *family, head *member) bool {
 	if !rules.CanReopen(u.v, head.p, last) {
 		return false
 	}
-	f.target, f.headed, f.since, f.number = last, true, u.asOf(), u.v.Household(last).Number
+	have := u.v.Household(last)
+	f.target, f.headed, f.since = last, true, u.asOf()
+	if f.Renumber || f.number != f.Number || u.isAt(f, have) {
+		f.number = population.HouseholdNumber{}
+	}
+	u.planPlace(f, have, head)
 	return true
 }

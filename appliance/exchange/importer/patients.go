@@ -92,6 +92,24 @@ func (r *run) patientOf(v *register.View, id population.ID, m *population.Member
 	return p
 }
 
+// returningPatient returns the health data of a person whose return is planned, or nil. Her own row is
+// filed under a planned ID, and the rows of health-only sheets under her ID in the register.
+func (u *unit) returningPatient(m *member) *patient {
+	own, listed := u.patients[plannedPerson(m.line)], u.patients[m.id]
+	if own == nil && listed == nil {
+		return nil
+	}
+	p := *cmp.Or(own, listed)
+	p.id, p.left = m.id, population.Date{}
+	if listed != nil {
+		listed.inRow = true
+		if own != nil {
+			p.rows = slices.Concat(own.rows, listed.rows)
+		}
+	}
+	return &p
+}
+
 // findPatients assigns the health data of all rows to persons.
 func (r *run) findPatients(ctx context.Context, v *register.View, d *rowmatch.Directory) error {
 	if len(r.book.health) == 0 {

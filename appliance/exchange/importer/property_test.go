@@ -336,7 +336,7 @@ func (x *trial) repeatAndUndo(t *testing.T) {
 		}
 		for _, it := range res.Items {
 			if it.Kind == importer.KindPlace && slices.ContainsFunc(x.res.Items, func(o *importer.Item) bool { return o.Kind == importer.KindReturn && o.Written() }) {
-				continue // a household returns under its old number
+				continue // a household that returns takes no part in a swap
 			}
 			if was := x.item(it.Line, it.Kind); name != "the export" && (was == nil || was.Written()) {
 				t.Errorf("%s: got the item %s %+v, want only those that were left open; the first import had %s", name, it.ID(), it.Changes, items(x.res))

@@ -55,6 +55,20 @@ func headLeaves(s *station) {
 		population.Departure{Household: head.Household(), Persons: []population.ID{head.ID}, Date: day(3, 1)})
 }
 
+func daughterLeaves(s *station) {
+	p := s.resident("Lê Thị Thúy")
+	s.MustConfirm(2, "test", population.Departure{Household: p.Household(), Persons: []population.ID{p.ID}, Date: day(3, 1)})
+}
+
+// numberIsReused gives the daughter a number by import, and after her departure gives it to her mother.
+func numberIsReused(s *station) {
+	const number = "064199004321"
+	s.run(s.list(storyHeader+edited("16/06/1999", "16/06/1999;;"+number), day(2, 1)), s.options())
+	daughterLeaves(s)
+	s.MustConfirm(2, "test", population.InformationChanged{Person: s.resident("Trần Thị Bình").ID, Changed: []population.Field{population.FieldNumber},
+		To: population.Facts{Number: number}, Date: day(4, 1)})
+}
+
 func wifeConceives(s *station) {
 	s.MustConfirm(2, "test", population.PregnancyNoticed{Person: s.resident("Đỗ Thị Hoa").ID, Date: day(2, 1)})
 }
@@ -83,6 +97,10 @@ func TestStories(t *testing.T) {
 		{name: "sister by a tone mark and a year", list: edited("Thúy;Con;Nữ;16/06/1999", "Thùy;Con;Nữ;1999"), want: "0 |  | 5:similar"},
 		{name: "sister without diacritics", list: edited("Lê Thị Thúy;Con;Nữ;16/06/1999", "Le Thi Thuy;Con;Nữ;23/11/2001"), want: "0 |  | 5:similar"},
 		{name: "corrected tone mark", list: edited("Thị Hoa", "Thị Hòa"), want: "0 | correct:7 accept | "},
+		{name: "corrected tone mark of a child", list: edited("Thúy", "Thùy"), want: "0 | correct:5 accept | "},
+		{name: "twin in a list of additions", want: "0 |  | 3:similar",
+			list: "Làng Kép;1;1;Lê Văn An;Chủ hộ;Nam;02/03/1960\nLàng Kép;1;1;Lê Thị Thùy;Con;Nữ;16/06/1999\n"},
+		{name: "twin of a daughter who left", between: daughterLeaves, list: edited("Thúy", "Thùy"), want: "0 |  | 5:similar"},
 		{name: "corrected number", list: edited("064060001234", "064060009876"), want: "0 | correct:2 accept | "},
 		{name: "marked names", list: edited("Văn An", "Văn An (A)", "Văn Hùng", "Văn Hùng (B)"), want: "0 |  | "},
 		{name: "bride in both households", list: firstList + "Làng Kép;1;3;Lê Thị Thúy;Vợ;Nữ;16/06/1999\n", want: "0 |  | 9:ambiguous"},
@@ -107,7 +125,7 @@ func TestStories(t *testing.T) {
 		{name: "move into a household that returns", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindMove},
 			list: edited("3;Tô Văn Minh;Chủ hộ", "2;Tô Văn Minh;Bố"), want: "0 | return:6 accept, return:7 accept, move:8 accept | "},
 		{name: "number of a household that returns", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindPlace},
-			list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 | return:6 accept, return:7 accept | 8:number_taken"},
+			list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 | return:6 accept, return:7 accept | 6:number_taken 8:number_taken"},
 		{name: "numbers swapped", list: edited("1;2;", "1;3;", "1;3;", "1;2;"), want: "0 | place:6, place:8 | "},
 		{name: "numbers rotated", accept: []importer.Kind{importer.KindPlace}, list: edited("1;1;", "1;2;", "1;2;", "1;3;", "1;3;", "1;1;"),
 			want: "0 | place:2 accept, place:6 accept, place:8 accept | "},
@@ -124,6 +142,8 @@ func TestStories(t *testing.T) {
 			want: "0 | override:6 accept, return:6 accept | "},
 		{name: "return with a number and a method", between: householdLeaves, accept: []importer.Kind{importer.KindReturn, importer.KindMethod},
 			list: edited("Có chồng;;Thuốc uống", "Có chồng;064188004321;Vòng tránh thai"), want: "0 | return:6 accept, fill:7 accept, method:7 accept, return:7 accept | "},
+		{name: "refused return", between: numberIsReused, accept: []importer.Kind{importer.KindReturn},
+			list: edited("16/06/1999", "16/06/1999;Chưa kết hôn"), want: "0 | return:5 reject | 5:rule 5:rule"},
 		{name: "method after a birth", accept: []importer.Kind{importer.KindBirth, importer.KindMethod},
 			list: firstList + "Làng Kép;1;2;Phạm Thị Bé;Con;Nữ;03/03/2026\n", want: "1 | method:7 accept, birth:9 accept | "},
 		{name: "dated method after a birth", accept: []importer.Kind{importer.KindBirth},
@@ -159,7 +179,7 @@ func TestStories(t *testing.T) {
 			}
 			o := s.options()
 			if o.Decisions = d; d["return"] != "" {
-				delete(d, "place") // a household returns under its old number
+				delete(d, "place") // a household that returns takes no part in a swap
 			}
 			if _, err := importer.Run(t.Context(), s.list(storyHeader+test.list, date), o); !errors.Is(err, importer.ErrAlreadyImported) {
 				t.Errorf("the same list again: got %v, want %v", err, importer.ErrAlreadyImported)
@@ -175,5 +195,19 @@ func TestLaterMethodIsShownAsReplacement(t *testing.T) {
 	want := importer.Change{Column: columnmap.ColMethod, Old: "Thuốc uống tránh thai", New: "Vòng tránh thai từ 15/05/2026"}
 	if len(res.Items) != 1 || !res.Items[0].Written() || res.Items[0].Changes[0] != want {
 		t.Errorf("got the items %s, want one that writes %+v", items(res), want)
+	}
+}
+
+// TestReturnWithAHealthSheet imports a returning woman's row together with her row in a list of methods.
+func TestReturnWithAHealthSheet(t *testing.T) {
+	t.Parallel()
+	s := newestStation(t)
+	s.run(s.list(storyHeader+edited("Thuốc uống", ""), day(1, 1)), s.options())
+	householdLeaves(s)
+	list := workbook(worksheet("Mục I", strings.Replace(storyHeader, "BPTT;Ngày bắt đầu sử dụng", "Số con", 1)+edited("Thuốc uống", "2")),
+		worksheet("Mục II", "Hộ số;Họ tên vợ;Ngày sinh;BPTT\n2;Đỗ Thị Hoa;19/12/1988;Vòng"))
+	res := s.review(s.list(list, day(7, 1)), importer.Decisions{"return": importer.Accept})
+	if want := (importer.HealthCounts{Methods: 1, Children: 1}); res.Health != want || len(res.Lost) > 0 {
+		t.Errorf("got %+v and the dropped values %+v, want %+v and none", res.Health, res.Lost, want)
 	}
 }

@@ -46,12 +46,12 @@ func (u *unit) do(ctx context.Context, families []*family, patients []*patient) 
 		}
 		for _, f := range families {
 			for _, m := range f.members {
-				if p := u.patients[m.id]; p != nil && (m.placed || m.state == rowKnown && !m.mayBeNamesake() || m.state == rowWritten) {
+				p := u.patients[m.id]
+				if m.placed && m.returns() {
+					p = u.returningPatient(m)
+				}
+				if p != nil && (m.placed || m.state == rowKnown && !m.mayBeNamesake() || m.state == rowWritten) {
 					patients = append(patients, p)
-				} else if p := u.patients[plannedPerson(m.line)]; p != nil && m.placed && m.returns() {
-					back := *p
-					back.id = m.id
-					patients = append(patients, &back)
 				}
 			}
 		}
