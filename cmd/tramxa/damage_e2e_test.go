@@ -103,6 +103,10 @@ func damageEach(t *testing.T, images map[string]diskImage, prefix string, check 
 				if f := m.files[name]; f.info.IsDir() || !strings.HasPrefix(name, prefix) || f.info.Size() == 0 && d.name != "deleted" {
 					continue
 				}
+				alone := filepath.Ext(name) == ".sst"
+				if alone {
+					trials.Wait()
+				}
 				slots <- struct{}{}
 				trials.Go(func() {
 					defer func() { <-slots }()
@@ -112,6 +116,9 @@ func damageEach(t *testing.T, images map[string]diskImage, prefix string, check 
 						check(t, root, name)
 					})
 				})
+				if alone {
+					trials.Wait()
+				}
 			}
 		}
 	}
@@ -139,8 +146,8 @@ func editFile(t *testing.T, name, pattern, with string) {
 
 // TestEachStationFileIsDamaged damages each file of a used station in turn, after a kill and after a clean stop,
 // does what the pages say, and reads everything back. The hub is unreachable, so that the copies do not meet there.
+// The test is not parallel, because a damaged table makes every view of the process suspect; see package badblocks.
 func TestEachStationFileIsDamaged(t *testing.T) {
-	t.Parallel()
 	u := newUsedStation(t, 60_000)
 	u.command("", "station", "sync", "--dir", u.dir)
 	u.kill()
@@ -152,6 +159,7 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 		c.wantWhole("")
 	})
 
+	u.killHub()
 	dead := unreachable(t)
 	editFile(t, filepath.Join(u.dir, "tramxa.toml"), `(?m)^hub = .*$`, fmt.Sprintf("hub = ['%s']\nbackup = ['%s']", dead, filepath.Join(u.root, "usb")))
 	noError(t, os.Mkdir(filepath.Join(u.root, "usb"), 0o700))
@@ -169,6 +177,10 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 	u.kill()
 	images := map[string]diskImage{"killed": readImage(t, u.root, "xa*", "usb")}
 	u.status() // opens and closes it
+	untrusted, _ := filepath.Glob(filepath.Join(u.dir, "view.bad-*"))
+	for _, dir := range untrusted { // the killed view, which is in the first image
+		noError(t, os.RemoveAll(dir))
+	}
 	images["stopped"] = readImage(t, u.root, "xa*", "usb")
 
 	damageEach(t, images, "xa", func(t *testing.T, root, name string) {

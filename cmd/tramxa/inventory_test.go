@@ -90,7 +90,7 @@ type usedStation struct {
 	root, hub, link  string // the folder of everything, the hub's, and its address for stations
 	code             string // the recovery code
 	c                *clerkAtPC
-	kill             func()
+	kill, killHub    func()
 	month, thisMonth string
 	looks            uint64
 	pdf, pdfAt       string
@@ -106,7 +106,8 @@ func newUsedStation(t *testing.T, pdfSize int) *usedStation {
 		"--peer", "n1="+replicationtest.FreeAddress(t)+","+u.link)
 	hub := exec.Command(u.program, "hub", "run", "--dir", u.hub)
 	noError(t, hub.Start())
-	t.Cleanup(func() { _, _ = hub.Process.Kill(), hub.Wait() })
+	u.killHub = func() { _, _ = hub.Process.Kill(), hub.Wait() }
+	t.Cleanup(u.killHub)
 	waitUntil(t, "the hub's control port", func() bool { return fileExists(filepath.Join(u.hub, "control.json")) })
 	ready := regexp.MustCompile(`"fold":([6-9]|\d\d)`)
 	waitUntil(t, "the hub", func() bool { _, out := u.run("hub", "status", "--dir", u.hub, "--json"); return ready.MatchString(out) })
