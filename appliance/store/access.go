@@ -22,8 +22,7 @@ func (l AccessLog) Read(ctx context.Context, from journal.Seq, fn func(journal.R
 	return l.s.lanes[journal.LaneAccess].Read(ctx, from, fn)
 }
 
-// Append adds records, such as those from a replica of the access log. They are durable when it returns nil; after an
-// error, only some of them may be.
+// Append adds records. They are durable when it returns nil; after an error, only some of them may be.
 func (l AccessLog) Append(ctx context.Context, drafts []journal.Draft) error {
 	for group := range slices.Chunk(drafts, journal.MaxGroup) {
 		if err := l.append(ctx, group); err != nil {
@@ -31,6 +30,25 @@ func (l AccessLog) Append(ctx context.Context, drafts []journal.Draft) error {
 		}
 	}
 	return nil
+}
+
+// Merge is like Append for records that a replica has and the log lacks. Each record counts as
+// found for the last Loss that began before it.
+func (l AccessLog) Merge(ctx context.Context, drafts []journal.Draft) error {
+	if err := l.Append(ctx, drafts); err != nil {
+		return err
+	}
+	return l.s.editLosses(func(list []lostRange) []lostRange {
+		for _, d := range drafts {
+			for i, lost := range slices.Backward(list) {
+				if lost.Lane == journal.LaneAccess && lost.From > 0 && lost.missing() > 0 && lost.Since <= d.Envelope.At+int64(d.Envelope.Offset) {
+					list[i].Found++
+					break
+				}
+			}
+		}
+		return list
+	})
 }
 
 // CheckSpace returns ErrFull if there is no disk space for the log. The log may use the reserve, so that

@@ -340,7 +340,7 @@ func TestWitnessFormatIsFrozen(t *testing.T) {
 }
 
 func TestLossFormatIsFrozen(t *testing.T) {
-	want := lostRange{Lane: journal.LaneAccess, From: 5, To: 9, Pre: hexHash{1}, Chain: hexHash{2}, Since: 1800000000, Acknowledged: true}
+	want := lostRange{Lane: journal.LaneAccess, From: 5, To: 9, Pre: hexHash{1}, Chain: hexHash{2}, Since: 1800000000, Acknowledged: true, Found: 2}
 	b, err := encodeJSON(lossFile{Version: lossVersion, Lost: []lostRange{want}})
 	if err != nil {
 		t.Fatal(err)

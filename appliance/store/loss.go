@@ -18,7 +18,7 @@ import (
 // The station has gone on without them, so their sequences may belong to other records.
 type Loss struct {
 	Lane    journal.Lane `json:"lane"`
-	Records uint64       `json:"records"`        // a lower bound; 0 if unknown
+	Records uint64       `json:"records"`        // a lower bound; 0 if unknown, possibly none
 	Since   time.Time    `json:"since,omitzero"` // time of the last record before them; zero if unknown
 }
 
@@ -29,7 +29,7 @@ func (l Loss) String() string {
 		vi, en = "nhật ký truy cập", "the access log"
 	}
 	if l.Records == 0 {
-		return vi + " bị mất một số bản ghi / " + en + " has lost some records"
+		return vi + " có thể đã mất một số bản ghi / " + en + " may have lost some records"
 	}
 	vi, en = fmt.Sprintf("%s bị mất ít nhất %d bản ghi", vi, l.Records), fmt.Sprintf("%s has lost at least %d records", en, l.Records)
 	if !l.Since.IsZero() {
@@ -49,6 +49,13 @@ type lostRange struct {
 	Chain        hexHash      `json:"chain"` // chain hash at To; zero if unknown
 	Since        int64        `json:"since"` // seconds since 1970 UTC
 	Acknowledged bool         `json:"acknowledged"`
+	Found        uint64       `json:"found,omitzero"` // records from From on that are back, but at other sequences
+}
+
+// missing returns the number of records that are still lost. It is 1 for an unknown range.
+func (l lostRange) missing() uint64 {
+	size := uint64(l.To-l.From) + 1
+	return size - min(l.Found, size)
 }
 
 // lossFile is the JSON of lost.json, version 1, frozen.
@@ -75,13 +82,15 @@ func readLosses(fsys vfs.FS, dir string) ([]lostRange, error) {
 	return f.Lost, nil
 }
 
-// editLosses applies edit to the list in lost.json and returns the result. It writes only a changed list.
+// editLosses applies edit to the list in lost.json, drops the ranges whose records are all back, and
+// returns the result. It writes only a changed list.
 func editLosses(fsys vfs.FS, dir string, edit func([]lostRange) []lostRange) ([]lostRange, error) {
 	old, err := readLosses(fsys, dir)
 	if err != nil {
 		return nil, err
 	}
-	list, name := edit(slices.Clone(old)), filepath.Join(dir, lossName)
+	list := slices.DeleteFunc(edit(slices.Clone(old)), func(l lostRange) bool { return l.missing() == 0 })
+	name := filepath.Join(dir, lossName)
 	switch {
 	case slices.Equal(list, old):
 		return list, nil
@@ -114,6 +123,7 @@ func recovered(pre journal.Hash, last journal.Seq, hash journal.Hash) func([]los
 		for i, l := range list {
 			if l.Pre == hexHash(pre) && l.From <= last && last < l.To {
 				list[i].From, list[i].Pre = last+1, hexHash(hash)
+				list[i].Found -= min(l.Found, uint64(last-l.From)+1)
 			}
 		}
 		return list
@@ -154,7 +164,7 @@ func (s *Store) Losses() (list []Loss) {
 		case l.From == 0:
 			list = append(list, Loss{Lane: l.Lane})
 		default:
-			list = append(list, Loss{Lane: l.Lane, Records: uint64(l.To-l.From) + 1, Since: fromUnix(l.Since)})
+			list = append(list, Loss{Lane: l.Lane, Records: l.missing(), Since: fromUnix(l.Since)})
 		}
 	}
 	return list
@@ -176,51 +186,57 @@ func (s *Store) AcknowledgeLosses() error {
 func (s *Store) RecoverLosses(ctx context.Context, sources []Source, replay func(context.Context, []journal.Record) error) (found int, err error) {
 	for _, source := range sources {
 		for _, l := range s.lostRanges() {
-			records, end := s.fetchLost(ctx, source, l)
-			if len(records) == 0 {
+			records := s.fetchLost(ctx, source, l)
+			n := uint64(len(records))
+			if n <= l.Found {
 				continue
 			}
 			if l.Lane == journal.LaneRegister {
 				err = replay(ctx, records)
 			} else {
-				err = s.mergeAccess(ctx, records)
+				err = s.appendLostAccess(ctx, records)
 			}
 			if err == nil {
-				err = s.editLosses(recovered(journal.Hash(l.Pre), end.Seq, end.Hash))
+				err = s.editLosses(func(list []lostRange) []lostRange {
+					if i := slices.IndexFunc(list, func(o lostRange) bool { return o.Pre == l.Pre && o.Chain == l.Chain }); i >= 0 {
+						list[i].Found = max(list[i].Found, n)
+					}
+					return list
+				})
 			}
 			if err != nil {
 				return found, err
 			}
-			found += len(records)
+			found += int(n - l.Found)
 		}
 	}
 	return found, ctx.Err()
 }
 
-// fetchLost returns the records of l that source has, and the chain at the last of them.
-func (s *Store) fetchLost(ctx context.Context, source Source, l lostRange) (records []journal.Record, end journal.Chain) {
+// fetchLost returns the records of l that source has.
+func (s *Store) fetchLost(ctx context.Context, source Source, l lostRange) (records []journal.Record) {
 	j := s.lanes[l.Lane]
 	if pre, err := j.HashAt(l.From - 1); l.From == 0 || err != nil || pre != journal.Hash(l.Pre) {
-		return nil, end
+		return nil
 	}
-	end = journal.Chain{Secret: s.keys.Secret, Lane: l.Lane, Seq: l.From - 1, Hash: journal.Hash(l.Pre)}
-	reused, _ := j.HashAt(l.From) // zero if nothing was saved since
+	end := journal.Chain{Secret: s.keys.Secret, Lane: l.Lane, Seq: l.From - 1, Hash: journal.Hash(l.Pre)}
 	err := source.Records(ctx, journal.Range{Epoch: s.keys.Epoch, Lane: l.Lane, From: l.From, To: l.To, Pre: end.Hash}, func(r journal.Record) error {
-		if end.Add(r.Head, r.Body) == reused { // a copy that was made after the loss
-			return errStopRead
-		}
+		end.Add(r.Head, r.Body)
 		records = append(records, r)
 		return nil
 	})
-	if err != nil || end.Seq == l.To && l.Chain != (hexHash{}) && l.Chain != hexHash(end.Hash) {
-		return nil, end
+	if own, _ := j.HashAt(end.Seq); err != nil || own == end.Hash { // a copy that was made after the loss
+		return nil
 	}
-	return records, end
+	if end.Seq == l.To && l.Chain != (hexHash{}) && l.Chain != hexHash(end.Hash) { // another history
+		return nil
+	}
+	return records
 }
 
-// mergeAccess appends lost records to the access log, except those that have come back another way,
+// appendLostAccess appends lost records to the access log, except those that have come back another way,
 // such as from the hub's copy.
-func (s *Store) mergeAccess(ctx context.Context, records []journal.Record) error {
+func (s *Store) appendLostAccess(ctx context.Context, records []journal.Record) error {
 	err := s.lanes[journal.LaneAccess].Read(ctx, records[0].Seq, func(have journal.Record) error {
 		if i := slices.IndexFunc(records, func(r journal.Record) bool { return bytes.Equal(r.Head, have.Head) && bytes.Equal(r.Body, have.Body) }); i >= 0 {
 			records = slices.Delete(records, i, i+1)

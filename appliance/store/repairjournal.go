@@ -30,6 +30,9 @@ type RepairOptions struct {
 	// exhausted, although later records may have existed. Records that are known to be lost
 	// become a Loss.
 	AcceptEnd bool
+	// Unattended means that no user has chosen AcceptEnd. A Loss then also reports that no
+	// witness shows where the journal ended.
+	Unattended bool
 }
 
 // A RepairedLane describes the repair of one journal.
@@ -74,7 +77,7 @@ func (e *LostError) Unwrap() error {
 // again, or the next Open completes the rename.
 //
 // If no source has some records, it returns ErrLost and leaves that journal unchanged.
-// Undamaged journals are not modified and not listed in the result.
+// Undamaged journals are not modified and not listed in the result, unless a backup continues them.
 func RepairJournal(ctx context.Context, ho RepairOptions) (healed []RepairedLane, err error) {
 	o, err := ho.Options.defaults()
 	if err != nil {
@@ -86,8 +89,12 @@ func RepairJournal(ctx context.Context, ho RepairOptions) (healed []RepairedLane
 	}
 	defer func() { err = errors.Join(err, release()) }()
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
-		h := repairer{o: o, keys: keys, sources: ho.Sources, acceptEnd: ho.AcceptEnd, lane: lane, dir: laneDir(o.Dir, keys.Epoch, lane)}
-		if err := h.repair(ctx); err != nil {
+		h := repairer{o: o, keys: keys, sources: ho.Sources, acceptEnd: ho.AcceptEnd, unattended: ho.Unattended, lane: lane, dir: laneDir(o.Dir, keys.Epoch, lane)}
+		err := h.repair(ctx)
+		if vfs.IsNoSpace(err) || errors.Is(err, journal.ErrNoSpace) {
+			err = fmt.Errorf("%w: %w", ErrFull, err)
+		}
+		if err != nil {
 			return healed, fmt.Errorf("lane %d: %w", lane, err)
 		}
 		if len(h.result.Damage) > 0 {
@@ -127,19 +134,20 @@ const (
 
 // A repairer rebuilds the damaged journal of one lane.
 type repairer struct {
-	o         Options
-	keys      Keys
-	sources   []Source
-	acceptEnd bool
-	lane      journal.Lane
-	dir       string
-	genesis   journal.Genesis
-	known     journal.Seq // last record known to have existed
-	open      bool        // later records may have existed too
-	tail      tail
-	kept      journal.Chain // the last record before the damaged end
-	loss      *lostRange    // the end that was given up; may be nil
-	result    RepairedLane
+	o          Options
+	keys       Keys
+	sources    []Source
+	acceptEnd  bool
+	unattended bool
+	lane       journal.Lane
+	dir        string
+	genesis    journal.Genesis
+	known      journal.Seq // last record known to have existed
+	open       bool        // later records may have existed too
+	tail       tail
+	kept       journal.Chain // the last record before the damaged end
+	loss       *lostRange    // the end that was given up; may be nil
+	result     RepairedLane
 }
 
 func (h *repairer) repair(ctx context.Context) error {
@@ -165,7 +173,7 @@ func (h *repairer) repair(ctx context.Context) error {
 		return err
 	}
 	if h.loss != nil {
-		if err := h.giveUp(head, hash); err != nil {
+		if err := h.giveUp(); err != nil {
 			return err
 		}
 	}
@@ -193,18 +201,15 @@ func (h *repairer) swap(ext string) (aside string, err error) {
 	return aside, errors.Join(removeFile(h.o.FS, witnessPath(h.o.Dir, liveWitness, h.lane)), removeFile(h.o.FS, witnessPath(h.o.Dir, copiedWitness, h.lane)))
 }
 
-// giveUp stores h.loss, and then takes back every claim to records after head, the end of the
-// rebuilt journal, whose chain hash is hash. The swap voids the witnesses.
-func (h *repairer) giveUp(head journal.Seq, hash journal.Hash) error {
-	if _, err := editLosses(h.o.FS, h.o.Dir, h.loss.add); err != nil || h.lane != journal.LaneRegister {
+// giveUp stores h.loss, and then takes back every claim to its records. The swap voids the witnesses.
+func (h *repairer) giveUp() error {
+	if _, err := editLosses(h.o.FS, h.o.Dir, h.loss.add); err != nil || h.lane != journal.LaneRegister || h.loss.From == 0 {
 		return err
 	}
-	if h.loss.From == 0 { // the records after the kept ones are from another history
-		head, hash = h.kept.Seq, h.kept.Hash
-	}
+	head := h.loss.From - 1
 	c, _, err := readCursor(h.o.FS, h.o.Dir)
 	if err == nil && c.Seq > head { // the hub has the rest, and Rejoin fetches it
-		err = writeCursor(h.o.FS, h.o.Dir, Cursor{Seq: head, Hash: hash, At: c.At})
+		err = writeCursor(h.o.FS, h.o.Dir, Cursor{Seq: head, Hash: journal.Hash(h.loss.Pre), At: c.At})
 	}
 	if err != nil {
 		return err
@@ -252,15 +257,19 @@ func (h *repairer) examine(ctx context.Context) (err error) {
 	return nil
 }
 
-// probe asks the sources for the record after an intact journal's end, if that end is in doubt: it has
-// no witness, or records were lost there. If a source has the record, probe reports it as damage.
+// probe asks the sources for the record after an intact journal's end, and reports it as damage if one
+// has it. It waits for the hub only if the end is in doubt: it has no witness, or records were lost there.
 func (h *repairer) probe(ctx context.Context, r journal.VerifyReport) error {
 	lost, err := readLosses(h.o.FS, h.o.Dir)
-	if err != nil || h.tail.live != (witness{}) && !slices.ContainsFunc(lost, func(l lostRange) bool { return l.Pre == hexHash(r.Hash) }) {
+	if err != nil {
 		return err
 	}
+	doubt := h.tail.live == (witness{}) || slices.ContainsFunc(lost, func(l lostRange) bool { return l.Pre == hexHash(r.Hash) })
 	next := journal.Range{Epoch: h.genesis.Origin.Epoch, Lane: h.lane, From: r.Head + 1, To: r.Head + 1, Pre: r.Hash}
 	for _, source := range h.sources {
+		if _, backup := source.(*BackupSource); !backup && !doubt {
+			continue
+		}
 		_ = source.Records(ctx, next, func(journal.Record) error { h.known = next.From; return nil }) // a source that fails shows nothing
 		if h.known == next.From {
 			h.result.Damage = []*journal.Damage{{Segment: "the newest segment", From: next.From, To: next.To, Cause: "a copy has later records, detected"}}

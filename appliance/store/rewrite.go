@@ -73,12 +73,14 @@ func (w *rewriter) end(ctx context.Context) error {
 	switch witnessed, _ := w.to.HashAt(h.tail.seq); {
 	case head < h.known:
 		lost.To = h.known
-		h.loss = &lostRange{Lane: h.lane, From: head + 1, To: h.known, Pre: hexHash(hash), Since: w.lastTime(ctx)}
+		h.loss = &lostRange{Lane: h.lane, From: head + 1, To: h.known, Pre: hexHash(hash), Since: w.timeAt(ctx, head)}
 		if h.known == h.tail.seq {
 			h.loss.Chain = hexHash(h.tail.hash)
 		}
 	case h.tail.seq > h.kept.Seq && witnessed != h.tail.hash: // the source has another history, as from before a restore
 		lost.From, lost.To = h.kept.Seq+1, h.tail.seq
+		h.loss = &lostRange{Lane: h.lane, From: lost.From, To: lost.To, Pre: hexHash(h.kept.Hash), Chain: hexHash(h.tail.hash), Since: w.timeAt(ctx, h.kept.Seq)}
+	case h.unattended && head > h.tail.last:
 		h.loss = &lostRange{Lane: h.lane}
 	case !h.open:
 		return nil
@@ -89,12 +91,13 @@ func (w *rewriter) end(ctx context.Context) error {
 	return lost
 }
 
-// lastTime returns the time of the new journal's last record, or 0 if it cannot be read.
-func (w *rewriter) lastTime(ctx context.Context) (at int64) {
-	_ = w.to.Read(ctx, w.next()-1, func(r journal.Record) error {
-		e, err := r.Envelope()
-		at = e.At + int64(e.Offset)
-		return err
+// timeAt returns the time of the new journal's record seq, or 0 if there is none or it cannot be read.
+func (w *rewriter) timeAt(ctx context.Context, seq journal.Seq) (at int64) {
+	_ = w.to.Read(ctx, seq, func(r journal.Record) error {
+		if e, err := r.Envelope(); err == nil && r.Seq == seq {
+			at = e.At + int64(e.Offset)
+		}
+		return errStopRead
 	})
 	return at
 }

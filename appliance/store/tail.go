@@ -21,6 +21,7 @@ type tail struct {
 	hash   journal.Hash // chain hash at seq
 	source string       // describes the evidence
 	live   witness      // zero if there is none
+	last   journal.Seq  // the record that the live witness or the clean marker names as the last
 }
 
 // readTail reads a lane's witnesses and, for the register, the cursor, the clean marker and the checkpoints.
@@ -35,7 +36,7 @@ func readTail(fsys vfs.FS, dir string, g journal.Genesis, lane journal.Lane) (t 
 		return t, err
 	}
 	if w, ok := readWitness(fsys, witnessPath(dir, liveWitness, lane), empty); ok {
-		t.live = w
+		t.live, t.last = w, w.seq
 		add(w.seq, w.hash, "the station has saved")
 	}
 	if w, ok := readWitness(fsys, witnessPath(dir, copiedWitness, lane), empty); ok {
@@ -53,6 +54,7 @@ func readTail(fsys vfs.FS, dir string, g journal.Genesis, lane journal.Lane) (t 
 	if err != nil {
 		return t, err
 	}
+	t.last = max(t.last, m.Seq)
 	add(m.Seq, journal.Hash(m.Chain), "the last clean stop had")
 	seqs, err := checkpoints(fsys, dir)
 	for _, seq := range seqs {

@@ -266,6 +266,150 @@ func TestLostRecordsComeBackLater(t *testing.T) {
 	})
 }
 
+// TestLostRecordsComeBackInParts gives the station a backup with some of the lost records, and then one with all.
+func TestLostRecordsComeBackInParts(t *testing.T) {
+	m := killed(t)
+	m.must(errors.Join(m.disk.Remove(m.newest(0)), m.disk.Remove(m.newest(1))))
+	m.acceptEnd()
+	s := open(t, m.o)
+	m.work(s, 20, 30)
+	since := lossAfter(0, 3).Since
+	rest := []store.Loss{{Lane: 0, Records: 3, Since: since}, {Lane: 1, Records: 3, Since: since}}
+	for _, c := range []struct {
+		backup string
+		found  int
+		left   []store.Loss
+	}{{"/part", 6, rest}, {"/part", 0, rest}, {"/all", 6, nil}} {
+		if got, err := s.RecoverLosses(t.Context(), []store.Source{backupSource(t, c.backup, m.o)}, s.AddBranch); got != c.found || err != nil {
+			t.Fatalf("RecoverLosses(%s): got %d, %v, want %d", c.backup, got, err, c.found)
+		}
+		m.wantLosses(s, c.left...)
+	}
+	if got := s.Status().AccessHead; got != 20 {
+		t.Errorf("access log: got %d records, want 20", got)
+	}
+}
+
+// TestReplicaEndsAccessLoss merges the records of a replica into an access log that has lost records 4–9.
+func TestReplicaEndsAccessLoss(t *testing.T) {
+	m := killed(t)
+	m.must(m.disk.Remove(m.newest(journal.LaneAccess)))
+	m.acceptEnd()
+	s := open(t, m.o)
+	m.work(s, 20, 30)
+	merge := func(from, to int64) {
+		for n := from; n <= to; n++ {
+			m.must(s.AccessLog().Merge(t.Context(), []journal.Draft{{Envelope: journal.Envelope{Kind: 1000, Version: 1, At: epochStart.Unix() + n}, Body: []byte("x")}}))
+		}
+	}
+	merge(-5, -1) // older than the loss
+	merge(4, 7)
+	closeStore(t, s)
+	s = open(t, m.o)
+	m.wantLosses(s, store.Loss{Lane: journal.LaneAccess, Records: 2, Since: lossAfter(0, 3).Since})
+	merge(8, 9)
+	m.wantLosses(s)
+}
+
+// TestUnattendedRepairReportsUnknownEnd repairs a tail from a backup that has every record that the
+// remaining witnesses name. Only the live witness shows that there were no more.
+func TestUnattendedRepairReportsUnknownEnd(t *testing.T) {
+	from := killed(t)
+	from.must(from.disk.Remove(from.newest(journal.LaneRegister)))
+	for name, c := range map[string]struct {
+		backup     string
+		lose       bool // the live witness
+		unattended bool
+		want       []store.Loss
+	}{
+		"with the witness":    {backup: "/all", unattended: true},
+		"without the witness": {backup: "/part", lose: true, unattended: true, want: []store.Loss{{}}},
+		"accepted by a user":  {backup: "/part", lose: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := from.on(t, from.disk.Clone())
+			if c.lose {
+				m.rewrite("/station/head0.txw", func(b []byte) []byte { return make([]byte, len(b)) })
+			}
+			m.wantLostTail()
+			_, err := store.RepairJournal(t.Context(), store.RepairOptions{Options: m.o, Sources: []store.Source{backupSource(t, c.backup, m.o)}, AcceptEnd: true, Unattended: c.unattended})
+			m.must(err)
+			m.wantLosses(open(t, m.o), c.want...)
+		})
+	}
+}
+
+// TestRepairFromAnotherHistory repairs a lost tail from the backup of a copy that wrote other records.
+// The station's own records must stay reported, and recoverable.
+func TestRepairFromAnotherHistory(t *testing.T) {
+	m := killed(t)
+	other := m.on(t, m.disk)
+	other.o.Dir = "/other"
+	_, err := store.Restore(t.Context(), "/part", other.o)
+	m.must(err)
+	s := open(t, other.o)
+	m.work(s, 20, 30)
+	_, err = s.Backup(t.Context(), "/fork")
+	m.must(err)
+	closeStore(t, s)
+	m.must(m.disk.Remove(m.newest(journal.LaneRegister)))
+	m.acceptEnd(backupSource(t, "/fork", m.o))
+	s = open(t, m.o)
+	m.wantLosses(s, lossAfter(journal.LaneRegister, 3))
+	if got, err := s.RecoverLosses(t.Context(), []store.Source{backupSource(t, "/fork", m.o), backupSource(t, "/all", m.o)}, s.AddBranch); got != 6 || err != nil {
+		t.Fatalf("RecoverLosses: got %d, %v, want 6", got, err)
+	}
+	m.wantLosses(s)
+}
+
+// TestRepairAfterDiskSnapshot takes the whole directory back, witnesses included. Only a backup shows the loss.
+func TestRepairAfterDiskSnapshot(t *testing.T) {
+	m := killed(t)
+	m.o.Dir = "/earlier"
+	_, err := store.Restore(t.Context(), "/part", m.o)
+	m.must(err)
+	closeStore(t, open(t, m.o))
+	_, err = repairJournal(m.o, backupSource(t, "/all", m.o))
+	m.must(err)
+	if st := open(t, m.o).Status(); st.Head != 10 || st.AccessHead != 9 {
+		t.Errorf("heads after the repair: got %d and %d, want 10 and 9", st.Head, st.AccessHead)
+	}
+}
+
+func TestRepairOnFullDisk(t *testing.T) {
+	m := killed(t)
+	m.must(m.disk.Remove(m.newest(journal.LaneRegister)))
+	m.disk.SetQuota(1)
+	_, err := store.RepairJournal(t.Context(), store.RepairOptions{Options: m.o, AcceptEnd: true})
+	wantError(t, err, store.ErrFull)
+	m.disk.SetQuota(0)
+	m.acceptEnd()
+	m.wantLosses(open(t, m.o), lossAfter(journal.LaneRegister, 3))
+}
+
+// noWitnesses is a disk on which the witnesses cannot be opened.
+type noWitnesses struct{ vfs.FS }
+
+func (d noWitnesses) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
+	if strings.Contains(name, ".txw") {
+		return nil, fs.ErrPermission
+	}
+	return d.FS.OpenFile(name, flag, perm)
+}
+
+func TestFailingWitnessBlocksNothing(t *testing.T) {
+	m := killed(t)
+	m.o.FS = noWitnesses{m.disk}
+	s := open(t, m.o)
+	m.work(s, 10, 12)
+	s.MarkCopied(journal.LaneRegister)
+	closeStore(t, s)
+	m.o.FS = m.disk
+	s = open(t, m.o)
+	m.wantLosses(s)
+	checkIntact(t, s, 1, 12)
+}
+
 // TestWitnessAndOlderVersion simulates a rollback to a version that leaves the witnesses as they are.
 func TestWitnessAndOlderVersion(t *testing.T) {
 	from := killed(t)

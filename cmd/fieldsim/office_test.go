@@ -65,7 +65,7 @@ func (o *office) work(i, n int) {
 		body, err := look.Body()
 		o.check(err)
 		at := time.Now().Unix() - int64(120-30*j+o.rand.IntN(30))
-		o.check(o.Append(o.t.Context(), []journal.Draft{{Envelope: journal.Envelope{Trusted: true, At: at, Kind: appliance.KindAccess, Version: 1, Actor: 2}, Body: body}}))
+		o.check(o.Merge(o.t.Context(), []journal.Draft{{Envelope: journal.Envelope{Trusted: true, At: at, Kind: appliance.KindAccess, Version: 1, Actor: 2}, Body: body}}))
 	}
 	date := []string{fmt.Sprintf("%02d/02/2027", 1+o.rand.IntN(28))}
 	row := slip.Row{Ref: strconv.FormatInt(time.Now().UnixNano()+o.rand.Int64N(1e9), 36) + "-0", Table: []int{1, 7, 3, 7, 11}[i%5], Values: map[string][]string{
@@ -112,7 +112,7 @@ func (o *office) Read(_ context.Context, from journal.Seq, fn func(journal.Recor
 	return nil
 }
 
-func (o *office) Append(_ context.Context, drafts []journal.Draft) error {
+func (o *office) Merge(_ context.Context, drafts []journal.Draft) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, d := range drafts {

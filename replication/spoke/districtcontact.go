@@ -88,9 +88,10 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 // findLost downloads the files in st whose records the station has lost, and passes those to OnFound.
 func (d *DistrictLink) findLost(ctx context.Context, st district.State) (found bool, err error) {
 	var pieces []courier.Chunk
+	head, _ := d.s.lanes[0].Head()
 	for _, f := range st.Files {
 		wanted := len(pieces) > 0
-		for seq := f.After; seq < f.Last && !wanted && d.o.Lost != nil; seq++ {
+		for seq := f.After; seq < min(f.Last, head+1) && !wanted && d.o.Lost != nil; seq++ {
 			wanted = d.o.Lost(seq)
 		}
 		if !wanted || f.IsExtras() || f.Refused != "" || bytes.Equal(shortHash(d.s.o.Outbox, f.Last), f.Hash[:]) {

@@ -19,8 +19,8 @@ import (
 type AccessLog interface {
 	Head() (journal.Seq, journal.Hash)
 	Read(ctx context.Context, from journal.Seq, fn func(journal.Record) error) error
-	// Append durably adds records in order.
-	Append(context.Context, []journal.Draft) error
+	// Merge durably adds, in order, records that only the hub's copy has.
+	Merge(context.Context, []journal.Draft) error
 }
 
 // The access log is replicated as one file for each UTC month, named logPrefix and YYYY-MM.
@@ -151,7 +151,7 @@ func (s *logStore) add(ctx context.Context, name string, content []byte) (int, e
 	if len(missing) == 0 {
 		return 0, nil
 	}
-	return len(missing), s.log.Append(ctx, missing)
+	return len(missing), s.log.Merge(ctx, missing)
 }
 
 var errLog = errors.New("malformed copy of the access log")

@@ -91,7 +91,7 @@ func (l *memoryLog) Read(_ context.Context, from journal.Seq, fn func(journal.Re
 	return nil
 }
 
-func (l *memoryLog) Append(_ context.Context, drafts []journal.Draft) error {
+func (l *memoryLog) Merge(_ context.Context, drafts []journal.Draft) error {
 	for _, d := range drafts {
 		l.records = append(l.records, journal.Record{Seq: journal.Seq(len(l.records) + 1), Head: d.Envelope.Append(nil), Body: d.Body})
 	}
@@ -236,7 +236,7 @@ func (p *pc) want(name, content string) {
 }
 
 func (p *pc) access(at time.Time, what string) {
-	check(p.t, p.accesses.Append(p.t.Context(), []journal.Draft{{Envelope: journal.Envelope{At: at.Unix(), Kind: 1, Version: 1, Actor: 1}, Body: []byte(what)}}))
+	check(p.t, p.accesses.Merge(p.t.Context(), []journal.Draft{{Envelope: journal.Envelope{At: at.Unix(), Kind: 1, Version: 1, Actor: 1}, Body: []byte(what)}}))
 }
 
 func (p *pc) wantAccesses(want ...string) {

@@ -93,3 +93,39 @@ func TestPracticeOpenFailure(t *testing.T) {
 		t.Error("the commune was made after the stop")
 	}
 }
+
+// TestDamagedPracticeIsRecreated checks that a practice commune whose journal has lost its end starts again.
+func TestDamagedPracticeIsRecreated(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "station")
+	if _, err := config.InitStation(dir, config.Station{Key: dir + ".key", Listen: "127.0.0.1:0", Reserve: 1}, 8, 8, "23764"); err != nil {
+		t.Fatal(err)
+	}
+	n, err := station.Open(t.Context(), dir, cliout.NewLogger(nil, 0), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
+	p := n.NewPractice()
+	old, err := p.Book(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := p.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	segments, err := filepath.Glob(filepath.Join(old.Dir, "station", "journal", "e1", "lane0", "*.txj"))
+	if err != nil || len(segments) == 0 {
+		t.Fatalf("segments: got %q, %v, want some", segments, err)
+	}
+	if err := os.WriteFile(segments[len(segments)-1], make([]byte, 4096), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p = n.NewPractice()
+	if _, err := p.Book(t.Context()); err != nil {
+		t.Errorf("enter the damaged commune: got %v, want a new one", err)
+	}
+	if err := p.Stop(); err != nil {
+		t.Error(err)
+	}
+}

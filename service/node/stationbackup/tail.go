@@ -22,16 +22,17 @@ const hubTimeout = 15 * time.Second
 // RepairTail lets the stopped station in dir open after store.ErrLostTail. It takes the missing records
 // from the station's own backups and the hub. Those that neither has become a store.Loss.
 func RepairTail(ctx context.Context, dir string, log cliout.Logger, progress func(store.Progress)) error {
-	return repair(ctx, dir, log, progress, true, func(hub store.Source) store.Source { return timedHub{hub} })
+	return repair(ctx, dir, log, progress, store.RepairOptions{AcceptEnd: true, Unattended: true})
 }
 
 // RepairJournal is like RepairTail for any damage of a journal, and waits for the hub. For acceptEnd,
 // see store.RepairOptions.
 func RepairJournal(ctx context.Context, dir string, log cliout.Logger, acceptEnd bool) error {
-	return repair(ctx, dir, log, nil, acceptEnd, func(hub store.Source) store.Source { return hub })
+	return repair(ctx, dir, log, nil, store.RepairOptions{AcceptEnd: acceptEnd})
 }
 
-func repair(ctx context.Context, dir string, log cliout.Logger, progress func(store.Progress), acceptEnd bool, limit func(hub store.Source) store.Source) error {
+// repair adds the station and its sources to o, and calls store.RepairJournal.
+func repair(ctx context.Context, dir string, log cliout.Logger, progress func(store.Progress), o store.RepairOptions) error {
 	c, err := config.ReadStation(dir)
 	if err != nil {
 		return err
@@ -44,14 +45,17 @@ func repair(ctx context.Context, dir string, log cliout.Logger, progress func(st
 	if err != nil {
 		return err
 	}
-	from := sources(Own(g, Places(dir, c, log), log), keys)
+	o.Sources = sources(Own(g, Places(dir, c, log), log), keys)
 	if id, err := os.ReadFile(filepath.Join(dir, config.InstallFile)); err == nil && len(c.Hub) > 0 {
 		if hub, err := restoresource.HubRecords(c, keys, id, log.For("fetch", dir)); err == nil { // the station reports bad settings
-			from = append(from, limit(hub))
+			if o.Unattended {
+				hub = timedHub{hub}
+			}
+			o.Sources = append(o.Sources, hub)
 		}
 	}
-	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: log.For("station", dir), Progress: progress}
-	lanes, err := store.RepairJournal(ctx, store.RepairOptions{Options: o, Sources: from, AcceptEnd: acceptEnd})
+	o.Options = store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: log.For("station", dir), Progress: progress}
+	lanes, err := store.RepairJournal(ctx, o)
 	for _, l := range lanes {
 		log.Warn("a damaged journal was rebuilt", "lane", uint8(l.Lane), "recovered", l.Fetched, "old", l.Aside)
 	}
