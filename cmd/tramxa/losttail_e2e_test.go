@@ -64,6 +64,12 @@ func (x *relayStation) wantSaved(want uint64) {
 	}
 }
 
+func (x *relayStation) accessRecords() uint64 {
+	var report diagnosis.Report
+	x.do(&report, "", "doctor")
+	return report.Lanes[1].Records
+}
+
 // runUntilRecovered runs the station until it reports no loss, at its start or after a rejoin.
 func (x *relayStation) runUntilRecovered(saved uint64) {
 	browser, stop := x.start()
@@ -115,6 +121,21 @@ func TestLostTail(t *testing.T) {
 		saved := x.status().Saved
 		x.zeroNewest(0)
 		x.runUntilRecovered(saved)
+	})
+	t.Run("access log at the hub", func(t *testing.T) {
+		x := s.addStation(t, 5)
+		x.reach(x.link)
+		x.do(nil, "", "station", "export", "--out", x.path("so.csv"), "--as", "lan")
+		x.sync(cliout.ExitOK)
+		want := x.accessRecords()
+		x.zeroNewest(1)
+		x.do(nil, "", "doctor", "--heal", "--accept-end")
+		x.wantDoctor(cliout.ExitFailed, `"lost_records"`)
+		x.sync(cliout.ExitOK)
+		x.wantDoctor(cliout.ExitOK, `"whole"`)
+		if got := x.accessRecords(); got < want {
+			t.Errorf("access log: got %d records, want at least %d", got, want)
+		}
 	})
 	t.Run("at the district", func(t *testing.T) {
 		x := s.addStation(t, 3)
