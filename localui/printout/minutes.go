@@ -1,7 +1,9 @@
 package printout
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/exchange/eventlist"
@@ -36,10 +38,11 @@ func CompletenessText(n eventlist.Counts) i18n.Text {
 
 // CompletenessCaveat must accompany CompletenessText.
 var CompletenessCaveat = i18n.Text{
-	Vi: "Tính trước khi ghi bổ sung. Không tính dòng đã bỏ qua, biến động ngoài thời kỳ hoặc trước ngày mở sổ, kể cả khi khớp. " +
+	Vi: "Biến động ghi bổ sung, theo danh sách này hay danh sách trước, không phải do sổ tự ghi được. " +
+		"Không ước tính dòng chưa rõ, dòng đã bỏ qua, biến động ngoài thời kỳ hoặc trước ngày mở sổ. " +
 		"Nếu danh sách và sổ chép lẫn nhau, độ đầy đủ cao hơn thực tế.",
-	En: "Counted before the missed events were added. Dismissed rows, and events outside the span or before the book's opening, " +
-		"do not count, even if they agree. If the list and the book copy each other, the estimate is too high.",
+	En: "Events that were added from this list or an earlier one do not count as the book's own. The estimate omits unclear and " +
+		"dismissed rows, and events outside the span or before the book's opening. If the list and the book copy each other, it is too high.",
 }
 
 // LineText describes a row of a comparison, without its position.
@@ -62,6 +65,42 @@ func LineText(l eventlist.Line, lang string) string {
 	return strings.Join(parts, " · ")
 }
 
+// tallies prints the table of one kind of event, if it has rows: the list's groups, their sum, and
+// the events that only the register has.
+func (p *document) tallies(k eventlist.Kind, table []eventlist.Tally) {
+	table = slices.DeleteFunc(slices.Clone(table), func(t eventlist.Tally) bool { return t.Kind != k })
+	if len(table) == 0 {
+		return
+	}
+	const height, width = 5.5, textWidth / 5.0
+	row := func(face pdf.Face, texts ...any) {
+		var cells []cell
+		for i, t := range texts {
+			cells = append(cells, cell{margin + float64(i)*width, width, style{face: face, size: 10, centered: i > 0}, fmt.Sprint(t)})
+		}
+		p.row(height, cells...)
+	}
+	tally := func(face pdf.Face, label string, t eventlist.Tally) {
+		row(face, label, t.Own+t.Missed+t.Other, t.Own, t.Missed, t.Other)
+	}
+	p.reserve(height * float64(len(table)+2))
+	row(pdf.Bold, cmp.Or(k.Label().Vi, "Không rõ loại"), "Tổng số", "Sổ tự ghi được", "Sổ bỏ sót", "Không ước tính")
+	var sum, book eventlist.Tally
+	for _, t := range table {
+		if t.Group == eventlist.OnlyBook {
+			book = t
+			continue
+		}
+		tally(pdf.Regular, t.Group.Label().Vi, t)
+		sum.Own, sum.Missed, sum.Other = sum.Own+t.Own, sum.Missed+t.Missed, sum.Other+t.Other
+	}
+	tally(pdf.Bold, "Cả danh sách", sum)
+	if book.Group != "" {
+		tally(pdf.Regular, book.Group.Label().Vi, book)
+	}
+	p.y += 2
+}
+
 // Minutes returns the minutes of a comparison (biên bản đối chiếu) as an A4 PDF, in Vietnamese. officer is
 // the name of the user who compared the list.
 func Minutes(m *eventlist.Minutes, place, officer string) ([]byte, error) {
@@ -80,20 +119,10 @@ func Minutes(m *eventlist.Minutes, place, officer string) ([]byte, error) {
 	p.fact("Thời kỳ", m.Span.From.Vi()+" – "+m.Span.To.Vi())
 	p.fact("Người đối chiếu", officer)
 
-	p.heading("Kết quả trong thời kỳ")
-	counts := func(face pdf.Face, texts ...any) {
-		var cells []cell
-		for i, t := range texts {
-			const width = textWidth / 6.0
-			cells = append(cells, cell{margin + float64(i)*width, width - 2, style{face: face, size: 11, centered: i > 0}, fmt.Sprint(t)})
-		}
-		p.row(5.5, cells...)
+	p.heading("Kết quả")
+	for _, k := range append(slices.Clone(eventlist.Kinds), "") {
+		p.tallies(k, m.Table)
 	}
-	counts(pdf.Bold, "Biến động", "Có ở cả hai", "Trong đó khác nhau", "Sổ còn thiếu", "Chỉ có trong sổ", "Chưa rõ")
-	for _, n := range m.Counts {
-		counts(pdf.Regular, n.Kind.Label().Vi, n.Both, n.Differ, n.OnlyList, n.OnlyBook, n.Unclear)
-	}
-	p.y += 2
 	for _, n := range m.Counts {
 		p.text(style{size: 11}, CompletenessText(n).Vi)
 	}

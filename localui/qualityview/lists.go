@@ -15,7 +15,7 @@ type Lists struct {
 // A ListLine is one comparison, formatted.
 type ListLine struct {
 	Event, Source, Span, Date string
-	Value                     string // "93,5%", or the text for unknown
+	Value                     string // "93,5%", "0 trong 24" if the register had none of the events, or the text for unknown
 	Interval                  string // "" if the value is unknown
 	Counts                    string
 }
@@ -44,6 +44,9 @@ func NewListLine(w localui.Localizer, c completeness.Comparison) ListLine {
 	}
 	if c.Unclear > 0 {
 		l.Counts += "; " + w.Text("quality.list_unclear", "n", w.Num(c.Unclear))
+	}
+	if c.Both == 0 && c.OnlyList > 0 {
+		l.Value = w.Text("quality.list_missed", "n", w.Num(c.OnlyList))
 	}
 	if e := c.Estimate; e != nil {
 		l.Value, l.Interval = Percent(w, 100*e.Value), decimal(w, 100*e.Low)+"–"+decimal(w, 100*e.High)

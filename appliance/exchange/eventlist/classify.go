@@ -166,7 +166,6 @@ func (c *comparer) birth(it *Item, f found) {
 		c.unknown(it, it.Mother, f.mother, f.person)
 		if it.Group == Unclear {
 			it.Household, it.Partner = c.householdOf(it, f), f.father.Person
-			it.happened = f.person.Verdict == rowmatch.None && (len(it.Candidates) > 0 || len(it.Areas) > 0 || it.Household != 0)
 			c.onceByName(it)
 		}
 	default:
@@ -223,7 +222,7 @@ func (c *comparer) knownChild(it *Item, child *population.Person) {
 	case c.listed[personEvent{Birth, child.ID}] != nil:
 		it.Group, it.Reason = Ignored, Repeated
 	default: // a first registration, or a person who was missed
-		it.Group, it.Reason, it.happened = Differs, NotAsEvent, true
+		it.Group, it.Reason, it.happened, it.notAsEvent = Differs, NotAsEvent, true, true
 		c.listed[personEvent{Birth, child.ID}] = []*Item{it}
 	}
 }

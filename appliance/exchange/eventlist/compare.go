@@ -14,9 +14,10 @@ import (
 // Options configures Compare.
 type Options struct {
 	Today   population.Date
-	Span    Span    // the days that the list covers
-	Since   uint64  // the last record when the comparison began; 0 means now
-	OnSlips []Event // the events on slips that are not approved yet
+	Span    Span     // the days that the list covers
+	Since   uint64   // the last record when the comparison began; 0 means now
+	OnSlips []Event  // the events on slips that are not approved yet
+	Stored  *Minutes // the earlier minutes of the list; may be nil
 
 	Commune string                      // the commune's name, such as "Xã Ia Grai"; may be ""
 	Unit    uint32                      // its code
@@ -61,8 +62,17 @@ func Compare(ctx context.Context, v *register.View, list *List, o Options) (*Com
 			}
 		}
 	}
+	counts := func(d population.Date) bool { return o.Span.contains(d) && !v.Opening().IsAfter(d) }
+	for i := range out.Items {
+		out.Items[i].counts = counts(out.Items[i].Date)
+	}
 	for _, k := range wanted {
-		c.count(out, k)
+		for _, e := range c.events.all {
+			if e.counts = counts(e.Date); e.Kind == k && e.row == nil && o.Span.contains(e.Date) {
+				c.recallSlip(e, e.Summary(v))
+				out.OnlyBook = append(out.OnlyBook, e)
+			}
+		}
 	}
 	return out, v.Err()
 }
@@ -156,7 +166,7 @@ func (c *comparer) compare(it *Item, f found) {
 		c.exit(it, f)
 	}
 	if it.Group == Missing && (it.Date.IsZero() || it.Date.After(c.o.Today) == population.Yes) {
-		it.Group, it.Reason = Unclear, NoDate
+		it.Group, it.Reason, it.happened = Unclear, NoDate, false
 	}
 	if it.Clear() && it.Registered {
 		it.Reason = Registered
@@ -195,15 +205,21 @@ func (c *comparer) link(it *Item, e *Event, who population.ID, listed Party) {
 	if p := c.v.Person(who); p != nil {
 		it.Differences = append(it.Differences, differences(p.Facts, listed.Facts, it.Kind)...)
 	}
-	switch {
-	case e.Seq == 0:
-		it.Group, it.Reason = Settled, OnSlip
-	case e.added:
-		it.Group, it.Reason = Settled, Added
+	switch c.recallSlip(e, it.Summary()); {
+	case e.reason != "":
+		it.Group, it.Reason = Settled, e.reason
 	case len(it.Differences) > 0:
 		it.Group = Differs
 	default:
 		it.Group = Agrees
+	}
+}
+
+// recallSlip credits the commune with an event that was on a slip when the list was last compared,
+// and has been approved since. l is the event's line.
+func (c *comparer) recallSlip(e *Event, l Line) {
+	if e.reason == Added && !e.noted && c.o.Stored.Has(l, OnSlip) {
+		e.reason = OnSlip
 	}
 }
 
@@ -289,35 +305,4 @@ func repeats(it, first *Item) {
 	if first.Clear() && apart(first.Date, it.Date) > 0 {
 		first.Reason = TwoDates
 	}
-}
-
-// count adds the counts of one kind, and the events that only the register has, to out.
-func (c *comparer) count(out *Comparison, k Kind) {
-	opening := c.v.Opening()
-	counts := func(d population.Date) bool { return c.o.Span.contains(d) && !opening.IsAfter(d) }
-	n := Counts{Kind: k}
-	for i := range out.Items {
-		it := &out.Items[i]
-		switch e := it.Event; {
-		case it.Kind != k:
-		case e != nil && !e.added:
-			if counts(e.Date) {
-				n.Both++
-				n.Differ += uint32(min(1, len(it.Differences)))
-			}
-		case it.happened && counts(it.Date):
-			n.OnlyList++
-			it.Missed = true
-		case it.Group == Unclear && (counts(it.Date) || it.Date.IsZero()):
-			n.Unclear++
-		}
-	}
-	for _, e := range c.events.all {
-		if e.Kind == k && e.row == nil && c.o.Span.contains(e.Date) {
-			if out.OnlyBook = append(out.OnlyBook, e); !e.added && counts(e.Date) {
-				n.OnlyBook++
-			}
-		}
-	}
-	out.Counts = append(out.Counts, n)
 }

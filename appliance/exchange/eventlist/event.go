@@ -22,9 +22,14 @@ type Event struct {
 	Name   string        // of the child or newcomer on a slip, or of a spouse who is not in the register
 	Born   population.Date
 
-	added bool  // recorded from a list, or after the comparison began
-	row   *Item // the row that lists it
+	reason Reason // OnSlip, Added or Copied; "" if the register had the event by itself
+	noted  bool   // the entry has NotePrefix
+	counts bool   // the date is in the span and not before the register's opening
+	row    *Item  // the row that lists it
 }
+
+// isOwn reports whether the commune found e without a list, before the comparison began.
+func (e *Event) isOwn() bool { return e.reason != Added && e.reason != Copied }
 
 // events indexes the register's events.
 type events struct {
@@ -47,13 +52,17 @@ func readEvents(v *register.View, wanted []Kind, o Options) (*events, error) {
 	err := v.EntriesAfter(0, func(l population.LiveEntry) bool {
 		for _, e := range eventsOf(l.Entry) {
 			e.Seq, e.Date = l.Seq, l.Entry.When()
-			e.added = o.Since != 0 && l.Seq > o.Since || strings.HasPrefix(l.Entry.CommonFields().Note, NotePrefix)
+			if e.noted = strings.HasPrefix(l.Entry.CommonFields().Note, NotePrefix); o.Since != 0 && l.Seq > o.Since {
+				e.reason = Added
+			} else if e.noted {
+				e.reason = Copied
+			}
 			x.add(v, e)
 		}
 		return true
 	}, entryKinds...)
 	for _, e := range o.OnSlips {
-		if slices.Contains(wanted, e.Kind) {
+		if e.reason = OnSlip; slices.Contains(wanted, e.Kind) {
 			x.add(v, e)
 		}
 	}

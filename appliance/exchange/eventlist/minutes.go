@@ -38,6 +38,7 @@ type Minutes struct {
 	Since  uint64          `json:"since"` // see Options.Since
 	Rows   map[Group]int   `json:"rows"`  // the size of each group
 	Counts []Counts        `json:"counts"`
+	Table  []Tally         `json:"table"`
 	Lines  []Line          `json:"lines"` // all but the agreeing and ignored rows
 }
 
@@ -78,7 +79,7 @@ func (it *Item) Summary() Line {
 
 // Summary returns a Line for an event that only the register has.
 func (e *Event) Summary(v *register.View) Line {
-	l := Line{Group: OnlyBook, Kind: e.Kind, Date: e.Date, Name: e.Name}
+	l := Line{Group: OnlyBook, Reason: e.reason, Kind: e.Kind, Date: e.Date, Name: e.Name}
 	if p := v.Person(e.Person); p != nil {
 		l.Name, l.Born, l.With, l.Persons = p.Name, p.Born, e.Name, []population.ID{p.ID}
 	}
@@ -88,10 +89,14 @@ func (e *Event) Summary(v *register.View) Line {
 	if e.Kind == Birth {
 		l.Born = population.Date{}
 	}
-	if e.Seq == 0 {
-		l.Reason = OnSlip
-	}
 	return l
+}
+
+// Has reports whether m, which may be nil, has a line about the event of l with one of the reasons.
+func (m *Minutes) Has(l Line, reasons ...Reason) bool {
+	return m != nil && slices.ContainsFunc(m.Lines, func(o Line) bool {
+		return slices.Contains(reasons, o.Reason) && o.Kind == l.Kind && o.Date == l.Date && population.PlainNameKey(o.Name) == population.PlainNameKey(l.Name)
+	})
 }
 
 // Documents returns the entries that store m in operation op.

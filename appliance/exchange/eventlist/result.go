@@ -1,6 +1,8 @@
 package eventlist
 
 import (
+	"slices"
+
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 )
@@ -67,6 +69,7 @@ const (
 	Incomplete      Reason = "incomplete"
 	Confirm         Reason = "confirm"
 	Added           Reason = "added"
+	Copied          Reason = "copied"
 	Dismissed       Reason = "dismissed"
 	DismissedBefore Reason = "dismissed_before"
 )
@@ -85,7 +88,7 @@ var reasons = map[Reason]i18n.Text{
 	TwoDates:        {Vi: "một dòng khác ghi ngày khác", En: "another row has another date"},
 	Struck:          {Vi: "dòng bị gạch", En: "the row is struck through"},
 	Twin:            {Vi: "mẹ có một con khác sinh gần ngày này: sinh đôi hay ghi trùng?", En: "the mother has another child of about this date: twins, or the same child?"},
-	OnSlip:          {Vi: "có trên phiếu thu tin chưa duyệt", En: "on a slip that is not approved yet"},
+	OnSlip:          {Vi: "có trên phiếu thu tin chưa duyệt lúc đối chiếu", En: "on a slip that was not approved at the time of the comparison"},
 	NotAsEvent:      {Vi: "đã có tên trong sổ, nhưng chưa được tính là trẻ sinh ra", En: "in the book, but not counted as a birth"},
 	BeforeOpening:   {Vi: "xảy ra trước ngày mở sổ", En: "happened before the book was opened"},
 	NotResident:     {Vi: "ngày đó không ở trong xã", En: "did not live in the commune on that day"},
@@ -97,6 +100,7 @@ var reasons = map[Reason]i18n.Text{
 	Incomplete:      {Vi: "phiếu còn thiếu thông tin", En: "the form needs more data"},
 	Confirm:         {Vi: "cần xem lại trên phiếu", En: "needs a review on the form"},
 	Added:           {Vi: "đã ghi bổ sung", En: "recorded after a comparison"},
+	Copied:          {Vi: "ghi theo danh sách trước", En: "recorded from an earlier list"},
 	Dismissed:       {Vi: "đã bỏ qua", En: "dismissed"},
 	DismissedBefore: {Vi: "lần trước đã bỏ qua", En: "was dismissed before"},
 }
@@ -121,9 +125,10 @@ type Item struct {
 	Event       *Event           // the register's event, or nil
 	Listed      population.Facts // what the row says about the person of Event
 	Differences []Difference
-	Missed      bool // the row counts in Counts.OnlyList
 
-	happened bool // the event belongs to this commune, although the register may lack it
+	happened   bool // the event belongs to this commune, although the register may lack it
+	notAsEvent bool // the child is in the register without a birth, which was missed even if the row is dismissed
+	counts     bool // the date is in the span and not before the register's opening
 }
 
 // Clear reports whether the event is missing and can be recorded without a review.
@@ -147,14 +152,14 @@ func (d Difference) Text() i18n.Text {
 }
 
 // Counts is the overlap of a list and the register for one kind of event, before any missing event was
-// added. Events outside the span or before the register's opening do not count.
+// added. Unclear rows, and events outside the span or before the register's opening, do not count.
 type Counts struct {
 	Kind     Kind   `json:"kind"`
 	Both     uint32 `json:"both"`
 	Differ   uint32 `json:"differ"` // those of Both whose details differ
 	OnlyList uint32 `json:"only_list"`
 	OnlyBook uint32 `json:"only_book"`
-	Unclear  uint32 `json:"unclear"` // rows that are in neither Both nor OnlyList
+	Unclear  uint32 `json:"unclear"` // the rows of group Unclear
 
 	// Dismissed is the number of missing events that a user dismissed. They are not in OnlyList.
 	Dismissed uint32 `json:"dismissed,omitempty"`
@@ -164,5 +169,63 @@ type Counts struct {
 type Comparison struct {
 	Items    []Item // by row
 	OnlyBook []*Event
-	Counts   []Counts // by kind of the list
+}
+
+// A Tally splits the lines of one kind and group by their part in the estimate of completeness.
+type Tally struct {
+	Kind   Kind   `json:"kind,omitempty"`
+	Group  Group  `json:"group"`
+	Own    uint32 `json:"own"`    // the commune found the event by itself: Counts.Both or Counts.OnlyBook
+	Missed uint32 `json:"missed"` // Counts.OnlyList
+	Other  uint32 `json:"other"`  // not in the estimate
+}
+
+// Count returns the counts for each kind of the list, and a table of the nonempty groups by kind.
+// Each row, and each event that only the register has, is in exactly one cell of the table.
+func (c *Comparison) Count() (counts []Counts, table []Tally) {
+	for _, k := range append(slices.Clone(Kinds), "") {
+		n, first := Counts{Kind: k}, len(table)
+		for _, g := range Groups {
+			t := Tally{Kind: k, Group: g}
+			for i := range c.Items {
+				if it := &c.Items[i]; it.Kind == k && it.Group == g {
+					it.count(&n, &t)
+				}
+			}
+			for _, e := range c.OnlyBook {
+				switch {
+				case e.Kind != k || g != OnlyBook:
+				case e.isOwn() && e.counts:
+					t.Own, n.OnlyBook = t.Own+1, n.OnlyBook+1
+				default:
+					t.Other++
+				}
+			}
+			if t.Own+t.Missed+t.Other > 0 {
+				table = append(table, t)
+			}
+		}
+		if k != "" && len(table) > first {
+			counts = append(counts, n)
+		}
+	}
+	return counts, table
+}
+
+// count adds the row to n and to one cell of t.
+func (it *Item) count(n *Counts, t *Tally) {
+	own := it.Event != nil && it.Event.isOwn()
+	switch {
+	case it.Group == Unclear:
+		t.Other, n.Unclear = t.Other+1, n.Unclear+1
+	case own && it.Event.counts:
+		t.Own, n.Both = t.Own+1, n.Both+1
+		n.Differ += uint32(min(1, len(it.Differences)))
+	case own || !it.happened || !it.counts:
+		t.Other++
+	case (it.Reason == Dismissed || it.Reason == DismissedBefore) && !it.notAsEvent:
+		t.Other, n.Dismissed = t.Other+1, n.Dismissed+1
+	default:
+		t.Missed, n.OnlyList = t.Missed+1, n.OnlyList+1
+	}
 }

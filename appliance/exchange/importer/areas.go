@@ -290,7 +290,7 @@ func (r *run) placeAreas(s survey, list []areaEvidence, former string, foreign f
 		used[p.To], p.New = true, true
 		p.Name = r.hamletName(s, list, i, foreign)
 		a.making = []population.Entry{population.AreaDefined{Number: p.To, Unit: r.o.Unit, Hamlet: p.Name, Date: r.book.options.Date}}
-		if origin := originOf(registrar.PlaceholderID(1), *p); r.keepsOrigins() && (origin.Former != "" || origin.PaperNumber != 0) {
+		if origin := originOf(registrar.PlaceholderID(1), *p); (origin.Former != "" || origin.PaperNumber != 0) && r.keepOrigin() {
 			a.making = append(a.making, origin)
 		}
 	}
@@ -333,8 +333,10 @@ func (r *run) hamletName(s survey, list []areaEvidence, i int, foreign func(*are
 	}
 }
 
-func (r *run) keepsOrigins() bool {
-	return int(r.o.Store.Level()) >= population.KindAreaOriginSet.Level()
+// keepOrigin reports whether the data level can store an area's origin. If not, the result says so.
+func (r *run) keepOrigin() bool {
+	r.res.OriginsLost = int(r.o.Store.Level()) < population.KindAreaOriginSet.Level()
+	return !r.res.OriginsLost
 }
 
 func originOf(id population.ID, p Place) population.AreaOriginSet {
@@ -359,7 +361,7 @@ func (r *run) planOrigins(s survey, ofBook string) {
 				e.PaperNumber = cmp.Or(e.PaperNumber, originOf(b.ID, p).PaperNumber)
 			}
 		}
-		if r.keepsOrigins() && b.Former == "" && (e.Former != "" || e.PaperNumber != b.PaperNumber) {
+		if b.Former == "" && (e.Former != "" || e.PaperNumber != b.PaperNumber) && r.keepOrigin() {
 			r.origins = append(r.origins, e)
 		}
 	}

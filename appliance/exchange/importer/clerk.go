@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
 )
 
 // A Clerk previews, imports and undoes files on behalf of a user. The page and the command both use
@@ -72,6 +73,17 @@ func (e runningError) Error() string { return e.Text("en") }
 // Text returns the message in lang.
 func (runningError) Text(lang string) string {
 	return i18n.Text{Vi: "Trạm đang nhập một tệp. Hãy đợi xong rồi lấy lại.", En: "An import is running. Wait until it ends, then undo it."}.In(lang)
+}
+
+// MoreObstacles returns the sentence that follows the findings of a refused undo if the registrar
+// may have cut them short, and "" otherwise.
+func MoreObstacles(findings []rules.Finding, lang string) string {
+	const most = 8 // as in registrar
+	if len(findings) < most {
+		return ""
+	}
+	return i18n.Sprintf("Đây là %d việc mới nhất; có thể còn nữa. Làm xong thì lấy lại lần nữa.",
+		"These are the newest %d; there may be more. Settle them, then undo again.", len(findings)).In(lang)
 }
 
 // Undo undoes an import, which may have been interrupted, or an earlier undo. See

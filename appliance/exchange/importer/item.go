@@ -84,6 +84,7 @@ type Item struct {
 	Changes []Change
 	Choice  Choice // the decision in force, or the default
 	Decided bool   // Choice is the user's
+	Reason  Reason // why the item is rejected although the user accepted it, or ""
 }
 
 // A Change is a value before and after an item is written. Codes are given by their Vietnamese

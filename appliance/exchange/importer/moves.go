@@ -47,9 +47,13 @@ func (u *unit) describeMove(f *family, m *member) []Change {
 	from := u.v.Household(m.p.Household())
 	old := u.placeOf(from)
 	if head := u.v.Person(from.Head); head != nil {
-		old += " (" + head.Name + ")"
+		old += ", chủ hộ " + head.Name
 	}
-	return []Change{{columnmap.ColNumber, old, u.targetPlace(f) + " (" + f.members[0].Name + ")"}}
+	to := u.targetPlace(f)
+	if head := f.head(); head != nil {
+		to += ", chủ hộ " + head.Name
+	}
+	return []Change{{columnmap.ColNumber, old, to}}
 }
 
 // targetPlace describes where a family's members go.

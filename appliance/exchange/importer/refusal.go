@@ -28,6 +28,7 @@ const (
 	NoHead        Reason = "no_head"
 	NumberAgain   Reason = "number_again"
 	NumberTaken   Reason = "number_taken"
+	NumberHeld    Reason = "number_held" // the holder's own change of number is not accepted
 	RuleRefused   Reason = "rule"
 	LeftBook      Reason = "left_book"
 	BookDiffers   Reason = "book_differs"
@@ -56,7 +57,8 @@ const (
 	Waiting       Reason = "waiting"
 	Rejected      Reason = "rejected"
 	MergedRecord  Reason = "merged_record"
-	AlreadyIn     Reason = "already_in" // for the whole file; see ErrAlreadyImported
+	AlreadyIn     Reason = "already_in"   // for the whole file; see ErrAlreadyImported
+	OriginsLost   Reason = "origins_lost" // for the whole file; see Result.OriginsLost
 )
 
 // Refusal describes a row that was not imported, with the reason.

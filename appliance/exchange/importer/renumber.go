@@ -109,8 +109,8 @@ func (r *run) writeRenumberings(ctx context.Context) error {
 			case free:
 				u.out.Changed += count(!x.touched[x.item.Line])
 			default:
-				x.item.Choice, x.item.Decided = Reject, true
-				u.drop(DroppedValue{Line: x.item.Line, Column: columnmap.ColNumber, Written: x.number, Reason: NumberTaken})
+				x.item.Choice, x.item.Decided, x.item.Reason = Reject, true, NumberHeld
+				u.drop(DroppedValue{Line: x.item.Line, Column: columnmap.ColNumber, Written: x.number, Reason: NumberHeld})
 			}
 		}
 		u.report()

@@ -72,7 +72,7 @@ func (it *Item) Texts(lang string, mask func(string) string) []string {
 		if c.Old != "" {
 			text = c.Old + " → " + text
 		}
-		if label := c.Column.Label(lang); label != "" && !(c.Column == columnmap.ColNumber && strings.HasPrefix(text, "Hộ ")) {
+		if label := c.Column.Label(lang); label != "" && c.Column != columnmap.ColStatus && !(c.Column == columnmap.ColNumber && strings.HasPrefix(text, "Hộ ")) {
 			text = label + ": " + text
 		}
 		texts = append(texts, text)

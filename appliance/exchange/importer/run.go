@@ -65,6 +65,8 @@ type Result struct {
 	Omitted map[Kind]int    // written items that Options.Brief left out
 	Places  []Place         // indexed like Book.Areas
 	Former  *FormerQuestion // nil if no places collide, or the question is answered
+	// OriginsLost is set if the data level cannot store the areas' former communes or paper numbers.
+	OriginsLost bool
 
 	basis   basis
 	sum     [sha256.Size]byte // of a preview; see digest
@@ -81,7 +83,7 @@ func (r *Result) StillInBook() []Refusal {
 
 func (r *Result) hasChanges() bool { return r.Taken+r.Changed+r.origins > 0 }
 
-var errAlreadyImported = hint.Wrap(ErrAlreadyImported, "undo that import first")
+var errAlreadyImported = hint.Wrap(ErrAlreadyImported, "undo that import only if it was wrong")
 
 // ErrAlreadyImported is returned for a file that was imported before, has not been undone, and
 // adds nothing new.

@@ -83,7 +83,6 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 	r := &Review{Forms: make(map[int]Form), Findings: make(map[int][]rules.Finding)}
 	var proposals []proposal
 	var onlyBook []eventlist.Line
-	dismissed := make(map[eventlist.Kind]uint32) // missed events
 	err := c.View(ctx, func(v *register.View) error {
 		if err := c.authorize(); err != nil {
 			return err
@@ -96,25 +95,20 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 			return err
 		}
 		r.Comparison, err = eventlist.Compare(ctx, v, q.List, eventlist.Options{Today: c.Today, Span: r.Minutes.Span, Since: r.Minutes.Since,
-			OnSlips: onSlips, Commune: c.Place, Unit: c.Unit, UnitOf: c.Communes.Code})
+			OnSlips: onSlips, Stored: r.Stored, Commune: c.Place, Unit: c.Unit, UnitOf: c.Communes.Code})
 		if err != nil {
 			return err
 		}
 		var open []int
 		for i := range r.Items {
 			it := &r.Items[i]
-			// A child who is in the register without a birth was missed, whatever the user does with the row.
-			missed := it.Missed && it.Group != eventlist.Differs
 			switch {
 			case slices.Contains(q.Dismissed, i) && (it.Group == eventlist.Missing || it.Group == eventlist.Unclear || it.Group == eventlist.Differs):
 				it.Group, it.Reason = eventlist.Settled, eventlist.Dismissed
 			case it.Group == eventlist.Missing || it.Group == eventlist.Unclear:
-				if open = append(open, i); (it.Clear() || it.Reason == eventlist.Unsure) && r.wasDismissed(it) {
+				if open = append(open, i); (it.Clear() || it.Reason == eventlist.Unsure) && r.Stored.Has(it.Summary(), eventlist.Dismissed, eventlist.DismissedBefore) {
 					it.Reason = eventlist.DismissedBefore
 				}
-			}
-			if missed && (it.Reason == eventlist.Dismissed || it.Reason == eventlist.DismissedBefore) {
-				dismissed[it.Kind]++
 			}
 		}
 		for _, rows := range r.commands(v, open) {
@@ -133,16 +127,8 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 			return nil, err
 		}
 	}
-	r.summarize(onlyBook, dismissed)
+	r.summarize(onlyBook)
 	return r, c.Log(ctx, c.By.Number, access.KindList, 0)
-}
-
-// wasDismissed reports whether the stored minutes say that a user dismissed the row.
-func (r *Review) wasDismissed(it *eventlist.Item) bool {
-	return r.Stored != nil && slices.ContainsFunc(r.Stored.Lines, func(l eventlist.Line) bool {
-		return (l.Reason == eventlist.Dismissed || l.Reason == eventlist.DismissedBefore) && l.Kind == it.Kind && l.Date == it.Date &&
-			population.PlainNameKey(l.Name) == population.PlainNameKey(it.Person.Name)
-	})
 }
 
 func (c Clerk) authorize() error {
@@ -168,7 +154,7 @@ func (r *Review) begin(v *register.View, q Request, today population.Date) error
 	}
 	for _, op := range v.Operations() {
 		if op.What == eventlist.AcceptOperation && bytes.Equal(op.Digest, m.Digest) && (op.Taken > 0 || !op.Ended) && !v.IsOperationUndone(op.ID) {
-			r.Accepted = op.ID
+			r.Accepted, m.Since = op.ID, min(m.Since, op.ID) // a low data level stores no minutes
 		}
 	}
 	r.Minutes = m
@@ -202,19 +188,11 @@ func (c Clerk) check(ctx context.Context, r *Review, p proposal) error {
 	return nil
 }
 
-// summarize completes the minutes. Stored counts change only by the number of dismissed events.
-func (r *Review) summarize(onlyBook []eventlist.Line, dismissed map[eventlist.Kind]uint32) {
+// summarize completes the minutes. All their figures count the same rows.
+func (r *Review) summarize(onlyBook []eventlist.Line) {
 	m := r.Minutes
-	if r.Stored != nil && r.Stored.Span == m.Span {
-		r.Counts = slices.Clone(r.Stored.Counts)
-	}
-	for i := range r.Counts {
-		n := &r.Counts[i]
-		missed := n.OnlyList + n.Dismissed
-		n.Dismissed = min(dismissed[n.Kind], missed)
-		n.OnlyList = missed - n.Dismissed
-	}
-	m.Counts, m.Rows = r.Counts, map[eventlist.Group]int{eventlist.OnlyBook: len(onlyBook)}
+	m.Counts, m.Table = r.Count()
+	m.Rows = map[eventlist.Group]int{eventlist.OnlyBook: len(onlyBook)}
 	for i := range r.Items {
 		it := &r.Items[i]
 		if m.Rows[it.Group]++; it.Group != eventlist.Agrees && it.Group != eventlist.Ignored {

@@ -286,7 +286,9 @@ func TestRepeatedComparisonKeepsItsCounts(t *testing.T) {
 	// The format of the minutes is stored in journals.
 	got, _ := json.Marshal(r.Stored)
 	want := `{"file":"ds.csv","source":"police","date":"2026-12-20","span":{"from":"2026-01-01","to":"2026-12-31"},"since":9,"rows":{"agrees":1,"only_book":1,"settled":2},` +
-		`"counts":[{"kind":"deaths","both":1,"differ":0,"only_list":2,"only_book":1,"unclear":0}],"lines":[` +
+		`"counts":[{"kind":"deaths","both":1,"differ":0,"only_list":2,"only_book":1,"unclear":0}],"table":[` +
+		`{"kind":"deaths","group":"only_book","own":1,"missed":0,"other":0},{"kind":"deaths","group":"settled","own":0,"missed":2,"other":0},` +
+		`{"kind":"deaths","group":"agrees","own":1,"missed":0,"other":0}],"lines":[` +
 		`{"line":4,"group":"settled","reason":"added","kind":"deaths","date":"2026-03-15","name":"Ngô Văn Khang","born":"1998-07-14","persons":["` + s.ids["Ngô Văn Khang"].String() + `"]},` +
 		`{"line":5,"group":"settled","reason":"added","kind":"deaths","date":"2026-03-15","name":"Lý Thị Nga","born":"1992-03-15","persons":["` + s.ids["Lý Thị Nga"].String() + `"]},` +
 		`{"group":"only_book","kind":"deaths","date":"2026-01-21","name":"Phạm Thị Giang","born":"2003-04-25","persons":["` + s.ids["Phạm Thị Giang"].String() + `"]}]}`

@@ -49,7 +49,6 @@ func (c Clerk) Accept(ctx context.Context, q Request, rows []int) (after *Review
 		if after, err = c.Review(ctx, q); err != nil {
 			return nil, n, err
 		}
-		after.Counts, after.Minutes.Counts = r.Counts, r.Counts
 	}
 	if c.supports(population.KindDocumentKept) {
 		err = c.store(ctx, after)

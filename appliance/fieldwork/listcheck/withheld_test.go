@@ -232,7 +232,7 @@ func TestWithheldEvents(t *testing.T) {
 					back++
 				}
 			}
-			for _, n := range r.Counts {
+			for _, n := range r.Minutes.Counts {
 				e, _ := completeness.Chapman(n.Both, n.OnlyList, n.OnlyBook)
 				truth := recorded[n.Kind] / all[n.Kind]
 				if intervals++; e.Low <= truth+1e-9 && truth-1e-9 <= e.High {

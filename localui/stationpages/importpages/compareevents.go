@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/eventlist"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
@@ -208,7 +209,7 @@ func (s *Pages) undoComparison(w http.ResponseWriter, r *http.Request, v *localu
 	case err != nil:
 		return err
 	case len(findings) > 0:
-		return s.showCompare(w, r, v, v.Text("compare.not_undone", "why", findingText(v.Localizer, findings[0])))
+		return s.showCompare(w, r, v, v.Text("compare.not_undone", "why", pagekit.FindingsText(findings, v.Lang)+". "+importer.MoreObstacles(findings, v.Lang)))
 	}
 	return localui.Redirect(w, r, pagekit.ComparePath)
 }

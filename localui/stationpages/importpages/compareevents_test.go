@@ -59,7 +59,9 @@ func TestCompareAListOfDeaths(t *testing.T) {
 		}
 	})
 	text := pagetest.PDFText(t, []byte(minutes.Body))
-	for _, want := range []string{"BIÊN BẢN ĐỐI CHIẾU", "Trần Văn Nam", "Mạc Thị Mơ", "khoảng 40,0%"} {
+	for _, want := range []string{"BIÊN BẢN ĐỐI CHIẾU", "Trần Văn Nam", "Mạc Thị Mơ", "khoảng 40,0%",
+		"Chưa rõ 1 0 0 1 Khác thông tin 1 1 0 0 Đã xử lý 2 0 2 0 Cả danh sách 4 1 2 1 Chỉ có trong sổ 1 1 0 0",
+		"Chưa rõ: 1", "Khác thông tin: 1", "Đã xử lý: 2", "Chỉ có trong sổ: 1"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("got the minutes %q, want %q in them", text, want)
 		}

@@ -33,7 +33,8 @@ type preview struct {
 	cause  *importer.Cause // nil unless many rows are refused
 	sample []importer.Household
 	doubts []uncertainRow
-	first  bool // the book is empty, so the import opens it
+	first  bool  // the book is empty, so the import opens it
+	level  uint8 // the station's data level
 	outcome
 }
 
@@ -60,6 +61,20 @@ type outcome struct {
 	Later      bool                  `json:"later,omitempty"`      // Date is not the book's opening date
 	Open       int                   `json:"open,omitempty"`       // items and rows that wait for a decision
 	Items      issueList             `json:"items,omitzero"`       // of an import; a preview has them in its groups
+
+	OriginsLost bool `json:"origins_lost,omitempty"` // see importer.Result
+	NeedUpdate  int  `json:"need_update,omitempty"`  // the Lost values that the data level cannot store
+}
+
+// LevelNotes returns the warnings about what the station's data level cannot store.
+func (o outcome) LevelNotes(lang string) (notes []string) {
+	if o.OriginsLost {
+		notes = append(notes, importer.ReasonText(importer.OriginsLost, lang))
+	}
+	if o.NeedUpdate > 0 {
+		notes = append(notes, i18n.Sprintf("%d giá trị của mục II %s.", "%d values of mục II are left out: %s.", o.NeedUpdate, importer.ReasonText(importer.NeedsUpdate, lang)).In(lang))
+	}
+	return notes
 }
 
 // decidedCount counts the items of one kind that are written with the same choice.
@@ -180,11 +195,12 @@ func (s *Pages) previewBook(ctx context.Context, v intakeView, from *preview, pr
 	if err != nil {
 		return nil, err
 	}
+	level := c.Options.Store.Level()
 	res, err := c.Preview(ctx, book)
 	if err != nil {
 		return nil, err
 	}
-	f := &preview{book: book, labels: labels, first: first, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(book.Lines, labels, res.Doubts)}
+	f := &preview{book: book, labels: labels, first: first, level: level, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(book.Lines, labels, res.Doubts)}
 	if res.Known == 0 { // otherwise the groups show what changes
 		f.sample = slices.DeleteFunc(homes, func(h importer.Household) bool {
 			_, refused := slices.BinarySearchFunc(res.Refused, h.Lines[0], func(r importer.Refusal, line int) int { return cmp.Compare(r.Line, line) })
@@ -218,7 +234,7 @@ func itemLines(lines columnmap.Lines, groups []importer.Group) iter.Seq[issueLin
 // outcomeOf converts an import's result to a summary that can be shown after the uploaded file is deleted.
 func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
-		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}
+		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health, OriginsLost: res.OriginsLost}
 	open, kept := make(map[int]bool), make(map[int]bool) // lines with an open item, and with one that is not written
 	returns := make(map[int]*importer.Item)
 	for _, it := range res.Items {
@@ -268,8 +284,11 @@ func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *i
 		o.Refused.add(h)
 	}
 	for _, l := range res.Lost {
-		if kept[l.Line] && (l.Reason == importer.BookDiffers || l.Reason == importer.OtherInBook) {
+		if kept[l.Line] && (l.Reason == importer.BookDiffers || l.Reason == importer.OtherInBook || l.Reason == importer.NumberHeld && res.Op == 0) {
 			continue // the groups show it
+		}
+		if l.Reason == importer.NeedsUpdate {
+			o.NeedUpdate++
 		}
 		h := at(l.Line, l.Column, storedText{Vi: l.Text("vi"), En: l.Text("en")})
 		h.Written = l.Written
@@ -441,11 +460,15 @@ func (e undoRefusal) Text(lang string) string {
 	return i18n.Text{Vi: "Chưa lấy lại được:", En: "The import cannot be undone yet:"}.In(lang)
 }
 
-// reasons returns the distinct texts of the findings.
-func (e undoRefusal) reasons(lang string) (list []string) {
+// reasons returns the distinct texts of the findings, each with the page of its entry if it names one.
+func (e undoRefusal) reasons(lang string) (list []localui.Link) {
 	for _, f := range e {
-		if text := pagekit.FindingText(f, lang); !slices.Contains(list, text) {
-			list = append(list, text)
+		l := localui.Link{Label: pagekit.FindingText(f, lang)}
+		if seq := f.Args["seq"]; seq != "" {
+			l.Href = "/da-luu/" + seq
+		}
+		if !slices.Contains(list, l) {
+			list = append(list, l)
 		}
 	}
 	return list

@@ -50,9 +50,10 @@ type importBody struct {
 	At      string
 	Task    localui.TaskView
 	Fault   string
-	Reasons []string // of Fault
-	Undone  string   // the file whose import was just undone
-	Closed  string   // the last closed month, or ""
+	Reasons []localui.Link // of Fault
+	More    string         // follows Reasons
+	Undone  string         // the file whose import was just undone
+	Closed  string         // the last closed month, or ""
 	NoFile  bool
 	Events  bool // the file lists events
 	Plan    *planView
@@ -108,7 +109,9 @@ type samplePerson struct{ Name, Relation, Sex, Born string }
 const sampleHomes = 3
 
 func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	s.imports.snapshot()
+	if f, ok := s.imports.snapshot().Found.(*preview); ok && f.level != s.Lists.Import.Store.Level() {
+		s.imports.read() // the update was finalized after the preview
+	}
 	q := r.URL.Query()
 	b := importBody{At: localui.ImportPath, Task: s.imports.task.View(v.Localizer), NoFile: q.Has("thieu"), BadDate: q.Has("ngay"), Stale: q.Has(staleParam)}
 	if b.Task.Running {
@@ -122,7 +125,7 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Fault = v.Text("intake.broken")
 	}
 	if refusal := undoRefusal(nil); errors.As(err, &refusal) {
-		b.Reasons = refusal.reasons(v.Lang)
+		b.Reasons, b.More = refusal.reasons(v.Lang), importer.MoreObstacles(refusal, v.Lang)
 	}
 	if now.Plan != nil {
 		access.MarkRead(r.Context(), 0)

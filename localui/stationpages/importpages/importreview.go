@@ -19,7 +19,7 @@ import (
 // Names of the review's query parameters and form fields.
 const (
 	groupParam     = "nhom" // the group whose rows are listed
-	focusParam     = "tai"  // the group that has the focus in the overview
+	focusParam     = "tai"  // the group that was just decided in the overview
 	decisionPrefix = "qd."  // followed by an item's ID or a kind
 )
 
@@ -32,6 +32,7 @@ const (
 type groupView struct {
 	Kind              importer.Kind
 	Title, Href       string
+	Why               string // why accepted items are not written, or ""
 	N, Open, Written  int
 	Rejected          int
 	More              int // items that the overview omits
@@ -49,7 +50,7 @@ type itemView struct {
 	Line       int
 	Name, Href string
 	Changes    []string
-	State      string
+	State, Why string
 	Focus      bool
 	InForm     bool // the row is among unsaved choices
 	Choices    []localui.OptionView
@@ -67,6 +68,9 @@ func groupURL(k importer.Kind, page int) string {
 func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, items []*importer.Item, all importer.Choice) *groupView {
 	b := &groupView{Kind: g.Kind, Title: g.Kind.Title(w.Lang), Href: groupURL(g.Kind, 0), N: len(g.Items), Open: g.Open, Written: g.Written,
 		Rejected: len(g.Items) - g.Open - g.Written, Adds: g.Kind.Adds()}
+	if i := slices.IndexFunc(g.Items, func(it *importer.Item) bool { return it.Reason != "" }); i >= 0 {
+		b.Why = importer.ReasonText(g.Items[i].Reason, w.Lang)
+	}
 	options := func(on importer.Choice, undecided bool) (list []localui.OptionView) {
 		choices := g.Kind.Choices()
 		if undecided && g.Kind.NeedsDecision() {
@@ -83,6 +87,9 @@ func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, i
 		v := itemView{ID: it.ID(), Name: it.Name, Changes: it.Texts(w.Lang, localui.Mask), State: g.Kind.Label(it.Choice, w.Lang),
 			Choices: options(it.Choice, all == importer.Undecided)}
 		v.Sheet, v.Line = lines.Locate(it.Line)
+		if it.Reason != "" {
+			v.Why = importer.ReasonText(it.Reason, w.Lang)
+		}
 		if it.Person != 0 {
 			v.Href, b.showsBook = "/nguoi/"+it.Person.String(), true
 		}
@@ -95,7 +102,7 @@ func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, i
 }
 
 // groupOverview returns all groups, with the first items of those that do more than add. The focus is on the
-// given group, or else on the first one with open items.
+// first group with open items, starting from the given one.
 func groupOverview(w localui.Localizer, f *preview, d importer.Decisions, focus importer.Kind) (list []*groupView) {
 	for _, g := range f.groups {
 		n := min(len(g.Items), sampleItems)
@@ -106,12 +113,11 @@ func groupOverview(w localui.Localizer, f *preview, d importer.Decisions, focus 
 		b.More = len(g.Items) - n
 		list = append(list, b)
 	}
-	i := slices.IndexFunc(list, func(g *groupView) bool { return g.Kind == focus })
-	if i < 0 {
-		i = slices.IndexFunc(list, func(g *groupView) bool { return g.Open > 0 })
-	}
-	if i >= 0 {
-		list[i].Focus = true
+	from := max(0, slices.IndexFunc(list, func(g *groupView) bool { return g.Kind == focus }))
+	for _, g := range slices.Concat(list[from:], list[:from]) {
+		if g.Focus = g.Open > 0; g.Focus {
+			break
+		}
 	}
 	return list
 }

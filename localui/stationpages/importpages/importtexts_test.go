@@ -1,6 +1,7 @@
 package importpages_test
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
@@ -80,7 +81,7 @@ func TestRowsOfDeadAndDepartedPersonsAreNotRefused(t *testing.T) {
 	o.w.RecordConfirmed(population.Death{Person: all["Trần Thị Bình"].ID, Date: pagetest.Day(2026, 3, 5)})
 	o.w.RecordConfirmed(population.Departure{Household: left.Stays[0].Household, Persons: []population.ID{left.ID}, Date: pagetest.Day(2026, 2, 2), To: "Pleiku"})
 	page := o.preview(listWithBirths).MustContain("người đã chết hoặc đã đi: 1", "Người đã đi, nay có tên lại: 1")
-	o.wantNone(page, "dòng không nhập", "sửa trong tệp")
+	o.wantNone(page, "dòng không nhập", "sửa trong tệp", "đã chuyển đi: Đã đi")
 	o.Post("/tai-ve/nhap", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).MustContain("người đã chết hoặc đã đi,,3,Trần Thị Bình")
 }
 
@@ -94,4 +95,56 @@ func TestLaterFileShowsWhatIsWritten(t *testing.T) {
 	tiles := []string{"<b>3</b><span>trẻ sinh sau ngày mở sổ<", "<b>1</b><span>trẻ sinh sau ngày mở sổ: ghi là chuyển đến<"}
 	o.wantNone(page.MustContain(tiles...), ">0</b>")
 	o.wantNone(o.submit(page, "vao").MustContain(tiles...).MustContain("ngày mở sổ không đổi"), ">0</b>", "Số liệu tính từ")
+}
+
+func TestLowDataLevelSaysWhatItCannotStore(t *testing.T) {
+	const origins, health = "chưa lưu được tên xã cũ", "1 giá trị của mục II chỉ ghi được sau"
+	o := &officer{t: t, w: pagetest.New(t, pagetest.WithLists).WithUsers()}
+	o.Browser = o.w.Login("nam")
+	page := o.preview(firstList)
+	o.wantNone(page, origins)
+	page = o.submit(page, "cot", "hoi.former", "Ia Sao").MustContain(origins)
+	o.wantNone(page, "xã cũ: Ia Sao")
+	o.submit(page, "vao").MustContain("Đã nhập vào sổ", origins)
+	o.preview(strings.NewReplacer("BPTT", "Số con hiện có", "Vòng", "2").Replace(withMethods(firstList))).MustContain(health)
+	o.w.Finalize()
+	o.wantNone(o.WaitForTask(o.Get("/nhap")).MustContain("Mục II còn thiếu trong sổ: 1"), health)
+}
+
+func TestRefusedUndoLinksItsObstaclesAndSaysIfThereAreMore(t *testing.T) {
+	list := listHeader
+	for i := range 9 {
+		list += fmt.Sprintf("7;Làng Kép;%d;Hà Văn %can;Chủ hộ;Nam;%d;;\n", 1+i, 'B'+i, 1940+3*i)
+	}
+	o := newOfficer(t, list)
+	op, n := o.Get("/nhap").HiddenFields().Get("op"), 0
+	for _, p := range o.present() {
+		o.w.RecordConfirmed(population.Death{Person: p.ID, Date: pagetest.Day(2026, 3, 5)})
+		n++
+		page := o.submit(o.Get("/nhap"), "lay-lai", "op", op)
+		if got, want := strings.Count(page.Body, `<li><a href="/da-luu/`), min(n, 8); got != want {
+			t.Errorf("%d deaths: got %d links, want %d", n, got, want)
+		}
+		if got, want := strings.Contains(page.Body, "có thể còn nữa"), n >= 8; got != want {
+			t.Errorf("%d deaths: says that there may be more: got %v, want %v", n, got, want)
+		}
+		o.Get(hrefOf(t, page, `/da-luu/[0-9]+`)).Is(200).MustContain(p.Name)
+	}
+}
+
+func TestHalfOfASwapOfNumbersSaysWhyItIsNotWritten(t *testing.T) {
+	const why = "hãy nhận cả nhóm"
+	o := newOfficer(t, firstList)
+	page := o.preview(strings.NewReplacer("Kép;1;", "Kép;2;", "Kép;2;", "Kép;1;").Replace(firstList))
+	page = o.submit(page, "quyet-dinh", "qd.place:2", "accept").MustContain("1 không ghi", why)
+	o.wantNone(page, "giá trị cần bổ sung")
+	o.wantNone(o.submit(page, "quyet-dinh", "qd.place", "accept").MustContain("2 sẽ ghi"), why)
+}
+
+func TestFocusMovesToTheNextOpenGroup(t *testing.T) {
+	o := newOfficer(t, firstList+"7;Làng Kép;1;Lê Văn Cẩn;Con;Nam;13/05/2010;;\n")
+	page := o.preview(listWithBirths+"7;Làng Kép;2;Lê Văn Cẩn;Cháu;Nam;13/05/2010;;\n").MustContain(`nhom=birth" autofocus`, "Làng Kép, chủ hộ Vũ Văn Sơn")
+	page = o.submit(page, "quyet-dinh", "qd.birth", "accept").MustContain(`nhom=move" autofocus`)
+	done := o.submit(o.submit(page, "quyet-dinh", "qd.move", "reject").MustContain(`aria-label="Lê Văn Cẩn" autofocus`), "vao").MustContain("người mới")
+	o.wantNone(o.submit(done, "lay-lai", "op", done.HiddenFields().Get("op")).MustContain("Đã lấy lại"), "người mới")
 }

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/eventlist"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
@@ -37,6 +38,7 @@ type Comparison struct {
 	Span    eventlist.Span          `json:"span,omitzero"`
 	Groups  map[eventlist.Group]int `json:"groups"`
 	Counts  []comparisonCounts      `json:"counts"`
+	Table   []eventlist.Tally       `json:"table"`
 
 	Rows      []comparisonRow `json:"rows,omitempty"`
 	Warnings  []string        `json:"warnings,omitempty"`
@@ -56,7 +58,7 @@ type comparisonRow struct {
 }
 
 func comparisonOf(m *eventlist.Minutes) Comparison {
-	c := Comparison{Minutes: m.Op, File: m.File, Source: m.Source, Date: m.Date, Span: m.Span, Groups: m.Rows}
+	c := Comparison{Minutes: m.Op, File: m.File, Source: m.Source, Date: m.Date, Span: m.Span, Groups: m.Rows, Table: m.Table}
 	for _, n := range m.Counts {
 		counts := comparisonCounts{Counts: n}
 		if e, ok := completeness.Chapman(n.Both, n.OnlyList, n.OnlyBook); ok {
@@ -173,7 +175,7 @@ func (h Handlers) CompareUndo(w http.ResponseWriter, r *http.Request) error {
 		return inLanguage(err, q.Get("lang"))
 	}
 	if len(findings) > 0 {
-		return cliout.Refusedf("the operation cannot be undone: %s", cliout.FindingLines(findings, q.Get("lang"))[0].Text)
+		return (&UndoOutcome{Findings: cliout.FindingLines(findings, q.Get("lang")), More: importer.MoreObstacles(findings, q.Get("lang"))}).Err()
 	}
 	return cliout.WriteJSON(w, map[string]uint64{"undone": op})
 }

@@ -174,7 +174,7 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 
 func importHint(err error) error {
 	if errors.Is(err, importer.ErrAlreadyImported) {
-		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyImported, "undo the import first to import the file again")}
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyImported, "undo the import first only if it was wrong; the file has nothing to add")}
 	}
 	if errors.Is(err, registrar.ErrForbidden) {
 		return err
@@ -245,7 +245,7 @@ func (h Handlers) Undo(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	line := ImportLine{Undone: &UndoOutcome{Operation: uint64(u.Op), Entries: u.Entries, Findings: cliout.FindingLines(u.Findings, q.Get("lang")),
-		Seconds: time.Since(began).Seconds()}}
+		More: importer.MoreObstacles(u.Findings, q.Get("lang")), Seconds: time.Since(began).Seconds()}}
 	if err := line.Undone.Err(); err != nil {
 		line.Problem = control.ProblemJSON(err)
 	}
@@ -262,7 +262,7 @@ func (u *UndoOutcome) Err() error {
 	for _, f := range u.Findings {
 		texts = append(texts, f.Text)
 	}
-	return cliout.Refusedf("the operation cannot be undone: %s", strings.Join(slices.Compact(texts), "\n"))
+	return cliout.Refusedf("the operation cannot be undone: %s", strings.TrimSpace(strings.Join(slices.Compact(texts), "\n")+"\n"+u.More))
 }
 
 // ImportLine is one line of the JSON output of an import or its undo: progress lines, followed
@@ -282,28 +282,29 @@ type ImportLine struct {
 }
 
 type importOutcome struct {
-	Preview    bool                   `json:"preview,omitempty"` // nothing was written
-	Operation  uint64                 `json:"operation,omitempty"`
-	Lines      int                    `json:"lines"`
-	Taken      int                    `json:"taken"`
-	Known      int                    `json:"known,omitempty"`   // in the book already
-	Changed    int                    `json:"changed,omitempty"` // of these, with new values
-	Refused    int                    `json:"refused"`
-	Households int                    `json:"households"`
-	Areas      int                    `json:"areas"`
-	Resumed    bool                   `json:"resumed,omitempty"`
-	Remembered bool                   `json:"remembered,omitempty"` // the mapping of an earlier file with the same columns was used
-	Confirmed  map[string]int         `json:"confirmed,omitempty"`  // soft findings accepted with the reason "import", by rule
-	Refusals   []refusalLine          `json:"refusals,omitempty"`
-	Missing    []refusalLine          `json:"missing,omitempty"` // values that imported persons lack
-	Doubles    []duplicateRow         `json:"doubles,omitempty"`
-	Date       string                 `json:"date,omitempty"` // the file's reference date; "" if none was given
-	Health     *importer.HealthCounts `json:"health,omitempty"`
-	Doubts     []doubtLine            `json:"doubts,omitempty"`
-	Undecided  int                    `json:"undecided,omitempty"` // items that are not written, because they wait for a decision
-	Unmatched  []string               `json:"unmatched,omitempty"` // decisions about items that the plan lacks
-	Places     []placeLine            `json:"places,omitempty"`
-	Cause      string                 `json:"cause,omitempty"` // why more than a tenth of the rows are refused, and the remedy
+	Preview     bool                   `json:"preview,omitempty"` // nothing was written
+	Operation   uint64                 `json:"operation,omitempty"`
+	Lines       int                    `json:"lines"`
+	Taken       int                    `json:"taken"`
+	Known       int                    `json:"known,omitempty"`   // in the book already
+	Changed     int                    `json:"changed,omitempty"` // of these, with new values
+	Refused     int                    `json:"refused"`
+	Households  int                    `json:"households"`
+	Areas       int                    `json:"areas"`
+	Resumed     bool                   `json:"resumed,omitempty"`
+	Remembered  bool                   `json:"remembered,omitempty"` // the mapping of an earlier file with the same columns was used
+	Confirmed   map[string]int         `json:"confirmed,omitempty"`  // soft findings accepted with the reason "import", by rule
+	Refusals    []refusalLine          `json:"refusals,omitempty"`
+	Missing     []refusalLine          `json:"missing,omitempty"` // values that imported persons lack
+	Doubles     []duplicateRow         `json:"doubles,omitempty"`
+	Date        string                 `json:"date,omitempty"` // the file's reference date; "" if none was given
+	Health      *importer.HealthCounts `json:"health,omitempty"`
+	Doubts      []doubtLine            `json:"doubts,omitempty"`
+	Undecided   int                    `json:"undecided,omitempty"` // items that are not written, because they wait for a decision
+	Unmatched   []string               `json:"unmatched,omitempty"` // decisions about items that the plan lacks
+	Places      []placeLine            `json:"places,omitempty"`
+	OriginsLost bool                   `json:"origins_lost,omitempty"` // the data level cannot store former communes or paper numbers
+	Cause       string                 `json:"cause,omitempty"`        // why more than a tenth of the rows are refused, and the remedy
 	unread
 	Seconds float64 `json:"seconds"`
 	RSS     int64   `json:"rss_mb"` // peak memory use
@@ -353,6 +354,7 @@ type UndoOutcome struct {
 	Operation uint64               `json:"operation"` // undo this operation to redo the import
 	Entries   int                  `json:"entries"`
 	Findings  []cliout.FindingLine `json:"findings,omitempty"`
+	More      string               `json:"more,omitempty"` // says that Findings may be incomplete
 	Seconds   float64              `json:"seconds"`
 }
 

@@ -132,6 +132,7 @@ func (o *importOutcome) setPlan(res *importer.Result, d importer.Decisions, lang
 			o.Places = append(o.Places, placeLine{p.Number, p.Hamlet, p.To, p.Name, p.Former, p.New})
 		}
 	}
+	o.OriginsLost = res.OriginsLost
 	in := Language(lang)
 	if c := res.MainCause(); c != nil {
 		o.Cause = in.sprintf("%d of %d lines are refused; %d of them: %s. %s", "%d trong %d dòng bị từ chối; %d dòng vì: %s. %s",
@@ -214,10 +215,13 @@ func (l *ImportLine) ShowPlan(w io.Writer, in Language) {
 func (o *importOutcome) showPlan(w io.Writer, in Language) {
 	for _, p := range o.Places {
 		former := ""
-		if p.Former != "" {
+		if p.Former != "" && !o.OriginsLost {
 			former = in.sprintf(" (former commune: %s)", " (xã cũ: %s)", p.Former)
 		}
 		fmt.Fprintf(w, "%s → %s%s\n", placeName(p.Area, p.Hamlet, in), placeName(p.ToArea, p.ToHamlet, in), former)
+	}
+	if o.OriginsLost {
+		fmt.Fprintln(w, in.sprintf("warning: %s", "lưu ý: %s", importer.ReasonText(importer.OriginsLost, string(in))))
 	}
 	if len(o.Unmatched) > 0 {
 		fmt.Fprintln(w, in.sprintf("warning: the plan has no %s; --plan lists its items", "lưu ý: không có thay đổi nào là %s; --plan liệt kê các thay đổi", joinFirst(o.Unmatched)))
