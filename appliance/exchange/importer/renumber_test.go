@@ -43,9 +43,9 @@ func TestRenumber(t *testing.T) {
 		{name: "cycle without a date", list: storyHeader + renumbered("2", "3", "1"), decisions: all, undated: true, want: "2 3 1 |"},
 		{name: "sub-numbers", list: storyHeader + renumbered("2", "2.1", "1"), decisions: all, want: "2 2.1 1 |"},
 		{name: "cycle with a rejected holder", list: storyHeader + renumbered("2", "3", "1"),
-			decisions: importer.Decisions{"place": importer.Accept, "place:6": importer.Reject}, want: "1 2 3 | 2:number_taken 8:number_taken"},
+			decisions: importer.Decisions{"place": importer.Accept, "place:6": importer.Reject}, want: "1 2 3 | 2:number_held 8:number_held"},
 		{name: "chain with a rejected link", list: storyHeader + renumbered("2", "3", "4"),
-			decisions: importer.Decisions{"place": importer.Accept, "place:6": importer.Reject}, want: "1 2 4 | 2:number_taken"},
+			decisions: importer.Decisions{"place": importer.Accept, "place:6": importer.Reject}, want: "1 2 4 | 2:number_held"},
 		{name: "number taken in another area", list: storyHeader + firstList[:strings.Index(firstList, "Làng Kép;1;3;")] + secondArea + "Làng Dút;2;3;Tô Văn Minh;Chủ hộ;Nam;14/10/1957\n",
 			between: func(s *station) {
 				s.run(s.list(storyHeader+secondArea+"Làng Dút;2;3;Hà Văn Tư;Chủ hộ;Nam;03/04/1950\n", day(1, 1)), s.options())
