@@ -88,7 +88,8 @@ func (s *Station) schedulePages(at time.Time) {
 	})
 }
 
-// writePages writes the counts that are due, or all of them. After an error it keeps them.
+// writePages writes the counts that are due, or all of them. After an error it keeps them, and the next
+// call writes all.
 func (s *Station) writePages(ctx context.Context, all bool) (err error) {
 	l := &s.pages
 	l.writing.Lock()
@@ -99,7 +100,7 @@ func (s *Station) writePages(ctx context.Context, all bool) (err error) {
 		switch {
 		case c.views == 0 && !c.due.After(now):
 			delete(l.counts, key)
-		case c.views > 0 && (all || !c.due.After(now)):
+		case c.views > 0 && (all || l.failed || !c.due.After(now)):
 			taken[key], l.counts[key] = c.views, pageCount{c.views, now.Add(pageWindow)}
 		}
 	}

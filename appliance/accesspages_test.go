@@ -2,13 +2,16 @@ package appliance_test
 
 import (
 	"errors"
+	"io/fs"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/access"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic/appliancetest"
 )
@@ -66,5 +69,52 @@ func TestAccessLogUsesReserve(t *testing.T) {
 		if time.Now().After(end) {
 			t.Fatal("got no record of a page, want one")
 		}
+	}
+}
+
+// A failingDisk cannot sync its files while broken is set.
+type failingDisk struct {
+	vfs.FS
+	broken atomic.Bool
+}
+
+type failingFile struct {
+	vfs.File
+	disk *failingDisk
+}
+
+func (d *failingDisk) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
+	f, err := d.FS.OpenFile(name, flag, perm)
+	return failingFile{f, d}, err
+}
+
+func (f failingFile) Sync() error {
+	if f.disk.broken.Load() {
+		return syscall.EIO
+	}
+	return f.File.Sync()
+}
+
+// TestPagesWaitForFailedWrite checks that no page is shown while an earlier view is unwritten because of an error.
+func TestPagesWaitForFailedWrite(t *testing.T) {
+	o := appliancetest.Create(t, appliancetest.Options{Now: func() time.Time { return time.Date(2027, 3, 20, 2, 0, 0, 0, time.UTC) }})
+	disk := &failingDisk{FS: vfs.OS}
+	o.FS = disk
+	s, err := appliance.Open(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = s.Close() }() // it reports the failed log
+	search := appliance.AccessEvent{What: access.Page("/tim")}
+	disk.broken.Store(true)
+	if err := s.LogAccess(t.Context(), 1, search); err != nil {
+		t.Fatal(err)
+	}
+	if err := appliance.WritePages(s, t.Context(), true); err == nil {
+		t.Fatal("got no error from a broken disk, want one")
+	}
+	_ = appliance.WritePages(s, t.Context(), false) // as when the timer fires with no view due
+	if err := s.LogAccess(t.Context(), 1, search); err == nil {
+		t.Error("got no error for a view after a failed write, want one")
 	}
 }

@@ -1,0 +1,4 @@
+package appliance
+
+// WritePages is writePages, which a timer calls.
+var WritePages = (*Station).writePages
