@@ -67,7 +67,9 @@ func WithSlips(w *Station, o *stationpages.Options) {
 
 // WithPhones enables the collaborators' phones and slips.
 func WithPhones(w *Station, o *stationpages.Options) {
-	WithSlips(w, o)
+	if o.Slips == nil {
+		WithSlips(w, o)
+	}
 	keys := w.App.Store().Keys()
 	known, err := phones.Open(w.T.TempDir(), keys.Data.Bytes[:])
 	w.check(err)

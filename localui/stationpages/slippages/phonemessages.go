@@ -91,7 +91,7 @@ func (s *Pages) phoneMessages(w http.ResponseWriter, r *http.Request, v *localui
 	results, err := s.Phones.Post.Import(r.Context(), v.Caller(), list)
 	if err != nil {
 		s.Log.Error("localui: cannot import a phone message", "error", err)
-		b.Wrong = v.Text("phone.not_taken")
+		b.Wrong, b.status = v.NotSaved(err, "phone.not_taken")
 	}
 	for _, t := range results {
 		said, err := s.describeMessage(r.Context(), v.Localizer, t)

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -63,6 +64,8 @@ func (s *Pages) phoneRoutes() {
 }
 
 type phonesBody struct {
+	status int // of the response, if a write has failed
+
 	People  []phonePerson
 	Closed  []phoneLine
 	Late    []phoneLate
@@ -157,7 +160,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	for _, o := range slices.Backward(s.Phones.Post.Phones().Mailbox().Odd) {
 		b.Odd = append(b.Odd, v.Clock(o.At, s.Status().Now)+": "+v.Text("phone.took."+o.Why))
 	}
-	return s.Show(w, v, localui.FormStatus(b.Wrong), "phones", v.Text("phone.title"), b)
+	return s.Show(w, v, cmp.Or(b.status, localui.FormStatus(b.Wrong)), "phones", v.Text("phone.title"), b)
 }
 
 func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phone) phoneLine {
@@ -237,7 +240,10 @@ func (s *Pages) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if s.Phones.Fetch == nil {
 		return localui.ErrBadInput
 	}
-	if err := s.Phones.Fetch(r.Context()); err != nil {
+	switch err := s.Phones.Fetch(r.Context()); {
+	case diskspace.IsFull(err): // the hub keeps the messages
+		return err
+	case err != nil:
 		s.Log.Info("localui: cannot reach the phone mailbox", "error", err)
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_line")})
 	}
