@@ -20,15 +20,13 @@ import (
 // ErrUnknown is wrapped by the error about a login that no user has.
 var ErrUnknown = errors.New("no user")
 
-// Lookup returns the user with the given login, in any case, and her areas of today. She may be disabled.
+// Lookup returns the user with the given login, in any case. She may be disabled.
 func Lookup(v *register.View, login string) (access.Caller, error) {
 	u := v.User(v.UserByLogin(auth.NormalizeLogin(login)))
 	if u == nil {
 		return access.Caller{}, fmt.Errorf("%w %q in the book", ErrUnknown, login)
 	}
-	by := access.As(*u)
-	by.Areas = v.Territory().AreasOf(u.Number)
-	return by, nil
+	return access.As(*u), nil
 }
 
 // A Manager changes users on behalf of the head. Its methods return an error of
@@ -123,13 +121,17 @@ func (m Manager) find(ctx context.Context, by access.Caller, login string) (popu
 }
 
 // SetPassword sets a user's password and ends her sessions. It creates her account if this machine
-// has none, as after a restore.
+// has none, as after a restore. It refuses the caller's own password, which needs the old one; see
+// [auth.Auth.ChangePassword].
 func (m Manager) SetPassword(ctx context.Context, by access.Caller, login, password string) error {
 	u, err := m.find(ctx, by, login)
-	if err == nil {
-		err = auth.CheckNewPassword(password, u.Login, u.Name)
-	}
 	if err != nil {
+		return err
+	}
+	if u.Number == by.Number {
+		return hint.Wrap(fmt.Errorf("%w: user %q needs the old password to change her own", access.ErrForbidden, u.Login), "change it on the pages, or omit --as")
+	}
+	if err := auth.CheckNewPassword(password, u.Login, u.Name); err != nil {
 		return err
 	}
 	return m.Auth.SetPassword(ctx, u.Number, u.Login, password)

@@ -130,6 +130,13 @@ var actionPairs = []actionPair{
 	{command: "user reset", allowed: rightsHead, try: func(*rightsStation) (string, pageFunc) {
 		return postPage("CU", "/nguoi-dung/6/mat-khau", "password="+url.QueryEscape(rightsPassword))
 	}},
+	// The head's page asks for her old password, which the command cannot give.
+	{command: "user reset", allowed: "", try: func(*rightsStation) (string, pageFunc) {
+		return "lan", func(b *rightsBrowser) int {
+			status := b.post("/nguoi-dung/1/mat-khau", "password="+url.QueryEscape(rightsPassword))
+			return cmp.Or(map[int]int{http.StatusUnprocessableEntity: http.StatusForbidden}[status], status)
+		}
+	}},
 	{command: "phone list", allowed: rightsWriters, try: getPage("", "/dien-thoai"), pageLogs: access.KindList},
 	{command: "phone invite", allowed: rightsWriters, try: func(*rightsStation) (string, pageFunc) {
 		return postPage("Ctv", "/dien-thoai", "nguoi=4")

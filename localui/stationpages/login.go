@@ -21,9 +21,6 @@ func (s *station) currentUser(ctx context.Context, number uint32, login string) 
 			return localui.ErrForbidden
 		}
 		u = *p
-		if u.Role == population.RoleCollaborator {
-			u.Areas = v.Territory().AreasOf(number)
-		}
 		return nil
 	})
 	return u, err

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -156,7 +157,10 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	if uint32(number) == v.User.Number && !s.InPractice {
+	by := v.Caller()
+	if s.InPractice { // users do not know the old passwords of the practice commune
+		by = access.Console
+	} else if uint32(number) == v.User.Number {
 		return s.changeOwnPassword(w, r, v)
 	}
 	var login string
@@ -172,7 +176,7 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if login == "" {
 		return localui.ErrNotFound
 	}
-	err = s.manager(v).SetPassword(r.Context(), v.Caller(), login, r.PostForm.Get("password"))
+	err = s.manager(v).SetPassword(r.Context(), by, login, r.PostForm.Get("password"))
 	if fault := v.PasswordRefusal(err); fault != "" {
 		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: fault})
 	}
