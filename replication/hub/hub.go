@@ -106,7 +106,7 @@ func prepare(o Options) (*Hub, error) {
 	}
 	h := &Hub{o: o, slots: make(chan struct{}, o.MaxInFlight), leads: make(chan bool, 16), rolloutWake: make(chan struct{}, 1), stop: make(chan struct{}),
 		down: make(chan struct{}), wake: make(chan struct{}, 1), contacts: map[journal.Station]contact{}, mail: newMailState()}
-	h.disk = diskspace.Guard{FS: vfs.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
+	h.disk = diskspace.Guard{FS: o.Disk, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
 	h.facts = derived.NewFacts(h.Derived(), o.Log)
 	h.members.set(o.Peers)
 	h.members.changed(o.Peers)

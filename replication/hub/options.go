@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hubclock"
@@ -51,6 +52,7 @@ type Options struct {
 	BlockCache, IndexCache, ValueLogFile int64 // bytes, see fsm.Options
 
 	Reserve uint64 // bytes of disk space to leave free; 0: 1 GiB, or 5 % of the disk up to 2 GiB
+	Disk    vfs.FS // reports the free space and holds the ballast file; nil: vfs.OS
 	Ballast int64  // size of a file that is deleted to allow a start on a full disk; 0: 256 MiB
 
 	LogSegment     int           // bytes of a file of the raft log; 0: 64 MiB
@@ -130,6 +132,7 @@ func (o Options) withDefaults() (Options, error) {
 	t.Commit = or(t.Commit, 50*time.Millisecond)
 	o.Level = min(or(o.Level, register.MaxLevel()), register.MaxLevel())
 	o.Reserve = or(o.Reserve, max(1<<30, diskspace.Reserve(o.Dir)))
+	o.Disk = cmp.Or(o.Disk, vfs.OS)
 	o.Ballast = or(o.Ballast, 256<<20)
 	o.LogSegment = or(o.LogSegment, 64<<20)
 	o.SnapshotEvery = or(o.SnapshotEvery, 16384)

@@ -1,14 +1,17 @@
 // Package audittest checks that each route of a hub, district or nation that changes something writes
-// exactly one audit log entry.
+// exactly one audit log entry, and which roles its pages show a person to.
 package audittest
 
 import (
+	"archive/zip"
 	"bytes"
 	"io"
+	"io/fs"
 	"mime/multipart"
 	"net/http"
 	"net/http/cookiejar"
 	"net/http/httptest"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -155,4 +158,73 @@ func (w *Walk) Finish(except map[string]string) {
 			w.T.Errorf("%s: got an exception for a route that is covered or gone, want none", pattern)
 		}
 	}
+}
+
+// AddRoles creates a user of each role. The role's name is her login.
+func (w *Walk) AddRoles() {
+	w.T.Helper()
+	for _, role := range staff.Roles {
+		w.Page("POST /nguoi-dung", url.Values{"login": {string(role)}, "name": {"Hoa"}, "role": {string(role)}, "password": {Password}}.Encode(), "operator.add")
+	}
+}
+
+// Browse logs in as each user of AddRoles, and gets the given paths and every page, with 1 for a wildcard. It
+// fails for a server error. It returns the responses.
+func (w *Walk) Browse(paths ...string) (pages Pages) {
+	w.T.Helper()
+	for _, pattern := range w.Routes {
+		if path, ok := strings.CutPrefix(pattern, "GET "); ok && !strings.HasPrefix(path, "/v1/") {
+			paths = append(paths, regexp.MustCompile(`{\w+}`).ReplaceAllString(strings.TrimSuffix(path, "{$}"), "1"))
+		}
+	}
+	for _, role := range staff.Roles {
+		var client http.Client
+		client.Jar, _ = cookiejar.New(nil) // fails only for a bad option
+		read := func(response *http.Response, err error) []byte {
+			if err != nil {
+				w.T.Fatal(err)
+			}
+			defer response.Body.Close()
+			body, err := io.ReadAll(response.Body)
+			if at := response.Request.URL; err != nil || response.StatusCode >= 500 || at.Path == "/dang-nhap" {
+				w.T.Errorf("%s at %s: got status %d (%v), want a session and no server error: %s", role, at, response.StatusCode, err, problem.Find(body))
+			}
+			return unzip(body)
+		}
+		read(client.PostForm("http://"+w.Site+"/dang-nhap", url.Values{"_login": {string(role)}, "_password": {Password}}))
+		for _, path := range paths {
+			pages = append(pages, page{role, path, read(client.Get("http://" + w.Site + path))})
+		}
+	}
+	return pages
+}
+
+// Pages are the responses that Browse got, with spreadsheets unpacked.
+type Pages []page
+
+type page struct {
+	role staff.Role
+	path string
+	body []byte
+}
+
+// Find returns the roles that were shown the text, and the paths.
+func (pages Pages) Find(text string) (roles []staff.Role, paths []string) {
+	for _, p := range pages {
+		if bytes.Contains(p.body, []byte(text)) {
+			roles, paths = append(roles, p.role), append(paths, p.path)
+		}
+	}
+	return slices.Compact(roles), paths
+}
+
+// unzip appends the content of its files to b, if b is a ZIP archive.
+func unzip(b []byte) []byte {
+	if z, err := zip.NewReader(bytes.NewReader(b), int64(len(b))); err == nil {
+		for _, f := range z.File {
+			content, _ := fs.ReadFile(z, f.Name) // a directory has none
+			b = append(b, content...)
+		}
+	}
+	return b
 }

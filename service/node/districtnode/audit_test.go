@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/docstore"
@@ -103,4 +105,42 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	// The uploads of the running server have added nothing.
 	wantLog(t, province.Hub, map[string]int{"(console) district.invite": 1, "(console) district.replace": 2, "(console) district.import": 2,
 		"district:1 district.join": 1, "district:1 district.return": 2})
+}
+
+// TestRoutesKeepScopeOnFullDisk visits every page as every role, with the disk under its reserve. No role
+// may see a person of the district's station.
+func TestRoutesKeepScopeOnFullDisk(t *testing.T) {
+	const name = "Siu Blin"
+	ctx, dir, province, pc := t.Context(), t.TempDir(), openHub(t), replicationtest.NewStation(1, 1)
+	id := func(serial uint32) population.ID { return population.NewID(population.Mint(pc.Origin.Mint), serial) }
+	day := population.DateOf(province.Hub.Now().AddDate(0, -2, 0))
+	ok(0, pc.Write(population.AreaDefined{ID: id(1), Number: 1, Unit: 23764, Hamlet: "Làng Mẫu", Date: day},
+		population.HouseholdOpened{ID: id(2), Type: population.KindFamily, Area: id(1), Number: population.HouseholdNumber{Number: 1}, Date: day, Period: population.PeriodOf(day),
+			Members: []population.Member{{ID: id(3), Relation: population.RelHead, Facts: population.Facts{Name: name, Sex: population.Female}}}}))
+	ok(0, province.Hub.RegisterStation(ctx, pc.Registration(), ""))
+	batch, _, err := pc.Batch(journal.LaneRegister, 1, 2)
+	ok(province.Hub.Submit(ctx, ok(batch, err)))
+
+	invitation := ok(province.Districts.Invite(ctx, staff.AtConsole, "Ia Grai", "127.0.0.1:1"))
+	ok(Init(ctx, dir, Invitation{Code: invitation.Text}, config.District{Stations: "127.0.0.1:0", Listen: "127.0.0.1:0", Reserve: 1 << 40}))
+	atHub := &audittest.Walk{T: t, Store: province.Hub, Control: hubnode.Handler(province)}
+	atHub.Command("POST /v1/districts/change?do=assign&station=1&district=1", "", "district.assign", "district.invite", "district:1 district.join")
+	n := ok(Open(dir, Options{}))
+	t.Cleanup(func() { _ = n.Close() })
+	ok(0, n.Start(ctx, nil, io.Discard))
+	if free, reserve := n.diskSpace(); free >= reserve {
+		t.Fatalf("got %d free bytes, want fewer than the reserve of %d", free, reserve)
+	}
+
+	w := &audittest.Walk{T: t, Store: n.documents, Control: n.handler(), Site: n.PageAddr, Routes: ok(n.site()).(hubpages.Handler).Patterns}
+	w.Login()
+	w.AddRoles()
+	w.Command("POST /v1/district/sync", "", "district.send")
+	pages := w.Browse()
+	if got, _ := pages.Find("23764"); got == nil {
+		t.Error("got no page with the station's commune, want one")
+	}
+	if got, at := pages.Find(name); got != nil {
+		t.Errorf("got a person for the roles %v at %v, want none", got, at)
+	}
 }

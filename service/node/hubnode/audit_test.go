@@ -14,12 +14,15 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/localui/hubpages"
@@ -40,9 +43,9 @@ func must[T any](v T, err error) T {
 }
 
 // openWalk runs a hub of one node, with its pages.
-func openWalk(t *testing.T) (*Node, *audittest.Walk) {
+func openWalk(t *testing.T, disk vfs.FS) (*Node, *audittest.Walk) {
 	const quick = 200 * time.Millisecond // a single node never loses leadership
-	tune := Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
+	tune := Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20, Disk: disk,
 		Times: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond}}
 	p, dir, log := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}, t.TempDir(), cliout.NewLogger(nil, 0)
 	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
@@ -61,7 +64,7 @@ func openWalk(t *testing.T) (*Node, *audittest.Walk) {
 }
 
 func TestEveryChangeIsAudited(t *testing.T) {
-	n, w := openWalk(t)
+	n, w := openWalk(t, nil)
 	w.Login()
 
 	w.Page("POST /nguoi-dung", "login=Hoa&name=Hoa&role=analyst&password="+audittest.Password, "operator.add")
@@ -194,5 +197,58 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	analyst := staff.Actor{Login: "hoa", Role: staff.Analyst}
 	if _, err := n.StationService().Invite(t.Context(), analyst, stations.InviteRequest{Unit: "23764"}); !errors.Is(err, staff.ErrNotAllowed) {
 		t.Errorf("an analyst invites a station: got %v, want %v", err, staff.ErrNotAllowed)
+	}
+}
+
+// A fillableDisk reports 480 MB of free space once it is full, which is less than any reserve.
+type fillableDisk struct {
+	vfs.FS
+	full atomic.Bool
+}
+
+func (d *fillableDisk) Free(dir string) (uint64, error) {
+	if d.full.Load() {
+		return 480 << 20, nil
+	}
+	return d.FS.Free(dir)
+}
+
+// TestRoutesKeepScopeOnFullDisk visits every page as every role. Only an operator may see a person, and only
+// while the audit log can be written. A full disk is no server error.
+func TestRoutesKeepScopeOnFullDisk(t *testing.T) {
+	const name = "Siu Blin"
+	disk := &fillableDisk{FS: vfs.OS}
+	n, w := openWalk(t, disk)
+	w.Login()
+	w.AddRoles()
+	w.Command("POST /v1/units", "Mã xã;Tên xã;Mã tỉnh\n23764;Xã Ia Grai;52\n23767;Xã Ia Hrung;52\n", "units.import")
+	day := population.DateOf(n.Hub.Now().AddDate(0, -2, 0))
+	for i, unit := range []uint32{23764, 23767} { // the same person is in both books, so the hub lists her
+		pc := replicationtest.NewStation(journal.Station(i+1), 1)
+		pc.SetGenesis(pc.Origin.Mint, fmt.Sprint(unit), time.Now())
+		w.Command("POST /v1/stations", string(must(pc.Registration().Marshal())), "station.add")
+		id := func(serial uint32) population.ID { return population.NewID(population.Mint(pc.Origin.Mint), serial) }
+		head := population.Facts{Name: name, Sex: population.Female, Born: population.Date{Year: 1990, Month: 3, Day: 1}, Number: "064190001234"}
+		must(0, pc.Write(population.AreaDefined{ID: id(1), Number: 1, Unit: unit, Hamlet: "Làng Mẫu", Date: day},
+			population.HouseholdOpened{ID: id(2), Type: population.KindFamily, Area: id(1), Number: population.HouseholdNumber{Number: 1}, Date: day, Period: population.PeriodOf(day),
+				Members: []population.Member{{ID: id(3), Relation: population.RelHead, Facts: head}}}))
+		batch, _, err := pc.Batch(journal.LaneRegister, 1, 2)
+		must(n.Hub.Submit(t.Context(), must(batch, err)))
+	}
+	must(n.Movers().Update(t.Context()))
+
+	paths := []string{"/di-den/cho", "/di-den/trung", "/di-den/da-khop", "/di-den/tinh-khac", "/di-den/bang/xlsx", "/di-den?xa=23764", "/?xa=23764",
+		"/hoi?rows=hamlet", "/hoi?rows=ethnicity", "/hoi?rows=method", "/da-ky/1?ky=" + population.PeriodOf(day).String(), "/da-ky/1/nguoi?ky=" + population.PeriodOf(day).String()}
+	if got, at := w.Browse(paths...).Find(name); !slices.Equal(got, []staff.Role{staff.Operator}) {
+		t.Errorf("got a person for the roles %v at %v, want only the operator", got, at)
+	}
+	disk.full.Store(true)
+	defer disk.full.Store(false)
+	pages := w.Browse(paths...)
+	if got, at := pages.Find(name); got != nil {
+		t.Errorf("on a full disk: got a person for the roles %v at %v, want none", got, at)
+	}
+	if got, _ := pages.Find("Ia Hrung"); !slices.Equal(got, staff.Roles) {
+		t.Errorf("on a full disk: got the communes for the roles %v, want %v", got, staff.Roles)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/batch"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubclock"
@@ -85,6 +86,7 @@ type Tuning struct {
 	WatchDisk, ContactEvery time.Duration
 	PartsSyncEvery          time.Duration
 	Now                     func() time.Time // defaults to time.Now
+	Disk                    vfs.FS           // see hub.Options
 
 	// OpenBundle verifies release bundles. The default uses the keys built into this binary.
 	OpenBundle hub.BundleVerifier
@@ -126,7 +128,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	h, err := hub.Open(hub.Options{
 		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
 		Timeouts: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
-		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, PartsSyncEvery: tune.PartsSyncEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
+		Disk: tune.Disk, WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, PartsSyncEvery: tune.PartsSyncEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Program:   version.Version + " " + version.Commit,
 		Invited:   stations.CreatedByInvitation,
 		StoreKeys: stations.StoreCourierKeys,
