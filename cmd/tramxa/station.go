@@ -25,7 +25,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
-		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), stationClockCommand(std))
+		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), clockCommand(std, "station", stationOpener(std)))
 }
 
 func stationOp(o op.Op, std cliout.Stdio) *cobra.Command {

@@ -23,13 +23,8 @@ import (
 
 func stationStatusCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("status", "Show what is saved, what is pending and what the hub has", "--dir station")
-	dir := nodecli.DirFlag(f, "station")
-	asJSON := jsonFlag(f)
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			return nodecli.PrintOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, showStatus)
-		})
-	})
+	c := nodecli.NewCall(f, std, "station", stationOpener(std))
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return nodecli.Get(ctx, c, "/v1/status", showStatus) })
 }
 
 func showStatus(w io.Writer, s station.Status) error {

@@ -62,10 +62,6 @@ func SendFile(ctx context.Context, c *control.Client, path string, q url.Values,
 	return c.Call(ctx, http.MethodPost, path, q, file, out)
 }
 
-func PrintOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	return CallAndShow(ctx, c, http.MethodGet, path, nil, nil, asJSON, out, show)
-}
-
 // CallAndShow sends a request and prints the response, unchanged if asJSON is set and otherwise with show.
 func CallAndShow[T any](ctx context.Context, c *control.Client, method, path string, q url.Values, body io.Reader,
 	asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
@@ -106,8 +102,11 @@ func (c Call) SendFile(ctx context.Context, path string, q url.Values, name stri
 	return c.With(ctx, func(node *control.Client) error { return SendFile(ctx, node, path, q, name, c.Out) })
 }
 
+// Get sends a GET request to the node and prints the response.
 func Get[T any](ctx context.Context, c Call, path string, show func(io.Writer, T) error) error {
-	return c.With(ctx, func(node *control.Client) error { return PrintOrJSON(ctx, node, path, *c.JSON, c.Out, show) })
+	return c.With(ctx, func(node *control.Client) error {
+		return CallAndShow(ctx, node, http.MethodGet, path, nil, nil, *c.JSON, c.Out, show)
+	})
 }
 
 // PostQuery sends a POST request with the parameters q to the node and prints the response.

@@ -149,7 +149,7 @@ func (f *Wizard) serve(ctx context.Context) error {
 func (f *Wizard) control(code string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) {
-		_ = cliout.WriteJSON(w, station.ConsoleStatus{Stage: "setup", Code: code, Addresses: f.server.Addresses(), Mark: f.server.Fingerprint()})
+		_ = cliout.WriteJSON(w, control.ConsoleStatus{Stage: "setup", Code: code, Addresses: f.server.Addresses(), Mark: f.server.Fingerprint()})
 	})
 	return mux
 }

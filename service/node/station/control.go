@@ -134,8 +134,8 @@ func (n *Node) Summary() Status {
 }
 
 // screen returns the status for the machine's console.
-func (n *Node) screen() ConsoleStatus {
-	s := ConsoleStatus{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
+func (n *Node) screen() control.ConsoleStatus {
+	s := control.ConsoleStatus{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
 	if d := n.server.Load(); d != nil {
 		s.Addresses, s.Mark = d.Addresses(), d.Fingerprint()
 	}
@@ -248,6 +248,3 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 	return RecordResult{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
 		Findings: cliout.FindingLines(a.Findings, lang)}
 }
-
-// ConsoleStatus is control.ConsoleStatus.
-type ConsoleStatus = control.ConsoleStatus
