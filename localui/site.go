@@ -315,9 +315,13 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 	}
 	l := s.Locales[lang]
 	body := ErrorPageData{Title: l.Text(s.key("problem." + key)), Hint: l.Text(s.key("problem." + key + ".hint"))}
-	if status == http.StatusRequestEntityTooLarge {
+	switch {
+	case status == http.StatusRequestEntityTooLarge:
 		body = Localizer{l, lang}.TooLarge(r)
+	case status == http.StatusForbidden && v != nil && v.User.Role == population.RoleCollaborator:
+		body.Hint = l.Text("problem.forbidden.area")
 	}
+	body.AtHome = r.URL.Path == "/"
 	p := s.anonymousPage(r, lang, body.Title, body)
 	if v != nil {
 		p = s.Page(v, body.Title, body)
@@ -328,7 +332,10 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 }
 
 // ErrorPageData is the data of an error page.
-type ErrorPageData struct{ Title, Hint string }
+type ErrorPageData struct {
+	Title, Hint string
+	AtHome      bool // the home page itself failed
+}
 
 // ErrOtherUser means that a form opened by one user was posted by another.
 var ErrOtherUser = errors.New("the form was opened by another user")

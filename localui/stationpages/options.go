@@ -20,7 +20,6 @@ import (
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
-	"tramxa/localui/stationpages/homepages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/reportpages"
@@ -99,6 +98,6 @@ type Options struct {
 	Counted func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
 	Log     *slog.Logger
 
-	Losses    homepages.Losses    // may be nil
+	Losses    adminpages.Losses   // may be nil
 	HeadReset *headreset.Resetter // if nil, the login page offers no reset
 }

@@ -207,7 +207,8 @@ func SpaceWarning(free, reserve uint64) *Warning {
 	mb := strconv.FormatUint(free>>20, 10)
 	switch {
 	case free < reserve:
-		return warning(Alarm, "warn.space.full", "free", mb)
+		need := ((reserve-free)>>20/100 + 1) * 100 // MB, rounded up
+		return warning(Alarm, "warn.space.full", "free", mb, "need", strconv.FormatUint(need, 10))
 	case free/2 < reserve:
 		return warning(Warn, "warn.space", "free", mb)
 	}

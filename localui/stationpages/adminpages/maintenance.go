@@ -81,7 +81,7 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	st := s.Status()
-	b.Checks = append(checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Checks = append(s.checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
 	if s.FinalizeState() != pagekit.FinalizeDone {
 		b.Finalize = s.DataLevelMessage(v.Localizer)
 	}

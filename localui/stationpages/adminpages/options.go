@@ -19,6 +19,8 @@ type Maintenance struct {
 	// the backups.
 	Inventory   *inventory.Inventory
 	RepairItems func(ctx context.Context) error
+	// HasBackupDrive reports whether a connected USB drive or second disk has a backup of the station.
+	HasBackupDrive func() bool
 	// Warnings returns the problems that need attention, the most serious first.
 	Warnings func() []Warning
 	// Machine describes the PC; it may take a second.

@@ -26,6 +26,7 @@ type Pages struct {
 	Courier        Courier
 	Files          FileReplication
 	Leftovers      Leftovers
+	Losses         Losses
 	Enrollment     Enrollment
 	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil
 	Changed        func() <-chan struct{}

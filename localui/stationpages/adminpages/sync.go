@@ -48,7 +48,7 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	b.Checks = append(checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Checks = append(s.checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
 	s.showProvince(r, v, &b)
 	if b.Files, err = s.filesCard(r, v); err != nil {
 		return err
@@ -150,7 +150,7 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 }
 
 // checks returns the basic health checks: journal, disk, clock, book and checkpoint.
-func checks(w localui.Localizer, st pagekit.Status, quarantined, pending int) []localui.CheckResult {
+func (s *Pages) checks(w localui.Localizer, st pagekit.Status, quarantined, pending int) []localui.CheckResult {
 	var out []localui.CheckResult
 	add := func(key string, level string, text string) {
 		sign := map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}[level]
@@ -174,10 +174,14 @@ func checks(w localui.Localizer, st pagekit.Status, quarantined, pending int) []
 	} else {
 		add("clock", "warn", w.Text("check.clock.bad", "at", st.Now.In(clock.Country).Format("15:04 02/01/2006")))
 	}
-	if quarantined+pending == 0 {
-		add("book", "good", w.Text("check.book.good"))
-	} else {
+	whole := true
+	for _, l := range s.LossLines(w) {
+		out, whole = append(out, localui.CheckResult{Label: l.Journal, Class: "bad", Sign: "✕", Text: l.Text}), whole && !l.Register
+	}
+	if quarantined+pending > 0 {
 		add("book", "warn", w.Text("check.book.bad", "n", quarantined, "m", pending))
+	} else if whole {
+		add("book", "good", w.Text("check.book.good"))
 	}
 	if st.FactsRepaired {
 		add("facts", "warn", w.Text("check.facts.bad"))

@@ -143,12 +143,8 @@ var pageLabels = map[string]string{"tim": "asklog.search", "goi-y": "asklog.sugg
 
 // readText describes an entry for a page, list or download. It returns "" for other entries and for questions.
 func readText(w localui.Localizer, kind string) string {
-	if name, views, ok := access.ParsePage(kind); ok {
-		text := w.Text(cmp.Or(pageLabels[name], "asklog.page"), "path", "/"+name)
-		if views > 1 {
-			text = w.Text("asklog.times", "what", text, "n", w.Num(views))
-		}
-		return text
+	if name, _, ok := access.ParsePage(kind); ok {
+		return w.Text(cmp.Or(pageLabels[name], "asklog.page"), "path", "/"+name)
 	}
 	switch parts := strings.Split(kind, ":"); {
 	case kind == access.KindList:
@@ -163,7 +159,13 @@ func readText(w localui.Localizer, kind string) string {
 
 func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit.Cell {
 	if text := readText(w, r.What); text != "" {
-		return []pagekit.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: text}, {Text: "–"}, {}}
+		var detail string
+		if _, views, ok := access.ParsePage(r.What); ok {
+			detail = w.Text("asklog.times", "n", w.Num(max(views, 1)))
+		} else if r.What == access.KindList {
+			detail = w.Text("asklog.named_list")
+		}
+		return []pagekit.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: text}, {Text: detail}, {}}
 	}
 	var parts [4]string
 	copy(parts[:], strings.SplitN(r.What, " ", len(parts)))

@@ -1,28 +1,21 @@
 package homepages
 
 import (
-	"context"
 	"net/http"
+	"strconv"
 
-	"tramxa/appliance"
 	"tramxa/appliance/access"
-	"tramxa/appliance/journal"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/adminpages"
 )
 
 const lossPath = "/mat-ban-ghi"
 
-// Losses reports the saved records that the station has lost; see appliance.Station.
-type Losses interface {
-	Losses() []appliance.Loss
-	AcknowledgeLosses(ctx context.Context, by access.Caller) error
-}
-
 // alerts holds what the home page says about lost records and a reset password.
 type alerts struct {
-	Lost                 []string
-	Register             bool // the register, not only the access log, has lost records
-	Searched             bool // the backups were just searched
+	Lost                 []adminpages.LossLine
+	Register             bool   // the register, not only the access log, has lost records
+	Searched             string // the result of searching the backups, if that was just done
 	MaySearch, MayAccept bool
 	Reset                []string
 }
@@ -34,36 +27,40 @@ func (s *Pages) alerts(r *http.Request, v *localui.Visit) (a alerts) {
 			a.Reset = append(a.Reset, v.Text("headreset.notice", "login", e.Login, "time", v.Clock(e.At, now)))
 		}
 	}
-	if s.Losses == nil {
-		return a
+	a.Lost = s.AdminPages.LossLines(v.Localizer)
+	for _, l := range a.Lost {
+		a.Register = a.Register || l.Register
 	}
-	for _, l := range s.Losses.Losses() {
-		what := v.Text("loss.access")
-		if l.Lane == journal.LaneRegister {
-			what, a.Register = v.Text("loss.register"), true
-		}
-		switch {
-		case l.Records == 0:
-			a.Lost = append(a.Lost, v.Text("loss.some", "what", what))
-		case l.Since.IsZero():
-			a.Lost = append(a.Lost, v.Text("loss.count", "what", what, "n", v.Num(int(l.Records))))
-		default:
-			a.Lost = append(a.Lost, v.Text("loss.since", "what", what, "n", v.Num(int(l.Records)), "time", v.Clock(l.Since, now)))
-		}
+	by, m := access.As(v.User), s.AdminPages.Maintenance
+	switch found, err := strconv.Atoi(r.URL.Query().Get("da-tim")); {
+	case err != nil:
+	case found > 0:
+		a.Searched = v.Text("loss.found", "n", v.Num(found), "left", v.Num(lostRecords(a.Lost)))
+	case m.HasBackupDrive != nil && m.HasBackupDrive():
+		a.Searched = v.Text("loss.not_found")
+	default:
+		a.Searched = v.Text("loss.no_drive")
 	}
-	by := access.As(v.User)
-	a.Searched, a.MayAccept = r.URL.Query().Has("da-tim"), by.May(access.Head)
-	a.MaySearch = by.May(access.Write) && s.AdminPages.Maintenance.RepairItems != nil
+	a.MayAccept, a.MaySearch = by.May(access.Head), by.May(access.Write) && m.RepairItems != nil
 	return a
 }
 
+func lostRecords(lines []adminpages.LossLine) (n int) {
+	for _, l := range lines {
+		n += l.Records
+	}
+	return n
+}
+
 func (s *Pages) lossPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
-	to := "/"
-	switch do, repair := r.PostForm.Get("viec"), s.AdminPages.Maintenance.RepairItems; {
-	case do == "da-biet" && s.Losses != nil:
-		err = s.Losses.AcknowledgeLosses(r.Context(), access.As(v.User))
-	case do == "lay-lai" && repair != nil:
-		to, err = "/?da-tim=1", repair(r.Context())
+	to, admin := "/", s.AdminPages
+	switch do := r.PostForm.Get("viec"); {
+	case do == "da-biet" && admin.Losses != nil:
+		err = admin.Losses.AcknowledgeLosses(r.Context(), access.As(v.User))
+	case do == "lay-lai" && admin.Maintenance.RepairItems != nil:
+		before := lostRecords(admin.LossLines(v.Localizer))
+		err = admin.Maintenance.RepairItems(r.Context())
+		to = "/?da-tim=" + strconv.Itoa(before-lostRecords(admin.LossLines(v.Localizer)))
 	default:
 		err = localui.ErrBadInput
 	}

@@ -33,7 +33,6 @@ type Pages struct {
 	ReportPages *reportpages.Pages
 	SlipPages   *slippages.Pages
 	Notices     *notice.Board
-	Losses      Losses
 	HeadReset   *headreset.Resetter
 	HasPractice bool // the station has a practice commune
 

@@ -84,7 +84,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.HeadTitle = signerTitle(book, book.NewestSeq())
 		names := lastSigners(book, m)
 		b.Maker, b.Head = cmp.Or(b.Maker, names[signerMaker], v.User.Name), cmp.Or(b.Head, names[signerHead], headName(book))
-		b.Doubts, err = pagekit.CollectTodos(v, book, s.AdminPages.ClockTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
+		b.Doubts, err = pagekit.CollectTodos(v, book, s.AdminPages.LossTodos, s.AdminPages.ClockTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
 			s.SlipPages.SlipTodos, s.CheckPages.UnnamedTodos, s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.RecountVisitorTodos)
 		if err != nil {
 			return err

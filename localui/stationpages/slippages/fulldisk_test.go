@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -113,6 +114,9 @@ func TestPhoneUnderReserve(t *testing.T) {
 
 	w.DiskFree.Store(480 << 20)
 	postMessage(b, sendTwoRows(w, p)).Is(http.StatusOK).MustContain("2 dòng mới")
+	if page := b.Get(w.SlipURL()).MustContain("Ổ đĩa đầy nên chưa kiểm tra được"); strings.Contains(page.Body, "dòng còn lỗi") {
+		t.Errorf("got %s, want no row to correct", page.Text())
+	}
 	refusedThenDone(func() pagetest.Response { return b.Post(w.SlipURL(), url.Values{"viec": {"duyet"}}) }, "Đã duyệt")
 	b.Get("/tim?q=Ân").MustContain("Nguyễn Văn Ân")
 	b.Get("/tim?q=Bính").MustContain("Trần Thị Bính")

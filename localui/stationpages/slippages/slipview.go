@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -128,7 +129,9 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 	} else if slices.Equal(r.Values[slipentry.ColSpouse], []string{slipentry.Outside}) {
 		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.outside"), Returns: []pagekit.AnswerButton{{Name: slipentry.ColSpouse, Value: "", Label: sv.Text("slip.ask_again")}}}})
 	}
-	if j.Unchecked != nil {
+	if diskspace.IsFull(j.Unchecked) { // the row itself may be right
+		add("waits", sv.Text("slip.unchecked_disk"))
+	} else if j.Unchecked != nil {
 		add("hard", sv.Text("slip.unchecked"))
 	}
 	home := population.ID(0)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -124,6 +125,10 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		RepairItems: func(ctx context.Context) error {
 			_, err := c.n.RepairItems(ctx, nil)
 			return err
+		},
+		HasBackupDrive: func() bool {
+			drives := slices.DeleteFunc(c.targets(), func(t backups.Target) bool { return t.Kind == backups.Local })
+			return len(stationbackup.Own(c.n.Store().Genesis(), drives, c.n.log)) > 0
 		},
 
 		FinalizeState: c.n.finalizer.State,
