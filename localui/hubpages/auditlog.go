@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"tramxa/appliance/clock"
@@ -44,6 +45,22 @@ func auditLineOf(w localui.Localizer, e staff.Entry) auditLine {
 	return auditLine{e, e.At.In(clock.Country).Format("02/01/2006 15:04:05"), cmp.Or(w.Locale["audit."+e.What], e.What)}
 }
 
+// aboutFormats maps an action to the format of its stored About. The locale has a text for the submatches.
+var aboutFormats = map[string]*regexp.Regexp{
+	"courier.import":  regexp.MustCompile(`^(\d+) \((\d+)/(\d+)\)$`),
+	"district.import": regexp.MustCompile(`^(\d+) \((\d+)/(\d+)\)$`),
+	"district.assign": regexp.MustCompile(`^\[([\d ]+)\] → ([1-9]\d*)$`),
+	"deadline.set":    regexp.MustCompile(`(\d+) \((\d{4})-(\d\d)\)`),
+}
+
+// describeAbout puts the numbers of e.About into words. It leaves an unknown format unchanged.
+func describeAbout(w localui.Localizer, e staff.Entry) string {
+	if format := aboutFormats[e.What]; format != nil {
+		return format.ReplaceAllString(e.About, w.Text("audit.about."+e.What))
+	}
+	return e.About
+}
+
 func auditQuery(v *localui.Visit, f url.Values) (staff.Query, error) {
 	q := staff.Query{Who: strings.TrimSpace(f.Get("ai")), Text: strings.TrimSpace(f.Get("tim")), Persons: f.Has("nguoi"), Before: f.Get("truoc"),
 		Translate: func(what string) string { return v.Locale["audit."+what] }}
@@ -72,6 +89,7 @@ func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.
 			e.About = string(about[:auditAboutRunes]) + "…"
 		}
 		b.Form.Set("truoc", key)
+		e.About = describeAbout(v.Localizer, e)
 		b.Lines = append(b.Lines, auditLineOf(v.Localizer, e))
 		return true
 	})

@@ -1,0 +1,25 @@
+package hubpages
+
+import (
+	"testing"
+
+	"tramxa/localui"
+	"tramxa/replication/province/staff"
+)
+
+func TestDescribeAbout(t *testing.T) {
+	locales, err := localui.LoadLocales()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct{ what, about, want string }{
+		{"courier.import", "1 (0/2)", "Trạm 1: 0 phần mới trong 2"},
+		{"district.assign", "[1] → 3", "Trạm 1 vào khu vực 3"},
+		{"deadline.set", "6 (2026-11)", "Hạn 6 ngày, từ tháng 11/2026"},
+		{"district.edit", "1 (0/2)", "1 (0/2)"},
+	} {
+		if got := describeAbout(localui.Localizer{Locale: locales["vi"], Lang: "vi"}, staff.Entry{What: tt.what, About: tt.about}); got != tt.want {
+			t.Errorf("%s %q: got %q, want %q", tt.what, tt.about, got, tt.want)
+		}
+	}
+}
