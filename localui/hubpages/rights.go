@@ -33,6 +33,7 @@ type pageCall struct {
 	http.ResponseWriter
 	right    right
 	role     staff.Role
+	log      func(context.Context, staff.Entry) error
 	status   int
 	recorded bool
 }
@@ -64,7 +65,7 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 		}
 		if err == nil {
 			a, _ := h.o.Staff.Office.SessionAccount(v.Session) // without an account, the role has no rights
-			err = h.callPage(&pageCall{ResponseWriter: w, right: need, role: a.Role}, r, v, page)
+			err = h.callPage(&pageCall{ResponseWriter: w, right: need, role: a.Role, log: h.log}, r, v, page)
 		}
 		if status, key := hubErrorText(err); key != "" {
 			w.Header().Del("Content-Disposition")
@@ -72,6 +73,12 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 		}
 		return err
 	})
+}
+
+// log implements staff.Actor.Log.
+func (h *hubPages) log(ctx context.Context, e staff.Entry) error {
+	h.o.Staff.Office.Log(ctx, e)
+	return nil
 }
 
 func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, page localui.Handler) error {

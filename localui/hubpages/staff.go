@@ -120,7 +120,7 @@ func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 // actorOf returns the user for a change that writes its own audit entry, and marks the request as audited.
 func actorOf(r *http.Request, v *localui.Visit) staff.Actor {
 	callOf(r).recorded = true
-	return staff.Actor{Login: v.User.Login, Role: callOf(r).role, From: localui.ClientIP(r), Why: r.Form.Get("why")}
+	return staff.Actor{Login: v.User.Login, Role: callOf(r).role, From: localui.ClientIP(r), Why: r.Form.Get("why"), Log: callOf(r).log}
 }
 
 // accountFault returns a localized explanation of a rejected account change, or "" for other errors.

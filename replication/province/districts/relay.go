@@ -38,7 +38,9 @@ func (r Relay) Sync(ctx context.Context, by staff.Actor) error {
 	if err := by.MayManage(); err != nil {
 		return err
 	}
-	_ = staff.RecordOnce(ctx, r.Store, by.Entry(r.Now(), "district.send", "")) // the server would send them anyway
+	if e := by.Entry(r.Now(), "district.send", ""); !staff.IsRetry(ctx, r.Store, e) {
+		r.Staff.Log(ctx, e)
+	}
 	return r.Server.Sync(ctx)
 }
 

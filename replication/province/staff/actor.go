@@ -17,6 +17,9 @@ type Actor struct {
 	Role  Role   // unused for Console, which may do everything
 	From  string // client address
 	Why   string
+
+	// Log writes an entry, or queues it if the hub cannot write now. If it is nil, Record fails then.
+	Log func(context.Context, Entry) error
 }
 
 // AtConsole is the actor of a command.
@@ -54,28 +57,29 @@ func (a Actor) Change(ctx context.Context, h *hub.Hub, what string, decide func(
 	})
 }
 
-// Record writes the entry of an action that cannot use Change. It does nothing at a data level
-// that has no audit log.
+// Record writes the entry of an action that cannot use Change, and has made its change. Without
+// a.Log it does nothing at a data level that has no audit log.
 func (a Actor) Record(ctx context.Context, h *hub.Hub, what, about string) error {
-	if !h.HasDocuments() {
+	ctx, e := context.WithoutCancel(ctx), a.Entry(h.Now(), what, about)
+	switch {
+	case a.Log != nil:
+		return a.Log(ctx, e)
+	case !h.HasDocuments():
 		return nil
 	}
-	return Record(ctx, h, a.Entry(h.Now(), what, about))
+	return Record(ctx, h, e)
 }
 
-// retryWindow is how long RecordOnce takes an equal entry for a retry.
+// retryWindow is how long IsRetry takes an equal entry for a retry.
 const retryWindow = time.Hour
 
-// RecordOnce is like Record for an event that a machine may retry. It writes nothing if the last
-// entry about the same subject is recent and has the same user and action. e.At must be set.
-func RecordOnce(ctx context.Context, h docstore.Store, e Entry) error {
-	retry := false
-	err := WalkAuditLog(ctx, h, Query{From: e.At.Add(-retryWindow), Until: e.At.Add(retryWindow)}, func(_ string, last Entry) bool {
+// IsRetry reports whether the last entry about the subject of e is recent and has the same user and
+// action. e.At must be set.
+func IsRetry(ctx context.Context, h docstore.Store, e Entry) (retry bool) {
+	// If the log cannot be read, a second entry is better than none.
+	_ = WalkAuditLog(ctx, h, Query{From: e.At.Add(-retryWindow), Until: e.At.Add(retryWindow)}, func(_ string, last Entry) bool {
 		retry = last.About == e.About && last.Who == e.Who && last.What == e.What
 		return last.About != e.About
 	})
-	if retry || err != nil {
-		return err
-	}
-	return Record(ctx, h, e)
+	return retry
 }

@@ -10,6 +10,7 @@
 package stations
 
 import (
+	"context"
 	"strconv"
 	"time"
 
@@ -19,15 +20,18 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/staff"
 )
 
-// Service manages stations on one hub node. All fields but AdmitDistrict are required.
+// Service manages stations on one hub node. All fields but AdmitDistrict and Log are required.
 type Service struct {
 	Hub *hub.Hub
 	Pin identity.Pin
 	Now func() time.Time
 	// AdmitDistrict handles a district server's enrollment.
 	AdmitDistrict enrolment.Authorizer
+	// Log is the staff.Actor.Log of a station that recovers.
+	Log func(context.Context, staff.Entry) error
 }
 
 // refusal returns an error for an operator's mistake. It wraps hub.ErrRefused.

@@ -149,8 +149,12 @@ func (o *Service) admitStation(ctx context.Context, v *fsm.View, k enrolment.Hel
 	}
 	a.EncryptedKeys = kept.Value.Sealed
 	a.Do = func([]byte) (enrolment.StationInfo, error) {
-		return enrolment.StationInfo{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis},
-			staff.RecordOnce(ctx, o.Hub, o.entry(row.Station, "station.return"))
+		info := enrolment.StationInfo{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis}
+		e := o.entry(row.Station, "station.return")
+		if staff.IsRetry(ctx, o.Hub, e) {
+			return info, nil
+		}
+		return info, staff.Actor{Login: e.Who, Log: o.Log}.Record(ctx, o.Hub, e.What, e.About)
 	}
 	return a, nil
 }
@@ -167,5 +171,6 @@ func (o *Service) storeKeys(ctx context.Context, row fsm.StationRow, was deposit
 	if bytes.Equal(was.Sealed, sealed) {
 		return nil
 	}
-	return docstore.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}))
+	return docstore.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}),
+		o.entry(row.Station, "station.keys").Edit())
 }

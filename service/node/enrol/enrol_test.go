@@ -79,7 +79,7 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 		return strings.Contains(pc.post("/trang-thai/gui").page, "Tỉnh đã đóng hẳn trạm số 1")
 	})
 	office.get("/tram/1").post("/tram/moi", "succeeds", "1").sees("Giấy mời trạm số 2")
-	for _, what := range []string{"station.join", "station.return"} {
+	for _, what := range []string{"station.join", "station.keys", "station.return"} {
 		got := 0
 		must(0, staff.WalkAuditLog(t.Context(), nodes[0].Hub, staff.Query{Who: "station:1", Text: what}, func(string, staff.Entry) bool { got++; return true }))
 		if got != 1 {

@@ -51,11 +51,17 @@ func QueueAudit(dir string, e staff.Entry) error {
 }
 
 // console returns the actor of a command.
-func (n *Node) console() staff.Actor { return staff.Actor{Login: staff.Console, From: n.Config.ID} }
+func (n *Node) console() staff.Actor {
+	return staff.Actor{Login: staff.Console, From: n.Config.ID, Log: n.logEntry}
+}
 
 // audit records a change that the node has made. If the hub cannot write now, the entry is queued.
 func (n *Node) audit(ctx context.Context, by staff.Actor, what, about string) error {
-	e := by.Entry(n.Hub.Now(), what, about)
+	return n.logEntry(ctx, by.Entry(n.Hub.Now(), what, about))
+}
+
+// logEntry implements staff.Actor.Log.
+func (n *Node) logEntry(ctx context.Context, e staff.Entry) error {
 	if _, led := n.Leader(); led && n.HasDocuments() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
 		defer cancel()

@@ -41,7 +41,7 @@ func (n *Node) openBasics(w *components) {
 	w.handle("POST /v1/pages", sites.set)
 	w.handle("POST /v1/courier", control.JSONHandler(n.importCourier))
 	w.handle("GET /v1/members", control.JSONHandler(func(r *http.Request) (any, error) { return n.Members(r.Context()), nil }))
-	w.handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(n.Hub, w, r) })
+	w.handle("POST /v1/members", control.JSONHandler(n.changeMembers))
 	w.handle("POST /v1/units", control.JSONHandler(n.importUnits))
 	n.serve(nil, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand)
 	n.serve(signersError, SignersCommand)

@@ -6,7 +6,6 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
@@ -19,24 +18,26 @@ type MemberResponse struct {
 }
 
 // changeMembers serves 'hub member add', 'remove' and 'replace'.
-func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+func (n *Node) changeMembers(r *http.Request) (any, error) {
 	q := r.URL.Query()
 	p, old := hub.Peer{ID: q.Get("id"), Raft: q.Get("raft"), Link: q.Get("link")}, q.Get("remove")
 	if old == "" && p.ID == "" {
-		return cliout.Usagef("name a node to add or to remove")
+		return nil, cliout.Usagef("name a node to add or to remove")
 	}
 	c := hub.Change{Remove: old, Add: p}
-	if _, led := h.Leader(); led && h.HasDocuments() { // a degraded hub must be repairable even if the audit log cannot be written
-		_ = staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "member.change", About: c.String(), From: h.Status().Node})
+	if _, led := n.Leader(); led && c.Check() == nil {
+		// The entry comes first, because a node that has removed itself can no longer write.
+		// A degraded hub must be repairable even if it cannot be stored.
+		_ = n.audit(r.Context(), n.console(), "member.change", c.String())
 	}
-	err := h.ChangeMembers(r.Context(), c)
+	err := n.ChangeMembers(r.Context(), c)
 	if errors.Is(err, hub.ErrMajority) {
-		return &cliout.ExitError{Err: hint.Wrap(err, "'tramxa hub member list' shows which nodes respond"), Code: cliout.ExitRefused}
+		err = &cliout.ExitError{Err: hint.Wrap(err, "'tramxa hub member list' shows which nodes respond"), Code: cliout.ExitRefused}
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return cliout.WriteJSON(w, MemberResponse{Added: p.ID, Removed: old, Members: h.Members(r.Context())})
+	return MemberResponse{Added: p.ID, Removed: old, Members: n.Members(r.Context())}, nil
 }
 
 // savePeers writes the hub's members to the node's configuration file for the next start, which

@@ -66,13 +66,12 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 			about += site.Listen + " " + strings.Join(site.Names, ",") + " "
 		}
 	}
-	if err := QueueAudit(s.dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "pages.set", About: about, From: c.ID}); err != nil {
-		return err
-	}
+	err = QueueAudit(s.dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "pages.set", About: about, From: c.ID})
 	if p := s.pages(); p != nil {
-		if err := p.Configure(c); err != nil {
-			return err
-		}
+		err = errors.Join(err, p.Configure(c))
+	}
+	if err != nil {
+		return err
 	}
 	return s.list(w, r)
 }
