@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/aesgcm"
+	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 )
@@ -67,9 +68,7 @@ func (c *Backup) open() (vfs.File, io.Reader, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if fd, ok := f.(interface{ Fd() uintptr }); ok {
-		dropPageCache(fd.Fd())
-	}
+	pagecache.Drop(f) // best effort
 	r, err := c.decrypt(f)
 	if err != nil {
 		_ = f.Close() // err is the more useful error

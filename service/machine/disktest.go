@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -241,7 +242,7 @@ func speed(bytes int64, took time.Duration) uint64 {
 
 // readBack verifies the test data file. It measures the read speed only if it can drop the page cache.
 func (t *diskTest) readBack(ctx context.Context) error {
-	cold := t.o.FS == vfs.OS && dropPageCache(filepath.Join(t.dir, patternFile)) == nil
+	cold := pagecache.Drop(t.pattern)
 	buf := make([]byte, blockSize*64)
 	start := time.Now()
 	bad := 0

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
@@ -120,8 +121,8 @@ type uncachedFS struct{ vfs.FS }
 
 func (c uncachedFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := c.FS.OpenFile(name, flag, perm)
-	if fd, ok := f.(interface{ Fd() uintptr }); err == nil && ok {
-		dropCache(fd.Fd())
+	if err == nil {
+		pagecache.Drop(f) // where it fails, the weekly verification of an older backup compensates
 	}
 	return f, err
 }
