@@ -27,6 +27,7 @@ import (
 	"tramxa/appliance/reporting/geo"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/replicationtest"
@@ -74,10 +75,19 @@ func TestEveryChangeIsAudited(t *testing.T) {
 
 	w.Command("POST /v1/units", "Mã xã;Tên xã;Mã tỉnh\n23764;Xã Ia Grai;52\n23767;Xã Ia Hrung;52\n", "units.import")
 	w.Command("POST /v1/units/former", string(must(json.Marshal(new(communes.List)))), "units.former")
-	for s := range journal.Station(4) {
+	for s := range journal.Station(5) {
 		pc := replicationtest.NewStation(s+1, 1)
 		pc.SetGenesis(uint32(s+1), "23764", time.Now())
 		w.Command("POST /v1/stations", string(must(pc.Registration().Marshal())), "station.add")
+		if s+1 == 5 { // a book, so that there are figures to publish
+			day, id := population.DateOf(time.Now().AddDate(-2, 0, 0)), func(serial uint32) population.ID { return population.NewID(5, serial) }
+			head := population.Member{ID: id(3), Relation: population.RelHead, Facts: population.Facts{Name: "Siu Blin", Sex: population.Female, Born: population.Date{Year: 1990, Month: 3, Day: 1}}}
+			must(0, pc.Write(population.AreaDefined{ID: id(1), Number: 1, Unit: 23764, Hamlet: "Làng Mẫu", Date: day},
+				population.HouseholdOpened{ID: id(2), Type: population.KindFamily, Area: id(1), Number: population.HouseholdNumber{Number: 1},
+					Date: day, Period: population.PeriodOf(day), Members: []population.Member{head}}))
+			batch, _, err := pc.Batch(journal.LaneRegister, 1, 2)
+			must(n.Hub.Submit(t.Context(), must(batch, err)))
+		}
 	}
 	w.Command("POST /v1/numbers", "", "station.number")
 	w.Command("POST /v1/invitations?unit=23767&station=20", "", "station.invite")
@@ -138,7 +148,8 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Upload("POST /goc-ky-so", root.Raw, "signers.add")
 	w.Page("POST /goc-ky-so/bo", "dau="+signers.Fingerprint(root), "signers.remove")
 
-	must(0, json.Unmarshal(w.Command("POST /v1/token/issue", `{"agency":"Sở Nội vụ","purpose":"Bầu cử","exact":true}`, "token.issue"), &made))
+	must(0, json.Unmarshal(w.Command("POST /v1/token/issue", `{"agency":"Sở Nội vụ","purpose":"Bầu cử","exact_counts":true}`, "token.issue"), &made))
+	w.Command("POST /v1/token/keep-exact", `"`+made.ID+`"`, "token.keep_exact")
 	w.Command("POST /v1/token/hide-small", `"`+made.ID+`"`, "token.hide_small")
 	w.Command("POST /v1/token/revoke", `"`+made.ID+`"`, "token.revoke")
 	field := regexp.MustCompile(`name="id" value="(\w+)"`)
@@ -153,6 +164,14 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Page("POST /hoi/da-luu", "viec=luu&ten=A&cau-hoi=rows%3Dsex", "question.save", "question.ask") // then shows the answer
 	w.Page("POST /hoi/gui", "ten=A", "question.send")
 	w.Page("POST /hoi/thoi-gui", "ten=A", "question.recall")
+
+	w.Page("POST /hoi/xem-truoc", "ten=A", "table.publish")
+	w.Page("POST /hoi/cong-bo/"+must(questions.Tables(n.Hub))[0].ID, "viec=go", "table.withdraw")
+	w.Command("POST /v1/samples", "", "sample.order")
+	year := fmt.Sprint(n.today().Year - 1)
+	w.Command("POST /v1/opendata/publish", `{"year":`+year+`,"incomplete":true}`, "open.publish")
+	w.Command("POST /v1/opendata/withdraw", `{"year":`+year+`}`, "open.withdraw")
+	w.Page("POST /co-quan/du-lieu-mo", "do=publish&incomplete=1&year="+year, "open.publish")
 
 	w.Command("POST /v1/acme/start", `{"directory":"https://`+w.Site+`","names":["hub.example"]}`, "acme.start") // the pages are no CA
 	w.Command("POST /v1/acme/renew", "", "acme.renew")
@@ -170,28 +189,24 @@ func TestEveryChangeIsAudited(t *testing.T) {
 		book     = "needs a station's book; its action is checked in cmd/tramxa/testdata/script/"
 		courier  = "needs a station's file; its action is checked in cmd/tramxa/testdata/script/courier.txtar"
 		feed     = "needs PostgreSQL; its action is checked in package pgfeed"
-		members  = "needs a second node; the entry precedes the change"
+		members  = "needs a second node; checked in cmd/tramxa/provinceguide_test.go"
 		releases = "needs a signed release; its action is checked by TestHubReleaseCommands"
 		restored = "needs a backup or a restored hub; its action is checked in cmd/tramxa/hubaccess_test.go"
-		table    = "needs a station's book; package questions commits the entry with the change"
 	)
 	w.Finish(map[string]string{
 		"POST /v1/access/list": reads, "POST /v1/acme/status": reads, "POST /v1/alerts/test": reads, "POST /v1/borders/preview": reads,
 		"POST /v1/dhis2/file": reads, "POST /v1/dhis2/mapping": reads, "POST /v1/feed/check": reads, "POST /v1/feed/status": reads,
 		"POST /v1/opendata/draft": reads, "POST /v1/opendata/list": reads, "POST /v1/token/list": reads,
 
-		"POST /v1/opendata/publish": book + "sharing.txtar", "POST /v1/opendata/withdraw": book + "sharing.txtar", "POST /co-quan/du-lieu-mo": book + "sharing.txtar",
 		"POST /v1/dhis2/push": book + "sharing.txtar", "POST /co-quan/dhis2": book + "sharing.txtar",
-		"POST /v1/samples": book + "sample.txtar", "POST /chat-luong/chon-mau": book + "sample.txtar",
-		"POST /hoi/xem-truoc": table, "POST /hoi/cong-bo/{id}": table,
-		"POST /v1/courier": courier, "POST /mang-den": courier,
+		"POST /chat-luong/chon-mau": book + "sample.txtar",
+		"POST /v1/courier":          courier, "POST /mang-den": courier,
 		"POST /v1/feed/start": feed, "POST /v1/feed/stop": feed, "POST /v1/feed/run": feed,
 		"POST /v1/members": members, "POST /trang-thai/may": members,
 		"POST /v1/releases": releases, "POST /v1/releases/ring": releases, "POST /phat-hanh": releases,
 		"POST /v1/backup": restored, "POST /v1/access/confirm": restored, "POST /v1/access/revoke": restored, "POST /sau-khoi-phuc": restored,
 		"POST /v1/circulars":        "needs a signed circular; checked in cmd/tramxa/testdata/script/circular.txtar",
 		"POST /v1/districts/import": "needs a district server; its action is checked in package districtnode",
-		"POST /v1/token/keep-exact": "needs a token of an earlier release; calls the action of hide-small",
 	})
 
 	analyst := staff.Actor{Login: "hoa", Role: staff.Analyst}

@@ -9,6 +9,9 @@ import (
 	"testing"
 
 	"tramxa/replication/province/staff"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 )
 
 // logged returns the action and subject of each entry that contains text, after writing the queued entries.
@@ -21,9 +24,9 @@ func logged(t *testing.T, n *Node, text string) (list []string) {
 	return list
 }
 
-// An action calls Record after its change, so neither a lost client nor a lost hub may lose the entry.
-func TestEntryOfChangeIsKept(t *testing.T) {
-	n, _ := openWalk(t)
+// An action calls Record after its change, so a client that leaves must not lose the entry.
+func TestEntryOutlivesClient(t *testing.T) {
+	n, _ := openWalk(t, nil)
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := staff.AtConsole.Record(gone, n.Hub, "station.close", "7"); err != nil {
@@ -32,19 +35,34 @@ func TestEntryOfChangeIsKept(t *testing.T) {
 	if got, want := logged(t, n, "station.close"), []string{"station.close 7"}; !slices.Equal(got, want) {
 		t.Errorf("got the entries %q, want %q", got, want)
 	}
+}
 
-	must(0, n.Shutdown())
-	if err := n.console().Record(t.Context(), n.Hub, "station.close", "8"); err != nil {
-		t.Errorf("Record on a hub that cannot write: got %v, want no error", err)
+func TestEntryIsQueuedWithoutLeader(t *testing.T) {
+	tune := Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20}
+	silent := must(replicationtest.Listen())
+	defer silent.Close()
+	dir, p := t.TempDir(), config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}
+	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Peers: []config.Peer{p, {ID: "n2", Raft: silent.Addr().String(), Link: silent.Addr().String()}}}
+	must(Init(dir, filepath.Join(t.TempDir(), "ca"), c))
+	n := must(Open(t.Context(), dir, c, tune, cliout.NewLogger(nil, 0)))
+	t.Cleanup(func() { _ = n.Shutdown() })
+
+	if err := n.console().Record(t.Context(), n.Hub, "station.close", "7"); err != nil {
+		t.Errorf("Record: got %v, want no error", err)
 	}
-	if got := must(filepath.Glob(filepath.Join(n.components.dir, auditQueue, "*.json"))); len(got) != 1 {
-		t.Errorf("got the queued entries %q, want one", got)
+	response := httptest.NewRecorder()
+	Handler(n).ServeHTTP(response, httptest.NewRequest(http.MethodPost, "/v1/clock", nil))
+	if response.Code != http.StatusOK {
+		t.Errorf("hub clock --confirm: got status %d, want 200: %s", response.Code, response.Body)
+	}
+	if got := must(filepath.Glob(filepath.Join(dir, auditQueue, "*.json"))); len(got) != 2 {
+		t.Errorf("got the queued entries %q, want 2", got)
 	}
 }
 
 // The entry of a member change precedes the change, so it stands for the request.
 func TestMemberRequestIsAudited(t *testing.T) {
-	n, w := openWalk(t)
+	n, w := openWalk(t, nil)
 	for _, query := range []string{"id=n2&raft=nowhere&link=nowhere", "remove=n1"} { // malformed; the last node
 		response := httptest.NewRecorder()
 		w.Control.ServeHTTP(response, httptest.NewRequest(http.MethodPost, "/v1/members?"+query, nil))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"tramxa/replication/nation"
+	"tramxa/replication/postgres"
 	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/audittest"
@@ -55,9 +56,28 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Page("POST /vung", "ma=V4&ten=Vùng bốn&tinh=52", "region.set")
 	w.Command("POST /v1/match", "", "matching.run")
 	w.Page("POST /di-cu", "", "matching.run")
-	const key, figures = "needs a province whose key has changed; AcceptKey commits the entry with the key", "needs a province's figures; "
-	w.Finish(map[string]string{"POST /v1/key": key, "POST /trang-thai/khoa": key,
+
+	database, err := postgres.Config(server.URL("postgres"), "test")
+	check(err)
+	feed, err := postgres.Connect(ctx, database)
+	check(err)
+	defer feed.Close()
+	exec := func(sql string) {
+		t.Helper()
+		_, err := feed.Exec(ctx, sql).ReadAll()
+		check(err)
+	}
+	exec(`SET search_path = tramxa_52; INSERT INTO source VALUES (52, 1, 'hub', now());
+		INSERT INTO publisher VALUES (52, repeat('aa', 32), gen_random_uuid(), now());
+		UPDATE tramxa_nation.province SET key = repeat('bb', 32)`)
+	w.Command("POST /v1/key", `{"province":"52","key":"aaaaaaaaaaaaaaaa"}`, "province.key")
+	w.Command("POST /v1/key", `{"province":"52","key":"aaaaaaaaaaaaaaaa"}`) // a retry changes nothing
+	exec("UPDATE tramxa_nation.province SET key = repeat('bb', 32)")
+	w.Page("POST /trang-thai/khoa", "tinh=52&khoa=aaaaaaaaaaaaaaaa", "province.key")
+
+	const figures = "needs a province's figures; "
+	w.Finish(map[string]string{
 		"POST /ban-do/ranh-gioi":   figures + "the page is checked in localui/dashboard",
-		"POST /co-quan/du-lieu-mo": figures + "package opendata commits the entry with the change",
+		"POST /co-quan/du-lieu-mo": figures + "its entry is checked in localui/dashboard",
 	})
 }
