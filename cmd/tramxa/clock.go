@@ -23,8 +23,8 @@ func clockCommand(std cliout.Stdio, of string, open func(dir string) control.Ope
 		case *confirm && *set != "":
 			return cliout.Usagef("give --confirm or --set, not both")
 		case *confirm || *set != "":
-			return nodecli.PostQuery(ctx, c, "/v1/clock", url.Values{"set": {*set}}, cliout.ShowClock)
+			return nodecli.Show(ctx, c, "POST /v1/clock", url.Values{"set": {*set}}, cliout.ShowClock)
 		}
-		return nodecli.Get(ctx, c, "/v1/clock", cliout.ShowClock)
+		return nodecli.Show(ctx, c, "GET /v1/clock", nil, cliout.ShowClock)
 	})
 }

@@ -18,14 +18,14 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := notice.Flag("json")
 	asJSON.Usage, asJSON.DefValue = "the output is always JSON", "true"
 	return cli.Group("hub", "Run and manage the province's hub",
-		hubcmd.Init(std), hubcmd.Run(std), hubcmd.Status(std), hubcmd.Pages(std),
+		hubcmd.Init(std), hubcmd.Run(std), of(hubnode.StatusCommand), hubcmd.Pages(std),
 		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), clockCommand(std, "hub", nodecli.HubOpener), of(hubnode.MetricsCommand),
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
 		of(hubnode.ReleaseCommand), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station,
 		hubcmd.Stations(std), hubcmd.Districts(std), notice, hubCircularCommand(std), of(hubnode.SignersCommand),
 		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),
-		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), hubcmd.Movers(std), hubcmd.Hub.Figures(std), hubQueryCommand(std),
+		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), of(hubnode.MoversCommand), hubcmd.Hub.Figures(std), hubQueryCommand(std),
 		hubcmd.Measures(std), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), of(hubnode.TokenCommand),
 		of(hubnode.OpenDataCommand), of(hubnode.DHIS2Command), of(hubnode.FeedCommand),
 		of(hubnode.SampleCommand), hubcmd.Quality(std), hubcmd.Programme(std))

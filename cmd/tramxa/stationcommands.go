@@ -24,7 +24,9 @@ import (
 func stationStatusCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("status", "Show what is saved, what is pending and what the hub has", "--dir station")
 	c := nodecli.NewCall(f, std, "station", stationOpener(std))
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return nodecli.Get(ctx, c, "/v1/status", showStatus) })
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return nodecli.Show(ctx, c, "GET /v1/status", nil, showStatus)
+	})
 }
 
 func showStatus(w io.Writer, s station.Status) error {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
+	"net/url"
 	"os"
 	"strconv"
 
@@ -19,14 +19,15 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/op"
 )
 
 func Borders(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("borders", "Record mergers, splits and renamings of communes")
-	c := newQueryCall(f, std)
+	c, q := nodecli.NewHubCall(f, std), url.Values{}
 	var o borders.Request
 	var station stationList
-	c.queryFlag("on", "first `day` of the change, or the day to list, such as 2026-07-01")
+	queryFlag(f, q, "on", "first `day` of the change, or the day to list, such as 2026-07-01")
 	f.StringVar(&o.To, "to", "", "resulting commune: its code, followed by kind and name if they are new")
 	f.StringVar(&o.Source, "source", "", "resolution that orders the change")
 	f.Func("station", "`number` of the station whose households are listed, if the commune has several", station.Set)
@@ -35,17 +36,17 @@ func Borders(std cliout.Stdio) *cobra.Command {
 	cli.LimitFlagsTo(f, "merge split rename", "to", "source", "station", "list", "preview")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the communes on a day, and all changes",
 		"--on 2026-07-01 --dir hub", func(ctx context.Context, _ []string) error {
-			return queryHub(ctx, c, http.MethodGet, "/v1/borders", showBorders)
+			return nodecli.Show(ctx, c, "GET /v1/borders", q, op.Table(showBorders))
 		}))
 	change := func(kind borders.Kind) cli.Action {
 		return func(ctx context.Context, args []string) error {
-			if o.To == "" || !c.query.Has("on") || len(station) > 1 {
+			if o.To == "" || !q.Has("on") || len(station) > 1 {
 				return cliout.Usagef("hub borders %s needs --to and --on, and takes at most one --station", kind)
 			}
-			if o.Kind, o.From, o.Day = kind, args, c.query.Get("on"); len(station) == 1 {
+			if o.Kind, o.From, o.Day = kind, args, q.Get("on"); len(station) == 1 {
 				o.Station = station[0]
 			}
-			return changeBorders(ctx, c.Call, o, *listFile, *preview)
+			return changeBorders(ctx, c, o, *listFile, *preview)
 		}
 	}
 	cli.AddSubcommand(cmd, "merge CODE...", "Merge communes", "23764 23767 --to 23764 --on 2026-07-01 --dir hub", change("merge"))
@@ -55,8 +56,8 @@ func Borders(std cliout.Stdio) *cobra.Command {
 		if *preview {
 			return cliout.Usagef("--preview applies only to merge, split and rename")
 		}
-		c.query.Set("id", args[0])
-		return queryHub(ctx, c, http.MethodDelete, "/v1/borders", func(w io.Writer, _ any) { fmt.Fprintln(w, "taken back:", args[0]) })
+		q.Set("id", args[0])
+		return nodecli.Show(ctx, c, "DELETE /v1/borders", q, op.Table(func(w io.Writer, _ any) { fmt.Fprintln(w, "taken back:", args[0]) }))
 	})
 	return cmd
 }

@@ -24,8 +24,6 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-const giveUpUsage = "proceed although a district server may have records that the hub lacks"
-
 // Districts returns the command 'hub districts'.
 func Districts(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("districts", "Invite district servers and assign stations to them")
@@ -33,16 +31,16 @@ func Districts(std cliout.Stdio) *cobra.Command {
 	name := f.String("name", "", "name of the district on the pages")
 	address := f.String("address", "", "HOST:PORT at which stations reach the district server")
 	out := f.String("out", "", "file to write: credentials instead of a code, or the reply to a bundle")
-	giveUp := f.Bool("give-up-files", false, giveUpUsage)
+	giveUp := f.Bool("give-up-files", false, "proceed although a district server may have records that the hub lacks")
 	cli.LimitFlagsTo(f, "invite edit", "name", "address")
 	cli.LimitFlagsTo(f, "invite replace import", "out")
 	cli.LimitFlagsTo(f, "remove", "give-up-files")
 	change := func(ctx context.Context, do string, q url.Values) error {
 		q.Set("do", do)
-		return nodecli.PostQuery(ctx, c, "/v1/districts/change", q, showDistricts)
+		return nodecli.Show(ctx, c, "POST /v1/districts/change", q, showDistricts)
 	}
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the districts, their stations and their backlog", "--dir hub", func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/districts", showDistricts)
+		return nodecli.Show(ctx, c, "GET /v1/districts", nil, showDistricts)
 	}))
 	cli.AddSubcommand(cmd, "invite", "Add a district and create its invitation, valid for one PC and 72 hours",
 		"--name 'Ia Grai' --address 10.52.3.2:7445 --dir hub", func(ctx context.Context, _ []string) error {
@@ -77,7 +75,7 @@ func Districts(std cliout.Stdio) *cobra.Command {
 func inviteDistrict(ctx context.Context, c nodecli.Call, q url.Values, out string) error {
 	const path = "/v1/districts/invite"
 	if out == "" {
-		return nodecli.PostQuery(ctx, c, path, q, func(w io.Writer, i districts.Invitation) error {
+		return nodecli.Show(ctx, c, "POST "+path, q, func(w io.Writer, i districts.Invitation) error {
 			_, err := fmt.Fprintf(w, "district %d (%s) is invited until %s\ninvitation: %s\n"+
 				"hint: it is shown this once; type it in the district server's setup, then run 'tramxa hub districts assign %[1]d STATION...'\n",
 				i.District, i.Name, cliout.ShortTime(i.Until.Local()), i.Text)

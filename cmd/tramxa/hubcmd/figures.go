@@ -49,7 +49,7 @@ func (o Office) Figures(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("figures", "Show all indicators, with counts and confidence intervals", "--period 2026 --dir "+o.Level)
 	c, q := o.call(f, std, figureFlags(f, "period", "commune", "borders"))
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/figures?"+q.Encode(), showFigures)
+		return nodecli.Show(ctx, c, "GET /v1/figures", q, showFigures)
 	})
 }
 
@@ -106,7 +106,7 @@ func Measures(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("measures", "Show fertility and migration by age, marriage ages, birth intervals, discontinuation and life tables", "--period 2024-01..2026-12 --dir hub")
 	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "period", "commune", "borders")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/measures?"+q.Encode(), showMeasures)
+		return nodecli.Show(ctx, c, "GET /v1/measures", q, showMeasures)
 	})
 }
 
@@ -140,7 +140,7 @@ func (o Office) Forecast(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("forecast", "Forecast population, first-grade places, screening costs and the elderly for ten years", "--commune 23764 --dir "+o.Level)
 	c, q := o.call(f, std, figureFlags(f, "commune", "borders"))
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/forecast?"+q.Encode(), showForecast)
+		return nodecli.Show(ctx, c, "GET /v1/forecast", q, showForecast)
 	})
 }
 

@@ -20,7 +20,7 @@ func Member(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("member", "Add, remove and replace the hub's nodes")
 	c := nodecli.NewHubCall(f, std)
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the nodes and their state", "--dir hub", func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/members", showMembers)
+		return nodecli.Show(ctx, c, "GET /v1/members", nil, showMembers)
 	}))
 	cli.AddSubcommand(cmd, "add ID=RAFT,LINK", "Add a running node with an empty disk; it receives the state, then votes",
 		"n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
@@ -28,7 +28,7 @@ func Member(std cliout.Stdio) *cobra.Command {
 		})
 	cli.AddSubcommand(cmd, "remove ID", "Remove a node permanently; refused if the rest would have no majority",
 		"n3 --dir hub", func(ctx context.Context, args []string) error {
-			return nodecli.PostQuery(ctx, c, "/v1/members", url.Values{"remove": args}, showMemberDone)
+			return nodecli.Show(ctx, c, "POST /v1/members", url.Values{"remove": args}, showMemberDone)
 		})
 	cli.AddSubcommand(cmd, "replace OLD ID=RAFT,LINK", "Replace a node whose disk is lost",
 		"n3 n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
@@ -46,7 +46,7 @@ func addMember(ctx context.Context, c nodecli.Call, node string, q url.Values) e
 	q.Set("id", p[0].ID)
 	q.Set("raft", p[0].Raft)
 	q.Set("link", p[0].Link)
-	return nodecli.PostQuery(ctx, c, "/v1/members", q, showMemberDone)
+	return nodecli.Show(ctx, c, "POST /v1/members", q, showMemberDone)
 }
 
 func showMemberDone(w io.Writer, d hubnode.MemberResponse) error {

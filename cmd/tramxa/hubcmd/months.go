@@ -4,61 +4,24 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
-
-// queryCall is a hub command whose flags are sent to the node as query parameters.
-type queryCall struct {
-	nodecli.Call
-	flags *pflag.FlagSet
-	query url.Values
-	body  io.Reader
-}
-
-func newQueryCall(f *pflag.FlagSet, std cliout.Stdio) *queryCall {
-	return &queryCall{Call: nodecli.NewHubCall(f, std), flags: f, query: url.Values{}}
-}
-
-// queryFlag defines a flag that sets a query parameter. Repeated values are joined with commas.
-func (c *queryCall) queryFlag(name, usage string) {
-	c.flags.Func(name, usage, func(s string) error {
-		c.query.Set(name, strings.Join(append(c.query[name], s), ","))
-		return nil
-	})
-}
-
-// queryHub sends the query and prints the response, as JSON or as the table that show writes.
-func queryHub[T any](ctx context.Context, c *queryCall, method, path string, show func(io.Writer, T)) error {
-	return c.With(ctx, func(node *control.Client) error {
-		return nodecli.CallAndShow(ctx, node, method, path, c.query, c.body, *c.JSON, c.Out, func(w io.Writer, v T) error {
-			t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-			show(t, v)
-			return t.Flush()
-		})
-	})
-}
-
-const dueMonthUsage = "a `month` such as 2026-03 (default: last month)"
 
 func (o Office) Board(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("board", "Show each commune's month: open, closed, signed or late, and why", "--period 2026-03 --dir "+o.Level)
-	call, q := o.call(f, std, url.Values{})
-	c := &queryCall{Call: call, flags: f, query: q}
-	c.queryFlag("period", dueMonthUsage)
+	c, q := o.call(f, std, url.Values{})
+	queryFlag(f, q, "period", "a `month` such as 2026-03 (default: last month)")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return queryHub(ctx, c, http.MethodGet, "/v1/board", showMonthBoard)
+		return nodecli.Show(ctx, c, "GET /v1/board", q, op.Table(showMonthBoard))
 	})
 }
 

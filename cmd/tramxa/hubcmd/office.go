@@ -2,6 +2,7 @@ package hubcmd
 
 import (
 	"net/url"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -47,4 +48,12 @@ func (o Office) Report(std cliout.Stdio) *cobra.Command {
 		o.Flags(f, r.Place)
 	}
 	return cli.Run(cmd, r.Action(std, o.Open))
+}
+
+// queryFlag defines a flag that sets a parameter in q. Repeated values are joined with commas.
+func queryFlag(f *pflag.FlagSet, q url.Values, name, usage string) {
+	f.Func(name, usage, func(s string) error {
+		q.Set(name, strings.Join(append(q[name], s), ","))
+		return nil
+	})
 }

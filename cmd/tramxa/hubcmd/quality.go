@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"path/filepath"
 	"strings"
 
@@ -15,38 +16,41 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/completeness"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/quality"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 func Quality(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("quality", "Show each commune's error rates, missing values and late events", "--out chat-luong.xlsx --dir hub")
-	c := newQueryCall(f, std)
-	c.queryFlag("round", "`id` of a round of 'hub sample' (default: each commune's newest)")
-	return reportCommand(cmd, c, "/v1/quality", showQuality)
+	q := url.Values{}
+	queryFlag(f, q, "round", "`id` of a round of 'hub sample' (default: each commune's newest)")
+	return reportCommand(cmd, std, q, "/v1/quality", showQuality)
 }
 
 func Programme(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("programme", "Show a year's communes online, collaborators on phones and agencies using the data", "--year 2026 --dir hub")
-	c := newQueryCall(f, std)
-	c.queryFlag("year", "the `year` (default: this year)")
-	return reportCommand(cmd, c, "/v1/programme", showProgramme)
+	q := url.Values{}
+	queryFlag(f, q, "year", "the `year` (default: this year)")
+	return reportCommand(cmd, std, q, "/v1/programme", showProgramme)
 }
 
 // reportCommand makes cmd print the report at path, or write it to the workbook that --out names.
-func reportCommand[T any](cmd *cobra.Command, c *queryCall, path string, show func(io.Writer, T)) *cobra.Command {
-	out := c.flags.String("out", "", "write the tables to this .xlsx `file`")
+func reportCommand[T any](cmd *cobra.Command, std cliout.Stdio, q url.Values, path string, show func(io.Writer, T)) *cobra.Command {
+	f := cmd.PersistentFlags()
+	c, out := nodecli.NewHubCall(f, std), f.String("out", "", "write the tables to this .xlsx `file`")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *out == "" {
-			return queryHub(ctx, c, http.MethodGet, path, show)
+			return nodecli.Show(ctx, c, "GET "+path, q, op.Table(show))
 		}
 		if !strings.EqualFold(filepath.Ext(*out), ".xlsx") {
 			return cliout.Usagef("--out must name a file that ends in .xlsx")
 		}
-		c.query.Set("format", "xlsx")
+		q.Set("format", "xlsx")
 		var file bytes.Buffer
-		err := c.With(ctx, func(node *control.Client) error { return node.Call(ctx, http.MethodGet, path, c.query, nil, &file) })
+		err := c.With(ctx, func(node *control.Client) error { return node.Call(ctx, http.MethodGet, path, q, nil, &file) })
 		if err == nil {
 			err = vfs.WriteOutputFile(*out, file.Bytes(), 0o644)
 		}

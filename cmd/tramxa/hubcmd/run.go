@@ -15,7 +15,6 @@ import (
 
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/hint"
-	"tramxa/appliance/register"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
@@ -128,44 +127,15 @@ func explainLost(id string, err error) error {
 	return err
 }
 
-func Status(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("status", "Show the state of each node: lag, disk, backups and certificates", "--dir hub")
-	c := nodecli.NewHubCall(f, std)
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/status", showHubStatus)
-	})
-}
-
-func showHubStatus(w io.Writer, s hubnode.StatusResponse) error {
-	_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
-	for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Facts, s.Clock} {
-		if bad != "" {
-			_, err = fmt.Fprintf(w, "problem: %s\n", bad)
-		}
-	}
-	if newest := uint32(register.MaxLevel()); s.Fold < newest {
-		_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
-	}
-	if s.Volume != "" {
-		err = errors.Join(err, s.Volume.Show(w))
-	}
-	if s.Mail.Phones > 0 {
-		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
-		err = errors.Join(err, err2)
-	}
-	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), hubnode.ShowRestore(w, s.Restore), hubnode.ShowUnknownStations(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
-		hubnode.ShowMonitoring(w, s.Monitoring))
-}
-
 func Stations(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("stations", "List, register, fence and replace stations")
 	c := nodecli.NewHubCall(f, std)
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the stations, including unregistered ones that tried to connect",
 		"--dir hub", func(ctx context.Context, _ []string) error {
-			if err := nodecli.Get(ctx, c, "/v1/stations", showStations); err != nil || *c.JSON {
+			if err := nodecli.Show(ctx, c, "GET /v1/stations", nil, showStations); err != nil || *c.JSON {
 				return err
 			}
-			return nodecli.Get(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknownStations)
+			return nodecli.Show(ctx, c, "GET /v1/stations/unknown", nil, hubnode.ShowUnknownStations)
 		}))
 	c.AddOps(cmd, hubnode.StationsCommands...)
 	return cmd

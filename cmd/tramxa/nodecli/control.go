@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -102,17 +103,11 @@ func (c Call) SendFile(ctx context.Context, path string, q url.Values, name stri
 	return c.With(ctx, func(node *control.Client) error { return SendFile(ctx, node, path, q, name, c.Out) })
 }
 
-// Get sends a GET request to the node and prints the response.
-func Get[T any](ctx context.Context, c Call, path string, show func(io.Writer, T) error) error {
+// Show sends a request to the node and prints the response, as JSON or with show. route is a method and a path.
+func Show[T any](ctx context.Context, c Call, route string, q url.Values, show func(io.Writer, T) error) error {
+	method, path, _ := strings.Cut(route, " ")
 	return c.With(ctx, func(node *control.Client) error {
-		return CallAndShow(ctx, node, http.MethodGet, path, nil, nil, *c.JSON, c.Out, show)
-	})
-}
-
-// PostQuery sends a POST request with the parameters q to the node and prints the response.
-func PostQuery[T any](ctx context.Context, c Call, path string, q url.Values, show func(io.Writer, T) error) error {
-	return c.With(ctx, func(node *control.Client) error {
-		return CallAndShow(ctx, node, http.MethodPost, path, q, nil, *c.JSON, c.Out, show)
+		return CallAndShow(ctx, node, method, path, q, nil, *c.JSON, c.Out, show)
 	})
 }
 

@@ -112,7 +112,7 @@ func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, o o
 		return err
 	}
 	if o.Show != nil && (!*c.JSON || o.ShowJSON) {
-		return o.Show(op.Output{Writer: c.Out, Err: c.std.Err}, response.Bytes())
+		return o.Show(op.Output{Writer: c.Out, Err: c.std.Err, Request: m.Request}, response.Bytes())
 	}
 	if _, err := c.Out.Write(response.Bytes()); err != nil || o.Show == nil || m.Method != http.MethodPost {
 		return err

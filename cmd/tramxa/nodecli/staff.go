@@ -4,15 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
-	"strconv"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"tramxa/appliance/clock"
 	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -32,7 +27,7 @@ func Operator(std cliout.Stdio, level string, open func(dir string) control.Open
 	f.StringVar(&q.Why, "why", "", "reason to record in the audit log")
 	cli.LimitFlagsTo(f, "add", "name", "role", "factor")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the accounts", "--dir "+level, func(ctx context.Context, _ []string) error {
-		return Get(ctx, c, "/v1/operators", showOperators)
+		return Show(ctx, c, "GET /v1/operators", nil, showOperators)
 	}))
 	change := func(do string) cli.Action {
 		return func(ctx context.Context, args []string) error {
@@ -104,29 +99,5 @@ func nodeOf(level string) string {
 
 // Audit returns the command that shows the audit log. Its parameters are those of Operator.
 func Audit(std cliout.Stdio, level string, open func(dir string) control.Opener) *cobra.Command {
-	cmd, f := cli.New("audit", "Show the audit log, newest entry first", "--who lan --from 2027-01-01 --dir "+level)
-	dir := DirFlag(f, nodeOf(level))
-	who := f.String("who", "", "only entries of this login")
-	find := f.String("find", "", "only entries that contain this text, such as a person's ID")
-	from := f.String("from", "", "first day, such as 2027-01-01")
-	to := f.String("to", "", "last day")
-	persons := f.Bool("persons", false, "only accesses to personal data")
-	limit := f.Int("limit", 200, "maximum number of entries")
-	asJSON := JSONFlag(f)
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		q := url.Values{"who": {*who}, "find": {*find}, "from": {*from}, "to": {*to}, "persons": {strconv.FormatBool(*persons)}, "limit": {strconv.Itoa(*limit)}}
-		return WithControl(ctx, *dir, open(*dir), func(c *control.Client) error {
-			return CallAndShow(ctx, c, http.MethodGet, "/v1/audit", q, nil, *asJSON, std.Out, func(w io.Writer, list []staff.Entry) error {
-				t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-				fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
-				for _, e := range list {
-					fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
-				}
-				if len(list) == *limit {
-					fmt.Fprintln(t, "hint: there may be older lines; raise --limit")
-				}
-				return t.Flush()
-			})
-		})
-	})
+	return Command(staffctl.AuditCommand(level), std, nodeOf(level), open)
 }

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"time"
 
 	"tramxa/appliance/clock"
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/replication/district"
@@ -20,6 +18,7 @@ import (
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/repair"
+	"tramxa/service/node/staffctl"
 )
 
 // errReopen stops a node whose key has been replaced.
@@ -50,7 +49,7 @@ func Run(ctx context.Context, dir string, o Options, pages *httpserver.StationSe
 
 func serve(ctx context.Context, dir string, o Options, pages *httpserver.StationServer, out io.Writer) error {
 	for {
-		n, err := openWaiting(ctx, dir, o)
+		n, err := control.OpenWaiting(ctx, dir, docstore.ErrLocked, func() (*Node, error) { return Open(dir, o) })
 		if err != nil {
 			return repair.CannotOpen(errors.Join(err, pages.Close()))
 		}
@@ -64,23 +63,6 @@ func serve(ctx context.Context, dir string, o Options, pages *httpserver.Station
 			return errors.Join(err, closeErr)
 		}
 		pages = nil
-	}
-}
-
-// lockTimeout is how long Run waits for a command to release the directory.
-const lockTimeout = 10 * time.Second
-
-func openWaiting(ctx context.Context, dir string, o Options) (*Node, error) {
-	wait, cancel := context.WithTimeout(ctx, lockTimeout)
-	defer cancel()
-	for {
-		n, err := Open(dir, o)
-		if !errors.Is(err, docstore.ErrLocked) || wait.Err() != nil {
-			return n, err
-		}
-		if running, _ := control.Dial(wait, dir); running != nil {
-			return nil, err
-		}
 	}
 }
 
@@ -147,11 +129,7 @@ func (n *Node) restart(why string) {
 
 func (n *Node) maintainStaff(ctx context.Context) {
 	n.copyOutlines()
-	for ctxtime.Sleep(ctx, time.Second) {
-		if err := n.staff.Maintain(ctx); err != nil {
-			n.o.Log.Debug("cannot write the audit log yet", "error", err)
-		}
-	}
+	staffctl.Maintain(ctx, n.o.Log.Logger, n.staff.Maintain)
 }
 
 // watchMachine records the start, and measures the machine every night.

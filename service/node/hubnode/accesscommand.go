@@ -110,8 +110,8 @@ func showAccess(w io.Writer, s *access.Status) error {
 	return err
 }
 
-// ShowRestore prints the restore section of 'hub status' while any access needs confirmation.
-func ShowRestore(w io.Writer, s *access.Status) error {
+// showRestore prints the restore section of 'hub status' while any access needs confirmation.
+func showRestore(w io.Writer, s *access.Status) error {
 	if s == nil || len(s.Waiting) == 0 {
 		return nil
 	}

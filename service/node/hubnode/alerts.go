@@ -54,8 +54,8 @@ func (n *Node) Monitoring() Monitoring {
 	return Monitoring{AlertsResponse{n.monitor.Alerts(), receivers}, n.acme.Status(), n.metrics.answer()}
 }
 
-// ShowMonitoring prints firing alerts and the failures of monitoring and ACME for 'hub status'.
-func ShowMonitoring(w io.Writer, s Monitoring) error {
+// showMonitoring prints firing alerts and the failures of monitoring and ACME for 'hub status'.
+func showMonitoring(w io.Writer, s Monitoring) error {
 	var b strings.Builder
 	if s.ACME.State == acmecert.Failing {
 		fmt.Fprintf(&b, "problem: ACME: %s\n", s.ACME.Error)

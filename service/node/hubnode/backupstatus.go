@@ -7,12 +7,14 @@ import (
 	"io"
 	"time"
 
+	"tramxa/appliance/register"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/servers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/op"
 	"tramxa/service/node/tlssite"
 )
 
@@ -154,4 +156,29 @@ func BackupProblems(list []folderStatus, now time.Time) (bad []string) {
 		}
 	}
 	return bad
+}
+
+// StatusCommand is 'hub status'.
+var StatusCommand = op.Op{Use: "status", Short: "Show the state of each node: lag, disk, backups and certificates", Example: "--dir hub", Route: "GET /v1/status",
+	Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (StatusResponse, error) { return n.Summary(), nil }, showStatus)}
+
+func showStatus(w io.Writer, s StatusResponse) error {
+	_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
+	for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Facts, s.Clock} {
+		if bad != "" {
+			_, err = fmt.Fprintf(w, "problem: %s\n", bad)
+		}
+	}
+	if newest := uint32(register.MaxLevel()); s.Fold < newest {
+		_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
+	}
+	if s.Volume != "" {
+		err = errors.Join(err, s.Volume.Show(w))
+	}
+	if s.Mail.Phones > 0 {
+		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
+		err = errors.Join(err, err2)
+	}
+	return errors.Join(err, showDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), ShowUnknownStations(w, s.Unknown), showServers(w, s.Servers), ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
+		showMonitoring(w, s.Monitoring))
 }

@@ -34,7 +34,6 @@ func Handler(n *Node) http.Handler {
 
 // openBasics adds the routes of the features that need no setup.
 func (n *Node) openBasics(w *components) {
-	w.handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
 	w.handle("POST /v1/backup", n.Backups.handle)
 	sites := siteControl{w.dir, n.pages.Load, w.log}
 	w.handle("GET /v1/pages", sites.list)
@@ -43,7 +42,7 @@ func (n *Node) openBasics(w *components) {
 	w.handle("GET /v1/members", control.JSONHandler(func(r *http.Request) (any, error) { return n.Members(r.Context()), nil }))
 	w.handle("POST /v1/members", control.JSONHandler(n.changeMembers))
 	w.handle("POST /v1/units", control.JSONHandler(n.importUnits))
-	n.serve(nil, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand)
+	n.serve(nil, StatusCommand, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand)
 	n.serve(signersError, SignersCommand)
 	n.serve(releaseError, ReleaseCommand)
 }

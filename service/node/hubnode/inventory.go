@@ -155,8 +155,8 @@ func damagedFiles(dir string) (list []DamagedFile) {
 	return list
 }
 
-// ShowDamagedFiles prints each damaged file and its remedy for 'hub status'.
-func ShowDamagedFiles(w io.Writer, list []DamagedFile) error {
+// showDamagedFiles prints each damaged file and its remedy for 'hub status'.
+func showDamagedFiles(w io.Writer, list []DamagedFile) error {
 	for _, d := range list {
 		if _, err := fmt.Fprintf(w, "problem: %s is damaged: %s\nhint: %s\n", d.Kind, d.Problem, d.Remedy); err != nil {
 			return err

@@ -3,10 +3,8 @@ package hubnode
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strconv"
 
@@ -18,7 +16,6 @@ import (
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 	"tramxa/service/node/op"
 )
 
@@ -26,15 +23,11 @@ func (n *Node) openMonths(w *components) {
 	w.run(func(ctx context.Context) { submissions.Run(ctx, n.Hub, n.Hub.Now, w.log.For("months", n.Config.ID)) })
 	n.office().Register(w.handle)
 	n.serve(n.office().ExplainError, RemindCommand, SignedCommand, DeadlineCommand)
-	for pattern, ask := range map[string]func(*http.Request) (any, error){
-		"GET /v1/borders": n.listBorders, "POST /v1/borders": n.enterBorder, "DELETE /v1/borders": n.removeBorder,
-		"POST /v1/borders/preview": n.previewBorder,
-	} {
-		w.handle(pattern, control.JSONHandler(func(r *http.Request) (any, error) {
-			v, err := ask(r)
-			return v, n.office().ExplainError(err)
-		}))
-	}
+	n.serve(n.office().ExplainError,
+		op.Op{Route: "GET /v1/borders", Action: op.Do((*Node).listBorders, nil)},
+		op.Op{Route: "POST /v1/borders", JSONBody: true, Action: op.Do((*Node).enterBorder, nil)},
+		op.Op{Route: "POST /v1/borders/preview", JSONBody: true, Action: op.Do((*Node).previewBorder, nil)},
+		op.Op{Route: "DELETE /v1/borders", Action: op.Do((*Node).removeBorder, nil)})
 }
 
 func (n *Node) orDue(p population.Period) population.Period {
@@ -141,8 +134,10 @@ type Borders struct {
 	Changes []borders.Change `json:"changes"`
 }
 
-func (n *Node) listBorders(r *http.Request) (any, error) {
-	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("on"), submissions.VietnamDate(n.Hub.Now()).String()))
+func (n *Node) listBorders(_ context.Context, q struct {
+	On string `name:"on"`
+}) (*Borders, error) {
+	day, err := borders.ParseDay(cmp.Or(q.On, n.today().String()))
 	if err != nil {
 		return nil, err
 	}
@@ -155,27 +150,20 @@ func (n *Node) listBorders(r *http.Request) (any, error) {
 	})
 }
 
-func (n *Node) previewBorder(r *http.Request) (any, error) {
-	var o borders.Request
-	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
-		return nil, cliout.Usagef("invalid request to change commune borders: %v", err)
-	}
-	c := new(borders.Change)
-	return c, n.View(func(v *fsm.View) (err error) {
-		*c, err = borders.Plan(n.Hub, v, o)
+func (n *Node) previewBorder(_ context.Context, q borders.Request) (c borders.Change, err error) {
+	err = n.View(func(v *fsm.View) error {
+		c, err = borders.Plan(n.Hub, v, q)
 		return err
 	})
+	return c, err
 }
 
-func (n *Node) enterBorder(r *http.Request) (any, error) {
-	var o borders.Request
-	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
-		return nil, cliout.Usagef("invalid request to change commune borders: %v", err)
-	}
-	return borders.Apply(r.Context(), n.Hub, n.console(), o)
+func (n *Node) enterBorder(ctx context.Context, q borders.Request) (borders.Change, error) {
+	return borders.Apply(ctx, n.Hub, n.console(), q)
 }
 
-func (n *Node) removeBorder(r *http.Request) (any, error) {
-	id := r.URL.Query().Get("id")
-	return map[string]string{"removed": id}, borders.Remove(r.Context(), n.Hub, n.console(), id)
+func (n *Node) removeBorder(ctx context.Context, q struct {
+	ID string `name:"id"`
+}) (any, error) {
+	return map[string]string{"removed": q.ID}, borders.Remove(ctx, n.Hub, n.console(), q.ID)
 }

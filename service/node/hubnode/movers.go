@@ -1,13 +1,12 @@
 package hubnode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
-	"strconv"
-	"text/tabwriter"
+	"strings"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
@@ -23,11 +22,32 @@ func (n *Node) openMovers(w *components) {
 	l := movers.New(n.Hub, n.Hub.Now)
 	w.pages.Movers.Ledger = l
 	w.run(func(ctx context.Context) { l.Run(ctx, w.log.For("movers", n.Config.ID)) })
-	w.handle("GET /v1/movers", n.serveMovers)
+	n.serve(nil, MoversCommand)
 }
 
 // Movers returns the node's matcher of moves and duplicate persons between communes.
 func (n *Node) Movers() *movers.Matcher { return n.components.pages.Movers.Ledger }
+
+// MoversCommand is 'hub movers'.
+var MoversCommand = op.Op{Use: "movers", Short: "Show the province's migration balance, origins and destinations",
+	Example: "--year 2026 --dir hub\n--list waiting --why review --dir hub", Route: "GET /v1/movers", Action: op.Do((*Node).readMovers, op.Table(showMovers))}
+
+type moversRequest struct {
+	Commune string `name:"commune" help:"limit the output to the commune with this code"`
+	Year    int    `name:"year" help:"year of the origins and destinations (default: all)"`
+	List    string `name:"list" help:"list persons: waiting, doubts, moved, or abroad (open cases with other provinces); the access is recorded in the audit log"`
+	Why     string `name:"why" help:"purpose to record in the audit log"`
+}
+
+func (q *moversRequest) Prepare(op.Client) error {
+	switch {
+	case q.List != "" && !slices.Contains(movers.ListNames(), q.List):
+		return cliout.Usagef("--list must be one of %s", strings.Join(movers.ListNames(), ", "))
+	case q.Year != 0 && (q.List != "" || q.Year < population.MinYear || q.Year > population.MaxYear):
+		return cliout.Usagef("--year must be a year such as 2026, and cannot be combined with --list")
+	}
+	return nil
+}
 
 // MoversResponse is the output of 'hub movers'. Balance always covers all communes that have a book.
 type MoversResponse struct {
@@ -41,39 +61,64 @@ type MoversResponse struct {
 	Cases      []movers.DetailedCase `json:"cases,omitzero"` // the requested list
 }
 
-func (n *Node) serveMovers(w http.ResponseWriter, r *http.Request) error {
-	res, err := n.Movers().Update(r.Context())
+func (n *Node) readMovers(ctx context.Context, q moversRequest) (a MoversResponse, err error) {
+	res, err := n.Movers().Update(ctx)
 	if err != nil {
-		return err
+		return a, err
 	}
-	commune, list := r.FormValue("commune"), r.FormValue("list")
-	if _, ok := res.Map.Commune(commune); !ok && commune != "" {
-		return hint.Wrap(cliout.Usagef("the province has no commune %q", commune), "give its code of five digits")
+	if _, ok := res.Map.Commune(q.Commune); !ok && q.Commune != "" {
+		return a, hint.Wrap(cliout.Usagef("the province has no commune %q", q.Commune), "give its code of five digits")
 	}
-	year, _ := strconv.Atoi(r.FormValue("year"))
-	a := MoversResponse{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),
-		Flows: slices.DeleteFunc(res.Flows(year), func(f movers.Flow) bool { return commune != "" && f.From != commune && f.To != commune })}
-	region, err := figures.ProvinceTotals(r.Context(), submissions.FromHub(n.Hub), n.today(), n.today())
+	a = MoversResponse{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),
+		Flows: slices.DeleteFunc(res.Flows(q.Year), func(f movers.Flow) bool { return q.Commune != "" && f.From != q.Commune && f.To != q.Commune })}
+	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(n.Hub), n.today(), n.today())
 	if err != nil {
-		return err
+		return a, err
 	}
 	a.Population = region.At(population.PeriodOf(region.Today)).Total()
 	for _, c := range res.Map.Communes {
 		a.Communes[c.Code] = c.Title()
 	}
 	for _, name := range movers.ListNames() {
-		cases, _ := res.List(name, commune)
+		cases, _ := res.List(name, q.Commune)
 		a.Counts[name] = len(cases)
 	}
-	if cases, ok := res.List(list, commune); ok {
+	if cases, ok := res.List(q.List, q.Commune); ok {
 		a.Cases, err = n.Movers().LookUpPersons(cases, func(ids string) error {
-			return staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "movers." + list, About: ids, Why: r.FormValue("why"), Person: true})
+			return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "movers." + q.List, About: ids, Why: q.Why, Person: true})
 		})
-		if err != nil {
-			return err
-		}
 	}
-	return cliout.WriteJSON(w, a)
+	return a, err
+}
+
+func showMovers(w io.Writer, a MoversResponse) {
+	if a.Cases != nil {
+		showMoverCases(w, a)
+		return
+	}
+	b := a.Balance
+	fmt.Fprintf(w, "%d persons = %d in %d of %d communes + %d on the way − %d not let go; by events %d (raft index %d)\n",
+		b.Total, b.Communes, len(a.Communes)-len(a.Missing), len(a.Communes), b.OnTheWay, b.NotLetGo, b.ByEvents, a.Index)
+	if b.Communes != a.Population {
+		fmt.Fprintf(w, "the population in 'hub figures' is %d: it leaves out visitors, and records that count in a later month\n", a.Population)
+	}
+	fmt.Fprintf(w, "%d waiting, %d doubts, %d moved; %d open with other provinces\n\nfrom\tto\tpersons\n", a.Counts["waiting"], a.Counts["doubts"], a.Counts["moved"], a.Counts["abroad"])
+	for _, f := range a.Flows {
+		fmt.Fprintf(w, "%s\t%s\t%d\n", cmp.Or(a.Communes[f.From], "outside or unknown"), cmp.Or(a.Communes[f.To], "outside or unknown"), f.Persons)
+	}
+}
+
+func showMoverCases(w io.Writer, a MoversResponse) {
+	fmt.Fprintln(w, "kind\tdate\tname\tborn\tfrom\tid\tto\tid\treasons")
+	for _, c := range a.Cases {
+		var reasons []string
+		for _, r := range c.Reasons {
+			reasons = append(reasons, r.Text("en"))
+		}
+		p := cmp.Or(c.AtFrom, c.AtTo)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", c.Kind, c.Date, p.Name, p.Born,
+			cmp.Or(c.From.Place, a.Communes[c.From.Commune]), c.From.Person, cmp.Or(c.To.Place, a.Communes[c.To.Commune]), c.To.Person, strings.Join(reasons, ", "))
+	}
 }
 
 // MovesCommand is 'hub moves'.
@@ -81,11 +126,10 @@ var MovesCommand = op.Op{Use: "moves", Short: "List households that moved with a
 	Long: `In JSON, a move is "confirmed" once both sides agree.`, Route: "GET /v1/moves",
 	Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]movers.Handover, error) {
 		return movers.Handovers(n.Hub)
-	}, showMoves)}
+	}, op.Table(showMoves))}
 
-func showMoves(w io.Writer, list []movers.Handover) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "slip\tfrom station\tleft\tpersons\tto station\tarrived\tpersons\tstate")
+func showMoves(w io.Writer, list []movers.Handover) {
+	fmt.Fprintln(w, "slip\tfrom station\tleft\tpersons\tto station\tarrived\tpersons\tstate")
 	for _, m := range list {
 		state := "arrived"
 		switch {
@@ -102,7 +146,6 @@ func showMoves(w io.Writer, list []movers.Handover) error {
 		case m.From == 0:
 			state = "from another province, not confirmed"
 		}
-		fmt.Fprintf(t, "%s\t%d\t%s\t%d\t%d\t%s\t%d\t%s\n", m.Slip, m.From, m.Given, m.Persons, m.To, m.Taken, m.Arrived, state)
+		fmt.Fprintf(w, "%s\t%d\t%s\t%d\t%d\t%s\t%d\t%s\n", m.Slip, m.From, m.Given, m.Persons, m.To, m.Taken, m.Arrived, state)
 	}
-	return t.Flush()
 }

@@ -52,8 +52,8 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 	return m
 }
 
-// ShowServers prints the state of each node for 'hub status'.
-func ShowServers(w io.Writer, all servers.List) error {
+// showServers prints the state of each node for 'hub status'.
+func showServers(w io.Writer, all servers.List) error {
 	var b strings.Builder
 	for _, s := range all {
 		b.WriteString(serverLine(s) + "\n")

@@ -4,10 +4,8 @@ import (
 	"context"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/config"
 	"tramxa/service/node/staffctl"
@@ -24,12 +22,11 @@ func (n *Node) openStaff(w *components) {
 	})
 	staffctl.Handlers{Accounts: n.accounts, Store: n.Hub, Node: n.Config.ID, Flush: n.flushAudit}.Register(w.handle)
 	w.run(func(ctx context.Context) {
-		for ctxtime.Sleep(ctx, time.Second) {
+		staffctl.Maintain(ctx, w.log.For("staff", n.Config.ID), func(ctx context.Context) error {
 			if p := n.pages.Load(); p != nil {
-				if err := p.options.Staff.Office.Maintain(ctx); err != nil {
-					w.log.For("staff", n.Config.ID).Debug("cannot replicate accounts or audit entries yet", "error", err)
-				}
+				return p.options.Staff.Office.Maintain(ctx)
 			}
-		}
+			return nil
+		})
 	})
 }

@@ -2,13 +2,10 @@ package nationnode
 
 import (
 	"context"
-	"encoding/json"
-	"io"
 	"net/http"
 
 	"tramxa/replication/nation"
 	"tramxa/replication/province/staff"
-	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/op"
 	"tramxa/service/node/staffctl"
@@ -42,9 +39,9 @@ func (n *Node) Handler() http.Handler {
 }
 
 func (n *Node) routes(handle func(string, control.HandlerFunc)) {
-	handle("GET /v1/status", n.serveStatus)
-	handle("POST /v1/key", n.acceptKey)
-	op.Server{Node: n, Handle: handle}.Register(RegionsCommand)
+	op.Server{Node: n, Handle: handle}.Register(RegionsCommand,
+		op.Op{Route: "GET /v1/status", Action: op.Do((*Node).status, nil)},
+		op.Op{Route: "POST /v1/key", JSONBody: true, Action: op.Do((*Node).acceptKey, nil)})
 	handle("POST /v1/match", n.serveMatch)
 	handle("GET /v1/migration", n.serveMigration)
 	n.registerOffice(handle)
@@ -54,33 +51,22 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 	}.Register(handle)
 }
 
-func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) status(ctx context.Context, _ struct{}) (Status, error) {
 	s := Status{Running: n.Addr != "", Page: n.Addr, Sites: n.sites()}
 	var err error
-	if s.Status, err = n.Figures.Refresh(r.Context()); err != nil {
+	if s.Status, err = n.Figures.Refresh(ctx); err != nil {
 		s.Problem = new(control.NewProblem(Explain(err)))
 	} else {
-		s.Matching = n.matchingStatus(r.Context())
+		s.Matching = n.matchingStatus(ctx)
 	}
-	return cliout.WriteJSON(w, s)
+	return s, nil
 }
 
 func (n *Node) console() staff.Entry { return staff.Entry{At: n.now(), Who: staff.Console} }
 
-func readRequest(r *http.Request, v any) error {
-	if json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(v) != nil {
-		return cliout.Usagef("the request is longer than 16 KB or not valid JSON")
+func (n *Node) acceptKey(ctx context.Context, q KeyRequest) (Status, error) {
+	if err := n.Store.AcceptKey(ctx, n.console(), q.Province, q.Key); err != nil {
+		return Status{}, err
 	}
-	return nil
-}
-
-func (n *Node) acceptKey(w http.ResponseWriter, r *http.Request) error {
-	var q KeyRequest
-	if err := readRequest(r, &q); err != nil {
-		return err
-	}
-	if err := n.Store.AcceptKey(r.Context(), n.console(), q.Province, q.Key); err != nil {
-		return err
-	}
-	return n.serveStatus(w, r)
+	return n.status(ctx, struct{}{})
 }

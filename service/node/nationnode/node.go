@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/staffctl"
 	"tramxa/service/node/tlssite"
 )
 
@@ -182,9 +183,5 @@ func (n *Node) preload(ctx context.Context) {
 }
 
 func (n *Node) maintainStaff(ctx context.Context) {
-	for ctxtime.Sleep(ctx, time.Second) {
-		if err := n.Staff.Maintain(ctx); err != nil {
-			n.log.Debug("cannot write queued audit log entries yet", "error", err)
-		}
-	}
+	staffctl.Maintain(ctx, n.log.Logger, n.Staff.Maintain)
 }

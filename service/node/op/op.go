@@ -92,7 +92,16 @@ func Local[In any](run func(Client, In) error) Action {
 // Output is the writer that a show function gets, unless --json discards what it writes.
 type Output struct {
 	io.Writer
-	Err io.Writer
+	Err     io.Writer
+	Request any // see Message
+}
+
+// Request returns the request whose response a show function writes to w, or the zero value with --json.
+func Request[In any](w io.Writer) (in In) {
+	if o, ok := w.(Output); ok {
+		in = *o.Request.(*In)
+	}
+	return in
 }
 
 // Stderr returns the writer for the notes of a show function that got w.
@@ -143,8 +152,8 @@ type route struct {
 // Register calls s.Handle for each route of ops and of their subcommands.
 func (s Server) Register(ops ...Op) {
 	routes := make(map[string][]route)
-	for _, o := range All(ops...) {
-		pattern, when := SplitRoute(o.Route)
+	for _, o := range routed(ops...) {
+		pattern, when := splitRoute(o.Route)
 		at := len(routes[pattern])
 		if len(when) > 0 {
 			at = 0 // before a route that matches every query
@@ -165,19 +174,19 @@ func (s Server) Register(ops ...Op) {
 	}
 }
 
-// All returns those of ops and of their subcommands that have a route.
-func All(ops ...Op) (all []Op) {
+// routed returns those of ops and of their subcommands that have a route.
+func routed(ops ...Op) (all []Op) {
 	for _, o := range ops {
 		if o.Route != "" {
 			all = append(all, o)
 		}
-		all = append(all, All(o.Sub...)...)
+		all = append(all, routed(o.Sub...)...)
 	}
 	return all
 }
 
-// SplitRoute returns a route's pattern for http.ServeMux and its query.
-func SplitRoute(route string) (pattern string, query url.Values) {
+// splitRoute returns a route's pattern for http.ServeMux and its query.
+func splitRoute(route string) (pattern string, query url.Values) {
 	pattern, text, _ := strings.Cut(route, "?")
 	query, _ = url.ParseQuery(text) // routes are constants
 	return pattern, query

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // A File is the content of the file that an argument names, or of standard input for "-". It is
@@ -111,7 +112,7 @@ func (o Op) NewMessage(c Client, flags url.Values, args []string) (*Message, err
 		}
 	}
 	m.Request = in.Interface()
-	route, m.Query = SplitRoute(route)
+	route, m.Query = splitRoute(route)
 	m.Method, m.Path, _ = strings.Cut(route, " ")
 	return m, m.encode(in.Elem(), o.JSONBody)
 }
@@ -145,7 +146,7 @@ func (m *Message) encode(in reflect.Value, jsonBody bool) error {
 }
 
 // decode is the inverse of encode. in is a pointer.
-func decode(in reflect.Value, query url.Values, body io.Reader, jsonBody bool) error {
+func decode(in reflect.Value, query url.Values, body io.ReadCloser, jsonBody bool) error {
 	var target any
 	if jsonBody {
 		target = in.Interface()
@@ -165,7 +166,7 @@ func decode(in reflect.Value, query url.Values, body io.Reader, jsonBody bool) e
 	if target == nil {
 		return nil
 	}
-	err := json.NewDecoder(body).Decode(target)
+	err := json.NewDecoder(http.MaxBytesReader(nil, body, control.MaxUpload)).Decode(target)
 	if err != nil && !errors.As(err, new(*http.MaxBytesError)) {
 		return cliout.Usagef("the request is not valid JSON")
 	}

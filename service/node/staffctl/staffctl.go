@@ -3,20 +3,23 @@ package staffctl
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
-	"net/http"
-	"strconv"
+	"log/slog"
+	"text/tabwriter"
+	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // Handlers holds what the commands need of a server.
@@ -29,9 +32,18 @@ type Handlers struct {
 
 // Register calls handle for each route.
 func (h Handlers) Register(handle func(pattern string, h control.HandlerFunc)) {
-	handle("GET /v1/operators", control.JSONHandler(h.listOperators))
-	handle("POST /v1/operators", control.JSONHandler(h.changeOperator))
-	handle("GET /v1/audit", control.JSONHandler(h.listAudit))
+	op.Server{Node: h, Handle: handle}.Register(AuditCommand(""),
+		op.Op{Route: "GET /v1/operators", Action: op.Do(Handlers.listOperators, nil)},
+		op.Op{Route: "POST /v1/operators", JSONBody: true, Action: op.Do(Handlers.changeOperator, nil)})
+}
+
+// Maintain calls maintain, a staff.Service's method of that name, every second until ctx is done.
+func Maintain(ctx context.Context, log *slog.Logger, maintain func(context.Context) error) {
+	for ctxtime.Sleep(ctx, time.Second) {
+		if err := maintain(ctx); err != nil {
+			log.Debug("cannot write accounts or audit log entries yet", "error", err)
+		}
+	}
 }
 
 // OperatorInfo describes an account in command output. It holds no secrets.
@@ -52,7 +64,7 @@ type OperatorRequest struct {
 	Why      string `json:"why"`
 }
 
-func (h Handlers) listOperators(r *http.Request) (any, error) {
+func (h Handlers) listOperators(context.Context, struct{}) ([]OperatorInfo, error) {
 	o, err := h.Accounts()
 	if err != nil {
 		return nil, err
@@ -68,14 +80,10 @@ func (h Handlers) listOperators(r *http.Request) (any, error) {
 	return lines, nil
 }
 
-func (h Handlers) changeOperator(r *http.Request) (any, error) {
-	var q OperatorRequest
-	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
-		return nil, cliout.Usagef("the request is longer than 16 KB or not valid JSON")
-	}
+func (h Handlers) changeOperator(ctx context.Context, q OperatorRequest) ([]OperatorInfo, error) {
 	o, err := h.Accounts()
 	if err == nil {
-		err = q.execute(r.Context(), o, staff.Actor{Login: staff.Console, From: h.Node, Why: q.Why})
+		err = q.execute(ctx, o, staff.Actor{Login: staff.Console, From: h.Node, Why: q.Why})
 	}
 	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
 		return nil, hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
@@ -86,7 +94,7 @@ func (h Handlers) changeOperator(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.listOperators(r)
+	return h.listOperators(ctx, struct{}{})
 }
 
 func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff.Actor) error {
@@ -112,21 +120,46 @@ func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff
 // maxAuditEntries limits the output of the command 'audit'. The page's CSV export has no limit.
 const maxAuditEntries = 100_000
 
-func (h Handlers) listAudit(r *http.Request) (any, error) {
-	f := r.URL.Query()
-	q := staff.Query{Who: f.Get("who"), Text: f.Get("find"), Persons: f.Get("persons") == "true"}
-	if err := q.SetDays(f.Get("from"), f.Get("to"), clock.Country); err != nil {
+// AuditCommand returns the command 'audit' of a level: hub, district or nation.
+func AuditCommand(level string) op.Op {
+	return op.Op{Use: "audit", Short: "Show the audit log, newest entry first", Example: "--who lan --from 2027-01-01 --dir " + level,
+		Route: "GET /v1/audit", Action: op.Do(Handlers.listAudit, showAudit)}
+}
+
+type auditRequest struct {
+	Who     string `name:"who" help:"only entries of this login"`
+	Find    string `name:"find" help:"only entries that contain this text, such as a person's ID"`
+	From    string `name:"from" help:"first day, such as 2027-01-01"`
+	To      string `name:"to" help:"last day"`
+	Persons bool   `name:"persons" help:"only accesses to personal data"`
+	Limit   int    `name:"limit" default:"200" help:"maximum number of entries"`
+}
+
+func (h Handlers) listAudit(ctx context.Context, f auditRequest) ([]staff.Entry, error) {
+	q := staff.Query{Who: f.Who, Text: f.Find, Persons: f.Persons}
+	if err := q.SetDays(f.From, f.To, clock.Country); err != nil {
 		return nil, cliout.Usagef("%v", err)
 	}
-	limit, err := strconv.Atoi(f.Get("limit"))
-	if err != nil || limit < 1 || limit > maxAuditEntries {
+	if f.Limit < 1 || f.Limit > maxAuditEntries {
 		return nil, cliout.Usagef("--limit must be between 1 and %d", maxAuditEntries)
 	}
-	h.Flush(r.Context())
+	h.Flush(ctx)
 	list := []staff.Entry{}
-	err = staff.WalkAuditLog(r.Context(), h.Store, q, func(_ string, e staff.Entry) bool {
+	err := staff.WalkAuditLog(ctx, h.Store, q, func(_ string, e staff.Entry) bool {
 		list = append(list, e)
-		return len(list) < limit
+		return len(list) < f.Limit
 	})
 	return list, err
+}
+
+func showAudit(w io.Writer, list []staff.Entry) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
+	for _, e := range list {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
+	}
+	if len(list) == op.Request[auditRequest](w).Limit {
+		fmt.Fprintln(t, "hint: there may be older lines; raise --limit")
+	}
+	return t.Flush()
 }

@@ -12,7 +12,6 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/reporting/circular"
@@ -78,7 +77,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	if tune != nil {
 		tune(&o)
 	}
-	s, err := openWaiting(ctx, o)
+	s, err := control.OpenWaiting(ctx, o.Dir, store.ErrLocked, func() (*appliance.Station, error) { return appliance.Open(ctx, o) })
 	if err != nil {
 		return nil, explainOpen(err, dir)
 	}
@@ -120,27 +119,6 @@ func (n *Node) Close() error {
 		n.log.Warn("the facts will be derived again after the next start", "error", err)
 	}
 	return n.Station.Close()
-}
-
-// lockTimeout is how long Open waits for another command to release the directory, so that a
-// status query cannot make the service fail to start.
-const lockTimeout = 10 * time.Second
-
-func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, error) {
-	wait, cancel := context.WithTimeout(ctx, lockTimeout)
-	defer cancel()
-	for {
-		s, err := appliance.Open(ctx, o)
-		if !errors.Is(err, store.ErrLocked) || wait.Err() != nil {
-			return s, err
-		}
-		if running, _ := control.Dial(wait, o.Dir); running != nil {
-			return s, err // a running service will not release the lock
-		}
-		if !ctxtime.Sleep(ctx, 100*time.Millisecond) {
-			return nil, ctx.Err()
-		}
-	}
 }
 
 func explainOpen(err error, dir string) error {

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/store"
 	"tramxa/service/node/config"
+	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
 )
 
@@ -63,7 +64,7 @@ func (r *Process) rejoin(ctx context.Context, b *behindError) (*httpserver.Stati
 	defer done()
 	o := store.Options{Dir: r.Dir, KeyFile: b.config.Key, Reserve: b.config.Reserve << 20, Log: r.Log.For("station", r.Dir)}
 	var lanes []store.RejoinedLane
-	for end := time.Now().Add(lockTimeout); ; time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(control.LockTimeout); ; time.Sleep(100 * time.Millisecond) {
 		if err = replay.PrepareRejoin(o); err == nil {
 			lanes, err = store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: b.hub})
 		}
