@@ -127,7 +127,7 @@ func readText(dir string) (text []byte, destroyed bool, err error) {
 	case !cut || !bytes.Contains(bytes.TrimSpace(rest), []byte("\n")): // at most the last line has changed
 	case text[len(text)-1] != '\n' && rest[0] != '\r' && rest[0] != '\n':
 		return second, true, nil
-	case len(rest) >= len(text): // whole lines are missing, so only the user knows why
+	case len(text) == len(second)/2: // cut in half after a line, which an editor may have done too
 		err = &InvalidError{Name: name, Line: bytes.Count(text, []byte("\n")) + 1,
 			Err: errors.New("the second half of the file is missing; if that is intended, add a line with # at its end")}
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -18,15 +19,34 @@ func writeSettings(t *testing.T) (dir string, want Station, text []byte) {
 	return dir, want, Spare(dir).Copy()
 }
 
-// TestTruncatedSettings cuts the file at each byte of its first half. It must never be read as a station without a hub.
+// TestTruncatedSettings cuts the file within each line of its first half. It must never be read as a station without a hub.
 func TestTruncatedSettings(t *testing.T) {
 	dir, want, text := writeSettings(t)
 	for n := range len(text)/2 + 1 {
+		if n > 0 && n < len(text)/2 && (text[n-1] == '\n' || text[n] == '\n') {
+			continue // see TestDeletedLinesAreAnEdit
+		}
 		if err := os.WriteFile(filepath.Join(dir, FileName), text[:n], 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := ReadStation(dir); !errors.As(err, new(*InvalidError)) && !reflect.DeepEqual(got, want) {
 			t.Errorf("%d bytes: got %+v, %v, want %+v or an InvalidError", n, got, err, want)
+		}
+	}
+}
+
+// TestDeletedLinesAreAnEdit deletes the last lines, as to run a station without its hub. Only the loss of
+// exactly half of the file is doubted.
+func TestDeletedLinesAreAnEdit(t *testing.T) {
+	const kept = "[station]\nkey = 'k'\nlisten = ':1'\n"
+	for padding := range 3 * len(kept) {
+		dir, text := t.TempDir(), kept+"hub = ['h:1']\nhub_pin = '"+strings.Repeat("a", padding)+"'\n"
+		name := filepath.Join(dir, FileName)
+		if err := errors.Join(os.WriteFile(name, []byte(kept), 0o600), os.WriteFile(name+".spare", []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := ReadStation(dir); len(got.Hub) > 0 || (err != nil) != (len(text)/2 == len(kept)) {
+			t.Errorf("%d of %d bytes: got %+v, %v, want no hub, and an error only for half", len(kept), len(text), got, err)
 		}
 	}
 }
