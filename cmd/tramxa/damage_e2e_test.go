@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -25,6 +26,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui/districtpages"
+	"tramxa/replication/replicationtest"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/districtnode"
@@ -88,11 +90,12 @@ func (m diskImage) write(t *testing.T) (root string) {
 	return root
 }
 
-// damageEach calls check for a copy of each image in which one file, whose name starts with prefix, is damaged
-// in one way. Unless TRAMXA_LONG is set, a file that is the same after both stops is damaged after one of them.
-func damageEach(t *testing.T, images map[string]diskImage, prefix string, check func(t *testing.T, root, name string)) {
+// damageEach calls check for a copy of each image in which one of the selected files is damaged in one way. It runs
+// at most width trials at a time. Unless TRAMXA_LONG is set, a file that is the same after both stops is damaged
+// after one of them.
+func damageEach(t *testing.T, images map[string]diskImage, width int, selected func(name string) bool, check func(t *testing.T, root, name string)) {
 	var trials sync.WaitGroup
-	slots := make(chan struct{}, 8) // some trials wait for the unreachable hub
+	slots := make(chan struct{}, width)
 	for stop, m := range images {
 		for _, name := range m.names {
 			for i, d := range damages {
@@ -100,12 +103,8 @@ func damageEach(t *testing.T, images map[string]diskImage, prefix string, check 
 					bytes.Equal(a.content, b.content) && !strings.Contains(name, "journal") && (stop == "killed") == (i == 2) {
 					continue
 				}
-				if f := m.files[name]; f.info.IsDir() || !strings.HasPrefix(name, prefix) || f.info.Size() == 0 && d.name != "deleted" {
+				if f := m.files[name]; f.info.IsDir() || !selected(name) || f.info.Size() == 0 && d.name != "deleted" {
 					continue
-				}
-				alone := filepath.Ext(name) == ".sst"
-				if alone {
-					trials.Wait()
 				}
 				slots <- struct{}{}
 				trials.Go(func() {
@@ -116,9 +115,6 @@ func damageEach(t *testing.T, images map[string]diskImage, prefix string, check 
 						check(t, root, name)
 					})
 				})
-				if alone {
-					trials.Wait()
-				}
 			}
 		}
 	}
@@ -146,7 +142,6 @@ func editFile(t *testing.T, name, pattern, with string) {
 
 // TestEachStationFileIsDamaged damages each file of a used station in turn, after a kill and after a clean stop,
 // does what the pages say, and reads everything back. The hub is unreachable, so that the copies do not meet there.
-// The test is not parallel, because a damaged table makes every view of the process suspect; see package badblocks.
 func TestEachStationFileIsDamaged(t *testing.T) {
 	u := newUsedStation(t, 60_000)
 	u.command("", "station", "sync", "--dir", u.dir)
@@ -183,7 +178,7 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 	}
 	images["stopped"] = readImage(t, u.root, "xa*", "usb")
 
-	damageEach(t, images, "xa", func(t *testing.T, root, name string) {
+	check := func(t *testing.T, root, name string) {
 		c := u.copyIn(t, root)
 		same := make(map[string][]byte)
 		for _, name := range []string{"xa/install.id", "xa/registration.json", "xa/district.txt", "xa.key"} {
@@ -202,7 +197,12 @@ func TestEachStationFileIsDamaged(t *testing.T) {
 			t.Errorf("got the settings %q or no mint of its own, want the hub's address and a mint", got)
 		}
 		c.files()
-	})
+	}
+	// A damaged file of one view makes every view of the process suspect (see package badblocks), so nothing else may run.
+	inView := func(name string) bool { return strings.HasPrefix(name, "xa/view") }
+	damageEach(t, images, 1, inView, check)
+	t.Parallel()
+	damageEach(t, images, 4, func(name string) bool { return strings.HasPrefix(name, "xa") && !inView(name) }, check)
 }
 
 // copyIn returns the copy of u that is in root.
@@ -292,7 +292,7 @@ func TestEachDistrictFileIsDamaged(t *testing.T) {
 	images["stopped"] = readImage(t, root, "kv")
 	want := x.status().Waiting
 
-	damageEach(t, images, "kv", func(t *testing.T, root, name string) {
+	damageEach(t, images, 4, func(string) bool { return true }, func(t *testing.T, root, name string) {
 		dir := filepath.Join(root, "kv")
 		n := startDamaged(t, func(ctx context.Context, log cliout.Logger, out io.Writer) error {
 			return districtnode.Run(ctx, dir, districtnode.Options{Log: log}, nil, out)
@@ -315,12 +315,38 @@ func TestEachDistrictFileIsDamaged(t *testing.T) {
 	})
 }
 
+// TestDistrictJoinsAgain loses both copies of a district server's key.
+func TestDistrictJoinsAgain(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	hub := newTestNode(t, root, "n1")
+	hub.create("", "init", "--peer", "n1="+replicationtest.FreeAddress(t)+","+replicationtest.FreeAddress(t))
+	startNodes(t, hub)
+	var invitation struct{ Text string }
+	hub.json(&invitation, "districts", "invite", "--name", "Khu vực Chư Sê", "--address", "127.0.0.1:7445")
+	s := &smallStation{t: t, dir: filepath.Join(root, "kv")}
+	s.do("", "district", "init", invitation.Text, "--stations", "127.0.0.1:0", "--listen", "127.0.0.1:0")
+	s.do(damagePassword+"\n", "district", "operator", "add", "lan", "--name", "Trần Thị Lan")
+	noError(t, errors.Join(resize(s.path("district.key"), 0, 2), os.Remove(s.path("district.key.spare"))))
+	n := startDamaged(t, func(ctx context.Context, log cliout.Logger, out io.Writer) error {
+		return districtnode.Run(ctx, s.dir, districtnode.Options{Log: log}, nil, out)
+	})
+	wantOnPage(t, n.page(), "district.key bị mất hoặc hỏng")
+	wantOnPage(t, n.press("join", "không biết"), "Đây không phải mã mời")
+	hub.json(&invitation, "districts", "replace", "1")
+	wantOnPage(t, n.press("join", invitation.Text), `name="_password"`)
+	if !n.logsIn(damagePassword) {
+		t.Errorf("got a refusal, want a login with the password\n%s", n.log())
+	}
+	wantOnPage(t, s.do("", "district", "audit", "--json"), "district.return")
+}
+
 // TestRepairPageUnderLauncher checks that a version on trial fails, so that it is rolled back, and that a
 // confirmed one keeps its launcher waiting while it serves the page.
 func TestRepairPageUnderLauncher(t *testing.T) {
 	t.Parallel()
 	s := newSmallStation(t)
-	editFile(t, s.path("tramxa.toml"), `listen =`, "listen")
+	s.useBusyAddress()
 	command := func(env ...string) (*exec.Cmd, io.Closer, *lockedBuffer) {
 		cmd, out := exec.Command(buildProgram(t), "station", "run", "--base", filepath.Dir(s.dir)), &lockedBuffer{}
 		cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), append(env, service.EnvSupervised+"=1")...), out, out
@@ -337,6 +363,9 @@ func TestRepairPageUnderLauncher(t *testing.T) {
 	cmd, in, out := command()
 	waitUntil(t, "the report to the launcher", func() bool { return strings.Contains(out.String(), "tramxa/1 failing cannot open") })
 	wantOnPage(t, out.String(), "pages: http://127.0.0.1:", "tramxa/1 ready\ntramxa/1 alive\n")
+	n := &damagedNode{t: t, c: newClerkAtPC(t, "")}
+	fmt.Fprint(n, out)
+	wantOnPage(t, n.page(), "Không mở được địa chỉ mạng")
 	noError(t, in.Close())
 	if err := cmd.Wait(); err != nil {
 		t.Errorf("stopped by the launcher: got %v, want exit code 0\n%s", err, out)

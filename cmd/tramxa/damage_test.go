@@ -28,6 +28,7 @@ import (
 	"tramxa/service/node/repair"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
+	"tramxa/service/node/updater"
 )
 
 // damages are the ways in which a file is damaged.
@@ -352,23 +353,105 @@ func TestUnattendedStationExits(t *testing.T) {
 	}
 }
 
-func TestBusyLANAddressIsExplained(t *testing.T) {
+// useBusyAddress gives the station a LAN address that is in use.
+func (s *smallStation) useBusyAddress() {
+	busy, err := net.Listen("tcp", "127.0.0.1:0")
+	noError(s.t, err)
+	s.t.Cleanup(func() { busy.Close() })
+	noError(s.t, os.WriteFile(s.path("tramxa.toml"), []byte(s.read("tramxa.toml")+"lan = '"+busy.Addr().String()+"'\n"), 0o600))
+}
+
+// TestStationExitsWithoutPage checks that a script does not wait for a page that has no repair.
+func TestStationExitsWithoutPage(t *testing.T) {
+	t.Parallel()
+	wantExit := func(dir, want string) {
+		t.Helper()
+		n := startDamagedStation(t, dir, false)
+		page := ""
+		for done := false; !done && page == ""; time.Sleep(5 * time.Millisecond) {
+			page, done = n.printed("cannot open: ")
+		}
+		if err := n.stop(); page != "" || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v and %q, want an error with %q and no page", err, page, want)
+		}
+	}
+	wantExit(t.TempDir(), "holds no station")
+	s := newSmallStation(t)
+	first := startDamagedStation(t, s.dir, false)
+	first.page()
+	good := s.read("tramxa.toml")
+	noError(t, os.WriteFile(s.path("tramxa.toml"), []byte(good+"nmae = 'Ia Grai'\n"), 0o600))
+	wantExit(s.dir, "nmae")
+	noError(t, errors.Join(first.stop(), os.WriteFile(s.path("tramxa.toml"), []byte(good), 0o600)))
+	s.useBusyAddress()
+	wantExit(s.dir, "listen for pages")
+}
+
+// TestPasswordsNeedRecoveryCode checks that a user at the PC cannot take over a station that has no usable recovery sheet.
+func TestPasswordsNeedRecoveryCode(t *testing.T) {
 	t.Parallel()
 	s := newSmallStation(t)
-	busy, err := net.Listen("tcp", "127.0.0.1:0")
-	noError(t, err)
-	defer busy.Close()
-	noError(t, os.WriteFile(s.path("tramxa.toml"), []byte(s.read("tramxa.toml")+"lan = '"+busy.Addr().String()+"'\n"), 0o600))
-	wantOnPage(t, startDamagedStation(t, s.dir, false).page(), "Không mở được địa chỉ mạng", busy.Addr().String())
+	setCheapPassword(t, s.dir, "mật khẩu đã đổi", false)
+	noError(t, resize(s.path("accounts.json"), 1))
+	n := startDamagedStation(t, s.dir, false)
+	n.page()
+	wantOnPage(t, n.press("accounts", ""), "accounts.json bị hỏng", "kỹ thuật viên xóa tệp")
+	noError(t, os.WriteFile(s.path("keys.sealed"), make([]byte, 100), 0o600))
+	wantOnPage(t, n.press("", ""), "kỹ thuật viên xóa tệp")
+	noError(t, os.Remove(s.path("accounts.json")))
+	wantOnPage(t, n.press("", ""), "Sổ đã có người dùng")
+	n.createFirstAccount("mưa rơi trên mái lá")
+	s.wantOpen(n, "mưa rơi trên mái lá")
+}
+
+// TestRollbackKeepsNewerAccounts checks that the launcher has no older passwords to restore.
+func TestRollbackKeepsNewerAccounts(t *testing.T) {
+	for _, name := range updater.LauncherFiles(installdir.Default()) {
+		if filepath.Base(name) == config.AccountsFile {
+			t.Errorf("got %s among the launcher's files, want no accounts", name)
+		}
+	}
+}
+
+// TestLostEndIsAccepted loses the end of a journal that has no backup and no witness.
+func TestLostEndIsAccepted(t *testing.T) {
+	t.Parallel()
+	s := newSmallStation(t)
+	s.do(`{"entry":{"kind":"area_defined","number":2,"unit":23764,"hamlet":"Làng Kép","date":"2026-03-01"}}`, "station", "record", "--as", "lan")
+	for _, witness := range []string{"head0.txw", "clean.json", "checkpoints"} {
+		noError(t, os.RemoveAll(s.path(witness)))
+	}
+	segments, _ := fs.Glob(os.DirFS(s.dir), "journal/e1/lane0/*.txj")
+	segment := segments[len(segments)-1]
+	damaged := []byte(s.read(segment))
+	damaged[5] ^= 1 // in the header
+	noError(t, os.WriteFile(s.path(segment), damaged, 0o600))
+	n := startDamagedStation(t, s.dir, false)
+	wantOnPage(t, n.page(), "Một phần sổ")
+	wantOnPage(t, n.press("accept", ""), "Một phần sổ") // not offered before the backups were tried
+	wantOnPage(t, n.press("journal", ""), "Chưa lấy lại được đủ", `value="accept"`)
+	if s.read(segment) != string(damaged) {
+		t.Fatal("got a changed journal, want none before the loss is accepted")
+	}
+	wantOnPage(t, n.press("accept", ""), `name="_password"`)
+	if !n.logsIn(damagePassword) {
+		t.Fatalf("got a refusal, want a login with the password\n%s", n.log())
+	}
+	wantOnPage(t, n.c.get("/"), "Tôi đã biết")
+	s.wantOpen(n, damagePassword)
+	if kept, _ := filepath.Glob(s.path("journal/e1/lane0.bad-*/*.txj")); len(kept) != len(segments) {
+		t.Errorf("got %q set aside, want %d segments", kept, len(segments))
+	}
 }
 
 // TestMovedKeyLeavesNoCopy moves the key file, as to a USB drive that is locked away at night.
 func TestMovedKeyLeavesNoCopy(t *testing.T) {
 	t.Parallel()
 	s := newSmallStation(t)
-	noError(t, os.Rename(s.dir+".key", s.dir+".usb"))
+	noError(t, os.WriteFile(s.dir+".usb", []byte(s.read("../station.key")), 0o600))
 	noError(t, os.WriteFile(s.path("tramxa.toml"), []byte(strings.Replace(s.read("tramxa.toml"), "station.key", "station.usb", 1)), 0o600))
 	s.do("", "station", "status")
+	noError(t, os.Remove(s.dir+".key")) // only after the new place has worked
 	if got, _ := filepath.Glob(s.dir + ".*"); len(got) != 2 || got[1] != s.dir+".usb.spare" {
 		t.Errorf("key files: got %q, want only the moved one and its copy", got)
 	}

@@ -5,6 +5,7 @@ package repairpages
 import (
 	"embed"
 	"net/http"
+	"strings"
 	"sync/atomic"
 
 	"tramxa/localui"
@@ -90,9 +91,11 @@ func (s *Site) page(w http.ResponseWriter, r *http.Request) {
 		Reason string // why the last repair failed
 	}{Far: !localui.IsDirectLoopback(r)}
 	if !body.Far {
-		select {
-		case s.Visited <- struct{}{}:
-		default:
+		if strings.Contains(r.Header.Get("Accept"), "text/html") { // not a script that waits for the station
+			select {
+			case s.Visited <- struct{}{}:
+			default:
+			}
 		}
 		if body.Fault = s.fault.Load(); body.Fault == nil {
 			w.Header().Set("Refresh", "2")

@@ -38,6 +38,31 @@ func TestOnlyThisPCRepairs(t *testing.T) {
 	}
 }
 
+// TestOnlyBrowsersVisit checks that neither a script that polls the page nor a site that has rebound its name
+// to this PC keeps the process waiting.
+func TestOnlyBrowsersVisit(t *testing.T) {
+	s, err := New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Show(Fault{Kind: "other"})
+	for _, c := range []struct {
+		host, accept   string
+		status, visits int
+	}{
+		{"127.0.0.1:8480", "*/*", http.StatusServiceUnavailable, 0},
+		{"rebound.example:8480", "text/html", http.StatusMisdirectedRequest, 0},
+		{"127.0.0.1:8480", "text/html,*/*", http.StatusServiceUnavailable, 1},
+	} {
+		r, w := httptest.NewRequest(http.MethodGet, "http://"+c.host+"/", nil), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:1234"
+		r.Header.Set("Accept", c.accept)
+		if s.ServeHTTP(w, r); w.Code != c.status || len(s.Visited) != c.visits {
+			t.Errorf("%s, %s: got status %d and %d visits, want %d and %d", c.host, c.accept, w.Code, len(s.Visited), c.status, c.visits)
+		}
+	}
+}
+
 func TestEveryFaultHasItsTexts(t *testing.T) {
 	s, err := New(nil)
 	if err != nil {

@@ -66,12 +66,13 @@ type state struct {
 
 // Available reports whether the station has a recovery sheet.
 func (r *Resetter) Available() bool {
-	_, err := r.sealedKeys()
+	_, err := SealedKeys(r.Dir)
 	return err == nil
 }
 
-func (r *Resetter) sealedKeys() ([]byte, error) {
-	b, err := vfs.ReadFile(vfs.OS, filepath.Join(r.Dir, backups.KeysFileName), backups.KeysFileSize)
+// SealedKeys returns the encrypted keys of the station in dir. It fails if no recovery code can decrypt them.
+func SealedKeys(dir string) ([]byte, error) {
+	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, backups.KeysFileName), backups.KeysFileSize)
 	if err == nil {
 		_, err = backups.ParseKeysInfo(b)
 	}
@@ -85,7 +86,7 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 	if !q.Local {
 		return ErrRemote
 	}
-	sealed, err := r.sealedKeys()
+	sealed, err := SealedKeys(r.Dir)
 	if err != nil {
 		return ErrNoSheet
 	}

@@ -41,7 +41,11 @@ func Run(ctx context.Context, dir string, o Options, pages *httpserver.StationSe
 		}
 		return n.Close()
 	}
-	return repair.Run(ctx, repair.Options{Dir: dir, Defaults: config.File{District: &c}, Launcher: o.Launcher, Log: o.Log, Out: out, Try: try,
+	join := func(ctx context.Context, invitation string) error {
+		_, err := Init(ctx, dir, Invitation{Code: invitation}, c)
+		return err
+	}
+	return repair.Run(ctx, repair.Options{Dir: dir, Defaults: config.File{District: &c}, Launcher: o.Launcher, Log: o.Log, Out: out, Try: try, Join: join,
 		Serve: func(ctx context.Context, pages *httpserver.StationServer) error {
 			return serve(ctx, dir, o, pages, out)
 		}}, pages)

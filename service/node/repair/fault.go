@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/store"
 	"tramxa/localui/repairpages"
 	"tramxa/replication/district"
@@ -41,10 +42,12 @@ func (o Options) diagnose(cause, failed error) *fault {
 		map[string]func(context.Context, string) error{}}
 	c, bad := config.Read(o.Dir)
 	invalid, _ := errors.AsType[*config.InvalidError](bad)
+	network, _ := errors.AsType[*net.OpError](cause)
+	_, noSheet := headreset.SealedKeys(o.Dir)
 	switch {
 	case errors.Is(cause, journal.ErrNewer):
 		f.Kind = "newer"
-	case errors.Is(cause, store.ErrFull), errors.Is(cause, syscall.ENOSPC):
+	case errors.Is(cause, store.ErrFull), vfs.IsNoSpace(cause), errors.Is(failed, store.ErrFull):
 		f.Kind = "full"
 	case errors.Is(cause, fs.ErrPermission), errors.Is(cause, syscall.EROFS):
 		f.Kind = "permission"
@@ -57,21 +60,20 @@ func (o Options) diagnose(cause, failed error) *fault {
 		if config.Spare(o.Dir).Copy() == nil {
 			f.offer(repairpages.Action{Name: "defaults"}, o.writeDefaults)
 		}
-	case errors.As(cause, new(*net.OpError)):
+	case network != nil && network.Op == "listen":
 		f.Kind = "address"
+	case errors.Is(cause, auth.ErrDamaged) && !f.District && noSheet != nil: // nothing proves who sits at the PC
+		f.Kind = "passwords"
 	case errors.Is(cause, auth.ErrDamaged):
 		f.Kind = "accounts"
-		_, err := o.unseal("")
-		f.offer(repairpages.Action{Name: "accounts", Asks: !errors.Is(err, fs.ErrNotExist)}, o.resetAccounts)
+		f.offer(repairpages.Action{Name: "accounts", Asks: !f.District}, o.resetAccounts)
 	case f.District && (errors.Is(cause, district.ErrCredentials) || errors.Is(cause, fs.ErrNotExist)):
 		f.Kind = "credentials"
-		f.offer(repairpages.Action{Name: "join", Asks: true}, func(ctx context.Context, invitation string) error {
-			_, err := district.Join(ctx, o.Dir, invitation)
-			return err
-		})
+		f.offer(repairpages.Action{Name: "join", Asks: true}, o.Join)
 	case errors.Is(cause, store.ErrNoKeys), errors.Is(cause, store.ErrBadKeys), errors.Is(cause, journal.ErrWrongKey):
-		f.Kind = "keys"
-		f.offer(repairpages.Action{Name: "keys", Asks: true}, o.restoreKeys)
+		if f.Kind = "keys"; noSheet == nil {
+			f.offer(repairpages.Action{Name: "keys", Asks: true}, o.restoreKeys)
+		}
 	case errors.Is(cause, journal.ErrDamaged), errors.Is(cause, store.ErrLost):
 		f.Kind = "journal"
 		f.offer(repairpages.Action{Name: "journal"}, func(ctx context.Context, _ string) error {
@@ -118,9 +120,9 @@ func (o Options) writeDefaults(_ context.Context, _ string) error {
 
 var errWrongCode = i18n.NewError("Mã khôi phục chưa đúng. Xem lại trên phiếu mới nhất.", "The recovery code is wrong. Check the newest sheet.")
 
-// unseal decrypts the station's keys with a recovery code. The error wraps fs.ErrNotExist if there is no code.
+// unseal decrypts the station's keys with a recovery code.
 func (o Options) unseal(typed string) (store.Keys, error) {
-	sealed, err := vfs.ReadFile(vfs.OS, filepath.Join(o.Dir, backups.KeysFileName), backups.KeysFileSize)
+	sealed, err := headreset.SealedKeys(o.Dir)
 	if err != nil {
 		return store.Keys{}, err
 	}
@@ -135,10 +137,10 @@ func (o Options) unseal(typed string) (store.Keys, error) {
 	return keys, nil
 }
 
-// resetAccounts sets the damaged accounts file aside, so that the head can choose a password. If the station
-// has a recovery code, the user must know it.
+// resetAccounts sets the damaged accounts file aside, so that the head can choose a password. The user must know
+// the recovery code, except at a district server, whose accounts are in another file.
 func (o Options) resetAccounts(_ context.Context, code string) error {
-	if _, err := o.unseal(code); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := o.unseal(code); err != nil && o.Defaults.District == nil {
 		return err
 	}
 	name := filepath.Join(o.Dir, config.AccountsFile)

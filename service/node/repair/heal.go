@@ -123,7 +123,7 @@ func Keep(dir, key string, log *slog.Logger) {
 	if key != "" {
 		files = append(files, keyFile(key), mintFile(dir))
 		// A key file that was moved, for example to a USB drive, must not leave its copy behind.
-		if old, _ := config.Previous(dir); old.Station != nil && missing(old.Station.Key) {
+		if old, _ := config.Previous(dir); old.Station != nil && old.Station.Key != key {
 			if b, err := os.ReadFile(key); err == nil && bytes.Equal(b, keyFile(old.Station.Key).Copy()) {
 				_ = os.Remove(old.Station.Key + spare.Suffix)
 			}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -45,6 +46,8 @@ type Options struct {
 
 	// Try opens and closes the node.
 	Try func(context.Context) error
+	// Join redeems an invitation for a district server. It is nil for a station.
+	Join func(ctx context.Context, invitation string) error
 	// Serve runs the node until it stops. It takes over pages, which may be nil.
 	Serve func(ctx context.Context, pages *httpserver.StationServer) error
 }
@@ -52,13 +55,17 @@ type Options struct {
 // Run calls o.Serve. While that returns an error marked by CannotOpen, Run serves the repair page.
 //
 // It returns the error at once if another process has the directory, if the directory was never a node's, and
-// in a version on trial, which the launcher must roll back. Without a launcher it also returns the error if no
-// browser asks for the page within Unattended, so that scripts get their exit code.
+// in a version on trial, which the launcher must roll back. Without a launcher, scripts wait for the exit code:
+// Run then returns at once unless the data may be damaged or the disk full, and otherwise if no browser asks for
+// the page within Unattended.
 func Run(ctx context.Context, o Options, pages *httpserver.StationServer) error {
 	for {
 		err := o.Serve(ctx, pages)
 		if !errors.As(err, new(openError)) || ctx.Err() != nil || o.Launcher.Trial() || !o.holdsNode() ||
-			errors.Is(err, store.ErrLocked) || errors.Is(err, docstore.ErrLocked) || o.Launcher == nil && cliout.ExitCode(err) == cliout.ExitUsage {
+			errors.Is(err, store.ErrLocked) || errors.Is(err, docstore.ErrLocked) || store.InUse(o.Dir) {
+			return err
+		}
+		if o.Launcher == nil && (cliout.ExitCode(err) == cliout.ExitUsage || slices.Contains([]string{"address", "newer", "permission"}, o.diagnose(err, nil).Kind)) {
 			return err
 		}
 		o.Log.Error("cannot open; serving the repair page", "error", err)
@@ -127,12 +134,13 @@ func (o Options) listen() (*httpserver.StationServer, config.Station) {
 	return nil, config.Station{}
 }
 
-// Unattended is how long a process without a launcher waits for a browser. Tests shorten it.
+// Unattended is how long the page waits for the first browser. The process then exits, or its launcher starts it
+// again: a USB drive or a network address may have appeared meanwhile. Tests shorten it.
 var Unattended = time.Minute
 
 const (
-	// restartAfter is how long the page waits for a browser before the launcher starts the program again, which
-	// may be a newer version.
+	// restartAfter is how long the page waits for a browser's next request before the launcher starts the program
+	// again, which may be a newer version.
 	restartAfter = 5 * time.Minute
 	aliveEvery   = 20 * time.Second // well below the launcher's limit
 )
@@ -152,9 +160,6 @@ func (o Options) wait(ctx context.Context, pages *httpserver.StationServer, caus
 	go o.reportFailing(ctx, cause)
 	idle := time.NewTimer(Unattended)
 	defer idle.Stop()
-	if o.Launcher != nil {
-		idle.Reset(restartAfter)
-	}
 	for {
 		select {
 		case <-ctx.Done():

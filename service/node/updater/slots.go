@@ -8,10 +8,11 @@ import (
 	"tramxa/service/update"
 )
 
-// LauncherFiles returns the files that the launcher saves before it tries a new version.
+// LauncherFiles returns the files that the launcher saves before it tries a new version. The accounts are not among
+// them, because a rollback must not bring back a password that was changed during the trial; see auth.Spare.
 func LauncherFiles(base installdir.Base) []string {
 	names := []string{base.Setup()}
-	for _, name := range []string{config.FileName, config.AccountsFile, config.InstallFile, config.RegistrationFile, "cursor.json"} {
+	for _, name := range []string{config.FileName, config.InstallFile, config.RegistrationFile, "cursor.json"} {
 		names = append(names, base.Station()+string(os.PathSeparator)+name)
 	}
 	return names
