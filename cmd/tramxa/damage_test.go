@@ -456,3 +456,12 @@ func TestMovedKeyLeavesNoCopy(t *testing.T) {
 		t.Errorf("key files: got %q, want only the moved one and its copy", got)
 	}
 }
+
+func TestMistypedKeyPath(t *testing.T) {
+	t.Parallel()
+	s := newSmallStation(t)
+	noError(t, os.WriteFile(s.path("tramxa.toml"), []byte(strings.Replace(s.read("tramxa.toml"), ".key", ".kye", 1)), 0o600))
+	n := startDamagedStation(t, s.dir, false)
+	wantOnPage(t, n.page(), "Đường dẫn tới tệp khóa", "Dùng lại cấu hình cũ")
+	wantOnPage(t, n.press("previous", ""), `name="_password"`)
+}

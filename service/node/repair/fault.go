@@ -62,14 +62,19 @@ func (o Options) diagnose(cause, failed error) *fault {
 		}
 	case network != nil && network.Op == "listen":
 		f.Kind = "address"
-	case errors.Is(cause, auth.ErrDamaged) && !f.District && noSheet != nil: // nothing proves who sits at the PC
+	case errors.Is(cause, auth.ErrDamaged) && f.District:
+		f.Kind = "sessions"
+		f.offer(repairpages.Action{Name: "sessions"}, o.resetAccounts)
+	case errors.Is(cause, auth.ErrDamaged) && noSheet != nil: // nothing proves who sits at the PC
 		f.Kind = "passwords"
 	case errors.Is(cause, auth.ErrDamaged):
 		f.Kind = "accounts"
-		f.offer(repairpages.Action{Name: "accounts", Asks: !f.District}, o.resetAccounts)
+		f.offer(repairpages.Action{Name: "accounts", Asks: true}, o.resetAccounts)
 	case f.District && (errors.Is(cause, district.ErrCredentials) || errors.Is(cause, fs.ErrNotExist)):
 		f.Kind = "credentials"
 		f.offer(repairpages.Action{Name: "join", Asks: true}, o.Join)
+	case errors.Is(cause, store.ErrNoKeys) && keyPathEdited(o.Dir, c):
+		f.Kind = "keypath"
 	case errors.Is(cause, store.ErrNoKeys), errors.Is(cause, store.ErrBadKeys), errors.Is(cause, journal.ErrWrongKey):
 		if f.Kind = "keys"; noSheet == nil {
 			f.offer(repairpages.Action{Name: "keys", Asks: true}, o.restoreKeys)
@@ -91,6 +96,12 @@ func (o Options) diagnose(cause, failed error) *fault {
 		f.offer(repairpages.Action{Name: "previous"}, func(context.Context, string) error { return config.Replace(o.Dir, previous) })
 	}
 	return f
+}
+
+// keyPathEdited reports whether c names another key file than the settings that last worked, whose key still exists.
+func keyPathEdited(dir string, c config.File) bool {
+	old, _ := config.Previous(dir)
+	return old.Station != nil && c.Station != nil && old.Station.Key != c.Station.Key && !missing(old.Station.Key)
 }
 
 // writeDefaults replaces a configuration that has no second copy. A station's hub comes from its newest backup.
