@@ -58,8 +58,8 @@ func (n *Node) importUnits(r *http.Request) (any, error) {
 
 // formerUnits is the route of 'hub units import' for a table of former communes.
 var formerUnits = op.Op{Route: "POST /v1/units/former", Audit: "units.former", Action: op.Do(func(n *Node, ctx context.Context, q struct {
-	Conversion communes.List `body:""`
+	Conversion *communes.List `body:""`
 }) (any, error) {
-	national, err := n.PublishCommunes(ctx, &q.Conversion)
+	national, err := n.PublishCommunes(ctx, q.Conversion)
 	return map[string]any{"national": national}, err
 }, nil)}
