@@ -192,8 +192,8 @@ func setCheapPassword(t *testing.T, dir, password string, withCopy bool) {
 
 // A smallStation is an installed station with one user and one household.
 type smallStation struct {
-	t         *testing.T
-	dir, code string
+	t   *testing.T
+	dir string
 }
 
 func newSmallStation(t *testing.T) *smallStation {

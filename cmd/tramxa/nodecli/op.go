@@ -77,10 +77,10 @@ func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
 		}
 		client := op.Client{Stdio: c.std, Dir: *c.Dir, JSON: *c.JSON}
 		m, err := o.NewMessage(client, values, args)
-		defer m.Close()
 		if err != nil {
 			return err
 		}
+		defer m.Close()
 		if o.Local != nil {
 			return o.Local(client, m.Request)
 		}

@@ -72,9 +72,14 @@ func (m *Message) Close() {
 }
 
 // NewMessage parses and checks a command's flags, by name, and arguments. The caller must close
-// the message, also after an error.
-func (o Op) NewMessage(c Client, flags url.Values, args []string) (*Message, error) {
+// the message unless there is an error.
+func (o Op) NewMessage(c Client, flags url.Values, args []string) (_ *Message, failed error) {
 	m, in, route := new(Message), reflect.New(o.Request), cmp.Or(o.ReadRoute, o.Route)
+	defer func() {
+		if failed != nil {
+			m.Close()
+		}
+	}()
 	for _, p := range Params(o.Request) {
 		v, texts, name := in.Elem().FieldByIndex(p.Index), flags[p.Flag()], "flag -"+p.Flag()
 		switch {
