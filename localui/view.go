@@ -15,6 +15,7 @@ type Pill struct {
 	Class string `json:"class"` // good, wait, off, bad
 	Sign  string `json:"sign"`
 	Text  string `json:"text"`
+	Href  string `json:"-"` // the page that it opens; "": /trang-thai
 }
 
 // CheckResult is the result of one status check, as symbol, text and color.

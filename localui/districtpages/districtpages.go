@@ -38,7 +38,13 @@ const statusPath = "/khu-vuc"
 // New returns the site's handler.
 func New(o Options) (_ http.Handler, err error) {
 	p := &pages{o: o}
-	o.Tier.Pill = func(v *localui.Visit) localui.Pill { return pill(v.Localizer, o.Status()) }
+	o.Tier.Pill = func(v *localui.Visit) localui.Pill {
+		badge := pill(v.Localizer, o.Status())
+		if badge.Href = "/"; p.May(v, staff.SeeOperations) {
+			badge.Href = statusPath
+		}
+		return badge
+	}
 	if p.Tier, err = hubpages.NewTier(o.Tier); err != nil {
 		return nil, err
 	}

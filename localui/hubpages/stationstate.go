@@ -28,6 +28,7 @@ type stateStyle struct {
 var stateStyles = []stateStyle{
 	{stations.OtherMachine, "bad", "⚠", "tram.other", "tram.other.do"},
 	{stations.Rejected, "bad", "⚠", "tram.rejected", "tram.rejected.do"},
+	{stations.Stuck, "bad", "⚠", "tram.stuck", "tram.stuck.do"},
 	{stations.Closed, "bad", "■", "tram.closed", "tram.closed.do"},
 	{stations.Quarantined, "bad", "⚠", "tram.quarantined", "tram.quarantined.do"},
 	{stations.Unbound, "warn", "●", "tram.free", "tram.free.do"},

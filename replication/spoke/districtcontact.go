@@ -153,6 +153,13 @@ func (d *DistrictLink) readResponses(ctx context.Context, st district.State) err
 			d.s.o.Log.Warn("cannot read a response from the district", "error", err)
 		}
 	}
+	// A courier file has no heads, so the hub learns only from the next hello that the station is behind.
+	var behind error
+	if errors.Is(d.refused, ErrRewound) || errors.Is(d.refused, ErrForked) {
+		behind = ErrForked
+	}
+	d.askAgain = d.askAgain || behind != d.c.s.Status().LastError
+	d.c.s.set(func(st *Status) { st.LastError = behind })
 	if d.s.o.Outbox.Acked() != before {
 		d.o.OnCursor()
 	}

@@ -183,6 +183,13 @@ func Of(list []District, s journal.Station) (District, bool) {
 	return District{}, false
 }
 
+// HoldRefused reports whether a district in list has files of a station that the hub has refused.
+func HoldRefused(list []District, s journal.Station) bool {
+	return slices.ContainsFunc(list, func(d District) bool {
+		return slices.ContainsFunc(d.Waiting, func(b district.Backlog) bool { return b.Station == s && b.Refused > 0 })
+	})
+}
+
 // forwards reports whether d may forward a station's files.
 func (d District) forwards(s journal.Station) bool {
 	return slices.Contains(d.Stations, s) || slices.Contains(d.record.Leaving, s)

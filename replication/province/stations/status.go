@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/submissions"
 )
 
@@ -29,6 +30,7 @@ const (
 	OtherMachine     State = "other"       // another PC is trying to connect as this station
 	Behind           State = "behind"      // restoring its own records from the hub
 	Rejected         State = "rejected"    // the hub rejects its batches
+	Stuck            State = "stuck"       // a district holds records of it that the hub has refused
 	Quarantined      State = "quarantined" // some of its records are quarantined
 	NeverSeen        State = "never"       // registered but never connected
 	PendingSuccessor State = "waits"       // a successor that does not count yet
@@ -54,10 +56,11 @@ func (o *Service) Statuses() ([]Status, error) {
 	list := make([]Status, len(board))
 	return list, o.Hub.View(func(v *fsm.View) error {
 		all, err := hub.Successions.Get(v, hub.SuccessionsKey)
+		relays, unread := districts.List(v, o.Now())
 		for i := 0; i < len(list) && err == nil; i++ {
-			list[i], err = o.standing(v, board[i], all.Value)
+			list[i], err = o.standing(v, board[i], all.Value, districts.HoldRefused(relays, board[i].Station))
 		}
-		return err
+		return cmp.Or(err, unread)
 	})
 }
 
@@ -80,7 +83,7 @@ func (o *Service) Population(s journal.Station) (n int, err error) {
 	return n, err
 }
 
-func (o *Service) standing(v *fsm.View, line hub.StationStatus, all []hub.Succession) (Status, error) {
+func (o *Service) standing(v *fsm.View, line hub.StationStatus, all []hub.Succession, stuck bool) (Status, error) {
 	row, err1 := rowOf(v, line.Station)
 	keys, err2 := sealedKeys.Get(v, keyOf(line.Station))
 	word, err3 := submissions.StationHealth(v, line.Station)
@@ -93,11 +96,11 @@ func (o *Service) standing(v *fsm.View, line hub.StationStatus, all []hub.Succes
 			s.Predecessor = x
 		}
 	}
-	s.State = s.state(row, word, o.Now())
+	s.State = s.state(row, word, stuck, o.Now())
 	return s, cmp.Or(err1, err2, err3)
 }
 
-func (s Status) state(row fsm.StationRow, word hub.Health, now time.Time) State {
+func (s Status) state(row fsm.StationRow, word hub.Health, stuck bool, now time.Time) State {
 	switch {
 	case s.Successor.From != 0:
 		return Succeeded
@@ -113,6 +116,8 @@ func (s Status) state(row fsm.StationRow, word hub.Health, now time.Time) State 
 		return Rejected
 	case word.Stopped != "":
 		return Behind
+	case stuck:
+		return Stuck
 	case s.Quarantined > 0:
 		return Quarantined
 	case s.Predecessor.Old != 0 && s.Predecessor.From == 0:
