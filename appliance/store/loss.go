@@ -130,9 +130,32 @@ func recovered(pre journal.Hash, last journal.Seq, hash journal.Hash) func([]los
 	}
 }
 
-// openLosses reads the losses and drops those whose records are in the journal again.
+// timeOf returns the time of r in seconds since 1970 UTC, or 0 if it cannot be read.
+func timeOf(r journal.Record) int64 {
+	e, _ := r.Envelope()
+	return e.At + int64(e.Offset)
+}
+
+// timeAt returns the time of j's record seq, or 0 if there is none or it cannot be read.
+func timeAt(ctx context.Context, j *journal.Journal, seq journal.Seq) (at int64) {
+	_ = j.Read(ctx, seq, func(r journal.Record) error {
+		if r.Seq == seq {
+			at = timeOf(r)
+		}
+		return errStopRead
+	})
+	return at
+}
+
+// openLosses reads the losses. It drops those whose records are in the journal again, and dates the
+// others by the last record that is.
 func (s *Store) openLosses() error {
 	return s.editLosses(func(list []lostRange) []lostRange {
+		for i, l := range list {
+			if pre, err := s.lanes[l.Lane].HashAt(l.From - 1); l.From > 1 && err == nil && hexHash(pre) == l.Pre {
+				list[i].Since = max(l.Since, timeAt(context.Background(), s.lanes[l.Lane], l.From-1))
+			}
+		}
 		return slices.DeleteFunc(list, func(l lostRange) bool {
 			hash, err := s.lanes[l.Lane].HashAt(l.To)
 			return err == nil && hexHash(hash) == l.Chain
@@ -157,10 +180,15 @@ func (s *Store) lostRanges() []lostRange {
 }
 
 // Losses returns the losses that no user has acknowledged, oldest first.
-func (s *Store) Losses() (list []Loss) {
+func (s *Store) Losses() []Loss { return s.losses(false) }
+
+// AcknowledgedLosses returns the other losses, which a backup may still undo.
+func (s *Store) AcknowledgedLosses() []Loss { return s.losses(true) }
+
+func (s *Store) losses(acknowledged bool) (list []Loss) {
 	for _, l := range s.lostRanges() {
 		switch {
-		case l.Acknowledged:
+		case l.Acknowledged != acknowledged:
 		case l.From == 0:
 			list = append(list, Loss{Lane: l.Lane})
 		default:
@@ -199,7 +227,7 @@ func (s *Store) RecoverLosses(ctx context.Context, sources []Source, replay func
 			if err == nil {
 				err = s.editLosses(func(list []lostRange) []lostRange {
 					if i := slices.IndexFunc(list, func(o lostRange) bool { return o.Pre == l.Pre && o.Chain == l.Chain }); i >= 0 {
-						list[i].Found = max(list[i].Found, n)
+						list[i].Found, list[i].Since = max(list[i].Found, n), max(list[i].Since, timeOf(records[n-1]))
 					}
 					return list
 				})

@@ -73,13 +73,13 @@ func (w *rewriter) end(ctx context.Context) error {
 	switch witnessed, _ := w.to.HashAt(h.tail.seq); {
 	case head < h.known:
 		lost.To = h.known
-		h.loss = &lostRange{Lane: h.lane, From: head + 1, To: h.known, Pre: hexHash(hash), Since: w.timeAt(ctx, head)}
+		h.loss = &lostRange{Lane: h.lane, From: head + 1, To: h.known, Pre: hexHash(hash), Since: timeAt(ctx, w.to, head)}
 		if h.known == h.tail.seq {
 			h.loss.Chain = hexHash(h.tail.hash)
 		}
 	case h.tail.seq > h.kept.Seq && witnessed != h.tail.hash: // the source has another history, as from before a restore
 		lost.From, lost.To = h.kept.Seq+1, h.tail.seq
-		h.loss = &lostRange{Lane: h.lane, From: lost.From, To: lost.To, Pre: hexHash(h.kept.Hash), Chain: hexHash(h.tail.hash), Since: w.timeAt(ctx, h.kept.Seq)}
+		h.loss = &lostRange{Lane: h.lane, From: lost.From, To: lost.To, Pre: hexHash(h.kept.Hash), Chain: hexHash(h.tail.hash), Since: timeAt(ctx, w.to, h.kept.Seq)}
 	case h.unattended && head > h.tail.last:
 		h.loss = &lostRange{Lane: h.lane}
 	case !h.open:
@@ -89,17 +89,6 @@ func (w *rewriter) end(ctx context.Context) error {
 		return nil
 	}
 	return lost
-}
-
-// timeAt returns the time of the new journal's record seq, or 0 if there is none or it cannot be read.
-func (w *rewriter) timeAt(ctx context.Context, seq journal.Seq) (at int64) {
-	_ = w.to.Read(ctx, seq, func(r journal.Record) error {
-		if e, err := r.Envelope(); err == nil && r.Seq == seq {
-			at = e.At + int64(e.Offset)
-		}
-		return errStopRead
-	})
-	return at
 }
 
 // fill fetches the missing records up to sequence to.

@@ -209,7 +209,11 @@ func TestEachWitnessShowsALostTail(t *testing.T) {
 			checkIntact(t, s, 1, 3)
 			m.must(s.AcknowledgeLosses())
 			closeStore(t, s)
-			m.wantLosses(open(t, m.o))
+			s = open(t, m.o)
+			m.wantLosses(s)
+			if got, want := s.AcknowledgedLosses(), []store.Loss{lossAfter(journal.LaneRegister, 3)}; !slices.Equal(got, want) {
+				t.Errorf("acknowledged losses: got %+v, want %+v", got, want)
+			}
 		})
 	}
 }
@@ -239,7 +243,7 @@ func TestLostRecordsComeBackLater(t *testing.T) {
 		m := from.on(t, from.disk.Clone())
 		rejoin(t, m.o, "/part")
 		s := open(t, m.o)
-		since := lossAfter(0, 3).Since
+		since := lossAfter(0, 6).Since // the last command that is back
 		m.wantLosses(s, store.Loss{Lane: 0, Records: 3, Since: since}, store.Loss{Lane: 1, Records: 3, Since: since})
 		closeStore(t, s)
 		rejoin(t, m.o, "/all")
@@ -273,7 +277,7 @@ func TestLostRecordsComeBackInParts(t *testing.T) {
 	m.acceptEnd()
 	s := open(t, m.o)
 	m.work(s, 20, 30)
-	since := lossAfter(0, 3).Since
+	since := lossAfter(0, 6).Since // the last command that is back
 	rest := []store.Loss{{Lane: 0, Records: 3, Since: since}, {Lane: 1, Records: 3, Since: since}}
 	for _, c := range []struct {
 		backup string

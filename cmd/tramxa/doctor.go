@@ -162,6 +162,9 @@ func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (diagnosis
 }
 
 func showDiagnosis(w io.Writer, d diagnosis.Report) error {
+	for _, l := range d.Acknowledged {
+		fmt.Fprintf(w, "lost earlier, and acknowledged: %v\n", l)
+	}
 	if d.Whole {
 		_, err := fmt.Fprintf(w, "whole: %d records verified, the view equals the journal folded anew at %d, %d checkpoints good\n", d.Records, d.Sequence, d.Checkpoints-len(d.Bad))
 		return err

@@ -23,6 +23,8 @@ type Report struct {
 
 	Items inventory.Problems `json:"damaged_items,omitempty"`
 	Lost  []store.Loss       `json:"lost_records,omitempty"` // until the head acknowledges them
+
+	Acknowledged []store.Loss `json:"acknowledged_losses,omitempty"`
 }
 
 // Lane holds the number of records in one lane of the journal.
@@ -48,7 +50,8 @@ func Verify(ctx context.Context, s *store.Store) (Report, error) {
 	if err != nil && !errors.As(err, new(inventory.Problems)) && len(v.Lanes[0].Damage)+len(v.Lanes[1].Damage)+len(v.Bad) == 0 {
 		return Report{}, err
 	}
-	d := Report{Sequence: v.Seq, ViewAgrees: v.View == v.Fold, Checkpoints: len(v.Checkpoints), Bad: v.Bad, Items: v.Items, Lost: s.Losses()}
+	d := Report{Sequence: v.Seq, ViewAgrees: v.View == v.Fold, Checkpoints: len(v.Checkpoints), Bad: v.Bad, Items: v.Items, Lost: s.Losses(),
+		Acknowledged: s.AcknowledgedLosses()}
 	d.AddLanes(v.Lanes[:])
 	d.Whole = d.ViewAgrees && len(d.Damage) == 0 && len(d.Bad) == 0 && len(d.Items) == 0 && len(d.Lost) == 0
 	return d, nil
