@@ -45,18 +45,29 @@ func auditLineOf(w localui.Localizer, e staff.Entry) auditLine {
 	return auditLine{e, e.At.In(clock.Country).Format("02/01/2006 15:04:05"), cmp.Or(w.Locale["audit."+e.What], e.What)}
 }
 
-// aboutFormats maps an action to the format of its stored About. The locale has a text for the submatches.
+// aboutFormats maps an action, or the first word of several, to the format of its stored About. The locale has a text for the submatches.
 var aboutFormats = map[string]*regexp.Regexp{
 	"courier.import":  regexp.MustCompile(`^(\d+) \((\d+)/(\d+)\)$`),
 	"district.import": regexp.MustCompile(`^(\d+) \((\d+)/(\d+)\)$`),
 	"district.assign": regexp.MustCompile(`^\[([\d ]+)\] → ([1-9]\d*)$`),
+	"station.add":     regexp.MustCompile(`^(\d+) (\d+)$`),
+	"station":         regexp.MustCompile(`^0*(\d+)$`),
+	"district":        regexp.MustCompile(`^(\d+)$`),
+	"units.import":    regexp.MustCompile(`^(\d+)$`),
+	"release.ring":    regexp.MustCompile(`^(\d+) → (\d+)$`),
+	"release":         regexp.MustCompile(`^(\d+)\b`),
+	"month.remind":    regexp.MustCompile(`^(\d{4})-(\d\d) \[([\d ]+)\]$`),
+	"dhis2.push":      regexp.MustCompile(`^(\S+) (\d+)/(\d+) (\S+)$`),
 	"deadline.set":    regexp.MustCompile(`(\d+) \((\d{4})-(\d\d)\)`),
 }
 
 // describeAbout puts the numbers of e.About into words. It leaves an unknown format unchanged.
 func describeAbout(w localui.Localizer, e staff.Entry) string {
-	if format := aboutFormats[e.What]; format != nil {
-		return format.ReplaceAllString(e.About, w.Text("audit.about."+e.What))
+	group, _, _ := strings.Cut(e.What, ".")
+	for _, key := range []string{e.What, group} {
+		if format := aboutFormats[key]; format != nil {
+			return format.ReplaceAllString(e.About, w.Text("audit.about."+key))
+		}
 	}
 	return e.About
 }

@@ -13,6 +13,9 @@ func TestDescribeAbout(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tt := range []struct{ what, about, want string }{
+		{"station.join", "00000012", "Trạm 12"},
+		{"station.add", "3 23764", "Trạm 3, mã xã 23764"},
+		{"month.remind", "2026-03 [1 7]", "Tháng 03/2026, các trạm 1 7"},
 		{"courier.import", "1 (0/2)", "Trạm 1: 0 phần mới trong 2"},
 		{"district.assign", "[1] → 3", "Trạm 1 vào khu vực 3"},
 		{"deadline.set", "6 (2026-11)", "Hạn 6 ngày, từ tháng 11/2026"},
