@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
@@ -90,14 +91,26 @@ func Places(dir string, c config.Station, log cliout.Logger) []backups.Target {
 	return Targets(c, installdir.Base(filepath.Dir(dir)), log)
 }
 
-// Own returns the backups in places of the station with genesis g.
+// listTimeout bounds the wait for a backup folder, which may be on a network drive that hangs.
+const listTimeout = 30 * time.Second
+
+// Own returns the backups in places of the station with genesis g. It skips a place that does not respond.
 func Own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []backups.Backup) {
 	for _, t := range places {
-		found, _, err := backups.List(nil, filepath.Join(t.Dir, backups.FolderName(g.Origin.Station, g.Key)))
-		if err != nil {
-			log.Warn("cannot read a backup folder", "place", t.Dir, "error", err)
+		listed := make(chan []backups.Backup, 1)
+		go func() {
+			found, _, err := backups.List(nil, filepath.Join(t.Dir, backups.FolderName(g.Origin.Station, g.Key)))
+			if err != nil {
+				log.Warn("cannot read a backup folder", "place", t.Dir, "error", err)
+			}
+			listed <- found
+		}()
+		select {
+		case found := <-listed:
+			list = append(list, found...)
+		case <-time.After(listTimeout):
+			log.Warn("a backup folder does not respond", "place", t.Dir)
 		}
-		list = append(list, found...)
 	}
 	return list
 }
