@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
@@ -143,12 +144,15 @@ func (s *Station) saveClockIfStale() {
 
 // ConfirmClock sets the station's time to t, which a user has entered, and saves it. It returns
 // clock.ErrImplausible for a time that cannot be the present.
-func (s *Station) ConfirmClock(t time.Time) error {
+func (s *Station) ConfirmClock(by access.Caller, t time.Time) error {
+	if err := by.Require(access.Operate); err != nil {
+		return err
+	}
 	was := s.clock.Status()
 	if err := s.clock.Confirm(t); err != nil {
 		return err
 	}
-	s.log.Warn("appliance: a user confirmed the time", "time", t, "system", was.Wall, "floor", was.Floor)
+	s.log.Warn("appliance: a user confirmed the time", "user", by.Number, "time", t, "system", was.Wall, "floor", was.Floor)
 	defer s.store.Notify()
 	return s.saveClock()
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
 )
@@ -81,7 +82,7 @@ func TestClosingMonthAfterDowntimeNeedsConfirmedTime(t *testing.T) {
 	s.save(6)
 	closing := population.PeriodClosed{Period: population.MonthPeriod(2027, 3)}
 	s.record(closing, registrar.StatusRefused)
-	if err := s.ConfirmClock(s.o.Now()); err != nil {
+	if err := s.ConfirmClock(access.Console, s.o.Now()); err != nil {
 		t.Fatal(err)
 	}
 	s.restart(93, false)
@@ -95,7 +96,7 @@ func TestRecoveryFromWrongYear(t *testing.T) {
 		today   string
 	}{
 		"by its journal": {2, nil, "2027-03-07"},
-		"by the user":    {40, func(s *clockStation) error { return s.ConfirmClock(s.o.Now()) }, "2027-04-14"},
+		"by the user":    {40, func(s *clockStation) error { return s.ConfirmClock(access.Console, s.o.Now()) }, "2027-04-14"},
 		"by the hub": {40, func(s *clockStation) error {
 			head, hash := s.Outbox().Head()
 			return s.Outbox().SetAcked(s.t.Context(), head, hash, s.o.Now().Add(time.Second))
@@ -104,7 +105,7 @@ func TestRecoveryFromWrongYear(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newClockStation(t)
 			s.restart(365, false)
-			if err := s.ConfirmClock(s.o.Now()); err != nil {
+			if err := s.ConfirmClock(access.Console, s.o.Now()); err != nil {
 				t.Fatal(err)
 			}
 			s.save(3) // a trusted record in the wrong year

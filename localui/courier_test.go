@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
@@ -36,7 +37,7 @@ func (c stationCourier) open() (*spoke.Courier, error) {
 	return k, err
 }
 
-func (c stationCourier) Export(ctx context.Context, to io.Writer) (uint64, error) {
+func (c stationCourier) Export(ctx context.Context, _ access.Caller, to io.Writer) (uint64, error) {
 	k, err := c.open()
 	if err != nil {
 		return 0, err
@@ -44,7 +45,7 @@ func (c stationCourier) Export(ctx context.Context, to io.Writer) (uint64, error
 	return k.Write(ctx, to)
 }
 
-func (c stationCourier) Import(ctx context.Context, file []byte) (*replay.LateFile, error) {
+func (c stationCourier) Import(ctx context.Context, _ access.Caller, file []byte) (*replay.LateFile, error) {
 	k, err := c.open()
 	if err == nil {
 		_, err = k.Read(ctx, file)
@@ -58,7 +59,7 @@ type lateCourier struct {
 	results chan replay.LateFile
 }
 
-func (c lateCourier) Import(context.Context, []byte) (*replay.LateFile, error) {
+func (c lateCourier) Import(context.Context, access.Caller, []byte) (*replay.LateFile, error) {
 	res := <-c.results
 	return &res, nil
 }

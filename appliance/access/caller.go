@@ -18,6 +18,8 @@ var (
 	WholeBook = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleAuditor}
 	Write     = []population.Role{population.RoleHead, population.RoleOfficer}
 	Head      = []population.Role{population.RoleHead}
+	Operate   = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician} // the connection, the clock, damaged files
+	Maintain  = []population.Role{population.RoleHead, population.RoleTechnician}                         // backups and updates
 )
 
 // ErrForbidden is wrapped by the error of an action that the caller may not use.

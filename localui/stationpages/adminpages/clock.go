@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -21,7 +22,7 @@ import (
 // A Clock is the station's clock, whose time the pages show and confirm. *appliance.Station implements it.
 type Clock interface {
 	Clock() *clock.Clock
-	ConfirmClock(time.Time) error
+	ConfirmClock(access.Caller, time.Time) error
 }
 
 func (s *Pages) clockRoutes() {
@@ -110,7 +111,7 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		t = time.Date(int(day.Year), time.Month(day.Month), int(day.Day), hour, minute, 0, 0, clock.Country)
 	}
 	if b.Error == "" {
-		if err := s.Clock.ConfirmClock(t); errors.Is(err, clock.ErrImplausible) {
+		if err := s.Clock.ConfirmClock(v.Caller(), t); errors.Is(err, clock.ErrImplausible) {
 			b.Error = v.Text("clock.implausible")
 		} else if err != nil {
 			return err

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"tramxa/appliance/population"
+	"tramxa/appliance/access"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -20,10 +20,10 @@ import (
 // Courier exports unsent records as a courier file for the province and imports the province's
 // response file.
 type Courier interface {
-	Export(ctx context.Context, to io.Writer) (records uint64, err error)
+	Export(ctx context.Context, by access.Caller, to io.Writer) (records uint64, err error)
 	// Import also accepts a file that a replaced PC wrote for the province, and then returns a
 	// LateFile.
-	Import(ctx context.Context, file []byte) (*replay.LateFile, error)
+	Import(ctx context.Context, by access.Caller, file []byte) (*replay.LateFile, error)
 }
 
 // lateCounts is the format in which a redirect URL carries the three counts of a LateFile.
@@ -33,8 +33,7 @@ func (s *Pages) courierRoutes() {
 	if s.Courier == nil {
 		return
 	}
-	roles := []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
-	s.Handle("GET "+pagekit.CourierPath, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+pagekit.CourierPath, access.Operate, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		b := courierBody{Done: r.URL.Query().Get("xong") != ""}
 		var late replay.LateFile
 		if _, err := fmt.Sscanf(r.URL.Query().Get("may-cu"), lateCounts, &late.Recorded, &late.Present, &late.NotRecorded); err == nil {
@@ -42,8 +41,8 @@ func (s *Pages) courierRoutes() {
 		}
 		return s.courierShow(w, v, http.StatusOK, b)
 	})
-	s.Handle("POST "+pagekit.CourierPath, roles, s.courierFile)
-	s.Handle("POST "+localui.CourierReplyPath, roles, s.courierAnswer)
+	s.Handle("POST "+pagekit.CourierPath, access.Operate, s.courierFile)
+	s.Handle("POST "+localui.CourierReplyPath, access.Operate, s.courierAnswer)
 }
 
 type courierBody struct {
@@ -60,9 +59,9 @@ func (s *Pages) courierShow(w http.ResponseWriter, v *localui.Visit, status int,
 	return s.Show(w, v, status, "courier", v.Text("courier.title"), b)
 }
 
-func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var b bytes.Buffer
-	if _, err := s.Courier.Export(r.Context(), &b); err != nil {
+	if _, err := s.Courier.Export(r.Context(), v.Caller(), &b); err != nil {
 		return err
 	}
 	localui.SetAttachment(w, "application/octet-stream", fmt.Sprintf("tram-%d-gui-tinh%s", s.Status().Station, courier.Extension))
@@ -78,7 +77,7 @@ func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	var late *replay.LateFile
 	if err == nil {
-		late, err = s.Courier.Import(r.Context(), file)
+		late, err = s.Courier.Import(r.Context(), v.Caller(), file)
 	}
 	if err == nil {
 		done := "?xong=1"

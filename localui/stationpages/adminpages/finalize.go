@@ -59,7 +59,7 @@ func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.
 	if s.Maintenance.Finalize == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.Maintenance.Finalize(r.Context()); err != nil {
+	if err := s.Maintenance.Finalize(r.Context(), v.Caller()); err != nil {
 		s.Log.Warn("localui: finalize", "error", err)
 		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: userMessage(v.Localizer, err)})
 	}

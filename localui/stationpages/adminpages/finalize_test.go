@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -19,7 +20,7 @@ func TestFinalizePage(t *testing.T) {
 	state := pagekit.FinalizeHub
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Maintenance.FinalizeState = func() pagekit.FinalizeState { return state }
-		o.Maintenance.Finalize = func(context.Context) error {
+		o.Maintenance.Finalize = func(context.Context, access.Caller) error {
 			if state != pagekit.FinalizeReady {
 				return i18n.NewError("Tỉnh chưa xong.", "")
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store/inventory"
@@ -44,7 +45,7 @@ type Maintenance struct {
 	// FinalizeState reports which condition blocks the newest data level. Finalize takes a
 	// verified backup, gives up rollback and raises the level.
 	FinalizeState func() pagekit.FinalizeState
-	Finalize      func(ctx context.Context) error
+	Finalize      func(ctx context.Context, by access.Caller) error
 
 	// Diagnosis writes a zip file for remote support with logs, status and machine details, and
 	// no personal data.

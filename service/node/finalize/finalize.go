@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
@@ -91,7 +92,10 @@ func (f *Finalizer) State() pagekit.FinalizeState {
 
 // Finalize backs up the station to the given folder and raises its data level as far as the hub allows.
 // The default folder is next to the nightly backups and is not pruned.
-func (f *Finalizer) Finalize(ctx context.Context, to string) (a Result, err error) {
+func (f *Finalizer) Finalize(ctx context.Context, by access.Caller, to string) (a Result, err error) {
+	if err := by.Require(access.Maintain); err != nil {
+		return a, err
+	}
 	f.finalizing.Lock()
 	defer f.finalizing.Unlock()
 	if f.Store().Level() < register.MaxLevel() && f.target() < register.MaxLevel() {
@@ -194,7 +198,7 @@ func (f *Finalizer) FollowHub(ctx context.Context) error {
 		if hub, _ := f.HubLevel(); hub.Ordered <= level || hub.Ordered < f.target() || f.State() != pagekit.FinalizeReady {
 			continue
 		}
-		if _, err := f.Finalize(ctx, ""); err != nil && ctx.Err() == nil {
+		if _, err := f.Finalize(ctx, access.Console, ""); err != nil && ctx.Err() == nil {
 			f.Log.Error("the finalize requested by the hub failed", "error", err, "retry_in", orderRetry)
 			wait = orderRetry
 		}

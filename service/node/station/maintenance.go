@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/installdir"
@@ -132,8 +133,8 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		},
 
 		FinalizeState: c.n.finalizer.State,
-		Finalize: func(ctx context.Context) error {
-			_, err := c.n.finalizer.Finalize(ctx, "")
+		Finalize: func(ctx context.Context, by access.Caller) error {
+			_, err := c.n.finalizer.Finalize(ctx, by, "")
 			return err
 		},
 	}

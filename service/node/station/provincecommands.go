@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/i18n"
@@ -79,7 +80,7 @@ const RecordsHeader = "Tramxa-Records"
 
 func (n *Node) handleCourierExport(w http.ResponseWriter, r *http.Request) error {
 	var b bytes.Buffer
-	records, err := n.Courier().Export(r.Context(), &b)
+	records, err := n.Courier().Export(r.Context(), access.Console, &b)
 	if err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func (n *Node) handleCourierImport(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
-	late, err := n.Courier().Import(r.Context(), file)
+	late, err := n.Courier().Import(r.Context(), access.Console, file)
 	if err != nil {
 		return &cliout.ExitError{Err: n.ExplainRefusal(err), Code: cliout.ExitRefused}
 	}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"path/filepath"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -76,7 +77,7 @@ func (n *Node) handleFinalize(r *http.Request) (any, error) {
 	if to != "" && !filepath.IsAbs(to) {
 		return nil, cliout.Usagef("the backup folder must be an absolute path")
 	}
-	a, err := n.finalizer.Finalize(r.Context(), to)
+	a, err := n.finalizer.Finalize(r.Context(), access.Console, to)
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		code := cliout.ExitRefused
 		if no == finalize.ErrNoBackup {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/identity"
@@ -16,7 +17,10 @@ func (u *Uplink) Courier() adminpages.Courier { return carrier{u} }
 
 type carrier struct{ u *Uplink }
 
-func (c carrier) open(withFiles bool) (*spoke.Courier, error) {
+func (c carrier) open(by access.Caller, withFiles bool) (*spoke.Courier, error) {
+	if err := by.Require(access.Operate); err != nil {
+		return nil, err
+	}
 	o, err := c.u.spokeOptions()
 	if err != nil {
 		return nil, err
@@ -38,8 +42,8 @@ func (u *Uplink) newCourier(o spoke.Options) (*spoke.Courier, error) {
 
 // Export writes a courier file with the records that the hub has not acknowledged, and returns
 // their number.
-func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
-	s, err := c.open(!c.u.hubLacksFiles())
+func (c carrier) Export(ctx context.Context, by access.Caller, to io.Writer) (uint64, error) {
+	s, err := c.open(by, !c.u.hubLacksFiles())
 	if err != nil {
 		return 0, err
 	}
@@ -47,8 +51,8 @@ func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
 }
 
 // Import imports the hub's response file, or a file that a replaced PC wrote for the hub.
-func (c carrier) Import(ctx context.Context, file []byte) (*replay.LateFile, error) {
-	s, err := c.open(true)
+func (c carrier) Import(ctx context.Context, by access.Caller, file []byte) (*replay.LateFile, error) {
+	s, err := c.open(by, true)
 	if err != nil {
 		return nil, err
 	}
