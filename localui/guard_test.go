@@ -126,7 +126,7 @@ func TestEveryPage(t *testing.T) {
 		t.Fatalf("%s", csv.Header)
 	}
 	looks := strings.Join(w.AccessLog, "\n")
-	for _, want := range []string{"household " + ho, "person " + nguoi, "list ", "export "} {
+	for _, want := range []string{"household " + ho, "person " + nguoi, "list:month ", "export "} {
 		if !strings.Contains(looks, want) {
 			t.Errorf("the access log has no %q", want)
 		}

@@ -10,7 +10,7 @@ const (
 	KindPerson    = "person"
 	KindHousehold = "household"
 	KindPrint     = "household:print" // with unmasked numbers
-	KindList      = "list"            // a list of persons
+	KindList      = "list"            // a question's list of persons; see also List
 	KindExport    = "export"          // a report or list was downloaded
 	KindHealth    = "health"          // part II: contraception, pregnancies, screenings
 
@@ -21,6 +21,9 @@ const (
 	KindSheetReset       = "password:sheet"    // the head's password was reset with the recovery sheet
 	KindSheetRefused     = "password:refused"  // a wrong recovery code was given for that
 )
+
+// List returns the kind of entry for viewing the named list of persons.
+func List(name string) string { return KindList + ":" + name }
 
 // Export returns the kind of entry for a download of the named list.
 func Export(list, purpose string) string { return KindExport + ":" + list + ":" + purpose }

@@ -18,5 +18,5 @@ func Review(ctx context.Context, st access.Station, by access.Caller, found []Du
 	if err != nil || !named {
 		return err
 	}
-	return st.Log(ctx, by.Number, access.KindList, 0)
+	return st.Log(ctx, by.Number, access.List("duplicates"), 0)
 }

@@ -137,18 +137,18 @@ var actionPairs = []actionPair{
 			return cmp.Or(map[int]int{http.StatusUnprocessableEntity: http.StatusForbidden}[status], status)
 		}
 	}},
-	{command: "phone list", allowed: rightsWriters, try: getPage("", "/dien-thoai"), pageLogs: access.KindList},
+	{command: "phone list", allowed: rightsWriters, try: getPage("", "/dien-thoai"), pageLogs: access.List("phones")},
 	{command: "phone invite", allowed: rightsWriters, try: func(*rightsStation) (string, pageFunc) {
 		return postPage("Ctv", "/dien-thoai", "nguoi=4")
 	}},
-	{command: "phone close", allowed: rightsWriters, pageLogs: access.KindList, try: func(s *rightsStation) (string, pageFunc) {
+	{command: "phone close", allowed: rightsWriters, pageLogs: access.List("phones"), try: func(s *rightsStation) (string, pageFunc) {
 		if _, list := s.command("phone list"); !strings.Contains(list, "invited") { // an invitation takes long to make
 			s.command("phone invite ctv --as lan")
 		}
 		id := s.find(`"id":"(\w+)"[^}]*"invited"`, "phone list --json")
 		return postPage(id, "/dien-thoai/"+id, "viec=dong&ly-do=1")
 	}},
-	{command: "phone take", allowed: rightsWriters, pageLogs: access.KindList, try: func(s *rightsStation) (string, pageFunc) {
+	{command: "phone take", allowed: rightsWriters, pageLogs: access.List("phones"), try: func(s *rightsStation) (string, pageFunc) {
 		text := phonemsg.EncodeText("Phiếu", bytes.Repeat([]byte{1}, 100))
 		return postPage(s.file("thu.txt", text), "/dien-thoai/thu", "thu="+url.QueryEscape(text))
 	}},
@@ -235,7 +235,7 @@ func TestCommandsFollowPages(t *testing.T) {
 		{"print a0 --blank 1 --out " + s.file("so.pdf", ""), ""},
 		{"report --format xlsx --period " + month, "0 export"},
 		{"report --period " + month, ""},
-		{"doubles", "0 list"},
+		{"doubles", "0 list:duplicates"},
 	} {
 		code, out := s.command(c.args)
 		if got := strings.Join(s.newAccesses(), ", "); code != cliout.ExitOK || got != c.want {

@@ -363,5 +363,7 @@ func TestHeadReadsWhoSearched(t *testing.T) {
 	auditor.Get("/tim?q=Văn").Is(http.StatusOK)
 	auditor.Get("/dia-ban?mo=" + w.AreaID(1).String()).Is(http.StatusOK)
 	auditor.Post("/tai-ve/tim", url.Values{"q": {"Văn"}, "kieu": {"csv"}, "muc-dich": {"work"}}).Is(http.StatusOK)
-	w.Login("huong").Get("/hoi/nhat-ky").Is(http.StatusOK).MustContain("Lê Thị Kiểm", "Tìm người", "1 lần", "Xem các hộ của một địa bàn", "Tải về hoặc in: Công việc dân số của trạm")
+	head := w.Login("huong")
+	head.Get("/tam-tru").Is(http.StatusOK)
+	head.Get("/hoi/nhat-ky").Is(http.StatusOK).MustContain("Lê Thị Kiểm", "Người tạm trú", "Kết quả tìm", "Tìm người", "1 lần", "Xem các hộ của một địa bàn", "Tải về hoặc in: Công việc dân số của trạm")
 }

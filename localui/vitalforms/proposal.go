@@ -68,7 +68,7 @@ type Clerk struct {
 func (c Clerk) Review(ctx context.Context, papers []vitalcert.Certificate, confirm []string, reason string) ([]Proposal, error) {
 	err := c.By.Require(access.Write)
 	if err == nil && len(papers) > 0 {
-		err = c.Log(ctx, c.By.Number, access.KindList, 0)
+		err = c.Log(ctx, c.By.Number, access.List("certificates"), 0)
 	}
 	list := make([]Proposal, len(papers))
 	for i := 0; i < len(papers) && err == nil; i++ {

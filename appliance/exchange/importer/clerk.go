@@ -50,7 +50,7 @@ func (c Clerk) do(ctx context.Context, b *Book, fn func(context.Context, *Book, 
 	if err := c.Authorize(); err != nil {
 		return nil, err
 	}
-	if err := c.Station.Log(ctx, c.By.Number, access.KindList, 0); err != nil {
+	if err := c.Station.Log(ctx, c.By.Number, access.List("import"), 0); err != nil {
 		return nil, err
 	}
 	c.Options.Actor = c.By.Number

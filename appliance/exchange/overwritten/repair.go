@@ -30,7 +30,7 @@ func (r Repairer) List(ctx context.Context) (list []Case, err error) {
 		return err
 	})
 	if err == nil && len(list) > 0 {
-		err = r.Log(ctx, r.By.Number, access.KindList, 0)
+		err = r.Log(ctx, r.By.Number, access.List("overwritten"), 0)
 	}
 	if err != nil {
 		return nil, err

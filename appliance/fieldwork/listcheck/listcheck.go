@@ -128,7 +128,7 @@ func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
 		}
 	}
 	r.summarize(onlyBook)
-	return r, c.Log(ctx, c.By.Number, access.KindList, 0)
+	return r, c.Log(ctx, c.By.Number, access.List("compare"), 0)
 }
 
 func (c Clerk) authorize() error {

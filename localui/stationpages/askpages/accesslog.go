@@ -12,6 +12,8 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
+	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/query"
@@ -147,9 +149,11 @@ func readText(w localui.Localizer, kind string) string {
 		return w.Text(cmp.Or(pageLabels[name], "asklog.page"), "path", "/"+name)
 	}
 	switch parts := strings.Split(kind, ":"); {
-	case kind == access.KindList:
+	case strings.Contains(kind, " "): // only a question's text has spaces
+		return ""
+	case parts[0] == access.KindList:
 		return w.Text("asklog.list")
-	case parts[0] != access.KindExport || strings.Contains(kind, " "): // only a question's text has spaces
+	case parts[0] != access.KindExport:
 		return ""
 	case len(parts) == 3 && w.Locale["purpose."+parts[2]] != "":
 		return w.Text("asklog.download_for", "purpose", w.Text("purpose."+parts[2]))
@@ -157,11 +161,21 @@ func readText(w localui.Localizer, kind string) string {
 	return w.Text("asklog.download")
 }
 
+// listName returns the title of the list that an entry names, or "" if it has none.
+func listName(w localui.Localizer, name string) string {
+	if l, ok := agencylist.Lookup(name); ok {
+		return i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang)
+	}
+	return w.Locale["asklog.name."+name]
+}
+
 func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit.Cell {
 	if text := readText(w, r.What); text != "" {
 		var detail string
 		if _, views, ok := access.ParsePage(r.What); ok {
 			detail = w.Text("asklog.times", "n", w.Num(max(views, 1)))
+		} else if parts := strings.Split(r.What, ":"); len(parts) > 1 {
+			detail = listName(w, parts[1])
 		} else if r.What == access.KindList {
 			detail = w.Text("asklog.named_list")
 		}

@@ -116,7 +116,7 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		b.Next = pagekit.KinPath + "?" + pagekit.PageParam + "=" + strconv.Itoa(b.Page+1)
 	}
 	if len(b.Cards) > 0 {
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.List("kin"), 0); err != nil {
 			return err
 		}
 	}

@@ -76,7 +76,7 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 			b.Fault, status = v.Text("review.numbers_wrong"), http.StatusUnprocessableEntity
 			b.showInput(homes, typed)
 		}
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.List("review"), 0); err != nil {
 			return err
 		}
 		return s.Show(w, v, status, "reviewarea", b.Name, b)

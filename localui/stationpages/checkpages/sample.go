@@ -192,7 +192,7 @@ func (s *Pages) samplePage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return nil
 	})
 	if err == nil {
-		err = s.LogAccess(r.Context(), v, access.KindList, 0)
+		err = s.LogAccess(r.Context(), v, access.List("sample"), 0)
 	}
 	if err != nil {
 		return err

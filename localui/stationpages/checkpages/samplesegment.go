@@ -113,7 +113,7 @@ func (s *Pages) segmentPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		if !b.Finished {
 			s.reviewing.Store(v.User.Number, reviewPlace{area: segment.Area, sample: b.Action})
 		}
-		return s.LogAccess(r.Context(), v, access.KindList, segment.Area)
+		return s.LogAccess(r.Context(), v, access.List("sample"), segment.Area)
 	})
 	if err != nil {
 		return err

@@ -120,7 +120,7 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 		return nil
 	})
 	if err == nil {
-		err = s.LogAccess(r.Context(), v, access.KindList, 0)
+		err = s.LogAccess(r.Context(), v, access.List("visitors"), 0)
 	}
 	if err != nil {
 		return err

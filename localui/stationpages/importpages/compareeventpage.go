@@ -353,7 +353,7 @@ func (s *Pages) eventLine(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if row.Kind == eventlist.Arrival {
 		b.New = []localui.Link{{Href: "/ghi/ho-den?" + line, Label: v.Text("form.household_arrival")}}
 	}
-	if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.List("compare"), 0); err != nil {
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "compareline", v.Text("compare.title"), b)

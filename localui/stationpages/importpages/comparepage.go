@@ -109,7 +109,7 @@ func (s *Pages) showCompare(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	if c != nil {
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.List("compare"), 0); err != nil {
 			return err
 		}
 		if err := s.View(r.Context(), func(book *register.View) error { return s.fillCompare(book, v, now, c, r.URL.Query(), &b) }); err != nil {

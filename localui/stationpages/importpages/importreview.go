@@ -175,7 +175,7 @@ func (s *Pages) logReview(r *http.Request, v *localui.Visit, b *importBody) erro
 	if !book {
 		return nil
 	}
-	return s.LogAccess(r.Context(), v, access.KindList, 0)
+	return s.LogAccess(r.Context(), v, access.List("import"), 0)
 }
 
 // withChoices returns a copy of d with the choices in a submitted form, and the kind of one of them.

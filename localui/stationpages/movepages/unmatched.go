@@ -122,7 +122,7 @@ func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui
 		return nil
 	})
 	if err == nil && len(b.Cards) > 0 {
-		err = s.LogAccess(r.Context(), v, access.KindList, 0)
+		err = s.LogAccess(r.Context(), v, access.List("moves"), 0)
 	}
 	if err != nil {
 		return err

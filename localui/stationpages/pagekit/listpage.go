@@ -50,7 +50,7 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 		if err != nil {
 			return err
 		}
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.List(p.Log), 0); err != nil {
 			return err
 		}
 		return s.Show(w, v, http.StatusOK, "list", b.Title, b)

@@ -56,7 +56,7 @@ func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		for i, l := range lists {
 			b.Lists = append(b.Lists, s.agencyLine(v.Localizer, l, day, found[i]))
 			if len(found[i].Unsure) > 0 && l.Name == r.URL.Query().Get("chua-ro") {
-				if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+				if err := s.LogAccess(r.Context(), v, access.List(l.Name), 0); err != nil {
 					return err
 				}
 				doubts = s.agencyUncertain(book, v.Localizer, l, day, found[i].Unsure, r.URL.Query())

@@ -35,7 +35,7 @@ func TestAgencyLists(t *testing.T) {
 	if got := file.Header.Get("Content-Disposition"); got != `attachment; filename="cu-tri-2027-06-01.csv"` {
 		t.Error(got)
 	}
-	if want := []string{"list ", "export:voters:office "}; !slices.Equal(w.AccessLog, want) {
+	if want := []string{"list:voters ", "export:voters:office "}; !slices.Equal(w.AccessLog, want) {
 		t.Errorf("the access log has %q", w.AccessLog)
 	}
 

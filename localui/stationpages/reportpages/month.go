@@ -124,7 +124,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			}
 			return b.open(book, v.Localizer, rep, o, s.Today(), r.URL.Query())
 		}
-		if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, access.List("month"), 0); err != nil {
 			return err
 		}
 		b.Download = s.DownloadButton(v.Localizer, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})

@@ -77,7 +77,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 	if len(out.Changes) == 0 {
 		return out, nil
 	}
-	return out, s.LogAccess(ctx, v, access.KindList, 0)
+	return out, s.LogAccess(ctx, v, access.List("signed"), 0)
 }
 
 // closeLabel returns the label of the button that closes, signs or reissues a report, or "" if

@@ -56,7 +56,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	only, err := population.ParseID(r.URL.Query().Get("diaban"))
 	b := meetingBody{Taken: v.Period(month), Next: v.Period(month.Next()), One: err == nil, Health: s.SupportsHealthData()}
-	look := access.KindList
+	look := access.List("meeting")
 	if b.Health {
 		look = access.KindHealth
 	}

@@ -114,7 +114,7 @@ func phoneHref(one phones.Phone) string {
 func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b phonesBody) error {
 	b.Unknown = s.Phones.Unknown != nil && s.Phones.Unknown()
 	b.Health, b.Fetches, b.Site = s.SupportsHealthData(), s.Phones.Fetch != nil, s.Phones.Site()
-	if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.List("phones"), 0); err != nil {
 		return err
 	}
 	list, err := s.Phones.Post.List(v.Caller())

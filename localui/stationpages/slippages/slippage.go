@@ -106,7 +106,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	others, first := s.slips.markPresent(k, v.User.Number, time.Now())
 	if first {
-		look := access.KindList
+		look := access.List("slip")
 		if slices.ContainsFunc(now.Rows, func(row slip.Row) bool { t, _ := slipentry.TableByNumber(row.Table); return t.Form != "" && t.Health() }) {
 			look = access.KindHealth
 		}

@@ -60,7 +60,7 @@ func (s *Pages) areaMovePage(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (s *Pages) areaMoveShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *changeForm, done *areaMove) error {
-	if err := s.LogAccess(r.Context(), v, access.KindList, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, access.List("area"), 0); err != nil {
 		return err
 	}
 	b := areaMoveBody{Form: f, Done: done, Number: f.Values.Get("number"), Hamlet: f.Values.Get("hamlet")}
