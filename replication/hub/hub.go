@@ -64,6 +64,7 @@ type Hub struct {
 	delivering sync.Mutex    // held by deliver
 	mail       mailState
 	unknown    unknownStations
+	links      atomic.Pointer[linkListener] // nil until LinkListener
 
 	allowing sync.Mutex    // held by AllowLevel
 	allowed  atomic.Uint32 // see AllowedLevel

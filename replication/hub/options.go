@@ -23,7 +23,7 @@ import (
 type Peer struct {
 	ID   string `json:"id"`   // as in its certificate; never reused for another machine or a wiped disk
 	Raft string `json:"raft"` // host:port where the others reach its raft port
-	Link string `json:"link"` // host:port where stations reach it; followers redirect stations to the leader's
+	Link string `json:"link"` // host:port of its link port; a follower that cannot pass a station on redirects it to the leader's
 }
 
 // Timeouts are raft's timeouts. The defaults are 4 s, 4 s, 4 s and 50 ms. Shorter ones cause

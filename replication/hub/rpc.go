@@ -24,13 +24,14 @@ import (
 //
 // The response is a frame: be32 length · JSON of at most maxFrame bytes. For rpcSnapshot, the
 // bytes of a snapshot follow it. For rpcChange the client first sends a Change in a frame. For
-// rpcFinalize it sends a level, and the response is an error text or "".
+// rpcFinalize it sends a level, and the response is an error text or "". For rpcStream see passon.go.
 const (
 	rpcVersion  = 1
 	rpcNodeInfo = 1
 	rpcSnapshot = 2
 	rpcChange   = 3
 	rpcFinalize = 4
+	rpcStream   = 5
 	maxFrame    = 64 << 10
 	maxMembers  = 64
 )
@@ -93,6 +94,11 @@ func (h *Hub) handleRPC(c net.Conn) error {
 			return fmt.Errorf("node %s requests finalizing but is not a member", id)
 		}
 		return h.serveFinalize(c)
+	case [2]byte{rpcVersion, rpcStream}:
+		if _, ok := h.members.peer(id); !ok {
+			return fmt.Errorf("node %s passes a stream on but is not a member", id)
+		}
+		return h.serveStream(c.(*inbound)) // idOf has checked the type
 	}
 	return fmt.Errorf("unknown RPC %d of version %d", q[1], q[0])
 }

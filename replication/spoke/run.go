@@ -82,8 +82,13 @@ func (s *Spoke) sleep(ctx context.Context, d time.Duration) (woken bool) {
 // anything or the exchange completed.
 func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	s.set(func(st *Status) { st.Stage = StageConnecting })
+	first := s.leader
 	conn, err := s.connect(ctx)
 	if err != nil {
+		// The station may be able to reach only one address, so every other attempt starts there.
+		if errors.Is(err, errNoWelcome) && !errors.Is(err, errRefused) && first != s.answered && s.Status().Hub != s.answered {
+			s.leader = s.answered
+		}
 		return false, err
 	}
 	at := time.Now()
@@ -165,7 +170,7 @@ func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) 
 		s.set(func(st *Status) { st.Hub = addr })
 		conn, err := s.o.Dialer.Dial(ctx, addr, hello)
 		if err == nil {
-			s.leader = addr // try this node first next time
+			s.leader, s.answered = addr, addr // try this node first next time
 			return conn, nil
 		}
 		var refused *link.RefusedError
@@ -175,6 +180,7 @@ func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) 
 			}
 			return nil, markNetworkError(err)
 		}
+		s.answered = addr
 		if err := welcomeError(refused.Welcome); err != nil {
 			return nil, err
 		}

@@ -139,6 +139,8 @@ type Spoke struct {
 	next   int    // index of the address to try
 	leader string // address of the last known leader
 
+	answered string // the last address that responded to a hello
+
 	last        time.Time // of the last contact, by the station's clock; zero: none yet
 	began       time.Time // when the current transfer started; from is the register cursor at that time
 	from        journal.Seq
@@ -199,7 +201,7 @@ func prepare(o Options) (*Spoke, error) {
 	o.MinBackoff = orDefault(o.MinBackoff, time.Second)
 	o.MaxBackoff = max(o.MinBackoff, orDefault(o.MaxBackoff, 5*time.Minute))
 	o.StoppedRetry = orDefault(o.StoppedRetry, time.Hour)
-	s := &Spoke{o: o, wake: make(chan struct{}, 1), last: o.LastContact.At, leader: o.LastContact.Leader}
+	s := &Spoke{o: o, wake: make(chan struct{}, 1), last: o.LastContact.At, leader: o.LastContact.Leader, answered: o.LastContact.Leader}
 	for i, out := range []Outbox{o.Outbox, o.Access} {
 		if out != nil {
 			origin := o.Origin

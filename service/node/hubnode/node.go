@@ -163,7 +163,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, Districts: relay, links: ln, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
 	n.startComponents(serve, dir, log)
 	n.components.running.Go(func() { n.watchLevels(serve, lh) })
-	go func() { n.served <- lh.Serve(serve, ln) }()
+	go func() { n.served <- lh.Serve(serve, h.LinkListener(ln)) }()
 	return n, nil
 }
 
