@@ -72,6 +72,9 @@ const (
 	kindCircularHash Kind = 18 // the SHA-256 of a circular
 	kindSignerRoots  Kind = 19 // concatenated DER certificates
 	kindOffer        Kind = 20 // link.Offer as JSON
+
+	Health        Kind = 32 // link.Hello.Health
+	HealthReceipt Kind = 33 // link.Welcome.Health
 )
 
 // Errors returned by Read, ReadHeader and ReadNotice.

@@ -61,6 +61,7 @@ type Report struct {
 	App      string    `json:"app,omitempty"`
 	Problems []string  `json:"problems,omitempty"` // ProblemDiskFull, and those of Options.Problems
 	Waiting  []Backlog `json:"waiting,omitempty"`
+	Health   []byte    `json:"health,omitempty"` // the district's own health.Record
 
 	Serial int64 `json:"serial,omitempty"` // of the last Reply
 	Roster ID    `json:"roster,omitzero"`  // Roster.Version of the roster that it has
@@ -147,6 +148,7 @@ type State struct {
 	// has left the district, and together they compress better.
 	Repack    bool   `json:"repack,omitempty"`
 	Summaries []byte `json:"summaries,omitempty"` // Options.SummaryState
+	Health    []byte `json:"health,omitempty"`    // the checksum of the station's health record; nil from an older district
 
 	Partial Partial `json:"partial,omitzero"`
 	Full    bool    `json:"full,omitempty"` // the district takes no files at the moment

@@ -86,6 +86,9 @@ func (s *Server) stateFor(v visitor, acked journal.Seq) State {
 	defer s.mu.Unlock()
 	st := State{District: s.id.District, Name: s.name(), Forwarded: s.state.LastSync, CutOff: s.state.CutOff, Full: !s.hasRoom(v.Station, 0)}
 	s.noteContact(v.Station)
+	if v.listed {
+		st.Health = s.state.Health[v.Station].Receipt()
+	}
 	q := s.spool.find(v.Station, v.install)
 	if q == nil {
 		return st

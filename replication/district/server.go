@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/health"
 	"tramxa/replication/identity"
 )
 
@@ -32,6 +33,8 @@ type Options struct {
 
 	// Problems returns short codes for the PC's problems, which the hub's operators are told.
 	Problems func() []string
+	// Health returns the condition of the PC, for the hub.
+	Health func() health.Record
 	// Summary stores what a station passes to Client.PutSummary.
 	Summary func(context.Context, Member, []byte) error
 	// SummaryState returns State.Summaries, from which a station learns which summaries are missing.
@@ -76,7 +79,9 @@ type serverState struct {
 	LastSync time.Time `json:"last_sync,omitzero"`
 	CutOff   time.Time `json:"cut_off,omitzero"`
 
-	Contacts map[journal.Station]time.Time `json:"contacts"`
+	Contacts map[journal.Station]time.Time     `json:"contacts"`
+	Health   map[journal.Station]stationHealth `json:"health,omitempty"` // the stations send these again
+	Skew     time.Duration                     `json:"skew,omitempty"`   // see ClockSkew
 }
 
 // Open returns the server for o.Dir. The caller must make sure that no other process uses the directory.
@@ -108,6 +113,7 @@ func Open(o Options) (*Server, error) {
 	s.route("GET "+filePath, false, s.serveDownload)
 	s.route("PUT "+filePath, false, s.serveFile)
 	s.route("PUT "+hurryPath, false, s.serveHurry)
+	s.route("PUT "+healthPath, false, s.serveHealth)
 	s.route("PUT "+summaryPath, false, s.serveSummary)
 	return s, nil
 }
@@ -123,6 +129,9 @@ func (s *Server) loadState() {
 	}
 	if s.state.Contacts == nil {
 		s.state.Contacts = map[journal.Station]time.Time{}
+	}
+	if s.state.Health == nil {
+		s.state.Health = map[journal.Station]stationHealth{}
 	}
 	stored := s.state.Roster
 	s.state.Roster, s.roster = nil, Roster{District: s.id.District, Name: s.id.Name}

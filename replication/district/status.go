@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/courier"
+	"tramxa/replication/health"
 )
 
 // Status is the condition of a district server.
@@ -39,6 +40,8 @@ type StationStatus struct {
 	Oldest    time.Time   `json:"oldest,omitzero"`
 	Contact   time.Time   `json:"contact,omitzero"`  // the station's last request
 	Refused   Reason      `json:"refused,omitempty"` // why the hub refused one of its files
+
+	Health health.Stored `json:"-"`
 }
 
 // Status returns the server's condition.
@@ -67,7 +70,7 @@ func (s *Server) Status() Status {
 
 func (s *Server) stationStatus(m Member) StationStatus {
 	st := StationStatus{Member: m, Confirmed: findMark(s.state.Marks, m.Station), Contact: s.state.Contacts[m.Station]}
-	st.Held = st.Confirmed.Seq
+	st.Held, st.Health = st.Confirmed.Seq, s.state.Health[m.Station].Stored
 	after := journal.Seq(math.MaxInt64) // the station may have sent directly since the last exchange
 	for _, q := range s.spool.queues {
 		for i := 0; q.station == m.Station && i < len(q.files); i++ {

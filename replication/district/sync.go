@@ -213,6 +213,9 @@ func (s *Server) report(skip map[ID]bool) Report {
 	if s.o.Problems != nil {
 		r.Problems = slices.Clone(s.o.Problems())
 	}
+	if s.o.Health != nil {
+		r.Health = s.o.Health().Marshal()
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r.Serial, r.Roster, r.Marks = s.state.Serial, s.roster.Version(), IDOf(s.state.Marks)
@@ -244,6 +247,7 @@ func (s *Server) sendReport(ctx context.Context, addr string, r Report) (reply R
 		err = call(ctx, s.uplink.transport, addr, http.MethodPut, SyncPath, body, &reply)
 	}
 	if err == nil {
+		s.noteClock(reply.At, r.At)
 		err = s.apply(reply)
 	}
 	return reply, err

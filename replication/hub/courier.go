@@ -186,6 +186,8 @@ func parseCourierChunks(pieces []courier.Chunk, head courier.Header, key ed25519
 			batches = append(batches, courierBatch{raw: p.Bytes})
 		case p.Kind == courier.Suffixes && len(batches) > 0:
 			batches[len(batches)-1].suffixes = p.Bytes
+		case p.Kind == courier.Health:
+			hello.Health = p.Bytes
 		}
 	}
 	return hello, batches, nil
@@ -264,6 +266,9 @@ func writeCourierResponse(to io.Writer, head courier.Header, secret journal.Secr
 	f, err := courier.NewWriter(&b, head, secret)
 	if err == nil {
 		err = f.Put(courier.Welcome, w.Marshal())
+		if w.Health != nil {
+			err = errors.Join(err, f.Put(courier.HealthReceipt, w.Health))
+		}
 		if again {
 			err = errors.Join(err, f.Put(courier.Resend, nil))
 		}

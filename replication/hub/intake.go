@@ -82,6 +82,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	if w.Status == link.StatusWelcome {
 		h.grantMint(ctx, &w, hello)
 		h.noteHello(hello, h.contactTime(ctx))
+		w.Health = h.healthReceipt(ctx, hello)
 	}
 	return w, nil
 }

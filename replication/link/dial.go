@@ -111,6 +111,7 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	// Minimal headers save bytes on every connection. The certificate identifies the hub, so
 	// the host name is not needed.
 	headers := http.Header{"Host": {"h"}, "User-Agent": {""}, helloHeader: {header(h.Marshal())}}
+	setHealth(headers, h.Health)
 	conn, resp, err := ws.DialContext(ctx, "wss://"+addr+path, headers)
 	if err != nil && resp == nil {
 		if !errors.Is(err, ErrUnreachable) && time.Since(began) >= limit {
@@ -123,6 +124,7 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	var w Welcome
 	if herr == nil {
 		w, herr = ParseWelcome(raw)
+		w.Health = getHealth(resp.Header)
 	}
 	reading = reading && slices.Contains(w.Capabilities, CapFetch)
 	if herr == nil && err == nil && (w.Status == StatusWelcome || reading) {

@@ -65,7 +65,9 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if kept.Size > 0 {
 		welcome.Have = &PartialBatch{ID: kept.ID, Offset: uint32(len(kept.Data))}
 	}
-	ws, err := h.upgrader.Upgrade(w, r, http.Header{welcomeHeader: {header(welcome.Marshal())}})
+	headers := http.Header{welcomeHeader: {header(welcome.Marshal())}}
+	setHealth(headers, welcome.Health)
+	ws, err := h.upgrader.Upgrade(w, r, headers)
 	if err != nil {
 		log.Info("upgrade failed", "error", err)
 		return
@@ -78,9 +80,9 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	l := &hubLink{hub: h, hello: hello, session: session}
 	l.notified, _ = welcome.NewestMessage()
 	step := NewServer(hello.Station, kept)
-	err = l.run(r.Context(), l.withFiles(r.Context(), false, func(b []byte) error {
+	err = l.run(r.Context(), l.withFiles(r.Context(), false, l.withHealth(r.Context(), func(b []byte) error {
 		return l.runEffects(r.Context(), step, step.Step(ServerEvent{Message: b}))
-	}))
+	})))
 	log.Debug("link ended", "error", err)
 }
 
@@ -110,7 +112,7 @@ func (h *Hub) hello(r *http.Request) (Hello, error) {
 	if hello.Station != station {
 		return Hello{}, fmt.Errorf("%w: station %d sent a hello for station %d", ErrProtocol, station, hello.Station)
 	}
-	hello.PeerKey = key
+	hello.PeerKey, hello.Health = key, getHealth(r.Header)
 	return hello, nil
 }
 

@@ -57,6 +57,8 @@ type Hello struct {
 	// PeerKey is the station's key from the TLS handshake. The server sets it; it is not part
 	// of the message.
 	PeerKey ed25519.PublicKey
+	// Health is an encoded health.Record or its checksum. It travels next to the message.
+	Health []byte
 }
 
 // Watermark is the hub's watermark for one lane: the last record that it has committed.
@@ -85,6 +87,9 @@ type Welcome struct {
 	Marks        []Watermark   // ascending by lane; a lane left out is at 0
 	Have         *PartialBatch // set by the server
 	Capabilities []string
+	// Health is the checksum of the station's health record at the hub, or nil if the hub says nothing
+	// about it. It travels next to the message.
+	Health []byte
 }
 
 // Watermark returns the hub's watermark for lane.

@@ -32,6 +32,7 @@ const (
 
 	TypeFileRequest MessageType = 11 // a stationfiles.Request; only if the welcome had CapFiles
 	TypeFileReply   MessageType = 12 // a stationfiles.Reply
+	TypeHealth      MessageType = 13 // a health.Record; only if the welcome had Health
 )
 
 // Message is one WebSocket message on a link. Type determines which fields are used.
@@ -43,7 +44,7 @@ type Message struct {
 	Epoch      journal.Epoch // Fetch
 	Seq        journal.Seq   // Fetch, Chunk: selects the batch that contains this record
 	ID         [16]byte      // Offer: batch.ID
-	Data       []byte        // Offer (at offset 0), Slice, Chunk, FileRequest, FileReply
+	Data       []byte        // Offer (at offset 0), Slice, Chunk, FileRequest, FileReply, Health
 	Result     Result        // Result
 	ShortHash  bool          // Result: only the first 8 bytes of Hash are sent
 	MailNumber uint64        // Mail: number of the new message
@@ -76,7 +77,7 @@ func (m Message) Marshal() []byte {
 		w.bytes(m.Data)
 	case TypeMail:
 		w.uvarint(m.MailNumber)
-	case TypeFileRequest, TypeFileReply:
+	case TypeFileRequest, TypeFileReply, TypeHealth:
 		w.bytes(m.Data)
 	case TypeResult:
 		v := m.Result
@@ -128,7 +129,7 @@ func ParseMessage(b []byte) (Message, error) {
 	case TypeMail:
 		m.MailNumber = r.uvarint(1<<63 - 1)
 		r.must(m.MailNumber > 0 && m.Stream == 0)
-	case TypeFileRequest, TypeFileReply:
+	case TypeFileRequest, TypeFileReply, TypeHealth:
 		m.Data = r.rest()
 		r.must(m.Stream == 0)
 	case TypeResult:

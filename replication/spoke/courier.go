@@ -72,7 +72,10 @@ func (c *Courier) begin(to io.Writer) (*courier.Writer, error) {
 		return nil, err
 	}
 	hello.Heads = nil // the heads may be outdated when the file arrives
-	return w, w.Put(courier.Hello, hello.Marshal())
+	if err = w.Put(courier.Hello, hello.Marshal()); err == nil && hello.Health != nil {
+		err = w.Put(courier.Health, hello.Health)
+	}
+	return w, err
 }
 
 // maxSuffixes limits the 64-byte signatures in a courier file that let the hub accept part of a batch.
@@ -157,6 +160,9 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	c.s.markKnown()
 	if w.Status != link.StatusWelcome {
 		return w, welcomeError(w)
+	}
+	if i := slices.IndexFunc(pieces, func(p courier.Chunk) bool { return p.Kind == courier.HealthReceipt }); i >= 0 {
+		c.s.noteReceipt(pieces[i].Bytes)
 	}
 	again := slices.ContainsFunc(pieces, func(p courier.Chunk) bool { return p.Kind == courier.Resend })
 	if c.relayed && c.s.before(time.Unix(w.HubTime+1, 0), c.AckedAt) { // the direct link has overtaken this response

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/courier"
 	"tramxa/replication/district"
+	"tramxa/replication/health"
 	"tramxa/replication/link"
 )
 
@@ -51,6 +52,9 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 	})
 	if err := d.o.Client.Acknowledge(ctx, st); err != nil {
 		return err
+	}
+	if err := d.o.Client.PutHealth(ctx, st, d.s.health()); err != nil {
+		d.s.o.Log.Info("cannot give the district the health record", "error", err)
 	}
 	if found, err := d.findLost(ctx, st); found || err != nil {
 		return err
@@ -249,6 +253,9 @@ func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced
 	var digest uint64
 	for _, r := range requests {
 		digest ^= r.ID()
+	}
+	if offer := d.c.s.offerHealth(); len(offer) > health.SumSize { // the hub lacks it
+		digest ^= courier.Request{Data: offer}.ID()
 	}
 	at := d.pollAt(v.Asked, now)
 	poll := forced || d.askAgain || !at.IsZero() && !at.After(now)

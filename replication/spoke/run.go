@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"tramxa/replication/health"
 	"tramxa/replication/link"
 )
 
@@ -98,6 +99,10 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	s.markKnown()
 	s.set(func(st *Status) { st.Down = time.Time{} })
 	w := conn.Welcome()
+	s.noteReceipt(w.Health)
+	if err := s.sendHealth(conn); err != nil { // a restored hub lacks the record
+		return false, err
+	}
 	hubNow := func() time.Time {
 		t := w.Time()
 		if t.IsZero() {
@@ -202,7 +207,12 @@ func (s *Spoke) hello() (link.Hello, error) {
 		h.Heads = append(h.Heads, link.Head{Lane: l.origin.Lane, Seq: seq, Hash: link.HashPrefixOf(hash)})
 	}
 	s.reported, s.reportedAt = s.problems()|s.stopReason(), wall.Round(0)
-	h.Capabilities = s.reported.Names()
+	h.Capabilities, h.Health = s.reported.Names(), s.offerHealth()
+	if len(h.Health) > health.SumSize {
+		s.offered = h.Health
+	} else {
+		s.offered = nil
+	}
 	if s.o.Files != nil {
 		h.Capabilities = append(h.Capabilities, link.CapFiles)
 	}

@@ -42,6 +42,9 @@ func (s *Spoke) waitUntilDue(ctx context.Context, conn *link.Conn) error {
 			s.wanted = true
 			return errIdleClosed
 		}
+		if err := s.sendHealth(conn); err != nil {
+			return err
+		}
 		for _, l := range s.lanes {
 			if conn == nil { // a courier response may have moved the cursor
 				l.done = l.Acked()

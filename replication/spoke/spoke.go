@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/batch"
+	"tramxa/replication/health"
 	"tramxa/replication/link"
 )
 
@@ -67,6 +68,7 @@ type Options struct {
 	Log       *slog.Logger             // nil: discarded
 	Clock     func() (time.Time, bool) // the station's clock and whether it can be trusted; nil: time.Now, true
 	Problems  func() link.Problems     // returns the faults to report to the hub; may be nil
+	Health    func() health.Record     // returns the station's condition; may be nil
 	OnChange  func()                   // called after the status changed; must not block
 	OnLevel   func(level uint8)        // called at each welcome with the hub's data level; may be nil
 	OnWelcome func(link.Welcome)       // called after OnLevel, also for a courier response; may be nil
@@ -149,6 +151,7 @@ type Spoke struct {
 
 	reported   link.Problems // in the last hello
 	reportedAt time.Time     // of that hello or the last batch, by the station's clock
+	offered    []byte        // the last health record that was given to a link
 
 	mu     sync.Mutex
 	status Status

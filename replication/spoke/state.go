@@ -28,6 +28,8 @@ type State struct {
 
 	mu sync.Mutex
 	v  stateFile
+
+	healthMu sync.Mutex // held while a health record gets its serial
 }
 
 type stateFile struct {
@@ -40,6 +42,9 @@ type stateFile struct {
 	// courier.Reply, in Unix seconds.
 	Seen    int64 `json:"seen,omitempty"`
 	Replied int64 `json:"replied,omitempty"`
+
+	Health        []byte `json:"health,omitempty"`         // the last health record
+	HealthReceipt []byte `json:"health_receipt,omitempty"` // the checksum of the one at the hub
 
 	District districtState `json:"district,omitzero"`
 }

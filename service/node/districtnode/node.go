@@ -114,7 +114,7 @@ func (n *Node) open() error {
 	every, _ := time.ParseDuration(n.Config.Every) // verified by package config; "" is 0
 	n.Server, err = district.Open(district.Options{
 		Dir: n.Dir, App: cliout.ReadVersion().Version, Metered: n.Config.Metered, Every: every, Reserve: n.Config.Reserve << 20,
-		Problems: n.problemCodes, Summary: n.receiveSummary, SummaryState: n.summaries.state, OnRoster: n.copyOutlines,
+		Problems: n.problemCodes, Health: n.healthRecord, Summary: n.receiveSummary, SummaryState: n.summaries.state, OnRoster: n.copyOutlines,
 		Now: n.o.Now, NetDial: n.o.NetDial, Log: n.o.Log.For("district", n.Dir),
 	})
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, district.ErrCredentials) {

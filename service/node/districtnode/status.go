@@ -11,7 +11,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/districtpages"
 	"tramxa/replication/district"
+	"tramxa/replication/health"
+	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/pc"
 )
 
 // Status returns the server's condition, as its page and 'district status' show it.
@@ -48,6 +51,19 @@ func (n *Node) diskSpace() (free, reserve uint64) {
 	return free, cmp.Or(n.Config.Reserve<<20, diskspace.Reserve(n.Dir))
 }
 
+// healthRecord returns the condition of the PC, for the hub.
+func (n *Node) healthRecord() health.Record {
+	var history machine.History
+	if n.o.PC != nil {
+		history = n.o.PC.Watch.History()
+	}
+	free, reserve := n.diskSpace()
+	return pc.HealthRecord(history, free, reserve)
+}
+
+// maxClockSkew is how far the clock may differ from the hub's without a warning.
+const maxClockSkew = 15 * time.Minute
+
 // clockIsBehind reports whether the clock is more than a day before a time that is known to have passed.
 func (n *Node) clockIsBehind() bool {
 	now := n.o.Now().Add(24 * time.Hour)
@@ -61,6 +77,11 @@ func (n *Node) problems() []districtpages.Problem {
 		list = append(list, districtpages.Problem{Code: "clock", Text: i18n.Text{
 			Vi: "Đồng hồ của máy bị chậm, nên ngày giờ và hạn báo cáo trên các trang bị sai. Hãy chỉnh đồng hồ; nếu lại sai sau khi tắt máy thì thay pin CMOS.",
 			En: "The PC's clock is behind, so the pages show wrong dates and deadlines. Set the clock; if it is wrong again after a power cut, replace the CMOS battery."}})
+	} else if skew := n.ClockSkew(); skew.Abs() > maxClockSkew {
+		theirs := n.o.Now().Add(-skew).In(clock.Country).Format("15:04 02/01/2006")
+		list = append(list, districtpages.Problem{Code: "clock", Text: i18n.Text{
+			Vi: "Đồng hồ của máy lệch với tỉnh: ở tỉnh đang là " + theirs + ". Hãy chỉnh đồng hồ, rồi gửi lên tỉnh để kiểm tra lại.",
+			En: "The PC's clock differs from the province's, which shows " + theirs + ". Set the clock, then send to the province to check again."}})
 	}
 	if n.lostAccounts() {
 		list = append(list, districtpages.Problem{Code: "accounts", Text: i18n.Text{

@@ -166,15 +166,19 @@ func stateOf(l machine.Severity) string {
 // Warnings returns the hardware problems that need attention.
 // It judges the disk by the given bytes, because the daily measurement may be out of date.
 func (p *PC) Warnings(free, reserve uint64) []adminpages.Warning {
-	list := slices.DeleteFunc(p.Watch.Warnings(), func(w machine.Warning) bool { return w.Key == "warn.space" || w.Key == "warn.space.full" })
-	if w := machine.SpaceWarning(free, reserve); w != nil {
-		list = slices.Insert(list, 0, *w)
-	}
 	var out []adminpages.Warning
-	for _, w := range list {
+	for _, w := range warnings(p.Watch.History(), free, reserve) {
 		out = append(out, adminpages.Warning{Text: localized(w.Key, w.Values), Bad: w.Level == machine.Alarm})
 	}
 	return out
+}
+
+func warnings(h machine.History, free, reserve uint64) []machine.Warning {
+	list := slices.DeleteFunc(h.Warnings(), func(w machine.Warning) bool { return w.Key == "warn.space" || w.Key == "warn.space.full" })
+	if w := machine.SpaceWarning(free, reserve); w != nil {
+		list = slices.Insert(list, 0, *w)
+	}
+	return list
 }
 
 // DiskTest measures the disk's speed, tests whether synced writes are durable, and records the result.

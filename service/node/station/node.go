@@ -107,7 +107,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	stored := factstore.Open(ctx, s.Store(), dir, version.Version+" "+version.Commit, log.For("facts", dir))
 	s.OnNight(stored.Verify)
 	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
-	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail,
+	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Health: n.healthRecord,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
 	n.finalizer = &finalize.Finalizer{Uplink: n.Uplink, Tasks: &n.Tasks, BackupInfo: n.BackupInfo, Log: log}
 	return n, nil

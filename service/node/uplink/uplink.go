@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
+	"tramxa/replication/health"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -35,7 +36,8 @@ type Options struct {
 	Practice func() bool      // reports whether the data are synthetic
 	Serving  func() bool      // reports whether the station is running, rather than open for one command
 	Mail     func() (Mail, error)
-	OnMail   func(newest uint64) // called when the hub announces a message; must not block
+	OnMail   func(newest uint64)  // called when the hub announces a message; must not block
+	Health   func() health.Record // returns the condition of the PC, the register and the backups
 }
 
 // Mail is the station's exchange of messages with phones.
@@ -230,7 +232,7 @@ func (u *Uplink) spokeOptions() (spoke.Options, error) {
 		u.setHubLevel(HubLevel{w.Level(), w.FinalizeLevel()})
 		u.noteDocuments(w)
 	}
-	o.Document, o.Extras = u.storeDocument, extras{u}
+	o.Document, o.Extras, o.Health = u.storeDocument, extras{u}, u.healthRecord
 	o.Problems, o.State, o.OnHubLoss = u.problems, u.delivery(), u.hubLost
 	u.askForMint(&o)
 	if !u.Metered() { // a clone waits for the operator's approval

@@ -1,0 +1,156 @@
+// Package health defines the record in which a station or district server reports its condition, and
+// the rule by which a server keeps the newest one. A record has only numbers, times and codes, so it
+// cannot name a person.
+package health
+
+import (
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"regexp"
+	"time"
+)
+
+// A Record is the condition of one PC. Its values are rounded, so that it seldom changes.
+type Record struct {
+	Serial  uint64 `json:"serial,omitempty"` // counts the changes at one installation
+	Version string `json:"version,omitempty"`
+
+	Backup      time.Time `json:"backup,omitzero"`          // the newest verified backup
+	BackupPlace string    `json:"backup_place,omitempty"`   // its backups.TargetKind
+	External    time.Time `json:"external_backup,omitzero"` // the newest one that is not on the station's own disk
+	District    time.Time `json:"district_backup,omitzero"` // the newest one at the district server
+
+	FreeMB    uint64   `json:"free_mb,omitempty"`
+	Smart     string   `json:"smart,omitempty"`      // a machine.Health; "" if unknown
+	PowerCuts uint64   `json:"power_cuts,omitempty"` // recent runs that ended without a clean stop
+	Damaged   uint64   `json:"damaged_files,omitempty"`
+	Warnings  []string `json:"warnings,omitempty"` // keys of machine.Warning without "warn.", WarnClock and WarnWrites
+
+	// Head is the station's newest record if any has been unsent for a day, and otherwise 0. A reader
+	// subtracts the watermark, so the count is right after the records have arrived.
+	Head    uint64    `json:"head,omitempty"`
+	Error   string    `json:"error,omitempty"`   // the code of the last error, which may be over
+	ErrorOn time.Time `json:"error_on,omitzero"` // the last day on which it occurred
+
+	Way     string   `json:"way,omitempty"`     // how the station reaches the hub
+	Results []string `json:"results,omitempty"` // of the province's latest requests, as codes
+}
+
+// fields lists the fields by tag. Tags are part of the format: append only.
+func (r *Record) fields() []any {
+	return []any{&r.Serial, &r.Version, &r.Backup, &r.BackupPlace, &r.External, &r.District, &r.FreeMB, &r.Smart, &r.PowerCuts,
+		&r.Damaged, &r.Warnings, &r.Head, &r.Error, &r.ErrorOn, &r.Way, &r.Results}
+}
+
+// Values of Record.Warnings and Record.Error that package machine does not define.
+const (
+	WarnClock     = "clock"    // the clock is wrong or untrusted
+	WarnWrites    = "writes"   // writes fail until the next start
+	ErrorReplaced = "replaced" // the province has replaced this PC
+)
+
+const (
+	// MaxSize is the size limit of an encoded Record.
+	MaxSize = 1200
+
+	version   = 1
+	maxList   = 8
+	maxNumber = 1<<53 - 1       // exact in JSON
+	maxHour   = 7000 * 365 * 24 // JSON has no year above 9999
+)
+
+var code = regexp.MustCompile(`^[A-Za-z0-9_.+-]{1,40}$`)
+
+// Code returns s if it is empty or a valid code, and "other" if it is not.
+func Code(s string) string {
+	if s != "" && !code.MatchString(s) {
+		return "other"
+	}
+	return s
+}
+
+// Round rounds n down to one significant digit.
+func Round(n uint64) uint64 {
+	if n < 10 {
+		return n
+	}
+	return 10 * Round(n/10)
+}
+
+// Marshal encodes r as u8 1, followed by each field that is not zero: v 2·tag ‖ v number, or
+// v 2·tag+1 ‖ v length ‖ code. A time is a number of hours since 1970, and a list repeats its tag.
+func (r Record) Marshal() []byte {
+	b := []byte{version}
+	for tag, field := range r.fields() {
+		var n uint64
+		var codes []string
+		switch f := field.(type) {
+		case *uint64:
+			n = min(*f, maxNumber)
+		case *time.Time:
+			n = uint64(min(max(f.Unix()/3600, 0), maxHour))
+		case *string:
+			codes = []string{*f}
+		case *[]string:
+			codes = (*f)[:min(len(*f), maxList)]
+		}
+		if n > 0 {
+			b = binary.AppendUvarint(append(b, byte(2*tag)), n)
+		}
+		for _, c := range codes {
+			if c = Code(c); c != "" {
+				b = append(append(b, byte(2*tag+1), byte(len(c))), c...)
+			}
+		}
+	}
+	return b
+}
+
+var errMalformed = errors.New("malformed health record")
+
+// Parse decodes the result of Marshal. It skips the fields of newer versions.
+func Parse(b []byte) (r Record, err error) {
+	if len(b) == 0 || len(b) > MaxSize || b[0] != version {
+		return r, errMalformed
+	}
+	fields := r.fields()
+	for b = b[1:]; len(b) > 0; {
+		key, i := binary.Uvarint(b)
+		n, j := binary.Uvarint(b[max(i, 0):])
+		if i <= 0 || j <= 0 || n > maxNumber {
+			return Record{}, errMalformed
+		}
+		var text string
+		if b = b[i+j:]; key%2 == 1 {
+			if n > uint64(len(b)) {
+				return Record{}, errMalformed
+			}
+			text, b = string(b[:n]), b[n:]
+		}
+		if key/2 >= uint64(len(fields)) {
+			continue
+		}
+		var ok bool
+		switch f := fields[key/2].(type) {
+		case *uint64:
+			*f, ok = n, key%2 == 0
+		case *time.Time:
+			*f, ok = time.Unix(int64(min(n, maxHour))*3600, 0).UTC(), key%2 == 0 && n > 0
+		case *string:
+			*f, ok = text, code.MatchString(text)
+		case *[]string:
+			*f, ok = append(*f, text), code.MatchString(text) && len(*f) < maxList
+		}
+		if !ok {
+			return Record{}, errMalformed
+		}
+	}
+	return r, nil
+}
+
+// SumSize is the length of a checksum. A record with a serial and a version is longer.
+const SumSize = 4
+
+// Sum returns the checksum of an encoded record.
+func Sum(record []byte) []byte { return binary.BigEndian.AppendUint32(nil, crc32.ChecksumIEEE(record)) }

@@ -1,0 +1,33 @@
+package uplink
+
+import (
+	"cmp"
+	"errors"
+	"time"
+
+	"tramxa/replication/health"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+)
+
+// reportOutageAfter is how long the hub must be unreachable before the health record has that error.
+const reportOutageAfter = time.Hour
+
+// healthRecord adds the state of the connection to Options.Health.
+func (u *Uplink) healthRecord() (r health.Record) {
+	if u.Health != nil {
+		r = u.Health()
+	}
+	switch st := u.DirectStatus(); {
+	case errors.Is(st.LastError, spoke.ErrReplaced):
+		r.Error = health.ErrorReplaced
+	case st.Stage == spoke.StageStopped:
+		r.Error = "stopped"
+	case !st.Failing() || time.Since(st.Down) < reportOutageAfter:
+	case errors.Is(st.LastError, link.ErrUnreachable):
+		r.Error = cmp.Or(r.Error, "unreachable")
+	default:
+		r.Error = cmp.Or(r.Error, "link")
+	}
+	return r
+}
