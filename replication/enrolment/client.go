@@ -7,12 +7,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/tunnel"
 )
 
 // Lookup asks the hub for the invited station's details without consuming the invitation.
@@ -36,7 +36,7 @@ func (i Invitation) JoinDistrict(ctx context.Context, key ed25519.PublicKey) (St
 }
 
 func (i Invitation) request(ctx context.Context, e Op, payload []byte) (StationInfo, error) {
-	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station, district: i.District}
+	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station, Tunnel: i.Tunnel, district: i.District}
 	return pc.request(ctx, e, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.SharedSecret(pin) })
 }
 
@@ -46,7 +46,7 @@ type Client struct {
 	Pin     string // "": not known
 	Station journal.Station
 	Install []byte
-	NetDial func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
+	Tunnel  *tunnel.Dialer // nil: the system's proxy is used
 
 	district identity.District
 }
@@ -93,7 +93,7 @@ func (pc Client) request(ctx context.Context, e Op, payload []byte, secret secre
 func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []byte, secret secretFunc) (none StationInfo, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	c, err := link.DialEnroll(ctx, pc.NetDial, addr)
+	c, err := link.DialEnroll(ctx, pc.Tunnel, addr)
 	if err != nil {
 		return none, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/identity"
+	"tramxa/replication/tunnel"
 )
 
 const (
@@ -33,7 +34,8 @@ type Invitation struct {
 	Station  journal.Station
 	District identity.District // set instead of Station in a district server's invitation
 	Hub      []string
-	Pin      string // "": learned from the hub and authenticated by its proof
+	Pin      string         // "": learned from the hub and authenticated by its proof
+	Tunnel   *tunnel.Dialer // for the requests; not part of the text. If nil, the system's proxy is used.
 	secret   string
 }
 

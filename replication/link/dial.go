@@ -9,9 +9,12 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"tramxa/replication/tunnel"
 )
 
 // Path and headers of the WebSocket upgrade.
@@ -26,24 +29,24 @@ type RefusedError struct{ Welcome Welcome }
 
 func (r *RefusedError) Error() string { return "hub refused the link: " + r.Welcome.Status.String() }
 
-// ErrKeyRejected means that the server aborted the TLS handshake: the station is not registered
-// with this key, or the server is not a tramxa hub.
+// ErrKeyRejected means that the verified hub aborted the TLS handshake: the station is not registered
+// with this key.
 var ErrKeyRejected = errors.New("the hub does not accept this station's key")
 
-// ErrUnverified means that the TLS handshake failed before the peer was verified as the hub.
-var ErrUnverified = errors.New("TLS handshake failed")
+// ErrUnverified means that a connection failed before the peer was verified as the hub.
+var ErrUnverified = errors.New("connection failed")
 
 // ErrUnreachable means that no TCP connection to the node could be made, usually because the
 // network is down.
 var ErrUnreachable = errors.New("node is unreachable")
 
-// connectTimeout bounds the TCP connect. It allows for four SYN packets.
-const connectTimeout = 8 * time.Second
-
 // Dialer opens links to a hub. It adapts its timeouts to the latency that it observes.
 type Dialer struct {
-	TLS     *tls.Config                                                       // identity.ClientTLS
-	NetDial func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
+	TLS *tls.Config // identity.ClientTLS
+	// Tunnel finds the route to the hub. If nil, the Dialer has its own, which stores nothing.
+	Tunnel *tunnel.Dialer
+	// NetDial, if not nil and Tunnel is nil, opens the TCP connections, and no proxy is used.
+	NetDial func(ctx context.Context, network, addr string) (net.Conn, error)
 	// HandshakeTimeout bounds the TCP connect, TLS handshake and hello together. If zero, it
 	// adapts to the observed latency, up to 30 s.
 	HandshakeTimeout time.Duration
@@ -59,6 +62,9 @@ type Dialer struct {
 	OnWelcome func(Welcome)
 
 	handshakes, responses rttEstimator
+
+	once   sync.Once
+	tunnel *tunnel.Dialer // Tunnel or the default
 }
 
 func (d *Dialer) handshakeTimeout() time.Duration {
@@ -149,29 +155,36 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 }
 
 // DialTLS connects to a node and performs the TLS handshake, as Dial does before the hello.
-// Closing the connection sends a TCP reset.
+// Closing the connection sends a TCP reset. The error wraps a *tunnel.Error.
 func (d *Dialer) DialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
-	dial := d.NetDial
-	if dial == nil {
-		dial = netDialer.DialContext
-	}
-	brief, cancel := context.WithTimeout(ctx, connectTimeout)
-	defer cancel()
-	raw, err := dial(brief, network, addr)
-	if err != nil {
+	d.once.Do(func() {
+		if d.tunnel = d.Tunnel; d.tunnel == nil {
+			d.tunnel = defaultTunnel(d.NetDial)
+		}
+	})
+	conn, err := d.tunnel.DialTLS(ctx, addr, d.TLS)
+	if e, ok := errors.AsType[*tunnel.Error](err); ok && !e.Connected {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
-	}
-	conn := tls.Client(raw, d.TLS)
-	if err := conn.HandshakeContext(ctx); err != nil {
-		raw.Close()
+	} else if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnverified, err)
 	}
 	return stationConn{conn}, nil
 }
 
-// HandshakeError wraps err in ErrKeyRejected if it is a TLS alert from the server, which TLS
+// defaultTunnel uses the system's proxy, unless dial replaces the system's network.
+func defaultTunnel(dial func(ctx context.Context, network, addr string) (net.Conn, error)) *tunnel.Dialer {
+	if dial == nil {
+		return new(tunnel.Dialer)
+	}
+	return &tunnel.Dialer{NetDial: dial, Proxy: tunnel.NoProxy}
+}
+
+// HandshakeError wraps err in ErrKeyRejected if it is a TLS alert from the verified server, which TLS
 // 1.3 reports on the first read. It returns other errors unchanged.
 func HandshakeError(err error) error {
+	if errors.Is(err, ErrUnverified) { // any device on the way can send that alert
+		return err
+	}
 	var alert tls.AlertError
 	var op *net.OpError
 	if errors.As(err, &alert) || (errors.As(err, &op) && op.Op == "remote error") {

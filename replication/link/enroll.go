@@ -3,10 +3,11 @@ package link
 import (
 	"context"
 	"crypto/tls"
-	"net"
 	"net/http"
 	"slices"
 	"sync"
+
+	"tramxa/replication/tunnel"
 )
 
 // EnrollProtocol is the ALPN protocol name for enrollment. A client that uses it needs no
@@ -53,10 +54,11 @@ func (h *Hub) addEnrollment(ctx context.Context, srv *http.Server) (settings *tl
 	}
 }
 
-// DialEnroll connects to a node's enrollment endpoint; dial may be nil. It does not
+// DialEnroll connects to a node's enrollment endpoint; via may be nil. It does not
 // authenticate the server. Package enrolment does so before it sends a secret.
-func DialEnroll(ctx context.Context, dial func(ctx context.Context, network, addr string) (net.Conn, error), addr string) (*tls.Conn, error) {
-	d := Dialer{NetDial: dial, TLS: &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{EnrollProtocol}, InsecureSkipVerify: true}}
+func DialEnroll(ctx context.Context, via *tunnel.Dialer, addr string) (*tls.Conn, error) {
+	d := Dialer{Tunnel: via, TLS: &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{EnrollProtocol},
+		InsecureSkipVerify: true, VerifyConnection: tunnel.RejectMiddlebox}}
 	c, err := d.DialTLS(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err

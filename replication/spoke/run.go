@@ -149,7 +149,7 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 	for range tries {
 		var conn *link.Conn
 		switch conn, err = s.dial(ctx, hello); {
-		case errors.Is(err, ErrUnregistered) && !errors.Is(err, link.ErrUnverified) && s.lanes[0].Acked() > 0:
+		case errors.Is(err, ErrUnregistered) && s.lanes[0].Acked() > 0:
 			unknown = err
 		case errors.Is(err, errNoWelcome) && unknown != nil:
 		case s.o.Metered && isRefused(err):

@@ -110,7 +110,7 @@ var Kinds = []*Kind{
 		Remedy: "remove the file and set each password with 'tramxa station user reset'"},
 	{ID: "sealed-keys", Class: Durable, Patterns: []string{"keys.sealed"}, format: sealedKeysFile,
 		Remedy: "'tramxa backup code' makes a new recovery code"},
-	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt"}}, // parsed at each start
+	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt", "proxy.txt"}}, // parsed at each start
 	{ID: "second-copy", Class: Derived, Patterns: []string{"tramxa.toml" + spare.Suffix, "accounts.json" + spare.Suffix, "install.id" + spare.Suffix,
 		"district.txt" + spare.Suffix, "registration.json" + spare.Suffix, "mint.json" + spare.Suffix, "level.json" + spare.Suffix, HealedName}},
 
@@ -123,7 +123,7 @@ var Kinds = []*Kind{
 	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},         // likewise; a started one is in the journal
 	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},            // the hub sends it again
 	{ID: "communes", Class: Derived, Patterns: []string{"communes.json", CommunesName}, format: checksummedFile, Backup: true},
-	{ID: "line-cache", Class: Derived, Patterns: []string{"line/"}},
+	{ID: "line-cache", Class: Derived, Patterns: []string{"line/", "routes.json"}},
 	{ID: "suspense-list", Class: Derived, Patterns: []string{"suspense/list"}}, // the hub sends it again
 	{ID: "circular", Class: Derived, Patterns: []string{"circulars/"}},         // likewise; adopted ones are in the journal
 	{ID: "signer-roots", Class: Derived, Patterns: []string{SignerRootsName}},  // likewise

@@ -26,6 +26,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/replicationtest"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 	"tramxa/service/node/enrol"
 	"tramxa/service/node/hubnode"
@@ -54,7 +55,7 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	off()
 	var wire link.Meter
 	file := func(name string) []byte { return must(os.ReadFile(filepath.Join(first.Dir, name))) }
-	again := enrolment.Client{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), NetDial: wire.Dial(nil)}
+	again := enrolment.Client{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), Tunnel: &tunnel.Dialer{NetDial: wire.Dial(nil)}}
 	must(0, again.StoreKeys(t.Context(), must(identity.ParseRegistration(file(config.RegistrationFile))).Secret, file(backups.KeysFileName)))
 	if t.Log("bytes of a deposit:", wire.BytesReceived()+wire.BytesSent()); wire.BytesReceived()+wire.BytesSent() > 6000 {
 		t.Error("a deposit costs more than 6 kB")

@@ -22,6 +22,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/updater"
@@ -50,8 +51,9 @@ type Mail interface {
 // An Uplink connects one station to its province. It is safe for concurrent use.
 type Uplink struct {
 	Options
-	Spoke atomic.Pointer[spoke.Spoke] // nil if there is no hub or the station is not serving
-	Wire  *link.Meter
+	Spoke  atomic.Pointer[spoke.Spoke] // nil if there is no hub or the station is not serving
+	Wire   *link.Meter
+	Tunnel *tunnel.Dialer // for every connection to the hub; Wire counts its bytes
 
 	log           cliout.Logger
 	conn          connection
@@ -63,7 +65,8 @@ type Uplink struct {
 
 // New returns an Uplink. It opens no connection.
 func New(o Options, log cliout.Logger) *Uplink {
-	return &Uplink{Options: o, Wire: &link.Meter{}, log: log, conn: connection{metered: o.Config.Metered}}
+	wire := new(link.Meter)
+	return &Uplink{Options: o, Wire: wire, Tunnel: &tunnel.Dialer{NetDial: wire.Dial(nil), Dir: o.Dir}, log: log, conn: connection{metered: o.Config.Metered}}
 }
 
 // Loops returns the functions that a running station must run until it stops.
@@ -187,7 +190,7 @@ func (u *Uplink) Dialer() (*link.Dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	u.conn.dialer = &link.Dialer{TLS: tls, NetDial: u.Wire.Dial(nil), OnMail: u.OnMail, OnWelcome: u.enrollment.welcomed}
+	u.conn.dialer = &link.Dialer{TLS: tls, Tunnel: u.Tunnel, OnMail: u.OnMail, OnWelcome: u.enrollment.welcomed}
 	return u.conn.dialer, nil
 }
 

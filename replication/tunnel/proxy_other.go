@@ -1,0 +1,5 @@
+//go:build !windows
+
+package tunnel
+
+func systemProxy() (list, bypass string, script bool) { return "", "", false }
