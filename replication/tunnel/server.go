@@ -175,6 +175,14 @@ type replayConn struct {
 
 func (c *replayConn) NetConn() net.Conn { return c.Conn }
 
+// CloseWrite lets net/http deliver an error response before it drops an unread body.
+func (c *replayConn) CloseWrite() error {
+	if tcp, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return tcp.CloseWrite()
+	}
+	return nil
+}
+
 func (c *replayConn) Read(b []byte) (int, error) {
 	if len(c.head) == 0 {
 		return c.Conn.Read(b)

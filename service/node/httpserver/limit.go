@@ -2,7 +2,6 @@ package httpserver
 
 import (
 	"context"
-	"crypto/tls"
 	"net"
 	"net/http"
 	"sync"
@@ -98,10 +97,10 @@ func (c *limitListener) victim() *limitConn {
 type connKey struct{}
 
 func limitConnOf(conn net.Conn) *limitConn {
-	if t, ok := conn.(*tls.Conn); ok {
-		conn = t.NetConn()
+	if g, ok := conn.(*limitConn); ok {
+		return g
 	}
-	return conn.(*limitConn)
+	return limitConnOf(conn.(interface{ NetConn() net.Conn }).NetConn())
 }
 
 // serve installs the listener's hooks in a server that accepts from it.
@@ -134,6 +133,9 @@ type limitConn struct {
 	idle     atomic.Int64 // since when; 0 during a request
 	progress atomic.Int64 // the time up to which the connection has kept minRate
 }
+
+// NetConn returns the TCP connection, for setting its options.
+func (g *limitConn) NetConn() net.Conn { return g.Conn }
 
 // advance moves the connection's progress time forward by the time that n bytes take at minRate, so
 // that a very slow transfer counts as stalled.

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/pagecert"
 	"tramxa/replication/province/acmecert"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 )
 
@@ -32,6 +33,7 @@ type SiteOptions struct {
 	config.Site
 	Certificate Certificate
 	ACME        *acmecert.Manager // answers validations; may be nil
+	Tunnel      *tunnel.Server    // takes the connections of stations, and serves its endpoint on both ports; may be nil
 	Pages       http.Handler
 	Plain       http.Handler // serves the plain-HTTP address; nil redirects to HTTPS
 	Log         *slog.Logger
@@ -197,6 +199,9 @@ func listenProblem(addr string, err error) i18n.Text {
 
 func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 	c := newLimitListener(l, maxConns)
+	if l = c; s.o.Tunnel != nil {
+		l, h = s.o.Tunnel.Share(c), s.o.Tunnel.Handler(h) // for any Host, which a reverse proxy may have replaced
+	}
 	srv := &http.Server{Handler: h, TLSConfig: secure, ReadHeaderTimeout: siteHeaderTimeout, ReadTimeout: siteReadTimeout, WriteTimeout: siteWriteTimeout, IdleTimeout: siteIdleTimeout,
 		MaxHeaderBytes: maxHeader, BaseContext: func(net.Listener) context.Context { return s.ctx },
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread},
@@ -214,9 +219,9 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 	}()
 	var err error
 	if secure != nil {
-		err = srv.ServeTLS(c, "", "")
+		err = srv.ServeTLS(l, "", "")
 	} else {
-		err = srv.Serve(c)
+		err = srv.Serve(l)
 	}
 	if !errors.Is(err, http.ErrServerClosed) {
 		s.o.Log.Error("pages for other machines: server stopped", "error", err)

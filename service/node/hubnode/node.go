@@ -26,6 +26,7 @@ import (
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
@@ -61,7 +62,7 @@ type Node struct {
 	Volume     VolumeEncryption // of the data disk; "" if not checked
 	components *components
 	clock      *hubclock.Clock // nil if Tuning.Now is set
-	links      net.Listener
+	links      *tunnel.Server
 	stop       context.CancelFunc
 	served     chan error
 	pages      *atomic.Pointer[Pages] // holds nil until the pages are served
@@ -158,12 +159,13 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 			return nil, errors.Join(hint.Wrap(fmt.Errorf("listen for stations: %w", err), "is another hub node running on this address?"), h.Close())
 		}
 	}
+	links := tunnel.NewServer(ln, node.Cert)
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
 	copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, StateProblem: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Diverged, s.Error) }, log: log}
-	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, Districts: relay, links: ln, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
+	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, Districts: relay, links: links, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
 	n.startComponents(serve, dir, log)
 	n.components.running.Go(func() { n.watchLevels(serve, lh) })
-	go func() { n.served <- lh.Serve(serve, h.LinkListener(ln)) }()
+	go func() { n.served <- lh.Serve(serve, h.LinkListener(links)) }()
 	return n, nil
 }
 

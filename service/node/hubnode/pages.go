@@ -19,6 +19,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/movers"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
@@ -35,6 +36,7 @@ type Pages struct {
 	post    phonesite.Mailboxes
 	shared  http.Handler // for agencies, on every site
 	ready   http.Handler
+	links   *tunnel.Server
 	acme    *acmecert.Manager
 	log     cliout.Logger
 	local   *httpserver.Server
@@ -58,7 +60,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
 	o.Staff.Office = accounts
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
-	p := &Pages{dir: dir, post: n.Hub, ready: n.ready, acme: n.acme, log: log, local: httpserver.NewServer(), options: o}
+	p := &Pages{dir: dir, post: n.Hub, links: n.links, ready: n.ready, acme: n.acme, log: log, local: httpserver.NewServer(), options: o}
 	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {
 		return nil, err
 	}
@@ -106,6 +108,7 @@ func (p *Pages) Configure(c config.Hub) error {
 			if s.HasCertificate() {
 				address = s.Addresses(s.Listen)[0]
 			}
+			s.Tunnel = p.links
 			err = openPhones(s, p.post, p.shared, p.ready, o.Hosts, p.log)
 		}
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 	"tramxa/localui/pagecert"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/acmecert"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
@@ -36,6 +37,7 @@ const (
 type Site struct {
 	config.Site
 	Kind   string
+	Tunnel *tunnel.Server         // if set before Open, the site also accepts stations
 	cert   httpserver.Certificate // nil if the site cannot be served
 	root   []byte                 // the hub's CA certificate; nil if another CA issued cert
 	fault  i18n.Text              // why it cannot be served
@@ -102,7 +104,7 @@ func (s *Site) OpenOffice(h http.Handler, trust *hubpages.TrustPage, log cliout.
 // Open serves h, and plain at the plain-HTTP address. If plain is nil, that address redirects to HTTPS.
 func (s *Site) Open(h, plain http.Handler, log cliout.Logger) {
 	if s.cert != nil {
-		s.server = httpserver.OpenSite(httpserver.SiteOptions{Site: s.Site, Certificate: s.cert, ACME: s.acme, Pages: h, Plain: plain, Log: log.For("site", s.Kind)})
+		s.server = httpserver.OpenSite(httpserver.SiteOptions{Site: s.Site, Certificate: s.cert, ACME: s.acme, Tunnel: s.Tunnel, Pages: h, Plain: plain, Log: log.For("site", s.Kind)})
 	}
 }
 
