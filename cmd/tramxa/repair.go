@@ -62,7 +62,7 @@ func (m *stoppedStation) hub() (store.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return restoresource.HubRecords(m.s, keys, id, m.l.For("fetch", m.c.Dir))
+	return restoresource.HubRecords(m.c.Dir, m.s, keys, id, m.l.For("fetch", m.c.Dir))
 }
 
 // runHeal repairs damaged journals and inventory items from a backup, the hub, or both.

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/courier"
 	"tramxa/replication/identity"
+	"tramxa/replication/link"
 )
 
 // Paths of a station's requests to its district.
@@ -54,7 +55,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{o: o, transport: newTransport(conf, o.NetDial)}, nil
+	return &Client{o: o, transport: newTransport(&link.Dialer{TLS: conf, NetDial: o.NetDial})}, nil
 }
 
 func (c *Client) call(ctx context.Context, method, path, query string, body []byte, reply any) error {

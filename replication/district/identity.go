@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
+	"tramxa/replication/tunnel"
 )
 
 // Files and directories in a district's directory.
@@ -136,6 +137,7 @@ func Join(ctx context.Context, dir, invitation string) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
+	i.Tunnel = &tunnel.Dialer{Dir: dir}
 	info, err := i.JoinDistrict(ctx, key.Public().(ed25519.PublicKey))
 	if err != nil {
 		return Identity{}, explainJoin(err)
@@ -163,6 +165,9 @@ func explainJoin(err error) error {
 		text = i18n.Text{Vi: "Mã mời không đúng. Xem lại từng ký tự.", En: "the invitation code is wrong; check every character"}
 	case enrolment.ErrUnreachable:
 		text = ErrUnreachable.Text
+		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrNoAnswer {
+			text = e.Cause.Text
+		}
 	case enrolment.ErrUnsupported:
 		text = i18n.Text{Vi: "Máy chủ tỉnh chưa hỗ trợ khu vực. Hãy nhờ tỉnh cập nhật.", En: "the hub does not support district servers yet; ask the province to update it"}
 	case enrolment.ErrNotInvited, enrolment.ErrUsed, enrolment.ErrExpired, enrolment.ErrSuspended:

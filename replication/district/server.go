@@ -19,6 +19,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/health"
 	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/tunnel"
 )
 
 // Options configure a Server. Only Dir is required.
@@ -53,6 +55,8 @@ type Options struct {
 // Server is a district server. It is safe for concurrent use and needs no closing: everything that it
 // has acknowledged is on the disk.
 type Server struct {
+	Tunnel *tunnel.Dialer // for every connection to the hub
+
 	o       Options
 	id      Identity
 	mux     http.ServeMux
@@ -103,7 +107,8 @@ func Open(o Options) (*Server, error) {
 	}
 	o.Reserve, o.Log = cmp.Or(o.Reserve, diskspace.Reserve(o.Dir)), cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	s := &Server{o: o, id: id, arrived: make(chan struct{}, 1), woken: make(chan struct{}, 1)}
-	s.uplink = &Uplink{s: s, transport: newTransport(identity.UplinkTLS(id.cert, identity.ClientOptions{Pin: id.Pin, Metered: o.Metered}), o.NetDial)}
+	s.Tunnel = &tunnel.Dialer{NetDial: o.NetDial, Dir: o.Dir}
+	s.uplink = &Uplink{s: s, transport: newTransport(&link.Dialer{Tunnel: s.Tunnel, TLS: identity.UplinkTLS(id.cert, identity.ClientOptions{Pin: id.Pin, Metered: o.Metered})})}
 	if s.spool, err = openSpool(o.FS, filepath.Join(o.Dir, spoolDir), o.Log); err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package district
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +15,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/tunnel"
 )
 
 // idleTimeout ends a connection on which nothing moves. It allows for the import of the largest file.
@@ -24,26 +24,21 @@ const idleTimeout = 3 * time.Minute
 // A DialFunc opens a TCP connection.
 type DialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
 
-func newTransport(conf *tls.Config, dial DialFunc) *http.Transport {
-	if dial == nil {
-		dial = (&net.Dialer{KeepAlive: -1}).DialContext
-	}
-	d := &link.Dialer{TLS: conf, NetDial: func(ctx context.Context, network, addr string) (net.Conn, error) {
-		c, err := dial(ctx, network, addr)
-		return deadlineConn{c}, err
-	}}
+func newTransport(d *link.Dialer) *http.Transport {
 	return &http.Transport{DisableCompression: true, MaxResponseHeaderBytes: 16 << 10, IdleConnTimeout: 15 * time.Second,
 		DialTLSContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 			defer cancel()
-			return d.DialTLS(ctx, network, addr)
+			c, err := d.DialTLS(ctx, network, addr)
+			if err != nil {
+				return nil, err
+			}
+			return deadlineConn{c}, nil
 		}}
 }
 
 // deadlineConn resets both deadlines before each Read and Write.
 type deadlineConn struct{ net.Conn }
-
-func (c deadlineConn) NetConn() net.Conn { return c.Conn }
 
 func (c deadlineConn) Read(b []byte) (int, error) {
 	_ = c.SetDeadline(time.Now().Add(idleTimeout)) // Read reports a closed connection
@@ -72,6 +67,9 @@ func send(t *http.Transport, addr string, req *http.Request) (*http.Response, er
 	resp, err := t.RoundTrip(req)
 	if err != nil {
 		kind := ErrUnreachable
+		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrCertificate && (e.Route.Proxy || e.Cause == tunnel.ErrInspected || e.Cause == tunnel.ErrPortal) {
+			return nil, &i18n.Error{Text: i18n.Sprintf("%s (%s)", "%s (%s: %v)", e.Cause.Text, addr, e.Err), Err: errors.Join(kind, err)}
+		}
 		if err = link.HandshakeError(err); errors.Is(err, link.ErrKeyRejected) || errors.Is(err, identity.ErrUntrustedDistrict) || errors.Is(err, identity.ErrUntrustedHub) {
 			kind = ErrUntrusted
 		}

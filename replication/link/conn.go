@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -17,6 +18,13 @@ const (
 	writeTimeout      = time.Minute       // for one message
 	heartbeatInterval = time.Second       // hub to station, while the hub processes a batch
 	processingTimeout = 30 * time.Second  // how long a hub without CapHeartbeat may take to process a batch
+)
+
+// A NAT or proxy may forget a connection sooner than the hub pings. After maxIdleDrops consecutive links
+// were lost while idle, an unmetered station pings every keepAliveInterval.
+const (
+	maxIdleDrops      = 2
+	keepAliveInterval = 20 * time.Second
 )
 
 // CapHeartbeat is the capability of a hub that repeats its acknowledgment every second while it
@@ -37,6 +45,8 @@ type Conn struct {
 	dialer  *Dialer
 	in      chan []byte
 	done    chan struct{} // closed when reading has ended
+	heard   atomic.Int64  // the time from start to the last message or ping
+	closed  atomic.Bool   // by Close
 	err     error         // the read error; set before done is closed
 }
 
@@ -47,7 +57,13 @@ func newConn(ws *websocket.Conn, w Welcome, line *Dialer) *Conn {
 	}
 	ws.SetReadLimit(maxMessage)
 	ping := ws.PingHandler()
-	ws.SetPingHandler(func(s string) error { c.extendDeadline(); return ping(s) })
+	ws.SetPingHandler(func(s string) error {
+		if c.idle() > pingInterval*3/4 { // the network keeps an idle connection
+			line.idleDrops.CompareAndSwap(maxIdleDrops-1, 0)
+		}
+		c.noteHeard()
+		return ping(s)
+	})
 	c.extendDeadline()
 	go c.read()
 	return c
@@ -58,6 +74,25 @@ func (c *Conn) extendDeadline() {
 	_ = c.ws.SetReadDeadline(time.Now().Add(readTimeout))
 }
 
+func (c *Conn) noteHeard() {
+	c.heard.Store(int64(time.Since(c.start)))
+	c.extendDeadline()
+}
+
+// idle returns the time since the hub's last message or ping.
+func (c *Conn) idle() time.Duration { return time.Since(c.start) - time.Duration(c.heard.Load()) }
+
+func (c *Conn) keepAlive() {
+	for tick := time.Tick(keepAliveInterval); ; {
+		select {
+		case <-c.done:
+			return
+		case <-tick:
+			_ = c.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(writeTimeout)) // read notices a failure
+		}
+	}
+}
+
 func (c *Conn) read() {
 	defer close(c.done)
 	for {
@@ -66,11 +101,14 @@ func (c *Conn) read() {
 			err = fmt.Errorf("%w: unexpected text message", ErrProtocol)
 		}
 		if err != nil {
+			if !c.closed.Load() && c.idle() > keepAliveInterval {
+				c.dialer.idleDrops.Add(1)
+			}
 			c.err = err
 			c.ws.Close()
 			return
 		}
-		c.extendDeadline()
+		c.noteHeard()
 		if m, err := ParseMessage(b); err == nil && m.Type == TypeMail && c.dialer.OnMail != nil {
 			c.dialer.OnMail(m.MailNumber) // a notification, not a response
 			continue
@@ -97,6 +135,7 @@ func (c *Conn) Send(ctx context.Context, o OutgoingBatch) (Result, error) {
 	v, err := c.send(ctx, o)
 	if err != nil {
 		c.ws.Close()
+		<-c.done // read counts the loss before Close hides it
 	}
 	return v, err
 }
@@ -167,6 +206,7 @@ func cause(ctx context.Context, err error) error {
 
 // Close closes the link and waits for its read loop to exit. The hub retains a partly received batch.
 func (c *Conn) Close() {
+	c.closed.Store(true)
 	c.ws.Close()
 	<-c.done
 }

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -62,6 +63,7 @@ type Dialer struct {
 	OnWelcome func(Welcome)
 
 	handshakes, responses rttEstimator
+	idleDrops             atomic.Int32 // consecutive links that were lost while idle
 
 	once   sync.Once
 	tunnel *tunnel.Dialer // Tunnel or the default
@@ -140,7 +142,11 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 		if d.OnWelcome != nil && !reading {
 			d.OnWelcome(w)
 		}
-		return newConn(conn, w, d), nil
+		c := newConn(conn, w, d)
+		if !h.Metered && d.idleDrops.Load() >= maxIdleDrops {
+			go c.keepAlive()
+		}
+		return c, nil
 	}
 	if conn != nil {
 		conn.Close()

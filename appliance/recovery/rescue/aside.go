@@ -5,20 +5,36 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"slices"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
-// occupied reports whether dir exists and is not empty.
+// networkFiles say how this PC reaches the hub. A user may need them before the PC has a station.
+var networkFiles = []string{"proxy.txt", "routes.json"}
 
-func occupied(dir string) (bool, error) {
+// keepNetworkFiles copies the networkFiles of t.Dir to dir.
+func (t Target) keepNetworkFiles(dir string) error {
+	for _, name := range networkFiles {
+		if b, err := vfs.ReadFile(vfs.OS, filepath.Join(t.Dir, name), 64<<10); err == nil { // a failing disk must not stop the restore
+			if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, name), b, 0o600); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// occupied reports whether dir exists and has an entry other than the ignored ones.
+func occupied(dir string, ignored ...string) (bool, error) {
 	names, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
-	return len(names) > 0, err
+	return slices.ContainsFunc(names, func(e fs.DirEntry) bool { return !slices.Contains(ignored, e.Name()) }), err
 }
 
 // setAside renames an existing data directory, and the key file if it belongs to another station.

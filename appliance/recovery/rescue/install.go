@@ -201,6 +201,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	for _, p := range s.Items {
 		t.Log.addf(sayItem, p.Name)
 	}
+	if err := t.keepNetworkFiles(temp); err != nil {
+		return s, err
+	}
 	if t.Finish != nil {
 		if err := t.Finish(temp); err != nil {
 			return s, err
@@ -240,7 +243,7 @@ func (t Target) compare(ctx context.Context, f Found, dir string, s *Result) (er
 
 // checkDestination checks, before anything is changed, that the station can be installed.
 func (t Target) checkDestination(keys store.Keys) error {
-	full, err := occupied(t.Dir)
+	full, err := occupied(t.Dir, networkFiles...)
 	if err != nil {
 		return err
 	}

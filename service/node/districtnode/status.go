@@ -12,6 +12,7 @@ import (
 	"tramxa/localui/districtpages"
 	"tramxa/replication/district"
 	"tramxa/replication/health"
+	"tramxa/replication/tunnel"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/pc"
@@ -58,7 +59,11 @@ func (n *Node) healthRecord() health.Record {
 		history = n.o.PC.Watch.History()
 	}
 	free, reserve := n.diskSpace()
-	return pc.HealthRecord(history, free, reserve)
+	r := pc.HealthRecord(history, free, reserve)
+	if route, _ := n.Tunnel.LastRoute(); route != (tunnel.Route{}) {
+		r.Way = route.String()
+	}
+	return r
 }
 
 // maxClockSkew is how far the clock may differ from the hub's without a warning.

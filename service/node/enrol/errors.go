@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/spoke"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 )
 
@@ -66,6 +67,9 @@ func ExplainError(err error) error {
 		text = messages[enrolment.ErrBound]
 	case errors.As(err, &why) && messages[why].Vi != "":
 		text = messages[why]
+		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrNoAnswer {
+			text = e.Cause.Text
+		}
 	default:
 		return err
 	}

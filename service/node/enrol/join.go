@@ -12,6 +12,7 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 )
 
@@ -31,6 +32,7 @@ func ParseInvitation(text, addresses string) (enrolment.Invitation, error) {
 
 // AcceptInvitation looks up the invited station at the hub and stores the invitation in dir for later use.
 func AcceptInvitation(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.StationInfo, error) {
+	i.Tunnel = cmp.Or(i.Tunnel, &tunnel.Dialer{Dir: dir})
 	p, err := i.Lookup(ctx)
 	if err != nil {
 		return p, err
@@ -51,7 +53,9 @@ func PendingInvitation(dir string) (enrolment.Invitation, error) {
 	if err != nil || b == nil {
 		return enrolment.Invitation{}, err
 	}
-	return enrolment.ParseInvitation(string(b))
+	i, err := enrolment.ParseInvitation(string(b))
+	i.Tunnel = &tunnel.Dialer{Dir: dir}
+	return i, err
 }
 
 // RemoveInvitation removes the invitation stored in dir, if any.

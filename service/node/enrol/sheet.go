@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/replication/enrolment"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
 )
@@ -39,7 +40,7 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	}
 	var keys store.Keys
 	var sealed []byte
-	p, err := enrolment.Client{Hub: hub, Station: s.Station, Install: install}.Recover(ctx, func(b []byte) (_ journal.Secret, err error) {
+	p, err := enrolment.Client{Hub: hub, Station: s.Station, Install: install, Tunnel: &tunnel.Dialer{Dir: t.Dir}}.Recover(ctx, func(b []byte) (_ journal.Secret, err error) {
 		sealed = b
 		keys, err = backups.OpenKeys(b, code)
 		return keys.Secret, err
@@ -49,7 +50,7 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	}
 	c.Key, c.Name, c.Hub, c.HubPin = t.KeyFile, p.Name, p.Hub, p.Pin
 	g, err1 := journal.ParseGenesis(p.Genesis)
-	records, err2 := restoresource.HubRecords(c, keys, install, log)
+	records, err2 := restoresource.HubRecords(t.Dir, c, keys, install, log)
 	if err := cmp.Or(err1, err2); err != nil {
 		return none, err
 	}

@@ -105,7 +105,7 @@ func (m *Menu) sources(list []rescue.Found, f rescue.Found, keys store.Keys) (sr
 	if err != nil || id == nil {
 		return src
 	}
-	if h, err := restoresource.HubRecords(*c.Station, keys, id, cliout.NewLogger(m.Std.Err, 0).For("fetch", f.Path)); err == nil {
+	if h, err := restoresource.HubRecords(f.Path, *c.Station, keys, id, cliout.NewLogger(m.Std.Err, 0).For("fetch", f.Path)); err == nil {
 		src = append(src, optionalHub{h, m.Log})
 	}
 	return src

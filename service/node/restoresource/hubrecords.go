@@ -18,13 +18,14 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
 
 // HubRecords returns a source that fetches the station's records from the hub, identifying
-// itself with the installation ID install.
-func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Logger) (store.Source, error) {
+// itself with the installation ID install. It uses the proxy setting in dir.
+func HubRecords(dir string, c config.Station, keys store.Keys, install []byte, log *slog.Logger) (store.Source, error) {
 	pin, err := identity.ParsePin(c.HubPin)
 	if err != nil {
 		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.FileName, err), "'tramxa hub init' prints it")
@@ -35,7 +36,7 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 	if err != nil {
 		return nil, err
 	}
-	f := &spoke.Fetcher{Dialer: &link.Dialer{TLS: tls}, Addresses: c.Hub, Origin: journal.Origin{Station: keys.Station, Epoch: keys.Epoch},
+	f := &spoke.Fetcher{Dialer: &link.Dialer{TLS: tls, Tunnel: &tunnel.Dialer{Dir: dir}}, Addresses: c.Hub, Origin: journal.Origin{Station: keys.Station, Epoch: keys.Epoch},
 		App: cliout.ReadVersion().Version, Metered: c.Metered, Log: log, Clock: now.Now,
 		MaxBackoff: 3 * time.Second} // a user is waiting
 	copy(f.Install[:], install)
@@ -50,7 +51,7 @@ func RestoreFromHub(ctx context.Context, g journal.Genesis, c config.Station, ke
 	if err != nil {
 		return rescue.Result{}, err
 	}
-	hub, err := HubRecords(c, keys, id, log)
+	hub, err := HubRecords(t.Dir, c, keys, id, log)
 	if err != nil {
 		return rescue.Result{}, err
 	}

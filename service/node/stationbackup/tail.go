@@ -47,7 +47,7 @@ func repair(ctx context.Context, dir string, log cliout.Logger, progress func(st
 	}
 	o.Sources = sources(Own(g, Places(dir, c, log), log), keys)
 	if id, err := os.ReadFile(filepath.Join(dir, config.InstallFile)); err == nil && len(c.Hub) > 0 {
-		if hub, err := restoresource.HubRecords(c, keys, id, log.For("fetch", dir)); err == nil { // the station reports bad settings
+		if hub, err := restoresource.HubRecords(dir, c, keys, id, log.For("fetch", dir)); err == nil { // the station reports bad settings
 			if o.Unattended {
 				hub = timedHub{hub}
 			}

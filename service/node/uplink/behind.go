@@ -85,7 +85,7 @@ func (u *Uplink) fetchMissing(ctx context.Context) (store.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	hub, err := restoresource.HubRecords(*u.Config, u.Store().Keys(), id, u.log.For("fetch", u.Dir))
+	hub, err := restoresource.HubRecords(u.Dir, *u.Config, u.Store().Keys(), id, u.log.For("fetch", u.Dir))
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"tramxa/replication/health"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
+	"tramxa/replication/tunnel"
 )
 
 // reportOutageAfter is how long the hub must be unreachable before the health record has that error.
@@ -17,6 +18,9 @@ const reportOutageAfter = time.Hour
 func (u *Uplink) healthRecord() (r health.Record) {
 	if u.Health != nil {
 		r = u.Health()
+	}
+	if route, _ := u.Tunnel.LastRoute(); route != (tunnel.Route{}) { // a direct link pays no bytes for saying so
+		r.Way = route.String()
 	}
 	switch st := u.DirectStatus(); {
 	case errors.Is(st.LastError, spoke.ErrReplaced):
