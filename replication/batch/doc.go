@@ -9,4 +9,5 @@
 //
 // The package does not interpret entries; it compresses them as tuples of numbers, strings and
 // lists. Package fsm decides whether to accept a batch. The format is in replication/DESIGN.md.
+// PackText applies the same compressor to the short files of a station.
 package batch

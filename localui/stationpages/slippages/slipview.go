@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/codelist"
@@ -150,9 +151,10 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 // It focuses the table that the user last used.
 func (sv slipView) input(b *slipBody, r *http.Request, again *rowInput) {
 	at, _ := strconv.Atoi(r.FormValue("bang")) // 0 selects the first
+	stamp := refStamp()
 	for i := range b.Tables {
 		t := &b.Tables[i]
-		t.Ref = slipRef(i)
+		t.Ref = stamp + "-" + strconv.Itoa(i)
 		t.Focus = t.No == at || at == 0 && i == 0 && !b.Next
 		var row slip.Row
 		if again != nil && again.row.Table == t.No {
@@ -176,9 +178,18 @@ func (sv slipView) input(b *slipBody, r *http.Request, again *rowInput) {
 	}
 }
 
-// slipRef returns a reference for a new row that is unique within the slip.
-func slipRef(n int) string {
-	return strconv.FormatInt(time.Now().UnixNano(), 36) + "-" + strconv.Itoa(n)
+// lastRefStamp is the number of the last result of refStamp.
+var lastRefStamp atomic.Int64
+
+// refStamp returns a unique prefix for the references of a page's new rows: the time in milliseconds,
+// or the next unused number. Finer digits would not compress, and a metered station pays for them.
+func refStamp() string {
+	for {
+		last := lastRefStamp.Load()
+		if next := max(last+1, time.Now().UnixMilli()); lastRefStamp.CompareAndSwap(last, next) {
+			return strconv.FormatInt(next, 36)
+		}
+	}
 }
 
 // home returns a household's title and its members, each with the line number that rows use.

@@ -28,7 +28,7 @@ func (r *round) setAside(ctx context.Context, name string, content []byte) error
 	key := fmt.Sprintf("%s%x/%s", asidePrefix, r.keys.sum('a', content)[:8], name)
 	id := r.keys.id(key)
 	r.update(id, func(rec *record) { rec.name, rec.dismissed = key, false })
-	u := upload{Put: stationfiles.Put{ID: id, Version: 1, Tag: r.keys.tag(id, 1, content), Data: r.keys.encode(key, content, 0)}}
+	u := upload{Put: stationfiles.Put{ID: id, Version: 1, Tag: r.keys.tag(id, 1, content), Data: r.encode(key, content, 0)}}
 	if err := r.enqueue(ctx, u); err != nil {
 		return err
 	}

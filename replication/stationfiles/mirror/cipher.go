@@ -14,19 +14,21 @@ import (
 	"slices"
 
 	"tramxa/appliance/lib/aesgcm"
+	"tramxa/replication/batch"
 	"tramxa/replication/stationfiles"
 )
 
-// The stored bytes of a file, version 1, are one or more segments:
+// The stored bytes of a file are one or more segments:
 //
-//	uvarint length ‖ nonce 12 ‖ AES-256-GCM(u8 1 ‖ DEFLATE(text))
+//	uvarint length ‖ nonce 12 ‖ AES-256-GCM(u8 method ‖ compressed text)
 //
 // The first segment's text is the name, a zero byte and the content. Each later one holds
-// appended content. The DEFLATE dictionary is dictionary1 followed by the last dictionaryTail
-// bytes of the earlier segments' text. The file's ID is the additional data. The nonce is a
-// keyed hash of ID and plaintext, so an interrupted upload can be encoded again and resumed.
+// appended content. The compressor starts from the method's dictionary, followed by the last
+// dictionaryTail bytes of the earlier segments' text. The file's ID is the additional data. The nonce
+// is a keyed hash of ID and plaintext, so an interrupted upload can be encoded again and resumed.
 const (
-	segmentVersion = 1
+	deflated       = 1 // DEFLATE with dictionary1
+	modeled        = 2 // batch.PackText with dictionary2
 	dictionaryTail = 16 << 10
 	maxText        = 2 * stationfiles.MaxSize
 )
@@ -35,6 +37,11 @@ const (
 //
 //go:embed dictionary1.txt
 var dictionary1 []byte
+
+// dictionary2 holds synthetic slips, typed at a station and on phones. It must never change.
+//
+//go:embed dictionary2.bin
+var dictionary2 []byte
 
 var errCorrupt = errors.New("the hub's copy of the file fails verification")
 
@@ -69,24 +76,31 @@ func (k keys) tag(id stationfiles.ID, number uint32, content []byte) stationfile
 	return stationfiles.Tag(k.sum('t', id[:], binary.BigEndian.AppendUint32(nil, number), content))
 }
 
-func dictionary(earlier []byte) []byte {
-	return slices.Concat(dictionary1, earlier[max(0, len(earlier)-dictionaryTail):])
+func dictionary(base, earlier []byte) []byte {
+	return slices.Concat(base, earlier[max(0, len(earlier)-dictionaryTail):])
 }
 
-// encode compresses and encrypts content[from:] as one chunk. If from is 0, the chunk includes the name.
-func (k keys) encode(name string, content []byte, from int) []byte {
+// encode compresses and encrypts content[from:] as one segment. If from is 0, the segment includes
+// the name. If model is set, it also tries the modeled method, which is slower.
+func (k keys) encode(name string, content []byte, from int, model bool) []byte {
 	text := slices.Concat([]byte(name), []byte{0}, content)
 	if from > 0 {
 		from += len(name) + 1
 	}
-	plain := bytes.NewBuffer(append(make([]byte, 0, len(text)-from+len(text)/1000+64), segmentVersion)) // room for a scan, which does not compress
-	w, _ := flate.NewWriterDict(plain, flate.BestCompression, dictionary(text[:from]))                  // the level is valid
-	w.Write(text[from:])                                                                                // a Buffer does not fail
+	buf := bytes.NewBuffer(append(make([]byte, 0, len(text)-from+len(text)/1000+64), deflated))   // room for a scan, which does not compress
+	w, _ := flate.NewWriterDict(buf, flate.BestCompression, dictionary(dictionary1, text[:from])) // the level is valid
+	w.Write(text[from:])                                                                          // a Buffer does not fail
 	w.Close()
+	plain := buf.Bytes()
+	if model && len(text)-from <= batch.MaxText {
+		if packed := batch.PackText(dictionary(dictionary2, text[:from]), text[from:]); 1+len(packed) < len(plain) {
+			plain = append([]byte{modeled}, packed...)
+		}
+	}
 	id := k.id(name)
-	nonce := k.sum('n', id[:], plain.Bytes())[:k.aead.NonceSize()]
-	b := binary.AppendUvarint(nil, uint64(len(nonce)+plain.Len()+k.aead.Overhead()))
-	return k.aead.Seal(append(b, nonce...), nonce, plain.Bytes(), id[:])
+	nonce := k.sum('n', id[:], plain)[:k.aead.NonceSize()]
+	b := binary.AppendUvarint(nil, uint64(len(nonce)+len(plain)+k.aead.Overhead()))
+	return k.aead.Seal(append(b, nonce...), nonce, plain, id[:])
 }
 
 // decode decrypts the hub's copy of a file and verifies it against the ID and tag in e.
@@ -103,11 +117,16 @@ func (k keys) decode(e stationfiles.Entry, stored []byte) (name string, content 
 		if err != nil || len(plain) == 0 {
 			return "", nil, errCorrupt
 		}
-		if plain[0] != segmentVersion {
+		var more []byte
+		switch plain[0] {
+		case deflated:
+			more, err = io.ReadAll(io.LimitReader(flate.NewReaderDict(bytes.NewReader(plain[1:]), dictionary(dictionary1, text)), int64(maxText-len(text))))
+		case modeled:
+			more, err = batch.UnpackText(dictionary(dictionary2, text), plain[1:])
+		default:
 			return "", nil, errors.New("a newer version of tramxa wrote the hub's copy")
 		}
-		more, err := io.ReadAll(io.LimitReader(flate.NewReaderDict(bytes.NewReader(plain[1:]), dictionary(text)), int64(maxText-len(text))))
-		if err != nil {
+		if err != nil || len(text)+len(more) > maxText {
 			return "", nil, errCorrupt
 		}
 		text = append(text, more...)

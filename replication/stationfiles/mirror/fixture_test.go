@@ -110,6 +110,7 @@ type pc struct {
 	inv       *inventory.Inventory
 	accesses  *memoryLog
 	metered   bool
+	level     uint8
 
 	sent, received int // bytes of requests and replies
 	cutAfter       int // the reply to this request, counted from 1, is lost
@@ -151,7 +152,7 @@ func (p *pc) restart() {
 	p.inv = inventory.New(nil, p.dir, testKey)
 	var err error
 	p.Mirror, err = New(Options{Key: testKey, Store: InventoryStore(p.inv, p.dir), AccessLog: p.accesses, StateFile: filepath.Join(p.dir, StateFileName),
-		Installed: p.installed, Metered: func() bool { return p.metered }, SendAt: func(since time.Time) time.Time { return since }, Now: time.Now})
+		Level: func() uint8 { return p.level }, Installed: p.installed, Metered: func() bool { return p.metered }, SendAt: func(since time.Time) time.Time { return since }, Now: time.Now})
 	check(p.t, err)
 }
 

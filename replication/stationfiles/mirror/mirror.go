@@ -56,6 +56,7 @@ type Options struct {
 	// later wins a conflict with the hub's copy.
 	Installed time.Time
 	Metered   func() bool
+	Level     func() uint8 // the station's data level
 	// SendAt returns when to send changes that have been pending since the given time.
 	SendAt func(since time.Time) time.Time
 	Now    func() time.Time

@@ -21,7 +21,7 @@ var january = time.Date(2021, 1, 5, 2, 0, 0, 0, time.UTC)
 func TestMirror(t *testing.T) {
 	h := newHub(t)
 	for name, test := range map[string]func(*testing.T, *pc){
-		"everything comes back": testReturn, "appends are small": testAppend, "deletion": testDeletion, "damage": testDamage,
+		"everything comes back": testReturn, "appends are small": testAppend, "modeled": testModeled, "deletion": testDeletion, "damage": testDamage,
 		"old backup": testOldBackup, "backup ahead of the hub": testBackupAhead, "conflict": testConflict, "restored hub": testRestoredHub,
 		"fenced": testFenced, "large file": testLarge, "cuts": testCuts, "courier": testCourier, "many files": testMany, "abandoned uploads": testAbandoned,
 		"courier with a small share": testCourierShare, "courier to a full hub": testCourierToFullHub,
@@ -49,6 +49,25 @@ func testReturn(t *testing.T, p *pc) {
 	if back.sent > 0 {
 		t.Errorf("the returned station sent %d bytes", back.sent)
 	}
+}
+
+// testModeled checks that a metered station uses the modeled method only once it is finalized, and
+// that a file with segments of both methods comes back.
+func testModeled(t *testing.T, p *pc) {
+	p.metered = true
+	var numbers, cost []int
+	for _, p.level = range []uint8{modeledLevel - 1, modeledLevel - 1, modeledLevel} {
+		for range 20 {
+			numbers = append(numbers, len(numbers)*7919)
+		}
+		p.write(slipName, rows(numbers...))
+		p.sync()
+		cost = append(cost, p.sent)
+	}
+	if cost[2] >= cost[1]-10 {
+		t.Errorf("20 rows: got %d bytes at level %d, want fewer than the %d below it", cost[2], modeledLevel, cost[1])
+	}
+	p.fetched().want(slipName, rows(numbers...))
 }
 
 func testAppend(t *testing.T, p *pc) {
@@ -430,6 +449,23 @@ func TestStoredFormat(t *testing.T) {
 	}
 }
 
+// TestModeledFormat freezes the modeled method and its dictionary.
+func TestModeledFormat(t *testing.T) {
+	const golden = "4569b300270446c8f055049bffd0cb1591953a8f684e25d00715680f84903ad6e08f00ea6364f25a42a00a8a739337b6726ede1cbc8a5d316b6061eb" +
+		"f8e4b0cfba1900078c3425bf2ce8c65a589a83c2208eaefb7e99ae7b82e53800076dd38a4667af23e2e9edad3c3f3636"
+	k, err := newKeys(testKey)
+	check(t, err)
+	content, first := []byte(rows(1, 2)), len(rows(1))
+	stored := append(k.encode(slipName, content[:first], 0, true), k.encode(slipName, content, first, true)...)
+	if got := hex.EncodeToString(stored); got != golden {
+		t.Errorf("encode: got %s, want %s", got, golden)
+	}
+	e := stationfiles.Entry{ID: k.id(slipName), Version: 2, Tag: k.tag(k.id(slipName), 2, content)}
+	if name, got, err := k.decode(e, stored); err != nil || name != slipName || !bytes.Equal(got, content) {
+		t.Errorf("decode: got %q, %q, %v, want %q, %q", name, got, err, slipName, content)
+	}
+}
+
 func FuzzDecoders(f *testing.F) {
 	k, _ := newKeys(testKey)
 	f.Add([]byte("x"), 0)
@@ -441,9 +477,9 @@ func FuzzDecoders(f *testing.F) {
 		parseLog(b)
 		e := stationfiles.Entry{ID: k.id(slipName), Tag: k.tag(k.id(slipName), 0, b)}
 		k.decode(e, b)
-		stored := k.encode(slipName, b, 0)
+		stored := k.encode(slipName, b, 0, true)
 		if cut > 0 && cut < len(b) {
-			stored = append(k.encode(slipName, b[:cut], 0), k.encode(slipName, b, cut)...)
+			stored = append(k.encode(slipName, b[:cut], 0, false), k.encode(slipName, b, cut, true)...)
 		}
 		if _, got, err := k.decode(e, stored); err != nil || !bytes.Equal(got, b) {
 			t.Fatalf("decode = %q, %v", got, err)

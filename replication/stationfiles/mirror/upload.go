@@ -12,6 +12,10 @@ import (
 // before it sends the whole file again, which compresses better.
 const maxAppends = 8
 
+// modeledLevel is the data level from which a station cannot roll back to a release that reads only
+// deflated segments.
+const modeledLevel = 6
+
 // An upload is a request to store a file at the hub, with the version that it stores.
 type upload struct {
 	stationfiles.Put
@@ -51,11 +55,11 @@ func (r *round) send(ctx context.Context, f localFile, content []byte, canAppend
 			}
 		}
 	} else if canAppend && rec.base.length > 0 && (r.metered || rec.appends < maxAppends) {
-		u.Data = r.keys.encode(f.Name, content, rec.base.length)
+		u.Data = r.encode(f.Name, content, rec.base.length)
 		u.Append = u.Len() <= stationfiles.LinkData
 	}
 	if !u.Append {
-		u.Data = r.keys.encode(f.Name, content, 0)
+		u.Data = r.encode(f.Name, content, 0)
 	}
 	switch {
 	case len(u.Data) > stationfiles.MaxSize || len(content) > stationfiles.MaxSize, r.call == nil && !r.fitsQuota(f.id, len(u.Data)):
@@ -68,6 +72,11 @@ func (r *round) send(ctx context.Context, f localFile, content []byte, canAppend
 		rec.name, rec.sent = f.Name, append(sent[max(0, len(sent)-(stationfiles.MaxBases-3)):], v)
 	})
 	return r.enqueue(ctx, u)
+}
+
+// encode returns a segment of a file. Only a metered connection is worth the time that the modeled method takes.
+func (r *round) encode(name string, content []byte, from int) []byte {
+	return r.keys.encode(name, content, from, r.metered && r.o.Level() >= modeledLevel)
 }
 
 // fitsQuota reports whether the hub has room to replace a file with size bytes. The response to a
@@ -95,7 +104,7 @@ func (r *round) sendPlaceholder(ctx context.Context, name string) error {
 	if r.update(id, func(rec *record) { rec.name = name }).hub.Exists() {
 		return nil
 	}
-	return r.enqueue(ctx, upload{Put: stationfiles.Put{ID: id, Tag: r.keys.tag(id, 0, nil), Data: r.keys.encode(name, nil, 0)}})
+	return r.enqueue(ctx, upload{Put: stationfiles.Put{ID: id, Tag: r.keys.tag(id, 0, nil), Data: r.encode(name, nil, 0)}})
 }
 
 func (r *round) limit() int {

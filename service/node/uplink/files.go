@@ -30,7 +30,7 @@ func (u *Uplink) mirror() (*mirror.Mirror, error) {
 	l.once.Do(func() {
 		key := u.Store().Keys().Data.Bytes
 		o := mirror.Options{Key: key[:], Store: mirror.InventoryStore(u.Store().Inventory(), u.Dir), AccessLog: u.Store().AccessLog(),
-			StateFile: filepath.Join(u.Dir, mirror.StateFileName), Metered: u.Metered, OnChange: u.Store().Notify, Log: u.log.For("files", u.Dir)}
+			StateFile: filepath.Join(u.Dir, mirror.StateFileName), Metered: u.Metered, Level: u.Store().Level, OnChange: u.Store().Notify, Log: u.log.For("files", u.Dir)}
 		o.Now = func() time.Time { now, _ := u.Clock().Now(); return now }
 		o.SendAt = func(since time.Time) time.Time {
 			return newSchedule(u.Store().Origin().Station, u.Metered(), u.Config.Gather, u.Clock()).filesSendAt(since)
