@@ -1,6 +1,7 @@
 package link
 
 import (
+	"context"
 	"crypto/tls"
 	"net"
 )
@@ -44,4 +45,18 @@ func (l noKeepAliveListener) Accept() (net.Conn, error) {
 	return c, err
 }
 
-var netDialer = &net.Dialer{KeepAlive: -1}
+var netDialer = &net.Dialer{KeepAlive: -1, Control: DelayACKs}
+
+// Listen listens for stations at a TCP address. Its connections delay their acknowledgments.
+func Listen(addr string) (net.Listener, error) {
+	var c net.ListenConfig
+	c.SetMultipathTCP(false) // a multipath socket lacks the option
+	ln, err := c.Listen(context.Background(), "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+	if raw, err := ln.(*net.TCPListener).SyscallConn(); err == nil {
+		_ = DelayACKs("", "", raw) // not earlier, because listening resets the option
+	}
+	return ln, nil
+}

@@ -229,11 +229,13 @@ func (s search) try(ctx context.Context, route Route, hurry bool) (r result, ope
 
 // handshake performs the inner handshake, and tells a middlebox's certificate from another hub's.
 func (s search) handshake(ctx context.Context, raw net.Conn) (*tls.Conn, error) {
-	conf := s.conf.Clone()
+	conf, joined := s.conf.Clone(), &lastFlightConn{Conn: raw}
+	defer joined.hold(false)
 	if verify := conf.VerifyConnection; verify != nil {
 		conf.VerifyConnection = func(cs tls.ConnectionState) error {
 			switch err := verify(cs); {
 			case err == nil:
+				joined.hold(true) // only the client's last flight is left to write
 				return nil
 			case RejectMiddlebox(cs) != nil:
 				return &Error{Cause: ErrInspected, Connected: true, Err: err}
@@ -242,7 +244,7 @@ func (s search) handshake(ctx context.Context, raw net.Conn) (*tls.Conn, error) 
 			}
 		}
 	}
-	c := tls.Client(raw, conf)
+	c := tls.Client(joined, conf)
 	return c, c.HandshakeContext(ctx)
 }
 

@@ -155,7 +155,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	}
 	ln := tune.Links
 	if ln == nil {
-		if ln, err = net.Listen("tcp", c.Link); err != nil {
+		if ln, err = link.Listen(c.Link); err != nil {
 			return nil, errors.Join(hint.Wrap(fmt.Errorf("listen for stations: %w", err), "is another hub node running on this address?"), h.Close())
 		}
 	}
