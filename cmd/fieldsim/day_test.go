@@ -11,15 +11,16 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
+	"tramxa/replication/link"
 	"tramxa/service/node/uplink"
 )
 
-// TestDailyTrafficBudget limits the contacts and payload bytes of whole days, in simulated
-// time. With each save the officer enters a slip row and opens four pages of personal data.
+// TestDailyTrafficBudget limits the contacts and bytes of whole days, in simulated time. A
+// slip has ten rows and makes ten records. For each, the officer opens eight pages of personal data.
 func TestDailyTrafficBudget(t *testing.T) {
 	monday := time.Date(2027, 3, 1, 17, 0, 0, 0, clock.Country)
 	saved := func(i int) time.Time {
-		return monday.Add(14*time.Hour + 30*time.Minute + time.Duration(i)*48*time.Minute)
+		return monday.Add(14*time.Hour + 30*time.Minute + time.Duration(i/10)*96*time.Minute)
 	}
 	works := oneDay(t, saved)
 	p, err := newProvince(works)
@@ -27,19 +28,27 @@ func TestDailyTrafficBudget(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
-		name            string
-		metered         bool
-		saves           int
-		contacts, bytes int64
+		name              string
+		metered           bool
+		slips             int
+		contacts, payload int64
 	}{
-		{"ten saves, metered", true, 10, 2, 4_000},
+		{"five slips, metered", true, 5, 2, 5_100},
 		{"silence, metered", true, 0, 1, 1_500},
-		{"ten saves, free", false, 10, 0, 45_000},
+		{"five slips, free", false, 5, 0, 50_000},
 		{"silence, free", false, 0, 0, 41_000},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			time.Sleep(time.Until(monday))
 			r := newPipes()
+			if c.metered {
+				port, err := link.Listen("127.0.0.1:0")
+				if err != nil {
+					t.Fatal(err)
+				}
+				defer port.Close()
+				r.tcp, r.port = new(loopback), port
+			}
 			head := journal.Seq(len(works[0].records))
 			hub, stop, err := p.openHub(r, head)
 			if err != nil {
@@ -50,7 +59,7 @@ func TestDailyTrafficBudget(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			office := newOffice(t, c.metered)
+			office := newOffice(t, t.TempDir(), c.metered)
 			s.files = office.mirror
 			office.mirror.Flush() // older modification times, which are not the bubble's, then count as now
 			s.pace = uplink.SyncSchedule(61, c.metered, clock.New(clock.Options{}))
@@ -59,29 +68,30 @@ func TestDailyTrafficBudget(t *testing.T) {
 			}
 			defer s.stop()
 			time.Sleep(time.Hour) // with the contact of the evening before
-			before := r.count()
-			for i := range c.saves {
-				time.Sleep(time.Until(saved(i)))
-				s.box.grow(head + journal.Seq(i) + 1)
-				office.work(i, c.saves)
+			before, dials := r.count(), r.dials.Load()
+			for i := range c.slips {
+				time.Sleep(time.Until(saved(10 * i)))
+				office.work(uint32(7 + i))
+				head += 10
+				s.box.grow(head)
 			}
 			time.Sleep(time.Until(monday.Add(25 * time.Hour)))
-			day := r.count().Minus(before)
-			t.Logf("%s: %d contacts, %d bytes", c.name, day.Packets, day.Payload)
-			if day.Packets != c.contacts || day.Payload > c.bytes {
-				t.Errorf("%s: %d contacts and %d bytes, budget %d and %d", c.name, day.Packets, day.Payload, c.contacts, c.bytes)
+			day, contacts := r.count().Minus(before), r.dials.Load()-dials
+			t.Logf("%s: %d contacts, %d bytes of payload, %d packets, %d IP bytes", c.name, contacts, day.Payload, day.Packets, day.Bytes)
+			if contacts != c.contacts || day.Payload > c.payload {
+				t.Errorf("%s: got %d contacts and %d bytes of payload, want %d and at most %d", c.name, contacts, day.Payload, c.contacts, c.payload)
 			}
-			if st, err := office.mirror.Status(t.Context(), true); err != nil || len(st.Items) > 0 || c.saves > 0 && st.Stored != 2 {
+			if st, err := office.mirror.Status(t.Context(), true); err != nil || len(st.Items) > 0 || c.slips > 0 && st.Stored != c.slips+1 {
 				t.Errorf("%s: files: %+v, %v", c.name, st, err)
 			}
-			if s.box.Acked() != head+journal.Seq(c.saves) {
-				t.Errorf("%s: the hub has %d of %d", c.name, s.box.Acked(), head+journal.Seq(c.saves))
+			if s.box.Acked() != head {
+				t.Errorf("%s: the hub has %d of %d", c.name, s.box.Acked(), head)
 			}
 		})
 	}
 }
 
-// oneDay returns a small commune and ten changes saved at the given times.
+// oneDay returns a small commune and fifty changes saved at the given times.
 func oneDay(t *testing.T, saved func(int) time.Time) []workload {
 	t.Helper()
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 2000, Flavour: synthetic.GiaLai})
@@ -91,7 +101,11 @@ func oneDay(t *testing.T, saved func(int) time.Time) []workload {
 		t.Fatal(err)
 	}
 	day := workload{name: "b"}
-	for i, e := range c.GenerateMonth(population.PeriodOf(c.Options().Start))[:10] {
+	var events []synthetic.Event
+	for p := population.PeriodOf(c.Options().Start); len(events) < 50; p = p.Next() {
+		events = append(events, c.GenerateMonth(p)...)
+	}
+	for i, e := range events[:50] {
 		m.at = saved(i)
 		if err := m.add(&day, e.Entry); err != nil {
 			t.Fatal(err)

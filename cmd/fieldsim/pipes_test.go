@@ -12,8 +12,13 @@ import (
 	"tramxa/cmd/fieldsim/badline"
 )
 
-// pipes is an in-memory network for simulated time. It counts payload only.
+// pipes is an in-memory network for simulated time. It counts payload only, unless tcp is set.
 type pipes struct {
+	// tcp, if not nil, carries the connections, so that the kernel counts their packets. Simulated
+	// time stops while such a connection is open.
+	tcp  *loopback
+	port net.Listener // the hub's end of tcp
+
 	calls         chan net.Conn
 	dials, passed atomic.Int64
 }
@@ -25,18 +30,36 @@ func (p *pipes) listen() (net.Listener, error) {
 }
 
 func (p *pipes) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	a, b := net.Pipe()
+	a, b, err := p.pair(ctx)
+	if err != nil {
+		return nil, err
+	}
 	select {
-	case p.calls <- newPipe(b, &p.passed):
+	case p.calls <- b:
 		p.dials.Add(1)
-		return newPipe(a, &p.passed), nil
+		return a, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
+// pair returns the two ends of a new connection.
+func (p *pipes) pair(ctx context.Context) (station, hub net.Conn, err error) {
+	if p.tcp == nil {
+		a, b := net.Pipe()
+		return newPipe(a, &p.passed), newPipe(b, &p.passed), nil
+	}
+	if station, err = p.tcp.dial(ctx, "tcp", p.port.Addr().String()); err == nil {
+		hub, err = p.port.Accept()
+	}
+	return station, hub, err
+}
+
 func (p *pipes) count() badline.Count {
-	return badline.Count{Payload: p.passed.Load(), Packets: p.dials.Load()}
+	if p.tcp != nil {
+		return p.tcp.count()
+	}
+	return badline.Count{Payload: p.passed.Load()}
 }
 func (p *pipes) quiet() {}
 func (p *pipes) close() {}
