@@ -201,13 +201,13 @@ func (p *scene) elsewhere(leaf string) bool {
 	p.t.Helper()
 	word, _, _ := strings.Cut(leaf, " ")
 	places := map[string][]string{
-		"district": {"cmd/tramxa/testdata/script/district.txtar"},
+		"district": {"cmd/tramxa/testdata/script/district.txtar", "cmd/tramxa/testdata/script/district_backup.txtar"},
 		"nation":   {"cmd/tramxa/nationguide_test.go", "cmd/tramxa/nationmatch_test.go"},
 		"machine":  {"cmd/tramxa/testdata/script/machine.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"update":   {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"service":  {"service/servicetest/*_test.go"},
 		"hub":      {"cmd/tramxa/testdata/script/month.txtar", "cmd/tramxa/testdata/script/signers.txtar", "cmd/tramxa/testdata/script/sample.txtar", "cmd/tramxa/testdata/script/hubdistricts.txtar"},
-		"station":  {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar"},
+		"station":  {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar", "cmd/tramxa/testdata/script/district_backup.txtar"},
 	}[word]
 	loose := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(leaf), " ", `[", ]+`))
 	for _, pattern := range places {

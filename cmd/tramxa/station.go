@@ -21,10 +21,11 @@ import (
 
 func stationCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Group("station", "Run and manage a commune's station",
-		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRunCommand(std),
+		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRebuildCommand(std), stationRunCommand(std),
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
+		stationOp(station.BackupCommand, std),
 		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), clockCommand(std, "station", stationOpener(std)))
 }
 

@@ -56,6 +56,9 @@ func showStatus(w io.Writer, s station.Status) error {
 	if next := finalizeNext[pagekit.FinalizeState(s.Finalize)]; next != "" {
 		fmt.Fprintf(w, "data level %d; new features wait for %s\n", s.Level, next)
 	}
+	if s.Rebuilt != "" {
+		fmt.Fprintf(w, "hint: %s\n", s.Rebuilt)
+	}
 	s.Backup.Show(w)
 	return nil
 }

@@ -58,6 +58,8 @@ func New(o Options) (_ http.Handler, err error) {
 		hubpages.Page{Pattern: "POST " + statusPath + "/bo", Need: staff.Manage, Handler: p.discardRefused},
 		hubpages.Page{Pattern: "POST " + statusPath + "/khoa", Need: staff.Manage, Handler: p.exportKey},
 		hubpages.Page{Pattern: "POST " + statusPath + "/giay-moi", Need: staff.Manage, Handler: p.rejoin},
+		hubpages.Page{Pattern: "GET " + backupsPath, Need: staff.SeeOperations, Menu: "copies.menu", Handler: p.backupsPage},
+		hubpages.Page{Pattern: "POST " + backupsPath, Need: staff.Manage, Handler: p.changeBackups},
 		hubpages.Page{Pattern: "GET /ky-thuat", Need: staff.Manage, Menu: "menu.care", Handler: machine.Overview},
 		hubpages.Page{Pattern: "POST /ky-thuat/cap-nhat", Need: staff.Manage, Handler: machine.Update},
 	)

@@ -90,6 +90,7 @@ type doneView struct {
 	District    bool // a district server was created
 	Restored    bool
 	Returned    bool // restored from the hub
+	Rebuilt     bool
 	Differs     bool // see ErrRegisterMismatch
 }
 
@@ -99,7 +100,7 @@ type addressView struct {
 }
 
 func viewDone(s *setup, v *setupVisit) (any, error) {
-	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Returned: s.returned, Differs: s.differs, District: s.district != ""}
+	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Returned: s.returned, Rebuilt: s.rebuilt, Differs: s.differs, District: s.district != ""}
 	b.Addresses = addressesOf(s.o.Addresses, 2)
 	if s.o.Fingerprint != nil && len(b.Addresses) > 0 {
 		b.Fingerprint = s.o.Fingerprint()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"path"
 	"strings"
 
 	"tramxa/localui"
@@ -15,16 +16,20 @@ type RecoveryInput struct {
 	Station   uint32
 	Code, Hub string
 	Metered   bool
+	District  bool // Hub is the address of a district server that has a backup
 }
 
 // enrollmentView is the data of the invitation page and the page that restores from the hub.
 type enrollmentView struct {
 	Station, Code, Hub string
-	Metered            bool
+	Metered, District  bool
 	Taken              *setupKnown // the values from the invitation
 	Failed             string
 	Test               localui.TaskView
 }
+
+// rebuildPath is the page that restores from a backup at the district.
+const rebuildPath = "/cai-dat/tu-khu-vuc"
 
 func (s *setup) enrollmentRoutes() {
 	open := func(h func(*setupVisit) error) func(*setupVisit) error {
@@ -46,6 +51,8 @@ func (s *setup) enrollmentRoutes() {
 	if s.o.RestoreFromHub != nil {
 		s.handle("GET /cai-dat/tu-tinh", open(s.returnPage))
 		s.handle("POST /cai-dat/tu-tinh", open(s.returnPost))
+		s.handle("GET "+rebuildPath, open(s.returnPage))
+		s.handle("POST "+rebuildPath, open(s.returnPost))
 	}
 }
 
@@ -97,26 +104,32 @@ func (s *setup) invitationPost(v *setupVisit) error {
 }
 
 func (s *setup) returnPage(v *setupVisit) error {
-	was, k := s.sheet, s.state.Known
-	b := enrollmentView{Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
+	was, k, atDistrict, title := s.sheet, s.state.Known, v.r.URL.Path == rebuildPath, v.Text("gate.return")
+	if atDistrict {
+		k.Hub, title = nil, v.Text("gate.rebuild")
+	}
+	if was.District != atDistrict {
+		was = RecoveryInput{}
+	}
+	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
 		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.restore.View(v.Localizer)}
 	if b.Test.Running {
-		v.w.Header().Set("Refresh", "2; url=/cai-dat/tu-tinh")
+		v.w.Header().Set("Refresh", "2; url="+v.r.URL.Path)
 	}
 	if was.Station != 0 && len(v.faults) == 0 {
 		b.Failed = b.Test.Failed
 	}
-	return s.show(v, "setup-return", v.Text("gate.return"), setupBody{Data: b})
+	return s.show(v, "setup-return", title, setupBody{Data: b})
 }
 
-// returnPost starts to restore keys and records from the hub.
+// returnPost starts to restore keys and records from the hub or the district.
 func (s *setup) returnPost(v *setupVisit) error {
 	n, ok := readNumber(v.sent("station"))
 	if !ok || n == 0 {
 		v.fieldError("station", "gate.station_wrong")
 		return s.returnPage(v)
 	}
-	sheet := RecoveryInput{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != ""}
+	sheet := RecoveryInput{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != "", District: v.r.URL.Path == rebuildPath}
 	s.sheet = sheet
 	s.restore.Start(func(ctx context.Context, progress localui.Progress) error {
 		return s.o.RestoreFromHub(ctx, sheet, progress)
@@ -127,9 +140,9 @@ func (s *setup) returnPost(v *setupVisit) error {
 			s.o.Log.Warn("setup: restore from the hub failed", "error", err)
 			return
 		}
-		s.restored, s.returned, s.sheet = true, true, RecoveryInput{}
+		s.restored, s.returned, s.rebuilt, s.sheet = true, !sheet.District, sheet.District, RecoveryInput{}
 		s.end(openAfter)
 	})
-	v.redirect("tu-tinh")
+	v.redirect(path.Base(v.r.URL.Path))
 	return nil
 }

@@ -32,6 +32,7 @@ type setup struct {
 	done     bool
 	restored bool          // the station was restored, not created
 	returned bool          // it was restored from the hub
+	rebuilt  bool          // it was restored from a backup at the district
 	sheet    RecoveryInput // last input of the restore from the hub; never saved
 	differs  bool          // see ErrRegisterMismatch
 	district string        // name of the district server that was created instead of a station

@@ -49,6 +49,8 @@ type Member struct {
 	Joined  uint16 `json:"joined,omitempty"` // when it was registered
 	Fenced  bool   `json:"fenced,omitempty"`
 	Pending bool   `json:"pending,omitempty"` // a successor that counts in no month yet
+
+	PC ID `json:"pc,omitzero"` // IDOf the installation that the hub has bound; zero if none
 }
 
 // A Commune is a commune in which a district has a station.

@@ -218,7 +218,7 @@ func (s *Server) report(skip map[ID]bool) Report {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r.Serial, r.Roster, r.Marks = s.state.Serial, s.roster.Version(), IDOf(s.state.Marks)
+	r.Serial, r.Roster, r.Marks, r.PCs = s.state.Serial, s.roster.Version(), IDOf(s.state.Marks), true
 	if !s.hasRoom(0, 0) && !slices.Contains(r.Problems, ProblemDiskFull) {
 		r.Problems = append(r.Problems, ProblemDiskFull)
 	}

@@ -108,7 +108,8 @@ func (c Backup) EncryptedKeys() ([]byte, error) {
 	return b, err
 }
 
-func (c Backup) marshal() ([]byte, error) {
+// Marshal returns the content of the index file of c.
+func (c Backup) Marshal() ([]byte, error) {
 	b, err := store.EncodeJSON(backupFile{Version: copyVersion, Number: c.Number, Fold: c.State.Fold, Rows: c.State.Rows,
 		State: hex.EncodeToString(c.State.Hash[:]), Manifest: c.Manifest})
 	if len(b) > maxBackupFile {
@@ -117,8 +118,8 @@ func (c Backup) marshal() ([]byte, error) {
 	return b, err
 }
 
-// parseBackup decodes a backupFile. The error wraps store.ErrBadBackup or journal.ErrNewer.
-func parseBackup(b []byte) (Backup, error) {
+// ParseBackup decodes an index file. The error wraps store.ErrBadBackup or journal.ErrNewer.
+func ParseBackup(b []byte) (Backup, error) {
 	bad := func(err error) (Backup, error) { return Backup{}, fmt.Errorf("%w: %w", store.ErrBadBackup, err) }
 	if len(b) > maxBackupFile {
 		return bad(fmt.Errorf("%d bytes", len(b)))
@@ -184,7 +185,7 @@ func List(fsys vfs.FS, folder string) (list []Backup, bad []string, err error) {
 		if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
 			return nil, nil, err
 		}
-		c, err := parseBackup(b)
+		c, err := ParseBackup(b)
 		if errors.Is(err, journal.ErrNewer) {
 			newer = fmt.Errorf("%s: copy %d: %w", folder, n, err)
 			continue

@@ -13,12 +13,12 @@ func SealCheaply(k store.Keys, c RecoveryCode, rand io.Reader) ([]byte, error) {
 }
 
 // Surplus is Policy.surplus.
-func (p RetentionPolicy) Surplus(list []Backup) []Backup { return p.surplus(list) }
+func (p RetentionPolicy) Surplus(list []Backup) []Backup { return p.Surplus(list) }
 
-// ParseCopy is parseBackup; Marshal is marshal.
-var ParseCopy = parseBackup
+// ParseCopy is ParseBackup; Marshal is marshal.
+var ParseCopy = ParseBackup
 
-func (c Backup) Marshal() ([]byte, error) { return c.marshal() }
+func (c Backup) Marshal() ([]byte, error) { return c.Marshal() }
 
 // ParseStatus is parseStatus.
 var ParseStatus = parseStatus

@@ -15,8 +15,8 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// file returns the contents of a small file in the backup, or nil if it cannot be read.
-func (c Backup) file(name string) []byte {
+// File returns the contents of a small file in the backup, or nil if it cannot be read.
+func (c Backup) File(name string) []byte {
 	i, ok := slices.BinarySearchFunc(c.Manifest.Files, name, func(f store.ManifestFile, name string) int { return strings.Compare(f.Name, name) })
 	if !ok {
 		return nil
@@ -35,7 +35,7 @@ func (c Backup) file(name string) []byte {
 func filesIn(list []Backup, name string) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for _, c := range list {
-			if b := c.file(name); b != nil && !yield(b) {
+			if b := c.File(name); b != nil && !yield(b) {
 				return
 			}
 		}
@@ -47,14 +47,14 @@ func filesIn(list []Backup, name string) iter.Seq[[]byte] {
 func withoutLastGood(surplus, all []Backup, inv *inventory.Inventory) []Backup {
 	ledgers := make(map[int][]byte)
 	for _, c := range all {
-		ledgers[c.Number] = c.file(inventory.LedgerName)
+		ledgers[c.Number] = c.File(inventory.LedgerName)
 	}
 	for _, p := range inv.Problems().InBackups() {
 		for _, c := range slices.Backward(all) {
 			if len(surplus) == 0 {
 				return nil
 			}
-			if b := c.file(p.Name); b != nil && inv.Verify(p.Name, b) == nil && !inventory.IncompleteInBackup(ledgers[c.Number], p.Name) {
+			if b := c.File(p.Name); b != nil && inv.Verify(p.Name, b) == nil && !inventory.IncompleteInBackup(ledgers[c.Number], p.Name) {
 				surplus = slices.DeleteFunc(surplus, func(s Backup) bool { return s.Number == c.Number })
 				break
 			}

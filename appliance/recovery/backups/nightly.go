@@ -40,6 +40,7 @@ type Options struct {
 	EncryptedKeys string          // the encrypted keys file, copied to each target if it exists
 	Info          func() Info     // copied to each target, with Station, Unit and Genesis filled in; may be nil
 	Targets       func() []Target // the available targets in order of preference; USB drives are always used last
+	Remote        func() *Remote  // returns the target on another machine, or nil; may be nil
 	Home          string          // directory for status.json and the temporary test restore
 
 	Keep    RetentionPolicy          // zero: DefaultPolicy
@@ -111,13 +112,20 @@ func (n *Scheduler) setRunning(b bool) {
 
 // save writes the status file with the results of the targets just used. Others keep their last status.
 func (n *Scheduler) save(now time.Time, looked []TargetStatus) error {
+	return n.editPlaces(func(old []TargetStatus) []TargetStatus {
+		if len(looked) > 0 {
+			n.status.Tried = now.UTC().Truncate(time.Second)
+		}
+		return merge(old, looked)
+	})
+}
+
+// editPlaces calls edit with n.mu held, and writes the status file with the result.
+func (n *Scheduler) editPlaces(edit func([]TargetStatus) []TargetStatus) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.status.Version, n.status.Station = statusVersion, uint32(n.o.Station.Genesis().Origin.Station)
-	if len(looked) > 0 {
-		n.status.Tried = now.UTC().Truncate(time.Second)
-	}
-	n.status.Places = merge(n.status.Places, looked)
+	n.status.Places = edit(n.status.Places)
 	b, err := store.EncodeJSON(n.status)
 	if err != nil {
 		return err

@@ -40,6 +40,11 @@ func (n *Scheduler) RunOnce(ctx context.Context) (Status, error) {
 		}
 		r.visit(ctx, t)
 	}
+	if to := n.remote(); to != nil && r.first != nil {
+		if st, err := n.send(ctx, to, *r.first, now); ctx.Err() == nil {
+			r.looked, r.errs = append(r.looked, st), append(r.errs, err)
+		}
+	}
 	err := errors.Join(append(r.errs, ctx.Err(), n.save(now, r.looked))...)
 	return n.Status(), err
 }
@@ -118,7 +123,7 @@ func (r *run) backUpAndVerify(ctx context.Context, p *repository, st *TargetStat
 	if lerr != nil {
 		return lerr
 	}
-	if ferr := p.prune(withoutLastGood(r.n.o.Keep.surplus(list), list, r.n.o.Station.Inventory())); ferr != nil {
+	if ferr := p.prune(withoutLastGood(r.n.o.Keep.Surplus(list), list, r.n.o.Station.Inventory())); ferr != nil {
 		return ferr
 	}
 	return errors.Join(err, r.verifyOldest(ctx, p, st))

@@ -31,7 +31,8 @@ type repository struct {
 	reserve uint64 // bytes to leave free
 	written int64  // bytes put into the pool since it was opened
 
-	earlier []Backup // newest first; loaded by the first call of Previous
+	pending []store.ManifestFile // files of an unfinished backup, which collect retains
+	earlier []Backup             // newest first; loaded by the first call of Previous
 }
 
 func poolPath(folder string, sum journal.Hash) string {
@@ -138,7 +139,7 @@ func (p *repository) commit(m store.Manifest, state store.State) (Backup, error)
 			c.Number = max(c.Number, n+1)
 		}
 	}
-	b, err := c.marshal()
+	b, err := c.Marshal()
 	if err != nil {
 		return c, err
 	}
@@ -202,6 +203,10 @@ func (p *repository) collect() error {
 		}
 	}
 	needed := map[string]bool{}
+	for _, f := range p.pending {
+		name := filepath.Base(poolPath("", journal.Hash(f.SHA256)))
+		needed[name], needed[name+partExt] = true, true
+	}
 	for _, c := range list {
 		for _, f := range c.Manifest.Files {
 			needed[filepath.Base(poolPath("", journal.Hash(f.SHA256)))] = true

@@ -14,9 +14,9 @@ type RetentionPolicy struct{ Days, Weeks, Months int }
 // DefaultPolicy retains 7 daily, 4 weekly and 12 monthly backups.
 var DefaultPolicy = RetentionPolicy{Days: 7, Weeks: 4, Months: 12}
 
-// surplus returns the backups in list, which is sorted oldest first, that may be removed. It
+// Surplus returns the backups in list, which is sorted oldest first, that may be removed. It
 // never includes the newest.
-func (p RetentionPolicy) surplus(list []Backup) []Backup {
+func (p RetentionPolicy) Surplus(list []Backup) []Backup {
 	keep := map[int]bool{}
 	periods := []struct {
 		most int

@@ -77,7 +77,9 @@ func (n *Scheduler) CopyNewest(ctx context.Context, targets []Target) error {
 
 // newest returns the newest backup in the target whose verified backup has the most records.
 func (n *Scheduler) newest() (*Backup, error) {
-	best, ok := n.Status().MostCompleteTarget()
+	st := n.Status()
+	st.Places = slices.DeleteFunc(st.Places, func(p TargetStatus) bool { return p.Kind == District })
+	best, ok := st.MostCompleteTarget()
 	if !ok {
 		return nil, nil
 	}

@@ -24,6 +24,8 @@ const (
 	Local TargetKind = "local" // the station's own disk: protects against mistakes, not disk failure
 	Disk  TargetKind = "disk"  // another disk of this PC
 	USB   TargetKind = "stick" // a removable drive
+
+	District TargetKind = "district" // the station's district server; see Remote
 )
 
 // A Problem is the reason why a target's last backup failed. The web pages have a message for each.
@@ -35,12 +37,17 @@ const (
 	NoSpace         Problem = "no_room"
 	Damaged         Problem = "damaged"   // a backup or the drive is damaged
 	ReadOnly        Problem = "read_only" // write-protected
-	Gone            Problem = "gone"      // removed during the backup
+	Gone            Problem = "gone"      // removed during the backup, or unreachable
 	Failed          Problem = "failed"    // any other failure; see TargetStatus.Error
 	NotTestRestored Problem = "unproven"  // copied, but too little space for a test restore
 	// Incomplete means that the journal is backed up and verified, but the station itself has
 	// damaged or missing items.
 	Incomplete Problem = "incomplete"
+
+	// Problems of a Remote.
+	Refused     Problem = "refused"     // it takes no backups from this station or PC
+	TooMany     Problem = "too_many"    // it takes no more backups today
+	Unsupported Problem = "unsupported" // its version is too old
 )
 
 // Verification is how thoroughly a target's newest backup was verified.

@@ -27,6 +27,8 @@ type Target struct {
 	SetAside bool           // rename existing files with a timestamp; nothing is deleted
 	Omit     []string       // machine-specific names in the station's directory that are not copied
 	Sources  []store.Source // supply the records that a damaged journal lacks
+	// Later has verified records that continue the backup's journal. Restore appends them.
+	Later []journal.Record
 	// AcceptEnd accepts a damaged journal end; see store.RepairOptions.
 	AcceptEnd bool
 	// Finish, if not nil, adds files such as the configuration and installation id to the
@@ -48,7 +50,7 @@ type Result struct {
 	Aside    []string             // new names of the files that were set aside
 	Bad      []UnreadableRange    // unreadable ranges of the old disk
 	Repaired []store.RepairedLane // journals rebuilt from Sources
-	Fetched  uint64               // records fetched from the hub
+	Fetched  uint64               // records fetched from the hub, or taken from Target.Later
 	Items    inventory.Problems   // damaged or missing items
 }
 
@@ -197,6 +199,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	if err := t.compare(ctx, f, temp, &s); err != nil {
 		return s, err
 	}
+	if err := t.appendLater(ctx, temp, &s); err != nil {
+		return s, err
+	}
 	t.Log.addf(sayState, s.Seq, s.State.Rows, s.State.Hash[:8])
 	for _, p := range s.Items {
 		t.Log.addf(sayItem, p.Name)
@@ -239,6 +244,26 @@ func (t Target) compare(ctx context.Context, f Found, dir string, s *Result) (er
 		t.Log.addf(sayDiffers, s.State.Rows, s.State.Hash[:8], f.Backup.State.Rows, f.Backup.State.Hash[:8])
 	}
 	return nil
+}
+
+// appendLater appends t.Later to the journal of the station in dir.
+func (t Target) appendLater(ctx context.Context, dir string, s *Result) error {
+	if len(t.Later) == 0 {
+		return nil
+	}
+	st, err := store.Open(ctx, t.options(dir))
+	if err != nil {
+		return err
+	}
+	history, err := st.HistoryWith(ctx, t.Later)
+	if err = errors.Join(err, st.Close()); err != nil {
+		return err
+	}
+	if _, err := store.Rejoin(ctx, store.RejoinOptions{Options: t.options(dir), Hub: history}); err != nil {
+		return err
+	}
+	s.Fetched = uint64(len(t.Later))
+	return openOnce(ctx, t.options(dir), s)
 }
 
 // checkDestination checks, before anything is changed, that the station can be installed.

@@ -34,7 +34,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 	open := opener(std)
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, node, open) }
 	cmd := cli.Group("district", "Run and manage a district server (máy chủ khu vực)", initCommand(std), runCommand(std), of(districtnode.StatusCommand),
-		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), refusedCommand(std), keyCommand(std),
+		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), refusedCommand(std), of(districtnode.BackupsCommand), keyCommand(std),
 		nodecli.Operator(std, "district", open), nodecli.Audit(std, "district", open))
 	cmd.AddCommand(hubcmd.Office{Level: "district", Node: node, Open: open}.Commands(std)...)
 	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) (err error) {

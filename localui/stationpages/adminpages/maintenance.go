@@ -25,6 +25,7 @@ type maintenanceBody struct {
 	Print     string
 	Backups   *BackupView
 	CanBackup bool
+	District  string // "on" or "off" if the station can back up to a district
 	Updates   *updateView
 	Finalize  string // reason why the update is not finalized; "" if it is
 	Diagnosis bool
@@ -85,6 +86,11 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 	if s.FinalizeState() != pagekit.FinalizeDone {
 		b.Finalize = s.DataLevelMessage(v.Localizer)
 	}
+	if m := s.Maintenance; m.DistrictBackup != nil && st.District.Address != "" {
+		if b.District = "off"; m.DistrictBackup() {
+			b.District = "on"
+		}
+	}
 	b.fill(v, s.Maintenance, st.Now)
 	return s.Show(w, v, status, "care", v.Text("care.title"), b)
 }
@@ -142,9 +148,30 @@ func NewBackupView(w localui.Localizer, st backups.Status, now time.Time) *Backu
 		default:
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.good")
 		}
+		if p.Kind == backups.District {
+			l.describeDistrict(w, p)
+		}
 		b.Lines = append(b.Lines, l)
 	}
 	return b
+}
+
+var districtProblems = map[backups.Problem]string{backups.NoSpace: "backup.district.no_room", backups.Gone: "backup.district.gone",
+	backups.Refused: "backup.district.refused", backups.TooMany: "backup.district.too_many", backups.Unsupported: "backup.district.unsupported"}
+
+// describeDistrict replaces the texts that are meant for a drive.
+func (l *backupLine) describeDistrict(w localui.Localizer, p backups.TargetStatus) {
+	l.Name = w.Text("district.title")
+	if key, ok := districtProblems[p.Problem]; ok {
+		l.Problem = w.Text(key)
+	}
+	switch {
+	case l.Class != "good":
+	case p.HasKeys:
+		l.Text = w.Text("backup.district.good")
+	default:
+		l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.district.no_keys")
+	}
 }
 
 func updates(w localui.Localizer, c Maintenance) *updateView {
@@ -163,6 +190,12 @@ func updates(w localui.Localizer, c Maintenance) *updateView {
 func (s *Pages) backupNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	if s.Maintenance.BackupNow == nil {
 		return localui.ErrNotFound
+	}
+	if to := r.PostForm.Get("khu-vuc"); to != "" && s.Maintenance.SetDistrictBackup != nil {
+		if err := s.Maintenance.SetDistrictBackup(r.Context(), to == "on"); err != nil {
+			return err
+		}
+		return localui.Redirect(w, r, "/ky-thuat")
 	}
 	s.Maintenance.BackupNow()
 	return localui.Redirect(w, r, "/ky-thuat?xong=sao-luu")

@@ -36,6 +36,9 @@ type Maintenance struct {
 
 	Backups   func() backups.Status
 	BackupNow func() // starts a backup unless one is running
+	// DistrictBackup reports whether the station backs up to its district server.
+	DistrictBackup    func() bool
+	SetDistrictBackup func(ctx context.Context, on bool) error
 
 	Updates        func() UpdateStatus
 	UpdateCheck    func(ctx context.Context) error // looks for a release on USB drives and at the hub

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/district"
+	"tramxa/replication/districtbackup"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/staff"
 )
@@ -15,10 +16,11 @@ import (
 // A Relay holds the actions of a district server's operator. Files must move even if the disk is
 // full, so only Key fails if its audit log entry cannot be written at once.
 type Relay struct {
-	Server *district.Server
-	Staff  *staff.Service
-	Store  docstore.Store // of Staff
-	Now    func() time.Time
+	Server  *district.Server
+	Backups *districtbackup.Server
+	Staff   *staff.Service
+	Store   docstore.Store // of Staff
+	Now     func() time.Time
 }
 
 // do runs an action and logs it, with the subject that it returns, if it succeeds.

@@ -31,6 +31,9 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 	if district.IDOf(marks) != got.Marks {
 		reply.Marks = marks
 	}
+	for i := 0; !got.PCs && i < len(roster.Stations); i++ { // an older district would never have the roster's version
+		roster.Stations[i].PC = district.ID{}
+	}
 	if roster.Version() == got.Roster {
 		outlines = nil
 	} else if reply.Roster, err = roster.Sign(o.Node); err != nil {
@@ -72,6 +75,9 @@ func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte,
 func member(row fsm.StationRow, epoch fsm.EpochRow, books []hub.Book) district.Member {
 	joined := population.PeriodOf(population.DateOf(time.Unix(epoch.At, 0).In(clock.Country)))
 	m := district.Member{Station: row.Station, Epoch: row.Epoch, Key: epoch.Key, Unit: row.Unit, Name: row.Name, Joined: uint16(joined), Fenced: row.Fenced, Pending: true}
+	if row.Install != [16]byte{} {
+		m.PC = district.IDOf(row.Install[:])
+	}
 	for _, b := range books {
 		if b.Station == row.Station {
 			m.From, m.To, m.Pending = uint16(b.From), uint16(b.To), false

@@ -92,14 +92,20 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Page("POST /khu-vuc/bi-tu-choi", "", "district.export_refused")
 	w.Command("POST /v1/district/discard?station=7", "", "district.discard")
 	w.Page("POST /khu-vuc/bo", "tram=7&chac=1", "district.discard")
+	w.Command("POST /v1/district/backups/withdraw?station=7", "", "district.backup_withdraw")
+	w.Command("POST /v1/district/backups/quota?mb=100", "", "district.backup_quota")
+	w.Page("POST /sao-luu", "viec=han-muc&mb=200", "district.backup_quota")
 	w.Command("GET /v1/district/credentials", "", "district.key")
 	w.Page("POST /khu-vuc/khoa", "", "district.key")
 	invitation = ok(province.Districts.Replace(ctx, staff.AtConsole, invitation.District))
 	w.Page("POST /khu-vuc/giay-moi", url.Values{"code": {invitation.Text}}.Encode(), "district.return")
 	w.Finish(map[string]string{
-		"POST /v1/restart":        "changes no data",
-		"POST /ky-thuat/cap-nhat": "needs an installed program; logged by its path, like every form without an action",
-		"POST /ban-do/ranh-gioi":  "needs the communes' summaries; checked in localui/dashboard",
+		"POST /v1/district/backups/verify":  "changes no intact file",
+		"POST /v1/district/backups/release": "needs a backup; checked in district_backup.txtar",
+		"POST /v1/district/backups/delete":  "needs a backup; checked in district_backup.txtar",
+		"POST /v1/restart":                  "changes no data",
+		"POST /ky-thuat/cap-nhat":           "needs an installed program; logged by its path, like every form without an action",
+		"POST /ban-do/ranh-gioi":            "needs the communes' summaries; checked in localui/dashboard",
 	})
 
 	// The uploads of the running server have added nothing.

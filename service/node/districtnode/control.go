@@ -28,7 +28,7 @@ func (n *Node) handler() http.Handler {
 }
 
 func (n *Node) routes(handle func(string, control.HandlerFunc)) {
-	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, DiscardCommand)
+	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, DiscardCommand, BackupsCommand)
 	handle("POST /v1/district/export", func(w http.ResponseWriter, r *http.Request) error {
 		return n.relay().ExportBundle(r.Context(), staff.AtConsole, w)
 	})
@@ -51,7 +51,7 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 }
 
 func (n *Node) relay() districts.Relay {
-	return districts.Relay{Server: n.Server, Staff: n.staff, Store: n.documents, Now: n.o.Now}
+	return districts.Relay{Server: n.Server, Backups: n.backups, Staff: n.staff, Store: n.documents, Now: n.o.Now}
 }
 
 func (n *Node) exportRefused(r *http.Request) ([]RefusedFile, error) {

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/district"
+	"tramxa/replication/districtbackup"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
@@ -66,6 +67,7 @@ type Node struct {
 	summaries *summaryStore
 	archive   *submissions.Archive
 	staff     *staff.Service
+	backups   *districtbackup.Server
 	releases  *district.Releases // set by Start
 
 	pages      *httpserver.StationServer
@@ -120,6 +122,9 @@ func (n *Node) open() error {
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, district.ErrCredentials) {
 		return hint.Wrap(fmt.Errorf("the district's key is missing or damaged: %w", err),
 			"'tramxa district init --file BACKUP --dir "+n.Dir+"' restores it; without a backup, ask the province for a new invitation. The waiting files are kept")
+	}
+	if err == nil {
+		n.backups = districtbackup.Open(n.Server, n.logBackupFetch)
 	}
 	return err
 }

@@ -136,14 +136,14 @@ func (n *Node) maintainStaff(ctx context.Context) {
 	staffctl.Maintain(ctx, n.o.Log.Logger, n.staff.Maintain)
 }
 
-// watchMachine records the start, and measures the machine every night.
+// watchMachine records the start, and measures the machine and verifies the backups every night.
 func (n *Node) watchMachine(ctx context.Context) {
 	if n.o.PC == nil {
 		return
 	}
 	c := clock.New(clock.Options{Floor: n.Roster().Issued})
 	n.o.PC.RecordStart(c.Floor())
-	s := schedule.Scheduler{Dir: n.Dir, Now: c.Time, Log: n.o.Log.For("schedule", n.Dir), Jobs: []schedule.Job{n.o.PC.MeasureJob(n.diskSpace)}}
+	s := schedule.Scheduler{Dir: n.Dir, Now: c.Time, Log: n.o.Log.For("schedule", n.Dir), Jobs: []schedule.Job{n.o.PC.MeasureJob(n.diskSpace), n.verifyBackupsJob()}}
 	_ = s.Run(ctx) // only returns ctx's error
 }
 

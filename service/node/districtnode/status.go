@@ -93,6 +93,7 @@ func (n *Node) problems() []districtpages.Problem {
 			Vi: "Tệp tài khoản bị hỏng và đã được thay bằng tệp trống. Hãy lập lại các tài khoản, rồi xóa tệp " + documentsFile + damagedSuffix + ".",
 			En: "The accounts file was damaged and has been replaced with an empty one. Create the accounts again, then delete " + documentsFile + damagedSuffix + "."}})
 	}
+	list = append(list, n.backupProblems()...)
 	if n.o.PC != nil {
 		for _, w := range n.o.PC.Warnings(n.diskSpace()) {
 			if w.Bad {

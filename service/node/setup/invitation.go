@@ -63,14 +63,24 @@ func (f *Wizard) redeem(ctx context.Context) {
 	}
 }
 
-// fromSheet restores a station from the hub with its recovery sheet; see setuppages.Options.
+// fromSheet restores a station from the hub or the district with its recovery sheet; see setuppages.Options.
 func (f *Wizard) fromSheet(ctx context.Context, s setuppages.RecoveryInput, say localui.Progress) error {
-	say(i18n.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
 	c := config.Station{Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Metered: s.Metered}
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.copyLANCert, Progress: func(p store.Progress) {
 		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Restoring the book from the province"}, p.Done, p.Total)
 	}}
 	sheet := enrol.RecoverySheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
+	if s.District {
+		t.Progress = func(p store.Progress) {
+			say(i18n.Text{Vi: "Đang nhận lại sổ từ khu vực", En: "Restoring the book from the district"}, p.Done, p.Total)
+		}
+		t.Progress(store.Progress{})
+		if _, err := sheet.Rebuild(ctx, c, t); err != nil {
+			return err
+		}
+		return removeSetupFiles(f.Process)
+	}
+	say(i18n.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
 	if _, err := sheet.Restore(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
 		return enrol.ExplainError(err)
 	}

@@ -66,7 +66,7 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/report", n.handleReport)
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
-	op.Server{Node: n, Handle: handle}.Register(UserCommand, PhoneCommand, OverwrittenCommand, AdoptCommand)
+	op.Server{Node: n, Handle: handle}.Register(UserCommand, BackupCommand, PhoneCommand, OverwrittenCommand, AdoptCommand)
 	return mux
 }
 
@@ -103,7 +103,8 @@ type Status struct {
 	Level    uint8  `json:"level"`              // data level that is written
 	Finalize string `json:"finalize,omitempty"` // the newest level waits for: trial, contact, hub or ready
 
-	Backup *stationbackup.Summary `json:"backup,omitempty"` // nil if no backup was ever attempted
+	Backup  *stationbackup.Summary `json:"backup,omitempty"`  // nil if no backup was ever attempted
+	Rebuilt string                 `json:"rebuilt,omitempty"` // what a station that was rebuilt at its district waits for
 }
 
 // Summary returns the output of 'station status'.
@@ -114,6 +115,9 @@ func (n *Node) Summary() Status {
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
 	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
+	if text, ok := n.awaitsReplacement(); ok {
+		s.Rebuilt = text.En
+	}
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()
 	}

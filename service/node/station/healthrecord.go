@@ -41,6 +41,9 @@ func (n *Node) healthRecord() health.Record {
 		if p.Kind != backups.Local && made.After(r.External) {
 			r.External = made
 		}
+		if p.Kind == backups.District {
+			r.District = made
+		}
 	}
 	return r
 }

@@ -7,6 +7,7 @@ func (n *Node) scheduler() *schedule.Scheduler {
 	jobs := []schedule.Job{n.NightlyJob()}
 	if c := n.Maintenance; c != nil {
 		jobs = append(jobs, c.Backups.Jobs()...)
+		jobs = append(jobs, c.sendBackupJob())
 		jobs = append(jobs, c.pc.MeasureJob(func() (free, reserve uint64) { st := n.Status(); return st.Free, st.Reserve }))
 	}
 	if m, err := n.phones(); err == nil {

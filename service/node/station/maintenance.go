@@ -3,7 +3,6 @@ package station
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -37,15 +36,8 @@ type Maintenance struct {
 func NewMaintenance(r *Process, n *Node) (*Maintenance, error) {
 	c := &Maintenance{n: n, base: r.Base, pc: r.PC, wanted: make(chan struct{}, 1)}
 	c.recordMachine()
-	home := filepath.Join(n.Dir, "backups")
-	if c.base != "" {
-		home = c.base.Backups()
-	}
 	var err error
-	c.Backups, err = backups.New(backups.Options{
-		Station: n.Store(), KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo,
-		Targets: c.targets, Home: home, Now: n.Clock().Time, Running: n.BackupTracker(), Log: n.log.For("backups", n.Dir),
-	})
+	c.Backups, err = n.newBackups(c.base)
 	if err != nil || c.base == "" {
 		return c, err
 	}
@@ -111,9 +103,18 @@ func (c *Maintenance) BackupNow() {
 	}
 }
 
+func (c *Maintenance) warnings() []adminpages.Warning {
+	st := c.n.Status()
+	list := c.pc.Warnings(st.Free, st.Reserve)
+	if text, ok := c.n.awaitsReplacement(); ok {
+		list = append(list, adminpages.Warning{Text: text})
+	}
+	return list
+}
+
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
 	p := adminpages.Maintenance{
-		Warnings:    func() []adminpages.Warning { st := c.n.Status(); return c.pc.Warnings(st.Free, st.Reserve) },
+		Warnings:    c.warnings,
 		Machine:     c.pc.HealthSections,
 		Moved:       func() bool { return c.pc.Watch.History().Moved },
 		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.MoveAccepted{}) },
@@ -121,6 +122,9 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		Backups:     c.Backups.Status,
 		BackupNow:   c.BackupNow,
 		Diagnosis:   c.n.writeBundle,
+
+		DistrictBackup:    func() bool { return c.n.districtTarget() != nil },
+		SetDistrictBackup: c.setDistrictBackup,
 
 		Inventory: c.n.Store().Inventory(),
 		RepairItems: func(ctx context.Context) error {

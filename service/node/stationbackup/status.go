@@ -21,6 +21,8 @@ type Summary struct {
 	Place     string               `json:"place"`
 	Elsewhere bool                 `json:"elsewhere"` // a verified backup exists on another disk
 	Problems  []string             `json:"problems,omitempty"`
+
+	District *Summary `json:"district,omitempty"` // of the backup at the district alone
 }
 
 // StoredStatus returns the status that the nightly backups of the station in dir have saved.
@@ -45,6 +47,9 @@ func Summarize(st backups.Status, now time.Time) *Summary {
 		b.MB, b.Place = best.Bytes>>20, best.Dir
 	}
 	for _, p := range st.Places {
+		if p.Kind == backups.District && len(st.Places) > 1 {
+			b.District = Summarize(backups.Status{Places: []backups.TargetStatus{p}}, now)
+		}
 		if p.Problem != backups.NoProblem {
 			b.Problems = append(b.Problems, fmt.Sprintf("%s: %s", p.Dir, p.Error))
 		}
@@ -62,6 +67,9 @@ func (b *Summary) Show(w io.Writer) {
 		fmt.Fprintln(w, "backup: none that is proven")
 	default:
 		fmt.Fprintf(w, "backup: %s (%d h old), up to record %d, proven: %s, %d MB in %s\n", cliout.ShortTime(b.Made.Local()), b.AgeHours, b.Sequence, b.Proven, b.MB, b.Place)
+	}
+	if d := b.District; d != nil && d.Proven != backups.Unverified {
+		fmt.Fprintf(w, "backup at the %s: %s (%d h old), up to record %d\n", d.Place, cliout.ShortTime(d.Made.Local()), d.AgeHours, d.Sequence)
 	}
 	if !b.Elsewhere {
 		fmt.Fprintln(w, "backup: no copy lies on another disk or stick; a dead disk takes all")

@@ -1,0 +1,184 @@
+package districtbackup
+
+import (
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
+	"tramxa/replication/batch"
+	"tramxa/replication/courier"
+	"tramxa/replication/district"
+	"tramxa/replication/identity"
+)
+
+// A Download fetches a released backup for a new PC.
+type Download struct {
+	Address  string // of the district server
+	Station  journal.Station
+	Code     backups.RecoveryCode
+	Install  district.Installation // of the new PC
+	Dir      string                // receives the backup; an interrupted download continues in it
+	Progress func(done, total int64)
+}
+
+// Fetched is the result of a Download.
+type Fetched struct {
+	Settings
+	Keys          store.Keys
+	EncryptedKeys []byte
+	Backup        backups.Backup   // as the station made it
+	Later         []journal.Record // from the district's spool; they continue the backup's journal
+	Known         journal.Seq      // the last record that the district or the hub has
+}
+
+// Run fetches the encrypted keys and decrypts them with the code. They decrypt the settings, whose pin
+// identifies the district. Only to that server does Run prove the station's key.
+func (d Download) Run(ctx context.Context) (f Fetched, err error) {
+	if err := d.fetchKeys(ctx, &f); err != nil {
+		return f, err
+	}
+	pin, err := identity.ParsePin(f.Info.HubPin)
+	if err != nil {
+		return f, err
+	}
+	c := Client{Keys: f.Keys, Install: d.Install}
+	if c.Client, err = district.NewClient(district.ClientOptions{Address: d.Address, Pin: pin, Station: d.Station, Key: f.Keys.Signer}); err != nil {
+		return f, err
+	}
+	defer c.Close()
+	var r released
+	if err := c.call(ctx, http.MethodGet, backupPath, "", nil, &r); err != nil {
+		return f, err
+	}
+	b, err := backups.ParseBackup(r.Index)
+	if err != nil {
+		return f, err
+	}
+	f.Later, f.Known = recordsAfter(b.Manifest, f.Keys, r.Files), r.Known
+	f.Backup, err = d.fetchFiles(ctx, c, b)
+	return f, err
+}
+
+func (d Download) fetchKeys(ctx context.Context, f *Fetched) error {
+	anonymous, err := district.NewAnonymousClient(d.Address, d.Station)
+	if err != nil {
+		return err
+	}
+	defer anonymous.Close()
+	var sets []keySet
+	if err := (Client{Client: anonymous}).call(ctx, http.MethodGet, keysPath, "", nil, &sets); err != nil {
+		return err
+	}
+	for _, set := range sets[:min(len(sets), maxKeySets)] {
+		if f.Keys, err = backups.OpenKeys(set.Keys, d.Code); err != nil {
+			continue
+		}
+		settings, err := decrypt(f.Keys, settingsName, set.Settings)
+		if f.EncryptedKeys = set.Keys; err != nil {
+			return err
+		}
+		return json.Unmarshal(settings, &f.Settings)
+	}
+	return backups.ErrWrongCode
+}
+
+// fetchFiles stores the district's backup b in d.Dir, without what was added for the district.
+func (d Download) fetchFiles(ctx context.Context, c Client, b backups.Backup) (backups.Backup, error) {
+	folder, done, total := backups.Folder{FS: vfs.OS, Dir: d.Dir}, int64(0), b.Size()
+	var files []store.ManifestFile
+	for _, f := range b.Manifest.Files {
+		d.Progress(done, total)
+		if done += f.Size; f.Name == pcName || f.Name == settingsName || f.Name == backups.KeysFileName {
+			continue
+		}
+		err := c.fetch(ctx, folder, f)
+		if name, ok := strings.CutSuffix(f.Name, encryptedExt); ok && !isEncrypted(name) {
+			if err == nil {
+				f, err = c.decryptFile(folder, f)
+			}
+			f.Name = name
+		}
+		if err != nil && (!errors.Is(err, ErrDamaged) || isEssential(f)) {
+			return b, err
+		}
+		if err == nil || inventory.KindOf(f.Name).Managed() { // the restore reports a missing item
+			files = append(files, f)
+		}
+	}
+	slices.SortFunc(files, byName)
+	b.Manifest.Files = files
+	return folder.Commit(b)
+}
+
+func byName(a, b store.ManifestFile) int { return strings.Compare(a.Name, b.Name) }
+
+func (c Client) fetch(ctx context.Context, folder backups.Folder, f store.ManifestFile) error {
+	for !folder.Has(f) {
+		at := folder.Received(f)
+		body, err := c.do(ctx, http.MethodGet, fmt.Sprintf("%s%x", filePath, f.SHA256[:]), fmt.Sprint("at=", at), nil)
+		if err != nil {
+			return err
+		}
+		err = folder.Receive(f, at, networkReader{body})
+		_, _ = io.CopyN(io.Discard, body, 1) // the connection is reused only after EOF
+		body.Close()
+		if bad := errors.Is(err, store.ErrBadBackup); bad && at == 0 {
+			return ErrDamaged
+		} else if !bad {
+			return err
+		}
+	}
+	return nil
+}
+
+// networkReader reports a broken connection as district.ErrUnreachable.
+type networkReader struct{ io.Reader }
+
+func (r networkReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	if err != nil && err != io.EOF {
+		err = fmt.Errorf("%w (%w)", district.ErrUnreachable, err)
+	}
+	return n, err
+}
+
+// decryptFile adds the decrypted content of f to the folder.
+func (c Client) decryptFile(folder backups.Folder, f store.ManifestFile) (store.ManifestFile, error) {
+	b, err := decrypt(c.Keys, f.Name, folder.Read(f))
+	if err != nil {
+		return f, err
+	}
+	return folder.Add(f.Name, b)
+}
+
+// recordsAfter returns the records in the courier files that continue the journal of the backup m.
+func recordsAfter(m store.Manifest, keys store.Keys, files [][]byte) (records []journal.Record) {
+	head, hash := m.Seq, journal.Hash(m.Chain)
+	for _, file := range files {
+		chunks, _ := courier.Read(file, keys.Secret) // a damaged file has no records
+		for _, chunk := range chunks {
+			if chunk.Kind != courier.Batch {
+				continue
+			}
+			b, err := batch.Decode(chunk.Bytes)
+			if err != nil || b.First > head+1 || b.Last <= head || b.Verify(keys.Signer.Public().(ed25519.PublicKey), keys.Secret) != nil {
+				continue
+			}
+			if known := head + 1 - b.First; b.Hashes(keys.Secret)[known] == hash {
+				records, head, hash = append(records, b.Records[known:]...), b.Last, b.PostHash
+			}
+		}
+	}
+	return records
+}

@@ -1,0 +1,431 @@
+package districtbackup
+
+import (
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
+	"tramxa/replication/district"
+	"tramxa/replication/identity"
+)
+
+// Names in a district's directory.
+const (
+	dirName   = "backups"
+	stateName = "state.json" // in dirName
+)
+
+const (
+	defaultQuota = 2 << 30   // bytes for each station
+	headroom     = 1 << 30   // disk space above the reserve that is left to the spool and the releases
+	blockSize    = 4 << 10   // what a new file counts in addition to its size
+	maxIndexes   = 256 << 20 // bytes of one station's index files, which are read into memory
+
+	day        = 24 * time.Hour
+	lockedFor  = 14 * day // no younger backup is pruned
+	maxPerDay  = 8        // backups of one PC
+	maxKeySets = 8
+)
+
+// A Server stores the backups of a district's stations. It is safe for concurrent use.
+type Server struct {
+	d       *district.Server
+	o       district.Options
+	dir     string
+	onFetch func(station journal.Station, number int)
+	turns   district.Turns
+
+	disk sync.Mutex // held while backups are added, read back or removed; locked before mu
+
+	mu      sync.Mutex
+	state   state
+	offered map[journal.Station]map[string]store.ManifestFile // the files that may be uploaded, by hash
+	served  map[journal.Station]map[string]store.ManifestFile // those that may be downloaded
+	usage   map[string]Usage                                  // by folder; a cache
+}
+
+// state is the content of stateName. If it is lost, the releases end and the quota is the default.
+type state struct {
+	Quota    int64                       `json:"quota,omitempty"`
+	Releases map[journal.Station]release `json:"releases,omitempty"`
+	// Rebuilt lists the last PCs that fetched a backup. They may upload until the roster names another PC.
+	Rebuilt map[journal.Station][]rebuilt `json:"rebuilt,omitempty"`
+}
+
+type release struct {
+	Number int       `json:"number"`
+	At     time.Time `json:"at"`
+}
+
+type rebuilt struct {
+	PC       district.ID `json:"pc"`
+	Replaces district.ID `json:"replaces"`
+}
+
+// Open adds the handlers for backups to d, which must not serve yet. It calls onFetch whenever a PC has
+// proved a station's key and gets a backup.
+func Open(d *district.Server, onFetch func(station journal.Station, number int)) *Server {
+	s := &Server{d: d, o: d.Options(), dir: filepath.Join(d.Options().Dir, dirName), onFetch: onFetch, usage: map[string]Usage{},
+		offered: map[journal.Station]map[string]store.ManifestFile{}, served: map[journal.Station]map[string]store.ManifestFile{}}
+	b, err := vfs.ReadFile(s.o.FS, filepath.Join(s.dir, stateName), 1<<20)
+	if err == nil {
+		err = crcjson.Decode(b, &s.state)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.o.Log.Warn("cannot read the settings of the backups; using the defaults", "error", err)
+		s.state = state{}
+	}
+	if s.state.Releases == nil {
+		s.state.Releases = map[journal.Station]release{}
+	}
+	if s.state.Rebuilt == nil {
+		s.state.Rebuilt = map[journal.Station][]rebuilt{}
+	}
+	handle := func(pattern string, h func(http.ResponseWriter, *http.Request, district.Member) error) {
+		d.Handle(pattern, func(w http.ResponseWriter, r *http.Request, m district.Member) { s.refuse(w, h(w, r, m)) })
+	}
+	handle("PUT "+backupPath, s.serveOffer)
+	handle("PUT "+filePath+"{hash}", s.serveUpload)
+	handle("GET "+backupPath, s.serveBackup)
+	handle("GET "+filePath+"{hash}", s.serveDownload)
+	d.HandleAnonymous("GET "+keysPath, func(w http.ResponseWriter, r *http.Request) { s.refuse(w, s.serveKeys(w, r)) })
+	return s
+}
+
+// refuse responds with err, unless that is nil.
+func (s *Server) refuse(w http.ResponseWriter, err error) {
+	for status, known := range statusErrors {
+		if err == known {
+			w.WriteHeader(status)
+			return
+		}
+	}
+	switch {
+	case err == nil:
+	case err == district.ErrFull, vfs.IsNoSpace(err), errors.Is(err, backups.ErrNoSpace):
+		district.Refuse(w, district.Full)
+	case errors.Is(err, store.ErrBadBackup):
+		district.Refuse(w, district.Damaged)
+	default:
+		s.o.Log.Warn("a request for a backup failed", "error", err)
+		district.Refuse(w, district.Busy)
+	}
+}
+
+// change edits and saves the state. If it cannot be saved, the change lasts until the server stops.
+func (s *Server) change(edit func(*state)) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	edit(&s.state)
+	b, err := crcjson.Encode(s.state)
+	if err = cmp.Or(err, s.o.FS.MkdirAll(s.dir, 0o700)); err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(s.o.FS, filepath.Join(s.dir, stateName), b, 0o600)
+}
+
+func (s *Server) folder(m district.Member) backups.Folder {
+	return backups.Folder{FS: s.o.FS, Dir: filepath.Join(s.dir, backups.FolderName(m.Station, m.Key))}
+}
+
+// lock locks the disk for a change to the folder, and returns the function that unlocks it.
+func (s *Server) lock(folder backups.Folder) (unlock func()) {
+	s.disk.Lock()
+	return func() {
+		u := s.measure(folder)
+		s.mu.Lock()
+		s.usage[folder.Dir] = u
+		s.mu.Unlock()
+		s.disk.Unlock()
+	}
+}
+
+func (s *Server) hasRoom(size int64) bool {
+	free, err := s.o.FS.Free(s.o.Dir)
+	return err == nil && free >= s.o.Reserve+headroom+uint64(size)
+}
+
+// pcOf returns the ID of the installation that sent r. A stolen PC cannot derive its successor's from it.
+func pcOf(r *http.Request) district.ID {
+	var install district.Installation
+	_ = install.UnmarshalText([]byte(r.URL.Query().Get("pc"))) // all invalid ones count as one PC
+	return district.IDOf(install[:])
+}
+
+// mayUpload reports whether pc is the one that the hub has bound, or has been rebuilt here since.
+func (s *Server) mayUpload(m district.Member, pc district.ID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !m.Fenced && (m.PC == district.ID{} || m.PC == pc || slices.Contains(s.state.Rebuilt[m.Station], rebuilt{pc, m.PC}))
+}
+
+func byHash(files []store.ManifestFile) map[string]store.ManifestFile {
+	m := make(map[string]store.ManifestFile, len(files))
+	for _, f := range files {
+		m[hex.EncodeToString(f.SHA256[:])] = f
+	}
+	return m
+}
+
+// serveOffer stores the offered backup if the district has all its files, and otherwise asks for the others.
+func (s *Server) serveOffer(w http.ResponseWriter, r *http.Request, m district.Member) error {
+	if !s.mayUpload(m, pcOf(r)) {
+		_, _ = io.CopyN(io.Discard, r.Body, maxIndex) // a client that is still sending would miss the response
+		return ErrOtherPC
+	}
+	body, done := s.turns.Take(uint32(m.Station), w, r)
+	defer done()
+	index, err := bounded.ReadAll(body, maxIndex, ErrQuota)
+	if err != nil {
+		return err
+	}
+	b, err := backups.ParseBackup(index)
+	if errors.Is(err, journal.ErrNewer) {
+		return ErrUnsupported
+	}
+	if err != nil || b.Manifest.Station != m.Station || b.Manifest.Epoch != m.Epoch || find(b, pcName).Name != "" {
+		return store.ErrBadBackup
+	}
+	result, err := s.accept(m, pcOf(r), b, int64(len(index)))
+	if err == nil {
+		district.Respond(w, result)
+	}
+	return err
+}
+
+func (s *Server) accept(m district.Member, pc district.ID, b backups.Backup, indexSize int64) (r receipt, err error) {
+	folder, now, offered := s.folder(m), s.o.Now(), b.Manifest.Files
+	defer s.lock(folder)()
+	list, _, err := backups.List(folder.FS, folder.Dir)
+	if errors.Is(err, journal.ErrNewer) {
+		return r, ErrUnsupported
+	}
+	gone := s.surplus(m.Station, list)
+	if err = cmp.Or(err, folder.Prune(gone, offered)); err != nil {
+		return r, err
+	}
+	from := describe(pcName, pc[:])
+	b.Manifest.Files, b.Manifest.Made = slices.SortedFunc(slices.Values(append(offered, from)), byName), now.UTC().Format(time.RFC3339)
+	stored, today := false, 0
+	for _, old := range list {
+		if find(old, pcName) == from {
+			if stored = slices.Equal(old.Manifest.Files, b.Manifest.Files); now.Sub(old.CreatedAt()).Abs() < day {
+				today++
+			}
+		}
+	}
+	if !stored && today >= maxPerDay {
+		return r, ErrTooMany
+	}
+	missing := func() (need int64) {
+		seen := map[journal.Hash]int64{}
+		for i, f := range offered {
+			if size, ok := seen[journal.Hash(f.SHA256)]; (!ok || size != f.Size) && !folder.Has(f) {
+				g := gap{i, folder.Received(f)}
+				seen[journal.Hash(f.SHA256)], r.Missing, need = f.Size, append(r.Missing, g), need+min(f.Size, 1<<40)-g.Offset+blockSize
+			}
+		}
+		return need
+	}
+	need := missing()
+	if need == 0 {
+		if intact, err := folder.Verify(offered...); !intact {
+			if need = missing(); need == 0 {
+				return r, cmp.Or(err, store.ErrBadBackup)
+			}
+		}
+	}
+	if !stored {
+		need += indexSize + blockSize
+	}
+	switch pool, indexes := folder.Size(); {
+	case need > 0 && (pool+indexes+need > s.Quota() || indexes > maxIndexes):
+		return r, ErrQuota
+	case need > 0 && !s.hasRoom(need):
+		return r, district.ErrFull
+	}
+	s.mu.Lock()
+	if delete(s.offered, m.Station); r.Missing != nil {
+		var wanted []store.ManifestFile
+		for _, g := range r.Missing {
+			wanted = append(wanted, offered[g.File])
+		}
+		s.offered[m.Station] = byHash(wanted)
+	}
+	s.mu.Unlock()
+	if r.Missing != nil {
+		return r, nil
+	}
+	r.Copies = len(list) - len(gone)
+	if _, err = folder.Add(pcName, pc[:]); err == nil && !stored {
+		_, err = folder.Commit(b)
+		r.Copies++
+	}
+	pool, indexes := folder.Size()
+	r.Bytes = pool + indexes
+	return r, err
+}
+
+// find returns the named file of b, or the zero value.
+func find(b backups.Backup, name string) store.ManifestFile {
+	if i := slices.IndexFunc(b.Manifest.Files, func(f store.ManifestFile) bool { return f.Name == name }); i >= 0 {
+		return b.Manifest.Files[i]
+	}
+	return store.ManifestFile{}
+}
+
+// surplus returns the backups in list that may be pruned. Their dates are by the district's clock. The
+// usual policy applies only to those that were locked long enough, so no upload makes another one surplus
+// within that time. The released backup and the newest of each PC stay.
+func (s *Server) surplus(station journal.Station, list []backups.Backup) []backups.Backup {
+	now, newest := s.o.Now(), map[store.ManifestFile]int{}
+	if now.Before(s.d.Roster().Issued) { // the clock is wrong
+		return nil
+	}
+	for _, b := range list {
+		newest[find(b, pcName)] = b.Number
+	}
+	unlocked := slices.DeleteFunc(slices.Clone(list), func(b backups.Backup) bool { return now.Sub(b.CreatedAt()).Abs() < lockedFor })
+	return slices.DeleteFunc(backups.DefaultPolicy.Surplus(unlocked), func(b backups.Backup) bool {
+		return b.Number == newest[find(b, pcName)] || b.Number == s.release(station).Number
+	})
+}
+
+// requested returns the file and offset that r names, if files has it for the station.
+func (s *Server) requested(r *http.Request, files map[journal.Station]map[string]store.ManifestFile, station journal.Station) (f store.ManifestFile, at int64, ok bool) {
+	at, err := strconv.ParseInt(r.URL.Query().Get("at"), 10, 64)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f, ok = files[station][r.PathValue("hash")]
+	return f, at, ok && err == nil && at >= 0 && at <= f.Size
+}
+
+func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, m district.Member) error {
+	if !s.mayUpload(m, pcOf(r)) {
+		return ErrOtherPC
+	}
+	body, done := s.turns.Take(uint32(m.Station), w, r)
+	defer done()
+	f, at, ok := s.requested(r, s.offered, m.Station)
+	err := error(store.ErrBadBackup) // the station offers the backup again
+	switch {
+	case ok && !s.hasRoom(f.Size-at):
+		err = district.ErrFull
+	case ok:
+		err = s.folder(m).Receive(f, at, body)
+	}
+	_, _ = io.CopyN(io.Discard, body, 64<<20) // a client that is still sending would miss the response
+	return err
+}
+
+// release returns the station's release, or the zero value. A clock that is set back ends it.
+func (s *Server) release(station journal.Station) release {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r := s.state.Releases[station]; s.o.Now().Sub(r.At) < day && s.o.Now().Sub(r.At) > -time.Hour {
+		return r
+	}
+	return release{}
+}
+
+// released returns the station's released backup, followed by the later ones.
+func (s *Server) released(m district.Member) ([]backups.Backup, error) {
+	number := s.release(m.Station).Number
+	if number == 0 {
+		return nil, ErrNotReleased
+	}
+	list, _, _ := backups.List(s.o.FS, s.folder(m).Dir) // the others may be unreadable
+	if i := slices.IndexFunc(list, func(b backups.Backup) bool { return b.Number == number }); i >= 0 {
+		return list[i:], nil
+	}
+	return nil, ErrDamaged
+}
+
+// serveKeys returns the encrypted keys of the released backup and of later ones. So a recovery sheet
+// that was replaced before that backup does not open it.
+func (s *Server) serveKeys(w http.ResponseWriter, r *http.Request) error {
+	station, _, _ := identity.PeerStation(*r.TLS) // verified in the handshake; the key is a stranger's
+	m, ok := s.d.Roster().Member(station)
+	if !ok {
+		return ErrNotReleased
+	}
+	list, err := s.released(m)
+	if err != nil {
+		return err
+	}
+	var sets []keySet
+	for _, b := range list {
+		set := keySet{b.File(backups.KeysFileName), b.File(settingsName)}
+		if len(set.Keys) == backups.KeysFileSize && set.Settings != nil && len(set.Settings) < 64<<10 && len(sets) < maxKeySets &&
+			!slices.ContainsFunc(sets, func(old keySet) bool { return slices.Equal(old.Keys, set.Keys) }) {
+			sets = append(sets, set)
+		}
+	}
+	if sets == nil {
+		return ErrDamaged
+	}
+	district.Respond(w, sets)
+	return nil
+}
+
+func (s *Server) serveBackup(w http.ResponseWriter, r *http.Request, m district.Member) error {
+	list, err := s.released(m)
+	if err != nil {
+		return err
+	}
+	b := list[0]
+	reply := released{Files: s.d.WaitingFiles(m.Station, b.Manifest.Seq)}
+	if reply.Index, err = b.Marshal(); err != nil {
+		return err
+	}
+	for _, st := range s.d.Status().Stations {
+		if st.Station == m.Station {
+			reply.Known = st.Held
+		}
+	}
+	s.onFetch(m.Station, b.Number)
+	if err := s.change(func(st *state) {
+		pcs := append(st.Rebuilt[m.Station], rebuilt{pcOf(r), m.PC})
+		st.Rebuilt[m.Station], s.served[m.Station] = pcs[max(0, len(pcs)-4):], byHash(b.Manifest.Files)
+	}); err != nil { // a full disk must not prevent the rebuild
+		s.o.Log.Warn("cannot save the list of rebuilt PCs", "error", err)
+	}
+	district.Respond(w, reply)
+	return nil
+}
+
+func (s *Server) serveDownload(w http.ResponseWriter, r *http.Request, m district.Member) error {
+	f, at, ok := s.requested(r, s.served, m.Station)
+	if s.release(m.Station).Number == 0 {
+		return ErrNotReleased
+	}
+	if !ok {
+		return fmt.Errorf("station %d asks for a file of another backup", m.Station)
+	}
+	if !s.folder(m).Has(f) {
+		return ErrDamaged
+	}
+	file, err := s.folder(m).Open(f)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	w.Header().Set("Content-Length", strconv.FormatInt(f.Size-at, 10))
+	_, _ = io.Copy(w, io.NewSectionReader(file, at, f.Size-at)) // the PC asks for the rest
+	return nil
+}

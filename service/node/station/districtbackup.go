@@ -1,0 +1,142 @@
+package station
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/districtbackup"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/op"
+	"tramxa/service/node/stationbackup"
+)
+
+// BackupCommand is 'station backup'.
+var BackupCommand = op.Op{Use: "backup", Short: "Make the nightly backup now, or switch backups to the district on or off", NoDefault: true, Sub: []op.Op{
+	{Use: "now", Short: "Back up to every target, including the district server", Example: "--dir station", Route: "POST /v1/backup/now",
+		Action: op.Do((*Node).backUpNow, func(w io.Writer, s *stationbackup.Summary) error { s.Show(w); return nil })},
+	{Use: "district SETTING", Short: "Set backups to the district server to on, off or auto (on unless metered)", Example: "on --dir station",
+		Route: "POST /v1/backup/district", Action: op.Do((*Node).switchDistrictBackup, func(w io.Writer, r districtBackupResponse) error {
+			_, err := io.WriteString(w, map[bool]string{true: "backups to the district: on\n", false: "backups to the district: off\n"}[r.Enabled])
+			return err
+		})},
+}}
+
+// newBackups returns the scheduler of the backups of a station that is installed in base, which may be "".
+func (n *Node) newBackups(base installdir.Base) (*backups.Scheduler, error) {
+	home := filepath.Join(n.Dir, "backups")
+	if base != "" {
+		home = base.Backups()
+	}
+	targets := func() []backups.Target {
+		list := stationbackup.Targets(n.Config, base, n.log)
+		if len(list) == 0 && n.districtTarget() != nil { // the district gets a copy of a verified backup
+			list = append(list, backups.Target{Dir: home, Kind: backups.Local})
+		}
+		return list
+	}
+	return backups.New(backups.Options{
+		Station: n.Store(), KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo,
+		Targets: targets, Remote: n.districtTarget, Home: home, Now: n.Clock().Time, Running: n.BackupTracker(), Log: n.log.For("backups", n.Dir),
+	})
+}
+
+// backups returns the running station's scheduler, or a new one.
+func (n *Node) backups() (*backups.Scheduler, error) {
+	if n.Maintenance != nil {
+		return n.Maintenance.Backups, nil
+	}
+	slots, err := config.OpenSlots(n.Dir)
+	if err != nil || slots == nil {
+		return n.newBackups("")
+	}
+	return n.newBackups(installdir.Base(filepath.Dir(n.Dir)))
+}
+
+func (n *Node) districtTarget() *backups.Remote {
+	d := stationbackup.ReadDistrict(n.Dir)
+	if !d.Enabled(n.Metered()) {
+		return nil
+	}
+	return n.BackupTarget(districtbackup.Settings{Info: n.BackupInfo(), Switch: d.Switch})
+}
+
+// sendBackupJob repeats a failed upload. It also sends a new recovery code's keys, and asks after each
+// start whether the district still has the backup.
+func (c *Maintenance) sendBackupJob() schedule.Job {
+	sent := []byte{0}
+	return schedule.Job{Name: "backup-to-district", Every: time.Hour, Run: func(ctx context.Context) error {
+		keys, _ := config.ReadIfExists(filepath.Join(c.n.Dir, backups.KeysFileName), backups.KeysFileSize) // the upload reports an error
+		again := !bytes.Equal(keys, sent)
+		sent = keys
+		_ = c.Backups.SendNewest(ctx, again) // errors are logged and shown in the status
+		return nil
+	}}
+}
+
+func (n *Node) backUpNow(ctx context.Context, _ struct{}) (*stationbackup.Summary, error) {
+	s, err := n.backups()
+	if err != nil {
+		return nil, err
+	}
+	st, err := s.RunOnce(ctx)
+	now, _ := n.Clock().Time()
+	return stationbackup.Summarize(st, now), err
+}
+
+type districtBackupRequest struct {
+	Setting string `name:"setting" arg:""`
+}
+
+type districtBackupResponse struct {
+	Enabled bool `json:"enabled"`
+}
+
+func (n *Node) switchDistrictBackup(_ context.Context, q districtBackupRequest) (r districtBackupResponse, err error) {
+	d := stationbackup.ReadDistrict(n.Dir)
+	if d.Switch = q.Setting; q.Setting == "auto" {
+		d.Switch = ""
+	} else if q.Setting != stationbackup.On && q.Setting != stationbackup.Off {
+		return r, cliout.Usagef("give on, off or auto")
+	}
+	s, err := n.backups()
+	if err == nil {
+		err = d.Write(n.Dir)
+	}
+	if err != nil {
+		return r, err
+	}
+	s.RemoteChanged()
+	return districtBackupResponse{d.Enabled(n.Metered())}, nil
+}
+
+// setDistrictBackup switches backups to the district on or off for the page, and starts the first one.
+func (c *Maintenance) setDistrictBackup(ctx context.Context, on bool) error {
+	setting := stationbackup.Off
+	if on {
+		setting = stationbackup.On
+		defer c.BackupNow()
+	}
+	_, err := c.n.switchDistrictBackup(ctx, districtBackupRequest{setting})
+	return err
+}
+
+// awaitsReplacement says what a station that was rebuilt at its district waits for. ok is false once the
+// hub has accepted this PC.
+func (n *Node) awaitsReplacement() (text i18n.Text, ok bool) {
+	d := stationbackup.ReadDistrict(n.Dir)
+	if d.Rebuilt == nil {
+		return text, false
+	}
+	if cursor := n.Store().Acked(); !cursor.At.After(d.Rebuilt.AckedAt) && cursor.Seq <= d.Rebuilt.Acked {
+		return d.Rebuilt.Text(), true
+	}
+	return text, false
+}
