@@ -66,7 +66,11 @@ func TestLinkSurvivesAForgetfulNAT(t *testing.T) {
 		}
 		s, stop := start(t, o)
 		defer stop()
-		time.Sleep(3 * time.Hour)
+		for range 6 {
+			time.Sleep(30 * time.Minute)
+			s.SyncNow()
+		}
+		time.Sleep(30 * time.Minute)
 		if got := dials.Load(); got != 3 || !s.Status().Connected {
 			t.Errorf("got %d links and connected %v, want 3 and true", got, s.Status().Connected)
 		}

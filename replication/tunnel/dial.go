@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -94,12 +95,15 @@ func (d *Dialer) Dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 // RejectMiddlebox is a tls.Config.VerifyConnection for a client that has no pin yet. It authenticates
-// nothing. It only rejects keys other than Ed25519, which hubs use and browsers do not accept.
+// nothing. It only requires the form of a hub's or district's certificate. An inspecting proxy may copy the
+// name, but has no Ed25519 key, because browsers do not accept one.
 func RejectMiddlebox(cs tls.ConnectionState) error {
-	if len(cs.PeerCertificates) == 0 || cs.PeerCertificates[0].PublicKeyAlgorithm != x509.Ed25519 {
-		return errors.New("certificate is not a hub's")
+	if c := cs.PeerCertificates; len(c) > 0 && c[0].PublicKeyAlgorithm == x509.Ed25519 {
+		if role, _, _ := strings.Cut(c[0].Subject.CommonName, "/"); role == "hub" || role == "district" {
+			return nil
+		}
 	}
-	return nil
+	return errors.New("certificate is not a hub's")
 }
 
 // A search is one attempt to reach an address.
@@ -159,19 +163,19 @@ func (s search) run(ctx context.Context) result {
 		results <- s.tryWays(ctx, !first)
 	}
 	b := <-results
-	// The proxy's error explains more, unless only the direct path has worked or connects.
-	direct, proxied := a, b
-	if a.route.Proxy {
-		direct, proxied = b, a
-	}
-	switch {
-	case b.err == nil:
+	if b.err == nil {
 		return b
-	case !s.past.Since.IsZero() && !s.past.Proxy && !s.preferred().Proxy, direct.err.Connected && !proxied.err.Connected && !s.preferred().Proxy:
-		direct.err.Connected = direct.err.Connected || proxied.err.Connected
-		return direct
 	}
-	return proxied
+	if b.route.Proxy {
+		a, b = b, a
+	}
+	// The proxy's error explains more, unless the proxy is the system's and the direct path fares better.
+	connected := a.err.Connected || b.err.Connected
+	if !s.preferred().Proxy && (!s.past.Since.IsZero() && !s.past.Proxy || b.err.Connected && !a.err.Connected) {
+		a = b
+	}
+	a.err.Connected = connected
+	return a
 }
 
 // tryWays tries the ways on one path: the remembered one and, if a search is due, the others.

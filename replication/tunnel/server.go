@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -28,9 +29,10 @@ const maxStreams = 1024
 type Server struct {
 	*queue
 	port     net.Listener
-	id       string        // begins the IDs of this process's sessions
-	slots    chan struct{} // holds a value for each wrapped stream
-	sessions sync.Map      // ID to *session
+	id       string                // begins the IDs of this process's sessions
+	slots    chan struct{}         // holds a value for each wrapped stream
+	site     atomic.Pointer[queue] // see Borrow
+	sessions sync.Map              // ID to *session
 }
 
 // NewServer takes over the link port. It also serves the endpoint there, over plain HTTP for a reverse
@@ -92,6 +94,19 @@ func (s *Server) acquire() bool {
 // Share takes the connections of stations from l, and returns a listener for all others.
 func (s *Server) Share(l net.Listener) net.Listener { return s.share(l, nil) }
 
+// Borrow returns a listener for the HTTPS connections of the link port, for a site that is configured with
+// the same port. It returns nil if addr is another port.
+func (s *Server) Borrow(addr string) net.Listener {
+	own, ok := s.addr.(*net.TCPAddr)
+	a, err := net.ResolveTCPAddr("tcp", addr)
+	if !ok || err != nil || a.Port != own.Port || a.IP != nil && !a.IP.IsUnspecified() && !own.IP.IsUnspecified() && !a.IP.Equal(own.IP) {
+		return nil
+	}
+	q := newQueue(s.addr)
+	s.site.Store(q)
+	return q
+}
+
 // share is like Share. If secure is not nil, it ends the TLS of the other connections that use it.
 func (s *Server) share(l net.Listener, secure *tls.Config) net.Listener {
 	others := newQueue(l.Addr())
@@ -112,7 +127,11 @@ func (s *Server) share(l net.Listener, secure *tls.Config) net.Listener {
 					disableKeepAlive(c)
 					s.deliver(c)
 				case hello != nil && secure != nil:
-					others.deliver(tls.Server(c, secure))
+					if site := s.site.Load(); site != nil && site.ctx.Err() == nil {
+						site.deliver(c)
+					} else {
+						others.deliver(tls.Server(c, secure))
+					}
 				default:
 					others.deliver(c)
 				}
@@ -220,6 +239,11 @@ func (q *queue) Accept() (net.Conn, error) {
 	case <-q.ctx.Done():
 		return nil, net.ErrClosed
 	}
+}
+
+func (q *queue) Close() error {
+	q.cancel()
+	return nil
 }
 
 func (q *queue) Addr() net.Addr { return q.addr }

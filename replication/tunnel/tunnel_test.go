@@ -289,9 +289,18 @@ func TestDroppedPackets(t *testing.T) {
 
 func TestSharedPort(t *testing.T) {
 	t.Parallel()
+	t.Run("the site's", func(t *testing.T) { testSharedPort(t, false) })
+	t.Run("the link port", func(t *testing.T) { testSharedPort(t, true) })
+}
+
+func testSharedPort(t *testing.T, borrow bool) {
 	node := newNode(t)
 	s := newHub(t, node)
 	site := httptest.NewUnstartedServer(s.Handler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTeapot) })))
+	if borrow {
+		site.Listener.Close()
+		site.Listener = s.Borrow(s.Addr().String())
+	}
 	site.Listener = s.Share(site.Listener)
 	site.StartTLS()
 	defer site.Close()

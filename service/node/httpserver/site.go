@@ -158,14 +158,14 @@ const (
 // open serves h on addr until the site is closed; it returns after the first attempt.
 func (s *Site) open(addr string, secure *tls.Config, h http.Handler) *port {
 	p := &port{addr: addr, done: make(chan struct{})}
-	l := p.listen(s.o.Log)
+	l := p.listen(s.o)
 	go func() {
 		defer close(p.done)
 		for l == nil {
 			if !ctxtime.Sleep(s.ctx, listenRetry) {
 				return
 			}
-			l = p.listen(s.o.Log)
+			l = p.listen(s.o)
 		}
 		s.serve(l, secure, h)
 	}()
@@ -173,12 +173,17 @@ func (s *Site) open(addr string, secure *tls.Config, h http.Handler) *port {
 }
 
 // listen opens the port. On failure it records the problem and returns nil.
-func (p *port) listen(log *slog.Logger) net.Listener {
+func (p *port) listen(o SiteOptions) net.Listener {
 	l, err := net.Listen("tcp", p.addr)
+	if err != nil && o.Tunnel != nil && p.addr == o.Listen {
+		if l = o.Tunnel.Borrow(p.addr); l != nil {
+			err = nil
+		}
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err != nil {
-		log.Error("pages for other machines: cannot listen, trying again", "address", p.addr, "error", err)
+		o.Log.Error("pages for other machines: cannot listen, trying again", "address", p.addr, "error", err)
 		p.fault = listenProblem(p.addr, err)
 		return nil
 	}
