@@ -305,6 +305,8 @@ func (p *scene) calls() []call {
 		{command: "hub circular", args: []string{"sign", in("tt.json"), "--ca", in("ca.key"), "--out", in("tt.tramxa-tt")}},
 		{command: "station adopt", dir: "xa", args: []string{in("tt.tramxa-tt"), "--preview"}},
 		{command: "station sync", dir: "xa"},
+		{command: "station connection", dir: "xa"},
+		{command: "station proxy", dir: "xa"},
 		{command: "courier export", dir: "xa", args: []string{"--out", in("gui.tramxa-thu")}},
 		{command: "courier import", dir: "tinh", args: []string{in("gui.tramxa-thu"), "--out", in("tra-loi.tramxa-thu")}},
 		{command: "courier import", dir: "xa", args: []string{in("tra-loi.tramxa-thu")}},

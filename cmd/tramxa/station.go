@@ -15,6 +15,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/netctl"
 	"tramxa/service/node/op"
 	"tramxa/service/node/station"
 )
@@ -23,6 +24,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Group("station", "Run and manage a commune's station",
 		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRebuildCommand(std), stationRunCommand(std),
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
+		stationOp(netctl.ConnectionCommand, std), stationOp(netctl.ProxyCommand, std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
 		stationOp(station.BackupCommand, std),

@@ -50,6 +50,9 @@ func showStatus(w io.Writer, s station.Status) error {
 			fmt.Fprintf(w, "%s: %s\n", name, bad)
 		}
 	}
+	if s.Cause != "" {
+		fmt.Fprintf(w, "cause: %s; 'tramxa station connection' says what to do\n", s.Cause)
+	}
 	if s.Full {
 		fmt.Fprintln(w, "disk: nearly full, nothing is written until there is room")
 	}

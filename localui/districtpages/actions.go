@@ -13,7 +13,9 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/localui"
+	"tramxa/localui/netview"
 	"tramxa/replication/district"
+	"tramxa/replication/netcheck"
 )
 
 // hubTimeout is how long a page waits for the hub. It is below the HTTP server's read timeout.
@@ -32,6 +34,12 @@ func (p *pages) send(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		return p.showStatus(w, r, v, message{Failed: v.Text("relay.not_sent", "why", v.ErrorMessage(err))})
 	}
 	return p.showStatus(w, r, v, message{Done: v.Text("relay.sent")})
+}
+
+func (p *pages) connection(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return netview.Page{Parent: statusPath, Check: p.o.CheckConnection, MaySet: true, Show: p.Show,
+		Proxy:    func() netcheck.ProxySetting { return netcheck.LoadProxy(p.o.Dir) },
+		SetProxy: func(s netcheck.ProxySetting) error { return p.o.Relay.SetProxy(r.Context(), p.Actor(r, v), p.o.Dir, s) }}.Serve(w, r, v)
 }
 
 // attach makes the response a download whose name ends in suffix.

@@ -9,7 +9,9 @@ import (
 
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
+	"tramxa/localui/netview"
 	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/netcheck"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
 )
@@ -26,6 +28,9 @@ type Options struct {
 	Status      func() Status
 	Rejoin      func(ctx context.Context, by staff.Actor, code, hub string) error // replaces the server's key and restarts the site
 	Maintenance adminpages.Maintenance
+
+	Dir             string // holds the proxy setting
+	CheckConnection func(context.Context) netcheck.Result
 }
 
 type pages struct {
@@ -52,6 +57,9 @@ func New(o Options) (_ http.Handler, err error) {
 	p.Add(
 		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Menu: "relay.menu", Handler: p.statusPage},
 		hubpages.Page{Pattern: "POST " + statusPath + "/gui", Need: staff.Manage, Handler: p.send},
+		hubpages.Page{Pattern: "GET " + statusPath + netview.Path, Need: staff.Manage, Handler: p.connection},
+		hubpages.Page{Pattern: "POST " + statusPath + netview.Path, Need: staff.Manage, Handler: p.connection},
+		hubpages.Page{Pattern: "POST " + statusPath + netview.ProxyPath, Need: staff.Manage, Handler: p.connection},
 		hubpages.Page{Pattern: "POST " + statusPath + "/goi", Need: staff.Manage, Handler: p.exportBundle},
 		hubpages.Page{Pattern: "POST " + localui.CourierUploadPath, Need: staff.Manage, Handler: p.importBundle},
 		hubpages.Page{Pattern: "POST " + statusPath + "/bi-tu-choi", Need: staff.Manage, Handler: p.exportRefused},

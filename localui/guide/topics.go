@@ -56,10 +56,13 @@ var topics = map[string]topic{
 	"/mau-moi":        {"viec-khac", "Áp dụng mẫu biểu mới"},
 	"/ho-so-du-lieu":  {"viec-khac", "Trả lời người hỏi về dữ liệu của mình"},
 	"/tai-khoan":      {"viec-khac", "Đổi mật khẩu"},
-	"/mang-di":        {"su-co", "Mất mạng lâu ngày"},
-	"/ngay-gio":       {"su-co", "Ngày giờ của máy sai"},
-	"/tep-hong":       {"su-co", "Phiếu hoặc tệp bị hỏng"},
-	"/ghi-lai":        {"su-co", "Máy tính của trạm hỏng"},
+
+	"/trang-thai/ket-noi": {"su-co", "Không gửi được lên tỉnh"},
+
+	"/mang-di":  {"su-co", "Mất mạng lâu ngày"},
+	"/ngay-gio": {"su-co", "Ngày giờ của máy sai"},
+	"/tep-hong": {"su-co", "Phiếu hoặc tệp bị hỏng"},
+	"/ghi-lai":  {"su-co", "Máy tính của trạm hỏng"},
 }
 
 // URL returns the address of the section that explains the station's page at urlPath,

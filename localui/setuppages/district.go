@@ -25,6 +25,9 @@ func (s *setup) districtPost(v *setupVisit) error {
 		v.redirect("khoi-phuc")
 		return nil
 	}
+	if !s.saveProxy(v) {
+		return s.districtPage(v)
+	}
 	in, field := DistrictInput{Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != ""}, "code"
 	if f, _, err := v.r.FormFile("file"); err == nil {
 		defer f.Close()
@@ -35,7 +38,7 @@ func (s *setup) districtPost(v *setupVisit) error {
 	}
 	name, err := s.o.CreateDistrict(context.WithoutCancel(v.r.Context()), in)
 	if err != nil {
-		v.fieldErrorText(field, v.DetailedErrorMessage(err))
+		v.failed(field, err)
 		return s.districtPage(v)
 	}
 	s.district, s.password = name, ""

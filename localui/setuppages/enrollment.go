@@ -66,6 +66,9 @@ func (s *setup) invitationPage(v *setupVisit) error {
 
 // invitationPost looks up an invitation at the hub and prefills the unit and hub steps.
 func (s *setup) invitationPost(v *setupVisit) error {
+	if !s.saveProxy(v) {
+		return s.invitationPage(v)
+	}
 	text := v.sent("code")
 	if f, _, err := v.r.FormFile("picture"); err == nil {
 		defer f.Close()
@@ -84,7 +87,8 @@ func (s *setup) invitationPost(v *setupVisit) error {
 	}
 	p, err := s.o.LookupInvitation(v.r.Context(), text, v.sent("hub"))
 	if err != nil {
-		v.fieldErrorText("code", v.DetailedErrorMessage(err))
+		v.r.PostForm.Set("code", text) // it may come from the picture
+		v.failed("code", err)
 		return s.invitationPage(v)
 	}
 	st := &s.state
@@ -127,6 +131,9 @@ func (s *setup) returnPost(v *setupVisit) error {
 	n, ok := readNumber(v.sent("station"))
 	if !ok || n == 0 {
 		v.fieldError("station", "gate.station_wrong")
+		return s.returnPage(v)
+	}
+	if !s.saveProxy(v) {
 		return s.returnPage(v)
 	}
 	sheet := RecoveryInput{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != "", District: v.r.URL.Path == rebuildPath}

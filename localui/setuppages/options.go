@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
+	"tramxa/replication/netcheck"
 )
 
 // Options configures New. Calls of its functions are serialized, except for Machine, Addresses
@@ -61,6 +62,10 @@ type Options struct {
 	// disables its page.
 	LookupInvitation func(ctx context.Context, text, addresses string) (Prefill, error)
 	RestoreFromHub   func(ctx context.Context, s RecoveryInput, say localui.Progress) error
+
+	// Proxy and SetProxy read and store the proxy setting of those requests. If nil, the pages have none.
+	Proxy    func() netcheck.ProxySetting
+	SetProxy func(netcheck.ProxySetting) error
 
 	// CreateDistrict, if not nil, makes this PC a district server instead of a station, and returns
 	// its name. The setup ends when it succeeds. IsDistrictInvitation must be set with it.

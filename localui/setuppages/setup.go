@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
 	"tramxa/localui"
+	"tramxa/localui/netview"
 )
 
 // setup is the handler and state of the setup wizard.
@@ -46,6 +47,7 @@ type setupVisit struct {
 	r          *http.Request
 	faults     map[string]string // error message by field
 	firstFault string            // the field that gets the focus
+	network    *netview.Result   // why the hub is unreachable; may be nil
 	status     int               // 0 means 200, or 422 with field errors
 }
 
@@ -87,6 +89,8 @@ func (v *setupVisit) sent(field string) string { return strings.TrimSpace(v.r.Po
 //	giay-moi     POST code, hub or picture (multipart): an invitation fills don-vi and noi-tinh
 //	tu-tinh      POST station, code, hub, metered: restores a station from the hub
 //	khu-vuc      POST code, hub, metered or file (multipart): creates a district server
+//
+// The last three also take proxy, proxy_user and proxy_password.
 //
 // Valid input gets a 303 to the next step, invalid input a 422 with messages next to the
 // fields. Remote clients must first POST code to /cai-dat/ma.
@@ -242,6 +246,7 @@ func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	b.Faults, b.FirstFault = v.faults, v.firstFault
 	b.Invites, b.Returns = s.o.LookupInvitation != nil, s.o.RestoreFromHub != nil
 	b.Districts = s.o.CreateDistrict != nil
+	b.Network, b.Proxy = v.network, s.o.Proxy
 	b.fill(v)
 	status := v.status
 	if status == 0 {

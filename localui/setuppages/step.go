@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"tramxa/localui"
+	"tramxa/localui/netview"
+	"tramxa/replication/netcheck"
 )
 
 // setupStep is one step of the wizard. post stores the input in the state, or records field
@@ -134,6 +136,8 @@ type setupBody struct {
 	Districts  bool // there is a page for a district server
 	Faults     map[string]string
 	FirstFault string
+	Network    *netview.Result              // may be nil
+	Proxy      func() netcheck.ProxySetting // may be nil
 	Data       any
 }
 

@@ -35,6 +35,7 @@ import (
 // BaseContext.
 type Options struct {
 	Enrollment adminpages.Enrollment // if nil, invitations and the key backup status are hidden
+	Connection adminpages.Connection // if nil, the connection test and the proxy setting are hidden
 
 	Book      pagekit.Book           // required
 	Registrar *registrar.Registrar   // required

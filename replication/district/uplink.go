@@ -34,12 +34,37 @@ func (u *Uplink) Get(ctx context.Context, path string, header http.Header) (resp
 	return resp, err
 }
 
+// Addresses returns the hub's addresses in the order in which they are tried.
+func (u *Uplink) Addresses() (all []string) {
+	u.mu.Lock()
+	last := u.last
+	u.mu.Unlock()
+	for _, addr := range slices.Concat([]string{last}, u.s.id.Hub, u.s.Roster().Hub) {
+		if addr != "" && !slices.Contains(all, addr) {
+			all = append(all, addr)
+		}
+	}
+	return all
+}
+
+// Probe reports whether the node at addr accepts the district's key.
+func (u *Uplink) Probe(ctx context.Context, addr string) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodHead, OutlinesPath, nil)
+	if err != nil {
+		return err
+	}
+	req.Close = true
+	resp, err := send(u.transport, addr, req)
+	if err != nil {
+		return err
+	}
+	return resp.Body.Close()
+}
+
 // anyNode calls fn with one node after another until it succeeds. It follows redirections to the leader,
 // and prefers a node's refusal to a network error.
 func (u *Uplink) anyNode(ctx context.Context, fn func(addr string) error) error {
-	u.mu.Lock()
-	next := slices.Concat([]string{u.last}, u.s.id.Hub, u.s.Roster().Hub)
-	u.mu.Unlock()
+	next := u.Addresses()
 	var failure error = ErrUnreachable
 	refused := false
 	for tried := []string{""}; len(next) > 0 && ctx.Err() == nil; {

@@ -83,6 +83,17 @@ func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) erro
 	}
 }
 
+// Probe opens a read-only link to the first address and closes it. It returns the hub's time, which may
+// be zero, or the reason why the station cannot connect. A Spoke's link stays open.
+func (f *Fetcher) Probe(ctx context.Context) (time.Time, error) {
+	conn, err := (&fetchState{f: f}).connect(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer conn.Close()
+	return conn.Welcome().Time(), nil
+}
+
 type fetchState struct {
 	f     *Fetcher
 	w     Range

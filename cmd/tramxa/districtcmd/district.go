@@ -22,6 +22,7 @@ import (
 	"tramxa/service/node/control"
 	"tramxa/service/node/districtnode"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/netctl"
 	"tramxa/service/node/op"
 	"tramxa/service/node/pc"
 	"tramxa/service/node/repair"
@@ -35,6 +36,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, node, open) }
 	cmd := cli.Group("district", "Run and manage a district server (máy chủ khu vực)", initCommand(std), runCommand(std), of(districtnode.StatusCommand),
 		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), refusedCommand(std), of(districtnode.BackupsCommand), keyCommand(std),
+		of(netctl.ConnectionCommand), of(netctl.ProxyCommand),
 		nodecli.Operator(std, "district", open), nodecli.Audit(std, "district", open))
 	cmd.AddCommand(hubcmd.Office{Level: "district", Node: node, Open: open}.Commands(std)...)
 	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) (err error) {

@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/localui"
+	"tramxa/localui/netview"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/territorypages"
@@ -28,6 +29,7 @@ type Pages struct {
 	Leftovers      Leftovers
 	Losses         Losses
 	Enrollment     Enrollment
+	Connection     Connection
 	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil
 	Changed        func() <-chan struct{}
 	SyncNow        func()
@@ -52,6 +54,9 @@ func (s *Pages) Routes() {
 	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
 	s.Handle("POST /trang-thai/duong-truyen", rolesOperate, s.meteredPost)
 	s.Handle("POST "+districtPath, rolesOperate, s.districtPost)
+	s.Handle("GET /trang-thai"+netview.Path, nil, s.connectionPage)
+	s.Handle("POST /trang-thai"+netview.Path, nil, s.connectionPage)
+	s.Handle("POST /trang-thai"+netview.ProxyPath, access.Operate, s.connectionPage)
 	s.courierRoutes()
 	s.leftRoutes()
 

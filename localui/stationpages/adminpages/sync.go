@@ -23,6 +23,7 @@ type syncBody struct {
 	Refused   string // why a change of settings was rejected
 	Checks    []localui.CheckResult
 	CanSync   bool
+	CanTest   bool
 	Asked     bool
 	Technical bool
 	Join      *joinView  // nil if no invitation is needed
@@ -43,6 +44,7 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	st := s.Status()
 	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
+	b.CanTest = s.Connection != nil
 	s.showDistrict(r, v, &b)
 	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {

@@ -3,6 +3,7 @@ package pagekit
 import (
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 )
 
@@ -25,6 +26,7 @@ type Status struct {
 	Leaves     time.Time     // when unsent records will be sent; zero if not scheduled
 	Hub        string        // address of the hub node connected or last tried
 	Problem    string        // the last connection error, or ""
+	Advice     i18n.Text     // its cause, and what to do
 	Stopped    string        // for LineStopped: one of the Stopped… constants, or "" for another cause
 	Left       int           // leftover commands listed at LeftoverPath
 	Failed     string        // if not "", writes are disabled until the next start

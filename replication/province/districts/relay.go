@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/district"
 	"tramxa/replication/districtbackup"
 	"tramxa/replication/docstore"
+	"tramxa/replication/netcheck"
 	"tramxa/replication/province/staff"
 )
 
@@ -79,6 +80,15 @@ func (r Relay) DiscardRefused(ctx context.Context, by staff.Actor, s journal.Sta
 		return fmt.Sprintf("%d (%d)", s, files), nil
 	})
 	return files, err
+}
+
+// SetProxy stores the proxy setting of the server in dir, and contacts the hub with it.
+func (r Relay) SetProxy(ctx context.Context, by staff.Actor, dir string, s netcheck.ProxySetting) error {
+	return r.do(ctx, by, "district.proxy", func() (any, error) {
+		defer r.Server.Wake()
+		err := s.Save(dir)
+		return netcheck.LoadProxy(dir).Address, err
+	})
 }
 
 // Key returns the server's credentials, with its private key.

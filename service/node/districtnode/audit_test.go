@@ -95,11 +95,17 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Command("POST /v1/district/backups/withdraw?station=7", "", "district.backup_withdraw")
 	w.Command("POST /v1/district/backups/quota?mb=100", "", "district.backup_quota")
 	w.Page("POST /sao-luu", "viec=han-muc&mb=200", "district.backup_quota")
+	w.Command("POST /v1/proxy", `{"Address":"none"}`, "district.proxy")
+	w.Page("POST /khu-vuc/ket-noi/proxy", "proxy=", "district.proxy")
+	if got := w.Command("POST /v1/connection", ""); !bytes.Contains(got, []byte(`"ok":true`)) {
+		t.Errorf("got the connection test %s, want it to pass", got)
+	}
 	w.Command("GET /v1/district/credentials", "", "district.key")
 	w.Page("POST /khu-vuc/khoa", "", "district.key")
 	invitation = ok(province.Districts.Replace(ctx, staff.AtConsole, invitation.District))
 	w.Page("POST /khu-vuc/giay-moi", url.Values{"code": {invitation.Text}}.Encode(), "district.return")
 	w.Finish(map[string]string{
+		"POST /khu-vuc/ket-noi":             "changes no data",
 		"POST /v1/district/backups/verify":  "changes no intact file",
 		"POST /v1/district/backups/release": "needs a backup; checked in district_backup.txtar",
 		"POST /v1/district/backups/delete":  "needs a backup; checked in district_backup.txtar",

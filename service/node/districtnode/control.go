@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/netctl"
 	"tramxa/service/node/op"
 	"tramxa/service/node/staffctl"
 )
@@ -28,7 +29,7 @@ func (n *Node) handler() http.Handler {
 }
 
 func (n *Node) routes(handle func(string, control.HandlerFunc)) {
-	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, DiscardCommand, BackupsCommand)
+	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, DiscardCommand, BackupsCommand, netctl.ConnectionCommand, netctl.ProxyCommand)
 	handle("POST /v1/district/export", func(w http.ResponseWriter, r *http.Request) error {
 		return n.relay().ExportBundle(r.Context(), staff.AtConsole, w)
 	})

@@ -23,7 +23,7 @@ func (n *Node) site() (http.Handler, error) {
 		m.Updates, m.UpdateCheck, m.UpdateApply, m.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
 	}
 	return districtpages.New(districtpages.Options{
-		Tier: n.tierOptions(), Relay: n.relay(), Status: n.Status, Rejoin: n.rejoin, Maintenance: m,
+		Tier: n.tierOptions(), Relay: n.relay(), Status: n.Status, Rejoin: n.rejoin, Maintenance: m, Dir: n.Dir, CheckConnection: n.CheckConnection,
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/enrolment"
+	"tramxa/replication/netcheck"
 	"tramxa/replication/spoke"
 	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
@@ -67,8 +68,8 @@ func ExplainError(err error) error {
 		text = messages[enrolment.ErrBound]
 	case errors.As(err, &why) && messages[why].Vi != "":
 		text = messages[why]
-		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrNoAnswer {
-			text = e.Cause.Text
+		if errors.As(err, new(*tunnel.Error)) {
+			return cliout.UnreachableError(&i18n.Error{Text: netcheck.Explain(err).Advice, Err: err}, err.Error())
 		}
 	default:
 		return err

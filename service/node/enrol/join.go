@@ -12,6 +12,7 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
+	"tramxa/replication/netcheck"
 	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 )
@@ -34,6 +35,9 @@ func ParseInvitation(text, addresses string) (enrolment.Invitation, error) {
 func AcceptInvitation(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.StationInfo, error) {
 	i.Tunnel = cmp.Or(i.Tunnel, &tunnel.Dialer{Dir: dir})
 	p, err := i.Lookup(ctx)
+	if len(i.Hub) > 0 {
+		err = netcheck.CheckPortal(ctx, i.Hub[0], err)
+	}
 	if err != nil {
 		return p, err
 	}

@@ -29,6 +29,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
 	"tramxa/replication/identity"
+	"tramxa/replication/netcheck"
 	"tramxa/service"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -174,6 +175,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
 		Backups:  f.RestoreChoices, Restore: f.RestoreByID,
 		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet,
+		Proxy: func() netcheck.ProxySetting { return netcheck.LoadProxy(f.Dir) }, SetProxy: func(s netcheck.ProxySetting) error { return s.Save(f.Dir) },
 		CreateDistrict: f.createDistrict, IsDistrictInvitation: isDistrictInvitation,
 		ImportFile: f.importFile, USBFiles: f.usbFiles, ImportUSBFile: f.importUSBFile,
 		Addresses: f.server.Addresses, Fingerprint: f.server.Fingerprint,

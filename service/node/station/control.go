@@ -15,9 +15,11 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/netcheck"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/importapi"
+	"tramxa/service/node/netctl"
 	"tramxa/service/node/op"
 	"tramxa/service/node/stationbackup"
 )
@@ -67,29 +69,31 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
 	op.Server{Node: n, Handle: handle}.Register(UserCommand, BackupCommand, PhoneCommand, OverwrittenCommand, AdoptCommand)
+	op.Server{Node: n, Handle: handle}.Register(netctl.ConnectionCommand, netctl.ProxyCommand)
 	return mux
 }
 
 // Status is the output of 'station status'.
 type Status struct {
-	Station  uint32    `json:"station"`
-	Epoch    uint32    `json:"epoch"`
-	Unit     string    `json:"unit"`
-	Saved    uint64    `json:"saved"`   // records durable here
-	Acked    uint64    `json:"acked"`   // records acknowledged by the hub
-	Waiting  uint64    `json:"waiting"` // records still to send
-	AckedAt  time.Time `json:"acked_at,omitzero"`
-	Leaves   time.Time `json:"leaves,omitzero"` // when the waiting records are sent automatically
-	Line     string    `json:"line"`            // state of the connection to the hub
-	Problem  string    `json:"problem,omitempty"`
-	FreeMB   uint64    `json:"free_mb"`
-	Full     bool      `json:"full,omitempty"`
-	Clock    time.Time `json:"clock"`
-	Trusted  bool      `json:"clock_trusted"`
-	Heals    int       `json:"heals"` // times the view was rebuilt since startup
-	Failed   string    `json:"failed,omitempty"`
-	Accounts int       `json:"accounts"`
-	Keys     string    `json:"sealed_keys"` // no_code, here, at_hub
+	Station  uint32         `json:"station"`
+	Epoch    uint32         `json:"epoch"`
+	Unit     string         `json:"unit"`
+	Saved    uint64         `json:"saved"`   // records durable here
+	Acked    uint64         `json:"acked"`   // records acknowledged by the hub
+	Waiting  uint64         `json:"waiting"` // records still to send
+	AckedAt  time.Time      `json:"acked_at,omitzero"`
+	Leaves   time.Time      `json:"leaves,omitzero"` // when the waiting records are sent automatically
+	Line     string         `json:"line"`            // state of the connection to the hub
+	Problem  string         `json:"problem,omitempty"`
+	Cause    netcheck.Cause `json:"cause,omitempty"` // of Problem
+	FreeMB   uint64         `json:"free_mb"`
+	Full     bool           `json:"full,omitempty"`
+	Clock    time.Time      `json:"clock"`
+	Trusted  bool           `json:"clock_trusted"`
+	Heals    int            `json:"heals"` // times the view was rebuilt since startup
+	Failed   string         `json:"failed,omitempty"`
+	Accounts int            `json:"accounts"`
+	Keys     string         `json:"sealed_keys"` // no_code, here, at_hub
 
 	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
 	District   *pagekit.District `json:"district,omitempty"`
@@ -125,7 +129,7 @@ func (n *Node) Summary() Status {
 		ss := sp.Status()
 		s.Line, s.Leaves = string(ss.Stage), ss.NextSend
 		if ss.LastError != nil {
-			s.Problem = ss.LastError.Error()
+			s.Problem, s.Cause = ss.LastError.Error(), netcheck.Explain(ss.LastError).Cause
 		}
 	}
 	if d := n.District(); d.Address != "" {

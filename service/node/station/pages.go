@@ -42,6 +42,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if !n.Practice {
 		o.Courier, o.Enrollment, o.Files = n.Courier(), n.Enrollment(), n.Files()
 		o.SetDistrict, o.Losses, o.HeadReset = n.SetDistrict, n.Station, n.headReset
+		o.Connection = n.Uplink
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
 		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {

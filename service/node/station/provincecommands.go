@@ -2,6 +2,7 @@ package station
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
+	"tramxa/replication/netcheck"
 	"tramxa/service/node/cliout"
 )
 
@@ -40,6 +42,11 @@ func (n *Node) handleDistrict(w http.ResponseWriter, r *http.Request) error {
 		return cliout.WriteJSON(w, n.StoredDistrict())
 	}
 	return cliout.WriteJSON(w, n.District())
+}
+
+// SetProxyAtConsole implements netctl.Node.
+func (n *Node) SetProxyAtConsole(ctx context.Context, s netcheck.ProxySetting) error {
+	return n.SetProxy(ctx, access.Console, s)
 }
 
 // JoinRequest holds an invitation and hub addresses as the user entered them.

@@ -106,7 +106,7 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 		switch {
 		case checked && errors.Is(link.Refused, spoke.ErrUnregistered) && s.u.delivery().ForgottenByHub():
 			return nil, cliout.UnreachableError(errForgotten, s.u.rejoinHint())
-		case checked && link.Refused != nil && !link.Expects:
+		case checked && link.Refused != nil && (!link.Expects || timeout):
 			return nil, &cliout.ExitError{Err: link.Refused, Code: cliout.ExitFailed}
 		case handedOver && (!link.Expects || timeout), checked && link.Err != nil && st.Unsent() == 0 && s.u.FilesWaiting() == 0:
 			return &SyncResult{Moved: st.Acked - before, Waiting: st.Unsent(), FilesWaiting: s.u.FilesWaiting(), AtDistrict: st.AtDistrict(), District: &d}, nil

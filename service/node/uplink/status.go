@@ -4,7 +4,9 @@ import (
 	"errors"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/netcheck"
 	"tramxa/replication/spoke"
 )
 
@@ -22,13 +24,15 @@ func (u *Uplink) ShowConnection(s *pagekit.Status) {
 		}
 		s.Takes, s.Metered = line.Left, u.Metered()
 		if line.LastError != nil {
-			s.Problem = line.LastError.Error()
+			s.Problem, s.Advice = line.LastError.Error(), netcheck.Explain(line.LastError).Advice
 		}
 		if line.Stage == spoke.StageStopped || isUnknown(line, s.Acked) {
 			s.Line, s.Stopped = pagekit.LineStopped, stopReason(line.LastError)
 		}
 	}
-	u.showDistrict(s)
+	if u.showDistrict(s); s.District.InUse {
+		s.Advice = i18n.Text{} // the district's state matters, and has its own text
+	}
 	if u.delivery().ForgottenByHub() {
 		s.Stopped = pagekit.StoppedForgotten
 		if s.Line != pagekit.LineNone {

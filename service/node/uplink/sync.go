@@ -35,7 +35,7 @@ const rejectedTimeout = 5 * time.Second
 func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 	before := u.Status().Acked.Seq
 	u.redeem(ctx)
-	u.refreshTime(ctx)
+	u.refreshLink(ctx)
 	sp := u.Spoke.Load()
 	via := &districtSync{u: u, hubDown: func() bool { return sp == nil || sp.Status().Failing() }}
 	defer via.close()
@@ -78,6 +78,10 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
 			return nil, cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
 		}
+		// A station that is only behind the hub catches up while it runs, and need not fail with nothing to send.
+		if checked && !line.Connected && (isRefusal(line.LastError) || line.Stage == spoke.StageStopped && st.Waiting > 0) {
+			return nil, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
+		}
 		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
 			extras, stop := context.WithTimeout(ctx, syncExtrasTimeout)
 			if err := u.fetchCirculars(extras); err != nil {
@@ -94,9 +98,6 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 			via.visit(ctx)
 			return &SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && u.hubLacksFiles()}, nil
 		}
-		if line.Stage == spoke.StageStopped && checked {
-			return nil, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
-		}
 		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
 			sp.SyncNow()
 		}
@@ -112,6 +113,11 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 	}
 }
 
+// isRefusal reports whether the hub takes no records from this copy of the station.
+func isRefusal(err error) bool {
+	return errors.Is(err, spoke.ErrFenced) || errors.Is(err, spoke.ErrForked) || errors.Is(err, spoke.ErrRejected)
+}
+
 func lineProblem(err error) error {
 	if err == nil {
 		return errors.New("the connection is slow")
@@ -122,16 +128,24 @@ func lineProblem(err error) error {
 // welcomeTimeout is how long 'station sync' waits for the hub's time.
 const welcomeTimeout = 5 * time.Second
 
-// refreshTime reconnects to the hub if the station's clock is untrusted or differs from the hub's. It
-// waits for the welcome, the only message that carries the hub's time.
-func (u *Uplink) refreshTime(ctx context.Context) {
+// refreshLink reopens an open link if the station's clock is untrusted or differs from the hub's, or if the
+// hub has fenced the station since. It waits for the welcome, the only message that tells either.
+func (u *Uplink) refreshLink(ctx context.Context) {
 	old := u.Spoke.Load()
-	if c := u.Clock().Status(); old == nil || !old.Status().Connected || c.Doubt == "" && c.Hub.IsZero() {
+	if old == nil || !old.Status().Connected {
 		return
 	}
-	u.conn.reconnect()
 	ctx, cancel := context.WithTimeout(ctx, welcomeTimeout)
 	defer cancel()
+	if c := u.Clock().Status(); c.Doubt == "" && c.Hub.IsZero() {
+		if u.Metered() { // its link has just been opened
+			return
+		}
+		if _, err := u.probeHub(ctx, u.Tunnel, old.Status().Hub); !errors.Is(err, spoke.ErrFenced) {
+			return
+		}
+	}
+	u.conn.reconnect()
 	for ctx.Err() == nil {
 		if sp := u.Spoke.Load(); sp != old && (!sp.Status().LastAck.IsZero() || sp.Status().LastError != nil) {
 			return

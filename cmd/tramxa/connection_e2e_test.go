@@ -1,0 +1,83 @@
+//go:build e2e
+
+package main
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/replication/netcheck"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
+)
+
+func (x *relayStation) wantConnection(cause netcheck.Cause, district bool) {
+	x.t.Helper()
+	var r netcheck.Result
+	code, out := x.try(&r, "", "station", "connection")
+	if r.Cause != cause || r.District != district || r.OK != (cause == "") || r.OK != (code == cliout.ExitOK) {
+		x.t.Errorf("got exit code %d and %s, want the cause %q and district = %v", code, out, cause, district)
+	}
+}
+
+func TestConnectionTest(t *testing.T) {
+	t.Parallel()
+	s := newRelayScene(t)
+	t.Run("district", func(t *testing.T) {
+		x := s.addStation(t, 1)
+		x.wantConnection("", true)
+		x.cut.Store(true)
+		if err := x.server.Sync(t.Context()); err == nil {
+			t.Fatal("got an exchange over a cut uplink, want an error")
+		}
+		x.wantConnection(netcheck.CutOff, true)
+		x.cut.Store(false)
+		x.hub.do("", "stations", "fence", "1", "1")
+		noError(t, x.server.Sync(t.Context()))
+		x.sync(cliout.ExitFailed) // with nothing to send
+		x.reach(x.link)
+		x.sync(cliout.ExitFailed, "closed for good")
+		x.wantConnection(netcheck.Fenced, false)
+	})
+	t.Run("running", func(t *testing.T) {
+		x := s.addStation(t, 2)
+		x.do(nil, "", "station", "district", "none")
+		x.wantConnection(netcheck.ServerDown, false)
+		x.reach(x.link)
+		b, _ := x.serve()
+		const path, secret = "/trang-thai/ket-noi", "mat-khau-proxy"
+		for _, c := range []struct {
+			page, want string
+		}{
+			{b.get("/trang-thai"), `action="` + path},
+			{b.post(path, nil), "Kết nối với tỉnh tốt"},
+			{b.try(path+"/proxy", url.Values{"proxy": {"socks5://a:1"}}), "Địa chỉ proxy chưa đúng"},
+			{b.post(path+"/proxy", url.Values{"proxy": {x.dead}, "proxy_user": {"tram"}, "proxy_password": {secret}}), `value="tram"`},
+			{b.get(path), `value="` + x.dead},
+		} {
+			if !strings.Contains(c.page, c.want) || strings.Contains(c.page, secret) {
+				t.Errorf("got %s, want %q and no password", c.page, c.want)
+			}
+		}
+		x.sync(cliout.ExitOK)
+		x.hub.do("", "stations", "fence", "2", "1")
+		x.sync(cliout.ExitFailed, "closed for good") // the link was open and idle
+	})
+	t.Run("rights", func(t *testing.T) {
+		n, err := station.Open(t.Context(), s.addStation(t, 3).dir, cliout.NewLogger(nil, 0), nil)
+		noError(t, err)
+		defer n.Close()
+		for role, want := range map[population.Role]error{population.RoleAuditor: access.ErrForbidden, population.RoleOfficer: nil} {
+			before := n.Status().AccessHead
+			err := n.SetProxy(t.Context(), access.As(population.User{Number: 1, Role: role}), netcheck.ProxySetting{Address: "none"})
+			if logged := n.Status().AccessHead - before; !errors.Is(err, want) || (logged == journal.Seq(1)) != (want == nil) {
+				t.Errorf("role %v: got %v and %d log entries, want %v and an entry for a change", role, err, logged, want)
+			}
+		}
+	})
+}
