@@ -63,8 +63,29 @@ func dialPost(ctx context.Context, addr string, dial dialFunc) (net.Conn, error)
 	}
 	var user net.Conn
 	user, p.carrier = newStream(addr)
-	go p.run()
-	return user, nil
+	ended := make(chan struct{})
+	go func() {
+		defer p.http.CloseIdleConnections()
+		defer close(ended)
+		p.run()
+	}()
+	return postStream{user, ended}, nil
+}
+
+// A postStream waits briefly in Close until the hub has ended the session. If the program exited first, the
+// hub would take the station's next process for a second copy, and delay it.
+type postStream struct {
+	net.Conn
+	ended <-chan struct{}
+}
+
+func (s postStream) Close() error {
+	err := s.Conn.Close()
+	select {
+	case <-s.ended:
+	case <-time.After(time.Second):
+	}
+	return err
 }
 
 func (p *postClient) post(ctx context.Context, query string, body []byte) (*http.Response, error) {
@@ -96,7 +117,6 @@ func (p *postClient) open(ctx context.Context) error {
 
 // run carries the stream until either end closes it or a request fails for good.
 func (p *postClient) run() {
-	defer p.http.CloseIdleConnections()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go func() {
