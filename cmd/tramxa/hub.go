@@ -19,7 +19,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	asJSON.Usage, asJSON.DefValue = "the output is always JSON", "true"
 	return cli.Group("hub", "Run and manage the province's hub",
 		hubcmd.Init(std), hubcmd.Run(std), of(hubnode.StatusCommand), hubcmd.Pages(std),
-		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), clockCommand(std, "hub", nodecli.HubOpener), of(hubnode.MetricsCommand),
+		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), of(hubnode.AddressesCommand), clockCommand(std, "hub", nodecli.HubOpener), of(hubnode.MetricsCommand),
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
 		of(hubnode.ReleaseCommand), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station,

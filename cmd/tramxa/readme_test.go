@@ -206,7 +206,7 @@ func (p *scene) elsewhere(leaf string) bool {
 		"machine":  {"cmd/tramxa/testdata/script/machine.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"update":   {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"service":  {"service/servicetest/*_test.go"},
-		"hub":      {"cmd/tramxa/testdata/script/month.txtar", "cmd/tramxa/testdata/script/signers.txtar", "cmd/tramxa/testdata/script/sample.txtar", "cmd/tramxa/testdata/script/hubdistricts.txtar"},
+		"hub":      {"cmd/tramxa/testdata/script/addresses.txtar", "cmd/tramxa/testdata/script/month.txtar", "cmd/tramxa/testdata/script/signers.txtar", "cmd/tramxa/testdata/script/sample.txtar", "cmd/tramxa/testdata/script/hubdistricts.txtar"},
 		"station":  {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar", "cmd/tramxa/testdata/script/district_backup.txtar"},
 	}[word]
 	loose := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(leaf), " ", `[", ]+`))

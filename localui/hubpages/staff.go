@@ -42,6 +42,8 @@ func (h *hubPages) addStaff() {
 	if h.o.Staff.Servers != nil {
 		h.handle("GET "+membersPath, manage, h.memberForm)
 		h.handle("POST "+membersPath, manage, h.memberPost)
+		h.handle("GET "+addressesPath, manage, h.addresses)
+		h.handle("POST "+addressesPath, manage, h.addresses)
 	}
 	if h.o.Staff.Finalize != nil {
 		h.handle("GET "+finalizePath, seeWork, h.finalizePage)

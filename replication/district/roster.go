@@ -27,7 +27,7 @@ type Roster struct {
 	Name     string    `json:"name"`
 	Province string    `json:"province,omitempty"` // its name
 	Issued   time.Time `json:"issued"`
-	Hub      []string  `json:"hub,omitempty"` // the nodes' addresses
+	Hub      []string  `json:"hub,omitempty"` // its public addresses, or else the nodes'
 	Stations []Member  `json:"stations"`
 	Communes []Commune `json:"communes"`
 

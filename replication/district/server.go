@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/health"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
@@ -82,6 +83,8 @@ type serverState struct {
 	HubTime  time.Time `json:"hub_time,omitzero"` // of the last Reply
 	LastSync time.Time `json:"last_sync,omitzero"`
 	CutOff   time.Time `json:"cut_off,omitzero"`
+
+	Hub []string `json:"hub,omitempty"` // see Server.HubAddresses
 
 	Contacts map[journal.Station]time.Time     `json:"contacts"`
 	Health   map[journal.Station]stationHealth `json:"health,omitempty"` // the stations send these again
@@ -225,12 +228,23 @@ func (s *Server) Outlines() []byte {
 	return b
 }
 
+// HubAddresses returns the hub's addresses from the roster, and then its former ones.
+func (s *Server) HubAddresses() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.hubAddresses()
+}
+
+func (s *Server) hubAddresses() []string {
+	return enrolment.MergeAddresses(s.roster.Hub, s.state.Hub, s.id.Hub)
+}
+
 // Credentials returns a backup of the server's key and roster. With it, Install sets up an emptied
 // disk while the uplink is down.
 func (s *Server) Credentials() ([]byte, error) {
 	c := s.id.credentials
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	c.Roster = s.state.Roster
+	c.Roster, c.Hub = s.state.Roster, s.hubAddresses()
 	return c.Marshal()
 }

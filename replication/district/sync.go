@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/enrolment"
 )
 
 const (
@@ -259,10 +260,14 @@ func (s *Server) apply(reply Reply) error {
 	if reply.Roster != nil && err != nil {
 		return err
 	}
+	s.uplink.mu.Lock()
+	inUse := s.uplink.last
+	s.uplink.mu.Unlock()
 	s.mu.Lock()
 	retry, changed := s.state.Serial != reply.Serial, reply.Roster != nil || reply.Marks != nil
 	s.state.Serial, s.state.HubTime = reply.Serial, reply.At
 	if reply.Roster != nil {
+		s.state.Hub = enrolment.MergeAddresses([]string{inUse}, s.hubAddresses())
 		s.state.Roster, s.roster = reply.Roster, roster
 	}
 	if reply.Marks != nil {

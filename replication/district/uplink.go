@@ -39,7 +39,7 @@ func (u *Uplink) Addresses() (all []string) {
 	u.mu.Lock()
 	last := u.last
 	u.mu.Unlock()
-	for _, addr := range slices.Concat([]string{last}, u.s.id.Hub, u.s.Roster().Hub) {
+	for _, addr := range slices.Concat([]string{last}, u.s.HubAddresses()) {
 		if addr != "" && !slices.Contains(all, addr) {
 			all = append(all, addr)
 		}

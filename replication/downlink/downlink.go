@@ -31,6 +31,7 @@ var (
 	Samples   = define[sample.Orders](link.SamplesDocument)
 	District  = define[district.Assignment](link.DistrictDocument)
 	Communes  = define[*communes.List](link.CommunesDocument)
+	Addresses = define[PublicAddresses](link.AddressesDocument)
 )
 
 // A Document is a link.Document whose content is a T. If T has a method Check() error, hub and

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -148,4 +149,15 @@ func ParseAddresses(text string) ([]string, error) {
 		}
 	}
 	return list, nil
+}
+
+// MergeAddresses joins lists of the hub's addresses, without empty and repeated ones. It drops the last
+// ones if ParseAddresses would not accept so many.
+func MergeAddresses(lists ...[]string) (all []string) {
+	for _, a := range slices.Concat(lists...) {
+		if a != "" && len(all) < maxHubs && !slices.Contains(all, a) {
+			all = append(all, a)
+		}
+	}
+	return all
 }

@@ -19,12 +19,12 @@ func (h *Hub) RegisterStation(ctx context.Context, r identity.Registration, name
 	if err := r.Check(); err != nil {
 		return err
 	}
-	return h.proposeAdmin(ctx, fsm.RegisterStation{At: h.now(), Name: name, Secret: r.Secret, Genesis: r.Genesis})
+	return h.submit(ctx, fsm.RegisterStation{At: h.now(), Name: name, Secret: r.Secret, Genesis: r.Genesis})
 }
 
 // Fence makes the hub reject all further batches from an epoch of a station.
 func (h *Hub) Fence(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
-	return h.proposeAdmin(ctx, fsm.FenceStation{At: h.now(), Station: station, Epoch: epoch})
+	return h.submit(ctx, fsm.FenceStation{At: h.now(), Station: station, Epoch: epoch})
 }
 
 // AddUnits adds rows to the table of administrative units, in commands of bounded size. It is
@@ -32,7 +32,7 @@ func (h *Hub) Fence(ctx context.Context, station journal.Station, epoch journal.
 func (h *Hub) AddUnits(ctx context.Context, rows []fsm.UnitRow) error {
 	for len(rows) > 0 {
 		n := min(len(rows), fsm.MaxUnitRows)
-		if err := h.proposeAdmin(ctx, fsm.AddUnits{At: h.now(), Rows: rows[:n]}); err != nil {
+		if err := h.submit(ctx, fsm.AddUnits{At: h.now(), Rows: rows[:n]}); err != nil {
 			return fmt.Errorf("add administrative units (%d remain): %w", len(rows), err)
 		}
 		rows = rows[n:]

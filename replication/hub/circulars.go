@@ -21,8 +21,8 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 	if err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	if !h.IsLeader() {
-		return c, ErrNotLeader
+	if err := h.SyncWithLeader(ctx); err != nil {
+		return c, err
 	}
 	var fold uint32
 	err = h.fsm.View(func(v *fsm.View) (err error) {
@@ -35,7 +35,7 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 	if err != nil {
 		return c, err
 	}
-	return c, h.proposeAdmin(ctx, fsm.PublishCircular{At: h.now(), By: by, Name: c.Name, File: file})
+	return c, h.submit(ctx, fsm.PublishCircular{At: h.now(), By: by, Name: c.Name, File: file})
 }
 
 var errFound = errors.New("found")

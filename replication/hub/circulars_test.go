@@ -3,12 +3,14 @@
 package hub_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"testing"
 	"time"
 
 	"tramxa/appliance/reporting/circular"
+	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/replicationtest"
 )
@@ -68,4 +70,24 @@ func raised(ctx context.Context, h *hub.Hub) error {
 		return errors.New("the fold version is not raised yet")
 	}
 	return ctx.Err()
+}
+
+func TestFollowerPublishes(t *testing.T) {
+	t.Parallel()
+	w := replicationtest.New(t, replicationtest.Options{Timeouts: hub.Timeouts{Heartbeat: 10 * time.Minute, Commit: 10 * time.Millisecond},
+		Tune: func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond }})
+	w.OnLeader(replicationtest.Timeout, raised)
+	h, ctx := w.Follower().Hub(), t.Context()
+	b, _ := release(1, 1000)
+	file, err := circular.Sign([]byte(newForms), w.Sign)
+	_, err1 := h.WaitLeader(ctx)
+	_, err2 := h.PublishCircular(ctx, file, "lan")
+	_, err3 := h.PublishFrom(ctx, bytes.NewReader(b.Bytes()), "lan", false)
+	if err := errors.Join(err, err1, err2, err3, h.SetRing(ctx, 1, fsm.RingStop, "lan", "thử"), h.ResumeRelease(ctx, 1, "lan"), h.SetRing(ctx, 1, 2, "lan", "")); err != nil {
+		t.Fatal(err)
+	}
+	everywhere(t, w, 1, "in ring 2 with its file", func(r hub.ReleaseStatus) bool { return r.Ring == 2 && !r.Stopped && r.Held == 1 })
+	if err := h.SetRing(ctx, 9, 2, "lan", ""); !errors.Is(err, hub.ErrRefused) {
+		t.Errorf("unknown release: got %v, want %v", err, hub.ErrRefused)
+	}
 }

@@ -40,10 +40,8 @@ var ErrNotForHub = fmt.Errorf("%w: this file is the province's response; it belo
 // station has a different history.
 var ErrHistoryMismatch = fmt.Errorf("%w: the records do not match the hub's; a restored station must connect over the network once", ErrRefused)
 
-// ImportCourier imports a station's courier file and writes the response file to answer. It is
-// idempotent. On a follower it returns ErrNotLeader. If it returns ErrUnknownStation, it has
-// written a notice that tells the station so.
-func (h *Hub) ImportCourier(ctx context.Context, file []byte, answer io.Writer) (CourierResult, error) {
+// importCourier is ImportCourier on the leader. On a follower it returns ErrNotLeader.
+func (h *Hub) importCourier(ctx context.Context, file []byte, answer io.Writer) (CourierResult, error) {
 	if courier.IsNotice(file) {
 		return CourierResult{}, ErrNotForHub
 	}

@@ -24,9 +24,8 @@ const (
 )
 
 // Execute runs an operator's command on the leader, from any node. It returns when the command
-// is committed and, unless this node is far behind, applied here. c must be an EditDocuments,
-// RegisterStation, FenceStation, UnbindInstall, AddUnits or GrantMint. After ErrUnknownOutcome
-// the command may still take effect.
+// is committed and, unless this node is far behind, applied here. isOperatorCommand lists what
+// c may be. After ErrUnknownOutcome the command may still take effect.
 func (h *Hub) Execute(ctx context.Context, c fsm.Command) error {
 	if err := checkCommand(c); err != nil {
 		return err
@@ -54,9 +53,28 @@ func (h *Hub) Execute(ctx context.Context, c fsm.Command) error {
 	}
 }
 
+// submit is like Execute, but tries once and works at every fold version. It returns ErrNotLeader if there
+// is no leader, or one that does not take c from a follower.
+func (h *Hub) submit(ctx context.Context, c fsm.Command) error {
+	leader, ok := h.Leader()
+	if !ok || leader.ID == h.o.Node.ID {
+		return h.proposeAdmin(ctx, c)
+	}
+	v, index, err := h.forward(ctx, c)
+	switch {
+	case errors.Is(err, errOldNode):
+		return fmt.Errorf("%w, and node %s has stopped or %w", ErrNotLeader, leader.ID, errOldNode)
+	case err == nil && v.Outcome != fsm.Done:
+		return fmt.Errorf("%w: %s", ErrRefused, or(v.Reason, v.Outcome.String()))
+	}
+	h.waitApplied(ctx, index)
+	return err
+}
+
 func isOperatorCommand(c fsm.Command) bool {
 	switch c.(type) {
-	case fsm.EditDocuments, fsm.RegisterStation, fsm.FenceStation, fsm.UnbindInstall, fsm.AddUnits, fsm.GrantMint:
+	case fsm.EditDocuments, fsm.RegisterStation, fsm.FenceStation, fsm.UnbindInstall, fsm.AddUnits, fsm.GrantMint,
+		fsm.PublishCircular, fsm.PublishRelease, fsm.SetRing:
 		return true
 	}
 	return false

@@ -35,6 +35,8 @@ type forwardResponse struct {
 	Reason  string      `json:"reason,omitempty"`
 	Index   uint64      `json:"index"`           // raft index that the leader has applied
 	Error   string      `json:"error,omitempty"` // a key of forwardErrors, if there is no result
+
+	Unknown []unknownContact `json:"unknown,omitempty"` // for an empty command: only the leader hears stations
 }
 
 var forwardErrors = map[string]error{"leader": ErrNotLeader, "busy": ErrBusy, "unknown": ErrUnknownOutcome}
@@ -81,6 +83,7 @@ func (h *Hub) forward(ctx context.Context, c fsm.Command) (fsm.Result, uint64, e
 		}
 		return fsm.Result{}, 0, err
 	}
+	h.unknown.merge(a.Unknown)
 	return fsm.Result{Outcome: a.Outcome, Seq: a.Seq, Want: a.Want, Reason: a.Reason}, a.Index, nil
 }
 
@@ -175,7 +178,7 @@ func (h *Hub) applyForwarded(b []byte) (a forwardResponse, err error) {
 		return forwardResponse{Error: "leader"}, nil
 	}
 	if len(b) == 0 {
-		return forwardResponse{Index: h.fsm.Applied().Index}, nil
+		return forwardResponse{Index: h.fsm.Applied().Index, Unknown: h.unknown.contacts()}, nil
 	}
 	c, err := fsm.DecodeCommand(b)
 	if err != nil {
@@ -189,6 +192,9 @@ func (h *Hub) applyForwarded(b []byte) (a forwardResponse, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), peerTimeout/2)
 	defer cancel()
 	v, index, err := h.proposeAndNotify(ctx, c)
+	if _, ok := c.(fsm.PublishRelease); ok { // the follower has its files
+		h.wakePartsSync()
+	}
 	for name, trouble := range forwardErrors {
 		if errors.Is(err, trouble) {
 			return forwardResponse{Error: name}, nil

@@ -181,8 +181,8 @@ type StationGrant struct {
 // GrantStation reserves the next free station number, with epoch 1 and a mint. It returns
 // ErrRefused if a node's version does not support that.
 func (h *Hub) GrantStation(ctx context.Context) (StationGrant, error) {
-	if !h.IsLeader() {
-		return StationGrant{}, ErrNotLeader
+	if err := h.SyncWithLeader(ctx); err != nil {
+		return StationGrant{}, err
 	}
 	var free, mint uint32
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -209,8 +209,8 @@ func (h *Hub) GrantStation(ctx context.Context) (StationGrant, error) {
 	}
 	g := StationGrant{Station: journal.Station(free), Epoch: 1, Mint: mint}
 	// The local mint reserves the station number, and is what "station init" takes without --mint.
-	if err := h.proposeAdmin(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: free}); err != nil {
+	if err := h.submit(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: free}); err != nil {
 		return StationGrant{}, err
 	}
-	return g, h.proposeAdmin(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: g.Mint})
+	return g, h.submit(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: g.Mint})
 }

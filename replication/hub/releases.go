@@ -70,8 +70,8 @@ func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by stri
 	if err := c.Check(); err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	if !h.IsLeader() {
-		return c, ErrNotLeader
+	if err := h.SyncWithLeader(ctx); err != nil {
+		return c, err
 	}
 	if err := h.peersKnowReleases(ctx); err != nil && !force {
 		return c, err
@@ -81,7 +81,7 @@ func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by stri
 	if err != nil {
 		return c, err
 	}
-	if err = h.proposeAdmin(ctx, c); err == nil {
+	if err = h.submit(ctx, c); err == nil {
 		h.wakePartsSync()
 	}
 	return c, err
@@ -159,11 +159,12 @@ func (h *Hub) peersKnowReleases(ctx context.Context) error {
 // SetRing moves a release to a ring, or with fsm.RingStop stops it. by names the
 // operator.
 func (h *Hub) SetRing(ctx context.Context, sequence uint64, ring fsm.Ring, by, reason string) error {
-	return h.proposeAdmin(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
+	return h.submit(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
 }
 
 // ResumeRelease resumes a stopped release in its current ring. Earlier failures no longer count.
 func (h *Hub) ResumeRelease(ctx context.Context, sequence uint64, by string) error {
+	h.CatchUp(ctx)
 	var ring fsm.Ring
 	err := h.fsm.View(func(v *fsm.View) error {
 		r, ok, err := v.Release(sequence)

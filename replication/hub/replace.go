@@ -35,11 +35,11 @@ func (r replacement) has(install [16]byte) bool {
 // UnbindInstall lets the next installation that contacts the hub take over a station. The current one
 // is never accepted again. The caller must make sure that the old PC is off.
 //
-// A hub without the document store cannot remember the old installation, and only its leader can unbind.
+// A hub without the document store cannot remember the old installation.
 func (h *Hub) UnbindInstall(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
 	release := fsm.UnbindInstall{At: h.now(), Station: station, Epoch: epoch}
 	if !h.HasDocuments() {
-		return h.proposeAdmin(ctx, release)
+		return h.submit(ctx, release)
 	}
 	h.CatchUp(ctx)
 	err := docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {

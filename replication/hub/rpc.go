@@ -24,7 +24,8 @@ import (
 //
 // The response is a frame: be32 length · JSON of at most maxFrame bytes. For rpcSnapshot, the
 // bytes of a snapshot follow it. For rpcChange the client first sends a Change in a frame. For
-// rpcFinalize it sends a level, and the response is an error text or "". For rpcStream see passon.go.
+// rpcFinalize it sends a level, and the response is an error text or "". For rpcStream see passon.go, and
+// for rpcCourier courierforward.go.
 const (
 	rpcVersion  = 1
 	rpcNodeInfo = 1
@@ -32,6 +33,7 @@ const (
 	rpcChange   = 3
 	rpcFinalize = 4
 	rpcStream   = 5
+	rpcCourier  = 6
 	maxFrame    = 64 << 10
 	maxMembers  = 64
 )
@@ -99,6 +101,11 @@ func (h *Hub) handleRPC(c net.Conn) error {
 			return fmt.Errorf("node %s passes a stream on but is not a member", id)
 		}
 		return h.serveStream(c.(*inbound)) // idOf has checked the type
+	case [2]byte{rpcVersion, rpcCourier}:
+		if _, ok := h.members.peer(id); !ok {
+			return fmt.Errorf("node %s sends a courier file but is not a member", id)
+		}
+		return h.serveCourier(c)
 	}
 	return fmt.Errorf("unknown RPC %d of version %d", q[1], q[0])
 }

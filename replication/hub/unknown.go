@@ -2,6 +2,7 @@ package hub
 
 import (
 	"cmp"
+	"context"
 	"crypto/ed25519"
 	"math/rand/v2"
 	"slices"
@@ -36,11 +37,37 @@ type UnknownStation struct {
 }
 
 // unknownStations tracks unregistered stations that contact this node. It is held in memory only,
-// because such a station keeps retrying every node.
+// because such a station keeps retrying. A follower copies the leader's list whenever it catches up.
 type unknownStations struct {
 	mu    sync.Mutex
 	list  []UnknownStation // least recently heard first
 	first journal.Station  // see Hub.FirstStationNumber; 0 until drawn
+}
+
+// An unknownContact is an UnknownStation as one node sends it to another.
+type unknownContact struct {
+	UnknownStation
+	Key ed25519.PublicKey `json:"key,omitempty"`
+}
+
+func (u *unknownStations) contacts() (list []unknownContact) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for _, s := range u.list {
+		list = append(list, unknownContact{s, s.key})
+	}
+	return list
+}
+
+// merge adds the leader's contacts.
+func (u *unknownStations) merge(list []unknownContact) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for _, c := range list {
+		c.key = c.Key
+		u.list = append(slices.DeleteFunc(u.list, func(x UnknownStation) bool { return x.Station == c.Station }), c.UnknownStation)
+	}
+	u.list = u.list[max(len(u.list)-maxUnknown, 0):]
 }
 
 // noteUnknown records a contact from an unregistered station. key is nil for a courier file.
@@ -61,9 +88,12 @@ func (h *Hub) noteUnknown(station journal.Station, key ed25519.PublicKey) {
 	u.list = append(u.list, s)
 }
 
-// UnknownStations returns the stations that contacted this node lately and are still not
+// UnknownStations returns the stations that contacted the hub lately and are still not
 // registered, by number. After a restore these are the stations that joined after the backup.
 func (h *Hub) UnknownStations() (list []UnknownStation, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	h.CatchUp(ctx)
 	h.unknown.mu.Lock()
 	heard := slices.Clone(h.unknown.list)
 	h.unknown.mu.Unlock()

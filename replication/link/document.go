@@ -35,8 +35,9 @@ var (
 	SamplesDocument   = Document{Name: "samples", CourierKind: 11, PerStation: true, capability: "smp-"}  // the sample for a second visit
 	DistrictDocument  = Document{Name: "district", CourierKind: 26, PerStation: true, capability: "dst-"} // the station's district server
 	CommunesDocument  = Document{Name: "communes", CourierKind: 24, Large: true, capability: "com-"}      // the national list of communes
+	AddressesDocument = Document{Name: "addresses", CourierKind: 30, capability: "adr-"}                  // the hub's public addresses
 
-	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument}
+	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument, AddressesDocument}
 )
 
 // CapSamples in a hello means that the station reads SamplesDocument.

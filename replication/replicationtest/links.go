@@ -118,7 +118,9 @@ func (b *Outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ 
 	b.mu.Lock()
 	b.acked = seq
 	b.mu.Unlock()
-	b.o.acknowledged(b.Station, seq)
+	if b.o != nil { // a zero Cluster has none
+		b.o.acknowledged(b.Station, seq)
+	}
 	return nil
 }
 

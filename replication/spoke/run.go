@@ -3,6 +3,7 @@ package spoke
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"tramxa/replication/health"
@@ -141,6 +142,7 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	moved := s.adoptLearned()
 	tries := len(s.o.Addresses)
 	if s.leader != "" && tries > 1 {
 		tries++
@@ -153,6 +155,7 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 			unknown = err
 		case errors.Is(err, errNoWelcome) && unknown != nil:
 		case s.o.Metered && isRefused(err):
+		case moved && (errors.Is(err, errNoWelcome) || errors.Is(err, link.ErrUnverified)):
 		default:
 			return conn, err
 		}
@@ -160,7 +163,23 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 	if unknown != nil {
 		return nil, errors.Join(unknown, s.resetCursors(ctx, s.now()))
 	}
+	if moved {
+		return nil, err
+	}
 	return nil, wrapCause(errRefused, err)
+}
+
+// adoptLearned reports whether the station has new addresses. It then tries them all, from the first.
+func (s *Spoke) adoptLearned() bool {
+	if s.o.Learned == nil {
+		return false
+	}
+	list := s.o.Learned()
+	if len(list) == 0 || slices.Equal(list, s.learned) {
+		return false
+	}
+	s.o.Addresses, s.learned, s.leader, s.next = list, list, "", 0
+	return true
 }
 
 // dial connects to the last known leader or the next address, and follows redirects to the leader.

@@ -82,6 +82,9 @@ type Options struct {
 	LastContact Contact           // from the previous process; if zero, the hub is contacted at once
 	OnContact   func(Contact)     // called after each contact with the next LastContact; may be nil
 
+	// Learned, if not nil, returns the addresses that replace Addresses, the preferred one first, or nil.
+	Learned func() []string
+
 	Files     FileReplicator // nil: no files are replicated
 	Extras    Extras         // nil: courier files carry no mail and no updates
 	State     *State         // nil: kept in memory
@@ -141,7 +144,8 @@ type Spoke struct {
 	next   int    // index of the address to try
 	leader string // address of the last known leader
 
-	answered string // the last address that responded to a hello
+	answered string   // the last address that responded to a hello
+	learned  []string // the last result of Options.Learned
 
 	last        time.Time // of the last contact, by the station's clock; zero: none yet
 	began       time.Time // when the current transfer started; from is the register cursor at that time

@@ -127,14 +127,14 @@ type BundleResult struct {
 	Bundle   []byte `json:"bundle,omitempty"`  // to return to the district
 }
 
-// ImportBundle imports a bundle that a district has exported. It is idempotent. On a follower it returns
-// hub.ErrNotLeader.
+// ImportBundle imports a bundle that a district has exported. It is idempotent. It works on any node,
+// like hub.Hub.ImportCourier.
 func (o *Service) ImportBundle(ctx context.Context, by staff.Actor, from io.Reader) (BundleResult, error) {
 	if err := by.MayManage(); err != nil {
 		return BundleResult{}, err
 	}
-	if !o.Hub.IsLeader() {
-		return BundleResult{}, hub.ErrNotLeader
+	if err := o.Hub.SyncWithLeader(ctx); err != nil {
+		return BundleResult{}, err
 	}
 	r, err := district.NewBundleReader(from, district.ToHub)
 	if err != nil {

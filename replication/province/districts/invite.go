@@ -191,11 +191,7 @@ func (o *Service) change(ctx context.Context, id ID, edit func(*record) error) e
 
 func (o *Service) now() time.Time { return o.Hub.Now().UTC().Truncate(time.Second) }
 
-func (o *Service) addresses() (list []string) {
-	for _, p := range o.Hub.Peers() {
-		if p.Link != "" {
-			list = append(list, p.Link)
-		}
-	}
+func (o *Service) addresses() []string {
+	list, _ := o.Hub.Addresses()
 	return list
 }

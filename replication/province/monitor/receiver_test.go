@@ -3,6 +3,7 @@ package monitor
 import (
 	"crypto/tls"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf16"
 
 	"tramxa/appliance/lib/i18n"
 )
@@ -144,6 +146,65 @@ func TestWebhookFailuresHideTheURL(t *testing.T) {
 			t.Errorf("got %q, want %q and no secret", text, want)
 		}
 		server.Close()
+	}
+}
+
+func TestWebhookBodyRefuses(t *testing.T) {
+	for body, want := range map[string]string{
+		`{"error":-216,"message":"Access token secret is invalid"}`: "(error -216)",
+		`{"ok":false,"error_code":400,"description":"secret"}`:      "(error_code 400)",
+		`{"ok":false}`:                   "(ok false)",
+		"\ufeff" + `{"success":false}`:   "(success false)",
+		`{"error":"/secret is unknown"}`: "(error)",
+		`{"error":{"code":190}}`:         "(error)",
+		`{"errors":["secret"]}`:          "(errors)",
+		`{"status":"Error"}`:             "(status error)",
+
+		``: "", `ok`: "", `1`: "", `{"error":0,"message":"Success"}`: "", `{"error":null,"errors":[]}`: "",
+		`{"ok":true,"result":{"text":"error","ok":false}}`: "", `{"errcode":0,"status":"ok"}`: "",
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }))
+		err := Webhook(server.URL+"/secret").send(t.Context(), newMessage("n1", time.Now(), []Alert{testAlert}))
+		if text := fmt.Sprint(err); (err == nil) != (want == "") || !strings.Contains(text, want) || strings.Contains(text, "secret") {
+			t.Errorf("%s: got %v, want %q and no secret", body, err, want)
+		}
+		server.Close()
+	}
+}
+
+func TestWebhookKeepsToChatLimit(t *testing.T) {
+	for _, tt := range []struct {
+		alerts, repeat int
+		shortened      bool
+	}{{1, 1, false}, {135, 1, false}, {1, 3000, true}, {3, 900, true}, {1000, 1, true}} {
+		var alerts []Alert
+		for i := range tt.alerts {
+			a := testAlert
+			a.Summary.Vi = fmt.Sprintf("Trạm %d im lặng%s.", i, strings.Repeat(" 😟", tt.repeat))
+			alerts = append(alerts, a)
+		}
+		got := make(chan message, 100)
+		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			var m message
+			_ = json.NewDecoder(r.Body).Decode(&m) // the counts below catch a failure
+			got <- m
+		}))
+		err := Webhook(server.URL).send(t.Context(), newMessage("n1", time.Now(), alerts))
+		server.Close()
+		close(got)
+		text, listed := "", 0
+		for m := range got {
+			if n := len(utf16.Encode([]rune(m.Text))); n > 2000 || strings.Contains(m.Text, "\ufffd") {
+				t.Errorf("%+v: got a text of %d characters, want at most 2000 whole ones", tt, n)
+			}
+			text, listed = text+m.Text, listed+len(m.Alerts)
+		}
+		if shortened := strings.Contains(text, "bị cắt"); err != nil || listed != tt.alerts || shortened != tt.shortened {
+			t.Errorf("%+v: got %v, %d alerts, shortened %t", tt, err, listed, shortened)
+		}
+		if n := strings.Count(text, "im lặng"); !tt.shortened && n != tt.alerts {
+			t.Errorf("got %d alerts in the texts, want %d", n, tt.alerts)
+		}
 	}
 }
 

@@ -51,13 +51,3 @@ func rowOf(v *fsm.View, s journal.Station) (fsm.StationRow, error) {
 	}
 	return row, err
 }
-
-// Addresses returns the addresses at which stations connect to the nodes.
-func (o *Service) Addresses() (list []string) {
-	for _, p := range o.Hub.Peers() {
-		if p.Link != "" {
-			list = append(list, p.Link)
-		}
-	}
-	return list
-}

@@ -170,7 +170,7 @@ func Write(dir string, c File) error {
 	return Spare(dir).Write(b)
 }
 
-// updateMu serializes UpdateHub calls within this process.
+// updateMu serializes changes of the file within this process.
 var updateMu sync.Mutex
 
 // UpdateHub applies change to the hub section of the file in dir and rewrites the file. It

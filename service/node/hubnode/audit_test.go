@@ -2,6 +2,7 @@ package hubnode
 
 import (
 	"bytes"
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
@@ -43,29 +44,73 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// openWalk runs a hub of one node, with its pages.
-func openWalk(t *testing.T, disk vfs.FS) (*Node, *audittest.Walk) {
-	const quick = 200 * time.Millisecond // a single node never loses leadership
-	tune := Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20, Disk: disk,
-		Times: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond}}
-	p, dir, log := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}, t.TempDir(), cliout.NewLogger(nil, 0)
-	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
-	must(Init(dir, filepath.Join(t.TempDir(), "ca"), c))
-	n := must(Open(t.Context(), dir, c, tune, log))
-	t.Cleanup(func() { _ = n.Shutdown() })
-	for end := time.Now().Add(2 * time.Minute); !n.IsLeader() || n.Status().Fold < uint32(register.MaxLevel()); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("got the status %+v, want a leader at the newest data level", n.Status())
+// openNodes runs a hub whose first node leads. The nodes' configured link addresses are closed, like an
+// office's addresses to a commune.
+func openNodes(t *testing.T, size int, disk vfs.FS) (nodes []*Node) {
+	times := hub.Timeouts{Heartbeat: 10 * time.Minute, Commit: 5 * time.Millisecond} // the leader never changes
+	var tunes []Tuning
+	var peers []config.Peer
+	for i := range size {
+		tune := Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20, Disk: disk, Times: times}
+		tunes, peers = append(tunes, tune), append(peers, config.Peer{ID: fmt.Sprint("n", i+1), Raft: tune.Raft.Addr().String(), Link: replicationtest.FreeAddress(t)})
+	}
+	ca := filepath.Join(t.TempDir(), "ca")
+	var hubs []*hub.Hub
+	for i, p := range peers {
+		dir, c := t.TempDir(), config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: peers}
+		must(Init(dir, ca, c))
+		n := must(Open(t.Context(), dir, c, tunes[i], cliout.NewLogger(nil, 0)))
+		nodes, hubs = append(nodes, n), append(hubs, n.Hub)
+	}
+	t.Cleanup(func() {
+		for _, n := range slices.Backward(nodes) {
+			n.flushAudit(context.Background())
+			n.stop()
+			n.components.running.Wait()
+			_ = n.Kill() // a handover would wait for the timeout
+			_ = n.Shutdown()
+		}
+	})
+	if size > 1 {
+		must(0, hub.StartFirstElection(t.Context(), hubs...))
+	}
+	for _, n := range nodes {
+		for end := time.Now().Add(2 * time.Minute); !nodes[0].IsLeader() || n.Status().Fold < uint32(register.MaxLevel()); time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(end) {
+				t.Fatalf("got the status %+v, want a leader at the newest data level", n.Status())
+			}
 		}
 	}
+	return nodes
+}
+
+// openWalk runs a hub of one node, with its pages.
+func openWalk(t *testing.T, disk vfs.FS) (*Node, *audittest.Walk) {
+	n := openNodes(t, 1, disk)[0]
+	return n, walkOf(t, n)
+}
+
+func walkOf(t *testing.T, n *Node) *audittest.Walk {
+	dir, log := n.components.dir, cliout.NewLogger(nil, 0)
 	pages := must(ServePages(dir, n, false, nil, log))
 	t.Cleanup(pages.Close)
 	routes := slices.AppendSeq(must(hubpages.New(pages.options)).(hubpages.Handler).Patterns, maps.Keys(n.components.requests))
-	return n, &audittest.Walk{T: t, Store: n.Hub, Control: Handler(n), Site: pages.Addr, Routes: routes}
+	return &audittest.Walk{T: t, Store: n.Hub, Control: Handler(n), Site: pages.Addr, Routes: routes}
 }
 
 func TestEveryChangeIsAudited(t *testing.T) {
-	n, w := openWalk(t, nil)
+	for name, size := range map[string]int{"leader": 1, "follower": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			nodes := openNodes(t, size, nil)
+			walkChanges(t, nodes[size-1], nodes[0])
+		})
+	}
+}
+
+// walkChanges uses every route of n that changes something.
+func walkChanges(t *testing.T, n, leader *Node) {
+	w := walkOf(t, n)
 	w.Login()
 
 	w.Page("POST /nguoi-dung", "login=Hoa&name=Hoa&role=analyst&password="+audittest.Password, "operator.add")
@@ -86,9 +131,12 @@ func TestEveryChangeIsAudited(t *testing.T) {
 				population.HouseholdOpened{ID: id(2), Type: population.KindFamily, Area: id(1), Number: population.HouseholdNumber{Number: 1},
 					Date: day, Period: population.PeriodOf(day), Members: []population.Member{head}}))
 			batch, _, err := pc.Batch(journal.LaneRegister, 1, 2)
-			must(n.Hub.Submit(t.Context(), must(batch, err)))
+			must(leader.Submit(t.Context(), must(batch, err)))
 		}
 	}
+	w.Command("POST /v1/addresses?address=hub.example:443", "", "addresses.set")
+	w.Command("DELETE /v1/addresses", "", "addresses.set")
+	w.Page("POST /trang-thai/dia-chi", "dia-chi=hub.example:443,[2001:db8::7]:8492", "addresses.set")
 	w.Command("POST /v1/numbers", "", "station.number")
 	w.Command("POST /v1/invitations?unit=23767&station=20", "", "station.invite")
 	w.Page("POST /tram/moi", "unit=23767 Xã Ia Hrung&station=21", "station.invite")

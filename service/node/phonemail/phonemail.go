@@ -116,7 +116,7 @@ func (m *Mail) exchange(ctx context.Context, asked bool) error {
 	if err != nil {
 		return err
 	}
-	client := &spoke.MailClient{Dialer: dialer, Addresses: m.n.Config.Hub, Log: m.log}
+	client := &spoke.MailClient{Dialer: dialer, Addresses: m.n.HubAddresses(), Log: m.log}
 	if asked || time.Since(m.asked) > siteEvery && !m.n.Metered() {
 		site, err := client.Site(ctx)
 		if err == nil && site != "" {

@@ -20,7 +20,7 @@ import (
 // minute, and sends no records itself.
 func (u *Uplink) CheckConnection(ctx context.Context) netcheck.Result {
 	var targets []netcheck.Target
-	for _, addr := range u.Config.Hub {
+	for _, addr := range u.HubAddresses() {
 		// A Dialer without a history tries every route.
 		fresh := &tunnel.Dialer{NetDial: u.Tunnel.NetDial}
 		fresh.Proxy, _ = tunnel.LoadProxy(u.Dir) // the test shows what works without it

@@ -63,7 +63,7 @@ func (u *Uplink) fetchCirculars(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	client := &spoke.UpdateClient{Dialer: dialer, Addresses: u.Config.Hub, Log: u.log.For("circular", u.Dir)}
+	client := &spoke.UpdateClient{Dialer: dialer, Addresses: u.HubAddresses(), Log: u.log.For("circular", u.Dir)}
 	for len(have) < link.MaxHave {
 		file, err := client.Circular(ctx, have)
 		if err != nil {

@@ -57,7 +57,7 @@ func (c *countedClient) ask(ctx context.Context, user uint32, p population.Facts
 	dialer, err := c.u.Dialer()
 	var a link.CountedAnswer
 	if err == nil { // try the node that has the link first
-		client := &spoke.UpdateClient{Dialer: dialer, Addresses: append([]string{sp.Status().Hub}, c.u.Config.Hub...)}
+		client := &spoke.UpdateClient{Dialer: dialer, Addresses: c.u.HubAddresses()}
 		a, err = client.Counted(ctx, q)
 	}
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/replication/downlink"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -46,6 +47,8 @@ type documentCache struct {
 	mu    sync.Mutex
 	files map[link.Document]documentFile
 
+	addresses []string // the hub's, present and former; nil until it has announced some
+
 	announced link.Welcome // the last one
 	largeAt   time.Time    // when a metered station last started to download a large document
 }
@@ -64,6 +67,9 @@ func (u *Uplink) documents() *documentCache {
 			if f.value, err = downlink.Decode(d, f.Content); err == nil {
 				c.files[d] = f
 			}
+		}
+		if public, _ := c.files[link.AddressesDocument].value.(downlink.PublicAddresses); len(public.List) > 0 && len(u.Config.Hub) > 0 {
+			c.addresses = enrolment.MergeAddresses(u.Config.Hub, public.List) // the configuration may have been edited
 		}
 	})
 	return c
@@ -103,10 +109,12 @@ func (u *Uplink) storeDocument(d link.Document, content []byte, asOf time.Time) 
 		return fmt.Errorf("decode the province's %s: %w", d.Name, err)
 	}
 	f := documentFile{Version: documentFileVersion, Of: link.DocumentVersion(content), AsOf: asOf.UTC(), Content: content, value: value}
-	c := u.documents()
+	c, inUse := u.documents(), u.addressInUse()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if stored := c.files[d].AsOf; carried && f.AsOf.Before(stored) && !stored.After(now) {
+	if d == link.AddressesDocument { // ordered by its serial, not by the station's clock
+		f = u.learnAddresses(c, c.files[d], f, inUse)
+	} else if stored := c.files[d].AsOf; carried && f.AsOf.Before(stored) && !stored.After(now) {
 		return nil
 	}
 	b, err := crcjson.Encode(f)
@@ -172,7 +180,7 @@ func (u *Uplink) fetchDocument(ctx context.Context, d link.Document) error {
 	if err != nil {
 		return err
 	}
-	client := &spoke.UpdateClient{Dialer: dialer, Addresses: u.Config.Hub, Log: u.log.For(d.Name, u.Dir)}
+	client := &spoke.UpdateClient{Dialer: dialer, Addresses: u.HubAddresses(), Log: u.log.For(d.Name, u.Dir)}
 	content, changed, err := client.Document(ctx, d, u.documents().get(d).Of)
 	if !changed {
 		return err

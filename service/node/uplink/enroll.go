@@ -113,7 +113,7 @@ func (u *Uplink) deposit(ctx context.Context) {
 	keys := u.Store().Keys()
 	install, err := os.ReadFile(filepath.Join(u.Dir, config.InstallFile))
 	if err == nil {
-		pc := enrolment.Client{Hub: u.Config.Hub, Pin: u.Config.HubPin, Station: keys.Station, Install: install, Tunnel: u.Tunnel}
+		pc := enrolment.Client{Hub: u.HubAddresses(), Pin: u.Config.HubPin, Station: keys.Station, Install: install, Tunnel: u.Tunnel}
 		err = pc.StoreKeys(ctx, keys.Secret, sealed)
 	}
 	if sum := sha256.Sum256(sealed); err == nil {
@@ -164,7 +164,7 @@ func (u province) Join(ctx context.Context, text, addresses string) (restart boo
 		return false, enrol.ExplainError(err)
 	}
 	if restart = len(u.Config.Hub) == 0; !restart { // an invitation cannot move a station to another hub
-		i.Hub, i.Pin = u.Config.Hub, u.Config.HubPin
+		i.Hub, i.Pin = u.HubAddresses(), u.Config.HubPin
 	}
 	i.Tunnel = u.Tunnel
 	p, err := i.Join(ctx, r)

@@ -42,7 +42,7 @@ func (u *Uplink) releaseSource() (updater.Source, error) {
 		if err != nil {
 			return nil, err
 		}
-		hub = &spoke.UpdateClient{Dialer: dialer, Addresses: u.Config.Hub, Log: u.log.For("update", u.Dir),
+		hub = &spoke.UpdateClient{Dialer: dialer, Addresses: u.HubAddresses(), Log: u.log.For("update", u.Dir),
 			Busy: func() bool { return u.DirectStatus().Stage == spoke.StageSending }}
 	}
 	if l := u.conn.district.current(); l != nil {

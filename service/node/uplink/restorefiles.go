@@ -26,7 +26,7 @@ func (u *Uplink) fetchFiles(ctx context.Context) (names []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &spoke.Fetcher{Addresses: u.Config.Hub, Origin: u.Store().Origin(), App: cliout.ReadVersion().Version, Metered: u.Metered(),
+	f := &spoke.Fetcher{Addresses: u.HubAddresses(), Origin: u.Store().Origin(), App: cliout.ReadVersion().Version, Metered: u.Metered(),
 		Clock: u.Clock().Now, MaxBackoff: 2 * time.Second}
 	rand.Read(f.Boot[:])
 	id, err := os.ReadFile(filepath.Join(u.Dir, config.InstallFile))

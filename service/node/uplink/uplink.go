@@ -207,6 +207,7 @@ func (u *Uplink) newSpoke() (*spoke.Spoke, error) {
 		return nil, err
 	}
 	o.Addresses, o.Boot, o.Metered = u.Config.Hub, u.conn.boot, u.Metered()
+	o.Learned = u.learnedAddresses
 	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.Config.Gather, u.Clock()).pace()
 	o.OnChange = func() {
 		if l := u.conn.district.current(); l != nil {

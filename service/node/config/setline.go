@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/pelletier/go-toml/v2"
 
@@ -13,10 +14,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-var (
-	meteredLine = regexp.MustCompile(`(?m)^metered[ \t]*=.*$`)
-	stationLine = regexp.MustCompile(`(?m)^\[station\][^\n]*\n`)
-)
+var stationLine = regexp.MustCompile(`(?m)^\[station\][^\n]*\n`)
 
 // SetMetered sets the metered option in a station's configuration file. It preserves the rest
 // of the file, including comments, unless the layout is unusual.
@@ -24,14 +22,27 @@ func SetMetered(dir string, metered bool) error {
 	if os.Getenv("TRAMXA_METERED") != "" {
 		return cliout.Usagef("TRAMXA_METERED is set for this station and overrides %s", FileName)
 	}
+	return setStationLine(dir, "metered", strconv.FormatBool(metered), func(s *Station) { s.Metered = metered })
+}
+
+// SetHub stores the hub's addresses and public key in a station's configuration file. It preserves
+// comments unless the key changes.
+func SetHub(dir string, hub []string, pin string) error {
+	return setStationLine(dir, "hub", "['"+strings.Join(hub, "', '")+"']", func(s *Station) { s.Hub, s.HubPin = hub, pin })
+}
+
+// setStationLine writes "key = value". If that lacks the effect of change, it rewrites the whole file.
+func setStationLine(dir, key, value string, change func(*Station)) error {
+	updateMu.Lock()
+	defer updateMu.Unlock()
 	old, _, err := readText(dir)
 	if err != nil {
 		return err
 	}
 	old = textenc.UTF8(old)
-	line := []byte("metered = " + strconv.FormatBool(metered))
-	text := meteredLine.ReplaceAllLiteral(old, line)
-	if !meteredLine.Match(old) {
+	line, oldLine := []byte(key+" = "+value), regexp.MustCompile(`(?m)^`+key+`[ \t]*=.*$`)
+	text := oldLine.ReplaceAllLiteral(old, line)
+	if !oldLine.Match(old) {
 		at := stationLine.FindIndex(old)
 		if at == nil {
 			at = []int{0, 0} // the check below catches this
@@ -45,7 +56,7 @@ func SetMetered(dir string, metered bool) error {
 	if before.Station == nil {
 		return cliout.Usagef("%s holds a hub node, not a station", dir)
 	}
-	before.Station.Metered = metered
+	change(before.Station)
 	if toml.Unmarshal(text, &after) != nil || !reflect.DeepEqual(before, after) { // unusual layout: rewrite the file
 		if text, err = toml.Marshal(before); err != nil {
 			return err

@@ -1,0 +1,61 @@
+package hubnode
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"tramxa/replication/province/stations"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
+)
+
+// AddressesCommand is 'hub addresses'. Each subcommand shows the resulting list.
+var AddressesCommand = op.Op{Use: "addresses", Short: "Show or set the public addresses at which stations and districts reach the hub", Sub: []op.Op{
+	{Use: "list", Short: "List the addresses", Example: "--dir hub", Route: "GET /v1/addresses", Action: op.Do((*Node).listAddresses, showAddresses)},
+	{Use: "set HOST:PORT...", Short: "Set the public addresses, the preferred one first", Example: "dan-so.tinh.example:443 203.0.113.7:8492 --dir hub",
+		Long:  "An address may lead to any node. Stations and districts learn the addresses at their next contact, and keep the former ones as a fallback.",
+		Route: "POST /v1/addresses", Action: op.Do((*Node).setAddresses, showAddresses)},
+	{Use: "clear", Short: "Give out the nodes' own addresses again", Example: "--dir hub", Route: "DELETE /v1/addresses", Action: op.Do((*Node).clearAddresses, showAddresses)},
+}}
+
+type addressList struct {
+	Addresses []string `json:"addresses"`
+	Public    bool     `json:"public"` // otherwise they are the nodes' own
+}
+
+func (n *Node) listAddresses(ctx context.Context, _ struct{}) (l addressList, _ error) {
+	n.CatchUp(ctx)
+	l.Addresses, l.Public = n.Hub.Addresses()
+	return l, nil
+}
+
+func (n *Node) setAddresses(ctx context.Context, q struct {
+	List []string `name:"address" arg:""`
+}) (addressList, error) {
+	text := strings.Join(q.List, " ")
+	if strings.Trim(text, " ,;") == "" {
+		return addressList{}, cliout.Usagef("give at least one HOST:PORT, or run 'tramxa hub addresses clear'")
+	}
+	if err := stations.SetAddresses(ctx, n.Hub, n.console(), text); err != nil {
+		return addressList{}, err
+	}
+	return n.listAddresses(ctx, struct{}{})
+}
+
+func (n *Node) clearAddresses(ctx context.Context, none struct{}) (addressList, error) {
+	if err := stations.SetAddresses(ctx, n.Hub, n.console(), ""); err != nil {
+		return addressList{}, err
+	}
+	return n.listAddresses(ctx, none)
+}
+
+func showAddresses(w io.Writer, l addressList) error {
+	format := "public addresses: %s\nhint: leave a former address open until every station and district has been in contact\n"
+	if !l.Public {
+		format = "no public address; invitations give the nodes' own: %s\n"
+	}
+	_, err := fmt.Fprintf(w, format, strings.Join(l.Addresses, " "))
+	return err
+}
