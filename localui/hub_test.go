@@ -25,9 +25,9 @@ func TestHubPages(t *testing.T) {
 	}
 	w.Server.Config.Handler = hub
 	b := w.Login("huong")
-	page := b.Get("/").Is(http.StatusOK).MustContain("Xã Ia O", "Đang chờ", "Im trên 7 ngày", "Bị chặn", "Chưa liên lạc", "2 cách ly", "Máy khác xin thay", "hub stations replace 14 1")
+	page := b.Get("/").Is(http.StatusOK).MustContain("Xã Ia O", "Chưa báo sức khỏe", "Lâu không liên lạc", "Đã đóng hẳn", "Chưa liên lạc", "Tỉnh giữ 2 bản ghi", "Máy khác xin thay", "trang không trả lời")
 	pagetest.CheckPage(t, page, "vi")
-	if page = b.Get("/?xem=fenced"); strings.Contains(page.Body, "Xã Ia O") {
+	if page = b.Get("/bang-tram?xem=fenced").MustContain("Xã Kbang"); strings.Contains(page.Body, "Xã Ia O") {
 		t.Error("the filter shows others")
 	}
 	page = b.Get("/tong-hop?ky=2027-01").Is(http.StatusOK).MustContain("Dân số cuối kỳ", "Theo trạm", "Xã Ia Grai")

@@ -13,6 +13,7 @@ import (
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/staff"
 )
 
@@ -71,6 +72,7 @@ func New(o Options) (_ http.Handler, err error) {
 		hubpages.Page{Pattern: "GET /ky-thuat", Need: staff.Manage, Menu: "menu.care", Handler: machine.Overview},
 		hubpages.Page{Pattern: "POST /ky-thuat/cap-nhat", Need: staff.Manage, Handler: machine.Update},
 	)
+	p.Add(hubpages.FleetExports(func(*http.Request) ([]fleet.Station, error) { return o.Status().Fleet, nil }, o.Tier.Now)...)
 	if o.Maintenance.Machine != nil {
 		p.Add(hubpages.Page{Pattern: "GET /ky-thuat/may", Need: staff.Manage, Handler: machine.Hardware})
 	}

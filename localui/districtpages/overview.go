@@ -1,16 +1,17 @@
 package districtpages
 
 import (
+	"cmp"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"tramxa/localui"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/staff"
 )
-
-// silentAfter is how long a station may be silent before the page warns.
-const silentAfter = 3 * 24 * time.Hour
 
 // A message is the outcome of an action.
 type message struct{ Done, Failed string }
@@ -25,6 +26,7 @@ type statusBody struct {
 	Backlog, Uplink string
 	Connected       bool
 	Clear           bool // no file waits
+	Fleet           *hubpages.FleetView
 	Stations        []stationRow
 	Refused         bool
 	Port            string
@@ -33,13 +35,8 @@ type statusBody struct {
 }
 
 type stationRow struct {
-	Number                       uint32
-	Commune, Name                string
-	Contact, Since, Size, Latest string
-	Silent, Former               bool
-	Waiting, Confirmed           uint64
-	Files                        int
-	Refused                      string
+	Number           uint32
+	Commune, Refused string
 }
 
 // pill returns the badge in the header of every page.
@@ -80,15 +77,22 @@ func (p *pages) showStatus(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if s.Files > 0 {
 		b.Backlog = v.Text("relay.backlog", "n", v.Num(s.Files), "size", v.Bytes(s.Bytes), "since", v.Clock(s.Oldest, now))
 	}
+	b.Fleet = hubpages.NewFleetView(r, v, statusPath, s.Fleet, now)
 	for _, m := range s.Stations {
-		row := newStationRow(v.Localizer, m, now)
-		if !row.Former {
+		row := stationRow{Number: uint32(m.Station), Commune: m.Commune}
+		if m.Refused != "" {
+			row.Refused, b.Refused = m.Refused.Err().In(v.Lang), true
+		}
+		if !m.Former {
 			b.Members++
 		}
-		if !row.Former && !row.Silent {
+		if !m.Former && now.Sub(m.Contact) <= fleet.QuietAfter {
 			b.Heard++
 		}
-		b.Refused, b.Stations = b.Refused || row.Refused != "", append(b.Stations, row)
+		if i := slices.IndexFunc(b.Fleet.Lines, func(l hubpages.FleetLine) bool { return l.Station.Station == m.Station }); i >= 0 {
+			describe(v.Localizer, &b.Fleet.Lines[i], m, now)
+		}
+		b.Stations = append(b.Stations, row)
 	}
 	status := http.StatusOK
 	if m.Failed != "" {
@@ -108,19 +112,16 @@ func uplinkText(w localui.Localizer, s Status, now time.Time) string {
 	return text
 }
 
-func newStationRow(w localui.Localizer, m Station, now time.Time) stationRow {
-	row := stationRow{Number: uint32(m.Station), Commune: m.Commune, Name: m.Name, Contact: w.Clock(m.Contact, now), Silent: now.Sub(m.Contact) > silentAfter,
-		Former: m.Former, Waiting: m.Waiting, Confirmed: uint64(m.Confirmed.Seq), Files: m.Files}
-	if m.Files > 0 {
-		row.Since, row.Size = w.Clock(m.Oldest, now), w.Bytes(m.Bytes)
-	}
+// describe adds to a line of the list what only the district knows about the station.
+func describe(w localui.Localizer, l *hubpages.FleetLine, m Station, now time.Time) {
+	l.Title, l.Note = cmp.Or(m.Name, m.Commune, l.Title), w.Text("relay.no_summary")
 	if m.Summary != 0 {
-		row.Latest = w.Period(m.Summary)
+		l.Note = w.Text("relay.latest", "month", w.Period(m.Summary))
 	}
-	if m.Refused != "" {
-		row.Refused = m.Refused.Err().In(w.Lang)
+	if m.Files > 0 {
+		l.Note += " " + w.Text("relay.holds", "records", w.Num(m.Waiting), "size", w.Bytes(m.Bytes), "since", w.Clock(m.Oldest, now))
 	}
-	return row
+	l.Facts = append(l.Facts, hubpages.Fact{Label: w.Text("relay.confirmed"), Value: w.Num(uint64(m.Confirmed.Seq))})
 }
 
 // checks returns the rows of the maintenance page.

@@ -6,6 +6,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/replication/district"
+	"tramxa/replication/province/fleet"
 )
 
 // Status is the condition of a district server. It is also the output of 'district status'.
@@ -21,6 +22,8 @@ type Status struct {
 	FreeMB   uint64    `json:"free_mb"`
 	Problems []Problem `json:"problems"`
 	Stations []Station `json:"stations"` // hides district.Status.Stations
+
+	Fleet []fleet.Station `json:"-"` // in the order of Stations
 }
 
 // A Problem is a condition of the PC that needs attention.
@@ -32,6 +35,7 @@ type Problem struct {
 // Station is what the server has of one station.
 type Station struct {
 	district.StationStatus
+	fleet.Assessment
 	Commune string            `json:"commune"`
 	Summary population.Period `json:"summary,omitzero"` // the newest month with a summary
 	Former  bool              `json:"former,omitempty"` // it is no longer on the roster

@@ -2,6 +2,9 @@ package hubpages
 
 func (h *hubPages) addMonths() {
 	h.handle("GET /bang-tram", seeWork, h.board)
+	for _, p := range FleetExports(h.readFleet, h.o.Now) {
+		h.handle(p.Pattern, p.Need, p.Handler)
+	}
 	if h.o.Hub == nil { // Options.Board has stations but no communes
 		h.addToMenu("/tong-hop", "menu.rollup", seeWork)
 		h.handle("GET /{$}", seeWork, h.board)

@@ -33,7 +33,7 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return cmp.Or(names[station], v.Text("board.station", "n", uint32(station)))
 	}
 	for _, s := range stations {
-		names[s.Station] = lineOfBoard(v.Localizer, s, h.o.Now()).Title
+		names[s.Station] = stationTitle(v.Localizer, s)
 	}
 	lines := make([]moveLine, len(list))
 	for i, m := range list {

@@ -76,7 +76,7 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b.Prev, b.Next, b.CSV = at("/tong-hop", o.From.Prev()), at("/tong-hop", o.From.Next()), at("/tong-hop.csv", o.From)
 	names := make(map[journal.Station]string)
 	for _, s := range list {
-		names[s.Station] = lineOfBoard(v.Localizer, s, h.o.Now()).Title
+		names[s.Station] = stationTitle(v.Localizer, s)
 		n := strconv.FormatUint(uint64(s.Station), 10)
 		b.Places = append(b.Places, localui.OptionView{Value: n, Label: names[s.Station], On: n == b.Station})
 	}

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 	"tramxa/replication/fsm"
@@ -46,7 +45,7 @@ func (h *hubPages) addStations() {
 
 // invitingBody is the template data of the station list and its invitation form.
 type invitingBody struct {
-	Lines               []standingView
+	Fleet               *FleetView // nil after an error in the form
 	Waiting             []invitedView
 	Unknown             []unknownView
 	Units               []string
@@ -83,7 +82,10 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 	text, status, err := stationFault(v, failed)
 	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Error: text, Manages: h.may(v, manage)}
 	b.Districts = h.o.Stations.Districts != nil
-	list, err1 := h.o.Stations.Office.Statuses()
+	var err1 error
+	if failed == nil {
+		b.Fleet, err1 = h.fleetView(r, v, "/tram")
+	}
 	waiting, err2 := h.o.Stations.Office.PendingInvitations()
 	err3 := h.o.Hub.View(func(state *fsm.View) error {
 		return state.Units(func(u fsm.UnitRow) error {
@@ -100,10 +102,6 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 	for _, u := range unknown {
 		b.Unknown = append(b.Unknown, unknownView{u, ago(v.Localizer, u.Last, h.o.Now())})
 	}
-	for _, s := range list {
-		b.Lines = append(b.Lines, h.viewOfStanding(v.Localizer, s))
-	}
-	smallsort.StableFunc(b.Lines, func(a, b standingView) int { return cmp.Compare(a.rank, b.rank) })
 	for _, i := range waiting {
 		b.Waiting = append(b.Waiting, h.viewOfInvited(i))
 	}

@@ -16,61 +16,20 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/stations"
 )
 
-type stateStyle struct {
-	state                     stations.State
-	class, sign, name, advice string
-}
-
-// stateStyles lists every state, most urgent first.
-var stateStyles = []stateStyle{
-	{stations.OtherMachine, "bad", "⚠", "tram.other", "tram.other.do"},
-	{stations.Rejected, "bad", "⚠", "tram.rejected", "tram.rejected.do"},
-	{stations.Stuck, "bad", "⚠", "tram.stuck", "tram.stuck.do"},
-	{stations.Closed, "bad", "■", "tram.closed", "tram.closed.do"},
-	{stations.Quarantined, "bad", "⚠", "tram.quarantined", "tram.quarantined.do"},
-	{stations.Unbound, "warn", "●", "tram.free", "tram.free.do"},
-	{stations.PendingSuccessor, "warn", "●", "tram.waits", "tram.waits.do"},
-	{stations.Behind, "warn", "↻", "tram.behind", "tram.behind.do"},
-	{stations.Silent, "warn", "⌁", "tram.silent", "tram.silent.do"},
-	{stations.NeverSeen, "off", "⌁", "tram.never", "tram.never.do"},
-	{stations.NoKeys, "info", "●", "tram.no_keys", "tram.no_keys.do"},
-	{stations.Healthy, "good", "✓", "tram.works", "tram.works.do"},
-	{stations.Succeeded, "off", "→", "tram.succeeded", "tram.succeeded.do"},
-}
-
-func rankOfStanding(s stations.Status) int {
-	return slices.IndexFunc(stateStyles, func(w stateStyle) bool { return w.state == s.State })
-}
-
 // StationAdvice returns localized advice on the action that a station's state requires.
 func StationAdvice(w localui.Localizer, s stations.Status) string {
-	return w.Text(stateStyles[rankOfStanding(s)].advice, "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(), "n", s.Quarantined)
-}
-
-type standingView struct {
-	stations.Status
-	localui.CheckResult
-	Title, Contact, Keys string
-	rank                 int
-}
-
-func (h *hubPages) viewOfStanding(w localui.Localizer, s stations.Status) standingView {
-	view := standingView{Status: s, rank: rankOfStanding(s), Title: cmp.Or(s.Name, s.UnitName, w.Text("tram.number", "n", s.Station)),
-		Contact: ago(w, s.LastContact, h.o.Now())}
-	words := stateStyles[view.rank]
-	view.CheckResult = localui.CheckResult{Class: words.class, Sign: words.sign, Label: w.Text(words.name), Text: StationAdvice(w, s)}
-	if !s.KeysAt.IsZero() {
-		view.Keys = w.Clock(s.KeysAt, h.o.Now())
-	}
-	return view
+	return advice(w, fleet.Station{StationStatus: s.StationStatus, Successor: s.Successor, Predecessor: s.Predecessor}, fleet.Problem(s.State))
 }
 
 // standingBody is the template data of a station's page.
 type standingBody struct {
-	standingView
+	stations.Status
+	Line          FleetLine
+	Title, Keys   string
 	Persons       int
 	Heirs, Months []localui.OptionView // possible successors and starting months
 	Error, Tried  string
@@ -93,10 +52,16 @@ func (h *hubPages) standingOf(r *http.Request) (s stations.Status, err error) {
 func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
 	text, status, err1 := stationFault(v, failed)
 	s, err2 := h.standingOf(r)
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
+	all, err3 := h.readFleet(r)
+	i := slices.IndexFunc(all, func(x fleet.Station) bool { return x.Station == s.Station })
+	if err := cmp.Or(err1, err2, err3); err != nil || i < 0 {
+		return cmp.Or(err, localui.ErrNoStation)
 	}
-	b := standingBody{standingView: h.viewOfStanding(v.Localizer, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	line := newFleetLine(v.Localizer, all[i], h.o.Now())
+	b := standingBody{Status: s, Line: line, Title: line.Title, Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	if !s.KeysAt.IsZero() {
+		b.Keys = v.Clock(s.KeysAt, h.o.Now())
+	}
 	b.Loses, b.FilesWait = errors.Is(failed, stations.ErrLoss), errors.Is(failed, districts.ErrFilesWait)
 	b.Persons, err1 = h.o.Stations.Office.Population(s.Station)
 	b.Heirs, err2 = h.successorOptions(v.Localizer, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))

@@ -55,9 +55,10 @@ type Member struct {
 
 // A Commune is a commune in which a district has a station.
 type Commune struct {
-	Code string `json:"code"`
-	Name string `json:"name,omitempty"` // without the word for its kind
-	Kind string `json:"kind,omitempty"` // "xa", "phuong" or "dac-khu"
+	Code  string `json:"code"`
+	Name  string `json:"name,omitempty"`  // without the word for its kind
+	Kind  string `json:"kind,omitempty"`  // "xa", "phuong" or "dac-khu"
+	Phone string `json:"phone,omitempty"` // of the province's contact there
 }
 
 // Member returns the station with the given number.

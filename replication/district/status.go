@@ -41,7 +41,7 @@ type StationStatus struct {
 	Contact   time.Time   `json:"contact,omitzero"`  // the station's last request
 	Refused   Reason      `json:"refused,omitempty"` // why the hub refused one of its files
 
-	Health health.Stored `json:"-"`
+	Health health.Stored `json:"health,omitzero"`
 }
 
 // Status returns the server's condition.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"strings"
 	"sync"
 	"text/tabwriter"
 	"time"
@@ -19,6 +20,8 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/fleet"
+	"tramxa/replication/province/stations"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -141,11 +144,12 @@ func Stations(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func showStations(w io.Writer, list []hub.StationStatus) error {
+func showStations(w io.Writer, list []fleet.Station) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "station\tunit\tname\tlast contact\trecords\twaiting\tstate")
-	for _, s := range list {
-		state := "ok"
+	var hints []string
+	for _, s := range fleet.ByRank(list) {
+		state := cmp.Or(s.Problems(), "ok")
 		switch {
 		case s.Fenced:
 			state = "fenced"
@@ -158,6 +162,12 @@ func showStations(w io.Writer, list []hub.StationStatus) error {
 		}
 		name := cmp.Or(s.Name, s.UnitName)
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Local().Round(time.Second)), s.Watermark, s.Waiting, state)
+		if s.Level == fleet.Bad || s.Level == fleet.Warn || s.Has(fleet.DistrictCutOff, fleet.Problem(stations.Silent)) {
+			hints = append(hints, strings.TrimSpace(fmt.Sprintf("station %d: %s %s", s.Station, s.Findings[0].Advice, s.Call.Phone)))
+		}
+	}
+	for _, line := range hints {
+		fmt.Fprintln(t, line)
 	}
 	return t.Flush()
 }

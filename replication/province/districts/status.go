@@ -12,6 +12,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/downlink"
 	"tramxa/replication/fsm"
+	"tramxa/replication/health"
 	"tramxa/replication/hub"
 )
 
@@ -91,6 +92,7 @@ type District struct {
 	Version     string             `json:"version,omitempty"`
 	Problems    []string           `json:"problems,omitempty"`
 	Waiting     []district.Backlog `json:"waiting,omitempty"`
+	Health      *health.Record     `json:"health,omitempty"` // nil from an older version
 
 	record record
 }
@@ -127,6 +129,9 @@ func List(v *fsm.View, now time.Time) ([]District, error) {
 		}
 		d := District{ID: r.ID, Name: r.Name, Address: r.Address, Stations: []journal.Station{}, InvitedUntil: r.Until, LastContact: last.Value.At,
 			Carried: last.Value.Carried, Version: last.Value.App, Problems: last.Value.Problems, Waiting: last.Value.Waiting, record: r}
+		if h, err := health.Parse(last.Value.Health); err == nil {
+			d.Health = &h
+		}
 		for _, m := range members {
 			if n, err := strconv.ParseUint(m.Key, 10, 32); err == nil && m.Value.District == r.ID {
 				d.Stations = append(d.Stations, journal.Station(n))

@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/health"
 	"tramxa/replication/hub"
 )
 
@@ -26,6 +27,9 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 	roster, marks, outlines, err := o.roster(d)
 	if err != nil {
 		return reply, nil, err
+	}
+	for i := 0; got.Health == nil && i < len(roster.Communes); i++ { // an older district would drop them, and always ask for the roster
+		roster.Communes[i].Phone = ""
 	}
 	reply = district.Reply{At: o.now(), Serial: d.record.Serial}
 	if district.IDOf(marks) != got.Marks {
@@ -92,6 +96,9 @@ var word = regexp.MustCompile(`^[A-Za-z0-9_.+-]{1,40}$`)
 // storeReport stores a report, and ends the right to forward for former stations that have no files left.
 func (o *Service) storeReport(ctx context.Context, id ID, got report) error {
 	got.Roster, got.Marks = district.ID{}, district.ID{}
+	if _, err := health.Parse(got.Health); err != nil {
+		got.Health = nil
+	}
 	got.Problems = slices.DeleteFunc(got.Problems[:min(len(got.Problems), 16)], func(p string) bool { return !word.MatchString(p) })
 	if got.Waiting = got.Waiting[:min(len(got.Waiting), 2*maxStations)]; !word.MatchString(got.App) {
 		got.App = ""

@@ -38,7 +38,11 @@ func DescribeDistrict(h *hub.Hub, r *district.Roster) ([]byte, error) {
 				own[c.Code] = own[c.Code] || m.Unit == c.Code || slices.Contains(c.Stations, m.Station)
 			}
 			if own[c.Code] {
-				r.Communes = append(r.Communes, district.Commune{Code: c.Code, Name: c.Name, Kind: c.Kind})
+				phone, err := submissions.Phone(v, c.Code)
+				if err != nil {
+					return err
+				}
+				r.Communes = append(r.Communes, district.Commune{Code: c.Code, Name: c.Name, Kind: c.Kind, Phone: phone})
 			}
 		}
 		all, err := outlinesOn(v, land)

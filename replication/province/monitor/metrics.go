@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/servers"
 	"tramxa/replication/province/stations"
 )
@@ -57,12 +58,20 @@ var (
 	certExpiry  = gauge("certificate_expiry_timestamp_seconds", PerNode, "Time at which a certificate expires.", "node", "kind")
 	certProblem = gauge("certificate_problem", PerNode, "1 if a certificate expires soon or cannot be served.", "node", "kind")
 
-	serverUp       = gauge("server_up", Cluster, "1 if a member answers and keeps up.", "server")
-	backupFolders  = gauge("backup_folders", Cluster, "Number of folders for nightly backups on all nodes.")
-	acmeFailing    = gauge("acme_failing", Cluster, "1 if the last attempt to obtain the public certificate failed.")
-	feedFailing    = gauge("feed_failing", Cluster, "1 if the PostgreSQL feed fails or is held after a restore.")
-	stationCount   = gauge("stations", Cluster, "Number of stations in each state.", "state")
-	stationSilence = gauge("station_silence_seconds", Cluster, "Time since the last contact with an open station.", "station", "unit")
+	serverUp         = gauge("server_up", Cluster, "1 if a member answers and keeps up.", "server")
+	backupFolders    = gauge("backup_folders", Cluster, "Number of folders for nightly backups on all nodes.")
+	acmeFailing      = gauge("acme_failing", Cluster, "1 if the last attempt to obtain the public certificate failed.")
+	feedFailing      = gauge("feed_failing", Cluster, "1 if the PostgreSQL feed fails or is held after a restore.")
+	stationCount     = gauge("stations", Cluster, "Number of stations in each state.", "state")
+	stationSilence   = gauge("station_silence_seconds", Cluster, "Time since the last contact with an open station.", "station", "unit")
+	stationOverdue   = gauge("station_overdue_seconds", Cluster, "Time by which a station's last contact precedes that of most stations; its silence, if there are under ten.", "station", "unit")
+	medianSilence    = gauge("stations_median_silence_seconds", Cluster, "Median time since the last contact with the open stations; 0 if there are under ten.")
+	stationLevels    = gauge("stations_by_level", Cluster, "Number of stations at each level of need.", "level")
+	stationProblems  = gauge("stations_with_problem", Cluster, "Number of stations with each finding.", "problem")
+	stationAtRisk    = gauge("station_at_risk", Cluster, "1 if a station reports a failing or full disk, or damaged files.", "station", "unit")
+	stationBackupAge = gauge("station_backup_age_seconds", Cluster, "Age of the newest verified backup that a station has reported.", "station", "unit")
+	stationDiskFree  = gauge("station_disk_free_bytes", Cluster, "Free space that a station has reported, rounded down to one digit.", "station", "unit")
+	stationsUnsaved  = gauge("stations_without_backup", Cluster, "Number of stations that had no recent backup at their last contact.")
 
 	districtSilence  = gauge("district_silence_seconds", Cluster, "Time since the last report of a district server.", "district")
 	districtProblems = gauge("district_problems", Cluster, "Number of problems in a district server's last report.", "district")
@@ -83,7 +92,7 @@ type Sample struct {
 type Snapshot struct {
 	Time        time.Time
 	Servers     servers.List
-	Stations    []stations.Status
+	Stations    []fleet.Station
 	Districts   []districts.District
 	FeedFailing bool
 	ACMEFailing bool
@@ -200,20 +209,7 @@ func (all *samples) addCluster(s Snapshot) {
 	}
 	all.add(acmeFailing, number(s.ACMEFailing))
 	all.add(feedFailing, number(s.FeedFailing))
-	counts := map[stations.State]int{stations.Healthy: 0, stations.Silent: 0, stations.NeverSeen: 0}
-	for _, st := range s.Stations {
-		counts[st.State]++
-		if st.State != stations.Closed && st.State != stations.Succeeded && !st.LastContact.IsZero() {
-			silence := all.add(stationSilence, s.Time.Sub(st.LastContact).Seconds(), fmt.Sprint(st.Station), st.Unit)
-			silence.detail = "Liên lạc lần cuối ngày " + day(st.LastContact) + "."
-			if st.UnitName != "" { // the station's own name is free text and may name a person
-				silence.detail = oneLine(st.UnitName) + ". " + silence.detail
-			}
-		}
-	}
-	for state, n := range counts {
-		all.add(stationCount, float64(n), string(state))
-	}
+	all.addStations(s.Stations, s.Time)
 	for _, d := range s.Districts {
 		if d.State == districts.Invited {
 			continue
@@ -224,5 +220,58 @@ func (all *samples) addCluster(s Snapshot) {
 		all.add(districtProblems, float64(len(d.Problems)), id).detail = "Mã sự cố: " + strings.Join(d.Problems, ", ") + "."
 		all.add(districtWaiting, float64(waiting), id)
 		all.add(districtRefused, float64(refused), id)
+	}
+}
+
+// crowd is the number of stations from which one is silent only in comparison with the others. A holiday
+// or a fault at the hub then raises one alert.
+const crowd = 10
+
+func (all *samples) addStations(list []fleet.Station, now time.Time) {
+	states := map[stations.State]int{stations.Healthy: 0, stations.Silent: 0, stations.NeverSeen: 0}
+	levels, problems := map[fleet.Level]int{}, map[fleet.Problem]int{}
+	var open []fleet.Station
+	for _, st := range list {
+		states[st.State]++
+		levels[st.Level]++
+		for _, f := range st.Findings {
+			problems[f.Problem]++
+		}
+		if st.State != stations.Closed && st.State != stations.Succeeded && !st.LastContact.IsZero() {
+			open = append(open, st)
+		}
+	}
+	for state, n := range states {
+		all.add(stationCount, float64(n), string(state))
+	}
+	for _, level := range fleet.Levels {
+		all.add(stationLevels, float64(levels[level]), string(level))
+	}
+	for _, p := range fleet.Problems() {
+		all.add(stationProblems, float64(problems[p]), string(p))
+	}
+	all.add(stationsUnsaved, float64(problems[fleet.NoBackup]+problems[fleet.BackupOld])).detail =
+		fmt.Sprintf("%d trạm chưa có bản sao, %d trạm có bản sao đã cũ.", problems[fleet.NoBackup], problems[fleet.BackupOld])
+	usual := now
+	if len(open) >= crowd {
+		usual = slices.SortedFunc(slices.Values(open), func(a, b fleet.Station) int { return a.LastContact.Compare(b.LastContact) })[len(open)/2].LastContact
+	}
+	all.add(medianSilence, now.Sub(usual).Seconds())
+	for _, st := range open {
+		id, place := fmt.Sprint(st.Station), ""
+		if st.UnitName != "" { // the station's own name is free text and may name a person
+			place = oneLine(st.UnitName) + ". "
+		}
+		all.add(stationSilence, now.Sub(st.LastContact).Seconds(), id, st.Unit)
+		if !st.Has(fleet.DistrictCutOff) { // the district has the alert
+			all.add(stationOverdue, max(usual.Sub(st.LastContact), 0).Seconds(), id, st.Unit).detail = place + "Liên lạc lần cuối ngày " + day(st.LastContact) + "."
+		}
+		all.add(stationAtRisk, number(st.Has(fleet.DiskFailing, fleet.DiskFull, fleet.Damaged)), id, st.Unit).detail = place + "Mã sự cố: " + st.Problems() + "."
+		if st.BackupAgeHours != nil {
+			all.add(stationBackupAge, float64(*st.BackupAgeHours)*3600, id, st.Unit)
+		}
+		if !st.Health.At.IsZero() {
+			all.add(stationDiskFree, float64(st.Health.FreeMB)*(1<<20), id, st.Unit)
+		}
 	}
 }

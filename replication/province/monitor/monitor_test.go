@@ -17,8 +17,10 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/synthetic"
+	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/servers"
 	"tramxa/replication/province/staff"
@@ -208,20 +210,53 @@ func TestAlerts(t *testing.T) {
 		c.state.Districts = c.state.Districts[2:]
 		c.expect(time.Second, "n1 resolved TramxaDistrictSilent 2")
 	})
+	run("nights and Tết raise no storm", func(t *testing.T, c *cluster, _, _, _ *node) {
+		list := make([]fleet.Station, 135)
+		// pass lets some hours go by after the stations from the given index on were in contact.
+		pass := func(from, hours int, want ...string) {
+			t.Helper()
+			for i := from; i < len(list); i++ {
+				now, s := c.state.Time, &list[i]
+				s.Station, s.LastContact, s.Health.At, s.Health.Backup, s.Health.External = journal.Station(i+1), now, now, now, now
+			}
+			for _, n := range c.nodes {
+				n.machine.Backups[0].Made = c.state.Time.Add(time.Duration(hours) * time.Hour)
+			}
+			fleet.Rank(list, c.state.Time.Add(time.Duration(hours)*time.Hour))
+			c.state.Stations = list
+			c.expect(time.Duration(hours)*time.Hour, want...)
+		}
+		pass(0, 15)
+		pass(0, 64) // a weekend
+		pass(0, 97)
+		pass(135, 1, "n1 firing TramxaMostStationsSilent")
+		pass(135, 120, "n1 reminder TramxaMostStationsSilent")
+		pass(60, 20, "n1 resolved TramxaMostStationsSilent")
+		pass(1, 4, "n1 firing TramxaStationSilent 1")
+		list[4].Health.Record = health.Record{Smart: "failing"}
+		pass(1, 1, "n1 firing TramxaStationAtRisk 5")
+		list[0].State = stations.Closed
+		list[4].Health.Smart = "good"
+		pass(1, 1, "n1 resolved TramxaStationAtRisk 5", "n1 resolved TramxaStationSilent 1")
+		for i := range list {
+			list[i].Health.Backup = time.Time{}
+		}
+		pass(135, 24, "n1 firing TramxaStationsWithoutBackup")
+	})
 	run("backups, certificates and stations", func(t *testing.T, c *cluster, n1, n2, _ *node) {
-		station := func(n uint32, state stations.State, days int) (s stations.Status) {
+		station := func(n uint32, state stations.State, days int) (s fleet.Station) {
 			s.Station, s.State, s.LastContact = journal.Station(n), state, c.state.Time.AddDate(0, 0, -days)
 			return s
 		}
-		c.state.Stations = []stations.Status{station(1, stations.Healthy, 6), station(2, stations.Quarantined, 8), station(3, stations.Closed, 90)}
+		c.state.Stations = []fleet.Station{station(1, stations.Healthy, 4), station(2, stations.Quarantined, 8), station(3, stations.Closed, 90)}
+		c.expect(24*time.Hour, "n1 firing TramxaStationSilent 2")
 		n1.machine.Backups[0].Made = c.state.Time.Add(-51 * time.Hour)
 		n2.machine.Certificates = []servers.Certificate{{Kind: "phones", Bad: true}}
 		c.state.ACMEFailing = true
-		c.expect(30*time.Minute, "n1 firing TramxaBackupOld n1", "n1 firing TramxaCertificate n2", "n1 firing TramxaCertificateRenewalFailing",
-			"n1 firing TramxaStationSilent 2")
+		c.expect(30*time.Minute, "n1 firing TramxaBackupOld n1", "n1 firing TramxaCertificate n2", "n1 firing TramxaCertificateRenewalFailing")
 		c.state.Stations, c.state.Unreadable = nil, true
 		c.expect(time.Minute)
-		c.state.Stations, c.state.Unreadable = []stations.Status{station(2, stations.Closed, 8)}, false
+		c.state.Stations, c.state.Unreadable = []fleet.Station{station(2, stations.Closed, 8)}, false
 		c.expect(time.Second, "n1 resolved TramxaStationSilent 2")
 	})
 }

@@ -77,7 +77,23 @@ var Rules = []Rule{{
 	Action: i18n.Text{Vi: "Gõ “tramxa hub feed status” để xem lý do. Nếu máy chủ vừa được phục hồi, gõ “tramxa hub feed start”.",
 		En: "Run 'tramxa hub feed status' to see why. After a restore, run 'tramxa hub feed start'."},
 }, {
-	Name: "TramxaStationSilent", Metric: stationSilence, Threshold: stations.SilentAfter.Seconds(), For: 5 * time.Minute,
+	Name: "TramxaStationAtRisk", Metric: stationAtRisk, For: 5 * time.Minute,
+	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) báo ổ đĩa sắp hỏng, ổ đĩa đầy hoặc có tệp hỏng.", En: "Station {station} (commune {unit}) reports a failing or full disk, or damaged files."},
+	Action: i18n.Text{Vi: "Mở trang Trạm để xem việc cần làm và số điện thoại, rồi gọi cho trạm hôm nay.",
+		En: "Run 'tramxa hub stations list' for the advice and the phone number, and call the station today."},
+}, {
+	Name: "TramxaStationsWithoutBackup", Metric: stationsUnsaved, For: 24 * time.Hour,
+	Summary: i18n.Text{Vi: "Có trạm đang làm việc mà không có bản sao lưu mới.", En: "Some stations work without a recent backup."},
+	Action: i18n.Text{Vi: "Mở trang Trạm, tìm “sao lưu”, rồi nhờ từng trạm cắm USB và sao lưu.",
+		En: "Run 'tramxa hub stations list' and ask those stations to plug in a USB drive and back up."},
+}, {
+	Name: "TramxaMostStationsSilent", Metric: medianSilence, Threshold: (4 * 24 * time.Hour).Seconds(), For: 5 * time.Minute,
+	Summary: i18n.Text{Vi: "Một nửa số trạm trở lên đã hơn bốn ngày không liên lạc.", En: "At least half of the stations have been silent for over four days."},
+	Action: i18n.Text{Vi: "Đang nghỉ lễ thì không cần làm gì. Nếu không, kiểm tra địa chỉ và đường mạng từ Internet vào máy chủ.",
+		En: "During a holiday, do nothing. Otherwise check the hub's address and its connection from the Internet."},
+}, {
+	// The day of waiting lets the stations come back one by one after a holiday.
+	Name: "TramxaStationSilent", Metric: stationOverdue, Threshold: (stations.SilentAfter - 24*time.Hour).Seconds(), For: 24 * time.Hour,
 	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) đã lâu không liên lạc.", En: "Station {station} (commune {unit}) is silent."},
 	Action: i18n.Text{Vi: "Gọi cho trạm: máy có bật không, có mạng không? Nếu không có mạng, nhờ trạm gửi tệp bằng USB.",
 		En: "Call the station: is its PC on and online? If it is offline, ask for a courier file."},

@@ -1,6 +1,7 @@
 package submissions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/replication/docstore"
@@ -82,6 +84,23 @@ func SetContacts(ctx context.Context, h *hub.Hub, byCode map[string]Contact) err
 		}
 	}
 	return nil
+}
+
+// Phone returns the stored phone number of a commune's contact, or "".
+func Phone(v *fsm.View, code string) (string, error) {
+	d, err := contacts.Get(v, code)
+	return d.Value.Phone, err
+}
+
+// StationContact returns the person to call about a station.
+func StationContact(h *hub.Hub, v *fsm.View, s journal.Station) (Contact, error) {
+	row, _, err1 := v.Station(s)
+	d, err2 := contacts.Get(v, row.Unit)
+	if err := cmp.Or(err1, err2); err != nil || d.Value.Name != "" {
+		return d.Value, err
+	}
+	d.Value.Name, _ = hub.CachedResult(h, v, row, officerKey{}, officerName) // an unreadable register must not hide the station
+	return d.Value, nil
 }
 
 type officerKey struct{}

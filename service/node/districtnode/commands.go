@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -113,6 +114,11 @@ func ShowStatus(w io.Writer, s districtpages.Status) error {
 	for _, m := range s.Stations {
 		if m.Refused != "" {
 			fmt.Fprintf(t, "refused, station %d: %s\n", m.Station, m.Refused.Err().En)
+		}
+	}
+	for _, m := range slices.SortedFunc(slices.Values(s.Stations), func(a, b districtpages.Station) int { return a.Rank - b.Rank }) {
+		if len(m.Findings) > 0 {
+			fmt.Fprintf(t, "station %d: %s: %s\n", m.Station, m.Assessment.Problems(), m.Findings[0].Advice)
 		}
 	}
 	return t.Flush()

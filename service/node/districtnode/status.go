@@ -10,8 +10,10 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/districtpages"
+	"tramxa/localui/hubpages"
 	"tramxa/replication/district"
 	"tramxa/replication/health"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/tunnel"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -32,9 +34,13 @@ func (n *Node) Status() districtpages.Status {
 			Vi: "Ổ đĩa đã đầy: máy không nhận thêm tệp, các trạm vẫn giữ dữ liệu của mình. Hãy xóa bớt tệp không phải của tramxa, hoặc chuyển các tệp đang chờ lên tỉnh bằng USB.",
 			En: "The disk is full. No more files are accepted, and the stations keep their records. Remove files that are not tramxa's, or take the waiting files to the province by USB."}})
 	}
-	for _, m := range s.Stations {
+	st.Fleet = fleet.AtDistrict(roster, s.Stations, n.o.Now())
+	if err := hubpages.AddAdvice(st.Fleet); err != nil {
+		n.o.Log.Warn("cannot load the advice on stations", "error", err)
+	}
+	for i, m := range s.Stations {
 		_, listed := roster.Member(m.Station)
-		one := districtpages.Station{StationStatus: m, Commune: communeOf(roster, m.Unit).Title(),
+		one := districtpages.Station{StationStatus: m, Assessment: st.Fleet[i].Assessment, Commune: communeOf(roster, m.Unit).Title(),
 			Summary: n.summaries.newest(m.Station), Former: !listed, Unconfirmed: listed && n.summaries.ahead(m.Station, m.Confirmed.Seq)}
 		st.Waiting, st.Stations = st.Waiting+one.Waiting, append(st.Stations, one)
 	}

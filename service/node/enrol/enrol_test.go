@@ -70,7 +70,8 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
 	pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Lê Thị Hoa")
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
-	office.awaits("/tram/1", "Không ai phải làm gì")
+	await(t, "the new PC at the hub", func() bool { return must(nodes[0].StationService().Status(1)).State == stations.Healthy })
+	office.awaits("/tram/1", "Nhận tin này lúc")
 
 	office.post("/tram/1/so.xlsx").sees("<html") // not of a station at work
 	office.post("/tram/1", "do", "close", "sure", "1").sees("Đã đóng hẳn")

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/pgfeed"
 )
@@ -31,7 +32,7 @@ func (n *Node) openAlerts(w *components) {
 
 // snapshot collects the health of the nodes, stations, PostgreSQL feed and ACME for the alert monitor.
 func (n *Node) snapshot() monitor.Snapshot {
-	stations, err1 := n.StationService().Statuses()
+	stations, err1 := fleet.Read(n.StationService())
 	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
 	relays, err3 := districts.All(n.Hub)
 	return monitor.Snapshot{

@@ -6,15 +6,18 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
+	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -31,7 +34,10 @@ func (n *Node) StationService() *stations.Service { return officeOf(n.Hub, n.Bac
 func (n *Node) openStations(w *components) {
 	w.pages.Stations.Office = n.StationService()
 	n.serve(nil, append(StationsCommands, InviteCommand, StationCommand)...)
-	w.handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) { return n.Stations() }))
+	w.handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) {
+		list, err := fleet.Read(n.StationService())
+		return list, cmp.Or(err, hubpages.AddAdvice(list))
+	}))
 	w.handle("GET /v1/stations/unknown", control.JSONHandler(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
 
@@ -134,17 +140,25 @@ var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and 
 // StationResponse is the output of 'hub station'.
 type StationResponse struct {
 	stations.Status
-	Advice string `json:"advice"` // the action needed, and by whom
+	fleet.Assessment
+	Health health.Stored `json:"health,omitzero"`
+	Advice string        `json:"advice"` // the action needed, and by whom
 }
 
 // stationAfter returns the state of a station after an action, unless that failed.
 func (n *Node) stationAfter(s journal.Station, failed error) (StationResponse, error) {
 	standing, err1 := n.StationService().Status(s)
 	pages, err2 := localui.SharedRenderer()
-	if err := cmp.Or(failed, err1, err2); err != nil {
-		return StationResponse{}, err
+	list, err3 := fleet.Read(n.StationService())
+	i := slices.IndexFunc(list, func(x fleet.Station) bool { return x.Station == s })
+	if err := cmp.Or(failed, err1, err2, err3, hubpages.AddAdvice(list)); err != nil || i < 0 {
+		return StationResponse{}, cmp.Or[error](err, stations.ErrNoStation)
 	}
-	return StationResponse{standing, hubpages.StationAdvice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, standing)}, nil
+	r := StationResponse{standing, list[i].Assessment, list[i].Health, hubpages.StationAdvice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, standing)}
+	if r.State == stations.Healthy && len(r.Findings) > 0 {
+		r.Advice = r.Findings[0].Advice
+	}
+	return r, nil
 }
 
 func (n *Node) readStation(ctx context.Context, q stationArg) (StationResponse, error) {
@@ -178,5 +192,10 @@ func (n *Node) succeed(ctx context.Context, q struct {
 
 func showStation(w io.Writer, s StationResponse) error {
 	_, err := fmt.Fprintf(w, "station %d of commune %s: %s; %d records\n%s\n", s.Station, s.Unit, s.State, s.Watermark, s.Advice)
+	for _, f := range s.Findings {
+		if err == nil && f.Advice != s.Advice {
+			_, err = fmt.Fprintf(w, "%s: %s\n", f.Problem, f.Advice)
+		}
+	}
 	return err
 }

@@ -16,7 +16,8 @@ tests:
       - {series: 'tramxa_hub_certificate_problem{job="tramxa",node="n1",kind="phones"}', values: 0x120}
       - {series: 'tramxa_hub_acme_failing{job="tramxa"}', values: 0x120}
       - {series: 'tramxa_hub_feed_failing{job="tramxa"}', values: 0x120}
-      - {series: 'tramxa_hub_station_silence_seconds{job="tramxa",station="12",unit="23764"}', values: 604800x120}
+      - {series: 'tramxa_hub_station_at_risk{job="tramxa",station="12",unit="23764"}', values: 0x120}
+      - {series: 'tramxa_hub_stations_median_silence_seconds{job="tramxa"}', values: 345600x120}
       - {series: 'tramxa_hub_alert_delivery_failing{job="tramxa",channel="email"}', values: 0x120}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 2h, exp_samples: []}
@@ -34,7 +35,8 @@ tests:
       - {series: 'tramxa_hub_certificate_problem{job="tramxa",node="n1",kind="phones"}', values: 1x120}
       - {series: 'tramxa_hub_acme_failing{job="tramxa"}', values: 1x120}
       - {series: 'tramxa_hub_feed_failing{job="tramxa"}', values: 1x120}
-      - {series: 'tramxa_hub_station_silence_seconds{job="tramxa",station="12",unit="23764"}', values: 604801x120}
+      - {series: 'tramxa_hub_station_at_risk{job="tramxa",station="12",unit="23764"}', values: 1x120}
+      - {series: 'tramxa_hub_stations_median_silence_seconds{job="tramxa"}', values: 345601x120}
       - {series: 'tramxa_hub_alert_delivery_failing{job="tramxa",channel="email"}', values: 1x120}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 0m, exp_samples: []}
@@ -51,7 +53,8 @@ tests:
           - {labels: '{alertname="TramxaCertificate",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaCertificateRenewalFailing",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaFeedFailing",severity="warning"}', value: 1}
-          - {labels: '{alertname="TramxaStationSilent",severity="warning"}', value: 1}
+          - {labels: '{alertname="TramxaStationAtRisk",severity="warning"}', value: 1}
+          - {labels: '{alertname="TramxaMostStationsSilent",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaAlertDeliveryFailing",severity="warning"}', value: 1}
 
   - name: only the silent, failing or refused district raises alerts
@@ -72,6 +75,21 @@ tests:
           - {labels: '{alertname="TramxaDistrictProblem",district="2"}', value: 1}
           - {labels: '{alertname="TramxaDistrictFilesRefused",district="2"}', value: 1}
 
+  - name: silence and missing backups raise alerts after a day
+    interval: 2m
+    input_series:
+      - {series: 'tramxa_hub_quorum{job="tramxa",instance="a"}', values: 1x750}
+      - {series: 'tramxa_hub_stations_without_backup{job="tramxa"}', values: 40x750}
+      - {series: 'tramxa_hub_station_overdue_seconds{job="tramxa",station="11",unit="23761"}', values: 518400x750}
+      - {series: 'tramxa_hub_station_overdue_seconds{job="tramxa",station="12",unit="23764"}', values: 518401x750}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 23h, exp_samples: []}
+      - expr: count by (alertname, station) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples:
+          - {labels: '{alertname="TramxaStationsWithoutBackup"}', value: 1}
+          - {labels: '{alertname="TramxaStationSilent",station="12"}', value: 1}
+
   - name: an election or one isolated node is no loss of quorum
     interval: 30s
     input_series:
@@ -84,11 +102,11 @@ tests:
   - name: a station that several nodes report is one alert, which ends with the next contact
     interval: 1m
     input_series:
-      - {series: 'tramxa_hub_station_silence_seconds{job="tramxa",instance="a",station="12",unit="23764"}', values: 700000x10 5x10}
-      - {series: 'tramxa_hub_station_silence_seconds{job="tramxa",instance="b",station="12",unit="23764"}', values: 700000x20}
+      - {series: 'tramxa_hub_station_overdue_seconds{job="tramxa",instance="a",station="12",unit="23764"}', values: 700000x1450 5x10}
+      - {series: 'tramxa_hub_station_overdue_seconds{job="tramxa",instance="b",station="12",unit="23764"}', values: 700000x1460}
     alert_rule_test:
       - alertname: TramxaStationSilent
-        eval_time: 10m
+        eval_time: 1450m
         exp_alerts:
           - exp_labels: {job: tramxa, severity: warning, station: "12", unit: "23764"}
             exp_annotations:
@@ -96,7 +114,7 @@ tests:
               description: "Gọi cho trạm: máy có bật không, có mạng không? Nếu không có mạng, nhờ trạm gửi tệp bằng USB."
               summary_en: Station 12 (commune 23764) is silent.
               description_en: "Call the station: is its PC on and online? If it is offline, ask for a courier file."
-      - {alertname: TramxaStationSilent, eval_time: 12m}
+      - {alertname: TramxaStationSilent, eval_time: 1452m}
 
   - name: all nodes are down
     interval: 1m

@@ -102,9 +102,39 @@ groups:
           description: "Gõ “tramxa hub feed status” để xem lý do. Nếu máy chủ vừa được phục hồi, gõ “tramxa hub feed start”."
           summary_en: "The feed to PostgreSQL fails or is held."
           description_en: "Run 'tramxa hub feed status' to see why. After a restore, run 'tramxa hub feed start'."
-      - alert: TramxaStationSilent
-        expr: min by (job, station, unit) (tramxa_hub_station_silence_seconds) > 604800
+      - alert: TramxaStationAtRisk
+        expr: min by (job, station, unit) (tramxa_hub_station_at_risk) > 0
         for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Trạm {{ $labels.station }} (mã xã {{ $labels.unit }}) báo ổ đĩa sắp hỏng, ổ đĩa đầy hoặc có tệp hỏng."
+          description: "Mở trang Trạm để xem việc cần làm và số điện thoại, rồi gọi cho trạm hôm nay."
+          summary_en: "Station {{ $labels.station }} (commune {{ $labels.unit }}) reports a failing or full disk, or damaged files."
+          description_en: "Run 'tramxa hub stations list' for the advice and the phone number, and call the station today."
+      - alert: TramxaStationsWithoutBackup
+        expr: min by (job) (tramxa_hub_stations_without_backup) > 0
+        for: 86400s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Có trạm đang làm việc mà không có bản sao lưu mới."
+          description: "Mở trang Trạm, tìm “sao lưu”, rồi nhờ từng trạm cắm USB và sao lưu."
+          summary_en: "Some stations work without a recent backup."
+          description_en: "Run 'tramxa hub stations list' and ask those stations to plug in a USB drive and back up."
+      - alert: TramxaMostStationsSilent
+        expr: min by (job) (tramxa_hub_stations_median_silence_seconds) > 345600
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Một nửa số trạm trở lên đã hơn bốn ngày không liên lạc."
+          description: "Đang nghỉ lễ thì không cần làm gì. Nếu không, kiểm tra địa chỉ và đường mạng từ Internet vào máy chủ."
+          summary_en: "At least half of the stations have been silent for over four days."
+          description_en: "During a holiday, do nothing. Otherwise check the hub's address and its connection from the Internet."
+      - alert: TramxaStationSilent
+        expr: min by (job, station, unit) (tramxa_hub_station_overdue_seconds) > 518400
+        for: 86400s
         labels:
           severity: warning
         annotations:

@@ -1,0 +1,300 @@
+package hubpages
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"html/template"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
+)
+
+// fleetRows is how many stations the page shows until the user asks for all.
+const fleetRows = 50
+
+var levelStyles = map[fleet.Level]localui.CheckResult{
+	fleet.Bad: {Class: "bad", Sign: "✕"}, fleet.Warn: {Class: "warn", Sign: "⚠"}, fleet.Unknown: {Class: "off", Sign: "?"},
+	fleet.Good: {Class: "good", Sign: "✓"}, fleet.Retired: {Class: "off", Sign: "→"},
+}
+
+// releasedFilters maps the filters of earlier versions to problems.
+var releasedFilters = map[string]string{"fenced": "closed", "lost": "silent", "late": "quiet", "waiting": "unsent"}
+
+// A FleetView is the data of the template "fleet": the stations that match a request's filter, by need.
+type FleetView struct {
+	Path, Filter, Query string
+	Chips               []fleetChip
+	Lines, Districts    []FleetLine
+	Total, Matching     int
+	Manages             bool         // the user may enter contacts
+	Params              template.URL // the filter as a query string
+}
+
+type fleetChip struct {
+	localui.CheckResult
+	Level fleet.Level
+	N     int
+}
+
+// A FleetLine is a station or district server on the page.
+type FleetLine struct {
+	fleet.Station
+	Title, Href, Contact, Backup, Place, Note string
+	Tags                                      []localui.CheckResult // with advice as Text; never empty
+	Facts                                     []Fact
+	Tel                                       template.URL
+}
+
+// A Fact is a labeled value. Its Value is "" if it is unknown or does not apply.
+type Fact struct{ Label, Value string }
+
+func advice(w localui.Localizer, s fleet.Station, p fleet.Problem) string {
+	return w.Text("tram."+string(p)+".do", "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(),
+		"n", w.Num(s.Quarantined), "unsent", w.Num(s.Unsent))
+}
+
+// AddAdvice sets the advice of every finding in list, in English.
+func AddAdvice(list []fleet.Station) error {
+	pages, err := localui.SharedRenderer()
+	if err != nil {
+		return err
+	}
+	for _, s := range list {
+		for i, f := range s.Findings {
+			s.Findings[i].Advice = advice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, s, f.Problem)
+		}
+	}
+	return nil
+}
+
+func stationTitle(w localui.Localizer, s hub.StationStatus) string {
+	return cmp.Or(s.Name, s.UnitName, w.Text("board.station", "n", s.Station))
+}
+
+func newFleetLine(w localui.Localizer, s fleet.Station, now time.Time) FleetLine {
+	l := FleetLine{Station: s, Title: stationTitle(w, s.StationStatus), Contact: ago(w, s.LastContact, now),
+		Tel: telLink(s.Call), Facts: healthFacts(w, s)}
+	for _, f := range s.Findings {
+		tag := levelStyles[f.Level]
+		tag.Label, tag.Text = w.Text("tram."+string(f.Problem)), advice(w, s, f.Problem)
+		l.Tags = append(l.Tags, tag)
+	}
+	if l.Tags == nil {
+		l.Tags = []localui.CheckResult{levelStyles[fleet.Good]}
+		l.Tags[0].Label = w.Text("fleet.level.good")
+	}
+	if s.BackupAgeHours != nil {
+		l.Backup, l.Place = ago(w, s.Health.Backup, now), codeText(w, "fleet.place.", s.Health.BackupPlace)
+	}
+	return l
+}
+
+// codeText returns the text for a code in a health record, or the code itself if it has none.
+func codeText(w localui.Localizer, prefix, code string) string {
+	return cmp.Or(w.Locale[prefix+code], code)
+}
+
+// healthFacts returns the same labels for every station, because they are also the columns of the export.
+func healthFacts(w localui.Localizer, s fleet.Station) []Fact {
+	r := s.Health
+	day := func(t time.Time, layout string) string {
+		if t.IsZero() {
+			return ""
+		}
+		return t.In(clock.Country).Format(layout)
+	}
+	const full = "02/01/2006 15:04"
+	count := func(n uint64) string {
+		if r.At.IsZero() {
+			return ""
+		}
+		return strconv.FormatUint(n, 10)
+	}
+	return []Fact{
+		{w.Text("fleet.backup"), day(r.Backup, full)},
+		{w.Text("fleet.backup_place"), codeText(w, "fleet.place.", r.BackupPlace)},
+		{w.Text("fleet.external"), day(r.External, full)},
+		{w.Text("fleet.at_district"), day(r.District, full)},
+		{w.Text("fleet.free"), count(r.FreeMB)},
+		{w.Text("fleet.smart"), codeText(w, "fleet.smart.", cmp.Or(r.Smart, "unknown"))},
+		{w.Text("fleet.cuts"), count(r.PowerCuts)},
+		{w.Text("fleet.damaged"), count(r.Damaged)},
+		{w.Text("fleet.unsent"), count(s.Unsent)},
+		{w.Text("fleet.error"), strings.TrimSpace(codeText(w, "fleet.error.", r.Error) + " " + day(r.ErrorOn, "(02/01/2006)"))},
+		{w.Text("fleet.way"), codeText(w, "fleet.way.", r.Way)},
+		{w.Text("board.version"), s.Version},
+		{w.Text("fleet.update"), updateText(w, s)},
+		{w.Text("fleet.received"), day(r.At, full)},
+	}
+}
+
+func updateText(w localui.Localizer, s fleet.Station) string {
+	if s.Update == nil {
+		return ""
+	}
+	return strings.TrimSuffix(updateState(w, s.Update).Text+": "+s.Update.Reason, ": ")
+}
+
+// NewFleetView filters list by the request's parameters: xem is a level or a problem, and q is any part
+// of a name or finding, or a station's number or commune code. pagePath is where the filter's links lead.
+func NewFleetView(r *http.Request, v *localui.Visit, pagePath string, list []fleet.Station, now time.Time) *FleetView {
+	q := r.URL.Query()
+	f := &FleetView{Path: pagePath, Filter: cmp.Or(releasedFilters[q.Get("xem")], q.Get("xem")), Query: strings.TrimSpace(q.Get("q"))}
+	f.Params = template.URL(url.Values{"xem": {f.Filter}, "q": {f.Query}}.Encode())
+	counts := map[fleet.Level]int{}
+	for _, s := range fleet.ByRank(list) {
+		l := newFleetLine(v.Localizer, s, now)
+		if !l.matches(f.Query) {
+			continue
+		}
+		counts[s.Level]++
+		if f.Total++; f.Filter == "" || f.Filter == string(s.Level) || s.Has(fleet.Problem(f.Filter)) {
+			f.Lines = append(f.Lines, l)
+		}
+	}
+	for _, level := range fleet.Levels {
+		if chip := (fleetChip{levelStyles[level], level, counts[level]}); chip.N > 0 {
+			chip.Label = v.Text("fleet.level." + string(level))
+			f.Chips = append(f.Chips, chip)
+		}
+	}
+	if f.Matching = len(f.Lines); !q.Has("het") && path.Ext(r.URL.Path) == "" {
+		f.Lines = f.Lines[:min(f.Matching, fleetRows)]
+	}
+	return f
+}
+
+func (l FleetLine) matches(query string) bool {
+	if _, err := strconv.Atoi(query); err == nil {
+		return query == fmt.Sprint(l.Station.Station) || query == l.Unit
+	}
+	texts := []string{l.Title, l.UnitName, l.DistrictName}
+	for _, tag := range l.Tags {
+		texts = append(texts, tag.Label)
+	}
+	return slices.ContainsFunc(texts, func(text string) bool {
+		return strings.Contains(population.PlainNameKey(text), population.PlainNameKey(query))
+	})
+}
+
+// FleetExports returns the pages that export the result of read, filtered as by NewFleetView.
+func FleetExports(read func(*http.Request) ([]fleet.Station, error), now func() time.Time) (pages []Page) {
+	for _, format := range tablewriter.Formats {
+		pages = append(pages, Page{Pattern: "GET /tram." + format, Need: seeWork, Handler: func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+			var file bytes.Buffer
+			list, err1 := read(r)
+			table, err2 := tablewriter.New(format, &file, v.Text("tram.menu"))
+			if err := cmp.Or(err1, err2); err != nil {
+				return err
+			}
+			if err := writeFleet(table, v.Localizer, NewFleetView(r, v, "", list, now()).Lines); err != nil {
+				return err
+			}
+			localui.SetAttachment(w, tablewriter.ContentType(format), "tram-"+now().In(clock.Country).Format(time.DateOnly)+"."+format)
+			_, _ = file.WriteTo(w) // the user can repeat the download
+			return nil
+		}})
+	}
+	return pages
+}
+
+func writeFleet(table tablewriter.Writer, w localui.Localizer, lines []FleetLine) error {
+	heads := []string{w.Text("sheet.station"), w.Text("tram.name"), w.Text("tram.unit"), w.Text("districts.district"), w.Text("tram.state"),
+		w.Text("fleet.findings"), w.Text("fleet.advice"), w.Text("due.whom"), w.Text("fleet.phone"), w.Text("tram.contact")}
+	for _, fact := range healthFacts(w, fleet.Station{}) {
+		heads = append(heads, fact.Label)
+	}
+	if numbers, ok := table.(tablewriter.NumberWriter); ok {
+		numbers.SetNumericColumns(0, 14, 16, 17, 18)
+	}
+	err := table.Row(heads...)
+	for _, l := range lines {
+		var labels, advice []string
+		for _, tag := range l.Tags[:len(l.Findings)] {
+			labels, advice = append(labels, tag.Label), append(advice, tag.Text)
+		}
+		contact := ""
+		if !l.LastContact.IsZero() {
+			contact = l.LastContact.In(clock.Country).Format("02/01/2006 15:04")
+		}
+		row := []string{fmt.Sprint(l.Station.Station), l.Title, l.Unit, l.DistrictName, w.Text("fleet.level." + string(l.Level)),
+			strings.Join(labels, "; "), strings.Join(advice, " "), l.Call.Name, l.Call.Phone, contact}
+		for _, fact := range l.Facts {
+			row = append(row, fact.Value)
+		}
+		err = cmp.Or(err, table.Row(row...))
+	}
+	return cmp.Or(err, table.Close())
+}
+
+// readFleet returns the hub's stations. A node without the replicated state has no health records.
+func (h *hubPages) readFleet(r *http.Request) (list []fleet.Station, _ error) {
+	if h.o.Stations.Office != nil {
+		return fleet.Read(h.o.Stations.Office)
+	}
+	board, err := h.o.Board.Stations(r.Context())
+	for _, s := range board {
+		list = append(list, fleet.Station{StationStatus: s})
+	}
+	fleet.Rank(list, h.o.Now())
+	return list, err
+}
+
+// fleetView returns the hub's stations and district servers, with links to their pages.
+func (h *hubPages) fleetView(r *http.Request, v *localui.Visit, pagePath string) (*FleetView, error) {
+	list, err := h.readFleet(r)
+	f := NewFleetView(r, v, pagePath, list, h.o.Now())
+	if err != nil || h.o.Stations.Office == nil {
+		return f, err
+	}
+	f.Manages = h.may(v, manage)
+	for i := range f.Lines {
+		f.Lines[i].Href = fmt.Sprint("/tram/", f.Lines[i].Station.Station)
+	}
+	relays, err := districts.All(h.o.Hub)
+	for _, d := range fleet.ByRank(fleet.Districts(relays, h.o.Now())) {
+		f.Districts = append(f.Districts, newFleetLine(v.Localizer, d, h.o.Now()))
+	}
+	return f, err
+}
+
+// board shows the list of stations, also on a node without the pages of stations and invitations.
+func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if h.o.Stations.Office != nil {
+		return h.stationsShow(w, r, v, nil)
+	}
+	f, err := h.fleetView(r, v, "/bang-tram")
+	if err != nil {
+		return err
+	}
+	return h.Show(w, v, http.StatusOK, "stations", v.Text("tram.title"), invitingBody{Fleet: f})
+}
+
+func ago(w localui.Localizer, at, now time.Time) string {
+	if at.IsZero() {
+		return w.Text("never")
+	}
+	switch d := now.Sub(at); {
+	case d < time.Minute:
+		return w.Text("ago.now")
+	case d < time.Hour:
+		return w.Text("ago.minutes", "n", int(d.Minutes()))
+	case d < 48*time.Hour:
+		return w.Text("ago.hours", "n", int(d.Hours()))
+	default:
+		return w.Text("ago.days", "n", int(d.Hours()/24))
+	}
+}

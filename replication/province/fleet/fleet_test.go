@@ -1,0 +1,118 @@
+package fleet_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/district"
+	"tramxa/replication/health"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
+	"tramxa/replication/province/stations"
+)
+
+const day = 24 * time.Hour
+
+var now = time.Date(2026, 3, 16, 2, 0, 0, 0, time.UTC)
+
+// well returns a station without problems whose last contact was the given time ago.
+func well(n int, silence time.Duration) (s fleet.Station) {
+	at := now.Add(-silence)
+	s.Station, s.State, s.LastContact, s.Watermark = journal.Station(n), stations.Healthy, at, 500
+	s.Health = health.Stored{At: at, Record: health.Record{Backup: at.Add(-day), External: at.Add(-day), FreeMB: 40000, Smart: "good", PowerCuts: 1, Head: 400}}
+	return s
+}
+
+// troubles are in the order of need.
+var troubles = []struct {
+	want, level string
+	plant       func(*fleet.Station)
+}{
+	{"disk_failing", "bad", func(s *fleet.Station) { s.Health.Smart = "failing" }},
+	{"damaged", "bad", func(s *fleet.Station) { s.Health.Damaged = 2 }},
+	{"disk_full", "bad", func(s *fleet.Station) { s.Health.Warnings = []string{"space.full"} }},
+	{"other", "bad", func(s *fleet.Station) { s.State = stations.OtherMachine }},
+	{"quarantined", "bad", func(s *fleet.Station) { s.Quarantined = 3 }},
+	{"closed", "bad", func(s *fleet.Station) { s.Fenced, s.Health.Damaged = true, 1 }},
+	{"silent", "unknown", func(s *fleet.Station) { *s = well(int(s.Station), 20*day) }},
+	{"no_backup", "warn", func(s *fleet.Station) { s.Health.Backup, s.Health.External = time.Time{}, time.Time{} }},
+	{"backup_old", "warn", func(s *fleet.Station) { s.Health.Backup = now.Add(-11 * day) }},
+	{"disk_low", "warn", func(s *fleet.Station) { s.Health.Warnings = []string{"space.soon"} }},
+	{"unsent", "warn", func(s *fleet.Station) { s.Health.Head = 530 }},
+	{"clock", "warn", func(s *fleet.Station) { s.Health.Backup = now.AddDate(50, 0, 0) }},
+	{"update_failed", "warn", func(s *fleet.Station) { s.Update = &hub.UpdateStatus{Outcome: "rolled_back"} }},
+	{"power_cuts", "warn", func(s *fleet.Station) { s.Health.Warnings = []string{"unclean"} }},
+	{"machine", "warn", func(s *fleet.Station) { s.Health.Warnings = []string{"of.a.newer.version"} }},
+	{"backup_local", "warn", func(s *fleet.Station) { s.Health.External = time.Time{} }},
+	{"no_keys", "warn", func(s *fleet.Station) { s.State = stations.NoKeys }},
+	{"never", "unknown", func(s *fleet.Station) { s.LastContact, s.Health = time.Time{}, health.Stored{} }},
+	{"quiet", "unknown", func(s *fleet.Station) { *s = well(int(s.Station), 4*day) }},
+	{"stale", "unknown", func(s *fleet.Station) { s.Health.Stale, s.Health.Backup = true, now.Add(-90*day) }},
+	{"unreported", "unknown", func(s *fleet.Station) { s.Health, s.State = health.Stored{}, stations.NoKeys }},
+}
+
+func TestRandomFleets(t *testing.T) {
+	for seed := range uint64(100) {
+		rnd := rand.New(rand.NewPCG(seed, 1))
+		list := make([]fleet.Station, 10+rnd.IntN(160))
+		for i := range list {
+			list[i] = well(i+1, time.Duration(rnd.Int64N(int64(3*day))))
+		}
+		chosen, places := slices.Sorted(slices.Values(rnd.Perm(len(troubles))[:10])), rnd.Perm(len(list))
+		for i, k := range chosen {
+			troubles[k].plant(&list[places[i]])
+		}
+		fleet.Rank(list, now)
+		for i, s := range fleet.ByRank(list) {
+			want, level := "", "good"
+			if i < len(chosen) {
+				want, level = troubles[chosen[i]].want, troubles[chosen[i]].level
+			}
+			if s.Problems() != want || string(s.Level) != level || s.Rank != i+1 {
+				t.Fatalf("seed %d, place %d: got %q, %s, rank %d; want %q, %s", seed, i+1, s.Problems(), s.Level, s.Rank, want, level)
+			}
+		}
+	}
+}
+
+func TestBackupAgesDuringSilence(t *testing.T) {
+	list := []fleet.Station{well(1, 0), well(2, 0)}
+	list[1].BackupDays = 2
+	for days, want := range map[int][2]string{0: {"", ""}, 2: {"", "quiet"}, 5: {"quiet", "quiet"}, 30: {"silent", "silent"}} {
+		fleet.Rank(list, now.Add(time.Duration(days)*day))
+		if s := list[0]; *s.BackupAgeHours != 24*(days+1) || s.BackupOverdue != (days == 30) || [2]string{s.Problems(), list[1].Problems()} != want {
+			t.Errorf("after %d days: got %d hours, %+v and %+v, want %d hours and %q", days, *s.BackupAgeHours, s.Assessment, list[1].Assessment, 24*(days+1), want)
+		}
+	}
+}
+
+func TestMoreFindingsRankFirst(t *testing.T) {
+	list := []fleet.Station{well(1, 0), well(2, 9*day), well(3, 9*day), well(4, 0)}
+	list[0].State, list[2].Health.Warnings = stations.Succeeded, []string{"space"}
+	fleet.Rank(list, now)
+	if got, want := [4]int{list[0].Rank, list[1].Rank, list[2].Rank, list[3].Rank}, [4]int{4, 2, 1, 3}; got != want {
+		t.Errorf("got the ranks %v, want %v", got, want)
+	}
+}
+
+func TestDistricts(t *testing.T) {
+	fine := &health.Record{FreeMB: 9000}
+	var got []string
+	for _, d := range fleet.Districts([]districts.District{
+		{LastContact: now, Health: fine},
+		{LastContact: now},
+		{State: districts.Invited},
+		{LastContact: now.Add(-2 * day), Health: fine, State: districts.CutOff},
+		{LastContact: now, Health: &health.Record{Smart: "failing"}, Problems: []string{"clock", "machine"}},
+		{LastContact: now, Health: fine, Waiting: []district.Backlog{{Refused: 1}}},
+	}, now) {
+		got = append(got, d.Problems())
+	}
+	if want := []string{"", "unreported", "never", "district_cut_off", "disk_failing clock", "refused"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

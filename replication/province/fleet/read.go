@@ -1,0 +1,100 @@
+package fleet
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"tramxa/replication/district"
+	"tramxa/replication/fsm"
+	"tramxa/replication/health"
+	"tramxa/replication/hub"
+	"tramxa/replication/link"
+	"tramxa/replication/province/districts"
+	"tramxa/replication/province/stations"
+	"tramxa/replication/province/submissions"
+)
+
+// Read returns the hub's stations, ranked and ordered by number.
+func Read(office *stations.Service) ([]Station, error) {
+	statuses, err1 := office.Statuses()
+	relays, err2 := districts.All(office.Hub)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	list, now := make([]Station, len(statuses)), office.Now()
+	err := office.Hub.View(func(v *fsm.View) error {
+		for i, st := range statuses {
+			record, err1 := hub.HealthRecords.Get(v, hub.StationKey(st.Station))
+			hello, err2 := submissions.StationHealth(v, st.Station)
+			call, err3 := submissions.StationContact(office.Hub, v, st.Station)
+			if err := cmp.Or(err1, err2, err3); err != nil {
+				return err
+			}
+			relay, _ := districts.Of(relays, st.Station)
+			s := Station{StationStatus: st.StationStatus, State: st.State, Successor: st.Successor, Predecessor: st.Predecessor,
+				District: relay.ID, DistrictName: relay.Name, Call: call, Health: record.Value}
+			if !s.Health.Stale { // only the leader has seen the hello
+				s.Version = cmp.Or(s.Version, s.Health.Version)
+			}
+			for p, is := range map[Problem]bool{
+				DiskFull: hello.Problems&link.ProblemDiskFull != 0, DiskFailing: hello.Problems&link.ProblemDiskFailed != 0, Clock: hello.Clock,
+				DistrictCutOff: relay.State == districts.CutOff && now.Sub(s.LastContact) > QuietAfter,
+			} {
+				if is {
+					s.Known = append(s.Known, p)
+				}
+			}
+			list[i] = s
+		}
+		return nil
+	})
+	Rank(list, now)
+	return list, err
+}
+
+// Districts returns the hub's district servers, ranked and ordered by number.
+func Districts(relays []districts.District, now time.Time) (list []Station) {
+	for _, d := range relays {
+		s := Station{District: d.ID, DistrictName: d.Name}
+		s.Name, s.LastContact, s.Version = d.Name, d.LastContact, d.Version
+		if d.Health != nil {
+			s.Health = health.Stored{Record: *d.Health, At: d.LastContact}
+		}
+		for _, code := range d.Problems {
+			if code != "machine" || d.Health == nil { // the record has the details
+				s.Known = append(s.Known, cmp.Or(warnings[code], Machine))
+			}
+		}
+		if _, refused := d.Files(); refused > 0 {
+			s.Known = append(s.Known, Refused)
+		}
+		if d.State == districts.CutOff {
+			s.Known = append(s.Known, DistrictCutOff)
+		}
+		list = append(list, s)
+	}
+	Rank(list, now)
+	return list
+}
+
+// AtDistrict returns a district server's own stations, ranked and in the order of held.
+func AtDistrict(roster district.Roster, held []district.StationStatus, now time.Time) (list []Station) {
+	for _, m := range held {
+		s := Station{Health: m.Health}
+		s.StationStatus = hub.StationStatus{Station: m.Station, Epoch: m.Epoch, Name: m.Name, Unit: m.Unit, Fenced: m.Fenced,
+			LastContact: m.Contact, Watermark: m.Held, Version: m.Health.Version}
+		if i := slices.IndexFunc(roster.Communes, func(c district.Commune) bool { return c.Code == m.Unit }); i >= 0 {
+			s.UnitName, s.Call.Phone = roster.Communes[i].Name, roster.Communes[i].Phone
+		}
+		if _, listed := roster.Member(m.Station); !listed || m.Fenced {
+			s.Known = append(s.Known, Former)
+		}
+		if m.Refused != "" {
+			s.Known = append(s.Known, Refused)
+		}
+		list = append(list, s)
+	}
+	Rank(list, now)
+	return list
+}
