@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/replication/districtbackup"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/staff"
 )
 
@@ -59,7 +60,7 @@ func (p *pages) showBackups(w http.ResponseWriter, v *localui.Visit, m message) 
 			row.State = v.Text("copies.none")
 		case !u.Copies[0].Usable:
 			row.State = v.Text("copies.no_keys")
-		case now.Sub(u.Copies[0].Received).Abs() > silentAfter:
+		case now.Sub(u.Copies[0].Received).Abs() > fleet.QuietAfter:
 			row.State = row.Lines[0].When
 		default:
 			row.Class, row.Sign, row.State = "good", "✓", row.Lines[0].When
