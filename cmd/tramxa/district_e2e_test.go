@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -104,6 +105,7 @@ func TestDistrictOutage(t *testing.T) {
 type outage struct {
 	t             *testing.T
 	root          string
+	program       string // "": this test's binary
 	random        *rand.Rand
 	hub, district *outageServer
 	link, port    string // the addresses at which the hub and the district accept stations
@@ -156,7 +158,7 @@ func newOutage(t *testing.T, stations int) *outage {
 func (w *outage) path(name string) string { return filepath.Join(w.root, name) }
 
 func (w *outage) command(line string) *exec.Cmd {
-	cmd := exec.Command(os.Args[0], strings.Fields(line)...)
+	cmd := exec.Command(cmp.Or(w.program, os.Args[0]), strings.Fields(line)...)
 	cmd.Args[0], cmd.Dir = "tramxa", w.root // see TestMain
 	return cmd
 }

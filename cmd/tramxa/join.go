@@ -38,7 +38,7 @@ type enrollFlags struct {
 
 func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
 	g := &enrollFlags{std: std, dir: nodecli.DirFlag(f, "station")}
-	f.StringVar(&g.hub, "hub", "", "address of a hub node, as HOST:PORT")
+	f.StringVar(&g.hub, "hub", "", "address of a hub node or of the district server, as HOST:PORT")
 	f.StringVar(&g.config.Key, "key", "", "file for the station's keys, outside the directory (default: next to it)")
 	f.StringVar(&g.config.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
 	f.BoolVar(&g.config.Metered, "metered", false, "the connection is charged by data volume")
@@ -105,7 +105,7 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinR
 		return j, err
 	}
 	j = station.JoinResponse{Station: p.Station, Unit: p.Unit, Dir: *f.dir}
-	if j.Registered, err = enrol.RedeemInvitation(ctx, *f.dir); err != nil && !enrol.IsTemporary(err) {
+	if j.Registered, err = station.RedeemInvitation(ctx, *f.dir, cliout.NewLogger(f.std.Err, slog.LevelWarn), nil); err != nil && !enrol.IsTemporary(err) {
 		return j, err
 	}
 	code, err := newCode(*f.dir) // last, so that an earlier failure cannot leave keys under an unseen code

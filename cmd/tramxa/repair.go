@@ -51,7 +51,8 @@ func openStopped(dir string, std cliout.Stdio) (*stoppedStation, error) {
 
 // hub returns the hub's archive as a source of records, or nil if the station has no hub.
 func (m *stoppedStation) hub() (store.Source, error) {
-	if len(m.s.Hub) == 0 {
+	c := config.WithDistrict(m.c.Dir, m.s)
+	if len(c.Hub) == 0 && c.District == "" {
 		return nil, nil
 	}
 	keys, err := store.ReadKeys(vfs.OS, m.s.Key)
@@ -62,7 +63,7 @@ func (m *stoppedStation) hub() (store.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return restoresource.HubRecords(m.c.Dir, m.s, keys, id, m.l.For("fetch", m.c.Dir))
+	return restoresource.HubRecords(m.c.Dir, c, keys, id, m.l.For("fetch", m.c.Dir))
 }
 
 // runHeal repairs damaged journals and inventory items from a backup, the hub, or both.

@@ -99,6 +99,7 @@ func (s *setup) invitationPost(v *setupVisit) error {
 		st.Sheet = ""
 	}
 	st.Known.merge(p)
+	st.Known.District = p.District
 	st.Language, st.Station, st.Mint, st.Hub, st.HubPin = v.Lang, 0, 0, nil, ""
 	if err := s.save(); err != nil {
 		return err

@@ -131,6 +131,7 @@ type Prefill struct {
 	Place    string
 	Hub      []string
 	HubPin   string
+	District string // the address of the district server that passed the invitation on
 }
 
 // Recovery is the content of a new station's recovery sheet.

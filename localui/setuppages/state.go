@@ -53,6 +53,7 @@ type setupKnown struct {
 	Place    string   `json:"place,omitempty"`
 	Hub      []string `json:"hub,omitempty"`
 	HubPin   string   `json:"hub_pin,omitempty"`
+	District string   `json:"district,omitempty"`
 }
 
 // setupClock is the saved result of the clock step: the confirmed Unix time, the PC's offset in

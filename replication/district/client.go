@@ -1,8 +1,10 @@
 package district
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +15,7 @@ import (
 	"tramxa/replication/courier"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/tunnel"
 )
 
 // Paths of a station's requests to its district.
@@ -32,6 +35,7 @@ type ClientOptions struct {
 	Install [16]byte
 	Clock   identity.Clock
 	Metered bool     // see identity.ClientOptions
+	Dir     string   // see tunnel.Dialer
 	NetDial DialFunc // nil: net.Dialer
 }
 
@@ -40,6 +44,9 @@ type ClientOptions struct {
 type Client struct {
 	o         ClientOptions
 	transport *http.Transport
+	tunnel    *tunnel.Dialer
+	gate      *tls.Config // for relay
+	hub       *link.Dialer
 
 	mu         sync.Mutex
 	unfinished []byte // the entry of an upload that failed
@@ -51,11 +58,18 @@ func NewClient(o ClientOptions) (*Client, error) {
 	if err := (Assignment{Address: o.Address}).Check(); err != nil {
 		return nil, err
 	}
-	conf, err := identity.DistrictClientTLS(identity.ClientOptions{Station: o.Station, Key: o.Key, Pin: o.Pin, Clock: o.Clock, Metered: o.Metered})
-	if err != nil {
+	station := identity.ClientOptions{Station: o.Station, Key: o.Key, Pin: o.Pin, Clock: o.Clock, Metered: o.Metered}
+	conf, err1 := identity.DistrictClientTLS(station)
+	hub, err2 := identity.ClientTLS(station)
+	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	return &Client{o: o, transport: newTransport(&link.Dialer{TLS: conf, NetDial: o.NetDial})}, nil
+	gate := conf.Clone()
+	gate.NextProtos, gate.ClientSessionCache = []string{link.EnrollProtocol}, nil
+	via := &tunnel.Dialer{NetDial: o.NetDial, Dir: o.Dir}
+	c := &Client{o: o, tunnel: via, transport: newTransport(&link.Dialer{TLS: conf, Tunnel: via}), gate: gate}
+	c.hub = &link.Dialer{TLS: hub, Relay: c.relay, HandshakeTimeout: relayTimeout}
+	return c, nil
 }
 
 func (c *Client) call(ctx context.Context, method, path, query string, body []byte, reply any) error {

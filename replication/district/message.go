@@ -153,6 +153,9 @@ type State struct {
 
 	Partial Partial `json:"partial,omitzero"`
 	Full    bool    `json:"full,omitempty"` // the district takes no files at the moment
+
+	Relays  bool `json:"relays,omitempty"`  // its version passes connections on to the hub
+	Metered bool `json:"metered,omitempty"` // its uplink is paid by the byte
 }
 
 // Held returns the sequence up to which the district has the records after cursor. hashAt returns the

@@ -48,8 +48,8 @@ var (
 var reasonErrors = map[Reason]*i18n.Error{
 	NotMember: ErrNotMember, Full: ErrFull, NoDistrict: ErrNoDistrict,
 	Gap: i18n.NewError("Tỉnh còn thiếu các bản ghi trước tệp này. Trạm sẽ tự gửi lại.", "the province lacks the records before this file; the station will send them again"),
-	Mismatch: i18n.NewError("Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối thẳng tới tỉnh một lần.",
-		"the station's records differ from the province's; a restored station must connect to the province once"),
+	Mismatch: i18n.NewError("Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục sẽ tự nhận lại sổ: hãy để máy trạm bật. Trạm chạy bản cũ thì phải nối thẳng tới tỉnh một lần.",
+		"the station's records differ from the province's; a restored station fetches them while it runs, but one of an earlier version must connect to the province once"),
 	Fenced: i18n.NewError("Tỉnh đã đóng trạm này, hoặc chưa cho phép máy mới của trạm. Hãy gọi cho tỉnh.",
 		"the province has closed this station, or has not admitted its new PC; call the province"),
 	Replaced: i18n.NewError("Tệp của máy cũ đã bị thay, có bản ghi tỉnh chưa có. Hãy lưu tệp ra USB và nhập vào máy mới của trạm.",

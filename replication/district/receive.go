@@ -55,7 +55,12 @@ func (s *Server) authenticate(r *http.Request) (v visitor, ok bool) {
 func (s *Server) route(pattern string, former bool, handle func(http.ResponseWriter, *http.Request, visitor)) {
 	s.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Date"] = nil
-		if v, ok := s.authenticate(r); ok && (v.listed || former) {
+		v, ok := s.authenticate(r)
+		if !ok {
+			s.refreshRoster(r.Context())
+			v, ok = s.authenticate(r)
+		}
+		if ok && (v.listed || former) {
 			handle(w, r, v)
 			return
 		}
@@ -84,7 +89,8 @@ func (s *Server) serveState(w http.ResponseWriter, r *http.Request, v visitor) {
 func (s *Server) stateFor(v visitor, acked journal.Seq) State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := State{District: s.id.District, Name: s.name(), Forwarded: s.state.LastSync, CutOff: s.state.CutOff, Full: !s.hasRoom(v.Station, 0)}
+	st := State{District: s.id.District, Name: s.name(), Forwarded: s.state.LastSync, CutOff: s.state.CutOff, Full: !s.hasRoom(v.Station, 0),
+		Relays: true, Metered: s.o.Metered}
 	s.noteContact(v.Station)
 	if v.listed {
 		st.Health = s.state.Health[v.Station].Receipt()

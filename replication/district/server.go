@@ -62,6 +62,7 @@ type Server struct {
 	id      Identity
 	mux     http.ServeMux
 	turns   Turns
+	relays  relayState
 	uplink  *Uplink
 	arrived chan struct{} // a file has arrived
 	woken   chan struct{}
@@ -110,6 +111,7 @@ func Open(o Options) (*Server, error) {
 	}
 	o.Reserve, o.Log = cmp.Or(o.Reserve, diskspace.Reserve(o.Dir)), cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	s := &Server{o: o, id: id, arrived: make(chan struct{}, 1), woken: make(chan struct{}, 1)}
+	s.relays.streams = map[journal.Station]int{}
 	s.Tunnel = &tunnel.Dialer{NetDial: o.NetDial, Dir: o.Dir}
 	s.uplink = &Uplink{s: s, transport: newTransport(&link.Dialer{Tunnel: s.Tunnel, TLS: identity.UplinkTLS(id.cert, identity.ClientOptions{Pin: id.Pin, Metered: o.Metered})})}
 	if s.spool, err = openSpool(o.FS, filepath.Join(o.Dir, spoolDir), o.Log); err != nil {
@@ -192,12 +194,19 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
 			}
 			s.mux.ServeHTTP(w, r)
 		}),
+		TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){link.EnrollProtocol: func(_ *http.Server, c *tls.Conn, _ http.Handler) {
+			handlers.RLock()
+			defer handlers.RUnlock()
+			if ctx.Err() == nil {
+				s.serveRelay(ctx, c)
+			}
+		}},
 		MaxHeaderBytes: 8 << 10, ReadHeaderTimeout: 30 * time.Second, IdleTimeout: 20 * time.Second,
 		ErrorLog:    slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug),
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
 	defer context.AfterFunc(ctx, func() { srv.Close() })()
-	err := srv.Serve(tls.NewListener(ln, identity.DistrictServerTLS(s.id.cert)))
+	err := srv.Serve(tls.NewListener(ln, s.stationTLS()))
 	srv.Close()
 	handlers.Lock()
 	defer handlers.Unlock()

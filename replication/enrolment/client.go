@@ -71,19 +71,21 @@ type secretFunc func(pin identity.Pin, sealed []byte) ([]byte, error)
 
 // request tries each node in turn, because a lagging node may refuse what another allows. It
 // returns the most informative Error. The address that succeeded comes first in
-// StationInfo.Hub.
+// StationInfo.Hub, unless it is that of a district server.
 func (pc Client) request(ctx context.Context, e Op, payload []byte, secret secretFunc) (StationInfo, error) {
 	var failed error = ErrAddress
 	for _, addr := range pc.Hub {
 		p, err := pc.requestNode(ctx, addr, e, payload, secret)
 		if err == nil {
-			p.Hub = append([]string{addr}, slices.DeleteFunc(p.Hub, func(a string) bool { return a == addr })...)
+			if p.Via == "" {
+				p.Hub = append([]string{addr}, slices.DeleteFunc(p.Hub, func(a string) bool { return a == addr })...)
+			}
 			return p, nil
 		}
 		if !errors.As(err, new(Error)) {
 			err = fmt.Errorf("%w: %w", ErrUnreachable, err)
 		}
-		if errors.Is(failed, ErrAddress) || errors.Is(failed, ErrUnreachable) || errors.Is(err, ErrBusy) {
+		if errors.Is(failed, ErrAddress) || errors.Is(failed, ErrUnreachable) || errors.Is(err, ErrBusy) || isRelayError(failed) && !errors.Is(err, ErrUnreachable) {
 			failed = err
 		}
 	}
@@ -98,11 +100,17 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 		return none, err
 	}
 	defer c.Close()
-	defer context.AfterFunc(ctx, func() { _ = c.NetConn().Close() })()
+	raw, outer := c.NetConn(), c.ConnectionState()
+	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
+	k := Hello{Op: e, Station: pc.Station, District: pc.district, Via: identity.ClaimedDistrict(outer)}
+	if k.Via != 0 {
+		if c, err = enrollThrough(ctx, c, e); err != nil {
+			return none, err
+		}
+	}
 	if c.ConnectionState().NegotiatedProtocol != link.EnrollProtocol {
 		return none, ErrUnsupported
 	}
-	k := Hello{Op: e, Station: pc.Station, District: pc.district}
 	if pc.Install != nil {
 		k.Install = hashInstall(pc.Install)
 	}
@@ -114,8 +122,14 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 	if err != nil {
 		return none, err
 	}
+	pin, _ := identity.ParsePin(greeting.Pin) // verifyHub has checked it
+	if _, _, err := pin.PeerDistrict(outer); k.Via != 0 && err != nil {
+		return none, ErrProof
+	}
 	answer, err := roundTrip(c, message{Proof: proof, Payload: payload})
-	answer.Info.Pin = greeting.Pin
+	if answer.Info.Pin = greeting.Pin; k.Via != 0 {
+		answer.Info.Via = addr
+	}
 	return answer.Info, err
 }
 

@@ -16,5 +16,8 @@
 // exporter), so it cannot be replayed on another connection. The client sends no secret before
 // it has verified the hub's proof. Unknown JSON fields are ignored.
 //
+// A district server accepts the same protocol, but only the operation "relay". The client then
+// repeats the TLS handshake, with the hub, inside that connection.
+//
 // An Authorizer decides which requests are allowed.
 package enrolment

@@ -23,10 +23,12 @@ const (
 	// Any client can get the hub's proof and guess the code offline. These iterations add 17
 	// bits of work.
 	pbkdf2Iterations = 1 << 17
-	maxHubs          = 9
 	maxInput         = 2048
 	districtPrefix   = "KV" // khu vực
 )
+
+// MaxAddresses limits the addresses in an invitation.
+const MaxAddresses = 9
 
 // An Invitation allows one PC to become a station. Its text form is CODE@HOST:PORT,…#PIN, where PIN is
 // the public key of the hub's CA and may be omitted when typing. The code of a district server's
@@ -138,7 +140,7 @@ var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$`)
 // error is ErrAddress.
 func ParseAddresses(text string) ([]string, error) {
 	list := strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ';' || unicode.IsSpace(r) })
-	if len(list) > maxHubs {
+	if len(list) > MaxAddresses {
 		return nil, ErrAddress
 	}
 	for _, a := range list {
@@ -155,7 +157,7 @@ func ParseAddresses(text string) ([]string, error) {
 // ones if ParseAddresses would not accept so many.
 func MergeAddresses(lists ...[]string) (all []string) {
 	for _, a := range slices.Concat(lists...) {
-		if a != "" && len(all) < maxHubs && !slices.Contains(all, a) {
+		if a != "" && len(all) < MaxAddresses && !slices.Contains(all, a) {
 			all = append(all, a)
 		}
 	}

@@ -67,6 +67,8 @@ type Hello struct {
 	Install []byte          `json:"install,omitempty"` // SHA-256 of the installation ID
 
 	District identity.District `json:"district,omitempty"` // for OpJoinDistrict
+	Via      identity.District `json:"via,omitempty"`      // the district server that passes the request on
+	Node     string            `json:"node,omitempty"`     // for OpRelay
 }
 
 // From reports whether the hello carries the hash of the given installation ID.
@@ -88,6 +90,10 @@ type StationInfo struct {
 	Pin     string          `json:"pin"`
 	Genesis []byte          `json:"genesis,omitempty"` // for OpRecover
 	Chain   [][]byte        `json:"chain,omitempty"`   // for OpJoinDistrict; see identity.Node.CertifyDistrict
+
+	Level    uint8           `json:"level,omitempty"`    // the hub's data level; 0 from earlier versions
+	District json.RawMessage `json:"district,omitempty"` // the station's link.DistrictDocument, if it has one
+	Via      string          `json:"-"`                  // the address of the district server that passed the request on
 }
 
 // A message is any of the three enrollment messages that follow the Hello.

@@ -67,12 +67,25 @@ func (p Pin) PeerDistrict(cs tls.ConnectionState) (District, ed25519.PublicKey, 
 		return 0, nil, ErrUntrustedDistrict
 	}
 	key, ok := leaf.PublicKey.(ed25519.PublicKey)
-	number, named := strings.CutPrefix(leaf.Subject.CommonName, districtPrefix)
-	id, err := strconv.ParseUint(number, 10, 32)
-	if !ok || !named || err != nil || id == 0 {
+	id := ClaimedDistrict(cs)
+	if !ok || id == 0 {
 		return 0, nil, ErrUntrustedDistrict
 	}
-	return District(id), key, nil
+	return id, key, nil
+}
+
+// ClaimedDistrict returns the number in the peer's certificate if that names a district, and otherwise 0.
+// It verifies nothing.
+func ClaimedDistrict(cs tls.ConnectionState) District {
+	if len(cs.PeerCertificates) == 0 {
+		return 0
+	}
+	number, named := strings.CutPrefix(cs.PeerCertificates[0].Subject.CommonName, districtPrefix)
+	id, err := strconv.ParseUint(number, 10, 32)
+	if !named || err != nil {
+		return 0
+	}
+	return District(id)
 }
 
 // DistrictServerTLS returns a district server's TLS configuration for its stations. It accepts any

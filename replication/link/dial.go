@@ -48,6 +48,8 @@ type Dialer struct {
 	Tunnel *tunnel.Dialer
 	// NetDial, if not nil and Tunnel is nil, opens the TCP connections, and no proxy is used.
 	NetDial func(ctx context.Context, network, addr string) (net.Conn, error)
+	// Relay, if not nil, replaces both. It returns a stream to the node that another server passes on.
+	Relay func(ctx context.Context, addr string) (net.Conn, error)
 	// HandshakeTimeout bounds the TCP connect, TLS handshake and hello together. If zero, it
 	// adapts to the observed latency, up to 30 s.
 	HandshakeTimeout time.Duration
@@ -161,8 +163,20 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 }
 
 // DialTLS connects to a node and performs the TLS handshake, as Dial does before the hello.
-// Closing the connection sends a TCP reset. The error wraps a *tunnel.Error.
+// Closing the connection sends a TCP reset. Without a Relay, the error wraps a *tunnel.Error.
 func (d *Dialer) DialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
+	if d.Relay != nil {
+		raw, err := d.Relay(ctx, addr)
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+		}
+		conn := tls.Client(raw, d.TLS)
+		if err := conn.HandshakeContext(ctx); err != nil {
+			raw.Close()
+			return nil, fmt.Errorf("%w: %w", ErrUnverified, err)
+		}
+		return stationConn{conn}, nil
+	}
 	d.once.Do(func() {
 		if d.tunnel = d.Tunnel; d.tunnel == nil {
 			d.tunnel = defaultTunnel(d.NetDial)

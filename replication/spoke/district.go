@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/district"
+	"tramxa/replication/link"
 )
 
 // DistrictOptions configure a DistrictLink. Only OnContact, Lost and OnFound may be nil.
@@ -87,6 +88,9 @@ type DistrictStatus struct {
 	Expects  bool      // a response is expected soon
 	Err      error     // of the last contact
 	Refused  error     // why the hub does not accept the station's files
+
+	Relays  bool // it passes connections on to the hub; known after a contact
+	Metered bool // its uplink is paid by the byte
 }
 
 // NewDistrictLink returns a DistrictLink. Call Run to start it.
@@ -173,6 +177,9 @@ func (d *DistrictLink) set(change func(*DistrictStatus)) {
 
 // Address returns the address of the district server.
 func (d *DistrictLink) Address() string { return d.o.Address }
+
+// HubDialer returns a dialer that reaches the hub through the district.
+func (d *DistrictLink) HubDialer() *link.Dialer { return d.o.Client.HubDialer() }
 
 // SyncNow makes the link contact the district immediately. It is safe for concurrent use.
 func (d *DistrictLink) SyncNow() { d.s.SyncNow() }

@@ -46,6 +46,7 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 		v.Name, v.Contact, v.CutOff, v.Held, v.Hash = st.Name, d.s.now(), st.CutOff, held, shortHash(l, held)
 	})
 	d.set(func(s *DistrictStatus) {
+		s.Relays, s.Metered = st.Relays, st.Metered
 		if s.Refused = refused; refused == nil && st.Refused != "" && st.Refused != district.Gap {
 			s.Refused = st.Refused.Err()
 		}

@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/batch"
+	"tramxa/replication/district"
 	"tramxa/replication/link"
 )
 
@@ -38,6 +40,11 @@ type Fetcher struct {
 
 	MinBackoff time.Duration // 0: 1 s
 	MaxBackoff time.Duration // 0: 30 s
+
+	// Relay, if not nil, reaches the hub through a district. It and Dialer take turns after a failed
+	// connection. With a Relay, Addresses may be empty.
+	Relay   *link.Dialer
+	relayed atomic.Bool
 }
 
 // Range selects records of one epoch and lane, and holds the key and secret that verify them.
@@ -55,7 +62,7 @@ type Range struct {
 // some records, Fetch delivers the earlier ones and returns ErrNotArchived. An error from fn
 // stops Fetch and is returned.
 func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) error) error {
-	if f.Dialer == nil || len(f.Addresses) == 0 || f.Origin.Station == 0 || w.Epoch == 0 || w.From == 0 {
+	if f.Dialer == nil || len(f.Addresses) == 0 && f.Relay == nil || f.Origin.Station == 0 || w.Epoch == 0 || w.From == 0 {
 		return errors.New("spoke: Fetch needs a dialer, addresses, station, epoch and first record")
 	}
 	g := fetchState{f: f, w: w, fn: fn, next: w.From, log: f.Log}
@@ -172,10 +179,15 @@ func (g *fetchState) connect(ctx context.Context) (*link.Conn, error) {
 		Install: g.f.Install, Boot: g.f.Boot, Metered: g.f.Metered, Clock: wall.Unix(), ClockTrusted: trusted, App: g.f.App,
 		Capabilities: []string{link.CapFetch, link.CapFiles},
 	}
-	addr := g.f.Addresses[g.dials%len(g.f.Addresses)]
-	g.dials++
+	dialer, addr := g.f.Dialer, district.AnyNode
+	if g.f.Relay != nil && (g.f.relayed.Load() || len(g.f.Addresses) == 0) {
+		dialer = g.f.Relay
+	} else {
+		addr = g.f.Addresses[g.dials%len(g.f.Addresses)]
+		g.dials++
+	}
 	for range maxRedirects {
-		conn, err := g.f.Dialer.Dial(ctx, addr, hello)
+		conn, err := dialer.Dial(ctx, addr, hello)
 		if err == nil {
 			return g.checkSupport(conn)
 		}
@@ -184,6 +196,7 @@ func (g *fetchState) connect(ctx context.Context) (*link.Conn, error) {
 			if errors.Is(err, link.ErrKeyRejected) {
 				return nil, g.fail(wrapCause(ErrUnregistered, err))
 			}
+			g.f.relayed.Store(dialer == g.f.Dialer)
 			return nil, err
 		}
 		err = welcomeError(refused.Welcome)

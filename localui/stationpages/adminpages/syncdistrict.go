@@ -43,6 +43,11 @@ func districtText(w localui.Localizer, st pagekit.Status) string {
 	case pagekit.DistrictRefused:
 		return w.Text("district.refused")
 	case pagekit.DistrictBehind:
+		if !d.CutOff.IsZero() {
+			return w.Text("district.behind_cut_off")
+		}
+		return w.Text("sync.behind")
+	case pagekit.DistrictOld:
 		return w.Text("district.behind")
 	case pagekit.DistrictFailed:
 		return w.Text("district.failed")

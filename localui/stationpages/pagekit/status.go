@@ -70,6 +70,7 @@ const (
 	DistrictNotMember   = "not_member" // the district does not serve this station
 	DistrictRefused     = "refused"    // the hub refused what the district forwarded
 	DistrictBehind      = "behind"     // the hub has records that the station lacks
+	DistrictOld         = "old"        // the same, and the district's version cannot fetch them
 	DistrictFailed      = "failed"     // any other error
 )
 

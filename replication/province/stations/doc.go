@@ -23,13 +23,15 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// Service manages stations on one hub node. All fields but AdmitDistrict and Log are required.
+// Service manages stations on one hub node. Hub, Pin and Now are required.
 type Service struct {
 	Hub *hub.Hub
 	Pin identity.Pin
 	Now func() time.Time
 	// AdmitDistrict handles a district server's enrollment.
 	AdmitDistrict enrolment.Authorizer
+	// AssignDistrict assigns a station that joins or recovers through a district server to it.
+	AssignDistrict func(context.Context, staff.Actor, identity.District, ...journal.Station) error
 	// Log is the staff.Actor.Log of a station that recovers.
 	Log func(context.Context, staff.Entry) error
 }

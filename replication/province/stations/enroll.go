@@ -5,12 +5,14 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/docstore"
+	"tramxa/replication/downlink"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -49,7 +51,44 @@ func (o *Service) admit(ctx context.Context, k enrolment.Hello) (a enrolment.Adm
 		}
 		return err
 	})
+	if do := a.Do; do != nil && k.Op != enrolment.OpStoreKeys {
+		a.Do = func(load []byte) (enrolment.StationInfo, error) { return o.settle(ctx, k, do, load) }
+	}
 	return a, err
+}
+
+// settle performs an operation that sets up a PC, and adds the data level and the station's district to its
+// result. A station without a district is assigned to the one through which the request came.
+func (o *Service) settle(ctx context.Context, k enrolment.Hello, do func([]byte) (enrolment.StationInfo, error), load []byte) (info enrolment.StationInfo, err error) {
+	assignments, key := downlink.District.Collection, hub.StationKey(k.Station)
+	assigned, err := assignments.Read(o.Hub, key)
+	if err != nil || k.Via != 0 && assigned.Found() && assigned.Value.District != k.Via {
+		return info, cmp.Or[error](err, enrolment.ErrOtherDistrict)
+	}
+	if info, err = do(load); err != nil {
+		return info, err
+	}
+	if k.Via != 0 && !assigned.Found() && k.Op != enrolment.OpLookup && o.AssignDistrict != nil {
+		by := staff.Actor{Login: o.entry(k.Station, "").Who, Role: staff.Operator}
+		if err := o.AssignDistrict(ctx, by, k.Via, k.Station); err != nil && !errors.Is(err, hub.ErrRefused) { // the district reports a refusal
+			return info, err
+		}
+	}
+	assigned, err1 := assignments.Read(o.Hub, key)
+	levels, err2 := o.Hub.Levels()
+	if info.Level = levels.InForce; assigned.Found() {
+		info.District, err = json.Marshal(assigned.Value)
+	}
+	return info, cmp.Or(err, err1, err2)
+}
+
+// addressesFor returns the addresses for a station's invitation: its district's, if it has one, and the hub's.
+func (o *Service) addressesFor(v *fsm.View, s journal.Station) []string {
+	list := o.Addresses()
+	if assigned, err := downlink.District.Collection.Get(v, hub.StationKey(s)); err == nil && assigned.Found() {
+		return append([]string{assigned.Value.Address}, list[:min(len(list), enrolment.MaxAddresses-1)]...)
+	}
+	return list
 }
 
 func (o *Service) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Hello) (enrolment.Admission, error) {

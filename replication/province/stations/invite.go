@@ -85,7 +85,7 @@ func (o *Service) Invite(ctx context.Context, by staff.Actor, wish InviteRequest
 		}
 		w := doc.Value.InviteRequest
 		*about = keyOf(w.Station)
-		code := enrolment.NewInvitation(w.Station, o.Addresses(), o.Pin)
+		code := enrolment.NewInvitation(w.Station, o.addressesFor(v, w.Station), o.Pin)
 		l = NewInvitation{PendingInvitation{w, o.Now().Add(InvitationTTL).UTC().Truncate(time.Second)}, code.Code(), code.Text(), code.Hub}
 		if mint, err = o.mintFor(v, w.Unit); err != nil {
 			return nil, err

@@ -61,6 +61,9 @@ type Station struct {
 	Name    string   `toml:"name,omitempty" comment:"what the pages call this place"`
 	Backup  []string `toml:"backup,omitempty" comment:"folders on other disks that get a copy each night"`
 	Reserve uint64   `toml:"reserve_mb,omitempty" comment:"MB of the disk that stay free; 0: by the disk's size"`
+
+	// District is the address of the station's district server. Read does not set it; see WithDistrict.
+	District string `toml:"-"`
 }
 
 // Hub is the configuration of a hub node.

@@ -64,6 +64,11 @@ func WriteStationFiles(dir string, c Station, g journal.Genesis, keys store.Keys
 	if err != nil {
 		return identity.Registration{}, err
 	}
+	if c.District != "" {
+		if err := DistrictChoice(dir).Write([]byte(c.District + "\n")); err != nil {
+			return identity.Registration{}, err
+		}
+	}
 	return reg, errors.Join(
 		NewInstallID(dir),
 		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, RegistrationFile), b, 0o600),

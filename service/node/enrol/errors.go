@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/spoke"
@@ -46,6 +47,8 @@ var messages = map[enrolment.Error]i18n.Text{
 		En: "The old PC never stored its keys with the province. Restore from a USB backup; without one, ask the province for a successor."},
 	enrolment.ErrBusy: {Vi: "Máy chủ tỉnh chưa trả lời được lúc này. Vài phút nữa thử lại; vẫn thế thì gọi tỉnh.",
 		En: "The province's servers cannot respond now. Try again in a few minutes; if the problem persists, call the province."},
+	enrolment.ErrOtherDistrict: {Vi: "Tỉnh đã xếp trạm này vào khu vực khác. Dùng địa chỉ của khu vực ấy, hoặc đề nghị tỉnh xếp lại.",
+		En: "The province has assigned this station to another district. Use that district's address, or ask the province to assign it here."},
 	enrolment.ErrUnsupported: {Vi: "Máy ở địa chỉ này không nhận giấy mời hay phiếu khôi phục. Xem lại cổng; nếu đúng thì tỉnh cần cập nhật chương trình.",
 		En: "The server at this address does not accept invitations or recovery sheets. Check the port; if it is right, the province must update its software."},
 }
@@ -71,6 +74,8 @@ func ExplainError(err error) error {
 		if errors.As(err, new(*tunnel.Error)) {
 			return cliout.UnreachableError(&i18n.Error{Text: netcheck.Explain(err).Advice, Err: err}, err.Error())
 		}
+	case district.RelayErrors[why] != nil:
+		text = district.RelayErrors[why].Text
 	default:
 		return err
 	}
@@ -86,5 +91,6 @@ func ExplainError(err error) error {
 
 // IsTemporary reports whether an enrollment error may disappear on a retry.
 func IsTemporary(err error) bool {
-	return errors.Is(err, enrolment.ErrUnreachable) || errors.Is(err, enrolment.ErrBusy)
+	return errors.Is(err, enrolment.ErrUnreachable) || errors.Is(err, enrolment.ErrBusy) || errors.Is(err, enrolment.ErrCutOff) ||
+		errors.Is(err, enrolment.ErrRelayLimit)
 }

@@ -44,7 +44,9 @@ func AcceptInvitation(ctx context.Context, dir string, i enrolment.Invitation) (
 	if p.Name == "" && p.Commune != "" {
 		p.Name = localui.StationName(p.Commune)
 	}
-	i.Hub, i.Pin = p.Hub, p.Pin
+	if i.Hub, i.Pin = p.Hub, p.Pin; p.Via != "" {
+		i.Hub = append([]string{p.Via}, p.Hub[:min(len(p.Hub), enrolment.MaxAddresses-1)]...)
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return p, err
 	}
@@ -70,9 +72,9 @@ func RemoveInvitation(dir string) error {
 	return nil
 }
 
-// RedeemInvitation registers the station in dir with the hub, using the stored invitation. It reports
-// whether the station was registered.
-func RedeemInvitation(ctx context.Context, dir string) (bool, error) {
+// RedeemInvitation registers the station in dir with the hub, using the stored invitation, and passes the
+// hub's response to keep. It reports whether the station was registered.
+func RedeemInvitation(ctx context.Context, dir string, keep func(enrolment.StationInfo) error) (bool, error) {
 	i, err := PendingInvitation(dir)
 	if err != nil || i.Station == 0 {
 		return false, err
@@ -82,8 +84,12 @@ func RedeemInvitation(ctx context.Context, dir string) (bool, error) {
 		return false, err
 	}
 	r, err := identity.ParseRegistration(b)
+	if err != nil {
+		return false, err
+	}
+	p, err := i.Join(ctx, r)
 	if err == nil {
-		_, err = i.Join(ctx, r)
+		err = keep(p)
 	}
 	if err != nil {
 		return false, err

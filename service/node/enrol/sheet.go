@@ -22,7 +22,7 @@ import (
 type RecoverySheet struct {
 	Station   journal.Station
 	Code      string
-	Addresses string // of the hub
+	Addresses string // of the hub or the district
 }
 
 // Restore rebuilds the station that the recovery sheet names, at t, from the keys and records on the
@@ -48,7 +48,7 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	if err != nil {
 		return none, err
 	}
-	c.Key, c.Name, c.Hub, c.HubPin = t.KeyFile, p.Name, p.Hub, p.Pin
+	c.Key, c.Name, c.Hub, c.HubPin, c.District = t.KeyFile, p.Name, p.Hub, p.Pin, p.Via
 	g, err1 := journal.ParseGenesis(p.Genesis)
 	records, err2 := restoresource.HubRecords(t.Dir, c, keys, install, log)
 	if err := cmp.Or(err1, err2); err != nil {

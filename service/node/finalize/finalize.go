@@ -64,7 +64,7 @@ type Result struct {
 // target returns the data level that finalizing would reach: the highest that this version
 // supports, but not above the hub's. It is 0 until the hub's level is known.
 func (f *Finalizer) target() uint8 {
-	if len(f.Config.Hub) == 0 {
+	if !f.Online() {
 		return register.MaxLevel()
 	}
 	hub, _ := f.HubLevel()

@@ -146,7 +146,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	var n *Node // set before the link is served
 	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }, func() *movers.Matcher { return n.Movers() }}
 	office, relay := officeOf(h, node.Pin), newDistricts(h, node, log)
-	office.AdmitDistrict = relay.Admit
+	office.AdmitDistrict, office.AssignDistrict = relay.Admit, relay.Assign
 	office.Log = func(ctx context.Context, e staff.Entry) error { return n.logEntry(ctx, e) }
 	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h, Mailboxes: h,
 		Enroll: audited.gate(office), Districts: relay, Log: log.For("link", c.ID)})

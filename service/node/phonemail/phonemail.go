@@ -26,7 +26,7 @@ type Mail struct {
 
 	n        *uplink.Uplink
 	notices  *notice.Board
-	suspense *unmatched.List // nil without a province
+	suspense *unmatched.List
 	log      *slog.Logger
 	queue    *spoke.MailQueue
 
@@ -94,9 +94,11 @@ func (m *Mail) Run(ctx context.Context) error {
 
 // ExchangeNow exchanges messages immediately, for a waiting user.
 func (m *Mail) ExchangeNow(ctx context.Context) error {
-	m.n.SyncDistrictIfHubDown() // the messages follow when the hub has responded
 	ctx, cancel := context.WithTimeout(ctx, mailTimeout)
 	defer cancel()
+	if used, err := m.n.SyncDistrictIfHubDown(ctx); used {
+		return err
+	}
 	return m.exchange(ctx, true)
 }
 
@@ -146,7 +148,7 @@ func (m *Mail) exchange(ctx context.Context, asked bool) error {
 // Pages returns the phones for the station's pages.
 func (m *Mail) Pages() *slippages.Phones {
 	p := &slippages.Phones{Post: m.Post, Site: func() string { return m.Post.Phones().Mailbox().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
-	if len(m.n.Config.Hub) > 0 {
+	if m.n.Online() {
 		p.Fetch = m.ExchangeNow
 	}
 	return p

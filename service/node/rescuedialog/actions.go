@@ -98,7 +98,10 @@ func (m *Menu) sources(list []rescue.Found, f rescue.Found, keys store.Keys) (sr
 		}
 	}
 	c, err := config.Read(f.Path)
-	if err != nil || c.Station == nil || len(c.Station.Hub) == 0 {
+	if err != nil || c.Station == nil {
+		return src
+	}
+	if *c.Station = config.WithDistrict(f.Path, *c.Station); len(c.Station.Hub) == 0 && c.Station.District == "" {
 		return src
 	}
 	id, err := config.ReadIfExists(filepath.Join(f.Path, config.InstallFile), 16)

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
+	"tramxa/replication/district"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -39,6 +40,14 @@ func HubRecords(dir string, c config.Station, keys store.Keys, install []byte, l
 	f := &spoke.Fetcher{Dialer: &link.Dialer{TLS: tls, Tunnel: &tunnel.Dialer{Dir: dir}}, Addresses: c.Hub, Origin: journal.Origin{Station: keys.Station, Epoch: keys.Epoch},
 		App: cliout.ReadVersion().Version, Metered: c.Metered, Log: log, Clock: now.Now,
 		MaxBackoff: 3 * time.Second} // a user is waiting
+	if c.District != "" {
+		client, err := district.NewClient(district.ClientOptions{Address: c.District, Pin: pin, Station: keys.Station, Key: keys.Signer, Metered: c.Metered, Dir: dir,
+			Clock: identity.Clock{Now: now.Now, Floor: now.Floor}})
+		if err != nil {
+			return nil, err
+		}
+		f.Relay = client.HubDialer()
+	}
 	copy(f.Install[:], install)
 	rand.Read(f.Boot[:])
 	return &spoke.HubRecords{Fetcher: f, Epoch: keys.Epoch, Key: keys.Signer.Public().(ed25519.PublicKey), Secret: keys.Secret}, nil
@@ -51,6 +60,9 @@ func RestoreFromHub(ctx context.Context, g journal.Genesis, c config.Station, ke
 	if err != nil {
 		return rescue.Result{}, err
 	}
+	if len(c.Hub) == 1 && isDistrict(ctx, c.Hub[0]) {
+		c.Hub, c.District = nil, c.Hub[0]
+	}
 	hub, err := HubRecords(t.Dir, c, keys, id, log)
 	if err != nil {
 		return rescue.Result{}, err
@@ -61,6 +73,18 @@ func RestoreFromHub(ctx context.Context, g journal.Genesis, c config.Station, ke
 		err = os.Remove(t.Dir + ".install")
 	}
 	return s, err
+}
+
+// isDistrict reports whether the server at addr says that it is a district server.
+func isDistrict(ctx context.Context, addr string) bool {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	c, err := link.DialEnroll(ctx, nil, addr)
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	return identity.ClaimedDistrict(c.ConnectionState()) != 0
 }
 
 // ExplainRepairError adds a hint to errors from a repair or a fetch from the hub.

@@ -29,7 +29,7 @@ func (f *Wizard) acceptInvitation(ctx context.Context, text, addresses string) (
 		return setuppages.Prefill{}, enrol.ExplainError(err)
 	}
 	p, err := enrol.AcceptInvitation(ctx, f.Dir, i)
-	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.ExplainError(err)
+	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin, District: p.Via}, enrol.ExplainError(err)
 }
 
 // checkInvitation returns an error if the hub would reject the station, whose number and
@@ -56,9 +56,12 @@ func (f *Wizard) checkInvitation(ctx context.Context, a setuppages.Answers) erro
 
 // redeem registers the new station with the hub at once, before another PC can use the invitation.
 func (f *Wizard) redeem(ctx context.Context) {
+	if i, _ := enrol.PendingInvitation(f.Dir); i.Station == 0 {
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, enrollTimeout)
 	defer cancel()
-	if _, err := enrol.RedeemInvitation(ctx, f.Dir); err != nil {
+	if _, err := station.RedeemInvitation(ctx, f.Dir, f.Log, f.Tune); err != nil {
 		f.Log.Warn("the station is not registered with the hub yet", "error", err)
 	}
 }

@@ -70,7 +70,7 @@ func (c *Maintenance) recordMachine() {
 // BackupInfo returns the metadata that a restore needs in addition to the data and keys.
 func (n *Node) BackupInfo() backups.Info {
 	return backups.Info{Station: uint32(n.Store().Origin().Station), Unit: n.Store().Genesis().Unit, Name: n.Config.Name,
-		Hub: n.HubAddresses(), HubPin: n.Config.HubPin, Metered: n.Metered(), Program: cliout.ReadVersion().Version}
+		Hub: n.HubAddresses(), HubPin: n.HubPin(), Metered: n.Metered(), Program: cliout.ReadVersion().Version}
 }
 
 func (c *Maintenance) targets() []backups.Target {

@@ -71,7 +71,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 		return nil, err
 	}
 	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20}
-	if len(c.Hub) == 0 { // otherwise the hub sets the level; see package uplink
+	if len(c.Hub) == 0 && config.WithDistrict(dir, c).District == "" { // otherwise the hub sets the level; see package uplink
 		o.Level = config.MaxDataLevel(dir)
 	}
 	if tune != nil {

@@ -1,6 +1,7 @@
 package station
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -20,7 +21,7 @@ import (
 
 // showPages serves the station's pages on d. lists may be nil.
 func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOptions, out io.Writer) error {
-	code := httpserver.NewSetupCode()
+	code := *cmp.Or(n.code.Load(), new(httpserver.NewSetupCode()))
 	slips, err := n.slips()
 	if err != nil {
 		return err
@@ -28,14 +29,17 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	o := stationpages.Options{
 		Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
 		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.AccessHistory, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
-		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Unmatched: n.unmatchedMoves(), Log: n.log.For("pages", n.Dir),
+		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
 	}
 	if o.Questions, err = n.SavedQuestions(); err != nil {
 		return err
 	}
 	o.Calendar, o.SampleOrders = n.ProvinceCalendar, n.SampleOrders
 	o.Communes = n.Communes()
-	if len(n.Config.Hub) > 0 {
+	if n.HasProvince() {
+		o.Unmatched = n.unmatchedMoves()
+	}
+	if n.Online() {
 		o.Counted = n.CountedElsewhere()
 	}
 	o.Clock = n.Station
@@ -55,10 +59,10 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	} else { // the register must stay usable
 		n.log.Error("phone sync is disabled until the next start", "error", err)
 	}
-	if len(n.Config.Hub) > 0 && !n.Practice {
+	if n.Online() && !n.Practice {
 		o.SetMetered = n.SetMetered
 	}
-	if n.Config.HubPin != "" && !n.Practice {
+	if n.HubPin() != "" && !n.Practice {
 		o.Circulars, o.SignerRoots = n.Circulars(), n.SignerRoots
 	}
 	if n.PracticeCommune != nil {
@@ -77,7 +81,6 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if n.PracticeCommune != nil {
 		h = stationpages.WithPractice(h, n.PracticeCommune.Handler)
 	}
-	n.PageAddr = d.Page
 	n.server.Store(d)
 	n.code.Store(&code)
 	d.SetHandler(h)
@@ -85,6 +88,18 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		fmt.Fprintf(out, "no account yet: open the page on this machine, or give this code on another: %s\n", code)
 	}
 	return nil
+}
+
+// awaitDistrict rebuilds the pages when a station that had no address of a hub gets that of a district.
+func (n *Node) awaitDistrict(ctx context.Context, d *httpserver.StationServer, lists *importpages.ListOptions) error {
+	for changed := n.Changed(); !n.Online(); changed = n.Changed() {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		}
+	}
+	return n.showPages(d, lists, io.Discard)
 }
 
 func (n *Node) logAccess(ctx context.Context, actor uint32, look string, ref population.ID) error {

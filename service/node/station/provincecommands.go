@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance"
 	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
@@ -73,6 +74,17 @@ func (n *Node) handleJoin(w http.ResponseWriter, r *http.Request) error {
 	}
 	g := n.Store().Genesis()
 	return cliout.WriteJSON(w, JoinResponse{Station: g.Origin.Station, Unit: g.Unit, Dir: n.Dir, Registered: true, Restart: restart})
+}
+
+// RedeemInvitation opens the new station in dir, registers it with the hub and learns the hub's data level.
+// It reports whether the station was registered. tune is as for Open.
+func RedeemInvitation(ctx context.Context, dir string, log cliout.Logger, tune func(*appliance.Options)) (bool, error) {
+	n, err := Open(ctx, dir, log, tune)
+	if err != nil {
+		return false, err
+	}
+	done, err := n.Redeem(ctx)
+	return done, errors.Join(err, n.Close())
 }
 
 // CourierImportResponse is the output of 'courier import' at a station.

@@ -190,6 +190,10 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	if err != nil { // the register must stay usable
 		n.log.Error("importing lists on the pages is disabled until the next start", "error", err)
 	}
+	if !n.Online() {
+		parts = append(parts, func(ctx context.Context) error { return n.awaitDistrict(ctx, d, lists) })
+	}
+	n.PageAddr = d.Page
 	if err := n.showPages(d, lists, out); err != nil {
 		return repair.CannotOpen(err)
 	}

@@ -79,12 +79,11 @@ func (n *Node) newReplayer() *replay.Replayer {
 		}}
 }
 
-// unmatchedMoves returns the hub's list of unmatched moves and duplicates, or nil if the
-// station has no hub.
+// unmatchedMoves returns the hub's list of unmatched moves and duplicates.
 func (n *Node) unmatchedMoves() *unmatched.List {
 	n.lazy.mu.Lock()
 	defer n.lazy.mu.Unlock()
-	if n.lazy.suspense == nil && n.HasProvince() {
+	if n.lazy.suspense == nil {
 		key := n.Store().Keys().Data.Bytes
 		n.lazy.suspense = unmatched.Open(n.Dir, key[:])
 	}

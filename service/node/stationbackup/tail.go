@@ -46,7 +46,8 @@ func repair(ctx context.Context, dir string, log cliout.Logger, progress func(st
 		return err
 	}
 	o.Sources = sources(Own(g, Places(dir, c, log), log), keys)
-	if id, err := os.ReadFile(filepath.Join(dir, config.InstallFile)); err == nil && len(c.Hub) > 0 {
+	c = config.WithDistrict(dir, c)
+	if id, err := os.ReadFile(filepath.Join(dir, config.InstallFile)); err == nil && (len(c.Hub) > 0 || c.District != "") {
 		if hub, err := restoresource.HubRecords(dir, c, keys, id, log.For("fetch", dir)); err == nil { // the station reports bad settings
 			if o.Unattended {
 				hub = timedHub{hub}

@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/store"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
@@ -26,12 +27,12 @@ func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
 			return history
 		}
 		var again <-chan time.Time
-		if sp := u.Spoke.Load(); sp != nil && isBehind(sp.Status().LastError) {
+		if d := u.District(); isBehind(u.DirectStatus().LastError) || d.Problem == pagekit.DistrictBehind && d.CutOff.IsZero() {
 			switch hub, err := u.fetchMissing(ctx); {
 			case err != nil:
 				u.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", fetchRetry)
 			case hub == nil: // no longer behind
-				sp.SyncNow()
+				u.SyncNow()
 			default:
 				return hub
 			}
@@ -85,7 +86,7 @@ func (u *Uplink) fetchMissing(ctx context.Context) (store.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	hub, err := restoresource.HubRecords(u.Dir, *u.Config, u.Store().Keys(), id, u.log.For("fetch", u.Dir))
+	hub, err := restoresource.HubRecords(u.Dir, u.withDistrict(), u.Store().Keys(), id, u.log.For("fetch", u.Dir))
 	if err != nil {
 		return nil, err
 	}

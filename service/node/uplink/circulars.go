@@ -20,7 +20,7 @@ const (
 // Circulars returns the circulars that the station has received.
 func (u *Uplink) Circulars() adopt.Inbox {
 	c := adopt.Inbox{Station: u.Station, Dir: u.Dir}
-	if pin, err := identity.ParsePin(u.Config.HubPin); err == nil {
+	if pin, err := identity.ParsePin(u.HubPin()); err == nil {
 		c.Key = pin[:]
 	}
 	return c

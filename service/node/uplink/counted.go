@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/district"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -38,11 +39,27 @@ func (u *Uplink) CountedElsewhere() func(context.Context, uint32, population.Fac
 	return (&countedClient{u: u}).ask
 }
 
+// liveClient returns a client for the hub if the link is open, or if the station's district reaches the hub
+// and neither connection is metered. Otherwise it returns nil.
+func (u *Uplink) liveClient() *spoke.UpdateClient {
+	if u.DirectStatus().Connected {
+		if dialer, err := u.Dialer(); err == nil {
+			return &spoke.UpdateClient{Dialer: dialer, Addresses: u.HubAddresses()}
+		}
+	}
+	if l := u.conn.district.current(); l != nil && !u.Metered() {
+		if st := l.Status(); st.InUse && st.Relays && !st.Metered && st.Err == nil && st.CutOff.IsZero() {
+			return &spoke.UpdateClient{Dialer: l.HubDialer(), Addresses: []string{district.AnyNode}}
+		}
+	}
+	return nil
+}
+
 // ask implements stationpages.Options.Counted. It opens no connection while the link is down, so
 // a metered station pays for none.
 func (c *countedClient) ask(ctx context.Context, user uint32, p population.Facts) pagekit.Counted {
-	sp := c.u.Spoke.Load()
-	if sp == nil || !sp.Status().Connected {
+	client := c.u.liveClient()
+	if client == nil {
 		return pagekit.Counted{}
 	}
 	ctx, cancel := context.WithTimeout(ctx, countedTimeout)
@@ -54,12 +71,7 @@ func (c *countedClient) ask(ctx context.Context, user uint32, p population.Facts
 	if i := slices.IndexFunc(c.cache, func(e countedEntry) bool { return e.query == q }); i >= 0 {
 		return c.cache[i].answer
 	}
-	dialer, err := c.u.Dialer()
-	var a link.CountedAnswer
-	if err == nil { // try the node that has the link first
-		client := &spoke.UpdateClient{Dialer: dialer, Addresses: c.u.HubAddresses()}
-		a, err = client.Counted(ctx, q)
-	}
+	a, err := client.Counted(ctx, q)
 	if err != nil {
 		c.u.log.Debug("cannot ask the hub about a person", "error", err)
 		return pagekit.Counted{}

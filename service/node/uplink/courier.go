@@ -34,7 +34,7 @@ func (c carrier) open(by access.Caller, withFiles bool) (*spoke.Courier, error) 
 func (u *Uplink) newCourier(o spoke.Options) (*spoke.Courier, error) {
 	s, err := spoke.NewCourier(o)
 	s.SetAcked, s.AckedAt = u.Outbox().SetAckedByCourier, u.Store().Acked().At
-	if pin, err := identity.ParsePin(u.Config.HubPin); err == nil {
+	if pin, err := identity.ParsePin(u.HubPin()); err == nil {
 		s.Pin = &pin
 	}
 	return s, err

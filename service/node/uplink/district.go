@@ -54,6 +54,20 @@ func (u *Uplink) assignedDistrict() (a district.Assignment, setting string) {
 	return a, setting
 }
 
+// withDistrict is like config.WithDistrict for the open station.
+func (u *Uplink) withDistrict() config.Station {
+	c := *u.Config
+	a, _ := u.assignedDistrict()
+	c.District, c.HubPin = a.Address, cmp.Or(c.HubPin, a.Pin)
+	return c
+}
+
+// HubPin returns the hub's public key, which a station without a hub's address gets with its district.
+func (u *Uplink) HubPin() string { return u.withDistrict().HubPin }
+
+// Online reports whether the station has the address of a hub or of a district.
+func (u *Uplink) Online() bool { return len(u.Config.Hub) > 0 || u.withDistrict().District != "" }
+
 // SetDistrict selects the station's district server; see pagekit.District.Setting.
 func (u *Uplink) SetDistrict(setting string) error {
 	if setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone {
@@ -123,8 +137,8 @@ func (u *Uplink) runDistrict(ctx context.Context) error {
 // hubDown reports whether the station fails to reach the hub directly.
 func (u *Uplink) hubDown() bool { return len(u.Config.Hub) == 0 || u.DirectStatus().Failing() }
 
-// newDistrictLink returns nil if the station has no district.
-func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, error) {
+// districtClient returns nil if the station has no district.
+func (u *Uplink) districtClient(install [16]byte) (*district.Client, error) {
 	a, _ := u.assignedDistrict()
 	if a.Address == "" {
 		return nil, nil
@@ -132,6 +146,16 @@ func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, erro
 	pin, err := identity.ParsePin(a.Pin)
 	if err != nil {
 		return nil, errNoPin
+	}
+	return district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: u.Store().Origin().Station, Key: u.Store().Keys().Signer, Install: install,
+		Clock: identity.Clock{Now: u.Clock().Now, Floor: u.Clock().Floor}, Metered: u.Metered(), Dir: u.Dir, NetDial: u.Wire.Dial(nil)})
+}
+
+// newDistrictLink returns nil if the station has no district.
+func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, error) {
+	a, _ := u.assignedDistrict()
+	if a.Address == "" {
+		return nil, nil
 	}
 	o, err := u.spokeOptions()
 	if err != nil {
@@ -143,10 +167,8 @@ func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, erro
 	if err != nil {
 		return nil, err
 	}
-	c.Pin = &pin
-	client, err := district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: o.Origin.Station, Key: o.Signer, Install: o.Install,
-		Clock: identity.Clock{Now: u.Clock().Now, Floor: u.Clock().Floor}, Metered: o.Metered, NetDial: u.Wire.Dial(nil)})
-	if err != nil {
+	client, err := u.districtClient(o.Install)
+	if client == nil {
 		return nil, err
 	}
 	return spoke.NewDistrictLink(spoke.DistrictOptions{OnContact: u.summarySender(), Address: a.Address, Client: client, Courier: c, HubDown: hubDown,
@@ -183,7 +205,9 @@ func (u *Uplink) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.
 	case errors.Is(err, district.ErrNotMember), errors.Is(err, district.NotMember.Err()):
 		d.Problem = pagekit.DistrictNotMember
 	case isBehind(err), errors.Is(err, district.Mismatch.Err()):
-		d.Problem = pagekit.DistrictBehind
+		if d.Problem = pagekit.DistrictBehind; !st.Relays {
+			d.Problem = pagekit.DistrictOld
+		}
 	case st.Err == nil:
 		d.Problem = pagekit.DistrictRefused
 	default:
@@ -197,13 +221,18 @@ func (u *Uplink) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.
 // is not shown as offline.
 func (u *Uplink) showDistrict(s *pagekit.Status) {
 	d, st := u.districtStatus(u.conn.district.current())
+	if d.Address != "" {
+		s.Metered = u.Metered()
+	}
 	switch s.District = d; {
 	case !d.InUse || s.Line == pagekit.LineStopped:
 	case st.Err != nil:
 		s.Line = pagekit.LineWaiting
 	case st.Refused != nil:
 		if s.Line, s.Stopped = pagekit.LineStopped, stopReason(st.Refused); d.Problem == pagekit.DistrictBehind {
-			s.Stopped = "" // it cannot rejoin through a district
+			s.Stopped = pagekit.StoppedBehind
+		} else if d.Problem == pagekit.DistrictOld {
+			s.Stopped = "" // it cannot rejoin by itself
 		}
 	case st.Sending:
 		s.Line, s.Takes = pagekit.LineSending, 0
@@ -227,9 +256,16 @@ func (u *Uplink) StoredDistrict() pagekit.District {
 	return d
 }
 
-// SyncDistrictIfHubDown starts an exchange with the district if the hub cannot be reached directly.
-func (u *Uplink) SyncDistrictIfHubDown() {
-	if l := u.conn.district.current(); l != nil && u.hubDown() {
-		l.SyncNow()
+// SyncDistrictIfHubDown exchanges files with the district if the hub cannot be reached directly, and reports
+// whether it did. It returns an error unless the hub has responded.
+func (u *Uplink) SyncDistrictIfHubDown(ctx context.Context) (bool, error) {
+	if !u.usesDistrict() {
+		return false, nil
 	}
+	_, before := u.HubLevel()
+	result, err := (&districtSync{u: u}).run(ctx, 0)
+	if _, welcomes := u.HubLevel(); result != nil && welcomes == before {
+		err = errors.New("the province has not responded through the district yet")
+	}
+	return result != nil || err != nil, err
 }

@@ -92,6 +92,10 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 	l.SyncNow()
 	var progress uint64
 	for since := asked; ctxtime.Sleep(ctx, 20*time.Millisecond); {
+		if next := s.u.conn.district.current(); next != nil && next != l { // a response has brought a new assignment
+			l = next
+			l.SyncNow()
+		}
 		d, link := s.u.districtStatus(l)
 		if !link.InUse {
 			return nil, nil

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -75,13 +76,44 @@ func (u *Uplink) redeem(ctx context.Context) {
 	if u.enrollment.refused.Load() != nil {
 		return
 	}
-	switch done, err := enrol.RedeemInvitation(ctx, u.Dir); {
+	switch done, err := enrol.RedeemInvitation(ctx, u.Dir, u.joined); {
 	case done:
 		u.SyncNow()
 	case err != nil && !enrol.IsTemporary(err):
 		u.log.Error("the hub rejected the invitation", "error", err)
 		u.enrollment.refused.Store(&err)
 	}
+}
+
+// Redeem uses the pending invitation of a station that is not running, and reports whether it is registered.
+// A hub of an earlier version names its data level only in a welcome, so Redeem then waits briefly for one.
+func (u *Uplink) Redeem(ctx context.Context) (bool, error) {
+	done, err := enrol.RedeemInvitation(ctx, u.Dir, u.joined)
+	if hub, _ := u.HubLevel(); done && hub.Level == 0 {
+		ctx, cancel := context.WithTimeout(ctx, welcomeTimeout)
+		defer cancel()
+		u.AskHub(ctx)
+	}
+	return done, err
+}
+
+// joined stores the data level and the district that the hub names when the station joins.
+func (u *Uplink) joined(p enrolment.StationInfo) error {
+	if p.Level > 0 {
+		u.setHubLevel(HubLevel{Level: p.Level})
+		if err := u.raiseLevel(p.Level); err != nil {
+			return err
+		}
+	}
+	if p.District != nil {
+		if err := u.storeDocument(link.DistrictDocument, p.District, time.Time{}); err != nil {
+			return err
+		}
+	}
+	if a, _ := u.assignedDistrict(); p.Via != "" && p.Via != a.Address {
+		return u.SetDistrict(p.Via + "#" + p.Pin)
+	}
+	return nil
 }
 
 // sealedKeys reads the station's encrypted keys. at is the incarnation (restore ID) of the hub to which
@@ -164,10 +196,16 @@ func (u province) Join(ctx context.Context, text, addresses string) (restart boo
 		return false, enrol.ExplainError(err)
 	}
 	if restart = len(u.Config.Hub) == 0; !restart { // an invitation cannot move a station to another hub
-		i.Hub, i.Pin = u.HubAddresses(), u.Config.HubPin
+		i.Hub, i.Pin = slices.Concat(u.HubAddresses(), i.Hub), u.Config.HubPin
+	}
+	if a, _ := u.assignedDistrict(); a.Address != "" {
+		i.Hub = append(i.Hub, a.Address)
 	}
 	i.Tunnel = u.Tunnel
 	p, err := i.Join(ctx, r)
+	if err == nil {
+		err = u.joined(p)
+	}
 	if err != nil {
 		return false, enrol.ExplainError(err)
 	}

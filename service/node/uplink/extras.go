@@ -42,7 +42,7 @@ func (u extras) Import(ctx context.Context, w link.Welcome, a *courier.Reply, cu
 	if m, err := u.Mail(); err == nil && u.HasProvince() {
 		errs = append(errs, m.Import(ctx, a, current))
 	}
-	if u.Config.HubPin == "" { // nothing can be verified
+	if u.HubPin() == "" { // nothing can be verified
 		return errors.Join(errs...)
 	}
 	if a.NewSignerRoots && current {

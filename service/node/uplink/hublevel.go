@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/replication/spoke"
+	"tramxa/service/node/config"
 )
 
 // hubLevelFile is the encrypted JSON file that stores the hub's data levels. It lets a station be
@@ -74,10 +75,15 @@ func (u *Uplink) setHubLevel(l HubLevel) {
 	}
 }
 
+// raiseLevel raises the station's data level to the hub's, as far as a rollback allows.
+func (u *Uplink) raiseLevel(hub uint8) error {
+	return u.Store().RaiseLevel(min(hub, config.MaxDataLevel(u.Dir)))
+}
+
 // askHubTimeout limits the wait for a welcome when a user finalizes.
 const askHubTimeout = 20 * time.Second
 
-// AskHub reconnects to the hub and waits for its welcome, at most askHubTimeout.
+// AskHub reconnects to the hub, directly or through the district, and waits for its welcome, at most askHubTimeout.
 func (u *Uplink) AskHub(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askHubTimeout)
 	defer cancel()
@@ -86,7 +92,7 @@ func (u *Uplink) AskHub(ctx context.Context) {
 	current := u.Spoke.Load
 	if old != nil {
 		u.conn.reconnect()
-	} else { // the station is not serving
+	} else if len(u.Config.Hub) > 0 { // the station is not serving
 		sp, err := u.newSpoke()
 		if err != nil {
 			u.log.Warn("cannot query the hub's data level", "error", err)
@@ -96,6 +102,13 @@ func (u *Uplink) AskHub(ctx context.Context) {
 		go func() { defer close(ended); _ = sp.Run(ctx) }()
 		defer func() { cancel(); <-ended }()
 		current = func() *spoke.Spoke { return sp }
+	}
+	via := &districtSync{u: u, hubDown: func() bool { return current() == nil || current().Status().Failing() }}
+	defer via.close()
+	if via.assigned() {
+		if l, err := via.link(ctx); err == nil {
+			l.SyncNow()
+		}
 	}
 	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
 		if _, welcomes := u.HubLevel(); welcomes != before {

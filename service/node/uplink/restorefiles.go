@@ -37,6 +37,9 @@ func (u *Uplink) fetchFiles(ctx context.Context) (names []string, err error) {
 	if f.Dialer, err = u.Dialer(); err != nil {
 		return nil, err
 	}
+	if client, _ := u.districtClient(f.Install); client != nil {
+		f.Relay = client.HubDialer()
+	}
 	err = f.Files(func(call spoke.FileCaller) (err error) {
 		names, err = m.Restore(ctx, call)
 		return err
@@ -48,7 +51,7 @@ func (u *Uplink) fetchFiles(ctx context.Context) (names []string, err error) {
 // RepairFromHub downloads the damaged files that no backup could repair, and adds the results to done.
 func (u *Uplink) RepairFromHub(ctx context.Context, done []backups.RepairResult) []backups.RepairResult {
 	inv := u.Store().Inventory()
-	if len(u.Config.Hub) == 0 || !slices.ContainsFunc(inv.Problems(), func(p inventory.Problem) bool { return inventory.KindOf(p.Name).Replicated }) {
+	if !u.Online() || !slices.ContainsFunc(inv.Problems(), func(p inventory.Problem) bool { return inventory.KindOf(p.Name).Replicated }) {
 		return done
 	}
 	names, err := u.fetchFiles(ctx)

@@ -75,7 +75,7 @@ func (u *Uplink) Loops() []func(context.Context) error {
 }
 
 // HasProvince reports whether the station knows a hub's address or key.
-func (u *Uplink) HasProvince() bool { return len(u.Config.Hub) > 0 || u.Config.HubPin != "" }
+func (u *Uplink) HasProvince() bool { return len(u.Config.Hub) > 0 || u.HubPin() != "" }
 
 func (u *Uplink) now() time.Time { return u.Clock().Status().Time }
 
@@ -176,12 +176,13 @@ func (l *connection) reconnect() {
 
 // Dialer returns the dialer for the hub's nodes, which uses TLS with the station's key.
 func (u *Uplink) Dialer() (*link.Dialer, error) {
+	hubPin := u.HubPin()
 	u.conn.mu.Lock()
 	defer u.conn.mu.Unlock()
 	if u.conn.dialer != nil {
 		return u.conn.dialer, nil
 	}
-	pin, err := identity.ParsePin(u.Config.HubPin)
+	pin, err := identity.ParsePin(hubPin)
 	if err != nil {
 		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.FileName, err), "'tramxa hub init' prints it")
 	}
@@ -228,7 +229,7 @@ func (u *Uplink) spokeOptions() (spoke.Options, error) {
 	o := spoke.Options{Outbox: u.Outbox(), Origin: u.Store().Origin(), Secret: keys.Secret, Signer: keys.Signer,
 		App: cliout.ReadVersion().Version, Log: u.log.For("spoke", u.Dir), Clock: u.Clock().Now}
 	o.OnLevel = func(hub uint8) {
-		if err := u.Store().RaiseLevel(min(hub, config.MaxDataLevel(u.Dir))); err != nil {
+		if err := u.raiseLevel(hub); err != nil {
 			o.Log.Error("cannot raise the data level", "err", err)
 		}
 	}
