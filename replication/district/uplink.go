@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+
+	"tramxa/replication/enrolment"
 )
 
 // Uplink is a district's connection to the hub. It is safe for concurrent use.
@@ -35,16 +37,11 @@ func (u *Uplink) Get(ctx context.Context, path string, header http.Header) (resp
 }
 
 // Addresses returns the hub's addresses in the order in which they are tried.
-func (u *Uplink) Addresses() (all []string) {
+func (u *Uplink) Addresses() []string {
 	u.mu.Lock()
 	last := u.last
 	u.mu.Unlock()
-	for _, addr := range slices.Concat([]string{last}, u.s.HubAddresses()) {
-		if addr != "" && !slices.Contains(all, addr) {
-			all = append(all, addr)
-		}
-	}
-	return all
+	return enrolment.MergeAddresses([]string{last}, u.s.HubAddresses())
 }
 
 // Probe reports whether the node at addr accepts the district's key.
