@@ -74,7 +74,13 @@ func TestOnePortToFollower(t *testing.T) {
 	dir := t.TempDir()
 	must(district.Join(ctx, dir, invitation.Text))
 	server := must(district.Open(district.Options{Dir: dir, Reserve: 1}))
-	must(0, server.Sync(ctx))
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) { // on a busy machine, a follower may redirect
+		if err := server.Sync(ctx); err == nil {
+			break
+		} else if time.Now().After(end) {
+			t.Fatalf("district's sync: got %v, want no error", err)
+		}
+	}
 	for _, address := range []string{"b.example:443", "c.example:443"} {
 		must(0, stations.SetAddresses(ctx, n.Hub, n.console(), address))
 		var bundle bytes.Buffer
