@@ -24,6 +24,7 @@ type Status struct {
 	LastSync time.Time `json:"last_sync,omitzero"` // the last exchange with the hub, by uplink or bundle
 	CutOff   time.Time `json:"cut_off,omitzero"`   // since when the uplink fails
 	Error    i18n.Text `json:"error,omitzero"`     // why it fails
+	Failure  error     `json:"-"`                  // the error that Error describes
 	DiskFull bool      `json:"disk_full,omitempty"`
 	// Stations are those on the roster, followed by former ones that still have files.
 	Stations []StationStatus `json:"stations"`
@@ -48,7 +49,7 @@ type StationStatus struct {
 func (s *Server) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := Status{LastSync: s.state.LastSync, CutOff: s.state.CutOff, DiskFull: !s.hasRoom(0, 0), Stations: []StationStatus{}}
+	st := Status{Failure: s.failure, LastSync: s.state.LastSync, CutOff: s.state.CutOff, DiskFull: !s.hasRoom(0, 0), Stations: []StationStatus{}}
 	if known, ok := errors.AsType[*i18n.Error](s.failure); ok {
 		st.Error = i18n.Text{Vi: known.Vi, En: s.failure.Error()}
 	} else if s.failure != nil {

@@ -2,6 +2,7 @@ package netcheck
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -135,7 +136,7 @@ func explain(err error, toDistrict bool) Attempt {
 	a.Cause, a.Advice, a.Detail = Busy, errBusy.Text, err.Error()
 	e, network := errors.AsType[*tunnel.Error](err)
 	if network {
-		a.Route, a.proxied, err = e.Route.String(), e.Route.Proxy, refine(e)
+		a.Route, a.proxied, a.Detail, err = e.Route.String(), e.Route.Proxy, fmt.Sprint(e.Err), refine(e)
 	}
 	for _, c := range causes {
 		if errors.Is(err, c.err) {

@@ -76,10 +76,10 @@ func Run(ctx context.Context, now func() time.Time, targets []Target) Result {
 			if t.District {
 				attempts[i] = t.try(ctx, now)
 			} else if i == 0 || ctxtime.Sleep(hubs, time.Duration(min(i, 10))*stagger) {
-				if a := t.try(hubs, now); a.Cause == "" || a.Cause == Clock {
+				if a := t.try(hubs, now); a.rank() == 0 {
 					attempts[i] = a
 					done()
-				} else if i == 0 || hubs.Err() == nil {
+				} else if hubs.Err() == nil || ctx.Err() != nil { // not ended by another's success
 					attempts[i] = a
 				}
 			}

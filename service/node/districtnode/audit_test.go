@@ -105,6 +105,7 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	invitation = ok(province.Districts.Replace(ctx, staff.AtConsole, invitation.District))
 	w.Page("POST /khu-vuc/giay-moi", url.Values{"code": {invitation.Text}}.Encode(), "district.return")
 	w.Finish(map[string]string{
+		"POST /v1/connection":               "changes no data",
 		"POST /khu-vuc/ket-noi":             "changes no data",
 		"POST /v1/district/backups/verify":  "changes no intact file",
 		"POST /v1/district/backups/release": "needs a backup; checked in district_backup.txtar",

@@ -12,8 +12,15 @@ import (
 func (n *Node) CheckConnection(ctx context.Context) netcheck.Result {
 	var targets []netcheck.Target
 	for _, addr := range n.Uplink().Addresses() {
-		targets = append(targets, netcheck.Target{Address: addr, Probe: func(ctx context.Context, addr string) (time.Time, error) {
-			return time.Time{}, n.Uplink().Probe(ctx, addr)
+		targets = append(targets, netcheck.Target{Address: addr, Tunnel: n.Tunnel, Probe: func(ctx context.Context, addr string) (time.Time, error) {
+			err := n.Uplink().Probe(ctx, addr)
+			if err == nil && n.ClockSkew() != 0 { // only an exchange compares the clocks again
+				err = n.Server.Sync(ctx)
+			}
+			if err != nil || n.Server.Status().LastSync.IsZero() {
+				return time.Time{}, err
+			}
+			return n.o.Now().Add(-n.ClockSkew()), nil
 		}})
 	}
 	return netcheck.Run(ctx, n.o.Now, targets)

@@ -2,6 +2,7 @@ package districtnode
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"tramxa/localui/hubpages"
 	"tramxa/replication/district"
 	"tramxa/replication/health"
+	"tramxa/replication/netcheck"
 	"tramxa/replication/province/fleet"
 	"tramxa/replication/tunnel"
 	"tramxa/service/machine"
@@ -23,6 +25,9 @@ import (
 // Status returns the server's condition, as its page and 'district status' show it.
 func (n *Node) Status() districtpages.Status {
 	s, roster := n.Server.Status(), n.Roster()
+	if errors.As(s.Failure, new(*tunnel.Error)) {
+		s.Error.Vi = netcheck.Explain(s.Failure).Advice.Vi
+	}
 	free, _ := n.diskSpace()
 	st := districtpages.Status{
 		District: roster.District, Name: n.place(), Province: roster.Province, Version: cliout.ReadVersion().Version,

@@ -46,11 +46,18 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	code := office.post("/tram/moi", "unit", "23764").sees(`id="code">(.*?)<`)
 
 	pc, first, off := emptyPC(t)
+	dead := replicationtest.FreeAddress(t)
+	pc.post("/cai-dat/giay-moi", "code", code, "hub", dead).sees("(?s)Máy chủ tỉnh không nhận kết nối.*Kiểm tra kết nối")
+	pc.post("/cai-dat/giay-moi", "proxy", "a:b:c").sees("Địa chỉ proxy chưa đúng")
+	pc.post("/cai-dat/giay-moi", "proxy", dead, "proxy_user", "tram", "proxy_password", "mk").sees("Không đi qua được proxy")
 	pc.post("/cai-dat/giay-moi", "code", "1-AAAA-AAAA-AAAA", "hub", addr).sees("Mã không khớp")
 	pc.post("/cai-dat/giay-moi", "code", strings.ToLower(code)).sees("Trạm y tế xã Ia Grai")
 	pc.scan(code + "@" + addr).sees("Giấy mời đúng")
 	sheet := pc.setUp(first)
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
+	if got, _ := tunnel.LoadProxy(first.Dir); got != "http://tram:mk@"+dead { // the direct path has worked instead
+		t.Errorf("got the proxy setting %q, want the one of the setup", got)
+	}
 	await(t, "the head at the hub", func() bool { return must(nodes[0].StationService().Status(1)).Watermark > 0 })
 	off()
 	var wire link.Meter

@@ -2,10 +2,12 @@
 package netctl
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"tramxa/replication/netcheck"
 	"tramxa/replication/tunnel"
@@ -45,10 +47,7 @@ func showResult(w io.Writer, r netcheck.Result) error {
 		fmt.Fprintf(w, "%-9s %s\n", s.Step, s.State)
 	}
 	for _, a := range r.Attempts {
-		if a.Cause == "" {
-			a.Detail = "works " + a.Route
-		}
-		fmt.Fprintf(w, "%s: %s\n", a.Address, a.Detail)
+		fmt.Fprintf(w, "%s: %s\n", strings.TrimSpace(a.Address+" "+a.Route), cmp.Or(a.Detail, "works"))
 	}
 	if !r.OK {
 		return cliout.UnreachableError(errors.New(r.Advice.Vi), r.Advice.En)

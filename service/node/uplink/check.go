@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/access"
 	"tramxa/replication/district"
-	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/spoke"
@@ -59,9 +58,7 @@ func (u *Uplink) probeDistrict(ctx context.Context, _ string) (none time.Time, e
 	if err != nil {
 		return none, err
 	}
-	a, _ := u.assignedDistrict()
-	pin, _ := identity.ParsePin(a.Pin)
-	c, err := district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: o.Origin.Station, Key: o.Signer, Install: o.Install, NetDial: u.Wire.Dial(nil)})
+	c, err := u.districtClient(o.Install)
 	if c == nil {
 		return none, cmp.Or(err, errNoDistrictLink)
 	}
