@@ -3,6 +3,7 @@ package setuppages
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"path"
 	"strings"
@@ -144,7 +145,7 @@ func (s *setup) returnPost(v *setupVisit) error {
 	}, func(err error) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if err != nil {
+		if s.differs = errors.Is(err, ErrRegisterMismatch); err != nil && !s.differs {
 			s.o.Log.Warn("setup: restore from the hub failed", "error", err)
 			return
 		}

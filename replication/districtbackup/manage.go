@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -119,10 +118,14 @@ func (s *Server) SetQuota(bytes int64) error { return s.change(func(st *state) {
 func (s *Server) Verify(ctx context.Context) (err error) {
 	for _, u := range s.Status().Stations {
 		err = cmp.Or(err, s.verify(ctx, u.folder))
+		s.mu.Lock()
+		_, stored := s.state.Releases[u.Station]
+		s.mu.Unlock()
+		if stored && s.release(u.Station).Number == 0 { // so that a change of the clock does not revive it
+			err = cmp.Or(err, s.Withdraw(u.Station))
+		}
 	}
-	return cmp.Or(err, s.change(func(st *state) { // so that a clock that is set back revives no release
-		maps.DeleteFunc(st.Releases, func(_ journal.Station, r release) bool { return s.o.Now().Sub(r.At) > day })
-	}))
+	return err
 }
 
 func (s *Server) verify(ctx context.Context, folder backups.Folder) error {

@@ -33,7 +33,7 @@ const (
 // Settings are what a new PC needs in addition to a backup's files and keys.
 type Settings struct {
 	Info     backups.Info `json:"info"`               // with the hub's pin
-	Made     string       `json:"made"`               // by the station's clock
+	Made     string       `json:"made"`               // by the station's clock; tells backups with equal files apart
 	Assigned string       `json:"assigned,omitempty"` // address of the district that the province has assigned
 	Switch   string       `json:"switch,omitempty"`   // the station's choice whether to back up to it
 }

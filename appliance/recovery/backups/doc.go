@@ -9,5 +9,6 @@
 //
 // The package never removes an older backup before a newer one is verified, never writes to a
 // target that lacks space, and never modifies a folder that holds backups of a newer version.
-// The caller supplies the targets and the clock.
+// The caller supplies the targets and the clock. A [Remote] target gets copies of verified backups,
+// and stores them in a [Folder].
 package backups

@@ -2,6 +2,8 @@ package districtcmd
 
 import (
 	"context"
+	"io"
+	"net/http"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/tramxa/nodecli"
@@ -11,11 +13,14 @@ import (
 	"tramxa/service/node/districtnode"
 )
 
-// Doctor runs 'tramxa doctor' for a district server. It prints the status, and fails if the PC has a problem.
-// There is nothing to repair, because stations send a damaged file or summary again.
+// Doctor runs 'tramxa doctor' for a district server. It verifies the backups, prints the status, and fails if the
+// PC has a problem. There is nothing to repair, because stations send a damaged file or summary again.
 func Doctor(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) error {
 	var s districtpages.Status
-	err := nodecli.WithControl(ctx, dir, opener(std)(dir), func(c *control.Client) error { return c.Get(ctx, "/v1/district/status", nil, &s) })
+	err := nodecli.WithControl(ctx, dir, opener(std)(dir), func(c *control.Client) error {
+		_ = c.Call(ctx, http.MethodPost, "/v1/district/backups/verify", nil, nil, io.Discard) // the status has the result; an older version has no backups
+		return c.Get(ctx, "/v1/district/status", nil, &s)
+	})
 	if err == nil {
 		err = nodecli.Print(nodecli.Call{JSON: &asJSON, Out: std.Out}, s, districtnode.ShowStatus)
 	}

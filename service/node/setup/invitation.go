@@ -78,10 +78,14 @@ func (f *Wizard) fromSheet(ctx context.Context, s setuppages.RecoveryInput, say 
 			say(i18n.Text{Vi: "Đang nhận lại sổ từ khu vực", En: "Restoring the book from the district"}, p.Done, p.Total)
 		}
 		t.Progress(store.Progress{})
-		if _, err := sheet.Rebuild(ctx, c, t); err != nil {
-			return err
+		r, err := sheet.Rebuild(ctx, c, t)
+		if err == nil {
+			err = removeSetupFiles(f.Process)
 		}
-		return removeSetupFiles(f.Process)
+		if err == nil && r.Differs != nil {
+			return setuppages.ErrRegisterMismatch
+		}
+		return err
 	}
 	say(i18n.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
 	if _, err := sheet.Restore(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {

@@ -1,0 +1,407 @@
+package districtbackup
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/testfiles"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/vfs/crashfs"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/replication/district"
+	"tramxa/replication/identity"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func wantError(t *testing.T, what string, got, want error) {
+	t.Helper()
+	if !errors.Is(got, want) {
+		t.Fatalf("%s: got the error %v, want %v", what, got, want)
+	}
+}
+
+var (
+	start      = time.Date(2026, 3, 2, 3, 0, 0, 0, time.UTC)
+	code       = must(backups.NewRecoveryCode(strings.NewReader("tramxa recovery code"))) // of the frozen backup
+	oldPC      = district.Installation{1}
+	newPC      = district.Installation{2}
+	frozenKeys = sync.OnceValue(func() store.Keys {
+		return must(backups.OpenKeys(must(os.ReadFile("../../appliance/recovery/backups/testdata/place1/station-7-d86e846f/keys.sealed")), code))
+	})
+)
+
+// A scene is a district server on a simulated disk, and a station with the frozen backup of package backups.
+type scene struct {
+	*Server
+	t       *testing.T
+	disk    *crashfs.FS
+	dir     string
+	ca      *identity.CA
+	member  district.Member
+	clock   atomic.Int64 // time since start
+	older   bool         // the district knows no backups
+	address string
+	stop    func()
+
+	frozen   backups.Backup
+	keysFile []byte
+	budget   atomic.Int64 // bytes that the station may still write
+}
+
+func newScene(t *testing.T) *scene {
+	t.Parallel()
+	s := &scene{t: t, disk: crashfs.New(crashfs.Options{}), dir: t.TempDir(), stop: func() {}, ca: identity.NewCA(ed25519.NewKeyFromSeed(make([]byte, 32)))}
+	local := t.TempDir()
+	must(0, os.CopyFS(local, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))))
+	s.frozen = must(backups.Find(nil, local))[0]
+	s.keysFile = must(s.frozen.EncryptedKeys())
+	s.member = district.Member{Station: 7, Epoch: 1, Key: frozenKeys().Signer.Public().(ed25519.PublicKey), PC: district.IDOf(oldPC[:])}
+	s.budget.Store(1 << 40)
+	s.restart()
+	t.Cleanup(func() { s.stop() })
+	return s
+}
+
+// restart starts the district server with a roster that has s.member.
+func (s *scene) restart() {
+	s.stop()
+	node, key := must(s.ca.CreateNode(s.t.TempDir(), "n1", start)), ed25519.NewKeyFromSeed(bytes.Repeat([]byte{1}, 32))
+	must(district.Install(s.dir, must(district.Credentials{Pin: s.ca.Pin().String(), Seed: key.Seed(),
+		Chain:  must(node.CertifyDistrict(1, key.Public().(ed25519.PublicKey), start)),
+		Roster: must(district.Roster{District: 1, Issued: start, Stations: []district.Member{s.member}}.Sign(node))}.Marshal())))
+	d := must(district.Open(district.Options{Dir: s.dir, FS: s.disk, Reserve: 1 << 20, Now: func() time.Time { return start.Add(time.Duration(s.clock.Load())) }}))
+	if !s.older {
+		s.Server = Open(d, func(journal.Station, int) {})
+	}
+	ln := must(net.Listen("tcp", "127.0.0.1:0"))
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = d.Serve(ctx, ln) })
+	s.address, s.stop = ln.Addr().String(), func() { cancel(); running.Wait() }
+}
+
+// limitedConn breaks when the budget is used up.
+type limitedConn struct {
+	net.Conn
+	budget *atomic.Int64
+}
+
+func (c limitedConn) Write(b []byte) (int, error) {
+	if c.budget.Add(-int64(len(b))) < 0 {
+		return 0, errors.Join(net.ErrClosed, c.Close())
+	}
+	return c.Conn.Write(b)
+}
+
+func (s *scene) client(pc district.Installation, key ed25519.PrivateKey) Client {
+	return Client{Keys: frozenKeys(), Install: pc, Client: must(district.NewClient(district.ClientOptions{Address: s.address, Pin: s.ca.Pin(), Station: 7, Key: key,
+		NetDial: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			c, err := new(net.Dialer).DialContext(ctx, network, addr)
+			if err != nil {
+				return nil, err
+			}
+			return limitedConn{c, &s.budget}, nil
+		}}))}
+}
+
+// backup returns the frozen backup with further files, given as pairs of name and content.
+func (s *scene) backup(files ...string) backups.Backup {
+	b, folder := s.frozen, backups.Folder{FS: vfs.OS, Dir: s.frozen.Folder}
+	b.Manifest.Files = slices.Clone(b.Manifest.Files)
+	for i := 0; i < len(files); i += 2 {
+		b.Manifest.Files = append(b.Manifest.Files, must(folder.Add(files[i], []byte(files[i+1]))))
+	}
+	slices.SortFunc(b.Manifest.Files, byName)
+	return b
+}
+
+func (s *scene) send(pc district.Installation, files ...string) error {
+	_, err := s.client(pc, frozenKeys().Signer).Send(s.t.Context(), s.backup(files...), Settings{Info: backups.Info{HubPin: s.ca.Pin().String()}}, s.keysFile)
+	return err
+}
+
+func (s *scene) fetch(code backups.RecoveryCode) (Fetched, error) {
+	return Download{Address: s.address, Station: 7, Code: code, Install: newPC, Dir: s.t.TempDir(), Progress: func(_, _ int64) {}}.Run(s.t.Context())
+}
+
+// numbers returns the numbers of the station's intact backups, oldest first.
+func (s *scene) numbers() (list []int) {
+	must(0, s.Verify(s.t.Context()))
+	for _, c := range slices.Backward(s.Status().Stations[0].Copies) {
+		if c.Usable && c.Missing == 0 {
+			list = append(list, c.Number)
+		}
+	}
+	return list
+}
+
+func (s *scene) want(numbers ...int) {
+	s.t.Helper()
+	if got := s.numbers(); !slices.Equal(got, numbers) {
+		s.t.Fatalf("got the intact backups %v, want %v", got, numbers)
+	}
+}
+
+func TestDistrictReadsNoFile(t *testing.T) {
+	s := newScene(t)
+	const mapping = `{"Siu Blin":{}}`
+	must(0, s.send(oldPC, "imports.json", mapping, "later/Kind", mapping))
+	for _, name := range s.disk.Files() {
+		if b := must(vfs.ReadFile(s.disk, name, 1<<20)); bytes.Contains(b, []byte("Siu Blin")) || bytes.Contains(b, []byte("txhub1")) {
+			t.Errorf("got clear text in %s, want none", name)
+		}
+	}
+	must(s.Release(t.Context(), 7, 0))
+	f := must(s.fetch(code))
+	if got, want := f.Backup.Manifest.Files, s.backup("imports.json", mapping, "later/Kind", mapping).Manifest.Files; !slices.Equal(got, want) {
+		t.Errorf("got the files %v, want %v", got, want)
+	}
+	if got := string(f.Backup.File("imports.json")); got != mapping {
+		t.Errorf("got %q, want %q", got, mapping)
+	}
+}
+
+// TestEncryptionVersion1 freezes the format. The expected value comes from another implementation.
+func TestEncryptionVersion1(t *testing.T) {
+	const want = "59213743a43aa12778509fd3bf2a4c2d8e24702c664595ef9669ac0ebdc9fbc6c8344752651248fea0afc1f9433c35d09223"
+	if got := hex.EncodeToString(must(encrypt(store.Keys{}, "a.enc", []byte("xa")))); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	_, err := decrypt(store.Keys{}, "b.enc", must(hex.DecodeString(want)))
+	wantError(t, "another name", err, ErrDamaged)
+}
+
+func TestUploadResumesAndSendsOnlyNewFiles(t *testing.T) {
+	s := newScene(t)
+	large := strings.Repeat("x", 1<<20)
+	for try := 1; ; try++ {
+		s.budget.Store(400 << 10)
+		err := s.send(oldPC, "papers/large", large)
+		if err == nil && try > 2 {
+			break
+		}
+		if wantError(t, "a broken connection", err, district.ErrUnreachable); try == 20 {
+			t.Fatal("got no backup in 20 attempts, want each to continue the last")
+		}
+		s.want()
+	}
+	s.budget.Store(20 << 10)
+	must(0, s.send(oldPC, "papers/large", large))
+	s.want(1)
+	s.budget.Store(20 << 10)
+	must(0, s.send(oldPC, "papers/large", large, "papers/small", "y"))
+	s.want(1, 2)
+}
+
+// TestPowerCuts checks that every listed backup is intact after a cut, and that a confirmed one is listed.
+func TestPowerCuts(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	first := s.disk
+	for cut, err := 1, errors.New(""); err != nil; cut++ {
+		s.disk = first.Clone()
+		s.restart()
+		s.disk.CutPowerAt(cut)
+		err = s.send(oldPC, "papers/a", strings.Repeat("a", 9000))
+		s.stop()
+		s.disk.Crash(rand.New(rand.NewPCG(1, uint64(cut))))
+		s.restart()
+		if got := s.numbers(); len(got) != len(s.Status().Stations[0].Copies) || len(got) == 0 || err == nil && len(got) != 2 {
+			t.Fatalf("cut %d, error %v: got the intact backups %v, want all that are listed or confirmed", cut, err, got)
+		}
+		must(0, s.send(oldPC, "papers/a", strings.Repeat("a", 9000)))
+		s.want(1, 2)
+	}
+}
+
+func TestUploadsDisplaceNoGoodBackup(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	for i := range 14 * 9 {
+		s.clock.Store(int64(time.Duration(i/9) * day))
+		if err := s.send(oldPC, "papers/junk", fmt.Sprint(i)); i == 7 {
+			wantError(t, "the ninth backup of a day", err, ErrTooMany)
+			must(0, s.SetQuota(s.Status().Stations[0].Bytes+40<<10))
+		} else if i == 14*9-1 {
+			wantError(t, "a flood", err, ErrQuota)
+		}
+		if got := s.Status(); got.Stations[0].Bytes > got.Quota {
+			t.Fatalf("got %d bytes, want at most the quota of %d", got.Stations[0].Bytes, got.Quota)
+		}
+	}
+	if got := s.numbers(); got[0] != 1 || got[len(got)-1] != len(got) {
+		t.Errorf("got the backups %v, want all from 1 on", got)
+	}
+}
+
+func TestPruning(t *testing.T) {
+	s := newScene(t)
+	s.member.PC = district.ID{} // as from an older hub
+	s.restart()
+	must(0, s.send(oldPC))
+	for n := 2; n <= 45; n++ { // backup n is from day n of March
+		s.clock.Store(int64(time.Duration(n-2) * day))
+		must(0, s.send(newPC, "papers/day", fmt.Sprint(n)))
+	}
+	// The old PC's last; the Sundays 15 and 22 March; the seven newest that are two weeks old; all younger ones.
+	want := []int{1, 15, 22, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45}
+	s.want(want...)
+	s.clock.Store(int64(-9 * 365 * day)) // a dead CMOS battery
+	must(0, s.send(newPC, "papers/day", "46"))
+	s.want(append(want, 46)...)
+}
+
+func TestOnlyTheStationsPCUploads(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	wantError(t, "an unknown PC", s.send(newPC, "papers/a", "a"), ErrOtherPC)
+	must(s.Release(t.Context(), 7, 0))
+	must(s.fetch(code))
+	s.restart()
+	must(0, s.send(newPC, "papers/a", "a"))
+	s.member.PC = district.IDOf(newPC[:])
+	s.restart()
+	wantError(t, "the replaced PC", s.send(oldPC, "papers/b", "b"), ErrOtherPC)
+	s.member.Fenced = true
+	s.restart()
+	wantError(t, "a closed station", s.send(newPC, "papers/b", "b"), ErrOtherPC)
+	s.want(1, 2)
+
+	s.member.Station = 8
+	s.restart()
+	wantError(t, "a station that has left", s.send(newPC), district.ErrNotMember)
+	_, err := s.fetch(code)
+	wantError(t, "its release", err, ErrNotReleased)
+	if got := s.Status().Stations[1]; got.Station != 7 || !got.Former || len(got.Copies) != 2 {
+		t.Errorf("got %+v, want the two backups of the former station 7", got)
+	}
+}
+
+func TestRelease(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	newCode := must(backups.NewRecoveryCode(strings.NewReader("another recovery sheet")))
+	s.keysFile = must(backups.SealKeys(frozenKeys(), newCode, rand.NewChaCha8([32]byte{})))
+	must(0, s.send(oldPC))
+	get := func(key ed25519.PrivateKey, path string) error {
+		c := s.client(oldPC, key)
+		defer c.Close()
+		return c.call(t.Context(), http.MethodGet, path, "at=0", nil, nil)
+	}
+	file := fmt.Sprintf("%s%x", filePath, s.frozen.Manifest.Files[0].SHA256[:])
+	for _, path := range []string{keysPath, backupPath, file} {
+		wantError(t, path+" before a release", get(frozenKeys().Signer, path), ErrNotReleased)
+	}
+	must(s.Release(t.Context(), 7, 0))
+	for _, path := range []string{backupPath, file} {
+		wantError(t, path+" with another key", get(ed25519.NewKeyFromSeed(make([]byte, 32)), path), district.ErrNotMember)
+	}
+	_, err := s.fetch(code)
+	wantError(t, "the replaced sheet", err, backups.ErrWrongCode)
+	must(s.Release(t.Context(), 7, 1))
+	s.restart()
+	must(s.fetch(newCode))
+	for _, at := range []time.Duration{day, -day} {
+		s.clock.Store(int64(at))
+		wantError(t, fmt.Sprint("after ", at), get(frozenKeys().Signer, file), ErrNotReleased)
+	}
+
+	s.clock.Store(0)
+	s.ca, s.dir = identity.NewCA(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{2}, 32))), t.TempDir()
+	stolen := s.Server.dir
+	s.restart()
+	s.Server.dir = stolen
+	must(s.Release(t.Context(), 7, 0))
+	_, err = s.fetch(newCode)
+	wantError(t, "a server of another province with a copy of the backups", err, district.ErrUntrusted)
+}
+
+func TestRefusals(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	s.disk.SetQuota(headroom + 2<<20)
+	wantError(t, "a backup that would take the spool's space", s.send(oldPC, "papers/large", strings.Repeat("x", 1<<20)), district.ErrFull)
+	s.disk.SetQuota(1)
+	must(s.Release(t.Context(), 7, 0))
+	must(s.fetch(code))
+	s.disk.SetQuota(0)
+	s.want(1)
+	s.older = true
+	s.restart()
+	wantError(t, "an older district", s.send(oldPC), ErrUnsupported)
+}
+
+// TestEachFileIsDamaged damages each file at the district in turn. The station is then rebuilt unless
+// the release is refused, and its next backup is intact.
+func TestEachFileIsDamaged(t *testing.T) {
+	s := newScene(t)
+	files := []string{"imports.json", "{}"}
+	must(0, s.send(oldPC, files...))
+	must(0, s.SetQuota(1<<30))
+	intact, rebuilt := s.disk, 0
+	for i, name := range intact.Files() {
+		if !strings.Contains(name, dirName) {
+			continue
+		}
+		if s.disk = intact.Clone(); i%2 == 0 {
+			must(0, s.disk.FlipBit(name, 3, 1))
+		} else {
+			must(0, s.disk.Remove(name))
+		}
+		s.restart()
+		_, err := s.Release(t.Context(), 7, 0)
+		if u := s.Status().Stations[0]; !u.Damaged && len(u.Copies) > 0 && filepath.Base(name) != stateName {
+			t.Errorf("%s: got %+v, want damage", name, u)
+		}
+		if err == nil {
+			f, dir := must(s.fetch(code)), t.TempDir()
+			r := must(rescue.Restore(t.Context(), rescue.DescribeBackup(f.Backup), f.Keys, rescue.Target{Dir: filepath.Join(dir, "xa"), KeyFile: filepath.Join(dir, "key")}))
+			if rebuilt++; r.Seq != s.frozen.Manifest.Seq || (len(r.Items) > 0) != (f.Backup.File("imports.json") == nil) {
+				t.Errorf("%s: got %d records and the problems %v, want %d and a report of any lost item", name, r.Seq, r.Items, s.frozen.Manifest.Seq)
+			}
+		} else {
+			wantError(t, name, err, ErrNoBackup)
+		}
+		must(0, s.send(oldPC, files...))
+		if got := s.numbers(); len(got) != 1 || s.Status().Stations[0].Damaged {
+			t.Errorf("%s: got the intact backups %v after the next upload, want one and no damage", name, got)
+		}
+	}
+	if rebuilt < 3 {
+		t.Errorf("got %d rebuilds, want those without the state, the PC's ID and the item", rebuilt)
+	}
+}
+
+// TestDamageIsFoundBeforeConfirmation damages a file that the next backup shares.
+func TestDamageIsFoundBeforeConfirmation(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	sum := fmt.Sprintf("%x", s.frozen.Manifest.Files[0].SHA256[:])
+	must(0, s.disk.FlipBit(filepath.Join(s.folder(s.member).Dir, "pool", sum[:2], sum), 3, 1))
+	must(0, s.send(oldPC, "papers/a", "a"))
+	s.want(1, 2)
+}
