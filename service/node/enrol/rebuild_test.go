@@ -4,6 +4,7 @@ package enrol_test
 
 import (
 	"io"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -20,7 +21,7 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 	pages := must(hubnode.ServePages(dirs[0], province, false, io.Discard, quiet))
 	defer pages.Close()
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password).get("/tram")
-	code := office.post("/tram/moi", "unit", "23764").sees(`id="code">(.*?)<`)
+	code := office.post("/tram/moi", "unit", "23764", "name", "Trạm y tế xã Ia Grai").sees(`id="code">(.*?)<`)
 	pc, first, off := emptyPC(t)
 	pc.post("/cai-dat/giay-moi", "code", code, "hub", province.Config.Link).sees("Giấy mời đúng")
 	sheet := pc.setUp(first)
@@ -41,8 +42,8 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 	pc.post("/trang-thai/khu-vuc", "address", server.StationsAddr)
 	pc.post("/ky-thuat/sao-luu", "khu-vuc", "off").sees("Bật sao lưu lên khu vực")
 	pc.post("/ky-thuat/sao-luu", "khu-vuc", "on").awaits("/ky-thuat", "khu vực đã đọc lại")
-	backedUp := watermark()
-	pc.get("/nguoi-dung").post("/nguoi-dung", "name", "Rơ Châm Nhung", "login", "nhung", "role", "officer", "password", password).sees("Rơ Châm Nhung")
+	backedUp := must(strconv.ParseUint(operator.get("/sao-luu").sees(`(\d+) bản ghi, máy`), 10, 64))
+	pc.get("/nguoi-dung").post("/nguoi-dung", "name", "Rơ Châm Nhung", "login", "nhung", "role", "2", "password", password).sees("Rơ Châm Nhung")
 	pc.post("/trang-thai/gui")
 	await(t, "the user at the hub", func() bool { return watermark() > backedUp })
 	off()
