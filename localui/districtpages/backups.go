@@ -34,7 +34,8 @@ type backupRow struct {
 
 type backupLine struct {
 	districtbackup.Copy
-	When string
+	When    string
+	Records uint64
 }
 
 func (p *pages) backupsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -51,7 +52,7 @@ func (p *pages) showBackups(w http.ResponseWriter, v *localui.Visit, m message) 
 		row := backupRow{Usage: u, Commune: cmp.Or(communes[u.Station], u.Unit), Used: v.Bytes(u.Bytes), Ends: v.Clock(u.Until, now),
 			NearQuota: u.Bytes > s.Quota/10*9, Class: "warn", Sign: "⚠"}
 		for _, c := range u.Copies {
-			row.Lines, row.Usable = append(row.Lines, backupLine{c, v.Clock(c.Received, now)}), row.Usable || c.Usable
+			row.Lines, row.Usable = append(row.Lines, backupLine{c, v.Clock(c.Received, now), uint64(c.Sequence)}), row.Usable || c.Usable
 		}
 		switch {
 		case u.Damaged:

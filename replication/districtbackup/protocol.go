@@ -34,6 +34,7 @@ const (
 type Settings struct {
 	Info     backups.Info `json:"info"`               // with the hub's pin
 	Made     string       `json:"made"`               // by the station's clock; tells backups with equal files apart
+	Level    uint8        `json:"level"`              // the data level that the station writes
 	Assigned string       `json:"assigned,omitempty"` // address of the district that the province has assigned
 	Switch   string       `json:"switch,omitempty"`   // the station's choice whether to back up to it
 }

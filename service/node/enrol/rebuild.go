@@ -1,13 +1,10 @@
 package enrol
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"os"
-	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
@@ -55,13 +52,8 @@ func (s RecoverySheet) Rebuild(ctx context.Context, c config.Station, t rescue.T
 				return err
 			}
 		}
-		var cursor struct {
-			Seq journal.Seq `json:"sequence"`
-			At  int64       `json:"hub_time"`
-		}
-		_ = json.NewDecoder(bytes.NewReader(f.Backup.File("cursor.json"))).Decode(&cursor) // zero if the backup has none
-		state := stationbackup.District{Switch: f.Switch, Rebuilt: &stationbackup.Rebuilt{Acked: cursor.Seq, AckedAt: time.Unix(cursor.At, 0), Later: r.Later}}
-		return cmp.Or(state.Write(dir), config.StationFilesWriter(c, f.Keys, install)(dir))
+		return cmp.Or(stationbackup.District{Switch: f.Switch}.Write(dir), stationbackup.Rebuilt{Level: f.Level, Later: r.Later}.Write(dir),
+			config.StationFilesWriter(c, f.Keys, install)(dir))
 	})
 	if r.Result, err = rescue.Restore(ctx, rescue.DescribeBackup(f.Backup), f.Keys, t); errors.Is(err, store.ErrBadBackup) {
 		return r, errors.Join(explainRebuild(districtbackup.ErrDamaged), os.RemoveAll(d.Dir))

@@ -42,7 +42,7 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 	pc.post("/trang-thai/khu-vuc", "address", server.StationsAddr)
 	pc.post("/ky-thuat/sao-luu", "khu-vuc", "off").sees("Bật sao lưu lên khu vực")
 	pc.post("/ky-thuat/sao-luu", "khu-vuc", "on").awaits("/ky-thuat", "khu vực đã đọc lại")
-	backedUp := must(strconv.ParseUint(operator.get("/sao-luu").sees(`(\d+) bản ghi, máy`), 10, 64))
+	backedUp := must(strconv.ParseUint(operator.get("/sao-luu").sees(`([1-9]\d*) bản ghi, máy`), 10, 64))
 	pc.get("/nguoi-dung").post("/nguoi-dung", "name", "Rơ Châm Nhung", "login", "nhung", "role", "2", "password", password).sees("Rơ Châm Nhung")
 	pc.post("/trang-thai/gui")
 	await(t, "the user at the hub", func() bool { return watermark() > backedUp })

@@ -119,8 +119,8 @@ func (n *Node) Summary() Status {
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
 	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
-	if text, ok := n.awaitsReplacement(); ok {
-		s.Rebuilt = text.En
+	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
+		s.Rebuilt = r.Text().En
 	}
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/districtbackup"
@@ -65,7 +64,7 @@ func (n *Node) districtTarget() *backups.Remote {
 	if !d.Enabled(n.Metered()) {
 		return nil
 	}
-	return n.BackupTarget(districtbackup.Settings{Info: n.BackupInfo(), Switch: d.Switch})
+	return n.BackupTarget(districtbackup.Settings{Info: n.BackupInfo(), Level: n.Store().Level(), Switch: d.Switch})
 }
 
 // sendBackupJob repeats a failed upload. It also sends a new recovery code's keys, and asks after each
@@ -126,17 +125,4 @@ func (c *Maintenance) setDistrictBackup(ctx context.Context, on bool) error {
 	}
 	_, err := c.n.switchDistrictBackup(ctx, districtBackupRequest{setting})
 	return err
-}
-
-// awaitsReplacement says what a station that was rebuilt at its district waits for. ok is false once the
-// hub has accepted this PC.
-func (n *Node) awaitsReplacement() (text i18n.Text, ok bool) {
-	d := stationbackup.ReadDistrict(n.Dir)
-	if d.Rebuilt == nil {
-		return text, false
-	}
-	if cursor := n.Store().Acked(); !cursor.At.After(d.Rebuilt.AckedAt) && cursor.Seq <= d.Rebuilt.Acked {
-		return d.Rebuilt.Text(), true
-	}
-	return text, false
 }

@@ -106,8 +106,8 @@ func (c *Maintenance) BackupNow() {
 func (c *Maintenance) warnings() []adminpages.Warning {
 	st := c.n.Status()
 	list := c.pc.Warnings(st.Free, st.Reserve)
-	if text, ok := c.n.awaitsReplacement(); ok {
-		list = append(list, adminpages.Warning{Text: text})
+	if r, ok := stationbackup.ReadRebuilt(c.n.Dir); ok {
+		list = append(list, adminpages.Warning{Text: r.Text()})
 	}
 	return list
 }

@@ -29,6 +29,7 @@ import (
 	"tramxa/service/node/practice"
 	"tramxa/service/node/repair"
 	"tramxa/service/node/restoresource"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/updater"
 	"tramxa/service/node/uplink"
 )
@@ -109,6 +110,11 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
 	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Health: n.healthRecord,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
+	if r, ok := stationbackup.ReadRebuilt(dir); ok { // the hub may be unreachable for weeks
+		if err := s.Store().RaiseLevel(min(r.Level, config.MaxDataLevel(dir))); err != nil {
+			log.Error("cannot raise the data level", "error", err)
+		}
+	}
 	n.finalizer = &finalize.Finalizer{Uplink: n.Uplink, Tasks: &n.Tasks, BackupInfo: n.BackupInfo, Log: log}
 	return n, nil
 }

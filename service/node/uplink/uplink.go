@@ -25,6 +25,7 @@ import (
 	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/updater"
 )
 
@@ -236,6 +237,7 @@ func (u *Uplink) spokeOptions() (spoke.Options, error) {
 	o.OnWelcome = func(w link.Welcome) {
 		u.setHubLevel(HubLevel{w.Level(), w.FinalizeLevel()})
 		u.noteDocuments(w)
+		stationbackup.ClearRebuilt(u.Dir)
 	}
 	o.Document, o.Extras, o.Health = u.storeDocument, extras{u}, u.healthRecord
 	o.Problems, o.State, o.OnHubLoss = u.problems, u.delivery(), u.hubLost
