@@ -35,6 +35,7 @@ func (h *hubPages) addStations() {
 		return h.stationsShow(w, r, v, nil)
 	})
 	h.handle("POST /tram/moi", manage, h.invitePost)
+	h.addRollout()
 	h.handle("POST /tram/thu-hoi", manage, h.withdrawPost)
 	h.handle("GET /tram/{n}", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.standingShow(w, r, v, nil)
@@ -50,7 +51,7 @@ type invitingBody struct {
 	Unknown             []unknownView
 	Units               []string
 	Unit, Name, Station string // as submitted
-	Error               string
+	Days, Error         string
 	Manages, Districts  bool
 }
 
@@ -80,7 +81,7 @@ func stationFault(v *localui.Visit, err error) (text string, status int, _ error
 
 func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
 	text, status, err := stationFault(v, failed)
-	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Error: text, Manages: h.may(v, manage)}
+	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Days: r.Form.Get("days"), Error: text, Manages: h.may(v, manage)}
 	b.Districts = h.o.Stations.Districts != nil
 	var err1 error
 	if failed == nil {
@@ -126,10 +127,15 @@ type invitationBody struct {
 func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	s, err1 := parseStation(r.PostForm.Get("station"))
 	old, err2 := parseStation(r.PostForm.Get("succeeds"))
-	if err := cmp.Or(err1, err2); err != nil {
+	days, err3 := parseDays(r.PostForm.Get("days"))
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
-	l, err := h.o.Stations.Office.Invite(r.Context(), actorOf(r, v), stations.InviteRequest{Station: s, Unit: r.PostForm.Get("unit"), Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old})
+	l, err := h.o.Stations.Office.Invite(r.Context(), actorOf(r, v), stations.InviteRequest{Station: s, Unit: r.PostForm.Get("unit"), Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old,
+		Days: days, Ask: r.PostForm.Get("sure") == ""})
+	if warnings, ok := errors.AsType[stations.Warnings](err); ok {
+		return h.confirmInvitation(w, r, v, warnings)
+	}
 	if err != nil {
 		return h.stationsShow(w, r, v, err)
 	}

@@ -78,11 +78,19 @@ func (m *Map) Commune(code string) (Commune, bool) {
 // MapOn returns the province's communes and their stations on a day. It reads households only from
 // registers that span several communes, and caches the result.
 func MapOn(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
+	return MapOf(h, v, day, "")
+}
+
+// MapOf is like MapOn, but takes the communes of the province with the given code, unless that is empty.
+func MapOf(h *hub.Hub, v *fsm.View, day population.Date, province string) (*Map, error) {
 	l, err := readUnitHistory(v)
 	if err != nil {
 		return nil, err
 	}
 	m := &Map{Day: day.Last(), Province: l.province(), Communes: []Commune{}, shares: make(map[journal.Station]Assignment)}
+	if province != "" {
+		m.Province = ProvinceOf(province)
+	}
 	sum := sha256.New()
 	for _, s := range l.stations {
 		if m.shares[s.Station], err = l.assignmentOf(h, v, s, m.Day); err != nil {
@@ -153,12 +161,17 @@ func (l unitHistory) province() (p Province) {
 			p.Code = ""
 		}
 	}
+	return ProvinceOf(p.Code)
+}
+
+// ProvinceOf returns the province with the given code. Its name is empty if the code is unknown.
+func ProvinceOf(code string) Province {
 	for _, known := range codelist.Provinces() {
-		if known.Code == p.Code {
-			p.Name = known.Name
+		if known.Code == code {
+			return Province{code, known.Name}
 		}
 	}
-	return p
+	return Province{Code: code}
 }
 
 // unitsOn returns the communes on a day: the imported unit list, with later changes reverted

@@ -118,7 +118,7 @@ func UnitName(u fsm.UnitRow) string {
 
 // Expired reports whether the invitation has run out or was made under a clock that was ahead.
 func (i PendingInvitation) Expired(now time.Time) bool {
-	return now.After(i.Until) || i.Until.Sub(now) > 2*InvitationTTL
+	return now.After(i.Until) || i.Until.Sub(now) > i.ttl()+InvitationTTL
 }
 
 func (i invitation) usable(now time.Time) error {

@@ -32,5 +32,5 @@ func CreatedByInvitation(v *fsm.View, s fsm.StationRow) (bool, error) {
 		return false, err
 	}
 	g, err := journal.ParseGenesis(epoch.Genesis)
-	return err == nil && g.Created >= doc.Value.Until.Add(-InvitationTTL).Unix(), err
+	return err == nil && g.Created >= doc.Value.Until.Add(-doc.Value.ttl()).Unix(), err
 }

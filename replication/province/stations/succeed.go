@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
@@ -90,9 +89,7 @@ func (o *Service) row(ctx context.Context, by staff.Actor, s journal.Station) (r
 }
 
 // CurrentMonth returns the current month in Vietnam.
-func (o *Service) CurrentMonth() population.Period {
-	return population.PeriodOf(population.DateOf(o.Now().In(clock.Country)))
-}
+func (o *Service) CurrentMonth() population.Period { return population.PeriodOf(o.today()) }
 
 // SetSuccessor counts station s.New instead of s.Old from the month s.From (0 for the current
 // month), and closes s.Old. Calling it again changes the month. Unless force is set, it returns

@@ -142,6 +142,8 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Page("POST /tram/moi", "unit=23767 Xã Ia Hrung&station=21", "station.invite")
 	w.Command("POST /v1/invitations/withdraw?station=20", "", "station.withdraw")
 	w.Page("POST /tram/thu-hoi", "station=21", "station.withdraw")
+	w.Command("POST /v1/invitations/all", "", "station.invite_all")
+	w.Page("POST /tram/trien-khai", "again=1", "station.invite_all")
 
 	w.Command("POST /v1/districts/invite?name=A&address=127.0.0.1:1&file=true", "", "district.invite")
 	w.Page("POST /tram/khu-vuc", "do=invite&name=B&address=127.0.0.1:2", "district.invite")

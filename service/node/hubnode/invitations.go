@@ -2,19 +2,30 @@ package hubnode
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/localui/hubpages"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/op"
 )
 
 // InviteCommand is 'hub invite'.
-var InviteCommand = op.Op{Use: "invite", Short: "Create an invitation code, valid for one PC and 72 hours", Example: "--unit 23764 --dir hub",
+var InviteCommand = op.Op{Use: "invite", Short: "Create an invitation code, valid for one PC", Example: "--unit 23764 --dir hub",
 	Route: "POST /v1/invitations", Action: op.Do((*Node).invite, showInvitation), Sub: []op.Op{
+		{Use: "all", Short: "Invite every commune that has no station, and write their sheets as one PDF", Example: "--province 52 --days 30 --dir hub\n--again --only 23764 --dir hub",
+			Long:  "A commune whose invitation is still valid is skipped, unless --again is given. An expired one is replaced.",
+			Route: "POST /v1/invitations/all", Action: op.Do((*Node).inviteAll, writeSheets)},
+		{Use: "rollout", Short: "Show which communes are invited, have joined, have a book and have reported", Example: "--dir hub",
+			Route: "GET /v1/rollout", Action: op.Do((*Node).rollout, op.Table(showRollout))},
 		{Use: "list", Short: "List the unused invitations", Example: "--dir hub", Route: "GET /v1/invitations", Action: op.Do((*Node).listInvited, showInvited)},
 		{Use: "withdraw STATION", Short: "Withdraw a station's invitation", Example: "7 --dir hub",
 			Route: "POST /v1/invitations/withdraw", Action: op.Do((*Node).withdraw, showInvited)},
@@ -25,17 +36,98 @@ type inviteRequest struct {
 	Name     string          `name:"name" help:"name of the station on the pages"`
 	Station  journal.Station `name:"station" help:"number of a station that was invited or set up before (default: a new station)"`
 	Succeeds journal.Station `name:"succeeds" help:"number of the station that the new one will replace"`
+	daysFlag
+}
+
+type daysFlag struct {
+	Days int `name:"days" help:"number of days for which an invitation is valid, up to 90 (default: 3, and 30 with 'all')"`
+}
+
+type provinceFlag struct {
+	Province string `name:"province" help:"two-digit {code} of the province (default: that of the hub's stations)"`
+}
+
+type inviteAllRequest struct {
+	provinceFlag
+	daysFlag
+	Only  []string `name:"only" help:"invite only the communes with these {codes}"`
+	Again bool     `name:"again" help:"replace the invitations that are still valid; their sheets stop working"`
+	Out   string   `name:"out" help:"the PDF {file}; a number is added if it exists" default:"giay-moi.pdf"`
+}
+
+// Prepare finds a file that can be written, because the codes cannot be retrieved later.
+func (q *inviteAllRequest) Prepare(op.Client) error {
+	base := strings.TrimSuffix(q.Out, ".pdf")
+	for n := 2; ; n++ {
+		f, err := os.OpenFile(q.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err == nil {
+			return errors.Join(f.Close(), os.Remove(q.Out))
+		} else if !errors.Is(err, fs.ErrExist) {
+			return hint.Wrap(err, "nobody was invited; choose another --out")
+		}
+		q.Out = fmt.Sprintf("%s-%d.pdf", base, n)
+	}
+}
+
+type invitedAll struct {
+	stations.Invited
+	File string `json:"file,omitempty"` // written by the command, not by the node
+}
+
+func (n *Node) inviteAll(ctx context.Context, q inviteAllRequest) (r invitedAll, err error) {
+	r.Invited, err = n.StationService().InviteAll(ctx, n.console(), stations.InviteAllRequest{Province: q.Province, Days: q.Days, Only: q.Only, Again: q.Again})
+	if len(r.Invitations) > 0 {
+		r.File = q.Out
+	}
+	return r, err
+}
+
+func writeSheets(w io.Writer, r invitedAll) error {
+	showWarnings(w, r.Warnings)
+	if r.File != "" {
+		b, err := hubpages.InvitationSheets(r.Invitations)
+		if err == nil {
+			err = vfs.WriteFileAtomic(vfs.OS, r.File, b, 0o600)
+		}
+		if err != nil {
+			return hint.Wrap(err, "the invitations have no sheets; run the command with --again")
+		}
+		fmt.Fprintf(w, "print %s, send each commune its own sheet, and delete the file\n", r.File)
+	}
+	fmt.Fprintf(w, "communes invited: %d; skipped: %d with a station, %d with a valid invitation\n", len(r.Invitations), r.HaveStation, r.HaveInvitation)
+	if r.HaveInvitation > 0 {
+		fmt.Fprintln(w, "hint: --again replaces lost sheets, and --only names their communes")
+	}
+	return nil
+}
+
+func showWarnings(w io.Writer, list stations.Warnings) {
+	for _, warning := range list {
+		fmt.Fprintln(op.Stderr(w), "warning:", warning.Text.En)
+	}
+}
+
+func (n *Node) rollout(ctx context.Context, q provinceFlag) (stations.Rollout, error) {
+	n.CatchUp(ctx)
+	return n.StationService().Rollout(q.Province)
+}
+
+func showRollout(w io.Writer, r stations.Rollout) {
+	for _, c := range r.Communes {
+		fmt.Fprintf(w, "%s\t%s\t%s\n", c.Code, c.Title(), c.Stage)
+	}
+	fmt.Fprintf(w, "%d communes: %d invited, %d joined, %d imported, %d reported\n", len(r.Communes), r.Invited, r.Joined, r.Imported, r.Reported)
 }
 
 func (q *inviteRequest) Prepare(op.Client) error {
 	if q.Unit == "" && q.Station == 0 && q.Succeeds == 0 {
-		return cliout.Usagef("hub invite takes --unit CODE, --succeeds STATION, list, or withdraw STATION")
+		return cliout.Usagef("hub invite takes --unit CODE, --succeeds STATION, all, rollout, list, or withdraw STATION")
 	}
 	return nil
 }
 
 func (n *Node) invite(ctx context.Context, q inviteRequest) (stations.NewInvitation, error) {
-	return n.StationService().Invite(ctx, n.console(), stations.InviteRequest{Station: q.Station, Unit: q.Unit, Name: q.Name, Succeeds: q.Succeeds})
+	return n.StationService().Invite(ctx, n.console(), stations.InviteRequest{Station: q.Station, Unit: q.Unit, Name: q.Name, Succeeds: q.Succeeds, Days: q.Days})
 }
 
 func (n *Node) listInvited(context.Context, struct{}) ([]stations.PendingInvitation, error) {
@@ -50,6 +142,9 @@ func (n *Node) withdraw(ctx context.Context, q stationArg) ([]stations.PendingIn
 }
 
 func showInvitation(w io.Writer, l stations.NewInvitation) error {
+	if showWarnings(w, l.Warnings); l.Warnings != nil {
+		fmt.Fprintf(op.Stderr(w), "hint: if this is a mistake, run 'tramxa hub invite withdraw %d'\n", l.Station)
+	}
 	_, err := fmt.Fprintf(w, "station %d of commune %s is invited until %s\ncode: %s\nhub:  %s\n"+
 		"hint: the code is shown this once; type both in the station's setup, or 'tramxa station join %[4]s --hub %[5]s --dir D'\n",
 		l.Station, l.Unit, cliout.ShortTime(l.Until.Local()), l.Code, strings.Join(l.Hub, ","))
