@@ -22,7 +22,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), of(hubnode.AddressesCommand), clockCommand(std, "hub", nodecli.HubOpener), of(hubnode.MetricsCommand),
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
 		of(hubnode.ReleaseCommand), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
-		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station,
+		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station, of(hubnode.RequestCommand), of(hubnode.DefaultsCommand),
 		hubcmd.Stations(std), hubcmd.Districts(std), notice, hubCircularCommand(std), of(hubnode.SignersCommand),
 		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),
 		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), of(hubnode.MoversCommand), hubcmd.Hub.Figures(std), hubQueryCommand(std),

@@ -320,6 +320,8 @@ func (p *scene) calls() []call {
 		{command: "hub borders", dir: "tinh"},
 		{command: "hub invite", dir: "tinh", args: []string{"list"}},
 		{command: "hub station", dir: "tinh", args: []string{"1"}},
+		{command: "hub request", dir: "tinh", args: []string{"list", "1"}},
+		{command: "hub defaults", dir: "tinh"},
 		{command: "hub districts", dir: "tinh", args: []string{"list"}},
 		{command: "hub movers", dir: "tinh"},
 		{command: "station import", dir: "xa", lines: true, args: []string{in("nua.csv"), "--date", "2026-02-01"}},

@@ -36,6 +36,7 @@ func (h *hubPages) addStations() {
 	})
 	h.handle("POST /tram/moi", manage, h.invitePost)
 	h.addRollout()
+	h.addRequests()
 	h.handle("POST /tram/thu-hoi", manage, h.withdrawPost)
 	h.handle("GET /tram/{n}", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.standingShow(w, r, v, nil)

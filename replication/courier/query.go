@@ -61,6 +61,7 @@ const (
 	PutMessage   Op = 3 // Box, Number; Data is the encrypted message
 	StoreKeys    Op = 4 // Data is the station's keys, encrypted with its recovery code
 	ReportUpdate Op = 5 // Data is a link.UpdateReport as JSON, Number the station's number for it
+	StoreResult  Op = 6 // Data is an orders.Report as JSON
 )
 
 // A Request asks the hub to store something. A station repeats it in each file until it reads

@@ -22,6 +22,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
+	"tramxa/replication/orders"
 )
 
 // The documents, one for each of link.Documents.
@@ -32,6 +33,7 @@ var (
 	District  = define[district.Assignment](link.DistrictDocument)
 	Communes  = define[*communes.List](link.CommunesDocument)
 	Addresses = define[PublicAddresses](link.AddressesDocument)
+	Orders    = define[orders.Orders](link.OrdersDocument)
 )
 
 // A Document is a link.Document whose content is a T. If T has a method Check() error, hub and

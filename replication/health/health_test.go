@@ -17,7 +17,7 @@ func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour, 0, 0,
 
 var sample = health.Record{Serial: 300, Version: "1.4.0", Backup: march(9, 19), BackupPlace: "stick", External: march(9, 19), District: march(8, 20),
 	FreeMB: 40000, Smart: "watch", PowerCuts: 2, Damaged: 1, Warnings: []string{"disk.watch", "clock"}, Head: 90210,
-	Error: "backup.no_room", ErrorOn: march(7, 0), Way: "proxy", Results: []string{"7.done"}}
+	Error: "backup.no_room", ErrorOn: march(7, 0), Way: "proxy", Settings: []string{"7.done"}}
 
 func TestRecordVersion1(t *testing.T) {
 	golden, err := os.ReadFile("testdata/record-v1.bin")

@@ -33,14 +33,14 @@ type Record struct {
 	Error   string    `json:"error,omitempty"`   // the code of the last error, which may be over
 	ErrorOn time.Time `json:"error_on,omitzero"` // the last day on which it occurred
 
-	Way     string   `json:"way,omitempty"`     // how the station reaches the hub
-	Results []string `json:"results,omitempty"` // of the province's latest requests, as codes
+	Way      string   `json:"way,omitempty"`      // how the station reaches the hub
+	Settings []string `json:"settings,omitempty"` // see orders.Applied.Codes
 }
 
 // fields lists the fields by tag. Tags are part of the format: append only.
 func (r *Record) fields() []any {
 	return []any{&r.Serial, &r.Version, &r.Backup, &r.BackupPlace, &r.External, &r.District, &r.FreeMB, &r.Smart, &r.PowerCuts,
-		&r.Damaged, &r.Warnings, &r.Head, &r.Error, &r.ErrorOn, &r.Way, &r.Results}
+		&r.Damaged, &r.Warnings, &r.Head, &r.Error, &r.ErrorOn, &r.Way, &r.Settings}
 }
 
 // Values of Record.Warnings and Record.Error that package machine does not define.

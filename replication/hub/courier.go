@@ -122,11 +122,11 @@ func (h *Hub) importCourier(ctx context.Context, file []byte, answer io.Writer) 
 		if files, err = h.courierFiles(ctx, hello, pieces); err != nil {
 			return c, err
 		}
-		documents, err := h.documentChunks(ctx, link.Peer{Station: hello.Station, Key: hello.PeerKey}, query)
+		reply, err := h.courierReply(ctx, hello, query, requests) // first, as a result changes a document
 		if err != nil {
 			return c, err
 		}
-		reply, err := h.courierReply(ctx, hello, query, requests)
+		documents, err := h.documentChunks(ctx, link.Peer{Station: hello.Station, Key: hello.PeerKey}, query)
 		if err != nil {
 			return c, err
 		}

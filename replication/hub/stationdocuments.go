@@ -3,6 +3,7 @@ package hub
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/courier"
@@ -24,7 +25,18 @@ func stationDocument(v *fsm.View, d link.Document, s journal.Station) ([]byte, e
 		key = StationKey(s)
 	}
 	doc, err := v.Document(d.Name + "/" + key)
-	return doc.Body, err
+	if err != nil || d != link.OrdersDocument {
+		return doc.Body, err
+	}
+	// The defaults of all stations are stored once. The two JSON objects have no key in common.
+	all, err := v.Document(d.Name + "/" + StationDocumentKey)
+	switch {
+	case len(doc.Body) <= len("{}") && all.Body != nil:
+		return all.Body, err
+	case len(all.Body) <= len("{}"):
+		return doc.Body, err
+	}
+	return slices.Concat(all.Body[:len(all.Body)-1], []byte(","), doc.Body[1:]), err
 }
 
 // StationDocument implements link.DocumentSource.

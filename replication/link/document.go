@@ -36,8 +36,9 @@ var (
 	DistrictDocument  = Document{Name: "district", CourierKind: 26, PerStation: true, capability: "dst-"} // the station's district server
 	CommunesDocument  = Document{Name: "communes", CourierKind: 24, Large: true, capability: "com-"}      // the national list of communes
 	AddressesDocument = Document{Name: "addresses", CourierKind: 30, capability: "adr-"}                  // the hub's public addresses
+	OrdersDocument    = Document{Name: "orders", CourierKind: 31, PerStation: true, capability: "ord-"}   // requests and default settings
 
-	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument, AddressesDocument}
+	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument, AddressesDocument, OrdersDocument}
 )
 
 // CapSamples in a hello means that the station reads SamplesDocument.

@@ -97,6 +97,8 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 		err = h.circular(w, r, peer)
 	case documentAt(r.URL.Path) >= 0 && r.Method == http.MethodGet:
 		err = h.document(w, r, peer)
+	case r.URL.Path == ResultPath && r.Method == http.MethodPost:
+		err = h.result(w, r, peer)
 	case r.URL.Path == CountedPath && r.Method == http.MethodPost:
 		err = h.counted(w, r, peer)
 	case r.URL.Path == SignersPath && r.Method == http.MethodGet:

@@ -3,6 +3,7 @@ package spoke
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"net/url"
@@ -33,6 +34,18 @@ func (u *UpdateClient) Document(ctx context.Context, d link.Document, have strin
 		err = nil
 	}
 	return content, changed, err
+}
+
+// Result sends the hub an encoded orders.Report.
+func (u *UpdateClient) Result(ctx context.Context, report json.RawMessage) error {
+	return u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
+		resp, err := u.do(ctx, c, http.MethodPost, addr, link.ResultPath, report, "")
+		if err != nil {
+			return err
+		}
+		resp.Body.Close()
+		return resp.failure
+	})
 }
 
 func (c *Courier) readDocuments(w link.Welcome, pieces []courier.Chunk) error {

@@ -118,10 +118,11 @@ var Kinds = []*Kind{
 	{ID: "password-resets", Class: Derived, Patterns: []string{ResetsName}},
 	{ID: "lan-certificate", Class: Derived, Patterns: []string{"lan.pem"}},
 	{ID: "replication-state", Class: Derived, Patterns: []string{"mirror.state"}, format: opaqueFile, Backup: true},
-	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true},            // the hub sends it again
-	{ID: "province-questions", Class: Derived, Patterns: []string{"questions.json"}, format: checksummedFile, Backup: true}, // likewise
-	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},         // likewise; a started one is in the journal
-	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},            // the hub sends it again
+	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true},                              // the hub sends it again
+	{ID: "province-questions", Class: Derived, Patterns: []string{"questions.json"}, format: checksummedFile, Backup: true},                   // likewise
+	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},                           // likewise; a started one is in the journal
+	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},                              // the hub sends it again
+	{ID: "orders", Class: Derived, Patterns: []string{"orders.json", "requests.json", "choices.json"}, format: checksummedFile, Backup: true}, // without them, the province's defaults apply
 	{ID: "communes", Class: Derived, Patterns: []string{"communes.json", CommunesName}, format: checksummedFile, Backup: true},
 	{ID: "line-cache", Class: Derived, Patterns: []string{"line/", "routes.json"}},
 	{ID: "hub-addresses", Class: Derived, Patterns: []string{"addresses.json"}, format: checksummedFile, Backup: true},

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/localui"
@@ -49,7 +48,7 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	add("assess.at_rest", v.Text("assess.at_rest.text"))
 	add("assess.log", v.Text("assess.log.text", "n", v.Num(st.AccessHead)))
 	if s.Maintenance.Backups != nil {
-		add("assess.copies", backupSummary(v.Localizer, s.Maintenance.Backups(), st.Now))
+		add("assess.copies", backupSummary(v.Localizer, s.Maintenance, st.Now))
 	}
 	add("assess.version", st.Version)
 	if s.Maintenance.Warnings != nil {
@@ -104,9 +103,9 @@ func (s *Pages) casesOfTheYear(w localui.Localizer, book *register.View) string 
 	return w.Text("assess.cases.text", "requests", w.Num(requests), "incidents", w.Num(incidents), "late", w.Num(late))
 }
 
-func backupSummary(w localui.Localizer, st backups.Status, now time.Time) string {
+func backupSummary(w localui.Localizer, c Maintenance, now time.Time) string {
 	var parts []string
-	for _, l := range NewBackupView(w, st, now).Lines {
+	for _, l := range NewBackupView(w, c, now).Lines {
 		parts = append(parts, l.Name+": "+l.When+" ("+l.Text+")")
 	}
 	if len(parts) == 0 {

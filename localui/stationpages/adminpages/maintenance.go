@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/orders"
 )
 
 var rolesMaintenance = []population.Role{population.RoleHead, population.RoleTechnician}
@@ -102,7 +103,7 @@ func (b *maintenanceBody) fill(v *localui.Visit, c Maintenance, now time.Time) {
 		b.Addresses, b.Print = c.Addresses()
 	}
 	if c.Backups != nil {
-		b.Backups, b.CanBackup = NewBackupView(v.Localizer, c.Backups(), now), c.BackupNow != nil
+		b.Backups, b.CanBackup = NewBackupView(v.Localizer, c, now), c.BackupNow != nil
 	}
 	if c.Updates != nil {
 		b.Updates = updates(v.Localizer, c)
@@ -125,8 +126,13 @@ func LocalizeWarnings(w localui.Localizer, c Maintenance) []WarningLine {
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
 	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
 
-// NewBackupView formats the backup status for display. now is the station's time.
-func NewBackupView(w localui.Localizer, st backups.Status, now time.Time) *BackupView {
+// NewBackupView formats the result of c.Backups for display. now is the station's time.
+func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupView {
+	var settings orders.Applied
+	if c.Province != nil {
+		settings = c.Province.Settings()
+	}
+	st := c.Backups()
 	b := &BackupView{Running: st.Running}
 	for _, p := range st.Places {
 		l := backupLine{Name: p.Label, When: w.Clock(p.Made, now), Size: w.Bytes(p.Bytes)}
@@ -143,7 +149,7 @@ func NewBackupView(w localui.Localizer, st backups.Status, now time.Time) *Backu
 			l.Class, l.Sign, l.Text = "bad", "✕", w.Text("backup.bad")
 		case p.Problem == backups.Incomplete:
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.incomplete")
-		case now.Sub(p.Made) > 72*time.Hour:
+		case now.Sub(p.Made) > settings.BackupAge():
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.old", "days", int(now.Sub(p.Made).Hours()/24))
 		default:
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.good")

@@ -34,6 +34,8 @@ type Maintenance struct {
 	// of the TLS certificate.
 	Addresses func() (urls []string, print string)
 
+	Province Province
+
 	Backups   func() backups.Status
 	BackupNow func() // starts a backup unless one is running
 	// DistrictBackup reports whether the station backs up to its district server.

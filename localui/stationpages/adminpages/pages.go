@@ -57,6 +57,8 @@ func (s *Pages) Routes() {
 	s.Handle("GET /trang-thai"+netview.Path, nil, s.connectionPage)
 	s.Handle("POST /trang-thai"+netview.Path, nil, s.connectionPage)
 	s.Handle("POST /trang-thai"+netview.ProxyPath, access.Operate, s.connectionPage)
+	s.Handle("GET "+provincePath, nil, s.provincePage)
+	s.Handle("POST "+provincePath, access.Operate, s.provincePage)
 	s.courierRoutes()
 	s.leftRoutes()
 

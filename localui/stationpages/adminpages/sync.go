@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/orders"
 )
 
 // syncBody is the data of the sync status page: how many records are stored, unsent and acknowledged.
@@ -31,6 +32,8 @@ type syncBody struct {
 	Files     *filesView // nil if no files are replicated
 	Carries   bool       // records can be sent by courier file
 
+	Metering orders.Source // who has chosen whether the connection is metered; "" if there is no page of settings
+
 	CanDistrict     bool   // the user may set the district's address
 	DistrictTyped   string // the value of its field
 	DistrictRefused string // why it was rejected
@@ -45,6 +48,9 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
 	b.CanTest = s.Connection != nil
+	if p := s.Maintenance.Province; p != nil {
+		b.Metering = p.Settings()[orders.Metered].Source
+	}
 	s.showDistrict(r, v, &b)
 	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {

@@ -89,7 +89,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	b.Alerts, b.Notices = s.alerts(r, v), s.notices(v.Localizer)
 	b.Warnings = adminpages.LocalizeWarnings(v.Localizer, s.AdminPages.Maintenance)
 	if s.AdminPages.Maintenance.Backups != nil {
-		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance.Backups(), st.Now)
+		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance, st.Now)
 	}
 	var current map[string]bool
 	if b.CanWrite {

@@ -64,3 +64,35 @@ func setStationLine(dir, key, value string, change func(*Station)) error {
 	}
 	return Spare(dir).Write(text)
 }
+
+// stationTable returns the text of the configuration file, and its content with the table "station".
+func stationTable(dir string) (text []byte, file struct {
+	Station map[string]any `toml:"station"`
+}, err error) {
+	if text, _, err = readText(dir); err == nil {
+		text = textenc.UTF8(text)
+		err = toml.Unmarshal(text, &file)
+	}
+	return text, file, err
+}
+
+// HasSetting reports whether a station's configuration file has the key, even with a zero value.
+func HasSetting(dir, key string) bool {
+	_, file, _ := stationTable(dir)
+	return file.Station[key] != nil
+}
+
+// RemoveSetting removes a key from a station's configuration file. It preserves the rest like SetMetered.
+func RemoveSetting(dir, key string) error {
+	text, file, err := stationTable(dir)
+	if err != nil || file.Station[key] == nil {
+		return err
+	}
+	line := regexp.MustCompile(`(?m)^` + key + `[ \t]*=.*\n?`)
+	if delete(file.Station, key); line.Match(text) {
+		text = line.ReplaceAll(text, nil)
+	} else if text, err = toml.Marshal(file); err != nil {
+		return err
+	}
+	return Spare(dir).Write(text)
+}

@@ -2,11 +2,14 @@ package diagnosis
 
 import (
 	"archive/zip"
-	"encoding/json"
+	"bytes"
+	"fmt"
 	"io"
-	"os"
-	"path/filepath"
+	"maps"
+	"slices"
 	"sync"
+
+	"github.com/pelletier/go-toml/v2"
 
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -36,13 +39,14 @@ func (l *RecentLog) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// WriteTo writes the retained output to w, oldest first.
-func (l *RecentLog) WriteTo(w io.Writer) (int64, error) {
+// Bytes returns the retained output, oldest first. l may be nil.
+func (l *RecentLog) Bytes() []byte {
+	if l == nil {
+		return nil
+	}
 	l.mu.Lock()
-	b := append(append([]byte(nil), l.old...), l.now...)
-	l.mu.Unlock()
-	n, err := w.Write(b)
-	return int64(n), err
+	defer l.mu.Unlock()
+	return slices.Concat(l.old, l.now)
 }
 
 // A Part is a JSON file in a bundle.
@@ -51,40 +55,32 @@ type Part struct {
 	Value any
 }
 
-// WriteBundle writes a ZIP file for remote support: the program's version, the parts, the configuration
-// in dir, and the recent log, which may be nil. It holds no personal data: the log never contains
-// names, and the register is not read.
-func WriteBundle(w io.Writer, dir string, recent *RecentLog, parts ...Part) error {
-	z := zip.NewWriter(w)
-	for _, p := range append([]Part{{"version.json", cliout.ReadVersion()}}, parts...) {
-		f, err := z.Create(p.Name)
-		if err != nil {
-			return err
-		}
-		enc := json.NewEncoder(f)
-		enc.SetIndent("", "  ")
-		if err := enc.Encode(p.Value); err != nil {
-			return err
+// WriteBundle writes a ZIP file of at most limit bytes for remote support: the program's version, the parts,
+// the network settings of c, and as much of the recent log, which may be nil, as fits. It has no person and
+// no secret: the register is not read, and free texts pass through Redact.
+func WriteBundle(w io.Writer, limit int, c config.Station, recent *RecentLog, parts ...Part) (err error) {
+	files := make(map[string][]byte)
+	files[config.FileName], err = toml.Marshal(config.File{Station: &config.Station{Listen: c.Listen, LAN: c.LAN, LANHelp: c.LANHelp,
+		Hub: c.Hub, HubPin: c.HubPin, Metered: c.Metered, Gather: c.Gather, Reserve: c.Reserve}})
+	for _, p := range append(parts, Part{"version.json", cliout.ReadVersion()}) {
+		if err == nil {
+			files[p.Name], err = redactJSON(p.Value)
 		}
 	}
-	f, err := z.Create(config.FileName)
-	if err != nil {
-		return err
-	}
-	b, err := os.ReadFile(filepath.Join(dir, config.FileName))
-	if err != nil {
-		return err
-	}
-	if _, err := f.Write(b); err != nil {
-		return err
-	}
-	if f, err = z.Create("log.txt"); err != nil {
-		return err
-	}
-	if recent != nil {
-		if _, err := recent.WriteTo(f); err != nil {
-			return err
+	for log := redactLog(recent.Bytes()); err == nil; _, log, _ = bytes.Cut(log[len(log)/4:], []byte("\n")) {
+		var b bytes.Buffer // writing to it does not fail
+		z := zip.NewWriter(&b)
+		files["log.txt"] = log
+		for _, name := range slices.Sorted(maps.Keys(files)) {
+			f, _ := z.Create(name)
+			_, _ = f.Write(files[name])
+		}
+		if err = z.Close(); err == nil && b.Len() <= limit {
+			_, err = b.WriteTo(w)
+			break
+		} else if len(log) == 0 {
+			err = fmt.Errorf("the bundle exceeds %d bytes", limit)
 		}
 	}
-	return z.Close()
+	return err
 }

@@ -27,7 +27,9 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/localui/hubpages"
+	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
+	"tramxa/replication/link"
 	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
@@ -124,6 +126,9 @@ func walkChanges(t *testing.T, n, leader *Node) {
 		pc := replicationtest.NewStation(s+1, 1)
 		pc.SetGenesis(uint32(s+1), "23764", time.Now())
 		w.Command("POST /v1/stations", string(must(pc.Registration().Marshal())), "station.add")
+		if s+1 == 2 { // requests need a PC
+			must(leader.Hello(t.Context(), link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: 2, Epoch: 1, Install: [16]byte{2}, PeerKey: pc.Registration().PublicKey}))
+		}
 		if s+1 == 5 { // a book, so that there are figures to publish
 			day, id := population.DateOf(time.Now().AddDate(-2, 0, 0)), func(serial uint32) population.ID { return population.NewID(5, serial) }
 			head := population.Member{ID: id(3), Relation: population.RelHead, Facts: population.Facts{Name: "Siu Blin", Sex: population.Female, Born: population.Date{Year: 1990, Month: 3, Day: 1}}}
@@ -164,6 +169,15 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Command("GET /v1/deadline", "")
 	w.Page("POST /han-nop", "ngay=5&tu=03/2026", "deadline.set")
 	w.Page("POST /lien-he", "ten.23764=Hoa&so.23764=0912345678", "contacts.set")
+
+	w.Command("POST /v1/defaults?metered=yes&stations=1", "", "station.defaults")
+	w.Page("POST /tram/thiet-lap", "do=all&send=11:00", "station.defaults")
+	w.Command("POST /v1/requests?station=2&kind=verify", "", "station.request")
+	w.Page("POST /tram/2/yeu-cau", "kind=diagnosis", "station.request")
+	w.Page("POST /tram/2/yeu-cau", "kind=diagnosis") // it is waiting
+	must(0, docstore.Write(t.Context(), n.Hub, hub.Bundles.Set(hub.StationKey(2)+"/00", []byte("PK"))))
+	w.Command("POST /v1/requests/bundle?station=2", "", "station.bundle")
+	w.Page("POST /tram/2/yeu-cau", "", "station.bundle")
 
 	w.Command("POST /v1/station?station=1", "")
 	w.Command("POST /v1/station?station=1&do=replace", "", "station.replace")

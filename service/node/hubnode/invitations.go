@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"tramxa/appliance/journal"
@@ -56,16 +57,19 @@ type inviteAllRequest struct {
 }
 
 // Prepare finds a file that can be written, because the codes cannot be retrieved later.
-func (q *inviteAllRequest) Prepare(op.Client) error {
-	base := strings.TrimSuffix(q.Out, ".pdf")
-	for n := 2; ; n++ {
-		f, err := os.OpenFile(q.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+func (q *inviteAllRequest) Prepare(op.Client) error { return chooseNewFile(&q.Out) }
+
+// chooseNewFile adds a number to a file's name until it does not exist, and checks that it can be created.
+func chooseNewFile(name *string) error {
+	ext := filepath.Ext(*name)
+	for base, n := strings.TrimSuffix(*name, ext), 2; ; n++ {
+		f, err := os.OpenFile(*name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err == nil {
-			return errors.Join(f.Close(), os.Remove(q.Out))
+			return errors.Join(f.Close(), os.Remove(*name))
 		} else if !errors.Is(err, fs.ErrExist) {
-			return hint.Wrap(err, "nobody was invited; choose another --out")
+			return hint.Wrap(err, "nothing was done; choose another --out")
 		}
-		q.Out = fmt.Sprintf("%s-%d.pdf", base, n)
+		*name = fmt.Sprintf("%s-%d%s", base, n, ext)
 	}
 }
 
@@ -87,7 +91,7 @@ func writeSheets(w io.Writer, r invitedAll) error {
 	if r.File != "" {
 		b, err := hubpages.InvitationSheets(r.Invitations)
 		if err == nil {
-			err = vfs.WriteFileAtomic(vfs.OS, r.File, b, 0o600)
+			err = vfs.WriteOutputFile(r.File, b, 0o600)
 		}
 		if err != nil {
 			return hint.Wrap(err, "the invitations have no sheets; run the command with --again")

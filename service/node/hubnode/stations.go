@@ -33,7 +33,7 @@ func (n *Node) StationService() *stations.Service { return officeOf(n.Hub, n.Bac
 
 func (n *Node) openStations(w *components) {
 	w.pages.Stations.Office = n.StationService()
-	n.serve(nil, append(StationsCommands, InviteCommand, StationCommand)...)
+	n.serve(nil, append(StationsCommands, InviteCommand, StationCommand, RequestCommand, DefaultsCommand)...)
 	w.handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) {
 		list, err := fleet.Read(n.StationService())
 		return list, cmp.Or(err, hubpages.AddAdvice(list))

@@ -16,6 +16,7 @@ import (
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/netcheck"
+	"tramxa/replication/orders"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/importapi"
@@ -109,6 +110,9 @@ type Status struct {
 
 	Backup  *stationbackup.Summary `json:"backup,omitempty"`  // nil if no backup was ever attempted
 	Rebuilt string                 `json:"rebuilt,omitempty"` // what a station that was rebuilt at its district waits for
+
+	Settings orders.Applied `json:"settings"`
+	Requests []orders.Entry `json:"requests,omitempty"` // of the province, newest first
 }
 
 // Summary returns the output of 'station status'.
@@ -118,6 +122,7 @@ func (n *Node) Summary() Status {
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
 	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired()
+	s.Settings, s.Requests = n.Settings(), n.ProvinceRequests()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
 		s.Rebuilt = r.Text().En

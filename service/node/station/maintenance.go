@@ -3,6 +3,8 @@ package station
 import (
 	"context"
 	"errors"
+	"io"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/orders"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -69,8 +72,9 @@ func (c *Maintenance) recordMachine() {
 
 // BackupInfo returns the metadata that a restore needs in addition to the data and keys.
 func (n *Node) BackupInfo() backups.Info {
+	metered := n.Settings()[orders.Metered] // a restore must not turn a default into the station's choice
 	return backups.Info{Station: uint32(n.Store().Origin().Station), Unit: n.Store().Genesis().Unit, Name: n.Config.Name,
-		Hub: n.HubAddresses(), HubPin: n.HubPin(), Metered: n.Metered(), Program: cliout.ReadVersion().Version}
+		Hub: n.HubAddresses(), HubPin: n.HubPin(), Metered: metered.Source == orders.FromStation && metered.Value == "yes", Program: cliout.ReadVersion().Version}
 }
 
 func (c *Maintenance) targets() []backups.Target {
@@ -121,7 +125,8 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
 		Backups:     c.Backups.Status,
 		BackupNow:   c.BackupNow,
-		Diagnosis:   c.n.writeBundle,
+		Diagnosis:   func(_ context.Context, w io.Writer) error { return c.n.writeBundle(w, math.MaxInt) },
+		Province:    c.n.Uplink,
 
 		DistrictBackup:    func() bool { return c.n.districtTarget() != nil },
 		SetDistrictBackup: c.setDistrictBackup,

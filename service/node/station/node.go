@@ -108,7 +108,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	stored := factstore.Open(ctx, s.Store(), dir, version.Version+" "+version.Commit, log.For("facts", dir))
 	s.OnNight(stored.Verify)
 	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
-	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Health: n.healthRecord,
+	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Execute: n.execute, Health: n.healthRecord,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
 	if r, ok := stationbackup.ReadRebuilt(dir); ok { // the hub may be unreachable for weeks
 		if err := s.Store().RaiseLevel(min(r.Level, config.MaxDataLevel(dir))); err != nil {

@@ -83,6 +83,8 @@ func (n *Node) handleVerify(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, d)
 }
 
-func (n *Node) writeBundle(_ context.Context, w io.Writer) error {
-	return diagnosis.WriteBundle(w, n.Dir, n.recent, diagnosis.Part{Name: "status.json", Value: n.Summary()}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
+func (n *Node) writeBundle(w io.Writer, limit int) error {
+	status := n.Summary()
+	status.Requests = nil // they name operators
+	return diagnosis.WriteBundle(w, limit, n.Config, n.recent, diagnosis.Part{Name: "status.json", Value: status}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
 }

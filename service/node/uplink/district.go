@@ -162,7 +162,7 @@ func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, erro
 		return nil, err
 	}
 	o.Metered, o.OnChange = u.Metered(), u.Store().Notify
-	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.Config.Gather, u.Clock()).pace()
+	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.sendSetting(), u.Clock()).pace()
 	c, err := u.newCourier(o)
 	if err != nil {
 		return nil, err

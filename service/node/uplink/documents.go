@@ -110,6 +110,10 @@ func (u *Uplink) storeDocument(d link.Document, content []byte, asOf time.Time) 
 	}
 	f := documentFile{Version: documentFileVersion, Of: link.DocumentVersion(content), AsOf: asOf.UTC(), Content: content, value: value}
 	c, inUse := u.documents(), u.addressInUse()
+	if d == link.OrdersDocument && c.get(d).Of != f.Of {
+		defer u.wakeRequests()
+		defer u.applySettings()
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if d == link.AddressesDocument { // ordered by its serial, not by the station's clock
@@ -136,6 +140,7 @@ func (u *Uplink) noteDocuments(w link.Welcome) {
 	c.mu.Lock()
 	c.announced = w
 	c.mu.Unlock()
+	u.wakeRequests() // to repeat a result that the hub lacks
 	for _, d := range link.Documents {
 		if c.lacks(d, u.Metered()) {
 			c.markOutdated()
@@ -218,6 +223,7 @@ func (u *Uplink) watchDocuments(ctx context.Context) error {
 		fetch, cancel := context.WithTimeout(ctx, 2*time.Minute)
 		u.fetchDocuments(fetch)
 		cancel()
+		u.wakeRequests()
 	}
 }
 

@@ -29,7 +29,10 @@ func (u extras) Export(ctx context.Context) (q courier.Query, requests []courier
 	if sealed, at := u.sealedKeys(); sealed != nil && at == nil {
 		requests = append(requests, courier.Request{Op: courier.StoreKeys, Data: sealed})
 	}
-	requests = append(requests, u.updateRequests(&q)...)
+	if !u.Serving() {
+		u.runRequests(ctx)
+	}
+	requests = slices.Concat(requests, u.updateRequests(&q), u.resultRequests())
 	if m, err := u.Mail(); err == nil && u.HasProvince() {
 		requests = append(requests, m.Export(ctx, &q)...)
 	}

@@ -33,7 +33,7 @@ func (u *Uplink) mirror() (*mirror.Mirror, error) {
 			StateFile: filepath.Join(u.Dir, mirror.StateFileName), Metered: u.Metered, Level: u.Store().Level, OnChange: u.Store().Notify, Log: u.log.For("files", u.Dir)}
 		o.Now = func() time.Time { now, _ := u.Clock().Now(); return now }
 		o.SendAt = func(since time.Time) time.Time {
-			return newSchedule(u.Store().Origin().Station, u.Metered(), u.Config.Gather, u.Clock()).filesSendAt(since)
+			return newSchedule(u.Store().Origin().Station, u.Metered(), u.sendSetting(), u.Clock()).filesSendAt(since)
 		}
 		if info, err := os.Stat(filepath.Join(u.Dir, config.InstallFile)); err == nil {
 			o.Installed = info.ModTime()

@@ -22,6 +22,7 @@ func (u *Uplink) healthRecord() (r health.Record) {
 	if route, _ := u.Tunnel.LastRoute(); route != (tunnel.Route{}) { // a direct link pays no bytes for saying so
 		r.Way = route.String()
 	}
+	r.Settings = u.Settings().Codes()
 	switch st := u.DirectStatus(); {
 	case errors.Is(st.LastError, spoke.ErrReplaced):
 		r.Error = health.ErrorReplaced

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/replication/orders"
 	"tramxa/replication/spoke"
 )
 
@@ -18,6 +19,7 @@ const (
 	gatherEnough      = 500            // this many records are sent at once, as they outweigh the overhead
 	dayEnds           = 16 * time.Hour // Vietnam time, plus up to dayEndsOver
 	dayEndsOver       = 30 * time.Minute
+	timesOver         = 5 * time.Minute  // the spread of a configured time of day
 	nearEnd           = 90 * time.Minute // a send this close to the end of the day is postponed until then
 	reconnectInterval = 10 * time.Minute // for an idle unmetered connection; randomized up to twice this
 )
@@ -25,8 +27,9 @@ const (
 // schedule computes when a station contacts the hub automatically.
 type schedule struct {
 	metered bool
-	gather  time.Duration // the configured delay; negative if unset
-	ends    time.Duration // end of the working day since midnight, staggered by station
+	gather  time.Duration   // the configured delay; negative if unset
+	ends    time.Duration   // end of the working day since midnight, staggered by station
+	times   []time.Duration // the configured times of day, staggered by station; the last is ends
 	again   time.Duration
 	clock   *clock.Clock
 }
@@ -38,6 +41,10 @@ func newSchedule(station journal.Station, metered bool, gather string, c *clock.
 		again: reconnectInterval + rand.N(reconnectInterval)}
 	if d, err := time.ParseDuration(gather); err == nil {
 		s.gather = d
+	}
+	for _, t := range orders.Times(gather) {
+		s.ends = t + timesOver*time.Duration(station%steps)/steps
+		s.times = append(s.times, s.ends)
 	}
 	return s
 }
@@ -52,6 +59,14 @@ func (s schedule) pace() spoke.Schedule {
 
 // sendAt returns when to send records that have been waiting since the given time.
 func (s schedule) sendAt(since time.Time) time.Time {
+	if next, known := s.evening(since); known && s.times != nil {
+		for _, s.ends = range s.times {
+			if at, _ := s.evening(since); at.Before(next) {
+				next = at
+			}
+		}
+		return next
+	}
 	wait := gatherFree
 	if s.metered {
 		wait = gatherMetered

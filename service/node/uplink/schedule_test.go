@@ -20,6 +20,7 @@ func TestSyncSchedule(t *testing.T) {
 	}
 	c := clock.New(clock.Options{Now: func() time.Time { return at("20 08:00") }, Floor: at("19 08:00")})
 	free, metered := newSchedule(61, false, "", c), newSchedule(61, true, "", c)
+	fixed := newSchedule(61, true, "09:30,15:00", c)
 	hourly, broken := newSchedule(61, true, "1h", c), newSchedule(61, true, "", clock.New(clock.Options{Now: func() time.Time { return time.Unix(0, 0) }}))
 	for _, x := range []struct {
 		name      string
@@ -31,6 +32,11 @@ func TestSyncSchedule(t *testing.T) {
 		{"metered, just before the end of the day", metered.sendAt(at("20 10:31")), at("20 16:00")},
 		{"metered, late", metered.sendAt(at("20 16:30")), at("20 20:30")},
 		{"metered, by the configuration", hourly.sendAt(at("20 10:00")), at("20 11:00")},
+		{"fixed times, before the first", fixed.sendAt(at("20 07:40")), at("20 09:30")},
+		{"fixed times, between them", fixed.sendAt(at("20 09:31")), at("20 15:00")},
+		{"fixed times, after the last", fixed.sendAt(at("20 15:01")), at("21 09:30")},
+		{"fixed times, files", fixed.filesSendAt(at("20 07:40")), at("20 15:00")},
+		{"fixed times, idle", fixed.pollAt(at("20 15:01")), at("21 15:00")},
 		{"a clock that forgot the time", broken.sendAt(at("20 15:00")), at("20 19:00")},
 		{"looking in after a look", metered.pollAt(at("20 16:01")), at("21 16:00")},
 		{"looking in after noon's contact", metered.pollAt(at("20 12:00")), at("21 16:00")},

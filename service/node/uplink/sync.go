@@ -90,6 +90,9 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 			u.syncDocuments(extras)
 			stop()
 			u.syncMail(ctx)
+			if !u.Serving() {
+				u.answerRequests(ctx)
+			}
 			u.depositNow(ctx)
 			files, err := u.awaitFiles(ctx, sp, flushed)
 			if err != nil {

@@ -15,12 +15,12 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/lib/hint"
-	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
 	"tramxa/replication/health"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/orders"
 	"tramxa/replication/spoke"
 	"tramxa/replication/tunnel"
 	"tramxa/service/node/cliout"
@@ -34,9 +34,10 @@ type Options struct {
 	*appliance.Station
 	Dir      string
 	Config   *config.Station
-	Replayer *replay.Replayer // receives the courier file of a replaced PC
-	Practice func() bool      // reports whether the data are synthetic
-	Serving  func() bool      // reports whether the station is running, rather than open for one command
+	Replayer *replay.Replayer                                                    // receives the courier file of a replaced PC
+	Practice func() bool                                                         // reports whether the data are synthetic
+	Serving  func() bool                                                         // reports whether the station is running, rather than open for one command
+	Execute  func(context.Context, orders.Kind) (r orders.Result, bundle []byte) // carries out a request of the province
 	Mail     func() (Mail, error)
 	OnMail   func(newest uint64)  // called when the hub announces a message; must not block
 	Health   func() health.Record // returns the condition of the PC, the register and the backups
@@ -61,18 +62,22 @@ type Uplink struct {
 	enrollment    enrollState
 	heardLevel    hubLevelCache
 	documentCache documentCache
+	requests      requestState
+	settings      settingsState
 	updater       *updater.Updater // nil until OpenUpdater
 }
 
 // New returns an Uplink. It opens no connection.
 func New(o Options, log cliout.Logger) *Uplink {
 	wire := new(link.Meter)
-	return &Uplink{Options: o, Wire: wire, Tunnel: &tunnel.Dialer{NetDial: wire.Dial(nil), Dir: o.Dir}, log: log, conn: connection{metered: o.Config.Metered}}
+	u := &Uplink{Options: o, Wire: wire, Tunnel: &tunnel.Dialer{NetDial: wire.Dial(nil), Dir: o.Dir}, log: log, conn: connection{metered: o.Config.Metered}}
+	u.loadOrders()
+	return u
 }
 
 // Loops returns the functions that a running station must run until it stops.
 func (u *Uplink) Loops() []func(context.Context) error {
-	return []func(context.Context) error{u.RunSync, u.runDistrict, u.runEnrollment, u.watchCirculars, u.watchDocuments}
+	return []func(context.Context) error{u.RunSync, u.runDistrict, u.runEnrollment, u.watchCirculars, u.watchDocuments, u.watchRequests}
 }
 
 // HasProvince reports whether the station knows a hub's address or key.
@@ -144,27 +149,6 @@ func (u *Uplink) Metered() bool {
 	return u.conn.metered
 }
 
-// SetMetered stores whether the connection is charged by volume and applies the setting immediately.
-// It fails if TRAMXA_METERED overrides the setting.
-func (u *Uplink) SetMetered(metered bool) error {
-	if os.Getenv("TRAMXA_METERED") != "" {
-		return i18n.NewError("Kỹ thuật viên đã đặt sẵn điều này cho máy (TRAMXA_METERED). Hãy hỏi kỹ thuật viên.",
-			"The technician has set this for the machine (TRAMXA_METERED). Ask the technician.")
-	}
-	if metered == u.Metered() {
-		return nil
-	}
-	if err := config.SetMetered(u.Dir, metered); err != nil {
-		return err
-	}
-	u.conn.mu.Lock()
-	u.conn.metered, u.conn.dialer = metered, nil
-	u.conn.mu.Unlock()
-	u.conn.reconnect()
-	u.conn.district.reconnect()
-	return nil
-}
-
 // reconnect restarts the spoke with the current metered setting and cursor.
 func (l *connection) reconnect() {
 	l.mu.Lock()
@@ -210,7 +194,7 @@ func (u *Uplink) newSpoke() (*spoke.Spoke, error) {
 	}
 	o.Addresses, o.Boot, o.Metered = u.Config.Hub, u.conn.boot, u.Metered()
 	o.Learned = u.learnedAddresses
-	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.Config.Gather, u.Clock()).pace()
+	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.sendSetting(), u.Clock()).pace()
 	o.OnChange = func() {
 		if l := u.conn.district.current(); l != nil {
 			l.HubChanged()

@@ -1,0 +1,76 @@
+package diagnosis
+
+import (
+	"archive/zip"
+	"bytes"
+	"crypto/rand"
+	"io/fs"
+	"log/slog"
+	mathrand "math/rand/v2"
+	"strings"
+	"testing"
+
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+func unzip(t *testing.T, limit int, c config.Station, recent *RecentLog, parts ...Part) (text string) {
+	t.Helper()
+	var b bytes.Buffer
+	if err := WriteBundle(&b, limit, c, recent, parts...); err != nil || b.Len() > limit {
+		t.Fatalf("got %d bytes (%v), want at most %d", b.Len(), err, limit)
+	}
+	z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range z.File {
+		content, _ := fs.ReadFile(z, f.Name)
+		text += string(content)
+	}
+	return text
+}
+
+func TestBundleHasNoPersonAndNoSecret(t *testing.T) {
+	recent := NewRecentLog()
+	log := cliout.NewLogger(recent, slog.LevelInfo).For("pages", `C:\Users\thuy\tram`)
+	var problems []string
+	for _, text := range []string{"Lò Thị Thúy", "LO THI THUY", "Thuy has no mother", `"lo thi thuy"`, `name "lo thi thuy`, "“lo thi thuy”", "064190001234", "0912345678",
+		"17/03/1990", "1990-03-17", "open ds lo thi thuy.xlsx", `D:\lo thi thuy\sao luu`, "/home/thuy/x", "http://thuy:matkhau@proxy:3128", "thuy@example.vn",
+		"QRXDJ-C2LXE-Q4G9N-8A3MG-5X73H", "7-K3QD-9XMA-T2WF", "panic\ntime=x page=Thuy"} {
+		text = "import: " + text + ": permission denied"
+		problems = append(problems, text)
+		log.Error("cannot import a list", "error", text)
+		log.Error(text)
+	}
+	log.Warn("cannot reach the hub", "error", "dial tcp 10.52.0.11:8492: i/o timeout", "retry_in", "1m30s")
+	_, _ = recent.Write([]byte("Thuy\n"))
+	c := config.Station{Key: "/home/thuy/key", Name: "Máy chị Thúy", Names: []string{"pc-thuy"}, Backup: []string{"/media/thuy"}, Hub: []string{"tinh.example:443"}}
+	got := unzip(t, 1<<20, c, recent, Part{"care.json", map[string]any{"problems": problems, "places": []any{map[string]string{"label": "USB THUY", "kind": "stick"}}}})
+	for _, word := range []string{"thuy", "thúy", "064190001234", "0912345678", "1990", "matkhau", "qrxdj", "k3qd"} {
+		if strings.Contains(strings.ToLower(got), word) {
+			t.Errorf("got %q in the bundle, want it redacted:\n%s", word, got)
+		}
+	}
+	for _, want := range []string{"cannot import a list", "import: …: permission denied", "dial tcp 10.52.0.11:8492: i/o timeout", "1m30s", "tinh.example:443", "stick"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got no %q in the bundle, want it:\n%s", want, got)
+		}
+	}
+}
+
+func TestBundleDropsOldestLinesToFit(t *testing.T) {
+	recent, rng := NewRecentLog(), mathrand.New(mathrand.NewPCG(1, 2))
+	log := cliout.NewLogger(recent, slog.LevelInfo)
+	log.Info("oldest")
+	for range 1000 {
+		log.Info("sent", "bytes", rng.Uint64())
+	}
+	log.Info("newest")
+	if got := unzip(t, 4<<10, config.Station{}, recent); strings.Contains(got, "oldest") || !strings.Contains(got, "newest") {
+		t.Errorf("got %s, want only the newest lines", got)
+	}
+	if err := WriteBundle(new(bytes.Buffer), 100, config.Station{}, recent, Part{"a.json", rand.Text()}); err == nil {
+		t.Error("got no error for a limit of 100 bytes, want one")
+	}
+}

@@ -1,0 +1,117 @@
+package hubnode
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/orders"
+	"tramxa/replication/province/stations"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
+)
+
+// RequestCommand is 'hub request'.
+var RequestCommand = op.Op{Use: "request", Short: "Ask a station for a diagnostic bundle, connection test, backup or verification", NoDefault: true, Sub: []op.Op{
+	{Use: "send STATION KIND", Short: "Send a request: diagnosis, connection, backup or verify", Example: "7 diagnosis --dir hub",
+		Route: "POST /v1/requests", Action: op.Do((*Node).sendRequest, op.Table(showRequests))},
+	{Use: "list STATION", Short: "Show a station's requests and their results", Example: "7 --dir hub",
+		Route: "GET /v1/requests", Action: op.Do((*Node).listRequests, op.Table(showRequests))},
+	{Use: "download STATION", Short: "Save a station's last diagnostic bundle", Example: "7 --out tram-7.zip --dir hub",
+		Route: "POST /v1/requests/bundle", Action: op.Do((*Node).downloadBundle, writeBundle)},
+}}
+
+func (n *Node) sendRequest(ctx context.Context, q struct {
+	stationArg
+	Kind orders.Kind `name:"kind" arg:""`
+}) (stations.Requests, error) {
+	if err := n.StationService().Request(ctx, n.console(), q.Station, q.Kind); err != nil {
+		return stations.Requests{}, err
+	}
+	return n.listRequests(ctx, q.stationArg)
+}
+
+func (n *Node) listRequests(ctx context.Context, q stationArg) (stations.Requests, error) {
+	n.CatchUp(ctx)
+	return n.StationService().Requests(q.Station)
+}
+
+func showRequests(w io.Writer, r stations.Requests) {
+	for _, e := range r.List {
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", cliout.ShortTime(e.At.Local()), e.By, e.Kind, e.Outcome, strings.Trim(fmt.Sprintf("%q", e.Detail.En), `"`))
+	}
+	if fmt.Fprintf(w, "requests to station %d: %d\n", r.Station, len(r.List)); r.Unable {
+		fmt.Fprintln(w, "the station's version takes no requests; update it first")
+	}
+}
+
+type bundleRequest struct {
+	stationArg
+	Out string `name:"out" help:"the ZIP {file}; a number is added if it exists" default:"chan-doan.zip"`
+}
+
+func (q *bundleRequest) Prepare(op.Client) error { return chooseNewFile(&q.Out) }
+
+type bundleResponse struct {
+	File   string `json:"file"` // written by the command, not by the node
+	Bundle []byte `json:"bundle"`
+}
+
+func (n *Node) downloadBundle(ctx context.Context, q bundleRequest) (bundleResponse, error) {
+	b, err := n.StationService().Bundle(ctx, n.console(), q.Station)
+	return bundleResponse{q.Out, b}, err
+}
+
+func writeBundle(w io.Writer, r bundleResponse) error {
+	err := vfs.WriteOutputFile(r.File, r.Bundle, 0o600)
+	if err == nil {
+		_, err = fmt.Fprintln(w, "saved", r.File)
+	}
+	return err
+}
+
+// DefaultsCommand is 'hub defaults'.
+var DefaultsCommand = op.Op{Use: "defaults", Short: "Show or set the stations' default settings", Example: "--dir hub\n--send 11:00,16:00 --backup-days 5 --dir hub\n--metered yes --stations 7,8 --dir hub",
+	Long:  "A station's own choice overrides a default. The value 'none' removes a default.",
+	Route: "POST /v1/defaults", ReadRoute: "GET /v1/defaults", Action: op.Do((*Node).setDefaults, op.Table(showDefaults))}
+
+func (n *Node) setDefaults(ctx context.Context, q struct {
+	Metered  string            `name:"metered" changes:"" help:"whether the connection is charged by volume: yes or no"`
+	Send     string            `name:"send" changes:"" help:"times of day at which records are sent, such as 11:00,16:00, or a delay such as 2h"`
+	Days     string            `name:"backup_days" flag:"backup-days" changes:"" help:"age of a backup in days that raises a warning"`
+	Stations []journal.Station `name:"stations" help:"set the defaults of these {stations} only (default: all, also future ones)"`
+}) (stations.Defaults, error) {
+	change := make(orders.Settings)
+	for name, value := range (orders.Settings{orders.Metered: q.Metered, orders.Send: q.Send, orders.BackupDays: q.Days}) {
+		if value != "" {
+			change[name] = strings.TrimPrefix(value, "none")
+		}
+	}
+	if err := n.StationService().SetDefaults(ctx, n.console(), change, q.Stations); err != nil {
+		return stations.Defaults{}, err
+	}
+	return n.StationService().Defaults()
+}
+
+func showDefaults(w io.Writer, d stations.Defaults) {
+	fmt.Fprintf(w, "station\t%s\nall", strings.Join(orders.Names, "\t"))
+	for _, name := range orders.Names {
+		fmt.Fprintf(w, "\t%s", cmp.Or(d.All[name], "-"))
+	}
+	for _, s := range d.Stations {
+		fmt.Fprint(w, "\n", s.Station)
+		for _, name := range orders.Names {
+			if x := s.Settings[name]; s.State == "unable" {
+				fmt.Fprint(w, "\t?")
+			} else {
+				fmt.Fprintf(w, "\t%s (%s)", cmp.Or(x.Value, "-"), x.Source)
+			}
+		}
+		fmt.Fprint(w, "\t", s.State)
+	}
+	fmt.Fprintln(w)
+}

@@ -1,0 +1,69 @@
+package station
+
+import (
+	"bytes"
+	"context"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/replication/orders"
+	"tramxa/service/node/diagnosis"
+)
+
+// execute carries out a request of the province. Its result has no personal data.
+func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, bundle []byte) {
+	ok := true
+	var err error
+	switch kind {
+	case orders.Diagnosis:
+		var b bytes.Buffer
+		if err = n.writeBundle(&b, orders.MaxBundle); err == nil {
+			bundle = b.Bytes()
+		}
+	case orders.Connection:
+		test := n.CheckConnection(ctx)
+		ok, r.Detail = test.OK, test.Advice
+	case orders.Backup:
+		r.Detail, err = n.backUpOnRequest(ctx)
+	case orders.Verify:
+		ok, r.Detail, err = n.verifyOnRequest(ctx)
+	}
+	if err != nil {
+		cause := diagnosis.Redact(err.Error())
+		r.Detail = i18n.Text{Vi: r.Detail.Vi + " (" + cause + ")", En: r.Detail.En + " (" + cause + ")"}
+	}
+	if r.Outcome = orders.Done; !ok || err != nil {
+		r.Outcome = orders.Failed
+	}
+	return r, bundle
+}
+
+func (n *Node) backUpOnRequest(ctx context.Context) (i18n.Text, error) {
+	s, err := n.backups()
+	if err != nil {
+		return i18n.Text{}, err
+	}
+	st, err := s.RunOnce(ctx)
+	switch {
+	case err != nil:
+		return i18n.Text{Vi: "Có nơi chưa sao lưu được. Hãy xem trang Kỹ thuật của trạm.", En: "Not every target has the backup. See the station's technical page."}, err
+	case !st.VerifiedOnOtherDrive():
+		return i18n.Text{Vi: "Đã sao lưu, nhưng chỉ trên ổ của máy. Hãy cắm USB sao lưu.", En: "Backed up, but only to the PC's own disk. Plug in the USB drive."}, nil
+	}
+	return i18n.Text{Vi: "Đã sao lưu và kiểm tra bản sao.", En: "Backed up and verified."}, nil
+}
+
+func (n *Node) verifyOnRequest(ctx context.Context) (whole bool, _ i18n.Text, _ error) {
+	end, err := n.Tasks.Begin("verify")
+	if err != nil {
+		return false, i18n.Text{}, err
+	}
+	defer end()
+	d, err := diagnosis.Verify(ctx, n.Store())
+	if err != nil {
+		return false, i18n.Text{}, err
+	} else if d.Whole {
+		return true, i18n.Sprintf("Sổ nguyên vẹn: %d bản ghi.", "The book is intact: %d records.", d.Records), nil
+	}
+	return false, i18n.Sprintf("Dữ liệu có lỗi (đoạn nhật ký: %d, tệp: %d). Kỹ thuật viên chạy “tramxa doctor” tại trạm.",
+		"The data is damaged (journal ranges: %d, files: %d). Run 'tramxa doctor' at the station.", len(d.Damage)+len(d.Lost), len(d.Items)+len(d.Bad)), nil
+}
