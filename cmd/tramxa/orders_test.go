@@ -253,6 +253,7 @@ func TestDefaults(t *testing.T) {
 	}
 	stop()
 	want("yes by province; 11:00,16:00 by province; 4 by station; ")
+	s.hub.says(`"backup_days": ?4\b`, "stations", "list", "--json")
 	s.hub.do("", "defaults", "--metered", "none", "--stations", "5")
 	s.hub.do("", "defaults", "--send", "none")
 	want("no by program;  by program; 4 by station; ")

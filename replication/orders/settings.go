@@ -109,10 +109,15 @@ func (o Orders) Apply(own Settings) Applied {
 	return a
 }
 
+// Days returns the value of BackupDays, or 0 if nobody has chosen one.
+func (a Applied) Days() int {
+	days, _ := strconv.Atoi(a[BackupDays].Value)
+	return days
+}
+
 // BackupAge returns the age above which a backup raises a warning at the station.
 func (a Applied) BackupAge() time.Duration {
-	days, _ := strconv.Atoi(cmp.Or(a[BackupDays].Value, "3"))
-	return time.Duration(days) * 24 * time.Hour
+	return time.Duration(cmp.Or(a.Days(), 3)) * 24 * time.Hour
 }
 
 // Codes returns the chosen values for a health record, such as "s0yes": the first letter of the

@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
+	"tramxa/replication/orders"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
@@ -28,12 +29,13 @@ func Read(office *stations.Service) ([]Station, error) {
 			record, err1 := hub.HealthRecords.Get(v, hub.StationKey(st.Station))
 			hello, err2 := submissions.StationHealth(v, st.Station)
 			call, err3 := submissions.StationContact(office.Hub, v, st.Station)
-			if err := cmp.Or(err1, err2, err3); err != nil {
+			settings, err4 := stations.SettingsOf(v, fsm.StationRow{Station: st.Station})
+			if err := cmp.Or(err1, err2, err3, err4); err != nil {
 				return err
 			}
 			relay, _ := districts.Of(relays, st.Station)
 			s := Station{StationStatus: st.StationStatus, State: st.State, Successor: st.Successor, Predecessor: st.Predecessor,
-				District: relay.ID, DistrictName: relay.Name, Call: call, Health: record.Value}
+				District: relay.ID, DistrictName: relay.Name, Call: call, Health: record.Value, BackupDays: settings.Settings.Days()}
 			if !s.Health.Stale { // only the leader has seen the hello
 				s.Version = cmp.Or(s.Version, s.Health.Version)
 			}
@@ -81,7 +83,8 @@ func Districts(relays []districts.District, now time.Time) (list []Station) {
 // AtDistrict returns a district server's own stations, ranked and in the order of held.
 func AtDistrict(roster district.Roster, held []district.StationStatus, now time.Time) (list []Station) {
 	for _, m := range held {
-		s := Station{Health: m.Health}
+		own, defaults := orders.ParseCodes(m.Health.Settings)
+		s := Station{Health: m.Health, BackupDays: orders.Orders{All: defaults}.Apply(own).Days()}
 		s.StationStatus = hub.StationStatus{Station: m.Station, Epoch: m.Epoch, Name: m.Name, Unit: m.Unit, Fenced: m.Fenced,
 			LastContact: m.Contact, Watermark: m.Held, Version: m.Health.Version}
 		if i := slices.IndexFunc(roster.Communes, func(c district.Commune) bool { return c.Code == m.Unit }); i >= 0 {
