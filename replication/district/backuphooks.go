@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/tunnel"
 )
 
 // Package districtbackup adds its requests to a Server and a Client with the functions of this file.
@@ -23,8 +24,8 @@ func (s *Server) HandleAnonymous(pattern string, handle http.HandlerFunc) {
 }
 
 // NewAnonymousClient returns a Client for a PC that has neither a station's key nor the pin. It does
-// not authenticate the server, so the caller must authenticate the responses.
-func NewAnonymousClient(address string, station journal.Station) (*Client, error) {
+// not authenticate the server, so the caller must authenticate the responses. dir is as in ClientOptions.
+func NewAnonymousClient(address string, station journal.Station, dir string) (*Client, error) {
 	_, key, _ := ed25519.GenerateKey(nil) // never fails
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: station, Key: key})
 	if err != nil {
@@ -36,7 +37,7 @@ func NewAnonymousClient(address string, station journal.Station) (*Client, error
 		}
 		return nil
 	}
-	return &Client{o: ClientOptions{Address: address}, transport: newTransport(&link.Dialer{TLS: conf})}, nil
+	return &Client{o: ClientOptions{Address: address}, transport: newTransport(&link.Dialer{TLS: conf, Tunnel: &tunnel.Dialer{Dir: dir}})}, nil
 }
 
 // WaitingFiles returns a station's records files that end after the given record and that the hub has

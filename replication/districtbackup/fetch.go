@@ -29,6 +29,7 @@ type Download struct {
 	Code     backups.RecoveryCode
 	Install  district.Installation // of the new PC
 	Dir      string                // receives the backup; an interrupted download continues in it
+	ProxyDir string                // see district.ClientOptions.Dir
 	Progress func(done, total int64)
 }
 
@@ -53,7 +54,7 @@ func (d Download) Run(ctx context.Context) (f Fetched, err error) {
 		return f, err
 	}
 	c := Client{Keys: f.Keys, Install: d.Install}
-	if c.Client, err = district.NewClient(district.ClientOptions{Address: d.Address, Pin: pin, Station: d.Station, Key: f.Keys.Signer}); err != nil {
+	if c.Client, err = district.NewClient(district.ClientOptions{Address: d.Address, Pin: pin, Station: d.Station, Key: f.Keys.Signer, Dir: d.ProxyDir}); err != nil {
 		return f, err
 	}
 	defer c.Close()
@@ -71,7 +72,7 @@ func (d Download) Run(ctx context.Context) (f Fetched, err error) {
 }
 
 func (d Download) fetchKeys(ctx context.Context, f *Fetched) error {
-	anonymous, err := district.NewAnonymousClient(d.Address, d.Station)
+	anonymous, err := district.NewAnonymousClient(d.Address, d.Station, d.ProxyDir)
 	if err != nil {
 		return err
 	}

@@ -37,8 +37,8 @@ func (s RecoverySheet) Rebuild(ctx context.Context, c config.Station, t rescue.T
 	if err != nil {
 		return r, err
 	}
-	d := districtbackup.Download{Address: a.Address, Station: s.Station, Code: code, Install: district.Installation(install), Dir: t.Dir + ".download",
-		Progress: func(done, total int64) { t.Progress(store.Progress{Stage: rescue.StageCopy, Done: done, Total: total}) }}
+	d := districtbackup.Download{Address: a.Address, Station: s.Station, Code: code, Install: district.Installation(install),
+		Dir: t.Dir + ".download", ProxyDir: t.Dir, Progress: func(done, total int64) { t.Progress(store.Progress{Stage: rescue.StageCopy, Done: done, Total: total}) }}
 	f, err := d.Run(ctx)
 	if err != nil {
 		return r, explainRebuild(err)
