@@ -41,7 +41,7 @@ func TestUsualRecordIsSmall(t *testing.T) {
 }
 
 func TestRecordHasNoFreeText(t *testing.T) {
-	for _, text := range []string{"Nguyễn Văn An", `D:\sao-luu`, "/home/an", "a\nb", strings.Repeat("x", 41)} {
+	for _, text := range []string{"Nguyễn Văn An", `D:\sao-luu`, "/mnt/an", "a\nb", strings.Repeat("x", 41)} {
 		r, err := health.Parse(health.Record{Error: text, Warnings: []string{text}}.Marshal())
 		if err != nil || r.Error != "other" || r.Warnings[0] != "other" {
 			t.Errorf("%q: got %+v, %v, want the code other", text, r, err)
