@@ -40,3 +40,21 @@ func TestMeteredIsChangedInPlace(t *testing.T) {
 		t.Errorf("a variable that wins over the file is not named: %v", err)
 	}
 }
+
+func TestSetHubKeepsEdits(t *testing.T) {
+	const head, tail = "# note\r\n[station]\r\nkey = 'k'\r\nlisten = ':0'\r\n", " # ask Lan\r\nname = 'x'\r\n"
+	for text, want := range map[string]string{
+		"hub = ['a:1']": "hub = ['b:2']",
+		"  hub=[\r\n \"[::1]:1\", # Lan's [old]\r\n 'a:1',\r\n]": "hub = ['b:2']",
+		"hub = ['a:1']\r\nmeterd = true":                         "hub = ['a:1']\r\nmeterd = true", // refused
+	} {
+		name := filepath.Join(t.TempDir(), FileName)
+		if err := os.WriteFile(name, []byte(head+text+tail), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		err := SetHub(filepath.Dir(name), []string{"b:2"}, "")
+		if got, _ := os.ReadFile(name); string(got) != head+want+tail || (err != nil) != (text == want) {
+			t.Errorf("got %q, %v, want %q", got, err, head+want+tail)
+		}
+	}
+}

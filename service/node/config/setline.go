@@ -16,6 +16,9 @@ import (
 
 var stationLine = regexp.MustCompile(`(?m)^\[station\][^\n]*\n`)
 
+// valuePattern matches a word, or an array of strings on one or more lines. It leaves a comment after the value.
+const valuePattern = `(?:\[(?:'[^']*'|"[^"]*"|#.*|[^]'"#])*\]|[^\s#]+)`
+
 // SetMetered sets the metered option in a station's configuration file. It preserves the rest
 // of the file, including comments, unless the layout is unusual.
 func SetMetered(dir string, metered bool) error {
@@ -40,7 +43,7 @@ func setStationLine(dir, key, value string, change func(*Station)) error {
 		return err
 	}
 	old = textenc.UTF8(old)
-	line, oldLine := []byte(key+" = "+value), regexp.MustCompile(`(?m)^`+key+`[ \t]*=.*$`)
+	line, oldLine := []byte(key+" = "+value), regexp.MustCompile(`(?m)^[ \t]*`+key+`[ \t]*=[ \t]*`+valuePattern)
 	text := oldLine.ReplaceAllLiteral(old, line)
 	if !oldLine.Match(old) {
 		at := stationLine.FindIndex(old)
@@ -49,8 +52,9 @@ func setStationLine(dir, key, value string, change func(*Station)) error {
 		}
 		text = append(append(append(bytes.Clone(old[:at[1]]), line...), '\n'), old[at[1]:]...)
 	}
-	var before, after File
-	if err := toml.Unmarshal(old, &before); err != nil {
+	var after File
+	before, err := parse(FileName, old) // a rewrite would drop a mistyped key
+	if err != nil {
 		return err
 	}
 	if before.Station == nil {

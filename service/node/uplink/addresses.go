@@ -1,6 +1,7 @@
 package uplink
 
 import (
+	"os"
 	"slices"
 
 	"tramxa/replication/downlink"
@@ -57,6 +58,10 @@ func (u *Uplink) learnAddresses(c *documentCache, stored, f documentFile, inUse 
 		f.Content, f.value = stored.Content, stored.value
 	}
 	if len(u.Config.Hub) == 0 || len(got.List) == 0 {
+		return f
+	}
+	if os.Getenv("TRAMXA_HUB") != "" { // its addresses stay first, and do not belong in the file
+		c.addresses = enrolment.MergeAddresses(u.Config.Hub, list)
 		return f
 	}
 	// The configuration has the list for commands that do not open the station, and for an older version.
