@@ -49,6 +49,7 @@ func newRemoteProvince(t *testing.T, program string) *remoteProvince {
 	w.pin = created.Pin
 	noError(t, config.UpdateHub(w.path("hub"), func(c *config.Hub) { c.Link = w.link }))
 	w.startHub()
+	w.do("", "hub addresses set "+free()+" --dir hub") // in place of the phones' site
 	var invitation struct{ Code string }
 	w.ask(&invitation, "hub districts invite --name Pleiku --address "+w.port+" --dir hub")
 	w.do("", fmt.Sprintf("district init %s --hub %s --stations %s --listen %s --dir district", invitation.Code, w.link, w.port, w.districtPages))

@@ -18,8 +18,8 @@ import (
 // Limits on update and mail requests. Records have priority: while a station sends records over
 // its link, its downloads are throttled to throttleChunk bytes per throttleWait.
 const (
-	requestsPerStation = 2  // concurrent
-	requestsAtOnce     = 64 // concurrent, for all stations
+	requestsPerStation = 2   // concurrent
+	requestsAtOnce     = 256 // concurrent, for all stations, which all reach the leader
 	throttleChunk      = 4 << 10
 	throttleWait       = time.Second
 	sendingFor         = 2 * time.Second // a link counts as sending for this long after a message

@@ -22,7 +22,7 @@ var AddressesCommand = op.Op{Use: "addresses", Short: "Show or set the public ad
 
 type addressList struct {
 	Addresses []string `json:"addresses"`
-	Public    bool     `json:"public"` // otherwise they are the nodes' own
+	Public    bool     `json:"public"` // otherwise they are those of the phones' site and the nodes
 }
 
 func (n *Node) listAddresses(ctx context.Context, _ struct{}) (l addressList, _ error) {
@@ -52,9 +52,10 @@ func (n *Node) clearAddresses(ctx context.Context, none struct{}) (addressList, 
 }
 
 func showAddresses(w io.Writer, l addressList) error {
-	format := "public addresses: %s\nhint: leave a former address open until every station and district has been in contact\n"
+	format := "public addresses: %s\nhint: leave a former address open until every station and district has been in contact\n" +
+		"hint: unused invitations show the former address; their codes also work with the new one\n"
 	if !l.Public {
-		format = "no public address; invitations give the nodes' own: %s\n"
+		format = "no public address; invitations give: %s\n"
 	}
 	_, err := fmt.Fprintf(w, format, strings.Join(l.Addresses, " "))
 	return err

@@ -26,6 +26,10 @@ func TestOnePortToFollower(t *testing.T) {
 	nodes := openNodes(t, 2, nil)
 	n, ctx := nodes[1], t.Context()
 	port := n.links.Addr().String()
+	n.pages.Store(&Pages{phones: "https://danso.example"})
+	if got, _ := n.Addresses(); len(got) != 3 || got[0] != "danso.example:443" {
+		t.Errorf("got the addresses %v, want the phones' site and both nodes", got)
+	}
 	must(0, stations.SetAddresses(ctx, n.Hub, n.console(), port))
 	options := func(s *replicationtest.Station) spoke.Options {
 		must(0, s.AppendSynthetic(3))
