@@ -105,6 +105,15 @@ func TestRequests(t *testing.T) {
 		wantOutcomes(t, "hub", x.requestsAtHub("2"), "diagnosis done")
 	})
 	t.Run("courier", func(t *testing.T) { testRequestsByCourier(s.addStation(t, 3)) })
+	t.Run("damaged log", func(t *testing.T) { // the station cannot know whether an open request has run
+		x := s.addStation(t, 5)
+		s.hub.do("", "request", "send", "5", "verify")
+		_, response := x.byUSB("before")
+		x.do(nil, "", "courier", "import", response)
+		noError(t, os.WriteFile(filepath.Join(x.dir, "requests.json"), []byte("{"), 0o600))
+		x.byUSB("after")
+		wantOutcomes(t, "hub", x.requestsAtHub("5"), "verify interrupted")
+	})
 	t.Run("refused", func(t *testing.T) { testRefusedRequests(s.addStation(t, 4)) })
 }
 

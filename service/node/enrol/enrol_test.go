@@ -87,6 +87,7 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	await(t, "the word at the station", func() bool {
 		return strings.Contains(pc.post("/trang-thai/gui").page, "Tỉnh đã đóng hẳn trạm số 1")
 	})
+	office.get("/tram").post("/tram/moi", "unit", "23764").sees(`(?s)đã có trạm số 1.*name="unit" value="23764".*name="sure"`)
 	office.get("/tram/1").post("/tram/moi", "succeeds", "1").sees("Giấy mời trạm số 2")
 	for _, what := range []string{"station.join", "station.keys", "station.return"} {
 		got := 0

@@ -23,7 +23,7 @@ func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, 
 		test := n.CheckConnection(ctx)
 		ok, r.Detail = test.OK, test.Advice
 	case orders.Backup:
-		r.Detail, err = n.backUpOnRequest(ctx)
+		ok, r.Detail, err = n.backUpOnRequest(ctx)
 	case orders.Verify:
 		ok, r.Detail, err = n.verifyOnRequest(ctx)
 	}
@@ -37,19 +37,21 @@ func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, 
 	return r, bundle
 }
 
-func (n *Node) backUpOnRequest(ctx context.Context) (i18n.Text, error) {
+func (n *Node) backUpOnRequest(ctx context.Context) (done bool, _ i18n.Text, _ error) {
 	s, err := n.backups()
 	if err != nil {
-		return i18n.Text{}, err
+		return false, i18n.Text{}, err
 	}
 	st, err := s.RunOnce(ctx)
 	switch {
+	case err != nil && len(st.Places) == 0:
+		return false, i18n.Text{Vi: "Trạm chưa có nơi sao lưu. Hãy cắm USB có thư mục tramxa-backup.", En: "There is no backup target. Plug in a USB drive with a folder tramxa-backup."}, nil
 	case err != nil:
-		return i18n.Text{Vi: "Có nơi chưa sao lưu được. Hãy xem trang Kỹ thuật của trạm.", En: "Not every target has the backup. See the station's technical page."}, err
+		return false, i18n.Text{Vi: "Có nơi chưa sao lưu được. Hãy xem trang Kỹ thuật của trạm.", En: "Not every target has the backup. See the station's technical page."}, err
 	case !st.VerifiedOnOtherDrive():
-		return i18n.Text{Vi: "Đã sao lưu, nhưng chỉ trên ổ của máy. Hãy cắm USB sao lưu.", En: "Backed up, but only to the PC's own disk. Plug in the USB drive."}, nil
+		return true, i18n.Text{Vi: "Đã sao lưu, nhưng chỉ trên ổ của máy. Hãy cắm USB sao lưu.", En: "Backed up, but only to the PC's own disk. Plug in the USB drive."}, nil
 	}
-	return i18n.Text{Vi: "Đã sao lưu và kiểm tra bản sao.", En: "Backed up and verified."}, nil
+	return true, i18n.Text{Vi: "Đã sao lưu và kiểm tra bản sao.", En: "Backed up and verified."}, nil
 }
 
 func (n *Node) verifyOnRequest(ctx context.Context) (whole bool, _ i18n.Text, _ error) {

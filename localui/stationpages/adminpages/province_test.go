@@ -1,0 +1,31 @@
+package adminpages_test
+
+import (
+	"testing"
+	"time"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/orders"
+)
+
+type province struct {
+	adminpages.Province
+	days string
+}
+
+func (p province) Settings() orders.Applied {
+	return orders.Orders{All: orders.Settings{orders.BackupDays: p.days}}.Apply(nil)
+}
+
+func TestBackupWarningFollowsSetting(t *testing.T) {
+	now := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
+	st := backups.Status{Places: []backups.TargetStatus{{Made: now.AddDate(0, 0, -4), Verified: backups.VerifiedByRestore}}}
+	for days, want := range map[string]string{"": "warn", "3": "warn", "5": "good"} {
+		m := adminpages.Maintenance{Backups: func() backups.Status { return st }, Province: province{days: days}}
+		if got := adminpages.NewBackupView(localui.Localizer{Lang: "vi"}, m, now).Lines[0].Class; got != want {
+			t.Errorf("a backup of 4 days with the setting %q: got %s, want %s", days, got, want)
+		}
+	}
+}
