@@ -161,14 +161,14 @@ func TestCopyOfVersion1StillReads(t *testing.T) {
 		t.Fatal(err)
 	}
 	golden(t, "copy1.json", b)
-	got, err := backups.ParseCopy(b)
+	got, err := backups.ParseBackup(b)
 	if err != nil || !reflect.DeepEqual(got, fixedCopy()) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	for i := range b {
 		bad := bytes.Clone(b)
 		bad[i] ^= 4
-		if _, err := backups.ParseCopy(bad); !errors.Is(err, store.ErrBadBackup) {
+		if _, err := backups.ParseBackup(bad); !errors.Is(err, store.ErrBadBackup) {
 			t.Fatalf("byte %d flipped: %v", i, err)
 		}
 	}
@@ -177,7 +177,7 @@ func TestCopyOfVersion1StillReads(t *testing.T) {
 	if b, err = evil.Marshal(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := backups.ParseCopy(b); !errors.Is(err, store.ErrBadBackup) {
+	if _, err := backups.ParseBackup(b); !errors.Is(err, store.ErrBadBackup) {
 		t.Errorf("a name that leads out: %v", err)
 	}
 }
@@ -213,7 +213,7 @@ func FuzzParseFiles(f *testing.F) {
 					t.Errorf("read and not written: %v", err)
 				}
 			}
-			if c, err := backups.ParseCopy(in); err == nil && c.Number < 1 {
+			if c, err := backups.ParseBackup(in); err == nil && c.Number < 1 {
 				t.Errorf("copy %d", c.Number)
 			}
 			_, _ = backups.ParseStatus(in)

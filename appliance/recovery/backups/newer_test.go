@@ -91,7 +91,7 @@ func TestNewerManifestIsNotDamage(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, "copies", "000009.json"), b, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := backups.ParseCopy(b); !errors.Is(err, journal.ErrNewer) || errors.Is(err, store.ErrBadBackup) {
+	if _, err := backups.ParseBackup(b); !errors.Is(err, journal.ErrNewer) || errors.Is(err, store.ErrBadBackup) {
 		t.Errorf("parsed: %v", err)
 	}
 	before := listing(t, w.stick)
@@ -104,7 +104,7 @@ func TestNewerManifestIsNotDamage(t *testing.T) {
 		t.Errorf("the stick was changed:\n%s\nit was\n%s", after, before)
 	}
 	flipped := bytes.Replace(b, []byte(`"version": 2`), []byte(`"version": 3`), 1)
-	if _, err := backups.ParseCopy(flipped); errors.Is(err, journal.ErrNewer) || !errors.Is(err, store.ErrBadBackup) {
+	if _, err := backups.ParseBackup(flipped); errors.Is(err, journal.ErrNewer) || !errors.Is(err, store.ErrBadBackup) {
 		t.Errorf("a flipped bit is no newer version: %v", err)
 	}
 }
@@ -196,7 +196,7 @@ func TestBackupIsPortable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := backups.ParseCopy(b); !errors.Is(err, store.ErrBadBackup) {
+		if _, err := backups.ParseBackup(b); !errors.Is(err, store.ErrBadBackup) {
 			t.Errorf("%q: %v", name, err)
 		}
 	}
