@@ -179,7 +179,7 @@ func NewFleetView(r *http.Request, v *localui.Visit, pagePath string, list []fle
 
 func (l FleetLine) matches(query string) bool {
 	if _, err := strconv.Atoi(query); err == nil {
-		return query == fmt.Sprint(l.Station.Station) || query == l.Unit
+		return query == fmt.Sprint(l.Station.Station) || query == l.Unit || query == l.Commune
 	}
 	texts := []string{l.Title, l.UnitName, l.DistrictName}
 	for _, tag := range l.Tags {
@@ -243,7 +243,8 @@ func writeFleet(table tablewriter.Writer, w localui.Localizer, lines []FleetLine
 // readFleet returns the hub's stations. A node without the replicated state has no health records.
 func (h *hubPages) readFleet(r *http.Request) (list []fleet.Station, _ error) {
 	if h.o.Stations.Office != nil {
-		return fleet.Read(h.o.Stations.Office)
+		list, err := fleet.Read(h.o.Stations.Office)
+		return list, cmp.Or(err, fleet.AddContacts(h.o.Stations.Office.Hub, list))
 	}
 	board, err := h.o.Board.Stations(r.Context())
 	for _, s := range board {

@@ -29,6 +29,7 @@ type Station struct {
 	State        stations.State      `json:"state,omitempty"`
 	District     district.ServerID   `json:"district,omitempty"`
 	DistrictName string              `json:"district_name,omitempty"`
+	Commune      string              `json:"commune,omitempty"` // the code under which Call is stored
 	Call         submissions.Contact `json:"call,omitzero"`
 	Health       health.Stored       `json:"health,omitzero"`
 	BackupDays   int                 `json:"backup_days,omitempty"` // 0: DefaultBackupDays

@@ -11,6 +11,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/orders"
+	"tramxa/replication/province/borders"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
@@ -28,16 +29,18 @@ func Read(office *stations.Service) ([]Station, error) {
 		for i, st := range statuses {
 			record, err1 := hub.HealthRecords.Get(v, hub.StationKey(st.Station))
 			hello, err2 := submissions.StationHealth(v, st.Station)
-			call, err3 := submissions.StationContact(office.Hub, v, st.Station)
-			settings, err4 := stations.SettingsOf(v, fsm.StationRow{Station: st.Station})
-			if err := cmp.Or(err1, err2, err3, err4); err != nil {
+			settings, err3 := stations.SettingsOf(v, fsm.StationRow{Station: st.Station})
+			if err := cmp.Or(err1, err2, err3); err != nil {
 				return err
 			}
 			relay, _ := districts.Of(relays, st.Station)
 			s := Station{StationStatus: st.StationStatus, State: st.State, Successor: st.Successor, Predecessor: st.Predecessor,
-				District: relay.ID, DistrictName: relay.Name, Call: call, Health: record.Value, BackupDays: settings.Settings.Days()}
+				District: relay.ID, DistrictName: relay.Name, Health: record.Value, BackupDays: settings.Settings.Days()}
 			if !s.Health.Stale { // only the leader has seen the hello
 				s.Version = cmp.Or(s.Version, s.Health.Version)
+			}
+			if !s.Health.At.IsZero() && !s.Health.Stale && hello.Carried { // the file may be older than the record
+				hello = hub.Health{}
 			}
 			for p, is := range map[Problem]bool{
 				DiskFull: hello.Problems&link.ProblemDiskFull != 0, DiskFailing: hello.Problems&link.ProblemDiskFailed != 0, Clock: hello.Clock,
@@ -53,6 +56,27 @@ func Read(office *stations.Service) ([]Station, error) {
 	})
 	Rank(list, now)
 	return list, err
+}
+
+// AddContacts sets whom to call about each station in list: the contact of the commune in which it works
+// today, which may have absorbed the one in its code.
+func AddContacts(h *hub.Hub, list []Station) error {
+	return h.View(func(v *fsm.View) error {
+		land, err := borders.MapOn(h, v, submissions.VietnamDate(h.Now()))
+		for i := 0; err == nil && i < len(list); i++ {
+			s := &list[i]
+			s.Commune = s.Unit
+			for _, c := range land.Communes {
+				if slices.Contains(c.Stations, s.Station) {
+					if s.Commune = c.Code; c.Code == s.Unit {
+						break
+					}
+				}
+			}
+			s.Call, err = submissions.StationContact(h, v, s.Station, s.Commune)
+		}
+		return err
+	})
 }
 
 // Districts returns the hub's district servers, ranked and ordered by number.

@@ -92,10 +92,10 @@ func Phone(v *fsm.View, code string) (string, error) {
 	return d.Value.Phone, err
 }
 
-// StationContact returns the person to call about a station.
-func StationContact(h *hub.Hub, v *fsm.View, s journal.Station) (Contact, error) {
+// StationContact returns the person to call about a station in the commune with the given code.
+func StationContact(h *hub.Hub, v *fsm.View, s journal.Station, code string) (Contact, error) {
 	row, _, err1 := v.Station(s)
-	d, err2 := contacts.Get(v, row.Unit)
+	d, err2 := contacts.Get(v, code)
 	if err := cmp.Or(err1, err2); err != nil || d.Value.Name != "" {
 		return d.Value, err
 	}

@@ -36,7 +36,7 @@ func (n *Node) openStations(w *components) {
 	n.serve(nil, append(StationsCommands, InviteCommand, StationCommand, RequestCommand, DefaultsCommand)...)
 	w.handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) {
 		list, err := fleet.Read(n.StationService())
-		return list, cmp.Or(err, hubpages.AddAdvice(list))
+		return list, cmp.Or(err, fleet.AddContacts(n.Hub, list), hubpages.AddAdvice(list))
 	}))
 	w.handle("GET /v1/stations/unknown", control.JSONHandler(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
