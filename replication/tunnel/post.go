@@ -218,6 +218,7 @@ func (s *Server) serveSession(w http.ResponseWriter, r *http.Request) (int, []by
 	}
 	c := found.(*session)
 	if q.Has("end") {
+		c.carrier.Close() // a concurrent read may postpone the expiry
 		c.expiry.Reset(0)
 		return http.StatusNoContent, nil
 	}
