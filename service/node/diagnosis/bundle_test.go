@@ -36,7 +36,7 @@ func TestBundleHasNoPersonAndNoSecret(t *testing.T) {
 	log := cliout.NewLogger(recent, slog.LevelInfo).For("pages", `C:\Users\thuy\tram`)
 	var problems []string
 	for _, text := range []string{"Lò Thị Thúy", "LO THI THUY", "Thuy has no mother", `"lo thi thuy"`, `name "lo thi thuy`, "“lo thi thuy”", "064190001234", "0912345678",
-		"17/03/1990", "1990-03-17", "open ds lo thi thuy.xlsx", `D:\lo thi thuy\sao luu`, "/home/thuy/x", "http://thuy:matkhau@proxy:3128", "thuy@example.vn",
+		"17/03/1990", "1990-03-17", "open ds lo thi thuy.xlsx", `D:\lo thi thuy\sao luu`, "/srv/thuy/x", "http://thuy:matkhau@proxy:3128", "thuy@example.vn",
 		"QRXDJ-C2LXE-Q4G9N-8A3MG-5X73H", "7-K3QD-9XMA-T2WF", "panic\ntime=x page=Thuy"} {
 		text = "import: " + text + ": permission denied"
 		problems = append(problems, text)
@@ -45,7 +45,7 @@ func TestBundleHasNoPersonAndNoSecret(t *testing.T) {
 	}
 	log.Warn("cannot reach the hub", "error", "dial tcp 10.52.0.11:8492: i/o timeout", "retry_in", "1m30s")
 	_, _ = recent.Write([]byte("Thuy\n"))
-	c := config.Station{Key: "/home/thuy/key", Name: "Máy chị Thúy", Names: []string{"pc-thuy"}, Backup: []string{"/media/thuy"}, Hub: []string{"tinh.example:443"}}
+	c := config.Station{Key: "/srv/thuy/key", Name: "Máy chị Thúy", Names: []string{"pc-thuy"}, Backup: []string{"/media/thuy"}, Hub: []string{"tinh.example:443"}}
 	got := unzip(t, 1<<20, c, recent, Part{"care.json", map[string]any{"problems": problems, "places": []any{map[string]string{"label": "USB THUY", "kind": "stick"}}}})
 	for _, word := range []string{"thuy", "thúy", "064190001234", "0912345678", "1990", "matkhau", "qrxdj", "k3qd"} {
 		if strings.Contains(strings.ToLower(got), word) {
