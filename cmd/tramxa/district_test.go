@@ -15,6 +15,9 @@ func TestDistrictGuideIsScripted(t *testing.T) {
 	noError(t, err)
 	script, err := os.ReadFile("testdata/script/district.txtar")
 	noError(t, err)
+	backups, err := os.ReadFile("testdata/script/district_backup.txtar")
+	noError(t, err)
+	script = append(script, backups...)
 	commands := regexp.MustCompile(`(?m)^tramxa [^#\n]*`).FindAllString(string(guide), -1)
 	if len(commands) == 0 {
 		t.Fatal("the guide has no commands")

@@ -46,7 +46,7 @@ func TestClerkChecksRoleAndLogs(t *testing.T) {
 	c.Station.Log = log
 	_, err1 := c.Preview(t.Context(), read(t, small))
 	_, err2 := c.Import(t.Context(), read(t, small)) // fails if an earlier call has written the file
-	if want := []string{"2 list", "2 list"}; errors.Join(err1, err2) != nil || !slices.Equal(logged, want) {
+	if want := []string{"2 list:import", "2 list:import"}; errors.Join(err1, err2) != nil || !slices.Equal(logged, want) {
 		t.Errorf("got entries %q and errors %v, %v, want %q and none", logged, err1, err2, want)
 	}
 }
