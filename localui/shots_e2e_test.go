@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
@@ -38,7 +39,7 @@ func TestScreenshots(t *testing.T) {
 	var p pagetest.FakeProvince
 	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) { o.Maintenance = w.FakeMaintenance(new([]string)) }, pagetest.WithDocuments, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = stationCourier{w} },
 		func(_ *pagetest.Station, o *stationpages.Options) {
-			o.SyncNow, o.SetMetered = func() {}, func(bool) error { return nil }
+			o.SyncNow, o.SetMetered = func() {}, func(access.Caller, bool) error { return nil }
 		})
 	home := commune(w, 1200)
 	w.AddAccount("truongtram")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/localui/stationpages/pagekit"
@@ -117,7 +118,7 @@ func TestDemoOfAllLevels(t *testing.T) {
 		t.Errorf("the successors of a divided commune: %s", got)
 	}
 
-	noError(t, station.Node.SetDistrict(pagekit.DistrictNone))
+	noError(t, station.Node.SetDistrict(access.Console, pagekit.DistrictNone))
 	noError(t, station.Node.RecordConfirmed(t.Context(), population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(1, 1), Number: population.HouseholdNumber{Number: 900},
 		Date: d.Provinces[0].Data.Today, Members: []population.Member{pagetest.Resident("Lò Văn Thử", population.RelHead, population.Male, 1980)}}))
 	expect("province")

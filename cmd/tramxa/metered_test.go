@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -88,11 +89,11 @@ func TestMeteredSessionSurvivesRestart(t *testing.T) {
 		t.Error("a session was not resumed, or a damaged one was")
 	}
 	life(func(n *station.Node) {
-		if err := n.SetMetered(false); err != nil {
+		if err := n.SetMetered(access.Console, false); err != nil {
 			t.Fatal(err)
 		}
 		waitUntil(t, "an open link", func() bool { return n.Spoke.Load().Status().Connected })
-		if err := n.SetMetered(true); err != nil {
+		if err := n.SetMetered(access.Console, true); err != nil {
 			t.Fatal(err)
 		}
 		waitUntil(t, "the end of the link", func() bool { return !n.Spoke.Load().Status().Connected })

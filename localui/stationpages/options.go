@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/exchange/notice"
@@ -44,9 +45,9 @@ type Options struct {
 	Changed   func() <-chan struct{} // returns a channel closed at the next change of Status; if nil, no live updates
 	SyncNow   func()                 // starts an exchange with the hub; if nil, no button
 	// SetMetered sets whether the connection is metered. If nil, the pages cannot change it.
-	SetMetered func(metered bool) error
+	SetMetered func(by access.Caller, metered bool) error
 	// SetDistrict sets pagekit.District.Setting. If nil, the pages cannot change it.
-	SetDistrict func(setting string) error
+	SetDistrict func(by access.Caller, setting string) error
 	// Access records an access to personal data in the access log. The kind is one of pagekit's
 	// Access constants, and ref is the person or household, or 0 for a list. If it fails, the
 	// page is not served. If nil, accesses are not logged.

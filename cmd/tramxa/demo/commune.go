@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
@@ -85,7 +86,7 @@ func (c *Commune) open(ctx context.Context) (err error) {
 		o.Ballast, o.Level, o.Now, o.View = -1, register.MaxLevel(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
 	})
 	if err == nil && c.district != nil {
-		err = c.Node.SetDistrict(c.district.Node.StationsAddr)
+		err = c.Node.SetDistrict(access.Console, c.district.Node.StationsAddr)
 	}
 	return err
 }

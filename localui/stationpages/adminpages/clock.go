@@ -31,7 +31,7 @@ func (s *Pages) clockRoutes() {
 	}
 	s.latest.Query = s.findLatest
 	s.Handle("GET "+pagekit.ClockPath, nil, s.clockPage)
-	s.Handle("POST "+pagekit.ClockPath, rolesOperate, s.clockPost)
+	s.Handle("POST "+pagekit.ClockPath, access.Operate, s.clockPost)
 }
 
 func formatTime(t time.Time) string { return t.In(clock.Country).Format("15:04 02/01/2006") }
@@ -69,7 +69,7 @@ func (s *Pages) clockPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b clockBody) error {
 	c := s.Clock.Clock().Status()
 	b.Doubt, b.Time, b.System, b.Floor, b.Shown = string(c.Doubt), formatTime(c.Time), formatTime(c.Wall), formatTime(c.Floor), c.Wall.Unix()
-	b.CanSet = slices.Contains(rolesOperate, v.User.Role)
+	b.CanSet = slices.Contains(access.Operate, v.User.Role)
 	b.CanConfirm = b.CanSet && c.Wall.After(clock.Earliest) && (c.Doubt != "" || !clock.WithinTolerance(c.Wall, c.Time))
 	if !c.Hub.IsZero() {
 		b.Hub = formatTime(c.Hub)

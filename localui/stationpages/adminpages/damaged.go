@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -39,10 +40,10 @@ func (s *Pages) damagedRoutes() {
 	if s.Maintenance.Inventory == nil {
 		return
 	}
-	s.Handle("GET "+damagedPath, rolesOperate, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+damagedPath, access.Operate, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.showDamaged(w, r, v, http.StatusOK, damagedBody{})
 	})
-	s.Handle("POST "+damagedPath, rolesOperate, s.damagedPost)
+	s.Handle("POST "+damagedPath, access.Operate, s.damagedPost)
 }
 
 // problems returns the stored items known to be damaged, missing or incomplete.
@@ -68,7 +69,7 @@ func (s *Pages) itemsCheck(v *localui.Visit) []localui.CheckResult {
 	c := localui.CheckResult{Label: v.Text("damaged.check"), Class: "good", Sign: "✓", Text: v.Text("damaged.none")}
 	if n := len(s.problems()); n > 0 {
 		c.Class, c.Sign, c.Text = "bad", "✕", v.Text("damaged.todo", "n", n)
-		if slices.Contains(rolesOperate, v.User.Role) {
+		if slices.Contains(access.Operate, v.User.Role) {
 			c.Href = damagedPath
 		}
 	}

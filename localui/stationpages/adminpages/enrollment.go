@@ -2,6 +2,7 @@ package adminpages
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 
@@ -17,7 +18,7 @@ type Enrollment interface {
 	Refused() error // why the hub rejected the invitation given at setup, or nil
 	// Join enrolls the station with an invitation. restart is true if the station had no hub
 	// before and must restart to begin sending.
-	Join(ctx context.Context, text, addresses string) (restart bool, err error)
+	Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error)
 }
 
 // Results of Enrollment.Keys: where the station's keys, encrypted with the recovery code, are stored.
@@ -33,13 +34,13 @@ type joinView struct {
 	Restart           bool
 }
 
-// rolesJoin returns the roles that may enter a hub's invitation. A station without a hub sends its
+// JoinRoles returns the roles that may enter a hub's invitation. A station without a hub sends its
 // whole book to the inviting hub, so in that case only the station's head may.
-func rolesJoin(st pagekit.Status) []population.Role {
-	if st.Line == pagekit.LineNone {
+func JoinRoles(hasHub bool) []population.Role {
+	if !hasHub {
 		return access.Head
 	}
-	return rolesOperate
+	return access.Operate
 }
 
 // showProvince adds to b whether the hub has a backup of the station's keys, and the invitation form if
@@ -60,7 +61,7 @@ func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 		}
 		b.Checks = append(b.Checks, c)
 	}
-	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(rolesJoin(b.Status), v.User.Role) {
+	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(JoinRoles(b.Line != pagekit.LineNone), v.User.Role) {
 		return
 	}
 	b.Join = &joinView{Code: r.PostForm.Get("code"), Hub: r.PostForm.Get("hub"), Restart: r.Form.Has("mo-lai")}
@@ -72,11 +73,13 @@ func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 }
 
 func (s *Pages) joinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Enrollment == nil || !slices.Contains(rolesJoin(s.Status()), v.User.Role) {
+	if s.Enrollment == nil {
 		return localui.ErrForbidden
 	}
-	restart, err := s.Enrollment.Join(r.Context(), r.PostForm.Get("code"), r.PostForm.Get("hub"))
+	restart, err := s.Enrollment.Join(r.Context(), v.Caller(), r.PostForm.Get("code"), r.PostForm.Get("hub"))
 	switch {
+	case errors.Is(err, access.ErrForbidden):
+		return err
 	case err != nil:
 		s.Log.Warn("localui: cannot enroll at the hub", "error", err)
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, v.ErrorMessage(err))

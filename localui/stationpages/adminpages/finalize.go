@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -44,7 +45,7 @@ func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int
 		}
 		b.Features = append(b.Features, v.Text("finalize.level6"))
 	}
-	if s.Maintenance.Finalize != nil && slices.Contains(rolesMaintenance, v.User.Role) {
+	if s.Maintenance.Finalize != nil && slices.Contains(access.Maintain, v.User.Role) {
 		switch state {
 		case pagekit.FinalizeReady:
 			b.Button = v.Text("finalize.title")

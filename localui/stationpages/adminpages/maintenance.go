@@ -10,14 +10,11 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/orders"
 )
-
-var rolesMaintenance = []population.Role{population.RoleHead, population.RoleTechnician}
 
 type maintenanceBody struct {
 	Checks    []localui.CheckResult

@@ -33,8 +33,8 @@ type Pages struct {
 	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil
 	Changed        func() <-chan struct{}
 	SyncNow        func()
-	SetMetered     func(metered bool) error
-	SetDistrict    func(setting string) error
+	SetMetered     func(by access.Caller, metered bool) error
+	SetDistrict    func(by access.Caller, setting string) error
 
 	latest pagekit.Cache[[]datedEntry]
 }
@@ -49,11 +49,11 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.PasswordPath, nil, s.passwordPost)
 	s.Mux.HandleFunc("GET /live", s.live)
 	s.Handle("GET /trang-thai", nil, s.syncPage)
-	s.Handle("POST /trang-thai/giay-moi", rolesOperate, s.joinPost)
-	s.Handle("POST "+filesPath, rolesOperate, s.filesPost)
+	s.Handle("POST /trang-thai/giay-moi", access.Operate, s.joinPost)
+	s.Handle("POST "+filesPath, access.Operate, s.filesPost)
 	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
-	s.Handle("POST /trang-thai/duong-truyen", rolesOperate, s.meteredPost)
-	s.Handle("POST "+districtPath, rolesOperate, s.districtPost)
+	s.Handle("POST /trang-thai/duong-truyen", access.Operate, s.meteredPost)
+	s.Handle("POST "+districtPath, access.Operate, s.districtPost)
 	s.Handle("GET /trang-thai"+netview.Path, nil, s.connectionPage)
 	s.Handle("POST /trang-thai"+netview.Path, nil, s.connectionPage)
 	s.Handle("POST /trang-thai"+netview.ProxyPath, access.Operate, s.connectionPage)
@@ -63,14 +63,14 @@ func (s *Pages) Routes() {
 	s.leftRoutes()
 
 	s.damagedRoutes()
-	s.Handle("GET /ky-thuat", rolesMaintenance, s.maintenancePage)
-	s.Handle("POST /ky-thuat/sao-luu", rolesMaintenance, s.backupNow)
-	s.Handle("POST /ky-thuat/cap-nhat", rolesMaintenance, s.updatePost)
+	s.Handle("GET /ky-thuat", access.Maintain, s.maintenancePage)
+	s.Handle("POST /ky-thuat/sao-luu", access.Maintain, s.backupNow)
+	s.Handle("POST /ky-thuat/cap-nhat", access.Maintain, s.updatePost)
 	s.Handle("GET "+pagekit.FinalizePath, nil, s.finalizePage)
-	s.Handle("POST "+pagekit.FinalizePath, rolesMaintenance, s.finalizePost)
-	s.Handle("POST /ky-thuat/may-nay", rolesMaintenance, s.confirmMove)
-	s.Handle("GET /ky-thuat/chan-doan.zip", rolesMaintenance, s.diagnosis)
-	s.Handle("GET /ky-thuat/may", rolesMaintenance, s.machinePage)
+	s.Handle("POST "+pagekit.FinalizePath, access.Maintain, s.finalizePost)
+	s.Handle("POST /ky-thuat/may-nay", access.Maintain, s.confirmMove)
+	s.Handle("GET /ky-thuat/chan-doan.zip", access.Maintain, s.diagnosis)
+	s.Handle("GET /ky-thuat/may", access.Maintain, s.machinePage)
 
 	s.clockRoutes()
 	s.caseRoutes()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
@@ -45,7 +46,7 @@ func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) error {
 	st := s.Status()
-	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
+	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(access.Operate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
 	b.CanTest = s.Connection != nil
 	if p := s.Maintenance.Province; p != nil {
@@ -139,15 +140,12 @@ func remainingText(w localui.Localizer, d time.Duration) string {
 	return w.Text("left.minutes", "n", int((d+30*time.Second)/time.Minute))
 }
 
-// rolesOperate lists the roles that may change the connection settings and the clock, and repair files.
-var rolesOperate = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
-
 // meteredPost sets whether the connection is metered. The setting applies immediately.
 func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if s.SetMetered == nil {
 		return localui.ErrNotFound
 	}
-	err := s.SetMetered(r.PostForm.Get("metered") != "")
+	err := s.SetMetered(v.Caller(), r.PostForm.Get("metered") != "")
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
 	}

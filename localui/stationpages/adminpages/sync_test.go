@@ -10,6 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -30,7 +31,7 @@ func TestPagesShowConnectionState(t *testing.T) {
 			now.Line, now.Takes, now.Leaves, now.Metered = st.Line, st.Takes, st.Leaves, metered.Load()
 			return now
 		}
-		o.SetMetered = func(on bool) error {
+		o.SetMetered = func(_ access.Caller, on bool) error {
 			if fixed.Load() {
 				return i18n.NewError("Hãy hỏi kỹ thuật viên.", "")
 			}

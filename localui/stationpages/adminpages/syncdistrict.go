@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -65,7 +66,7 @@ func districtText(w localui.Localizer, st pagekit.Status) string {
 
 // showDistrict fills in the form for the district's address.
 func (s *Pages) showDistrict(r *http.Request, v *localui.Visit, b *syncBody) {
-	b.CanDistrict = s.SetDistrict != nil && slices.Contains(rolesOperate, v.User.Role)
+	b.CanDistrict = s.SetDistrict != nil && slices.Contains(access.Operate, v.User.Role)
 	switch setting := b.District.Setting; {
 	case r.URL.Path == districtPath:
 		b.DistrictTyped, b.DistrictRefused, b.Refused = r.PostForm.Get("address"), b.Refused, ""
@@ -82,7 +83,7 @@ func (s *Pages) districtPost(w http.ResponseWriter, r *http.Request, v *localui.
 	if r.PostForm.Get("none") != "" {
 		setting = pagekit.DistrictNone
 	}
-	err := s.SetDistrict(setting)
+	err := s.SetDistrict(v.Caller(), setting)
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
 	}

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -21,7 +22,7 @@ func TestSyncPageShowsDistrict(t *testing.T) {
 			st.Head, st.Acked, st.AckedAt, st.Line, st.District = 30, 10, st.Now, pagekit.LineIdle, *current.Load()
 			return st
 		}
-		o.SetDistrict = func(setting string) error {
+		o.SetDistrict = func(_ access.Caller, setting string) error {
 			if setting == "<b>" {
 				return i18n.NewError("Địa chỉ sai.", "")
 			}

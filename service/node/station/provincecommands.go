@@ -32,7 +32,7 @@ func (n *Node) handleDistrict(w http.ResponseWriter, r *http.Request) error {
 	if r.Method == http.MethodPost {
 		setting, err := bounded.Read(r.Body, 1<<10)
 		if err == nil {
-			err = n.SetDistrict(string(setting))
+			err = n.SetDistrict(access.Console, string(setting))
 		}
 		if _, invalid := errors.AsType[*i18n.Error](err); invalid {
 			return &cliout.ExitError{Err: err, Code: cliout.ExitUsage}
@@ -68,7 +68,7 @@ func (n *Node) handleJoin(w http.ResponseWriter, r *http.Request) error {
 	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxLine)).Decode(&typed); err != nil {
 		return err
 	}
-	restart, err := n.Enrollment().Join(r.Context(), typed.Text, typed.Addresses)
+	restart, err := n.Enrollment().Join(r.Context(), access.Console, typed.Text, typed.Addresses)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages/pagekit"
@@ -69,7 +70,10 @@ func (u *Uplink) HubPin() string { return u.withDistrict().HubPin }
 func (u *Uplink) Online() bool { return len(u.Config.Hub) > 0 || u.withDistrict().District != "" }
 
 // SetDistrict selects the station's district server; see pagekit.District.Setting.
-func (u *Uplink) SetDistrict(setting string) error {
+func (u *Uplink) SetDistrict(by access.Caller, setting string) error {
+	if err := by.Require(access.Operate); err != nil {
+		return err
+	}
 	if setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone {
 		a, err := district.ParseAssignment(setting)
 		if err != nil {

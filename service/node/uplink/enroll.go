@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
@@ -111,7 +112,7 @@ func (u *Uplink) joined(p enrolment.StationInfo) error {
 		}
 	}
 	if a, _ := u.assignedDistrict(); p.Via != "" && p.Via != a.Address {
-		return u.SetDistrict(p.Via + "#" + p.Pin)
+		return u.SetDistrict(access.Console, p.Via+"#"+p.Pin)
 	}
 	return nil
 }
@@ -189,7 +190,10 @@ func (u province) Refused() error {
 	return nil
 }
 
-func (u province) Join(ctx context.Context, text, addresses string) (restart bool, err error) {
+func (u province) Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error) {
+	if err := by.Require(adminpages.JoinRoles(len(u.Config.Hub) > 0)); err != nil {
+		return false, err
+	}
 	i, err1 := enrol.ParseInvitation(text, addresses)
 	r, err2 := identity.NewRegistration(u.Store().Genesis(), u.Store().Keys().Secret)
 	if err := cmp.Or(err1, err2); err != nil {

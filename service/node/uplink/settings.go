@@ -89,8 +89,8 @@ func (u *Uplink) applySettings() {
 }
 
 // SetMetered stores the station's choice of whether the connection is charged by volume.
-func (u *Uplink) SetMetered(metered bool) error {
-	return u.Choose(access.Console, orders.Metered, map[bool]string{true: "yes", false: "no"}[metered])
+func (u *Uplink) SetMetered(by access.Caller, metered bool) error {
+	return u.Choose(by, orders.Metered, map[bool]string{true: "yes", false: "no"}[metered])
 }
 
 // Choose stores the station's own value of a setting and applies it immediately. An empty value returns
