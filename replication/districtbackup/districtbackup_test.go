@@ -185,6 +185,29 @@ func TestDistrictReadsNoFile(t *testing.T) {
 	}
 }
 
+// TestDistrictAddsNoFile checks that a district cannot give a new PC a file of its own, such as passwords.
+func TestDistrictAddsNoFile(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC))
+	folder := s.folder(s.member)
+	list, _, err := backups.List(folder.FS, folder.Dir)
+	must(0, err)
+	for name, want := range map[string]error{"accounts.json": ErrDamaged, "papers/../accounts.json": ErrDamaged, "accounts.json.enc": nil} {
+		b := list[0]
+		b.Manifest.Files = append(slices.Clone(b.Manifest.Files), must(folder.Add(name, []byte("{}"))))
+		slices.SortFunc(b.Manifest.Files, byName)
+		must(s.Release(t.Context(), 7, must(folder.Commit(b)).Number))
+		f, err := s.fetch(code)
+		if wantError(t, name, err, want); err != nil {
+			continue
+		}
+		dir := filepath.Join(t.TempDir(), "xa")
+		must(rescue.Restore(t.Context(), rescue.DescribeBackup(f.Backup), f.Keys, rescue.Target{Dir: dir, KeyFile: dir + ".key"}))
+		_, err = os.Stat(filepath.Join(dir, "accounts.json"))
+		wantError(t, name+" in the rebuilt station", err, os.ErrNotExist)
+	}
+}
+
 // TestEncryptionVersion1 freezes the format. The expected value comes from another implementation.
 func TestEncryptionVersion1(t *testing.T) {
 	const want = "59213743a43aa12778509fd3bf2a4c2d8e24702c664595ef9669ac0ebdc9fbc6c8344752651248fea0afc1f9433c35d09223"

@@ -3,6 +3,7 @@ package districtbackup
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -19,7 +20,7 @@ const encryptionInfo = "tramxa district backup 1"
 // the headings of imported lists, may name a person.
 func isEncrypted(name string) bool {
 	dir, _, _ := strings.Cut(name, "/")
-	return slices.Contains([]string{"journal", "checkpoints", slip.Dir, phones.Dir, inventory.PapersDir}, dir)
+	return fs.ValidPath(name) && slices.Contains([]string{"journal", "checkpoints", slip.Dir, phones.Dir, inventory.PapersDir}, dir)
 }
 
 // encrypt returns a 32-byte salt and b, encrypted with AES-256-GCM under a key for that salt. The salt

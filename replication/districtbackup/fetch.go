@@ -95,6 +95,7 @@ func (d Download) fetchKeys(ctx context.Context, f *Fetched) error {
 }
 
 // fetchFiles stores the district's backup b in d.Dir, without what was added for the district.
+// The index is not authenticated, so it keeps only files that the station's keys authenticate.
 func (d Download) fetchFiles(ctx context.Context, c Client, b backups.Backup) (backups.Backup, error) {
 	folder, done, total := backups.Folder{FS: vfs.OS, Dir: d.Dir}, int64(0), b.Size()
 	var files []store.ManifestFile
@@ -103,12 +104,18 @@ func (d Download) fetchFiles(ctx context.Context, c Client, b backups.Backup) (b
 		if done += f.Size; f.Name == pcName || f.Name == settingsName || f.Name == backups.KeysFileName {
 			continue
 		}
+		name, hasExt := strings.CutSuffix(f.Name, encryptedExt)
+		if !hasExt && !isEncrypted(name) {
+			return b, ErrDamaged
+		}
 		err := c.fetch(ctx, folder, f)
-		if name, ok := strings.CutSuffix(f.Name, encryptedExt); ok && !isEncrypted(name) {
+		if !isEncrypted(f.Name) {
 			if err == nil {
 				f, err = c.decryptFile(folder, f)
 			}
-			f.Name = name
+			if f.Name = name; err != nil {
+				f = store.ManifestFile{Name: name} // matches no file in the folder
+			}
 		}
 		if err != nil && (!errors.Is(err, ErrDamaged) || isEssential(f)) {
 			return b, err
