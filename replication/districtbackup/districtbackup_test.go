@@ -324,6 +324,21 @@ func TestOnlyTheStationsPCUploads(t *testing.T) {
 	}
 }
 
+// TestDeleteAfterNewKey checks that deleting a former key's backups leaves those of the current key.
+func TestDeleteAfterNewKey(t *testing.T) {
+	s := newScene(t)
+	key := s.member.Key
+	must(0, s.send(oldPC))
+	former := ed25519.NewKeyFromSeed(make([]byte, 32))
+	s.member.Key = former.Public().(ed25519.PublicKey)
+	s.restart()
+	must(s.client(oldPC, former).Send(t.Context(), s.backup(), Settings{}, s.keysFile))
+	s.member.Key = key
+	s.restart()
+	wantError(t, "a number that both keys have", s.Delete(7, 1), ErrAmbiguous)
+	s.want(1)
+}
+
 func TestRelease(t *testing.T) {
 	s := newScene(t)
 	must(0, s.send(oldPC))

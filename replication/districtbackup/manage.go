@@ -51,7 +51,9 @@ type Copy struct {
 var (
 	ErrNoBackup = i18n.NewError("Khu vực không có bản sao lưu nào như vậy dùng được. Xem lại số trạm và số của bản.",
 		"the district has no such backup that can be used; check the numbers of the station and the backup")
-	ErrInUse = i18n.NewError("Trạm này vẫn thuộc khu vực, nên chỉ xóa được từng bản.", "the station still belongs to the district, so its backups can only be deleted one by one")
+	ErrInUse     = i18n.NewError("Trạm này vẫn thuộc khu vực, nên chỉ xóa được từng bản.", "the station still belongs to the district, so its backups can only be deleted one by one")
+	ErrAmbiguous = i18n.NewError("Có hai bản cùng số này, của trạm cũ và trạm hiện nay. Chưa xóa gì. Hãy xóa tất cả các bản của trạm cũ trước.",
+		"the station has a backup with this number under each of two keys; nothing was deleted; first delete all those of the former station")
 )
 
 // measure describes a folder from its index files and the sizes of its other files.
@@ -179,33 +181,29 @@ func (s *Server) Withdraw(station journal.Station) error {
 	return nil
 }
 
-// Delete deletes the backup with the given number, or all those of a former station if it is 0.
+// Delete deletes the backup with the given number, or all those of a former station if it is 0. A station
+// that has had several keys has a folder for each; the number 0 then means one with an earlier key.
 func (s *Server) Delete(station journal.Station, number int) error {
-	err := error(ErrNoBackup)
-	for _, u := range s.Status().Stations {
-		switch {
-		case u.Station != station || u.Bytes == 0:
-		case number != 0:
-			return s.deleteCopy(u, number)
-		case u.Former:
-			defer s.lock(u.folder)()
-			return os.RemoveAll(u.folder.Dir)
-		default:
-			err = ErrInUse
-		}
-	}
-	return err
-}
-
-func (s *Server) deleteCopy(u Usage, number int) error {
-	if !slices.ContainsFunc(u.Copies, func(c Copy) bool { return c.Number == number }) {
+	list := slices.DeleteFunc(s.Status().Stations, func(u Usage) bool {
+		return u.Station != station || u.Bytes == 0 || number != 0 && !slices.ContainsFunc(u.Copies, func(c Copy) bool { return c.Number == number })
+	})
+	if len(list) == 0 {
 		return ErrNoBackup
 	}
-	if u.Released == number { // the next backup may get this number
-		if err := s.Withdraw(u.Station); err != nil {
+	u := list[len(list)-1]
+	switch {
+	case number == 0 && !u.Former:
+		return ErrInUse
+	case number != 0 && len(list) > 1:
+		return ErrAmbiguous
+	case u.Released != 0 && (number == 0 || number == u.Released): // the next backup may get this number
+		if err := s.Withdraw(station); err != nil {
 			return err
 		}
 	}
 	defer s.lock(u.folder)()
+	if number == 0 {
+		return os.RemoveAll(u.folder.Dir)
+	}
 	return u.folder.Prune([]backups.Backup{{Number: number}}, nil)
 }
