@@ -2,40 +2,67 @@ package diagnosis
 
 import (
 	"bytes"
+	_ "embed"
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 )
 
-// An error may quote a person, a file that a user has named, or a password. So a bundle keeps only
-// the parts of a text that look like the program's own words.
+// An error may quote a person, a login, a file that a user has named, or a password, and any of these
+// can look like an ordinary word. So a bundle keeps only known words, and the values of known keys.
+
+// wordList has the words of the program's and the system's errors. It must have no personal name.
+//
+//go:embed words.txt
+var wordList string
 
 var (
-	quoted = regexp.MustCompile(`"(\\.|[^"\\])*("|$)|“[^”]*(”|$)`)
-	// safeWord matches a lower-case word, a known abbreviation, a short number or duration, a version, an IP address or a host and port.
-	safeWord = regexp.MustCompile(`^[('\[]?(-*[a-z][a-z_'-]{0,23}|…|i/o|I/O|EOF|TLS|HTTPS?|DNS|USB|PC|ID|JSON|PDF|SMART|MB|GET|POST|CONNECT|x509|\d{1,5}|(\d{1,4}(\.\d+)?(h|m|s|ms))+|` +
-		`v?\d+\.\d\d?\.\d\d?|(\d{1,3}(\.\d{1,3}){3}(:\d+)?(->)?)+|[a-z0-9.-]+:\d{2,5})[)'\]]?[.,;]?$`)
-	sentence = regexp.MustCompile(`^[A-Z][a-z]*( [a-z]+){2,}\.$`) // as in the errors of Windows
+	vocabulary = sync.OnceValue(func() []string { return slices.Sorted(strings.FieldsSeq(wordList)) })
 
-	attribute = regexp.MustCompile(`(?:^| )([a-z_.]+)=("(?:\\.|[^"\\])*"|\S*)`)
-	plainKey  = regexp.MustCompile(`^(time|level|page|version|sequence|bytes|size|free|reserve|records|offset)$`)
-	freeKey   = regexp.MustCompile(`^(errors?|problems?|failed|reasons?|why|dir|place|label|path|mount)$`)
+	quoted = regexp.MustCompile(`"(\\.|[^"\\])*("|$)|“[^”]*(”|$)`)
+	// neutral matches a known abbreviation, a short number or duration, or an IP address.
+	neutral = regexp.MustCompile(`^(…|a|i/o|I/O|input/output|EOF|TLS|HTTPS?|DNS|USB|PC|ID|JSON|PDF|SMART|MB|GET|POST|CONNECT|x509|\d{1,5}|` +
+		`(\d{1,4}(\.\d+)?(h|m|s|ms))+|(\d{1,3}(\.\d{1,3}){3}(:\d+)?(->)?)+)$`)
+	// syllables matches words that may all be Vietnamese without accents, such as the name "to the an".
+	syllables = regexp.MustCompile(`^((ch|gh|kh|ngh?|nh|ph|qu|th|tr|[bcdghklmnprstvx])?[aeiouy]{1,3}(ch|ng|nh|[cmnpt])?( |$))+$`)
+	sentence  = regexp.MustCompile(`^[A-Z][a-z]*( [a-z,/]+){2,}\.$`) // as in the errors of Windows
+
+	attribute = regexp.MustCompile(`(?:^| )([\w.]+)=("(?:\\.|[^"\\])*"|\S*)`)
+	// plainKey and plainField match the log attributes and JSON fields whose values no user has typed.
+	plainKey   = regexp.MustCompile(`^(time|level|part|page|version|sequence|bytes|size|free|reserve|records|offset)$`)
+	plainField = regexp.MustCompile(`^(unit|line|cause|sealed_keys|finalize|proven|kind|value|source|province|address|version|commit|build|go|system|` +
+		`os|arch|virtual|vendor|product|board|bios|model|firmware|device|bus|cache|file_system|verdict|key|what)$`)
 )
 
-// Redact returns a message without its quotations, and without each part between colons that has a
-// name, a path, a date, a long number or any other unusual word.
+// Redact returns a message without its quotations, and without each part between colons that has an
+// unknown word, as a name, a login, a path, a date or a long number is.
 func Redact(message string) string {
 	parts := strings.Split(quoted.ReplaceAllString(strings.ReplaceAll(message, "\n", ": "), "…"), ": ")
 	for i, part := range parts {
-		for word := range strings.FieldsSeq(part) {
-			if !safeWord.MatchString(word) && !sentence.MatchString(part) {
-				parts[i] = "…"
-			}
+		if sentence.MatchString(part) {
+			part = strings.ToLower(part)
+		}
+		part = strings.ReplaceAll(part, "too long", "too large") // Long is a name
+		if syllables.MatchString(part) || slices.ContainsFunc(strings.Fields(part), isUnknown) {
+			parts[i] = "…"
 		}
 	}
 	return strings.Join(parts, ": ")
+}
+
+func isUnknown(word string) bool {
+	if word = strings.TrimSuffix(strings.Trim(word, "()[]<>'.,;"), "'s"); neutral.MatchString(word) {
+		return false
+	}
+	return slices.ContainsFunc(strings.FieldsFunc(word, func(r rune) bool { return r == '-' || r == '_' }), func(w string) bool {
+		_, known := slices.BinarySearch(vocabulary(), w)
+		return !known
+	})
 }
 
 // redactLog redacts the output of slog's text handler, and drops other lines.
@@ -65,7 +92,7 @@ func redactLog(log []byte) (out []byte) {
 // maxList bounds the lists in a bundle's JSON files. The last items are kept.
 const maxList = 120
 
-// redactJSON encodes value with its free texts redacted.
+// redactJSON encodes value with its texts redacted, except for times and known fields.
 func redactJSON(value any) ([]byte, error) {
 	b, err := json.Marshal(value)
 	var tree any
@@ -77,13 +104,13 @@ func redactJSON(value any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.MarshalIndent(redactTree(tree, false), "", "  ")
+	return json.MarshalIndent(redactTree(tree, true), "", "  ")
 }
 
 func redactTree(tree any, free bool) any {
 	switch t := tree.(type) {
 	case string:
-		if free {
+		if _, err := time.Parse(time.RFC3339, t); free && err != nil {
 			return Redact(t)
 		}
 	case []any:
@@ -93,7 +120,7 @@ func redactTree(tree any, free bool) any {
 		return t[max(0, len(t)-maxList):]
 	case map[string]any:
 		for key := range t {
-			t[key] = redactTree(t[key], freeKey.MatchString(key))
+			t[key] = redactTree(t[key], !plainField.MatchString(key))
 		}
 	}
 	return tree
