@@ -36,7 +36,6 @@ type Settings struct {
 	Made     string       `json:"made"`               // by the station's clock; tells backups with equal files apart
 	Level    uint8        `json:"level"`              // the data level that the station writes
 	Assigned string       `json:"assigned,omitempty"` // address of the district that the province has assigned
-	Switch   string       `json:"switch,omitempty"`   // the station's choice whether to back up to it
 }
 
 // A receipt is the response to an offered backup. The district has stored it if no file is missing.

@@ -60,11 +60,10 @@ func (n *Node) backups() (*backups.Scheduler, error) {
 }
 
 func (n *Node) districtTarget() *backups.Remote {
-	d := stationbackup.ReadDistrict(n.Dir)
-	if !d.Enabled(n.Metered()) {
+	if !n.BacksUpToDistrict() {
 		return nil
 	}
-	return n.BackupTarget(districtbackup.Settings{Info: n.BackupInfo(), Level: n.Store().Level(), Switch: d.Switch})
+	return n.BackupTarget(districtbackup.Settings{Info: n.BackupInfo(), Level: n.Store().Level()})
 }
 
 // sendBackupJob repeats a failed upload. It also sends a new recovery code's keys, and asks after each
@@ -99,28 +98,25 @@ type districtBackupResponse struct {
 }
 
 func (n *Node) switchDistrictBackup(_ context.Context, q districtBackupRequest) (r districtBackupResponse, err error) {
-	d := stationbackup.ReadDistrict(n.Dir)
-	if d.Switch = q.Setting; q.Setting == "auto" {
-		d.Switch = ""
-	} else if q.Setting != stationbackup.On && q.Setting != stationbackup.Off {
+	if q.Setting != "on" && q.Setting != "off" && q.Setting != "auto" {
 		return r, cliout.Usagef("give on, off or auto")
 	}
 	s, err := n.backups()
 	if err == nil {
-		err = d.Write(n.Dir)
+		err = n.ChooseDistrictBackup(q.Setting)
 	}
 	if err != nil {
 		return r, err
 	}
 	s.RemoteChanged()
-	return districtBackupResponse{d.Enabled(n.Metered())}, nil
+	return districtBackupResponse{n.BacksUpToDistrict()}, nil
 }
 
 // setDistrictBackup switches backups to the district on or off for the page, and starts the first one.
 func (c *Maintenance) setDistrictBackup(ctx context.Context, on bool) error {
-	setting := stationbackup.Off
+	setting := "off"
 	if on {
-		setting = stationbackup.On
+		setting = "on"
 		defer c.BackupNow()
 	}
 	_, err := c.n.switchDistrictBackup(ctx, districtBackupRequest{setting})

@@ -9,50 +9,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Files in the folder "backups" of a station's directory.
-const (
-	districtName = "district.json"
-	rebuiltName  = "rebuilt.json"
-)
-
-func readFile(dir, name string, v any) bool {
-	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, "backups", name), 4<<10)
-	return err == nil && crcjson.Decode(b, v) == nil
-}
-
-func writeFile(dir, name string, v any) error {
-	b, err := crcjson.Encode(v)
-	if err == nil {
-		err = vfs.OS.MkdirAll(filepath.Join(dir, "backups"), 0o700)
-	}
-	if err != nil {
-		return err
-	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, "backups", name), b, 0o600)
-}
-
-// Values of District.Switch. The empty one means on, unless the connection is metered.
-const (
-	On  = "on"
-	Off = "off"
-)
-
-// District holds a station's settings for backups at its district server.
-type District struct {
-	Switch string `json:"switch,omitempty"`
-}
-
-// ReadDistrict returns the settings of the station in dir, or the defaults if they are unreadable.
-func ReadDistrict(dir string) (d District) {
-	readFile(dir, districtName, &d)
-	return d
-}
-
-// Write stores d for the station in dir.
-func (d District) Write(dir string) error { return writeFile(dir, districtName, d) }
-
-// Enabled reports whether the station backs up to its district.
-func (d District) Enabled(metered bool) bool { return d.Switch == On || d.Switch != Off && !metered }
+// rebuiltPath returns the file that marks the station in dir as rebuilt.
+func rebuiltPath(dir string) string { return filepath.Join(dir, "backups", "rebuilt.json") }
 
 // Rebuilt describes a station that was rebuilt at its district, until the hub accepts the new PC.
 type Rebuilt struct {
@@ -62,16 +20,26 @@ type Rebuilt struct {
 
 // ReadRebuilt reports whether the station in dir is such a station.
 func ReadRebuilt(dir string) (r Rebuilt, ok bool) {
-	ok = readFile(dir, rebuiltName, &r)
+	b, err := vfs.ReadFile(vfs.OS, rebuiltPath(dir), 4<<10)
+	ok = err == nil && crcjson.Decode(b, &r) == nil
 	return r, ok
 }
 
 // Write stores r for the station in dir.
-func (r Rebuilt) Write(dir string) error { return writeFile(dir, rebuiltName, r) }
+func (r Rebuilt) Write(dir string) error {
+	b, err := crcjson.Encode(r)
+	if err == nil {
+		err = vfs.OS.MkdirAll(filepath.Dir(rebuiltPath(dir)), 0o700)
+	}
+	if err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(vfs.OS, rebuiltPath(dir), b, 0o600)
+}
 
 // ClearRebuilt records that the hub has accepted the station in dir.
 func ClearRebuilt(dir string) {
-	_ = os.Remove(filepath.Join(dir, "backups", rebuiltName)) // it rarely exists, and the next contact tries again
+	_ = os.Remove(rebuiltPath(dir)) // it rarely exists, and the next contact tries again
 }
 
 // Text says what the station waits for.

@@ -35,3 +35,24 @@ func (u *Uplink) BackupTarget(s districtbackup.Settings) *backups.Remote {
 	}
 	return &backups.Remote{Target: backups.Target{Dir: "district " + a.Address, Kind: backups.District}, Send: send}
 }
+
+// districtBackupChoice is the name of a choice in choicesFileName. The province has no default for it.
+const districtBackupChoice = "district_backup"
+
+// BacksUpToDistrict reports whether backups to the district are on. They are by default, unless the
+// connection is metered.
+func (u *Uplink) BacksUpToDistrict() bool {
+	u.settings.mu.Lock()
+	choice := u.settings.own[districtBackupChoice]
+	u.settings.mu.Unlock()
+	return choice == "on" || choice != "off" && !u.Metered()
+}
+
+// ChooseDistrictBackup stores the choice "on", "off" or "auto".
+func (u *Uplink) ChooseDistrictBackup(choice string) error {
+	s := &u.settings
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.own[districtBackupChoice] = choice
+	return u.writeState(choicesFileName, choicesFile{1, s.own})
+}
