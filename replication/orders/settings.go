@@ -20,6 +20,9 @@ const (
 	BackupDays = "backup_days" // the age of a backup that raises a warning
 )
 
+// DefaultBackupDays is the value of BackupDays if none is set, at station, district and hub.
+const DefaultBackupDays = 3
+
 // Names lists the settings.
 var Names = []string{Metered, Send, BackupDays}
 
@@ -117,7 +120,7 @@ func (a Applied) Days() int {
 
 // BackupAge returns the age above which a backup raises a warning at the station.
 func (a Applied) BackupAge() time.Duration {
-	return time.Duration(cmp.Or(a.Days(), 3)) * 24 * time.Hour
+	return time.Duration(cmp.Or(a.Days(), DefaultBackupDays)) * 24 * time.Hour
 }
 
 // Codes returns the chosen values for a health record, such as "s0yes": the first letter of the

@@ -11,17 +11,14 @@ import (
 	"tramxa/replication/district"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
+	"tramxa/replication/orders"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
 )
 
-const (
-	// QuietAfter is the time without contact after which a station's health is unknown. It is longer than
-	// a weekend.
-	QuietAfter = 72 * time.Hour
-	// DefaultBackupDays is the age of the newest backup above which a station gets a warning.
-	DefaultBackupDays = 7
-)
+// QuietAfter is the time without contact after which a station's health is unknown. It is longer than
+// a weekend.
+const QuietAfter = 72 * time.Hour
 
 // A Station is what a server knows about a station. If its number is 0, it is a district server.
 type Station struct {
@@ -32,7 +29,7 @@ type Station struct {
 	Commune      string              `json:"commune,omitempty"` // the code under which Call is stored
 	Call         submissions.Contact `json:"call,omitzero"`
 	Health       health.Stored       `json:"health,omitzero"`
-	BackupDays   int                 `json:"backup_days,omitempty"` // 0: DefaultBackupDays
+	BackupDays   int                 `json:"backup_days,omitempty"` // 0: orders.DefaultBackupDays
 	Assessment
 
 	Successor, Predecessor hub.Succession `json:"-"`
@@ -210,7 +207,7 @@ func (s *Station) problems(now time.Time) []Problem {
 	if r.Backup.Sub(r.At) > 24*time.Hour { // it is dated in the future, so its age is unknown
 		return append(found, Clock)
 	}
-	limit := time.Duration(cmp.Or(s.BackupDays, DefaultBackupDays)) * 24 * time.Hour
+	limit := time.Duration(cmp.Or(s.BackupDays, orders.DefaultBackupDays)) * 24 * time.Hour
 	if !r.Backup.IsZero() {
 		s.BackupAgeHours, s.BackupOverdue = new(int(max(now.Sub(r.Backup), 0).Hours())), now.Sub(r.Backup) > limit
 	}

@@ -60,7 +60,7 @@ func TestRandomFleets(t *testing.T) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		list := make([]fleet.Station, 10+rnd.IntN(160))
 		for i := range list {
-			list[i] = well(i+1, time.Duration(rnd.Int64N(int64(3*day))))
+			list[i] = well(i+1, time.Duration(rnd.Int64N(int64(2*day))))
 		}
 		chosen, places := slices.Sorted(slices.Values(rnd.Perm(len(troubles))[:10])), rnd.Perm(len(list))
 		for i, k := range chosen {
@@ -82,9 +82,9 @@ func TestRandomFleets(t *testing.T) {
 func TestBackupAgesDuringSilence(t *testing.T) {
 	list := []fleet.Station{well(1, 0), well(2, 0)}
 	list[1].BackupDays = 2
-	for days, want := range map[int][2]string{0: {"", ""}, 2: {"", "quiet"}, 5: {"quiet", "quiet"}, 30: {"silent", "silent"}} {
+	for days, want := range map[int][2]string{0: {"", ""}, 2: {"", "quiet"}, 3: {"quiet", "quiet"}, 5: {"quiet", "quiet"}, 30: {"silent", "silent"}} {
 		fleet.Rank(list, now.Add(time.Duration(days)*day))
-		if s := list[0]; *s.BackupAgeHours != 24*(days+1) || s.BackupOverdue != (days == 30) || [2]string{s.Problems(), list[1].Problems()} != want {
+		if s := list[0]; *s.BackupAgeHours != 24*(days+1) || s.BackupOverdue != (days >= 3) || [2]string{s.Problems(), list[1].Problems()} != want {
 			t.Errorf("after %d days: got %d hours, %+v and %+v, want %d hours and %q", days, *s.BackupAgeHours, s.Assessment, list[1].Assessment, 24*(days+1), want)
 		}
 	}
