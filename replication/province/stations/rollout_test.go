@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
+	"tramxa/replication/orders"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
@@ -39,11 +40,23 @@ func TestRollout(t *testing.T) {
 			t.Errorf("%s: got %v, want a warning with %q", unit, err, want)
 		}
 	}
+	for _, role := range []staff.Role{staff.Analyst, staff.Auditor, staff.Agency, ""} {
+		by := staff.Actor{Login: "hoa", Role: role}
+		for action, err := range map[string]error{
+			"invite all": second(o.InviteAll(ctx, by, InviteAllRequest{})),
+			"request":    o.Request(ctx, by, 1, orders.Diagnosis),
+			"download":   second(o.Bundle(ctx, by, 1)),
+			"defaults":   o.SetDefaults(ctx, by, orders.Settings{orders.Metered: "yes"}, nil),
+		} {
+			if !errors.Is(err, staff.ErrNotAllowed) {
+				t.Errorf("role %q, %s: got %v, want %v", role, action, err, staff.ErrNotAllowed)
+			}
+		}
+	}
 	cut, cancel := context.WithCancel(ctx)
 	cancel()
 	for name, err := range map[string]error{
 		"interrupted":      second(o.InviteAll(cut, staff.AtConsole, InviteAllRequest{})),
-		"analyst":          second(o.InviteAll(ctx, staff.Actor{Login: "hoa", Role: "analyst"}, InviteAllRequest{})),
 		"91 days":          second(o.InviteAll(ctx, staff.AtConsole, InviteAllRequest{Days: 91})),
 		"foreign commune":  second(o.InviteAll(ctx, staff.AtConsole, InviteAllRequest{Only: []string{"97001", "25747"}})),
 		"another province": second(o.InviteAll(ctx, staff.AtConsole, InviteAllRequest{Province: "79", Ask: true})),
