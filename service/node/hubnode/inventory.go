@@ -52,7 +52,10 @@ var RowKinds = []*inventory.Kind{
 	rows("district-report", derived, "shelf/district-reports"), // districts report again
 	rows("station-keys", durable, "shelf/sealed-keys"),
 	rows("station-change", durable, "shelf/successions", "shelf/replaced-installations"),
-	rows("station-health", derived, "shelf/word"), // stations report again
+	rows("station-health", derived, "shelf/word", "shelf/health"), // stations report again
+	rows("public-address", durable, "shelf/addresses"),
+	rows("station-order", durable, "shelf/orders"),
+	rows("request-result", derived, "shelf/request-results", "shelf/request-bundles"), // an operator can ask again
 	rows("finalize-order", durable, "shelf/finalize"),
 	rows("calendar", durable, "shelf/calendar"),
 	rows("contact", durable, "shelf/contact"),
