@@ -39,6 +39,7 @@ type Access struct {
 	List    bool
 	Purpose string          // of a downloaded list
 	Columns []*query.Field  // of a list
+	Details []string        // the codes of a list's columns that are not fields, such as the name
 	Persons []population.ID // on a list; zeros are ignored
 }
 
@@ -72,7 +73,7 @@ func (a Access) Events() (events []appliance.AccessEvent) {
 		return nil
 	}
 	// logRow parses this text. A question that is too long is left out.
-	text := kind + " " + string(a.Question.Subject) + " " + strings.Join(codes, ",") + " "
+	text := kind + " " + string(a.Question.Subject) + " " + strings.Join(slices.Concat(codes, a.Details), ",") + " "
 	if encoded := a.Question.Encode(); len(text)+len(encoded) <= appliance.MaxQuestionText {
 		text += encoded
 	}
@@ -199,12 +200,20 @@ func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit
 			question.Text = q.Sentence(day).In(w.Lang)
 		}
 	}
+	details := make(map[string]string)
+	for _, c := range query.RegisterColumns() {
+		details[c.Key] = c.Label.In(w.Lang)
+	}
 	var labels []string
 	for code := range strings.SplitSeq(codes, ",") {
 		if f := query.FieldOf(subject, code); f != nil {
 			code = f.Label.In(w.Lang)
+		} else if details[code] == "" && code != "" {
+			for _, c := range (&registerColumns{Localizer: w}).all(subject) {
+				details[c.code] = c.label
+			}
 		}
-		labels = append(labels, code)
+		labels = append(labels, cmp.Or(details[code], code))
 	}
 	return []pagekit.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: action}, question, {Text: strings.Join(labels, "; ")}}
 }

@@ -246,7 +246,7 @@ func TestAsk(t *testing.T) {
 	t.Run("the head reads who asked what", func(t *testing.T) {
 		b.Get("/hoi/nhat-ky").Is(http.StatusForbidden)
 		w.Login("huong").Get("/hoi/nhat-ky").Is(http.StatusOK).MustContain("Siu Blin", "Tải danh sách: Công việc dân số của trạm",
-			"phụ nữ từ 15 đến 49 tuổi, có 2 con gái, ở Thôn 3", "Giới tính; Tuổi; Số con gái; Thôn, tổ dân phố; Biện pháp tránh thai")
+			"phụ nữ từ 15 đến 49 tuổi, có 2 con gái, ở Thôn 3", "Giới tính; Tuổi; Số con gái; Thôn, tổ dân phố; Biện pháp tránh thai; Họ và tên")
 	})
 
 	t.Run("saved questions", func(t *testing.T) {

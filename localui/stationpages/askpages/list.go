@@ -72,6 +72,8 @@ func (s *Pages) listing(ctx context.Context, v *localui.Visit, params url.Values
 			at := len(codes)
 			c.cell = func(it query.Item) pagekit.Cell { return pagekit.Cell{Text: it.Values[at].Label.In(v.Lang)} }
 			l.fields, codes = append(l.fields, c.field), append(codes, c.code)
+		} else {
+			a.Details = append(a.Details, c.code)
 		}
 		columns = append(columns, c)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/access"
@@ -55,6 +56,9 @@ func (n *Node) handleQuery(r *http.Request) (result any, err error) {
 			return err
 		}
 		for i, c := range list.Columns {
+			if !slices.ContainsFunc(a.Columns, func(f *query.Field) bool { return f.Code == c.Key }) {
+				a.Details = append(a.Details, c.Key)
+			}
 			for _, row := range list.Rows {
 				if c.Key == "name" && !a.Download {
 					row[i] = localui.MaskName(row[i])
