@@ -13,6 +13,8 @@ func TestDescribeAbout(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tt := range []struct{ what, about, want string }{
+		{"station.request", "7 verify", "Trạm 7: kiểm tra sổ"},
+		{"station.defaults", "metered=yes #7", "theo dung lượng=có trạm 7"},
 		{"station.join", "00000012", "Trạm 12"},
 		{"station.add", "3 23764", "Trạm 3, mã xã 23764"},
 		{"month.remind", "2026-03 [1 7]", "Tháng 03/2026, các trạm 1 7"},
