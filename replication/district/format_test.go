@@ -77,6 +77,23 @@ func TestMessagesVersion1(t *testing.T) {
 	}
 }
 
+// TestConfirmationEndsGap checks that a refused file is forwarded again once the hub has its records.
+func TestConfirmationEndsGap(t *testing.T) {
+	s, err := openSpool(crashfs.New(crashfs.Options{}), "spool", slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	q := s.queue(7, Installation{9})
+	for i, f := range []File{{After: 3, Last: 6}, {After: 5, Last: 6}, {After: 8, Last: 9}} {
+		s.insert(q, spooled{File: f, id: ID{byte(i)}})
+	}
+	s.settle(Result{Station: 7, Install: q.install, Refused: []Refusal{{ID{0}, Gap}, {ID{2}, Gap}}}, time.Time{})
+	s.settle(Result{Station: 7, Install: q.install, Done: []ID{{1}}}, time.Time{})
+	if want := []Refusal{{ID{2}, Gap}}; !reflect.DeepEqual(q.Refused, want) || len(q.files) != 2 {
+		t.Errorf("got the refusals %v and %d files, want %v and 2", q.Refused, len(q.files), want)
+	}
+}
+
 func TestHeld(t *testing.T) {
 	own := func(journal.Seq) (journal.Hash, error) { return journal.Hash{}, nil }
 	for name, c := range map[string]struct {

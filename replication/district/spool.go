@@ -303,6 +303,17 @@ func (s *spool) settle(r Result, now time.Time) {
 		q.Refused = append(slices.DeleteFunc(q.Refused, func(old Refusal) bool { return old.ID == refusal.ID }), refusal)
 		q.RefusedAt = now
 	}
+	var confirmed journal.Seq
+	for _, f := range q.files {
+		if slices.Contains(r.Done, f.id) {
+			confirmed = max(confirmed, f.Last)
+		}
+	}
+	for _, f := range q.files { // the hub now has these records, and confirms them when it gets the file again
+		if !f.IsExtras() && f.Last <= confirmed {
+			q.Refused = slices.DeleteFunc(q.Refused, func(r Refusal) bool { return r == Refusal{f.id, Gap} })
+		}
+	}
 	switch {
 	case r.Response == nil || !current && !r.Extras: // a bundle that is imported again
 	case r.Extras:
