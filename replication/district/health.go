@@ -20,6 +20,7 @@ const takeBackAfter = 7 * 24 * time.Hour
 type stationHealth struct {
 	health.Stored
 	Former []byte `json:"former,omitempty"`
+	PC     ID     `json:"pc,omitzero"` // the sender, as in Member.PC
 }
 
 // PutHealth gives the district the station's encoded health record, unless st shows that the district
@@ -48,7 +49,7 @@ func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request, v visitor) 
 		if !bytes.Equal(from, old.Install) {
 			old.Former = old.Install
 		}
-		s.state.Health[v.Station] = stationHealth{next, old.Former}
+		s.state.Health[v.Station] = stationHealth{next, old.Former, IDOf(v.install[:])}
 		s.saveState()
 	}
 	w.WriteHeader(http.StatusNoContent)

@@ -42,7 +42,8 @@ type StationStatus struct {
 	Contact   time.Time   `json:"contact,omitzero"`  // the station's last request
 	Refused   Reason      `json:"refused,omitempty"` // why the hub refused one of its files
 
-	Health health.Stored `json:"health,omitzero"`
+	Health  health.Stored `json:"health,omitzero"`
+	OtherPC bool          `json:"other_pc,omitempty"` // Health is from a PC other than the one that the hub accepts
 }
 
 // Status returns the server's condition.
@@ -72,6 +73,8 @@ func (s *Server) Status() Status {
 func (s *Server) stationStatus(m Member) StationStatus {
 	st := StationStatus{Member: m, Confirmed: findMark(s.state.Marks, m.Station), Contact: s.state.Contacts[m.Station]}
 	st.Held, st.Health = st.Confirmed.Seq, s.state.Health[m.Station].Stored
+	pc := s.state.Health[m.Station].PC
+	st.OtherPC = pc != ID{} && m.PC != ID{} && pc != m.PC
 	after := journal.Seq(math.MaxInt64) // the station may have sent directly since the last exchange
 	for _, q := range s.spool.queues {
 		for i := 0; q.station == m.Station && i < len(q.files); i++ {

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/district"
+	"tramxa/replication/districtbackup"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
@@ -114,5 +115,32 @@ func TestDistricts(t *testing.T) {
 	}
 	if want := []string{"", "unreported", "never", "district_cut_off", "disk_failing clock", "refused"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestRebuiltStationAtDistrict(t *testing.T) {
+	member := district.Member{Station: 1}
+	usable, broken := districtbackup.Copy{Received: now.Add(-5 * time.Hour), Usable: true}, districtbackup.Copy{Received: now}
+	for _, tt := range []struct {
+		other  bool
+		stored districtbackup.Usage
+		want   string
+		hours  int
+	}{
+		{false, districtbackup.Usage{Station: 1, Copies: []districtbackup.Copy{broken, usable}}, "", 5},
+		{true, districtbackup.Usage{Station: 1, Copies: []districtbackup.Copy{usable}}, "other", 5},
+		{false, districtbackup.Usage{Station: 1, Copies: []districtbackup.Copy{broken}}, "no_backup", -1},
+		{false, districtbackup.Usage{Station: 1, Former: true, Copies: []districtbackup.Copy{usable}}, "no_backup", -1},
+		{false, districtbackup.Usage{Station: 2, Copies: []districtbackup.Copy{usable}}, "no_backup", -1},
+	} {
+		held := district.StationStatus{Member: member, Contact: now, OtherPC: tt.other, Health: health.Stored{At: now}}
+		s := fleet.AtDistrict(district.Roster{Stations: []district.Member{member}}, []district.StationStatus{held}, []districtbackup.Usage{tt.stored}, now)[0]
+		hours := -1
+		if s.BackupAgeHours != nil {
+			hours = *s.BackupAgeHours
+		}
+		if s.Problems() != tt.want || hours != tt.hours {
+			t.Errorf("other PC %t, %+v: got %q and %d hours, want %q and %d", tt.other, tt.stored, s.Problems(), hours, tt.want, tt.hours)
+		}
 	}
 }

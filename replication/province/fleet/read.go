@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/replication/district"
+	"tramxa/replication/districtbackup"
 	"tramxa/replication/fsm"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
@@ -104,8 +105,9 @@ func Districts(relays []districts.District, now time.Time) (list []Station) {
 	return list
 }
 
-// AtDistrict returns a district server's own stations, ranked and in the order of held.
-func AtDistrict(roster district.Roster, held []district.StationStatus, now time.Time) (list []Station) {
+// AtDistrict returns a district server's own stations, ranked and in the order of held. The backups in
+// stored count too, because a rebuilt PC does not report those of the PC before it.
+func AtDistrict(roster district.Roster, held []district.StationStatus, stored []districtbackup.Usage, now time.Time) (list []Station) {
 	for _, m := range held {
 		own, defaults := orders.ParseCodes(m.Health.Settings)
 		s := Station{Health: m.Health, BackupDays: orders.Orders{All: defaults}.Apply(own).Days()}
@@ -119,6 +121,22 @@ func AtDistrict(roster district.Roster, held []district.StationStatus, now time.
 		}
 		if m.Refused != "" {
 			s.Known = append(s.Known, Refused)
+		}
+		if m.OtherPC {
+			s.Known = append(s.Known, Problem(stations.OtherMachine))
+		}
+		for _, u := range stored {
+			i := slices.IndexFunc(u.Copies, func(c districtbackup.Copy) bool { return c.Usable })
+			if u.Station != m.Station || u.Former || i < 0 {
+				continue
+			}
+			r := &s.Health.Record
+			if r.District = u.Copies[i].Received.Truncate(time.Hour); r.District.After(r.Backup) {
+				r.Backup, r.BackupPlace = r.District, "district"
+			}
+			if r.District.After(r.External) {
+				r.External = r.District
+			}
 		}
 		list = append(list, s)
 	}

@@ -39,7 +39,7 @@ func (n *Node) Status() districtpages.Status {
 			Vi: "Ổ đĩa đã đầy: máy không nhận thêm tệp, các trạm vẫn giữ dữ liệu của mình. Hãy xóa bớt tệp không phải của tramxa, hoặc chuyển các tệp đang chờ lên tỉnh bằng USB.",
 			En: "The disk is full. No more files are accepted, and the stations keep their records. Remove files that are not tramxa's, or take the waiting files to the province by USB."}})
 	}
-	st.Fleet = fleet.AtDistrict(roster, s.Stations, n.o.Now())
+	st.Fleet = fleet.AtDistrict(roster, s.Stations, n.backups.Status().Stations, n.o.Now())
 	if err := hubpages.AddAdvice(st.Fleet); err != nil {
 		n.o.Log.Warn("cannot load the advice on stations", "error", err)
 	}

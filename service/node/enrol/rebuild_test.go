@@ -56,6 +56,10 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 	pc.post("/cai-dat/tu-khu-vuc").awaits("/cai-dat/tu-khu-vuc", "Sổ dùng được ngay") // nothing is typed again
 	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
 	pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Khi đó 1 bản ghi máy cũ đã gửi sẽ tự về")
+	pc.post("/trang-thai/gui")
+	if operator.awaits("/khu-vuc", "Máy khác xin thay"); strings.Contains(operator.page, "Chưa có bản sao lưu") {
+		t.Error("got a district page without a backup, want the one that the district stores")
+	}
 	await(t, "the replacement", func() bool {
 		must(0, server.Sync(ctx))
 		return strings.Contains(office.get("/tram/1").post("/tram/1", "do", "replace", "sure", "1").page, "Chờ máy mới")
@@ -64,4 +68,8 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 		pc.post("/trang-thai/gui").post("/dang-nhap", "_login", "hoa", "_password", password) // the rejoin ends the session
 		return strings.Contains(pc.get("/nguoi-dung").page, "Rơ Châm Nhung") && !strings.Contains(pc.get("/ky-thuat").page, "vừa dựng lại")
 	})
+	must(0, server.Sync(ctx))
+	if server.Status().Stations[0].OtherPC {
+		t.Error("got a refused PC at the district after the replacement, want none")
+	}
 }
