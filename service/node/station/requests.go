@@ -64,7 +64,7 @@ func (n *Node) verifyOnRequest(ctx context.Context) (whole bool, _ i18n.Text, _ 
 	if err != nil {
 		return false, i18n.Text{}, err
 	} else if d.Whole {
-		return true, i18n.Sprintf("Sổ nguyên vẹn: %d bản ghi.", "The book is intact: %d records.", d.Records), nil
+		return true, i18n.Text{Vi: "Sổ nguyên vẹn.", En: "The book is intact."}, nil
 	}
 	return false, i18n.Sprintf("Dữ liệu có lỗi (đoạn nhật ký: %d, tệp: %d). Kỹ thuật viên chạy “tramxa doctor” tại trạm.",
 		"The data is damaged (journal ranges: %d, files: %d). Run 'tramxa doctor' at the station.", len(d.Damage)+len(d.Lost), len(d.Items)+len(d.Bad)), nil
