@@ -97,9 +97,17 @@ func newFleetLine(w localui.Localizer, s fleet.Station, now time.Time) FleetLine
 		l.Tags[0].Label = w.Text("fleet.level.good")
 	}
 	if s.BackupAgeHours != nil {
-		l.Backup, l.Place = ago(w, s.Health.Backup, now), codeText(w, "fleet.place.", s.Health.BackupPlace)
+		l.Backup, l.Place = backupAge(w, s.Health.Backup, now), codeText(w, "fleet.place.", s.Health.BackupPlace)
 	}
 	return l
+}
+
+// backupAge is like ago for the time of a backup, which a health record rounds down to the hour.
+func backupAge(w localui.Localizer, hour, now time.Time) string {
+	if now.Sub(hour) < time.Hour {
+		return w.Text("ago.within_hour")
+	}
+	return w.Text("ago.about", "ago", ago(w, hour, now))
 }
 
 // codeText returns the text for a code in a health record, or the code itself if it has none.
@@ -116,7 +124,7 @@ func healthFacts(w localui.Localizer, s fleet.Station) []Fact {
 		}
 		return t.In(clock.Country).Format(layout)
 	}
-	const full = "02/01/2006 15:04"
+	const full, hour = "02/01/2006 15:04", "02/01/2006 15h"
 	count := func(n uint64) string {
 		if r.At.IsZero() {
 			return ""
@@ -124,10 +132,10 @@ func healthFacts(w localui.Localizer, s fleet.Station) []Fact {
 		return strconv.FormatUint(n, 10)
 	}
 	return []Fact{
-		{w.Text("fleet.backup"), day(r.Backup, full)},
+		{w.Text("fleet.backup"), day(r.Backup, hour)},
 		{w.Text("fleet.backup_place"), codeText(w, "fleet.place.", r.BackupPlace)},
-		{w.Text("fleet.external"), day(r.External, full)},
-		{w.Text("fleet.at_district"), day(r.District, full)},
+		{w.Text("fleet.external"), day(r.External, hour)},
+		{w.Text("fleet.at_district"), day(r.District, hour)},
 		{w.Text("fleet.free"), count(r.FreeMB)},
 		{w.Text("fleet.smart"), codeText(w, "fleet.smart.", cmp.Or(r.Smart, "unknown"))},
 		{w.Text("fleet.cuts"), count(r.PowerCuts)},

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
+	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
 )
 
@@ -98,6 +99,13 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		b.Sent, _ = strconv.Atoi(q.Get("nhac"))
 		b.Refused, _ = strconv.Atoi(q.Get("loi"))
 	}
+	invited := make(map[string]bool)
+	if office := h.o.Stations.Office; b.Hub && office != nil {
+		rollout, _ := office.Rollout("") // it fails without a list of communes, and its own page says so
+		for _, c := range rollout.Communes {
+			invited[c.Code] = c.Stage == stations.StageInvited
+		}
+	}
 	for _, row := range b.filter(v.Localizer) {
 		var lines []dueLine
 		if scope.Level.OfProvinces() {
@@ -105,6 +113,9 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 			lines[0].Href = scope.partHref("/", url.Values{"ky": {month.String()}}, "xa", row.Code)
 		} else {
 			lines = h.dueLines(v, b.Board, row)
+			if invited[row.Code] && len(row.Stations) == 0 {
+				lines[0].Why = []localui.CheckResult{{Class: "off", Text: v.Text("rollout.stage.invited"), Label: v.Text("due.invited")}}
+			}
 			lines[0].Href = scope.partHref("/tong-hop", url.Values{"ky": {month.String()}}, "xa", row.Code)
 		}
 		b.Lines = append(b.Lines, lines...)
@@ -167,8 +178,8 @@ func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissi
 	}
 	lines[0].Code, lines[0].Title, lines[0].Unconfirmed = row.Code, row.Title(), row.Unconfirmed
 	if lines[0].Partial = row.Coverage == coverage.Partial; row.Coverage == coverage.NotJoined {
-		if lines[0].Tag.Text = v.Text("due.not_joined"); len(row.Stations) == 0 {
-			lines[0].Tag = localui.CheckResult{Class: "off", Text: lines[0].Tag.Text}
+		if lines[0].Tag = (localui.CheckResult{Class: "off", Text: v.Text("due.not_joined")}); len(row.Stations) > 0 {
+			lines[0].Tag.Text = v.Text("due.no_book")
 		}
 	}
 	lines[0].Call, lines[0].Tel = row.Contact, telLink(row.Contact)

@@ -2,7 +2,9 @@ package hubpages
 
 import (
 	"cmp"
+	"encoding/base64"
 	"errors"
+	"html/template"
 	"net/http"
 	"strconv"
 	"strings"
@@ -17,7 +19,7 @@ import (
 
 func (h *hubPages) addRollout() {
 	h.handle("GET /tram/trien-khai", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		return h.rolloutShow(w, r, v, nil)
+		return h.rolloutShow(w, r, v, rolloutBody{}, nil)
 	})
 	h.handle("POST /tram/trien-khai", manage, h.inviteAllPost)
 }
@@ -29,10 +31,12 @@ type rolloutBody struct {
 	Days           string
 	Error, Missing string
 	Manages        bool
+	Issued         int          // invitations that the request has made
+	Sheets         template.URL // their PDF
 }
 
-func (h *hubPages) rolloutShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
-	b := rolloutBody{Manages: h.may(v, manage), Days: cmp.Or(r.Form.Get("days"), strconv.Itoa(stations.DefaultDays))}
+func (h *hubPages) rolloutShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b rolloutBody, failed error) error {
+	b.Manages, b.Days = h.may(v, manage), cmp.Or(r.Form.Get("days"), strconv.Itoa(stations.DefaultDays))
 	rollout, missing := h.o.Stations.Office.Rollout(r.FormValue("tinh"))
 	provinces, err1 := h.o.Stations.Office.Provinces()
 	text, status, err2 := stationFault(v, failed)
@@ -76,14 +80,14 @@ func (h *hubPages) inviteAllPost(w http.ResponseWriter, r *http.Request, v *loca
 		err = i18n.NewError(v.Text("rollout.nothing"), v.Text("rollout.nothing"))
 	}
 	if err != nil {
-		return h.rolloutShow(w, r, v, err)
+		return h.rolloutShow(w, r, v, rolloutBody{}, err)
 	}
 	b, err := InvitationSheets(done.Invitations)
-	if err == nil {
-		localui.SetAttachment(w, "application/pdf", "giay-moi.pdf")
-		_, err = w.Write(b)
+	if err != nil {
+		return err
 	}
-	return err
+	sheets := template.URL("data:application/pdf;base64," + base64.StdEncoding.EncodeToString(b))
+	return h.rolloutShow(w, r, v, rolloutBody{Issued: len(done.Invitations), Sheets: sheets}, nil)
 }
 
 // confirmInvitation shows the warnings with a button that sends the form again.

@@ -85,16 +85,16 @@ func awaitFiles(ctx context.Context, h *hub.Hub, s journal.Station, epoch journa
 }
 
 func filesWait(r record, last report, s journal.Station) error {
-	seen := i18n.Text{Vi: "Khu vực chưa liên lạc với tỉnh lần nào.", En: "it has never reported"}
-	if !last.At.IsZero() {
-		at := last.At.In(clock.Country)
-		seen = i18n.Sprintf("Lần liên lạc cuối, lúc %[1]s, khu vực giữ %[3]d tệp của trạm.", "at its last report, on %[2]s, it had %[3]d",
-			at.Format("15:04 ngày 02/01/2006"), at.Format("2006-01-02 15:04"), last.backlog(s).Files)
+	seen := i18n.Text{En: "it has never reported"}
+	if files := last.backlog(s).Files; !last.At.IsZero() {
+		seen.En = fmt.Sprintf("at its last report, on %s, it had %d", last.At.In(clock.Country).Format("2006-01-02 15:04"), files)
+		if files > 0 {
+			seen.Vi = fmt.Sprintf(" (còn %d tệp của máy cũ)", files)
+		}
 	}
-	return fmt.Errorf("%w; %w", refusal("Chưa cho phép máy mới. Máy chủ của %s có thể còn giữ bản ghi của máy cũ mà tỉnh chưa có. %s "+
-		"Tỉnh đã yêu cầu khu vực chuyển hết. Hãy làm lại sau lần liên lạc tới của khu vực (thường trong 15 phút), hoặc chọn bỏ các tệp ấy.",
-		"%s may have files from the old PC that the province lacks (%s). It has been asked to forward them; "+
-			"repeat this after its next contact, usually within 15 minutes", coverage.District.Name(r.Name), seen), ErrFilesWait)
+	return fmt.Errorf("%w; %w", refusal("Chưa cho phép máy mới: đang chờ %s%s. Nhờ khu vực bấm “Chuyển ngay” hoặc chờ 15 phút, rồi làm lại.",
+		"%s may have files from the old PC that the province lacks (%s). Have it press “Send now” or wait 15 minutes, then repeat this",
+		coverage.District.Name(r.Name), seen), ErrFilesWait)
 }
 
 // RetryFiles ends the queries of ReplacePC, and makes districts forward the station's refused files again.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"mime/multipart"
+	"strings"
 	"testing"
 
 	"tramxa/replication/district"
@@ -41,7 +42,7 @@ func TestDistrictsInBrowser(t *testing.T) {
 	}
 	office.get(page).sees("Hoạt động")
 
-	office.get("/tram/7").post("/tram/7", "do", "replace", "sure", "1").sees(`(?s)Chưa cho phép máy mới.*name="give_up"`)
+	office.get("/tram/7").post("/tram/7", "do", "replace", "sure", "1").sees(`(?s)class="note" role="status">Chưa cho phép máy mới: đang chờ[^(]*Chuyển ngay.*name="give_up"`)
 	office.post("/tram/7", "do", "replace", "sure", "1", "give_up", "1").sees("Chờ máy mới")
 
 	download := func() []byte { return must(base64.StdEncoding.DecodeString(office.sees(`base64,(.*?)" download`))) }
@@ -63,4 +64,20 @@ func TestDistrictsInBrowser(t *testing.T) {
 	office.get(page).sees(`\(USB\)`)
 	office.post(page, "do", "edit", "district", "1", "name", "Ia Grai", "address", "kv.example").sees("kv.example:7445")
 	office.post(page, "do", "remove", "district", "1", "sure", "1").sees("chưa có máy chủ khu vực nào")
+}
+
+// TestRolloutInBrowser checks that the roll-out page and the month board agree on invited and joined communes.
+func TestRolloutInBrowser(t *testing.T) {
+	nodes, dirs := openHub(t, 1)
+	pages := must(hubnode.ServePages(dirs[0], nodes[0], false, io.Discard, quiet))
+	defer pages.Close()
+	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password)
+	_, _, err := nodes[0].ImportUnits(t.Context(), strings.NewReader("Mã xã;Tên xã;Mã tỉnh\n23764;Xã Ia Grai;52\n23767;Xã Ia Hrung;52\n"))
+	must(0, err)
+	office.get("/tram/trien-khai?tinh=52").post("/tram/trien-khai", "tinh", "52").sees(`(?s)Đã mời 2 xã.*base64,JVBERi.*Đã mời</dt><dd>2 / 2`)
+	r := replicationtest.NewStation(900, 1)
+	r.SetGenesis(900, "23764", nodes[0].Now())
+	must(0, nodes[0].RegisterStation(t.Context(), r.Registration(), "Trạm Ia Grai"))
+	office.get("/").sees(`(?s)Đã mời</span> Chờ xã cài máy`)
+	office.sees(`tag off"> Chưa có sổ tháng này`)
 }
