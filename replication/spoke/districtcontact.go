@@ -40,6 +40,7 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 		}
 		return err
 	}
+	wasRefused := d.refused != nil
 	refused := d.readResponses(ctx, st)
 	held := st.Held(l.Acked(), l.HashAt)
 	d.save(func(v *districtState) {
@@ -62,8 +63,8 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 	}
 	var records, extras bool
 	if v.inUse {
-		if refused == nil {
-			records, err = d.sendRecords(ctx, st, v.all)
+		if refused == nil { // records that a refusal has held back do not wait for the schedule
+			records, err = d.sendRecords(ctx, st, v.all || wasRefused)
 		}
 		if err == nil {
 			extras, err = d.sendExtras(ctx, st, v.forced)

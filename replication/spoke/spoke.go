@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -39,16 +38,25 @@ type Outbox interface {
 var (
 	ErrRewound      = errors.New("this station is behind what the hub has already committed; was it restored from a backup?")
 	ErrForked       = errors.New("the hub has different records with the same sequence numbers; is there a copy of this station?")
-	ErrFenced       = errors.New("the hub has closed this copy of the station off (fenced); another installation has replaced it")
+	ErrFenced       = errors.New("the hub has closed this copy of the station off (fenced), or has not admitted it yet; if this PC replaces another, ask the province to allow the replacement")
 	ErrUnregistered = errors.New("the hub does not know this station; has its registration been added there?")
 	ErrRejected     = errors.New("the hub rejects this station's records")
 )
 
 // ErrClosed wraps ErrFenced and means that an operator has closed the station permanently.
-var ErrClosed = fmt.Errorf("%w; the station is closed for good: ask the province for a successor", ErrFenced)
+var ErrClosed = error(fencedError("the station is closed for good: ask the province for a successor"))
 
 // ErrReplaced wraps ErrFenced and means that an operator has replaced this installation.
-var ErrReplaced = fmt.Errorf("%w; export a courier file here and import it on the new PC", ErrFenced)
+var ErrReplaced = error(fencedError("another installation has replaced it; export a courier file here and import it on the new PC"))
+
+// A fencedError is an ErrFenced whose reason is known.
+type fencedError string
+
+func (e fencedError) Error() string {
+	return "the hub has closed this copy of the station off (fenced); " + string(e)
+}
+
+func (fencedError) Unwrap() error { return ErrFenced }
 
 // Options configure a Spoke or a Courier.
 type Options struct {
