@@ -5,6 +5,8 @@ package main
 import (
 	"errors"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,6 +15,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/replication/netcheck"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 	"tramxa/service/node/station"
 )
 
@@ -31,14 +34,17 @@ func TestConnectionTest(t *testing.T) {
 	t.Run("district", func(t *testing.T) {
 		x := s.addStation(t, 1)
 		x.wantConnection("", true)
-		x.cut.Store(true)
-		if err := x.server.Sync(t.Context()); err == nil {
-			t.Fatal("got an exchange over a cut uplink, want an error")
+		x.do(nil, "", "station", "proxy", "set", x.dead)
+		if code, out := x.try(nil, "", "station", "connection"); code != cliout.ExitOK || !strings.Contains(out, "Xem lại địa chỉ proxy") || !strings.Contains(out, `"warning"`) {
+			t.Errorf("got exit code %d and %s, want 0 and a warning about the proxy", code, out)
 		}
-		x.wantConnection(netcheck.CutOff, true)
+		x.do(nil, "", "station", "proxy", "set", "none")
+		x.cut.Store(true)
+		x.wantConnection(netcheck.CutOff, true) // before the district has failed an exchange
 		x.cut.Store(false)
 		x.hub.do("", "stations", "fence", "1", "1")
 		noError(t, x.server.Sync(t.Context()))
+		x.wantConnection(netcheck.Fenced, true)
 		x.sync(cliout.ExitFailed) // with nothing to send
 		x.reach(x.link)
 		x.sync(cliout.ExitFailed, "closed for good")
@@ -80,4 +86,30 @@ func TestConnectionTest(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestOneSyncAfterReplacement checks that a metered station behind a district sends its waiting record at
+// the first request after the province has admitted its PC.
+func TestOneSyncAfterReplacement(t *testing.T) {
+	t.Parallel()
+	w := newRemoteProvince(t, "")
+	code := w.join("old")
+	area := w.addArea("old", "")
+	w.settle("old")
+	w.do("", "backup usb --dir old")
+	w.do(code, "restore usb --code --dir new")
+	w.do(relayPassword, "station user reset lan --dir new")
+	settings := filepath.Join(w.path("new"), config.FileName)
+	text, err := os.ReadFile(settings)
+	noError(t, err)
+	noError(t, os.WriteFile(settings, []byte(strings.Replace(string(text), "[station]\n", "[station]\nmetered = true\n", 1)), 0o600))
+	w.serve("new")
+	if code, out := w.try("station sync --dir new"); code != cliout.ExitFailed || !strings.Contains(out, "allow the replacement") || strings.Contains(out, "has replaced it") {
+		t.Errorf("got exit code %d and %s, want 1 and the advice to ask for the replacement", code, out)
+	}
+	w.addMan("new", area, 1, "Lò Văn An")
+	w.replace()
+	if code, out := w.try("station sync --dir new"); code != cliout.ExitOK {
+		t.Errorf("got exit code %d and %s, want 0", code, out)
+	}
 }

@@ -23,24 +23,23 @@ func init() { localui.RegisterTemplates(files) }
 type Result struct {
 	netcheck.Result
 	Verdict string
+	Caution string // Warning, localized
 	Lines   []localui.CheckResult
 }
 
 var (
 	labels = map[netcheck.Step]string{netcheck.StepCable: "net.cable", netcheck.StepDNS: "net.dns", netcheck.StepPortal: "net.portal", netcheck.StepProxy: "net.proxy",
-		netcheck.StepFirewall: "net.firewall", netcheck.StepClock: "net.clock", netcheck.StepProvince: "net.province"}
+		netcheck.StepFirewall: "net.firewall", netcheck.StepClock: "net.clock", netcheck.StepDistrict: "net.district", netcheck.StepProvince: "net.province"}
 	states = map[string]localui.CheckResult{"passed": {Class: "good", Sign: "✓", Text: "net.passed"}, "failed": {Class: "bad", Sign: "✕", Text: "net.failed"},
-		"skipped": {Class: "off", Sign: "–", Text: "net.skipped"}}
+		"skipped": {Class: "off", Sign: "–", Text: "net.skipped"}, "warning": {Class: "warn", Sign: "!", Text: "net.warning"}}
 )
 
 // NewResult localizes r.
 func NewResult(w localui.Localizer, r netcheck.Result) *Result {
-	v := &Result{Result: r, Verdict: r.Advice.In(w.Lang)}
+	v := &Result{Result: r, Verdict: r.Advice.In(w.Lang), Caution: r.Warning.In(w.Lang)}
 	for _, s := range r.Steps {
 		line := states[s.State]
-		if line.Label, line.Text = w.Text(labels[s.Step]), w.Text(line.Text); r.District && s.Step == netcheck.StepProvince {
-			line.Label = w.Text("net.district")
-		}
+		line.Label, line.Text = w.Text(labels[s.Step]), w.Text(line.Text)
 		v.Lines = append(v.Lines, line)
 	}
 	return v
@@ -86,7 +85,7 @@ func (p Page) Serve(w http.ResponseWriter, r *http.Request, v *localui.Visit) er
 		return err
 	case r.Method == http.MethodPost:
 		b.Result = NewResult(v.Localizer, p.Check(r.Context()))
-		b.Open = b.Result.Cause.Step() == netcheck.StepProxy
+		b.Open = b.Result.Cause.Step() == netcheck.StepProxy || b.Result.Caution != ""
 	}
 	return p.Show(w, v, status, "connection", v.Text("net.test"), b)
 }

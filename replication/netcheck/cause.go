@@ -25,10 +25,11 @@ const (
 	StepProxy    Step = "proxy"
 	StepFirewall Step = "firewall"
 	StepClock    Step = "clock"
+	StepDistrict Step = "district" // only if the verdict is about the way through the district
 	StepProvince Step = "province"
 )
 
-var steps = []Step{StepCable, StepDNS, StepPortal, StepProxy, StepFirewall, StepClock, StepProvince}
+var steps = []Step{StepCable, StepDNS, StepPortal, StepProxy, StepFirewall, StepClock, StepDistrict, StepProvince}
 
 // A Cause says why a connection fails. The values are part of the JSON output.
 type Cause string
@@ -50,6 +51,7 @@ const (
 	Fenced        Cause = "fenced"
 	Refused       Cause = "refused"
 	CutOff        Cause = "district_cut_off"
+	Untested      Cause = "untested" // the district cannot pass the test on to the hub
 	NotJoined     Cause = "not_joined"
 )
 
@@ -67,12 +69,16 @@ func (c Cause) Step() Step {
 }
 
 // ErrCutOff is the error of a Probe whose district answers but does not reach the hub.
-var ErrCutOff = i18n.NewError("Trạm tới được khu vực, nhưng khu vực đang mất liên lạc với tỉnh. Gọi khu vực; dữ liệu không mất.",
-	"The station reaches its district, but the district is cut off from the province. Call the district; nothing is lost.")
+var ErrCutOff = i18n.NewError("Tỉnh không trả lời. Khu vực giữ dữ liệu và sẽ gửi sau; lâu vẫn thế thì gọi tỉnh.",
+	"The province does not answer. The district keeps the records and sends them later; if this lasts, call the province.")
+
+// ErrUntested is the error of a Probe whose district answers but passes no connection on.
+var ErrUntested = i18n.NewError("Trạm tới được khu vực, nhưng chưa thử được đường lên tỉnh. Bấm Gửi ngay rồi xem tỉnh đã nhận chưa.",
+	"The station reaches its district, but cannot test the way to the province. Send now, and see whether the province confirms.")
 
 var (
 	works      = i18n.Text{Vi: "Kết nối với tỉnh tốt.", En: "The connection to the province works."}
-	viaRelay   = i18n.Text{Vi: "Kết nối với khu vực tốt. Trạm gửi lên tỉnh qua khu vực.", En: "The connection to the district works. The station sends through it."}
+	viaRelay   = i18n.Text{Vi: "Kết nối với tỉnh qua khu vực tốt.", En: "The connection to the province works through the district."}
 	notJoined  = i18n.Text{Vi: "Máy này chưa có địa chỉ của tỉnh. Xin tỉnh giấy mời.", En: "This PC has no address of the province. Ask the province for an invitation."}
 	wrongClock = i18n.Text{Vi: "Mạng vẫn tốt, nhưng đồng hồ máy này lệch với tỉnh. Chỉnh lại ngày giờ; nếu đã đúng thì báo tỉnh.",
 		En: "The network works, but this PC's clock differs from the province's. Set the date and time; if they are right, tell the province."}
@@ -109,6 +115,7 @@ var causes = []struct {
 	{err: tunnel.ErrCertificate, cause: WrongServer},
 	{err: district.ErrUntrusted, cause: WrongServer},
 	{err: ErrCutOff, cause: CutOff},
+	{err: ErrUntested, cause: Untested},
 	{err: district.ErrNoDistrict, cause: Unregistered},
 	{err: district.Unknown.Err(), cause: Unregistered},
 	{err: district.Fenced.Err(), cause: Fenced},
@@ -120,7 +127,7 @@ var causes = []struct {
 	{spoke.ErrUnregistered, Unregistered, "Tỉnh chưa biết trạm này. Gọi tỉnh xin giấy mời.", "The province does not know this station. Ask it for an invitation."},
 	{spoke.ErrClosed, Fenced, "Tỉnh đã đóng trạm này. Hãy gọi tỉnh.", "The province has closed this station. Call the province."},
 	{spoke.ErrReplaced, Fenced, "Tỉnh đã cho máy khác thay máy này. Đừng ghi sổ ở đây; hãy gọi tỉnh.", "Another PC has replaced this one. Record nothing here, and call the province."},
-	{spoke.ErrFenced, Fenced, "Tỉnh không nhận sổ từ máy này: trạm đã đóng, hoặc đang dùng máy khác. Hãy gọi tỉnh.", "The province has closed this station, or accepts another PC for it. Call the province."},
+	{spoke.ErrFenced, Fenced, "Tỉnh không nhận sổ từ máy này: trạm đã đóng, hoặc tỉnh chưa cho thay máy. Hãy gọi tỉnh.", "The province has closed this station, or has not admitted this PC. Call the province."},
 	{spoke.ErrForked, Refused, "Sổ ở máy này khác sổ tỉnh đang giữ. Nếu trạm không tự nhận lại, hãy gọi tỉnh.", "The records here differ from the province's. Unless the station recovers, call the province."},
 	{spoke.ErrRejected, Refused, "Tỉnh không nhận bản ghi của trạm. Hãy gọi tỉnh.", "The province rejects the station's records. Call the province."},
 }
@@ -147,6 +154,7 @@ func explain(err error, toDistrict bool) Attempt {
 			break
 		}
 	}
+	a.atDistrict = toDistrict && (slices.Contains([]Cause{ServerDown, WrongServer, Busy}, a.Cause) || errors.Is(err, district.ErrNotMember) || errors.Is(err, district.ErrFull))
 	if toDistrict && (network || a.Cause == Busy) {
 		a.Advice = i18n.Text{Vi: forDistrict.Replace(a.Advice.Vi), En: forDistrict.Replace(a.Advice.En)}
 	}

@@ -29,7 +29,7 @@ const (
 // A Target is an address to try.
 type Target struct {
 	Address  string
-	District bool           // the server is the station's district
+	District bool           // the server is the station's district, through which Probe reaches the hub
 	Tunnel   *tunnel.Dialer // the one that Probe uses; may be nil
 	// Probe makes an authenticated request. It returns the server's time, or the zero Time.
 	Probe func(ctx context.Context, addr string) (time.Time, error)
@@ -45,17 +45,20 @@ type Attempt struct {
 	Detail   string    `json:"detail,omitempty"`
 
 	proxied, timed bool // a proxy was tried; the clock was compared
+	badSetting     bool // the proxy that a user has set failed
+	atDistrict     bool // the district failed, not the hub behind it
 }
 
 // A Result is the verdict of a test, and the attempts that it was chosen from.
 type Result struct {
 	OK bool `json:"ok"`
 	Attempt
+	Warning  i18n.Text    `json:"warning,omitzero"` // the advice for the step whose state is "warning"
 	Steps    []StepResult `json:"steps"`
 	Attempts []Attempt    `json:"attempts,omitempty"`
 }
 
-// A StepResult is the state of one step: "passed", "failed" or "skipped".
+// A StepResult is the state of one step: "passed", "failed", "warning" or "skipped".
 type StepResult struct {
 	Step  Step   `json:"step"`
 	State string `json:"state"`
@@ -89,6 +92,9 @@ func Run(ctx context.Context, now func() time.Time, targets []Target) Result {
 	attempts = slices.DeleteFunc(attempts, func(a Attempt) bool { return a.Address == "" })
 	r := slices.MinFunc(attempts, func(a, b Attempt) int { return a.rank() - b.rank() }).result()
 	r.Attempts = attempts
+	if i := slices.IndexFunc(attempts, func(a Attempt) bool { return a.badSetting }); i >= 0 && r.District && r.Cause.Step() != StepProxy {
+		r.Warning, r.Steps[slices.Index(steps, StepProxy)].State = attempts[i].Advice, "warning"
+	}
 	return r
 }
 
@@ -118,6 +124,7 @@ func (t Target) try(ctx context.Context, now func() time.Time) Attempt {
 		route, _ := t.Tunnel.LastRoute()
 		a.Route, a.proxied = route.String(), route.Proxy
 	}
+	a.badSetting = a.Cause.Step() == StepProxy && t.Tunnel != nil && t.Tunnel.Proxy != ""
 	if a.timed = !remote.IsZero(); a.timed && err == nil && now().Sub(remote).Abs() > maxSkew {
 		a.Cause, a.Advice, a.Detail = Clock, wrongClock, "the server's time is "+remote.UTC().Format(time.RFC3339)
 	}
@@ -152,11 +159,16 @@ func CheckPortal(ctx context.Context, addr string, err error) error {
 
 func (a Attempt) result() Result {
 	r, state := Result{OK: a.Cause == "", Attempt: a}, "passed"
+	failed := a.Cause.Step()
+	if a.atDistrict {
+		failed = StepDistrict
+	}
 	for _, step := range steps {
 		switch {
-		case step == a.Cause.Step():
+		case step == StepDistrict && !a.District:
+		case step == failed && a.Cause != Untested:
 			r.Steps, state = append(r.Steps, StepResult{step, "failed"}), "skipped"
-		case step == StepProxy && !a.proxied, step == StepClock && !a.timed, a.Cause == NotJoined:
+		case step == failed, step == StepProxy && !a.proxied, step == StepClock && !a.timed, a.Cause == NotJoined:
 			r.Steps = append(r.Steps, StepResult{step, "skipped"})
 		default:
 			r.Steps = append(r.Steps, StepResult{step, state})

@@ -24,6 +24,9 @@ func TestRunNamesTheCause(t *testing.T) {
 	relay := func(t Target) Target { t.District = true; return t }
 	silent, dns := blocked(tunnel.Error{Cause: tunnel.ErrNoAnswer}), blocked(tunnel.Error{Cause: tunnel.ErrDNS})
 	password := blocked(tunnel.Error{Cause: tunnel.ErrProxyPassword, Route: tunnel.Route{Proxy: true}})
+	system := blocked(tunnel.Error{Cause: tunnel.ErrProxy, Route: tunnel.Route{Proxy: true}})
+	setting := system
+	setting.Tunnel = &tunnel.Dialer{Proxy: "localhost:2"}
 	for _, c := range []struct {
 		name    string
 		targets []Target
@@ -39,9 +42,14 @@ func TestRunNamesTheCause(t *testing.T) {
 		{"no route to one address", []Target{blocked(tunnel.Error{Cause: tunnel.ErrNoNetwork}), silent}, NoAnswer, "pppsfss", "Tường lửa"},
 		{"proxy password", []Target{silent, password}, ProxyPassword, "pppfsss", "mật khẩu"},
 		{"replaced", []Target{silent, failing(spoke.ErrReplaced), relay(failing(nil))}, Fenced, "pppspsf", "máy khác thay"},
-		{"only the district", []Target{silent, relay(failing(nil))}, "", "pppspsp", "qua khu vực"},
-		{"silent district", []Target{relay(silent)}, NoAnswer, "pppsfss", "máy chủ khu vực"},
-		{"not on the roster", []Target{relay(failing(fmt.Errorf("contact: %w", district.ErrNotMember)))}, Refused, "pppspsf", "nhờ tỉnh xếp"},
+		{"only the district", []Target{silent, relay(failing(nil))}, "", "pppspspp", "qua khu vực"},
+		{"bad proxy setting", []Target{setting, relay(hub(now, nil))}, "", "pppwpppp", "qua khu vực"},
+		{"bad system proxy", []Target{system, relay(hub(now, nil))}, "", "pppspppp", "qua khu vực"},
+		{"hub down", []Target{silent, relay(failing(ErrCutOff))}, CutOff, "pppspspf", "Tỉnh không trả lời. Khu vực giữ"},
+		{"fenced behind the district", []Target{relay(failing(district.Fenced.Err()))}, Fenced, "pppspspf", "gọi cho tỉnh"},
+		{"old district", []Target{relay(failing(ErrUntested))}, Untested, "pppspsps", "chưa thử được"},
+		{"silent district", []Target{relay(silent)}, NoAnswer, "pppsfsss", "máy chủ khu vực"},
+		{"not on the roster", []Target{relay(failing(fmt.Errorf("contact: %w", district.ErrNotMember)))}, Refused, "pppspsfs", "nhờ tỉnh xếp"},
 		{"unknown error", []Target{failing(errors.New("reset"))}, Busy, "pppspsf", "thử lại"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -49,6 +57,9 @@ func TestRunNamesTheCause(t *testing.T) {
 			var steps string
 			for _, s := range r.Steps {
 				steps += s.State[:1]
+			}
+			if got, want := r.Warning == tunnel.ErrProxy.Text, strings.Contains(c.steps, "w"); got != want {
+				t.Errorf("%s: got the proxy's advice = %v, want %v", c.name, got, want)
 			}
 			if r.Cause != c.cause || r.OK != (c.cause == "") || steps != c.steps || !strings.Contains(r.Advice.Vi, c.advice) || r.Advice.En == "" {
 				t.Errorf("%s: got %q, %s, %q; want %q, %s, %q", c.name, r.Cause, steps, r.Advice.Vi, c.cause, c.steps, c.advice)

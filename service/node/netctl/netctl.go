@@ -49,6 +49,9 @@ func showResult(w io.Writer, r netcheck.Result) error {
 	for _, a := range r.Attempts {
 		fmt.Fprintf(w, "%s: %s\n", strings.TrimSpace(a.Address+" "+a.Route), cmp.Or(a.Detail, "works"))
 	}
+	if r.Warning.Vi != "" {
+		fmt.Fprintln(w, r.Warning.Vi, "/", r.Warning.En)
+	}
 	if !r.OK {
 		return cliout.UnreachableError(errors.New(r.Advice.Vi), r.Advice.En)
 	}

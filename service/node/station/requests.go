@@ -21,7 +21,9 @@ func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, 
 		}
 	case orders.Connection:
 		test := n.CheckConnection(ctx)
-		ok, r.Detail = test.OK, test.Advice
+		if ok, r.Detail = test.OK, test.Advice; test.Warning.Vi != "" {
+			r.Detail = i18n.Text{Vi: r.Detail.Vi + " " + test.Warning.Vi, En: r.Detail.En + " " + test.Warning.En}
+		}
 	case orders.Backup:
 		ok, r.Detail, err = n.backUpOnRequest(ctx)
 	case orders.Verify:

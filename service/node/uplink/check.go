@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/access"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/district"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/link"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/spoke"
@@ -19,6 +22,8 @@ import (
 // minute, and sends no records itself.
 func (u *Uplink) CheckConnection(ctx context.Context) netcheck.Result {
 	var targets []netcheck.Target
+	direct, reached := context.WithCancel(context.Background())
+	defer reached()
 	for _, addr := range u.HubAddresses() {
 		// A Dialer without a history tries every route.
 		fresh := &tunnel.Dialer{NetDial: u.Tunnel.NetDial}
@@ -29,11 +34,17 @@ func (u *Uplink) CheckConnection(ctx context.Context) netcheck.Result {
 			if last := u.DirectStatus().LastError; isRefusal(last) && (err == nil && !errors.Is(last, spoke.ErrFenced) || isRefusal(err)) {
 				err = last
 			}
+			if err == nil {
+				reached()
+			}
 			return at, err
 		}})
 	}
 	if a, _ := u.assignedDistrict(); a.Address != "" {
-		targets = append(targets, netcheck.Target{Address: a.Address, District: true, Probe: u.probeDistrict})
+		targets = append(targets, netcheck.Target{Address: a.Address, District: true, Probe: func(ctx context.Context, _ string) (time.Time, error) {
+			// The hub admits two connections of a station, so the direct probes get a head start.
+			return u.probeDistrict(ctx, func() bool { return len(targets) > 1 && !ctxtime.Sleep(direct, time.Second) })
+		}})
 	}
 	r := netcheck.Run(ctx, func() time.Time { return u.Clock().Status().Wall }, targets)
 	if sp := u.Spoke.Load(); r.OK && !r.District && sp != nil && !sp.Status().Down.IsZero() {
@@ -53,7 +64,8 @@ func (u *Uplink) probeHub(ctx context.Context, via *tunnel.Dialer, addr string) 
 	return f.Probe(ctx)
 }
 
-func (u *Uplink) probeDistrict(ctx context.Context, _ string) (none time.Time, err error) {
+// probeDistrict contacts the district, and probes the hub through it unless reachedDirectly returns true.
+func (u *Uplink) probeDistrict(ctx context.Context, reachedDirectly func() bool) (none time.Time, err error) {
 	o, err := u.spokeOptions()
 	if err != nil {
 		return none, err
@@ -63,18 +75,36 @@ func (u *Uplink) probeDistrict(ctx context.Context, _ string) (none time.Time, e
 		return none, cmp.Or(err, errNoDistrictLink)
 	}
 	defer c.Close()
-	switch st, err := c.Contact(ctx, 0); {
+	st, err := c.Contact(ctx, 0)
+	switch {
 	case err != nil:
 		return none, err
 	case st.Refused != "" && st.Refused != district.Gap:
 		return none, st.Refused.Err()
 	case st.Full:
 		return none, district.ErrFull
-	case !st.CutOff.IsZero():
+	}
+	switch _, last := u.districtStatus(u.conn.district.current()); {
+	case last.Refused != nil:
+		return none, last.Refused
+	case reachedDirectly():
+		return none, nil
+	case !st.Relays && st.CutOff.IsZero():
+		return none, netcheck.ErrUntested
+	case !st.Relays:
 		return none, netcheck.ErrCutOff
 	}
-	_, st := u.districtStatus(u.conn.district.current())
-	return none, st.Refused
+	f := spoke.Fetcher{Relay: c.HubDialer(), Origin: o.Origin, Install: o.Install, App: o.App, Metered: u.Metered(), Clock: o.Clock}
+	switch at, err := f.Probe(ctx); {
+	case err == nil, isRefusal(err), errors.Is(err, spoke.ErrUnregistered):
+		return at, err
+	case errors.Is(err, link.ErrNoFetch): // an old hub has answered
+		return none, nil
+	case errors.Is(err, enrolment.ErrRelayLimit):
+		return none, netcheck.ErrUntested
+	default: // not wrapped, so that it is not taken for a fault of the station's network
+		return none, fmt.Errorf("%w (%v)", netcheck.ErrCutOff, err)
+	}
 }
 
 // Proxy returns the proxy setting, without its password.
