@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -126,9 +127,9 @@ func losePC(t *testing.T, p *province) (d *site, lost, fresh *pc, replace func(g
 	replace = func(giveUp bool) error {
 		err := districts.ReplacePC(t.Context(), p.office().Hub, staff.AtConsole, lost.Origin.Station, 1, giveUp)
 		gaveUp := false
-		must(t, staff.WalkAuditLog(t.Context(), p.office().Hub, staff.Query{Text: "station.give_up"}, func(string, staff.Entry) bool {
-			gaveUp = true
-			return false
+		must(t, staff.WalkAuditLog(t.Context(), p.office().Hub, staff.Query{Text: "station.give_up"}, func(_ string, e staff.Entry) bool {
+			gaveUp = e.About == fmt.Sprint(lost.Origin.Station) // other tests use the same hub
+			return !gaveUp
 		}))
 		if err == nil && gaveUp != giveUp {
 			t.Errorf("the audit log says that files were given up: got %v, want %v", gaveUp, giveUp)
