@@ -26,7 +26,9 @@ func TestOnePortToFollower(t *testing.T) {
 	nodes := openNodes(t, 2, nil)
 	n, ctx := nodes[1], t.Context()
 	port := n.links.Addr().String()
-	n.pages.Store(&Pages{phones: "https://danso.example"})
+	pages := &Pages{phones: "https://danso.example"}
+	pages.options.Staff.Office = must(n.accounts()) // a background job uses it
+	n.pages.Store(pages)
 	if got, _ := n.Addresses(); len(got) != 3 || got[0] != "danso.example:443" {
 		t.Errorf("got the addresses %v, want the phones' site and both nodes", got)
 	}
