@@ -93,8 +93,8 @@ func TestQueryRulesAndAccessLog(t *testing.T) {
 	}
 	wantLog(history(0), "2 query:method", "2 health", "2 query:method", "2 health", "2 list",
 		"1 query:method", "1 health", "1 export:query:work", "0 export:query:office")
-	wantLog(appliance.Questions(history(0)), "2  persons method method=1&subject=persons", "2 list persons method method=1&subject=persons",
-		"1 export:query:work persons method method=1&subject=persons", "0 export:query:office persons  subject=persons")
+	wantLog(appliance.Questions(history(0)), "2  persons method method=1&subject=persons", "2 list persons method,name method=1&subject=persons",
+		"1 export:query:work persons method,name method=1&subject=persons", "0 export:query:office persons name subject=persons")
 	wantLog(history(women[0]), "2 health:list", "1 health:export")
 	wantLog(history(women[1]), "1 health:export")
 }
