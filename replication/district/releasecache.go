@@ -244,7 +244,17 @@ func (c *Releases) getRange(ctx context.Context, hash link.Hash, offset, n int64
 // prune deletes the oldest files until another room bytes fit into the cache. It deletes all files if
 // the spool needs the disk space.
 func (c *Releases) prune(room int64) {
-	entries, _ := os.ReadDir(c.dir) // Sweep reports the error
+	if err := c.store.Sweep(func() (map[[32]byte]int64, error) { return c.newest(room) }); err != nil {
+		c.s.o.Log.Warn("cannot delete old release files", "error", err)
+	}
+}
+
+// newest returns the sizes of the files that prune keeps.
+func (c *Releases) newest(room int64) (map[[32]byte]int64, error) {
+	entries, err := os.ReadDir(c.dir)
+	if err != nil {
+		return nil, err
+	}
 	var files []os.FileInfo
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil {
@@ -262,7 +272,5 @@ func (c *Releases) prune(room int64) {
 			keep[hash], room = f.Size(), room+f.Size()
 		}
 	}
-	if err := c.store.Sweep(keep); err != nil {
-		c.s.o.Log.Warn("cannot delete old release files", "error", err)
-	}
+	return keep, nil
 }

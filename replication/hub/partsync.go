@@ -66,11 +66,11 @@ func (h *Hub) syncParts() {
 
 func (h *Hub) syncPartsOnce(ctx context.Context) error {
 	var want map[hash]int64
-	err := h.fsm.View(func(v *fsm.View) (err error) { want, err = requiredParts(v); return err })
+	err := h.parts.Sweep(func() (map[hash]int64, error) {
+		err := h.fsm.View(func(v *fsm.View) (err error) { want, err = requiredParts(v); return err })
+		return want, err
+	})
 	if err != nil {
-		return err
-	}
-	if err := h.parts.Sweep(want); err != nil {
 		return err
 	}
 	var errs []error

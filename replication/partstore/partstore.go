@@ -33,6 +33,8 @@ type Store struct {
 	dir     string
 	reserve uint64 // bytes that stay free on the disk
 
+	sweep sync.Mutex // held by Sweep and Unclaim, before mu
+
 	mu   sync.Mutex
 	held map[hash]int64 // sizes of the complete, verified parts
 	busy map[hash]bool  // being written
@@ -74,8 +76,11 @@ func (p *Store) Claim(h hash) bool {
 	return true
 }
 
-// Unclaim ends a reservation made by Claim.
+// Unclaim ends a reservation made by Claim. It waits for a running Sweep, whose list of wanted
+// files may be older than the reserved file.
 func (p *Store) Unclaim(h hash) {
+	p.sweep.Lock()
+	defer p.sweep.Unlock()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.busy, h)
@@ -253,8 +258,15 @@ func (p *Store) Open(h hash) (*os.File, int64, error) {
 	return f, size, err
 }
 
-// Sweep removes every release file that is neither in wanted nor being written.
-func (p *Store) Sweep(wanted map[hash]int64) error {
+// Sweep calls list, and removes every release file that is neither in its result nor reserved. A
+// file that becomes wanted before its reservation ends is never removed.
+func (p *Store) Sweep(list func() (map[hash]int64, error)) error {
+	p.sweep.Lock()
+	defer p.sweep.Unlock()
+	wanted, err := list()
+	if err != nil {
+		return err
+	}
 	names, err := vfs.OS.ReadDir(p.dir)
 	if err != nil {
 		return err
