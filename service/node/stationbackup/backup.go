@@ -92,7 +92,7 @@ func Places(dir string, c config.Station, log cliout.Logger) []backups.Target {
 }
 
 // listTimeout bounds the wait for a backup folder, which may be on a network drive that hangs.
-const listTimeout = 30 * time.Second
+var listTimeout = 30 * time.Second
 
 // Own returns the backups in places of the station with genesis g. It skips a place that does not respond.
 func Own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []backups.Backup) {
