@@ -208,6 +208,18 @@ func (s *Server) retryRefused(all bool) {
 	}
 }
 
+// retryAdmission clears the refusals that a new roster may have ended.
+func (s *Server) retryAdmission() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, q := range slices.Clone(s.spool.queues) {
+		if len(q.Refused) > 0 {
+			q.Refused = slices.DeleteFunc(q.Refused, func(r Refusal) bool { return r.Reason == Fenced || r.Reason == Unknown || r.Reason == NotMember })
+			s.spool.save(q)
+		}
+	}
+}
+
 // report returns the current Report. It lists the stations of the files in skip, but does not count them.
 func (s *Server) report(skip map[ID]bool) Report {
 	r := Report{At: s.now(), App: s.o.App}
@@ -279,6 +291,8 @@ func (s *Server) apply(reply Reply) error {
 	s.mu.Unlock()
 	if retry {
 		s.retryRefused(true)
+	} else if reply.Roster != nil {
+		s.retryAdmission()
 	}
 	if changed && s.o.OnRoster != nil {
 		s.o.OnRoster()

@@ -49,9 +49,11 @@ type DistrictLink struct {
 	followUp  time.Time // when to look for a response; zero if none is expected soon
 	forced    time.Time // when SyncNow was last called while the hub seemed reachable
 	urgent    time.Time // until when a user waits for the response
+	asked     time.Time // when this link last polled the hub
 	followUps int
 	failures  int
 	refused   error // the hub's refusal in the last response
+	heldBack  bool  // a refusal has kept records from being sent, so they do not wait for the schedule
 	askAgain  bool  // the last reply had something, so the hub may have more
 
 	mu     sync.Mutex
@@ -259,7 +261,7 @@ func (d *DistrictLink) wait(ctx context.Context) (visit, error) {
 			sendAt, _ = s.due(ctx, now, true)
 			earlier(sendAt)
 			earlier(d.followUp)
-			earlier(d.pollAt(d.state().Asked, now))
+			earlier(d.askAt(now))
 			if !d.inUse || d.failures > 0 {
 				earlier(now)
 			}
@@ -285,6 +287,18 @@ func (d *DistrictLink) wait(ctx context.Context) (visit, error) {
 		_ = s.pause(ctx, d.poke, sleepTime(at, now)) // every result means to look again
 	}
 	return visit{}, ctx.Err()
+}
+
+// askAt returns when to poll the hub through the district, or zero for never. Only a response to a new
+// file can tell a refused station that the hub accepts it again.
+func (d *DistrictLink) askAt(now time.Time) time.Time {
+	switch {
+	case d.refused == nil:
+		return d.pollAt(d.state().Asked, now)
+	case d.asked.IsZero() || d.asked.After(now):
+		return now
+	}
+	return d.asked.Add(d.s.stoppedRetry(d.refused))
 }
 
 // pollAt returns when a periodic action that last happened at the given time is due, or zero for never.

@@ -40,11 +40,14 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 		}
 		return err
 	}
-	wasRefused := d.refused != nil
 	refused := d.readResponses(ctx, st)
+	d.heldBack = d.heldBack || refused != nil
 	held := st.Held(l.Acked(), l.HashAt)
 	d.save(func(v *districtState) {
 		v.Name, v.Contact, v.CutOff, v.Held, v.Hash = st.Name, d.s.now(), st.CutOff, held, shortHash(l, held)
+		if refused != nil { // a restart forgets the refusal, so the station must ask at once then
+			v.Asked = time.Time{}
+		}
 	})
 	d.set(func(s *DistrictStatus) {
 		s.Relays, s.Metered = st.Relays, st.Metered
@@ -63,8 +66,9 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 	}
 	var records, extras bool
 	if v.inUse {
-		if refused == nil { // records that a refusal has held back do not wait for the schedule
-			records, err = d.sendRecords(ctx, st, v.all || wasRefused)
+		if refused == nil {
+			records, err = d.sendRecords(ctx, st, v.all || d.heldBack)
+			d.heldBack = d.heldBack && err != nil
 		}
 		if err == nil {
 			extras, err = d.sendExtras(ctx, st, v.forced)
@@ -259,11 +263,12 @@ func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced
 	if offer := d.c.s.offerHealth(); len(offer) > health.SumSize { // the hub lacks it
 		digest ^= courier.Request{Data: offer}.ID()
 	}
-	at := d.pollAt(v.Asked, now)
+	at := d.askAt(now)
 	poll := forced || d.askAgain || !at.IsZero() && !at.After(now)
 	if !poll && (digest == 0 || digest == v.Requests) {
 		return false, nil
 	}
+	d.asked = now
 	replaces := slices.ContainsFunc(st.Files, district.File.IsExtras)
 	filesDue := forced || now.Sub(v.Files).Abs() >= districtFileInterval
 	if replaces && digest == v.Requests && !filesDue && !d.askAgain { // the waiting file will do

@@ -39,8 +39,10 @@ func (s *Spoke) Run(ctx context.Context) error {
 		}
 		if needsOperator(err) {
 			s.markKnown()
-			delay, stage, s.wanted = s.o.StoppedRetry, StageStopped, true
-			s.o.Log.Error("sending has stopped", "station", uint32(s.o.Origin.Station), "epoch", uint32(s.o.Origin.Epoch), "error", err)
+			delay, stage, s.wanted = s.stoppedRetry(err), StageStopped, true
+			if last := s.Status().LastError; last == nil || last.Error() != err.Error() {
+				s.o.Log.Error("sending has stopped", "station", uint32(s.o.Origin.Station), "epoch", uint32(s.o.Origin.Epoch), "error", err)
+			}
 		} else {
 			s.o.Log.Info("link failed", "station", uint32(s.o.Origin.Station), "error", err, "retry_in", delay)
 		}
@@ -61,6 +63,17 @@ func (s *Spoke) Run(ctx context.Context) error {
 	}
 	s.set(func(st *Status) { st.Stage, st.Connected = StageIdle, false })
 	return nil
+}
+
+// admissionRetry is how often an unmetered PC asks whether the province has allowed it to replace another.
+const admissionRetry = time.Minute
+
+// stoppedRetry returns how long to wait before asking a hub that has refused the station with err.
+func (s *Spoke) stoppedRetry(err error) time.Duration {
+	if !s.o.Metered && errors.Is(err, ErrFenced) && !errors.As(err, new(fencedError)) {
+		return min(s.o.StoppedRetry, admissionRetry)
+	}
+	return s.o.StoppedRetry
 }
 
 // needsOperator reports whether err stops sending until a person intervenes.

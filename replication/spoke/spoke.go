@@ -101,7 +101,7 @@ type Options struct {
 
 	MinBackoff   time.Duration // 0: 1 s
 	MaxBackoff   time.Duration // 0: 5 min
-	StoppedRetry time.Duration // 0: 1 h
+	StoppedRetry time.Duration // 0: 1 h; see also admissionRetry
 }
 
 // Contact describes a contact with the hub. The station stores the last one across restarts.
