@@ -58,16 +58,16 @@ type Part struct {
 // WriteBundle writes a ZIP file of at most limit bytes for remote support: the program's version, the parts,
 // the network settings of c, and as much of the recent log, which may be nil, as fits. It has no person and
 // no secret: the register is not read, and free texts pass through Redact.
-func WriteBundle(w io.Writer, limit int, c config.Station, recent *RecentLog, parts ...Part) (err error) {
+func (r Redactor) WriteBundle(w io.Writer, limit int, c config.Station, recent *RecentLog, parts ...Part) (err error) {
 	files := make(map[string][]byte)
 	files[config.FileName], err = toml.Marshal(config.File{Station: &config.Station{Listen: c.Listen, LAN: c.LAN, LANHelp: c.LANHelp,
 		Hub: c.Hub, HubPin: c.HubPin, Metered: c.Metered, Gather: c.Gather, Reserve: c.Reserve}})
 	for _, p := range append(parts, Part{"version.json", cliout.ReadVersion()}) {
 		if err == nil {
-			files[p.Name], err = redactJSON(p.Value)
+			files[p.Name], err = r.redactJSON(p.Value)
 		}
 	}
-	for log := redactLog(recent.Bytes()); err == nil; _, log, _ = bytes.Cut(log[len(log)/4:], []byte("\n")) {
+	for log := r.redactLog(recent.Bytes()); err == nil; _, log, _ = bytes.Cut(log[len(log)/4:], []byte("\n")) {
 		var b bytes.Buffer // writing to it does not fail
 		z := zip.NewWriter(&b)
 		files["log.txt"] = log

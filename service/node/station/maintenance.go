@@ -125,7 +125,7 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
 		Backups:     c.Backups.Status,
 		BackupNow:   c.BackupNow,
-		Diagnosis:   func(_ context.Context, w io.Writer) error { return c.n.writeBundle(w, math.MaxInt) },
+		Diagnosis:   func(ctx context.Context, w io.Writer) error { return c.n.writeBundle(ctx, w, math.MaxInt) },
 		Province:    c.n.Uplink,
 
 		DistrictBackup:    func() bool { return c.n.districtTarget() != nil },

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"slices"
 
 	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/diagnosis"
@@ -83,8 +86,20 @@ func (n *Node) handleVerify(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, d)
 }
 
-func (n *Node) writeBundle(w io.Writer, limit int) error {
+// redactor returns a Redactor that knows the station's logins.
+func (n *Node) redactor(ctx context.Context) diagnosis.Redactor {
+	logins := slices.Collect(maps.Keys(n.Auth.Logins()))
+	_ = n.Store().View(ctx, func(v *register.View) error { // a damaged register must not prevent the bundle
+		for _, u := range v.Users() {
+			logins = append(logins, u.Login)
+		}
+		return nil
+	})
+	return diagnosis.Redactor{Logins: logins}
+}
+
+func (n *Node) writeBundle(ctx context.Context, w io.Writer, limit int) error {
 	status := n.Summary()
 	status.Requests = nil // they name operators
-	return diagnosis.WriteBundle(w, limit, n.Config, n.recent, diagnosis.Part{Name: "status.json", Value: status}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
+	return n.redactor(ctx).WriteBundle(w, limit, n.Config, n.recent, diagnosis.Part{Name: "status.json", Value: status}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
 }

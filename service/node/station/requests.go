@@ -16,7 +16,7 @@ func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, 
 	switch kind {
 	case orders.Diagnosis:
 		var b bytes.Buffer
-		if err = n.writeBundle(&b, orders.MaxBundle); err == nil {
+		if err = n.writeBundle(ctx, &b, orders.MaxBundle); err == nil {
 			bundle = b.Bytes()
 		}
 	case orders.Connection:
@@ -30,7 +30,7 @@ func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, 
 		ok, r.Detail, err = n.verifyOnRequest(ctx)
 	}
 	if err != nil {
-		cause := diagnosis.Redact(err.Error())
+		cause := n.redactor(ctx).Redact(err.Error())
 		r.Detail = i18n.Text{Vi: r.Detail.Vi + " (" + cause + ")", En: r.Detail.En + " (" + cause + ")"}
 	}
 	if r.Outcome = orders.Done; !ok || err != nil {
