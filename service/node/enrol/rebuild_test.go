@@ -3,11 +3,15 @@
 package enrol_test
 
 import (
+	"bytes"
 	"io"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/config"
 	"tramxa/service/node/districtnode"
@@ -49,7 +53,7 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 	off()
 	must(0, server.Sync(ctx))
 
-	pc, _, _ = emptyPC(t)
+	pc, rebuilt, _ := emptyPC(t)
 	pc.post("/cai-dat/tu-khu-vuc", "station", "1", "code", sheet, "hub", server.StationsAddr).awaits("/cai-dat/tu-khu-vuc", "Khu vực chưa mở bản sao lưu")
 	operator.post("/sao-luu", "viec", "xoa", "tram", "1", "ban", "1").sees("Chưa xóa")
 	operator.post("/sao-luu", "viec", "cho", "tram", "1", "ban", "0").sees("bản số 1 lấy được đến")
@@ -69,6 +73,12 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 		return strings.Contains(pc.get("/nguoi-dung").page, "Rơ Châm Nhung") && !strings.Contains(pc.get("/ky-thuat").page, "vừa dựng lại")
 	})
 	must(0, server.Sync(ctx))
+	await(t, "the rebuilt PC's backup at the hub", func() bool {
+		pc.post("/trang-thai/gui")
+		must(0, server.Sync(ctx))
+		s := must(fleet.Read(province.StationService()))[0]
+		return bytes.Equal(s.Health.Install, must(os.ReadFile(filepath.Join(rebuilt.Dir, config.InstallFile)))[:len(s.Health.Install)]) && s.Health.BackupPlace == "district"
+	})
 	if server.Status().Stations[0].OtherPC {
 		t.Error("got a refused PC at the district after the replacement, want none")
 	}

@@ -27,7 +27,7 @@ func (n *Node) healthRecord() health.Record {
 	if clock.Doubt != "" || !clock.Hub.IsZero() || clock.Wall.Sub(clock.Time).Abs() > maxClockError {
 		r.Warnings = append(r.Warnings, health.WarnClock)
 	}
-	for _, p := range backup.Places {
+	for _, p := range append(backup.Places, stationbackup.Origin(n.Dir)) {
 		if p.Problem != backups.NoProblem {
 			r.Error = "backup." + string(p.Problem)
 		}
@@ -41,7 +41,7 @@ func (n *Node) healthRecord() health.Record {
 		if p.Kind != backups.Local && made.After(r.External) {
 			r.External = made
 		}
-		if p.Kind == backups.District {
+		if p.Kind == backups.District && made.After(r.District) {
 			r.District = made
 		}
 	}

@@ -3,10 +3,12 @@ package stationbackup
 import (
 	"os"
 	"path/filepath"
+	"time"
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
 )
 
 // rebuiltPath returns the file that marks the station in dir as rebuilt.
@@ -20,21 +22,40 @@ type Rebuilt struct {
 
 // ReadRebuilt reports whether the station in dir is such a station.
 func ReadRebuilt(dir string) (r Rebuilt, ok bool) {
-	b, err := vfs.ReadFile(vfs.OS, rebuiltPath(dir), 4<<10)
-	ok = err == nil && crcjson.Decode(b, &r) == nil
+	ok = read(rebuiltPath(dir), &r)
 	return r, ok
 }
 
 // Write stores r for the station in dir.
-func (r Rebuilt) Write(dir string) error {
-	b, err := crcjson.Encode(r)
+func (r Rebuilt) Write(dir string) error { return write(rebuiltPath(dir), r) }
+
+func originPath(dir string) string { return filepath.Join(dir, "backups", "origin.json") }
+
+// WriteOrigin records that the station in dir was rebuilt from a district's backup of the given time.
+func WriteOrigin(dir string, made time.Time) error {
+	return write(originPath(dir), backups.TargetStatus{Kind: backups.District, Made: made, Verified: backups.VerifiedByRestore})
+}
+
+// Origin returns the backup from which the station in dir was rebuilt, or the zero value.
+func Origin(dir string) (st backups.TargetStatus) {
+	read(originPath(dir), &st)
+	return st
+}
+
+func read(path string, v any) bool {
+	b, err := vfs.ReadFile(vfs.OS, path, 4<<10)
+	return err == nil && crcjson.Decode(b, v) == nil
+}
+
+func write(path string, v any) error {
+	b, err := crcjson.Encode(v)
 	if err == nil {
-		err = vfs.OS.MkdirAll(filepath.Dir(rebuiltPath(dir)), 0o700)
+		err = vfs.OS.MkdirAll(filepath.Dir(path), 0o700)
 	}
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, rebuiltPath(dir), b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, path, b, 0o600)
 }
 
 // ClearRebuilt records that the hub has accepted the station in dir.
