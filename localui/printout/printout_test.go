@@ -13,7 +13,7 @@ import (
 	"tramxa/localui"
 )
 
-var sheetFacts = RecoveryData{Place: "Trạm y tế xã Ia Grai", Unit: "Xã Ia Grai", Province: "Gia Lai", UnitCode: "23764", Station: 135,
+var sheetFacts = RecoveryData{Place: "Trạm y tế xã Ia Grai", Unit: "Xã Ia Grai", Province: "Gia Lai", UnitCode: "23764", Station: 135, District: "10.52.3.2:7445",
 	Date: population.Date{Year: 2027, Month: 3, Day: 20}, Code: "7KQ2MA-VX3P8C-0TWN5D-H4RJ9E-B6YZ1F", Asked: []int{1, 4}, Fingerprint: "AB12 CD34 EF56 7890"}
 
 func healthFacts() HealthData {
@@ -79,9 +79,10 @@ func TestPrintoutsAreReadable(t *testing.T) {
 		dir = t.TempDir()
 	}
 	want := map[string][]string{
-		"recovery": {"PHIẾU KHÔI PHỤC", "Trạm y tế xã Ia Grai", "Xã Ia Grai, Gia Lai (23764)", "135", "20/03/2027", "7KQ2MA", "B6YZ1F", "▢", "AB12 CD34", "dựng lại sổ trên máy khác", "Người giữ phiếu"},
-		"poster":   {"https://192.168.1.10:8443", "9F2C", "Trạm y tế xã Ia Grai"},
-		"health":   {"PHIẾU SỨC KHỎE MÁY", "41.200 giờ chạy", "⚠", "✓", "✕", "→", "thay đĩa trong tháng này"},
+		"recovery": {"PHIẾU KHÔI PHỤC", "Trạm y tế xã Ia Grai", "Xã Ia Grai, Gia Lai (23764)", "135", "20/03/2027", "7KQ2MA", "B6YZ1F", "▢", "AB12 CD34", "dựng lại sổ trên máy khác", "Người giữ phiếu",
+			"Máy chủ khu vực", "10.52.3.2:7445", "gọi khu vực trước"},
+		"poster": {"https://192.168.1.10:8443", "9F2C", "Trạm y tế xã Ia Grai"},
+		"health": {"PHIẾU SỨC KHỎE MÁY", "41.200 giờ chạy", "⚠", "✓", "✕", "→", "thay đĩa trong tháng này"},
 	}
 	codes := map[string]string{"recovery": sheetFacts.Code, "poster": "https://192.168.1.10:8443"}
 	for name, b := range papers(t) {

@@ -15,6 +15,7 @@ type RecoveryData struct {
 	Place, Unit, Province, UnitCode string
 	Station                         uint32
 	Hub                             []string // hub addresses; empty if not yet known
+	District                        string   // the district server's address, if known
 	Date                            population.Date
 	Code                            string // hyphen-separated groups; required
 	Asked                           []int  // zero-based indexes of the groups marked ▢
@@ -45,6 +46,9 @@ func RecoverySheet(f RecoveryData) ([]byte, error) {
 	if len(f.Hub) > 0 {
 		p.fact(p.vi.Text("sheet.hub"), strings.Join(f.Hub[:min(len(f.Hub), 2)], ", "))
 	}
+	if f.District != "" {
+		p.fact(p.vi.Text("sheet.district"), f.District)
+	}
 	p.fact(p.vi.Text("sheet.date"), f.Date.Vi())
 	p.heading(p.vi.Text("sheet.code"))
 	if err := p.codeBlock(f, groups); err != nil {
@@ -52,7 +56,7 @@ func RecoverySheet(f RecoveryData) ([]byte, error) {
 	}
 	p.heading(p.vi.Text("sheet.what"))
 	use := "sheet.what4"
-	if len(f.Hub) > 0 {
+	if len(f.Hub) > 0 || f.District != "" {
 		use = "sheet.what5"
 	}
 	for _, key := range []string{"sheet.what1", "sheet.what2", "sheet.what3", use} {

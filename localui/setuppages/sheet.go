@@ -97,7 +97,7 @@ func (s *setup) sheetPDF(v *setupVisit) error {
 	}
 	one, two := askedGroups(r.Code)
 	b, err := printout.RecoverySheet(printout.RecoveryData{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
-		Hub: append(splitHubs(s.state.Known.District), s.state.Hub...), Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
+		Hub: s.state.Hub, District: s.state.Known.District, Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
 	if err != nil {
 		return err
 	}
