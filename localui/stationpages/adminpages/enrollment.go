@@ -16,6 +16,8 @@ import (
 type Enrollment interface {
 	Keys() string   // returns one of the Keys… constants
 	Refused() error // why the hub rejected the invitation given at setup, or nil
+	// JoinRoles returns the roles that may call Join.
+	JoinRoles() []population.Role
 	// Join enrolls the station with an invitation. restart is true if the station had no hub
 	// before and must restart to begin sending.
 	Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error)
@@ -32,15 +34,6 @@ const (
 type joinView struct {
 	Code, Hub, Failed string
 	Restart           bool
-}
-
-// JoinRoles returns the roles that may enter a hub's invitation. A station without a hub sends its
-// whole book to the inviting hub, so in that case only the station's head may.
-func JoinRoles(hasHub bool) []population.Role {
-	if !hasHub {
-		return access.Head
-	}
-	return access.Operate
 }
 
 // showProvince adds to b whether the hub has a backup of the station's keys, and the invitation form if
@@ -61,7 +54,7 @@ func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 		}
 		b.Checks = append(b.Checks, c)
 	}
-	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(JoinRoles(b.Line != pagekit.LineNone), v.User.Role) {
+	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(p.JoinRoles(), v.User.Role) {
 		return
 	}
 	b.Join = &joinView{Code: r.PostForm.Get("code"), Hub: r.PostForm.Get("hub"), Restart: r.Form.Has("mo-lai")}

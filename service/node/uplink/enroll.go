@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/enrolment"
@@ -190,8 +191,16 @@ func (u province) Refused() error {
 	return nil
 }
 
+// JoinRoles admits only the head at a station without a hub, which sends its whole book to the inviting hub.
+func (u province) JoinRoles() []population.Role {
+	if len(u.Config.Hub) == 0 {
+		return access.Head
+	}
+	return access.Operate
+}
+
 func (u province) Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error) {
-	if err := by.Require(adminpages.JoinRoles(len(u.Config.Hub) > 0)); err != nil {
+	if err := by.Require(u.JoinRoles()); err != nil {
 		return false, err
 	}
 	i, err1 := enrol.ParseInvitation(text, addresses)
