@@ -68,7 +68,29 @@ var dueFilters = []struct {
 	{"odd", "due.odd", submissions.Row.Odd},
 	{"signed", "state.station.month.signed", func(r submissions.Row) bool { return r.State == submissions.Signed }},
 	{"unconfirmed", "due.unconfirmed", func(r submissions.Row) bool { return r.Unconfirmed }},
-	{"not_joined", "due.not_joined", func(r submissions.Row) bool { return r.Coverage == coverage.NotJoined }},
+	{"no_book", "due.no_book", lacksBook},
+	{"not_joined", "due.not_joined", func(r submissions.Row) bool { return r.Coverage == coverage.NotJoined && !lacksBook(r) }},
+}
+
+// lacksBook reports whether a commune has joined, but is known to have no book for the month.
+func lacksBook(r submissions.Row) bool {
+	return r.Coverage == coverage.NotJoined && len(r.Stations) > 0 && !slices.Contains(r.Reasons, submissions.NoSummaries)
+}
+
+// statesText returns the number of communes in each state, such as "2 đã chốt, 132 chưa tham gia."
+func statesText(w localui.Localizer, b *submissions.Board) string {
+	counts, n := b.Cover.States, 0
+	for _, r := range b.Rows {
+		if lacksBook(r) {
+			n++
+		}
+	}
+	if n == 0 {
+		return counts.List().In(w.Lang)
+	}
+	counts.NotJoined -= n
+	others := strings.TrimSuffix(counts.List().In(w.Lang), ".")
+	return strings.TrimPrefix(others+", "+w.Text("due.no_books", "n", n), ", ")
 }
 
 // requestedMonth returns the month named in the request. The default is the month whose reports
@@ -120,7 +142,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		}
 		b.Lines = append(b.Lines, lines...)
 	}
-	b.States, b.Saved = b.Cover.States.List().In(v.Lang), b.Hub && q.Has("lien-he")
+	b.States, b.Saved = statesText(v.Localizer, b.Board), b.Hub && q.Has("lien-he")
 	if n := countPartialOpen(b.Rows); n > 0 {
 		b.States += " " + v.Text("due.partial_open", "n", n)
 	}
@@ -178,7 +200,7 @@ func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissi
 	}
 	lines[0].Code, lines[0].Title, lines[0].Unconfirmed = row.Code, row.Title(), row.Unconfirmed
 	if lines[0].Partial = row.Coverage == coverage.Partial; row.Coverage == coverage.NotJoined {
-		if lines[0].Tag = (localui.CheckResult{Class: "off", Text: v.Text("due.not_joined")}); len(row.Stations) > 0 {
+		if lines[0].Tag = (localui.CheckResult{Class: "off", Text: v.Text("due.not_joined")}); lacksBook(row) {
 			lines[0].Tag.Text = v.Text("due.no_book")
 		}
 	}

@@ -66,7 +66,7 @@ type Report struct {
 	Serial int64 `json:"serial,omitempty"` // of the last Reply
 	Roster ID    `json:"roster,omitzero"`  // Roster.Version of the roster that it has
 	Marks  ID    `json:"marks,omitzero"`   // ID of the last Reply.Marks
-	PCs    bool  `json:"pcs,omitempty"`    // it knows Member.PC
+	PCs    bool  `json:"pcs,omitempty"`    // it knows Member.PC and the fields after it
 }
 
 // ProblemDiskFull in a Report means that the district refuses files for lack of disk space.

@@ -51,6 +51,9 @@ type Member struct {
 	Pending bool   `json:"pending,omitempty"` // a successor that counts in no month yet
 
 	PC ID `json:"pc,omitzero"` // IDOf the installation that the hub has bound; zero if none
+
+	Commune    string `json:"commune,omitempty"`     // the code of the commune in which it works today, unless that is Unit
+	BackupDays string `json:"backup_days,omitempty"` // the province's default for orders.BackupDays
 }
 
 // A Commune is a commune in which a district has a station.

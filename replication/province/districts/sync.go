@@ -36,7 +36,8 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 		reply.Marks = marks
 	}
 	for i := 0; !got.PCs && i < len(roster.Stations); i++ { // an older district would never have the roster's version
-		roster.Stations[i].PC = district.ID{}
+		m := &roster.Stations[i]
+		m.PC, m.Commune, m.BackupDays = district.ID{}, "", ""
 	}
 	if roster.Version() == got.Roster {
 		outlines = nil

@@ -11,12 +11,14 @@ import (
 	"tramxa/replication/district"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/orders"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
 )
 
-// DescribeDistrict adds to a roster what a district's pages need to know about the communes of its
-// stations, and returns their outlines as JSON, or nil if the province has none.
+// DescribeDistrict adds to a roster what a district's pages need to know about its stations and
+// their communes, and returns the outlines as JSON, or nil if the province has none.
 func DescribeDistrict(h *hub.Hub, r *district.Roster) ([]byte, error) {
 	today := submissions.VietnamDate(h.Now())
 	deadlines, err1 := fullCalendar(h, population.PeriodOf(today))
@@ -32,13 +34,23 @@ func DescribeDistrict(h *hub.Hub, r *district.Roster) ([]byte, error) {
 			return err
 		}
 		r.Province = land.Province.Name
+		for i, m := range r.Stations {
+			s, err := stations.SettingsOf(v, fsm.StationRow{Station: m.Station})
+			if err != nil {
+				return err
+			}
+			r.Stations[i].BackupDays = s.Settings[orders.BackupDays].Province
+		}
 		own := map[string]bool{}
 		for _, c := range land.Communes {
-			for _, m := range r.Stations {
+			for i, m := range r.Stations {
+				if m.Unit != c.Code && slices.Contains(c.Stations, m.Station) {
+					r.Stations[i].Commune = c.Code
+				}
 				own[c.Code] = own[c.Code] || m.Unit == c.Code || slices.Contains(c.Stations, m.Station)
 			}
 			if own[c.Code] {
-				phone, err := submissions.Phone(v, c.Code)
+				phone, err := submissions.Phone(v, c.Code) // not the name, which may come from a register
 				if err != nil {
 					return err
 				}

@@ -144,3 +144,25 @@ func TestRebuiltStationAtDistrict(t *testing.T) {
 		}
 	}
 }
+
+func TestDistrictFollowsTheRoster(t *testing.T) {
+	communes := []district.Commune{{Code: "23764", Phone: "0900000001"}, {Code: "23767", Phone: "0900000002"}}
+	for _, tt := range []struct {
+		member      district.Member
+		codes       []string // in the health record
+		want, phone string
+	}{
+		{district.Member{Unit: "23764"}, nil, "backup_old", "0900000001"},
+		{district.Member{Unit: "23764", Commune: "23767", BackupDays: "7"}, nil, "", "0900000001"},
+		{district.Member{Unit: "23700", Commune: "23767", BackupDays: "7"}, []string{"p22"}, "", "0900000002"},
+		{district.Member{Unit: "23700", BackupDays: "7"}, []string{"s22"}, "backup_old", ""},
+	} {
+		tt.member.Station = 1
+		made := now.Add(-5 * 24 * time.Hour)
+		held := district.StationStatus{Member: tt.member, Contact: now, Health: health.Stored{At: now, Record: health.Record{Backup: made, External: made, Settings: tt.codes}}}
+		s := fleet.AtDistrict(district.Roster{Stations: []district.Member{tt.member}, Communes: communes}, []district.StationStatus{held}, nil, now)[0]
+		if s.Problems() != tt.want || s.Call.Phone != tt.phone {
+			t.Errorf("%+v, %q: got %q and phone %q, want %q and %q", tt.member, tt.codes, s.Problems(), s.Call.Phone, tt.want, tt.phone)
+		}
+	}
+}

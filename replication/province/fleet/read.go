@@ -106,15 +106,21 @@ func Districts(relays []districts.District, now time.Time) (list []Station) {
 }
 
 // AtDistrict returns a district server's own stations, ranked and in the order of held. The backups in
-// stored count too, because a rebuilt PC does not report those of the PC before it.
+// stored count too, because a new PC may not know those of the PC before it.
 func AtDistrict(roster district.Roster, held []district.StationStatus, stored []districtbackup.Usage, now time.Time) (list []Station) {
 	for _, m := range held {
-		own, defaults := orders.ParseCodes(m.Health.Settings)
+		own, _ := orders.ParseCodes(m.Health.Settings)
+		defaults := orders.Settings{orders.BackupDays: m.BackupDays}
 		s := Station{Health: m.Health, BackupDays: orders.Orders{All: defaults}.Apply(own).Days()}
 		s.StationStatus = hub.StationStatus{Station: m.Station, Epoch: m.Epoch, Name: m.Name, Unit: m.Unit, Fenced: m.Fenced,
 			LastContact: m.Contact, Watermark: m.Held, Version: m.Health.Version}
-		if i := slices.IndexFunc(roster.Communes, func(c district.Commune) bool { return c.Code == m.Unit }); i >= 0 {
-			s.UnitName, s.Call.Phone = roster.Communes[i].Name, roster.Communes[i].Phone
+		for _, c := range roster.Communes {
+			if c.Code == m.Unit {
+				s.UnitName, s.Call.Phone = c.Name, c.Phone
+				break
+			} else if c.Code == m.Commune {
+				s.Call.Phone = c.Phone
+			}
 		}
 		if _, listed := roster.Member(m.Station); !listed || m.Fenced {
 			s.Known = append(s.Known, Former)

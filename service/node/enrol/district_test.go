@@ -5,6 +5,7 @@ package enrol_test
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"io"
 	"mime/multipart"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"tramxa/replication/district"
+	"tramxa/replication/health"
 	"tramxa/replication/link"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/hubnode"
@@ -35,12 +37,18 @@ func TestDistrictsInBrowser(t *testing.T) {
 
 	dir := t.TempDir()
 	must(district.Join(t.Context(), dir, text))
-	server := must(district.Open(district.Options{Dir: dir, Reserve: 1}))
+	server := must(district.Open(district.Options{Dir: dir, Reserve: 1, Health: func() health.Record { return health.Record{} }}))
 	must(0, server.Sync(t.Context()))
 	if got := server.Roster(); got.Name != "Tây <i>Pleiku" || len(got.Stations) != 1 || len(got.Communes) != 1 || !bytes.Contains(got.Calendar, []byte(`"days":15`)) {
 		t.Errorf("roster: %+v with the calendar %s", got, got.Calendar)
 	}
 	office.get(page).sees("Hoạt động")
+	office.get("/tram/thiet-lap").post("/tram/thiet-lap", "do", "all", "backup_days", "9")
+	office.get("/lien-he").post("/lien-he", "ten."+r.Unit, "Siu Nay", "so."+r.Unit, "0900000001")
+	must(0, server.Sync(t.Context()))
+	if got := string(must(json.Marshal(server.Roster()))); !strings.Contains(got, `"backup_days":"9"`) || !strings.Contains(got, "0900000001") || strings.Contains(got, "Siu") {
+		t.Errorf("got the roster %s, want 9 days and the phone number, but no name", got)
+	}
 
 	office.get("/tram/7").post("/tram/7", "do", "replace", "sure", "1").sees(`(?s)class="note" role="status">Chưa cho phép máy mới: đang chờ[^(]*Chuyển ngay.*name="give_up"`)
 	office.post("/tram/7", "do", "replace", "sure", "1", "give_up", "1").sees("Chờ máy mới")
@@ -80,4 +88,8 @@ func TestRolloutInBrowser(t *testing.T) {
 	must(0, nodes[0].RegisterStation(t.Context(), r.Registration(), "Trạm Ia Grai"))
 	office.get("/").sees(`(?s)Đã mời</span> Chờ xã cài máy`)
 	office.sees(`tag off"> Chưa có sổ tháng này`)
+	office.sees(`(?s)>1 chưa tham gia, 1 chưa có sổ tháng này\..*>Chưa có sổ tháng này <b>1<.*>Chưa tham gia <b>1<`)
+	if office.get("/?loc=not_joined").sees("Ia Hrung"); strings.Contains(office.page, "Ia Grai") {
+		t.Error("got Ia Grai among the communes that have not joined, want only Ia Hrung")
+	}
 }
