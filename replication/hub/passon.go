@@ -8,10 +8,11 @@ import (
 	"net"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tramxa/appliance/lib/ctxtime"
 )
 
 // A follower passes each connection to its link port on to the leader, byte for byte, so that one
@@ -19,8 +20,6 @@ import (
 // responds with a frame that says whether it takes the stream, which then follows.
 const (
 	maxPassDials = 8               // streams being opened at once; each takes one of the leader's maxConnections
-	passTimeout  = 3 * time.Second // to open a stream; a station waits at least 5 s for its welcome
-	passRetry    = 2 * time.Second // after a failure, a follower serves connections itself for this long
 	passDrain    = 5 * time.Second // how long the leader may still write once the client has finished
 	leaderPoll   = 250 * time.Millisecond
 )
@@ -28,13 +27,12 @@ const (
 // linkListener is the result of Hub.LinkListener.
 type linkListener struct {
 	net.Listener
-	h       *Hub
-	ctx     context.Context // ends at Close
-	cancel  context.CancelFunc
-	conns   chan net.Conn // to be served by this node
-	errs    chan error    // from Listener
-	dials   chan struct{}
-	retryAt atomic.Pointer[time.Time] // see passRetry
+	h      *Hub
+	ctx    context.Context // ends at Close
+	cancel context.CancelFunc
+	conns  chan net.Conn // to be served by this node
+	errs   chan error    // from Listener
+	dials  chan struct{}
 }
 
 // LinkListener returns the listener on which this node's link server must accept connections. A follower
@@ -44,7 +42,6 @@ type linkListener struct {
 func (h *Hub) LinkListener(ln net.Listener) net.Listener {
 	l := &linkListener{Listener: ln, h: h, conns: make(chan net.Conn), errs: make(chan error), dials: make(chan struct{}, maxPassDials)}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
-	l.retryAt.Store(new(time.Time))
 	h.links.Store(l)
 	go l.run()
 	return l
@@ -95,41 +92,37 @@ func (l *linkListener) route(c net.Conn) {
 	if t, ok := c.(*net.TCPConn); ok {
 		_ = t.SetKeepAlive(false) // as the link server does: a metered station pays for keep-alives
 	}
-	if p, ok := l.h.Leader(); ok && p.ID != l.h.o.Node.ID {
-		leader, err := l.open(p, c.RemoteAddr())
-		if err == nil {
-			l.splice(c, leader, p)
+	for tried := ""; ; {
+		p, ok := l.h.Leader()
+		if !ok || p.ID == l.h.o.Node.ID || p.ID == tried {
+			l.deliver(c)
 			return
 		}
+		err := l.pass(c, p)
+		if err == nil {
+			return
+		}
+		tried = p.ID
 		l.h.o.Log.Debug("cannot pass a connection on to the leader", "leader", p.ID, "from", c.RemoteAddr(), "error", err)
 	}
-	l.deliver(c)
 }
 
-// open opens a stream to the leader p for the client at the address from.
-func (l *linkListener) open(p Peer, from net.Addr) (*tls.Conn, error) {
-	l.dials <- struct{}{}
-	defer func() { <-l.dials }()
-	if time.Now().Before(*l.retryAt.Load()) {
-		return nil, errors.New("the last attempt has just failed")
-	}
-	ctx, cancel := context.WithTimeout(l.ctx, passTimeout)
+// pass copies between a client and the leader p until either closes, or p no longer leads. If it returns an
+// error, the client's connection is untouched. It waits for a slow leader, because the client may be unable
+// to follow a redirect. Raft detects a dead one.
+func (l *linkListener) pass(client net.Conn, p Peer) error {
+	ctx, cancel := context.WithCancel(l.ctx)
 	defer cancel()
-	c, err := l.h.startRPC(ctx, p, rpcStream)
-	if err == nil {
-		deadline, _ := ctx.Deadline()
-		taken := false
-		if err = errors.Join(c.SetDeadline(deadline), writeFrame(c, from.String()), readFrame(c, &taken), c.SetDeadline(time.Time{})); err == nil && taken {
-			return c.(*tls.Conn), nil
+	go func() {
+		defer cancel()
+		for now := p; now.ID == p.ID && ctxtime.Sleep(ctx, leaderPoll); {
+			now, _ = l.h.Leader()
 		}
-		_ = c.Close()
+	}()
+	leader, err := l.open(ctx, p, client.RemoteAddr())
+	if err != nil {
+		return err
 	}
-	l.retryAt.Store(new(time.Now().Add(passRetry)))
-	return nil, or(err, ErrNotLeader)
-}
-
-// splice copies between a client and the leader p until either closes, or p no longer leads.
-func (l *linkListener) splice(client net.Conn, leader *tls.Conn, p Peer) {
 	defer client.Close()
 	defer leader.NetConn().Close()
 	go func() {
@@ -137,22 +130,34 @@ func (l *linkListener) splice(client net.Conn, leader *tls.Conn, p Peer) {
 		_ = leader.SetReadDeadline(time.Now().Add(passDrain))
 		_ = leader.CloseWrite()
 	}()
-	done := make(chan struct{})
 	go func() {
-		defer close(done)
+		defer cancel()
 		_, _ = io.Copy(client, leader)
 	}()
-	tick := time.NewTicker(leaderPoll)
-	defer tick.Stop()
-	for now := p; now.ID == p.ID; now, _ = l.h.Leader() {
-		select {
-		case <-tick.C:
-		case <-done:
-			return
-		case <-l.ctx.Done():
-			return
-		}
+	<-ctx.Done()
+	return nil
+}
+
+// open opens a stream to the leader p for the client at the address from.
+func (l *linkListener) open(ctx context.Context, p Peer, from net.Addr) (*tls.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	select {
+	case l.dials <- struct{}{}:
+		defer func() { <-l.dials }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
+	c, err := l.h.startRPC(ctx, p, rpcStream)
+	if err != nil {
+		return nil, err
+	}
+	stop, taken := context.AfterFunc(ctx, func() { _ = c.Close() }), false
+	if err = errors.Join(writeFrame(c, from.String()), readFrame(c, &taken), c.SetDeadline(time.Time{})); stop() && err == nil && taken {
+		return c.(*tls.Conn), nil
+	}
+	_ = c.Close()
+	return nil, or(err, ErrNotLeader)
 }
 
 // serveStream gives a follower's stream to the link server, and returns when that has closed it. It never
@@ -162,12 +167,12 @@ func (h *Hub) serveStream(c *inbound) error {
 	if err := readFrame(c, &from); err != nil {
 		return err
 	}
+	c.free() // before the follower opens its next stream; the link server has its own limit
 	l := h.links.Load()
 	take := l != nil && l.ctx.Err() == nil && h.raft.State() == raft.Leader
 	if err := errors.Join(writeFrame(c, take), c.SetDeadline(time.Time{})); err != nil || !take {
 		return err
 	}
-	c.free() // the link server limits stations, which must leave raft its connections
 	closed := make(chan struct{})
 	passed := &passedConn{Conn: c, from: c.RemoteAddr(), done: sync.OnceFunc(func() { close(closed) })}
 	if a, err := netip.ParseAddrPort(from); err == nil {

@@ -75,15 +75,11 @@ func TestFollowerPassesStreamsOn(t *testing.T) {
 	echoOn(t, leader)
 	conns := make([]net.Conn, 200) // far more than the raft port has slots
 	var all sync.WaitGroup
-	addr = echoOn(t, follower) // a new listener has forgotten the refusal
 	for i := range conns {
 		all.Go(func() {
-			for node, end := "", time.Now().Add(replicationtest.Timeout); !t.Failed(); time.Sleep(200 * time.Millisecond) {
-				if conns[i], node = greeted(t, addr); node == leader.ID {
-					return
-				} else if time.Now().After(end) { // on a busy machine, the follower may serve an attempt itself
-					t.Errorf("got %s, want the leader %s", node, leader.ID)
-				}
+			var got string
+			if conns[i], got = greeted(t, addr); got != leader.ID {
+				t.Errorf("right after a refusal: got %s, want the leader %s", got, leader.ID)
 			}
 		})
 	}

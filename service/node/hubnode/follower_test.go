@@ -4,12 +4,20 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"tramxa/appliance/journal"
+	"tramxa/localui/pagecert"
 	"tramxa/replication/courier"
 	"tramxa/replication/district"
 	"tramxa/replication/hub"
@@ -18,6 +26,9 @@ import (
 	"tramxa/replication/province/stations"
 	"tramxa/replication/replicationtest"
 	"tramxa/replication/spoke"
+	"tramxa/replication/tunnel"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
 )
 
 // TestOnePortToFollower has a hub whose only reachable port is a follower's.
@@ -56,23 +67,37 @@ func TestOnePortToFollower(t *testing.T) {
 		t.Errorf("got %+v, want 3 records", got)
 	}
 
-	// A link.
-	s := replicationtest.NewStation(7, 1)
-	must(0, n.RegisterStation(ctx, s.Registration(), ""))
-	o := options(s)
-	o.Addresses, o.Dialer = []string{port}, &link.Dialer{TLS: must(identity.ClientTLS(identity.ClientOptions{Station: 7, Key: s.Key, Pin: n.StationService().Pin}))}
-	sp := must(spoke.New(o))
-	sp.SyncNow()
-	sending, stop := context.WithTimeout(ctx, 2*time.Minute)
-	var running sync.WaitGroup
-	running.Go(func() { _ = sp.Run(sending) })
-	for sp.Status().Acked < 3 && sending.Err() == nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	stop()
-	running.Wait()
-	if got := sp.Status(); got.Acked != 3 || got.Hub != port {
-		t.Errorf("got %+v, want 3 records sent to %s", got, port)
+	// A link to that port, and to the phones' site by each way.
+	site := httpserver.OpenSite(httpserver.SiteOptions{Site: config.Site{Listen: "127.0.0.1:0"}, Tunnel: n.links, Pages: http.NotFoundHandler(), Log: slog.New(slog.DiscardHandler),
+		Certificate: must(pagecert.NewAuthority(must(identity.NewCA(make([]byte, 64)).PageKey()), []string{"127.0.0.1"}))})
+	defer site.Close()
+	https := strings.TrimPrefix(site.Addresses()[0], "https://")
+	for i, c := range []struct {
+		addr string
+		way  tunnel.Way
+	}{{port, tunnel.Direct}, {https, tunnel.Direct}, {https, tunnel.WebSocket}, {https, tunnel.Post}} {
+		s, via := replicationtest.NewStation(journal.Station(i+1), 1), &tunnel.Dialer{Dir: t.TempDir()}
+		now := time.Now().Format(time.RFC3339)
+		must(0, os.WriteFile(filepath.Join(via.Dir, tunnel.RoutesFile), fmt.Appendf(nil, `{%q:{"way":%d,"since":%q,"checked":%[3]q}}`, c.addr, c.way, now), 0o600))
+		must(0, n.RegisterStation(ctx, s.Registration(), ""))
+		o := options(s)
+		o.Addresses = []string{c.addr}
+		o.Dialer = &link.Dialer{Tunnel: via, HandshakeTimeout: time.Minute, ResponseTimeout: time.Minute,
+			TLS: must(identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: n.StationService().Pin}))}
+		sp := must(spoke.New(o))
+		sp.SyncNow()
+		sending, stop := context.WithTimeout(ctx, 2*time.Minute)
+		var running sync.WaitGroup
+		running.Go(func() { _ = sp.Run(sending) })
+		for sp.Status().Acked < 3 && sending.Err() == nil {
+			time.Sleep(10 * time.Millisecond)
+		}
+		stop()
+		running.Wait()
+		route, _ := via.LastRoute()
+		if got := sp.Status(); got.Acked != 3 || got.Hub != c.addr || route.Way != c.way {
+			t.Errorf("got %+v by %v, want 3 records sent to %s by %v", got, route, c.addr, tunnel.Route{Way: c.way})
+		}
 	}
 
 	// A district joins at the public address, and keeps it when the hub announces others, here by bundle.
@@ -80,13 +105,7 @@ func TestOnePortToFollower(t *testing.T) {
 	dir := t.TempDir()
 	must(district.Join(ctx, dir, invitation.Text))
 	server := must(district.Open(district.Options{Dir: dir, Reserve: 1}))
-	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) { // on a busy machine, a follower may redirect
-		if err := server.Sync(ctx); err == nil {
-			break
-		} else if time.Now().After(end) {
-			t.Fatalf("district's sync: got %v, want no error", err)
-		}
-	}
+	must(0, server.Sync(ctx))
 	for _, address := range []string{"b.example:443", "c.example:443"} {
 		must(0, stations.SetAddresses(ctx, n.Hub, n.console(), address))
 		var bundle bytes.Buffer
