@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/hex"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -50,6 +51,8 @@ func TestHubUnderWine(t *testing.T) {
 	wantUnit(restored, "a restore")
 	kill()
 
+	w.checkProxy()
+
 	tests := []string{"TestSingleNodeLeadsAtOnce", "TestTruncatedLogReopens", "TestLogRecoversFromFailedWrite", "TestLogOpensAfterStopDuringRotation",
 		"TestFollowerRestartsAfterSnapshotOverLongerLog", "TestLaggingNodeInstallsSnapshot", "TestLostStateIsFetchedFromPeer"}
 	w.compile("test", "-c", "-tags", "e2e", "-o", filepath.Join(w.shared, "hub.test.exe"), "tramxa/replication/hub")
@@ -57,6 +60,26 @@ func TestHubUnderWine(t *testing.T) {
 	for _, name := range tests {
 		if !bytes.Contains(out, []byte("--- PASS: "+name+" ")) {
 			t.Errorf("%s: got no result, want PASS\n%s", name, out)
+		}
+	}
+}
+
+// checkProxy sets a proxy for the machine and then another for the account, which takes precedence.
+func (w *wine) checkProxy() {
+	w.compile("test", "-c", "-o", filepath.Join(w.shared, "tunnel.test.exe"), "tramxa/replication/tunnel")
+	for _, c := range []struct {
+		root, value, proxy string
+		version            byte
+	}{{"HKLM", "WinHttpSettings", "machine:3128", 0x18}, {"HKCU", "DefaultConnectionSettings", "account:8080", 0x46}} {
+		// The value has a version, a counter and flags, and then the proxies, the bypass list and the script.
+		data := []byte{c.version, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0}
+		for _, text := range []string{"http=other:80;https=" + c.proxy, "*.lan;<local>", ""} {
+			data = append(append(data, byte(len(text)), 0, 0, 0), text...)
+		}
+		w.run("", "wine", "reg", "add", c.root+`\Software\Microsoft\Windows\CurrentVersion\Internet Settings\Connections`,
+			"/v", c.value, "/t", "REG_BINARY", "/d", hex.EncodeToString(data), "/f")
+		if out := w.run("", "wine", `Z:\mnt\tunnel.test.exe`, "-test.v", "-test.run=TestSystemProxy", "-proxy="+c.proxy); !bytes.Contains(out, []byte("--- PASS")) {
+			w.t.Errorf("%s: got %s, want PASS", c.value, out)
 		}
 	}
 }

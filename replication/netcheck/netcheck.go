@@ -47,6 +47,8 @@ type Attempt struct {
 	proxied, timed bool // a proxy was tried; the clock was compared
 	badSetting     bool // the proxy that a user has set failed
 	atDistrict     bool // the district failed, not the hub behind it
+
+	bypassed *tunnel.Dialer // reached the hub without a proxy, possibly because that failed
 }
 
 // A Result is the verdict of a test, and the attempts that it was chosen from.
@@ -90,10 +92,18 @@ func Run(ctx context.Context, now func() time.Time, targets []Target) Result {
 	}
 	wg.Wait()
 	attempts = slices.DeleteFunc(attempts, func(a Attempt) bool { return a.Address == "" })
-	r := slices.MinFunc(attempts, func(a, b Attempt) int { return a.rank() - b.rank() }).result()
-	r.Attempts = attempts
-	if i := slices.IndexFunc(attempts, func(a Attempt) bool { return a.badSetting }); i >= 0 && r.District && r.Cause.Step() != StepProxy {
-		r.Warning, r.Steps[slices.Index(steps, StepProxy)].State = attempts[i].Advice, "warning"
+	best := slices.MinFunc(attempts, func(a, b Attempt) int { return a.rank() - b.rank() })
+	var warning *i18n.Error
+	if best.bypassed != nil {
+		ctx, cancel := context.WithTimeout(ctx, portalTimeout)
+		defer cancel()
+		best.proxied, warning = best.bypassed.CheckProxy(ctx, best.Address)
+	} else if i := slices.IndexFunc(attempts, func(a Attempt) bool { return a.badSetting }); i >= 0 && best.District && best.Cause.Step() != StepProxy {
+		warning = &i18n.Error{Text: attempts[i].Advice}
+	}
+	r := best.result()
+	if r.Attempts = attempts; warning != nil {
+		r.Warning, r.Steps[slices.Index(steps, StepProxy)].State = warning.Text, "warning"
 	}
 	return r
 }
@@ -120,9 +130,11 @@ func (t Target) try(ctx context.Context, now func() time.Time) Attempt {
 	defer cancel()
 	remote, err := t.Probe(brief, t.Address)
 	a := explain(CheckPortal(ctx, t.Address, err), t.District)
-	if a.Address = t.Address; err == nil && t.Tunnel != nil {
+	if a.Address = t.Address; a.rank() <= 1 && t.Tunnel != nil { // the hub has answered
 		route, _ := t.Tunnel.LastRoute()
-		a.Route, a.proxied = route.String(), route.Proxy
+		if a.Route, a.proxied = route.String(), route.Proxy; !a.proxied {
+			a.bypassed = t.Tunnel
+		}
 	}
 	a.badSetting = a.Cause.Step() == StepProxy && t.Tunnel != nil && t.Tunnel.Proxy != ""
 	if a.timed = !remote.IsZero(); a.timed && err == nil && now().Sub(remote).Abs() > maxSkew {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -27,6 +28,10 @@ func TestRunNamesTheCause(t *testing.T) {
 	system := blocked(tunnel.Error{Cause: tunnel.ErrProxy, Route: tunnel.Route{Proxy: true}})
 	setting := system
 	setting.Tunnel = &tunnel.Dialer{Proxy: "localhost:2"}
+	bypassing := func(t Target, proxy string) Target {
+		t.Tunnel = &tunnel.Dialer{Proxy: proxy, NetDial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("refused") }}
+		return t
+	}
 	for _, c := range []struct {
 		name    string
 		targets []Target
@@ -44,6 +49,9 @@ func TestRunNamesTheCause(t *testing.T) {
 		{"replaced", []Target{silent, failing(spoke.ErrReplaced), relay(failing(nil))}, Fenced, "pppspsf", "máy khác thay"},
 		{"only the district", []Target{silent, relay(failing(nil))}, "", "pppspspp", "qua khu vực"},
 		{"bad proxy setting", []Target{setting, relay(hub(now, nil))}, "", "pppwpppp", "qua khu vực"},
+		{"direct path beside a bad proxy", []Target{bypassing(hub(now, nil), "localhost:2")}, "", "pppwppp", "tỉnh tốt"},
+		{"replaced, and a bad proxy", []Target{bypassing(failing(spoke.ErrReplaced), "localhost:2")}, Fenced, "pppwpsf", "máy khác thay"},
+		{"no proxy", []Target{bypassing(hub(now, nil), tunnel.NoProxy)}, "", "pppsppp", "tỉnh tốt"},
 		{"bad system proxy", []Target{system, relay(hub(now, nil))}, "", "pppspppp", "qua khu vực"},
 		{"hub down", []Target{silent, relay(failing(ErrCutOff))}, CutOff, "pppspspf", "Tỉnh không trả lời. Khu vực giữ"},
 		{"fenced behind the district", []Target{relay(failing(district.Fenced.Err()))}, Fenced, "pppspspf", "gọi cho tỉnh"},

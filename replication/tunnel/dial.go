@@ -122,7 +122,9 @@ type result struct {
 }
 
 // preferred returns the route to use when all work. Only a proxy that a user set precedes the direct path.
-func (s search) preferred() Route { return Route{Proxy: s.proxy.Source == "setting"} }
+func (s search) preferred() Route {
+	return Route{Proxy: s.proxy.Addr != "" && s.proxy.Source == "setting"}
+}
 
 // recheck searches from the preferred route on, and remembers the result for the next connection.
 func (s search) recheck(ctx context.Context) {

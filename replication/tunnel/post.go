@@ -55,7 +55,7 @@ type postClient struct {
 func dialPost(ctx context.Context, addr string, dial dialFunc) (net.Conn, error) {
 	jar, _ := cookiejar.New(nil) // it never fails; a load balancer may bind the session to a node by a cookie
 	p := &postClient{url: endpoint("https", addr), http: http.Client{Jar: jar,
-		Transport:     &http.Transport{DialTLSContext: dial, DisableCompression: true, MaxResponseHeaderBytes: 16 << 10, ResponseHeaderTimeout: writeTimeout},
+		Transport:     &http.Transport{DialTLSContext: dial, DisableCompression: true, MaxResponseHeaderBytes: maxHeader, ResponseHeaderTimeout: writeTimeout},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}}
 	if err := p.open(ctx); err != nil {
 		p.http.CloseIdleConnections()

@@ -21,6 +21,7 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -117,7 +118,7 @@ func (d *Dialer) ProxyFor(addr string) (p Proxy, err error) {
 	text, source := d.Proxy, "setting"
 	if text == "" && d.Dir != "" {
 		if text, err = LoadProxy(d.Dir); err != nil {
-			return p, ErrProxySetting
+			return Proxy{Source: source}, ErrProxySetting
 		}
 	}
 	if text == "" {
@@ -135,10 +136,30 @@ func (d *Dialer) ProxyFor(addr string) (p Proxy, err error) {
 		}
 		text, source = windowsProxy(list, bypass, addr), "windows"
 	}
-	if p, err = ParseProxy(text); p.Addr != "" {
+	if p, err = ParseProxy(text); p.Addr != "" || err != nil {
 		p.Source = source
 	}
 	return p, err
+}
+
+// CheckProxy asks the proxy that a user has set for a connection to addr. It reports whether one is set. The
+// cause is ErrProxy, or another error about the proxy, or nil.
+func (d *Dialer) CheckProxy(ctx context.Context, addr string) (set bool, cause *i18n.Error) {
+	p, err := d.ProxyFor(addr)
+	if p.Source == "setting" && err != nil {
+		return true, ErrProxySetting
+	} else if p.Source != "setting" {
+		return false, nil
+	}
+	c, err := search{d: d, addr: addr, proxy: p}.connect(ctx, true, func() {})
+	if err == nil {
+		c.Close()
+		return true, nil
+	}
+	if cause = streamError(err).Cause; cause != ErrProxyPassword && cause != ErrProxyScheme {
+		cause = ErrProxy
+	}
+	return true, cause
 }
 
 // getenv returns the first of the variables that is set, in upper or lower case.
@@ -150,12 +171,14 @@ func getenv(names ...string) (value string) {
 }
 
 // windowsProxy selects the proxy for addr from a list such as "http=a:80;https=b:80", unless addr
-// matches a bypass list such as "10.*;<local>".
+// matches a bypass list such as "10.*;https://a:443;<local>".
 func windowsProxy(list, bypass, addr string) (proxy string) {
 	split := func(s string) []string { return strings.Fields(strings.ReplaceAll(strings.ToLower(s), ";", " ")) }
-	host, _, _ := net.SplitHostPort(strings.ToLower(addr))
+	unbracket := strings.NewReplacer("[", "", "]", "").Replace // of an IPv6 address
+	host, port, _ := net.SplitHostPort(strings.ToLower(addr))
 	for _, pattern := range split(bypass) {
-		if ok, _ := path.Match(pattern, host); ok || pattern == "<local>" && !strings.ContainsAny(host, ".:") {
+		pattern = strings.TrimSuffix(strings.TrimPrefix(pattern, "https://"), ":"+port)
+		if ok, _ := path.Match(unbracket(pattern), host); ok || pattern == "<local>" && !strings.ContainsAny(host, ".:") {
 			return ""
 		}
 	}
@@ -184,7 +207,7 @@ func (p Proxy) connect(ctx context.Context, c net.Conn, addr string) (net.Conn, 
 	var resp *http.Response
 	err := req.Write(c)
 	if err == nil { // the hub sends nothing first, so the buffer takes no byte of its stream
-		resp, err = http.ReadResponse(bufio.NewReader(io.LimitReader(c, 16<<10)), req)
+		resp, err = http.ReadResponse(bufio.NewReader(io.LimitReader(c, maxHeader)), req)
 	}
 	var e *Error
 	switch {

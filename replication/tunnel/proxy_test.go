@@ -63,6 +63,8 @@ func TestProxyFor(t *testing.T) {
 	}
 }
 
+// TestWindowsProxy has the forms of the registry values ProxyServer and ProxyOverride. See
+// https://learn.microsoft.com/en-us/windows/win32/api/winhttp/ns-winhttp-winhttp_proxy_info.
 func TestWindowsProxy(t *testing.T) {
 	for _, x := range [][4]string{
 		{"p:80", "", hubAddr, "p:80"},
@@ -70,9 +72,22 @@ func TestWindowsProxy(t *testing.T) {
 		{"socks=c:82", "", hubAddr, ""},
 		{"p:80", "<local>", "tinh:443", ""},
 		{"p:80", "10.*; *.TEST", hubAddr, ""},
+		{"p", "", hubAddr, "p:80"},
+		{"http://p:8080", "", hubAddr, "p:8080"},
+		{"a:1 b:2", "", hubAddr, "a:1"},
+		{"ftp=a:21 HTTPS=http://B:81;", "", hubAddr, "b:81"},
+		{"a:1;https=b:2", "", hubAddr, "b:2"},
+		{"http=a:80", "", hubAddr, ""},
+		{"[fd00::1]:3128", "", hubAddr, "[fd00::1]:3128"},
+		{"p:80", "<local>;<-loopback>", "10.52.0.11:8492", "p:80"},
+		{"p:80", "localhost 10.52.*.*", "10.52.0.11:8492", ""},
+		{"p:80", "tinh.test:443", hubAddr, ""},
+		{"p:80", "tinh.test:80;http://tinh.test;test", hubAddr, "p:80"},
+		{"p:80", "https://*.test", hubAddr, ""},
+		{"p:80", "[fd00::5]", "[fd00::5]:443", ""},
 	} {
-		if got := windowsProxy(x[0], x[1], x[2]); got != x[3] {
-			t.Errorf("windowsProxy(%q): got %q, want %q", x[:3], got, x[3])
+		if got, err := ParseProxy(windowsProxy(x[0], x[1], x[2])); got.Addr != x[3] || err != nil {
+			t.Errorf("windowsProxy(%q): got %q and %v, want %q", x[:3], got, err, x[3])
 		}
 	}
 }

@@ -39,7 +39,7 @@ type Server struct {
 // proxy and over HTTPS with cert.
 func NewServer(port net.Listener, cert tls.Certificate) *Server {
 	s := &Server{queue: newQueue(port.Addr()), port: port, id: rand.Text()[:6], slots: make(chan struct{}, maxStreams)}
-	web := &http.Server{Handler: s.Handler(http.NotFoundHandler()), MaxHeaderBytes: 16 << 10, ErrorLog: log.New(io.Discard, "", 0),
+	web := &http.Server{Handler: s.Handler(http.NotFoundHandler()), MaxHeaderBytes: maxHeader, ErrorLog: log.New(io.Discard, "", 0),
 		ReadTimeout: quietInterval, WriteTimeout: writeTimeout, IdleTimeout: time.Minute}
 	context.AfterFunc(s.ctx, func() { web.Close() })
 	go web.Serve(s.share(port, &tls.Config{Certificates: []tls.Certificate{cert}}))

@@ -1,6 +1,7 @@
 package tunnel
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"crypto/tls"
@@ -395,4 +396,20 @@ func TestSessionsAreBounded(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		post(id+"&r=3", "", 410)
 	})
+}
+
+func TestWebSocketHeaderIsBounded(t *testing.T) {
+	t.Parallel()
+	near, far := net.Pipe()
+	sent := make(chan int)
+	go func() {
+		defer far.Close()
+		_, _ = http.ReadRequest(bufio.NewReader(far))
+		n, _ := io.WriteString(far, "HTTP/1.1 101 OK\r\nX: "+strings.Repeat("a", 1<<20))
+		go func() { sent <- n }()
+	}()
+	_, err := dialWebSocket(t.Context(), hubAddr, func(context.Context, string, string) (net.Conn, error) { return near, nil })
+	if got := <-sent; err == nil || got > 16<<10 {
+		t.Errorf("got %v after %d bytes, want an error after at most 16 KiB", err, got)
+	}
 }

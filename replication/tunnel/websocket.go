@@ -3,6 +3,7 @@ package tunnel
 import (
 	"context"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"strings"
@@ -21,6 +22,9 @@ const quietInterval = 20 * time.Second
 // writeTimeout bounds the transfer of one message or request body.
 const writeTimeout = 2 * time.Minute
 
+// maxHeader bounds the header of a request or response, in bytes.
+const maxHeader = 16 << 10
+
 // endpoint returns the URL of the tunnel at addr, as a browser would write it.
 func endpoint(scheme, addr string) string {
 	return scheme + "://" + strings.TrimSuffix(addr, ":443") + Path
@@ -32,7 +36,8 @@ func dialWebSocket(ctx context.Context, addr string, dial dialFunc) (net.Conn, e
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { c.Close() })()
-	d := websocket.Dialer{NetDialTLSContext: func(context.Context, string, string) (net.Conn, error) { return c, nil }, WriteBufferSize: 17 << 10}
+	limited := &limitedConn{c, io.LimitedReader{R: c, N: maxHeader}} // package websocket sets no limit
+	d := websocket.Dialer{NetDialTLSContext: func(context.Context, string, string) (net.Conn, error) { return limited, nil }, WriteBufferSize: 17 << 10}
 	ws, resp, err := d.Dial(endpoint("wss", addr), http.Header{"User-Agent": {userAgent}})
 	if err != nil {
 		if c.Close(); resp != nil {
@@ -40,10 +45,19 @@ func dialWebSocket(ctx context.Context, addr string, dial dialFunc) (net.Conn, e
 		}
 		return nil, err
 	}
+	limited.r.N = math.MaxInt64
 	user, carrier := newStream(addr)
 	go Pipe(context.Background(), carrier, &wsConn{Conn: c, ws: ws})
 	return user, nil
 }
+
+// A limitedConn reads through r.
+type limitedConn struct {
+	net.Conn
+	r io.LimitedReader
+}
+
+func (c *limitedConn) Read(b []byte) (int, error) { return c.r.Read(b) }
 
 func (s *Server) serveWebSocket(w http.ResponseWriter, r *http.Request) {
 	ws, err := (&websocket.Upgrader{HandshakeTimeout: quietInterval}).Upgrade(w, r, nil)
