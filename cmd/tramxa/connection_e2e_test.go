@@ -65,6 +65,7 @@ func TestConnectionTest(t *testing.T) {
 			{b.try(path+"/proxy", url.Values{"proxy": {"socks5://a:1"}}), "Địa chỉ proxy chưa đúng"},
 			{b.post(path+"/proxy", url.Values{"proxy": {x.dead}, "proxy_user": {"tram"}, "proxy_password": {secret}}), `value="tram"`},
 			{b.get(path), `value="` + x.dead},
+			{b.post(path, nil), "Không đi qua được proxy"}, // although the direct path works
 		} {
 			if !strings.Contains(c.page, c.want) || strings.Contains(c.page, secret) {
 				t.Errorf("got %s, want %q and no password", c.page, c.want)
@@ -74,6 +75,27 @@ func TestConnectionTest(t *testing.T) {
 		x.hub.do("", "stations", "fence", "2", "1")
 		x.sync(cliout.ExitFailed, "closed for good") // the link was open and idle
 	})
+	t.Run("replaced and forked", func(t *testing.T) {
+		x := s.addStation(t, 4)
+		x.do(nil, "", "station", "district", "none")
+		x.reach(x.link)
+		twin := &relayStation{relayScene: s, t: t, dir: s.path("twin"), areas: 10}
+		noError(t, os.CopyFS(twin.dir, os.DirFS(x.dir)))
+		x.write(1)
+		x.sync(cliout.ExitOK)
+		twin.write(1)
+		twin.sync(cliout.ExitFailed, "different records")
+
+		x.do(nil, "", "backup", s.path("usb"))
+		next := &relayStation{relayScene: s, t: t, dir: s.path("next")}
+		next.do(nil, "", "restore", s.path("usb"), "--key", x.dir+".key")
+		next.sync(cliout.ExitFailed)
+		x.hub.do("", "stations", "replace", "4", "1", "--give-up-files")
+		next.sync(cliout.ExitOK)
+		x.sync(cliout.ExitFailed, "replaced") // with nothing to send
+		x.wantConnection(netcheck.Fenced, false)
+	})
+	t.Run("moved hub", func(t *testing.T) { testFetchFromMovedHub(s.addStation(t, 5)) })
 	t.Run("rights", func(t *testing.T) {
 		n, err := station.Open(t.Context(), s.addStation(t, 3).dir, cliout.NewLogger(nil, 0), nil)
 		noError(t, err)
@@ -85,6 +107,28 @@ func TestConnectionTest(t *testing.T) {
 				t.Errorf("role %v: got %v and %d log entries, want %v and an entry for a change", role, err, logged, want)
 			}
 		}
+	})
+}
+
+// testFetchFromMovedHub checks that a station fetches its lost records from a learned address that its
+// configuration lacked at the start.
+func testFetchFromMovedHub(x *relayStation) {
+	t := x.t
+	x.do(nil, "", "station", "district", "none")
+	x.hub.do("", "addresses", "set", x.link)
+	x.reach(x.link)
+	x.sync(cliout.ExitOK)
+	stale := &relayStation{relayScene: x.relayScene, t: t, dir: x.path("stale")}
+	noError(t, os.CopyFS(stale.dir, os.DirFS(x.dir)))
+	stale.reach(x.dead)
+	x.write(2)
+	x.sync(cliout.ExitOK)
+	want := x.status().Saved
+	stale.serve()
+	waitUntil(t, "the lost records", func() bool {
+		var got station.Status
+		stale.try(&got, "", "station", "status")
+		return got.Saved >= want
 	})
 }
 
@@ -111,5 +155,8 @@ func TestOneSyncAfterReplacement(t *testing.T) {
 	w.replace()
 	if code, out := w.try("station sync --dir new"); code != cliout.ExitOK {
 		t.Errorf("got exit code %d and %s, want 0", code, out)
+	}
+	if code, out := w.try("station sync --dir old"); code != cliout.ExitFailed {
+		t.Errorf("the replaced PC: got exit code %d and %s, want 1", code, out)
 	}
 }

@@ -3,8 +3,10 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"html"
@@ -28,6 +30,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/station"
+	"tramxa/service/update"
 )
 
 // A remoteProvince is a hub and a district, as processes. The hub gives stations an address at which
@@ -324,12 +327,57 @@ func TestRestoredBehindDistrict(t *testing.T) {
 	w.settle("new")
 	kill()
 
-	// That PC is lost too, and only the recovery sheet is left.
+	// That PC is lost too, and its backup gives only the keys.
+	w.replace()
+	w.do(code, fmt.Sprintf("restore usb --from-hub --hub %s --code --dir fetched", w.port))
+	w.settle("fetched")
+
+	// Only the recovery sheet is left.
 	w.replace()
 	w.do(code, fmt.Sprintf("station return --station 1 --hub %s --dir third", w.port))
 	w.addMan("third", area, 5, "Siu Blơm")
 	w.settle("third")
 	w.checkAgreement("third", 5)
+}
+
+// TestAskingThroughDistrict finalizes a station that never reaches the hub, gives it the hub's new address,
+// and lets it ask about a person who has moved.
+func TestAskingThroughDistrict(t *testing.T) {
+	t.Parallel()
+	w := newRemoteProvince(t, "")
+	w.join("from")
+	w.do(fmt.Sprintf(`{"entry":{"kind":"household_opened","area":%q,"number":"1","type":"family","date":"2026-04-01","members":[`+
+		`{"relation":1,"name":"Vi Thị Nghiệm","sex":"female","born":"1995-03-17","number":"052195000777","ethnicity":10,"marital":1,"residence":1}]}}`, w.addArea("from", "")),
+		"station record --as lan --dir from")
+	w.settle("from")
+
+	base, moved := installdir.Base(w.path("tramxa")), replicationtest.FreeAddress(t)
+	dir := base.Station()
+	w.do("", fmt.Sprintf("station init --station 2 --unit 23767 --hub %s --hub-pin %s --dir %s", replicationtest.FreeAddress(t), w.pin, dir))
+	w.do(relayPassword, "station user add lan --name Lan --role head --dir "+dir)
+	w.do("", "station district "+w.port+" --dir "+dir)
+	w.do("", "hub stations add "+filepath.Join(dir, config.RegistrationFile)+" --dir hub")
+	w.do("", "hub districts assign 1 2 --dir hub")
+	w.do("", "hub addresses set "+moved+" --dir hub")
+	w.do("", "district sync --dir district")
+
+	cmd := w.command("update finalize --json --base " + string(base))
+	cmd.Env = append(os.Environ(), update.EnvLevel+"=5") // as under a launcher that can still roll back
+	var done station.FinalizeResponse
+	if out, err := cmd.CombinedOutput(); err != nil || json.Unmarshal(out[max(bytes.IndexByte(out, '{'), 0):], &done) != nil || done.Level != register.MaxLevel() || done.Backup == "" {
+		t.Errorf("finalizing: got %v and %s, want level %d and a backup", err, out, register.MaxLevel())
+	}
+
+	browser, _ := w.serve(dir)
+	waitUntil(t, "the hub's new address in the configuration", func() bool {
+		w.settle(dir)
+		text, _ := os.ReadFile(filepath.Join(dir, config.FileName))
+		return bytes.Contains(text, []byte("hub = ['"+moved+"', '"))
+	})
+	waitUntil(t, "the other commune's name", func() bool { // the hub indexes its persons in the background
+		return strings.Contains(browser.post("/noi-khac", url.Values{"_form": {"chuyen-den"}, "member.number": {"052195000777"},
+			"member.name": {"vi thi nghiem"}, "member.born": {"17031995"}}), "đang có tên trong sổ của")
+	})
 }
 
 // TestStationWithOnlyDistrict checks that a running station that is given a district, and no hub, gets every

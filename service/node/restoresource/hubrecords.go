@@ -60,7 +60,7 @@ func RestoreFromHub(ctx context.Context, g journal.Genesis, c config.Station, ke
 	if err != nil {
 		return rescue.Result{}, err
 	}
-	if len(c.Hub) == 1 && isDistrict(ctx, c.Hub[0]) {
+	if len(c.Hub) == 1 && isDistrict(ctx, t.Dir, c.Hub[0]) {
 		c.Hub, c.District = nil, c.Hub[0]
 	}
 	hub, err := HubRecords(t.Dir, c, keys, id, log)
@@ -75,11 +75,11 @@ func RestoreFromHub(ctx context.Context, g journal.Genesis, c config.Station, ke
 	return s, err
 }
 
-// isDistrict reports whether the server at addr says that it is a district server.
-func isDistrict(ctx context.Context, addr string) bool {
+// isDistrict reports whether the server at addr says that it is a district server. It uses the proxy setting in dir.
+func isDistrict(ctx context.Context, dir, addr string) bool {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	c, err := link.DialEnroll(ctx, nil, addr)
+	c, err := link.DialEnroll(ctx, &tunnel.Dialer{Dir: dir}, addr)
 	if err != nil {
 		return false
 	}

@@ -86,7 +86,9 @@ func (u *Uplink) fetchMissing(ctx context.Context) (store.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	hub, err := restoresource.HubRecords(u.Dir, u.withDistrict(), u.Store().Keys(), id, u.log.For("fetch", u.Dir))
+	c := u.withDistrict()
+	c.Hub = u.HubAddresses()
+	hub, err := restoresource.HubRecords(u.Dir, c, u.Store().Keys(), id, u.log.For("fetch", u.Dir))
 	if err != nil {
 		return nil, err
 	}
