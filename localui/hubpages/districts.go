@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
 	"tramxa/replication/district"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
 )
@@ -40,6 +41,7 @@ type districtsBody struct {
 	Invitation  *districts.Invitation // just created
 	Until       string
 	Credentials template.URL // instead of the invitation's code
+	Private     bool         // see enrolment.AllPrivate
 
 	Name, Address string // as submitted for a new district
 	Error         string
@@ -155,6 +157,7 @@ func (h *hubPages) districtsPost(w http.ResponseWriter, r *http.Request, v *loca
 	case i.District == 0:
 		return localui.Redirect(w, r, districtsPath+"?xong=1")
 	}
+	b.Private = enrolment.AllPrivate(i.Hub())
 	b.Invitation, b.Until = &i, i.Until.In(clock.Country).Format("15:04 02/01/2006")
 	return h.districtsShow(w, r, v, b, nil)
 }

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/printout"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/stations"
 )
@@ -33,6 +34,7 @@ type rolloutBody struct {
 	Manages        bool
 	Issued         int          // invitations that the request has made
 	Sheets         template.URL // their PDF
+	Private        bool         // see enrolment.AllPrivate
 }
 
 func (h *hubPages) rolloutShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b rolloutBody, failed error) error {
@@ -52,6 +54,7 @@ func (h *hubPages) rolloutShow(w http.ResponseWriter, r *http.Request, v *localu
 			b.Due++
 		}
 	}
+	b.Private = b.Manages && b.Due+b.Issued > 0 && enrolment.AllPrivate(h.o.Stations.Office.Addresses())
 	return h.Show(w, v, status, "rollout", v.Text("rollout.title"), b)
 }
 

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/printout"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
@@ -121,8 +122,9 @@ func parseStation(text string) (journal.Station, error) {
 
 type invitationBody struct {
 	stations.NewInvitation
-	Ends string
-	QR   template.HTML
+	Ends    string
+	QR      template.HTML
+	Private bool // see enrolment.AllPrivate
 }
 
 func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -144,7 +146,7 @@ func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil {
 		return err
 	}
-	return h.Show(w, v, http.StatusOK, "invitation", v.Text("tram.letter", "n", l.Station), invitationBody{l, h.viewOfInvited(l.PendingInvitation).Ends, qr})
+	return h.Show(w, v, http.StatusOK, "invitation", v.Text("tram.letter", "n", l.Station), invitationBody{l, h.viewOfInvited(l.PendingInvitation).Ends, qr, enrolment.AllPrivate(l.Hub)})
 }
 
 func (h *hubPages) withdrawPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -6,6 +6,8 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net"
+	"net/netip"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -163,3 +165,16 @@ func MergeAddresses(lists ...[]string) (all []string) {
 	}
 	return all
 }
+
+// AllPrivate reports whether no address in list can be reached from the internet. It resolves no name.
+func AllPrivate(list []string) bool {
+	return !slices.ContainsFunc(list, func(address string) bool {
+		host, _, _ := net.SplitHostPort(strings.ToLower(address))
+		if ip, err := netip.ParseAddr(host); err == nil {
+			return ip.IsGlobalUnicast() && !ip.IsPrivate() && !carrierNAT.Contains(ip.Unmap())
+		}
+		return !slices.Contains([]string{"", ".localhost", ".local", ".localdomain", ".lan", ".internal", ".arpa"}, path.Ext(strings.TrimSuffix(host, ".")))
+	})
+}
+
+var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")

@@ -76,6 +76,7 @@ func inviteDistrict(ctx context.Context, c nodecli.Call, q url.Values, out strin
 	const path = "/v1/districts/invite"
 	if out == "" {
 		return nodecli.Show(ctx, c, "POST "+path, q, func(w io.Writer, i districts.Invitation) error {
+			hubnode.WarnIfPrivate(c.Err(), i.Hub())
 			_, err := fmt.Fprintf(w, "district %d (%s) is invited until %s\ninvitation: %s\n"+
 				"hint: it is shown this once; type it in the district server's setup, then run 'tramxa hub districts assign %[1]d STATION...'\n",
 				i.District, i.Name, cliout.ShortTime(i.Until.Local()), i.Text)

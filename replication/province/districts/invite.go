@@ -35,6 +35,12 @@ type Invitation struct {
 	Text     string    `json:"text"` // the code with the hub's addresses and pin
 }
 
+// Hub returns the addresses in the invitation's text.
+func (i Invitation) Hub() []string {
+	parsed, _ := enrolment.ParseDistrictInvitation(i.Text)
+	return parsed.Hub
+}
+
 var (
 	errName = refusal("Khu vực cần một tên ngắn, trên một dòng, ví dụ Ia Grai.", "a district needs a short name on one line, such as Ia Grai")
 	errUsed = refusal("Đã có khu vực mang tên hoặc địa chỉ này. Xem lại danh sách khu vực.", "another district has this name or address; see the list of districts")

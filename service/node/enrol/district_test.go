@@ -31,7 +31,7 @@ func TestDistrictsInBrowser(t *testing.T) {
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password)
 	office.get(office.get("/tram").sees(`href="(` + page + `)"`)).sees("chưa có máy chủ khu vực nào")
 	office.post(page, "do", "invite", "name", "Tây <i>Pleiku", "address", "10.52.3.2:x").sees("Viết như 10.52.3.2:7445")
-	text := office.post(page, "do", "invite", "address", "10.52.3.2").sees(`readonly>(KV1-.*?)<`)
+	text := office.post(page, "do", "invite", "address", "10.52.3.2").sees(`(?s)chỉ ghi địa chỉ nội bộ.*readonly>(KV1-.*?)<`)
 	office.post(page, "do", "assign", "district", "1").sees("Hãy chọn từ 1")
 	office.post(page, "do", "assign", "district", "1", "station", "7").sees("Chưa cài")
 
@@ -82,7 +82,7 @@ func TestRolloutInBrowser(t *testing.T) {
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password)
 	_, _, err := nodes[0].ImportUnits(t.Context(), strings.NewReader("Mã xã;Tên xã;Mã tỉnh\n23764;Xã Ia Grai;52\n23767;Xã Ia Hrung;52\n"))
 	must(0, err)
-	office.get("/tram/trien-khai?tinh=52").post("/tram/trien-khai", "tinh", "52").sees(`(?s)Đã mời 2 xã.*base64,JVBERi.*Đã mời</dt><dd>2 / 2`)
+	office.get("/tram/trien-khai?tinh=52").post("/tram/trien-khai", "tinh", "52").sees(`(?s)chỉ ghi địa chỉ nội bộ.*Đã mời 2 xã.*base64,JVBERi.*Đã mời</dt><dd>2 / 2`)
 	r := replicationtest.NewStation(900, 1)
 	r.SetGenesis(900, "23764", nodes[0].Now())
 	must(0, nodes[0].RegisterStation(t.Context(), r.Registration(), "Trạm Ia Grai"))

@@ -43,7 +43,7 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	addr := nodes[0].Config.Link
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password).get("/tram")
 	office.post("/tram/moi", "unit", "Ia Grai", "name", "Trạm y tế xã Ia Grai").sees("năm chữ số, ví dụ")
-	code := office.post("/tram/moi", "unit", "23764").sees(`id="code">(.*?)<`)
+	code := office.post("/tram/moi", "unit", "23764").sees(`(?s)chỉ ghi địa chỉ nội bộ.*href="/trang-thai/dia-chi".*id="code">(.*?)<`)
 
 	pc, first, off := emptyPC(t)
 	dead := replicationtest.FreeAddress(t)

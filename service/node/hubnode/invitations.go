@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/hubpages"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/op"
@@ -89,6 +90,7 @@ func (n *Node) inviteAll(ctx context.Context, q inviteAllRequest) (r invitedAll,
 func writeSheets(w io.Writer, r invitedAll) error {
 	showWarnings(w, r.Warnings)
 	if r.File != "" {
+		WarnIfPrivate(op.Stderr(w), r.Invitations[0].Hub)
 		b, err := hubpages.InvitationSheets(r.Invitations)
 		if err == nil {
 			err = vfs.WriteOutputFile(r.File, b, 0o600)
@@ -108,6 +110,14 @@ func writeSheets(w io.Writer, r invitedAll) error {
 func showWarnings(w io.Writer, list stations.Warnings) {
 	for _, warning := range list {
 		fmt.Fprintln(op.Stderr(w), "warning:", warning.Text.En)
+	}
+}
+
+// WarnIfPrivate writes a warning to w if all addresses of an invitation are private.
+func WarnIfPrivate(w io.Writer, addresses []string) {
+	if enrolment.AllPrivate(addresses) {
+		fmt.Fprintln(w, "warning: the invitation has only private addresses, which a PC outside the province's network cannot reach\n"+
+			"hint: run 'tramxa hub addresses set HOST:443', then invite again")
 	}
 }
 
@@ -149,6 +159,7 @@ func showInvitation(w io.Writer, l stations.NewInvitation) error {
 	if showWarnings(w, l.Warnings); l.Warnings != nil {
 		fmt.Fprintf(op.Stderr(w), "hint: if this is a mistake, run 'tramxa hub invite withdraw %d'\n", l.Station)
 	}
+	WarnIfPrivate(op.Stderr(w), l.Hub)
 	_, err := fmt.Fprintf(w, "station %d of commune %s is invited until %s\ncode: %s\nhub:  %s\n"+
 		"hint: the code is shown this once; type both in the station's setup, or 'tramxa station join %[4]s --hub %[5]s --dir D'\n",
 		l.Station, l.Unit, cliout.ShortTime(l.Until.Local()), l.Code, strings.Join(l.Hub, ","))
