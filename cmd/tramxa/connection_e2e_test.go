@@ -3,12 +3,15 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
@@ -123,13 +126,18 @@ func testFetchFromMovedHub(x *relayStation) {
 	stale.reach(x.dead)
 	x.write(2)
 	x.sync(cliout.ExitOK)
-	want := x.status().Saved
-	stale.serve()
-	waitUntil(t, "the lost records", func() bool {
-		var got station.Status
-		stale.try(&got, "", "station", "status")
-		return got.Saved >= want
-	})
+
+	n, err := station.Open(t.Context(), stale.dir, cliout.NewLogger(t.Output(), 0), nil)
+	noError(t, err)
+	defer n.Close()
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Second)
+	defer cancel()
+	running.Go(func() { _ = n.RunSync(ctx) })
+	if n.AwaitMissingRecords(ctx) == nil {
+		t.Errorf("got no records and the status %+v, want the hub's records", n.DirectStatus())
+	}
 }
 
 // TestOneSyncAfterReplacement checks that a metered station behind a district sends its waiting record at

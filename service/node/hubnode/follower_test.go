@@ -68,7 +68,7 @@ func TestOnePortToFollower(t *testing.T) {
 	}
 
 	// A link to that port, and to the phones' site by each way.
-	site := httpserver.OpenSite(httpserver.SiteOptions{Site: config.Site{Listen: "127.0.0.1:0"}, Tunnel: n.links, Pages: http.NotFoundHandler(), Log: slog.New(slog.DiscardHandler),
+	site := httpserver.OpenSite(httpserver.SiteOptions{Site: config.Site{Listen: "127.0.0.1:0", Names: []string{"127.0.0.1"}}, Tunnel: n.links, Pages: http.NotFoundHandler(), Log: slog.New(slog.DiscardHandler),
 		Certificate: must(pagecert.NewAuthority(must(identity.NewCA(make([]byte, 64)).PageKey()), []string{"127.0.0.1"}))})
 	defer site.Close()
 	https := strings.TrimPrefix(site.Addresses()[0], "https://")
