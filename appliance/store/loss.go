@@ -265,6 +265,7 @@ func (s *Store) fetchLost(ctx context.Context, source Source, l lostRange) (reco
 // appendLostAccess appends lost records to the access log, except those that have come back another way,
 // such as from the hub's copy.
 func (s *Store) appendLostAccess(ctx context.Context, records []journal.Record) error {
+	records = slices.Clone(records)
 	err := s.lanes[journal.LaneAccess].Read(ctx, records[0].Seq, func(have journal.Record) error {
 		if i := slices.IndexFunc(records, func(r journal.Record) bool { return bytes.Equal(r.Head, have.Head) && bytes.Equal(r.Body, have.Body) }); i >= 0 {
 			records = slices.Delete(records, i, i+1)

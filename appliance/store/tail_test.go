@@ -315,6 +315,19 @@ func TestReplicaEndsAccessLoss(t *testing.T) {
 	m.wantLosses(s)
 }
 
+// TestBackupDatesLossAfterReplica recovers access records 4–6 from a backup after a replica has returned record 4.
+func TestBackupDatesLossAfterReplica(t *testing.T) {
+	m := killed(t)
+	m.must(m.disk.Remove(m.newest(journal.LaneAccess)))
+	m.acceptEnd()
+	s := open(t, m.o)
+	m.work(s, 20, 20)
+	m.must(s.AccessLog().Merge(t.Context(), []journal.Draft{{Envelope: journal.Envelope{Kind: 1000, Version: 1, At: epochStart.Unix() + 4}, Body: []byte("x")}}))
+	_, err := s.RecoverLosses(t.Context(), []store.Source{backupSource(t, "/part", m.o)}, s.AddBranch)
+	m.must(err)
+	m.wantLosses(s, store.Loss{Lane: journal.LaneAccess, Records: 3, Since: lossAfter(0, 6).Since})
+}
+
 // TestUnattendedRepairReportsUnknownEnd repairs a tail from a backup that has every record that the
 // remaining witnesses name. Only the live witness shows that there were no more.
 func TestUnattendedRepairReportsUnknownEnd(t *testing.T) {
