@@ -53,8 +53,6 @@ var aboutFormats = map[string]*regexp.Regexp{
 	"station.add":     regexp.MustCompile(`^(\d+) (\d+)$`),
 	"station.request": regexp.MustCompile(`^(\d+) `),
 	"station":         regexp.MustCompile(`^0*(\d+)$`),
-	"district":        regexp.MustCompile(`^(\d+)$`),
-	"units.import":    regexp.MustCompile(`^(\d+)$`),
 	"release.ring":    regexp.MustCompile(`^(\d+) → (\d+)$`),
 	"release":         regexp.MustCompile(`^(\d+)\b`),
 	"month.remind":    regexp.MustCompile(`^(\d{4})-(\d\d) \[([\d ]+)\]$`),
@@ -62,12 +60,26 @@ var aboutFormats = map[string]*regexp.Regexp{
 	"deadline.set":    regexp.MustCompile(`(\d+) \((\d{4})-(\d\d)\)`),
 }
 
+// aboutNumbers maps an action whose About is a bare number to the locale's name for what it counts or identifies.
+var aboutNumbers = map[string]string{
+	"district.invite": "district", "district.replace": "district", "district.edit": "district", "district.remove": "district",
+	"district.join": "district", "district.return": "district",
+	"district.backup_withdraw": "station", "district.backup_delete": "station",
+	"district.export": "files", "district.export_refused": "files", "district.reply": "files",
+	"units.import": "units.import",
+}
+
+var bareNumber = regexp.MustCompile(`^(\d+)$`)
+
 var codeWord = regexp.MustCompile(`[a-z_]+|#`)
 
 // describeAbout puts the numbers of e.About into words. It leaves an unknown format unchanged.
 func describeAbout(w localui.Localizer, e staff.Entry) string {
 	if e.What == "station.request" || e.What == "station.defaults" {
 		e.About = codeWord.ReplaceAllStringFunc(e.About, func(code string) string { return cmp.Or(w.Locale["audit.word."+code], code) })
+	}
+	if name := aboutNumbers[e.What]; name != "" {
+		return bareNumber.ReplaceAllString(e.About, w.Text("audit.about."+name))
 	}
 	group, _, _ := strings.Cut(e.What, ".")
 	for _, key := range []string{e.What, group} {

@@ -21,6 +21,14 @@ func TestDescribeAbout(t *testing.T) {
 		{"courier.import", "1 (0/2)", "Trạm 1: 0 phần mới trong 2"},
 		{"district.assign", "[1] → 3", "Trạm 1 vào khu vực 3"},
 		{"deadline.set", "6 (2026-11)", "Hạn 6 ngày, từ tháng 11/2026"},
+		{"district.remove", "3", "Khu vực 3"},
+		{"district.backup_delete", "3", "Trạm 3"},
+		{"district.backup_withdraw", "3", "Trạm 3"},
+		{"district.export", "3", "3 tệp"},
+		{"district.export_refused", "3", "3 tệp"},
+		{"district.reply", "3", "3 tệp"},
+		{"district.unknown", "3", "3"},
+		{"units.import", "3", "3 xã"},
 		{"district.edit", "1 (0/2)", "1 (0/2)"},
 	} {
 		if got := describeAbout(localui.Localizer{Locale: locales["vi"], Lang: "vi"}, staff.Entry{What: tt.what, About: tt.about}); got != tt.want {
