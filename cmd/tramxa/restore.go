@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/station"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/uplink"
 )
 
@@ -117,7 +118,7 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Re
 		return s, 0, restoresource.ExplainRepairError(err)
 	}
 	t.Finish = config.StationFilesWriter(c, keys, nil)
-	s, err = rescue.Restore(ctx, src.found, keys, t)
+	s, err = stationbackup.Restore(ctx, src.found, keys, t)
 	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainNewerBackup(err, src.found.Backup)
 }
 

@@ -19,6 +19,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/station"
+	"tramxa/service/node/stationbackup"
 )
 
 // repair is menu item 2: it repairs a station's damaged journal and rebuilds its register.
@@ -325,7 +326,7 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 		_, err = restoresource.RestoreFromHub(ctx, f.Genesis, c, keys, t, cliout.NewLogger(m.Std.Err, 0).For("fetch", t.Dir))
 	} else {
 		t.Finish = config.StationFilesWriter(c, keys, nil)
-		_, err = rescue.Restore(ctx, f, keys, t)
+		_, err = stationbackup.Restore(ctx, f, keys, t)
 		err = restoresource.ExplainNewerBackup(err, f.Backup)
 	}
 	if err != nil {

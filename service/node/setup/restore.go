@@ -17,6 +17,7 @@ import (
 	"tramxa/service/machine"
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
+	"tramxa/service/node/stationbackup"
 )
 
 // Setup can also restore a station, from a backup or from the previous PC's disk.
@@ -142,7 +143,7 @@ func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say 
 		stage := i18n.Text{Vi: "Đang khôi phục", En: "Restoring"}
 		say(stage, p.Done, p.Total)
 	}}
-	bring := rescue.Restore
+	bring := stationbackup.Restore
 	if o.Kind == rescue.Station {
 		bring = rescue.MoveStation
 	}

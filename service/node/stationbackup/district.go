@@ -3,12 +3,10 @@ package stationbackup
 import (
 	"os"
 	"path/filepath"
-	"time"
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
-	"tramxa/appliance/recovery/backups"
 )
 
 // rebuiltPath returns the file that marks the station in dir as rebuilt.
@@ -28,19 +26,6 @@ func ReadRebuilt(dir string) (r Rebuilt, ok bool) {
 
 // Write stores r for the station in dir.
 func (r Rebuilt) Write(dir string) error { return write(rebuiltPath(dir), r) }
-
-func originPath(dir string) string { return filepath.Join(dir, "backups", "origin.json") }
-
-// WriteOrigin records that the station in dir was rebuilt from a district's backup of the given time.
-func WriteOrigin(dir string, made time.Time) error {
-	return write(originPath(dir), backups.TargetStatus{Kind: backups.District, Made: made, Verified: backups.VerifiedByRestore})
-}
-
-// Origin returns the backup from which the station in dir was rebuilt, or the zero value.
-func Origin(dir string) (st backups.TargetStatus) {
-	read(originPath(dir), &st)
-	return st
-}
 
 func read(path string, v any) bool {
 	b, err := vfs.ReadFile(vfs.OS, path, 4<<10)
