@@ -33,8 +33,8 @@ type closeBody struct {
 	Next      string       // month in which late entries will count; "" if no month is closed
 	First     string       // the opening date, if this is the first month to close
 	Earlier   localui.Link // warns that signing also closes earlier months, and links to the first
-	Due       string       // the report's deadline
-	Issue     int          // issue number; 0 if the data level allows closing but not signing
+	Deadline  pagekit.Deadline
+	Issue     int // issue number; 0 if the data level allows closing but not signing
 	Bars      []pagekit.Todo
 	Doubts    []pagekit.Todo
 	Maker     string
@@ -67,9 +67,9 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.Fill(v.Localizer, rep, "")
 		b.Ky, b.Period, b.Seen = m.String(), reports.PeriodName(v.Localizer, m), digest(rep)
 		b.Issue, b.Bars = s.issueOf(book, m), s.blockers(v.Localizer, book, m)
-		b.Due = circular.ReportSettingsOf(book, m.To).Due(m.To, s.Calendar()).Vi()
+		b.Deadline.Due = circular.ReportSettingsOf(book, m.To).Due(m.To, s.Calendar())
 		if pagekit.ClosesMonth(book, m) {
-			b.Next = v.Period(m.To.Next())
+			b.Next, b.Deadline = v.Period(m.To.Next()), s.DeadlineOf(book, m.To)
 		}
 		if book.LastClosed() == 0 {
 			b.First = book.Opening().Date.Vi()

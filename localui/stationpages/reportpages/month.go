@@ -32,6 +32,7 @@ type monthBody struct {
 	Targets  string         // URL of the year's targets
 	Area     string
 	Areas    []localui.OptionView
+	Deadline pagekit.Deadline // of a monthly report
 	Closed   bool
 	Unsigned bool   // a part of the commune in signed months, counted from the current book
 	Amended  bool   // Unsigned, and the book was corrected after signing
@@ -52,7 +53,7 @@ func (b monthBody) Basis() coverage.Basis {
 }
 
 func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	o, err := s.ReportOptions(r.URL.Query())
+	o, err := s.pageOptions(r)
 	if err != nil {
 		return s.noForm(w, v, v.Text("months.kind"), err)
 	}
@@ -95,7 +96,9 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if !rep.Opened.IsZero() && pagekit.MayWrite(v.User) {
 			b.Opening = []localui.Link{{Href: pagekit.OpeningPath, Label: v.Text("opening.title")}, {Href: pagekit.TotalsPath, Label: v.Text("totals.link")}}
 		}
-		b.Closed = book.PeriodClosed(o.To)
+		if b.Closed = book.PeriodClosed(o.To); m.From == m.To {
+			b.Deadline = s.DeadlineOf(book, m.To)
+		}
 		if !o.Scope.Whole() {
 			b.Unsigned, b.Amended = report.SignedStatus(book, m)
 		}

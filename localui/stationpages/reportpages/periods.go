@@ -17,6 +17,22 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
+// pageOptions returns the report that a page asks for, by default that of the working month.
+// The report's CSV, XLSX and PDF files default to the current month, as they do in released programs.
+func (s *Pages) pageOptions(r *http.Request) (report.Options, error) {
+	q := r.URL.Query()
+	if q.Get("ky") == "" {
+		err := s.View(r.Context(), func(book *register.View) error {
+			q.Set("ky", s.WorkingMonth(book).Month.String())
+			return nil
+		})
+		if err != nil {
+			return report.Options{}, err
+		}
+	}
+	return s.ReportOptions(q)
+}
+
 type periodGroup struct {
 	Label   string
 	Options []localui.OptionView

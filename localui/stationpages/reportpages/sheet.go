@@ -28,7 +28,7 @@ func sheetHref(month population.Period) string { return pagekit.SheetPath + "?ky
 
 // sheet returns the sheet for the last month of the requested period that has begun.
 func (s *Pages) sheet(r *http.Request, v *localui.Visit) (sheet *report.Sheet, err error) {
-	o, err := s.ReportOptions(r.URL.Query())
+	o, err := s.pageOptions(r)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package slippages
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -89,11 +90,12 @@ func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 }
 
 type slipListBody struct {
-	Month  string
-	Round  string // URL of the meeting sheets
-	Blank  string // URL of the blank slips
-	Months []localui.OptionView
-	Areas  []slipLine
+	Month    string
+	Deadline pagekit.Deadline
+	Round    string // URL of the meeting sheets
+	Blank    string // URL of the blank slips
+	Months   []localui.OptionView
+	Areas    []slipLine
 }
 
 type slipLine struct {
@@ -117,21 +119,25 @@ func stateOf(w localui.Localizer, now slip.Slip) slipState {
 	return slipState{class, w.Text("slip.state." + string(now.State()))}
 }
 
-// monthsBack is the number of months that the user can choose from.
+// monthsBack is the number of months that the user can choose from, unless older ones are open.
 const monthsBack = 12
 
-// slipList lists the slips of a month, by default the previous one.
+// slipList lists the slips of a month, by default the working month.
 func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	now := population.PeriodOf(s.Today())
-	month := now.Prev()
+	now := s.ThisMonth()
+	var month population.Period
 	if ky := r.URL.Query().Get("ky"); ky != "" && (month.UnmarshalText([]byte(ky)) != nil || month > now) {
 		return localui.ErrNotFound
 	}
-	b := slipListBody{Month: v.Period(month), Round: pagekit.SlipPath + "/" + month.String() + "/giao-ban", Blank: pagekit.SlipPath + "/" + month.String() + "/in"}
-	for p := now; p > now-monthsBack; p-- {
-		b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
-	}
+	var b slipListBody
 	err := s.View(r.Context(), func(book *register.View) error {
+		working := min(s.WorkingMonth(book).Month, now) // a future month has no slips
+		month = cmp.Or(month, working)
+		at := pagekit.SlipPath + "/" + month.String()
+		b = slipListBody{Month: v.Period(month), Deadline: s.DeadlineOf(book, month), Round: at + "/giao-ban", Blank: at + "/in"}
+		for p := now; p > 0 && (p > now-monthsBack || p >= working); p-- {
+			b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
+		}
 		for _, a := range book.Areas() {
 			k := slip.Key{Area: a.ID, Month: month}
 			now, err := s.Slips.Get(k)

@@ -137,7 +137,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 		}
 	}
 	h.SetViewport(1366, 768)
-	h.Go(srv.URL + "/phieu-thu-tin")
+	h.Go(srv.URL + "/phieu-thu-tin?ky=2027-02")
 	h.WaitPage("/phieu-thu-tin", "a[autofocus]")
 	shot("slip-0-list")
 	h.Press("Enter")

@@ -29,7 +29,7 @@ func TestASlipWithoutScript(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
 	b, at := w.Login("nam"), w.SlipURL()
-	b.Get("/phieu-thu-tin").Is(200).MustContain(at, "Thôn 1", "Chưa có")
+	b.Get("/phieu-thu-tin?ky=2027-02").Is(200).MustContain(at, "Thôn 1", "Chưa có")
 	b.Post(at, pagetest.SlipRow("1", "a", "ho", "12")).Is(200).MustContain("Trạm điền sẵn", "2 · Trần Thị Bình · 1984", "3 · Nguyễn Thị Chi")
 	b.Post(at, pagetest.SlipRow("1", "a", "ho", "12", "child.name", "Nguyễn Văn Dũng", "child.sex", "male", "child.born", "5", "nguoi", "2", "order", "2")).Is(200).
 		MustContain("Nguyễn Văn Dũng", "05/02/2027", "Trần Thị Bình", "đã lưu")

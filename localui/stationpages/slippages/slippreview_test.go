@@ -149,7 +149,7 @@ func TestNothingHappened(t *testing.T) {
 	for range 2 {
 		b.Post(at, nothing).Is(200).MustContain("Không có biến động", "Mở lại phiếu")
 	}
-	b.Get("/phieu-thu-tin").MustContain("Không có biến động")
+	b.Get("/phieu-thu-tin?ky=2027-02").MustContain("Không có biến động")
 	count(t, b.Get("/thang/khoa?ky=2027-02"), "chưa có phiếu thu tin", 0)
 
 	b.Post(at, url.Values{"viec": {"go"}}).Is(200).MustContain("Tháng này không có biến động")
