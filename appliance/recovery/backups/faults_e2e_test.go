@@ -13,7 +13,7 @@ import (
 )
 
 func TestWritesDuringNightlyBackup(t *testing.T) {
-	w := newFixture(t, nil)
+	w := newFixture(t, func(_ *fixture, o *backups.Options) { o.AlwaysRestore = true })
 	w.record(t, 30)
 	stop := make(chan struct{})
 	var clerks sync.WaitGroup

@@ -143,7 +143,7 @@ func TestUnpluggedDriveKeepsEarlierBackups(t *testing.T) {
 	w := newFixture(t, func(w *fixture, o *backups.Options) {
 		p = &pulled{FS: vfs.OS, stick: w.stick}
 		p.left.Store(1 << 40)
-		o.FS, o.Keep = p, backups.RetentionPolicy{Days: 2}
+		o.FS, o.Keep, o.AlwaysRestore = p, backups.RetentionPolicy{Days: 2}, true
 	})
 	w.record(t, 10)
 	w.once(t)
@@ -205,7 +205,7 @@ func TestFullDriveIsReportedBeforeWriting(t *testing.T) {
 	var f *narrow
 	w := newFixture(t, func(w *fixture, o *backups.Options) {
 		f = &narrow{FS: vfs.OS, dir: w.stick, free: 1 << 40}
-		o.FS = f
+		o.FS, o.AlwaysRestore = f, true
 	})
 	w.record(t, 20)
 	w.once(t)

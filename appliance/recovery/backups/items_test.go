@@ -61,7 +61,7 @@ func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
 	if err != nil || len(done) != 1 || done[0] != (backups.RepairResult{Name: name, Outcome: inventory.Restored}) {
 		t.Fatalf("RepairItems = %v, %v", done, err)
 	}
-	w.now = w.now.Add(24 * time.Hour)
+	w.now = w.now.AddDate(0, 0, 7)
 	if st := w.once(t); st.Places[0].Problem != backups.NoProblem || len(w.copies(t, w.stick)) != 1 {
 		t.Errorf("after the repair: %+v", st)
 	}

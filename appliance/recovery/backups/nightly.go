@@ -42,6 +42,7 @@ type Options struct {
 	Targets       func() []Target // the available targets in order of preference; USB drives are always used last
 	Remote        func() *Remote  // returns the target on another machine, or nil; may be nil
 	Home          string          // directory for status.json and the temporary test restore
+	AlwaysRestore bool            // restore every new backup, not only one a week
 
 	Keep    RetentionPolicy          // zero: DefaultPolicy
 	Reserve uint64                   // bytes to leave free on Local targets; 0: 1 GiB

@@ -20,7 +20,8 @@ import (
 )
 
 // RunOnce makes a backup now. It backs up to the first target that succeeds and copies from
-// there to the others. In each target it verifies the new backup before it prunes older ones.
+// there to the others. It reads every copy back. Once a week it also restores the new backup,
+// and only then prunes older ones.
 // The error names each target that failed; Status has the details. Items that are damaged at
 // the station are not an error, but mark the targets Incomplete.
 func (n *Scheduler) RunOnce(ctx context.Context) (Status, error) {
@@ -33,7 +34,7 @@ func (n *Scheduler) RunOnce(ctx context.Context) (Status, error) {
 	if len(targets) == 0 {
 		return n.Status(), hint.New("no backup target is available", "plug in a USB drive with a folder "+USBFolder)
 	}
-	r := run{n: n, now: now}
+	r := run{n: n, now: now, mustRestore: n.o.AlwaysRestore}
 	for _, t := range targets {
 		if ctx.Err() != nil {
 			break
@@ -72,6 +73,9 @@ type run struct {
 	first  *Backup // this run's first backup, the source for other targets
 	looked []TargetStatus
 	errs   []error
+
+	mustRestore bool // a backup made from the station counts only if it is restored
+	restored    bool // first was restored from some target
 }
 
 // visit backs up to the target t and records the result for the status file.
@@ -99,16 +103,21 @@ func (r *run) visit(ctx context.Context, t Target) {
 	r.looked = append(r.looked, st)
 }
 
-// backUpAndVerify makes a backup, verifies it, and only then prunes older ones.
+// backUpAndVerify makes a backup and verifies it. It prunes older ones only if the new one was restored.
 func (r *run) backUpAndVerify(ctx context.Context, p *repository, st *TargetStatus) error {
 	c, err := r.backUp(ctx, p)
+	if errors.Is(err, ErrNoSpace) && r.n.pruneEarly(ctx, p) {
+		c, err = r.backUp(ctx, p)
+	}
 	if err != nil {
 		_ = p.collect() // free the partial backup's space; report the first error
 		return err
 	}
 	st.Sequence, st.Made, st.Verified = uint64(c.Manifest.Seq), c.CreatedAt(), Unverified
-	began := time.Now()
-	if st.Verified, err = r.verify(ctx, p, &c); st.Verified != Unverified {
+	began, since := time.Now(), r.now.Sub(st.Oldest)
+	due := since < 0 || since >= restoreEvery
+	r.mustRestore = r.mustRestore || due && r.first == nil
+	if st.Verified, err = r.verify(ctx, p, &c, !r.restored && (due || r.mustRestore)); st.Verified != Unverified {
 		st.VerifiedAt = r.now.UTC().Truncate(time.Second)
 	}
 	if st.Verified == Unverified || err != nil && !errors.Is(err, ErrNoSpace) {
@@ -119,14 +128,38 @@ func (r *run) backUpAndVerify(ctx context.Context, p *repository, st *TargetStat
 	if r.first == nil {
 		r.first = &c
 	}
-	list, _, lerr := List(p.fs, p.folder)
-	if lerr != nil {
-		return lerr
+	if r.restored = r.restored || st.Verified == VerifiedByRestore; !r.restored {
+		return errors.Join(err, p.collect())
 	}
-	if ferr := p.prune(withoutLastGood(r.n.o.Keep.Surplus(list), list, r.n.o.Station.Inventory())); ferr != nil {
-		return ferr
+	list, _, err := List(p.fs, p.folder)
+	if err != nil {
+		return err
 	}
-	return errors.Join(err, r.verifyOldest(ctx, p, st))
+	if err := p.prune(r.n.surplus(list)); err != nil || !due {
+		return err
+	}
+	return r.verifyOldest(ctx, p, st)
+}
+
+func (n *Scheduler) surplus(list []Backup) []Backup {
+	return withoutLastGood(n.o.Keep.Surplus(list), list, n.o.Station.Inventory())
+}
+
+// pruneEarly frees space in a target that has filled up since it was last pruned, provided that its
+// newest backup restores. It reports whether it removed any backup.
+func (n *Scheduler) pruneEarly(ctx context.Context, p *repository) bool {
+	list, _, err := List(p.fs, p.folder)
+	gone := n.surplus(list)
+	if err != nil || len(gone) == 0 {
+		return false
+	}
+	if _, err = VerifyByRestore(ctx, list[len(list)-1], n.verifyOptions()); err == nil {
+		err = p.prune(gone)
+	}
+	if err != nil {
+		n.o.Log.Warn("backups: cannot prune a full target", "place", p.folder, "cause", err)
+	}
+	return err == nil
 }
 
 // backUp writes a backup to p, from the station or, if another target already has it, from that target.
@@ -229,82 +262,6 @@ func (n *Scheduler) copySealed(p *repository, m store.Manifest) error {
 		return nil
 	}
 	return p.replace(KeysFileName, b)
-}
-
-// verify verifies a new backup: by a test restore in the first target, and by reading the same files
-// back in the others. If stored files are damaged, it backs up once more and updates c.
-func (r *run) verify(ctx context.Context, p *repository, c *Backup) (Verification, error) {
-	how, err := r.verifyOnce(ctx, *c)
-	if !errors.Is(err, store.ErrBadBackup) {
-		return how, err
-	}
-	bad := p.damaged(*c)
-	r.n.o.Log.Warn("backups: damaged pool files are copied again", "place", p.folder, "files", len(bad), "cause", err)
-	if len(bad) == 0 {
-		return Unverified, err
-	}
-	if err := p.discard(bad); err != nil {
-		return Unverified, err
-	}
-	again, terr := r.backUp(ctx, p)
-	if terr != nil {
-		return Unverified, errors.Join(err, terr)
-	}
-	*c = again
-	return r.verifyOnce(ctx, again)
-}
-
-func (r *run) verifyOnce(ctx context.Context, c Backup) (Verification, error) {
-	if r.first == nil {
-		_, err := VerifyByRestore(ctx, c, r.n.verifyOptions())
-		if err == nil {
-			return VerifiedByRestore, nil
-		}
-		if !errors.Is(err, ErrNoSpace) {
-			return Unverified, err
-		}
-		if verr := r.n.readBack(ctx, c); verr != nil {
-			return Unverified, verr
-		}
-		return VerifiedByRead, err
-	}
-	if err := r.n.readBack(ctx, c); err != nil {
-		return Unverified, err
-	}
-	return VerifiedByRead, nil
-}
-
-func (n *Scheduler) verifyOptions() VerifyOptions {
-	return VerifyOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
-}
-
-func (n *Scheduler) readBack(ctx context.Context, c Backup) error {
-	keys, err := store.ReadKeys(vfs.OS, n.o.KeyFile)
-	if err != nil {
-		return err
-	}
-	src, from := c.FS()
-	_, err = store.VerifyBackup(ctx, src, from, keys)
-	return err
-}
-
-// olderEvery is the interval between test restores of a target's oldest backup.
-const olderEvery = 7 * 24 * time.Hour
-
-// verifyOldest verifies a target's oldest backup by a test restore, once a week.
-func (r *run) verifyOldest(ctx context.Context, p *repository, st *TargetStatus) error {
-	if since := r.now.Sub(st.Oldest); since >= 0 && since < olderEvery {
-		return nil
-	}
-	list, _, err := List(p.fs, p.folder)
-	if err != nil || len(list) == 0 || len(list) == 1 && st.Verified == VerifiedByRestore {
-		return err
-	}
-	if _, err := VerifyByRestore(ctx, list[0], r.n.verifyOptions()); err != nil {
-		return fmt.Errorf("oldest backup, number %d: %w", list[0].Number, err)
-	}
-	st.Oldest = r.now.UTC().Truncate(time.Second)
-	return nil
 }
 
 // open opens the station's folder in a target. It rejects a folder that holds backups of a

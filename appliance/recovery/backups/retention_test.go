@@ -64,7 +64,7 @@ func TestBackupsAreDeduplicated(t *testing.T) {
 	w.record(t, 200)
 	first := w.once(t).Places[1].Bytes
 	var st backups.Status
-	for range 6 {
+	for range 7 {
 		w.now = w.now.Add(24 * time.Hour)
 		w.record(t, 3)
 		st = w.once(t)
@@ -90,7 +90,7 @@ func TestBackupsAreDeduplicated(t *testing.T) {
 		}
 	}
 	w.whole(t, w.stick)
-	if list[0].Number != 5 || list[2].Number != 7 {
+	if list[0].Number != 6 || list[2].Number != 8 {
 		t.Errorf("kept: %d to %d", list[0].Number, list[2].Number)
 	}
 }

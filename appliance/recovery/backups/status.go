@@ -81,7 +81,7 @@ type TargetStatus struct {
 	Made       time.Time    `json:"made,omitzero"` // time of the newest backup, by the station's clock
 	Verified   Verification `json:"proven"`
 	VerifiedAt time.Time    `json:"proven_at,omitzero"`
-	Oldest     time.Time    `json:"oldest_proven_at,omitzero"` // when the oldest backup was last verified by restoring it
+	Oldest     time.Time    `json:"oldest_proven_at,omitzero"` // when the newest and the oldest backup were last restored
 	Problem    Problem      `json:"problem,omitempty"`
 	Error      string       `json:"error,omitempty"`
 	HasKeys    bool         `json:"has_keys"` // keys.sealed is present, so a recovery code can restore the backup

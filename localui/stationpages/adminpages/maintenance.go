@@ -149,8 +149,12 @@ func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupVie
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.incomplete")
 		case now.Sub(p.Made) > settings.BackupAge():
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.old", "days", int(now.Sub(p.Made).Hours()/24))
-		default:
+		case p.Verified == backups.VerifiedByRestore:
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.good")
+		case p.Oldest.IsZero():
+			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.read")
+		default:
+			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.read_restored", "when", w.Clock(p.Oldest, now))
 		}
 		if p.Kind == backups.District {
 			l.describeDistrict(w, p)

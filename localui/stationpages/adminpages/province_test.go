@@ -29,3 +29,18 @@ func TestBackupWarningFollowsSetting(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupLineNamesItsVerification(t *testing.T) {
+	now := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
+	for want, p := range map[string]backups.TargetStatus{
+		"đã thử phục hồi, khớp với sổ":                                      {Verified: backups.VerifiedByRestore, Oldest: now},
+		"đã đọc lại, không lỗi; chưa thử phục hồi":                          {Verified: backups.VerifiedByRead},
+		"đã đọc lại, không lỗi; thử phục hồi gần nhất lúc 15:00 06/03/2026": {Verified: backups.VerifiedByRead, Oldest: now.AddDate(0, 0, -3)},
+	} {
+		p.Made = now
+		m := adminpages.Maintenance{Backups: func() backups.Status { return backups.Status{Places: []backups.TargetStatus{p}} }}
+		if got := adminpages.NewBackupView(localui.Localizer{Lang: "vi"}, m, now).Lines[0].Text; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

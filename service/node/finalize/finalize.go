@@ -170,6 +170,7 @@ func backUpOnce(ctx context.Context, o backups.Options) error {
 			return err
 		}
 	}
+	o.AlwaysRestore = true
 	b, err := backups.New(o)
 	if err != nil {
 		return err
