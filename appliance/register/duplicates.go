@@ -1,26 +1,40 @@
 package register
 
 import (
+	"cmp"
 	"encoding/binary"
+	"maps"
+	"slices"
 	"sync"
 
 	"tramxa/appliance/population"
 )
 
 // The rows have no index from a person to the duplicates that were merged into it, and the rows of released levels cannot change.
-// So the index is built in memory, from one scan of the entries.
+// So the index is built in memory, from one scan of the entries, and then follows the records.
 
 // duplicateIndex maps persons to the duplicates merged into them, and back. It is immutable once built.
 type duplicateIndex struct {
 	of   map[population.ID][]population.ID // the duplicates of a record
 	into map[population.ID]population.ID   // the record that a duplicate was merged into
+
+	merges []merge // the live entries that name a duplicate, by period and sequence number
 }
 
-// A DuplicateCache shares the index of merged duplicates between the views of one register. The zero value is ready to use.
+type merge struct {
+	period population.Period
+	seq    uint64
+	id     population.ID // of the duplicate
+}
+
+// A DuplicateCache shares the index of merged duplicates, and that of operations, between the views of one
+// register. The zero value is ready to use.
 type DuplicateCache struct {
 	mu         sync.Mutex
 	since, seq uint64 // the first and last committed record at which index is valid
 	index      *duplicateIndex
+
+	operations operationIndex
 }
 
 // duplicates is one view's reference to the index of merged duplicates.
@@ -67,7 +81,11 @@ func (v *View) refreshDuplicates() {
 		}
 		c.mu.Unlock()
 	}
-	if d.index == nil || !v.sameLinks(d.seq, newest) {
+	switch {
+	case d.index != nil && v.sameLinks(d.seq, newest):
+	case d.index != nil && d.seq <= min(newest, d.committed) && newest-d.seq <= maxCatchUp:
+		d.index = v.followDuplicates(d.index, d.seq)
+	default:
 		d.index = v.scanDuplicates()
 	}
 	d.seq = newest
@@ -109,17 +127,53 @@ func (v *View) scanDuplicates() *duplicateIndex {
 		}
 		return true, nil
 	}))
-	index := &duplicateIndex{of: make(map[population.ID][]population.ID), into: make(map[population.ID]population.ID)}
+	return v.indexDuplicates(nil, seqs, nil)
+}
+
+// followDuplicates returns the index of v, given the index was of the committed record seq.
+func (v *View) followDuplicates(was *duplicateIndex, seq uint64) *duplicateIndex {
+	var seqs []uint64
+	into := maps.Clone(was.into)
+	v.setErr(v.ChangesSince(seq, func(c Change) bool {
+		for _, r := range c.Refs {
+			delete(into, r.ID)
+		}
+		seqs = append(append(seqs, c.Seq), c.Affected...)
+		return true
+	}))
+	slices.Sort(seqs)
+	seqs = slices.Compact(seqs)
+	return v.indexDuplicates(slices.DeleteFunc(slices.Clone(was.merges), func(m merge) bool {
+		_, changed := slices.BinarySearch(seqs, m.seq)
+		return changed
+	}), seqs, into)
+}
+
+// indexDuplicates returns the index of the given merges and of those among the entries seqs. It does not read the
+// persons in known, which holds their Same.
+func (v *View) indexDuplicates(merges []merge, seqs []uint64, known map[population.ID]population.ID) *duplicateIndex {
 	for _, seq := range seqs {
 		var id population.ID
-		switch e, _ := v.Entry(seq); e := e.(type) {
+		e, live := v.Entry(seq)
+		switch e := e.(type) {
 		case population.SamePerson:
 			id = e.Other
 		case population.ScopeCorrection:
 			id = e.Person
 		}
-		if p := v.Person(id); p != nil && p.Same != 0 && index.into[id] == 0 {
-			index.of[p.Same], index.into[id] = append(index.of[p.Same], id), p.Same
+		if live && id != 0 && e.Counted() != 0 {
+			merges = append(merges, merge{e.Counted(), seq, id})
+		}
+	}
+	slices.SortFunc(merges, func(a, b merge) int { return cmp.Or(cmp.Compare(a.period, b.period), cmp.Compare(a.seq, b.seq)) })
+	index := &duplicateIndex{of: make(map[population.ID][]population.ID), into: make(map[population.ID]population.ID), merges: merges}
+	for _, m := range merges {
+		same := known[m.id]
+		if same == 0 {
+			same = cmp.Or(v.Person(m.id), new(population.Person)).Same
+		}
+		if same != 0 && index.into[m.id] == 0 {
+			index.of[same], index.into[m.id] = append(index.of[same], m.id), same
 		}
 	}
 	return index

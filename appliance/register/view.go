@@ -277,7 +277,7 @@ func (v *View) OriginalEntry(seq uint64) population.Entry {
 // IsOperationUndone reports whether an operation is currently undone, that is, undone and not redone. In
 // contrast, population.Operation.Undone stays true after a redo.
 func (v *View) IsOperationUndone(op uint64) bool {
-	for _, o := range v.Operations() {
+	for _, o := range v.OperationsOf("undo") {
 		b, ok := v.OriginalEntry(o.ID).(population.OperationBegun)
 		if ok && b.Undoes == op && o.ID > op && !v.IsOperationUndone(o.ID) {
 			return true

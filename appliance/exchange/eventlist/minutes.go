@@ -125,8 +125,8 @@ func (m *Minutes) Reports() (list []population.Entry) {
 // one list, it returns the latest. The zero day selects all.
 func History(v *register.View, since population.Date) ([]*Minutes, error) {
 	var list []*Minutes
-	for _, op := range slices.Backward(v.Operations()) {
-		if op.What != MinutesOperation || !op.Ended || op.Broken ||
+	for _, op := range slices.Backward(v.OperationsOf(MinutesOperation)) {
+		if !op.Ended || op.Broken ||
 			slices.ContainsFunc(list, func(m *Minutes) bool { return bytes.Equal(m.Digest, op.Digest) }) {
 			continue
 		}

@@ -72,7 +72,7 @@ func (o *OldNumbers) update(v *register.View) error {
 	if o.homes == nil {
 		o.homes = make(map[population.HouseholdNumber][]population.ID)
 	}
-	for _, op := range v.Operations() {
+	for _, op := range v.OperationsOf(renewal) {
 		if r := of(op); r == nil || !r.Renews {
 			continue
 		}

@@ -73,10 +73,7 @@ func List(book *register.View, orders ...*Order) ([]*Sample, error) {
 			list = append(list, &Sample{Order: o})
 		}
 	}
-	for _, op := range book.Operations() {
-		if op.What != operationName {
-			continue
-		}
+	for _, op := range book.OperationsOf(operationName) {
 		found, err := readOperation(book, op.ID)
 		if err != nil {
 			return nil, err
