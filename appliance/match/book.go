@@ -10,9 +10,15 @@ import (
 // another record as duplicates. Ref and Household are register ids; Household is 0 in a
 // collective household, whose members are not a family.
 func ReadPersons(v *register.View, gone bool) ([]Person, error) {
+	people, _, err := readPersons(v, gone)
+	return people, err
+}
+
+// readPersons is like ReadPersons, and also returns each person's last household, even a collective one.
+func readPersons(v *register.View, gone bool) (out []Person, homes []population.ID, err error) {
 	areas := make(map[population.ID]population.ID)
 	shared := make(map[uint64]bool)
-	err := v.Households(func(h *population.Household) bool {
+	err = v.Households(func(h *population.Household) bool {
 		areas[h.ID] = h.Area
 		if h.Type == population.KindCollective {
 			shared[uint64(h.ID)] = true
@@ -20,9 +26,8 @@ func ReadPersons(v *register.View, gone bool) ([]Person, error) {
 		return true
 	})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	var out []Person
 	err = v.Persons(func(p *population.Person) bool {
 		if p.Same == 0 && (p.Active() || gone && p.DiedOrLeft()) {
 			home := p.LastStay().Household
@@ -30,11 +35,11 @@ func ReadPersons(v *register.View, gone bool) ([]Person, error) {
 			if q.Household = uint64(home); shared[q.Household] {
 				q.Household = 0
 			}
-			out = append(out, q)
+			out, homes = append(out, q), append(homes, home)
 		}
 		return true
 	})
-	return out, err
+	return out, homes, err
 }
 
 // NewPerson converts a person of the register, who lives in the given area, to a Person for matching.

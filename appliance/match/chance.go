@@ -6,55 +6,87 @@ import (
 	"tramxa/appliance/population"
 )
 
-// wordInfo holds the pronunciation and frequency of one normalized word of the persons' names.
-type wordInfo struct {
-	sound string
-	count int32
-	first int32 // names that start with it
-	short int32 // those of them that have no middle name
+// A model holds what the duplicate search has counted and learned in a whole register. With it, a part of
+// the register is searched as the whole was. The fields are exported for encoding.
+type model struct {
+	Newest    uint16  // latest year of birth
+	Size      float64 // number of records, at least minListSize
+	Freq      *frequencies
+	Words     map[string]wordInfo
+	Single    float64 // names of one word
+	Dates     map[dateClass]float64
+	Spellings [nameReordered + 1]float64
+	Namesakes float64 // see countNamesakes
+
+	Initial, Learned weights
 }
 
-// countNames estimates for each person the probability that a stranger of the same sex has the same
-// name. It blends the count of the whole name with the frequencies of its words.
-func (s *search) countNames() {
-	s.words = make(map[string]*wordInfo, len(s.freq.words))
-	single := 0.0
+// wordInfo holds the pronunciation and frequency of one normalized word of the persons' names.
+type wordInfo struct {
+	Sound string
+	Count int32
+	First int32 // names that start with it
+	Short int32 // those of them that have no middle name
+}
+
+// word returns the counts of a word. One that is newer than m counts once.
+func (m *model) word(text string) wordInfo {
+	if info, ok := m.Words[text]; ok {
+		return info
+	}
+	return wordInfo{Sound: sound(text), Count: 1}
+}
+
+type dateClass struct {
+	Year      uint16
+	Precision precision
+}
+
+// countWordsAndDates fills in the model's Words, Single and Dates.
+func (s *search) countWordsAndDates() {
+	s.Words, s.Dates = make(map[string]wordInfo, len(s.freq.Words)), make(map[dateClass]float64)
 	for i := range s.list {
-		words := s.list[i].words
+		words, born := s.list[i].words, s.list[i].born
 		for k, w := range words {
-			info := s.words[w.text]
-			if info == nil {
-				info = &wordInfo{sound: sound(w.text)}
-				s.words[w.text] = info
+			info, ok := s.Words[w.text]
+			if !ok {
+				info.Sound = sound(w.text)
 			}
-			info.count++
+			info.Count++
 			if k == 0 {
-				info.first++
+				info.First++
 			}
 			if k == 0 && len(words) == 2 {
-				info.short++
+				info.Short++
 			}
+			s.Words[w.text] = info
 		}
 		if len(words) == 1 {
-			single++
+			s.Single++
 		}
+		s.Dates[dateClass{born.Year, precisionOf(born)}]++
 	}
+}
+
+// estimateNames estimates for each person the probability that a stranger of the same sex has the same
+// name. It blends the count of the whole name with the frequencies of its words.
+func (s *search) estimateNames() {
 	s.nameChance = make([]float64, len(s.list))
 	for i := range s.list {
 		r := &s.list[i]
-		persons := float64(s.freq.persons[r.sex] + usualWeight)
+		persons := float64(s.freq.Persons[r.sex] + usualWeight)
 		expected := persons
 		for _, w := range r.words {
 			expected *= math.Exp2(-w.bits)
 		}
 		switch len(r.words) {
 		case 1:
-			expected *= min(1, 4*single/s.size)
+			expected *= min(1, 4*s.Single/s.Size)
 		case 2:
-			info := s.words[r.words[0].text]
-			expected *= float64(info.short+1) / float64(info.first+1)
+			info := s.word(r.words[0].text)
+			expected *= float64(info.Short+1) / float64(info.First+1)
 		}
-		seen := others(s.freq.names[r.key3])
+		seen := others(s.freq.Names[r.key3])
 		s.nameChance[i] = max((seen+1.5)/(1+1/expected)/persons, 0.7*(seen-1)/persons, 1.0/(1<<19))
 	}
 }
@@ -63,7 +95,7 @@ func (s *search) countNames() {
 // tones or word order. It samples namesakes born years apart.
 func (s *search) countSpellings() {
 	counts, total := [...]float64{nameEqual: 32, nameSpelling: 3, nameTone: 4, nameReordered: 1}, 40.0
-	previous := make(map[uint64]*record, len(s.freq.names))
+	previous := make(map[uint64]*record, len(s.freq.Names))
 	for i := range s.list {
 		r := &s.list[i]
 		if o := previous[r.key3]; o != nil && r.key3 != 0 && max(r.born.Year, o.born.Year)-min(r.born.Year, o.born.Year) > 1 {
@@ -73,42 +105,33 @@ func (s *search) countSpellings() {
 		previous[r.key3] = r
 	}
 	for level, n := range counts {
-		s.spellings[level] = max(n/total, 0.02)
+		s.Spellings[level] = max(n/total, 0.02)
 	}
 }
 
-// countDates estimates for each person the probability that a stranger has the same date of birth,
+// estimateDates estimates for each person the probability that a stranger has the same date of birth,
 // written with the same precision.
-func (s *search) countDates() {
-	type class struct {
-		year uint16
-		precision
-	}
-	counts := make(map[class]float64)
-	for i := range s.list {
-		d := s.list[i].born
-		counts[class{d.Year, precisionOf(d)}]++
-	}
+func (s *search) estimateDates() {
 	s.bornChance, s.days = make([]float64, len(s.list)), make([]int32, len(s.list))
 	for i := range s.list {
 		d := s.list[i].born
 		p := precisionOf(d)
-		around := (counts[class{d.Year - 1, p}] + counts[class{d.Year + 1, p}]) / 2
-		n := max(counts[class{d.Year, p}]-1, around)
+		around := (s.Dates[dateClass{d.Year - 1, p}] + s.Dates[dateClass{d.Year + 1, p}]) / 2
+		n := max(s.Dates[dateClass{d.Year, p}]-1, around)
 		if d.Exact() {
 			s.days[i] = int32(d.Days())
 		}
 		switch {
 		case p == fullDate:
 			// A day that is much more frequent than its year explains is a default value.
-			perDay := max(n, s.size*usualYear/4) / 365
-			n = max(perDay, others(s.freq.days[d])-3-3*perDay)
+			perDay := max(n, s.Size*usualYear/4) / 365
+			n = max(perDay, others(s.freq.Days[d])-3-3*perDay)
 		case d.Month != 0 && p == noDay:
 			n = (n + 1) / 6
 		default:
 			n++
 		}
-		s.bornChance[i] = n / s.size
+		s.bornChance[i] = n / s.Size
 	}
 }
 
@@ -139,7 +162,7 @@ func (s *search) countNamesakes() {
 			observed += early[cohort{r.sex, r.born.Year, r.key3}]
 		}
 	}
-	s.namesakes = max(observed-expected-1, 0) / (pairs + 1)
+	s.Namesakes = max(observed-expected-1, 0) / (pairs + 1)
 }
 
 // roleOf classifies a person's relation to the head of the household. It returns 0 if that is unknown.

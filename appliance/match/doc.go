@@ -13,6 +13,9 @@
 // members are compared as a whole. Pairs from [DuplicateThreshold] up count as duplicates; those from
 // [PossibleThreshold] up are listed as possible ones.
 //
+// A [Finder] keeps that result up to date: it searches only around the persons who changed, with the
+// counts and weights of its last whole search.
+//
 // An external list ([Index.Search]) or a single pair ([WeighPair]) has too few records to learn from,
 // so weigh.go uses fixed error rates for them.
 //

@@ -42,12 +42,20 @@ func AllDuplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint6
 	if err != nil {
 		return nil, 0, err
 	}
-	pairs := NewIndex(people).AllPairs()
+	ids := make([]population.ID, len(people))
+	for i := range people {
+		ids[i] = population.ID(people[i].Ref)
+	}
+	return duplicatesOf(ids, NewIndex(people).AllPairs()), at, nil
+}
+
+// duplicatesOf converts pairs of positions in ids.
+func duplicatesOf(ids []population.ID, pairs []Pair) (list []Duplicate) {
 	for _, p := range pairs {
-		a, b := population.ID(people[p.A].Ref), population.ID(people[p.B].Ref)
+		a, b := ids[p.A], ids[p.B]
 		list = append(list, Duplicate{min(a, b), max(a, b), p.Similarity, p.Reasons})
 	}
-	return list, at, nil
+	return list
 }
 
 // UnresolvedDuplicates returns the pairs that are not marked as distinct, and that count a person or an event twice.

@@ -7,11 +7,11 @@ import (
 )
 
 type frequencies struct {
-	persons [3]int // all, men, women
-	words   map[string]*[3][3]int32
-	names   map[uint64]int32
-	years   map[uint16]int32
-	days    map[population.Date]int32
+	Persons [3]int // all, men, women
+	Words   map[string]*[3][3]int32
+	Names   map[uint64]int32
+	Years   map[uint16]int32
+	Days    map[population.Date]int32
 }
 
 // The positions of a word in a name.
@@ -42,19 +42,19 @@ func place(i, n int) int {
 }
 
 func count(list []record) *frequencies {
-	f := &frequencies{words: make(map[string]*[3][3]int32), names: make(map[uint64]int32, len(list)),
-		years: make(map[uint16]int32), days: make(map[population.Date]int32, len(list))}
+	f := &frequencies{Words: make(map[string]*[3][3]int32), Names: make(map[uint64]int32, len(list)),
+		Years: make(map[uint16]int32), Days: make(map[population.Date]int32, len(list))}
 	for i := range list {
 		r := &list[i]
-		f.persons[0]++
+		f.Persons[0]++
 		if r.sex != population.SexUnknown {
-			f.persons[r.sex]++
+			f.Persons[r.sex]++
 		}
 		for j, w := range r.words {
-			n := f.words[w.text]
+			n := f.Words[w.text]
 			if n == nil {
 				n = new([3][3]int32)
-				f.words[w.text] = n
+				f.Words[w.text] = n
 			}
 			at := place(j, len(r.words))
 			n[at][0]++
@@ -63,11 +63,11 @@ func count(list []record) *frequencies {
 			}
 		}
 		if r.key3 != 0 {
-			f.names[r.key3]++
+			f.Names[r.key3]++
 		}
-		f.years[r.born.Year]++
+		f.Years[r.born.Year]++
 		if r.born.Exact() {
-			f.days[r.born]++
+			f.Days[r.born]++
 		}
 	}
 	return f
@@ -76,21 +76,21 @@ func count(list []record) *frequencies {
 // weigh stores in r how rare its name and date of birth are. Each count is reduced by two, because the
 // pair being compared may be one person.
 func (f *frequencies) weigh(r *record) {
-	all := float64(f.persons[r.sex])
+	all := float64(f.Persons[r.sex])
 	sum := 0.0
 	for i := range r.words {
 		at, n := place(i, len(r.words)), 0.0
-		if c := f.words[r.words[i].text]; c != nil {
+		if c := f.Words[r.words[i].text]; c != nil {
 			n = others(c[at][r.sex])
 		}
 		r.words[i].bits = -math.Log2((n + usualWeight*usual[at]) / (all + usualWeight))
 		sum += r.words[i].bits
 	}
-	whole := math.Log2((all + usualWeight) / (others(f.names[r.key3]) + 0.5))
+	whole := math.Log2((all + usualWeight) / (others(f.Names[r.key3]) + 0.5))
 	r.nameBits = min(sum, whole)
-	total := float64(f.persons[0]) + 1
-	r.dayBits = -math.Log2(max(usualDay, others(f.days[r.born])/total))
-	r.yearBits = -math.Log2(max(usualYear, others(f.years[r.born.Year])/total))
+	total := float64(f.Persons[0]) + 1
+	r.dayBits = -math.Log2(max(usualDay, others(f.Days[r.born])/total))
+	r.yearBits = -math.Log2(max(usualYear, others(f.Years[r.born.Year])/total))
 }
 
 func others(n int32) float64 { return float64(max(n-2, 0)) }

@@ -60,7 +60,7 @@ func (s *search) common(as, bs []int32) []comparison {
 	}
 	slices.SortStableFunc(all, func(p, q comparison) int { return cmp.Compare(w.alone(&q), w.alone(&p)) })
 	var taken []int32
-	bits := w.named[apart] + familyOverlap
+	bits := w.Named[apart] + familyOverlap
 	for k := range all {
 		c := &all[k]
 		if gain := w.alone(c) - w.prior(c, apart) - familyOverlap; gain > 0 && w.inFamily(c, joined) > 0 && !slices.Contains(taken, c.i) && !slices.Contains(taken, c.j) {

@@ -16,7 +16,10 @@ type Index struct {
 }
 
 // NewIndex builds an index of people. It retains only the fields that it compares.
-func NewIndex(people []Person) *Index {
+func NewIndex(people []Person) *Index { return newIndex(people, nil) }
+
+// newIndex is like NewIndex, but takes the frequencies from m unless that is nil.
+func newIndex(people []Person, m *model) *Index {
 	x := &Index{list: make([]record, len(people)), refs: make(map[uint64]int, len(people))}
 	for i := range people {
 		x.list[i] = newRecord(&people[i])
@@ -27,10 +30,15 @@ func NewIndex(people []Person) *Index {
 	for i := range x.list {
 		x.newest = max(x.newest, x.list[i].born.Year)
 	}
+	if m != nil {
+		x.newest, x.freq = max(x.newest, m.Newest), m.Freq
+	}
 	for i := range x.list {
 		x.list[i].readPlaceholder(people[i].Name, x.newest)
 	}
-	x.freq = count(x.list)
+	if m == nil {
+		x.freq = count(x.list)
+	}
 	for i := range x.list {
 		x.freq.weigh(&x.list[i])
 	}

@@ -11,7 +11,7 @@ type keyed struct {
 	at  int32
 }
 
-// key hashes parts into a blocking key. The first part identifies the kind of key.
+// key hashes its parts.
 func key(parts ...uint64) uint64 {
 	h := uint64(0)
 	for _, p := range parts {
@@ -21,38 +21,44 @@ func key(parts ...uint64) uint64 {
 	return h
 }
 
+// keyKinds is above the kinds of blocking keys. The kind of a key is its remainder.
+const keyKinds = 18
+
+// blockKey returns the blocking key of a kind for the given parts.
+func blockKey(kind uint64, parts ...uint64) uint64 { return key(parts...)>>5*keyKinds + kind }
+
 func (r *record) keys(out []uint64) []uint64 {
 	year, month, day := uint64(r.born.Year), uint64(r.born.Month), uint64(r.born.Day)
 	given, ends := uint64(0), uint64(0)
 	if len(r.words) > 0 {
 		given = hashText(r.words[len(r.words)-1].text)
 		ends = given ^ hashText(r.words[0].text)*3
-		out = append(out, key(1, r.key3, year), key(2, r.key3), key(3, ends, year))
+		out = append(out, blockKey(1, r.key3, year), blockKey(2, r.key3), blockKey(3, ends, year))
 	}
 	if r.born.Exact() {
 		if newYear(r.born) {
-			out = append(out, key(4, given, year))
+			out = append(out, blockKey(4, given, year))
 		} else {
-			out = append(out, key(5, year, month, day, uint64(r.sex)))
+			out = append(out, blockKey(5, year, month, day, uint64(r.sex)))
 		}
 		if given != 0 {
-			out = append(out, key(6, given, year, min(month, day), max(month, day)), key(7, ends, month, day))
+			out = append(out, blockKey(6, given, year, min(month, day), max(month, day)), blockKey(7, ends, month, day))
 		}
 	}
 	out = numberKeys(out, r.number, r.insurance)
 	if r.mother.key3 != 0 {
-		out = append(out, key(8, r.mother.key3, year))
+		out = append(out, blockKey(8, r.mother.key3, year))
 	}
 	if r.father.key3 != 0 {
-		out = append(out, key(9, r.father.key3, year))
+		out = append(out, blockKey(9, r.father.key3, year))
 	}
 	if r.spouse.key3 != 0 && given != 0 {
-		out = append(out, key(10, r.spouse.key3, given))
+		out = append(out, blockKey(10, r.spouse.key3, given))
 	}
 	if r.household != 0 {
-		out = append(out, key(11, r.household, year))
+		out = append(out, blockKey(11, r.household, year))
 		if given != 0 {
-			out = append(out, key(12, r.household, given))
+			out = append(out, blockKey(12, r.household, given))
 		}
 	}
 	return out
@@ -63,11 +69,11 @@ func (r *record) keys(out []uint64) []uint64 {
 // year of birth.
 func numberKeys(out []uint64, number, insurance string) []uint64 {
 	if n := len(number); n != 0 {
-		out = append(out, key(13, hashText(number[:n-3])), key(14, hashText(number[:n-6]+number[n-3:])), key(15, hashText(number[n-6:])))
+		out = append(out, blockKey(13, hashText(number[:n-3])), blockKey(14, hashText(number[:n-6]+number[n-3:])), blockKey(15, hashText(number[n-6:])))
 	}
 	switch len(insurance) {
 	case 10:
-		out = append(out, key(16, hashText(insurance[:5])), key(17, hashText(insurance[5:])))
+		out = append(out, blockKey(16, hashText(insurance[:5])), blockKey(17, hashText(insurance[5:])))
 	case 12: // the personal number
 		out = numberKeys(out, insurance, "")
 	}

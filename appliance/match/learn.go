@@ -4,27 +4,27 @@ import "math"
 
 // weights holds the log odds, in bits, that the duplicate search learns from the register.
 type weights struct {
-	name    [len(nameLevels)]float64
-	born    [len(bornLevels)]float64
-	profile [features][profileLevels]float64
-	named   [joined + 1]float64 // the prior of each setting
-	unnamed [joined + 1]float64 // the same if one name is a placeholder
+	Name    [len(nameLevels)]float64
+	Born    [len(bornLevels)]float64
+	Profile [features][profileLevels]float64
+	Named   [joined + 1]float64 // the prior of each setting
+	Unnamed [joined + 1]float64 // the same if one name is a placeholder
 }
 
 // shared returns the part of a pair's log odds that does not depend on the two households.
 func (w *weights) shared(c *comparison) float64 {
-	bits := w.name[c.name] + w.born[c.born]
+	bits := w.Name[c.name] + w.Born[c.born]
 	for f, level := range c.profile[:featureArea] {
-		bits += w.profile[f][level]
+		bits += w.Profile[f][level]
 	}
 	return bits
 }
 
 func (w *weights) prior(c *comparison, s setting) float64 {
 	if c.name == nameOneMissing {
-		return w.unnamed[s]
+		return w.Unnamed[s]
 	}
-	return w.named[s]
+	return w.Named[s]
 }
 
 // alone returns the log odds that a pair is one person, ignoring the households.
@@ -44,7 +44,7 @@ func (w *weights) bits(c *comparison) float64 {
 	}
 	bits := w.alone(c) + c.kin
 	for f := featureArea; f < features; f++ {
-		bits += w.profile[f][c.profile[f]]
+		bits += w.Profile[f][c.profile[f]]
 	}
 	if c.siblings {
 		bits = min(bits, w.inFamily(c, joined)-2)
@@ -100,16 +100,16 @@ func (s *search) learn() {
 	}
 	w := &s.weights
 	for level, l := range nameLevels {
-		w.name[level] = math.Log2(l.duplicates)
+		w.Name[level] = math.Log2(l.duplicates)
 		// Twins would teach the search that given names often differ.
 		if level < int(nameOtherGiven) {
-			w.name[level] = math.Log2(share(name[:], level, l.duplicates))
+			w.Name[level] = math.Log2(share(name[:], level, l.duplicates))
 		}
 	}
 	for level, l := range bornLevels {
-		w.born[level] = math.Log2(l.duplicates)
+		w.Born[level] = math.Log2(l.duplicates)
 		if level < int(bornOther) {
-			w.born[level] = math.Log2(share(born[:], level, l.duplicates))
+			w.Born[level] = math.Log2(share(born[:], level, l.duplicates))
 		}
 	}
 	for f := range profile {
@@ -117,13 +117,13 @@ func (s *search) learn() {
 		for level, n := range strangers {
 			chance := (n + 1) / (sum(strangers) + 1)
 			if sum(strangers) >= initialPairs {
-				w.profile[f][level+1] = math.Log2(share(profile[f][1:], level, chance) / chance)
+				w.Profile[f][level+1] = math.Log2(share(profile[f][1:], level, chance) / chance)
 			}
 		}
 	}
-	w.named = [...]float64{
-		apart:    math.Log2(2 * max(named[apart]/s.size, minApart) / s.size),
-		together: math.Log2(2 * max(named[together]/s.size, minTogether) / housemates),
+	w.Named = [...]float64{
+		apart:    math.Log2(2 * max(named[apart]/s.Size, minApart) / s.Size),
+		together: math.Log2(2 * max(named[together]/s.Size, minTogether) / housemates),
 		joined:   joinedPrior,
 	}
 	placeholders := 0.0
@@ -133,8 +133,8 @@ func (s *search) learn() {
 		}
 	}
 	single := max(placeholders-sum(unnamed[:]), placeholders/10) + 2 // babies who are in the book once
-	w.unnamed = [...]float64{
-		apart:    math.Log2((unnamed[apart] + 0.5 + placeholders/20) / single / s.size),
+	w.Unnamed = [...]float64{
+		apart:    math.Log2((unnamed[apart] + 0.5 + placeholders/20) / single / s.Size),
 		together: math.Log2((unnamed[together] + 0.5 + placeholders/20) / single / housemates),
 		joined:   joinedPrior,
 	}

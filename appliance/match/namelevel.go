@@ -59,9 +59,9 @@ func (s *search) compareNames(i, j int32) (level nameLevel, stranger, family flo
 		return s.comparePlaceholder(a, b)
 	case a.key3 == b.key3:
 		level = spellingLevel(a, b)
-		stranger = max(p, q) * s.spellings[level]
+		stranger = max(p, q) * s.Spellings[level]
 		if level == nameEqual && a.born.Year == b.born.Year {
-			stranger += s.namesakes
+			stranger += s.Namesakes
 		}
 		return level, stranger, nameLevels[level].family
 	}
@@ -193,18 +193,18 @@ const typoFloor = 0.1
 
 // alike reports whether one word may be a mistyped or misheard form of the other.
 func (s *search) alike(v, w string) bool {
-	return isTypo(v, w) || s.words[v].sound == s.words[w].sound
+	return isTypo(v, w) || s.word(v).Sound == s.word(w).Sound
 }
 
 // typoDoubt returns the odds that two similar words are two real names rather than one name and its
 // typo. It is 0 if the rarer word occurs nowhere else in the register.
 func (s *search) typoDoubt(v, w string) float64 {
-	a, b := s.words[v], s.words[w]
+	a, b := s.word(v), s.word(w)
 	variants := 30.0
-	if a.sound == b.sound {
+	if a.Sound == b.Sound {
 		variants = 4
 	}
-	return variants * float64(min(a.count, b.count)-1) / float64(max(a.count, b.count)+2)
+	return variants * float64(min(a.Count, b.Count)-1) / float64(max(a.Count, b.Count)+2)
 }
 
 // comparePlaceholder is compareNames for records of which at least one has no name.

@@ -11,14 +11,18 @@ func (x *Index) Pairs() []Pair {
 }
 
 // AllPairs is like [Index.Pairs] but includes the pairs down to [PossibleThreshold].
-func (x *Index) AllPairs() []Pair {
-	s := newSearch(x)
+func (x *Index) AllPairs() []Pair { return newSearch(x, nil).findPairs(rounds) }
+
+// findPairs returns the pairs after some rounds of learning. With none, it uses the model's learned weights.
+func (s *search) findPairs(rounds int) []Pair {
 	s.collect()
 	s.joinHouseholds()
 	for range rounds {
 		s.score()
 		s.learn()
+		s.Learned = s.weights
 	}
+	s.weights = s.Learned
 	s.score()
 	var out []Pair
 	for i := range s.pairs {

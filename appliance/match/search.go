@@ -8,15 +8,12 @@ import (
 
 type search struct {
 	*Index
-	size       float64 // number of records, at least minListSize
+	*model
 	members    map[uint64][]int32
-	words      map[string]*wordInfo
 	nameChance []float64 // by record, like the next three
 	bornChance []float64
 	days       []int32
 	roles      []uint8
-	spellings  [nameReordered + 1]float64
-	namesakes  float64 // see countNamesakes
 	strangers  [features][profileLevels]float64
 	weights    weights
 	pairs      []comparison // sorted by i, then j
@@ -45,8 +42,9 @@ type comparison struct {
 	similarity float64
 }
 
-func newSearch(x *Index) *search {
-	s := &search{Index: x, size: float64(max(len(x.list), minListSize)), members: make(map[uint64][]int32), roles: make([]uint8, len(x.list))}
+// newSearch prepares the search of x with the model m. If m is nil, it counts x for a new one.
+func newSearch(x *Index, m *model) *search {
+	s := &search{Index: x, model: m, members: make(map[uint64][]int32), roles: make([]uint8, len(x.list))}
 	for i := range x.list {
 		if h := x.list[i].household; h != 0 {
 			s.members[h] = append(s.members[h], int32(i))
@@ -55,12 +53,21 @@ func newSearch(x *Index) *search {
 	for i := range x.list {
 		s.roles[i] = s.roleOf(&x.list[i])
 	}
-	s.countNames()
+	if m != nil {
+		s.estimateNames()
+		s.estimateDates()
+		s.weights = m.Initial
+		return s
+	}
+	s.model = &model{Newest: x.newest, Size: float64(max(len(x.list), minListSize)), Freq: x.freq}
+	s.countWordsAndDates()
+	s.estimateNames()
 	s.countSpellings()
-	s.countDates()
+	s.estimateDates()
 	s.countNamesakes()
 	s.sampleProfiles()
 	s.learn() // from no pairs, which gives the initial weights
+	s.Initial = s.weights
 	return s
 }
 
@@ -117,6 +124,10 @@ func differingDigits(a, b string) (n int) {
 // hopeless is the initial log odds, in bits, below which a pair is dropped before any learning.
 const hopeless = -8
 
+func (s *search) hopeful(c *comparison) bool {
+	return max(s.weights.bits(c), s.weights.alone(c)) >= hopeless
+}
+
 // collect compares the persons who share a blocking key and keeps the pairs that may be duplicates.
 func (s *search) collect() {
 	kept := make(map[[2]int32]bool)
@@ -124,7 +135,7 @@ func (s *search) collect() {
 		for a := range keys {
 			for b := a + 1; b < min(len(keys), a+1+window) && keys[b].key == keys[a].key; b++ {
 				c, ok := s.compare(keys[a].at, keys[b].at)
-				if ok && max(s.weights.bits(&c), s.weights.alone(&c)) >= hopeless && !kept[[2]int32{c.i, c.j}] {
+				if ok && s.hopeful(&c) && !kept[[2]int32{c.i, c.j}] {
 					kept[[2]int32{c.i, c.j}] = true
 					s.pairs = append(s.pairs, c)
 				}

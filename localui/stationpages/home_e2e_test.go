@@ -30,7 +30,7 @@ func BenchmarkHome(b *testing.B) {
 	}
 	user.UploadList("/nhap", "sổ.csv", file.String()).Is(http.StatusOK)
 	user.WaitForTask(user.Post("/nhap/vao", nil)).MustContain("Đã nhập vào sổ")
-	user.Get("/nguoi-trung?moi=1")
+	user.Get("/nguoi-trung")
 	user.Get("/").MustContain("buoc-sheets")
 	b.Run("unchanged", func(b *testing.B) {
 		for b.Loop() {

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/headreset"
@@ -40,6 +41,7 @@ type Options struct {
 
 	Book      pagekit.Book           // required
 	Registrar *registrar.Registrar   // required
+	Worklists *worklist.Keeper       // of Book; if nil, the pages keep their own in memory
 	Auth      *auth.Auth             // required
 	Status    func() pagekit.Status  // required; called for every page
 	Changed   func() <-chan struct{} // returns a channel closed at the next change of Status; if nil, no live updates

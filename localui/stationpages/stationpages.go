@@ -23,6 +23,7 @@ import (
 	"net/http"
 
 	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
@@ -61,7 +62,10 @@ func New(o Options) (http.Handler, error) {
 	}
 	site.InPractice = o.Practice && o.PracticeOf != nil
 	site.ServeGuide()
-	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Forms: forms.BySlug(), Place: o.Place,
+	if o.Worklists == nil {
+		o.Worklists = worklist.NewKeeper(o.Book, nil, o.Log)
+	}
+	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Worklists: o.Worklists, Forms: forms.BySlug(), Place: o.Place,
 		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode, Communes: o.Communes,
 		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Maintenance.FinalizeState)}
 
@@ -74,7 +78,7 @@ func New(o Options) (http.Handler, error) {
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
 		Files: o.Files, Leftovers: o.Leftovers, Losses: o.Losses, Enrollment: o.Enrollment, Connection: o.Connection,
 		Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}
-	slips := &slippages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, Slips: o.Slips, Phones: o.Phones}
+	slips := &slippages.Pages{Station: kit, AdminPages: admin, Slips: o.Slips, Phones: o.Phones}
 	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
 		Documents: o.Documents, Circulars: o.Circulars}
 	ask := &askpages.Pages{Station: kit, Questions: o.Questions, QueryLog: o.QueryLog, HamletPoints: reports.HamletPoints}

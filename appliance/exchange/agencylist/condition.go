@@ -11,6 +11,8 @@ import (
 type query struct {
 	v   *register.View
 	day population.Date
+
+	births map[population.ID][]Birth // by mother; used if v is nil
 }
 
 type condition struct {

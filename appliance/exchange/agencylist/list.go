@@ -1,6 +1,7 @@
 package agencylist
 
 import (
+	"iter"
 	"slices"
 
 	"tramxa/appliance/lib/i18n"
@@ -69,7 +70,7 @@ func (l List) WithoutEthnicity() List {
 
 // Row returns the cells for a person returned by Find. n is the row number, starting at 1.
 func (l List) Row(v *register.View, day population.Date, id population.ID, n int) ([]string, error) {
-	r := row{query: query{v, day}, n: n - 1}
+	r := row{query: query{v: v, day: day}, n: n - 1}
 	cells := r.of(id, l.columns)
 	return cells, v.Err()
 }
@@ -90,7 +91,7 @@ type Undecided struct {
 // it on day. The day must be an exact date.
 func Find(v *register.View, day population.Date, lists ...List) ([]Selection, error) {
 	found := make([]Selection, len(lists))
-	at := query{v, day}
+	at := query{v: v, day: day}
 	for _, a := range v.Areas() {
 		for _, h := range v.HouseholdsOf(a.ID) {
 			for _, id := range v.Members(h.ID) {
@@ -105,6 +106,40 @@ func Find(v *register.View, day population.Date, lists ...List) ([]Selection, er
 		}
 	}
 	return found, v.Err()
+}
+
+// Select is like Find for the given residents, in their order, and reads no register. It uses only their ID, Sex,
+// Born, Ethnicity and Residence, and does not retain them. births holds their results of [Births].
+func Select(residents iter.Seq[*population.Person], births map[population.ID][]Birth, day population.Date, lists ...List) []Selection {
+	found, at := make([]Selection, len(lists)), query{day: day, births: births}
+	// Most persons are decided by their year of birth, alike for all who share these fields.
+	type verdict struct{ yes, maybe uint64 } // sets of lists
+	cohorts := make(map[uint64]verdict)
+	for p := range residents {
+		cohort := uint64(p.Born.Year)<<48 | uint64(p.Sex)<<32 | uint64(p.Ethnicity)<<16 | uint64(p.Residence)
+		c, ok := cohorts[cohort]
+		if !ok {
+			model := population.Person{Facts: p.Facts}
+			model.Born = population.Date{Year: p.Born.Year}
+			for i, l := range lists {
+				if belongs, _ := l.evaluate(at, &model); belongs == population.Yes {
+					c.yes |= 1 << i
+				} else if belongs == population.Maybe {
+					c.maybe |= 1 << i
+				}
+			}
+			cohorts[cohort] = c
+		}
+		mother := p.Sex != population.Male && births[p.ID] != nil
+		for i := range lists {
+			if mother || c.maybe&(1<<i) != 0 {
+				found[i].take(lists[i], at, p)
+			} else if c.yes&(1<<i) != 0 {
+				found[i].Persons = append(found[i].Persons, p.ID)
+			}
+		}
+	}
+	return found
 }
 
 func (f *Selection) take(l List, at query, p *population.Person) {
@@ -148,7 +183,7 @@ func (l List) Write(v *register.View, day population.Date, out RowWriter) (Selec
 	if err != nil {
 		return Selection{}, err
 	}
-	r := row{query: query{v, day}}
+	r := row{query: query{v: v, day: day}}
 	for _, id := range found[0].Persons {
 		cells := r.of(id, l.columns)
 		if err := v.Err(); err != nil {

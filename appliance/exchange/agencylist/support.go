@@ -42,15 +42,14 @@ func (at query) support(mother *population.Person) claim {
 	if supportSince.After(from) == population.Yes {
 		from = supportSince
 	}
-	for i, c := range at.children(mother.ID) {
-		in := min(-c.Born.Before(from), -c.Born.After(at.day))
-		if in == population.No {
-			continue
-		}
-		next := claim{c.Born, groundFew, in}
-		if !slices.Contains(smallEthnicGroups, mother.Ethnicity) {
-			order := cmp.Or(at.order(c.ID), i+1)
-			next.ground, next.sure = groundSecond, min(in, truth(order == 2), -reached(mother.Born, c.Born, 35))
+	births := at.births[mother.ID]
+	if at.v != nil {
+		births = Births(at.v, mother)
+	}
+	for _, b := range births {
+		next := claim{b.Born, groundSecond, min(-b.Born.Before(from), -b.Born.After(at.day), b.Sure)}
+		if slices.Contains(smallEthnicGroups, mother.Ethnicity) {
+			next.ground = groundFew
 		}
 		if next.sure > best.sure {
 			best = next
@@ -59,16 +58,38 @@ func (at query) support(mother *population.Person) claim {
 	return best
 }
 
-// children returns the children of a mother, the eldest first, each once.
-func (at query) children(mother population.ID) []*population.Person {
-	list := timeline.Children(at.v, mother)
-	smallsort.StableFunc(list, func(a, b *population.Person) int { return cmp.Compare(a.Born.Days(), b.Born.Days()) })
+// A Birth may entitle the mother to support in its year.
+type Birth struct {
+	Mother population.ID
+	Born   population.Date
+	Sure   population.TriState // whether it meets a ground
+}
+
+// Births returns the births that may entitle a person to support, the earliest first.
+func Births(b timeline.Book, mother *population.Person) (list []Birth) {
+	if mother.Sex == population.Male || mother.Born.Year != 0 && mother.Born.Year+60 < supportSince.Year {
+		return nil
+	}
+	children := timeline.Children(b, mother.ID)
+	smallsort.StableFunc(children, func(a, b *population.Person) int { return cmp.Compare(a.Born.Days(), b.Born.Days()) })
+	for i, c := range children {
+		if c.Born.Before(supportSince) == population.Yes {
+			continue
+		}
+		sure := population.Yes
+		if !slices.Contains(smallEthnicGroups, mother.Ethnicity) {
+			sure = min(truth(cmp.Or(order(b, c.ID), i+1) == 2), -reached(mother.Born, c.Born, 35))
+		}
+		if sure != population.No {
+			list = append(list, Birth{mother.ID, c.Born, sure})
+		}
+	}
 	return list
 }
 
 // order returns the birth order recorded with a birth, or 0.
-func (at query) order(child population.ID) int {
-	for _, l := range timeline.LiveEntries(at.v, population.TypePerson, child) {
+func order(book timeline.Book, child population.ID) int {
+	for _, l := range timeline.LiveEntries(book, population.TypePerson, child) {
 		if b, ok := l.Entry.(population.Birth); ok && b.Order != 0 {
 			return int(b.Order)
 		}

@@ -70,20 +70,13 @@ type MissingValue struct {
 // ListMissing returns the values from all imports that still need to be filled in, in journal order.
 func ListMissing(v *register.View) ([]MissingValue, error) {
 	var out []MissingValue
-	for _, o := range v.Operations() {
-		if o.What != "import" || v.IsOperationUndone(o.ID) {
+	for _, o := range v.OperationsOf("import") {
+		if v.IsOperationUndone(o.ID) {
 			continue
 		}
 		err := v.OperationSeqs(o.ID, func(seq uint64) bool {
-			switch e, live := v.Entry(seq); e := e.(type) {
-			case population.HouseholdOpened:
-				if live && strings.HasPrefix(e.Note, noteBegins) {
-					out = append(out, missingFromNote(v, e.Note, e.Members)...)
-				}
-			case population.PersonRegistered:
-				if live && strings.HasPrefix(e.Note, noteBegins) {
-					out = append(out, missingFromNote(v, e.Note, []population.Member{e.Member})...)
-				}
+			if e, live := v.Entry(seq); live {
+				out = append(out, MissingIn(e, v.Person)...)
 			}
 			return true
 		})
@@ -94,14 +87,25 @@ func ListMissing(v *register.View) ([]MissingValue, error) {
 	return out, v.Err()
 }
 
-func missingFromNote(v *register.View, note string, members []population.Member) []MissingValue {
-	var out []MissingValue
+// MissingIn returns the values that one entry of an import dropped and that still need to be filled in.
+func MissingIn(e population.Entry, person func(population.ID) *population.Person) (out []MissingValue) {
+	var note string
+	var members []population.Member
+	switch e := e.(type) {
+	case population.HouseholdOpened:
+		note, members = e.Note, e.Members
+	case population.PersonRegistered:
+		note, members = e.Note, []population.Member{e.Member}
+	}
+	if !strings.HasPrefix(note, noteBegins) {
+		return nil
+	}
 	for _, found := range noteItem.FindAllStringSubmatch(note, -1) {
 		i, err := strconv.Atoi(found[1])
 		if err != nil || i < 1 || i > len(members) {
 			continue
 		}
-		p := v.Person(members[i-1].ID)
+		p := person(members[i-1].ID)
 		if p == nil || !p.Active() {
 			continue
 		}

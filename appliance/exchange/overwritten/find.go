@@ -2,7 +2,7 @@
 // another. Older releases matched a row by a similar name within the household, so a sister's row could
 // overwrite the name, birth date and number of a registered person.
 //
-// [Find] reads the cases from the register's history. A [Repairer] lists them for a user and records
+// [Suspects] and [Among] read the cases from the register's history. A [Repairer] lists them for a user and records
 // her answer as one act, which she can annul.
 package overwritten
 
@@ -36,8 +36,25 @@ const (
 	noteSame      = "xác nhận một người sau khi nhập tệp"
 )
 
-// Find returns the open cases, ordered by person.
-func Find(v *register.View) ([]Case, error) {
+// Among returns the open cases of the given persons.
+func Among(v *register.View, ids []population.ID) (list []Case) {
+	for _, id := range ids {
+		if c, ok := caseOf(v, id); ok {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// IsSuspect reports whether a person's own entries show an unanswered overwrite. Whether that is an open
+// case also depends on other persons.
+func IsSuspect(v *register.View, id population.ID) bool {
+	c, _ := caseOf(v, id)
+	return c.Seq != 0
+}
+
+// Suspects returns the sorted ids for which IsSuspect is true. It reads every change of details.
+func Suspects(v *register.View) ([]population.ID, error) {
 	var ids []population.ID
 	err := v.EntriesAfter(0, func(l population.LiveEntry) bool {
 		if e := l.Entry.(population.InformationChanged); mayOverwrite(v, l.Seq, e) {
@@ -49,13 +66,7 @@ func Find(v *register.View) ([]Case, error) {
 		return nil, err
 	}
 	slices.Sort(ids)
-	var list []Case
-	for _, id := range slices.Compact(ids) {
-		if c, ok := caseOf(v, id); ok {
-			list = append(list, c)
-		}
-	}
-	return list, v.Err()
+	return slices.DeleteFunc(slices.Compact(ids), func(id population.ID) bool { return !IsSuspect(v, id) }), v.Err()
 }
 
 // mayOverwrite reports whether an import changed a name or birth date in e without checking the

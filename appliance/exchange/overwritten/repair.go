@@ -16,17 +16,22 @@ import (
 var ErrNoCase = i18n.NewError("Người này không còn trong danh sách bị ghi đè.", "this person is not on the list of overwritten records")
 
 // A Repairer lists and answers cases for a user who may write to the register. Its methods return
-// access.ErrForbidden for other users. All fields are required.
+// access.ErrForbidden for other users. All fields but Suspects are required.
 type Repairer struct {
 	access.Station
 	Registrar *registrar.Registrar
 	By        access.Caller
+	Suspects  func(*register.View) ([]population.ID, error) // a faster replacement for the function Suspects
 }
 
 // List returns the open cases, and logs the access if there are any.
 func (r Repairer) List(ctx context.Context) (list []Case, err error) {
 	err = r.Read(ctx, r.By, access.Write, func(v *register.View) error {
-		list, err = Find(v)
+		if r.Suspects == nil {
+			r.Suspects = Suspects
+		}
+		ids, err := r.Suspects(v)
+		list = Among(v, ids)
 		return err
 	})
 	if err == nil && len(list) > 0 {

@@ -25,7 +25,7 @@ type Review struct {
 
 // Current returns the most recent review that is still in progress, or nil.
 func Current(v *register.View) *Review {
-	for _, o := range slices.Backward(v.Operations()) {
+	for _, o := range slices.Backward(v.OperationsOf(renewal, yearly)) {
 		if r := of(o); r != nil && !o.Ended && !v.IsOperationUndone(o.ID) {
 			return r
 		}
@@ -91,17 +91,8 @@ type CheckedSet struct {
 func (r *Review) CheckedHouseholds(v *register.View) (CheckedSet, error) {
 	s := CheckedSet{r, make(map[population.ID]bool)}
 	err := v.OperationSeqs(r.ID, func(seq uint64) bool {
-		e, live := v.Entry(seq)
-		if !live {
-			return true
-		}
-		switch e := e.(type) {
-		case population.HouseholdChanged:
-			s.homes[e.Household] = true
-		case population.HouseholdVerified: // the equivalent entry from data level 2 on
-			if e.Found != population.NobodyHome {
-				s.homes[e.Household] = true
-			}
+		if e, live := v.Entry(seq); live {
+			s.homes[CheckedBy(e)] = true
 		}
 		return true
 	})
@@ -109,6 +100,19 @@ func (r *Review) CheckedHouseholds(v *register.View) (CheckedSet, error) {
 		err = v.Err()
 	}
 	return s, err
+}
+
+// CheckedBy returns the household that e marks as checked if e is part of a review, or 0.
+func CheckedBy(e population.Entry) population.ID {
+	switch e := e.(type) {
+	case population.HouseholdChanged:
+		return e.Household
+	case population.HouseholdVerified: // the equivalent entry from data level 2 on
+		if e.Found != population.NobodyHome {
+			return e.Household
+		}
+	}
+	return 0
 }
 
 // Has reports whether h has been checked. A household registered after the review began counts

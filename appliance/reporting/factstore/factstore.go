@@ -1,5 +1,5 @@
 // Package factstore keeps a station's facts up to date in the background, and in an encrypted file between
-// runs.
+// runs. [Store.Put] gives the work lists a file with the same protection.
 //
 // The file is stamped with the program, the version of the facts, the data level and the journal's chain
 // hash at its newest record. If any of them differs, as after a restore, a rejoin or an upgrade, or if the
@@ -69,6 +69,8 @@ func (s *Store) stamp(seq uint64) (journal.Hash, error) {
 	return sha256.Sum256(fmt.Appendf(nil, "%q %x", s.program, chain[:])), err
 }
 
+var errOtherRecords = errors.New("they are of other records or another program")
+
 // load returns the stored facts, or nil if they are missing or unusable.
 func (s *Store) load() *facts.Facts {
 	f, err := s.read()
@@ -101,7 +103,7 @@ func (s *Store) read() (*facts.Facts, error) {
 		return nil, err
 	}
 	if want, err := s.stamp(f.Seq); err != nil || stamp != want {
-		return nil, errors.New("they are of other records or another program")
+		return nil, errOtherRecords
 	}
 	return f, nil
 }
@@ -129,8 +131,8 @@ func (s *Store) write(f *facts.Facts, share float64) error {
 	if f.Seq <= saved || saved != 0 && float64(f.Seq-saved) < share*float64(max(saved, minRecords)) {
 		return nil
 	}
-	if st := s.station.Status(); st.Full || st.Failed != nil || st.Free < st.Reserve+2*uint64(f.Size()) {
-		return nil // the journal needs the space
+	if !s.hasSpace(f.Size()) {
+		return nil
 	}
 	stamp, err := s.stamp(f.Seq)
 	if err != nil {
@@ -148,6 +150,12 @@ func (s *Store) write(f *facts.Facts, share float64) error {
 	}
 	s.setSaved(f.Seq, f.Level)
 	return nil
+}
+
+// hasSpace reports whether a file of the given size leaves the journal enough disk space.
+func (s *Store) hasSpace(size int64) bool {
+	st := s.station.Status()
+	return !st.Full && st.Failed == nil && st.Free >= st.Reserve+2*uint64(size)
 }
 
 // Except at night, the file is replaced when it lacks staleShare of its records, counting at least minRecords.
@@ -185,8 +193,8 @@ func (s *Store) Update(ctx context.Context) error {
 const settleTime = 3 * time.Second
 
 // Run calls Update whenever the register has changed and settled, so that pages rarely wait for the facts.
-// It returns ctx's error.
-func (s *Store) Run(ctx context.Context) error {
+// It then calls the given updates of other derived data. It returns ctx's error.
+func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) error {
 	var updated journal.Seq
 	for {
 		changed := s.station.Changed()
@@ -205,8 +213,10 @@ func (s *Store) Run(ctx context.Context) error {
 		if now, _ := s.station.Head(); now != head {
 			continue
 		}
-		if err := s.Update(ctx); err != nil && ctx.Err() == nil {
-			s.log.Warn("cannot update the facts; will retry after the next change", "error", err)
+		for _, update := range append([]func(context.Context) error{s.Update}, others...) {
+			if err := update(ctx); err != nil && ctx.Err() == nil {
+				s.log.Warn("cannot update the facts; will retry after the next change", "error", err)
+			}
 		}
 		updated = head
 	}

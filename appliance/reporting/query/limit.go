@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -19,12 +18,6 @@ type limit struct {
 
 func newLimit(v *register.View, f *facts.Facts, from, to population.Period) (*limit, error) {
 	l := &limit{v, make([]bool, len(f.Persons)), make([]bool, len(f.Households)), make(map[population.ID]bool)}
-	err := v.Households(func(h *population.Household) bool {
-		if i, ok := slices.BinarySearch(f.Households, h.ID); ok {
-			l.households[i] = true
-		}
-		return true
-	})
 	rows := func(fn func(person, household uint32, area uint16, asked bool)) {
 		for _, spells := range []facts.Spells{f.Residents, f.Visitors} {
 			for i := range spells {
@@ -37,7 +30,24 @@ func newLimit(v *register.View, f *facts.Facts, from, to population.Period) (*li
 			fn(e.Person, e.Household, e.Area, from <= e.Period && e.Period <= to)
 		}
 	}
-	// To save reads, ask only about persons who have been in one of the households.
+	// To save reads, ask only about households that are, or have been, in one of the areas.
+	mine, seen := make([]bool, len(f.Areas)), make([]bool, len(f.Households))
+	for i, id := range f.Areas {
+		mine[i] = !v.HidesArea(id)
+	}
+	for _, area := range v.OnlyAreas() {
+		for _, h := range v.HouseholdsOf(area) {
+			if i, ok := slices.BinarySearch(f.Households, h.ID); ok {
+				seen[i], l.households[i] = true, true
+			}
+		}
+	}
+	rows(func(_, household uint32, area uint16, _ bool) {
+		if mine[area] && !seen[household] {
+			seen[household], l.households[household] = true, v.Household(f.Households[household]) != nil
+		}
+	})
+	// Likewise, ask only about persons who have been in one of the households.
 	read := make([]bool, len(f.Persons))
 	rows(func(person, household uint32, _ uint16, _ bool) {
 		if l.households[household] && !read[person] {
@@ -49,5 +59,5 @@ func newLimit(v *register.View, f *facts.Facts, from, to population.Period) (*li
 			l.former[f.Areas[area]] = true
 		}
 	})
-	return l, cmp.Or(err, v.Err())
+	return l, v.Err()
 }

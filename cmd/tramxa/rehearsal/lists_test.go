@@ -170,7 +170,7 @@ func label(h *families.Household) string { return fmt.Sprintf("%d-%d", h.Area.Nu
 // answerDuplicates answers every pair on the pages of possible duplicates.
 func (w *fixture) answerDuplicates() {
 	w.t.Helper()
-	w.open("/nguoi-trung?moi=1")
+	w.open("/nguoi-trung")
 	await(w.t, "the search for duplicates", func() bool {
 		text := w.open("/nguoi-trung").text()
 		return !strings.Contains(text, "Đang dò") && !strings.Contains(text, "đang dò")

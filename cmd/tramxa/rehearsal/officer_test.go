@@ -96,7 +96,7 @@ func (w *fixture) idOf(p *families.Person) string {
 // mergeDuplicate merges a person's two records into the suggested household.
 func (w *fixture) mergeDuplicate(p *families.Person) {
 	w.t.Helper()
-	w.open("/nguoi-trung?moi=1").await("pair", attr("class", "card double"))
+	w.open("/nguoi-trung").await("pair", attr("class", "card double"))
 	w.submit(w.findIn(w.find(attr("class", "card double"), says(p.Name)), tag("form")), "la", "mot").expect("✓")
 }
 

@@ -2,12 +2,12 @@ package adminpages
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"tramxa/appliance/access"
@@ -29,7 +29,6 @@ func (s *Pages) clockRoutes() {
 	if s.Clock == nil {
 		return
 	}
-	s.latest.Query = s.findLatest
 	s.Handle("GET "+pagekit.ClockPath, nil, s.clockPage)
 	s.Handle("POST "+pagekit.ClockPath, access.Operate, s.clockPost)
 }
@@ -75,15 +74,15 @@ func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.Hub = formatTime(c.Hub)
 	}
 	if pagekit.MayWrite(v.User) && c.Doubt == "" {
-		latest, _, _ := s.latest.Get(s.Status().Head, true)
-		for _, e := range s.inFuture(latest) {
-			b.Future = append(b.Future, localui.Link{Href: fmt.Sprint("/da-luu/", e.seq), Label: v.Text("kind."+e.kind.String()) + " · " + v.Date(e.day)})
-		}
 		err := s.View(r.Context(), func(book *register.View) error {
+			future, err := s.newest.after(book.Whole(), s.Today())
+			for _, e := range future {
+				b.Future = append(b.Future, localui.Link{Href: fmt.Sprint("/da-luu/", e.seq), Label: v.Text("kind."+e.kind.String()) + " · " + v.Date(e.day)})
+			}
 			if last := book.LastClosed(); last >= s.ThisMonth() {
 				b.Closed = v.Text("clock.closed", "period", v.Period(last), "next", v.Period(last.Next()))
 			}
-			return nil
+			return err
 		})
 		if err != nil {
 			return err
@@ -130,36 +129,45 @@ type datedEntry struct {
 	day  population.Date
 }
 
-// findLatest returns the latest-dated entries among the journal's newest records. The result does not
-// depend on the clock, so it stays valid when the clock is corrected.
-func (s *Pages) findLatest(ctx context.Context) (list []datedEntry, at uint64, err error) {
-	const scanned, kept = 3000, 200
-	err = s.View(ctx, func(book *register.View) error {
-		at = uint64(book.Applied())
-		for seq := at; seq > 0 && seq+scanned > at; seq-- {
-			e, live := book.Entry(seq)
-			if e == nil || !live || e.Counted() == 0 {
-				continue
-			}
-			day := e.Counted().First()
-			if !e.When().IsZero() {
-				day = e.When().First()
-			}
-			list = append(list, datedEntry{seq, e.Kind(), day})
-		}
-		return nil
-	})
-	smallsort.StableFunc(list, func(a, b datedEntry) int { return cmp.Compare(b.day.Days(), a.day.Days()) })
-	return slices.Clone(list[:min(len(list), kept)]), at, err
+// newestEntries holds the dates of the entries among the journal's newest records.
+type newestEntries struct {
+	mu   sync.Mutex
+	at   uint64
+	list []datedEntry
 }
 
-// inFuture returns the entries of a result of findLatest that are dated after today.
-func (s *Pages) inFuture(latest []datedEntry) []datedEntry {
-	today := s.Today().Days()
-	if i := slices.IndexFunc(latest, func(e datedEntry) bool { return e.day.Days() <= today }); i >= 0 {
-		return latest[:i]
+// after returns the entries that are dated after today, the latest first. It reads only the records that are
+// new since the last call, and those that they correct.
+func (n *newestEntries) after(book *register.View, today population.Date) (future []datedEntry, err error) {
+	const scanned, shown = 3000, 200
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	head := book.NewestSeq()
+	first, stale := head-min(head, scanned), make(map[uint64]bool)
+	err = book.ChangesSince(max(n.at, first), func(c register.Change) bool {
+		for _, seq := range c.Affected {
+			stale[seq] = true
+		}
+		return true
+	})
+	if err != nil {
+		return nil, err
 	}
-	return latest
+	n.at, n.list = max(n.at, head), slices.DeleteFunc(n.list, func(e datedEntry) bool { return stale[e.seq] || e.seq <= first })
+	for seq := range stale {
+		if e, live := book.Entry(seq); e != nil && live && e.Counted() != 0 {
+			n.list = append(n.list, datedEntry{seq, e.Kind(), cmp.Or(e.When(), e.Counted().First()).First()})
+		}
+	}
+	for _, e := range n.list {
+		if e.day.Days() > today.Days() {
+			future = append(future, e)
+		}
+	}
+	smallsort.StableFunc(future, func(a, b datedEntry) int {
+		return cmp.Or(cmp.Compare(b.day.Days(), a.day.Days()), cmp.Compare(b.seq, a.seq))
+	})
+	return future[:min(len(future), shown)], nil
 }
 
 // ClockTodos returns the to-do lines for entries and closed months dated in the future because
@@ -169,11 +177,12 @@ func (s *Pages) ClockTodos(v *localui.Visit, book *register.View) (lines []pagek
 	if s.Clock == nil || !st.Trusted {
 		return nil, nil
 	}
-	if n := len(s.inFuture(s.latest.Peek(st.Head))); n > 0 {
+	future, err := s.newest.after(book.Whole(), st.Today)
+	if n := len(future); n > 0 {
 		lines = append(lines, pagekit.Todo{Text: v.Text("clock.todo", "n", v.Num(n)), Href: pagekit.ClockPath, Warn: true})
 	}
 	if last := book.LastClosed(); last >= s.ThisMonth() {
 		lines = append(lines, pagekit.Todo{Text: v.Text("clock.closed", "period", v.Period(last), "next", v.Period(last.Next())), Href: pagekit.ClockPath, Warn: true})
 	}
-	return lines, nil
+	return lines, err
 }

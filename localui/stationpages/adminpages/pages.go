@@ -37,7 +37,7 @@ type Pages struct {
 	SetMetered     func(by access.Caller, metered bool) error
 	SetDistrict    func(by access.Caller, setting string) error
 
-	latest pagekit.Cache[[]datedEntry]
+	newest newestEntries
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

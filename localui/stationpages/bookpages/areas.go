@@ -16,12 +16,12 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 	b := areasBody{CanWrite: pagekit.MayWrite(v.User)}
 	opened := r.URL.Query().Get("mo")
 	err := s.View(r.Context(), func(book *register.View) error {
+		count := s.HouseholdCounter(book)
 		for _, a := range book.Areas() {
 			if book.HidesArea(a.ID) {
 				continue
 			}
-			homes := book.HouseholdsOf(a.ID)
-			l := areaLine{ID: a.ID.String(), Name: v.AreaName(a), Homes: len(homes), Closed: a.Closed, Unit: strconv.FormatUint(uint64(a.Unit), 10)}
+			l := areaLine{ID: a.ID.String(), Name: v.AreaName(a), Homes: count(a.ID), Closed: a.Closed, Unit: strconv.FormatUint(uint64(a.Unit), 10)}
 			l.Collaborator = pagekit.CollaboratorName(book, a.ID, territory.Now)
 			l.Former, b.HasFormer = a.Former, b.HasFormer || a.Former != ""
 			b.Areas = append(b.Areas, l)
@@ -32,7 +32,7 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 				return err
 			}
 			b.Open = &l
-			if len(homes) > 0 {
+			if homes := book.HouseholdsOf(a.ID); len(homes) > 0 {
 				b.Homes = homesList(v.Localizer, book, homes).View(v.Localizer, "/dia-ban", url.Values{"mo": {opened}}, r.URL.Query(), "#ho")
 			}
 		}

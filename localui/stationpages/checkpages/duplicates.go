@@ -5,10 +5,10 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -30,8 +30,7 @@ type duplicatesBody struct {
 	Page     int
 	Prev     string
 	Next     string
-	Looking  bool // a search is running
-	Unknown  bool // no search has finished yet
+	Unknown  bool // the search has not finished
 	CanWrite bool
 	By       uint32
 	Said     *answeredLine // the last decision, which can be undone
@@ -84,23 +83,20 @@ type duplicateRow struct {
 func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
 	b := duplicatesBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number, Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
-	head := s.Status().Head
-	// An empty list from before an import must not read as "no duplicates".
-	found, known, looking := s.duplicates.Get(head, q.Has("moi") || s.duplicates.Peek(head).left == 0)
-	b.Looking, b.Unknown = looking, !known
 	page, _ := strconv.Atoi(q.Get("trang"))
-	err := match.Review(r.Context(), s.Actions(v), v.Caller(), slices.Concat(found.list, found.lessSure), func(book *register.View, pairs []match.Duplicate) (bool, error) {
-		sure := slices.DeleteFunc(slices.Clone(pairs), match.Duplicate.BelowThreshold)
-		open, others := groupDuplicates(book, sure), groupDuplicates(book, pairs[len(sure):])
-		left := len(open)
-		s.duplicates.Update(func(f *duplicateSet) { f.left = left })
-		if b.LessSure {
-			open, others = others, open
+	err := match.Review(r.Context(), s.Actions(v), v.Caller(), func(book *register.View) (bool, error) {
+		lists, err := s.Worklists.Peek(book)
+		if b.Unknown = lists == nil; b.Unknown {
+			return false, err
 		}
+		open, others := lists.Duplicates(b.LessSure), lists.Duplicates(!b.LessSure)
 		b.Total, b.Others = len(open), len(others)
 		b.Page = min(max(page, 0), max(len(open)-1, 0)/duplicatesPerPage)
 		from := b.Page * duplicatesPerPage
 		for _, d := range open[from:min(from+duplicatesPerPage, len(open))] {
+			if pairs := append([]match.Duplicate{d.Duplicate}, d.With...); len(match.UnresolvedDuplicates(book, pairs)) < len(pairs) {
+				continue // the lists are newer than book
+			}
 			card, err := s.duplicateCard(book, v, d)
 			if err != nil {
 				return false, err
@@ -131,12 +127,13 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	return s.Show(w, v, http.StatusOK, "doubles", v.Text("doubles.title"), b)
 }
 
-// DuplicateTodos returns the home page's to-do line for duplicates, from the cached count.
-func (s *Pages) DuplicateTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Localizer, "doubles.home", s.duplicates.Peek(s.Status().Head).left, "/nguoi-trung"), nil
+// DuplicateTodos returns the home page's to-do line for duplicates.
+func (s *Pages) DuplicateTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	n, err := s.CountWork(book, func(l *worklist.Lists) int { return len(l.Duplicates(false)) })
+	return pagekit.CountTodo(v.Localizer, "doubles.home", n, "/nguoi-trung"), err
 }
 
-func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d duplicateGroup) (duplicateCard, error) {
+func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d worklist.Group) (duplicateCard, error) {
 	a, b := book.Person(d.A), book.Person(d.B)
 	c := duplicateCard{A: d.A.String(), B: d.B.String(), Percent: int(100 * d.Similarity), Sure: v.Text(similarityKey(d.Similarity))}
 	c.For, c.Against = v.MatchReasons(d.Reasons)
@@ -283,9 +280,7 @@ func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localu
 		return err
 	case ans.Status != registrar.StatusRecorded:
 		q.Set("loi", pagekit.FindingsText(ans.Findings, v.Lang))
-	case f.Get("la") == "rut":
-		q.Set("moi", "1") // the unmerged pair is not in the cached list
-	default:
+	case f.Get("la") != "rut":
 		q.Set("ghi", strconv.FormatUint(ans.Seqs[len(ans.Seqs)-1], 10))
 	}
 	return localui.Redirect(w, r, "/nguoi-trung?"+q.Encode())
@@ -346,6 +341,3 @@ func pairsOf(f url.Values) ([]match.Duplicate, error) {
 	}
 	return out, nil
 }
-
-// CachedDuplicates returns the likely duplicates from the last search. It does not block.
-func (s *Pages) CachedDuplicates() []match.Duplicate { return s.duplicates.Peek(s.Status().Head).list }

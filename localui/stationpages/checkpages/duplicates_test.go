@@ -31,12 +31,12 @@ func TestDuplicatesAreDecidedOnce(t *testing.T) {
 		button, said string
 		persons      int
 	}{{"hai", "hai người khác nhau", 5}, {"mot", "là một người", 4}} {
-		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).MustContain("Nguyễn Thị Chi", "Nguyen Thị Chi", "cùng ngày sinh", "1-12", "1-20")
+		page := b.Get(doubles).Is(http.StatusOK).MustContain("Nguyễn Thị Chi", "Nguyen Thị Chi", "cùng ngày sinh", "1-12", "1-20")
 		page = answerDuplicate(b, page, answer.button).Is(http.StatusOK).MustContain("Chưa thấy ai", answer.said, "Rút lại")
 		if n := w.CountPersons(); n != answer.persons {
 			t.Errorf("%s: %d persons in the book, want %d", answer.said, n, answer.persons)
 		}
-		b.Get(doubles + "?moi=1").MustContain("Chưa thấy ai")
+		b.Get(doubles).MustContain("Chưa thấy ai")
 		b.Get(doubles+"/da-tra-loi").MustContain("Nguyễn Thị Chi", answer.said)
 		answerDuplicate(b, page, "rut").Is(http.StatusOK).MustContain("Nguyen Thị Chi")
 		if n := w.CountPersons(); n != 5 {
@@ -98,7 +98,7 @@ func TestMergeShowsInheritedValues(t *testing.T) {
 	second.Number, second.Education = "064312012345", 3
 	w.OpenHousehold(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)), second)
 	b := w.Login("nam")
-	page := b.Get(doubles+"?moi=1").MustContain("nhận thêm từ bản ghi kia", "Số định danh: •••345")
+	page := b.Get(doubles).MustContain("nhận thêm từ bản ghi kia", "Số định danh: •••345")
 	for range 2 {
 		answerDuplicate(b, page, "mot").Is(http.StatusOK).MustContain("là một người", "Rút lại")
 	}
@@ -121,7 +121,7 @@ func TestLessSurePairsAreListedApart(t *testing.T) {
 		w.OpenHousehold(uint32(20+i), m)
 	}
 	b := w.Login("nam")
-	if page := b.Get(doubles+"?moi=1").MustContain("Chưa thấy ai", "Xem riêng 1 cặp chưa chắc"); strings.Contains(page.Body, "Đinh Văn Lực") {
+	if page := b.Get(doubles).MustContain("Chưa thấy ai", "Xem riêng 1 cặp chưa chắc"); strings.Contains(page.Body, "Đinh Văn Lực") {
 		t.Error("the list of found pairs shows a less sure pair")
 	}
 	if strings.Contains(b.Get("/").Body, "ghi hai lần") {

@@ -54,7 +54,7 @@ func TestDuplicateOutlivesDeathOrDeparture(t *testing.T) {
 				w.RecordConfirmed(population.Departure{Household: homes[i][0], Persons: homes[i][2:], Date: pagetest.Day(2027, 3, 5)})
 			}
 			b := w.Login("nam")
-			f := b.Get(doubles+"?moi=1").MustContain("Hà Thị Mận", "1-1", "1-2", c.shown).HiddenFields()
+			f := b.Get(doubles).MustContain("Hà Thị Mận", "1-1", "1-2", c.shown).HiddenFields()
 			f.Set("la", c.answer)
 			if c.dies == nil {
 				f.Set("giu", homes[keep][2].String())
@@ -85,9 +85,9 @@ func TestDuplicateOfTheDeadIsHead(t *testing.T) {
 		pagetest.Resident("Lê Văn Trọ", population.RelOther, population.Male, 2000))
 	w.RecordConfirmed(population.Death{Person: wife, Date: pagetest.Day(2027, 3, 5)})
 	b := w.Login("nam")
-	b.Get(doubles+"?moi=1").MustContain("đổi chủ hộ ở đó trước", `value="mot" disabled`)
+	b.Get(doubles).MustContain("đổi chủ hộ ở đó trước", `value="mot" disabled`)
 	w.RecordConfirmed(population.Departure{Household: second[0], Persons: second[2:], Date: pagetest.Day(2027, 3, 9)})
-	answerDuplicate(b, b.Get(doubles+"?moi=1"), "mot").MustContain("Chưa thấy ai")
+	answerDuplicate(b, b.Get(doubles), "mot").MustContain("Chưa thấy ai")
 	w.View(func(v *register.View) {
 		if h := v.Household(second[0]); !h.Closed {
 			t.Errorf("got household %+v, want it closed", h)
@@ -109,7 +109,7 @@ func TestReturningPersonKeepsDetails(t *testing.T) {
 		}
 		w.RecordConfirmed(population.Arrival{Household: ids[0], Member: bare, Date: pagetest.Day(2027, 3, 5)})
 		b := w.Login("nam")
-		if page := b.Get(doubles + "?moi=1"); !known {
+		if page := b.Get(doubles); !known {
 			answerDuplicate(b, page.MustContain("đã trở lại"), "mot").MustContain("Chưa thấy ai")
 		}
 		back := w.Members(ids[0])[1]

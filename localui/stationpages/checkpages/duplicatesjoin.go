@@ -3,63 +3,12 @@ package checkpages
 import (
 	"slices"
 
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 )
-
-// duplicateGroup is one decision on the page: a pair of persons, or two households that appear
-// to be duplicates, with all their pairs.
-type duplicateGroup struct {
-	match.Duplicate
-	With []match.Duplicate // the other pairs; non-nil if the households are duplicates
-}
-
-// groupDuplicates groups the pairs of a household that was recorded twice. If the heads of two
-// households are the same person, the households must be merged as a whole.
-func groupDuplicates(book *register.View, open []match.Duplicate) []duplicateGroup {
-	type homes [2]population.ID
-	of := func(d match.Duplicate) (h homes, heads bool) {
-		a, b := book.Person(d.A), book.Person(d.B)
-		h = homes{a.Household(), b.Household()}
-		heads = h[0] != h[1] && !mayLeave(book, a) && !mayLeave(book, b)
-		if h[0] > h[1] {
-			h[0], h[1] = h[1], h[0]
-		}
-		return h, heads
-	}
-	at := make(map[homes]int) // index of the pair of heads
-	for i, d := range open {
-		if h, heads := of(d); heads {
-			at[h] = i
-		}
-	}
-	with := make(map[int][]match.Duplicate)
-	var rest []int
-	for i, d := range open {
-		h, heads := of(d)
-		if lead, ok := at[h]; ok && !heads {
-			with[lead] = append(with[lead], d)
-			continue
-		}
-		rest = append(rest, i)
-	}
-	out := make([]duplicateGroup, len(rest))
-	for k, i := range rest {
-		out[k] = duplicateGroup{Duplicate: open[i]}
-		if _, heads := of(open[i]); heads {
-			out[k].With = append([]match.Duplicate{}, with[i]...)
-		}
-	}
-	return out
-}
-
-// mayLeave reports whether p can be removed from its household: p is not the head, or lives alone.
-func mayLeave(book *register.View, p *population.Person) bool {
-	h := book.Household(p.Household())
-	return h == nil || h.Head != p.ID || len(book.Members(h.ID)) == 1
-}
 
 // mayStay reports whether the person keep can survive a merge with the duplicate other. A household's
 // head cannot be removed, unless both are heads, in which case the households are merged. A death cannot
@@ -69,9 +18,9 @@ func mayStay(book *register.View, keep, other *population.Person) bool {
 	case keep.Active() && other.Dead:
 		return false
 	case !keep.Active() && other.Active():
-		return mayLeave(book, other) && (keep.Dead || match.Overlap(keep, other))
+		return worklist.MayLeave(book, other) && (keep.Dead || match.Overlap(keep, other))
 	}
-	return mayLeave(book, other) || keep.Household() != other.Household() && !mayLeave(book, keep)
+	return worklist.MayLeave(book, other) || keep.Household() != other.Household() && !worklist.MayLeave(book, keep)
 }
 
 // proposeKept returns which of two duplicates to keep and the locale key of the reason, or "" if
@@ -165,7 +114,7 @@ func joinEntries(book *register.View, today population.Date, pairs []match.Dupli
 	}
 	day := joinDay(book, today, a, b)
 	from := book.Household(b.Household())
-	if from == nil || from.ID == a.Household() || !a.Active() || len(pairs) == 1 && mayLeave(book, b) {
+	if from == nil || from.ID == a.Household() || !a.Active() || len(pairs) == 1 && worklist.MayLeave(book, b) {
 		out := []population.Entry{population.SamePerson{Canonical: a.ID, Other: b.ID, Date: day}}
 		if b.Active() && !a.Active() { // a SamePerson entry would keep the resident
 			out[0] = population.ScopeCorrection{Scope: population.ScopeDuplicate, Household: b.Household(), Person: b.ID, Canonical: a.ID, Date: day}

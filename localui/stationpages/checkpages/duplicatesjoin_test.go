@@ -29,7 +29,7 @@ func TestJoinKeepsTheChosenHousehold(t *testing.T) {
 	b := w.Login("nam")
 	w.SubmitHealthForm(b, "tranh-thai", wife, map[string]string{"date": "11/01/2027", "method": "1"})
 	for _, choice := range []struct{ sent, stays, goes population.ID }{{0, wife, daughter}, {daughter, daughter, wife}} {
-		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).MustContain("Giữ ở hộ 1-12", "Giữ ở hộ 1-20", "Nguyễn Văn An", "Trần Văn Tám", "vợ hoặc chồng ở hộ này")
+		page := b.Get(doubles).Is(http.StatusOK).MustContain("Giữ ở hộ 1-12", "Giữ ở hộ 1-20", "Nguyễn Văn An", "Trần Văn Tám", "vợ hoặc chồng ở hộ này")
 		if m := checkedKeep.FindStringSubmatch(page.Body); m == nil || m[1] != wife.String() {
 			t.Fatalf("proposed %q, want the wife's record %s", m, wife)
 		}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/kin"
 	"tramxa/appliance/register"
@@ -45,37 +46,10 @@ type kinCard struct {
 	Answers  []localui.OptionView // On marks the current link
 }
 
-func questionsOf(book *register.View, household population.ID, today population.Date) []kin.Question {
-	var members []*population.Person
-	for _, id := range book.Members(household) {
-		if p := book.Person(id); p != nil {
-			members = append(members, p)
-		}
-	}
-	return kin.Questions(book, household, members, today)
-}
-
-// kinQuestions returns the book's unanswered questions about family links, by area and household.
-func (s *Pages) kinQuestions(book *register.View) (open []kin.Question) {
-	for _, a := range book.Areas() {
-		for _, h := range book.HouseholdsOf(a.ID) {
-			open = append(open, questionsOf(book, h.ID, s.Today())...)
-		}
-	}
-	return open
-}
-
-func (s *Pages) countKinQuestions(ctx context.Context) (n int, at uint64, err error) {
-	err = s.View(ctx, func(book *register.View) error {
-		n, at = len(s.kinQuestions(book)), book.NewestSeq()
-		return nil
-	})
-	return n, at, err
-}
-
-// KinTodos returns the home page's to-do line for uncertain family links, from the cached count.
-func (s *Pages) KinTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Localizer, "kin.todo", s.kinOpen.Peek(s.Status().Head), pagekit.KinPath), nil
+// KinTodos returns the home page's to-do line for uncertain family links.
+func (s *Pages) KinTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	n, err := s.CountWork(book, func(l *worklist.Lists) int { return l.CountQuestions(s.Today()) })
+	return pagekit.CountTodo(v.Localizer, "kin.todo", n, pagekit.KinPath), err
 }
 
 func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -87,17 +61,24 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	err := s.View(r.Context(), func(book *register.View) error {
 		var open []kin.Question
 		if b.Person == "" {
-			open = s.kinQuestions(book)
-			s.kinOpen.Update(func(n *int) { *n = len(open) })
+			lists, err := s.Worklists.Lists(book)
+			if err != nil {
+				return err
+			}
+			page, _ := strconv.Atoi(q.Get(pagekit.PageParam))
+			b.Total = lists.CountQuestions(s.Today())
+			b.Page = min(max(page, 0), max(b.Total-1, 0)/kinPerPage)
+			open = lists.Questions(s.Today(), book.Areas(), b.Page*kinPerPage, kinPerPage)
 		} else if id, err := population.ParseID(b.Person); err != nil || book.Person(id) == nil {
 			return localui.ErrNotFound
 		} else {
 			open = linksOf(book, book.Person(id))
+			b.Total = len(open)
 		}
-		page, _ := strconv.Atoi(q.Get(pagekit.PageParam))
-		b.Total, b.Page = len(open), min(max(page, 0), max(len(open)-1, 0)/kinPerPage)
-		for _, question := range open[b.Page*kinPerPage : min((b.Page+1)*kinPerPage, len(open))] {
-			b.Cards = append(b.Cards, kinCardOf(v.Localizer, book, question, s.Today()))
+		for _, question := range open {
+			if book.Person(question.Person) != nil && (question.End.Spouse == 0 || book.Person(question.End.Spouse) != nil) { // the lists may be newer than book
+				b.Cards = append(b.Cards, kinCardOf(v.Localizer, book, question, s.Today()))
+			}
 		}
 		return nil
 	})

@@ -1,67 +1,46 @@
 package checkpages
 
 import (
-	"context"
 	"net/http"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/register/timeline"
-	"tramxa/appliance/rules"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
 
 type overduePregnancy struct {
 	who *population.Person
-	timeline.Pregnancy
+	worklist.Pregnancy
 }
 
-func (s *Pages) findOverdue(book *register.View) (list []overduePregnancy, err error) {
-	today := s.Today()
-	seen := make(map[population.ID]bool)
-	err = book.EachHealth(func(h *population.HealthState) bool {
-		if h.Pregnancy() == nil {
-			return true
-		}
-		if p := book.Person(timeline.CanonicalID(book, h.ID)); p != nil && p.Active() && !seen[p.ID] {
-			seen[p.ID] = true
-			if g := rules.OverduePregnancy(timeline.ForPerson(book, p.ID), today); g != nil {
-				list = append(list, overduePregnancy{p, *g})
-			}
-		}
-		return true
-	})
-	return list, err
-}
-
-func (s *Pages) countOverdue(ctx context.Context) (n int, at uint64, err error) {
-	err = s.View(ctx, func(book *register.View) error {
-		at = uint64(book.Applied())
-		list, err := s.findOverdue(book)
-		n = len(list)
-		return err
-	})
-	return n, at, err
-}
-
-// OverdueTodos returns the home page's to-do line for overdue pregnancies, from the cached count.
-func (s *Pages) OverdueTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Localizer, "todo.overdue", s.overdue.Peek(s.Status().Head), pagekit.OverduePath), nil
+// OverdueTodos returns the home page's to-do line for overdue pregnancies.
+func (s *Pages) OverdueTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	n, err := s.CountWork(book, func(l *worklist.Lists) int { return len(l.Overdue(s.Today())) })
+	return pagekit.CountTodo(v.Localizer, "todo.overdue", n, pagekit.OverduePath), err
 }
 
 func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := pagekit.ListBody{Title: v.Text("overdue.title"), About: v.Text("overdue.about"), Empty: v.Text("overdue.none")}
 	err := s.View(r.Context(), func(book *register.View) error {
-		found, err := s.findOverdue(book)
-		s.overdue.Update(func(n *int) { *n = len(found) })
+		lists, err := s.Worklists.Lists(book)
+		if err != nil {
+			return err
+		}
+		var found []overduePregnancy
+		for _, g := range lists.Overdue(s.Today()) {
+			if p := book.Person(g.Person); p != nil {
+				found = append(found, overduePregnancy{p, g})
+			}
+		}
 		if len(found) > 0 {
 			l := overdueList(v.Localizer, book, found)
 			l.MaskNames()
 			b.List = l.View(v.Localizer, pagekit.OverduePath, nil, r.URL.Query(), "")
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/exchange/overwritten"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -19,23 +20,20 @@ const (
 	overwrittenShown = 50
 )
 
-func (s *Pages) countOverwritten(ctx context.Context) (n int, at uint64, err error) {
-	err = s.View(ctx, func(book *register.View) error {
-		list, err := overwritten.Find(book)
-		n, at = len(list), book.NewestSeq()
-		return err
-	})
-	return n, at, err
-}
-
-// OverwrittenTodos returns the home page's to-do line for records that an import overwrote, from the
-// cached count.
-func (s *Pages) OverwrittenTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Localizer, "overwritten.todo", s.overwritten.Peek(s.Status().Head), overwrittenPath), nil
+// OverwrittenTodos returns the home page's to-do line for records that an import overwrote.
+func (s *Pages) OverwrittenTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	n, err := s.CountWork(book, func(l *worklist.Lists) int { return len(overwritten.Among(book.Whole(), l.Overwritten())) })
+	return pagekit.CountTodo(v.Localizer, "overwritten.todo", n, overwrittenPath), err
 }
 
 func (s *Pages) repairer(v *localui.Visit) overwritten.Repairer {
-	return overwritten.Repairer{Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller()}
+	return overwritten.Repairer{Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller(), Suspects: func(book *register.View) ([]population.ID, error) {
+		lists, err := s.Worklists.Lists(book)
+		if err != nil {
+			return nil, err
+		}
+		return lists.Overwritten(), nil
+	}}
 }
 
 type overwrittenBody struct {
@@ -66,7 +64,6 @@ func (s *Pages) overwrittenShow(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return err
 	}
-	s.overwritten.Update(func(n *int) { *n = len(list) })
 	b.More = max(0, len(list)-overwrittenShown)
 	err = s.View(r.Context(), func(book *register.View) error {
 		for _, c := range list[:len(list)-b.More] {

@@ -25,35 +25,25 @@ type Pages struct {
 	BookPages    *bookpages.Pages
 	SampleOrders func() sample.Orders
 
-	duplicates  pagekit.Cache[duplicateSet]
-	kinOpen     pagekit.Cache[int] // uncertain mothers and spouses
-	visitors    pagekit.Cache[int] // temporary residents with an unknown length of stay
-	overdue     pagekit.Cache[int] // pregnancies without a recorded outcome
-	overwritten pagekit.Cache[int] // records that an import overwrote
-	reviewing   sync.Map           // user number → reviewPlace
-	sampling    sync.Mutex         // held while a sample is changed
+	reviewing sync.Map   // user number → reviewPlace
+	sampling  sync.Mutex // held while a sample is changed
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.duplicates.Query = findDuplicates(s.Book)
 	s.Handle("GET /nguoi-trung", access.WholeBook, s.duplicatesPage)
 	s.Handle("POST /nguoi-trung", access.Write, s.duplicatesPost)
 	s.Handle("GET /nguoi-trung/da-tra-loi", access.WholeBook, s.answeredPage)
 
-	s.kinOpen.Query = s.countKinQuestions
 	s.Handle("GET "+pagekit.KinPath, access.Write, s.kinPage)
 	s.Handle("POST "+pagekit.KinPath, access.Write, s.kinPost)
 
-	s.visitors.Query = s.countVisitors
 	s.Handle("GET "+pagekit.VisitorsPath, access.Write, s.visitorsPage)
 	s.Handle("POST "+pagekit.VisitorsPath, access.Write, s.visitorsPost)
 
-	s.overwritten.Query = s.countOverwritten
 	s.Handle("GET "+overwrittenPath, access.Write, s.overwrittenPage)
 	s.Handle("POST "+overwrittenPath, access.Write, s.overwrittenPost)
 
-	s.overdue.Query = s.countOverdue
 	s.Handle("GET "+pagekit.OverduePath, access.Write, s.overduePage)
 
 	s.Handle("GET "+pagekit.ReviewPath, access.Write, s.reviewPage)

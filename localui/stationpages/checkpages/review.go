@@ -83,11 +83,11 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if m, ok := book.Meta(now.ID); ok {
 			b.Since = population.DateOf(clock.RecordTime(m.Envelope.At, m.Envelope.Offset)).Vi()
 		}
-		seen, err := now.CheckedHouseholds(book)
+		lists, err := s.Worklists.Lists(book)
 		if err != nil {
 			return err
 		}
-		b.areas(book, v, seen)
+		b.areas(book, v, lists.Households(), lists.Reviewed(now.ID))
 		return nil
 	})
 	if err != nil {
@@ -97,12 +97,10 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // areas counts the reviewed households by hamlet and area.
-func (b *reviewBody) areas(book *register.View, v *localui.Visit, seen review.CheckedSet) {
+func (b *reviewBody) areas(book *register.View, v *localui.Visit, total, seen map[population.ID]int) {
 	for _, a := range book.Areas() {
 		l := reviewLine{ID: a.ID.String(), Name: v.AreaName(a)}
-		for _, h := range book.HouseholdsOf(a.ID) {
-			l.count(seen.Has(h))
-		}
+		l.add(reviewCount{Seen: seen[a.ID], Total: total[a.ID]})
 		if l.Total == 0 {
 			continue
 		}
@@ -128,12 +126,10 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if now = review.Current(book); now == nil {
 			return nil
 		}
-		done, err := now.CheckedHouseholds(book)
-		for _, a := range book.Areas() {
-			for _, h := range book.HouseholdsOf(a.ID) {
-				if done.Has(h) {
-					seen++
-				}
+		lists, err := s.Worklists.Lists(book)
+		if err == nil {
+			for _, n := range lists.Reviewed(now.ID) {
+				seen += n
 			}
 		}
 		return err

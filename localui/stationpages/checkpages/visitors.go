@@ -1,8 +1,6 @@
 package checkpages
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"net/http"
 	"net/url"
@@ -11,7 +9,7 @@ import (
 	"sync"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/lib/smallsort"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -25,53 +23,27 @@ const visitorsPerPage = 200
 // undecidedVisitors returns the temporary residents whose length of stay is unknown, sorted by
 // household. It includes those who died or left this year or last year, because the reports of
 // those years depend on the answer.
-func (s *Pages) undecidedVisitors(book *register.View) (list []*population.Person, err error) {
-	since := report.YearOf(s.ThisMonth()).Step(-1).From
-	err = book.PersonSummaries(func(p *population.Person) bool {
-		if p.Residence != population.ResTemporary || !p.Exists() {
-			return true
+func (s *Pages) undecidedVisitors(l *worklist.Lists) []population.ID {
+	return l.Visitors(report.YearOf(s.ThisMonth()).Step(-1).From)
+}
+
+// personsOf returns those of the persons that book has. The work lists may be newer than it.
+func personsOf(book *register.View, ids []population.ID) (list []*population.Person) {
+	for _, id := range ids {
+		if p := book.Person(id); p != nil {
+			list = append(list, p)
 		}
-		last := p.Stays[len(p.Stays)-1]
-		if p.Active() || last.ToPer >= since && (last.Out == population.CauseDeath || last.Out == population.CauseDeparture) {
-			list = append(list, book.Person(p.ID))
-		}
-		return book.Err() == nil
-	})
-	if err = cmp.Or(err, book.Err()); err != nil {
+	}
+	return list
+}
+
+// VisitorTodos returns the to-do line for temporary residents with an unknown length of stay.
+func (s *Pages) VisitorTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	n, err := s.CountWork(book, func(l *worklist.Lists) int { return len(s.undecidedVisitors(l)) })
+	if n == 0 {
 		return nil, err
 	}
-	smallsort.StableFunc(list, func(a, b *population.Person) int {
-		return cmp.Compare(a.Stays[len(a.Stays)-1].Household, b.Stays[len(b.Stays)-1].Household)
-	})
-	return list, nil
-}
-
-func (s *Pages) countVisitors(ctx context.Context) (n int, at uint64, err error) {
-	err = s.View(ctx, func(book *register.View) error {
-		list, err := s.undecidedVisitors(book)
-		n, at = len(list), uint64(book.Applied())
-		return err
-	})
-	return n, at, err
-}
-
-// VisitorTodos returns the home page's to-do line for temporary residents with an unknown
-// length of stay, from the cached count.
-func (s *Pages) VisitorTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return visitorsLine(v.Localizer, s.visitors.Peek(s.Status().Head)), nil
-}
-
-// RecountVisitorTodos is like VisitorTodos but bypasses the cache. The signing page uses it.
-func (s *Pages) RecountVisitorTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
-	list, err := s.undecidedVisitors(book)
-	return visitorsLine(v.Localizer, len(list)), err
-}
-
-func visitorsLine(w localui.Localizer, n int) []pagekit.Todo {
-	if n == 0 {
-		return nil
-	}
-	return []pagekit.Todo{{Text: w.Text("visitors.todo", "n", w.Num(n)), Href: pagekit.VisitorsPath, Warn: true}}
+	return []pagekit.Todo{{Text: v.Text("visitors.todo", "n", v.Num(n)), Href: pagekit.VisitorsPath, Warn: true}}, nil
 }
 
 type visitorsBody struct {
@@ -97,12 +69,12 @@ func (s *Pages) visitorsPage(w http.ResponseWriter, r *http.Request, v *localui.
 
 func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b visitorsBody) error {
 	err := s.View(r.Context(), func(book *register.View) error {
-		list, err := s.undecidedVisitors(book)
+		lists, err := s.Worklists.Lists(book)
 		if err != nil {
 			return err
 		}
+		list := s.undecidedVisitors(lists)
 		b.Total = len(list)
-		s.visitors.Update(func(n *int) { *n = len(list) })
 		first, _ := strconv.Atoi(r.URL.Query().Get("tu"))
 		if first < 0 || first >= len(list) {
 			first = 0
@@ -114,7 +86,7 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 		if end < len(list) {
 			b.Next = pagekit.VisitorsPath + "?tu=" + strconv.Itoa(end)
 		}
-		for _, p := range list[first:end] {
+		for _, p := range personsOf(book, list[first:end]) {
 			b.Persons = append(b.Persons, visitorLine{v.PersonLineWithHousehold(book, p, s.Today()), p.ID.String(), pagekit.AreaName(book, v.Localizer, p), v.Date(p.Stays[0].From)})
 		}
 		return nil
@@ -137,15 +109,17 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 		return localui.ErrBadInput
 	}
 	var list []*population.Person
-	err := s.View(r.Context(), func(book *register.View) (err error) {
-		list, err = s.undecidedVisitors(book)
+	err := s.View(r.Context(), func(book *register.View) error {
+		lists, err := s.Worklists.Lists(book)
+		if err == nil {
+			list = personsOf(book, slices.DeleteFunc(s.undecidedVisitors(lists), func(id population.ID) bool {
+				return r.PostForm.Get("tat-ca") == "" && !slices.Contains(r.PostForm["nguoi"], id.String())
+			}))
+		}
 		return err
 	})
 	if err != nil {
 		return err
-	}
-	if r.PostForm.Get("tat-ca") == "" {
-		list = slices.DeleteFunc(list, func(p *population.Person) bool { return !slices.Contains(r.PostForm["nguoi"], p.ID.String()) })
 	}
 	var b visitorsBody
 	saved := 0

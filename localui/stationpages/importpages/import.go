@@ -493,10 +493,7 @@ type pastImport struct {
 
 func earlierImports(w localui.Localizer, book *register.View, st pagekit.Status) []pastImport {
 	var out []pastImport
-	for _, o := range book.Operations() {
-		if o.What != "import" {
-			continue
-		}
+	for _, o := range book.OperationsOf("import") {
 		e := pastImport{Op: o.ID, File: o.Source, Rows: int(o.Rows), Taken: int(o.Taken), Undone: book.IsOperationUndone(o.ID), Unended: !o.Ended}
 		if m, ok := book.Meta(o.ID); ok {
 			e.When = w.Clock(clock.RecordTime(m.Envelope.At, m.Envelope.Offset), st.Now)

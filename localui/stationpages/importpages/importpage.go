@@ -2,7 +2,6 @@ package importpages
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"iter"
@@ -15,6 +14,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -30,7 +30,6 @@ func (s *Pages) importRoutes() {
 		return
 	}
 	s.imports = &intake{kind: "import", o: s.Lists, today: s.Today, options: s.readingOptions, analyze: s.previewImport, log: s.Log}
-	s.missing.Query = s.countMissing
 	s.intakeRoutes(localui.ImportPath, s.imports)
 	s.Handle("GET "+localui.ImportPath, access.Write, s.importPage)
 	s.handleForm(localui.ImportPath, "/vao", s.imports, s.importPost)
@@ -165,7 +164,16 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			b.Undone = e.File
 		}
 	}
-	b.Missing, _, _ = s.missing.Get(s.Status().Head, true)
+	if !b.Task.Running {
+		err := s.View(r.Context(), func(book *register.View) error {
+			found, err := s.missingValues(book.Whole())
+			b.Missing = len(found)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
 	return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
 }
 
@@ -328,32 +336,29 @@ func (s *Pages) writeIssues(r *http.Request, v *localui.Visit, out tablewriter.W
 	return "nhap-so-" + s.Today().String(), err
 }
 
-// countMissing counts the values that imports rejected and that the book still lacks.
-func (s *Pages) countMissing(ctx context.Context) (n int, at uint64, err error) {
-	err = s.View(ctx, func(book *register.View) error {
-		at = uint64(book.Applied())
-		list, err := importer.ListMissing(book)
-		n = len(list)
-		return err
-	})
-	return n, at, err
-}
-
 // MissingValueTodos returns the home page's to-do line for values that imports left out.
-func (s *Pages) MissingValueTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+func (s *Pages) MissingValueTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	if s.imports == nil {
 		return nil, nil
 	}
-	return pagekit.CountTodo(v.Localizer, "todo.missing", s.missing.Peek(s.Status().Head), localui.ImportPath+"/bo-sung"), nil
+	n, err := s.CountWork(book, func(l *worklist.Lists) int { return len(l.Missing(book)) })
+	return pagekit.CountTodo(v.Localizer, "todo.missing", n, localui.ImportPath+"/bo-sung"), err
+}
+
+// missingValues reads the imports only while the work lists are being computed.
+func (s *Pages) missingValues(book *register.View) ([]importer.MissingValue, error) {
+	if lists, _ := s.Worklists.Peek(book); lists != nil {
+		return lists.Missing(book), nil
+	}
+	return importer.ListMissing(book)
 }
 
 // missingList returns the values that imports rejected and that are still missing.
 func (s *Pages) missingList(book *register.View, w localui.Localizer) (*pagekit.List, error) {
-	found, err := importer.ListMissing(book)
+	found, err := s.missingValues(book)
 	if err != nil {
 		return nil, err
 	}
-	s.missing.Update(func(n *int) { *n = len(found) })
 	person := func(i int) *population.Person { return cmp.Or(book.Person(found[i].Person), new(population.Person)) }
 	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
 		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(pagekit.HouseholdName(book, person(i))) }},

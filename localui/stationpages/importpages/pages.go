@@ -23,7 +23,6 @@ type Pages struct {
 
 	imports  *intake // nil if Lists is
 	compares *intake
-	missing  pagekit.Cache[int] // values that imports left out
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

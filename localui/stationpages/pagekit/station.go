@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -32,6 +33,7 @@ type Station struct {
 	*localui.Site
 	Book          Book
 	Registrar     *registrar.Registrar
+	Worklists     *worklist.Keeper
 	Forms         map[string]*forms.Form // by slug
 	Place         string
 	Status        func() Status

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -49,7 +50,7 @@ func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	var doubts *pagekit.ListBody
 	err := s.View(r.Context(), func(book *register.View) error {
 		lists := agencylist.Lists()
-		found, err := agencylist.Find(book.Whole(), day, lists...)
+		found, err := s.selectPersons(book, day, lists)
 		if err != nil {
 			return err
 		}
@@ -71,6 +72,19 @@ func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return s.Show(w, v, http.StatusOK, "list", doubts.Title, doubts)
 	}
 	return s.Show(w, v, http.StatusOK, "sector", v.Text("sector.title"), b)
+}
+
+// selectPersons returns the persons of each list, from the facts and the work lists.
+func (s *Pages) selectPersons(book *register.View, day population.Date, lists []agencylist.List) ([]agencylist.Selection, error) {
+	f, err := facts.Of(book)
+	if err != nil {
+		return nil, err
+	}
+	work, err := s.Worklists.Lists(book)
+	if err != nil {
+		return nil, err
+	}
+	return agencylist.Select(f.Members(), work.Births(), day, lists...), nil
 }
 
 func (s *Pages) agencyLine(w localui.Localizer, l agencylist.List, day population.Date, f agencylist.Selection) agencyLine {

@@ -84,8 +84,11 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.HeadTitle = signerTitle(book, book.NewestSeq())
 		names := lastSigners(book, m)
 		b.Maker, b.Head = cmp.Or(b.Maker, names[signerMaker], v.User.Name), cmp.Or(b.Head, names[signerHead], headName(book))
+		if _, err := s.Worklists.Lists(book); err != nil { // so that no warning is still being counted
+			return err
+		}
 		b.Doubts, err = pagekit.CollectTodos(v, book, s.AdminPages.LossTodos, s.AdminPages.ClockTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
-			s.SlipPages.SlipTodos, s.CheckPages.UnnamedTodos, s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.RecountVisitorTodos)
+			s.SlipPages.SlipTodos, s.CheckPages.UnnamedTodos, s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.VisitorTodos)
 		if err != nil {
 			return err
 		}

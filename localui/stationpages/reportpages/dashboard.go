@@ -66,10 +66,11 @@ func (k *regionCache) of(book *register.View, name string, today population.Date
 	}
 	whole, hamlets, err := report.HamletSeries(book, population.PeriodOf(today))
 	span, err2 := coverage.SpanOf(book, today)
-	methods, err3 := coverage.MethodsAtOpening(book)
+	f, err3 := facts.Of(book)
 	if err := cmp.Or(err, err2, err3); err != nil {
 		return nil, err
 	}
+	methods := f.Recorded.Has(facts.RecordedMethodAtOpening)
 	region := &indicator.Region{Place: indicator.NewPlace("", name, today, indicator.Book{Series: whole, Span: span, MethodsAtOpening: methods})}
 	for _, h := range book.Territory().AllHamlets() {
 		code := book.Territory().HamletKey(h)

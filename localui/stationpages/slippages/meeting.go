@@ -2,6 +2,7 @@ package slippages
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -63,18 +64,23 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err := s.LogAccess(r.Context(), v, look, 0); err != nil {
 		return err
 	}
-	doubles := s.CheckPages.CachedDuplicates()
 	err = s.View(r.Context(), func(book *register.View) error {
-		taken, err := entriesByArea(v.Localizer, book, month)
+		lists, err := s.Worklists.Lists(book)
 		if err != nil {
 			return err
 		}
-		pairs := duplicatesByArea(v.Localizer, book, doubles)
+		var entries []population.LiveEntry
+		if b.One {
+			entries = entriesAbout(book, lists.HouseholdsIn(only), month)
+		} else if err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool { entries = append(entries, l); return true }, pagekit.EventKinds()...); err != nil {
+			return err
+		}
+		taken := entriesByArea(v.Localizer, book, entries)
 		for _, a := range book.Areas() {
 			if a.Closed || b.One && a.ID != only {
 				continue
 			}
-			sh := meetingSheet{Area: v.AreaName(a), Taken: taken[a.ID], Doubles: pairs[a.ID]}
+			sh := meetingSheet{Area: v.AreaName(a), Taken: taken[a.ID], Doubles: describeDuplicates(v.Localizer, book, lists.DuplicatesIn(a.ID))}
 			sh.By = pagekit.CollaboratorName(book, a.ID, month.Last())
 			if now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil { // the slip list reports errors
 				sh.State = stateOf(v.Localizer, now)
@@ -110,19 +116,40 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
 }
 
-// entriesByArea describes the entries that count in a month, by area.
-func entriesByArea(w localui.Localizer, book *register.View, month population.Period) (map[population.ID][]meetingLine, error) {
-	var list []population.LiveEntry
-	err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
-		first, is := l.Entry.(population.HouseholdOpened)
-		if taken := is && len(first.Members) > 0; !taken && !review.IsReviewEntry(book, l) { // initial registrations are not on slips
-			list = append(list, l)
+// entriesAbout returns the events that count in a month and concern the households or anybody who has lived in them,
+// in journal order.
+func entriesAbout(book *register.View, homes []population.ID, month population.Period) []population.LiveEntry {
+	found, persons, kinds := make(map[uint64]population.LiveEntry), make(map[population.ID]bool), pagekit.EventKinds()
+	read := func(t population.EntityType, id population.ID) []population.LiveEntry {
+		live := book.LiveEntries(population.Ref{Type: t, ID: id})
+		for _, l := range live {
+			if l.Entry.Counted() == month && slices.Contains(kinds, l.Entry.Kind()) {
+				found[l.Seq] = l
+			}
 		}
-		return true
-	}, pagekit.EventKinds()...)
-	if err != nil {
-		return nil, err
+		return live
 	}
+	for _, id := range homes {
+		for _, l := range read(population.TypeHousehold, id) {
+			for _, person := range population.Subjects(l.Entry) {
+				persons[person] = true
+			}
+		}
+	}
+	for id := range persons {
+		for _, t := range [...]population.EntityType{population.TypePerson, population.TypeHealth, population.TypeChildren} {
+			read(t, id)
+		}
+	}
+	return slices.SortedFunc(maps.Values(found), func(a, b population.LiveEntry) int { return cmp.Compare(a.Seq, b.Seq) })
+}
+
+// entriesByArea describes entries, which are in journal order, by area.
+func entriesByArea(w localui.Localizer, book *register.View, list []population.LiveEntry) map[population.ID][]meetingLine {
+	list = slices.DeleteFunc(list, func(l population.LiveEntry) bool {
+		first, is := l.Entry.(population.HouseholdOpened)
+		return is && len(first.Members) > 0 || review.IsReviewEntry(book, l) // initial registrations are not on slips
+	})
 	slices.Reverse(list)
 	out := make(map[population.ID][]meetingLine)
 	for _, l := range pagekit.OnePerCommand(book, list) {
@@ -147,13 +174,10 @@ func entriesByArea(w localui.Localizer, book *register.View, month population.Pe
 			return cmp.Or(cmp.Compare(a.order.Number, b.order.Number), cmp.Compare(a.Home, b.Home))
 		})
 	}
-	return out, nil
+	return out
 }
 
-// duplicatesByArea describes the possible duplicates, listing each pair under the areas of both
-// persons.
-func duplicatesByArea(w localui.Localizer, book *register.View, found []match.Duplicate) map[population.ID][]string {
-	out := make(map[population.ID][]string)
+func describeDuplicates(w localui.Localizer, book *register.View, found []match.Duplicate) (out []string) {
 	for _, d := range match.UnresolvedDuplicates(book, found) {
 		a, b := book.Person(d.A), book.Person(d.B)
 		home := func(p *population.Person) string {
@@ -162,11 +186,7 @@ func duplicatesByArea(w localui.Localizer, book *register.View, found []match.Du
 			}
 			return ""
 		}
-		text := w.Text("round.double", "a", a.Name, "home_a", home(a), "b", b.Name, "home_b", home(b))
-		at, other := pagekit.AreaOf(book, a), pagekit.AreaOf(book, b)
-		if out[at] = append(out[at], text); other != at {
-			out[other] = append(out[other], text)
-		}
+		out = append(out, w.Text("round.double", "a", a.Name, "home_a", home(a), "b", b.Name, "home_b", home(b)))
 	}
 	return out
 }

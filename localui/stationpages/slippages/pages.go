@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
-	"tramxa/localui/stationpages/checkpages"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -21,7 +20,6 @@ func init() { localui.RegisterTemplates(files) }
 type Pages struct {
 	*pagekit.Station
 	AdminPages *adminpages.Pages
-	CheckPages *checkpages.Pages
 	Slips      *slip.Store
 	Phones     *Phones
 

@@ -43,12 +43,12 @@ var hamletChangeTexts = map[territory.ChangeKind]string{
 func (s *Pages) hamletsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := hamletsBody{Done: r.URL.Query().Has("xong"), CanWrite: pagekit.MayWrite(v.User)}
 	err := s.View(r.Context(), func(book *register.View) error {
-		m := book.Territory()
+		m, count := book.Territory(), s.HouseholdCounter(book)
 		for _, h := range m.Hamlets(territory.Now) {
 			l := hamletLine{ID: h.ID, Name: h.Name(territory.Now)}
 			for _, id := range m.AreasIn(h, territory.Now) {
 				l.Areas = append(l.Areas, localui.Link{Href: "/dia-ban?mo=" + id.String() + "#ho", Label: strconv.Itoa(int(m.Area(id, territory.Now).Number))})
-				l.Households += len(book.HouseholdsOf(id))
+				l.Households += count(id)
 			}
 			b.Hamlets = append(b.Hamlets, l)
 		}
@@ -122,8 +122,9 @@ func (s *Pages) hamletShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 				b.Others = append(b.Others, localui.OptionView{Value: HamletKey(other), Label: other.Name(territory.Now), On: slices.Contains(f.Values["hamlets"], HamletKey(other))})
 			}
 		}
+		count := s.HouseholdCounter(book)
 		for _, id := range m.AreasIn(h, territory.Now) {
-			label := v.Text("area.name", "n", m.Area(id, territory.Now).Number) + " (" + v.Text("areas.count", "n", v.Num(len(book.HouseholdsOf(id)))) + ")"
+			label := v.Text("area.name", "n", m.Area(id, territory.Now).Number) + " (" + v.Text("areas.count", "n", v.Num(count(id))) + ")"
 			b.Areas = append(b.Areas, localui.OptionView{Value: id.String(), Label: label, On: slices.Contains(f.ids("areas"), id)})
 		}
 		return nil

@@ -101,7 +101,7 @@ type Status struct {
 
 	Files *adminpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
 
-	FactsRepaired bool `json:"facts_repaired,omitempty"` // the last nightly check found and replaced wrong facts
+	FactsRepaired bool `json:"facts_repaired,omitempty"` // the last nightly check found and replaced wrong facts or work lists
 
 	Forgotten bool `json:"forgotten,omitempty"` // the hub once acknowledged records but no longer knows the station
 
@@ -124,7 +124,7 @@ func (n *Node) Summary() Status {
 	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
-	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired()
+	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired() || n.worklists.Repaired()
 	s.Settings, s.Requests = n.Settings(), n.ProvinceRequests()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {

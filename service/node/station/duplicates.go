@@ -63,8 +63,8 @@ func (n *Node) handleDuplicates(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	var lines []DuplicatePair
-	err = match.Review(r.Context(), n.actions(), access.Console, list, func(v *register.View, open []match.Duplicate) (bool, error) {
-		for _, d := range open {
+	err = match.Review(r.Context(), n.actions(), access.Console, func(v *register.View) (bool, error) {
+		for _, d := range match.UnresolvedDuplicates(v, list) {
 			lines = append(lines, DuplicatePair{personOf(v, d.A), personOf(v, d.B), math.Round(d.Similarity*1e4) / 1e4, d.Reasons, d.BelowThreshold()})
 		}
 		return len(lines) > 0, nil

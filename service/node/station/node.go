@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/headreset"
@@ -48,6 +49,7 @@ type Node struct {
 	log             cliout.Logger
 	lazy            lazyStores
 	facts           *factstore.Store
+	worklists       *worklist.Keeper
 
 	Launcher    *service.Reporter                        // nil without a launcher
 	recent      *diagnosis.RecentLog                     // may be nil
@@ -106,8 +108,9 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	})
 	version := cliout.ReadVersion()
 	stored := factstore.Open(ctx, s.Store(), dir, version.Version+" "+version.Commit, log.For("facts", dir))
-	s.OnNight(stored.Verify)
-	n := &Node{Station: s, facts: stored, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
+	work := worklist.NewKeeper(s, stored, log.For("facts", dir))
+	s.OnNight(func(ctx context.Context) error { return errors.Join(stored.Verify(ctx), work.Verify(ctx)) })
+	n := &Node{Station: s, facts: stored, worklists: work, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
 	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Execute: n.execute, Health: n.healthRecord,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
 	if r, ok := stationbackup.ReadRebuilt(dir); ok { // the hub may be unreachable for weeks
@@ -119,10 +122,13 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	return n, nil
 }
 
-// Close saves the facts if that is worthwhile, and closes the station.
+// Close saves the facts and the work lists if that is worthwhile, and closes the station.
 func (n *Node) Close() error {
 	if err := n.facts.Save(); err != nil {
 		n.log.Warn("the facts will be derived again after the next start", "error", err)
+	}
+	if err := n.worklists.Close(); err != nil {
+		n.log.Warn("the work lists will be computed again after the next start", "error", err)
 	}
 	return n.Station.Close()
 }

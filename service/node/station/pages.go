@@ -28,7 +28,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		return err
 	}
 	o := stationpages.Options{
-		Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
+		Book: n.Station, Worklists: n.worklists, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
 		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.AccessHistory, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
 	}
@@ -115,7 +115,7 @@ func (n *Node) pageStatus() pagekit.Status {
 		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineNone,
 		Full: st.Full, FreeMB: st.Free >> 20, Rebuilding: st.Rebuilding, Checkpoint: uint64(st.Checkpoint), Version: cliout.ReadVersion().Version, Level: n.Store().Level(),
 	}
-	s.FilesWaiting, s.FactsRepaired = n.FilesWaiting(), n.facts.Repaired()
+	s.FilesWaiting, s.FactsRepaired = n.FilesWaiting(), n.facts.Repaired() || n.worklists.Repaired()
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()
 	}

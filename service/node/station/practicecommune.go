@@ -28,7 +28,7 @@ func (n *Node) NewPractice() *practice.Commune {
 			if err != nil {
 				return nil, err
 			}
-			return stationpages.New(stationpages.Options{Book: m.Station, Registrar: m.Registrar(), Auth: m.Auth, Status: m.pageStatus, Slips: slips,
+			return stationpages.New(stationpages.Options{Book: m.Station, Worklists: m.worklists, Registrar: m.Registrar(), Auth: m.Auth, Status: m.pageStatus, Slips: slips,
 				Changed: m.Changed, Access: m.logAccess, QueryLog: m, Place: m.Config.Name, Hosts: n.Config.Names, Practice: true, PracticeOf: p, Log: n.log.For("practice", dir)})
 		}
 		return &practice.Station{Registrar: m.Registrar(), Auth: m.Auth, View: m.View, Pages: pages, Close: m.Close}, nil

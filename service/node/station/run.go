@@ -199,7 +199,8 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	}
 	n.Launcher.Ready()
 	parts = append(parts, n.Loops()...)
-	parts = append(parts, jobs.Run, n.finalizer.FollowHub, n.Run, n.facts.Run, n.checkItems, n.health)
+	parts = append(parts, jobs.Run, n.finalizer.FollowHub, n.Run, n.checkItems, n.health)
+	parts = append(parts, func(ctx context.Context) error { return n.facts.Run(ctx, n.worklists.Update) })
 	if m, err := n.phones(); err == nil {
 		parts = append(parts, m.Run)
 	}

@@ -1,0 +1,111 @@
+package worklist
+
+import (
+	"slices"
+
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// A pair is a possible duplicate, with the state of its two persons.
+type pair struct {
+	match.Duplicate
+	State pairState
+}
+
+type pairState struct {
+	Open         bool             // nobody has decided it
+	Heads        bool             // both persons head a household that has other members
+	Homes, Areas [2]population.ID // the last ones
+	Active       bool             // both persons are residents
+}
+
+func stateOf(v *register.View, d match.Duplicate) (s pairState) {
+	if s.Open = len(match.UnresolvedDuplicates(v, []match.Duplicate{d})) > 0; !s.Open {
+		return s
+	}
+	a, b := v.Person(d.A), v.Person(d.B)
+	for i, p := range [...]*population.Person{a, b} {
+		s.Homes[i] = p.LastStay().Household
+		if h := v.Household(s.Homes[i]); h != nil {
+			s.Areas[i] = h.Area
+		}
+	}
+	s.Active = a.Active() && b.Active()
+	s.Heads = s.Active && s.Homes[0] != s.Homes[1] && !MayLeave(v, a) && !MayLeave(v, b)
+	return s
+}
+
+// MayLeave reports whether p can be removed from its household: p is not the head, or lives alone.
+func MayLeave(v *register.View, p *population.Person) bool {
+	h := v.Household(p.Household())
+	return h == nil || h.Head != p.ID || len(v.Members(h.ID)) == 1
+}
+
+// pairsOf adds the states to found. It reuses those in was that concern none of the stale persons and households.
+func pairsOf(v *register.View, found []match.Duplicate, was []pair, stale idSet) []pair {
+	known := make(map[[2]population.ID]pairState, len(was))
+	for _, p := range was {
+		if !stale[p.A] && !stale[p.B] && !stale[p.State.Homes[0]] && !stale[p.State.Homes[1]] {
+			known[[2]population.ID{p.A, p.B}] = p.State
+		}
+	}
+	pairs := make([]pair, len(found))
+	for i, d := range found {
+		s, ok := known[[2]population.ID{d.A, d.B}]
+		if !ok {
+			s = stateOf(v, d)
+		}
+		pairs[i] = pair{d, s}
+	}
+	return pairs
+}
+
+// A Group is one decision: a pair of persons, or two households that appear to be duplicates, with all their pairs.
+type Group struct {
+	match.Duplicate
+	With []match.Duplicate // the other pairs; non-nil if the households are duplicates
+}
+
+// Duplicates returns the undecided duplicates, likeliest first: those below match.DuplicateThreshold if lessSure is
+// set, and otherwise the others. If the heads of two households are the same person, the households must be merged
+// as a whole, so their pairs form one group.
+func (l *Lists) Duplicates(lessSure bool) (groups []Group) {
+	open := slices.DeleteFunc(slices.Clone(l.pairs), func(p pair) bool { return !p.State.Open || p.BelowThreshold() != lessSure })
+	homes := func(s pairState) [2]population.ID {
+		return [2]population.ID{min(s.Homes[0], s.Homes[1]), max(s.Homes[0], s.Homes[1])}
+	}
+	with := make(map[[2]population.ID][]match.Duplicate)
+	for _, p := range open {
+		if p.State.Heads {
+			with[homes(p.State)] = []match.Duplicate{}
+		}
+	}
+	open = slices.DeleteFunc(open, func(p pair) bool {
+		h := homes(p.State)
+		joins := with[h] != nil && p.State.Active && !p.State.Heads
+		if joins {
+			with[h] = append(with[h], p.Duplicate)
+		}
+		return joins
+	})
+	for _, p := range open {
+		g := Group{Duplicate: p.Duplicate}
+		if p.State.Heads {
+			g.With = with[homes(p.State)]
+		}
+		groups = append(groups, g)
+	}
+	return groups
+}
+
+// DuplicatesIn returns the undecided likely pairs of which a person lives, or last lived, in an area.
+func (l *Lists) DuplicatesIn(area population.ID) (list []match.Duplicate) {
+	for _, p := range l.pairs {
+		if p.State.Open && !p.BelowThreshold() && slices.Contains(p.State.Areas[:], area) {
+			list = append(list, p.Duplicate)
+		}
+	}
+	return list
+}

@@ -1,0 +1,8 @@
+package worklist
+
+// Spoil makes the lists in memory lack a household.
+func (k *Keeper) Spoil() {
+	wrong := *k.latest.Load()
+	wrong.t.Homes = wrong.t.Homes[1:]
+	k.latest.Store(&wrong)
+}

@@ -1,0 +1,248 @@
+package worklist
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/match"
+	"tramxa/appliance/register"
+)
+
+// A Keeper keeps the lists of one station up to date. It is safe for concurrent use.
+type Keeper struct {
+	book  match.Viewer
+	files Files
+	log   *slog.Logger
+
+	ctx        context.Context // ends at Close
+	cancel     context.CancelFunc
+	background sync.WaitGroup
+
+	latest   atomic.Pointer[Lists]
+	slow     atomic.Bool // a long computation is running or about to
+	repaired atomic.Bool
+
+	mu     sync.Mutex // held while computing; guards the rest and writes to latest
+	finder *match.Finder
+	slot   *register.Slot // changes when the store rebuilds its view; nil until the file has been read
+	saved  uint64         // the newest record in the file; 0 if there is no valid file
+}
+
+// NewKeeper returns the Keeper of a book. If files is nil, it stores nothing. log may be nil. It reads and
+// computes nothing until it is asked for the lists.
+func NewKeeper(book match.Viewer, files Files, log *slog.Logger) *Keeper {
+	k := &Keeper{book: book, files: files, log: cmp.Or(log, slog.New(slog.DiscardHandler))}
+	k.ctx, k.cancel = context.WithCancel(context.Background())
+	return k
+}
+
+// Lists returns the lists of v's whole book, and waits if they must be computed from scratch. If a record was
+// added after v began, they may include it, and name a person whom v lacks.
+func (k *Keeper) Lists(v *register.View) (*Lists, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.update(v.Whole())
+}
+
+// quickRecords is the number of new records that a page waits for.
+const quickRecords = 300
+
+// Peek is like Lists, but if that would take long, it returns nil and computes the lists in the background.
+func (k *Keeper) Peek(v *register.View) (*Lists, error) {
+	if k.slow.Load() {
+		if l := k.latest.Load(); l != nil && l.t.Seq >= v.NewestSeq() {
+			return l, nil
+		}
+		return nil, nil
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if v = v.Whole(); v.NewestSeq() <= k.current(v)+quickRecords {
+		return k.update(v)
+	}
+	if k.ctx.Err() == nil && !k.slow.Swap(true) {
+		k.background.Go(func() {
+			defer k.slow.Store(false)
+			if err := k.locked(k.ctx, k.updateAndSave); err != nil && k.ctx.Err() == nil {
+				k.log.Warn("cannot compute the work lists; the next page will retry", "error", err)
+			}
+		})
+	}
+	return nil, nil
+}
+
+// current returns the newest record in the lists, or 0 if none are valid for v. The first call reads the file.
+func (k *Keeper) current(v *register.View) uint64 {
+	if k.slot == nil {
+		k.slot = v.Slot()
+		k.load()
+	}
+	l := k.latest.Load()
+	if l == nil {
+		return 0
+	}
+	if l.t.Seq <= v.NewestSeq() && l.t.Level != v.Level() || k.slot != v.Slot() {
+		k.slot = v.Slot()
+		k.drop()
+		return 0
+	}
+	return l.t.Seq
+}
+
+func (k *Keeper) drop() {
+	k.latest.Store(nil)
+	k.finder, k.saved = nil, 0
+}
+
+// errBadBlock means that rows may have been missed.
+var errBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
+
+// follows reports whether updating the lists to v is cheaper than computing them from scratch.
+func (k *Keeper) follows(v *register.View) bool {
+	seq := k.current(v)
+	return seq != 0 && v.NewestSeq() <= seq+quickRecords+uint64(len(k.latest.Load().t.Homes)/20)
+}
+
+func (k *Keeper) update(v *register.View) (*Lists, error) {
+	follows, was := k.follows(v), k.latest.Load()
+	if follows && was.t.Seq >= v.NewestSeq() {
+		return was, v.Err()
+	}
+	var l *Lists
+	defer func() {
+		if l == nil { // after an error or a panic, the finder may be half updated
+			k.drop()
+		}
+	}()
+	if !follows {
+		if v.NewestSeq() > quickRecords && !k.slow.Swap(true) {
+			defer k.slow.Store(false)
+		}
+		k.drop()
+		fresh, finder, err := compute(k.ctx, v)
+		if err != nil {
+			return nil, err
+		}
+		l, k.finder = fresh, finder
+		k.latest.Store(l)
+		return l, nil
+	}
+	bad := badblocks.Count()
+	changed, named, err := changedSince(v, was.t.Seq)
+	if err == nil {
+		err = k.finder.Update(k.ctx, v, slices.Collect(maps.Keys(changed)))
+	}
+	if err != nil {
+		return nil, err
+	}
+	next := &Lists{follow(v, &was.t, changed, named), pairsOf(v, k.finder.Pairs, was.pairs, named)}
+	if err := checkRead(v, bad); err != nil {
+		return nil, err
+	}
+	l = next
+	k.latest.Store(l)
+	return l, nil
+}
+
+// compute computes the lists of v from scratch.
+func compute(ctx context.Context, v *register.View) (*Lists, *match.Finder, error) {
+	bad := badblocks.Count()
+	finder, err := match.NewFinder(ctx, v)
+	if err != nil {
+		return nil, nil, err
+	}
+	t, err := derive(ctx, v)
+	l := &Lists{t, pairsOf(v, finder.Pairs, nil, nil)}
+	return l, finder, cmp.Or(err, checkRead(v, bad))
+}
+
+// checkRead returns an error if v may have missed rows since badblocks.Count returned bad.
+func checkRead(v *register.View, bad uint64) error {
+	if badblocks.Count() != bad {
+		return errBadBlock
+	}
+	return v.Err()
+}
+
+// locked calls fn with a view and k.mu held. It turns a panic, which badger may raise on a corrupt block,
+// into an error, because background work must not stop the station.
+func (k *Keeper) locked(ctx context.Context, fn func(*register.View) error) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("panic while computing the work lists: %v", p)
+		}
+	}()
+	return k.book.View(ctx, func(v *register.View) error {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		return fn(v)
+	})
+}
+
+func (k *Keeper) updateAndSave(v *register.View) error {
+	if _, err := k.update(v); err != nil {
+		return err
+	}
+	return k.save(quickRecords / 2) // so that the first page after a power cut need not wait
+}
+
+// Update brings the lists up to date, unless they must be computed from scratch, and writes them if the file
+// is much older.
+func (k *Keeper) Update(ctx context.Context) error {
+	return k.locked(ctx, func(v *register.View) error {
+		if !k.follows(v) {
+			return nil
+		}
+		return k.updateAndSave(v)
+	})
+}
+
+// Verify computes the lists from scratch, compares them with those in use, and replaces those and the file. The
+// duplicate search learns from the whole register again, so its similarities are not compared. Pages use the old
+// lists meanwhile.
+func (k *Keeper) Verify(ctx context.Context) error {
+	return k.locked(ctx, func(v *register.View) error {
+		followed := k.follows(v)
+		kept, err := k.update(v)
+		if err != nil || !followed || kept.t.Seq != v.NewestSeq() { // there is nothing to compare
+			return cmp.Or(err, k.save(0))
+		}
+		persons, found := k.finder.Digest(), k.finder.Pairs
+		fresh, finder, err := func() (*Lists, *match.Finder, error) {
+			k.mu.Unlock()
+			defer k.mu.Lock()
+			return compute(ctx, v)
+		}()
+		if err != nil {
+			return fmt.Errorf("verify the work lists: %w", err)
+		}
+		equal := persons == finder.Digest() && sameEncoding(kept.t, fresh.t) && sameEncoding(kept.pairs, pairsOf(v, found, nil, nil))
+		if k.repaired.Store(!equal); !equal {
+			k.log.Error("the work lists differed from the register and were computed again", "sequence", fresh.t.Seq)
+		}
+		k.latest.Store(fresh)
+		k.finder, k.saved = finder, 0
+		return k.save(0)
+	})
+}
+
+// Repaired reports whether the last Verify found a difference.
+func (k *Keeper) Repaired() bool { return k.repaired.Load() }
+
+// Close ends the background work and writes the lists if they have changed. Call it before closing the station.
+func (k *Keeper) Close() error {
+	k.cancel()
+	k.mu.Lock() // Peek starts nothing after this
+	err := k.save(0)
+	k.mu.Unlock()
+	k.background.Wait()
+	return err
+}
