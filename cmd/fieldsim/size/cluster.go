@@ -26,7 +26,7 @@ type node struct {
 	spent float64      // CPU seconds of its earlier processes
 }
 
-func (n *node) CPU() float64 { return n.spent + processCPU(int(n.pid.Load())) }
+func (n *node) CPU() float64 { return n.spent + ProcessCPU(int(n.pid.Load())) }
 
 type cluster struct {
 	Options

@@ -2,5 +2,5 @@
 
 package size
 
-// processCPU returns the CPU seconds of a process, or 0 if unavailable.
-func processCPU(pid int) float64 { return CPU(pid) }
+// ProcessCPU returns the CPU seconds of a process, or 0 if unavailable.
+func ProcessCPU(pid int) float64 { return CPU(pid) }

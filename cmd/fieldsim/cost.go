@@ -1,0 +1,40 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/fieldsim/cost"
+	"tramxa/cmd/internal/cli"
+)
+
+func costCommand(stdout io.Writer) *cobra.Command {
+	cmd, f := cli.New("cost BINARY...", "Measure a station's pages and commands; the first binary is the baseline", "--persons 150000 old/tramxa new/tramxa")
+	o := cost.Options{Log: os.Stderr}
+	f.IntVar(&o.Persons, "persons", 27000, "persons in the synthetic book; a large ward has 150000")
+	f.IntVar(&o.Port, "port", 0, "loopback port of the station (default: a free one)")
+	f.DurationVar(&o.Idle, "idle", time.Minute, "how long to measure the idle station; 0 skips that step")
+	f.DurationVar(&o.Settle, "settle", 8*time.Second, "longest pause after which background work counts as finished")
+	f.BoolVar(&o.XLSX, "xlsx", false, "also import the exported workbook")
+	f.BoolVar(&o.OwnMemory, "own-memory", false, "use the settings for this machine's memory, not those for 2 GB")
+	f.StringVar(&o.Dir, "keep", "", "work in this new directory and keep it")
+	return cli.Run(cmd, func(ctx context.Context, programs []string) (err error) {
+		if len(programs) == 0 || o.Persons < 500 {
+			return errors.New("name at least one tramxa binary, and at least 500 persons")
+		}
+		if o.Dir != "" {
+			err = os.Mkdir(o.Dir, 0o700)
+		} else if o.Dir, err = os.MkdirTemp("", "fieldsim-"); err == nil {
+			defer os.RemoveAll(o.Dir)
+		}
+		if err != nil {
+			return err
+		}
+		return cost.Measure(ctx, o, programs, stdout)
+	})
+}

@@ -1,0 +1,20 @@
+// Package cost measures the CPU time, memory and disk writes of a running station. It runs each binary through
+// the same pages and commands on the same synthetic book, and compares them with SQLite. It needs Linux.
+package cost
+
+import (
+	"io"
+	"time"
+)
+
+// Options configures Measure.
+type Options struct {
+	Dir       string // an empty directory
+	Persons   int
+	Port      int           // 0 selects a free one
+	Idle      time.Duration // how long to measure the idle station
+	Settle    time.Duration // limits the pause after which background work counts as finished
+	XLSX      bool          // also import the exported workbook
+	OwnMemory bool          // do not simulate a PC with 2 GB
+	Log       io.Writer     // receives each step's CPU time as it ends
+}

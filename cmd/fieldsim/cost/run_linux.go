@@ -1,0 +1,202 @@
+package cost
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"tramxa/cmd/fieldsim/size"
+)
+
+// A run drives one binary and records its costs. After the first error its methods do nothing.
+type run struct {
+	*setup
+	ctx          context.Context
+	program, dir string
+	client       http.Client
+	station      *exec.Cmd // nil while it is stopped
+	exited       usage     // of all processes that have exited
+	results      []result
+	err          error
+}
+
+// usage is CPU time in milliseconds, and kilobytes written to disk.
+type usage struct{ cpu, written float64 }
+
+// A result is the mean usage of one operation of a step, and the station's peak resident MB during the step.
+type result struct {
+	name, kind string // see writeTable for the kind
+	n          int
+	usage
+	peak float64
+}
+
+func (r *run) fail(format string, args ...any) { r.err = cmp.Or(r.err, fmt.Errorf(format, args...)) }
+
+// proc returns the number after key in one of the station's files in /proc, or 0.
+func (r *run) proc(file, key string) (n float64) {
+	if r.station != nil {
+		b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", r.station.Process.Pid, file))
+		_, rest, _ := strings.Cut(string(b), "\n"+key+":")
+		_, _ = fmt.Sscan(rest, &n)
+	}
+	return n
+}
+
+// used returns the usage of the station and of all commands so far.
+func (r *run) used() usage {
+	if r.station == nil {
+		return r.exited
+	}
+	return usage{r.exited.cpu + size.ProcessCPU(r.station.Process.Pid)*1e3, r.exited.written + r.proc("io", "write_bytes")/1e3}
+}
+
+func (r *run) addExited(cmd *exec.Cmd) {
+	if p := cmd.ProcessState; p != nil {
+		r.exited.cpu += (p.UserTime() + p.SystemTime()).Seconds() * 1e3
+		r.exited.written += float64(p.SysUsage().(*syscall.Rusage).Oublock) * 0.512
+	}
+}
+
+// step calls op n times and records the result.
+func (r *run) step(name, kind string, n int, op func(i int)) {
+	if r.station != nil { // reset VmHWM; if that fails, the peak includes earlier steps
+		if f, err := os.OpenFile(fmt.Sprintf("/proc/%d/clear_refs", r.station.Process.Pid), os.O_WRONLY, 0); err == nil {
+			_, _ = f.WriteString("5")
+			f.Close()
+		}
+	}
+	before := r.used()
+	for i := 0; i < n && r.err == nil; i++ {
+		if op(i); r.err != nil {
+			r.err = fmt.Errorf("%s: %w", name, r.err)
+		}
+	}
+	if after := r.used(); r.err == nil && n > 0 {
+		mean := usage{(after.cpu - before.cpu) / float64(n), (after.written - before.written) / float64(n)}
+		r.results = append(r.results, result{name, kind, n, mean, r.proc("status", "VmHWM") / 1024})
+		fmt.Fprintf(r.Log, "  %s: %.1f ms\n", name, mean.cpu)
+	}
+}
+
+// settle waits until the station has been idle for the given number of seconds: it has used almost no CPU, and
+// has not waited for a core or the disk.
+func (r *run) settle(seconds float64) {
+	pause := min(r.Settle, time.Duration(seconds*float64(time.Second)))
+	since, limit, before, waiting := time.Now(), time.Now().Add(15*time.Minute), r.used().cpu, 0
+	for r.err == nil && r.ctx.Err() == nil && time.Since(since) < pause {
+		time.Sleep(200 * time.Millisecond)
+		now := r.used().cpu
+		if waiting++; !r.runnable() {
+			waiting = 0
+		}
+		if now-before > 12 || waiting > 2 {
+			since = time.Now()
+		}
+		if before = now; since.After(limit) {
+			r.fail("the station is still busy after 15 minutes")
+		}
+	}
+}
+
+// runnable reports whether a thread of the station is running, or waits for a core or the disk.
+func (r *run) runnable() bool {
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", r.station.Process.Pid))
+	for _, name := range files {
+		if b, _ := os.ReadFile(name); bytes.Contains(b, []byte(") R ")) || bytes.Contains(b, []byte(") D ")) {
+			return true
+		}
+	}
+	return false
+}
+
+// tramxa runs a command of the binary. Its standard input is the user's password.
+func (r *run) tramxa(args ...string) {
+	if r.err != nil {
+		return
+	}
+	cmd := r.command(r.ctx, r.program, args...)
+	cmd.Dir, cmd.Stdin = r.dir, strings.NewReader(password+"\n")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		r.fail("tramxa %s: %w\n%s", strings.Join(args, " "), err, out[max(0, len(out)-400):])
+	}
+	r.addExited(cmd)
+}
+
+// start starts the station in dir and waits for its login page.
+func (r *run) start(dir string) {
+	if r.err != nil {
+		return
+	}
+	var log bytes.Buffer
+	cmd := r.command(r.ctx, r.program, "station", "run", "--dir", dir)
+	cmd.Dir, cmd.Stderr = r.dir, &log
+	if r.err = cmd.Start(); r.err != nil {
+		return
+	}
+	for r.station = cmd; r.proc("status", "VmRSS") > 0 || r.runnable(); time.Sleep(100 * time.Millisecond) {
+		if p, _ := r.fetch("/dang-nhap", nil); strings.Contains(p.body, "_password") {
+			return
+		}
+	}
+	r.stop(syscall.SIGKILL)
+	r.fail("the station exited:\n%s", &log)
+}
+
+func (r *run) stop(signal syscall.Signal) {
+	if r.station != nil {
+		r.client.CloseIdleConnections()
+		_ = r.station.Process.Signal(signal) // it may have exited
+		_ = r.station.Wait()                 // an error after SIGKILL
+		r.addExited(r.station)
+		r.station = nil
+	}
+}
+
+// A page is the response after all redirects.
+type page struct {
+	path, body string
+	status     int
+}
+
+// fetch gets a page, or posts form if it is not nil.
+func (r *run) fetch(path string, form url.Values) (page, error) {
+	origin, method := fmt.Sprintf("http://127.0.0.1:%d", r.Port), http.MethodGet
+	if form != nil {
+		method = http.MethodPost
+	}
+	req, err := http.NewRequestWithContext(r.ctx, method, origin+path, strings.NewReader(form.Encode()))
+	if err != nil {
+		return page{}, err
+	}
+	req.Header = http.Header{"Origin": {origin}, "Accept-Encoding": {"identity"}, "Content-Type": {"application/x-www-form-urlencoded"}}
+	resp, err := r.client.Do(req)
+	if err != nil {
+		return page{}, err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	return page{resp.Request.URL.Path, string(body), resp.StatusCode}, err
+}
+
+// open is like fetch, but returns only the body and fails the run unless the status is 200.
+func (r *run) open(path string, form url.Values) string {
+	if r.err != nil {
+		return ""
+	}
+	p, err := r.fetch(path, form)
+	if r.err = err; p.status != http.StatusOK {
+		r.fail("%s: got status %d, want 200", path, p.status)
+	}
+	return p.body
+}
