@@ -20,6 +20,7 @@ type listWriter struct {
 	sample  [][]string
 	x       *xlsxWriter // nil until the sample is complete
 	columns int         // length of the longest row
+	cells   []Cell      // reused by writeRow
 }
 
 func (l *listWriter) SetNumericColumns(columns ...int) { l.numbers = columns }
@@ -52,7 +53,8 @@ func (l *listWriter) flushSample() {
 }
 
 func (l *listWriter) writeRow(texts []string) {
-	cells := textCells(texts)
+	l.cells = appendCells(l.cells[:0], texts)
+	cells := l.cells
 	if l.x.rows == 0 {
 		l.x.writeRow(styleBold, cells...)
 		return

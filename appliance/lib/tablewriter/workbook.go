@@ -35,10 +35,9 @@ func (c Cell) numberStyle() int {
 	return styleNumber + min(c.Decimals, 2)
 }
 
-func textCells(texts []string) []Cell {
-	cells := make([]Cell, len(texts))
-	for i, s := range texts {
-		cells[i].Text = s
+func appendCells(cells []Cell, texts []string) []Cell {
+	for _, s := range texts {
+		cells = append(cells, Cell{Text: s})
 	}
 	return cells
 }
@@ -67,7 +66,7 @@ func WriteWorkbook(w io.Writer, tables []Table) error {
 			x.writeRow(noteStyle, Cell{Text: note})
 		}
 		x.writeRow(stylePlain)
-		x.writeRow(styleHeader, textCells(s.Heads)...)
+		x.writeRow(styleHeader, appendCells(nil, s.Heads)...)
 		for _, row := range s.Rows {
 			x.writeRow(stylePlain, row...)
 		}

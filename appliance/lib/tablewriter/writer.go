@@ -13,14 +13,15 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode/utf8"
 
 	"tramxa/appliance/lib/hint"
 )
 
 // Writer writes one table. The first row is the header.
 type Writer interface {
-	Row(cells ...string) error
-	Close() error // flushes the table; it does not close the underlying writer
+	Row(cells ...string) error // does not retain cells
+	Close() error              // flushes the table; it does not close the underlying writer
 }
 
 // NumberWriter is implemented by Writers whose format has numeric cells. Its method takes
@@ -95,10 +96,9 @@ func UnescapeFormula(s string) string {
 
 // isFormula reports whether a spreadsheet would treat s as a formula.
 func isFormula(s string) bool {
-	for _, sign := range []string{"=", "+", "-", "@", "\t", "\r", "\n", "＝", "＋", "－", "＠"} {
-		if strings.HasPrefix(s, sign) {
-			return true
-		}
+	switch first, _ := utf8.DecodeRuneInString(s); first {
+	case '=', '+', '-', '@', '\t', '\r', '\n', '＝', '＋', '－', '＠':
+		return true
 	}
 	return false
 }

@@ -17,7 +17,7 @@ import (
 // texts are user inputs that a spreadsheet might misinterpret.
 var texts = []string{
 	"Nguyễn Văn An", "", "001234567890", "05/03/1980", "12.1", "=1+1", "+84 912", "-", "@SUM(A1)", "'=1+1", "''x", "'Bah", "\tx", "＝1",
-	`=HYPERLINK("http://example.invalid","x")`, "a,b;\"c\"", "hai\ndòng", "<b>&amp;", "_x0041_", " thụt vào ",
+	`=HYPERLINK("http://example.invalid","x")`, "a,b;\"c\"", "hai\ndòng", "<b>&amp;", "_x0041_", " thụt vào ", "a]]>b", "a&b",
 }
 
 func write(t *testing.T, format string, rows ...[]string) []byte {

@@ -12,6 +12,9 @@ import (
 	"strings"
 	"sync"
 	"text/template"
+	"unicode/utf8"
+
+	"github.com/klauspost/compress/flate"
 )
 
 //go:embed workbook.xml.tmpl
@@ -61,12 +64,17 @@ type xlsxWriter struct {
 	buf  *bufio.Writer // the current part
 	rows int           // rows written to the current sheet
 	err  error
+
+	row     []byte   // reused by writeRow
+	columns []string // names of the columns
 }
 
 // newXLSX writes every part of book except the worksheets. The caller then writes each
 // sheet with beginSheet, writeRow and endSheet.
 func newXLSX(w io.Writer, book workbook) *xlsxWriter {
 	x := &xlsxWriter{zip: zip.NewWriter(w), buf: bufio.NewWriterSize(io.Discard, 32<<10)}
+	// For a large sheet this takes a fifth of the time of the standard compressor.
+	x.zip.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
 	for _, name := range []string{"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/styles.xml"} {
 		x.writePart(name, name, book)
 	}
@@ -116,15 +124,28 @@ func (x *xlsxWriter) writeRow(textStyle int, cells ...Cell) {
 	if textStyle != stylePlain {
 		style = ` s="` + strconv.Itoa(textStyle) + `"`
 	}
-	x.write(`<row r="` + row + `">`)
+	for len(x.columns) < len(cells) {
+		x.columns = append(x.columns, column(len(x.columns)+1))
+	}
+	b := appendAll(x.row[:0], `<row r="`, row, `">`)
 	for i, c := range cells {
 		if c.Number {
-			x.write(fmt.Sprintf(`<c r="%s%s" s="%d"><v>%s</v></c>`, column(i+1), row, c.numberStyle(), strconv.FormatFloat(c.Value, 'f', -1, 64)))
+			b = appendAll(b, `<c r="`, x.columns[i], row, `" s="`, strconv.Itoa(c.numberStyle()), `"><v>`)
+			b = append(strconv.AppendFloat(b, c.Value, 'f', -1, 64), "</v></c>"...)
 		} else if c.Text != "" {
-			x.write(`<c r="` + column(i+1) + row + `"` + style + ` t="inlineStr"><is><t xml:space="preserve">` + escape(c.Text) + "</t></is></c>")
+			b = appendAll(b, `<c r="`, x.columns[i], row, `"`, style, ` t="inlineStr"><is><t xml:space="preserve">`, escape(c.Text), "</t></is></c>")
 		}
 	}
-	x.write("</row>")
+	if x.row = append(b, "</row>"...); x.err == nil {
+		_, x.err = x.buf.Write(x.row)
+	}
+}
+
+func appendAll(b []byte, texts ...string) []byte {
+	for _, s := range texts {
+		b = append(b, s...)
+	}
+	return b
 }
 
 // endSheet ends the current sheet. trailer holds the XML elements that follow the rows.
@@ -164,11 +185,29 @@ func sheetName(s string) string {
 	return "1"
 }
 
+// isPlain reports whether s certainly needs no escaping.
+func isPlain(s string) bool {
+	for i := range len(s) {
+		switch c := s[i]; c {
+		case '"', '&', '\'', '<', '>', '_', 0xEF: // 0xEF starts U+FFFE and U+FFFF
+			return false
+		default:
+			if c < ' ' {
+				return false
+			}
+		}
+	}
+	return utf8.ValidString(s)
+}
+
 // escapeSequence matches the notation _x000B_, which XLSX uses for characters that XML
 // cannot hold. Text that looks like it must have its first underscore escaped.
 var escapeSequence = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 
 func escape(s string) string {
+	if isPlain(s) {
+		return s
+	}
 	if strings.Contains(s, "_x") {
 		s = escapeSequence.ReplaceAllStringFunc(s, func(m string) string { return "_x005F" + m })
 	}
