@@ -55,13 +55,15 @@ type walker struct {
 func historyViolations(id population.ID, live []population.LiveEntry) []violation {
 	w := &walker{id: id}
 	for _, l := range live {
-		if k := l.Entry.Kind(); k == population.KindHouseholdOpened || k == population.KindPersonRegistered {
-			for _, m := range membersOf(l.Entry) {
-				w.wed = w.wed || m.ID == id && m.Marital == population.Married
+		switch e := l.Entry.(type) {
+		case population.HouseholdOpened:
+			for i := range e.Members {
+				w.wed = w.wed || e.Members[i].ID == id && e.Members[i].Marital == population.Married
 			}
-		}
-		if e, ok := l.Entry.(population.InformationChanged); ok && e.Person == id && slices.Contains(e.Changed, population.FieldMarital) {
-			w.wed = w.wed || e.To.Marital == population.Married
+		case population.PersonRegistered:
+			w.wed = w.wed || e.Member.ID == id && e.Member.Marital == population.Married
+		case population.InformationChanged:
+			w.wed = w.wed || e.Person == id && slices.Contains(e.Changed, population.FieldMarital) && e.To.Marital == population.Married
 		}
 	}
 	for _, l := range population.InFoldOrder(live) {

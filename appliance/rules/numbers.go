@@ -8,7 +8,7 @@ import (
 // ruleNumberFormats (N01, N03) checks the formats of personal and insurance numbers. Both are
 // optional, because a newborn has none.
 func ruleNumberFormats(x *Validation) {
-	for _, m := range membersOf(x.e) {
+	for _, m := range x.members() {
 		x.numbers(m.path+".", m.Facts)
 	}
 	if c, ok := x.e.(population.InformationChanged); ok {

@@ -53,7 +53,7 @@ func ruleRefsExist(x *Validation) {
 		optional := r.path == "b" || r.path == "canonical" || r.path == "person" && (x.missed() || inCase)
 		x.person(r, optional)
 	}
-	for _, m := range membersOf(x.e) {
+	for _, m := range x.members() {
 		if m.ID == 0 {
 			x.add("G01", m.path+".id", nil)
 		}
@@ -144,7 +144,7 @@ func ruleNoPersonTwice(x *Validation) {
 		}
 		seen[id] = true
 	}
-	for _, m := range membersOf(x.e) {
+	for _, m := range x.members() {
 		twice(m.ID, m.path)
 	}
 	switch x.e.(type) {

@@ -20,7 +20,7 @@ func ruleReturned(x *Validation) {
 	default:
 		return
 	}
-	for _, m := range membersOf(x.e) {
+	for _, m := range x.members() {
 		p := x.v.Person(m.ID)
 		if p == nil || len(p.Stays) != 1 {
 			continue // not new: the old id is already used

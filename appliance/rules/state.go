@@ -165,7 +165,7 @@ func (x *Validation) report(t violation) {
 // who returns the value for Finding.Who: id, or 0 for a household or a person that the entry
 // itself adds.
 func (x *Validation) who(id population.ID) population.ID {
-	for _, m := range membersOf(x.e) {
+	for _, m := range x.members() {
 		if m.ID == id {
 			return 0
 		}

@@ -162,7 +162,9 @@ func (s *sheet) addressHamlet(r tablereader.Row) string {
 	if !ok {
 		return ""
 	}
-	return hamletOf(cellvalue.Text(strings.ReplaceAll(s.cols[i].font.decode(cellAt(r.Cells, i).Text), "\n", ",")))
+	return s.lastHamlet.of(s.cols[i].font.decode(cellAt(r.Cells, i).Text), func(address string) string {
+		return hamletOf(cellvalue.Text(strings.ReplaceAll(address, "\n", ",")))
+	})
 }
 
 // none reports whether s is empty or a placeholder.

@@ -51,6 +51,23 @@ type sheet struct {
 	hasKin    bool
 	hasHealth bool
 	formats
+
+	lastHamlet lastResult[string] // of addressHamlet
+	lastGone   lastResult[bool]   // of saysGone
+}
+
+// lastResult caches a function's result for one text, because consecutive rows often repeat it. The result
+// for "" must be the zero value.
+type lastResult[T any] struct {
+	text   string
+	result T
+}
+
+func (l *lastResult[T]) of(text string, fn func(string) T) T {
+	if text != l.text {
+		l.text, l.result = text, fn(text)
+	}
+	return l.result
 }
 
 func (s *sheet) has(c Column) bool {

@@ -184,7 +184,7 @@ func (s *sheet) mark(r tablereader.Row) Reason {
 				return MarkedGone
 			}
 		case "", ColStatus, ColResidence:
-			if !c.foreign && saysGone(c.font.decode(text)) {
+			if !c.foreign && text != "" && s.lastGone.of(c.font.decode(text), saysGone) {
 				return MarkedGone
 			}
 		}

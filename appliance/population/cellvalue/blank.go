@@ -14,9 +14,11 @@ func IsBlank(s string) bool {
 	if len(s) > 40 {
 		return false
 	}
-	switch s[0] | 0x20 {
-	case 'c', 'k', 't', 'n':
-		return slices.ContainsFunc(nothing, func(w string) bool { return strings.EqualFold(s, w) })
+	switch c := s[0] | 0x20; {
+	case c >= 'a' && c <= 'z':
+		return slices.ContainsFunc(nothing, func(w string) bool { return w[0] == c && strings.EqualFold(s, w) })
+	case s[0] >= '1' && s[0] <= '9':
+		return false
 	}
 	return strings.Trim(s, "0-–—_.…/\\? ") == ""
 }
