@@ -49,9 +49,24 @@ func (v *View) BeginBulk(all bool) error {
 		}
 		return nil
 	}
-	prefixes := [][]byte{b.of(tabBody, 0), b.of(tabLinks, 0), b.of(tabPerson, 0), b.of(tabHousehold, 0), b.of(tabChildren, 0), b.of(tabHealth, 0)}
-	for _, t := range []population.EntityType{population.TypePerson, population.TypeHousehold, population.TypeHealth, population.TypeChildren} {
-		prefixes = append(prefixes, append(b.of(tabRefs, 1), byte(t)))
+	return b.load(b.of(tabBody, 0), b.refsOfType(population.TypePerson), b.refsOfType(population.TypeHousehold))
+}
+
+// BeginBulkStates is like BeginBulk(true), but loads no entries and so takes about half the memory.
+func (v *View) BeginBulkStates() error {
+	if err := v.BeginBulk(false); err != nil {
+		return err
+	}
+	return v.book.load()
+}
+
+func (k key) refsOfType(t population.EntityType) []byte { return append(k.of(tabRefs, 1), byte(t)) }
+
+// load loads the states of persons and households, the small tables, and the rows with the given prefixes.
+func (b *book) load(prefixes ...[]byte) error {
+	prefixes = append(prefixes, b.refsOfType(population.TypeHealth), b.refsOfType(population.TypeChildren))
+	for _, t := range []table{tabLinks, tabPerson, tabHousehold, tabMembers, tabChildren, tabHealth} {
+		prefixes = append(prefixes, b.of(t, 0))
 	}
 	loaded := new(loadedTables)
 	for _, prefix := range prefixes {
@@ -90,6 +105,7 @@ type loadedTable struct {
 	numbers []uint64
 	rows    []loadedRow
 	chunks  [][]byte
+	last    int // index of the last lookup; the next one is usually near it
 }
 
 type loadedRow struct{ chunk, from, to uint32 }
@@ -113,12 +129,20 @@ func (l *loadedTables) get(key []byte) (val []byte, ok bool) {
 	if t == nil {
 		return nil, false
 	}
-	i, found := slices.BinarySearch(t.numbers, binary.BigEndian.Uint64(key[len(key)-8:]))
-	if !found {
+	n, from, to := binary.BigEndian.Uint64(key[len(key)-8:]), max(0, t.last-8), min(len(t.numbers), t.last+8)
+	if from == to || n < t.numbers[from] || n > t.numbers[to-1] {
+		from, to = 0, len(t.numbers)
+	}
+	i, found := slices.BinarySearch(t.numbers[from:to], n)
+	if t.last = from + i; !found {
 		return nil, true
 	}
+	return t.value(t.last), true
+}
+
+func (t *loadedTable) value(i int) []byte {
 	r := t.rows[i]
-	return t.chunks[r.chunk][r.from:r.to:r.to], true
+	return t.chunks[r.chunk][r.from:r.to:r.to]
 }
 
 // maxKinLinks bounds the number of households whose inferred links are cached.

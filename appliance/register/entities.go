@@ -100,7 +100,7 @@ func (v *View) AdoptedCirculars() []population.LiveEntry {
 
 // entities returns the ids of type t that any entry, live or annulled, refers to.
 func (v *View) entities(t population.EntityType) (ids []population.ID) {
-	prefix := append(v.book.of(tabRefs, 1), byte(t))
+	prefix := v.book.refsOfType(t)
 	v.setErr(v.book.keys(prefix, func(key []byte) (bool, error) {
 		if len(key) != 14 {
 			return false, ErrRow

@@ -76,13 +76,23 @@ func (k key) of(t table, size int) []byte {
 	return append(b, byte(t))
 }
 
-func (k key) num(t table, n uint64) []byte { return binary.BigEndian.AppendUint64(k.of(t, 8), n) }
+// num and refs are inlined, so that the key of a lookup stays on the stack.
 
-func (k key) text(t table, s string) []byte { return append(k.of(t, len(s)), s...) }
+func (k key) num(t table, n uint64) []byte {
+	b := []byte{4: byte(t), 12: 0}
+	binary.BigEndian.PutUint32(b, uint32(k.station))
+	binary.BigEndian.PutUint64(b[5:], n)
+	return b
+}
 
 func (k key) refs(r population.Ref) []byte {
-	return binary.BigEndian.AppendUint64(append(k.of(tabRefs, 9), byte(r.Type)), uint64(r.ID))
+	b := []byte{4: byte(tabRefs), 5: byte(r.Type), 13: 0}
+	binary.BigEndian.PutUint32(b, uint32(k.station))
+	binary.BigEndian.PutUint64(b[6:], uint64(r.ID))
+	return b
 }
+
+func (k key) text(t table, s string) []byte { return append(k.of(t, len(s)), s...) }
 
 func (k key) token(word string, id population.ID) []byte {
 	b := append(append(k.of(tabToken, len(word)+9), word...), 0)

@@ -1,6 +1,7 @@
 package register
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -20,8 +21,11 @@ func appendList(list []uint64) []byte {
 }
 
 func parseList(b []byte) ([]uint64, error) {
+	if len(b) == 0 {
+		return nil, nil
+	}
 	r := reader{b: b}
-	var list []uint64
+	list := make([]uint64, 0, len(b)/2+1)
 	var last uint64
 	for len(r.b) > 0 {
 		last += r.uint()
@@ -39,7 +43,19 @@ func (r *rows) list(key []byte) ([]uint64, error) {
 }
 
 func (r *rows) include(key []byte, n uint64) error {
-	list, err := r.list(key)
+	b, err := r.get(key)
+	if err != nil {
+		return err
+	}
+	d, last := reader{b: b}, uint64(0)
+	for len(d.b) > 0 {
+		last += d.uint()
+	}
+	if d.err == nil && n > last { // usually n is the newest
+		r.set(key, binary.AppendUvarint(append(make([]byte, 0, len(b)+binary.MaxVarintLen64), b...), n-last))
+		return nil
+	}
+	list, err := parseList(b)
 	if err != nil {
 		return err
 	}
@@ -95,7 +111,7 @@ func (r *rows) places(household population.ID) ([]place, error) {
 		return nil, err
 	}
 	d := reader{b: b}
-	var list []place
+	list := make([]place, 0, min(len(b)/2, 8))
 	for len(d.b) > 0 {
 		list = append(list, place{order: d.uint(), id: d.id(household.Mint())})
 	}

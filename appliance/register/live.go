@@ -157,5 +157,12 @@ func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveE
 // concerns reports whether e refers to ref. An entry stays in an entity's list even after an
 // amendment removes the entity from it.
 func concerns(seq uint64, e population.Entry, ref population.Ref) bool {
+	if h, ok := e.(population.HouseholdOpened); ok && ref.Type == population.TypePerson { // the common case, without allocating
+		for i := range h.Members {
+			if h.Members[i].ID == ref.ID && ref.ID != 0 {
+				return true
+			}
+		}
+	}
 	return slices.Contains(refsOf(seq, e), ref)
 }

@@ -23,18 +23,20 @@ func (o Opening) IsAfter(d population.Date) bool {
 // the first entry that counts in a period. A correction lapses when all entries before it are annulled,
 // as when an import is undone.
 func (v *View) Opening() Opening {
-	var period population.Period
-	var seq uint64
-	v.setErr(v.book.scan(v.book.of(tabCounted, 0), false, func(r row) (bool, error) {
-		if len(r.key) != 15 {
-			return false, ErrRow
-		}
-		period, seq = population.Period(binary.BigEndian.Uint16(r.key[5:])), binary.BigEndian.Uint64(r.key[7:])
-		return false, nil
-	}))
-	if period == 0 {
+	b := v.book
+	if b.first == "" {
+		v.setErr(b.scan(b.of(tabCounted, 0), false, func(r row) (bool, error) {
+			if len(r.key) != 15 {
+				return false, ErrRow
+			}
+			b.first = string(r.key)
+			return false, nil
+		}))
+	}
+	if b.first == "" {
 		return Opening{}
 	}
+	period, seq := population.Period(binary.BigEndian.Uint16([]byte(b.first[5:]))), binary.BigEndian.Uint64([]byte(b.first[7:]))
 	if live := v.LiveEntries(population.Ref{Type: population.TypeOpening, ID: population.OpeningDate}); len(live) > 0 {
 		last := live[len(live)-1]
 		if e, ok := last.Entry.(population.BookOpened); ok && e.Date.Exact() && (seq < last.Seq || !e.Done) {

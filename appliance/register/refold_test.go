@@ -72,6 +72,7 @@ func tryAndTakeBack(t *testing.T, tx *register.Tx, rnd *rand.Rand) {
 		if _, err := tx.Apply(mint, rec); err != nil {
 			t.Fatal(err)
 		}
+		tx.View().Opening() // fills a cache that the rollback must drop
 	}
 	if err := tx.Rollback(); err != nil {
 		t.Fatal(err)

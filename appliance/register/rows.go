@@ -1,6 +1,7 @@
 package register
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -46,6 +47,8 @@ type rows struct {
 	lazyFold  func() error // updates the folded tables; nil if they are current
 	reads     int          // rows looked up or scanned
 	cache     readCache    // used by a Tx, and after View.BeginBulk
+	lookups   *LookupCache // may be nil
+	first     string       // the first key of tabCounted, or "" if it is not known; see View.Opening
 
 	omitsSearch  bool         // a Tx writes no search rows
 	deriveSearch func() error // adds the omitted search rows to the overlay; nil if that is not needed
@@ -70,16 +73,19 @@ func (r *rows) get(key []byte) ([]byte, error) {
 
 // stored is like get but ignores buffered writes.
 func (r *rows) stored(key []byte) ([]byte, error) {
-	if val, ok := r.cache.vals[string(key)]; ok {
+	if val, ok := r.cache.loaded.get(key); ok {
 		return val, nil
 	}
-	if val, ok := r.cache.loaded.get(key); ok {
+	if val, ok := r.cache.vals[string(key)]; ok {
 		return val, nil
 	}
 	if r.isUnallocated(key) {
 		return nil, nil
 	}
-	item, err := kv.Get(r.txn, key)
+	if val, ok := r.lookups.get(key); ok {
+		return val, nil
+	}
+	item, err := kv.Get(r.txn, bytes.Clone(key)) // the clone keeps key from escaping
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		r.cache.put(key, nil)
 		return nil, nil
@@ -186,6 +192,9 @@ func (r *rows) del(key []byte) { r.put(key, change{deleted: true}) }
 
 func (r *rows) put(key []byte, c change) {
 	k := string(key)
+	if table(key[4]) == tabCounted && k <= r.first {
+		r.first = ""
+	}
 	was, had := r.overlay[k]
 	if len(r.marks) > 0 {
 		r.log = append(r.log, undo{key: k, was: was, had: had})
@@ -223,6 +232,9 @@ func (r *rows) rollback() error {
 	r.marks = r.marks[:len(r.marks)-1]
 	for i := len(r.log) - 1; i >= mark; i-- {
 		u := r.log[i]
+		if table(u.key[4]) == tabCounted && u.key <= r.first {
+			r.first = ""
+		}
 		r.bytes -= len(r.overlay[u.key].val)
 		if u.had {
 			r.bytes += len(u.was.val)
@@ -244,6 +256,10 @@ func (r *rows) flush(write func(key, val []byte) error) error {
 	if err := r.loadKnown(); err != nil {
 		return err
 	}
+	applied, changed := r.overlay[string(r.of(tabApplied, 0))]
+	if r.lookups != nil && changed {
+		r.lookups.applied = nil // invalid if the flush fails
+	}
 	for _, k := range r.pending(nil) {
 		key, c := []byte(k), r.overlay[k]
 		if err := r.updateSum(key, c); err != nil {
@@ -252,6 +268,12 @@ func (r *rows) flush(write func(key, val []byte) error) error {
 		if err := write(key, c.val); err != nil {
 			return fmt.Errorf("write register row: %w", err)
 		}
+		if r.lookups != nil {
+			r.lookups.put(key, c.val)
+		}
+	}
+	if r.lookups != nil && changed {
+		r.lookups.applied = applied.val
 	}
 	clear(r.overlay)
 	r.bytes = 0
@@ -393,14 +415,25 @@ func (r *rows) keys(prefix []byte, fn func(key []byte) (bool, error)) error {
 func (r *rows) read(prefix, seek []byte, size int, values bool) (chunk []row, next []byte, err error) {
 	it := kv.NewIterator(r.txn, badger.IteratorOptions{Prefix: prefix}) // no prefetching: it starts a goroutine per row, and rows are small
 	defer it.Close()
+	var buf []byte // shared by many rows
+	clone := func(b []byte) []byte {
+		if len(b) > cap(buf)-len(buf) {
+			buf = make([]byte, 0, max(len(b), min(16*size, 4096)))
+		}
+		buf = append(buf, b...)
+		return buf[len(buf)-len(b) : len(buf) : len(buf)]
+	}
 	for it.Seek(seek); it.ValidForPrefix(prefix); it.Next() {
 		item := it.Item()
 		if len(chunk) == size {
 			return chunk, item.KeyCopy(nil), nil
 		}
-		one := row{key: item.KeyCopy(nil)}
+		if chunk == nil {
+			chunk = make([]row, 0, size)
+		}
+		one := row{key: clone(item.Key())}
 		if values {
-			if one.val, err = item.ValueCopy(nil); err != nil {
+			if err := item.Value(func(val []byte) error { one.val = clone(val); return nil }); err != nil {
 				return nil, nil, fmt.Errorf("read register row: %w", err)
 			}
 		}

@@ -67,16 +67,28 @@ func parseBrief(p *population.Person, b []byte) reader {
 
 func parsePerson(id population.ID, b []byte) (*population.Person, error) {
 	own := id.Mint()
-	p := &population.Person{ID: id}
+	var both struct { // one allocation; most persons have one stay
+		population.Person
+		stays [1]population.Stay
+	}
+	p := &both.Person
+	p.ID, p.Stays = id, both.stays[:]
 	r := parseBrief(p, b)
 	if len(p.Stays) == 0 {
 		p.Stays = nil
 	}
-	p.Name = r.string()
+	rest := r.b
+	name := r.bytes()
+	rest = rest[max(0, len(rest)-len(r.b)-len(name)):]
 	for _, c := range [...]*population.Code{&p.Relation, &p.Ethnicity, &p.Education, &p.Marital, &p.Residence} {
 		*c = population.Code(r.byte())
 	}
-	p.Number, p.Insurance = r.string(), r.string()
+	number := r.bytes()
+	numberEnd := len(rest) - len(r.b)
+	if insurance := r.bytes(); r.err == nil { // the three texts share one string
+		s := string(rest[:len(rest)-len(r.b)])
+		p.Name, p.Number, p.Insurance = s[:len(name)], s[numberEnd-len(number):numberEnd], s[len(s)-len(insurance):]
+	}
 	p.Mother, p.Father, p.Spouse = r.id(own), r.id(own), r.id(own)
 	p.Order = r.uint()
 	p.Dead, p.Died = r.bool(), r.date()

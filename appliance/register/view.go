@@ -2,6 +2,7 @@ package register
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/kv"
@@ -121,7 +122,7 @@ func (v *View) Operation(seq uint64) *population.Operation {
 func (v *View) Members(household population.ID) []population.ID {
 	list, err := v.book.places(household)
 	v.setErr(err)
-	var ids []population.ID
+	ids := slices.Grow([]population.ID(nil), len(list))
 	for _, p := range list {
 		ids = append(ids, p.id)
 	}
@@ -175,7 +176,7 @@ func (v *View) AreaByNumber(n uint32) population.ID {
 func (v *View) ids(key []byte) []population.ID {
 	list, err := v.book.list(key)
 	v.setErr(err)
-	var ids []population.ID
+	ids := slices.Grow([]population.ID(nil), len(list))
 	for _, n := range list {
 		ids = append(ids, population.ID(n))
 	}

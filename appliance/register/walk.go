@@ -8,15 +8,24 @@ import (
 )
 
 func walk[T any](v *View, t table, parse func(population.ID, []byte) (*T, error), fn func(*T) bool) error {
+	visit := func(id uint64, val []byte) (bool, error) {
+		s, err := parse(population.ID(id), val)
+		return err == nil && fn(s), err
+	}
+	if all := v.book.cache.loaded; all != nil && all[t] != nil {
+		for i, id := range all[t].numbers {
+			v.book.reads++
+			if more, err := visit(id, all[t].value(i)); !more {
+				return err
+			}
+		}
+		return nil
+	}
 	return v.book.scan(v.book.of(t, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 13 {
 			return false, ErrRow
 		}
-		s, err := parse(population.ID(binary.BigEndian.Uint64(r.key[5:])), r.val)
-		if err != nil {
-			return false, err
-		}
-		return fn(s), nil
+		return visit(binary.BigEndian.Uint64(r.key[5:]), r.val)
 	})
 }
 

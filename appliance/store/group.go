@@ -79,10 +79,22 @@ type group struct {
 	since  int // index of the first such command in the requests
 }
 
+// BeginImport makes commands use a [register.LookupCache] until end is called. It takes some megabytes, and
+// pays off if the commands are going to write most of the register.
+func (s *Store) BeginImport() (end func()) {
+	s.imports.Add(1)
+	return func() { s.imports.Add(-1) }
+}
+
 func (s *Store) newGroup() *group {
 	head, _ := s.lanes[journal.LaneRegister].Head()
 	g := &group{s: s, txn: s.view.write(), sum: s.view.sum, next: head + 1}
 	g.reg = register.Begin(g.txn, s.origin.Station)
+	if s.imports.Load() > 0 {
+		g.reg.UseLookupCache(&s.view.lookups)
+	} else {
+		s.view.lookups = register.LookupCache{}
+	}
 	g.reg.TrackChecksum(&g.sum)
 	g.reg.View().UseDuplicateCache(&s.duplicates)
 	return g

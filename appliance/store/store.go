@@ -46,6 +46,7 @@ type Store struct {
 
 	duplicates register.DuplicateCache
 	rowsRead   atomic.Int64
+	imports    atomic.Int32 // calls of BeginImport that have not ended
 
 	requests     chan *request
 	calls        chan func() // run by the writer between two groups

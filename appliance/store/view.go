@@ -25,9 +25,10 @@ type view struct {
 	db  kv.DB
 	dir string
 
-	applied       atomic.Uint64 // sequence of the last committed record
-	sum           rowsum.Sum    // checksum of the committed rows; used by the writer
-	badBlocksSeen atomic.Uint64 // value of badblocks.Count when the rows were last known to be intact
+	applied       atomic.Uint64        // sequence of the last committed record
+	sum           rowsum.Sum           // checksum of the committed rows; used by the writer
+	lookups       register.LookupCache // used by the writer during an import
+	badBlocksSeen atomic.Uint64        // value of badblocks.Count when the rows were last known to be intact
 
 	derived register.Slot // shared by the readers; a rebuilt view starts with an empty one
 

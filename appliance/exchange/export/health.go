@@ -23,10 +23,12 @@ func healthHeads() []string {
 	return heads
 }
 
+// noHealth holds the empty cells of a person without health data.
+var noHealth = make([]string, len(healthHeads()))
+
 // healthOf returns p's cells for the health columns: the current contraceptive method and pregnancy,
 // the number of children if it was ever reported, and all health checks.
 func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today population.Date) []string {
-	cells := make([]string, 11, 23)
 	entries := timeline.LiveEntries(v, population.TypeHealth, p.ID)
 	var status timeline.Status
 	if p.Sex != population.Male && (len(entries) > 0 || p.Marital != population.NeverMarried) {
@@ -36,14 +38,18 @@ func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today 
 			status = r.StatusOn(p, today)
 		}
 	}
-	if m := status.Method; m != nil {
-		copy(cells, []string{codelist.Label(codelist.Contraception, m.Method, "vi"), m.From.Vi(),
-			codelist.Label(codelist.ContraceptionStart, m.How, "vi"), codelist.Label(codelist.ServicePlace, m.Place, "vi")})
-	}
 	reported := len(timeline.LiveEntries(v, population.TypeChildren, p.ID)) > 0 || slices.ContainsFunc(entries, func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.ContraceptionStarted)
 		return ok && e.Children != 0
 	})
+	if len(entries) == 0 && !reported && status == (timeline.Status{}) {
+		return noHealth
+	}
+	cells := make([]string, 11, len(noHealth))
+	if m := status.Method; m != nil {
+		copy(cells, []string{codelist.Label(codelist.Contraception, m.Method, "vi"), m.From.Vi(),
+			codelist.Label(codelist.ContraceptionStart, m.How, "vi"), codelist.Label(codelist.ServicePlace, m.Place, "vi")})
+	}
 	childless := true
 	if reported {
 		n := r.Children(p, population.PeriodOf(today))

@@ -58,31 +58,42 @@ type extra struct {
 
 // spouses returns a column with the spouse's name, left empty for the head of household's own couple.
 func spouses(v *register.View) extra {
+	none := []string{""}
 	return extra{[]string{"Họ tên vợ/chồng"}, func(p *population.Person) []string {
+		if p.Spouse == 0 {
+			return none
+		}
 		s := v.Person(p.Spouse)
 		if s == nil || !s.Active() || s.Household() == p.Household() && p.Relation+s.Relation == population.RelHead+population.RelSpouse {
-			return []string{""}
+			return none
 		}
 		return []string{s.Name}
 	}}
 }
 
 func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons int, heads []string, err error) {
+	defer v.EndBulk()
+	if err := v.BeginBulkStates(); err != nil {
+		return 0, nil, err
+	}
+	some := make([]bool, len(extras))
+	err = v.Persons(func(p *population.Person) bool {
+		for i, x := range extras {
+			some[i] = some[i] || p.Active() && filled(x.cells(p))
+		}
+		return slices.Contains(some, false)
+	})
+	if err != nil {
+		return 0, nil, err
+	}
 	heads = Headings()
 	var used []extra
-	for _, x := range extras {
-		some := false
-		err := v.Persons(func(p *population.Person) bool {
-			some = p.Active() && filled(x.cells(p))
-			return !some
-		})
-		if err != nil {
-			return 0, nil, err
-		}
-		if some {
+	for i, x := range extras {
+		if some[i] {
 			heads, used = append(heads, x.heads...), append(used, x)
 		}
 	}
+	var cells []string
 	if err := out.Row(heads...); err != nil {
 		return 0, nil, err
 	}
@@ -93,7 +104,7 @@ func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons i
 				if err := v.Err(); err != nil {
 					return persons, nil, err
 				}
-				cells := line(v, a, h, i+1, p.AsMember())
+				cells = appendLine(cells[:0], v, a, h, i+1, p.AsMember())
 				for _, x := range used {
 					cells = append(cells, x.cells(p)...)
 				}
@@ -108,24 +119,27 @@ func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons i
 }
 
 func nameOf(v *register.View, id population.ID) string {
-	if p := v.Person(id); id != 0 && p != nil {
+	if id == 0 {
+		return ""
+	}
+	if p := v.Person(id); p != nil {
 		return p.Name
 	}
 	return ""
 }
 
-func line(v *register.View, a *population.Area, h *population.Household, place int, m *population.Member) []string {
+func appendLine(cells []string, v *register.View, a *population.Area, h *population.Household, place int, m *population.Member) []string {
 	kind := "Hộ gia đình"
 	if h.Type == population.KindCollective {
 		kind = "Hộ tập thể"
 	}
-	cells := []string{strconv.FormatUint(uint64(a.Number), 10), a.Hamlet, h.Number.String(), h.Address, kind, strconv.Itoa(place)}
+	cells = append(cells, strconv.FormatUint(uint64(a.Number), 10), a.Hamlet, h.Number.String(), h.Address, kind, strconv.Itoa(place))
 	for _, c := range personColumns {
-		text := codelist.FieldText(m, c.field, "vi")
 		if c.field.IsKin() {
-			text = nameOf(v, m.Get(c.field).(population.ID))
+			cells = append(cells, nameOf(v, m.Get(c.field).(population.ID)))
+		} else {
+			cells = append(cells, codelist.FieldText(m, c.field, "vi"))
 		}
-		cells = append(cells, text)
 	}
 	return cells
 }

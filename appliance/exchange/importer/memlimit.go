@@ -10,7 +10,7 @@ import (
 // limit that allows the heap to grow by room bytes. A large file raises the limit, even above the
 // configured one, or garbage collection would take longer than the import.
 const (
-	room    = 52 << 20 // bytes
+	room    = 72 << 20 // bytes
 	percent = 40       // GOGC
 	least   = 40 << 20 // base allowance in bytes
 	perLine = 670      // bytes per row
@@ -64,11 +64,19 @@ func limitMemory(lines int) (end func()) {
 // badger's compactions.
 const writeRoom = 84 << 20
 
-// tightenMemory lowers the limit that limitMemory set for a large file, once its rows are packed.
+// writePercent is GOGC while households are written. Badger then allocates kilobytes for each row, so the
+// memory limit should start collections, not the size of the small live heap.
+const writePercent = 200
+
+// tightenMemory is called once a file's rows are packed. It sets writePercent, and lowers the limit that
+// limitMemory set for a large file.
 func tightenMemory(lines int) {
 	gcState.Lock()
 	defer gcState.Unlock()
-	if lines <= large || gcState.running != 1 {
+	if gcState.running != 1 {
+		return
+	}
+	if debug.SetGCPercent(writePercent); lines <= large {
 		return
 	}
 	runtime.GC()

@@ -257,6 +257,7 @@ func (r *run) writeHouseholds(ctx context.Context) error {
 		tightenMemory(r.book.Count)
 	}
 	if !r.dry && r.empty {
+		defer r.o.Store.BeginImport()()
 		if _, err := r.o.Store.Update(ctx, func(tx *store.Tx) error { next = tx.NextID(); return nil }); err != nil {
 			return err
 		}
