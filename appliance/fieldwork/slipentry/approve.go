@@ -62,32 +62,54 @@ func UntrackedOp(v *register.View, now slip.Slip) uint64 {
 // confirms the soft findings, which Preview reports. Rows that the rules reject stay in the slip, which
 // then remains unapproved. After an error, calling Approve again resumes the work.
 func (d Approver) Approve(ctx context.Context, actor uint32, k slip.Key, reason string) (slip.Slip, error) {
-	return d.approve(ctx, actor, k, reason, func(slip.Slip) error { return nil })
+	return d.approve(ctx, actor, k, func(slip.Slip) error { return nil }, func(slip.Row) registrar.Command {
+		return registrar.Command{ConfirmAll: cmp.Or(reason, NoReason)}
+	})
+}
+
+// ErrNotSeen means that a slip's rows or warnings are not those that the user has seen.
+var ErrNotSeen = errors.New("the slip has changed since it was displayed")
+
+// ApproveSeen submits and approves a slip in one step. It returns ErrNotSeen unless the slip still has
+// the rows of seen. reason confirms only the rules that warnings returns for a row; a row with
+// any other finding stays in the slip. Approving a slip without rows records that nothing happened in
+// its area and month.
+func (d Approver) ApproveSeen(ctx context.Context, actor uint32, seen slip.Slip, reason string, warnings func(slip.Row) []string) (slip.Slip, error) {
+	unchanged := func(now slip.Slip) error {
+		if !slices.EqualFunc(now.Rows, seen.Rows, func(a, b slip.Row) bool { return a.Ref == b.Ref && a.Seen == b.Seen }) {
+			return ErrNotSeen
+		}
+		return nil
+	}
+	now, err := d.Slips.Get(seen.Key)
+	if err = cmp.Or(err, unchanged(now)); err == nil && (now.State() == slip.Draft || now.State() == slip.Returned) {
+		now, err = d.Slips.SetState(seen.Key, actor, slip.HandedIn, "")
+	}
+	if err != nil {
+		return now, err
+	}
+	return d.approve(ctx, actor, seen.Key, unchanged, func(r slip.Row) (cmd registrar.Command) {
+		for _, rule := range warnings(r) {
+			cmd.Confirm = append(cmd.Confirm, population.Confirmation{Rule: rule, Reason: cmp.Or(reason, NoReason)})
+		}
+		return cmd
+	})
 }
 
 // ErrNotEmpty means that a slip that was reported as empty has rows.
 var ErrNotEmpty = errors.New("the slip has rows")
 
-// ApproveEmpty submits and approves a slip without rows, which records that nothing happened in its
-// area and month.
+// ApproveEmpty is ApproveSeen for a slip that must have no rows.
 func (d Approver) ApproveEmpty(ctx context.Context, actor uint32, k slip.Key) (slip.Slip, error) {
-	empty := func(now slip.Slip) error {
-		if len(now.Rows) > 0 {
-			return ErrNotEmpty
-		}
-		return nil
+	now, err := d.ApproveSeen(ctx, actor, slip.Slip{Key: k}, "", func(slip.Row) []string { return nil })
+	if errors.Is(err, ErrNotSeen) {
+		err = ErrNotEmpty
 	}
-	now, err := d.Slips.Get(k)
-	if err = cmp.Or(err, empty(now)); err == nil && (now.State() == slip.Draft || now.State() == slip.Returned) {
-		now, err = d.Slips.SetState(k, actor, slip.HandedIn, "")
-	}
-	if err != nil {
-		return now, err
-	}
-	return d.approve(ctx, actor, k, "", empty)
+	return now, err
 }
 
-func (d Approver) approve(ctx context.Context, actor uint32, k slip.Key, reason string, allow func(slip.Slip) error) (slip.Slip, error) {
+// approve approves a submitted slip if allow accepts it. confirm returns a command with a row's confirmations.
+func (d Approver) approve(ctx context.Context, actor uint32, k slip.Key, allow func(slip.Slip) error, confirm func(slip.Row) registrar.Command) (slip.Slip, error) {
 	resumed := true
 	// check also fails for another role or on a full disk, so that the slip stays open.
 	check := func(now slip.Slip) error {
@@ -106,7 +128,7 @@ func (d Approver) approve(ctx context.Context, actor uint32, k slip.Key, reason 
 				return 0, nil, err
 			}
 		}
-		return d.write(ctx, actor, now, op, cmp.Or(reason, NoReason))
+		return d.write(ctx, actor, now, op, confirm)
 	})
 }
 
@@ -116,7 +138,7 @@ func beginning(now slip.Slip) population.OperationBegun {
 
 // write records the remaining rows in the operation begun, or in a new one if that is 0. It returns the
 // operation and the refs of the rows that were accepted.
-func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun uint64, reason string) (_ uint64, taken []string, err error) {
+func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun uint64, confirm func(slip.Row) registrar.Command) (_ uint64, taken []string, err error) {
 	rows := slices.DeleteFunc(slices.SortedStableFunc(slices.Values(now.Rows), inOrder), func(r slip.Row) bool { return now.Taken[r.Ref] })
 	op, today, accepted := journal.Seq(begun), d.Today(), make([]bool, len(rows))
 	// The first step begins the operation, the last one ends it, and each of the others is a row.
@@ -128,7 +150,8 @@ func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun 
 		case i == len(rows) && !slices.Contains(accepted, false):
 			err = batch.EndOperation(population.OperationEnded{Operation: uint64(op), Taken: uint32(len(now.Rows))})
 		case i >= 0 && i < len(rows) && !held(rows[i]):
-			cmd := registrar.Command{Key: registrar.OperationKey(op, uint64(rows[i].No)), Op: op, ConfirmAll: reason}
+			cmd := confirm(rows[i])
+			cmd.Key, cmd.Op = registrar.OperationKey(op, uint64(rows[i].No)), op
 			if _, accepted[i] = batch.View().LookupKey(cmd.Key.Device, cmd.Key.Seq); accepted[i] {
 				return nil // it was written before a power cut
 			}

@@ -219,3 +219,34 @@ func TestCollaboratorCannotApprove(t *testing.T) {
 		t.Errorf("got %s, %v; want the slip still handed in", now.State(), err)
 	}
 }
+
+// ApproveSeen refuses other rows than those seen, and leaves out a row whose warning was not seen.
+func TestApproveSeenConfirmsOnlyWhatWasSeen(t *testing.T) {
+	o := newOffice(t)
+	get := func() slip.Slip {
+		now, err := o.desk.Slips.Get(o.key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return now
+	}
+	const birth = "ho=12|nguoi=2|child.name=Nguyễn Văn Dũng|child.sex=male|child.born=5|order=2"
+	o.put(row("a", 1, birth))
+	stale := get()
+	warnings := o.preview(stale, stale.Rows)
+	seen := func(r slip.Row) []string { return strings.Fields(verdict(warnings[r.Seen])) }
+	o.put(row("b", 1, birth))
+	if _, err := o.desk.ApproveSeen(t.Context(), 2, stale, "", seen); !errors.Is(err, slipentry.ErrNotSeen) || get().State() != slip.Draft {
+		t.Fatalf("got %v and state %s, want ErrNotSeen and a draft", err, get().State())
+	}
+	now, err := o.desk.ApproveSeen(t.Context(), 2, get(), "", func(r slip.Row) []string {
+		return strings.Fields(verdict(warnings[stale.Rows[0].Seen]))
+	})
+	if err != nil || !now.Taken["a"] || now.Taken["b"] {
+		t.Fatalf("got %v and rows %v in the register, want only a", err, now.Taken)
+	}
+	warnings = o.preview(now, now.Rows)
+	if now, err = o.desk.ApproveSeen(t.Context(), 2, now, "", seen); err != nil || now.State() != slip.Approved {
+		t.Errorf("got %v and state %s, want approved", err, now.State())
+	}
+}
