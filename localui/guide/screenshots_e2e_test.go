@@ -147,7 +147,7 @@ func (o *officer) monthEnd() {
 	o.open("/phieu-thu-tin?ky=2026-12")
 	o.shot("cac-phieu", "Địa bàn 1", "main .head-row", "main .card + p")
 	o.click("Địa bàn 1")
-	o.Click("#b3 [name=ho]")
+	o.Click(`.jump a[href="?bang=3"]`)
 	household, line := o.find(population.RelParent, 1900, 1965)
 	for _, cell := range []string{household, line, "12"} {
 		o.Write(cell)
@@ -156,11 +156,10 @@ func (o *officer) monthEnd() {
 	o.Press("Ctrl+Enter")
 	o.Until(`document.querySelector("#b3").innerText`, "✓ đã lưu")
 	o.Reload()
-	o.shot("go-phieu", "", "#b3")
-	o.click("Nộp phiếu")
-	o.shot("duyet-phieu", "Duyệt, ghi vào sổ", "#s-end")
+	o.shot("go-phieu", "", ".jump", "#b3")
+	o.shot("duyet-phieu", "Duyệt, ghi vào sổ", ".slip-foot")
 	o.click("Duyệt, ghi vào sổ")
-	o.Until(`document.querySelector("#s-state").innerText`, "Đã duyệt")
+	o.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
 
 	o.open("/thang?ky=2026-12")
 	o.shot("bao-cao", "Chốt báo cáo", "main .head-row", "table.lines tbody tr:nth-child(5)")

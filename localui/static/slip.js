@@ -5,7 +5,12 @@ const all = (sel, root = document) => [...root.querySelectorAll(sel)];
 const slip = $(".slip"), at = slip.dataset.at;
 const fields = (form) => [...form.elements].filter((el) => el.matches("input:not([type=hidden]), select"));
 const rows = all("form[data-row]");
-let lines = Number(slip.dataset.lines), queue = Promise.resolve(), made = 0;
+let lines = Number(slip.dataset.lines), queue = Promise.resolve(), made = 0, waiting = 0;
+/** @param {() => Promise<void>} request Runs after the earlier requests. */
+function enqueue(request) {
+  waiting++;
+  queue = queue.then(request).catch(console.error).then(() => { waiting--; });
+}
 
 // --- what the book says of a household --------------------------------------
 const homes = new Map(); // form → what was answered, or will be
@@ -43,7 +48,7 @@ function send(form) {
   tr.append(Object.assign(document.createElement("td"), { className: "done", textContent: slip.dataset.saving }));
   form.closest("table").querySelector(".pending").append(tr);
   clear(form);
-  queue = queue.then(async () => {
+  enqueue(async () => {
     const said = await home;
     if (said) for (const n of names) if (!typed.has(n)) data.set(n, said.fill[n] || "");
     data.set("du", 1); // whole: kept as it is, however little it says
@@ -63,22 +68,35 @@ async function post(form, data, tr) {
   last.textContent = slip.dataset.saving;
   const res = await fetch(at, { method: "POST", body: new URLSearchParams(data) }).catch(() => null);
   const page = res && res.headers.get("Content-Type").startsWith("text/html") ? new DOMParser().parseFromString(await res.text(), "text/html") : null;
-  if (res && res.ok && page && $(".slip", page)) { tr.remove(); return renew(page); }
+  if (res && res.ok && page && $(".slip", page)) { tr.remove(); return renew(page, true); }
   // Nothing is shown as saved that is not: the row waits here with what was typed.
   const why = page && $("#s-message", page) ? $("#s-message", page).textContent : "";
   const button = (text, fn) => Object.assign(document.createElement("button"), { type: "button", className: "linkish", textContent: text, onclick: fn });
-  last.replaceChildren("✕ " + (why || slip.dataset.lost) + " ", button(slip.dataset.again, () => { queue = queue.then(() => post(form, data, tr)); }), " ",
+  last.replaceChildren("✕ " + (why || slip.dataset.lost) + " ", button(slip.dataset.again, () => enqueue(() => post(form, data, tr))), " ",
     button(slip.dataset.fix, () => { for (const f of [...form.elements]) if (data.has(f.name)) f.value = data.get(f.name); tr.remove(); form.elements.ho.focus(); }));
   tr.className = "lost";
+  $("#s-approved").replaceChildren();
 }
 
 // --- what others typed, and what was saved -----------------------------------
-function renew(page) {
+/**
+ * Shows the rows and warnings of a newer page. Only the response to the user's own input renews
+ * the digest that approval sends, so the station refuses to approve what arrived in the background.
+ * @param {Document} page
+ * @param {boolean} [own]
+ */
+function renew(page, own) {
+  if (!$(".slip", page)) return;
   lines = Number($(".slip", page).dataset.lines);
-  for (const part of all("tbody[id], span[id^=n], #s-state, #s-message, #s-end", page)) {
+  for (const name of own ? ["#ly-do"] : ["#ly-do", "[name=da-xem]"]) if ($(name, page)) $(name, page).value = $(name)?.value ?? "";
+  const atEnd = own && $("#s-end").contains(document.activeElement);
+  if (atEnd) document.activeElement.blur();
+  for (const part of all("tbody[id], span[id^=n], .jump b, #s-state, #s-message, #s-end, #s-approved", page)) {
     const old = document.getElementById(part.id);
     if (old && !old.contains(document.activeElement)) old.replaceWith(document.adoptNode(part));
   }
+  for (const form of rows) if (inUse(form)) form.closest("section").hidden = false;
+  if (atEnd) focusEnd(); else if (own) revealInput();
 }
 async function load() {
   const res = await fetch(at).catch(() => null);
@@ -93,8 +111,53 @@ setInterval(async () => {
   const said = await res.json(), who = $("#s-who");
   who.textContent = said.who;
   who.hidden = !said.who;
-  if (said.lines > lines) queue = queue.then(load);
+  if (said.lines > lines) enqueue(load);
 }, 5000);
+
+// --- the tables in use, and the footer ---------------------------------------
+/** @param {HTMLFormElement} form A table's input row. */
+const hasInput = (form) => fields(form).some((f) => f.value && (f.dataset.typed || f.name === "ho"));
+/** @param {HTMLFormElement} form */
+const hasRows = (form) => !!$("tbody[id] tr, .pending tr", form.closest("section"));
+/** @param {HTMLFormElement} form */
+const inUse = (form) => hasRows(form) || hasInput(form) || Number($("#g" + form.elements.bang.value).value) > 0;
+/** @param {HTMLFormElement} form The input row to focus. The tables that are not in use are hidden. */
+function openTable(form) {
+  for (const other of rows) other.closest("section").hidden = other !== form && !inUse(other);
+  form.elements.ho.focus();
+  revealInput();
+}
+/** Focuses the approval, or its warnings if there are any, so that one Enter cannot confirm them. */
+function focusEnd() { ($("#ly-do") || $("#s-warnings") || $("#s-end .btn")).focus(); }
+const jumps = all(".jump a");
+rows.forEach((form, i) => {
+  jumps[i].addEventListener("click", (e) => { e.preventDefault(); openTable(form); });
+  form.closest("section").addEventListener("focusin", () => jumps.forEach((a, j) => i === j ? a.setAttribute("aria-current", "true") : a.removeAttribute("aria-current")));
+});
+slip.addEventListener("submit", async (e) => {
+  if (e.target.id !== "s-approve") return;
+  const unsaved = rows.find((form) => hasInput(form) || $(".lost", form.closest("section")));
+  if (!unsaved && !waiting) return;
+  e.preventDefault();
+  if (unsaved) {
+    Object.assign($("#s-message"), { textContent: slip.dataset.unsaved, hidden: false });
+    $("#s-approved").replaceChildren();
+    return openTable(unsaved);
+  }
+  await queue; // the last row may bring a warning or an error
+  if (!$("#s-warnings") && $("#s-message").hidden) $("#s-approve button")?.click();
+});
+/** Makes scrolling stop between the jump bar and the footer. */
+function setScrollPadding() {
+  const foot = $(".slip-foot"), style = getComputedStyle(foot), below = style.position === "sticky" ? foot.offsetHeight + parseInt(style.bottom) : 56;
+  document.documentElement.style.scrollPadding = `${$(".jump").offsetHeight}px 0 ${below + 8}px`;
+}
+/** Scrolls the focused input row and its household's members into view. */
+function revealInput() {
+  setScrollPadding();
+  document.activeElement.closest("tbody.new")?.querySelector(".home").scrollIntoView({ block: "nearest" });
+}
+new ResizeObserver(setScrollPadding).observe($(".slip-foot"));
 
 // --- keys --------------------------------------------------------------------
 for (const form of rows) {
@@ -108,22 +171,32 @@ for (const form of rows) {
 }
 document.addEventListener("keydown", (e) => {
   const form = e.target.form;
+  if (e.key === "Enter" && !e.isComposing && (e.target.id === "s-warnings" || e.target.id === "ly-do" && !e.target.value)) {
+    e.preventDefault();
+    return $("#s-end .btn").focus();
+  }
   if (e.key !== "Enter" || e.isComposing || !form || e.target.type === "submit" && !(e.ctrlKey && form.dataset.row !== undefined)) return;
   const no = form.elements.bang && form.elements.bang.value;
+  const nextTable = () => {
+    const next = rows[rows.findIndex((r) => r.elements.bang.value === no) + 1];
+    if (next) openTable(next); else focusEnd();
+  };
   if (form.dataset.row !== undefined) {
     e.preventDefault();
-    const filled = fields(form).filter((f) => f.value && (f.dataset.typed || f.name === "ho"));
+    const empty = !hasInput(form);
     const next = fields(form)[fields(form).indexOf(e.target) + 1] || $("button[form=f" + no + "]");
-    if (!filled.length && (e.ctrlKey || e.target.name === "ho")) $("#g" + no).select(); // the table is done: what does the paper say?
+    if (empty && e.ctrlKey) focusEnd();
+    else if (empty && e.target.name === "ho" && !hasRows(form)) nextTable();
+    else if (empty && e.target.name === "ho") $("#g" + no).select(); // the table is done: what does the paper say?
     else if (!e.ctrlKey) { next.focus(); if (next.select) next.select(); }
     else { if (e.target.name === "ho" || e.target.name === "nguoi") ask(form); send(form); }
   } else if (form.dataset.total !== undefined) {
     e.preventDefault();
-    const next = rows[rows.findIndex((r) => r.elements.bang.value === no) + 1], data = new FormData(form);
-    if (next) next.elements.ho.focus(); else ($("#s-end .main-act") || $("#s-end")).focus();
-    queue = queue.then(async () => {
+    const data = new FormData(form);
+    if (e.ctrlKey) focusEnd(); else nextTable();
+    enqueue(async () => {
       const res = await fetch(at, { method: "POST", body: new URLSearchParams(data) }).catch(() => null);
-      if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"));
+      if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"), true);
     });
   }
 });

@@ -189,9 +189,8 @@ func (w *fixture) keySlips(month time.Month, rows []families.Row) {
 			}
 		}
 		if count > 0 {
-			w.press(slip, "nop").press(slip, "duyet")
-			if pending := findAll(w.page, attr("class", "good-text")); len(pending) > 0 {
-				w.fail("%d rows are not in the book", len(pending))
+			if w.press(slip, "xong"); w.url.Path == slip {
+				w.fail("got the slip again, want the next one: some rows are not in the book")
 			}
 		}
 	}

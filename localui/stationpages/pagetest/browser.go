@@ -127,11 +127,11 @@ func (b *Browser) SignReport(ky string) Response {
 	return b.Post("/thang/khoa", f)
 }
 
-// ApproveSlip approves the slip at the path.
+// ApproveSlip approves the slip at the path as its page does, and returns that page afterwards.
 func (b *Browser) ApproveSlip(at string) Response {
 	b.Station.T.Helper()
-	b.Post(at, url.Values{"viec": {"nop"}})
-	return b.Post(at, url.Values{"viec": {"duyet"}}).Is(200)
+	b.Post(at, url.Values{"viec": {"xong"}, "da-xem": b.Get(at).HiddenFields()["da-xem"]}).Is(200)
+	return b.Get(at).Is(200)
 }
 
 // WithSession wraps pages so that every request has the session token. If form is not nil, a

@@ -96,6 +96,8 @@ type slipListBody struct {
 	Blank    string // URL of the blank slips
 	Months   []localui.OptionView
 	Areas    []slipLine
+	Approved localui.Link // the slip that the user has just approved
+	Sign     string       // URL of the signing page, once all slips are approved
 }
 
 type slipLine struct {
@@ -105,6 +107,8 @@ type slipLine struct {
 	Rows         int
 	First        bool // gets the initial focus
 }
+
+func (l slipLine) unfinished() bool { return l.State.Class != "good" }
 
 type slipState struct{ Class, Text string }
 
@@ -138,29 +142,37 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		for p := now; p > 0 && (p > now-monthsBack || p >= working); p-- {
 			b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
 		}
-		for _, a := range book.Areas() {
-			k := slip.Key{Area: a.ID, Month: month}
-			now, err := s.Slips.Get(k)
-			if err == nil && len(now.Rows) == 0 && !expectsSlip(book, k) {
-				continue
-			}
-			l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(v.Localizer, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(v.Localizer, now)}
-			if err != nil {
-				s.Log.Error("localui: cannot read a slip", "error", err)
-				l.State = slipState{"bad", v.Text("slip.unreadable")}
-			}
-			l.Collaborator = pagekit.CollaboratorName(book, a.ID, month.Last())
-			b.Areas = append(b.Areas, l)
-		}
+		b.Areas, b.Approved = s.slipLines(v.Localizer, book, month), s.justApproved(r, v.Localizer, book, month)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(b.Areas, func(l slipLine) bool { return l.State.Class != "good" }); i >= 0 {
+	if i := slices.IndexFunc(b.Areas, slipLine.unfinished); i >= 0 {
 		b.Areas[i].First = true
+	} else if month < now && !b.Deadline.Due.IsZero() {
+		b.Sign = "/thang/khoa?ky=" + month.String()
 	}
 	return s.Show(w, v, http.StatusOK, "slips", v.Text("slip.title"), b)
+}
+
+// slipLines returns a line for each area that has or owes a slip for the month.
+func (s *Pages) slipLines(w localui.Localizer, book *register.View, month population.Period) (lines []slipLine) {
+	for _, a := range book.Areas() {
+		k := slip.Key{Area: a.ID, Month: month}
+		now, err := s.Slips.Get(k)
+		if err == nil && len(now.Rows) == 0 && !expectsSlip(book, k) {
+			continue
+		}
+		l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(w, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(w, now)}
+		if err != nil {
+			s.Log.Error("localui: cannot read a slip", "error", err)
+			l.State = slipState{"bad", w.Text("slip.unreadable")}
+		}
+		l.Collaborator = pagekit.CollaboratorName(book, a.ID, month.Last())
+		lines = append(lines, l)
+	}
+	return lines
 }
 
 // MissingSlipTodos returns the signing page's warnings about a month's unfinished or missing

@@ -117,7 +117,7 @@ func TestMeetingSheet(t *testing.T) {
 // TestASlipByKeysAlone enters 15 rows by keyboard and counts the keys. If TRAMXA_SHOTS names a
 // directory, it saves screenshots there.
 func TestASlipByKeysAlone(t *testing.T) {
-	const mostKeys = 35 // per row, including names
+	const mostKeys = 15.3 // per row, including names
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
@@ -148,7 +148,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 	typed := 0
 	for _, table := range []struct {
 		no   int
-		rows []string // cells with | between; #5 chooses, nothing leaves what is proposed
+		rows []string
 	}{
 		{1, []string{"20|Siu Blin|#1|5", "21|Gái|#2|6", "22|Siu Thơ|#2|7"}},
 		{2, []string{"20||8|#1", "21||9|#1"}},
@@ -164,21 +164,9 @@ func TestASlipByKeysAlone(t *testing.T) {
 		{12, nil},
 	} {
 		h.WaitFocus(fmt.Sprintf("[form=f%d][name=ho]", table.no))
-		for _, row := range table.rows {
-			for i, cell := range strings.Split(row, "|") {
-				if i > 0 {
-					h.Press("Enter")
-				}
-				if digit, choice := strings.CutPrefix(cell, "#"); choice {
-					h.Press(digit)
-				} else if cell != "" {
-					h.Write(cell)
-				}
-			}
-			h.Press("Ctrl+Enter")
-			typed++
-		}
-		h.Press("Enter", fmt.Sprint(len(table.rows)), "Enter") // the table is done; the paper says how many
+		typeTable(h, table.rows...)
+		h.Press("Enter")
+		typed += len(table.rows)
 		if table.no == 1 {
 			h.Until(`document.querySelectorAll("#r1 > tr:not(.doubts)").length + " " + document.querySelectorAll(".pending tr").length`, "3 0")
 			shot("slip-2-births")
@@ -196,15 +184,33 @@ func TestASlipByKeysAlone(t *testing.T) {
 	if hard := h.Eval(`[...document.querySelectorAll(".finding.hard")].map((f) => f.innerText).join("; ")`); hard != "" {
 		t.Errorf("the rules refuse: %s", hard)
 	}
-	h.Press("Enter") // the caret stands on Nộp phiếu
-	h.Until(`document.querySelector("#s-state").innerText`, "Chờ duyệt")
 	h.WaitFocus("#ly-do")
-	shot("slip-4-handed-in")
-	h.Press("Enter") // the one reason for what is doubted
-	h.Until(`document.querySelector("#s-state").innerText`, "Đã duyệt")
-	shot("slip-5-approved")
+	h.Press("Enter", "Enter") // no reason, then the button
+	h.WaitPage("/phieu-thu-tin", ".note.good")
+	shot("slip-4-approved")
 	if lines := h.ConsoleMessages(); len(lines) > 0 {
 		t.Errorf("the console has %s", lines)
+	}
+}
+
+// typeTable types rows into the focused table, and then their number on paper. A row's cells are
+// separated by "|"; "#5" selects an option, and an empty cell keeps the suggested value.
+func typeTable(h *browsertest.Tab, rows ...string) {
+	for _, row := range rows {
+		for i, cell := range strings.Split(row, "|") {
+			if i > 0 {
+				h.Press("Enter")
+			}
+			if digit, choice := strings.CutPrefix(cell, "#"); choice {
+				h.Press(digit)
+			} else if cell != "" {
+				h.Write(cell)
+			}
+		}
+		h.Press("Ctrl+Enter")
+	}
+	if len(rows) > 0 {
+		h.Press("Enter", fmt.Sprint(len(rows)))
 	}
 }
 

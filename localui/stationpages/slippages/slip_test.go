@@ -67,7 +67,7 @@ func TestASlipWithoutScript(t *testing.T) {
 	if born() != 1 {
 		t.Error("the child is not in the book")
 	}
-	head.Post(at, url.Values{"viec": {"go"}}).Is(200).MustContain("Đã gỡ khỏi sổ")
+	head.Post(at, url.Values{"viec": {"go"}}).Is(200).MustContain("Đã hủy trong sổ")
 	if born() != 0 {
 		t.Error("the child is in the book still")
 	}

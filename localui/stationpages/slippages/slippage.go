@@ -19,33 +19,36 @@ import (
 )
 
 type slipBody struct {
-	At, Month string
-	Round     string // URL of the meeting sheet
-	Area      string
-	By        string // the collaborator
-	State     slipState
-	Tables    []slipTable
-	Lines     int
-	Others    string // other users viewing the slip
-	Torn      bool
-	Lost      int
-	Restored  bool   // the book already has the slip, from before a restore
-	Message   string // why an action failed
-	Note      string // reason for returning the slip
-	Off       []string
-	Doubts    int            // rows that need a reason
-	Wrong     []localui.Link // rows that cannot be recorded
-	Steps     []string
-	Held      int // phone rows that are held back from the book
+	At, Month   string
+	List, Round string // URLs of the month's slips and of the meeting sheet
+	Area        string
+	By          string // the collaborator
+	State       slipState
+	Tables      []slipTable
+	Lines       int
+	Others      string // other users viewing the slip
+	Torn        bool
+	Lost        int
+	Restored    bool         // the book already has the slip, from before a restore
+	Message     string       // why an action failed
+	Proposed    bool         // the input row was filled in from the book, and is not saved
+	Note        string       // reason for returning the slip
+	Approved    localui.Link // the slip that the user approved before this one
+	Warnings    []slipWarning
+	Doubts      int    // warnings that approval confirms
+	Wrong       int    // rows that cannot be recorded
+	Seen        string // see slipPreview.digest
+	Steps       []string
 
 	Open, HandIn, Approve, Return, Undo bool // available actions
-	Empty, Reopen                       bool // actions for a slip without rows
-	Next                                bool // focus the next action instead of a table
+	Empty                               bool // the slip has no rows
+	Next                                bool // focus the footer instead of a table
 }
 
 type slipTable struct {
 	No      int
 	Title   string
+	Short   string       // title in the jump bar
 	Columns []slipColumn // with the values of the inputs
 	Rows    []slipRow
 	Paper   string
@@ -56,6 +59,9 @@ type slipTable struct {
 	Members []string
 	Focus   bool
 }
+
+// InUse reports whether the table is visible when the page opens.
+func (t slipTable) InUse() bool { return t.Focus || t.Off || len(t.Rows) > 0 }
 
 type slipColumn struct {
 	slipentry.Column
@@ -80,6 +86,13 @@ type slipRow struct {
 	Newer string // the phone's version, if it conflicts with the office's
 }
 
+func (r slipRow) hasError() bool {
+	return slices.ContainsFunc(r.Doubts, func(n rowNote) bool { return n.Class == "hard" })
+}
+
+// Refused reports whether the row cannot enter the book as it is.
+func (r slipRow) Refused() bool { return r.hasError() || r.Back != "" || r.Gone || r.Newer != "" }
+
 type rowNote struct {
 	Class string
 	pagekit.Finding
@@ -87,8 +100,9 @@ type rowNote struct {
 
 // rowInput is a submitted row to show again, with a message.
 type rowInput struct {
-	row     slip.Row
-	message string
+	row      slip.Row
+	message  string
+	proposed bool // see slipBody.Proposed
 }
 
 func (s *Pages) slipPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -115,31 +129,30 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			return err
 		}
 	}
-	sv := slipView{Localizer: v.Localizer, book: slipentry.Book{Today: s.Today(), Rows: now.Rows}, now: now, communes: s.CommuneList(), province: s.OwnProvince()}
+	sv := s.slipView(v, now)
 	preview, err := s.slips.preview(r.Context(), v.User.Number, sv)
 	if err != nil {
 		return err
 	}
-	b := slipBody{At: pagekit.SlipURL(k), Round: pagekit.SlipPath + "/" + k.Month.String() + "/giao-ban?diaban=" + k.Area.String(), Month: v.Period(k.Month), State: stateOf(v.Localizer, now), Lines: now.Lines, Torn: now.Torn, Lost: now.Lost, Held: slipentry.CountHeldRows(now)}
+	b := slipBody{At: pagekit.SlipURL(k), Round: pagekit.SlipPath + "/" + k.Month.String() + "/giao-ban?diaban=" + k.Area.String(), Month: v.Period(k.Month), State: stateOf(v.Localizer, now), Lines: now.Lines, Torn: now.Torn, Lost: now.Lost}
+	b.List, b.Seen = pagekit.SlipPath+"?ky="+k.Month.String(), preview.digest(now)
 	state := now.State()
 	b.Open = state != slip.Approved && state != slip.Approving
 	b.HandIn = (state == slip.Draft || state == slip.Returned) && len(now.Rows) > 0
-	b.Approve = state == slip.HandedIn || state == slip.Approving || state == slip.Undone
-	b.Empty = len(now.Rows) == 0 && b.Open
-	b.Reopen = len(now.Rows) == 0 && state == slip.Approved
+	b.Approve, b.Empty = state != slip.Approved, len(now.Rows) == 0
 	b.Return = state == slip.HandedIn || state == slip.Undone
 	b.Undo = state == slip.Approved || b.Open && now.Op() != 0
-	b.Next = r.URL.Query().Has("xong")
+	b.Next = !b.Empty && (r.URL.Query().Has("xong") || r.PostForm.Get("viec") == "xong")
 	if again != nil {
-		b.Message = again.message
+		b.Message, b.Proposed = again.message, again.proposed
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		a := book.Area(k.Area)
 		b.Area = pagekit.AreaNameOn(v.Localizer, book, a.ID, k.Month.Last())
 		b.By = pagekit.CollaboratorName(book, a.ID, k.Month.Last())
-		b.Others = slipUsers(book, others)
+		b.Others, b.Approved = slipUsers(book, others), s.justApproved(r, v.Localizer, book, k.Month)
 		if b.Restored = b.Open && preview.restored; b.Restored {
-			b.Approve, b.Empty, b.Undo = false, false, true
+			b.Approve, b.Undo = false, true
 		}
 		b.steps(v.Localizer, book, now)
 		sv := sv.in(book)
@@ -154,19 +167,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	for _, t := range b.Tables {
-		if t.Off {
-			b.Off = append(b.Off, v.Text("slip.off", "table", t.No, "paper", t.Paper, "ours", len(t.Rows)))
-		}
-		for _, row := range t.Rows {
-			if slices.ContainsFunc(row.Doubts, func(d rowNote) bool { return d.Class == "hard" }) {
-				b.Wrong = append(b.Wrong, localui.Link{Href: "#" + row.ID, Label: v.Text("slip.wrong_row", "table", t.No, "row", row.No)})
-			}
-			if slices.ContainsFunc(row.Doubts, func(d rowNote) bool { return d.Class == "soft" }) {
-				b.Doubts++
-			}
-		}
-	}
+	b.addWarnings(v.Localizer, slipentry.CountHeldRows(now))
 	return s.Show(w, v, status, "slip", v.Text("slip.of", "area", b.Area, "month", b.Month), b)
 }
 

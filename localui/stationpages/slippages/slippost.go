@@ -22,6 +22,10 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	table, _ := strconv.Atoi(r.PostForm.Get("bang"))
 	user, note := v.User.Number, strings.TrimSpace(r.PostForm.Get("loi"))
+	to := pagekit.SlipURL(k) + "?xong=1" // focus the next action
+	if table != 0 {
+		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // keep the focus in this table
+	}
 	var again *rowInput
 	switch r.PostForm.Get("viec") {
 	case "dong":
@@ -46,11 +50,11 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			return s.showSlip(w, r, v, k, http.StatusUnprocessableEntity, &rowInput{message: v.Text("slip.note_missing")})
 		}
 		_, err = s.Slips.SetState(k, user, slip.Returned, note)
-	case "duyet":
-		approver := s.slips.Approver
-		approver.CommuneCode = s.CommuneList().Code
-		_, err = approver.Approve(r.Context(), user, k, note)
-	case "khong":
+	case "xong":
+		to, err = s.slipFinish(r, v, k, note)
+	case "duyet": // for scripts: it confirms every warning
+		_, err = s.approver().Approve(r.Context(), user, k, note)
+	case "khong": // for scripts
 		_, err = s.slips.ApproveEmpty(r.Context(), user, k)
 	case "go":
 		_, err = s.slips.Undo(r.Context(), user, k)
@@ -73,10 +77,6 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if again != nil {
 		return s.showSlip(w, r, v, k, http.StatusOK, again)
 	}
-	to := pagekit.SlipURL(k) + "?xong=1" // focus the next action
-	if table != 0 {
-		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // keep the focus in this table
-	}
 	return localui.Redirect(w, r, to)
 }
 
@@ -92,6 +92,8 @@ func slipProblem(err error) (key string, status int) {
 		return "slip.closed", http.StatusConflict
 	case errors.Is(err, slipentry.ErrAlreadyRecorded):
 		return "slip.restored", http.StatusConflict
+	case errors.Is(err, slipentry.ErrNotSeen):
+		return "slip.not_seen", http.StatusConflict
 	case errors.Is(err, slipentry.ErrNotEmpty):
 		return "slip.not_empty", http.StatusConflict
 	case errors.Is(err, slipentry.ErrCannotUndo):
@@ -152,7 +154,7 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *ht
 		return nil, err
 	}
 	if alone {
-		return &rowInput{row: row, message: v.Text("slip.proposed")}, nil
+		return &rowInput{row: row, proposed: true}, nil
 	}
 	if old, ok := now.Row(row.Ref); ok {
 		row = slipentry.KeepPhoneMark(old, row)

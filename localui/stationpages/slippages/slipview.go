@@ -36,6 +36,11 @@ type slipView struct {
 	head     uint64 // newest record; in a preview, later ones belong to the slip and will be discarded
 }
 
+// slipView returns the view of a slip, without a register.
+func (s *Pages) slipView(v *localui.Visit, now slip.Slip) slipView {
+	return slipView{Localizer: v.Localizer, book: s.slipBook(nil, now), now: now, communes: s.CommuneList(), province: s.OwnProvince()}
+}
+
 // in returns sv for reading the register v.
 func (sv slipView) in(v *register.View) slipView {
 	sv.view, sv.book.V = v, v
@@ -43,7 +48,7 @@ func (sv slipView) in(v *register.View) slipView {
 }
 
 func (sv slipView) table(t slipentry.Table, display func(slip.Row) slipRow) slipTable {
-	out := slipTable{No: t.No, Title: sv.Text(t.Label)}
+	out := slipTable{No: t.No, Title: sv.Text(t.Label), Short: sv.Text("slip.table." + strconv.Itoa(t.No))}
 	for _, c := range t.Columns {
 		out.Columns = append(out.Columns, slipColumn{Column: c, Label: sv.label(c), Options: sv.options(c)})
 	}
@@ -180,14 +185,15 @@ func (sv slipView) isNew(id population.ID) bool {
 }
 
 // input fills each table's input row: with rejected input, with the row being edited, or empty.
-// It focuses the table that the user last used.
+// It focuses the table that the user last used, or else the first that has rows.
 func (sv slipView) input(b *slipBody, r *http.Request, again *rowInput) {
-	at, _ := strconv.Atoi(r.FormValue("bang")) // 0 selects the first
+	at, _ := strconv.Atoi(r.FormValue("bang")) // 0 if absent
+	first := max(0, slices.IndexFunc(b.Tables, slipTable.InUse))
 	stamp := refStamp()
 	for i := range b.Tables {
 		t := &b.Tables[i]
 		t.Ref = stamp + "-" + strconv.Itoa(i)
-		t.Focus = t.No == at || at == 0 && i == 0 && !b.Next
+		t.Focus = b.Open && (t.No == at || at == 0 && i == first && !b.Next)
 		var row slip.Row
 		if again != nil && again.row.Table == t.No {
 			row = again.row

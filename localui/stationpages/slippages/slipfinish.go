@@ -1,0 +1,131 @@
+package slippages
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// approvedParam is the query parameter with the area whose slip the user has just approved.
+const approvedParam = "da-duyet"
+
+// slipWarning is a line beside the button that approves a slip.
+type slipWarning struct {
+	Hard  bool
+	Place localui.Link // the row or table; empty for the whole slip
+	Text  string
+}
+
+// addWarnings lists the errors and warnings of b.Tables, errors first.
+func (b *slipBody) addWarnings(w localui.Localizer, held int) {
+	var hard, soft []slipWarning
+	for _, t := range b.Tables {
+		for _, row := range t.Rows {
+			place := localui.Link{Href: "#" + row.ID, Label: w.Text("slip.wrong_row", "table", t.No, "row", row.No)}
+			for _, note := range row.Doubts {
+				switch note.Class {
+				case "hard":
+					hard = append(hard, slipWarning{true, place, note.Text})
+				case "soft":
+					soft = append(soft, slipWarning{false, place, note.Text})
+					b.Doubts++
+				}
+			}
+			if row.hasError() {
+				b.Wrong++
+			}
+		}
+		if t.Off {
+			soft = append(soft, slipWarning{Text: w.Text("slip.off", "table", t.No, "paper", t.Paper, "ours", len(t.Rows))})
+		}
+	}
+	if held > 0 {
+		soft = append(soft, slipWarning{Text: w.Text("slip.held", "n", held)})
+	}
+	b.Warnings = append(hard, soft...)
+}
+
+// digest identifies a slip's version and its warnings, which also depend on the register.
+func (p slipPreview) digest(now slip.Slip) string {
+	h := sha256.New()
+	fmt.Fprintln(h, now.Lines)
+	for _, r := range now.Rows {
+		version := versionOf(now, r)
+		fmt.Fprintln(h, version)
+		for _, note := range p.rows[version].Doubts {
+			fmt.Fprintln(h, note.Class, note.Rule, note.Text)
+			for _, who := range note.About {
+				fmt.Fprintln(h, who.Href)
+			}
+		}
+	}
+	return fmt.Sprintf("%x", h.Sum(nil)[:8])
+}
+
+// slipFinish submits and approves a slip, unless the posted digest shows that the user has seen
+// other rows or warnings. It returns the URL of the next page.
+func (s *Pages) slipFinish(r *http.Request, v *localui.Visit, k slip.Key, reason string) (next string, err error) {
+	now, err := s.Slips.Get(k)
+	if err != nil {
+		return "", err
+	}
+	if now.State() != slip.Approved { // the form may be sent twice
+		preview, err := s.slips.preview(r.Context(), v.User.Number, s.slipView(v, now))
+		if err != nil {
+			return "", err
+		}
+		if preview.digest(now) != r.PostForm.Get("da-xem") {
+			return "", slipentry.ErrNotSeen
+		}
+		seen := now
+		now, err = s.approver().ApproveSeen(r.Context(), v.User.Number, seen, reason, func(row slip.Row) (rules []string) {
+			for _, note := range preview.rows[versionOf(seen, row)].Doubts {
+				if note.Class == "soft" && note.Rule != "" {
+					rules = append(rules, note.Rule)
+				}
+			}
+			return rules
+		})
+		if err != nil || now.State() != slip.Approved {
+			return pagekit.SlipURL(k) + "?xong=1", err
+		}
+	}
+	next = pagekit.SlipPath + "?ky=" + k.Month.String() + "&"
+	err = s.View(r.Context(), func(book *register.View) error {
+		lines := s.slipLines(v.Localizer, book, k.Month)
+		lines = lines[1+slices.IndexFunc(lines, func(l slipLine) bool { return l.Href == pagekit.SlipURL(k) }):]
+		if i := slices.IndexFunc(lines, slipLine.unfinished); i >= 0 {
+			next = lines[i].Href + "?"
+		}
+		return nil
+	})
+	return next + approvedParam + "=" + k.Area.String(), err
+}
+
+// approver returns the Approver that writes slips to the register.
+func (s *Pages) approver() slipentry.Approver {
+	approver := s.slips.Approver
+	approver.CommuneCode = s.CommuneList().Code
+	return approver
+}
+
+// justApproved returns a link to the month's slip that the request names in approvedParam, if that slip is approved.
+func (s *Pages) justApproved(r *http.Request, w localui.Localizer, book *register.View, month population.Period) localui.Link {
+	area, err := population.ParseID(r.URL.Query().Get(approvedParam))
+	if err != nil || book.Area(area) == nil {
+		return localui.Link{}
+	}
+	now, err := s.Slips.Get(slip.Key{Area: area, Month: month})
+	if err != nil || now.State() != slip.Approved {
+		return localui.Link{}
+	}
+	return localui.Link{Href: pagekit.SlipURL(now.Key), Label: pagekit.AreaNameOn(w, book, area, month.Last()) + ": " + stateOf(w, now).Text}
+}

@@ -1,0 +1,157 @@
+//go:build e2e
+
+package slippages_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/browsertest"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// openAsOfficer opens path at 1366×768. The server does not handle posts while posts is locked.
+func openAsOfficer(t *testing.T, w *pagetest.Station, path string) (h *browsertest.Tab, posts *sync.RWMutex) {
+	w.AddAccount("nam")
+	token, _, err := w.Auth.Login(t.Context(), "nam", pagetest.Password, "127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages, posts := pagetest.WithSession(w.Pages, token, nil), new(sync.RWMutex)
+	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			posts.RLock()
+			defer posts.RUnlock()
+		}
+		pages.ServeHTTP(rw, r)
+	}))
+	t.Cleanup(srv.Close)
+	h = browsertest.Start(t, browsertest.Options{}).Open("")
+	h.SetViewport(1366, 768)
+	h.Go(srv.URL + path)
+	return h, posts
+}
+
+// TestEightSlipsToASignedMonth counts the input for eight slips of four rows, from their list to
+// the signed report. The typist does not wait for a row to be saved.
+func TestEightSlipsToASignedMonth(t *testing.T) {
+	const mostKeys, mostClicks, mostWords, mostControls = 274, 1, 110, 30
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers().Finalize()
+	names, opened := strings.Fields("An Bình Cúc Dũng Đào Giang Hà Khoa"), pagetest.Day(2027, 2, 1)
+	for i, name := range names {
+		if i > 0 {
+			w.MustRecord(2, population.AreaDefined{Number: uint32(i + 1), Unit: 23764, Hamlet: "Thôn 1", Date: opened})
+		}
+		for j, year := range []int{1990, 1988, 1950} {
+			family := []string{"Lê", "Võ", "Hồ"}[j]
+			man := pagetest.Resident(family+" Văn "+name, population.RelHead, population.Male, year)
+			woman := pagetest.Resident(family+" Thị "+name, population.RelSpouse, population.Female, year+2)
+			man.Marital, woman.Marital = population.Married, population.Married
+			w.RecordConfirmed(population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(uint32(i + 1)),
+				Number: population.HouseholdNumber{Number: uint32(j + 1)}, Date: opened, Members: []population.Member{man, woman}})
+		}
+	}
+	h, _ := openAsOfficer(t, w, "/phieu-thu-tin")
+	h.WaitFocus("tbody a")
+	h.BeginStep("eight slips")
+	h.Press("Enter")
+	for i, name := range names {
+		h.WaitPage("/phieu-thu-tin/2027-02/"+w.AreaID(uint32(i+1)).String(), "#f1")
+		h.WaitLoaded()
+		h.WaitFocus("[form=f1][name=ho]")
+		if i == 0 {
+			for expression, most := range map[string]int{
+				`[...document.querySelectorAll("main :is(input, select, button, a, summary)")].filter((e) => e.checkVisibility()).length`: mostControls,
+				`[...document.querySelectorAll("select")].reduce((text, s) => text.replace(s.innerText, ""), document.querySelector("main").innerText)
+					.split(/\s+/).filter((word) => /[\p{L}\d]/u.test(word)).length`: mostWords,
+				`document.documentElement.scrollHeight`: 768,
+			} {
+				if got, err := strconv.Atoi(h.Eval("String(" + expression + ")")); err != nil || got > most {
+					t.Errorf("empty slip: %s: got %d, %v, want at most %d", expression, got, err, most)
+				}
+			}
+			h.CheckAccessibility("empty slip")
+		}
+		tables := map[int][]string{1: {"1|Lê Bảo " + name + "|#1|5"}, 7: {"2||13|#5"}, 11: {"3|1|18", "3|2|18"}}
+		for no := 1; no < 11; no++ {
+			typeTable(h, tables[no]...)
+			h.Press("Enter")
+		}
+		typeTable(h, tables[11]...)
+		h.Press("Ctrl+Enter", "Enter")
+	}
+	h.WaitPage("/phieu-thu-tin", ".main-act")
+	h.WaitFocus(".main-act")
+	h.Press("Enter")
+	h.WaitPage("/thang/khoa", "form[action='/thang/khoa'] .main-act")
+	h.Click("form[action='/thang/khoa'] .main-act")
+	h.Until(`document.querySelector("h1").innerText`, "đã ký, lần 1")
+
+	sum := h.TotalInput()
+	t.Logf("%d keys, %d typed characters, %d clicks", sum.Keys, sum.Typed, sum.Clicks)
+	if sum.Keys > mostKeys || sum.Clicks > mostClicks {
+		t.Errorf("got %d keys and %d clicks, want at most %d and %d", sum.Keys, sum.Clicks, mostKeys, mostClicks)
+	}
+	w.View(func(v *register.View) {
+		got := 0
+		err := v.EntriesOfPeriod(population.PeriodOf(opened), func(population.LiveEntry) bool { got++; return true },
+			population.KindBirth, population.KindContraceptionStarted, population.KindHealthChecked)
+		if want := 4 * len(names); err != nil || got != want {
+			t.Errorf("got %d events, %v, want %d", got, err, want)
+		}
+	})
+	if lines := h.ConsoleMessages(); len(lines) > 0 {
+		t.Errorf("got console messages %s, want none", lines)
+	}
+}
+
+// The script approves nothing that is unsaved, and no warning that came after the key or in the background.
+func TestScriptDoesNotConfirmUnseenWarnings(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	head, at := w.Login("huong"), w.SlipURL()
+	head.Post(at, birthRow("a")).Is(200)
+	h, posts := openAsOfficer(t, w, at)
+	records := w.LastSeq()
+	h.WaitFocus("[form=f1][name=ho]")
+
+	h.Click(`.jump a[href="?bang=3"]`)
+	h.WaitFocus("[form=f3][name=ho]")
+	h.Write("12")
+	h.Click("#s-approve button")
+	h.Until(`document.querySelector("#s-message").innerText`, "Còn dòng chưa lưu")
+	h.WaitFocus("[form=f3][name=ho]")
+	h.Eval(`document.activeElement.value = ""`)
+
+	h.Click(`.jump a[href="?bang=1"]`)
+	h.Until(`"hidden " + document.querySelector("#b3").hidden`, "hidden true")
+	func() {
+		posts.Lock()
+		defer posts.Unlock()
+		typeTable(h, "12|Lê Tuệ Nhi|#2|13")
+		h.Eval(`document.activeElement.value = ""`) // no total
+		h.Press("Ctrl+Enter", "Enter")
+	}()
+	h.WaitFocus("#ly-do")
+	h.Until(`document.querySelector("#s-warnings").innerText`, "Bảng 1 dòng 2")
+	h.CheckAccessibility("slip with a warning")
+
+	h.Click("[form=f1][name=ho]")
+	head.Post(at, birthRow("c")).Is(200)
+	h.Until(`document.querySelector("#s-warnings").innerText`, "Bảng 1 dòng 3")
+	h.Click("#s-approve button")
+	h.Until(`document.querySelector("#s-message").innerText`, "Chưa duyệt")
+	if got := w.LastSeq(); got != records {
+		t.Fatalf("got %d new records, want 0", got-records)
+	}
+	h.WaitFocus("#ly-do")
+	h.Write("sinh ba")
+	h.Press("Enter")
+	h.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
+}

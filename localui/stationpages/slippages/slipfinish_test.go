@@ -1,0 +1,118 @@
+package slippages_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// approval returns the form that the page's main button sends.
+func approval(page pagetest.Response) url.Values {
+	return url.Values{"viec": {"xong"}, "da-xem": page.HiddenFields()["da-xem"], "loi": {"đã hỏi"}}
+}
+
+func birthRow(ref string) url.Values {
+	return pagetest.SlipRow("1", ref, "ho", "12", "nguoi", "2", "child.name", "Lê Tuệ Nhi", "child.sex", "female", "child.born", "13")
+}
+
+// A page that was drawn before a change of the slip or of its warnings approves nothing.
+func TestUnseenWarningIsNotConfirmed(t *testing.T) {
+	for name, change := range map[string]func(w *pagetest.Station, ids []population.ID){
+		"another tab repeats the row": func(w *pagetest.Station, _ []population.ID) {
+			w.Login("huong").Post(w.SlipURL(), birthRow("b")).Is(200)
+		},
+		"the book gets the same birth": func(w *pagetest.Station, ids []population.ID) {
+			w.RecordConfirmed(population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: population.RelChild,
+				Facts: population.Facts{Name: "Lê Tuệ Nhi", Sex: population.Female, Born: pagetest.Day(2027, 2, 13), Mother: ids[2], Residence: 1}}})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+			ids := w.AddFamily()
+			b, at := w.Login("nam"), w.SlipURL()
+			page := b.Post(at, birthRow("a")).Is(200)
+			count(t, page, `id="s-warnings"`, 0)
+			change(w, ids)
+			head := w.LastSeq()
+			b.Post(at, url.Values{"viec": {"xong"}}).Is(409)
+			page = b.Post(at, approval(page)).Is(409).MustContain("Chưa duyệt", "Đang gõ", `id="s-warnings"`)
+			if got := w.LastSeq(); got != head {
+				t.Fatalf("got %d new records, want 0", got-head)
+			}
+			if got := page.FocusedTag(); !strings.Contains(got, `id="ly-do"`) {
+				t.Errorf("got the focus on %s, want the reason", got)
+			}
+			b.Post(at, approval(page)).Is(200).MustContain("Đã duyệt")
+			count(t, b.Get(at), "cần xem lại", 0)
+		})
+	}
+}
+
+func TestApprovalGoesOnToTheNextArea(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	at := map[uint32]string{1: w.SlipURL()}
+	for n := uint32(2); n <= 3; n++ {
+		w.MustRecord(2, population.AreaDefined{Number: n, Unit: 23764, Hamlet: "Thôn 2", Date: pagetest.Day(2027, 1, 1)})
+		at[n] = "/phieu-thu-tin/2027-02/" + w.AreaID(n).String()
+	}
+	b := w.Login("nam")
+	approve := func(area uint32, form url.Values, want string) pagetest.Response {
+		t.Helper()
+		page := b.Post(at[area], form).Is(200)
+		if got, _, _ := strings.Cut(page.Path, "?"); got != want {
+			t.Fatalf("after area %d: got %s, want %s", area, got, want)
+		}
+		return page
+	}
+	approve(2, approval(b.Get(at[2])), at[3]).MustContain(": Không có biến động</a>")
+
+	// A refused row stays on the slip, and so does the officer.
+	b.Post(at[1], birthRow("a"))
+	page := b.Post(at[1], pagetest.SlipRow("3", "b", "ho", "12", "nguoi", "9", "date", "6")).MustContain("1 dòng còn lỗi", ">còn lỗi<")
+	count(t, page, "✓ đã lưu", 1)
+	page = approve(1, approval(page), at[1])
+	count(t, page, "✓ đã vào sổ", 1)
+	count(t, page, "note good", 0)
+	form := approval(b.Post(at[1], pagetest.SlipRow("3", "b", "thay", "2", "ho", "12", "nguoi", "3", "date", "6")).Is(200))
+	w.OpenHousehold(5, pagetest.Resident("Võ Thị Xa", population.RelHead, population.Female, 1960)) // changes no warning
+	page = approve(1, form, at[3]).MustContain(": Đã duyệt</a>")
+	head := w.LastSeq()
+	if approve(1, form, at[3]); w.LastSeq() != head {
+		t.Errorf("a repeated form: got %d new records, want 0", w.LastSeq()-head)
+	}
+
+	count(t, b.Get("/phieu-thu-tin?ky=2027-02&da-duyet="+w.AreaID(3).String()), "note good", 0)
+	page = approve(3, approval(page), "/phieu-thu-tin")
+	if got := page.FocusedTag(); !strings.Contains(got, `href="/thang/khoa?ky=2027-02"`) {
+		t.Errorf("got the focus on %s, want the link to the signing page", got)
+	}
+}
+
+// Without JavaScript, the jump bar's links open a table.
+func TestSlipShowsTablesInUse(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	b, at := w.Login("nam"), w.SlipURL()
+	shows := func(page pagetest.Response, want string) {
+		t.Helper()
+		var got []string
+		for _, section := range strings.Split(page.Body, `<section class="card" id="b`)[1:] {
+			if no, rest, _ := strings.Cut(section, `"`); !strings.HasPrefix(rest, " hidden") {
+				got = append(got, no)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got tables %v, want %s", page.Path, got, want)
+		}
+	}
+	shows(b.Get(at).MustContain(`href="?bang=3"`), "1")
+	shows(b.Get(at+"?bang=3"), "3")
+	shows(b.Post(at, pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")), "3")
+	b.Post(at, url.Values{"viec": {"tong"}, "bang": {"5"}, "giay": {"1"}})
+	shows(b.Get(at+"?bang=11"), "3 5 11")
+	shows(b.Get(at), "3 5")
+}
