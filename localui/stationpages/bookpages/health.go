@@ -183,27 +183,6 @@ func (s *Pages) healthForms(w localui.Localizer, p *population.Person, today pop
 	return out
 }
 
-// healthLinks holds the links to part II on a household or person page. It contains no health data.
-type healthLinks struct {
-	Href   string
-	People []healthPerson // without entries
-}
-
-// healthLinksFor returns nil if the user may not read part II or the station records no health data.
-func (s *Pages) healthLinksFor(v *localui.Visit, page string, people ...*population.Person) *healthLinks {
-	if v.User.Role == population.RoleAuditor || !s.SupportsHealthData() {
-		return nil
-	}
-	o := &healthLinks{Href: page + "/suc-khoe"}
-	today := s.Status().Today
-	for _, p := range people {
-		if list := s.healthForms(v.Localizer, p, today); len(list) > 0 && pagekit.MayWrite(v.User) {
-			o.People = append(o.People, healthPerson{PersonLine: v.PersonLine(p, today), Forms: list})
-		}
-	}
-	return o
-}
-
 // rolesHealth lists the roles that may read health data; a collaborator only for her own areas.
 // Every access is logged.
 var rolesHealth = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleCollaborator}

@@ -18,7 +18,7 @@ import (
 )
 
 // Only the head, officers and the area's collaborator can read part II. Every access is logged,
-// and no other page shows health data.
+// and no other page shows its entries.
 func TestHealthAccessControl(t *testing.T) {
 	var log bytes.Buffer
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) }).WithUsers()

@@ -33,7 +33,7 @@ type HouseholdBody struct {
 	Old      string         // household number before the last renumbering
 	Had      []localui.Link // households that had this number before the renumbering
 	Review   any            // set by the review pages; nil elsewhere
-	Health   *healthLinks   // part II; nil if hidden from this user
+	Health   *healthSummary // part II; nil if hidden from this user
 }
 
 // sheetRow is one row of a household's list of members (part I).
@@ -71,11 +71,18 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		if h == nil || !h.Exists() {
 			return localui.ErrNotFound
 		}
-		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
-			return err
-		}
 		body, err := s.HouseholdData(book, v, h, look == access.KindPrint)
 		if err != nil {
+			return err
+		}
+		recorded, err := s.addStates(v.Localizer, book, body.Health)
+		if err != nil {
+			return err
+		}
+		if recorded {
+			look = access.KindHealth
+		}
+		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
 			return err
 		}
 		if !body.Paper {
@@ -112,7 +119,7 @@ func (s *Pages) HouseholdData(book *register.View, v *localui.Visit, h *populati
 	}
 	b.HouseholdLine.Members = len(b.Rows)
 	if !paper {
-		b.Health = s.healthLinksFor(v, b.Href, people...)
+		b.Health = s.healthSummaryOf(v, b.Href, people...)
 	}
 	for _, p := range formerMembers(book, h.ID) {
 		stay := LastStay(p, h.ID)

@@ -27,7 +27,7 @@ type personBody struct {
 	Forms    []localui.Link // frequently used forms
 	Others   []localui.Link
 	CanWrite bool
-	Health   *healthLinks
+	Health   *healthSummary
 }
 
 type kinLine struct {
@@ -120,7 +120,7 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	if p.Active() && p.Sex == population.Female {
 		b.Forms = append([]localui.Link{{Href: "/ghi/sinh?nguoi=" + b.ID, Label: v.Text("form.birth")}}, b.Forms...)
 	}
-	b.Health = s.healthLinksFor(v, b.Href, p)
+	b.Health = s.healthSummaryOf(v, b.Href, p)
 	var err error
 	b.Life, err = personHistory(v.Localizer, book, p.ID)
 	return b, err

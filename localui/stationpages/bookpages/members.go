@@ -1,0 +1,101 @@
+package bookpages
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// healthSummary is the summary of part II on a household or person page. It has health data only after addStates.
+type healthSummary struct {
+	Href    string
+	Members []member
+}
+
+// A member is a person's row in a healthSummary.
+type member struct {
+	localui.PersonLine
+	States []string       // what part II has recorded
+	Lacks  string         // what it has not
+	Forms  []localui.Link // nil if the user may not write
+
+	person *population.Person
+}
+
+// healthSummaryOf returns nil if the user may not read part II or the station records no health data.
+func (s *Pages) healthSummaryOf(v *localui.Visit, page string, people ...*population.Person) *healthSummary {
+	if !v.Caller().May(rolesHealth) || !s.SupportsHealthData() {
+		return nil
+	}
+	sum, today := &healthSummary{Href: page + "/suc-khoe"}, s.Today()
+	for _, p := range people {
+		m := member{PersonLine: v.PersonLine(p, today), person: p}
+		if pagekit.MayWrite(v.User) {
+			m.Forms = s.healthForms(v.Localizer, p, today)
+		}
+		sum.Members = append(sum.Members, m)
+	}
+	return sum
+}
+
+// addStates adds each member's pregnancy or method, and the last check of an infant or an elderly person,
+// without its results. It reports whether it added any recorded data, in which case the caller must log the access.
+func (s *Pages) addStates(w localui.Localizer, book *register.View, sum *healthSummary) (recorded bool, err error) {
+	if sum == nil {
+		return false, nil
+	}
+	r, today := familyReader(book.Whole(), sum.Members), s.Today()
+	for i := range sum.Members {
+		m := &sum.Members[i]
+		if now := statusText(w, r.StatusOn(m.person, today)); now != "" {
+			m.States = append(m.States, now)
+		} else if s.Forms["tranh-thai"].AppliesTo(m.person, today) {
+			m.Lacks = w.Text("member.no_method")
+		}
+		for _, slug := range []string{"sang-loc-so-sinh", "kham-cao-tuoi"} {
+			form := s.Forms[slug]
+			if !form.AppliesTo(m.person, today) {
+				continue
+			}
+			m.Lacks = w.Text("member.no_check", "check", w.Text(form.Label))
+			for _, l := range slices.Backward(r.HealthEntries(m.person.ID)) {
+				if e, ok := l.Entry.(population.HealthChecked); ok && e.What == form.What {
+					m.States, m.Lacks = append(m.States, w.Text(form.Label)+": "+w.Date(e.Date)), ""
+					break
+				}
+			}
+		}
+		recorded = recorded || len(m.States) > 0
+	}
+	return recorded, r.Err()
+}
+
+// familyReader returns a Reader for the members that does not scan the book. A couple's method may be
+// recorded for the husband, and a vasectomy for his former wife, so it follows their marriages.
+func familyReader(book *register.View, members []member) *timeline.Reader {
+	var ids []population.ID
+	for _, m := range members {
+		ids = append(ids, m.person.ID)
+	}
+	for range 2 {
+		for _, id := range ids {
+			for _, record := range timeline.MergedIDs(book, id) {
+				if p := book.Person(record); p != nil {
+					ids = append(ids, record, timeline.CanonicalID(book, book.SpouseOf(p)))
+				}
+			}
+			for _, l := range timeline.LiveEntries(book, population.TypePerson, id) {
+				if k := l.Entry.Kind(); k == population.KindMarriage || k == population.KindDivorce {
+					ids = append(ids, population.Subjects(l.Entry)...)
+				}
+			}
+		}
+		slices.Sort(ids)
+		ids = slices.DeleteFunc(slices.Compact(ids), func(id population.ID) bool { return id == 0 })
+	}
+	return timeline.NewReaderAmong(book, slices.DeleteFunc(ids, func(id population.ID) bool { return !timeline.HasManMethod(book, id) }))
+}
