@@ -2,30 +2,80 @@ package stationpages_test
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// The home page shows the previous month, with its pending tasks, until the current month has events.
-func TestHomeShowsLatestMonthWithEvents(t *testing.T) {
+// The home page shows the oldest month that is still to be signed, whatever months have events.
+func TestHomeShowsTheWorkingMonth(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
-	b := w.Login("nam")
-	b.Get("/").Is(http.StatusOK).MustContain("Tháng 03/2027")
-	birth := func(d population.Date, order uint8) {
-		w.MustRecord(2, population.Birth{Household: ids[0], Order: order, Child: population.Member{Relation: population.RelChild,
-			Facts: population.Facts{Name: "Gái", Sex: population.Female, Born: d, Ethnicity: 1, Residence: 1, Mother: ids[2]}}})
-	}
-	birth(pagetest.Day(2027, 2, 20), 2)
-	b.Get("/").Is(http.StatusOK).MustContain("Tháng 02/2027", "Tháng 01/2027 chưa chốt")
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
-	if page := b.Get("/").Is(http.StatusOK).MustContain("Tháng 03/2027"); strings.Contains(page.Body, "Trai, Gái") {
-		t.Error("a newborn of a month needs no name yet")
+	b, auditor := w.Login("nam"), w.Login("kiem")
+	for _, b := range []*pagetest.Browser{b, auditor} {
+		b.Get("/").Is(http.StatusOK).MustContain("Tháng 01/2027 chưa chốt", "Quá hạn nộp", `href="/thang?ky=2027-01"`)
 	}
-	f := b.Get("/thang/khoa?ky=2027-01").Is(http.StatusOK).HiddenFields()
-	b.Post("/thang/khoa", f).Is(http.StatusOK)
-	b.Get("/").Is(http.StatusOK).MustContain("Tháng 02/2027 chưa chốt")
+	b.SignReport("2027-01").Is(http.StatusOK)
+	b.SignReport("2027-02").Is(http.StatusOK)
+	if page := auditor.Get("/").MustContain("Việc của tháng 03/2027", "Hạn nộp"); strings.Contains(page.Body, "Quá hạn") {
+		t.Error("got an overdue March on 20 March, want only its deadline")
+	}
+}
+
+// The newest entries have a page of their own, in the order of recording. The home page names nobody.
+func TestRecentEntries(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
+	w.MustRecord(2, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: population.RelChild,
+		Facts: population.Facts{Name: "Gái", Sex: population.Female, Born: pagetest.Day(2027, 2, 20), Ethnicity: 1, Residence: 1, Mother: ids[2]}}})
+	b := w.Login("nam")
+	if home := b.Get("/").MustContain(`href="/vua-ghi"`); strings.Contains(home.Body, "/nguoi/") || strings.Contains(home.Body, "Trai, Gái") {
+		t.Errorf("got home page %q, want no person, and no reminder to name a child of one month", home.Text())
+	}
+	page := b.Get("/vua-ghi").Is(http.StatusOK).MustContain("02/03/2027", "20/02/2027").Text()
+	if strings.Index(page, "20/02/2027") > strings.Index(page, "02/03/2027") {
+		t.Errorf("got %q, want the birth, which was recorded last, before the death", page)
+	}
+}
+
+// Whatever is wrong with a backup is on the home page without a click.
+func TestHomeShowsBackupWarnings(t *testing.T) {
+	var places []backups.TargetStatus
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
+		o.Maintenance.Backups = func() backups.Status { return backups.Status{Places: places} }
+	}).WithUsers()
+	b := w.Login("nam")
+	good := backups.TargetStatus{Label: "USB A", Made: pagetest.Start.Add(-time.Hour), Verified: backups.VerifiedByRestore}
+	with := func(change func(*backups.TargetStatus)) []backups.TargetStatus {
+		bad := good
+		bad.Label = "USB B"
+		change(&bad)
+		return []backups.TargetStatus{good, bad}
+	}
+	for name, c := range map[string]struct {
+		places []backups.TargetStatus
+		want   string
+	}{
+		"good":       {[]backups.TargetStatus{good}, `^$`},
+		"none":       {nil, "Chưa có bản sao lưu nào"},
+		"never":      {with(func(p *backups.TargetStatus) { p.Made = time.Time{} }), "USB B: chưa có bản nào"},
+		"old":        {with(func(p *backups.TargetStatus) { p.Made = p.Made.AddDate(0, 0, -30) }), "USB B: đã 30 ngày"},
+		"unverified": {with(func(p *backups.TargetStatus) { p.Verified = "" }), "USB B: không đạt kiểm tra"},
+		"no space":   {with(func(p *backups.TargetStatus) { p.Problem = backups.NoSpace }), "USB B: .*không đủ chỗ"},
+	} {
+		places = c.places
+		open := regexp.MustCompile(`(?s)<details>.*?</details>`).ReplaceAllString(b.Get("/").Body, "")
+		got := strings.Join(regexp.MustCompile(`<p class="note (warn|bad)".*?</p>`).FindAllString(open, -1), " ")
+		if !regexp.MustCompile(c.want).MatchString(got) {
+			t.Errorf("%s: got warnings %q, want %q", name, got, c.want)
+		}
+	}
 }

@@ -11,6 +11,7 @@ import (
 	"tramxa/localui/querypages"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
+	"tramxa/localui/stationpages/homepages"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -51,7 +52,8 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		page(writes && s.o.Slips != nil, pagekit.SlipPath, "menu.slips"),
 		page(writes && s.o.Phones != nil, pagekit.PhonesPath, "menu.phones"),
 		page(writes && s.o.Unmatched != nil, pagekit.UnmatchedPath, "menu.suspense"),
-		page(reads, "/bien-dong", "menu.events", "/da-luu", "/dinh-chinh", "/huy"))
+		page(reads, "/bien-dong", "menu.events", "/da-luu", "/dinh-chinh", "/huy"),
+		page(reads, homepages.RecentPath, "home.recent"))
 	group("menu.areas", true,
 		page(true, "/dia-ban", "menu.households", "/ho", "/nguoi"),
 		page(reads, pagekit.HamletsPath, "hamlets.title"),

@@ -2,77 +2,33 @@ package homepages
 
 import (
 	"net/http"
-	"slices"
-	"sync"
 
-	"tramxa/appliance/fieldwork/review"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 )
 
 type homeBody struct {
-	Period   string
-	Href     string // URL of the month's report
-	Tiles    []tile
-	Balance  []reports.BalanceLine
-	Homes    int
-	Waiting  uint64
-	Recent   []pagekit.EntryLine
 	Quick    []localui.Link
 	NoArea   bool
 	Empty    bool
+	CanRead  bool // the whole book
 	CanWrite bool
 	Today    string
-	Last     string // last closed month
-	CanTry   bool   // there is a practice commune to enter
+	CanTry   bool // there is a practice commune to enter
 	Alerts   alerts
 	Notices  []noticeView
 	Warnings []adminpages.WarningLine
 	Backups  *adminpages.BackupView
 	Tasks    []*taskList // the steps to go live, then those of the month
 	Todo     []pagekit.Todo
-	Lessons  []lessonLine // in the practice commune
-	Learned  string       // progress of the lessons
-	Import   string       // URL of the import page; "" if imports are disabled
+	MoreTodo []pagekit.Todo // shown on request
+	Lessons  []lessonLine   // in the practice commune
+	Learned  string         // progress of the lessons
+	Import   string         // URL of the import page; "" if imports are disabled
 }
-
-type tile struct {
-	Label string
-	N     int
-	Href  string
-}
-
-// reportCache holds the last computed report until the book changes.
-type reportCache struct {
-	mu   sync.Mutex
-	at   journal.Seq
-	from population.Period
-	rep  *report.Report
-}
-
-func (c *reportCache) get(book *register.View, p population.Period) (*report.Report, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.rep != nil && c.at == book.Applied() && c.from == p {
-		return c.rep, nil
-	}
-	rep, err := report.Compute(book, report.Options{From: p, Layout: report.Overview})
-	if err != nil {
-		return nil, err
-	}
-	c.at, c.from, c.rep = book.Applied(), p, rep
-	return rep, nil
-}
-
-// tileNames maps the formulas of report rows to the locale keys of the home page's tiles.
-var tileNames = map[string]string{"births": "kind.birth", "deaths": "kind.death", "arrivals": "kind.arrival",
-	"departures": "kind.departure", "married": "tile.married", "divorced": "tile.divorced"}
 
 // quickForms lists the forms on the home page, the most frequent first.
 var quickForms = []string{"sinh", "chet", "chuyen-den", "chuyen-di", "ket-hon", "doi-thong-tin", "ho-den"}
@@ -82,11 +38,11 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	if v.User.Role == population.RoleTechnician {
 		return localui.Redirect(w, r, "/trang-thai")
 	}
-	b := homeBody{Waiting: st.Unsent(), CanWrite: pagekit.MayWrite(v.User), CanTry: s.HasPractice && !s.InPractice, Today: v.Date(st.Today)}
+	b := homeBody{CanWrite: pagekit.MayWrite(v.User), CanTry: s.HasPractice && !s.InPractice, Today: v.Date(st.Today)}
 	if v.User.Role == population.RoleCollaborator {
 		return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
 	}
-	b.Alerts, b.Notices = s.alerts(r, v), s.notices(v.Localizer)
+	b.CanRead, b.Alerts, b.Notices = true, s.alerts(r, v), s.notices(v.Localizer)
 	b.Warnings = adminpages.LocalizeWarnings(v.Localizer, s.AdminPages.Maintenance)
 	if s.AdminPages.Maintenance.Backups != nil {
 		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance, st.Now)
@@ -96,18 +52,6 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		current = s.CheckPages.FreshCounts(r.Context())
 	}
 	err := s.View(r.Context(), func(book *register.View) error {
-		p, rep, err := s.monthShown(book, population.PeriodOf(st.Today))
-		if err != nil {
-			return err
-		}
-		b.Period, b.Href = v.Period(p), "/thang?ky="+p.String()
-		b.Homes = rep.Households
-		b.Balance = reports.BalanceLines(v.Localizer, rep, b.Href)
-		for _, row := range rep.Rows {
-			if key, ok := tileNames[row.Formula]; ok {
-				b.Tiles = append(b.Tiles, tile{v.Text(key), row.Value, b.Href + "&mau=" + report.Overview + "&so=" + row.Code + "#nguoi"})
-			}
-		}
 		if s.InPractice && b.CanWrite {
 			var done int
 			b.Lessons, done = s.lessonsDone(book)
@@ -117,15 +61,14 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		if s.ImportPages.Enabled() {
 			b.Import = localui.ImportPath
 		}
-		b.Empty = true // check the households, because with a wrong clock the report may predate them all
+		b.Empty = true
 		if err := book.Households(func(*population.Household) bool { b.Empty = false; return false }); err != nil {
 			return err
 		}
-		if last := book.LastClosed(); last != 0 {
-			b.Last = v.Period(last)
-		}
-		b.Recent = s.recent(book, v, 8)
 		if !b.CanWrite {
+			if !b.Empty {
+				b.Tasks = []*taskList{s.newMonthList(v.Localizer, book)}
+			}
 			return nil
 		}
 		return s.fillTasks(&b, v, book, current)
@@ -158,6 +101,7 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 		}
 		b.Tasks = append(b.Tasks, list)
 	}
+	b.Todo, b.MoreTodo = splitTodo(b.Todo)
 	for _, list := range b.Tasks {
 		if s.InPractice || list.markNext() {
 			break
@@ -166,43 +110,20 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 	return nil
 }
 
-// monthShown returns the month for the home page and its report: the current month or, while
-// that has no events, the previous one. A month's slips arrive after it ends.
-func (s *Pages) monthShown(book *register.View, now population.Period) (population.Period, *report.Report, error) {
-	rep, err := s.month.get(book, now)
-	if err != nil || hasEvents(rep) {
-		return now, rep, err
-	}
-	before := now.Prev()
-	if last, err := s.monthBefore.get(book, before); err != nil || hasEvents(last) {
-		return before, last, err
-	}
-	return now, rep, nil
-}
+// todoLines is the number of to-do lines that fit on a 1366×768 screen.
+const todoLines = 5
 
-func hasEvents(rep *report.Report) bool {
-	return slices.ContainsFunc(rep.Rows, func(r report.Row) bool { return tileNames[r.Formula] != "" && r.Value > 0 })
-}
-
-// recent returns the n newest entries about persons and households.
-func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.EntryLine {
-	var out []pagekit.EntryLine
-	for seq := uint64(book.Applied()); seq > 0 && len(out) < n && seq+200 > uint64(book.Applied()); seq-- {
-		if len(out) > 0 && slices.Contains(book.CommandSeqs(out[len(out)-1].Seq), seq) {
-			continue // one line per command
-		}
-		e, live := book.Entry(seq)
-		if _, yes := pagekit.IsSensitive(book, seq); yes {
-			continue
-		}
-		if e == nil || !live || len(population.Subjects(e)) == 0 && pagekit.HouseholdOf(e) == 0 || review.IsReviewEntry(book, population.LiveEntry{Seq: seq, Entry: e}) {
-			continue
-		}
-		if l, err := pagekit.DescribeCommand(v.Localizer, book, seq); err == nil {
-			out = append(out, l)
+// splitTodo returns the lines to show at once, and the others. Warnings come first and are all shown.
+func splitTodo(all []pagekit.Todo) (shown, more []pagekit.Todo) {
+	for _, l := range all {
+		if l.Warn {
+			shown = append(shown, l)
+		} else {
+			more = append(more, l)
 		}
 	}
-	return out
+	n := min(max(todoLines-len(shown), 0), len(more))
+	return append(shown, more[:n]...), more[n:]
 }
 
 // todo returns the to-do lines of the home page, in order. Their functions run on every page load, so

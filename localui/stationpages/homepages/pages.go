@@ -1,5 +1,5 @@
-// Package homepages serves the home page: the month's counts, the steps to go live and to sign a
-// month, the to-do lines of the other packages, notices, and the lessons of the practice commune.
+// Package homepages serves the home page: the steps to go live and to sign a month, the to-do lines
+// of the other packages, notices, and the lessons of the practice commune. It also lists the newest entries.
 package homepages
 
 import (
@@ -35,13 +35,12 @@ type Pages struct {
 	Notices     *notice.Board
 	HeadReset   *headreset.Resetter
 	HasPractice bool // the station has a practice commune
-
-	month, monthBefore reportCache
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
 	s.Handle("GET /{$}", nil, s.home)
+	s.Handle("GET "+RecentPath, access.WholeBook, s.recentPage)
 	s.Handle("POST "+stepsPath, access.Write, s.stepPost)
 	s.Handle("POST "+lossPath, access.Write, s.lossPost)
 	s.noticeRoutes()

@@ -17,6 +17,7 @@ import (
 // taskList is a numbered list of steps on the home page.
 type taskList struct {
 	Title string
+	Due   pagekit.Deadline // zero unless the list is about the working month
 	Note  *pagekit.Todo
 	Steps []taskStep
 }
@@ -121,15 +122,20 @@ func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return localui.Redirect(w, r, "/")
 }
 
+// newMonthList returns the working month's checklist without steps.
+func (s *Pages) newMonthList(w localui.Localizer, book *register.View) *taskList {
+	due, key := s.WorkingMonth(book), "todo.close"
+	if due.Month >= s.ThisMonth() {
+		key = "steps.month"
+	}
+	return &taskList{Title: w.Text(key, "period", w.Period(due.Month)), Due: due}
+}
+
 // monthTasks returns the checklist for the next monthly report to sign or, until that month ends, for
 // the signed report that the province has not yet received.
 func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[string]bool) (*taskList, error) {
-	now, last := s.ThisMonth(), book.LastClosed()
-	month := max(last.Next(), book.Opening().Period)
-	if last == 0 && book.Opening().Period == 0 {
-		month = now.Prev()
-	}
-	list := &taskList{}
+	list := s.newMonthList(v.Localizer, book)
+	now, last, month := s.ThisMonth(), book.LastClosed(), list.Due.Month
 	if last != 0 {
 		signed := report.Months{From: last, To: last}
 		st := s.Status()
@@ -147,7 +153,7 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 		case month < now:
 			list.Note = &pagekit.Todo{Text: unsent, Href: "/trang-thai", Warn: true}
 		default:
-			list.Title = unsent
+			list.Title, list.Due = unsent, pagekit.Deadline{}
 			list.Steps = []taskStep{
 				{Name: "slips", Href: s.slipsHref(last), State: pagekit.StepDone},
 				{Name: "checks", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
@@ -178,9 +184,7 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 	default:
 		checks.State = pagekit.StepChecking
 	}
-	list.Title = v.Text("todo.close", "period", v.Period(month))
 	if month >= now {
-		list.Title = v.Text("steps.month", "period", v.Period(month))
 		checks.Href = "/thang?ky=" + month.String()
 		sign.Href, sign.Optional = checks.Href, true
 		sign.Details = []pagekit.Todo{{Text: v.Text("steps.sign_from", "date", month.Next().First().Vi())}}
