@@ -148,6 +148,12 @@ func parsePages(lang string, l Locale, a *assets) (pageSet, error) {
 
 // Write renders a page and sends it. If rendering fails, nothing is sent.
 func (r *Renderer) Write(w http.ResponseWriter, status int, name string, p Page) error {
+	if status >= http.StatusBadRequest { // beside a refusal, a green pill would read as "saved"
+		p.Live = false
+		if p.Pill.Class == "good" {
+			p.Pill.Class, p.Pill.Sign = "off", "○"
+		}
+	}
 	return cmp.Or(p.renderer, r).WritePart(w, status, name, "layout", p.Lang, p)
 }
 

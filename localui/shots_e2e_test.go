@@ -63,6 +63,7 @@ func TestScreenshots(t *testing.T) {
 	woman := followed(w)
 	for _, shot := range append(setupShots(t), []shot{
 		{"home", srv.URL + "/"},
+		{"recent", srv.URL + "/vua-ghi"},
 		{"menu", srv.URL + "/them"},
 		{"signer", srv.URL + "/nguoi-ky"},
 		{"search", srv.URL + "/tim?q=" + url.QueryEscape("nguyen thi")},

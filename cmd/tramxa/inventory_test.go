@@ -354,7 +354,7 @@ func TestEveryKindOfState(t *testing.T) {
 	// A change that only a courier has carried comes back too.
 	u.command("", "station", "sync", "--dir", u.dir)
 	u.c.post("/ban-do/thon", url.Values{"thon.Làng Dút": {"13.12345, 107.54321"}})
-	if !u.shows("/trang-thai", "Còn 1 tệp chưa lên tỉnh") {
+	if !u.shows("/trang-thai", "Còn 1 bản sao chờ gửi") {
 		t.Error("the status page does not say that a file waits")
 	}
 	up, down := filepath.Join(u.root, "up.tramxa-thu"), filepath.Join(u.root, "down.tramxa-thu")

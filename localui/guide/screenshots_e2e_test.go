@@ -88,7 +88,7 @@ func (o *officer) firstDay() {
 	o.poll("/", "#name") // the station may still be starting
 	o.fill("name", "Trần Thị Lan", "login", "lan", "password", browsertest.Password, "again", browsertest.Password)
 	o.click("Tạo tài khoản")
-	o.shot("hom-nay", "Chọn tệp", ".top", "main .card")
+	o.shot("hom-nay", "Chọn tệp", ".top", "main .columns")
 	o.click("Chọn tệp")
 	o.navigate(func() { o.ChooseFile("#tep", o.writeBook()) })
 	o.wait("#ngay")
@@ -133,6 +133,7 @@ func (o *officer) dailyWork() {
 	o.click("Lưu")
 	o.shot("da-luu", "", ".saved")
 	o.open("/tim?q=1-" + household)
+	o.Click(".record:has([href*=tranh-thai]) .btn")
 	o.click("Dùng biện pháp tránh thai")
 	o.fill("date", "04012027")
 	o.Eval(`document.querySelector("[name=method]").value = "4"`)

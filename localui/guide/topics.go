@@ -25,6 +25,7 @@ var topics = map[string]topic{
 	"/ghi":            {"hang-ngay", "Ghi sinh, chết, chuyển đến, chuyển đi"},
 	"/thai-qua-han":   {"hang-ngay", "Ghi KHHGĐ, thai sản, khám"},
 	"/bien-dong":      {"hang-ngay", "Sửa hoặc hủy một việc ghi sai"},
+	"/vua-ghi":        {"su-co", "Mất điện khi đang làm"},
 	"/da-luu":         {"hang-ngay", "Sửa hoặc hủy một việc ghi sai"},
 	"/dinh-chinh":     {"hang-ngay", "Sửa hoặc hủy một việc ghi sai"},
 	"/huy":            {"hang-ngay", "Sửa hoặc hủy một việc ghi sai"},

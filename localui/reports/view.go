@@ -15,6 +15,7 @@ type View struct {
 	Ky, Period  string // the period as a URL parameter and as text
 	Prev, Next  string
 	CSV         string
+	FormName    string // such as 01-DSX; "" if the report is no official form
 	Title       string
 	Provisional bool
 	Rows        []monthRow
@@ -78,6 +79,9 @@ func IsHealthRow(r report.Row) bool {
 func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
 	b.Opens = href != ""
 	b.Title, b.Provisional = rep.Title().In(w.Lang), rep.Provisional
+	if report.IsForm(rep.Form) {
+		b.FormName = rep.Form
+	}
 	b.Households, b.Families, b.Hamlets = rep.Households, rep.Families, rep.Hamlets
 	b.NoData = rep.NoData
 	for _, n := range rep.Caveats() {

@@ -76,7 +76,7 @@ func TestStepsOfAMonth(t *testing.T) {
 	w.AddFamily()
 	b := w.Login("nam")
 	b.SignReport("2027-01").Is(http.StatusOK)
-	hasSteps(b, "slips=open next", "checks=open", "sign=open", "send=open").MustContain("Tháng 02/2027 chưa chốt", "Báo cáo tháng 01/2027 chưa tới tỉnh")
+	hasSteps(b, "slips=open next", "checks=open", "sign=open", "send=open").MustContain("Tháng 02/2027 chưa chốt", "01-DSX tháng 01/2027 chưa tới tỉnh")
 	b.Post(w.SlipURL(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")).Is(http.StatusOK)
 	hasSteps(b, "slips=open next").MustContain("phiếu của 0 trong 1 địa bàn")
 	b.ApproveSlip(w.SlipURL())
@@ -84,7 +84,7 @@ func TestStepsOfAMonth(t *testing.T) {
 	b.SignReport("2027-02").Is(http.StatusOK)
 	hasSteps(b, "slips=done", "checks=done", "sign=done", "send=open next")
 	acked.Store(w.LastSeq())
-	hasSteps(b, "slips=open next", "sign=open").MustContain("Tỉnh đã nhận báo cáo tháng 02/2027", "Ký được từ ngày 01/04/2027")
+	hasSteps(b, "slips=open next", "sign=open").MustContain("Tỉnh đã nhận 01-DSX tháng 02/2027", "Ký được từ ngày 01/04/2027")
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
 	hasSteps(b, "slips=open next").MustContain("Tháng 03/2027 chưa chốt")
 }

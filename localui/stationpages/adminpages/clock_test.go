@@ -35,8 +35,8 @@ func TestOfficerCorrectsWrongYear(t *testing.T) {
 	b.Post("/ngay-gio", url.Values{"dung": {"1"}}).Is(http.StatusUnprocessableEntity).MustContain("đã đổi từ lúc mở trang")
 	b.Post("/ngay-gio", url.Values{"ngay": {"03/2027"}, "gio": {"9"}}).Is(http.StatusUnprocessableEntity).MustContain("ghi đủ")
 	b.Post("/ngay-gio", url.Values{"ngay": {"20/03/2017"}, "gio": {"9"}}).Is(http.StatusUnprocessableEntity).MustContain("xem lại năm")
-	b.Post("/ngay-gio", form).Is(http.StatusOK).MustContain("bây giờ là 09:00 20/03/2027", "Bản ghi có ngày sau hôm nay", "19/03/2028")
-	if home := b.Get("/").MustContain(">20/03/2027<", "1 bản ghi có ngày sau hôm nay").Text(); strings.Contains(home, "chưa tin được") {
+	b.Post("/ngay-gio", form).Is(http.StatusOK).MustContain("bây giờ là 09:00 20/03/2027", "Việc ghi ngày sau hôm nay", "19/03/2028")
+	if home := b.Get("/").MustContain(">20/03/2027<", "1 việc ghi ngày sau hôm nay").Text(); strings.Contains(home, "chưa tin được") {
 		t.Error("the warning stays after the confirmation")
 	}
 	b.Post("/ngay-gio", url.Values{"ngay": {"21/3/2027"}, "gio": {"14h30"}}).Is(http.StatusOK).MustContain("bây giờ là 14:30 21/03/2027")

@@ -59,7 +59,7 @@ func TestPendingRestartIsShown(t *testing.T) {
 func TestMaintenanceIsOptional(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	tech := w.Login("tho")
-	tech.Get("/ky-thuat").Is(http.StatusOK).MustContain("Nhật ký")
+	tech.Get("/ky-thuat").Is(http.StatusOK).MustContain("Ghi sổ")
 	tech.Get("/ky-thuat/may").Is(http.StatusNotFound)
 	tech.Get("/ky-thuat/chan-doan.zip").Is(http.StatusNotFound)
 	tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusNotFound)

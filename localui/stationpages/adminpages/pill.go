@@ -18,7 +18,7 @@ func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 	case s.Rebuilding:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.rebuilding")}
 	case s.Line == pagekit.LineNone:
-		return localui.Pill{Class: "off", Sign: "✓", Text: w.Text("pill.local")}
+		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("pill.local")}
 	case s.Line == pagekit.LineSending && waiting > 0:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.sending", "n", w.Num(waiting))}
 	case waiting == 0 && s.AtDistrict() > 0:
@@ -28,7 +28,7 @@ func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 	case waiting == 0 && s.Acked > 0:
 		return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("pill.received", "at", w.Clock(s.AckedAt, s.Now))}
 	case waiting == 0 && s.Line != pagekit.LineWaiting:
-		return localui.Pill{Class: "off", Sign: "✓", Text: w.Text("pill.local")}
+		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("pill.local")}
 	case s.Line != pagekit.LineWaiting:
 		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("pill.waiting", "n", w.Num(waiting))}
 	}

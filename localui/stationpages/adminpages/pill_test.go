@@ -1,12 +1,16 @@
 package adminpages_test
 
 import (
+	"net/http"
+	"regexp"
 	"testing"
 	"time"
 
 	"tramxa/localui"
+	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 func TestPillShowsSyncStatus(t *testing.T) {
@@ -22,19 +26,39 @@ func TestPillShowsSyncStatus(t *testing.T) {
 		s    pagekit.Status
 		want localui.Pill
 	}{
-		{"no province", pagekit.Status{Head: 5, Now: now}, localui.Pill{Class: "off", Sign: "✓", Text: "Đã lưu tại trạm"}},
+		{"no province", pagekit.Status{Head: 5, Now: now}, localui.Pill{Class: "off", Sign: "○", Text: "Chưa nối với tỉnh"}},
 		{"all received", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle}, localui.Pill{Class: "good", Sign: "✓", Text: "Tỉnh đã nhận 15:00"}},
-		{"files wait", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, FilesWaiting: 2}, localui.Pill{Class: "wait", Sign: "●", Text: "Còn 2 tệp chưa lên tỉnh"}},
+		{"files wait", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, FilesWaiting: 2}, localui.Pill{Class: "wait", Sign: "●", Text: "Đã gửi số liệu · 2 bản sao chờ gửi"}},
 		{"received yesterday, offline now", pagekit.Status{Head: 5, Acked: 5, AckedAt: at.AddDate(0, 0, -1), Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "good", Sign: "✓", Text: "Tỉnh đã nhận 15:00 19/03/2027"}},
 		{"connected and waiting", pagekit.Status{Head: 1047, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, Connected: true}, localui.Pill{Class: "wait", Sign: "●", Text: "Chờ gửi 1.042"}},
 		{"sending", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineSending, Connected: true}, localui.Pill{Class: "wait", Sign: "↻", Text: "Đang gửi 12"}},
-		{"offline for days", pagekit.Status{Head: 17, Acked: 5, AckedAt: now.AddDate(0, 0, -3), Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Ngoại tuyến 3 ngày · chờ 12"}},
-		{"offline since the morning", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Ngoại tuyến · chờ 12"}},
+		{"offline for days", pagekit.Status{Head: 17, Acked: 5, AckedAt: now.AddDate(0, 0, -3), Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối 3 ngày · chờ gửi 12"}},
+		{"offline since the morning", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối · chờ gửi 12"}},
 		{"stopped", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineStopped}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
 		{"disk full", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, Full: true}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
 	} {
 		if got := adminpages.SyncBadge(w, c.s); got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
+		}
+	}
+}
+
+// The pill keeps its text beside a refusal, but is not green and does not turn green. Every response in these tests is
+// also checked for a green "saved" beside a refusal; see pagetest.Browser.Do.
+func TestPillBesideARefusal(t *testing.T) {
+	for line, text := range map[string]string{pagekit.LineIdle: "Tỉnh đã nhận", pagekit.LineNone: "Chưa nối với tỉnh"} {
+		w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+			o.Status = func() pagekit.Status { s := w.Status(); s.Line, s.Acked, s.AckedAt = line, s.Head, s.Now; return s }
+		}).WithUsers()
+		ids := w.AddFamily()
+		b := w.Login("nam")
+		page, form := pagetest.OpenForm(b, "/ghi/chet?nguoi="+ids[1].String(), map[string]string{"date": "31/02/2027"})
+		if page.MustContain(text, "data-live"); line == pagekit.LineIdle {
+			page.MustContain(`class="pill good"`)
+		}
+		refused := b.Post("/ghi/chet", form).Is(http.StatusUnprocessableEntity).MustContain("Chưa lưu", `class="pill off"`, text)
+		if got := regexp.MustCompile(`✓|Đã lưu|data-live`).FindString(refused.Body); got != "" {
+			t.Errorf("line %q: got %q beside a refusal, want no sign of success and no updates of the pill", line, got)
 		}
 	}
 }

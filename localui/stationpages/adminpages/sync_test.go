@@ -46,7 +46,7 @@ func TestPagesShowConnectionState(t *testing.T) {
 		"gộp lại, tự gửi lúc":              {Line: pagekit.LineIdle, Leaves: w.Now.Add(3 * time.Hour)},
 		"đang gửi, còn khoảng 30 giây":     {Line: pagekit.LineSending, Takes: 25 * time.Second},
 		"đang gửi, còn khoảng 4 phút":      {Line: pagekit.LineSending, Takes: 4 * time.Minute},
-		"ngoại tuyến, sẽ tự thử lại":       {Line: pagekit.LineWaiting},
+		"mất kết nối, sẽ tự thử lại":       {Line: pagekit.LineWaiting},
 		`data-now="ask">Gửi ngay</button>`: {Line: pagekit.LineIdle},
 	} {
 		line.Store(&x)

@@ -98,7 +98,7 @@ func TestMergeShowsInheritedValues(t *testing.T) {
 	second.Number, second.Education = "064312012345", 3
 	w.OpenHousehold(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)), second)
 	b := w.Login("nam")
-	page := b.Get(doubles).MustContain("nhận thêm từ bản ghi kia", "Số định danh: •••345")
+	page := b.Get(doubles).MustContain("nhận thêm từ dòng kia", "Số định danh: •••345")
 	for range 2 {
 		answerDuplicate(b, page, "mot").Is(http.StatusOK).MustContain("là một người", "Rút lại")
 	}

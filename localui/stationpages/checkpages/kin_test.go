@@ -108,7 +108,7 @@ func TestUncertainLinksAreListed(t *testing.T) {
 	ids := unlinked(w, 2)
 	oai, quy, phuc, sen, boy := ids[2], ids[3], ids[4], ids[5], ids[6]
 	b := w.Login("nam")
-	b.Get("/quan-he").MustContain("3 chỗ", "Mẹ đẻ của người này là ai?")
+	b.Get("/quan-he").MustContain("3 quan hệ chưa rõ", "Mẹ đẻ của người này là ai?")
 	w.View(func(v *register.View) {
 		if len(v.Children(phuc)) != 0 || !slices.Equal(v.DoubtfulChildren(phuc), []population.ID{boy}) {
 			t.Errorf("children %v, doubtful %v", v.Children(phuc), v.DoubtfulChildren(phuc))

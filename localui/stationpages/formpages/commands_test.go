@@ -50,7 +50,7 @@ func TestCommandIsAnnulledAsAUnit(t *testing.T) {
 	if deaths(w, march) != 1 || person(w, wife).Marital != population.Widowed {
 		t.Fatal("the death is not in the book")
 	}
-	if page := b.Get("/bien-dong?ky=2027-03").MustContain("1 bản ghi tính vào kỳ này"); strings.Count(page.Body, `class="entry `) != 1 {
+	if page := b.Get("/bien-dong?ky=2027-03").MustContain("1 biến động tính vào tháng này"); strings.Count(page.Body, `class="entry `) != 1 {
 		t.Errorf("the list of events does not show it once:\n%s", page.Text())
 	}
 	b.Get("/nguoi/"+wife.String()).MustContain("Chết", "Góa")

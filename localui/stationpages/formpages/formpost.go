@@ -118,7 +118,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	body.Returns = sh.returning()
 	body.Title = v.Text(sh.form.Label)
 	if body.Amends != 0 {
-		body.Title = v.Text("amend.title", "form", body.Title, "n", body.Amends)
+		body.Title = v.Text("amend.title", "form", body.Title)
 	}
 	body.Signer = s.MovePages.SignerNote(v.Localizer, sh.values.Get(forms.SlipField))
 	body.Take = body.Slug == "ho-den" && body.Brought == "" && !body.Again && s.MovePages.SupportsMovingSlips()

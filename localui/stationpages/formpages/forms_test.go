@@ -205,7 +205,7 @@ func TestForms(t *testing.T) {
 		b.Post("/huy/"+seq, f).Is(http.StatusUnprocessableEntity).MustContain("Cần ghi lý do")
 		f.Set("reason", "ghi nhầm hộ")
 		b.Post("/huy/"+seq, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "ghi nhầm hộ")
-		b.Get("/ho/" + ids[0].String()).MustContain("đã hủy bởi bản ghi")
+		b.Get("/ho/" + ids[0].String()).MustContain(">đã hủy<")
 	})
 }
 
@@ -339,7 +339,7 @@ func TestEveryFormRecords(t *testing.T) {
 		b.Post(action, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	}
 	post("/ghi/cung-nguoi", open("/ghi/cung-nguoi?nguoi="+rest[2].String(), map[string]string{"date": "15/03/2027", "canonical~": rest[1].String()}))
-	page := b.Get("/nguoi/"+rest[2].String()).Is(http.StatusOK).MustContain("Bản ghi trùng", "/ghi/bo-noi")
+	page := b.Get("/nguoi/"+rest[2].String()).Is(http.StatusOK).MustContain(">Ghi trùng<", "/ghi/bo-noi")
 	if strings.Contains(page.Body, "/ghi/chet") {
 		t.Error("a double entry is offered a death")
 	}

@@ -47,7 +47,9 @@ func (b *Browser) Do(req *http.Request) Response {
 	defer res.Body.Close()
 	body, err := io.ReadAll(res.Body)
 	b.Station.check(err)
-	return Response{b.Station.T, res.StatusCode, res.Request.URL.RequestURI(), res.Header, string(body)}
+	page := Response{b.Station.T, res.StatusCode, res.Request.URL.RequestURI(), res.Header, string(body)}
+	page.checkRefusal()
+	return page
 }
 
 // Get requests a path.

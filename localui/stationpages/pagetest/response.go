@@ -41,6 +41,18 @@ func (a Response) Is(status int) Response {
 	return a
 }
 
+var savedRE = regexp.MustCompile(`class="pill good"|class="(?:pill|note good)[^>]*>(?:<span[^>]*>.</span>)?[^<]*[Đđ]ã lưu`)
+
+// checkRefusal checks that a page that refuses something has no green pill, and that neither its pill nor a green note says "saved".
+func (a Response) checkRefusal() {
+	a.T.Helper()
+	if a.Status >= http.StatusBadRequest || strings.Contains(a.Body, `class="note bad" role="alert"`) {
+		if got := savedRE.FindString(a.Body); got != "" {
+			a.T.Errorf("%s (%d): got %q beside a refusal, want no sign of success", a.Path, a.Status, got)
+		}
+	}
+}
+
 // MustBePDF checks that the response is a PDF.
 func (a Response) MustBePDF() {
 	a.T.Helper()

@@ -73,7 +73,7 @@ func TestOpeningDateCanBeCorrectedUntilAMonthIsSigned(t *testing.T) {
 	for _, bad := range []string{"", "02/2027", "31/02/2027", "01/04/2027", "01/01/1927"} {
 		correct(bad).Is(http.StatusUnprocessableEntity).MustContain("Ghi đủ ngày, tháng, năm")
 	}
-	correct("01/01/2027").Is(http.StatusOK).MustContain("3 bản ghi")
+	correct("01/01/2027").Is(http.StatusOK).MustContain("3 việc đã ghi")
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 1, 20)}) // before the first date, so only possible now
 	check := func() {
 		t.Helper()
@@ -206,7 +206,7 @@ func TestOpenBookOfRelease97433b6(t *testing.T) {
 	}
 	reportHas(b, "2026-Q2", "row 2", "1", "unclassified 2", "2")
 	b.Get("/thang?ky=2026-Q2&so=unclassified.2").MustContain("Hồ Văn Khách", "Lê Thị Lâu", "thời gian tạm trú")
-	b.Get("/thang/khoa?ky=2026-04").MustContain("2 người ghi “Tạm trú”")
+	b.Get("/thang/khoa?ky=2026-04").MustContain("2 người tạm trú chưa được tính")
 	b.Get("/mo-so").MustContain("01/01/2026")
 
 	lau := regexp.MustCompile(`value="([^"]+)"> Lê Thị Lâu`).FindStringSubmatch(b.Get("/tam-tru").MustContain("Hồ Văn Khách", "Lê Thị Lâu").Body)
@@ -234,7 +234,7 @@ func TestAnInterruptedCorrectionBlocksSigning(t *testing.T) {
 	}
 	b := w.Login("nam")
 	b.Get("/thang/khoa?ky=2027-01").MustContain("Phải làm trước", "Việc sửa ngày mở sổ chưa xong")
-	b.Post("/mo-so", url.Values{"ngay": {"01/01/2027"}}).Is(http.StatusOK).MustContain("1 bản ghi")
+	b.Post("/mo-so", url.Values{"ngay": {"01/01/2027"}}).Is(http.StatusOK).MustContain("1 việc đã ghi")
 	b.SignReport("2027-01").Is(http.StatusOK).MustContain("đã ký, lần 1")
 	reportHas(b, "2027-01", "balance end", "3")
 }

@@ -30,7 +30,7 @@ func TestWorkingMonth(t *testing.T) {
 	check := func(path, want string) {
 		t.Helper()
 		got := tags.ReplaceAllString(heading.FindStringSubmatch(b.Get(path).Is(200).Body)[1], "")
-		if got = strings.TrimSpace(strings.Replace(got, " đang mở", "", 1)); !strings.HasSuffix(got, want) {
+		if got = strings.TrimSpace(strings.Replace(got, " chưa chốt", "", 1)); !strings.HasSuffix(got, want) {
 			t.Errorf("%s on %v: got %q, want it to end in %q", path, today, got, want)
 		}
 	}
