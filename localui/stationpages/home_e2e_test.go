@@ -69,7 +69,7 @@ func TestHomeFitsOneScreen(t *testing.T) {
 	}
 	head.UploadList("/nhap", "so.csv", file.String()).Is(http.StatusOK)
 	head.WaitForTask(head.Post("/nhap/vao", nil)).MustContain("Đã nhập vào sổ")
-	head.Get("/nguoi-trung?moi=1")
+	head.Get("/nguoi-trung")
 	for _, login := range []string{"huong", "nam", "kiem"} {
 		check(w, "imported", login)
 	}
