@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -42,11 +44,15 @@ func TestHomeFitsOneScreen(t *testing.T) {
 	check := func(w *pagetest.Station, state, login string) {
 		t.Helper()
 		h := openAs(t, browser, w, login, "/")
+		h.WaitPage("/", ".today .columns")
 		height, _ := strconv.Atoi(h.Eval(`String(document.documentElement.scrollHeight)`))
 		words, _ := strconv.Atoi(h.Eval(`String(document.body.innerText.match(/\S*[\p{L}\p{N}]\S*/gu).length)`))
 		t.Logf("%s, %s: %d px, %d words", state, login, height, words)
 		if height != 650 || words == 0 || words > maxWords {
 			t.Errorf("%s, %s: got %d px and %d words, want 650 px and at most %d words:\n%s", state, login, height, words, maxWords, h.Eval(`document.body.innerText`))
+		}
+		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
+			h.Screenshot(filepath.Join(dir, "home-"+state+"-"+login+".png"))
 		}
 		h.CheckAccessibility("home")
 		h.SetViewport(360, 740)

@@ -75,9 +75,11 @@ func (s *Pages) addStates(w localui.Localizer, book *register.View, sum *healthS
 }
 
 // familyReader returns a Reader for the members that does not scan the book. A couple's method may be
-// recorded for the husband, and a vasectomy for his former wife, so it follows their marriages.
+// recorded for the husband, and a vasectomy for his former wife, so it follows their marriages
+// and looks at everyone who has lived in their households.
 func familyReader(book *register.View, members []member) *timeline.Reader {
 	var ids []population.ID
+	homes := make(map[population.ID]bool)
 	for _, m := range members {
 		ids = append(ids, m.person.ID)
 	}
@@ -86,6 +88,9 @@ func familyReader(book *register.View, members []member) *timeline.Reader {
 			for _, record := range timeline.MergedIDs(book, id) {
 				if p := book.Person(record); p != nil {
 					ids = append(ids, record, timeline.CanonicalID(book, book.SpouseOf(p)))
+					for _, stay := range p.Stays {
+						homes[stay.Household] = true
+					}
 				}
 			}
 			for _, l := range timeline.LiveEntries(book, population.TypePerson, id) {
@@ -94,8 +99,16 @@ func familyReader(book *register.View, members []member) *timeline.Reader {
 				}
 			}
 		}
-		slices.Sort(ids)
-		ids = slices.DeleteFunc(slices.Compact(ids), func(id population.ID) bool { return id == 0 })
+		ids = unique(ids)
 	}
-	return timeline.NewReaderAmong(book, slices.DeleteFunc(ids, func(id population.ID) bool { return !timeline.HasManMethod(book, id) }))
+	for home := range homes {
+		ids = append(ids, book.SheetLines(home)...)
+	}
+	return timeline.NewReaderAmong(book, slices.DeleteFunc(unique(ids), func(id population.ID) bool { return !timeline.HasManMethod(book, id) }))
+}
+
+// unique sorts ids and removes zeros and repeats.
+func unique(ids []population.ID) []population.ID {
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id population.ID) bool { return id == 0 })
 }

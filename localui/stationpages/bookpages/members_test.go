@@ -78,19 +78,25 @@ func TestHouseholdShowsMembersStates(t *testing.T) {
 
 // A vasectomy that was recorded for a man's former wife is the method of his next wife, in whatever households they live.
 func TestMembersStateFollowsTheHusband(t *testing.T) {
-	w := pagetest.New(t).WithUsers()
-	day := pagetest.Day
-	first := w.OpenHousehold(7, married("Lê Văn An", population.RelHead, population.Male, 1988), married("Hồ Thị Bé", population.RelSpouse, population.Female, 1990))
-	second := w.OpenHousehold(8, pagetest.Resident("Mai Thị Én", population.RelHead, population.Female, 1992))
-	w.RecordConfirmed(population.ContraceptionStarted{Person: first[2], Method: 2, How: 1, Date: day(2027, 1, 5)})
-	w.RecordConfirmed(population.Divorce{A: first[1], B: first[2], Date: day(2027, 2, 1)})
-	w.RecordConfirmed(population.Marriage{A: first[1], B: second[1], Date: day(2027, 3, 1)})
-	b := w.Login("nam")
-	const want = "đang dùng: Triệt sản nam, từ 05/01/2027"
-	if got := memberStates(b.Get("/ho/" + second[0].String()))["Mai Thị Én"]; got != want {
-		t.Errorf("the next wife: got %q, want %q", got, want)
-	}
-	if got := memberStates(b.Get("/ho/" + first[0].String())); got["Lê Văn An"] != want || got["Hồ Thị Bé"] != "" {
-		t.Errorf("the former couple: got %q, want only the husband with %q", got, want)
+	for _, end := range []string{"divorce", "death"} {
+		w := pagetest.New(t).WithUsers()
+		day := pagetest.Day
+		first := w.OpenHousehold(7, married("Lê Văn An", population.RelHead, population.Male, 1988), married("Hồ Thị Bé", population.RelSpouse, population.Female, 1990))
+		second := w.OpenHousehold(8, pagetest.Resident("Mai Thị Én", population.RelHead, population.Female, 1992))
+		w.RecordConfirmed(population.ContraceptionStarted{Person: first[2], Method: 2, How: 1, Date: day(2027, 1, 5)})
+		if end == "divorce" {
+			w.RecordConfirmed(population.Divorce{A: first[1], B: first[2], Date: day(2027, 2, 1)})
+		} else {
+			w.RecordConfirmed(population.Death{Person: first[2], Date: day(2027, 2, 1)})
+		}
+		w.RecordConfirmed(population.Marriage{A: first[1], B: second[1], Date: day(2027, 3, 1)})
+		b := w.Login("nam")
+		const want = "đang dùng: Triệt sản nam, từ 05/01/2027"
+		if got := memberStates(b.Get("/ho/" + second[0].String()))["Mai Thị Én"]; got != want {
+			t.Errorf("the next wife after a %s: got %q, want %q", end, got, want)
+		}
+		if got := memberStates(b.Get("/ho/" + first[0].String())); got["Lê Văn An"] != want || got["Hồ Thị Bé"] != "" {
+			t.Errorf("the first household after a %s: got %q, want only the husband with %q", end, got, want)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/localui"
 )
 
 // Browser is an HTTP client with cookies: a browser without JavaScript.
@@ -146,11 +147,9 @@ func WithSession(pages http.Handler, token string, form func() (string, url.Valu
 			r.Host, r.RemoteAddr = "127.0.0.1", "127.0.0.1:1"
 			r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		}
-		name := "tramxa"
-		if _, port, ok := strings.Cut(r.Host, ":"); ok {
-			name += "-" + port
+		for _, practice := range []bool{false, true} {
+			r.AddCookie(&http.Cookie{Name: localui.CookieName(r, practice), Value: token})
 		}
-		r.AddCookie(&http.Cookie{Name: name, Value: token})
 		pages.ServeHTTP(w, r)
 	})
 }
