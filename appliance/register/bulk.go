@@ -146,7 +146,7 @@ func (t *loadedTable) value(i int) []byte {
 }
 
 // maxKinLinks bounds the number of households whose inferred links are cached.
-const maxKinLinks = 1 << 16
+const maxKinLinks = 1 << 13
 
 // CachedLinks implements [kin.LinkCache]. It caches only between BeginBulk and EndBulk.
 func (v *View) CachedLinks(household population.ID, infer func() []kin.DatedLink) []kin.DatedLink {

@@ -119,5 +119,6 @@ func (f *replayer) write(at uint64) error {
 	}
 	f.at = at
 	f.v.db.SetDiscardTs(at)
+	f.v.freeIdleBuffers()
 	return nil
 }

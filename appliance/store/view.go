@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
+	"github.com/dgraph-io/ristretto/v2/z"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
@@ -147,6 +149,7 @@ func (v *view) commit(txn kv.Txn, last journal.Seq, sum rowsum.Sum) error {
 		return fmt.Errorf("commit the view: %w", err)
 	}
 	v.sum = sum
+	v.freeIdleBuffers()
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.applied.Store(uint64(last))
@@ -156,6 +159,15 @@ func (v *view) commit(txn kv.Txn, last journal.Seq, sum rowsum.Sum) error {
 	}
 	v.db.SetDiscardTs(keep)
 	return nil
+}
+
+// freeIdleBuffers empties badger's pool of buffers for building tables, which no option limits. During a long
+// series of writes each of its eight buffers grows to twice a memtable's size, and together they fill the heap.
+func (v *view) freeIdleBuffers() {
+	pool := reflect.ValueOf(v.db).Elem().FieldByName("allocPool")
+	for range pool.Elem().FieldByName("allocCh").Len() {
+		(*z.AllocatorPool)(pool.UnsafePointer()).Get(0, "").Release()
+	}
 }
 
 // fits reports whether the given rows and bytes of keys and values fit in one transaction.

@@ -10,7 +10,7 @@ import (
 // limit that allows the heap to grow by room bytes. A large file raises the limit, even above the
 // configured one, or garbage collection would take longer than the import.
 const (
-	room    = 72 << 20 // bytes
+	room    = 52 << 20 // bytes
 	percent = 40       // GOGC
 	least   = 40 << 20 // base allowance in bytes
 	perLine = 670      // bytes per row
