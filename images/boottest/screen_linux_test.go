@@ -181,6 +181,24 @@ func (s *screen) download(file string) {
 	s.press("ctrl+a", ":"+file, "Return")
 }
 
+// printReport prints the month's report as soon as the dialog accepts it, and returns the text that the
+// printer got. Telex must be off.
+func (s *screen) printReport() (text string) {
+	s.Helper()
+	s.sh(`mkdir /run/own; systemd-run -q ippeveprinter -k -d /run/own -c /bin/true -f application/pdf,image/pwg-raster -p 8631 own
+		for i in $(seq 180); do lpadmin -p May_in -E -v ipp://localhost:8631/ipp/print -m everywhere && break; sleep 1; done; lpadmin -d May_in`)
+	s.press("ctrl+l", ":127.0.0.1:8480/thang.pdf", "Return")
+	s.see("01-DSX")
+	s.run("xdotool", "key", "ctrl+p")
+	s.await("a printed job", func() bool {
+		s.run("xdotool", "key", "Return")
+		text = s.sh("pdftotext /run/own/1-*.pdf - 2>/dev/null || true")
+		return text != ""
+	})
+	s.idle()
+	return text
+}
+
 // crash kills the browser once it runs.
 func (s *screen) crash() {
 	s.Helper()
@@ -229,6 +247,10 @@ func TestScreen(t *testing.T) {
 		z, err := zip.OpenReader("/proc/" + s.init + "/root/run/tramxa/sticks/sdz1/a.xlsx")
 		return err == nil && z.Close() == nil
 	})
+
+	if got, want := s.printReport(), "Tổng số trẻ sinh"; strings.Count(got, want) != 1 {
+		t.Errorf("printed report: got %q, want %q once", got, want)
+	}
 
 	const session = "/proc/$(systemctl show -P MainPID tramxa-desk)/root"
 	for _, c := range []struct{ what, script string }{
