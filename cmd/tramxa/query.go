@@ -97,9 +97,9 @@ func newQueryCommand(f *pflag.FlagSet, std cliout.Stdio, node string) *queryComm
 	param("by", "rows", "same as --rows `fields`")
 	param("columns", "columns", "`field` to group columns by")
 	for _, subject := range query.Subjects {
-		for _, field := range query.Fields(subject) {
+		for _, field := range query.AllFields(subject) {
 			if f.Lookup(field.Code) == nil && field.Kind != query.Time && !(c.atHub && field.Local) {
-				value := map[query.Kind]string{query.Choice: "values", query.Number: "ranges", query.Place: "name"}[field.Kind]
+				value := map[query.Kind]string{query.Choice: "values", query.Number: "ranges", query.Place: "name", query.Text: "words"}[field.Kind]
 				param(field.Code, field.Code, "filter by `"+value+"`: "+strings.ToLower(field.Label.En))
 			}
 		}

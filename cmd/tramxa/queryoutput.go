@@ -149,7 +149,7 @@ func (c *queryCommand) showFields(args []string) error {
 	}
 	all := make(map[query.Subject][]fieldInfo)
 	for _, s := range subjects {
-		for _, f := range query.Fields(s) {
+		for _, f := range query.AllFields(s) {
 			if !c.atHub || !f.Local {
 				all[s] = append(all[s], fieldInfo{f, f.Values()})
 			}
@@ -167,7 +167,7 @@ func (c *queryCommand) showFields(args []string) error {
 				values = append(values, v.Key+"="+v.Label.In(*c.lang))
 			}
 			usage := map[query.Kind]string{query.Choice: strings.Join(values, "; "), query.Number: "number or range",
-				query.Place: "name, number or code", query.Time: "only for --rows and --columns"}[f.Kind]
+				query.Place: "name, number or code", query.Time: "only for --rows and --columns", query.Text: "words; only as a filter"}[f.Kind]
 			fmt.Fprintf(t, "  %s\t%s\t%s\n", f.Code, f.Label.In(*c.lang), usage)
 		}
 	}

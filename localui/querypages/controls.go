@@ -114,7 +114,7 @@ func (b *builder) offers(f *query.Field) bool {
 
 // unusedFields returns the offered fields that have no filter yet.
 func (b *builder) unusedFields() []*query.Field {
-	return slices.DeleteFunc(slices.Clone(query.Fields(b.Subject)), func(f *query.Field) bool {
+	return slices.DeleteFunc(slices.Clone(query.AllFields(b.Subject)), func(f *query.Field) bool {
 		return !b.offers(f) || f.Kind == query.Time || b.Filter(f.Code) != nil
 	})
 }

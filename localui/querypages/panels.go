@@ -18,7 +18,7 @@ type panel struct {
 
 	Hidden  []localui.HiddenField
 	Inputs  []input              // for a range
-	List    *input               // for several numbers
+	List    *input               // for several numbers, or words
 	Choices []localui.OptionView // for several values
 	Several bool                 // several values are selected
 	Hint    string
@@ -111,6 +111,13 @@ func (b *builder) filterPanel(f *query.Field) *panel {
 			if p.List = (&input{choiceParam, b.Text("ask.numbers"), "", example}); len(selected) > 1 {
 				p.List.Value = strings.Join(selected, ", ")
 			}
+		}
+	}
+	if f.Kind == query.Text {
+		add(query.Unknown, b.Text("ask.unknown"))
+		p.List = &input{Name: choiceParam, Label: b.Text("ask.words")}
+		if len(selected) == 1 && selected[0] != query.Unknown {
+			p.List.Value = selected[0]
 		}
 	}
 	for _, v := range b.values(f) {

@@ -126,7 +126,7 @@ func (s *scanner) countBatch(rows []uint32) []uint32 {
 
 // canBatch reports whether countBatch can count the current book.
 func (s *scanner) canBatch() bool {
-	return s.visit == nil && s.limit == nil && len(s.book.Communes) == 1
+	return s.visit == nil && s.limit == nil && s.texts == nil && len(s.book.Communes) == 1
 }
 
 // readBatch returns a field's raw values for rows.

@@ -269,6 +269,7 @@ func newCatalog() map[Subject][]*Field {
 	}
 	fields := make(map[Subject][]*Field)
 	for s, list := range all {
+		list = append(list, textFields(s)...)
 		for i := range list {
 			fields[s] = append(fields[s], &list[i])
 		}

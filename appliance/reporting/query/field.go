@@ -24,6 +24,7 @@ const (
 	Number Kind = "number" // filtered by ranges and grouped in classes
 	Place  Kind = "place"  // one of the values that Places returns
 	Time   Kind = "time"   // only for groups; Question.When selects the months
+	Text   Kind = "text"   // only for filters; a value is some words that the text contains
 )
 
 // A Field is a property of a subject to filter or group by.
@@ -42,6 +43,7 @@ type Field struct {
 
 	list    codelist.List
 	choices []choice // in addition to list
+	texts   textSource
 
 	min, max int  // the range of a number
 	width    int  // of the default classes
@@ -79,8 +81,22 @@ var (
 	notApplicableValue = Value{Key: NotApplicable, Label: text("Không áp dụng", "Not applicable")}
 )
 
-// Fields returns the fields of a subject in the order in which to offer them. The caller must not modify them.
-func Fields(s Subject) []*Field { return catalog[s] }
+// AllFields returns the fields of a subject in the order in which to offer them. The caller must not modify them.
+func AllFields(s Subject) []*Field { return catalog[s] }
+
+// Fields is like [AllFields], but returns only those that can be groups or columns of a list.
+func Fields(s Subject) []*Field {
+	return slices.DeleteFunc(slices.Clone(catalog[s]), func(f *Field) bool { return f.Kind == Text })
+}
+
+// findColumn is like findField for a group or a column of a list.
+func findColumn(s Subject, name string) (*Field, error) {
+	f, err := findField(s, name)
+	if err == nil && f.Kind == Text {
+		return nil, i18n.Errorf("“%s” chỉ dùng làm điều kiện. Hãy chọn tiêu chí khác.", "%[2]q is only for filters; choose another field", f.Label, f.Code)
+	}
+	return f, err
+}
 
 // FieldOf returns a subject's field with the given code, or nil.
 func FieldOf(s Subject, code string) *Field {
@@ -172,7 +188,7 @@ var spacedRange = regexp.MustCompile(`\s+(-|–|\.\.)\s+`)
 
 // split returns the values in a list such as "70, 75, 80". Semicolons and spaces also separate numbers.
 func (f *Field) split(list string) []string {
-	if _, err := f.normalizeValue(list); err == nil { // labels and names may contain commas
+	if _, err := f.normalizeValue(list); err == nil || f.Kind == Text { // labels and names may contain commas
 		return []string{list}
 	}
 	if f.Kind == Number && !strings.ContainsFunc(list, unicode.IsLetter) {
@@ -193,8 +209,8 @@ func (f *Field) normalizeValue(s string) (string, error) {
 		}
 	}
 	switch f.Kind {
-	case Place:
-		if s == "" {
+	case Place, Text:
+		if s == "" || f.Kind == Text && key == "" {
 			return "", i18n.Errorf("Điều kiện “%s” chưa có giá trị.", "the filter %[2]q has no value", f.Label, f.Code)
 		}
 		return norm.NFC.String(s), nil

@@ -99,7 +99,7 @@ func ColumnFields(s Subject, columns []string) (fields []*Field) {
 		columns = defaultColumns[s]
 	}
 	for _, name := range columns {
-		if f, err := findField(s, name); err == nil && !slices.ContainsFunc(registerColumns, func(c registerColumn) bool { return c.code == name }) {
+		if f, err := findColumn(s, name); err == nil && !slices.ContainsFunc(registerColumns, func(c registerColumn) bool { return c.code == name }) {
 			fields = append(fields, f)
 		}
 	}
@@ -130,7 +130,7 @@ func ListPersons(ctx context.Context, v *register.View, src Source, q Question, 
 			l.Columns, readers = append(l.Columns, RegisterColumns()[i]), append(readers, registerColumns[i].read)
 			continue
 		}
-		f, err := findField(t.Question.Subject, name)
+		f, err := findColumn(t.Question.Subject, name)
 		if err != nil {
 			var codes []string
 			for _, c := range registerColumns {

@@ -20,7 +20,7 @@ const (
 	undecided
 )
 
-// verdicts returns the verdict for each raw value of a Choice or Number field under a normalized filter.
+// verdicts returns the verdict for each raw value of a Choice, Text or Number field under a normalized filter.
 func (f *Field) verdicts(keys []string) []verdict {
 	table := make([]verdict, f.rawSize())
 	table[rawUnknown] = undecided
@@ -30,6 +30,10 @@ func (f *Field) verdicts(keys []string) []verdict {
 	}
 	if slices.Contains(keys, NotApplicable) {
 		table[rawNotApplicable] = pass
+	}
+	if f.Kind == Text {
+		table[rawBool(true)] = pass
+		return table
 	}
 	if f.Kind == Choice {
 		for _, c := range f.allChoices() {

@@ -29,6 +29,7 @@ type plan struct {
 	from, to population.Period
 	region   *Region
 	register *register.View // nil at a hub
+	texts    *register.View // register without its callback; nil unless a filter reads texts
 	limit    *limit         // nil if the user reads the whole book
 
 	books      []*bookPlan
@@ -77,7 +78,7 @@ func load(ctx context.Context, src Source, q Question, byArea bool) (_ *plan, er
 		return nil, err
 	}
 	p.reads = p.q.Fields()
-	if i := slices.IndexFunc(p.reads, func(f *Field) bool { return f.Local }); i >= 0 && p.region.AtHub {
+	if i := slices.IndexFunc(p.reads, func(f *Field) bool { return f.Local && (p.region.AtHub || f.Kind == Text && p.register == nil) }); i >= 0 {
 		return nil, i18n.Errorf("“%s” chỉ hỏi được ở trạm. Hãy bỏ tiêu chí này.", "only a station has the field %[2]q; remove it", p.reads[i].Label, p.reads[i].Code)
 	}
 	// Within drops the view's callback: counting shows no person.
@@ -97,7 +98,12 @@ func newPlan(ctx context.Context, src Source, q Question, byArea bool) (*plan, e
 	}
 	for i, filter := range p.q.Filters {
 		f := FieldOf(p.q.Subject, filter.Field)
-		if !f.isPlace() {
+		if f.Kind == Text { // these come last, so they read only the rows that pass the other filters
+			if p.texts = p.register.Whole(); src.Limited() {
+				p.texts = p.register.Within(p.register.OnlyAreas())
+			}
+			p.filters = append(p.filters, rowFilter{column: column{f.Code, f.textReader(p.texts, filter.Values)}, verdicts: f.verdicts(filter.Values), bit: 1 << i})
+		} else if !f.isPlace() {
 			p.filters = append(p.filters, rowFilter{column: column{f.Code, readerOf(p.q.Subject, f)}, verdicts: f.verdicts(filter.Values), bit: 1 << i})
 		} else if err := p.filterPlaces(i, f, filter.Values); err != nil {
 			return nil, err

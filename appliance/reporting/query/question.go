@@ -213,7 +213,7 @@ func (q Question) Normalize() (Question, error) {
 	}
 	var groups []Group
 	for _, g := range q.groups() {
-		f, err := findField(n.Subject, g.Field())
+		f, err := findColumn(n.Subject, g.Field())
 		if err != nil {
 			return Question{}, err
 		}
@@ -252,7 +252,7 @@ func (q Question) Filter(field string) []string {
 
 // Fields returns the fields that a normalized question filters or groups by.
 func (q Question) Fields() (used []*Field) {
-	for _, f := range Fields(q.Subject) {
+	for _, f := range AllFields(q.Subject) {
 		if q.Filter(f.Code) != nil || slices.ContainsFunc(q.groups(), func(g Group) bool { return g.Field() == f.Code }) {
 			used = append(used, f)
 		}

@@ -24,10 +24,10 @@ const many = maxChildren + 1
 // between returns the raw value of a number that is known to lie in [least, most].
 func between(least, most int) int { return rawBase + min(least, many)*(many+1) + min(most, many) }
 
-// rawSize returns the number of raw values of a Choice or Number field.
+// rawSize returns the number of raw values of a Choice, Text or Number field.
 func (f *Field) rawSize() int {
 	switch {
-	case f.Kind == Choice:
+	case f.Kind == Choice, f.Kind == Text:
 		return rawBase + 256
 	case f.bounded:
 		return between(many, many) + 1

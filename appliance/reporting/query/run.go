@@ -79,7 +79,7 @@ func List(ctx context.Context, src Source, q Question, cell Cell, fields ...stri
 	s := &scanner{plan: p}
 	var columns []func(*facts.Traits, *slot) Value
 	for _, name := range fields {
-		f, err := findField(p.q.Subject, name)
+		f, err := findColumn(p.q.Subject, name)
 		if err != nil {
 			return nil, err
 		}

@@ -59,6 +59,9 @@ func (s *scanner) run(ctx context.Context) error {
 			s.scanEvents()
 		}
 	}
+	if s.texts != nil {
+		return s.texts.Err()
+	}
 	return nil
 }
 

@@ -30,7 +30,7 @@ func (q Question) sentence(today population.Date, places map[string][]i18n.Text)
 		switch {
 		case f.isPlace():
 			where = slices.Insert(where, 0, phrase)
-		case q.Subject == Households && FieldOf(Events, f.Code) != nil:
+		case q.Subject == Households && FieldOf(Events, f.Code) != nil && f.Code != "address-has":
 			head = append(head, phrase)
 		default:
 			own = append(own, phrase)
@@ -123,6 +123,8 @@ func (f *Field) describe(keys []string, names []i18n.Text) i18n.Text {
 			phrases = append(phrases, i18n.Sprintf("chưa rõ %s", "of unknown %s", lower(f.Label)))
 		case key == NotApplicable:
 			phrases = append(phrases, i18n.Sprintf("không áp dụng %s", "to which “%s” does not apply", lower(f.Label)))
+		case f.Kind == Text:
+			values = append(values, i18n.Sprintf("“%s”", "“%s”", key))
 		case f.Kind == Number:
 			r, _ := f.parseRange(key)
 			values = append(values, f.describeRange(r))

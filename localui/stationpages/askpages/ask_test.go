@@ -341,3 +341,15 @@ func TestListShowsMother(t *testing.T) {
 		t.Errorf("health list: got %d rows and the full name %q, want 3 and none", len(names(page)), name)
 	}
 }
+
+func TestFilterByWords(t *testing.T) {
+	w := newStation(t)
+	b := w.Login("nam")
+	click(t, b, b.Get("/hoi"), "Khác…", "Địa chỉ").MustContain("Có các chữ này", `name="chon"`)
+	wantTotal(t, b.Get("/hoi?sua=name-has&dat=1&chon=thi+hoa"), "2")
+	b.Get("/hoi?sua=address-has&dat=1&chon=xóm+<trên>").MustContain("xóm &lt;trên&gt;")
+	list := b.Get("/hoi/danh-sach?address-has=xom+tren&sex=female&name-has=dao")
+	wantNames(t, list, "Vũ Thị Đào")
+	list.MustContain("=Xóm &lt;trên&gt;")
+	wantTotal(t, w.Login("ctv").Get("/hoi?name-has=thi+hoa"), "0")
+}

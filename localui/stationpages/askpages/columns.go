@@ -2,6 +2,7 @@ package askpages
 
 import (
 	"slices"
+	"strings"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -110,7 +111,7 @@ func defaultColumns(q query.Question) []string {
 		query.Events:     {"born", "sex", "household", "date", "event", "hamlet"},
 	}[q.Subject]
 	for _, f := range q.Fields() {
-		codes = append(codes, f.Code)
+		codes = append(codes, strings.TrimSuffix(f.Code, "-has")) // "address-has" shows the address
 	}
 	return codes
 }
