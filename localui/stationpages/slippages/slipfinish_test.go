@@ -1,11 +1,15 @@
 package slippages_test
 
 import (
+	"errors"
+	"io"
 	"net/url"
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
+	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -90,6 +94,23 @@ func TestApprovalGoesOnToTheNextArea(t *testing.T) {
 	if got := page.FocusedTag(); !strings.Contains(got, `href="/thang/khoa?ky=2027-02"`) {
 		t.Errorf("got the focus on %s, want the link to the signing page", got)
 	}
+}
+
+func TestInterruptedApprovalResumes(t *testing.T) {
+	var slips *slip.Store
+	w := pagetest.New(t, pagetest.WithSlips, func(_ *pagetest.Station, o *stationpages.Options) { slips = o.Slips }).WithUsers()
+	w.AddFamily()
+	b, at := w.Login("nam"), w.SlipURL()
+	b.Post(at, birthRow("a"))
+	b.Post(at, birthRow("b"))
+	b.Post(at, url.Values{"viec": {"nop"}})
+	_, err := slips.Approve(slip.Key{Area: w.AreaID(1), Month: population.MonthPeriod(2027, 2)}, 2, func(slip.Slip) error { return nil },
+		func(slip.Slip) (uint64, []string, error) { return 0, nil, io.ErrUnexpectedEOF })
+	if !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Fatalf("got %v, want the error of the write", err)
+	}
+	b.Post(at, approval(b.Get(at).MustContain("Duyệt chưa xong", `id="ly-do"`))).Is(200)
+	count(t, b.Get(at), "✓ đã vào sổ", 2)
 }
 
 // Without JavaScript, the jump bar's links open a table.
