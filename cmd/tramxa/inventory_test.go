@@ -361,7 +361,7 @@ func TestEveryKindOfState(t *testing.T) {
 	u.command("", "courier", "export", "--dir", u.dir, "--out", up)
 	u.command("", "courier", "import", up, "--dir", u.hub, "--out", down)
 	u.command("", "courier", "import", down, "--dir", u.dir)
-	if !u.shows("/trang-thai", "Không có tệp nào chờ gửi") {
+	if !u.shows("/trang-thai", "Không có bản sao nào chờ gửi") {
 		t.Error("a file waits after the courier's answer")
 	}
 	u.kill()
