@@ -234,6 +234,12 @@ func TestScreen(t *testing.T) {
 	s.press("Return")
 	s.see("Tìm")
 
+	if got, want := s.printReport(), "Tổng số trẻ sinh"; strings.Count(got, want) != 1 {
+		t.Errorf("printed report: got %q, want %q once", got, want)
+	}
+	s.press("alt+Left")
+	s.see("Tìm")
+
 	for file, title := range map[string]string{"a.xlsx": "Quyền lưu không hợp lệ", "/tmp/a.xlsx": "Tệp chưa được lưu"} {
 		s.download(file)
 		s.see(title)
@@ -247,10 +253,6 @@ func TestScreen(t *testing.T) {
 		z, err := zip.OpenReader("/proc/" + s.init + "/root/run/tramxa/sticks/sdz1/a.xlsx")
 		return err == nil && z.Close() == nil
 	})
-
-	if got, want := s.printReport(), "Tổng số trẻ sinh"; strings.Count(got, want) != 1 {
-		t.Errorf("printed report: got %q, want %q once", got, want)
-	}
 
 	const session = "/proc/$(systemctl show -P MainPID tramxa-desk)/root"
 	for _, c := range []struct{ what, script string }{
