@@ -27,7 +27,7 @@ type merge struct {
 	id     population.ID // of the duplicate
 }
 
-// A DuplicateCache shares the index of merged duplicates, and that of operations, between the views of one
+// A DuplicateCache shares the index of merged duplicates, and those of operations and kinds, between the views of one
 // register. The zero value is ready to use.
 type DuplicateCache struct {
 	mu         sync.Mutex
@@ -35,6 +35,7 @@ type DuplicateCache struct {
 	index      *duplicateIndex
 
 	operations operationIndex
+	kinds      kindIndex
 }
 
 // duplicates is one view's reference to the index of merged duplicates.

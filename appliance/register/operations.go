@@ -13,7 +13,14 @@ import (
 type operationIndex struct {
 	mu  sync.Mutex
 	seq uint64              // the last record included
-	ids map[string][]uint64 // by Operation.What
+	ids map[string][]uint64 // by Operation.What, and by sourceKey
+}
+
+func sourceKey(what, source string) string { return what + "\x00" + source }
+
+// OperationsFrom is like OperationsOf for one kind and Source.
+func (v *View) OperationsFrom(what, source string) []*population.Operation {
+	return v.OperationsOf(sourceKey(what, source))
 }
 
 // OperationsOf returns the operations whose What is one of kinds, in journal order. Only the first call
@@ -40,11 +47,13 @@ func (v *View) OperationsOf(kinds ...string) (list []*population.Operation) {
 		if err != nil {
 			return false, err
 		}
-		if o.ID <= committed {
-			index.ids[o.What], index.seq = append(index.ids[o.What], o.ID), o.ID
-		}
-		if slices.Contains(kinds, o.What) {
-			ids = append(ids, o.ID)
+		for _, key := range [...]string{o.What, sourceKey(o.What, o.Source)} {
+			if o.ID <= committed {
+				index.ids[key], index.seq = append(index.ids[key], o.ID), o.ID
+			}
+			if slices.Contains(kinds, key) {
+				ids = append(ids, o.ID)
+			}
 		}
 		return true, nil
 	}))

@@ -137,6 +137,19 @@ func (v *View) EntriesAfter(p population.Period, fn func(population.LiveEntry) b
 }
 
 func (v *View) entriesIn(t table, p population.Period, fn func(population.LiveEntry) bool, kinds []population.Kind) error {
+	if shared := v.book.duplicates.shared; shared != nil && v.book.inForce == 0 && len(kinds) > 0 && p != 0 {
+		seqs, err := shared.kinds.candidates(v, indexedMonth{t, p}, kinds)
+		for _, seq := range seqs {
+			s, err := v.book.resolve(seq, latest)
+			if err != nil {
+				return err
+			}
+			if s.live() && (indexedMonth{t, p}).has(s.entry) && slices.Contains(kinds, s.entry.Kind()) && !fn(population.LiveEntry{Seq: seq, Entry: s.entry}) {
+				break
+			}
+		}
+		return err
+	}
 	prefix := binary.BigEndian.AppendUint16(v.book.of(t, 2), uint16(p))
 	return v.book.scan(prefix, true, func(r row) (bool, error) {
 		if len(r.key) != 15 || len(r.val) != 2 {

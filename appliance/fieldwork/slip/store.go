@@ -13,9 +13,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/population"
 )
 
 // Dir is the subdirectory of a station's directory that holds the slip files.
@@ -66,8 +68,9 @@ func (noLedger) Recheck(string)                            {}
 // Store holds the slips of a station. It is safe for concurrent use, and changes are durable
 // when a method returns.
 type Store struct {
-	o   Options
-	dir string
+	o    Options
+	dir  string
+	used atomic.Bool // a slip is known to exist
 
 	mu    sync.Mutex
 	files map[Key]*file
@@ -129,6 +132,43 @@ func (s *Store) List() ([]Key, error) {
 		}
 	}
 	return out, nil
+}
+
+// IsEmpty reports whether the station has no slip.
+func (s *Store) IsEmpty() (bool, error) {
+	if s.used.Load() {
+		return false, nil
+	}
+	keys, err := s.List()
+	s.used.Store(len(keys) > 0)
+	return len(keys) == 0, err
+}
+
+// Unapproved returns the keys of the areas' slips from month first through last that are begun and not approved, or
+// that cannot be read, by month. Unlike Get, it does not read a slip again that it knows to be approved.
+func (s *Store) Unapproved(areas []*population.Area, first, last population.Period) (keys []Key) {
+	for month := first; month <= last; month++ {
+		for _, a := range areas {
+			if k := (Key{Area: a.ID, Month: month}); !s.knownApproved(k) {
+				if now, err := s.Get(k); err != nil || now.Lines > 0 && now.State() != Approved {
+					keys = append(keys, k)
+				}
+			}
+		}
+	}
+	return keys
+}
+
+func (s *Store) knownApproved(k Key) bool {
+	s.mu.Lock()
+	f := s.files[k]
+	s.mu.Unlock()
+	if f == nil {
+		return false
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.slip.State() == Approved && f.slip.Lines >= s.o.Ledger.ChangeCount(k.Path())
 }
 
 // Get returns the slip k, or an empty draft if it does not exist yet. The error wraps

@@ -40,9 +40,9 @@ var ErrAlreadyRecorded = errors.New("the slip is already in the register")
 // UntrackedOp returns an operation that wrote the slip to the register but that the slip's own
 // state does not reflect, or 0.
 func UntrackedOp(v *register.View, now slip.Slip) uint64 {
-	for _, o := range slices.Backward(v.Operations()) {
+	for _, o := range slices.Backward(v.OperationsFrom(Operation, now.Key.Source())) {
 		under := o.ID == now.Op() && (!o.Ended || now.State() == slip.Approved || now.State() == slip.Approving)
-		if o.What != Operation || o.Source != now.Key.Source() || under || v.IsOperationUndone(o.ID) {
+		if under || v.IsOperationUndone(o.ID) {
 			continue
 		}
 		wrote := false

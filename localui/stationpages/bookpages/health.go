@@ -109,7 +109,11 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	for i := range b.Months {
 		b.Months[i] = i + 1
 	}
-	timelines := timeline.NewReader(book.Whole()) // a husband or child in another area counts too
+	var members []member
+	for _, p := range people {
+		members = append(members, member{person: p})
+	}
+	timelines := familyReader(book.Whole(), members) // a husband or child in another area counts too
 	for _, p := range people {
 		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.StatusOn(p, today)
 		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: statusText(v.Localizer, status), Forms: s.healthForms(v.Localizer, p, today)}

@@ -91,6 +91,10 @@ func familyReader(book *register.View, members []member) *timeline.Reader {
 					for _, stay := range p.Stays {
 						homes[stay.Household] = true
 					}
+					live := population.InFoldOrder(book.LiveEntries(population.Ref{Type: population.TypePerson, ID: record}))
+					for n := 1; n < len(live); n++ { // the health page also shows the years with a former spouse
+						ids = append(ids, population.FoldPerson(record, live[:n]).Spouse)
+					}
 				}
 			}
 			for _, l := range timeline.LiveEntries(book, population.TypePerson, id) {

@@ -204,14 +204,14 @@ func (s *Pages) slipsHref(month population.Period) string {
 // never used slips it is done when the month is over and has events.
 func (s *Pages) slipsStep(w localui.Localizer, book *register.View, month population.Period) (taskStep, error) {
 	step := taskStep{Name: "slips", Href: s.slipsHref(month), State: pagekit.StepOpen}
-	var keys []slip.Key
+	unused := true
 	var err error
 	if s.SlipPages.Slips != nil {
-		if keys, err = s.SlipPages.Slips.List(); err != nil {
+		if unused, err = s.SlipPages.Slips.IsEmpty(); err != nil {
 			return step, err
 		}
 	}
-	if len(keys) == 0 {
+	if unused {
 		if month >= s.ThisMonth() {
 			return step, nil
 		}
@@ -227,11 +227,9 @@ func (s *Pages) slipsStep(w localui.Localizer, book *register.View, month popula
 			continue
 		}
 		areas++
-		if key := (slip.Key{Area: a.ID, Month: month}); slices.Contains(keys, key) {
-			// The slip's own page reports a file that cannot be read.
-			if now, err := s.SlipPages.Slips.Get(key); err == nil && now.State() == slip.Approved {
-				approved++
-			}
+		// The slip's own page reports a file that cannot be read.
+		if now, err := s.SlipPages.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil && now.State() == slip.Approved {
+			approved++
 		}
 	}
 	step.State = doneIf(approved == areas)

@@ -212,19 +212,16 @@ func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report
 }
 
 // SlipTodos returns the home page's to-do lines for recent slips that await approval or were returned.
-func (s *Pages) SlipTodos(v *localui.Visit, _ *register.View) (lines []pagekit.Todo, err error) {
+func (s *Pages) SlipTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
 	if s.Slips == nil {
 		return nil, nil
 	}
 	const months = 3 // older slips were left on purpose, and the page must load quickly
 	this := population.PeriodOf(s.Today())
-	keys, err := s.Slips.List()
+	keys := s.Slips.Unapproved(book.Areas(), this-months, this)
 	count := func(key string, states ...slip.State) {
 		first, n := this, 0
 		for _, k := range keys {
-			if k.Month < this-months {
-				continue
-			}
 			if now, err := s.Slips.Get(k); err == nil && slices.Contains(states, now.State()) {
 				first, n = min(first, k.Month), n+1
 			}
@@ -235,7 +232,7 @@ func (s *Pages) SlipTodos(v *localui.Visit, _ *register.View) (lines []pagekit.T
 	}
 	count("slip.todo", slip.HandedIn, slip.Approving)
 	count("slip.todo_returned", slip.Returned)
-	return lines, err
+	return lines, nil
 }
 
 // expectsSlip reports whether the area was open at the end of the month, whatever it is now.

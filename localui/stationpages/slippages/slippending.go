@@ -20,14 +20,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 	if s.Slips == nil || !pagekit.ClosesMonth(book, m) {
 		return nil, nil
 	}
-	keys, err := s.Slips.List()
-	if err != nil {
-		return nil, err
-	}
-	for _, k := range keys {
-		if k.Month < m.To-monthsBack || book.Area(k.Area) == nil {
-			continue
-		}
+	for _, k := range s.Slips.Unapproved(book.Areas(), m.To-monthsBack, s.ThisMonth()) {
 		now, err := s.Slips.Get(k)
 		if err != nil {
 			s.Log.Error("localui: cannot read a slip", "error", err)
