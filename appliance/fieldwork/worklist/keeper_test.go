@@ -24,7 +24,7 @@ const households = 6
 func spoiled(t *testing.T, seed uint64) (appliance.Options, []byte) {
 	o := create(t)
 	s := open(t, o, "1")
-	s.write(0, muddletest.New(seed, mint, households).Opening()...)
+	s.WriteUnchecked(0, muddletest.New(seed, mint, households).Opening()...)
 	s.lists()
 	s.keeper.Spoil()
 	s.close()
@@ -67,18 +67,18 @@ func TestFileOfAnotherBranchIsRejected(t *testing.T) {
 	t.Parallel()
 	o, m := create(t), muddletest.New(1, mint, households)
 	s := open(t, o, "1")
-	s.write(0, m.Opening()...)
+	s.WriteUnchecked(0, m.Opening()...)
 	s.close()
 	restored := o
 	restored.Dir = filepath.Join(t.TempDir(), "restored")
 	must(0, os.CopyFS(restored.Dir, os.DirFS(o.Dir)))
 	s = open(t, o, "1")
-	s.write(0, m.Month(muddletest.Start, 10)...)
+	s.WriteUnchecked(0, m.Month(muddletest.Start, 10)...)
 	s.lists()
 	s.close()
 	must(0, os.CopyFS(filepath.Dir(fileOf(restored)), os.DirFS(filepath.Dir(fileOf(o)))))
 	s = open(t, restored, "1")
-	s.write(0, m.Month(muddletest.Start+1, 12)...)
+	s.WriteUnchecked(0, m.Month(muddletest.Start+1, 12)...)
 	if s.lists(); !strings.Contains(s.log.String(), "other records") {
 		t.Errorf("got the log %q, want the file to be rejected", &s.log)
 	}
@@ -109,12 +109,12 @@ func TestDuplicatesFollowTheChanges(t *testing.T) {
 		c := synthetic.New(synthetic.Options{Seed: seed, Persons: testsize.Pick(1500, 6000), Mint: mint, Errors: synthetic.TypicalErrorRates()})
 		o, rng := create(t), rand.New(rand.NewPCG(uint64(seed), 30))
 		s := open(t, o, "1")
-		s.write(0, c.SetupEntries()...)
+		s.WriteUnchecked(0, c.SetupEntries()...)
 		var entries []population.Entry
 		for _, h := range c.Households {
 			entries = append(entries, h)
 		}
-		s.write(0, entries...)
+		s.WriteUnchecked(0, entries...)
 		_, whole := s.lists()
 		s.close()
 		s = open(t, o, "1")
@@ -142,24 +142,24 @@ func TestDuplicatesFollowTheChanges(t *testing.T) {
 			d := openPairs(l)[rng.IntN(len(openPairs(l)))]
 			switch step % 6 {
 			case 0, 1:
-				s.write(0, population.Arrival{Household: other.ID, Member: again(m), Date: day, Period: per})
+				s.WriteUnchecked(0, population.Arrival{Household: other.ID, Member: again(m), Date: day, Period: per})
 			case 2:
 				serial++
 				h.ID, h.Number.Number, h.Members = population.NewID(mint, serial), serial, slices.Clone(h.Members)
 				for i := range h.Members {
 					h.Members[i] = again(h.Members[i])
 				}
-				s.write(0, h)
+				s.WriteUnchecked(0, h)
 			case 3:
-				seq := s.write(0, population.SamePerson{Canonical: d.A, Other: d.B, Date: day, Period: per})
+				seq := s.WriteUnchecked(0, population.SamePerson{Canonical: d.A, Other: d.B, Date: day, Period: per})
 				if s.lists(); step%12 == 3 {
-					s.write(0, population.Annulment{First: seq, Last: seq})
+					s.WriteUnchecked(0, population.Annulment{First: seq, Last: seq})
 				}
 			case 4:
-				s.write(0, population.InformationChanged{Person: d.B, Date: day, Period: per, To: population.Facts{Name: m.Name, Born: m.Born, Number: m.Number},
+				s.WriteUnchecked(0, population.InformationChanged{Person: d.B, Date: day, Period: per, To: population.Facts{Name: m.Name, Born: m.Born, Number: m.Number},
 					Changed: []population.Field{population.FieldName, population.FieldBorn, population.FieldNumber}})
 			case 5:
-				s.write(0, population.HouseholdChanged{Household: h.ID, Area: other.Area, Number: population.HouseholdNumber{Number: 5000 + uint32(step)}, Date: day, Period: per})
+				s.WriteUnchecked(0, population.HouseholdChanged{Household: h.ID, Area: other.Area, Number: population.HouseholdNumber{Number: 5000 + uint32(step)}, Date: day, Period: per})
 			}
 			if _, rows := s.lists(); rows > min(whole/5, 3000) {
 				t.Errorf("seed %d, step %d: got %d rows read, want far fewer than the book's %d", seed, step, rows, whole)

@@ -107,6 +107,35 @@ func readLists(v *register.View, l *worklist.Lists, today population.Date, since
 	return r
 }
 
+// addIndexes adds the results of the register's shared indexes to got, and those of its scans to want.
+func addIndexes(v *register.View, per population.Period, got, want results) {
+	kinds := []population.Kind{population.KindBirth, population.KindDeath, population.KindHouseholdOpened, population.KindContraceptionStarted}
+	for p := per - 3; p <= per; p++ {
+		for name, each := range map[string]func(population.Period, func(population.LiveEntry) bool, ...population.Kind) error{"period": v.EntriesOfPeriod, "month": v.EntriesOfMonth} {
+			must(0, each(p, func(l population.LiveEntry) bool { got.add(name, l.Seq); return true }, kinds...))
+			must(0, each(p, func(l population.LiveEntry) bool {
+				if slices.Contains(kinds, l.Entry.Kind()) {
+					want.add(name, l.Seq)
+				}
+				return true
+			}))
+		}
+	}
+	must(0, v.Persons(func(p *population.Person) bool {
+		got.add("merged", p.ID, v.MergedInto(p.ID), slices.Contains(v.Duplicates(p.Same), p.ID))
+		want.add("merged", p.ID, p.Same, p.Same != 0)
+		return true
+	}))
+	for _, o := range v.OperationsOf("import", "undo") {
+		got.add("operations", *o)
+	}
+	for _, o := range v.Operations() {
+		if o.What != "review" {
+			want.add("operations", *o)
+		}
+	}
+}
+
 // openPairs returns the undecided pairs of the lists, sorted.
 func openPairs(l *worklist.Lists) (pairs []match.Duplicate) {
 	for _, g := range slices.Concat(l.Duplicates(false), l.Duplicates(true)) {
@@ -142,7 +171,7 @@ type history struct {
 }
 
 func (h *history) add(op uint64, e population.Entry) uint64 {
-	seq := h.write(op, h.muddle.Add(e))
+	seq := h.WriteUnchecked(op, h.muddle.Add(e))
 	h.begins[seq] = e.Kind() == population.KindOperationBegun
 	return seq
 }
@@ -179,7 +208,7 @@ func (h *history) step(n uint32, per population.Period) {
 			if a, ok := e.(population.Annulment); ok && (h.begins[a.First] || h.begins[a.Last]) { // the rules forbid it
 				e = population.HouseholdChanged{Household: homes[0], Date: per.First(), Period: per}
 			}
-			h.write(0, e)
+			h.WriteUnchecked(0, e)
 		}
 	}
 }
@@ -192,7 +221,7 @@ func TestKeptListsEqualTheWholeBook(t *testing.T) {
 			t.Parallel()
 			o := create(t)
 			h := &history{station: open(t, o, "1"), muddle: muddletest.New(seed, mint, 8), begins: make(map[uint64]bool), rng: rand.New(rand.NewPCG(seed, 30))}
-			h.write(0, h.muddle.Opening()...)
+			h.WriteUnchecked(0, h.muddle.Opening()...)
 			h.review = h.add(0, population.OperationBegun{What: "review"})
 			backup := o
 			backup.Dir = filepath.Join(t.TempDir(), "backup")
@@ -209,6 +238,7 @@ func TestKeptListsEqualTheWholeBook(t *testing.T) {
 					want.add("duplicates", slices.SortedFunc(slices.Values(match.UnresolvedDuplicates(v, must(all, err))), byPersons))
 					got.addSelections(agencylist.Select(housed(v, must(facts.Of(v)).Members()), l.Births(), today, agencylist.Lists()...))
 					want.addSelections(must(agencylist.Find(v, today, agencylist.Lists()...)))
+					addIndexes(v, per, got, want)
 					for _, r := range []results{got, want} {
 						for name := range r {
 							if !slices.Equal(got[name], want[name]) {

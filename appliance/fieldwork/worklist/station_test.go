@@ -5,17 +5,13 @@ import (
 	"context"
 	"log/slog"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/worklist"
-	"tramxa/appliance/journal"
-	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/factstore"
-	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/appliance/synthetic/appliancetest"
 )
@@ -56,27 +52,6 @@ func (s *station) close() {
 }
 
 func fileOf(o appliance.Options) string { return filepath.Join(o.Dir, inventory.FactsDir, "worklists") }
-
-// write appends entries, as part of the operation op unless that is 0, without checking any rule. It returns the
-// last sequence number.
-func (s *station) write(op uint64, entries ...population.Entry) uint64 {
-	for some := range slices.Chunk(entries, population.MaxCommandEntries) {
-		must(s.App.Store().Update(context.Background(), func(tx *store.Tx) error {
-			for _, e := range some {
-				kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
-				if err == nil {
-					_, err = tx.Add(journal.Draft{Envelope: journal.Envelope{Kind: uint16(kind), Version: version, At: begun.Unix(), Trusted: true, Op: journal.Seq(op)}, Body: body})
-				}
-				if err != nil {
-					return err
-				}
-			}
-			return nil
-		}))
-	}
-	head, _ := s.App.Store().Head()
-	return uint64(head)
-}
 
 // lists returns the lists, and the number of rows that it took to get them.
 func (s *station) lists() (l *worklist.Lists, rows int) {

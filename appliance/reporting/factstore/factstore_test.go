@@ -7,18 +7,15 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"tramxa/appliance"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/factstore"
-	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/appliance/synthetic/muddletest"
@@ -53,23 +50,7 @@ func open(t testing.TB, o appliance.Options, program string) *station {
 	return s
 }
 
-// write appends entries without checking any rule.
-func (s *station) write(entries ...population.Entry) {
-	for some := range slices.Chunk(entries, population.MaxCommandEntries) {
-		must(s.App.Store().Update(context.Background(), func(tx *store.Tx) error {
-			for _, e := range some {
-				kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
-				if err == nil {
-					_, err = tx.Add(journal.Draft{Envelope: journal.Envelope{Kind: uint16(kind), Version: version, At: begun.Unix(), Trusted: true}, Body: body})
-				}
-				if err != nil {
-					return err
-				}
-			}
-			return nil
-		}))
-	}
-}
+func (s *station) write(entries ...population.Entry) { s.WriteUnchecked(0, entries...) }
 
 func (s *station) file() string { return filepath.Join(s.Options.Dir, inventory.FactsDir, "facts") }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -110,6 +111,33 @@ func (s *Station) MustConfirm(actor uint32, reason string, es ...population.Entr
 		s.T.Fatalf("%v: %s: %v", es[0].Kind(), a.Status, a.Findings)
 	}
 	return a
+}
+
+// WriteUnchecked appends entries without checking any rule, as part of the operation op unless that is 0. It
+// returns the last sequence number.
+func (s *Station) WriteUnchecked(op uint64, entries ...population.Entry) uint64 {
+	s.T.Helper()
+	envelope := journal.Envelope{At: s.App.Status().Now.Unix(), Trusted: true, Op: journal.Seq(op)}
+	for some := range slices.Chunk(entries, population.MaxCommandEntries) {
+		_, err := s.App.Store().Update(context.Background(), func(tx *store.Tx) error {
+			for _, e := range some {
+				kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
+				if err == nil {
+					envelope.Kind, envelope.Version = uint16(kind), version
+					_, err = tx.Add(journal.Draft{Envelope: envelope, Body: body})
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			s.T.Fatal(err)
+		}
+	}
+	head, _ := s.App.Store().Head()
+	return uint64(head)
 }
 
 // View calls fn with a snapshot of the register.

@@ -38,7 +38,7 @@ type Status struct {
 	Version    string // of the binary
 	Level      uint8  // data level; 0 means 1
 
-	FactsRepaired bool // the last nightly check found and replaced wrong facts
+	FactsRepaired bool // the last nightly check found and replaced wrong facts or work lists
 	FilesWaiting  int  // files that the hub has not acknowledged
 
 	District District
