@@ -1,6 +1,9 @@
 package adminpages_test
 
 import (
+	"encoding/json"
+	"errors"
+	"os"
 	"testing"
 	"time"
 
@@ -32,6 +35,11 @@ func TestBackupWarningFollowsSetting(t *testing.T) {
 
 func TestBackupLineNamesItsVerification(t *testing.T) {
 	now := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
+	words := localui.Localizer{Lang: "vi"}
+	b, err := os.ReadFile("locale/vi.json")
+	if err = errors.Join(err, json.Unmarshal(b, &words.Locale)); err != nil {
+		t.Fatal(err)
+	}
 	for want, p := range map[string]backups.TargetStatus{
 		"đã thử phục hồi, khớp với sổ":                                      {Verified: backups.VerifiedByRestore, Oldest: now},
 		"đã đọc lại, không lỗi; chưa thử phục hồi":                          {Verified: backups.VerifiedByRead},
@@ -39,7 +47,7 @@ func TestBackupLineNamesItsVerification(t *testing.T) {
 	} {
 		p.Made = now
 		m := adminpages.Maintenance{Backups: func() backups.Status { return backups.Status{Places: []backups.TargetStatus{p}} }}
-		if got := adminpages.NewBackupView(localui.Localizer{Lang: "vi"}, m, now).Lines[0].Text; got != want {
+		if got := adminpages.NewBackupView(words, m, now).Lines[0].Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
