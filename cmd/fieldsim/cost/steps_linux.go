@@ -191,6 +191,8 @@ func formValues(page string) url.Values {
 	return values
 }
 
+var rowID = regexp.MustCompile(` id="d\d+"`)
+
 var slipLink = regexp.MustCompile(`href="(/phieu-thu-tin/[\d-]+/\d+-\d+-\w)["?#]`)
 
 // slips types and approves the slips of three areas, with 15 rows each, and then types one of 40 rows. A small
@@ -223,6 +225,9 @@ func (r *run) slips(month string) {
 		r.step("slip rows 1–3", "page save", 3, func(i int) { rows[i]() })
 		r.step("slip rows 4–37", "page save", 34, func(i int) { rows[3+i]() })
 		r.step("slip rows 38–40", "page save", 3, func(i int) { rows[37+i]() })
+		if ids := rowID.FindAllString(r.open(paths[short], nil), -1); len(ids) != len(rows) {
+			r.fail("got %d rows on %s, want %d", len(ids), paths[short], len(rows))
+		}
 	}
 }
 
