@@ -1,31 +1,54 @@
 package store
 
 import (
+	"encoding/binary"
+	"errors"
 	"log/slog"
-	"reflect"
 	"testing"
 
-	"github.com/dgraph-io/ristretto/v2/z"
+	"github.com/dgraph-io/badger/v4"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 )
 
-// TestFreeIdleBuffers fails if an update of badger changes the unexported field that freeIdleBuffers reads.
-func TestFreeIdleBuffers(t *testing.T) {
-	size, _ := ViewOptions{}.defaults()
-	v, err := openView(t.TempDir(), size, make([]byte, 32), slog.New(slog.DiscardHandler))
+// TestFitsMatchesTransactionLimits finds badger's transaction limits by trial and checks that
+// fits never exceeds them.
+func TestFitsMatchesTransactionLimits(t *testing.T) {
+	key, err := viewKey(journal.Key{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	size, err := ViewOptions{}.defaults()
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := openView(t.TempDir(), size, key, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer v.close()
-	field := reflect.ValueOf(v.db).Elem().FieldByName("allocPool")
-	if got, want := field.Type(), reflect.TypeFor[*z.AllocatorPool](); got != want {
-		t.Fatalf("got a pool of type %v, want %v", got, want)
+	for i, valueSize := range []int{0, 60, 1 << 10, 64 << 10} {
+		txn := v.write()
+		rows, bytes := 0, 0
+		for v.fits(rows+1, bytes+8+valueSize) {
+			k := binary.BigEndian.AppendUint64(nil, uint64(rows))
+			if err := txn.Set(k, make([]byte, valueSize)); err != nil {
+				t.Fatalf("values of %d bytes: row %d fits but is refused: %v", valueSize, rows, err)
+			}
+			rows, bytes = rows+1, bytes+8+valueSize
+		}
+		if err := v.commit(txn, journal.Seq(i+1), rowsum.Sum{}); err != nil {
+			t.Fatalf("values of %d bytes: %d rows fit but are not committed: %v", valueSize, rows, err)
+		}
 	}
-	pool, idle := (*z.AllocatorPool)(field.UnsafePointer()), z.NewAllocator(1<<20, "")
-	pool.Return(idle)
-	v.freeIdleBuffers()
-	next := pool.Get(0, "")
-	defer next.Release()
-	if next == idle {
-		t.Error("got the idle buffer again, want a new one")
+	txn := v.write()
+	defer txn.Discard()
+	n := 0
+	for ; err == nil; n++ {
+		err = txn.Set(binary.BigEndian.AppendUint64(nil, uint64(n)), nil)
+	}
+	if !errors.Is(err, badger.ErrTxnTooBig) || v.fits(n, 8*n) {
+		t.Errorf("%d rows are refused (%v) but fit", n, err)
 	}
 }
