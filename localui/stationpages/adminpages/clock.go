@@ -144,7 +144,12 @@ func (n *newestEntries) after(book *register.View, today population.Date) (futur
 	defer n.mu.Unlock()
 	head := book.NewestSeq()
 	first, stale := head-min(head, scanned), make(map[uint64]bool)
-	err = book.ChangesSince(max(n.at, first), func(c register.Change) bool {
+	if n.at <= first { // all are new, so their corrections need not be traced
+		for n.at = first; n.at < head; n.at++ {
+			stale[n.at+1] = true
+		}
+	}
+	err = book.ChangesSince(n.at, func(c register.Change) bool {
 		for _, seq := range c.Affected {
 			stale[seq] = true
 		}
