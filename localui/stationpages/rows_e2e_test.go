@@ -33,7 +33,7 @@ type growingBook struct {
 	*pagetest.Station
 	work               *worklist.Keeper
 	area, home, person population.ID
-	seq                uint64 // of the household's entry
+	seq                uint64 // of the household's entry; a review begins just before
 	n                  int    // households so far
 	saves              int
 }
@@ -42,7 +42,7 @@ type growingBook struct {
 // duplicates and operations.
 func (b *growingBook) grow(area population.ID, households int) {
 	words := strings.Fields("An Bình Cúc Dũng Đào Giang Hà Hải Hoa Hùng Khoa Lan Linh Long Mai Minh Nam Nga Phúc Quân Sơn Tâm Thảo Thu Trang Tuấn Vân Việt Yến")
-	var opened, later []population.Entry
+	var opened, later, checked []population.Entry
 	for range households {
 		b.n++
 		member := func(i int, relation population.Code, sex population.Sex, year int) population.Member {
@@ -64,10 +64,12 @@ func (b *growingBook) grow(area population.ID, households int) {
 		day, per := pagetest.Day(2027, 1, 1), population.MonthPeriod(2027, 1)
 		opened = append(opened, population.HouseholdOpened{ID: population.NewID(12, uint32(1000+b.n*6)), Type: population.KindFamily, Area: area,
 			Number: population.HouseholdNumber{Number: uint32(b.n)}, Date: day, Period: per, Members: m})
+		checked = append(checked, population.HouseholdChanged{Household: population.NewID(12, uint32(1000+b.n*6)), Date: day, Period: per})
 		later = append(later, population.PregnancyNoticed{Person: m[1].ID, Date: pagetest.Day(2027, 2, 10), Due: pagetest.Day(2027, 8, 1), Period: per + 1},
 			population.OperationBegun{What: "slip", Source: fmt.Sprint(b.n)})
 	}
 	b.WriteUnchecked(0, slices.Concat(opened, later)...)
+	b.WriteUnchecked(b.seq-1, checked...)
 	b.catchUp()
 }
 

@@ -102,6 +102,9 @@ func (r *Review) CheckedHouseholds(v *register.View) (CheckedSet, error) {
 	return s, err
 }
 
+// Checked is like CheckedHouseholds for a caller who knows the households that r's entries mark.
+func (r *Review) Checked(homes map[population.ID]bool) CheckedSet { return CheckedSet{r, homes} }
+
 // CheckedBy returns the household that e marks as checked if e is part of a review, or 0.
 func CheckedBy(e population.Entry) population.ID {
 	switch e := e.(type) {

@@ -124,13 +124,19 @@ func (l *Lists) HouseholdsIn(area population.ID) (ids []population.ID) {
 
 // Reviewed is like Households, but counts those that a review has checked or that were opened after it began.
 func (l *Lists) Reviewed(op uint64) map[population.ID]int {
+	checked := l.Checked(op)
+	return l.countHomes(func(h *row[home]) bool { return h.Value.Since > op || checked[h.Owner] })
+}
+
+// Checked returns the households that the entries of a review mark as checked.
+func (l *Lists) Checked(op uint64) map[population.ID]bool {
 	checked := make(map[population.ID]bool)
 	for _, r := range l.t.Reviews {
 		if r.Value == op {
 			checked[r.Owner] = true
 		}
 	}
-	return l.countHomes(func(h *row[home]) bool { return h.Value.Since > op || checked[h.Owner] })
+	return checked
 }
 
 func (l *Lists) countHomes(counts func(*row[home]) bool) map[population.ID]int {

@@ -96,6 +96,14 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "review", v.Text("review.title"), b)
 }
 
+// checkedHouseholds returns the households that a review has checked so far.
+func (s *Pages) checkedHouseholds(book *register.View, now *review.Review) (review.CheckedSet, error) {
+	if lists, _ := s.Worklists.Peek(book); lists != nil {
+		return now.Checked(lists.Checked(now.ID)), nil
+	}
+	return now.CheckedHouseholds(book)
+}
+
 // areas counts the reviewed households by hamlet and area.
 func (b *reviewBody) areas(book *register.View, v *localui.Visit, total, seen map[population.ID]int) {
 	for _, a := range book.Areas() {

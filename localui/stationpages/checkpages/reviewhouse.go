@@ -67,7 +67,7 @@ func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			to = pagekit.ReviewPath
 			return nil
 		}
-		seen, err := now.CheckedHouseholds(book)
+		seen, err := s.checkedHouseholds(book, now)
 		if h := nextUnseen(book.HouseholdsOf(area), seen, after); h != nil {
 			to = pagekit.ReviewPath + "/ho/" + h.ID.String()
 		}
@@ -104,7 +104,7 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 		if err != nil {
 			return err
 		}
-		seen, err := now.CheckedHouseholds(book)
+		seen, err := s.checkedHouseholds(book, now)
 		if err != nil {
 			return err
 		}
@@ -143,7 +143,7 @@ func (s *Pages) reviewConfirm(w http.ResponseWriter, r *http.Request, v *localui
 		if now == nil {
 			return nil
 		}
-		seen, err := now.CheckedHouseholds(book)
+		seen, err := s.checkedHouseholds(book, now)
 		done = seen.Has(h)
 		return err
 	})

@@ -54,7 +54,7 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 		if now == nil {
 			return localui.Redirect(w, r, pagekit.ReviewPath)
 		}
-		seen, err := now.CheckedHouseholds(book)
+		seen, err := s.checkedHouseholds(book, now)
 		if err != nil {
 			return err
 		}
