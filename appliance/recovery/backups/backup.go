@@ -209,17 +209,29 @@ func OpenFolder(fsys vfs.FS, dir string) (Backup, error) {
 }
 
 // Find returns the backups in dir, which may be a target, a station's folder in a target, or a
-// standalone backup. Finding none is not an error. Like List, it may return backups together
-// with an error.
+// standalone backup, or both a target and a standalone backup. A station's newest comes last.
+// Finding none is not an error. Like List, it may return backups together with an error.
 func Find(fsys vfs.FS, dir string) ([]Backup, error) {
 	fsys = cmp.Or(fsys, vfs.OS)
-	if _, err := fsys.Stat(filepath.Join(dir, store.ManifestName)); err == nil {
-		c, err := OpenFolder(fsys, dir)
-		if err != nil {
-			return nil, err
-		}
-		return []Backup{c}, nil
+	all, err := findNightly(fsys, dir)
+	if _, serr := fsys.Stat(filepath.Join(dir, store.ManifestName)); serr != nil {
+		return all, err
 	}
+	c, cerr := OpenFolder(fsys, dir)
+	if cerr != nil {
+		return all, errors.Join(err, cerr)
+	}
+	i := slices.IndexFunc(all, func(b Backup) bool {
+		m, n := b.Manifest, c.Manifest
+		return m.Station == n.Station && m.Epoch == n.Epoch && cmp.Or(cmp.Compare(m.Seq, n.Seq), b.CreatedAt().Compare(c.CreatedAt())) > 0
+	})
+	if i < 0 {
+		i = len(all)
+	}
+	return slices.Insert(all, i, c), err
+}
+
+func findNightly(fsys vfs.FS, dir string) ([]Backup, error) {
 	all, _, err := List(fsys, dir)
 	if err != nil || len(all) > 0 {
 		return all, err

@@ -144,3 +144,17 @@ func TestBackupIsVerifiedInEveryTarget(t *testing.T) {
 		t.Errorf("best %+v", best)
 	}
 }
+
+// A technician may have written a backup by hand into the folder that later becomes a target.
+func TestFindInFolderOfBothKinds(t *testing.T) {
+	w := newFixture(t, nil)
+	w.record(t, 1)
+	_, err := w.s.Backup(t.Context(), w.stick)
+	noError(t, err)
+	w.record(t, 2)
+	w.once(t)
+	list, err := backups.Find(nil, w.stick)
+	if err != nil || len(list) != 2 || list[0].Manifest.Seq != 2 || list[1].Manifest.Seq != 4 {
+		t.Errorf("got %+v, %v; want the backups up to records 2 and 4", list, err)
+	}
+}
