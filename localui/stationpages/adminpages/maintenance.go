@@ -80,6 +80,13 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return err
 	}
+	if r.URL.Query().Get("xong") == "sao-luu" && s.Maintenance.Backups != nil { // reload until the requested backup has ended
+		next := "/ky-thuat"
+		if s.Maintenance.Backups().Running {
+			next += "?xong=sao-luu"
+		}
+		w.Header().Set("Refresh", "3; url="+next)
+	}
 	st := s.Status()
 	b.Checks = append(s.checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
 	if s.FinalizeState() != pagekit.FinalizeDone {
@@ -137,7 +144,9 @@ func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupVie
 		if p.Problem != "" {
 			l.Problem = w.Text(cmp.Or(backupProblems[string(p.Problem)], "backup.problem.failed"))
 		}
-		if p.Label == "" {
+		if p.Label == "" && p.Kind == backups.USB {
+			l.Name = "USB"
+		} else if p.Label == "" {
 			l.Name = w.Text("backup.here")
 		}
 		switch {
@@ -158,6 +167,8 @@ func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupVie
 		}
 		if p.Kind == backups.District {
 			l.describeDistrict(w, p)
+		} else if !p.There && (p.Kind == backups.USB || p.Kind == backups.Disk) {
+			l.Text += "; " + w.Text("backup.absent")
 		}
 		b.Lines = append(b.Lines, l)
 	}

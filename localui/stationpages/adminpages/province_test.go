@@ -42,6 +42,7 @@ func TestBackupLineNamesItsVerification(t *testing.T) {
 	}
 	for want, p := range map[string]backups.TargetStatus{
 		"đã thử phục hồi, khớp với sổ":                                      {Verified: backups.VerifiedByRestore, Oldest: now},
+		"đã thử phục hồi, khớp với sổ; lần sao lưu vừa rồi không thấy cắm":  {Verified: backups.VerifiedByRestore, Kind: backups.USB},
 		"đã đọc lại, không lỗi; chưa thử phục hồi":                          {Verified: backups.VerifiedByRead},
 		"đã đọc lại, không lỗi; thử phục hồi gần nhất lúc 15:00 06/03/2026": {Verified: backups.VerifiedByRead, Oldest: now.AddDate(0, 0, -3)},
 	} {
