@@ -88,3 +88,12 @@ func TestStepsOfAMonth(t *testing.T) {
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
 	hasSteps(b, "slips=open next").MustContain("Tháng 03/2027 chưa chốt")
 }
+
+func TestSlipDoesNotFinishTheHealthStep(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers().Finalize()
+	w.OpenHousehold(1, pagetest.Resident("Lê Văn An", population.RelHead, population.Male, 1990), pagetest.Resident("Võ Thị Lan", population.RelSpouse, population.Female, 1992))
+	b, at := w.Login("nam"), w.SlipURL()
+	b.Post(at, pagetest.SlipRow("7", "a", "ho", "1", "nguoi", "2", "method", "1", "date", "6", "du", "1")).Is(http.StatusOK)
+	b.ApproveSlip(at).MustContain("Đã duyệt")
+	hasSteps(b, "health=open next")
+}

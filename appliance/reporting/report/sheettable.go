@@ -112,7 +112,8 @@ func (s *Sheet) table(lang string, first, end int) SheetTable {
 	t.Lines = append(t.Lines, SheetLine{Name: in("Toàn xã", "Commune"), Total: true, Cells: lines[len(s.hamlets)].Cells})
 	add(hasSigned, signed, "sổ đã sửa sau khi ký, nên các số này khác dòng Toàn xã.", "the book was corrected after signing, so these differ from the commune's line.")
 	if hasStar {
-		t.Notes = append(t.Notes, in("Dấu *: số chưa đủ, vì thiếu một phần kỳ hoặc có người chưa rõ thông tin.", "An asterisk means that part of the period has no data, or some persons are unclassified."))
+		t.Notes = append(t.Notes, in("Dấu *: số chưa chắc, vì thiếu một phần kỳ hoặc có người chưa rõ thông tin. “Chưa dùng” có dấu * gồm cả người mà sổ chưa ghi biện pháp.",
+			"An asterisk means that part of the period has no data, or some persons are unclassified. A starred “No method” includes women without a record."))
 	}
 	if hasDash {
 		t.Notes = append(t.Notes, in("Dấu –: chưa có số liệu hoặc chưa rõ, không phải bằng 0.", "A dash means no data or unknown, not zero."))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -54,8 +55,8 @@ const stepsPath = "/viec"
 // goLive returns a new station's checklist, shown until the first month is signed. It moves the to-do
 // lines that belong to an unfinished step into that step, and returns the others.
 func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
-	health := false
-	if err := book.EachHealth(func(*population.HealthState) bool { health = true; return false }); err != nil {
+	health, err := hasHealthList(book)
+	if err != nil {
 		return nil, nil, err
 	}
 	staff := book.Territory().CountStaff(s.Today(), territory.Now, func(population.ID) bool { return true })
@@ -106,6 +107,22 @@ func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, tod
 	add("visitors", true, pagekit.VisitorsPath)
 	add("sheets", false, pagekit.PrintPath)
 	return list, todo, nil
+}
+
+// hasHealthList reports whether the book has health data that did not come from a slip. An imported list
+// covers most persons who have any, so the first few suffice.
+func hasHealthList(book *register.View) (found bool, err error) {
+	left := 20
+	err = book.EachHealth(func(h *population.HealthState) bool {
+		for _, l := range book.LiveEntries(population.Ref{Type: population.TypeHealth, ID: h.ID}) {
+			m, _ := book.Meta(l.Seq)
+			o := book.Operation(uint64(m.Envelope.Op))
+			found = found || o == nil || o.What != slipentry.Operation
+		}
+		left--
+		return !found && left > 0
+	})
+	return found, err
 }
 
 func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -208,3 +208,15 @@ func TestRowReadsAreBounded(t *testing.T) {
 	}
 	t.Logf("four rows read %d register rows", first)
 }
+
+func TestWarningNamesTheBride(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	groom := pagetest.Resident("Lê Văn Em", population.RelHead, population.Male, 2000)
+	groom.Marital = population.NeverMarried
+	w.OpenHousehold(1, groom)
+	b, at := w.Login("nam"), w.SlipURL()
+	b.Post(at, pagetest.SlipRow("4", "a", "ho", "1", "member.name", "Sầm Thị Dịu", "member.sex", "female", "member.born", "15/1/2001",
+		"member.relation", "2", "member.marital", "2", "date", "16")).Is(200)
+	b.Post(at, pagetest.SlipRow("6", "b", "ho", "1", "nguoi", "1", "what", "ket-hon", "value", "Sầm Thị Dịu", "date", "18")).Is(200).
+		MustContain("Sầm Thị Dịu: đang ghi là có vợ/chồng")
+}

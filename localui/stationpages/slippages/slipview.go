@@ -161,6 +161,9 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 	}
 	for _, f := range j.Findings {
 		f.Entries = slices.DeleteFunc(f.Entries, func(seq uint64) bool { return seq > sv.head })
+		if f.Who == 0 && f.Field == "b" && j.Spouse != nil { // the row itself names only the other partner
+			f.Who = j.Spouse.ID
+		}
 		var onSlip []string // they have no page to link to yet
 		f.About = slices.DeleteFunc(f.About, func(id population.ID) bool {
 			if sv.isNew(id) && id != f.Who {
