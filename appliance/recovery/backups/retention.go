@@ -15,7 +15,8 @@ type RetentionPolicy struct{ Days, Weeks, Months int }
 var DefaultPolicy = RetentionPolicy{Days: 7, Weeks: 4, Months: 12}
 
 // Surplus returns the backups in list, which is sorted oldest first, that may be removed. It
-// never includes the newest.
+// never includes the newest, nor one with more records than its successor: the station was then
+// restored from an older backup, and lacks those records.
 func (p RetentionPolicy) Surplus(list []Backup) []Backup {
 	keep := map[int]bool{}
 	periods := []struct {
@@ -36,7 +37,7 @@ func (p RetentionPolicy) Surplus(list []Backup) []Backup {
 	}
 	var gone []Backup
 	for i, c := range list {
-		if !keep[c.Number] && i < len(list)-1 {
+		if !keep[c.Number] && i < len(list)-1 && c.Manifest.Seq <= list[i+1].Manifest.Seq {
 			gone = append(gone, c)
 		}
 	}

@@ -238,3 +238,11 @@ func TestNoTargetIsAnError(t *testing.T) {
 		t.Error("the nightly job without a target: got nil, want an error, so that it is repeated")
 	}
 }
+
+func TestRetentionAfterRestoringAnOlderBackup(t *testing.T) {
+	list := []backups.Backup{madeAt(1, day1), madeAt(2, day1.Add(time.Hour)), madeAt(3, day1.Add(2*time.Hour))}
+	list[0].Manifest.Seq, list[1].Manifest.Seq, list[2].Manifest.Seq = 10, 20, 11
+	if gone := backups.DefaultPolicy.Surplus(list); len(gone) != 1 || gone[0].Number != 1 {
+		t.Errorf("got the surplus %v, want only backup 1", gone)
+	}
+}
