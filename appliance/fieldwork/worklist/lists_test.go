@@ -29,7 +29,7 @@ import (
 // results holds each list as lines of text, by name.
 type results map[string][]string
 
-func (r results) add(list string, values ...any) { r[list] = append(r[list], fmt.Sprint(values)) }
+func (r results) add(list string, values ...any) { r[list] = append(r[list], fmt.Sprintln(values...)) }
 
 func (r results) addSelections(found []agencylist.Selection) {
 	for i, l := range agencylist.Lists() {
