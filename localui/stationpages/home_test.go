@@ -20,11 +20,11 @@ func TestHomeShowsTheWorkingMonth(t *testing.T) {
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
 	b, auditor := w.Login("nam"), w.Login("kiem")
 	for _, b := range []*pagetest.Browser{b, auditor} {
-		b.Get("/").Is(http.StatusOK).MustContain("Tháng 01/2027 chưa chốt", "Quá hạn nộp", `href="/thang?ky=2027-01"`)
+		b.Get("/").Is(http.StatusOK).MustContain("Tháng 01/2027 chưa chốt", "đã quá hạn", `href="/thang?ky=2027-01"`)
 	}
 	b.SignReport("2027-01").Is(http.StatusOK)
 	b.SignReport("2027-02").Is(http.StatusOK)
-	if page := auditor.Get("/").MustContain("Việc của tháng 03/2027", "Hạn nộp"); strings.Contains(page.Body, "Quá hạn") {
+	if page := auditor.Get("/").MustContain("Việc của tháng 03/2027", "Hạn nộp"); strings.Contains(page.Body, "đã quá hạn") {
 		t.Error("got an overdue March on 20 March, want only its deadline")
 	}
 }

@@ -52,6 +52,6 @@ func TestTheClosingPageUsesTheProvincesCalendar(t *testing.T) {
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
-	b.Get("/thang/khoa?ky=2027-01").MustContain("Quá hạn nộp: 22/02/2027") // the circular's 15 working days, and a holiday
-	b.Get("/thang/khoa?ky=2027-02").MustContain("Quá hạn nộp: 04/03/2027") // 1, 3 and 4 March
+	b.Get("/thang/khoa?ky=2027-01").MustContain("Hạn nộp: 22/02/2027, đã quá hạn") // the circular's 15 working days, and a holiday
+	b.Get("/thang/khoa?ky=2027-02").MustContain("Hạn nộp: 04/03/2027, đã quá hạn") // 1, 3 and 4 March
 }

@@ -51,7 +51,7 @@ func TestWorkingMonth(t *testing.T) {
 	today = day(2027, 1, 21)
 	both("12/2026 Hạn nộp: 21/01/2027")
 	today = day(2027, 1, 22)
-	both("12/2026 ⚠ Quá hạn nộp: 21/01/2027")
+	both("12/2026 ⚠ Hạn nộp: 21/01/2027, đã quá hạn")
 	today = day(2028, 6, 1)
 	b.Get("/phieu-thu-tin").MustContain(`<option value="2026-12" selected>`)
 	b.Get("/theo-thon").MustContain(`<option value="2026-12" selected>`)
@@ -59,9 +59,9 @@ func TestWorkingMonth(t *testing.T) {
 	both("12/2026 Hạn nộp: 21/01/2027")
 
 	today, trusted = day(2027, 3, 20), true
-	check("/thang?ky=2027-01", "01/2027 ⚠ Quá hạn nộp: 19/02/2027")
+	check("/thang?ky=2027-01", "01/2027 ⚠ Hạn nộp: 19/02/2027, đã quá hạn")
 	b.SignReport("2026-12")
-	both("01/2027 ⚠ Quá hạn nộp: 19/02/2027")
+	both("01/2027 ⚠ Hạn nộp: 19/02/2027, đã quá hạn")
 	check("/phieu-thu-tin?ky=2026-12", "12/2026")
 	b.SignReport("2027-01")
 	b.SignReport("2027-02")
