@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -111,9 +110,8 @@ func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	if !strings.Contains(page, "BẢN TẬP") || !strings.Contains(page, "Xã Tập Làm") || !strings.Contains(page, "Trần Thị Lan") {
 		t.Fatalf("not in the practice commune:\n%s", page)
 	}
-	homes := regexp.MustCompile(`([1-9]\d*) hộ`)
-	if !homes.MatchString(page) {
-		t.Errorf("nobody lives there:\n%s", page)
+	if found := c.get("/tim?q=nguyen"); !strings.Contains(found, `href="/nguoi/`) {
+		t.Errorf("search in the practice commune: got %s, want some persons", found)
 	}
 	if err := practice.RecordConfirmed(ctx, n.PracticeCommune.Current.Node.Registrar, population.Normalize(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
 		t.Fatal(err)
