@@ -37,23 +37,23 @@ type Problem struct {
 	Messages []string  `json:"messages"`       // the first messages from the server
 }
 
-// causeRules maps conflicts to causes. The codes are those of org.hisp.dhis.feedback.ErrorCode in
-// DHIS2 2.39. The phrases, tried in order, cover conflicts without a code or with a newer one.
+// causeRules maps conflicts to causes. The codes are those of org.hisp.dhis.feedback.ErrorCode:
+// DHIS2 2.43 replaced most of E76xx with E8xxx. The phrases, tried in order, cover other conflicts.
 var causeRules = []struct {
 	cause   Cause
 	codes   string
 	phrases []string
 }{
-	{CauseApproved, "E7642", []string{"approved"}},
-	{CauseLocked, "E7640 E7641 E7643 E7644", []string{"locked", "expiry", "not open", "open period", "open future period", "untimely"}},
-	{CauseCompulsory, "", []string{"compulsory"}},
-	{CauseAccess, "E7601 E7614 E7615 E7616 E7617", []string{"hierarchy", "write access"}},
-	{CauseUnassigned, "E7636", []string{"assigned"}},
-	{CausePeriod, "E7611 E7632", []string{"period type", "period not valid"}},
-	{CauseUnit, "E7603 E7612", []string{"unit not found"}},
-	{CauseDataSet, "E7600 E7602 E7604 E7631 E7635 E7638 E7639", []string{"data set not found", "attribute option combo"}},
-	{CauseElement, "E7610 E7613 E7630 E7633 E7634", []string{"data element not found", "category option combo", "not part of data"}},
-	{CauseValue, "E7618 E7619 E7621", []string{"must match data element", "value_not_"}},
+	{CauseApproved, "E7642 E8033", []string{"approved"}},
+	{CauseLocked, "E7640 E7641 E7643 E7644 E8030 E8031", []string{"locked", "expiry", "not open", "open period", "open future period", "untimely"}},
+	{CauseCompulsory, "E7605", []string{"compulsory"}},
+	{CauseAccess, "E7601 E7614 E7615 E7616 E7617 E7622 E8010 E8011 E8012", []string{"hierarchy", "write access"}},
+	{CauseUnassigned, "E7636 E8022", []string{"assigned"}},
+	{CausePeriod, "E7611 E7632 E8021", []string{"period type", "period not valid"}},
+	{CauseUnit, "E7603 E7612 E8106 E8107", []string{"unit not found"}},
+	{CauseDataSet, "E7600 E7602 E7604 E7631 E7635 E7638 E7639 E8002 E8004 E8005 E8023 E8025 E8032 E8110 E8111", []string{"data set not found", "attribute option combo"}},
+	{CauseElement, "E7610 E7613 E7630 E7633 E7634 E8003 E8020 E8024 E8103 E8104 E8108 E8109 E8128", []string{"data element not found", "category option combo", "not part of data"}},
+	{CauseValue, "E7618 E7619 E7621 E8120 E8121 E8122 E8123 E8124", []string{"must match data element", "value_not_", "is no valid"}},
 }
 
 func (c conflict) cause() Cause {
@@ -71,15 +71,28 @@ func (c conflict) cause() Cause {
 	return CauseOther
 }
 
+// concerns reports whether the conflict is about the report row of v, the request's value number i.
+func (c conflict) concerns(i int, v Value) bool {
+	ids := []string{c.Object}
+	if cause := c.cause(); cause == CauseElement || cause == CauseValue {
+		// An error E80xx lists the indexes of all values, and only its message has the ids at fault.
+		if !strings.HasPrefix(c.ErrorCode, "E80") && len(c.Indexes) > 0 && c.Indexes[0] >= 0 {
+			return slices.Contains(c.Indexes, i)
+		}
+		ids = append(ids, strings.FieldsFunc(c.Value, func(r rune) bool { return strings.ContainsRune(" ,`[]", r) })...)
+	}
+	return slices.Contains(ids, v.Element) || v.Combo != "" && c.ErrorCode != "E8024" && slices.Contains(ids, v.Combo)
+}
+
 var advice = map[Cause]i18n.Text{
 	CauseUnit: {Vi: "DHIS2 không có mã xã này. Hãy sửa dòng unit của xã trong bảng mã.",
 		En: "DHIS2 does not know the commune's id. Correct its unit line in the mapping."},
 	CauseElement: {Vi: "Mã chỉ tiêu không đúng hoặc không thuộc biểu trên DHIS2. Hãy sửa hoặc để trống dòng row đó trong bảng mã.",
 		En: "A row's id is wrong or not in the data set. Correct or clear its row line in the mapping."},
-	CauseDataSet: {Vi: "DHIS2 không dùng được mã biểu này. Hãy nhờ người quản trị DHIS2 xem lại dòng dataset trong bảng mã.",
-		En: "DHIS2 cannot use this data set. Ask its administrator to check the dataset line in the mapping."},
-	CauseUnassigned: {Vi: "Trên DHIS2, biểu chưa được giao cho xã. Hãy nhờ người quản trị DHIS2 giao biểu.",
-		En: "The data set is not assigned to the commune. Ask the DHIS2 administrator to assign it."},
+	CauseDataSet: {Vi: "Mã biểu còn trống hoặc không dùng được. Hãy nhờ người quản trị DHIS2 xem lại dòng dataset trong bảng mã.",
+		En: "The data set's id is missing or unusable. Ask the DHIS2 administrator to check the dataset line in the mapping."},
+	CauseUnassigned: {Vi: "Trên DHIS2, biểu chưa được giao cho xã có mã này. Hãy xem lại mã xã, hoặc nhờ người quản trị DHIS2 giao biểu.",
+		En: "The data set is not assigned to the commune with this id. Check the id, or ask the DHIS2 administrator to assign it."},
 	CauseAccess: {Vi: "Tài khoản DHIS2 không có quyền nhập số cho xã hoặc biểu này. Hãy nhờ người quản trị DHIS2 cấp quyền.",
 		En: "The DHIS2 account may not enter data for this commune or data set. Ask the DHIS2 administrator for access."},
 	CauseLocked: {Vi: "Kỳ này đã khóa hoặc chưa mở trên DHIS2. Hãy nhờ người quản trị DHIS2 mở kỳ cho xã.",

@@ -48,6 +48,10 @@ func (s Server) post(ctx context.Context, resource string, query url.Values, pay
 		return summary{}, err
 	}
 	query.Set("importStrategy", "CREATE_AND_UPDATE")
+	// Unless asked, DHIS2 accepts values before 2.43, and completions in all versions, that no form shows.
+	for _, check := range []string{"strictPeriods", "strictOrganisationUnits", "strictCategoryOptionCombos", "strictAttributeOptionCombos"} {
+		query.Set(check, "true")
+	}
 	u.Path, u.RawQuery = u.Path+"/"+resource, query.Encode()
 	body, err := json.Marshal(payload)
 	if err != nil {
@@ -88,7 +92,7 @@ func (e statusError) Error() string { return e.err.Error() }
 func (e statusError) Unwrap() error { return e.err }
 
 // summary is DHIS2's ImportSummary. Since DHIS2 2.38 it is nested in the field Response, and an
-// import with conflicts has HTTP status 409 instead of 200.
+// import with conflicts may have HTTP status 409 instead of 200.
 type summary struct {
 	Status, Description, Message, ErrorCode string
 	ImportCount                             *importCount
@@ -100,7 +104,10 @@ type importCount struct{ Imported, Updated, Ignored, Deleted int }
 
 // A conflict is one reason why DHIS2 rejected data. Older versions, and all versions for
 // completion, give no ErrorCode.
-type conflict struct{ Object, Value, ErrorCode string }
+type conflict struct {
+	Object, Value, ErrorCode string // DHIS2 2.43 gives no Object for values
+	Indexes                  []int  // of the rejected values in the request
+}
 
 // readSummary reads the response to an import. The summary has Conflicts if and only if DHIS2
 // reported a problem.
@@ -130,7 +137,7 @@ func readSummary(status int, body io.Reader) (summary, error) {
 		s.ImportCount = new(importCount)
 	}
 	if len(s.Conflicts) == 0 && (status != http.StatusOK || s.Status != "SUCCESS") {
-		s.Conflicts = []conflict{{s.Status, detail, s.ErrorCode}}
+		s.Conflicts = []conflict{{Object: s.Status, Value: detail, ErrorCode: s.ErrorCode}}
 	}
 	return s, nil
 }

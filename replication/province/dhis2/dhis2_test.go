@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
+	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
@@ -109,7 +110,7 @@ func TestPush(t *testing.T) {
 		return e
 	}
 	fill(t, o, "csv", "typo")
-	if got := push(to, true).Outcome; !got.Refused || !got.DryRun || got.Accepted != 1 || got.Conflicts[0] != "typo: Organisation unit not found or not accessible: `typo`" {
+	if got := push(to, true).Outcome; !got.Refused || !got.DryRun || got.Accepted != 1 || got.Conflicts[0] != "typo: unit not found" {
 		t.Errorf("%+v", got)
 	}
 	m := fill(t, o, "xlsx", "XA2")
@@ -133,6 +134,14 @@ func TestPush(t *testing.T) {
 	}
 	if got := push(Server{Secret: "lan:mật:khẩu"}, false).Outcome; got.Updated != e.Values {
 		t.Errorf("again: %+v", got)
+	}
+
+	// An earlier release stored one element for a month and a quarter.
+	i := slices.IndexFunc(m, func(l Line) bool { return l.Kind == kindRow && l.form == report.Form01DSX })
+	m[i].ID = e.Set.Values[0].Element
+	must(t, docstore.Write(t.Context(), w.Hub, mappings.Set(provinceKey, m)))
+	if _, err := Push(t.Context(), o, "lan", "2026-Q2", to, false); err == nil || !strings.Contains(err.Error(), "twice") {
+		t.Errorf("got %v, want a refusal of the stored mapping", err)
 	}
 }
 
@@ -180,6 +189,24 @@ func TestMappingErrorsIncludeLineNumber(t *testing.T) {
 	} {
 		if _, err := parse([]byte(head+line), offered); err == nil || !strings.HasPrefix(err.Error(), "line 4: "+want) {
 			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+func TestIDServesOnePeriodType(t *testing.T) {
+	rows := []report.LayoutRow{{Code: "1"}}
+	offered := blank(nil, []report.Layout{{ID: "M", Form: report.Form01DSX, Rows: rows}, {ID: "N", Form: report.Form01DSX, Rows: rows}, {ID: "Q", Form: report.Form02DSX, Rows: rows}})
+	const monthly = "kind,key,name,dhis2_id,category_option_combo\ndataset,M,,DataSet0001,\nrow,M 1,,Element0001,\n"
+	for line, want := range map[string]bool{
+		"row,N 1,,Element0001,":            false, // a later circular
+		"dataset,N,,DataSet0001,":          false,
+		"row,Q 1,,Element0002,":            false,
+		"row,Q 1,,Element0001,":            true,
+		"row,Q 1,,Element0001,Girls000001": true,
+		"dataset,Q,,DataSet0001,":          true,
+	} {
+		if _, err := parse([]byte(monthly+line), offered); (err != nil) != want || want && !strings.Contains(err.Error(), "twice") {
+			t.Errorf("%s: got %v, want refusal = %v", line, err, want)
 		}
 	}
 }

@@ -39,6 +39,8 @@ type Line struct {
 	Name  string `json:"name,omitempty"` // a label for the user; not stored
 	ID    string `json:"dhis2_id"`
 	Combo string `json:"category_option_combo,omitempty"`
+
+	form string // of a data set or row in an editable mapping; each form has its own period type
 }
 
 // Mapping is the province's table of DHIS2 ids.
@@ -164,6 +166,22 @@ func (m Mapping) check(i int, offered Mapping) *i18n.Error {
 		return i18n.Errorf("mã có từ 1 đến 50 ký tự.", "a code has 1 to 50 characters")
 	case slices.ContainsFunc(m[:i], l.overwrites):
 		return i18n.Errorf("%s đã dùng ở trên: số này sẽ đè lên số kia.", "%s is used above: one value would overwrite the other", l.ID)
+	}
+	return m.checkPeriodType(i, offered)
+}
+
+// checkPeriodType refuses line i if an earlier line uses its data set or element for another type of
+// period. DHIS2 adds an element's months to its quarters, so it would count them twice.
+func (m Mapping) checkPeriodType(i int, offered Mapping) *i18n.Error {
+	l := m[i]
+	for _, o := range m[:i] {
+		if l.ID == "" || o.Kind != l.Kind || o.ID != l.ID {
+			continue
+		}
+		if a, b := offered.find(o.Kind, o.Key).form, offered.find(l.Kind, l.Key).form; a != b && a != "" && b != "" {
+			return i18n.Errorf("%s được dùng cho cả %s và %s. Tháng, quý và năm phải có mã riêng, nếu không DHIS2 sẽ cộng trùng.",
+				"%s is used for both %s and %s: months, quarters and years need their own ids, or DHIS2 counts them twice", l.ID, o.Key, l.Key)
+		}
 	}
 	return nil
 }

@@ -57,10 +57,10 @@ func blank(communes []borders.Commune, forms []report.Layout) Mapping {
 		m = append(m, Line{Kind: kindUnit, Key: c.Code, Name: c.Title()})
 	}
 	for _, l := range forms {
-		m = append(m, Line{Kind: kindSet, Key: l.ID, Name: l.TitleVi})
+		m = append(m, Line{Kind: kindSet, Key: l.ID, Name: l.TitleVi, form: l.Form})
 		for _, r := range l.Rows {
 			if !r.Heading {
-				m = append(m, Line{Kind: kindRow, Key: l.ID + " " + r.Code, Name: r.Vi})
+				m = append(m, Line{Kind: kindRow, Key: l.ID + " " + r.Code, Name: r.Vi, form: l.Form})
 			}
 		}
 	}
@@ -112,9 +112,14 @@ func ImportMapping(ctx context.Context, o agency.Service, by string, file []byte
 // the set is empty, it returns an error together with the Export, which lists the omissions.
 func BuildExport(ctx context.Context, o agency.Service, period string) (Export, error) {
 	m, err1 := o.ParsePeriod(period)
-	kept, err2 := mappings.Read(o.Hub, provinceKey)
+	mapping, err2 := EditableMapping(o)
 	if err := cmp.Or(err1, err2); err != nil {
 		return Export{}, err
+	}
+	for i := range mapping { // earlier releases stored mappings without this check
+		if f := mapping.checkPeriodType(i, mapping); f != nil {
+			return Export{}, i18n.Errorf("Hãy sửa bảng mã: %[1]s", "correct the mapping: %[2]s", f.Vi, f.En)
+		}
 	}
 	noForm := i18n.Errorf("Kỳ %s không có biểu. Hãy chọn một tháng, quý hoặc năm khác.", "%s has no form: choose another month, quarter or year", m)
 	if m.Form() == "" {
@@ -127,7 +132,7 @@ func BuildExport(ctx context.Context, o agency.Service, period string) (Export, 
 	if err != nil {
 		return Export{}, err
 	}
-	e := kept.Value.export(m, sum)
+	e := mapping.export(m, sum)
 	if e.Values == 0 {
 		return e, e.nothingToSend()
 	}

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 const (
@@ -110,7 +111,9 @@ func (p *pusher) commune(ctx context.Context, c communeValues) error {
 func (p *pusher) importValues(ctx context.Context, values []Value, dryRun bool) (bool, error) {
 	set := p.set
 	set.Values = values
-	s, err := p.server.post(ctx, "dataValueSets", url.Values{"dryRun": {strconv.FormatBool(dryRun)}}, set)
+	// Old versions refuse strictDataElements without a data set.
+	query := url.Values{"dryRun": {strconv.FormatBool(dryRun)}, "strictDataElements": {strconv.FormatBool(set.DataSet != "")}}
+	s, err := p.server.post(ctx, "dataValueSets", query, set)
 	if err != nil {
 		return false, err
 	}
@@ -150,12 +153,12 @@ func (p *pusher) complete(ctx context.Context, v Value) (bool, error) {
 func (p *pusher) reportConflicts(conflicts []conflict, values []Value) {
 	for _, c := range conflicts {
 		var rows []string
-		for _, v := range values {
-			if c.Object == v.Element || c.Object == v.Combo && v.Combo != "" {
+		for i, v := range values {
+			if c.concerns(i, v) {
 				rows = append(rows, v.row)
 			}
 		}
-		p.report(c.cause(), c.Object+": "+c.Value, rows)
+		p.report(c.cause(), strings.TrimPrefix(c.Object+": "+c.Value, ": "), rows)
 	}
 }
 

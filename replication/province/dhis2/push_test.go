@@ -46,28 +46,75 @@ func problems(o Outcome) string {
 }
 
 func TestConflictBlocksNoOtherCommune(t *testing.T) {
-	for _, old := range []bool{false, true} {
+	for _, version := range []int{36, 42, 43} {
 		there := newFakeServer(t)
-		there.old = old
+		there.version = version
 		o, err := sendUnits(t, there, "Births00001",
 			"XA-403", "typo", "XA-locked", "XA1", "XA-approved", "wrong", "XA-foreign", "XA-500", "XA-silent", "XA-compulsory", "XA-warned", "XA2")
 		must(t, err)
 		const want = "no_access [XA-403 XA-foreign]; unknown_unit [typo wrong]; period_locked [XA-locked]; approved [XA-approved]; " +
 			"server_error [XA-500]; no_response [XA-silent]; compulsory [XA-compulsory]"
-		if got := problems(o); got != want || !o.Refused || o.DryRun || o.Accepted != 4 || o.Imported != 4 || o.Completed != 3 {
-			t.Errorf("old=%v: %s in %+v", old, got, o)
+		if got := problems(o); got != want || !o.Refused || o.DryRun || o.Accepted != 4 || o.Imported+o.Updated != 4 || o.Completed != 3 {
+			t.Errorf("2.%d: got %s in %+v, want %s", version, got, o, want)
 		}
 		if got := fmt.Sprint(slices.Sorted(maps.Keys(there.completed))); got != "[XA-warned 202603 XA1 202603 XA2 202603]" || len(there.saved) != 4 {
-			t.Errorf("old=%v: completed %s, saved %v", old, got, there.saved)
+			t.Errorf("2.%d: completed %s, saved %v", version, got, there.saved)
 		}
 	}
 }
 
 func TestWrongElementNamesItsRow(t *testing.T) {
-	o, err := sendUnits(t, newFakeServer(t), "typo", "XA1", "XA2")
+	o, err := sendUnits(t, newFakeServer(t), "Unknown0001", "XA1", "XA2")
 	must(t, err)
 	if problems(o) != "unknown_element [XA1 XA2]" || fmt.Sprint(o.Problems[0].Rows) != "[1.2]" || len(o.Conflicts) != 1 || !o.DryRun {
 		t.Errorf("%+v", o)
+	}
+}
+
+func TestMappingMistakeIsNeverSuccess(t *testing.T) {
+	march := population.MonthPeriod(2026, 3)
+	r := &report.Report{Layout: "L", Rows: []report.Row{{Code: "1"}, {Code: "2"}, {Code: "3"}}}
+	sum := &submissions.Sum{Report: r, Lines: []submissions.Line{{Commune: borders.Commune{Unit: borders.Unit{Code: "1"}}, Complete: true, Report: r}}}
+	for _, version := range []int{36, 42, 43} {
+		for _, c := range []struct{ set, unit, element, want string }{
+			{"Set00000001", "XA1", "Births00001", "completed"},
+			{"", "XA1", "Births00001", "accepted"},
+			{"Set00000001", "XA1", "Unknown0001", "unknown_element [2]"},
+			{"Set00000001", "XA1", "Boolean0001", "value_type [2]"},
+			{"Set00000001", "XA1", "Outside0001", "unknown_element [2]"},
+			{"Set00000001", "XA1", "BySex000001", "unknown_element [2]"},
+			{"Set00000001", "XA1", "Quarter0001", "period_type"},
+			{"Set00000001", "XA1", "ByDonor0001", "data_set"},
+			{"Set00000001", "XA-unassigned", "Births00001", "not_assigned []"},
+			{"Set00000001", "XA-other-set", "Births00001", "not_assigned []"},
+		} {
+			there := newFakeServer(t)
+			there.version = version
+			server := httptest.NewServer(there)
+			m := Mapping{{Kind: kindScheme, Key: kindUnit, ID: "code"}, {Kind: kindUnit, Key: "1", ID: c.unit}, {Kind: kindSet, Key: "L", ID: c.set},
+				{Kind: kindRow, Key: "L 1", ID: "Element0001"}, {Kind: kindRow, Key: "L 2", ID: c.element}, {Kind: kindRow, Key: "L 3", ID: "Element0003"}}
+			o, err := Server{server.URL + "/dhis", "d2p_invented"}.send(t.Context(), m.export(report.Months{From: march, To: march}, sum), false)
+			server.Close()
+			must(t, err)
+			got := "accepted"
+			if len(there.completed) > 0 {
+				got = "completed"
+			} else if o.Refused {
+				got = fmt.Sprint(o.Problems[0].Cause, " ", o.Problems[0].Rows)
+			}
+			if !strings.HasPrefix(got, c.want) || o.Refused && strings.HasPrefix(o.Conflicts[0], ":") {
+				t.Errorf("2.%d, %s, %s: got %s %q, want %s", version, c.unit, c.element, got, o.Conflicts, c.want)
+			}
+		}
+	}
+}
+
+func TestCodesOf243HaveCauses(t *testing.T) {
+	for code, want := range map[string]Cause{"E7605": CauseCompulsory, "E8002": CauseDataSet, "E8003": CauseElement, "E8005": CauseDataSet,
+		"E8010": CauseAccess, "E8012": CauseAccess, "E8031": CauseLocked, "E8108": CauseElement, "E8123": CauseValue, "E9999": CauseOther} {
+		if got := (conflict{ErrorCode: code}).cause(); got != want {
+			t.Errorf("%s: got %s, want %s", code, got, want)
+		}
 	}
 }
 
