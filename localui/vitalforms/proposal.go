@@ -189,7 +189,7 @@ func (c Clerk) doubts(a *Proposal, who *population.Person, sure bool) {
 		{!sure, "vital.unsure"},
 		{s.State != vitalcert.Intact, "vital.compare"},
 		{!s.Until.IsZero() && !p.Date.IsZero() && s.Until.Days() < p.Date.First().Days(), "vital.expired"},
-		{s.Trust == signers.UnknownIssuer || s.Trust == signers.Expired, "signers.compare"},
+		{s.Trust == signers.UnknownIssuer || s.Trust == signers.Expired || s.Trust == signers.SHA1Chain, "signers.compare"},
 		{p.Child.NoneLives, "vital.none_lives"},
 		{p.Child.Surrogate, "vital.surrogate"},
 		{p.Kind == vitalcert.Death && who.Relation == population.RelHead, "vital.head"},

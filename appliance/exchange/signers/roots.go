@@ -130,6 +130,7 @@ const (
 	NoRoots       Trust = "no_roots"       // the province has imported no roots
 	UnknownIssuer Trust = "unknown_issuer" // no authority among the roots issued it for signing
 	Expired       Trust = "expired"        // it or its issuer was not valid at the time of signing
+	SHA1Chain     Trust = "sha1_chain"     // it leads to a root only through a SHA-1 signature, which can be forged
 )
 
 // Check verifies the certificate chain[0] against r, using the rest of chain as intermediates.
@@ -155,7 +156,41 @@ func (r Roots) Check(chain []*x509.Certificate, first, last population.Date) Tru
 			return Expired
 		}
 	}
+	if r.reachedBySHA1(chain) {
+		return SHA1Chain
+	}
 	return UnknownIssuer
+}
+
+// reachedBySHA1 reports whether signatures lead from chain[0] to a certificate in r, and one of them uses
+// SHA-1. Package x509 reports such a chain as having an unknown authority.
+func (r Roots) reachedBySHA1(chain []*x509.Certificate) bool {
+	type link struct {
+		cert *x509.Certificate
+		sha1 bool // on the way from the signer to cert
+	}
+	const maxChecks = 100 // the chain is untrusted input
+	issuers, queue, checks := slices.Concat(r, chain[1:]), []link{{cert: chain[0]}}, 0
+	for i := 0; i < len(queue); i++ {
+		c := queue[i].cert
+		sha1 := queue[i].sha1 || c.SignatureAlgorithm == x509.SHA1WithRSA || c.SignatureAlgorithm == x509.ECDSAWithSHA1
+		for j, issuer := range issuers {
+			if !bytes.Equal(issuer.RawSubject, c.RawIssuer) || !issuer.IsCA && issuer.Version >= 3 || slices.Contains(queue, link{issuer, sha1}) {
+				continue
+			}
+			if checks++; checks > maxChecks {
+				return false
+			}
+			if issuer.CheckSignature(c.SignatureAlgorithm, c.RawTBSCertificate, c.Signature) != nil {
+				continue
+			}
+			if j < len(r) {
+				return sha1
+			}
+			queue = append(queue, link{issuer, sha1})
+		}
+	}
+	return false
 }
 
 var vietnam = time.FixedZone("UTC+7", 7*60*60)

@@ -2,7 +2,12 @@ package signers
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -10,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"tramxa/appliance/population"
 )
@@ -116,6 +122,42 @@ func TestCheck(t *testing.T) {
 		last, _ := population.ParseDate(c.last)
 		if got := c.roots.Check(c.chain, first, last); got != c.want {
 			t.Errorf("case %d: got %s, want %s", i, got, c.want)
+		}
+	}
+}
+
+func TestSHA1ChainIsNamed(t *testing.T) {
+	type holder struct {
+		cert *x509.Certificate
+		key  *ecdsa.PrivateKey
+	}
+	issue := func(name string, algorithm x509.SignatureAlgorithm, by holder) holder {
+		key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+		c := &x509.Certificate{Subject: pkix.Name{CommonName: name}, SignatureAlgorithm: algorithm, BasicConstraintsValid: true, IsCA: name != "signer",
+			NotBefore: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
+		der, err := x509.CreateCertificate(rand.Reader, c, cmp.Or(by.cert, c), key.Public(), cmp.Or(by.key, key))
+		if err == nil {
+			c, err = x509.ParseCertificate(der)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return holder{c, key}
+	}
+	const weak, strong = x509.ECDSAWithSHA1, x509.ECDSAWithSHA256
+	root, namesake := issue("root", weak, holder{}), issue("root", weak, holder{}) // a root's own signature does not matter
+	day := population.Date{Year: 2027, Month: 3, Day: 1}
+	for _, c := range []struct {
+		middle, signer x509.SignatureAlgorithm
+		want           Trust
+	}{{strong, strong, Checked}, {strong, weak, SHA1Chain}, {weak, strong, SHA1Chain}, {weak, weak, SHA1Chain}} {
+		middle := issue("middle", c.middle, root)
+		chain := []*x509.Certificate{issue("signer", c.signer, middle).cert, root.cert, middle.cert}
+		if got := (Roots{root.cert}).Check(chain, day, day); got != c.want {
+			t.Errorf("%v, %v: got %s, want %s", c.middle, c.signer, got, c.want)
+		}
+		if got := (Roots{namesake.cert}).Check(chain, day, day); got != UnknownIssuer {
+			t.Errorf("%v, %v under another root: got %s, want %s", c.middle, c.signer, got, UnknownIssuer)
 		}
 	}
 }
