@@ -11,6 +11,19 @@ type MenuItem struct {
 	Also        []string   // other paths that belong to the item
 }
 
+// AddGroup adds a group of pages to the menu. It links to its first page. A group of one page takes
+// that page's label, and an empty group is left out.
+func (f *Frame) AddGroup(label string, tab bool, pages ...MenuItem) {
+	if len(pages) == 0 {
+		return
+	}
+	g := pages[0]
+	if g.Tab = tab; len(pages) > 1 {
+		g.Label, g.Pages = label, pages
+	}
+	f.Menu = append(f.Menu, g)
+}
+
 // MarkMenu highlights the menu item whose URL is the longest prefix of path, and that item's group.
 func (p *Page) MarkMenu(path string) {
 	var group, page *MenuItem

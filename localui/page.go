@@ -48,7 +48,7 @@ func eachFile(pattern string, fn func(name string, data []byte) error) error {
 type Page struct {
 	Lang, OtherLang, LangHref string
 	Title                     string
-	Place                     string
+	Place, Office             string
 	Practice                  bool
 	Entered                   bool // in the practice commune, with a link back to the real register
 	User                      userView

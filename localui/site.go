@@ -80,6 +80,7 @@ func (s *Site) key(key string) string {
 
 // Frame holds the parts of the layout around a page: menu, search box, status and alert.
 type Frame struct {
+	Office string // if set, heads the page instead of the program's name and the site's place
 	Menu   []MenuItem
 	Search bool
 	Pill   Pill
@@ -266,7 +267,7 @@ func (s *Site) Page(v *Visit, title string, body any) Page {
 	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name}
 	p.renderer, p.Scope = v.renderer, v.Scope
 	f := s.Frame(v)
-	p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Menu, f.Search, f.Pill, f.Live, f.Alert
+	p.Office, p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Office, f.Menu, f.Search, f.Pill, f.Live, f.Alert
 	p.MarkMenu(v.r.URL.Path)
 	p.More = slices.ContainsFunc(p.Menu, func(item MenuItem) bool { return !item.Tab })
 	return p

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"tramxa/localui"
@@ -18,6 +19,7 @@ type hubPages struct {
 	o        Options
 	menu     []menuEntry
 	patterns []string
+	province atomic.Pointer[cachedName]
 
 	// store and scopes are nil on a hub node without the replicated state.
 	store  docstore.Store

@@ -25,7 +25,9 @@ type dueBody struct {
 	Query, Filter string
 	Chips         []dueChip
 	Lines         []dueLine
-	Remind        int // number of stations that the remind button notifies
+	Folded        []dueLine // the parts that have not joined, unless the request filters
+	Progress      []dueChip // the number of parts that have reached each step
+	Remind        int       // number of stations that the remind button notifies
 	Sent, Refused int
 	States        string // the number of communes in each coverage state
 	Manage, Saved bool   // the user may edit the contacts, and has just done so
@@ -44,6 +46,7 @@ type dueLine struct {
 	Code, Title string
 	Href        string
 	Sub, Remind bool
+	Invited     bool
 	Unconfirmed bool // by the province
 	Partial     bool // the commune's coverage of the month
 	Tag         localui.CheckResult
@@ -140,8 +143,14 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 			}
 			lines[0].Href = scope.partHref("/tong-hop", url.Values{"ky": {month.String()}}, "xa", row.Code)
 		}
-		b.Lines = append(b.Lines, lines...)
+		if b.Filter == "" && b.Query == "" && row.Coverage == coverage.NotJoined && len(row.Stations) == 0 && !row.NeedsCall() {
+			lines[0].Invited = invited[row.Code]
+			b.Folded = append(b.Folded, lines...)
+		} else {
+			b.Lines = append(b.Lines, lines...)
+		}
 	}
+	b.Progress = progress(v.Localizer, b.Rows)
 	b.States, b.Saved = statesText(v.Localizer, b.Board), b.Hub && q.Has("lien-he")
 	if n := countPartialOpen(b.Rows); n > 0 {
 		b.States += " " + v.Text("due.partial_open", "n", n)
@@ -153,6 +162,19 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		b.Remind = b.NumRemindable()
 	}
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", v.Period(month)), b)
+}
+
+// progress counts the parts that have joined, closed the month and signed its report.
+func progress(w localui.Localizer, rows []submissions.Row) []dueChip {
+	steps := []dueChip{{Label: w.Text("due.joined")}, {Label: w.Text("state.station.month.closed")}, {Label: w.Text("state.station.month.signed")}}
+	for _, r := range rows {
+		for i, reached := range []bool{r.Coverage != coverage.NotJoined || lacksBook(r), r.Coverage == coverage.Closed, r.State == submissions.Signed} {
+			if reached {
+				steps[i].N++
+			}
+		}
+	}
+	return steps
 }
 
 // countPartialOpen counts the communes that the summary lists as partial and the filters also as open.

@@ -89,21 +89,6 @@ func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccou
 // ownFrame returns the layout's menu with the account pages added, and a status badge for all hub nodes.
 func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	f := h.frameOf(v)
-	add := func(href, label string) { f.Menu = append(f.Menu, localui.MenuItem{Href: href, Label: label}) }
-	if h.may(v, manage) {
-		if h.accessPending() {
-			add(restoredPath, v.Text("restored.title")+" ⚠")
-		}
-		add(operatorsPath, v.Text("menu.operators"))
-	}
-	if h.may(v, audit) && h.store != nil {
-		add(auditPath, v.Text("trail.title"))
-	}
-	if h.lacksFactor(v) {
-		add(accountPath, v.Text("account.title")+" ⚠")
-	} else {
-		add(accountPath, v.Text("account.title"))
-	}
 	switch {
 	case !h.may(v, seeWork):
 		f.Pill = localui.Pill{}
@@ -111,6 +96,30 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 		f.Pill = serversPill(v.Localizer, h.o.Staff.Servers.LastPoll(), f.Pill)
 	}
 	return f
+}
+
+// staffMenu returns the menu items for accounts and the audit log, and the sign to append to the label of
+// their group if one of them needs action.
+func (h *hubPages) staffMenu(v *localui.Visit) (items []localui.MenuItem, warning string) {
+	add := func(href, key string, warn bool) {
+		label := v.Text(key)
+		if warn {
+			warning = " ⚠"
+			label += warning
+		}
+		items = append(items, localui.MenuItem{Href: href, Label: label})
+	}
+	if h.may(v, manage) {
+		if h.accessPending() {
+			add(restoredPath, "restored.title", true)
+		}
+		add(operatorsPath, "menu.operators", false)
+	}
+	if h.may(v, audit) && h.store != nil {
+		add(auditPath, "trail.title", false)
+	}
+	add(accountPath, "account.title", h.lacksFactor(v))
+	return items, warning
 }
 
 // lacksFactor reports whether the user should be reminded to set up a second factor.

@@ -81,7 +81,11 @@ func (p *pages) addStatus(v *localui.Visit, f *localui.Frame) {
 	var warnings []string
 	for _, state := range nation.States {
 		if view := stateViews[state]; view.Advice != "" && len(names[state]) > 0 {
-			warnings = append(warnings, v.Text(view.Label)+": "+strings.Join(names[state], ", ")+".")
+			list := strings.Join(names[state], ", ")
+			if len(names[state]) > 2 { // the status page has the names
+				list = v.Text("nation.provinces_n", "n", len(names[state]))
+			}
+			warnings = append(warnings, v.Text(view.Label)+": "+list+".")
 		}
 	}
 	current := len(names[nation.Current])

@@ -20,15 +20,7 @@ import (
 func (s *station) frameOf(v *localui.Visit) localui.Frame {
 	f := localui.Frame{Pill: adminpages.SyncBadge(v.Localizer, s.o.Status()), Live: s.o.Changed != nil, Alert: s.admin.ClockAlert(v)}
 	group := func(key string, tab bool, pages ...localui.MenuItem) {
-		pages = slices.DeleteFunc(pages, func(p localui.MenuItem) bool { return p.Href == "" })
-		if len(pages) == 0 {
-			return
-		}
-		g := pages[0]
-		if g.Tab = tab; len(pages) > 1 {
-			g.Label, g.Pages = v.Text(key), pages
-		}
-		f.Menu = append(f.Menu, g)
+		f.AddGroup(v.Text(key), tab, slices.DeleteFunc(pages, func(p localui.MenuItem) bool { return p.Href == "" })...)
 	}
 	page := func(offered bool, href, key string, also ...string) localui.MenuItem {
 		if !offered {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/phonesite"
@@ -60,6 +61,9 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
 	o.Staff.Office = accounts
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
+	if practice {
+		o.Place = synthetic.ProvinceName
+	}
 	p := &Pages{dir: dir, post: n.Hub, links: n.links, ready: n.ready, acme: n.acme, log: log, local: httpserver.NewServer(), options: o}
 	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {
 		return nil, err
