@@ -216,7 +216,7 @@ var (
 
 // smallCounts checks the yearbook against the open data of the same year.
 func (o fixture) smallCounts(t *testing.T) {
-	_, draft, err := opendata.Preview(t.Context(), agency.Service{Hub: o.Hub, Now: o.Now}, 2025)
+	_, draft, err := opendata.Preview(t.Context(), agency.Service{Hub: o.Hub, Now: o.Now}, opendata.Year(2025))
 	must(0, err)
 	hidden := 0
 	for _, row := range must(csv.NewReader(bytes.NewReader(draft)).ReadAll()) {

@@ -271,7 +271,7 @@ func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fi
 	got := read([]byte(answered(t, must(http.Get(o.url+public+"/2025.csv")), http.StatusOK)), "")
 	sums, hidden := make(map[string]int), make(map[string]bool)
 	for code, w := range hubs {
-		_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, 2025)
+		_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, opendata.Year(2025))
 		must(0, err)
 		for c, want := range read(file, "province") {
 			if have := got[cell{code, c.what}]; have != want {
@@ -303,7 +303,7 @@ func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fi
 
 // hiddenTotals checks that the larger scopes' yearbooks do not give a total that the province w hides.
 func (o fixture) hiddenTotals(t *testing.T, w *provincetest.Fixture) {
-	_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, 2025)
+	_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, opendata.Year(2025))
 	must(0, err)
 	var sentences []string
 	for _, row := range must(csv.NewReader(bytes.NewReader(file)).ReadAll()) {

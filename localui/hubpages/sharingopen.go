@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
-	"strings"
 
 	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/sharesite"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/submissions"
@@ -16,29 +18,30 @@ import (
 
 type openDataBody struct {
 	Editions   []opendata.Edition
-	Year       string
+	Year       string               // the chosen period
+	Periods    []localui.OptionView // those that have ended and are not published; nil at the nation
 	Incomplete bool
 }
 
 // A publisher publishes the open data of a province or of the nation.
 type publisher interface {
-	Preview(ctx context.Context, year int) (opendata.Edition, []byte, error)
-	Publish(ctx context.Context, by string, year int, incomplete bool) (opendata.Edition, error)
-	Withdraw(ctx context.Context, by string, year int) error
+	Preview(ctx context.Context, m report.Months) (opendata.Edition, []byte, error)
+	Publish(ctx context.Context, by string, m report.Months, incomplete bool) (opendata.Edition, error)
+	Withdraw(ctx context.Context, by string, m report.Months) error
 }
 
 type provincePublisher struct{ office agency.Service }
 
-func (p provincePublisher) Preview(ctx context.Context, year int) (opendata.Edition, []byte, error) {
-	return opendata.Preview(ctx, p.office, year)
+func (p provincePublisher) Preview(ctx context.Context, m report.Months) (opendata.Edition, []byte, error) {
+	return opendata.Preview(ctx, p.office, m)
 }
 
-func (p provincePublisher) Publish(ctx context.Context, by string, year int, incomplete bool) (opendata.Edition, error) {
-	return opendata.Publish(ctx, p.office, by, year, incomplete)
+func (p provincePublisher) Publish(ctx context.Context, by string, m report.Months, incomplete bool) (opendata.Edition, error) {
+	return opendata.Publish(ctx, p.office, by, m, incomplete)
 }
 
-func (p provincePublisher) Withdraw(ctx context.Context, by string, year int) error {
-	return opendata.Withdraw(ctx, p.office, by, year)
+func (p provincePublisher) Withdraw(ctx context.Context, by string, m report.Months) error {
+	return opendata.Withdraw(ctx, p.office, by, m)
 }
 
 func (h *hubPages) openData() publisher {
@@ -54,22 +57,33 @@ func (h *hubPages) openDataPage(w http.ResponseWriter, r *http.Request, v *local
 
 func (h *hubPages) openDataShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong error) error {
 	list, err := opendata.Editions(h.store)
-	b := openDataBody{list, cmp.Or(r.PostForm.Get("year"), strconv.Itoa(int(submissions.VietnamDate(h.o.Now()).Year)-1)), r.PostForm.Has("incomplete")}
+	today := submissions.VietnamDate(h.o.Now())
+	b := openDataBody{Editions: list, Year: r.PostForm.Get("year"), Incomplete: r.PostForm.Has("incomplete")}
+	if h.nation != nil {
+		b.Year = cmp.Or(b.Year, strconv.Itoa(int(today.Year)-1))
+	} else {
+		b.Periods = slices.DeleteFunc(sharesite.Periods(v.Localizer, today), func(o localui.OptionView) bool {
+			return slices.ContainsFunc(list, func(e opendata.Edition) bool { return e.Key() == o.Value })
+		})
+	}
 	return h.showSharing(w, r, v, "sharing-open", "open.title", b, cmp.Or(err, wrong))
 }
 
-func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
+func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, by := h.openData(), actorOf(r, v).Login
-	year, _ := strconv.Atoi(strings.TrimSpace(r.PostForm.Get("year"))) // 0 is rejected below
+	m, err := opendata.ParsePeriod(r.PostForm.Get("year"))
+	if err != nil {
+		return h.openDataShow(w, r, v, err)
+	}
 	switch r.PostForm.Get("do") {
 	case "publish":
-		_, err = o.Publish(r.Context(), by, year, r.PostForm.Has("incomplete"))
+		_, err = o.Publish(r.Context(), by, m, r.PostForm.Has("incomplete"))
 	case "withdraw":
-		err = o.Withdraw(r.Context(), by, year)
+		err = o.Withdraw(r.Context(), by, m)
 	default:
 		var csv []byte
-		if _, csv, err = o.Preview(r.Context(), year); err == nil {
-			localui.SetAttachment(w, tablewriter.ContentType("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
+		if _, csv, err = o.Preview(r.Context(), m); err == nil {
+			localui.SetAttachment(w, tablewriter.ContentType("csv"), "xem-truoc-dan-so-"+m.String()+".csv")
 			_, err = w.Write(csv)
 			return err
 		}

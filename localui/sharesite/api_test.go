@@ -41,6 +41,7 @@ func TestAPI(t *testing.T) {
 	t.Run("published tables", w.publishedTables)
 	t.Run("published tables hide what the open data hide", w.tablesLikeOpenData)
 	t.Run("open data", w.openData)
+	t.Run("months and quarters", w.periods)
 	t.Run("small counts", w.smallCounts)
 	t.Run("tokens of an earlier release", w.earlierTokens)
 	t.Run("a list changes between two pages", w.changing)
@@ -218,7 +219,7 @@ func (w *fixture) openData(t *testing.T) {
 		}
 	}
 	refused := func(year int, incomplete bool) {
-		if _, err := opendata.Publish(t.Context(), w.office, "lan", year, incomplete); !errors.As(err, new(*i18n.Error)) {
+		if _, err := opendata.Publish(t.Context(), w.office, "lan", opendata.Year(year), incomplete); !errors.As(err, new(*i18n.Error)) {
 			t.Errorf("%d: %v", year, err)
 		}
 	}
@@ -226,7 +227,7 @@ func (w *fixture) openData(t *testing.T) {
 	refused(2020, true)  // no book
 	refused(2025, false) // the books begin in its spring
 	off()
-	e, err := opendata.Publish(t.Context(), w.office, "lan", 2025, true)
+	e, err := opendata.Publish(t.Context(), w.office, "lan", opendata.Year(2025), true)
 	must(t, err)
 	refused(2025, true)
 	december, err := w.Hub.RollUp(t.Context(), report.Options{From: population.MonthPeriod(2025, 12)})
@@ -240,7 +241,7 @@ func (w *fixture) openData(t *testing.T) {
 	if !strings.Contains(w.get("du-lieu-mo", "").Body.String(), fmt.Sprintf("%x", sha256.Sum256(file))) {
 		t.Error("the page names another file")
 	}
-	must(t, opendata.Withdraw(t.Context(), w.office, "lan", 2025))
+	must(t, opendata.Withdraw(t.Context(), w.office, "lan", opendata.Year(2025)))
 	off()
 }
 

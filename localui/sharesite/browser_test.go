@@ -170,6 +170,7 @@ func (h tab) opens(link, name string) {
 
 func (h tab) publishes(office, public string) {
 	h.Go(office + "/co-quan/du-lieu-mo")
+	h.Until("document.getElementById('year').value = '2025'", "2025")
 	h.Click("[value=publish]")
 	h.reads("0 trong 4 xã")
 	h.Click("[name=incomplete]")
@@ -179,7 +180,7 @@ func (h tab) publishes(office, public string) {
 	h.Go(public + "/chia-se")
 	h.checkLayout("first")
 	h.Click("[href$=du-lieu-mo]")
-	h.reads("Tải tệp CSV năm 2025")
+	h.reads("2025.csv")
 	h.checkLayout("open")
 }
 

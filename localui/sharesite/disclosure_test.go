@@ -25,7 +25,7 @@ var revealing = map[string][]string{
 
 func (w *fixture) smallCounts(t *testing.T) {
 	token, exact := w.issue(t, agency.Grant{}), w.issue(t, agency.Grant{Exact: true})
-	_, draft, err := opendata.Preview(t.Context(), w.office, 2025)
+	_, draft, err := opendata.Preview(t.Context(), w.office, opendata.Year(2025))
 	must(t, err)
 	rows, err := csv.NewReader(bytes.NewReader(draft)).ReadAll()
 	must(t, err)

@@ -1,26 +1,19 @@
 package sharesite
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
-	"io"
 	"net/http"
 	"strconv"
 	"strings"
 
 	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/replication/province/opendata"
 )
-
-// OpenDataPath is the URL path of the open data page.
-const OpenDataPath = Path + "du-lieu-mo"
 
 // App describes a page that can be installed on a phone as a web app.
 type App struct {
@@ -49,8 +42,7 @@ type page struct {
 
 func (s *site) addPages() {
 	s.handle(Path+"{$}", s.index)
-	s.handle(OpenDataPath, s.openData)
-	s.handle(OpenDataPath+"/{file}", s.openFile)
+	s.addOpenData()
 	for _, a := range Apps() {
 		s.handle(a.Path+"{$}", func(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
 			return s.show(w, "agency-app", page{Lang: words.Lang, Title: a.Title.In(words.Lang), App: a, Periods: Periods(words, s.office.Today())})
@@ -109,33 +101,4 @@ func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Local
 		return err
 	}
 	return s.show(w, "agency-first", page{Lang: words.Lang, Title: words.Text("agency.title"), Apps: Apps(), Operations: s.operations, Editions: editions})
-}
-
-func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
-	editions, err := opendata.Editions(s.store)
-	if err != nil {
-		return err
-	}
-	if len(editions) == 0 {
-		return opendata.ErrUnpublished
-	}
-	return s.show(w, "agency-open", page{Lang: words.Lang, Title: words.Text("open.title"), Editions: editions})
-}
-
-func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Localizer) error {
-	year, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".csv"))
-	packed, err := opendata.GzippedCSV(s.store, year)
-	if err != nil {
-		return err
-	}
-	var body io.Reader = bytes.NewReader(packed)
-	if strings.Contains(r.Header.Get("Accept-Encoding")+",", "gzip,") {
-		w.Header().Set("Content-Encoding", "gzip")
-	} else if body, err = gzip.NewReader(body); err != nil {
-		return err
-	}
-	localui.SetAttachment(w, tablewriter.ContentType("csv"), "dan-so-"+strconv.Itoa(year)+".csv")
-	w.Header().Set("Access-Control-Allow-Origin", "*")
-	_, _ = io.Copy(w, body) // fails only if the client has disconnected
-	return nil
 }

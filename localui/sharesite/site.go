@@ -57,8 +57,7 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 // NewOpenData returns a site that has only the open data in store, for the nation's server.
 func NewOpenData(store docstore.Store, pages *localui.Renderer, log *slog.Logger) http.Handler {
 	s := &site{store: store, log: log, pages: pages, mux: http.NewServeMux()}
-	s.handle(OpenDataPath, s.openData)
-	s.handle(OpenDataPath+"/{file}", s.openFile)
+	s.addOpenData()
 	s.mux.Handle("GET "+Path+"{$}", http.RedirectHandler(OpenDataPath, http.StatusSeeOther))
 	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), pages.Assets))
 	return s

@@ -28,7 +28,7 @@ func (w *fixture) prepare(t *testing.T, encoded string) (*questions.Published, e
 
 // tablesLikeOpenData asks for counts that the open data hide.
 func (w *fixture) tablesLikeOpenData(t *testing.T) {
-	_, draft, err := opendata.Preview(t.Context(), w.office, 2025)
+	_, draft, err := opendata.Preview(t.Context(), w.office, opendata.Year(2025))
 	must(t, err)
 	rows, err := csv.NewReader(bytes.NewReader(draft)).ReadAll()
 	must(t, err)

@@ -41,6 +41,8 @@ type Key struct {
 type Filter struct {
 	region   *indicator.Region
 	openData func(year int) (map[Key]bool, error)
+	stored   func(year int) (Editions, error)            // see SetEditions
+	inner    func(year int) (map[string][]Totals, error) // see SetInner
 	err      error
 
 	parts  []indicator.Place // those that have a book; a reader knows that the others count nothing
@@ -48,13 +50,17 @@ type Filter struct {
 	tables map[tableKey]*Table
 	sums   map[report.Months][]*indicator.Sum
 	hidden map[int]map[Key]bool // by year
+
+	editions    map[report.Months]Editions // by year
+	innerTotals map[int]map[string][]Totals
 }
 
 // NewFilter returns a Filter for r. If openData is not nil, it returns the counts that a year's open
 // data hide, and the Filter hides those too.
 func NewFilter(r *indicator.Region, openData func(year int) (map[Key]bool, error)) *Filter {
 	f := &Filter{region: r, openData: openData, rows: make(map[string]int), tables: make(map[tableKey]*Table),
-		sums: make(map[report.Months][]*indicator.Sum), hidden: make(map[int]map[Key]bool)}
+		sums: make(map[report.Months][]*indicator.Sum), hidden: make(map[int]map[Key]bool),
+		editions: make(map[report.Months]Editions), innerTotals: make(map[int]map[string][]Totals)}
 	for _, p := range r.Parts {
 		if len(p.Months) > 0 {
 			f.parts = append(f.parts, p)
@@ -65,7 +71,7 @@ func NewFilter(r *indicator.Region, openData func(year int) (map[Key]bool, error
 	return f
 }
 
-// Err returns the first error of the openData function. After an error, nothing that f returned
+// Err returns the first error of the functions that f was given. After an error, nothing that f returned
 // may be published.
 func (f *Filter) Err() error {
 	if f == nil {
@@ -167,7 +173,9 @@ type tableKey struct {
 func (f *Filter) table(key tableKey, build func() *Table) *Table {
 	if f.tables[key] == nil {
 		t := build()
-		t.Suppress()
+		if t.Suppress(); f.inner != nil {
+			f.hideLikeInner(key, t)
+		}
 		f.tables[key] = t
 	}
 	return f.tables[key]

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
@@ -66,49 +67,150 @@ func (e equations) reduce(v []float64) int {
 	return -1
 }
 
-// A reader asks for every place and every run of months, and solves the equations.
-func TestOverlappingRequestsRevealNoSmallCount(t *testing.T) {
-	var small, exact int
-	for seed := range uint64(12) {
-		communes := 1 + int(seed%4)
-		region := province(seed, communes, []int{2, 5, 14}[seed%3])
-		f := disclosure.NewFilter(region, nil)
-		for _, code := range []string{"births", "deaths", "divorced", "third_births"} {
-			i, _ := indicator.ByCode(code)
-			known, secrets := make(equations, 12*communes), map[string][]float64{}
-			for row, p := range append([]indicator.Place{region.Place}, region.Parts[:communes]...) {
-				for from := year.From; from <= year.To; from++ {
-					for to := from; to <= year.To; to++ {
-						m, sum := report.Months{From: from, To: to}, make([]float64, len(known))
-						for k := range sum {
-							if per := year.From + population.Period(k%12); (row == 0 || row == 1+k/12) && from <= per && per <= to {
-								sum[k] = 1
-							}
-						}
-						truth, got := i.Of(p.Sum(from, to)), shown(f, code, p, m)
-						switch {
-						case !got.Hidden && (got != truth || disclosure.Small(got.Count)):
-							t.Fatalf("seed %d: %s of %q in %s is shown as %+v, and is %+v", seed, code, p.Code, m, got, truth)
-						case got.Hidden && got != indicator.Figure{Hidden: true}:
-							t.Fatalf("seed %d: a hidden figure holds %+v", seed, got)
-						case got.Known:
-							if exact++; known.reduce(sum) >= 0 {
-								known[known.reduce(sum)] = sum
-							}
-						case disclosure.Small(truth.Count) && m.Form() != "":
-							secrets[fmt.Sprintf("%s of %q in %s", code, p.Code, m)] = sum
-						}
-					}
-				}
-			}
-			for name, sum := range secrets {
-				if small++; known.reduce(sum) < 0 {
-					t.Errorf("seed %d: %s follows from the shown counts", seed, name)
-				}
+// A reader collects the counts of one indicator as sums over the months of all communes.
+type reader struct {
+	*testing.T
+	code    string
+	known   equations
+	secrets map[string][]float64
+	exact   int
+}
+
+func newReader(t *testing.T, code string, communes int) *reader {
+	return &reader{T: t, code: code, known: make(equations, 12*communes), secrets: make(map[string][]float64)}
+}
+
+// sum returns the sum of the communes [first, end) in the months m.
+func (r *reader) sum(first, end int, m report.Months) []float64 {
+	sum := make([]float64, len(r.known))
+	for k := 12 * first; k < 12*end; k++ {
+		if month := year.From + population.Period(k%12); m.From <= month && month <= m.To {
+			sum[k] = 1
+		}
+	}
+	return sum
+}
+
+func (r *reader) learn(sum []float64) {
+	if i := r.known.reduce(sum); i >= 0 {
+		r.known[i] = sum
+	}
+}
+
+// ask requests every run of months of the place p, which consists of the communes [first, end).
+func (r *reader) ask(f *disclosure.Filter, p indicator.Place, first, end int) {
+	i, _ := indicator.ByCode(r.code)
+	for from := year.From; from <= year.To; from++ {
+		for to := from; to <= year.To; to++ {
+			m := report.Months{From: from, To: to}
+			truth, got := i.Of(p.Sum(from, to)), shown(f, r.code, p, m)
+			switch {
+			case !got.Hidden && (got != truth || disclosure.Small(got.Count)):
+				r.Fatalf("%s of %q in %s: got %+v, want %+v or a hidden figure", r.code, p.Code, m, got, truth)
+			case got.Hidden && got != indicator.Figure{Hidden: true}:
+				r.Fatalf("got the hidden figure %+v, want no values in it", got)
+			case got.Known:
+				r.exact++
+				r.learn(r.sum(first, end, m))
+			case disclosure.Small(truth.Count) && m.Form() != "":
+				r.secrets[fmt.Sprintf("%s of communes [%d, %d) in %s", r.code, first, end, m)] = r.sum(first, end, m)
 			}
 		}
 	}
+}
+
+// askProvince requests a province and its communes, which start at first. If editions is set, it also reads
+// the province's files of all months and quarters.
+func (r *reader) askProvince(f *disclosure.Filter, region *indicator.Region, first int, editions bool) {
+	end := first + len(region.Parts) - 1
+	r.ask(f, region.Place, first, end)
+	for c := first; c < end; c++ {
+		r.ask(f, region.Parts[c-first], c, c+1)
+	}
+	for period, shown := range disclosure.Editions(nil).Decide(region.Place, year.To) {
+		if m, _ := report.ParseMonths(period); editions && shown && (r.code == "births" || r.code == "deaths") {
+			r.learn(r.sum(first, end, m))
+		}
+	}
+}
+
+// revealed returns the small counts that follow from the shown ones.
+func (r *reader) revealed() (names []string) {
+	for name, sum := range r.secrets {
+		if r.known.reduce(sum) < 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+var eventCodes = []string{"births", "deaths", "divorced", "third_births"}
+
+func provinceFilter(region *indicator.Region) *disclosure.Filter {
+	f := disclosure.NewFilter(region, nil)
+	f.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
+	return f
+}
+
+// A reader asks for every place and every run of months, and solves the equations.
+func TestOverlappingRequestsRevealNoSmallCount(t *testing.T) {
+	var small, exact int
+	for seed := range testsize.Pick[uint64](18, 48) {
+		communes, editions := 1+int(seed%4), seed >= 12
+		region := province(seed, communes, []int{2, 5, 14}[seed%3])
+		f := disclosure.NewFilter(region, nil)
+		if editions {
+			f = provinceFilter(region)
+		}
+		for _, code := range eventCodes {
+			r := newReader(t, code, communes)
+			r.askProvince(f, region, 0, editions)
+			if got := r.revealed(); got != nil {
+				t.Errorf("seed %d: got %q by subtraction, want none", seed, got)
+			}
+			small, exact = small+len(r.secrets), exact+r.exact
+		}
+	}
 	if t.Logf("%d small counts stayed hidden among %d shown", small, exact); small < 500 || exact < 1000 {
+		t.Error("the provinces are too easy")
+	}
+}
+
+// A reader combines the nation's figures with those that each province publishes itself.
+func TestNationRevealsNothingThatProvincesHide(t *testing.T) {
+	const provinces, communes = 3, 3
+	var small, naive int
+	for seed := range testsize.Pick[uint64](2, 6) {
+		nation, inner := new(indicator.Region), make(map[string][]disclosure.Totals)
+		var regions []*indicator.Region
+		for i := range uint64(provinces) {
+			region := province(100+10*seed+i, communes, []int{2, 4, 14}[(seed+i*i)%3])
+			part := region.Place
+			part.Code = fmt.Sprint("p", i)
+			regions, nation.Parts = append(regions, region), append(nation.Parts, part)
+			inner[part.Code] = []disclosure.Totals{provinceFilter(region).HiddenTotals(year.From.Year())}
+		}
+		nation.Place = indicator.Merge(nation.Parts...)
+		read := func(f *disclosure.Filter, code string) *reader {
+			r := newReader(t, code, provinces*communes)
+			r.ask(f, nation.Place, 0, provinces*communes)
+			for i, region := range regions {
+				r.ask(f, nation.Parts[i], i*communes, (i+1)*communes)
+				r.askProvince(provinceFilter(region), region, i*communes, true)
+			}
+			return r
+		}
+		f := disclosure.NewFilter(nation, nil)
+		f.SetInner(func(int) (map[string][]disclosure.Totals, error) { return inner, nil })
+		for _, code := range eventCodes {
+			r := read(f, code)
+			if got := r.revealed(); got != nil {
+				t.Errorf("seed %d: got %q by subtraction, want none", seed, got)
+			}
+			small, naive = small+len(r.secrets), naive+len(read(disclosure.NewFilter(nation, nil), code).revealed())
+		}
+	}
+	if t.Logf("%d small counts stayed hidden; a nation that ignores its provinces reveals %d", small, naive); naive == 0 {
 		t.Error("the provinces are too easy")
 	}
 }
@@ -185,5 +287,12 @@ func BenchmarkLargestProvince(b *testing.B) {
 		for age := range indicator.UnknownAge {
 			f.HidesAge(year.To, population.Male, age, "1")
 		}
+	}
+}
+
+func BenchmarkHiddenTotals(b *testing.B) {
+	region := province(5, 168, 20)
+	for b.Loop() {
+		provinceFilter(region).HiddenTotals(year.From.Year())
 	}
 }

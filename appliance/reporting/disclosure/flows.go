@@ -139,6 +139,11 @@ func (f *Filter) events(measure string, m report.Months, split bool) *Table {
 		default:
 			t.inherit(f.events(measure, year, true), timeAxis, m.To.Month()/3)
 		}
+		for n, part := range parts {
+			if inBalance {
+				f.editionsOf(m.From).Restrict(t, part, n+size-len(parts))
+			}
+		}
 		return t
 	})
 }

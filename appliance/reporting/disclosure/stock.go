@@ -36,6 +36,9 @@ func (f *Filter) stock(end population.Period) *Table {
 				}
 			}
 		}
+		if f.stored != nil && !Small(t.Count(Cell{})) {
+			t.SetKnown(Cell{})
+		}
 		if end.Month() == 12 {
 			f.hideLikeOpenData(t, end.Year(), "population", 0)
 		}

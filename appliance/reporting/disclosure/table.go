@@ -26,7 +26,16 @@ type Table struct {
 	signs []int
 	// breakdown is set by inherit. Parts are hidden whatever their count, so a zero among them is hard to guess.
 	breakdown bool
+	// bounds holds what other publications reveal about each cell. It is nil if they reveal nothing.
+	bounds []bound
 }
+
+type bound uint8
+
+const (
+	atLeast bound = 1 + iota // a reader may know that the count is no lower
+	known
+)
 
 type state uint8
 
@@ -105,6 +114,30 @@ func (t *Table) Hidden(c Cell) bool { return t.state[t.index(c)] >= hidden }
 // Protect makes Suppress treat c like a small count.
 func (t *Table) Protect(c Cell) { t.state[t.index(c)] = protected }
 
+func (t *Table) hide(c Cell) { t.state[t.index(c)] = max(t.state[t.index(c)], hidden) }
+
+// SetKnown tells Suppress that a reader knows the count in c, so that hiding it would protect nothing.
+func (t *Table) SetKnown(c Cell) { t.setBound(c, known) }
+
+func (t *Table) setBound(c Cell, b bound) {
+	if t.bounds == nil {
+		t.bounds = make([]bound, len(t.counts))
+	}
+	t.bounds[t.index(c)] = b
+}
+
+// slack returns how far the count with index i can fall without contradicting what a reader knows.
+func (t *Table) slack(i int) int {
+	if t.bounds != nil && t.bounds[i] != 0 {
+		return 0
+	}
+	return t.counts[i]
+}
+
+func (t *Table) isKnown(i int) bool {
+	return t.state[i] == published || t.bounds != nil && t.bounds[i] == known
+}
+
 // inherit makes t a breakdown of parent along axis. The totals of that axis get the state of the
 // parent's cells at position at, and all parts of a hidden total are hidden.
 func (t *Table) inherit(parent *Table, axis, at int) {
@@ -116,7 +149,7 @@ func (t *Table) inherit(parent *Table, axis, at int) {
 		case c[axis] == 0:
 			t.state[t.index(c)] = max(s, published)
 		case s >= hidden:
-			t.state[t.index(c)] = max(t.state[t.index(c)], hidden)
+			t.hide(c)
 		}
 	}
 }
@@ -134,22 +167,12 @@ func (t *Table) Suppress() {
 	for _, c := range list {
 		s := search{Table: t, from: c, least: math.MaxInt}
 		s.corners[0] = corner{t.index(c), 1}
-		s.extend(0, 1, 0, MinCount, min(MinCount, t.Count(c)))
-		if s.best == nil {
+		s.extend(0, 1, 0, MinCount, min(MinCount, t.slack(t.index(c))))
+		if s.best == nil && !t.hideSwap(c) {
 			t.hideAround(c)
 		}
 		for _, k := range s.best {
 			t.state[k.index] = max(t.state[k.index], hidden)
-		}
-	}
-}
-
-// hideAround hides the counts that c is added to, and the totals that include them. It is the
-// fallback for a cell whose total is published and whose neighbors are too small to form a box.
-func (t *Table) hideAround(c Cell) {
-	for other := range t.Cells() {
-		if i := t.index(other); (other[0] == 0 || other[0] == c[0]) && t.state[i] == shown {
-			t.state[i] = hidden
 		}
 	}
 }
@@ -205,16 +228,16 @@ next:
 			s.corners[n+i] = k
 			count := s.counts[k.index]
 			if k.sign > 0 {
-				down = min(down, count)
+				down = min(down, s.slack(k.index))
 			} else {
-				up = min(up, count)
+				up = min(up, s.slack(k.index))
 			}
 			if isHidden := s.state[k.index] >= hidden; count == 0 && !(s.breakdown && isHidden) {
 				cost += costOfZero
 			} else if !isHidden {
 				cost += costOfCell + count
 			}
-			if cost >= s.least || up+down+1 < MinCount || s.state[k.index] == published {
+			if cost >= s.least || up+down+1 < MinCount || s.isKnown(k.index) {
 				continue next
 			}
 		}

@@ -58,7 +58,6 @@ func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys [
 // Revoke disables suspended accounts, revokes tokens, or withdraws invitations or open data.
 func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	return o.each(ctx, kind, keys, func(office *staff.Service, key string) error {
-		number, _ := strconv.Atoi(key) // of an invitation or a year
 		switch kind {
 		case Account:
 			return office.Change(ctx, by, key, func(p *staff.Profile) { p.Disabled = true })
@@ -66,8 +65,10 @@ func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []
 			_, err := o.Agency.Revoke(ctx, by.Login, key)
 			return err
 		case OpenData:
-			return opendata.Withdraw(ctx, o.Agency, by.Login, number)
+			m, _ := opendata.ParsePeriod(key)
+			return opendata.Withdraw(ctx, o.Agency, by.Login, m)
 		}
+		number, _ := strconv.Atoi(key)
 		return o.Stations.WithdrawInvitation(ctx, by, journal.Station(number))
 	})
 }

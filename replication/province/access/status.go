@@ -126,7 +126,7 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 	case OpenData:
 		list, err := opendata.SuspendedEditions(o.Agency.Hub)
 		for _, e := range list {
-			items = append(items, Item{Key: strconv.Itoa(e.Year), Name: e.Place})
+			items = append(items, Item{Key: e.Key(), Name: e.Place})
 		}
 		return items, err
 	case Feed:

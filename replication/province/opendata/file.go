@@ -7,6 +7,8 @@ import (
 
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/reporting/disclosure"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 )
 
 // The labels along each axis of the published tables, the total first.
@@ -47,8 +49,9 @@ type measure struct {
 	label func(int) (measure, age string)
 }
 
-func measures(list []commune) []measure {
-	units := 1 + len(list)
+// measures returns the tables of a year, with their cells suppressed.
+func measures(y provinceYear) []measure {
+	units := 1 + len(y.communes)
 	stock, flow := disclosure.NewTable(units, len(sexes), len(ages)), disclosure.NewTable(units, len(sexes), len(flows))
 	flow.SetBalance([]int{0, 1, -1, 1, -1})
 	all := []measure{
@@ -58,7 +61,7 @@ func measures(list []commune) []measure {
 	for _, name := range []string{"households", "married", "divorced"} {
 		all = append(all, measure{disclosure.NewTable(units), func(int) (string, string) { return name, "all" }})
 	}
-	for u, c := range list {
+	for u, c := range y.communes {
 		for sex := range 3 {
 			for i, n := range c.stock {
 				stock.Add(disclosure.Cell{u + 1, sex + 1, i + 1}, n[sex])
@@ -71,10 +74,17 @@ func measures(list []commune) []measure {
 			all[2+i].Add(disclosure.Cell{u + 1}, n)
 		}
 	}
+	if !disclosure.Small(stock.Count(disclosure.Cell{})) { // December's edition shows it
+		stock.SetKnown(disclosure.Cell{})
+	}
+	y.editions.Restrict(flow, y.months, 0)
+	for _, m := range all {
+		m.Suppress()
+	}
 	return all
 }
 
-// A file is one year's open data as CSV, with the number of its cells and of the suppressed ones.
+// A file is one period's open data as CSV, with the number of its cells and of the suppressed ones.
 type file struct {
 	csv           []byte
 	cells, hidden int
@@ -100,14 +110,13 @@ func (v value) text() (count, status string) {
 func unknown(sex, age string) bool { return sex == "unknown" || age == "unknown" }
 
 // write builds the CSV file for one or more communes. It omits zero counts of unknown sex or age.
-func write(year int, province unit, list []commune) (f file, err error) {
+func write(province unit, y provinceYear) (f file, err error) {
 	rows := [][]string{header}
-	for _, m := range measures(list) {
-		m.Suppress()
+	for _, m := range measures(y) {
 		for p := range m.Cells() {
 			u, level := province, "province"
 			if p[0] > 0 {
-				u, level = list[p[0]-1].unit, "commune"
+				u, level = y.communes[p[0]-1].unit, "commune"
 			}
 			what, age := m.label(p[2])
 			count, status := value{m.Count(p), m.Hidden(p)}.text()
@@ -115,13 +124,40 @@ func write(year int, province unit, list []commune) (f file, err error) {
 				f.hidden++
 			}
 			if count != "0" || !unknown(sexes[p[1]], age) {
-				rows = append(rows, []string{strconv.Itoa(year), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, count, status})
+				rows = append(rows, []string{y.months.String(), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, count, status})
 			}
 		}
 	}
 	f.cells = len(rows) - 1
 	f.csv, err = asCSV(rows)
 	return f, err
+}
+
+// periodHeader names the columns of a month's or quarter's file.
+var periodHeader = []string{"period", "level", "unit_code", "unit_name", "complete", "measure", "value", "status"}
+
+// writePeriod builds the CSV file of a month or quarter from the province's totals.
+func writePeriod(province unit, m report.Months, s *indicator.Sum, shown bool) (f file, err error) {
+	rows := [][]string{periodHeader}
+	for i, n := range periodCounts(s) {
+		v := value{n, i < 2 && !shown}
+		if f.cells++; v.hidden {
+			f.hidden++
+		} else if disclosure.Small(n) {
+			return f, errSmall
+		}
+		count, status := v.text()
+		rows = append(rows, []string{m.String(), "province", province.code, province.name, strconv.FormatBool(province.complete), periodMeasures[i], count, status})
+	}
+	f.csv, err = asCSV(rows)
+	return f, err
+}
+
+var periodMeasures = [...]string{"births", "deaths", "population"}
+
+func periodCounts(s *indicator.Sum) [len(periodMeasures)]int {
+	persons, _ := indicator.ByCode("population")
+	return [...]int{int(s.Events[indicator.Births]), int(s.Events[indicator.Deaths]), persons.Of(s).Count}
 }
 
 func asCSV(rows [][]string) ([]byte, error) {

@@ -24,7 +24,7 @@ import (
 // NewFilter returns the disclosure filter for a province's totals within the borders of day. It
 // hides at least what the open data hide, or would hide if their year were published now.
 func NewFilter(ctx context.Context, o agency.Service, r *indicator.Region, day population.Date) *disclosure.Filter {
-	return disclosure.NewFilter(r, func(year int) (map[disclosure.Key]bool, error) {
+	f := disclosure.NewFilter(r, func(year int) (map[disclosure.Key]bool, error) {
 		keys, successors, err := HiddenKeys(ctx, o, year, day)
 		moved := make(map[disclosure.Key]bool)
 		for k := range keys {
@@ -37,6 +37,11 @@ func NewFilter(ctx context.Context, o agency.Service, r *indicator.Region, day p
 		}
 		return moved, err
 	})
+	f.SetEditions(func(year int) (disclosure.Editions, error) {
+		d, err := decisions.Read(o.Hub, strconv.Itoa(year))
+		return d.Value, err
+	})
+	return f
 }
 
 // HiddenKeys returns the counts that the open data of a year hide, or would hide if the year were published
@@ -60,7 +65,7 @@ func publishedOrDraft(ctx context.Context, o agency.Service, year int) (io.Reade
 	if file, err := published(o.Hub, year); file != nil || err != nil {
 		return file, err
 	}
-	_, draft, err := Preview(ctx, o, year)
+	_, draft, err := Preview(ctx, o, Year(year))
 	if errors.As(err, new(*i18n.Error)) {
 		return nil, nil
 	}

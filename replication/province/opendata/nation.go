@@ -6,17 +6,14 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/coverage"
-	"tramxa/appliance/reporting/disclosure"
-	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
-	"tramxa/replication/province/figures"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -35,27 +32,12 @@ type Nation struct {
 	drafts map[draftKey]draft
 }
 
-type draftKey struct {
-	province string
-	year     int
-}
-
-// A draft holds the totals that a province's open data would hide.
-type draft struct {
-	built  time.Time
-	totals []disclosure.Key
-}
-
-// Building a draft reads a year of all the province's communes. Warm rebuilds it after refreshAge, and a
-// request only after maxAge.
-const (
-	refreshAge = 12 * time.Hour
-	maxAge     = 24 * time.Hour
-)
-
 // Preview builds the open data file of a past year without publishing it.
-func (n *Nation) Preview(ctx context.Context, year int) (Edition, []byte, error) {
-	today := submissions.VietnamDate(n.Now())
+func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte, error) {
+	today, year := submissions.VietnamDate(n.Now()), m.From.Year()
+	if m != Year(year) {
+		return Edition{}, nil, i18n.Errorf("Trung ương chỉ công bố theo năm. Hãy ghi một năm đã hết.", "the nation publishes only years: give a year that is over")
+	}
 	all, err := n.Scopes(ctx)
 	if err != nil {
 		return Edition{}, nil, err
@@ -76,13 +58,13 @@ func (n *Nation) Preview(ctx context.Context, year int) (Edition, []byte, error)
 		if s.Level != coverage.Province {
 			continue
 		}
-		y, err := readYear(ctx, s.Source, today, year)
+		y, err := read(ctx, s.Source, today, m, nil)
 		if errors.As(err, new(*i18n.Error)) { // no commune has figures
 			continue
 		} else if err != nil {
 			return Edition{}, nil, fmt.Errorf("province %s: %w", s.Code, err)
 		}
-		values[s.Code], states[s.Code] = totalValues(y.communes), y.cover.States
+		values[s.Code], states[s.Code] = totalValues(y), y.cover.States
 	}
 	if len(values) == 0 {
 		return Edition{}, nil, explain(i18n.Errorf("Chưa tỉnh nào có số liệu năm %d.", "no province has figures of %d", year))
@@ -127,9 +109,8 @@ func statesOf(s submissions.Scope, communes map[string]coverage.Counts) coverage
 }
 
 // totalValues returns the cells of a province's total, in the order of the file.
-func totalValues(list []commune) (values []value) {
-	for _, m := range measures(list) {
-		m.Suppress()
+func totalValues(y provinceYear) (values []value) {
+	for _, m := range measures(y) {
 		for p := range m.Cells() {
 			if p[0] > 0 {
 				break
@@ -156,7 +137,7 @@ func sumValues(provinces []string, of map[string][]value) (sum []value) {
 // appendTotal appends the rows of one unit. If values is nil, they have the status "missing".
 func appendTotal(rows [][]string, year int, level string, u unit, values []value) [][]string {
 	i := 0
-	for _, m := range measures(nil) {
+	for _, m := range measures(provinceYear{}) {
 		for p := range m.Cells() {
 			text, status := "", "missing"
 			if values != nil {
@@ -173,8 +154,8 @@ func appendTotal(rows [][]string, year int, level string, u unit, values []value
 
 // Publish builds and publishes a year's file. It fails if the year is already published or, unless
 // incomplete is set, if a province is not complete.
-func (n *Nation) Publish(ctx context.Context, by string, year int, incomplete bool) (Edition, error) {
-	e, csv, err := n.Preview(ctx, year)
+func (n *Nation) Publish(ctx context.Context, by string, m report.Months, incomplete bool) (Edition, error) {
+	e, csv, err := n.Preview(ctx, m)
 	if err != nil {
 		return e, err
 	}
@@ -186,150 +167,6 @@ func (n *Nation) Publish(ctx context.Context, by string, year int, incomplete bo
 }
 
 // Withdraw removes the published file of a year.
-func (n *Nation) Withdraw(ctx context.Context, by string, year int) error {
-	return remove(ctx, n.Store, staff.Entry{At: n.Now(), Who: by}, year)
-}
-
-// NewFilter returns the disclosure filter for r, the totals of the scope s. It hides at least what the open
-// data hide, or would hide if their year were published now.
-func (n *Nation) NewFilter(ctx context.Context, s submissions.Scope, r *indicator.Region) *disclosure.Filter {
-	return disclosure.NewFilter(r, func(year int) (map[disclosure.Key]bool, error) {
-		all, err := n.Scopes(ctx)
-		if err != nil {
-			return nil, err
-		}
-		byProvince, err := n.hiddenByProvince(ctx, all, s, year)
-		keys := make(map[disclosure.Key]bool)
-		if s.Level == coverage.Province {
-			for _, k := range byProvince[s.Code] {
-				keys[k] = true
-			}
-			return keys, err
-		}
-		hide := func(place string, provinces []string) {
-			for _, code := range provinces {
-				for _, k := range byProvince[code] {
-					if k.Place == "" {
-						k.Place = place
-						keys[k] = true
-					}
-				}
-			}
-		}
-		hide("", s.Provinces)
-		for _, part := range r.Parts {
-			inside, _ := s.PartScope(all, part.Code)
-			hide(part.Code, inside.Provinces)
-		}
-		return keys, err
-	})
-}
-
-// hiddenByProvince returns the hidden counts of each province of s in a year. Place is "" for the
-// province's total. The counts of communes are included only if s is a province.
-func (n *Nation) hiddenByProvince(ctx context.Context, all []submissions.Scope, s submissions.Scope, year int) (map[string][]disclosure.Key, error) {
-	hidden := make(map[string][]disclosure.Key)
-	file, err := published(n.Store, year)
-	if err == nil && file != nil {
-		err = eachHidden(file, func(level string, k disclosure.Key) {
-			if code := k.Place; level == "province" {
-				k.Place = ""
-				hidden[code] = append(hidden[code], k)
-			}
-		})
-	}
-	if err != nil || file != nil && s.Level != coverage.Province {
-		return hidden, err
-	}
-	if s.Level == coverage.Province {
-		keys, err := n.buildDraft(ctx, s, year)
-		hidden[s.Code] = append(hidden[s.Code], keys...)
-		return hidden, err
-	}
-	for _, p := range all {
-		if p.Level == coverage.Province && slices.Contains(s.Provinces, p.Code) {
-			if hidden[p.Code], err = n.hiddenTotals(ctx, p, year, maxAge); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return hidden, nil
-}
-
-// Warm builds the drafts that the filters need for the unpublished years, so that no request waits for them.
-// It does nothing for those that are fresh.
-func (n *Nation) Warm(ctx context.Context) error {
-	all, err := n.Scopes(ctx)
-	if err != nil {
-		return err
-	}
-	today := submissions.VietnamDate(n.Now())
-	country, err1 := figures.ProvinceTotals(ctx, all[0].Source, today, today)
-	list, err2 := Editions(n.Store)
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	for _, part := range country.Parts {
-		province, ok := all[0].PartScope(all, part.Code)
-		for year := part.First.Year(); ok && len(part.Months) > 0 && year < int(today.Year); year++ {
-			if !slices.ContainsFunc(list, func(e Edition) bool { return e.Year == year }) {
-				_, failed := n.hiddenTotals(ctx, province, year, refreshAge)
-				err = errors.Join(err, failed)
-			}
-		}
-	}
-	return err
-}
-
-// hiddenTotals returns the totals that a province's open data would hide, from a draft younger than age.
-func (n *Nation) hiddenTotals(ctx context.Context, province submissions.Scope, year int, age time.Duration) ([]disclosure.Key, error) {
-	key, now := draftKey{province.Code, year}, n.Now()
-	if checkYear(year, submissions.VietnamDate(now)) != nil {
-		return nil, nil
-	}
-	n.mu.Lock()
-	d, ok := n.drafts[key]
-	n.mu.Unlock()
-	if ok && now.Sub(d.built).Abs() < age {
-		return d.totals, nil
-	}
-	keys, err := n.buildDraft(ctx, province, year)
-	if keys == nil || err != nil {
-		return nil, err
-	}
-	d = draft{now, slices.Clone(slices.DeleteFunc(keys, func(k disclosure.Key) bool { return k.Place != "" }))}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.drafts == nil {
-		n.drafts = make(map[draftKey]draft)
-	}
-	n.drafts[key] = d
-	return d.totals, nil
-}
-
-// buildDraft returns the counts that a province's open data would hide. The result is nil, and must not be
-// cached, if the year is not over or the nation cannot read any commune of the province.
-func (n *Nation) buildDraft(ctx context.Context, province submissions.Scope, year int) ([]disclosure.Key, error) {
-	y, err := readYear(ctx, province.Source, submissions.VietnamDate(n.Now()), year)
-	if err != nil && !errors.As(err, new(*i18n.Error)) {
-		return nil, fmt.Errorf("province %s: %w", province.Code, err)
-	}
-	if y.cover == nil || y.cover.Communes == 0 {
-		return nil, nil
-	}
-	keys := []disclosure.Key{}
-	for _, m := range measures(y.communes) {
-		m.Suppress()
-		for p := range m.Cells() {
-			if m.Hidden(p) {
-				what, age := m.label(p[2])
-				k := disclosure.Key{Measure: what, Sex: p[1], Age: slices.Index(ages, age)}
-				if p[0] > 0 {
-					k.Place = y.communes[p[0]-1].code
-				}
-				keys = append(keys, k)
-			}
-		}
-	}
-	return keys, nil
+func (n *Nation) Withdraw(ctx context.Context, by string, m report.Months) error {
+	return remove(ctx, n.Store, staff.Entry{At: n.Now(), Who: by}, m)
 }

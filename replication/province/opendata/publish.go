@@ -13,7 +13,9 @@ import (
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
@@ -24,13 +26,14 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// An Edition describes the open data file of one year.
+// An Edition describes the open data file of one year, quarter or month.
 type Edition struct {
 	Year     int             `json:"year"`
+	Period   string          `json:"period,omitempty"` // of a month or quarter, such as 2026-03 or 2026-Q1
 	Counted  population.Date `json:"counted"`
 	Place    string          `json:"place"`
 	Communes int             `json:"communes"`
-	Complete int             `json:"complete"` // communes that had closed the whole year
+	Complete int             `json:"complete"` // communes that had closed the whole period
 	Cells    int             `json:"cells"`
 	Hidden   int             `json:"hidden"`
 	SHA256   string          `json:"sha256"`
@@ -38,29 +41,81 @@ type Edition struct {
 	Suspended bool `json:"suspended,omitempty"` // by a restore of the hub, until it is confirmed
 }
 
+// Key returns the period of e as text, such as 2026, 2026-Q1 or 2026-03.
+func (e Edition) Key() string { return cmp.Or(e.Period, strconv.Itoa(e.Year)) }
+
+// Months returns the period of e.
+func (e Edition) Months() report.Months {
+	m, _ := report.ParseMonths(e.Key())
+	return m
+}
+
 const (
 	editions docstore.Collection[Edition] = hub.OpenDataCollection
 	files    docstore.Collection[[]byte]  = "open-data-gzip"
+
+	// decisions holds, by year, what the published files assumed. Withdrawing a file keeps it, because
+	// readers keep their copies.
+	decisions docstore.Collection[disclosure.Editions] = "open-data-shown"
 )
 
-// ErrUnpublished means that the year has not been published.
-var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is not published")
+// ErrUnpublished means that the period has not been published.
+var ErrUnpublished = i18n.Errorf("Kỳ này chưa công bố.", "this period is not published")
 
-// Preview builds the open data file of a past year, within the borders of its last day, without publishing.
-func Preview(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
-	src := submissions.FromHub(o.Hub)
-	y, err := readYear(ctx, src, o.Today(), year)
-	if err != nil {
-		return Edition{}, nil, explainYear(ctx, src, o.Today(), err)
+var errSmall = i18n.Errorf("Kỳ này có số từ 1 đến 4 không ẩn được, nên không công bố được.", "this period has a count from 1 to 4 that cannot be hidden, so it cannot be published")
+
+// Year returns the months of a year.
+func Year(year int) report.Months { return report.YearOf(population.MonthPeriod(year, 1)) }
+
+// ParsePeriod parses a year, quarter or month, such as 2026, 2026-Q1 or 2026-03.
+func ParsePeriod(text string) (report.Months, error) {
+	m, err := report.ParseMonths(strings.ToUpper(strings.TrimSpace(text)))
+	if err != nil || m.Form() == "" {
+		return m, i18n.Errorf("Hãy ghi một kỳ đã hết: tháng 2026-03, quý 2026-Q1 hoặc năm 2026.", "give a period that is over: a month 2026-03, a quarter 2026-Q1 or a year 2026")
 	}
-	land, err := o.Map(population.MonthPeriod(year, 12).Last())
-	if err != nil {
-		return Edition{}, nil, err
+	return m, nil
+}
+
+// Preview builds the open data file of a past period, within the borders of its last day, without publishing.
+func Preview(ctx context.Context, o agency.Service, m report.Months) (Edition, []byte, error) {
+	e, csv, _, err := build(ctx, o, m)
+	return e, csv, err
+}
+
+// build is like Preview, and also returns the edit that stores the decisions on which the file rests.
+func build(ctx context.Context, o agency.Service, m report.Months) (e Edition, csv []byte, decided docstore.Edit, err error) {
+	e = Edition{Year: m.From.Year(), Counted: o.Today()}
+	stored, err1 := decisions.Read(o.Hub, e.Key())
+	yearly, err2 := editions.Read(o.Hub, e.Key())
+	land, err3 := o.Map(m.To.Last())
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return e, nil, decided, err
 	}
-	c := y.cover
-	place := withoutComma(c.Place)
-	f, err := write(year, unit{land.Province.Code, place, c.Complete == c.Communes}, y.communes)
-	return Edition{year, o.Today(), place, c.Communes, c.Complete, f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), false}, f.csv, err
+	src, isYear := submissions.FromHub(o.Hub), m == Year(e.Year)
+	y, err := read(ctx, src, e.Counted, m, stored.Value)
+	switch {
+	case err != nil && isYear:
+		err = explainYear(ctx, src, e.Counted, err)
+	case !isYear && yearly.Found() && !stored.Found():
+		err = i18n.Errorf("Tệp năm %d đã công bố mà không tính đến các tháng, nên không thêm tháng, quý của năm đó được.",
+			"the file of %d was published without regard to its months, so no month or quarter of it can be added", e.Year)
+	case !isYear && y.open > 0: // the next edition would reveal their late entries
+		err = i18n.Errorf("Còn %d xã chưa chốt kỳ này. Hãy nhắc các xã đó, rồi công bố.", "%d communes have not closed this period: remind them, then publish", y.open)
+	}
+	if err != nil {
+		return e, nil, decided, err
+	}
+	e.Place, e.Communes, e.Complete = withoutComma(y.cover.Place), y.cover.Communes, y.cover.Complete
+	province := unit{land.Province.Code, e.Place, e.Complete == e.Communes}
+	var f file
+	if isYear {
+		f, err = write(province, y)
+	} else {
+		e.Period = m.String()
+		f, err = writePeriod(province, m, y.total, y.editions[e.Period])
+	}
+	e.Cells, e.Hidden, e.SHA256, stored.Value = f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), y.editions
+	return e, f.csv, decisions.Put(stored), err
 }
 
 // withoutComma rewrites a total's title for readers that split lines at commas.
@@ -94,25 +149,37 @@ func hasFigures(l submissions.Line) bool {
 	return l.Report != nil && l.Report.Line("start").Total+l.Report.Line("end").Total != 0
 }
 
-// provinceYear holds a year's counts of those communes of a province that have any.
+// provinceYear holds a period's counts of those communes of a province that have any.
 type provinceYear struct {
+	months   report.Months
 	communes []commune
+	total    *indicator.Sum
+	editions disclosure.Editions // up to the end of months
 	cover    *report.Cover
+	open     int // communes that have a book and have not closed the period
 }
 
-// readYear returns an *i18n.Error if the year is not over, or if no commune has figures.
-func readYear(ctx context.Context, src submissions.Source, today population.Date, year int) (y provinceYear, err error) {
-	if err := checkYear(year, today); err != nil {
+// read returns an *i18n.Error if the period is not over, or if no commune has figures.
+func read(ctx context.Context, src submissions.Source, today population.Date, m report.Months, stored disclosure.Editions) (y provinceYear, err error) {
+	if year := m.From.Year(); m == Year(year) {
+		err = checkYear(year, today)
+	} else if m.To >= population.PeriodOf(today) {
+		err = i18n.Errorf("Kỳ %s chưa hết.", "the period %s is not over", m)
+	}
+	if err != nil {
 		return y, err
 	}
-	m := report.YearOf(population.MonthPeriod(year, 1))
 	sum, err := submissions.Aggregate(ctx, src, submissions.Query{Form: report.Overview, Months: m})
 	if err != nil {
 		return y, err
 	}
-	y.cover = sum.Cover
+	y.months, y.cover = m, sum.Cover
 	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
+		y.total, y.editions = s.Sum(m.From, m.To), stored.Decide(s.Place, m.To)
 		for _, l := range sum.Lines {
+			if l.First != 0 && !l.Closed {
+				y.open++
+			}
 			if !hasFigures(l) {
 				continue
 			}
@@ -125,7 +192,7 @@ func readYear(ctx context.Context, src submissions.Source, today population.Date
 		return nil
 	})
 	if err == nil && len(y.communes) == 0 {
-		err = i18n.Errorf("Chưa xã nào có số liệu năm %d.", "no commune has figures of %d", year)
+		err = i18n.Errorf("Chưa xã nào có số liệu của kỳ %s.", "no commune has figures of %s", m)
 	}
 	return y, err
 }
@@ -149,31 +216,34 @@ func (c *commune) setEvents(s *indicator.Sum) {
 	c.married, c.divorced = int(s.Events[indicator.Married]), int(s.Events[indicator.Divorced])
 }
 
-// Publish builds and publishes a year's open data file. It fails if the year is already published or,
-// unless incomplete is set, if a commune has not closed all its months.
-func Publish(ctx context.Context, o agency.Service, by string, year int, incomplete bool) (Edition, error) {
-	e, csv, err := Preview(ctx, o, year)
+// Publish builds and publishes a period's open data file. It fails if the period is already published or,
+// unless incomplete is set, if a commune is not complete. A month or quarter must be closed in every book.
+func Publish(ctx context.Context, o agency.Service, by string, m report.Months, incomplete bool) (Edition, error) {
+	o.Hub.CatchUp(ctx)
+	e, csv, decided, err := build(ctx, o, m)
 	if err != nil {
 		return e, err
 	}
 	if e.Complete < e.Communes && !incomplete {
-		return e, i18n.Errorf("Mới có %d trong %d xã khóa sổ đủ cả năm. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
-			"only %d of %d communes have closed the whole year: wait, or publish it as incomplete", e.Complete, e.Communes)
+		return e, i18n.Errorf("Mới có %d trong %d xã đủ số liệu cả kỳ. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
+			"only %d of %d communes have closed the whole period: wait, or publish it as incomplete", e.Complete, e.Communes)
 	}
-	return e, store(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, e, csv)
+	return e, store(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, e, csv, decided)
 }
 
 // store writes a new edition together with its audit log entry, of which by has the time and the user.
-func store(ctx context.Context, h docstore.Store, by staff.Entry, e Edition, csv []byte) error {
-	year, key := e.Year, strconv.Itoa(e.Year)
+func store(ctx context.Context, h docstore.Store, by staff.Entry, e Edition, csv []byte, more ...docstore.Edit) error {
+	key := e.Key()
 	by.What, by.About = "open.publish", key+" "+e.SHA256
-	err := docstore.Write(ctx, h, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())
+	err := docstore.Write(ctx, h, append(more, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())...)
 	if errors.Is(err, docstore.ErrStale) {
-		if d, _ := editions.Read(h, key); d.Value.Suspended {
-			return i18n.Errorf("Năm %d đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
-				"%d is published and suspended since the restore; see 'tramxa hub access'", year)
+		if d, _ := editions.Read(h, key); !d.Found() {
+			return i18n.Errorf("Một kỳ khác vừa được công bố. Hãy bấm lại.", "another period was published at the same time: try again")
+		} else if d.Value.Suspended {
+			return i18n.Errorf("Kỳ %s đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
+				"%s is published and suspended since the restore; see 'tramxa hub access'", key)
 		}
-		err = i18n.Errorf("Năm %d đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%d is published already; withdraw and publish it again only if it is wrong", year)
+		err = i18n.Errorf("Kỳ %s đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%s is published already; withdraw and publish it again only if it is wrong", key)
 	}
 	return err
 }
@@ -186,14 +256,14 @@ func pack(csv []byte) []byte {
 	return b.Bytes()
 }
 
-// Withdraw removes the published file of a year.
-func Withdraw(ctx context.Context, o agency.Service, by string, year int) error {
+// Withdraw removes the published file of a period.
+func Withdraw(ctx context.Context, o agency.Service, by string, m report.Months) error {
 	o.Hub.CatchUp(ctx)
-	return remove(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, year)
+	return remove(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, m)
 }
 
-func remove(ctx context.Context, h docstore.Store, by staff.Entry, year int) error {
-	key := strconv.Itoa(year)
+func remove(ctx context.Context, h docstore.Store, by staff.Entry, m report.Months) error {
+	key := m.String()
 	by.What, by.About = "open.withdraw", key
 	return docstore.Update(ctx, h, func(v docstore.Reader) ([]docstore.Edit, error) {
 		e, err1 := editions.Get(v, key)
@@ -205,16 +275,16 @@ func remove(ctx context.Context, h docstore.Store, by staff.Entry, year int) err
 	})
 }
 
-// Editions lists the published years, the newest first.
+// Editions lists the published periods, the newest first.
 func Editions(h docstore.Store) ([]Edition, error) { return listEditions(h, false) }
 
-// SuspendedEditions lists the published years that are hidden because the hub was restored from a backup.
+// SuspendedEditions lists the published periods that are hidden because the hub was restored from a backup.
 func SuspendedEditions(h docstore.Store) ([]Edition, error) { return listEditions(h, true) }
 
 func listEditions(h docstore.Store, suspended bool) ([]Edition, error) {
 	list := []Edition{}
 	err := h.ViewDocuments(func(v docstore.Reader) error {
-		docs, err := editions.List(v, docstore.Range{Backward: true})
+		docs, err := editions.List(v, docstore.Range{})
 		for _, d := range docs {
 			if d.Value.Suspended == suspended {
 				list = append(list, d.Value)
@@ -222,13 +292,16 @@ func listEditions(h docstore.Store, suspended bool) ([]Edition, error) {
 		}
 		return err
 	})
+	smallsort.StableFunc(list, func(a, b Edition) int {
+		return cmp.Or(cmp.Compare(b.Months().To, a.Months().To), cmp.Compare(a.Months().From, b.Months().From))
+	})
 	return list, err
 }
 
-// GzippedCSV returns the gzip-compressed file of a published year, or ErrUnpublished.
-func GzippedCSV(h docstore.Store, year int) ([]byte, error) {
-	e, err1 := editions.Read(h, strconv.Itoa(year))
-	d, err2 := files.Read(h, strconv.Itoa(year))
+// GzippedCSV returns the gzip-compressed file of a published period, or ErrUnpublished.
+func GzippedCSV(h docstore.Store, m report.Months) ([]byte, error) {
+	e, err1 := editions.Read(h, m.String())
+	d, err2 := files.Read(h, m.String())
 	err := cmp.Or(err1, err2)
 	if err == nil && (!d.Found() || e.Value.Suspended) {
 		return nil, ErrUnpublished

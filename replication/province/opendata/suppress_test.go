@@ -80,6 +80,7 @@ type reader struct {
 	truth  map[cell]int
 	hidden map[cell]bool
 	sums   map[cell][]*sum // in which a hidden cell stands
+	least  map[cell]int    // what other files reveal about a hidden cell
 }
 
 // sum is the hidden terms of an equation.
@@ -89,7 +90,7 @@ type sum struct {
 }
 
 func newReader(all map[cell]int, hidden []cell) *reader {
-	r := &reader{all, make(map[cell]bool), make(map[cell][]*sum)}
+	r := &reader{all, make(map[cell]bool), make(map[cell][]*sum), make(map[cell]int)}
 	sums := make(map[cell]*sum) // by its cell with a star for what is added up
 	for _, c := range hidden {
 		r.hidden[c] = true
@@ -119,12 +120,41 @@ func newReader(all map[cell]int, hidden []cell) *reader {
 // and leave no count negative.
 func (r *reader) values(c cell) int {
 	n := 1
-	for by := disclosure.MinCount - 1; by >= -r.truth[c] && n < disclosure.MinCount; by-- {
-		if by != 0 && r.mend([]cell{c}, map[cell]int{c: by}) {
+	for by := disclosure.MinCount - 1; r.truth[c]+by >= r.least[c] && n < disclosure.MinCount; by-- {
+		if by != 0 && (r.swap(c, by) || r.mend([]cell{c}, map[cell]int{c: by})) {
 			n++
 		}
 	}
 	return n
+}
+
+// swap reports whether n persons of other cells could belong to one cell, so that the population c changes by n
+// and no published cell changes.
+func (r *reader) swap(c cell, n int) bool {
+	inner := func(c cell) bool { return c.measure == "population" && c.unit > 0 && c.sex != "all" && c.age != "all" }
+	totals := func(c cell) (list []cell) {
+		for i := range 8 {
+			list = append(list, cell{[]int{0, c.unit}[i&1], c.measure, []string{"all", c.sex}[i>>1&1], []string{"all", c.age}[i>>2]})
+		}
+		return list
+	}
+	for in := range r.hidden {
+		if !inner(in) || r.truth[in]+n < 0 || !slices.Contains(totals(in), c) {
+			continue
+		}
+		moved := 0
+		for out := range r.hidden {
+			a, b := totals(in), totals(out)
+			if inner(out) && !slices.Contains(b, c) && !slices.ContainsFunc(slices.Concat(a, b), func(x cell) bool {
+				return !r.hidden[x] && slices.Contains(a, x) != slices.Contains(b, x)
+			}) {
+				if moved += r.truth[out]; moved >= n {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // mend changes further hidden cells until all sums hold again.
@@ -139,7 +169,7 @@ func (r *reader) mend(changed []cell, by map[cell]int) bool {
 				continue
 			}
 			for i, term := range s.cells {
-				if step := -off * s.signs[i]; len(changed) < 8 && by[term] == 0 && r.truth[term]+step >= 0 {
+				if step := -off * s.signs[i]; len(changed) < 8 && by[term] == 0 && r.truth[term]+step >= r.least[term] {
 					if by[term] = step; r.mend(append(changed, term), by) {
 						return true
 					}
@@ -181,7 +211,7 @@ func TestTotalsDoNotRevealSmallCells(t *testing.T) {
 	var tried, bare int
 	for seed := range 20 {
 		list := syntheticCommunes(uint64(seed), 1+seed%5, []int{3, 12, 40, 150}[seed%4])
-		f, err := write(2026, unit{code: "0"}, list)
+		f, err := write(unit{code: "0"}, provinceYear{months: Year(2026), communes: list})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -209,7 +239,7 @@ func TestTotalsDoNotRevealSmallCells(t *testing.T) {
 
 func TestLargestProvinceKeepsMostCells(t *testing.T) {
 	list := syntheticCommunes(1, 168, 1500)
-	f, err := write(2026, unit{code: "0"}, list)
+	f, err := write(unit{code: "0"}, provinceYear{months: Year(2026), communes: list})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -226,7 +256,7 @@ func TestFileGolden(t *testing.T) {
 	const name = "testdata/year.csv"
 	list := syntheticCommunes(3, 2, 150)
 	list[1].name, list[1].complete = `=Xã "Hai", mới`, false
-	f, err := write(2026, unit{code: "99", name: "Tỉnh Thử"}, list)
+	f, err := write(unit{code: "99", name: "Tỉnh Thử"}, provinceYear{months: Year(2026), communes: list})
 	if err == nil && *update {
 		err = os.WriteFile(name, f.csv, 0o600)
 	}

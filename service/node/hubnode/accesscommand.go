@@ -20,7 +20,7 @@ var AccessCommand = op.Op{Use: "access", Short: "Review accounts, tokens and oth
 	{Use: "confirm KIND [KEY...]", Short: "Reactivate suspended access, or record a review", Example: "account lan --dir hub",
 		Long:  "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review.",
 		Route: "POST /v1/access/confirm", JSONBody: true, Action: op.Do((*Node).confirmAccess, showAccess)},
-	{Use: "revoke KIND [KEY...]", Short: "Revoke a suspended account, token, opendata year or invitation", Example: "account lan --dir hub",
+	{Use: "revoke KIND [KEY...]", Short: "Revoke a suspended account, token, opendata period or invitation", Example: "account lan --dir hub",
 		Route: "POST /v1/access/revoke", JSONBody: true, Action: op.Do((*Node).revokeAccess, showAccess)},
 }}
 

@@ -68,7 +68,7 @@ var RowKinds = []*inventory.Kind{
 	rows("national-inbox", derived, "shelf/inbox", "shelf/inbox-state"),  // the feed fetches it again
 	rows("national-list", durable, "shelf/communes"),
 	rows("question-count", derived, "shelf/counted-questions"), // a loss resets the day's limit
-	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip"),
+	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip", "shelf/open-data-shown"),
 	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address"),
 	rows("feed", durable, "shelf/feed", "shelf/feed-key"),
 	rows("signer-root", durable, "shelf/signer-roots"),
