@@ -6,17 +6,21 @@
 package coverage
 
 import (
+	"iter"
+	"slices"
+
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
 
-// A Span is the time that a book has observed: from its opening date through its last reported month.
-// The zero Span is that of an empty book.
+// A Span is the time that a book has observed: from its opening date through its last reported month,
+// except for its gaps. A month is reported if it is closed or has an event. The zero Span is that of an empty book.
 type Span struct {
-	Opened population.Date   `json:"opened,omitzero"`
-	Last   population.Period `json:"last_reported,omitempty"` // 0 if no month is closed or has an event
-	Closed population.Period `json:"last_closed,omitempty"`   // later months up to Last are open
-	Today  population.Date   `json:"-"`                       // ends the current month
+	Opened population.Date     `json:"opened,omitzero"`
+	Last   population.Period   `json:"last_reported,omitempty"` // 0 if no month is closed or has an event
+	Closed population.Period   `json:"last_closed,omitempty"`   // later months up to Last are open
+	Gaps   []population.Period `json:"gaps,omitempty"`          // the unreported months before Last, ascending; shared by copies
+	Today  population.Date     `json:"-"`                       // ends the current month
 }
 
 // reported lists the kinds of event that show that an open month is being reported. A correction
@@ -34,21 +38,31 @@ func SpanOf(v *register.View, today population.Date) (Span, error) {
 	}
 	s := Span{Opened: o.Date, Closed: min(v.LastClosed(), now), Today: today}
 	s.Last = s.Closed
-	for per := now; per >= o.Period && per > s.Last; per-- {
-		find := func(l population.LiveEntry) bool {
-			if population.EffectivePeriod(l.Entry) == per && !o.IsAfter(l.Entry.When()) {
-				s.Last = per
+	for per := max(o.Period, s.Closed+1); per <= now; per++ {
+		found, err := hasEvent(v, o, per)
+		if err != nil {
+			return s, err
+		}
+		if found {
+			for gap := max(o.Period, s.Last+1); gap < per; gap++ {
+				s.Gaps = append(s.Gaps, gap)
 			}
-			return s.Last != per
-		}
-		if err := v.EntriesOfPeriod(per, find, reported...); err != nil {
-			return s, err
-		}
-		if err := v.EntriesOfMonth(per, find, reported...); err != nil {
-			return s, err
+			s.Last = per
 		}
 	}
 	return s, v.Err()
+}
+
+// hasEvent reports whether an event of a reported kind, dated after the opening, counts in month p.
+func hasEvent(v *register.View, o register.Opening, p population.Period) (found bool, err error) {
+	find := func(l population.LiveEntry) bool {
+		found = population.EffectivePeriod(l.Entry) == p && !o.IsAfter(l.Entry.When())
+		return !found
+	}
+	if err = v.EntriesOfPeriod(p, find, reported...); err == nil && !found {
+		err = v.EntriesOfMonth(p, find, reported...)
+	}
+	return found, err
 }
 
 // First returns the month in which the book opened, or 0 for an empty book.
@@ -57,18 +71,58 @@ func (s Span) First() population.Period { return population.PeriodOf(s.Opened) }
 // Clip returns the part of s within the months [from, to], such as those in which a replaced
 // station counts. A zero bound is an open end.
 func (s Span) Clip(from, to population.Period) Span {
+	if to != 0 {
+		s.Last, s.Closed = s.LastThrough(to), min(s.Closed, to)
+	}
 	if !s.Opened.IsZero() && from > s.First() {
 		s.Opened = from.First()
 	}
-	if to != 0 {
-		s.Last, s.Closed = min(s.Last, to), min(s.Closed, to)
-	}
+	s.Gaps = s.GapsIn(0, s.Last)
 	return s
+}
+
+// LastThrough returns the last reported month up to p. It is less than s.First() if there is none.
+func (s Span) LastThrough(p population.Period) population.Period {
+	p = min(p, s.Last)
+	for _, gap := range slices.Backward(s.Gaps) {
+		if gap == p {
+			if p--; p < s.First() {
+				return min(p, s.Closed)
+			}
+		}
+	}
+	return p
+}
+
+// GapsIn returns the gaps within the months [from, to], or nil if there are none.
+func (s Span) GapsIn(from, to population.Period) []population.Period {
+	i, _ := slices.BinarySearch(s.Gaps, max(from, s.First()))
+	j, _ := slices.BinarySearch(s.Gaps, to+1)
+	if i >= j {
+		return nil
+	}
+	return s.Gaps[i:j:j]
+}
+
+// Runs yields the first and last month of each run of consecutive reported months within [from, to].
+func (s Span) Runs(from, to population.Period) iter.Seq2[population.Period, population.Period] {
+	return func(yield func(first, last population.Period) bool) {
+		first, last := max(from, s.First()), min(to, s.Last)
+		for _, gap := range s.GapsIn(first, last) {
+			if first < gap && !yield(first, gap-1) {
+				return
+			}
+			first = gap + 1
+		}
+		if first <= last && !s.Opened.IsZero() {
+			yield(first, last)
+		}
+	}
 }
 
 // Contains reports whether the book has reported month p.
 func (s Span) Contains(p population.Period) bool {
-	return !s.Opened.IsZero() && s.First() <= p && p <= s.Last
+	return !s.Opened.IsZero() && s.First() <= p && p <= s.Last && !slices.Contains(s.Gaps, p)
 }
 
 // Days returns the number of observed days in month p. The opening day and today are included.
@@ -95,13 +149,13 @@ func (s Span) Weights(p population.Period) (start, end float64) {
 	return years / 2, years / 2
 }
 
-// State returns the book's coverage of the months [from, to]. The opening month counts as covered,
-// and the current month need not have an event yet.
+// State returns the book's coverage of the months [from, to]. The days before the opening in
+// its month count as covered, and the current month need not have an event yet.
 func (s Span) State(from, to population.Period) State {
 	switch {
 	case s.Opened.IsZero() || s.First() > to:
 		return NotJoined
-	case s.First() > from || max(s.Last, s.First().Prev()) < min(to, population.PeriodOf(s.Today).Prev()):
+	case s.First() > from || max(s.Last, s.First().Prev()) < min(to, population.PeriodOf(s.Today).Prev()) || s.GapsIn(from, to) != nil:
 		return Partial
 	case s.Closed < to:
 		return Open

@@ -27,21 +27,15 @@ func (b *Book) contains(household uint32, area uint16) bool {
 // that indicators count.
 func (b *Book) Events(m report.Months) iter.Seq[*facts.Event] {
 	return func(yield func(*facts.Event) bool) {
-		if m = b.reported(m); m.From > m.To {
-			return
-		}
-		events := b.Facts.During(m.From, m.To)
-		for i := range events {
-			if e := &events[i]; !e.Marks.Has(facts.Backlog) && b.contains(e.Household, e.Area) && !yield(e) {
-				return
+		for first, last := range b.Span.Runs(m.From, m.To) {
+			events := b.Facts.During(first, last)
+			for i := range events {
+				if e := &events[i]; !e.Marks.Has(facts.Backlog) && b.contains(e.Household, e.Area) && !yield(e) {
+					return
+				}
 			}
 		}
 	}
-}
-
-// reported returns the part of m that b has reported. It is empty if From > To.
-func (b *Book) reported(m report.Months) report.Months {
-	return report.Months{From: max(m.From, b.Span.First()), To: min(m.To, b.Span.Last)}
 }
 
 // A tally holds the events of a place in one period. Arrays of three are indexed by population.Sex.
@@ -65,9 +59,6 @@ func (t *tally) add(b Book, m report.Months) {
 	if b.Until == 0 || b.Until >= m.To {
 		t.addSingle(&b, min(m.To, population.PeriodOf(b.Span.Today)))
 	}
-	if m = b.reported(m); m.From > m.To {
-		return
-	}
 	var births []*facts.Event
 	for e := range b.Events(m) {
 		switch e.Kind {
@@ -84,7 +75,9 @@ func (t *tally) add(b Book, m report.Months) {
 		}
 	}
 	t.addBirths(b.Facts, births)
-	t.addEpisodes(&b, m)
+	for first, last := range b.Span.Runs(m.From, m.To) {
+		t.addEpisodes(&b, report.Months{From: first, To: last})
+	}
 }
 
 // middle returns the number of the day in the middle of a possibly partial date.

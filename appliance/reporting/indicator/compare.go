@@ -8,26 +8,35 @@ import (
 )
 
 // steady returns the months up to until that b can compare with each other: those that it has reported
-// from the first day to the last, and after which under 5% of its population was first registered.
+// from the first day to the last, and after which under 5% of its population was first registered. If b has
+// gaps, they are from its longest run of reported months.
 func (b *Book) steady(until population.Period) (first, last population.Period) {
 	if b.pool != nil {
 		m := b.pooledAt(min(until, b.end()-1))
 		return max(1, m.steadyFirst), m.steadyLast
 	}
-	first, last = b.Span.First(), min(b.Span.Last, b.end()-1, until)
-	if first == 0 || len(b.Months) == 0 || last < first {
+	if len(b.Months) == 0 {
 		return 1, 0
 	}
-	if b.Span.Today.Days() < last.Last().Days() {
-		last--
+	if until = min(b.end()-1, until); b.Span.Today.Days() < until.Last().Days() {
+		until = min(until, population.PeriodOf(b.Span.Today)) - 1
+	}
+	first, last = 1, 0
+	for from, to := range b.Span.Runs(0, until) {
+		if last == 0 || to-from >= last-first {
+			first, last = from, to
+		}
+	}
+	if last == 0 {
+		return 1, 0
 	}
 	registered, persons := 0, b.At(last).Total()
-	for per := last; per > first; per-- {
+	for per := last; per >= first && per > b.Span.First(); per-- {
 		if registered += int(b.At(per).Events[Registered]); registered*20 > persons {
 			return per + 1, last
 		}
 	}
-	if b.Span.Opened.Day > 1 {
+	if first == b.Span.First() && b.Span.Opened.Day > 1 {
 		first++
 	}
 	return first, last

@@ -144,7 +144,7 @@ func (p *PoolMonth) add(b *Book, member *Member, per population.Period) {
 		p.Events[Registered] += m.Events[Registered]
 	}
 	p.Stock.Add(&m.Stock)
-	reported := min(b.Span.Last, per)
+	reported := b.Span.LastThrough(per)
 	p.addStock(residents, min(per, opened), reported, nil, m.Total())
 	if since := member.Records[contraception]; since != 0 && since <= per {
 		p.addStock(contraception, since, 0, m.Couples[:], parts[contraception].unknown)
@@ -271,9 +271,9 @@ func (s *Sum) addMember(m *Member, from, to, recordedBy population.Period, repor
 	if opened == 0 || opened > to || end < from {
 		return
 	}
-	first, last := max(from, opened), min(end, m.Span.Last)
+	first, last := max(from, opened), m.Span.LastThrough(end)
 	for per := first; per <= last; per++ {
-		reported[per-from] = true
+		reported[per-from] = reported[per-from] || m.Span.Contains(per)
 	}
 	reporting := max(first, m.First) <= last
 	s.Extent.Open = s.Extent.Open || reporting && last > m.Span.Closed

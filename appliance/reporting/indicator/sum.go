@@ -30,12 +30,13 @@ type Extent struct {
 	Late          int  `json:"opened_late"`    // that opened after its first month
 	Silent        int  `json:"silent"`         // that have not reported its last complete month
 	SilentPersons int  `json:"silent_persons"` // the part of the final population that is in those books
+	WithGaps      int  `json:"with_gaps"`      // books that have skipped one of its months and reported a later one
 	Open          bool `json:"open"`           // a month that is counted has not been closed
 	Backlog       int  `json:"backlog"`        // events left out; see coverage.IsBacklog
 }
 
 // Partial reports whether some book lacks a part of the period.
-func (e Extent) Partial() bool { return e.Late+e.Silent > 0 }
+func (e Extent) Partial() bool { return e.Late+e.Silent+e.WithGaps > 0 }
 
 // A topic is a kind of health data that a book may never have recorded.
 type topic int
@@ -73,7 +74,7 @@ func (p Place) Sum(from, to population.Period) *Sum {
 		}
 		s.add(&b, first, last)
 		for per := max(first, b.Span.First()); per <= min(last, b.Span.Last); per++ {
-			reported[per-from] = true
+			reported[per-from] = reported[per-from] || b.Span.Contains(per)
 		}
 	}
 	s.Months = len(slices.DeleteFunc(reported, func(yes bool) bool { return !yes }))
@@ -126,8 +127,11 @@ func (e *Extent) add(span *coverage.Span, successor bool, from, to population.Pe
 	if span.First() > from && !successor {
 		e.Late++
 	}
-	due := min(to, population.PeriodOf(span.Today).Prev())
-	if silent = due >= span.First() && span.Last < due; silent {
+	due, last := min(to, population.PeriodOf(span.Today).Prev()), span.LastThrough(to)
+	if span.GapsIn(from, last) != nil {
+		e.WithGaps++
+	}
+	if silent = due >= span.First() && last < due; silent {
 		e.Silent++
 	}
 	return silent

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/indicator"
 )
 
@@ -339,6 +340,9 @@ func (s *Summary) check() error {
 			return errors.New("unsorted communes")
 		}
 	}
+	if slices.ContainsFunc(s.spans(), func(s *coverage.Span) bool { return !slices.IsSorted(s.Gaps) }) {
+		return errors.New("unsorted gaps")
+	}
 	if s.Calendar != nil {
 		if err := s.Calendar.Check(); err != nil {
 			return err
@@ -353,6 +357,22 @@ func (s *Summary) check() error {
 		}
 	}
 	return nil
+}
+
+// spans returns the spans of all books in b.
+func (b *Body) spans() (list []*coverage.Span) {
+	if b.Book != nil {
+		list = append(list, &b.Book.Span)
+	}
+	for i := range b.Stations {
+		list = append(list, &b.Stations[i].Span)
+	}
+	for _, members := range b.Members {
+		for i := range members {
+			list = append(list, &members[i].Span)
+		}
+	}
+	return list
 }
 
 // Withdrawn reports whether the sender no longer has the month, as after a restore or a wrong clock.

@@ -95,6 +95,9 @@ func showExtent(w io.Writer, c report.Cover, e indicator.Extent) error {
 	if e.Silent > 0 {
 		text += fmt.Sprintf("%d of %d books have not reported the whole period; their %d persons count as last reported\n", e.Silent, e.Books, e.SilentPersons)
 	}
+	if e.WithGaps > 0 {
+		text += fmt.Sprintf("%d of %d books have skipped months; rates cover only their reported months\n", e.WithGaps, e.Books)
+	}
 	if e.Backlog > 0 {
 		text += fmt.Sprintf("events dated before their book opened, and left out: %d\n", e.Backlog)
 	}

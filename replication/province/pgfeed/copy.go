@@ -93,6 +93,12 @@ func appendValue(b []byte, v any) []byte {
 		if v != 0 {
 			return appendDay(b, v.First())
 		}
+	case []population.Period:
+		b = append(b, '{')
+		for _, month := range v {
+			b = append(appendDay(b, month.First()), ',')
+		}
+		return append(bytes.TrimSuffix(b, []byte(",")), '}')
 	default:
 		panic("pgfeed: internal error: unsupported column type")
 	}

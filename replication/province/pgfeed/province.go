@@ -29,7 +29,7 @@ const (
 )
 
 var ofProvince = [...]table{
-	stations:      {"station", "station, unit, name, counts_from, counts_to, observed_from, last_reported, last_closed"},
+	stations:      {"station", "station, unit, name, counts_from, counts_to, observed_from, last_reported, last_closed, gaps"},
 	units:         {"unit", "code, kind, name, valid_from, valid_to"},
 	borderChanges: {"border_change", "id, kind, day, from_unit, from_name, to_unit, to_name, source"},
 	communes:      {"commune", "code, kind, name, valid_from, valid_to"},
@@ -67,7 +67,7 @@ func readStationList(h *hub.Hub, v *fsm.View, province int, today population.Dat
 		}
 		first = min(first, cmp.Or(span.First(), now))
 		r.numbers = append(r.numbers, b.Station)
-		r.sheets[stations].add(0, int64(b.Station), b.Unit, b.Name, b.From, b.To, span.Opened, span.Last, span.Closed)
+		r.sheets[stations].add(0, int64(b.Station), b.Unit, b.Name, b.From, b.To, span.Opened, span.Last, span.Closed, span.Gaps)
 		r.addPlacements(b.Station, eras)
 	}
 	for _, c := range changes {

@@ -25,10 +25,12 @@ CREATE TABLE IF NOT EXISTS tramxa.station (
   PRIMARY KEY (province, station)
 ) PARTITION BY LIST (province);
 -- A station has observed the time from the day observed_from through the month last_reported; NULL if it has reported nothing.
--- The months after last_closed are open. The view tramxa.observed_month lists these months.
+-- The months after last_closed are open. The view tramxa.observed_month lists the reported months.
 ALTER TABLE tramxa.station ADD COLUMN IF NOT EXISTS observed_from date;
 ALTER TABLE tramxa.station ADD COLUMN IF NOT EXISTS last_reported date;
 ALTER TABLE tramxa.station ADD COLUMN IF NOT EXISTS last_closed date;
+-- The open months before last_reported that have no event, and so are not reported. NULL, as an earlier release leaves it, means none.
+ALTER TABLE tramxa.station ADD COLUMN IF NOT EXISTS gaps date[];
 
 CREATE TABLE IF NOT EXISTS tramxa.unit (
   province smallint NOT NULL, code text, kind text, name text, valid_from date, valid_to date
@@ -174,4 +176,5 @@ CREATE OR REPLACE VIEW tramxa.observed_month AS
   FROM tramxa.station JOIN tramxa.source USING (province),
     LATERAL (SELECT m::date AS month FROM generate_series(date_trunc('month', observed_from::timestamp), last_reported::timestamp, '1 month') m) months,
     LATERAL (SELECT (least((month + interval '1 month -1 day')::date, (fed_at AT TIME ZONE 'Asia/Ho_Chi_Minh')::date) - greatest(month, observed_from) + 1)
-      / extract(doy FROM date_trunc('year', month::timestamp) + interval '1 year -1 day')::float8 AS years) days;
+      / extract(doy FROM date_trunc('year', month::timestamp) + interval '1 year -1 day')::float8 AS years) days
+  WHERE month <> ALL (coalesce(gaps, '{}'));

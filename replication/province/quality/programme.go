@@ -124,7 +124,7 @@ func (p *Programme) readCommunes(h *hub.Hub, v *fsm.View, today population.Date)
 			return false, err
 		}
 		state := span.State(first, last)
-		active := state != coverage.NotJoined && (max(span.Last, span.First()) >= first || registered.Days() >= first.First().Days())
+		active := state != coverage.NotJoined && (max(span.LastThrough(last), span.First()) >= first || registered.Days() >= first.First().Days())
 		for _, code := range where.Communes {
 			online[code] = online[code] || active
 		}
