@@ -62,7 +62,10 @@ func (v *view) outlook(f forecast.Forecast) []string {
 		v.Text("atlas.say_needs", "grade", v.Num(then.FirstGrade), "money", v.Num(screening.of(then)), "old", v.Num(then.Oldest), "now", v.Num(now.Oldest)),
 	}
 	if len(v.disclosedSeries(f, firstGrade, oldest)) < 2 {
-		return said[:1]
+		said = said[:1]
+	}
+	if f.MostlyNational() {
+		said = append(said, v.Text("atlas.say_national"))
 	}
 	return said
 }
@@ -113,7 +116,8 @@ func (v *view) years(f forecast.Forecast) panel {
 	p := panel{Title: v.Text("atlas.by_year"), Heads: v.texts("atlas.end_of"), Rows: make([][]cell, forecast.Years),
 		Note: v.Text("atlas.assumed", "months", f.Months, "from", max(start+1-12*forecast.RateYears, v.place.First).Vi(), "to", start.Vi(),
 			"children", v.number(f.Rates.Children(), 2), "men", v.number(men, 1), "women", v.number(women, 1),
-			"by", v.number(100*forecast.Variation, 0), "price", v.Num(forecast.ScreeningPrice), "prior", prior)}
+			"by", v.number(100*forecast.Variation, 0), "price", v.Num(forecast.ScreeningPrice), "prior", prior,
+			"improvement", v.number(100*forecast.Improvement, 0))}
 	for i, y := range f.Years[1:] {
 		p.Rows[i] = []cell{{Text: y.End.Vi()}}
 	}

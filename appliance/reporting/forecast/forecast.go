@@ -35,15 +35,20 @@ type Year struct {
 type Forecast struct {
 	Years  []Year `json:"years"`
 	Months int    `json:"months"` // months of data behind the rates
-	Rates  Rates  `json:"-"`
+	// National is the weight of the national birth rates, from 0 to 1. The rest comes from the books.
+	National float64 `json:"national_weight"`
+	Rates    Rates   `json:"-"`
 }
+
+// MostlyNational reports whether the books have observed so little that the national rates dominate.
+func (f Forecast) MostlyNational() bool { return f.National > 0.5 }
 
 // StartMonth returns the month from which to project p's population. That is the last December, to
 // align with school years, or the last full month if registers were opened since. It ignores later
 // months that most books have not reported.
 func StartMonth(p indicator.Place) population.Period {
 	last := p.LastFullMonth()
-	if _, _, reported := p.Steady(last); reported != 0 && !p.Sum(reported+1, last).HasInitialRegistration() {
+	if reported := p.LastReported(last); reported != 0 && !p.Sum(reported+1, last).HasInitialRegistration() {
 		last = reported
 	}
 	december := last - population.Period(last.Month()%12)
@@ -64,7 +69,7 @@ func Project(r *indicator.Region, p indicator.Place, start population.Period) Fo
 	if !ok {
 		return f
 	}
-	f.Months = p.Sum(start+1-12*RateYears, start).Months
+	f.Months, f.National = p.Sum(start+1-12*RateYears, start).Months, f.Rates.National
 	first := yearOf(start, ages, float64(p.Sum(start-11, start).Events[indicator.Births]))
 	f.Years = project(first, f.Rates)
 	low, high := project(first, f.Rates.varied(-Variation)), project(first, f.Rates.varied(Variation))
@@ -89,6 +94,7 @@ func distributeUnknown(s *indicator.Stock) (ages [2]ByAge, ok bool) {
 func project(y Year, r Rates) []Year {
 	years := []Year{y}
 	for range Years {
+		r = r.improved()
 		of := func(sex int) cohorts {
 			c := cohorts{width: 1, persons: y.Ages[sex][:], lived: lifeTable(r.Death[sex])}
 			for age, n := range c.persons {

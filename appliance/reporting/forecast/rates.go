@@ -23,6 +23,7 @@ type Rates struct {
 	Fertility                 ByAge
 	Death, Arrival, Departure [2]ByAge // men, women
 	Boys                      float64  // share of boys among births
+	National                  float64  // the weight of the national rates in Fertility, from 0 to 1
 }
 
 // NationalRates returns the rates used when a register has no data. Mortality and fertility are
@@ -34,7 +35,7 @@ func NationalRates() Rates {
 		women: {.01289, .00086, .00040, .00032, .00049, .00069, .00082, .00090, .00107, .00158, .00206, .00318, .00435, .00713, .01233, .02156, .03824, .06855, .11396, .18159, .27941, .42719},
 	}
 	fertility := [indicator.Groups]float64{3: .0347, .1087, .1232, .0776, .0352, .0071, .0009}
-	r := Rates{Boys: 112.0 / 212}
+	r := Rates{Boys: 112.0 / 212, National: 1}
 	for age := range r.Fertility {
 		r.Fertility[age] = fertility[indicator.AgeGroup(age)]
 		for sex := range sexes {
@@ -52,44 +53,53 @@ const (
 	// priorBirths is the weight of the prior for the share of boys, which differs by about one
 	// percentage point.
 	priorBirths = 2500
+	// Improvement is the fraction by which death rates fall in each year of a forecast. From the age of 60
+	// it is 0.5 to 1.3% for Viet Nam in 2020–40, in the UN's World Population Prospects 2024.
+	Improvement = 0.01
 	// RateYears is the number of years before the start from which rates are estimated.
 	RateYears = 5
 )
 
-// EstimateRates returns p's demographic rates up to a month, shrunk toward prior where events are few.
+// EstimateRates returns p's demographic rates up to a month, shrunk toward prior where events are few, or
+// its persons were observed for less than a year.
 func EstimateRates(p indicator.Place, until population.Period, prior Rates) Rates {
 	s := p.Sum(until+1-12*RateYears, until)
 	mothers, scale := s.Years[population.Female], s.WomenScale()
 	for age := range mothers {
 		mothers[age] *= scale
 	}
-	r := Rates{Fertility: shrink(prior.Fertility, s.BirthsByGroup(), float64(s.Events[indicator.Births]), mothers[:])}
+	// A few months show the season and the delay of the slips, however many persons they cover.
+	trust := min(1, s.PersonYears(0, indicator.UnknownAge)/float64(max(s.End.Total(), 1)))
+	fertility, own := shrink(prior.Fertility, s.BirthsByGroup(), float64(s.Events[indicator.Births]), mothers[:], trust)
+	r := Rates{Fertility: fertility, National: prior.National * (1 - own)}
 	for i, sex := range sexes {
 		of := func(prior ByAge, counted [indicator.Groups]int32) ByAge {
 			var events [indicator.Groups]float64
 			for g, n := range counted {
 				events[g] = float64(n)
 			}
-			return shrink(prior, events, sum(events[:]), s.Years[sex][:])
+			rates, _ := shrink(prior, events, sum(events[:]), s.Years[sex][:], trust)
+			return rates
 		}
 		r.Death[i], r.Arrival[i], r.Departure[i] = of(prior.Death[i], s.Died[sex]), of(prior.Arrival[i], s.Came[sex]), of(prior.Departure[i], s.Left[sex])
 	}
 	boys, girls := float64(s.Events[indicator.Boys]), float64(s.Events[indicator.Girls])
-	r.Boys = (boys + priorBirths*prior.Boys) / (boys + girls + priorBirths)
+	r.Boys = trust*(boys+priorBirths*prior.Boys)/(boys+girls+priorBirths) + (1-trust)*prior.Boys
 	return r
 }
 
 // shrink scales the prior rates by the ratio of observed to expected events, each with priorEvents
 // added, which gives the mean of a Poisson rate under a gamma prior. The total number of events sets
-// the overall level, and the events of each age group set that group's share.
-func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []float64) (rates ByAge) {
+// the overall level, and the events of each age group set that group's share. The result moves
+// from the prior by the fraction trust of that. weight is that of the observed events in its level.
+func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []float64, trust float64) (rates ByAge, weight float64) {
 	var expected, factor [indicator.Groups]float64
 	for age, rate := range prior {
 		expected[indicator.AgeGroup(age)] += rate * years[age]
 	}
 	whole := sum(expected[:])
 	if whole == 0 {
-		return prior
+		return prior, 0
 	}
 	shaped := 0.0
 	for g := range factor {
@@ -98,9 +108,9 @@ func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []
 	}
 	level := (all + priorEvents) / (whole + priorEvents) * whole / shaped
 	for age, rate := range prior {
-		rates[age] = min(1, rate*level*factor[indicator.AgeGroup(age)])
+		rates[age] = min(1, rate*(1-trust+trust*level*factor[indicator.AgeGroup(age)]))
 	}
-	return rates
+	return rates, trust * whole / (whole + priorEvents)
 }
 
 // lifeTable returns the years that a newborn is expected to live at each age.
@@ -122,6 +132,16 @@ func (r Rates) Children() float64 { return sum(r.Fertility[:]) }
 // Life returns the life expectancy at birth, in years.
 func (r Rates) Life() (ofMen, ofWomen float64) {
 	return sum(lifeTable(r.Death[men])), sum(lifeTable(r.Death[women]))
+}
+
+// improved returns r with the death rates of the next year.
+func (r Rates) improved() Rates {
+	for sex := range sexes {
+		for age := range r.Death[sex] {
+			r.Death[sex][age] *= 1 - Improvement
+		}
+	}
+	return r
 }
 
 // varied returns r with births and net migration changed by the given fraction.

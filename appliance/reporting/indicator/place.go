@@ -90,6 +90,31 @@ func (r *Region) Find(code string) (Place, bool) {
 	return r.Place, code == ""
 }
 
+// LastReported returns the median of the last months up to until that p's books have reported in full, or 0
+// if none has.
+func (p Place) LastReported(until population.Period) population.Period {
+	var ends []population.Period
+	add := func(s *coverage.Span) {
+		if last := s.LastThrough(until); s.Contains(last) && s.Days(last) == int(last.Last().Day) {
+			ends = append(ends, last)
+		}
+	}
+	for _, b := range p.books() {
+		if b.pool == nil {
+			add(&b.Span)
+			continue
+		}
+		for i := range b.pool.members {
+			add(&b.pool.members[i].Span)
+		}
+	}
+	if ends == nil {
+		return 0
+	}
+	slices.Sort(ends)
+	return ends[len(ends)/2]
+}
+
 // LastFullMonth returns the last completed month, or the current month if the register opened in it.
 func (p Place) LastFullMonth() population.Period {
 	return max(population.PeriodOf(p.Today).Prev(), p.First)

@@ -153,6 +153,9 @@ func showForecast(w io.Writer, a officeapi.ForecastResponse) error {
 	for _, y := range a.Years {
 		fmt.Fprintf(t, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\n", y.End, y.Persons, y.Low, y.High, y.Births, y.FirstGrade, y.Screening, y.Elderly, y.Oldest)
 	}
+	if a.MostlyNational() {
+		fmt.Fprintf(t, "\nwarning: the books have observed too little, so the national rates have %.0f%% of the weight\n", 100*a.National)
+	}
 	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
 }
 
