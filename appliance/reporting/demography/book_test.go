@@ -66,8 +66,7 @@ func TestMeasuresOfABook(t *testing.T) {
 	record(population.ContraceptionStopped{Person: le[2], Date: day("2025-12-05"), Method: coil, Reason: 2})
 
 	got, year := make(map[string]indicator.Figure), report.YearOf(population.PeriodOf(opened))
-	s.View(func(v *register.View) {
-		span := must(coverage.SpanOf(v, today))
+	measure := func(v *register.View, span coverage.Span) {
 		series := must(report.Series(v, population.PeriodOf(today), report.Partition{}))[""]
 		books := []demography.Book{{Facts: must(facts.Of(v)), Span: span}}
 		for _, table := range demography.Tables(books, year, indicator.NewPlace("", "", today, indicator.Book{Series: series, Span: span}).Sum(year.From, year.To)) {
@@ -77,6 +76,16 @@ func TestMeasuresOfABook(t *testing.T) {
 				}
 			}
 		}
+	}
+	// Until the year is closed, only May to August, October and December are reported.
+	s.View(func(v *register.View) { measure(v, must(coverage.SpanOf(v, today))) })
+	for name, days := range map[string]float64{"fertility_by_age 35-39 rate": 185, "discontinuation pill percent": 30 + 31 + 31} {
+		if f := got[name]; f.Count != 1 || math.Abs(365*f.Of-days) > 1e-6 {
+			t.Errorf("%s of the open year: got %d in %.1f days, want 1 in %.0f", name, f.Count, 365*f.Of, days)
+		}
+	}
+	s.View(func(v *register.View) {
+		measure(v, coverage.Span{Opened: opened, Last: year.To, Closed: year.To, Today: today})
 	})
 	for _, want := range []struct {
 		name           string

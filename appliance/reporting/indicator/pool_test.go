@@ -11,7 +11,7 @@ import (
 
 var poolToday = population.Date{Year: 2026, Month: 7, Day: 10}
 
-// randomBook returns a book that may open late, fall silent, be replaced, import a hamlet, and begin to record
+// randomBook returns a book that may open late, skip months, fall silent, be replaced, import a hamlet, and begin to record
 // each health topic in any month.
 func randomBook(rng *rand.Rand, first, now population.Period) Book {
 	month := func() population.Period { return first + population.Period(rng.IntN(int(now-first))) }
@@ -27,6 +27,14 @@ func randomBook(rng *rand.Rand, first, now population.Period) Book {
 		b.Span.Last = min(b.Span.Last, end)
 	}
 	b.Span.Closed = b.Span.Last - population.Period(rng.IntN(2))
+	if rng.IntN(4) == 0 {
+		b.Span.Closed = min(b.Span.Closed, max(month(), month()))
+		for per := max(opened, b.Span.Closed+1); per < b.Span.Last; per++ {
+			if rng.IntN(2) == 0 {
+				b.Span.Gaps = append(b.Span.Gaps, per)
+			}
+		}
+	}
 	b.Months = make([]Month, end-b.First+1)
 	since, imported := [healthTopics]population.Period{month(), month(), month(), month(), month() + 20}, month()+population.Period(rng.IntN(200))
 	for i := range b.Months {

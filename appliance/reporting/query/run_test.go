@@ -166,7 +166,7 @@ func TestUnknownIsNotZero(t *testing.T) {
 		"when=2026-04&rows=hamlet":                        "Thôn 3|3; Làng Kép|2; Tổng số|5",
 		"when=2026-05&rows=hamlet":                        "Thôn 3|3; Làng Mới|1; Tổng số|4",
 		"when=2026-05&hamlet=lang kep&rows=area":          "Địa bàn 2|1; Tổng số|1",
-		"subject=events&when=2026-02..2026-06&rows=month": "02/2026 (chưa mở sổ)|–; 03/2026|0; 04/2026|0; 05/2026|1; 06/2026 (thiếu một phần)|–; Tổng số|1",
+		"subject=events&when=2026-02..2026-06&rows=month": "02/2026 (chưa mở sổ)|–; 03/2026 (thiếu một phần)|–; 04/2026 (thiếu một phần)|–; 05/2026|1; 06/2026 (thiếu một phần)|–; Tổng số|1",
 	})
 	src = query.StationSource(v.Within([]population.ID{population.NewID(1, 2)}), src.Today, "23764", "Xã Ia Grai")
 	check(t, src, map[string]string{"rows=hamlet": "Làng Mới|1; Tổng số|1"})
@@ -213,7 +213,7 @@ func TestProvince(t *testing.T) {
 		"commune=d":                                   "–",
 		"commune=3&rows=hamlet":                       "Thôn 3 (trạm 3), Phường C|1; Làng Mới (trạm 3), Phường C|1; Thôn 3 (trạm 4), Phường C|3; Làng Mới (trạm 4), Phường C|1; Tổng số|6",
 		"hamlet=Thôn 3&rows=commune":                  "Xã A|3; Xã B|2; Phường C|4; Tổng số|9",
-		"subject=events&rows=commune&columns=quarter": "Xã A|0|1|1; Xã B|0|0|0; Phường C|0|2|2; Xã D (chưa tham gia)|–|–|–; Tổng số|0|3|3",
+		"subject=events&rows=commune&columns=quarter": "Xã A|–|1|1; Xã B|–|0|0; Phường C|–|2|2; Xã D (chưa tham gia)|–|–|–; Tổng số|–|3|3",
 	})
 	if got := ask(t, src, ""); got.Coverage != (coverage.Counts{Open: 3, NotJoined: 1}) || !strings.HasPrefix(got.Notes[0].Vi, "3/4 xã, phường của Gia Lai, số liệu theo sổ hiện nay.") {
 		t.Errorf("the coverage is %+v, and the first note %q", got.Coverage, got.Notes[0].Vi)

@@ -90,6 +90,20 @@ func TestGoldenFile(t *testing.T) {
 	}
 }
 
+// The golden file has no gaps. Those of a later summary are one more JSON field, which older readers ignore.
+func TestGapsAreAFieldOfVersion1(t *testing.T) {
+	s := example()
+	s.Book.Span.Gaps = []population.Period{s.Month - 2, s.Month - 1}
+	signed := sign(t, s)
+	body, err := inflate(signed.body)
+	if want := `"gaps":["2026-01","2026-02"]`; err != nil || signed.Data[len(magic)] != 1 || !bytes.Contains(body, []byte(want)) {
+		t.Errorf("got version %d with %s, %v; want version 1 with %s", signed.Data[len(magic)], body, err, want)
+	}
+	if got, err := signed.Decode(); err != nil || !reflect.DeepEqual(got.Book, s.Book) {
+		t.Errorf("got %+v, %v; want the book %+v", got, err, s.Book)
+	}
+}
+
 func TestVerifyRejectsBadSummaries(t *testing.T) {
 	data := sign(t, example()).Data
 	for i := range data {
@@ -116,6 +130,7 @@ func TestVerifyRejectsBadSummaries(t *testing.T) {
 		"another station's book": func(s *Summary) { s.Book.Station++ },
 		"a future month":         func(s *Summary) { s.Month += 2 },
 		"an unknown formula":     func(s *Summary) { s.Layouts[0].Rows[0].Formula = "stock(" },
+		"unsorted gaps":          func(s *Summary) { s.Members[0][0].Span.Gaps = []population.Period{s.Month, s.Month - 1} },
 		"an endless deadline":    func(s *Summary) { s.Due.Days = 1 << 30 },
 		"too many values":        func(s *Summary) { s.Book.Areas.Units = make([]string, maxValues+1) },
 	} {

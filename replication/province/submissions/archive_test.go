@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"testing"
@@ -221,6 +222,35 @@ func TestSummariesFromAWrongClockAreReplaced(t *testing.T) {
 		}
 	}
 	sameForms(t, NewArchive(store, w.Now).District(rosterOf(w)), FromHub(w.Hub), queries(w.First, w.Last+1))
+}
+
+func TestSkippedMonthsAreUnreportedAtEveryLevel(t *testing.T) {
+	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 1, Persons: 80, Months: 3, Signed: -1, Punctual: true})
+	skipped, later := w.Last+2, w.Last+3
+	w.SetDay((later + 1).Last())
+	var person population.ID
+	must(t, w.Hub.Register(1, func(v *register.View) error {
+		return v.Persons(func(p *population.Person) bool { person = p.ID; return !p.Active() })
+	}))
+	w.Write(1, population.PeriodClosed{Period: skipped - 1}, population.Death{Person: person, Date: later.First(), Period: later})
+	district, nation := newStore(), newStore()
+	district.send(t, w, 1, new(summary.Sender))
+	nation.publish(t, NewPublisher(w.Hub))
+	for level, s := range map[string]Source{
+		"hub":                    FromHub(w.Hub),
+		"district":               NewArchive(district, w.Now).District(rosterOf(w)),
+		"province at the nation": NewArchive(nation, w.Now).Province(Province{Code: "01"}),
+		"nation":                 NewArchive(nation, w.Now).Nation("", []Province{{Code: "01"}}),
+	} {
+		r := totals(t, s, VietnamDate(w.Now()))
+		got, want := r.Sum(skipped, later), (float64(r.At(later).Total())+.5)*float64(later.Last().Day)/365
+		if years := got.PersonYears(0, indicator.UnknownAge); math.Abs(years-want) > 1e-9 || got.Months != 1 || got.Extent.WithGaps != 1 {
+			t.Errorf("%s: got %.2f person-years in %d months, %+v; want %.2f in one, and a gap", level, years, got.Months, got.Extent, want)
+		}
+		if got := aggregate(t, s, Query{Months: one(skipped)}).Cover.States.State(); got != coverage.Partial {
+			t.Errorf("%s: got the state %s in the skipped month, want partial", level, got)
+		}
+	}
 }
 
 func TestSilentPartsAreMissingNotZero(t *testing.T) {
