@@ -29,6 +29,7 @@ var needs = map[string][]need{
 	"birth_rate":         {{measure: "births"}},
 	"fertility":          {{measure: "births"}},
 	"sex_ratio_at_birth": {{"births", Male}, {"births", Female}},
+	"second_births":      {{measure: "births"}, {measure: "second_births"}},
 	"third_births":       {{measure: "births"}, {measure: "third_births"}},
 	"young_mothers":      {{measure: "births"}, {measure: "young_mothers"}},
 	"death_rate":         {{measure: "deaths"}},
@@ -38,6 +39,7 @@ var needs = map[string][]need{
 	"early_marriage":     {{measure: "married"}, {measure: "early_marriage"}},
 	"prenatal_screening": {{measure: "births"}, {measure: "prenatal_screening"}},
 	"newborn_screening":  {{measure: "births"}, {measure: "newborn_screening"}},
+	"premarital_couples": {{measure: "married"}, {measure: "premarital_couples"}},
 	"premarital_check":   {{measure: "married"}, {measure: "premarital_check"}},
 }
 
@@ -51,6 +53,9 @@ func (f *Filter) shows(i indicator.Indicator, row int, m report.Months) bool {
 	case "any_method", "modern_method":
 		t := f.couples(m.To)
 		return !t.Hidden(Cell{row}) && !t.Hidden(Cell{row, noMethod}) && (i.Code == "any_method" || !t.Hidden(Cell{row, modern}))
+	case "sex_ratio_at_birth_fall":
+		ratio, _ := indicator.ByCode("sex_ratio_at_birth")
+		return f.shows(ratio, row, m) && f.shows(ratio, row, f.elapsed(report.Months{From: m.From - 12, To: m.To - 12}))
 	case "elderly_check":
 		return f.showsBands(row, m.To, ageRatios["elderly_share"]) && !f.shares(i, m).Hidden(Cell{row})
 	}
@@ -124,6 +129,10 @@ func (f *Filter) events(measure string, m report.Months, split bool) *Table {
 					addBalance(t, 1+row, at, s)
 				} else {
 					addFigure(t, Cell{1 + row, 0, 0, at}, i, i.Of(s))
+				}
+				// The first births follow from the second and the third.
+				if e := &s.Events; measure == "second_births" && Small(int(e[indicator.Deliveries]-e[indicator.SecondDeliveries]-e[indicator.ThirdBirths])) {
+					t.Protect(Cell{1 + row, 0, 0, at})
 				}
 			}
 		}

@@ -102,6 +102,18 @@ func odds(n, others int) Figure {
 	return f
 }
 
+// fall returns then minus now, with the counts of now. The confidence interval is Newcombe's for a difference.
+func fall(then, now Figure) Figure {
+	if !then.Known || !now.Known {
+		return Figure{Count: now.Count}
+	}
+	f := now
+	f.Value, f.Small = then.Value-now.Value, then.Small || now.Small
+	f.Low = f.Value - math.Hypot(then.Value-then.Low, now.High-now.Value)
+	f.High = f.Value + math.Hypot(then.High-then.Value, now.Value-now.Low)
+	return f
+}
+
 // The first and last age groups of mothers, 15 to 49.
 const firstMothers, lastMothers = 3, 9
 

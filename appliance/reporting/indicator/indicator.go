@@ -131,6 +131,14 @@ var All = []Indicator{
 	{Code: "sex_ratio_at_birth", Name: i18n.Text{Vi: "Tỷ số giới tính khi sinh", En: "Sex ratio at birth"}, Unit: i18n.Text{Vi: "trai/100 gái", En: "boys/100 girls"}, Decimals: 1, Goal: 109,
 		Formula: i18n.Text{Vi: "Số bé trai ÷ số bé gái × 100", En: "Boys ÷ girls × 100"},
 		of:      func(s *Sum) Figure { return odds(s.n(Boys), s.n(Girls)).without(s.n(Births) - s.n(Boys) - s.n(Girls)) }},
+	{Code: "sex_ratio_at_birth_fall", Name: i18n.Text{Vi: "Mức giảm tỷ số giới tính khi sinh", En: "Fall in the sex ratio at birth"}, Unit: i18n.Text{Vi: "điểm", En: "points"}, Decimals: 1,
+		Formula: i18n.Text{Vi: "Tỷ số cùng kỳ năm trước − tỷ số kỳ này; số âm là tăng", En: "The ratio of a year earlier − that of the period; negative if it rose"},
+		of:      func(s *Sum) Figure { return fall(odds(s.baseBoys, s.baseGirls), odds(s.n(Boys), s.n(Girls))) }},
+	{Code: "second_births", Name: i18n.Text{Vi: "Tỷ lệ sinh con thứ hai", En: "Second births"}, Unit: percent, Decimals: 1,
+		Formula: i18n.Text{Vi: "Phụ nữ sinh con thứ hai ÷ phụ nữ sinh con rõ con thứ mấy × 100", En: "Women who had a second child ÷ women who had a child of known order × 100"},
+		of: func(s *Sum) Figure {
+			return Share(s.n(SecondDeliveries), s.n(Deliveries)).without(s.n(Births) - s.n(LaterTwins) - s.n(Deliveries))
+		}},
 	{Code: "third_births", Name: i18n.Text{Vi: "Tỷ lệ con thứ ba trở lên", En: "Third and later children"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Trẻ là con thứ ba trở lên ÷ số trẻ sinh rõ con thứ mấy × 100", En: "Third and later children ÷ births of known order × 100"}, of: among(ThirdBirths, Births, OrderUnknown)},
 	{Code: "young_mothers", Name: i18n.Text{Vi: "Tỷ lệ trẻ có mẹ dưới 20 tuổi", En: "Births to mothers under 20"}, Unit: percent, Decimals: 1,
@@ -167,6 +175,11 @@ var All = []Indicator{
 		Formula: i18n.Text{Vi: "Trẻ sinh trong kỳ đã sàng lọc đủ 5 bệnh ÷ số trẻ sinh × 100", En: "Births of the period tested for all 5 diseases ÷ births × 100"}, of: checked(newborn)},
 	{Code: "premarital_check", Name: i18n.Text{Vi: "Tỷ lệ khám trước khi kết hôn", En: "Checks before marriage"}, Unit: percent, Decimals: 1, Health: true, Goal: 90,
 		Formula: i18n.Text{Vi: "Người kết hôn đã được tư vấn, khám trước đó ÷ số người kết hôn × 100", En: "Persons advised and checked before their wedding ÷ persons who married × 100"}, of: checked(premarital)},
+	{Code: "premarital_couples", Name: i18n.Text{Vi: "Tỷ lệ cặp khám trước kết hôn", En: "Couples checked before marriage"}, Unit: percent, Decimals: 1, Health: true,
+		Formula: i18n.Text{Vi: "Cặp đã được tư vấn, khám sức khỏe ÷ số cặp kết hôn × 100", En: "Couples counseled and examined ÷ couples who married × 100"},
+		of: func(s *Sum) Figure {
+			return Share(s.n(CounselledWeddings), s.n(Weddings)).without(s.n(Married) - s.n(SecondPartners) - s.n(Weddings))
+		}},
 	{Code: "elderly_check", Name: i18n.Text{Vi: "Tỷ lệ người cao tuổi được khám", En: "Checks of the elderly"}, Unit: percent, Decimals: 1, Health: true,
 		Formula: i18n.Text{Vi: "Người đã khám định kỳ trong kỳ (nhiều nhất 12 tháng cuối) ÷ người từ 60 tuổi × 100, cuối kỳ", En: "Persons checked in the period (its last 12 months at most) ÷ persons of 60 and over × 100, at the end"},
 		of:      checked(elderly)},

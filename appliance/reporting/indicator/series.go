@@ -44,6 +44,15 @@ const (
 	PrenatalScreened   // births; see package screening
 	NewbornScreened    // births
 	PremaritalScreened // persons who married
+
+	// Summaries of release 4f50703 lack the following counts.
+
+	Deliveries         // of known order; twins are one
+	SecondDeliveries   // those of a second child
+	LaterTwins         // births beyond the first of a delivery
+	Weddings           // couples
+	CounselledWeddings // those marked as counseled and examined
+	SecondPartners     // persons who married, and whose couple counts with the other partner
 	events
 )
 

@@ -19,8 +19,9 @@ type Sum struct {
 	// Couples is End.Couples without the books that have never recorded a method.
 	Couples [Methods]int32
 
-	health         [healthTopics]fraction
-	registeredLate int // persons first registered after their book's opening month
+	health              [healthTopics]fraction
+	registeredLate      int // persons first registered after their book's opening month
+	baseBoys, baseGirls int // born in the same months a year earlier; 0 if the range exceeds a year
 }
 
 // Extent says which books a Sum covers.
@@ -65,6 +66,9 @@ func (p Place) Sum(from, to population.Period) *Sum {
 	reported := make([]bool, to-from+1)
 	for _, b := range p.books() {
 		first, last := max(from, b.from), min(to, cmp.Or(b.to, to))
+		if to-from < 12 && first > 12 {
+			s.addBase(&b, first-12, last-12)
+		}
 		if first <= last && b.pool != nil {
 			s.addPool(&b, first, last, reported[first-from:])
 			continue
@@ -105,6 +109,15 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 		s.Extent.SilentPersons += end.Total()
 	}
 	s.addHealth(b, &flows, from, to, reporting)
+}
+
+// addBase adds the boys and girls that b has reported in the months [from, to].
+func (s *Sum) addBase(b *Book, from, to population.Period) {
+	for per := from; per <= min(to, b.end()); per++ {
+		if m := b.At(per); b.pool != nil || b.Span.Contains(per) {
+			s.baseBoys, s.baseGirls = s.baseBoys+int(m.Events[Boys]), s.baseGirls+int(m.Events[Girls])
+		}
+	}
 }
 
 // addYears adds the person-years that b has observed in a month.

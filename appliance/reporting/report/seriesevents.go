@@ -39,6 +39,7 @@ func (c *seriesCounter) countEvents() {
 	entries := newMatcher(seriesSieve(), c.f)
 	for year := YearOf(c.first); year.From <= c.last; year = year.Step(1) {
 		clear(entries.counted)
+		deliveries := make(deliverySet)
 		events := c.f.During(max(year.From, c.first), min(year.To, c.last))
 		for i := range events {
 			e := &events[i]
@@ -48,6 +49,9 @@ func (c *seriesCounter) countEvents() {
 				continue
 			}
 			addFlow(m, e, d)
+			if e.Kind == facts.Birth {
+				deliveries.count(m, delivery{e.Household, e.Mother, e.Born, e.Period}, d.Order)
+			}
 			if d.What == facts.CheckElderly {
 				c.examined[e.Person] = append(c.examined[e.Person], e.Period)
 			}
@@ -58,6 +62,34 @@ func (c *seriesCounter) countEvents() {
 			}
 		}
 	}
+}
+
+// A delivery identifies the births of one mother on one day that count in one month. The household
+// stands in for a mother who is not in the register.
+type delivery struct {
+	household, mother uint32
+	born              population.Date
+	period            population.Period
+}
+
+// A deliverySet says, for each delivery seen, which of its events have been counted.
+type deliverySet map[delivery]struct{ known, second bool }
+
+// count adds the birth of a child to the deliveries in m. order is 0 if it is unknown.
+func (set deliverySet) count(m *indicator.Month, d delivery, order uint8) {
+	counted, twin := set[d]
+	if twin {
+		m.Events[indicator.LaterTwins]++
+	}
+	if order != 0 && !counted.known {
+		m.Events[indicator.Deliveries]++
+		counted.known = true
+	}
+	if order == 2 && !counted.second {
+		m.Events[indicator.SecondDeliveries]++
+		counted.second = true
+	}
+	set[d] = counted
 }
 
 // addFlow counts a registration, birth, death, arrival or departure in m, or the details of a marriage.
@@ -89,6 +121,10 @@ func addFlow(m *indicator.Month, e *facts.Event, d *facts.Detail) {
 		count(indicator.MarriedUnderAge, yes)
 		count(indicator.MarriageAgeUnknown, why != 0)
 		count(indicator.PremaritalScreened, d.Premarital)
+		first := e.Marks.Has(facts.FirstPartner)
+		count(indicator.Weddings, first)
+		count(indicator.CounselledWeddings, first && d.Counselled)
+		count(indicator.SecondPartners, !first)
 	case facts.Birth:
 		m.Events[indicator.Births]++
 		count(indicator.Boys, e.Sex == population.Male)

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -35,12 +36,14 @@ type seriesWalker struct {
 	changes     map[population.ID][]population.Period // months in which a person's marital status may have changed
 	examined    map[population.ID][]population.Period // months of a person's periodic checks, ascending
 	opening     register.Opening
-	outside     indicator.Month // discards counts outside the series
+	orders      map[string][]uint8 // of the children of each delivery
+	outside     indicator.Month    // discards counts outside the series
 }
 
 func (c *seriesWalker) count() error {
 	c.parts, c.names = make(map[string]indicator.Series), make(map[population.ID]string)
 	c.timelines, c.changes = timeline.NewReader(c.v), make(map[population.ID][]population.Period)
+	c.orders = make(map[string][]uint8)
 	c.examined, c.opening = make(map[population.ID][]population.Period), c.v.Opening()
 	for _, do := range []func() error{c.findFirst, c.divide, c.readHistories, c.entries, c.persons, c.timelines.Err} {
 		if err := do(); err != nil {
@@ -232,7 +235,7 @@ func (c *seriesWalker) flow(p *population.Person, s transition) {
 	case population.CauseRegistered:
 		m.Events[indicator.Registered]++
 	case population.CauseBirth:
-		c.birth(m, p, s.seq)
+		c.birth(m, p, s)
 	case population.CauseDeath:
 		byAge(indicator.Deaths, &m.Died)
 	case population.CauseArrival:
@@ -242,7 +245,7 @@ func (c *seriesWalker) flow(p *population.Person, s transition) {
 	}
 }
 
-func (c *seriesWalker) birth(m *indicator.Month, child *population.Person, seq uint64) {
+func (c *seriesWalker) birth(m *indicator.Month, child *population.Person, s transition) {
 	m.Events[indicator.Births]++
 	switch child.Sex {
 	case population.Male:
@@ -250,13 +253,24 @@ func (c *seriesWalker) birth(m *indicator.Month, child *population.Person, seq u
 	case population.Female:
 		m.Events[indicator.Girls]++
 	}
-	e, _ := c.v.Entry(seq)
+	e, _ := c.v.Entry(s.seq)
 	b, _ := e.(population.Birth)
 	switch {
 	case b.Order == 0:
 		m.Events[indicator.OrderUnknown]++
 	case b.Order >= 3:
 		m.Events[indicator.ThirdBirths]++
+	}
+	key := fmt.Sprint(child.Stays[0].Household, s.per, child.Born, timeline.CanonicalID(c.v, c.v.WithKin(cmp.Or(c.v.Person(child.ID), child)).Mother))
+	twins := c.orders[key]
+	if c.orders[key] = append(twins, b.Order); twins != nil {
+		m.Events[indicator.LaterTwins]++
+	}
+	if b.Order > 0 && slices.Max(append([]uint8{0}, twins...)) == 0 {
+		m.Events[indicator.Deliveries]++
+	}
+	if b.Order == 2 && !slices.Contains(twins, 2) {
+		m.Events[indicator.SecondDeliveries]++
 	}
 	var born population.Date
 	if mother := c.v.Person(c.v.WithKin(cmp.Or(c.v.Person(child.ID), child)).Mother); mother == nil {
@@ -315,9 +329,12 @@ func (c *seriesWalker) noteChange(l population.LiveEntry) bool {
 }
 
 func (c *seriesWalker) entry(t *walker, l population.LiveEntry) {
-	codes := population.CodeFields(l.Entry)
+	codes, partners := population.CodeFields(l.Entry), 0
 	for _, id := range slices.Compact(population.Subjects(l.Entry)) {
 		p, at := c.histories.subjectOf(l, id)
+		if at.present {
+			partners++
+		}
 		if !at.present || repeated(c.v, l, id) {
 			continue
 		}
@@ -343,6 +360,11 @@ func (c *seriesWalker) entry(t *walker, l population.LiveEntry) {
 				m.Events[indicator.MarriedUnderAge]++
 			} else if why != 0 {
 				m.Events[indicator.MarriageAgeUnknown]++
+			}
+			if partners > 1 {
+				m.Events[indicator.SecondPartners]++
+			} else if m.Events[indicator.Weddings]++; e.Counselled {
+				m.Events[indicator.CounselledWeddings]++
 			}
 			if screening.Premarital(c.timelines, p.ID, e.Date) {
 				m.Events[indicator.PremaritalScreened]++

@@ -58,10 +58,10 @@ func (p *province) communes() []families.Place { return p.model.Communes(p.now()
 // allPlaces returns the province and its communes.
 func (p *province) allPlaces() []families.Place { return append(p.communes(), p.model.Whole()) }
 
-// somePlaces returns the province, its largest commune, the silent one and the merged one.
+// somePlaces returns the province, its largest commune, the silent one, the one that skips months and the merged one.
 func (p *province) somePlaces() []families.Place {
 	return slices.DeleteFunc(p.allPlaces(), func(place families.Place) bool {
-		return !slices.Contains([]string{"", p.model.Books[0].Code, p.model.Books[2].Code, p.model.Merger.To.Code}, place.Code)
+		return !slices.Contains([]string{"", p.model.Books[0].Code, p.model.Books[1].Code, p.model.Books[2].Code, p.model.Merger.To.Code}, place.Code)
 	})
 }
 
@@ -153,7 +153,7 @@ func (p *province) compareFigures(t *testing.T) {
 		}
 	}
 	for code, seen := range nonzero {
-		if !seen {
+		if !seen && code != "sex_ratio_at_birth_fall" { // it needs two years
 			t.Errorf("%s is 0 everywhere, so it is not tested", code)
 		}
 	}

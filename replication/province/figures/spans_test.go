@@ -102,7 +102,7 @@ func personYears(persons, first, last int) (years float64) {
 }
 
 func TestFiguresCoverTheObservedSpans(t *testing.T) {
-	w := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 14, Persons: 50, Months: 20, Signed: -1}))
+	w := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 16, Persons: 50, Months: 20, Signed: -1}))
 	w.SetDay(w.Today)
 	var last journal.Station
 	book := func() *handBook { last++; return &handBook{w: w, station: last} }
@@ -131,6 +131,20 @@ func TestFiguresCoverTheObservedSpans(t *testing.T) {
 	successor := book().register("2025-07-01", 20, young).births(7, 12).close("2025-12")
 	merged, absorbed := book().register("2024-12-31", 5, young).close("2025-12"), book()
 	extended, imported := book().register("2024-12-31", 5, young).register("2025-09-01", 5, young).close("2025-12"), book()
+	skipping := book().register("2024-12-31", 20, young).births(1, 3).close("2025-03").births(12, 12)
+	families := book().register("2023-12-31", 10, young)
+	born := func(home int, day string, order uint8, sex population.Sex) population.Entry {
+		b := families.birth(home, day)
+		b.Order, b.Child.Sex = order, sex
+		return b
+	}
+	wedding := func(a, b population.ID, counselled bool) population.Entry {
+		return population.Marriage{A: a, B: b, Counselled: counselled, Date: date("2025-05-05"), Period: population.MonthPeriod(2025, 5)}
+	}
+	const boy, girl = population.Male, population.Female
+	families.write(born(0, "2024-02-01", 1, boy), born(1, "2024-03-01", 1, boy), born(2, "2024-04-01", 1, boy), born(3, "2024-05-01", 1, girl), born(4, "2024-06-01", 1, girl),
+		born(0, "2025-06-01", 2, boy), born(5, "2025-07-01", 1, boy), born(5, "2025-07-01", 2, girl), born(6, "2025-08-01", 3, girl), born(7, "2025-09-01", 0, girl),
+		wedding(families.wife(8), families.homes[9].Members[0].ID, true), wedding(families.wife(9), 0, false)).close("2025-12")
 
 	if err := docstore.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: replaced.station, New: successor.station, From: population.MonthPeriod(2025, 7)}})); err != nil {
 		t.Fatal(err)
@@ -174,6 +188,11 @@ func TestFiguresCoverTheObservedSpans(t *testing.T) {
 		{"a silent book keeps its persons", "population", sum("2025", whole, silent), 52 + 43, 0},
 		{"unreported months", "births", sum("2025-Q3", silent), 0, -1},
 		{"open months with events", "birth_rate", sum("2025", open), 12, personYears(40, 1, 12)},
+		{"skipped months", "birth_rate", sum("2025", whole, skipping), 16, personYears(40, 1, 12) + personYears(40, 1, 3) + personYears(43, 12, 12)},
+		{"only skipped months", "births", sum("2025-Q3", skipping), 0, -1},
+		{"twins are one delivery", "second_births", sum("2025", families), 2, 3},
+		{"a couple counts once", "premarital_couples", sum("2025", families), 1, 2},
+		{"no base year", "sex_ratio_at_birth_fall", sum("2024", families), 3, -1},
 		{"nothing reported", "death_rate", sum("2025", mute), 0, -1},
 		{"a hamlet imported later", "births", sum("2025", apart), 2, 0},
 		{"a succession with a gap", "birth_rate", sum("2025", replaced, successor), 9, personYears(40, 1, 3) + 41*31/365. + personYears(41, 8, 12)},
@@ -194,9 +213,16 @@ func TestFiguresCoverTheObservedSpans(t *testing.T) {
 	if got, want := sum("2025", whole, backlog, silent, open, mute).Extent, (indicator.Extent{Books: 5, Reporting: 4, Late: 1, Silent: 2, SilentPersons: 83, Open: true, Backlog: 9}); got != want {
 		t.Errorf("extent %+v, want %+v", got, want)
 	}
+	if got, want := sum("2025", whole, skipping).Extent, (indicator.Extent{Books: 2, Reporting: 2, WithGaps: 1, Open: true}); got != want {
+		t.Errorf("got the extent %+v, want %+v", got, want)
+	}
+	fall, _ := indicator.ByCode("sex_ratio_at_birth_fall")
+	if got, want := fall.Of(sum("2025", families)), 100*(3/2.-2/3.); math.Abs(got.Value-want) > 1e-9 || got.Low > 0 || got.High < want {
+		t.Errorf("got the fall %+v, want %.1f with an interval that includes 0", got, want)
+	}
 
 	for b, want := range map[*handBook]coverage.State{whole: coverage.Closed, backlog: coverage.Partial, silent: coverage.Partial, open: coverage.Open,
-		mute: coverage.Partial, replaced: coverage.NotJoined, merged: coverage.Partial, extended: coverage.Closed} {
+		mute: coverage.Partial, skipping: coverage.Partial, replaced: coverage.NotJoined, merged: coverage.Partial, extended: coverage.Closed} {
 		if got := cover.ByCommune[b.code()]; got != want {
 			t.Errorf("station %d is %s, want %s", b.station, got, want)
 		}

@@ -133,9 +133,30 @@ func TestSchemaOfRelease4f50703IsFed(t *testing.T) {
 	released, err := os.ReadFile("testdata/released-4f50703.sql")
 	must(t, err)
 	db.do(string(released))
-	f := feedOf(played(t, small(2)))
-	if did := db.pass(f, fed, false); did.Outdated {
-		t.Errorf("got %+v, want a current schema", did)
+	role := "hub_of_" + db.Config().Database
+	db.do(fmt.Sprintf("CREATE ROLE %s LOGIN; GRANT USAGE ON SCHEMA tramxa_99 TO %[1]s; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA tramxa_99 TO %[1]s", role))
+	db.do("CREATE VIEW analysis AS SELECT * FROM tramxa.observed_month")
+	w := played(t, small(2))
+	f, restricted := feedOf(w), connect(t, strings.Replace(db.url, "centre@", role+"@", 1))
+	if did := restricted.pass(f, fed, false); !did.Outdated || did.Changed != 2 {
+		t.Errorf("got %+v for a user who may not migrate, want both stations in an outdated schema", did)
+	}
+	later := w.Last + 4
+	w.SetDay((later + 1).First())
+	w.Write(1, population.PeriodClosed{Period: w.Last + 1}, population.Death{Person: db.person(1, "sex = 1"), Date: later.First(), Period: later})
+	if did := db.pass(f, fed, false); did.Outdated || did.Rebuilt != 2 {
+		t.Errorf("got %+v, want both stations rewritten in a current schema", did)
+	}
+	for query, want := range map[string]string{
+		"SELECT gaps FROM tramxa.station WHERE station = 1":                               fmt.Sprintf("{%s,%s}", (later - 2).First(), (later - 1).First()),
+		"SELECT array_agg(month ORDER BY month) FROM analysis WHERE station = 1 AND open": fmt.Sprintf("{%s}", later.First()),
+	} {
+		if got := db.ask(query); got != want {
+			t.Errorf("%s: got %s, want %s", query, got, want)
+		}
+	}
+	if did := restricted.pass(f, fed, false); did.Outdated {
+		t.Errorf("got %+v, want the old privileges to cover the new columns", did)
 	}
 	db.equal(f)
 }

@@ -130,7 +130,7 @@ func (db *database) sourceVersion(ctx context.Context) (string, error) {
 func (db *database) queryCursors(ctx context.Context, where string, args ...any) (map[journal.Station]cursor, error) {
 	full := "false"
 	if db.current() {
-		full = "full_chain = chain AND handover_chain = chain"
+		full = "full_chain = chain AND handover_chain = chain AND wedding_chain = chain"
 	}
 	rows, err := db.query(ctx, 6, "SELECT station, seq, fold, chain, tallied, "+full+" FROM cursor"+where, args...)
 	cursors := make(map[journal.Station]cursor)
@@ -192,7 +192,7 @@ func (db *database) advanceCursor(ctx context.Context, p *update) error {
 		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6`,
 		db.province, int(p.station), p.to.seq, p.to.chain, p.to.fold, p.to.tallied)
 	if err == nil && p.to.full {
-		_, err = db.query(ctx, 0, "UPDATE cursor SET full_chain = chain, handover_chain = chain"+ofStation, db.province, int(p.station))
+		_, err = db.query(ctx, 0, "UPDATE cursor SET full_chain = chain, handover_chain = chain, wedding_chain = chain"+ofStation, db.province, int(p.station))
 	}
 	return err
 }

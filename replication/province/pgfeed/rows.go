@@ -52,6 +52,7 @@ var checks = map[indicator.Event]string{
 	indicator.PrenatalChecked: "prenatal_checked", indicator.PrenatalComplete: "prenatal_complete", indicator.NewbornChecked: "newborn_checked",
 	indicator.NewbornComplete: "newborn_complete", indicator.PremaritalChecked: "premarital_checked", indicator.ElderlyChecked: "elderly_checked",
 	indicator.PrenatalScreened: "prenatal_screened", indicator.NewbornScreened: "newborn_screened", indicator.PremaritalScreened: "premarital_screened",
+	indicator.CounselledWeddings: "wedding_counselled",
 }
 
 // An update holds the rows that bring one station's tables to a new sync position.

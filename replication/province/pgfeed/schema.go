@@ -19,7 +19,7 @@ func schemaOf(province int) string { return fmt.Sprintf("tramxa_%02d", province)
 
 // allTables returns the tables of schema.sql. A new column is always the last of its table.
 func allTables() []table {
-	return slices.Concat([]table{{"source", "format, hub, fed_at"}, {"cursor", "seq, chain, fold, tallied, full_chain, handover_chain"}}, ofProvince[:], ofBook[:], ofNation)
+	return slices.Concat([]table{{"source", "format, hub, fed_at"}, {"cursor", "seq, chain, fold, tallied, full_chain, handover_chain, wedding_chain"}}, ofProvince[:], ofBook[:], ofNation)
 }
 
 // Schema returns idempotent SQL that creates the shared tables and one province's partitions, or adds

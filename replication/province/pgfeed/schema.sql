@@ -17,6 +17,8 @@ CREATE TABLE IF NOT EXISTS tramxa.cursor (
 ALTER TABLE tramxa.cursor ADD COLUMN IF NOT EXISTS full_chain text;
 -- Equal to chain if the tables handover and answer were written too. Earlier releases set only full_chain.
 ALTER TABLE tramxa.cursor ADD COLUMN IF NOT EXISTS handover_chain text;
+-- Equal to chain if the tally wedding_counselled was written too.
+ALTER TABLE tramxa.cursor ADD COLUMN IF NOT EXISTS wedding_chain text;
 
 -- unit is the commune that the station registered with; tramxa.placement follows border changes.
 -- A station counts in the months from counts_from to counts_to; NULL is an open end. One that is not here does not count.
@@ -105,6 +107,7 @@ ALTER TABLE tramxa.event ADD COLUMN IF NOT EXISTS backlog boolean;
 --   prenatal_checked, prenatal_complete, newborn_checked, newborn_complete, premarital_checked, elderly_checked   persons in the month; code 0
 --   prenatal_screened, newborn_screened   those of the month's births that were screened in full; code 0
 --   premarital_screened   those of the month's newly married persons who had been checked; code 0
+--   wedding_counselled    those of the month's weddings whose couple was counseled and examined; code 0. No row means 0
 --   elderly_last_check    persons of 60 and over at the month's end, by the months since their last check (0 to 11)
 -- A station without any row of a kind has never recorded it: its share is unknown, not 0.
 CREATE TABLE IF NOT EXISTS tramxa.tally (

@@ -114,6 +114,7 @@ type Commune struct {
 
 	detail    *rand.Rand // draws the details of persons; nil if the commune records none
 	firstOpen time.Month // first month that is never closed; 0 if all are closed
+	skipped   time.Month // the last month in which nothing happened; 0 if there is none
 }
 
 // New returns a commune of about the given number of persons, as of January 1 of year. Its register

@@ -6,6 +6,8 @@ import "time"
 func (c *Commune) advancePregnancy(mother *Person) {
 	g := mother.pregnancy
 	switch left := int(g.due.Sub(c.today()).Hours() / 24); {
+	case left <= 0 && c.skipped != 0 && g.due.Month() == c.skipped:
+		c.deliver(mother, c.date(c.month, 1))
 	case left <= 0:
 		c.deliver(mother, g.due)
 	case left > 150 && c.chance(0.08):

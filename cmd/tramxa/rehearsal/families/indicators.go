@@ -45,15 +45,17 @@ func (p Place) Indicators(in Period) map[string]Figure {
 		"elderly_share": ratio(at(Aged(60, 200)), persons, 100),
 		"dependency":    ratio(persons-at(Aged(15, 64)), at(Aged(15, 64)), 100),
 
-		"births":             events(len(births)),
-		"birth_rate":         ratio(len(births), years, 1000),
-		"fertility":          p.totalFertility(in),
-		"sex_ratio_at_birth": ratio(boys, len(births)-boys, 100),
-		"third_births":       ratio(countFunc(births, func(e Event) bool { return e.Order >= 3 }), len(births), 100),
-		"young_mothers":      ratio(countFunc(births, func(e Event) bool { return e.Mother.Age(e.Date) < 20 }), len(births), 100),
-		"deaths":             events(deaths),
-		"death_rate":         ratio(deaths, years, 1000),
-		"natural_increase":   ratio(len(births)-deaths, years, 1000),
+		"births":                  events(len(births)),
+		"birth_rate":              ratio(len(births), years, 1000),
+		"fertility":               p.totalFertility(in),
+		"sex_ratio_at_birth":      ratio(boys, len(births)-boys, 100),
+		"sex_ratio_at_birth_fall": {}, // the model has no year before
+		"second_births":           ratio(countFunc(births, func(e Event) bool { return e.Order == 2 }), len(births), 100),
+		"third_births":            ratio(countFunc(births, func(e Event) bool { return e.Order >= 3 }), len(births), 100),
+		"young_mothers":           ratio(countFunc(births, func(e Event) bool { return e.Mother.Age(e.Date) < 20 }), len(births), 100),
+		"deaths":                  events(deaths),
+		"death_rate":              ratio(deaths, years, 1000),
+		"natural_increase":        ratio(len(births)-deaths, years, 1000),
 
 		"arrivals":       events(arrivals),
 		"departures":     events(departures),
@@ -72,7 +74,8 @@ func (p Place) Indicators(in Period) map[string]Figure {
 		"premarital_check": p.checked(in, "married", "premarital", func(wedding, check Event) bool {
 			return check.Who.ID == wedding.Who.ID && check.Month <= wedding.Month
 		}),
-		"elderly_check": p.elderlyChecked(in),
+		"premarital_couples": ratio(len(p.Events("counselled", in)), countFunc(married, func(e Event) bool { return e.Who.Male }), 100),
+		"elderly_check":      p.elderlyChecked(in),
 	}
 }
 
@@ -136,7 +139,7 @@ func (p Place) checked(in Period, kind, checkKind string, match func(e, check Ev
 func (p Place) elderlyChecked(in Period) Figure {
 	n, of := 0, 0
 	for _, b := range p.Books {
-		if !b.hasRecorded("elder", in.To) || b.lastReported() < in.From {
+		if !b.hasRecorded("elder", in.To) || b.monthsReported(in) == 0 {
 			continue
 		}
 		checks := b.observed("elder", in)

@@ -42,7 +42,7 @@ func (p Place) State(in Period) string {
 	switch {
 	case !some(func(b *Book) bool { return b.OpeningMonth() <= in.To }):
 		return "not_joined"
-	case some(func(b *Book) bool { return b.OpeningMonth() > in.From || b.lastReported() < in.To }):
+	case some(func(b *Book) bool { return b.monthsReported(in) <= int(in.To-in.From) }):
 		return "partial"
 	case some(func(b *Book) bool { return b.Closed < in.To }):
 		return "open"
@@ -58,13 +58,26 @@ func (p Place) LastReported() (last time.Month) {
 	return last
 }
 
-// lastReported returns the last month that is closed or has a vital event, a move or a health check.
-func (b *Book) lastReported() time.Month {
-	last := b.Closed
-	for _, e := range b.Events {
-		if !slices.Contains([]string{"pregnant", "start", "stop"}, e.Kind) && !e.Date.Before(b.Opened) {
-			last = max(last, e.Month)
+// Reported reports whether a month of the book is closed or has a vital event, a move or a health check.
+func (b *Book) Reported(month time.Month) bool {
+	return month >= b.OpeningMonth() && month <= b.Closed || slices.ContainsFunc(b.Events, func(e Event) bool {
+		return e.Month == month && !slices.Contains([]string{"pregnant", "start", "stop"}, e.Kind) && !e.Date.Before(b.Opened)
+	})
+}
+
+func (b *Book) monthsReported(in Period) (n int) {
+	for month := in.From; month <= in.To; month++ {
+		if b.Reported(month) {
+			n++
 		}
+	}
+	return n
+}
+
+func (b *Book) lastReported() time.Month {
+	last := time.December
+	for last > b.Closed && !b.Reported(last) {
+		last--
 	}
 	return last
 }
@@ -147,7 +160,10 @@ func (p Place) Households(month time.Month) (n int) {
 // PersonYears returns the time that the residents whom f selects were observed in a period.
 func (p Place) PersonYears(in Period, f Filter) (years float64) {
 	for _, b := range p.Books {
-		for month := max(in.From, b.OpeningMonth()); month <= min(in.To, b.lastReported()); month++ {
+		for month := max(in.From, b.OpeningMonth()); month <= in.To; month++ {
+			if !b.Reported(month) {
+				continue
+			}
 			end := b.date(month+1, 0)
 			days, persons := end.Day(), float64(b.population(month, f))
 			if month == b.OpeningMonth() {

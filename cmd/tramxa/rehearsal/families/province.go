@@ -35,13 +35,14 @@ type Book struct {
 	Unit
 	*Commune
 
-	Opened   time.Time  // the day that the opening list describes: the first or last of a month
-	First    time.Month // first month with slips
-	Last     time.Month // last month with slips
-	Closed   time.Month // last closed month; below First if none is closed
-	Silent   bool       // the station is switched off after Last
-	NoHealth bool       // the book has no methods, screenings or checks
-	Backlog  bool       // the opening list omits this year's children, whose births are entered later
+	Opened   time.Time    // the day that the opening list describes: the first or last of a month
+	First    time.Month   // first month with slips
+	Last     time.Month   // last month with slips
+	Closed   time.Month   // last closed month; below First if none is closed
+	Skipped  []time.Month // open months in which nothing is entered
+	Silent   bool         // the station is switched off after Last
+	NoHealth bool         // the book has no methods, screenings or checks
+	Backlog  bool         // the opening list omits this year's children, whose births are entered later
 
 	// The following fields are complete after Province.Finish.
 
@@ -54,8 +55,8 @@ type Book struct {
 
 // An Event is an event of one person that a book records.
 type Event struct {
-	// Kind is "birth", "death", "arrival", "departure", "married", "divorced", "pregnant", "start",
-	// "stop", "prenatal", "newborn", "elder" or "premarital". The last four are health checks.
+	// Kind is "birth", "death", "arrival", "departure", "married", "counselled" (a couple), "divorced",
+	// "pregnant", "start", "stop", "prenatal", "newborn", "elder" or "premarital". The last four are health checks.
 	Kind  string
 	Month time.Month // in which the book counts it
 	Date  time.Time
@@ -75,7 +76,7 @@ func NewProvince(seed uint64, persons, year int) *Province {
 		Merger: Merger{From: []string{"23773", "23776"}, To: Unit{"23700", "Xã", "Sen Ngà"}, Day: day(time.July, 1)},
 		Books: []*Book{
 			{Unit: Unit{"23764", "Xã", "Suối Mơ"}, Opened: day(time.January, 0), Last: 12, Closed: 12},
-			{Unit: Unit{"23767", "Phường", "Bến Trăng"}, Opened: day(time.January, 1), Last: 12, Closed: 12},
+			{Unit: Unit{"23767", "Phường", "Bến Trăng"}, Opened: day(time.January, 1), Last: 12, Closed: 7, Skipped: []time.Month{8, 10}},
 			{Unit: Unit{"23770", "Xã", "Đồi Sim"}, Opened: day(time.February, 1), Last: 8, Closed: 7, Silent: true},
 			{Unit: Unit{"23773", "Xã", "Đồng Sen"}, Opened: day(time.March, 1), Last: 12, Closed: 12},
 			{Unit: Unit{"23776", "Xã", "Thác Ngà"}, Opened: day(time.May, 1), Last: 12, Closed: 12},
@@ -151,7 +152,12 @@ func (b *Book) PlanningList() [][]string {
 
 // NextMonth simulates the next month and returns the rows of its slips.
 func (b *Book) NextMonth() []Row {
-	rows := b.SimulateMonth()
+	var rows []Row
+	if slices.Contains(b.Skipped, b.month+1) {
+		b.month, b.skipped = b.month+1, b.month+1
+	} else {
+		rows = b.SimulateMonth()
+	}
 	b.Months[b.month] = b.snapshot()
 	return slices.DeleteFunc(rows, func(r Row) bool { return b.NoHealth && slices.Contains([]int{2, 7, 8, 10, 11, 12}, r.Table) })
 }
@@ -232,7 +238,7 @@ func (b *Book) recorded(e event) (list []Event) {
 		kind, rest, _ := strings.Cut(tag, " ")
 		method, _ := strconv.Atoi(rest)
 		switch tag {
-		case "birth", "death", "arrival", "departure", "married", "divorced", "pregnant":
+		case "birth", "death", "arrival", "departure", "married", "counselled", "divorced", "pregnant":
 		case "prenatal basic", "newborn basic", "elder checked", "premarital", "start " + rest, "stop " + rest:
 			if b.NoHealth || tag == "stop 0" {
 				continue

@@ -28,23 +28,31 @@ WITH book AS (
     (SELECT CASE WHEN count(*) > 0 THEN 1 END FROM observed) AS reported
   FROM pyramid
 ), happened AS ( -- under and mother_under are NULL if the dates leave it open
-  SELECT e.station, e.kind, e.birth_order, p.sex, m.id AS mother, date_part('year', age(e.day, m.born))::int AS mother_age,
+  SELECT e.station, e.seq, e.kind, (e.station, e.month, e.day, e.mother, s.household) AS delivery, e.birth_order, p.sex, m.id AS mother, date_part('year', age(e.day, m.born))::int AS mother_age,
     CASE WHEN date_part('year', age(e.day_latest, m.born)) < 20 THEN true WHEN date_part('year', age(e.day, m.born_latest)) >= 20 THEN false END AS mother_under,
     CASE WHEN date_part('year', age(e.day_latest, p.born)) < CASE p.sex WHEN 1 THEN 20 ELSE 18 END THEN true
       WHEN date_part('year', age(e.day, p.born_latest)) >= CASE p.sex WHEN 2 THEN 18 ELSE 20 END THEN false END AS under
   FROM observed JOIN tramxa.event e USING (province, station, month)
   JOIN tramxa.person p ON (p.province, p.station, p.id) = (e.province, e.station, e.person)
+  LEFT JOIN tramxa.stay s ON (s.province, s.station, s.person, s.n) = (e.province, e.station, e.person, 1)
   LEFT JOIN tramxa.person m ON (m.province, m.station, m.id) = (e.province, e.station, e.mother)
   WHERE NOT e.backlog
 ), flow AS (
   SELECT count(*) FILTER (WHERE kind = 'birth') AS births, count(*) FILTER (WHERE kind = 'death') AS deaths,
     count(*) FILTER (WHERE kind = 'birth' AND sex = 1) AS boys, count(*) FILTER (WHERE kind = 'birth' AND sex = 2) AS girls,
     count(*) FILTER (WHERE birth_order >= 3) AS third, count(birth_order) AS of_known_order,
+    count(DISTINCT delivery) FILTER (WHERE birth_order = 2) AS seconds, count(DISTINCT delivery) FILTER (WHERE birth_order > 0) AS deliveries,
+    count(DISTINCT (station, seq)) FILTER (WHERE kind = 'marriage') AS weddings,
     count(*) FILTER (WHERE mother_under) AS young, count(mother_under) AS of_known_mother,
     count(*) FILTER (WHERE kind = 'arrival') AS arrivals, count(*) FILTER (WHERE kind = 'departure') AS departures,
     count(*) FILTER (WHERE kind = 'marriage') AS married, count(*) FILTER (WHERE kind = 'divorce') AS divorced,
     count(*) FILTER (WHERE kind = 'marriage' AND under) AS early, count(under) FILTER (WHERE kind = 'marriage') AS married_of_known_age
   FROM happened
+), year_before AS (
+  SELECT 100 * count(*) FILTER (WHERE p.sex = 1) / nullif(count(*) FILTER (WHERE p.sex = 2), 0)::float8 AS ratio_before
+  FROM book JOIN tramxa.observed_month USING (province, station) JOIN tramxa.event e USING (province, station, month)
+  JOIN tramxa.person p ON (p.province, p.station, p.id) = (e.province, e.station, e.person)
+  WHERE e.kind = 'birth' AND NOT e.backlog AND month + interval '1 year' BETWEEN $3::date AND $4::date AND $4::date < $3::date + interval '1 year'
 ), fertility AS ( -- what one birth adds to the rate, on average over the mothers whose age is known
   SELECT 5 * sum(n / nullif(years, 0)) / sum(n) AS each_birth
   FROM (SELECT mother_age / 5 AS g, count(*) AS n FROM happened WHERE mother_age BETWEEN 15 AND 49 GROUP BY 1) mothers
@@ -65,11 +73,12 @@ WITH book AS (
 ), eligible AS (
   SELECT count(mother) FILTER (WHERE topic = 'prenatal') AS for_prenatal, count(*) FILTER (WHERE topic = 'newborn' AND kind = 'birth') AS for_newborn,
     count(*) FILTER (WHERE topic = 'premarital' AND kind = 'marriage') AS for_premarital,
-    (SELECT sum(n) FROM pyramid JOIN recording USING (station) WHERE topic = 'elderly' AND age >= 60) AS for_elderly
+    (SELECT sum(n) FROM pyramid JOIN recording USING (station) WHERE topic = 'elderly' AND age >= 60) AS for_elderly,
+    (SELECT sum(n) FROM tally WHERE what = 'wedding_counselled' AND month >= $3) AS counselled
   FROM happened JOIN recording USING (station)
 )
 SELECT code, coalesce(n, 0)::bigint, coalesce(n, 0) * scale / nullif(base, 0)
-FROM stock, flow, fertility, health, eligible, LATERAL (VALUES
+FROM stock, flow, year_before, fertility, health, eligible, LATERAL (VALUES
   ('population', persons, 1::float8, 1::float8),
   ('sex_ratio', men, women, 100),
   ('ageing_index', elderly, children, 100),
@@ -79,6 +88,7 @@ FROM stock, flow, fertility, health, eligible, LATERAL (VALUES
   ('birth_rate', births, years, 1000),
   ('fertility', births, reported, CASE births WHEN 0 THEN 0 ELSE each_birth * women_of_known_age END),
   ('sex_ratio_at_birth', boys, girls, 100),
+  ('second_births', seconds, deliveries, 100),
   ('third_births', third, of_known_order, 100),
   ('young_mothers', young, of_known_mother, 100),
   ('deaths', deaths, reported, 1),
@@ -96,5 +106,7 @@ FROM stock, flow, fertility, health, eligible, LATERAL (VALUES
   ('prenatal_screening', prenatal, for_prenatal, 100),
   ('newborn_screening', newborn, for_newborn, 100),
   ('premarital_check', premarital, for_premarital, 100),
+  ('premarital_couples', counselled, weddings, 100),
   ('elderly_check', elderly_checked, for_elderly, 100)
 ) AS indicator (code, n, base, scale)
+UNION ALL SELECT 'sex_ratio_at_birth_fall', boys, ratio_before - 100 * boys / nullif(girls, 0)::float8 FROM flow, year_before
