@@ -161,7 +161,8 @@ func moversPaging(r *http.Request, total int, query url.Values) (first int, prev
 
 func moverRowOf(w localui.Localizer, n movers.DetailedCase, from, to string) moverRow {
 	end := func(e movers.Side, place string, p unmatched.Person) moverEnd {
-		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no")}
+		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no"),
+			unmatched.Unknown: w.Text("movers.said_not_here")}
 		return moverEnd{place, p.Name, w.Date(p.Born), localui.MaskSuffix(p.Number), said[e.Said]}
 	}
 	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, from, n.AtFrom), end(n.To, to, n.AtTo)}}

@@ -1,5 +1,5 @@
 // Package unmatched implements the station's side of the province's list of unmatched moves:
-// moves that only one commune has recorded, and persons who may be registered in two communes.
+// moves that only one commune has recorded, and persons whom the registers do not count exactly once.
 //
 // It defines the message in which the hub sends these items, the list that the station stores,
 // and the entries with which the officer accepts arrivals or answers an item. Only the

@@ -21,27 +21,33 @@ const (
 	Came    Kind = "came"    // this commune recorded an arrival, the other no departure
 	Died    Kind = "died"    // this commune recorded the death of a person who is in the other's register
 
+	DiedTwice Kind = "died_twice" // both communes count the death of one person
+	Lost      Kind = "lost"       // this commune removed a person whom no other register counts
+
 	// SlipMet asks nothing. It reports that the issuer's record of an accepted moving slip was found.
 	SlipMet Kind = "slip"
 )
 
 // Kinds returns the kinds of questions, starting with those that need action from this station.
-func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Died, Left, Came} }
+func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Died, DiedTwice, Lost, Left, Came} }
 
 // The officer's possible answers to an unmatched move or possible duplicate.
 const (
-	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune; for Died: the death is confirmed
+	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune; for Died and DiedTwice: the death is confirmed, and counts here
 	Denied    population.Code = 2 // the move did not happen, or they are two persons
-	Unknown   population.Code = 3 // for Left and Came: the other commune is in fact unknown
+	Unknown   population.Code = 3 // for Left and Came: the other commune is in fact unknown; for Lost: the person does not live here
 )
 
 // Allows reports whether answer is valid for this kind.
 func (k Kind) Allows(answer population.Code) bool {
-	if k == Left || k == Came {
+	if k == Left || k == Came || k == Lost {
 		return answer == Unknown
 	}
-	return answer == Denied || (k == Doubt || k == Died) && answer == LivesHere
+	return answer == Denied || k.aboutPair() && answer == LivesHere
 }
+
+// aboutPair reports whether the kind is about a person's records in two registers, and not about a move.
+func (k Kind) aboutPair() bool { return k == Doubt || k == Died || k == DiedTwice || k == Lost }
 
 // Item is an unmatched move or a possible duplicate involving this commune and another.
 type Item struct {
@@ -57,9 +63,12 @@ type Item struct {
 	// Dead reports, for Doubt, that the other commune recorded the person's death. Older stations
 	// show an ordinary possible duplicate.
 	Dead bool `json:"dead,omitempty"`
+	// Unreported reports, with Dead, that the other commune had the person as a visitor. The death counts
+	// only if this commune records it.
+	Unreported bool `json:"unreported,omitempty"`
 
 	Ours    []population.ID `json:"ours,omitempty"`   // the persons in this register
-	Entry   uint64          `json:"entry,omitempty"`  // for Left, Came and Died: the local entry
+	Entry   uint64          `json:"entry,omitempty"`  // for Left, Came and Died: the local entry; see also Remaining
 	Theirs  []Person        `json:"theirs,omitempty"` // the persons in the other register
 	Reasons []match.Reason  `json:"reasons,omitempty"`
 
@@ -101,7 +110,7 @@ type Person struct {
 func (it Item) Answer(answer population.Code, today population.Date) population.Entry {
 	const doubt, other = 1, 4 // of the code list notice
 	e := population.NoticeAnswered{Notice: it.Number, What: other, Answer: answer, Date: today, Persons: it.Ours, Text: it.Place}
-	if it.Kind == Doubt || it.Kind == Died {
+	if it.Kind.aboutPair() {
 		e.What = doubt
 	}
 	return e
@@ -120,6 +129,9 @@ func RecordedAnswer(book *register.View, number uint64) (answer population.Code,
 
 // Remaining returns the part of the item that is still unresolved in the local register, which
 // may be newer than the hub's message. It returns false if the item is fully resolved.
+//
+// For DiedTwice and Lost it sets Entry to the entry that took the person out of the register. An item
+// DiedTwice has none if the death was annulled, and remains until the person is removed.
 func (it Item) Remaining(book *register.View) (Item, bool) {
 	switch it.Kind {
 	case Coming:
@@ -133,6 +145,16 @@ func (it Item) Remaining(book *register.View) (Item, bool) {
 			return true
 		})
 		return it, len(it.Theirs) > 0
+	case DiedTwice, Lost:
+		p := book.Person(it.Ours[0])
+		if p == nil || !p.Exists() {
+			return it, false
+		}
+		it.Entry = p.Stays[len(p.Stays)-1].ToSeq
+		if it.Kind == Lost {
+			return it, !p.Active() && !p.Dead
+		}
+		return it, p.Active() || p.Dead
 	case Left, Came, Died:
 		if e, live := book.Entry(it.Entry); e == nil || !live {
 			return it, false

@@ -75,7 +75,7 @@ func (it Item) fits(page int) bool {
 		return theirs > 0 && !slices.ContainsFunc(it.Theirs, func(p Person) bool { return !p.ID.Valid() })
 	case Claimed:
 		return theirs == 1 && ours <= 1
-	case Doubt:
+	case Doubt, DiedTwice, Lost:
 		return theirs == 1 && ours == 1
 	case Died:
 		return theirs == 1 && ours == 1 && it.Entry != 0

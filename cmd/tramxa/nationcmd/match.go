@@ -91,20 +91,20 @@ func showMatching(w io.Writer, a nationnode.MigrationResponse) error {
 		n.Total, n.Registered, n.OnTheWay, n.NotLetGo, n.Duplicates, n.DuplicatesWithin, n.Dead)
 	fmt.Fprintf(t, "paired moves: %d by slip, %d by relayed handover, %d by number, %d by similarity; %d open cases\n\n",
 		a.Moves[movers.BySlip], a.Moves[movers.ByHandover], a.Moves[movers.ByNumber], a.Moves[movers.BySimilarity], a.Open.Sum())
-	fmt.Fprintln(t, "province\tcommunes\tresidents\tno arrival\tno departure\tduplicates\tdeaths\tstate")
+	fmt.Fprintln(t, "province\tcommunes\tresidents\tno arrival\tno departure\tduplicates\tdeaths\tdeaths twice\tin no book\tstate")
 	var silent []string
 	for _, p := range a.Provinces {
 		switch o := p.Open; {
 		case p.State == matching.Silent:
 			silent = append(silent, p.Code)
 		case p.CountedAt.IsZero():
-			fmt.Fprintf(t, "%s %s\t-\t-\t-\t-\t-\t-\t%s, not counted\n", p.Code, p.Name, p.State)
+			fmt.Fprintf(t, "%s %s\t-\t-\t-\t-\t-\t-\t-\t-\t%s, not counted\n", p.Code, p.Name, p.State)
 		default:
 			state := string(p.State)
 			if p.State == matching.Unavailable {
 				state += ", as of " + p.CountedAt.In(clock.Country).Format(time.DateTime)
 			}
-			fmt.Fprintf(t, "%s %s\t%d\t%d\t%d\t%d\t%d\t%d\t%s\n", p.Code, p.Name, p.Communes, p.Residents, o.Departures, o.Arrivals, o.Duplicates, o.Deaths, state)
+			fmt.Fprintf(t, "%s %s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%s\n", p.Code, p.Name, p.Communes, p.Residents, o.Departures, o.Arrivals, o.Duplicates, o.Deaths, o.DeathsTwice, o.Lost, state)
 		}
 	}
 	if len(silent) > 0 {

@@ -53,6 +53,13 @@ type unmatchedCard struct {
 	Problem      *unmatchedProblem
 }
 
+// Disputed reports whether both communes claim the person or the death.
+func (c unmatchedCard) Disputed() bool {
+	return c.Answer == unmatched.LivesHere && c.Said == unmatched.LivesHere
+}
+
+func (c unmatchedCard) open() bool { return c.Answer == 0 || c.Disputed() }
+
 type unmatchedPerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
 
 // unmatchedCards returns the unmatched moves that the book has not resolved, the unanswered first.
@@ -88,7 +95,7 @@ func (s *Pages) UnmatchedTodos(v *localui.Visit, book *register.View) (lines []p
 	for _, kind := range unmatched.Kinds() {
 		n := 0
 		for _, c := range cards {
-			if c.Kind == kind && c.Answer == 0 && (c.Entry == 0 || c.Said != 0 || kind == unmatched.Died) {
+			if c.Kind == kind && c.open() && (c.Said != 0 || kind != unmatched.Left && kind != unmatched.Came) {
 				n += max(len(c.Ours), len(c.Theirs))
 			}
 		}
@@ -151,12 +158,13 @@ func (b *unmatchedBody) tabs() {
 	for _, kind := range unmatched.Kinds() {
 		tab := unmatchedTab{Kind: kind}
 		for _, c := range b.Cards {
-			if c.Kind == kind && c.Answer == 0 {
+			if c.Kind == kind && c.open() {
 				tab.Open += max(len(c.Ours), len(c.Theirs))
 				b.Kind = cmp.Or(b.Kind, kind)
 			}
 		}
-		if kind != unmatched.Died || b.Kind == kind || slices.ContainsFunc(b.Cards, func(c unmatchedCard) bool { return c.Kind == kind }) { // it is rare
+		rare := kind == unmatched.Died || kind == unmatched.DiedTwice || kind == unmatched.Lost
+		if !rare || b.Kind == kind || slices.ContainsFunc(b.Cards, func(c unmatchedCard) bool { return c.Kind == kind }) {
 			b.Tabs = append(b.Tabs, tab)
 		}
 	}
@@ -192,9 +200,13 @@ func (s *Pages) FillForm(w localui.Localizer, book *register.View, number string
 		values.Set("to", c.Place)
 		values.Set("to_unit", strconv.Itoa(int(c.Unit)))
 		values.Set("date", c.Date.Vi())
-	case unmatched.Doubt:
+	case unmatched.Doubt, unmatched.DiedTwice:
+		if c.Unreported { // the form is that of a death
+			values.Set("date", c.Date.Vi())
+			return
+		}
 		values.Set("note", w.Text("suspense.note", "place", c.Place))
-		if c.Dead {
+		if c.Dead || c.Kind == unmatched.DiedTwice {
 			values.Set("note", w.Text("suspense.note_dead", "place", c.Place))
 		}
 		values.Set("date", s.Today().Vi())

@@ -21,6 +21,7 @@ import (
 //	named     the events that name a commune of another province, once for each of its books
 //	person    the persons that have been fetched
 //	link      the candidate pairs
+//	stay      the stays of the linked and the named persons
 
 // maxPerNumber is the number of persons above which a personal number is taken for a placeholder.
 const maxPerNumber = 32
@@ -94,14 +95,32 @@ func (p *pass) fetchPersons(ctx context.Context, wanted string) error {
 	return p.exec(ctx, "DROP TABLE wanted; ANALYZE person")
 }
 
+// fetchStays copies the stays of the persons in the table node, as fetchPersons copies persons.
+func (p *pass) fetchStays(ctx context.Context) error {
+	const columns = "person AS id, n, came, came_on, came_month, went, went_on, went_month"
+	err := p.exec(ctx, "CREATE INDEX ON node (book); CREATE TEMP TABLE stay AS SELECT 0 AS book, %s FROM %s WITH NO DATA", columns, table(p.read[0].number(), "stay"))
+	if err == nil {
+		err = p.eachBook(ctx, "SELECT book FROM node", func(key journal.Station, _ string) error {
+			b := p.country.Books[key]
+			return p.exec(ctx, "INSERT INTO stay SELECT %d, %s FROM %s WHERE province = %d AND station = %d AND person = ANY(ARRAY(SELECT id FROM node WHERE book = %[1]d))",
+				key, columns, table(b.Province, "stay"), b.Province, b.Station)
+		})
+	}
+	if err != nil {
+		return err
+	}
+	return p.exec(ctx, "CREATE INDEX ON stay (book, id); ANALYZE stay")
+}
+
 // linkByNumber links the persons with an equal personal number. Within one province it links them only
-// if two are resident, or if one names a commune of another province.
+// if two have never moved out or are resident, or if one names a commune of another province.
 func (p *pass) linkByNumber(ctx context.Context) error {
 	// A sort spills to disk much more cheaply than a hash table of arrays.
 	return p.exec(ctx, `SET LOCAL enable_hashagg = off;
 		CREATE TEMP TABLE shared AS SELECT number COLLATE "C" AS number, array_agg(book) AS books, array_agg(id) AS ids,
-				min(province) <> max(province) OR count(*) FILTER (WHERE %s) > 1 AS matters
-			FROM %s p JOIN book USING (province, station) WHERE number IS NOT NULL GROUP BY 1 HAVING count(*) BETWEEN 2 AND %d;
+				min(province) <> max(province) OR count(*) FILTER (WHERE %s) > 1 OR count(*) - count(moved) > 1 AS matters
+			FROM %s p JOIN book USING (province, station)
+				LEFT JOIN (SELECT DISTINCT book, id, true AS moved FROM event WHERE kind = 'departure') d USING (book, id) WHERE number IS NOT NULL GROUP BY 1 HAVING count(*) BETWEEN 2 AND %d;
 		SET LOCAL enable_hashagg = on; ANALYZE shared;
 		INSERT INTO link SELECT a.book, a.id, b.book, b.id
 			FROM (SELECT books, ids FROM shared WHERE matters

@@ -91,9 +91,12 @@ func (p *pass) readProvince(ctx context.Context, r *ProvinceResult) error {
 	var changes [][2]string
 	err := runSteps(ctx,
 		read(func(v *row) {
-			b, key := &movers.CountryBook{Province: n, Station: v.book(), Communes: []string{v.text()}, Opened: v.date()}, journal.Station(len(p.country.Books)+1)
+			b, key := &movers.CountryBook{Province: n, Station: v.book(), Communes: []string{v.text()}, Opened: v.date(), From: periodOf(v.date())}, journal.Station(len(p.country.Books)+1)
 			p.country.Books[key], keys[b.Station] = b, key
-		}, "SELECT station, unit, observed_from FROM %s WHERE counts_to IS NULL ORDER BY station", "station"),
+			if opened := periodOf(b.Opened); opened != 0 {
+				r.Opened = min(cmp.Or(r.Opened, opened), opened)
+			}
+		}, "SELECT station, unit, observed_from, counts_from FROM %s WHERE counts_to IS NULL ORDER BY station", "station"),
 		read(func(v *row) {
 			h, code := household{keys[v.book()], v.id()}, v.text()
 			switch b := p.country.Books[h.book]; {

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/population"
 	"tramxa/replication/nation"
 	"tramxa/replication/postgres"
 	"tramxa/replication/province/movers"
@@ -25,6 +27,7 @@ type Result struct {
 	Open       Open                    `json:"open"`
 	Provinces  []ProvinceResult        `json:"provinces"`
 	Flows      []Flow                  `json:"flows"`
+	Surplus    movers.Surplus          `json:"surplus"` // nil if a province was unavailable
 }
 
 // Population counts the usual residents of the provinces that have sent their registers.
@@ -34,26 +37,31 @@ type Population struct {
 	NotLetGo         int `json:"not_let_go"`        // arrived from another province, and still in its register
 	Duplicates       int `json:"duplicates"`        // surplus records with the number of a resident of another province
 	DuplicatesWithin int `json:"duplicates_within"` // the same within a province, where the hub asks the stations
-	Dead             int `json:"dead"`              // resident here, but dead in another province
+	Dead             int `json:"dead"`              // resident here, but dead in another book
 	Total            int `json:"total"`             // Registered + OnTheWay − the others
 }
 
 // Open counts unresolved cases between provinces, in persons.
 type Open struct {
-	Departures int `json:"departures"` // without an arrival
-	Arrivals   int `json:"arrivals"`   // without a departure
-	Duplicates int `json:"duplicates"`
-	Deaths     int `json:"deaths"`
+	Departures  int `json:"departures"` // without an arrival
+	Arrivals    int `json:"arrivals"`   // without a departure
+	Duplicates  int `json:"duplicates"`
+	Deaths      int `json:"deaths"`
+	DeathsTwice int `json:"deaths_twice"`
+	Lost        int `json:"lost"` // removed from a book, and counted in none
 }
 
 func (o *Open) add(kind movers.Kind, n int) {
-	if count := map[movers.Kind]*int{movers.Departure: &o.Departures, movers.Arrival: &o.Arrivals, movers.Duplicate: &o.Duplicates, movers.Death: &o.Deaths}[kind]; count != nil {
+	if count := map[movers.Kind]*int{movers.Departure: &o.Departures, movers.Arrival: &o.Arrivals, movers.Duplicate: &o.Duplicates, movers.Death: &o.Deaths,
+		movers.DeathTwice: &o.DeathsTwice, movers.Lost: &o.Lost}[kind]; count != nil {
 		*count += n
 	}
 }
 
 // Sum returns the number of all open cases.
-func (o Open) Sum() int { return o.Departures + o.Arrivals + o.Duplicates + o.Deaths }
+func (o Open) Sum() int {
+	return o.Departures + o.Arrivals + o.Duplicates + o.Deaths + o.DeathsTwice + o.Lost
+}
 
 // A State says whether a province took part in a pass.
 type State string
@@ -67,15 +75,16 @@ const (
 
 // A ProvinceResult is a province's part of a Result.
 type ProvinceResult struct {
-	Code      string    `json:"code"`
-	Name      string    `json:"name"`
-	State     State     `json:"state"`
-	Error     string    `json:"error,omitempty"`
-	FedAt     time.Time `json:"fed_at,omitzero"`     // the end of its hub's last sync before CountedAt
-	CountedAt time.Time `json:"counted_at,omitzero"` // zero if Residents is unknown
-	Communes  int       `json:"communes"`            // that have a book with residents
-	Residents int       `json:"residents"`
-	Open      Open      `json:"open"` // a case counts in both of its provinces
+	Code      string            `json:"code"`
+	Name      string            `json:"name"`
+	State     State             `json:"state"`
+	Error     string            `json:"error,omitempty"`
+	FedAt     time.Time         `json:"fed_at,omitzero"`     // the end of its hub's last sync before CountedAt
+	CountedAt time.Time         `json:"counted_at,omitzero"` // zero if Residents is unknown
+	Opened    population.Period `json:"opened,omitzero"`     // the month in which its first book opened, if known
+	Communes  int               `json:"communes"`            // that have a book with residents
+	Residents int               `json:"residents"`
+	Open      Open              `json:"open"` // a case counts in both of its provinces
 }
 
 func (r *ProvinceResult) number() int {
@@ -107,6 +116,17 @@ func (r *Result) Province(code string) *ProvinceResult {
 		}
 	}
 	return &ProvinceResult{Code: code, Name: code}
+}
+
+// SurplusAt returns the number of surplus records in the sum of the books at the end of a month. inSum
+// reports whether that sum includes a province. The number is unknown if r is nil or older than the month,
+// or if r has counted books that the sum lacks.
+func (r *Result) SurplusAt(month population.Period, inSum func(province string) bool) (n int, known bool) {
+	if r == nil || r.Surplus == nil || population.PeriodOf(population.DateOf(r.At.In(clock.Country))) < month ||
+		slices.ContainsFunc(r.Provinces, func(p ProvinceResult) bool { return p.Residents > 0 && p.Opened <= month && !inSum(p.Code) }) {
+		return 0, false
+	}
+	return r.Surplus.At(month), true
 }
 
 // Unavailable returns the codes of the provinces that the pass could not read.

@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
 	"tramxa/replication/province/movers"
+	"tramxa/replication/province/pgfeed"
 )
 
 // batchSize is the number of persons or slips that a pass holds in memory at a time, on average.
@@ -34,6 +35,9 @@ func (p *pass) group(ctx context.Context) error {
 	if err == nil {
 		err = p.fetchPersons(ctx, "node")
 	}
+	if err == nil {
+		err = p.fetchStays(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -42,6 +46,7 @@ func (p *pass) group(ctx context.Context) error {
 
 // settle decides each batch, and puts the findings into the table fresh.
 func (p *pass) settle(ctx context.Context) error {
+	p.result.Surplus = movers.Surplus{}
 	// A batch is a small part of each table, which a hash join would read whole.
 	err := p.exec(ctx, "CREATE TEMP TABLE fresh (LIKE tramxa_nation.finding); SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off")
 	for batch := 0; batch < p.batches && err == nil; batch++ {
@@ -80,6 +85,10 @@ func (p *pass) settleBatch(ctx context.Context, batch int) error {
 		read(func(r *movers.Record, v *row) {
 			r.Slips = append(r.Slips, movers.SlipUse{Given: v.bool(), Seq: uint64(v.int64()), Slip: v.id(), Digest: v.digest(), Unit: uint32(v.int())})
 		}, "given, seq, slip, digest, other_unit", "handover", "seq"),
+		read(func(r *movers.Record, v *row) {
+			r.Stays = append(r.Stays, population.Stay{In: pgfeed.ParseCause(v.text()), From: v.date(), FromPer: periodOf(v.date()),
+				Out: pgfeed.ParseCause(v.text()), To: v.date(), ToPer: periodOf(v.date())})
+		}, "came, came_on, came_month, went, went_on, went_month", "stay", "n"),
 		func(ctx context.Context) error {
 			return p.each(ctx, func(v *row) { pairs = append(pairs, [2]movers.PersonRef{v.ref(), v.ref()}) },
 				"SELECT book, id, b_book, b FROM node JOIN edge USING (book, id) WHERE batch = $1 AND book < b_book", batch)
@@ -87,7 +96,11 @@ func (p *pass) settleBatch(ctx context.Context, batch int) error {
 	if err != nil {
 		return err
 	}
-	return p.addFindings(ctx, p.country.Settle(records, pairs))
+	findings, surplus := p.country.Settle(records, pairs)
+	for month, n := range surplus {
+		p.result.Surplus.Add(month, n)
+	}
+	return p.addFindings(ctx, findings)
 }
 
 func periodOf(d population.Date) population.Period {

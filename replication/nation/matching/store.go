@@ -105,6 +105,9 @@ func (p *pass) storeResult(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if len(r.Unavailable()) > 0 {
+		r.Surplus = nil
+	}
 	n := &r.Population
 	for _, province := range r.Provinces {
 		n.Registered += province.Residents

@@ -1,4 +1,4 @@
--- What the last matching found. kind: move, departure, arrival, double, death, slip. A person of 0 is unknown.
+-- What the last matching found. kind: move, departure, arrival, double, death, death_twice, lost, slip. A person of 0 is unknown.
 -- body is the finding as JSON, except for a move. from_body and to_body are what each province's inbox gets.
 CREATE TABLE IF NOT EXISTS tramxa_nation.finding (
   key text COLLATE "C" PRIMARY KEY, kind text NOT NULL,

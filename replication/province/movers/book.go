@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
 )
 
@@ -39,11 +40,17 @@ type line struct {
 	marks   uint8
 }
 
-// The flags in line.marks, which say whether a person was born into or died in the register.
+// The flags in line.marks.
 const (
-	born = 1 << iota // entered the register by birth
-	died             // left the register by death
+	born      = 1 << iota // entered the register by birth
+	died                  // left the register by death
+	corrected             // was removed by a correction at some time
+	visitor
 )
+
+func (l line) dead() bool     { return l.marks&died != 0 }
+func (l line) resident() bool { return l.until == stillHere && l.marks&visitor == 0 }
+func (l line) departed() bool { return l.until != stillHere && l.until != 0 && !l.dead() }
 
 // leg is one side of a move: a departure or an arrival of one person.
 type leg struct {
@@ -61,11 +68,13 @@ type leg struct {
 type book struct {
 	station journal.Station
 	mark    fsm.Watermark
-	fenced  bool                       // fenced stations get no messages
-	opened  day                        // 0 if the register is empty
-	lines   []line                     // by id
-	legs    []leg                      // by id, then in their order
-	answers map[uint64]population.Code // cache of the station's answers, by item number
+	fenced  bool                                // fenced stations get no messages
+	opened  day                                 // 0 if the register is empty
+	from    population.Period                   // the first month in which the book counts, if it replaced another
+	lines   []line                              // by id
+	legs    []leg                               // by id, then in their order
+	answers map[uint64]population.Code          // cache of the station's answers, by item number
+	stays   map[population.ID][]population.Stay // cache of the stays as a usual resident
 }
 
 func (b *book) line(id population.ID) line {
@@ -93,10 +102,24 @@ func (b *book) answer(r *register.View, number uint64) population.Code {
 	return a
 }
 
+func (b *book) staysOf(r *register.View, id population.ID) []population.Stay {
+	stays, known := b.stays[id]
+	if !known {
+		if counter, err := report.NewCounter(r); err == nil && r.Person(id) != nil { // r keeps the error
+			stays = counter.Stays(r.Person(id))
+		}
+		if b.stays == nil {
+			b.stays = make(map[population.ID][]population.Stay)
+		}
+		b.stays[id] = stays
+	}
+	return stays
+}
+
 // read updates the summary b from the register. It returns the summaries of the persons that it reread,
 // and the ids of the changed persons, which are nil after a full read.
 func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed map[population.ID]bool, err error) {
-	fresh = &book{station: b.station}
+	fresh, b.stays = &book{station: b.station}, nil // a merge or a closed month can change the stays of unchanged persons
 	if r.Applied() <= b.mark.Seq || r.Applied() > 2*b.mark.Seq {
 		b.lines, b.legs, b.answers = nil, nil, make(map[uint64]population.Code)
 		err = r.Persons(func(p *population.Person) bool { fresh.add(r, p); return ctx.Err() == nil })
@@ -183,10 +206,13 @@ func (b *book) add(r *register.View, p *population.Person) {
 		case population.CauseDeath:
 			l.marks |= died
 		case population.CauseDuplicate, population.CauseOut, population.CauseSame:
-			l.entered, l.until = l.entered-1, 0
+			l.entered, l.until, l.marks = l.entered-1, 0, l.marks|corrected
 		case population.CauseDeparture:
 			move(leg{seq: s.ToSeq, day: dayOf(s.To), period: s.ToPer, out: true, over: i+1 < len(p.Stays) || p.Dead || p.Same != 0})
 		}
+	}
+	if p.IsVisitor() {
+		l.marks |= visitor
 	}
 	b.lines = append(b.lines, l)
 }

@@ -30,6 +30,7 @@ type CountryBook struct {
 	Station  journal.Station            // its number in the province
 	Communes []string                   // current codes
 	Opened   population.Date            // zero if unknown; its commune is then not asked about unmatched moves
+	From     population.Period          // the first month in which it counts, if it replaced another book
 	Answers  map[uint64]population.Code // by question number
 }
 
@@ -50,6 +51,7 @@ type Record struct {
 	Merged                             bool    // a duplicate within its own register
 	Events                             []Event // in order of time
 	Slips                              []SlipUse
+	Stays                              []population.Stay // as a usual resident, in order; without households and entries
 }
 
 // An Event is a person's departure, arrival or death.
@@ -76,10 +78,10 @@ func (p *Record) Match() match.Person {
 		Mother: match.Kin{Name: p.MotherName}, Father: match.Kin{Name: p.FatherName}, Spouse: match.Kin{Name: p.SpouseName}}
 }
 
-// Settle returns the moves, unmatched moves, duplicates and deaths between provinces among records, and
-// the duplicates within a province that have an equal number. Every candidate for a person in records
-// must be in records too.
-func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRef) []Finding {
+// Settle returns the moves and open cases between provinces among records, and the duplicates and deaths
+// within a province. It also counts the surplus records. Every candidate for a person in records must be
+// in records too.
+func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRef) ([]Finding, Surplus) {
 	// Among a hundred million persons, similarity counts only where one side names the other's commune.
 	in := countryScope{c, records}
 	s := settlement{scope: in, Result: &Result{}, books: in.books(), pairs: make(map[pair]match.PairEvidence), amongMovers: math.Inf(1), amongAll: math.Inf(1)}
@@ -90,7 +92,7 @@ func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRe
 	}
 	s.run()
 	var list []Finding
-	for _, m := range slices.Concat(s.Moved, s.Waiting, s.Doubts, in.deaths(&s)) {
+	for _, m := range slices.Concat(s.Moved, s.Waiting, s.Doubts) {
 		f := in.finding(m)
 		within := f.From.Province == f.To.Province
 		if within && f.Kind == Arrival { // the hub asks about it; here it only counts twice
@@ -98,16 +100,11 @@ func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRe
 		} else if within {
 			f.Number = numberOf(nationPrefix, Duplicate, 0, f.Number, fmt.Sprint(f.To.Province))
 		}
-		if f.Kind == Duplicate && sameNumber(f.Reasons) || f.Kind != Duplicate && !within {
+		if !areStrangers(f.Reasons) && (!within || f.Kind == Duplicate || f.Kind == Death) {
 			list = append(list, f)
 		}
 	}
-	return list
-}
-
-// sameNumber reports whether two records have an equal number that is not evidently a typing error.
-func sameNumber(reasons []match.Reason) bool {
-	return slices.Contains(reasons, match.NumberSame) && !areStrangers(reasons)
+	return list, s.Surplus
 }
 
 // countryScope is the scope of one batch of a Country.
@@ -120,7 +117,7 @@ type countryScope struct {
 func (c countryScope) books() map[journal.Station]*book {
 	books := make(map[journal.Station]*book, len(c.Books))
 	for key, b := range c.Books {
-		books[key] = &book{station: key, opened: dayOf(b.Opened), answers: b.Answers}
+		books[key] = &book{station: key, opened: dayOf(b.Opened), from: b.From, answers: b.Answers}
 	}
 	for x, p := range c.records {
 		b, l := books[x.Station], line{id: x.Person}
@@ -136,8 +133,15 @@ func (c countryScope) books() map[journal.Station]*book {
 			b.legs = append(b.legs, leg{id: x.Person, seq: e.Seq, place: unique.Make(place{unit: e.Unit}), day: dayOf(e.Date), period: e.Period,
 				out: out, over: out && (i+1 < len(p.Events) || p.Resident || p.Merged)})
 		}
-		if p.Resident {
+		for _, stay := range p.Stays {
+			if stay.In != population.CauseArrival && stay.In != population.CauseMoved {
+				l.entered++
+			}
+		}
+		if n := len(p.Stays); p.Resident {
 			l.until = stillHere
+		} else if n > 0 && p.Stays[n-1].Out == population.CauseOut && !l.dead() {
+			l.until = 0
 		}
 		b.lines = append(b.lines, l)
 	}
@@ -148,24 +152,12 @@ func (c countryScope) books() map[journal.Station]*book {
 	return books
 }
 
-// deaths lists the persons who died in one register and are resident in another, unless either commune
-// has denied the match.
-func (c countryScope) deaths(s *settlement) (list []Case) {
-	for p, w := range s.pairs {
-		for _, p := range []pair{p, {p[1], p[0]}} {
-			events := c.records[p[0]].Events
-			i := slices.IndexFunc(events, func(e Event) bool { return e.Kind == Death })
-			if i < 0 || c.records[p[0]].Resident || !c.records[p[1]].Resident || !sameNumber(w.Reasons) {
-				continue
-			}
-			m := Case{Kind: Death, From: c.end(p[0]), To: c.end(p[1]), Date: events[i].Date, By: ByNumber, Reasons: w.Reasons, number: c.pairNumber(Death, p), seq: events[i].Seq}
-			m.From.Said, m.To.Said = s.answerOf(m.From, m.To, m.number), s.answerOf(m.To, m.From, m.number)
-			if m.From.Said != unmatched.Denied && m.To.Said != unmatched.Denied {
-				list = append(list, m)
-			}
-		}
-	}
-	return list
+func (c countryScope) stays(x PersonRef) []population.Stay { return c.records[x].Stays }
+
+func (c countryScope) death(x PersonRef) (population.Date, uint64) {
+	events := c.records[x].Events
+	e := events[slices.IndexFunc(events, func(e Event) bool { return e.Kind == Death })]
+	return e.Date, e.Seq
 }
 
 // finding returns m with its persons' details, and with the stations' numbers in their provinces.

@@ -28,8 +28,8 @@ func TestInboxFormat(t *testing.T) {
 	id := population.NewID(1, 7)
 	p := unmatched.Person{ID: id, Name: "Võ Thị Mất", Sex: population.Female, Born: population.Date{Year: 1950, Month: 3, Day: 17}, Number: "064150123457", Marital: population.Married}
 	dead, alive := PersonRef{1, id}, PersonRef{2, id}
-	found := c.Settle(map[PersonRef]*Record{
-		dead:  {Person: p, Commune: "00004", Events: []Event{{Kind: Death, Seq: 9, Date: population.Date{Year: 2026, Month: 5, Day: 2}}}},
+	found, _ := c.Settle(map[PersonRef]*Record{
+		dead:  {Person: p, Commune: "00004", Stays: []population.Stay{{Out: population.CauseDeath}}, Events: []Event{{Kind: Death, Seq: 9, Date: population.Date{Year: 2026, Month: 5, Day: 2}}}},
 		alive: {Person: p, Commune: "23764", Resident: true},
 	}, [][2]PersonRef{{alive, dead}})
 	if len(found) != 1 || found[0].For(79) != nil {
@@ -43,7 +43,7 @@ func TestInboxFormat(t *testing.T) {
 // FuzzInbox checks that no row of the inbox makes a message that a station would drop.
 func FuzzInbox(f *testing.F) {
 	f.Add(deathRow())
-	for _, kind := range []Kind{Departure, Arrival, Duplicate, Death, Slip, "later"} {
+	for _, kind := range []Kind{Departure, Arrival, Duplicate, Death, DeathTwice, Lost, Slip, "later"} {
 		for _, sides := range []string{`"from":{"province":1},"to":{"station":1}`, `"to":{"province":1},"from":{"station":1}`,
 			fmt.Sprintf(`"to":{"province":1},"from":{"station":1,"person":%q},"seq":3`, population.NewID(1, 7)),
 			fmt.Sprintf(`"from":{"province":1},"to":{"station":1},"at_from":{"id":%q}`, population.NewID(1, 7))} {

@@ -36,7 +36,7 @@ type SlipEntry struct {
 func (f *Finding) Key() string {
 	e, seq := f.From, f.Seq
 	switch f.Kind {
-	case Duplicate, Death:
+	case Duplicate, Death, DeathTwice, Lost:
 		return fmt.Sprintf("%s-%d", f.Kind, f.Number)
 	case Arrival:
 		e = f.To

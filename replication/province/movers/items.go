@@ -46,12 +46,12 @@ func (r *Result) itemsByStation() map[journal.Station][]*itemCases {
 		}
 	}
 	ends := map[Kind][2]unmatched.Kind{Departure: {unmatched.Left, unmatched.Coming}, Arrival: {unmatched.Claimed, unmatched.Came}, Duplicate: {unmatched.Doubt, unmatched.Doubt},
-		Death: {unmatched.Died, unmatched.Doubt}}
+		Death: {unmatched.Died, unmatched.Doubt}, DeathTwice: {unmatched.DiedTwice, unmatched.DiedTwice}, Lost: {unmatched.Lost, unmatched.Lost}}
 	for _, list := range [][]Case{r.Waiting, r.Doubts, r.Abroad} {
 		for i := range list {
 			c := &list[i]
 			tell(c, ends[c.Kind][0], c.From, c.To)
-			if c.To.Said != unmatched.Denied { // a commune that denied the arrival must not retain the persons' data
+			if c.asksTo() {
 				tell(c, ends[c.Kind][1], c.To, c.From)
 			}
 		}
@@ -115,6 +115,7 @@ func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 	default:
 		it.Theirs, it.Reasons = []unmatched.Person{regs.details(c, m.there)}, c.Reasons
 		it.Dead = c.Kind == Death && m.kind == unmatched.Doubt
+		it.Unreported = it.Dead && c.Unreported
 	}
 	if m.here.Person != 0 {
 		it.Ours = []population.ID{m.here.Person}

@@ -139,13 +139,14 @@ func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 
 // readBooks updates the in-memory summaries of all current registers. One that fails is reread in full.
 func (l *Matcher) readBooks(ctx context.Context, v *fsm.View) error {
-	rows, err := hub.Books(v)
+	rows, err := hub.AllBooks(v)
+	rows = slices.DeleteFunc(rows, func(b hub.Book) bool { return b.To != 0 })
 	fold, failed := v.FoldVersion()
 	if err = cmp.Or(err, failed); err != nil {
 		return err
 	}
 	for station := range l.books {
-		if fold != l.fold || !slices.ContainsFunc(rows, func(s fsm.StationRow) bool { return s.Station == station }) {
+		if fold != l.fold || !slices.ContainsFunc(rows, func(s hub.Book) bool { return s.Station == station }) {
 			l.drop(station)
 		}
 	}
@@ -153,8 +154,8 @@ func (l *Matcher) readBooks(ctx context.Context, v *fsm.View) error {
 	for _, s := range rows {
 		b := cmp.Or(l.books[s.Station], &book{station: s.Station})
 		mark := s.Lane[journal.LaneRegister]
-		if b.fenced != s.Fenced && mark.Seq > 0 {
-			b.fenced, l.settled = s.Fenced, false
+		if (b.fenced != s.Fenced || b.from != s.From) && mark.Seq > 0 {
+			b.fenced, b.from, l.settled = s.Fenced, s.From, false
 		}
 		if b.mark == mark {
 			continue

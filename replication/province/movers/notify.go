@@ -164,7 +164,7 @@ func (l *Matcher) sum(matters []*itemCases, slips []unmatched.Item) uint64 {
 			h.Write(b.mark.Hash[:])
 		}
 		for _, c := range m.cases {
-			fmt.Fprint(h, c.number, c.From, c.To, c.Date, c.Reasons)
+			fmt.Fprint(h, c.number, c.seq, c.From, c.To, c.Date, c.Reasons, c.Unreported)
 			if c.far != nil {
 				fmt.Fprint(h, c.far.theirs(), c.far.Digest)
 			}

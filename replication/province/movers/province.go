@@ -12,6 +12,7 @@ type provinceScope struct {
 	*gazetteer
 	result *Result
 	regs   registers
+	books  map[journal.Station]*book
 }
 
 func (p provinceScope) communesOf(s journal.Station) []string { return p.result.Map.Of(s).Communes }
@@ -40,4 +41,15 @@ func (provinceScope) pairNumber(kind Kind, p pair) uint64 {
 
 func (p provinceScope) answer(b *book, number uint64) population.Code {
 	return b.answer(p.regs.of(b.station), number)
+}
+
+func (p provinceScope) stays(x PersonRef) []population.Stay {
+	return p.books[x.Station].staysOf(p.regs.of(x.Station), x.Person)
+}
+
+func (p provinceScope) death(x PersonRef) (population.Date, uint64) {
+	if p := p.regs.of(x.Station).Person(x.Person); p != nil && p.Exists() {
+		return p.Died, p.Stays[len(p.Stays)-1].ToSeq
+	}
+	return population.Date{}, 0
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
@@ -20,8 +21,9 @@ type Result struct {
 	Balance Balance
 	Moved   []Case // matched moves; all lists are newest first
 	Waiting []Case // unmatched moves
-	Doubts  []Case
+	Doubts  []Case // persons who are not counted exactly once: Duplicate, Death, DeathTwice and Lost
 	Abroad  []Case // open cases with other provinces, from the nation; Balance does not depend on them
+	Surplus Surplus
 
 	flows map[route]int
 }
@@ -45,17 +47,20 @@ type Balance struct {
 	ByEvents int `json:"by_events"`
 }
 
-// A Kind says whether a Case is a matched move, an unmatched departure or arrival, or a duplicate.
+// A Kind says whether a Case is a matched move, an unmatched departure or arrival, or another
+// disagreement between two registers.
 type Kind string
 
 // The values of Kind.
 const (
-	Move      Kind = "move"
-	Departure Kind = "departure" // without an arrival
-	Arrival   Kind = "arrival"   // without a departure
-	Duplicate Kind = "double"
-	Death     Kind = "death" // recorded by From, while the person is in the register of To; only between provinces
-	Slip      Kind = "slip"  // a moving slip that From issued and To accepted; only in a [Finding]
+	Move       Kind = "move"
+	Departure  Kind = "departure" // without an arrival
+	Arrival    Kind = "arrival"   // without a departure
+	Duplicate  Kind = "double"
+	Death      Kind = "death"       // recorded by From, while the person is in the register of To
+	DeathTwice Kind = "death_twice" // counted by both
+	Lost       Kind = "lost"        // From has let the person go, and no register counts the person
+	Slip       Kind = "slip"        // a moving slip that From issued and To accepted; only in a [Finding]
 )
 
 // Evidence is the basis on which persons in two registers were matched.
@@ -90,6 +95,10 @@ type Case struct {
 	Date    population.Date `json:"date,omitzero"`
 	By      Evidence        `json:"by,omitempty"`
 	Reasons []match.Reason  `json:"reasons,omitempty"`
+	// Both reports, for Lost, that To has let the person go too.
+	Both bool `json:"both,omitempty"`
+	// Unreported reports, for Death, that no report counts the death, because it is a visitor's.
+	Unreported bool `json:"unreported,omitempty"`
 
 	number uint64 // item number in the stations' lists; shared by the persons of one departure
 	seq    uint64 // of the unmatched entry
@@ -97,6 +106,10 @@ type Case struct {
 
 	far *Finding // the source of a case in Result.Abroad
 }
+
+// asksTo reports whether the commune To is told about c. One that denied an arrival must not retain the
+// persons' data.
+func (c *Case) asksTo() bool { return c.To.Said != unmatched.Denied && (c.Kind != Lost || c.Both) }
 
 func newestFirst(a, b Case) int {
 	if x, y := a.Date, b.Date; x != y {
@@ -138,11 +151,15 @@ func (t UnansweredCount) all() int { return t.Coming + t.Claimed + t.Doubts }
 func (r *Result) UnansweredCounts() (list []UnansweredCount) {
 	open := map[Kind]map[string]int{Departure: {}, Arrival: {}, Duplicate: {}}
 	for _, c := range slices.Concat(r.Waiting, r.Doubts) {
-		if c.Kind != Arrival && c.To.Said == 0 {
-			open[c.Kind][c.To.Commune]++
+		kind := c.Kind
+		if open[kind] == nil {
+			kind = Duplicate
+		}
+		if c.Kind != Arrival && c.asksTo() && c.To.Said == 0 {
+			open[kind][c.To.Commune]++
 		}
 		if c.Kind != Departure && c.From.Said == 0 {
-			open[c.Kind][c.From.Commune]++
+			open[kind][c.From.Commune]++
 		}
 	}
 	for _, c := range r.Map.Communes {

@@ -50,6 +50,10 @@ type scope interface {
 	legNumber(kind Kind, at journal.Station, seq uint64, commune string) uint64
 	pairNumber(kind Kind, p pair) uint64
 	answer(b *book, number uint64) population.Code
+	// stays returns the stays of a person as a usual resident, as reports count them.
+	stays(PersonRef) []population.Stay
+	// death returns the date and the entry of a dead person's death.
+	death(PersonRef) (population.Date, uint64)
 }
 
 // A settlement computes a Result from register summaries and possible matches.
@@ -61,24 +65,31 @@ type settlement struct {
 	amongMovers float64 // prior odds for a departure and an arrival that do not name each other's commune
 	amongAll    float64 // prior odds for any two persons
 
-	paired map[*leg]bool
-	linked map[PersonRef][]PersonRef // candidate matches of the persons with an unpaired leg
-	asked  map[pair]bool             // already listed as an unmatched arrival, so not as a duplicate
+	paired  map[*leg]*leg             // the other leg of a move
+	linked  map[PersonRef][]PersonRef // candidate matches of the persons with an unpaired leg
+	asked   map[pair]bool             // already listed as an unmatched arrival, so not as a duplicate
+	claimed map[PersonRef]bool        // the origins of those arrivals
+	gone    map[PersonRef]day         // last departures that no register continues; stillHere while the move is listed
+	same    map[pair]*tie
 }
 
 // run fills in the lists of s.Result, and the terms of its balance that depend on moves.
 func (s *settlement) run() {
-	s.flows, s.paired, s.linked, s.asked = make(map[route]int), make(map[*leg]bool), make(map[PersonRef][]PersonRef), make(map[pair]bool)
+	s.flows, s.paired, s.linked, s.asked = make(map[route]int), make(map[*leg]*leg), make(map[PersonRef][]PersonRef), make(map[pair]bool)
+	s.claimed, s.gone, s.same = make(map[PersonRef]bool), make(map[PersonRef]day), make(map[pair]*tie)
 	s.pairLegs()
 	s.link()
 	for _, book := range s.books {
 		for i := range book.legs {
-			if g := &book.legs[i]; !s.paired[g] {
+			if g := &book.legs[i]; s.paired[g] == nil {
 				s.addUnpaired(PersonRef{book.station, g.id}, g)
 			}
 		}
 	}
-	s.findDuplicates()
+	s.identifyRest()
+	certain, likely := s.group()
+	s.findCases(likely)
+	s.countSurplus(certain)
 }
 
 func (l *Matcher) settle(regs registers, m *borders.Map) *Result {
@@ -87,7 +98,7 @@ func (l *Matcher) settle(regs registers, m *borders.Map) *Result {
 	for _, book := range l.books {
 		b.count(book.lines)
 	}
-	s := settlement{scope: provinceScope{l.places, r, regs}, Result: r, books: l.books, pairs: l.pairs, amongMovers: amongMovers}
+	s := settlement{scope: provinceScope{l.places, r, regs, l.books}, Result: r, books: l.books, pairs: l.pairs, amongMovers: amongMovers}
 	s.amongAll = writtenTwice * float64(int(1)<<bits.Len(uint(b.Communes))) // rounded, so that a single birth does not change the scores
 	s.run()
 	b.Total = b.Communes + b.OnTheWay - b.NotLetGo
@@ -183,10 +194,11 @@ func (s *settlement) pairLegs() {
 	})
 	s.Moved = make([]Case, 0, len(ways))
 	for _, w := range ways {
-		if s.paired[w.out] || s.paired[w.in] {
+		if s.paired[w.out] != nil || s.paired[w.in] != nil {
 			continue
 		}
-		s.paired[w.out], s.paired[w.in] = true, true
+		s.paired[w.out], s.paired[w.in] = w.in, w.out
+		s.identify(w.from, w.to, w.by).moved = true
 		c := Case{Kind: Move, From: s.end(w.from), To: s.end(w.to), Date: w.out.date(), By: w.by, Reasons: s.pairs[pairOf(w.from, w.to)].Reasons,
 			seq: w.out.seq, year: w.out.period.Year()}
 		s.Moved = append(s.Moved, c)
@@ -224,30 +236,11 @@ func (s *settlement) link() {
 		for side, x := range p {
 			legs := s.legs(x)
 			for i := range legs {
-				if !s.paired[&legs[i]] {
+				if s.paired[&legs[i]] == nil {
 					s.linked[x] = append(s.linked[x], p[1-side])
 					break
 				}
 			}
-		}
-	}
-}
-
-// findDuplicates lists the persons currently registered in two communes, unless either commune
-// has denied the match.
-func (s *settlement) findDuplicates() {
-	for p, w := range s.pairs {
-		by, score := s.matchScore(p[0], p[1], s.amongAll)
-		if w.Has(match.NumberSame) && by == BySimilarity { // two persons with one number also need attention
-			by, score = ByNumber, 1
-		}
-		if score < match.MatchThreshold || s.asked[p] || s.line(p[0]).until != stillHere || s.line(p[1]).until != stillHere {
-			continue
-		}
-		c := Case{Kind: Duplicate, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons, number: s.pairNumber(Duplicate, p)}
-		c.From.Said, c.To.Said = s.answerOf(c.From, c.To, c.number), s.answerOf(c.To, c.From, c.number)
-		if c.From.Said != unmatched.Denied && c.To.Said != unmatched.Denied {
-			s.Doubts = append(s.Doubts, c)
 		}
 	}
 }

@@ -43,19 +43,27 @@ func (s *settlement) addUnpaired(x PersonRef, g *leg) {
 }
 
 func (s *settlement) departure(c *Case, g *leg) {
-	b := &s.Balance
-	found, _ := s.findElsewhere(c.From.PersonRef, g, func(y PersonRef) bool { return s.line(y).until > g.day && !s.cameAfter(y, g.day) })
+	b, x := &s.Balance, c.From.PersonRef
+	found, by := s.findElsewhere(x, g, func(y PersonRef) bool {
+		return (s.line(y).until > g.day || s.line(y).dead()) && !s.cameAfter(y, g.day) && !s.deniedPair(x, y)
+	})
+	arrived := found.Station == 0 && s.arrivedElsewhere(x, g)
+	if found.Station == 0 && !g.over && !arrived {
+		s.gone[x] = g.day
+	}
 	switch {
 	case found.Station != 0:
 		b.Settled--
 		c.To = s.end(found)
+		s.identify(x, found, by)
 	case c.number == 0 || g.over:
 		b.Out++
-	case s.answerOf(c.From, c.To, c.number) != 0 || s.arrivedElsewhere(c.From.PersonRef, g):
+	case s.answerOf(c.From, c.To, c.number) != 0 || arrived:
 		b.Out++
 		c.To = Side{}
 	default:
 		b.OnTheWay++
+		s.gone[x] = stillHere
 		c.To.Said = s.answerOf(c.To, c.From, c.number)
 		s.Waiting = append(s.Waiting, *c)
 	}
@@ -79,10 +87,14 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	}
 	c.From.PersonRef, c.By = s.findElsewhere(x, g, func(y PersonRef) bool { return s.names(g, y) })
 	wentBack := slices.ContainsFunc(s.legs(x), func(o leg) bool { return o.out && o.day >= g.day && s.commune(o.place) == c.From.Commune })
+	withdrawn := s.answerOf(c.To, c.From, c.number) != 0 || s.answerOf(c.From, c.To, c.number) == unmatched.Denied
+	if c.From.Station != 0 && !withdrawn {
+		s.identify(x, c.From.PersonRef, c.By)
+	}
 	switch {
 	case wentBack || s.line(x).until == 0 || c.From.Station != 0 && s.line(c.From.PersonRef).until != stillHere:
 		b.Settled++
-	case s.answerOf(c.To, c.From, c.number) != 0 || s.answerOf(c.From, c.To, c.number) == unmatched.Denied:
+	case withdrawn:
 		b.In++
 		c.From = Side{}
 	case c.From.Station == 0: // only one register is known to count the person
@@ -92,7 +104,7 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	default:
 		b.NotLetGo++
 		p := pairOf(x, c.From.PersonRef)
-		c.Reasons, s.asked[p] = s.pairs[p].Reasons, true
+		c.Reasons, s.asked[p], s.claimed[c.From.PersonRef] = s.pairs[p].Reasons, true, true
 		s.Waiting = append(s.Waiting, *c)
 	}
 }

@@ -48,6 +48,16 @@ var causes = map[population.StayCause]string{
 	population.CauseOut: "out", population.CauseSame: "same",
 }
 
+// ParseCause returns the cause that a value of the columns came and went stands for, or CauseNone.
+func ParseCause(text string) population.StayCause {
+	for cause, name := range causes {
+		if name == text {
+			return cause
+		}
+	}
+	return population.CauseNone
+}
+
 var checks = map[indicator.Event]string{
 	indicator.PrenatalChecked: "prenatal_checked", indicator.PrenatalComplete: "prenatal_complete", indicator.NewbornChecked: "newborn_checked",
 	indicator.NewbornComplete: "newborn_complete", indicator.PremaritalChecked: "premarital_checked", indicator.ElderlyChecked: "elderly_checked",

@@ -1,0 +1,50 @@
+//go:build e2e
+
+package matching_test
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/replication/province/movers/casetest"
+)
+
+// TestCasesFollowTheModel puts persons in three provinces for even seeds, and in two communes of one
+// province and one of another for odd seeds. TRAMXA_LONG runs more seeds.
+func TestCasesFollowTheModel(t *testing.T) {
+	seeds := uint64(2)
+	if os.Getenv("TRAMXA_LONG") != "" {
+		seeds = 12
+	}
+	seen := make(map[unmatched.Kind]bool)
+	for seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			c := newCountry(t)
+			stations := []*station{c.hubs[0].stations[0], c.hubs[1].stations[0], c.hubs[2].stations[0]}
+			o := casetest.Options{Seed: seed, Start: c.hubs[0].Today, Partial: seed%2 == 1,
+				Match: func() func(population.Period) int { return c.night().Surplus.At }}
+			if o.Partial {
+				stations[1] = c.hubs[0].stations[1]
+			}
+			for _, s := range stations {
+				o.Books = append(o.Books, casetest.Book{Unit: s.unit, Household: s.home(),
+					Questions: func() []unmatched.Item { items, _ := s.list.Items(); return items },
+					Write: func(e population.Entry) uint64 {
+						s.write(e)
+						seq, _ := s.Stations[s.number-1].Head(journal.LaneRegister)
+						return uint64(seq)
+					}})
+			}
+			for kind := range casetest.Run(t, o) {
+				seen[kind] = true
+			}
+		})
+	}
+	if len(seen) != len(unmatched.Kinds()) {
+		t.Errorf("got the kinds of questions %v, want all", seen)
+	}
+}
