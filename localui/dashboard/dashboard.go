@@ -16,6 +16,7 @@ func (v *view) dashboard() *document {
 	for _, code := range []string{"population", "births", "deaths", "fertility", "sex_ratio_at_birth", "ageing_index"} {
 		d.Tiles = append(d.Tiles, v.tile(named(code)))
 	}
+	d.Tiles[0].Distinct = v.distinctText("atlas.distinct")
 	d.Panels = []panel{
 		v.pyramid(),
 		v.events("atlas.vital", "births", "deaths"), v.events("atlas.moves", "arrivals", "departures"), v.events("atlas.marriages", "married", "divorced"),

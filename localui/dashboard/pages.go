@@ -62,6 +62,8 @@ type Data struct {
 	Remedies map[string]Remedy // by indicator code
 	// Registers returns the books of the subdivision code, or of the whole region. A station is asked only for the latter.
 	Registers func(code string) ([]demography.Book, error)
+	// Surplus, if set, returns the number of known duplicates in the whole region's population at the end of a month.
+	Surplus func(month population.Period) (n int, known bool)
 	// Disclosure hides small counts in what leaves the office. If it is nil, a filter of Region alone is used.
 	Disclosure *disclosure.Filter
 	Publisher  string // of the yearbook, unless the user names another

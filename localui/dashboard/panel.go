@@ -27,6 +27,7 @@ type document struct {
 type tile struct {
 	link
 	Value, Unit, Note string
+	Distinct          string // the population without known duplicates
 }
 
 // panel is one section of a document. A panel with a Drawing takes half the width, and its

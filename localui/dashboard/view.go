@@ -128,6 +128,9 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	for _, note := range notes {
 		d.PageNotes = append(d.PageNotes, cmp.Or(v.shortNotes[note], note))
 	}
+	if len(d.Tiles) > 0 && d.Tiles[0].Distinct != "" { // for the files
+		d.Notes = append(d.Notes, v.distinctText("atlas.say_distinct"))
+	}
 	if v.path == Path && !v.external && v.param("tep") == "" {
 		d.Concerns, err = v.concerns()
 	}

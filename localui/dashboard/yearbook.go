@@ -79,6 +79,9 @@ func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 		table.Heads = append(table.Heads, v.heading(named(code)))
 		if f := v.current(named(code)); f.Known {
 			text.Sentences = append(text.Sentences, v.describe(named(code)))
+			if code == "population" && v.land.Surplus != nil && v.place.Code == "" {
+				text.Sentences = append(text.Sentences, v.distinctText("atlas.say_distinct"))
+			}
 		} else if f.Hidden {
 			hidden = append(hidden, strings.ToLower(named(code).Name.In(v.Lang)))
 		}

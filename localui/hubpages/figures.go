@@ -10,13 +10,23 @@ import (
 	"tramxa/localui/dashboard"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/movers"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/submissions"
 )
 
 // DashboardData returns what the statistics pages and the yearbook show of a province.
-func DashboardData(ctx context.Context, o agency.Service, s figures.Snapshot) dashboard.Data {
+func DashboardData(ctx context.Context, o agency.Service, l *movers.Matcher, s figures.Snapshot) dashboard.Data {
 	data := snapshotData(s)
+	if l != nil {
+		r := l.Result()
+		data.Surplus = func(month population.Period) (int, bool) {
+			if r == nil {
+				return 0, false
+			}
+			return r.Surplus.At(month), true
+		}
+	}
 	data.Disclosure, data.Publisher = opendata.NewFilter(ctx, o, s.Region, s.Borders), strings.TrimSpace(submissions.SenderName+" "+s.Name)
 	return data
 }
@@ -36,13 +46,16 @@ func (t *Tier) DashboardData(ctx context.Context, scope submissions.Scope, s fig
 
 func (h *hubPages) dashboardData(ctx context.Context, scope selection, s figures.Snapshot) (data dashboard.Data, err error) {
 	if h.tier == nil {
-		return DashboardData(ctx, agency.Service{Hub: h.o.Hub, Now: h.o.Now}, s), nil
+		return DashboardData(ctx, agency.Service{Hub: h.o.Hub, Now: h.o.Now}, h.o.Movers.Ledger, s), nil
 	}
 	data = snapshotData(s)
 	data.Level, data.ScopeOf, data.Publisher = scope.Level, scope.partScope, h.o.Place
 	data.Wordings = append([]string{"tier", string(h.tier.Level)}, scopeWordings(scope.Level)...)
 	if h.tier.Level == coverage.Nation {
 		data.Disclosure = h.nation.NewFilter(ctx, scope.Scope, s.Region)
+	}
+	if h.matcher != nil && scope.Level == coverage.Nation {
+		data.Surplus = h.nationalSurplus(ctx, s)
 	}
 	data.Shapes, err = figures.ScopeOutlines(h.store, scope.all, scope.Scope)
 	return data, err

@@ -10,6 +10,7 @@ import (
 
 	"tramxa/localui"
 	"tramxa/replication/docstore"
+	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/submissions"
 )
@@ -28,6 +29,7 @@ type hubPages struct {
 	tier   *TierOptions     // nil on a hub
 	nation *opendata.Nation // nil below the nation
 
+	matcher         *matching.Matcher // nil below the nation
 	pendingOutlines pendingUpload
 }
 

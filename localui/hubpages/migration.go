@@ -2,32 +2,50 @@ package hubpages
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/replication/nation/matching"
+	"tramxa/replication/province/figures"
 )
 
 const migrationPath = "/di-cu"
 
 // migrationPages are the nation's pages about moves and duplicates between provinces. They read only stored results.
-type migrationPages struct {
-	*hubPages
-	matcher *matching.Matcher
-}
+type migrationPages struct{ *hubPages }
 
-// AddMigration adds the pages about moves and duplicates between provinces.
+// AddMigration adds the pages about moves and duplicates between provinces, and the population without
+// duplicates to the dashboard.
 func (t *Tier) AddMigration(m *matching.Matcher) {
-	p := migrationPages{t.h, m}
+	t.h.matcher = m
+	p := migrationPages{t.h}
 	t.Add(Page{"GET " + migrationPath, seeWork, "menu.migration", p.overview},
 		Page{"POST " + migrationPath, manage, "", p.start},
 		Page{"GET " + migrationPath + "/bang/{format}", seeWork, "", p.download},
 		Page{"GET " + migrationPath + "/danh-sach", seePersons, "", p.cases})
+}
+
+// nationalSurplus returns dashboard.Data.Surplus for the nation, whose provinces are the parts of s.
+func (h *hubPages) nationalSurplus(ctx context.Context, s figures.Snapshot) func(population.Period) (int, bool) {
+	status := sync.OnceValues(func() (matching.Status, error) { return h.matcher.Status(ctx) })
+	return func(month population.Period) (int, bool) {
+		last, err := status()
+		if err != nil { // the page of the matching shows the error
+			return 0, false
+		}
+		return last.SurplusAt(month, func(code string) bool {
+			province, ok := s.Find(code)
+			return ok && province.At(month).Total() > 0
+		})
+	}
 }
 
 type migrationBody struct {

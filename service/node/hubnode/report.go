@@ -23,7 +23,7 @@ func (n *Node) office() officeapi.Office {
 	return officeapi.Office{Level: "hub", Sender: submissions.SenderName, Now: n.Hub.Now, StationReport: n.stationReport,
 		Source: func(*http.Request) (submissions.Source, error) { return submissions.FromHub(n.Hub), nil },
 		Dashboard: func(r *http.Request, land figures.Snapshot) (dashboard.Data, error) {
-			return hubpages.DashboardData(r.Context(), agency.Service{Hub: n.Hub, Now: n.Hub.Now}, land), nil
+			return hubpages.DashboardData(r.Context(), agency.Service{Hub: n.Hub, Now: n.Hub.Now}, n.Movers(), land), nil
 		}}
 }
 

@@ -25,7 +25,11 @@ func (n *Node) newTier() (*hubpages.Tier, error) {
 	if c := n.config.Office; c != nil {
 		o.Hosts = c.Hosts()
 	}
-	return hubpages.NewTier(o)
+	tier, err := hubpages.NewTier(o)
+	if err == nil {
+		tier.AddMigration(n.Matcher)
+	}
+	return tier, err
 }
 
 // servePages serves the site on this machine and, if configured, over HTTPS.
@@ -34,7 +38,6 @@ func (n *Node) servePages() error {
 	if err != nil {
 		return err
 	}
-	tier.AddMigration(n.Matcher)
 	site := nationpages.Add(tier, nationpages.Options{Store: n.Store, Figures: n.Figures, Now: n.now})
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {

@@ -1,0 +1,36 @@
+package dashboard
+
+import "tramxa/appliance/reporting/disclosure"
+
+// distinct returns the population at the end of the period without known duplicates. ok is false if the
+// page has no such figure: only the whole of a province or of the nation has one.
+func (v *view) distinct() (c cell, ok bool) {
+	if v.land.Surplus == nil || v.place.Code != "" {
+		return c, false
+	}
+	i := named("population")
+	f := v.current(i)
+	if !f.Known {
+		return v.figure(i, f), true
+	}
+	switch surplus, known := v.land.Surplus(v.end()); {
+	case !known:
+		return cell{Text: dash}, true
+	case v.rule != nil && (disclosure.Small(surplus) || disclosure.Small(int(f.Value)-surplus)): // the sum of the books is shown too
+		return cell{Text: hiddenMark}, true
+	default:
+		return v.count(int(f.Value) - surplus), true
+	}
+}
+
+// distinctText returns the text of a locale key with that population as "n", or "" if there is none.
+func (v *view) distinctText(key string) string {
+	c, ok := v.distinct()
+	if !ok {
+		return ""
+	}
+	if c.Text == dash {
+		c.Text = v.Text("atlas.distinct_unknown")
+	}
+	return v.Text(key, "n", c.Text)
+}
