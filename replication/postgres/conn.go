@@ -24,7 +24,7 @@ type Conn struct{ *pgconn.PgConn }
 func Connect(ctx context.Context, config *pgconn.Config) (*Conn, error) {
 	c, err := pgconn.ConnectConfig(ctx, config)
 	if err != nil {
-		return nil, err
+		return nil, withDetail(err)
 	}
 	return &Conn{c}, nil
 }
@@ -38,7 +38,7 @@ func (c *Conn) Close() {
 
 // Run executes one or more statements without parameters.
 func (c *Conn) Run(ctx context.Context, sql string) error {
-	return c.Exec(ctx, sql).Close()
+	return withDetail(c.Exec(ctx, sql).Close())
 }
 
 // Query executes one statement and returns its rows as text. They must have the given number of columns.
@@ -91,7 +91,17 @@ func (c *Conn) each(ctx context.Context, format int16, fn func([][]byte) error, 
 		}
 	}
 	_, err := result.Close()
-	return err
+	return withDetail(err)
+}
+
+// withDetail adds the server's DETAIL line to an error; postgres_fdw gives its reason only there. It
+// omits the details of errors about data, SQLSTATE classes 22 and 23, which quote persons' rows.
+func withDetail(err error) error {
+	e, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok || e.Detail == "" || strings.HasPrefix(e.Code, "22") || strings.HasPrefix(e.Code, "23") {
+		return err
+	}
+	return fmt.Errorf("%w: %.500s", err, strings.Join(strings.Fields(e.Detail), " "))
 }
 
 // Transact executes begin, which must start a transaction, and calls fn. It commits if fn returns nil.
