@@ -103,10 +103,18 @@ func (m *Matcher) Match(ctx context.Context) (*Result, error) {
 	return r, err
 }
 
-// begin starts a pass. All its queries see one snapshot of each server.
-const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ;
-SET LOCAL search_path = pg_temp; SET LOCAL work_mem = '64MB'; SET LOCAL temp_buffers = '256MB';
-SET LOCAL jit = off; SET LOCAL datestyle = ISO; SET LOCAL statement_timeout = 0`
+// begin starts a pass. All its queries see one snapshot of each server. Its locks, settings and temporary
+// tables end with the transaction, because a pooler keeps the server's session for other clients.
+//
+// The table lock excludes other passes and, unlike a SELECT, is acquired before the snapshot is taken.
+// Earlier releases take only the advisory lock, and may have left temporary tables.
+const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = '3s';
+LOCK tramxa_nation.matching IN SHARE UPDATE EXCLUSIVE MODE; SELECT pg_advisory_xact_lock(%d, 0); DISCARD TEMP;
+SET LOCAL lock_timeout = '10min'; SET LOCAL search_path = pg_temp; SET LOCAL work_mem = '64MB'; SET LOCAL jit = off; SET LOCAL datestyle = ISO;
+-- The server notices within a second that the program was killed. Windows lacks this setting.
+DO 'BEGIN SET LOCAL client_connection_check_interval = 1000; EXCEPTION WHEN invalid_parameter_value THEN END';
+-- A session that has used temporary tables cannot change this one.
+DO 'BEGIN SET LOCAL temp_buffers = ''256MB''; EXCEPTION WHEN invalid_parameter_value THEN END'`
 
 func (m *Matcher) match(ctx context.Context) (*Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
@@ -119,16 +127,7 @@ func (m *Matcher) match(ctx context.Context) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer conn.Close() // this releases the lock and drops the temporary tables
-	// With this setting, the server notices within a second that the program was killed. Windows lacks it.
-	_ = conn.Run(ctx, "SET client_connection_check_interval = 1000")
-	const lockNotAvailable = "55P03"
-	err = conn.Run(ctx, fmt.Sprintf("SET lock_timeout = '3s'; SELECT pg_advisory_lock(%d, 0); SET lock_timeout = '10min'", lockKey))
-	if postgres.Code(err) == lockNotAvailable {
-		return nil, hint.Wrap(ErrBusy, "wait for it to end")
-	} else if err != nil {
-		return nil, err
-	}
+	defer conn.Close()
 	now := m.now()
 	p := &pass{conn: conn, today: population.DateOf(now.In(clock.Country)), result: &Result{At: now.UTC().Truncate(time.Second)}, began: time.Now()}
 	for _, province := range status.Provinces {
@@ -138,7 +137,9 @@ func (m *Matcher) match(ctx context.Context) (*Result, error) {
 		}
 		p.result.Provinces = append(p.result.Provinces, r)
 	}
-	err = conn.Transact(ctx, begin, func() error {
+	locked := false
+	err = conn.Transact(ctx, fmt.Sprintf(begin, lockKey), func() error {
+		locked = true
 		err := p.readProvinces(ctx)
 		if err == nil && len(p.read) > 0 {
 			err = runSteps(ctx, p.copyEvents, p.linkByPlace, p.linkByNumber, p.linkBySlip, p.group, p.settle, p.matchSlips, p.storeFindings, p.fillInboxes)
@@ -146,12 +147,18 @@ func (m *Matcher) match(ctx context.Context) (*Result, error) {
 		if err != nil {
 			return err
 		}
-		return p.storeResult(ctx)
+		if err := p.storeResult(ctx); err != nil {
+			return err
+		}
+		return conn.Run(ctx, "CLOSE ALL; DISCARD TEMP")
 	})
-	if err != nil {
+	const lockNotAvailable = "55P03"
+	if !locked && postgres.Code(err) == lockNotAvailable {
+		return nil, hint.Wrap(ErrBusy, "wait for it to end")
+	} else if err != nil {
 		return nil, err
 	}
-	return p.result, conn.Run(ctx, "SELECT pg_advisory_unlock_all()")
+	return p.result, nil
 }
 
 func runSteps(ctx context.Context, steps ...func(context.Context) error) error {

@@ -67,7 +67,7 @@ func (p *pass) probe(ctx context.Context, r *ProvinceResult) error {
 	failed := p.each(ctx, func(v *row) { r.FedAt = time.Unix(v.int64(), 0).UTC() }, fmt.Sprintf(
 		"SELECT extract(epoch FROM fed_at)::bigint, (SELECT true FROM %s LIMIT 1) FROM %s WHERE fed_at IS NOT NULL", table(n, "inbox"), table(n, "source")))
 	if failed != nil {
-		r.Error = fmt.Sprintf("%.200s", failed)
+		r.Error = fmt.Sprintf("%.500s", failed)
 	}
 	if err := p.exec(ctx, "ROLLBACK TO probe; RELEASE probe"); err != nil {
 		return errors.Join(failed, err)
