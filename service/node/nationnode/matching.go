@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/replication/nation/matching"
@@ -49,6 +50,8 @@ func (n *Node) matchOnRequest(ctx context.Context) {
 func (n *Node) matchNightly(ctx context.Context) {
 	log := n.log.For("matching", "nation")
 	s := schedule.Scheduler{Dir: n.dir, Now: func() (time.Time, bool) { return time.Now(), true }, Log: log, Jobs: []schedule.Job{n.Matcher.Job(log)}}
+	// The scheduler's long pause after a start spares an old PC. A server catches up after a minute.
+	s.Sleep = func(ctx context.Context, d time.Duration) bool { return ctxtime.Sleep(ctx, min(d, time.Minute)) }
 	_ = s.Run(ctx) // only returns ctx's error
 }
 
