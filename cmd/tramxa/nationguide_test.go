@@ -380,6 +380,8 @@ func (c *nationRun) restoreDocuments() {
 	n := &chapterPC{chapter: c.chapter, id: "new", dir: filepath.Join(c.root, "new")}
 	n.enter("tramxa nation init --to @chinh.url --provinces 52 --dir T")
 	c.shell("psql --file [^`]*")
+	c.find(`suspended: account\s+lan`, n.do("nation access --dir"))
+	n.do("nation access confirm")
 	n.expect(0, "lan .*password and second factor", "nation operator list", "")
 	n.expect(0, "V7", "nation regions", "")
 	n.expect(0, "province.password", "nation audit", "")

@@ -1,6 +1,7 @@
 package hubpages
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 
@@ -14,9 +15,16 @@ const restoredPath = "/sau-khoi-phuc"
 
 type restoredBody struct {
 	Status *access.Status // nil if the hub was never restored
-	When   string         // time of the backup
+	When   string         // time of the backup; at the nation, of the restore
 	Error  string
 	Done   bool
+}
+
+func (h *hubPages) addRestored() {
+	if h.o.Staff.Access != nil {
+		h.handle("GET "+restoredPath, manage, h.restoredPage)
+		h.handle("POST "+restoredPath, manage, h.restoredPost)
+	}
 }
 
 // accessPending reports whether accounts or other access still await confirmation after a hub restore.
@@ -39,7 +47,7 @@ func (h *hubPages) restoredShow(w http.ResponseWriter, r *http.Request, v *local
 	}
 	b := restoredBody{Status: s, Error: fault, Done: r.URL.Query().Has("xong")}
 	if s != nil {
-		b.When = s.Backup.Made.In(clock.Country).Format("15:04 02/01/2006")
+		b.When = cmp.Or(s.Backup.Made, s.Started).In(clock.Country).Format("15:04 02/01/2006")
 	}
 	return h.Show(w, v, localui.FormStatus(fault), "restored", v.Text("restored.title"), b)
 }

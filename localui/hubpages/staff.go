@@ -49,10 +49,7 @@ func (h *hubPages) addStaff() {
 		h.handle("GET "+finalizePath, seeWork, h.finalizePage)
 		h.handle("POST "+finalizePath, manage, h.finalizePost)
 	}
-	if h.o.Staff.Access != nil {
-		h.handle("GET "+restoredPath, manage, h.restoredPage)
-		h.handle("POST "+restoredPath, manage, h.restoredPost)
-	}
+	h.addRestored()
 }
 
 // addAccounts adds the login, the accounts and the audit log.

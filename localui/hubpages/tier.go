@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
 	"tramxa/replication/docstore"
+	"tramxa/replication/province/access"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -24,7 +25,8 @@ type TierOptions struct {
 	Scopes func(context.Context) ([]submissions.Scope, error)
 	Store  docstore.Store // holds the accounts, the audit log, the outlines and the open data
 	Auth   *auth.Auth
-	Staff  *staff.Service // on Store and Auth; its Maintain must be called regularly
+	Staff  *staff.Service  // on Store and Auth; its Maintain must be called regularly
+	Access *access.Service // confirms access after a restore; may be nil
 
 	Place     string // the server's name, in the header of every page and as the sender of its reports
 	Hosts     []string
@@ -70,8 +72,9 @@ func NewTier(o TierOptions) (*Tier, error) {
 		return nil, err
 	}
 	site.HasUsers = func(context.Context) bool { return o.LostAccounts }
-	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff}}, store: o.Store, scopes: o.Scopes, tier: &o}
+	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff, Access: o.Access}}, store: o.Store, scopes: o.Scopes, tier: &o}
 	h.addAccounts()
+	h.addRestored()
 	h.addReports()
 	h.addFigures()
 	if o.Level == coverage.Nation {

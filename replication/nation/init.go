@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/hint"
@@ -42,6 +43,8 @@ type InitResult struct {
 	Provinces []Province `json:"provinces"`
 	Issued    []string   `json:"issued"` // provinces that got a new feed URL
 	Warnings  []string   `json:"warnings"`
+	// Obsolete lists the provinces that went back to their worker, so that their last feed URL is invalid.
+	Obsolete []string `json:"-"`
 }
 
 // An installer is one run of Init.
@@ -65,7 +68,7 @@ func Init(ctx context.Context, o InitOptions) (InitResult, error) {
 			s.Close()
 		}
 	}()
-	for _, step := range []func(context.Context) error{in.connect, in.plan, in.createServers, in.createProvinces, in.finish, in.verify} {
+	for _, step := range []func(context.Context) error{in.connect, in.checkWorkers, in.plan, in.createServers, in.createProvinces, in.finish, in.verify} {
 		if err := step(ctx); err != nil {
 			return in.result, err
 		}
@@ -101,6 +104,32 @@ func (in *installer) connect(ctx context.Context) error {
 				return fmt.Errorf("%w: province %s is given for both %s and %s", ErrInput, code, other.location, s.location)
 			}
 			in.after[code] = s
+		}
+	}
+	return nil
+}
+
+// checkWorkers accepts a worker of another main database, which is lost and being restored, only if the
+// options name every province that the worker holds.
+func (in *installer) checkWorkers(ctx context.Context) error {
+	for _, w := range in.servers {
+		if w.main == in.main.id {
+			continue
+		}
+		rows, err := w.Query(ctx, 1, `SELECT right(nspname, 2) FROM pg_namespace WHERE nspname ~ '^tramxa_\d\d$' ORDER BY 1`)
+		if err != nil {
+			return w.wrap(err)
+		}
+		held := slices.Concat(rows...)
+		if slices.ContainsFunc(held, func(code string) bool { return in.after[code] == nil }) {
+			return hint.Wrap(fmt.Errorf("%w: %s belongs to another national database", ErrInput, w.location),
+				"to replace its lost main server, name all its provinces: --worker URL="+strings.Join(held, ",")+"; otherwise give the worker an empty database")
+		}
+		in.warn("the worker %s belonged to another main database, which must not be used again; provinces that it holds keep their data", w.location)
+		for _, code := range held {
+			if in.after[code] != w {
+				in.warn("the worker %s keeps old rows of province %s; there, run: DROP SCHEMA %s CASCADE", w.location, code, Schema(code))
+			}
 		}
 	}
 	return nil
@@ -155,6 +184,9 @@ func (in *installer) createServers(ctx context.Context) error {
 		password := hex.EncodeToString(mac([]byte(in.NodePassword), w.id))
 		if err := w.createShared(ctx, password); err != nil {
 			return err
+		}
+		if _, err := w.Query(ctx, 0, "UPDATE tramxa_nation.database SET main = $1", in.main.id); err != nil {
+			return w.wrap(err)
 		}
 		if err := in.main.joinWorker(ctx, w, password); err != nil {
 			return err
@@ -232,6 +264,8 @@ func (in *installer) createLocal(ctx context.Context, code string, at *server) e
 		if in.result.Issued = append(in.result.Issued, code); fed {
 			in.warn("province %s is already fed; its hub keeps working, and should switch to the new URL", code)
 		}
+	} else if !registered && in.before[code] != "" {
+		in.result.Obsolete = append(in.result.Obsolete, code)
 	}
 	return at.grantFeed(ctx, code)
 }
@@ -284,7 +318,7 @@ func (in *installer) verify(ctx context.Context) error {
 	}
 	defer store.Close()
 	if in.result.Provinces, err = store.Provinces(ctx); err != nil {
-		return hint.Wrap(err, fmt.Sprintf("let the role %s log in with scram-sha-256 in pg_hba.conf of %s, and run init again", in.main.nodeRole(), in.main.location))
+		return hint.Wrap(err, fmt.Sprintf("let the role %s log in with scram-sha-256 in pg_hba.conf of %s (behind PgBouncer, set auth_user), and run init again", in.main.nodeRole(), in.main.location))
 	}
 	seen := make(map[*server]bool)
 	for code, s := range in.after {

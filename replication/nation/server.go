@@ -130,8 +130,8 @@ func (s *server) identify(ctx context.Context, main string) error {
 		return hint.Wrap(fmt.Errorf("%w: %s is a worker", ErrInput, s.location), "give the main server with --to")
 	case main == s.id:
 		return hint.Wrap(fmt.Errorf("%w: the worker %s is the main database", ErrInput, s.location), "name the main server's provinces with --provinces")
-	case main != "" && s.main != main:
-		return hint.Wrap(fmt.Errorf("%w: %s belongs to another national database", ErrInput, s.location), "give the worker an empty database")
+	case main != "" && s.main == s.id:
+		return hint.Wrap(fmt.Errorf("%w: %s is the main database of another nation", ErrInput, s.location), "give the worker an empty database")
 	}
 	return nil
 }
@@ -140,6 +140,12 @@ func (s *server) identify(ctx context.Context, main string) error {
 func (s *server) createShared(ctx context.Context, nodePassword string) error {
 	return s.change(ctx, func() error {
 		if err := s.setPassword(ctx, s.nodeRole(), nodePassword); err != nil {
+			return err
+		}
+		// A matching keeps its transaction open on every server, and idle on most. The limit is that of a pass.
+		err := s.runEach(ctx, `SELECT format('ALTER ROLE %I SET %I = %L', $1::text, name, '12h') FROM pg_settings
+			WHERE name IN ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'statement_timeout', 'transaction_timeout')`, s.nodeRole())
+		if err != nil {
 			return err
 		}
 		return s.Run(ctx, pgfeed.SharedSchema()+fmt.Sprintf(`;

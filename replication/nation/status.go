@@ -161,7 +161,7 @@ func (s *Store) setState(ctx context.Context, st *ProvinceStatus, all []Province
 		st.State = NoSummaries
 	case st.OfferedKey != "":
 		st.State = KeyChanged
-	case now.Sub(st.SentAt) > lateAfter:
+	case now.Sub(st.SentAt).Abs() > lateAfter: // a time in the future would hide a silence
 		st.State = Late
 	default:
 		st.State = Current

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,12 +58,38 @@ func (s *server) foreignOptions() [][2]string {
 		{"connect_timeout", "3"}, {"tcp_user_timeout", "30000"}, {"keepalives_idle", "30"},
 		{"fetch_size", "10000"}, {"batch_size", "1000"}, {"async_capable", "true"}}
 	u, _ := url.Parse(s.url) // the URL is valid
+	q := u.Query()
+	if q.Get("sslrootcert") == "system" { // it implies this mode; before version 16, libpq reads it as a file name
+		q.Set("sslmode", "verify-full")
+		q.Del("sslrootcert")
+	}
 	for _, name := range []string{"sslmode", "sslrootcert", "target_session_attrs"} {
-		if value := u.Query().Get(name); value != "" {
+		if value := q.Get(name); value != "" {
 			options = append(options, [2]string{name, value})
 		}
 	}
 	return options
+}
+
+// systemRoots lists where Linux distributions store the certificates that the system trusts.
+var systemRoots = []string{"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}
+
+// trustSystemRoots lets the main server verify a worker whose URL names no file of root certificates. This
+// program then uses the system's store, but postgres_fdw only ~/.postgresql/root.crt. If that file does not
+// work, trustSystemRoots names the main server's store. It must run in a transaction.
+func (s *server) trustSystemRoots(ctx context.Context, w *server) error {
+	options := w.foreignOptions()
+	if !slices.Contains(options, [2]string{"sslmode", "verify-full"}) || slices.ContainsFunc(options, func(o [2]string) bool { return o[0] == "sslrootcert" }) {
+		return nil
+	}
+	name := foreignServer(w.id)
+	failed := s.Run(ctx, "SAVEPOINT probe; IMPORT FOREIGN SCHEMA tramxa LIMIT TO (no_table) FROM SERVER "+name+" INTO tramxa_nation")
+	if err := s.Run(ctx, "ROLLBACK TO probe"); err != nil || failed == nil {
+		return err
+	}
+	return s.runEach(ctx, `SELECT format('ALTER SERVER %s OPTIONS (ADD sslrootcert %L)', $1::text, coalesce((
+		SELECT file FROM string_to_table($2, E'\n') file WHERE file <> '' AND NOT (pg_stat_file(file, true)).isdir LIMIT 1), 'system'))`,
+		name, os.Getenv("SSL_CERT_FILE")+"\n"+strings.Join(systemRoots, "\n"))
 }
 
 // joinWorker creates or updates a worker's foreign server. The node and the administrator reach the worker
@@ -93,6 +120,9 @@ func (s *server) joinWorker(ctx context.Context, w *server, password string) err
 				postgres.Literal("BEGIN EXECUTE "+postgres.Literal(create)+" || quote_literal(current_setting('tramxa.password')) || ')'; END"))
 		}
 		if err := s.Run(ctx, sql); err != nil {
+			return err
+		}
+		if err := s.trustSystemRoots(ctx, w); err != nil {
 			return err
 		}
 		_, err = s.Query(ctx, 0, `INSERT INTO tramxa_nation.worker VALUES ($1, $2, '') ON CONFLICT (id) DO UPDATE SET location = $2`, w.id, w.location)

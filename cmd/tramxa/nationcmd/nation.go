@@ -21,11 +21,12 @@ import (
 func Command(std cliout.Stdio) *cobra.Command {
 	office := hubcmd.Office{Level: "nation", Node: "nation", Open: nationnode.Opener, Flags: scopeFlags}
 	regions := nodecli.Strict(nodecli.Command(nationnode.RegionsCommand, std, "nation", nationnode.Opener))
+	access := nodecli.Command(nationnode.AccessCommand, std, "nation", nationnode.Opener)
 	return cli.Group("nation", "Run the national level, which keeps all provinces in PostgreSQL", slices.Concat(
 		[]*cobra.Command{initCommand(std), runCommand(std), statusCommand(std)},
 		office.Commands(std),
 		[]*cobra.Command{matchCommand(std), migrationCommand(std), regions, pagesCommand(std), passwordCommand(std), acceptKeyCommand(std)},
-		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), nodecli.Audit(std, "nation", nationnode.Opener)},
+		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), access, nodecli.Audit(std, "nation", nationnode.Opener)},
 	)...)
 }
 

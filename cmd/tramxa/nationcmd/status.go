@@ -19,6 +19,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/nationnode"
+	"tramxa/service/node/staffctl"
 )
 
 func statusCommand(std cliout.Stdio) *cobra.Command {
@@ -100,6 +101,7 @@ func printStatus(c nodecli.Call, s nationnode.Status) error {
 		}
 	}
 	showMatchingStatus(&b, s.Matching)
+	_ = staffctl.ShowRestore(&b, "nation", s.Restore)
 	_, err := io.WriteString(c.Out, b.String())
 	return err
 }

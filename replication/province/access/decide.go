@@ -20,10 +20,11 @@ import (
 var (
 	errKind = i18n.Errorf("Không có loại này.", "the kinds are account, token, invitation, opendata, stations, phones, dhis2, alerts and signers")
 	errFeed = i18n.Errorf("Việc này làm bằng lệnh “tramxa hub feed” trên máy chủ.", "resume the feed with 'tramxa hub feed start', or end it with 'tramxa hub feed stop'")
-	errNone = i18n.Errorf("Hãy chọn ít nhất một mục.", "name at least one item; 'tramxa hub access' lists them")
+	errNone = i18n.Errorf("Hãy chọn ít nhất một mục.", "name at least one item; 'access list' lists them")
 
 	errInvitation = i18n.Errorf("Giấy mời cũ không xác nhận được. Hãy bấm “Cấp lại” ở trang Trạm.",
 		"an invitation may have been used after the backup and cannot be confirmed; renew it with 'tramxa hub invite --station N'")
+	errNationKind  = i18n.Errorf("Không có loại này.", "the kinds are account and opendata")
 	errReview      = i18n.Errorf("Loại này chỉ rà soát chung, không xét từng mục.", "this kind is confirmed as a whole, without keys, and cannot be revoked here")
 	errNotRestored = i18n.Errorf("Máy chủ tỉnh chưa từng khôi phục.", "the hub was never restored, so nothing is suspended")
 )
@@ -35,6 +36,8 @@ var shelves = map[Kind]docstore.Collection[map[string]json.RawMessage]{Token: hu
 // nothing.
 func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	switch {
+	case o.lacks(kind):
+		return errNationKind
 	case kind == Invitation:
 		return errInvitation
 	case !kind.Suspended() && len(keys) == 0:
@@ -44,7 +47,7 @@ func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys [
 		if kind == Account {
 			return office.Confirm(ctx, by, key)
 		}
-		return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+		return docstore.Update(ctx, o.store(), func(v docstore.Reader) ([]docstore.Edit, error) {
 			d, err := shelves[kind].Get(v, key)
 			if d.Value["suspended"] == nil {
 				return nil, err
@@ -66,6 +69,9 @@ func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []
 			return err
 		case OpenData:
 			m, _ := opendata.ParsePeriod(key)
+			if o.Nation != nil {
+				return o.Nation.Withdraw(ctx, by.Login, m)
+			}
 			return opendata.Withdraw(ctx, o.Agency, by.Login, m)
 		}
 		number, _ := strconv.Atoi(key)
@@ -75,7 +81,11 @@ func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []
 
 // each calls do for every key, after checking that all of them are awaiting confirmation.
 func (o *Service) each(ctx context.Context, kind Kind, keys []string, do func(*staff.Service, string) error) error {
-	o.Agency.Hub.CatchUp(ctx)
+	if o.lacks(kind) {
+		return errNationKind
+	} else if o.Nation == nil {
+		o.Agency.Hub.CatchUp(ctx)
+	}
 	office, err1 := o.Staff()
 	waiting, err2 := o.items(kind)
 	switch err := cmp.Or(err1, err2); {
@@ -92,7 +102,7 @@ func (o *Service) each(ctx context.Context, kind Kind, keys []string, do func(*s
 	for _, key := range keys {
 		i := slices.IndexFunc(waiting, func(i Item) bool { return strings.EqualFold(i.Key, key) })
 		if i < 0 {
-			return i18n.Errorf("“%.40s” không còn chờ xác nhận. Hãy xem lại danh sách.", "%.40q is not awaiting confirmation; 'tramxa hub access' lists the items that are", key)
+			return i18n.Errorf("“%.40s” không còn chờ xác nhận. Hãy xem lại danh sách.", "%.40q is not awaiting confirmation; 'access list' lists the items that are", key)
 		}
 		found = append(found, waiting[i].Key)
 	}

@@ -9,4 +9,6 @@
 // They are listed for review, along with the DHIS2 address, the alert receivers and the
 // signers' root certificates. A phone's mailbox is closed again as soon as the resent records
 // show that its station closed the phone.
+//
+// At the nation, triggers of the database suspend the accounts and the open data when a backup is loaded.
 package access

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/journal"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
@@ -74,24 +75,38 @@ type Status struct {
 	Waiting []Group `json:"waiting"`
 }
 
-// Service confirms and revokes access on one hub node. All fields are required.
+// Service confirms and revokes access on one hub node, or at the nation. A hub sets all fields but Nation.
+// The nation sets Staff, Agency.Now and Nation, and has only accounts and open data.
 type Service struct {
 	Staff    func() (*staff.Service, error)
+	Nation   *opendata.Nation
 	Agency   agency.Service
 	Stations *stations.Service
 	Feed     pgfeed.Feed
 	Started  time.Time // when this node started
 }
 
-// Status returns what awaits confirmation after the latest restore, or nil if the hub was never restored.
+func (o *Service) store() docstore.Store {
+	if o.Nation != nil {
+		return o.Nation.Store
+	}
+	return o.Agency.Hub
+}
+
+// lacks reports whether kind is one that the nation does not have.
+func (o *Service) lacks(kind Kind) bool {
+	return o.Nation != nil && kind != Account && kind != OpenData
+}
+
+// Status returns what awaits confirmation after the latest restore, or nil if there was none.
 func (o *Service) Status() (*Status, error) {
-	d, err := hub.Restores.Read(o.Agency.Hub, hub.RestoreKey)
+	d, err := hub.Restores.Read(o.store(), hub.RestoreKey)
 	if err != nil || !d.Found() {
 		return nil, err
 	}
 	s := &Status{Restored: true, Restore: d.Value, Waiting: []Group{}}
 	for _, kind := range slices.Concat(suspendedKinds, reviewedKinds) {
-		if slices.Contains(s.Reviewed, string(kind)) {
+		if o.lacks(kind) || slices.Contains(s.Reviewed, string(kind)) {
 			continue
 		}
 		items, err := o.items(kind)
@@ -124,7 +139,7 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 		}
 		return items, err
 	case OpenData:
-		list, err := opendata.SuspendedEditions(o.Agency.Hub)
+		list, err := opendata.SuspendedEditions(o.store())
 		for _, e := range list {
 			items = append(items, Item{Key: e.Key(), Name: e.Place})
 		}

@@ -15,6 +15,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/op"
+	"tramxa/service/node/staffctl"
 	"tramxa/service/node/tlssite"
 )
 
@@ -179,6 +180,6 @@ func showStatus(w io.Writer, s StatusResponse) error {
 		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
 		err = errors.Join(err, err2)
 	}
-	return errors.Join(err, showDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), ShowUnknownStations(w, s.Unknown), showServers(w, s.Servers), ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
+	return errors.Join(err, showDamagedFiles(w, s.Damaged), staffctl.ShowRestore(w, "hub", s.Restore), ShowUnknownStations(w, s.Unknown), showServers(w, s.Servers), ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
 		showMonitoring(w, s.Monitoring))
 }

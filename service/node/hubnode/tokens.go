@@ -13,6 +13,7 @@ import (
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/op"
+	"tramxa/service/node/staffctl"
 )
 
 // TokenCommand is 'hub token'.
@@ -32,8 +33,8 @@ var TokenCommand = op.Op{Use: "token", Short: "Manage the tokens with which othe
 		}),
 	{Use: "confirm ID", Short: "Reactivate a token that a restore suspended", Example: "ID --dir hub", Route: "POST /v1/access/confirm",
 		Action: op.Do(func(n *Node, ctx context.Context, q confirmTokenRequest) (*access.Status, error) {
-			return n.confirmAccess(ctx, q.Body)
-		}, showAccess)},
+			return staffctl.ConfirmAccess(n, ctx, q.Body)
+		}, staffctl.ShowAccess("hub"))},
 }}
 
 func changeToken(name, short string, do func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error)) op.Op {
@@ -48,12 +49,12 @@ func changeToken(name, short string, do func(o agency.Service, ctx context.Conte
 }
 
 type confirmTokenRequest struct {
-	IDs  []string      `arg:""`
-	Body accessRequest `body:""`
+	IDs  []string               `arg:""`
+	Body staffctl.AccessRequest `body:""`
 }
 
 func (q *confirmTokenRequest) Prepare(op.Client) error {
-	q.Body = accessRequest{Kind: access.Token, Keys: q.IDs}
+	q.Body = staffctl.AccessRequest{Kind: access.Token, Keys: q.IDs}
 	return nil
 }
 

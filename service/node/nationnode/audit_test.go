@@ -75,8 +75,15 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	exec("UPDATE tramxa_nation.province SET key = repeat('bb', 32)")
 	w.Page("POST /trang-thai/khoa", "tinh=52&khoa=aaaaaaaaaaaaaaaa", "province.key")
 
+	exec(`SET row_security = off; INSERT INTO tramxa_nation.document VALUES ('open-data/2024', 1, '{"year":2024}'), ('open-data/2025', 1, '{"year":2025}');
+		INSERT INTO tramxa_nation.document VALUES ('staff-account/mai', 1, '{"login":"mai","name":"Mai","role":"analyst"}')`) // as a dump does
+	w.Command("POST /v1/access/confirm", `{"kind":"opendata","keys":["2024"]}`, "nation.restore", "access.confirm")
+	w.Command("POST /v1/access/revoke", `{"kind":"opendata","keys":["2025"]}`, "open.withdraw")
+	w.Page("POST /sau-khoi-phuc", "do=confirm&kind=account&item=mai", "access.confirm")
+
 	const figures = "needs a province's figures; "
 	w.Finish(map[string]string{
+		"POST /v1/access/list":     "only reads",
 		"POST /ban-do/ranh-gioi":   figures + "the page is checked in localui/dashboard",
 		"POST /co-quan/du-lieu-mo": figures + "its entry is checked in localui/dashboard",
 	})

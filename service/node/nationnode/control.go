@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"tramxa/replication/nation"
+	"tramxa/replication/province/access"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/control"
 	"tramxa/service/node/op"
@@ -21,6 +22,7 @@ type Status struct {
 	Problem *control.Problem `json:"problem,omitempty"` // why the main server cannot be read
 
 	Matching *MatchingStatus `json:"matching,omitempty"`
+	Restore  *access.Status  `json:"restore,omitempty"` // nil if the nation was never restored
 }
 
 // A KeyRequest is the request body of 'nation accept-key'.
@@ -42,11 +44,12 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 	op.Server{Node: n, Handle: handle}.Register(RegionsCommand,
 		op.Op{Route: "GET /v1/status", Action: op.Do((*Node).status, nil)},
 		op.Op{Route: "POST /v1/key", JSONBody: true, Action: op.Do((*Node).acceptKey, nil)})
+	op.Server{Node: n, Handle: handle, Explain: accessError}.Register(AccessCommand)
 	handle("POST /v1/match", n.serveMatch)
 	handle("GET /v1/migration", n.serveMigration)
 	n.registerOffice(handle)
 	staffctl.Handlers{
-		Accounts: func() (*staff.Service, error) { return n.Staff, nil }, Store: n.Store, Node: "nation",
+		Accounts: n.accounts, Store: n.Store, Node: "nation",
 		Flush: func(ctx context.Context) { _ = n.Staff.Flush(ctx) }, // the entries stay queued
 	}.Register(handle)
 }
@@ -58,6 +61,8 @@ func (n *Node) status(ctx context.Context, _ struct{}) (Status, error) {
 		s.Problem = new(control.NewProblem(Explain(err)))
 	} else {
 		s.Matching = n.matchingStatus(ctx)
+		o, _ := n.Access()
+		s.Restore, _ = o.Status() // 'nation access' reports the error
 	}
 	return s, nil
 }

@@ -71,6 +71,9 @@ func Init(ctx context.Context, dir string, o InitOptions) (InitResult, error) {
 	for _, code := range result.Issued {
 		result.URLFiles[code] = URLFile(dir, code)
 	}
+	for _, code := range result.Obsolete {
+		_ = os.Remove(URLFile(dir, code)) // the operator may have deleted it
+	}
 	if c.Database = result.NodeURL; c.Database != "" { // the role has this password even if a later check failed
 		err = errors.Join(err, config.WriteNation(dir, c))
 	}

@@ -22,6 +22,7 @@ const place = "Trung ương"
 func (n *Node) newTier() (*hubpages.Tier, error) {
 	o := hubpages.TierOptions{Level: coverage.Nation, Scopes: n.scopes, Store: n.Store, Auth: n.Staff.Auth(), Staff: n.Staff,
 		Place: place, SetupCode: n.setupCode, Practice: n.practice, Now: n.now, Log: n.log.For("pages", "nation")}
+	o.Access, _ = n.Access()
 	if c := n.config.Office; c != nil {
 		o.Hosts = c.Hosts()
 	}
