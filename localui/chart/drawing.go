@@ -14,6 +14,8 @@ import (
 	"fmt"
 	"html"
 	"html/template"
+	"math"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -127,17 +129,21 @@ func (d *Drawing) DropTips() {
 // page must offer the same links in a table.
 func (d *Drawing) SVG() template.HTML {
 	var b strings.Builder
-	fmt.Fprintf(&b, `<div role="figure" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %.0f %.0f" stroke-linejoin="round" fill-rule="evenodd">`,
-		html.EscapeString(d.Title), d.width(), d.height)
+	fmt.Fprintf(&b, `<div role="figure" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %.0f %.0f" font-size="%d" stroke-linejoin="round" fill-rule="evenodd">`,
+		html.EscapeString(d.Title), d.width(), d.height, fontSize)
 	for _, s := range d.shapes {
 		s.svg(&b)
 	}
 	if d.halo {
 		b.WriteString(`<g stroke="#fff" stroke-width="3.5" stroke-linejoin="round" paint-order="stroke">`)
 	}
-	anchors := map[anchor]string{left: "start", middle: "middle", right: "end"}
+	anchors := map[anchor]string{middle: ` text-anchor="middle"`, right: ` text-anchor="end"`}
 	for _, l := range d.labels {
-		fmt.Fprintf(&b, `<text x="%.1f" y="%.1f" font-size="%g" text-anchor="%s">%s</text>`, l.x, l.y, l.size, anchors[l.anchor], html.EscapeString(l.text))
+		fmt.Fprintf(&b, `<text x="%.1f" y="%.1f"%s`, l.x, l.y, anchors[l.anchor])
+		if l.size != fontSize {
+			fmt.Fprintf(&b, ` font-size="%g"`, l.size)
+		}
+		fmt.Fprintf(&b, ">%s</text>", html.EscapeString(l.text))
 	}
 	if d.halo {
 		b.WriteString("</g>")
@@ -151,16 +157,29 @@ func (s shape) svg(b *strings.Builder) {
 		defer b.WriteString("</a>")
 	}
 	b.WriteString(`<path d="`)
+	var d []byte
 	for _, path := range s.paths {
-		before := "M"
-		for _, p := range path {
-			fmt.Fprintf(b, "%s%.1f %.1f", before, p[0], p[1])
-			before = " "
+		var at [2]float64 // in tenths, so that the relative steps add up exactly
+		for i, p := range path {
+			if i < 2 {
+				d = append(d, "Ml"[i])
+			}
+			for axis, v := range p {
+				step := math.Round(v*10) - at[axis]
+				if at[axis] += step; step >= 0 && (i > 1 || axis > 0) {
+					d = append(d, ' ')
+				}
+				d = appendTenths(d, int(step))
+			}
 		}
 	}
+	b.Write(d)
 	fmt.Fprintf(b, `" fill="%s"`, css(s.Fill))
 	if s.Stroke != 0 {
-		fmt.Fprintf(b, ` stroke="%s" stroke-width="%g" stroke-dasharray="%g"`, css(s.Stroke), s.Width, s.Dash)
+		fmt.Fprintf(b, ` stroke="%s" stroke-width="%g"`, css(s.Stroke), s.Width)
+	}
+	if s.Dash != 0 {
+		fmt.Fprintf(b, ` stroke-dasharray="%g"`, s.Dash)
 	}
 	if s.tip+s.href == "" {
 		b.WriteString(` pointer-events="none"`)
@@ -170,6 +189,17 @@ func (s shape) svg(b *strings.Builder) {
 		return
 	}
 	fmt.Fprintf(b, "><title>%s</title></path>", html.EscapeString(s.tip))
+}
+
+// appendTenths appends n/10 in decimal.
+func appendTenths(b []byte, n int) []byte {
+	if n < 0 {
+		b, n = append(b, '-'), -n
+	}
+	if b = strconv.AppendInt(b, int64(n/10), 10); n%10 != 0 {
+		b = append(b, '.', byte('0'+n%10))
+	}
+	return b
 }
 
 func css(c pdf.Colour) string {

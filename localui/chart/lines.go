@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -28,7 +29,8 @@ type Lines struct {
 	Band      string
 	Low, High []float64
 	FromZero  bool
-	Whole     bool // the values are counts, so ticks are integers
+	Whole     bool    // the values are counts, so ticks are integers
+	Height    float64 // of the plot area; 0 for the default
 }
 
 // axis is a value axis whose limits and step are round numbers.
@@ -67,14 +69,12 @@ func (a axis) fraction(v float64) float64 { return (v - a.low) / (a.high - a.low
 // plot is the plot area of a line chart.
 type plot struct {
 	axis
-	left  float64
-	times int
+	left, right, top, height float64
+	times                    int
 }
 
-const plotTop, plotHeight = 8, 150
-
 func (p plot) at(i int, v float64) orb.Point {
-	return orb.Point{p.left + (float64(i)+.5)*(width-14-p.left)/float64(p.times), plotTop + plotHeight*(1-p.fraction(v))}
+	return orb.Point{p.left + (float64(i)+.5)*(p.right-p.left)/float64(p.times), p.top + p.height*(1-p.fraction(v))}
 }
 
 // runs converts values to line segments, starting a new one after each missing value.
@@ -100,9 +100,9 @@ func (c Lines) Drawing(number NumberFormatter) *Drawing {
 	if c.FromZero {
 		values = append(values, 0)
 	}
-	p := plot{axis: axisOf(values, c.Whole), times: max(len(c.Times), 1)}
+	p := plot{axis: axisOf(values, c.Whole), times: max(len(c.Times), 1), right: width - 14, top: 8, height: cmp.Or(c.Height, 150)}
 	p.left = max(textWidth(number(p.high, p.decimals)), textWidth(number(p.low, p.decimals))) + 8
-	d := &Drawing{Title: c.Title, height: plotTop + plotHeight + 22}
+	d := &Drawing{Title: c.Title, height: p.top + p.height + 22}
 	band, lows := pdf.Paint{Fill: paleBlue, Stroke: paleBlue, Width: 2}, p.runs(c.Low)
 	for i, high := range p.runs(c.High) {
 		slices.Reverse(high)

@@ -149,9 +149,7 @@ func (m Map) outlines(d *Drawing, areas []Area, b orb.Bound) int {
 		}
 		paths, rings := make([][]orb.Point, len(a.Rings)), make([]orb.Ring, len(a.Rings))
 		for i, ring := range a.Rings {
-			for _, p := range ring {
-				paths[i] = append(paths[i], to(p))
-			}
+			paths[i] = project(ring, to)
 			rings[i] = paths[i]
 		}
 		paint := m.paint(a)
@@ -183,6 +181,18 @@ func (m Map) outlines(d *Drawing, areas []Area, b orb.Bound) int {
 		m.inset(d, s, insets.Min[0]+73*float64(i), insets.Min[1])
 	}
 	return d.placeLabels(sites, m.labelSize(), []orb.Bound{insets})
+}
+
+// project returns the points of a ring in a drawing, without those that are too close to the previous one to be seen.
+func project(ring orb.Ring, to func(orb.Point) orb.Point) (path []orb.Point) {
+	const visible = .8
+	for i, p := range ring {
+		p = to(p)
+		if n := len(path); n < 3 || i == len(ring)-1 || max(math.Abs(p[0]-path[n-1][0]), math.Abs(p[1]-path[n-1][1])) >= visible {
+			path = append(path, p)
+		}
+	}
+	return path
 }
 
 func drawingOrder(a Area) int {

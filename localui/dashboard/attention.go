@@ -54,7 +54,7 @@ func (v *view) coverageConcerns() (list []Concern) {
 	}
 	href := v.coverageLink().Href
 	if e := v.sum(v.place, v.months).Extent; e.Silent > 0 {
-		list = append(list, Concern{Incomplete, v.Num(e.Silent), v.Text("atlas.concern_silent", "persons", v.Num(e.SilentPersons)), v.Text("atlas.coverage_list"), href + "#partial"})
+		list = append(list, Concern{Incomplete, v.Num(e.Silent), v.Text("atlas.concern_silent"), v.Text("atlas.coverage_list"), href + "#partial"})
 	}
 	if c := v.cover.States; c.NotJoined > 0 && v.place.Code == "" {
 		list = append(list, Concern{Unreported, v.Num(c.NotJoined) + "/" + v.Num(c.Total()), v.Text("atlas.concern_not_joined"), v.Text("atlas.coverage_list"), href + "#not_joined"})
@@ -65,6 +65,12 @@ func (v *view) coverageConcerns() (list []Concern) {
 // about returns a concern that links to the table of indicator i by commune or hamlet.
 func (v *view) about(i indicator.Indicator, u Urgency, figure, text string) Concern {
 	return Concern{u, figure, text, v.either("atlas.see_communes", "atlas.see_hamlets"), v.href(tablePath, "chi-so", i.Code)}
+}
+
+// brief is like amount, but leaves out a unit that is a word.
+func (v *view) brief(i indicator.Indicator, value float64) string {
+	text, _, _ := strings.Cut(v.amount(i, value), " ")
+	return text
 }
 
 // replacementLevel is the total fertility rate at which a generation replaces itself.
@@ -84,16 +90,13 @@ func fewCases(i indicator.Indicator, f indicator.Figure) bool {
 
 func (v *view) goalConcerns() (list []Concern) {
 	for _, i := range v.shown() {
-		f, name := v.current(i), i.Name.In(v.Lang)
+		f := v.current(i)
 		add := func(certain bool, key string, goal float64) {
-			u, text := Deviation, v.Text(key, "name", name, "goal", v.amount(i, goal), "n", v.Num(f.Count))
-			if i.Health {
-				text = strings.TrimSuffix(text, ".") + ": " + v.Num(f.Count) + "/" + v.number(f.Of, 0) + "."
-			}
+			u, text := Deviation, v.Text(key, "name", strings.ToLower(v.shortLabel(i)), "goal", v.number(goal, 0))
 			if !certain {
 				u, text = Routine, text+" "+v.Text("atlas.concern_chance")
 			}
-			list = append(list, v.about(i, u, v.amount(i, f.Value), text))
+			list = append(list, v.about(i, u, v.brief(i, f.Value), text))
 		}
 		switch {
 		case !f.Known:
@@ -105,7 +108,7 @@ func (v *view) goalConcerns() (list []Concern) {
 		case i.Goal > 0 && !i.Health && f.Value > i.Goal:
 			add(f.Low > i.Goal, "atlas.concern_above", i.Goal)
 		case i.Code == "fertility" && f.Value < replacementLevel:
-			add(f.High < replacementLevel, "atlas.concern_fertility", replacementLevel)
+			add(f.High < replacementLevel, "atlas.concern_fertility", 0)
 		case i.Code == "early_marriage" && f.Count > 0:
 			add(true, "atlas.concern_early", 0)
 		}
@@ -115,7 +118,7 @@ func (v *view) goalConcerns() (list []Concern) {
 	for check, code := range []string{"prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"} {
 		// A target is behind if less than four fifths of its share for the reported months is reached.
 		if reached, target := int(s.WithTarget[check]), int(s.End.Targets[check]); !s.Extent.Partial() && reached*12*5 < target*s.Months*4 {
-			text := v.Text("atlas.concern_target", "name", v.Text(targetNames[check], "year", year.To.Year()), "months", s.Months)
+			text := v.Text("atlas.concern_target", "name", v.Text(targetNames[check], "year", year.To.Year()))
 			list = append(list, v.about(named(code), Deviation, v.Num(reached)+"/"+v.Num(target), text))
 		}
 	}
@@ -125,8 +128,12 @@ func (v *view) goalConcerns() (list []Concern) {
 func (v *view) changeConcerns() (list []Concern) {
 	for _, code := range []string{"death_rate", "birth_rate", "net_migration"} {
 		i := named(code)
-		if c := v.compare(i, v.place, v.yearBefore()); !c.now.Small && !c.then.Small && (c.now.Low > c.then.High || c.now.High < c.then.Low) {
-			list = append(list, v.about(i, Deviation, v.amount(i, c.now.Value), v.Text("atlas.concern_change", "name", i.Name.In(v.Lang), "before", v.amount(i, c.then.Value))))
+		if c := v.compare(i, v.place, v.yearBefore()); !c.now.Small && !c.then.Small && (c.now.Low > c.then.High || c.now.High < c.then.Low) && !v.tooOpen(i, v.place, v.months) {
+			key := "atlas.concern_change"
+			if c.narrowed {
+				key = "atlas.concern_change_same"
+			}
+			list = append(list, v.about(i, Deviation, v.amount(i, c.now.Value), v.Text(key, "name", v.inSentence(i), "before", v.amount(i, c.then.Value))))
 		}
 	}
 	return list
@@ -135,7 +142,7 @@ func (v *view) changeConcerns() (list []Concern) {
 func (v *view) dataConcerns() (list []Concern) {
 	for _, code := range []string{"any_method", "elderly_share", "sex_ratio", "young_mothers", "third_births", "prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"} {
 		i := named(code)
-		f, name, u := v.current(i), i.Name.In(v.Lang), Routine
+		f, name, u := v.current(i), strings.ToLower(v.shortLabel(i)), Routine
 		if code == "any_method" || f.Unknown*20 > int(f.Of) {
 			u = Incomplete
 		}

@@ -66,6 +66,10 @@ func (v *view) addComparisons(p *panel, head string, list []comparison, of func(
 
 // sameBooksSince reports whether the selected place had the same books at the end of month per as at the end of end.
 func (v *view) sameBooksSince(per, end population.Period) bool {
-	return per == end || per >= v.place.First && v.sum(v.place, report.Months{From: per, To: end}).Extent.Late == 0 &&
-		!v.sum(v.place, report.Months{From: per + 1, To: end}).HasInitialRegistration()
+	registered := 0
+	for m := per + 1; m <= end; m++ {
+		registered += int(v.place.At(m).Events[indicator.Registered])
+	}
+	// A book that opens registers its population, so the costly sum is seldom needed more than once.
+	return per == end || per >= v.place.First && registered*50 <= v.place.At(end).Total() && v.sum(v.place, report.Months{From: per, To: end}).Extent.Late == 0
 }

@@ -33,6 +33,16 @@ func (v *view) readCoverage() (err error) {
 	return nil
 }
 
+// coverLabel sums up the notes in a few words.
+func (v *view) coverLabel() string {
+	if v.place.Code == "" && !v.hamlets && v.cover.States.Total() > 1 {
+		return v.Text("atlas.cover", "n", v.cover.States.Closed, "of", v.cover.States.Total())
+	}
+	state, _, _ := strings.Cut(cmp.Or(v.stateOf(v.place), coverage.Closed.Label().In(v.Lang)), ";")
+	first, size := utf8.DecodeRuneInString(state)
+	return string(unicode.ToUpper(first)) + state[size:]
+}
+
 // notes returns sentences on the completeness of the data.
 func (v *view) notes() (notes []string, err error) {
 	v.shortNotes = make(map[string]string)

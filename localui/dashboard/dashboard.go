@@ -13,21 +13,26 @@ func (v *view) dashboard() *document {
 	if v.empty() {
 		return d
 	}
-	for _, code := range []string{"population", "births", "deaths", "fertility", "sex_ratio_at_birth", "ageing_index"} {
-		d.Tiles = append(d.Tiles, v.tile(named(code)))
-	}
+	v.addTiles(d)
 	d.Tiles[0].Distinct = v.distinctText("atlas.distinct")
-	d.Panels = []panel{
-		v.pyramid(),
-		v.events("atlas.vital", "births", "deaths"), v.events("atlas.moves", "arrivals", "departures"), v.events("atlas.marriages", "married", "divorced"),
-		v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12), v.trend(named("ageing_index"), 1),
-		v.indicators(),
+	vital := v.events("atlas.vital", "births", "deaths", leadHeight)
+	d.Panels, d.Leading = []panel{v.pyramid(), vital}, 2
+	if v.land.Shapes != nil || len(v.land.Points) > 0 {
+		d.Panels = []panel{v.overviewMap(), vital, d.Panels[0]}
 	}
 	if !v.external {
-		d.Panels = slices.Insert(d.Panels, 1, v.methods(), v.checks())
+		d.Panels = append(d.Panels, v.checks(), v.methods())
 	}
+	d.Panels = append(d.Panels, v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12), v.trend(named("ageing_index"), 1),
+		v.events("atlas.moves", "arrivals", "departures", 0), v.events("atlas.marriages", "married", "divorced", 0), v.indicators())
 	return d
 }
+
+// leadHeight is the height of the plot on the first screen.
+const leadHeight = 290
+
+// onScreen reports whether the document is the dashboard's page, which leaves the formulas to the page of definitions.
+func (v *view) onScreen() bool { return v.path == Path && v.param("tep") == "" }
 
 // empty reports whether the place had no registered population in the selected months.
 func (v *view) empty() bool {
@@ -37,26 +42,20 @@ func (v *view) empty() bool {
 
 func (v *view) current(i indicator.Indicator) indicator.Figure { return v.of(i, v.place, v.months) }
 
-func (v *view) tile(i indicator.Indicator) tile {
-	t := tile{link: link{Label: i.Name.In(v.Lang), Href: v.href(chartPath, "chi-so", i.Code)}, Value: v.figure(i, v.current(i)).Text, Unit: i.Unit.In(v.Lang)}
-	if v.current(i).Small {
-		t.Note = v.Text("atlas.few")
-	} else if c := v.compare(i, v.place, v.yearBefore()); c.narrowed {
-		t.Note = v.Text("atlas.tile_same_books", "then", v.figure(i, c.then).Text, "now", v.figure(i, c.now).Text)
-	} else if c.then.Known {
-		t.Note = v.yearBeforeLabel() + ": " + v.figure(i, c.then).Text
-	}
-	return t
-}
-
 // indicators returns a table of all indicators with their formulas, counts, confidence intervals and ranks.
 func (v *view) indicators() panel {
 	p := panel{Title: v.Text("atlas.indicators"), Note: v.Text("atlas.reading"),
 		Heads: v.texts("atlas.indicator", "atlas.value", "atlas.counts", "atlas.interval")}
+	if v.onScreen() {
+		p.Title, p.Folded = v.Text("atlas.all_indicators"), true
+	}
 	shown := v.shown()
 	var before []comparison
 	for _, i := range shown {
-		name := cell{Text: v.heading(i), Below: i.Formula.In(v.Lang), Href: v.href(chartPath, "chi-so", i.Code)}
+		name := cell{Text: v.heading(i), Href: v.href(chartPath, "chi-so", i.Code)}
+		if !v.onScreen() {
+			name.Below = i.Formula.In(v.Lang)
+		}
 		p.Rows, before = append(p.Rows, append([]cell{name}, v.detailed(i, v.current(i))...)), append(before, v.compare(i, v.place, v.yearBefore()))
 	}
 	v.addComparisons(&p, v.yearBeforeLabel(), before, func(row int) indicator.Indicator { return shown[row] })
@@ -95,12 +94,12 @@ func (v *view) shape(code string) geo.Shape {
 func (v *view) rank(i indicator.Indicator, among []indicator.Place) cell {
 	var others []indicator.Figure
 	for _, p := range among {
-		if f := v.of(i, p, v.months); p.Code != v.place.Code && i.Comparable(f) {
+		if f := v.of(i, p, v.months); p.Code != v.place.Code && v.rankable(i, p, f) {
 			others = append(others, f)
 		}
 	}
 	place, of := indicator.Rank(v.current(i), others)
-	if of < 2 || !i.Comparable(v.current(i)) {
+	if of < 2 || !v.rankable(i, v.place, v.current(i)) {
 		return cell{Text: dash}
 	}
 	return cell{Text: fmt.Sprintf("%d/%d", place, of), Pale: v.current(i).Small}

@@ -111,7 +111,7 @@ func (o fixture) upload(file []byte) *http.Response {
 	return must(o.client.Post(o.url+localui.OutlinesPath, form.FormDataContentType(), &body))
 }
 
-var pages = []string{"/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/ban-do", "/du-bao", "/nien-giam"}
+var pages = []string{"/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"}
 
 func TestPagesWithAndWithoutData(t *testing.T) {
 	o := newFixture(t, provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 6, Persons: 500, Months: 31, Signed: -1})))
@@ -148,9 +148,9 @@ func (o fixture) counted(t *testing.T, term string) string {
 
 func (o fixture) figures(t *testing.T) {
 	o.get(t, "/thong-ke?tu=1/2025&den=12/2025", "Năm 2025: đủ số liệu 6/6", "<b>"+o.counted(t, "end")+"</b>", "<b>"+o.counted(t, "births")+"</b>", "Chỉ tiêu 2025")
-	o.get(t, "/thong-ke", "đủ số liệu 4/6", ": 4 đã chốt, ", `href="/pham-vi?ky=`, "theo sổ hiện nay", "Cần chú ý nhất")
+	o.get(t, "/thong-ke", "đủ số liệu 4/6", ": 4 đã chốt, ", `href="/pham-vi?ky=`, "theo sổ hiện nay", "Cần chú ý", "Đủ số liệu 4/6 xã")
 	o.get(t, "/pham-vi", "đã chốt: 4", o.Places[3].Title(), o.Places[4].Title())
-	o.get(t, "/thong-ke?noi=99001", "Hạng với xã giáp ranh", "/3</td>", "/6</td>")
+	o.get(t, "/thong-ke?noi=99001", "Hạng với xã giáp ranh", "/3</td>", "/5</td>") // the silent commune is not ranked
 	o.get(t, "/du-bao?noi=99002", "12/2035", "Thử dự báo cho 12/2025")
 	for _, i := range indicator.All {
 		o.get(t, "/thong-ke/bieu-do?ky=2026-07&noi=99005&chi-so="+i.Code, i.Formula.Vi)
@@ -256,7 +256,7 @@ func (o fixture) measures(t *testing.T) {
 func (o fixture) browser(t *testing.T) {
 	h := o.openTab(t)
 	h.SetViewport(360, 740)
-	for _, page := range []string{"/thong-ke", "/ban-do", "/du-bao", "/nien-giam", "/thong-ke/chuyen-sau", "/", "/pham-vi", "/lien-he", localui.OutlinesPath} {
+	for _, page := range []string{"/thong-ke", "/ban-do", "/du-bao", "/nien-giam", "/thong-ke/chuyen-sau", "/thong-ke/xep-hang", "/thong-ke/cach-tinh", "/", "/pham-vi", "/lien-he", localui.OutlinesPath} {
 		h.Go(o.url + page)
 		h.Until("String(document.documentElement.scrollWidth <= 360)", "true")
 		if os.Getenv("TRAMXA_AXE") != "" {

@@ -88,7 +88,7 @@ func (v *view) bind(d *document, chapters ...[]panel) {
 				tables++
 				p.Title = v.Text("atlas.table_number", "n", tables, "title", p.Title)
 			}
-			p.ID = fmt.Sprint("muc-", len(d.Panels)+1)
+			p.ID, p.Finding = fmt.Sprint("muc-", len(d.Panels)+1), "" // the chapter's sentences give the findings
 			d.Panels = append(d.Panels, p)
 		}
 	}

@@ -21,10 +21,14 @@ type filter struct {
 	Choices           []choice
 	Range, Dated      bool // whether to show the month range fields and the border date field
 	From, To, Borders string
+	Brief             bool // those fields open with an icon
 
 	Edition, MayBeExact, Exact bool // whether to show the fields of a yearbook, and their values
 	Publisher, UsualPublisher  string
 }
+
+// formerScopeParam holds the scope of the page on which the filter was submitted.
+const formerScopeParam = "don-vi-cu"
 
 type choice struct {
 	Name, Label string
@@ -67,11 +71,11 @@ func (v *view) insideLink() link {
 
 func (v *view) frame(d *document) body {
 	b := body{document: d, Wrong: v.problems, Filter: v.filter(), Pairs: v.isIndicatorPage() || v.path == YearbookPath || v.path == measuresPath}
-	b.Pages = []link{v.link("atlas.dashboard", Path), v.link("atlas.map", MapPath), v.link("atlas.forecast", ForecastPath), v.link("atlas.yearbook", YearbookPath, "ky", "")}
-	if v.summaries {
-		b.Pages = slices.Insert(b.Pages, 2, v.link("atlas.ranking", rankingPath))
-	} else if !v.external {
-		b.Pages = slices.Insert(b.Pages, 2, v.link("atlas.measures", measuresPath))
+	b.Overview, b.Steps, b.Definitions = v.path == Path, v.hamlets, v.link("atlas.definitions", definitionsPath)
+	b.Pages = []link{v.link("atlas.dashboard", Path), v.link("atlas.ranking", rankingPath), v.link("atlas.map", MapPath),
+		v.link("atlas.forecast", ForecastPath), v.link("atlas.yearbook", YearbookPath, "ky", "")}
+	if !v.summaries && !v.external {
+		b.Pages = append(b.Pages, v.link("atlas.measures", measuresPath))
 	}
 	for _, f := range [][2]string{{"atlas.pdf", "pdf"}, {"atlas.xlsx", "xlsx"}} {
 		b.Files = append(b.Files, v.link(f[0], v.path, "so-voi", v.param("so-voi"), exactParam, v.param(exactParam), publisherParam, v.param(publisherParam), "tep", f[1]))
@@ -87,7 +91,10 @@ func (v *view) isIndicatorPage() bool {
 }
 
 func (v *view) filter() filter {
-	f := filter{Action: v.path, Scope: localui.Scope{Code: v.scope}, Range: v.path != ForecastPath && v.path != YearbookPath, Dated: v.datedBorders(), From: v.param("tu"), To: v.param("den"), Borders: v.param("dia-gioi")}
+	if v.path == definitionsPath {
+		return filter{}
+	}
+	f := filter{Action: v.path, Brief: v.path == Path, Range: v.path != ForecastPath && v.path != YearbookPath, Dated: v.datedBorders(), From: v.param("tu"), To: v.param("den"), Borders: v.param("dia-gioi")}
 	if f.Edition = v.path == YearbookPath; f.Edition {
 		f.MayBeExact, f.Exact, f.Publisher, f.UsualPublisher = !v.external, v.rule == nil, v.param(publisherParam), v.land.Publisher
 	}
@@ -101,7 +108,7 @@ func (v *view) filter() filter {
 	for _, p := range append([]indicator.Place{v.named(v.land.Place)}, v.land.Parts...) {
 		places = append(places, localui.OptionView{Value: p.Code, Label: p.Name, On: p.Code == v.place.Code})
 	}
-	places[0].Label = v.either("atlas.all_communes", "atlas.all_hamlets") + " (" + places[0].Label + ")"
+	places[0].Label = v.either("atlas.all_communes", "atlas.all_hamlets")
 	if v.isIndicatorPage() {
 		add("chi-so", "atlas.indicator", indicators)
 	}
@@ -112,7 +119,7 @@ func (v *view) filter() filter {
 		add("ky", "atlas.period", v.periods(v.months))
 	}
 	if v.path == MapPath {
-		add("so-voi", "atlas.beside", append([]localui.OptionView{{Label: "–"}}, v.periods(v.compared)...))
+		add("so-voi", "atlas.beside", append([]localui.OptionView{{Label: v.Text("atlas.beside") + "…"}}, v.periods(v.compared)...))
 	}
 	return f
 }

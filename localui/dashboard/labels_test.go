@@ -24,7 +24,7 @@ func TestLabelsSayWhatFiguresCover(t *testing.T) {
 	must(borders.Apply(t.Context(), o.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: o.Last.First().String(), From: []string{"99001", "99004"}, To: "99001 Xã Hợp Nhất"}))
 
 	o.get(t, "/thong-ke/bang?ky=2026&chi-so=births", "01/2025 – 07/2025, chỉ cùng sổ, cùng tháng")
-	o.get(t, "/thong-ke?ky=2026&noi=99001", "Xã Hợp Nhất: phần sáp nhập vào chưa có sổ", "Cùng kỳ năm trước, chỉ cùng sổ", ">Tất cả các xã (3 xã")
+	o.get(t, "/thong-ke?ky=2026&noi=99001", "Xã Hợp Nhất: phần sáp nhập vào chưa có sổ", "Cùng kỳ năm trước, chỉ cùng sổ", ">Mọi xã<")
 	if page := o.get(t, "/thong-ke?ky=2025", "0/4 xã", "Theo địa giới hiện nay", "Điểm này chỉ tính"); strings.Contains(page, "12 tháng liền trước") {
 		t.Error("a trend claims twelve months")
 	}

@@ -25,12 +25,31 @@ func (v *view) mapPage() *document {
 	if len(maps) > 1 {
 		return v.indicatorPage(append(panels, v.parts())...)
 	}
+	panels[0].Finding = v.spreadFinding(v.selected)
 	wide := maps[0]
 	wide.Width, wide.Height = screenMapWidth, screenMapHeight
 	drawing, unnamed := wide.Layout(v.number)
 	panels[0].Wide, panels[0].Note = drawing, v.mapNote(wide, unnamed)
 	panels[0].Drawing.DropTips() // it is shown on touch screens only
-	return v.indicatorPage(append(panels, v.ranking(), v.parts())...)
+	ranking := v.ranking()
+	ranking.Finding = ""
+	return v.indicatorPage(append(panels, ranking, v.parts())...)
+}
+
+// overviewMap returns the dashboard's map. It labels only the selected part, or else the one that its finding names.
+func (v *view) overviewMap() panel {
+	m := v.chartMaps(v.selected, v.months)[0]
+	m.None, m.Absent, m.Small, m.Height = v.Text("atlas.key_none"), v.Text("atlas.key_absent"), v.Text("atlas.key_small"), leadHeight
+	labeled := v.place.Code
+	if top, ok := v.highest(v.selected); ok && labeled == "" {
+		labeled = top.Code
+	}
+	for n, a := range m.Areas {
+		if a.Code != labeled {
+			m.Areas[n].Name, m.Areas[n].Text = "", ""
+		}
+	}
+	return panel{Title: v.heading(v.selected), Finding: v.spreadFinding(v.selected), Drawing: m.Drawing(v.number), Links: []link{v.link("atlas.map", MapPath)}}
 }
 
 // borderLinks returns links to the same map in other borders: those at the end of the period if they
@@ -110,7 +129,7 @@ func (v *view) chartMaps(i indicator.Indicator, periods ...report.Months) (maps 
 
 func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, state coverage.State) chart.Area {
 	f, shape := v.of(i, p, m), v.shape(p.Code)
-	a := chart.Area{Code: p.Code, Name: p.Name, Text: v.figure(i, f).Text, Href: v.placeCell(p).Href,
+	a := chart.Area{Code: p.Code, Name: shortName(p.Name), Text: v.figure(i, f).Text, Href: v.placeCell(p).Href,
 		Value: plottable(f.Known, f.Value), Small: f.Known && f.Small, Absent: state == coverage.NotJoined, Marked: p.Code == v.place.Code,
 		Point: v.land.Points[p.Code], Rings: shape.Polygons(), Merged: shape.Merged, Stale: shape.Stale}
 	if v.rule == nil { // a circle's size would reveal a hidden population
@@ -119,10 +138,15 @@ func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, s
 	if a.Tip = p.Name + ": " + a.Text; state != "" && state != coverage.Closed {
 		a.Tip += " (" + v.land.Level.Label(state).In(v.Lang) + ")"
 	}
-	for _, kind := range []string{"Xã ", "Phường ", "Đặc khu ", "Tỉnh ", "Thành phố "} {
-		a.Name = strings.TrimPrefix(a.Name, kind)
-	}
 	return a
+}
+
+// shortName returns the name of a commune or province without its kind.
+func shortName(name string) string {
+	for _, kind := range []string{"Xã ", "Phường ", "Đặc khu ", "Tỉnh ", "Thành phố "} {
+		name = strings.TrimPrefix(name, kind)
+	}
+	return name
 }
 
 // mapNote says what the map cannot show.

@@ -1,5 +1,5 @@
-// Package dashboard serves the statistics pages: the dashboard, one indicator as a chart, table
-// or map, the forecast and the yearbook. A hub serves them for a province and its communes, and
+// Package dashboard serves the statistics pages: the dashboard, the scorecard, one indicator as a chart,
+// table or map, the forecast and the yearbook. A hub serves them for a province and its communes, and
 // a station for a commune and its hamlets. A district and the nation serve them from summaries.
 //
 // A page is a list of panels. The page's PDF and workbook are built from the same panels, so
@@ -32,14 +32,15 @@ import (
 
 // URL paths of the pages.
 const (
-	Path         = "/thong-ke"
-	chartPath    = "/thong-ke/bieu-do"
-	tablePath    = "/thong-ke/bang"
-	rankingPath  = "/thong-ke/xep-hang"
-	measuresPath = "/thong-ke/chuyen-sau"
-	MapPath      = "/ban-do"
-	ForecastPath = "/du-bao"
-	YearbookPath = "/nien-giam"
+	Path            = "/thong-ke"
+	chartPath       = "/thong-ke/bieu-do"
+	tablePath       = "/thong-ke/bang"
+	rankingPath     = "/thong-ke/xep-hang"
+	measuresPath    = "/thong-ke/chuyen-sau"
+	definitionsPath = "/thong-ke/cach-tinh"
+	MapPath         = "/ban-do"
+	ForecastPath    = "/du-bao"
+	YearbookPath    = "/nien-giam"
 )
 
 // Data holds the statistics and geography that the pages show.
@@ -79,7 +80,7 @@ type Options struct {
 	Site    *localui.Site
 	Hamlets bool // the subdivisions are hamlets, which have no dated borders
 	// Summaries is set if the data come from summaries instead of registers. The page of measures, which
-	// needs registers, is then replaced by a ranking.
+	// needs registers, is then left out.
 	Summaries bool
 	// Read calls show with the data grouped by the borders in force on the given day. The zero
 	// day means today.
@@ -96,16 +97,16 @@ type Options struct {
 // Pages returns the handlers by route pattern. The caller must require a login for them.
 func Pages(o Options) map[string]localui.Handler {
 	pages := map[string]localui.Handler{
-		"GET " + Path:         o.serve((*view).dashboard),
-		"GET " + chartPath:    o.serve((*view).chartPage),
-		"GET " + tablePath:    o.serve((*view).tablePage),
-		"GET " + MapPath:      o.serve((*view).mapPage),
-		"GET " + ForecastPath: o.serve((*view).forecastPage),
-		"GET " + YearbookPath: o.serve((*view).yearbook),
+		"GET " + Path:            o.serve((*view).dashboard),
+		"GET " + chartPath:       o.serve((*view).chartPage),
+		"GET " + tablePath:       o.serve((*view).tablePage),
+		"GET " + MapPath:         o.serve((*view).mapPage),
+		"GET " + ForecastPath:    o.serve((*view).forecastPage),
+		"GET " + YearbookPath:    o.serve((*view).yearbook),
+		"GET " + rankingPath:     o.serve((*view).scorecardPage),
+		"GET " + definitionsPath: o.serve((*view).definitionsPage),
 	}
-	if o.Summaries {
-		pages["GET "+rankingPath] = o.serve((*view).rankingPage)
-	} else {
+	if !o.Summaries {
 		pages["GET "+measuresPath] = o.serve((*view).measuresPage)
 	}
 	return pages
@@ -118,8 +119,11 @@ type body struct {
 	Files       []link
 	Places      link
 	Coverage    link
+	Definitions link
 	Inside      link // to the parts of the selected place
 	Wrong       []string
+	Overview    bool // the page is the dashboard
+	Steps       bool // concerns spell out their next step
 	Map         bool // the first panel is a map that fills the screen
 	Pairs       bool // two charts per row instead of three
 }
@@ -130,6 +134,9 @@ func (o Options) serve(build func(*view) *document) localui.Handler {
 		v.external = o.IsExternal != nil && o.IsExternal(visit)
 		if v.external && v.path == measuresPath {
 			return localui.ErrForbidden
+		}
+		if v.query.Has(formerScopeParam) && v.param(formerScopeParam) != v.scope {
+			v.query.Del("noi") // a part of the former scope
 		}
 		v.readBorders()
 		var d *document
@@ -153,7 +160,9 @@ func (o Options) serve(build func(*view) *document) localui.Handler {
 		if v.path == MapPath && o.CanEditPlaces(visit) {
 			b.Places = link{Label: v.either("atlas.outlines", "atlas.points"), Href: o.PlacesPath}
 		}
+		b.Filter.Scope = visit.Scope
 		page := o.Site.Page(visit, d.Title, b)
+		page.Scope.Groups = nil // the filter has them
 		page.MarkMenu(Path)
 		return o.Site.Write(w, status, "atlas", page)
 	}

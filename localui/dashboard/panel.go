@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"html/template"
 	"math"
 	"strconv"
 	"strings"
@@ -16,6 +17,9 @@ type document struct {
 	Notes                         []string // on the completeness of the data
 	PageNotes                     []string // Notes, with long lists of places shortened
 	Partial                       bool
+	CoverLabel                    string // stands for the notes until the user opens them
+	Compared                      string // says what the changes of Tiles compare with
+	Leading                       int    // the number of Panels on the first screen
 	Source                        string
 	Concerns                      []Concern // on the page only
 	Publisher, Internal, Contents string    // of a yearbook; the last two are headings
@@ -27,23 +31,30 @@ type document struct {
 type tile struct {
 	link
 	Value, Unit, Note string
+	Hint              string // the full name and unit
+	Change            delta
+	Trend             template.HTML
 	Distinct          string // the population without known duplicates
 }
 
 // panel is one section of a document. A panel with a Drawing takes half the width, and its
 // table holds the plotted values.
 type panel struct {
-	Title     string
-	Sentences []string
-	Drawing   *chart.Drawing
-	Wide      *chart.Drawing // replaces Drawing on a large screen
-	Heads     []string
-	Rows      [][]cell
-	Note      string
-	Links     []link
-	ID        string // the target of links within the page
-	Heading   bool   // of a chapter
-	Half      bool   // a table that takes half the width of a screen
+	Title            string
+	Finding          string // if set, the heading, with Title below it
+	Sentences        []string
+	Drawing          *chart.Drawing
+	Wide             *chart.Drawing // replaces Drawing on a large screen
+	Heads            []string
+	Sorts            []string // if set, a link or "" for each head
+	Rows             [][]cell
+	Note             string
+	Links            []link
+	ID               string // the target of links within the page
+	Heading          bool   // of a chapter
+	Half             bool   // a table that takes half the width of a screen
+	Folded           bool   // a table that opens on request
+	Scorecard, Prose bool   // the style of a table
 
 	plotted int  // number of columns after the first that a workbook charts
 	bars    bool // a bar chart instead of a line chart
@@ -52,7 +63,8 @@ type panel struct {
 // cell is a table cell: text or a formatted number.
 type cell struct {
 	Text, Below, Href string
-	Pale              bool // the value is based on few cases
+	Pale              bool   // the value is based on few cases
+	Mark              string // see goalMark
 
 	number   bool
 	value    float64

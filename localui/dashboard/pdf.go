@@ -144,10 +144,17 @@ func (d *document) titlePage() block {
 		line(pdf.Regular, 11, strings.Join(d.Notes, " ")), space(4), line(pdf.Regular, 10, d.Source))
 }
 
+func (p panel) heading(size, width float64) block {
+	if p.Finding == "" {
+		return textBlock(pdf.Bold, size, width, 0, p.Title)
+	}
+	return stack(textBlock(pdf.Bold, size, width, 0, p.Finding), textBlock(pdf.Regular, 9, width, 0, p.Title))
+}
+
 func (p panel) drawn() block {
 	width := min(halfWidth, 220/p.Drawing.Height(1))
 	drawing := block{p.Drawing.Height(width), func(c *pdf.Canvas, x, y float64) { p.Drawing.Draw(c, x, y, width) }}
-	return stack(space(5), textBlock(pdf.Bold, 10, halfWidth, 0, p.Title), space(2), drawing, space(1), textBlock(pdf.Regular, 8, halfWidth, 0, p.Note))
+	return stack(space(5), p.heading(10, halfWidth), space(2), drawing, space(1), textBlock(pdf.Regular, 8, halfWidth, 0, p.Note))
 }
 
 // blocks returns the part of p that stays on one page, and the table rows that follow it.
@@ -159,7 +166,7 @@ func (p panel) blocks() (first block, rest []block) {
 	if p.Rows != nil {
 		size = 11
 	}
-	top := []block{space(7), textBlock(pdf.Bold, size, textWidth, 0, p.Title), space(2)}
+	top := []block{space(7), p.heading(size, textWidth), space(2)}
 	for _, s := range p.Sentences {
 		top = append(top, textBlock(pdf.Regular, 11.5, textWidth, 0, s), space(1.5))
 	}

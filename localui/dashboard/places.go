@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"cmp"
-	"slices"
 
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/reporting/indicator"
@@ -27,7 +26,7 @@ func (v *view) chartPage() *document { return v.indicatorPage(v.selectedTrend(),
 
 func (v *view) tablePage() *document {
 	times := v.selectedTrend()
-	times.Title, times.Drawing = v.Text("atlas.over_time"), nil
+	times.Title, times.Finding, times.Drawing = v.Text("atlas.over_time"), "", nil
 	return v.indicatorPage(v.parts(), times)
 }
 
@@ -51,11 +50,11 @@ func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []p
 // shows the communes or hamlets with the highest and lowest values.
 func (v *view) ranking() panel {
 	const ends = 6
-	p, places := panel{Title: v.either("atlas.by_commune", "atlas.by_hamlet")}, v.land.Parts
+	p, places := panel{Title: v.either("atlas.by_commune", "atlas.by_hamlet"), Finding: v.spreadFinding(v.selected)}, v.land.Parts
 	if near := v.neighbours(); near != nil {
-		p.Title, places = v.Text("atlas.neighbours"), append(near, v.place)
+		p.Title, p.Finding, places = v.Text("atlas.neighbours"), "", append(near, v.place)
 	}
-	list := slices.DeleteFunc(v.ranked(v.selected, places), func(s placeFigure) bool { return !v.selected.Comparable(s.Figure) })
+	list := v.rankableOf(v.selected, places)
 	var bars []chart.Bar
 	for n, s := range list {
 		if n < ends || n >= len(list)-ends || s.Code == v.place.Code {

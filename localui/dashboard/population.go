@@ -33,7 +33,7 @@ func (v *view) pyramid() panel {
 	} else if v.rule != nil {
 		p.Note += v.Text("atlas.hidden_ages")
 	}
-	p.Links = v.viewLinks("population")
+	p.Finding, p.Links = v.levelFinding("atlas.find_elderly", named("elderly_share")), v.viewLinks("population")
 	return p
 }
 
@@ -98,7 +98,7 @@ func (v *view) methods() panel {
 		share := v.cell(100*float64(users)/max(couples, 1), 1)
 		bars, p.Rows = append(bars, chart.Bar{Name: name, Text: share.Text + "%", Value: share.value}), append(p.Rows, []cell{{Text: name}, v.count(users), share})
 	}
-	p.Drawing = chart.Bars(p.Title, "", 100, bars)
+	p.Drawing, p.Finding = chart.Bars(p.Title, "", 100, bars), v.levelFinding("atlas.find_methods", named("modern_method"))
 	return p
 }
 
@@ -131,5 +131,6 @@ func (v *view) checks() panel {
 		}
 	}
 	p.Drawing = chart.Bars(p.Title, v.Text("atlas.goal_or_target"), 100, bars)
+	p.Finding = v.goalsFinding("prenatal_screening", "newborn_screening", "premarital_check")
 	return p
 }

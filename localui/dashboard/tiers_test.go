@@ -93,7 +93,7 @@ func persons(provinces ...*provincetest.Fixture) string {
 
 var (
 	links   = regexp.MustCompile(`<(?:a[^>]* href|form[^>]* action)="(/[^"#]*)`)
-	markup  = regexp.MustCompile(`(?s)<form class="filter scope.*?</form>|<[^>]*>`)
+	markup  = regexp.MustCompile(`(?s)<select [^>]*name="don-vi".*?</select>|<[^>]*>`)
 	figured = []string{"/", "/tong-hop", "/pham-vi", "/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"}
 )
 
@@ -198,7 +198,7 @@ func TestTiers(t *testing.T) {
 		o.get(t, "/?"+month, "2/3 tỉnh, thành phố đủ số liệu", "Trong 3 xã, phường: 3 đủ số liệu, 3 đã ký", `href="/?don-vi=52&`)
 		o.get(t, "/thong-ke?noi=52", "Hạng trong cả nước", "don-vi=52")
 		ranking := markup.ReplaceAllString(o.get(t, "/thong-ke/xep-hang?chi-so=population&"+month), " ")
-		holds(t, strings.Join(strings.Fields(ranking), " "), "Gia Lai 1 "+persons(first)+" Đắk Lắk 2 "+persons(second)+" Hà Nội chưa có số liệu – –")
+		holds(t, strings.Join(strings.Fields(ranking), " "), "Gia Lai 1 "+persons(first), "Đắk Lắk 2 "+persons(second), "Hà Nội chưa có số liệu – –")
 	})
 	t.Run("a silent province is missing", func(t *testing.T) {
 		const absent = "Chưa có số liệu, nên không nằm trong tổng: Hà Nội."

@@ -19,6 +19,7 @@ type course struct {
 	months  report.Months   // zero if no book has reported a full month
 	windows []report.Months // oldest first
 	note    string          // says which books these are, unless they are all
+	books   string          // likewise, such as "9/12"
 }
 
 // course returns rolling spans of the given number of months over which the same books have reported.
@@ -28,13 +29,16 @@ func (v *view) course(months int) course {
 	if from == 0 {
 		return course{Place: v.place, windows: []report.Months{{From: v.end() - long, To: v.end()}}}
 	}
+	if v.path == YearbookPath && months == 12 && end-from >= 5*12 {
+		step = 12 // enough years for one point each
+	}
 	c := course{Place: steady, months: report.Months{From: from, To: end}, windows: []report.Months{{From: max(from, end-long), To: end}}}
 	for to := end - step; to-long >= from && len(c.windows) < maxPoints; to -= step {
 		c.windows = append(c.windows, report.Months{From: to - long, To: to})
 	}
 	slices.Reverse(c.windows)
 	if all := v.sum(v.place, report.Months{From: v.end(), To: v.end()}).Extent.Books; steady.NumBooks() < all {
-		c.Name = v.Text("atlas.other_books", "n", steady.NumBooks())
+		c.Name, c.books = v.Text("atlas.other_books", "n", steady.NumBooks()), v.Num(steady.NumBooks())+"/"+v.Num(all)
 		c.note = v.Text("atlas.trend_books", "n", steady.NumBooks(), "of", all, "from", from.Vi(), "to", end.Vi())
 	}
 	return c
@@ -49,17 +53,17 @@ func (v *view) line(name string, colour pdf.Colour, i indicator.Indicator, p ind
 	return l
 }
 
-// events returns a line chart of two event counts, such as births and deaths, by month.
-func (v *view) events(key, first, second string) panel {
+// events returns a line chart of two event counts, such as births and deaths, by month. A height of 0 is the default.
+func (v *view) events(key, first, second string, height float64) panel {
 	a, b, course := named(first), named(second), v.course(1)
 	windows := course.windows
 	p := panel{Title: v.Text(key), Note: course.note, Heads: []string{v.Text("atlas.period"), a.Name.In(v.Lang), b.Name.In(v.Lang)}, Links: v.viewLinks(first), plotted: 2}
-	c := chart.Lines{Title: p.Title, FromZero: true, Whole: true,
-		Lines: []chart.Line{v.line(p.Heads[1], chart.Blue, a, course.Place, windows), v.line(p.Heads[2], chart.Vermilion, b, course.Place, windows)}}
+	c := chart.Lines{Title: p.Title, FromZero: true, Whole: true, Height: height,
+		Lines: []chart.Line{v.line(v.shortLabel(a), chart.Blue, a, course.Place, windows), v.line(v.shortLabel(b), chart.Vermilion, b, course.Place, windows)}}
 	for _, m := range windows {
 		c.Times, p.Rows = append(c.Times, m.To.Vi()), append(p.Rows, []cell{{Text: m.To.Vi()}, v.figure(a, v.of(a, course.Place, m)), v.figure(b, v.of(b, course.Place, m))})
 	}
-	p.Drawing = c.Drawing(v.number)
+	p.Drawing, p.Finding = c.Drawing(v.number), v.qualify(v.monthsFinding(a, b, c.Lines[0].Values, c.Lines[1].Values), course)
 	return p
 }
 
@@ -68,8 +72,11 @@ func (v *view) events(key, first, second string) panel {
 func (v *view) trend(i indicator.Indicator, months int) panel {
 	course := v.course(months)
 	windows := course.windows
-	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ".", Links: v.viewLinks(i.Code), plotted: 1,
+	p := panel{Title: v.heading(i), Finding: v.qualify(v.trendFinding(i, course), course), Links: v.viewLinks(i.Code), plotted: 1,
 		Heads: v.texts("atlas.period", "atlas.value", "atlas.counts", "atlas.interval")}
+	if !v.onScreen() {
+		p.Note = i.Formula.In(v.Lang) + "."
+	}
 	last := windows[len(windows)-1] // a window is short only if it is the only one
 	if n := v.sum(course.Place, last).Months; months > 1 && n >= months {
 		p.Note += " " + v.Text("atlas.rolling", "n", months)

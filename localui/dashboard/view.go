@@ -69,7 +69,7 @@ func parseDate(text string) population.Date {
 func (v *view) datedBorders() bool { return !v.hamlets && !v.external && !v.land.Level.OfProvinces() }
 
 // wholeOnly reports whether the page is only for the whole region.
-func (v *view) wholeOnly() bool { return v.hamlets && v.path == measuresPath }
+func (v *view) wholeOnly() bool { return v.hamlets && v.path == measuresPath || v.path == rankingPath }
 
 func (v *view) readBorders() {
 	if text := v.param("dia-gioi"); text != "" && v.datedBorders() {
@@ -131,7 +131,7 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	if len(d.Tiles) > 0 && d.Tiles[0].Distinct != "" { // for the files
 		d.Notes = append(d.Notes, v.distinctText("atlas.say_distinct"))
 	}
-	if v.path == Path && !v.external && v.param("tep") == "" {
+	if d.CoverLabel = v.coverLabel(); v.onScreen() && !v.external {
 		d.Concerns, err = v.concerns()
 	}
 	return d, err

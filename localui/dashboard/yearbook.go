@@ -1,7 +1,6 @@
 package dashboard
 
 import (
-	"math"
 	"slices"
 	"strings"
 
@@ -22,9 +21,9 @@ func (v *view) yearbook() *document {
 		v.chapter("atlas.chapter_births", []string{"births", "birth_rate", "fertility", "sex_ratio_at_birth", "sex_ratio_at_birth_fall", "second_births", "third_births", "young_mothers"},
 			v.trend(named("sex_ratio_at_birth"), 12), v.spread("birth_rate")),
 		v.chapter("atlas.chapter_change", []string{"deaths", "death_rate", "natural_increase", "arrivals", "departures", "net_migration"},
-			v.events("atlas.vital", "births", "deaths"), v.events("atlas.moves", "arrivals", "departures")),
+			v.events("atlas.vital", "births", "deaths", 0), v.events("atlas.moves", "arrivals", "departures", 0)),
 		v.chapter("atlas.chapter_marriage", []string{"married", "marriage_rate", "early_marriage", "divorced"},
-			v.events("atlas.marriages", "married", "divorced"), v.trend(named("early_marriage"), 12)),
+			v.events("atlas.marriages", "married", "divorced", 0), v.trend(named("early_marriage"), 12)),
 		v.chapter("atlas.chapter_health", []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "premarital_couples", "elderly_check"},
 			v.health()...),
 		v.forecastChapter(),
@@ -150,7 +149,7 @@ func (v *view) change(i indicator.Indicator, now, before indicator.Figure) strin
 		return ""
 	case v.number(now.Value, i.Decimals) == v.number(before.Value, i.Decimals):
 		key = "atlas.say_same"
-	case math.Abs(now.Value-before.Value) < math.Hypot(now.High-now.Low, before.High-before.Low)/2:
+	case !beyondChance(now, before):
 		key = "atlas.say_unclear"
 	case now.Value < before.Value:
 		key = "atlas.say_less"

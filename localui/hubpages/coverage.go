@@ -108,7 +108,7 @@ func (h *hubPages) concerns(ctx context.Context, v *localui.Visit, code string) 
 			Action: v.Text("concern.call_action"), Href: "/?loc=call" + string(v.Scope.Query())})
 	}
 	if unsigned > 0 {
-		list = append(list, dashboard.Concern{Urgency: dashboard.Incomplete, Figure: v.Num(unsigned), Text: v.Text("concern.unsigned", "period", v.Period(b.Month), "date", v.Date(b.Due)),
+		list = append(list, dashboard.Concern{Urgency: dashboard.Incomplete, Figure: v.Num(unsigned), Text: v.Text("concern.unsigned", "period", v.Period(b.Month)),
 			Action: v.Text("due.menu"), Href: v.Scope.Href("/")})
 	}
 	if h.o.Movers.Ledger == nil {

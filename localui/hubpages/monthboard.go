@@ -166,7 +166,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 
 // progress counts the parts that have joined, closed the month and signed its report.
 func progress(w localui.Localizer, rows []submissions.Row) []dueChip {
-	steps := []dueChip{{Label: w.Text("due.joined")}, {Label: w.Text("state.station.month.closed")}, {Label: w.Text("state.station.month.signed")}}
+	steps := []dueChip{{Label: w.Text("due.joined")}, {Label: w.Text("due.closed")}, {Label: w.Text("state.station.month.signed")}}
 	for _, r := range rows {
 		for i, reached := range []bool{r.Coverage != coverage.NotJoined || lacksBook(r), r.Coverage == coverage.Closed, r.State == submissions.Signed} {
 			if reached {

@@ -137,7 +137,7 @@ func (o *monthOfficer) chasesTheLate() {
 }
 
 func (o *monthOfficer) entersContacts() {
-	o.open("/thong-ke", nil, 200, "<b>3</b> xã, phường trễ hạn", `href="/?loc=call"`)
+	o.open("/thong-ke", nil, 200, "<b>3</b> xã trễ hạn", `href="/?loc=call"`)
 	o.open("/?loc=call", nil, 200, "/lien-he?xa=99005", "!tel:", "!xa=99001")
 	o.open("/lien-he", url.Values{"ten.99004": {"Lê <b>Mai"}, "so.99004": {"0912 345 678"}, "so.99005": {"0912"}}, 422, "10 hoặc 11 chữ số", `value="0912 345 678"`)
 	o.open("/lien-he", url.Values{"danh-sach": {"99004;Mai;0912345678\nXã Không Có;Lan;0912345679"}}, 422, "Xã Không Có")

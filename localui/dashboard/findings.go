@@ -1,0 +1,135 @@
+package dashboard
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/reporting/indicator"
+)
+
+// A finding is a chart's title that says what the chart shows. The functions below return "" unless the
+// figures support one, and the chart then keeps its plain title.
+
+// solid reports whether a finding may quote f: it has enough cases, and at most 5% of them are unknown.
+func solid(i indicator.Indicator, f indicator.Figure) bool {
+	return f.Known && !f.Hidden && !f.Small && !fewCases(i, f) && f.Unrecorded == 0 && 20*float64(f.Unknown) <= f.Of
+}
+
+// beyondChance reports whether two values differ by more than chance can explain.
+func beyondChance(now, before indicator.Figure) bool {
+	return math.Abs(now.Value-before.Value) >= math.Hypot(now.High-now.Low, before.High-before.Low)/2
+}
+
+// inSentence returns the name of i in lower case.
+func (v *view) inSentence(i indicator.Indicator) string { return strings.ToLower(i.Name.In(v.Lang)) }
+
+// findingName returns the name of i, shortened for the dashboard's usual map.
+func (v *view) findingName(i indicator.Indicator) string {
+	if i.Code == "birth_rate" {
+		return v.Text("atlas.short_birth_rate")
+	}
+	return i.Name.In(v.Lang)
+}
+
+// levelFinding puts the selected place's value of an indicator into the text key.
+func (v *view) levelFinding(key string, i indicator.Indicator) string {
+	if f := v.current(i); solid(i, f) {
+		return v.Text(key, "name", v.findingName(i), "value", v.amount(i, f.Value))
+	}
+	return ""
+}
+
+// spreadFinding names the part with the highest value if all parts can be ranked. Otherwise it gives the value of the whole.
+func (v *view) spreadFinding(i indicator.Indicator) string {
+	if top, ok := v.highest(i); ok {
+		return v.Text("atlas.find_highest", "name", v.findingName(i), "place", shortName(top.Name), "value", v.amount(i, top.Value))
+	}
+	if v.place.Code != "" {
+		return ""
+	}
+	return v.levelFinding("atlas.find_overall", i)
+}
+
+// highest returns the part with the highest value, unless it shares the value or some part cannot be ranked.
+func (v *view) highest(i indicator.Indicator) (top placeFigure, ok bool) {
+	list := v.rankableOf(i, v.land.Parts)
+	if len(list) < max(2, len(v.land.Parts)) {
+		return top, false
+	}
+	return list[0], solid(i, list[0].Figure) && v.number(list[0].Value, i.Decimals) != v.number(list[1].Value, i.Decimals)
+}
+
+// monthsFinding says in how many months one of two event counts exceeded the other, if that is most of them.
+func (v *view) monthsFinding(a, b indicator.Indicator, as, bs []float64) string {
+	more, fewer, events := 0, 0, 0.0
+	for n := range as {
+		if events += as[n] + bs[n]; as[n] > bs[n] {
+			more++
+		} else if as[n] < bs[n] {
+			fewer++
+		}
+	}
+	if fewer > more {
+		a, b, more = b, a, fewer
+	}
+	if math.IsNaN(events) || events < minCases || len(as) < 3 || 2*more <= len(as) {
+		return ""
+	}
+	return v.Text("atlas.find_months", "more", v.shortLabel(a), "fewer", strings.ToLower(v.shortLabel(b)), "n", more, "of", len(as))
+}
+
+// trendFinding compares the last point of a trend with the point a year before it.
+func (v *view) trendFinding(i indicator.Indicator, c course) string {
+	last := c.windows[len(c.windows)-1]
+	then := last
+	then.From, then.To = last.From-12, last.To-12
+	if !slices.Contains(c.windows, then) {
+		return ""
+	}
+	now, before := v.of(i, c.Place, last), v.of(i, c.Place, then)
+	if !solid(i, now) || !solid(i, before) || v.tooOpen(i, c.Place, last) {
+		return ""
+	}
+	from, to, key := v.number(before.Value, i.Decimals), v.number(now.Value, i.Decimals), "atlas.find_up"
+	if from == to || !beyondChance(counted(i, now), counted(i, before)) {
+		key = "atlas.find_level"
+	} else if now.Value < before.Value {
+		key = "atlas.find_down"
+	}
+	return v.Text(key, "name", i.Name.In(v.Lang), "before", from, "now", to)
+}
+
+// counted returns f with the confidence interval of a Poisson count if it is a number of events.
+func counted(i indicator.Indicator, f indicator.Figure) indicator.Figure {
+	if f.Of == 0 && i.Code != "population" {
+		rate := indicator.Rate(f.Count, 1, 1)
+		f.Low, f.High = rate.Low, rate.High
+	}
+	return f
+}
+
+// goalsFinding says how many of the indicators are below their goals, if all have a solid value.
+func (v *view) goalsFinding(codes ...string) string {
+	below := 0
+	for _, code := range codes {
+		i := named(code)
+		if f := v.current(i); !solid(i, f) {
+			return ""
+		} else if f.Value < i.Goal {
+			below++
+		}
+	}
+	if below == 0 {
+		return v.Text("atlas.find_goals_met", "of", len(codes))
+	}
+	return v.Text("atlas.find_goals", "n", below, "of", len(codes))
+}
+
+// qualify adds to a finding that it covers only some books, if c does.
+func (v *view) qualify(finding string, c course) string {
+	if finding == "" || c.books == "" {
+		return finding
+	}
+	return v.Text("atlas.find_books", "finding", finding, "books", c.books)
+}

@@ -1,0 +1,89 @@
+package dashboard
+
+import (
+	"slices"
+
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/indicator"
+)
+
+// scorecardCodes lists the indicators that the scorecard shows after the selected one.
+var scorecardCodes = []string{"population", "birth_rate", "sex_ratio_at_birth", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check"}
+
+// rankable reports whether f, the figure of p for indicator i, may be ranked. A commune must have reported
+// all selected months. Some of a province's books are always late, so it may lack a tenth of them.
+func (v *view) rankable(i indicator.Indicator, p indicator.Place, f indicator.Figure) bool {
+	if !v.land.Level.OfProvinces() {
+		return f.Known && !f.Partial && v.cover.ByCommune[p.Code] != coverage.Partial
+	}
+	e := v.sum(p, v.months).Extent
+	return i.Comparable(f) && 10*(e.Late+e.Silent) <= e.Books
+}
+
+// rankableOf returns the places that may be ranked by indicator i, highest first.
+func (v *view) rankableOf(i indicator.Indicator, places []indicator.Place) []placeFigure {
+	return slices.DeleteFunc(v.ranked(i, places), func(s placeFigure) bool { return !v.rankable(i, s.Place, s.Figure) })
+}
+
+// scorecardPage lists the parts with their main indicators, ranked by the selected one. Those that cannot
+// be ranked follow in their usual order.
+func (v *view) scorecardPage() *document {
+	columns := []indicator.Indicator{v.selected}
+	for _, code := range scorecardCodes {
+		if i := named(code); code != v.selected.Code && !v.hidden(i) {
+			columns = append(columns, i)
+		}
+	}
+	table := panel{Title: v.Text("atlas.ranked_by", "name", v.inSentence(v.selected)), Finding: v.spreadFinding(v.selected), Scorecard: true,
+		Note:  v.Text("atlas.rank_note") + " " + v.Text("atlas.unranked") + " " + v.Text("atlas.goal_marks") + " " + v.Text("atlas.star"),
+		Heads: v.texts("atlas.place", "atlas.rank"), Sorts: []string{"", ""}}
+	for _, i := range columns {
+		table.Heads, table.Sorts = append(table.Heads, v.heading(i)), append(table.Sorts, v.href(rankingPath, "chi-so", i.Code))
+	}
+	add := func(p indicator.Place, rank cell) {
+		row := []cell{v.placeCell(p), rank}
+		for _, i := range columns {
+			f := v.of(i, p, v.months)
+			c := v.figure(i, f)
+			if v.rankable(i, p, f) {
+				c.Mark = goalMark(i, f)
+			}
+			row = append(row, c)
+		}
+		table.Rows = append(table.Rows, row)
+	}
+	add(v.named(v.land.Place), cell{})
+	ranked := v.rankableOf(v.selected, v.land.Parts)
+	for _, s := range ranked {
+		shown := v.number(s.Value, v.selected.Decimals)
+		add(s.Place, v.count(1+slices.IndexFunc(ranked, func(o placeFigure) bool { return v.number(o.Value, v.selected.Decimals) == shown })))
+	}
+	absent := 0
+	for _, p := range v.land.Parts {
+		switch {
+		case slices.ContainsFunc(ranked, func(s placeFigure) bool { return s.Code == p.Code }):
+		case v.cover.ByCommune[p.Code] == coverage.NotJoined && !v.land.Level.OfProvinces():
+			absent++
+		default:
+			add(p, cell{Text: dash})
+		}
+	}
+	if absent > 0 {
+		table.Note = v.Text("atlas.absent_rows", "n", absent) + " " + table.Note
+	}
+	d := v.indicatorPage(table)
+	d.Title = v.Text("atlas.ranking")
+	return d
+}
+
+// goalMark returns "met" or "missed" if the whole confidence interval of f is on one side of the goal of i.
+func goalMark(i indicator.Indicator, f indicator.Figure) string {
+	above, below := f.Low >= i.Goal, f.High < i.Goal
+	switch {
+	case i.Goal == 0 || fewCases(i, f) || above == below:
+		return ""
+	case above == i.Health: // the other goals are upper limits
+		return "met"
+	}
+	return "missed"
+}
