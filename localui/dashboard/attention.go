@@ -53,8 +53,12 @@ func (v *view) coverageConcerns() (list []Concern) {
 		return nil
 	}
 	href := v.coverageLink().Href
-	if e := v.sum(v.place, v.months).Extent; e.Silent > 0 {
+	e := v.sum(v.place, v.months).Extent
+	if e.Silent > 0 {
 		list = append(list, Concern{Incomplete, v.Num(e.Silent), v.Text("atlas.concern_silent"), v.Text("atlas.coverage_list"), href + "#partial"})
+	}
+	if e.WithGaps > 0 {
+		list = append(list, Concern{Incomplete, v.Num(e.WithGaps), v.Text("atlas.concern_gaps"), v.Text("atlas.coverage_list"), href + "#partial"})
 	}
 	if c := v.cover.States; c.NotJoined > 0 && v.place.Code == "" {
 		list = append(list, Concern{Unreported, v.Num(c.NotJoined) + "/" + v.Num(c.Total()), v.Text("atlas.concern_not_joined"), v.Text("atlas.coverage_list"), href + "#not_joined"})

@@ -17,7 +17,7 @@ func (v *view) rankable(i indicator.Indicator, p indicator.Place, f indicator.Fi
 		return f.Known && !f.Partial && v.cover.ByCommune[p.Code] != coverage.Partial
 	}
 	e := v.sum(p, v.months).Extent
-	return i.Comparable(f) && 10*(e.Late+e.Silent) <= e.Books
+	return i.Comparable(f) && 10*(e.Late+e.Silent+e.WithGaps) <= e.Books
 }
 
 // rankableOf returns the places that may be ranked by indicator i, highest first.

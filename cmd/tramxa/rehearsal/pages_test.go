@@ -96,6 +96,17 @@ func (p *province) compareDashboards(t *testing.T) {
 			p.compareDashboard(t, p.analyst.in(t), "/thong-ke?ky="+in.name+"&noi="+place.Code, indicators, place, in)
 		}
 	}
+	skipping := "&noi=" + p.model.Books[1].Code
+	for path, want := range map[string]string{
+		"/thong-ke?ky=" + wholeYear.name:            "sổ có tháng bỏ trống; tỷ suất",
+		"/thong-ke?ky=" + wholeYear.name + skipping: fmt.Sprint("Sổ bỏ trống 2 tháng, từ tháng 08/", year),
+		"/pham-vi?ky=" + wholeYear.name:             fmt.Sprint("thiếu 2 tháng, từ 08/", year),
+		"/du-bao?" + skipping:                       "chủ yếu dùng mức sinh, chết của cả nước",
+	} {
+		if got := p.analyst.in(t).open(path).text(); !strings.Contains(got, want) {
+			t.Errorf("%s: got %.300q, want %q in it", path, got, want)
+		}
+	}
 }
 
 // compareStationDashboards checks the dashboard of each running station, from the month of its opening on.
