@@ -228,6 +228,7 @@ func TestTiers(t *testing.T) {
 		holds(t, pdfText(t, o.get(t, "/nien-giam?tep=pdf")), absent)
 	})
 	t.Run("yearbooks hide what a province hides", func(t *testing.T) { o.hiddenTotals(t, second) })
+	t.Run("in every period and indicator", func(t *testing.T) { nationHidesLikeHub(t, second, "66", archive.Scopes(provinces, regions)) })
 	t.Run("open data", func(t *testing.T) {
 		o.nationalOpenData(t, map[string]*provincetest.Fixture{"52": first, "66": second})
 		o.hiddenTotals(t, second)
