@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -117,6 +118,7 @@ func TestMonthlyReportPages(t *testing.T) {
 	if page := o.open("/", nil, 200, "5/167 xã"); len(page) > 100_000 {
 		t.Errorf("the board has %d bytes", len(page))
 	}
+	o.readsColumns()
 	if paper, dir := o.open("/tong-hop.pdf?ky=2026-Q2", nil, 200, "%PDF"), os.Getenv("TRAMXA_SHOTS"); dir != "" {
 		o.must(os.WriteFile(filepath.Join(dir, "sum.pdf"), []byte(paper), 0o644))
 	}
@@ -241,13 +243,47 @@ func (o *monthOfficer) takesFiles() {
 	}
 }
 
+// readsColumns compares the sheets of the page with the columns of the workbook.
+func (o *monthOfficer) readsColumns() {
+	const ask, sheets = "?ky=2026-Q2", 17
+	book, err := tablereader.Read(strings.NewReader(o.open("/tong-hop.xlsx"+ask, nil, 200)))
+	o.must(err)
+	var table [][]tablereader.Cell
+	for row := range book.Sheets[0].Rows() {
+		table = append(table, slices.Clone(row.Cells))
+	}
+	rows, cells, communes := regexp.MustCompile(`<th scope="row">.*`), regexp.MustCompile(`<td>([^<]*)`), 0
+	for sheet := range sheets {
+		width := 0
+		for i, row := range rows.FindAllString(o.open(fmt.Sprint("/tong-hop", ask, "&cot=", sheet+1), nil, 200, "161–167"), -1) {
+			for n, cell := range cells.FindAllStringSubmatch(row, -1) {
+				column, want := 4+communes+n, ""
+				if width = n; n == 0 {
+					column = 3
+				}
+				if column < len(table[1+i]) {
+					want = table[1+i][column].Text
+				}
+				if got := strings.NewReplacer(".", "", "–", "").Replace(cell[1]); got != want {
+					o.t.Errorf("sheet %d, row %d, %s: got %q, want %q", sheet+1, i, table[0][column].Text, got, want)
+				}
+			}
+		}
+		communes += width
+	}
+	if communes != 167 {
+		o.t.Errorf("got %d columns, want 167", communes)
+	}
+	o.open("/tong-hop"+ask+"&cot=99", nil, 200, `aria-current="true">161–167`)
+}
+
 func (o *monthOfficer) takesPictures(dir string) {
 	o.must(o.Hub.Fence(o.t.Context(), 6, 1))
 	h := browsertest.Start(o.t, browsertest.Options{}).Open(o.site + "/dang-nhap")
 	h.WaitPage("/dang-nhap", "#login")
 	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.submit(); ""`, monthPassword))
 	h.WaitPage("/", "table.due")
-	for name, path := range map[string]string{"due": "/", "sum": "/tong-hop?ky=2026-06", "borders": "/dia-gioi", "deadline": "/han-nop", "contacts": "/lien-he", "coverage": "/pham-vi", "roots": "/goc-ky-so", "beside": "/da-ky/1/nguoi"} {
+	for name, path := range map[string]string{"due": "/", "sum": "/tong-hop?ky=2026-06", "columns": "/tong-hop?ky=2026-06&cot=1", "borders": "/dia-gioi", "deadline": "/han-nop", "contacts": "/lien-he", "coverage": "/pham-vi", "roots": "/goc-ky-so", "beside": "/da-ky/1/nguoi"} {
 		h.Go(o.site + path)
 		h.WaitLoaded()
 		h.CheckAccessibility(name)

@@ -237,7 +237,7 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		sender = h.o.Place
 	}
 	var out bytes.Buffer
-	if err := dsx.ProvinceDocument(sum.Report, sender).Write(&out); err != nil {
+	if err := dsx.ProvinceDocument(sum.Report, sender, sum.Columns()).Write(&out); err != nil {
 		return err
 	}
 	localui.ServePDF(w, name, out.Bytes())

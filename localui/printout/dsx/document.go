@@ -25,6 +25,8 @@ type Document struct {
 	To     []string
 	Footer string
 
+	Columns []report.ComparisonColumn // of the annex, which follows the signatures
+
 	province bool
 }
 
@@ -32,8 +34,12 @@ type Document struct {
 const DefaultTitle = "Trưởng trạm y tế"
 
 // ProvinceDocument returns the Document for a report that sums several communes. r.Cover must be set.
-func ProvinceDocument(r *report.Report, office string) *Document {
-	return &Document{Report: r, Office: office, Draft: len(r.Cover.Missing) > 0, province: true}
+// If there are several columns, the document has an annex with them.
+func ProvinceDocument(r *report.Report, office string, columns []report.ComparisonColumn) *Document {
+	if len(columns) < 2 {
+		columns = nil
+	}
+	return &Document{Report: r, Office: office, Columns: columns, Draft: len(r.Cover.Missing) > 0, province: true}
 }
 
 // A portrait A4 page, in millimetres, with the margins of Nghị định 30.
@@ -68,6 +74,11 @@ func (p *Document) Write(w io.Writer) error {
 			c.TextRight(pdf.Regular, 8, right, footLine, fmt.Sprintf("Trang %d/%d", i+1, len(pages)))
 		})
 		if err != nil {
+			return err
+		}
+	}
+	if p.Columns != nil {
+		if err := p.writeAnnex(doc); err != nil {
 			return err
 		}
 	}

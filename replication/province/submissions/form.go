@@ -46,8 +46,10 @@ type Line struct {
 const SenderName = "Chi cục Dân số"
 
 // WriteXLSX writes the aggregated report as a spreadsheet with a column for each commune.
-func (s *Sum) WriteXLSX(w io.Writer) error {
-	var beside []report.ComparisonColumn
+func (s *Sum) WriteXLSX(w io.Writer) error { return s.Report.WriteXLSX(w, s.Columns()...) }
+
+// Columns returns the report of each commune, under a heading that says whether it is complete.
+func (s *Sum) Columns() (beside []report.ComparisonColumn) {
 	for _, l := range s.Lines {
 		c := report.ComparisonColumn{Head: l.Code + " " + l.Title(), Report: l.Report}
 		if level := s.Cover.States.Level; level != coverage.Province && s.Cover.ByCommune[l.Code] == coverage.NotJoined {
@@ -60,7 +62,7 @@ func (s *Sum) WriteXLSX(w io.Writer) error {
 		}
 		beside = append(beside, c)
 	}
-	return s.Report.WriteXLSX(w, beside...)
+	return beside
 }
 
 // Aggregate sums a report form over the parts of a territory. It uses a station's signed figures where

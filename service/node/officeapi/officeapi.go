@@ -112,7 +112,7 @@ func (o Office) serveReport(w http.ResponseWriter, r *http.Request) error {
 	}
 	switch q.Get("format") {
 	case "pdf":
-		return dsx.ProvinceDocument(sum.Report, o.Sender).Write(w)
+		return dsx.ProvinceDocument(sum.Report, o.Sender, sum.Columns()).Write(w)
 	case "xlsx":
 		return sum.WriteXLSX(w)
 	}
