@@ -55,6 +55,9 @@ func (h *hubPages) tokensShow(w http.ResponseWriter, r *http.Request, v *localui
 }
 
 func appsOf(g agency.Grant) []sharesite.App {
+	if g.FHIR {
+		return nil
+	}
 	return slices.DeleteFunc(sharesite.Apps(), func(a sharesite.App) bool { return a.List != "" && !slices.Contains(g.Lists, a.List) })
 }
 
@@ -91,7 +94,7 @@ func grantOf(f url.Values, words localui.Localizer) (g agency.Grant, wrong error
 		return d
 	}
 	g = agency.Grant{Agency: f.Get("agency"), Purpose: f.Get("purpose"), Until: day("until"), Communes: f["commune"], Lists: f["list"],
-		Day: day("day"), Persons: f.Has("persons"), Ground: f.Get("ground"), Ethnicity: f.Has("ethnicity"), Exact: f.Has("exact")}
+		Day: day("day"), Persons: f.Has("persons"), Ground: f.Get("ground"), Ethnicity: f.Has("ethnicity"), Exact: f.Has("exact"), FHIR: f.Has("fhir")}
 	return g, wrong
 }
 

@@ -3,7 +3,6 @@ package sharesite
 import (
 	"context"
 	"net/http"
-	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -118,15 +117,9 @@ type personsQuery struct {
 func (s *site) persons(ctx context.Context, c *call, q *personsQuery) (agency.ListPage, error) {
 	return auditedRead(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListPage, error) {
 		p, err := s.office.ReadList(c.Token, string(q.List), q.Commune, q.After, q.Limit)
-		if err != nil {
-			return p, err
+		if err == nil {
+			c.showed(p.Shown)
 		}
-		about := []string{c.line.About}
-		for _, id := range p.Shown {
-			about = append(about, id.String())
-		}
-		c.line.What, c.line.Person, c.line.About = "token.persons", true, strings.Join(about, " ")
-		c.shown = len(p.Shown)
-		return p, nil
+		return p, err
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
@@ -69,21 +70,43 @@ type call struct {
 
 type callKey struct{}
 
-// authenticate rejects requests without a valid token, before any parameter is parsed.
-func (s *site) authenticate(ctx huma.Context, next func(huma.Context)) {
-	c := &call{lang: "vi"}
-	if strings.HasPrefix(ctx.Header("Accept-Language"), "en") {
-		c.lang = "en"
+// showed notes in the audit entry that the request returns these persons.
+func (c *call) showed(persons []population.ID) {
+	about := []string{c.line.About}
+	for _, id := range persons {
+		about = append(about, id.String())
 	}
-	scheme, secret, _ := strings.Cut(ctx.Header("Authorization"), " ")
+	c.line.What, c.line.Person, c.line.About = "token.persons", true, strings.Join(about, " ")
+	c.shown = len(persons)
+}
+
+func languageOf(header func(string) string) string {
+	if strings.HasPrefix(header("Accept-Language"), "en") {
+		return "en"
+	}
+	return "vi"
+}
+
+// admit checks a request's token and its rate limit. The call is never nil.
+func (s *site) admit(header func(string) string, remoteAddr string) (c *call, err error) {
+	c = &call{lang: languageOf(header)}
+	scheme, secret, _ := strings.Cut(header("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		secret = ""
 	}
-	c.line.From, _, _ = net.SplitHostPort(ctx.RemoteAddr())
-	var err error
-	if c.Token, err = s.office.Authenticate(secret, c.line.From); err == nil {
-		c.tokenLimits = s.limitsOf(c.ID)
-		err = s.allow(c.requests)
+	c.line.From, _, _ = net.SplitHostPort(remoteAddr)
+	if c.Token, err = s.office.Authenticate(secret, c.line.From); err != nil {
+		return c, err
+	}
+	c.tokenLimits = s.limitsOf(c.ID)
+	return c, s.allow(c.requests)
+}
+
+// authenticate rejects requests without a valid token for the API, before any parameter is parsed.
+func (s *site) authenticate(ctx huma.Context, next func(huma.Context)) {
+	c, err := s.admit(ctx.Header, ctx.RemoteAddr())
+	if err == nil && c.FHIR {
+		_, err = auditedRead(ctx.Context(), s, c, ctx.Operation().OperationID, func() (any, error) { return nil, agency.ErrScope })
 	}
 	if err != nil {
 		status, words, header := s.errorResponse(err, c.lang)

@@ -1,9 +1,10 @@
 // Package sharesite serves a hub's data to other agencies and the public, below /chia-se/:
 //
 //	api/v1/…           the API, which needs a bearer token; see api/v1/openapi.json
+//	fhir/…             read-only FHIR R4 Patient, which needs a FHIR token; see fhir/metadata
 //	danh-sach/NAME/    a sector's list, as an installable web app
 //	so-lieu/           the indicators, as an installable web app
-//	du-lieu-mo         open data, without a token; 404 if no year is published
+//	du-lieu-mo         the catalogue of open data, without a token; 404 if nothing is published
 //
 // A node mounts it on the phones' site, because agencies are outside the office network and
 // phones install only apps with a publicly trusted certificate. It is also mounted on the

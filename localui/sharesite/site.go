@@ -43,6 +43,7 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 	}
 	s := &site{office: o, store: o.Hub, log: log, pages: pages, mux: http.NewServeMux(), limits: make(map[string]*tokenLimits)}
 	s.addAPI()
+	s.addFHIR()
 	s.addPages()
 	description, err := json.MarshalIndent(s.api.OpenAPI(), "", " ")
 	s.mux.HandleFunc("GET "+apiPath+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {

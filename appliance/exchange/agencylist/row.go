@@ -113,16 +113,19 @@ func education(r *row) string {
 
 func years(r *row) string { return strconv.Itoa(turning(r.query, r.person)) }
 
-// address returns the address, with the hamlet appended unless the address already ends with it.
-func address(r *row) string {
-	s := r.household.Address
-	if r.area == nil {
+func address(r *row) string { return Address(r.household, r.area) }
+
+// Address returns a household's address, with the hamlet appended unless the address already ends with it.
+// area may be nil.
+func Address(h *population.Household, area *population.Area) string {
+	s := h.Address
+	if area == nil {
 		return s
 	}
-	if last := s[strings.LastIndex(s, ",")+1:]; strings.EqualFold(strings.TrimSpace(last), r.area.Hamlet) {
+	if last := s[strings.LastIndex(s, ",")+1:]; strings.EqualFold(strings.TrimSpace(last), area.Hamlet) {
 		return s
 	}
-	return join(", ", s, r.area.Hamlet)
+	return join(", ", s, area.Hamlet)
 }
 
 // home returns the address and the household's number in the A0 book.

@@ -8,9 +8,10 @@
 //
 // Counts follow the rule of package disclosure, unless the token was issued with exact counts.
 //
-// A token consists of "txa1-", an 8-character id, "-" and 130 random bits. Only its SHA-256 is
-// stored, in the collection "agency-token", so it cannot be recovered from a server or a
-// backup.
+// A FHIR token gives a health record system the persons of its communes (see [Patient]), and nothing else.
+//
+// A token consists of "txa1-" ("txf1-" for FHIR), an 8-character id, "-" and 130 random bits. Only its
+// SHA-256 is stored, in the collection "agency-token", so it cannot be recovered from a server or a backup.
 //
 // The package never returns data about pregnancy, contraception or screening, not even counts.
 package agency

@@ -26,6 +26,7 @@ type Grant struct {
 	Ground    string          `json:"ground,omitempty"`    // the legal basis for Persons
 	Ethnicity bool            `json:"ethnicity,omitempty"` // allows the columns that reveal ethnicity
 	Exact     bool            `json:"exact_counts"`        // exempt from package disclosure
+	FHIR      bool            `json:"fhir,omitempty"`      // allows reading all persons of Communes as FHIR patients, and nothing else; implies Persons
 }
 
 const (
@@ -60,6 +61,7 @@ func (g Grant) normalize(today population.Date) Grant {
 	for _, l := range []*[]string{&g.Communes, &g.Lists} {
 		*l = slices.Compact(slices.Sorted(slices.Values(*l)))
 	}
+	g.Persons = g.Persons || g.FHIR
 	if g.Until.IsZero() {
 		g.Until = today.AddDays(defaultDays)
 	}
@@ -81,7 +83,11 @@ func (g Grant) check(land *borders.Map) error {
 		return i18n.Errorf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last valid day must be between today and %[2]s", last.Vi(), last)
 	case !g.Day.IsZero() && !g.Day.Exact():
 		return i18n.Errorf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the reference date for ages needs a day, month and year")
-	case g.Persons && (g.Ground == "" || len(g.Lists) == 0):
+	case g.FHIR && (g.Ground == "" || len(g.Communes) == 0):
+		return i18n.Errorf("Mã cho hồ sơ sức khỏe cần chọn xã và ghi căn cứ pháp lý.", "a FHIR token needs its communes and a legal ground")
+	case g.FHIR && (len(g.Lists) > 0 || g.Ethnicity || g.Exact):
+		return i18n.Errorf("Mã cho hồ sơ sức khỏe không kèm danh sách, dân tộc hay số nhỏ. Hãy bỏ các mục đó.", "a FHIR token cannot include lists, ethnicity or exact counts: omit them")
+	case g.Persons && !g.FHIR && (g.Ground == "" || len(g.Lists) == 0):
 		return i18n.Errorf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "access to persons needs at least one list and a legal ground")
 	case g.Persons && !g.Ethnicity && slices.Contains(g.Lists, "support"):
 		return i18n.Errorf("Có tên trong danh sách phụ nữ được hỗ trợ có thể là do dân tộc. Hãy chọn cả cột dân tộc, hoặc bỏ danh sách này.",

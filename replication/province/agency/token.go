@@ -56,7 +56,7 @@ const DailyPersonLimit = 200_000
 
 const tokens docstore.Collection[storedToken] = hub.TokenCollection
 
-var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
+var secretForm = regexp.MustCompile(`^tx[af]1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
 
 // Errors that deny a request.
 var (
@@ -110,7 +110,11 @@ func (o Service) Issue(ctx context.Context, by, id string, g Grant) (Issued, err
 	if err := g.check(land); err != nil {
 		return Issued{}, err
 	}
-	secret := "txa1-" + id + "-" + rand.Text()[:26]
+	prefix := "txa1-"
+	if g.FHIR {
+		prefix = "txf1-" // which a release without FHIR refuses, instead of reading it as a token for counts
+	}
+	secret := prefix + id + "-" + rand.Text()[:26]
 	k := storedToken{Token: Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, Hash: hash(secret)}
 	line := staff.Entry{At: k.Issued, Who: by, What: "token.issue", About: id + " " + g.Agency, Why: g.Purpose}
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {

@@ -66,15 +66,19 @@ type issueRequest struct {
 	Lists     []string        `flag:"list" help:"comma-separated {lists} that it may count: %s"`
 	Day       population.Date `flag:"list-day" help:"{day} on which ages are computed for the lists (default: the day of each request)"`
 	Persons   bool            `flag:"persons" help:"also give access to the persons on its lists"`
-	Ground    string          `flag:"ground" help:"legal ground for --persons"`
+	Ground    string          `flag:"ground" help:"legal ground for --persons or --fhir"`
 	Ethnicity bool            `flag:"ethnicity" help:"include the ethnic group, where the list has it"`
 	Exact     bool            `flag:"exact" help:"give exact counts; by default, counts from 1 to 4 are hidden as in open data"`
+	FHIR      bool            `flag:"fhir" help:"for a health record system: read the persons of --commune as FHIR patients, and nothing else; needs --ground"`
 	Body      agency.Grant    `body:""`
 }
 
 func (q *issueRequest) Prepare(op.Client) error {
 	q.Body = agency.Grant{Agency: q.Agency, Purpose: q.Purpose, Until: q.Until, Communes: q.Communes, Lists: q.Lists,
-		Day: q.Day, Persons: q.Persons, Ground: q.Ground, Ethnicity: q.Ethnicity, Exact: q.Exact}
+		Day: q.Day, Persons: q.Persons, Ground: q.Ground, Ethnicity: q.Ethnicity, Exact: q.Exact, FHIR: q.FHIR}
+	if q.FHIR { // An older node ignores FHIR. It refuses Persons without a list, and so issues no other token.
+		q.Body.Persons = true
+	}
 	return nil
 }
 
@@ -99,10 +103,10 @@ func showTokenList(w io.Writer, list []agency.Token) error {
 
 func showTokens(w io.Writer, list []agency.Token) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact")
+	fmt.Fprintln(t, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact\tfhir")
 	for _, k := range list {
-		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
-			cmp.Or(strings.Join(k.Lists, ","), "none"), cmp.Or(strings.Join(k.Communes, ","), "all"), k.Exact)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
+			cmp.Or(strings.Join(k.Lists, ","), "none"), cmp.Or(strings.Join(k.Communes, ","), "all"), k.Exact, k.FHIR)
 	}
 	return t.Flush()
 }

@@ -1,0 +1,305 @@
+package sharesite_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/sharesite"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/staff"
+)
+
+var healthRecords = agency.Grant{Communes: []string{"99001"}, FHIR: true}
+
+// resource has the members of FHIR resources that the tests read.
+type resource struct {
+	ResourceType, ID string
+	Active           bool
+	Total            int
+	Link             []struct{ Relation, URL string }
+	Entry            []struct{ Resource resource }
+	Issue            []struct{ Code string }
+}
+
+func (r resource) ids() (ids []string) {
+	for _, e := range r.Entry {
+		ids = append(ids, e.Resource.ID)
+	}
+	return ids
+}
+
+// fhir sends a request such as "GET Patient" and checks the status. A POST sends the query as its body.
+func (w *fixture) fhir(t *testing.T, status int, request, secret string) (r resource, body []byte) {
+	t.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	form := ""
+	if method == http.MethodPost {
+		path, form, _ = strings.Cut(path, "?")
+	}
+	req, answer := httptest.NewRequest(method, sharesite.FHIRPath+"/"+path, strings.NewReader(form)), httptest.NewRecorder()
+	req.Header.Set("Authorization", "Bearer "+secret)
+	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	w.site.ServeHTTP(answer, req)
+	body = answer.Body.Bytes()
+	if kind := answer.Header().Get("Content-Type"); answer.Code != status || !strings.HasPrefix(kind, "application/fhir+json") {
+		t.Fatalf("%s: got %d, %s, want %d and FHIR\n%.500s", request, answer.Code, kind, status, body)
+	}
+	must(t, json.Unmarshal(body, &r))
+	if failed := r.ResourceType == "OperationOutcome" && r.Issue[0].Code != ""; failed != (status != http.StatusOK) {
+		t.Fatalf("%s: got %s, want an OperationOutcome only for an error", request, body)
+	}
+	return r, body
+}
+
+// residents returns the usual residents in a station's register.
+func (w *fixture) residents(t *testing.T, s journal.Station) (list []*population.Person) {
+	must(t, w.Hub.Register(s, func(v *register.View) error {
+		return v.Persons(func(p *population.Person) bool {
+			if p.Active() && !p.IsVisitor() {
+				list = append(list, p)
+			}
+			return true
+		})
+	}))
+	return list
+}
+
+// The persons that addCases registers.
+const (
+	living = iota
+	duplicate
+	dead
+	departed
+	visitor
+	annulled
+)
+
+// addCases adds a person of each kind to the first commune, and returns their ids.
+func (w *fixture) addCases(t *testing.T) (ids [annulled + 1]population.ID) {
+	first, day, month := w.residents(t, 1)[0], w.Today, w.Last+1
+	for i, f := range []population.Facts{
+		living:    {Name: "Rơ Châm H'Blơ̆", Sex: population.Female, Born: population.Date{Year: 1990, Month: 3, Day: 5}, Ethnicity: 10, Number: "064190000001", Insurance: "DT2646420000001"},
+		duplicate: {Name: "Rơ Châm Blơ", Sex: population.Female, Born: population.Date{Year: 1990}, Number: "064190000001"},
+		dead:      {Name: "Siu Thă", Sex: population.Male, Born: population.Date{Year: 1946, Month: 1}, Number: "230000001"},
+		departed:  {Name: "Lê An"},
+		visitor:   {Name: "Trần Khách", Residence: population.ResVisitor, Number: "064190000002"},
+		annulled:  {Name: "Ghi Nhầm"},
+	} {
+		ids[i] = population.NewID(first.ID.Mint(), uint32(900_000+i))
+		w.Write(1, population.PersonRegistered{Household: first.Household(), Member: population.Member{ID: ids[i], Facts: f}, Date: day, Period: month})
+	}
+	head, _ := w.Stations[0].Head(journal.LaneRegister)
+	w.Write(1, population.Annulment{First: uint64(head), Last: uint64(head)},
+		population.SamePerson{Canonical: ids[living], Other: ids[duplicate], Date: day, Period: month},
+		population.Death{Person: ids[dead], Date: day, Period: month},
+		population.Departure{Persons: []population.ID{ids[departed]}, Household: first.Household(), To: "Hà Nội", Date: day, Period: month})
+	return ids
+}
+
+func TestFHIR(t *testing.T) {
+	w := newFixture(t)
+	ids := w.addCases(t)
+	t.Run("resources", func(t *testing.T) { w.fhirResources(t, ids[:]) })
+	t.Run("search", func(t *testing.T) { w.fhirSearch(t, ids[:]) })
+	t.Run("tokens", func(t *testing.T) { w.fhirTokens(t, ids[living]) })
+	t.Run("paging while the book changes", w.fhirPaging)
+	t.Run("a divided book", w.fhirDivided)
+}
+
+func (w *fixture) fhirResources(t *testing.T, ids []population.ID) {
+	const name = "testdata/patients.json"
+	token := w.issue(t, healthRecords)
+	var got bytes.Buffer
+	for _, id := range ids[:visitor] {
+		_, body := w.fhir(t, http.StatusOK, "GET Patient/"+id.String(), token.Secret)
+		got.Write(body)
+		if lines := w.trail(t, token, id.String()); len(lines) != 1 || !lines[0].Person {
+			t.Errorf("got the audit entries %+v, want one that names %s", lines, id)
+		}
+	}
+	if *update {
+		must(t, os.WriteFile(name, got.Bytes(), 0o600))
+	}
+	if want, err := os.ReadFile(name); err != nil || !bytes.Equal(got.Bytes(), want) {
+		t.Errorf("got\n%s\nwant %s (%v)", &got, name, err)
+	}
+	w.fhir(t, http.StatusNotFound, "GET Patient/"+ids[visitor].String(), token.Secret)
+	w.fhir(t, http.StatusGone, "GET Patient/"+ids[annulled].String(), token.Secret)
+}
+
+func (w *fixture) fhirSearch(t *testing.T, ids []population.ID) {
+	const sid = "identifier=http://fhir.ehealth.gov.vn/core/sid/"
+	token := w.issue(t, healthRecords)
+	for query, kinds := range map[string][]int{
+		sid + "national_id|064190000001":             {living, duplicate},
+		sid + "national_id|064190000001&active=true": {living},
+		sid + "citizen_id|064190000001":              nil,
+		sid + "citizen_id|230000001":                 {dead},
+		sid + "insurance_number|6420000001":          {living},
+		"identifier=DT2646420000001":                 {living},
+		"identifier=230000001":                       {dead},
+		"identifier=|230000001":                      nil,
+		"identifier=064190000002":                    nil,
+		"identifier=Siu":                             nil,
+		"_id=" + ids[departed].String():              {departed},
+		"_id=x":                                      nil,
+	} {
+		var want []string
+		for _, kind := range kinds {
+			want = append(want, ids[kind].String())
+		}
+		for _, request := range []string{"GET Patient?", "POST Patient/_search?"} {
+			if got, _ := w.fhir(t, http.StatusOK, request+query, token.Secret); !slices.Equal(got.ids(), want) || got.Total != len(want) {
+				t.Errorf("%s%s: got %v of %d, want %v", request, query, got.ids(), got.Total, want)
+			}
+		}
+	}
+	if got := w.trail(t, token, "064190000001"); got != nil {
+		t.Errorf("got the audit entries %+v, want none with a personal number", got)
+	}
+	if got, _ := w.fhir(t, http.StatusOK, "GET Patient?commune=99001&_count=0", token.Secret); got.Total != len(w.residents(t, 1)) || got.Entry != nil || len(got.Link) != 1 {
+		t.Errorf("got %+v, want only the total %d", got, len(w.residents(t, 1)))
+	}
+	former, _ := w.fhir(t, http.StatusOK, "GET Patient?commune=99001&active=false&_cursor="+ids[living].String(), token.Secret)
+	if want := []string{ids[duplicate].String(), ids[dead].String(), ids[departed].String()}; !slices.Equal(former.ids(), want) {
+		t.Errorf("got the former residents %v, want %v", former.ids(), want)
+	}
+	for status, requests := range map[int][]string{
+		http.StatusBadRequest: {"GET Patient", "GET Patient?active=true", "GET Patient?name=Siu", "GET Patient?commune=99001&family=Siu", "GET Patient?commune=",
+			"GET Patient?identifier=", "GET Patient?" + sid + "national_id|", "GET Patient?identifier=1,2", "GET Patient?commune=99001&commune=99002",
+			"GET Patient?commune=99001&_count=-1", "GET Patient?commune=99001&_cursor=x", "GET Patient?commune=99001&active=1", "GET Patient?commune=%zz",
+			"POST Patient/_search?identifier=" + strings.Repeat("1", 5000)},
+		http.StatusForbidden:        {"GET Patient?commune=99002"},
+		http.StatusNotFound:         {"GET Observation", "GET Patient/x", "GET Patient/1", "GET Patient/" + w.residents(t, 2)[0].ID.String(), "GET Patient/x/_history"},
+		http.StatusMethodNotAllowed: {"POST Patient", "POST ", "PUT Patient/" + ids[living].String(), "DELETE Patient/" + ids[living].String()},
+		http.StatusNotAcceptable:    {"GET metadata?_format=xml"},
+	} {
+		for _, request := range requests {
+			w.fhir(t, status, request, token.Secret)
+		}
+	}
+}
+
+func (w *fixture) fhirTokens(t *testing.T, id population.ID) {
+	read, token := "GET Patient/"+id.String(), w.issue(t, healthRecords)
+	w.fhir(t, http.StatusOK, "GET metadata", "")
+	w.fhir(t, http.StatusUnauthorized, read, "")
+	other := w.issue(t, voters)
+	w.fhir(t, http.StatusForbidden, read, other.Secret)
+	for _, path := range []string{"token", "figures", "population", "lists/voters/99001/persons"} {
+		w.want(t, http.StatusForbidden, path, token.Secret)
+	}
+	for _, k := range []agency.Issued{token, other} {
+		if got := w.trail(t, k, ""); len(got) == 0 || got[0].What != "token.refused" {
+			t.Errorf("got the audit entries %+v, want a refusal", got)
+		}
+	}
+	if released := regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`); released.MatchString(token.Secret) {
+		t.Errorf("got %s, want a token that earlier releases refuse", token.Secret)
+	}
+	w.want(t, http.StatusUnauthorized, "figures", "txa1"+token.Secret[4:])
+	w.fhir(t, http.StatusUnauthorized, read, "txf1"+other.Secret[4:])
+	for _, change := range []func(*agency.Grant){
+		func(g *agency.Grant) { g.Communes = nil },
+		func(g *agency.Grant) { g.Ground = "" },
+		func(g *agency.Grant) { g.Lists = voters.Lists },
+		func(g *agency.Grant) { g.Ethnicity = true },
+		func(g *agency.Grant) { g.Until = w.Today.AddDays(400) },
+	} {
+		g := token.Grant
+		change(&g)
+		if _, err := w.office.Issue(t.Context(), "lan", agency.NewTokenID(), g); err == nil {
+			t.Errorf("got a token for %+v, want a refusal", g)
+		}
+	}
+	_, err := w.office.Revoke(t.Context(), "lan", token.ID)
+	must(t, err)
+	w.fhir(t, http.StatusUnauthorized, read, token.Secret)
+}
+
+// pageThrough counts how often each id is on the pages of a commune. It calls between before each later page.
+func (w *fixture) pageThrough(t *testing.T, commune, secret string, between func()) map[string]int {
+	seen := make(map[string]int)
+	for query := "_count=23&commune=" + commune; ; between() {
+		page, _ := w.fhir(t, http.StatusOK, "GET Patient?"+query, secret)
+		for _, id := range page.ids() {
+			seen[id]++
+		}
+		last := page.Link[len(page.Link)-1]
+		if last.Relation != "next" {
+			return seen
+		}
+		next, err := url.Parse(last.URL)
+		must(t, err)
+		query = next.RawQuery
+	}
+}
+
+func (w *fixture) fhirPaging(t *testing.T) {
+	r, stayed, day, month := rand.New(rand.NewPCG(1, 5)), w.residents(t, 1), w.Today, w.Last+1
+	take := func() *population.Person {
+		i := r.IntN(len(stayed))
+		p := stayed[i]
+		stayed = slices.Delete(stayed, i, i+1)
+		return p
+	}
+	serial := uint32(910_000)
+	seen := w.pageThrough(t, "99001", w.issue(t, healthRecords).Secret, func() {
+		serial++
+		left, child := take(), population.Member{ID: population.NewID(stayed[0].ID.Mint(), serial), Facts: population.Facts{Name: "Gái", Born: day}}
+		w.Write(1, population.Death{Person: take().ID, Date: day, Period: month},
+			population.Departure{Persons: []population.ID{left.ID}, Household: left.Household(), Date: day, Period: month},
+			population.SamePerson{Other: take().ID, Canonical: stayed[r.IntN(len(stayed))].ID, Date: day, Period: month},
+			population.Birth{Household: stayed[0].Household(), Child: child, Period: month})
+	})
+	for _, p := range stayed {
+		if seen[p.ID.String()] == 0 {
+			t.Errorf("got no %s, want every person who stayed", p.ID)
+		}
+	}
+	for id, n := range seen {
+		if n != 1 {
+			t.Errorf("got %s %d times, want once", id, n)
+		}
+	}
+	if serial < 910_005 {
+		t.Errorf("got %d changes between pages, want at least 5", serial-910_000)
+	}
+}
+
+func (w *fixture) fhirDivided(t *testing.T) {
+	second := agency.Grant{Communes: []string{"99002"}, FHIR: true}
+	first, before := w.issue(t, healthRecords), w.issue(t, second)
+	_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99002", List: "1-1\n1-2\n1-3"})
+	must(t, err)
+	w.fhir(t, http.StatusForbidden, "GET Patient?commune=99002", before.Secret)
+	one, two := w.pageThrough(t, "99001", first.Secret, func() {}), w.pageThrough(t, "99002", w.issue(t, second).Secret, func() {})
+	moved := 0
+	for _, p := range slices.Concat(w.residents(t, 1), w.residents(t, 2)) {
+		id := p.ID.String()
+		if one[id]+two[id] != 1 {
+			t.Errorf("got %s %d and %d times, want once in all", id, one[id], two[id])
+		}
+		if two[id] == 1 && p.ID.Mint() == w.residents(t, 1)[0].ID.Mint() {
+			moved++
+			w.fhir(t, http.StatusNotFound, fmt.Sprint("GET Patient/", id), first.Secret)
+		}
+	}
+	if moved == 0 {
+		t.Error("got no person of the first register in the second commune, want some")
+	}
+}
