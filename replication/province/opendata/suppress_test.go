@@ -128,7 +128,7 @@ func (r *reader) values(c cell) int {
 	return n
 }
 
-// swap reports whether n persons of other cells could belong to one cell, so that the population c changes by n
+// swap reports whether n persons of other cells of a commune could belong to one cell, so that the population c changes by n
 // and no published cell changes.
 func (r *reader) swap(c cell, n int) bool {
 	inner := func(c cell) bool { return c.measure == "population" && c.unit > 0 && c.sex != "all" && c.age != "all" }
@@ -138,14 +138,19 @@ func (r *reader) swap(c cell, n int) bool {
 		}
 		return list
 	}
+	if c.measure != "population" {
+		return false
+	}
 	for in := range r.hidden {
-		if !inner(in) || r.truth[in]+n < 0 || !slices.Contains(totals(in), c) {
+		if !inner(in) || r.truth[in]+n < 0 || c.unit != 0 && c.unit != in.unit || c.sex != "all" && c.sex != in.sex || c.age != "all" && c.age != in.age {
 			continue
 		}
-		moved := 0
+		a, moved := totals(in), 0
 		for out := range r.hidden {
-			a, b := totals(in), totals(out)
-			if inner(out) && !slices.Contains(b, c) && !slices.ContainsFunc(slices.Concat(a, b), func(x cell) bool {
+			if !inner(out) || out.unit != in.unit {
+				continue
+			}
+			if b := totals(out); !slices.Contains(b, c) && !slices.ContainsFunc(slices.Concat(a, b), func(x cell) bool {
 				return !r.hidden[x] && slices.Contains(a, x) != slices.Contains(b, x)
 			}) {
 				if moved += r.truth[out]; moved >= n {
