@@ -167,13 +167,13 @@ func (m Map) outlines(d *Drawing, areas []Area, b orb.Bound) int {
 		if a.Marked {
 			marks = append(marks, shape{Paint: pdf.Paint{Stroke: Vermilion, Width: 2}, paths: paths})
 		}
-		sites = append(sites, site{Area: a, at: geo.Inside(rings), rings: rings})
+		sites = append(sites, site{Area: a, at: geo.Inside(rings), rings: rings, bound: orb.MultiPoint(slices.Concat(paths...)).Bound()})
 	}
 	d.shapes = append(d.shapes, marks...)
 
 	// The insets go beside the land if that corner is empty, and otherwise below it.
 	insets := orb.Bound{Min: orb.Point{d.width() - 145, height - 38}, Max: orb.Point{d.width() - 2, height + 2}}
-	if insets.Min[1] < 0 || slices.ContainsFunc(sites, func(s site) bool { return orb.MultiPoint(slices.Concat(s.rings...)).Bound().Pad(6).Intersects(insets) }) {
+	if insets.Min[1] < 0 || slices.ContainsFunc(sites, func(s site) bool { return s.bound.Pad(6).Intersects(insets) }) {
 		insets.Min[1], insets.Max[1] = height+6, height+46
 	}
 	d.height = insets.Max[1] + 4

@@ -20,6 +20,7 @@ type site struct {
 	at     orb.Point
 	radius float64    // of a circle, which the label must not cover
 	rings  []orb.Ring // of an outline
+	bound  orb.Bound  // of rings
 }
 
 func (a Area) lines() []string {
@@ -154,6 +155,6 @@ func (l *labeler) placeBeside(s site) bool {
 // covers reports whether the middle of box lies on another site than s, for whose label it would be taken.
 func (l *labeler) covers(s site, box orb.Bound) bool {
 	return slices.ContainsFunc(l.sites, func(o site) bool {
-		return o.at != s.at && o.rings != nil && planar.RingContains(o.rings[0], box.Center())
+		return o.at != s.at && o.rings != nil && o.bound.Contains(box.Center()) && planar.RingContains(o.rings[0], box.Center())
 	})
 }

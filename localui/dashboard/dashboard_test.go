@@ -61,7 +61,7 @@ func must[T any](value T, err error) T {
 func newFixture(t *testing.T, w *provincetest.Fixture) fixture {
 	a := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
 	must(0, a.AddAccount(t.Context(), 1, "lan", password))
-	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: stubBoard{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: synthetic.ProvinceName})))
+	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: stubBoard{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: synthetic.ProvinceName, Practice: true})))
 	t.Cleanup(server.Close)
 	o := fixture{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
 	o.logIn(t, "lan")

@@ -84,7 +84,7 @@ func (v *view) trendFinding(i indicator.Indicator, c course) string {
 	last := c.windows[len(c.windows)-1]
 	then := last
 	then.From, then.To = last.From-12, last.To-12
-	if !slices.Contains(c.windows, then) {
+	if !slices.Contains(c.windows, then) || !v.recent(c) {
 		return ""
 	}
 	now, before := v.of(i, c.Place, last), v.of(i, c.Place, then)

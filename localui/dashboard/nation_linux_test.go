@@ -3,6 +3,7 @@
 package dashboard_test
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/ed25519"
@@ -11,7 +12,9 @@ import (
 	"net/http/cookiejar"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"syscall"
@@ -20,12 +23,15 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/geo"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/docstore"
+	"tramxa/replication/province/figures"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
@@ -130,4 +136,26 @@ func BenchmarkNation(b *testing.B) {
 			b.ReportMetric(float64(used.Milliseconds())/float64(b.N), "cpu-ms/op")
 		})
 	}
+	// The pages take turns, so that a busy machine slows them alike. The maps have the provinces' real outlines.
+	b.Run("ratios", func(b *testing.B) {
+		for _, p := range provinces {
+			file := must(os.ReadFile(testfiles.SharedDataPath(b, "map/"+p.Code+".topojson")))
+			var codes []string
+			for _, m := range regexp.MustCompile(`"code":"(\d+)"`).FindAllSubmatch(file, -1) {
+				codes = append(codes, string(m[1]))
+			}
+			must(0, figures.SetProvinceOutlines(b.Context(), documents, p.Code, must(geo.Read(bytes.NewReader(file), codes))))
+		}
+		get(b, "/nien-giam")
+		used := make(map[string]float64)
+		for b.Loop() {
+			for _, path := range []string{"/thong-ke", "/ban-do", "/nien-giam"} {
+				runtime.GC()
+				used[path] += cpu(func() { get(b, path) }).Seconds()
+			}
+		}
+		b.ReportMetric(1000*used["/thong-ke"]/float64(b.N), "dashboard-cpu-ms")
+		b.ReportMetric(used["/ban-do"]/used["/thong-ke"], "map/dashboard")
+		b.ReportMetric(used["/nien-giam"]/used["/thong-ke"], "yearbook/dashboard")
+	})
 }

@@ -70,7 +70,7 @@ func newTier(t *testing.T, w *provincetest.Fixture, level coverage.Level, place 
 	store := must(docstore.OpenFile(filepath.Join(t.TempDir(), "documents")))
 	t.Cleanup(func() { must(0, store.Close()) })
 	a := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
-	tier := must(hubpages.NewTier(hubpages.TierOptions{Level: level, Store: store, Auth: a, Staff: staff.NewStandalone(store, a, w.Now), Place: place, Now: w.Now,
+	tier := must(hubpages.NewTier(hubpages.TierOptions{Level: level, Store: store, Auth: a, Staff: staff.NewStandalone(store, a, w.Now), Place: place, Now: w.Now, Practice: true,
 		Scopes: func(context.Context) ([]submissions.Scope, error) { return scopes(), nil }}))
 	server := httptest.NewServer(tier.Handler())
 	t.Cleanup(server.Close)
@@ -196,6 +196,8 @@ func TestTiers(t *testing.T) {
 			o.get(t, "/thong-ke?"+month+"&don-vi="+scope, want[0], "<b>"+want[1]+"</b>")
 		}
 		o.get(t, "/?"+month, "2/3 tỉnh, thành phố đủ số liệu", "Trong 3 xã, phường: 3 đủ số liệu, 3 đã ký", `href="/?don-vi=52&`)
+		o.get(t, "/thong-ke?don-vi-cu=&don-vi=66&noi=52", "<b>"+persons(second)+"</b>") // the filter moves to another scope
+		o.get(t, "/thong-ke?don-vi-cu=&don-vi=&noi=52", "<b>"+persons(first)+"</b>")
 		o.get(t, "/thong-ke?noi=52", "Hạng trong cả nước", "don-vi=52")
 		ranking := markup.ReplaceAllString(o.get(t, "/thong-ke/xep-hang?chi-so=population&"+month), " ")
 		holds(t, strings.Join(strings.Fields(ranking), " "), "Gia Lai 1 "+persons(first), "Đắk Lắk 2 "+persons(second), "Hà Nội chưa có số liệu – –")

@@ -101,6 +101,9 @@ func (v *view) sparkline(i indicator.Indicator) template.HTML {
 	if len(c.windows) < 3 {
 		c = v.course(1)
 	}
+	if !v.recent(c) {
+		return ""
+	}
 	var values []float64
 	for _, m := range c.windows[max(0, len(c.windows)-points):] {
 		f := v.of(i, c.Place, m)

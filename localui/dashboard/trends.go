@@ -22,6 +22,9 @@ type course struct {
 	books   string          // likewise, such as "9/12"
 }
 
+// recent reports whether c reaches the last quarter of the selected months, so that its end can stand for them.
+func (v *view) recent(c course) bool { return c.months.To+3 >= v.end() }
+
 // course returns rolling spans of the given number of months over which the same books have reported.
 func (v *view) course(months int) course {
 	long, step := population.Period(months-1), population.Period(min(months, 3))
@@ -29,11 +32,15 @@ func (v *view) course(months int) course {
 	if from == 0 {
 		return course{Place: v.place, windows: []report.Months{{From: v.end() - long, To: v.end()}}}
 	}
-	if v.path == YearbookPath && months == 12 && end-from >= 5*12 {
-		step = 12 // enough years for one point each
+	points := maxPoints
+	// A yearbook charts the last twelve months, and whole years if there are enough.
+	if v.path == YearbookPath && months == 1 {
+		points = 12
+	} else if v.path == YearbookPath && end+1-from >= 4*12 {
+		step = 12
 	}
 	c := course{Place: steady, months: report.Months{From: from, To: end}, windows: []report.Months{{From: max(from, end-long), To: end}}}
-	for to := end - step; to-long >= from && len(c.windows) < maxPoints; to -= step {
+	for to := end - step; to-long >= from && len(c.windows) < points; to -= step {
 		c.windows = append(c.windows, report.Months{From: to - long, To: to})
 	}
 	slices.Reverse(c.windows)

@@ -128,6 +128,9 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	for _, note := range notes {
 		d.PageNotes = append(d.PageNotes, cmp.Or(v.shortNotes[note], note))
 	}
+	if d.Leading > 0 && d.Panels[1].Note != "" { // the first screen has no room for the note on its trends
+		d.PageNotes = append(d.PageNotes, v.Text("atlas.trends_note", "note", d.Panels[1].Note))
+	}
 	if len(d.Tiles) > 0 && d.Tiles[0].Distinct != "" { // for the files
 		d.Notes = append(d.Notes, v.distinctText("atlas.say_distinct"))
 	}

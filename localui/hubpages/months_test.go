@@ -115,10 +115,13 @@ func TestMonthlyReportPages(t *testing.T) {
 		units = append(units, fsm.UnitRow{Code: fmt.Sprint(99100 + i), Kind: "phuong", Name: fmt.Sprint("Tân Thành ", i), Province: synthetic.ProvinceCode})
 	}
 	o.must(o.Hub.AddUnits(t.Context(), units))
-	if page := o.open("/", nil, 200, "5/167 xã"); len(page) > 100_000 {
-		t.Errorf("the board has %d bytes", len(page))
+	if page := o.open("/", nil, 200, "5/167 xã", "<summary>Chưa tham gia: 160</summary>", "<li>Phường Tân Thành 7</li>", "!xa=99107",
+		`<progress value="7" max="167">`, `<progress value="5" max="167">`); len(page) > 30_000 {
+		t.Errorf("got a board of %d bytes, want at most 30,000", len(page))
 	}
 	o.readsColumns()
+	o.open("/?loc=not_joined", nil, 200, "xa=99107")
+	o.open("/?q=tan+thanh+7", nil, 200, "xa=99107")
 	if paper, dir := o.open("/tong-hop.pdf?ky=2026-Q2", nil, 200, "%PDF"), os.Getenv("TRAMXA_SHOTS"); dir != "" {
 		o.must(os.WriteFile(filepath.Join(dir, "sum.pdf"), []byte(paper), 0o644))
 	}
