@@ -71,9 +71,12 @@ func (v *view) about(i indicator.Indicator, u Urgency, figure, text string) Conc
 	return Concern{u, figure, text, v.either("atlas.see_communes", "atlas.see_hamlets"), v.href(tablePath, "chi-so", i.Code)}
 }
 
-// brief is like amount, but leaves out a unit that is a word.
-func (v *view) brief(i indicator.Indicator, value float64) string {
-	text, _, _ := strings.Cut(v.amount(i, value), " ")
+// brief formats a figure with its unit, unless that is a word.
+func (v *view) brief(i indicator.Indicator, f indicator.Figure) string {
+	text, _, _ := strings.Cut(v.amount(i, f.Value), " ")
+	if f.Small {
+		text += "*"
+	}
 	return text
 }
 
@@ -100,7 +103,7 @@ func (v *view) goalConcerns() (list []Concern) {
 			if !certain {
 				u, text = Routine, text+" "+v.Text("atlas.concern_chance")
 			}
-			list = append(list, v.about(i, u, v.brief(i, f.Value), text))
+			list = append(list, v.about(i, u, v.brief(i, f), text))
 		}
 		switch {
 		case !f.Known:

@@ -17,14 +17,18 @@ func (v *view) dashboard() *document {
 	d.Tiles[0].Distinct = v.distinctText("atlas.distinct")
 	vital := v.events("atlas.vital", "births", "deaths", leadHeight)
 	d.Panels, d.Leading = []panel{v.pyramid(), vital}, 2
-	if v.land.Shapes != nil || len(v.land.Points) > 0 {
-		d.Panels = []panel{v.overviewMap(), vital, d.Panels[0]}
+	if m, ok := v.overviewMap(); ok {
+		d.Panels = []panel{m, vital, d.Panels[0]}
 	}
 	if !v.external {
 		d.Panels = append(d.Panels, v.checks(), v.methods())
 	}
-	d.Panels = append(d.Panels, v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12), v.trend(named("ageing_index"), 1),
-		v.events("atlas.moves", "arrivals", "departures", 0), v.events("atlas.marriages", "married", "divorced", 0), v.indicators())
+	d.Panels = append(d.Panels, v.trend(named("fertility"), 12), v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12),
+		v.trend(named("ageing_index"), 1), v.events("atlas.moves", "arrivals", "departures", 0), v.events("atlas.marriages", "married", "divorced", 0), v.indicators())
+	if v.onScreen() { // the first screen has no room for the chart's numbers
+		vital.Folded = true
+		d.Panels = append(d.Panels, vital)
+	}
 	return d
 }
 

@@ -36,20 +36,27 @@ func (v *view) mapPage() *document {
 	return v.indicatorPage(append(panels, ranking, v.parts())...)
 }
 
-// overviewMap returns the dashboard's map. It labels only the selected part, or else the one that its finding names.
-func (v *view) overviewMap() panel {
+// overviewMap returns the dashboard's map. ok is false if no part has an outline or a location. Among outlines it labels
+// only the selected part, or else the one that its finding names.
+func (v *view) overviewMap() (_ panel, ok bool) {
 	m := v.chartMaps(v.selected, v.months)[0]
+	if !slices.ContainsFunc(m.Areas, func(a chart.Area) bool { return a.Rings != nil || a.Point[0] != 0 }) {
+		return panel{}, false
+	}
 	m.None, m.Absent, m.Small, m.Height = v.Text("atlas.key_none"), v.Text("atlas.key_absent"), v.Text("atlas.key_small"), leadHeight
+	if !v.hamlets { // the map's own page lists the parts without an outline
+		m.Areas = slices.DeleteFunc(m.Areas, func(a chart.Area) bool { return a.Rings == nil })
+	}
 	labeled := v.place.Code
 	if top, ok := v.highest(v.selected); ok && labeled == "" {
 		labeled = top.Code
 	}
 	for n, a := range m.Areas {
-		if a.Code != labeled {
+		if a.Code != labeled && a.Rings != nil {
 			m.Areas[n].Name, m.Areas[n].Text = "", ""
 		}
 	}
-	return panel{Title: v.heading(v.selected), Finding: v.spreadFinding(v.selected), Drawing: m.Drawing(v.number), Links: []link{v.link("atlas.map", MapPath)}}
+	return panel{Title: v.heading(v.selected), Finding: v.spreadFinding(v.selected), Drawing: m.Drawing(v.number), Links: []link{v.link("atlas.map", MapPath)}}, true
 }
 
 // borderLinks returns links to the same map in other borders: those at the end of the period if they
