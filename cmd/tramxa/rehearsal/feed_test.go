@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/appliance/population"
+	"tramxa/cmd/tramxa/rehearsal/families"
 	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed/feedtest"
 )
@@ -28,7 +29,7 @@ func (p *province) compareFeed(t *testing.T) {
 	db := must(pgx.Connect(t.Context(), server.URL("postgres")))
 	defer db.Close(t.Context())
 	must(db.Exec(t.Context(), "SET jit = off; ANALYZE"))
-	for _, place := range p.somePlaces() {
+	for _, place := range p.some(p.yearEndPlaces()) { // the SQL adds up whole books
 		for _, in := range somePeriods {
 			got := must(feedtest.Indicators(t.Context(), db, 52, place.Code, population.MonthPeriod(year, int(in.From)), population.MonthPeriod(year, int(in.To))))
 			for code, want := range place.Indicators(in.Period) {
@@ -36,6 +37,13 @@ func (p *province) compareFeed(t *testing.T) {
 					t.Errorf("%s: %s = %v, want %+v", describe(place, in), code, c, want)
 				}
 			}
+		}
+	}
+	for _, place := range p.model.Split.Places(p.model.Books[1]) {
+		var got int
+		must(0, db.QueryRow(t.Context(), "SELECT count(*) FROM tramxa.resident_commune WHERE commune = $1", place.Code).Scan(&got))
+		if want := place.Population(time.December, families.Everyone); got != want {
+			t.Errorf("got %d residents of %s after the split, want %d", got, place.Title(), want)
 		}
 	}
 	for month := time.January; month <= time.December; month++ {

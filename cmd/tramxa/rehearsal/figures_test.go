@@ -58,10 +58,18 @@ func (p *province) communes() []families.Place { return p.model.Communes(p.now()
 // allPlaces returns the province and its communes.
 func (p *province) allPlaces() []families.Place { return append(p.communes(), p.model.Whole()) }
 
-// somePlaces returns the province, its largest commune, the silent one, the one that skips months and the merged one.
-func (p *province) somePlaces() []families.Place {
-	return slices.DeleteFunc(p.allPlaces(), func(place families.Place) bool {
-		return !slices.Contains([]string{"", p.model.Books[0].Code, p.model.Books[1].Code, p.model.Books[2].Code, p.model.Merger.To.Code}, place.Code)
+// yearEndPlaces is like allPlaces, within the borders before the split.
+func (p *province) yearEndPlaces() []families.Place {
+	return append(p.model.Communes(day(time.December, 31)), p.model.Whole())
+}
+
+func (p *province) somePlaces() []families.Place { return p.some(p.allPlaces()) }
+
+// some keeps the province, its largest commune, the silent one, the merged one, and both parts of the one
+// that skips months.
+func (p *province) some(places []families.Place) []families.Place {
+	return slices.DeleteFunc(places, func(place families.Place) bool {
+		return !slices.Contains([]string{"", p.model.Books[0].Code, p.model.Books[1].Code, p.model.Books[2].Code, p.model.Merger.To.Code, p.model.Split.To.Code}, place.Code)
 	})
 }
 

@@ -21,6 +21,7 @@ import (
 // every output of the hub with the simulation.
 func TestProvince(t *testing.T) {
 	p := newProvince(t)
+	t.Run("without duplicates", p.compareDistinct)
 	t.Run("figures", p.compareFigures)
 	t.Run("measures", p.compareMeasures)
 	t.Run("forecast", p.compareForecast)
@@ -78,6 +79,9 @@ func newProvince(t *testing.T) *province {
 	p.model.Finish()
 	p.importOutlines(t)
 	p.travel(day(time.December+1, 20))
+	p.splitCommune(t)
+	p.replaceSilentStation(t)
+	p.dispute(t)
 	for _, b := range p.model.Books {
 		if !b.Silent {
 			p.stations[b.Code].sync()

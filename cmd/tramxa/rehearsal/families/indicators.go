@@ -127,7 +127,7 @@ func (p Place) checked(in Period, kind, checkKind string, match func(e, check Ev
 		if !b.hasRecorded(checkKind, in.To) {
 			continue
 		}
-		events, checks := b.observed(kind, in), b.observed(checkKind, Period{To: time.December})
+		events, checks := b.observed(kind, in), b.entire().observed(checkKind, Period{To: time.December})
 		of += len(events)
 		n += countFunc(events, func(e Event) bool {
 			return slices.ContainsFunc(checks, func(check Event) bool { return match(e, check) })
@@ -142,7 +142,7 @@ func (p Place) elderlyChecked(in Period) Figure {
 		if !b.hasRecorded("elder", in.To) || b.monthsReported(in) == 0 {
 			continue
 		}
-		checks := b.observed("elder", in)
+		checks := b.entire().observed("elder", in)
 		of += b.population(in.To, Aged(60, 200))
 		n += b.population(in.To, func(r Resident, age int) bool {
 			return age >= 60 && slices.ContainsFunc(checks, func(e Event) bool { return e.Who.ID == r.ID })

@@ -26,6 +26,8 @@ func (p *Province) Communes(day time.Time) []Place {
 	for _, b := range p.Books {
 		if slices.Contains(p.Merger.From, b.Code) && !day.Before(p.Merger.Day) {
 			merged.Books = append(merged.Books, b)
+		} else if b.Code == p.Split.From && !day.Before(p.Split.Day) {
+			list = append(list, p.Split.Places(b)...)
 		} else {
 			list = append(list, Place{b.Unit, []*Book{b}})
 		}
@@ -60,7 +62,7 @@ func (p Place) LastReported() (last time.Month) {
 
 // Reported reports whether a month of the book is closed or has a vital event, a move or a health check.
 func (b *Book) Reported(month time.Month) bool {
-	return month >= b.OpeningMonth() && month <= b.Closed || slices.ContainsFunc(b.Events, func(e Event) bool {
+	return month >= b.OpeningMonth() && month <= b.Closed || slices.ContainsFunc(b.entire().Events, func(e Event) bool {
 		return e.Month == month && !slices.Contains([]string{"pregnant", "start", "stop"}, e.Kind) && !e.Date.Before(b.Opened)
 	})
 }

@@ -28,6 +28,7 @@ type Province struct {
 	Books  []*Book
 	Absent Unit // the commune that has no book
 	Merger Merger
+	Split  Split
 }
 
 // A Book is the register of one commune. Month 0 is December of the previous year.
@@ -51,6 +52,7 @@ type Book struct {
 	Events  []Event
 
 	backlog []Event
+	whole   *Book // set in a part of a split book
 }
 
 // An Event is an event of one person that a book records.
@@ -74,6 +76,7 @@ func NewProvince(seed uint64, persons, year int) *Province {
 	day := func(month time.Month, day int) time.Time { return time.Date(year, month, day, 0, 0, 0, 0, time.UTC) }
 	p := &Province{Absent: Unit{"23800", "Xã", "Đèo Sương"},
 		Merger: Merger{From: []string{"23773", "23776"}, To: Unit{"23700", "Xã", "Sen Ngà"}, Day: day(time.July, 1)},
+		Split:  Split{From: "23767", Area: 2, To: Unit{"23803", "Xã", "Suối Đá"}, Day: day(time.December+1, 1)},
 		Books: []*Book{
 			{Unit: Unit{"23764", "Xã", "Suối Mơ"}, Opened: day(time.January, 0), Last: 12, Closed: 12},
 			{Unit: Unit{"23767", "Phường", "Bến Trăng"}, Opened: day(time.January, 1), Last: 12, Closed: 7, Skipped: []time.Month{8, 10}},
