@@ -9,6 +9,8 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
+	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/movers/casetest"
 )
 
@@ -143,6 +145,14 @@ func TestRemovalLongAfterAMoveIsNoCase(t *testing.T) {
 	s.Today = s.Today.AddDays(NearDays + 1)
 	s.remove(2, id)
 	s.asks(nothing, 0)
+}
+
+func TestSuccessorHasNoSurplusBeforeItCounts(t *testing.T) {
+	s, _, _ := duplicate(t)
+	must(0, docstore.Write(t.Context(), s.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 3, New: 2, From: s.Last + 2}})))
+	if r := s.match(); r.Surplus.At(s.Last+1) != 0 || r.Surplus.At(s.Last+2) != 1 {
+		t.Errorf("got the surplus %v, want 1 from %s", r.Surplus, s.Last+2)
+	}
 }
 
 // TestCasesFollowTheModel runs one seed, or 30 with TRAMXA_LONG.
