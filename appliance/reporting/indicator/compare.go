@@ -7,10 +7,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// steady returns the months up to until that b can compare with each other: those that it has reported
-// from the first day to the last, and after which under 5% of its population was first registered. If b has
-// gaps, they are from its longest run of reported months.
-func (b *Book) steady(until population.Period) (first, last population.Period) {
+// bounds returns the first and last month up to until that b can compare with each other: those that it has
+// reported from the first day to the last, and after which under 5% of its population was first registered.
+// Unless b is a pool, there may be gaps between them.
+func (b *Book) bounds(until population.Period) (first, last population.Period) {
 	if b.pool != nil {
 		m := b.pooledAt(min(until, b.end()-1))
 		return max(1, m.steadyFirst), m.steadyLast
@@ -21,25 +21,55 @@ func (b *Book) steady(until population.Period) (first, last population.Period) {
 	if until = min(b.end()-1, until); b.Span.Today.Days() < until.Last().Days() {
 		until = min(until, population.PeriodOf(b.Span.Today)) - 1
 	}
-	first, last = 1, 0
-	for from, to := range b.Span.Runs(0, until) {
-		if last == 0 || to-from >= last-first {
-			first, last = from, to
-		}
-	}
-	if last == 0 {
+	first, last = b.Span.First(), b.Span.LastThrough(until)
+	if first == 0 || last < first {
 		return 1, 0
 	}
 	registered, persons := 0, b.At(last).Total()
-	for per := last; per >= first && per > b.Span.First(); per-- {
+	for per := last; per > first; per-- {
 		if registered += int(b.At(per).Events[Registered]); registered*20 > persons {
 			return per + 1, last
 		}
 	}
-	if first == b.Span.First() && b.Span.Opened.Day > 1 {
+	if b.Span.Opened.Day > 1 {
 		first++
 	}
 	return first, last
+}
+
+// gaps returns the months within [from, to] that b has skipped. The bounds of a pool include none.
+func (b *Book) gaps(from, to population.Period) []population.Period {
+	if b.pool != nil {
+		return nil
+	}
+	return b.Span.GapsIn(from, to)
+}
+
+// steady returns the longest run of reported months within b's bounds; of equal runs, the last.
+func (b *Book) steady(until population.Period) (first, last population.Period) {
+	from, to := b.bounds(until)
+	if b.gaps(from, to) == nil {
+		return from, to
+	}
+	first, last = 1, 0
+	for from, to := range b.Span.Runs(from, to) {
+		if last == 0 || to-from >= last-first {
+			first, last = from, to
+		}
+	}
+	return first, last
+}
+
+// runTo returns the first month of the run of comparable months that ends with last, or last+1 if there is none.
+func (b *Book) runTo(last population.Period) population.Period {
+	first, end := b.bounds(last)
+	if end != last {
+		return last + 1
+	}
+	if gaps := b.gaps(first, last); gaps != nil {
+		return gaps[len(gaps)-1] + 1
+	}
+	return first
 }
 
 // subset returns p without its books.
@@ -55,7 +85,7 @@ func (p Place) Matched(from, to, thenFrom, thenTo population.Period) (now, then 
 	name := fmt.Sprint(from, to, thenFrom, thenTo)
 	now, then = p.subset("now "+name), p.subset("then "+name)
 	for _, b := range p.books() {
-		first, last := b.steady(max(to, thenTo))
+		first, last := b.bounds(max(to, thenTo))
 		other := b
 		b.from, b.to, other.from, other.to = max(from, first), min(to, last), max(thenFrom, first), min(thenTo, last)
 		if b.from > b.to || other.from > other.to {
@@ -63,10 +93,11 @@ func (p Place) Matched(from, to, thenFrom, thenTo population.Period) (now, then 
 		}
 		if to-from == thenTo-thenFrom {
 			skip, keep := max(b.from-from, other.from-thenFrom), min(b.to-from, other.to-thenFrom)
-			if b.from, b.to, other.from, other.to = from+skip, from+keep, thenFrom+skip, thenFrom+keep; skip > keep {
+			if b.from, b.to, other.from, other.to = from+skip, from+keep, thenFrom+skip, thenFrom+keep; skip > keep || !shareGaps(&b, &other) {
 				continue
 			}
-		} else if first > min(from, thenFrom) || last < min(max(to, thenTo), population.PeriodOf(p.Today).Prev()) {
+		} else if first > min(from, thenFrom) || last < min(max(to, thenTo), population.PeriodOf(p.Today).Prev()) ||
+			b.gaps(from, to) != nil || b.gaps(thenFrom, thenTo) != nil {
 			continue
 		}
 		b.recordedBy, other.recordedBy = min(b.to, other.to), min(b.to, other.to)
@@ -75,9 +106,40 @@ func (p Place) Matched(from, to, thenFrom, thenTo population.Period) (now, then 
 	return now, then
 }
 
+// shareGaps makes two copies of a book, which are limited to equally long periods, skip the months that
+// either has skipped. It reports whether any month remains.
+func shareGaps(a, b *Book) bool {
+	if a.gaps(a.from, a.to) == nil && b.gaps(b.from, b.to) == nil {
+		return true
+	}
+	var shared, skipped []population.Period // counted from the start of the period
+	for i := range a.to - a.from + 1 {
+		if a.Span.Contains(a.from+i) && b.Span.Contains(b.from+i) {
+			shared = append(shared, i)
+		} else {
+			skipped = append(skipped, i)
+		}
+	}
+	if shared == nil {
+		return false
+	}
+	first, last := shared[0], shared[len(shared)-1]
+	for _, k := range [...]*Book{a, b} {
+		gaps := slices.Clone(k.Span.Gaps)
+		for _, i := range skipped {
+			if first < i && i < last {
+				gaps, k.sharesGaps = append(gaps, k.from+i), true
+			}
+		}
+		slices.Sort(gaps)
+		k.from, k.to, k.Span.Gaps = k.from+first, k.from+last, slices.Compact(gaps)
+	}
+	return true
+}
+
 // Steady returns the part of p for a trend that ends by the month until: a set of books, and the
-// months [from, to] that all of them have reported. At least half of p's books have reported the
-// month to; from is the month that gives the most book-months. from is 0 if no book has a full month.
+// months [from, to] that all of them have reported. to is the median end of the books' longest runs
+// of months; from is the month that gives the most book-months. from is 0 if no book has a full month.
 func (p Place) Steady(until population.Period) (steady Place, from, to population.Period) {
 	var ends []population.Period
 	for _, b := range p.books() {
@@ -92,7 +154,7 @@ func (p Place) Steady(until population.Period) (steady Place, from, to populatio
 	to = ends[len(ends)/2]
 	var starts []population.Period
 	for _, b := range p.books() {
-		if first, last := b.steady(to); first <= last && last == to {
+		if first := b.runTo(to); first <= to {
 			starts = append(starts, slices.Repeat([]population.Period{first}, b.size())...)
 		}
 	}
@@ -111,7 +173,7 @@ func (p Place) Steady(until population.Period) (steady Place, from, to populatio
 func (p Place) Throughout(from, to population.Period) Place {
 	part := p.subset(fmt.Sprint("throughout ", from, to))
 	for _, b := range p.books() {
-		if first, last := b.steady(to); first <= from && last == to {
+		if b.runTo(to) <= from {
 			b.from, b.to = from, to
 			part.Books = append(part.Books, b)
 		}
@@ -124,7 +186,7 @@ func (p Place) Throughout(from, to population.Period) Place {
 func (p Place) Followed(start, end population.Period) Place {
 	books := []Book{}
 	for _, b := range p.books() {
-		if first, last := b.steady(end); first <= start+1 && last == end && b.Span.First() <= start {
+		if b.runTo(end) <= min(start+1, end) && b.Span.First() <= start {
 			books = append(books, b)
 		}
 	}

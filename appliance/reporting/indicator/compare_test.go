@@ -2,6 +2,7 @@ package indicator
 
 import (
 	"math"
+	"math/rand/v2"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -53,6 +54,94 @@ func TestComparisonsUseTheSameBooks(t *testing.T) {
 	}
 	if n := p.Followed(january+5, january+23).At(january + 23).Total(); n != 1000 {
 		t.Errorf("%d persons were followed from June 2025, want 1000", n)
+	}
+}
+
+// skipping returns a book like constant whose open months include the gaps.
+func skipping(first, last population.Period, births int32, gaps ...population.Period) Book {
+	b := constant(first, last, births)
+	b.Span.Closed, b.Span.Gaps = 0, gaps
+	for _, per := range gaps {
+		b.At(per).Flows = Flows{}
+	}
+	return b
+}
+
+func TestComparisonsUseAllSharedMonths(t *testing.T) {
+	rng, first, last := rand.New(rand.NewPCG(4, 1)), january-36, january+23
+	for range 500 {
+		var gaps []population.Period
+		reported, oneIn := map[population.Period]bool{last: true}, 2+rng.IntN(30)
+		for per := first; per < last; per++ {
+			if reported[per] = rng.IntN(oneIn) > 0; !reported[per] {
+				gaps = append(gaps, per)
+			}
+		}
+		p := NewPlace("", "", today, skipping(first, last, 1, gaps...))
+		to := last - population.Period(rng.IntN(12))
+		from := to - population.Period(rng.IntN(18))
+		shared, whole, earlier := 0, true, reported[from-12]
+		for per := from; per <= to; per++ {
+			if whole = whole && reported[per]; reported[per] && reported[per-12] {
+				shared++
+			}
+		}
+		now, then := p.Matched(from, to, from-12, to-12)
+		if a, b := now.Sum(from, to), then.Sum(from-12, to-12); a.n(Births) != shared || b.n(Births) != shared || a.Months != shared || b.Months != shared {
+			t.Fatalf("%s to %s with the gaps %v: got %d births in %d months and %d in %d, want %d", from, to, gaps, a.n(Births), a.Months, b.n(Births), b.Months, shared)
+		}
+		if got := p.Throughout(from, to).NumBooks() == 1; got != whole {
+			t.Fatalf("%s to %s with the gaps %v: got Throughout = %v, want %v", from, to, gaps, got, whole)
+		}
+		if got := p.Followed(from-1, to).NumBooks() == 1; got != whole {
+			t.Fatalf("%s to %s with the gaps %v: got Followed = %v, want %v", from, to, gaps, got, whole)
+		}
+		if now, _ := p.Matched(from, to, from-12, from-12); (now.NumBooks() == 1) != (whole && earlier) {
+			t.Fatalf("%s to %s with the gaps %v: got %d books that compare with one month, want one: %v", from, to, gaps, now.NumBooks(), whole && earlier)
+		}
+	}
+}
+
+func TestTrendKeepsABookWithAnEarlierGap(t *testing.T) {
+	p := NewPlace("", "", today, constant(january+12, january+23, 1), skipping(january-36, january+23, 10, january+5))
+	if steady, from, to := p.Steady(january + 23); steady.NumBooks() != 2 || from != january+12 || to != january+23 {
+		t.Errorf("got %d books from %s to %s, want both in 2026", steady.NumBooks(), from, to)
+	}
+}
+
+// A skipped month has no checks of the elderly, so the other year would look better.
+func TestElderlyChecksAreNotComparedOverGaps(t *testing.T) {
+	b := skipping(january, january+23, 1, january+5)
+	for i := range b.Months {
+		m := &b.Months[i]
+		m.Persons[population.Male][70], m.Events[ElderlyChecked], m.Examined[0] = 100, 1, 1
+	}
+	p := NewPlace("", "", today, b)
+	check, _ := ByCode("elderly_check")
+	now, _ := p.Matched(january+12, january+23, january, january+11)
+	if all, matched := check.Of(p.Sum(january+12, january+23)), check.Of(now.Sum(january+12, january+23)); !all.Known || matched.Known {
+		t.Errorf("got %+v for the year and %+v for the comparison, want only the first known", all, matched)
+	}
+}
+
+func TestFallIsPartialIfTheYearBeforeIs(t *testing.T) {
+	fall, _ := ByCode("sex_ratio_at_birth_fall")
+	for name, c := range map[string]struct {
+		other   Book
+		partial bool
+	}{
+		"both years":              {constant(january, january+23, 2), false},
+		"opened in the base year": {constant(january+11, january+23, 2), true},
+		"opened after it":         {constant(january+12, january+23, 2), true},
+		"a gap in it":             {skipping(january, january+23, 2, january+3), true},
+	} {
+		whole := constant(january, january+23, 2)
+		for i := range whole.Months {
+			whole.Months[i].Events[Boys], whole.Months[i].Events[Girls] = 1, 1
+		}
+		if got := fall.Of(NewPlace("", "", today, whole, c.other).Sum(january+12, january+23)); !got.Known || got.Partial != c.partial {
+			t.Errorf("%s: got %+v, want partial: %v", name, got, c.partial)
+		}
 	}
 }
 

@@ -26,7 +26,7 @@ func (i Indicator) Of(s *Sum) Figure {
 		return Figure{}
 	}
 	f := i.of(s)
-	f.Open, f.Partial = s.Extent.Open, s.Extent.Partial()
+	f.Open, f.Partial = s.Extent.Open, f.Partial || s.Extent.Partial()
 	return f
 }
 
@@ -133,7 +133,11 @@ var All = []Indicator{
 		of:      func(s *Sum) Figure { return odds(s.n(Boys), s.n(Girls)).without(s.n(Births) - s.n(Boys) - s.n(Girls)) }},
 	{Code: "sex_ratio_at_birth_fall", Name: i18n.Text{Vi: "Mức giảm tỷ số giới tính khi sinh", En: "Fall in the sex ratio at birth"}, Unit: i18n.Text{Vi: "điểm", En: "points"}, Decimals: 1,
 		Formula: i18n.Text{Vi: "Tỷ số cùng kỳ năm trước − tỷ số kỳ này; số âm là tăng", En: "The ratio of a year earlier − that of the period; negative if it rose"},
-		of:      func(s *Sum) Figure { return fall(odds(s.baseBoys, s.baseGirls), odds(s.n(Boys), s.n(Girls))) }},
+		of: func(s *Sum) Figure {
+			f := fall(odds(s.baseBoys, s.baseGirls), odds(s.n(Boys), s.n(Girls)))
+			f.Partial = f.Known && s.base.Partial()
+			return f
+		}},
 	{Code: "second_births", Name: i18n.Text{Vi: "Tỷ lệ sinh con thứ hai", En: "Second births"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Phụ nữ sinh con thứ hai ÷ phụ nữ sinh con rõ con thứ mấy × 100", En: "Women who had a second child ÷ women who had a child of known order × 100"},
 		of: func(s *Sum) Figure {
@@ -176,7 +180,7 @@ var All = []Indicator{
 	{Code: "premarital_check", Name: i18n.Text{Vi: "Tỷ lệ khám trước khi kết hôn", En: "Checks before marriage"}, Unit: percent, Decimals: 1, Health: true, Goal: 90,
 		Formula: i18n.Text{Vi: "Người kết hôn đã được tư vấn, khám trước đó ÷ số người kết hôn × 100", En: "Persons advised and checked before their wedding ÷ persons who married × 100"}, of: checked(premarital)},
 	{Code: "premarital_couples", Name: i18n.Text{Vi: "Tỷ lệ cặp khám trước kết hôn", En: "Couples checked before marriage"}, Unit: percent, Decimals: 1, Health: true,
-		Formula: i18n.Text{Vi: "Cặp đã được tư vấn, khám sức khỏe ÷ số cặp kết hôn × 100", En: "Couples counseled and examined ÷ couples who married × 100"},
+		Formula: i18n.Text{Vi: "Cặp đã được tư vấn, khám sức khỏe ÷ số cặp kết hôn × 100; cặp ở hai xã tính ở mỗi xã", En: "Couples counseled and examined ÷ couples who married × 100; a couple from two communes counts in each"},
 		of: func(s *Sum) Figure {
 			return Share(s.n(CounselledWeddings), s.n(Weddings)).without(s.n(Married) - s.n(SecondPartners) - s.n(Weddings))
 		}},

@@ -17,6 +17,7 @@ type Book struct {
 	// A comparison limits a book to the months [from, to], and to the kinds of health data that
 	// it had recorded by the month recordedBy. Zero means no limit.
 	from, to, recordedBy population.Period
+	sharesGaps           bool // a comparison has added the gaps of its other period to Span
 
 	pool *pool // set if the Book stands for several; see PooledBook
 }

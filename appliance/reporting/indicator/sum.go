@@ -20,8 +20,9 @@ type Sum struct {
 	Couples [Methods]int32
 
 	health              [healthTopics]fraction
-	registeredLate      int // persons first registered after their book's opening month
-	baseBoys, baseGirls int // born in the same months a year earlier; 0 if the range exceeds a year
+	registeredLate      int    // persons first registered after their book's opening month
+	baseBoys, baseGirls int    // born in the same months a year earlier; 0 if the range exceeds a year
+	base                Extent // of those months; a book that opened after them is late
 }
 
 // Extent says which books a Sum covers.
@@ -67,7 +68,7 @@ func (p Place) Sum(from, to population.Period) *Sum {
 	for _, b := range p.books() {
 		first, last := max(from, b.from), min(to, cmp.Or(b.to, to))
 		if to-from < 12 && first > 12 {
-			s.addBase(&b, first-12, last-12)
+			s.addBase(&b, first, last)
 		}
 		if first <= last && b.pool != nil {
 			s.addPool(&b, first, last, reported[first-from:])
@@ -111,12 +112,25 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 	s.addHealth(b, &flows, from, to, reporting)
 }
 
-// addBase adds the boys and girls that b has reported in the months [from, to].
+// addBase adds the boys and girls that b has reported a year before the months [from, to].
 func (s *Sum) addBase(b *Book, from, to population.Period) {
-	for per := from; per <= min(to, b.end()); per++ {
+	for per := from - 12; per <= min(to-12, b.end()); per++ {
 		if m := b.At(per); b.pool != nil || b.Span.Contains(per) {
 			s.baseBoys, s.baseGirls = s.baseBoys+int(m.Events[Boys]), s.baseGirls+int(m.Events[Girls])
 		}
+	}
+	cover := func(span *coverage.Span, successor bool, end population.Period) {
+		if opened := span.First(); opened != 0 && opened <= to && end >= from-12 && from <= to {
+			s.base.add(span, successor, from-12, min(to-12, end), false)
+		}
+	}
+	if b.pool == nil {
+		cover(&b.Span, b.Successor, b.end()-1)
+		return
+	}
+	for i := range b.pool.members {
+		m := &b.pool.members[i]
+		cover(&m.Span, m.Successor, cmp.Or(m.Until, to))
 	}
 }
 
@@ -175,7 +189,7 @@ func (s *Sum) addHealth(b *Book, f *Flows, from, to population.Period, reporting
 	for t, part := range b.fractions(f, end, int(to-from)+1) {
 		sum := &s.health[t]
 		switch {
-		case b.firstRecord(topic(t), cmp.Or(b.recordedBy, to)) == 0 || topic(t) == elderly && !reporting:
+		case b.firstRecord(topic(t), cmp.Or(b.recordedBy, to)) == 0 || topic(t) == elderly && (!reporting || b.sharesGaps): // Examined cannot leave out a month
 			sum.unrecorded++
 			continue
 		case topic(t) == contraception:
