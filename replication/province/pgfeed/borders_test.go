@@ -141,13 +141,33 @@ func TestSchemaOfRelease4f50703IsFed(t *testing.T) {
 	if did := restricted.pass(f, fed, false); !did.Outdated || did.Changed != 2 {
 		t.Errorf("got %+v for a user who may not migrate, want both stations in an outdated schema", did)
 	}
+	// The older schema gets exactly the rows that its release wrote, so a check after the upgrade finds no difference.
+	const weddings = "SELECT count(*) > 0 FROM tramxa.tally WHERE what = 'wedding_counselled'"
+	bride := db.person(1, "sex = 2")
+	w.Write(1, population.Marriage{A: bride, OtherName: "Lê Văn Rể", Counselled: true, Date: w.Last.First(), Period: w.Last + 1})
+	w.SetDay((w.Last + 2).First())
+	if restricted.pass(f, fed, false); db.ask(weddings) != "false" {
+		t.Error("got tallies of weddings in the older schema, want none")
+	}
+	if c, err := f.Check(t.Context(), restricted.of(fed)); err != nil || !c.Equal {
+		t.Errorf("got %+v, %v; want equal counts", c, err)
+	}
 	later := w.Last + 4
 	w.SetDay((later + 1).First())
 	w.Write(1, population.PeriodClosed{Period: w.Last + 1}, population.Death{Person: db.person(1, "sex = 1"), Date: later.First(), Period: later})
 	if did := db.pass(f, fed, false); did.Outdated || did.Rebuilt != 2 {
 		t.Errorf("got %+v, want both stations rewritten in a current schema", did)
 	}
+	// An earlier release's SQL restores its view, which takes gaps for months without events.
+	db.do(string(released))
+	if did := restricted.pass(f, fed, false); !did.Outdated {
+		t.Errorf("got %+v for the older view, want an outdated schema", did)
+	}
+	if did := db.pass(f, fed, false); did.Outdated || did.Changed != 0 {
+		t.Errorf("got %+v, want a current schema and no station rewritten", did)
+	}
 	for query, want := range map[string]string{
+		weddings: "true",
 		"SELECT gaps FROM tramxa.station WHERE station = 1":                               fmt.Sprintf("{%s,%s}", (later - 2).First(), (later - 1).First()),
 		"SELECT array_agg(month ORDER BY month) FROM analysis WHERE station = 1 AND open": fmt.Sprintf("{%s}", later.First()),
 	} {

@@ -40,6 +40,7 @@ type database struct {
 	conn     *postgres.Conn
 	province int
 	writable map[string]bool // the tables and columns that the user may write, as "table" and "table.column"
+	oldView  bool            // observed_month is missing or ignores station.gaps
 	cursors  map[journal.Station]cursor
 	version  string // of the province's row in the table source, when the cursors were read
 }
@@ -82,7 +83,7 @@ func (db *database) prepare(ctx context.Context, hub, own string, claim bool) er
 		return db.readWritable(ctx)
 	})
 	switch {
-	case err != nil, exists && (!claim || db.current()):
+	case err != nil, exists && (!claim || !db.outdated()):
 		return err
 	case exists:
 		return db.migrate(ctx)

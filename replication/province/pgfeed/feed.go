@@ -36,7 +36,7 @@ type SyncResult struct {
 	Rows     int64 `json:"rows"`    // written
 	// Summaries is the number of monthly summaries that were added or replaced.
 	Summaries int `json:"summaries"`
-	// Outdated reports that the database lacks tables or columns which the feed could not add.
+	// Outdated reports that the database lacks tables, columns or views which the feed could not add.
 	Outdated bool `json:"schema_outdated,omitempty"`
 }
 
@@ -112,7 +112,7 @@ func (f Feed) Sync(ctx context.Context, t Target, rebuild bool) (SyncResult, err
 		return SyncResult{}, err
 	}
 	defer p.db.close()
-	fed := SyncResult{Stations: len(p.roll.numbers), Outdated: !p.db.current()}
+	fed := SyncResult{Stations: len(p.roll.numbers), Outdated: p.db.outdated()}
 	err = p.run(ctx, func(s journal.Station) error {
 		err := p.station(ctx, s, rebuild, &fed)
 		if errors.Is(err, errCounts) { // the rows were modified outside the feed
@@ -143,9 +143,7 @@ func (p *pass) station(ctx context.Context, s journal.Station, rebuild bool, fed
 		if rebuild {
 			after = 0
 		}
-		if out, err = buildUpdate(v.Register(s), p.db.province, after, p.month); err == nil {
-			out.to = to
-		}
+		out, err = buildUpdate(v.Register(s), p.db.province, to, after, p.month)
 		return err
 	})
 	if err != nil || out == nil {
@@ -216,7 +214,7 @@ func (p *pass) check(ctx context.Context, s journal.Station, c *CheckResult) err
 	var to cursor
 	err := p.Hub.View(func(v *fsm.View) (err error) {
 		if to, _, err = p.place(v, s); err == nil {
-			has, err = buildUpdate(v.Register(s), p.db.province, uint64(to.seq), p.month)
+			has, err = buildUpdate(v.Register(s), p.db.province, to, uint64(to.seq), p.month)
 		}
 		return err
 	})

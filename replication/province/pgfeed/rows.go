@@ -81,8 +81,8 @@ type update struct {
 
 // buildUpdate counts all rows of a register and encodes those that changed after the given sequence, or
 // all if it is 0.
-func buildUpdate(book *register.View, province int, after uint64, month population.Period) (*update, error) {
-	p := &update{station: book.Station(), whole: after == 0, month: month, book: book, opening: book.Opening()}
+func buildUpdate(book *register.View, province int, to cursor, after uint64, month population.Period) (*update, error) {
+	p := &update{station: book.Station(), to: to, whole: after == 0, month: month, book: book, opening: book.Opening()}
 	for i, t := range ofBook {
 		p.sheets[i] = &copyData{table: t, leading: fmt.Sprintf("%d\t%d", province, p.station)}
 	}
@@ -254,7 +254,9 @@ func (p *update) tally(book *register.View) error {
 			add(month, "elderly_last_check", months, n)
 		}
 		for event, what := range checks {
-			add(month, what, 0, m.Events[event])
+			if p.to.full || event != indicator.CounselledWeddings { // an older schema's counts must match without them
+				add(month, what, 0, m.Events[event])
+			}
 		}
 	}
 	return err

@@ -40,7 +40,7 @@ func (db *database) createTables(ctx context.Context, lockTimeout time.Duration)
 	return db.transactWith(ctx, fmt.Sprintf("SET LOCAL lock_timeout = %d; SELECT pg_advisory_xact_lock(%d, 0);\n%s", lockTimeout.Milliseconds(), locks, sql), db.readWritable)
 }
 
-// readWritable reads which of the province's tables and columns exist and may be written.
+// readWritable reads which of the province's tables and columns exist and may be written, and checks the view observed_month.
 func (db *database) readWritable(ctx context.Context) error {
 	rows, err := db.query(ctx, 2, `SELECT c.relname, a.attname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid
 		WHERE c.relnamespace = to_regnamespace($1) AND c.relname = ANY($2) AND a.attnum > 0 AND NOT a.attisdropped
@@ -49,6 +49,15 @@ func (db *database) readWritable(ctx context.Context) error {
 	for _, row := range rows {
 		db.writable[row[0]], db.writable[row[0]+"."+row[1]] = true, true
 	}
+	if err != nil {
+		return err
+	}
+	// The SQL of an earlier release replaces the view, as when its hub adds another province.
+	rows, err = db.query(ctx, 1, `SELECT 1 FROM pg_catalog.pg_class v JOIN pg_catalog.pg_namespace n ON n.oid = v.relnamespace
+		JOIN pg_catalog.pg_rewrite r ON r.ev_class = v.oid JOIN pg_catalog.pg_depend d ON (d.classid, d.objid) = (r.tableoid, r.oid)
+		JOIN pg_catalog.pg_attribute a ON (a.attrelid, a.attnum) = (d.refobjid, d.refobjsubid)
+		WHERE n.nspname = 'tramxa' AND v.relname = 'observed_month' AND a.attname = 'gaps'`)
+	db.oldView = len(rows) == 0
 	return err
 }
 
@@ -71,6 +80,9 @@ func (db *database) current() bool {
 	return true
 }
 
+// outdated reports whether the SQL of Schema must run.
+func (db *database) outdated() bool { return !db.current() || db.oldView }
+
 // lacks reports whether the table with index i in ofBook is missing from a database of an earlier release.
 func (db *database) lacks(i int) bool { return i > tallies && !db.writable[ofBook[i].name] }
 
@@ -86,5 +98,5 @@ func (db *database) migrate(ctx context.Context) error {
 }
 
 // OutdatedAdvice says what to do if SyncResult.Outdated is set.
-const OutdatedAdvice = "the database lacks this release's newer tables, so their rows were not sent: " +
+const OutdatedAdvice = "the database lacks this release's newer tables, columns or views, so their rows were not sent: " +
 	"its owner must run the SQL of 'tramxa hub feed schema' and repeat the GRANT statements"

@@ -107,7 +107,8 @@ ALTER TABLE tramxa.event ADD COLUMN IF NOT EXISTS backlog boolean;
 --   prenatal_checked, prenatal_complete, newborn_checked, newborn_complete, premarital_checked, elderly_checked   persons in the month; code 0
 --   prenatal_screened, newborn_screened   those of the month's births that were screened in full; code 0
 --   premarital_screened   those of the month's newly married persons who had been checked; code 0
---   wedding_counselled    those of the month's weddings whose couple was counseled and examined; code 0. No row means 0
+--   wedding_counselled    those of the month's weddings whose couple was counseled and examined; code 0.
+--                         No row means 0 if cursor.wedding_chain equals chain, and unknown otherwise
 --   elderly_last_check    persons of 60 and over at the month's end, by the months since their last check (0 to 11)
 -- A station without any row of a kind has never recorded it: its share is unknown, not 0.
 CREATE TABLE IF NOT EXISTS tramxa.tally (
