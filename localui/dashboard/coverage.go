@@ -131,14 +131,14 @@ func (v *view) partMissingNotes() ([]string, error) {
 // extentNotes says which months and events the figures leave out.
 func (v *view) extentNotes(e indicator.Extent) (notes []string) {
 	if len(v.place.Books) == 1 && v.place.NumBooks() == 1 && !v.land.Level.OfProvinces() {
-		span := v.place.Books[0].Span.Clip(0, v.end())
+		span := v.place.Books[0].Span
 		if e.Late > 0 {
 			notes = append(notes, v.Text("atlas.begun", "month", span.First().Vi()))
 		}
 		switch {
-		case e.Books > 0 && v.place.Books[0].Span.Last < span.First():
+		case e.Books > 0 && span.Last < span.First():
 			notes = append(notes, v.Text("atlas.never_reported"))
-		case e.Silent > 0 && span.Last >= span.First():
+		case e.Silent > 0 && span.Last < v.end():
 			notes = append(notes, v.Text("atlas.silent_since", "month", span.Last.Vi()))
 		}
 		if gaps := span.GapsIn(v.months.From, v.months.To); gaps != nil {

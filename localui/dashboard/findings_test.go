@@ -103,7 +103,7 @@ func TestChangeNeedsComparablePeriods(t *testing.T) {
 		{"a large book joins", "", "", false, []testBook{usual, {now: 30, opened: january}}},
 		{"a small book joins", "", "▲ 50,0%", true, []testBook{usual, {persons: 1000, now: 3, opened: january}}},
 		{"silent for a quarter", "", "▲ 50,0%", true, []testBook{{before: 20, now: 30, last: december - 3}}},
-		{"gaps", "", "", false, []testBook{{before: 20, now: 30, gaps: []population.Period{january + 3, january + 4, january + 5}}}},
+		{"gaps", "", "▲ 50,0%", true, []testBook{{before: 20, now: 30, gaps: []population.Period{january + 3, january + 4, january + 5}}}},
 		{"tiny counts", "", "", false, []testBook{{before: 1, now: 2}}},
 		{"a closed month", "ky=2026-12", "▲ 50,0%", false, []testBook{usual}},
 		{"an open month", "ky=2026-12", "", false, []testBook{{before: 40, now: 20, open: true}}},
@@ -114,6 +114,16 @@ func TestChangeNeedsComparablePeriods(t *testing.T) {
 		}
 		if got := strings.Contains(d.Compared, "cùng sổ"); c.want != "" && got != c.sameBooks {
 			t.Errorf("%s: got the caption %q, want one about the same books: %t", c.name, d.Compared, c.sameBooks)
+		}
+	}
+}
+
+func TestPeriodThatEndsInAGapSaysSo(t *testing.T) {
+	b := testBook{now: 30, opened: january, gaps: []population.Period{january, january + 1, january + 2, january + 4, january + 5}}
+	for query, want := range map[string]string{"ky=2026-Q1": "Sổ bỏ trống 3 tháng, từ tháng 01/2026", "ky=2026-Q2": "Sổ bỏ trống 2 tháng, từ tháng 05/2026"} {
+		got := strings.Join(show(t, Path, query+"&noi=A", (*view).dashboard, b).Notes, " ")
+		if !strings.Contains(got, want) || strings.Contains(got, "mới báo cáo đến") {
+			t.Errorf("%s: got %q, want %q and no end of the reports", query, got, want)
 		}
 	}
 }
