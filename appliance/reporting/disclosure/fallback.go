@@ -55,16 +55,18 @@ func includes(total, c Cell) bool {
 	return true
 }
 
-// hideAround hides the counts that c is added to, and the totals that include them. It is the
+// hideAround hides the counts of a place, and the totals that include them. It is the
 // fallback for a cell whose total is published and whose neighbors are too small to form a box.
-func (t *Table) hideAround(c Cell) {
-	rows := []int{0, c[0]}
+func (t *Table) hideAround(row int) {
+	rows := []int{0, row}
 	if t.bounds != nil {
-		rows = append(rows, t.coverRows(c[0])...)
+		rows = append(rows, t.coverRows(row)...)
 	}
-	for other := range t.Cells() {
-		if i := t.index(other); t.state[i] == shown && !t.isKnown(i) && slices.Contains(rows, other[0]) {
-			t.state[i] = hidden
+	for _, row := range rows {
+		for i := row * t.stride[0]; i < (row+1)*t.stride[0]; i++ {
+			if t.state[i] == shown && !t.isKnown(i) {
+				t.state[i] = hidden
+			}
 		}
 	}
 }
@@ -78,7 +80,7 @@ func (t *Table) coverRows(row int) (rows []int) {
 			others = append(others, i)
 		}
 	}
-	slices.SortStableFunc(others, func(a, b int) int { return cmp.Compare(t.Count(Cell{b}), t.Count(Cell{a})) })
+	slices.SortStableFunc(others, func(a, b int) int { return cmp.Compare(t.counts[b*t.stride[0]], t.counts[a*t.stride[0]]) })
 	sums := make([]int, t.stride[0])
 	for _, other := range others {
 		counts, needed := t.counts[t.index(Cell{other}):][:len(sums)], rows == nil

@@ -75,13 +75,16 @@ func (t *Table) index(c Cell) (i int) {
 // Cells returns the cells of t, totals included. The last axis varies fastest.
 func (t *Table) Cells() iter.Seq[Cell] {
 	return func(yield func(Cell) bool) {
-		for i := range t.counts {
-			var c Cell
-			for axis := range c {
-				c[axis] = i / t.stride[axis] % t.size[axis]
-			}
+		var c Cell
+		for range t.counts {
 			if (t.signs == nil || c[balanceAxis] != 0) && !yield(c) {
 				return
+			}
+			for axis := len(c) - 1; axis >= 0; axis-- {
+				if c[axis]++; c[axis] < t.size[axis] {
+					break
+				}
+				c[axis] = 0
 			}
 		}
 	}
@@ -164,12 +167,14 @@ func (t *Table) Suppress() {
 			list = append(list, c)
 		}
 	}
+	around := -1 // the last row that needed the fallback
 	for _, c := range list {
 		s := search{Table: t, from: c, least: math.MaxInt}
 		s.corners[0] = corner{t.index(c), 1}
 		s.extend(0, 1, 0, MinCount, min(MinCount, t.slack(t.index(c))))
-		if s.best == nil && !t.hideSwap(c) {
-			t.hideAround(c)
+		if s.best == nil && !t.hideSwap(c) && c[0] != around {
+			around = c[0]
+			t.hideAround(around)
 		}
 		for _, k := range s.best {
 			t.state[k.index] = max(t.state[k.index], hidden)
