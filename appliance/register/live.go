@@ -24,9 +24,10 @@ type book struct {
 	inForce   uint8                       // active data level of a Tx; 0 in a read-only view
 	rowLevel  uint8                       // data level of the rows, including the record being applied
 
-	duplicates duplicates
-	slot       *Slot
-	kinLinks   map[population.ID][]kin.DatedLink // by household; nil except after BeginBulk
+	duplicates  duplicates
+	territories *TerritoryCache // may be nil
+	slot        *Slot
+	kinLinks    map[population.ID][]kin.DatedLink // by household; nil except after BeginBulk
 }
 
 // written returns entry seq as originally written. It returns nil if the record is missing or

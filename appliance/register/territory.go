@@ -1,9 +1,12 @@
 package register
 
 import (
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 )
@@ -11,13 +14,50 @@ import (
 // Territory returns the hamlets, areas and collaborators with their history. It is folded
 // from the entries on first use and cached until one of them changes.
 func (v *View) Territory() *territory.Map {
-	if v.book.territory != nil {
-		return v.book.territory
+	b := v.book
+	if b.territory != nil {
+		return b.territory
 	}
+	var t, shared *foldedTerritory
+	if b.territories != nil {
+		shared = b.territories.latest.Load()
+		t = shared.follow(v)
+	}
+	bad := badblocks.Count()
+	if t == nil {
+		t = v.foldTerritory()
+	}
+	// The records of a Tx may be rolled back.
+	if b.territories != nil && b.inForce == 0 && v.Err() == nil && badblocks.Count() == bad && (shared == nil || shared.seq < t.seq) {
+		b.territories.latest.CompareAndSwap(shared, t)
+	}
+	b.territory = t.Map
+	return t.Map
+}
+
+// A TerritoryCache shares the Territory among the views of one journal. Folding it takes longer than most
+// pages of a ward. The zero value is empty.
+type TerritoryCache struct {
+	latest atomic.Pointer[foldedTerritory]
+}
+
+// UseTerritoryCache makes Territory use c. If v belongs to a Tx, that must have begun at the newest record.
+func (v *View) UseTerritoryCache(c *TerritoryCache) { v.book.territories = c }
+
+// A foldedTerritory is the Territory at record seq.
+type foldedTerritory struct {
+	*territory.Map
+	seq       uint64
+	newest    time.Time // of the entries about users
+	corrected bool      // recordedAt has replaced the time of one of them
+}
+
+func (v *View) foldTerritory() *foldedTerritory {
+	t := &foldedTerritory{seq: v.NewestSeq()}
 	refs := []population.Ref{population.TerritoryRef, population.OriginsRef}
-	for _, t := range []population.EntityType{population.TypeArea, population.TypeUser} {
-		for _, id := range v.entities(t) {
-			refs = append(refs, population.Ref{Type: t, ID: id})
+	for _, typ := range []population.EntityType{population.TypeArea, population.TypeUser} {
+		for _, id := range v.entities(typ) {
+			refs = append(refs, population.Ref{Type: typ, ID: id})
 		}
 	}
 	var entries []territory.Entry
@@ -25,30 +65,68 @@ func (v *View) Territory() *territory.Map {
 		for _, l := range v.LiveEntries(ref) {
 			e := territory.Entry{LiveEntry: l}
 			if ref.Type == population.TypeUser {
-				e.Recorded = population.DateOf(v.recordedAt(l.Seq))
+				at, corrected := v.recordedAt(l.Seq)
+				if e.Recorded, t.corrected = population.DateOf(at), t.corrected || corrected; at.After(t.newest) {
+					t.newest = at
+				}
 			}
 			entries = append(entries, e)
 		}
 	}
-	v.book.territory = territory.Fold(entries)
-	return v.book.territory
+	t.Map = territory.Fold(entries)
+	return t
+}
+
+// maxTerritoryLag is the number of new records above which folding the Territory is cheaper than reading them.
+const maxTerritoryLag = 100
+
+// follow returns t at v's newest record, or nil if t is nil or the Territory may differ there.
+func (t *foldedTerritory) follow(v *View) *foldedTerritory {
+	head := v.NewestSeq()
+	switch {
+	case t == nil || t.seq == head:
+		return t
+	case t.seq > head || head-t.seq > maxTerritoryLag || t.corrected:
+		return nil
+	}
+	for seq := t.seq + 1; seq <= head; seq++ {
+		if _, behind := v.timeBefore(seq, t.newest); behind {
+			return nil
+		}
+	}
+	same := true
+	err := v.ChangesSince(t.seq, func(c Change) bool {
+		same = !slices.ContainsFunc(c.Refs, func(r population.Ref) bool {
+			return r.Type == population.TypeArea || r.Type == population.TypeUser || r.Type == population.TypeTerritory
+		})
+		return same
+	})
+	if err != nil || !same {
+		return nil
+	}
+	return &foldedTerritory{Map: t.Map, seq: head, newest: t.newest}
 }
 
 // recordedAt returns when a record was written. If a later record with a checked time is
-// months earlier, the clock was ahead, and that record's time is returned. It samples the
+// months earlier, the clock was ahead, and that record's time is returned as corrected. It samples the
 // later records at doubling distances.
-func (v *View) recordedAt(seq uint64) time.Time {
+func (v *View) recordedAt(seq uint64) (at time.Time, corrected bool) {
 	m, _ := v.Meta(seq)
 	at, head := clock.RecordTime(m.Envelope.At, m.Envelope.Offset), uint64(v.Applied())
 	for step, next := uint64(1), seq; next < head; step *= 2 {
 		next = min(seq+step, head)
-		m, ok := v.Meta(next)
-		t := clock.RecordTime(m.Envelope.At, m.Envelope.Offset)
-		if ok && (m.Envelope.Trusted || m.Envelope.Offset != 0) && t.After(clock.Earliest) && at.Sub(t) > clock.MaxGap {
-			return t
+		if t, behind := v.timeBefore(next, at); behind {
+			return t, true
 		}
 	}
-	return at
+	return at, false
+}
+
+// timeBefore returns the time of a record, and reports whether it was checked and is months before at.
+func (v *View) timeBefore(seq uint64, at time.Time) (time.Time, bool) {
+	m, ok := v.Meta(seq)
+	t := clock.RecordTime(m.Envelope.At, m.Envelope.Offset)
+	return t, ok && (m.Envelope.Trusted || m.Envelope.Offset != 0) && t.After(clock.Earliest) && at.Sub(t) > clock.MaxGap
 }
 
 // completeArea sets a's current hamlet name and its origin from Territory, because an area's stored row

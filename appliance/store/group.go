@@ -80,10 +80,14 @@ type group struct {
 }
 
 // BeginImport makes commands use a [register.LookupCache] until end is called. It takes some megabytes, and
-// pays off if the commands are going to write most of the register.
+// pays off if the commands are going to write most of the register. Checkpoints wait until then, because each
+// would soon be out of date.
 func (s *Store) BeginImport() (end func()) {
 	s.imports.Add(1)
-	return func() { s.imports.Add(-1) }
+	return func() {
+		s.imports.Add(-1)
+		s.requestCheckpoint()
+	}
 }
 
 func (s *Store) newGroup() *group {
@@ -97,6 +101,7 @@ func (s *Store) newGroup() *group {
 	}
 	g.reg.TrackChecksum(&g.sum)
 	g.reg.View().UseDuplicateCache(&s.duplicates)
+	g.reg.View().UseTerritoryCache(&s.view.territory)
 	return g
 }
 

@@ -250,6 +250,7 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 	view := register.NewView(txn, s.origin.Station)
 	view.UseDuplicateCache(&s.duplicates)
 	view.UseSlot(&v.derived)
+	view.UseTerritoryCache(&v.territory)
 	returned := false
 	defer func() {
 		if !returned { // fn panicked, possibly in badger on a corrupt block

@@ -32,7 +32,9 @@ type view struct {
 	lookups       register.LookupCache // used by the writer during an import
 	badBlocksSeen atomic.Uint64        // value of badblocks.Count when the rows were last known to be intact
 
-	derived register.Slot // shared by the readers; a rebuilt view starts with an empty one
+	// The readers share these caches. A rebuilt view starts with empty ones.
+	derived   register.Slot
+	territory register.TerritoryCache
 
 	mu      sync.Mutex
 	readers map[uint64]int // open read transactions by their timestamp

@@ -114,13 +114,18 @@ func (s *Store) committed(last journal.Seq, records int, rows uint64) {
 	s.stats.records += uint64(records)
 	s.stats.size = rows
 	s.statusMu.Unlock()
-	if s.checkpointDue() {
+	s.requestCheckpoint()
+	s.notify()
+}
+
+// requestCheckpoint starts a checkpoint in the background if one is due.
+func (s *Store) requestCheckpoint() {
+	if s.imports.Load() == 0 && s.checkpointDue() {
 		select {
 		case s.due <- struct{}{}:
 		default:
 		}
 	}
-	s.notify()
 }
 
 func (s *Store) checkpointDue() bool {
