@@ -1,6 +1,7 @@
 package facts_test
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/dgraph-io/badger/v4"
@@ -22,15 +23,16 @@ func must[T any](value T, err error) T {
 
 // book is an in-memory register.
 type book struct {
-	t  testing.TB
-	db *badger.DB
+	t     testing.TB
+	db    *badger.DB
+	level uint8 // the active data level; 0 is the highest
 }
 
 func newBook(t testing.TB) *book {
 	db := must(badger.OpenManaged(badger.DefaultOptions("").WithInMemory(true).WithLogger(nil).
 		WithMemTableSize(16 << 20).WithNumMemtables(2).WithNumCompactors(2).WithMetricsEnabled(false)))
 	t.Cleanup(func() { must(0, db.Close()) })
-	return &book{t, db}
+	return &book{t: t, db: db}
 }
 
 // muddled returns a register with the given number of months.
@@ -47,6 +49,7 @@ func muddled(t testing.TB, seed uint64, households, months int) (*book, *muddlet
 func (b *book) apply(entries ...population.Entry) (*badger.Txn, *register.Tx) {
 	txn := b.db.NewTransactionAt(^uint64(0)>>1, true)
 	tx := register.Begin(txn, 7)
+	tx.SetLevel(cmp.Or(b.level, register.MaxLevel()))
 	for _, e := range entries {
 		kind, version, body, err := population.EncodeBody(mint, e)
 		if err != nil {

@@ -54,6 +54,7 @@ type Cache struct {
 	mu      sync.Mutex    // held while deriving; guards updates and all writes to latest
 	updates []update      // consecutive, ending at latest
 	load    func() *Facts // see SetLoader
+	folded  bool          // all records up to latest are known to be folded
 }
 
 // An update records what the records in (from, to] refer to, so that the facts can be taken back for an older view.
@@ -86,7 +87,7 @@ func (c *Cache) SetLoader(load func() *Facts) {
 }
 
 func (c *Cache) set(f *Facts) {
-	c.updates, c.load = nil, nil
+	c.updates, c.load, c.folded = nil, nil, false
 	c.latest.Store(f)
 }
 
@@ -112,12 +113,19 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 		c.set(c.load())
 	}
 	was := c.Latest()
+	defer func() {
+		if f := c.Latest(); f != nil && f.Seq == seq && f.Level == level {
+			c.folded = allFolded(v)
+		}
+	}()
+	// A higher level changes earlier rows only if it folds records that were skipped.
+	refolded := was != nil && was.Level != level && !(c.folded && was.Level < level)
 	switch {
 	case was != nil && was.Seq == seq && was.Level == level:
 		return was, v.Err()
 	case was != nil && was.Seq > seq:
 		return intact(func() (*Facts, error) { return c.rewind(v, was) })
-	case was == nil || was.Level != level || seq-was.Seq > uint64(100+len(was.Persons)/10):
+	case was == nil || refolded || seq-was.Seq > uint64(100+len(was.Persons)/10):
 		f, err := intact(func() (*Facts, error) { return Derive(v) })
 		if err == nil {
 			c.set(f)
@@ -138,10 +146,16 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 	return f, err
 }
 
+func allFolded(v *register.View) bool {
+	all := true
+	err := v.EachUnfolded(func(uint64, register.SkipReason) bool { all = false; return false })
+	return all && err == nil
+}
+
 // rewind returns the facts of v, which is older than latest.
 func (c *Cache) rewind(v *register.View, latest *Facts) (*Facts, error) {
 	seq := v.NewestSeq()
-	if len(c.updates) == 0 || c.updates[0].from > seq {
+	if len(c.updates) == 0 || c.updates[0].from > seq || v.Level() != latest.Level {
 		return Derive(v)
 	}
 	t := newTouched()

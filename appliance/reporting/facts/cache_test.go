@@ -150,3 +150,51 @@ func TestAge(t *testing.T) {
 		t.Errorf("an unknown date gives the age %d", age)
 	}
 }
+
+// TestRisingLevel checks that the first record of a higher data level costs no more than any other, and that
+// the facts include an earlier record that the higher level has folded.
+func TestRisingLevel(t *testing.T) {
+	t.Parallel()
+	for _, pending := range []bool{false, true} {
+		b, m, cache := newBook(t), muddletest.New(1, mint, 200), new(facts.Cache)
+		atLevel1 := func(entries ...population.Entry) {
+			b.level = 1
+			b.write(entries...)
+			b.level = 0
+		}
+		var member population.ID
+		for _, e := range m.Opening() {
+			if h, ok := e.(population.HouseholdOpened); ok {
+				member = h.Members[0].ID
+			}
+			if kind, version, _, _ := population.EncodeBody(mint, e); register.LevelOf(kind, version) == 1 {
+				atLevel1(e)
+			}
+		}
+		check := population.HealthChecked{Person: member, What: 1, Date: muddletest.Start.Last(), Period: muddletest.Start}
+		if pending {
+			atLevel1(check)
+		}
+		first := b.view()
+		was := must(cache.Facts(first))
+		if pending {
+			txn, tx := b.apply()
+			must(tx.DeleteDerivedRows(1 << 20))
+			for more := true; more; {
+				_, more, _ = tx.RefoldNext()
+			}
+			must(0, tx.Flush())
+			must(0, txn.CommitAt(uint64(tx.Applied())+1, nil))
+		} else {
+			b.write(check)
+		}
+		v := b.view()
+		got := must(cache.Facts(v))
+		if rows := v.RowsRead(); !pending && rows > first.RowsRead()/4 {
+			t.Errorf("got %d rows read, want far fewer than the book's %d", rows, first.RowsRead())
+		}
+		if got.Level <= was.Level || !got.Equal(must(facts.Derive(v))) {
+			t.Errorf("pending %v: got facts of level %d after %d, want a higher level and the derived facts", pending, got.Level, was.Level)
+		}
+	}
+}

@@ -123,12 +123,12 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 // step further, because a vasectomy may be recorded for a former wife, who is matched with him by her
 // households.
 func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
-	if v.Level() != was.Level || v.Opening() != was.Opening {
+	if v.Opening() != was.Opening {
 		return Derive(v)
 	}
 	if len(t.persons)+len(t.households) == 0 {
 		f := *was
-		if f.Seq = v.NewestSeq(); t.places {
+		if f.Seq, f.Level = v.NewestSeq(), v.Level(); t.places {
 			f.places = new(placesCache)
 		}
 		return &f, v.Err()
