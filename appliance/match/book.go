@@ -10,15 +10,16 @@ import (
 // another record as duplicates. Ref and Household are register ids; Household is 0 in a
 // collective household, whose members are not a family.
 func ReadPersons(v *register.View, gone bool) ([]Person, error) {
-	people, _, err := readPersons(v, gone)
+	var people []Person
+	err := eachPerson(v, gone, func(p *Person, _ population.ID) { people = append(people, *p) })
 	return people, err
 }
 
-// readPersons is like ReadPersons, and also returns each person's last household, even a collective one.
-func readPersons(v *register.View, gone bool) (out []Person, homes []population.ID, err error) {
+// eachPerson calls fn for the persons that ReadPersons returns, with the last household, even a collective one.
+func eachPerson(v *register.View, gone bool, fn func(p *Person, home population.ID)) error {
 	areas := make(map[population.ID]population.ID)
 	shared := make(map[uint64]bool)
-	err = v.Households(func(h *population.Household) bool {
+	err := v.Households(func(h *population.Household) bool {
 		areas[h.ID] = h.Area
 		if h.Type == population.KindCollective {
 			shared[uint64(h.ID)] = true
@@ -26,20 +27,19 @@ func readPersons(v *register.View, gone bool) (out []Person, homes []population.
 		return true
 	})
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	err = v.Persons(func(p *population.Person) bool {
+	return v.Persons(func(p *population.Person) bool {
 		if p.Same == 0 && (p.Active() || gone && p.DiedOrLeft()) {
 			home := p.LastStay().Household
 			q := NewPerson(p, areas[home])
 			if q.Household = uint64(home); shared[q.Household] {
 				q.Household = 0
 			}
-			out, homes = append(out, q), append(homes, home)
+			fn(&q, home)
 		}
 		return true
 	})
-	return out, homes, err
 }
 
 // NewPerson converts a person of the register, who lives in the given area, to a Person for matching.

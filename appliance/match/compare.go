@@ -32,7 +32,7 @@ func (x *Index) MatchRows(list []Person) []RowMatch {
 
 // differences returns the fields in which p differs from the indexed person, and those that only p has.
 func (x *Index) differences(at int, p *Person) (differs, lacks []population.Field) {
-	have, said := &x.list[at], newRecord(p)
+	have, said := &x.list[at], newRecord(p, nil)
 	look := func(f population.Field, book, list, same bool) {
 		switch {
 		case !list:

@@ -129,6 +129,9 @@ func weighSex(a, b *record) (evidence, Reason) {
 	return evidence{-6, -6}, SexDiffers
 }
 
+// sameKin is the largest result of weighKin.
+const sameKin = 10
+
 // weighKin returns the evidence from comparing two persons' mothers, fathers or spouses. same reports
 // whether the two relatives are one person or have the same name.
 func weighKin(a, b kin) (bits float64, same bool) {
@@ -136,7 +139,7 @@ func weighKin(a, b kin) (bits float64, same bool) {
 	case a.key3 == 0 || b.key3 == 0:
 		return 0, false
 	case a.at != 0 && a.at == b.at:
-		return 10, true
+		return sameKin, true
 	case a.key3 == b.key3:
 		return min(a.bits, b.bits, 9), true
 	}

@@ -1,7 +1,6 @@
 package match
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/binary"
@@ -31,20 +30,20 @@ const keyColumns = keyKinds + looseKeys
 
 // NewFinder searches the whole register. If ctx ends first, the search finishes in the background without v.
 func NewFinder(ctx context.Context, v *register.View) (*Finder, error) {
-	people, homes, err := readPersons(v, true)
+	f, done, b := new(Finder), make(chan struct{}), newBuilder(len(v.PersonIDs()))
+	err := eachPerson(v, true, func(p *Person, home population.ID) {
+		f.IDs, f.Homes, f.Sums = append(f.IDs, population.ID(p.Ref)), append(f.Homes, home), append(f.Sums, p.sum())
+		b.add(p)
+	})
 	if err != nil {
 		return nil, err
 	}
-	f, done := &Finder{Homes: homes}, make(chan struct{})
 	go func() {
 		defer close(done)
-		f.IDs, f.Sums, f.Days = make([]population.ID, len(people)), make([]uint32, len(people)), make([]int32, len(people))
-		for i := range people {
-			f.IDs[i], f.Sums[i] = population.ID(people[i].Ref), people[i].sum()
-		}
-		s := newSearch(NewIndex(people), nil) // the last use of people, which takes much memory
-		pairs := s.findPairs(rounds)
-		f.Model, f.Pairs, s.Index.keys = s.model, duplicatesOf(f.IDs, pairs), nil
+		x := b.index(nil)
+		b = nil // free the memory
+		s := newSearch(x, nil)
+		f.Model, f.Pairs, f.Days = s.model, duplicatesOf(f.IDs, s.findPairs(rounds)), make([]int32, len(f.IDs))
 		for k := range f.Keys {
 			f.Keys[k] = make([]byte, 2*len(f.IDs))
 		}
@@ -97,7 +96,7 @@ func (f *Finder) Digest() (total uint64) {
 // Finder. A small register, in which every person changes the model, is searched whole. After an error f
 // must not be used.
 func (f *Finder) Update(ctx context.Context, v *register.View, touched []population.ID) error {
-	u := update{f, v, make(map[population.ID]*Person)}
+	u := update{f, v, make(map[population.ID]*Person), make(map[population.ID]*population.Person)}
 	changed, near := make(idSet), make(idSet)
 	for _, id := range touched {
 		near[id] = true
@@ -151,8 +150,21 @@ func (f *Finder) addMembers(set idSet, home population.ID) {
 // An update is one call of Finder.Update.
 type update struct {
 	*Finder
-	v    *register.View
-	read map[population.ID]*Person
+	v      *register.View
+	read   map[population.ID]*Person
+	states map[population.ID]*population.Person
+}
+
+// state returns a person of the register, or nil if ReadPersons omits the id.
+func (u *update) state(id population.ID) *population.Person {
+	p, ok := u.states[id]
+	if !ok && id != 0 {
+		if p = u.v.Person(id); p != nil && (p.Same != 0 || !p.Active() && !p.DiedOrLeft()) {
+			p = nil
+		}
+		u.states[id] = p
+	}
+	return p
 }
 
 // person returns a person as ReadPersons does, or nil if that omits the id.
@@ -161,7 +173,7 @@ func (u *update) person(id population.ID) *Person {
 	if ok {
 		return q
 	}
-	if p := u.v.Person(id); p != nil && p.Same == 0 && (p.Active() || p.DiedOrLeft()) {
+	if p := u.state(id); p != nil {
 		home := p.LastStay().Household
 		h := cmp.Or(u.v.Household(home), new(population.Household))
 		q = new(NewPerson(p, h.Area))
@@ -189,7 +201,7 @@ func (u *update) refresh(id population.ID) bool {
 			u.Keys[k] = append(u.Keys[k], 0, 0)
 		}
 	}
-	if u.Homes[row] = u.v.Person(id).LastStay().Household; u.Sums[row] == p.sum() {
+	if u.Homes[row] = u.state(id).LastStay().Household; u.Sums[row] == p.sum() {
 		return false
 	}
 	s, ids := u.search(idSet{id: true})
@@ -221,17 +233,7 @@ func (u *update) addPartners(set idSet, id population.ID) {
 	}
 	row, candidates := slices.Index(u.IDs, id), idSet{id: true}
 	for k, column := range u.Keys {
-		var rows []int
-		short := column[2*row : 2*row+2]
-		for at := 0; short[0]|short[1] != 0; at++ {
-			n := bytes.Index(column[at:], short)
-			if n < 0 {
-				break
-			}
-			if at += n; at%2 == 0 {
-				rows = append(rows, at/2)
-			}
-		}
+		rows := rowsWith(column, binary.LittleEndian.Uint16(column[2*row:]))
 		slices.SortStableFunc(rows, func(a, b int) int { return cmp.Compare(u.Days[a], u.Days[b]) })
 		at, reach := slices.Index(rows, row), window
 		if k >= keyKinds {
@@ -241,13 +243,64 @@ func (u *update) addPartners(set idSet, id population.ID) {
 			candidates[u.IDs[r]] = true
 		}
 	}
-	s, ids := u.search(candidates)
-	self := int32(slices.Index(ids, id))
+	// Reading households and relatives takes most of the time, so first drop those whom no relative could save.
+	var ids []population.ID
+	b := newBuilder(len(candidates))
+	for _, other := range slices.Sorted(maps.Keys(candidates)) {
+		if p := u.state(other); p != nil {
+			ids = append(ids, other)
+			b.add(&Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number, Insurance: p.Insurance})
+		}
+	}
+	s, self := newSearch(b.index(u.Model), u.Model), int32(slices.Index(ids, id))
+	for i, other := range ids {
+		if u.state(id).LastStay().Household == u.state(other).LastStay().Household || s.list[self].key3 == 0 || s.list[i].key3 == 0 {
+			continue // a placeholder is compared with the names of relatives
+		}
+		if c, ok := s.compare(self, int32(i)); !ok || s.weights.atMost(&c, u.person(id)) < hopeless {
+			delete(candidates, other)
+		}
+	}
+	s, ids = u.search(candidates)
+	self = int32(slices.Index(ids, id))
 	for i := range ids {
 		if c, ok := s.compare(self, int32(i)); ok && s.hopeful(&c) {
 			set[ids[i]] = true
 		}
 	}
+}
+
+// rowsWith returns the rows of a column of Finder.Keys that have a key. No row has the key 0.
+func rowsWith(column []byte, key uint16) (rows []int) {
+	const ones = 0x0001_0001_0001_0001
+	for at := 0; key != 0 && at < len(column); at += 2 {
+		for ; at+10 <= len(column); at += 8 { // skip four rows at once
+			if x := binary.LittleEndian.Uint64(column[at:]) ^ ones*uint64(key); (x-ones)&^x&(ones<<15) != 0 {
+				break
+			}
+		}
+		if binary.LittleEndian.Uint16(column[at:]) == key {
+			rows = append(rows, at/2)
+		}
+	}
+	return rows
+}
+
+// atMost returns a bound on the log odds of p and a member of another household, whose comparison c
+// ignored their relatives and traits.
+func (w *weights) atMost(c *comparison, p *Person) float64 {
+	bits := w.alone(c)
+	for _, k := range [...]Kin{p.Mother, p.Father, p.Spouse} {
+		if k.Ref != 0 {
+			bits += sameKin
+		}
+	}
+	for f, level := range c.profile {
+		if level == 0 {
+			bits += slices.Max(w.Profile[f][:])
+		}
+	}
+	return bits
 }
 
 // widen adds to a set the persons who are paired with its members, and then everybody's family.

@@ -3,14 +3,16 @@ package match
 import (
 	"cmp"
 	"slices"
+	"sync"
+
+	"tramxa/appliance/population"
 )
 
 // Index is a list of persons prepared for matching. It is immutable and safe for concurrent use.
 type Index struct {
 	list []record
 	freq *frequencies
-	refs map[uint64]int // Ref → position in list
-	keys []keyed        // by key, then as record.order
+	keys func() []keyed // by key, then as record.order; computed on first use
 
 	newest uint16 // latest year of birth
 }
@@ -20,41 +22,80 @@ func NewIndex(people []Person) *Index { return newIndex(people, nil) }
 
 // newIndex is like NewIndex, but takes the frequencies from m unless that is nil.
 func newIndex(people []Person, m *model) *Index {
-	x := &Index{list: make([]record, len(people)), refs: make(map[uint64]int, len(people))}
+	b := newBuilder(len(people))
 	for i := range people {
-		x.list[i] = newRecord(&people[i])
-		if people[i].Ref != 0 {
-			x.refs[people[i].Ref] = i
-		}
+		b.add(&people[i])
 	}
-	for i := range x.list {
-		x.newest = max(x.newest, x.list[i].born.Year)
+	return b.index(m)
+}
+
+// A builder builds an Index without holding the Persons, which would double the memory of a search.
+type builder struct {
+	*Index
+	refs      [][4]uint64          // by position: of the person, the mother, the father and the spouse
+	relatives map[int][3]string    // by position: their names, if the person gives any
+	infants   map[int]string       // by position: the names that may be placeholders
+	namesakes map[nameAndSex]int32 // a position that has each name
+}
+
+type nameAndSex struct {
+	name string
+	sex  population.Sex
+}
+
+// newBuilder returns a builder with room for n persons.
+func newBuilder(n int) *builder {
+	return &builder{&Index{list: make([]record, 0, n)}, make([][4]uint64, 0, n), make(map[int][3]string), make(map[int]string), make(map[nameAndSex]int32)}
+}
+
+func (b *builder) add(p *Person) {
+	var namesake *record
+	at, name := len(b.list), nameAndSex{p.Name, p.Sex}
+	if first, ok := b.namesakes[name]; ok {
+		namesake = &b.list[first]
+	} else {
+		b.namesakes[name] = int32(at)
 	}
+	r := newRecord(p, namesake)
+	b.list, b.refs = append(b.list, r), append(b.refs, [4]uint64{p.Ref, p.Mother.Ref, p.Father.Ref, p.Spouse.Ref})
+	if names := [3]string{p.Mother.Name, p.Father.Name, p.Spouse.Name}; names != [3]string{} {
+		b.relatives[at] = names
+	}
+	if b.newest = max(b.newest, r.born.Year); r.key3 == 0 || r.born.Year+infantYears >= b.newest {
+		b.infants[at] = p.Name
+	}
+}
+
+// index returns the index of the added persons. It takes the frequencies from m unless that is nil.
+func (b *builder) index(m *model) *Index {
+	x := b.Index
+	b.namesakes = nil
 	if m != nil {
 		x.newest, x.freq = max(x.newest, m.Newest), m.Freq
 	}
-	for i := range x.list {
-		x.list[i].readPlaceholder(people[i].Name, x.newest)
+	for at, name := range b.infants {
+		x.list[at].readPlaceholder(name, x.newest)
 	}
 	if m == nil {
 		x.freq = count(x.list)
 	}
+	positions := make(map[uint64]int32, len(x.list))
 	for i := range x.list {
 		x.freq.weigh(&x.list[i])
+		positions[b.refs[i][0]] = int32(i)
 	}
-	for i := range people {
+	for i := range x.list {
 		r := &x.list[i]
-		r.mother, r.father, r.spouse = x.kin(people[i].Mother), x.kin(people[i].Father), x.kin(people[i].Spouse)
+		for n, k := range [...]*kin{&r.mother, &r.father, &r.spouse} {
+			if at, ok := positions[b.refs[i][1+n]]; ok && b.refs[i][1+n] != 0 {
+				*k = kin{at: int(at) + 1, key3: x.list[at].key3, bits: x.list[at].nameBits}
+			} else {
+				*k = x.named(b.relatives[i][n])
+			}
+		}
 	}
-	x.sortKeys()
+	x.keys = sync.OnceValue(func() []keyed { return x.appendKeys(make([]keyed, 0, 12*len(x.list)), 0, 1) })
 	return x
-}
-
-func (x *Index) kin(k Kin) kin {
-	if at, ok := x.refs[k.Ref]; ok && k.Ref != 0 {
-		return kin{at: at + 1, key3: x.list[at].key3, bits: x.list[at].nameBits}
-	}
-	return x.named(k.Name)
 }
 
 func (x *Index) named(name string) kin {
@@ -67,16 +108,19 @@ func (x *Index) named(name string) kin {
 	return kin{key3: r.key3, bits: r.nameBits}
 }
 
-func (x *Index) sortKeys() {
-	x.keys = make([]keyed, 0, 12*len(x.list))
+// appendKeys appends to the empty slice keys one of several parts of the blocking keys, sorted.
+func (x *Index) appendKeys(keys []keyed, part, parts uint64) []keyed {
 	var buf []uint64
 	for i := range x.list {
 		buf = x.list[i].keys(buf[:0])
 		for _, k := range buf {
-			x.keys = append(x.keys, keyed{k, int32(i)})
+			if k/keyKinds%parts == part {
+				keys = append(keys, keyed{k, int32(i)})
+			}
 		}
 	}
-	x.sort(x.keys)
+	x.sort(keys)
+	return keys
 }
 
 func (x *Index) sort(keys []keyed) {
@@ -86,14 +130,6 @@ func (x *Index) sort(keys []keyed) {
 		}
 		return cmp.Or(x.list[a.at].order(&x.list[b.at]), cmp.Compare(a.at, b.at))
 	})
-}
-
-func (x *Index) run(i int) int {
-	n := 1
-	for i+n < len(x.keys) && x.keys[i+n].key == x.keys[i].key {
-		n++
-	}
-	return n
 }
 
 // window is the number of neighbors that a person is compared with when many share a blocking key.

@@ -66,7 +66,7 @@ func (x *Index) Search(p Person) []Pair {
 }
 
 func (x *Index) externalRecord(p *Person) record {
-	r := newRecord(p)
+	r := newRecord(p, nil)
 	r.readPlaceholder(p.Name, x.newest)
 	x.freq.weigh(&r)
 	r.mother, r.father, r.spouse = x.named(p.Mother.Name), x.named(p.Father.Name), x.named(p.Spouse.Name)
@@ -76,11 +76,10 @@ func (x *Index) externalRecord(p *Person) record {
 // appendCandidates appends the positions of the persons who have the given blocking key. If there are
 // many, it appends only those that sort nearest to r.
 func (x *Index) appendCandidates(out []int32, key uint64, r *record) []int32 {
-	i, ok := slices.BinarySearchFunc(x.keys, key, func(k keyed, key uint64) int { return cmp.Compare(k.key, key) })
-	if !ok {
-		return out
-	}
-	run := x.keys[i : i+x.run(i)]
+	keys, byKey := x.keys(), func(k keyed, key uint64) int { return cmp.Compare(k.key, key) }
+	from, _ := slices.BinarySearchFunc(keys, key, byKey)
+	to, _ := slices.BinarySearchFunc(keys, key+1, byKey)
+	run := keys[from:to]
 	if len(run) > 2*window {
 		at, _ := slices.BinarySearchFunc(run, r, func(k keyed, r *record) int { return x.list[k.at].order(r) })
 		run = run[max(at-window, 0):min(at+window, len(run))]

@@ -8,28 +8,28 @@ import (
 
 // record is a Person normalized for comparison.
 type record struct {
-	words        []word // from foldName
-	key1         uint64 // hash of population.StrictNameKey
-	key3         uint64 // hash of the words in any order; 0 for an unnamed person
-	nameBits     float64
-	sex          population.Sex
-	born         population.Date
-	dayBits      float64 // how rare the day of birth is, if exact
-	yearBits     float64
-	number       string
-	numberAgrees bool // the number encodes this record's sex and year of birth
-	insurance    string
-	household    uint64
-	area         uint64
-	mother       kin
-	father       kin
-	spouse       kin
+	words     []word // from foldName
+	key1      uint64 // hash of population.StrictNameKey
+	key3      uint64 // hash of the words in any order; 0 for an unnamed person
+	nameBits  float64
+	dayBits   float64 // how rare the day of birth is, if exact
+	yearBits  float64
+	number    string
+	insurance string
+	household uint64
+	area      uint64
+	mother    kin
+	father    kin
+	spouse    kin
+	plain     string // population.PlainNameKey of the name
+	hint      *hint  // what a placeholder name says, if anything
 
-	relation population.Code
-	traits   [3]population.Code // ethnicity, education, marital status
-	plain    string             // population.PlainNameKey of the name
-	marks    uint16             // diacritics of the last word; see marksOf
-	hint     *hint              // what a placeholder name says, if anything
+	born         population.Date
+	sex          population.Sex
+	numberAgrees bool // the number encodes this record's sex and year of birth
+	relation     population.Code
+	traits       [3]population.Code // ethnicity, education, marital status
+	marks        uint16             // diacritics of the last word; see marksOf
 }
 
 type word struct {
@@ -56,13 +56,17 @@ func hashText(s string) uint64 {
 }
 
 // newRecord normalizes the fields of p that do not depend on other persons in the list.
-func newRecord(p *Person) record {
+// If namesake is not nil, it has p's name and sex, and the result shares its words.
+func newRecord(p *Person, namesake *record) record {
 	r := record{sex: p.Sex, born: p.Born, household: p.Household, area: p.Area,
 		number: cleanNumber(p.Number), insurance: cleanInsurance(p.Insurance)}
-	r.words, r.key3 = foldName(p.Name)
+	if n := namesake; n != nil {
+		r.words, r.key3, r.plain, r.marks, r.key1 = n.words, n.key3, n.plain, n.marks, n.key1
+	} else {
+		r.words, r.key3 = foldName(p.Name)
+		r.plain, r.marks, r.key1 = population.PlainNameKey(p.Name), marksOf(p.Name), hashText(population.StrictNameKey(p.Name))
+	}
 	r.relation, r.traits = p.Relation, [...]population.Code{p.Ethnicity, p.Education, p.Marital}
-	r.plain, r.marks = population.PlainNameKey(p.Name), marksOf(p.Name)
-	r.key1 = hashText(population.StrictNameKey(p.Name))
 	if m, ok := population.DecodePersonalNumber(r.number); ok && m.Year <= population.MaxYear {
 		r.numberAgrees = m.Sex == r.sex && m.Year == int(r.born.Year)
 		if r.born.IsZero() {

@@ -142,10 +142,14 @@ func (s *search) collect() {
 			}
 		}
 	}
-	scan(s.keys, window)
+	const parts = 6 // all keys at once would take as much memory as the records
+	keys := make([]keyed, 0, 14*len(s.list)/parts)
+	for part := range uint64(parts) {
+		keys = s.appendKeys(keys[:0], part, parts)
+		scan(keys, window)
+	}
 	// These keys find pairs with errors in both the name and the date. They are too
 	// common to store in the index, so only the nearest dates are compared.
-	keys := make([]keyed, 0, len(s.list))
 	for kind := range looseKeys {
 		keys = keys[:0]
 		for i := range s.list {

@@ -21,7 +21,7 @@ func WeighPair(a, b Person) PairEvidence {
 	v := weigh(&first, &second, priors{kin: math.Inf(1)})
 	// Namesakes are frequent among millions, so a completely different mother's name weighs
 	// more than a misspelled one.
-	m, n := newRecord(&Person{Name: a.Mother.Name}), newRecord(&Person{Name: b.Mother.Name})
+	m, n := newRecord(&Person{Name: a.Mother.Name}, nil), newRecord(&Person{Name: b.Mother.Name}, nil)
 	if _, why := weighName(&m, &n); why == NameDiffers {
 		v.bits, v.reasons = v.bits-3, append(v.reasons, MotherDiffers)
 	}
