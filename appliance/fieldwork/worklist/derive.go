@@ -18,7 +18,7 @@ import (
 
 // derive computes the tables of v from scratch.
 func derive(ctx context.Context, v *register.View) (tables, error) {
-	t := tables{Seq: v.NewestSeq(), Level: v.Level()}
+	t := tables{Seq: v.NewestSeq()}
 	defer v.EndBulk()
 	if err := v.BeginBulk(true); err != nil {
 		return t, err
@@ -64,7 +64,7 @@ func changedSince(v *register.View, seq uint64) (changed, named idSet, err error
 
 // follow returns the tables of v, given the tables was of an earlier record and the results of changedSince.
 func follow(v *register.View, was *tables, changed, named idSet) tables {
-	t := tables{Seq: v.NewestSeq(), Level: v.Level()}
+	t := tables{Seq: v.NewestSeq()}
 	var maybe [1 << 12]bool // saves most lookups in named
 	for id := range named {
 		maybe[id%population.ID(len(maybe))] = true

@@ -49,7 +49,7 @@ func NewKeeper(book match.Viewer, files Files, log *slog.Logger) *Keeper {
 func (k *Keeper) Lists(v *register.View) (*Lists, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.update(v.Whole())
+	return k.update(k.ctx, v.Whole())
 }
 
 // quickRecords is the number of new records that a page waits for.
@@ -66,12 +66,12 @@ func (k *Keeper) Peek(v *register.View) (*Lists, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if v = v.Whole(); v.NewestSeq() <= k.current(v)+quickRecords {
-		return k.update(v)
+		return k.update(k.ctx, v)
 	}
 	if k.ctx.Err() == nil && !k.slow.Swap(true) {
 		k.background.Go(func() {
 			defer k.slow.Store(false)
-			if err := k.locked(k.ctx, k.updateAndSave); err != nil && k.ctx.Err() == nil {
+			if err := k.Update(k.ctx); err != nil && k.ctx.Err() == nil {
 				k.log.Warn("cannot compute the work lists; the next page will retry", "error", err)
 			}
 		})
@@ -89,7 +89,7 @@ func (k *Keeper) current(v *register.View) uint64 {
 	if l == nil {
 		return 0
 	}
-	if l.t.Seq <= v.NewestSeq() && l.t.Level != v.Level() || k.slot != v.Slot() {
+	if k.slot != v.Slot() {
 		k.slot = v.Slot()
 		k.drop()
 		return 0
@@ -111,7 +111,7 @@ func (k *Keeper) follows(v *register.View) bool {
 	return seq != 0 && v.NewestSeq() <= seq+quickRecords+uint64(len(k.latest.Load().t.Homes)/20)
 }
 
-func (k *Keeper) update(v *register.View) (*Lists, error) {
+func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {
 	follows, was := k.follows(v), k.latest.Load()
 	if follows && was.t.Seq >= v.NewestSeq() {
 		return was, v.Err()
@@ -127,7 +127,7 @@ func (k *Keeper) update(v *register.View) (*Lists, error) {
 			defer k.slow.Store(false)
 		}
 		k.drop()
-		fresh, finder, err := compute(k.ctx, v)
+		fresh, finder, err := compute(ctx, v)
 		if err != nil {
 			return nil, err
 		}
@@ -138,7 +138,7 @@ func (k *Keeper) update(v *register.View) (*Lists, error) {
 	bad := badblocks.Count()
 	changed, named, err := changedSince(v, was.t.Seq)
 	if err == nil {
-		err = k.finder.Update(k.ctx, v, slices.Collect(maps.Keys(changed)))
+		err = k.finder.Update(ctx, v, slices.Collect(maps.Keys(changed)))
 	}
 	if err != nil {
 		return nil, err
@@ -187,21 +187,13 @@ func (k *Keeper) locked(ctx context.Context, fn func(*register.View) error) (err
 	})
 }
 
-func (k *Keeper) updateAndSave(v *register.View) error {
-	if _, err := k.update(v); err != nil {
-		return err
-	}
-	return k.save(quickRecords / 2) // so that the first page after a power cut need not wait
-}
-
-// Update brings the lists up to date, unless they must be computed from scratch, and writes them if the file
-// is much older.
+// Update brings the lists up to date, and writes them if the file is missing or much older.
 func (k *Keeper) Update(ctx context.Context) error {
 	return k.locked(ctx, func(v *register.View) error {
-		if !k.follows(v) {
-			return nil
+		if _, err := k.update(ctx, v); err != nil {
+			return err
 		}
-		return k.updateAndSave(v)
+		return k.save(quickRecords / 2) // so that the first page after a power cut need not wait
 	})
 }
 
@@ -211,7 +203,7 @@ func (k *Keeper) Update(ctx context.Context) error {
 func (k *Keeper) Verify(ctx context.Context) error {
 	return k.locked(ctx, func(v *register.View) error {
 		followed := k.follows(v)
-		kept, err := k.update(v)
+		kept, err := k.update(ctx, v)
 		if err != nil || !followed || kept.t.Seq != v.NewestSeq() { // there is nothing to compare
 			return cmp.Or(err, k.save(0))
 		}

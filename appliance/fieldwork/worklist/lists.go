@@ -31,8 +31,7 @@ type Lists struct {
 
 // tables holds the rows that a register determines exactly. The fields are exported for encoding.
 type tables struct {
-	Seq   uint64 // the newest record included
-	Level uint8
+	Seq uint64 // the newest record included
 
 	// These rows belong to households.
 	Reads       table[population.ID] // the persons and other households that its rows depend on
