@@ -78,13 +78,14 @@ type Store struct {
 
 // file is the cached state of one slip file. mu is held while a change is written.
 type file struct {
-	mu    sync.Mutex
-	slip  Slip
-	crypt crypt
-	good  int    // length of the valid prefix; 0 if there is no file yet
-	sum   uint32 // CRC-32 of the prefix
-	dirty bool   // a write failed, so bytes after the prefix are unacknowledged
-	whole bool   // the prefix is synced and nothing follows it
+	mu     sync.Mutex
+	slip   Slip
+	crypt  crypt
+	good   int    // length of the valid prefix; 0 if there is no file yet
+	sum    uint32 // CRC-32 of the prefix
+	dirty  bool   // a write failed, so bytes after the prefix are unacknowledged
+	absent bool   // the last load found no file
+	whole  bool   // the prefix is synced and nothing follows it
 }
 
 // Open returns the slip store of a station, creating its directory if needed.
@@ -145,11 +146,11 @@ func (s *Store) IsEmpty() (bool, error) {
 }
 
 // Unapproved returns the keys of the areas' slips from month first through last that are begun and not approved, or
-// that cannot be read, by month. Unlike Get, it does not read a slip again that it knows to be approved.
+// that cannot be read, by month. Unlike Get, it does not read a slip again that it knows to be approved or absent.
 func (s *Store) Unapproved(areas []*population.Area, first, last population.Period) (keys []Key) {
 	for month := first; month <= last; month++ {
 		for _, a := range areas {
-			if k := (Key{Area: a.ID, Month: month}); !s.knownApproved(k) {
+			if k := (Key{Area: a.ID, Month: month}); !s.knownSettled(k) {
 				if now, err := s.Get(k); err != nil || now.Lines > 0 && now.State() != Approved {
 					keys = append(keys, k)
 				}
@@ -159,7 +160,7 @@ func (s *Store) Unapproved(areas []*population.Area, first, last population.Peri
 	return keys
 }
 
-func (s *Store) knownApproved(k Key) bool {
+func (s *Store) knownSettled(k Key) bool {
 	s.mu.Lock()
 	f := s.files[k]
 	s.mu.Unlock()
@@ -168,7 +169,7 @@ func (s *Store) knownApproved(k Key) bool {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.slip.State() == Approved && f.slip.Lines >= s.o.Ledger.ChangeCount(k.Path())
+	return (f.absent && f.slip.Lines == 0 && !f.dirty || f.slip.State() == Approved) && f.slip.Lines >= s.o.Ledger.ChangeCount(k.Path())
 }
 
 // Get returns the slip k, or an empty draft if it does not exist yet. The error wraps
@@ -212,7 +213,7 @@ func (s *Store) load(f *file) error {
 	k := f.slip.Key
 	want := s.o.Ledger.ChangeCount(k.Path())
 	b, err := vfs.ReadFile(s.o.FS, s.path(f), maxFile)
-	if errors.Is(err, fs.ErrNotExist) && want == 0 && f.slip.Lines == 0 {
+	if f.absent = errors.Is(err, fs.ErrNotExist) && want == 0 && f.slip.Lines == 0; f.absent {
 		f.good = 0
 		return nil
 	}
