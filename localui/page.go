@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"embed"
-	"errors"
 	"fmt"
 	"html/template"
 	"io/fs"
 	"net/http"
 	"path"
-	"strings"
 	"sync"
 )
 
@@ -72,19 +70,18 @@ type userView struct {
 	Name   string
 }
 
-// Renderer holds the parsed templates of each language.
+// Renderer renders the registered templates in each language.
 type Renderer struct {
 	Locales map[string]Locale
 	Assets  *assets
-	sets    map[string]pageSet // by language
+	files   *templateFiles
+	sets    sync.Map // templateKey → func() (*template.Template, error)
 
 	mu       sync.Mutex
 	reworded map[string]*Renderer // the results of Reworded
 }
 
-// A pageSet maps a page's name to a function that returns its templates. Each page needs its own
-// copy of the shared templates. Copying them for all pages takes 80 MB, so it is done on first use.
-type pageSet map[string]func() (*template.Template, error)
+type templateKey struct{ lang, page, part string }
 
 // SharedRenderer returns the process's Renderer, which is safe for concurrent use.
 var SharedRenderer = sync.OnceValues(newRenderer)
@@ -98,52 +95,27 @@ func newRenderer() (*Renderer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return rendererOf(locales, a)
+	r := &Renderer{Locales: locales, Assets: a, reworded: make(map[string]*Renderer)}
+	r.files, err = readTemplates(r.funcs(Languages[0]))
+	return r, err
 }
 
-func rendererOf(locales map[string]Locale, a *assets) (r *Renderer, err error) {
-	r = &Renderer{reworded: make(map[string]*Renderer), Locales: locales, Assets: a, sets: make(map[string]pageSet)}
-	for lang, l := range locales {
-		if r.sets[lang], err = parsePages(lang, l, a); err != nil {
-			return nil, err
-		}
-	}
-	return r, nil
+func (r *Renderer) funcs(lang string) template.FuncMap {
+	funcs := r.Locales[lang].funcs(lang)
+	funcs["asset"] = r.Assets.url
+	return funcs
 }
 
-// parsePages parses the registered templates. The layout and the files whose names begin with an
-// underscore are shared; every other file is a page.
-func parsePages(lang string, l Locale, a *assets) (pageSet, error) {
-	funcs := l.funcs(lang)
-	funcs["asset"] = a.url
-	base := template.New("").Funcs(funcs)
-	pages := make(map[string]string)
-	err := eachFile("templates/*.html", func(name string, data []byte) (err error) {
-		switch {
-		case base.Lookup(name) != nil || pages[name] != "":
-			err = errors.New("duplicate template name")
-		case name == "layout.html" || strings.HasPrefix(name, "_"):
-			_, err = base.New(name).Parse(string(data))
-		default:
-			pages[name] = string(data)
-			_, err = template.New(name).Funcs(funcs).Parse(pages[name]) // report syntax errors at start-up
+// template returns the templates that k's part needs. They are prepared on first use.
+func (r *Renderer) template(k templateKey) (*template.Template, error) {
+	load, ok := r.sets.Load(k)
+	if !ok {
+		if r.Locales[k.lang] == nil {
+			return nil, fmt.Errorf("no language %q", k.lang)
 		}
-		return err
-	})
-	if err != nil {
-		return nil, err
+		load, _ = r.sets.LoadOrStore(k, sync.OnceValues(func() (*template.Template, error) { return r.files.set(k.page, k.part, r.funcs(k.lang)) }))
 	}
-	set := make(pageSet)
-	for name, text := range pages {
-		set[strings.TrimSuffix(name, ".html")] = sync.OnceValues(func() (*template.Template, error) {
-			t, err := base.Clone()
-			if err == nil {
-				_, err = t.New(name).Parse(text)
-			}
-			return t, err
-		})
-	}
-	return set, nil
+	return load.(func() (*template.Template, error))()
 }
 
 // Write renders a page and sends it. If rendering fails, nothing is sent.
@@ -159,12 +131,8 @@ func (r *Renderer) Write(w http.ResponseWriter, status int, name string, p Page)
 
 // WritePart is like Write but renders only the template named part.
 func (r *Renderer) WritePart(w http.ResponseWriter, status int, name, part, lang string, data any) error {
-	load := r.sets[lang][name]
-	if load == nil {
-		return fmt.Errorf("no page %q in %q", name, lang)
-	}
 	var b bytes.Buffer
-	t, err := load()
+	t, err := r.template(templateKey{lang, name, part})
 	if err == nil {
 		err = t.ExecuteTemplate(&b, part, data)
 	}

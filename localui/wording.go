@@ -28,11 +28,8 @@ func (r *Renderer) Reworded(wordings ...string) (*Renderer, error) {
 			}
 		}
 	}
-	reworded, err := rendererOf(locales, r.Assets)
-	if err == nil {
-		r.reworded[id] = reworded
-	}
-	return reworded, err
+	r.reworded[id] = &Renderer{Locales: locales, Assets: r.Assets, files: r.files, reworded: make(map[string]*Renderer)}
+	return r.reworded[id], nil
 }
 
 // Reword makes the rest of the request use the texts of r.
