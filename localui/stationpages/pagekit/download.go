@@ -1,7 +1,6 @@
 package pagekit
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"maps"
@@ -57,7 +56,7 @@ func (s *Station) DownloadHandler(list, title string, write ListWriter) localui.
 // SendTable answers a DownloadButton. It builds the whole file before it sends the first byte. write
 // must log the access, and returns the file's name without extension.
 func SendTable(w http.ResponseWriter, r *http.Request, title string, write func(purpose string, out tablewriter.Writer) (string, error)) error {
-	var b bytes.Buffer
+	var b tablewriter.Buffer
 	format := r.PostForm.Get("kieu")
 	out, err := tablewriter.New(format, &b, title)
 	if err != nil {
@@ -70,15 +69,10 @@ func SendTable(w http.ResponseWriter, r *http.Request, title string, write func(
 	if err := out.Close(); err != nil {
 		return err
 	}
-	sendFile(w, name+"."+format, tablewriter.ContentType(format), b.Bytes())
+	localui.SetAttachment(w, tablewriter.ContentType(format), name+"."+format)
+	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
+	_, _ = b.WriteTo(w)
 	return nil
-}
-
-// sendFile responds with a file download. name must be trusted and contain no quotes.
-func sendFile(w http.ResponseWriter, name, kind string, b []byte) {
-	localui.SetAttachment(w, kind, name)
-	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
-	_, _ = w.Write(b)
 }
 
 // MaxExport is the maximum number of persons that one search exports.

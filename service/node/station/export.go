@@ -1,8 +1,6 @@
 package station
 
 import (
-	"bytes"
-	"io"
 	"net/http"
 	"strconv"
 
@@ -21,7 +19,7 @@ const HealthHeader = "Tramxa-Health"
 // handleExport serves the register as a table. The table is buffered, so that a failure cannot
 // yield a partial export that looks complete.
 func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
-	var b bytes.Buffer
+	var b tablewriter.Buffer
 	table, err := tablewriter.New(r.URL.Query().Get("format"), &b, "Sổ A0")
 	if err != nil {
 		return cliout.Usagef("%v", err)
@@ -42,6 +40,6 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set(PersonsHeader, strconv.Itoa(made.Persons))
 	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
-	_, _ = io.Copy(w, &b)
+	_, _ = b.WriteTo(w)
 	return nil
 }
