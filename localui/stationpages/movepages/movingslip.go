@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
@@ -86,7 +85,7 @@ func (s *Pages) slipOf(book *register.View, d population.Departure, number popul
 			people = append(people, p)
 		}
 	}
-	return handover.New(of, people, timeline.NewReader(book).MethodLookup(d.Date))
+	return handover.New(of, people, pagekit.FamilyReader(book, d.Persons).MethodLookup(d.Date))
 }
 
 func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
