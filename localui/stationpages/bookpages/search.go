@@ -46,18 +46,18 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	page = min(max(page, 0), 100)
 	part := q.Get("phan") != "" // a fragment for search-as-you-type
 	body.Whole = !part
+	hits, more, err := s.SearchPersons(r, v, body.Text, page*hitsPerPage, hitsPerPage, body.Active)
+	if err != nil {
+		return err
+	}
 	if page == 0 {
-		to, err := s.directMatch(r, v, &body)
+		to, err := s.directMatch(r, v, &body, len(hits) > 1)
 		if err != nil {
 			return err
 		}
 		if to != "" && !part {
 			return localui.Redirect(w, r, to)
 		}
-	}
-	hits, more, err := s.SearchPersons(r, v, body.Text, page*hitsPerPage, hitsPerPage, body.Active)
-	if err != nil {
-		return err
 	}
 	body.Hits, body.From = hits, page*hitsPerPage
 	if len(hits) > 0 && !part {
@@ -99,8 +99,8 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 
 // directMatch returns the URL of the only household or person that matches the query, counting
 // persons who have left the book. It returns "" if there is no unique match, and adds matching
-// households to body.
-func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody) (to string, err error) {
+// households to body. several says that more than one person is known to match.
+func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody, several bool) (to string, err error) {
 	if body.Text == "" || utf8.RuneCountInString(body.Text) > pagekit.MaxSearchText {
 		return "", nil
 	}
@@ -127,6 +127,9 @@ func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody)
 		if id, err := s.onlyCandidate(r, body.Text, f); id != 0 || err != nil {
 			return person + id.String(), err
 		}
+	}
+	if several {
+		return "", err
 	}
 	hits, more, err := s.SearchPersons(r, v, body.Text, 0, 2, false)
 	if len(hits) != 1 || more || body.Form != "" && hits[0].Home == "" {
