@@ -23,6 +23,9 @@ const (
 	reason   = "đã hỏi lại" // confirms a warning
 )
 
+// background is the number of seconds within which a station starts the work that a save has caused.
+const background = 8
+
 // names are the searches by name.
 var names = []string{"nguyen", "nguyen thi", "trần văn", "le van", "minh", "hoa", "phạm thị lan", "tran thi hoa 1975", "van an", "do thi"}
 
@@ -63,13 +66,13 @@ func (r *run) measure() error {
 
 	r.step("a command that does nothing", "", 5, func(int) { r.tramxa("station", "init", "--help") })
 	load("import CSV", r.book, "xa")
-	after("the import", "", 8)
+	after("the import", "", background)
 	once("stop after the import", "", func() { r.stop(syscall.SIGTERM) })
 	once("start after a clean stop", "start", func() { r.start("xa") })
 	once("log in", "", login)
 	get("first report after the start", "start", 1, "/thang?ky="+month)
 	get("first home page", "start", 1, "/")
-	after("the first home page", "start", 1.5)
+	after("the first home page", "start", background)
 
 	get("home page", "page", 10, "/")
 	r.step("search by name", "page search", 30, func(i int) { r.open("/tim?q="+url.QueryEscape(names[i%len(names)]), nil) })
@@ -94,14 +97,14 @@ func (r *run) measure() error {
 	var forms [34]url.Values
 	r.step("open a form", "page", len(forms), func(i int) { forms[i] = formValues(r.open(changePath+"?nguoi="+r.linkedID(found[i], "/nguoi/"), nil)) })
 	r.step("save, with its confirmation", "page save", 30, func(i int) { r.save(forms[i], i) })
-	r.settle(4)
+	after("the saves", "", background)
 	for i, p := range [][2]string{{"home page", "/"}, {"duplicates", "/nguoi-trung"}, {"uncertain relations", "/quan-he"}} {
 		r.save(forms[30+i], 30+i)
 		get(p[0]+" after a save", "page", 1, p[1])
-		after("that "+p[0], "", 4)
+		after("that "+p[0], "", background)
 	}
 	r.slips(month)
-	after("the slips", "", 8)
+	after("the slips", "", background)
 	get("list of slips", "page", 3, "/phieu-thu-tin")
 	command("print the A0 sheets of an area", "", "station", "print", "a0", "--area", "1", "--out", "a0.pdf", "--dir", "xa")
 	command("export CSV", "export", "station", "export", "--out", "so.csv", "--as", "lan", "--dir", "xa")
@@ -220,7 +223,7 @@ func (r *run) slips(month string) {
 			r.fail("%s was not approved", paths[i])
 		}
 	})
-	r.settle(4)
+	r.step("+ after the approvals", "", 1, func(int) { r.settle(background) })
 	if rows = r.slipRows(paths[short], short+1, 40); len(rows) == 40 {
 		r.step("slip rows 1–3", "page save", 3, func(i int) { rows[i]() })
 		r.step("slip rows 4–37", "page save", 34, func(i int) { rows[3+i]() })
