@@ -1,6 +1,7 @@
 package pagekit
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,10 +37,14 @@ func DescribeFinding(w localui.Localizer, v *register.View, f rules.Finding, nam
 				l.Kind = w.Text("two.entry")
 			}
 			fv.InTheWay = append(fv.InTheWay, l)
+			fv.Text = entryNumber.ReplaceAllString(fv.Text, "")
 		}
 	}
 	return fv
 }
+
+// entryNumber matches the number by which a rule names an entry. A page links to the entry instead.
+var entryNumber = regexp.MustCompile(` \((bản ghi|entry) \d+\)`)
 
 // AnswerButton is a button in a finding that sets one value of the form.
 type AnswerButton struct {
