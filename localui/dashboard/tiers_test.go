@@ -257,6 +257,7 @@ func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fi
 	form.Set("incomplete", "1")
 	answered(t, must(o.client.PostForm(o.url+page, form)), http.StatusOK, "2/3 tỉnh")
 	answered(t, must(http.Get(o.url+public)), http.StatusOK, "từng vùng", "missing")
+	answered(t, must(http.Get(o.url+public+"/datapackage.json")), http.StatusOK, `"path":"2025.csv"`, "nation, region or province")
 	if log := answered(t, must(o.client.Get(o.url+"/nhat-ky.csv")), http.StatusOK); strings.Count(log, "Công bố dữ liệu mở") != 1 {
 		t.Errorf("got the audit log %q, want one entry for the publication", log)
 	}

@@ -28,8 +28,8 @@ type Nation struct {
 	Scopes func(context.Context) ([]submissions.Scope, error) // see submissions.Archive.Scopes
 	Now    func() time.Time
 
-	mu     sync.Mutex
-	drafts map[draftKey]draft
+	drafts   sync.Map   // a draft for each province's code
+	building sync.Mutex // held while a draft is built
 }
 
 // Preview builds the open data file of a past year without publishing it.

@@ -16,18 +16,13 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-type draftKey struct {
-	province string
-	year     int
-}
-
 // A draft holds the totals that a province's open data and yearbooks would hide.
 type draft struct {
 	built  time.Time
-	totals disclosure.Totals
+	totals map[int]disclosure.Totals // by year
 }
 
-// Building a draft reads a year of all the province's communes. Warm rebuilds it after refreshAge, and a
+// Building a draft reads all years of the province's communes. Warm rebuilds it after refreshAge, and a
 // request only after maxAge.
 const (
 	refreshAge = 12 * time.Hour
@@ -54,12 +49,12 @@ func (n *Nation) NewFilter(ctx context.Context, s submissions.Scope, r *indicato
 	f.SetInner(func(year int) (map[string][]disclosure.Totals, error) {
 		parts := make(map[string][]disclosure.Totals)
 		for _, p := range all {
-			if part, ok := partOf[p.Code]; ok && p.Level == coverage.Province && hasYear(r, part, year) {
-				totals, err := n.hiddenTotals(ctx, p, year, maxAge)
+			if part, ok := partOf[p.Code]; ok && p.Level == coverage.Province && hasBook(r, part) {
+				d, err := n.draftOf(ctx, p, maxAge)
 				if err != nil {
 					return nil, err
 				}
-				parts[part] = append(parts[part], totals)
+				parts[part] = append(parts[part], d.totals[year])
 			}
 		}
 		return parts, err
@@ -67,9 +62,9 @@ func (n *Nation) NewFilter(ctx context.Context, s submissions.Scope, r *indicato
 	return f
 }
 
-func hasYear(r *indicator.Region, code string, year int) bool {
+func hasBook(r *indicator.Region, code string) bool {
 	part, _ := r.Find(code)
-	return len(part.Months) > 0 && part.First.Year() <= year && year <= int(r.Today.Year)
+	return len(part.Months) > 0
 }
 
 // provinceFilter returns the filter that a province's hub would use for the same data.
@@ -127,45 +122,46 @@ func (n *Nation) Warm(ctx context.Context) error {
 		return err
 	}
 	for _, part := range country.Parts {
-		province, ok := all[0].PartScope(all, part.Code)
-		for year := int(today.Year); ok && hasYear(country, part.Code, year); year-- {
-			_, failed := n.hiddenTotals(ctx, province, year, refreshAge)
+		if province, ok := all[0].PartScope(all, part.Code); ok && len(part.Months) > 0 {
+			_, failed := n.draftOf(ctx, province, refreshAge)
 			err = errors.Join(err, failed)
 		}
 	}
 	return err
 }
 
-// hiddenTotals returns the totals that a province would hide in a year, from a draft younger than age.
-func (n *Nation) hiddenTotals(ctx context.Context, province submissions.Scope, year int, age time.Duration) (disclosure.Totals, error) {
-	key, now := draftKey{province.Code, year}, n.Now()
-	n.mu.Lock()
-	d, ok := n.drafts[key]
-	n.mu.Unlock()
-	if ok && now.Sub(d.built).Abs() < age && submissions.DueMonth(now) == submissions.DueMonth(d.built) {
-		return d.totals, nil
+// draftOf returns a draft of a province that is younger than age and from the current month.
+func (n *Nation) draftOf(ctx context.Context, province submissions.Scope, age time.Duration) (draft, error) {
+	now := n.Now()
+	cached := func() (draft, bool) {
+		value, _ := n.drafts.Load(province.Code)
+		d, ok := value.(draft)
+		return d, ok && now.Sub(d.built).Abs() < age && submissions.DueMonth(now) == submissions.DueMonth(d.built)
 	}
-	today := submissions.VietnamDate(now)
-	day := today
-	if year < int(today.Year) {
-		day = Year(year).To.Last()
+	if d, ok := cached(); ok {
+		return d, nil
 	}
-	r, err := figures.ProvinceTotals(ctx, province.Source, today, day)
-	if err == nil && len(r.Months) == 0 { // its summaries may still arrive, so nothing is cached
-		return nil, nil
-	} else if err == nil {
-		f := n.provinceFilter(ctx, province, r)
-		d = draft{now, f.HiddenTotals(year)}
-		err = f.Err()
+	n.building.Lock()
+	defer n.building.Unlock()
+	if d, ok := cached(); ok {
+		return d, nil
 	}
-	if err != nil {
-		return nil, fmt.Errorf("province %s: %w", province.Code, err)
+	d, today := draft{now, make(map[int]disclosure.Totals)}, submissions.VietnamDate(now)
+	for day := today; ; day = Year(int(day.Year) - 1).To.Last() {
+		r, err := figures.ProvinceTotals(ctx, province.Source, today, day)
+		if err == nil && (len(r.Months) == 0 || r.First.Year() > int(day.Year)) {
+			break
+		} else if err == nil {
+			f := n.provinceFilter(ctx, province, r)
+			d.totals[int(day.Year)] = f.HiddenTotals(int(day.Year))
+			err = f.Err()
+		}
+		if err != nil {
+			return draft{}, fmt.Errorf("province %s: %w", province.Code, err)
+		}
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.drafts == nil {
-		n.drafts = make(map[draftKey]draft)
+	if len(d.totals) > 0 { // otherwise its summaries may still arrive
+		n.drafts.Store(province.Code, d)
 	}
-	n.drafts[key] = d
-	return d.totals, nil
+	return d, nil
 }
