@@ -1,0 +1,61 @@
+package movepages_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestCardsFollowTheBook settles cases at a station that does not hear from the hub meanwhile.
+func TestCardsFollowTheBook(t *testing.T) {
+	list := unmatched.Open(t.TempDir(), []byte("key"))
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers()
+	person, b := w.AddFamily()[3], w.Login("nam")
+	day := population.Date{Year: 2027, Month: 3, Day: 10}
+	ask := func(it unmatched.Item) {
+		it.Number, it.Place, it.Ours, it.Theirs = 1, "Xã Ia Mây", []population.ID{person}, []unmatched.Person{{Name: "Lò Văn Khiêm"}}
+		msg, err := unmatched.Message{Pages: map[int][]unmatched.Item{1: {it}}}.Marshal()
+		if err = errors.Join(err, list.Apply(msg)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// follow submits the form behind a link that the card must have.
+	follow := func(kind unmatched.Kind, href string, typed url.Values) {
+		t.Helper()
+		pagetest.CheckPage(t, b.Get("/di-den?loai="+string(kind)).Is(http.StatusOK).MustContain(strings.ReplaceAll(href, "&", "&amp;")), "vi")
+		w.SubmitForm(b, href, typed).Is(http.StatusOK)
+	}
+	annulment := func() (href string) {
+		w.View(func(v *register.View) { href = fmt.Sprint("/huy/", v.Person(person).Stays[0].ToSeq) })
+		return href
+	}
+	reason, about := url.Values{"reason": {"đã hỏi lại"}}, fmt.Sprintf("?nguoi=%s&tinh=1", person)
+
+	ask(unmatched.Item{Kind: unmatched.Doubt, Dead: true, Unreported: true, Date: day})
+	follow(unmatched.Doubt, "/ghi/chet"+about, nil)
+	w.View(func(v *register.View) {
+		if got := v.Person(person).Died; got != day {
+			t.Fatalf("got a death on %v, want the other commune's date %v", got, day)
+		}
+	})
+
+	ask(unmatched.Item{Kind: unmatched.DiedTwice})
+	b.Get("/").MustContain("ghi chết ở cả hai xã")
+	follow(unmatched.DiedTwice, annulment(), reason)
+	follow(unmatched.DiedTwice, "/ghi/ngoai-pham-vi"+about, nil)
+	b.Get("/di-den?loai=died_twice").MustContain(`class="card empty"`)
+
+	ask(unmatched.Item{Kind: unmatched.Lost})
+	b.Get("/").MustContain("không xã nào tính")
+	follow(unmatched.Lost, annulment(), reason)
+	b.Get("/di-den?loai=lost").MustContain(`class="card empty"`)
+}
