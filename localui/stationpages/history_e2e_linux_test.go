@@ -1,0 +1,98 @@
+//go:build e2e
+
+package stationpages_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"tramxa/appliance/fieldwork/worklist"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+var historyPersons = flag.Int("persons", 27_000, "persons with whom the book of BenchmarkPagesAfterTenYears opens")
+
+func cpuTime() time.Duration {
+	var u syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // never fails
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// BenchmarkPagesAfterTenYears visits every GET route directly after a save and once more, in a book with ten years of
+// events. It logs the median CPU time of the slow pages, and reports the slowest as a multiple of a household's page.
+func BenchmarkPagesAfterTenYears(tb *testing.B) {
+	b := new(growingBook)
+	b.Station = pagetest.New(tb, pagetest.WithLists, func(w *pagetest.Station, o *stationpages.Options) {
+		b.work = worklist.NewKeeper(w.App, nil, nil)
+		o.Worklists, o.Clock = b.work, w.App
+	}).Finalize()
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: *historyPersons, Mint: 12, Start: pagetest.Day(2017, 3, 1)})
+	b.WriteUnchecked(0, c.SetupEntries()...)
+	homes := slices.Clone(c.Households)
+	b.seq, b.area, b.home, b.person = b.WriteUnchecked(0, homes[0]), homes[0].Area, homes[0].ID, homes[0].Members[0].ID
+	var entries []population.Entry
+	for _, h := range homes[1:] {
+		entries = append(entries, h)
+	}
+	b.WriteUnchecked(0, append(entries, c.ContraceptionEntries()...)...)
+	last := population.MonthPeriod(2027, 2)
+	for month := last - 119; month <= last; month++ {
+		entries = nil
+		for _, e := range append(c.GenerateMonth(month), c.HealthEvents(month)...) {
+			entries = append(entries, e.Entry)
+		}
+		if month < last {
+			entries = append(entries, population.PeriodClosed{Period: month})
+		}
+		b.WriteUnchecked(0, entries...)
+	}
+	b.catchUp()
+	var login string
+	b.View(func(v *register.View) { login = v.User(1).Login })
+	browser := b.Login(login)
+	afterSave, again := make(map[string]time.Duration), make(map[string]time.Duration)
+	visit := func(path string) time.Duration {
+		before := cpuTime()
+		browser.Get(path)
+		return cpuTime() - before
+	}
+	for tb.Loop() {
+		for _, path := range b.paths() {
+			if wholeBookPages[path] != "" || browser.Get(path).Status != http.StatusOK {
+				continue
+			}
+			var first, second []time.Duration
+			for range 3 {
+				b.saves++
+				b.WriteUnchecked(0, population.InformationChanged{Person: homes[b.saves*37%len(homes)].Members[0].ID, Changed: []population.Field{population.FieldInsurance},
+					To: population.Facts{Insurance: fmt.Sprint(4640000000 + 7919*b.saves)}, Date: last.Last(), Period: last})
+				first, second = append(first, visit(path)), append(second, visit(path))
+				b.catchUp()
+			}
+			afterSave[path], again[path] = slices.Sorted(slices.Values(first))[1], slices.Sorted(slices.Values(second))[1]
+		}
+	}
+	for name, cost := range map[string]map[string]time.Duration{"after-save": afterSave, "again": again} {
+		slowest := slices.SortedFunc(maps.Keys(cost), func(p, q string) int { return cmp.Compare(cost[q], cost[p]) })
+		household := cost["/ho/"+b.home.String()]
+		report := fmt.Sprintf("%s: %d records, %d pages; a household %v", name, b.LastSeq(), len(cost), household)
+		for _, path := range slowest {
+			if cost[path] > 6*household {
+				report += fmt.Sprintf("; %s %v", path, cost[path].Round(time.Millisecond))
+			}
+		}
+		tb.Log(report)
+		tb.ReportMetric(float64(cost[slowest[0]])/float64(household), name+"-households")
+	}
+}
