@@ -68,9 +68,9 @@ func cpu(fn func()) time.Duration {
 	return (used() - start).Round(time.Millisecond)
 }
 
-// publishProvince returns the summaries of 98 communes that joined over ten years, and the hub's time.
-func publishProvince(b *testing.B) (sharedStore, time.Time) {
-	w := provincetest.New(b, synthetic.ProvinceOptions{Communes: 98, Persons: 150, Months: 120, Signed: 1, RollOut: true})
+// publishProvince returns the summaries of 98 communes that joined over some years, and the hub's time.
+func publishProvince(b *testing.B, years int) (sharedStore, time.Time) {
+	w := provincetest.New(b, synthetic.ProvinceOptions{Communes: 98, Persons: 150, Months: 12 * years, Signed: 1, RollOut: true})
 	defer w.Hub.Close()
 	store, publisher, key := make(sharedStore), submissions.NewPublisher(w.Hub), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	var held []summary.Entry
@@ -87,7 +87,12 @@ func publishProvince(b *testing.B) (sharedStore, time.Time) {
 
 // BenchmarkNation requests the nation's pages for 34 provinces of 98 communes. OLD stands for a month that is not cached.
 func BenchmarkNation(b *testing.B) {
-	store, today := publishProvince(b)
+	b.Run("4years", func(b *testing.B) { benchmarkNation(b, 4) })
+	b.Run("10years", func(b *testing.B) { benchmarkNation(b, 10) })
+}
+
+func benchmarkNation(b *testing.B, years int) {
+	store, today := publishProvince(b, years)
 	now := func() time.Time { return today }
 	var provinces []submissions.Province
 	for _, p := range codelist.Provinces() {
