@@ -36,7 +36,7 @@ func (v *view) course(months int) course {
 	// A yearbook charts the last twelve months, and whole years if there are enough.
 	if v.path == YearbookPath && months == 1 {
 		points = 12
-	} else if v.path == YearbookPath && end+1-from >= 4*12 {
+	} else if v.path == YearbookPath && end+1-from >= 3*12 {
 		step = 12
 	}
 	c := course{Place: steady, months: report.Months{From: from, To: end}, windows: []report.Months{{From: max(from, end-long), To: end}}}
