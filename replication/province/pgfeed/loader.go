@@ -47,7 +47,7 @@ func (l *Loader) Station(ctx context.Context, s journal.Station, unit string, op
 		}
 	})
 	l.list.numbers = append(l.list.numbers, s)
-	l.list.sheets[stations].add(0, int64(s), unit, "", "", "", opened, "", "")
+	l.list.sheets[stations].add(0, int64(s), unit, "", "", "", opened, "", "", "")
 	return l.db.apply(ctx, p)
 }
 
