@@ -17,8 +17,8 @@ type Editions map[string]bool
 // Decide returns e with a decision for each period of the year that ends by the month until. A decision depends
 // on no later month, so the periods can be published as they close, or in any other order.
 //
-// A month is hidden if it has a small count, or if earlier hidden months need it as cover. A quarter or year is
-// hidden if subtracting its shown parts would reveal a hidden month.
+// A month is hidden if it has a small count, and a quarter or year if subtracting its shown parts would reveal a
+// hidden month. A month or quarter is also hidden if earlier ones need it as cover, so that the year can be shown.
 func (e Editions) Decide(p indicator.Place, until population.Period) Editions {
 	all := make(Editions)
 	maps.Copy(all, e)
@@ -37,7 +37,7 @@ func (e Editions) Decide(p indicator.Place, until population.Period) Editions {
 			quarter = quarter.plus(cover{1, min(births, deaths)})
 		}
 		if q := report.QuarterOf(month); month == q.To {
-			if !decide(q, quarter.safe()) {
+			if !decide(q, quarter.safe() && (earlier.safe() || quarter.months == 0)) {
 				earlier = earlier.plus(quarter)
 			}
 			quarter = cover{}

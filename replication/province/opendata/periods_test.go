@@ -295,3 +295,33 @@ func TestPublishedDecisionsOutlastCorrections(t *testing.T) {
 		t.Errorf("got the hidden periods %q, want %q", hidden, want)
 	}
 }
+
+func TestSecondQuarterCoversTheFirst(t *testing.T) {
+	year := Year(2026)
+	p := indicator.Place{Today: (year.To + 2).First(), Series: indicator.Series{First: year.From, Months: make([]indicator.Month, 12)}}
+	for i := range p.Months {
+		n := int32(1 + min(i/3, 1))
+		p.Months[i].Events[indicator.Births], p.Months[i].Events[indicator.Deaths] = n, n
+	}
+	if e := disclosure.Editions(nil).Decide(p, year.To); e["2026-Q1"] || e["2026-Q2"] || !e["2026-Q3"] || !e["2026-Q4"] || !e["2026"] {
+		t.Errorf("got %v, want the year and its last two quarters shown", e)
+	}
+}
+
+func TestPeriodFileFormat(t *testing.T) {
+	p := indicator.Place{Today: Year(2027).From.First(), Series: indicator.Series{First: Year(2026).From, Months: make([]indicator.Month, 3)}}
+	march := &p.Months[2]
+	march.Events[indicator.Births], march.Events[indicator.Deaths], march.Persons[population.Female][30] = 12, 3, 900
+	m := report.QuarterOf(p.First)
+	f, err := writePeriod(unit{"99", "Tỉnh Thử", true}, m, p.Sum(m.From, m.To), false)
+	const want = "\ufeffperiod,level,unit_code,unit_name,complete,measure,value,status\r\n" +
+		"2026-Q1,province,99,Tỉnh Thử,true,births,,hidden\r\n" +
+		"2026-Q1,province,99,Tỉnh Thử,true,deaths,,hidden\r\n" +
+		"2026-Q1,province,99,Tỉnh Thử,true,population,900,exact\r\n"
+	if err != nil || string(f.csv) != want {
+		t.Errorf("got %q, %v, want %q", f.csv, err, want)
+	}
+	if _, err := writePeriod(unit{}, m, p.Sum(m.From, m.To), true); err == nil {
+		t.Error("got a file that shows 3 deaths, want a refusal")
+	}
+}
