@@ -79,8 +79,8 @@ func (p *Record) Match() match.Person {
 }
 
 // Settle returns the moves and open cases between provinces among records, and the duplicates and deaths
-// within a province. It also counts the surplus records. Every candidate for a person in records must be
-// in records too.
+// within a province that have an equal number. It also counts the surplus records. Every candidate for a
+// person in records must be in records too.
 func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRef) ([]Finding, Surplus) {
 	// Among a hundred million persons, similarity counts only where one side names the other's commune.
 	in := countryScope{c, records}
@@ -100,7 +100,8 @@ func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRe
 		} else if within {
 			f.Number = numberOf(nationPrefix, Duplicate, 0, f.Number, fmt.Sprint(f.To.Province))
 		}
-		if !areStrangers(f.Reasons) && (!within || f.Kind == Duplicate || f.Kind == Death) {
+		// Within a province, the batch may lack a mover's other record.
+		if !areStrangers(f.Reasons) && (!within || (f.Kind == Duplicate || f.Kind == Death) && slices.Contains(f.Reasons, match.NumberSame)) {
 			list = append(list, f)
 		}
 	}

@@ -40,6 +40,17 @@ func TestInboxFormat(t *testing.T) {
 	}
 }
 
+// A batch has a mover within a province only because she resembles a person of another.
+func TestMoverWithoutHerOtherRecordIsNoDuplicate(t *testing.T) {
+	opened := population.Date{Year: 2026, Month: 1, Day: 1}
+	c := Country{Books: map[journal.Station]*CountryBook{1: {Province: 52, Station: 1, Opened: opened}, 2: {Province: 52, Station: 2, Opened: opened}},
+		Communes: map[string]*CountryCommune{"23764": {Code: "23764", Province: 52, Books: []journal.Station{1}}, "23767": {Code: "23767", Province: 52, Books: []journal.Station{2}}}}
+	mover := &Record{Commune: "23767", Resident: true, Events: []Event{{Kind: Arrival, Seq: 9, Date: opened.AddDays(50), Unit: 23764}}}
+	if found, surplus := c.Settle(map[PersonRef]*Record{{2, population.NewID(2, 7)}: mover}, nil); len(found)+len(surplus) > 0 {
+		t.Errorf("got the findings %+v and the surplus %v, want none", found, surplus)
+	}
+}
+
 // FuzzInbox checks that no row of the inbox makes a message that a station would drop.
 func FuzzInbox(f *testing.F) {
 	f.Add(deathRow())
