@@ -162,7 +162,7 @@ func importRules() []importRule {
 			"appliance/synthetic/appliancetest", "service/node/audittest"},
 		reason: "the product links no test support",
 	}, {
-		from: []string{"cmd/tramxa/rehearsal/families"}, deny: layers,
+		from: []string{"cmd/internal/families"}, deny: layers,
 		reason: "the rehearsal's tally must not share code with the reports that it checks",
 	}}...)
 }

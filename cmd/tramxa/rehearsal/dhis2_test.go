@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // importMapping gives every commune and report row its own key as DHIS2 code.

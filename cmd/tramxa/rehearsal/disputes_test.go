@@ -14,7 +14,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/geo"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 )
@@ -61,9 +61,9 @@ func (p *province) dispute(t *testing.T) {
 				found = day(time.December, 20)
 				b.AddMissed(f, 900+i)
 			}
-			w := p.stations[b.Code].open("/ghi/ho-sot")
-			area := w.findIn(w.find(attr("name", "area")), tag("option"), func(n *html.Node) bool { return get(n, "value") != "" })
-			w.save("/ghi/ho-sot", "area", get(area, "value"), "number", strconv.Itoa(900+i), "date", found.Format("02/01/2006"),
+			w := p.stations[b.Code].Open("/ghi/ho-sot")
+			area := w.FindIn(w.Find(attr("name", "area")), tag("option"), func(n *html.Node) bool { return get(n, "value") != "" })
+			w.Save("/ghi/ho-sot", "area", get(area, "value"), "number", strconv.Itoa(900+i), "date", found.Format("02/01/2006"),
 				"members[0].name", name, "members[0].sex", "male", "members[0].born", f.Born.Format("02/01/2006"), "members[0].number", f.Number,
 				"members[0].relation", "1", "members[0].ethnicity", "1", "members[0].marital", "1", "members[0].residence", "1")
 		}
@@ -78,7 +78,7 @@ func (p *province) dispute(t *testing.T) {
 		b.sync()
 		await(t, fmt.Sprintf("the question %s about %s with %q", kind, name, text), func() bool {
 			w.sync()
-			if cards := findAll(w.open("/di-den?loai="+kind).page, tag("form"), says(name), says(text)); len(cards) > 0 {
+			if cards := findAll(w.Open("/di-den?loai="+kind).Page, tag("form"), says(name), says(text)); len(cards) > 0 {
 				found = cards[0]
 			}
 			return found != nil
@@ -86,41 +86,41 @@ func (p *province) dispute(t *testing.T) {
 		return found
 	}
 	link := func(w *fixture, kind, name, text string) string {
-		return get(w.findIn(card(w, kind, name, text), tag("a"), says(text)), "href")
+		return get(w.FindIn(card(w, kind, name, text), tag("a"), says(text)), "href")
 	}
 	die := func(w *fixture, person string) {
-		w.open("/ghi/chet?nguoi="+strings.TrimPrefix(person, "/nguoi/")).save("/ghi/chet", "date", day(january, 10).Format("02/01/2006"))
+		w.Open("/ghi/chet?nguoi="+strings.TrimPrefix(person, "/nguoi/")).Save("/ghi/chet", "date", day(january, 10).Format("02/01/2006"))
 	}
 	const remove, annul = "/ghi/ngoai-pham-vi", "/huy/"
 
 	man := twiceCounted[0] // both let him go, and one takes him back
 	first, second := link(a, "doubt", man, "sống ở xã kia"), link(b, "doubt", man, "sống ở xã kia")
-	a.open(first).save(remove)
-	b.open(second).save(remove)
-	b.submit(card(b, "lost", man, "cũng không tính"), "la", "3").expect("Đã lưu")
+	a.Open(first).Save(remove)
+	b.Open(second).Save(remove)
+	b.Submit(card(b, "lost", man, "cũng không tính"), "la", "3").Expect("Đã lưu")
 	card(a, "lost", man, "không ở đó")
-	a.open("/").expect("không xã nào tính")
-	a.open(link(a, "lost", man, "Sống ở xã này")).save(annul, "reason", "sống ở đây")
+	a.Open("/").Expect("không xã nào tính")
+	a.Open(link(a, "lost", man, "Sống ở xã này")).Save(annul, "reason", "sống ở đây")
 
 	man = twiceCounted[1] // both claim him
-	a.submit(card(a, "doubt", man, ""), "la", "1")
-	b.submit(card(b, "doubt", man, ""), "la", "1")
+	a.Submit(card(a, "doubt", man, ""), "la", "1")
+	b.Submit(card(b, "doubt", man, ""), "la", "1")
 	card(a, "doubt", man, "trái nhau")
 
 	man = twiceCounted[2] // both record his death, and one gives way
 	first, second = link(a, "doubt", man, man), link(b, "doubt", man, man)
 	die(a, first)
 	die(b, second)
-	a.submit(card(a, "died_twice", man, ""), "la", "1")
+	a.Submit(card(a, "died_twice", man, ""), "la", "1")
 	card(b, "died_twice", man, "thường ở đó")
-	b.open(link(b, "died_twice", man, "Thường ở xã kia")).save(annul, "reason", "xã kia đã tính")
-	b.open(link(b, "doubt", man, "bỏ khỏi sổ")).save(remove)
+	b.Open(link(b, "died_twice", man, "Thường ở xã kia")).Save(annul, "reason", "xã kia đã tính")
+	b.Open(link(b, "doubt", man, "bỏ khỏi sổ")).Save(remove)
 
 	man = twiceCounted[3] // he dies, and stays in the other book
 	die(a, link(a, "doubt", man, man))
 	card(b, "doubt", man, "đã ghi người này chết")
 
-	b.open(link(b, "doubt", twiceCounted[4], "sống ở xã kia")).save(remove)
+	b.Open(link(b, "doubt", twiceCounted[4], "sống ở xã kia")).Save(remove)
 	b.sync()
 }
 
@@ -159,7 +159,7 @@ func (p *province) compareDistinct(t *testing.T) {
 				t.Errorf("%s: got %s = %d, want %d", c.period, f.Code, f.Count, want)
 			}
 		}
-		check("the dashboard of "+c.period, b.open("/thong-ke?ky="+c.period).text(), c.distinct)
+		check("the dashboard of "+c.period, b.Open("/thong-ke?ky="+c.period).Text(), c.distinct)
 		check("the workbook of "+c.period, fmt.Sprint(readWorkbook(b.download("/thong-ke?tep=xlsx&ky="+c.period, ""))[0]), c.distinct)
 	}
 	yearbook := func(query string) string {
@@ -170,7 +170,7 @@ func (p *province) compareDistinct(t *testing.T) {
 	if m := withoutDuplicates.FindStringSubmatch(yearbook(fmt.Sprint("year=", year+1))); m == nil || m[1] != hiddenMark {
 		t.Errorf("got %q in the next public yearbook, want the surplus of 4 hidden", m)
 	}
-	if m := withoutDuplicates.FindString(b.open("/thong-ke?noi=" + p.model.Books[7].Code).text()); m != "" {
+	if m := withoutDuplicates.FindString(b.Open("/thong-ke?noi=" + p.model.Books[7].Code).Text()); m != "" {
 		t.Errorf("got %q for one commune, want only its book's population", m)
 	}
 }

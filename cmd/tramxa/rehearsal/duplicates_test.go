@@ -13,7 +13,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // TestDuplicatesOfAnotherGenerator measures the station's search for duplicates on a book

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/control"
 )
@@ -40,7 +40,7 @@ func startProgram(b *testing.B, year int) (*fixture, *os.Process) {
 	w := &fixture{browser: newBrowser(b, addr), year: year}
 	var client *control.Client
 	await(b, "the station", func() bool {
-		res, err := w.client.Get(w.site)
+		res, err := w.Client.Get(w.Site)
 		if err != nil || res.Body.Close() != nil || res.StatusCode != http.StatusOK {
 			return false
 		}
@@ -66,9 +66,9 @@ func BenchmarkFirstReport(b *testing.B) {
 
 		w, process := startProgram(b, last.Year())
 		step := func(name string, do func()) {
-			began, clicks, keys := time.Now(), w.clicks, w.keys
+			began, clicks, keys := time.Now(), w.Clicks, w.Keys
 			do()
-			b.Logf("%s: %d clicks, %d keys, %.1f s", name, w.clicks-clicks, w.keys-keys, time.Since(began).Seconds())
+			b.Logf("%s: %d clicks, %d keys, %.1f s", name, w.Clicks-clicks, w.Keys-keys, time.Since(began).Seconds())
 		}
 		step("account and book", func() { w.createAccount(); w.importList("so-A0.xlsx", book) })
 		step("family planning", func() { w.importList("BPTT.xlsx", planning) })

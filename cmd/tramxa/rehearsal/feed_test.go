@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed/feedtest"
 )

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // A period is a range of months with its name in commands and URLs.

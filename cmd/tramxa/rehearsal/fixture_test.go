@@ -20,7 +20,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"

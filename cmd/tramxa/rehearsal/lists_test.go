@@ -14,7 +14,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // The officer's answers to the questions about a list, from what she knows of the families.
@@ -22,7 +22,7 @@ import (
 // importWithAnswers imports a list and answers the questions of its review page.
 func (w *fixture) importWithAnswers(list *families.List) {
 	w.t.Helper()
-	w.open("/nhap").upload("/nhap/tep", list.Name, workbook(list.Rows))
+	w.Open("/nhap").Upload("/nhap/tep", list.Name, workbook(list.Rows))
 	w.awaitPreview().nameFormerCommune(list)
 	w.identifyRows(list)
 	w.decideItems(list)
@@ -32,7 +32,7 @@ func (w *fixture) importWithAnswers(list *families.List) {
 
 // formWith returns the first form with an element that matches, or nil.
 func (b *browser) formWith(match matcher) *html.Node {
-	for _, form := range findAll(b.page, tag("form")) {
+	for _, form := range findAll(b.Page, tag("form")) {
 		if len(findAll(form, match)) > 0 {
 			return form
 		}
@@ -46,7 +46,7 @@ func (w *fixture) nameFormerCommune(list *families.List) {
 	if w.firstFormer == "" {
 		w.firstFormer = list.Former.Name
 	}
-	asked := findAll(w.page, attr("class", "card ask former"))
+	asked := findAll(w.Page, attr("class", "card ask former"))
 	if len(asked) == 0 {
 		return
 	}
@@ -57,7 +57,7 @@ func (w *fixture) nameFormerCommune(list *families.List) {
 	if len(findAll(form, attr("name", "hoi.former-book"))) > 0 {
 		typed = append(typed, "hoi.former-book", w.firstFormer)
 	}
-	w.submit(form, typed...)
+	w.Submit(form, typed...)
 	w.awaitPreview()
 }
 
@@ -85,7 +85,7 @@ func (w *fixture) identifyRows(list *families.List) {
 		w.t.Logf("%s: %s is %q", list.Name, textOf(choice.Parent.Parent), answer)
 		typed = append(typed, get(choice, "name"), answer)
 	}
-	w.submit(form, typed...)
+	w.Submit(form, typed...)
 	w.awaitPreview()
 }
 
@@ -107,22 +107,22 @@ func (w *fixture) describes(text string, p *families.Person) bool {
 func (w *fixture) decideItems(list *families.List) {
 	w.t.Helper()
 	open := attr("class", "card group open")
-	for round := 0; len(findAll(w.page, open)) > 0; round++ { // a decision may raise other questions
+	for round := 0; len(findAll(w.Page, open)) > 0; round++ { // a decision may raise other questions
 		if round == 30 {
-			w.fail("the questions do not end")
+			w.Fail("the questions do not end")
 		}
-		kind := strings.TrimPrefix(get(w.find(open), "id"), "nhom-")
-		w.open("/nhap?nhom=" + kind)
+		kind := strings.TrimPrefix(get(w.Find(open), "id"), "nhom-")
+		w.Open("/nhap?nhom=" + kind)
 		var typed []string
-		for _, row := range findAll(w.page, attr("data-item", kind+":")) {
+		for _, row := range findAll(w.Page, attr("data-item", kind+":")) {
 			id := get(row, "data-item")
 			choice := decide(kind, list.Lines[must(strconv.Atoi(id[len(kind)+1:]))])
 			w.answers[kind+" "+choice]++
 			w.t.Logf("%s: %s %s: %s", list.Name, choice, id, textOf(row))
 			typed = append(typed, "qd."+id, choice)
 		}
-		w.submit(w.formWith(attr("data-item", kind+":")), typed...)
-		w.open("/nhap")
+		w.Submit(w.formWith(attr("data-item", kind+":")), typed...)
+		w.Open("/nhap")
 		w.awaitPreview()
 	}
 }
@@ -154,10 +154,10 @@ func (w *fixture) learnAreaNumbers(c *families.MergedCommune, f *families.Former
 	w.t.Helper()
 	for _, a := range f.Areas {
 		i := slices.IndexFunc(a.Households, func(h *families.Household) bool { return len(h.Members) > 0 && h.Head.Number != "" && !c.Twice(h.Head) })
-		if w.open("/tim?q=" + a.Households[i].Head.Number); !strings.HasPrefix(w.url.Path, "/ho/") {
-			w.open(get(w.findIn(w.find(tag("main")), attr("href", "/ho/")), "href"))
+		if w.Open("/tim?q=" + a.Households[i].Head.Number); !strings.HasPrefix(w.URL.Path, "/ho/") {
+			w.Open(get(w.FindIn(w.Find(tag("main")), attr("href", "/ho/")), "href"))
 		}
-		place := textOf(w.find(attr("class", "crumbs")))
+		place := textOf(w.Find(attr("class", "crumbs")))
 		if !strings.HasSuffix(place, a.Hamlet) {
 			w.t.Fatalf("an area of %s: got %q, want the hamlet %q", f.Name, place, a.Hamlet)
 		}
@@ -170,16 +170,16 @@ func label(h *families.Household) string { return fmt.Sprintf("%d-%d", h.Area.Nu
 // answerDuplicates answers every pair on the pages of possible duplicates.
 func (w *fixture) answerDuplicates() {
 	w.t.Helper()
-	w.open("/nguoi-trung")
+	w.Open("/nguoi-trung")
 	await(w.t, "the search for duplicates", func() bool {
-		text := w.open("/nguoi-trung").text()
+		text := w.Open("/nguoi-trung").Text()
 		return !strings.Contains(text, "Đang dò") && !strings.Contains(text, "đang dò")
 	})
 	for _, path := range []string{"/nguoi-trung", "/nguoi-trung?muc=chua-chac"} {
-		for w.open(path); len(findAll(w.page, attr("class", "card double"))) > 0; w.expect("✓") {
-			card := w.find(attr("class", "card double"))
+		for w.Open(path); len(findAll(w.Page, attr("class", "card double"))) > 0; w.Expect("✓") {
+			card := w.Find(attr("class", "card double"))
 			names, homes := findAll(card, attr("href", "/nguoi/")), findAll(card, attr("href", "/ho/"))
-			born := findAll(w.findIn(card, tag("tr"), says("Ngày sinh")), tag("td"))
+			born := findAll(w.FindIn(card, tag("tr"), says("Ngày sinh")), tag("td"))
 			both := slices.IndexFunc(w.imported, func(l families.Line) bool {
 				return w.describes(textOf(names[0])+" · "+textOf(born[0]), l.Person) && w.describes(textOf(names[1])+" · "+textOf(born[1]), l.Person)
 			})
@@ -194,8 +194,8 @@ func (w *fixture) answerDuplicates() {
 				}
 			}
 			w.answers["duplicate "+typed[1]]++
-			w.t.Logf("duplicates %s: %s", typed, textOf(w.findIn(card, tag("table"))))
-			w.submit(w.findIn(card, tag("form")), typed...)
+			w.t.Logf("duplicates %s: %s", typed, textOf(w.FindIn(card, tag("table"))))
+			w.Submit(w.FindIn(card, tag("form")), typed...)
 		}
 	}
 }

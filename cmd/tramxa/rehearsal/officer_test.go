@@ -17,49 +17,49 @@ import (
 
 	"golang.org/x/net/html"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // The officer's jobs, as the manual describes them.
 
 func (b *browser) createAccount() {
 	b.t.Helper()
-	b.open("/").save("/bat-dau", "login", "lan", "name", "Trần Thị Lan", "password", password, "again", password)
+	b.Open("/").Save("/bat-dau", "login", "lan", "name", "Trần Thị Lan", "password", password, "again", password)
 }
 
 // importList imports a file, accepting all of the page's suggestions.
 func (w *fixture) importList(name string, rows [][]string) {
 	w.t.Helper()
-	w.open("/nhap").upload("/nhap/tep", name, workbook(rows))
+	w.Open("/nhap").Upload("/nhap/tep", name, workbook(rows))
 	w.awaitPreview().finishImport(name)
 }
 
 func (w *fixture) awaitPreview() *fixture {
 	w.t.Helper()
-	w.await("preview", attr("action", "/nhap/cot"))
+	w.Await("preview", attr("action", "/nhap/cot"))
 	return w
 }
 
 // finishImport writes the previewed import, and notes what it has left out.
 func (w *fixture) finishImport(name string) {
 	w.t.Helper()
-	for _, question := range findAll(w.page, tag("fieldset"), func(n *html.Node) bool { return attr("class", "card ask")(n.Parent) }) {
+	for _, question := range findAll(w.Page, tag("fieldset"), func(n *html.Node) bool { return attr("class", "card ask")(n.Parent) }) {
 		if len(findAll(question, attr("checked", ""))) == 0 {
-			w.fail("the import has a question without a proposal: %s", textOf(question))
+			w.Fail("the import has a question without a proposal: %s", textOf(question))
 		}
 	}
-	w.submit(w.form("/nhap/vao")).await("result", attr("action", "/nhap/lay-lai"))
-	for _, tile := range findAll(w.page, attr("class", "stat")) {
+	w.Submit(w.Form("/nhap/vao")).Await("result", attr("action", "/nhap/lay-lai"))
+	for _, tile := range findAll(w.Page, attr("class", "stat")) {
 		if text := textOf(tile); (strings.Contains(text, "bổ sung") || strings.Contains(text, "không nhập")) && !strings.HasPrefix(text, "0 ") {
 			w.incomplete = append(w.incomplete, name+": "+text)
 		}
 	}
-	w.submit(w.form("/nhap/bo"))
+	w.Submit(w.Form("/nhap/bo"))
 }
 
 func (w *fixture) importCollaborators(rows [][]string) {
 	w.t.Helper()
-	w.open("/cong-tac-vien").upload("/cong-tac-vien/nhap", "ctv.xlsx", workbook(rows)).save("/cong-tac-vien/nhap", "ghi", "1")
+	w.Open("/cong-tac-vien").Upload("/cong-tac-vien/nhap", "ctv.xlsx", workbook(rows)).Save("/cong-tac-vien/nhap", "ghi", "1")
 }
 
 // carryIn enters the reports for the months before the register was opened, by period and line.
@@ -73,31 +73,32 @@ func (w *fixture) carryIn(periods []string, reports []map[string]int) {
 		}
 		rows = append(rows, row)
 	}
-	w.open("/so-lieu-truoc").upload("/so-lieu-truoc/tep", "02-DSX.xlsx", workbook(rows))
-	w.submit(w.find(tag("form"), func(n *html.Node) bool { return get(n, "action") == "/so-lieu-truoc" })).expect("Đã lưu")
+	w.Open("/so-lieu-truoc").Upload("/so-lieu-truoc/tep", "02-DSX.xlsx", workbook(rows))
+	w.Submit(w.Find(tag("form"), func(n *html.Node) bool { return get(n, "action") == "/so-lieu-truoc" })).Expect("Đã lưu")
 }
 
 // openHousehold finds a household by area and number.
 func (w *fixture) openHousehold(h *families.Household) *browser {
 	w.t.Helper()
-	if w.open("/tim?q=" + label(h)); strings.HasPrefix(w.url.Path, "/ho/") {
+	if w.Open("/tim?q=" + label(h)); strings.HasPrefix(w.URL.Path, "/ho/") {
 		return w.browser
 	}
-	return w.open(get(w.findIn(w.find(tag("main")), attr("href", "/ho/")), "href"))
+	w.Open(get(w.FindIn(w.Find(tag("main")), attr("href", "/ho/")), "href"))
+	return w.browser
 }
 
 // idOf returns the id in the link to a member on a household's page.
 func (w *fixture) idOf(p *families.Person) string {
 	w.t.Helper()
 	named := func(n *html.Node) bool { return textOf(n) == p.Name }
-	return strings.TrimPrefix(get(w.findIn(w.find(attr("class", "sheet cards")), attr("href", "/nguoi/"), named), "href"), "/nguoi/")
+	return strings.TrimPrefix(get(w.FindIn(w.Find(attr("class", "sheet cards")), attr("href", "/nguoi/"), named), "href"), "/nguoi/")
 }
 
 // mergeDuplicate merges a person's two records into the suggested household.
 func (w *fixture) mergeDuplicate(p *families.Person) {
 	w.t.Helper()
-	w.open("/nguoi-trung").await("pair", attr("class", "card double"))
-	w.submit(w.findIn(w.find(attr("class", "card double"), says(p.Name)), tag("form")), "la", "mot").expect("✓")
+	w.Open("/nguoi-trung").Await("pair", attr("class", "card double"))
+	w.Submit(w.FindIn(w.Find(attr("class", "card double"), says(p.Name)), tag("form")), "la", "mot").Expect("✓")
 }
 
 // checkRelations corrects the mothers and spouses that the station inferred wrongly in a
@@ -111,8 +112,8 @@ func (w *fixture) checkRelations(h *families.Household) (corrected int) {
 	}
 	for _, p := range h.Members {
 		for field, truth := range map[string]*families.Person{"me": p.Mother, "vo-chong": p.Spouse} {
-			w.open("/quan-he?nguoi=" + ids[p])
-			for _, form := range findAll(w.page, attr("action", "/quan-he")) {
+			w.Open("/quan-he?nguoi=" + ids[p])
+			for _, form := range findAll(w.Page, attr("action", "/quan-he")) {
 				shown := ""
 				for _, button := range findAll(form, attr("class", "btn main-act")) {
 					shown = get(button, "value")
@@ -123,7 +124,7 @@ func (w *fixture) checkRelations(h *families.Household) (corrected int) {
 				if ids[truth] != "" || shown != "" {
 					corrected++
 				}
-				w.submit(form, "la", map[bool]string{true: "khong", false: ids[truth]}[ids[truth] == ""]).expect("Đã lưu")
+				w.Submit(form, "la", map[bool]string{true: "khong", false: ids[truth]}[ids[truth] == ""]).Expect("Đã lưu")
 			}
 		}
 	}
@@ -179,8 +180,8 @@ func (w *fixture) keySlips(month time.Month, rows []families.Row) {
 			typed[i].Set("hc.head", w.onSlip(row.Home, row.Head))
 		}
 	}
-	w.open(fmt.Sprintf("/phieu-thu-tin?ky=%d-%02d", w.year, month))
-	for _, link := range findAll(w.page, tag("a"), says("Địa bàn "), attr("href", "/phieu-thu-tin/")) {
+	w.Open(fmt.Sprintf("/phieu-thu-tin?ky=%d-%02d", w.year, month))
+	for _, link := range findAll(w.Page, tag("a"), says("Địa bàn "), attr("href", "/phieu-thu-tin/")) {
 		slip, count := get(link, "href"), 0
 		for i, row := range rows {
 			if row.Table > 0 && strings.Fields(textOf(link))[2] == strconv.Itoa(row.Home.Area.Number) {
@@ -189,27 +190,27 @@ func (w *fixture) keySlips(month time.Month, rows []families.Row) {
 			}
 		}
 		if count > 0 {
-			if w.press(slip, "xong"); w.url.Path == slip {
-				w.fail("got the slip again, want the next one: some rows are not in the book")
+			if w.press(slip, "xong"); w.URL.Path == slip {
+				w.Fail("got the slip again, want the next one: some rows are not in the book")
 			}
 		}
 	}
 	for _, row := range rows {
 		switch row.Table {
 		case families.MoveInside:
-			into := strings.TrimPrefix(w.openHousehold(row.Into).url.Path, "/ho/")
+			into := strings.TrimPrefix(w.openHousehold(row.Into).URL.Path, "/ho/")
 			w.openHousehold(row.Home)
 			id := w.idOf(row.Who[0])
-			w.open("/ghi/chuyen-trong-xa?nguoi="+id).save("/ghi/chuyen-trong-xa", "into", into, "date", row.Values["date"], "persons.rel."+id, "4").expect("Đã lưu")
+			w.Open("/ghi/chuyen-trong-xa?nguoi="+id).Save("/ghi/chuyen-trong-xa", "into", into, "date", row.Values["date"], "persons.rel."+id, "4").Expect("Đã lưu")
 		case families.WrongSex:
 			w.openHousehold(row.Home)
-			w.open("/nguoi/" + w.idOf(row.Who[0]))
-			for _, link := range findAll(w.page, attr("href", "/dinh-chinh/")) { // a list may have added entries since the birth
-				if len(findAll(w.open(get(link, "href")).page, attr("name", "child.sex"))) > 0 {
+			w.Open("/nguoi/" + w.idOf(row.Who[0]))
+			for _, link := range findAll(w.Page, attr("href", "/dinh-chinh/")) { // a list may have added entries since the birth
+				if len(findAll(w.Open(get(link, "href")).Page, attr("name", "child.sex"))) > 0 {
 					break
 				}
 			}
-			w.save("/dinh-chinh/", "child.sex", map[bool]string{true: "male", false: "female"}[row.Who[0].Male]).expect("Đã lưu")
+			w.Save("/dinh-chinh/", "child.sex", map[bool]string{true: "male", false: "female"}[row.Who[0].Male]).Expect("Đã lưu")
 		}
 	}
 }
@@ -217,12 +218,12 @@ func (w *fixture) keySlips(month time.Month, rows []families.Row) {
 func (w *fixture) keyRow(slip string, typed url.Values, row families.Row) {
 	w.t.Helper()
 	for _, values := range typed {
-		w.keys += len([]rune(values[0]))
+		w.Keys += len([]rune(values[0]))
 	}
-	if w.load(w.client.PostForm(w.site+slip, typed)); w.status != http.StatusOK {
-		w.fail("row %v: status %d", typed, w.status)
+	if w.Load(w.Client.PostForm(w.Site+slip, typed)); w.Status != http.StatusOK {
+		w.Fail("row %v: status %d", typed, w.Status)
 	}
-	for _, form := range findAll(w.page, tag("form")) {
+	for _, form := range findAll(w.Page, tag("form")) {
 		// The station asks when the bride's name fits several persons, and says whom it took when it fits one.
 		buttons := findAll(form, attr("name", "spouse"))
 		if len(buttons) == 0 || fields(form).Get("ten") != typed.Get("ten") {
@@ -232,9 +233,9 @@ func (w *fixture) keyRow(slip string, typed url.Values, row families.Row) {
 			return says(row.Spouse.Name)(n) && says(row.Spouse.Born.Format("02/01/2006"))(n)
 		}
 		if i := slices.IndexFunc(buttons, isBride); i >= 0 {
-			w.submit(form, "spouse", get(buttons[i], "value"))
+			w.Submit(form, "spouse", get(buttons[i], "value"))
 		} else if !isBride(form) {
-			w.submit(form, "spouse", "-")
+			w.Submit(form, "spouse", "-")
 		}
 	}
 }
@@ -242,10 +243,10 @@ func (w *fixture) keyRow(slip string, typed url.Values, row families.Row) {
 // press presses the button of a slip that has a value.
 func (w *fixture) press(slip, value string) *fixture {
 	w.t.Helper()
-	form := w.open(slip).find(tag("form"), func(n *html.Node) bool {
+	form := w.Open(slip).Find(tag("form"), func(n *html.Node) bool {
 		return len(findAll(n, tag("button"), func(b *html.Node) bool { return get(b, "value") == value })) > 0
 	})
-	w.submit(form, "viec", value)
+	w.Submit(form, "viec", value)
 	return w
 }
 
@@ -254,27 +255,27 @@ func (w *fixture) press(slip, value string) *fixture {
 func (w *fixture) typeFigures(quarter int, c *families.Commune) {
 	w.t.Helper()
 	last := time.Month(3 * quarter)
-	w.open(fmt.Sprintf("/so-lieu?ky=%d-Q%d", w.year, quarter))
+	w.Open(fmt.Sprintf("/so-lieu?ky=%d-Q%d", w.year, quarter))
 	var typed []string
-	for i, table := range findAll(w.page, tag("table"), attr("class", "figures")) {
+	for i, table := range findAll(w.Page, tag("table"), attr("class", "figures")) {
 		for code, value := range c.ManualFigures([]time.Month{last - 2, 1}[i], last) {
 			if name := "so." + strconv.Itoa(code); len(findAll(table, func(n *html.Node) bool { return get(n, "name") == name })) > 0 {
 				typed = append(typed, name, strconv.Itoa(value))
 			}
 		}
 	}
-	w.save("/so-lieu", typed...)
+	w.Save("/so-lieu", typed...)
 }
 
 func (w *fixture) sign(period string) {
 	w.t.Helper()
-	w.open("/thang/khoa?ky="+period).save("/thang/khoa", "truong-tram", "Trần Thị Lan")
+	w.Open("/thang/khoa?ky="+period).Save("/thang/khoa", "truong-tram", "Trần Thị Lan")
 }
 
 // setOpeningDate corrects the day that the imported list describes.
 func (w *fixture) setOpeningDate(day time.Time) {
 	w.t.Helper()
-	w.open("/mo-so").save("/mo-so", "ngay", day.Format("02/01/2006"))
+	w.Open("/mo-so").Save("/mo-so", "ngay", day.Format("02/01/2006"))
 }
 
 // recordBirth enters on the form a birth that no slip reports.
@@ -285,21 +286,21 @@ func (w *fixture) recordBirth(row families.Row) {
 	for name, value := range row.Values {
 		typed = append(typed, name, value)
 	}
-	w.open("/ghi/sinh?nguoi="+w.idOf(row.Who[0])).save("/ghi/sinh", typed...).expect("Đã lưu")
+	w.Open("/ghi/sinh?nguoi="+w.idOf(row.Who[0])).Save("/ghi/sinh", typed...).Expect("Đã lưu")
 }
 
 func (w *fixture) mergeHamlets(into, from string, day time.Time) {
 	w.t.Helper()
-	w.open("/thon")
-	w.open(get(w.findIn(w.find(tag("tr"), says(into)), attr("href", "/thon/"), func(n *html.Node) bool { return strings.HasSuffix(get(n, "href"), "nhap") }), "href"))
-	other := w.find(tag("label"), func(n *html.Node) bool { return textOf(n) == from })
-	w.save("/thon/", "hamlets", get(w.findIn(other, tag("input")), "value"), "name", into, "date", day.Format("02/01/2006"))
+	w.Open("/thon")
+	w.Open(get(w.FindIn(w.Find(tag("tr"), says(into)), attr("href", "/thon/"), func(n *html.Node) bool { return strings.HasSuffix(get(n, "href"), "nhap") }), "href"))
+	other := w.Find(tag("label"), func(n *html.Node) bool { return textOf(n) == from })
+	w.Save("/thon/", "hamlets", get(w.FindIn(other, tag("input")), "value"), "name", into, "date", day.Format("02/01/2006"))
 }
 
 func (w *fixture) replaceCollaborator(a *families.Area, day time.Time) {
 	w.t.Helper()
 	answer := map[bool]string{true: "co", false: "khong"}
-	w.open("/cong-tac-vien/moi")
-	w.save("/cong-tac-vien/moi", "name", a.Collaborator, "joined", day.Format("02/01/2006"), "date", day.Format("02/01/2006"),
-		"health", answer[a.Number%2 == 1], "family", answer[a.Number%3 == 1], "areas", w.choice(fmt.Sprintf("Địa bàn %d ", a.Number)))
+	w.Open("/cong-tac-vien/moi")
+	w.Save("/cong-tac-vien/moi", "name", a.Collaborator, "joined", day.Format("02/01/2006"), "date", day.Format("02/01/2006"),
+		"health", answer[a.Number%2 == 1], "family", answer[a.Number%3 == 1], "areas", w.Choice(fmt.Sprintf("Địa bàn %d ", a.Number)))
 }

@@ -17,24 +17,24 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/net/html"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // in returns a copy of the browser that reports to t.
 func (b *browser) in(t *testing.T) *browser {
-	c := *b
-	c.t = t
-	return &c
+	c := *b.Browser
+	c.T = t
+	return &browser{&c, t}
 }
 
 // download returns the file at a path, fetched with an API token unless it is "".
 func (b *browser) download(path, token string) []byte {
 	b.t.Helper()
-	req := must(http.NewRequestWithContext(b.t.Context(), http.MethodGet, b.site+path, nil))
+	req := must(http.NewRequestWithContext(b.t.Context(), http.MethodGet, b.Site+path, nil))
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
-	res := must(b.client.Do(req))
+	res := must(b.Client.Do(req))
 	defer res.Body.Close()
 	body := must(io.ReadAll(res.Body))
 	if res.StatusCode != http.StatusOK {
@@ -103,7 +103,7 @@ func (p *province) compareDashboards(t *testing.T) {
 		"/pham-vi?ky=" + wholeYear.name:             fmt.Sprint("thiếu 2 tháng, từ 08/", year),
 		"/du-bao?" + skipping:                       "chủ yếu dùng mức sinh, chết của cả nước",
 	} {
-		if got := p.analyst.in(t).open(path).text(); !strings.Contains(got, want) {
+		if got := p.analyst.in(t).Open(path).Text(); !strings.Contains(got, want) {
 			t.Errorf("%s: got %.300q, want %q in it", path, got, want)
 		}
 	}
@@ -123,10 +123,10 @@ func (p *province) compareStationDashboards(t *testing.T) {
 
 func (p *province) compareDashboard(t *testing.T, b *browser, path string, indicators []figure, place families.Place, in period) {
 	want := place.Indicators(in.Period)
-	p.checkBanner(t, b.open(path).text(), place, in)
+	p.checkBanner(t, b.Open(path).Text(), place, in)
 	sheets := readWorkbook(b.download(path+"&tep=xlsx", ""))
 	p.checkBanner(t, fmt.Sprint(sheets[0]), place, in)
-	onPage := tableRows(b.page)
+	onPage := tableRows(b.Page)
 	for _, i := range indicators {
 		named := func(row []string) bool { return len(row) > 1 && strings.HasPrefix(row[0], i.Name.Vi+" (") }
 		f := want[i.Code]
@@ -174,15 +174,15 @@ func (p *province) compareMaps(t *testing.T) {
 			continue
 		}
 		for _, in := range somePeriods {
-			b.open("/ban-do?ky=" + in.name + "&chi-so=" + i.Code)
-			p.checkBanner(t, b.text(), p.model.Whole(), in)
-			if strings.Contains(b.text(), "chưa có ranh giới") {
+			b.Open("/ban-do?ky=" + in.name + "&chi-so=" + i.Code)
+			p.checkBanner(t, b.Text(), p.model.Whole(), in)
+			if strings.Contains(b.Text(), "chưa có ranh giới") {
 				t.Errorf("%s: a commune has no outline; the merged one should have those of its parts", in.name)
 			}
-			rows := tableRows(b.page)
+			rows := tableRows(b.Page)
 			for _, place := range p.communes() {
 				want := place.Indicators(in.Period)[i.Code]
-				tips := findAll(b.page, tag("title"), says(place.Title()+": "), func(n *html.Node) bool { return n.Parent.Data == "path" })
+				tips := findAll(b.Page, tag("title"), says(place.Title()+": "), func(n *html.Node) bool { return n.Parent.Data == "path" })
 				if len(tips) == 0 {
 					t.Errorf("%s: the map omits it", describe(place, in))
 				} else if _, text, _ := strings.Cut(textOf(tips[0]), ": "); want.Known && !shows(text, want, i.Decimals) || !want.Known && printedNumber.MatchString(text) {

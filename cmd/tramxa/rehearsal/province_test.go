@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/reporting/geo"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )

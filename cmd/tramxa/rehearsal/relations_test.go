@@ -10,7 +10,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // communeSize returns the persons and areas of a commune for a measurement.

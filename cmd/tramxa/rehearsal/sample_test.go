@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	web "tramxa/cmd/internal/browser"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/hubpages"
 	"tramxa/service/node/hubnode"
@@ -50,56 +51,56 @@ func TestSampleCheck(t *testing.T) {
 	site := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: w.hub.Hub, Auth: accounts, Now: w.now, Place: "Máy chủ tỉnh"})))
 	defer site.Close()
 	office := newBrowser(t, site.Listener.Addr().String())
-	office.open("/chat-luong").save("/dang-nhap", "_login", "lan", "_password", password)
-	office.open("/chat-luong").expect("Chưa chọn mẫu").open("/chat-luong/chon-mau")
-	form := office.form("/chat-luong/chon-mau")
-	office.submit(form, "so-ho", "1").expect("từ 2 đến 500")
+	office.Open("/chat-luong").Save("/dang-nhap", "_login", "lan", "_password", password)
+	office.Open("/chat-luong").Expect("Chưa chọn mẫu").Open("/chat-luong/chon-mau")
+	form := office.Form("/chat-luong/chon-mau")
+	office.Submit(form, "so-ho", "1").Expect("từ 2 đến 500")
 	for range 2 { // the second is a double click
-		office.submit(form, "so-ho", "10", "so-doan", "2").expect("Đã chọn mẫu cho 1 xã").expect("Chưa bắt đầu")
+		office.Submit(form, "so-ho", "10", "so-doan", "2").Expect("Đã chọn mẫu cho 1 xã").Expect("Chưa bắt đầu")
 	}
 
 	// The connected station gets the order without being asked to sync.
-	await(t, "the order", func() bool { return strings.Contains(w.open("/").text(), "phúc tra 10 hộ và 2 đoạn") })
-	at := get(w.find(attr("href", "/chat-luong/")), "href")
-	follow := func(text string) *browser { return w.open(get(w.find(tag("a"), says(text)), "href")) }
-	w.open(at).expect("Đã phúc tra 0/10 hộ, 0/2 đoạn")
-	if w.submit(w.form(at + "/in")); w.status != http.StatusOK {
-		w.fail("the sheets: status %d", w.status)
+	await(t, "the order", func() bool { return strings.Contains(w.Open("/").Text(), "phúc tra 10 hộ và 2 đoạn") })
+	at := get(w.Find(attr("href", "/chat-luong/")), "href")
+	follow := func(text string) *web.Browser { return w.Open(get(w.Find(tag("a"), says(text)), "href")) }
+	w.Open(at).Expect("Đã phúc tra 0/10 hộ, 0/2 đoạn")
+	if w.Submit(w.Form(at + "/in")); w.Status != http.StatusOK {
+		w.Fail("the sheets: status %d", w.Status)
 	}
-	w.open(at)
+	w.Open(at)
 	follow("Nhập kết quả")
-	outcome := func(value string) { w.save(at+"/ho/", "ket-qua", value) }
+	outcome := func(value string) { w.Save(at+"/ho/", "ket-qua", value) }
 	correct := func(slug string, typed ...string) {
-		links := findAll(w.page, attr("href", "/ghi/"+slug))
-		w.open(get(links[min(1, len(links)-1)], "href")).save("/ghi/"+slug, append(typed, "date", day(time.June, 10).Format("02/01/2006"))...) // about the second member
+		links := findAll(w.Page, attr("href", "/ghi/"+slug))
+		w.Open(get(links[min(1, len(links)-1)], "href")).Save("/ghi/"+slug, append(typed, "date", day(time.June, 10).Format("02/01/2006"))...) // about the second member
 		follow("Phúc tra tiếp")
 	}
 	outcome("vang")
 	outcome("khong-thay")
 	correct("ngoai-pham-vi")
-	w.expect("Ngoài phạm vi: 1")
+	w.Expect("Ngoài phạm vi: 1")
 	outcome("gap")
-	correct("ghi-trung", "canonical", strings.TrimPrefix(get(w.find(attr("href", "/nguoi/")), "href"), "/nguoi/"))
+	correct("ghi-trung", "canonical", strings.TrimPrefix(get(w.Find(attr("href", "/nguoi/")), "href"), "/nguoi/"))
 	outcome("gap")
 	correct("bo-sot", "member.name", "Siu Blơ", "member.sex", "male", "member.born", "1999", "member.relation", "3")
-	pages := map[string]string{"sample": at, "sample-household": w.url.Path, "sample-segment": at + "/doan/1", "quality": "/chat-luong"}
+	pages := map[string]string{"sample": at, "sample-household": w.URL.Path, "sample-segment": at + "/doan/1", "quality": "/chat-luong"}
 	for range 6 {
 		outcome("gap")
 	}
-	w.expect("Đoạn 1")
+	w.Expect("Đoạn 1")
 	correct("ho-sot", "members[0].name", "Rơ Lan Hùng", "members[0].sex", "male", "members[0].born", "1970", "members[0].relation", "1",
 		"members[1].name", "Rơ Lan Tý", "members[1].sex", "male", "members[1].born", "2001", "members[1].relation", "3")
-	w.expect("Rơ Lan Hùng · 2 người").save(at + "/doan/1")
-	if w.expect("Đoạn 2"); strings.Contains(w.text(), "Rơ Lan Hùng") {
-		w.fail("the second segment offers the first one's household")
+	w.Expect("Rơ Lan Hùng · 2 người").Save(at + "/doan/1")
+	if w.Expect("Đoạn 2"); strings.Contains(w.Text(), "Rơ Lan Hùng") {
+		w.Fail("the second segment offers the first one's household")
 	}
-	w.save(at + "/doan/2").expect("Đã phúc tra 8/10 hộ, 2/2 đoạn; 1 hộ vắng nhà; 1 hộ không tìm thấy").expect("tạm tính")
+	w.Save(at + "/doan/2").Expect("Đã phúc tra 8/10 hộ, 2/2 đoạn; 1 hộ vắng nhà; 1 hộ không tìm thấy").Expect("tạm tính")
 	if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
-		shoot(t, dir, w.site, pages)
+		shoot(t, dir, w.Site, pages)
 	}
-	w.save(at + "/xong").expect("đã kết thúc").expect("10,6%")
-	if strings.Contains(w.open("/").text(), "yêu cầu phúc tra") {
-		w.fail("the finished sample is still a task")
+	w.Save(at + "/xong").Expect("đã kết thúc").Expect("10,6%")
+	if strings.Contains(w.Open("/").Text(), "yêu cầu phúc tra") {
+		w.Fail("the finished sample is still a task")
 	}
 	w.sync()
 
@@ -122,8 +123,8 @@ func TestSampleCheck(t *testing.T) {
 	if born := got.Total.Completeness["missing_birth_date"]; born.Count != 3 || born.Of != 240-2+3 || len(got.Rounds) != 1 {
 		t.Errorf("%+v lack a birth date, and there are %d rounds", born, len(got.Rounds))
 	}
-	office.open("/chat-luong").expect("Đã kết thúc").expect("10,6%").expect("gồm 240 người trong sổ")
-	office.open("/chat-luong.xlsx").open("/chat-luong/chuong-trinh.xlsx").open("/chat-luong/chuong-trinh").expect("Xã nhập tin tại xã: 1/1 (100,0%)")
+	office.Open("/chat-luong").Expect("Đã kết thúc").Expect("10,6%").Expect("gồm 240 người trong sổ")
+	office.Open("/chat-luong.xlsx").Open("/chat-luong/chuong-trinh.xlsx").Open("/chat-luong/chuong-trinh").Expect("Xã nhập tin tại xã: 1/1 (100,0%)")
 	if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
 		shoot(t, dir, site.URL, map[string]string{"hub-quality": "/chat-luong", "hub-quality-order": "/chat-luong/chon-mau", "hub-programme": "/chat-luong/chuong-trinh"})
 	}
@@ -133,7 +134,7 @@ func TestSampleCheck(t *testing.T) {
 func shoot(t *testing.T, dir, site string, pages map[string]string) {
 	h := browsertest.Start(t, browsertest.Options{}).Open(site + "/dang-nhap")
 	h.WaitPage("/dang-nhap", "#login")
-	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.submit(); ""`, password))
+	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.Submit(); ""`, password))
 	h.WaitPage("/", "main h1")
 	for name, path := range pages {
 		for width, height := range map[int]int{1366: 768, 360: 740} {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // small reports whether a count must not leave the office.

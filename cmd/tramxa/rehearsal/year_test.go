@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 	"tramxa/service/node/hubnode"
 )
 

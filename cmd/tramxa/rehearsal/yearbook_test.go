@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/cmd/internal/families"
 )
 
 // hiddenMark replaces a hidden value in a yearbook.
