@@ -53,12 +53,12 @@ func (o *Service) Statuses() ([]Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := make([]Status, len(board))
+	list, heard := make([]Status, len(board)), o.Hub.StationHealth()
 	return list, o.Hub.View(func(v *fsm.View) error {
 		all, err := hub.Successions.Get(v, hub.SuccessionsKey)
 		relays, unread := districts.List(v, o.Now())
 		for i := 0; i < len(list) && err == nil; i++ {
-			list[i], err = o.standing(v, board[i], all.Value, districts.HoldRefused(relays, board[i].Station))
+			list[i], err = o.standing(v, board[i], heard[board[i].Station], all.Value, districts.HoldRefused(relays, board[i].Station))
 		}
 		return cmp.Or(err, unread)
 	})
@@ -83,10 +83,10 @@ func (o *Service) Population(s journal.Station) (n int, err error) {
 	return n, err
 }
 
-func (o *Service) standing(v *fsm.View, line hub.StationStatus, all []hub.Succession, stuck bool) (Status, error) {
+func (o *Service) standing(v *fsm.View, line hub.StationStatus, heard hub.Health, all []hub.Succession, stuck bool) (Status, error) {
 	row, err1 := rowOf(v, line.Station)
 	keys, err2 := sealedKeys.Get(v, keyOf(line.Station))
-	word, err3 := submissions.StationHealth(v, line.Station)
+	word, err3 := submissions.CurrentHealth(v, line.Station, heard, o.Now()) // a stale OtherMachine would advise replacing the new PC
 	s := Status{StationStatus: line, KeysAt: keys.Value.At}
 	for _, x := range all {
 		switch s.Station {

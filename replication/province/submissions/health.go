@@ -28,6 +28,12 @@ func StationHealth(v *fsm.View, s journal.Station) (hub.Health, error) {
 	return d.Value, err
 }
 
+// CurrentHealth is like StationHealth, but includes what this node has heard since the last ReplicateHealth.
+func CurrentHealth(v *fsm.View, s journal.Station, heard hub.Health, now time.Time) (hub.Health, error) {
+	kept, err := StationHealth(v, s)
+	return newer(kept, heard, now), err
+}
+
 // newer merges a station's stored health with the health that it last reported, preferring the later one.
 func newer(kept, heard hub.Health, now time.Time) hub.Health {
 	if inFuture(kept.At, now) && !heard.At.IsZero() {
