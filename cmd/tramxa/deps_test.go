@@ -162,8 +162,8 @@ func importRules() []importRule {
 			"appliance/synthetic/appliancetest", "service/node/audittest"},
 		reason: "the product links no test support",
 	}, {
-		from: []string{"cmd/internal/families"}, deny: layers,
-		reason: "the rehearsal's tally must not share code with the reports that it checks",
+		from: []string{"cmd/internal/families", "cmd/fieldsim/sim/model"}, deny: layers, allow: []string{"cmd/internal/families"},
+		reason: "a model must not share code with the reports that it checks",
 	}}...)
 }
 

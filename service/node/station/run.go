@@ -38,6 +38,9 @@ type Process struct {
 	Recent *diagnosis.RecentLog
 	PC     *pc.PC
 
+	// Adjust may change the station's options after Tune. The simulator replaces the clock and the disk.
+	Adjust func(*appliance.Options)
+
 	rejoinAfter time.Time // earliest time of the next rejoin
 }
 
@@ -69,6 +72,9 @@ func (r *Process) Tune(o *appliance.Options) {
 	o.CheckpointEvery = p.CheckpointEvery
 	o.Progress = func(p store.Progress) {
 		r.Report.Starting(fmt.Sprintf("%s %d/%d", p.Stage, p.Done, p.Total))
+	}
+	if r.Adjust != nil {
+		r.Adjust(o)
 	}
 }
 

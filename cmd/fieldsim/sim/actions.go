@@ -1,0 +1,121 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"slices"
+
+	"tramxa/cmd/fieldsim/sim/model"
+)
+
+// An action does one step and says what happened. It returns "" if it has no subject now.
+type action struct {
+	name   string
+	weight int
+	do     func(*turn) string
+}
+
+// refusal starts the result of a step that a page has refused. That violates no rule.
+const refusal = "refused: "
+
+// actions is described in docs/testing.md.
+var actions = []action{
+	{"birth", 3, (*turn).birth},
+	{"death", 5, (*turn).death},
+	{"departure", 4, (*turn).departure},
+	{"arrival", 4, (*turn).arrival},
+	{"duplicate", 3, (*turn).duplicate},
+	{"move", 2, (*turn).move},
+	{"correction", 2, (*turn).correction},
+	{"undo", 4, (*turn).undo},
+	{"double", 2, (*turn).double},
+	{"merge", 2, (*turn).merge},
+	{"slip", 2, (*turn).slip},
+	{"phone", 1, (*turn).phone},
+	{"list", 2, (*turn).list},
+	{"answer", 8, (*turn).answer},
+	{"reassign", 2, (*turn).reassign},
+	{"transfer", 2, (*turn).transfer},
+	{"hamlet", 1, (*turn).hamlet},
+	{"border", 1, (*turn).border},
+	{"sign", 5, (*turn).sign},
+	{"wait", 5, (*turn).wait},
+	{"browse", 3, (*turn).browse},
+	{"ask", 2, (*turn).ask},
+
+	{"sync", 4, (*turn).sync},
+	{"courier", 4, (*turn).carry},
+	{"backup", 2, func(t *turn) string { return t.unlessReplaced(t.backUp) }},
+	{"backup-hub", 1, (*turn).backUpHub},
+	{"backup-district", 1, func(t *turn) string { t.w.backUpDistrict(); return "done" }},
+	{"finalize", 3, (*turn).finalize},
+	{"check", 2, func(t *turn) string { t.w.heal(); t.w.checkAll(); return "done" }},
+
+	{"kill", 1, func(t *turn) string { t.kill(); t.start(); return "done" }},
+	{"power-cut", 2, (*turn).powerCut},
+	{"damage", 2, (*turn).damage},
+	{"low-disk", 1, (*turn).lowDisk},
+	{"wrong-clock", 1, (*turn).wrongClock},
+	{"partition", 2, (*turn).partition},
+	{"one-node", 1, (*turn).oneNode},
+	{"stop-node", 1, (*turn).stopNode},
+	{"restore", 2, func(t *turn) string { return t.unlessReplaced(t.restore) }},
+	{"restore-district", 1, func(t *turn) string { t.w.restoreDistrict(); return "done" }},
+	{"restore-hub", 1, (*turn).restoreHub},
+}
+
+func actionNamed(name string) *action {
+	if i := slices.IndexFunc(actions, func(a action) bool { return a.name == name }); i >= 0 {
+		return &actions[i]
+	}
+	return nil
+}
+
+// A turn is a step in progress.
+type turn struct {
+	*commune
+	pick int
+}
+
+func (t *turn) hash(text string) uint32 {
+	return crc32.ChecksumIEEE(fmt.Append(nil, t.pick, text)) * 2654435761 >> 8
+}
+
+// roll returns the step's answer to a question, from 0 to n-1.
+func (t *turn) roll(question string, n int) int { return int(t.hash(question)) % n }
+
+// choose returns the item with the lowest hash, or the zero value. So the choice rarely changes when
+// earlier steps are removed.
+func choose[T any](t *turn, list []T, name func(T) string) (item T) {
+	if len(list) > 0 {
+		item = slices.MinFunc(list, func(a, b T) int { return cmp.Compare(t.hash(name(a)), t.hash(name(b))) })
+	}
+	return item
+}
+
+// person chooses a person who fits, or nil. It prefers those with a history, because faults lie where
+// events meet. It avoids those whose entries a restored station lacks: the model has no rule for conflicts.
+func (t *turn) person(fits func(*model.Person, model.Record) bool) *model.Person {
+	var all, eventful []*model.Person
+	for _, p := range t.w.model.Persons {
+		if r := t.Record(p); !r.Hidden && fits(p, r) {
+			if all = append(all, p); r.Last != nil && r.Last.Kind != model.Listed || t.w.model.BooksOf(p) > 1 || t.w.model.Miscounted(p) != "" {
+				eventful = append(eventful, p)
+			}
+		}
+	}
+	if len(eventful) > 0 && t.roll("history", 3) > 0 {
+		all = eventful
+	}
+	return choose(t, all, func(p *model.Person) string { return p.Name })
+}
+
+// unlessReplaced calls do, unless the station is a restored one that the province has not admitted yet.
+func (t *turn) unlessReplaced(do func()) string {
+	if t.replaced != nil {
+		return ""
+	}
+	do()
+	return "done"
+}

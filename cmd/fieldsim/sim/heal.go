@@ -1,0 +1,115 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"tramxa/cmd/fieldsim/sim/model"
+	"tramxa/cmd/internal/browser"
+	"tramxa/service/node/hubnode"
+)
+
+// sync runs 'station sync' once, and 'district sync' meanwhile. It returns what keeps records from the hub, or "".
+func (c *commune) sync() string {
+	w := c.w
+	ctx, cancel := context.WithTimeout(w.ctx, min(w.Timeout, 3*time.Second))
+	defer cancel()
+	done := make(chan error, 1)
+	go func() { _, err := command(ctx, c.dir, "POST /v1/sync", nil); done <- err }()
+	for {
+		select {
+		case err := <-done:
+			if s := c.status(); err == nil && s.Waiting > 0 {
+				return fmt.Sprintf("%s: %d records wait; %s %s", c, s.Waiting, s.Line, s.Problem)
+			}
+			return errText(err)
+		case <-time.After(100 * time.Millisecond):
+			if c.number != 1 && !w.district.uplink.isCut() && w.hubRuns() >= 2 {
+				_, _ = command(ctx, w.district.dir, "POST /v1/district/sync", nil) // the station's result counts
+			}
+		}
+	}
+}
+
+func (c *commune) atHub() hubnode.StationResponse {
+	return decode[hubnode.StationResponse](c.w.atHub(fmt.Sprint("POST /v1/station?station=", c.number), nil))
+}
+
+// heal ends all faults, follows the province's advice, and waits until the hub has every record.
+func (w *world) heal() {
+	w.district.line.setCut(false)
+	w.district.uplink.setCut(false)
+	w.startHub()
+	for _, c := range w.stations {
+		for i := range c.cables {
+			c.cables[i].setCut(false)
+		}
+		if c.faulty || c.skew != 0 {
+			c.shutDown()
+			c.skew = 0
+			c.start()
+		}
+	}
+	for _, c := range w.stations {
+		if c.replaced != nil {
+			c.admit()
+		}
+		c.deliver()
+	}
+}
+
+// deliver syncs until the hub has all of the station's records. It admits the PC if the hub says that another one calls.
+func (c *commune) deliver() {
+	c.w.await(ruleStuck, func() string {
+		problem := c.sync()
+		here, there := c.status(), c.atHub()
+		if there.State == "other" {
+			_, err := command(c.w.ctx, c.w.leader().dir, fmt.Sprint("POST /v1/station?do=replace&station=", c.number), nil)
+			if err != nil { // the advice is to let the district report first
+				c.w.atDistrict("POST /v1/district/sync", nil)
+			}
+		}
+		if problem == "" && here.Saved == uint64(there.Watermark) && there.State != "other" {
+			return ""
+		}
+		return fmt.Sprintf("%s: got %d records at the hub, want %d; the fleet page says %q (%s); %s", c, there.Watermark, here.Saved, there.State, there.Level, problem)
+	})
+	c.awaitPages()
+}
+
+// admit lets a restored PC replace the lost one, and updates the model: what the old PC never sent is gone,
+// and so is what the new one lists as not recorded again.
+func (c *commune) admit() {
+	w, old := c.w, c.replaced
+	for _, file := range old.courier {
+		_, _ = command(w.ctx, w.leader().dir, "POST /v1/courier", file) // the hub may have refused this PC
+	}
+	w.atDistrict("POST /v1/district/sync", nil)
+	kept := max(uint64(c.atHub().Watermark), c.backupSaved)
+	if kept < old.acked && w.hub.era == 0 {
+		violate(ruleSaved, "%s: got %d records at the hub, want the %d that the lost PC showed as received", c, kept, old.acked)
+	}
+	branch := slices.Clone(c.Entries[old.entries:])
+	c.Entries = append(slices.DeleteFunc(c.Entries[:old.entries], func(e *model.Entry) bool { return e.Saved > kept }), branch...)
+	c.replaced = nil
+	c.deliver()
+	saved := c.status().Saved
+	for _, e := range c.Entries {
+		e.Hidden = false
+	}
+	for _, e := range branch {
+		e.Page, e.Saved = "", saved
+	}
+	s := c.as(head).visit("/ghi-lai")
+	for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
+		c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool {
+			return slices.Contains(branch, e) && browser.Says(e.Person.Name)(left)
+		})
+		w.count("reported as lost", done)
+	}
+	if len(browser.FindAll(s.Page, browser.Attr("action", "/ghi-lai"))) > 0 {
+		s.Save("/ghi-lai")
+	}
+}

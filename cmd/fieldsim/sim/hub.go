@@ -1,0 +1,220 @@
+package sim
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/hub"
+	"tramxa/replication/hubbackup"
+	"tramxa/replication/identity"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/districtnode"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/staffctl"
+)
+
+// A hubCluster is the province's three nodes.
+type hubCluster struct {
+	nodes  []*hubNode
+	ca     string
+	pin    identity.Pin
+	keys   hubbackup.Keys
+	backup string // the folder of the last one
+	era    int    // counts the restores
+}
+
+type hubNode struct {
+	config   config.Hub
+	dir      string
+	node     *hubnode.Node // nil if it is stopped
+	stop     func()
+	operator *session
+}
+
+var addOperator = staffctl.OperatorRequest{Do: "add", Password: password, Profile: staff.Profile{Login: head, Name: "Trần Thị Lan", Role: staff.Operator}}
+
+func (w *world) createHub(upgrade bool) {
+	h := &w.hub
+	h.ca = filepath.Join(w.dir, "ca.key")
+	var peers []config.Peer
+	for i := range 3 {
+		peers = append(peers, config.Peer{ID: fmt.Sprint("n", i+1), Raft: w.freeAddress(), Link: w.freeAddress()})
+	}
+	for _, p := range peers {
+		n := &hubNode{config: config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: w.freeAddress(), Peers: peers}, dir: w.newNodePath(p.ID)}
+		n.operator, h.nodes = newSession(n.config.Page, head), append(h.nodes, n)
+		w.cleanup = append(w.cleanup, n.shutDown)
+		if !upgrade {
+			must(hubnode.Init(n.dir, h.ca, n.config))
+		}
+	}
+	units := "province_code,province,commune_code,kind,name\n"
+	for _, b := range w.model.Books {
+		units += fmt.Sprintf("52,Gia Lai,%s,Xã,%s\n", b.Code, b.Name)
+	}
+	if upgrade {
+		w.runOldHub(units)
+	}
+	h.pin = must(identity.LoadCA(h.ca)).Pin()
+	h.keys = must(hubbackup.NewKeys(h.pin, must(backups.NewRecoveryCode(rand.Reader)), nil, rand.Reader))
+	w.startHub()
+	if !upgrade {
+		w.atHub("POST /v1/units", []byte(units))
+	}
+	w.atHub("POST /v1/operators", addOperator)
+}
+
+// startHub starts the nodes that are stopped.
+func (w *world) startHub() {
+	for _, n := range w.hub.nodes {
+		if n.node != nil {
+			continue
+		}
+		check(w.hub.keys.Save(n.dir))
+		node, err := hubnode.Open(w.ctx, n.dir, n.config, hubnode.Tuning{
+			Times:      hub.Timeouts{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
+			BlockCache: 2 << 20, IndexCache: 1 << 20, LogSegment: 1 << 20, WatchDisk: -1, Now: w.now,
+		}, w.log)
+		if err != nil {
+			violate(ruleStart, "hub node %s: %v", n.config.ID, err)
+		}
+		pages := must(hubnode.ServePages(n.dir, node, false, io.Discard, w.log))
+		stopControl := must(control.Serve(n.dir, hubnode.Handler(node)))
+		n.node, n.stop = node, func() { stopControl(); pages.Close() }
+	}
+	w.leader()
+}
+
+func (n *hubNode) shutDown() {
+	if n.node != nil {
+		n.stop()
+		_ = n.node.Shutdown() // the next start shows any harm
+		n.node = nil
+	}
+}
+
+// hubRuns returns the number of running nodes.
+func (w *world) hubRuns() (count int) {
+	for _, n := range w.hub.nodes {
+		if n.node != nil {
+			count++
+		}
+	}
+	return count
+}
+
+// leader waits for a leader. Two nodes must be running.
+func (w *world) leader() (leader *hubNode) {
+	w.await(ruleStart, func() string {
+		for _, leader = range w.hub.nodes {
+			if leader.node != nil && leader.node.IsLeader() && leader.node.HasDocuments() {
+				return ""
+			}
+		}
+		return "the hub has no leader"
+	})
+	return leader
+}
+
+func (w *world) atHub(route string, body any) []byte {
+	return w.insist(func() string { return w.leader().dir }, route, body)
+}
+
+func (w *world) backUpHub() {
+	w.hub.backup = w.newPath("hub-backup")
+	w.atHub("POST /v1/backup?to="+w.hub.backup, nil)
+}
+
+// restoreHub does what 'hub restore' does on three new servers, and confirms the operator.
+func (w *world) restoreHub() {
+	h := &w.hub
+	var peers []hub.Peer
+	for _, n := range h.nodes {
+		n.shutDown()
+		peers = append(peers, hub.Peer{ID: n.config.ID, Raft: n.config.Raft, Link: n.config.Link})
+	}
+	for _, n := range h.nodes {
+		check(os.RemoveAll(n.dir))
+		must(hubnode.Init(n.dir, h.ca, n.config))
+		backup := must(hubbackup.Open(must(hubbackup.Find(h.backup, 0)), h.keys))
+		if _, err := backup.Restore(filepath.Join(n.dir, "data"), peers, w.log.For("restore", n.config.ID)); err != nil {
+			violate(ruleStart, "restore hub node %s: %v", n.config.ID, err)
+		}
+	}
+	h.era++
+	w.startHub()
+	w.atHub("POST /v1/access/confirm", staffctl.AccessRequest{Kind: "account", Keys: []string{head}})
+}
+
+// A districtServer forwards the records of the second and third station.
+type districtServer struct {
+	dir, backup  string
+	address      string // as the stations know it
+	line, uplink cable
+	node         *districtnode.Node
+	operator     *session
+}
+
+func (w *world) createDistrict() {
+	d := &w.district
+	c := config.District{Stations: w.freeAddress(), Listen: w.freeAddress(), Reserve: 1}
+	d.dir, d.address, d.operator = w.newPath("district"), w.forward(&d.line, c.Stations), newSession(c.Listen, head)
+	invitation := decode[hubnode.DistrictInvitation](w.atHub("POST /v1/districts/invite?name=Pleiku&address="+d.address, nil))
+	w.atHub(fmt.Sprint("POST /v1/districts/change?do=assign&station=2&station=3&district=", invitation.District), nil)
+	w.await(ruleCommand, func() string {
+		_, err := districtnode.Init(w.ctx, d.dir, districtnode.Invitation{Code: invitation.Text}, c)
+		return errText(err)
+	})
+	w.cleanup = append(w.cleanup, d.shutDown)
+	w.startDistrict()
+	w.atDistrict("POST /v1/operators", addOperator)
+	w.atDistrict("POST /v1/district/sync", nil)
+	w.backUpDistrict()
+}
+
+func (w *world) startDistrict() {
+	d := &w.district
+	var err error
+	if d.node, err = districtnode.Open(d.dir, districtnode.Options{Log: w.log, Now: w.now, NetDial: d.uplink.dial}); err == nil {
+		err = d.node.Start(context.WithoutCancel(w.ctx), nil, io.Discard)
+	}
+	if err != nil {
+		violate(ruleStart, "district: %v", err)
+	}
+}
+
+func (d *districtServer) shutDown() {
+	if d.node != nil {
+		_ = d.node.Close() // the next start shows any harm
+		d.node = nil
+	}
+}
+
+func (w *world) atDistrict(route string, body any) []byte {
+	return w.insist(func() string { return w.district.dir }, route, body)
+}
+
+// backUpDistrict copies the directory of the stopped server.
+func (w *world) backUpDistrict() {
+	d := &w.district
+	d.shutDown()
+	d.backup = w.newPath("district-backup")
+	check(os.CopyFS(d.backup, os.DirFS(d.dir)))
+	w.startDistrict()
+}
+
+func (w *world) restoreDistrict() {
+	d := &w.district
+	d.shutDown()
+	check(os.RemoveAll(d.dir))
+	check(os.CopyFS(d.dir, os.DirFS(d.backup)))
+	w.startDistrict()
+}

@@ -1,0 +1,88 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"sync"
+	"syscall"
+)
+
+// freeAddress returns an unused loopback address. Nodes restart on their addresses, so these lie below
+// the ports that the system assigns.
+func (w *world) freeAddress() string {
+	const first, count = 25000, 1000
+	for range count {
+		addr := fmt.Sprint("127.0.0.1:", first+rand.IntN(count))
+		if w.addresses[addr] {
+			continue
+		}
+		if l, err := net.Listen("tcp", addr); err == nil {
+			check(l.Close())
+			w.addresses[addr] = true
+			return addr
+		}
+	}
+	panic(fmt.Errorf("no free port from %d to %d", first, first+count-1))
+}
+
+// A cable carries connections until it is cut.
+type cable struct {
+	mu    sync.Mutex
+	cut   bool
+	conns []net.Conn
+}
+
+func (c *cable) setCut(cut bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.cut = cut; cut {
+		for _, conn := range c.conns {
+			conn.Close()
+		}
+		c.conns = nil
+	}
+}
+
+func (c *cable) isCut() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.cut
+}
+
+func (c *cable) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.cut {
+		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ENETUNREACH}
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, network, addr)
+	if err == nil {
+		c.conns = append(c.conns, conn)
+	}
+	return conn, err
+}
+
+// forward returns an address that leads to target through c.
+func (w *world) forward(c *cable, target string) string {
+	l := must(net.Listen("tcp", "127.0.0.1:0"))
+	w.cleanup = append(w.cleanup, func() { l.Close(); c.setCut(true) })
+	go func() {
+		for {
+			in, err := l.Accept()
+			if err != nil {
+				return
+			}
+			go func() {
+				defer in.Close()
+				if out, err := c.dial(w.ctx, "tcp", target); err == nil {
+					go func() { _, _ = io.Copy(out, in); out.Close() }()
+					_, _ = io.Copy(in, out)
+				}
+			}()
+		}
+	}()
+	return l.Addr().String()
+}

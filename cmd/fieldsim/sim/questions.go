@@ -1,0 +1,123 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/cmd/fieldsim/sim/model"
+	"tramxa/cmd/internal/browser"
+)
+
+// A question is a card on the page of the province's questions.
+type question struct {
+	kind   string
+	person *model.Person
+	card   *node
+}
+
+// questions returns the cards of all tabs.
+func (c *commune) questions(s *session) (list []question) {
+	for _, tab := range browser.FindAll(s.visit("/di-den").Page, browser.Attr("href", "/di-den?loai="), func(n *node) bool { return n.Parent.Data == "nav" }) {
+		path := browser.Get(tab, "href")
+		for _, card := range browser.FindAll(s.Open(path).Page, browser.Attr("class", "card matter")) {
+			if p := c.w.model.Named(browser.TextOf(s.FindIn(card, browser.Attr("class", "lead")))); p != nil {
+				list = append(list, question{strings.TrimPrefix(path, "/di-den?loai="), p, card})
+			}
+		}
+	}
+	return list
+}
+
+// notify lets the leader match and write to the stations now, instead of after its pause.
+func (w *world) notify() {
+	matcher := w.leader().node.Movers()
+	if _, err := matcher.Update(w.ctx); err == nil {
+		_, _ = matcher.NotifyStations(w.ctx) // the leader tries again by itself
+	}
+}
+
+// reachable reports whether the station's records can get to the hub.
+func (c *commune) reachable() bool {
+	w := c.w
+	if w.hubRuns() < 2 || c.replaced != nil || c.faulty {
+		return false
+	}
+	for i, n := range w.hub.nodes {
+		if c.direct() && n.node != nil && !c.cables[i].isCut() {
+			return true
+		}
+	}
+	return c.number != 1 && !w.district.line.isCut() && !w.district.uplink.isCut()
+}
+
+// answer gives any answer to one of the province's questions, right or wrong. It usually fetches the
+// questions first; otherwise they may be out of date.
+func (t *turn) answer() string {
+	if t.reachable() && t.roll("stale", 4) > 0 {
+		for _, c := range t.w.stations {
+			if c.reachable() {
+				c.sync()
+			}
+		}
+		t.w.notify()
+		t.sync()
+	}
+	s := t.clerk()
+	open := slices.DeleteFunc(t.questions(s), func(q question) bool {
+		return t.Record(q.person).Hidden || len(browser.FindAll(q.card, browser.Attr("class", "acts"))) == 0
+	})
+	q := choose(t, open, func(q question) string { return q.person.Name + q.kind })
+	if q.card == nil {
+		return ""
+	}
+	var options []*node
+	for _, n := range browser.FindAll(s.FindIn(q.card, browser.Attr("class", "acts")), browser.Attr("class", "btn")) {
+		switch link := browser.Get(n, "href"); {
+		case n.Data == "button" && slices.Contains([]string{"2", "3"}, browser.Get(n, "value")):
+			options = append(options, n) // is rarer, because it ends the checks of the person
+		case n.Data == "button" || strings.HasPrefix(link, "/huy/") || strings.Contains(link, "?nguoi="):
+			options = append(options, n, n, n)
+		}
+	}
+	option := options[t.roll("option", len(options))]
+	return t.follow(s, q, option) + " (" + q.kind + ": " + browser.TextOf(option) + ")"
+}
+
+// follow presses a card's button or link, and completes the form behind it.
+func (t *turn) follow(s *session, q question, option *node) string {
+	e := model.Entry{Person: q.person}
+	switch link := browser.Get(option, "href"); {
+	case strings.HasPrefix(link, "/huy/"):
+		exit := t.Record(q.person).Exit
+		if exit == nil {
+			return refusal + "the entry is annulled already"
+		}
+		return t.annul(link, exit)
+	case strings.HasPrefix(link, "/ghi/chuyen-di"):
+		e.Kind, e.Value = model.Departure, "as asked"
+		return t.record(link, e, "date", t.day())
+	case link != "":
+		e.Kind = model.Removal
+		return t.record(link, e, "date", t.day())
+	}
+	typed := []string{"la", browser.Get(option, "value")}
+	switch typed[1] {
+	case "nhan":
+		e.Kind, e.Home = model.Arrival, t.household()
+		home := t.row(e.Home)
+		typed = append(typed, "ho", home.area+"-"+home.household, "ngay", t.day(), browser.Get(s.FindIn(q.card, browser.Attr("name", "qh.")), "name"), otherRelation)
+	case "1":
+		e.Kind = model.Claim
+	default:
+		e.Kind = model.Denial
+	}
+	s.Submit(q.card, typed...)
+	if asked := browser.FindAll(s.Page, browser.Tag("form"), func(n *node) bool { return browser.Fields(n).Has("luat") }); len(asked) > 0 {
+		s.Submit(asked[0], append(typed, "ly-do", "đã hỏi lại")...)
+	}
+	if !strings.HasPrefix(s.URL.Path, "/da-luu/") && !s.URL.Query().Has("ghi") {
+		return complaint(s)
+	}
+	t.add(e)
+	return q.person.Name
+}

@@ -1,0 +1,55 @@
+//go:build e2e
+
+package sim
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+func play(t *testing.T, story Story) Story {
+	played, err := Run(t.Context(), story, Options{Timeout: 2 * time.Minute})
+	if err != nil {
+		t.Fatalf("got %v, want no violation in\n%s", err, played)
+	}
+	return played
+}
+
+func TestSeeds(t *testing.T) {
+	for _, seed := range []uint64{3, 4} {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			story := Generate(seed, 50)
+			story.Nation = seed%2 == 0
+			play(t, story)
+		})
+	}
+}
+
+// TestStories replays the stories of known faults. Each of their steps must have a subject.
+func TestStories(t *testing.T) {
+	names, _ := filepath.Glob("testdata/*.txt") // the pattern is valid
+	if len(names) == 0 {
+		t.Fatal("got no stories, want some")
+	}
+	for _, name := range names {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			file, err := os.Open(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer file.Close()
+			story, err := Parse(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, step := range play(t, story).Steps {
+				if step.Result == "skipped" {
+					t.Errorf("got %v, want it done", step)
+				}
+			}
+		})
+	}
+}
