@@ -25,7 +25,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// manual returns the README and the pages under docs/ by path.
+// manual returns the README, SECURITY.md and the pages under docs/ by path.
 func manual(t *testing.T) map[string]string {
 	t.Helper()
 	root := moduleRoot(t)
@@ -38,7 +38,7 @@ func manual(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	pages := make(map[string]string)
-	for _, name := range append(slices.Concat(names, chapters), filepath.Join(root, "README.md")) {
+	for _, name := range append(slices.Concat(names, chapters), filepath.Join(root, "README.md"), filepath.Join(root, "SECURITY.md")) {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
