@@ -275,7 +275,7 @@ func (c *chapterRun) otherWork() {
 	cert, key := browsertest.IssueCertificate(c.t, 90, "danso.example")
 	c.check(os.WriteFile(filepath.Join(c.root, "danso.crt"), cert, 0o600))
 	c.check(os.WriteFile(filepath.Join(c.root, "danso.key"), key, 0o600))
-	c.find("pages of the phones", p.enter(strings.Replace(c.line("hub pages --phones"), "tinh.gov.vn", "example", 1)))
+	c.find("pages of the phones", p.enter(strings.Replace(c.line("hub pages --phones"), "tinh.example", "example", 1)))
 	p.enter(strings.Replace(c.line("hub notice"), "2027", fmt.Sprint(time.Now().Year()+1), 1))
 	c.station.enter("tramxa courier export --out tram-12-gui-tinh.tramxa-thu --dir T")
 	leader.do("courier import")

@@ -20,7 +20,7 @@ import (
 
 // The province's public name and address, and the synthetic data that a station sends.
 const (
-	publicName = "danso.tinh.gov.vn" // as in the manual
+	publicName = "danso.tinh.example" // as in the manual
 	publicIP   = "203.0.113.10"
 
 	password = "gạo trắng nước trong"
