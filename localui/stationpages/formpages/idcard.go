@@ -26,7 +26,7 @@ var cardDate = regexp.MustCompile(`^(\d\d)/?(\d\d)/?(\d{4})$`)
 //	number|former CMND number|name|ddmmyyyy|sex|address|date of issue
 //
 // Cards issued since July 2024 have further fields, which are ignored. The CMND field may be
-// empty or absent. docs/vien-chuc/tra-cuu.md names the sources.
+// empty or absent. The format follows public descriptions; no real card was tried.
 func parseCard(text string) (values map[string]string, ok bool) {
 	fields := strings.Split(text, "|")
 	for i := range fields {
