@@ -19,6 +19,8 @@ type UserLine struct {
 	Disabled bool
 	Account  bool
 	Self     bool
+	Open     bool // the form is unfolded
+	OwnAreas bool // Areas has only the user's own
 }
 
 // PasswordError returns the localized reason why a new password is rejected, or "". known holds

@@ -33,6 +33,9 @@ type usersBody struct {
 var roleNames = map[string]population.Role{"1": population.RoleCollaborator, "2": population.RoleOfficer,
 	"3": population.RoleHead, "4": population.RoleTechnician, "5": population.RoleAuditor}
 
+// fewAreas is the number of areas up to which every user's form offers them all. A ward has hundreds of both.
+const fewAreas = 12
+
 func (s *Pages) users(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := usersBody{}
 	if q := r.URL.Query().Get("xong"); q != "" {
@@ -62,8 +65,17 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	err = s.manager(v).List(r.Context(), v.Caller(), func(book *register.View, u *population.User, account bool) {
 		code, areas := strconv.Itoa(int(u.Role)), book.Territory().AreasOf(u.Number)
-		b.Users = append(b.Users, localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: code,
-			Roles: roleOptions(v.Localizer, code), Areas: territorypages.AreaOptions(v.Localizer, book, u.Number, areas), Disabled: u.Disabled, Account: account, Self: u.Number == v.User.Number})
+		line := localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: code,
+			Roles: roleOptions(v.Localizer, code), Disabled: u.Disabled, Account: account, Self: u.Number == v.User.Number}
+		line.Open = r.URL.Query().Get("mo") == strconv.Itoa(int(u.Number))
+		if line.OwnAreas = !line.Open && len(b.Areas) > fewAreas; !line.OwnAreas {
+			line.Areas = territorypages.AreaOptions(v.Localizer, book, u.Number, areas)
+		} else {
+			for _, id := range areas {
+				line.Areas = append(line.Areas, localui.OptionView{Value: id.String(), Label: pagekit.AreaNameOn(v.Localizer, book, id, territory.Now), On: true})
+			}
+		}
+		b.Users = append(b.Users, line)
 	})
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -34,6 +35,22 @@ func TestCreateChangeAndDisableUser(t *testing.T) {
 	head.Post("/nguoi-dung/"+number+"/mat-khau", url.Values{"password": {"mot mat khau moi"}}).Is(http.StatusOK).MustContain("Đã lưu")
 	f = head.Get("/nguoi-dung").HiddenFields()
 	head.Post("/nguoi-dung/1", url.Values{"key": {f.Get("key")}, "name": {"Nguyễn Thị Hương"}, "role": {"2"}}).Is(http.StatusUnprocessableEntity).MustContain("ít nhất một trưởng trạm")
+}
+
+func TestUsersOfALargeCommuneOfferAllAreasOnRequest(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	const areas = 20
+	for n := range uint32(areas - 1) {
+		w.MustRecord(2, population.AreaDefined{Number: 2 + n, Unit: 23764, Hamlet: "Thôn 2", Date: pagetest.Day(2027, 1, 1)})
+	}
+	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: []population.ID{w.AreaID(3)}})
+	head := w.Login("huong")
+	for path, want := range map[string]int{"/nguoi-dung": areas + 1, "/nguoi-dung?mo=5": 2 * areas} { // the form for a new user has them all
+		page := head.Get(path).Is(http.StatusOK).MustContain(`value="`+w.AreaID(3).String()+`" checked`, "/nguoi-dung?mo=2#u2")
+		if got := strings.Count(page.Body, `name="areas"`); got != want {
+			t.Errorf("%s: got %d areas to tick, want %d", path, got, want)
+		}
+	}
 }
 
 func userNumber(n uint32) string { return string(rune('0' + n)) }
