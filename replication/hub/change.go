@@ -285,13 +285,11 @@ func (h *Hub) syncMembers() {
 		list = append(list, p)
 	}
 	if !slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == h.o.Node.ID }) {
-		if h.hasHistory() {
+		// A new node replays configurations from before it was added. Unlike a removed node, it hears from a leader.
+		if _, leader := h.raft.LeaderWithID(); leader == "" && h.hasHistory() {
 			h.setWaitReason(removedReason)
 		}
 		return
-	}
-	if h.WaitReason() == removedReason { // a new node replays configurations from before it was added
-		h.setWaitReason("")
 	}
 	if lacks {
 		h.fetchAddresses(list)

@@ -117,3 +117,30 @@ func TestLineageIsRepairedFromSnapshot(t *testing.T) {
 		t.Errorf("lineage: got %x, want %x", got, want)
 	}
 }
+
+// A new node replays configurations that lack it. While it is reported as removed, it refuses to make a backup.
+func TestNewNodeIsNotReportedAsRemoved(t *testing.T) {
+	t.Parallel()
+	_, start := seededFollower(t)
+	h := start()
+	configure := func(index, prevTerm uint64, servers ...raft.Server) {
+		l := &raft.Log{Index: index, Term: seededTerm + 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(raft.Configuration{Servers: servers})}
+		req := &raft.AppendEntriesRequest{RPCHeader: leaderHeader, Term: l.Term, PrevLogEntry: index - 1, PrevLogTerm: prevTerm, Entries: []*raft.Log{l}}
+		if !call(t, h, req, nil).(*raft.AppendEntriesResponse).Success {
+			t.Fatalf("entry %d: got a rejection, want success", index)
+		}
+	}
+	self, leader := raft.Server{ID: "n1", Address: "127.0.0.1:1"}, raft.Server{ID: "n2", Address: "127.0.0.1:2"}
+	configure(seededIndex+1, seededTerm, leader)
+	if h.syncMembers(); h.WaitReason() != "" {
+		t.Errorf("while a leader sends its log: got %q, want no reason to wait", h.WaitReason())
+	}
+	h.setWaitReason(removedReason) // as if the leader had been silent
+	if got := h.WaitReason(); got != removedReason {
+		t.Errorf("before it is added: got %q, want %q", got, removedReason)
+	}
+	configure(seededIndex+2, seededTerm+1, leader, self)
+	if got := h.WaitReason(); got != "" {
+		t.Errorf("after it is added: got %q, want no reason to wait", got)
+	}
+}

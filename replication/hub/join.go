@@ -52,6 +52,11 @@ func witnesses(nodes int) int {
 func (h *Hub) WaitReason() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.waits == removedReason {
+		if _, err := h.server(h.o.Node.ID); err == nil { // it has since received the entry that added it
+			h.waits = ""
+		}
+	}
 	return h.waits
 }
 
