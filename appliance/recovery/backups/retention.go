@@ -16,7 +16,8 @@ var DefaultPolicy = RetentionPolicy{Days: 7, Weeks: 4, Months: 12}
 
 // Surplus returns the backups in list, which is sorted oldest first, that may be removed. It
 // never includes the newest, nor one with more records than its successor: the station was then
-// restored from an older backup, and lacks those records.
+// restored from an older backup, and lacks those records. That successor is retained too, because it
+// is the only sign of the restore.
 func (p RetentionPolicy) Surplus(list []Backup) []Backup {
 	keep := map[int]bool{}
 	periods := []struct {
@@ -36,8 +37,10 @@ func (p RetentionPolicy) Surplus(list []Backup) []Backup {
 		}
 	}
 	var gone []Backup
-	for i, c := range list {
-		if !keep[c.Number] && i < len(list)-1 && c.Manifest.Seq <= list[i+1].Manifest.Seq {
+	for i, c := range list[:max(0, len(list)-1)] {
+		if next := list[i+1]; c.Manifest.Seq > next.Manifest.Seq {
+			keep[next.Number] = true
+		} else if !keep[c.Number] {
 			gone = append(gone, c)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -244,5 +245,15 @@ func TestRetentionAfterRestoringAnOlderBackup(t *testing.T) {
 	list[0].Manifest.Seq, list[1].Manifest.Seq, list[2].Manifest.Seq = 10, 20, 11
 	if gone := backups.DefaultPolicy.Surplus(list); len(gone) != 1 || gone[0].Number != 1 {
 		t.Errorf("got the surplus %v, want only backup 1", gone)
+	}
+	for day := 1; day <= 60; day++ {
+		list = append(list, madeAt(3+day, day1.AddDate(0, 0, day)))
+		list[len(list)-1].Manifest.Seq = list[len(list)-2].Manifest.Seq + 5
+		for _, c := range backups.DefaultPolicy.Surplus(list) {
+			if c.Number == 2 {
+				t.Fatalf("day %d: got backup 2 as surplus, want it retained: only it has the records 12 to 20", day)
+			}
+			list = slices.DeleteFunc(list, func(b backups.Backup) bool { return b.Number == c.Number })
+		}
 	}
 }
