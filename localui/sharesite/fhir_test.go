@@ -288,18 +288,37 @@ func (w *fixture) fhirDivided(t *testing.T) {
 	must(t, err)
 	w.fhir(t, http.StatusForbidden, "GET Patient?commune=99002", before.Secret)
 	one, two := w.pageThrough(t, "99001", first.Secret, func() {}), w.pageThrough(t, "99002", w.issue(t, second).Secret, func() {})
-	moved := 0
+	var moved, stayed population.ID
 	for _, p := range slices.Concat(w.residents(t, 1), w.residents(t, 2)) {
 		id := p.ID.String()
 		if one[id]+two[id] != 1 {
 			t.Errorf("got %s %d and %d times, want once in all", id, one[id], two[id])
 		}
 		if two[id] == 1 && p.ID.Mint() == w.residents(t, 1)[0].ID.Mint() {
-			moved++
+			moved = p.ID
 			w.fhir(t, http.StatusNotFound, fmt.Sprint("GET Patient/", id), first.Secret)
+		} else if one[id] == 1 {
+			stayed = p.ID
 		}
 	}
 	if moved == 0 {
-		t.Error("got no person of the first register in the second commune, want some")
+		t.Fatal("got no person of the first register in the second commune, want some")
 	}
+
+	w.Write(1, population.SamePerson{Canonical: stayed, Other: moved, Date: w.Today, Period: w.Last + 1})
+	both := w.issue(t, agency.Grant{Communes: []string{"99001", "99002"}, FHIR: true})
+	for _, c := range []struct {
+		id, other population.ID
+		token     agency.Issued
+	}{{stayed, moved, first}, {moved, stayed, w.issue(t, second)}, {stayed, moved, both}, {moved, stayed, both}} {
+		_, body := w.fhir(t, http.StatusOK, "GET Patient/"+c.id.String(), c.token.Secret)
+		if got, want := bytes.Contains(body, []byte("Patient/"+c.other.String())), c.token.ID == both.ID; got != want {
+			t.Errorf("%s with a token for %v: got a link to the other commune: %t, want %t", c.id, c.token.Communes, got, want)
+		}
+	}
+
+	third := w.issue(t, agency.Grant{Communes: []string{"99003"}, FHIR: true})
+	_, err = borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-07-02", From: []string{"99003"}, To: "99004"})
+	must(t, err)
+	w.fhir(t, http.StatusForbidden, "GET Patient?commune=99003", third.Secret)
 }

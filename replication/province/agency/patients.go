@@ -81,6 +81,9 @@ func (o Service) FindPatients(t Token, q PatientQuery) (page PatientPage, err er
 		if now, err := t.bordersStamp(v, land.Day); err != nil || now != t.Borders {
 			return cmp.Or[error](err, ErrBordersChanged)
 		}
+		if _, ok := land.Commune(q.Commune); q.Commune != "" && !ok { // an empty page would say that all have left
+			return ErrBordersChanged
+		}
 		var all []candidate
 		for _, commune := range land.Communes {
 			if !t.Covers(commune.Code) || q.Commune != "" && q.Commune != commune.Code {
@@ -108,7 +111,7 @@ func (o Service) FindPatients(t Token, q PatientQuery) (page PatientPage, err er
 			if books[c.station] == nil {
 				books[c.station] = v.Register(c.station)
 			}
-			p, err := patientOf(books[c.station], c, land)
+			p, err := t.patientOf(books[c.station], c, land)
 			if err != nil {
 				return err
 			}
@@ -163,7 +166,7 @@ func (o Service) candidates(v *fsm.View, s journal.Station, share borders.Assign
 	return list, book.Err()
 }
 
-func patientOf(book *register.View, c candidate, land *borders.Map) (Patient, error) {
+func (g Grant) patientOf(book *register.View, c candidate, land *borders.Map) (Patient, error) {
 	p := book.Person(c.id)
 	if p == nil {
 		return Patient{}, cmp.Or(book.Err(), register.ErrRow)
@@ -171,8 +174,14 @@ func patientOf(book *register.View, c candidate, land *borders.Map) (Patient, er
 	commune, _ := land.Commune(c.commune)
 	insurance, _ := population.NormalizeInsurance(p.Insurance)
 	out := Patient{ID: p.ID, Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number, Insurance: population.InsuranceCore(insurance),
-		Active: p.Active(), Dead: p.Dead, Died: p.Died, Left: p.LastStay().To, ReplacedBy: p.Same, Replaces: slices.Clone(book.Duplicates(p.ID)),
-		Commune: commune.Unit, Province: land.Province}
+		Active: p.Active(), Dead: p.Dead, Died: p.Died, Left: p.LastStay().To, Commune: commune.Unit, Province: land.Province}
+	unreadable := func(id population.ID) bool { // in a divided book, the other record may be in another commune
+		other := book.Person(id)
+		return other == nil || other.IsVisitor() || !g.Covers(land.Of(c.station).Household(other.LastStay().Household))
+	}
+	if out.Replaces = slices.DeleteFunc(slices.Clone(book.Duplicates(p.ID)), unreadable); p.Same != 0 && !unreadable(p.Same) {
+		out.ReplacedBy = p.Same
+	}
 	if h := book.Household(p.Household()); h != nil {
 		out.Address = agencylist.Address(h, book.Area(h.Area))
 	}
