@@ -11,10 +11,13 @@ import (
 	"testing"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/provincetest"
 )
 
 func period(t *testing.T, text string) report.Months {
@@ -86,5 +89,24 @@ func (w *fixture) periods(t *testing.T) {
 	const editions docstore.Collection[opendata.Edition] = "open-data"
 	must(t, docstore.Write(t.Context(), w.Hub, editions.Set("2020", opendata.Edition{Year: 2020}), docstore.Collection[[]byte]("open-data-gzip").Set("2020", nil)))
 	refused("2020-01", "without regard to its months")
+	must(t, docstore.Write(t.Context(), w.Hub, docstore.Collection[map[string]bool]("open-data-shown").Set("2020", map[string]bool{"2020-01": true})))
+	refused("2020-02", "without regard to its months") // an older node published the year after January
 	must(t, opendata.Withdraw(t.Context(), w.office, "lan", opendata.Year(2020)))
+}
+
+// The months minus a year that lacks one commune's December would be that commune's births and deaths.
+func TestIncompleteYearAcceptsNoDecember(t *testing.T) {
+	p := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 100, Months: 3, Signed: -1, Today: population.Date{Year: 2026, Month: 1, Day: 10}})
+	office := agency.Service{Hub: p.Hub, Now: p.Now}
+	year, err := opendata.Publish(t.Context(), office, "lan", opendata.Year(2025), true)
+	if must(t, err); year.Open != 1 {
+		t.Fatalf("got %d open communes, want 1", year.Open)
+	}
+	for _, text := range []string{"2025-12", "2025-Q4"} {
+		if _, _, err := opendata.Preview(t.Context(), office, period(t, text)); err == nil || !strings.Contains(err.Error(), "cannot be added") {
+			t.Errorf("%s: got %v, want a refusal that closing the month does not end", text, err)
+		}
+	}
+	_, err = opendata.Publish(t.Context(), office, "lan", period(t, "2025-11"), true)
+	must(t, err)
 }

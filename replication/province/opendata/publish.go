@@ -33,7 +33,8 @@ type Edition struct {
 	Counted  population.Date `json:"counted"`
 	Place    string          `json:"place"`
 	Communes int             `json:"communes"`
-	Complete int             `json:"complete"` // communes that had closed the whole period
+	Complete int             `json:"complete"`       // communes that had closed the whole period
+	Open     int             `json:"open,omitempty"` // communes that had a book and had not closed the period
 	Cells    int             `json:"cells"`
 	Hidden   int             `json:"hidden"`
 	SHA256   string          `json:"sha256"`
@@ -93,19 +94,23 @@ func build(ctx context.Context, o agency.Service, m report.Months) (e Edition, c
 	}
 	src, isYear := submissions.FromHub(o.Hub), m == Year(e.Year)
 	y, err := read(ctx, src, e.Counted, m, stored.Value)
+	_, yearDecided := stored.Value[e.Key()]
 	switch {
 	case err != nil && isYear:
 		err = explainYear(ctx, src, e.Counted, err)
-	case !isYear && yearly.Found() && !stored.Found():
+	case !isYear && yearly.Found() && !yearDecided:
 		err = i18n.Errorf("Tệp năm %d đã công bố mà không tính đến các tháng, nên không thêm tháng, quý của năm đó được.",
 			"the file of %d was published without regard to its months, so no month or quarter of it can be added", e.Year)
+	case m.To.Month() == 12 && !isYear && yearly.Value.Open > 0: // the sum of the months would reveal the counts that the year lacks
+		err = i18n.Errorf("Tệp năm %d đã công bố khi còn xã chưa chốt, nên không thêm tháng 12 và quý 4 được.",
+			"the file of %d was published before all communes had closed it, so December and the fourth quarter cannot be added", e.Year)
 	case !isYear && y.open > 0: // the next edition would reveal their late entries
 		err = i18n.Errorf("Còn %d xã chưa chốt kỳ này. Hãy nhắc các xã đó, rồi công bố.", "%d communes have not closed this period: remind them, then publish", y.open)
 	}
 	if err != nil {
 		return e, nil, decided, err
 	}
-	e.Place, e.Communes, e.Complete = withoutComma(y.cover.Place), y.cover.Communes, y.cover.Complete
+	e.Place, e.Communes, e.Complete, e.Open = withoutComma(y.cover.Place), y.cover.Communes, y.cover.Complete, y.open
 	province := unit{land.Province.Code, e.Place, e.Complete == e.Communes}
 	var f file
 	if isYear {
