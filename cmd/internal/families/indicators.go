@@ -139,7 +139,7 @@ func (p Place) checked(in Period, kind, checkKind string, match func(e, check Ev
 func (p Place) elderlyChecked(in Period) Figure {
 	n, of := 0, 0
 	for _, b := range p.Books {
-		if !b.hasRecorded("elder", in.To) || b.monthsReported(in) == 0 {
+		if !b.hasRecorded("elder", in.To) || b.monthsReported(in) == 0 || b.Replaced != 0 && b.Replaced <= in.To {
 			continue
 		}
 		checks := b.entire().observed("elder", in)

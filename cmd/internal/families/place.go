@@ -52,9 +52,13 @@ func (p Place) State(in Period) string {
 	return "closed"
 }
 
-// LastReported returns the last month that any book of the place has reported.
-func (p Place) LastReported() (last time.Month) {
+// ForecastStart returns the last month that any book of the place has reported, or December if a book was
+// imported after that.
+func (p Place) ForecastStart() (last time.Month) {
 	for _, b := range p.Books {
+		if b.Replaced != 0 {
+			return time.December
+		}
 		last = max(last, b.lastReported())
 	}
 	return last

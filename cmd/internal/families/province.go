@@ -42,6 +42,7 @@ type Book struct {
 	Closed   time.Month   // last closed month; below First if none is closed
 	Skipped  []time.Month // open months in which nothing is entered
 	Silent   bool         // the station is switched off after Last
+	Replaced time.Month   // if not 0, the month from which a new station counts; it has only the lists of the silent one
 	NoHealth bool         // the book has no methods, screenings or checks
 	Backlog  bool         // the opening list omits this year's children, whose births are entered later
 
@@ -76,11 +77,11 @@ func NewProvince(seed uint64, persons, year int) *Province {
 	day := func(month time.Month, day int) time.Time { return time.Date(year, month, day, 0, 0, 0, 0, time.UTC) }
 	p := &Province{Absent: Unit{"23800", "Xã", "Đèo Sương"},
 		Merger: Merger{From: []string{"23773", "23776"}, To: Unit{"23700", "Xã", "Sen Ngà"}, Day: day(time.July, 1)},
-		Split:  Split{From: "23767", Area: 2, To: Unit{"23803", "Xã", "Suối Đá"}, Day: day(time.December+1, 1)},
+		Split:  Split{From: "23767", Area: 2, To: Unit{"23803", "Xã", "Suối Đá"}, Day: day(time.November, 1)},
 		Books: []*Book{
 			{Unit: Unit{"23764", "Xã", "Suối Mơ"}, Opened: day(time.January, 0), Last: 12, Closed: 12},
 			{Unit: Unit{"23767", "Phường", "Bến Trăng"}, Opened: day(time.January, 1), Last: 12, Closed: 7, Skipped: []time.Month{8, 10}},
-			{Unit: Unit{"23770", "Xã", "Đồi Sim"}, Opened: day(time.February, 1), Last: 8, Closed: 7, Silent: true},
+			{Unit: Unit{"23770", "Xã", "Đồi Sim"}, Opened: day(time.February, 1), Last: 8, Closed: 7, Silent: true, Replaced: 10},
 			{Unit: Unit{"23773", "Xã", "Đồng Sen"}, Opened: day(time.March, 1), Last: 12, Closed: 12},
 			{Unit: Unit{"23776", "Xã", "Thác Ngà"}, Opened: day(time.May, 1), Last: 12, Closed: 12},
 			{Unit: Unit{"23779", "Xã", "Gò Cúc"}, Opened: day(time.April, 1), Last: 12, Closed: 12, NoHealth: true},

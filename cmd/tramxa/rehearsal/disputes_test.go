@@ -19,8 +19,8 @@ import (
 	"tramxa/replication/hub"
 )
 
-// This file adds to TestProvince what happens in the January after the simulated year: a commune is split,
-// a new station replaces the silent one, and three communes disagree about six men.
+// This file adds to TestProvince a split commune, a new station that replaces the silent one, and three
+// communes that disagree about six men.
 
 const january = time.December + 1
 
@@ -35,18 +35,20 @@ func (p *province) splitCommune(t *testing.T) {
 	p.post(t, "/v1/outlines?borders="+s.Day.Format(time.DateOnly), geo.SyntheticMap([]string{s.From, s.To.Code}))
 }
 
-// replaceSilentStation imports the silent commune's persons into a new station, which counts from January.
-func (p *province) replaceSilentStation(t *testing.T) {
-	for _, b := range p.model.Books {
-		if b.Silent {
-			w := p.addStation(t, uint32(len(p.stations)+1), b.Code, "Trạm y tế "+b.Title())
-			succession := hub.Succession{Old: journal.Station(p.stations[b.Code].number), New: journal.Station(w.number)} // as its invitation would
-			must(0, docstore.Write(t.Context(), p.hub.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{succession})))
-			w.importList("so-A0.xlsx", b.PersonList(nil))
-			w.sync()
-			p.post(t, fmt.Sprintf("/v1/station?do=succeed&station=%d&by=%d&from=%s", succession.Old, succession.New, monthName(january)), nil)
+// replaceStation imports a commune's lists into a new station, which succeeds the old one.
+func (p *province) replaceStation(t *testing.T, b *families.Book) {
+	w := p.addStation(t, uint32(len(p.model.Books)+1), b.Code, "Trạm y tế "+b.Title())
+	succession := hub.Succession{Old: journal.Station(p.stations[b.Code].number), New: journal.Station(w.number)} // as its invitation would
+	must(0, docstore.Write(t.Context(), p.hub.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{succession})))
+	w.importList("so-A0.xlsx", b.PersonList(nil))
+	w.importList("BPTT.xlsx", b.PlanningList())
+	for _, h := range b.Households() {
+		if h.Intricate {
+			w.checkRelations(h)
 		}
 	}
+	w.sync()
+	p.post(t, fmt.Sprintf("/v1/station?do=succeed&station=%d&by=%d&from=%s", succession.Old, succession.New, monthName(b.Replaced)), nil)
 }
 
 // dispute enters the duplicates in December, which is open in their books. Then the clerks answer.
@@ -129,8 +131,15 @@ var withoutDuplicates = regexp.MustCompile(`ghi trùng(?: đã biết)?: (\d[\d.
 // compareDistinct checks the population without duplicates, and the cases that the dispute has left open.
 func (p *province) compareDistinct(t *testing.T) {
 	kinds := make(map[string]int)
-	for _, c := range decode[struct{ Cases []struct{ Kind string } }](p.get(t, "/v1/movers?list=doubts&why=test")).Cases {
+	open := decode[struct {
+		Counts map[string]int
+		Cases  []struct{ Kind string }
+	}](p.get(t, "/v1/movers?list=miscounted&why=test"))
+	for _, c := range open.Cases {
 		kinds[c.Kind]++
+	}
+	if got := open.Counts["doubts"]; got != 4 {
+		t.Errorf("got %d doubts, want only the 4 possible duplicates", got)
 	}
 	if got, want := fmt.Sprint(kinds), "map[death:1 double:4]"; got != want {
 		t.Errorf("got the open cases %s, want %s", got, want)

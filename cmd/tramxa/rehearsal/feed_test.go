@@ -29,7 +29,7 @@ func (p *province) compareFeed(t *testing.T) {
 	db := must(pgx.Connect(t.Context(), server.URL("postgres")))
 	defer db.Close(t.Context())
 	must(db.Exec(t.Context(), "SET jit = off; ANALYZE"))
-	for _, place := range p.some(p.yearEndPlaces()) { // the SQL adds up whole books
+	for _, place := range p.some(append(p.model.Communes(p.model.Split.Day.AddDate(0, 0, -1)), p.model.Whole())) { // the SQL adds up whole books
 		for _, in := range somePeriods {
 			got := must(feedtest.Indicators(t.Context(), db, 52, place.Code, population.MonthPeriod(year, int(in.From)), population.MonthPeriod(year, int(in.To))))
 			for code, want := range place.Indicators(in.Period) {

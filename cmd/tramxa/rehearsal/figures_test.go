@@ -58,11 +58,6 @@ func (p *province) communes() []families.Place { return p.model.Communes(p.now()
 // allPlaces returns the province and its communes.
 func (p *province) allPlaces() []families.Place { return append(p.communes(), p.model.Whole()) }
 
-// yearEndPlaces is like allPlaces, within the borders before the split.
-func (p *province) yearEndPlaces() []families.Place {
-	return append(p.model.Communes(day(time.December, 31)), p.model.Whole())
-}
-
 func (p *province) somePlaces() []families.Place { return p.some(p.allPlaces()) }
 
 // some keeps the province, its largest commune, the silent one, the merged one, and both parts of the one
@@ -182,8 +177,8 @@ func (p *province) compareForecast(t *testing.T) {
 		Oldest     int `json:"aged_80"`
 	}
 	for _, place := range p.somePlaces() {
-		at := func(f families.Filter) int { return place.Population(place.LastReported(), f) }
-		want := base{monthName(place.LastReported()), at(families.Everyone), at(families.Aged(6, 6)), at(families.Aged(60, 200)), at(families.Aged(80, 200))}
+		at := func(f families.Filter) int { return place.Population(place.ForecastStart(), f) }
+		want := base{monthName(place.ForecastStart()), at(families.Everyone), at(families.Aged(6, 6)), at(families.Aged(60, 200)), at(families.Aged(80, 200))}
 		if got := decode[struct{ Years []base }](p.get(t, "/v1/forecast?commune="+place.Code)).Years[0]; got != want {
 			t.Errorf("%s: the forecast starts from %+v, want %+v", describe(place, wholeYear), got, want)
 		}

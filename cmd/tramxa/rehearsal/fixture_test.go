@@ -111,6 +111,10 @@ func (h *hubFixture) addStation(t *testing.T, number uint32, unit, name string) 
 
 	w.browser, w.commands = newBrowser(t, listeners.Page), station.Handler(w.station)
 	w.createAccount()
+	// An acknowledgment carries the time of the link's welcome, which travel leaves behind. A station ignores
+	// that time only after its clock has once agreed with the hub's.
+	w.sync()
+	await(t, "the clocks to agree", func() bool { return !w.station.Clock().State().Verified.IsZero() })
 	return w
 }
 

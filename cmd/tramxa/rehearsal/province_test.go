@@ -67,9 +67,16 @@ func newProvince(t *testing.T) *province {
 		if m := p.model.Merger; m.Day.Month() == month {
 			p.post(t, "/v1/borders", map[string]any{"kind": "merge", "from": m.From, "to": m.To.Code + " " + m.To.Title(), "day": m.Day.Format(time.DateOnly)})
 		}
+		if p.model.Split.Day.Month() == month {
+			p.importOutlines(t)
+			p.splitCommune(t)
+		}
 		for _, b := range p.model.Books {
 			if month == b.First {
 				p.join(t, b)
+			}
+			if month == b.Replaced {
+				p.replaceStation(t, b)
 			}
 			if b.First <= month && month <= b.Last {
 				p.report(b, month)
@@ -77,10 +84,7 @@ func newProvince(t *testing.T) *province {
 		}
 	}
 	p.model.Finish()
-	p.importOutlines(t)
 	p.travel(day(time.December+1, 20))
-	p.splitCommune(t)
-	p.replaceSilentStation(t)
 	p.dispute(t)
 	for _, b := range p.model.Books {
 		if !b.Silent {

@@ -87,11 +87,18 @@ func (p *province) loadModel(t *testing.T, db *pgx.Conn) {
 			return []any{b.Code, int(month), lastDay, r.ID, r.Hamlet, r.Area, r.Household, r.Collective, r.Head, r.Male, r.Born,
 				r.Ethnicity, r.Schooling, slices.Index(marital, r.Marital), r.Residence, r.Sons, r.Daughters, r.Method, pregnant}
 		}
-		book := []any{b.Code, b.Kind, nil, nil}
-		if m := p.model.Merger; slices.Contains(m.From, b.Code) {
-			book[2], book[3] = m.To.Code, int(m.Day.Month())
+		for _, a := range b.Areas {
+			place := []any{b.Code, strconv.Itoa(a.Number), b.Kind, nil, nil, nil}
+			if m := p.model.Merger; slices.Contains(m.From, b.Code) {
+				place[3], place[4], place[5] = m.To.Code, m.To.Kind, int(m.Day.Month())
+			} else if s := p.model.Split; b.Code == s.From && a.Number == s.Area {
+				place[3], place[4], place[5] = s.To.Code, s.To.Kind, int(s.Day.Month())
+			}
+			rows["place"] = append(rows["place"], place)
 		}
-		rows["book"] = append(rows["book"], book)
+		if b.Replaced != 0 {
+			rows["replaced"] = append(rows["replaced"], []any{b.Code, int(b.Replaced)})
+		}
 		for _, r := range b.Initial {
 			rows["resident"] = append(rows["resident"], state(-1, r))
 		}
@@ -224,6 +231,9 @@ func (p *province) valuesOf(f field, q *question) (values []string) {
 			if m := p.model.Merger; slices.Contains(m.From, commune) && q.to >= int(m.Day.Month()) {
 				commune = m.To.Code
 			}
+			if s := p.model.Split; commune == s.From && a.Number == s.Area && q.to >= int(s.Day.Month()) {
+				commune = s.To.Code
+			}
 			values = append(values, map[string]string{"commune": commune, "hamlet": a.Hamlet, "area": strconv.Itoa(a.Number)}[f.name])
 		}
 	}
@@ -305,8 +315,9 @@ func (q *question) sql() string {
 	if q.subject != "persons" || !slices.Contains(q.params["residence"], "5") {
 		where += " AND NOT visitor"
 	}
-	return fmt.Sprintf(`SELECT %s, ARRAY[%s]::text[], count(*) FROM %s JOIN (SELECT book, CASE WHEN merged_in <= %d THEN merged_into ELSE book END AS commune,
-		CASE kind WHEN 'Phường' THEN 'urban' ELSE 'rural' END AS urban FROM book) places USING (book) WHERE %s GROUP BY 1, 2`,
+	return fmt.Sprintf(`SELECT %s, ARRAY[%s]::text[], count(*) FROM %s JOIN (SELECT book, area, CASE WHEN changed_in <= %d THEN new_commune ELSE book END AS commune,
+		CASE CASE WHEN changed_in <= %[4]d THEN new_kind ELSE kind END WHEN 'Phường' THEN 'urban' ELSE 'rural' END AS urban FROM place) places USING (book, area)
+		WHERE %s GROUP BY 1, 2`,
 		columns[0], strings.Join(columns[1:], ", "), q.subject, q.to, where)
 }
 

@@ -132,7 +132,7 @@ func (p *province) compareOpenData(t *testing.T) {
 	file := bytes.TrimPrefix(p.analyst.in(t).download(fmt.Sprintf("/chia-se/du-lieu-mo/%d.csv", year), ""), []byte("\ufeff"))
 	rows := must(csv.NewReader(bytes.NewReader(file)).ReadAll())
 	places := make(map[string]families.Place)
-	for _, place := range p.yearEndPlaces() {
+	for _, place := range p.allPlaces() {
 		places[place.Code] = place
 	}
 	totalHidden, hiddenParts, shown := make(map[string]bool), make(map[string]int), 0

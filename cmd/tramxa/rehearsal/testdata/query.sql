@@ -1,6 +1,7 @@
 -- The rows of the simulation. Month 0 is December of the previous year, and month -1 is a book's opening list.
 -- A blank code is 0.
-CREATE TABLE book (book text, kind text, merged_into text, merged_in int);
+CREATE TABLE place (book text, area text, kind text, new_commune text, new_kind text, changed_in int);
+CREATE TABLE replaced (book text, month int);
 CREATE TABLE resident (
 	book text, month int, last_day date, id int, hamlet text, area int, household int, collective bool, head bool, male bool, born date,
 	ethnicity int, schooling int, marital int, residence int, sons int, daughters int, method int, pregnant bool);
@@ -18,13 +19,17 @@ CREATE FUNCTION yes_no(yes bool, recorded bool) RETURNS text AS $$SELECT CASE WH
 CREATE INDEX ON event (id);
 CREATE INDEX ON resident (id, month);
 
+-- A new station knows what the lists say, and no earlier event.
+ALTER TABLE resident ADD relisted bool DEFAULT false;
+UPDATE resident r SET relisted = true FROM replaced WHERE replaced.book = r.book AND replaced.month <= r.month;
+
 -- The slip has no column for a newborn's residence.
-UPDATE resident SET residence = 0 WHERE id IN (SELECT id FROM event WHERE kind = 'birth');
+UPDATE resident SET residence = 0 WHERE NOT relisted AND id IN (SELECT id FROM event WHERE kind = 'birth');
 UPDATE event SET residence = 0 WHERE id IN (SELECT id FROM event WHERE kind = 'birth');
 
 -- Nobody has said how many children a woman has if her marital status is blank, or if she arrived married and has had none with her.
 UPDATE resident r SET sons = NULL, daughters = NULL
-WHERE marital = 0 OR id IN (SELECT id FROM event WHERE kind = 'arrival' AND marital > 1 AND sons + daughters = 0)
+WHERE marital = 0 OR NOT relisted AND id IN (SELECT id FROM event WHERE kind = 'arrival' AND marital > 1 AND sons + daughters = 0)
 	AND id NOT IN (SELECT id FROM event WHERE kind = 'married') -- the book follows a bride from her wedding
 	AND NOT EXISTS (SELECT FROM resident earlier WHERE earlier.id = r.id AND earlier.month <= r.month AND earlier.sons + earlier.daughters > 0);
 
@@ -58,16 +63,16 @@ SELECT r.book, r.month, r.hamlet, r.area::text, r.residence = 5 AS visitor,
 	CASE WHEN male THEN -1 ELSE daughters END AS daughters,
 	CASE WHEN method > 0 THEN method::text WHEN male THEN 'not-applicable' WHEN methods <= r.month THEN 'none' END AS method,
 	CASE WHEN male THEN 'not-applicable' ELSE yes_no(pregnant, pregnancies <= r.month) END AS pregnant,
-	CASE WHEN male THEN 'not-applicable' ELSE yes_no('prenatal' = ANY (recent), prenatal <= r.month) END AS "prenatal-screening",
-	yes_no('newborn' = ANY (ever), newborn <= r.month) AS "newborn-screening",
-	yes_no('premarital' = ANY (ever), premarital <= r.month) AS "premarital-check",
-	yes_no('elder' = ANY (ever), elder <= r.month) AS "elderly-check",
+	CASE WHEN male THEN 'not-applicable' ELSE yes_no('prenatal' = ANY (recent), prenatal <= r.month AND NOT relisted) END AS "prenatal-screening",
+	yes_no('newborn' = ANY (ever), newborn <= r.month AND NOT relisted) AS "newborn-screening",
+	yes_no('premarital' = ANY (ever), premarital <= r.month AND NOT relisted) AS "premarital-check",
+	yes_no('elder' = ANY (ever), elder <= r.month AND NOT relisted) AS "elderly-check",
 	yes_no(head, true) AS head,
 	CASE WHEN collective THEN 'collective' ELSE 'family' END AS "household-type",
 	coalesce("household-size", -1) AS "household-size", "young-members", "older-members"
 FROM resident r LEFT JOIN home USING (book, month, area, household) LEFT JOIN recorded USING (book),
 	LATERAL (SELECT array_agg(kind) AS ever, array_agg(kind) FILTER (WHERE e.month > r.month - 10) AS recent
-		FROM event e WHERE e.id = r.id AND e.month <= r.month) checks;
+		FROM event e WHERE e.id = r.id AND e.month <= r.month AND NOT relisted) checks;
 
 CREATE TABLE households AS SELECT * FROM persons WHERE head = 'yes';
 
