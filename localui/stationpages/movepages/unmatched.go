@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/lib/smallsort"
+	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -56,6 +57,11 @@ type unmatchedCard struct {
 // Disputed reports whether both communes claim the person or the death.
 func (c unmatchedCard) Disputed() bool {
 	return c.Answer == unmatched.LivesHere && c.Said == unmatched.LivesHere
+}
+
+// SharesNumber reports whether the answer "two persons" would leave both with one personal number.
+func (c unmatchedCard) SharesNumber() bool {
+	return c.Kind.Allows(unmatched.LivesHere) && slices.Contains(c.Reasons, match.NumberSame)
 }
 
 func (c unmatchedCard) open() bool { return c.Answer == 0 || c.Disputed() }

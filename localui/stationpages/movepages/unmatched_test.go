@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
@@ -39,6 +40,9 @@ func TestCardsFollowTheBook(t *testing.T) {
 		return href
 	}
 	reason, about := url.Values{"reason": {"đã hỏi lại"}}, fmt.Sprintf("?nguoi=%s&tinh=1", person)
+
+	ask(unmatched.Item{Kind: unmatched.Doubt, Reasons: []match.Reason{match.NumberSame}})
+	b.Get("/di-den?loai=doubt").MustContain("sửa số ghi sai")
 
 	ask(unmatched.Item{Kind: unmatched.Doubt, Dead: true, Unreported: true, Date: day})
 	follow(unmatched.Doubt, "/ghi/chet"+about, nil)
