@@ -16,8 +16,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"tramxa/appliance/auth"
@@ -30,6 +32,7 @@ import (
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/docstore"
+	"tramxa/replication/nation"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/opendata"
@@ -246,6 +249,40 @@ func TestTiers(t *testing.T) {
 			answered(t, must(o.client.Get(o.url+page)), http.StatusForbidden)
 		}
 	})
+}
+
+// stoppedWorker is a submissions.Store that withdraws province 66 when it is first read, as the nation's does.
+type stoppedWorker struct {
+	summaries
+	noticed *atomic.Bool
+}
+
+func (s stoppedWorker) Index(ctx context.Context, province string, totals bool) ([]summary.Entry, error) {
+	if province != "66" {
+		return s.summaries.Index(ctx, province, totals)
+	} else if !s.noticed.Swap(true) {
+		return nil, nation.ErrWithdrawn
+	}
+	return nil, nil
+}
+
+func TestPageSurvivesAStoppedWorker(t *testing.T) {
+	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 1, Persons: 60, Months: 2, Signed: -1, Punctual: true})
+	store := stoppedWorker{summaries{"52": summariesOf(t, w, "52")}, new(atomic.Bool)}
+	provinces := []submissions.Province{{Code: "52", Name: "Gia Lai", Contact: w.Now()}, {Code: "66", Name: "Đắk Lắk", Contact: w.Now()}}
+	o := newTier(t, w, coverage.Nation, "Cục Dân số", func() []submissions.Scope {
+		list := slices.Clone(provinces)
+		if store.noticed.Load() {
+			list[1].Reason = submissions.Unavailable
+		}
+		return submissions.NewArchive(store, w.Now).Scopes(list, nil)
+	})
+	for _, page := range figured {
+		store.noticed.Store(false)
+		if o.get(t, page+"?ky="+w.Last.String(), "Đắk Lắk"); !store.noticed.Load() {
+			t.Errorf("%s: got no read of the stopped worker, want one", page)
+		}
+	}
 }
 
 // nationalOpenData compares the nation's file with those of the hubs.

@@ -9,6 +9,7 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
+	"tramxa/replication/nation"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -84,6 +85,9 @@ func (h *hubPages) log(ctx context.Context, e staff.Entry) error {
 func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, page localui.Handler) error {
 	r := outer.WithContext(context.WithValue(outer.Context(), pageCallKey{}, c))
 	err := page(c, r, v)
+	for n := 1; n < nation.MaxAttempts && errors.Is(err, nation.ErrWithdrawn) && r.Method == http.MethodGet && c.status == 0; n++ {
+		err = page(c, r, v)
+	}
 	if r.MultipartForm != nil {
 		_ = r.MultipartForm.RemoveAll() // net/http cleans up only the original request
 	}

@@ -81,6 +81,9 @@ func (f *Figures) Available(ctx context.Context) bool {
 // ErrWithdrawn means that a province failed while its summaries were read. It now counts as missing, so a retry succeeds.
 var ErrWithdrawn = errors.New("the figures of a province became unavailable")
 
+// MaxAttempts limits the retries after ErrWithdrawn. It exceeds the number of provinces.
+const MaxAttempts = 100
+
 // withdraw stops showing a province: until the next Refresh if it is Unavailable, and until it sends other
 // summaries if it is Invalid. If p is outdated, it leaves the newer summaries to be verified by the next read.
 func (f *Figures) withdraw(p ProvinceStatus, state State, cause error) error {

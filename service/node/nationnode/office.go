@@ -44,7 +44,7 @@ func (n *Node) registerOffice(handle func(string, control.HandlerFunc)) {
 				return err
 			}
 			// Each failed attempt withdraws one province, before anything is written.
-			for range maxAttempts {
+			for range nation.MaxAttempts {
 				if err = h(w, r); !errors.Is(err, nation.ErrWithdrawn) {
 					break
 				}
@@ -53,9 +53,6 @@ func (n *Node) registerOffice(handle func(string, control.HandlerFunc)) {
 		})
 	})
 }
-
-// maxAttempts exceeds the number of provinces.
-const maxAttempts = 100
 
 // scopeOf returns the scope that the parameters province, region and by-region select.
 func (n *Node) scopeOf(r *http.Request) (submissions.Scope, error) {
