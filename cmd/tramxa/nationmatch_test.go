@@ -217,7 +217,6 @@ func (c *nationRun) matchProvinces() {
 	defer c.halt(c.worker)()
 	c.nation.expect(cliout.ExitFailed, "(?s)Gia Lai .*unavailable, as of .*provinces 04 52 could not be read", "nation match", "")
 	c.find("Lần này không đọc được sổ của: Cao Bằng, Gia Lai", c.user.page(http.StatusOK, "/di-cu"))
-	c.nation.try("nation status", "") // the pages learn at once that the worker is down
 	c.find("Trừ ghi trùng: chưa rõ", c.user.page(http.StatusOK, "/thong-ke?ky="+c.period()))
 }
 
@@ -230,6 +229,7 @@ func (m *nationMatch) nationalPages(double plantedWoman) {
 	if !long() { // the released hub of a long run sends no summary, so the figure is unknown
 		want := fmt.Sprintf("Trừ ghi trùng: %d<", m.residents-1) // one is on her way
 		m.until(want, func() bool { return strings.Contains(m.user.page(http.StatusOK, "/thong-ke?ky="+m.period()), want) })
+		m.find(want, m.user.page(http.StatusOK, "/thong-ke?don-vi=vung&ky="+m.period()))
 	}
 	year := m.month.Format("2006")
 	// The guide moves one of this region's three provinces to another on a fixed day.

@@ -54,8 +54,8 @@ func (h *hubPages) dashboardData(ctx context.Context, scope selection, s figures
 	if h.tier.Level == coverage.Nation {
 		data.Disclosure = h.nation.NewFilter(ctx, scope.Scope, s.Region)
 	}
-	if h.matcher != nil && scope.Level == coverage.Nation {
-		data.Surplus = h.nationalSurplus(ctx, s)
+	if h.matcher != nil && (scope.Level == coverage.Nation || scope.Level == coverage.Regions) {
+		data.Surplus = h.nationalSurplus(ctx, scope, s)
 	}
 	data.Shapes, err = figures.ScopeOutlines(h.store, scope.all, scope.Scope)
 	return data, err

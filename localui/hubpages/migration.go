@@ -12,6 +12,8 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/indicator"
 	"tramxa/localui"
 	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/figures"
@@ -33,16 +35,24 @@ func (t *Tier) AddMigration(m *matching.Matcher) {
 		Page{"GET " + migrationPath + "/danh-sach", seePersons, "", p.cases})
 }
 
-// nationalSurplus returns dashboard.Data.Surplus for the nation, whose provinces are the parts of s.
-func (h *hubPages) nationalSurplus(ctx context.Context, s figures.Snapshot) func(population.Period) (int, bool) {
+// nationalSurplus returns dashboard.Data.Surplus for the nation, by provinces or by regions, whose totals are in s.
+func (h *hubPages) nationalSurplus(ctx context.Context, scope selection, s figures.Snapshot) func(population.Period) (int, bool) {
 	status := sync.OnceValues(func() (matching.Status, error) { return h.matcher.Status(ctx) })
+	byProvince := sync.OnceValues(func() (r *indicator.Region, err error) {
+		if scope.Level == coverage.Nation {
+			return s.Region, nil
+		}
+		err = figures.Read(ctx, scope.all[0].Source, s.Today, population.Date{}, func(s figures.Snapshot) error { r = s.Region; return nil })
+		return r, err
+	})
 	return func(month population.Period) (int, bool) {
-		last, err := status()
-		if err != nil { // the page of the matching shows the error
+		last, err1 := status()
+		provinces, err2 := byProvince()
+		if err1 != nil || err2 != nil { // the pages of the matching and of the status show the error
 			return 0, false
 		}
 		return last.SurplusAt(month, func(code string) bool {
-			province, ok := s.Find(code)
+			province, ok := provinces.Find(code)
 			return ok && province.At(month).Total() > 0
 		})
 	}
