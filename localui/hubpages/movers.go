@@ -127,6 +127,9 @@ type moverEnd struct {
 func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
 	b := moversListBody{moversQuery: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved", "tinh-khac": "abroad"}[r.PathValue("list")]}
 	cases, ok := a.List(b.List, a.Commune)
+	if b.List == "doubts" {
+		cases, ok = a.List("miscounted", a.Commune)
+	}
 	if !ok {
 		return localui.ErrNotFound
 	}

@@ -88,7 +88,7 @@ func showMatching(w io.Writer, a nationnode.MigrationResponse) error {
 		fmt.Fprintf(t, "a later matching failed: %s\n", a.Error)
 	}
 	fmt.Fprintf(t, "%d persons = %d in the books + %d on the way − %d not let go − %d duplicates − %d duplicates within a province − %d dead elsewhere\n",
-		n.Total, n.Registered, n.OnTheWay, n.NotLetGo, n.Duplicates, n.DuplicatesWithin, n.Dead)
+		n.Total, n.Registered, n.OnTheWay, n.NotLetGo, n.Duplicates, n.DuplicatesWithin, n.Dead+n.DeadWithin)
 	fmt.Fprintf(t, "paired moves: %d by slip, %d by relayed handover, %d by number, %d by similarity; %d open cases\n\n",
 		a.Moves[movers.BySlip], a.Moves[movers.ByHandover], a.Moves[movers.ByNumber], a.Moves[movers.BySimilarity], a.Open.Sum())
 	fmt.Fprintln(t, "province\tcommunes\tresidents\tno arrival\tno departure\tduplicates\tdeaths\tdeaths twice\tin no book\tstate")

@@ -231,6 +231,15 @@ func TestPersonCountsOnce(t *testing.T) {
 		s.expect()
 	}
 
+	t.Log("a death within a province has a field of its own")
+	neighbor := c.woman("Mai Thị Khuất", true)
+	a.write(population.Death{Person: a.register(neighbor), Date: a.Today, Period: a.Last + 1})
+	a2.register(neighbor)
+	r = c.night()
+	if check(r, matching.Open{}); r.Population.Dead != 0 || r.Population.DeadWithin != 1 {
+		t.Errorf("got %+v, want one death within a province and none between", r.Population)
+	}
+
 	t.Log("a book that has a successor does not count")
 	c.hubs[2].stations[1].register(double)
 	check(c.night(), matching.Open{Duplicates: 1})

@@ -37,7 +37,8 @@ type Population struct {
 	NotLetGo         int `json:"not_let_go"`        // arrived from another province, and still in its register
 	Duplicates       int `json:"duplicates"`        // surplus records with the number of a resident of another province
 	DuplicatesWithin int `json:"duplicates_within"` // the same within a province, where the hub asks the stations
-	Dead             int `json:"dead"`              // resident here, but dead in another book
+	Dead             int `json:"dead"`              // resident here, but dead in another province
+	DeadWithin       int `json:"dead_within"`       // the same within a province, unless another field has the record
 	Total            int `json:"total"`             // Registered + OnTheWay − the others
 }
 

@@ -95,10 +95,12 @@ func (p *pass) storeResult(ctx context.Context) error {
 		}, "SELECT from_province, to_province, kind, count(*) FROM tramxa_nation.finding WHERE kind NOT IN ('move', 'slip') GROUP BY 1, 2, 3"),
 		// Each finding marks one record as surplus. A record that several mark is subtracted once.
 		read(func(v *row) {
-			r.Population = Population{Dead: v.int(), NotLetGo: v.int(), Duplicates: v.int(), DuplicatesWithin: v.int()}
-		}, `SELECT count(*) FILTER (WHERE why = 1), count(*) FILTER (WHERE why = 2), count(*) FILTER (WHERE why = 3), count(*) FILTER (WHERE why = 4) FROM (
+			r.Population = Population{Dead: v.int(), NotLetGo: v.int(), Duplicates: v.int(), DuplicatesWithin: v.int(), DeadWithin: v.int()}
+		}, `SELECT count(*) FILTER (WHERE why = 1), count(*) FILTER (WHERE why = 2), count(*) FILTER (WHERE why = 3), count(*) FILTER (WHERE why = 4),
+			count(*) FILTER (WHERE why = 5) FROM (
 			SELECT min(why) AS why FROM (
-				SELECT to_province, to_station, to_person, CASE WHEN kind = 'death' THEN 1 WHEN from_province <> to_province THEN 3 ELSE 4 END
+				SELECT to_province, to_station, to_person,
+					CASE WHEN from_province <> to_province THEN CASE kind WHEN 'death' THEN 1 ELSE 3 END ELSE CASE kind WHEN 'death' THEN 5 ELSE 4 END END
 					FROM tramxa_nation.finding WHERE kind IN ('death', 'double')
 				UNION ALL SELECT from_province, from_station, from_person, 2 FROM tramxa_nation.finding WHERE kind = 'arrival' AND from_person <> 0
 			) s (province, station, person, why) GROUP BY province, station, person) s`))
@@ -113,7 +115,7 @@ func (p *pass) storeResult(ctx context.Context) error {
 		n.Registered += province.Residents
 	}
 	n.OnTheWay = r.Open.Departures
-	n.Total = n.Registered + n.OnTheWay - n.NotLetGo - n.Duplicates - n.DuplicatesWithin - n.Dead
+	n.Total = n.Registered + n.OnTheWay - n.NotLetGo - n.Duplicates - n.DuplicatesWithin - n.Dead - n.DeadWithin
 	r.Seconds = time.Since(p.began).Round(time.Millisecond).Seconds()
 	text, err := json.Marshal(r)
 	if err == nil {

@@ -119,12 +119,16 @@ func newestFirst(a, b Case) int {
 }
 
 // ListNames returns the list names that [Result.List] accepts.
-func ListNames() []string { return []string{"waiting", "doubts", "moved", "abroad"} }
+func ListNames() []string { return []string{"waiting", "doubts", "miscounted", "moved", "abroad"} }
 
 // List returns the moves or duplicates in the named list (see ListNames) that involve
-// a commune, or all of them if commune is "". ok is false for an unknown name.
+// a commune, or all of them if commune is "". The list "miscounted" is r.Doubts, and "doubts" has only
+// its cases of kind Duplicate. ok is false for an unknown name.
 func (r *Result) List(name, commune string) (list []Case, ok bool) {
-	cases, ok := map[string][]Case{"waiting": r.Waiting, "doubts": r.Doubts, "moved": r.Moved, "abroad": r.Abroad}[name]
+	cases, ok := map[string][]Case{"waiting": r.Waiting, "doubts": r.Doubts, "miscounted": r.Doubts, "moved": r.Moved, "abroad": r.Abroad}[name]
+	if name == "doubts" {
+		cases = slices.DeleteFunc(slices.Clone(cases), func(c Case) bool { return c.Kind != Duplicate })
+	}
 	if commune == "" {
 		return cases, ok
 	}

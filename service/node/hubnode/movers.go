@@ -35,7 +35,7 @@ var MoversCommand = op.Op{Use: "movers", Short: "Show the province's migration b
 type moversRequest struct {
 	Commune string `name:"commune" help:"limit the output to the commune with this code"`
 	Year    int    `name:"year" help:"year of the origins and destinations (default: all)"`
-	List    string `name:"list" help:"list persons: waiting, doubts, moved, or abroad (open cases with other provinces); the access is recorded in the audit log"`
+	List    string `name:"list" help:"list persons: waiting, doubts (possible duplicates), miscounted (also deaths in dispute, and persons in no book), moved, or abroad (open cases with other provinces); the access is recorded in the audit log"`
 	Why     string `name:"why" help:"purpose to record in the audit log"`
 }
 
@@ -102,7 +102,8 @@ func showMovers(w io.Writer, a MoversResponse) {
 	if b.Communes != a.Population {
 		fmt.Fprintf(w, "the population in 'hub figures' is %d: it leaves out visitors, and records that count in a later month\n", a.Population)
 	}
-	fmt.Fprintf(w, "%d waiting, %d doubts, %d moved; %d open with other provinces\n\nfrom\tto\tpersons\n", a.Counts["waiting"], a.Counts["doubts"], a.Counts["moved"], a.Counts["abroad"])
+	fmt.Fprintf(w, "%d waiting, %d doubts, %d moved; %d open with other provinces; %d miscounted\n\nfrom\tto\tpersons\n",
+		a.Counts["waiting"], a.Counts["doubts"], a.Counts["moved"], a.Counts["abroad"], a.Counts["miscounted"])
 	for _, f := range a.Flows {
 		fmt.Fprintf(w, "%s\t%s\t%d\n", cmp.Or(a.Communes[f.From], "outside or unknown"), cmp.Or(a.Communes[f.To], "outside or unknown"), f.Persons)
 	}
