@@ -32,9 +32,9 @@ func (v *view) findingName(i indicator.Indicator) string {
 	return i.Name.In(v.Lang)
 }
 
-// levelFinding puts the selected place's value of an indicator into the text key.
+// levelFinding puts the selected place's value of an indicator into the text key, unless it is a count that lacks months.
 func (v *view) levelFinding(key string, i indicator.Indicator) string {
-	if f := v.current(i); solid(i, f) {
+	if f := v.current(i); solid(i, f) && i.Comparable(f) {
 		return v.Text(key, "name", v.findingName(i), "value", v.amount(i, f.Value))
 	}
 	return ""
@@ -61,6 +61,7 @@ func (v *view) highest(i indicator.Indicator) (top placeFigure, ok bool) {
 }
 
 // monthsFinding says in how many months one of two event counts exceeded the other, if that is most of them.
+// The chart can be longer than the selected period, whose totals must not say the opposite.
 func (v *view) monthsFinding(a, b indicator.Indicator, as, bs []float64) string {
 	more, fewer, events := 0, 0, 0.0
 	for n := range as {
@@ -73,7 +74,7 @@ func (v *view) monthsFinding(a, b indicator.Indicator, as, bs []float64) string 
 	if fewer > more {
 		a, b, more = b, a, fewer
 	}
-	if math.IsNaN(events) || events < minCases || len(as) < 3 || 2*more <= len(as) {
+	if math.IsNaN(events) || events < minCases || len(as) < 3 || 2*more <= len(as) || v.current(a).Value < v.current(b).Value {
 		return ""
 	}
 	return v.Text("atlas.find_months", "more", v.shortLabel(a), "fewer", strings.ToLower(v.shortLabel(b)), "n", more, "of", len(as))

@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -118,6 +119,22 @@ func TestChangeNeedsComparablePeriods(t *testing.T) {
 	}
 }
 
+// Without the whole count, the share of it that two periods have in common is unknown.
+func TestHiddenFigureHasNoChange(t *testing.T) {
+	d := show(t, Path, "", func(v *view) *document {
+		v.rule = disclosure.NewFilter(v.land.Region, func(year int) (map[disclosure.Key]bool, error) {
+			if year < 2026 {
+				return nil, nil
+			}
+			return map[disclosure.Key]bool{{Measure: "births"}: true, {Place: "B", Measure: "births"}: true}, nil
+		})
+		return v.dashboard()
+	}, testBook{before: 20, now: 30}, testBook{now: 300, opened: january})
+	if got := d.Tiles[1]; got.Value != hiddenMark || got.Change.Text != "" {
+		t.Errorf("got %q with the change %q, want %q with none", got.Value, got.Change.Text, hiddenMark)
+	}
+}
+
 func TestPeriodThatEndsInAGapSaysSo(t *testing.T) {
 	b := testBook{now: 30, opened: january, gaps: []population.Period{january, january + 1, january + 2, january + 4, january + 5}}
 	for query, want := range map[string]string{"ky=2026-Q1": "Sổ bỏ trống 3 tháng, từ tháng 01/2026", "ky=2026-Q2": "Sổ bỏ trống 2 tháng, từ tháng 05/2026"} {
@@ -130,6 +147,7 @@ func TestPeriodThatEndsInAGapSaysSo(t *testing.T) {
 
 func TestFindings(t *testing.T) {
 	spread := func(v *view) string { return v.spreadFinding(named("birth_rate")) }
+	births := func(v *view) string { return v.spreadFinding(named("births")) }
 	vital := func(v *view) string { return v.events("atlas.vital", "births", "deaths", 0).Finding }
 	trend := func(v *view) string { return v.trend(named("births"), 12).Finding }
 	pyramid := func(v *view) string { return v.pyramid().Finding }
@@ -142,13 +160,18 @@ func TestFindings(t *testing.T) {
 		books   []testBook
 	}{
 		{"highest", spread, "Tỷ suất sinh cao nhất: B, 30,0‰", []testBook{{now: 20}, {now: 30}}},
-		{"tie", spread, "Tỷ suất sinh chung 30,0‰", []testBook{{now: 30}, {now: 30}}},
-		{"another commune has a gap", spread, "Tỷ suất sinh chung 25,1‰", []testBook{{now: 20, gaps: gap}, {now: 30}}},
-		{"highest of few cases", spread, "Tỷ suất sinh chung 20,5‰", []testBook{{now: 20}, {persons: 300, now: 1}}},
+		// "Tỷ suất sinh chung" would be the name of another indicator, the general fertility rate.
+		{"tie", spread, "Tỷ suất sinh là 30,0‰", []testBook{{now: 30}, {now: 30}}},
+		{"another commune has a gap", spread, "Tỷ suất sinh là 25,1‰", []testBook{{now: 20, gaps: gap}, {now: 30}}},
+		{"highest of few cases", spread, "Tỷ suất sinh là 20,5‰", []testBook{{now: 20}, {persons: 300, now: 1}}},
 		{"few cases in all", spread, "", []testBook{{persons: 300, now: 1}, {persons: 300}}},
+		{"a count", births, "Số trẻ sinh là 720 trẻ", []testBook{{now: 30}, {now: 30}}},
+		{"a count that lacks months", births, "", []testBook{{now: 30, last: january + 2}, {now: 30}}},
 
-		{"more births", vital, "Sinh vượt chết 24/36 tháng", []testBook{{before: 20, now: 5, deaths: 10}}},
-		{"more deaths", vital, "Chết vượt sinh 24/36 tháng", []testBook{{before: 5, now: 20, deaths: 10}}},
+		{"more births", vital, "Sinh vượt chết 24/36 tháng", []testBook{{before: 20, now: 10, deaths: 10}}},
+		{"more deaths", vital, "Chết vượt sinh 24/36 tháng", []testBook{{before: 5, now: 10, deaths: 10}}},
+		{"more births only before the period", vital, "", []testBook{{before: 20, now: 5, deaths: 10}}},
+		{"more deaths only before the period", vital, "", []testBook{{before: 5, now: 20, deaths: 10}}},
 		{"mostly equal", vital, "", []testBook{{before: 10, now: 20, deaths: 10}}},
 		{"a gap is no month without births", vital, "Sinh vượt chết 25/25 tháng", []testBook{{before: 20, now: 20, deaths: 10, gaps: gap}}},
 		{"a late book", vital, "Sinh vượt chết 36/36 tháng (1/2\u00a0sổ)", []testBook{{before: 20, now: 20, deaths: 10}, {deaths: 50, opened: december - 1}}},
