@@ -41,6 +41,9 @@ const visibleWords = `(() => {
 const inView = `String([...document.querySelectorAll(%q)].map(e => e.getBoundingClientRect())
 	.filter(r => r.height >= %d && r.top >= 0 && r.bottom <= innerHeight && r.left >= 0 && r.right <= innerWidth).length)`
 
+// maxDashboardBytes limits the HTML of the dashboard, with its charts and a small map.
+const maxDashboardBytes = 90 << 10
+
 func TestFirstScreen(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 6, Persons: 500, Months: 25, Signed: -1})
 	must(0, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99007", Kind: "xa", Name: "Vắng Mặt", Province: "99"}}))
@@ -99,6 +102,12 @@ func TestFirstScreen(t *testing.T) {
 			h.Until(fmt.Sprintf(inView, ".cover .card", 50), "1")
 			h.CheckAccessibility("coverage")
 			open(360, 740)
+			h.Until(fmt.Sprintf(inView, ".tabs a", 24), h.Eval(`String(document.querySelectorAll(".tabs a").length)`))
+			size := len(level.get(t, "/thong-ke"))
+			t.Logf("%d bytes", size)
+			if size > maxDashboardBytes {
+				t.Errorf("got a dashboard of %d bytes, want at most %d", size, maxDashboardBytes)
+			}
 		})
 	}
 }
