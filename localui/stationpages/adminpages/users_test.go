@@ -50,6 +50,9 @@ func TestUsersOfALargeCommuneOfferAllAreasOnRequest(t *testing.T) {
 		if got := strings.Count(page.Body, `name="areas"`); got != want {
 			t.Errorf("%s: got %d areas to tick, want %d", path, got, want)
 		}
+		if got, want := strings.Contains(page.Body, `id="u5" open`), strings.HasSuffix(path, "mo=5"); got != want {
+			t.Errorf("%s: got an unfolded form: %t, want %t", path, got, want)
+		}
 	}
 }
 
