@@ -83,7 +83,7 @@ func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccou
 	return err
 }
 
-// ownFrame returns the layout's menu with the account pages added, and a status badge for all hub nodes.
+// ownFrame returns the layout's frame with a status badge for all hub nodes.
 func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	f := h.frameOf(v)
 	switch {
