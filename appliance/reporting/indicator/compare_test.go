@@ -154,3 +154,25 @@ func TestWomenOfUnknownAgeDoNotRaiseFertility(t *testing.T) {
 		t.Errorf("got %+v, want 0.12 with 12 unknown mothers", f)
 	}
 }
+
+// TestSuccessorDoesNotLowerElderlyChecks replaces a book in October. Each book checks 5 of its 100 elderly a month.
+func TestSuccessorDoesNotLowerElderlyChecks(t *testing.T) {
+	other, successor := constant(january, january+23, 1), constant(january+9, january+23, 1)
+	successor.Successor = true
+	for _, b := range []Book{other, successor} {
+		for i := range b.Months {
+			m := &b.Months[i]
+			m.Persons[population.Male][70], m.Events[ElderlyChecked] = 100, 5
+			for since := range min(i+1, len(m.Examined)) {
+				m.Examined[since] = 5
+			}
+		}
+	}
+	check, _ := ByCode("elderly_check")
+	for year, unrecorded := range []int{1, 0} {
+		from := january + population.Period(12*year)
+		if got := check.Of(NewPlace("", "", today, other, successor).Sum(from, from+11)); got.Value != 60 || got.Unrecorded != unrecorded {
+			t.Errorf("year %d: got %v%% with %d books left out, want 60%% with %d", year, got.Value, got.Unrecorded, unrecorded)
+		}
+	}
+}

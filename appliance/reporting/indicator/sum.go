@@ -199,16 +199,21 @@ func (s *Sum) addHealth(b *Book, f *Flows, from, to population.Period, reporting
 	}
 }
 
-// firstRecord returns the first month up to until in which b has any data on t, or 0 if there is none.
+// firstRecord returns the first month up to until in which b has any data on t, or 0 if there is none. A successor
+// lacks the checks of the elderly that its predecessor holds, so its own count only when they cover twelve months.
 func (b *Book) firstRecord(t topic, until population.Period) population.Period {
-	for per := b.First; per <= min(until, b.end()-1); per++ {
+	var earliest population.Period
+	if t == elderly && b.Successor {
+		earliest = b.Span.First() + 11
+	}
+	for per := b.First; per <= min(until, b.end()-1) && earliest <= until; per++ {
 		m := b.At(per)
 		if t == contraception && total(m.Couples[1:]) > 0 ||
 			t == prenatal && m.Events[PrenatalChecked]+m.Events[PrenatalScreened] > 0 ||
 			t == newborn && m.Events[NewbornChecked]+m.Events[NewbornScreened] > 0 ||
 			t == premarital && m.Events[PremaritalChecked]+m.Events[PremaritalScreened] > 0 ||
 			t == elderly && m.Events[ElderlyChecked] > 0 {
-			return per
+			return max(per, earliest)
 		}
 	}
 	return 0
