@@ -25,16 +25,16 @@ var actions = []action{
 	{"death", 5, (*turn).death},
 	{"departure", 4, (*turn).departure},
 	{"arrival", 4, (*turn).arrival},
-	{"duplicate", 3, (*turn).duplicate},
+	{"duplicate", 4, (*turn).duplicate},
 	{"move", 2, (*turn).move},
 	{"correction", 2, (*turn).correction},
 	{"undo", 4, (*turn).undo},
 	{"double", 2, (*turn).double},
-	{"merge", 2, (*turn).merge},
+	{"merge", 2, anywhere((*turn).merge)},
 	{"slip", 2, (*turn).slip},
 	{"phone", 1, (*turn).phone},
-	{"list", 2, (*turn).list},
-	{"answer", 8, (*turn).answer},
+	{"list", 3, (*turn).list},
+	{"answer", 8, (*turn).fetchAndAnswer},
 	{"reassign", 2, (*turn).reassign},
 	{"transfer", 2, (*turn).transfer},
 	{"hamlet", 1, (*turn).hamlet},
@@ -55,6 +55,7 @@ var actions = []action{
 	{"kill", 1, func(t *turn) string { t.kill(); t.start(); return "done" }},
 	{"power-cut", 2, (*turn).powerCut},
 	{"damage", 2, (*turn).damage},
+	{"lose-tail", 1, (*turn).loseTail},
 	{"low-disk", 1, (*turn).lowDisk},
 	{"wrong-clock", 1, (*turn).wrongClock},
 	{"partition", 2, (*turn).partition},
@@ -70,6 +71,19 @@ func actionNamed(name string) *action {
 		return &actions[i]
 	}
 	return nil
+}
+
+// anywhere returns an action that tries the other stations if the step's own has no subject.
+func anywhere(do func(*turn) string) func(*turn) string {
+	return func(t *turn) string {
+		for i := range t.w.stations {
+			c := t.w.stations[(t.number-1+i)%len(t.w.stations)]
+			if result := do(&turn{c, t.pick}); result != "" {
+				return fmt.Sprint(result, ", at ", c)
+			}
+		}
+		return ""
+	}
 }
 
 // A turn is a step in progress.

@@ -14,7 +14,9 @@ import (
 // checkAll checks a province that has been healed.
 func (w *world) checkAll() {
 	for _, c := range w.stations {
-		c.checkBook()
+		if problem := c.compareBook(); problem != "" {
+			violate(ruleSaved, "%s", problem)
+		}
 		c.checkReports()
 		(&turn{commune: c}).ask()
 	}
@@ -22,27 +24,28 @@ func (w *world) checkAll() {
 	w.checkLevels()
 }
 
-// checkBook compares the station's export with the model.
-func (c *commune) checkBook() {
+// compareBook returns the first difference between the station's export and the model, or "".
+func (c *commune) compareBook() string {
 	table := must(csv.NewReader(bytes.NewReader(c.command("GET /v1/export?as=lan&format=csv", nil))).ReadAll())
 	name, insurance := slices.Index(table[0], "Họ và tên"), slices.Index(table[0], "Số thẻ BHYT")
 	rows := make(map[string][][]string)
 	for _, row := range table[1:] {
 		if rows[row[name]] = append(rows[row[name]], row); c.w.model.Named(row[name]) == nil {
-			violate(ruleSaved, "%s: got %s, want only persons who were entered", c, row[name])
+			return fmt.Sprintf("%s: got %s, want only persons who were entered", c, row[name])
 		}
 	}
 	for _, p := range c.w.model.Persons {
 		switch got, want := rows[p.Name], c.Record(p); {
 		case len(got) != want.Count:
-			violate(ruleSaved, "%s: got %d records of %s, want %d", c, len(got), p.Name, want.Count)
+			return fmt.Sprintf("%s: got %d records of %s, want %d", c, len(got), p.Name, want.Count)
 		case want.Count != 1 || want.Doubled:
 		case got[0][0] != strconv.Itoa(c.AreaOf(want.Home)):
-			violate(ruleSaved, "%s: got %s in area %s, want %d", c, p.Name, got[0][0], c.AreaOf(want.Home))
+			return fmt.Sprintf("%s: got %s in area %s, want %d", c, p.Name, got[0][0], c.AreaOf(want.Home))
 		case want.Insurance != "" && got[0][insurance] != want.Insurance:
-			violate(ruleSaved, "%s: got the insurance number %q for %s, want %s", c, got[0][insurance], p.Name, want.Insurance)
+			return fmt.Sprintf("%s: got the insurance number %q for %s, want %s", c, got[0][insurance], p.Name, want.Insurance)
 		}
 	}
+	return ""
 }
 
 // A report has the figures of a report's JSON.
@@ -73,6 +76,9 @@ func (c *commune) checkTally(month time.Time) {
 		got[term.Term] = term.Total
 	}
 	want := c.Tally(month)
+	if merged := want["end"] - got["end"]; 0 < merged && merged <= c.EarlyMerges(month) {
+		want["end"] -= merged
+	}
 	for term, n := range want {
 		if total, ok := got[term]; !ok || total != n {
 			violate(ruleTally, "%s, %s: got %v, want %v", c, month.Format("2006-01"), r.Balance, want)

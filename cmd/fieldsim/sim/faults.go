@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"bytes"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -89,6 +91,23 @@ func (t *turn) damage() string {
 	}
 	t.start()
 	return name + " " + how
+}
+
+// loseTail zero-fills the end of the journal of a station whose records are all at the hub.
+func (t *turn) loseTail() string {
+	if !t.reachable() {
+		return ""
+	}
+	t.deliver()
+	t.kill()
+	names := must(filepath.Glob(filepath.Join(t.dir, "journal", "*", "lane0", "*.txj")))
+	content := must(os.ReadFile(names[len(names)-1]))
+	lost := min(100+10*t.roll("bytes", 100), len(content))
+	clear(content[max(0, len(bytes.TrimRight(content, "\x00"))-lost):])
+	check(vfs.WriteFileAtomic(vfs.OS, names[len(names)-1], content, 0o600))
+	t.start()
+	t.deliver()
+	return fmt.Sprint(lost, " bytes")
 }
 
 // lowDisk leaves less space than the station reserves. Its pages must still open, and a save may be refused.

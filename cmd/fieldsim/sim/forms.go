@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -160,12 +161,13 @@ func (t *turn) duplicate() string {
 	return t.enter("bo-sot", model.Missed, p, p.Number)
 }
 
-// double adds a second record of a person, without the number.
+// double adds a second record of a person, without the number. A book gets one pair at a time, because a card
+// with two pairs merges their households.
 func (t *turn) double() string {
 	p := t.person(func(p *model.Person, r model.Record) bool {
 		return member(p, r) && r.Last.Kind == model.Listed && t.w.model.BooksOf(p) == 1 && t.matchable(p) && r.Home != t.household()
 	})
-	if p == nil {
+	if p == nil || slices.ContainsFunc(t.w.model.Persons, func(q *model.Person) bool { return unmerged(t.Record(q)) }) {
 		return ""
 	}
 	return t.enter("bo-sot", model.Missed, p, "")
@@ -197,14 +199,14 @@ func (c *commune) awaitPair(s *session, p *model.Person) (card *node) {
 
 func (t *turn) merge() string {
 	p := t.person(func(_ *model.Person, r model.Record) bool { return unmerged(r) })
-	if p == nil {
+	if p == nil || t.replaced != nil {
 		return ""
 	}
 	s := t.clerk()
 	if s.Submit(s.FindIn(t.awaitPair(s, p), browser.Tag("form")), "la", "mot"); s.Status != 200 || !strings.Contains(s.Text(), "✓") {
 		return complaint(s)
 	}
-	t.add(model.Entry{Kind: model.Merge, Person: p})
+	t.add(model.Entry{Kind: model.Merge, Person: p, Earliest: t.Record(p).Entered.Month})
 	return p.Name
 }
 

@@ -94,22 +94,23 @@ func (c *commune) admit() {
 	branch := slices.Clone(c.Entries[old.entries:])
 	c.Entries = append(slices.DeleteFunc(c.Entries[:old.entries], func(e *model.Entry) bool { return e.Saved > kept }), branch...)
 	c.replaced = nil
-	c.deliver()
-	saved := c.status().Saved
 	for _, e := range c.Entries {
 		e.Hidden = false
 	}
+	w.await(ruleSaved, func() string { // the station replays in the background
+		c.deliver()
+		s := c.as(head).visit("/ghi-lai")
+		for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
+			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool { return slices.Contains(branch, e) && browser.Says(e.Person.Name)(left) })
+			w.count("reported as lost", done)
+		}
+		if len(browser.FindAll(s.Page, browser.Attr("action", "/ghi-lai"))) > 0 {
+			s.Save("/ghi-lai")
+		}
+		return c.compareBook()
+	})
+	saved := c.status().Saved
 	for _, e := range branch {
 		e.Page, e.Saved = "", saved
-	}
-	s := c.as(head).visit("/ghi-lai")
-	for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
-		c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool {
-			return slices.Contains(branch, e) && browser.Says(e.Person.Name)(left)
-		})
-		w.count("reported as lost", done)
-	}
-	if len(browser.FindAll(s.Page, browser.Attr("action", "/ghi-lai"))) > 0 {
-		s.Save("/ghi-lai")
 	}
 }

@@ -55,7 +55,8 @@ func (t *turn) list() string {
 	s.Submit(s.Form("/nhap/vao"))
 	t.awaitForm(s, "/nhap/lay-lai")
 	s.Submit(s.Form("/nhap/bo"))
-	t.add(model.Entry{Kind: model.Listed, Person: p, Home: p, Area: 1, Day: t.FirstOpen()}) // the date that the page proposes
+	// The page proposes the first open month, and the area in which most of the row's neighbors live today.
+	t.add(model.Entry{Kind: model.Listed, Person: p, Home: p, Area: must(strconv.Atoi(t.row(p).area)), Day: t.FirstOpen()})
 	return p.Name + " is new"
 }
 
@@ -144,11 +145,12 @@ func (t *turn) border() string {
 	if t.w.hubRuns() < 2 {
 		return ""
 	}
-	to := t.Code + []string{" Phường ", " Xã "}[t.roll("kind", 2)] + t.Name
+	to := t.Code + map[bool]string{false: " Phường ", true: " Xã "}[t.ward] + t.Name
 	_, err := command(t.w.ctx, t.w.leader().dir, "POST /v1/borders", map[string]any{"kind": "rename", "from": []string{t.Code}, "to": to, "day": t.day()})
 	if err != nil {
 		return refusal + err.Error()
 	}
+	t.ward = !t.ward
 	return to
 }
 

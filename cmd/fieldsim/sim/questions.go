@@ -50,18 +50,25 @@ func (c *commune) reachable() bool {
 	return c.number != 1 && !w.district.line.isCut() && !w.district.uplink.isCut()
 }
 
-// answer gives any answer to one of the province's questions, right or wrong. It usually fetches the
-// questions first; otherwise they may be out of date.
-func (t *turn) answer() string {
-	if t.reachable() && t.roll("stale", 4) > 0 {
+// fetchAndAnswer usually brings the questions up to date before it answers one.
+func (t *turn) fetchAndAnswer() string {
+	syncAll := func() {
 		for _, c := range t.w.stations {
 			if c.reachable() {
 				c.sync()
 			}
 		}
-		t.w.notify()
-		t.sync()
 	}
+	if t.w.hubRuns() >= 2 && t.roll("stale", 4) > 0 && slices.ContainsFunc(t.w.model.Persons, func(p *model.Person) bool { return t.w.model.Miscounted(p) != "" }) {
+		syncAll()
+		t.w.notify()
+		syncAll()
+	}
+	return anywhere((*turn).answer)(t)
+}
+
+// answer gives any answer to one of the province's questions, right or wrong.
+func (t *turn) answer() string {
 	s := t.clerk()
 	open := slices.DeleteFunc(t.questions(s), func(q question) bool {
 		return t.Record(q.person).Hidden || len(browser.FindAll(q.card, browser.Attr("class", "acts"))) == 0

@@ -43,6 +43,7 @@ type commune struct {
 	cables   [3]cable // to each hub node
 	disk     *disk
 	skew     time.Duration // of the PC's clock
+	ward     bool          // the commune has been renamed
 	faulty   bool          // the disk is low or about to stop
 	stop     func()        // nil if the station is stopped
 	ended    chan error

@@ -26,17 +26,17 @@ type Story struct {
 	Steps   []Step
 }
 
-// Generate returns a seed's story. Each seed leaves out some actions and favors others, because rare
-// combinations are more likely among few.
+// Generate returns a seed's story. Each seed leaves out some actions and favors others and one station,
+// because rare combinations are more likely among few.
 func Generate(seed uint64, steps int) Story {
 	r := rand.New(rand.NewPCG(seed, 32))
 	var urn []string
 	for _, a := range actions {
-		urn = append(urn, slices.Repeat([]string{a.name}, a.weight*[]int{0, 1, 1, 3}[r.IntN(4)])...)
+		urn = append(urn, slices.Repeat([]string{a.name}, a.weight*[]int{0, 1, 1, 1, 3}[r.IntN(5)])...)
 	}
-	s := Story{Seed: seed}
+	s, busy := Story{Seed: seed}, r.IntN(3)
 	for range steps {
-		s.Steps = append(s.Steps, Step{Action: urn[r.IntN(len(urn))], Station: 1 + r.IntN(3), Pick: r.IntN(1000)})
+		s.Steps = append(s.Steps, Step{Action: urn[r.IntN(len(urn))], Station: 1 + []int{busy, r.IntN(3)}[r.IntN(2)], Pick: r.IntN(1000)})
 	}
 	return s
 }

@@ -189,7 +189,9 @@ func (s *session) RoundTrip(r *http.Request) (*http.Response, error) {
 // visit opens a page, and logs in if it asks for that.
 func (s *session) visit(path string) *session {
 	if s.Open(path); s.URL.Path == "/dang-nhap" {
-		s.Save("/dang-nhap", "_login", s.login, "_password", password).Open(path)
+		if s.Submit(s.Form("/dang-nhap"), "_login", s.login, "_password", password).Open(path); s.URL.Path == "/dang-nhap" {
+			s.Fail("%s cannot log in", s.login)
+		}
 	}
 	return s
 }

@@ -43,6 +43,8 @@ type Entry struct {
 	Day    time.Time
 	Month  time.Time // the first day of the month in which it counts
 
+	Earliest time.Time // the station may date a Merge back to this month
+
 	Page   string // the number in the address of its page; "" if unknown
 	Saved  uint64 // the station's count of records after the save
 	Hidden bool   // a restored station lacks it for now
@@ -119,7 +121,8 @@ type Record struct {
 	Insurance string // "" unless the book has recorded a change since the person came
 	Exit      *Entry // the last death, departure or removal
 	Last      *Entry
-	Doubled   bool // the book has had two records at once
+	Entered   *Entry // the last one that added a record
+	Doubled   bool   // the book has had two records at once
 	Denied    bool
 	Hidden    bool // an entry about the person is hidden
 }
@@ -133,6 +136,9 @@ func (b *Book) Record(p *Person) (r Record) {
 		}
 		if r.Count += change[e.Kind]; e.Home != nil {
 			r.Home = e.Home
+		}
+		if change[e.Kind] > 0 {
+			r.Entered = e
 		}
 		r.Last, r.Doubled = e, r.Doubled || r.Count > 1
 		switch e.Kind {
@@ -159,6 +165,16 @@ func (b *Book) Tally(month time.Time) map[string]int {
 		}
 		if !e.Month.After(month) {
 			n["end"] += change[e.Kind]
+		}
+	}
+	return n
+}
+
+// EarlyMerges returns the number of later merges that may count in a month or before it.
+func (b *Book) EarlyMerges(month time.Time) (n int) {
+	for _, e := range b.Live() {
+		if e.Kind == Merge && e.Month.After(month) && !e.Earliest.After(month) {
+			n++
 		}
 	}
 	return n
