@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -85,7 +86,7 @@ func (t *turn) damage() string {
 	case "deleted":
 		check(os.Remove(path))
 	case "zeroed":
-		check(vfs.WriteFileAtomic(vfs.OS, path, make([]byte, size), 0o600))
+		check(errors.Join(os.Truncate(path, 0), os.Truncate(path, size)))
 	default:
 		check(os.Truncate(path, size/2))
 	}

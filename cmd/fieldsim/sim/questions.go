@@ -116,7 +116,9 @@ func (t *turn) follow(s *session, q question, option *node) string {
 	case "1":
 		e.Kind = model.Claim
 	default:
-		e.Kind = model.Denial
+		if e.Kind = model.Waiver; slices.Contains([]string{"doubt", "died", "died_twice"}, q.kind) {
+			e.Kind = model.Denial
+		}
 	}
 	s.Submit(q.card, typed...)
 	if asked := browser.FindAll(s.Page, browser.Tag("form"), func(n *node) bool { return browser.Fields(n).Has("luat") }); len(asked) > 0 {

@@ -22,7 +22,8 @@ const (
 	Move     Kind = "move"     // into the household Home
 	Insured  Kind = "insured"  // Value is the new insurance number
 	Claim    Kind = "claim"    // an answer that the book is right about Person
-	Denial   Kind = "denial"   // an answer that ends the questions about Person
+	Denial   Kind = "denial"   // an answer that two records are different persons
+	Waiver   Kind = "waiver"   // an answer that ends the search for a move's other half, or for a lost person
 	Transfer Kind = "transfer" // of the household Home to Area
 	Assign   Kind = "assign"   // of Area to the collaborator Value
 	Sign     Kind = "sign"     // of Month; Value has the signed figures
@@ -123,6 +124,7 @@ type Record struct {
 	Last      *Entry
 	Entered   *Entry // the last one that added a record
 	Doubled   bool   // the book has had two records at once
+	Waived    bool
 	Denied    bool
 	Hidden    bool // an entry about the person is hidden
 }
@@ -151,6 +153,8 @@ func (b *Book) Record(p *Person) (r Record) {
 			r.Insurance = e.Value
 		case Denial:
 			r.Denied = true
+		case Waiver:
+			r.Waived = true
 		}
 	}
 	return r

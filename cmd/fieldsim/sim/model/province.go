@@ -104,9 +104,10 @@ func (v *Province) BooksOf(p *Person) (n int) {
 // if they count p once, alive or dead, or if an officer's answer has ended the questions.
 func (v *Province) Miscounted(p *Person) string {
 	var alive, deaths, gone, expected int
+	waived := false
 	for _, b := range v.Books {
 		r := b.Record(p)
-		if r.Denied || r.Count == 0 && r.Exit != nil && r.Exit.Kind == Departure && r.Exit.Value == "" && v.BooksOf(p) == 1 {
+		if waived = waived || r.Waived; r.Denied {
 			return ""
 		}
 		alive, deaths = alive+r.Count, deaths+r.Deaths
@@ -127,7 +128,7 @@ func (v *Province) Miscounted(p *Person) string {
 		return fmt.Sprint("is counted ", alive, " times")
 	case deaths > 1:
 		return fmt.Sprint("has ", deaths, " deaths")
-	case alive+deaths == 0 && (expected > 0 || expected == 0 && gone > 1):
+	case alive+deaths == 0 && !waived && (expected > 0 || expected == 0 && gone > 1):
 		return "is alive and in no book"
 	}
 	return ""
