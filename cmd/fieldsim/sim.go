@@ -1,12 +1,12 @@
 package main
 
 import (
-	"strings"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"

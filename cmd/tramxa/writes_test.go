@@ -38,7 +38,7 @@ var plainWrites = map[string]string{
 
 	"cmd/fieldsim/phones":           "simulation in a scratch directory",
 	"cmd/fieldsim/quickclock":       "simulation in a scratch directory",
-	"cmd/fieldsim/sim/faults.go":    "damages files on purpose",
+	"cmd/fieldsim/sim":              "simulates faults of a disk",
 	"cmd/fieldsim/testbed_linux.go": "simulation in a scratch directory",
 	"images/boottest":               "test support",
 	"localui/browsertest":           "test support",
