@@ -8,7 +8,6 @@ import (
 
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/reporting/indicator"
-	"tramxa/appliance/reporting/report"
 )
 
 // A Concern is something that needs attention, with its figure and a link to the page on which to act.
@@ -120,13 +119,11 @@ func (v *view) goalConcerns() (list []Concern) {
 			add(true, "atlas.concern_early", 0)
 		}
 	}
-	year := report.Months{From: report.YearOf(v.end()).From, To: v.end()}
-	s := v.sum(v.place, year)
-	for check, code := range []string{"prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"} {
-		// A target is behind if less than four fifths of its share for the reported months is reached.
-		if reached, target := int(s.WithTarget[check]), int(s.End.Targets[check]); !s.Extent.Partial() && reached*12*5 < target*s.Months*4 {
-			text := v.Text("atlas.concern_target", "name", v.Text(targetNames[check], "year", year.To.Year()))
-			list = append(list, v.about(named(code), Deviation, v.Num(reached)+"/"+v.Num(target), text))
+	for check, code := range checkCodes {
+		if p := v.progress(v.place, check); p.behind {
+			c := v.about(named(code), Deviation, v.Num(p.reached)+"/"+v.Num(p.target), v.Text("atlas.concern_target", "name", v.targetName(check)))
+			c.Href += "#" + targetsID
+			list = append(list, c)
 		}
 	}
 	return list

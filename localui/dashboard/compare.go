@@ -20,14 +20,32 @@ func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Mo
 	if other.To-other.From == v.months.To-v.months.From {
 		selected = v.months
 	}
+	allThen := v.of(i, p, other)
+	if n := v.openTail(i, p, selected); other.To-other.From == selected.To-selected.From {
+		selected.To, other.To = selected.To-n, other.To-n
+	}
 	now, then := p.Matched(selected.From, selected.To, other.From, other.To)
 	c, all := comparison{now: v.of(i, now, selected), then: v.of(i, then, other)}, v.of(i, p, v.months)
 	if !c.now.Known || !c.then.Known {
 		return comparison{}
 	}
-	allThen := v.of(i, p, other)
 	c.narrowed = c.now.Count != all.Count || c.now.Of != all.Of || c.then.Count != allThen.Count || c.then.Of != allThen.Of
 	return c
+}
+
+// openTail returns the number of months at the end of m whose events may be only partly entered, which would look
+// like a fall in i. It considers the last month, and the one before it if m reaches the current month. It returns 0
+// for a period of up to three months; see tooOpen.
+func (v *view) openTail(i indicator.Indicator, p indicator.Place, m report.Months) population.Period {
+	if m.To-m.From < 3 || counted(i, i.Of(v.sum(p, m))).High == 0 {
+		return 0
+	}
+	for per := min(m.To, v.now()-1); per <= m.To; per++ {
+		if v.sum(p, report.Months{From: per, To: per}).Extent.Open {
+			return m.To + 1 - per
+		}
+	}
+	return 0
 }
 
 // earlier returns indicator i for the same months a year before. The value is unknown unless it

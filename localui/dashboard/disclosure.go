@@ -52,6 +52,24 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 	return v.rule.Figure(i, f, m, codes...)
 }
 
+// explainHidden adds a sentence to a line chart that lacks hidden values. If only zeros remain, the sentence replaces the chart.
+func (v *view) explainHidden(p *panel) {
+	if p.plotted == 0 || p.bars {
+		return
+	}
+	hidden, shown := false, false
+	for _, row := range p.Rows {
+		for _, c := range row[1 : 1+p.plotted] {
+			hidden, shown = hidden || c.Text == hiddenMark, shown || c.value != 0
+		}
+	}
+	if hidden && shown {
+		p.Sentences = v.texts("atlas.hidden_points")
+	} else if hidden {
+		*p = panel{Title: p.Title, Sentences: v.texts("atlas.hidden_chart"), Links: p.Links, Half: true}
+	}
+}
+
 // disclosedAges returns the population of the selected place at the end of a month by age group. Under
 // the disclosure rule it has the groups of the open data, and NaN for a hidden count.
 func (v *view) disclosedAges(end population.Period) chart.Ages {

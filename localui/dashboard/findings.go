@@ -89,7 +89,7 @@ func (v *view) trendFinding(i indicator.Indicator, c course) string {
 		return ""
 	}
 	now, before := v.of(i, c.Place, last), v.of(i, c.Place, then)
-	if !solid(i, now) || !solid(i, before) || v.tooOpen(i, c.Place, last) {
+	if !solid(i, now) || !solid(i, before) || v.tooOpen(i, c.Place, last) || now.Value < before.Value && v.openTail(i, c.Place, last) > 0 {
 		return ""
 	}
 	from, to, key := v.number(before.Value, i.Decimals), v.number(now.Value, i.Decimals), "atlas.find_up"

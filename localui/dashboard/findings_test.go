@@ -29,7 +29,8 @@ type testBook struct {
 	deaths              int32 // in each month
 	opened, last        population.Period
 	gaps                []population.Period
-	open                bool // the last month is not closed
+	open                bool                                            // the last month is not closed
+	change              func(per population.Period, m *indicator.Month) // if set, edits each month
 }
 
 func (b testBook) book() indicator.Book {
@@ -57,6 +58,9 @@ func (b testBook) book() indicator.Book {
 			if m.Events[indicator.Births], m.Events[indicator.Deaths] = b.before, b.deaths; per >= january {
 				m.Events[indicator.Births] = b.now
 			}
+		}
+		if b.change != nil {
+			b.change(per, m)
 		}
 	}
 	return indicator.Book{Series: indicator.Series{First: b.opened, Months: months}, Span: span}
@@ -90,6 +94,13 @@ func show(t *testing.T, path, query string, build func(*view) *document, books .
 	return d
 }
 
+// partlyEntered has as many births every month, but few of those of its open December are entered.
+var partlyEntered = testBook{before: 900, now: 900, open: true, change: func(per population.Period, m *indicator.Month) {
+	if per == december {
+		m.Events[indicator.Births] = 10
+	}
+}}
+
 func TestChangeNeedsComparablePeriods(t *testing.T) {
 	usual := testBook{before: 20, now: 30}
 	for _, c := range []struct {
@@ -107,6 +118,8 @@ func TestChangeNeedsComparablePeriods(t *testing.T) {
 		{"gaps", "", "▲ 50,0%", true, []testBook{{before: 20, now: 30, gaps: []population.Period{january + 3, january + 4, january + 5}}}},
 		{"tiny counts", "", "", false, []testBook{{before: 1, now: 2}}},
 		{"a closed month", "ky=2026-12", "▲ 50,0%", false, []testBook{usual}},
+		{"a year that ends in an open month", "", "= 0,0%", true, []testBook{partlyEntered}},
+		{"four months that end in an open one", "ky=2026-09..2026-12", "= 0,0%", true, []testBook{partlyEntered}},
 		{"an open month", "ky=2026-12", "", false, []testBook{{before: 40, now: 20, open: true}}},
 	} {
 		d := show(t, Path, c.query, (*view).dashboard, c.books...)
@@ -179,6 +192,7 @@ func TestFindings(t *testing.T) {
 
 		{"rise", trend, "Số trẻ sinh tăng từ 240 lên 360 sau một năm", []testBook{{before: 20, now: 30}}},
 		{"fall", trend, "Số trẻ sinh giảm từ 360 còn 240 sau một năm", []testBook{{before: 30, now: 20}}},
+		{"an open month is no fall", trend, "", []testBook{partlyEntered}},
 		{"chance", trend, "Số trẻ sinh là 252, chưa khác rõ năm trước (240)", []testBook{{before: 20, now: 21}}},
 		{"a trend that ended long ago", trend, "", []testBook{{before: 20, now: 30, gaps: gap}}},
 		{"tiny counts", trend, "", []testBook{{before: 1, now: 3}}},

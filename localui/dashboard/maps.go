@@ -43,7 +43,7 @@ func (v *view) overviewMap() (_ panel, ok bool) {
 	if !slices.ContainsFunc(m.Areas, func(a chart.Area) bool { return a.Rings != nil || a.Point[0] != 0 }) {
 		return panel{}, false
 	}
-	m.None, m.Absent, m.Small, m.Height = v.Text("atlas.key_none"), v.Text("atlas.key_absent"), v.Text("atlas.key_small"), leadHeight
+	m.None, m.Absent, m.Small, m.Height = v.greyKey(m.Areas, "atlas.key_none"), v.Text("atlas.key_absent"), v.Text("atlas.key_small"), leadHeight
 	if !v.hamlets { // the map's own page lists the parts without an outline
 		m.Areas = slices.DeleteFunc(m.Areas, func(a chart.Area) bool { return a.Rings == nil })
 	}
@@ -114,24 +114,33 @@ func (v *view) chartMaps(i indicator.Indicator, periods ...report.Months) (maps 
 			cover, err = v.land.Coverage(months, "")
 			v.err = cmp.Or(v.err, err)
 		}
-		m := chart.Map{Title: v.heading(i) + " · " + v.period(months), None: v.Text("atlas.no_value"),
+		m := chart.Map{Title: v.heading(i) + " · " + v.period(months),
 			Absent: v.Text("atlas.not_joined"), Small: v.Text("atlas.map_small"), Stale: v.Text("atlas.map_stale")}
 		for _, p := range v.land.Parts {
 			a := v.area(i, p, months, cover.ByCommune[p.Code])
 			if cover.IsUnconfirmed(p.Code) {
 				a.Tip += " (" + v.Text("atlas.unconfirmed") + ")"
 			}
-			if a.Text == hiddenMark {
-				m.None = v.Text("atlas.map_hidden")
-			}
 			m.Areas, values = append(m.Areas, a), append(values, a.Value)
 		}
+		m.None = v.greyKey(m.Areas, "atlas.no_value")
 		maps = append(maps, m)
 	}
 	for n := range maps {
 		maps[n].Classes = chart.NewColorScale(values, i.Decimals)
 	}
 	return maps
+}
+
+// greyKey returns the legend of the areas without a value. If none is hidden, it is the text for the locale key unknown.
+func (v *view) greyKey(areas []chart.Area, unknown string) string {
+	switch {
+	case !slices.ContainsFunc(areas, func(a chart.Area) bool { return a.Text == hiddenMark }):
+		return v.Text(unknown)
+	case slices.ContainsFunc(areas, func(a chart.Area) bool { return a.Text == dash && !a.Absent }):
+		return v.Text("atlas.map_hidden")
+	}
+	return v.Text("atlas.key_hidden")
 }
 
 func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, state coverage.State) chart.Area {

@@ -117,7 +117,7 @@ func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
 	if f.Unknown > 0 {
 		left = append(left, v.Text("atlas.unknown_cases", "n", v.Num(f.Unknown)))
 	}
-	if f.Unrecorded > 0 && (v.hamlets || !f.Known) {
+	if f.Unrecorded > 0 && (v.hamlets || !f.Known && f.Unrecorded == 1) {
 		left = append(left, v.Text("atlas.unrecorded"))
 	} else if f.Unrecorded > 0 {
 		left = append(left, v.Text("atlas.unrecorded_books", "n", f.Unrecorded))

@@ -27,7 +27,7 @@ func (v *view) chartPage() *document { return v.indicatorPage(v.selectedTrend(),
 func (v *view) tablePage() *document {
 	times := v.selectedTrend()
 	times.Title, times.Finding, times.Drawing = v.Text("atlas.over_time"), "", nil
-	return v.indicatorPage(v.parts(), times)
+	return v.indicatorPage(append([]panel{v.parts(), times}, v.targets()...)...)
 }
 
 type placeFigure struct {
@@ -74,7 +74,11 @@ func (v *view) parts() panel {
 		Heads: []string{v.Text("atlas.place"), v.period(v.months), v.Text("atlas.counts"), v.Text("atlas.interval")}}
 	var before []comparison
 	for _, s := range append(v.ranked(i, []indicator.Place{v.named(v.land.Place)}), v.ranked(i, v.land.Parts)...) {
-		p.Rows, before = append(p.Rows, append([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure)...)), append(before, v.compare(i, s.Place, other))
+		row := append([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure)...)
+		if n := int(s.Figure.Of) - s.Count; i.Code == "elderly_check" && s.Known && n > 0 && v.rule == nil {
+			row[2].Below = v.Num(n) + " " + v.Text("atlas.concern_elderly")
+		}
+		p.Rows, before = append(p.Rows, row), append(before, v.compare(i, s.Place, other))
 	}
 	v.addComparisons(&p, v.period(other), before, func(int) indicator.Indicator { return i })
 	return p

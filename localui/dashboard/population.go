@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
-	"tramxa/appliance/reporting/report"
 	"tramxa/localui/chart"
 )
 
@@ -102,13 +101,9 @@ func (v *view) methods() panel {
 	return p
 }
 
-// targetNames holds the locale keys of the yearly targets, in the order of indicator.Checks.
-var targetNames = [...]string{"atlas.plan_prenatal", "atlas.plan_newborn", "atlas.plan_premarital", "atlas.plan_elderly"}
-
 // checks returns a chart of screening rates against national goals, and this year's counts against targets.
 func (v *view) checks() panel {
-	year := report.Months{From: report.YearOf(v.end()).From, To: v.end()}
-	p := panel{Title: v.Text("atlas.checks"), Note: v.Text("atlas.no_targets", "year", year.To.Year()), Links: v.viewLinks("prenatal_screening"),
+	p := panel{Title: v.Text("atlas.checks"), Note: v.Text("atlas.no_targets", "year", v.end().Year()), Links: v.viewLinks("prenatal_screening"),
 		Heads: v.texts("atlas.indicator", "atlas.reached", "atlas.target", "atlas.counts"), plotted: 2, bars: true}
 	var bars []chart.Bar
 	add := func(name string, value cell, goal float64, counts cell) {
@@ -118,16 +113,15 @@ func (v *view) checks() panel {
 		}
 		bars, p.Rows = append(bars, bar), append(p.Rows, []cell{{Text: name}, value, target, counts})
 	}
-	for _, code := range []string{"prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"} {
+	for _, code := range checkCodes {
 		i := named(code)
 		row := v.detailed(i, v.current(i))
 		add(i.Name.In(v.Lang), row[0], i.Goal, row[1])
 	}
-	s := v.sum(v.place, year)
-	for check, key := range targetNames {
-		if reached, target := int(s.WithTarget[check]), int(s.End.Targets[check]); target > 0 && (v.rule == nil || !disclosure.Small(reached)) {
-			add(v.Text(key, "year", year.To.Year()), v.cell(100*float64(reached)/float64(target), 1), 100, cell{Text: v.Num(reached) + " / " + v.Num(target)})
-			p.Note = v.Text("atlas.targets_note", "month", year.To.Vi())
+	for check := range checkCodes {
+		if t := v.progress(v.place, check); t.target > 0 && (v.rule == nil || !disclosure.Small(t.reached)) {
+			add(v.targetName(check), v.cell(t.percent(), 1), 100, cell{Text: v.Num(t.reached) + " / " + v.Num(t.target)})
+			p.Note = v.Text("atlas.targets_note", "month", v.end().Vi())
 		}
 	}
 	p.Drawing = chart.Bars(p.Title, v.Text("atlas.goal_or_target"), 100, bars)

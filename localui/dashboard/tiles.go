@@ -43,6 +43,8 @@ func (v *view) addTiles(d *document) {
 		if c, ok := v.yearChange(i); ok {
 			t.Change, narrowed = v.delta(i, c), narrowed || c.narrowed
 			d.Compared = v.Text("atlas.compared")
+		} else if t.Value == hiddenMark {
+			t.Note = v.Text("atlas.key_hidden")
 		} else if f.Known && f.Small {
 			t.Note = "* " + v.Text("atlas.key_small")
 		}
