@@ -63,7 +63,7 @@ var dueFilters = []struct {
 }{
 	{"", "events.all", func(submissions.Row) bool { return true }},
 	{"call", "due.call", submissions.Row.NeedsCall},
-	{"late", "due.late", func(r submissions.Row) bool { return r.Late && r.Running() }},
+	{"late", "due.late", isLate},
 	{"open", "state.station.month.open", func(r submissions.Row) bool { return r.State == submissions.Open && r.Coverage != coverage.NotJoined }},
 	{"partial", "due.partial", func(r submissions.Row) bool { return r.Coverage == coverage.Partial }},
 	{"closed", "state.station.month.closed", func(r submissions.Row) bool { return r.State == submissions.Closed }},
@@ -74,6 +74,11 @@ var dueFilters = []struct {
 	{"no_book", "due.no_book", lacksBook},
 	{"not_joined", "due.not_joined", func(r submissions.Row) bool { return r.Coverage == coverage.NotJoined && !lacksBook(r) }},
 }
+
+func isLate(r submissions.Row) bool { return r.Late && r.Running() }
+
+// AnyLate reports whether the deadline has passed and a report is still missing.
+func (b dueBody) AnyLate() bool { return slices.ContainsFunc(b.Rows, isLate) }
 
 // lacksBook reports whether a commune has joined, but is known to have no book for the month.
 func lacksBook(r submissions.Row) bool {

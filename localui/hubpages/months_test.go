@@ -26,7 +26,10 @@ import (
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/hubpages"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/staff"
 )
@@ -47,11 +50,16 @@ func (leadingNode) Status() hubpages.Status { return hubpages.Status{Leader: "n1
 const monthPassword = "mot hai ba bon nam sau"
 
 func newMonthOfficer(t *testing.T) *monthOfficer {
-	o := &monthOfficer{Fixture: provincetest.New(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
+	return officerOf(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1})
+}
+
+func officerOf(t *testing.T, province synthetic.ProvinceOptions) *monthOfficer {
+	o := &monthOfficer{Fixture: provincetest.New(t, province), t: t}
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
 	o.must(err)
 	o.must(a.AddAccount(t.Context(), 1, "lan", monthPassword))
-	pages, err := hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh"})
+	pages, err := hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh",
+		Sharing: hubpages.SharingOptions{Office: agency.Service{Hub: o.Hub, Now: o.Now}, Public: func() string { return "" }}})
 	o.must(err)
 	server := httptest.NewServer(pages)
 	t.Cleanup(server.Close)
@@ -127,12 +135,27 @@ func TestMonthlyReportPages(t *testing.T) {
 	}
 }
 
+func TestSignedMonthIsNotOverdue(t *testing.T) {
+	o := officerOf(t, synthetic.ProvinceOptions{Communes: 2, Persons: 50, Months: 3, Signed: 3})
+	o.open("/?ky=2026-05", nil, 200, "Hạn nộp", "loc=signed", "!loc=late", "!đã hết hạn")
+}
+
+func TestOpenDataOffersNoBarredPeriod(t *testing.T) {
+	o := officerOf(t, synthetic.ProvinceOptions{Communes: 2, Persons: 50, Months: 12, Signed: -1})
+	const page = "/co-quan/du-lieu-mo"
+	o.open(page, nil, 200, `<option value="2025-09"`, `<option value="2025-Q3"`)
+	// An earlier release stored no decisions with a year.
+	o.must(docstore.Write(t.Context(), o.Hub, docstore.Collection[opendata.Edition]("open-data").Set("2025", opendata.Edition{Year: 2025})))
+	o.open(page, nil, 200, `!<option value="2025`, `<option value="2026-01"`, `<option value="2026-Q1"`)
+	o.open(page, url.Values{"year": {"2025-09"}, "do": {"publish"}}, 422, "lộ số đã ẩn", "Hãy chọn một kỳ của năm khác")
+}
+
 func (o *monthOfficer) chasesTheLate() {
 	o.open("/", nil, 200, "6/8 xã", "Hạn nộp 21/07/2026", "Mất liên lạc", "!loc=late", `href="/tram/5"`)
 	o.open("/han-nop", url.Values{"ngay": {"5"}, "tu": {"6/2026"}, "nghi": {"<b>Tết"}}, 422, "&lt;b&gt;Tết</textarea>", "Không đọc được ngày")
 	o.open("/han-nop", url.Values{"ngay": {"năm"}, "tu": {"6/2026"}}, 422, `value="năm"`)
 	o.open("/han-nop", url.Values{"ngay": {"5"}, "tu": {"6/2026"}, "nghi": {"1/7/2026-2/7/2026"}}, 200, "Đã lưu", "09/07/2026")
-	o.open("/?loc=late", nil, 200, "xa=99004", "xa=99005", "xa=99006", "!xa=99001")
+	o.open("/?loc=late", nil, 200, "đã hết hạn", "xa=99004", "xa=99005", "xa=99006", "!xa=99001")
 	o.open("/?q="+url.QueryEscape(population.PlainNameKey(o.Places[1].Name)), nil, 200, "xa=99002", "!xa=99004")
 	o.open("/nhac", url.Values{"xa": {"99004"}}, 200, "cho 1 trạm", "Đã nhắc ngày 10/07/2026", "Nhắc 2 trạm")
 	for path, status := range map[string]int{"/?ky=x": 404, "/?ky=1800-01": 200, "/?ky=2199-12": 200, "/da-ky/4": 404, "/da-ky/77": 404,

@@ -87,23 +87,18 @@ func Preview(ctx context.Context, o agency.Service, m report.Months) (Edition, [
 func build(ctx context.Context, o agency.Service, m report.Months) (e Edition, csv []byte, decided docstore.Edit, err error) {
 	e = Edition{Year: m.From.Year(), Counted: o.Today()}
 	stored, err1 := decisions.Read(o.Hub, e.Key())
-	yearly, err2 := editions.Read(o.Hub, e.Key())
-	land, err3 := o.Map(m.To.Last())
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	land, err2 := o.Map(m.To.Last())
+	if err := cmp.Or(err1, err2); err != nil {
 		return e, nil, decided, err
 	}
 	src, isYear := submissions.FromHub(o.Hub), m == Year(e.Year)
 	y, err := read(ctx, src, e.Counted, m, stored.Value)
-	_, yearDecided := stored.Value[e.Key()]
+	barred := CheckPeriod(o.Hub, m)
 	switch {
 	case err != nil && isYear:
 		err = explainYear(ctx, src, e.Counted, err)
-	case !isYear && yearly.Found() && !yearDecided:
-		err = i18n.Errorf("Tệp năm %d đã công bố mà không tính đến các tháng, nên không thêm tháng, quý của năm đó được.",
-			"the file of %d was published without regard to its months, so no month or quarter of it can be added", e.Year)
-	case m.To.Month() == 12 && !isYear && yearly.Value.Open > 0: // the sum of the months would reveal the counts that the year lacks
-		err = i18n.Errorf("Tệp năm %d đã công bố khi còn xã chưa chốt, nên không thêm tháng 12 và quý 4 được.",
-			"the file of %d was published before all communes had closed it, so December and the fourth quarter cannot be added", e.Year)
+	case barred != nil:
+		err = barred
 	case !isYear && y.open > 0: // the next edition would reveal their late entries
 		err = i18n.Errorf("Còn %d xã chưa chốt kỳ này. Hãy nhắc các xã đó, rồi công bố.", "%d communes have not closed this period: remind them, then publish", y.open)
 	}
@@ -121,6 +116,26 @@ func build(ctx context.Context, o agency.Service, m report.Months) (e Edition, c
 	}
 	e.Cells, e.Hidden, e.SHA256, stored.Value = f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), y.editions
 	return e, f.csv, decisions.Put(stored), err
+}
+
+// CheckPeriod returns an *i18n.Error if the published file of m's year rules out a file for the month or quarter m.
+func CheckPeriod(h docstore.Store, m report.Months) error {
+	year := m.From.Year()
+	key := strconv.Itoa(year)
+	stored, err1 := decisions.Read(h, key)
+	yearly, err2 := editions.Read(h, key)
+	if err := cmp.Or(err1, err2); err != nil || m == Year(year) || !yearly.Found() {
+		return err
+	}
+	if _, decided := stored.Value[key]; !decided {
+		return i18n.Errorf("Năm %d đã công bố bằng phiên bản cũ: thêm tháng, quý có thể làm lộ số đã ẩn. Hãy chọn một kỳ của năm khác.",
+			"an earlier release published %d without regard to its months, so a month or quarter could reveal hidden counts: choose a period of another year", year)
+	}
+	if m.To.Month() == 12 && yearly.Value.Open > 0 {
+		return i18n.Errorf("Năm %d đã công bố khi còn xã chưa chốt: thêm tháng 12 hay quý 4 sẽ làm lộ số của xã đó. Hãy chọn kỳ khác.",
+			"the file of %d was published before all communes had closed it, so December and the fourth quarter cannot be added without revealing their counts: choose another period", year)
+	}
+	return nil
 }
 
 // withoutComma rewrites a total's title for readers that split lines at commas.
