@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -178,6 +179,9 @@ func choiceOf(w localui.Localizer, book *register.View, p, other *population.Per
 		return c
 	}
 	c.Label, c.Since = w.Text("join.keep", "home", pagekit.HouseholdName(book, p)), w.Date(p.LastStay().From)
+	if p.Household() == other.Household() {
+		c.Label = w.Text("join.keep_line", "n", slices.Index(book.SheetLines(p.Household()), p.ID)+1, "home", pagekit.HouseholdName(book, p))
+	}
 	for _, id := range book.Members(p.Household()) {
 		switch m := book.Person(id); {
 		case id == p.ID || m == nil:

@@ -52,6 +52,16 @@ func TestJoinKeepsTheChosenHousehold(t *testing.T) {
 	}
 }
 
+func TestChoicesInOneHouseholdNameTheLine(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	child := pagetest.Member("Trần Thị Bình", population.RelChild, population.Female, pagetest.Day(1984, 6, 3))
+	child.Number = "064184000111"
+	again := child
+	again.Number = ""
+	w.OpenHousehold(20, pagetest.Member("Trần Văn Tám", population.RelHead, population.Male, pagetest.Day(1955, 1, 2)), child, again)
+	w.Login("nam").Get(doubles).Is(http.StatusOK).MustContain("Giữ dòng 2 của hộ 1-20", "Giữ dòng 3 của hộ 1-20")
+}
+
 // Annulling only the removal of a duplicate also reverts the values that the surviving record
 // inherited.
 func TestAnnulledDuplicateIsRestored(t *testing.T) {
