@@ -38,6 +38,12 @@ const (
 	Unknown   population.Code = 3 // for Left and Came: the other commune is in fact unknown; for Lost: the person does not live here
 )
 
+// The values of What in a recorded answer, from the code list notice.
+const (
+	AboutPair population.Code = 1
+	AboutMove population.Code = 4
+)
+
 // Allows reports whether answer is valid for this kind.
 func (k Kind) Allows(answer population.Code) bool {
 	if k == Left || k == Came || k == Lost {
@@ -66,6 +72,9 @@ type Item struct {
 	// Unreported reports, with Dead, that the other commune had the person as a visitor. The death counts
 	// only if this commune records it.
 	Unreported bool `json:"unreported,omitempty"`
+	// TwoPersons reports that the other commune answered "two persons". The case stays open while both records
+	// have one personal number.
+	TwoPersons bool `json:"two_persons,omitempty"`
 
 	Ours    []population.ID `json:"ours,omitempty"`   // the persons in this register
 	Entry   uint64          `json:"entry,omitempty"`  // for Left, Came and Died: the local entry; see also Remaining
@@ -108,10 +117,9 @@ type Person struct {
 
 // Answer returns the entry that records the officer's answer. It names no person of the other commune.
 func (it Item) Answer(answer population.Code, today population.Date) population.Entry {
-	const doubt, other = 1, 4 // of the code list notice
-	e := population.NoticeAnswered{Notice: it.Number, What: other, Answer: answer, Date: today, Persons: it.Ours, Text: it.Place}
+	e := population.NoticeAnswered{Notice: it.Number, What: AboutMove, Answer: answer, Date: today, Persons: it.Ours, Text: it.Place}
 	if it.Kind.aboutPair() {
-		e.What = doubt
+		e.What = AboutPair
 	}
 	return e
 }

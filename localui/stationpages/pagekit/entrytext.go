@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
@@ -49,6 +50,10 @@ func EntryDetails(w localui.Localizer, v *register.View, e population.Entry) str
 		add(w.Code("birth_place", e.Place))
 		if e.Weight != 0 {
 			add(w.Text("says.weight", "n", w.Num(int(e.Weight))))
+		}
+	case population.NoticeAnswered:
+		if key := answerKeys[[2]population.Code{e.What, e.Answer}]; key != "" {
+			add(w.Text(key, "place", e.Text))
 		}
 	case population.Death:
 		add(w.Code("death_place", e.Place))
@@ -243,4 +248,13 @@ func describeAreas(w localui.Localizer, v *register.View, ids []population.ID, a
 			add(w.Text("area.name", "n", a.Number))
 		}
 	}
+}
+
+// answerKeys maps the subject and the code of an answer to the province to its locale key.
+var answerKeys = map[[2]population.Code]string{
+	{unmatched.AboutPair, unmatched.LivesHere}: "says.one_person",
+	{unmatched.AboutPair, unmatched.Denied}:    "says.two_persons",
+	{unmatched.AboutPair, unmatched.Unknown}:   "says.not_here",
+	{unmatched.AboutMove, unmatched.Denied}:    "says.no_move",
+	{unmatched.AboutMove, unmatched.Unknown}:   "says.stop_waiting",
 }
