@@ -159,7 +159,7 @@ func (c *nationRun) matchProvinces() {
 	m.register(a, double)
 	surplus := m.register(b, double)
 	m.register(a, two)
-	m.register(far, two)
+	mistyped := m.register(far, two)
 	b.record(fmt.Sprintf(`{"kind":"death","person":%q,"date":%q}`, m.register(b, dead).id, m.day()))
 	ghost := m.register(m.all[last], dead)
 	m.residents--
@@ -195,7 +195,8 @@ func (c *nationRun) matchProvinces() {
 	}
 
 	m.pages.press(0, m.pages.card(0, "doubt", double.name, "1"), "Đã lưu câu trả lời")
-	m.pages.press(2, m.pages.card(2, "doubt", two.name, "2"), "Đã lưu câu trả lời")
+	m.pages.press(2, m.pages.card(2, "doubt", two.name, "2"), "vẫn cùng một số định danh")
+	far.record(fmt.Sprintf(`{"kind":"information_changed","person":%q,"changed":["number"],"date":%q}`, mistyped.id, m.day()))
 	m.residents++
 	m.pages.press(2, m.pages.card(2, "coming", leaver.name, "nhan"), `class="tick"`)
 	for p, w := range map[*nationProvince]plantedWoman{b: surplus, m.all[last]: ghost} {

@@ -95,6 +95,7 @@ func (h *hubPages) moversPage(w http.ResponseWriter, r *http.Request, v *localui
 	if len(a.Missing) > 0 || a.Map.Province.Name == "" {
 		b.Total = v.Text("movers.total_of", "n", a.Sending())
 	}
+	b.Total = v.Text("movers.total_on", "total", b.Total, "date", v.Date(today))
 	for i := range a.Moved {
 		b.Proofs[string(a.Moved[i].By)]++
 	}
@@ -166,6 +167,9 @@ func moverRowOf(w localui.Localizer, n movers.DetailedCase, from, to string) mov
 	end := func(e movers.Side, place string, p unmatched.Person) moverEnd {
 		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no"),
 			unmatched.Unknown: w.Text("movers.said_not_here")}
+		if e.TwoPersons {
+			said[e.Said] = w.Text("movers.said_two")
+		}
 		return moverEnd{place, p.Name, w.Date(p.Born), localui.MaskSuffix(p.Number), said[e.Said]}
 	}
 	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, from, n.AtFrom), end(n.To, to, n.AtTo)}}

@@ -64,7 +64,15 @@ func (c unmatchedCard) SharesNumber() bool {
 	return c.Kind.Allows(unmatched.LivesHere) && slices.Contains(c.Reasons, match.NumberSame)
 }
 
-func (c unmatchedCard) open() bool { return c.Answer == 0 || c.Disputed() }
+// NeedsNumber reports whether a commune answered "two persons", so that one personal number must be corrected.
+func (c unmatchedCard) NeedsNumber() bool {
+	return c.SharesNumber() && (c.Answer == unmatched.Denied || c.TwoPersons)
+}
+
+// open reports whether the officer has something left to do. No answer settles a person whom no book counts.
+func (c unmatchedCard) open() bool {
+	return c.Answer == 0 || c.Disputed() || c.NeedsNumber() || c.Kind == unmatched.Lost
+}
 
 type unmatchedPerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
 

@@ -43,6 +43,26 @@ func TestCardsFollowTheBook(t *testing.T) {
 
 	ask(unmatched.Item{Kind: unmatched.Doubt, Reasons: []match.Reason{match.NumberSame}})
 	b.Get("/di-den?loai=doubt").MustContain("sửa số ghi sai")
+	// answer posts an answer, and returns the page that takes it back.
+	answer := func(kind unmatched.Kind, code, next string) (href string) {
+		t.Helper()
+		f := b.Get("/di-den?loai=" + string(kind)).HiddenFields()
+		f.Set("la", code)
+		pagetest.CheckPage(t, b.Post("/di-den", f).Is(http.StatusOK).MustContain(next), "vi")
+		w.View(func(v *register.View) {
+			_, seq := unmatched.RecordedAnswer(v, 1)
+			href = fmt.Sprint("/huy/", seq)
+		})
+		return href
+	}
+	takeBack := answer(unmatched.Doubt, "2", "Chưa xong: hai người vẫn cùng một số định danh")
+	b.Get("/").MustContain("có tên cả trong sổ xã khác")
+	b.Get(takeBack).MustContain("Trả lời tỉnh", "là hai người khác nhau", "Xã Ia Mây")
+	w.SubmitForm(b, takeBack, reason).Is(http.StatusOK)
+
+	ask(unmatched.Item{Kind: unmatched.Doubt, Reasons: []match.Reason{match.NumberSame}, TwoPersons: true})
+	b.Get("/di-den?loai=doubt").MustContain("Xã Ia Mây trả lời: là hai người khác nhau", "xã nào ghi sai thì sửa số", "/ghi/doi-thong-tin?nguoi=")
+	b.Get("/ghi/doi-thong-tin?nguoi=" + person.String()).Is(http.StatusOK).MustContain("Số định danh")
 
 	ask(unmatched.Item{Kind: unmatched.Doubt, Dead: true, Unreported: true, Date: day})
 	follow(unmatched.Doubt, "/ghi/chet"+about, nil)
@@ -58,7 +78,8 @@ func TestCardsFollowTheBook(t *testing.T) {
 	follow(unmatched.DiedTwice, "/ghi/ngoai-pham-vi"+about, nil)
 	b.Get("/di-den?loai=died_twice").MustContain(`class="card empty"`)
 
-	ask(unmatched.Item{Kind: unmatched.Lost})
+	ask(unmatched.Item{Kind: unmatched.Lost, Said: unmatched.Unknown})
+	answer(unmatched.Lost, "3", "Chưa xong: vẫn chưa xã nào tính")
 	b.Get("/").MustContain("không xã nào tính")
 	follow(unmatched.Lost, annulment(), reason)
 	b.Get("/di-den?loai=lost").MustContain(`class="card empty"`)

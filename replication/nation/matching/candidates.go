@@ -112,15 +112,18 @@ func (p *pass) fetchStays(ctx context.Context) error {
 	return p.exec(ctx, "CREATE INDEX ON stay (book, id); ANALYZE stay")
 }
 
-// linkByNumber links the persons with an equal personal number. Within one province it links them only
-// if two have never moved out or are resident, or if one names a commune of another province.
+// linkByNumber links the persons with an equal personal number. It omits the two records of a single move
+// within one province, if no month counts both and neither names a commune of another province.
 func (p *pass) linkByNumber(ctx context.Context) error {
 	// A sort spills to disk much more cheaply than a hash table of arrays.
 	return p.exec(ctx, `SET LOCAL enable_hashagg = off;
 		CREATE TEMP TABLE shared AS SELECT number COLLATE "C" AS number, array_agg(book) AS books, array_agg(id) AS ids,
-				min(province) <> max(province) OR count(*) FILTER (WHERE %s) > 1 OR count(*) - count(moved) > 1 AS matters
+				min(province) <> max(province) OR count(*) FILTER (WHERE %s) > 1
+					OR (count(*) = 2 AND min(legs) = 1 AND sum(legs) = 2 AND min(left_in) <= min(came_in)) IS NOT TRUE AS matters
 			FROM %s p JOIN book USING (province, station)
-				LEFT JOIN (SELECT DISTINCT book, id, true AS moved FROM event WHERE kind = 'departure') d USING (book, id) WHERE number IS NOT NULL GROUP BY 1 HAVING count(*) BETWEEN 2 AND %d;
+				LEFT JOIN (SELECT book, id, count(*) AS legs, min(month) FILTER (WHERE kind = 'departure') AS left_in, min(month) FILTER (WHERE kind = 'arrival') AS came_in
+					FROM event WHERE kind <> 'death' GROUP BY 1, 2) d USING (book, id)
+			WHERE number IS NOT NULL GROUP BY 1 HAVING count(*) BETWEEN 2 AND %d;
 		SET LOCAL enable_hashagg = on; ANALYZE shared;
 		INSERT INTO link SELECT a.book, a.id, b.book, b.id
 			FROM (SELECT books, ids FROM shared WHERE matters

@@ -199,6 +199,9 @@ func TestPersonCountsOnce(t *testing.T) {
 	t.Log("answers reach the other end, and resolved questions go at both")
 	a.write(doubt.Answer(unmatched.LivesHere, a.Today))
 	far.write(items[4]["doubt Phan Thị Hai"].Answer(unmatched.Denied, far.Today))
+	check(c.night(), open) // the two still have one number
+	far.write(population.InformationChanged{Person: items[4]["doubt Phan Thị Hai"].Ours[0], Changed: []population.Field{population.FieldNumber},
+		Date: far.Today, Period: far.Last + 1})
 	people++
 	open.Duplicates--
 	check(c.night(), open)

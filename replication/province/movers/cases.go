@@ -21,9 +21,12 @@ func (s *settlement) findCases(all persons) {
 		}
 		c.number = s.pairNumber(c.Kind, p)
 		c.From.Said, c.To.Said = s.answerOf(c.From, c.To, c.number), s.answerOf(c.To, c.From, c.number)
-		if c.Kind != Lost || c.From.Said == 0 || c.Both && c.To.Said == 0 {
-			s.Doubts = append(s.Doubts, c)
+		for _, e := range []*Side{&c.From, &c.To} {
+			if e.Said == unmatched.Denied {
+				e.Said, e.TwoPersons = 0, true
+			}
 		}
+		s.Doubts = append(s.Doubts, c)
 	}
 }
 
@@ -105,7 +108,7 @@ func (s *settlement) letGo(x, y PersonRef, t *tie, all persons) bool {
 	return s.removed(x) && (!t.holds() || s.line(y).until == stillHere) || t.holds() && involved(x) && involved(y)
 }
 
-// deniedPair reports whether a commune has answered that a and b are two persons.
+// deniedPair reports whether a commune's answer has told a and b apart.
 func (s *settlement) deniedPair(a, b PersonRef) bool {
-	return s.answered(pairOf(a, b), unmatched.Denied) != [2]bool{}
+	return s.denials(pairOf(a, b)) != [2]bool{}
 }

@@ -74,7 +74,16 @@ func TestBothCommunesLetGo(t *testing.T) {
 	s.asks("[[lost] [lost] []]", 0)
 	s.Write(1, s.only(1, unmatched.Lost).Answer(unmatched.Unknown, s.Today))
 	s.asks("[[lost] [lost] []]", 0)
-	s.Write(2, s.only(2, unmatched.Lost).Answer(unmatched.Unknown, s.Today)) // she is out of the scope of both
+	s.Write(2, s.only(2, unmatched.Lost).Answer(unmatched.Unknown, s.Today))
+	s.asks("[[lost] [lost] []]", 0) // no answer ends the case
+
+	seq, _ := s.Stations[1].Head(journal.LaneRegister)
+	s.Write(2, population.Annulment{First: uint64(seq - 1), Last: uint64(seq - 1)}) // the removal
+	s.asks(nothing, 0)
+	s.leave(2, second, "Hàn Quốc")
+	s.asks(nothing, 0)
+	s.takeBack(2)
+	s.die(2, second)
 	s.asks(nothing, 0)
 }
 
@@ -101,6 +110,11 @@ func TestDeathOfADuplicate(t *testing.T) {
 func TestTwoPersonsStayTwo(t *testing.T) {
 	s, first, second := duplicate(t)
 	s.Write(2, s.only(2, unmatched.Doubt).Answer(unmatched.Denied, s.Today))
+	s.asks("[[doubt] [doubt] []]", 1) // they still have one number
+	if it := s.only(1, unmatched.Doubt); !it.TwoPersons || it.Said != 0 {
+		t.Errorf("got %+v, want TwoPersons and no Said", it)
+	}
+	s.Write(2, population.InformationChanged{Person: second, Changed: []population.Field{population.FieldNumber}, Date: s.Today, Period: s.Last + 1})
 	s.asks(nothing, 0)
 	s.enter(3, woman("Lò Thị Mận", "064195000111"), "") // is one of the two
 	s.asks("[[doubt] [doubt] [doubt doubt]]", 1)
@@ -116,6 +130,19 @@ func TestTwoPersonsStayTwo(t *testing.T) {
 	s.takeBack(1)
 	s.leave(1, first, "Bến Trăng") // her namesake there is not her
 	s.asks("[[left] [coming] []]", 0)
+}
+
+func TestSurplusNeedsAnEqualNumber(t *testing.T) {
+	s, facts := newScenario(t), woman("Lò Thị Mận", "")
+	id := s.enter(1, facts, "")
+	facts.Number = "064195000111"
+	s.enter(2, facts, "")
+	s.asks("[[doubt] [doubt] []]", 0)
+	s.Write(2, s.only(2, unmatched.Doubt).Answer(unmatched.LivesHere, s.Today))
+	s.asks("[[doubt] [doubt] []]", 0)
+	s.leave(1, id, s.Places[2].Title())
+	s.enter(3, facts, "Suối Mơ") // the move comes from the record without a number
+	s.asks("[[] [doubt] [doubt]]", 1)
 }
 
 func TestVisitorsAreNotCounted(t *testing.T) {

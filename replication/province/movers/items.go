@@ -115,7 +115,7 @@ func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 	default:
 		it.Theirs, it.Reasons = []unmatched.Person{regs.details(c, m.there)}, c.Reasons
 		it.Dead = c.Kind == Death && m.kind == unmatched.Doubt
-		it.Unreported = it.Dead && c.Unreported
+		it.Unreported, it.TwoPersons = it.Dead && c.Unreported, m.there.TwoPersons
 	}
 	if m.here.Person != 0 {
 		it.Ours = []population.ID{m.here.Person}

@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/match"
-	"tramxa/appliance/population"
 )
 
 // This file decides which records in different registers belong to one person.
@@ -19,7 +18,7 @@ type tie struct {
 	certain bool    // the evidence needs no confirmation
 	moved   bool    // a departure of one record is paired with an arrival of the other
 	clash   bool    // two different persons have one number
-	denied  [2]bool // by side: its commune answered "two persons"
+	denied  [2]bool // by side: its commune answered "two persons", and the numbers are not equal
 }
 
 func (t *tie) holds() bool { return !t.clash && !t.denied[0] && !t.denied[1] }
@@ -49,17 +48,20 @@ func (s *settlement) identifyRest() {
 			s.same[p] = t
 		}
 		if !t.moved || !s.line(p[0]).departed() && !s.line(p[1]).departed() { // most pairs are plain moves
-			t.denied = s.answered(p, unmatched.Denied)
-			t.certain = t.certain || s.answered(p, unmatched.LivesHere) != [2]bool{}
+			t.denied = s.denials(p)
 		}
 	}
 }
 
-// answered reports for each side of p whether it gave the answer to any question that asks if p is one person.
-func (s *settlement) answered(p pair, answer population.Code) (sides [2]bool) {
+// denials reports for each side of p whether it answered "two persons" to any question about p. The answer has
+// no effect while the records have one personal number.
+func (s *settlement) denials(p pair) (sides [2]bool) {
+	if s.pairs[p].Has(match.NumberSame) {
+		return sides
+	}
 	for _, number := range [...]uint64{s.pairNumber(Duplicate, p), s.pairNumber(Death, p), s.pairNumber(Death, pair{p[1], p[0]}), s.pairNumber(DeathTwice, p)} {
 		for i, x := range p {
-			sides[i] = sides[i] || s.answer(s.books[x.Station], number) == answer
+			sides[i] = sides[i] || s.answer(s.books[x.Station], number) == unmatched.Denied
 		}
 	}
 	return sides
@@ -75,15 +77,15 @@ func (all persons) of(x PersonRef) []PersonRef {
 	return []PersonRef{x}
 }
 
-// group joins records into persons, first by the certain ties and then by the others as well. It
-// never joins two records that a commune has told apart, even through a third.
-func (s *settlement) group() (certain, likely persons) {
+// group joins records into persons, first by an equal personal number, then by the other certain ties, and then
+// by the rest. It never joins two records that a commune has told apart, even through a third.
+func (s *settlement) group() (byNumber, likely persons) {
 	pairs := slices.Collect(maps.Keys(s.same))
 	smallsort.Func(pairs, func(p, q pair) int { return cmp.Or(p[0].compare(q[0]), p[1].compare(q[1])) })
-	join := func(all persons, certain bool) persons {
+	join := func(all persons, by func(pair) bool) persons {
 		for _, p := range pairs {
 			a, b := all.of(p[0]), all.of(p[1])
-			if t := s.same[p]; t.certain != certain || !t.holds() || a[0] == b[0] || s.apart(a, b) {
+			if !by(p) || !s.same[p].holds() || a[0] == b[0] || s.apart(a, b) {
 				continue
 			}
 			records := slices.Concat(a, b)
@@ -93,8 +95,9 @@ func (s *settlement) group() (certain, likely persons) {
 		}
 		return all
 	}
-	certain = join(persons{}, true)
-	return certain, join(maps.Clone(certain), false)
+	byNumber = join(persons{}, func(p pair) bool { return s.pairs[p].Has(match.NumberSame) && !areStrangers(s.pairs[p].Reasons) })
+	likely = join(maps.Clone(byNumber), func(p pair) bool { return s.same[p].certain })
+	return byNumber, join(likely, func(p pair) bool { return !s.same[p].certain })
 }
 
 func (s *settlement) apart(a, b []PersonRef) bool {

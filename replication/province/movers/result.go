@@ -80,6 +80,9 @@ type Side struct {
 	Commune string `json:"commune"`
 	PersonRef
 	Said population.Code `json:"said,omitempty"` // the station's answer; see package unmatched
+	// TwoPersons reports that the station answered "two persons" while both records have one personal number.
+	// Said is then 0, because older releases take any answer in an open case for "lives here".
+	TwoPersons bool `json:"two_persons,omitempty"`
 
 	// Province and Place are set only by the nation. A hub has them only for the side in another province.
 	Province int    `json:"province,omitempty"`

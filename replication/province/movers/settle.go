@@ -87,9 +87,9 @@ func (s *settlement) run() {
 		}
 	}
 	s.identifyRest()
-	certain, likely := s.group()
+	byNumber, likely := s.group()
 	s.findCases(likely)
-	s.countSurplus(certain)
+	s.countSurplus(byNumber)
 }
 
 func (l *Matcher) settle(regs registers, m *borders.Map) *Result {

@@ -6,8 +6,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Surplus counts the records by which the sum of the books exceeds the number of living persons, as far
-// as the matching is certain. It holds the change in each month.
+// Surplus counts the records by which the sum of the books exceeds the number of living persons. It holds
+// the change in each month. Only an equal personal number makes two records one person here, because a hub
+// and the nation both see that evidence.
 type Surplus map[population.Period]int
 
 // At returns the number of surplus records at the end of a month.
@@ -69,6 +70,15 @@ func surplusAt(stays []population.Stay, month population.Period) int {
 // onlyMoved reports whether a person entered a register once and then left each before entering the next.
 // That is true of most movers, whose stays then need not be read.
 func (s *settlement) onlyMoved(records []PersonRef) bool {
+	var departures []*leg // a move from a record with another number is an entry
+	for _, x := range records {
+		legs := s.legs(x)
+		for i := range legs {
+			if legs[i].out {
+				departures = append(departures, &legs[i])
+			}
+		}
+	}
 	entries := 0
 	for _, x := range records {
 		l, legs := s.line(x), s.legs(x)
@@ -76,7 +86,7 @@ func (s *settlement) onlyMoved(records []PersonRef) bool {
 			return false
 		}
 		for i := range legs {
-			if g := &legs[i]; !g.out && (s.paired[g] == nil || s.paired[g].period > g.period) {
+			if g := &legs[i]; !g.out && (!slices.Contains(departures, s.paired[g]) || s.paired[g].period > g.period) {
 				entries++
 			}
 		}

@@ -144,8 +144,14 @@ func (p *person) act(rnd *rand.Rand, books []Book, i int, asked []unmatched.Item
 		switch s.what, s.item = "answer", it.Number; it.Kind {
 		case unmatched.Coming, unmatched.Claimed:
 			answer = unmatched.Denied
-		case unmatched.Left, unmatched.Came, unmatched.Lost:
+		case unmatched.Left, unmatched.Came:
 			answer, s.what = unmatched.Unknown, "unknown"
+		case unmatched.Lost: // ends nothing
+			answer = unmatched.Unknown
+		default: // nor does "two persons", because the numbers are equal
+			if it.Number%2 == 0 {
+				answer = unmatched.Denied
+			}
 		}
 		e = it.Answer(answer, day)
 	case n < 4 && (len(r.steps) > 1 || len(r.steps) == 1 && i < len(books)-1):
