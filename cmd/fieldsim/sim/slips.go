@@ -38,8 +38,8 @@ func (t *turn) approve(slip string, p *model.Person) string {
 		violate(ruleSaved, "%s: got a slip without the death of %s, want that row", t.commune, p.Name)
 	}
 	for _, value := range []string{"xong", "duyet"} {
-		for _, button := range browser.FindAll(s.Page, browser.Tag("button"), browser.Attr("value", value)) {
-			if s.Submit(formOf(button), "viec", value); s.Status != http.StatusOK || s.URL.Path == slip {
+		if buttons := browser.FindAll(s.Page, browser.Tag("button"), browser.Attr("value", value)); len(buttons) > 0 {
+			if s.Submit(formOf(buttons[0]), "viec", value); s.Status != http.StatusOK || s.URL.Path == slip {
 				return complaint(s)
 			}
 			t.add(model.Entry{Kind: model.Death, Person: p})
