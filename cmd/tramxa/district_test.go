@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-// TestDistrictGuideIsScripted checks that district.txtar runs every command of docs/khu-vuc.md with the same flags.
+// TestDistrictGuideIsScripted checks that district.txtar runs every command of docs/vi/khu-vuc.md with the same flags.
 func TestDistrictGuideIsScripted(t *testing.T) {
 	t.Parallel()
-	guide, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "khu-vuc.md"))
+	guide, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "vi", "khu-vuc.md"))
 	noError(t, err)
 	script, err := os.ReadFile("testdata/script/district.txtar")
 	noError(t, err)

@@ -19,7 +19,7 @@ import (
 
 var staffShots = flag.String("staff-shots", "", "folder for pictures of the pages of servers and accounts")
 
-// TestProvinceGuideFirstSetup follows docs/tinh.md from three empty PCs to the first station.
+// TestProvinceGuideFirstSetup follows docs/vi/tinh/cai-dat.md from three empty PCs to the first station.
 // It then tests roles, invalid input and the audit log, and kills a server.
 func TestProvinceGuideFirstSetup(t *testing.T) {
 	t.Parallel()

@@ -196,7 +196,7 @@ func installedAdvice() string {
 	if !present(string(installedBase(false))) && !present(string(installedBase(true))) {
 		return ""
 	}
-	return "máy này chưa thiết lập xong: mở http://" + config.DefaultPage + " (máy chủ tỉnh: xem tinh.md) / the installation is not set up yet: open that page (for a hub, see tinh.md)"
+	return "máy này chưa thiết lập xong: mở http://" + config.DefaultPage + " (máy chủ tỉnh: xem docs/vi/tinh/cai-dat.md) / the installation is not set up yet: open that page (for a hub, see docs/vi/tinh/cai-dat.md)"
 }
 
 func adminAdvice() string {

@@ -24,7 +24,7 @@ import (
 	"tramxa/service/node/nationnode"
 )
 
-// nationRun is the country that the commands of docs/trung-uong.md create. The nation and the hubs are
+// nationRun is the country that the commands of docs/vi/trung-uong.md create. The nation and the hubs are
 // processes. The second worker is another database of the main PostgreSQL server.
 type nationRun struct {
 	*chapter

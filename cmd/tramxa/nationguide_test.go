@@ -26,7 +26,7 @@ import (
 	"tramxa/service/node/nationnode"
 )
 
-// TestNationGuide runs every command of docs/trung-uong.md with three hubs, whose stations all have
+// TestNationGuide runs every command of docs/vi/trung-uong.md with three hubs, whose stations all have
 // number 1, and with PostgreSQL on a main server and two workers. TRAMXA_LONG=1 raises the kills to fifty
 // and adds a hub of the last release.
 func TestNationGuide(t *testing.T) {

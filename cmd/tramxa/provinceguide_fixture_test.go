@@ -27,7 +27,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// chapter runs the commands of docs/tinh.md. Each machine is a directory and a set of loopback ports.
+// chapter runs the commands of a guide. Each machine is a directory and a set of loopback ports.
 type chapter struct {
 	t     *testing.T
 	root  string
@@ -51,12 +51,19 @@ var (
 	chapterAddress = regexp.MustCompile(`10\.52\.0\.\d+:\d+`)
 )
 
-func readChapter(t *testing.T) *chapter { return readChapterOf(t, "tinh.md") }
+// provinceGuide lists the pages about the hub's servers.
+var provinceGuide = []string{"tinh/cai-dat.md", "tinh/van-hanh.md", "tinh/khoi-phuc.md"}
 
-func readChapterOf(t *testing.T, name string) *chapter {
-	b, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", name))
-	c := &chapter{t: t, root: t.TempDir(), text: strings.ReplaceAll(string(b), "\\\n", ""), typed: map[string]bool{}, ports: map[string]string{}}
-	c.check(err)
+func readChapter(t *testing.T) *chapter { return readChapterOf(t, provinceGuide...) }
+
+// readChapterOf reads pages of docs/vi.
+func readChapterOf(t *testing.T, names ...string) *chapter {
+	c := &chapter{t: t, root: t.TempDir(), typed: map[string]bool{}, ports: map[string]string{}}
+	for _, name := range names {
+		b, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "vi", name))
+		c.check(err)
+		c.text += strings.ReplaceAll(string(b), "\\\n", "")
+	}
 	for _, line := range chapterCommand.FindAllString(c.text, -1) {
 		c.typed[strings.TrimSpace(line)] = false
 	}

@@ -19,7 +19,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// chapterRun is the province that the commands of docs/tinh.md create.
+// chapterRun is the province that the commands of provinceGuide create.
 type chapterRun struct {
 	*chapter
 	servers   []*chapterPC // the members
@@ -31,7 +31,7 @@ type chapterRun struct {
 	area      string // id of the area of the households
 }
 
-// TestProvinceGuide runs every tramxa command in the code blocks of docs/tinh.md as a process.
+// TestProvinceGuide runs every tramxa command in the code blocks of provinceGuide as a process.
 // Servers are killed, replaced, added and removed while a station writes.
 func TestProvinceGuide(t *testing.T) {
 	if !long() {

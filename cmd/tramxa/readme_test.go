@@ -25,20 +25,18 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// manual returns the README, SECURITY.md and the pages under docs/ by path.
+// manual returns the pages at the root, except the changelog, and those under docs/ by path.
 func manual(t *testing.T) map[string]string {
 	t.Helper()
 	root := moduleRoot(t)
-	names, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	chapters, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
-	if err != nil {
-		t.Fatal(err)
+	var names []string
+	for _, pattern := range []string{"README*.md", "SECURITY.md", "CONTRIBUTING.md", "docs/*.md", "docs/vi/*.md", "docs/vi/*/*.md"} {
+		found, err := filepath.Glob(filepath.Join(root, pattern))
+		noError(t, err)
+		names = append(names, found...)
 	}
 	pages := make(map[string]string)
-	for _, name := range append(slices.Concat(names, chapters), filepath.Join(root, "README.md"), filepath.Join(root, "SECURITY.md")) {
+	for _, name := range names {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -159,18 +157,28 @@ func TestPromisesNameExistingTests(t *testing.T) {
 	}
 }
 
-// TestManualLinksExist looks up the files that the manual links to.
+// TestManualLinksExist looks up the files and headings that the manual links to.
 func TestManualLinksExist(t *testing.T) {
 	t.Parallel()
-	link := regexp.MustCompile("\\]\\(([A-Za-z./_-]+)\\)|`([A-Za-z/]+/[A-Za-z]+\\.md)`|`(\\.ci/[a-z]+)`")
+	link := regexp.MustCompile("\\]\\(([\\w./-]*)(?:#([^)]+))?\\)|`([A-Za-z/-]+/[A-Za-z-]+\\.md|\\.ci/[a-z]+)`")
+	heading, punctuation := regexp.MustCompile(`(?m)^#+ (.*)`), regexp.MustCompile(`[^\pL\d _-]`)
+	root := moduleRoot(t)
 	for name, text := range manual(t) {
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
-			from := moduleRoot(t)
+			target, anchor := cmp.Or(m[3], name), m[2]
 			if m[1] != "" {
-				from = filepath.Join(from, filepath.Dir(name))
+				target = filepath.Join(filepath.Dir(name), m[1])
 			}
-			if _, err := os.Stat(filepath.Join(from, m[1]+m[2]+m[3])); err != nil {
-				t.Errorf("%s points to %s, which is not there", name, m[1]+m[2]+m[3])
+			if _, err := os.Stat(filepath.Join(root, target)); err != nil {
+				t.Errorf("%s: got a link to %s, want an existing file", name, target)
+			} else if anchor != "" {
+				b, err := os.ReadFile(filepath.Join(root, target))
+				noError(t, err)
+				if !slices.ContainsFunc(heading.FindAllStringSubmatch(string(b), -1), func(h []string) bool {
+					return anchor == strings.ReplaceAll(strings.ToLower(punctuation.ReplaceAllString(h[1], "")), " ", "-")
+				}) {
+					t.Errorf("%s: got a link to %s#%s, want an existing heading", name, target, anchor)
+				}
 			}
 		}
 	}

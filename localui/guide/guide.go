@@ -14,7 +14,7 @@ import (
 	"tramxa/docs"
 )
 
-// Prefix is the URL path of the guide. The document docs/NAME.md is at Prefix + NAME.
+// Prefix is the URL path of the guide. The document docs/vi/NAME.md is at Prefix + NAME.
 const Prefix = "/tro-giup/"
 
 const index = "vien-chuc"
@@ -34,6 +34,7 @@ var parts = []link{
 	{Prefix + index + "/hang-ngay", "Hằng ngày"},
 	{Prefix + index + "/hang-thang", "Hằng tháng"},
 	{Prefix + index + "/cuoi-nam", "Cuối quý, cuối năm"},
+	{Prefix + index + "/hoi-so-lieu", "Hỏi số liệu"},
 	{Prefix + index + "/viec-khac", "Việc khác"},
 	{Prefix + index + "/su-co", "Khi có trục trặc"},
 	{Prefix + index + "/tra-cuu", "Tra cứu"},

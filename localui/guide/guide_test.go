@@ -104,6 +104,26 @@ func TestLinks(t *testing.T) {
 	}
 }
 
+// TestReleasedPages requests the pages that release 0.3.0 served, which users may have bookmarked.
+func TestReleasedPages(t *testing.T) {
+	s := serve(t)
+	for name := range strings.FieldsSeq(`vien-chuc cach-tinh cong-tac-vien ky-thuat tinh/thong-ke tinh/di-den vien-chuc/anh/ho.png
+		vien-chuc/cuoi-nam vien-chuc/hang-ngay vien-chuc/hang-thang vien-chuc/hoi-so-lieu vien-chuc/ngay-dau vien-chuc/su-co vien-chuc/tra-cuu vien-chuc/viec-khac`) {
+		if res, _ := get(t, s.URL+"/tro-giup/"+name); res.StatusCode != http.StatusOK {
+			t.Errorf("GET /tro-giup/%s: got %s, want 200", name, res.Status)
+		}
+	}
+}
+
+// TestMenu checks that the menu has every chapter of the officer's guide.
+func TestMenu(t *testing.T) {
+	for name := range readFiles(t, docs.Guide, regexp.MustCompile(`^vien-chuc/.*\.md$`)) {
+		if href := Prefix + strings.TrimSuffix(name, ".md"); !slices.ContainsFunc(parts, func(l link) bool { return l.Href == href }) {
+			t.Errorf("got a menu without %s, want every chapter", href)
+		}
+	}
+}
+
 func TestNotFound(t *testing.T) {
 	s := serve(t)
 	for _, name := range []string{"khong-co", "testing", "vien-chuc/anh/", "vien-chuc/anh/khong-co.png", "page.html", "%3Cb%3E", "%ff"} {

@@ -39,7 +39,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the guide's screenshots")
 
 const (
-	pictures = "../../docs/vien-chuc/anh"
+	pictures = "../../docs/vi/vien-chuc/anh"
 	timeout  = 2 * time.Minute
 )
 

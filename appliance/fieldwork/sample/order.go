@@ -10,7 +10,7 @@
 // end. Station and hub therefore compute the same result from the journal.
 //
 // The package adds no entry kind. A sample is an operation whose DocumentKept entries hold the order
-// and the walks, and a visit is a HouseholdVerified entry. docs/cach-tinh.md has the formulas.
+// and the walks, and a visit is a HouseholdVerified entry. docs/vi/cach-tinh.md has the formulas.
 package sample
 
 import (

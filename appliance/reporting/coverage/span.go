@@ -2,7 +2,7 @@
 // each commune in a period, and whether the figure is signed or computed from today's register.
 //
 // Every rate takes its events and its person-time from the same [Span]. The rules are in
-// docs/cach-tinh.md.
+// docs/vi/cach-tinh.md.
 package coverage
 
 import (

@@ -4,6 +4,6 @@
 //
 // [Tables] collects events from the facts of any number of books and combines them with the
 // person-years of the same books, so events and person-time cover the same observed spans as in
-// package indicator. Each measure has its formula and a 95% confidence interval. docs/cach-tinh.md
+// package indicator. Each measure has its formula and a 95% confidence interval. docs/vi/cach-tinh.md
 // gives the sources of the methods.
 package demography

@@ -17,7 +17,7 @@
 //
 // # Counting
 //
-// docs/cach-tinh.md defines every row. A person is in the population at the end of a month if a
+// docs/vi/cach-tinh.md defines every row. A person is in the population at the end of a month if a
 // stay as a usual resident counts from that month or earlier and has not ended (facts.HistoryOf).
 // An entry counts in the month stored with it, but never before the month of its date. A late
 // event therefore changes the first open month, not a report that was already sent.

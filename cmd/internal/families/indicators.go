@@ -29,7 +29,7 @@ func countFunc[T any](list []T, f func(T) bool) (n int) {
 	return n
 }
 
-// Indicators returns the indicators of a period by their codes, as docs/cach-tinh.md defines them.
+// Indicators returns the indicators of a period by their codes, as docs/vi/cach-tinh.md defines them.
 func (p Place) Indicators(in Period) map[string]Figure {
 	at := func(f Filter) int { return p.Population(in.To, f) }
 	years, persons, women := p.PersonYears(in, Everyone), at(Everyone), at(Women(0, 200))

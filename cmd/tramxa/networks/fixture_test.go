@@ -236,7 +236,7 @@ func (w *world) hub(hosts ...string) (followers []string, stop func()) {
 // manual returns the code block of the province's manual that contains text.
 func (w *world) manual(text string) string {
 	w.Helper()
-	b, err := os.ReadFile("../../../docs/tinh/mang.md")
+	b, err := os.ReadFile("../../../docs/vi/tinh/mang.md")
 	w.check(err)
 	for _, m := range regexp.MustCompile("(?s)```\\w*\n(.*?)```").FindAllSubmatch(b, -1) {
 		if bytes.Contains(m[1], []byte(text)) {

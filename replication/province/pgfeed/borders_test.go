@@ -16,7 +16,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// populationSQL is the query of docs/tinh/postgresql.md: each commune's population at the end of the month $1,
+// populationSQL is the query of docs/vi/tinh/postgresql.md: each commune's population at the end of the month $1,
 // in the borders of the day $2.
 const populationSQL = `SELECT c.commune, count(*) AS persons
 FROM tramxa.stay s JOIN tramxa.station b USING (province, station) JOIN tramxa.household_commune c USING (province, station, household)

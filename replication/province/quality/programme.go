@@ -22,7 +22,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// A Programme is the yearly report on the progress of the data programme. docs/cach-tinh.md defines
+// A Programme is the yearly report on the progress of the data programme. docs/vi/cach-tinh.md defines
 // its figures.
 type Programme struct {
 	Year     int             `json:"year"`

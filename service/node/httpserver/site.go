@@ -195,7 +195,7 @@ func listenProblem(addr string, err error) i18n.Text {
 	why := i18n.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
 	switch {
 	case errors.Is(err, os.ErrPermission):
-		why = i18n.Text{Vi: "Cổng dưới 1024 phải được hệ thống cho phép: xem docs/tinh.md.", En: "The system must allow ports below 1024: see docs/tinh.md."}
+		why = i18n.Text{Vi: "Cổng dưới 1024 phải được hệ thống cho phép: xem docs/vi/tinh/van-hanh.md.", En: "The system must allow ports below 1024: see docs/vi/tinh/van-hanh.md."}
 	case errors.Is(err, syscall.EADDRINUSE):
 		why = i18n.Text{Vi: "Chương trình khác đang dùng cổng này: tắt nó hoặc chọn cổng khác.", En: "Another program is using this port: stop it, or choose another port."}
 	}

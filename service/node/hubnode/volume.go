@@ -17,12 +17,12 @@ const (
 
 // Show prints the encryption state for 'hub status'.
 func (v VolumeEncryption) Show(w io.Writer) error {
-	text := "data: cannot tell whether their disk is encrypted; see to it yourself (docs/tinh.md)"
+	text := "data: cannot tell whether their disk is encrypted; see to it yourself (docs/vi/tinh/cai-dat.md)"
 	switch v {
 	case VolumeEncrypted:
 		text = "data: on a disk that the system encrypts"
 	case VolumeClear:
-		text = "problem: the data lie in clear on their disk: whoever takes it can read the whole register; put them on an encrypted volume (docs/tinh.md)"
+		text = "problem: the data lie in clear on their disk: whoever takes it can read the whole register; put them on an encrypted volume (docs/vi/tinh/cai-dat.md)"
 	}
 	_, err := fmt.Fprintln(w, text)
 	return err
@@ -33,5 +33,5 @@ func (v VolumeEncryption) Problem() []string {
 	if v != VolumeClear {
 		return nil
 	}
-	return []string{"Dữ liệu nằm trên ổ đĩa không mã hóa: ai lấy được ổ là đọc được cả sổ, xem docs/tinh.md / the data lie in clear on their disk: put them on an encrypted volume"}
+	return []string{"Dữ liệu nằm trên ổ đĩa không mã hóa: ai lấy được ổ là đọc được cả sổ, xem docs/vi/tinh/cai-dat.md / the data lie in clear on their disk: put them on an encrypted volume"}
 }
