@@ -14,7 +14,7 @@ import (
 
 // The release build sets these with -ldflags "-X main.version=… -X main.commit=…". It does not use
 // VCS stamping, so a clone, a worktree and an unpacked archive build the same binary.
-var version, commit = "dev", ""
+var version, commit = cliout.SourceVersion, ""
 
 func init() { cliout.Version, cliout.Commit = version, commit }
 

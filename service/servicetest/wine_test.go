@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"tramxa/service"
+	"tramxa/service/node/cliout"
 )
 
 // windows is a Wine prefix in the Debian at TRAMXA_WINE_ROOT. Each command gets its own mount
@@ -285,7 +286,10 @@ func wineStart(t *testing.T, w *windows) {
 	t.Logf("the service manager was answered within %s", time.Since(began).Round(time.Millisecond))
 	took := eventually(t, "the page answers", w.answers)
 	t.Logf("page after %s", took)
-	eventually(t, "the state is known", func() bool { s := w.status(); return s.State == service.StateRunning && s.Text == "running dev" })
+	eventually(t, "the state is known", func() bool {
+		s := w.status()
+		return s.State == service.StateRunning && s.Text == "running "+cliout.SourceVersion
+	})
 }
 
 func wineKilled(t *testing.T, w *windows) {

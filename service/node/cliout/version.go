@@ -12,8 +12,12 @@ import (
 	"tramxa/service/update"
 )
 
-// Version and Commit identify a release build. Package main sets them before anything else runs.
-var Version, Commit = "dev", ""
+// SourceVersion is the version of this source tree, and the newest one in CHANGELOG.md.
+// It is only displayed: updates are ordered by their sequence numbers.
+const SourceVersion = "0.4.0"
+
+// Version and Commit identify the build. Package main sets them before anything else runs.
+var Version, Commit = SourceVersion, ""
 
 // VersionInfo identifies the running binary.
 type VersionInfo struct {
