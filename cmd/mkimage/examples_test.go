@@ -27,7 +27,7 @@ func TestExamples(t *testing.T) {
 		for _, cmd := range runnable(root) {
 			cli.Run(cmd, func(_ context.Context, args []string) (err error) {
 				ran = true
-				if strings.Contains(cmd.Use, "PLAN") {
+				if strings.Contains(cmd.Use, "PLAN") && strings.HasSuffix(args[0], ".toml") {
 					_, err = images.ReadPlan(filepath.Join("../..", args[0]))
 				}
 				return err
