@@ -16,6 +16,9 @@ long:
 ci:
 	.ci/run
 
-# Every package of the commit; see images/pack/DESIGN.md for keys and signatures.
+# A complete release in dist/: packages, installer, images, update bundle and checksums.
+PLAN = images/plans/release.toml
 release:
-	go run ./cmd/mkimage release --version $(VERSION) --out dist/$(VERSION)
+	$(if $(KEYS)$(CHAIN),,$(error a release needs signing keys: run 'make release KEYS=DIR PASSPHRASES=FILE'. docs/releasing.md says how to create them))
+	go run ./cmd/mkimage release --all --plan $(PLAN) $(strip $(if $(VERSION),--version $(VERSION)) \
+		$(if $(KEYS),--keys $(KEYS)) $(if $(PASSPHRASES),--passphrases $(PASSPHRASES)) $(if $(CHAIN),--chain $(CHAIN)) $(FLAGS))

@@ -20,7 +20,7 @@ func keysCommand(out io.Writer) *cobra.Command {
 const passphrasesUsage = "file with one passphrase per key, or - for standard input"
 
 func keysMake(out io.Writer) *cobra.Command {
-	cmd, f := cli.New("make", "Create the signing keys", "--out keys --passphrases passphrases.txt")
+	cmd, f := cli.New("make", "Create the signing keys", "--out ../keys --passphrases ../passphrases.txt")
 	dir := required(cmd, "out", "directory to create")
 	passphrases := required(cmd, "passphrases", passphrasesUsage)
 	n, threshold := f.Int("keys", 3, "number of keys"), f.Int("threshold", 2, "number of signatures that a release needs")
@@ -34,7 +34,7 @@ func keysMake(out io.Writer) *cobra.Command {
 }
 
 func keysRotate(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("rotate", "Replace the signing keys with a new set", "--keys keys --passphrases old.txt --next keys-2 --next-passphrases new.txt")
+	cmd, _ := cli.New("rotate", "Replace the signing keys with a new set", "--keys ../keys --passphrases ../old.txt --next ../keys-2 --next-passphrases ../new.txt")
 	dir, next := required(cmd, "keys", "directory of the current keys"), required(cmd, "next", "directory of the new keys")
 	passphrases := required(cmd, "passphrases", passphrasesUsage)
 	nextPassphrases := required(cmd, "next-passphrases", "the same for the new keys")
@@ -48,7 +48,7 @@ func keysRotate(out io.Writer) *cobra.Command {
 }
 
 func keysSign(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("sign RELEASE", "Sign a release with one key", "dist/1.4.0 --key keys/key-1.json --passphrases -")
+	cmd, _ := cli.New("sign RELEASE", "Sign a release with one key", "dist/0.4.0 --key ../keys/key-1.json --passphrases -")
 	key := required(cmd, "key", "key file")
 	passphrases := required(cmd, "passphrases", passphrasesUsage)
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
@@ -57,7 +57,7 @@ func keysSign(out io.Writer) *cobra.Command {
 }
 
 func keysJoin(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("join RELEASE", "Combine the signatures of a release", "dist/1.4.0 --chain keys/chain.json")
+	cmd, _ := cli.New("join RELEASE", "Combine the signatures of a release", "dist/0.4.0 --chain ../keys/chain.json")
 	chain := required(cmd, "chain", "chain.json of the signing keys")
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
 		return printFile(out)(joinRelease(args[0], *chain))
@@ -65,7 +65,7 @@ func keysJoin(out io.Writer) *cobra.Command {
 }
 
 func keysCheck(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("check RELEASE", "Verify the signatures and files of a release", "dist/1.4.0 --chain keys/chain.json")
+	cmd, _ := cli.New("check RELEASE", "Verify the signatures and files of a release", "dist/0.4.0 --chain ../keys/chain.json")
 	chain := required(cmd, "chain", "chain.json of the signing keys")
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
 		r, err := checkRelease(args[0], *chain)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"tramxa/cmd/internal/cli"
 	"tramxa/images/pack"
 	"tramxa/localui/phonesite"
+	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
@@ -35,11 +37,11 @@ type releaseOptions struct {
 
 func releaseCommand(out io.Writer) *cobra.Command {
 	cmd, f := cli.New("release", "Build the packages, list of contents, checksums and update bundle of a release",
-		"--version 1.4.0 --out dist/1.4.0 --keys keys --passphrases passphrases.txt")
-	cmd.Long = "The same commit always gives the same bytes."
+		"--all --plan images/plans/release.toml --keys ../keys --passphrases ../passphrases.txt")
+	cmd.Long = "Without --keys or --chain the programs take no updates, and without --plan there is no image. See docs/releasing.md."
 	o := releaseOptions{stdout: out}
-	version := f.String("version", "", "version number, such as 1.4.0 (required)")
-	f.StringVar(&o.out, "out", "", "directory to create (required)")
+	version := f.String("version", cliout.SourceVersion, "version number, such as 1.2.3 or 1.2.3-rc.1")
+	f.StringVar(&o.out, "out", "", "directory to create (default: dist/VERSION)")
 	f.StringVar(&o.keys, "keys", "", "directory of the keys to sign with now")
 	f.StringVar(&o.passphrases, "passphrases", "", "with --keys: file with one passphrase per key, or - for standard input")
 	f.StringVar(&o.chain, "chain", "", "chain.json, if the key holders sign later with 'keys sign'")
@@ -69,8 +71,6 @@ func releaseCommand(out io.Writer) *cobra.Command {
 // complete validates the flags and fills in the fields that derive from them.
 func (o *releaseOptions) complete(version string) error {
 	switch {
-	case version == "" || o.out == "":
-		return fmt.Errorf("%w: --version and --out are needed", errUsage)
 	case o.keys != "" && o.chain != "":
 		return fmt.Errorf("%w: use --keys to sign now or --chain to sign later, not both", errUsage)
 	case o.keys != "" && o.passphrases == "":
@@ -82,7 +82,7 @@ func (o *releaseOptions) complete(version string) error {
 	if o.version, err = pack.ParseVersion(version); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
-	o.out, err = filepath.Abs(o.out)
+	o.out, err = filepath.Abs(cmp.Or(o.out, filepath.Join("dist", version)))
 	return err
 }
 
@@ -109,7 +109,7 @@ func makeRelease(ctx context.Context, o releaseOptions, src source) error {
 	}
 	defer os.RemoveAll(dir)
 	r := release{releaseOptions: o, source: src, dir: dir, signers: s}
-	for _, step := range []func(context.Context) error{r.programs, r.phoneApp, r.linux, r.windows, r.image, r.bundle, r.sums} {
+	for _, step := range []func(context.Context) error{r.checkInputs, r.checkTools, r.programs, r.phoneApp, r.linux, r.windows, r.image, r.bundle, r.sums} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -139,7 +139,12 @@ func (r *release) path(name ...string) string {
 }
 
 // program returns the path of the binary for t. Later releases compute patches from it.
-func (r *release) program(t pack.Target) string { return r.path("programs", t.Dash(), t.Program()) }
+func (r *release) program(t pack.Target) string { return programIn(r.dir, t) }
+
+// programIn returns the path of the binary for t in the release in dir.
+func programIn(dir string, t pack.Target) string {
+	return filepath.Join(dir, "programs", t.Dash(), t.Program())
+}
 
 func (r *release) sbomName(t pack.Target) string {
 	return "tramxa-" + r.version.String() + "-" + t.Dash() + ".cdx.json"
@@ -152,7 +157,7 @@ func (r *release) programs(ctx context.Context) error {
 		set["tramxa/service/update.releaseKeys"] = r.signers.chain.Last().Embedded()
 	}
 	for _, t := range pack.Targets {
-		if err := os.MkdirAll(filepath.Dir(r.program(t)), 0o755); err != nil {
+		if err := errors.Join(r.printf("compiling for %s", t), os.MkdirAll(filepath.Dir(r.program(t)), 0o755)); err != nil {
 			return err
 		}
 		if err := (pack.Build{Root: r.root, Set: set, Toolchain: pack.Toolchain}).Program(ctx, t, r.program(t)); err != nil {

@@ -3,15 +3,20 @@ package main
 import (
 	"bytes"
 	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"tramxa/images"
 	"tramxa/images/pack"
+	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
@@ -171,7 +176,6 @@ func TestReleaseValidatesBeforeBuilding(t *testing.T) {
 	dir := t.TempDir()
 	one := write(t, filepath.Join(dir, "one"), "gạo trắng nước trong\n")
 	out := filepath.Join(dir, "out")
-	refused(t, 2, "--version and --out", "release", "--out", out)
 	refused(t, 2, "not a version", "release", "--version", "v1", "--out", out)
 	refused(t, 2, "not both", "release", "--version", "1.0.0", "--out", out, "--keys", keys, "--chain", keys)
 	refused(t, 2, "--passphrases", "release", "--version", "1.0.0", "--out", out, "--keys", keys)
@@ -179,8 +183,54 @@ func TestReleaseValidatesBeforeBuilding(t *testing.T) {
 	refused(t, 1, "already exists", "release", "--dirty", "--version", "1.0.0", "--out", dir)
 	refused(t, 1, "1 keys unlocked, 2 must sign", "release", "--dirty", "--version", "1.0.0", "--out", out, "--keys", keys, "--passphrases", one)
 	refused(t, 1, "does not open", "release", "--dirty", "--version", "1.0.0", "--out", out, "--keys", keys, "--passphrases", write(t, filepath.Join(dir, "bad"), "gạo đen nước đục\n"))
+	none := filepath.Join(dir, "none")
+	release := func(flags ...string) []string { return append([]string{"release", "--dirty", "--out", out}, flags...) }
+	refused(t, 1, "mkimage keys make", release("--keys", none, "--passphrases", one)...)
+	refused(t, 1, "one passphrase per line", release("--keys", keys, "--passphrases", none)...)
+	refused(t, 1, "leave line 4", release("--keys", keys, "--passphrases", write(t, filepath.Join(dir, "four"), "\n\n\nmột hai ba bốn năm\n"))...)
+	refused(t, 1, "created by 'mkimage release'", release("--older", dir, "--chain", filepath.Join(keys, chainFile))...)
+	refused(t, 1, "come from the release", release("--plan", "../../images/plans/pc.toml")...)
+	refused(t, 1, "--cert and --cert-key", release("--cert", none, "--cert-key", one)...)
+	if left, err := filepath.Glob(filepath.Join(dir, ".release-*")); len(left) != 0 || err != nil {
+		t.Errorf("got temporary directories %v and error %v, want none", left, err)
+	}
 	if _, err := os.Stat(out); err == nil {
 		t.Error("a refused release left something behind")
+	}
+}
+
+func TestReleaseNamesAllMissingTools(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("skipped: images are built on Linux")
+	}
+	t.Setenv("PATH", t.TempDir())
+	if err := new(release).checkTools(t.Context()); err != nil {
+		t.Errorf("without flags: got %v, want no error", err)
+	}
+	r := release{releaseOptions: releaseOptions{all: true, cert: "cert.pem", plan: "release.toml"}}
+	want := regexp.MustCompile(`apt-get install .*mmdebstrap nsis osslsigncode squashfs-tools`)
+	if err := r.checkTools(t.Context()); !errors.Is(err, pack.ErrNoTool) || !want.MatchString(err.Error()) {
+		t.Errorf("got %v, want an error that matches %s", err, want)
+	}
+}
+
+func TestReleaseDefaultsToSourceVersion(t *testing.T) {
+	var o releaseOptions
+	if err := o.complete(releaseCommand(io.Discard).Flag("version").DefValue); err != nil {
+		t.Fatal(err)
+	}
+	if want := filepath.Join("dist", cliout.SourceVersion); !strings.HasSuffix(o.out, want) {
+		t.Errorf("got directory %s, want %s", o.out, want)
+	}
+	if p, err := images.ReadPlan("../../images/plans/pc.toml"); err != nil || p.Release != cliout.SourceVersion {
+		t.Errorf("pc.toml: got release %q and error %v, want %s", p.Release, err, cliout.SourceVersion)
+	}
+	changelog, err := os.ReadFile("../../CHANGELOG.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := regexp.MustCompile(`(?m)^## \d\S+`).Find(changelog); string(got) != "## "+cliout.SourceVersion {
+		t.Errorf("CHANGELOG.md: got newest version %q, want %s", got, cliout.SourceVersion)
 	}
 }
 

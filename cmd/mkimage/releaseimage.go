@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 
@@ -18,14 +19,18 @@ var imageDirs = map[string]string{update.SmallRoot: "image", update.ScreenRoot: 
 // imageTarget is the platform of bootable images.
 var imageTarget = pack.Target{OS: "linux", Arch: "amd64"}
 
+func (r *release) readPlan() (images.Plan, error) {
+	return images.ReadReleasePlan(r.plan, images.ReleaseInfo{
+		Version: r.version.String(), At: r.at, Sequence: r.sequence, Program: r.program(imageTarget)})
+}
+
 // image builds the bootable image with the release's binary. If the plan has a screen, it also
 // builds the image without one, whose root the machines with small slots need.
 func (r *release) image(ctx context.Context) error {
 	if r.plan == "" {
 		return nil
 	}
-	p, err := images.ReadReleasePlan(r.plan, images.ReleaseInfo{
-		Version: r.version.String(), At: r.at, Sequence: r.sequence, Program: r.program(imageTarget)})
+	p, err := r.readPlan()
 	if err != nil {
 		return err
 	}
@@ -49,7 +54,8 @@ func (r *release) buildImage(ctx context.Context, p images.Plan, imageDir string
 	}
 	defer os.Remove(log.Name())
 	defer log.Close()
-	if _, err := images.BuildDisk(ctx, p, images.Options{Out: r.path(imageDir), Log: log}); err != nil {
+	progress := func(step string) { fmt.Fprintf(r.stdout, "%s: %s\n", imageDir, step) }
+	if _, err := images.BuildDisk(ctx, p, images.Options{Out: r.path(imageDir), Log: log, Progress: progress}); err != nil {
 		return err
 	}
 	for _, name := range []string{p.Name + ".img", pack.SumsFile} {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/update"
 )
@@ -57,6 +59,9 @@ func readSigners(o releaseOptions) (signers, error) {
 
 func readChain(name string) (update.Chain, error) {
 	b, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, hint.Wrap(err, "use the keys of your earlier releases; for a first release, create them with 'mkimage keys make --out DIR --passphrases FILE'")
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -79,6 +84,9 @@ func openKeys(dir, passphrases string) ([]*update.PrivateKey, error) {
 			continue
 		}
 		k, err := update.ReadPrivateKey(filepath.Join(dir, keyFile(i+1)), line)
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil, hint.Wrap(err, fmt.Sprintf("copy that key there, or leave line %d of the passphrases empty to sign without it", i+1))
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +101,7 @@ func readPassphrases(name string) ([]string, error) {
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
-			return nil, err
+			return nil, hint.Wrap(err, "name a file with one passphrase per line, or - for standard input")
 		}
 		defer f.Close()
 		in = f

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -102,11 +101,7 @@ func (r *release) bundle(ctx context.Context) error {
 	for _, t := range pack.Targets {
 		f := update.DraftFile{System: t.String(), Kind: update.KindProgram, Path: r.program(t)}
 		for _, dir := range r.older {
-			old := filepath.Join(dir, "programs", t.Dash(), t.Program())
-			if _, err := os.Stat(old); err != nil {
-				return fmt.Errorf("older release: %w; name a directory created by 'mkimage release'", err)
-			}
-			f.Older = append(f.Older, old)
+			f.Older = append(f.Older, programIn(dir, t))
 		}
 		d.Files = append(d.Files, f)
 	}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/lib/hint"
+	"tramxa/images"
+	"tramxa/images/pack"
+)
+
+// These checks run first, so that a mistake does not surface after minutes of compiling.
+
+// checkInputs checks the files that the flags name.
+func (r *release) checkInputs(context.Context) error {
+	for _, dir := range r.older {
+		for _, t := range pack.Targets {
+			if _, err := os.Stat(programIn(dir, t)); err != nil {
+				return fmt.Errorf("older release: %w; name a directory created by 'mkimage release'", err)
+			}
+		}
+	}
+	if r.cert != "" {
+		for _, name := range []string{r.cert, r.certKey} {
+			if _, err := os.Stat(name); err != nil {
+				return hint.Wrap(err, "--cert and --cert-key name the PEM files of a code-signing certificate")
+			}
+		}
+	}
+	if r.plan == "" {
+		return nil
+	}
+	_, err := r.readPlan()
+	return err
+}
+
+// checkTools names all the Debian packages that the release needs and this machine lacks.
+func (r *release) checkTools(context.Context) error {
+	var missing []string
+	if r.plan != "" {
+		if runtime.GOOS != "linux" {
+			return hint.Wrap(images.ErrTools, "build on Debian, or leave out --plan")
+		}
+		missing = images.Missing()
+	}
+	if _, err := exec.LookPath("makensis"); err != nil && r.all {
+		missing = append(missing, "nsis")
+	}
+	if _, err := exec.LookPath("osslsigncode"); err != nil && r.cert != "" {
+		missing = append(missing, "osslsigncode")
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	slices.Sort(missing)
+	return hint.Wrap(pack.ErrNoTool, "sudo apt-get install "+strings.Join(missing, " "))
+}
