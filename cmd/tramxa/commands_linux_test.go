@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/internal/manual"
 	"tramxa/service/node/cliout"
 )
 
@@ -84,6 +85,44 @@ func TestExamplesParse(t *testing.T) {
 				t.Errorf("example %q does not run %s: %v", example, cmd.CommandPath(), err)
 			}
 		}
+	}
+}
+
+// TestManualCommandsParse parses every command line of the manual. TestExamplesParse covers the reference.
+func TestManualCommandsParse(t *testing.T) {
+	t.Parallel()
+	pages := manual.Pages(t, moduleRoot(t))
+	for _, want := range []string{"\ngo run ./cmd/tramxa demo ", "\ngo test ./... "} {
+		if !strings.Contains(pages["README.md"], want) {
+			t.Errorf("got a README without %q, want that command", strings.TrimSpace(want))
+		}
+	}
+	delete(pages, "docs/commands.md")
+	root, found := rootCommand(cliout.Stdio{}), 0
+	var groups []string
+	for _, cmd := range root.Commands() {
+		groups = append(groups, cmd.Name())
+	}
+	for name, text := range pages {
+		for _, c := range manual.Commands(text, "tramxa", groups...) {
+			found++
+			args := c.Args
+			if i := slices.IndexFunc(args, func(arg string) bool { return arg == "…" || arg == "COMMAND" }); i >= 0 && c.Inline {
+				if i > 0 && strings.HasPrefix(args[i-1], "--") {
+					i++ // it stands for the flag's value
+				}
+				args = args[:i]
+			}
+			if _, rest, err := root.Find(args); c.Inline && err == nil && len(rest) == 0 {
+				continue // only the name of a command
+			}
+			if _, _, err := parse(t, args); err != nil {
+				t.Errorf("%s: tramxa %s: got error %v, want none", name, strings.Join(c.Args, " "), err)
+			}
+		}
+	}
+	if found < 200 {
+		t.Errorf("got %d commands, want at least 200", found)
 	}
 }
 

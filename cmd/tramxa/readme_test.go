@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/appliance/reporting/geo"
+	"tramxa/cmd/internal/manual"
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
@@ -24,27 +25,6 @@ import (
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
-
-// manual returns the pages at the root, except the changelog, and those under docs/ by path.
-func manual(t *testing.T) map[string]string {
-	t.Helper()
-	root := moduleRoot(t)
-	var names []string
-	for _, pattern := range []string{"README*.md", "SECURITY.md", "CONTRIBUTING.md", "docs/*.md", "docs/vi/*.md", "docs/vi/*/*.md"} {
-		found, err := filepath.Glob(filepath.Join(root, pattern))
-		noError(t, err)
-		names = append(names, found...)
-	}
-	pages := make(map[string]string)
-	for _, name := range names {
-		b, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		pages[filepath.ToSlash(name[len(root)+1:])] = string(b)
-	}
-	return pages
-}
 
 // allCommands returns cmd and all commands below it.
 func allCommands(cmd *cobra.Command) []*cobra.Command {
@@ -69,49 +49,11 @@ func leaves() (all []string) {
 	return all
 }
 
-// TestManualCommandsExist looks up every command in the manual's code blocks.
-func TestManualCommandsExist(t *testing.T) {
-	t.Parallel()
-	known := leaves()
-	pages := manual(t)
-	for _, want := range []string{"\ngo run ./cmd/tramxa demo ", "\ngo test ./... "} {
-		if !strings.Contains(pages["README.md"], want) {
-			t.Errorf("the README lacks its command %q", strings.TrimSpace(want))
-		}
-	}
-	found := 0
-	command := regexp.MustCompile(`(?m)(?:^|[;` + "`" + `] ?)(?:go run \./cmd/)?tramxa ([a-z]+(?: [a-z][a-z0-9-]*)?)`)
-	for name, text := range pages {
-		for _, block := range codeBlocks(text) {
-			for _, m := range command.FindAllStringSubmatch(block, -1) {
-				found++
-				words := m[1]
-				if !slices.ContainsFunc(known, func(leaf string) bool { return leaf == words || strings.HasPrefix(words, leaf+" ") }) {
-					t.Errorf("%s types 'tramxa %s', which is no command", name, words)
-				}
-			}
-		}
-	}
-	if found < 10 {
-		t.Errorf("only %d commands were found in the manual", found)
-	}
-}
-
-// codeBlocks returns the contents of the fenced code blocks.
-func codeBlocks(text string) []string {
-	var blocks []string
-	for i, part := range strings.Split(text, "\n```") {
-		if i%2 == 1 {
-			blocks = append(blocks, strings.TrimPrefix(part, "\n"))
-		}
-	}
-	return blocks
-}
-
 // TestPromisesNameExistingTests looks up the tests and fields named in the tables of docs/promises.md.
 func TestPromisesNameExistingTests(t *testing.T) {
 	t.Parallel()
-	root, text := moduleRoot(t), manual(t)["docs/promises.md"]
+	root := moduleRoot(t)
+	text := manual.Pages(t, root)["docs/promises.md"]
 	rows := regexp.MustCompile(`(?m)^\| ([A-Z].*?) \|.*\|(.*)\|$`).FindAllStringSubmatch(text, -1)
 	if len(rows) < 10 {
 		t.Errorf("docs/promises.md has only %d guarantees", len(rows))
@@ -163,7 +105,7 @@ func TestManualLinksExist(t *testing.T) {
 	link := regexp.MustCompile("\\]\\(([\\w./-]*)(?:#([^)]+))?\\)|`([A-Za-z/-]+/[A-Za-z-]+\\.md|\\.ci/[a-z]+)`")
 	heading, punctuation := regexp.MustCompile(`(?m)^#+ (.*)`), regexp.MustCompile(`[^\pL\d _-]`)
 	root := moduleRoot(t)
-	for name, text := range manual(t) {
+	for name, text := range manual.Pages(t, root) {
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			target, anchor := cmp.Or(m[3], name), m[2]
 			if m[1] != "" {
