@@ -19,7 +19,7 @@ type action struct {
 // refusal starts the result of a step that a page has refused. That violates no rule.
 const refusal = "refused: "
 
-// actions is described in docs/testing.md.
+// actions is described in DESIGN.md.
 var actions = []action{
 	{"birth", 3, (*turn).birth},
 	{"death", 5, (*turn).death},

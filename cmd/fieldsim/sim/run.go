@@ -1,5 +1,5 @@
 // Package sim runs a province of real stations, a district server and a hub in one process, does random work
-// and faults there, and compares the result with package model. See docs/testing.md.
+// and faults there, and compares the result with package model. See DESIGN.md.
 package sim
 
 import (

@@ -47,13 +47,13 @@ func TestShrinkKeepsTheStepsThatMatter(t *testing.T) {
 }
 
 func TestManualListsEveryAction(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/testing.md")
+	manual, err := os.ReadFile("DESIGN.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, a := range actions {
 		if !strings.Contains(string(manual), "`"+a.name+"`") {
-			t.Errorf("got docs/testing.md without the action %s, want all actions", a.name)
+			t.Errorf("got DESIGN.md without the action %s, want all actions", a.name)
 		}
 	}
 }

@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// Pages returns the pages under docs and those at the module's root, except the changelog, by path.
+// Pages returns the manual's pages by their paths below root, the module's directory.
 func Pages(t testing.TB, root string) map[string]string {
 	t.Helper()
 	pages := make(map[string]string)
-	for _, pattern := range []string{"README*.md", "SECURITY.md", "CONTRIBUTING.md", "docs/*.md", "docs/vi/*.md", "docs/vi/*/*.md"} {
+	for _, pattern := range []string{"README*.md", "SECURITY.md", "CONTRIBUTING.md", "cmd/tramxa/FORMAT.md", "docs/*.md", "docs/vi/*.md", "docs/vi/*/*.md"} {
 		names, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(names) == 0 {
 			t.Fatalf("%s: got no page and error %v, want pages", pattern, err)
