@@ -4,6 +4,8 @@ package facts
 type memoMap interface {
 	Load(key any) (value any, ok bool)
 	LoadOrStore(key, value any) (actual any, loaded bool)
+	Store(key, value any)
+	Range(func(key, value any) bool)
 	Clear()
 }
 

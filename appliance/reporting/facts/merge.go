@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"sort"
 	"sync"
 	"unsafe"
 
@@ -18,11 +19,19 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 	for _, id := range stale {
 		drop[old.PersonIndex(id)] = true
 	}
+	gone := new(positions)
+	removed := old.rowsOf(drop, gone)
 	// Until mergeTable replaces it with the new index, an element says whether a row uses the old one.
 	o, n := newIndexMaps(old), newIndexMaps(fresh)
-	o.markUsed(old, drop)
 	n.markUsed(fresh, make([]bool, len(fresh.Persons)))
+	o.markUsed(removed, make([]bool, len(old.Persons)))
 	byID := func(a, b *population.ID) int { return cmp.Compare(*a, *b) }
+	// Usually the fresh rows use all that the removed ones did, and the other rows need not be read.
+	if !markKept(old.Persons, fresh.Persons, o.persons, n.persons, byID) || !markKept(old.Households, fresh.Households, o.households, n.households, byID) ||
+		!markKept(old.Areas, fresh.Areas, o.areas, n.areas, byID) || !markKept(old.Details, fresh.Details, o.details, n.details, compareDetails) {
+		o = newIndexMaps(old)
+		o.markUsed(old, drop)
+	}
 	f := &Facts{
 		Seq: fresh.Seq, Level: fresh.Level, Opening: fresh.Opening, places: new(placesCache), memos: new(sync.Map),
 		Persons:    mergeTable(old.Persons, fresh.Persons, o.persons, n.persons, byID),
@@ -30,19 +39,67 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 		Areas:      mergeTable(old.Areas, fresh.Areas, o.areas, n.areas, byID),
 		Details:    mergeTable(old.Details, fresh.Details, o.details, n.details, compareDetails),
 	}
-	m := rowMerger{drop, o, n}
-	f.Residents = mergeRows(m, old.Residents, fresh.Residents)
-	fresh.Residents = nil // free the memory
-	f.Visitors = mergeRows(m, old.Visitors, fresh.Visitors)
-	f.Events = mergeRows(m, old.Events, fresh.Events)
-	f.recorded = mergeRows(m, old.recorded, fresh.recorded)
-	f.revisions = mergeRows(m, old.revisions, fresh.revisions)
+	m := rowMerger{old: o, fresh: n, oldIDs: old.Persons, newIDs: f.Persons}
+	m.same = isIdentity(o.persons) && isIdentity(o.households) && isIdentity(o.areas)
+	f.Residents = mergeRows(m, old.Residents, fresh.Residents, gone.residents)
+	if old.memos == nil {
+		fresh.Residents = nil // free the memory; there are no tallies to update
+	}
+	f.Visitors = mergeRows(m, old.Visitors, fresh.Visitors, gone.visitors)
+	f.recorded = mergeRows(m, old.recorded, fresh.recorded, gone.recorded)
+	f.revisions = mergeRows(m, old.revisions, fresh.revisions, gone.revisions)
 	for kind := range f.links {
 		m.old.others, m.fresh.others = o.linked(kind), n.linked(kind)
-		f.links[kind] = mergeRows(m, old.links[kind], fresh.links[kind])
+		f.links[kind] = mergeRows(m, old.links[kind], fresh.links[kind], gone.links[kind])
 	}
+	m.same = m.same && isIdentity(o.details)
+	f.Events = mergeRows(m, old.Events, fresh.Events, gone.events)
 	f.sumRecorded()
+	f.inheritTallies(old, removed, fresh)
 	return f
+}
+
+// positions holds the ascending indexes of some rows of a Facts.
+type positions struct {
+	residents, visitors, events, recorded, revisions []int
+	links                                            [linkKinds][]int
+}
+
+// rowsOf returns the tables of f with only the rows of a set of persons, and stores their indexes in at.
+func (f *Facts) rowsOf(set []bool, at *positions) *Facts {
+	part := f.tables()
+	part.Residents, at.residents = selectRows(f.Residents, set)
+	part.Visitors, at.visitors = selectRows(f.Visitors, set)
+	part.Events, at.events = selectRows(f.Events, set)
+	part.recorded, at.recorded = selectRows(f.recorded, set)
+	part.revisions, at.revisions = selectRows(f.revisions, set)
+	for kind := range f.links {
+		part.links[kind], at.links[kind] = selectRows(f.links[kind], set)
+	}
+	return part
+}
+
+// tables returns f without its rows.
+func (f *Facts) tables() *Facts {
+	return &Facts{
+		Seq: f.Seq, Level: f.Level, Opening: f.Opening, Recorded: f.Recorded,
+		Persons: f.Persons, Households: f.Households, Areas: f.Areas, Details: f.Details,
+	}
+}
+
+// Every kind of row begins with the index of its person, or this does not compile.
+const _ = -(unsafe.Offsetof(Spell{}.Person) + unsafe.Offsetof(Event{}.Person) + unsafe.Offsetof(personRecorded{}.Person) +
+	unsafe.Offsetof(revision{}.Person) + unsafe.Offsetof(link{}.Person))
+
+// selectRows returns the rows of a set of persons, and their indexes. It does not call key, which is not
+// inlined in generic code.
+func selectRows[S ~[]T, T any, _ row[T]](rows S, set []bool) (part S, at []int) {
+	for i := range rows {
+		if set[*(*uint32)(unsafe.Pointer(&rows[i]))] {
+			part, at = append(part, rows[i]), append(at, i)
+		}
+	}
+	return part, at
 }
 
 func (f *Facts) sumRecorded() {
@@ -114,6 +171,35 @@ func (m *indexMaps) markUsed(f *Facts, drop []bool) {
 	}
 }
 
+// markKept reports whether every used value of old, which is sorted, is also a used value of fresh. If so,
+// it marks all of old as used.
+func markKept[T any](old, fresh []T, oldMap, freshMap []uint32, compare func(a, b *T) int) bool {
+	for i := 1; i < len(fresh) && len(old) > 1; i++ {
+		if freshMap[i] == 0 {
+			continue
+		}
+		if at, ok := sort.Find(len(old), func(j int) int { return compare(&fresh[i], &old[j]) }); ok {
+			oldMap[at] = 0
+		}
+	}
+	if slices.Contains(oldMap[1:], 1) {
+		return false
+	}
+	for i := range oldMap {
+		oldMap[i] = 1
+	}
+	return true
+}
+
+func isIdentity(indexes []uint32) bool {
+	for i, n := range indexes {
+		if n != uint32(i) {
+			return false
+		}
+	}
+	return true
+}
+
 // mergeTable returns the sorted union of the zero value and the used values of old, which is sorted, and
 // of fresh. It replaces each nonzero element of oldMap and freshMap with the value's index in the result.
 func mergeTable[T comparable](old, fresh []T, oldMap, freshMap []uint32, compare func(a, b *T) int) []T {
@@ -176,39 +262,67 @@ func (r *revision) renumber(m *indexMaps)       { r.Person = m.persons[r.Person]
 func (l *link) renumber(m *indexMaps)           { l.Person, l.Other = m.persons[l.Person], m.others[l.Other] }
 
 type rowMerger struct {
-	drop       []bool // by old index
-	old, fresh *indexMaps
+	old, fresh     *indexMaps
+	oldIDs, newIDs []population.ID // the tables of persons before and after the merge
+	same           bool            // old changes no index in the rows
 }
 
-// mergeRows returns the renumbered rows of old, which is sorted, and of fresh, sorted by key.
-func mergeRows[S ~[]T, T any, P row[T]](m rowMerger, old, fresh S) S {
-	type sortKey struct {
-		major      uint64
-		person, at uint32
-	}
-	order := make([]sortKey, len(fresh))
+// mergeRows returns the renumbered rows of old, except those at the indexes gone, and of fresh, sorted by key.
+// old must be sorted. If the result equals old, it is old.
+func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone []int) S {
 	for i := range fresh {
 		P(&fresh[i]).renumber(m.fresh)
-		major, person := P(&fresh[i]).key()
+	}
+	order := sortedKeys[S, T, P](fresh)
+	if m.same && slices.EqualFunc(gone, order, func(i int, k sortKey) bool { return old[i] == fresh[k.at] }) {
+		return old
+	}
+	rows, next := make(S, 0, len(old)-len(gone)+len(fresh)), 0
+	keepUntil := func(end int) {
+		start := len(rows)
+		for ; len(gone) > 0 && gone[0] < end; gone = gone[1:] {
+			rows, next = append(rows, old[next:gone[0]]...), gone[0]+1
+		}
+		rows, next = append(rows, old[next:end]...), end
+		for i := start; i < len(rows) && !m.same; i++ {
+			P(&rows[i]).renumber(m.old)
+		}
+	}
+	for _, k := range order {
+		keepUntil(next + sort.Search(len(old)-next, func(i int) bool {
+			major, person := P(&old[next+i]).key()
+			return major > k.major || major == k.major && m.oldIDs[person] >= m.newIDs[k.person]
+		}))
+		rows = append(rows, fresh[k.at])
+	}
+	keepUntil(len(old))
+	return rows
+}
+
+// A sortKey holds the key of the row with the index at.
+type sortKey struct {
+	major      uint64
+	person, at uint32
+}
+
+// sortedKeys returns the keys of rows in stable order.
+func sortedKeys[S ~[]T, T any, P row[T]](rows S) []sortKey {
+	order := make([]sortKey, len(rows))
+	for i := range rows {
+		major, person := P(&rows[i]).key()
 		order[i] = sortKey{major, person, uint32(i)}
 	}
 	slices.SortFunc(order, func(a, b sortKey) int {
 		return cmp.Or(cmp.Compare(a.major, b.major), cmp.Compare(a.person, b.person), cmp.Compare(a.at, b.at))
 	})
-	rows := make(S, 0, len(old)+len(fresh))
-	for i := range old {
-		major, person := P(&old[i]).key()
-		if m.drop[person] {
-			continue
-		}
-		for person = m.old.persons[person]; len(order) > 0 && (order[0].major < major || order[0].major == major && order[0].person < person); order = order[1:] {
-			rows = append(rows, fresh[order[0].at])
-		}
-		rows = append(rows, old[i])
-		P(&rows[len(rows)-1]).renumber(m.old)
+	return order
+}
+
+// sortedRows returns a copy of rows in canonical order.
+func sortedRows[S ~[]T, T any, P row[T]](rows S) S {
+	sorted := make(S, len(rows))
+	for i, k := range sortedKeys[S, T, P](rows) {
+		sorted[i] = rows[k.at]
 	}
-	for _, k := range order {
-		rows = append(rows, fresh[k.at])
-	}
-	return rows
+	return sorted
 }
