@@ -102,9 +102,11 @@ type Month struct {
 	Stock
 }
 
-func add(to, from []int32) {
+func add(to, from []int32) { addTimes(to, from, 1) }
+
+func addTimes(to, from []int32, times int32) {
 	for i, n := range from {
-		to[i] += n
+		to[i] += n * times
 	}
 }
 
@@ -116,27 +118,37 @@ func total(list []int32) (n int) {
 }
 
 // Add adds o to f.
-func (f *Flows) Add(o *Flows) {
-	add(f.Events[:], o.Events[:])
-	add(f.Mothers[:], o.Mothers[:])
-	add(f.WithTarget[:], o.WithTarget[:])
+func (f *Flows) Add(o *Flows) { f.addTimes(o, 1) }
+
+// Add adds o to s.
+func (s *Stock) Add(o *Stock) { s.addTimes(o, 1) }
+
+// AddTimes adds o to m the given number of times, which may be negative.
+func (m *Month) AddTimes(o *Month, times int32) {
+	m.Flows.addTimes(&o.Flows, times)
+	m.Stock.addTimes(&o.Stock, times)
+}
+
+func (f *Flows) addTimes(o *Flows, times int32) {
+	addTimes(f.Events[:], o.Events[:], times)
+	addTimes(f.Mothers[:], o.Mothers[:], times)
+	addTimes(f.WithTarget[:], o.WithTarget[:], times)
 	for sex := range f.Died {
-		add(f.Died[sex][:], o.Died[sex][:])
-		add(f.Came[sex][:], o.Came[sex][:])
-		add(f.Left[sex][:], o.Left[sex][:])
+		addTimes(f.Died[sex][:], o.Died[sex][:], times)
+		addTimes(f.Came[sex][:], o.Came[sex][:], times)
+		addTimes(f.Left[sex][:], o.Left[sex][:], times)
 	}
 	for e := range f.AgeUnknown {
-		add(f.AgeUnknown[e][:], o.AgeUnknown[e][:])
+		addTimes(f.AgeUnknown[e][:], o.AgeUnknown[e][:], times)
 	}
 }
 
-// Add adds o to s.
-func (s *Stock) Add(o *Stock) {
-	add(s.Targets[:], o.Targets[:])
-	add(s.Couples[:], o.Couples[:])
-	add(s.Examined[:], o.Examined[:])
+func (s *Stock) addTimes(o *Stock, times int32) {
+	addTimes(s.Targets[:], o.Targets[:], times)
+	addTimes(s.Couples[:], o.Couples[:], times)
+	addTimes(s.Examined[:], o.Examined[:], times)
 	for sex := range s.Persons {
-		add(s.Persons[sex][:], o.Persons[sex][:])
+		addTimes(s.Persons[sex][:], o.Persons[sex][:], times)
 	}
 }
 

@@ -1,63 +1,235 @@
 package report
 
 import (
-	"fmt"
+	"cmp"
+	"encoding/binary"
 	"maps"
 	"slices"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/indicator"
 )
 
 // HamletSeries is like [Series] but returns the whole register and each hamlet, with their own
 // targets. Each month of an area counts in the hamlet that the area belonged to at the end of
 // that month, so a merged hamlet keeps its history. The keys are those of territory.Map.HamletKey.
+//
+// The results are kept with the facts, and a save recounts only the persons whom it may have changed.
+// The caller must not modify them.
 func HamletSeries(v *register.View, last population.Period) (whole indicator.Series, hamlets map[string]indicator.Series, err error) {
-	c, err := newSeriesCounter(v, last)
+	f, err := facts.Of(v)
 	if err != nil {
 		return whole, nil, err
 	}
-	m := v.Territory()
-	groups := groupAreas(m, c.first, last)
-	c.count(false, func(_, area population.ID) string { return groups[area] })
-	whole = indicator.SumSeries(slices.Collect(maps.Values(c.parts))...)
-	whole.Months = slices.Clone(whole.Months) // may alias the months of the only part
-	addTargets(v, whole, nil)
-
-	hamlets = make(map[string]indicator.Series)
-	for area, name := range groups {
-		part := c.parts[name]
-		delete(c.parts, name) // areas with the same history share a part
-		for i := range part.Months {
-			code := m.HamletKey(m.Area(area, (part.First + population.Period(i)).Last()).Hamlet)
-			if hamlets[code].Months == nil {
-				hamlets[code] = indicator.Series{First: part.First, Months: make([]indicator.Month, len(part.Months))}
-			}
-			sum := &hamlets[code].Months[i]
-			sum.Flows.Add(&part.Months[i].Flows)
-			sum.Stock.Add(&part.Months[i].Stock)
-		}
+	months, places := seriesMonths(f, last), f.Places(v)
+	var targets []population.GivenFigure
+	for year := YearOf(months.From); year.From <= last; year = year.Step(1) {
+		targets = append(targets, slices.DeleteFunc(FiguresOf(v, year.To).Given, func(g population.GivenFigure) bool { return !isCheckTarget(g) })...)
+		targets = append(targets, population.GivenFigure{}) // ends the year
 	}
-	if s, ok := c.parts[""]; ok { // households without an area
-		hamlets[""] = indicator.SumSeries(hamlets[""], s)
+	t, _ := f.Tally(hamletTallyKey{}).(*hamletTally)
+	if t != nil && t.months == months && t.places == places && slices.Equal(t.targets, targets) {
+		return t.whole, t.hamlets, v.Err()
 	}
-	for _, h := range m.AllHamlets() {
-		addTargets(v, hamlets[m.HamletKey(h)], h)
+	land := v.Territory()
+	if groups := groupAreas(land, months); t != nil && t.months == months && t.groups.equal(groups) {
+		t = t.withoutTargets()
+	} else {
+		t = countHamlets(f, months, groups)
 	}
-	return whole, hamlets, v.Err()
+	t.places, t.targets = places, targets
+	addTargets(v, t.whole, nil)
+	for _, h := range land.AllHamlets() {
+		addTargets(v, t.hamlets[land.HamletKey(h)], h)
+	}
+	if v.Err() == nil {
+		f.SetTally(hamletTallyKey{}, t)
+	}
+	return t.whole, t.hamlets, v.Err()
 }
 
-// groupAreas groups the areas that were in the same hamlet in every month, so that they share one series.
-func groupAreas(m *territory.Map, first, last population.Period) map[population.ID]string {
-	groups := make(map[population.ID]string)
-	for _, a := range m.Areas(territory.Now) {
-		var history []byte
-		for per := first; per <= last; per++ {
-			history = fmt.Append(history, m.Area(a.ID, per.Last()).Hamlet.ID, " ")
-		}
-		groups[a.ID] = string(history)
+type hamletTallyKey struct{}
+
+// A hamletTally holds the results of HamletSeries, and all that they depend on besides the facts.
+type hamletTally struct {
+	months  Months
+	places  *facts.Places
+	targets []population.GivenFigure
+	groups  areaGroups
+
+	rows    map[string]int // by group: the spells and events that were counted
+	whole   indicator.Series
+	hamlets map[string]indicator.Series
+}
+
+// areaGroups groups the areas that were in the same hamlet in every month, so that they are counted together.
+// The group "" has the households without an area.
+type areaGroups struct {
+	ofArea  map[population.ID]string
+	hamlets map[string][]string // by group and month: the key of the hamlet
+}
+
+func groupAreas(land *territory.Map, m Months) areaGroups {
+	g := areaGroups{make(map[population.ID]string), map[string][]string{"": make([]string, m.To-m.From+1)}}
+	var days []population.Date
+	for per := m.From; per <= m.To; per++ {
+		days = append(days, per.Last())
 	}
-	return groups
+	var name []byte
+	history := make([]*territory.Hamlet, len(days))
+	for _, a := range land.Areas(territory.Now) {
+		name = name[:0]
+		for i, day := range days {
+			history[i] = land.Area(a.ID, day).Hamlet
+			name = binary.AppendUvarint(name, uint64(history[i].ID))
+		}
+		if g.ofArea[a.ID] = string(name); g.hamlets[string(name)] != nil {
+			continue
+		}
+		keys := make([]string, len(days))
+		for i, h := range history {
+			keys[i] = land.HamletKey(h)
+		}
+		g.hamlets[string(name)] = keys
+	}
+	return g
+}
+
+func (g areaGroups) equal(o areaGroups) bool {
+	return maps.Equal(g.ofArea, o.ofArea) && maps.EqualFunc(g.hamlets, o.hamlets, slices.Equal)
+}
+
+func countHamlets(f *facts.Facts, m Months, groups areaGroups) *hamletTally {
+	t := &hamletTally{months: m, groups: groups, rows: make(map[string]int), hamlets: make(map[string]indicator.Series)}
+	t.add(f, 1, make(map[string]bool))
+	return t
+}
+
+// add adds the rows of f to t, or subtracts them if sign is -1. It first copies each hamlet that is not in own,
+// and adds it there. t must own the series of the whole register.
+func (t *hamletTally) add(f *facts.Facts, sign int32, own map[string]bool) {
+	c := newSeriesCounter(f, t.months)
+	c.count(false, func(_, area population.ID) string { return t.groups.ofArea[area] })
+	copyOf := func(s indicator.Series) indicator.Series {
+		months := make([]indicator.Month, t.months.To-t.months.From+1)
+		copy(months, s.Months)
+		return indicator.Series{First: t.months.From, Months: months}
+	}
+	for group, part := range c.parts {
+		if delete(c.parts, group); t.whole.Months == nil {
+			t.whole = copyOf(t.whole)
+		}
+		for i, key := range t.groups.hamlets[group] {
+			if !own[key] {
+				t.hamlets[key], own[key] = copyOf(t.hamlets[key]), true
+			}
+			t.hamlets[key].Months[i].AddTimes(&part.Months[i], sign)
+			t.whole.Months[i].AddTimes(&part.Months[i], sign)
+		}
+	}
+	byArea := make([]int, len(f.Areas))
+	for run := range f.Residents.Overlapping(t.months.From, t.months.To) {
+		for i := range run {
+			byArea[run[i].Area]++
+		}
+	}
+	for events, i := f.During(t.months.From, t.months.To), 0; i < len(events); i++ {
+		byArea[events[i].Area]++
+	}
+	for area, n := range byArea {
+		if n > 0 {
+			t.rows[t.groups.ofArea[f.Areas[area]]] += n * int(sign)
+		}
+	}
+}
+
+// clone returns a copy of t that shares only the months of the hamlets.
+func (t *hamletTally) clone() *hamletTally {
+	next := *t
+	next.rows, next.hamlets, next.whole.Months = maps.Clone(t.rows), maps.Clone(t.hamlets), slices.Clone(t.whole.Months)
+	return &next
+}
+
+// Update implements facts.Tally.
+func (t *hamletTally) Update(c facts.Change) facts.Tally {
+	if seriesMonths(c.After, t.months.To) != t.months {
+		return nil
+	}
+	next, own := t.clone(), make(map[string]bool)
+	removed, added := withTwins(c)
+	next.add(removed, -1, own)
+	next.add(added, 1, own)
+	for _, n := range next.rows {
+		if n == 0 { // the group's hamlets may have to go
+			return nil
+		}
+	}
+	recountTargets(next.whole)
+	for key := range own {
+		recountTargets(next.hamlets[key])
+	}
+	return next
+}
+
+// withTwins returns the removed and added rows of c, each with the other births in the same households and
+// months, because twins count as one delivery.
+func withTwins(c facts.Change) (removed, added *facts.Facts) {
+	homes := make(map[population.Period]map[population.ID]bool)
+	for _, f := range []*facts.Facts{c.Removed, c.Added} {
+		for i := range f.Events {
+			if e := &f.Events[i]; e.Kind == facts.Birth {
+				if homes[e.Period] == nil {
+					homes[e.Period] = make(map[population.ID]bool)
+				}
+				homes[e.Period][f.Households[e.Household]] = true
+			}
+		}
+	}
+	extend := func(part facts.Facts, all *facts.Facts) *facts.Facts {
+		// The births of part are among those that are added again.
+		part.Events = slices.DeleteFunc(slices.Clone(part.Events), func(e facts.Event) bool { return e.Kind == facts.Birth })
+		for per, set := range homes {
+			for events, i := all.During(per, per), 0; i < len(events); i++ {
+				if e := &events[i]; e.Kind == facts.Birth && set[all.Households[e.Household]] {
+					part.Events = append(part.Events, *e)
+				}
+			}
+		}
+		slices.SortStableFunc(part.Events, func(a, b facts.Event) int { return cmp.Compare(a.Period, b.Period) })
+		return &part
+	}
+	return extend(*c.Removed, c.Before), extend(*c.Added, c.After)
+}
+
+// withoutTargets returns a copy of t to which addTargets can add other targets.
+func (t *hamletTally) withoutTargets() *hamletTally {
+	next := t.clone()
+	clearTargets(next.whole)
+	for key, s := range next.hamlets {
+		s.Months = slices.Clone(s.Months)
+		next.hamlets[key] = s
+		clearTargets(s)
+	}
+	return next
+}
+
+func clearTargets(s indicator.Series) {
+	for i := range s.Months {
+		clear(s.Months[i].Targets[:])
+		clear(s.Months[i].WithTarget[:])
+	}
+}
+
+// recountTargets updates the checks that count toward the targets in s.
+func recountTargets(s indicator.Series) {
+	for i := range s.Months {
+		for check, event := range indicator.Checks {
+			if m := &s.Months[i]; m.Targets[check] > 0 {
+				m.WithTarget[check] = m.Events[event]
+			}
+		}
+	}
 }

@@ -22,10 +22,11 @@ type Partition struct {
 // person through last. Its totals agree with those of [Compute] for each
 // month, except that they count backlog events apart.
 func Series(v *register.View, last population.Period, d Partition) (map[string]indicator.Series, error) {
-	c, err := newSeriesCounter(v, last)
+	f, err := facts.Of(v)
 	if err != nil {
 		return nil, err
 	}
+	c := newSeriesCounter(f, seriesMonths(f, last))
 	c.count(d.Household != nil, func(household, area population.ID) string {
 		if d.Household == nil {
 			return d.Main
@@ -45,16 +46,18 @@ type seriesCounter struct {
 	examined    map[uint32][]population.Period // by person: the months of the periodic checks, ascending
 }
 
-func newSeriesCounter(v *register.View, last population.Period) (*seriesCounter, error) {
-	f, err := facts.Of(v)
-	if err != nil {
-		return nil, err
+func newSeriesCounter(f *facts.Facts, m Months) *seriesCounter {
+	return &seriesCounter{f: f, first: m.From, last: m.To, parts: make(map[string]indicator.Series), examined: make(map[uint32][]population.Period)}
+}
+
+// seriesMonths returns the months of the series that end with last.
+func seriesMonths(f *facts.Facts, last population.Period) Months {
+	for i := range f.Events {
+		if e := &f.Events[i]; e.Marks.Has(facts.Enters) {
+			return Months{max(min(last, e.Period), population.MonthPeriod(last.Year()-seriesYears, 1)), last}
+		}
 	}
-	c := &seriesCounter{f: f, first: last, last: last, parts: make(map[string]indicator.Series), examined: make(map[uint32][]population.Period)}
-	if i := slices.IndexFunc(f.Events, func(e facts.Event) bool { return e.Marks.Has(facts.Enters) }); i >= 0 {
-		c.first = max(min(last, f.Events[i].Period), population.MonthPeriod(last.Year()-seriesYears, 1))
-	}
-	return c, nil
+	return Months{last, last}
 }
 
 // count fills c.parts. part returns the name of the part that counts a place; it ignores the household

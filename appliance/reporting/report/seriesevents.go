@@ -2,6 +2,7 @@ package report
 
 import (
 	"math/bits"
+	"slices"
 	"sync"
 
 	"tramxa/appliance/population"
@@ -146,10 +147,17 @@ func addFlow(m *indicator.Month, e *facts.Event, d *facts.Detail) {
 // firstCheckTarget is the code of the yearly target for the first kind of health check; the others follow it.
 const firstCheckTarget = 108
 
+func isCheckTarget(f population.GivenFigure) bool {
+	return f.Target && firstCheckTarget <= f.What && int(f.What) < firstCheckTarget+len(indicator.Checks)
+}
+
 // addTargets adds to s the yearly health check targets of hamlet h, or of the commune if h is nil.
 func addTargets(v *register.View, s indicator.Series, h *territory.Hamlet) {
 	for year := YearOf(s.First); len(s.Months) > 0 && int(year.From) < int(s.First)+len(s.Months); year = year.Step(1) {
 		set, part := FiguresOf(v, year.To), s.Clip(year.From, year.To)
+		if !slices.ContainsFunc(set.Given, isCheckTarget) {
+			continue
+		}
 		for i := range part.Months {
 			m := &part.Months[i]
 			for check, event := range indicator.Checks {

@@ -1,0 +1,108 @@
+package report_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"reflect"
+	"testing"
+
+	"tramxa/appliance/lib/testsize"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic/muddletest"
+)
+
+type hamletSeries struct {
+	whole   indicator.Series
+	hamlets map[string]indicator.Series
+}
+
+func hamletSeriesOf(v *register.View, last population.Period) hamletSeries {
+	whole, hamlets, err := report.HamletSeries(v, last)
+	return must(hamletSeries{whole, hamlets}, err)
+}
+
+// TestUpdatedHamletSeriesEqualRecounted compares after every save. The muddled entries include late events,
+// corrections, undos and merges; the test adds twins, imports, targets and changes of the territory.
+func TestUpdatedHamletSeriesEqualRecounted(t *testing.T) {
+	t.Parallel()
+	seeds := testsize.Pick[uint64](1, 4)
+	if os.Getenv("TRAMXA_LONG") == "1" {
+		seeds = 40
+	}
+	for seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			b, cache, m, rnd := newBook(t, 7), new(facts.Cache), muddletest.New(seed, mint, 16), rand.New(rand.NewPCG(seed, 1))
+			opening := m.Opening()
+			b.write(opening...)
+			var before, wantBefore hamletSeries
+			for i := range 100 {
+				per := muddletest.Start + population.Period(i/7)
+				hamlet := []string{"", "Thôn 1", "Thôn 2", "Thôn 3"}[rnd.IntN(4)]
+				switch rnd.IntN(12) {
+				case 0:
+					b.write(m.Add(population.FiguresGiven{Period: report.YearOf(per).To, Hamlet: hamlet, Target: true,
+						Figures: []population.Figure{{What: population.Code(108 + rnd.IntN(4)), Value: rnd.Uint64N(3)}}}))
+				case 1:
+					area := opening[rnd.IntN(3)].(population.AreaDefined)
+					area.Hamlet, area.Date = hamlet, per.First()
+					b.write(m.Add(area))
+				case 2:
+					b.write(m.Month(per, 25)...)
+				case 3:
+					home := opening[3+rnd.IntN(16)].(population.HouseholdOpened)
+					for twin := range 2 {
+						b.write(m.Add(population.Birth{Household: home.ID, Order: uint8(1 + twin), Period: per, Child: population.Member{ID: id(uint32(50000 + 2*i + twin)),
+							Facts: population.Facts{Name: "Bé", Born: per.First(), Mother: home.Members[0].ID}}}))
+					}
+				default:
+					b.write(m.Month(per, 1)...)
+				}
+				b.view(func(v *register.View) {
+					last := muddletest.Start + population.Period(12+i/50)
+					want := hamletSeriesOf(v, last)
+					facts.Attach(v, cache)
+					got := hamletSeriesOf(v, last)
+					if !reflect.DeepEqual(got, want) {
+						t.Fatalf("after save %d: got updated series that differ from a full count, want equal ones", i)
+					}
+					if !reflect.DeepEqual(before, wantBefore) {
+						t.Fatalf("after save %d: got changes in the series of the view before, want none", i)
+					}
+					before, wantBefore = got, want
+				})
+			}
+		})
+	}
+}
+
+// TestSaveRecountsOnlyItsHamlet checks that the other hamlets keep their memory.
+func TestSaveRecountsOnlyItsHamlet(t *testing.T) {
+	t.Parallel()
+	b, cache, per := newBook(t, 7), new(facts.Cache), month("2026-01")
+	for n := range uint32(2) {
+		b.write(population.AreaDefined{ID: id(1 + n), Number: 1 + n, Hamlet: fmt.Sprint("Thôn ", 1+n)},
+			population.HouseholdOpened{ID: id(10 + n), Area: id(1 + n), Date: per.First(), Period: per,
+				Members: []population.Member{{ID: id(20 + n), Relation: population.RelHead, Facts: population.Facts{Name: "An"}}}})
+	}
+	series := func() (s hamletSeries) {
+		b.view(func(v *register.View) {
+			facts.Attach(v, cache)
+			s = hamletSeriesOf(v, per+1)
+		})
+		return s
+	}
+	before := series()
+	b.write(population.Death{Person: id(20), Date: (per + 1).First(), Period: per + 1})
+	after := series()
+	if got := after.hamlets["Thôn 1"].At(per + 1).Events[indicator.Deaths]; got != 1 {
+		t.Errorf("got %d deaths, want 1", got)
+	}
+	if after.hamlets["Thôn 2"].At(per) != before.hamlets["Thôn 2"].At(per) {
+		t.Error("got a recount of the other hamlet, want its former series")
+	}
+}
