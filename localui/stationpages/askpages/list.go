@@ -84,7 +84,7 @@ func (s *Pages) listing(ctx context.Context, v *localui.Visit, params url.Values
 			return err
 		}
 		cell := querypages.ParseCell(params)
-		items, err := query.List(ctx, src, q, cell, codes...)
+		items, err := query.Select(ctx, src, q, cell, codes...)
 		if err != nil {
 			return err
 		}
@@ -99,24 +99,25 @@ func (s *Pages) listing(ctx context.Context, v *localui.Visit, params url.Values
 func (l *listing) health() bool { return revealsHealth(l.question, l.fields) }
 
 // fill sets the rows and columns of l.
-func (l *listing) fill(columns []column, items []query.Item) {
-	l.Count = len(items)
+func (l *listing) fill(columns []column, items *query.Selection) {
+	l.Count = items.Len()
 	for _, c := range columns {
 		// A label that is not a locale key is shown as it is.
 		l.Columns = append(l.Columns, pagekit.Column{Label: c.label, Class: c.class, Name: c.code, Order: func(i int) string {
 			if c.order != nil {
-				return c.order(items[i])
+				return c.order(items.At(i))
 			}
 			if c.field != nil && c.field.Kind == query.Time {
-				return items[i].Values[slices.Index(l.fields, c.field)].Key
+				return items.At(i).Values[slices.Index(l.fields, c.field)].Key
 			}
-			return pagekit.TextSortKey(c.cell(items[i]).Text)
+			return pagekit.TextSortKey(c.cell(items.At(i)).Text)
 		}})
 	}
 	l.Row = func(i int) (cells []pagekit.Cell) {
-		l.shown = append(l.shown, items[i].Person)
+		item := items.At(i)
+		l.shown = append(l.shown, item.Person)
 		for _, c := range columns {
-			cells = append(cells, c.cell(items[i]))
+			cells = append(cells, c.cell(item))
 		}
 		return cells
 	}

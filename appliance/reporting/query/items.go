@@ -1,0 +1,208 @@
+package query
+
+import (
+	"context"
+	"slices"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/facts"
+)
+
+// An Item is one person, household or event that a Table counts.
+type Item struct {
+	Person    population.ID // the head of a household; 0 if no usual resident is its head
+	Household population.ID
+	Date      population.Date // of an event
+	Seq       uint64          // of an event's entry
+	Values    []Value         // of the fields passed to List; numbers are exact
+}
+
+// List returns the items behind a cell of the table for q, each with its values of the given
+// fields. The events of a book are ordered by month, and its other items by household. List is meant for a
+// station's Source: ids are unique only within one register.
+func List(ctx context.Context, src Source, q Question, cell Cell, fields ...string) ([]Item, error) {
+	s, err := Select(ctx, src, q, cell, fields...)
+	if err != nil {
+		return nil, err
+	}
+	items := slices.Grow([]Item(nil), s.Len())
+	for i := range s.Len() {
+		items = append(items, s.At(i))
+	}
+	return items, nil
+}
+
+// A Selection holds the items of a [List] in compact form, for a caller that reads few of them. It is not
+// safe for concurrent use.
+type Selection struct {
+	rows    []selected
+	raws    []int32 // for each row, in the order found: its raw value of each column
+	columns []valueReader
+}
+
+// A selected row is a person, household or event of a book.
+type selected struct {
+	at                *slot
+	event             *facts.Event // nil for other subjects
+	person, household uint32
+	found             uint32 // the row's position in Selection.raws
+}
+
+// Len returns the number of items.
+func (s *Selection) Len() int { return len(s.rows) }
+
+// At returns the item with index i.
+func (s *Selection) At(i int) Item {
+	r := &s.rows[i]
+	f := r.at.book.Facts
+	item := Item{Person: f.Persons[r.person], Household: f.Households[r.household]}
+	if r.event != nil {
+		item.Date, item.Seq = r.event.Date, uint64(r.event.Seq)
+	}
+	for j, c := range s.columns {
+		item.Values = append(item.Values, c.value(int(s.raws[int(r.found)*len(s.columns)+j]), r.at))
+	}
+	return item
+}
+
+// Select is like [List], but builds an item only when it is read.
+func Select(ctx context.Context, src Source, q Question, cell Cell, fields ...string) (*Selection, error) {
+	p, err := newPlan(ctx, src, q, true)
+	if err != nil {
+		return nil, err
+	}
+	wanted, err := p.findCell(cell)
+	if err != nil {
+		return nil, err
+	}
+	s, list := &scanner{plan: p}, new(Selection)
+	for _, name := range fields {
+		f, err := findColumn(p.q.Subject, name)
+		if err != nil {
+			return nil, err
+		}
+		p.reads, list.columns = append(p.reads, f), append(list.columns, p.valueReader(f))
+	}
+	s.visit = func(t *facts.Traits, at *slot, offset int, undecided bool) {
+		if undecided != cell.Undecided {
+			return
+		}
+		for _, w := range wanted {
+			if w.axis.indexAt(offset) != w.index {
+				return
+			}
+		}
+		if n := len(list.rows); n == cap(list.rows) { // append would grow them in smaller steps
+			list.rows, list.raws = slices.Grow(list.rows, 3*n), slices.Grow(list.raws, 3*len(list.raws))
+		}
+		list.rows = append(list.rows, selected{at, s.event, s.person, s.household, uint32(len(list.rows))})
+		for _, c := range list.columns {
+			list.raws = append(list.raws, int32(c.raw(s, t)))
+		}
+	}
+	if err := s.run(ctx); err != nil {
+		return nil, err
+	}
+	for rest := list.rows; len(rest) > 0 && p.q.Subject != Events; {
+		f, n := rest[0].at.book.Facts, 1
+		for n < len(rest) && rest[n].at.book.Facts == f {
+			n++
+		}
+		sortByHousehold(rest[:n], f)
+		rest = rest[n:]
+	}
+	return list, nil
+}
+
+// sortByHousehold sorts rows of f by household and person, with a counting sort for each.
+func sortByHousehold(rows []selected, f *facts.Facts) {
+	pass := func(to, from []selected, keys int, key func(*selected) uint32) {
+		next := make([]uint32, keys+1)
+		for i := range from {
+			next[key(&from[i])+1]++
+		}
+		for k := range keys {
+			next[k+1] += next[k]
+		}
+		for i := range from {
+			k := key(&from[i])
+			to[next[k]] = from[i]
+			next[k]++
+		}
+	}
+	byPerson := make([]selected, len(rows))
+	pass(byPerson, rows, len(f.Persons), func(r *selected) uint32 { return r.person })
+	pass(rows, byPerson, len(f.Households), func(r *selected) uint32 { return r.household })
+}
+
+// A position is an index on an axis.
+type position struct {
+	axis  *axis
+	index int
+}
+
+// findCell returns the index that a cell selects on each of its axes.
+func (p *plan) findCell(c Cell) (wanted []position, err error) {
+	if len(c.Row) > len(p.q.Rows) || c.Column != "" && p.q.Column == "" || c.Undecided && (len(c.Row) > 0 || c.Column != "") {
+		return nil, i18n.NewError("Bảng không có ô này. Hãy mở lại bảng.", "the table has no such cell")
+	}
+	keys := make(map[*axis]string)
+	for i, key := range c.Row {
+		keys[p.axes[i]] = key
+	}
+	if c.Column != "" {
+		keys[p.axes[len(p.axes)-1]] = c.Column
+	}
+	for a, key := range keys {
+		i := slices.IndexFunc(a.values, func(v Value) bool { return v.Key == key })
+		if i < 0 {
+			return nil, i18n.Errorf("Bảng không có hàng hay cột “%s”. Hãy mở lại bảng.", "the table has no row or column %q", key)
+		}
+		wanted = append(wanted, position{a, i})
+	}
+	return wanted, nil
+}
+
+// A valueReader reads a field of a row in two steps.
+type valueReader struct {
+	raw   func(*scanner, *facts.Traits) int // of the scanner's current row
+	value func(raw int, at *slot) Value
+}
+
+func (p *plan) valueReader(f *Field) valueReader {
+	ofPlace := func(*scanner, *facts.Traits) int { return 0 }
+	if f.Kind == Place {
+		return valueReader{ofPlace, func(_ int, at *slot) Value {
+			v, _ := p.placeOf(at, f)
+			return v
+		}}
+	}
+	read := readerOf(p.q.Subject, f)
+	if f.Kind == Number {
+		values := map[int]Value{rawUnknown: unknownValue, rawNotApplicable: notApplicableValue}
+		if f.bounded {
+			values[between(0, many)] = unknownValue
+		}
+		return valueReader{read, func(raw int, _ *slot) Value {
+			if _, ok := values[raw]; !ok {
+				least, most := f.bounds(raw)
+				if most > f.max {
+					most = unbounded
+				}
+				values[raw] = numberRange{least, most}.value()
+			}
+			return values[raw]
+		}}
+	}
+	var a *axis
+	if f.Kind == Time {
+		a = timeAxis(f, p.from, p.to)
+	} else {
+		a = choiceAxis(f, nil)
+	}
+	if f.isPlace() {
+		return valueReader{ofPlace, func(_ int, at *slot) Value { return a.values[a.index[rawCode(urbanCodes[at.commune.Kind])]] }}
+	}
+	return valueReader{read, func(raw int, _ *slot) Value { return a.values[a.index[raw]] }}
+}
