@@ -20,6 +20,7 @@ type UserLine struct {
 	Account  bool
 	Self     bool
 	Open     bool // the form is unfolded
+	Brief    bool // the row has only a link to its form
 	OwnAreas bool // Areas has only the user's own
 }
 

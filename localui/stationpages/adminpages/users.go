@@ -36,6 +36,9 @@ var roleNames = map[string]population.Role{"1": population.RoleCollaborator, "2"
 // fewAreas is the number of areas up to which every user's form offers them all. A ward has hundreds of both.
 const fewAreas = 12
 
+// fewUsers is the number of users up to which the page has the forms of them all.
+const fewUsers = 30
+
 func (s *Pages) users(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := usersBody{}
 	if q := r.URL.Query().Get("xong"); q != "" {
@@ -52,8 +55,11 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b.Key, b.Min = key, auth.MinPassword
 	b.Roles = roleOptions(v.Localizer, b.New.RoleCode)
+	open, _ := strconv.ParseUint(r.URL.Query().Get("mo"), 10, 32)
+	many := false
 	err = s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
+		many = book.User(fewUsers+1) != nil
 		if b.For = territorypages.CollaboratorWithoutLogin(m, r.Form.Get("ctv")); b.For.Number != 0 {
 			b.New.Name, b.Roles = cmp.Or(b.New.Name, b.For.Name), roleOptions(v.Localizer, "1")
 		}
@@ -64,10 +70,14 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return err
 	}
 	err = s.manager(v).List(r.Context(), v.Caller(), func(book *register.View, u *population.User, account bool) {
-		code, areas := strconv.Itoa(int(u.Role)), book.Territory().AreasOf(u.Number)
-		line := localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: code,
-			Roles: roleOptions(v.Localizer, code), Disabled: u.Disabled, Account: account, Self: u.Number == v.User.Number}
-		line.Open = r.URL.Query().Get("mo") == strconv.Itoa(int(u.Number))
+		line := localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: strconv.Itoa(int(u.Role)),
+			Disabled: u.Disabled, Account: account, Self: u.Number == v.User.Number, Open: uint64(u.Number) == open}
+		if line.Brief = many && !line.Open; line.Brief {
+			b.Users = append(b.Users, line)
+			return
+		}
+		areas := book.Territory().AreasOf(u.Number)
+		line.Roles = roleOptions(v.Localizer, line.RoleCode)
 		if line.OwnAreas = !line.Open && len(b.Areas) > fewAreas; !line.OwnAreas {
 			line.Areas = territorypages.AreaOptions(v.Localizer, book, u.Number, areas)
 		} else {

@@ -1,6 +1,7 @@
 package adminpages_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -54,6 +55,23 @@ func TestUsersOfALargeCommuneOfferAllAreasOnRequest(t *testing.T) {
 			t.Errorf("%s: got an unfolded form: %t, want %t", path, got, want)
 		}
 	}
+}
+
+func TestManyUsersHaveTheirFormsOnRequest(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	var users []population.Entry
+	for n := range uint32(30) {
+		users = append(users, population.UserCreated{Number: 5 + n, Login: fmt.Sprint("ctv", n), Name: "Siu Blin", Role: population.RoleCollaborator})
+	}
+	w.WriteUnchecked(0, users...)
+	head := w.Login("huong")
+	for path, want := range map[string]int{"/nguoi-dung": 0, "/nguoi-dung?mo=7": 1} {
+		page := head.Get(path).Is(http.StatusOK).MustContain("ctv29", "/nguoi-dung?mo=34#u34")
+		if got := strings.Count(page.Body, `name="disabled"`); got != want {
+			t.Errorf("%s: got %d users' forms, want %d", path, got, want)
+		}
+	}
+	head.Get("/nguoi-dung?mo=7").MustContain(`id="u7" open`, `action="/nguoi-dung/7"`, `action="/nguoi-dung/7/mat-khau"`)
 }
 
 func userNumber(n uint32) string { return string(rune('0' + n)) }
