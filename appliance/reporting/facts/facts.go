@@ -30,8 +30,9 @@ type Facts struct {
 	revisions []revision
 	links     [linkKinds][]link
 
-	places *placesCache
-	memos  memoMap // see Memo
+	spareEvents spare
+	places      *placesCache
+	memos       memoMap // see Memo
 }
 
 type personRecorded struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 
 	"tramxa/appliance/population"
@@ -52,7 +53,8 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 		m.old.others, m.fresh.others = o.linked(kind), n.linked(kind)
 		f.links[kind] = mergeRows(m, old.links[kind], fresh.links[kind], gone.links[kind])
 	}
-	m.same = m.same && isIdentity(o.details)
+	f.spareEvents = old.spareEvents
+	m.same, m.spare = m.same && isIdentity(o.details), &f.spareEvents
 	f.Events = mergeRows(m, old.Events, fresh.Events, gone.events)
 	f.sumRecorded()
 	f.inheritTallies(old, removed, fresh)
@@ -265,6 +267,25 @@ type rowMerger struct {
 	old, fresh     *indexMaps
 	oldIDs, newIDs []population.ID // the tables of persons before and after the merge
 	same           bool            // old changes no index in the rows
+	spare          *spare          // if set, new last rows may go into the capacity of the old ones
+}
+
+// A new array of events has 1/spareShare of spare capacity.
+const spareShare = 256
+
+// A spare guards the unused capacity of an array that several Facts share. Most saves only add the newest
+// events, and appending them spares a copy of all the others.
+type spare struct{ used *atomic.Int64 }
+
+// claim reports whether the elements [from, to) were unused, and takes them.
+func (s *spare) claim(from, to int) bool {
+	return s.used != nil && s.used.CompareAndSwap(int64(from), int64(to))
+}
+
+// renew makes s guard a new array with n used elements.
+func (s *spare) renew(n int) {
+	s.used = new(atomic.Int64)
+	s.used.Store(int64(n))
 }
 
 // mergeRows returns the renumbered rows of old, except those at the indexes gone, and of fresh, sorted by key.
@@ -274,10 +295,42 @@ func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone [
 		P(&fresh[i]).renumber(m.fresh)
 	}
 	order := sortedKeys[S, T, P](fresh)
-	if m.same && slices.EqualFunc(gone, order, func(i int, k sortKey) bool { return old[i] == fresh[k.at] }) {
+	for m.same && len(gone) > 0 && len(order) > 0 && old[gone[0]] == fresh[order[0].at] {
+		gone, order = gone[1:], order[1:]
+	}
+	if m.same && len(gone)+len(order) == 0 {
 		return old
 	}
-	rows, next := make(S, 0, len(old)-len(gone)+len(fresh)), 0
+	// place returns the index of the first row of old, from start on, that sorts after k.
+	place := func(start int, k sortKey) int {
+		return start + sort.Search(len(old)-start, func(i int) bool {
+			major, person := P(&old[start+i]).key()
+			return major > k.major || major == k.major && m.oldIDs[person] > m.newIDs[k.person]
+		})
+	}
+	next, size := len(old), len(old)-len(gone)+len(order) // the rows before next stay in place
+	if len(gone) > 0 {
+		next = gone[0]
+	}
+	if len(order) > 0 {
+		next = min(next, place(0, order[0]))
+	}
+	rows := old[:next]
+	if !m.same || next < len(old) || size > cap(old) || m.spare == nil || !m.spare.claim(len(old), size) {
+		capacity := size
+		if m.spare != nil {
+			capacity += size / spareShare
+			m.spare.renew(size)
+		}
+		// In this form, the compiler does not first clear the part that it copies.
+		kept := old[:next]
+		copied := make(S, capacity)
+		copy(copied, kept)
+		rows = copied[:next]
+	}
+	for i := 0; i < next && !m.same; i++ {
+		P(&rows[i]).renumber(m.old)
+	}
 	keepUntil := func(end int) {
 		start := len(rows)
 		for ; len(gone) > 0 && gone[0] < end; gone = gone[1:] {
@@ -289,10 +342,7 @@ func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone [
 		}
 	}
 	for _, k := range order {
-		keepUntil(next + sort.Search(len(old)-next, func(i int) bool {
-			major, person := P(&old[next+i]).key()
-			return major > k.major || major == k.major && m.oldIDs[person] >= m.newIDs[k.person]
-		}))
+		keepUntil(place(next, k))
 		rows = append(rows, fresh[k.at])
 	}
 	keepUntil(len(old))
