@@ -76,7 +76,8 @@ func (t *tally) countMarriage(e *facts.Event) {
 
 // countEntries counts the events of the months in the formulas of s.
 func (t *tally) countEntries(s *sieve) {
-	m, events := newMatcher(s, t.f), t.f.During(t.span.from, t.span.to)
+	m, events := newMatcher(s, t.f, t.shared.details[s]), t.f.During(t.span.from, t.span.to)
+	t.shared.details[s] = m.details
 	for i := range events {
 		e := &events[i]
 		open := m.candidates(e)
@@ -106,8 +107,12 @@ type detailMask struct {
 	formulas uint64
 }
 
-func newMatcher(s *sieve, f *facts.Facts) *matcher {
-	return &matcher{s, f, make([]detailMask, len(f.Details)), make(map[uint32]uint64)}
+// newMatcher returns a matcher for s. details, if not nil, are those of an earlier one for the same tables.
+func newMatcher(s *sieve, f *facts.Facts, details []detailMask) *matcher {
+	if details == nil {
+		details = make([]detailMask, len(f.Details))
+	}
+	return &matcher{s, f, details, make(map[uint32]uint64)}
 }
 
 // candidates returns the formulas whose conditions on the entry e meets.

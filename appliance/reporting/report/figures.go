@@ -84,6 +84,9 @@ type figureStatus struct{ some, lacking bool }
 // were entered.
 func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
 	o := newFigureReader(v, t.places.Territory, sc, s.to)
+	if t.shared != nil {
+		o.months, o.due = t.shared.figures, t.shared.due
+	}
 	for _, f := range t.formulas {
 		if f.source != ofFigures {
 			continue

@@ -190,11 +190,16 @@ func (t *tally) report(v *register.View, o Options, layout Layout, p Subset) *Re
 	if p.Contains != nil {
 		r.Hamlets = nil
 	}
-	r.carryIn(v, t.f.Opening, layout, p)
+	r.finishRows(v, t.f.Opening, layout, p)
+	return r
+}
+
+// finishRows adds the carried totals to the counted rows, and marks those that are unknown.
+func (r *Report) finishRows(v *register.View, o register.Opening, layout Layout, p Subset) {
+	r.carryIn(v, o, layout, p)
 	for i := range r.Rows {
 		r.Rows[i].markUnknown()
 	}
-	return r
 }
 
 // unitOf returns the commune code of the open areas, or "" if they have none or several.

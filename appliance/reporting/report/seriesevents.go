@@ -37,7 +37,7 @@ var seriesSieve = sync.OnceValue(func() *sieve {
 
 // countEvents counts the events of all months, and fills c.examined.
 func (c *seriesCounter) countEvents() {
-	entries := newMatcher(seriesSieve(), c.f)
+	entries := newMatcher(seriesSieve(), c.f, nil)
 	for year := YearOf(c.first); year.From <= c.last; year = year.Step(1) {
 		clear(entries.counted)
 		deliveries := make(deliverySet)

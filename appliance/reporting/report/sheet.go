@@ -32,7 +32,7 @@ type Sheet struct {
 // A sheetPlace holds the counts of a hamlet or of the commune.
 type sheetPlace struct {
 	name    string
-	reports [2]*Report // of the month and of the year
+	reports [2]*Report // of the month and of the year; they have rows, but no balance
 	targets []int      // by row; 0 if there is none
 }
 
@@ -50,20 +50,22 @@ func ComputeSheet(v *register.View, month population.Period) (s *Sheet, err erro
 	if err != nil {
 		return nil, err
 	}
-	if s.commune, err = s.count(v, f, nil); err != nil {
-		return nil, err
-	}
-	land := f.Places(v).Territory
-	hamlets, parts := splitByHamlet(f, land, Months{YearOf(month).From, month})
-	open := land.Hamlets(month.Last())
+	c := &sheetCounter{Sheet: s, v: v, places: f.Places(v), shared: newWorkspace(f), given: FiguresOf(v, YearOf(month).To)}
+	hamlets, parts := splitByHamlet(f, c.places.Territory, Months{YearOf(month).From, month})
+	open, stock := c.places.Territory.Hamlets(month.Last()), c.countStock(parts[nil])
 	for _, h := range hamlets {
-		line, err := s.count(v, parts[h], h)
+		own := c.countStock(parts[h])
+		stock.addStock(own)
+		line, err := c.count(parts[h], h, own)
 		if err != nil {
 			return nil, err
 		}
 		if slices.Contains(open, h) || slices.ContainsFunc(line.reports[1].Rows, func(r Row) bool { return r.Value != 0 }) {
 			s.hamlets = append(s.hamlets, line)
 		}
+	}
+	if s.commune, err = c.count(sheetPart{f, nil}, nil, stock); err != nil {
+		return nil, err
 	}
 	for p := YearOf(month).From; p <= month; p++ {
 		if s.signed, s.excess[0], err = signedExcess(v, Months{p, p}); err != nil {
@@ -76,35 +78,82 @@ func ComputeSheet(v *register.View, month population.Period) (s *Sheet, err erro
 	return s, v.Err()
 }
 
+// A sheetPart holds the rows that the reports of a hamlet count.
+type sheetPart struct {
+	*facts.Facts
+	in *byPlace[bool] // nil for the commune
+}
+
 // splitByHamlet returns the hamlets at the end of m, including those whose areas are all closed, and for each the
-// rows of f that its reports within m count. It saves reading all rows once for each hamlet.
-func splitByHamlet(f *facts.Facts, land *territory.Map, m Months) (hamlets []*territory.Hamlet, parts map[*territory.Hamlet]*facts.Facts) {
-	parts, byArea := make(map[*territory.Hamlet]*facts.Facts), make([]*facts.Facts, len(f.Areas))
+// rows of f that its reports within m count. The part nil has the rows outside all hamlets. It saves reading
+// all rows once for each hamlet.
+func splitByHamlet(f *facts.Facts, land *territory.Map, m Months) (hamlets []*territory.Hamlet, parts map[*territory.Hamlet]sheetPart) {
+	index, ofArea := make(map[*territory.Hamlet]int), make(map[population.ID]int) // 1 + the index in hamlets
 	for _, a := range land.Areas(m.To.Last()) {
-		if a.HamletName != "" && parts[a.Hamlet] == nil {
-			part := *f
-			part.Residents, part.Events = nil, nil
-			hamlets, parts[a.Hamlet] = append(hamlets, a.Hamlet), &part
+		if a.HamletName != "" && index[a.Hamlet] == 0 {
+			hamlets = append(hamlets, a.Hamlet)
+			index[a.Hamlet] = len(hamlets)
 		}
-		if i, ok := slices.BinarySearch(f.Areas, a.ID); ok {
-			byArea[i] = parts[a.Hamlet]
-		}
+		ofArea[a.ID] = index[a.Hamlet]
 	}
-	for run := range f.Residents.Overlapping(m.From-1, m.To) {
-		for _, spell := range run {
-			if part := byArea[spell.Area]; part != nil {
-				part.Residents = append(part.Residents, spell)
-			}
-		}
+	byArea := make([]int, len(f.Areas))
+	for i, id := range f.Areas {
+		byArea[i] = ofArea[id]
 	}
-	for _, e := range f.During(m.From, m.To) {
-		for _, part := range slices.Compact([]*facts.Facts{byArea[e.Area], byArea[e.FromArea]}) {
-			if part != nil {
-				part.Events = append(part.Events, e)
-			}
-		}
+	n := 1 + len(hamlets)
+	residents, visitors := splitSpells(f.Residents, m, byArea, n), splitSpells(f.Visitors, m, byArea, n)
+	events := splitEvents(f.During(m.From, m.To), byArea, n)
+	parts = make(map[*territory.Hamlet]sheetPart)
+	for i, h := range append([]*territory.Hamlet{nil}, hamlets...) {
+		part := *f
+		part.Residents, part.Visitors, part.Events = residents[i], visitors[i], events[i]
+		parts[h] = sheetPart{&part, newByPlace(f, false, func(_, area population.ID) bool { return ofArea[area] == i })}
 	}
 	return hamlets, parts
+}
+
+// splitSpells divides the spells that reports within m count among n parts, by their areas.
+func splitSpells(all facts.Spells, m Months, byArea []int, n int) []facts.Spells {
+	sizes := make([]int, n)
+	for run := range all.Overlapping(m.From-1, m.To) {
+		for i := range run {
+			sizes[byArea[run[i].Area]]++
+		}
+	}
+	parts := emptyParts[facts.Spells](sizes)
+	for run := range all.Overlapping(m.From-1, m.To) {
+		for i := range run {
+			part := &parts[byArea[run[i].Area]]
+			*part = append(*part, run[i])
+		}
+	}
+	return parts
+}
+
+// splitEvents is like splitSpells. A move between two parts is in both.
+func splitEvents(all []facts.Event, byArea []int, n int) [][]facts.Event {
+	sizes := make([]int, n)
+	each := func(fn func(part int, e *facts.Event)) {
+		for i := range all {
+			to, from := byArea[all[i].Area], byArea[all[i].FromArea]
+			if fn(to, &all[i]); from != to && from != 0 {
+				fn(from, &all[i])
+			}
+		}
+	}
+	each(func(part int, _ *facts.Event) { sizes[part]++ })
+	parts := emptyParts[[]facts.Event](sizes)
+	each(func(part int, e *facts.Event) { parts[part] = append(parts[part], *e) })
+	return parts
+}
+
+// emptyParts returns empty slices with the given capacities.
+func emptyParts[S ~[]T, T any](sizes []int) []S {
+	parts := make([]S, len(sizes))
+	for i, size := range sizes {
+		parts[i] = make(S, 0, size)
+	}
+	return parts
 }
 
 // sheetLayout returns the built-in layout, followed by the rows of the month's 01-DSX that it lacks.
@@ -124,29 +173,57 @@ func sheetLayout(v *register.View, month population.Period) (Layout, error) {
 	return l, err
 }
 
-// count returns the line of hamlet h, or of the commune if h is nil. f has its rows.
-func (s *Sheet) count(v *register.View, f *facts.Facts, h *territory.Hamlet) (line sheetPlace, err error) {
-	year, day := YearOf(s.Month), s.Month.Last()
+// A sheetCounter counts the lines of a Sheet.
+type sheetCounter struct {
+	*Sheet
+	v      *register.View
+	places *facts.Places
+	shared *workspace
+	given  territory.Figures // holds the year's targets
+}
+
+// newTally returns an empty tally of a part for the months from the given one through that of the sheet.
+func (c *sheetCounter) newTally(part sheetPart, from population.Period) *tally {
+	t := newTally(c.layout)
+	t.f, t.places, t.shared, t.span, t.in = part.Facts, c.places, c.shared, newSpan(from, c.Month), part.in
+	if t.whole = part.in == nil; t.whole {
+		t.in = newFilter(c.places.Territory, t.f, Scope{}, Subset{}, c.Month)
+	}
+	return t
+}
+
+// countStock returns the stock of a part, which is the same for the month and for the year.
+func (c *sheetCounter) countStock(part sheetPart) *tally {
+	t := c.newTally(part, c.Month)
+	for _, s := range t.stock {
+		t.countStock(s)
+	}
+	return t
+}
+
+// count returns the line of hamlet h, or of the commune if h is nil.
+func (c *sheetCounter) count(part sheetPart, h *territory.Hamlet, stock *tally) (line sheetPlace, err error) {
+	day := c.Month.Last()
 	var scope Scope
 	if h != nil {
 		line.name = h.Name(day)
 		scope = Scope{Hamlet: line.name, HamletID: h.ID}
 	}
-	for i, from := range []population.Period{s.Month, year.From} {
-		t, o := newTally(s.layout), Options{From: from, To: s.Month, Scope: scope}
-		t.f = f
-		if err := t.countAll(v, &o, Subset{}); err != nil {
+	for i, from := range []population.Period{c.Month, YearOf(c.Month).From} {
+		t := c.newTally(part, from)
+		t.addStock(stock)
+		if err := t.countRest(c.v, scope, Subset{}); err != nil {
 			return line, err
 		}
-		line.reports[i] = t.report(v, o, s.layout, Subset{})
+		line.reports[i] = &Report{From: from, To: c.Month, Scope: scope, Rows: rows(c.layout, t)}
+		line.reports[i].finishRows(c.v, t.f.Opening, c.layout, Subset{})
 	}
-	given := FiguresOf(v, year.To)
-	line.targets = make([]int, len(s.layout.Rows))
-	for i, row := range s.layout.Rows {
+	line.targets = make([]int, len(c.layout.Rows))
+	for i, row := range c.layout.Rows {
 		if code, err := strconv.ParseUint(row.Code, 10, 8); err == nil {
-			n, _ := given.CommuneValue(population.Code(code), true)
-			if h != nil { // h belongs to the territory of f, not that of v
-				n, _ = f.Places(v).Territory.Figure(given, population.Code(code), true, h, day)
+			n, _ := c.given.CommuneValue(population.Code(code), true)
+			if h != nil { // h belongs to the territory of the facts, not that of v
+				n, _ = c.places.Territory.Figure(c.given, population.Code(code), true, h, day)
 			}
 			line.targets[i] = int(n)
 		}

@@ -44,7 +44,8 @@ func (t *tally) countPopulation(signed map[population.ID]personState) {
 			revised[f.PersonIndex(id)] = true
 		}
 	}
-	areas, seen, final := make([]areaCount, len(f.Areas)), make([]bool, len(f.Households)), &t.terms[termEnd]
+	areas, seen, final := make([]areaCount, len(f.Areas)), t.shared.seen, &t.terms[termEnd]
+	clear(seen)
 	seen[0] = true
 	families := 0
 	var members []*facts.Spell // by household: the head if a resident, or else the first member

@@ -2,6 +2,7 @@ package report
 
 import (
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
 )
@@ -25,6 +26,22 @@ type tally struct {
 	whole  bool // in is true everywhere
 	span   span
 	listed *listing // nil unless People counts
+	shared *workspace
+}
+
+// A workspace holds what the tallies of one view can share, if they count one after the other.
+type workspace struct {
+	details map[*sieve][]detailMask                 // see matcher
+	seen    []bool                                  // by household
+	figures map[population.Period]territory.Figures // see figureReader
+	due     map[population.Period][]formula
+}
+
+func newWorkspace(f *facts.Facts) *workspace {
+	return &workspace{
+		details: make(map[*sieve][]detailMask), seen: make([]bool, len(f.Households)),
+		figures: make(map[population.Period]territory.Figures), due: make(map[population.Period][]formula),
+	}
 }
 
 // A listing collects the persons of one number.
@@ -88,30 +105,43 @@ func newSpan(from, to population.Period) span {
 	return span{from, to, from.Prev().Last(), to.Last()}
 }
 
-// countAll computes the counts of a report from t.f, or from the facts of v if that is nil. It resolves o.Scope.
+// countAll computes the counts of a report from the facts of v. It resolves o.Scope.
 func (t *tally) countAll(v *register.View, o *Options, p Subset) (err error) {
-	if t.f == nil {
-		if t.f, err = facts.Of(v); err != nil {
-			return err
-		}
+	if t.f, err = facts.Of(v); err != nil {
+		return err
 	}
-	t.places = t.f.Places(v)
+	t.places, t.shared = t.f.Places(v), newWorkspace(t.f)
 	o.Scope = o.Scope.resolve(t.places.Territory, o.To.Last())
 	t.span, t.in = newSpan(o.From, o.To), newFilter(t.places.Territory, t.f, o.Scope, p, o.To)
+	t.whole = o.Scope.Whole() && p.Contains == nil
+	for _, s := range t.stock {
+		t.countStock(s)
+	}
+	return t.countRest(v, o.Scope, p)
+}
+
+// countRest computes all counts but those of countStock.
+func (t *tally) countRest(v *register.View, scope Scope, p Subset) (err error) {
 	var signed map[population.ID]personState
-	if t.whole = o.Scope.Whole() && p.Contains == nil; t.whole {
+	if t.whole {
 		if signed, err = signedBefore(v, t.f, t.span); err != nil {
 			return err
 		}
 	}
 	t.countPopulation(signed)
 	t.countEvents()
-	for _, s := range t.stock {
-		t.countStock(s)
-	}
 	for _, s := range t.entries {
 		t.countEntries(s)
 	}
-	t.figures(v, o.Scope, t.span, p.Contains == nil || p.Main)
+	t.figures(v, scope, t.span, p.Contains == nil || p.Main)
 	return v.Err()
+}
+
+// addStock adds the counts of o, a tally of the same layout that has only counted its stock.
+func (t *tally) addStock(o *tally) {
+	for what, n := range o.values {
+		t.values[what] += n
+		t.unclassified[what].persons += o.unclassified[what].persons
+		t.unclassified[what].why |= o.unclassified[what].why
+	}
 }
