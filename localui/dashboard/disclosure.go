@@ -25,7 +25,7 @@ func (v *view) applyDisclosure() {
 		return
 	}
 	if v.rule = v.land.Disclosure; v.rule == nil {
-		v.rule = disclosure.NewFilter(v.land.Region, nil)
+		v.rule = v.land.DisclosureCache.NewFilter(v.land.Region)
 	}
 }
 

@@ -67,7 +67,9 @@ type Data struct {
 	Surplus func(month population.Period) (n int, known bool)
 	// Disclosure hides small counts in what leaves the office. If it is nil, a filter of Region alone is used.
 	Disclosure *disclosure.Filter
-	Publisher  string // of the yearbook, unless the user names another
+	// DisclosureCache, if set, is the cache of that filter.
+	DisclosureCache *disclosure.Cache
+	Publisher       string // of the yearbook, unless the user names another
 	// ScopeOf, if set, returns the code of the localui.Scope that shows the parts of a subdivision, or "".
 	ScopeOf func(code string) string
 	Level   coverage.Level

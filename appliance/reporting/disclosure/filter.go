@@ -48,6 +48,7 @@ type Filter struct {
 	parts  []indicator.Place // those that have a book; a reader knows that the others count nothing
 	rows   map[string]int    // by place code; 0 is the whole region
 	tables map[tableKey]*Table
+	kept   *keptTables // nil unless f comes from a Cache
 	sums   map[report.Months][]*indicator.Sum
 	hidden map[int]map[Key]bool // by year
 
@@ -172,11 +173,15 @@ type tableKey struct {
 // table returns the table that build makes, with its cells suppressed, and caches it.
 func (f *Filter) table(key tableKey, build func() *Table) *Table {
 	if f.tables[key] == nil {
+		f.tables[key] = f.kept.get(key)
+	}
+	if f.tables[key] == nil {
 		t := build()
 		if t.Suppress(); f.inner != nil {
 			f.hideLikeInner(key, t)
 		}
 		f.tables[key] = t
+		f.kept.put(key, t)
 	}
 	return f.tables[key]
 }

@@ -65,18 +65,15 @@ func NewTable(sizes ...int) *Table {
 // the populations at two dates reveal it.
 func (t *Table) SetBalance(signs []int) { t.signs = signs }
 
-func (t *Table) index(c Cell) (i int) {
-	for axis, n := range c {
-		i += n * t.stride[axis]
-	}
-	return i
+func (t *Table) index(c Cell) int {
+	return c[0]*t.stride[0] + c[1]*t.stride[1] + c[2]*t.stride[2] + c[3]*t.stride[3]
 }
 
 // Cells returns the cells of t, totals included. The last axis varies fastest.
 func (t *Table) Cells() iter.Seq[Cell] {
 	return func(yield func(Cell) bool) {
 		var c Cell
-		for range t.counts {
+		for range t.state {
 			if (t.signs == nil || c[balanceAxis] != 0) && !yield(c) {
 				return
 			}
@@ -92,19 +89,20 @@ func (t *Table) Cells() iter.Seq[Cell] {
 
 // Add adds n to the cell c and to all totals that include it.
 func (t *Table) Add(c Cell, n int) {
-next:
-	for totals := range 1 << len(c) {
-		at := c
-		for axis := range c {
-			if totals>>axis&1 == 0 {
-				continue
+	if n == 0 {
+		return
+	}
+	indexes, end := [1 << len(c)]int{t.index(c)}, 1
+	for axis, at := range c {
+		if at != 0 {
+			for i, index := range indexes[:end] {
+				indexes[end+i] = index - at*t.stride[axis]
 			}
-			if c[axis] == 0 {
-				continue next
-			}
-			at[axis] = 0
+			end *= 2
 		}
-		t.counts[t.index(at)] += n
+	}
+	for _, index := range indexes[:end] {
+		t.counts[index] += n
 	}
 }
 
@@ -215,7 +213,7 @@ func (s *search) extend(axis, n, cost, up, down int) {
 	}
 	from, balance := s.from[axis], s.signs != nil && axis == balanceAxis
 next:
-	for to := range s.size[axis] {
+	for to := 0; to < s.size[axis] && cost < s.least; to++ {
 		if to == from || to == 0 && balance {
 			continue
 		}

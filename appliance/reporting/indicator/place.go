@@ -1,6 +1,7 @@
 package indicator
 
 import (
+	"reflect"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -73,6 +74,29 @@ func (p Place) SharesBook(o Place) bool {
 	return slices.ContainsFunc(p.Books, func(a Book) bool {
 		return slices.ContainsFunc(o.Books, func(b Book) bool { return len(a.Months) > 0 && len(b.Months) > 0 && &a.Months[0] == &b.Months[0] })
 	})
+}
+
+// FirstDifference returns a month before which p and o have the same sums. It is the highest Period if all their
+// sums are the same, and 0 if they differ in more than their monthly totals and names.
+func (p Place) FirstDifference(o Place) population.Period {
+	first, mine, theirs := ^population.Period(0), p.books(), o.books()
+	if p.Code != o.Code || p.Today != o.Today || len(mine) != len(theirs) {
+		return 0
+	}
+	for i, a := range mine {
+		b := theirs[i]
+		x, y := a.Months, b.Months
+		if a.Months, b.Months = nil, nil; len(x) != len(y) || !reflect.DeepEqual(a, b) {
+			return 0
+		}
+		for j := 0; j < len(x) && &x[0] != &y[0]; j++ {
+			if x[j] != y[j] {
+				first = min(first, a.First+population.Period(j))
+				break
+			}
+		}
+	}
+	return first
 }
 
 // Region is a province with its communes, or a commune with its hamlets.

@@ -139,8 +139,12 @@ func (b *Book) addYears(years *[3][UnknownAge + 1]float64, per population.Period
 	before, m := b.At(per.Prev()), b.At(per)
 	start, end := b.Span.Weights(per)
 	for sex := range years {
-		for age := range years[sex] {
-			years[sex][age] += float64(before.Persons[sex][age])*start + float64(m.Persons[sex][age])*end
+		sum, first, last := &years[sex], &before.Persons[sex], &m.Persons[sex]
+		if *first == emptyMonth.Persons[sex] && *last == emptyMonth.Persons[sex] { // as for an unknown sex
+			continue
+		}
+		for age := range sum {
+			sum[age] += float64(first[age])*start + float64(last[age])*end
 		}
 	}
 }

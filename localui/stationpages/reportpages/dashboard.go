@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/demography"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
@@ -26,6 +27,8 @@ type regionCache struct {
 	mu     sync.Mutex
 	at     journal.Seq
 	region *indicator.Region
+	hidden *disclosure.Cache
+	firsts map[*indicator.Month]population.Period // the results of firstMonth, by a series' memory
 }
 
 func (s *Pages) dashboardRoutes() {
@@ -33,7 +36,7 @@ func (s *Pages) dashboardRoutes() {
 	read := func(ctx context.Context, v *localui.Visit, _ population.Date, show func(dashboard.Data) error) error {
 		today, points := s.Today(), s.points()
 		return s.View(ctx, func(book *register.View) error {
-			region, err := kept.of(book, s.Place, today)
+			region, hidden, err := kept.of(book, s.Place, today)
 			if err != nil {
 				return err
 			}
@@ -42,7 +45,7 @@ func (s *Pages) dashboardRoutes() {
 				f, err := facts.Of(book)
 				return []demography.Book{{Facts: f, Span: region.Books[0].Span}}, err
 			}
-			return show(dashboard.Data{Region: region, Registers: registers, Publisher: s.Place, Concerns: concerns, Remedies: remediesFor(v),
+			return show(dashboard.Data{Region: region, DisclosureCache: hidden, Registers: registers, Publisher: s.Place, Concerns: concerns, Remedies: remediesFor(v),
 				Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Coverage: func(m report.Months, _ string) (report.Cover, error) {
 					return *report.CoverOf(book, &report.Report{From: m.From, To: m.To}, s.Place, today), nil
 				}})
@@ -58,42 +61,52 @@ func (s *Pages) dashboardRoutes() {
 	}
 }
 
-func (k *regionCache) of(book *register.View, name string, today population.Date) (*indicator.Region, error) {
+func (k *regionCache) of(book *register.View, name string, today population.Date) (*indicator.Region, *disclosure.Cache, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.region != nil && k.at == book.Applied() && k.region.Today == today {
-		return k.region, nil
+		return k.region, k.hidden, nil
 	}
 	whole, hamlets, err := report.HamletSeries(book, population.PeriodOf(today))
 	span, err2 := coverage.SpanOf(book, today)
 	f, err3 := facts.Of(book)
 	if err := cmp.Or(err, err2, err3); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	firsts := make(map[*indicator.Month]population.Period)
 	methods := f.Recorded.Has(facts.RecordedMethodAtOpening)
 	region := &indicator.Region{Place: indicator.NewPlace("", name, today, indicator.Book{Series: whole, Span: span, MethodsAtOpening: methods})}
 	for _, h := range book.Territory().AllHamlets() {
 		code := book.Territory().HamletKey(h)
 		if series, ok := hamlets[code]; ok && code != "" {
-			part := indicator.Book{Series: series, Span: hamletSpan(book, code, series, span), MethodsAtOpening: methods}
+			first, ok := k.firsts[&series.Months[0]]
+			if !ok {
+				first = firstMonth(series)
+			}
+			firsts[&series.Months[0]] = first
+			part := indicator.Book{Series: series, Span: hamletSpan(book, code, series, first, span), MethodsAtOpening: methods}
 			region.Parts = append(region.Parts, indicator.NewPlace(code, h.Name(territory.Now), today, part))
 		}
 	}
 	if err := book.Err(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	k.at, k.region = book.Applied(), region
-	return region, nil
+	k.at, k.region, k.hidden, k.firsts = book.Applied(), region, disclosure.NewCache(region, k.hidden), firsts
+	return region, k.hidden, nil
 }
 
-// hamletSpan returns the book's span for a hamlet. That of a hamlet that was imported or formed later
-// starts in the first month in which it had a twentieth of its largest population.
-func hamletSpan(book *register.View, code string, s indicator.Series, span coverage.Span) coverage.Span {
+// firstMonth returns the first month in which a hamlet had a twentieth of its largest population.
+func firstMonth(s indicator.Series) population.Period {
 	most := 0
 	for i := range s.Months {
 		most = max(most, s.Months[i].Total())
 	}
-	first := s.First + population.Period(slices.IndexFunc(s.Months, func(m indicator.Month) bool { return m.Total()*20 >= most }))
+	return s.First + population.Period(slices.IndexFunc(s.Months, func(m indicator.Month) bool { return m.Total()*20 >= most }))
+}
+
+// hamletSpan returns the book's span for a hamlet. That of a hamlet that was imported or formed later
+// starts in first, its firstMonth.
+func hamletSpan(book *register.View, code string, s indicator.Series, first population.Period, span coverage.Span) coverage.Span {
 	if first <= span.First() {
 		return span
 	}
