@@ -10,12 +10,12 @@ import (
 
 // Reworded returns a Renderer whose texts are those of the named wordings where they have any.
 // Later wordings take precedence.
-func (r *Renderer) Reworded(wordings ...string) (*Renderer, error) {
+func (r *Renderer) Reworded(wordings ...string) *Renderer {
 	id := strings.Join(wordings, " ")
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if cached, ok := r.reworded[id]; ok {
-		return cached, nil
+		return cached
 	}
 	locales := make(map[string]Locale)
 	for lang, usual := range r.Locales {
@@ -29,7 +29,7 @@ func (r *Renderer) Reworded(wordings ...string) (*Renderer, error) {
 		}
 	}
 	r.reworded[id] = &Renderer{Locales: locales, Assets: r.Assets, files: r.files, reworded: make(map[string]*Renderer)}
-	return r.reworded[id], nil
+	return r.reworded[id]
 }
 
 // Reword makes the rest of the request use the texts of r.

@@ -208,11 +208,11 @@ type Edition struct {
 // year or code has no data.
 func WriteYearbook(w io.Writer, land Data, e Edition) error {
 	r, err := localui.SharedRenderer()
-	if err == nil && land.Wordings != nil {
-		r, err = r.Reworded(land.Wordings...)
-	}
 	if err != nil {
 		return err
+	}
+	if land.Wordings != nil {
+		r = r.Reworded(land.Wordings...)
 	}
 	v := &view{Localizer: localui.Localizer{Locale: r.Locales["vi"], Lang: "vi"}, path: YearbookPath, query: url.Values{"noi": {e.Code}, "ky": {e.Year}}}
 	if e.Exact {

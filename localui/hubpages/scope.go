@@ -40,11 +40,7 @@ func (h *hubPages) handleScoped(pattern string, need right, page localui.Handler
 			}
 		}
 		if h.tier != nil {
-			words, err := h.Reworded(scopeWordings(s.Level)...)
-			if err != nil {
-				return err
-			}
-			v.Reword(words)
+			v.Reword(h.Reworded(scopeWordings(s.Level)...))
 		}
 		return page(w, r.WithContext(context.WithValue(r.Context(), selectionKey{}, s)), v)
 	})

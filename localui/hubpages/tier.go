@@ -68,9 +68,7 @@ func NewTier(o TierOptions) (*Tier, error) {
 	if err != nil {
 		return nil, err
 	}
-	if site.Renderer, err = site.Reworded("tier", string(o.Level)); err != nil {
-		return nil, err
-	}
+	site.Renderer = site.Reworded("tier", string(o.Level))
 	site.HasUsers = func(context.Context) bool { return o.LostAccounts }
 	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff, Access: o.Access}}, store: o.Store, scopes: o.Scopes, tier: &o}
 	h.addAccounts()
