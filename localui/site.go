@@ -28,6 +28,7 @@ var (
 	ErrForbidden = access.ErrForbidden
 	ErrTooLarge  = errors.New("the request body is too large")
 	ErrBadInput  = errors.New("invalid input")
+	ErrBusy      = errors.New("temporarily unavailable")
 	// ErrNoStation is returned by a Board that does not know the station.
 	ErrNoStation = errors.New("no such station")
 )
@@ -308,7 +309,7 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 		status, key = http.StatusBadRequest, "bad_input"
 	case diskspace.IsFull(err):
 		status, key = StatusDiskFull, "disk_full"
-	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
+	case errors.Is(err, ErrBusy), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		status, key = http.StatusServiceUnavailable, "busy"
 	default:
 		// Internal errors go to the log, not to the page. They must not contain personal data.

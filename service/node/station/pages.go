@@ -3,6 +3,7 @@ package station
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -11,7 +12,10 @@ import (
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
+	"tramxa/localui"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -19,6 +23,17 @@ import (
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/stationbackup"
 )
+
+// A pageBook makes the pages ask the user to wait, instead of reporting a fault, while the view is rebuilt.
+type pageBook struct{ pagekit.Book }
+
+func (b pageBook) View(ctx context.Context, fn func(*register.View) error) error {
+	err := b.Book.View(ctx, fn)
+	if errors.Is(err, store.ErrRebuilding) {
+		return fmt.Errorf("%w: %w", localui.ErrBusy, err)
+	}
+	return err
+}
 
 // showPages serves the station's pages on d. lists may be nil.
 func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOptions, out io.Writer) error {
@@ -28,7 +43,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		return err
 	}
 	o := stationpages.Options{
-		Book: n.Station, Worklists: n.worklists, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
+		Book: pageBook{n.Station}, Worklists: n.worklists, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
 		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.AccessHistory, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
 	}
