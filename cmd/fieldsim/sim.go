@@ -26,10 +26,14 @@ func provinceCommand(stdout io.Writer) *cobra.Command {
 	verbose := f.Bool("verbose", false, "print each step")
 	logs := f.Bool("logs", false, "print the nodes' logs")
 	f.StringVar(&o.Old, "old", "", "the `program` of release 4f50703; every third seed then starts from its directories")
+	f.IntVar(&o.Port, "port", sim.DefaultPort, "first of the 100 loopback ports to use; give concurrent runs their own")
 	f.DurationVar(&o.Timeout, "timeout", 30*time.Second, "how long the province may take to reach an expected state")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *steps < 0 || o.Timeout <= 0 {
 			return errors.New("--steps must not be negative, and --timeout must be positive")
+		}
+		if o.Port < 1024 || o.Port > 32000 {
+			return errors.New("--port must be from 1024 to 32000")
 		}
 		if *verbose {
 			o.Steps = stdout

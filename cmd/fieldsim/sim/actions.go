@@ -19,14 +19,25 @@ type action struct {
 // refusal starts the result of a step that a page has refused. That violates no rule.
 const refusal = "refused: "
 
-// actions is described in DESIGN.md.
-var actions = []action{
+// actions is described in the package comment.
+var actions = slices.Concat(work, faults)
+
+var work = []action{
 	{"birth", 3, (*turn).birth},
 	{"death", 5, (*turn).death},
 	{"departure", 4, (*turn).departure},
 	{"arrival", 4, (*turn).arrival},
 	{"duplicate", 4, (*turn).duplicate},
 	{"move", 2, (*turn).move},
+	{"split", 1, (*turn).split},
+	{"marriage", 2, anywhere((*turn).marriage)},
+	{"divorce", 1, anywhere((*turn).divorce)},
+	{"method", 3, (*turn).method},
+	{"stop-method", 1, anywhere((*turn).stopMethod)},
+	{"pregnancy", 2, (*turn).pregnancy},
+	{"miscarriage", 1, anywhere((*turn).miscarriage)},
+	{"checkup", 1, anywhere((*turn).checkup)},
+	{"amend", 4, anywhere((*turn).amend)},
 	{"correction", 2, (*turn).correction},
 	{"undo", 4, (*turn).undo},
 	{"double", 2, (*turn).double},
@@ -34,13 +45,22 @@ var actions = []action{
 	{"slip", 2, (*turn).slip},
 	{"phone", 1, (*turn).phone},
 	{"list", 3, (*turn).list},
+	{"death-list", 1, (*turn).deathList},
 	{"answer", 8, (*turn).fetchAndAnswer},
 	{"reassign", 2, (*turn).reassign},
 	{"transfer", 2, (*turn).transfer},
-	{"hamlet", 1, (*turn).hamlet},
+	{"hamlet", 1, (*turn).renameHamlet},
+	{"merge-hamlets", 1, anywhere((*turn).mergeHamlets)},
+	{"split-hamlet", 1, anywhere((*turn).splitHamlet)},
 	{"border", 1, (*turn).border},
-	{"sign", 5, (*turn).sign},
-	{"wait", 5, (*turn).wait},
+	{"merge-communes", 1, (*turn).mergeCommunes},
+	{"split-commune", 1, (*turn).splitCommune},
+	{"sign", 5, (*turn).signMonth},
+	{"sign-quarter", 2, signUpTo(3)},
+	{"sign-year", 2, signUpTo(12)},
+	{"reissue", 2, anywhere((*turn).reissue)},
+	{"wait", 4, (*turn).wait},
+	{"month-end", 4, (*turn).monthEnd},
 	{"browse", 3, (*turn).browse},
 	{"ask", 2, (*turn).ask},
 
@@ -49,9 +69,13 @@ var actions = []action{
 	{"backup", 2, func(t *turn) string { return t.unlessReplaced(t.backUp) }},
 	{"backup-hub", 1, (*turn).backUpHub},
 	{"backup-district", 1, func(t *turn) string { t.w.backUpDistrict(); return "done" }},
+	{"feed", 2, (*turn).feed},
+	{"backup-nation", 1, func(t *turn) string { return t.w.backUpNation() }},
 	{"finalize", 3, (*turn).finalize},
 	{"check", 2, func(t *turn) string { t.w.heal(); t.w.checkAll(); return "done" }},
+}
 
+var faults = []action{
 	{"kill", 1, func(t *turn) string { t.kill(); t.start(); return "done" }},
 	{"power-cut", 2, (*turn).powerCut},
 	{"damage", 2, (*turn).damage},
@@ -61,9 +85,15 @@ var actions = []action{
 	{"partition", 2, (*turn).partition},
 	{"one-node", 1, (*turn).oneNode},
 	{"stop-node", 1, (*turn).stopNode},
+	{"kill-leader", 1, (*turn).killLeader},
+	{"isolate-node", 1, (*turn).isolateNode},
+	{"kill-district", 1, (*turn).killDistrict},
+	{"replace-node", 1, (*turn).replaceNode},
+	{"damage-district", 1, (*turn).damageDistrict},
 	{"restore", 2, func(t *turn) string { return t.unlessReplaced(t.restore) }},
 	{"restore-district", 1, func(t *turn) string { t.w.restoreDistrict(); return "done" }},
 	{"restore-hub", 1, (*turn).restoreHub},
+	{"restore-nation", 1, func(t *turn) string { return t.w.restoreNation() }},
 }
 
 func actionNamed(name string) *action {

@@ -19,7 +19,7 @@ type visitor struct {
 
 func (c *commune) visitor(login, role string) visitor {
 	return visitor{c.as(login), c.String(), func(p *model.Person) bool {
-		return role == "head" || role == "officer" || role == "collaborator" && c.MaySee(login, p)
+		return role == "head" || role == "officer" || role == "auditor" || role == "collaborator" && c.MaySee(login, p)
 	}}
 }
 
@@ -42,15 +42,17 @@ func (v visitor) look(w *world, path, from string) (links []string) {
 	return links
 }
 
-// browse follows links at random, as one of the station's users or an operator of the district or hub.
+// browse follows links at random, as one of the station's users or an operator of the district, hub or nation.
 func (t *turn) browse() string {
 	w := t.w
 	var v visitor
-	switch who := t.roll("user", len(users)+2); {
+	switch who := t.roll("user", len(users)+3); {
 	case who < len(users):
 		v = t.visitor(users[who].login, users[who].role)
 	case who == len(users):
 		v = visitor{w.district.operator, "the district", func(*model.Person) bool { return false }}
+	case who == len(users)+1 && w.nation != nil:
+		v = visitor{w.nation.operator, "the nation", func(*model.Person) bool { return true }}
 	case w.hubRuns() >= 2:
 		v = visitor{w.leader().operator, "the hub", func(*model.Person) bool { return true }}
 	default:

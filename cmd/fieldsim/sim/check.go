@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"encoding/csv"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
-	"time"
+	"strings"
 
+	"tramxa/appliance/journal"
 	"tramxa/cmd/fieldsim/sim/model"
+	"tramxa/replication/province/fleet"
 )
 
 // checkAll checks a province that has been healed.
@@ -17,17 +20,54 @@ func (w *world) checkAll() {
 		if problem := c.compareBook(); problem != "" {
 			violate(ruleSaved, "%s", problem)
 		}
-		c.checkReports()
 		(&turn{commune: c}).ask()
 	}
 	w.checkQuestions()
+	w.checkFigures()
+}
+
+func (w *world) checkFigures() {
+	for _, c := range w.stations {
+		c.checkReports()
+		c.checkReplicas()
+	}
 	w.checkLevels()
+}
+
+// checkReplicas checks that all hub nodes have the same register of the station.
+func (c *commune) checkReplicas() {
+	c.w.await(ruleSaved, func() string {
+		var states []string
+		for _, n := range c.w.hub.nodes {
+			hash, at, err := n.node.StateHash(journal.Station(c.number))
+			if s := n.node.Status(); err != nil || s.Diverged+s.Error+s.Waits != "" {
+				return fmt.Sprintf("hub node %s: got %v and %+v, want no problem", n.config.ID, err, s)
+			}
+			states = append(states, fmt.Sprint(hash, " at ", at))
+		}
+		if len(slices.Compact(slices.Clone(states))) > 1 {
+			return fmt.Sprintf("%s: got the states %q at the hub's nodes, want one", c, states)
+		}
+		return ""
+	})
+}
+
+// checkFleet checks, after some days have passed, that the hub shows no station as good whose records cannot reach it.
+func (w *world) checkFleet() {
+	for _, c := range w.stations {
+		if w.hubRuns() >= 2 && !c.reachable() && c.status().Waiting > 0 {
+			if there := c.atHub(); there.Level == fleet.Good {
+				violate(ruleStuck, "%s is cut off: got the level %q at the hub, want a warning", c, there.Level)
+			}
+		}
+	}
 }
 
 // compareBook returns the first difference between the station's export and the model, or "".
 func (c *commune) compareBook() string {
 	table := must(csv.NewReader(bytes.NewReader(c.command("GET /v1/export?as=lan&format=csv", nil))).ReadAll())
 	name, insurance := slices.Index(table[0], "Họ và tên"), slices.Index(table[0], "Số thẻ BHYT")
+	hamlet, household := slices.Index(table[0], "Thôn"), slices.Index(table[0], "Hộ số")
 	rows := make(map[string][][]string)
 	for _, row := range table[1:] {
 		if rows[row[name]] = append(rows[row[name]], row); c.w.model.Named(row[name]) == nil {
@@ -41,6 +81,10 @@ func (c *commune) compareBook() string {
 		case want.Count != 1 || want.Doubled:
 		case got[0][0] != strconv.Itoa(c.AreaOf(want.Home)):
 			return fmt.Sprintf("%s: got %s in area %s, want %d", c, p.Name, got[0][0], c.AreaOf(want.Home))
+		case got[0][hamlet] != c.HamletOf(c.AreaOf(want.Home)):
+			return fmt.Sprintf("%s: got %s in %s, want %s", c, p.Name, got[0][hamlet], c.HamletOf(c.AreaOf(want.Home)))
+		case len(rows[want.Home.Name]) == 0 || got[0][household] != rows[want.Home.Name][0][household]:
+			return fmt.Sprintf("%s: got %s in household %s, want that of %s", c, p.Name, got[0][household], want.Home.Name)
 		case want.Insurance != "" && got[0][insurance] != want.Insurance:
 			return fmt.Sprintf("%s: got the insurance number %q for %s, want %s", c, got[0][insurance], p.Name, want.Insurance)
 		}
@@ -51,76 +95,99 @@ func (c *commune) compareBook() string {
 // A report has the figures of a report's JSON.
 type report struct {
 	Rows []struct {
-		Code  string
-		Value int
+		Code, Formula string
+		Value         int
 	}
 	Balance []struct {
-		Term  string
-		Total int
+		Term        string
+		Sign, Total int
 	}
 }
 
-func (r report) String() string { return fmt.Sprint(r.Rows, r.Balance) }
-
-func reportRoute(month time.Time) string {
-	return "GET /v1/report?format=json&period=" + month.Format("2006-01")
-}
-
-func (c *commune) report(month time.Time) report {
-	return decode[report](c.command(reportRoute(month), nil))
-}
-
-func (c *commune) checkTally(month time.Time) {
-	r, got := c.report(month), make(map[string]int)
+func (r report) String() string {
+	var b strings.Builder
+	for _, row := range r.Rows {
+		fmt.Fprint(&b, row.Code, "=", row.Value, " ")
+	}
 	for _, term := range r.Balance {
-		got[term.Term] = term.Total
+		fmt.Fprint(&b, term.Term, "=", term.Total, " ")
 	}
-	want := c.Tally(month)
-	if merged := want["end"] - got["end"]; 0 < merged && merged <= c.EarlyMerges(month) {
+	return b.String()
+}
+
+// figures returns the rows by their formulas, and the balance by its terms.
+func (r report) figures() map[string]int {
+	n := make(map[string]int)
+	for _, row := range r.Rows {
+		n[row.Formula] = row.Value
+	}
+	for _, term := range r.Balance {
+		n[term.Term] = term.Total
+	}
+	return n
+}
+
+func reportRoute(p model.Period) string {
+	return fmt.Sprint("GET /v1/report?format=json&period=", p)
+}
+
+func (c *commune) report(p model.Period) report {
+	return decode[report](c.command(reportRoute(p), nil))
+}
+
+// checkTally checks a report that is open or has just been signed, and returns it.
+func (c *commune) checkTally(p model.Period) report {
+	r, want := c.report(p), c.Tally(p)
+	got := r.figures()
+	if merged := want["end"] - got["end"]; 0 < merged && merged <= c.EarlyMerges(p.To) {
 		want["end"] -= merged
 	}
-	for term, n := range want {
-		if total, ok := got[term]; !ok || total != n {
-			violate(ruleTally, "%s, %s: got %v, want %v", c, month.Format("2006-01"), r.Balance, want)
+	if before := model.PeriodOf(p.From.AddDate(0, -1, 0), p.Months()); !before.To.Before(opened) {
+		want["start"] = c.report(before).figures()["end"]
+	}
+	for _, name := range slices.Sorted(maps.Keys(want)) {
+		if n, ok := got[name]; !ok || n != want[name] {
+			violate(ruleTally, "%s, %s, %s: got %d, want %d", c, p, name, n, want[name])
 		}
 	}
-}
-
-func (w *world) months() (list []time.Time) {
-	for month := opened; !month.After(w.today); month = month.AddDate(0, 1, 0) {
-		list = append(list, month)
+	sum := got["start"]
+	for _, term := range r.Balance {
+		sum += term.Sign * term.Total
 	}
-	return list
+	if sum != got["end"] {
+		violate(ruleTally, "%s, %s: got the balance %v, want one that adds up", c, p, r.Balance)
+	}
+	return r
 }
 
-// checkReports checks each month's report, and that the hub computes the same from its replica.
+// checkReports checks each period's report, and that the hub computes the same from its replica.
 func (c *commune) checkReports() {
-	for _, e := range c.Live() {
-		if e.Kind != model.Sign {
-			continue
-		}
-		if got := c.report(e.Month).String(); got != e.Value {
-			violate(ruleSigned, "%s, %s: got %s, want %s", c, e.Month.Format("2006-01"), got, e.Value)
-		}
-	}
-	for _, month := range c.w.months() {
-		if !month.Before(c.FirstOpen()) {
-			c.checkTally(month)
+	for _, p := range c.w.periods() {
+		want := c.Signed(p)
+		if want == "" {
+			want = c.checkTally(p).String()
+		} else if got := c.report(p).String(); got != want {
+			violate(ruleSigned, "%s", differ(c.String(), p, got, want))
 		}
 		c.w.await(ruleLevels, func() string {
-			return differ(fmt.Sprint(c, " at the hub"), month, decode[report](c.w.atHub(fmt.Sprint(reportRoute(month), "&station=", c.number), nil)).String(), c.report(month).String())
+			return differ(fmt.Sprint(c, " at the hub"), p, decode[report](c.w.atHub(fmt.Sprint(reportRoute(p), "&station=", c.number), nil)).String(), want)
 		})
 	}
 }
 
-func differ(where string, month time.Time, got, want string) string {
+// differ returns the figures in which two reports differ, or "".
+func differ(where string, p model.Period, got, want string) string {
 	if got == want {
 		return ""
 	}
-	return fmt.Sprintf("%s, %s: got %s, want %s", where, month.Format("2006-01"), got, want)
+	only := func(a, b string) []string {
+		return slices.DeleteFunc(strings.Fields(a), func(s string) bool { return slices.Contains(strings.Fields(b), s) })
+	}
+	return fmt.Sprintf("%s, %s: got %s, want %s", where, p, only(got, want), only(want, got))
 }
 
-// checkQuestions checks that a station asks about each person whom the books count wrongly.
+// checkQuestions checks that a station asks about each person whom the books count wrongly, and that
+// none says so of another person.
 func (w *world) checkQuestions() {
 	var open []*model.Person
 	for _, p := range w.model.Persons {
@@ -147,10 +214,22 @@ func (w *world) checkQuestions() {
 		}
 		return fmt.Sprintf("%s %s: got no question at any station, want one", open[0].Name, w.model.Miscounted(open[0]))
 	})
+	for _, c := range w.stations {
+		w.await(ruleEnds, func() string {
+			for _, q := range c.questions(c.as(head)) {
+				if q.aboutCount() && w.model.CountsOnce(q.person) {
+					w.notify()
+					c.sync()
+					return fmt.Sprintf("%s: got the question %q about %s, want none", c, q.kind, q.person.Name)
+				}
+			}
+			return ""
+		})
+	}
 }
 
-// checkLevels compares the sums of district, hub and nation with the stations' reports, in the months that
-// all of a level's stations have signed.
+// checkLevels compares the sums of district, hub and nation with the stations' reports, in the periods that
+// all of a level's stations have signed. The hub also adds up the others.
 func (w *world) checkLevels() {
 	type level struct {
 		name     string
@@ -165,18 +244,18 @@ func (w *world) checkLevels() {
 		levels = append(levels, level{"the nation", w.stations, w.atNation})
 	}
 	for _, l := range levels {
-		for _, month := range w.months() {
-			if slices.ContainsFunc(l.stations, func(c *commune) bool { return !month.Before(c.FirstOpen()) }) {
-				break
+		for _, p := range w.periods() {
+			if l.name != "the hub" && slices.ContainsFunc(l.stations, func(c *commune) bool { return c.Signed(p) == "" }) {
+				continue
 			}
 			want := make(map[string]int)
 			for _, c := range l.stations {
-				c.report(month).addTo(want)
+				c.report(p).addTo(want)
 			}
 			w.await(ruleLevels, func() string {
 				got := make(map[string]int)
-				decode[report](l.report(reportRoute(month))).addTo(got)
-				problem := differ(l.name, month, fmt.Sprint(got), fmt.Sprint(want))
+				decode[report](l.report(reportRoute(p))).addTo(got)
+				problem := differ(l.name, p, fmt.Sprint(got), fmt.Sprint(want))
 				for _, c := range l.stations {
 					if problem != "" {
 						c.sync()
@@ -193,6 +272,11 @@ func (r report) addTo(sum map[string]int) {
 		sum[row.Code] += row.Value
 	}
 	for _, term := range r.Balance {
-		sum[term.Term] += term.Total
+		if strings.HasPrefix(term.Term, "moved_") { // between the parts of a divided book
+			sum["moved"] += term.Sign * term.Total
+		} else {
+			sum[term.Term] += term.Total
+		}
 	}
+	maps.DeleteFunc(sum, func(_ string, n int) bool { return n == 0 }) // a report omits some empty terms
 }

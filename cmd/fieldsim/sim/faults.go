@@ -2,13 +2,16 @@ package sim
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"tramxa/appliance/lib/vfs"
@@ -19,11 +22,14 @@ import (
 
 // Transport and its faults. A fault lasts until the next check.
 
+// sync requires that a station with a route to the hub delivers, whatever other faults are in force.
 func (t *turn) sync() string {
 	if !t.reachable() {
 		return ""
 	}
-	if problem := t.commune.sync(); problem != "" {
+	if t.skew == 0 {
+		t.deliver()
+	} else if problem := t.commune.sync(); problem != "" {
 		return refusal + problem
 	}
 	return "done"
@@ -73,15 +79,38 @@ func (t *turn) damage() string {
 		t.kill()
 	}
 	t.shutDown()
+	result := t.damageFile(t.dir, func(name string) bool {
+		return !strings.HasPrefix(name, "journal/") && name != config.FileName && !strings.HasPrefix(name, "slips/")
+	})
+	t.start()
+	for _, c := range t.w.stations {
+		c.rows() // an unreadable block makes every station of this process verify its view
+	}
+	return result
+}
+
+// damageDistrict damages one of the files that wait at the stopped district server, or its state.
+func (t *turn) damageDistrict() string {
+	t.w.district.shutDown()
+	defer t.w.startDistrict()
+	return t.damageFile(t.w.district.dir, func(name string) bool {
+		return strings.HasPrefix(name, "spool/") || name == "district-state.json" || name == "summaries.db"
+	})
+}
+
+func (t *turn) damageFile(dir string, fits func(name string) bool) string {
 	var names []string
-	check(fs.WalkDir(os.DirFS(t.dir), ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() && !strings.HasPrefix(name, "journal/") && name != config.FileName && !strings.HasPrefix(name, "slips/") {
+	check(fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() && fits(name) {
 			names = append(names, name)
 		}
 		return err
 	}))
 	name := choose(t, names, func(name string) string { return name })
-	path, how := filepath.Join(t.dir, name), []string{"deleted", "zeroed", "halved"}[t.roll("how", 3)]
+	if name == "" {
+		return ""
+	}
+	path, how := filepath.Join(dir, name), []string{"deleted", "zeroed", "halved"}[t.roll("how", 3)]
 	switch size := must(os.Stat(path)).Size(); how {
 	case "deleted":
 		check(os.Remove(path))
@@ -90,7 +119,6 @@ func (t *turn) damage() string {
 	default:
 		check(os.Truncate(path, size/2))
 	}
-	t.start()
 	return name + " " + how
 }
 
@@ -166,6 +194,82 @@ func (t *turn) stopNode() string {
 	}
 	n.shutDown()
 	return n.config.ID
+}
+
+// duringSend saves an arrival, starts to send it, and calls fault a few milliseconds later.
+func (t *turn) duringSend(fault func()) string {
+	result := t.arrival()
+	ctx, cancel := context.WithTimeout(t.w.ctx, 300*time.Millisecond)
+	defer cancel()
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	sending.Go(func() { _, _ = command(ctx, t.dir, "POST /v1/sync", nil) }) // the next check shows any harm
+	time.Sleep(time.Duration(t.roll("delay", 40)) * time.Millisecond)
+	fault()
+	return "after " + result
+}
+
+// killLeader kills the hub's leader, or all nodes, while the station sends, and starts them again.
+func (t *turn) killLeader() string {
+	w := t.w
+	if w.hubRuns() < 2 {
+		return ""
+	}
+	victims := []*hubNode{w.leader()}
+	if t.roll("all", 4) == 0 {
+		victims = slices.DeleteFunc(slices.Clone(w.hub.nodes), func(n *hubNode) bool { return n.node == nil })
+	}
+	result := t.duringSend(func() {
+		for _, n := range victims {
+			n.kill()
+		}
+	})
+	for _, n := range victims {
+		w.startNode(n)
+	}
+	return fmt.Sprint(len(victims), " killed ", result)
+}
+
+// isolateNode cuts a hub node, usually the leader, off from the others while the station sends.
+func (t *turn) isolateNode() string {
+	n := t.w.hub.nodes[t.number-1]
+	if t.w.hubRuns() >= 2 && t.roll("leader", 3) > 0 {
+		n = t.w.leader()
+	}
+	return n.config.ID + " " + t.duringSend(func() { t.w.isolate(n, true) })
+}
+
+// killDistrict stops the district server's disk while the station sends, and loses what the server has not synced.
+func (t *turn) killDistrict() string {
+	d := &t.w.district
+	if t.direct() {
+		t = &turn{t.w.stations[2], t.pick}
+	}
+	d.disk.stopAfter(t.roll("writes", 12))
+	result := t.duringSend(func() {})
+	d.disk.stopAfter(0)
+	d.shutDown()
+	d.disk.loseUnsynced()
+	t.w.startDistrict()
+	return result
+}
+
+// replaceNode follows the manual after a hub node has lost its disk: a node with a new name takes its addresses.
+func (t *turn) replaceNode() string {
+	w, n := t.w, t.w.hub.nodes[t.number-1]
+	if slices.ContainsFunc(w.hub.nodes, func(other *hubNode) bool { return other != n && !other.serves() }) {
+		return ""
+	}
+	n.kill()
+	w.isolate(n, false)
+	old := n.config.ID
+	n.dir = w.newNodePath("node")
+	n.config.ID = fmt.Sprint("n", w.files)
+	n.config.Peers[t.number-1].ID = n.config.ID // the nodes share the list
+	must(hubnode.Init(n.dir, w.hub.ca, n.config))
+	w.startNode(n)
+	w.atHub("POST /v1/members?"+url.Values{"remove": {old}, "id": {n.config.ID}, "raft": {n.config.Raft}, "link": {n.config.Link}}.Encode(), nil)
+	return old + " by " + n.config.ID
 }
 
 func (t *turn) backUpHub() string {

@@ -36,18 +36,29 @@ func complaint(s *session) string {
 	return refusal + fmt.Sprintf("%.200s", text)
 }
 
-// record fills in the form at path. If the station confirms the save, it adds e to the model.
+// record fills in the form at path. If the station confirms the save, it adds e to the model. A station without
+// a fault may refuse only an annulment or amendment, on which later entries may depend.
 func (t *turn) record(path string, e model.Entry, typed ...string) string {
 	action, _, _ := strings.Cut(path, "?")
-	s := t.clerk().visit(path)
+	s := t.clerk()
+	if s.fetch(path); s.URL.Path == "/dang-nhap" {
+		s.visit("/").fetch(path)
+	}
 	if len(browser.FindAll(s.Page, browser.Attr("action", action))) == 0 || !s.Try(action, typed...) || s.URL.Path == action {
+		// A restored station lacks some forms until the hub has told it the data level.
+		if !t.faulty && t.skew == 0 && t.replaced == nil && e.Kind != model.Undo && e.Kind != model.Amend {
+			violate(ruleAccept, "%s: got %q, want a save of %s for %s", t.commune, complaint(s), e.Kind, e.Person.Name)
+		}
 		return complaint(s)
 	}
 	if page, ok := strings.CutPrefix(s.URL.Path, "/da-luu/"); ok && e.Kind != model.Undo {
 		e.Page = page
 	}
-	added := t.add(e)
-	return fmt.Sprintf("%s, %s, %s %s", e.Person.Name, e.Kind, added.Day.Format(time.DateOnly), e.Value)
+	return describe(t.add(e))
+}
+
+func describe(e *model.Entry) string {
+	return strings.TrimSpace(fmt.Sprintf("%s, %s, %s %s", e.Person.Name, e.Kind, e.Day.Format(time.DateOnly), e.Value))
 }
 
 // member is true for a living person other than a head, with one record.
@@ -67,7 +78,7 @@ func (t *turn) matchable(p *model.Person) bool {
 func (t *turn) household() *model.Person {
 	var heads []*model.Person
 	for _, p := range t.w.model.Persons {
-		if p.Head && t.Record(p).Count > 0 {
+		if p.Head && t.Record(p).Home == p {
 			heads = append(heads, p)
 		}
 	}
@@ -78,25 +89,25 @@ func sexOf(p *model.Person) string { return map[bool]string{true: "male", false:
 
 // eventDay is today, or for a person without a history sometimes a month earlier.
 func (t *turn) eventDay(p *model.Person) time.Time {
-	if last := t.Record(p).Last; last.Kind == model.Listed && last.Day.Equal(opened) && t.w.model.BooksOf(p) == 1 && t.replaced == nil && t.roll("late", 3) == 0 {
+	if last := t.Record(p).Last; last.Kind == model.Listed && t.LastDay(p, nil).Equal(opened) && t.w.model.BooksOf(p) == 1 && t.replaced == nil && t.roll("late", 3) == 0 {
 		return t.w.today.AddDate(0, 0, -30)
 	}
 	return t.w.today
 }
 
 func (t *turn) birth() string {
-	child := t.newborn()
-	mother := t.person(func(p *model.Person, r model.Record) bool { return p.Mother && r.Count == 1 && !r.Doubled })
+	mother := t.wife(t.mayDeliver)
 	if mother == nil {
 		return ""
 	}
-	return t.record("/ghi/sinh?nguoi="+t.row(mother).id, model.Entry{Kind: model.Birth, Person: child, Home: t.Record(mother).Home},
+	child, id := t.newborn(), t.row(mother).id
+	return t.record("/ghi/sinh?nguoi="+id, model.Entry{Kind: model.Birth, Person: child, Other: mother, Home: t.Record(mother).Home}, "child.mother", id,
 		"child.name", child.Name, "child.sex", sexOf(child), "child.born", t.day(), "child.relation", otherRelation)
 }
 
 func (t *turn) newborn() *model.Person {
 	p := t.w.model.Stranger(t.pick)
-	p.Born, p.Number = t.w.today, ""
+	p.Born, p.Number, p.Single = t.w.today, "", false
 	return p
 }
 
@@ -222,6 +233,18 @@ func (t *turn) move() string {
 		"into", into.area+"-"+into.household, "date", t.day(), "persons.rel."+id, otherRelation)
 }
 
+// split makes an adult the head of a new household.
+func (t *turn) split() string {
+	p := t.person(func(p *model.Person, r model.Record) bool {
+		return member(p, r) && t.matchable(p) && t.w.model.BooksOf(p) == 1 && p.Born.AddDate(18, 0, 0).Before(opened)
+	})
+	if p == nil || t.replaced != nil {
+		return ""
+	}
+	p.Head = true
+	return t.record("/ghi/tach-ho?nguoi="+t.row(p).id, model.Entry{Kind: model.Move, Person: p, Home: p, Area: t.AreaOf(t.Record(p).Home)}, "date", t.day())
+}
+
 func (t *turn) correction() string {
 	p := t.person(func(_ *model.Person, r model.Record) bool { return r.Count == 1 && !r.Doubled })
 	number := fmt.Sprintf("64%08d", t.hash(p.Name))
@@ -239,5 +262,33 @@ func (t *turn) undo() string {
 }
 
 func (t *turn) annul(path string, e *model.Entry) string {
-	return t.record(path, model.Entry{Kind: model.Undo, Person: e.Person, Undoes: e, Value: "of " + string(e.Kind)}, "reason", "ghi nhầm")
+	const reason = "annul.wrong" // one of the fixed reasons for health data
+	return t.record(path, model.Entry{Kind: model.Undo, Person: e.Person, Other: e.Other, Undoes: e, Value: "of " + string(e.Kind)}, "reason", reason)
+}
+
+// amend gives a person's last event another date after the entries before it. It prefers events of signed months.
+func (t *turn) amend() string {
+	kinds := []model.Kind{model.Death, model.Departure, model.Arrival, model.Marriage, model.Method, model.Pregnancy, model.Checkup}
+	fits := func(p *model.Person, r model.Record) bool {
+		return r.Last != nil && r.Last.Page != "" && slices.Contains(kinds, r.Last.Kind) && r.Last.Other == nil && !r.Doubled && !t.LastDay(p, nil).After(t.Dated(r.Last).Day)
+	}
+	p := t.person(func(p *model.Person, r model.Record) bool {
+		return fits(p, r) && t.Dated(r.Last).Month.Before(t.FirstOpen())
+	})
+	if p == nil {
+		p = t.person(fits)
+	}
+	if p == nil || t.replaced != nil {
+		return ""
+	}
+	e := t.Record(p).Last
+	after := slices.MaxFunc([]time.Time{opened, t.LastDay(p, e), t.LastDay(e.Home, nil)}, time.Time.Compare)
+	days := int(t.w.today.Sub(after).Hours() / 24)
+	day := t.w.today.AddDate(0, 0, -t.roll("day", max(days, 1)))
+	if days < 1 || day.Equal(t.Dated(e).Day) {
+		return ""
+	}
+	link := t.clerk().visit("/da-luu/" + e.Page).Find(browser.Attr("href", "/dinh-chinh/"))
+	return t.record(browser.Get(link, "href"), model.Entry{Kind: model.Amend, Person: p, Amends: e, Day: day, Value: "of " + string(e.Kind)},
+		"date", day.Format(dayLayout))
 }

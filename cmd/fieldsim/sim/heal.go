@@ -41,6 +41,9 @@ func (c *commune) atHub() hubnode.StationResponse {
 func (w *world) heal() {
 	w.district.line.setCut(false)
 	w.district.uplink.setCut(false)
+	for _, n := range w.hub.nodes {
+		w.isolate(n, false)
+	}
 	w.startHub()
 	for _, c := range w.stations {
 		for i := range c.cables {
@@ -76,6 +79,7 @@ func (c *commune) deliver() {
 		}
 		return fmt.Sprintf("%s: got %d records at the hub, want %d; the fleet page says %q (%s); %s", c, there.Watermark, here.Saved, there.State, there.Level, problem)
 	})
+	c.era = c.w.hub.era
 	c.awaitPages()
 }
 
@@ -88,7 +92,7 @@ func (c *commune) admit() {
 	}
 	w.atDistrict("POST /v1/district/sync", nil)
 	kept := max(uint64(c.atHub().Watermark), c.backupSaved)
-	if kept < old.acked && w.hub.era == 0 {
+	if kept < old.acked && w.hub.era == old.era {
 		violate(ruleSaved, "%s: got %d records at the hub, want the %d that the lost PC showed as received", c, kept, old.acked)
 	}
 	branch := slices.Clone(c.Entries[old.entries:])
@@ -101,7 +105,9 @@ func (c *commune) admit() {
 		c.deliver()
 		s := c.as(head).visit("/ghi-lai")
 		for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
-			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool { return slices.Contains(branch, e) && browser.Says(e.Person.Name)(left) })
+			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool {
+				return slices.Contains(branch, e) && e.Person != nil && browser.Says(e.Person.Name)(left)
+			})
 			w.count("reported as lost", done)
 		}
 		if len(browser.FindAll(s.Page, browser.Attr("action", "/ghi-lai"))) > 0 {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -24,6 +25,7 @@ import (
 // A hubCluster is the province's three nodes.
 type hubCluster struct {
 	nodes  []*hubNode
+	mesh   map[[2]string]*cable // by the raft addresses of its ends
 	ca     string
 	pin    identity.Pin
 	keys   hubbackup.Keys
@@ -35,6 +37,7 @@ type hubNode struct {
 	config   config.Hub
 	dir      string
 	node     *hubnode.Node // nil if it is stopped
+	isolated bool          // from the other nodes, but not from the stations
 	stop     func()
 	operator *session
 }
@@ -51,9 +54,15 @@ func (w *world) createHub(upgrade bool) {
 	for _, p := range peers {
 		n := &hubNode{config: config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: w.freeAddress(), Peers: peers}, dir: w.newNodePath(p.ID)}
 		n.operator, h.nodes = newSession(n.config.Page, head), append(h.nodes, n)
-		w.cleanup = append(w.cleanup, n.shutDown)
+		w.cleanup = append(w.cleanup, n.kill)
 		if !upgrade {
 			must(hubnode.Init(n.dir, h.ca, n.config))
+		}
+	}
+	h.mesh = make(map[[2]string]*cable)
+	for _, from := range peers {
+		for _, to := range peers {
+			h.mesh[[2]string{from.Raft, to.Raft}] = new(cable)
 		}
 	}
 	units := "province_code,province,commune_code,kind,name\n"
@@ -75,22 +84,48 @@ func (w *world) createHub(upgrade bool) {
 // startHub starts the nodes that are stopped.
 func (w *world) startHub() {
 	for _, n := range w.hub.nodes {
-		if n.node != nil {
-			continue
+		if n.node == nil {
+			w.startNode(n)
 		}
-		check(w.hub.keys.Save(n.dir))
-		node, err := hubnode.Open(w.ctx, n.dir, n.config, hubnode.Tuning{
-			Times:      hub.Timeouts{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
-			BlockCache: 2 << 20, IndexCache: 1 << 20, LogSegment: 1 << 20, WatchDisk: -1, Now: w.now,
-		}, w.log)
-		if err != nil {
-			violate(ruleStart, "hub node %s: %v", n.config.ID, err)
-		}
-		pages := must(hubnode.ServePages(n.dir, node, false, io.Discard, w.log))
-		stopControl := must(control.Serve(n.dir, hubnode.Handler(node)))
-		n.node, n.stop = node, func() { stopControl(); pages.Close() }
 	}
 	w.leader()
+}
+
+func (w *world) startNode(n *hubNode) {
+	check(w.hub.keys.Save(n.dir))
+	node, err := hubnode.Open(w.ctx, n.dir, n.config, hubnode.Tuning{
+		Times:      hub.Timeouts{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
+		BlockCache: 2 << 20, IndexCache: 1 << 20, LogSegment: 1 << 20, WatchDisk: -1, Now: w.now,
+		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+			return w.hub.mesh[[2]string{n.config.Raft, addr}].dial(ctx, "tcp", addr)
+		},
+	}, w.log)
+	if err != nil {
+		violate(ruleStart, "hub node %s: %v", n.config.ID, err)
+	}
+	pages := must(hubnode.ServePages(n.dir, node, false, io.Discard, w.log))
+	stopControl := must(control.Serve(n.dir, hubnode.Handler(node)))
+	n.node, n.stop = node, func() { stopControl(); pages.Close() }
+}
+
+// isolate cuts a node off from the others, or reconnects it.
+func (w *world) isolate(n *hubNode, isolated bool) {
+	n.isolated = isolated
+	for _, from := range w.hub.nodes {
+		for _, to := range w.hub.nodes {
+			w.hub.mesh[[2]string{from.config.Raft, to.config.Raft}].setCut(from != to && (from.isolated || to.isolated))
+		}
+	}
+}
+
+func (n *hubNode) serves() bool { return n.node != nil && !n.isolated }
+
+// kill stops the node without a handover, and without saving what it has computed.
+func (n *hubNode) kill() {
+	if n.node != nil {
+		_ = n.node.Kill() // the next start shows any harm
+		n.shutDown()
+	}
 }
 
 func (n *hubNode) shutDown() {
@@ -101,10 +136,10 @@ func (n *hubNode) shutDown() {
 	}
 }
 
-// hubRuns returns the number of running nodes.
+// hubRuns returns the number of nodes that run and are not isolated.
 func (w *world) hubRuns() (count int) {
 	for _, n := range w.hub.nodes {
-		if n.node != nil {
+		if n.serves() {
 			count++
 		}
 	}
@@ -115,7 +150,7 @@ func (w *world) hubRuns() (count int) {
 func (w *world) leader() (leader *hubNode) {
 	w.await(ruleStart, func() string {
 		for _, leader = range w.hub.nodes {
-			if leader.node != nil && leader.node.IsLeader() && leader.node.HasDocuments() {
+			if leader.serves() && leader.node.IsLeader() && leader.node.HasDocuments() {
 				return ""
 			}
 		}
@@ -138,7 +173,8 @@ func (w *world) restoreHub() {
 	h := &w.hub
 	var peers []hub.Peer
 	for _, n := range h.nodes {
-		n.shutDown()
+		n.kill()
+		w.isolate(n, false)
 		peers = append(peers, hub.Peer{ID: n.config.ID, Raft: n.config.Raft, Link: n.config.Link})
 	}
 	for _, n := range h.nodes {
@@ -159,6 +195,7 @@ type districtServer struct {
 	dir, backup  string
 	address      string // as the stations know it
 	line, uplink cable
+	disk         *disk
 	node         *districtnode.Node
 	operator     *session
 }
@@ -182,8 +219,9 @@ func (w *world) createDistrict() {
 
 func (w *world) startDistrict() {
 	d := &w.district
+	d.disk = newDisk()
 	var err error
-	if d.node, err = districtnode.Open(d.dir, districtnode.Options{Log: w.log, Now: w.now, NetDial: d.uplink.dial}); err == nil {
+	if d.node, err = districtnode.Open(d.dir, districtnode.Options{Log: w.log, Now: w.now, NetDial: d.uplink.dial, FS: d.disk}); err == nil {
 		err = d.node.Start(context.WithoutCancel(w.ctx), nil, io.Discard)
 	}
 	if err != nil {

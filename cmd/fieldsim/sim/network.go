@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -10,10 +11,13 @@ import (
 	"syscall"
 )
 
+// DefaultPort is the default of Options.Port.
+const DefaultPort = 27300
+
 // freeAddress returns an unused loopback address. Nodes restart on their addresses, so these lie below
 // the ports that the system assigns.
 func (w *world) freeAddress() string {
-	const first, count = 25000, 1000
+	first, count := cmp.Or(w.Port, DefaultPort), 100
 	for range count {
 		addr := fmt.Sprint("127.0.0.1:", first+rand.IntN(count))
 		if w.addresses[addr] {
@@ -67,7 +71,7 @@ func (c *cable) dial(ctx context.Context, network, addr string) (net.Conn, error
 
 // forward returns an address that leads to target through c.
 func (w *world) forward(c *cable, target string) string {
-	l := must(net.Listen("tcp", "127.0.0.1:0"))
+	l := must(net.Listen("tcp", w.freeAddress()))
 	w.cleanup = append(w.cleanup, func() { l.Close(); c.setCut(true) })
 	go func() {
 		for {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,7 +12,7 @@ import (
 	"tramxa/cmd/internal/browser"
 )
 
-// The work on lists, areas and months. A restored station does none of it before it is admitted.
+// The work on lists, areas and borders. A restored station does none of it before it is admitted.
 
 // list imports the opening list again, however stale it is, with one more household. The officer rejects
 // every difference that the page asks about, except that household.
@@ -58,6 +59,35 @@ func (t *turn) list() string {
 	// The page proposes the first open month, and the area in which most of the row's neighbors live today.
 	t.add(model.Entry{Kind: model.Listed, Person: p, Home: p, Area: must(strconv.Atoi(t.row(p).area)), Day: t.FirstOpen()})
 	return p.Name + " is new"
+}
+
+// deathList compares the book with the civil registry's list of deaths, which has all that the book has and
+// one more, and accepts the events that the page finds clear.
+func (t *turn) deathList() string {
+	p := t.person(func(p *model.Person, r model.Record) bool { return member(p, r) && !r.Doubled && r.Exit == nil })
+	if p == nil || t.replaced != nil || t.skew != 0 {
+		return ""
+	}
+	rows := [][]string{{"DANH SÁCH ĐĂNG KÝ KHAI TỬ"}, {"Họ và tên", "Giới tính", "Ngày sinh", "Số định danh", "Ngày chết"}}
+	for _, e := range append(t.Live(), &model.Entry{Kind: model.Death, Person: p, Day: t.w.today}) {
+		if q := e.Person; e.Kind == model.Death && !t.Record(q).Doubled {
+			rows = append(rows, []string{q.Name, map[bool]string{true: "Nam", false: "Nữ"}[q.Male], q.Born.Format(dayLayout), q.Number, t.Dated(e).Day.Format(dayLayout)})
+		}
+	}
+	const path = "/so-danh-sach"
+	s := t.as(head).visit(path)
+	s.Upload(path+"/tep", fmt.Sprint("khai-tu-", t.pick, ".csv"), csvOf(rows))
+	t.awaitForm(s, path+"/nguon")
+	s.Submit(s.Form(path+"/nguon"), "nguon", "civil_registry", "tu", opened.Format(dayLayout), "den", t.day())
+	t.awaitForm(s, path+"/luu")
+	result := complaint(s)
+	if forms := browser.FindAll(s.Page, browser.Attr("action", path+"/ghi")); len(forms) > 0 {
+		s.Submit(forms[0]).Expect("Đã ghi")
+		t.add(model.Entry{Kind: model.Death, Person: p})
+		result = p.Name + " dies"
+	}
+	s.Submit(s.Form(path + "/bo"))
+	return result
 }
 
 // awaitForm reloads the page until it has a form.
@@ -113,7 +143,7 @@ func (t *turn) reassign() string {
 func (t *turn) transfer() string {
 	home := t.household()
 	from := t.AreaOf(home)
-	stays := func(p *model.Person) bool { return p.Head && p != home && t.AreaOf(p) == from }
+	stays := func(p *model.Person) bool { return p.Head && p != home && t.Record(p).Home == p && t.AreaOf(p) == from }
 	if t.replaced != nil || !slices.ContainsFunc(t.w.model.Persons, stays) {
 		return ""
 	}
@@ -126,51 +156,78 @@ func (t *turn) transfer() string {
 	return fmt.Sprint("the household of ", home.Name, " to area ", to)
 }
 
-// hamlet renames a hamlet.
-func (t *turn) hamlet() string {
+// changeHamlet opens a page about one of the hamlets, and saves its form with the first checkbox ticked.
+func (t *turn) changeHamlet(area int, change string, areas ...int) string {
 	if t.replaced != nil {
 		return ""
 	}
-	s := t.as(head).visit("/thon")
-	links := browser.FindAll(s.Page, browser.Attr("href", "/thon/"), func(n *node) bool { return strings.HasSuffix(browser.Get(n, "href"), "doi-ten") })
+	s, old := t.as(head).visit("/thon"), t.HamletOf(area)
+	line := s.Find(browser.Tag("tr"), func(n *node) bool { return strings.HasPrefix(browser.TextOf(n), old+" ") })
+	path, _, _ := strings.Cut(browser.Get(s.FindIn(line, browser.Attr("href", "/thon/")), "href"), "?")
 	name := fmt.Sprint("Thôn Mới ", t.pick)
-	if !s.Open(browser.Get(links[t.roll("hamlet", len(links))], "href")).Try("/thon/", "name", name, "date", t.day()) {
+	typed := []string{"name", name, "date", t.day()}
+	if s.fetch(path + "?viec=" + change); s.Status != http.StatusOK {
 		return complaint(s)
 	}
-	return name
+	if boxes := browser.FindAll(s.Form(path), browser.Attr("type", "checkbox")); len(boxes) > 0 {
+		typed = append(typed, browser.Get(boxes[0], "name"), browser.Get(boxes[0], "value"))
+	}
+	if !s.Try(path, typed...) {
+		return complaint(s)
+	}
+	for _, area := range areas {
+		t.add(model.Entry{Kind: model.Hamlet, Area: area, Value: name})
+	}
+	return fmt.Sprint("areas ", areas, " in ", name)
+}
+
+func (t *turn) oneHamlet() bool { return t.HamletOf(1) == t.HamletOf(2) }
+
+func (t *turn) renameHamlet() string {
+	if area := 1 + t.roll("area", model.Areas); !t.oneHamlet() {
+		return t.changeHamlet(area, "doi-ten", area)
+	}
+	return t.changeHamlet(1, "doi-ten", 1, 2)
+}
+
+func (t *turn) mergeHamlets() string {
+	if t.oneHamlet() {
+		return ""
+	}
+	return t.changeHamlet(1+t.roll("area", model.Areas), "nhap", 1, 2)
+}
+
+func (t *turn) splitHamlet() string {
+	if !t.oneHamlet() {
+		return ""
+	}
+	return t.changeHamlet(1, "tach", 1)
+}
+
+// changeBorder enters a change of today at the hub, which refuses one that conflicts with earlier changes.
+func (t *turn) changeBorder(kind, to, list string, from ...string) string {
+	if t.w.hubRuns() < 2 {
+		return ""
+	}
+	_, err := command(t.w.ctx, t.w.leader().dir, "POST /v1/borders", map[string]any{"kind": kind, "from": from, "to": to, "list": list, "day": t.day()})
+	if err != nil {
+		return refusal + err.Error()
+	}
+	return fmt.Sprint(from, " to ", to)
 }
 
 // border makes the commune a ward, or the ward a commune.
 func (t *turn) border() string {
-	if t.w.hubRuns() < 2 {
-		return ""
-	}
-	to := t.Code + map[bool]string{false: " Phường ", true: " Xã "}[t.ward] + t.Name
-	_, err := command(t.w.ctx, t.w.leader().dir, "POST /v1/borders", map[string]any{"kind": "rename", "from": []string{t.Code}, "to": to, "day": t.day()})
-	if err != nil {
-		return refusal + err.Error()
-	}
 	t.ward = !t.ward
-	return to
+	return t.changeBorder("rename", t.Code+map[bool]string{true: " Phường ", false: " Xã "}[t.ward]+t.Name, "", t.Code)
 }
 
-// sign signs the first open month, if it is over.
-func (t *turn) sign() string {
-	month := t.FirstOpen()
-	if t.replaced != nil || !month.Before(model.MonthOf(t.w.today)) {
-		return ""
-	}
-	t.checkTally(month)
-	s := t.as(head).visit("/thang/khoa?ky=" + month.Format("2006-01"))
-	if len(browser.FindAll(s.Page, browser.Attr("action", "/thang/khoa"))) == 0 || !s.Try("/thang/khoa", "truong-tram", users[0].name) {
-		return complaint(s)
-	}
-	t.add(model.Entry{Kind: model.Sign, Day: month, Value: t.report(month).String()})
-	return month.Format("2006-01")
+// mergeCommunes merges the commune and the next one into a new commune. Both keep their stations.
+func (t *turn) mergeCommunes() string {
+	return t.changeBorder("merge", fmt.Sprint(24000+t.number, " Xã Ia Hợp ", t.number), "", t.Code, t.w.stations[t.number%3].Code)
 }
 
-// wait lets up to 20 days pass.
-func (t *turn) wait() string {
-	t.w.travel(t.w.today.AddDate(0, 0, 5+t.roll("days", 16)))
-	return t.w.today.Format(time.DateOnly)
+// splitCommune makes the second area a commune of its own, which stays in the station's book.
+func (t *turn) splitCommune() string {
+	return t.changeBorder("split", fmt.Sprint(24100+t.number, " Xã Ia Tách ", t.number), "2", t.Code)
 }

@@ -15,6 +15,11 @@ type question struct {
 	card   *node
 }
 
+// aboutCount reports whether q says that the books count a person wrongly. The others are about moves.
+func (q question) aboutCount() bool {
+	return slices.Contains([]string{"doubt", "died", "died_twice", "lost"}, q.kind)
+}
+
 // questions returns the cards of all tabs.
 func (c *commune) questions(s *session) (list []question) {
 	for _, tab := range browser.FindAll(s.visit("/di-den").Page, browser.Attr("href", "/di-den?loai="), func(n *node) bool { return n.Parent.Data == "nav" }) {
@@ -43,7 +48,7 @@ func (c *commune) reachable() bool {
 		return false
 	}
 	for i, n := range w.hub.nodes {
-		if c.direct() && n.node != nil && !c.cables[i].isCut() {
+		if c.direct() && n.serves() && !c.cables[i].isCut() {
 			return true
 		}
 	}
@@ -81,7 +86,7 @@ func (t *turn) answer() string {
 	for _, n := range browser.FindAll(s.FindIn(q.card, browser.Attr("class", "acts")), browser.Attr("class", "btn")) {
 		switch link := browser.Get(n, "href"); {
 		case n.Data == "button" && slices.Contains([]string{"2", "3"}, browser.Get(n, "value")):
-			options = append(options, n) // is rarer, because it ends the checks of the person
+			options = append(options, n) // is rarer, because it may end the checks of the person
 		case n.Data == "button" || strings.HasPrefix(link, "/huy/") || strings.Contains(link, "?nguoi="):
 			options = append(options, n, n, n)
 		}
@@ -96,6 +101,11 @@ func (t *turn) follow(s *session, q question, option *node) string {
 	switch link := browser.Get(option, "href"); {
 	case strings.HasPrefix(link, "/huy/"):
 		exit := t.Record(q.person).Exit
+		for _, e := range t.Live() { // a person who has returned may have two records
+			if e.Person == q.person && link == "/huy/"+e.Page {
+				exit = e
+			}
+		}
 		if exit == nil {
 			return refusal + "the entry is annulled already"
 		}
@@ -113,11 +123,9 @@ func (t *turn) follow(s *session, q question, option *node) string {
 		e.Kind, e.Home = model.Arrival, t.household()
 		home := t.row(e.Home)
 		typed = append(typed, "ho", home.area+"-"+home.household, "ngay", t.day(), browser.Get(s.FindIn(q.card, browser.Attr("name", "qh.")), "name"), otherRelation)
-	case "1":
-		e.Kind = model.Claim
-	default:
-		if e.Kind = model.Waiver; slices.Contains([]string{"doubt", "died", "died_twice"}, q.kind) {
-			e.Kind = model.Denial
+	default: // "two persons" ends nothing, because the personal numbers are equal
+		if e.Kind = model.Claim; typed[1] != "1" && !q.aboutCount() {
+			e.Kind = model.Waiver
 		}
 	}
 	s.Submit(q.card, typed...)

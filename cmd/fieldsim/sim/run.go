@@ -1,5 +1,3 @@
-// Package sim runs a province of real stations, a district server and a hub in one process, does random work
-// and faults there, and compares the result with package model. See DESIGN.md.
 package sim
 
 import (
@@ -21,6 +19,7 @@ import (
 type Options struct {
 	Timeout time.Duration // how long the province may take to reach an expected state
 	Old     string        // the program of release 4f50703, for stories with Upgrade
+	Port    int           // the first of the 100 loopback ports that the nodes may use
 	Steps   io.Writer     // receives each step; may be nil
 	Log     io.Writer     // receives the nodes' logs; may be nil
 	Counts  *Counts       // may be nil
@@ -30,6 +29,7 @@ type Options struct {
 const (
 	ruleSaved   = "a confirmed save is in the book once"
 	ruleOnce    = "a person counts once or is asked about"
+	ruleEnds    = "a question ends when the books agree"
 	ruleTally   = "a report equals the tally"
 	ruleSigned  = "a signed report does not change"
 	ruleLevels  = "the levels add up"
@@ -37,6 +37,7 @@ const (
 	ruleStatus  = "no page answers 5xx"
 	ruleLink    = "no link leads to 404"
 	ruleScope   = "no role sees a person outside its scope"
+	ruleAccept  = "a sound station accepts valid work"
 	ruleStart   = "a node starts"
 	ruleCommand = "a command succeeds"
 	rulePage    = "a page has what the officer needs"
@@ -106,9 +107,13 @@ func Run(ctx context.Context, story Story, o Options) (played Story, err error) 
 	}
 	w.heal()
 	w.checkAll()
+	years := w.today.Sub(start).Hours() / 24 / 365.25
+	w.signAll()
+	w.heal()
+	w.checkFigures()
 	if o.Counts != nil {
 		o.Counts.Runs++
-		o.Counts.StationYears += float64(len(w.stations)) * w.today.Sub(start).Hours() / 24 / 365.25
+		o.Counts.StationYears += float64(len(w.stations)) * years
 	}
 	return played, nil
 }
@@ -170,13 +175,20 @@ func (w *world) count(action string, outcome int) {
 	}
 }
 
-// Print writes the counts as a table.
+// Print writes the counts as a table, and their sums.
 func (c *Counts) Print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "action\tdone\trefused\tskipped")
 	for _, name := range slices.Sorted(maps.Keys(c.Steps)) {
 		n := c.Steps[name]
 		fmt.Fprintf(w, "%s\t%d\t%d\t%d\n", name, n[done], n[refused], n[skipped])
+	}
+	for i, list := range [][]action{work, faults} {
+		sum, rarest := 0, slices.MinFunc(list, func(a, b action) int { return c.Steps[a.name][done] - c.Steps[b.name][done] })
+		for _, a := range list {
+			sum += c.Steps[a.name][done]
+		}
+		fmt.Fprintf(w, "%d %s of %d kinds; the rarest is %s, with %d\n", sum, []string{"actions", "faults"}[i], len(list), rarest.name, c.Steps[rarest.name][done])
 	}
 	fmt.Fprintf(w, "%d runs passed, with %.1f station-years\n", c.Runs, c.StationYears)
 	return w.Flush()

@@ -6,14 +6,19 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 )
 
 func play(t *testing.T, story Story) Story {
-	played, err := Run(t.Context(), story, Options{Timeout: 2 * time.Minute})
+	var counts Counts
+	played, err := Run(t.Context(), story, Options{Timeout: 2 * time.Minute, Counts: &counts})
 	if err != nil {
 		t.Fatalf("got %v, want no violation in\n%s", err, played)
+	}
+	if counts.Steps[withNation][skipped] > 0 {
+		t.Skip("skipped: PostgreSQL is not installed")
 	}
 	return played
 }
@@ -28,7 +33,7 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
-// TestStories replays the stories of known faults. Each of their steps must have a subject.
+// TestStories replays the stories of known faults. Each of their steps must be done.
 func TestStories(t *testing.T) {
 	names, _ := filepath.Glob("testdata/*.txt") // the pattern is valid
 	if len(names) == 0 {
@@ -46,7 +51,7 @@ func TestStories(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, step := range play(t, story).Steps {
-				if step.Result == "skipped" {
+				if step.Result == "skipped" || strings.HasPrefix(step.Result, refusal) {
 					t.Errorf("got %v, want it done", step)
 				}
 			}

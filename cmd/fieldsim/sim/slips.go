@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -16,34 +17,74 @@ import (
 	"tramxa/service/node/station"
 )
 
-// slipRow chooses a death for an area whose slip of this month is empty. It returns the slip's address and the row.
-func (t *turn) slipRow() (p *model.Person, slip string, values url.Values) {
-	p = t.person(func(p *model.Person, r model.Record) bool { return member(p, r) && !r.Doubled })
-	if p == nil || t.replaced != nil || t.faulty {
-		return nil, "", nil
-	}
-	home, s := t.row(p), t.as(head).visit("/phieu-thu-tin?ky="+t.w.today.Format("2006-01"))
-	slip = browser.Get(s.Find(browser.Tag("a"), browser.Says("Địa bàn "+home.area), browser.Attr("href", "/phieu-thu-tin/")), "href")
-	if t.slips[slip] {
-		return nil, "", nil
-	}
-	t.slips[slip] = true
-	return p, slip, url.Values{"ho": {home.household}, "nguoi": {p.Name}, "date": {t.day()}}
+// A slipRow is an event as a collaborator writes it on a slip.
+type slipRow struct {
+	model.Entry
+	slip   string // the address
+	table  int
+	values url.Values
 }
 
-// approve approves a slip with the death of p.
-func (t *turn) approve(slip string, p *model.Person) string {
-	s := t.as(head).visit(slip)
-	if !strings.Contains(s.Text(), p.Name) {
-		violate(ruleSaved, "%s: got a slip without the death of %s, want that row", t.commune, p.Name)
+// slipRow chooses an event for an area whose slip of this month is empty, or nil.
+func (t *turn) slipRow() *slipRow {
+	if t.replaced != nil || t.faulty {
+		return nil
+	}
+	r := &slipRow{table: []int{1, 3, 4, 5, 7}[t.roll("table", 5)]}
+	var typed []string
+	var about *model.Person // is in the household
+	switch r.table {
+	case 1:
+		if about = t.wife(t.mayDeliver); about != nil {
+			child := t.newborn()
+			r.Entry = model.Entry{Kind: model.Birth, Person: child, Other: about, Home: t.Record(about).Home}
+			typed = []string{"child.name", child.Name, "child.sex", sexOf(child), "child.born", t.day(), "child.relation", otherRelation, "nguoi", about.Name}
+		}
+	case 3:
+		if about = t.person(func(p *model.Person, r model.Record) bool { return member(p, r) && !r.Doubled }); about != nil {
+			r.Entry, typed = model.Entry{Kind: model.Death, Person: about}, []string{"nguoi", about.Name}
+		}
+	case 4:
+		about = t.household()
+		r.Entry = model.Entry{Kind: model.Arrival, Person: t.w.model.Stranger(t.pick), Home: about}
+		typed = t.memberFields(r.Person, r.Person.Number, "from", outside)
+	case 5:
+		if about = t.person(func(p *model.Person, r model.Record) bool { return member(p, r) && t.matchable(p) }); about != nil {
+			r.Entry, typed = model.Entry{Kind: model.Departure, Person: about}, []string{"persons", about.Name, "to", outside}
+		}
+	case 7:
+		if about = t.wife(func(r model.Record) bool { return !r.Pregnant }); about != nil {
+			r.Entry, typed = model.Entry{Kind: model.Method, Person: about, Value: model.Coil}, []string{"nguoi", about.Name, "method", model.Coil}
+		}
+	}
+	if about == nil {
+		return nil
+	}
+	home, s := t.row(about), t.as(head).visit("/phieu-thu-tin?ky="+t.w.today.Format("2006-01"))
+	r.slip = browser.Get(s.Find(browser.Tag("a"), browser.Says("Địa bàn "+home.area), browser.Attr("href", "/phieu-thu-tin/")), "href")
+	if t.slips[r.slip] {
+		return nil
+	}
+	t.slips[r.slip] = true
+	r.values = url.Values{"ho": {home.household}, "date": {t.day()}}
+	for pair := range slices.Chunk(typed, 2) {
+		r.values.Set(pair[0], pair[1])
+	}
+	return r
+}
+
+// approve approves the slip that has r.
+func (t *turn) approve(r *slipRow) string {
+	s := t.as(head).visit(r.slip)
+	if !strings.Contains(s.Text(), r.Person.Name) {
+		violate(ruleSaved, "%s: got a slip without %s, want that row of table %d", t.commune, r.Person.Name, r.table)
 	}
 	for _, value := range []string{"xong", "duyet"} {
 		if buttons := browser.FindAll(s.Page, browser.Tag("button"), browser.Attr("value", value)); len(buttons) > 0 {
-			if s.Submit(formOf(buttons[0]), "viec", value); s.Status != http.StatusOK || s.URL.Path == slip {
+			if s.Submit(formOf(buttons[0]), "viec", value); s.Status != http.StatusOK || s.URL.Path == r.slip {
 				return complaint(s)
 			}
-			t.add(model.Entry{Kind: model.Death, Person: p})
-			return p.Name + " dies"
+			return describe(t.add(r.Entry))
 		}
 	}
 	s.Fail("no button approves the slip")
@@ -51,30 +92,30 @@ func (t *turn) approve(slip string, p *model.Person) string {
 }
 
 func (t *turn) slip() string {
-	p, slip, values := t.slipRow()
-	if p == nil {
+	r := t.slipRow()
+	if r == nil {
 		return ""
 	}
-	for name, value := range map[string]string{"viec": "dong", "bang": "3", "ten": "r1", "thay": "0", "du": "1"} {
-		values.Set(name, value)
+	for name, value := range map[string]string{"viec": "dong", "bang": fmt.Sprint(r.table), "ten": "r1", "thay": "0", "du": "1"} {
+		r.values.Set(name, value)
 	}
 	s := t.as(head)
-	if s.Load(s.Client.PostForm(s.Site+slip, values)); s.Status != http.StatusOK {
+	if s.Load(s.Client.PostForm(s.Site+r.slip, r.values)); s.Status != http.StatusOK {
 		return complaint(s)
 	}
-	return t.approve(slip, p)
+	return t.approve(r)
 }
 
-// phone pairs a new phone, and sends a slip with a death from it through the hub's mailbox.
+// phone pairs a new phone, and sends a slip from it through the hub's mailbox.
 func (t *turn) phone() string {
 	if !t.reachable() {
 		return ""
 	}
-	p, slip, values := t.slipRow()
-	if p == nil {
+	r := t.slipRow()
+	if r == nil {
 		return ""
 	}
-	w, area := t.w, t.AreaOf(t.Record(p).Home)
+	w, area := t.w, t.AreaOf(cmp.Or(r.Home, t.Record(r.Person).Home))
 	t.deliver()
 	invitation := decode[station.PhoneInvitation](t.command("POST /v1/phones?as=lan&user="+t.Collaborator(area), nil))
 	handler := must(phonesite.New(phonesite.Options{Mailboxes: w.leader().node.Hub}))
@@ -116,10 +157,10 @@ func (t *turn) phone() string {
 	month := phone.Book.Month
 	check(month.UnmarshalText([]byte(w.today.Format("2006-01"))))
 	filled := phone.Slip(phone.Book.Areas[i].ID, month)
-	phone.Put(filled, "r1", 3, values)
+	phone.Put(filled, "r1", r.table, r.values)
 	exchange(must(phone.Send(filled)), func() string {
 		return map[bool]string{true: "the phone's slip has got no response"}[phone.Status(phone.Book.Areas[i].ID, month) == nil]
 	})
 	t.command(fmt.Sprint("POST /v1/phones/close?as=lan&id=", invitation.ID), nil)
-	return t.approve(slip, p)
+	return t.approve(r)
 }

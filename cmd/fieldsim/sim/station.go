@@ -30,7 +30,7 @@ import (
 // users has the role of each login at a station. The head is user 1, and the collaborators are 2 and 3.
 var users = []struct{ login, name, role string }{
 	{head, "Trạm Trưởng", "head"}, {"blin", "Cộng Một", "collaborator"}, {"hoa", "Cộng Hai", "collaborator"},
-	{"minh", "Viên Chức", "officer"}, {"tuan", "Kỹ Thuật", "technician"},
+	{"minh", "Viên Chức", "officer"}, {"tuan", "Kỹ Thuật", "technician"}, {"kiem", "Kiểm Tra", "auditor"},
 }
 
 // A commune is a book and the station that keeps it.
@@ -43,6 +43,7 @@ type commune struct {
 	cables   [3]cable // to each hub node
 	disk     *disk
 	skew     time.Duration // of the PC's clock
+	era      int           // of the hub when the station last delivered
 	ward     bool          // the commune has been renamed
 	faulty   bool          // the disk is low or about to stop
 	stop     func()        // nil if the station is stopped
@@ -59,6 +60,7 @@ type commune struct {
 
 // A replacement describes the time when a PC was lost.
 type replacement struct {
+	era     int      // of the hub when the old PC last delivered
 	acked   uint64   // what the old PC showed as received by the hub
 	entries int      // the length of the book
 	courier [][]byte // the old PC's files
@@ -230,7 +232,7 @@ func (c *commune) backUp() {
 
 // restore replaces the PC by a new one, and does there what 'tramxa restore --key' does with the last backup.
 func (c *commune) restore() {
-	c.replaced = &replacement{acked: c.status().Acked, entries: len(c.Entries), courier: c.courier}
+	c.replaced = &replacement{era: c.era, acked: c.status().Acked, entries: len(c.Entries), courier: c.courier}
 	c.kill()
 	for _, e := range c.Entries {
 		e.Hidden = e.Saved > c.backupSaved

@@ -84,7 +84,7 @@ func Parse(r io.Reader) (s Story, err error) {
 			var step Step
 			_, err := fmt.Sscan(line, &step.Action, &step.Station, &step.Pick)
 			if err != nil || actionNamed(step.Action) == nil || step.Station < 1 || step.Station > 3 || step.Pick < 0 || step.Pick > 999 {
-				return s, fmt.Errorf("line %d: got %q, want an action of cmd/fieldsim/sim/DESIGN.md, a station from 1 to 3 and a number below 1000", n, line)
+				return s, fmt.Errorf("line %d: got %q, want a known action, a station from 1 to 3 and a number below 1000", n, line)
 			}
 			s.Steps = append(s.Steps, step)
 		}

@@ -46,14 +46,15 @@ func TestShrinkKeepsTheStepsThatMatter(t *testing.T) {
 	}
 }
 
-func TestManualListsEveryAction(t *testing.T) {
-	manual, err := os.ReadFile("DESIGN.md")
+func TestPackageCommentListsEveryAction(t *testing.T) {
+	doc, err := os.ReadFile("doc.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+	words := strings.FieldsFunc(string(doc), func(r rune) bool { return strings.ContainsRune(" ,;.\n", r) })
 	for _, a := range actions {
-		if !strings.Contains(string(manual), "`"+a.name+"`") {
-			t.Errorf("got DESIGN.md without the action %s, want all actions", a.name)
+		if !slices.Contains(words, a.name) {
+			t.Errorf("got doc.go without the action %s, want all actions", a.name)
 		}
 	}
 }

@@ -45,6 +45,7 @@ type Options struct {
 	Log      cliout.Logger
 	Now      func() time.Time  // nil: time.Now
 	NetDial  district.DialFunc // for the uplink; nil: net.Dialer
+	FS       vfs.FS            // for the forwarded files; nil: vfs.OS
 	Practice bool              // the data are synthetic, and every page says so
 
 	PC       *pc.PC            // nil: the hardware is not monitored
@@ -117,7 +118,7 @@ func (n *Node) open() error {
 	n.Server, err = district.Open(district.Options{
 		Dir: n.Dir, App: cliout.ReadVersion().Version, Metered: n.Config.Metered, Every: every, Reserve: n.Config.Reserve << 20,
 		Problems: n.problemCodes, Health: n.healthRecord, Summary: n.receiveSummary, SummaryState: n.summaries.state, OnRoster: n.copyOutlines,
-		Now: n.o.Now, NetDial: n.o.NetDial, Log: n.o.Log.For("district", n.Dir),
+		Now: n.o.Now, NetDial: n.o.NetDial, FS: n.o.FS, Log: n.o.Log.For("district", n.Dir),
 	})
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, district.ErrCredentials) {
 		return hint.Wrap(fmt.Errorf("the district's key is missing or damaged: %w", err),

@@ -89,6 +89,9 @@ type Tuning struct {
 	Now                     func() time.Time // defaults to time.Now
 	Disk                    vfs.FS           // see hub.Options
 
+	// Dial connects to another node; see hub.Options.
+	Dial func(ctx context.Context, addr string) (net.Conn, error)
+
 	// OpenBundle verifies release bundles. The default uses the keys built into this binary.
 	OpenBundle hub.BundleVerifier
 
@@ -127,7 +130,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	}
 	version := cliout.ReadVersion()
 	h, err := hub.Open(hub.Options{
-		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
+		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Dial: tune.Dial, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
 		Timeouts: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
 		Disk: tune.Disk, WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, PartsSyncEvery: tune.PartsSyncEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Program:   version.Version + " " + version.Commit,

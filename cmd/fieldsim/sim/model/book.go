@@ -10,23 +10,32 @@ type Kind string
 
 // The values of Kind. The four events are named like the terms of a report's balance.
 const (
-	Birth     Kind = "births"
+	Birth     Kind = "births" // Other is the mother
 	Death     Kind = "deaths"
 	Arrival   Kind = "arrivals"
 	Departure Kind = "departures" // Value is the other commune; "" outside the province
+
+	Marriage  Kind = "married"   // to Other, or to a person outside the commune
+	Divorce   Kind = "divorced"  // likewise
+	Method    Kind = "method"    // Person starts the contraceptive method with the code Value
+	NoMethod  Kind = "no method" // Person stops her method
+	Pregnancy Kind = "pregnancy"
+	Loss      Kind = "loss"    // of a pregnancy
+	Checkup   Kind = "checkup" // of an older person
 
 	Listed   Kind = "listed"   // by an imported list
 	Missed   Kind = "missed"   // added as a correction; a duplicate if the book has the person
 	Removal  Kind = "removal"  // removed as a correction
 	Merge    Kind = "merge"    // of two records of Person
-	Move     Kind = "move"     // into the household Home
+	Move     Kind = "move"     // into the household Home, which is new if Person is its head
 	Insured  Kind = "insured"  // Value is the new insurance number
-	Claim    Kind = "claim"    // an answer that the book is right about Person
-	Denial   Kind = "denial"   // an answer that two records are different persons
-	Waiver   Kind = "waiver"   // an answer that ends the search for a move's other half, or for a lost person
+	Claim    Kind = "claim"    // an answer that ends no question about Person
+	Waiver   Kind = "waiver"   // an answer that ends the search for a move's other half
 	Transfer Kind = "transfer" // of the household Home to Area
 	Assign   Kind = "assign"   // of Area to the collaborator Value
-	Sign     Kind = "sign"     // of Month; Value has the signed figures
+	Hamlet   Kind = "hamlet"   // Area belongs to the hamlet Value
+	Sign     Kind = "sign"     // of Period; Value has the signed figures
+	Amend    Kind = "amend"    // gives the entry Amends the date Day
 	Undo     Kind = "undo"
 )
 
@@ -37,10 +46,13 @@ var change = map[Kind]int{Listed: 1, Missed: 1, Birth: 1, Arrival: 1, Death: -1,
 type Entry struct {
 	Kind   Kind
 	Person *Person
+	Other  *Person
 	Home   *Person // the head of the household
 	Area   int
 	Value  string
 	Undoes *Entry
+	Amends *Entry
+	Period Period
 	Day    time.Time
 	Month  time.Time // the first day of the month in which it counts
 
@@ -62,22 +74,50 @@ type Book struct {
 // MonthOf returns the first day of a day's month.
 func MonthOf(day time.Time) time.Time { return day.AddDate(0, 0, 1-day.Day()) }
 
-// Add appends an entry. One that is dated in a signed month counts in the first open month.
+// Add appends an entry. One that is dated in a signed month counts in the first open month. An entry that
+// counts in a signed month stays there when it is amended, unless its new date is in a later month.
 func (b *Book) Add(e Entry) *Entry {
-	if e.Month = MonthOf(e.Day); e.Month.Before(b.FirstOpen()) {
-		e.Month = b.FirstOpen()
+	earliest := b.FirstOpen()
+	if e.Kind == Amend && b.Dated(e.Amends).Month.Before(earliest) {
+		earliest = b.Dated(e.Amends).Month
+	}
+	if e.Month = MonthOf(e.Day); e.Month.Before(earliest) {
+		e.Month = earliest
 	}
 	b.Entries = append(b.Entries, &e)
 	return &e
 }
 
-// Live returns the entries that are in force.
+// Dated returns the entry whose Day and Month apply to e: its last amendment, or e itself.
+func (b *Book) Dated(e *Entry) *Entry {
+	for _, a := range slices.Backward(b.Entries) {
+		if a.Amends == e && !a.Hidden {
+			return a
+		}
+	}
+	return e
+}
+
+// LastDay returns the latest date of the entries about p, other than skip.
+func (b *Book) LastDay(p *Person, skip *Entry) (day time.Time) {
+	for _, e := range b.Live() {
+		if e != skip && e.About(p) && b.Dated(e).Day.After(day) {
+			day = b.Dated(e).Day
+		}
+	}
+	return day
+}
+
+// About reports whether e names p.
+func (e *Entry) About(p *Person) bool { return p != nil && (e.Person == p || e.Other == p) }
+
+// Live returns the entries that are in force, without amendments and annulments.
 func (b *Book) Live() []*Entry {
 	undone := make(map[*Entry]bool)
 	for _, e := range b.Entries {
 		undone[e.Undoes] = undone[e.Undoes] || !e.Hidden
 	}
-	return slices.DeleteFunc(slices.Clone(b.Entries), func(e *Entry) bool { return e.Hidden || e.Kind == Undo || undone[e] })
+	return slices.DeleteFunc(slices.Clone(b.Entries), func(e *Entry) bool { return e.Hidden || e.Kind == Undo || e.Kind == Amend || undone[e] })
 }
 
 func (b *Book) last(match func(*Entry) bool) *Entry {
@@ -91,10 +131,23 @@ func (b *Book) last(match func(*Entry) bool) *Entry {
 
 // FirstOpen returns the first month that is not signed.
 func (b *Book) FirstOpen() time.Time {
-	if e := b.last(func(e *Entry) bool { return e.Kind == Sign }); e.Kind == Sign {
-		return e.Month.AddDate(0, 1, 0)
+	first := b.Opened
+	for _, e := range b.Entries {
+		if e.Kind == Sign && !e.Hidden && !e.Period.To.Before(first) {
+			first = e.Period.To.AddDate(0, 1, 0)
+		}
 	}
-	return b.Opened
+	return first
+}
+
+// Signed returns the figures of a period's last signed report, or "".
+func (b *Book) Signed(p Period) string {
+	return b.last(func(e *Entry) bool { return e.Kind == Sign && e.Period == p }).Value
+}
+
+// HamletOf returns the name of an area's hamlet.
+func (b *Book) HamletOf(area int) string {
+	return b.last(func(e *Entry) bool { return e.Kind == Hamlet && e.Area == area }).Value
 }
 
 // AreaOf returns the area of a head's household.
@@ -125,14 +178,20 @@ type Record struct {
 	Entered   *Entry // the last one that added a record
 	Doubled   bool   // the book has had two records at once
 	Waived    bool
-	Denied    bool
-	Hidden    bool // an entry about the person is hidden
+	Wed       *Entry // the last marriage, unless a divorce has followed
+	Method    string // in use
+	Pregnant  bool
+	Delivered time.Time // the day of the last birth or loss
+	Hidden    bool      // an entry about the person is hidden
 }
 
 // Record returns what b says about p.
 func (b *Book) Record(p *Person) (r Record) {
-	r.Hidden = slices.ContainsFunc(b.Entries, func(e *Entry) bool { return e.Hidden && e.Person == p })
+	r.Hidden = slices.ContainsFunc(b.Entries, func(e *Entry) bool { return e.Hidden && e.About(p) })
 	for _, e := range b.Live() {
+		if e.About(p) {
+			r.follow(e, p)
+		}
 		if e.Person != p {
 			continue
 		}
@@ -151,8 +210,6 @@ func (b *Book) Record(p *Person) (r Record) {
 			r.Exit = e
 		case Insured, Arrival, Missed:
 			r.Insurance = e.Value
-		case Denial:
-			r.Denied = true
 		case Waiver:
 			r.Waived = true
 		}
@@ -160,26 +217,19 @@ func (b *Book) Record(p *Person) (r Record) {
 	return r
 }
 
-// Tally returns the events of a month, and its closing population as "end".
-func (b *Book) Tally(month time.Time) map[string]int {
-	n := map[string]int{string(Birth): 0, string(Death): 0, string(Arrival): 0, string(Departure): 0, "end": 0}
-	for _, e := range b.Live() {
-		if _, event := n[string(e.Kind)]; event && e.Month.Equal(month) {
-			n[string(e.Kind)]++
-		}
-		if !e.Month.After(month) {
-			n["end"] += change[e.Kind]
-		}
-	}
-	return n
-}
-
-// EarlyMerges returns the number of later merges that may count in a month or before it.
-func (b *Book) EarlyMerges(month time.Time) (n int) {
-	for _, e := range b.Live() {
-		if e.Kind == Merge && e.Month.After(month) && !e.Earliest.After(month) {
-			n++
+// follow applies an entry to p's marriage, method and pregnancy.
+func (r *Record) follow(e *Entry, p *Person) {
+	switch {
+	case e.Kind == Marriage:
+		r.Wed = e
+	case e.Kind == Divorce:
+		r.Wed = nil
+	case e.Kind == Method:
+		r.Method, r.Pregnant = e.Value, false
+	case e.Kind == Pregnancy, e.Kind == NoMethod, e.Kind == Loss, e.Kind == Birth && e.Other == p:
+		r.Method, r.Pregnant = "", e.Kind == Pregnancy
+		if e.Kind == Loss || e.Kind == Birth {
+			r.Delivered = e.Day
 		}
 	}
-	return n
 }

@@ -19,6 +19,9 @@ type Person struct {
 	Male   bool
 	Head   bool // heads stay, so a head also identifies a household
 	Mother bool // a wife who may give birth
+	Single bool // an adult who had never married when the books opened
+
+	WasPregnant bool // in any book
 }
 
 // A Province has the books of three communes.
@@ -43,13 +46,15 @@ func New(seed uint64, opened time.Time) *Province {
 			sex := map[bool]int{false: 1}[f.Male]
 			f.Number = fmt.Sprintf("064%d%02d%06d", 2*(f.Born.Year()/100-19)+sex, f.Born.Year()%100, len(taken)*104729%1_000_000)
 		}
-		return &Person{Facts: f.Facts, Male: f.Male, Head: f == f.Home.Head, Mother: !f.Male && f.Spouse != nil && f.Age(opened) < 45}
+		return &Person{Facts: f.Facts, Male: f.Male, Head: f == f.Home.Head, Mother: !f.Male && f.Spouse != nil && f.Age(opened) < 45,
+			Single: f.Marital == families.Single && f.Age(opened) >= 20}
 	}
 	for i, name := range []string{"Ia Grai", "Chư Sê", "Đak Đoa"} {
 		c := families.New(seed+uint64(i)<<32, 14, Areas, opened.Year(), opened.Month())
 		b := &Book{Code: fmt.Sprint(23764 + 3*i), Name: name, Opened: opened}
 		for _, h := range c.Households() {
 			head := adopt(h.Head)
+			b.Add(Entry{Kind: Hamlet, Area: h.Area.Number, Value: h.Area.Hamlet, Day: opened})
 			for _, f := range h.Members {
 				p := head
 				if f != h.Head {
@@ -64,7 +69,7 @@ func New(seed uint64, opened time.Time) *Province {
 	for _, f := range families.New(^seed, 600, Areas, opened.Year(), opened.Month()).Residents() {
 		if age := f.Age(opened); age >= 20 && age < 70 {
 			p := adopt(f)
-			p.Head, p.Mother = false, false
+			p.Head, p.Mother, p.Single = false, false, true
 			v.strangers = append(v.strangers, p)
 		}
 	}
@@ -101,16 +106,13 @@ func (v *Province) BooksOf(p *Person) (n int) {
 }
 
 // Miscounted says how the books together count p wrongly, so that a question must name p. It returns ""
-// if they count p once, alive or dead, or if an officer's answer has ended the questions.
+// if they count p once, alive or dead, or if an officer's answer has ended the search for a move.
 func (v *Province) Miscounted(p *Person) string {
 	var alive, deaths, gone, expected int
 	waived := false
 	for _, b := range v.Books {
 		r := b.Record(p)
-		if waived = waived || r.Waived; r.Denied {
-			return ""
-		}
-		alive, deaths = alive+r.Count, deaths+r.Deaths
+		alive, deaths, waived = alive+r.Count, deaths+r.Deaths, waived || r.Waived
 		switch {
 		case r.Count > 0 || r.Exit == nil || r.Exit.Kind == Death:
 		case r.Exit.Kind == Removal:
@@ -128,7 +130,7 @@ func (v *Province) Miscounted(p *Person) string {
 		return fmt.Sprint("is counted ", alive, " times")
 	case deaths > 1:
 		return fmt.Sprint("has ", deaths, " deaths")
-	case alive+deaths == 0 && !waived && (expected > 0 || expected == 0 && gone > 1):
+	case alive+deaths == 0 && (expected > 0 && !waived || expected == 0 && gone > 1):
 		return "is alive and in no book"
 	}
 	return ""
@@ -136,3 +138,12 @@ func (v *Province) Miscounted(p *Person) string {
 
 // Everyone returns the persons of the books, and those whom Stranger can return.
 func (v *Province) Everyone() []*Person { return slices.Concat(v.Persons, v.strangers) }
+
+// CountsOnce reports whether the books together have one living record of p, or one death.
+func (v *Province) CountsOnce(p *Person) bool {
+	n := 0
+	for _, b := range v.Books {
+		n += b.Record(p).Count + b.Record(p).Deaths
+	}
+	return n == 1
+}

@@ -1,0 +1,63 @@
+// Package sim runs a province in one process, does random work and faults there, and compares the result with
+// package model. The command is 'fieldsim province'.
+//
+// The province has three stations, a district server, three hub nodes and, if the story asks for it and
+// PostgreSQL is installed, the nation. Station 1 reaches the hub, station 3 only the district, and station 2
+// both. Each book has about 20 persons, and the clock starts in November 2035. In a story with Upgrade,
+// release 0.3.0 (4f50703) creates the hub, the stations and their books.
+//
+// # Stories
+//
+// A step is an action, a station and a number that decides its choices. It takes its subject from the model's
+// present state, and is skipped if there is none. So steps can be removed, and a failure prints its story
+// shrunk. Keep that story in testdata, where TestStories replays it.
+//
+// The work:
+//
+//   - Forms: birth, death, departure, arrival, move, split, marriage, divorce, correction, amend, undo.
+//   - Health: method, stop-method, pregnancy, miscarriage, checkup.
+//   - Second records: double and merge within a book; duplicate and answer between books.
+//   - Other input: slip, phone, list, death-list.
+//   - Territory: reassign, transfer, hamlet, merge-hamlets, split-hamlet, border, merge-communes, split-commune.
+//   - Time: wait, month-end, sign, sign-quarter, sign-year, reissue.
+//   - Reading: browse, ask.
+//   - Operation: sync, courier, feed, backup, backup-district, backup-hub, backup-nation, finalize, check.
+//
+// The faults:
+//
+//   - Station: kill, power-cut, damage, lose-tail, low-disk, wrong-clock, restore.
+//   - Network: partition, one-node, isolate-node.
+//   - District: kill-district, damage-district, restore-district.
+//   - Hub and nation: stop-node, kill-leader, replace-node, restore-hub, restore-nation.
+//
+// A fault lasts until the next check, which ends all faults, admits restored PCs and checks the rules. Every
+// run ends with a check. It then goes to the next month, at least into the new year, signs every month,
+// quarter and year that is due, and checks the figures again.
+//
+// # Rules
+//
+//  1. Each book has the model's persons, in their households, areas and hamlets, and all hub nodes have the same
+//     replica of it. A save may be missing only if it never left a lost PC, or the page "Chưa vào sổ" lists it.
+//     A station without a fault accepts every valid form.
+//  2. A question at a station names each person who is counted twice, nowhere, or after death. Only an answer
+//     that ends the search for a move excuses a person who is in no book. No question calls a person miscounted
+//     whom the books count once.
+//  3. A month, quarter or year that is open or has just been signed has the model's population, households,
+//     vital events, marriages, methods, pregnancies and checks. It starts where the period before it ended, and
+//     its balance adds up. A signed report keeps every figure. The hub computes the same reports, and the sums of
+//     district, hub and nation equal those of the stations.
+//  4. A station's records reach the hub whenever it has a route to a majority of the nodes. The hub shows no
+//     station as good whose records have had no route for days.
+//  5. At every step, no page answers 5xx, no followed link leads to 404, and no page names a person outside the
+//     user's scope.
+//
+// # Limits
+//
+// The simulator uses pages and the routes of commands. It creates and restores nodes by the functions that the
+// commands call, and triggers the hub's matcher. The fsync of stations and of the district's forwarded files is
+// simulated; a killed hub node loses no write. Passwords are hashed cheaply.
+//
+// Heads of households never leave, and a restored station leaves alone the persons whose entries it lacks.
+// There are no screenings, lists of family planning, successor stations or second province. The only damage
+// to a journal is a lost tail, and only stations have wrong clocks or full disks.
+package sim

@@ -1,0 +1,128 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// A Period is a month, quarter or year, given by the first days of its first and last month.
+type Period struct{ From, To time.Time }
+
+// PeriodOf returns the period of 1, 3 or 12 months that contains a day.
+func PeriodOf(day time.Time, months int) Period {
+	from := MonthOf(day).AddDate(0, -(int(day.Month())-1)%months, 0)
+	return Period{from, from.AddDate(0, months-1, 0)}
+}
+
+// Months returns the length of p.
+func (p Period) Months() int { return int(p.To.Month()-p.From.Month()) + 1 }
+
+// String returns p as the product's commands read it.
+func (p Period) String() string {
+	switch p.Months() {
+	case 1:
+		return p.From.Format("2006-01")
+	case 3:
+		return fmt.Sprintf("%d-Q%d", p.To.Year(), p.To.Month()/3)
+	}
+	return p.From.Format("2006")
+}
+
+// The codes of the methods that every report counts.
+const (
+	Coil    = "1"
+	Implant = "7"
+)
+
+// The formulas of some rows of a report.
+const (
+	boys        = "births_male"
+	households  = "households"
+	pregnant    = "stock(women, pregnant)"
+	pregnancies = "persons(pregnancy_noticed, once)"
+	checkups    = "persons(health_checked, what 4, once)"
+)
+
+func started(method string) string {
+	return "persons(contraception_started, method " + method + ", how 1-2)"
+}
+func renewed(method string) string {
+	return "persons(contraception_started, method " + method + ", how 2)"
+}
+func stopped(method string) string { return "persons(contraception_stopped, method " + method + ")" }
+
+// Tally returns figures of a period's report, by the names of balance terms and the formulas of rows.
+func (b *Book) Tally(p Period) map[string]int {
+	n := make(map[string]int)
+	women, once := make(map[*Person]*Record), make(map[[2]any]bool)
+	count := func(name string, when bool) {
+		if when {
+			n[name]++
+		}
+	}
+	countOnce := func(name string, who *Person, when bool) {
+		if key := [2]any{name, who}; when && !once[key] {
+			once[key] = true
+			n[name]++
+		}
+	}
+	present, since, moved := make(map[*Person]int), make(map[*Person]time.Time), make(map[*Person]bool)
+	for _, e := range b.Live() {
+		if b.Dated(e).Month.After(p.To) {
+			continue
+		}
+		within := !b.Dated(e).Month.Before(p.From)
+		n["end"] += change[e.Kind]
+		present[e.Person] += change[e.Kind]
+		moved[e.Person] = moved[e.Person] || e.Kind == Arrival || e.Kind == Missed
+		count(string(e.Kind), within)
+		count(string(e.Kind), within && e.Other != nil && e.Kind != Birth)
+		count(boys, within && e.Kind == Birth && e.Person.Male)
+		countOnce(households, e.Person, e.Person != nil && e.Person == e.Home)
+		countOnce(pregnancies, e.Person, within && e.Kind == Pregnancy)
+		countOnce(checkups, e.Person, within && e.Kind == Checkup)
+
+		woman := e.Person
+		if e.Kind == Birth {
+			woman = e.Other
+		}
+		if women[woman] == nil {
+			women[woman] = new(Record)
+		}
+		r, before := women[woman], women[woman].Method
+		r.follow(e, woman)
+		count(started(e.Value), within && e.Kind == Method)
+		count(renewed(e.Value), within && e.Kind == Method && before == e.Value)
+		count(stopped(before), within && before != r.Method)
+		if e.Kind == Pregnancy {
+			since[woman] = b.Dated(e).Day
+		}
+	}
+	for woman, r := range women {
+		count(pregnant, r.Pregnant && present[woman] > 0 && !since[woman].AddDate(0, 0, 310).Before(p.To.AddDate(0, 1, -1)))
+	}
+
+	names := []string{"end", string(Birth), string(Death), string(Arrival), string(Departure), boys,
+		started(Coil), renewed(Coil), stopped(Coil), started(Implant), renewed(Implant), stopped(Implant)}
+	if p.Months() > 1 {
+		names = append(names, households, string(Marriage), string(Divorce), pregnancies, checkups)
+	} else if !slices.ContainsFunc(b.Entries, func(e *Entry) bool { return moved[e.Person] && e.Person.WasPregnant }) {
+		names = append(names, pregnant) // a handover may or may not carry a pregnancy
+	}
+	tally := make(map[string]int)
+	for _, name := range names {
+		tally[name] = n[name]
+	}
+	return tally
+}
+
+// EarlyMerges returns the number of later merges that may count in a month or before it.
+func (b *Book) EarlyMerges(month time.Time) (n int) {
+	for _, e := range b.Live() {
+		if e.Kind == Merge && e.Month.After(month) && !e.Earliest.After(month) {
+			n++
+		}
+	}
+	return n
+}

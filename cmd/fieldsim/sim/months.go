@@ -1,0 +1,94 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"tramxa/cmd/fieldsim/sim/model"
+	"tramxa/cmd/internal/browser"
+)
+
+// The passing of time, and the signing of reports.
+
+// periods returns the periods that have begun: the months, then the quarters, then the years.
+func (w *world) periods() (list []model.Period) {
+	for _, months := range []int{1, 3, 12} {
+		for day := opened; !day.After(w.today); day = day.AddDate(0, 1, 0) {
+			list = append(list, model.PeriodOf(day, months))
+		}
+	}
+	return slices.Compact(list)
+}
+
+// due returns the periods of up to a length that are over and not signed.
+func (c *commune) due(months int) []model.Period {
+	return slices.DeleteFunc(c.w.periods(), func(p model.Period) bool {
+		return p.Months() > months || !p.To.Before(model.MonthOf(c.w.today)) || c.Signed(p) != ""
+	})
+}
+
+// sign signs reports in order, and checks their figures. A restored station signs none before it is admitted.
+func (c *commune) sign(list ...model.Period) string {
+	if c.replaced != nil || len(list) == 0 {
+		return ""
+	}
+	for _, p := range list {
+		s := c.as(head).visit(fmt.Sprint("/thang/khoa?ky=", p))
+		if len(browser.FindAll(s.Page, browser.Attr("action", "/thang/khoa"))) == 0 || !s.Try("/thang/khoa", "truong-tram", users[0].name) {
+			return complaint(s)
+		}
+		c.add(model.Entry{Kind: model.Sign, Period: p, Value: c.checkTally(p).String()})
+	}
+	return fmt.Sprint(list)
+}
+
+// signMonth signs the first open month.
+func (t *turn) signMonth() string {
+	due := t.due(1)
+	return t.sign(due[:min(1, len(due))]...)
+}
+
+// signUpTo returns an action that signs a quarter or year, after the shorter periods that are due.
+func signUpTo(months int) func(*turn) string {
+	return func(t *turn) string {
+		if due := t.due(months); len(due) > 0 && due[len(due)-1].Months() == months {
+			return t.sign(due...)
+		}
+		return ""
+	}
+}
+
+// reissue signs a report again, with the corrections that were made since.
+func (t *turn) reissue() string {
+	signed := slices.DeleteFunc(t.w.periods(), func(p model.Period) bool { return t.Signed(p) == "" })
+	if len(signed) == 0 {
+		return ""
+	}
+	return t.sign(choose(t, signed, model.Period.String))
+}
+
+// signAll goes to the next month, or at least into the new year, and signs all that is due at every station.
+func (w *world) signAll() {
+	w.travel(slices.MaxFunc([]time.Time{model.MonthOf(w.today).AddDate(0, 1, 0), opened.AddDate(0, 3, 0)}, time.Time.Compare))
+	w.heal()
+	for _, c := range w.stations {
+		if result := c.sign(c.due(12)...); strings.HasPrefix(result, refusal) {
+			violate(ruleAccept, "%s: got %q, want all due reports signed", c, result)
+		}
+	}
+}
+
+// wait lets 5 to 20 days pass.
+func (t *turn) wait() string {
+	t.w.travel(t.w.today.AddDate(0, 0, 5+t.roll("days", 16)))
+	t.w.checkFleet()
+	return t.w.today.Format(time.DateOnly)
+}
+
+// monthEnd goes to the last day of the month, or to the first of the next.
+func (t *turn) monthEnd() string {
+	t.w.travel(model.MonthOf(t.w.today.AddDate(0, 0, 1)).AddDate(0, 1, -t.roll("eve", 2)))
+	return t.w.today.Format(time.DateOnly)
+}
