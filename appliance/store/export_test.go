@@ -141,6 +141,6 @@ func (s *Store) Dry(fn func(*Tx) error, summed bool) error {
 		if !summed {
 			g.reg.TrackChecksum(nil)
 		}
-		return errors.Join(fn(&Tx{g: g}), g.reg.Flush())
+		return errors.Join(fn(&Tx{g: g}), g.flush())
 	})
 }

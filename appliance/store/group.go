@@ -69,8 +69,9 @@ func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (CommittedRange,
 // group collects the commands whose records one append makes durable.
 type group struct {
 	s      *Store
-	txn    kv.Txn
-	sum    rowsum.Sum // of the rows as txn leaves them
+	txn    kv.Txn      // for reads
+	rows   []rowChange // set by flush
+	sum    rowsum.Sum  // of the register with these rows
 	reg    *register.Tx
 	next   journal.Seq
 	drafts []journal.Draft
@@ -92,7 +93,7 @@ func (s *Store) BeginImport() (end func()) {
 
 func (s *Store) newGroup() *group {
 	head, _ := s.lanes[journal.LaneRegister].Head()
-	g := &group{s: s, txn: s.view.write(), sum: s.view.sum, next: head + 1}
+	g := &group{s: s, txn: kv.Begin(s.view.db, stamp(s.view.seq()), false), sum: s.view.sum, next: head + 1}
 	g.reg = register.Begin(g.txn, s.origin.Station)
 	if s.imports.Load() > 0 {
 		g.reg.UseLookupCache(&s.view.lookups)
@@ -156,7 +157,11 @@ func (s *Store) group(reqs []*request) (n int, err error) {
 
 func (g *group) flush() (err error) {
 	defer recoverBadView(&err)
-	return g.reg.Flush()
+	if err := g.reg.FoldStale(g.reg.StaleEntities()); err != nil {
+		return err
+	}
+	g.rows, err = changedRows(g.reg)
+	return err
 }
 
 // complete delivers the results of the group's commands. The commit error err applies to the
@@ -242,7 +247,7 @@ func (g *group) commit() error {
 	if want := g.next - journal.Seq(len(g.drafts)); first != want {
 		panic(fmt.Sprintf("store: internal error: journal assigned sequence %d, the register expects %d", first, want))
 	}
-	if err := s.view.commit(g.txn, last, g.sum); err != nil {
+	if err := s.view.commit(g.rows, last, g.sum); err != nil {
 		// The records are durable in the journal, so the commands succeed regardless of the
 		// view. If the rebuild fails, the next command gets the error.
 		_ = s.repairView(err)

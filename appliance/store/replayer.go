@@ -36,6 +36,9 @@ func newReplayer(v *view, origin journal.Origin) *replayer {
 	f.txn = kv.Begin(v.db, f.at, false)
 	f.reg = register.Begin(f.txn, origin.Station)
 	f.reg.TrackChecksum(&f.sum)
+	if f.last == 0 { // otherwise filling the cache may take longer than the replay
+		f.reg.UseLookupCache(new(register.LookupCache))
+	}
 	return f
 }
 
@@ -70,9 +73,15 @@ func (f *replayer) flushIfFull() error {
 	if rows, bytes := f.reg.Buffered(); rows < maxBufferedRows && bytes < maxBufferedBytes || f.at+1 >= stamp(f.last) {
 		return nil
 	}
-	if err := f.write(f.at + 1); err != nil {
-		return err
+	rows, err := changedRows(f.reg)
+	if err == nil {
+		err = f.v.write(rows, f.at+1)
 	}
+	if err != nil {
+		return fmt.Errorf("write the folded rows: %w", err)
+	}
+	f.at++
+	f.v.db.SetDiscardTs(f.at)
 	f.txn.Discard()
 	f.txn = kv.Begin(f.v.db, f.at, false)
 	f.reg.Continue(f.txn)
@@ -87,38 +96,9 @@ func (f *replayer) finish() error {
 	if err := f.foldPending(); err != nil {
 		return err
 	}
-	if err := f.write(stamp(f.last)); err != nil {
+	rows, err := changedRows(f.reg)
+	if err != nil {
 		return err
 	}
-	return f.v.commit(kv.Begin(f.v.db, f.at, true), f.last, f.sum)
-}
-
-// write commits the buffered rows at timestamp at, in as many transactions as necessary.
-func (f *replayer) write(at uint64) error {
-	w := kv.Begin(f.v.db, f.at, true)
-	defer func() { w.Discard() }()
-	rows, bytes := 0, 0
-	err := f.reg.Spill(func(key, val []byte) error {
-		if rows, bytes = rows+1, bytes+len(key)+len(val); !f.v.fits(rows, bytes) {
-			if err := w.CommitAt(at, nil); err != nil {
-				return err
-			}
-			w = kv.Begin(f.v.db, f.at, true)
-			rows, bytes = 1, len(key)+len(val)
-		}
-		if val == nil {
-			return w.Delete(key)
-		}
-		return w.Set(key, val)
-	})
-	if err == nil {
-		err = w.CommitAt(at, nil)
-	}
-	if err != nil {
-		return fmt.Errorf("write the folded rows: %w", err)
-	}
-	f.at = at
-	f.v.db.SetDiscardTs(at)
-	f.v.freeIdleBuffers()
-	return nil
+	return f.v.commit(rows, f.last, f.sum)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
+	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/ristretto/v2/z"
 
 	"tramxa/appliance/journal"
@@ -51,12 +52,12 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 		WithSyncWrites(false). // durability comes from the journal
 		WithMemTableSize(size.MemTable).WithNumMemtables(2).
 		WithBaseTableSize(512 << 10). // a compaction holds up to 18 builders, each several times this size
-		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(4).WithNumCompactors(2).
+		WithNumLevelZeroTables(5).WithNumLevelZeroTablesStall(10).WithNumCompactors(2).
 		WithValueThreshold(1 << 20).WithValueLogFileSize(16 << 20).
 		WithBlockCacheSize(size.BlockCache).WithIndexCacheSize(size.IndexCache).
 		WithCompression(options.Snappy).
 		WithChecksumVerificationMode(options.OnBlockRead).WithVerifyValueChecksum(true).
-		WithNumVersionsToKeep(1).WithDetectConflicts(true).WithMetricsEnabled(false).
+		WithNumVersionsToKeep(1).WithDetectConflicts(false).WithMetricsEnabled(false).
 		WithNumGoroutines(2).WithCompactL0OnClose(true).
 		WithEncryptionKey(key).WithEncryptionKeyRotationDuration(math.MaxInt64). // always use the key from ensureDataKey
 		WithLogger(badgerLog{log})
@@ -137,21 +138,54 @@ func (v *view) read() (txn kv.Txn, seq journal.Seq, done func()) {
 	}
 }
 
-// write begins the next write transaction.
-func (v *view) write() kv.Txn { return kv.Begin(v.db, stamp(v.seq()), true) }
+// A rowChange is a row to write. A nil val deletes the row.
+type rowChange struct{ key, val []byte }
 
-// commit makes txn visible as the rows at sequence last, with checksum sum, and lets badger
-// discard versions that no reader needs.
-func (v *view) commit(txn kv.Txn, last journal.Seq, sum rowsum.Sum) error {
-	err := txn.Set(sumKey, sum.Encode(uint64(last)))
-	if err == nil {
-		err = txn.CommitAt(stamp(last), nil)
+// maxKey is badger's limit on a key's length, which only its transactions check.
+const maxKey = 65000
+
+// changedRows empties reg's write buffer, and returns its rows in key order.
+func changedRows(reg *register.Tx) ([]rowChange, error) {
+	n, _ := reg.Buffered()
+	rows := make([]rowChange, 0, n+1) // commit adds one
+	err := reg.Spill(func(key, val []byte) error {
+		if len(key) > maxKey {
+			return fmt.Errorf("a key of %d bytes is too long", len(key))
+		}
+		rows = append(rows, rowChange{key, val})
+		return nil
+	})
+	return rows, err
+}
+
+// tombstone is badger's mark of a deleted row, as in its backups.
+var tombstone = []byte{1}
+
+// write stores rows at timestamp at. It uses no transaction, because a transaction inserts its rows in
+// random order, which costs twice as much. Readers see no row before commit, and a view that was not closed
+// cleanly is discarded.
+func (v *view) write(rows []rowChange, at uint64) error {
+	l := kv.Badger(v.db).NewKVLoader(1)
+	row := pb.KV{Version: at}
+	for _, r := range rows {
+		if row.Key, row.Value, row.Meta = r.key, r.val, nil; r.val == nil {
+			row.Meta = tombstone
+		}
+		if err := l.Set(&row); err != nil {
+			return err
+		}
 	}
-	if err != nil {
+	defer v.freeIdleBuffers()
+	return l.Finish()
+}
+
+// commit writes rows and makes the result visible as the state at sequence last, with checksum sum. It lets
+// badger discard versions that no reader needs.
+func (v *view) commit(rows []rowChange, last journal.Seq, sum rowsum.Sum) error {
+	if err := v.write(append(rows, rowChange{sumKey, sum.Encode(uint64(last))}), stamp(last)); err != nil {
 		return fmt.Errorf("commit the view: %w", err)
 	}
 	v.sum = sum
-	v.freeIdleBuffers()
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.applied.Store(uint64(last))
@@ -172,9 +206,8 @@ func (v *view) freeIdleBuffers() {
 	}
 }
 
-// fits reports whether the given rows and bytes of keys and values fit in one transaction.
-// Badger adds 12 bytes per row (10 at commit) and one row for the transaction's end; the
-// checksum is a row too.
+// fits reports whether the given rows and bytes of keys and values fit in one of badger's batches, which
+// bounds the memory of a group. Badger adds 12 bytes per row, and the checksum is a row too.
 func (v *view) fits(rows, bytes int) bool {
 	return int64(rows)+3 < v.db.MaxBatchCount() && int64(bytes+12*rows)+128 < v.db.MaxBatchSize()
 }
