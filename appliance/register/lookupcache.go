@@ -21,7 +21,7 @@ type LookupCache struct {
 
 const (
 	filterBits = 1 << 23 // 1% false positives at 200,000 persons
-	maxShared  = 50_000  // rows
+	maxShared  = 90_000  // rows; a ward has about 30,000 birthdays and 50,000 names
 )
 
 // filteredTables lists the tables in a LookupCache.
@@ -77,8 +77,9 @@ func (c *LookupCache) put(key, val []byte) {
 	if bytes.IndexByte(filteredTables, key[4]) < 0 {
 		return
 	}
-	// Only a row that is written twice is worth keeping. A kept row must follow every write.
-	if t := table(key[4]); c.probe(key, true) && (t == tabName || t == tabBorn) {
+	c.probe(key, true)
+	// A kept row must follow every write.
+	if t := table(key[4]); t == tabName || t == tabBorn {
 		if _, kept := c.shared[string(key)]; kept || len(c.shared) < maxShared {
 			c.shared[string(key)] = val
 		}

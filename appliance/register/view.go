@@ -80,7 +80,7 @@ func (v *View) Person(id population.ID) *population.Person {
 
 // Household returns the state of a household.
 func (v *View) Household(id population.ID) *population.Household {
-	if v.refuses(id) {
+	if v.refuses(id) || id == 0 {
 		return nil
 	}
 	h, err := state(v.book.rows, tabHousehold, id, parseHousehold)

@@ -137,7 +137,21 @@ func tidy(s string) string {
 	if len(s) > 4*maxCell {
 		s = s[:4*maxCell]
 	}
-	return strings.TrimSpace(norm.NFC.String(s))
+	if !isComposed(s) {
+		s = norm.NFC.String(s)
+	}
+	return strings.TrimSpace(s)
+}
+
+// isComposed reports whether s has only characters that precede the combining marks, and precomposed Latin letters.
+// It is several times as fast as package norm.
+func isComposed(s string) bool {
+	for _, r := range s {
+		if r >= 0x300 && (r < 0x1E00 || r > 0x1EFF) {
+			return false
+		}
+	}
+	return true
 }
 
 // A sheetBuilder encodes the rows of a sheet compactly and enforces the limits on a file's size.

@@ -1,9 +1,6 @@
 package cellvalue
 
-import (
-	"slices"
-	"strings"
-)
+import "strings"
 
 // IsBlank reports whether s is empty or a placeholder such as "không có" or "-". A lone zero counts
 // as a placeholder, so readers of numbers must check for it first.
@@ -16,7 +13,12 @@ func IsBlank(s string) bool {
 	}
 	switch c := s[0] | 0x20; {
 	case c >= 'a' && c <= 'z':
-		return slices.ContainsFunc(nothing, func(w string) bool { return w[0] == c && strings.EqualFold(s, w) })
+		for _, w := range nothing {
+			if len(w) == len(s) && w[0] == c && strings.EqualFold(s, w) {
+				return true
+			}
+		}
+		return false
 	case s[0] >= '1' && s[0] <= '9':
 		return false
 	}
