@@ -40,8 +40,8 @@ func TestUpdatedHamletSeriesEqualRecounted(t *testing.T) {
 			opening := m.Opening()
 			b.write(opening...)
 			var before, wantBefore hamletSeries
-			for i := range 100 {
-				per := muddletest.Start + population.Period(i/7)
+			for i := range 80 {
+				per := muddletest.Start + population.Period(i/6)
 				hamlet := []string{"", "Thôn 1", "Thôn 2", "Thôn 3"}[rnd.IntN(4)]
 				switch rnd.IntN(12) {
 				case 0:
@@ -63,7 +63,7 @@ func TestUpdatedHamletSeriesEqualRecounted(t *testing.T) {
 					b.write(m.Month(per, 1)...)
 				}
 				b.view(func(v *register.View) {
-					last := muddletest.Start + population.Period(12+i/50)
+					last := muddletest.Start + population.Period(12+i/40)
 					want := hamletSeriesOf(v, last)
 					facts.Attach(v, cache)
 					got := hamletSeriesOf(v, last)

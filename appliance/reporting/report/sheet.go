@@ -50,9 +50,10 @@ func ComputeSheet(v *register.View, month population.Period) (s *Sheet, err erro
 	if err != nil {
 		return nil, err
 	}
-	c := &sheetCounter{Sheet: s, v: v, places: f.Places(v), shared: newWorkspace(f), given: FiguresOf(v, YearOf(month).To)}
+	c := newSheetCounter(v, f, s)
 	hamlets, parts := splitByHamlet(f, c.places.Territory, Months{YearOf(month).From, month})
-	open, stock := c.places.Territory.Hamlets(month.Last()), c.countStock(parts[nil])
+	open, stock := c.places.Territory.Hamlets(month.Last()), newTally(s.layout)
+	stock.addStock(c.countStock(parts[nil]))
 	for _, h := range hamlets {
 		own := c.countStock(parts[h])
 		stock.addStock(own)
@@ -180,11 +181,24 @@ type sheetCounter struct {
 	places *facts.Places
 	shared *workspace
 	given  territory.Figures // holds the year's targets
+	starts bool              // a row needs the starting population, which differs between the month and the year
+
+	stock, flows *tally // reused for each part
 }
 
-// newTally returns an empty tally of a part for the months from the given one through that of the sheet.
-func (c *sheetCounter) newTally(part sheetPart, from population.Period) *tally {
-	t := newTally(c.layout)
+func newSheetCounter(v *register.View, f *facts.Facts, s *Sheet) *sheetCounter {
+	c := &sheetCounter{Sheet: s, v: v, places: f.Places(v), shared: newWorkspace(f), given: FiguresOf(v, YearOf(s.Month).To),
+		stock: newTally(s.layout), flows: newTally(s.layout)}
+	for i := range s.layout.Rows {
+		what := s.layout.termOf(i)
+		c.starts = c.starts || what == termStart || what == termCorrectedIn || what == termCorrectedOut
+	}
+	return c
+}
+
+// begin makes t an empty tally of a part, for the months from the given one through that of the sheet.
+func (c *sheetCounter) begin(t *tally, part sheetPart, from population.Period) *tally {
+	t.reset()
 	t.f, t.places, t.shared, t.span, t.in = part.Facts, c.places, c.shared, newSpan(from, c.Month), part.in
 	if t.whole = part.in == nil; t.whole {
 		t.in = newFilter(c.places.Territory, t.f, Scope{}, Subset{}, c.Month)
@@ -192,11 +206,12 @@ func (c *sheetCounter) newTally(part sheetPart, from population.Period) *tally {
 	return t
 }
 
-// countStock returns the stock of a part, which is the same for the month and for the year.
+// countStock returns the counts of a part at the end of the month, which are the same for the year. The result
+// is valid until the next call.
 func (c *sheetCounter) countStock(part sheetPart) *tally {
-	t := c.newTally(part, c.Month)
-	for _, s := range t.stock {
-		t.countStock(s)
+	t := c.begin(c.stock, sheetPart{Facts: part.Facts}, c.Month) // the part has only its own spells
+	if t.countStocks(); !c.starts {
+		t.countPopulation(nil)
 	}
 	return t
 }
@@ -210,11 +225,13 @@ func (c *sheetCounter) count(part sheetPart, h *territory.Hamlet, stock *tally) 
 		scope = Scope{Hamlet: line.name, HamletID: h.ID}
 	}
 	for i, from := range []population.Period{c.Month, YearOf(c.Month).From} {
-		t := c.newTally(part, from)
-		t.addStock(stock)
-		if err := t.countRest(c.v, scope, Subset{}); err != nil {
-			return line, err
+		t := c.begin(c.flows, part, from)
+		if t.addStock(stock); c.starts {
+			if err := t.countEnds(c.v); err != nil {
+				return line, err
+			}
 		}
+		t.countFlows(c.v, scope, Subset{})
 		line.reports[i] = &Report{From: from, To: c.Month, Scope: scope, Rows: rows(c.layout, t)}
 		line.reports[i].finishRows(c.v, t.f.Opening, c.layout, Subset{})
 	}

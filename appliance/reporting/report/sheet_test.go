@@ -1,7 +1,11 @@
 package report_test
 
 import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -64,6 +68,48 @@ func TestSheetAddsUpToForm(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A circular can add rows of the population to the sheet. Those that need its start are counted in another way.
+func TestSheetHasPopulationOfForm(t *testing.T) {
+	t.Parallel()
+	for _, formulas := range [][]string{{"end", "households", "families", "stock(men, age 0-17)"}, {"start", "end", "households", "families"}} {
+		m, b := muddletest.New(2, mint, 60), newBook(t, 7)
+		b.write(m.Opening()...)
+		var rows []string
+		for i, f := range formulas {
+			rows = append(rows, fmt.Sprintf(`{"code":"%d","vi":%q,"en":%[2]q,"formula":%[2]q}`, i+1, f))
+		}
+		b.write(m.Add(population.LayoutAdopted{Name: "TT", File: fmt.Appendf(nil, `tramxa circular 1 %s
+{"version":1,"name":"TT","layouts":[{"form":"01-DSX","id":"01-DSX/x","from":%q,"rows":[%s]}]}`,
+			base64.StdEncoding.EncodeToString(make([]byte, 64)), muddletest.Start, strings.Join(rows, ","))}))
+		month := muddletest.Start + 8
+		for per := muddletest.Start; per <= month; per++ {
+			b.write(m.Month(per, 40)...)
+		}
+		b.view(func(v *register.View) {
+			facts.Attach(v, new(facts.Cache))
+			cells := make(map[[2]string]int) // by place and indicator
+			for _, table := range must(report.ComputeSheet(v, month)).Tables("en") {
+				i := 0
+				for _, x := range table.Indicators {
+					for _, l := range table.Lines {
+						cells[[2]string{l.Name, x.Name}] = int(l.Cells[i].Value)
+					}
+					i += len(x.Columns)
+				}
+			}
+			names := map[string]string{"end": "Persons", "households": "Households"}
+			for name, scope := range map[string]report.Scope{"Commune": {}, "Thôn 1": {Hamlet: "Thôn 1"}} {
+				form := must(report.Compute(v, report.Options{From: month, Scope: scope}))
+				for i, f := range formulas {
+					if got, want := cells[[2]string{name, cmp.Or(names[f], f)}], form.Rows[i].Value; got != want || want == 0 {
+						t.Errorf("%s, %s: got %d, want the form's %d, and not 0", name, f, got, want)
+					}
+				}
+			}
+		})
+	}
 }
 
 func BenchmarkSheet(b *testing.B) {

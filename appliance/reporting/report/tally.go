@@ -114,14 +114,16 @@ func (t *tally) countAll(v *register.View, o *Options, p Subset) (err error) {
 	o.Scope = o.Scope.resolve(t.places.Territory, o.To.Last())
 	t.span, t.in = newSpan(o.From, o.To), newFilter(t.places.Territory, t.f, o.Scope, p, o.To)
 	t.whole = o.Scope.Whole() && p.Contains == nil
-	for _, s := range t.stock {
-		t.countStock(s)
+	if err := t.countEnds(v); err != nil {
+		return err
 	}
-	return t.countRest(v, o.Scope, p)
+	t.countStocks()
+	t.countFlows(v, o.Scope, p)
+	return v.Err()
 }
 
-// countRest computes all counts but those of countStock.
-func (t *tally) countRest(v *register.View, scope Scope, p Subset) (err error) {
+// countEnds counts the population at both ends of the span.
+func (t *tally) countEnds(v *register.View) (err error) {
 	var signed map[population.ID]personState
 	if t.whole {
 		if signed, err = signedBefore(v, t.f, t.span); err != nil {
@@ -129,16 +131,41 @@ func (t *tally) countRest(v *register.View, scope Scope, p Subset) (err error) {
 		}
 	}
 	t.countPopulation(signed)
+	return nil
+}
+
+func (t *tally) countStocks() {
+	for _, s := range t.stock {
+		t.countStock(s)
+	}
+}
+
+// countFlows counts the events and the manual figures.
+func (t *tally) countFlows(v *register.View, scope Scope, p Subset) {
 	t.countEvents()
 	for _, s := range t.entries {
 		t.countEntries(s)
 	}
 	t.figures(v, scope, t.span, p.Contains == nil || p.Main)
-	return v.Err()
 }
 
-// addStock adds the counts of o, a tally of the same layout that has only counted its stock.
+// reset clears the counts.
+func (t *tally) reset() {
+	clear(t.terms)
+	clear(t.values)
+	clear(t.unclassified)
+	clear(t.figureStatus)
+	clear(t.areas)
+	t.ageing = cells{}
+}
+
+// addStock adds the counts at the end of the span of o, a tally of the same layout that has no flows.
 func (t *tally) addStock(o *tally) {
+	for sex, groups := range &o.terms[termEnd] {
+		for g, n := range groups {
+			t.terms[termEnd][sex][g] += n
+		}
+	}
 	for what, n := range o.values {
 		t.values[what] += n
 		t.unclassified[what].persons += o.unclassified[what].persons
