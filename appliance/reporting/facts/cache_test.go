@@ -64,6 +64,39 @@ func TestOlderViewGetsItsOwnFacts(t *testing.T) {
 	}
 }
 
+// TestSharedEventsStayApart continues the same facts with two journals. Only the first may append in place.
+func TestSharedEventsStayApart(t *testing.T) {
+	t.Parallel()
+	var common *facts.Facts
+	var got, want []*facts.Facts
+	for branch := range 2 {
+		b, per, cache := newBook(t), muddletest.Start, new(facts.Cache)
+		home := population.HouseholdOpened{ID: population.NewID(mint, 1), Date: per.First(), Period: per}
+		for i := range uint32(2) {
+			home.Members = append(home.Members, population.Member{ID: population.NewID(mint, 2+i), Facts: population.Facts{Name: "An"}})
+		}
+		check := func(member int) population.Entry {
+			return population.HealthChecked{Person: home.Members[member].ID, What: 9, Date: per.Last(), Period: per}
+		}
+		b.write(home)
+		b.write(slices.Repeat([]population.Entry{population.InformationChanged{Person: home.Members[0].ID, Date: per.Last(), Period: per}}, 300)...)
+		if b.write(check(0), check(1), check(0), check(1)); common == nil {
+			common = must(facts.Derive(b.view()))
+		}
+		cache.Set(common)
+		b.write(check(branch))
+		got, want = append(got, must(cache.Facts(b.view()))), append(want, must(facts.Derive(b.view())))
+	}
+	for branch, f := range got {
+		if !f.Equal(want[branch]) {
+			t.Errorf("branch %d: got other facts than those derived, want equal ones", branch)
+		}
+		if got, want := &f.Events[0] == &common.Events[0], branch == 0; got != want {
+			t.Errorf("branch %d: got shared events: %t, want %t", branch, got, want)
+		}
+	}
+}
+
 func TestOfSharesOnlyCommittedFacts(t *testing.T) {
 	t.Parallel()
 	b, m := muddled(t, 2, 5, 1)

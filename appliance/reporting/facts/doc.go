@@ -7,5 +7,6 @@
 // time.
 //
 // Facts are canonical. Those that a [Cache] has updated record by record equal those that [Derive]
-// computes from scratch, so the nightly check can compare them.
+// computes from scratch, so the nightly check can compare them. A [Memo] keeps a result until the rows change.
+// A [Tally] is updated with them, from the rows of the persons who changed. The nightly check discards both.
 package facts

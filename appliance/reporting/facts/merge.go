@@ -212,6 +212,20 @@ func mergeTable[T comparable](old, fresh []T, oldMap, freshMap []uint32, compare
 		}
 	}
 	slices.SortFunc(order, func(a, b uint32) int { return compare(&fresh[a], &fresh[b]) })
+	find := func(i uint32) (int, bool) {
+		return sort.Find(len(old), func(j int) int { return compare(&fresh[i], &old[j]) })
+	}
+	if !slices.Contains(oldMap[1:], 0) && !slices.ContainsFunc(order, func(i uint32) bool { _, ok := find(i); return !ok }) {
+		for i := range oldMap {
+			oldMap[i] = uint32(i)
+		}
+		for _, i := range order {
+			at, _ := find(i)
+			freshMap[i] = uint32(at)
+		}
+		freshMap[0] = 0
+		return old
+	}
 	table := make([]T, 1, len(old)+len(order))
 	add := func(value *T) uint32 {
 		if table[len(table)-1] != *value {
