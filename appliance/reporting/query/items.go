@@ -37,7 +37,8 @@ func List(ctx context.Context, src Source, q Question, cell Cell, fields ...stri
 // safe for concurrent use.
 type Selection struct {
 	rows    []selected
-	raws    []int32 // for each row, in the order found: its raw value of each column
+	raws    []int32  // for each row: its raw value of each column
+	order   []uint32 // the index in rows of each item; nil if they are in order
 	columns []valueReader
 }
 
@@ -46,7 +47,6 @@ type selected struct {
 	at                *slot
 	event             *facts.Event // nil for other subjects
 	person, household uint32
-	found             uint32 // the row's position in Selection.raws
 }
 
 // Len returns the number of items.
@@ -54,6 +54,9 @@ func (s *Selection) Len() int { return len(s.rows) }
 
 // At returns the item with index i.
 func (s *Selection) At(i int) Item {
+	if s.order != nil {
+		i = int(s.order[i])
+	}
 	r := &s.rows[i]
 	f := r.at.book.Facts
 	item := Item{Person: f.Persons[r.person], Household: f.Households[r.household]}
@@ -61,7 +64,7 @@ func (s *Selection) At(i int) Item {
 		item.Date, item.Seq = r.event.Date, uint64(r.event.Seq)
 	}
 	for j, c := range s.columns {
-		item.Values = append(item.Values, c.value(int(s.raws[int(r.found)*len(s.columns)+j]), r.at))
+		item.Values = append(item.Values, c.value(int(s.raws[i*len(s.columns)+j]), r.at))
 	}
 	return item
 }
@@ -96,7 +99,7 @@ func Select(ctx context.Context, src Source, q Question, cell Cell, fields ...st
 		if n := len(list.rows); n == cap(list.rows) { // append would grow them in smaller steps
 			list.rows, list.raws = slices.Grow(list.rows, 3*n), slices.Grow(list.raws, 3*len(list.raws))
 		}
-		list.rows = append(list.rows, selected{at, s.event, s.person, s.household, uint32(len(list.rows))})
+		list.rows = append(list.rows, selected{at, s.event, s.person, s.household})
 		for _, c := range list.columns {
 			list.raws = append(list.raws, int32(c.raw(s, t)))
 		}
@@ -104,36 +107,39 @@ func Select(ctx context.Context, src Source, q Question, cell Cell, fields ...st
 	if err := s.run(ctx); err != nil {
 		return nil, err
 	}
-	for rest := list.rows; len(rest) > 0 && p.q.Subject != Events; {
-		f, n := rest[0].at.book.Facts, 1
-		for n < len(rest) && rest[n].at.book.Facts == f {
-			n++
-		}
-		sortByHousehold(rest[:n], f)
-		rest = rest[n:]
+	if p.q.Subject != Events {
+		list.sortByHousehold()
 	}
 	return list, nil
 }
 
-// sortByHousehold sorts rows of f by household and person, with a counting sort for each.
-func sortByHousehold(rows []selected, f *facts.Facts) {
-	pass := func(to, from []selected, keys int, key func(*selected) uint32) {
-		next := make([]uint32, keys+1)
-		for i := range from {
-			next[key(&from[i])+1]++
+// sortByHousehold orders the rows of each book by household, with a counting sort, and then by person.
+func (s *Selection) sortByHousehold() {
+	s.order = make([]uint32, len(s.rows))
+	for first, end := 0, 0; first < len(s.rows); first = end {
+		f := s.rows[first].at.book.Facts
+		next := make([]uint32, len(f.Households)+1)
+		for next[0] = uint32(first); end < len(s.rows) && s.rows[end].at.book.Facts == f; end++ {
+			next[s.rows[end].household+1]++
 		}
-		for k := range keys {
-			next[k+1] += next[k]
+		for h := range f.Households {
+			next[h+1] += next[h]
 		}
-		for i := range from {
-			k := key(&from[i])
-			to[next[k]] = from[i]
-			next[k]++
+		keys := make([]uint64, end-first) // the person and the row
+		for i := first; i < end; i++ {
+			r := &s.rows[i]
+			keys[int(next[r.household])-first] = uint64(r.person)<<32 | uint64(i)
+			next[r.household]++
+		}
+		start := 0
+		for _, n := range next {
+			slices.Sort(keys[start : int(n)-first])
+			start = int(n) - first
+		}
+		for i, key := range keys {
+			s.order[first+i] = uint32(key)
 		}
 	}
-	byPerson := make([]selected, len(rows))
-	pass(byPerson, rows, len(f.Persons), func(r *selected) uint32 { return r.person })
-	pass(rows, byPerson, len(f.Households), func(r *selected) uint32 { return r.household })
 }
 
 // A position is an index on an axis.
