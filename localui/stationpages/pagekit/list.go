@@ -34,7 +34,7 @@ type Column struct {
 
 // Cell is a cell of a List.
 type Cell struct {
-	Text, Href string
+	Text, Href string // Href is a path on this site, with an encoded query
 	Tag        bool   // show the text as a status tag
 	Button     bool   // show the link as a button
 	Suffix     string // follows the text in layouts without headings

@@ -2,10 +2,12 @@ package pagekit
 
 import (
 	"cmp"
+	"html/template"
 	"maps"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"tramxa/localui"
 )
@@ -111,4 +113,44 @@ func (l *List) filterView(w localui.Localizer, f Filter, on string) filterView {
 		v.Options = append(v.Options, localui.OptionView{Value: value, Label: value + " (" + w.Num(counts[value]) + ")", On: value == on})
 	}
 	return v
+}
+
+// TableBody returns the rows as HTML. A template would take longer than reading them from the book.
+func (l *ListView) TableBody() template.HTML {
+	var b strings.Builder
+	write := func(before, text, after string) {
+		b.WriteString(before)
+		b.WriteString(template.HTMLEscapeString(text))
+		b.WriteString(after)
+	}
+	attribute := func(name, value string) {
+		if value != "" {
+			write(" "+name+`="`, value, `"`)
+		}
+	}
+	for n, row := range l.Rows {
+		b.WriteString("<tr>")
+		for i, c := range row {
+			b.WriteString("<td")
+			if attribute("class", l.Heads[i].Class); !l.People {
+				attribute("data-label", l.Heads[i].Label)
+			}
+			switch attribute("data-suffix", c.Suffix); {
+			case c.Href != "":
+				if b.WriteString("><a"); c.Button {
+					attribute("class", "btn")
+				}
+				if attribute("href", c.Href); l.Focus && n+i == 0 {
+					b.WriteString(" autofocus")
+				}
+				write(">", c.Text, "</a></td>")
+			case c.Tag:
+				write(`><span class="tag">`, c.Text, "</span></td>")
+			default:
+				write(">", c.Text, "</td>")
+			}
+		}
+		b.WriteString("</tr>\n")
+	}
+	return template.HTML(b.String())
 }
