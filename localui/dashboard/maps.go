@@ -145,7 +145,7 @@ func (v *view) greyKey(areas []chart.Area, unknown string) string {
 
 func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, state coverage.State) chart.Area {
 	f, shape := v.of(i, p, m), v.shape(p.Code)
-	a := chart.Area{Code: p.Code, Name: shortName(p.Name), Text: v.figure(i, f).Text, Href: v.placeCell(p).Href,
+	a := chart.Area{Code: p.Code, Name: shortName(p.Name), Text: v.figure(i, f).Text, Href: v.href(Path, "noi", p.Code),
 		Value: plottable(f.Known, f.Value), Small: f.Known && f.Small, Absent: state == coverage.NotJoined, Marked: p.Code == v.place.Code,
 		Point: v.land.Points[p.Code], Rings: shape.Polygons(), Merged: shape.Merged, Stale: shape.Stale}
 	if v.rule == nil { // a circle's size would reveal a hidden population

@@ -71,6 +71,41 @@ type cell struct {
 	decimals int
 }
 
+// TableBody returns the rows as HTML. A template is ten times slower, and a ward's yearbook has 6,000 cells.
+func (p panel) TableBody() template.HTML {
+	var b strings.Builder
+	write := func(before, text, after string) {
+		b.WriteString(before)
+		b.WriteString(template.HTMLEscapeString(text))
+		b.WriteString(after)
+	}
+	for _, row := range p.Rows {
+		b.WriteString("<tr>")
+		for _, c := range row {
+			switch {
+			case c.Mark != "":
+				write(`<td class="`, c.Mark, `">`)
+			case c.Pale:
+				b.WriteString(`<td class="soft">`)
+			default:
+				b.WriteString("<td>")
+			}
+			if c.Href != "" { // always a result of view.href
+				write(`<a href="`, c.Href, `">`)
+				write("", c.Text, "</a>")
+			} else {
+				write("", c.Text, "")
+			}
+			if c.Below != "" {
+				write(`<div class="small soft">`, c.Below, "</div>")
+			}
+			b.WriteString("</td>")
+		}
+		b.WriteString("</tr>\n")
+	}
+	return template.HTML(b.String())
+}
+
 const dash = "–"
 
 func (v *view) number(value float64, decimals int) string {

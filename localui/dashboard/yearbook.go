@@ -16,15 +16,21 @@ func (v *view) yearbook() *document {
 	if v.empty() {
 		return d
 	}
+	var places []cell // the first column of each chapter's table
+	if v.place.Code == "" {
+		for _, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
+			places = append(places, v.placeCell(p))
+		}
+	}
 	v.bind(d,
-		v.chapter("atlas.chapter_size", []string{"population", "sex_ratio", "elderly_share", "ageing_index", "dependency"}, v.pyramid(), v.spread("ageing_index")),
-		v.chapter("atlas.chapter_births", []string{"births", "birth_rate", "fertility", "sex_ratio_at_birth", "sex_ratio_at_birth_fall", "second_births", "third_births", "young_mothers"},
+		v.chapter("atlas.chapter_size", places, []string{"population", "sex_ratio", "elderly_share", "ageing_index", "dependency"}, v.pyramid(), v.spread("ageing_index")),
+		v.chapter("atlas.chapter_births", places, []string{"births", "birth_rate", "fertility", "sex_ratio_at_birth", "sex_ratio_at_birth_fall", "second_births", "third_births", "young_mothers"},
 			v.trend(named("sex_ratio_at_birth"), 12), v.spread("birth_rate")),
-		v.chapter("atlas.chapter_change", []string{"deaths", "death_rate", "natural_increase", "arrivals", "departures", "net_migration"},
+		v.chapter("atlas.chapter_change", places, []string{"deaths", "death_rate", "natural_increase", "arrivals", "departures", "net_migration"},
 			v.events("atlas.vital", "births", "deaths", 0), v.events("atlas.moves", "arrivals", "departures", 0)),
-		v.chapter("atlas.chapter_marriage", []string{"married", "marriage_rate", "early_marriage", "divorced"},
+		v.chapter("atlas.chapter_marriage", places, []string{"married", "marriage_rate", "early_marriage", "divorced"},
 			v.events("atlas.marriages", "married", "divorced", 0), v.trend(named("early_marriage"), 12)),
-		v.chapter("atlas.chapter_health", []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "premarital_couples", "elderly_check"},
+		v.chapter("atlas.chapter_health", places, []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "premarital_couples", "elderly_check"},
 			v.health()...),
 		v.forecastChapter(),
 		[]panel{{Title: v.Text("atlas.chapter_indicators")}, v.indicators()},
@@ -67,7 +73,7 @@ func (v *view) spread(code string) panel {
 
 // chapter returns the panels of a yearbook chapter: sentences on the indicators, the drawings,
 // and a table of the subdivisions.
-func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
+func (v *view) chapter(key string, places []cell, codes []string, drawings ...panel) []panel {
 	if v.hidden(named(codes[0])) {
 		return nil
 	}
@@ -92,8 +98,8 @@ func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 	if v.place.Code != "" {
 		return panels
 	}
-	for _, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
-		row := []cell{v.placeCell(p)}
+	for i, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
+		row := append(make([]cell, 0, 1+len(codes)), places[i])
 		for _, code := range codes {
 			row = append(row, v.figure(named(code), v.of(named(code), p, v.months)))
 		}
@@ -131,8 +137,12 @@ func (v *view) describe(i indicator.Indicator) string {
 // extremes returns a sentence that names the communes or hamlets with the highest and lowest value. It
 // returns "" if the data are incomplete, or either value is tied or based on few cases.
 func (v *view) extremes(i indicator.Indicator) string {
-	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s placeFigure) bool { return !s.Known && !s.Hidden })
-	if v.place.Code != "" || v.partial || slices.ContainsFunc(list, func(s placeFigure) bool { return !s.Known }) || len(list) < 2 {
+	hidden := func(p indicator.Place) bool { f := v.of(i, p, v.months); return f.Hidden && !f.Known }
+	if v.place.Code != "" || v.partial || slices.ContainsFunc(v.land.Parts, hidden) {
+		return ""
+	}
+	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s placeFigure) bool { return !s.Known })
+	if len(list) < 2 {
 		return ""
 	}
 	high, low := list[0], list[len(list)-1]

@@ -5,7 +5,7 @@
 // (the hypercube method) that totals do not reveal them. A reader cannot tell which hidden cells
 // are the small ones. A [Table] applies the rule to any table of counts. A [Filter] applies it to
 // the indicators of a region, for any period. [Editions] applies it to the months and quarters that a
-// province publishes one by one.
+// province publishes one by one. A [Cache] lets filters share their work while the months stay the same.
 //
 // The rule does not protect against a reader who knows hidden cells from another source, or who
 // compares what was published before and after a change to the register.

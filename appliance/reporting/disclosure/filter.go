@@ -172,18 +172,19 @@ type tableKey struct {
 
 // table returns the table that build makes, with its cells suppressed, and caches it.
 func (f *Filter) table(key tableKey, build func() *Table) *Table {
-	if f.tables[key] == nil {
-		f.tables[key] = f.kept.get(key)
+	t := f.tables[key]
+	if t != nil {
+		return t
 	}
-	if f.tables[key] == nil {
-		t := build()
+	if t = f.kept.get(key); t == nil {
+		t = build()
 		if t.Suppress(); f.inner != nil {
 			f.hideLikeInner(key, t)
 		}
-		f.tables[key] = t
 		f.kept.put(key, t)
 	}
-	return f.tables[key]
+	f.tables[key] = t
+	return t
 }
 
 // sumsOf returns the totals of each part of the region.

@@ -22,7 +22,7 @@ type Indicator struct {
 
 // Of computes the indicator from the totals in s.
 func (i Indicator) Of(s *Sum) Figure {
-	if s.End.Total() == 0 && s.PersonYears(0, UnknownAge) == 0 {
+	if s.End.Persons == emptyMonth.Persons && s.PersonYears(0, UnknownAge) == 0 {
 		return Figure{}
 	}
 	f := i.of(s)

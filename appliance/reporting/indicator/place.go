@@ -107,9 +107,9 @@ type Region struct {
 
 // Find returns the commune or hamlet with the given code, or the region itself for "".
 func (r *Region) Find(code string) (Place, bool) {
-	for _, p := range r.Parts {
-		if p.Code == code && code != "" {
-			return p, true
+	for i := range r.Parts {
+		if r.Parts[i].Code == code && code != "" {
+			return r.Parts[i], true
 		}
 	}
 	return r.Place, code == ""

@@ -142,8 +142,13 @@ func hamletsIn(m *territory.Map, region *indicator.Region) func(report.Months, s
 		if h := m.FindHamlet(asked, territory.Now); h != nil && asked != "" {
 			list, asked = append(list, h), m.HamletKey(h)
 		}
-		for i, h := range list {
-			if p, ok := region.Find(m.HamletKey(h)); ok && !slices.Contains(list[:i], h) {
+		seen := make(map[*territory.Hamlet]bool)
+		for _, h := range list {
+			if seen[h] {
+				continue
+			}
+			seen[h] = true
+			if p, ok := region.Find(m.HamletKey(h)); ok {
 				p.Name = h.Name(end)
 				parts = append(parts, p)
 			}
