@@ -162,6 +162,9 @@ func (t *hamletTally) Update(c facts.Change) facts.Tally {
 	removed, added := withTwins(c)
 	next.add(removed, -1, own)
 	next.add(added, 1, own)
+	if len(next.hamlets) != len(t.hamlets) {
+		next.places = nil // makes HamletSeries add the targets, which a new series lacks
+	}
 	for _, n := range next.rows {
 		if n == 0 { // the group's hamlets may have to go
 			return nil

@@ -106,3 +106,29 @@ func TestSaveRecountsOnlyItsHamlet(t *testing.T) {
 		t.Error("got a recount of the other hamlet, want its former series")
 	}
 }
+
+// TestFirstHouseholdOfAHamletGetsItsTargets saves the targets while the hamlet, or the whole book, is still empty.
+func TestFirstHouseholdOfAHamletGetsItsTargets(t *testing.T) {
+	t.Parallel()
+	b, cache, per := newBook(t, 7), new(facts.Cache), month("2026-01")
+	for n, hamlet := range []string{"", "Thôn 1", "Thôn 2"} {
+		b.write(population.AreaDefined{ID: id(uint32(1 + n)), Number: uint32(1 + n), Hamlet: hamlet},
+			population.FiguresGiven{Period: report.YearOf(per).To, Hamlet: hamlet, Target: true, Figures: []population.Figure{{What: 108, Value: uint64(5 + n)}}})
+	}
+	series := func() (s hamletSeries) {
+		b.view(func(v *register.View) {
+			facts.Attach(v, cache)
+			s = hamletSeriesOf(v, per)
+		})
+		return s
+	}
+	series()
+	for n := uint32(1); n <= 2; n++ {
+		b.write(population.HouseholdOpened{ID: id(10 + n), Area: id(1 + n), Date: per.First(), Period: per,
+			Members: []population.Member{{ID: id(20 + n), Relation: population.RelHead, Facts: population.Facts{Name: "An"}}}})
+		s, hamlet := series(), fmt.Sprint("Thôn ", n)
+		if got, want := [2]int32{s.whole.At(per).Targets[0], s.hamlets[hamlet].At(per).Targets[0]}, [2]int32{5, 5 + int32(n)}; got != want {
+			t.Errorf("commune and %s: got the targets %v, want %v", hamlet, got, want)
+		}
+	}
+}
