@@ -1,8 +1,12 @@
 package facts
 
 import (
+	"bytes"
+	"cmp"
+	"iter"
 	"maps"
 	"slices"
+	"unsafe"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -148,18 +152,19 @@ func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
 	}
 	near := g.step(start, homes)
 	stale := g.step(near, nil)
-	for i := range near {
-		near[i] = near[i] && men[i]
+	for i := range members(near) {
+		near[i] = men[i]
 	}
 	if slices.Contains(near, true) {
-		for i, in := range g.step(g.step(near, nil), nil) {
-			stale[i] = stale[i] || in
+		for i := range members(g.step(g.step(near, nil), nil)) {
+			stale[i] = true
 		}
 	}
 	ids := g.persons.ids(stale)
 	if slices.Contains(men, true) {
-		for i, in := range g.step(g.step(stale, nil), nil) {
-			men[i] = men[i] && in
+		within := g.step(g.step(stale, nil), nil)
+		for i := range members(men) {
+			men[i] = within[i]
 		}
 	}
 	// Looking up the rows of one person costs about as much as loading those of ten.
@@ -178,7 +183,7 @@ func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
 // A graph holds the links before and after some records. Sets of persons and households are slices of flags, by index.
 type graph struct {
 	persons, households numbering
-	links               [2][linkKinds][]link
+	links               [2][linkKinds][]link // sorted by person
 }
 
 // A numbering extends a sorted table with new ids.
@@ -201,10 +206,8 @@ func (n numbering) index(id population.ID) uint32 {
 
 // ids returns the sorted ids in a set.
 func (n numbering) ids(set []bool) (ids []population.ID) {
-	for i, id := range n.old {
-		if set[i] {
-			ids = append(ids, id)
-		}
+	for i := range members(set[:len(n.old)]) {
+		ids = append(ids, n.old[i])
 	}
 	for id, i := range n.added {
 		if set[i] {
@@ -238,6 +241,9 @@ func newGraph(v *register.View, was *Facts, t touched) (g *graph, persons, house
 			g.links[1][kind] = append(g.links[1][kind], link{i, table.index(other)})
 		})
 	}
+	for _, links := range g.links[1] {
+		slices.SortFunc(links, func(a, b link) int { return cmp.Compare(a.Person, b.Person) })
+	}
 	for id := range t.households {
 		g.households.index(id)
 	}
@@ -254,26 +260,47 @@ func (g *graph) step(from, homes []bool) []bool {
 		homes = make([]bool, g.households.len())
 	}
 	for _, links := range g.links {
-		for _, l := range links[toHousehold] {
-			if from[l.Person] {
-				homes[l.Other] = true
+		addOthers := func(kind int, set []bool) {
+			for person := range members(from) {
+				first, _ := slices.BinarySearchFunc(links[kind], person, func(l link, p uint32) int { return cmp.Compare(l.Person, p) })
+				for i := first; i < len(links[kind]) && links[kind][i].Person == person; i++ {
+					set[links[kind][i].Other] = true
+				}
 			}
 		}
-		for _, l := range links[toRelative] {
-			if from[l.Person] || from[l.Other] {
-				to[l.Person], to[l.Other] = true, true
-			}
-		}
+		addOthers(toHousehold, homes)
+		addOthers(toRelative, to)
 	}
 	for _, links := range g.links {
-		for _, l := range links[toHousehold] {
-			if homes[l.Other] {
-				to[l.Person] = true
-			}
-		}
+		addLinked(to, links[toHousehold], homes)
+		addLinked(to, links[toRelative], from)
 	}
 	g.addDuplicates(to)
 	return to
+}
+
+// addLinked adds to a set the persons who have a link to one of the others.
+//
+//go:noinline
+func addLinked(set []bool, links []link, others []bool) {
+	for _, l := range links {
+		if others[l.Other] {
+			set[l.Person] = true
+		}
+	}
+}
+
+// members yields the indexes in a set. It is fast if they are few.
+func members(set []bool) iter.Seq[uint32] {
+	return func(yield func(uint32) bool) {
+		flags := unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(set))), len(set))
+		for i := 0; ; i++ {
+			n := bytes.IndexByte(flags[i:], 1)
+			if i += n; n < 0 || !yield(uint32(i)) {
+				return
+			}
+		}
+	}
 }
 
 // addDuplicates adds to a set all records of the persons in it.
