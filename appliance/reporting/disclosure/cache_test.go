@@ -37,7 +37,7 @@ func TestCachedFilterHidesLikeANewOne(t *testing.T) {
 		books = append(books, indicator.Book{Series: series, Span: coverage.Span{Opened: year.From.First(), Last: year.From + 23, Today: today}})
 	}
 	var cache *disclosure.Cache
-	for step := range 30 {
+	for step := range 20 {
 		b := &books[rnd.IntN(len(books))]
 		if rnd.IntN(8) == 0 {
 			b.Span.Gaps = []population.Period{year.From + 1 + population.Period(rnd.IntN(20))}

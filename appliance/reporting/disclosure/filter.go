@@ -176,12 +176,13 @@ func (f *Filter) table(key tableKey, build func() *Table) *Table {
 	if t != nil {
 		return t
 	}
-	if t = f.kept.get(key); t == nil {
+	if kept := f.kept.get(key); kept.current {
+		t = kept.Table
+	} else {
 		t = build()
-		if t.Suppress(); f.inner != nil {
+		if f.kept.suppress(key, t); f.inner != nil {
 			f.hideLikeInner(key, t)
 		}
-		f.kept.put(key, t)
 	}
 	f.tables[key] = t
 	return t
