@@ -97,7 +97,11 @@ func Select(ctx context.Context, src Source, q Question, cell Cell, fields ...st
 			}
 		}
 		if n := len(list.rows); n == cap(list.rows) { // append would grow them in smaller steps
-			list.rows, list.raws = slices.Grow(list.rows, 3*n), slices.Grow(list.raws, 3*len(list.raws))
+			more := 3 * n
+			if n >= batchSize && p.q.Subject == Persons { // a long list: make room for everybody at once
+				more = max(s.facts.Residents.Count(s.month)-n, n/4)
+			}
+			list.rows, list.raws = slices.Grow(list.rows, more), slices.Grow(list.raws, more*len(list.columns))
 		}
 		list.rows = append(list.rows, selected{at, s.event, s.person, s.household})
 		for _, c := range list.columns {

@@ -59,7 +59,7 @@ const RowsPerPage = 300
 func (l *List) pick(q url.Values) []int {
 	rows := make([]int, 0, l.Count)
 	for i := range l.Count {
-		if !slices.ContainsFunc(l.Filters, func(f Filter) bool { want := q.Get(f.Name); return want != "" && f.Of(i) != want }) {
+		if l.Filters == nil || !slices.ContainsFunc(l.Filters, func(f Filter) bool { want := q.Get(f.Name); return want != "" && f.Of(i) != want }) {
 			rows = append(rows, i)
 		}
 	}
