@@ -14,10 +14,10 @@
 //
 // The work:
 //
-//   - Forms: birth, death, departure, arrival, move, split, marriage, divorce, correction, amend, undo.
+//   - Forms: birth, death, departure, arrival, move, split, marriage, divorce, correction, amend, undo, redo.
 //   - Health: method, stop-method, pregnancy, miscarriage, checkup.
 //   - Second records: double and merge within a book; duplicate and answer between books.
-//   - Other input: slip, phone, list, death-list.
+//   - Other input: slip, phone, list, undo-list, planning-list, death-list.
 //   - Territory: reassign, transfer, hamlet, merge-hamlets, split-hamlet, border, merge-communes, split-commune.
 //   - Time: wait, month-end, sign, sign-quarter, sign-year, reissue.
 //   - Reading: browse, ask.
@@ -58,6 +58,6 @@
 // simulated; a killed hub node loses no write. Passwords are hashed cheaply.
 //
 // Heads of households never leave, and a restored station leaves alone the persons whose entries it lacks.
-// There are no screenings, lists of family planning, successor stations or second province. The only damage
+// There are no screenings, offices' lists other than of deaths, successor stations or second province. The only damage
 // to a journal is a lost tail, and only stations have wrong clocks or full disks.
 package sim

@@ -78,7 +78,6 @@ func (t *turn) health(form string, e model.Entry, fits func(model.Record) bool, 
 	if e.Person = t.wife(fits); e.Person == nil {
 		return ""
 	}
-	e.Person.WasPregnant = e.Person.WasPregnant || e.Kind == model.Pregnancy
 	return t.record("/ghi/"+form+"?nguoi="+t.row(e.Person).id, e, append(typed, "date", t.day())...)
 }
 

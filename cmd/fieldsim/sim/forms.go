@@ -51,7 +51,7 @@ func (t *turn) record(path string, e model.Entry, typed ...string) string {
 		}
 		return complaint(s)
 	}
-	if page, ok := strings.CutPrefix(s.URL.Path, "/da-luu/"); ok && e.Kind != model.Undo {
+	if page, ok := strings.CutPrefix(s.URL.Path, "/da-luu/"); ok {
 		e.Page = page
 	}
 	return describe(t.add(e))
@@ -259,6 +259,18 @@ func (t *turn) undo() string {
 	}
 	last := t.Record(p).Last
 	return t.annul("/huy/"+last.Page, last)
+}
+
+// redo annuls the annulment of a person's last entry.
+func (t *turn) redo() string {
+	p := t.person(func(p *model.Person, _ model.Record) bool {
+		e := t.LastSave(p)
+		return e != nil && e.Kind == model.Undo && e.Page != "" && e.Other == nil && e.Undoes.Kind != model.Undo && e.Undoes.Kind != model.Missed
+	})
+	if p == nil {
+		return ""
+	}
+	return t.annul("/huy/"+t.LastSave(p).Page, t.LastSave(p))
 }
 
 func (t *turn) annul(path string, e *model.Entry) string {

@@ -16,7 +16,12 @@ import (
 
 // list imports the opening list again, however stale it is, with one more household. The officer rejects
 // every difference that the page asks about, except that household.
-func (t *turn) list() string {
+func (t *turn) list() string { return t.importList(false) }
+
+// undoList is like list, but takes the import back.
+func (t *turn) undoList() string { return t.importList(true) }
+
+func (t *turn) importList(undo bool) string {
 	if t.replaced != nil || t.faulty {
 		return ""
 	}
@@ -55,10 +60,46 @@ func (t *turn) list() string {
 	}
 	s.Submit(s.Form("/nhap/vao"))
 	t.awaitForm(s, "/nhap/lay-lai")
-	s.Submit(s.Form("/nhap/bo"))
+	if undo {
+		s.Submit(s.Form("/nhap/lay-lai"))
+		t.w.await(ruleSaved, t.compareBook)
+		t.dropList(s)
+		return p.Name + " comes and goes"
+	}
+	t.dropList(s)
 	// The page proposes the first open month, and the area in which most of the row's neighbors live today.
 	t.add(model.Entry{Kind: model.Listed, Person: p, Home: p, Area: must(strconv.Atoi(t.row(p).area)), Day: t.FirstOpen()})
 	return p.Name + " is new"
+}
+
+// dropList waits until the import page has done its work, and closes the list.
+func (c *commune) dropList(s *session) {
+	c.w.await(rulePage, func() string {
+		if forms := browser.FindAll(s.visit("/nhap").Page, browser.Attr("action", "/nhap/bo")); len(forms) > 0 {
+			s.Submit(forms[0])
+		}
+		if len(browser.FindAll(s.Page, browser.Attr("action", "/nhap/tep"))) > 0 {
+			return ""
+		}
+		return fmt.Sprintf("%s: got %.400q, want the form for the next list", c, s.Text())
+	})
+}
+
+// planningList imports a list of family planning with one wife, of whom the book has no events.
+func (t *turn) planningList() string {
+	p := t.person(func(p *model.Person, r model.Record) bool {
+		return p.Mother && t.settled(p, r) && t.LastSave(p).Kind == model.Listed
+	})
+	if p == nil || t.replaced != nil || t.skew != 0 {
+		return ""
+	}
+	s := t.as(head).visit("/nhap")
+	s.Upload("/nhap/tep", fmt.Sprint("bptt-", t.pick, ".csv"), csvOf([][]string{{"Họ tên", "Ngày sinh", "BPTT"}, {p.Name, p.Born.Format(dayLayout), "Que cấy"}}))
+	t.awaitForm(s, "/nhap/vao")
+	s.Submit(s.Form("/nhap/vao"), "ngay", t.day())
+	t.awaitForm(s, "/nhap/lay-lai")
+	t.dropList(s)
+	return describe(t.add(model.Entry{Kind: model.InUse, Person: p, Value: model.Implant}))
 }
 
 // deathList compares the book with the civil registry's list of deaths, which has all that the book has and

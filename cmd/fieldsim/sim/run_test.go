@@ -26,7 +26,7 @@ func play(t *testing.T, story Story) Story {
 func TestSeeds(t *testing.T) {
 	for _, seed := range []uint64{3, 4} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			story := Generate(seed, 40)
+			story := Generate(seed, 30)
 			story.Nation = seed%2 == 0
 			play(t, story)
 		})

@@ -198,6 +198,9 @@ func (c *commune) add(e model.Entry) *model.Entry {
 	if e.Saved = c.status().Saved; e.Day.IsZero() {
 		e.Day = c.w.today
 	}
+	if e.Kind == model.Method || e.Kind == model.InUse || e.Kind == model.Pregnancy {
+		e.Person.HasHealthData = true
+	}
 	return c.Add(e)
 }
 

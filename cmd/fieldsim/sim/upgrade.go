@@ -88,7 +88,7 @@ func (w *world) update(dir string) {
 // finalize finalizes the update of the hub or the station, also in the wrong order.
 func (t *turn) finalize() string {
 	w, dir, name := t.w, t.dir, "the station"
-	if w.hubRuns() >= 2 && t.roll("hub", 2) == 0 {
+	if w.hubRuns() >= 2 && t.roll("hub", 3) > 0 && config.MaxDataLevel(w.leader().dir) < register.MaxLevel() {
 		dir, name = w.leader().dir, "the hub"
 	} else if !t.reachable() {
 		return ""

@@ -18,6 +18,7 @@ const (
 	Marriage  Kind = "married"   // to Other, or to a person outside the commune
 	Divorce   Kind = "divorced"  // likewise
 	Method    Kind = "method"    // Person starts the contraceptive method with the code Value
+	InUse     Kind = "in use"    // a list says that Person uses the method Value
 	NoMethod  Kind = "no method" // Person stops her method
 	Pregnancy Kind = "pregnancy"
 	Loss      Kind = "loss"    // of a pregnancy
@@ -108,14 +109,24 @@ func (b *Book) LastDay(p *Person, skip *Entry) (day time.Time) {
 	return day
 }
 
+// LastSave returns the last entry about p, even if it is annulled or an annulment, or nil.
+func (b *Book) LastSave(p *Person) *Entry {
+	for _, e := range slices.Backward(b.Entries) {
+		if e.About(p) {
+			return e
+		}
+	}
+	return nil
+}
+
 // About reports whether e names p.
 func (e *Entry) About(p *Person) bool { return p != nil && (e.Person == p || e.Other == p) }
 
 // Live returns the entries that are in force, without amendments and annulments.
 func (b *Book) Live() []*Entry {
 	undone := make(map[*Entry]bool)
-	for _, e := range b.Entries {
-		undone[e.Undoes] = undone[e.Undoes] || !e.Hidden
+	for _, e := range slices.Backward(b.Entries) {
+		undone[e.Undoes] = undone[e.Undoes] || !e.Hidden && !undone[e]
 	}
 	return slices.DeleteFunc(slices.Clone(b.Entries), func(e *Entry) bool { return e.Hidden || e.Kind == Undo || e.Kind == Amend || undone[e] })
 }
@@ -224,7 +235,7 @@ func (r *Record) follow(e *Entry, p *Person) {
 		r.Wed = e
 	case e.Kind == Divorce:
 		r.Wed = nil
-	case e.Kind == Method:
+	case e.Kind == Method, e.Kind == InUse:
 		r.Method, r.Pregnant = e.Value, false
 	case e.Kind == Pregnancy, e.Kind == NoMethod, e.Kind == Loss, e.Kind == Birth && e.Other == p:
 		r.Method, r.Pregnant = "", e.Kind == Pregnancy

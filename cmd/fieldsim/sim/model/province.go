@@ -21,7 +21,8 @@ type Person struct {
 	Mother bool // a wife who may give birth
 	Single bool // an adult who had never married when the books opened
 
-	WasPregnant bool // in any book
+	Husband       *Person // of a Mother
+	HasHealthData bool    // a method or pregnancy, in any book
 }
 
 // A Province has the books of three communes.
@@ -62,6 +63,11 @@ func New(seed uint64, opened time.Time) *Province {
 				}
 				v.Persons = append(v.Persons, p)
 				b.Add(Entry{Kind: Listed, Person: p, Home: head, Area: h.Area.Number, Day: opened})
+			}
+		}
+		for _, f := range c.Residents() {
+			if f.Spouse != nil && !f.Male {
+				v.Named(f.Name).Husband = v.Named(f.Spouse.Name)
 			}
 		}
 		b.List, v.Books = c.PersonList(nil), append(v.Books, b)

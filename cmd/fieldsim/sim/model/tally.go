@@ -2,7 +2,6 @@ package model
 
 import (
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -50,6 +49,7 @@ func started(method string) string {
 func renewed(method string) string {
 	return "persons(contraception_started, method " + method + ", how 2)"
 }
+func using(method string) string   { return "stock(women, age 15-49, married, using " + method + ")" }
 func stopped(method string) string { return "persons(contraception_stopped, method " + method + ")" }
 
 // Tally returns figures of a period's report, by the names of balance terms and the formulas of rows.
@@ -99,7 +99,12 @@ func (b *Book) Tally(p Period) map[string]int {
 			since[woman] = b.Dated(e).Day
 		}
 	}
+	unsure := false // of a wife's state: a handover may carry it, and the station may or may not know her husband
 	for woman, r := range women {
+		if woman != nil && woman.HasHealthData {
+			unsure = unsure || moved[woman] || b.Record(woman.Husband).Exit != nil
+		}
+		count(using(r.Method), present[woman] > 0)
 		count(pregnant, r.Pregnant && present[woman] > 0 && !since[woman].AddDate(0, 0, 310).Before(p.To.AddDate(0, 1, -1)))
 	}
 
@@ -107,8 +112,11 @@ func (b *Book) Tally(p Period) map[string]int {
 		started(Coil), renewed(Coil), stopped(Coil), started(Implant), renewed(Implant), stopped(Implant)}
 	if p.Months() > 1 {
 		names = append(names, households, string(Marriage), string(Divorce), pregnancies, checkups)
-	} else if !slices.ContainsFunc(b.Entries, func(e *Entry) bool { return moved[e.Person] && e.Person.WasPregnant }) {
-		names = append(names, pregnant) // a handover may or may not carry a pregnancy
+	}
+	if !unsure && p.Months() > 1 {
+		names = append(names, using(Coil), using(Implant))
+	} else if !unsure {
+		names = append(names, pregnant)
 	}
 	tally := make(map[string]int)
 	for _, name := range names {
