@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/cmd/fieldsim/sim/model"
 	"tramxa/replication/province/fleet"
+	"tramxa/replication/province/stations"
 )
 
 // checkAll checks a province that has been healed.
@@ -52,12 +53,16 @@ func (c *commune) checkReplicas() {
 	})
 }
 
-// checkFleet checks, after some days have passed, that the hub shows no station as good whose records cannot reach it.
+// checkFleet checks, after some days have passed, that the hub names the silence of each station whose records
+// cannot reach it. The level alone would prove nothing, because all backups here are on the main disk.
 func (w *world) checkFleet() {
+	silence := func(f fleet.Finding) bool {
+		return slices.Contains([]fleet.Problem{fleet.Quiet, fleet.Problem(stations.Silent), fleet.DistrictCutOff, fleet.Unsent}, f.Problem)
+	}
 	for _, c := range w.stations {
-		if w.hubRuns() >= 2 && !c.reachable() && c.status().Waiting > 0 {
-			if there := c.atHub(); there.Level == fleet.Good {
-				violate(ruleStuck, "%s is cut off: got the level %q at the hub, want a warning", c, there.Level)
+		if w.hubRuns() >= 2 && c.replaced == nil && !c.reachable() && c.status().Waiting > 0 {
+			if there := c.atHub(); !slices.ContainsFunc(there.Findings, silence) {
+				violate(ruleStuck, "%s is cut off: got the findings %q at the hub, want one about its silence", c, there.Problems())
 			}
 		}
 	}

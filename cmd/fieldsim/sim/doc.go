@@ -46,8 +46,8 @@
 //     vital events, marriages, methods, pregnancies and checks. It starts where the period before it ended, and
 //     its balance adds up. A signed report keeps every figure. The hub computes the same reports, and the sums of
 //     district, hub and nation equal those of the stations.
-//  4. A station's records reach the hub whenever it has a route to a majority of the nodes. The hub shows no
-//     station as good whose records have had no route for days.
+//  4. A station's records reach the hub whenever it has a route to a majority of the nodes. The hub names
+//     the silence of a station whose records have had no route for days.
 //  5. At every step, no page answers 5xx, no followed link leads to 404, and no page names a person outside the
 //     user's scope.
 //
