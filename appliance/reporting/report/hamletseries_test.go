@@ -27,7 +27,8 @@ func hamletSeriesOf(v *register.View, last population.Period) hamletSeries {
 }
 
 // TestUpdatedHamletSeriesEqualRecounted compares after every save. The muddled entries include late events,
-// corrections, undos and merges; the test adds twins, imports, targets and changes of the territory.
+// corrections, undos and merges; the test adds twins, imports, targets, new areas, and hamlets that are renamed, split
+// or merged.
 func TestUpdatedHamletSeriesEqualRecounted(t *testing.T) {
 	t.Parallel()
 	seeds := testsize.Pick[uint64](1, 4)
@@ -40,10 +41,14 @@ func TestUpdatedHamletSeriesEqualRecounted(t *testing.T) {
 			opening := m.Opening()
 			b.write(opening...)
 			var before, wantBefore hamletSeries
+			var areas []population.ID
+			for _, e := range opening[:3] {
+				areas = append(areas, e.(population.AreaDefined).ID)
+			}
 			for i := range 80 {
 				per := muddletest.Start + population.Period(i/6)
 				hamlet := []string{"", "Thôn 1", "Thôn 2", "Thôn 3"}[rnd.IntN(4)]
-				switch rnd.IntN(12) {
+				switch rnd.IntN(14) {
 				case 0:
 					b.write(m.Add(population.FiguresGiven{Period: report.YearOf(per).To, Hamlet: hamlet, Target: true,
 						Figures: []population.Figure{{What: population.Code(108 + rnd.IntN(4)), Value: rnd.Uint64N(3)}}}))
@@ -59,6 +64,15 @@ func TestUpdatedHamletSeriesEqualRecounted(t *testing.T) {
 						b.write(m.Add(population.Birth{Household: home.ID, Order: uint8(1 + twin), Period: per, Child: population.Member{ID: id(uint32(50000 + 2*i + twin)),
 							Facts: population.Facts{Name: "Bé", Born: per.First(), Mother: home.Members[0].ID}}}))
 					}
+				case 4:
+					first := rnd.IntN(len(areas))
+					b.write(m.Add(population.HamletDefined{Name: fmt.Sprint("Thôn ", 1+rnd.IntN(4)), Areas: areas[first : first+1+rnd.IntN(len(areas)-first)], Date: per.First()}))
+				case 5:
+					n := uint32(60000 + 3*i)
+					areas = append(areas, id(n))
+					b.write(m.Add(population.AreaDefined{ID: id(n), Number: uint32(len(areas)), Hamlet: hamlet, Date: per.First()}),
+						m.Add(population.HouseholdOpened{ID: id(n + 1), Area: id(n), Date: per.First(), Period: per,
+							Members: []population.Member{member(n+2, population.RelHead, "An", population.Female, "1950-03-04")}}))
 				default:
 					b.write(m.Month(per, 1)...)
 				}

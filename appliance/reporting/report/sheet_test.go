@@ -25,9 +25,13 @@ func TestSheetAddsUpToForm(t *testing.T) {
 		"7": "New implants", "7.1": "Implants replaced", "8": "Implants removed",
 	}
 	m, b := muddletest.New(1, mint, 60), newBook(t, 7)
-	b.write(m.Opening()...)
+	opening := m.Opening()
+	b.write(opening...)
 	for i := range population.Period(14) {
 		b.write(m.Month(muddletest.Start+i, 30)...)
+		if area, ok := map[population.Period]int{4: 1, 9: 2}[i]; ok { // Thôn 3 splits from Thôn 1, and later absorbs Thôn 2
+			b.write(m.Add(population.HamletDefined{Name: "Thôn 3", Areas: []population.ID{opening[area].(population.AreaDefined).ID}, Date: (muddletest.Start + i).First()}))
+		}
 	}
 	b.view(func(v *register.View) {
 		facts.Attach(v, new(facts.Cache))
