@@ -1,6 +1,7 @@
 package query_test
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -79,6 +80,24 @@ func TestSyntheticCommune(t *testing.T) {
 				if sum != all.Total || len(items) != int(sum) || items[0].Values[0].Label.IsZero() {
 					t.Errorf("%s by %s: rows add up to %d and the list has %d, want %d", subject, f.Code, sum, len(items), all.Total)
 				}
+			}
+		}
+	})
+
+	t.Run("ItemsAreInOrderWithTheirOwnValues", func(t *testing.T) {
+		sexes := map[population.Sex]string{population.Male: "male", population.Female: "female"}
+		for _, question := range []string{"", "age=60-", "subject=households"} {
+			items := must(query.List(t.Context(), src, must(query.ParseQuery("when=2026&"+question)), query.Cell{}))
+			if len(items) < 50 || !slices.IsSortedFunc(items, func(a, b query.Item) int {
+				return cmp.Or(cmp.Compare(a.Household, b.Household), cmp.Compare(a.Person, b.Person))
+			}) {
+				t.Errorf("%q: got %d items, want at least 50, ordered by household and person", question, len(items))
+			}
+		}
+		for _, item := range must(query.List(t.Context(), src, must(query.ParseQuery("when=2026")), query.Cell{}, "birth-year", "sex")) {
+			p := v.Person(item.Person)
+			if got, want := [2]string{item.Values[0].Key, item.Values[1].Key}, [2]string{fmt.Sprint(p.Born.Year), sexes[p.Sex]}; got != want {
+				t.Fatalf("person %s: got %q, want %q", item.Person, got, want)
 			}
 		}
 	})
