@@ -16,7 +16,7 @@ import (
 func decisions(f *disclosure.Filter, r *indicator.Region) (hidden []bool) {
 	for _, p := range append([]indicator.Place{r.Place}, r.Parts...) {
 		for month := year.From; month < year.From+24; month++ {
-			for _, code := range []string{"births", "deaths", "third_births", "sex_ratio"} {
+			for _, code := range []string{"births", "deaths", "third_births", "sex_ratio", "elderly_check"} {
 				for _, m := range []report.Months{{From: month, To: month}, report.QuarterOf(month), report.YearOf(month)} {
 					hidden = append(hidden, shown(f, code, p, m).Hidden)
 				}
@@ -27,10 +27,10 @@ func decisions(f *disclosure.Filter, r *indicator.Region) (hidden []bool) {
 	return hidden
 }
 
-// TestCachedFilterHidesLikeANewOne changes a month, a span or the list of parts in each step.
+// TestCachedFilterHidesLikeANewOne changes a month, a span, the date or the list of parts in each step.
 func TestCachedFilterHidesLikeANewOne(t *testing.T) {
 	t.Parallel()
-	rnd, today := rand.New(rand.NewPCG(1, 2)), (year.From + 24).First()
+	rnd, today := rand.New(rand.NewPCG(1, 2)), (year.From + 23).First()
 	var books []indicator.Book
 	for i, p := range province(1, 4, 8).Parts[:4] {
 		series := indicator.Series{First: year.From, Months: slices.Concat(p.Months, province(2, 4, 8).Parts[i].Months)}
@@ -39,7 +39,12 @@ func TestCachedFilterHidesLikeANewOne(t *testing.T) {
 	var cache *disclosure.Cache
 	for step := range 20 {
 		b := &books[rnd.IntN(len(books))]
-		if rnd.IntN(8) == 0 {
+		if step%7 == 6 {
+			today = []population.Date{(year.From + 23).Last(), (year.From + 24).First()}[step/7]
+			for i := range books {
+				books[i].Span.Today = today
+			}
+		} else if rnd.IntN(8) == 0 {
 			b.Span.Gaps = []population.Period{year.From + 1 + population.Period(rnd.IntN(20))}
 		} else {
 			b.Months = slices.Clone(b.Months)

@@ -1,14 +1,18 @@
 package reportpages_test
 
 import (
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic/muddletest"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -51,4 +55,38 @@ func TestDashboardCoversTheReportedMonths(t *testing.T) {
 	// The new hamlet has one death, and one person for 14 days: 1000 * 365 / 14.
 	b.Get("/thong-ke/bang?chi-so=death_rate&ky=2027-02").Is(http.StatusOK).MustContain("Làng Mới", "26.071,4")
 	b.Get("/thang?ky=2027-02").MustContain("Số liệu theo sổ hiện nay")
+}
+
+// TestYearbookEqualsThatOfNewPages compares pages that have kept their hamlets and hidden counts with pages that have
+// kept nothing, after saves, changes of the territory and new days.
+func TestYearbookEqualsThatOfNewPages(t *testing.T) {
+	var options *stationpages.Options
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { options = o }).Finalize()
+	m := muddletest.New(1, 12, 40)
+	opening := m.Opening()
+	w.WriteUnchecked(0, opening...)
+	w.WriteUnchecked(0, m.Add(population.UserCreated{Number: 1, Login: "nam", Name: "Nam", Role: population.RoleOfficer}))
+	kept, path := w.Server, fmt.Sprint("/nien-giam?ky=", muddletest.Start.Year())
+	for step := range population.Period(9) {
+		switch per := muddletest.Start + step; step % 4 {
+		case 2:
+			area := opening[step/4].(population.AreaDefined).ID
+			w.WriteUnchecked(0, m.Add(population.HamletDefined{Name: "Thôn 3", Areas: []population.ID{area}, Date: per.First()}))
+		case 3:
+			w.ClockOffset.Add(int64(8 * 24 * time.Hour))
+		default:
+			w.WriteUnchecked(0, m.Month(per, 30)...)
+		}
+		got := w.Login("nam").Get(path).Is(http.StatusOK).MustContain("Thôn 2", "×").Text()
+		pages, err := stationpages.New(*options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Server = httptest.NewServer(pages)
+		want := w.Login("nam").Get(path).Is(http.StatusOK).Text()
+		w.Server.Close()
+		if w.Server = kept; got != want {
+			t.Fatalf("step %d: got the yearbook\n%s\nwant\n%s", step, got, want)
+		}
+	}
 }
