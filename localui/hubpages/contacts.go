@@ -22,6 +22,7 @@ type contactsBody struct {
 	Lines         []contactLine
 	Pasted, Error string
 	Commune       string // the only commune shown; "" for all
+	Month         population.Period
 }
 
 type contactLine struct {
@@ -39,14 +40,23 @@ func telLink(c submissions.Contact) template.URL {
 }
 
 func (h *hubPages) contacts(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	board, err := submissions.ReadBoard(r.Context(), submissions.FromHub(h.o.Hub), submissions.DueMonth(h.o.Now()), h.o.Now())
+	month, err := h.requestedMonth(r)
 	if err != nil {
 		return err
 	}
-	b := contactsBody{Commune: r.FormValue("xa"), Pasted: r.PostFormValue("danh-sach")}
-	for _, row := range board.Rows {
-		if b.Commune == "" || b.Commune == row.Code {
-			b.Lines = append(b.Lines, contactLine{Code: row.Code, Title: row.Title(), Contact: row.Contact})
+	b := contactsBody{Commune: r.FormValue("xa"), Month: month, Pasted: r.PostFormValue("danh-sach")}
+	// The board links to the communes of its month, and the list of stations to those of today.
+	listed := make(map[string]bool)
+	for _, m := range []population.Period{population.PeriodOf(submissions.VietnamDate(h.o.Now())), month} {
+		board, err := submissions.ReadBoard(r.Context(), submissions.FromHub(h.o.Hub), m, h.o.Now())
+		if err != nil {
+			return err
+		}
+		for _, row := range board.Rows {
+			if !listed[row.Code] && (b.Commune == "" || b.Commune == row.Code) {
+				listed[row.Code] = true
+				b.Lines = append(b.Lines, contactLine{Code: row.Code, Title: row.Title(), Contact: row.Contact})
+			}
 		}
 	}
 	if b.Commune != "" && b.Lines == nil {

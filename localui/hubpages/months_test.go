@@ -253,6 +253,17 @@ func (o *monthOfficer) entersAMerger() {
 	o.open("/dia-gioi", f, 200, "Đã lưu")
 	o.open("/tong-hop?ky=2026-Q2", nil, 200, "5/7 xã", "Trước 01/06/2026", "!<Mới>")
 	o.open("/tong-hop?ky=2026-Q2&diagioi=2026-05-31", nil, 200, "6/8 xã")
+
+	// A contact can be entered for a commune that has ended, and for one that is newer than the due month.
+	o.open("/?ky=2026-05", nil, 200, "/lien-he?xa=99002&amp;ky=2026-05")
+	o.open("/lien-he?xa=99002&ky=2026-05", nil, 200, `name="ky" value="2026-05"`)
+	o.open("/lien-he", url.Values{"xa": {"99002"}, "ky": {"2026-05"}, "so.99002": {"0912000002"}}, 200, "Đã lưu danh bạ")
+	f = url.Values{"viec": {"merge"}, "tu": {"99007", "99008"}, "den": {"99051 Xã Hợp"}, "ngay": {"05/07/2026"}}
+	f.Set("ghi", regexp.MustCompile(`name="ghi" value="(\w+)"`).FindStringSubmatch(o.open("/dia-gioi", f, 200))[1])
+	o.open("/dia-gioi", f, 200, "Đã lưu")
+	o.open("/lien-he", nil, 200, "so.99051", "so.99007")
+	o.open("/lien-he", url.Values{"xa": {"99051"}, "so.99051": {"0912000051"}}, 200, "Đã lưu danh bạ")
+	o.open("/dia-gioi", url.Values{"huy": f["ghi"]}, 200, "7 xã, phường hôm nay")
 }
 
 func (o *monthOfficer) takesFiles() {
