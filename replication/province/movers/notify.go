@@ -137,7 +137,9 @@ func (l *Matcher) draft(v *fsm.View, station journal.Station, program string, ma
 	if now.Pages, err = hashes(letter); err != nil {
 		return d, err
 	}
-	if now.More = letter.More; now.Pages == was.Pages && now.More == was.More && (now.To == was.To || len(matters)+len(slips) == 0) {
+	// A restored station may have an old list, and a restored hub does not know what was sent after its backup.
+	knownEmpty := len(matters)+len(slips) == 0 && (now.To.Install == was.To.Install || was.To.Install == "" && !l.hub.Restored())
+	if now.More = letter.More; now.Pages == was.Pages && now.More == was.More && (now.To == was.To || knownEmpty) {
 		l.posted[station] = state
 		return d, nil
 	}
