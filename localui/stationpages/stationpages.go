@@ -78,7 +78,7 @@ func New(o Options) (http.Handler, error) {
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
 		Files: o.Files, Leftovers: o.Leftovers, Losses: o.Losses, Enrollment: o.Enrollment, Connection: o.Connection,
 		Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}
-	slips := &slippages.Pages{Station: kit, AdminPages: admin, Slips: o.Slips, Phones: o.Phones}
+	slips := &slippages.Pages{Station: kit, Slips: o.Slips, Phones: o.Phones}
 	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
 		Documents: o.Documents, Circulars: o.Circulars}
 	ask := &askpages.Pages{Station: kit, Questions: o.Questions, QueryLog: o.QueryLog, HamletPoints: reports.HamletPoints}
@@ -91,7 +91,7 @@ func New(o Options) (http.Handler, error) {
 		admin.PhonePost = o.Phones.Post
 	}
 	// These two callbacks avoid import cycles.
-	kit.LevelErrorPage, moves.ShowArrivalForm = admin.ShowFinalizeRequired, entry.ShowArrivalForm
+	kit.LevelErrorPage, kit.DamagedSlipPage, moves.ShowArrivalForm = admin.ShowFinalizeRequired, admin.ShowDamagedSlip, entry.ShowArrivalForm
 	book.SlipNote = moves.HouseholdSlipNote
 	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, ask, home} {
 		pages.Routes()

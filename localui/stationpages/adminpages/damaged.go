@@ -2,7 +2,6 @@ package adminpages
 
 import (
 	"encoding/hex"
-	"errors"
 	"net/http"
 	"path"
 	"slices"
@@ -84,20 +83,16 @@ func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	return nil, nil
 }
 
-// WithDamagedSlipPage wraps h so that slip.ErrDamaged shows the damaged-files page, with recovery advice.
-func (s *Pages) WithDamagedSlipPage(h localui.Handler) localui.Handler {
-	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		err := h(w, r, v)
-		if !errors.Is(err, slip.ErrDamaged) || s.Maintenance.Inventory == nil {
-			return err
-		}
-		s.Log.Error("localui: cannot read a slip", "error", err)
-		b := damagedBody{Note: v.Text("damaged.slip"), NoteClass: "bad"}
-		if r.Method == http.MethodPost {
-			b.Note = v.Text("damaged.slip_post")
-		}
-		return s.showDamaged(w, r, v, http.StatusConflict, b)
+// ShowDamagedSlip shows the damaged-files page, with recovery advice, instead of a page that needs a damaged slip.
+func (s *Pages) ShowDamagedSlip(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Maintenance.Inventory == nil {
+		return slip.ErrDamaged
 	}
+	b := damagedBody{Note: v.Text("damaged.slip"), NoteClass: "bad"}
+	if r.Method == http.MethodPost {
+		b.Note = v.Text("damaged.slip_post")
+	}
+	return s.showDamaged(w, r, v, http.StatusConflict, b)
 }
 
 func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -6,14 +6,16 @@ import (
 	"strings"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
 )
 
-// Handle is like Site.Handle, with three additions. View gives h only the persons that the user may read.
+// Handle is like Site.Handle, with these additions. View gives h only the persons that the user may read.
 // If h reads persons and writes nothing to the access log, an entry for the page is written before the
-// response. On a *registrar.LevelError, the user gets the page for finalizing an update.
+// response. On a *registrar.LevelError, the user gets the page for finalizing an update, and on
+// slip.ErrDamaged the page of damaged files.
 func (s *Station) Handle(pattern string, roles []population.Role, h localui.Handler) {
 	_, path, _ := strings.Cut(pattern, "/")
 	s.Site.Handle(pattern, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -38,6 +40,9 @@ func (s *Station) Handle(pattern string, roles []population.Role, h localui.Hand
 			return out.err
 		case errors.As(err, new(*registrar.LevelError)):
 			return s.LevelErrorPage(w, r, v)
+		case errors.Is(err, slip.ErrDamaged):
+			s.Log.Error("localui: cannot read a slip", "error", err)
+			return s.DamagedSlipPage(w, r, v)
 		}
 		return err
 	})

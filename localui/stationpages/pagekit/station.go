@@ -46,6 +46,8 @@ type Station struct {
 
 	// LevelErrorPage responds to a request whose handler returned a *registrar.LevelError.
 	LevelErrorPage localui.Handler
+	// DamagedSlipPage responds to a request whose handler returned slip.ErrDamaged.
+	DamagedSlipPage localui.Handler
 }
 
 // Book is read access to a station's register. *appliance.Station implements it.

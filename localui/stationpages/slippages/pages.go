@@ -7,7 +7,6 @@ import (
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -19,9 +18,8 @@ func init() { localui.RegisterTemplates(files) }
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
 	*pagekit.Station
-	AdminPages *adminpages.Pages
-	Slips      *slip.Store
-	Phones     *Phones
+	Slips  *slip.Store
+	Phones *Phones
 
 	slips slipSessions
 }

@@ -27,11 +27,11 @@ func (s *Pages) slipRoutes() {
 	s.Handle("GET "+pagekit.SlipPath, access.Write, s.slipList)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", access.Write, s.meetingPage)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", access.Write, s.blankSlips)
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipPage))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipPaper))
-	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipPost))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipHome))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", access.Write, s.AdminPages.WithDamagedSlipPage(s.slipViewers))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.slipPage)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", access.Write, s.slipPaper)
+	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.slipPost)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", access.Write, s.slipHome)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", access.Write, s.slipViewers)
 }
 
 // slipSessions holds the in-memory state of the slip pages.
