@@ -253,6 +253,17 @@ func (w *world) checkLevels() {
 			if l.name != "the hub" && slices.ContainsFunc(l.stations, func(c *commune) bool { return c.Signed(p) == "" }) {
 				continue
 			}
+			// The parts of a divided book are counted as they are known today, not as they were signed.
+			revised := func(c *commune) bool { return c.divided && c.Revised() }
+			if slices.ContainsFunc(l.stations, func(c *commune) bool { return revised(c) && c.Signed(p) != "" }) {
+				continue
+			}
+			compared := func(sum map[string]int) string {
+				if slices.ContainsFunc(l.stations, revised) {
+					return fmt.Sprint("end:", sum["end"])
+				}
+				return fmt.Sprint(sum)
+			}
 			want := make(map[string]int)
 			for _, c := range l.stations {
 				c.report(p).addTo(want)
@@ -260,7 +271,7 @@ func (w *world) checkLevels() {
 			w.await(ruleLevels, func() string {
 				got := make(map[string]int)
 				decode[report](l.report(reportRoute(p))).addTo(got)
-				problem := differ(l.name, p, fmt.Sprint(got), fmt.Sprint(want))
+				problem := differ(l.name, p, compared(got), compared(want))
 				for _, c := range l.stations {
 					if problem != "" {
 						c.sync()

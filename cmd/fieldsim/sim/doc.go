@@ -59,5 +59,6 @@
 //
 // Heads of households never leave, and a restored station leaves alone the persons whose entries it lacks.
 // There are no screenings, offices' lists other than of deaths, successor stations or second province. The only damage
-// to a journal is a lost tail, and only stations have wrong clocks or full disks.
+// to a journal is a lost tail, and only stations have wrong clocks or full disks. After a signed month of a
+// divided book has been corrected, the levels are compared only by the population at the end of open periods.
 package sim

@@ -131,13 +131,18 @@ func (t *turn) deathList() string {
 	return result
 }
 
-// awaitForm reloads the page until it has a form.
+// awaitForm reloads the page until it has a form. If the page needs a slip that a lost PC had, the officer accepts that loss.
 func (c *commune) awaitForm(s *session, action string) {
+	path := s.URL.RequestURI()
 	c.w.await(rulePage, func() string {
+		if lost := browser.FindAll(s.Page, browser.Attr("name", "tep"), browser.Attr("value", "slips/")); len(lost) > 0 {
+			s.Submit(formOf(lost[0]), "viec", "chap-nhan")
+		}
 		if len(browser.FindAll(s.Page, browser.Attr("action", action))) > 0 {
 			return ""
 		}
-		return fmt.Sprintf("%s: got %.400q, want the form %s", c, s.Open(s.URL.RequestURI()).Text(), action)
+		s.fetch(path)
+		return fmt.Sprintf("%s: got %.400q, want the form %s", c, s.Text(), action)
 	})
 }
 
@@ -270,5 +275,7 @@ func (t *turn) mergeCommunes() string {
 
 // splitCommune makes the second area a commune of its own, which stays in the station's book.
 func (t *turn) splitCommune() string {
-	return t.changeBorder("split", fmt.Sprint(24100+t.number, " Xã Ia Tách ", t.number), "2", t.Code)
+	result := t.changeBorder("split", fmt.Sprint(24100+t.number, " Xã Ia Tách ", t.number), "2", t.Code)
+	t.divided = t.divided || result != "" && !strings.HasPrefix(result, refusal)
+	return result
 }

@@ -45,6 +45,7 @@ type commune struct {
 	skew     time.Duration // of the PC's clock
 	era      int           // of the hub when the station last delivered
 	ward     bool          // the commune has been renamed
+	divided  bool          // the book spans two communes
 	faulty   bool          // the disk is low or about to stop
 	stop     func()        // nil if the station is stopped
 	ended    chan error

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -154,6 +155,20 @@ func (b *Book) FirstOpen() time.Time {
 // Signed returns the figures of a period's last signed report, or "".
 func (b *Book) Signed(p Period) string {
 	return b.last(func(e *Entry) bool { return e.Kind == Sign && e.Period == p }).Value
+}
+
+// Revised reports whether an entry has changed a month after it was signed.
+func (b *Book) Revised() bool {
+	open := b.Opened
+	for _, e := range b.Entries {
+		switch changed := cmp.Or(e.Undoes, e.Amends); {
+		case e.Kind == Sign && !e.Period.To.Before(open):
+			open = e.Period.To.AddDate(0, 1, 0)
+		case changed != nil && changed.Month.Before(open), e.Kind == Merge && open.After(b.Opened):
+			return true
+		}
+	}
+	return false
 }
 
 // HamletOf returns the name of an area's hamlet.
