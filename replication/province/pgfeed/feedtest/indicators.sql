@@ -1,6 +1,7 @@
 -- Every indicator of the dashboard from the tables of the feed. $1 province, $2 commune or '', $3 first month, $4 last month.
 WITH book AS (
-  SELECT province, station, coalesce(counts_from, '-infinity') AS since, coalesce(counts_to, 'infinity') AS until
+  SELECT province, station, coalesce(counts_from, '-infinity') AS since, coalesce(counts_to, 'infinity') AS until,
+    counts_from IS NULL OR greatest(counts_from, date_trunc('month', observed_from)) + interval '11 months' <= $4::date AS has_all_checks -- a successor needs a year
   FROM tramxa.station WHERE province = $1 AND ($2 IN ('', unit) OR station IN ( -- or all books of a merged commune
     SELECT station FROM tramxa.placement WHERE province = $1 AND household IS NULL AND commune = $2 AND valid_to IS NULL))
 ), observed AS ( -- events and person-years come from these months only
@@ -61,7 +62,7 @@ WITH book AS (
   SELECT t.* FROM book JOIN tramxa.tally t USING (province, station) WHERE month <= $4 AND month BETWEEN since AND until
 ), recording AS ( -- a station that has never recorded a topic is in neither part of its share
   SELECT DISTINCT station, split_part(what, '_', 1) AS topic FROM tally
-  WHERE (what <> 'couples' OR code > 0) AND (what NOT LIKE 'elderly%' OR what = 'elderly_checked' AND station IN (SELECT station FROM observed))
+  WHERE (what <> 'couples' OR code > 0) AND (what NOT LIKE 'elderly%' OR what = 'elderly_checked' AND station IN (SELECT station FROM observed JOIN book USING (station) WHERE has_all_checks))
 ), health AS (
   SELECT sum(n) FILTER (WHERE what = 'couples' AND month = $4) AS couples,
     sum(n) FILTER (WHERE what = 'couples' AND month = $4 AND code > 0) AS any_method,
