@@ -197,6 +197,16 @@ func (k *Keeper) Update(ctx context.Context) error {
 	})
 }
 
+// Load reads the stored lists and brings them up to date, unless they must be computed from scratch.
+func (k *Keeper) Load(ctx context.Context) error {
+	return k.locked(ctx, func(v *register.View) (err error) {
+		if k.follows(v) {
+			_, err = k.update(ctx, v)
+		}
+		return err
+	})
+}
+
 // Verify computes the lists from scratch, compares them with those in use, and replaces those and the file. The
 // duplicate search learns from the whole register again, so its similarities are not compared. Pages use the old
 // lists meanwhile.

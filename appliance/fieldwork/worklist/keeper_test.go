@@ -2,6 +2,7 @@ package worklist_test
 
 import (
 	"bytes"
+	"context"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -81,6 +82,23 @@ func TestFileOfAnotherBranchIsRejected(t *testing.T) {
 	s.WriteUnchecked(0, m.Month(muddletest.Start+1, 12)...)
 	if s.lists(); !strings.Contains(s.log.String(), "other records") {
 		t.Errorf("got the log %q, want the file to be rejected", &s.log)
+	}
+}
+
+func TestLoadSearchesNothing(t *testing.T) {
+	t.Parallel()
+	o := create(t)
+	s := open(t, o, "1")
+	s.WriteUnchecked(0, muddletest.New(1, mint, households).Opening()...)
+	for _, step := range []struct {
+		name   string
+		do     func(context.Context) error
+		stored bool
+	}{{"Load", s.keeper.Load, false}, {"Update", s.keeper.Update, true}, {"Load again", s.keeper.Load, true}} {
+		must(0, step.do(t.Context()))
+		if _, err := os.Stat(fileOf(o)); (err == nil) != step.stored {
+			t.Errorf("after %s: got the error %v for the file, want the lists stored: %v", step.name, err, step.stored)
+		}
 	}
 }
 

@@ -206,7 +206,14 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	n.Launcher.Ready()
 	parts = append(parts, n.Loops()...)
 	parts = append(parts, jobs.Run, n.finalizer.FollowHub, n.Run, n.checkItems, n.health)
-	parts = append(parts, func(ctx context.Context) error { return n.facts.Run(ctx, n.worklists.Update) })
+	started, _ := n.Store().Head()
+	updateLists := func(ctx context.Context) error {
+		if head, _ := n.Store().Head(); head == started { // a start alone searches for no duplicates; the first page or change does
+			return n.worklists.Load(ctx)
+		}
+		return n.worklists.Update(ctx)
+	}
+	parts = append(parts, func(ctx context.Context) error { return n.facts.Run(ctx, updateLists) })
 	if m, err := n.phones(); err == nil {
 		parts = append(parts, m.Run)
 	}
