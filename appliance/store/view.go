@@ -58,7 +58,7 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 		WithCompression(options.Snappy).
 		WithChecksumVerificationMode(options.OnBlockRead).WithVerifyValueChecksum(true).
 		WithNumVersionsToKeep(1).WithDetectConflicts(false).WithMetricsEnabled(false).
-		WithNumGoroutines(2).WithCompactL0OnClose(true).
+		WithNumGoroutines(2).
 		WithEncryptionKey(key).WithEncryptionKeyRotationDuration(math.MaxInt64). // always use the key from ensureDataKey
 		WithLogger(badgerLog{log})
 	o.TableSizeMultiplier = 1 // a table's builder takes twice its size; with 2 that is 32 MiB at the lowest level
@@ -73,7 +73,7 @@ func openView(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view
 // openWithoutCompaction is like openView but disables compaction, so that the tables that are
 // read are the ones left after close.
 func openWithoutCompaction(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view, error) {
-	return openDB(viewOptions(dir, size, key, log).WithNumCompactors(0).WithCompactL0OnClose(false))
+	return openDB(viewOptions(dir, size, key, log).WithNumCompactors(0))
 }
 
 func openDB(o badger.Options) (v *view, err error) {
