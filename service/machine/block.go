@@ -30,6 +30,9 @@ func (t tree) blocks() []block {
 		dir := path.Join("sys/block", name)
 		b := block{name: name, dev: t.word(dir, "dev"), slaves: t.names(dir + "/slaves")}
 		for _, part := range t.names(dir) {
+			if !strings.HasPrefix(part, name) { // the kernel names a partition after its disk
+				continue
+			}
 			n, ok := t.number(dir, part, "partition")
 			if !ok {
 				continue
