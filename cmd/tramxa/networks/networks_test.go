@@ -204,10 +204,10 @@ func forgetfulNAT(w *world) {
 	w.join()
 	w.router.sh("cd /proc/sys/net/netfilter; echo 0 >nf_conntrack_tcp_loose; echo 3 >nf_conntrack_tcp_timeout_established")
 	w.pc.start("station", ":8480", "tramxa station run --dir xa")
-	w.pc.eventually("tramxa station sync --dir xa")
-	// The station still has its link, which the router has forgotten.
+	// The station must still have a link that the router has forgotten. On a busy machine the router can
+	// forget one that is in use, which the station then closes.
+	w.pc.eventually("tramxa station sync --dir xa && sleep 4 && ss -Htn state established dport = 443 | grep .")
 	w.router.eventually("! grep -q ESTABLISHED /proc/net/nf_conntrack && test -e /proc/net/nf_conntrack")
-	w.pc.sh("ss -Htn state established dport = 443 | grep .")
 	w.wantSync()
 }
 
