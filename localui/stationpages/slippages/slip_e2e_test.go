@@ -193,6 +193,33 @@ func TestASlipByKeysAlone(t *testing.T) {
 	}
 }
 
+// A typed code chooses the item that has it, whichever item was chosen before.
+func TestTypedCodeChoosesItsItem(t *testing.T) {
+	h := browsertest.Start(t, browsertest.Options{}).Open("")
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	ids := w.AddFamily()
+	w.AddAccount("nam")
+	token, _, err := w.Auth.Login(t.Context(), "nam", pagetest.Password, "127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
+	defer srv.Close()
+	for _, path := range []string{w.SlipURL(), "/ghi/sinh?ho=" + ids[0].String()} {
+		h.Go(srv.URL + path)
+		h.WaitLoaded()
+		h.Eval(`window.list = document.querySelector("select[name$=ethnicity]"); list.closest("details")?.setAttribute("open", "")
+			list.addEventListener("keydown", (e) => Object.defineProperty(e, "timeStamp", {value: 0})); ""`) // a busy machine adds no pause
+		for _, code := range []string{"1", "1", "10", "2", "2", "11", "22", "1", "54", "5"} {
+			h.Eval(`list.blur(); list.focus(); ""`)
+			h.Press(strings.Split(code, "")...)
+			if got := h.Eval(`list.value`); got != code {
+				t.Errorf("%s: got the code %s, want %s", path, got, code)
+			}
+		}
+	}
+}
+
 // typeTable types rows into the focused table, and then their number on paper. A row's cells are
 // separated by "|"; "#5" selects an option, and an empty cell keeps the suggested value.
 func typeTable(h *browsertest.Tab, rows ...string) {
