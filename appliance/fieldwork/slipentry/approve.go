@@ -195,8 +195,8 @@ func (d Approver) record(batch registrar.Batch, cmd registrar.Command, row *Pars
 	return checked, a.Status == registrar.StatusRecorded, err
 }
 
-// EntriesOfRow returns the live entries that an approved row wrote.
-func EntriesOfRow(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry) {
+// EntriesOfRow returns the live entries that an approved row wrote, and the number of its annulled ones.
+func EntriesOfRow(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry, annulled int) {
 	key := registrar.OperationKey(journal.Seq(now.Op()), uint64(r.No))
 	seqs, _ := v.LookupKey(key.Device, key.Seq)
 	for _, seq := range seqs {
@@ -204,7 +204,7 @@ func EntriesOfRow(v *register.View, now slip.Slip, r slip.Row) (entries []popula
 			entries = append(entries, e)
 		}
 	}
-	return entries
+	return entries, len(seqs) - len(entries)
 }
 
 // ErrCannotUndo means that later entries depend on the slip or that its month is closed.

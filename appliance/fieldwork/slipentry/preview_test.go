@@ -113,7 +113,8 @@ func TestPreviewPredictsApproval(t *testing.T) {
 		o.View(func(v *register.View) {
 			for _, r := range now.Rows {
 				var stored []string
-				for _, e := range slipentry.EntriesOfRow(v, now, r) {
+				entries, _ := slipentry.EntriesOfRow(v, now, r)
+				for _, e := range entries {
 					for _, c := range e.CommonFields().Confirmed {
 						stored = append(stored, c.Rule)
 					}

@@ -80,6 +80,8 @@ type slipRow struct {
 	Ref    string
 	Seen   int
 
+	Annulled string // says that entries of a taken row were annulled later
+
 	Phone bool   // sent by a collaborator's phone
 	Back  string // why the row was returned to the collaborator
 	Gone  bool   // removed on the phone after the office edited it

@@ -3,6 +3,7 @@ package slippages_test
 import (
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -219,4 +220,19 @@ func TestWarningNamesTheBride(t *testing.T) {
 		"member.relation", "2", "member.marital", "2", "date", "16")).Is(200)
 	b.Post(at, pagetest.SlipRow("6", "b", "ho", "1", "nguoi", "1", "what", "ket-hon", "value", "Sầm Thị Dịu", "date", "18")).Is(200).
 		MustContain("Sầm Thị Dịu: đang ghi là có vợ/chồng")
+}
+
+func TestSlipShowsAnAnnulledRow(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.OpenHousehold(1, pagetest.Resident("Lê Văn Em", population.RelHead, population.Male, 1950))
+	b, at := w.Login("huong"), w.SlipURL()
+	b.Post(at, pagetest.SlipRow("3", "a", "ho", "1", "nguoi", "1", "date", "26")).Is(200)
+	b.Post(at, url.Values{"viec": {"nop"}}).Is(200)
+	b.Post(at, url.Values{"viec": {"duyet"}, "loi": {"đã hỏi lại"}}).Is(200)
+	b.Get(at).MustContain("✓ đã vào sổ")
+	undo := regexp.MustCompile(`/huy/\d+`).FindString(b.Get("/bien-dong?ky=2027-02").Body)
+	w.SubmitForm(b, undo, url.Values{"reason": {"ghi nhầm người"}}).Is(200).MustContain("đã hủy")
+	if page := b.Get(at).MustContain("đã hủy trong sổ"); strings.Contains(page.Body, "✓ đã vào sổ") {
+		t.Error("got the annulled row marked as recorded, want it marked as annulled only")
+	}
 }

@@ -88,7 +88,13 @@ func (sv slipView) row(r slip.Row) slipRow {
 		row.Newer = strings.Join(sv.cells(t, newer), " · ")
 	}
 	if row.Taken {
-		written := slipentry.EntriesOfRow(sv.view, sv.now, r)
+		written, annulled := slipentry.EntriesOfRow(sv.view, sv.now, r)
+		switch {
+		case annulled > 0 && len(written) > 0:
+			row.Annulled = sv.Text("slip.annulled_partly")
+		case annulled > 0:
+			row.Annulled = sv.Text("slip.annulled")
+		}
 		row.Doubts = slices.Concat(sv.unanswered(written), sv.married(written), sv.otherMonth(written))
 	}
 	return row
