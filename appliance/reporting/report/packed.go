@@ -80,3 +80,13 @@ func Missing(l Layout, m Months) *Report {
 	r.NoData = true
 	return r
 }
+
+// BlankEvents makes the rows blank that count events and have none, for months that nobody has reported.
+// l is the layout of r.
+func (r *Report) BlankEvents(l Layout) {
+	for i, measure := range planOf(l).measures {
+		if row := &r.Rows[i]; !row.Heading && measure == Flow && row.Value == 0 && row.Unclassified == 0 {
+			row.Blank, row.Incomplete = true, false
+		}
+	}
+}

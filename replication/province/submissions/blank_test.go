@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/synthetic"
@@ -52,5 +54,27 @@ func TestWorkbookMarksUnknownFiguresOfParts(t *testing.T) {
 	}
 	if want := []string{"A", "B", "Ghi chú: A", "0", "5", "chưa rõ 7"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestUnreportedMonthHasNoCountOfEvents(t *testing.T) {
+	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 2, Persons: 40, Months: 2, Punctual: true})
+	month := w.Last + 2
+	w.SetDay((month + 2).First())
+	var checked population.ID
+	must(t, w.Hub.Register(1, func(v *register.View) error {
+		checked = v.Members(v.HouseholdAt(v.AreaByNumber(1), population.HouseholdNumber{Number: 1}))[0]
+		return v.Err()
+	}))
+	w.Write(1, population.HealthChecked{Person: checked, Date: month.First(), What: 4})
+	sum := form(t, w, Query{Months: one(month)})
+	for i, want := range []string{"0", ""} {
+		r := sum.Lines[i].Report
+		if got := r.Rows[0].Cell(); got != want || r.Line("end").Total == 0 {
+			t.Errorf("commune %d: got %q births and %d persons, want %q and some", i+1, got, r.Line("end").Total, want)
+		}
+	}
+	if got := form(t, w, Query{Months: report.Months{From: w.Last, To: month}, Form: report.Form01DSX}).Lines[1].Report.Rows[0].Cell(); got == "" {
+		t.Error("got no births for a range with a reported month, want their number")
 	}
 }

@@ -27,6 +27,16 @@ type source struct {
 	partMissing bool              // the commune has absorbed one that has no register
 }
 
+// hasReported reports whether the register has reported any of its months.
+func (k source) hasReported() bool {
+	for p := k.months.From; p <= k.months.To; p++ {
+		if k.Span.Contains(p) || k.Begun(p) && p <= k.Closed {
+			return true
+		}
+	}
+	return false
+}
+
 // sourcesOf returns the registers of each commune for the months m. It omits stations that
 // joined later or were fenced before their first month, unless the commune has no other.
 func (v communeView) sourcesOf(land *borders.Map, m report.Months) (map[string][]source, error) {

@@ -173,6 +173,9 @@ func (c *aggregator) sum(ctx context.Context, codes []string) (*Sum, error) {
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
+		if l.Report != nil && states[i].State == coverage.Partial && !slices.ContainsFunc(c.books[commune.Code], source.hasReported) {
+			l.Report.BlankEvents(c.layout)
+		}
 		if missing > 0 && l.Complete { // a summary is still under way
 			l.Complete, states[i].State = false, coverage.Partial
 		}
