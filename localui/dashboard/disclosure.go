@@ -36,14 +36,17 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 		return v.rule.Figure(i, f, m, p.Code)
 	}
 	// A comparison covers some books and months. It is shown if it equals a sum of whole places.
-	if whole, _ := v.land.Find(p.Code); i.Of(v.sum(whole, m)).Count == f.Count {
+	if whole, _ := v.land.Find(p.Code); v.countOf(i, whole, m) == f.Count {
 		return v.rule.Figure(i, f, m, p.Code)
+	}
+	if !slices.ContainsFunc(v.land.Parts, func(part indicator.Place) bool { return len(part.Months) > 0 && !part.SharesBook(p) }) {
+		return indicator.Figure{Hidden: true} // all parts add up to the whole, which differs
 	}
 	var codes []string
 	count := 0
 	for _, part := range v.land.Parts {
 		if part.SharesBook(p) {
-			codes, count = append(codes, part.Code), count+i.Of(v.rule.PartSum(part, m)).Count
+			codes, count = append(codes, part.Code), count+v.rule.PartCount(i, part, m)
 		}
 	}
 	if codes == nil || count != f.Count {

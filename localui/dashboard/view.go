@@ -223,3 +223,12 @@ func (v *view) sum(p indicator.Place, m report.Months) *indicator.Sum {
 	}
 	return v.sums[key]
 }
+
+// countOf returns the numerator of i for the whole place p. It is cheaper than i.Of(v.sum(p, m)).
+func (v *view) countOf(i indicator.Indicator, p indicator.Place, m report.Months) int {
+	key := sumKey{p.Code, "counts", m}
+	if v.sums[key] == nil {
+		v.sums[key] = p.Counts(m.From, m.To)
+	}
+	return i.Of(v.sums[key]).Count
+}

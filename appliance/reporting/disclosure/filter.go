@@ -188,22 +188,22 @@ func (f *Filter) table(key tableKey, build func() *Table) *Table {
 	return t
 }
 
-// sumsOf returns the totals of each part of the region.
+// sumsOf returns the counts of each part of the region, without person-years.
 func (f *Filter) sumsOf(m report.Months) []*indicator.Sum {
 	if f.sums[m] == nil {
 		for _, p := range f.parts {
-			f.sums[m] = append(f.sums[m], p.Sum(m.From, m.To))
+			f.sums[m] = append(f.sums[m], p.Counts(m.From, m.To))
 		}
 	}
 	return f.sums[m]
 }
 
-// PartSum returns the totals of a part of the region. They are shared and must not be modified.
-func (f *Filter) PartSum(p indicator.Place, m report.Months) *indicator.Sum {
+// PartCount returns the numerator of i for a part of the region, even if it is hidden.
+func (f *Filter) PartCount(i indicator.Indicator, p indicator.Place, m report.Months) int {
 	if row := f.rows[p.Code]; row > 0 {
-		return f.sumsOf(m)[row-1]
+		return i.Of(f.sumsOf(m)[row-1]).Count
 	}
-	return p.Sum(m.From, m.To)
+	return i.Of(p.Counts(m.From, m.To)).Count
 }
 
 // hideLikeOpenData hides the cells of a measure that the open data of a year hide. The measure

@@ -61,16 +61,22 @@ func StartMonth(p indicator.Place) population.Period {
 // Project forecasts the population of p, a place in region r, from the end of month start, using only
 // data up to that month. The result has no Years if the register had no person of known age and sex.
 func Project(r *indicator.Region, p indicator.Place, start population.Period) Forecast {
-	f := Forecast{Rates: EstimateRates(r.Place, start, NationalRates())}
-	if p.Code != r.Code {
-		f.Rates = EstimateRates(p, start, f.Rates)
+	past, prior := p.Sum(start+1-12*RateYears, start), NationalRates()
+	var f Forecast
+	switch {
+	case p.Code != r.Code:
+		f.Rates = ratesOf(past, EstimateRates(r.Place, start, prior))
+	case p.Subset != "":
+		f.Rates = EstimateRates(r.Place, start, prior)
+	default:
+		f.Rates = ratesOf(past, prior)
 	}
 	ages, ok := distributeUnknown(&p.At(start).Stock)
 	if !ok {
 		return f
 	}
-	f.Months, f.National = p.Sum(start+1-12*RateYears, start).Months, f.Rates.National
-	first := yearOf(start, ages, float64(p.Sum(start-11, start).Events[indicator.Births]))
+	f.Months, f.National = past.Months, f.Rates.National
+	first := yearOf(start, ages, float64(p.Counts(start-11, start).Events[indicator.Births]))
 	f.Years = project(first, f.Rates)
 	low, high := project(first, f.Rates.varied(-Variation)), project(first, f.Rates.varied(Variation))
 	for i := range f.Years {

@@ -63,7 +63,11 @@ const (
 // EstimateRates returns p's demographic rates up to a month, shrunk toward prior where events are few, or
 // its persons were observed for less than a year.
 func EstimateRates(p indicator.Place, until population.Period, prior Rates) Rates {
-	s := p.Sum(until+1-12*RateYears, until)
+	return ratesOf(p.Sum(until+1-12*RateYears, until), prior)
+}
+
+// ratesOf is like EstimateRates, given the sum of the place's last RateYears years.
+func ratesOf(s *indicator.Sum, prior Rates) Rates {
 	mothers, scale := s.Years[population.Female], s.WomenScale()
 	for age := range mothers {
 		mothers[age] *= scale

@@ -71,9 +71,14 @@ func (p Place) NumBooks() (n int) {
 
 // SharesBook reports whether p and o have a book in common.
 func (p Place) SharesBook(o Place) bool {
-	return slices.ContainsFunc(p.Books, func(a Book) bool {
-		return slices.ContainsFunc(o.Books, func(b Book) bool { return len(a.Months) > 0 && len(b.Months) > 0 && &a.Months[0] == &b.Months[0] })
-	})
+	for i := range p.Books {
+		for j := range o.Books {
+			if a, b := p.Books[i].Months, o.Books[j].Months; len(a) > 0 && len(b) > 0 && &a[0] == &b[0] {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // FirstDifference returns a month before which p and o have the same sums. It is the highest Period if all their

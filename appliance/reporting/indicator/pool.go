@@ -234,7 +234,7 @@ func (s *Sum) addPool(b *Book, from, to population.Period, reported []bool) {
 		m := b.pooledAt(per)
 		s.Flows.Add(&b.At(per).Flows)
 		s.Extent.Backlog, s.registeredLate = s.Extent.Backlog+int(m.backlog), s.registeredLate+int(m.registeredLate)
-		for sex := range s.Years {
+		for sex := 0; sex < len(s.Years) && !s.countsOnly; sex++ {
 			for age, years := range &m.years[sex] {
 				s.Years[sex][age] += years
 			}
@@ -262,6 +262,9 @@ func (s *Sum) addPool(b *Book, from, to population.Period, reported []bool) {
 		}
 	}
 	for i := range b.pool.members {
+		if s.countsOnly && s.Extent.Reporting > 0 { // the counts are known
+			break
+		}
 		s.addMember(&b.pool.members[i], from, to, recordedBy, reported)
 	}
 }

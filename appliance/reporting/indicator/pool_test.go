@@ -3,6 +3,7 @@ package indicator
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -92,6 +93,43 @@ func checkSameSum(t *testing.T, got, want Place, from, to population.Period) {
 	}
 	if *a != *b {
 		t.Fatalf("%s to %s of %q:\n got %v %+v %+v\nwant %v %+v %+v", from, to, want.Subset, a.Events, a.Extent, a.health, b.Events, b.Extent, b.health)
+	}
+}
+
+// TestCountsEqualThoseOfSum checks what package disclosure reads, also for a replaced book that ends without persons.
+func TestCountsEqualThoseOfSum(t *testing.T) {
+	rng, now := rand.New(rand.NewPCG(3, 4)), population.PeriodOf(poolToday)
+	first := now - 30
+	var books []Book
+	var places []Place
+	for range 24 {
+		b := randomBook(rng, first, now)
+		books, places = append(books, b), append(places, NewPlace("", "", poolToday, b))
+	}
+	places = append(places, NewPlace("", "", poolToday, books...), pooled(t, books, Group(books, poolToday), first, now))
+	perYear := []string{"birth_rate", "fertility", "death_rate", "natural_increase", "net_migration", "marriage_rate", "sex_ratio_at_birth_fall"}
+	emptied := 0
+	for n, p := range places {
+		for from := first - 1; from <= now; from++ {
+			for _, months := range []population.Period{0, 2, 11} {
+				a, b := p.Counts(from, from+months), p.Sum(from, from+months)
+				if a.Flows != b.Flows || a.End != b.End || a.Couples != b.Couples {
+					t.Fatalf("place %d, %s + %d: got %v and %d persons, want %v and %d", n, from, months, a.Events, a.End.Total(), b.Events, b.End.Total())
+				}
+				if b.End.Total() == 0 && b.Events[Births] > 0 {
+					emptied++
+				}
+				for _, i := range All {
+					got, want := i.Of(a), i.Of(b)
+					if got.Count != want.Count || !slices.Contains(perYear, i.Code) && (got.Of != want.Of || got.Small != want.Small) {
+						t.Fatalf("%s of place %d, %s + %d: got %+v, want %+v", i.Code, n, from, months, got, want)
+					}
+				}
+			}
+		}
+	}
+	if emptied == 0 {
+		t.Error("got no place that ends without persons, want some")
 	}
 }
 

@@ -23,6 +23,7 @@ type Sum struct {
 	registeredLate      int    // persons first registered after their book's opening month
 	baseBoys, baseGirls int    // born in the same months a year earlier; 0 if the range exceeds a year
 	base                Extent // of those months; a book that opened after them is late
+	countsOnly          bool   // see Place.Counts
 }
 
 // Extent says which books a Sum covers.
@@ -59,15 +60,25 @@ type fraction struct {
 }
 
 // Sum adds up p's totals for the months in [from, to], ignoring those after p.Today.
-func (p Place) Sum(from, to population.Period) *Sum {
-	s := new(Sum)
+func (p Place) Sum(from, to population.Period) *Sum { return p.addTo(new(Sum), from, to) }
+
+// Counts is like Sum, but faster. Only Flows, End and Couples are valid in the result, as are
+// the Count of every indicator and the Of and Small of a share.
+func (p Place) Counts(from, to population.Period) *Sum {
+	if s := p.addTo(&Sum{countsOnly: true}, from, to); s.End.Persons != emptyMonth.Persons {
+		return s
+	}
+	return p.Sum(from, to) // Indicator.Of needs the person-years of a place that has become empty
+}
+
+func (p Place) addTo(s *Sum, from, to population.Period) *Sum {
 	if to = min(to, population.PeriodOf(p.Today)); from > to {
 		return s
 	}
 	reported := make([]bool, to-from+1)
 	for _, b := range p.books() {
 		first, last := max(from, b.from), min(to, cmp.Or(b.to, to))
-		if to-from < 12 && first > 12 {
+		if to-from < 12 && first > 12 && !s.countsOnly {
 			s.addBase(&b, first, last)
 		}
 		if first <= last && b.pool != nil {
@@ -101,7 +112,9 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 		}
 		flows.Add(&m.Flows)
 		reporting, s.Extent.Open = true, s.Extent.Open || per > b.Span.Closed
-		b.addYears(&s.Years, per)
+		if !s.countsOnly {
+			b.addYears(&s.Years, per)
+		}
 	}
 	end := &b.At(to).Stock
 	s.Flows.Add(&flows)
