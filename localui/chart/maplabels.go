@@ -139,7 +139,8 @@ func (l *labeler) placeBeside(s site) bool {
 			for r := s.radius * 1.5; r+2 < reach; r += 3 {
 				leader = append(leader, orb.Point{s.at[0] + x*r, s.at[1] + y*r}.Bound())
 			}
-			if slices.ContainsFunc(leader, func(b orb.Bound) bool { return slices.ContainsFunc(l.taken, b.Intersects) }) {
+			around := s.at.Bound().Extend(end).Pad(1) // most boxes are far from the leader
+			if slices.ContainsFunc(l.taken, func(b orb.Bound) bool { return around.Intersects(b) && slices.ContainsFunc(leader, b.Intersects) }) {
 				continue
 			}
 			l.taken = append(l.taken, leader...)

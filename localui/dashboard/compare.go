@@ -20,15 +20,19 @@ func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Mo
 	if other.To-other.From == v.months.To-v.months.From {
 		selected = v.months
 	}
-	allThen := v.of(i, p, other)
+	wholeOther := other
 	if n := v.openTail(i, p, selected); other.To-other.From == selected.To-selected.From {
 		selected.To, other.To = selected.To-n, other.To-n
 	}
 	now, then := p.Matched(selected.From, selected.To, other.From, other.To)
-	c, all := comparison{now: v.of(i, now, selected), then: v.of(i, then, other)}, v.of(i, p, v.months)
-	if !c.now.Known || !c.then.Known {
+	var c comparison
+	if c.now = v.of(i, now, selected); !c.now.Known {
 		return comparison{}
 	}
+	if c.then = v.of(i, then, other); !c.then.Known {
+		return comparison{}
+	}
+	all, allThen := v.of(i, p, v.months), v.of(i, p, wholeOther)
 	c.narrowed = c.now.Count != all.Count || c.now.Of != all.Of || c.then.Count != allThen.Count || c.then.Of != allThen.Of
 	return c
 }

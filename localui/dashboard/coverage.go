@@ -33,6 +33,14 @@ func (v *view) readCoverage() (err error) {
 	return nil
 }
 
+// coverOf is like Data.Coverage, but reuses the result of readCoverage.
+func (v *view) coverOf(m report.Months, code string) (report.Cover, error) {
+	if m == v.months && code == "" {
+		return v.cover, nil
+	}
+	return v.land.Coverage(m, code)
+}
+
 // coverLabel sums up the notes in a few words.
 func (v *view) coverLabel() string {
 	if v.place.Code == "" && !v.hamlets && v.cover.States.Total() > 1 {
@@ -50,7 +58,7 @@ func (v *view) notes() (notes []string, err error) {
 		if m.From == 0 {
 			continue
 		}
-		c, err := v.land.Coverage(m, v.place.Code)
+		c, err := v.coverOf(m, v.place.Code)
 		if err != nil {
 			return nil, err
 		}

@@ -111,7 +111,7 @@ func (v *view) chartMaps(i indicator.Indicator, periods ...report.Months) (maps 
 		var cover report.Cover
 		if !v.hamlets {
 			var err error
-			cover, err = v.land.Coverage(months, "")
+			cover, err = v.coverOf(months, "")
 			v.err = cmp.Or(v.err, err)
 		}
 		m := chart.Map{Title: v.heading(i) + " · " + v.period(months),
