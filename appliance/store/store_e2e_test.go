@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"testing"
+	"time"
 
 	"tramxa/appliance/store"
 )
@@ -19,10 +20,11 @@ func TestA32BitBuildRefuses(t *testing.T) {
 	wantError(t, err, store.Err32Bit)
 }
 
-// Each short run adds a table to the view and ends before badger starts to compact.
-func TestShortRunsDoNotPileUpTables(t *testing.T) {
+// Each short run adds a table to the view, and most end before badger starts to compact, which it does after
+// a random delay. The tables can exceed the number at which badger stalls writes.
+func TestLongRunCompactsTablesOfShortRuns(t *testing.T) {
 	t.Parallel()
-	const runs, most = 25, 12
+	const runs, most = 15, 6
 	o := onDisk(t)
 	for n := uint64(1); n <= runs; n++ {
 		s := open(t, o)
@@ -30,7 +32,17 @@ func TestShortRunsDoNotPileUpTables(t *testing.T) {
 		checkIntact(t, s, 1, n)
 		closeStore(t, s)
 	}
-	if tables, err := filepath.Glob(filepath.Join(o.Dir, "view", "*.sst")); err != nil || len(tables) == 0 || len(tables) > most {
-		t.Errorf("got %d tables and the error %v, want 1 to %d", len(tables), err, most)
+	s := open(t, o)
+	mustSave(t, s, 1, runs+1, runs+1)
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		tables, err := filepath.Glob(filepath.Join(o.Dir, "view", "*.sst"))
+		if len(tables) > 0 && len(tables) <= most {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("got %d tables and the error %v, want 1 to %d", len(tables), err, most)
+		}
 	}
+	checkIntact(t, s, 1, runs+1)
+	closeStore(t, s)
 }
