@@ -119,17 +119,26 @@ const form = $("#form");
     if (e.isComposing || e.ctrlKey || e.altKey || e.metaKey || !el.matches("input:not([type=submit]), select")) return;
     if (e.key === "Enter") { e.preventDefault(); goOn(el); }
     else if (e.key === "+" && el.closest(".row")) { e.preventDefault(); nextRow(el.closest(".row")); }
-    else if (/^\d$/.test(e.key) && (el.type === "radio" || el.type === "checkbox")) { e.preventDefault(); choose(el, Number(e.key)); }
+    else if (/^\d$/.test(e.key) && (el.type === "radio" || el.type === "checkbox")) { e.preventDefault(); choose(el, Number(e.key), e.timeStamp); }
   });
 
   // A digit chooses: the first, second … of the answers, the person on that line of
   // the sheet; 0 is the whole household.
-  function choose(el, n) {
+  let lastDigit = null;
+  function choose(el, n, at) {
+    // A second digit that follows at once names a line from 10 on, if there is one.
+    const first = lastDigit && lastDigit.n > 0 && lastDigit.focus === el && at - lastDigit.at < 1500 ? lastDigit : null;
+    const line = first && choiceOf(el, first.n * 10 + n), to = line || choiceOf(el, n);
+    if (line && first.to && first.to.type === "checkbox") first.to.click();
+    if (to) { to.focus(); to.click(); }
+    lastDigit = line ? null : { n, to, at, focus: document.activeElement };
+  }
+  function choiceOf(el, n) {
     const group = el.closest(".members"), whole = $("[name=whole]", form);
     let to = el.type === "radio" ? all("[name='" + el.name + "']", form)[n - 1] : null;
     if (n === 0 && whole) to = whole;
     else if (group || el === whole) to = all(".members input[type=checkbox]", group ? group.parentNode : form).find((box) => $(".soft", box.parentNode).textContent === n + ".");
-    if (to) { to.focus(); to.click(); }
+    return to;
   }
 
   // The next person of a household: "+" of the numeric pad; a new line when there

@@ -220,6 +220,37 @@ func TestTypedCodeChoosesItsItem(t *testing.T) {
 	}
 }
 
+func TestTypedLineTicksOneMember(t *testing.T) {
+	h := browsertest.Start(t, browsertest.Options{}).Open("")
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	members := []population.Member{pagetest.Resident("Lê Văn An", population.RelHead, population.Male, 1950)}
+	for i := range 11 {
+		members = append(members, pagetest.Resident("Lê Văn "+string(rune('B'+i))+"a", population.RelChild, population.Male, 1975+2*i))
+	}
+	w.OpenHousehold(1, members...)
+	var home population.ID
+	w.View(func(v *register.View) { home = v.HouseholdAt(v.AreaByNumber(1), population.HouseholdNumber{Number: 1}) })
+	w.AddAccount("nam")
+	token, _, err := w.Auth.Login(t.Context(), "nam", pagetest.Password, "127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
+	defer srv.Close()
+	h.Go(srv.URL + "/ghi/chuyen-di?ho=" + home.String())
+	h.WaitLoaded()
+	h.Eval(`addEventListener("keydown", (e) => Object.defineProperty(e, "timeStamp", {value: window.typedAt}), true); ""`)
+	for keys, want := range map[string]string{"10": "10.", "12": "12.", "13": "1.3.", "23": "2.3.", "112": "2.11."} {
+		h.Eval(`window.typedAt = (window.typedAt || 0) + 10000
+			document.querySelectorAll(".member input[type=checkbox]:checked").forEach((box) => box.click())
+			document.querySelector(".member input[type=checkbox]").focus(); ""`)
+		h.Press(strings.Split(keys, "")...)
+		if got := h.Eval(`[...document.querySelectorAll(".member input[type=checkbox]:checked")].map((box) => box.parentNode.querySelector(".soft").textContent).join("")`); got != want {
+			t.Errorf("keys %s: got the lines %q, want %q", keys, got, want)
+		}
+	}
+}
+
 // typeTable types rows into the focused table, and then their number on paper. A row's cells are
 // separated by "|"; "#5" selects an option, and an empty cell keeps the suggested value.
 func typeTable(h *browsertest.Tab, rows ...string) {
