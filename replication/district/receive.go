@@ -100,7 +100,11 @@ func (s *Server) stateFor(v visitor, acked journal.Seq) State {
 		return st
 	}
 	before := len(q.files)
-	if s.spool.remove(q, func(f spooled) bool { return !f.IsExtras() && f.Last <= acked }); len(q.files) < before {
+	// If the cursor has advanced since a mismatch, the station has rejoined the hub's history. Its refused files
+	// are from the branch that it has abandoned, which may be the longer one. It sends again any that it needs.
+	stale := func(f spooled) bool { return f.Acked < acked && q.refusal(f.id) != "" }
+	rejoined := slices.ContainsFunc(q.files, func(f spooled) bool { return stale(f) && q.refusal(f.id) == Mismatch })
+	if s.spool.remove(q, func(f spooled) bool { return !f.IsExtras() && (f.Last <= acked || rejoined && stale(f)) }); len(q.files) < before {
 		s.spool.save(q)
 	}
 	var records, size int64
