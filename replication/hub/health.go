@@ -23,6 +23,8 @@ type Health struct {
 	Mark     journal.Seq   `json:"mark,omitempty"`    // the watermark, if it was below Head
 	Since    time.Time     `json:"since,omitzero"`    // the first hello at which the watermark was Mark
 	Other    time.Time     `json:"other,omitzero"`    // when a second installation of this station was last rejected
+
+	Received time.Time `json:"-"` // when this node got the hello; later than At if a district has forwarded it
 }
 
 // noteHealth records a station's Health from its hello. It ignores hellos from fenced and
@@ -31,7 +33,7 @@ func (h *Hub) noteHealth(ctx context.Context, hello link.Hello, welcome link.Wel
 	if slices.Contains(hello.Capabilities, link.CapFetch) {
 		return
 	}
-	w := Health{At: h.contactTime(ctx).UTC(), Problems: hello.Problems(), Carried: len(hello.Heads) == 0, Clock: !hello.ClockTrusted}
+	w := Health{At: h.contactTime(ctx).UTC(), Received: h.o.Now().UTC(), Problems: hello.Problems(), Carried: len(hello.Heads) == 0, Clock: !hello.ClockTrusted}
 	switch status := welcome.Status; {
 	case status == link.StatusRewound:
 		w.Stopped = "rewound"

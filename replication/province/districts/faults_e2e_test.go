@@ -20,20 +20,22 @@ import (
 	"tramxa/replication/batch"
 	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
+	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 	"tramxa/replication/spoke"
 )
 
 // TestDistrictFaults runs each fault with a district and stations of its own, on one hub.
 func TestDistrictFaults(t *testing.T) {
 	t.Parallel()
-	p := newProvince(t, 18)
+	p := newProvince(t, 20)
 	for name, test := range map[string]func(*testing.T, *province){
 		"disordered files": disorderedFiles, "lost PC, files first": lostPCFilesFirst, "lost PC, new PC first": lostPCNewFirst, "full disk": fullDisk,
 		"damaged disk": damagedDisk, "strangers": strangers, "moved station": movedStation, "old file": oldFile, "resume": resume, "bundle": bundle,
-		"invitations": invitations, "forwarding loop": forwardingLoop,
+		"invitations": invitations, "forwarding loop": forwardingLoop, "lost PC, new PC refused": lostPCNewRefused, "lost PC, longer branch": lostPCLongerBranch,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, p) })
 	}
@@ -161,6 +163,58 @@ func lostPCFilesFirst(t *testing.T, p *province) {
 	if st := lost.visit(); !errors.Is(st.Refused, spoke.ErrReplaced) || p.row(t, fresh).Install != fresh.install {
 		t.Errorf("the old PC: %+v", st)
 	}
+}
+
+// lostPCNewRefused checks that the hub stops reporting another PC once it has bound that PC by the file that
+// it had refused. The operator would otherwise replace the new PC too.
+func lostPCNewRefused(t *testing.T, p *province) {
+	d, _, fresh, replace := losePC(t, p)
+	h := p.office().Hub
+	other := func() time.Time {
+		must(t, submissions.ReplicateHealth(t.Context(), h, h.Now()))
+		var health hub.Health
+		must(t, h.View(func(v *fsm.View) (err error) {
+			health, err = submissions.StationHealth(v, fresh.Origin.Station)
+			return err
+		}))
+		return health.Other
+	}
+	fresh.write(5)
+	must(t, fresh.visit().Err)
+	d.uplink.down.Store(false)
+	if d.sync(); other().IsZero() {
+		t.Fatal("got no other PC after its file was refused, want one")
+	}
+	must(t, replace(false))
+	if d.sync(); p.row(t, fresh).Install != fresh.install {
+		t.Fatalf("got the installation %x, want the new PC's", p.row(t, fresh).Install)
+	}
+	if at := other(); !at.IsZero() {
+		t.Errorf("got another PC at %v, want none", at)
+	}
+}
+
+// lostPCLongerBranch checks that the files of an abandoned branch do not stop a station whose journal is now shorter.
+func lostPCLongerBranch(t *testing.T, p *province) {
+	d, lost, fresh, replace := losePC(t, p)
+	d.uplink.down.Store(false)
+	d.sync()
+	head, _ := lost.Head()
+	must(t, replace(false))
+	for range 2 {
+		fresh.write(15)
+		must(t, fresh.visit().Err)
+	}
+	if d.sync(); d.of(fresh).Refused != district.Mismatch {
+		t.Fatalf("got %+v at the district, want a mismatch", d.of(fresh))
+	}
+	fresh.Outbox = p.Outbox(lost.Clone(9)) // it fetches the hub's records
+	must(t, fresh.SetAcked(t.Context(), head, journal.Hash{}, time.Time{}))
+	must(t, fresh.visit().Err)
+	if d.sync(); d.Status().Files != 0 {
+		t.Errorf("got %+v at the district, want no files", d.of(fresh))
+	}
+	p.expect(t, fresh, fresh.deliver(1))
 }
 
 func lostPCNewFirst(t *testing.T, p *province) {

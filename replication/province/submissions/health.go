@@ -46,7 +46,9 @@ func newer(kept, heard hub.Health, now time.Time) hub.Health {
 	if w.Other = kept.Other; heard.Other.Sub(kept.Other) > otherEvery && !heard.Other.Before(kept.At) {
 		w.Other = heard.Other
 	}
-	if heard.Other.IsZero() && heard.At.After(w.Other) { // the other machine was admitted or has stopped trying
+	// The other machine was admitted or has stopped trying. A district forwards its refused file again, whose
+	// At is before the refusal.
+	if heard.Other.IsZero() && heard.Received.After(w.Other) {
 		w.Other = time.Time{}
 	}
 	return w
@@ -57,7 +59,7 @@ func inFuture(t, now time.Time) bool { return t.Sub(now) > 24*time.Hour }
 
 // stableHealth returns w without the fields that change with every hello.
 func stableHealth(w hub.Health, s fsm.StationRow) hub.Health {
-	if w.At, w.Since = (time.Time{}), (time.Time{}); w.Head <= s.Lane[0].Seq {
+	if w.At, w.Since, w.Received = (time.Time{}), (time.Time{}), (time.Time{}); w.Head <= s.Lane[0].Seq {
 		w.Head, w.Mark = 0, 0
 	}
 	w.Head = min(w.Head, 1)
