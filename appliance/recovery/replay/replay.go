@@ -81,6 +81,10 @@ type Leftover struct {
 	Why    []rules.Finding  // empty if only a user can decide
 	Slip   bool             // a row of a slip, which can be approved again
 
+	// The branch's ids and sequence numbers may be missing from the book, or mean something else there.
+	Target population.Entry                   // the entry that Entry annuls or amends; may be nil
+	Added  map[population.ID]population.Entry // the branch's entries that created persons and households
+
 	Imported bool   // written by an import, which can be repeated
 	File     string // the imported file
 	Area     uint32 // number of the area in which Entry opens a household; the book may lack that area
@@ -224,6 +228,7 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 	var cmd []registrar.OrphanedEntry
 	imports := newBranchImports(uint64(b.From))
 	slips := map[uint64]bool{} // operations that approved a slip
+	written := newBranchEntries(uint64(b.From))
 	record := func() error {
 		if len(cmd) == 0 {
 			return nil
@@ -258,6 +263,7 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 			present := false
 			err := l.Station.View(ctx, func(v *register.View) error {
 				left.File, left.Imported = imports.file(v, uint64(env.Op))
+				left.Target, left.Added = written.target(v, left.Entry), written.added
 				left.Area = imports.areaNumber(v, left.Entry)
 				present = left.Imported && !slices.ContainsFunc(cmd, func(o registrar.OrphanedEntry) bool { return !imports.inBook(v, o.Entry) })
 				return v.Err()
@@ -293,6 +299,7 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 		if a, ok := old.Entry.(population.AreaDefined); ok {
 			imports.areas[a.ID] = a.Number
 		}
+		written.add(old.Seq, old.Entry)
 		cmd = append(cmd, old)
 		return nil
 	})

@@ -3,6 +3,7 @@ package adminpages
 import (
 	"fmt"
 	"net/http"
+	"strings"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
@@ -57,11 +58,37 @@ func (l *leftLine) describeHousehold(w localui.Localizer, area uint32, h populat
 	}
 }
 
+// describeLeftover describes an entry of another history. The persons whom that history added get their
+// names from it, because the book may lack them or have given their ids to others.
+func describeLeftover(w localui.Localizer, book *register.View, l replay.Leftover) pagekit.EntryLine {
+	if l.Target != nil { // a record number would point into the other history
+		target := describeLeftover(w, book, replay.Leftover{Entry: l.Target, Added: l.Added})
+		line := describeLeftover(w, book, replay.Leftover{Entry: l.Entry})
+		line.People, line.Text = target.People, strings.TrimSpace(target.Kind+" "+target.When)
+		return line
+	}
+	shared := population.MapIDs(l.Entry, func(id population.ID) population.ID {
+		if l.Added[id] != nil {
+			return 0
+		}
+		return id
+	})
+	line := pagekit.DescribeEntry(w, book, 0, shared, 0)
+	var added []localui.Link
+	for _, id := range population.Subjects(l.Entry) {
+		if name := pagekit.NameIn(l.Added[id], id); name != "" {
+			added = append(added, localui.Link{Label: name})
+		}
+	}
+	line.People = append(added, line.People...)
+	return line
+}
+
 func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var lines []leftLine
 	err := s.View(r.Context(), func(book *register.View) error {
 		for _, l := range s.Leftovers.List() {
-			line := leftLine{Entry: pagekit.DescribeEntry(v.Localizer, book, 0, l.Entry, 0), Why: pagekit.FindingsText(l.Why, v.Lang)}
+			line := leftLine{Entry: describeLeftover(v.Localizer, book, l), Why: pagekit.FindingsText(l.Why, v.Lang)}
 			line.Entry.CanAmend, line.Entry.Unsure = false, l.Unsure
 			line.Entry.Actor, line.Entry.At = pagekit.UserName(v.Localizer, book, l.Actor), l.At.In(clock.Country).Format("15:04 02/01/2006")
 			if h, ok := l.Entry.(population.HouseholdOpened); ok {
@@ -76,11 +103,15 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				line.Why = v.Text("left.hand")
 			}
 			lines = append(lines, line)
-			if population.SensitivityClass(l.Entry) == 0 {
+			shown := l.Entry
+			if l.Target != nil {
+				shown = l.Target
+			}
+			if population.SensitivityClass(shown) == 0 {
 				continue
 			}
 			who := population.ID(0)
-			if about := population.Subjects(l.Entry); len(about) > 0 {
+			if about := population.Subjects(shown); len(about) > 0 && l.Added[about[0]] == nil {
 				who = about[0]
 			}
 			if err := s.LogAccess(r.Context(), v, access.KindHealth, who); err != nil {

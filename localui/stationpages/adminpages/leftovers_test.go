@@ -2,6 +2,7 @@ package adminpages_test
 
 import (
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -72,4 +73,23 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	w.Login("kiem").Get("/ghi-lai").Is(http.StatusForbidden)
 	b.Post("/ghi-lai", page.HiddenFields()).Is(http.StatusOK)
 	b.Get("/ghi-lai").Is(http.StatusOK).MustContain("Không còn việc nào chờ xem")
+}
+
+// The restored PC and the lost one may have given one id to different persons.
+func TestLeftoversNameThePersonsOfTheirOwnHistory(t *testing.T) {
+	l := &left{}
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Leftovers = l }).WithUsers()
+	taken := w.AddFamily()[1] // Nguyễn Văn An
+	b := w.Login("nam")
+	for _, id := range []population.ID{taken, taken + 1000} {
+		arrival := population.Arrival{Member: population.Member{ID: id, Facts: population.Facts{Name: "Lê Đình Phú"}}}
+		death := population.Death{Person: id, Date: pagetest.Day(2027, 3, 1)}
+		for _, item := range []replay.Leftover{{Entry: arrival}, {Entry: death}, {Entry: population.Annulment{First: 9, Last: 9}, Target: death}} {
+			item.Added = map[population.ID]population.Entry{id: arrival}
+			l.list.Store([]replay.Leftover{item})
+			if page := b.Get("/ghi-lai").Is(http.StatusOK).MustContain("Lê Đình Phú"); strings.Contains(page.Body, "Nguyễn Văn An") {
+				t.Errorf("got %s, want only the person who arrived", page.Text())
+			}
+		}
+	}
 }

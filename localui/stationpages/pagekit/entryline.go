@@ -74,7 +74,7 @@ func DescribeEntry(w localui.Localizer, v *register.View, seq uint64, e populati
 			l.People = append(l.People, localui.Link{Href: "/nguoi/" + id.String(), Label: p.Name})
 		} else if v.Hides(id) {
 			l.People = append(l.People, localui.Link{Label: w.Text("entry.elsewhere")})
-		} else if name := nameIn(e, id); name != "" && !v.Hides(HouseholdOf(e)) { // annulled, so no longer in the book
+		} else if name := NameIn(e, id); name != "" && !v.Hides(HouseholdOf(e)) { // annulled, so no longer in the book
 			l.People = append(l.People, localui.Link{Label: name})
 		}
 	}
@@ -109,8 +109,8 @@ func DescribeEntry(w localui.Localizer, v *register.View, seq uint64, e populati
 	return l
 }
 
-// nameIn returns the name under which e adds the person to the book, or "".
-func nameIn(e population.Entry, id population.ID) string {
+// NameIn returns the name under which e adds the person to the book, or "".
+func NameIn(e population.Entry, id population.ID) string {
 	var list []population.Member
 	switch e := e.(type) {
 	case population.HouseholdOpened:

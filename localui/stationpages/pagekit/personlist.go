@@ -61,7 +61,7 @@ func annulledCells(w localui.Localizer, book *register.View, id population.ID) [
 		return nil
 	}
 	for _, past := range history {
-		if name := nameIn(past.Entry, id); name != "" {
+		if name := NameIn(past.Entry, id); name != "" {
 			cells := make([]Cell, len(personColumns()))
 			cells[0].Text = name
 			cells[len(cells)-1] = Cell{Text: w.Text("entry.annulled", "n", past.AnnulledBy), Tag: true}
