@@ -15,12 +15,17 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-// fetchRetry is the pause after a failed download of the station's own records.
-const fetchRetry = time.Minute
+// The pause after a failed download of the station's own records doubles between these limits. It starts
+// short because the hub may only be electing a leader.
+const (
+	minFetchRetry = time.Second
+	maxFetchRetry = time.Minute
+)
 
 // AwaitMissingRecords waits until the hub or the district has records that the station lacks, and
 // returns them once they are downloaded. It returns nil when ctx is done.
 func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
+	pause := minFetchRetry
 	for {
 		changed := u.Changed()
 		if history := u.takeFound(ctx); history != nil {
@@ -30,13 +35,14 @@ func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
 		if d := u.District(); isBehind(u.DirectStatus().LastError) || d.Problem == pagekit.DistrictBehind && d.CutOff.IsZero() {
 			switch hub, err := u.fetchMissing(ctx); {
 			case err != nil:
-				u.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", fetchRetry)
+				u.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", pause)
 			case hub == nil: // no longer behind
 				u.SyncNow()
 			default:
 				return hub
 			}
-			changed, again = nil, time.After(fetchRetry)
+			changed, again = nil, time.After(pause)
+			pause = min(2*pause, maxFetchRetry)
 		}
 		select {
 		case <-ctx.Done():
