@@ -19,7 +19,7 @@ func provinceCommand(stdout io.Writer) *cobra.Command {
 	cmd, f := cli.New("province", "Do random work and faults in a province, and check its books", "--seed 7\n--seed 100 --for 30m\n--replay story.txt")
 	o := sim.Options{Counts: new(sim.Counts)}
 	seed := f.Uint64("seed", 1, "seed of the first run")
-	steps := f.Int("steps", 100, "steps in a run")
+	steps := f.Int("steps", 120, "steps in a run")
 	duration := f.Duration("for", 0, "start runs with the following seeds for this long")
 	replay := f.String("replay", "", "run the story in this `file`, without shrinking it")
 	shrink := f.Duration("shrink", 5*time.Minute, "time limit for shrinking a failed story")

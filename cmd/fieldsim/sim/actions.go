@@ -19,7 +19,8 @@ type action struct {
 // refusal starts the result of a step that a page has refused. That violates no rule.
 const refusal = "refused: "
 
-// actions is described in the package comment.
+// actions is described in the package comment. An action that often has no subject has a high weight, so that
+// a campaign of 30 minutes does each at least ten times.
 var actions = slices.Concat(work, faults)
 
 var work = []action{
@@ -31,36 +32,36 @@ var work = []action{
 	{"move", 2, (*turn).move},
 	{"split", 2, (*turn).split},
 	{"marriage", 2, anywhere((*turn).marriage)},
-	{"divorce", 2, anywhere((*turn).divorce)},
+	{"divorce", 2, preparedBy((*turn).marriage, (*turn).divorce)},
 	{"method", 3, (*turn).method},
-	{"stop-method", 2, anywhere((*turn).stopMethod)},
+	{"stop-method", 2, preparedBy((*turn).method, (*turn).stopMethod)},
 	{"pregnancy", 2, (*turn).pregnancy},
-	{"miscarriage", 3, anywhere((*turn).miscarriage)},
-	{"checkup", 1, anywhere((*turn).checkup)},
+	{"miscarriage", 2, preparedBy((*turn).pregnancy, (*turn).miscarriage)},
+	{"checkup", 2, anywhere((*turn).checkup)},
 	{"amend", 4, anywhere((*turn).amend)},
 	{"correction", 2, (*turn).correction},
 	{"undo", 4, (*turn).undo},
-	{"redo", 2, anywhere((*turn).redo)},
-	{"double", 2, (*turn).double},
-	{"merge", 2, anywhere((*turn).merge)},
+	{"redo", 2, preparedBy((*turn).undo, (*turn).redo)},
+	{"double", 3, (*turn).double},
+	{"merge", 2, preparedBy((*turn).double, (*turn).merge)},
 	{"slip", 2, (*turn).slip},
-	{"phone", 1, (*turn).phone},
+	{"phone", 2, anywhere((*turn).phone)},
 	{"list", 3, (*turn).list},
-	{"undo-list", 1, (*turn).undoList},
-	{"planning-list", 1, (*turn).planningList},
-	{"death-list", 1, (*turn).deathList},
+	{"undo-list", 2, (*turn).undoList},
+	{"planning-list", 2, anywhere((*turn).planningList)},
+	{"death-list", 2, (*turn).deathList},
 	{"answer", 8, (*turn).fetchAndAnswer},
 	{"reassign", 2, (*turn).reassign},
-	{"transfer", 2, (*turn).transfer},
-	{"hamlet", 1, (*turn).renameHamlet},
+	{"transfer", 3, (*turn).transfer},
+	{"hamlet", 2, (*turn).renameHamlet},
 	{"merge-hamlets", 2, anywhere((*turn).mergeHamlets)},
-	{"split-hamlet", 3, anywhere((*turn).splitHamlet)},
-	{"border", 1, (*turn).border},
-	{"merge-communes", 1, (*turn).mergeCommunes},
-	{"split-commune", 1, (*turn).splitCommune},
+	{"split-hamlet", 2, preparedBy((*turn).mergeHamlets, (*turn).splitHamlet)},
+	{"border", 2, (*turn).border},
+	{"merge-communes", 3, (*turn).mergeCommunes},
+	{"split-commune", 2, (*turn).splitCommune},
 	{"sign", 5, (*turn).signMonth},
-	{"sign-quarter", 2, signUpTo(3)},
-	{"sign-year", 3, signUpTo(12)},
+	{"sign-quarter", 2, preparedBy((*turn).quarterEnd, signUpTo(3))},
+	{"sign-year", 3, preparedBy((*turn).firstYearEnd, signUpTo(12))},
 	{"reissue", 2, anywhere((*turn).reissue)},
 	{"wait", 4, (*turn).wait},
 	{"month-end", 4, (*turn).monthEnd},
@@ -70,33 +71,33 @@ var work = []action{
 	{"sync", 4, (*turn).sync},
 	{"courier", 4, (*turn).carry},
 	{"backup", 2, func(t *turn) string { return t.unlessReplaced(t.backUp) }},
-	{"backup-hub", 1, (*turn).backUpHub},
-	{"backup-district", 1, func(t *turn) string { t.w.backUpDistrict(); return "done" }},
-	{"feed", 2, (*turn).feed},
-	{"backup-nation", 1, func(t *turn) string { return t.w.backUpNation() }},
-	{"finalize", 5, anywhere((*turn).finalize)},
+	{"backup-hub", 2, (*turn).backUpHub},
+	{"backup-district", 2, func(t *turn) string { t.w.backUpDistrict(); return "done" }},
+	{"feed", 3, (*turn).feed},
+	{"backup-nation", 3, func(t *turn) string { return t.w.backUpNation() }},
+	{"finalize", 8, anywhere((*turn).finalize)},
 	{"check", 2, func(t *turn) string { t.w.heal(); t.w.checkAll(); return "done" }},
 }
 
 var faults = []action{
-	{"kill", 1, func(t *turn) string { t.kill(); t.start(); return "done" }},
+	{"kill", 2, func(t *turn) string { t.kill(); t.start(); return "done" }},
 	{"power-cut", 2, (*turn).powerCut},
 	{"damage", 2, (*turn).damage},
-	{"lose-tail", 1, (*turn).loseTail},
-	{"low-disk", 1, (*turn).lowDisk},
-	{"wrong-clock", 1, (*turn).wrongClock},
+	{"lose-tail", 2, anywhere((*turn).loseTail)},
+	{"low-disk", 2, (*turn).lowDisk},
+	{"wrong-clock", 2, (*turn).wrongClock},
 	{"partition", 2, (*turn).partition},
-	{"one-node", 1, (*turn).oneNode},
-	{"stop-node", 1, (*turn).stopNode},
-	{"kill-leader", 1, (*turn).killLeader},
-	{"isolate-node", 1, (*turn).isolateNode},
-	{"kill-district", 1, (*turn).killDistrict},
-	{"replace-node", 1, (*turn).replaceNode},
-	{"damage-district", 1, (*turn).damageDistrict},
-	{"restore", 2, func(t *turn) string { return t.unlessReplaced(t.restore) }},
-	{"restore-district", 1, func(t *turn) string { t.w.restoreDistrict(); return "done" }},
-	{"restore-hub", 1, (*turn).restoreHub},
-	{"restore-nation", 1, func(t *turn) string { return t.w.restoreNation() }},
+	{"one-node", 2, anywhere((*turn).oneNode)},
+	{"stop-node", 2, (*turn).stopNode},
+	{"kill-leader", 2, (*turn).killLeader},
+	{"isolate-node", 2, (*turn).isolateNode},
+	{"kill-district", 2, (*turn).killDistrict},
+	{"replace-node", 2, (*turn).replaceNode},
+	{"damage-district", 2, (*turn).damageDistrict},
+	{"restore", 3, func(t *turn) string { return t.unlessReplaced(t.restore) }},
+	{"restore-district", 2, func(t *turn) string { t.w.restoreDistrict(); return "done" }},
+	{"restore-hub", 3, (*turn).restoreHub},
+	{"restore-nation", 3, func(t *turn) string { return t.w.restoreNation() }},
 }
 
 func actionNamed(name string) *action {
@@ -116,6 +117,23 @@ func anywhere(do func(*turn) string) func(*turn) string {
 			}
 		}
 		return ""
+	}
+}
+
+// preparedBy is like anywhere, but calls prepare to create a subject if no station has one.
+func preparedBy(prepare, do func(*turn) string) func(*turn) string {
+	return func(t *turn) string {
+		if result := anywhere(do)(t); result != "" {
+			return result
+		}
+		before := anywhere(prepare)(t)
+		if result := anywhere(do)(t); result != "" {
+			return result + ", after " + before
+		}
+		if before == "" {
+			return ""
+		}
+		return refusal + "no subject after " + before // not skipped, because the step may have changed a book
 	}
 }
 

@@ -9,7 +9,7 @@
 // # Stories
 //
 // A step is an action, a station and a number that decides its choices. It takes its subject from the model's
-// present state, and is skipped if there is none. So steps can be removed, and a failure prints its story
+// present state. If there is none, it creates one or is skipped. So steps can be removed, and a failure prints its story
 // shrunk. Keep that story in testdata, where TestStories replays it.
 //
 // The work:

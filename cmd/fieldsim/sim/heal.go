@@ -105,9 +105,11 @@ func (c *commune) admit() {
 		c.deliver()
 		s := c.as(head).visit("/ghi-lai")
 		for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
-			death := browser.TextOf(s.FindIn(left, browser.Tag("b"))) == "Chết" // a death may be replayed without the entries before it
+			title := browser.TextOf(s.FindIn(left, browser.Tag("b")))
 			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool {
-				return slices.Contains(branch, e) && e.Person != nil && browser.Says(e.Person.Name)(left) && (e.Kind == model.Death) == death
+				// A death may be replayed without the entries before it, and any entry without its annulment.
+				fits := (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo || title != "Hủy việc đã ghi")
+				return fits && slices.Contains(branch, e) && e.Person != nil && browser.Says(e.Person.Name)(left)
 			})
 			w.count("reported as lost", done)
 		}

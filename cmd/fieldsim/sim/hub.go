@@ -42,7 +42,8 @@ type hubNode struct {
 	operator *session
 }
 
-var addOperator = staffctl.OperatorRequest{Do: "add", Password: password, Profile: staff.Profile{Login: head, Name: "Trần Thị Lan", Role: staff.Operator}}
+// addOperator has a name that no person of the model can have.
+var addOperator = staffctl.OperatorRequest{Do: "add", Password: password, Profile: staff.Profile{Login: head, Name: "Vận Hành", Role: staff.Operator}}
 
 func (w *world) createHub(upgrade bool) {
 	h := &w.hub

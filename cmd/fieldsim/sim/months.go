@@ -92,3 +92,17 @@ func (t *turn) monthEnd() string {
 	t.w.travel(model.MonthOf(t.w.today.AddDate(0, 0, 1)).AddDate(0, 1, -t.roll("eve", 2)))
 	return t.w.today.Format(time.DateOnly)
 }
+
+// quarterEnd goes to the first day of the next quarter.
+func (t *turn) quarterEnd() string {
+	t.w.travel(model.PeriodOf(t.w.today, 3).To.AddDate(0, 1, 0))
+	return t.w.today.Format(time.DateOnly)
+}
+
+// firstYearEnd goes to the first day of the story's second year, unless that has begun.
+func (t *turn) firstYearEnd() string {
+	if t.w.today.Year() > opened.Year() {
+		return ""
+	}
+	return t.quarterEnd()
+}

@@ -210,7 +210,7 @@ func (t *turn) changeHamlet(area int, change string, areas ...int) string {
 	s, old := t.as(head).visit("/thon"), t.HamletOf(area)
 	line := s.Find(browser.Tag("tr"), func(n *node) bool { return strings.HasPrefix(browser.TextOf(n), old+" ") })
 	path, _, _ := strings.Cut(browser.Get(s.FindIn(line, browser.Attr("href", "/thon/")), "href"), "?")
-	name := fmt.Sprint("Thôn Mới ", t.pick)
+	name := fmt.Sprint("Thôn Mới ", len(t.Entries))
 	typed := []string{"name", name, "date", t.day()}
 	if s.fetch(path + "?viec=" + change); s.Status != http.StatusOK {
 		return complaint(s)

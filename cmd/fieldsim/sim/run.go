@@ -153,7 +153,7 @@ func Minimize(ctx context.Context, story Story, v *Violation, o Options) (Story,
 // The outcomes of a step.
 const (
 	done    = iota
-	refused // by a page
+	refused // by a page, or without a subject after its preparation
 	skipped // for lack of a subject
 )
 

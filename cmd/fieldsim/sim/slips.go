@@ -60,7 +60,10 @@ func (t *turn) slipRow() *slipRow {
 	if about == nil {
 		return nil
 	}
-	home, s := t.row(about), t.as(head).visit("/phieu-thu-tin?ky="+t.w.today.Format("2006-01"))
+	home, s := t.row(about), t.as(head).visit("/")
+	if s.fetch("/phieu-thu-tin?ky=" + t.w.today.Format("2006-01")); s.Status == http.StatusNotFound && t.skew != 0 {
+		return nil // a station that distrusts its clock does not know that the month has begun
+	}
 	r.slip = browser.Get(s.Find(browser.Tag("a"), browser.Says("Địa bàn "+home.area), browser.Attr("href", "/phieu-thu-tin/")), "href")
 	if t.slips[r.slip] {
 		return nil

@@ -27,16 +27,18 @@ type Story struct {
 }
 
 // Generate returns a seed's story. Each seed leaves out some actions and favors others and one station,
-// because rare combinations are more likely among few.
+// because rare combinations are more likely among few. Consecutive seeds take turns, so a short campaign
+// neglects no action and no station.
 func Generate(seed uint64, steps int) Story {
-	r := rand.New(rand.NewPCG(seed, 32))
+	r, rounds := rand.New(rand.NewPCG(seed, 32)), rand.New(rand.NewPCG(seed/5, 33))
 	var urn []string
 	for _, a := range actions {
-		urn = append(urn, slices.Repeat([]string{a.name}, a.weight*[]int{0, 1, 1, 1, 3}[r.IntN(5)])...)
+		urn = append(urn, slices.Repeat([]string{a.name}, a.weight*[]int{0, 1, 1, 1, 3}[rounds.Perm(5)[seed%5]])...)
 	}
-	s, busy := Story{Seed: seed}, r.IntN(3)
-	for range steps {
-		s.Steps = append(s.Steps, Step{Action: urn[r.IntN(len(urn))], Station: 1 + []int{busy, r.IntN(3)}[r.IntN(2)], Pick: r.IntN(1000)})
+	s, busy := Story{Seed: seed}, rand.New(rand.NewPCG(seed/3, 34)).Perm(3)[seed%3]
+	offset := r.IntN(len(urn))
+	for _, i := range r.Perm(steps) { // evenly spaced draws give each action its share
+		s.Steps = append(s.Steps, Step{Action: urn[(i*len(urn)+offset)/steps], Station: 1 + []int{busy, r.IntN(3)}[r.IntN(2)], Pick: r.IntN(1000)})
 	}
 	return s
 }
