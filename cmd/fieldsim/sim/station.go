@@ -136,6 +136,7 @@ func (c *commune) start() {
 	c.disk, c.faulty, c.stop, c.ended = d, false, stop, ended
 	go func() { ended <- p.Run(ctx, nil); close(ended) }()
 	c.awaitPages()
+	w.started = time.Now()
 }
 
 // awaitPages waits while the station opens or rejoins.

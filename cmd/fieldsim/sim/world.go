@@ -41,6 +41,7 @@ type world struct {
 	model     *model.Province
 	today     time.Time
 	ahead     atomic.Int64 // of the machine's clock, as a time.Duration
+	started   time.Time    // when a station last started, by the machine's clock
 	addresses map[string]bool
 	files     int // names the folders of backups
 	cleanup   []func()
@@ -83,8 +84,10 @@ func (w *world) close() {
 
 func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
 
-// travel sets all clocks to the morning of a day.
+// travel sets all clocks to the morning of a day. It first lets a station that has just started read the hub's
+// welcome, whose time would otherwise set that station's clock back to the old day.
 func (w *world) travel(day time.Time) {
+	time.Sleep(time.Until(w.started.Add(2 * time.Second)))
 	w.today = day
 	w.ahead.Store(int64(time.Until(day.Add(2 * time.Hour))))
 }
