@@ -81,10 +81,16 @@ func (t *tally) countEntries(s *sieve) {
 	for i := range events {
 		e := &events[i]
 		open := m.candidates(e)
-		if open == 0 || !t.in.at(e.Household, e.Area) {
+		if open == 0 {
 			continue
 		}
 		var gaps gapMasks
+		if !t.in.at(e.Household, e.Area) {
+			if t.subset && open&m.once != 0 { // only the subset of a person's first event counts her, so that subsets add up
+				m.match(e, open&m.once, &gaps)
+			}
+			continue
+		}
 		yes, maybe := m.match(e, open, &gaps)
 		for rest := yes | maybe; rest != 0; rest &= rest - 1 {
 			n := bits.TrailingZeros64(rest)

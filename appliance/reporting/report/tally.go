@@ -24,6 +24,7 @@ type tally struct {
 	places *facts.Places
 	in     *byPlace[bool]
 	whole  bool // in is true everywhere
+	subset bool // in selects a Subset
 	span   span
 	listed *listing // nil unless People counts
 	shared *workspace
@@ -113,7 +114,7 @@ func (t *tally) countAll(v *register.View, o *Options, p Subset) (err error) {
 	t.places, t.shared = t.f.Places(v), newWorkspace(t.f)
 	o.Scope = o.Scope.resolve(t.places.Territory, o.To.Last())
 	t.span, t.in = newSpan(o.From, o.To), newFilter(t.places.Territory, t.f, o.Scope, p, o.To)
-	t.whole = o.Scope.Whole() && p.Contains == nil
+	t.whole, t.subset = o.Scope.Whole() && p.Contains == nil, p.Contains != nil
 	if err := t.countEnds(v); err != nil {
 		return err
 	}

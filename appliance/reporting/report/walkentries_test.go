@@ -59,9 +59,10 @@ func (t *walker) countEntries(v *register.View, e walkFilter, s span, histories 
 				first = false
 			}
 			for _, f := range t.formulas {
-				if e.contains(at) && f.source == ofEntries && f.kind == l.Entry.Kind() && matchesCodes(codes, f.conds) {
-					yes, why := t.meets(v, f, l, p)
-					t.classify(f.what, p, ageGroup(p.Born, s.endDay), yes, why)
+				if (e.contains(at) || e.subset.Contains != nil) && f.source == ofEntries && f.kind == l.Entry.Kind() && matchesCodes(codes, f.conds) {
+					if yes, why := t.meets(v, f, l, p); e.contains(at) {
+						t.classify(f.what, p, ageGroup(p.Born, s.endDay), yes, why)
+					}
 				}
 			}
 		}
