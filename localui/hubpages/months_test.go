@@ -253,6 +253,8 @@ func (o *monthOfficer) entersAMerger() {
 	o.open("/dia-gioi", f, 200, "Đã lưu")
 	o.open("/tong-hop?ky=2026-Q2", nil, 200, "5/7 xã", "Trước 01/06/2026", "!<Mới>")
 	o.open("/tong-hop?ky=2026-Q2&diagioi=2026-05-31", nil, 200, "6/8 xã")
+	o.open("/tong-hop?ky=2026-05&xa=99002", nil, 200, `href="/tong-hop?ky=2026-04&amp;xa=99002">←`, `href="/tong-hop?ky=2026-06">`)
+	o.open("/tong-hop?ky=2026-06&xa=99050", nil, 200, `href="/tong-hop?ky=2026-05">←`, `href="/tong-hop?ky=2026-07&amp;xa=99050">`)
 
 	// A contact can be entered for a commune that has ended, and for one that is newer than the due month.
 	o.open("/?ky=2026-05", nil, 200, "/lien-he?xa=99002&amp;ky=2026-05")

@@ -115,12 +115,25 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	b.Ky, b.Period = a.Months.String(), reports.PeriodName(v.Localizer, a.Months)
-	b.Prev, b.Next = b.At("/tong-hop", "ky", a.Months.Step(-1).String()), b.At("/tong-hop", "ky", a.Months.Step(1).String())
+	b.Prev, b.Next = b.periodHref(r.Context(), a, -1), b.periodHref(r.Context(), a, 1)
 	b.Periods = periodsOffered(v.Localizer, a.Months, h.newestMonth())
 	if err := b.offerPlaces(r.Context(), v.Localizer, a); err != nil {
 		return err
 	}
 	return h.Show(w, v, status, "sum", v.Text("sum.title", "period", b.Period), b)
+}
+
+// periodHref returns the URL of the report that is n periods after a. It leads to the whole territory if a
+// chosen commune does not exist then.
+func (b sumBody) periodHref(ctx context.Context, a submissions.Query, n int) string {
+	q, m := b.query(), a.Months.Step(n)
+	if q.Set("ky", m.String()); len(a.Communes) > 0 && a.Borders.IsZero() {
+		land, _, err := submissions.ReadParts(ctx, b.scope.Source, m.To.Last()) // the other page reports an error
+		if err == nil && slices.ContainsFunc(a.Communes, func(code string) bool { _, ok := land.Commune(code); return !ok }) {
+			q.Del("xa")
+		}
+	}
+	return "/tong-hop?" + q.Encode()
 }
 
 // describe sets the place and the notes of b.Sum.
