@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"golang.org/x/net/http/httpproxy"
 
@@ -76,7 +77,8 @@ func ParseProxy(text string) (p Proxy, err error) {
 	}
 	text = strings.TrimSuffix(text, "/")
 	u, err := url.Parse("//" + text)
-	if err != nil || u.Host != text || u.Hostname() == "" || strings.Contains(u.Hostname(), ":") && net.ParseIP(u.Hostname()) == nil {
+	if err != nil || u.Host != text || strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) ||
+		u.Hostname() == "" || strings.Contains(u.Hostname(), ":") && net.ParseIP(u.Hostname()) == nil {
 		return Proxy{}, ErrProxySetting
 	}
 	port = cmp.Or(u.Port(), port)

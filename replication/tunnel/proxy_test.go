@@ -22,6 +22,7 @@ var proxyTexts = map[string]Proxy{
 	"socks5://p:1080":           {},
 	"http://p:8080/proxy.pac":   {},
 	"lan:secret":                {},
+	"lan@p\xb6":                 {},
 	"p:0":                       {},
 	"p:3128\r\nX-Header: value": {},
 }
