@@ -74,7 +74,12 @@ func (w *world) signAll() {
 	w.travel(slices.MaxFunc([]time.Time{model.MonthOf(w.today).AddDate(0, 1, 0), opened.AddDate(0, 3, 0)}, time.Time.Compare))
 	w.heal()
 	for _, c := range w.stations {
-		if result := c.sign(c.due(12)...); strings.HasPrefix(result, refusal) {
+		result := c.sign(c.due(12)...)
+		if strings.Contains(result, "xác nhận ngày giờ") { // follow the page's advice
+			c.command("POST /v1/clock", nil)
+			result = c.sign(c.due(12)...)
+		}
+		if strings.HasPrefix(result, refusal) {
 			violate(ruleAccept, "%s: got %q, want all due reports signed", c, result)
 		}
 	}
