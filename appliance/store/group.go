@@ -95,11 +95,6 @@ func (s *Store) newGroup() *group {
 	head, _ := s.lanes[journal.LaneRegister].Head()
 	g := &group{s: s, txn: kv.Begin(s.view.db, stamp(s.view.seq()), false), sum: s.view.sum, next: head + 1}
 	g.reg = register.Begin(g.txn, s.origin.Station)
-	if s.imports.Load() > 0 {
-		g.reg.UseLookupCache(&s.view.lookups)
-	} else {
-		s.view.lookups = register.LookupCache{}
-	}
 	g.reg.TrackChecksum(&g.sum)
 	g.reg.View().UseDuplicateCache(&s.duplicates)
 	g.reg.View().UseTerritoryCache(&s.view.territory)
@@ -178,7 +173,13 @@ func (g *group) complete(reqs []*request, err error) {
 
 // run executes commands in order until the group is full, and returns how many it executed, at
 // least one. An error means that the view failed.
-func (g *group) run(reqs []*request) (int, error) {
+func (g *group) run(reqs []*request) (_ int, err error) {
+	defer recoverBadView(&err) // the view is also read between commands
+	if g.s.imports.Load() > 0 {
+		g.reg.UseLookupCache(&g.s.view.lookups)
+	} else {
+		g.s.view.lookups = register.LookupCache{}
+	}
 	for i, r := range reqs {
 		tx := &Tx{g: g}
 		kept, size, next := len(g.drafts), g.size, g.next
