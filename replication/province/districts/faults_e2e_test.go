@@ -397,7 +397,14 @@ func resume(t *testing.T, p *province) {
 		if tries == 100 {
 			t.Fatal(err)
 		}
-		eventually(t, "the district does not store the first bytes", func() bool { return d.bytesOnDisk() > limit/2 })
+		// A cut connection loses the bytes that a busy district has not read yet, so the station keeps sending.
+		eventually(t, "the district does not store the first bytes", func() bool {
+			if d.bytesOnDisk() > limit/2 || d.Status().Files > 0 {
+				return true
+			}
+			_, err = s.client.Contact(t.Context(), 0)
+			return false
+		})
 		if tries == 1 { // a restart keeps them too
 			d.stop()
 			d.start()
