@@ -212,6 +212,10 @@ func (h *hubState) check(after string) {
 		waitUntil(t, n.id+" to catch up after "+after, func() bool { s := n.Status(); return s.Applied >= applied && s.Leader != "" })
 		got := n.rows()
 		for key, want := range h.want {
+			// After a restore, the hub soon sends station 1 a new list of moves, which updates its mailbox.
+			if box := string(make([]byte, 15)) + "\x01"; h.restored && got[key].Value != nil && (key == "\x01x"+box || strings.HasPrefix(key, "\x01z"+box)) {
+				continue
+			}
 			if !bytes.Equal(got[key].Value, want.Value) && !(h.restored && changedByRestore(want, got[key])) {
 				t.Errorf("after %s, %s has %q under %q, want %q", after, n.id, got[key].Value, key, want.Value)
 			}
