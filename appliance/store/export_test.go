@@ -138,6 +138,7 @@ func (s *Store) Dry(fn func(*Tx) error, summed bool) error {
 	return s.runInWriter(context.Background(), func() error {
 		g := s.newGroup()
 		defer g.txn.Discard()
+		g.useCaches()
 		if !summed {
 			g.reg.TrackChecksum(nil)
 		}

@@ -96,9 +96,18 @@ func (s *Store) newGroup() *group {
 	g := &group{s: s, txn: kv.Begin(s.view.db, stamp(s.view.seq()), false), sum: s.view.sum, next: head + 1}
 	g.reg = register.Begin(g.txn, s.origin.Station)
 	g.reg.TrackChecksum(&g.sum)
-	g.reg.View().UseDuplicateCache(&s.duplicates)
-	g.reg.View().UseTerritoryCache(&s.view.territory)
 	return g
+}
+
+// useCaches gives the group the store's caches. It reads the view, so it panics on some corrupt blocks.
+func (g *group) useCaches() {
+	if g.s.imports.Load() > 0 {
+		g.reg.UseLookupCache(&g.s.view.lookups)
+	} else {
+		g.s.view.lookups = register.LookupCache{}
+	}
+	g.reg.View().UseDuplicateCache(&g.s.duplicates)
+	g.reg.View().UseTerritoryCache(&g.s.view.territory)
 }
 
 // serve executes all reqs, in as many groups as necessary. Commands that ran on a damaged view
@@ -175,11 +184,7 @@ func (g *group) complete(reqs []*request, err error) {
 // least one. An error means that the view failed.
 func (g *group) run(reqs []*request) (_ int, err error) {
 	defer recoverBadView(&err) // the view is also read between commands
-	if g.s.imports.Load() > 0 {
-		g.reg.UseLookupCache(&g.s.view.lookups)
-	} else {
-		g.s.view.lookups = register.LookupCache{}
-	}
+	g.useCaches()
 	for i, r := range reqs {
 		tx := &Tx{g: g}
 		kept, size, next := len(g.drafts), g.size, g.next
