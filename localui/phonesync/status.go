@@ -41,7 +41,11 @@ func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg
 		}
 	}
 	for i, k := range keys {
-		if f, any := p.slipStatus(phone, k, i < served); any {
+		f, any, err := p.slipStatus(ctx, phone, k, i < served)
+		if err != nil {
+			return out, err
+		}
+		if any {
 			out.Slips = append(out.Slips, f)
 		}
 	}
@@ -50,12 +54,16 @@ func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg
 
 // slipStatus returns the status of one slip, and whether the user has sent anything for it.
 // Rows from the user's other phones are included only if the user still serves the area.
-func (p *Syncer) slipStatus(phone phones.Phone, k slip.Key, served bool) (f phonemsg.SlipStatus, any bool) {
+func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key, served bool) (f phonemsg.SlipStatus, any bool, err error) {
 	sent := phone.Slip(k)
 	now, err := p.o.Slips.Get(k)
 	if lost := p.lossOf(phone, sent); err != nil || lost.unreadable || lost.resend {
 		// Acknowledge nothing, so that the phone keeps its rows and sends them again.
-		return phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: phonemsg.Received, Resend: lost.resend}, sent.Letter > 0
+		return phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: phonemsg.Received, Resend: lost.resend}, sent.Letter > 0, nil
+	}
+	annulled, err := p.annulledRows(ctx, now)
+	if err != nil {
+		return f, false, err
 	}
 	hers := func(r slip.Row) bool { user, _, ok := slipentry.FromPhone(r); return ok && user == phone.User }
 	f = phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: stateOf(now), Last: sent.Last, Letter: sent.Letter}
@@ -71,6 +79,8 @@ func (p *Syncer) slipStatus(phone phones.Phone, k slip.Key, served bool) (f phon
 		seen[ref] = true
 		row := phonemsg.RowStatus{Ref: ref, State: phonemsg.Received}
 		switch back := slipentry.ReturnReason(r); {
+		case annulled[r.Ref]:
+			row.State, row.Note = phonemsg.Returned, p.o.Words.Text("phone.row_annulled")
 		case now.Taken[r.Ref]:
 			row.State = phonemsg.InBook
 		case back != "" && back != slipentry.RemovedOnPhone:
@@ -93,7 +103,22 @@ func (p *Syncer) slipStatus(phone phones.Phone, k slip.Key, served bool) (f phon
 		}
 		f.Rows = append(f.Rows, p.missingRowStatus(phone, sent, ref))
 	}
-	return f, sent.Letter > 0 || len(f.Rows) > 0
+	return f, sent.Letter > 0 || len(f.Rows) > 0, nil
+}
+
+// annulledRows returns the refs of the approved rows whose entries have all been annulled.
+func (p *Syncer) annulledRows(ctx context.Context, s slip.Slip) (map[string]bool, error) {
+	refs := make(map[string]bool)
+	err := p.view(ctx, func(v *register.View) error {
+		for _, r := range s.Rows {
+			if s.Taken[r.Ref] {
+				live, annulled := slipentry.EntriesOfRow(v, s, r)
+				refs[r.Ref] = len(live) == 0 && annulled > 0
+			}
+		}
+		return nil
+	})
+	return refs, err
 }
 
 func moved(s phones.Slip, ref string) bool {

@@ -3,6 +3,7 @@ package phonesync_test
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +15,10 @@ import (
 	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
 	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
@@ -244,6 +248,26 @@ func TestAMonthOnThePhone(t *testing.T) {
 	}
 	if len(p.Book.Areas[0].Households[0].Members) != 4 {
 		t.Error("the child is not in the book that comes back")
+	}
+}
+
+func TestPhoneLearnsOfAnAnnulledRow(t *testing.T) {
+	o := newOffice(t)
+	p := o.phone(blin, true)
+	o.tell(p)
+	s := p.Slip(o.area, o.slip.Month)
+	p.Put(s, "chet", 3, values("ho", "12", "nguoi", "3", "date", "7", "place", "1"))
+	p.Put(s, "khac", 3, values("ho", "15", "nguoi", "1", "date", "8", "place", "1"))
+	s.Done = true
+	o.take(p.Send(s))
+	key := registrar.OperationKey(journal.Seq(o.approve().Op()), uint64(o.row("chet").No))
+	var seqs []uint64
+	o.View(func(v *register.View) { seqs, _ = v.LookupKey(key.Device, key.Seq) })
+	o.MustConfirm(officer, "ghi nhầm người", population.Annulment{First: seqs[0], Last: seqs[len(seqs)-1]})
+	o.tell(p)
+	want := []phonemsg.RowStatus{{Ref: "chet", State: phonemsg.Returned, Note: "Trạm đã hủy việc này trong sổ"}}
+	if got := p.Status(o.area, o.slip.Month); got.State != phonemsg.Approved || !reflect.DeepEqual(got.Rows, want) {
+		t.Errorf("got %+v, want an approved slip with the rows %+v", got, want)
 	}
 }
 
