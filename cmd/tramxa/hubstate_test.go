@@ -212,10 +212,6 @@ func (h *hubState) check(after string) {
 		waitUntil(t, n.id+" to catch up after "+after, func() bool { s := n.Status(); return s.Applied >= applied && s.Leader != "" })
 		got := n.rows()
 		for key, want := range h.want {
-			// After a restore, the hub soon sends station 1 a new list of moves, which updates its mailbox.
-			if box := string(make([]byte, 15)) + "\x01"; h.restored && got[key].Value != nil && (key == "\x01x"+box || strings.HasPrefix(key, "\x01z"+box)) {
-				continue
-			}
 			if !bytes.Equal(got[key].Value, want.Value) && !(h.restored && changedByRestore(want, got[key])) {
 				t.Errorf("after %s, %s has %q under %q, want %q", after, n.id, got[key].Value, key, want.Value)
 			}
@@ -366,6 +362,7 @@ func (h *hubState) replaceNode(root string) {
 func (h *hubState) restore(root string) {
 	t, place := h.t, filepath.Join(root, "backups")
 	code := h.nodes[2].backUp(place)
+	box, messages := h.nodes[2].mailbox()
 	for _, n := range h.nodes {
 		n.kill()
 	}
@@ -374,6 +371,7 @@ func (h *hubState) restore(root string) {
 		n.create(code, append([]string{"restore", "--from", place, "--code"}, peers...)...)
 	}
 	h.nodes, h.restored = nodes, true
+	h.wantListOfMoves(box, messages)
 	h.check("a restore")
 	if releases, err := h.leader.Releases(); err != nil || len(releases) != 1 || releases[0].Held != 0 {
 		t.Errorf("release files are in no backup, but the hub reports %+v, %v", releases, err)
@@ -383,4 +381,33 @@ func (h *hubState) restore(root string) {
 	n.shut()
 	flipBit(t, hubFiles(t, n.dir)["lineage"][0], "")
 	h.check("a flipped bit in the lineage")
+}
+
+// mailbox returns the mailbox of station 1 and its messages.
+func (n *testNode) mailbox() (box fsm.BoxRow, messages []fsm.Message) {
+	noError(n.t, n.View(func(v *fsm.View) (err error) {
+		if box, _, err = v.Box(fsm.StationBox(1)); err == nil {
+			messages, err = v.Messages(box.ID, 0, 1<<20)
+		}
+		return err
+	}))
+	return box, messages
+}
+
+// wantListOfMoves waits for the list of moves that a restored hub sends to station 1. The mailbox
+// must be the old one plus that message. The nodes are then expected to have its new rows.
+func (h *hubState) wantListOfMoves(want fsm.BoxRow, old []fsm.Message) {
+	t, leader := h.t, startNodes(h.t, h.nodes...)
+	var got fsm.BoxRow
+	var messages []fsm.Message
+	waitUntil(t, "the list of moves", func() bool { got, messages = leader.mailbox(); return got.Last != want.Last })
+	list := messages[len(messages)-1]
+	want.Last, want.Letters, want.Bytes = list.Number, want.Letters+1, want.Bytes+uint64(len(list.Ciphertext))
+	if !reflect.DeepEqual(got, want) || !reflect.DeepEqual(messages, append(old, list)) {
+		t.Errorf("after a restore, got mailbox %+v with %+v, want %+v with one message after %+v", got, messages, want, old)
+	}
+	rows := leader.rows()
+	for _, key := range []string{"\x01x" + string(got.ID[:]), "\x01z" + string(got.ID[:]) + string(list.From[:])} {
+		h.want[key] = rows[key]
+	}
 }
