@@ -206,8 +206,10 @@ func forgetfulNAT(w *world) {
 	w.pc.start("station", ":8480", "tramxa station run --dir xa")
 	// The station must still have a link that the router has forgotten. On a busy machine the router can
 	// forget one that is in use, which the station then closes.
-	w.pc.eventually("tramxa station sync --dir xa && sleep 4 && ss -Htn state established dport = 443 | grep .")
+	const link = "ss -Htn state established dport = 443 | grep ."
+	w.pc.eventually("tramxa station sync --dir xa && sleep 4 && " + link)
 	w.router.eventually("! grep -q ESTABLISHED /proc/net/nf_conntrack && test -e /proc/net/nf_conntrack")
+	w.pc.sh(link)
 	w.wantSync()
 }
 
