@@ -259,8 +259,11 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 		return nil
 	}
 	if now.Taken[ref] {
-		f.hold(k, row, phones.RowGone)
-		return nil
+		annulled, err := f.annulledRows(f.ctx, now)
+		if err == nil && !annulled[ref] {
+			f.hold(k, row, phones.RowGone)
+		}
+		return err
 	}
 	if slipentry.EditedAtStation(old) {
 		_, err = f.o.Slips.Put(at, f.one.User, slipentry.MarkReturned(old, slipentry.RemovedOnPhone)) // the office edited the row, so the officer decides

@@ -80,7 +80,7 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 		row := phonemsg.RowStatus{Ref: ref, State: phonemsg.Received}
 		switch back := slipentry.ReturnReason(r); {
 		case annulled[r.Ref]:
-			row.State, row.Note = phonemsg.Returned, p.o.Words.Text("phone.row_annulled")
+			row.Note = p.o.Words.Text("phone.row_annulled") // not Returned, because the collaborator cannot correct it
 		case now.Taken[r.Ref]:
 			row.State = phonemsg.InBook
 		case back != "" && back != slipentry.RemovedOnPhone:
@@ -93,7 +93,7 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 		if foreign {
 			row.N, row.Table, row.Values = slipentry.ChangeNumber(r), r.Table, slipentry.UserValues(r)
 		}
-		if foreign || row.State == phonemsg.Returned || row.State == phonemsg.InBook && f.State != phonemsg.Approved {
+		if foreign || row.Note != "" || row.State == phonemsg.InBook && f.State != phonemsg.Approved {
 			f.Rows = append(f.Rows, row)
 		}
 	}

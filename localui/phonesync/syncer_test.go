@@ -265,9 +265,14 @@ func TestPhoneLearnsOfAnAnnulledRow(t *testing.T) {
 	o.View(func(v *register.View) { seqs, _ = v.LookupKey(key.Device, key.Seq) })
 	o.MustConfirm(officer, "ghi nhầm người", population.Annulment{First: seqs[0], Last: seqs[len(seqs)-1]})
 	o.tell(p)
-	want := []phonemsg.RowStatus{{Ref: "chet", State: phonemsg.Returned, Note: "Trạm đã hủy việc này trong sổ"}}
+	want := []phonemsg.RowStatus{{Ref: "chet", State: phonemsg.Received, Note: "Trạm đã hủy việc này trong sổ"}}
 	if got := p.Status(o.area, o.slip.Month); got.State != phonemsg.Approved || !reflect.DeepEqual(got.Rows, want) {
 		t.Errorf("got %+v, want an approved slip with the rows %+v", got, want)
+	}
+	p.Remove(s, "chet")
+	p.Remove(s, "khac")
+	if got := o.take(p.Send(s)); got.Pending != 1 {
+		t.Errorf("got %d deleted rows for the officer to annul, want only the one that is in the book", got.Pending)
 	}
 }
 
