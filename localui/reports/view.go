@@ -97,7 +97,7 @@ func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
 		}
 		m.Blank, m.Incomplete, m.Carried, m.Unclassified = row.Blank || row.Unknown, row.Incomplete, row.Carried, row.Unclassified
 		if href != "" && (b.Health || !IsHealthRow(row)) {
-			if row.Value > row.Carried {
+			if row.Value > row.Carried && (report.LayoutRow{Formula: row.Formula}).Measure() != report.Figure { // a typed figure has no persons
 				m.Href = href + "&so=" + row.Code + "#nguoi"
 			}
 			m.LacksHref = href + "&so=" + report.UnclassifiedPrefix + row.Code + "#nguoi"

@@ -67,6 +67,9 @@ func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 	if rows := rows(w, "2027-Q1"); rows["27"] != 4 || rows["27.1"] != 1250 || rows["31"] != 12 || rows["34"] != 3 {
 		t.Errorf("the report has %v", rows)
 	}
+	if page := b.Get("/thang?ky=2027-Q1").MustContain("so=1#nguoi"); strings.Contains(page.Body, "so=27#nguoi") {
+		t.Error("got a link from a typed figure to a list of persons, want none")
+	}
 	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusOK) // sent twice, recorded once
 
 	// What was given is not emptied, and the same is not written again.
