@@ -20,7 +20,7 @@ import (
 )
 
 // FileName is the name of the configuration file in the directory of a station, district server or hub node.
-// Flags override TRAMXA_* environment variables, which override the file.
+// TRAMXA_* environment variables override the file.
 const FileName = "tramxa.toml"
 
 // File is the content of the configuration file. Exactly one of its fields is set.
