@@ -66,7 +66,7 @@ func (t *turn) powerCut() string {
 	t.kill()
 	t.disk.loseUnsynced()
 	t.start()
-	if !confirmed && len(t.rows()[p.Name]) == 0 {
+	if !confirmed && len(t.find(p)) == 0 {
 		return p.Name + " was not saved"
 	}
 	t.add(model.Entry{Kind: model.Arrival, Person: p, Home: home})

@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/cmd/fieldsim/sim/model"
 	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/pc"
@@ -221,9 +222,24 @@ func (c *commune) rows() map[string][]row {
 	return rows
 }
 
+// find returns the rows of a living person. A station that distrusts its clock may answer for a day before
+// she was entered, so the user then gives it the date, as its pages ask.
+func (c *commune) find(p *model.Person) []row {
+	if rows := c.rows()[p.Name]; len(rows) > 0 {
+		return rows
+	}
+	var status cliout.ClockStatus
+	check(json.Unmarshal(c.command("GET /v1/clock", nil), &status))
+	if status.Trusted || !status.Time.Before(c.w.today) {
+		return nil
+	}
+	c.command("POST /v1/clock?set="+url.QueryEscape(c.w.today.Format(time.DateOnly)+" 09:00"), nil)
+	return c.rows()[p.Name]
+}
+
 // row returns a person who is in the book according to the model.
 func (c *commune) row(p *model.Person) row {
-	rows := c.rows()[p.Name]
+	rows := c.find(p)
 	if len(rows) == 0 {
 		violate(ruleSaved, "%s: got no record of %s, want %d", c, p.Name, c.Record(p).Count)
 	}
