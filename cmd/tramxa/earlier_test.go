@@ -29,7 +29,7 @@ func TestEarlierVersionsInteroperate(t *testing.T) {
 			old := buildEarlier(t, commit)
 			runScripts(t, scriptsIn(t, "testdata/earlier"), func(env *testscript.Env) error {
 				env.Setenv("OLD", old)
-				env.Setenv("OLD_LACKS_NOTICES", strconv.FormatBool(commit != "4f50703"))
+				env.Setenv("OLD_LACKS_NOTICES", strconv.FormatBool(commit == "529ec1a"))
 				return writeAreas(env.WorkDir)
 			})
 		})
