@@ -43,11 +43,7 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 	}
 	f := &slipMerge{Syncer: p, ctx: ctx, one: phone, was: was, now: was, t: t, loss: lost}
 	f.now.Unapplied = false
-	for _, other := range p.o.Phones.List() {
-		if other.User == phone.User && other.ID() != phone.ID() {
-			f.others = append(f.others, other.Slip(k))
-		}
-	}
+	f.others = p.otherCopies(phone, k)
 	if err := f.checkOpen(k); err != nil {
 		return t, err
 	}
@@ -145,14 +141,26 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 	})
 }
 
-// home returns the key of the slip that holds a row. The officer may have moved the row to another
+// otherCopies returns the slip k as the other phones of a phone's user sent it.
+func (p *Syncer) otherCopies(phone phones.Phone, k slip.Key) (list []phones.Slip) {
+	for _, other := range p.o.Phones.List() {
+		if other.User == phone.User && other.ID() != phone.ID() {
+			list = append(list, other.Slip(k))
+		}
+	}
+	return list
+}
+
+func (f *slipMerge) home(ref string) slip.Key { return homeOf(f.was, f.others, ref) }
+
+// homeOf returns the key of the slip that holds a row. The officer may have moved the row to another
 // month, whether it came from this phone or from the user's earlier one.
-func (f *slipMerge) home(ref string) slip.Key {
-	k := f.was.Key()
-	if at := f.was.Home(ref); at != k {
+func homeOf(sent phones.Slip, others []phones.Slip, ref string) slip.Key {
+	k := sent.Key()
+	if at := sent.Home(ref); at != k {
 		return at
 	}
-	for _, other := range f.others {
+	for _, other := range others {
 		if at := other.Home(ref); at != k {
 			return at
 		}
@@ -194,14 +202,17 @@ func (f *slipMerge) row(k slip.Key, r phonemsg.Row) error {
 	if r.N <= slipentry.ChangeNumber(old) || !there && !fresh {
 		return nil
 	}
-	next, err := f.settle(at, now, slip.Row{Ref: ref, Table: r.Table, Values: r.Values, Seen: old.Seen})
+	typed := slip.Key{Area: k.Area, Month: min(k.Month, at.Month)} // a moved row keeps the month of its abbreviated dates
+	next, err := f.settle(typed, now, slip.Row{Ref: ref, Table: r.Table, Values: r.Values, Seen: old.Seen})
 	if err != nil {
 		return err
 	}
 	same, count := there && slipentry.EqualRows(old, next), &f.t.New
 	switch {
-	case now.Taken[ref] && same:
+	case now.Taken[ref] && !fresh: // the officer may have dropped the edit
 		return nil
+	case now.Taken[ref] && same:
+		return f.release(r.Ref)
 	case now.Taken[ref]:
 		f.hold(k, r, phones.RowInBook)
 		return nil
@@ -260,10 +271,14 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 	}
 	if now.Taken[ref] {
 		annulled, err := f.annulledRows(f.ctx, now)
-		if err == nil && !annulled[ref] {
-			f.hold(k, row, phones.RowGone)
+		if err != nil {
+			return err
 		}
-		return err
+		if annulled[ref] {
+			return f.release(g.Ref)
+		}
+		f.hold(k, row, phones.RowGone)
+		return nil
 	}
 	if slipentry.EditedAtStation(old) {
 		_, err = f.o.Slips.Put(at, f.one.User, slipentry.MarkReturned(old, slipentry.RemovedOnPhone)) // the office edited the row, so the officer decides
