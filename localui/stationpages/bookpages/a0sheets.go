@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/lib/smallsort"
@@ -352,5 +353,32 @@ func (s *a0Source) change(l population.LiveEntry) a0.Change {
 	if more := pagekit.EntryDetails(s.Localizer, s.book, l.Entry); more != "" {
 		what += " · " + more
 	}
-	return a0.Change{Date: l.Entry.When().Vi(), What: what, New: s.known.seqs[l.Seq]}
+	date := l.Entry.When().Vi()
+	if kept := s.keptBy(l.Entry); kept != nil {
+		if h := s.book.Household(kept.LastStay().Household); h != nil {
+			what += " · " + s.Text("household.short", "n", localui.HouseholdLabel(s.book, h))
+		}
+		if m, ok := s.book.Meta(l.Seq); ok && m.Envelope.Trusted { // a merge is backdated for the counts
+			date = clock.RecordTime(m.Envelope.At, m.Envelope.Offset).Format("02/01/2006")
+		}
+	}
+	return a0.Change{Date: date, What: what, New: s.known.seqs[l.Seq]}
+}
+
+// keptBy returns the person whom e keeps if it merges duplicates, and otherwise nil.
+func (s *a0Source) keptBy(e population.Entry) *population.Person {
+	var id population.ID
+	switch e := e.(type) {
+	case population.SamePerson:
+		id = e.Canonical
+	case population.ScopeCorrection:
+		id = e.Canonical
+	}
+	if id == 0 {
+		return nil
+	}
+	if p := s.book.Person(id); p != nil && len(p.Stays) > 0 {
+		return p
+	}
+	return nil
 }

@@ -120,3 +120,24 @@ func TestA0HealthData(t *testing.T) {
 		}
 	}
 }
+
+func TestA0MergeNamesItsDayAndHousehold(t *testing.T) {
+	if _, err := exec.LookPath("pdftotext"); err != nil {
+		t.Skip("skipped: no pdftotext here to read the sheets")
+	}
+	w := pagetest.New(t).WithUsers()
+	kept := w.AddFamily()[3]
+	ids := w.OpenHousehold(20, pagetest.Resident("Lê Văn Em", population.RelHead, population.Male, 1950),
+		pagetest.Resident("Nguyễn Thị Chi", population.RelGrandchild, population.Female, 2012))
+	w.RecordConfirmed(population.SamePerson{Canonical: kept, Other: ids[2], Date: pagetest.Day(2027, 2, 1)})
+	pdf, _, err := a0(w, bookpages.A0Options{Household: ids[0]})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := pagetest.PDFText(t, pdf)
+	for _, want := range []string{"20/03/2027 Gộp", "giữ Nguyễn Thị Chi · Hộ 1-12"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got the sheet %q, want it to contain %q", got, want)
+		}
+	}
+}
