@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
+	"strings"
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
@@ -30,6 +32,9 @@ func (b *slipBody) addWarnings(w localui.Localizer, held int) {
 	for _, t := range b.Tables {
 		for _, row := range t.Rows {
 			place := localui.Link{Href: "#" + row.ID, Label: w.Text("slip.wrong_row", "table", t.No, "row", row.No)}
+			if row.Changed {
+				soft = append(soft, slipWarning{false, place, w.Text("slip.just_changed")})
+			}
 			for _, note := range row.Doubts {
 				switch note.Class {
 				case "hard":
@@ -54,20 +59,26 @@ func (b *slipBody) addWarnings(w localui.Localizer, held int) {
 }
 
 // digest identifies a slip's version and its warnings, which also depend on the register.
+// It contains the digest of each row.
 func (p slipPreview) digest(now slip.Slip) string {
-	h := sha256.New()
-	fmt.Fprintln(h, now.Lines)
+	parts := []string{strconv.Itoa(now.Lines)}
 	for _, r := range now.Rows {
-		version := versionOf(now, r)
-		fmt.Fprintln(h, version)
-		for _, note := range p.rows[version].Doubts {
-			fmt.Fprintln(h, note.Class, note.Rule, note.Text)
-			for _, who := range note.About {
-				fmt.Fprintln(h, who.Href)
-			}
+		parts = append(parts, p.rows[versionOf(now, r)].digest)
+	}
+	return strings.Join(parts, ".")
+}
+
+// rowDigest identifies a row's version and its notes.
+func rowDigest(version rowVersion, notes []rowNote) string {
+	h := sha256.New()
+	fmt.Fprintln(h, version)
+	for _, note := range notes {
+		fmt.Fprintln(h, note.Class, note.Rule, note.Text)
+		for _, who := range note.About {
+			fmt.Fprintln(h, who.Href)
 		}
 	}
-	return fmt.Sprintf("%x", h.Sum(nil)[:8])
+	return fmt.Sprintf("%x", h.Sum(nil)[:6])
 }
 
 // slipFinish submits and approves a slip, unless the posted digest shows that the user has seen

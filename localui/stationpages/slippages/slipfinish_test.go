@@ -43,6 +43,8 @@ func TestUnseenWarningIsNotConfirmed(t *testing.T) {
 			head := w.LastSeq()
 			b.Post(at, url.Values{"viec": {"xong"}}).Is(409)
 			page = b.Post(at, approval(page)).Is(409).MustContain("Chưa duyệt", "Đang gõ", `id="s-warnings"`)
+			count(t, page, "vừa đổi</span> ", 1)
+			count(t, b.Get(at), "vừa đổi", 0)
 			if got := w.LastSeq(); got != head {
 				t.Fatalf("got %d new records, want 0", got-head)
 			}

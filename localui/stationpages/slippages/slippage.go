@@ -81,6 +81,7 @@ type slipRow struct {
 	Seen   int
 
 	Annulled string // says that entries of a taken row were annulled later
+	Changed  bool   // since the page whose approval was refused
 
 	Phone bool   // sent by a collaborator's phone
 	Back  string // why the row was returned to the collaborator
@@ -148,6 +149,12 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if again != nil {
 		b.Message, b.Proposed = again.message, again.proposed
 	}
+	seen := r.PostForm.Get("da-xem")
+	display := func(r slip.Row) slipRow {
+		row := preview.rows[versionOf(now, r)]
+		row.Changed = seen != "" && !strings.Contains(seen, row.digest)
+		return row.slipRow
+	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		a := book.Area(k.Area)
 		b.Area = pagekit.AreaNameOn(v.Localizer, book, a.ID, k.Month.Last())
@@ -160,7 +167,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		sv := sv.in(book)
 		for _, t := range slipentry.Tables() {
 			if s.OffersForm(s.Forms[t.Form]) {
-				b.Tables = append(b.Tables, sv.table(t, func(r slip.Row) slipRow { return preview.rows[versionOf(now, r)].slipRow }))
+				b.Tables = append(b.Tables, sv.table(t, display))
 			}
 		}
 		sv.input(&b, r, again)

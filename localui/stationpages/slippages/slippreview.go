@@ -23,8 +23,9 @@ type slipPreview struct {
 
 type previewRow struct {
 	slipRow
-	links []string
-	group []rowVersion // the rows that it was previewed with; nil if it must be previewed again
+	digest string // see rowDigest
+	links  []string
+	group  []rowVersion // the rows that it was previewed with; nil if it must be previewed again
 }
 
 // rowVersion identifies the content of a row, also after the slip's file is restored.
@@ -65,6 +66,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 				if row.slipRow = sv.row(r); !row.Taken {
 					row.links = sv.book.Links(now.Key, r)
 				}
+				row.digest = rowDigest(versionOf(now, r), row.Doubts)
 			}
 			is.rows[versionOf(now, r)] = row
 		}
@@ -87,6 +89,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 			if row.Doubts, row.group = sv.in(v).previewNotes(r, checked, rows), group; checked.Unchecked != nil {
 				row.group = nil
 			}
+			row.digest = rowDigest(versionOf(now, r), row.Doubts)
 			is.rows[versionOf(now, r)] = row
 		})
 		if err != nil {
