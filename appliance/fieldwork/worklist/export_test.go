@@ -6,3 +6,9 @@ func (k *Keeper) Spoil() {
 	wrong.t.Homes = wrong.t.Homes[1:]
 	k.latest.Store(&wrong)
 }
+
+// Stored returns the lists in the file, or nil if it is unusable.
+func (k *Keeper) Stored() *Lists {
+	k.load()
+	return k.latest.Load()
+}
