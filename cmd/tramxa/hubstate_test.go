@@ -368,6 +368,7 @@ func (h *hubState) restore(root string) {
 	}
 	nodes, peers := newTestNodes(t, root, "m1", "m2", "m3")
 	for _, n := range nodes {
+		n.steady = true // a new leader may repeat the list of moves
 		n.create(code, append([]string{"restore", "--from", place, "--code"}, peers...)...)
 	}
 	h.nodes, h.restored = nodes, true
@@ -398,9 +399,12 @@ func (n *testNode) mailbox() (box fsm.BoxRow, messages []fsm.Message) {
 // must be the old one plus that message. The nodes are then expected to have its new rows.
 func (h *hubState) wantListOfMoves(want fsm.BoxRow, old []fsm.Message) {
 	t, leader := h.t, startNodes(h.t, h.nodes...)
-	var got fsm.BoxRow
-	var messages []fsm.Message
-	waitUntil(t, "the list of moves", func() bool { got, messages = leader.mailbox(); return got.Last != want.Last })
+	waitUntil(t, "the list of moves", func() bool { got, _ := leader.mailbox(); return got.Last != want.Last })
+	waitUntil(t, "the record that keeps a later leader from repeating the list", func() bool {
+		sent, err := docstore.Collection[json.RawMessage]("movers-sent").Read(leader.Hub, "1")
+		return err == nil && sent.Version != 0
+	})
+	got, messages := leader.mailbox()
 	list := messages[len(messages)-1]
 	want.Last, want.Letters, want.Bytes = list.Number, want.Letters+1, want.Bytes+uint64(len(list.Ciphertext))
 	if !reflect.DeepEqual(got, want) || !reflect.DeepEqual(messages, append(old, list)) {

@@ -207,9 +207,14 @@ func forgetfulNAT(w *world) {
 	// The station must still have a link that the router has forgotten. On a busy machine the router can
 	// forget one that is in use, which the station then closes.
 	const link = "ss -Htn state established dport = 443 | grep ."
-	w.pc.eventually("tramxa station sync --dir xa && sleep 4 && " + link)
-	w.router.eventually("! grep -q ESTABLISHED /proc/net/nf_conntrack && test -e /proc/net/nf_conntrack")
-	w.pc.sh(link)
+	w.until(func() error {
+		if _, err := w.pc.try("tramxa station sync --dir xa && sleep 4"); err != nil {
+			return err
+		}
+		w.router.eventually("! grep -q ESTABLISHED /proc/net/nf_conntrack && test -e /proc/net/nf_conntrack")
+		_, err := w.pc.try(link)
+		return err
+	})
 	w.wantSync()
 }
 
