@@ -43,7 +43,11 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 	}
 	f := &slipMerge{Syncer: p, ctx: ctx, one: phone, was: was, now: was, t: t, loss: lost}
 	f.now.Unapplied = false
-	f.others = p.otherCopies(phone, k)
+	for _, other := range p.o.Phones.List() {
+		if other.User == phone.User && other.ID() != phone.ID() {
+			f.others = append(f.others, other.Slip(k))
+		}
+	}
 	if err := f.checkOpen(k); err != nil {
 		return t, err
 	}
@@ -141,26 +145,14 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 	})
 }
 
-// otherCopies returns the slip k as the other phones of a phone's user sent it.
-func (p *Syncer) otherCopies(phone phones.Phone, k slip.Key) (list []phones.Slip) {
-	for _, other := range p.o.Phones.List() {
-		if other.User == phone.User && other.ID() != phone.ID() {
-			list = append(list, other.Slip(k))
-		}
-	}
-	return list
-}
-
-func (f *slipMerge) home(ref string) slip.Key { return homeOf(f.was, f.others, ref) }
-
-// homeOf returns the key of the slip that holds a row. The officer may have moved the row to another
+// home returns the key of the slip that holds a row. The officer may have moved the row to another
 // month, whether it came from this phone or from the user's earlier one.
-func homeOf(sent phones.Slip, others []phones.Slip, ref string) slip.Key {
-	k := sent.Key()
-	if at := sent.Home(ref); at != k {
+func (f *slipMerge) home(ref string) slip.Key {
+	k := f.was.Key()
+	if at := f.was.Home(ref); at != k {
 		return at
 	}
-	for _, other := range others {
+	for _, other := range f.others {
 		if at := other.Home(ref); at != k {
 			return at
 		}
@@ -290,6 +282,7 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 	_, err = f.o.Slips.Remove(at, f.one.User, ref, old.Seen)
 	if err == nil {
 		f.t.Removed++
+		return f.release(g.Ref)
 	}
 	return f.holdIfRejected(k, row, err)
 }

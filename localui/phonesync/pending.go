@@ -17,39 +17,9 @@ import (
 // ErrNotPending means that a slip row no longer awaits the officer's decision, or cannot be moved.
 var ErrNotPending = errors.New("the slip row no longer awaits the officer's decision")
 
-// These reasons replace phones.RowInBook while the row's earlier version is annulled. They are not stored,
-// because an annulment can be undone.
-const (
-	annulledRow       phones.Reason = "annulled"
-	annulledThisMonth phones.Reason = "annulled_now" // there is no later slip yet
-	annulledLongAgo   phones.Reason = "annulled_old"
-)
-
-// Destination returns the month of the slip that can take a pending row, or 0, and why the row is pending.
-func (p *Syncer) Destination(v *register.View, phone phones.Phone, l phones.PendingRow) (population.Period, phones.Reason) {
-	this := population.PeriodOf(p.o.Today())
-	if slices.Contains([]phones.Reason{phones.SlipClosed, phones.TooOld, phones.TooSoon, phones.NotAssigned, phones.Damaged, phones.ClosedNew}, l.Why) {
-		return this, l.Why
-	}
-	if l.Why != phones.RowInBook {
-		return 0, l.Why
-	}
-	k := slip.Key{Area: l.Area, Month: l.Month}
-	home, err := p.o.Slips.Get(homeOf(phone.Slip(k), p.otherCopies(phone, k), l.Row.Ref))
-	old, there := home.Row(slipentry.PhoneRef(phone.User, l.Row.Ref))
-	switch {
-	case err != nil, home.Taken[old.Ref] && !isAnnulled(v, home, old):
-		return 0, l.Why
-	case !there && home.State() == slip.Approved: // it was approved again without the row
-		return this, annulledRow
-	case !home.Taken[old.Ref]: // the whole slip was undone
-		return home.Month, annulledRow
-	case home.Month >= this:
-		return 0, annulledThisMonth
-	case home.Month < this-slipentry.CorrectionMonths:
-		return 0, annulledLongAgo
-	}
-	return this, annulledRow
+// CanMoveRow reports whether a row that its own slip did not accept can go into the current month's slip.
+func CanMoveRow(l phones.PendingRow) bool {
+	return slices.Contains([]phones.Reason{phones.SlipClosed, phones.TooOld, phones.TooSoon, phones.NotAssigned, phones.Damaged, phones.ClosedNew}, l.Why)
 }
 
 // ResolveRow returns a phone's unaccepted row as a slip would store it, with abbreviated dates completed.
@@ -61,7 +31,7 @@ func (p *Syncer) ResolveRow(v *register.View, l phones.PendingRow) slip.Row {
 	return slipentry.Book{V: v, Today: p.o.Today()}.Resolve(k, slip.Row{Table: l.Row.Table, Values: l.Row.Values})
 }
 
-// MovePendingRow moves a row that its own slip did not accept to its [Syncer.Destination]. It is idempotent.
+// MovePendingRow moves a row that its own slip did not accept to the current month's slip. It is idempotent.
 func (p *Syncer) MovePendingRow(ctx context.Context, id phonemsg.MailboxID, ref string) (slip.Key, error) {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
@@ -69,18 +39,14 @@ func (p *Syncer) MovePendingRow(ctx context.Context, id phonemsg.MailboxID, ref 
 	if err != nil {
 		return slip.Key{}, err
 	}
-	to := slip.Key{Area: l.Area}
+	to := slip.Key{Area: l.Area, Month: population.PeriodOf(p.o.Today())}
+	if !CanMoveRow(l) {
+		return to, ErrNotPending
+	}
 	var row slip.Row
-	err = p.view(ctx, func(v *register.View) error {
-		to.Month, _ = p.Destination(v, phone, l)
-		row = p.ResolveRow(v, l)
-		return nil
-	})
+	err = p.view(ctx, func(v *register.View) error { row = p.ResolveRow(v, l); return nil })
 	if err != nil {
 		return to, err
-	}
-	if to.Month == 0 {
-		return to, ErrNotPending
 	}
 	now, err := p.o.Slips.Get(to)
 	if err != nil {
@@ -93,10 +59,8 @@ func (p *Syncer) MovePendingRow(ctx context.Context, id phonemsg.MailboxID, ref 
 	from, err := p.o.Slips.Get(slip.Key{Area: l.Area, Month: l.Month})
 	if old, there := from.Row(row.Ref); err == nil && there && slipentry.ChangeNumber(old) >= l.Row.N {
 		to = from.Key // a later pairing has delivered the row
-	} else if old, there := now.Row(row.Ref); !there || slipentry.ChangeNumber(old) < l.Row.N {
-		if _, err := p.o.Slips.Put(to, phone.User, slipentry.MarkFromPhone(row, l.Row.N)); err != nil {
-			return to, err
-		}
+	} else if _, err := p.o.Slips.Put(to, phone.User, slipentry.MarkFromPhone(row, l.Row.N)); err != nil {
+		return to, err
 	}
 	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.RemovePending(ref)

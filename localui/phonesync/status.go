@@ -79,10 +79,8 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 		seen[ref] = true
 		row := phonemsg.RowStatus{Ref: ref, State: phonemsg.Received}
 		switch back := slipentry.ReturnReason(r); {
-		case annulled[r.Ref] && (moved(sent, ref) || slices.ContainsFunc(phone.Late, func(l phones.PendingRow) bool { return l.Row.Ref == ref })):
-			row = p.missingRowStatus(phone, sent, ref) // of its correction
 		case annulled[r.Ref]:
-			row.Note = p.o.Words.Text("phone.row_annulled") // not Returned, because it may need no correction
+			row.Note = p.o.Words.Text("phone.row_annulled") // not Returned, because the collaborator cannot correct it
 		case now.Taken[r.Ref]:
 			row.State = phonemsg.InBook
 		case back != "" && back != slipentry.RemovedOnPhone:
@@ -114,17 +112,13 @@ func (p *Syncer) annulledRows(ctx context.Context, s slip.Slip) (map[string]bool
 	err := p.view(ctx, func(v *register.View) error {
 		for _, r := range s.Rows {
 			if s.Taken[r.Ref] {
-				refs[r.Ref] = isAnnulled(v, s, r)
+				live, annulled := slipentry.EntriesOfRow(v, s, r)
+				refs[r.Ref] = len(live) == 0 && annulled > 0
 			}
 		}
 		return nil
 	})
 	return refs, err
-}
-
-func isAnnulled(v *register.View, s slip.Slip, r slip.Row) bool {
-	live, annulled := slipentry.EntriesOfRow(v, s, r)
-	return len(live) == 0 && annulled > 0
 }
 
 func moved(s phones.Slip, ref string) bool {

@@ -74,7 +74,7 @@ func New(o Options) (http.Handler, error) {
 	territory := &territorypages.Pages{Station: kit}
 	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Unmatched: o.Unmatched}
 	checks := &checkpages.Pages{Station: kit, BookPages: book, SampleOrders: orZero(o.SampleOrders)}
-	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves, Slips: o.Slips, Counted: o.Counted}
+	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves, Counted: o.Counted}
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
 		Files: o.Files, Leftovers: o.Leftovers, Losses: o.Losses, Enrollment: o.Enrollment, Connection: o.Connection,
 		Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}

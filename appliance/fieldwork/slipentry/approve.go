@@ -110,11 +110,7 @@ func (d Approver) ApproveEmpty(ctx context.Context, actor uint32, k slip.Key) (s
 
 // approve approves a submitted slip if allow accepts it. confirm returns a command with a row's confirmations.
 func (d Approver) approve(ctx context.Context, actor uint32, k slip.Key, allow func(slip.Slip) error, confirm func(slip.Row) registrar.Command) (slip.Slip, error) {
-	before, err := d.Slips.Get(k)
-	if err != nil {
-		return before, err
-	}
-	resumed, nearby := true, d.nearbySlips(k, before.Rows)
+	resumed := true
 	// check also fails for another role or on a full disk, so that the slip stays open.
 	check := func(now slip.Slip) error {
 		resumed = false
@@ -132,7 +128,7 @@ func (d Approver) approve(ctx context.Context, actor uint32, k slip.Key, allow f
 				return 0, nil, err
 			}
 		}
-		return d.write(ctx, actor, now, nearby, op, confirm)
+		return d.write(ctx, actor, now, op, confirm)
 	})
 }
 
@@ -142,7 +138,7 @@ func beginning(now slip.Slip) population.OperationBegun {
 
 // write records the remaining rows in the operation begun, or in a new one if that is 0. It returns the
 // operation and the refs of the rows that were accepted.
-func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, nearby []slip.Slip, begun uint64, confirm func(slip.Row) registrar.Command) (_ uint64, taken []string, err error) {
+func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun uint64, confirm func(slip.Row) registrar.Command) (_ uint64, taken []string, err error) {
 	rows := slices.DeleteFunc(slices.SortedStableFunc(slices.Values(now.Rows), inOrder), func(r slip.Row) bool { return now.Taken[r.Ref] })
 	op, today, accepted := journal.Seq(begun), d.Today(), make([]bool, len(rows))
 	// The first step begins the operation, the last one ends it, and each of the others is a row.
@@ -160,7 +156,7 @@ func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, nearby
 				return nil // it was written before a power cut
 			}
 			b := Book{V: batch.View(), Today: today, Rows: now.Rows, refused: refused(rows, accepted[:i])}
-			_, accepted[i], err = d.record(batch, cmd, b.parseUnique(batch.View(), now.Key, rows[i], nearby))
+			_, accepted[i], err = d.record(batch, cmd, b.Parse(now.Key, rows[i]))
 		}
 		return err
 	})
@@ -201,7 +197,8 @@ func (d Approver) record(batch registrar.Batch, cmd registrar.Command, row *Pars
 
 // EntriesOfRow returns the live entries that an approved row wrote, and the number of its annulled ones.
 func EntriesOfRow(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry, annulled int) {
-	seqs := seqsOfRow(v, now.Op(), r)
+	key := registrar.OperationKey(journal.Seq(now.Op()), uint64(r.No))
+	seqs, _ := v.LookupKey(key.Device, key.Seq)
 	for _, seq := range seqs {
 		if e, live := v.Entry(uint64(seq)); live {
 			entries = append(entries, e)

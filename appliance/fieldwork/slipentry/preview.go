@@ -21,14 +21,13 @@ import (
 // If the register cannot be written, as on a full disk, the rows are only parsed, and marked Unchecked.
 func (d Approver) Preview(ctx context.Context, actor uint32, now slip.Slip, rows []slip.Row, visit func(*register.View, slip.Row, CheckedRow)) error {
 	rows, today := slices.SortedStableFunc(slices.Values(rows), inOrder), d.Today()
-	nearby := d.nearbySlips(now.Key, rows)
 	failed := d.Registrar.RunSteps(ctx, actor, 1, func(batch registrar.Batch, _ int) error {
 		return batch.DryRun(func() error {
 			b := Book{V: batch.View(), Today: today, Rows: now.Rows}
 			for _, r := range rows {
 				accepted := false
 				try := func() error {
-					row := b.parseUnique(batch.View(), now.Key, r, nearby)
+					row := b.Parse(now.Key, r)
 					children := b.moreChildren(row)
 					checked, ok, err := d.record(batch, registrar.Command{ConfirmAll: NoReason}, row)
 					if checked.Children, accepted = children, ok && !held(r); err == nil {

@@ -160,7 +160,7 @@ func (t *turn) phone() string {
 	month := phone.Book.Month
 	check(month.UnmarshalText([]byte(w.today.Format("2006-01"))))
 	filled := phone.Slip(phone.Book.Areas[i].ID, month)
-	phone.Put(filled, "r"+w.today.Format("200601"), r.table, r.values) // the app never repeats a ref in another month
+	phone.Put(filled, "r1", r.table, r.values)
 	exchange(must(phone.Send(filled)), func() string {
 		return map[bool]string{true: "the phone's slip has got no response"}[phone.Status(phone.Book.Areas[i].ID, month) == nil]
 	})

@@ -10,7 +10,6 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
-	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -192,12 +191,6 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		body.Error = v.Text("annul.reason_missing")
 		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
 	}
-	if replaced, err := s.restoresReplacedRow(r.Context(), seq); err != nil {
-		return err
-	} else if replaced {
-		body.Error = v.Text("restore.replaced")
-		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
-	}
 	a, err := s.Registrar.AnnulAct(r.Context(), v.User.Number, key, seq, body.Reason)
 	switch {
 	case localui.IsForbidden(err):
@@ -219,17 +212,6 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return localui.Redirect(w, r, "/da-luu/"+strconv.FormatUint(a.Seqs[0], 10))
 	}
 	return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, a.Findings)
-}
-
-// restoresReplacedRow reports whether annulling entry seq would restore a slip's row whose correction is in the book.
-func (s *Pages) restoresReplacedRow(ctx context.Context, seq uint64) (replaced bool, err error) {
-	err = s.View(ctx, func(book *register.View) error {
-		if e, live := book.Entry(seq); s.Slips != nil && live && e.Kind() == population.KindAnnulment {
-			replaced = slipentry.Approver{Slips: s.Slips, Today: s.Today}.IsReplaced(book, seq)
-		}
-		return nil
-	})
-	return replaced, err
 }
 
 // authorizeEntry checks that the user may read entry seq. A sensitive entry requires write

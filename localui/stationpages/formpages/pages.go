@@ -17,7 +17,6 @@ import (
 	"embed"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -38,7 +37,6 @@ type Pages struct {
 	CheckPages  *checkpages.Pages
 	ImportPages *importpages.Pages
 	MovePages   *movepages.Pages
-	Slips       *slip.Store
 	Uploads     *cryptfile.Dir // holds uploaded certificates; if nil, none are accepted
 	Counted     func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
 }

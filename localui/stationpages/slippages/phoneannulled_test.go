@@ -12,30 +12,23 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// A phone reports the death of member 3, which the officer approves. The collaborator's edit names member 2,
-// so no rule would notice that both versions are in the book. Today is in March.
-func TestCorrectionOfAnnulledRowCountsOnce(t *testing.T) {
+// A phone reports the death of member 3 in February, and the collaborator's edit names member 2. Today is in March.
+func TestPhoneEditsALateOrApprovedRow(t *testing.T) {
 	for name, c := range map[string]struct {
-		month int
 		steps string
 		dead  []int
 	}{
-		"corrected":                {2, "annul edit offered move move resend settled approve-march resend settled", []int{2}},
-		"edited first":             {2, "edit amend annul offered move approve-march", []int{2}},
-		"edited after the move":    {2, "annul edit move edit settled approve-march", []int{2}},
-		"dropped":                  {2, "annul edit drop resend settled", nil},
-		"deleted":                  {2, "annul edit delete settled", nil},
-		"restored before the move": {2, "annul edit restore amend move approve-march", []int{3}},
-		"restored after the move":  {2, "annul edit move restore refused approve-march", []int{3}},
-		"restored after approval":  {2, "annul edit move approve-march no-restore", []int{2}},
-		"old slip approved again":  {2, "annul edit move approve-march undo approve", []int{2}},
-		"slip of this month":       {3, "annul edit waits move undo offered move approve no-restore", []int{2}},
+		"annulled":              {"report approve annul edit pending resend pending", nil},
+		"dropped":               {"report approve edit drop resend settled", []int{3}},
+		"changed back":          {"method approve other-method pending method settled", nil},
+		"deleted":               {"report approve annul edit delete settled", nil},
+		"deleted after an undo": {"report approve edit undo delete settled", nil},
+		"edited after a move":   {"other approve report move edit settled approve-march", []int{2, 3}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
-			ids, b, month := w.AddFamily(), w.Login("nam"), population.MonthPeriod(2027, c.month)
-			p := paired(b)
-			at, march := strings.Replace(w.SlipURL(), "2027-02", month.String(), 1), strings.Replace(w.SlipURL(), "2027-02", "2027-03", 1)
+			ids, b, month := w.AddFamily(), w.Login("nam"), population.MonthPeriod(2027, 2)
+			p, at := paired(b), w.SlipURL()
 			phone := "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:])
 			var area population.ID
 			w.View(func(v *register.View) { area = v.AreaByNumber(1) })
@@ -45,34 +38,33 @@ func TestCorrectionOfAnnulledRowCountsOnce(t *testing.T) {
 				b.PostPhoneMessage(message, err)
 				b.PostPhoneMessage(message, err)
 			}
-			report := func(line string) {
-				p.Put(s, "k", 3, map[string][]string{"ho": {"12"}, "nguoi": {line}, "date": {"6"}})
+			report := func(ref, line string) {
+				p.Put(s, ref, 3, map[string][]string{"ho": {"12"}, "nguoi": {line}, "date": {"6"}})
+				send()
+			}
+			method := func(code string) {
+				p.Put(s, "k", 7, map[string][]string{"ho": {"12"}, "nguoi": {"2"}, "date": {"6"}, "method": {code}})
 				send()
 			}
 			approve := func(at string) { b.Post(at, approval(b.Get(at))).Is(200) }
-			annul := func(seq uint64) pagetest.Response {
-				return w.SubmitForm(b, "/huy/"+pagetest.FormatSeq(seq), url.Values{"reason": {"ghi nhầm"}})
-			}
-			report("3")
-			approve(at)
-			death, annulment := uint64(w.LastSeq())-1, uint64(0)
 			steps := map[string]func(){
-				"edit":          func() { report("2") },
-				"resend":        send,
-				"delete":        func() { p.Remove(s, "k"); send() },
-				"annul":         func() { annul(death).Is(200); annulment = uint64(w.LastSeq()) },
-				"restore":       func() { annul(annulment).Is(200) },
-				"no-restore":    func() { annul(annulment).Is(422).MustContain("hủy bản sửa trước") },
+				"report":       func() { report("k", "3") },
+				"other":        func() { report("o", "3") },
+				"edit":         func() { report("k", "2") },
+				"method":       func() { method("1") },
+				"other-method": func() { method("5") },
+				"resend":       send,
+				"delete":       func() { p.Remove(s, "k"); send() },
+				"annul": func() {
+					w.SubmitForm(b, "/huy/"+pagetest.FormatSeq(uint64(w.LastSeq())-1), url.Values{"reason": {"ghi nhầm"}}).Is(200)
+				},
 				"move":          func() { b.Post(phone, url.Values{"viec": {"chuyen"}, "ten": {"k"}}).Is(200) },
 				"drop":          func() { b.Post(phone, url.Values{"viec": {"xong"}, "ten": {"k"}}).Is(200) },
 				"undo":          func() { b.Post(at, url.Values{"viec": {"go"}}).Is(200) },
 				"approve":       func() { approve(at) },
-				"approve-march": func() { approve(march) },
-				"offered":       func() { b.Get("/dien-thoai").MustContain("phiếu tháng 03/2027 rồi duyệt", `value="chuyen"`) },
-				"amend":         func() { b.Get("/dien-thoai").MustContain("hãy đính chính") },
-				"waits":         func() { b.Get("/dien-thoai").MustContain("Sang tháng sau") },
+				"approve-march": func() { approve(strings.Replace(at, "2027-02", "2027-03", 1)) },
+				"pending":       func() { b.Get("/dien-thoai").MustContain("nếu dòng đã bị hủy thì ghi lại") },
 				"settled":       func() { count(t, b.Get("/dien-thoai"), "dòng tới muộn", 0) },
-				"refused":       func() { b.Get(march).MustContain("đã vào sổ ở phiếu tháng khác") },
 			}
 			for step := range strings.FieldsSeq(c.steps) {
 				steps[step]()

@@ -195,8 +195,7 @@ func (s *Pages) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *localu
 
 // phoneLate describes a phone's row that arrived too late for its slip.
 func (s *Pages) phoneLate(w localui.Localizer, book *register.View, one phones.Phone, l phones.PendingRow) phoneLate {
-	to, why := s.Phones.Post.Destination(book, one, l)
-	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(why), "month", w.Period(l.Month), "to", w.Period(to)), Movable: to != 0, Slip: w.Period(l.Month)}
+	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonesync.CanMoveRow(l), Slip: w.Period(l.Month)}
 	if u := book.User(one.User); u != nil {
 		out.Who = u.Name
 	}
