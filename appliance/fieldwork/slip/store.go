@@ -76,9 +76,12 @@ type Store struct {
 	files map[Key]*file
 }
 
-// file is the cached state of one slip file. mu is held while a change is written.
+// file is the cached state of one slip file.
 type file struct {
-	mu     sync.Mutex
+	changing sync.Mutex // held during a whole change; acquired before mu
+
+	mu     sync.Mutex // guards the rest
+	frozen bool       // a change is in allowReads, so the slip must not be reloaded
 	slip   Slip
 	crypt  crypt
 	good   int    // length of the valid prefix; 0 if there is no file yet
@@ -176,6 +179,9 @@ func (s *Store) knownSettled(k Key) bool {
 // ErrDamaged if the file is unreadable, truncated or missing.
 func (s *Store) Get(k Key) (Slip, error) {
 	f, err := s.file(k)
+	if err == nil {
+		err = s.lock(f)
+	}
 	if err != nil {
 		return Slip{}, err
 	}
@@ -183,7 +189,7 @@ func (s *Store) Get(k Key) (Slip, error) {
 	return f.slip, nil
 }
 
-// file loads the slip k and returns it locked.
+// file returns the cached state of the slip k.
 func (s *Store) file(k Key) (*file, error) {
 	if k.Area == 0 || k.Month == 0 || !k.Month.Valid() {
 		return nil, fmt.Errorf("%w: a slip needs an area and a month", ErrInvalid)
@@ -195,16 +201,52 @@ func (s *Store) file(k Key) (*file, error) {
 		s.files[k] = f
 	}
 	s.mu.Unlock()
+	return f, nil
+}
+
+// lock loads f and, unless that fails, leaves f.mu locked.
+func (s *Store) lock(f *file) error {
 	f.mu.Lock()
-	if err := s.load(f); err != nil {
+	if f.frozen {
+		return nil
+	}
+	path, err := f.slip.Path(), s.load(f)
+	if err != nil {
 		f.mu.Unlock()
-		s.o.Ledger.Recheck(k.Path())
+		s.o.Ledger.Recheck(path)
 		if !errors.Is(err, ErrDamaged) {
 			err = fmt.Errorf("%w: %w", ErrDamaged, err)
 		}
-		return nil, err
 	}
-	return f, nil
+	return err
+}
+
+// edit calls fn with the slip k loaded and locked, and returns the slip that results.
+func (s *Store) edit(k Key, fn func(*file) error) (Slip, error) {
+	f, err := s.file(k)
+	if err != nil {
+		return Slip{}, err
+	}
+	f.changing.Lock()
+	defer f.changing.Unlock()
+	if err := s.lock(f); err != nil {
+		return Slip{}, err
+	}
+	defer f.mu.Unlock()
+	err = fn(f)
+	return f.slip, err
+}
+
+// allowReads lets others read the slip, but not change it, while fn waits for the register. A page may read a
+// slip while it holds a view, and a repair of the register waits for all views, so blocking it could deadlock.
+func (f *file) allowReads(fn func(Slip) error) error {
+	f.frozen = true
+	f.mu.Unlock()
+	defer func() {
+		f.mu.Lock()
+		f.frozen = false
+	}()
+	return fn(f.slip)
 }
 
 // load refreshes the cached slip f from disk. It reads the file every time, so that nothing is appended
@@ -236,13 +278,7 @@ func (s *Store) load(f *file) error {
 
 // change locks the slip and appends the line that make returns. A nil line changes nothing.
 func (s *Store) change(k Key, by uint32, make func(Slip) (*line, error)) (Slip, error) {
-	f, err := s.file(k)
-	if err != nil {
-		return Slip{}, err
-	}
-	defer f.mu.Unlock()
-	err = s.add(f, by, make)
-	return f.slip, err
+	return s.edit(k, func(f *file) error { return s.add(f, by, make) })
 }
 
 func (s *Store) add(f *file, by uint32, make func(Slip) (*line, error)) error {
@@ -409,61 +445,6 @@ func (s *Store) SetState(k Key, by uint32, to State, note string) (Slip, error) 
 			return nil, ErrState
 		}
 		return &line{Step: &StateChange{State: to, Note: note}}, nil
-	})
-}
-
-// Approve writes a submitted slip to the register while holding the slip's lock. check may refuse a
-// new approval; it is not called for an interrupted one. write must record the remaining rows, and return the
-// slip's operation and their refs. If all rows are then recorded, the slip becomes Approved; otherwise it
-// stays HandedIn. Approve is idempotent and can be retried after an interruption.
-func (s *Store) Approve(k Key, by uint32, check func(Slip) error, write func(Slip) (op uint64, taken []string, err error)) (Slip, error) {
-	f, err := s.file(k)
-	if err != nil {
-		return Slip{}, err
-	}
-	defer f.mu.Unlock()
-	if f.slip.State() == Approved { // already done
-		return f.slip, nil
-	}
-	if !slices.Contains([]State{HandedIn, Undone, Approving}, f.slip.State()) {
-		return f.slip, ErrState
-	}
-	step := func(st StateChange) error {
-		return s.add(f, by, func(Slip) (*line, error) { return &line{Step: &st}, nil })
-	}
-	if f.slip.State() != Approving {
-		if err := check(f.slip); err != nil {
-			return f.slip, err
-		}
-		if err := step(StateChange{State: Approving}); err != nil {
-			return f.slip, err
-		}
-	}
-	op, taken, err := write(f.slip)
-	if err != nil {
-		return f.slip, err
-	}
-	to := Approved
-	for _, r := range f.slip.Rows {
-		if !f.slip.Taken[r.Ref] && !slices.Contains(taken, r.Ref) {
-			to = HandedIn
-		}
-	}
-	err = step(StateChange{State: to, Op: op, Taken: taken})
-	return f.slip, err
-}
-
-// Undo calls undo to revert the slip's operation in the register, and marks the slip Undone. It
-// is idempotent.
-func (s *Store) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error) {
-	return s.change(k, by, func(now Slip) (*line, error) {
-		switch {
-		case now.State() == Undone: // already done
-			return nil, nil
-		case now.Op() != 0 && now.State() != Approving:
-			return &line{Step: &StateChange{State: Undone}}, undo(now.Op())
-		}
-		return nil, ErrState
 	})
 }
 

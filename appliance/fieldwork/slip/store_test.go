@@ -320,3 +320,37 @@ func TestBadInputIsRefused(t *testing.T) {
 		t.Errorf("no slip: %v", err)
 	}
 }
+
+// The register may wait for a page that reads the slip, so an approval and an undo must not block reads.
+func TestReadsDoNotWaitForTheRegister(t *testing.T) {
+	s := open(t, vfs.OS, t.TempDir())
+	must := func(_ slip.Slip, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var got []slip.State
+	read := func() error {
+		s.Unapproved([]*population.Area{{ID: one.Area}}, one.Month, one.Month)
+		got = append(got, get(t, s).State())
+		return nil
+	}
+	must(s.Put(one, 1, row("a", 1, "An")))
+	must(s.SetState(one, 1, slip.HandedIn, ""))
+	late := make(chan error)
+	must(s.Approve(one, 1, func(slip.Slip) error {
+		go func() {
+			_, err := s.Put(one, 1, row("b", 1, "Bình"))
+			late <- err
+		}()
+		return read()
+	}, func(slip.Slip) (uint64, []string, error) { return 9, []string{"a"}, read() }))
+	if err := <-late; !errors.Is(err, slip.ErrClosed) {
+		t.Errorf("a row during the approval: got %v, want ErrClosed", err)
+	}
+	must(s.Undo(one, 1, func(uint64) error { return read() }))
+	if want := []slip.State{slip.HandedIn, slip.Approving, slip.Approved}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got the states %v, want %v", got, want)
+	}
+}

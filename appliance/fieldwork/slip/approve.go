@@ -1,0 +1,63 @@
+//go:build !js
+
+package slip
+
+import "slices"
+
+// Approve writes a submitted slip to the register while other changes wait. check may refuse a
+// new approval; it is not called for an interrupted one. write must record the remaining rows, and return the
+// slip's operation and their refs. If all rows are then recorded, the slip becomes Approved; otherwise it
+// stays HandedIn. Approve is idempotent and can be retried after an interruption.
+func (s *Store) Approve(k Key, by uint32, check func(Slip) error, write func(Slip) (op uint64, taken []string, err error)) (Slip, error) {
+	return s.edit(k, func(f *file) error {
+		if f.slip.State() == Approved { // already done
+			return nil
+		}
+		if !slices.Contains([]State{HandedIn, Undone, Approving}, f.slip.State()) {
+			return ErrState
+		}
+		step := func(st StateChange) error {
+			return s.add(f, by, func(Slip) (*line, error) { return &line{Step: &st}, nil })
+		}
+		if f.slip.State() != Approving {
+			if err := f.allowReads(check); err != nil {
+				return err
+			}
+			if err := step(StateChange{State: Approving}); err != nil {
+				return err
+			}
+		}
+		var op uint64
+		var taken []string
+		err := f.allowReads(func(now Slip) (err error) {
+			op, taken, err = write(now)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		to := Approved
+		for _, r := range f.slip.Rows {
+			if !f.slip.Taken[r.Ref] && !slices.Contains(taken, r.Ref) {
+				to = HandedIn
+			}
+		}
+		return step(StateChange{State: to, Op: op, Taken: taken})
+	})
+}
+
+// Undo calls undo to revert the slip's operation in the register, and marks the slip Undone. It
+// is idempotent.
+func (s *Store) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error) {
+	return s.edit(k, func(f *file) error {
+		return s.add(f, by, func(now Slip) (*line, error) {
+			switch {
+			case now.State() == Undone: // already done
+				return nil, nil
+			case now.Op() != 0 && now.State() != Approving:
+				return &line{Step: &StateChange{State: Undone}}, f.allowReads(func(now Slip) error { return undo(now.Op()) })
+			}
+			return nil, ErrState
+		})
+	})
+}
