@@ -243,6 +243,7 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 
 // loader streams sorted rows directly into the tables of an empty view.
 type loader struct {
+	v        *view
 	sw       *badger.StreamWriter
 	buf      *z.Buffer
 	seq      journal.Seq
@@ -255,7 +256,7 @@ type loader struct {
 const loadBuffer = 1 << 20
 
 func newLoader(v *view, seq journal.Seq, progress func(int64)) *loader {
-	l := &loader{sw: kv.Badger(v.db).NewStreamWriter(), buf: z.NewBuffer(loadBuffer+maxRowValue, "checkpoint"), seq: seq, progress: progress}
+	l := &loader{v: v, sw: kv.Badger(v.db).NewStreamWriter(), buf: z.NewBuffer(loadBuffer+maxRowValue, "checkpoint"), seq: seq, progress: progress}
 	l.err = l.sw.Prepare()
 	return l
 }
@@ -280,6 +281,7 @@ func (l *loader) put(key, value []byte) error {
 func (l *loader) flush() error {
 	if l.err = l.sw.Write(l.buf); l.err == nil {
 		l.buf.Reset()
+		l.v.releaseTables()
 	}
 	return l.err
 }

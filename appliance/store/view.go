@@ -5,15 +5,12 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
-	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
-	"github.com/dgraph-io/badger/v4/pb"
-	"github.com/dgraph-io/ristretto/v2/z"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
@@ -52,7 +49,7 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 		WithSyncWrites(false). // durability comes from the journal
 		WithMemTableSize(size.MemTable).WithNumMemtables(2).
 		WithBaseTableSize(512 << 10). // a compaction holds up to 18 builders, each several times this size
-		WithNumLevelZeroTables(5).WithNumLevelZeroTablesStall(10).WithNumCompactors(2).
+		WithNumLevelZeroTables(6).WithNumLevelZeroTablesStall(10).WithNumCompactors(2).
 		WithValueThreshold(1 << 20).WithValueLogFileSize(16 << 20).
 		WithBlockCacheSize(size.BlockCache).WithIndexCacheSize(size.IndexCache).
 		WithCompression(options.Snappy).
@@ -158,27 +155,6 @@ func changedRows(reg *register.Tx) ([]rowChange, error) {
 	return rows, err
 }
 
-// tombstone is badger's mark of a deleted row, as in its backups.
-var tombstone = []byte{1}
-
-// write stores rows at timestamp at. It uses no transaction, because a transaction inserts its rows in
-// random order, which costs twice as much. Readers see no row before commit, and a view that was not closed
-// cleanly is discarded.
-func (v *view) write(rows []rowChange, at uint64) error {
-	l := kv.Badger(v.db).NewKVLoader(1)
-	row := pb.KV{Version: at}
-	for _, r := range rows {
-		if row.Key, row.Value, row.Meta = r.key, r.val, nil; r.val == nil {
-			row.Meta = tombstone
-		}
-		if err := l.Set(&row); err != nil {
-			return err
-		}
-	}
-	defer v.freeIdleBuffers()
-	return l.Finish()
-}
-
 // commit writes rows and makes the result visible as the state at sequence last, with checksum sum. It lets
 // badger discard versions that no reader needs.
 func (v *view) commit(rows []rowChange, last journal.Seq, sum rowsum.Sum) error {
@@ -195,15 +171,6 @@ func (v *view) commit(rows []rowChange, last journal.Seq, sum rowsum.Sum) error 
 	}
 	v.db.SetDiscardTs(keep)
 	return nil
-}
-
-// freeIdleBuffers empties badger's pool of buffers for building tables, which no option limits. During a long
-// series of writes each of its eight buffers grows to twice a memtable's size, and together they fill the heap.
-func (v *view) freeIdleBuffers() {
-	pool := reflect.ValueOf(v.db).Elem().FieldByName("allocPool")
-	for range pool.Elem().FieldByName("allocCh").Len() {
-		(*z.AllocatorPool)(pool.UnsafePointer()).Get(0, "").Release()
-	}
 }
 
 // fits reports whether the given rows and bytes of keys and values fit in one of badger's batches, which

@@ -3,3 +3,5 @@
 package pagecache
 
 func drop(uintptr) bool { return false }
+
+func release([]byte) {}
