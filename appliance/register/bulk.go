@@ -81,6 +81,7 @@ func (b *book) load(prefixes ...[]byte) error {
 		if err != nil {
 			return err
 		}
+		t.numbers, t.rows = slices.Clone(t.numbers), slices.Clone(t.rows) // drop the spare capacity
 		loaded[prefix[len(prefix)-1]] = t
 	}
 	b.cache.loaded = loaded
@@ -108,16 +109,16 @@ type loadedTable struct {
 	last    int // index of the last lookup; the next one is usually near it
 }
 
-type loadedRow struct{ chunk, from, to uint32 }
+// A loadedRow begins where the previous row of its chunk ends.
+type loadedRow struct{ chunk, end uint32 }
 
 func (t *loadedTable) add(n uint64, val []byte) {
 	last := len(t.chunks) - 1
 	if last < 0 || len(t.chunks[last])+len(val) > cap(t.chunks[last]) {
 		t.chunks, last = append(t.chunks, make([]byte, 0, max(len(val), 1024<<min(last+1, 8)))), last+1
 	}
-	from := len(t.chunks[last])
 	t.chunks[last] = append(t.chunks[last], val...)
-	t.numbers, t.rows = append(t.numbers, n), append(t.rows, loadedRow{uint32(last), uint32(from), uint32(from + len(val))})
+	t.numbers, t.rows = append(t.numbers, n), append(t.rows, loadedRow{uint32(last), uint32(len(t.chunks[last]))})
 }
 
 // get returns the value of a row, or nil if it does not exist. ok is false if its table is not loaded.
@@ -141,8 +142,11 @@ func (l *loadedTables) get(key []byte) (val []byte, ok bool) {
 }
 
 func (t *loadedTable) value(i int) []byte {
-	r := t.rows[i]
-	return t.chunks[r.chunk][r.from:r.to:r.to]
+	r, from := t.rows[i], uint32(0)
+	if i > 0 && t.rows[i-1].chunk == r.chunk {
+		from = t.rows[i-1].end
+	}
+	return t.chunks[r.chunk][from:r.end:r.end]
 }
 
 // maxKinLinks bounds the number of households whose inferred links are cached.

@@ -51,6 +51,11 @@ func (r *reader) fail() {
 }
 
 func (r *reader) uint() uint64 {
+	if b := r.b; len(b) > 1 && b[0]&b[1] < 0x80 { // one or two bytes, decoded without a branch
+		long := uint64(b[0] >> 7)
+		r.b = b[1+long:]
+		return uint64(b[0]&0x7F) | uint64(b[1])<<7*long
+	}
 	n, size := binary.Uvarint(r.b)
 	if size <= 0 {
 		r.fail()

@@ -48,7 +48,7 @@ func familyLinksOf(p *population.Person) familyLinks {
 // with highland spelling variants merged (population.LooseNameKey).
 func nameWords(name string) []string {
 	words := strings.Fields(population.PlainNameKey(name))
-	for _, w := range strings.Fields(population.LooseNameKey(name)) {
+	for w := range strings.FieldsSeq(population.LooseNameKey(name)) {
 		if !slices.Contains(words, w) {
 			words = append(words, w)
 		}

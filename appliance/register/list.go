@@ -20,16 +20,18 @@ func appendList(list []uint64) []byte {
 	return w.b
 }
 
-func parseList(b []byte) ([]uint64, error) {
+func parseList(b []byte) ([]uint64, error) { return parseListOf[uint64](b) }
+
+func parseListOf[T ~uint64](b []byte) ([]T, error) {
 	if len(b) == 0 {
 		return nil, nil
 	}
 	r := reader{b: b}
-	list := make([]uint64, 0, len(b)/2+1)
+	list := make([]T, 0, len(b)/2+1)
 	var last uint64
 	for len(r.b) > 0 {
 		last += r.uint()
-		list = append(list, last)
+		list = append(list, T(last))
 	}
 	return list, r.close("list")
 }
@@ -47,23 +49,25 @@ func (r *rows) include(key []byte, n uint64) error {
 	if err != nil {
 		return err
 	}
-	d, last := reader{b: b}, uint64(0)
+	// The differences before and after n's place are copied, not encoded again.
+	d, at, last, next := reader{b: b}, 0, uint64(0), uint64(0)
 	for len(d.b) > 0 {
-		last += d.uint()
+		if next = last + d.uint(); next >= n {
+			break
+		}
+		at, last = len(b)-len(d.b), next
 	}
-	if d.err == nil && n > last { // usually n is the newest
-		r.set(key, binary.AppendUvarint(append(make([]byte, 0, len(b)+binary.MaxVarintLen64), b...), n-last))
+	if d.err != nil {
+		return d.close("list")
+	}
+	if at < len(b) && next == n {
 		return nil
 	}
-	list, err := parseList(b)
-	if err != nil {
-		return err
+	out := binary.AppendUvarint(append(make([]byte, 0, len(b)+binary.MaxVarintLen64), b[:at]...), n-last)
+	if at < len(b) {
+		out = append(binary.AppendUvarint(out, next-n), d.b...)
 	}
-	at, found := slices.BinarySearch(list, n)
-	if found {
-		return nil
-	}
-	r.set(key, appendList(slices.Insert(list, at, n)))
+	r.set(key, out)
 	return nil
 }
 

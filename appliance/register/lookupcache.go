@@ -2,31 +2,31 @@ package register
 
 import (
 	"bytes"
+	"encoding/binary"
 	"hash/maphash"
+	"slices"
 )
 
-// A LookupCache saves consecutive transactions most database lookups of index rows, which otherwise take a fifth
-// of a large import. It holds a Bloom filter of their keys, and the rows that many persons share. The zero
+// A LookupCache saves consecutive transactions most database lookups, which otherwise take a fifth
+// of a large import. It holds a Bloom filter of the keys, and the rows that many persons share. The zero
 // value is ready to use.
 type LookupCache struct {
 	applied []byte // the row tabApplied of the state that the cache describes
 	seed    maphash.Seed
 	filter  []uint64
-	shared  map[string][]byte // a nil value is a deleted row
+	shared  *packedRows
 
 	// The buffers of the last Tx, which have grown to the right size.
 	overlay map[string]change
 	vals    map[string][]byte
 }
 
-const (
-	filterBits = 1 << 23 // 1% false positives at 200,000 persons
-	maxShared  = 90_000  // rows; a ward has about 30,000 birthdays and 50,000 names
-)
+const filterBits = 1 << 24 // 1% false positives at 200,000 persons
 
 // filteredTables lists the tables in a LookupCache.
 var filteredTables = []byte{
 	byte(tabName), byte(tabBorn), byte(tabNumber), byte(tabInsurance), byte(tabMembers), byte(tabChildren), byte(tabSheet), byte(tabKey), byte(tabLinks),
+	byte(tabRefs), byte(tabPerson), byte(tabHousehold), byte(tabArea), byte(tabHealth),
 }
 
 // UseLookupCache makes t read and update c. It must be called before any record is applied, and the Tx that used
@@ -36,10 +36,13 @@ func (t *Tx) UseLookupCache(c *LookupCache) {
 	b := t.book
 	applied, err := b.stored(b.of(tabApplied, 0))
 	if t.view.setErr(err); c.applied == nil || !bytes.Equal(c.applied, applied) {
-		*c = LookupCache{seed: maphash.MakeSeed(), filter: make([]uint64, filterBits/64), shared: make(map[string][]byte)}
+		*c = LookupCache{seed: maphash.MakeSeed(), filter: make([]uint64, filterBits/64), shared: new(packedRows)}
 		c.overlay, c.vals = make(map[string]change), make(map[string][]byte)
 		for _, tab := range filteredTables {
-			t.view.setErr(b.keys(b.of(table(tab), 0), func(key []byte) (bool, error) { c.probe(key, true); return true, nil }))
+			t.view.setErr(b.keys(b.of(table(tab), 0), func(key []byte) (bool, error) {
+				c.probe(maphash.Bytes(c.seed, key), true)
+				return true, nil
+			}))
 		}
 	}
 	if t.view.err == nil {
@@ -49,9 +52,8 @@ func (t *Tx) UseLookupCache(c *LookupCache) {
 	}
 }
 
-// probe reports whether key may be in the filter, and then adds it if add is true.
-func (c *LookupCache) probe(key []byte, add bool) bool {
-	h := maphash.Bytes(c.seed, key)
+// probe reports whether the key with hash h may be in the filter, and then adds it if add is true.
+func (c *LookupCache) probe(h uint64, add bool) bool {
 	word, bits := &c.filter[h%(filterBits/64)], uint64(1)<<(h>>58)|1<<(h>>52&63)|1<<(h>>46&63)|1<<(h>>40&63)
 	found := *word&bits == bits
 	if add {
@@ -62,14 +64,25 @@ func (c *LookupCache) probe(key []byte, add bool) bool {
 
 // get returns the value of a row, or nil if it does not exist. ok is false if c cannot tell.
 func (c *LookupCache) get(key []byte) (val []byte, ok bool) {
-	if c == nil || bytes.IndexByte(filteredTables, key[4]) < 0 {
+	if c == nil {
 		return nil, false
 	}
-	if !c.probe(key, false) {
-		return nil, true
+	t := table(key[4])
+	if t == tabToken { // a token row exists only if its person row does, except during DeleteDerivedRows
+		person := [13]byte{key[0], key[1], key[2], key[3], byte(tabPerson)}
+		copy(person[5:], key[len(key)-8:])
+		return nil, !c.probe(maphash.Bytes(c.seed, person[:]), false)
 	}
-	val, ok = c.shared[string(key)]
-	return val, ok
+	if bytes.IndexByte(filteredTables, key[4]) < 0 {
+		return nil, false
+	}
+	h := maphash.Bytes(c.seed, key)
+	if t == tabName || t == tabBorn {
+		if val, _, _ := c.shared.find(h, key); val != nil {
+			return bytes.Clone(val), true
+		}
+	}
+	return nil, !c.probe(h, false)
 }
 
 // put records a row that is being written. val is nil for a deletion.
@@ -77,11 +90,45 @@ func (c *LookupCache) put(key, val []byte) {
 	if bytes.IndexByte(filteredTables, key[4]) < 0 {
 		return
 	}
-	c.probe(key, true)
-	// A kept row must follow every write.
+	h := maphash.Bytes(c.seed, key)
+	c.probe(h, true)
 	if t := table(key[4]); t == tabName || t == tabBorn {
-		if _, kept := c.shared[string(key)]; kept || len(c.shared) < maxShared {
-			c.shared[string(key)] = val
+		c.shared.put(h, key, val)
+	}
+}
+
+// packedRows is a bounded hash table of rows. Each bucket is one slice of length-prefixed keys and values,
+// because the garbage collector would spend more time on a map than the cache saves.
+type packedRows struct {
+	buckets [1 << 14][]byte // a ward has about 30,000 birthdays and 50,000 names
+	size    int
+}
+
+// maxPacked bounds the bytes in a packedRows.
+const maxPacked = 6 << 20
+
+// find returns the value of key, whose hash is h, and the row's position in its bucket. The value is nil if the
+// row is missing, and valid until the next put.
+func (p *packedRows) find(h uint64, key []byte) (val []byte, from, to int) {
+	b := p.buckets[h%uint64(len(p.buckets))]
+	for r := (reader{b: b}); len(r.b) > 0; from = to {
+		k, v := r.bytes(), r.bytes()
+		if to = len(b) - len(r.b); bytes.Equal(k, key) {
+			return v, from, to
 		}
 	}
+	return nil, 0, 0
+}
+
+// put replaces a row. It only removes the row if val is nil or the table is full.
+func (p *packedRows) put(h uint64, key, val []byte) {
+	_, from, to := p.find(h, key)
+	bucket := &p.buckets[h%uint64(len(p.buckets))]
+	b := slices.Delete(*bucket, from, to)
+	if val != nil && p.size-(to-from) < maxPacked {
+		b = append(binary.AppendUvarint(b, uint64(len(key))), key...)
+		b = append(binary.AppendUvarint(b, uint64(len(val))), val...)
+	}
+	p.size += len(b) - len(*bucket)
+	*bucket = b
 }

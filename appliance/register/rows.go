@@ -358,11 +358,13 @@ func (r *rows) scanFrom(prefix, seek []byte, values bool, fn func(row) (bool, er
 	for len(over) > 0 && over[0] < string(seek) {
 		over = over[1:]
 	}
+	var reused []row
 	for size := 32; ; size = min(size*4, 1024) {
-		chunk, next, err := r.read(prefix, seek, size, values)
+		chunk, next, err := r.read(reused[:0], prefix, seek, size, values)
 		if err != nil {
 			return err
 		}
+		reused = chunk
 		for len(chunk) > 0 || (next == nil && len(over) > 0) {
 			var item row
 			if len(over) > 0 && (len(chunk) == 0 || over[0] <= string(chunk[0].key)) {
@@ -411,8 +413,8 @@ func (r *rows) keys(prefix []byte, fn func(key []byte) (bool, error)) error {
 }
 
 // read returns up to size rows of the transaction, starting at seek, and the next key, which is
-// nil at the end.
-func (r *rows) read(prefix, seek []byte, size int, values bool) (chunk []row, next []byte, err error) {
+// nil at the end. It reuses the empty slice chunk.
+func (r *rows) read(chunk []row, prefix, seek []byte, size int, values bool) (_ []row, next []byte, err error) {
 	it := kv.NewIterator(r.txn, badger.IteratorOptions{Prefix: prefix}) // no prefetching: it starts a goroutine per row, and rows are small
 	defer it.Close()
 	var buf []byte // shared by many rows
@@ -428,7 +430,7 @@ func (r *rows) read(prefix, seek []byte, size int, values bool) (chunk []row, ne
 		if len(chunk) == size {
 			return chunk, item.KeyCopy(nil), nil
 		}
-		if chunk == nil {
+		if cap(chunk) < size {
 			chunk = make([]row, 0, size)
 		}
 		one := row{key: clone(item.Key())}

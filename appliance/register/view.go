@@ -174,12 +174,10 @@ func (v *View) AreaByNumber(n uint32) population.ID {
 }
 
 func (v *View) ids(key []byte) []population.ID {
-	list, err := v.book.list(key)
+	b, err := v.book.get(key)
 	v.setErr(err)
-	ids := slices.Grow([]population.ID(nil), len(list))
-	for _, n := range list {
-		ids = append(ids, population.ID(n))
-	}
+	ids, err := parseListOf[population.ID](b)
+	v.setErr(err)
 	return ids
 }
 
