@@ -94,6 +94,7 @@ func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons i
 		}
 	}
 	var cells []string
+	var member population.Member // reused, like cells
 	if err := out.Row(heads...); err != nil {
 		return 0, nil, err
 	}
@@ -104,7 +105,8 @@ func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons i
 				if err := v.Err(); err != nil {
 					return persons, nil, err
 				}
-				cells = appendLine(cells[:0], v, a, h, i+1, p.AsMember())
+				member = *p.AsMember()
+				cells = appendLine(cells[:0], v, a, h, i+1, &member)
 				for _, x := range used {
 					cells = append(cells, x.cells(p)...)
 				}

@@ -10,9 +10,17 @@ import (
 // A Buffer holds a file until it is complete. It compresses the bytes, because the register of a ward as
 // CSV would otherwise double a station's heap. The zero value is empty.
 type Buffer struct {
-	packed bytes.Buffer
+	packed chunks
 	w      *s2.Writer
 	size   int
+}
+
+// chunks stores each write separately, so that growing never copies the file.
+type chunks []io.Reader
+
+func (c *chunks) Write(p []byte) (int, error) {
+	*c = append(*c, bytes.NewReader(bytes.Clone(p)))
+	return len(p), nil
 }
 
 func (b *Buffer) Write(p []byte) (int, error) {
@@ -34,5 +42,5 @@ func (b *Buffer) WriteTo(w io.Writer) (int64, error) {
 	if err := b.w.Close(); err != nil {
 		return 0, err
 	}
-	return io.Copy(w, s2.NewReader(&b.packed))
+	return io.Copy(w, s2.NewReader(io.MultiReader(b.packed...)))
 }
