@@ -156,7 +156,10 @@ func appendPlain(b []byte, r rune) []byte {
 // normalizes the clan prefix in Rơ Lan, Rah Lan and R'Lan. Equal keys only suggest that two
 // names are the same.
 func LooseNameKey(s string) string {
-	words := strings.Fields(strings.Map(separatorToSpace, norm.NFC.String(s)))
+	if !isLatinWords(s) {
+		s = strings.Map(separatorToSpace, norm.NFC.String(s))
+	}
+	words := strings.Fields(s)
 	b := make([]byte, 0, len(s))
 	join := false
 	for i, w := range words {

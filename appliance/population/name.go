@@ -24,6 +24,9 @@ var ErrName = errors.New("not a name: use 1 to 80 letters, apostrophes, hyphens,
 // marks. It returns [ErrName] if the name has no letter, is longer than MaxNameRunes, or has
 // characters other than letters, marks, spaces, apostrophes, hyphens and dots.
 func CleanName(s string) (string, error) {
+	if len(s) <= MaxNameRunes && isLatinWords(s) {
+		return s, nil
+	}
 	if len(s) > 16*MaxNameRunes || !utf8.ValidString(s) {
 		return "", ErrName
 	}
@@ -45,6 +48,19 @@ func CleanName(s string) (string, error) {
 		return "", ErrName
 	}
 	return s, nil
+}
+
+// isLatinWords reports whether s consists of precomposed Latin letters and single inner spaces.
+func isLatinWords(s string) bool {
+	last := ' '
+	for _, r := range s {
+		letter := r|0x20 >= 'a' && r|0x20 <= 'z' || r >= 0xC0 && r < 0x250 && r != '×' && r != '÷' || r >= 0x1E00 && r < 0x1F00
+		if !letter && (r != ' ' || last == ' ') {
+			return false
+		}
+		last = r
+	}
+	return last != ' '
 }
 
 // collapseSpaces trims s, replaces each run of spaces with one U+0020, and drops zero-width

@@ -30,8 +30,8 @@ func ruleDuplicates(x *Validation, p *population.Person) []violation {
 			}
 		}
 	}
-	for _, q := range x.namesakes(p, x.v.Members(p.Household())) {
-		if q.Sex == p.Sex && (p.Mother == 0 || q.Mother != p.Mother) && !(p.Born.Exact() && q.Born.Exact()) && mayBeSameDay(p.Born, q.Born) {
+	for _, q := range x.residents(p.Household()) {
+		if q.Sex == p.Sex && (p.Mother == 0 || q.Mother != p.Mother) && !(p.Born.Exact() && q.Born.Exact()) && mayBeSameDay(p.Born, q.Born) && isNamesake(p, q) {
 			out = append(out, duplicateViolation("X07", p, q.ID))
 		}
 	}
@@ -64,7 +64,7 @@ func mayBeSameDay(a, b population.Date) bool {
 	return !a.IsZero() && !b.IsZero() && a.Before(b) != population.Yes && b.Before(a) != population.Yes
 }
 
-// sameNameAndBirthday returns the persons with p's date of birth and name, ignoring diacritics. It
+// sameNameAndBirthday returns the other persons with p's date of birth and name, ignoring diacritics. It
 // intersects two indexes, so its cost hardly depends on the size of the register.
 func (x *Validation) sameNameAndBirthday(p *population.Person) []population.ID {
 	born := x.v.PersonsByBirthDate(p.Born)
@@ -74,23 +74,18 @@ func (x *Validation) sameNameAndBirthday(p *population.Person) []population.ID {
 	named := x.v.PersonsByName(population.PlainNameKey(p.Name))
 	return slices.DeleteFunc(born, func(id population.ID) bool {
 		_, found := slices.BinarySearch(named, id)
-		return !found
+		return !found || id == p.ID
 	})
 }
 
-// namesakes returns the other active persons among ids who have p's name, ignoring diacritics.
+// namesakes returns p's namesakes among ids.
 func (x *Validation) namesakes(p *population.Person, ids []population.ID) []*population.Person {
-	key := population.PlainNameKey(p.Name)
-	var out []*population.Person
-	for _, id := range ids {
-		if id == p.ID {
-			continue
-		}
-		if q := x.v.Person(id); q != nil && q.Active() && q.Same == 0 && (q.Name == p.Name || population.PlainNameKey(q.Name) == key) {
-			out = append(out, q)
-		}
-	}
-	return out
+	return slices.DeleteFunc(x.states(ids), func(q *population.Person) bool { return !isNamesake(p, q) })
+}
+
+// isNamesake reports whether q is another active person who has p's name, ignoring diacritics.
+func isNamesake(p, q *population.Person) bool {
+	return q.ID != p.ID && q.Active() && q.Same == 0 && (q.Name == p.Name || population.PlainNameKey(q.Name) == population.PlainNameKey(p.Name))
 }
 
 // duplicateViolation returns a violation whose key includes both persons, so that a pair is

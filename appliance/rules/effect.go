@@ -106,13 +106,18 @@ func (x *Validation) holds(s setting) bool {
 // assigned reports whether an area is now assigned to collaborator or user n. An AreaDefined
 // without a collaborator does not conflict with an assignment made by another kind of entry.
 func (x *Validation) assigned(area population.ID, n uint32) bool {
+	a := x.v.Area(area)
+	_, defined := x.e.(population.AreaDefined)
+	if a == nil || defined && n == 0 && a.Collaborator == 0 { // an import need not fold the territory for each area
+		return true
+	}
 	m := x.territory()
-	if m == nil || x.v.Area(area) == nil {
+	if m == nil {
 		return true
 	}
 	c := m.Area(area, territory.Now).Collaborator
-	if _, defined := x.e.(population.AreaDefined); defined && n == 0 {
-		return c.User == 0 || x.v.Area(area).Collaborator != c.User
+	if defined && n == 0 {
+		return a.Collaborator != c.User
 	}
 	return c.Number == n || n != 0 && c.User == n
 }

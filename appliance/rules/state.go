@@ -7,6 +7,7 @@ import (
 )
 
 func (x *Validation) violations() []violation {
+	x.family = decodedMembers{}
 	var out []violation
 	for _, id := range x.persons {
 		out = append(out, x.personViolations(id)...)
@@ -18,6 +19,30 @@ func (x *Validation) violations() []violation {
 		out = append(out, x.areaViolations(id)...)
 	}
 	return out
+}
+
+type decodedMembers struct {
+	household population.ID
+	members   []*population.Person
+}
+
+// residents returns the current members of a household. It caches the last household.
+func (x *Validation) residents(household population.ID) []*population.Person {
+	if x.family.household != household {
+		x.family = decodedMembers{household, x.states(x.v.Members(household))}
+	}
+	return x.family.members
+}
+
+// states returns the persons with the given ids, omitting missing ones.
+func (x *Validation) states(ids []population.ID) []*population.Person {
+	list := make([]*population.Person, 0, len(ids))
+	for _, id := range ids {
+		if p := x.v.Person(id); p != nil {
+			list = append(list, p)
+		}
+	}
+	return list
 }
 
 func (x *Validation) personViolations(id population.ID) []violation {
@@ -103,12 +128,7 @@ func (x *Validation) householdViolations(id population.ID) []violation {
 	if h.Closed {
 		return []violation{{violationKey: violationKey{rule: "H06", id: id}, about: []population.ID{id}}}
 	}
-	members := make([]*population.Person, 0, len(ids))
-	for _, m := range ids {
-		if p := x.v.Person(m); p != nil {
-			members = append(members, p)
-		}
-	}
+	members := x.residents(id)
 	var out []violation
 	for _, r := range householdRules {
 		out = append(out, r(x, h, members)...)

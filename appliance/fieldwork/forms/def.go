@@ -2,6 +2,7 @@ package forms
 
 import (
 	"slices"
+	"sync"
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
@@ -77,14 +78,16 @@ type Form struct {
 	Fill func(sub *Subject, set func(path, value string))
 }
 
-// BySlug returns all forms, keyed by the last element of their URL path.
-func BySlug() map[string]*Form {
+// BySlug returns all forms, keyed by the last element of their URL path. The caller must not modify them.
+func BySlug() map[string]*Form { return bySlug() }
+
+var bySlug = sync.OnceValue(func() map[string]*Form {
 	m := make(map[string]*Form)
 	for _, f := range All() {
 		m[f.Slug] = f
 	}
 	return m
-}
+})
 
 // ForEntry returns the form for amending e, or nil if there is none.
 func ForEntry(e population.Entry) *Form {

@@ -8,13 +8,13 @@ func IsBlank(s string) bool {
 	if s == "" {
 		return true
 	}
-	if len(s) > 40 {
+	if len(s) >= len(nothingByLength) {
 		return false
 	}
 	switch c := s[0] | 0x20; {
 	case c >= 'a' && c <= 'z':
-		for _, w := range nothing {
-			if len(w) == len(s) && w[0] == c && strings.EqualFold(s, w) {
+		for _, w := range nothingByLength[len(s)] {
+			if w[0] == c && strings.EqualFold(s, w) {
 				return true
 			}
 		}
@@ -30,3 +30,10 @@ var nothing = []string{
 	"chưa", "chưa rõ", "chua ro", "không rõ", "khong ro", "ko rõ", "ko ro", "k rõ", "kr", "không nhớ", "khong nho", "ko nhớ", "k nhớ", "không biết",
 	"khong biet", "ko biết", "trống", "null", "none", "n/a", "na", "nan", "nil", "kxđ", "không xác định", "khong xac dinh",
 }
+
+var nothingByLength = func() (lists [41][]string) {
+	for _, w := range nothing {
+		lists[len(w)] = append(lists[len(w)], w)
+	}
+	return lists
+}()

@@ -52,16 +52,23 @@ func ApplyStated(members []population.Member, stated []StatedRelatives, day popu
 			father = cmp.Or(father, parentInCouple(members, *m, sex, population.FieldFather))
 		}
 		m.Mother, m.Father = mother, father
-		elsewhere[slot{m.ID, population.FieldMother}] = mother == 0 && (t.Mother.Name != "" || notBornHere(t.Relation))
+		if mother == 0 && (t.Mother.Name != "" || notBornHere(t.Relation)) {
+			elsewhere[slot{m.ID, population.FieldMother}] = true
+		}
 
 		spouse := find(t.Spouse, population.FieldSpouse)
 		if j := indexOf(members, spouse); j >= 0 && m.Spouse == 0 && members[j].Spouse == 0 {
 			m.Spouse, members[j].Spouse = spouse, m.ID
 		}
-		elsewhere[slot{m.ID, population.FieldSpouse}] = spouse == 0 && t.Spouse.Name != ""
+		if spouse == 0 && t.Spouse.Name != "" {
+			elsewhere[slot{m.ID, population.FieldSpouse}] = true
+		}
 	}
 	for i := range members {
 		stateParentInLaw(members, i, stated[i].Relation)
+	}
+	if len(elsewhere) == 0 {
+		return nil
 	}
 	for _, l := range Infer(members) {
 		if elsewhere[slot{l.Person, l.Field}] {
