@@ -12,6 +12,7 @@ package worklist
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
 	"tramxa/appliance/exchange/agencylist"
@@ -66,6 +67,14 @@ func (t table[T]) find(id population.ID) int {
 // merge adds the rows of old, except those of the stale owners, who are sorted and include all owners in t.
 func (t *table[T]) merge(old table[T], stale []population.ID) {
 	if len(old) == 0 {
+		return
+	}
+	var replaced table[T]
+	for _, id := range stale {
+		replaced = append(replaced, old[old.find(id):old.find(id+1)]...)
+	}
+	if reflect.DeepEqual(replaced, *t) { // most saves change few tables, and a ward's take megabytes
+		*t = old
 		return
 	}
 	fresh, out := *t, make(table[T], 0, len(old)+len(*t))
