@@ -69,7 +69,7 @@ func people(now *report.Report) Section {
 		}
 	}
 	change := "không thay đổi so với đầu kỳ"
-	if start == 0 && now.Line("registered").Total > 0 { // the book opened in the period
+	if now.OpensBook() {
 		change = "theo sổ mở trong kỳ"
 	} else if end != start {
 		word := "tăng"

@@ -149,7 +149,7 @@ func BalanceLines(w localui.Localizer, rep *report.Report, href string) []Balanc
 			continue
 		}
 		t := BalanceLine{Label: l.Vi, Sign: l.Sign, N: l.Total, Total: l.Sign == 0, Count: l.Count}
-		t.Blank = l.Term == "start" && l.Total == 0 && rep.Line("registered").Total > 0
+		t.Blank = l.Term == "start" && rep.OpensBook()
 		if w.Lang == "en" {
 			t.Label = l.En
 		}

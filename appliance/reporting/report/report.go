@@ -140,6 +140,12 @@ type Report struct {
 	Cover       *Cover            `json:"cover,omitempty"`  // nil unless the caller sets it; see CoverOf
 }
 
+// OpensBook reports whether the book opened in r's period. The population at the start is then unknown,
+// and the balance begins at 0.
+func (r *Report) OpensBook() bool {
+	return r.Line("start").Total == 0 && r.Line("registered").Total > 0
+}
+
 // Line returns the count of the balance line with the given term, or zero if the line is omitted.
 func (r *Report) Line(term string) Count {
 	for _, l := range r.Balance {

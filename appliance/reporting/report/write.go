@@ -145,6 +145,10 @@ func (r *Report) writeBalance(b *strings.Builder) {
 	b.WriteString("\n")
 	rows := [][]string{{"", "Cân đối dân số", "Tổng", "Nam", "Nữ", "Balance"}}
 	for _, l := range r.Balance {
+		if l.Term == "start" && r.OpensBook() {
+			rows = append(rows, []string{"", l.Vi, "–", "–", "–", l.En})
+			continue
+		}
 		rows = append(rows, []string{sign(l.Sign), l.Vi, FormatNumber(l.Total), FormatNumber(l.Male), FormatNumber(l.Female), l.En})
 	}
 	writeTable(b, rows, 2, 3, 4)
