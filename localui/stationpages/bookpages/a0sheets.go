@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/lib/smallsort"
@@ -353,16 +352,12 @@ func (s *a0Source) change(l population.LiveEntry) a0.Change {
 	if more := pagekit.EntryDetails(s.Localizer, s.book, l.Entry); more != "" {
 		what += " · " + more
 	}
-	date := l.Entry.When().Vi()
 	if kept := s.keptBy(l.Entry); kept != nil {
 		if h := s.book.Household(kept.LastStay().Household); h != nil {
 			what += " · " + s.Text("household.short", "n", localui.HouseholdLabel(s.book, h))
 		}
-		if m, ok := s.book.Meta(l.Seq); ok && m.Envelope.Trusted { // a merge is backdated for the counts
-			date = clock.RecordTime(m.Envelope.At, m.Envelope.Offset).Format("02/01/2006")
-		}
 	}
-	return a0.Change{Date: date, What: what, New: s.known.seqs[l.Seq]}
+	return a0.Change{Date: l.Entry.When().Vi(), What: what, New: s.known.seqs[l.Seq]}
 }
 
 // keptBy returns the person whom e keeps if it merges duplicates, and otherwise nil.

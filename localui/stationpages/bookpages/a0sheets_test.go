@@ -135,7 +135,7 @@ func TestA0MergeNamesItsDayAndHousehold(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := pagetest.PDFText(t, pdf)
-	for _, want := range []string{"20/03/2027 Gộp", "giữ Nguyễn Thị Chi · Hộ 1-12"} {
+	for _, want := range []string{"01/02/2027 Gộp", "giữ Nguyễn Thị Chi · Hộ 1-12"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got the sheet %q, want it to contain %q", got, want)
 		}
