@@ -94,7 +94,7 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 
 // notePlaced records which of a message's rows are in the station's slip, for lossOf.
 func (f *slipMerge) notePlaced(u phonemsg.FromPhone) {
-	own, err := f.o.Slips.Get(f.was.Key())
+	own, err := f.o.Slips.Await(f.was.Key())
 	if f.now.Unapplied = f.now.Unapplied || err != nil; err == nil {
 		f.now.Lines, f.now.Lost = own.Lines, own.Lost
 	}
@@ -102,7 +102,7 @@ func (f *slipMerge) notePlaced(u phonemsg.FromPhone) {
 	for _, r := range u.Rows {
 		now, err := own, err
 		if at := f.home(r.Ref); at != f.was.Key() {
-			now, err = f.o.Slips.Get(at)
+			now, err = f.o.Slips.Await(at)
 			if f.now.Home(r.Ref) != at { // moved under an earlier pairing
 				f.now.Moved = append(slices.Clone(f.now.Moved), phones.Moved{Ref: r.Ref, Month: at.Month})
 			}
@@ -118,7 +118,7 @@ func (f *slipMerge) notePlaced(u phonemsg.FromPhone) {
 
 func retryOnConflict(fn func() error) (err error) {
 	for range 3 {
-		if err = fn(); !errors.Is(err, slip.ErrChanged) {
+		if err = fn(); !errors.Is(err, slip.ErrChanged) && !errors.Is(err, slip.ErrRecorded) {
 			break
 		}
 	}
@@ -170,7 +170,7 @@ func (f *slipMerge) hold(k slip.Key, r phonemsg.Row, why phones.Reason) {
 func (f *slipMerge) row(k slip.Key, r phonemsg.Row) error {
 	at, ref := f.home(r.Ref), slipentry.PhoneRef(f.one.User, r.Ref)
 	fresh := r.N > f.was.Last || f.loss.rows[r.Ref]
-	now, err := f.o.Slips.Get(at)
+	now, err := f.o.Slips.Await(at)
 	if err != nil {
 		if fresh {
 			f.hold(k, r, phones.Damaged)
@@ -251,7 +251,7 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 		return nil
 	}
 	at, ref := f.home(g.Ref), slipentry.PhoneRef(f.one.User, g.Ref)
-	now, err := f.o.Slips.Get(at)
+	now, err := f.o.Slips.Await(at)
 	old, there := now.Row(ref)
 	if err != nil || !there {
 		return f.release(g.Ref)
@@ -261,14 +261,7 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 		f.hold(k, row, phones.ClosedGone)
 		return nil
 	}
-	if now.Taken[ref] {
-		annulled, err := f.annulledRows(f.ctx, now)
-		if err != nil {
-			return err
-		}
-		if annulled[ref] {
-			return f.release(g.Ref)
-		}
+	if now.Taken[ref] { // even if it is annulled, because a restore or another approval would record it again
 		f.hold(k, row, phones.RowGone)
 		return nil
 	}
@@ -300,7 +293,7 @@ func (f *slipMerge) handIn(k slip.Key, u phonemsg.FromPhone) error {
 	if !u.Done || f.why != "" {
 		return nil
 	}
-	now, err := f.o.Slips.Get(k)
+	now, err := f.o.Slips.Await(k)
 	if err != nil {
 		return nil // notePlaced marks the message as unapplied
 	}

@@ -271,8 +271,8 @@ func TestPhoneLearnsOfAnAnnulledRow(t *testing.T) {
 	}
 	p.Remove(s, "chet")
 	p.Remove(s, "khac")
-	if got := o.take(p.Send(s)); got.Pending != 1 {
-		t.Errorf("got %d deleted rows for the officer to annul, want only the one that is in the book", got.Pending)
+	if got := o.take(p.Send(s)); got.Pending != 2 {
+		t.Errorf("got %d deleted rows for the officer to see, want 2", got.Pending)
 	}
 }
 

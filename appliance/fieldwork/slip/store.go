@@ -189,6 +189,9 @@ func (s *Store) Get(k Key) (Slip, error) {
 	return f.slip, nil
 }
 
+// Await is like Get, but waits for a running approval or undo. The caller must hold no view of the register.
+func (s *Store) Await(k Key) (Slip, error) { return s.edit(k, func(*file) error { return nil }) }
+
 // file returns the cached state of the slip k.
 func (s *Store) file(k Key) (*file, error) {
 	if k.Area == 0 || k.Month == 0 || !k.Month.Valid() {

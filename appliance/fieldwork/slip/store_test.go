@@ -349,8 +349,17 @@ func TestReadsDoNotWaitForTheRegister(t *testing.T) {
 	if err := <-late; !errors.Is(err, slip.ErrClosed) {
 		t.Errorf("a row during the approval: got %v, want ErrClosed", err)
 	}
-	must(s.Undo(one, 1, func(uint64) error { return read() }))
-	if want := []slip.State{slip.HandedIn, slip.Approving, slip.Approved}; !reflect.DeepEqual(got, want) {
+	awaited := make(chan slip.State)
+	must(s.Undo(one, 1, func(uint64) error {
+		go func() {
+			now, _ := s.Await(one) // an error gives another state
+			awaited <- now.State()
+		}()
+		time.Sleep(20 * time.Millisecond) // lets an Await that does not wait return too early
+		return read()
+	}))
+	got = append(got, <-awaited)
+	if want := []slip.State{slip.HandedIn, slip.Approving, slip.Approved, slip.Undone}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got the states %v, want %v", got, want)
 	}
 }

@@ -21,7 +21,7 @@ func TestPhoneEditsALateOrApprovedRow(t *testing.T) {
 		"annulled":              {"report approve annul edit pending resend pending", nil},
 		"dropped":               {"report approve edit drop resend settled", []int{3}},
 		"changed back":          {"method approve other-method pending method settled", nil},
-		"deleted":               {"report approve annul edit delete settled", nil},
+		"deleted":               {"report approve annul edit delete gone drop settled", nil},
 		"deleted after an undo": {"report approve edit undo delete settled", nil},
 		"edited after a move":   {"other approve report move edit settled approve-march", []int{2, 3}},
 	} {
@@ -64,6 +64,7 @@ func TestPhoneEditsALateOrApprovedRow(t *testing.T) {
 				"approve":       func() { approve(at) },
 				"approve-march": func() { approve(strings.Replace(at, "2027-02", "2027-03", 1)) },
 				"pending":       func() { b.Get("/dien-thoai").MustContain("nếu dòng đã bị hủy thì ghi lại") },
+				"gone":          func() { b.Get("/dien-thoai").MustContain("cộng tác viên xóa trên điện thoại") },
 				"settled":       func() { count(t, b.Get("/dien-thoai"), "dòng tới muộn", 0) },
 			}
 			for step := range strings.FieldsSeq(c.steps) {
