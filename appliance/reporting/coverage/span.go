@@ -53,6 +53,15 @@ func SpanOf(v *register.View, today population.Date) (Span, error) {
 	return s, v.Err()
 }
 
+// Reported reports whether any of the months [from, to] is closed or has an event.
+func Reported(v *register.View, from, to population.Period) (found bool, err error) {
+	o, found := v.Opening(), v.PeriodClosed(from)
+	for per := max(from, o.Period); per <= to && !found && err == nil; per++ {
+		found, err = hasEvent(v, o, per)
+	}
+	return found, err
+}
+
 // hasEvent reports whether an event of a reported kind, dated after the opening, counts in month p.
 func hasEvent(v *register.View, o register.Opening, p population.Period) (found bool, err error) {
 	find := func(l population.LiveEntry) bool {

@@ -40,6 +40,9 @@ func (r Row) Remark() string {
 	return strings.Join(parts, "; ")
 }
 
+var unreportedNote = Note{"unreported", "Kỳ này chưa chốt và chưa ghi sinh, chết, đến, đi: số 0 nghĩa là chưa ghi.",
+	"The period is open and has no births, deaths or moves: a 0 means that nothing is recorded yet."}
+
 // Caveats returns the notes that explain the report's missing data and row remarks.
 func (r *Report) Caveats() []Note {
 	var notes []Note
@@ -55,6 +58,9 @@ func (r *Report) Caveats() []Note {
 			"The book opened on " + r.Opened.String() + " and has no data for this period."})
 	case !r.Opened.IsZero():
 		notes = append(notes, Note{"opened", "Sổ mở ngày " + r.Opened.Vi() + ".", "The book opened on " + r.Opened.String() + "."})
+	}
+	if r.Unreported {
+		notes = append(notes, unreportedNote)
 	}
 	add := func(has func(Row) bool, n Note) {
 		if slices.ContainsFunc(r.Rows, has) {

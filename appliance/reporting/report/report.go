@@ -126,9 +126,10 @@ type Report struct {
 	From        population.Period `json:"from"`
 	To          population.Period `json:"to"`
 	Scope       Scope             `json:"scope"`
-	AsOf        journal.Seq       `json:"as_of"`             // newest record counted; 0 in a roll-up
-	Opened      population.Date   `json:"opened,omitzero"`   // the opening date, if the months begin before it
-	NoData      bool              `json:"no_data,omitempty"` // the months end before the opening: only carried and manual rows have values
+	AsOf        journal.Seq       `json:"as_of"`                // newest record counted; 0 in a roll-up
+	Opened      population.Date   `json:"opened,omitzero"`      // the opening date, if the months begin before it
+	NoData      bool              `json:"no_data,omitempty"`    // the months end before the opening: only carried and manual rows have values
+	Unreported  bool              `json:"unreported,omitempty"` // no month is closed or has an event, so a count of 0 says nothing; set by Read
 	Rows        []Row             `json:"rows"`
 	Balance     []Line            `json:"balance"`
 	Ages        []AgeBalance      `json:"ages"`

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/coverage"
 )
 
 // A signed report stores each row of its layout as a population.SignedRow with the row's code.
@@ -130,7 +131,13 @@ func Read(v *register.View, o Options) (*Report, error) {
 	if k := SignedReport(v, form, Months{o.From, o.To}); k != nil && o.Scope.Whole() && (!pinned || k.Layout == o.Layout) {
 		return FromSigned(v, k)
 	}
-	return Compute(v, o)
+	r, err := Compute(v, o)
+	if err != nil || r.NoData {
+		return r, err
+	}
+	reported, err := coverage.Reported(v, o.From, o.To)
+	r.Unreported = !reported
+	return r, err
 }
 
 // FromSigned rebuilds a Report from its ReportSigned entry. The result has no Hamlets. An error

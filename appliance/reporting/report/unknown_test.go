@@ -1,6 +1,7 @@
 package report_test
 
 import (
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -255,5 +256,52 @@ func TestRollUpCountsEachCommuneOnce(t *testing.T) {
 	}
 	if !list[3].NoData {
 		t.Error("the year before the book opened has data")
+	}
+}
+
+// A month without events has zeros only once it is closed. Until then every form of the report says so.
+func TestUnreportedMonthsAreMarked(t *testing.T) {
+	b := newBook(t, 1)
+	b.write(openedWith("2026-02-01", member(1, population.RelHead, "Lê Thị Xuân", population.Female, "1990-03-04"),
+		member(2, population.RelOther, "Lê Thị Hạ", population.Female, "1930-03-04")),
+		population.PeriodClosed{Period: month("2026-02")},
+		population.Death{Person: id(2), Date: day("2026-04-09"), Period: month("2026-04")})
+	const note = "số 0 nghĩa là chưa ghi"
+	for _, tt := range []struct {
+		why, from, to string
+		want          bool
+	}{
+		{"before the opening, so blank", "2026-01", "2026-01", false},
+		{"closed", "2026-02", "2026-02", false},
+		{"skipped", "2026-03", "2026-03", true},
+		{"with a death", "2026-04", "2026-04", false},
+		{"after the last event", "2026-05", "2026-05", true},
+		{"a quarter with a death", "2026-04", "2026-06", false},
+		{"a later year", "2027-01", "2027-12", true},
+	} {
+		b.view(func(v *register.View) {
+			r, err := report.Read(v, report.Options{From: month(tt.from), To: month(tt.to)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var text, csv, json strings.Builder
+			if err := errors.Join(r.WriteText(&text), r.WriteCSV(&csv), r.WriteJSON(&json)); err != nil {
+				t.Fatal(err)
+			}
+			marked := map[string]bool{"text": strings.Contains(text.String(), note), "CSV": strings.Contains(csv.String(), "about,unreported,"),
+				"JSON": strings.Contains(json.String(), `"unreported": true`)}
+			if tt.from == tt.to {
+				sheet, err := report.ComputeSheet(v, month(tt.from))
+				if err != nil {
+					t.Fatal(err)
+				}
+				marked["the sheet"] = strings.Contains(strings.Join(sheet.Tables("vi")[0].Notes, " "), note)
+			}
+			for format, got := range marked {
+				if got != tt.want {
+					t.Errorf("%s to %s, %s: %s: got marked %v, want %v", tt.from, tt.to, tt.why, format, got, tt.want)
+				}
+			}
+		})
 	}
 }
