@@ -7,6 +7,7 @@ import (
 	"crypto/ecdh"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -22,11 +23,14 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/localui/browsertest"
+	"tramxa/replication/district"
 	"tramxa/replication/docstore"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/province/agency"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
@@ -189,6 +193,54 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	k := m.restoreAs("k1", func() { m.says(`hub.backup +\S+tramhub.*hub.backup.code`, "audit") })
 	k.says(`account\n  hoa .*lan .*mai .*token\n  `+kept.ID+`.*to review: stations`, "access")
 	ownPasswords(k)
+}
+
+func TestDistrictAccessAfterRestore(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	nodes, peers := newTestNodes(t, root, "n1")
+	nodes[0].create("", append([]string{"init"}, peers...)...)
+	n := startNodes(t, nodes...)
+	n.do(hubPassword, "operator", "add", "lan", "--factor=false")
+	join := func(at *testNode, code string, want error) {
+		t.Helper()
+		if _, err := district.Join(t.Context(), t.TempDir(), code+"@"+at.Config.Link); !errors.Is(err, want) {
+			t.Errorf("joining with %s: got %v, want %v", code, err, want)
+		}
+	}
+	var used, replaced, removed, renewed, unused districts.Invitation
+	n.json(&used, "districts", "invite", "--name", "Ia Grai", "--address", "127.0.0.1:1")
+	n.json(&replaced, "districts", "invite", "--name", "Chư Sê", "--address", "127.0.0.1:2")
+	n.json(&removed, "districts", "invite", "--name", "Pleiku", "--address", "127.0.0.1:3")
+	join(n, used.Code, nil)
+
+	m := n.restoreAs("m1", func() {
+		n.do("", "districts", "replace", "2")
+		n.do("", "districts", "remove", "3")
+	})
+	join(m, replaced.Code, enrolment.ErrSuspended)
+	join(m, removed.Code, enrolment.ErrSuspended)
+	m.says(`suspended: district-invitation\n  2  Chư Sê\n  3  Pleiku\n  hint[^\n]*\nto review: districts\n  1  Ia Grai\n  hint`, "access")
+	m.refuses("", "hub districts replace", "access", "confirm", "district-invitation", "2")
+	m.refuses("", "is not awaiting confirmation", "access", "revoke", "district-invitation", "1")
+
+	m.do("", "access", "confirm", "account", "lan")
+	lan := m.user("lan").logInAt(m.site)
+	lan.find(`(?s)Giấy mời khu vực.*href="/tram/khu-vuc".*Pleiku.*Máy chủ khu vực.*Ia Grai`, lan.page(http.StatusOK, "/sau-khoi-phuc"))
+	lan.page(http.StatusOK, "/sau-khoi-phuc", "do", "revoke", "kind", "district-invitation", "item", "3")
+	lan.page(http.StatusOK, "/sau-khoi-phuc", "do", "confirm", "kind", "districts")
+	join(m, removed.Code, enrolment.ErrNotInvited)
+	m.json(&renewed, "districts", "replace", "2")
+	m.json(&unused, "districts", "invite", "--name", "An Khê", "--address", "127.0.0.1:4")
+	m.says("nothing waits", "access")
+	m.says(`lan .*district.withdraw +3`, "audit")
+	join(m, renewed.Code, nil)
+
+	// A second restore suspends the invitations of the restored hub. It also lists a stored ACME certificate.
+	noError(t, docstore.Write(t.Context(), m.Hub, docstore.Collection[json.RawMessage]("acme").Set("certificate", json.RawMessage(`{"names":["tinh.example"]}`))))
+	k := m.restoreAs("k1", func() {})
+	join(k, unused.Code, enrolment.ErrSuspended)
+	k.says(`district-invitation\n  4  An Khê\n  hint.*to review: districts\n  1  Ia Grai\n  2  Chư Sê\n  hint.*to review: acme\n  tinh.example\n`, "access")
 }
 
 func shootRestoredPage(t *testing.T, site string) {

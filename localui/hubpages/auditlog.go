@@ -63,7 +63,7 @@ var aboutFormats = map[string]*regexp.Regexp{
 // aboutNumbers maps an action whose About is a bare number to the locale's name for what it counts or identifies.
 var aboutNumbers = map[string]string{
 	"district.invite": "district", "district.replace": "district", "district.edit": "district", "district.remove": "district",
-	"district.join": "district", "district.return": "district",
+	"district.join": "district", "district.return": "district", "district.withdraw": "district",
 	"district.backup_withdraw": "station", "district.backup_delete": "station",
 	"district.export": "files", "district.export_refused": "files", "district.reply": "files",
 	"units.import": "units.import",

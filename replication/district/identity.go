@@ -170,7 +170,10 @@ func explainJoin(err error) error {
 		}
 	case enrolment.ErrUnsupported:
 		text = i18n.Text{Vi: "Máy chủ tỉnh chưa hỗ trợ khu vực. Hãy nhờ tỉnh cập nhật.", En: "the hub does not support district servers yet; ask the province to update it"}
-	case enrolment.ErrNotInvited, enrolment.ErrUsed, enrolment.ErrExpired, enrolment.ErrSuspended:
+	case enrolment.ErrSuspended:
+		text = i18n.Text{Vi: "Giấy mời không còn dùng được vì máy chủ tỉnh vừa được khôi phục. Hãy xin tỉnh giấy mời mới.",
+			En: "the invitation is no longer valid because the hub was restored from a backup; ask the province for a new one"}
+	case enrolment.ErrNotInvited, enrolment.ErrUsed, enrolment.ErrExpired:
 		text = i18n.Text{Vi: "Giấy mời đã được dùng, đã hết hạn hoặc đã bị hủy. Hãy xin tỉnh giấy mời mới.",
 			En: fmt.Sprintf("the invitation was used, has expired or was withdrawn (%s); ask the province for a new one", string(why))}
 	default:

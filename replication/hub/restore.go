@@ -38,7 +38,7 @@ const RestoreKey = "latest"
 
 // Collections whose documents grant access and may have been revoked after a backup. SeedNode
 // adds "suspended":true to each document, and the collection's package rejects it until that is
-// cleared.
+// cleared. Changing this list changes the restored state, so it needs a new hubbackup.Backup.Lineage.
 const (
 	AccountCollection    = "staff-account"
 	TokenCollection      = "agency-token"

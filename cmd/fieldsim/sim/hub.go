@@ -169,7 +169,7 @@ func (w *world) backUpHub() {
 	w.atHub("POST /v1/backup?to="+w.hub.backup, nil)
 }
 
-// restoreHub does what 'hub restore' does on three new servers, and confirms the operator.
+// restoreHub does what 'hub restore' does on three new servers, confirms the operator and reviews the district.
 func (w *world) restoreHub() {
 	h := &w.hub
 	var peers []hub.Peer
@@ -189,6 +189,7 @@ func (w *world) restoreHub() {
 	h.era++
 	w.startHub()
 	w.atHub("POST /v1/access/confirm", staffctl.AccessRequest{Kind: "account", Keys: []string{head}})
+	w.atHub("POST /v1/access/confirm", staffctl.AccessRequest{Kind: "districts"})
 }
 
 // A districtServer forwards the records of the second and third station.

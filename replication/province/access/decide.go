@@ -13,17 +13,20 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/staff"
 )
 
 var (
-	errKind = i18n.Errorf("Không có loại này.", "the kinds are account, token, invitation, opendata, stations, phones, dhis2, alerts and signers")
+	errKind = i18n.Errorf("Không có loại này.", "the kinds are account, token, invitation, district-invitation, opendata, stations, districts, phones, dhis2, alerts, signers and acme")
 	errFeed = i18n.Errorf("Việc này làm bằng lệnh “tramxa hub feed” trên máy chủ.", "resume the feed with 'tramxa hub feed start', or end it with 'tramxa hub feed stop'")
 	errNone = i18n.Errorf("Hãy chọn ít nhất một mục.", "name at least one item; 'access list' lists them")
 
 	errInvitation = i18n.Errorf("Giấy mời cũ không xác nhận được. Hãy bấm “Cấp lại” ở trang Trạm.",
 		"an invitation may have been used after the backup and cannot be confirmed; renew it with 'tramxa hub invite --station N'")
+	errDistrictInvitation = i18n.Errorf("Giấy mời cũ không xác nhận được. Hãy bấm “Cấp lại giấy mời” ở trang Máy chủ khu vực.",
+		"an invitation may have been used after the backup and cannot be confirmed; renew it with 'tramxa hub districts replace N'")
 	errNationKind  = i18n.Errorf("Không có loại này.", "the kinds are account and opendata")
 	errReview      = i18n.Errorf("Loại này chỉ rà soát chung, không xét từng mục.", "this kind is confirmed as a whole, without keys, and cannot be revoked here")
 	errNotRestored = i18n.Errorf("Máy chủ tỉnh chưa từng khôi phục.", "the hub was never restored, so nothing is suspended")
@@ -40,6 +43,8 @@ func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys [
 		return errNationKind
 	case kind == Invitation:
 		return errInvitation
+	case kind == DistrictInvitation:
+		return errDistrictInvitation
 	case !kind.Suspended() && len(keys) == 0:
 		return o.review(ctx, by, kind)
 	}
@@ -75,6 +80,9 @@ func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []
 			return opendata.Withdraw(ctx, o.Agency, by.Login, m)
 		}
 		number, _ := strconv.Atoi(key)
+		if kind == DistrictInvitation {
+			return o.Districts.WithdrawSuspended(ctx, by, districts.ID(number))
+		}
 		return o.Stations.WithdrawInvitation(ctx, by, journal.Station(number))
 	})
 }

@@ -5,10 +5,12 @@
 // stays suspended, even across further backups, until the console or a confirmed operator
 // confirms or revokes it. Sessions are held only in memory and do not survive a restore.
 //
-// Stations and phones are not suspended, because they must resend the data that the hub lost.
-// They are listed for review, along with the DHIS2 address, the alert receivers and the
-// signers' root certificates. A phone's mailbox is closed again as soon as the resent records
-// show that its station closed the phone.
+// Stations, districts and phones are not suspended, because they must resend the data that the hub
+// lost. They are listed for review, along with the DHIS2 address, the alert receivers, the
+// signers' root certificates and the ACME certificate. A phone's mailbox is closed again as soon as
+// the resent records show that its station closed the phone.
+//
+// Package questions suspends and confirms published tables.
 //
 // At the nation, triggers of the database suspend the accounts and the open data when a backup is loaded.
 package access

@@ -14,8 +14,10 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/dhis2"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/pgfeed"
@@ -29,25 +31,28 @@ type Kind string
 // The kinds of access that a restore suspends, to be confirmed or revoked one by one. Invitations are
 // renewed instead of confirmed, and the PostgreSQL feed has its own commands.
 const (
-	Account    Kind = "account"
-	Token      Kind = "token"
-	Invitation Kind = "invitation"
-	OpenData   Kind = "opendata"
-	Feed       Kind = "feed"
+	Account            Kind = "account"
+	Token              Kind = "token"
+	Invitation         Kind = "invitation"
+	DistrictInvitation Kind = "district-invitation"
+	OpenData           Kind = "opendata"
+	Feed               Kind = "feed"
 )
 
 // The kinds of access that keep working after a restore. An operator reviews each kind as a whole.
 const (
-	Stations Kind = "stations"
-	Phones   Kind = "phones"
-	DHIS2    Kind = "dhis2"
-	Alerts   Kind = "alerts"  // receivers of alerts
-	Signers  Kind = "signers" // trusted roots of signers
+	Stations  Kind = "stations"
+	Districts Kind = "districts"
+	Phones    Kind = "phones"
+	DHIS2     Kind = "dhis2"
+	Alerts    Kind = "alerts"  // receivers of alerts
+	Signers   Kind = "signers" // trusted roots of signers
+	ACME      Kind = "acme"    // the public certificate and its key
 )
 
 var (
-	suspendedKinds = []Kind{Account, Token, Invitation, OpenData, Feed}
-	reviewedKinds  = []Kind{Stations, Phones, DHIS2, Alerts, Signers}
+	suspendedKinds = []Kind{Account, Token, Invitation, DistrictInvitation, OpenData, Feed}
+	reviewedKinds  = []Kind{Stations, Districts, Phones, DHIS2, Alerts, Signers, ACME}
 )
 
 // Suspended reports whether a restore of the hub suspends this kind of access.
@@ -78,12 +83,13 @@ type Status struct {
 // Service confirms and revokes access on one hub node, or at the nation. A hub sets all fields but Nation.
 // The nation sets Staff, Agency.Now and Nation, and has only accounts and open data.
 type Service struct {
-	Staff    func() (*staff.Service, error)
-	Nation   *opendata.Nation
-	Agency   agency.Service
-	Stations *stations.Service
-	Feed     pgfeed.Feed
-	Started  time.Time // when this node started
+	Staff     func() (*staff.Service, error)
+	Nation    *opendata.Nation
+	Agency    agency.Service
+	Stations  *stations.Service
+	Districts *districts.Service
+	Feed      pgfeed.Feed
+	Started   time.Time // when this node started
 }
 
 func (o *Service) store() docstore.Store {
@@ -138,6 +144,14 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 			items = append(items, Item{Key: fmt.Sprint(uint32(i.Station)), Name: strings.TrimSpace(i.Unit + " " + i.Name)})
 		}
 		return items, err
+	case DistrictInvitation, Districts:
+		list, err := districts.All(o.Agency.Hub)
+		for _, d := range list {
+			if kind == Districts && d.HasKey() || kind == DistrictInvitation && d.InvitationSuspended {
+				items = append(items, Item{Key: fmt.Sprint(uint32(d.ID)), Name: d.Name})
+			}
+		}
+		return items, err
 	case OpenData:
 		list, err := opendata.SuspendedEditions(o.store())
 		for _, e := range list {
@@ -168,6 +182,12 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 		roots, err := o.Agency.Hub.SignerRoots()
 		for _, c := range roots {
 			items = append(items, Item{Key: signers.Fingerprint(c)[:16], Name: strconv.QuoteToGraphic(c.Subject.CommonName)})
+		}
+		return items, err
+	case ACME:
+		names, err := acmecert.StoredNames(o.Agency.Hub)
+		for _, name := range names {
+			items = append(items, Item{Key: name})
 		}
 		return items, err
 	}

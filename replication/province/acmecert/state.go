@@ -3,10 +3,12 @@ package acmecert
 import (
 	"crypto/x509"
 	"errors"
+	"slices"
 	"time"
 
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 )
 
 // All ACME state is stored in one document collection, under different keys.
@@ -64,6 +66,17 @@ func readState(v *fsm.View) (s state, err error) {
 		s.leaf, err = x509.ParseCertificate(chain[0])
 	}
 	return s, err
+}
+
+// StoredNames returns the DNS names of the stored certificate and of the settings, sorted.
+func StoredNames(h *hub.Hub) (names []string, err error) {
+	err = h.View(func(v *fsm.View) error {
+		s, err := readState(v)
+		names = slices.Concat(s.certificate.Value.Names, s.request.Value.Names)
+		return err
+	})
+	slices.Sort(names)
+	return slices.Compact(names), err
 }
 
 func (s state) current() bool {

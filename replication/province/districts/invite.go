@@ -17,6 +17,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 )
 
@@ -77,7 +78,7 @@ func (o *Service) Invite(ctx context.Context, by staff.Actor, name, address stri
 		}
 		*about = fmt.Sprint(r.ID)
 		if err = cmp.Or(err, describe(v, &r, name, address)); err == nil {
-			i, err = o.invite(&r)
+			i, err = o.invite(v, &r)
 		}
 		return []docstore.Edit{records.Put(docstore.Doc[record]{Key: keyOf(r.ID), Value: r})}, err
 	})
@@ -92,17 +93,37 @@ func (o *Service) Replace(ctx context.Context, by staff.Actor, id ID) (i Invitat
 		*about = fmt.Sprint(id)
 		doc, err := getRecord(v, id)
 		if err == nil {
-			i, err = o.invite(&doc.Value)
+			i, err = o.invite(v, &doc.Value)
 		}
 		return []docstore.Edit{records.Put(doc)}, err
 	})
 	return i, err
 }
 
-func (o *Service) invite(r *record) (i Invitation, err error) {
+// WithdrawSuspended invalidates a district's invitation if a restore of the hub has suspended it. The
+// district keeps its number and stations.
+func (o *Service) WithdrawSuspended(ctx context.Context, by staff.Actor, id ID) error {
+	o.Hub.CatchUp(ctx)
+	return by.Change(ctx, o.Hub, "district.withdraw", func(v *fsm.View, about *string) ([]docstore.Edit, error) {
+		*about = fmt.Sprint(id)
+		doc, err1 := getRecord(v, id)
+		restore, err2 := hub.Restores.Get(v, hub.RestoreKey)
+		if err := cmp.Or(err1, err2); err != nil || !doc.Value.suspended(restore.Value) {
+			return nil, err
+		}
+		doc.Value.Secret, doc.Value.Until = nil, time.Time{}
+		return []docstore.Edit{records.Put(doc)}, nil
+	})
+}
+
+func (o *Service) invite(v *fsm.View, r *record) (i Invitation, err error) {
+	restore, err := hub.Restores.Get(v, hub.RestoreKey)
+	if err != nil {
+		return i, err
+	}
 	code := enrolment.NewInvitation(0, o.addresses(), o.Node.Pin)
 	code.District = r.ID
-	r.Key, r.Until = nil, o.now().Add(InvitationTTL)
+	r.Key, r.Until, r.Lineage = nil, o.now().Add(InvitationTTL), restore.Value.Lineage
 	r.Secret, err = code.SharedSecret(o.Node.Pin)
 	return Invitation{r.ID, r.Name, r.Address, r.Until, code.Code(), code.Text()}, err
 }
@@ -160,9 +181,10 @@ func (o *Service) Admit(ctx context.Context, k enrolment.Hello) (enrolment.Admis
 func (o *Service) join(ctx context.Context, invited record, key []byte) error {
 	o.Hub.CatchUp(ctx)
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
-		doc, err := getRecord(v, invited.ID)
+		doc, err1 := getRecord(v, invited.ID)
+		restore, err2 := hub.Restores.Get(v, hub.RestoreKey)
 		r := &doc.Value
-		switch {
+		switch err := cmp.Or(err1, err2); {
 		case err != nil:
 			return nil, err
 		case !bytes.Equal(r.Secret, invited.Secret):
@@ -173,6 +195,8 @@ func (o *Service) join(ctx context.Context, invited record, key []byte) error {
 			return nil, enrolment.ErrUsed
 		case r.Until.Sub(o.now()).Abs() > 2*InvitationTTL || o.now().After(r.Until):
 			return nil, enrolment.ErrExpired
+		case r.suspended(restore.Value):
+			return nil, enrolment.ErrSuspended
 		}
 		e := staff.Entry{At: o.Hub.Now(), Who: fmt.Sprintf("district:%d", r.ID), What: "district.join", About: fmt.Sprint(r.ID)}
 		if !r.Joined.IsZero() {

@@ -36,12 +36,20 @@ type record struct {
 	Joined  time.Time         `json:"joined,omitzero"`
 	Removed bool              `json:"removed,omitempty"` // its number is not reused
 
-	Secret []byte    `json:"secret,omitempty"` // of the newest invitation
-	Until  time.Time `json:"until,omitzero"`   // when that expires; zero once it is used
+	Secret  []byte    `json:"secret,omitempty"`  // of the newest invitation
+	Until   time.Time `json:"until,omitzero"`    // when that expires; zero once it is used
+	Lineage string    `json:"lineage,omitempty"` // of the hub that issued it; see suspended
 
 	Serial  int64             `json:"serial,omitempty"`  // see district.Reply
 	Leaving []journal.Station `json:"leaving,omitempty"` // former stations whose files it may still have
 	Queries []query           `json:"queries,omitempty"` // see awaitFiles
+}
+
+// suspended reports whether r has an unused invitation from before the hub's latest restore. It may have
+// been used or replaced after the backup. The restore does not mark the record, so that all versions with
+// districts restore a backup to the same state.
+func (r *record) suspended(latest hub.Restore) bool {
+	return r.Secret != nil && r.Key == nil && r.Lineage != latest.Lineage
 }
 
 // advance changes the serial. The time keeps it from repeating after a restore of the hub.
@@ -86,6 +94,8 @@ type District struct {
 	State        State             `json:"state"`
 	InvitedUntil time.Time         `json:"invited_until,omitzero"` // of an unused invitation
 
+	InvitationSuspended bool `json:"invitation_suspended,omitempty"` // by a restore of the hub, and not expired
+
 	// The rest is from its last report.
 	LastContact time.Time          `json:"last_contact,omitzero"`
 	Carried     bool               `json:"carried,omitempty"` // by USB drive
@@ -96,6 +106,9 @@ type District struct {
 
 	record record
 }
+
+// HasKey reports whether the hub accepts a key for the district.
+func (d District) HasKey() bool { return d.record.Key != nil }
 
 // Files returns the number of files that waited at the district, and of those that the hub had refused.
 func (d District) Files() (waiting, refused int) {
@@ -120,6 +133,10 @@ func List(v *fsm.View, now time.Time) ([]District, error) {
 	if err != nil || len(docs) == 0 {
 		return list, err
 	}
+	restore, err := hub.Restores.Get(v, hub.RestoreKey)
+	if err != nil {
+		return list, err
+	}
 	members, err := assignments.List(v, docstore.Range{})
 	for _, doc := range docs {
 		r := doc.Value
@@ -129,6 +146,7 @@ func List(v *fsm.View, now time.Time) ([]District, error) {
 		}
 		d := District{ID: r.ID, Name: r.Name, Address: r.Address, Stations: []journal.Station{}, InvitedUntil: r.Until, LastContact: last.Value.At,
 			Carried: last.Value.Carried, Version: last.Value.App, Problems: last.Value.Problems, Waiting: last.Value.Waiting, record: r}
+		d.InvitationSuspended = r.suspended(restore.Value) && !now.After(r.Until)
 		if h, err := health.Parse(last.Value.Health); err == nil {
 			d.Health = &h
 		}

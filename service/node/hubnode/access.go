@@ -25,7 +25,7 @@ func (n *Node) Access() (*access.Service, string) {
 
 func (n *Node) openAccess(w *components) {
 	o := &access.Service{Staff: n.accounts, Agency: agency.Service{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.StationService(),
-		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}, Started: n.Hub.Now()}
+		Districts: n.Districts, Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}, Started: n.Hub.Now()}
 	w.pages.Staff.Access = o
 	n.serve(sharingError, AccessCommand, TokenCommand)
 	w.run(func(ctx context.Context) {

@@ -23,16 +23,19 @@ type AccessNode interface {
 // AccessCommand returns the command 'access' of a level: hub or nation. Its server is an AccessNode.
 func AccessCommand(level string) op.Op {
 	short, kinds := "Review accounts, tokens and other access after a restore", "account, token, opendata period or invitation"
-	long := "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review."
+	long := "KIND is account, token or opendata, with keys; or stations, districts, phones, dhis2, alerts, signers or acme, to record their review."
+	revoke := "KIND is account, token, opendata, invitation or district-invitation."
 	if level == "nation" {
 		short, kinds, long = "Review accounts and open data after a restore", "account or opendata year", "KIND is account or opendata."
+		revoke = long
 	}
 	show, example := ShowAccess(level), "account lan --dir "+level
 	return op.Op{Use: "access", Short: short, Sub: []op.Op{
 		{Use: "list", Short: "List what is suspended or needs review", Example: "--dir " + level, Route: "POST /v1/access/list", JSONBody: true, Action: op.Do(listAccess, show)},
 		{Use: "confirm KIND [KEY...]", Short: "Reactivate suspended access, or record a review", Example: example, Long: long,
 			Route: "POST /v1/access/confirm", JSONBody: true, Action: op.Do(ConfirmAccess, show)},
-		{Use: "revoke KIND [KEY...]", Short: "Revoke a suspended " + kinds, Example: example, Route: "POST /v1/access/revoke", JSONBody: true, Action: op.Do(revokeAccess, show)},
+		{Use: "revoke KIND [KEY...]", Short: "Revoke a suspended " + kinds, Example: example, Long: revoke,
+			Route: "POST /v1/access/revoke", JSONBody: true, Action: op.Do(revokeAccess, show)},
 	}}
 }
 
@@ -80,6 +83,10 @@ var accessHints = map[access.Kind]string{
 	access.DHIS2:      "if the address has changed, give --to at the next push; then 'tramxa hub access confirm dhis2'",
 	access.Alerts:     "repeat later changes with 'tramxa hub alerts', then 'tramxa hub access confirm alerts'",
 	access.Signers:    "repeat each later 'tramxa hub signers remove', then 'tramxa hub access confirm signers'",
+	access.ACME:       "repeat each later 'tramxa hub acme start', 'renew' and 'stop', then 'tramxa hub access confirm acme'",
+	access.Districts:  "repeat each later 'tramxa hub districts replace', 'remove' and 'assign', then 'tramxa hub access confirm districts'",
+
+	access.DistrictInvitation: "'tramxa hub districts replace N' gives a new code; or 'tramxa hub access revoke district-invitation N…'",
 }
 
 func restoredLine(s *access.Status) string {
