@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -106,11 +107,7 @@ func (c *commune) admit() {
 		s := c.as(head).visit("/ghi-lai")
 		for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
 			title := browser.TextOf(s.FindIn(left, browser.Tag("b")))
-			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool {
-				// A death may be replayed without the entries before it, and any entry without its annulment.
-				fits := (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo || title != "Hủy việc đã ghi")
-				return fits && slices.Contains(branch, e) && e.Person != nil && browser.Says(e.Person.Name)(left)
-			})
+			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool { return slices.Contains(branch, e) && isLeftover(e, title, left) })
 			w.count("reported as lost", done)
 		}
 		if len(browser.FindAll(s.Page, browser.Attr("action", "/ghi-lai"))) > 0 {
@@ -122,4 +119,21 @@ func (c *commune) admit() {
 	for _, e := range branch {
 		e.Page, e.Saved = "", saved
 	}
+}
+
+// healthTitles has the titles under which the page "Chưa vào sổ" lists health entries.
+var healthTitles = map[model.Kind]string{model.Method: "Dùng biện pháp tránh thai", model.InUse: "Dùng biện pháp tránh thai",
+	model.NoMethod: "Thôi dùng biện pháp tránh thai", model.Pregnancy: "Mang thai", model.Loss: "Kết thúc thai nghén", model.Checkup: "Khám, sàng lọc"}
+
+// isLeftover reports whether an item of the page "Chưa vào sổ" says that e was not recorded again.
+func isLeftover(e *model.Entry, title string, item *node) bool {
+	switch {
+	case e.Person == nil || !browser.Says(e.Person.Name)(item):
+		return false
+	case healthTitles[e.Kind] != "" || slices.Contains(slices.Collect(maps.Values(healthTitles)), title):
+		// A person's health entries are replayed one by one. A list gives its entries its own date.
+		return healthTitles[e.Kind] == title && (e.Kind == model.InUse || browser.Says(title+" "+e.Day.Format(dayLayout))(item))
+	}
+	// A death may be replayed without the entries before it, and any entry without its annulment.
+	return (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo || title != "Hủy việc đã ghi")
 }
