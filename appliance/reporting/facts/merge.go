@@ -73,10 +73,10 @@ func (f *Facts) rowsOf(set []bool, at *positions) *Facts {
 	part.Residents, at.residents = selectRows(f.Residents, set)
 	part.Visitors, at.visitors = selectRows(f.Visitors, set)
 	part.Events, at.events = selectRows(f.Events, set)
-	part.recorded, at.recorded = selectRows(f.recorded, set)
-	part.revisions, at.revisions = selectRows(f.revisions, set)
+	part.recorded, at.recorded = searchRows(f.recorded, set)
+	part.revisions, at.revisions = searchRows(f.revisions, set)
 	for kind := range f.links {
-		part.links[kind], at.links[kind] = selectRows(f.links[kind], set)
+		part.links[kind], at.links[kind] = searchRows(f.links[kind], set)
 	}
 	return part
 }
@@ -98,6 +98,20 @@ const _ = -(unsafe.Offsetof(Spell{}.Person) + unsafe.Offsetof(Event{}.Person) + 
 func selectRows[S ~[]T, T any, _ row[T]](rows S, set []bool) (part S, at []int) {
 	for i := range rows {
 		if set[*(*uint32)(unsafe.Pointer(&rows[i]))] {
+			part, at = append(part, rows[i]), append(at, i)
+		}
+	}
+	return part, at
+}
+
+// searchRows is like selectRows for rows that are sorted by person. It reads few of the others.
+func searchRows[S ~[]T, T any, P row[T]](rows S, set []bool) (part S, at []int) {
+	personAt := func(i int) uint32 {
+		_, person := P(&rows[i]).key()
+		return person
+	}
+	for person := range members(set) {
+		for i := sort.Search(len(rows), func(i int) bool { return personAt(i) >= person }); i < len(rows) && personAt(i) == person; i++ {
 			part, at = append(part, rows[i]), append(at, i)
 		}
 	}
