@@ -74,7 +74,12 @@ type xlsxWriter struct {
 func newXLSX(w io.Writer, book workbook) *xlsxWriter {
 	x := &xlsxWriter{zip: zip.NewWriter(w), buf: bufio.NewWriterSize(io.Discard, 32<<10)}
 	// For a large sheet this takes a fifth of the time of the standard compressor.
-	x.zip.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
+	// The parts are written one after another, so they can share its tables.
+	deflater, _ := flate.NewWriter(nil, 2) // the level is valid
+	x.zip.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		deflater.Reset(w)
+		return deflater, nil
+	})
 	for _, name := range []string{"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/styles.xml"} {
 		x.writePart(name, name, book)
 	}
