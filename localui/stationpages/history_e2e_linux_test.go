@@ -73,14 +73,14 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 				continue
 			}
 			var first, second []time.Duration
-			for range 3 {
+			for range 9 {
 				b.saves++
 				b.WriteUnchecked(0, population.InformationChanged{Person: homes[b.saves*37%len(homes)].Members[0].ID, Changed: []population.Field{population.FieldInsurance},
 					To: population.Facts{Insurance: fmt.Sprint(4640000000 + 7919*b.saves)}, Date: last.Last(), Period: last})
 				first, second = append(first, visit(path)), append(second, visit(path))
 				b.catchUp()
 			}
-			afterSave[path], again[path] = slices.Sorted(slices.Values(first))[1], slices.Sorted(slices.Values(second))[1]
+			afterSave[path], again[path] = slices.Sorted(slices.Values(first))[4], slices.Sorted(slices.Values(second))[4]
 		}
 	}
 	for name, cost := range map[string]map[string]time.Duration{"after-save": afterSave, "again": again} {
