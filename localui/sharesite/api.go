@@ -104,7 +104,9 @@ type listQuery struct {
 }
 
 func (s *site) list(ctx context.Context, c *call, q *listQuery) (agency.ListCount, error) {
-	return auditedRead(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListCount, error) { return s.office.CountList(c.Grant, string(q.List), q.Commune) })
+	return auditedRead(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListCount, error) {
+		return s.office.CountList(ctx, c.Grant, string(q.List), q.Commune, opendata.NewFilter)
+	})
 }
 
 type personsQuery struct {

@@ -23,7 +23,14 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	p := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 300, Months: 14, Signed: -1})
+	w := openProvince(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 300, Months: 14, Signed: -1})
+	w.RunUntil(w.Today)
+	return w
+}
+
+// openProvince returns a fixture whose hub has no records.
+func openProvince(t *testing.T, o synthetic.ProvinceOptions) *fixture {
+	p := provincetest.Open(t, synthetic.NewProvince(o))
 	w := &fixture{Fixture: p, office: agency.Service{Hub: p.Hub, Now: p.Now}}
 	var err error
 	w.site, err = sharesite.New(w.office, slog.New(slog.NewTextHandler(t.Output(), nil)))

@@ -107,8 +107,9 @@ async function figures() {
 
 async function count() {
   const c = await ask(`lists/${words.list}/${$('commune').value}`);
-  tell('count', say(words.count, {n: c.total < 0 ? words.few : number(c.total), day: date(c.day)}));
-  tell('lacks', [c.complete ? '' : words.behind, c.unsure ? say(words.unsure, {n: c.unsure < 0 ? words.few : number(c.unsure)}) : ''].join(' ').trim());
+  tell('count', say(words.count, {n: c.total < 0 ? '×' : number(c.total), day: date(c.day)}));
+  const unsure = c.unsure ? say(words.unsure, {n: c.unsure < 0 ? '×' : number(c.unsure)}) : '';
+  tell('lacks', [c.complete ? '' : words.behind, unsure, c.hidden ? words.withheld : ''].join(' ').trim());
   $('names').hidden = !scope.grant.persons || !c.total;
 }
 

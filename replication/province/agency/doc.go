@@ -7,6 +7,7 @@
 // it could enumerate the whole population through a list of one age group.
 //
 // Counts follow the rule of package disclosure, unless the token was issued with exact counts.
+// The count of a list is also hidden if it may equal a hidden sum of the population by sex and age.
 //
 // A FHIR token gives a health record system the persons of its communes (see [Patient]), and nothing else.
 //

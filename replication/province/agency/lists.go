@@ -2,6 +2,7 @@ package agency
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 )
 
@@ -28,7 +30,7 @@ type ListCount struct {
 	Complete bool            `json:"complete" doc:"Xã đã khóa sổ tháng trước / the commune has closed last month"`
 	Total    int             `json:"total"`
 	Unsure   int             `json:"unsure" doc:"Có thể thuộc danh sách, sổ còn thiếu thông tin / may belong too, but the book lacks a fact"`
-	Hidden   bool            `json:"hidden,omitempty" doc:"Số từ 1 đến 4 được ghi là -1 / a count from 1 to 4 is given as -1"`
+	Hidden   bool            `json:"hidden,omitempty" doc:"total hoặc unsure bị ẩn, ghi là -1: số từ 1 đến 4, hoặc số giúp suy ra một ô dân số đã ẩn / total or unsure is hidden and given as -1: it is from 1 to 4, or could reveal a hidden population count"`
 }
 
 // A ListPage is one page of a list of persons for an agency, in register order.
@@ -54,18 +56,33 @@ type member struct {
 }
 
 // CountList counts the persons on a list in one commune. It returns ErrScope if g does not
-// cover the list or the commune. A small count is hidden unless g gives exact counts or the persons.
-func (o Service) CountList(g Grant, name, commune string) (c ListCount, err error) {
+// cover the list or the commune. Unless g gives exact counts or the persons, a count is hidden if it is
+// small or may reveal population counts that the filter from newFilter hides.
+func (o Service) CountList(ctx context.Context, g Grant, name, commune string, newFilter FilterFunc) (c ListCount, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		c, _, err = o.find(v, g, name, commune)
 		return err
 	})
-	for _, n := range []*int{&c.Total, &c.Unsure} {
-		if disclosure.Small(*n) && !g.Exact && !g.Persons {
-			*n, c.Hidden = HiddenCount, true
-		}
+	if err != nil || g.Exact || g.Persons {
+		return c, err
 	}
-	return c, err
+	today := o.Today()
+	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), today, today)
+	if err != nil {
+		return ListCount{}, err
+	}
+	filter := newFilter(ctx, o, region, today)
+	total, unsure := revealing(filter, region, c)
+	if err := filter.Err(); err != nil {
+		return ListCount{}, err
+	}
+	if total || disclosure.Small(c.Total) {
+		c.Total, c.Hidden = HiddenCount, true
+	}
+	if unsure || disclosure.Small(c.Unsure) {
+		c.Unsure, c.Hidden = HiddenCount, true
+	}
+	return c, nil
 }
 
 // ReadList returns up to limit rows following the cursor after, which is "" or the Next of the
