@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -64,6 +65,31 @@ func (w *fixture) tablesLikeOpenData(t *testing.T) {
 	}
 	if large == 0 {
 		t.Error("the open data hide only small counts")
+	}
+}
+
+// tablesLikePopulation asks for the counts of 5 and over that /population hides to protect smaller ones.
+func (w *fixture) tablesLikePopulation(t *testing.T) {
+	for _, period := range []string{"2025-12", "2026-03"} {
+		path, large := "population?period="+period, 0
+		shown, exact := ask[agency.Counts[agency.Ages]](t, w, path, w.issue(t, agency.Grant{})), ask[agency.Counts[agency.Ages]](t, w, path, w.issue(t, agency.Grant{Exact: true}))
+		for i, c := range shown.Communes {
+			for age, n := range exact.Communes[i].Values.Male[:100] {
+				if n < 5 || c.Values.Male[age] != agency.HiddenCount {
+					continue
+				}
+				large++
+				encoded := fmt.Sprintf("when=%s&commune=%s&sex=male&age=%d", period, c.Code, age)
+				p, err := w.prepare(t, encoded)
+				must(t, err)
+				if !p.IsHidden(query.All, query.All) {
+					t.Errorf("%s: got %d, want a hidden count", encoded, p.Table.Total)
+				}
+			}
+		}
+		if large == 0 {
+			t.Errorf("%s: got no hidden count of 5 or more, want some", path)
+		}
 	}
 }
 

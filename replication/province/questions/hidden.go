@@ -7,9 +7,12 @@ import (
 	"strings"
 
 	"tramxa/appliance/reporting/disclosure"
+	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/query"
 	"tramxa/replication/province/agency"
+	"tramxa/replication/province/figures"
 	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/submissions"
 )
 
 // Places of a placeCount other than a commune's code.
@@ -18,7 +21,7 @@ const (
 	anyPlace      = "*"
 )
 
-// A placeCount is the place and value of a count that the open data hide.
+// A placeCount is the place and value of a count that the open data or the API hide.
 type placeCount struct {
 	place string
 	count int
@@ -58,6 +61,29 @@ func hiddenByOpenData(ctx context.Context, o agency.Service, src query.Source, t
 		}
 	}
 	return hidden, nil
+}
+
+// addHiddenAges adds to hidden the counts of single ages and age groups that the API hides at the end of t's
+// period, if t counts persons by age or year of birth. It omits zeros, which would match every empty cell.
+func addHiddenAges(ctx context.Context, o agency.Service, t *query.Table, hidden map[placeCount]bool) error {
+	byAge := func(f *query.Field) bool { return f.Code == "age" || f.Code == "birth-year" }
+	if t.Question.Subject != query.Persons || !slices.ContainsFunc(t.Question.Fields(), byAge) {
+		return nil
+	}
+	today := o.Today()
+	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), today, today)
+	if err != nil {
+		return err
+	}
+	f := opendata.NewFilter(ctx, o, region, today)
+	for _, p := range append([]indicator.Place{region.Place}, region.Parts...) {
+		for _, n := range f.HiddenAgeCounts(t.To, p) {
+			if n > 0 {
+				hidden[placeCount{p.Code, n}], hidden[placeCount{anyPlace, n}] = true, true
+			}
+		}
+	}
+	return f.Err()
 }
 
 func subjectOf(measure string) query.Subject {

@@ -67,7 +67,7 @@ func (p *Published) IsHidden(row, column int) bool {
 }
 
 // Prepare counts the table for q, over a period that is over, and hides its small counts and those that
-// the open data hide.
+// the open data or the API's population by age hide.
 func Prepare(ctx context.Context, o agency.Service, title string, q query.Question) (*Published, error) {
 	if q.Health() {
 		return nil, ErrHealth
@@ -89,6 +89,9 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 		return nil, ErrLarge
 	}
 	open, err := hiddenByOpenData(ctx, o, src, t)
+	if err == nil {
+		err = addHiddenAges(ctx, o, t, open)
+	}
 	if err != nil {
 		return nil, err
 	}
