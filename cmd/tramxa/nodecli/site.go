@@ -23,7 +23,7 @@ func NewSiteFlags(f *pflag.FlagSet, name, what string) *SiteFlags {
 		names:  f.String(name+"-name", "", "comma-separated host names and addresses of all nodes; use the same list on each"),
 		cert:   f.String(name+"-cert", "", "PEM file with the certificate chain, reloaded when it changes; or acme (see 'hub acme')"),
 		key:    f.String(name+"-key", "", "PEM file with the certificate's key"),
-		plain:  f.String(name+"-plain", "", "HTTP address that redirects to HTTPS, such as :80; none turns it off"),
+		plain:  f.String(name+"-plain", "", "HTTP address that leads browsers to the HTTPS pages, such as :80; none turns it off"),
 	}
 }
 

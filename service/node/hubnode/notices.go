@@ -21,7 +21,7 @@ var NoticeCommand = op.Op{Use: "notice TEXT", Short: "Show a notice on the stati
 
 type noticeRequest struct {
 	Text  string            `arg:""`
-	Title string            `flag:"title" help:"short title"`
+	Title string            `flag:"title" help:"short title (required)"`
 	By    string            `flag:"by" help:"sender's name, as officers know it"`
 	Until string            `flag:"until" help:"last day on which it is shown, such as 2027-01-31 (default: until it is read)"`
 	To    []journal.Station `flag:"station" help:"{number} of a station; may be repeated (default: all)"`
