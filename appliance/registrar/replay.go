@@ -5,12 +5,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/store"
 )
 
@@ -85,6 +87,7 @@ func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Result, err
 		if len(had) == 0 {
 			renumber(v, cmd.Entries)
 		}
+		cmd.Confirm = slices.DeleteFunc(cmd.Confirm, func(c population.Confirmation) bool { return c.Reason == "" && a.unseenHealth(v, cmd.Entries) })
 		return v.Err()
 	})
 	if err != nil {
@@ -98,6 +101,24 @@ func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Result, err
 		err = a.addMappings(ctx, old, answer.Seqs)
 	}
 	return answer, err
+}
+
+// unseenHealth reports whether a person of es has health entries that the old branch lacked. The
+// confirmations of a health entry, which have no reasons, then lapse: it may repeat one of them.
+func (a *Replayer) unseenHealth(v *register.View, es []population.Entry) bool {
+	replayed := slices.Collect(maps.Values(a.seqs))
+	unseen := func(l population.LiveEntry) bool { return l.Seq > a.common && !slices.Contains(replayed, l.Seq) }
+	for _, e := range es {
+		if amended, ok := e.(population.Amendment); ok {
+			e = amended.By
+		}
+		for _, id := range population.Subjects(e) {
+			if slices.ContainsFunc(timeline.LiveEntries(v, population.TypeHealth, id), unseen) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // sameCommand reports whether the records seqs equal es, apart from newly assigned ids and

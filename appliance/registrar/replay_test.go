@@ -243,27 +243,34 @@ func TestReplaySkipsCollidingKeysAndUsers(t *testing.T) {
 	}
 }
 
-// A health entry stores its confirmations without reasons. They still hold when it is replayed.
-func TestReplayKeepsConfirmationsOfHealthEntries(t *testing.T) {
-	s := newStation(t).withOfficer()
-	wife := s.MustRecord(2, family(s.areaOne(), 1)).IDs[2]
-	common, _ := s.store.Head()
-	c := s.copied()
-	if err := errors.Join(s.store.RaiseLevel(2), c.store.RaiseLevel(2)); err != nil {
-		t.Fatal(err)
-	}
-	for i := range 2 {
-		e := population.PregnancyEnded{Person: wife, Outcome: 2, Date: day(2026, 3, 2+i)}
-		a := c.Submit(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: uint64(i + 1)}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
-		if a.Status != registrar.StatusRecorded || i == 1 && len(a.Findings) == 0 {
-			t.Fatalf("end %d: got %+v, want it recorded, and the second one with a warning", i, a)
+// A health entry stores its confirmations without reasons. They hold when it is replayed, unless the other
+// branch has health entries of that person, which the officer has not seen.
+func TestReplayOfConfirmedHealthEntries(t *testing.T) {
+	for want, inBoth := range map[registrar.Status]bool{registrar.StatusRecorded: false, registrar.StatusAsk: true} {
+		s := newStation(t).withOfficer()
+		wife := s.MustRecord(2, family(s.areaOne(), 1)).IDs[2]
+		common, _ := s.store.Head()
+		c := s.copied()
+		recordEnds := func(at *station, device uint32) {
+			if err := at.store.RaiseLevel(2); err != nil {
+				t.Fatal(err)
+			}
+			for i := 0; i < 2 && (at == c || inBoth); i++ {
+				e := population.PregnancyEnded{Person: wife, Outcome: 2, Date: day(2026, 3, 2+i)}
+				a := at.Submit(2, registrar.Command{Key: registrar.Key{Device: device, Seq: uint64(i + 1)}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
+				if a.Status != registrar.StatusRecorded || i == 1 && len(a.Findings) == 0 {
+					t.Fatalf("end %d: got %+v, want it recorded, and the second one with a warning", i, a)
+				}
+			}
 		}
-	}
-	for round := range 2 {
-		again := s.NewReplayer(common)
-		for i, cmd := range c.commands(common) {
-			if a, err := again.Record(t.Context(), cmd); err != nil || a.Status != registrar.StatusRecorded || a.Repeat != (round == 1) {
-				t.Errorf("round %d, command %d: got %+v, %v; want it recorded once", round, i, a, err)
+		recordEnds(s, 76)
+		recordEnds(c, 77)
+		for round := range 2 {
+			again := s.NewReplayer(common)
+			for i, cmd := range c.commands(common) {
+				if a, err := again.Record(t.Context(), cmd); err != nil || a.Status != want || a.Repeat != (round == 1 && !inBoth) {
+					t.Errorf("in both branches %v, round %d, command %d: got %+v, %v; want %s, and no second record", inBoth, round, i, a, err, want)
+				}
 			}
 		}
 	}
