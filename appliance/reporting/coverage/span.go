@@ -53,11 +53,12 @@ func SpanOf(v *register.View, today population.Date) (Span, error) {
 	return s, v.Err()
 }
 
-// Reported reports whether any of the months [from, to] is closed or has an event.
+// Reported reports whether any of the months [from, to] is closed or has an event, even one that is dated
+// before the opening.
 func Reported(v *register.View, from, to population.Period) (found bool, err error) {
-	o, found := v.Opening(), v.PeriodClosed(from)
-	for per := max(from, o.Period); per <= to && !found && err == nil; per++ {
-		found, err = hasEvent(v, o, per)
+	found = v.PeriodClosed(from)
+	for per := from; per <= to && !found && err == nil; per++ {
+		found, err = hasEvent(v, register.Opening{}, per)
 	}
 	return found, err
 }

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/coverage"
 )
 
 // Cell returns the row's value as spreadsheet text, or "" for a heading or a row whose value is not known.
@@ -38,6 +41,16 @@ func (r Row) Remark() string {
 		parts = append(parts, "chưa rõ "+FormatNumber(r.Unclassified))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// markUnreported sets r.Unreported.
+func (r *Report) markUnreported(v *register.View) error {
+	if r.NoData || slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Carried != 0 }) {
+		return nil
+	}
+	reported, err := coverage.Reported(v, r.From, r.To)
+	r.Unreported = !reported
+	return err
 }
 
 var unreportedNote = Note{"unreported", "Kỳ này chưa chốt và chưa ghi sinh, chết, đến, đi: số 0 nghĩa là chưa ghi.",

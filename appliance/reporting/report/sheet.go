@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/facts"
 )
 
@@ -27,8 +26,7 @@ type Sheet struct {
 	commune sheetPlace
 	signed  []Row // of the month's 01-DSX
 	// The signed monthly reports less their recounts, by formula, for the month and for the year.
-	excess   [2]map[string]int
-	reported bool // the month is closed or has an event
+	excess [2]map[string]int
 }
 
 // A sheetPlace holds the counts of a hamlet or of the commune.
@@ -46,9 +44,6 @@ func ComputeSheet(v *register.View, month population.Period) (s *Sheet, err erro
 	}
 	s = &Sheet{Month: month, excess: [2]map[string]int{nil, {}}}
 	if s.layout, err = sheetLayout(v, month); err != nil {
-		return nil, err
-	}
-	if s.reported, err = coverage.Reported(v, month, month); err != nil {
 		return nil, err
 	}
 	f, err := facts.Of(v)
@@ -71,6 +66,9 @@ func ComputeSheet(v *register.View, month population.Period) (s *Sheet, err erro
 		}
 	}
 	if s.commune, err = c.count(sheetPart{f, nil}, nil, stock); err != nil {
+		return nil, err
+	}
+	if err := s.commune.reports[0].markUnreported(v); err != nil {
 		return nil, err
 	}
 	for p := YearOf(month).From; p <= month; p++ {

@@ -101,7 +101,7 @@ func (s *Sheet) table(lang string, first, end int) SheetTable {
 	if day := s.commune.reports[1].Opened; !day.IsZero() {
 		t.Notes = append(t.Notes, in("Sổ mở ngày "+day.Vi()+".", "The book opened on "+day.String()+"."))
 	}
-	if !s.reported && !s.commune.reports[0].NoData {
+	if s.commune.reports[0].Unreported {
 		t.Notes = append(t.Notes, in(unreportedNote.Vi, unreportedNote.En))
 	}
 	add := func(has bool, l SheetLine, vi, en string) {

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/reporting/coverage"
 )
 
 // A signed report stores each row of its layout as a population.SignedRow with the row's code.
@@ -132,12 +131,10 @@ func Read(v *register.View, o Options) (*Report, error) {
 		return FromSigned(v, k)
 	}
 	r, err := Compute(v, o)
-	if err != nil || r.NoData {
-		return r, err
+	if err != nil {
+		return nil, err
 	}
-	reported, err := coverage.Reported(v, o.From, o.To)
-	r.Unreported = !reported
-	return r, err
+	return r, r.markUnreported(v)
 }
 
 // FromSigned rebuilds a Report from its ReportSigned entry. The result has no Hamlets. An error

@@ -305,3 +305,18 @@ func TestUnreportedMonthsAreMarked(t *testing.T) {
 		})
 	}
 }
+
+func TestCarriedTotalsAreReported(t *testing.T) {
+	b := newBook(t, 1)
+	b.write(openedWith("2026-02-01", member(1, population.RelHead, "Lê Thị Xuân", population.Female, "1990-03-04")),
+		population.TotalsCarried{From: month("2026-01"), To: month("2026-01"), Totals: []population.RowTotal{{Formula: "births", Value: 4}}})
+	b.view(func(v *register.View) {
+		r, err := report.Read(v, report.Options{From: month("2026-01"), To: month("2026-03")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if births := rowByCode(t, r, "1").Value; births != 4 || r.Unreported {
+			t.Errorf("got %d births and unreported %v, want 4 and false", births, r.Unreported)
+		}
+	})
+}
