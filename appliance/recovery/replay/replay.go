@@ -98,7 +98,7 @@ type Replayer struct {
 	Log          *slog.Logger
 	// ReopenSlip is called for each operation that is not replayed. It reports whether the operation
 	// approved a slip, and if so lets the slip be approved again.
-	ReopenSlip func(ctx context.Context, op uint64, begun population.OperationBegun, by uint32) (bool, error)
+	ReopenSlip func(ctx context.Context, op uint64, begun population.OperationBegun, env journal.Envelope) (bool, error)
 
 	adding sync.Mutex // held by Add
 
@@ -250,7 +250,7 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 		env := cmd[0].Envelope
 		begun, begins := cmd[0].Entry.(population.OperationBegun)
 		if begins {
-			if slips[cmd[0].Seq], err = l.ReopenSlip(ctx, cmd[0].Seq, begun, env.Actor); err != nil {
+			if slips[cmd[0].Seq], err = l.ReopenSlip(ctx, cmd[0].Seq, begun, env); err != nil {
 				return err
 			}
 		}

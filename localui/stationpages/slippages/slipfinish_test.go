@@ -139,3 +139,28 @@ func TestSlipShowsTablesInUse(t *testing.T) {
 	shows(b.Get(at+"?bang=11"), "3 5 11")
 	shows(b.Get(at), "3 5")
 }
+
+// After a restore, the book may have an approval of a slip with other rows. The page shows what undoing it would annul.
+func TestSlipShowsAnEarlierApproval(t *testing.T) {
+	var slips *slip.Store
+	w := pagetest.New(t, pagetest.WithSlips, func(_ *pagetest.Station, o *stationpages.Options) { slips = o.Slips }).WithUsers()
+	w.AddFamily()
+	b, at := w.Login("nam"), w.SlipURL()
+	b.Post(at, approval(b.Post(at, birthRow("a")).Is(200))).Is(200)
+	k := slip.Key{Month: population.MonthPeriod(2027, 2), Area: w.AreaID(1)}
+	now, err := slips.Get(k)
+	if err = errors.Join(err, slips.Reopen(k, 2, now.Op())); err != nil {
+		t.Fatal(err)
+	}
+	other := birthRow("b")
+	other.Set("child.name", "Lê Văn Khác")
+	b.Post(at, other).Is(200)
+
+	page := b.Get(at).Is(200).MustContain("Cần so với sổ", "Hủy cả 1 việc của lần duyệt trước")
+	_, listed, _ := strings.Cut(page.Body, `id="trong-so"`)
+	listed, _, _ = strings.Cut(listed, "</section>")
+	if !strings.Contains(listed, "Lê Tuệ Nhi") || strings.Contains(listed, "Lê Văn Khác") {
+		t.Errorf("got the entries %q, want only the birth of Lê Tuệ Nhi", listed)
+	}
+	count(t, page, "đã vào sổ", 0)
+}

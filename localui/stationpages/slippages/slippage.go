@@ -1,6 +1,8 @@
 package slippages
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"net/http"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
@@ -29,11 +32,12 @@ type slipBody struct {
 	Others      string // other users viewing the slip
 	Torn        bool
 	Lost        int
-	Restored    bool         // the book already has the slip, from before a restore
-	Message     string       // why an action failed
-	Proposed    bool         // the input row was filled in from the book, and is not saved
-	Note        string       // reason for returning the slip
-	Approved    localui.Link // the slip that the user approved before this one
+	Restored    bool                // the book already has the slip, from before a restore
+	InBook      []pagekit.EntryLine // what that approval recorded, which may differ from the rows
+	Message     string              // why an action failed
+	Proposed    bool                // the input row was filled in from the book, and is not saved
+	Note        string              // reason for returning the slip
+	Approved    localui.Link        // the slip that the user approved before this one
 	Warnings    []slipWarning
 	Doubts      int    // warnings that approval confirms
 	Wrong       int    // rows that cannot be recorded
@@ -160,8 +164,11 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		b.Area = pagekit.AreaNameOn(v.Localizer, book, a.ID, k.Month.Last())
 		b.By = pagekit.CollaboratorName(book, a.ID, k.Month.Last())
 		b.Others, b.Approved = slipUsers(book, others), s.justApproved(r, v.Localizer, book, k.Month)
-		if b.Restored = b.Open && preview.restored; b.Restored {
-			b.Approve, b.Undo = false, true
+		if b.Restored = b.Open && preview.restored != 0; b.Restored {
+			b.Approve, b.Undo, b.State = false, true, slipState{"warn", v.Text("slip.state.restored")}
+			if b.InBook, err = s.approvedEntries(r.Context(), v, book, preview.restored); err != nil {
+				return err
+			}
 		}
 		b.steps(v.Localizer, book, now)
 		sv := sv.in(book)
@@ -178,6 +185,20 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	b.addWarnings(v.Localizer, slipentry.CountHeldRows(now))
 	return s.Show(w, v, status, "slip", v.Text("slip.of", "area", b.Area, "month", b.Month), b)
+}
+
+// approvedEntries describes the live entries of an approval that the slip does not record, and logs the access.
+func (s *Pages) approvedEntries(ctx context.Context, v *localui.Visit, book *register.View, op uint64) (lines []pagekit.EntryLine, err error) {
+	look := access.List("slip")
+	err = book.OperationSeqs(op, func(seq uint64) bool {
+		if e, live := book.Entry(seq); live && e.Kind() != population.KindOperationEnded {
+			if lines = append(lines, pagekit.DescribeEntry(v.Localizer, book, seq, e, 0)); population.SensitivityClass(e) != 0 {
+				look = access.KindHealth
+			}
+		}
+		return true
+	})
+	return lines, cmp.Or(err, s.LogAccess(ctx, v, look, 0))
 }
 
 func slipUsers(book rules.View, numbers []uint32) string {

@@ -17,8 +17,8 @@ import (
 // cached, so that saving a row reads the register only for that row and the rows linked to it.
 type slipPreview struct {
 	rows     map[rowVersion]previewRow
-	steps    int  // state changes of the slip
-	restored bool // see slipentry.UntrackedOp
+	steps    int    // state changes of the slip
+	restored uint64 // see slipentry.UntrackedOp
 }
 
 type previewRow struct {
@@ -58,7 +58,9 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 		stamp = previewStamp{sv.head, sv.book.Today, string(sv.Lang), sv.communes}
 		was, sv := p.cached(stamp, now.Key), sv.in(v)
 		if is.restored = was.restored; was.rows == nil || was.steps != is.steps {
-			is.restored = now.State() != slip.Approved && slipentry.UntrackedOp(v, now) != 0
+			if is.restored = 0; now.State() != slip.Approved {
+				is.restored = slipentry.UntrackedOp(v, now)
+			}
 		}
 		for _, r := range now.Rows {
 			row, ok := was.rows[versionOf(now, r)]

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
@@ -18,9 +19,15 @@ import (
 )
 
 // TestBranchSlipIsReopenedAfterRejoin approves a slip on a restored station before it rejoins.
-// The slip must not count as recorded afterwards.
+// The slip must not count as recorded afterwards, even if the lost PC approved other rows of it under the
+// same record number.
 func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
-	ctx, root := t.Context(), t.TempDir()
+	t.Run("on one PC", func(t *testing.T) { testBranchSlip(t, false) })
+	t.Run("on both", func(t *testing.T) { testBranchSlip(t, true) })
+}
+
+func testBranchSlip(t *testing.T, onBoth bool) {
+	ctx, root, later := t.Context(), t.TempDir(), time.Duration(0)
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
@@ -28,7 +35,8 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 		}
 	}
 	open := func(dir string) (*Node, slipentry.Approver) {
-		n, err := Open(ctx, dir, cliout.NewLogger(t.Output(), 0), nil)
+		ahead := later
+		n, err := Open(ctx, dir, cliout.NewLogger(t.Output(), 0), func(o *appliance.Options) { o.Now = func() time.Time { return time.Now().Add(ahead) } })
 		must(nil, err)
 		slips, err := n.slips()
 		must(nil, err)
@@ -38,9 +46,19 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 	settings := config.Station{Key: o.KeyFile, Listen: "127.0.0.1:0", Reserve: 1}
 	must(config.InitStation(filepath.Join(root, "lost"), settings, 8, 8, "23764"))
 	area := population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Làng Dút", Date: population.DateOf(time.Now().AddDate(0, -4, 0))}
-	lost, _ := open(filepath.Join(root, "lost"))
+	k := slip.Key{Month: population.PeriodOf(area.Date).Next(), Area: population.NewID(8, 1)}
+	approve := func(desk slipentry.Approver, name string) {
+		must(desk.Slips.Put(k, 1, slip.Row{Ref: "1", Table: 4, Values: map[string][]string{"ho": {"1"}, "date": {"9"},
+			"member.name": {name}, "member.sex": {"male"}, "member.relation": {"1"}, "member.born": {"1990"}, "member.marital": {"1"}}}))
+		must(desk.Slips.SetState(k, 1, slip.HandedIn, ""))
+		must(desk.Approve(ctx, 1, k, "đã hỏi"))
+	}
+	lost, desk := open(filepath.Join(root, "lost"))
 	must(nil, errors.Join(lost.RecordConfirmed(ctx, population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead}), lost.RecordConfirmed(ctx, area)))
 	must(lost.Store().Backup(ctx, filepath.Join(root, "stick")))
+	if onBoth {
+		approve(desk, "Đỗ Văn Cũ")
+	}
 	area.Number = 2
 	must(nil, lost.RecordConfirmed(ctx, area))
 	must(lost.Store().Backup(ctx, filepath.Join(root, "hub")))
@@ -48,12 +66,9 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 
 	must(store.Restore(ctx, filepath.Join(root, "stick"), o))
 	must(nil, config.Write(o.Dir, config.File{Station: &settings}))
+	later = time.Hour
 	n, desk := open(o.Dir)
-	k := slip.Key{Month: population.PeriodOf(area.Date).Next(), Area: population.NewID(8, 1)}
-	must(desk.Slips.Put(k, 1, slip.Row{Ref: "1", Table: 4, Values: map[string][]string{"ho": {"1"}, "date": {"9"},
-		"member.name": {"Lê Văn Mới"}, "member.sex": {"male"}, "member.relation": {"1"}, "member.born": {"1990"}, "member.marital": {"1"}}}))
-	must(desk.Slips.SetState(k, 1, slip.HandedIn, ""))
-	must(desk.Approve(ctx, 1, k, "đã hỏi"))
+	approve(desk, "Lê Văn Mới")
 	must(nil, errors.Join(n.Close(), replay.PrepareRejoin(o)))
 	hub, err := store.OpenBackupFrom(o.FS, filepath.Join(root, "hub"), o)
 	must(nil, err)
@@ -70,7 +85,14 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 		if got := n.healthRecord().Warnings; !slices.Contains(got, "left") {
 			t.Errorf("got health warnings %q, want one for the leftover", got)
 		}
-		must(desk.Approve(ctx, 1, k, "đã hỏi"))
+		_, err := desk.Approve(ctx, 1, k, "đã hỏi")
+		if onBoth {
+			if !errors.Is(err, slipentry.ErrAlreadyRecorded) {
+				t.Errorf("got %v, want the second approval refused", err)
+			}
+			break
+		}
+		must(nil, err)
 	}
 	must(nil, n.View(ctx, func(v *register.View) error {
 		if homes := v.HouseholdsOf(k.Area); len(homes) != 1 || len(v.Members(homes[0].ID)) != 1 {

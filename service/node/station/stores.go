@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/reporting/savedquery"
@@ -67,7 +68,7 @@ func (n *Node) onMail(newest uint64) {
 
 func (n *Node) newReplayer() *replay.Replayer {
 	return &replay.Replayer{Station: n.Station, Dir: n.Dir, KeyFile: n.Config.Key, Log: n.log.For("station", n.Dir),
-		ReopenSlip: func(ctx context.Context, op uint64, begun population.OperationBegun, by uint32) (bool, error) {
+		ReopenSlip: func(ctx context.Context, op uint64, begun population.OperationBegun, env journal.Envelope) (bool, error) {
 			if begun.What != slipentry.Operation {
 				return false, nil
 			}
@@ -75,7 +76,7 @@ func (n *Node) newReplayer() *replay.Replayer {
 			if err != nil {
 				return true, err
 			}
-			return true, slipentry.Approver{View: n.View, Slips: slips}.Reopen(ctx, op, begun, by)
+			return true, slipentry.Approver{View: n.View, Slips: slips}.Reopen(ctx, op, begun, env)
 		}}
 }
 
