@@ -151,6 +151,10 @@ type State struct {
 	Summaries []byte `json:"summaries,omitempty"` // Options.SummaryState
 	Health    []byte `json:"health,omitempty"`    // the checksum of the station's health record; nil from an older district
 
+	// Committed is the hub's last record as far as the district knows, if it is after the station's cursor.
+	Committed     journal.Seq     `json:"committed,omitempty"`
+	CommittedHash link.HashPrefix `json:"committed_hash,omitzero"` // of the chain at Committed
+
 	Partial Partial `json:"partial,omitzero"`
 	Full    bool    `json:"full,omitempty"` // the district takes no files at the moment
 

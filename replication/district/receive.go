@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/identity"
+	"tramxa/replication/link"
 )
 
 const (
@@ -94,6 +95,9 @@ func (s *Server) stateFor(v visitor, acked journal.Seq) State {
 	s.noteContact(v.Station)
 	if v.listed {
 		st.Health = s.state.Health[v.Station].Receipt()
+		if m := findMark(s.state.Marks, v.Station); m.Seq > acked {
+			st.Committed, st.CommittedHash = m.Seq, link.HashPrefixOf(m.Hash)
+		}
 	}
 	q := s.spool.find(v.Station, v.install)
 	if q == nil {
