@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -18,6 +19,7 @@ import (
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -60,8 +62,16 @@ func TestHomeFitsOneScreen(t *testing.T) {
 			t.Errorf("%s, %s: got a width of %s px on a phone, want 360", state, login, got)
 		}
 	}
-	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, func(_ *pagetest.Station, o *stationpages.Options) {
+	var restored atomic.Bool
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Maintenance.Backups = func() backups.Status { return backups.Status{} }
+		o.Status = func() pagekit.Status {
+			st := w.Status()
+			if restored.Load() {
+				st.Line, st.Stopped, st.Left = pagekit.LineStopped, pagekit.StoppedCopy, 3
+			}
+			return st
+		}
 	}).WithUsers().Finalize()
 	head := w.Login("huong")
 	w.AddAccount("nam")
@@ -81,6 +91,8 @@ func TestHomeFitsOneScreen(t *testing.T) {
 	}
 	head.SignReport("2027-02").Is(http.StatusOK)
 	check(w, "signed", "nam")
+	restored.Store(true)
+	check(w, "restored", "nam")
 
 	w = pagetest.New(t, pagetest.WithSlips, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, stubPractice{} }).WithUsers()
 	w.AddFamily()

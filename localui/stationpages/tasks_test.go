@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -96,4 +97,42 @@ func TestSlipDoesNotFinishTheHealthStep(t *testing.T) {
 	b.Post(at, pagetest.SlipRow("7", "a", "ho", "1", "nguoi", "2", "method", "1", "date", "6", "du", "1")).Is(http.StatusOK)
 	b.ApproveSlip(at).MustContain("Đã duyệt")
 	hasSteps(b, "health=open next")
+}
+
+func TestIncompleteBookWarnsBeforeSigning(t *testing.T) {
+	var sync atomic.Pointer[pagekit.Status]
+	sync.Store(new(pagekit.Status))
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Status = func() pagekit.Status {
+			st, s := w.Status(), sync.Load()
+			st.Line, st.Stopped, st.Left, st.Rebuilt, st.District = s.Line, s.Stopped, s.Left, s.Rebuilt, s.District
+			return st
+		}
+	}).WithUsers()
+	w.AddFamily()
+	b := w.Login("nam")
+	const signing, behind, refused = "/thang/khoa?ky=2027-01", `"/trang-thai">⚠ Sổ thiếu bản ghi`, `"/trang-thai">⚠ Sổ có thể còn thiếu`
+	stopped := func(why string) pagekit.Status { return pagekit.Status{Line: pagekit.LineStopped, Stopped: why} }
+	for _, st := range []pagekit.Status{{Line: pagekit.LineWaiting}, stopped(pagekit.StoppedForgotten)} {
+		sync.Store(&st)
+		b.Get(signing).MustContain("Không có gì vướng")
+	}
+	for _, c := range []struct {
+		status pagekit.Status
+		want   string
+	}{
+		{stopped(pagekit.StoppedBehind), behind},
+		{pagekit.Status{District: pagekit.District{Behind: true}}, behind},
+		{stopped(pagekit.StoppedCopy), refused},
+		{pagekit.Status{Rebuilt: i18n.Text{Vi: "Máy này vừa dựng lại."}}, refused},
+		{stopped(pagekit.StoppedReplaced), `"/trang-thai">⚠ Tỉnh đã thay máy này`},
+		{stopped(pagekit.StoppedClosed), `"/trang-thai">⚠ Tỉnh không nhận dữ liệu`},
+		{pagekit.Status{Left: 2}, `"/ghi-lai">⚠ 2 việc chưa vào sổ`},
+	} {
+		sync.Store(&c.status)
+		b.Get(signing).MustContain(c.want)
+		hasSteps(b, "checks=open").MustContain(c.want)
+	}
+	b.SignReport("2027-01").Is(http.StatusOK)
+	b.Get("/thang?ky=2027-01").MustContain("✓ đã ký")
 }

@@ -187,7 +187,7 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 	checks := taskStep{Name: "checks", Href: "/thang/khoa?ky=" + month.String(), State: pagekit.StepOpen}
 	sign := taskStep{Name: "sign", Href: checks.Href, State: pagekit.StepOpen}
 	// These lines can make a month's report wrong and need no scan of the book.
-	doubts, err := pagekit.CollectTodos(v, book, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.UnnamedTodos,
+	doubts, err := pagekit.CollectTodos(v, book, s.IncompleteTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.UnnamedTodos,
 		s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.VisitorTodos)
 	if err != nil {
 		return nil, err

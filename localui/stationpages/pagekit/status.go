@@ -53,6 +53,7 @@ type District struct {
 	Held    uint64    `json:"-"`                 // last record that the district had at the last contact
 	Contact time.Time `json:"contact,omitzero"`  // the last contact
 	CutOff  time.Time `json:"cut_off,omitzero"`  // since when the district cannot reach the hub
+	Behind  bool      `json:"behind,omitempty"`  // it has reported that the hub has records that the station lacks
 	Problem string    `json:"problem,omitempty"` // one of the District… problems
 	Error   string    `json:"error,omitempty"`   // the error behind Problem
 }
