@@ -318,7 +318,8 @@ func (s *a0Source) changes(id population.ID, people []*population.Person) []popu
 	begin := population.PeriodOf(population.Date{Year: uint16(s.first), Month: 1})
 	list = slices.DeleteFunc(list, func(l population.LiveEntry) bool {
 		k := l.Entry.Kind()
-		return k == population.KindHouseholdOpened || k == population.KindPersonRegistered || l.Entry.Counted() < begin || review.IsReviewEntry(s.book, l)
+		return k == population.KindHouseholdOpened || k == population.KindPersonRegistered || l.Entry.Counted() < begin || review.IsReviewEntry(s.book, l) ||
+			pagekit.MarksDistinct(s.book, l.Seq, l.Entry)
 	})
 	smallsort.Func(list, func(a, b population.LiveEntry) int { return cmp.Compare(a.Seq, b.Seq) })
 	return slices.CompactFunc(list, func(a, b population.LiveEntry) bool { return a.Seq == b.Seq })

@@ -109,6 +109,28 @@ func TestMergeShowsInheritedValues(t *testing.T) {
 	})
 }
 
+func TestDistinctPersonsAreNotShownAsMerged(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	w.OpenHousehold(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)),
+		pagetest.Member("Nguyen Thị Chi", population.RelOther, population.Female, pagetest.Day(2012, 7, 4)))
+	b := w.Login("nam")
+	check := func(want string, merges int) {
+		t.Helper()
+		for _, path := range []string{"/vua-ghi", "/ho/" + ids[0].String(), "/nguoi/" + ids[3].String()} {
+			body := b.Get(path).MustContain("<b>"+want+"</b>", "Nguyễn Thị Chi", "Nguyen Thị Chi").Body
+			if got := strings.Count(body, "<b>Gộp hai") + strings.Count(body, "+ Bỏ gộp") + strings.Count(body, "+ Xác nhận"); got != merges {
+				t.Errorf("%s: got %d lines about a merge, want %d", path, got, merges)
+			}
+		}
+	}
+	page := answerDuplicate(b, b.Get(doubles), "hai").Is(http.StatusOK)
+	check("Xác nhận hai người khác nhau", 0)
+	page = answerDuplicate(b, page, "rut").Is(http.StatusOK)
+	answerDuplicate(b, page, "mot").Is(http.StatusOK)
+	check("Gộp hai bản ghi của một người", 1)
+}
+
 // Less sure pairs have their own list, where they can be answered. The home page does not count them.
 func TestLessSurePairsAreListedApart(t *testing.T) {
 	w := pagetest.New(t).WithUsers()

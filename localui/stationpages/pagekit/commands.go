@@ -33,7 +33,8 @@ func commandLine(w localui.Localizer, v *register.View, act []uint64, lead uint6
 			dead = max(dead, q.AnnulledBy)
 		}
 		private := population.SensitivityClass(q.Entry) > population.SensitivityClass(p.Entry) // health entries of a merge appear only in part II
-		if seq != lead && slices.Contains(with, seq) && !private {
+		reversal := q.Entry.Kind() == population.KindSamePersonUndone && MarksDistinct(v, seq, q.Entry)
+		if seq != lead && slices.Contains(with, seq) && !private && !reversal {
 			part := DescribeHistoryEntry(w, v, q, about)
 			part.Apart = q.Live() != p.Live()
 			l.Parts = append(l.Parts, part)
@@ -52,7 +53,29 @@ func DescribeHistoryEntry(w localui.Localizer, v *register.View, p register.Hist
 	l := DescribeEntry(w, v, p.Seq, p.Entry, about)
 	l.Amended, l.Annulled = p.AmendedBy, p.AnnulledBy
 	l.CanAmend = l.CanAmend && p.Live()
+	if MarksDistinct(v, p.Seq, p.Entry) {
+		l.Kind, l.Text, l.CanAmend = w.Text("entry.distinct"), "", false
+	}
 	return l
+}
+
+// MarksDistinct reports whether e, the entry at seq, is part of the answer that two persons are different.
+// That answer is stored as a merge and its reversal in one command.
+func MarksDistinct(v *register.View, seq uint64, e population.Entry) bool {
+	var counterpart population.Kind
+	switch e.(type) {
+	case population.SamePerson:
+		counterpart = population.KindSamePersonUndone
+	case population.SamePersonUndone:
+		counterpart = population.KindSamePerson
+	default:
+		return false
+	}
+	pair := func(e population.Entry) []population.ID { return slices.Sorted(slices.Values(population.Subjects(e))) }
+	return slices.ContainsFunc(v.CommandSeqs(seq), func(n uint64) bool {
+		other := v.OriginalEntry(n)
+		return other != nil && other.Kind() == counterpart && slices.Equal(pair(other), pair(e))
+	})
 }
 
 // DescribeCommand returns the line for the command that wrote entry seq, with all its entries.
