@@ -107,7 +107,7 @@ func TestRowTypedTwiceWarnsBeforeApproval(t *testing.T) {
 		table, want string
 		cells       []string
 	}{
-		{"1", "Lê Tuệ Nhi, trên phiếu này", []string{"nguoi", "2", "child.name", "Lê Tuệ Nhi", "child.sex", "female", "child.born", "13"}},
+		{"1", "Trùng với Lê Tuệ Nhi trên phiếu này", []string{"nguoi", "2", "child.name", "Lê Tuệ Nhi", "child.sex", "female", "child.born", "13"}},
 		{"1", "Giống hệt một dòng", []string{"child.name", "Trai", "child.sex", "male", "child.born", "2", "nguoi", "Ksor H'Lan"}},
 		{"3", "1 dòng còn lỗi", []string{"nguoi", "3", "date", "7"}},
 	} {

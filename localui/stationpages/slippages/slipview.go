@@ -179,8 +179,12 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 		})
 		fv := pagekit.DescribeFinding(sv.Localizer, sv.view, f, j.ColumnOf(f.Field), home, sv.book.Today)
 		fv.Ways = nil // the slip has its own tables for these
-		if len(onSlip) > 0 {
-			fv.Text += " → " + sv.Text("slip.on_slip", "who", strings.Join(onSlip, ", "))
+		switch who := strings.Join(onSlip, ", "); {
+		case who == "":
+		case len(f.About) == 0 && (f.Rule == "X01" || f.Rule == "X02"): // their texts say that the namesake is in the book
+			fv.Text = sv.Text("slip.same_on_slip", "who", who)
+		default:
+			fv.Text += " → " + sv.Text("slip.on_slip", "who", who)
 		}
 		out = append(out, rowNote{fv.Level(), fv})
 	}
