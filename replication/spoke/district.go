@@ -56,6 +56,7 @@ type DistrictLink struct {
 	refused   error // the hub's refusal in the last response
 	heldBack  bool  // a refusal has kept records from being sent, so they do not wait for the schedule
 	askAgain  bool  // the last reply had something, so the hub may have more
+	askedList bool  // the hub's file list has been requested since the last refusal
 
 	mu     sync.Mutex
 	status DistrictStatus
@@ -74,6 +75,7 @@ type districtState struct {
 	Asked          time.Time `json:"asked,omitzero"`     // when the hub was last polled through it
 	Requests       uint64    `json:"requests,omitempty"` // digest of the requests in the last extras file
 	Files          time.Time `json:"files,omitzero"`     // when station files were last included
+	Listed         []byte    `json:"listed,omitempty"`   // the installation that has received the hub's file list
 	CircularMisses int       `json:"circular_misses,omitempty"`
 }
 

@@ -67,24 +67,30 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 	if found, err := d.findLost(ctx, st); found || err != nil {
 		return err
 	}
-	var records, extras bool
+	var records, extras, files bool
 	if v.inUse {
 		if refused == nil {
 			records, err = d.sendRecords(ctx, st, v.all || d.heldBack)
 			d.heldBack = d.heldBack && err != nil
 		}
+		if refused == nil && err == nil {
+			var failed error
+			if files, failed = d.relayFiles(ctx, st); failed != nil && ctx.Err() == nil { // the next contact retries
+				d.s.o.Log.Warn("cannot fetch files through the district", "error", failed)
+			}
+		}
 		if err == nil {
 			extras, err = d.sendExtras(ctx, st, v.forced)
 		}
 	}
-	expects := records || extras || slices.ContainsFunc(st.Files, func(f district.File) bool { return f.Refused == "" })
+	expects := records || extras || files || slices.ContainsFunc(st.Files, func(f district.File) bool { return f.Refused == "" })
 	if v.forced {
 		d.urgent = time.Now().Add(urgentFor)
 	}
 	if err == nil && expects && (records || extras || v.forced) && time.Now().Before(d.urgent) {
 		err = d.o.Client.Hurry(ctx)
 	}
-	if records || extras || v.forced {
+	if records || extras || files || v.forced {
 		d.followUps = 0
 	}
 	if d.followUp = (time.Time{}); expects {
@@ -270,13 +276,16 @@ func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced
 		digest ^= courier.Request{Data: offer}.ID()
 	}
 	at := d.askAt(now)
+	// A restored station may have nothing to send, and learns only from the list what it lacks.
+	needsList := o.Files != nil && !d.c.listed()
+	listDue := needsList && !d.askedList && d.refused == nil
 	poll := forced || d.askAgain || !at.IsZero() && !at.After(now)
 	if !poll && (digest == 0 || digest == v.Requests) {
 		return false, nil
 	}
 	d.asked = now
 	replaces := slices.ContainsFunc(st.Files, district.File.IsExtras)
-	filesDue := forced || now.Sub(v.Files).Abs() >= districtFileInterval
+	filesDue := forced || listDue || now.Sub(v.Files).Abs() >= districtFileInterval
 	if replaces && digest == v.Requests && !filesDue && !d.askAgain { // the waiting file will do
 		d.save(func(v *districtState) { v.Asked = now })
 		return false, nil
@@ -291,7 +300,7 @@ func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced
 		})
 		if err != nil {
 			o.Log.Warn("cannot export the station's files", "error", err)
-		} else if len(files) > 1 { // the last one only asks for the hub's list
+		} else if len(files) > 1 || needsList { // the last one only asks for the hub's list
 			chunks = append(chunks, files...)
 		}
 	}
@@ -306,7 +315,7 @@ func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced
 	if err != nil {
 		return false, err
 	}
-	d.askAgain = false
+	d.askAgain, d.askedList = false, d.refused == nil
 	d.save(func(v *districtState) {
 		if v.Asked, v.Requests = now, digest; filesDue {
 			v.Files = now

@@ -1,13 +1,16 @@
 package spoke
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/courier"
+	"tramxa/replication/district"
 	"tramxa/replication/link"
 	"tramxa/replication/stationfiles"
 )
@@ -23,6 +26,8 @@ type FileReplicator interface {
 	Exchange(ctx context.Context, call FileCaller, yield func() bool) (more bool, err error)
 	ExportForCourier(ctx context.Context, limit int, metered bool, put func([]byte) error) error
 	ImportFromCourier(replies [][]byte) error
+	NeedsLink(context.Context) bool
+	Flush() <-chan struct{}
 }
 
 // maxFileTime is how long a file exchange may delay new records.
@@ -80,11 +85,47 @@ func (c *Courier) readFiles(w link.Welcome, pieces []courier.Chunk, again bool) 
 	switch {
 	case c.s.o.Files == nil || c.s.before(time.Unix(w.HubTime, 0), c.s.o.State.get().Lost):
 	case len(replies) > 0:
-		return c.s.o.Files.ImportFromCourier(replies)
+		if err := c.s.o.Files.ImportFromCourier(replies); err != nil {
+			return err
+		}
+		if c.relayed && !c.listed() {
+			c.s.save(func(v *stateFile) { v.District.Listed = c.s.o.Install[:] })
+		}
 	case again:
 		c.s.o.Files.SetHubDigest(0, false)
 	}
 	return nil
+}
+
+// listed reports whether this installation has received the hub's file list through its district.
+func (c *Courier) listed() bool {
+	return bytes.Equal(c.s.o.State.get().District.Listed, c.s.o.Install[:])
+}
+
+// relayFiles exchanges files over a link that the district passes on, if courier files cannot do the work.
+// The link is not read-only, because the hub must store the version that loses a conflict. It carries no
+// records. more is true if the exchange stopped early.
+func (d *DistrictLink) relayFiles(ctx context.Context, st district.State) (more bool, err error) {
+	s := d.c.s
+	// The response to a waiting extras file could bring a file list from before the exchange.
+	waits := slices.ContainsFunc(st.Files, func(f district.File) bool { return f.IsExtras() && f.Refused == "" })
+	if s.o.Files == nil || waits || !st.Relays || !st.CutOff.IsZero() || !s.o.Files.NeedsLink(ctx) {
+		return false, nil
+	}
+	hello, err := s.hello()
+	if err != nil {
+		return false, err
+	}
+	via := &Spoke{o: Options{Dialer: d.HubDialer(), Addresses: []string{district.AnyNode}}}
+	conn, err := via.dial(ctx, hello)
+	if err != nil {
+		return false, err
+	}
+	defer conn.Close()
+	s.o.Files.SetHubDigest(conn.Welcome().FileDigest())
+	s.o.Files.Flush() // a metered station does not wait for its daily contact
+	more, _, err = s.exchangeFiles(ctx, conn)
+	return more, err
 }
 
 // Files calls fn with a function that reads the station's files at the hub over read-only

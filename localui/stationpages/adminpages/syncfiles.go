@@ -5,8 +5,10 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
+	"path"
 	"slices"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
@@ -91,11 +93,21 @@ func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error)
 					card.More++
 					continue
 				}
+				key := state.key
+				switch {
+				case it.Differs:
+					key = "files.differs"
+				case it.Metered:
+					key = "files.at_hub_large"
+				}
 				l := fileLine{Title: v.Text("files.unnamed"), Class: state.class,
-					State: v.Text(state.key, "kb", v.Num(int(it.Size>>10)+1), "quota", v.Size(stationfiles.Quota), "large", v.Size(stationfiles.LargeQuota))}
+					State: v.Text(key, "kb", v.Num(int(it.Size>>10)+1), "quota", v.Size(stationfiles.Quota), "large", v.Size(stationfiles.LargeQuota))}
 				if k := inventory.KindOf(it.Name); k != nil {
 					named := s.damagedLine(v, book, inventory.Problem{Name: it.Name, Kind: k.ID})
 					l.Title, l.Href = named.Title, named.Href
+					if id, ok := slip.ParseName(path.Base(it.Name)); ok && k.ID == inventory.Slip && it.State == mirror.Aside {
+						l.Href = pagekit.SlipURL(id)
+					}
 				}
 				if pagekit.MayWrite(v.User) {
 					l.Key, l.CanUse = it.Key, it.State == mirror.Aside

@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"tramxa/replication/stationfiles"
@@ -31,6 +32,16 @@ func (m *Mirror) ExportForCourier(ctx context.Context, limit int, metered bool, 
 		return err
 	}
 	return put(stationfiles.Request{Op: stationfiles.OpList}.Marshal())
+}
+
+// NeedsLink reports whether Exchange has work that courier files cannot do, because it needs a download:
+// fetching a file, comparing two versions, or switching to a set-aside one.
+func (m *Mirror) NeedsLink(ctx context.Context) bool {
+	st, _ := m.Status(ctx, true) // ExportForCourier reports the error
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return !m.refused && (m.stale || m.skipped || len(m.revert) > 0 ||
+		slices.ContainsFunc(st.Items, func(it Item) bool { return it.ready && (it.State == AtHub || it.Differs) }))
 }
 
 // ImportFromCourier reads the hub's file list from the encoded replies in a courier response. An outdated

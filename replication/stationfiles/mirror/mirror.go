@@ -100,6 +100,7 @@ type Mirror struct {
 	refused           bool            // the last welcome offered no storage for files
 	hubDigest         uint32          // of the last welcome
 	stale             bool            // the records disagree with the hub
+	skipped           bool            // a courier file omitted a file that must be compared with the hub's copy
 	flushes           []chan struct{} // closed when an exchange is complete
 	revert            []string        // set-aside versions to put back in use
 	since             time.Time       // of the oldest unsent change to a file
@@ -298,7 +299,7 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if run {
-		m.exchanged, m.since, m.logSince, m.stale = now, time.Time{}, time.Time{}, false
+		m.exchanged, m.since, m.logSince, m.stale, m.skipped = now, time.Time{}, time.Time{}, false, false
 	}
 	for _, done := range m.flushes[:flushes] {
 		close(done)

@@ -183,10 +183,13 @@ func (r *round) reconcile(ctx context.Context, f localFile) error {
 	switch {
 	case hub.Version == 0, known && (extends || !f.AppendOnly):
 		return r.send(ctx, f, content, rec.inSync() && extends)
-	case r.call == nil: // a courier cannot fetch the hub's copy
-		return nil
 	case r.metered && hub.Size > largeSize:
 		r.hold(f.id, f.Stamp, Large)
+		return nil
+	case r.call == nil: // a courier cannot fetch the hub's copy
+		r.mu.Lock()
+		r.skipped = true
+		r.mu.Unlock()
 		return nil
 	}
 	return r.merge(ctx, f, content)

@@ -38,6 +38,11 @@ type record struct {
 // inSync reports whether the hub still holds the last version that it had in common with the station.
 func (r record) inSync() bool { return r.hub.Exists() && r.hub.Tag == r.base.tag }
 
+// hubChanged reports whether the hub holds a version that may have changes that the station lacks.
+func (r record) hubChanged() bool {
+	return r.hub.Version > 0 && !r.inSync() && r.hub.Version >= r.base.number
+}
+
 // stored reports whether the hub holds the current content of f.
 func (r record) stored(f File) bool { return r.inSync() && r.base.stamp == f.Stamp }
 

@@ -30,6 +30,10 @@ type Item struct {
 	State State  `json:"state"`
 	Size  int64  `json:"size,omitempty"`
 	Key   string `json:"key,omitempty"` // of a lost or set-aside file, for Mirror.ResolveConflict
+	// Differs means that a waiting file must first be compared with another version at the hub.
+	Differs bool `json:"differs,omitempty"`
+	// Metered means that a file at the hub is too large to fetch over the metered connection.
+	Metered bool `json:"metered,omitempty"`
 
 	ready bool // an exchange would make progress
 }
@@ -156,6 +160,7 @@ func (m *Mirror) Status(ctx context.Context, withLog bool) (Status, error) {
 		case f.Large && metered:
 			it.State, it.ready = Large, !r.hub.Exists() // its placeholder is sent
 		}
+		it.Differs = it.State == Waiting && r.hubChanged()
 		st.Items = append(st.Items, it)
 	}
 	for id, r := range m.records {
@@ -170,7 +175,8 @@ func (m *Mirror) Status(ctx context.Context, withLog bool) (Status, error) {
 			it.Name, it.Key, it.State = asideOf(r.name), r.name, Aside
 		case r.fetchable():
 			_, active := m.held(id, "", metered)
-			it.State, it.ready = AtHub, !active && !(metered && r.hub.Size > largeSize)
+			it.Metered = metered && r.hub.Size > largeSize
+			it.State, it.ready = AtHub, !active && !it.Metered
 			// A file created under this name before the fetch does not descend from the hub's.
 			r.base = version{}
 			m.records[id] = r

@@ -100,7 +100,13 @@ func (f stationFiles) Resolve(key string, use bool) error {
 	if err != nil {
 		return err
 	}
-	return m.ResolveConflict(key, use)
+	if err := m.ResolveConflict(key, use); err != nil {
+		return err
+	}
+	if l := f.u.conn.district.current(); use && l != nil && f.u.hubDown() {
+		l.SyncNow()
+	}
+	return nil
 }
 
 // flushFiles starts uploading pending files to the hub. The returned channel is closed afterwards.
