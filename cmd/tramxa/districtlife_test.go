@@ -340,6 +340,30 @@ func TestRestoredBehindDistrict(t *testing.T) {
 	w.checkAgreement("third", 5)
 }
 
+// A district that is cut off from the hub tells a restored station that its book is incomplete.
+func TestRestoredBehindCutOffDistrict(t *testing.T) {
+	t.Parallel()
+	w := newRemoteProvince(t, "")
+	code := w.join("old")
+	w.importMen("old", "Lò Văn An")
+	area := w.addArea("old", "")
+	w.settle("old")
+	w.do("", "backup usb --dir old")
+	w.addMan("old", area, 2, "Vi Văn Bình")
+	w.settle("old")
+	w.do("", "district sync --dir district")
+	w.hub.kill()
+	w.try("district sync --dir district")
+	w.do(code, "restore usb --code --dir new")
+	w.do(relayPassword, "station user reset lan --dir new")
+	w.addMan("new", area, 3, "Hà Văn Chung") // the journal is as long as the hub's, but differs
+	browser, kill := w.serve("new")
+	defer kill()
+	for path, want := range map[string]string{"/": "Sổ thiếu bản ghi", "/thang/khoa?ky=2026-03": "Sổ thiếu bản ghi", "/trang-thai": "Tỉnh có những bản ghi mà máy này chưa có"} {
+		waitUntil(t, "a warning at "+path, func() bool { return strings.Contains(browser.get(path), want) })
+	}
+}
+
 // TestAskingThroughDistrict finalizes a station that never reaches the hub, gives it the hub's new address,
 // and lets it ask about a person who has moved.
 func TestAskingThroughDistrict(t *testing.T) {

@@ -93,6 +93,7 @@ type DistrictStatus struct {
 	Expects  bool      // a response is expected soon
 	Err      error     // of the last contact
 	Refused  error     // why the hub does not accept the station's files
+	Behind   bool      // the district knows that the hub has records that the station lacks
 
 	Relays  bool // it passes connections on to the hub; known after a contact
 	Metered bool // its uplink is paid by the byte
@@ -163,7 +164,7 @@ func (d *DistrictLink) Status() DistrictStatus {
 	d.mu.Unlock()
 	st.Name, st.Held, st.Contact, st.CutOff = v.Name, v.Held, v.Contact, v.CutOff
 	if st.InUse = d.o.HubDown(); !st.InUse {
-		st.Refused = nil // the direct link knows better
+		st.Refused, st.Behind = nil, false // the direct link knows better
 	}
 	return st
 }

@@ -52,8 +52,9 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 			v.Asked = time.Time{}
 		}
 	})
+	behind := st.Committed > l.Acked() && !bytes.Equal(shortHash(l, st.Committed), st.CommittedHash[:])
 	d.set(func(s *DistrictStatus) {
-		s.Relays, s.Metered = st.Relays, st.Metered
+		s.Relays, s.Metered, s.Behind = st.Relays, st.Metered, behind
 		if s.Refused = refused; refused == nil && st.Refused != "" && st.Refused != district.Gap {
 			s.Refused = st.Refused.Err()
 		}

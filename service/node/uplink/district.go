@@ -205,8 +205,11 @@ func (u *Uplink) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.
 		st = l.Status()
 	}
 	d := pagekit.District{Address: a.Address, Name: cmp.Or(st.Name, a.Name), Setting: setting, InUse: st.InUse, Held: uint64(st.Held), Contact: st.Contact, CutOff: st.CutOff}
+	d.Behind = st.Behind || isBehind(st.Refused)
 	err := cmp.Or(st.Err, st.Refused)
 	switch {
+	case err == nil && d.Behind && !d.CutOff.IsZero(): // the hub cannot respond
+		d.Problem, err = pagekit.DistrictBehind, spoke.ErrRewound
 	case err == nil:
 		return d, st
 	case errors.Is(err, district.ErrUntrusted), errors.As(err, new(tls.RecordHeaderError)):
