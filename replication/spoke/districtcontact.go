@@ -280,7 +280,7 @@ func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced
 	// A restored station may have nothing to send, and learns only from the list what it lacks.
 	needsList := o.Files != nil && !d.c.listed()
 	listDue := needsList && !d.askedList && d.refused == nil
-	poll := forced || d.askAgain || !at.IsZero() && !at.After(now)
+	poll := forced || listDue || d.askAgain || !at.IsZero() && !at.After(now)
 	if !poll && (digest == 0 || digest == v.Requests) {
 		return false, nil
 	}
