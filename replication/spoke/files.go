@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/courier"
@@ -34,8 +35,8 @@ type FileReplicator interface {
 const maxFileTime = 30 * time.Second
 
 // exchangeFiles replicates the station's files over conn. more is true if it stopped early to let
-// records through. progress is true if an upload or download completed.
-func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn) (more, progress bool, err error) {
+// the records after sent through. progress is true if an upload or download completed.
+func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn, sent journal.Seq) (more, progress bool, err error) {
 	if s.o.Files == nil {
 		return false, false, nil
 	}
@@ -47,7 +48,7 @@ func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn) (more, progr
 	}
 	more, err = s.o.Files.Exchange(ctx, call, func() bool {
 		head, _ := s.lanes[0].Head()
-		return head > s.lanes[0].done && time.Since(start) > maxFileTime
+		return head > sent && time.Since(start) > maxFileTime
 	})
 	return more, progress, err
 }
@@ -123,8 +124,9 @@ func (d *DistrictLink) relayFiles(ctx context.Context, st district.State) (more 
 	}
 	defer conn.Close()
 	s.o.Files.SetHubDigest(conn.Welcome().FileDigest())
-	s.o.Files.Flush() // a metered station does not wait for its daily contact
-	more, _, err = s.exchangeFiles(ctx, conn)
+	s.o.Files.Flush()            // a metered station does not wait for its daily contact
+	head, _ := s.lanes[0].Head() // the contact has sent the records that were due
+	more, _, err = s.exchangeFiles(ctx, conn, head)
 	return more, err
 }
 

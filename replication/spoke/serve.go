@@ -27,7 +27,7 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 			return progress, err
 		}
 		if l == nil {
-			more, answered, err := s.exchangeFiles(ctx, conn)
+			more, answered, err := s.exchangeFiles(ctx, conn, s.lanes[0].done)
 			if progress = progress || answered; err != nil {
 				return progress, err
 			}
