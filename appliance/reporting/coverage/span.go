@@ -39,7 +39,7 @@ func SpanOf(v *register.View, today population.Date) (Span, error) {
 	s := Span{Opened: o.Date, Closed: min(v.LastClosed(), now), Today: today}
 	s.Last = s.Closed
 	for per := max(o.Period, s.Closed+1); per <= now; per++ {
-		found, err := hasEvent(v, o, per)
+		found, err := hasEvent(v, o, per, reported...)
 		if err != nil {
 			return s, err
 		}
@@ -53,24 +53,24 @@ func SpanOf(v *register.View, today population.Date) (Span, error) {
 	return s, v.Err()
 }
 
-// Reported reports whether any of the months [from, to] is closed or has an event, even one that is dated
-// before the opening.
+// Reported reports whether any of the months [from, to] is closed or has a birth, a death or a move,
+// even one that is dated before the opening.
 func Reported(v *register.View, from, to population.Period) (found bool, err error) {
 	found = v.PeriodClosed(from)
 	for per := from; per <= to && !found && err == nil; per++ {
-		found, err = hasEvent(v, register.Opening{}, per)
+		found, err = hasEvent(v, register.Opening{}, per, population.KindBirth, population.KindDeath, population.KindArrival, population.KindDeparture)
 	}
 	return found, err
 }
 
-// hasEvent reports whether an event of a reported kind, dated after the opening, counts in month p.
-func hasEvent(v *register.View, o register.Opening, p population.Period) (found bool, err error) {
+// hasEvent reports whether an event of one of the kinds, dated after the opening, counts in month p.
+func hasEvent(v *register.View, o register.Opening, p population.Period, kinds ...population.Kind) (found bool, err error) {
 	find := func(l population.LiveEntry) bool {
 		found = population.EffectivePeriod(l.Entry) == p && !o.IsAfter(l.Entry.When())
 		return !found
 	}
-	if err = v.EntriesOfPeriod(p, find, reported...); err == nil && !found {
-		err = v.EntriesOfMonth(p, find, reported...)
+	if err = v.EntriesOfPeriod(p, find, kinds...); err == nil && !found {
+		err = v.EntriesOfMonth(p, find, kinds...)
 	}
 	return found, err
 }

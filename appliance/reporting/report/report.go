@@ -129,7 +129,7 @@ type Report struct {
 	AsOf        journal.Seq       `json:"as_of"`                // newest record counted; 0 in a roll-up
 	Opened      population.Date   `json:"opened,omitzero"`      // the opening date, if the months begin before it
 	NoData      bool              `json:"no_data,omitempty"`    // the months end before the opening: only carried and manual rows have values
-	Unreported  bool              `json:"unreported,omitempty"` // no month is closed or has an event or a carried total; set by Read
+	Unreported  bool              `json:"unreported,omitempty"` // no month is closed or has a birth, death, move or carried total; set by Read
 	Rows        []Row             `json:"rows"`
 	Balance     []Line            `json:"balance"`
 	Ages        []AgeBalance      `json:"ages"`

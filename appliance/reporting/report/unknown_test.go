@@ -265,6 +265,7 @@ func TestUnreportedMonthsAreMarked(t *testing.T) {
 	b.write(openedWith("2026-02-01", member(1, population.RelHead, "Lê Thị Xuân", population.Female, "1990-03-04"),
 		member(2, population.RelOther, "Lê Thị Hạ", population.Female, "1930-03-04")),
 		population.PeriodClosed{Period: month("2026-02")},
+		population.HealthChecked{Person: id(2), What: 4, Date: day("2026-01-31"), Period: month("2026-03")},
 		population.Death{Person: id(2), Date: day("2026-04-09"), Period: month("2026-04")})
 	const note = "số 0 nghĩa là chưa ghi"
 	for _, tt := range []struct {
@@ -273,7 +274,7 @@ func TestUnreportedMonthsAreMarked(t *testing.T) {
 	}{
 		{"before the opening, so blank", "2026-01", "2026-01", false},
 		{"closed", "2026-02", "2026-02", false},
-		{"skipped", "2026-03", "2026-03", true},
+		{"with only an earlier health check", "2026-03", "2026-03", true},
 		{"with a death", "2026-04", "2026-04", false},
 		{"after the last event", "2026-05", "2026-05", true},
 		{"a quarter with a death", "2026-04", "2026-06", false},
