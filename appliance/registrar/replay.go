@@ -87,7 +87,9 @@ func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Result, err
 		if len(had) == 0 {
 			renumber(v, cmd.Entries)
 		}
-		cmd.Confirm = slices.DeleteFunc(cmd.Confirm, func(c population.Confirmation) bool { return c.Reason == "" && a.unseenHealth(v, cmd.Entries) })
+		if slices.ContainsFunc(cmd.Confirm, func(c population.Confirmation) bool { return c.Reason == "" }) && a.unseenHealth(v, cmd.Entries) {
+			cmd.Confirm = nil
+		}
 		return v.Err()
 	})
 	if err != nil {
