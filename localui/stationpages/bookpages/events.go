@@ -52,7 +52,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	err = s.View(r.Context(), func(book *register.View) error {
 		var list []population.LiveEntry
 		err := book.EntriesOfPeriod(o.From, func(l population.LiveEntry) bool {
-			if review.IsReviewEntry(book, l) {
+			if review.IsReviewEntry(book, l) || pagekit.MarksDistinct(book, l.Seq, l.Entry) {
 				return true
 			}
 			health := population.GroupOf(l.Entry) == population.Health

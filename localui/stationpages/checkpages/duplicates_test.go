@@ -126,6 +126,9 @@ func TestDistinctPersonsAreNotShownAsMerged(t *testing.T) {
 	}
 	page := answerDuplicate(b, b.Get(doubles), "hai").Is(http.StatusOK)
 	check("Xác nhận hai người khác nhau", 0)
+	if body := b.Get("/bien-dong?ky=2027-03").Is(http.StatusOK).Body; strings.Contains(body, "hai bản ghi") {
+		t.Error("got a merge among the month's events, want none")
+	}
 	page = answerDuplicate(b, page, "rut").Is(http.StatusOK)
 	answerDuplicate(b, page, "mot").Is(http.StatusOK)
 	check("Gộp hai bản ghi của một người", 1)
