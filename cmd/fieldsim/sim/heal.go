@@ -134,6 +134,6 @@ func isLeftover(e *model.Entry, title string, item *node) bool {
 		// A person's health entries are replayed one by one. A list gives its entries its own date.
 		return healthTitles[e.Kind] == title && (e.Kind == model.InUse || browser.Says(title+" "+e.Day.Format(dayLayout))(item))
 	}
-	// A death may be replayed without the entries before it, and any entry without its annulment.
-	return (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo || title != "Hủy việc đã ghi")
+	// Deaths and annulments may be replayed without the person's other entries, and those without them.
+	return (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo) == (title == "Hủy việc đã ghi")
 }
