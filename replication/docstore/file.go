@@ -2,6 +2,7 @@ package docstore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -43,7 +44,10 @@ func OpenFile(name string) (f *File, err error) {
 		}
 	}
 	defer recoverDamage(&err, debug.SetPanicOnFault(true))
-	db, err := bbolt.Open(name, 0o600, &bbolt.Options{Timeout: time.Second})
+	var db *bbolt.DB
+	if err = checkSize(name); err == nil {
+		db, err = bbolt.Open(name, 0o600, &bbolt.Options{Timeout: time.Second})
+	}
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
 		err = ErrLocked
@@ -58,6 +62,26 @@ func OpenFile(name string) (f *File, err error) {
 		return nil, fmt.Errorf("open %s: %w", name, errors.Join(err, db.Close()))
 	}
 	return f, nil
+}
+
+// checkSize returns ErrDamaged if the file is truncated. Opening such a file for writing makes bbolt read
+// its list of free pages from beyond its memory map, which need not fault.
+func checkSize(name string) error {
+	const metaPages = 2 * 4096
+	truncated := fmt.Errorf("%w: it is truncated", ErrDamaged)
+	if size, err := vfs.OS.Stat(name); err != nil || size < metaPages {
+		return cmp.Or(err, truncated)
+	}
+	db, err := bbolt.Open(name, 0o600, &bbolt.Options{Timeout: time.Second, ReadOnly: true})
+	if err != nil {
+		return err
+	}
+	return errors.Join(db.View(func(tx *bbolt.Tx) error {
+		if size, err := vfs.OS.Stat(name); err != nil || size < tx.Size() {
+			return cmp.Or(err, truncated)
+		}
+		return nil
+	}), db.Close())
 }
 
 // createFile initializes the file under a temporary name, because bbolt cannot open a file whose

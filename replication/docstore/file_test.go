@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -82,5 +83,38 @@ func TestFile(t *testing.T) {
 	}
 	if err := reopen(func(b []byte) []byte { return bytes.Repeat([]byte{7}, len(b)) }); !errors.Is(err, docstore.ErrDamaged) {
 		t.Errorf("overwritten file: %v, want ErrDamaged", err)
+	}
+}
+
+// A file that is cut anywhere either has all its documents, or is refused before bbolt reads beyond its end.
+func TestTruncatedFile(t *testing.T) {
+	const notes = docstore.Collection[string]("note")
+	name, body := filepath.Join(t.TempDir(), "documents.db"), strings.Repeat("x", 70_000)
+	f, err := docstore.OpenFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(docstore.Write(t.Context(), f, notes.Set("a", body)), f.Close()); err != nil {
+		t.Fatal(err)
+	}
+	whole, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for size := 0; size <= len(whole); size += 6000 {
+		cut := filepath.Join(t.TempDir(), "documents.db")
+		if err := os.WriteFile(cut, whole[:size], 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := docstore.OpenFile(cut)
+		if err != nil {
+			if !errors.Is(err, docstore.ErrDamaged) || !strings.Contains(err.Error(), "truncated") {
+				t.Errorf("%d bytes: got %v, want ErrDamaged for a truncated file", size, err)
+			}
+			continue
+		}
+		if d, err := notes.Read(f, "a"); errors.Join(err, f.Close()) != nil || d.Value != body {
+			t.Errorf("%d bytes: got a note of %d bytes, %v; want %d", size, len(d.Value), err, len(body))
+		}
 	}
 }
