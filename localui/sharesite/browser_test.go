@@ -170,7 +170,8 @@ func (h tab) opens(link, name string) {
 
 func (h tab) publishes(office, public string) {
 	h.Go(office + "/co-quan/du-lieu-mo")
-	h.Until("document.getElementById('year').value = '2025'", "2025")
+	h.WaitLoaded() // an option that is parsed later would replace the choice
+	h.Until("(document.getElementById('year').value = '2025', document.getElementById('year').value)", "2025")
 	h.Click("[value=publish]")
 	h.reads("0 trong 4 xã")
 	h.Click("[name=incomplete]")
