@@ -67,21 +67,23 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 		browser.Get(path)
 		return cpuTime() - before
 	}
+	// A page's visits are spread over the run, so that one compaction or garbage collection cannot move its median.
+	first, second := make(map[string][]time.Duration), make(map[string][]time.Duration)
 	for tb.Loop() {
-		for _, path := range b.paths() {
+		for _, path := range slices.Repeat(b.paths(), 9) {
 			if wholeBookPages[path] != "" || browser.Get(path).Status != http.StatusOK {
 				continue
 			}
-			var first, second []time.Duration
-			for range 9 {
-				b.saves++
-				b.WriteUnchecked(0, population.InformationChanged{Person: homes[b.saves*37%len(homes)].Members[0].ID, Changed: []population.Field{population.FieldInsurance},
-					To: population.Facts{Insurance: fmt.Sprint(4640000000 + 7919*b.saves)}, Date: last.Last(), Period: last})
-				first, second = append(first, visit(path)), append(second, visit(path))
-				b.catchUp()
-			}
-			afterSave[path], again[path] = slices.Sorted(slices.Values(first))[4], slices.Sorted(slices.Values(second))[4]
+			b.saves++
+			b.WriteUnchecked(0, population.InformationChanged{Person: homes[b.saves*37%len(homes)].Members[0].ID, Changed: []population.Field{population.FieldInsurance},
+				To: population.Facts{Insurance: fmt.Sprint(4640000000 + 7919*b.saves)}, Date: last.Last(), Period: last})
+			first[path], second[path] = append(first[path], visit(path)), append(second[path], visit(path))
+			b.catchUp()
 		}
+	}
+	median := func(times []time.Duration) time.Duration { return slices.Sorted(slices.Values(times))[len(times)/2] }
+	for path := range first {
+		afterSave[path], again[path] = median(first[path]), median(second[path])
 	}
 	for name, cost := range map[string]map[string]time.Duration{"after-save": afterSave, "again": again} {
 		slowest := slices.SortedFunc(maps.Keys(cost), func(p, q string) int { return cmp.Compare(cost[q], cost[p]) })
