@@ -47,7 +47,7 @@ func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 	}
 	c, err := circular.Parse(data)
 	if err == nil {
-		_, err = report.LayoutsOf(c)
+		err = report.CheckNewCircular(c)
 	}
 	if err != nil {
 		return cliout.Refusedf("%s: %w", name, err)

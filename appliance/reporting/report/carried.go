@@ -157,7 +157,7 @@ func (r *Report) carryIn(v *register.View, o register.Opening, l Layout, p Subse
 		var n int
 		var some, all bool
 		switch {
-		case row.Heading || measure == Figure || measure == Stock && !r.NoData:
+		case row.Heading || measure == Figure || (measure == Stock || row.Blank) && !r.NoData:
 			continue
 		case measure == Stock:
 			n, some = carried.state(r.To, row.Formula)

@@ -33,7 +33,7 @@ func (r *Report) ExtendTo(l Layout, m Months) {
 			if what != termStart && what != termEnd {
 				r.Rows[i].Value += r.Rows[i].Carried
 			}
-		} else if state && r.To < m.To {
+		} else if state && r.To < m.To && l.Rows[i].uncountedKind() == 0 {
 			r.Rows[i].setValues(nil)
 		}
 	}

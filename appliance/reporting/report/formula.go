@@ -59,6 +59,18 @@ func (f formula) level() int {
 	return max(1, f.kind.Level())
 }
 
+// uncountedKind returns a kind that the formula of r names but whose entries yield no event in the
+// facts, or 0. The value of such a row is unknown.
+func (r LayoutRow) uncountedKind() population.Kind {
+	list, _ := Layout{Rows: []LayoutRow{r}}.formulas() // validated by ParseLayout
+	for _, f := range list {
+		if f.source == ofEntries && (f.kind.Group() == population.Office || f.kind == population.KindHouseholdChanged) {
+			return f.kind
+		}
+	}
+	return 0
+}
+
 func (c cond) contains(n int) bool {
 	return slices.ContainsFunc(c.numbers, func(r intRange) bool { return r.from <= n && n <= r.to })
 }

@@ -131,6 +131,20 @@ func (l Layout) Check() error {
 	return nil
 }
 
+// CheckNewCircular validates the layouts of a circular before it is signed. Unlike [LayoutsOf], which must
+// accept what earlier releases signed, it rejects rows that can never be counted. Errors wrap ErrLayout.
+func CheckNewCircular(c circular.Circular) error {
+	list, err := LayoutsOf(c)
+	for _, l := range list {
+		for _, r := range l.Rows {
+			if k := r.uncountedKind(); k != 0 {
+				return fmt.Errorf("%w %s, row %s: a formula cannot count %s entries, because they are not events of a person", ErrLayout, l.ID, r.Code, k)
+			}
+		}
+	}
+	return err
+}
+
 // AllLayouts returns the built-in layouts, followed by those of the circulars that the station
 // adopted. It skips circulars that cannot be parsed and names them in the error.
 func AllLayouts(v *register.View) ([]Layout, error) {

@@ -66,7 +66,7 @@ func Empty(l Layout, m Months) (*Report, error) {
 	r, t := newReport(l, m), newTally(l)
 	r.Rows, r.Balance, r.Ages = rows(l, t), balance(t), ages(t)
 	for i := range r.Rows {
-		r.Rows[i].Blank = !r.Rows[i].Heading && t.measures[i] == Figure
+		r.Rows[i].Blank = !r.Rows[i].Heading && (t.measures[i] == Figure || t.uncounted[i])
 	}
 	return r, (&Options{From: m.From, To: m.To}).check()
 }

@@ -12,6 +12,7 @@ type plan struct {
 	stock, entries []*sieve
 	rowIDs         []string
 	measures       []Measure
+	uncounted      []bool // by row; see LayoutRow.uncountedKind
 }
 
 // maxPlans bounds the cache of plans.
@@ -41,6 +42,7 @@ func planOf(l Layout) *plan {
 	p := newPlan(append(list, formula{what: termDivorced, source: ofEntries, kind: population.KindDivorce}))
 	for i, r := range l.Rows {
 		p.rowIDs, p.measures = append(p.rowIDs, rowID(l, i, list)), append(p.measures, r.Measure())
+		p.uncounted = append(p.uncounted, r.uncountedKind() != 0)
 	}
 	if plans.byFormulas == nil || len(plans.byFormulas) == maxPlans {
 		plans.byFormulas = make(map[string]*plan)

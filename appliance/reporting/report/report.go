@@ -238,6 +238,9 @@ func rows(l Layout, t *tally) []Row {
 			if g := t.figureStatus[what]; g != nil && t.measures[i] == Figure {
 				row.Blank, row.Incomplete = !g.some, g.some && g.lacking
 			}
+			if t.uncounted[i] {
+				row.setValues([]int64{0, flagBlank})
+			}
 			if row.countsCommunes() {
 				row.Value = min(row.Value, 1)
 				row.Incomplete = row.Incomplete && row.Value == 0

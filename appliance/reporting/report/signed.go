@@ -243,7 +243,7 @@ func Differences(signed, now *Report) (list []Difference) {
 		return nil
 	}
 	for i, row := range signed.Rows {
-		if row.Value != now.Rows[i].Value {
+		if row.Value != now.Rows[i].Value && (!now.Rows[i].Blank || LayoutRow{Formula: row.Formula}.uncountedKind() == 0) {
 			list = append(list, Difference{row.Code, now.Rows[i].Value})
 		}
 	}

@@ -321,3 +321,30 @@ func TestCarriedTotalsAreReported(t *testing.T) {
 		}
 	})
 }
+
+// Released versions signed circulars with these formulas, so their layouts must still parse.
+func TestKindsWithoutEventsAreBlank(t *testing.T) {
+	formulas := []string{"persons(household_changed)", "persons(death) + persons(case_noted)"}
+	for _, k := range population.Kinds() {
+		if k.Group() == population.Office {
+			formulas = append(formulas, "persons("+k.String()+")")
+		}
+	}
+	b := newBook(t, 1)
+	b.write(openedWith("2026-02-01", member(1, population.RelHead, "Lê Thị Xuân", population.Female, "1930-03-04")),
+		population.Death{Person: id(1), Date: day("2026-03-09"), Period: month("2026-03")})
+	b.view(func(v *register.View) {
+		for _, f := range formulas {
+			l := must(report.ParseLayout([]byte(`{"form":"x","id":"x","from":"2020-01","level":6,"rows":[{"code":"1","formula":"` + f + `"}]}`)))
+			for name, r := range map[string]*report.Report{
+				"month":                  must(report.ComputeSubset(v, report.Options{From: month("2026-03")}, l, report.Subset{})),
+				"quarter of the opening": must(report.ComputeSubset(v, report.Options{From: month("2026-01"), To: month("2026-03")}, l, report.Subset{})),
+				"empty register":         must(report.Empty(l, report.QuarterOf(month("2026-03")))),
+			} {
+				if row := r.Rows[0]; !row.Blank || row.Value != 0 {
+					t.Errorf("%s, %s: got %d and blank %v, want a blank cell", f, name, row.Value, row.Blank)
+				}
+			}
+		}
+	})
+}
