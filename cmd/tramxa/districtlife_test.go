@@ -358,9 +358,17 @@ func TestRestoredBehindCutOffDistrict(t *testing.T) {
 	w.do(relayPassword, "station user reset lan --dir new")
 	w.addMan("new", area, 3, "Hà Văn Chung") // the journal is as long as the hub's, but differs
 	browser, kill := w.serve("new")
-	defer kill()
+	defer func() { kill() }()
 	for path, want := range map[string]string{"/": "Sổ thiếu bản ghi", "/thang/khoa?ky=2026-03": "Sổ thiếu bản ghi", "/trang-thai": "Tỉnh có những bản ghi mà máy này chưa có"} {
 		waitUntil(t, "a warning at "+path, func() bool { return strings.Contains(browser.get(path), want) })
+	}
+	kill()
+	w.district.kill()
+	browser, kill = w.serve("new")
+	for _, path := range []string{"/", "/thang/khoa?ky=2026-03"} {
+		if !strings.Contains(browser.get(path), "Sổ thiếu bản ghi") {
+			t.Errorf("%s after an offline restart: got no warning, want one", path)
+		}
 	}
 }
 

@@ -158,6 +158,9 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 		return w, ErrOutdated
 	}
 	c.s.markKnown()
+	if !c.s.before(w.Time(), c.s.o.State.get().MissingAt) { // an older response does not know the missing record
+		c.s.noteWatermark(w)
+	}
 	if w.Status != link.StatusWelcome {
 		return w, welcomeError(w)
 	}

@@ -53,6 +53,9 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 		}
 	})
 	behind := st.Committed > l.Acked() && !bytes.Equal(shortHash(l, st.Committed), st.CommittedHash[:])
+	if behind && v.inUse {
+		d.s.noteHubRecord(st.Committed, st.CommittedHash, d.s.now())
+	}
 	d.set(func(s *DistrictStatus) {
 		s.Relays, s.Metered, s.Behind = st.Relays, st.Metered, behind
 		if s.Refused = refused; refused == nil && st.Refused != "" && st.Refused != district.Gap {

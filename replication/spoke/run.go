@@ -113,6 +113,7 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	s.markKnown()
 	s.set(func(st *Status) { st.Down = time.Time{} })
 	w := conn.Welcome()
+	s.noteWatermark(w)
 	s.noteReceipt(w.Health)
 	if err := s.sendHealth(conn); err != nil { // a restored hub lacks the record
 		return false, err
@@ -218,6 +219,9 @@ func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) 
 			return nil, markNetworkError(err)
 		}
 		s.answered = addr
+		if s.o.State != nil { // nil in a Spoke that only dials
+			s.noteWatermark(refused.Welcome)
+		}
 		if err := welcomeError(refused.Welcome); err != nil {
 			return nil, err
 		}

@@ -38,6 +38,10 @@ type stateFile struct {
 	Forgotten bool          `json:"forgotten,omitempty"` // the hub had records and no longer knows the station
 	Lost      time.Time     `json:"lost,omitzero"`       // when the hub was last found to lack records
 
+	// The hub's last record if the station lacked it, and when that was reported.
+	Missing   hubRecord `json:"missing,omitzero"`
+	MissingAt time.Time `json:"missing_at,omitzero"`
+
 	// The hub's time in the newest response that was read, and in the newest one with a
 	// courier.Reply, in Unix seconds.
 	Seen    int64 `json:"seen,omitempty"`

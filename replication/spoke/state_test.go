@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/replication/courier"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
@@ -179,4 +180,40 @@ func TestNoticeAndOutdatedResponses(t *testing.T) {
 			t.Errorf("%s: %v, forgotten %v, acked %d; want %v, %v", step.name, err, state.ForgottenByHub(), out.Acked(), step.want, step.forgotten)
 		}
 	}
+}
+
+func TestBehindSurvivesRestart(t *testing.T) {
+	node := newNode(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, node)
+		defer w.stop()
+		whole, restored := newOutbox(t, filepath.Join(t.TempDir(), "j")), newOutbox(t, filepath.Join(t.TempDir(), "j"))
+		defer whole.Close()
+		defer restored.Close()
+		whole.write(t, 3, "x")
+		var saved []byte
+		contact := func(o Options) {
+			o.State = reloaded(t, &saved)
+			_, stop := start(t, o)
+			time.Sleep(time.Minute)
+			stop()
+		}
+		check := func(when string, epoch journal.Epoch, out Outbox, want bool) {
+			t.Helper()
+			if got := reloaded(t, &saved).Behind(epoch, out); got != want {
+				t.Errorf("%s: got behind %v, want %v", when, got, want)
+			}
+		}
+		contact(w.options(t, whole, 1, 1))
+		o := w.options(t, restored, 1, 2)
+		contact(o)
+		check("after the hub's refusal", o.Origin.Epoch, restored, true)
+		restored.write(t, 5, "y")
+		check("with other records", o.Origin.Epoch, restored, true)
+		check("with the hub's records", o.Origin.Epoch, whole, false)
+		check("in another epoch", o.Origin.Epoch+1, restored, false)
+		w.intake.Rewind(7, journal.LaneRegister, 0)
+		contact(o)
+		check("after the hub has lost those records", o.Origin.Epoch, restored, false)
+	})
 }

@@ -28,7 +28,7 @@ func incompleteKey(st Status) string {
 		return "" // the province has no records of the station
 	case st.Stopped == StoppedCopy, st.Rebuilt.Vi != "":
 		return "incomplete.copy"
-	case st.Stopped == StoppedBehind, st.District.Behind, st.District.Problem == DistrictBehind, st.District.Problem == DistrictOld:
+	case st.Behind, st.Stopped == StoppedBehind, st.District.Behind, st.District.Problem == DistrictBehind, st.District.Problem == DistrictOld:
 		return "incomplete.behind"
 	case st.Line == LineStopped:
 		return "incomplete.refused"

@@ -28,6 +28,7 @@ type Status struct {
 	Problem    string        // the last connection error, or ""
 	Advice     i18n.Text     // its cause, and what to do
 	Stopped    string        // for LineStopped: one of the Stopped… constants, or "" for another cause
+	Behind     bool          // the hub had records that the station still lacks; known even while offline
 	Left       int           // leftover commands listed at LeftoverPath
 	Rebuilt    i18n.Text     // what a PC that was rebuilt at the district waits for
 	Failed     string        // if not "", writes are disabled until the next start

@@ -33,6 +33,7 @@ func (u *Uplink) ShowConnection(s *pagekit.Status) {
 	if u.showDistrict(s); s.District.InUse {
 		s.Advice = i18n.Text{} // the district's state matters, and has its own text
 	}
+	s.Behind = u.delivery().Behind(u.Store().Origin().Epoch, u.Outbox())
 	if u.delivery().ForgottenByHub() {
 		s.Stopped = pagekit.StoppedForgotten
 		if s.Line != pagekit.LineNone {
