@@ -132,25 +132,59 @@ func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
 	}
 	ids := map[population.ID]population.ID{}
 	for i, e := range es {
-		there := v.OriginalEntry(seqs[i])
-		if there == nil {
-			return false
-		}
-		was, is := newIDs(e), newIDs(there)
-		for j := range min(len(was), len(is)) {
-			ids[was[j]] = is[j]
-		}
-		e = population.MapIDs(e, func(id population.ID) population.ID { return cmp.Or(ids[id], id) })
-		if _, n, ok := newHousehold(there); ok {
-			e = withNumber(e, n)
-		}
-		mine, err1 := population.MarshalEntry(population.WithCommonAndPeriod(e, there.CommonFields(), there.Counted()))
-		theirs, err2 := population.MarshalEntry(population.WithCommonAndPeriod(there, there.CommonFields(), there.Counted()))
-		if err1 != nil || err2 != nil || !bytes.Equal(mine, theirs) {
+		if !sameEntry(e, v.OriginalEntry(seqs[i]), ids) {
 			return false
 		}
 	}
 	return true
+}
+
+// sameEntry is like sameCommand for one entry. ids maps the ids in e to those in there. If the entries
+// are equal, sameEntry adds the ids that they create.
+func sameEntry(e, there population.Entry, ids map[population.ID]population.ID) bool {
+	if there == nil || there.Kind() != e.Kind() {
+		return false
+	}
+	created := map[population.ID]population.ID{}
+	was, is := newIDs(e), newIDs(there)
+	for j := range min(len(was), len(is)) {
+		created[was[j]] = is[j]
+	}
+	e = population.MapIDs(e, func(id population.ID) population.ID { return cmp.Or(created[id], ids[id], id) })
+	if _, n, ok := newHousehold(there); ok {
+		e = withNumber(e, n)
+	}
+	mine, err1 := population.MarshalEntry(population.WithCommonAndPeriod(e, there.CommonFields(), there.Counted()))
+	theirs, err2 := population.MarshalEntry(population.WithCommonAndPeriod(there, there.CommonFields(), there.Counted()))
+	if err1 != nil || err2 != nil || !bytes.Equal(mine, theirs) {
+		return false
+	}
+	maps.Copy(ids, created)
+	return true
+}
+
+// NewFinder returns a function that reports whether a command that was not replayed is among the records
+// seqs of v, because a user has entered it again. Commands must be passed in their original order. Each
+// record matches at most once.
+func (a *Replayer) NewFinder(v *register.View) func(old []OrphanedEntry, seqs []uint64) bool {
+	ids, used := maps.Clone(a.ids), map[uint64]bool{}
+	unmatched := func(f population.RefField) bool { return !f.New && a.skipped[f.ID] && ids[f.ID] == 0 }
+	return func(old []OrphanedEntry, seqs []uint64) bool {
+		for _, o := range old {
+			if register.IsBackdating(o.Entry) { // it follows from the command's other entries
+				continue
+			}
+			if slices.ContainsFunc(population.RefFields(o.Entry), unmatched) { // the id may identify another entity here
+				return false
+			}
+			i := slices.IndexFunc(seqs, func(seq uint64) bool { return !used[seq] && sameEntry(o.Entry, v.OriginalEntry(seq), ids) })
+			if i < 0 {
+				return false
+			}
+			used[seqs[i]] = true
+		}
+		return true
+	}
 }
 
 // sameUser reports whether a user number identifies the same user in both branches.

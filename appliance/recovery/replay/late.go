@@ -48,7 +48,8 @@ func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile
 	if !ok {
 		return nil, hint.New("the courier file's records were not replayed", "import it again")
 	}
-	return &LateFile{Records: len(records), Left: len(l.List()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
+	return &LateFile{Records: len(records), Left: len(l.List()), Recorded: res.recorded,
+		Present: res.present + len(res.left) - res.listed, NotRecorded: res.listed}, nil
 }
 
 // branchFolder returns the name of the folder in which Store.AddBranch has stored records.

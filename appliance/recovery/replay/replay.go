@@ -88,6 +88,8 @@ type Leftover struct {
 	Imported bool   // written by an import, which can be repeated
 	File     string // the imported file
 	Area     uint32 // number of the area in which Entry opens a household; the book may lack that area
+
+	row *slipRow // set if Slip is
 }
 
 // A Replayer replays a running station's branches and tracks the entries that need manual
@@ -102,12 +104,14 @@ type Replayer struct {
 
 	adding sync.Mutex // held by Add
 
-	mu   sync.Mutex
-	open []string // branch folders with such entries
-	list []Leftover
+	mu       sync.Mutex
+	open     []string                // branch folders with such entries
+	results  map[string]replayResult // by folder
+	list     []Leftover
+	listedAt journal.Seq // the register's last record when list was computed
 }
 
-// List returns the entries that could not be replayed.
+// List returns the entries that could not be replayed, except the rows of slips that were approved again.
 func (l *Replayer) List() []Leftover {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -121,7 +125,7 @@ func (l *Replayer) Done() error {
 	if err := l.finish(l.open); err != nil {
 		return err
 	}
-	l.open, l.list = nil, nil
+	l.open, l.results, l.list = nil, nil, nil
 	l.Station.Store().Notify()
 	return nil
 }
@@ -184,6 +188,8 @@ type replayResult struct {
 	recorded int // by this replay
 	present  int // in the book before this replay
 	left     []Leftover
+	listed   int // those of left that the book lacked after this replay
+	replayer *registrar.Replayer
 }
 
 // replayAll replays the unfinished branches and returns the results by folder name.
@@ -209,15 +215,20 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 		if err != nil {
 			return nil, err
 		}
+		var missing []Leftover
+		if err := l.Station.View(ctx, func(v *register.View) (err error) { missing, err = res.missing(v); return err }); err != nil {
+			return nil, err
+		}
+		res.listed = len(missing)
 		results[name] = res
 		if len(res.left) == 0 {
 			whole = append(whole, name)
 			continue
 		}
-		open, left = append(open, name), append(left, res.left...)
+		open, left = append(open, name), append(left, missing...)
 	}
 	l.mu.Lock()
-	l.open, l.list = open, left
+	l.open, l.results, l.list, l.listedAt = open, results, left, 0
 	l.mu.Unlock()
 	l.Station.Store().Notify()
 	return results, l.finish(whole)
@@ -225,6 +236,7 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 
 func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Branch) (res replayResult, err error) {
 	again := l.Station.Registrar().NewReplayer(b.From - 1)
+	res.replayer = again
 	var cmd []registrar.OrphanedEntry
 	imports := newBranchImports(uint64(b.From))
 	slips := map[uint64]bool{} // operations that approved a slip
@@ -260,6 +272,10 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 			imports.files[cmd[0].Seq] = begun.Source
 		case cmd[0].Entry.Kind() != population.KindOperationEnded:
 			left := Leftover{At: clock.RecordTime(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
+			if left.Slip {
+				approval, _ := written.bySeq[uint64(env.Op)].(population.OperationBegun)
+				left.row = &slipRow{approval, cmd}
+			}
 			present := false
 			err := l.Station.View(ctx, func(v *register.View) error {
 				left.File, left.Imported = imports.file(v, uint64(env.Op))

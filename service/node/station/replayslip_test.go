@@ -1,9 +1,11 @@
 package station
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -20,7 +22,7 @@ import (
 
 // TestBranchSlipIsReopenedAfterRejoin approves a slip on a restored station before it rejoins.
 // The slip must not count as recorded afterwards, even if the lost PC approved other rows of it under the
-// same record number.
+// same record number. Its row is a leftover only while the book lacks it.
 func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 	t.Run("on one PC", func(t *testing.T) { testBranchSlip(t, false) })
 	t.Run("on both", func(t *testing.T) { testBranchSlip(t, true) })
@@ -76,23 +78,43 @@ func testBranchSlip(t *testing.T, onBoth bool) {
 
 	n, desk = open(o.Dir)
 	defer n.Close()
-	for _, want := range []slip.State{slip.Undone, slip.Approved} { // each start looks again
-		left := n.Replayer
+	left := n.Replayer
+	start := func(want slip.State, listed int) { // each start looks again
+		t.Helper()
 		must(nil, left.Run(ctx))
-		if now, err := desk.Slips.Get(k); err != nil || now.State() != want || len(left.List()) != 1 || !left.List()[0].Slip {
-			t.Fatalf("the slip is %s, want %s; left %+v; %v", now.State(), want, left.List(), err)
+		if now, err := desk.Slips.Get(k); err != nil || now.State() != want || len(left.List()) != listed || listed > 0 && !left.List()[0].Slip {
+			t.Fatalf("got the slip %s with %d leftovers, %v; want %s with %d", now.State(), len(left.List()), err, want, listed)
 		}
-		if got := n.healthRecord().Warnings; !slices.Contains(got, "left") {
-			t.Errorf("got health warnings %q, want one for the leftover", got)
+		if got := n.healthRecord().Warnings; slices.Contains(got, "left") != (listed > 0) {
+			t.Errorf("got health warnings %q, want %d for leftovers", got, listed)
 		}
-		_, err := desk.Approve(ctx, 1, k, "đã hỏi")
-		if onBoth {
-			if !errors.Is(err, slipentry.ErrAlreadyRecorded) {
-				t.Errorf("got %v, want the second approval refused", err)
+	}
+	start(slip.Undone, 1)
+	if onBoth {
+		if _, err := desk.Approve(ctx, 1, k, "đã hỏi"); !errors.Is(err, slipentry.ErrAlreadyRecorded) {
+			t.Errorf("got %v, want the second approval refused", err)
+		}
+	} else {
+		watching, stop := context.WithCancel(ctx)
+		var watcher sync.WaitGroup
+		watcher.Go(func() { _ = left.Watch(watching) })
+		defer watcher.Wait()
+		defer stop()
+		await := func(listed int) {
+			t.Helper()
+			for end := time.Now().Add(10 * time.Second); len(left.List()) != listed; time.Sleep(time.Millisecond) {
+				if time.Now().After(end) {
+					t.Fatalf("got %d leftovers, want %d", len(left.List()), listed)
+				}
 			}
-			break
 		}
-		must(nil, err)
+		must(desk.Approve(ctx, 1, k, "đã hỏi"))
+		await(0)
+		start(slip.Approved, 0)
+		must(desk.Undo(ctx, 1, k))
+		await(1)
+		must(desk.Approve(ctx, 1, k, "đã hỏi"))
+		await(0)
 	}
 	must(nil, n.View(ctx, func(v *register.View) error {
 		if homes := v.HouseholdsOf(k.Area); len(homes) != 1 || len(v.Members(homes[0].ID)) != 1 {

@@ -224,7 +224,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		parts = append(parts, n.Maintenance.Run)
 	}
 	if n.canRejoin {
-		parts = append(parts, n.watchBehind, n.Replayer.Run)
+		parts = append(parts, n.watchBehind, n.Replayer.Run, n.Replayer.Watch)
 	}
 	var running sync.WaitGroup
 	for _, part := range parts {
