@@ -30,6 +30,7 @@ type Facts struct {
 	revisions []revision
 	links     [linkKinds][]link
 
+	rowCounts   []int32 // by person: the number of spells and events; nil in facts that were read from a file
 	spareEvents spare
 	places      *placesCache
 	memos       memoMap // see Memo
@@ -304,5 +305,5 @@ func (f *Facts) Equal(o *Facts) bool {
 		slices.Equal(f.Persons, o.Persons) && slices.Equal(f.Households, o.Households) && slices.Equal(f.Areas, o.Areas) &&
 		slices.Equal(f.Details, o.Details) && slices.Equal(f.Residents, o.Residents) && slices.Equal(f.Visitors, o.Visitors) &&
 		slices.Equal(f.Events, o.Events) && slices.Equal(f.recorded, o.recorded) && slices.Equal(f.revisions, o.revisions) &&
-		slices.EqualFunc(f.links[:], o.links[:], slices.Equal)
+		slices.EqualFunc(f.links[:], o.links[:], slices.Equal) && (f.rowCounts == nil || o.rowCounts == nil || slices.Equal(f.rowCounts, o.rowCounts))
 }

@@ -21,7 +21,7 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 		drop[old.PersonIndex(id)] = true
 	}
 	gone := new(positions)
-	removed := old.rowsOf(drop, gone)
+	removed := old.rowsOf(drop, fresh, gone)
 	// Until mergeTable replaces it with the new index, an element says whether a row uses the old one.
 	o, n := newIndexMaps(old), newIndexMaps(fresh)
 	n.markUsed(fresh, make([]bool, len(fresh.Persons)))
@@ -56,66 +56,16 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 	f.spareEvents = old.spareEvents
 	m.same, m.spare = m.same && isIdentity(o.details), &f.spareEvents
 	f.Events = mergeRows(m, old.Events, fresh.Events, gone.events)
+	if f.rowCounts = make([]int32, len(f.Persons)); old.rowCounts != nil && isIdentity(o.persons) {
+		copy(f.rowCounts, old.rowCounts)
+		removed.countRows(f.rowCounts, -1)
+		fresh.countRows(f.rowCounts, 1)
+	} else {
+		f.countRows(f.rowCounts, 1)
+	}
 	f.sumRecorded()
 	f.inheritTallies(old, removed, fresh)
 	return f
-}
-
-// positions holds the ascending indexes of some rows of a Facts.
-type positions struct {
-	residents, visitors, events, recorded, revisions []int
-	links                                            [linkKinds][]int
-}
-
-// rowsOf returns the tables of f with only the rows of a set of persons, and stores their indexes in at.
-func (f *Facts) rowsOf(set []bool, at *positions) *Facts {
-	part := f.tables()
-	part.Residents, at.residents = selectRows(f.Residents, set)
-	part.Visitors, at.visitors = selectRows(f.Visitors, set)
-	part.Events, at.events = selectRows(f.Events, set)
-	part.recorded, at.recorded = searchRows(f.recorded, set)
-	part.revisions, at.revisions = searchRows(f.revisions, set)
-	for kind := range f.links {
-		part.links[kind], at.links[kind] = searchRows(f.links[kind], set)
-	}
-	return part
-}
-
-// tables returns f without its rows.
-func (f *Facts) tables() *Facts {
-	return &Facts{
-		Seq: f.Seq, Level: f.Level, Opening: f.Opening, Recorded: f.Recorded,
-		Persons: f.Persons, Households: f.Households, Areas: f.Areas, Details: f.Details,
-	}
-}
-
-// Every kind of row begins with the index of its person, or this does not compile.
-const _ = -(unsafe.Offsetof(Spell{}.Person) + unsafe.Offsetof(Event{}.Person) + unsafe.Offsetof(personRecorded{}.Person) +
-	unsafe.Offsetof(revision{}.Person) + unsafe.Offsetof(link{}.Person))
-
-// selectRows returns the rows of a set of persons, and their indexes. It does not call key, which is not
-// inlined in generic code.
-func selectRows[S ~[]T, T any, _ row[T]](rows S, set []bool) (part S, at []int) {
-	for i := range rows {
-		if set[*(*uint32)(unsafe.Pointer(&rows[i]))] {
-			part, at = append(part, rows[i]), append(at, i)
-		}
-	}
-	return part, at
-}
-
-// searchRows is like selectRows for rows that are sorted by person. It reads few of the others.
-func searchRows[S ~[]T, T any, P row[T]](rows S, set []bool) (part S, at []int) {
-	personAt := func(i int) uint32 {
-		_, person := P(&rows[i]).key()
-		return person
-	}
-	for person := range members(set) {
-		for i := sort.Search(len(rows), func(i int) bool { return personAt(i) >= person }); i < len(rows) && personAt(i) == person; i++ {
-			part, at = append(part, rows[i]), append(at, i)
-		}
-	}
-	return part, at
 }
 
 func (f *Facts) sumRecorded() {
