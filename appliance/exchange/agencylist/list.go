@@ -115,9 +115,23 @@ func Select(residents iter.Seq[*population.Person], births map[population.ID][]B
 	// Most persons are decided by their year of birth, alike for all who share these fields.
 	type verdict struct{ yes, maybe uint64 } // sets of lists
 	cohorts := make(map[uint64]verdict)
+	// These arrays spare most persons the lookups in cohorts and births.
+	var recent [512]struct {
+		cohort uint64
+		ok     bool
+		verdict
+	}
+	var mothers [1 << 16]bool // by the end of the id
+	for id := range births {
+		mothers[uint16(id)] = true
+	}
 	for p := range residents {
 		cohort := uint64(p.Born.Year)<<48 | uint64(p.Sex)<<32 | uint64(p.Ethnicity)<<16 | uint64(p.Residence)
-		c, ok := cohorts[cohort]
+		last := &recent[(int(p.Born.Year)<<2+int(p.Sex))%len(recent)]
+		c, ok := last.verdict, last.ok && last.cohort == cohort
+		if !ok {
+			c, ok = cohorts[cohort]
+		}
 		if !ok {
 			model := population.Person{Facts: p.Facts}
 			model.Born = population.Date{Year: p.Born.Year}
@@ -130,7 +144,11 @@ func Select(residents iter.Seq[*population.Person], births map[population.ID][]B
 			}
 			cohorts[cohort] = c
 		}
-		mother := p.Sex != population.Male && births[p.ID] != nil
+		last.cohort, last.ok, last.verdict = cohort, true, c
+		mother := p.Sex != population.Male && mothers[uint16(p.ID)] && births[p.ID] != nil
+		if !mother && c == (verdict{}) {
+			continue
+		}
 		for i := range lists {
 			if mother || c.maybe&(1<<i) != 0 {
 				found[i].take(lists[i], at, p)
