@@ -64,6 +64,13 @@ func TestImportInTheBrowser(t *testing.T) {
 		"Làng Nú;9;Lê Văn Bảy;Chủ hộ;Nam;1951\n").Is(200).MustContain("Hộ 9 · Làng Nú")
 }
 
+func TestDownloadCountsTheRowsItOmits(t *testing.T) {
+	t.Parallel()
+	b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
+	b.UploadList("/nhap", "so.csv", pagetest.BookCSV+strings.Repeat("Làng Kép;2;;Con;Nữ;1992;Kinh\n", 5006)).Is(200)
+	b.Post("/tai-ve/nhap", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).MustContain("dòng không nhập,,,,,,Còn 7 dòng như vậy")
+}
+
 // A file that was already imported is rejected, and the page offers to undo the earlier import.
 func TestImportRejectsRepeatedFile(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()

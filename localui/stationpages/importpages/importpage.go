@@ -308,6 +308,11 @@ func (s *Pages) writeIssues(r *http.Request, v *localui.Visit, out tablewriter.W
 				return "", err
 			}
 		}
+		if n := part.N - len(part.Lines); n > 0 {
+			if err := out.Row(part.label, "", "", "", "", "", v.Text("import.cut", "n", v.Num(n), "most", v.Num(maxIssues))); err != nil {
+				return "", err
+			}
+		}
 	}
 	for _, heading := range o.Unused {
 		if err := out.Row(v.Text("intake.unused"), "", "", "", heading, "", ""); err != nil {
