@@ -92,7 +92,7 @@ func Open(o Options) (*FSM, error) {
 	if err := vfs.OS.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, err
 	}
-	f := &FSM{o: o, marks: newMarks(), batchCache: new(batchCache), cleared: badblocks.Count(), halt: make(chan struct{})}
+	f := &FSM{o: o, marks: newMarks(o), batchCache: new(batchCache), cleared: badblocks.Count(), halt: make(chan struct{})}
 	name, err := currentName(o.Dir)
 	if errors.Is(err, errCurrent) {
 		f.damage = err

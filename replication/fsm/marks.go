@@ -1,26 +1,43 @@
 package fsm
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"log/slog"
+	"path/filepath"
 	"sync"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
+
+// divergedFile exists in the FSM's directory while the state is known to differ from the leader's.
+// It is outside the database because a database rebuilt from this node's snapshot differs too.
+const divergedFile = "DIVERGED"
 
 // marks holds the state hashes that this node and the leader computed for MarkState commands. Hashing
 // reads the whole state, so it runs in the background on a read snapshot.
 type marks struct {
+	file string // path of divergedFile
+	log  *slog.Logger
+
 	mu       sync.Mutex
 	work     sync.WaitGroup
 	own      map[uint64]journal.Hash
 	leader   map[uint64]journal.Hash
+	compared uint64 // marks up to this index no longer change diverged
 	diverged error
 }
 
 const keepMarks = 8
 
-func newMarks() *marks {
-	return &marks{own: map[uint64]journal.Hash{}, leader: map[uint64]journal.Hash{}}
+func newMarks(o Options) *marks {
+	m := &marks{file: filepath.Join(o.Dir, divergedFile), log: o.Log, own: map[uint64]journal.Hash{}, leader: map[uint64]journal.Hash{}}
+	if _, err := vfs.ReadFile(vfs.OS, m.file, 256); !errors.Is(err, fs.ErrNotExist) {
+		m.diverged = errors.Join(errors.New("state differs from the leader's, as found before the last restart"), err)
+	}
+	return m
 }
 
 func (f *FSM) startMark(index uint64) {
@@ -52,8 +69,37 @@ func (m *marks) put(in map[uint64]journal.Hash, index uint64, h journal.Hash) {
 		delete(in, oldest(in))
 	}
 	own, ok := m.own[index]
-	if said, both := m.leader[index]; ok && both && own != said && m.diverged == nil {
+	if said, both := m.leader[index]; ok && both && index > m.compared {
+		m.record(index, own == said)
+	}
+}
+
+// record stores whether the state at index equals the leader's. The caller must hold m.mu.
+func (m *marks) record(index uint64, equal bool) {
+	m.compared = max(m.compared, index)
+	var err error
+	switch {
+	case !equal:
 		m.diverged = fmt.Errorf("state at index %d differs from the leader's", index)
+		err = vfs.WriteFileAtomic(vfs.OS, m.file, fmt.Appendln(nil, m.diverged), 0o600)
+	case m.diverged != nil:
+		m.diverged = nil
+		if err = vfs.OS.Remove(m.file); err == nil {
+			err = vfs.OS.SyncDir(filepath.Dir(m.file))
+		}
+	}
+	if err != nil {
+		m.log.Error("cannot store the result of the state comparison", "index", index, "error", err)
+	}
+}
+
+// restored clears a divergence if a snapshot at index to, which replaced the state at index from,
+// came from another node. This node's own snapshots are never ahead of its state, unless it is empty.
+func (m *marks) restored(from, to uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if from > 0 && to > from {
+		m.record(to, true)
 	}
 }
 
@@ -76,7 +122,16 @@ func (f *FSM) MarkedHash(index uint64) (journal.Hash, bool) {
 	return h, ok
 }
 
-// Diverged returns an error once this node's state hash has differed from the leader's.
+// SkipComparison makes this node ignore the hashes announced for marks up to index. The leader calls
+// it before it announces its hash, because agreeing with itself must not clear a divergence.
+func (f *FSM) SkipComparison(index uint64) {
+	f.marks.mu.Lock()
+	defer f.marks.mu.Unlock()
+	f.marks.compared = max(f.marks.compared, index)
+}
+
+// Diverged returns an error once this node's state hash has differed from the leader's. The error
+// persists across restarts, until a later comparison agrees or the leader's snapshot replaces the state.
 func (f *FSM) Diverged() error {
 	f.marks.mu.Lock()
 	defer f.marks.mu.Unlock()

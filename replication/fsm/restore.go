@@ -43,9 +43,10 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 		return err
 	}
 	f.mu.RLock()
-	old := f.db
+	old, was := f.db, f.applied
 	f.mu.RUnlock()
 	f.use(db, applied, tip)
+	f.marks.restored(was.Index, applied.Index)
 	f.sweeping.Go(func() { // readers of the old state may take minutes, and must not block applying
 		<-old.done
 		_ = os.RemoveAll(old.dir) // Open removes any remains

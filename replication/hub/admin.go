@@ -62,8 +62,12 @@ func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
 	if err != nil {
 		return 0, journal.Hash{}, err
 	}
+	h.fsm.SkipComparison(index)
 	return index, hash, h.proposeAdmin(ctx, fsm.StateHash{Index: index, Hash: hash})
 }
+
+// Diverged returns an error while this node's state is known to differ from the leader's.
+func (h *Hub) Diverged() error { return h.fsm.Diverged() }
 
 // MarkedHash waits for this node's state hash for the fsm.MarkState at index.
 func (h *Hub) MarkedHash(ctx context.Context, index uint64) (journal.Hash, error) {

@@ -31,7 +31,8 @@ type backupRunner struct {
 	hub          hubbackup.Source
 	Peers        func() []hub.Peer // if nil, the configured peers are used
 	leader       func() (hub.Peer, bool)
-	StateProblem func() string // why the state must not be backed up; "" if it may be
+	diverged     func() error
+	StateProblem func() string // why else the state must not be backed up; "" if it may be
 	log          cliout.Logger
 
 	SameDisk func(a, b string) bool // if nil, sameDevice is used
@@ -119,7 +120,14 @@ func (h *backupRunner) track(place string, do func() (*hubbackup.Backup, error))
 	return c, err
 }
 
+// divergedHint is the remedy for a diverged node. A restart keeps the state, so it repairs nothing.
+const divergedHint = "các bản sao cũ vẫn còn; hãy sao lưu máy khác, rồi tắt và thay máy này; nếu hai máy cùng báo lỗi này, hãy gọi kỹ thuật viên trước khi thay / " +
+	"earlier backups are kept; back up another node, then stop this one, " + replaceNode + "; if two nodes report this, the third may be the wrong one"
+
 func (h *backupRunner) create(ctx context.Context, place string) (*hubbackup.Backup, error) {
+	if err := h.diverged(); err != nil {
+		return nil, hint.Wrap(fmt.Errorf("cannot back up this node because its state is unreliable: %w", err), divergedHint)
+	}
 	if why := h.StateProblem(); why != "" { // this also keeps older backups from being pruned
 		return nil, hint.Wrap(fmt.Errorf("cannot back up this node because its state is unreliable: %s", why),
 			"earlier backups are kept; back up another node, and restart this one")
@@ -277,7 +285,7 @@ func OfflineBackupOpener(dir string, log cliout.Logger) control.Opener {
 			return nil, nil, hint.Wrap(errors.Join(why, f.Close()), "start the node to rebuild it from its snapshot and the other nodes, or back up another node")
 		}
 		copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: f, leader: func() (hub.Peer, bool) { return hub.Peer{}, false }, log: log,
-			StateProblem: func() string { return "" }} // fsm.Open has verified the state
+			diverged: f.Diverged, StateProblem: func() string { return "" }} // fsm.Open has verified the state
 		return control.HandlerFunc(copies.handle), f.Close, nil
 	}
 }

@@ -88,7 +88,7 @@ var FileKinds = []*inventory.Kind{
 	// These three hold the rows. The log has the newest, the others can be rebuilt from log and peers.
 	{ID: "raft-log", Class: durable, Patterns: []string{"data/raft/"}, Backup: true, Replicated: true, Remedy: replaceNode},
 	{ID: "snapshot", Class: derived, Patterns: []string{"data/snapshots/"}},
-	{ID: "database", Class: derived, Patterns: []string{"data/state/state-*/"}},
+	{ID: "database", Class: derived, Patterns: []string{"data/state/state-*/", "data/state/DIVERGED"}},
 	{ID: "database-name", Class: derived, Patterns: []string{"data/state/CURRENT"}},
 
 	{ID: "facts", Class: derived, Patterns: []string{"data/derived/*.facts"}},

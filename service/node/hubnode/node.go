@@ -164,7 +164,8 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	}
 	links := tunnel.NewServer(ln, node.Cert)
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
-	copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, StateProblem: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Diverged, s.Error) }, log: log}
+	copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, log: log,
+		diverged: h.Diverged, StateProblem: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Error) }}
 	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, Districts: relay, links: links, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
 	n.startComponents(serve, dir, log)
 	n.components.running.Go(func() { n.watchLevels(serve, lh) })
