@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/store/inventory"
 )
 
 // Names that this package writes in a station's directory; package inventory lists all files:
@@ -37,7 +38,7 @@ const (
 	cursorName = "cursor.json"
 	levelName  = "level.json"
 	mintName   = "mint.json"
-	lossName   = "lost.json"
+	lossName   = inventory.LostName
 	lockName   = "lock"
 )
 

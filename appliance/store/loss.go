@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -90,16 +91,16 @@ func editLosses(fsys vfs.FS, dir string, edit func([]lostRange) []lostRange) ([]
 		return nil, err
 	}
 	list := slices.DeleteFunc(edit(slices.Clone(old)), func(l lostRange) bool { return l.missing() == 0 })
-	name := filepath.Join(dir, lossName)
+	file := spare.Checksummed(fsys, filepath.Join(dir, lossName))
 	switch {
 	case slices.Equal(list, old):
 		return list, nil
 	case len(list) == 0:
-		return nil, removeFile(fsys, name)
+		return nil, file.Remove()
 	}
 	b, err := encodeJSON(lossFile{Version: lossVersion, Lost: list})
 	if err == nil {
-		err = vfs.WriteFileAtomic(fsys, name, b, 0o600)
+		err = file.Write(b)
 	}
 	return list, err
 }

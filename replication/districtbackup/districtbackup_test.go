@@ -412,7 +412,7 @@ func TestEachFileIsDamaged(t *testing.T) {
 		}
 		s.restart()
 		_, err := s.Release(t.Context(), 7, 0)
-		if u := s.Status().Stations[0]; !u.Damaged && len(u.Copies) > 0 && filepath.Base(name) != stateName {
+		if u := s.Status().Stations[0]; !u.Damaged && len(u.Copies) > 0 && !strings.HasPrefix(filepath.Base(name), stateName) {
 			t.Errorf("%s: got %+v, want damage", name, u)
 		}
 		if err == nil {

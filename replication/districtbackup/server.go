@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -59,7 +60,12 @@ type Server struct {
 	usage   map[string]Usage                                  // by folder; a cache
 }
 
-// state is the content of stateName. If it is lost, the releases end and the quota is the default.
+// StateFile returns the file with the quota and the releases of the district server in dir.
+func StateFile(fsys vfs.FS, dir string) spare.File {
+	return spare.Checksummed(fsys, filepath.Join(dir, dirName, stateName))
+}
+
+// state is the content of stateName. If both copies are lost, the releases end and the quota is the default.
 type state struct {
 	Quota    int64                       `json:"quota,omitempty"`
 	Releases map[journal.Station]release `json:"releases,omitempty"`
@@ -136,7 +142,7 @@ func (s *Server) change(edit func(*state)) error {
 	if err = cmp.Or(err, s.o.FS.MkdirAll(s.dir, 0o700)); err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(s.o.FS, filepath.Join(s.dir, stateName), b, 0o600)
+	return StateFile(s.o.FS, s.o.Dir).Write(b)
 }
 
 func (s *Server) folder(m district.Member) backups.Folder {

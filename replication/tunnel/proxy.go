@@ -2,6 +2,7 @@ package tunnel
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -23,12 +24,15 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 )
 
 // ProxyFile holds the proxy setting in the directory of a station or district server. The setting is
 // not in tramxa.toml, which diagnostic bundles include and older versions reject with an unknown key.
 const ProxyFile = "proxy.txt"
+
+const maxProxyFile = 4 << 10
 
 // NoProxy is the setting that ignores the proxy of the environment and of Windows.
 const NoProxy = "none"
@@ -96,18 +100,39 @@ func unescape(s string) string {
 	return s
 }
 
+// ProxySpare returns the ProxyFile in dir with its second copy. The file may have been edited by hand, so it
+// counts as damaged only if it is empty, zero-filled, or the copy cut off within its line.
+func ProxySpare(dir string) spare.File {
+	name := filepath.Join(dir, ProxyFile)
+	return spare.File{Name: name, Verify: func(b []byte) error {
+		second, _ := vfs.ReadFile(vfs.OS, name+spare.Suffix, maxProxyFile)
+		rest, cut := bytes.CutPrefix(second, b)
+		if len(bytes.Trim(b, "\x00")) == 0 || cut && !bytes.HasSuffix(b, []byte("\n")) && len(bytes.TrimSpace(rest)) > 0 {
+			return ErrProxySetting
+		}
+		return nil
+	}}
+}
+
 // SaveProxy stores a setting for the Dialers of dir, which use it from their next connection on. The
 // setting is a text for ParseProxy; "" restores the default, the proxy of the environment or of Windows.
 func SaveProxy(dir, setting string) error {
 	if _, err := ParseProxy(setting); err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, ProxyFile), []byte(strings.TrimSpace(setting)+"\n"), 0o600)
+	return ProxySpare(dir).Write([]byte(strings.TrimSpace(setting) + "\n"))
 }
 
 // LoadProxy returns the setting that SaveProxy stored, or "". It may contain a password.
+// If the file is lost or damaged, LoadProxy reads its second copy.
 func LoadProxy(dir string) (string, error) {
-	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, ProxyFile), 4<<10)
+	f := ProxySpare(dir)
+	b, err := vfs.ReadFile(vfs.OS, f.Name, maxProxyFile)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && f.Verify(b) != nil {
+		if second := f.Copy(); second != nil {
+			b, err = second, nil
+		}
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}

@@ -11,7 +11,9 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 
+	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -30,6 +32,11 @@ type File struct {
 	// while Name+vfs.TempSuffix holds its hash. Every atomic write of the file consumes that name,
 	// even one by a version that keeps no copy.
 	Exact bool
+}
+
+// Checksummed returns the named file, which is in the format of package crcjson. fsys may be nil.
+func Checksummed(fsys vfs.FS, name string) File {
+	return File{FS: fsys, Name: name, Verify: func(b []byte) error { _, err := crcjson.Body(b); return err }}
 }
 
 func (f File) fs() vfs.FS { return cmp.Or(f.FS, vfs.OS) }
@@ -65,6 +72,20 @@ func (f File) Write(b []byte) error {
 	}
 	if f.Keep() != nil {
 		_ = f.fs().Remove(f.Name + Suffix) // the next Keep reports the failure
+	}
+	return nil
+}
+
+// Remove removes the copy and then the file, so that Heal does not restore it. Either may be missing.
+func (f File) Remove() error {
+	for _, name := range []string{f.Name + Suffix, f.Name} {
+		err := f.fs().Remove(name)
+		if err == nil {
+			err = f.fs().SyncDir(filepath.Dir(name))
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
@@ -175,5 +176,5 @@ func (r *Resetter) save(st state) error {
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(r.Dir, inventory.ResetsName), b, 0o600)
+	return spare.Checksummed(vfs.OS, filepath.Join(r.Dir, inventory.ResetsName)).Write(b)
 }

@@ -18,17 +18,19 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
 )
 
 // branchesFile lists the branches that need no more attention. If it is missing, no branch is
 // replayed, because earlier versions left all branches to the user.
-const branchesFile = "branches.json"
+const branchesFile = inventory.BranchesName
 
 type branchesDone struct {
 	Version int      `json:"version"`
@@ -67,7 +69,7 @@ func (f branchesDone) write(name string) error {
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
+	return spare.Checksummed(vfs.OS, name).Write(b)
 }
 
 // Leftover describes a command that this machine recorded before it replaced a lost station,

@@ -9,12 +9,13 @@ import (
 	"slices"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
 // networkFiles say how this PC reaches the hub. A user may need them before the PC has a station.
-var networkFiles = []string{"proxy.txt", "routes.json"}
+var networkFiles = []string{"proxy.txt", "proxy.txt" + spare.Suffix, "routes.json"}
 
 // keepNetworkFiles copies the networkFiles of t.Dir to dir.
 func (t Target) keepNetworkFiles(dir string) error {

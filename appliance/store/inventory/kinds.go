@@ -61,6 +61,10 @@ const (
 	FactsDir        = "facts"
 	SignerRootsName = "signer-roots.json"
 	CommunesName    = "communes-imported.json"
+	ChoicesName     = "choices.json"
+	RequestsName    = "requests.json"
+	BranchesName    = "branches.json"
+	LostName        = "lost.json"
 	HealedName      = "healed.log"
 )
 
@@ -92,7 +96,7 @@ var Kinds = []*Kind{
 	{ID: "view", Class: Derived, Scratch: true, Patterns: []string{"view/", "view.bad-*/"}},
 	{ID: "facts", Class: Derived, Scratch: true, Patterns: []string{FactsDir + "/"}}, // the facts and the work lists; see package factstore
 	{ID: "checkpoint", Class: Derived, Patterns: []string{"checkpoints/"}},
-	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", "branches.json", "schedule.json", "head*.txw", "lost.json"}},
+	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", BranchesName, "schedule.json", "head*.txw", LostName}},
 
 	// Data that users save outside the journal.
 	{ID: Slip, Class: Durable, Patterns: []string{slip.Dir + "/*_*.txp"}, format: slipFile, Backup: true, Replicated: true, AppendOnly: true},
@@ -112,17 +116,19 @@ var Kinds = []*Kind{
 		Remedy: "'tramxa backup code' makes a new recovery code"},
 	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt", "proxy.txt"}}, // parsed at each start
 	{ID: "second-copy", Class: Derived, Patterns: []string{"tramxa.toml" + spare.Suffix, "accounts.json" + spare.Suffix, "install.id" + spare.Suffix,
-		"district.txt" + spare.Suffix, "registration.json" + spare.Suffix, "mint.json" + spare.Suffix, "level.json" + spare.Suffix, HealedName}},
+		"district.txt" + spare.Suffix, "registration.json" + spare.Suffix, "mint.json" + spare.Suffix, "level.json" + spare.Suffix, "proxy.txt" + spare.Suffix,
+		ChoicesName + spare.Suffix, RequestsName + spare.Suffix, CommunesName + spare.Suffix, BranchesName + spare.Suffix, LostName + spare.Suffix,
+		ResetsName + spare.Suffix, HealedName}},
 
 	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
 	{ID: "password-resets", Class: Derived, Patterns: []string{ResetsName}},
 	{ID: "lan-certificate", Class: Derived, Patterns: []string{"lan.pem"}},
 	{ID: "replication-state", Class: Derived, Patterns: []string{"mirror.state"}, format: opaqueFile, Backup: true},
-	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true},                              // the hub sends it again
-	{ID: "province-questions", Class: Derived, Patterns: []string{"questions.json"}, format: checksummedFile, Backup: true},                   // likewise
-	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},                           // likewise; a started one is in the journal
-	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},                              // the hub sends it again
-	{ID: "orders", Class: Derived, Patterns: []string{"orders.json", "requests.json", "choices.json"}, format: checksummedFile, Backup: true}, // without them, the province's defaults apply
+	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true},                        // the hub sends it again
+	{ID: "province-questions", Class: Derived, Patterns: []string{"questions.json"}, format: checksummedFile, Backup: true},             // likewise
+	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},                     // likewise; a started one is in the journal
+	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},                        // the hub sends it again
+	{ID: "orders", Class: Derived, Patterns: []string{"orders.json", RequestsName, ChoicesName}, format: checksummedFile, Backup: true}, // without them, the province's defaults apply
 	{ID: "communes", Class: Derived, Patterns: []string{"communes.json", CommunesName}, format: checksummedFile, Backup: true},
 	{ID: "line-cache", Class: Derived, Patterns: []string{"line/", "routes.json"}},
 	{ID: "hub-addresses", Class: Derived, Patterns: []string{"addresses.json"}, format: checksummedFile, Backup: true},

@@ -16,21 +16,27 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/district"
+	"tramxa/replication/districtbackup"
 	"tramxa/replication/identity"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 )
 
 // smallFiles returns the files of a station or district server that are healed by copying alone.
 func smallFiles(dir string) []spare.File {
-	return []spare.File{auth.Spare(filepath.Join(dir, config.AccountsFile)), config.InstallID(dir), config.DistrictChoice(dir), district.CredentialsFile(dir),
+	files := []spare.File{auth.Spare(filepath.Join(dir, config.AccountsFile)), config.InstallID(dir), config.DistrictChoice(dir), district.CredentialsFile(dir),
 		{Name: filepath.Join(dir, config.RegistrationFile), Verify: func(b []byte) error { _, err := identity.ParseRegistration(b); return err }},
-		{Name: filepath.Join(dir, "level.json"), Verify: func(b []byte) error { _, err := crcjson.Body(b); return err }}} // an older level is lower, and safe
+		spare.Checksummed(vfs.OS, filepath.Join(dir, "level.json")), // an older level is lower, and safe
+		tunnel.ProxySpare(dir), districtbackup.StateFile(vfs.OS, dir)}
+	for _, name := range []string{inventory.ChoicesName, inventory.RequestsName, inventory.CommunesName, inventory.BranchesName, inventory.LostName, inventory.ResetsName} {
+		files = append(files, spare.Checksummed(vfs.OS, filepath.Join(dir, name)))
+	}
+	return files
 }
 
 // keyFile returns the key file name. Its copy is next to it, and so outside the station's directory.

@@ -3,12 +3,12 @@ package uplink
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"sync"
 
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui/stationpages/pagekit"
@@ -56,14 +56,13 @@ func (c *communeLists) SetLocal(list *communes.List) (err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var b []byte
+	file := spare.Checksummed(vfs.OS, c.path())
 	if list == nil {
-		if err = os.Remove(c.path()); errors.Is(err, fs.ErrNotExist) {
-			err = nil
-		}
+		err = file.Remove()
 	} else if b, err = crcjson.Encode(list); len(b) > 2*link.MaxLargeDocument {
 		err = errors.New("the list of communes is too large")
 	} else if err == nil {
-		err = vfs.WriteFileAtomic(vfs.OS, c.path(), b, 0o600)
+		err = file.Write(b)
 	}
 	if err == nil {
 		c.local, c.current = list, communes.Merge(c.province, list)

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/store/inventory"
 	"tramxa/replication/courier"
 	"tramxa/replication/downlink"
 	"tramxa/replication/identity"
@@ -24,7 +26,7 @@ import (
 )
 
 const (
-	requestsFileName    = "requests.json"
+	requestsFileName    = inventory.RequestsName
 	requestsFileVersion = 1
 
 	keptRequests  = 30 // and all that have not expired
@@ -68,7 +70,7 @@ func (u *Uplink) writeState(name string, v any) error {
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(u.Dir, name), b, 0o600)
+	return spare.Checksummed(vfs.OS, filepath.Join(u.Dir, name)).Write(b)
 }
 
 func (u *Uplink) installID() (id [16]byte) {

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/store/inventory"
 	"tramxa/replication/downlink"
 	"tramxa/replication/orders"
 	"tramxa/service/node/config"
@@ -15,7 +16,7 @@ import (
 
 // choicesFileName holds the settings that the station has chosen. Older versions reject unknown keys in
 // the configuration file, and drop "metered = false" when they rewrite it.
-const choicesFileName = "choices.json"
+const choicesFileName = inventory.ChoicesName
 
 type choicesFile struct {
 	Version int             `json:"version"`
