@@ -122,14 +122,6 @@ func (f *FSM) MarkedHash(index uint64) (journal.Hash, bool) {
 	return h, ok
 }
 
-// SkipComparison makes this node ignore the hashes announced for marks up to index. The leader calls
-// it before it announces its hash, because agreeing with itself must not clear a divergence.
-func (f *FSM) SkipComparison(index uint64) {
-	f.marks.mu.Lock()
-	defer f.marks.mu.Unlock()
-	f.marks.compared = max(f.marks.compared, index)
-}
-
 // Diverged returns an error once this node's state hash has differed from the leader's. The error
 // persists across restarts, until a later comparison agrees or the leader's snapshot replaces the state.
 func (f *FSM) Diverged() error {

@@ -40,11 +40,6 @@ func TestDivergenceSurvivesRestart(t *testing.T) {
 	}{
 		{"nothing", func(*machine) {}, true},
 		{"leader agrees", func(m *machine) { m.do(m.mark()) }, false},
-		{"node leads", func(m *machine) {
-			c := m.mark()
-			m.SkipComparison(c.Index)
-			m.do(c)
-		}, true},
 		{"own snapshot", func(m *machine) { restore(m, m) }, true},
 		{"leader's snapshot", func(m *machine) {
 			leader := open(m.t, m.t.TempDir())

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -53,7 +54,12 @@ func (h *Hub) Snapshot(ctx context.Context) error {
 // CompareStates makes every node hash its whole state at the same command, and announces the
 // leader's hash. A node whose hash differs reports that in its Status. CompareStates must be
 // called on the leader, and returns the command's raft index and the hash.
+//
+// A diverged leader transfers leadership instead, because its hash would mark the healthy nodes.
 func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
+	if err := h.Diverged(); err != nil {
+		return 0, journal.Hash{}, errors.Join(err, h.transferToNext(ctx))
+	}
 	v, index, err := h.propose(ctx, fsm.MarkState{At: h.now()})
 	if err != nil || v.Outcome != fsm.Done {
 		return 0, journal.Hash{}, errors.Join(err, h.Err())
@@ -62,8 +68,23 @@ func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
 	if err != nil {
 		return 0, journal.Hash{}, err
 	}
-	h.fsm.SkipComparison(index)
 	return index, hash, h.proposeAdmin(ctx, fsm.StateHash{Index: index, Hash: hash})
+}
+
+// transferToNext transfers leadership to the first voter after this node that takes it. With raft's
+// own choice, two nodes could pass it back and forth.
+func (h *Hub) transferToNext(ctx context.Context) (err error) {
+	servers := h.raft.GetConfiguration().Configuration().Servers
+	self := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.ID) == h.o.Node.ID })
+	for _, s := range slices.Concat(servers[self+1:], servers[:max(self, 0)]) {
+		if s.Suffrage != raft.Voter {
+			continue
+		}
+		if err = h.await(ctx, h.raft.LeadershipTransferToServer(s.ID, s.Address)); err == nil {
+			break
+		}
+	}
+	return err
 }
 
 // Diverged returns an error while this node's state is known to differ from the leader's.
