@@ -81,7 +81,7 @@ func (r *Report) Caveats() []Note {
 		}
 	}
 	add(func(x Row) bool { return x.Incomplete }, Note{"incomplete",
-		"Chưa đủ kỳ: còn thiếu số liệu của một phần kỳ báo cáo.", "Incomplete: part of the period has no data."})
+		"Chưa đủ kỳ: còn thiếu số liệu của một phần kỳ, một số xã hoặc cộng tác viên.", "Incomplete: part of the period, or some communes or collaborators, have no data."})
 	add(func(x Row) bool { return x.Carried != 0 }, Note{"carried",
 		"Chuyển sang: số xã đã báo cáo trước khi mở sổ, đã cộng vào số lượng.", "Carried in: reported before the book opened, included in the value."})
 	add(func(x Row) bool { return x.Unclassified != 0 }, Note{"unclassified",
