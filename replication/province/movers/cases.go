@@ -105,7 +105,9 @@ func (s *settlement) letGo(x, y PersonRef, t *tie, all persons) bool {
 	involved := func(z PersonRef) bool {
 		return s.removed(z) || s.line(z).departed() && (!anyRemoved || s.line(z).until.apart(last) <= NearDays)
 	}
-	return s.removed(x) && (!t.holds() || s.line(y).until == stillHere) || t.holds() && involved(x) && involved(y)
+	other := s.line(y)
+	removedVisitor := other.until == 0 && other.marks&visitor != 0
+	return s.removed(x) && (!t.holds() || other.until == stillHere || removedVisitor) || t.holds() && involved(x) && involved(y)
 }
 
 // deniedPair reports whether a commune's answer has told a and b apart.

@@ -153,6 +153,9 @@ func TestVisitorsAreNotCounted(t *testing.T) {
 	s.asks("[[doubt] [doubt] []]", 0)
 	s.remove(1, resident)
 	s.asks("[[lost] [] []]", 0)
+	s.remove(2, visitor)
+	s.asks("[[lost] [] []]", 0)
+	s.takeBack(2)
 	s.takeBack(1)
 	s.die(2, visitor)
 	if s.asks("[[doubt] [died] []]", 0); !s.only(1, unmatched.Doubt).Unreported {
