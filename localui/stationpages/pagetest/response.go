@@ -123,10 +123,13 @@ func CheckPage(t *testing.T, page Response, lang string) {
 	}
 }
 
-// PDFText returns the text of a PDF with white space collapsed. It needs pdftotext.
+// PDFText returns the text of a PDF with white space collapsed. It skips the test without pdftotext.
 func PDFText(t *testing.T, pdf []byte) string {
 	t.Helper()
 	cmd := exec.Command("pdftotext", "-raw", "-", "-")
+	if cmd.Err != nil {
+		t.Skip(cmd.Err)
+	}
 	cmd.Stdin = bytes.NewReader(pdf)
 	out, err := cmd.Output()
 	if err != nil {
