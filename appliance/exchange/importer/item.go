@@ -100,8 +100,8 @@ func (it *Item) ID() string { return string(it.Kind) + ":" + strconv.Itoa(it.Lin
 // Written reports whether an import writes the item.
 func (it *Item) Written() bool { return it.Choice != Undecided && it.Choice != Reject }
 
-// Open reports whether the item waits for a decision.
-func (it *Item) Open() bool { return it.Kind.NeedsDecision() && !it.Decided }
+// Open reports whether the item waits for a decision. One that is written by default does not.
+func (it *Item) Open() bool { return it.Kind.NeedsDecision() && !it.Decided && !it.Written() }
 
 // Decisions holds a user's choices by Item.ID, or by Kind for a whole group. The choice for an item
 // takes precedence over that for its group.
