@@ -167,6 +167,33 @@ func TestSameKeyTwiceRecordsOnce(t *testing.T) {
 	}
 }
 
+func TestRepeatReturnsTheSameIDs(t *testing.T) {
+	s := newStation(t).withOfficer()
+	area := population.NewID(mint, 1)
+	home := family(area, 1)
+	opened := s.Submit(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: []population.Entry{home}})
+	for i := range home.Members {
+		home.Members[i].ID = opened.IDs[i+1]
+	}
+	child := population.Facts{Name: "Trần Văn Ví", Sex: population.Male, Born: day(2015, 1, 1), Residence: 1, Ethnicity: 1}
+	home.Members = append(home.Members, population.Member{Relation: population.RelChild, Facts: child})
+	var renamed population.AreaDefined
+	s.View(func(v *register.View) {
+		renamed = v.LiveEntries(population.Ref{Type: population.TypeArea, ID: area})[0].Entry.(population.AreaDefined)
+	})
+	renamed.Hamlet += " A"
+	for i, tt := range []struct {
+		entry population.Entry
+		ids   int
+	}{{population.Amendment{Target: opened.Seqs[0], By: home}, 1}, {renamed, 0}} {
+		cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: uint64(2 + i)}, ConfirmAll: "theo phiếu", Entries: []population.Entry{tt.entry}}
+		first, again := s.Submit(1, cmd), s.Submit(1, cmd)
+		if len(first.IDs) != tt.ids || !again.Repeat || !slices.Equal(first.IDs, again.IDs) {
+			t.Errorf("%s: got %+v and then %+v, want the same %d ids", tt.entry.Kind(), first, again, tt.ids)
+		}
+	}
+}
+
 func TestCommandIsAtomic(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
