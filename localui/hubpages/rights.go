@@ -78,6 +78,9 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 
 // log implements staff.Actor.Log.
 func (h *hubPages) log(ctx context.Context, e staff.Entry) error {
+	if h.o.Staff.Log != nil {
+		return h.o.Staff.Log(ctx, e)
+	}
 	h.o.Staff.Office.Log(ctx, e)
 	return nil
 }
@@ -92,7 +95,7 @@ func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, 
 		_ = r.MultipartForm.RemoveAll() // net/http cleans up only the original request
 	}
 	if err == nil && r.Method == http.MethodPost && c.right == manage && !c.recorded && c.status < http.StatusBadRequest {
-		h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, "page", r.URL.Path))
+		err = h.log(r.Context(), h.auditEntry(r, v, "page", r.URL.Path))
 	}
 	return err
 }

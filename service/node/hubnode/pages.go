@@ -59,7 +59,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	o := n.components.pages
 	o.Board, o.Releases, o.Courier = Board{n}, ReleaseAdapter{n}, Courier{n.Hub}
 	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
-	o.Staff.Office = accounts
+	o.Staff.Office, o.Staff.Log = accounts, n.logEntry
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
 	if practice {
 		o.Place = synthetic.ProvinceName
