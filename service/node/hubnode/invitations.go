@@ -45,7 +45,7 @@ type inviteRequest struct {
 }
 
 type daysFlag struct {
-	Days int `name:"days" help:"number of days for which an invitation is valid, up to 90 (default: 3, and 30 with 'all')"`
+	Days int `name:"days" help:"number of days for which an invitation is valid, up to 90 (default: as before if renewed, else 3, or 30 with 'all')"`
 }
 
 type provinceFlag struct {
