@@ -26,7 +26,7 @@ var dropped = strings.Fields(`boot/ tramxa-build/ var/cache/ var/log/ var/lib/ap
 // droppedFiles lists single files that are excluded from the image.
 var droppedFiles = strings.Fields(`vmlinuz vmlinuz.old initrd.img initrd.img.old etc/machine-id var/lib/dbus/machine-id var/lib/dpkg/status-old
 	var/lib/dpkg/lock var/lib/dpkg/lock-frontend etc/.pwd.lock etc/passwd- etc/shadow- etc/group- etc/gshadow- etc/subuid- etc/subgid- var/lib/tramxa
-	usr/lib/udev/rules.d/90-console-setup.rules`)
+	usr/lib/udev/rules.d/90-console-setup.rules etc/apt/apt.conf.d/99mmdebstrap`)
 
 // firmware matches the firmware to keep in every root: for wired network cards, and for the common
 // USB Wi-Fi adapters, whose files are small.

@@ -78,8 +78,13 @@ func (b *builder) baseTar(ctx context.Context, out string) error {
 		"--include=" + strings.Join(packages, ","),
 		"--customize-hook=tar-in " + overlay + " /",
 		"--customize-hook=" + hook,
-		b.plan.Suite, out, b.plan.Mirror,
 	}
+	if snapshotURL.MatchString(b.plan.Mirror) || snapshotURL.MatchString(b.plan.securityArchive()) {
+		// A security archive's Release file expires after a week. mmdebstrap writes the option
+		// to a file that droppedFiles excludes from the image.
+		args = append(args, `--aptopt=Acquire::Check-Valid-Until "false"`)
+	}
+	args = append(args, b.plan.Suite, out, b.plan.Mirror)
 	if at := b.plan.securityArchive(); at != "" {
 		args = append(args, fmt.Sprintf("deb %s %s-security %s", at, b.plan.Suite, strings.Join(b.plan.Components, " ")))
 	} else {
@@ -100,6 +105,9 @@ func archiveOf(list string) (string, error) {
 	}
 	return "", fmt.Errorf("%w: this machine has no Debian archive among its apt sources; set mirror", ErrPlan)
 }
+
+// snapshotURL matches an archive at snapshot.debian.org, or one with a snapshot's timestamp in its path.
+var snapshotURL = regexp.MustCompile(`^https?://snapshot\.debian\.org/|/\d{8}T\d{6}Z(/|$)`)
 
 // debianHosts matches the mirrors that are known to serve the security archive too.
 var debianHosts = regexp.MustCompile(`^(https?://(?:deb\.debian\.org|snapshot\.debian\.org/archive)/debian)(/|$)`)

@@ -1,0 +1,49 @@
+package images
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// bootstrapArgs returns the arguments that baseTar passes to a fake mmdebstrap, one per line.
+// The fake apt-get runs the shell script aptGet.
+func bootstrapArgs(t *testing.T, p Plan, aptGet string) string {
+	t.Helper()
+	dir := t.TempDir()
+	t.Setenv("PATH", dir)
+	for name, script := range map[string]string{"apt-get": aptGet, "mmdebstrap": `printf '%s\n' "$@"`} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var log strings.Builder
+	b := &builder{plan: p, work: dir, log: &log, progress: func(string) {}}
+	if err := b.baseTar(t.Context(), filepath.Join(dir, "base.tar")); err != nil {
+		t.Fatal(err)
+	}
+	return log.String()
+}
+
+func TestSnapshotMayBeExpired(t *testing.T) {
+	for _, c := range []struct {
+		mirror, security string
+		want             bool
+	}{
+		{"https://snapshot.debian.org/archive/debian/20261101T000000Z/", "", true},
+		{"https://snapshot.debian.org/archive/debian/20261101", "", true},
+		{"http://cache.example/debian/20261101T000000Z", "none", true},
+		{"http://mirror.example/debian", "https://snapshot.debian.org/archive/debian-security/20261101T000000Z/", true},
+		{"http://deb.debian.org/debian", "", false},
+	} {
+		p := plan(t)
+		p.Mirror, p.Security = c.mirror, c.security
+		if got := strings.Contains(bootstrapArgs(t, p, "exit 1"), `--aptopt=Acquire::Check-Valid-Until "false"`); got != c.want {
+			t.Errorf("%s, %s: expiry check disabled: got %v, want %v", c.mirror, c.security, got, c.want)
+		}
+	}
+	if keep("etc/apt/apt.conf.d/99mmdebstrap", plan(t)) {
+		t.Error("got the build's apt options in the image, want them dropped")
+	}
+}
