@@ -58,7 +58,13 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			fillArea(sub, book.Territory(), r.URL.Query().Get("diaban"), s.Status().Unit, values.Set)
 		}
 		s.MovePages.FillForm(v.Localizer, book, r.URL.Query().Get("tinh"), values)
-		s.ImportPages.FillForm(r.URL.Query().Get("dong"), f, values)
+		if s.ImportPages.FillForm(r.URL.Query().Get("dong"), f, values) {
+			var home population.ID
+			if sub.Household != nil {
+				home = sub.Household.ID
+			}
+			access.MarkRead(r.Context(), home)
+		}
 		s.fillFromVital(book, v, r.URL.Query(), f, values, proposed)
 		if err := s.logFormAccess(r.Context(), v, f, sub, values, 0); err != nil {
 			return err

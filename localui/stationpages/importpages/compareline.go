@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -74,6 +75,9 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 		b.Homes = append(b.Homes, choice)
 	}
 	b.New = []localui.Link{{Href: "/ghi/mo-ho?dong=" + strconv.Itoa(i), Label: v.Text("form.household")}, {Href: "/ghi/ho-den?dong=" + strconv.Itoa(i), Label: v.Text("form.household_arrival")}}
+	if err := s.LogAccess(r.Context(), v, access.List("compare"), 0); err != nil {
+		return err
+	}
 	return s.Show(w, v, http.StatusOK, "compareline", v.Text("compare.title"), b)
 }
 
@@ -91,16 +95,16 @@ func (s *Pages) lineOf(no string) (*comparison, int) {
 }
 
 // FillForm prefills a form from a line of the uploaded list. The form's URL holds only the line's
-// index, not personal data.
-func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
+// index, not personal data. FillForm reports whether the line exists; if so, the caller must log the access.
+func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) bool {
 	if file, i := s.eventOf(no); file != nil {
 		values.Set(TabField, file.tabOf(i))
 		file.fillForm(i, strings.HasPrefix(no, preparedForm), f, values)
-		return
+		return true
 	}
 	c, i := s.lineOf(no)
 	if no == "" || c == nil {
-		return
+		return false
 	}
 	l := c.lines[i]
 	if f.Kind == population.KindInformationChanged {
@@ -109,7 +113,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 			fields = append(fields, field.Key())
 		}
 		fillCorrection(l.Member.Facts, fields, values)
-		return
+		return true
 	}
 	prefix := cmp.Or(map[string]string{"sinh": "child.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug], "member.")
 	m := l.Member
@@ -122,6 +126,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	if f.Slug == "sinh" && values.Get("child.mother") == "" {
 		values.Set("mother_name", l.Kin.Mother.Name)
 	}
+	return true
 }
 
 // fillCorrection sets the named fields of the form that corrects a person. The others keep the book's values.
