@@ -42,17 +42,15 @@ var maskedUnits = strings.Fields(`getty@.service serial-getty@.service autovt@.s
 func (b *builder) baseTar(ctx context.Context, out string) error {
 	if b.plan.Mirror == "" {
 		list := &strings.Builder{}
-		err := b.run(ctx, nil, list, nil, "apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages")
+		err := b.run(ctx, nil, list, nil, "apt-get", "indextargets", "--format", "$(REPO_URI) $(LABEL)", "Created-By: Packages")
 		if err == nil {
 			b.plan.Mirror, err = archiveOf(list.String())
 		}
 		if err != nil {
 			return err
 		}
-		for _, at := range strings.Fields(list.String()) {
-			if at = strings.TrimRight(at, "/"); b.plan.Security == "" && strings.HasPrefix(at, "http") && strings.HasSuffix(at, "/debian-security") {
-				b.plan.Security = at
-			}
+		if b.plan.Security == "" {
+			b.plan.Security = securityOf(list.String())
 		}
 	}
 	overlay := filepath.Join(b.work, "early.tar")
@@ -104,6 +102,19 @@ func archiveOf(list string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("%w: this machine has no Debian archive among its apt sources; set mirror", ErrPlan)
+}
+
+// securityOf returns Debian's security archive from a list of apt sources, or "" if there is none.
+// Each line holds a URL and the label of its Release file.
+func securityOf(list string) string {
+	for line := range strings.Lines(list) {
+		at, label, _ := strings.Cut(strings.TrimSpace(line), " ")
+		at = strings.TrimRight(at, "/")
+		if strings.HasPrefix(at, "http") && (label == "Debian-Security" || strings.HasSuffix(at, "/debian-security")) {
+			return at
+		}
+	}
+	return ""
 }
 
 // snapshotURL matches an archive at snapshot.debian.org, or one with a snapshot's timestamp in its path.

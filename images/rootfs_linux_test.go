@@ -47,3 +47,20 @@ func TestSnapshotMayBeExpired(t *testing.T) {
 		t.Error("got the build's apt options in the image, want them dropped")
 	}
 }
+
+func TestSecurityArchiveOfThisMachine(t *testing.T) {
+	for _, c := range []struct{ url, label, want string }{
+		{"http://security.debian.org/", "Debian-Security", "http://security.debian.org"},
+		{"http://mirror.example/updates/", "Debian-Security", "http://mirror.example/updates"},
+		{"http://mirror.example/debian-security/", "", "http://mirror.example/debian-security"},
+		{"http://security.example/ubuntu/", "Ubuntu", ""},
+		{"file:/srv/debian-security/", "Debian-Security", ""},
+	} {
+		args := bootstrapArgs(t, plan(t), `echo http://mirror.example/debian/
+			case "$3" in *LABEL*) echo `+c.url+` `+c.label+`;; *) echo `+c.url+`;; esac`)
+		_, source, _ := strings.Cut(args, "\ndeb ")
+		if got, _, _ := strings.Cut(source, " "); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.url, got, c.want)
+		}
+	}
+}
