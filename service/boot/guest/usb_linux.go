@@ -3,12 +3,16 @@ package guest
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"tramxa/appliance/recovery/backups"
 )
 
 var deviceName = regexp.MustCompile(`^[a-z]+[a-z0-9]{1,30}$`)
@@ -47,12 +51,61 @@ func MountUSB(name string) error {
 		if err := mount(dev, dir, kind, flags|unix.MS_NOATIME, ""); err != nil {
 			return err
 		}
-		// The station gets its own directory; other files keep their owners.
-		mine := filepath.Join(dir, "tramxa")
-		if err := os.Mkdir(mine, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
-			return err
-		}
-		return os.Chown(mine, user, user)
+		return grantExt4(dir)
 	}
 	return fmt.Errorf("%s has the unsupported file system %q", dev, kind)
+}
+
+// grantExt4 gives the station its directories on the ext4 drive mounted at dir: tramxa, which it
+// creates, and the backup folder, if the user created one. It does not follow symbolic links.
+func grantExt4(dir string) error {
+	drive, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer drive.Close()
+	// A full drive has no space for the directory, but its backups must still be readable.
+	if err = drive.Mkdir("tramxa", 0o700); err == nil || errors.Is(err, os.ErrExist) {
+		err = drive.Lchown("tramxa", user, user)
+	}
+	return errors.Join(err, grantBackups(drive))
+}
+
+// grantBackups makes the station the owner of the drive's backup folder and its contents, which
+// another machine may have written under another UID.
+func grantBackups(drive *os.Root) error {
+	info, err := drive.Lstat(backups.USBFolder)
+	if errors.Is(err, os.ErrNotExist) || err == nil && !info.IsDir() {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var errs []error
+	// Desktop tools format a drive with mode 0700, which would keep the station out of the folder.
+	if top, err := drive.Stat("."); err == nil && top.Mode()&0o077 == 0 {
+		errs = append(errs, drive.Lchown(".", -1, user), drive.Chmod(".", top.Mode()|0o010))
+	}
+	err = fs.WalkDir(drive.FS(), backups.USBFolder, func(name string, _ fs.DirEntry, err error) error {
+		if err == nil {
+			err = grantFile(drive, name)
+		}
+		errs = append(errs, err) // one damaged file must not block the rest
+		return nil
+	})
+	return errors.Join(append(errs, err)...)
+}
+
+// grantFile makes the station the owner of a directory or regular file. It skips a file with
+// several hard links, because one of them may be outside the backup folder.
+func grantFile(drive *os.Root, name string) error {
+	info, err := drive.Lstat(name)
+	if err != nil {
+		return err
+	}
+	st := info.Sys().(*syscall.Stat_t)
+	if st.Uid != user && (info.IsDir() || info.Mode().IsRegular() && st.Nlink == 1) {
+		return drive.Lchown(name, user, user)
+	}
+	return nil
 }
