@@ -127,7 +127,7 @@ func (h *hubPages) memberPost(w http.ResponseWriter, r *http.Request, v *localui
 		return h.memberShow(w, v, r.PostForm, fault)
 	}
 	// Write the audit entry first: a node that has removed itself can no longer write.
-	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, "member.change", c.String()))
+	h.logChange(r.Context(), h.auditEntry(r, v, "member.change", c.String()))
 	done, err := h.o.Staff.Servers.StartChange(c)
 	if err != nil {
 		return h.memberShow(w, v, r.PostForm, "member.no.under_way")

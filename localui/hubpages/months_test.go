@@ -53,13 +53,17 @@ func newMonthOfficer(t *testing.T) *monthOfficer {
 	return officerOf(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1})
 }
 
-func officerOf(t *testing.T, province synthetic.ProvinceOptions) *monthOfficer {
+func officerOf(t *testing.T, province synthetic.ProvinceOptions, configure ...func(*hubpages.Options)) *monthOfficer {
 	o := &monthOfficer{Fixture: provincetest.New(t, province), t: t}
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
 	o.must(err)
 	o.must(a.AddAccount(t.Context(), 1, "lan", monthPassword))
-	pages, err := hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh",
-		Sharing: hubpages.SharingOptions{Office: agency.Service{Hub: o.Hub, Now: o.Now}, Public: func() string { return "" }}})
+	options := hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh",
+		Sharing: hubpages.SharingOptions{Office: agency.Service{Hub: o.Hub, Now: o.Now}, Public: func() string { return "" }}}
+	for _, f := range configure {
+		f(&options)
+	}
+	pages, err := hubpages.New(options)
 	o.must(err)
 	server := httptest.NewServer(pages)
 	t.Cleanup(server.Close)

@@ -78,11 +78,16 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 
 // log implements staff.Actor.Log.
 func (h *hubPages) log(ctx context.Context, e staff.Entry) error {
-	if h.o.Staff.Log != nil {
-		return h.o.Staff.Log(ctx, e)
-	}
-	h.o.Staff.Office.Log(ctx, e)
+	h.logChange(ctx, e)
 	return nil
+}
+
+// logChange writes or queues the audit entry of a change. If the queue on disk fails too, the entry
+// waits in memory.
+func (h *hubPages) logChange(ctx context.Context, e staff.Entry) {
+	if h.o.Staff.Log == nil || h.o.Staff.Log(ctx, e) != nil {
+		h.o.Staff.Office.Log(ctx, e)
+	}
 }
 
 func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, page localui.Handler) error {
@@ -95,7 +100,7 @@ func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, 
 		_ = r.MultipartForm.RemoveAll() // net/http cleans up only the original request
 	}
 	if err == nil && r.Method == http.MethodPost && c.right == manage && !c.recorded && c.status < http.StatusBadRequest {
-		err = h.log(r.Context(), h.auditEntry(r, v, "page", r.URL.Path))
+		h.logChange(r.Context(), h.auditEntry(r, v, "page", r.URL.Path))
 	}
 	return err
 }

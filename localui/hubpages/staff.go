@@ -19,7 +19,7 @@ type StaffOptions struct {
 	Servers *servers.Watcher // if nil, the servers page shows only this node
 	Access  *access.Service  // nil disables the page that confirms access after a restore
 
-	// Log records a change that was made, even if the hub cannot write. If it is nil, such entries wait in memory.
+	// Log records a change that was made, even if the hub cannot write. If it is nil or fails, such entries wait in memory.
 	Log func(context.Context, staff.Entry) error
 
 	// Finalize backs up the hub and finalizes its update, and if stations is set, theirs. If it is nil, the
