@@ -25,15 +25,23 @@ import (
 func main() {
 	args := os.Args[1:]
 	runActive(expandVersion(args), os.Stderr)
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	pipeCtx, std := cancelOnBrokenPipe()
+	ctx, stop := signal.NotifyContext(pipeCtx, os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	os.Exit(run(ctx, args, cliout.Stdio{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
+	code := run(ctx, args, std)
+	if isBrokenPipe(pipeCtx) { // also after an interrupt, or while run printed an error
+		code = cliout.ExitBrokenPipe
+	}
+	os.Exit(code)
 }
 
 func run(ctx context.Context, args []string, std cliout.Stdio) int {
 	root, in := rootCommand(std), installation{stderr: std.Err}
 	root.PersistentPreRunE = in.prepare
 	err := in.finish(cli.Execute(ctx, root, expandVersion(args)))
+	if isBrokenPipe(ctx) {
+		return cliout.ExitBrokenPipe
+	}
 	if err == nil {
 		return cliout.ExitOK
 	}

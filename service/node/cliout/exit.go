@@ -15,6 +15,8 @@ const (
 	ExitRefused     = 3 // refused by a rule
 	exitUnreachable = 4
 	exitRestart     = 75 // asks the launcher to restart the process
+
+	ExitBrokenPipe = 141 // the output lost its reader; shells report SIGPIPE with the same code
 )
 
 // ExitError is an error with a process exit code.
