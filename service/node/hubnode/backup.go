@@ -39,9 +39,9 @@ type backupRunner struct {
 
 	running      sync.Mutex
 	mu           sync.Mutex
-	failed       map[string]string       // why the last backup failed, by folder
-	seen         map[string]folderStatus // the last result of reading each folder
-	readingSince map[string]time.Time    // start of the read in progress, by folder
+	failed       map[string]string       // why the last backup failed, by cleaned path
+	seen         map[string]folderStatus // the last result of reading each folder, by cleaned path
+	readingSince map[string]time.Time    // start of the read in progress, by cleaned path
 }
 
 // backupWorkDir is the subdirectory of the node's directory in which backups are verified. Its
@@ -111,9 +111,10 @@ func (h *backupRunner) track(place string, do func() (*hubbackup.Backup, error))
 	if h.failed == nil {
 		h.failed = map[string]string{}
 	}
-	delete(h.failed, place)
+	key := filepath.Clean(place)
+	delete(h.failed, key)
 	if err != nil {
-		h.failed[place] = err.Error()
+		h.failed[key] = err.Error()
 	}
 	h.mu.Unlock()
 	h.read(place)

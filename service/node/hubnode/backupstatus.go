@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"time"
 
 	"tramxa/appliance/register"
@@ -39,14 +40,13 @@ func (h *backupRunner) Status() []folderStatus {
 	defer h.mu.Unlock()
 	list := []folderStatus{}
 	for _, place := range h.Config.Backup {
-		p, ok := h.seen[place]
-		if !ok {
-			p = folderStatus{Place: place, Unread: true}
-		}
-		if why := h.failed[place]; why != "" {
+		key := filepath.Clean(place)
+		p, ok := h.seen[key]
+		p.Place, p.Unread = place, !ok
+		if why := h.failed[key]; why != "" {
 			p.Problem, p.failed = why, true
 		}
-		if since, ok := h.readingSince[place]; ok && time.Since(since) > folderTimeout {
+		if since, ok := h.readingSince[key]; ok && time.Since(since) > folderTimeout {
 			p.Problem = fmt.Sprintf("the folder has not answered since %s; hint: is the disk broken, or the connection to it?", cliout.ShortTime(since.Local()))
 			p.failed = true
 		}
@@ -63,13 +63,14 @@ func (h *backupRunner) refresh() {
 
 // read updates the cached status of one folder. It has no timeout.
 func (h *backupRunner) read(place string) {
+	key := filepath.Clean(place)
 	h.mu.Lock()
 	if h.seen == nil {
 		h.seen, h.readingSince = map[string]folderStatus{}, map[string]time.Time{}
 	}
-	h.readingSince[place] = time.Now()
+	h.readingSince[key] = time.Now()
 	h.mu.Unlock()
-	p := folderStatus{Place: place}
+	var p folderStatus
 	head, err := hubbackup.Newest(place, h.pin, h.Config.ID)
 	if err != nil {
 		p.Problem, p.failed = err.Error(), !errors.Is(err, hubbackup.ErrNoBackup)
@@ -78,8 +79,8 @@ func (h *backupRunner) read(place string) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.seen[place] = p
-	delete(h.readingSince, place)
+	h.seen[key] = p
+	delete(h.readingSince, key)
 }
 
 // StatusResponse is the output of 'hub status'.
