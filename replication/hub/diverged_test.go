@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"tramxa/replication/hub"
@@ -37,5 +38,18 @@ func TestDivergedLeaderAnnouncesNoHash(t *testing.T) {
 	w.WaitConverged(replicationtest.Timeout)
 	for _, n := range w.Nodes {
 		w.WaitStatus(n, "not diverged", func(s hub.Status) bool { return s.Diverged == "" })
+	}
+}
+
+func TestNodeOfAnotherHubCountsAsSilent(t *testing.T) {
+	t.Parallel()
+	w := replicationtest.New(t, replicationtest.Options{})
+	w.WaitConverged(replicationtest.Timeout)
+	other := w.Nodes[2]
+	other.Hub().PretendRestored()
+	for _, m := range w.Nodes[0].Hub().Members(t.Context()) {
+		if m.ID == other.ID && (!m.Silent || !strings.Contains(m.Problem, "another hub")) || m.ID != other.ID && strings.Contains(m.Problem, "another hub") {
+			t.Errorf("%s: got %+v, want only %s silent and of another hub", m.ID, m, other.ID)
+		}
 	}
 }

@@ -38,7 +38,10 @@ const (
 	maxMembers  = 64
 )
 
-var errOldNode = errors.New("runs an older tramxa, which cannot answer")
+var (
+	errOldNode  = errors.New("runs an older tramxa, which cannot answer")
+	errOtherHub = errors.New("belongs to another hub: one of the two nodes was restored without the other")
+)
 
 // nodeInfo is a node's response to rpcNodeInfo: its own status, and whether it has seen the caller.
 type nodeInfo struct {
@@ -198,8 +201,18 @@ func (h *Hub) queryNode(ctx context.Context, p Peer) (nodeInfo, error) {
 	return decodeNodeInfo(c)
 }
 
+// checkLineage returns errOtherHub if n has a state that does not descend from that of this node.
+func (h *Hub) checkLineage(n nodeInfo) error {
+	if n.Begun && n.Lineage != h.stream.getLineage() {
+		return errOtherHub
+	}
+	return nil
+}
+
 // queryNodes calls queryNode concurrently, and returns the responses and the errors by node ID.
+// Once this node has a state, a node of another hub counts as silent.
 func (h *Hub) queryNodes(ctx context.Context, of []Peer) (answers map[string]nodeInfo, silent map[string]error) {
+	begun := h.hasHistory()
 	type answer struct {
 		id  string
 		n   nodeInfo
@@ -209,6 +222,9 @@ func (h *Hub) queryNodes(ctx context.Context, of []Peer) (answers map[string]nod
 	for _, p := range of {
 		go func() {
 			n, err := h.queryNode(ctx, p)
+			if err == nil && begun {
+				err = h.checkLineage(n)
+			}
 			all <- answer{p.ID, n, err}
 		}()
 	}

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,6 +70,10 @@ func (h *Hub) fetchSnapshot() bool {
 }
 
 func (h *Hub) fetchSnapshotFrom(p Peer) (uint64, error) {
+	n, err := h.queryNode(context.Background(), p)
+	if err = cmp.Or(err, h.checkLineage(n)); err != nil {
+		return 0, err
+	}
 	c, err := h.startRPC(context.Background(), p, rpcSnapshot)
 	if err != nil {
 		return 0, err
