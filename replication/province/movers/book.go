@@ -46,6 +46,7 @@ const (
 	died                  // left the register by death
 	corrected             // was removed by a correction at some time
 	visitor
+	struckVisitor // a visitor who was removed, and not merged
 )
 
 func (l line) dead() bool     { return l.marks&died != 0 }
@@ -212,7 +213,9 @@ func (b *book) add(r *register.View, p *population.Person) {
 		}
 	}
 	if p.IsVisitor() {
-		l.marks |= visitor
+		if l.marks |= visitor; p.LastStay().Out == population.CauseOut {
+			l.marks |= struckVisitor
+		}
 	}
 	b.lines = append(b.lines, l)
 }

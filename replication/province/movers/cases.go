@@ -106,8 +106,7 @@ func (s *settlement) letGo(x, y PersonRef, t *tie, all persons) bool {
 		return s.removed(z) || s.line(z).departed() && (!anyRemoved || s.line(z).until.apart(last) <= NearDays)
 	}
 	other := s.line(y)
-	removedVisitor := other.until == 0 && other.marks&visitor != 0
-	return s.removed(x) && (!t.holds() || other.until == stillHere || removedVisitor) || t.holds() && involved(x) && involved(y)
+	return s.removed(x) && (!t.holds() || other.until == stillHere || other.marks&struckVisitor != 0) || t.holds() && involved(x) && involved(y)
 }
 
 // deniedPair reports whether a commune's answer has told a and b apart.
