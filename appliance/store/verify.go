@@ -69,6 +69,16 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 	return r, cmp.Or(first, r.Items.Err())
 }
 
+// VerifyJournal checks every byte of the journal's lanes, and returns the first problem.
+func (s *Store) VerifyJournal(ctx context.Context) error {
+	for lane := range s.lanes {
+		if _, err := VerifyLane(ctx, s.o, journal.Lane(lane), func(Progress) {}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, note func(error) error) error {
 	s.checkpointing.Lock() // prevents pruning
 	defer s.checkpointing.Unlock()

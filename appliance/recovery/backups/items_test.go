@@ -32,6 +32,29 @@ func (w *fixture) saveRow(t *testing.T, area population.ID, ref string) string {
 	return k.Path()
 }
 
+// TestDamagedJournalIsNotBlamedOnTheDrive damages a segment that the drive has intact. The station must
+// report it on every night, whether or not the backup is restored.
+func TestDamagedJournalIsNotBlamedOnTheDrive(t *testing.T) {
+	w := newFixture(t, nil)
+	w.record(t, 200)
+	w.once(t)
+	segments, _ := filepath.Glob(filepath.Join(w.o.Dir, "journal", "*", "lane0", "*"))
+	if len(segments) < 3 {
+		t.Fatalf("got %d segments, want a sealed one", len(segments))
+	}
+	flip(t, segments[1])
+	for night := range 8 {
+		w.now = w.now.Add(24 * time.Hour)
+		w.record(t, 1)
+		st, _ := w.night.RunOnce(t.Context())
+		for _, p := range st.Places {
+			if p.Problem != backups.SourceDamaged {
+				t.Errorf("night %d, %s: got the problem %q (%s), want %q", night, p.Kind, p.Problem, p.Error, backups.SourceDamaged)
+			}
+		}
+	}
+}
+
 // TestDamagedItemKeepsItsGoodCopy damages a slip that is intact only on the USB drive, which
 // retains one backup and receives it from a target that never had the intact slip.
 func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {

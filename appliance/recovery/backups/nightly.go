@@ -19,6 +19,7 @@ import (
 
 // A Source is the open station that is backed up. *store.Store implements it.
 type Source interface {
+	VerifyJournal(context.Context) error
 	BackupTo(ctx context.Context, to store.Sink) (store.Manifest, store.State, error)
 	BackupSize() (int64, error)
 	Genesis() journal.Genesis

@@ -91,6 +91,9 @@ func (r *run) visit(ctx context.Context, t Target) {
 	st.Problem, st.Error = NoProblem, ""
 	if err != nil {
 		st.Problem, st.Error = problemOf(err, t), err.Error()
+		if st.Problem == Damaged && errors.Is(r.n.o.Station.VerifyJournal(ctx), journal.ErrDamaged) {
+			st.Problem = SourceDamaged
+		}
 		r.errs = append(r.errs, fmt.Errorf("%s: %w", t.Dir, err))
 		r.n.o.Log.Error("backups: backup failed", "place", t.Dir, "kind", string(t.Kind), "cause", err)
 	} else if bad := r.n.o.Station.Inventory().Problems().InBackups(); len(bad) > 0 {

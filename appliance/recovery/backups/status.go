@@ -40,6 +40,8 @@ const (
 	Gone            Problem = "gone"      // removed during the backup, or unreachable
 	Failed          Problem = "failed"    // any other failure; see TargetStatus.Error
 	NotTestRestored Problem = "unproven"  // copied, but too little space for a test restore
+	// SourceDamaged means that the station's own journal is damaged, so the target may have the only good copy.
+	SourceDamaged Problem = "source_damaged"
 	// Incomplete means that the journal is backed up and verified, but the station itself has
 	// damaged or missing items.
 	Incomplete Problem = "incomplete"

@@ -129,7 +129,8 @@ func LocalizeWarnings(w localui.Localizer, c Maintenance) []WarningLine {
 }
 
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
-	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
+	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete",
+	"source_damaged": "backup.problem.source_damaged"}
 
 // NewBackupView formats the result of c.Backups for display. now is the station's time.
 func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupView {
