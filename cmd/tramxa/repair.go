@@ -84,7 +84,11 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 		if err != nil {
 			return err
 		}
-		o.Sources = append(o.Sources, b)
+		keys, err := store.ReadKeys(vfs.OS, m.s.Key)
+		if err != nil {
+			return err
+		}
+		o.Sources = append([]store.Source{b}, restoresource.OtherBackups(found, keys)...)
 		if list, err = backups.Find(nil, found.Backup.Folder); err != nil {
 			return err
 		}

@@ -196,11 +196,11 @@ func cmdStill(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o600))
 }
 
-// cmdDamage flips one bit in the middle of the newest file that matches:
+// cmdDamage flips one bit in the newest file that matches, by default in its middle:
 // damage 'station/journal/*.txj'.
 func cmdDamage(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
-		ts.Fatalf("usage: damage GLOB")
+	if neg || len(args) < 1 || len(args) > 2 {
+		ts.Fatalf("usage: damage GLOB [OFFSET]")
 	}
 	names, err := filepath.Glob(ts.MkAbs(args[0]))
 	ts.Check(err)
@@ -213,7 +213,12 @@ func cmdDamage(ts *testscript.TestScript, neg bool, args []string) {
 	if len(b) == 0 {
 		ts.Fatalf("%s is empty", name)
 	}
-	b[len(b)/2] ^= 0x10
+	at := len(b) / 2
+	if len(args) == 2 {
+		at, err = strconv.Atoi(args[1])
+		ts.Check(err)
+	}
+	b[at] ^= 0x10
 	ts.Check(os.WriteFile(name, b, 0o600))
 }
 

@@ -47,6 +47,9 @@ func TestDamagedJournalIsNotBlamedOnTheDrive(t *testing.T) {
 		w.now = w.now.Add(24 * time.Hour)
 		w.record(t, 1)
 		st, _ := w.night.RunOnce(t.Context())
+		if len(st.Places) != 2 {
+			t.Fatalf("got %d targets, want 2", len(st.Places))
+		}
 		for _, p := range st.Places {
 			if p.Problem != backups.SourceDamaged {
 				t.Errorf("night %d, %s: got the problem %q (%s), want %q", night, p.Kind, p.Problem, p.Error, backups.SourceDamaged)

@@ -212,7 +212,7 @@ func (c *Command) move(ctx context.Context, f rescue.Found) error {
 		if err != nil {
 			return err
 		}
-		t.Sources = append(t.Sources, restoresource.LazyBackup{F: b, Keys: keys})
+		t.Sources = append([]store.Source{restoresource.LazyBackup{F: b, Keys: keys}}, restoresource.OtherBackups(b, keys)...)
 	}
 	s, err := moveHere(ctx, f, keys, t, false)
 	if err != nil {
