@@ -125,6 +125,10 @@ func (c *commune) admit() {
 var healthTitles = map[model.Kind]string{model.Method: "Dùng biện pháp tránh thai", model.InUse: "Dùng biện pháp tránh thai",
 	model.NoMethod: "Thôi dùng biện pháp tránh thai", model.Pregnancy: "Mang thai", model.Loss: "Kết thúc thai nghén", model.Checkup: "Khám, sàng lọc"}
 
+// changeKinds has the kinds of the entries about a registered person, by their titles on that page.
+var changeKinds = map[string]model.Kind{"Chuyển đi": model.Departure, "Chuyển trong xã": model.Move, "Tách hộ": model.Move,
+	"Kết hôn": model.Marriage, "Ly hôn": model.Divorce, "Đổi thông tin": model.Insured}
+
 // isLeftover reports whether an item of the page "Chưa vào sổ" says that e was not recorded again.
 func isLeftover(e *model.Entry, title string, item *node) bool {
 	switch {
@@ -133,6 +137,8 @@ func isLeftover(e *model.Entry, title string, item *node) bool {
 	case healthTitles[e.Kind] != "" || slices.Contains(slices.Collect(maps.Values(healthTitles)), title):
 		// A person's health entries are replayed one by one. A list gives its entries its own date.
 		return healthTitles[e.Kind] == title && (e.Kind == model.InUse || browser.Says(title+" "+e.Day.Format(dayLayout))(item))
+	case changeKinds[title] != "":
+		return e.Kind == changeKinds[title]
 	}
 	// Deaths and annulments may be replayed without the person's other entries, and those without them.
 	return (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo) == (title == "Hủy việc đã ghi")

@@ -50,6 +50,13 @@ func (c *cable) setCut(cut bool) {
 	}
 }
 
+// hangUp closes the cable's connections, and leaves it as cut or whole as it is.
+func (c *cable) hangUp() {
+	cut := c.isCut()
+	c.setCut(true)
+	c.setCut(cut)
+}
+
 func (c *cable) isCut() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -85,11 +85,21 @@ func (w *world) close() {
 func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
 
 // travel sets all clocks to the morning of a day. It first lets a station that has just started read the hub's
-// welcome, whose time would otherwise set that station's clock back to the old day.
+// welcome, whose time would otherwise set that station's clock back to the old day. For the same reason it ends the
+// links of stations with a wrong clock.
 func (w *world) travel(day time.Time) {
 	time.Sleep(time.Until(w.started.Add(2 * time.Second)))
 	w.today = day
 	w.ahead.Store(int64(time.Until(day.Add(2 * time.Hour))))
+	for _, c := range w.stations {
+		if c.skew == 0 {
+			continue
+		}
+		w.district.line.hangUp()
+		for i := range c.cables {
+			c.cables[i].hangUp()
+		}
+	}
 }
 
 // newPath returns the name of a folder that does not exist yet.
