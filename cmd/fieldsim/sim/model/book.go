@@ -161,7 +161,11 @@ func (b *Book) Signed(p Period) string {
 func (b *Book) Revised() bool {
 	open := b.Opened
 	for _, e := range b.Entries {
-		switch changed := cmp.Or(e.Undoes, e.Amends); {
+		changed := cmp.Or(e.Undoes, e.Amends)
+		for changed != nil && changed.Undoes != nil { // annulling an annulment restores the entry
+			changed = changed.Undoes
+		}
+		switch {
 		case e.Kind == Sign && !e.Period.To.Before(open):
 			open = e.Period.To.AddDate(0, 1, 0)
 		case changed != nil && changed.Month.Before(open), e.Kind == Merge && open.After(b.Opened):
