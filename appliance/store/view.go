@@ -56,6 +56,7 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 		WithChecksumVerificationMode(options.OnBlockRead).WithVerifyValueChecksum(true).
 		WithNumVersionsToKeep(1).WithDetectConflicts(false).WithMetricsEnabled(false).
 		WithNumGoroutines(2).
+		WithBypassLockGuard(true).                                               // the store has its own; a forking process can prolong this one
 		WithEncryptionKey(key).WithEncryptionKeyRotationDuration(math.MaxInt64). // always use the key from ensureDataKey
 		WithLogger(badgerLog{log})
 	o.TableSizeMultiplier = 1 // a table's builder takes twice its size; with 2 that is 32 MiB at the lowest level
