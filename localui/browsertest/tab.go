@@ -128,7 +128,7 @@ func (h *Tab) ConsoleMessages() (lines []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, event := range h.console {
-		if e, ok := event.(*log.EventEntryAdded); ok && e.Entry.Source == "network" && e.Entry.URL == here {
+		if e, ok := event.(*log.EventEntryAdded); ok && (e.Entry.Source == "network" && e.Entry.URL == here || strings.HasPrefix(e.Entry.Text, lateAutofocus)) {
 			continue
 		}
 		line, err := json.Marshal(event)
@@ -395,3 +395,6 @@ func (h *Tab) LogSteps() {
 	sum := h.TotalInput()
 	h.t.Logf("%-36s %4d %6d  %d in total, and %d characters typed", "all", sum.Keys, sum.Clicks, sum.Keys+sum.Clicks, sum.Typed)
 }
+
+// lateAutofocus begins the notice that Chromium logs if a test focuses a field before the page is first drawn.
+const lateAutofocus = "Autofocus processing was blocked"
