@@ -149,7 +149,8 @@ func (h *Hub) checkAdd(ctx context.Context, p Peer) error {
 	return h.checkNewNode(ctx, p)
 }
 
-// checkNewNode checks that p is running, has an empty disk, and has a name that was never used.
+// checkNewNode checks that p is running, has an empty disk and a name that was never used, and has
+// not joined another hub.
 func (h *Hub) checkNewNode(ctx context.Context, p Peer) error {
 	if h.seen.knows(p.ID) {
 		return refuseChange(ReasonNameUsed, "this hub once had a node %s, and names cannot be reused; create the new node under another name", p.ID)
@@ -165,6 +166,8 @@ func (h *Hub) checkNewNode(ctx context.Context, p Peer) error {
 		return refuseChange(ReasonUnreachable, "the new node %s does not answer at %s: start it first ('tramxa hub run'): %w", p.ID, p.Raft, err)
 	case n.Begun:
 		return refuseChange(ReasonNotEmpty, "node %s already has a state; a new member must start with an empty disk", p.ID)
+	case n.Joined && n.Lineage != h.stream.getLineage():
+		return refuseChange(ReasonNotEmpty, "node %s has joined another hub, such as this one before its restore; create it again with only this hub's nodes and itself as peers", p.ID)
 	}
 	return nil
 }

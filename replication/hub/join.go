@@ -21,6 +21,9 @@ import (
 // If any node has seen it before, it was wiped. It is new if enough nodes have not seen it that
 // one of them would have been in any majority with it: nodes - majority + 1. Once the cluster
 // has history, a node with an empty disk does not count, because it may have been wiped too.
+//
+// Nodes from before a restore may still answer. Neither their number nor their lineage shows which
+// hub the operator means, so a node that gets answers from two lineages joins neither.
 
 // freshNode reports whether this node has no raft term, log or snapshot on disk.
 func (h *Hub) freshNode() (bool, error) {
@@ -70,7 +73,7 @@ func (h *Hub) setWaitReason(why string) {
 	}
 }
 
-// joinOrBootstrap retries tryJoin until this node has joined the hub or learns that its disk was wiped.
+// joinOrBootstrap retries tryJoin until this node has joined the hub or learns that it must not.
 func (h *Hub) joinOrBootstrap() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -100,6 +103,11 @@ func (h *Hub) tryJoin(ctx context.Context) (done bool, err error) {
 	}
 	others := h.others()
 	answers, silent := h.queryNodes(ctx, others)
+	if hubs := groupByLineage(answers); len(hubs) > 1 {
+		// A retry could reach only the old nodes, and join them.
+		h.setWaitReason(mixedHubsReason(hubs))
+		return true, nil
+	}
 	var begun []nodeInfo
 	for _, n := range answers {
 		if n.Heard {
@@ -121,7 +129,7 @@ func (h *Hub) tryJoin(ctx context.Context) (done bool, err error) {
 		return false, nil
 	}
 	if len(begun) > 0 {
-		return true, h.join(begun)
+		return true, h.join(begun[0].Lineage)
 	}
 	if !h.o.Bootstrap {
 		h.setWaitReason("no other node has started the hub, and this node may not bootstrap it")
@@ -134,6 +142,32 @@ func (h *Hub) wipedDiskReason(who string) string {
 	return fmt.Sprintf("the disk of node %s is empty, but according to %s it was a member of this hub: it has lost its raft log and must not vote. "+
 		"Create a new node under a new name ('tramxa hub init --id NEW …'), start it, and on the leader run 'tramxa hub member replace %s NEW=RAFT,LINK'",
 		h.o.Node.ID, who, h.o.Node.ID)
+}
+
+// groupByLineage returns the IDs of the nodes that have history, by lineage.
+func groupByLineage(answers map[string]nodeInfo) map[Lineage][]string {
+	hubs := map[Lineage][]string{}
+	for id, n := range answers {
+		if n.Begun {
+			hubs[n.Lineage] = append(hubs[n.Lineage], id)
+		}
+	}
+	return hubs
+}
+
+func mixedHubsReason(hubs map[Lineage][]string) string {
+	var all []string
+	for l, ids := range hubs {
+		origin := "never restored"
+		if l != (Lineage{}) {
+			origin = fmt.Sprintf("restored, lineage %x", l)
+		}
+		slices.Sort(ids)
+		all = append(all, fmt.Sprintf("%s (%s)", strings.Join(ids, ", "), origin))
+	}
+	slices.Sort(all)
+	return "this node has an empty disk, and its peers belong to different hubs: " + strings.Join(all, "; ") +
+		". Stop the nodes from before the latest restore, list only the current hub's nodes and this one as peers in its tramxa.toml, and restart it"
 }
 
 var errEmptyToo = errors.New("has an empty disk too; if most disks are lost, restore the hub from a backup ('tramxa hub restore')")
@@ -163,14 +197,13 @@ func (h *Hub) bootstrap() error {
 	return h.openRaftPort()
 }
 
-// join prepares a new node for an existing hub. The leader sends it the state once it is a member.
-func (h *Hub) join(begun []nodeInfo) error {
-	kin := begun[0].Lineage
-	if kin != (Lineage{}) {
-		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), kin[:], 0o600); err != nil {
+// join prepares a new node for the hub with lineage l. The leader sends it the state once it is a member.
+func (h *Hub) join(l Lineage) error {
+	if l != h.stream.getLineage() { // an interrupted join may have stored another
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), l[:], 0o600); err != nil {
 			return err
 		}
-		h.stream.setLineage(kin)
+		h.stream.setLineage(l)
 	}
 	// Store a term, so that the node is not treated as new after a restart.
 	if err := h.logs.SetUint64([]byte("CurrentTerm"), 1); err != nil {

@@ -55,8 +55,9 @@ type nodeInfo struct {
 	Newest  uint8    `json:"newest,omitempty"` // highest level that the binary supports; 0 for a version that cannot finalize
 	Trial   bool     `json:"trial,omitempty"`  // its slots refuse to be finalized now
 	Lineage Lineage  `json:"lineage"`
-	Members []Peer   `json:"members"` // with the addresses for stations
-	Voters  []string `json:"voters"`  // IDs, from raft's configuration
+	Joined  bool     `json:"joined,omitempty"` // it accepts raft connections, so Lineage is final; older versions omit it
+	Members []Peer   `json:"members"`          // with the addresses for stations
+	Voters  []string `json:"voters"`           // IDs, from raft's configuration
 
 	Clock hubclock.Sample `json:"clock,omitzero"`
 	About json.RawMessage `json:"about,omitempty"` // see SetMachineInfo
@@ -114,7 +115,8 @@ func (h *Hub) handleRPC(c net.Conn) error {
 }
 
 func (h *Hub) nodeInfoFor(id string) nodeInfo {
-	n := nodeInfo{ID: h.o.Node.ID, Heard: h.seen.knows(id), Begun: h.hasHistory(), Waits: h.WaitReason(), Applied: h.fsm.Applied().Index, Level: h.AllowedLevel(),
+	joined := h.stream.admits.Load() // before the lineage, which join sets first
+	n := nodeInfo{ID: h.o.Node.ID, Joined: joined, Heard: h.seen.knows(id), Begun: h.hasHistory(), Waits: h.WaitReason(), Applied: h.fsm.Applied().Index, Level: h.AllowedLevel(),
 		Newest: register.MaxLevel(), Trial: h.onTrial(), Lineage: h.stream.getLineage(), Members: h.members.all(), Voters: []string{}, Clock: h.clockSample()}
 	if about := h.members.about.Load(); about != nil {
 		n.About = *about
