@@ -14,48 +14,71 @@ import (
 // Persons are numbered in the order in which they were first written into the household.
 // A number never changes and is never given to another person: it survives death,
 // departure, return, amendment and annulment. An annulled line is reused only when the
-// same name is written again, as happens when a slip is undone and approved again.
+// same name is written again, as happens when a slip is undone and approved again. If the
+// annulled entry is then restored, its person gets a new line.
 func (v *View) SheetLines(household population.ID) []population.ID {
 	added, err := v.entrants(household)
 	if v.setErr(err); err != nil {
 		return nil
 	}
-	var lines []population.ID
-	var void []entrant // lines without a person
+	// Each step depends only on the records before it, so later records move no line.
+	var holders []entrant
 	seen := make(map[population.ID]bool)
 	for _, e := range added {
-		if seen[e.id] {
+		holds := slices.ContainsFunc(holders, func(h entrant) bool { return h.id == e.id })
+		if holds || seen[e.id] && !v.onSheet(household, e.id, e.seq) {
 			continue
 		}
 		seen[e.id] = true
-		i := slices.IndexFunc(void, func(o entrant) bool {
-			return o.annulled != 0 && o.annulled < e.seq && e.name != "" && population.PlainNameKey(o.name) == population.PlainNameKey(e.name)
-		})
-		if i >= 0 {
-			e.line = void[i].line
-			void = slices.Delete(void, i, i+1)
-		} else {
-			e.line, lines = len(lines), append(lines, 0)
+		e.line = len(holders)
+		if i := slices.IndexFunc(holders, func(h entrant) bool { return v.reuses(household, e, h) }); i >= 0 {
+			e.line = holders[i].line
+			holders = slices.Delete(holders, i, i+1)
 		}
-		if p := v.Whole().Person(e.id); p != nil && slices.ContainsFunc(p.Stays, func(s population.Stay) bool { return s.Household == household }) {
-			lines[e.line] = e.id
-		} else {
-			void = append(void, e)
+		holders = append(holders, e)
+	}
+	lines := make([]population.ID, len(holders))
+	for _, h := range holders {
+		if hasLivedIn(v.Whole().Person(h.id), household) {
+			lines[h.line] = h.id
 		}
 	}
 	return lines
 }
 
-// An entrant is a person whom an entry or its amendment puts into a household.
-type entrant struct {
-	id       population.ID
-	name     string // empty for a move inside the commune
-	seq      uint64 // of the entry or the amendment
-	annulled uint64 // the annulment of the entry, or 0
-	line     int    // index into the lines
+// reuses reports whether e may take the line of holder.
+func (v *View) reuses(household population.ID, e, holder entrant) bool {
+	if !holder.changed || e.name == "" || population.PlainNameKey(holder.name) != population.PlainNameKey(e.name) {
+		return false
+	}
+	live, err := v.book.live(holder.entry, e.seq)
+	v.setErr(err)
+	return !live && !v.onSheet(household, holder.id, e.seq)
 }
 
-// entrants returns everyone ever written into a household, in journal order.
+// onSheet reports whether a person was on a household's sheet as of sequence number known.
+func (v *View) onSheet(household, id population.ID, known uint64) bool {
+	p, err := v.Whole().PersonAsOf(id, population.Date{}, known)
+	v.setErr(err)
+	return hasLivedIn(p, household)
+}
+
+func hasLivedIn(p *population.Person, household population.ID) bool {
+	return p != nil && slices.ContainsFunc(p.Stays, func(s population.Stay) bool { return s.Household == household })
+}
+
+// An entrant is a person whom a record may put into a household.
+type entrant struct {
+	id      population.ID
+	name    string // empty for a move inside the commune
+	seq     uint64 // of the record: the entry, or a later change to it
+	entry   uint64
+	changed bool // whether the entry was ever amended or annulled
+	line    int  // index into the lines
+}
+
+// entrants returns everyone ever written into a household, in journal order. A person is listed
+// again at each later change to the entry, since the change may restore the person.
 func (v *View) entrants(household population.ID) ([]entrant, error) {
 	history, err := v.History(population.Ref{Type: population.TypeHousehold, ID: household})
 	if err != nil {
@@ -63,24 +86,45 @@ func (v *View) entrants(household population.ID) ([]entrant, error) {
 	}
 	var list []entrant
 	for _, p := range history {
-		add := func(seq uint64, e population.Entry) {
-			for _, m := range putInto(household, e) {
-				list = append(list, entrant{id: m.ID, name: m.Name, seq: seq, annulled: p.AnnulledBy})
-			}
-		}
-		add(p.Seq, p.First)
-		links, err := v.book.links(p.Seq)
+		changes, err := v.book.changes(p.Seq)
 		if err != nil {
 			return nil, err
 		}
-		for _, seq := range links.amends {
-			if a, ok := v.OriginalEntry(seq).(population.Amendment); ok {
-				add(seq, a.By)
+		members := putInto(household, p.First)
+		for _, seq := range append([]uint64{p.Seq}, changes...) {
+			if seq != p.Seq {
+				if a, ok := v.OriginalEntry(seq).(population.Amendment); ok {
+					members = slices.Concat(putInto(household, a.By), members)
+				}
+			}
+			for _, m := range members {
+				list = append(list, entrant{id: m.ID, name: m.Name, seq: seq, entry: p.Seq, changed: len(changes) > 0})
 			}
 		}
 	}
 	slices.SortStableFunc(list, func(a, b entrant) int { return cmp.Compare(a.seq, b.seq) })
 	return list, nil
+}
+
+// changes returns the amendments and annulments of entry seq, and theirs in turn, in ascending order.
+func (b *book) changes(seq uint64) ([]uint64, error) {
+	var list []uint64
+	for i := 0; ; i++ {
+		l, err := b.links(seq)
+		if err != nil {
+			return nil, err
+		}
+		for _, later := range slices.Concat(l.amends, l.annuls) {
+			if !slices.Contains(list, later) {
+				list = append(list, later)
+			}
+		}
+		if i == len(list) {
+			slices.Sort(list)
+			return list, nil
+		}
+		seq = list[i]
+	}
 }
 
 // putInto returns the persons whom e puts into a household.
