@@ -177,6 +177,11 @@ func TestRepeatReturnsTheSameIDs(t *testing.T) {
 	}
 	child := population.Facts{Name: "Trần Văn Ví", Sex: population.Male, Born: day(2015, 1, 1), Residence: 1, Ethnicity: 1}
 	home.Members = append(home.Members, population.Member{Relation: population.RelChild, Facts: child})
+	// The amendment before it mints one id, so this caller names the next unused one.
+	chosen, twin := home, population.Member{ID: slices.Max(opened.IDs) + 2, Relation: population.RelChild, Facts: child}
+	twin.Name = "Trần Văn Dụ"
+	chosen.Members = append(slices.Clone(home.Members), twin)
+	chosen.Members[len(home.Members)-1].ID = twin.ID - 1
 	var renamed population.AreaDefined
 	s.View(func(v *register.View) {
 		renamed = v.LiveEntries(population.Ref{Type: population.TypeArea, ID: area})[0].Entry.(population.AreaDefined)
@@ -185,7 +190,7 @@ func TestRepeatReturnsTheSameIDs(t *testing.T) {
 	for i, tt := range []struct {
 		entry population.Entry
 		ids   int
-	}{{population.Amendment{Target: opened.Seqs[0], By: home}, 1}, {renamed, 0}} {
+	}{{population.Amendment{Target: opened.Seqs[0], By: home}, 1}, {population.Amendment{Target: opened.Seqs[0], By: chosen}, 1}, {renamed, 0}} {
 		cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: uint64(2 + i)}, ConfirmAll: "theo phiếu", Entries: []population.Entry{tt.entry}}
 		first, again := s.Submit(1, cmd), s.Submit(1, cmd)
 		if len(first.IDs) != tt.ids || !again.Repeat || !slices.Equal(first.IDs, again.IDs) {
