@@ -93,6 +93,36 @@ func (w *fixture) tablesLikePopulation(t *testing.T) {
 	}
 }
 
+// tablesMinusPublicCounts subtracts tables by commune from those of questions that the open data or the API answer.
+func (w *fixture) tablesMinusPublicCounts(t *testing.T) {
+	const births = "subject=events&event=birth&when=2025"
+	for _, c := range [][2]string{
+		{births + "&birth-order=1-2", births},
+		{births + "-01..2025-11", births},
+		{births + "&mother-age=26-130", births},
+		{"when=2025&age=0-92", "when=2025"},
+		{"when=2025&age=0-78", "when=2025&age=0-79"},
+		{"when=2025&birth-year=1945-2025", "when=2025&age=0-79"},
+	} {
+		p, err := w.prepare(t, c[0]+"&rows=commune")
+		must(t, err)
+		public, err := w.prepare(t, c[1]+"&rows=commune")
+		must(t, err)
+		small := 0
+		for row := query.All; row < len(p.Table.Rows); row++ {
+			n, m := p.Table.At(row, query.All), public.Table.At(row, query.All)
+			if difference := max(n-m, m-n); n > 0 && m >= 5 && difference > 0 && difference < 5 {
+				if small++; !p.IsHidden(row, query.All) {
+					t.Errorf("%s, row %d: got %d next to the public count %d, want a hidden count", c[0], row, n, m)
+				}
+			}
+		}
+		if small == 0 {
+			t.Errorf("%s: got no small difference, want some", c[0])
+		}
+	}
+}
+
 func (w *fixture) publishedTables(t *testing.T) {
 	by := staff.Entry{Who: "lan"}
 	for encoded, want := range map[string]error{"rows=sex": questions.ErrNotOver, "when=last-month&rows=method": questions.ErrHealth,

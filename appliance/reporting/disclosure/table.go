@@ -167,17 +167,22 @@ func (t *Table) Suppress() {
 	}
 	around := -1 // the last row that needed the fallback
 	for _, c := range list {
-		s := search{Table: t, from: c, least: math.MaxInt}
-		s.corners[0] = corner{t.index(c), 1}
-		s.extend(0, 1, 0, MinCount, min(MinCount, t.slack(t.index(c))))
-		if s.best == nil && !t.hideSwap(c) && c[0] != around {
+		if !t.hideBox(c) && !t.hideSwap(c) && c[0] != around {
 			around = c[0]
 			t.hideAround(around)
 		}
-		for _, k := range s.best {
-			t.state[k.index] = max(t.state[k.index], hidden)
-		}
 	}
+}
+
+// hideBox hides the cheapest box that has a corner at c, and reports whether there is one.
+func (t *Table) hideBox(c Cell) bool {
+	s := search{Table: t, from: c, least: math.MaxInt}
+	s.corners[0] = corner{t.index(c), 1}
+	s.extend(0, 1, 0, MinCount, min(MinCount, t.slack(t.index(c))))
+	for _, k := range s.best {
+		t.state[k.index] = max(t.state[k.index], hidden)
+	}
+	return s.best != nil
 }
 
 // The costs of hiding an additional cell, added to its count. Totals may be known from other sources
@@ -198,13 +203,17 @@ type search struct {
 	corners [1 << len(Cell{})]corner
 	best    []corner
 	least   int
+	// accept, if set, reports whether a box will do. Its arguments are as in extend.
+	accept func(corners []corner, up, down int) bool
 }
 
 // extend doubles the first n corners along axis, in each possible way. Those corners cost cost, and
 // stay non-negative if the count of from rises by up or falls by down.
 func (s *search) extend(axis, n, cost, up, down int) {
 	if axis == len(s.from) {
-		s.best, s.least = append(s.best[:0], s.corners[:n]...), cost
+		if s.accept == nil || cost < s.least && s.accept(s.corners[:n], up, down) {
+			s.best, s.least = append(s.best[:0], s.corners[:n]...), cost
+		}
 		return
 	}
 	if s.size[axis] == 1 {

@@ -2,6 +2,7 @@ package questions
 
 import (
 	"context"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -154,8 +155,9 @@ func ageGroupOf(key string) int {
 }
 
 // hiddenCells returns the row and column of each count of t that must be hidden: small counts, those
-// that equal a count in open, and enough others that the totals do not reveal them.
-func hiddenCells(t *query.Table, open map[placeCount]bool) (hidden [][2]int) {
+// that equal a count in open, those that differ from a public count by a small count, and enough others
+// that the totals do not reveal them.
+func hiddenCells(t *query.Table, open map[placeCount]bool, public ...publicCounts) (hidden [][2]int) {
 	d := disclosure.NewTable(1+len(t.Rows), 1+len(t.Columns))
 	var inner []disclosure.Cell
 	for c := range d.Cells() {
@@ -174,6 +176,9 @@ func hiddenCells(t *query.Table, open map[placeCount]bool) (hidden [][2]int) {
 	}
 	protectSubtotals(d, t, inner, open)
 	d.Suppress()
+	for _, p := range public {
+		newComparison(t, p).suppress(d, inner)
+	}
 	for c := range d.Cells() {
 		if d.Hidden(c) {
 			hidden = append(hidden, [2]int{c[0] - 1, c[1] - 1})
@@ -187,8 +192,8 @@ func hiddenCells(t *query.Table, open map[placeCount]bool) (hidden [][2]int) {
 type position struct{ commune, sex, age, event, year string }
 
 func positionOf(t *query.Table, c disclosure.Cell) (p position) {
-	set := func(g query.Group, key string) {
-		switch g.Field() {
+	for field, key := range valuesOf(t, c) {
+		switch field {
 		case "commune":
 			p.commune = key
 		case "hamlet", "area", "former-commune":
@@ -205,15 +210,23 @@ func positionOf(t *query.Table, c disclosure.Cell) (p position) {
 			p.year, _, _ = strings.Cut(key, "-")
 		}
 	}
-	if c[0] > 0 {
-		for i, v := range t.Rows[c[0]-1].Values {
-			set(t.Question.Rows[i], v.Key)
+	return p
+}
+
+// valuesOf returns the field and the key of each group that c is in.
+func valuesOf(t *query.Table, c disclosure.Cell) iter.Seq2[string, string] {
+	return func(yield func(field, key string) bool) {
+		if c[0] > 0 {
+			for i, v := range t.Rows[c[0]-1].Values {
+				if !yield(t.Question.Rows[i].Field(), v.Key) {
+					return
+				}
+			}
+		}
+		if c[1] > 0 {
+			yield(t.Question.Column.Field(), t.Columns[c[1]-1].Key)
 		}
 	}
-	if c[1] > 0 {
-		set(t.Question.Column, t.Columns[c[1]-1].Key)
-	}
-	return p
 }
 
 // matches reports whether the open data hide the count n in a commune or, if commune is "", in a place

@@ -66,8 +66,8 @@ func (p *Published) IsHidden(row, column int) bool {
 	return found
 }
 
-// Prepare counts the table for q, over a period that is over, and hides its small counts and those that
-// the open data or the API's population by age hide.
+// Prepare counts the table for q, over a period that is over, and hides its small counts, those that
+// the open data or the API's population by age hide, and those whose difference from a public count is small.
 func Prepare(ctx context.Context, o agency.Service, title string, q query.Question) (*Published, error) {
 	if q.Health() {
 		return nil, ErrHealth
@@ -95,6 +95,10 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 	if err != nil {
 		return nil, err
 	}
+	public, err := countPublic(ctx, src, t)
+	if err != nil {
+		return nil, err
+	}
 	// These have counts outside the table, which are not protected.
 	t.Answer, t.Undecided, t.UndecidedBy, t.Notes = i18n.Text{}, 0, nil, t.Notes[:1]
 	if t.AtLeast {
@@ -102,7 +106,7 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 			"%s The books lack much of the data needed: each count is only a lower bound.", t.Notes[0])
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
-	return &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open)}, nil
+	return &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, public...)}, nil
 }
 
 func incarnationOf(v *fsm.View) (string, error) {
