@@ -59,13 +59,16 @@ func (s *Store) rebuildUntilValid(old *view, why error, make viewBuilder) error 
 	if err != nil {
 		return err
 	}
+	var closeErr error
 	if old != nil {
-		if err := errors.Join(s.ensureSpace(viewHeadroom), old.close()); err != nil {
+		spaceErr := s.ensureSpace(viewHeadroom)
+		closeErr = old.close()
+		if err := errors.Join(spaceErr, closeErr); err != nil {
 			s.log.Warn("store: cannot close the damaged view", "cause", err)
 		}
 	}
 	var v *view
-	if errors.Is(why, errBadBlock) {
+	if errors.Is(why, errBadBlock) && closeErr == nil { // otherwise badger may still be using the directory
 		v, why = s.reopen(key)
 	}
 	for v == nil {
