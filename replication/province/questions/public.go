@@ -81,15 +81,52 @@ func countPublic(ctx context.Context, src query.Source, t *query.Table) ([]publi
 	for _, s := range scalesOf(t.Question) {
 		public := publicCounts{s, make(map[string]map[publicCell]int)}
 		for _, q := range publicQuestions(t, s, src.Today) {
-			counted, err := query.Run(ctx, src, q)
+			parts, err := divide(ctx, src, q, s)
 			if err != nil {
 				return nil, err
 			}
-			public.add(counted, januaryOf(t), selected)
+			for _, part := range parts {
+				counted, err := query.Run(ctx, src, part)
+				if err != nil {
+					return nil, err
+				}
+				public.add(counted, januaryOf(t), selected)
+			}
 		}
 		all = append(all, public)
 	}
 	return all, nil
+}
+
+// divide divides one of the publicQuestions into questions whose tables have at most query.MaxCells. It divides
+// by commune, because a shorter period could have other borders.
+func divide(ctx context.Context, src query.Source, q query.Question, s scale) (parts []query.Question, err error) {
+	if q.Subject != query.Events {
+		return []query.Question{q}, nil
+	}
+	from, to, err := q.Months(src.Today)
+	if err != nil {
+		return nil, err
+	}
+	region, err := src.Load(ctx, from, to)
+	if err != nil {
+		return nil, err
+	}
+	// Each axis also has the values query.Unknown and query.NotApplicable.
+	classes, sexes := len(s.starts)+4, 4
+	size := query.MaxCells / (int(1+to-from) * classes * sexes)
+	if len(region.Communes) <= size {
+		return []query.Question{q}, nil
+	}
+	for communes := range slices.Chunk(region.Communes, size) {
+		part, filter := q, query.Filter{Field: "commune"}
+		for _, c := range communes {
+			filter.Values = append(filter.Values, c.Code)
+		}
+		part.Filters = append(slices.Clip(q.Filters), filter)
+		parts = append(parts, part)
+	}
+	return parts, nil
 }
 
 func januaryOf(t *query.Table) population.Period { return population.MonthPeriod(t.From.Year(), 1) }
@@ -111,6 +148,9 @@ func selectedCommunes(ctx context.Context, src query.Source, q query.Question) (
 	return selected, nil
 }
 
+// maxMonths is the length of the longest period that package query accepts.
+const maxMonths = 50 * 12
+
 // publicQuestions returns the questions whose tables hold the public counts for t.
 func publicQuestions(t *query.Table, s scale, today population.Date) (list []query.Question) {
 	q := query.Question{Subject: t.Question.Subject, When: t.Question.When, Rows: []query.Group{"commune"}}
@@ -125,7 +165,7 @@ func publicQuestions(t *query.Table, s scale, today population.Date) (list []que
 	}
 	q.Rows = append(q.Rows, "month")
 	// The months after t are a question of their own, so that the others keep t's borders.
-	periods := [][2]population.Period{{januaryOf(t), t.To}, {t.To + 1, min(population.MonthPeriod(t.To.Year(), 12), population.PeriodOf(today))}}
+	periods := [][2]population.Period{{max(januaryOf(t), t.To+1-maxMonths), t.To}, {t.To + 1, min(population.MonthPeriod(t.To.Year(), 12), population.PeriodOf(today))}}
 	for _, event := range t.Question.Filter("event") {
 		for _, p := range periods {
 			if p[0] <= p[1] {
