@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -11,20 +12,32 @@ import (
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 )
 
 // MappingStore saves column mappings in the station's directory, keyed by Plan.Shape, for reuse
-// with files that have the same header. Mappings hold headings, code list labels and answers,
-// but no personal data.
+// with files that have the same header.
+//
+// A mapping quotes headings and cells, which may name a person, so each is stored encrypted, as a
+// base64 string in one JSON object. Versions up to 0.3.0 store unencrypted objects instead, which
+// MappingStore also reads. Those versions treat a file with an encrypted mapping as empty.
 type MappingStore struct {
 	Dir string // the station's directory
+	Key []byte // the station's data key; required
 	// Inventory, if not nil, records each save.
 	Inventory *inventory.Inventory
 
 	mu sync.Mutex
+}
+
+// NewMappingStore returns the MappingStore of the station in dir, whose store is s.
+func NewMappingStore(dir string, s *store.Store) *MappingStore {
+	key := s.Keys().Data.Bytes
+	return &MappingStore{Dir: dir, Key: key[:], Inventory: s.Inventory()}
 }
 
 // maxShapes is the maximum number of saved column mappings.
@@ -32,19 +45,84 @@ const maxShapes = 200
 
 func (m *MappingStore) name() string { return filepath.Join(m.Dir, inventory.ImportsName) }
 
-func (m *MappingStore) read() (map[string]columnmap.Mapping, error) {
-	all := make(map[string]columnmap.Mapping)
+// read returns the stored form of each mapping, by shape.
+func (m *MappingStore) read() (map[string]json.RawMessage, error) {
 	b, err := os.ReadFile(m.name())
-	if errors.Is(err, fs.ErrNotExist) {
-		return all, nil
-	}
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if crcjson.CheckJSON(b) != nil || json.Unmarshal(b, &all) != nil {
-		return make(map[string]columnmap.Mapping), nil // treat a damaged file as empty
+	var all map[string]json.RawMessage
+	if crcjson.CheckJSON(b) != nil || json.Unmarshal(b, &all) != nil || all == nil {
+		return make(map[string]json.RawMessage), nil // treat a missing or damaged file as empty
 	}
 	return all, nil
+}
+
+func isUnencrypted(stored json.RawMessage) bool { return bytes.HasPrefix(stored, []byte("{")) }
+
+// cryptName is the name from which a mapping's key is derived.
+func cryptName(shape string) string { return inventory.ImportsName + " " + shape }
+
+// decrypt returns the JSON of a stored mapping, or nil if it is missing or unreadable.
+func (m *MappingStore) decrypt(shape string, stored json.RawMessage) []byte {
+	if isUnencrypted(stored) {
+		return stored
+	}
+	var encrypted []byte
+	if json.Unmarshal(stored, &encrypted) != nil {
+		return nil
+	}
+	b, _ := cryptfile.Decrypt(m.Key, cryptName(shape), encrypted) // nil on failure
+	return b
+}
+
+func (m *MappingStore) decode(shape string, stored json.RawMessage) (got columnmap.Mapping, ok bool) {
+	err := json.Unmarshal(m.decrypt(shape, stored), &got)
+	return got, err == nil
+}
+
+// write encrypts the unencrypted mappings in all and replaces the file.
+func (m *MappingStore) write(all map[string]json.RawMessage) error {
+	if len(m.Key) == 0 {
+		return errors.New("no key to encrypt the column mappings")
+	}
+	for shape, stored := range all {
+		if !isUnencrypted(stored) {
+			continue
+		}
+		encrypted, err := cryptfile.Encrypt(m.Key, cryptName(shape), stored)
+		if err != nil {
+			return err
+		}
+		if all[shape], err = json.Marshal(encrypted); err != nil {
+			return err
+		}
+	}
+	b, err := json.MarshalIndent(all, "", "  ")
+	if err != nil {
+		return err
+	}
+	if b = crcjson.AppendWhitespaceChecksum(b); len(b) > inventory.MaxSize {
+		return nil // like maxShapes: the questions are asked again next time
+	}
+	write := func() error { return vfs.WriteFileAtomic(vfs.OS, m.name(), b, 0o600) }
+	if m.Inventory == nil {
+		return write()
+	}
+	return m.Inventory.Update(inventory.ImportsName, write)
+}
+
+// Upgrade encrypts the mappings that an older version saved. It writes nothing if there are none.
+func (m *MappingStore) Upgrade() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	all, err := m.read()
+	for _, stored := range all {
+		if isUnencrypted(stored) {
+			return m.write(all)
+		}
+	}
+	return err
 }
 
 // Load returns the column mapping saved under shape, a header's hash, and reports whether there is one.
@@ -52,7 +130,7 @@ func (m *MappingStore) Load(shape string) (got columnmap.Mapping, ok bool, err e
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	all, err := m.read()
-	got, ok = all[shape]
+	got, ok = m.decode(shape, all[shape])
 	return got, ok, err
 }
 
@@ -75,7 +153,11 @@ func (m *MappingStore) Analyze(t *tablereader.Table, now columnmap.Mapping, o co
 	if bad != nil {
 		return nil, false, bad
 	}
-	for shape, was := range all { // the header may be recognizable only with a saved mapping
+	for shape, stored := range all { // the header may be recognizable only with a saved mapping
+		was, ok := m.decode(shape, stored)
+		if !ok {
+			continue
+		}
 		if again, err := columnmap.Analyze(t, was.With(now), o); err == nil && again.Shape == shape {
 			return again, true, nil
 		}
@@ -98,17 +180,12 @@ func (m *MappingStore) Save(shape string, what columnmap.Mapping) error {
 	if len(what.Columns)+len(what.Values)+len(what.Answers) == 0 || !stored && len(all) >= maxShapes {
 		return nil
 	}
-	all[shape] = what
-	b, err := json.MarshalIndent(all, "", "  ")
+	b, err := json.Marshal(what)
 	if err != nil {
 		return err
 	}
-	if b = crcjson.AppendWhitespaceChecksum(b); len(b) > inventory.MaxSize {
-		return nil // like maxShapes: the questions are asked again next time
+	if !bytes.Equal(b, m.decrypt(shape, all[shape])) { // encrypting it again would send the file to the hub again
+		all[shape] = b
 	}
-	write := func() error { return vfs.WriteFileAtomic(vfs.OS, m.name(), b, 0o600) }
-	if m.Inventory == nil {
-		return write()
-	}
-	return m.Inventory.Update(inventory.ImportsName, write)
+	return m.write(all)
 }

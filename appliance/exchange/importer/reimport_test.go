@@ -158,7 +158,7 @@ Làng Hố 3 Lê Văn An 1  0 `
 }
 
 func TestMappingStore(t *testing.T) {
-	m := importer.MappingStore{Dir: t.TempDir()}
+	m := importer.MappingStore{Dir: t.TempDir(), Key: mappingKey}
 	var said columnmap.Mapping
 	said.SetAnswer("month-first", "yes")
 	said.SetAnswer("hamlet", "Làng Hố")

@@ -38,13 +38,14 @@ import (
 // WithLists enables importing and comparing lists.
 func WithLists(w *Station, o *stationpages.Options) {
 	w.T.Helper()
-	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "drawer"), bytes.Repeat([]byte{3}, 32), nil)
+	key := bytes.Repeat([]byte{3}, 32)
+	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "drawer"), key, nil)
 	w.check(err)
 	ctx, stop := context.WithCancel(context.Background())
 	w.StopWork = stop
 	var works sync.WaitGroup
 	w.T.Cleanup(func() { stop(); works.Wait() })
-	o.Lists = &importpages.ListOptions{Uploads: d, Memory: &importer.MappingStore{Dir: w.T.TempDir()}, Work: func(_ string, fn func(context.Context)) error {
+	o.Lists = &importpages.ListOptions{Uploads: d, Memory: &importer.MappingStore{Dir: w.T.TempDir(), Key: key}, Work: func(_ string, fn func(context.Context)) error {
 		works.Go(func() { fn(ctx) })
 		return nil
 	}, Import: importer.Options{Registrar: w.App.Registrar(), Store: w.App.Store(), Unit: 23764}}

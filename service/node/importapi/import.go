@@ -53,7 +53,7 @@ func (h Handlers) Import(w http.ResponseWriter, r *http.Request) error {
 		return inLanguage(err, call.lang)
 	}
 	o.Events = eventlist.Tables(t, o.Today)
-	memory := &importer.MappingStore{Dir: h.Dir, Inventory: h.Store().Inventory()}
+	memory := importer.NewMappingStore(h.Dir, h.Store())
 	plan, remembered, err := memory.Analyze(t, said, o)
 	if errors.Is(err, columnmap.ErrOnlyEvents) {
 		return hint.Wrap(cliout.Refusedf("%s", listsEvents.In(call.lang)),

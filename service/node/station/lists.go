@@ -31,7 +31,7 @@ func (n *Node) lists(jobs *schedule.Scheduler) (o *importpages.ListOptions, part
 		return nil, nil, err
 	}
 	e := updater.NewRunner(&n.Tasks)
-	o = &importpages.ListOptions{Uploads: d, Memory: &importer.MappingStore{Dir: n.Dir, Inventory: n.Store().Inventory()}, Work: e.Begin, Import: book}
+	o = &importpages.ListOptions{Uploads: d, Memory: importer.NewMappingStore(n.Dir, n.Store()), Work: e.Begin, Import: book}
 	if err := d.Sweep(); err != nil { // the pages must not offer a list that expired while the PC was off
 		n.log.Error("cannot remove expired uploaded lists", "error", err)
 	}

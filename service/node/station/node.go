@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/auth"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/journal"
@@ -98,6 +99,9 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	board, err := notice.Open(dir)
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
+	}
+	if err := importer.NewMappingStore(dir, s.Store()).Upgrade(); err != nil {
+		log.For("station", dir).Warn("cannot encrypt the saved column mappings", "error", err)
 	}
 	inv := s.Store().Inventory()
 	board.Update = inv.Update
