@@ -23,16 +23,15 @@ func (v *View) SheetLines(household population.ID) []population.ID {
 	}
 	// Each step depends only on the records before it, so later records move no line.
 	var holders []entrant
-	seen := make(map[population.ID]bool)
+	holds := make(map[population.ID]bool) // false for a person whose line was reused
 	for _, e := range added {
-		holds := slices.ContainsFunc(holders, func(h entrant) bool { return h.id == e.id })
-		if holds || seen[e.id] && !v.onSheet(household, e.id, e.seq) {
+		if has, seen := holds[e.id]; has || seen && !v.onSheet(household, e.id, e.seq) {
 			continue
 		}
-		seen[e.id] = true
+		holds[e.id] = true
 		e.line = len(holders)
 		if i := slices.IndexFunc(holders, func(h entrant) bool { return v.reuses(household, e, h) }); i >= 0 {
-			e.line = holders[i].line
+			e.line, holds[holders[i].id] = holders[i].line, false
 			holders = slices.Delete(holders, i, i+1)
 		}
 		holders = append(holders, e)
@@ -41,6 +40,12 @@ func (v *View) SheetLines(household population.ID) []population.ID {
 	for _, h := range holders {
 		if hasLivedIn(v.Whole().Person(h.id), household) {
 			lines[h.line] = h.id
+		}
+	}
+	// Restoring an entry of another household, such as a departure, can also bring a person back.
+	for _, e := range added {
+		if !holds[e.id] && hasLivedIn(v.Whole().Person(e.id), household) {
+			holds[e.id], lines = true, append(lines, e.id)
 		}
 	}
 	return lines
