@@ -24,7 +24,9 @@ func (v *View) SheetLines(household population.ID) []population.ID {
 	// Each step depends only on the records before it, so later records move no line.
 	var holders []entrant
 	holds := make(map[population.ID]bool) // false for a person whose line was reused
-	for _, e := range added {
+	for len(added) > 0 {
+		e := added[0]
+		added = added[1:]
 		if has, seen := holds[e.id]; has || seen && !v.onSheet(household, e.id, e.seq) {
 			continue
 		}
@@ -32,6 +34,8 @@ func (v *View) SheetLines(household population.ID) []population.ID {
 		e.line = len(holders)
 		if i := slices.IndexFunc(holders, func(h entrant) bool { return v.reuses(household, e, h) }); i >= 0 {
 			e.line, holds[holders[i].id] = holders[i].line, false
+			added = append(added, v.returns(holders[i], e.seq)...)
+			slices.SortStableFunc(added, compareEntrants)
 			holders = slices.Delete(holders, i, i+1)
 		}
 		holders = append(holders, e)
@@ -40,12 +44,6 @@ func (v *View) SheetLines(household population.ID) []population.ID {
 	for _, h := range holders {
 		if hasLivedIn(v.Whole().Person(h.id), household) {
 			lines[h.line] = h.id
-		}
-	}
-	// Restoring an entry of another household, such as a departure, can also bring a person back.
-	for _, e := range added {
-		if !holds[e.id] && hasLivedIn(v.Whole().Person(e.id), household) {
-			holds[e.id], lines = true, append(lines, e.id)
 		}
 	}
 	return lines
@@ -59,6 +57,23 @@ func (v *View) reuses(household population.ID, e, holder entrant) bool {
 	live, err := v.book.live(holder.entry, e.seq)
 	v.setErr(err)
 	return !live && !v.onSheet(household, holder.id, e.seq)
+}
+
+// returns lists e once for each record after sequence number since that may bring the person back, such as
+// one that restores a departure from another household.
+func (v *View) returns(e entrant, since uint64) (list []entrant) {
+	entries, err := v.book.list(v.book.refs(population.Ref{Type: population.TypePerson, ID: e.id}))
+	v.setErr(err)
+	for _, seq := range entries {
+		changes, err := v.book.changes(seq)
+		v.setErr(err)
+		for _, e.seq = range append(changes, seq) {
+			if e.seq > since {
+				list = append(list, e)
+			}
+		}
+	}
+	return list
 }
 
 // onSheet reports whether a person was on a household's sheet as of sequence number known.
@@ -81,6 +96,8 @@ type entrant struct {
 	changed bool // whether the entry was ever amended or annulled
 	line    int  // index into the lines
 }
+
+func compareEntrants(a, b entrant) int { return cmp.Compare(a.seq, b.seq) }
 
 // entrants returns everyone ever written into a household, in journal order. A person is listed
 // again at each later change to the entry, since the change may restore the person.
@@ -107,7 +124,7 @@ func (v *View) entrants(household population.ID) ([]entrant, error) {
 			}
 		}
 	}
-	slices.SortStableFunc(list, func(a, b entrant) int { return cmp.Compare(a.seq, b.seq) })
+	slices.SortStableFunc(list, compareEntrants)
 	return list, nil
 }
 

@@ -76,3 +76,41 @@ func TestSheetLinesFollowThePaper(t *testing.T) {
 		t.Error("got no restored person whose line was reused, want some")
 	}
 }
+
+// TestSheetLinesAfterARestoredDeparture restores an arrival that takes effect only when the person's earlier
+// departure from another household is restored too.
+func TestSheetLinesAfterARestoredDeparture(t *testing.T) {
+	s := appliancetest.New(t, appliancetest.Options{Now: func() time.Time { return time.Date(2026, 3, 10, 9, 0, 0, 0, time.UTC) }})
+	s.AddUsers()
+	area, on := s.AddArea(), population.Date{Year: 2026, Month: 3, Day: 1}
+	month, id := population.PeriodOf(on), func(serial uint32) population.ID { return population.NewID(area.Mint(), serial) }
+	member := func(serial uint32, name string, relation population.Code) population.Member {
+		m := appliancetest.Member(name, relation, population.Male, population.Date{Year: 1980}, 0)
+		m.ID = id(serial)
+		return m
+	}
+	open := func(serial uint32, members ...population.Member) population.ID {
+		s.WriteUnchecked(0, population.HouseholdOpened{ID: id(serial), Type: population.KindFamily, Area: area, Date: on, Period: month,
+			Number: population.HouseholdNumber{Number: serial}, Members: members})
+		return id(serial)
+	}
+	annul := func(seq uint64) uint64 {
+		return s.WriteUnchecked(0, population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: seq, Last: seq})
+	}
+	an := member(12, "Lê Văn An", population.RelOther)
+	from, home := open(10, member(11, "Lê Văn Cả", population.RelHead), an), open(20, member(21, "Lê Văn Chủ", population.RelHead))
+	arrive := func(m population.Member) uint64 {
+		return s.WriteUnchecked(0, population.Arrival{Household: home, Member: m, Date: on, Period: month})
+	}
+	left := s.WriteUnchecked(0, population.Departure{Household: from, Persons: []population.ID{an.ID}, Date: on, Period: month})
+	arrivalAnnulled, departureAnnulled := annul(arrive(an)), annul(left)
+	arrive(member(22, "Lê Văn An", population.RelOther))
+	annul(arrivalAnnulled)
+	annul(departureAnnulled)
+	arrive(member(23, "Lê Văn Mới", population.RelOther))
+	s.View(func(v *register.View) {
+		if got, want := serials(v.SheetLines(home)), []uint32{21, 22, 12, 23}; !slices.Equal(got, want) {
+			t.Errorf("got lines %v, want %v", got, want)
+		}
+	})
+}
