@@ -90,11 +90,10 @@ func (c *comparison) extentOf(cell disclosure.Cell) extent {
 		case "event":
 			e.event = key
 		case "month", "quarter", "year":
-			s := spanOfMonths(key, januaryOf(c.t))
-			e.months = span{max(e.months.from, s.from), min(e.months.to, s.to)}
+			e.months = e.months.intersect(spanOfMonths(key, januaryOf(c.t)))
 		default:
 			if s, ok := c.numbersOf(field, key); ok {
-				e.numbers = span{max(e.numbers.from, s.from), min(e.numbers.to, s.to)}
+				e.numbers = e.numbers.intersect(s)
 			}
 		}
 	}

@@ -155,9 +155,9 @@ func ageGroupOf(key string) int {
 }
 
 // hiddenCells returns the row and column of each count of t that must be hidden: small counts, those
-// that equal a count in open, those that differ from a public count by a small count, and enough others
-// that the totals do not reveal them.
-func hiddenCells(t *query.Table, open map[placeCount]bool, public ...publicCounts) (hidden [][2]int) {
+// that equal a count in open, those that differ from a public count or another table's by a small count,
+// and enough others that the totals do not reveal them.
+func hiddenCells(t *query.Table, open map[placeCount]bool, others []*Published, public ...publicCounts) (hidden [][2]int) {
 	d := disclosure.NewTable(1+len(t.Rows), 1+len(t.Columns))
 	var inner []disclosure.Cell
 	for c := range d.Cells() {
@@ -175,6 +175,7 @@ func hiddenCells(t *query.Table, open map[placeCount]bool, public ...publicCount
 		}
 	}
 	protectSubtotals(d, t, inner, open)
+	protectNeighbors(d, t, others)
 	d.Suppress()
 	for _, p := range public {
 		newComparison(t, p).suppress(d, inner)

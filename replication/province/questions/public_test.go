@@ -70,6 +70,7 @@ func TestPublicCountsOfLongPeriods(t *testing.T) {
 
 func TestRandomQuestionsCanBeCompared(t *testing.T) {
 	src, compared := oddProvince(3), 0
+	var before []*Published
 	for seed := range uint64(400) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		pick := func(list ...string) string { return list[r.IntN(len(list))] }
@@ -110,7 +111,7 @@ func TestRandomQuestionsCanBeCompared(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: got %v, want no error", q.Encode(), err)
 		}
-		hiddenCells(table, nil, public...)
+		before = append(before, &Published{Table: table, Hidden: hiddenCells(table, nil, before[max(0, len(before)-10):], public...)})
 		compared++
 	}
 	if compared < 100 {

@@ -42,7 +42,7 @@ var (
 )
 
 // Published is a table for other agencies. It is counted once, so that fetching it again reveals no late entry.
-// Nothing prevents a reader from subtracting two published tables whose questions differ slightly.
+// Its counts are compared one by one with those of the tables published before it; sums of counts are not.
 type Published struct {
 	ID    string          `json:"id"`
 	Title string          `json:"title"`
@@ -67,7 +67,8 @@ func (p *Published) IsHidden(row, column int) bool {
 }
 
 // Prepare counts the table for q, over a period that is over, and hides its small counts, those that
-// the open data or the API's population by age hide, and those whose difference from a public count is small.
+// the open data or the API's population by age hide, and those whose difference from a public or published
+// count is small.
 func Prepare(ctx context.Context, o agency.Service, title string, q query.Question) (*Published, error) {
 	if q.Health() {
 		return nil, ErrHealth
@@ -99,6 +100,10 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 	if err != nil {
 		return nil, err
 	}
+	others, err := Tables(o.Hub)
+	if err != nil {
+		return nil, err
+	}
 	// These have counts outside the table, which are not protected.
 	t.Answer, t.Undecided, t.UndecidedBy, t.Notes = i18n.Text{}, 0, nil, t.Notes[:1]
 	if t.AtLeast {
@@ -106,7 +111,7 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 			"%s The books lack much of the data needed: each count is only a lower bound.", t.Notes[0])
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
-	return &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, public...)}, nil
+	return &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, others, public...)}, nil
 }
 
 func incarnationOf(v *fsm.View) (string, error) {

@@ -1,6 +1,7 @@
 package questions
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +11,22 @@ import (
 
 // A span is an inclusive range of numbers on a scale, or of months since a January.
 type span struct{ from, to int }
+
+func (s span) intersect(other span) span { return span{max(s.from, other.from), min(s.to, other.to)} }
+
+func (s span) includes(other span) bool { return s.from <= other.from && other.to <= s.to }
+
+// spanOfRange is like spanOfNumbers for any number field: "80+" has no upper limit, and other keys are at -1.
+func spanOfRange(key string) span {
+	if key == "" || key[0] < '0' || key[0] > '9' {
+		return span{-1, -1}
+	}
+	s := spanOfNumbers(key)
+	if strings.HasSuffix(key, "+") {
+		s.to = math.MaxInt32
+	}
+	return s
+}
 
 // spanOfNumbers returns the span for a key such as "7", "15-49" or "80+". Other keys stand for unknownNumber.
 func spanOfNumbers(key string) span {
@@ -75,7 +92,7 @@ func periods(n, length int) (list []span) {
 // within returns the class that includes s, or s if there is none.
 func (s span) within(classes []span) span {
 	for _, c := range classes {
-		if c.from <= s.from && s.to <= c.to {
+		if c.includes(s) {
 			return c
 		}
 	}
