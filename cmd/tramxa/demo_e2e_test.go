@@ -20,6 +20,7 @@ import (
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
 )
 
@@ -153,6 +154,29 @@ func TestDemoToleratesConcurrentEdits(t *testing.T) {
 	cancel()
 	if err := errors.Join(visit, <-ended); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestDemoNodesShareNoPagePort checks the settings with which 'hub run' would start the demo's nodes.
+func TestDemoNodesShareNoPagePort(t *testing.T) {
+	t.Parallel()
+	const page = "127.0.0.1:8444" // StartHub does not open it
+	dir := t.TempDir()
+	d := demo.New(demo.Options{Dir: dir, HubPage: page}, io.Discard)
+	_, err := d.StartHub(t.Context(), cliout.NewLogger(nil, 0))
+	if err := errors.Join(err, d.Close()); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, node := range []string{"n1", "n2", "n3"} {
+		c, err := config.ReadHub(filepath.Join(dir, "hub", node))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, c.Page)
+	}
+	if want := []string{page, "127.0.0.1:0", "127.0.0.1:0"}; !slices.Equal(got, want) {
+		t.Errorf("got the page addresses %q, want %q", got, want)
 	}
 }
 

@@ -192,7 +192,10 @@ func (d *Demo) StartHub(ctx context.Context, log cliout.Logger) (identity.Pin, e
 	var hubs []*hub.Hub
 	for i, p := range peers {
 		dir := filepath.Join(d.Options.Dir, "hub", p.ID)
-		c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: d.Options.HubPage, Peers: peers}
+		c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: anyPort, Peers: peers}
+		if i == 0 { // the nodes share a machine, and so cannot share a port
+			c.Page = d.Options.HubPage
+		}
 		var err error
 		if err = os.MkdirAll(dir, 0o700); err != nil {
 			return pin, err
