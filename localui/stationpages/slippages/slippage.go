@@ -45,6 +45,7 @@ type slipBody struct {
 	Steps       []string
 
 	Open, HandIn, Approve, Return, Undo bool // available actions
+	Closed                              bool // the slip's month is closed
 	Empty                               bool // the slip has no rows
 	Next                                bool // focus the footer instead of a table
 }
@@ -170,6 +171,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				return err
 			}
 		}
+		b.Closed = book.PeriodClosed(k.Month)
 		b.steps(v.Localizer, book, now)
 		sv := sv.in(book)
 		for _, t := range slipentry.Tables() {
