@@ -11,9 +11,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/query"
 	"tramxa/replication/province/agency"
-	"tramxa/replication/province/figures"
 	"tramxa/replication/province/opendata"
-	"tramxa/replication/province/submissions"
 )
 
 // Places of a placeCount other than a commune's code.
@@ -66,17 +64,11 @@ func hiddenByOpenData(ctx context.Context, o agency.Service, src query.Source, t
 
 // addHiddenAges adds to hidden the counts of single ages and age groups that the API hides at the end of t's
 // period, if t counts persons by age or year of birth. It omits zeros, which would match every empty cell.
-func addHiddenAges(ctx context.Context, o agency.Service, t *query.Table, hidden map[placeCount]bool) error {
+func addHiddenAges(f *disclosure.Filter, region *indicator.Region, t *query.Table, hidden map[placeCount]bool) {
 	byAge := func(f *query.Field) bool { return f.Code == "age" || f.Code == "birth-year" }
 	if t.Question.Subject != query.Persons || !slices.ContainsFunc(t.Question.Fields(), byAge) {
-		return nil
+		return
 	}
-	today := o.Today()
-	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), today, today)
-	if err != nil {
-		return err
-	}
-	f := opendata.NewFilter(ctx, o, region, today)
 	for _, p := range append([]indicator.Place{region.Place}, region.Parts...) {
 		for _, n := range f.HiddenAgeCounts(t.To, p) {
 			if n > 0 {
@@ -84,7 +76,6 @@ func addHiddenAges(ctx context.Context, o agency.Service, t *query.Table, hidden
 			}
 		}
 	}
-	return f.Err()
 }
 
 func subjectOf(measure string) query.Subject {
@@ -155,9 +146,9 @@ func ageGroupOf(key string) int {
 }
 
 // hiddenCells returns the row and column of each count of t that must be hidden: small counts, those
-// that equal a count in open, those that differ from a public count or another table's by a small count,
+// that equal a count in open, those that differ from a public count by a small count,
 // and enough others that the totals do not reveal them.
-func hiddenCells(t *query.Table, open map[placeCount]bool, others []*Published, public ...publicCounts) (hidden [][2]int) {
+func hiddenCells(t *query.Table, open map[placeCount]bool, public ...publicCounts) (hidden [][2]int) {
 	d := disclosure.NewTable(1+len(t.Rows), 1+len(t.Columns))
 	var inner []disclosure.Cell
 	for c := range d.Cells() {
@@ -175,7 +166,6 @@ func hiddenCells(t *query.Table, open map[placeCount]bool, others []*Published, 
 		}
 	}
 	protectSubtotals(d, t, inner, open)
-	protectNeighbors(d, t, others)
 	d.Suppress()
 	for _, p := range public {
 		newComparison(t, p).suppress(d, inner)

@@ -1,11 +1,27 @@
 package questions
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/query"
 )
+
+func count(t testing.TB, src query.Source, encoded string) *query.Table {
+	t.Helper()
+	q, err := query.ParseQuery(encoded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table, err := query.Run(t.Context(), src, q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
 
 func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 	src := oddProvince(1)
@@ -13,34 +29,34 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 	f := region.Books[0].Facts
 	spell := f.Residents[0]
 	f.Residents = nil
-	add := func(n int, sex population.Sex, born uint16) {
-		spell.Sex, spell.Born = sex, population.Date{Year: born, Month: 1, Day: 1}
+	add := func(n int, sex population.Sex, born uint16, ethnicity population.Code) {
+		spell.Sex, spell.Ethnicity, spell.Born = sex, ethnicity, population.Date{Year: born, Month: 1, Day: 1}
 		for range n {
+			spell.Person++
 			f.Residents = append(f.Residents, spell)
 		}
 	}
-	add(50, population.Male, 1990)
-	add(2, population.Male, 1930)
-	add(53, population.Female, 1990)
-	add(20, population.Female, 1940)
-	add(10, 0, 2020)
+	add(50, population.Male, 1990, 2)
+	add(2, population.Male, 1930, 3)
+	add(53, population.Female, 1990, 1)
+	add(20, population.Female, 1940, 1)
+	add(10, 0, 2020, 1)
 	f.Events = f.Events[:len(f.Events)-4] // December 2025 has 2 births
-
-	run := func(encoded string) *query.Table {
-		q, err := query.ParseQuery(encoded)
-		if err != nil {
-			t.Fatal(err)
-		}
-		table, err := query.Run(t.Context(), src, q)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return table
+	marry := func(n int, sex population.Sex, age uint16) {
+		m := population.MonthPeriod(2025, 12)
+		e := facts.Event{Kind: facts.Marriage, Period: m, Date: m.Last(), Person: 1}
+		e.Sex, e.Born = sex, population.Date{Year: 2025 - age, Month: 1, Day: 1}
+		f.Events = append(f.Events, slices.Repeat([]facts.Event{e}, n)...)
 	}
-	const births = "subject=events&event=birth&when="
+	marry(9, population.Female, 17)
+	marry(2, population.Male, 19)
+	marry(20, population.Female, 19)
+	marry(40, population.Male, 30)
+
+	const births, marriages = "subject=events&event=birth&when=", "subject=events&event=marriage&when=2025&"
 	for _, c := range []struct {
-		first, second string
-		row           int // of the second table
+		first, second string // first may list several tables
+		row           int    // of the second table
 		count         query.Count
 		hidden        bool
 	}{
@@ -55,6 +71,20 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 		{"when=2025&age=0-59,60-99", "when=2025&age=0-89", query.All, 133, true},
 		{"when=2025&rows=commune&age=0-89", "when=2025", query.All, 135, true},
 		{"when=2025", "when=2025&rows=commune&age=0-89", 0, 133, true},
+		{"when=2025-12&age=0-89", "when=2025&age=0-99", query.All, 135, true},
+		{"when=2025&commune=Xã 99001&age=0-89", "when=2025&commune=99001&age=0-99", query.All, 135, true},
+		{"when=2025&urban=rural&age=0-99", "when=2025&rows=commune&age=0-89", 0, 133, true},
+		{"when=2025&ethnicity=minority", "when=2025&ethnicity=2", query.All, 50, true},
+		{"when=2025&ethnicity=2", "when=2025&ethnicity=minority", query.All, 52, true},
+		// Sums of cells and of tables.
+		{"when=2025&rows=age:15/60&age=0-89", "when=2025&age=15-99", query.All, 125, true},
+		{"when=2025&age=0-59; when=2025&age=60-89", "when=2025&age=0-99", query.All, 135, true},
+		{"when=2025&age=0-99; when=2025&age=60-89", "when=2025&age=0-59", query.All, 113, true},
+		{births + "2025; " + births + "2025-01..2025-06; " + births + "2025-Q3", births + "2025-10..2025-11", query.All, 12, true},
+		// The API has the 11 under-age marriages and the 60 others.
+		{"", marriages + "age=0-17", query.All, 9, true},
+		{"", marriages + "age=18%2B", query.All, 62, true},
+		{"", marriages + "age=20%2B", query.All, 40, false},
 		// The first table shows the 103, so hiding that count would not conceal the 22.
 		{"when=2025&rows=age:15/60&age=20-89", "when=2025&rows=age:15/60", 0, 10, true},
 		// Neither count includes the other, or they differ by 0 or by more than 4.
@@ -64,8 +94,16 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 		{"when=2025&rows=sex", "when=2025&sex=female&age=0-59", query.All, 53, false},
 		{births + "2024", births + "2025", query.All, 68, false},
 	} {
-		first, second := &Published{Table: run(c.first)}, &Published{Table: run(c.second)}
-		second.Hidden = hiddenCells(second.Table, nil, []*Published{first})
+		var first []*Published
+		for q := range strings.SplitSeq(c.first, "; ") {
+			if q != "" {
+				first = append(first, &Published{Table: count(t, src, q)})
+			}
+		}
+		second := &Published{Table: count(t, src, c.second)}
+		if err := hideCombinations(t.Context(), src, second, first, yearTotals{none: c.first != ""}); err != nil {
+			t.Fatal(err)
+		}
 		if count, hidden := second.Table.At(c.row, query.All), second.IsHidden(c.row, query.All); count != c.count || hidden != c.hidden {
 			t.Errorf("%s after %s: got %d, hidden %t, want %d, hidden %t", c.second, c.first, count, hidden, c.count, c.hidden)
 		}

@@ -1,27 +1,31 @@
 package questions
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/reporting/report"
 )
 
 // oddProvince returns communes that each have six births in every month from 2016 to 2025, and residents whose
 // years of birth are partly unknown or mistyped.
 func oddProvince(communes int) query.Source {
 	today, first, last := population.MonthPeriod(2026, 2).First(), population.MonthPeriod(2016, 1), population.MonthPeriod(2025, 12)
-	f := &facts.Facts{Persons: make([]population.ID, 2), Households: make([]population.ID, 1), Areas: make([]population.ID, 1),
+	f := &facts.Facts{Persons: make([]population.ID, 200), Households: make([]population.ID, 1), Areas: make([]population.ID, 1),
 		Details: []facts.Detail{{Order: 1}, {Order: 2}, {Order: 3}, {}, {Order: 200}}}
 	sexes := []population.Sex{population.Male, population.Female, 0}
 	born := []population.Date{{}, {Year: population.MinYear}, {Year: 1894}, {Year: 1990}, {Year: 2007, Month: 6}, {Year: 2025}, {Year: 2090}}
 	for i := range 100 {
-		f.Residents = append(f.Residents, facts.Spell{Person: 1, From: first, To: last + 12, Traits: facts.Traits{Sex: sexes[i%3], Born: born[i%7]}})
+		f.Residents = append(f.Residents, facts.Spell{Person: uint32(1 + i), From: first, To: last + 12, Traits: facts.Traits{Sex: sexes[i%3], Born: born[i%7]}})
 	}
 	for m := first; m <= last; m++ {
 		for range 6 {
@@ -34,10 +38,30 @@ func oddProvince(communes int) query.Source {
 	for i := range communes {
 		code := fmt.Sprint(99001 + i)
 		r.Communes = append(r.Communes, query.Commune{Code: code, Name: "Xã " + code, Kind: []string{"xa", "phuong", ""}[i%3]})
-		r.Books = append(r.Books, query.Book{Station: uint32(1 + i), Facts: f, Communes: []string{code},
+		r.Books = append(r.Books, query.Book{Station: uint32(1 + i), Facts: f, Territory: new(territory.Map), Communes: []string{code},
 			Span: coverage.Span{Opened: first.First(), Last: last, Closed: last, Today: today}})
 	}
 	return query.Source{Today: today, Load: func(context.Context, population.Period, population.Period) (*query.Region, error) { return r, nil }}
+}
+
+// yearTotals is a publicFilter that shows only the counts of whole years for all sexes and ages, or none.
+type yearTotals struct{ none bool }
+
+func (f yearTotals) Shows(k disclosure.Key, m report.Months) bool {
+	return !f.none && k.Sex == disclosure.AllSexes && k.Age == 0 && m == report.YearOf(m.From)
+}
+
+func (yearTotals) HidesAges(population.Period, int, []int, string) bool { return true }
+
+// publish returns table as Prepare would at a hub whose public counts are the yearTotals.
+func publish(t testing.TB, src query.Source, table *query.Table, before []*Published) *Published {
+	t.Helper()
+	public, err := countPublic(t.Context(), src, table)
+	p := &Published{Table: table, Hidden: hiddenCells(table, nil, public...)}
+	if err := cmp.Or(err, hideCombinations(t.Context(), src, p, before, yearTotals{})); err != nil {
+		t.Fatalf("%s: got %v, want no error", table.Question.Encode(), err)
+	}
+	return p
 }
 
 func TestPublicCountsOfLongPeriods(t *testing.T) {
@@ -107,11 +131,7 @@ func TestRandomQuestionsCanBeCompared(t *testing.T) {
 		if err != nil || table.Total == query.NoData || (1+len(table.Rows))*(1+len(table.Columns)) > maxCells {
 			continue
 		}
-		public, err := countPublic(t.Context(), src, table)
-		if err != nil {
-			t.Errorf("%s: got %v, want no error", q.Encode(), err)
-		}
-		before = append(before, &Published{Table: table, Hidden: hiddenCells(table, nil, before[max(0, len(before)-10):], public...)})
+		before = append(before, publish(t, src, table, before[max(0, len(before)-10):]))
 		compared++
 	}
 	if compared < 100 {

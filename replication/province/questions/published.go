@@ -17,8 +17,11 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/agency"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/querysource"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 const published docstore.Collection[Published] = "published-table"
@@ -37,12 +40,13 @@ var (
 		"only a period that is over can be published; choose last month or an earlier period")
 	ErrNoData = i18n.NewError("Kỳ này chưa xã nào có số liệu.", "no commune has data for this period")
 	ErrLarge  = i18n.NewError("Bảng lớn quá. Hãy bớt hàng hoặc cột.", "the table is too large; use fewer rows or columns")
+	ErrRace   = i18n.NewError("Vừa có người công bố một bảng khác. Hãy xem lại bảng này rồi công bố.",
+		"another table has just been published; review this table and publish it again")
 	ErrExists = i18n.NewError("Bảng này đã công bố cho kỳ này rồi. Chỉ gỡ và công bố lại khi số liệu sai.",
 		"this table is already published for this period; withdraw and publish it again only if it is wrong")
 )
 
 // Published is a table for other agencies. It is counted once, so that fetching it again reveals no late entry.
-// Its counts are compared one by one with those of the tables published before it; sums of counts are not.
 type Published struct {
 	ID    string          `json:"id"`
 	Title string          `json:"title"`
@@ -55,6 +59,8 @@ type Published struct {
 	// withdrawn after the backup, so it is Suspended until an operator confirms it.
 	Incarnation string `json:"incarnation"`
 	Suspended   bool   `json:"-"`
+
+	compared []string // the IDs of the tables that Prepare has seen
 }
 
 func compareCells(a, b [2]int) int { return slices.Compare(a[:], b[:]) }
@@ -67,8 +73,8 @@ func (p *Published) IsHidden(row, column int) bool {
 }
 
 // Prepare counts the table for q, over a period that is over, and hides its small counts, those that
-// the open data or the API's population by age hide, and those whose difference from a public or published
-// count is small.
+// the open data or the API's population by age hide, and those that would reveal a small count together
+// with public counts and the tables published before.
 func Prepare(ctx context.Context, o agency.Service, title string, q query.Question) (*Published, error) {
 	if q.Health() {
 		return nil, ErrHealth
@@ -90,12 +96,15 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 		return nil, ErrLarge
 	}
 	open, err := hiddenByOpenData(ctx, o, src, t)
-	if err == nil {
-		err = addHiddenAges(ctx, o, t, open)
-	}
 	if err != nil {
 		return nil, err
 	}
+	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), src.Today, src.Today)
+	if err != nil {
+		return nil, err
+	}
+	filter := opendata.NewFilter(ctx, o, region, src.Today)
+	addHiddenAges(filter, region, t, open)
 	public, err := countPublic(ctx, src, t)
 	if err != nil {
 		return nil, err
@@ -111,7 +120,14 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 			"%s The books lack much of the data needed: each count is only a lower bound.", t.Notes[0])
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
-	return &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, others, public...)}, nil
+	p := &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, public...)}
+	for _, o := range others {
+		p.compared = append(p.compared, o.ID)
+	}
+	if err := cmp.Or(hideCombinations(ctx, src, p, others, filter), filter.Err()); err != nil {
+		return nil, err
+	}
+	return p, nil
 }
 
 func incarnationOf(v *fsm.View) (string, error) {
@@ -131,6 +147,8 @@ func Publish(ctx context.Context, h docstore.Hub, by staff.Entry, p Published) e
 			return nil, err
 		case slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return d.Key == p.ID }):
 			return nil, ErrExists
+		case slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return !slices.Contains(p.compared, d.Key) }):
+			return nil, ErrRace
 		case len(docs) >= maxTables:
 			return nil, savedquery.ErrTooMany
 		}

@@ -1,7 +1,6 @@
 package questions
 
 import (
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,18 +14,6 @@ type span struct{ from, to int }
 func (s span) intersect(other span) span { return span{max(s.from, other.from), min(s.to, other.to)} }
 
 func (s span) includes(other span) bool { return s.from <= other.from && other.to <= s.to }
-
-// spanOfRange is like spanOfNumbers for any number field: "80+" has no upper limit, and other keys are at -1.
-func spanOfRange(key string) span {
-	if key == "" || key[0] < '0' || key[0] > '9' {
-		return span{-1, -1}
-	}
-	s := spanOfNumbers(key)
-	if strings.HasSuffix(key, "+") {
-		s.to = math.MaxInt32
-	}
-	return s
-}
 
 // spanOfNumbers returns the span for a key such as "7", "15-49" or "80+". Other keys stand for unknownNumber.
 func spanOfNumbers(key string) span {
