@@ -247,7 +247,7 @@ func (t *turn) split() string {
 
 func (t *turn) correction() string {
 	p := t.person(func(_ *model.Person, r model.Record) bool { return r.Count == 1 && !r.Doubled })
-	number := fmt.Sprintf("64%08d", t.hash(p.Name))
+	number := fmt.Sprintf("64%08d", t.hash(p.Name+t.Record(p).Insurance)) // the form refuses the number that p has
 	return t.record("/ghi/doi-thong-tin?nguoi="+t.row(p).id, model.Entry{Kind: model.Insured, Person: p, Value: number}, "date", t.day(), "to.insurance", number)
 }
 

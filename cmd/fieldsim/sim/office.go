@@ -46,18 +46,7 @@ func (t *turn) importList(undo bool) string {
 		s.Submit(formOf(s.Find(browser.Attr("name", browser.Get(choice, "name")))), browser.Get(choice, "name"), answer)
 		preview()
 	}
-	for open, round := browser.Attr("class", "card group open"), 0; len(browser.FindAll(s.Page, open)) > 0; round++ {
-		if round == 20 {
-			s.Fail("the questions do not end")
-		}
-		kind := strings.TrimPrefix(browser.Get(s.Find(open), "id"), "nhom-")
-		var typed []string
-		for _, item := range browser.FindAll(s.Open("/nhap?nhom="+kind).Page, browser.Attr("data-item", kind+":")) {
-			typed = append(typed, "qd."+browser.Get(item, "data-item"), map[bool]string{true: "accept", false: "reject"}[browser.Says(p.Name)(item)])
-		}
-		s.Submit(formOf(s.Find(browser.Attr("data-item", kind+":"))), typed...).Open("/nhap")
-		preview()
-	}
+	t.decide(s, browser.Says(p.Name))
 	s.Submit(s.Form("/nhap/vao"))
 	t.awaitForm(s, "/nhap/lay-lai")
 	if undo {
@@ -70,6 +59,22 @@ func (t *turn) importList(undo bool) string {
 	// The page proposes the first open month, and the area in which most of the row's neighbors live today.
 	t.add(model.Entry{Kind: model.Listed, Person: p, Home: p, Area: must(strconv.Atoi(t.row(p).area)), Day: t.FirstOpen()})
 	return p.Name + " is new"
+}
+
+// decide answers all questions of an import's preview. It accepts the items that match, and rejects the others.
+func (c *commune) decide(s *session, accept func(*node) bool) {
+	for open, round := browser.Attr("class", "card group open"), 0; len(browser.FindAll(s.Page, open)) > 0; round++ {
+		if round == 20 {
+			s.Fail("the questions do not end")
+		}
+		kind := strings.TrimPrefix(browser.Get(s.Find(open), "id"), "nhom-")
+		var typed []string
+		for _, item := range browser.FindAll(s.Open("/nhap?nhom="+kind).Page, browser.Attr("data-item", kind+":")) {
+			typed = append(typed, "qd."+browser.Get(item, "data-item"), map[bool]string{true: "accept", false: "reject"}[accept(item)])
+		}
+		s.Submit(formOf(s.Find(browser.Attr("data-item", kind+":"))), typed...).Open("/nhap")
+		c.awaitForm(s, "/nhap/cot")
+	}
 }
 
 // dropList waits until the import page has done its work, and closes the list.
@@ -100,6 +105,29 @@ func (t *turn) planningList() string {
 	t.awaitForm(s, "/nhap/lay-lai")
 	t.dropList(s)
 	return describe(t.add(model.Entry{Kind: model.InUse, Person: p, Value: model.Implant}))
+}
+
+// staleList imports a list of family planning that still has a method for the wives who have since stopped
+// theirs or become pregnant. The officer rejects what the page asks about, so nothing may change.
+func (t *turn) staleList() string {
+	rows := [][]string{{"Họ tên", "Ngày sinh", "BPTT"}}
+	for _, p := range t.w.model.Persons {
+		if r := t.Record(p); p.Mother && !r.Hidden && t.settled(p, r) && slices.Contains([]model.Kind{model.NoMethod, model.Pregnancy}, t.LastSave(p).Kind) {
+			rows = append(rows, []string{p.Name, p.Born.Format(dayLayout), "Que cấy"})
+		}
+	}
+	if len(rows) == 1 || t.replaced != nil || t.skew != 0 {
+		return ""
+	}
+	s := t.as(head).visit("/nhap")
+	s.Upload("/nhap/tep", fmt.Sprint("bptt-cu-", t.pick, ".csv"), csvOf(rows))
+	t.awaitForm(s, "/nhap/cot")
+	t.decide(s, func(*node) bool { return false })
+	if forms := browser.FindAll(s.Page, browser.Attr("action", "/nhap/vao")); len(forms) > 0 {
+		s.Submit(forms[0], "ngay", t.day())
+	}
+	t.dropList(s)
+	return fmt.Sprint(len(rows)-1, " wives")
 }
 
 // deathList compares the book with the civil registry's list of deaths, which has all that the book has and
