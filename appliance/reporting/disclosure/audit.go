@@ -16,12 +16,13 @@ var ErrTooManyTables = i18n.NewError("Kỳ này đã có quá nhiều bảng nê
 // The work of an audit is measured in terms that it adds up. A term that it stores costs more, so that maxWork
 // also bounds the memory.
 const (
-	maxWork    = 1e9
-	costOfTerm = 20
+	maxWork    = 1e10
+	costOfTerm = 100
 )
 
 // Audit returns the new counts that must be hidden so that no sum of multiples of counts is the number of 1 to 4
-// persons, unless the old counts reveal that number by themselves.
+// persons, unless the old counts reveal that number by themselves. It assumes that the reader knows which
+// combinations of counts include nobody.
 //
 // The counts are numbered from 0; isNew tells the new from the old. groups yields the size of each group of persons,
 // and the counts that include the group. Audit reads it more than once.
@@ -48,7 +49,7 @@ func Audit(ctx context.Context, isNew []bool, groups iter.Seq2[int, []int]) (hid
 			if !small {
 				a.safe.add(f)
 			} else if rest := a.safe.reduce(f); len(rest) > 0 {
-				a.exposed, a.work = append(a.exposed, group{rest, size}), a.work+costOfTerm*len(rest)
+				a.exposed, a.work = append(a.exposed, group{rest, size}), a.work+costOfTerm*int64(len(rest))
 			}
 			if a.stopped() {
 				return nil, a.err
@@ -104,7 +105,7 @@ type group struct {
 type audit struct {
 	ctx  context.Context
 	err  error
-	work int
+	work int64
 
 	safe    *equations // the forms of persons who cannot be among the few that a reader singles out
 	exposed []group    // the others

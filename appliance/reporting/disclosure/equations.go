@@ -22,10 +22,10 @@ type form []term
 type equations struct {
 	values []form // by variable: its value in higher variables; nil if the variable is free
 	stack  form
-	work   *int // see maxWork
+	work   *int64 // see maxWork
 }
 
-func newEquations(variables int, work *int) *equations {
+func newEquations(variables int, work *int64) *equations {
 	return &equations{values: make([]form, variables), work: work}
 }
 
@@ -47,7 +47,7 @@ func (e *equations) reduce(f form) form {
 			all = append(all, term{u.variable, multiply(t.coefficient, u.coefficient)})
 		}
 	}
-	e.stack, *e.work = all, *e.work+len(all)
+	e.stack, *e.work = all, *e.work+int64(len(all))
 	slices.SortFunc(all, func(a, b term) int { return cmp.Compare(a.variable, b.variable) })
 	sum := all[:0]
 	for _, t := range all {
@@ -69,7 +69,7 @@ func (e *equations) add(f form) bool {
 	for i := 1; i < len(f); i++ {
 		f[i].coefficient = multiply(f[i].coefficient, factor)
 	}
-	e.values[f[0].variable], *e.work = f[1:], *e.work+costOfTerm*len(f)
+	e.values[f[0].variable], *e.work = f[1:], *e.work+costOfTerm*int64(len(f))
 	return true
 }
 

@@ -27,9 +27,9 @@ func (f *Filter) Shows(k Key, m report.Months) bool {
 		shown = !f.couples(m.To).Hidden(Cell{row})
 	case "population":
 		shown, yearly = !f.stock(m.To).Hidden(Cell{row, k.Sex, k.Age}), m.To == year.To
-	case "households":
+	case "households": // only in the open data
 		yearly = m.To == year.To
-		fallthrough
+		f.stock(m.To)
 	default:
 		edition := row == 0 && k.Sex == AllSexes && (k.Measure == "births" || k.Measure == "deaths")
 		shown = f.showsSum(need{k.Measure, k.Sex}, row, m, year, f.events(k.Measure, year, false), 0) || edition && f.editionsOf(m.From)[m.String()]
