@@ -46,22 +46,46 @@ func NewCrossing(src Source) *Crossing {
 	return &Crossing{src: src, rows: make(map[uint32][]int32), nodes: make([]crossingNode, 1)}
 }
 
+// A Counting is a way to count the rows of a question.
+type Counting int
+
+// The values of Counting.
+const (
+	AsQuestion   Counting = iota
+	AsIndicator           // within today's borders, and without the events from before a book opened
+	AsDeliveries          // like AsIndicator, but twins count once
+)
+
+// A delivery identifies the births of one mother on one day that count in one month.
+type delivery struct {
+	household, mother uint32
+	born              population.Date
+	period            population.Period
+}
+
 // Add adds the table for q. It returns the cells that count anything, totals excepted, each as the keys of its
 // row and column. The cells of all tables are numbered consecutively from 0, in the order in which Add returns them.
-func (c *Crossing) Add(ctx context.Context, q Question) (cells [][]string, err error) {
-	p, err := newPlan(ctx, c.src, q, false)
+func (c *Crossing) Add(ctx context.Context, q Question, how Counting) (cells [][]string, err error) {
+	src := c.src
+	if how != AsQuestion {
+		src.Load = func(ctx context.Context, from, _ population.Period) (*Region, error) {
+			return c.src.Load(ctx, from, population.PeriodOf(src.Today))
+		}
+	}
+	p, err := newPlan(ctx, src, q, false)
 	if err != nil {
 		return nil, err
 	}
 	var (
 		s        = &scanner{plan: p}
-		numbers  = make([]int32, p.size)  // by offset: 1 + the number of the cell
-		children = make(map[uint64]int32) // by parent and cell, in the current book
+		numbers  = make([]int32, p.size)   // by offset: 1 + the number of the cell
+		children = make(map[uint64]int32)  // by parent and cell, in the current book
+		seen     = make(map[delivery]bool) // in the current book
 		book     *bookPlan
 		rows     []int32
 	)
 	s.visit = func(_ *facts.Traits, _ *slot, offset int, undecided bool) {
-		if undecided {
+		if undecided || how != AsQuestion && s.event != nil && s.event.Marks.Has(facts.Backlog) {
 			return
 		}
 		row, size := s.person, len(s.facts.Persons)
@@ -77,6 +101,14 @@ func (c *Crossing) Add(ctx context.Context, q Question) (cells [][]string, err e
 			}
 			rows = c.rows[book.Station]
 			clear(children)
+			clear(seen)
+		}
+		if e := s.event; how == AsDeliveries {
+			d := delivery{e.Household, e.Mother, e.Born, e.Period}
+			if seen[d] {
+				return
+			}
+			seen[d] = true
 		}
 		if numbers[offset] == 0 {
 			keys := make([]string, len(p.axes))

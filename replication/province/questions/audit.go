@@ -3,6 +3,7 @@ package questions
 import (
 	"context"
 	"errors"
+	"iter"
 	"slices"
 	"strings"
 
@@ -17,6 +18,8 @@ type ledger struct {
 	crossing *query.Crossing
 	counts   [][]int // by cell of crossing: the counts that include it
 	isNew    []bool  // by count
+
+	denominators []int // the counts that are those of public shares
 }
 
 // hideCombinations hides more counts of p, so that no combination of its counts with those of the other tables and
@@ -40,23 +43,39 @@ func hideCombinations(ctx context.Context, src query.Source, p *Published, other
 	if err != nil {
 		return err
 	}
-	hide, err := disclosure.Audit(ctx, l.isNew, func(yield func(int, []int) bool) {
+	// The API itself can single out the few cases that a denominator lacks, such as twins. Audit takes those for
+	// revealed, so a second audit without the denominators keeps the table from telling more about them.
+	omitted := make([]bool, len(l.isNew))
+	for pass := range 1 + min(1, len(l.denominators)) {
+		for _, count := range l.denominators {
+			omitted[count] = pass > 0
+		}
+		hide, err := disclosure.Audit(ctx, l.isNew, l.groups(omitted))
+		if err != nil {
+			return err
+		}
+		for _, count := range hide {
+			p.Hidden, omitted[count] = append(p.Hidden, cells[count]), true
+		}
+	}
+	slices.SortFunc(p.Hidden, compareCells)
+	return nil
+}
+
+// groups returns the groups of rows for disclosure.Audit, without the omitted counts.
+func (l *ledger) groups(omitted []bool) iter.Seq2[int, []int] {
+	return func(yield func(int, []int) bool) {
 		var counts []int
 		for size, cells := range l.crossing.Groups() {
 			counts = counts[:0]
 			for _, c := range cells {
 				counts = append(counts, l.counts[c]...)
 			}
-			if !yield(size, counts) {
+			if !yield(size, slices.DeleteFunc(counts, func(count int) bool { return omitted[count] })) {
 				return
 			}
 		}
-	})
-	for _, count := range hide {
-		p.Hidden = append(p.Hidden, cells[count])
 	}
-	slices.SortFunc(p.Hidden, compareCells)
-	return err
 }
 
 // A scope holds the tables that a reader can combine with a new one, and what they and the new one count.
@@ -99,7 +118,7 @@ func (l *ledger) newCount(isNew bool) int {
 // addTable adds the shown counts of p, and returns the row and column of each.
 func (l *ledger) addTable(ctx context.Context, p *Published, isNew bool) (map[int][2]int, error) {
 	t := p.Table
-	cells, err := l.crossing.Add(ctx, t.Question)
+	cells, err := l.crossing.Add(ctx, t.Question, query.AsQuestion)
 	if err != nil {
 		return nil, err
 	}

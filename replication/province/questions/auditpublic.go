@@ -37,12 +37,12 @@ func (c publicCount) shownBy(f publicFilter) bool {
 func (l *ledger) addPublic(ctx context.Context, s scope, present population.Period, f publicFilter) error {
 	numbers := make(map[publicCount]int) // -1 if hidden
 	// add adds the table for a question whose first group is the commune. countsOf returns the counts that include a cell.
-	add := func(countsOf func(keys []string) []publicCount, format string, args ...any) error {
+	add := func(how query.Counting, countsOf func(keys []string) []publicCount, format string, args ...any) error {
 		q, err := query.ParseQuery(fmt.Sprintf(format, args...))
 		if err != nil {
 			return err
 		}
-		cells, err := l.crossing.Add(ctx, q)
+		cells, err := l.crossing.Add(ctx, q, how)
 		for _, keys := range cells {
 			var list []int
 			for _, c := range countsOf(keys) {
@@ -50,7 +50,9 @@ func (l *ledger) addPublic(ctx context.Context, s scope, present population.Peri
 					n, ok := numbers[c]
 					if !ok {
 						if n = -1; c.shownBy(f) {
-							n = l.newCount(false)
+							if n = l.newCount(false); c.base {
+								l.denominators = append(l.denominators, n)
+							}
 						}
 						numbers[c] = n
 					}
@@ -72,18 +74,18 @@ func (l *ledger) addPublic(ctx context.Context, s scope, present population.Peri
 	}
 	switch s.subject {
 	case query.Households:
-		return add(only("households"), "subject=households&rows=commune&when=%s", to)
+		return add(query.AsIndicator, only("households"), "subject=households&rows=commune&when=%s", to)
 	case query.Persons:
-		if err := add(only(disclosure.Couples), "rows=commune&sex=female&age=15-49&marital=%d&when=%s", population.Married, to); err != nil {
+		if err := add(query.AsIndicator, only(disclosure.Couples), "rows=commune&sex=female&age=15-49&marital=%d&when=%s", population.Married, to); err != nil {
 			return err
 		}
-		return add(func(keys []string) []publicCount { return personCounts(end, sexOf(keys[1]), keys[2]) },
+		return add(query.AsIndicator, func(keys []string) []publicCount { return personCounts(end, sexOf(keys[1]), keys[2]) },
 			"rows=commune,sex,%s&when=%s", ageScale.group(), to)
 	}
 	for _, event := range s.events {
 		for first := s.from; first <= to && eventMeasures[event] != ""; first += 12 {
 			for _, d := range divisionsOf(event) {
-				err := add(func(keys []string) (list []publicCount) {
+				err := add(d.how, func(keys []string) (list []publicCount) {
 					month := first + population.Period(spanOfMonths(keys[1], first).from)
 					for _, c := range d.counts(keys[2:]) {
 						for _, c.months = range []report.Months{{From: month, To: month}, report.QuarterOf(month), report.YearOf(month)} {
@@ -91,7 +93,7 @@ func (l *ledger) addPublic(ctx context.Context, s scope, present population.Peri
 						}
 					}
 					return list
-				}, "subject=events&event=%s&when=%s..%s&rows=commune,month,%s", event, first, min(first+11, to), d.groups)
+				}, "subject=events&event=%s&when=%s..%s&rows=commune,month%s", event, first, min(first+11, to), d.groups)
 				if err != nil {
 					return err
 				}
@@ -117,7 +119,8 @@ func personCounts(end report.Months, sex int, age string) (list []publicCount) {
 
 // A division is a way in which the public counts divide the events of a commune and month.
 type division struct {
-	groups string
+	how    query.Counting
+	groups string                            // the rest of the question
 	counts func(keys []string) []publicCount // that include the events with these keys of groups
 }
 
@@ -131,17 +134,21 @@ func divisionsOf(event string) []division {
 		}
 		return list
 	}
-	list := []division{{"sex", func(keys []string) []publicCount {
+	list := []division{{query.AsIndicator, ",sex", func(keys []string) []publicCount {
 		return []publicCount{{Key: disclosure.Key{Measure: eventMeasures[event]}}, {Key: disclosure.Key{Measure: eventMeasures[event], Sex: sexOf(keys[0])}}}
 	}}}
 	switch event {
 	case "birth":
-		return append(list, division{"mother-age:0/20&columns=birth-order:1/2/3", func(keys []string) []publicCount {
+		return append(list, division{query.AsIndicator, ",mother-age:0/20&columns=birth-order:1/3", func(keys []string) []publicCount {
 			age, order := spanOfNumbers(keys[0]).from, spanOfNumbers(keys[1]).from
-			return slices.Concat(share("young_mothers", age, age < 20), share("second_births", order, order == 2), share("third_births", order, order > 2))
+			return slices.Concat(share("young_mothers", age, age < 20), share("third_births", order, order > 2))
+		}}, division{query.AsDeliveries, "&birth-order=1%2B", func([]string) []publicCount {
+			return []publicCount{{Key: disclosure.Key{Measure: "second_births"}, base: true}}
+		}}, division{query.AsDeliveries, "&birth-order=2", func([]string) []publicCount {
+			return []publicCount{{Key: disclosure.Key{Measure: "second_births"}}}
 		}})
 	case "marriage":
-		return append(list, division{"sex&columns=age:0/18/20", func(keys []string) []publicCount {
+		return append(list, division{query.AsIndicator, ",sex&columns=age:0/18/20", func(keys []string) []publicCount {
 			age := spanOfNumbers(keys[1]).from
 			return share("early_marriage", age, age < 18 || age < 20 && keys[0] == "male")
 		}})

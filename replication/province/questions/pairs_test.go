@@ -41,7 +41,11 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 	add(53, population.Female, 1990, 1)
 	add(20, population.Female, 1940, 1)
 	add(10, 0, 2020, 1)
-	f.Events = f.Events[:len(f.Events)-4] // December 2025 has 2 births
+	f.Events = f.Events[:len(f.Events)-4]            // December 2025 has 2 births
+	f.Events[len(f.Events)-80].Marks = facts.Backlog // of 2024
+	for i := range 72 { // 2022 has one pair of twins, who are both second children
+		f.Events[6*72+i].Mother, f.Events[6*72+i].Detail = uint32(max(i, 1)), uint32(max(i, 1)%3)
+	}
 	marry := func(n int, sex population.Sex, age uint16) {
 		m := population.MonthPeriod(2025, 12)
 		e := facts.Event{Kind: facts.Marriage, Period: m, Date: m.Last(), Person: 1}
@@ -85,6 +89,11 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 		{"", marriages + "age=0-17", query.All, 9, true},
 		{"", marriages + "age=18%2B", query.All, 62, true},
 		{"", marriages + "age=20%2B", query.All, 40, false},
+		// The API omits an event from before the book opened, and counts twins as one delivery.
+		{"", births + "2024", query.All, 72, true},
+		{"", births + "2023", query.All, 72, false},
+		{"", births + "2023&birth-order=2", query.All, 14, true},
+		{"", births + "2022&birth-order=2", query.All, 25, true},
 		// The first table shows the 103, so hiding that count would not conceal the 22.
 		{"when=2025&rows=age:15/60&age=20-89", "when=2025&rows=age:15/60", 0, 10, true},
 		// Neither count includes the other, or they differ by 0 or by more than 4.
