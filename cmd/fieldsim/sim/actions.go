@@ -49,7 +49,7 @@ var work = []action{
 	{"list", 3, (*turn).list},
 	{"undo-list", 2, (*turn).undoList},
 	{"planning-list", 2, anywhere((*turn).planningList)},
-	{"stale-list", 2, preparedBy((*turn).pregnancy, (*turn).staleList)},
+	{"stale-list", 2, preparedBy(preparedBy((*turn).method, (*turn).stopMethod), (*turn).staleList)},
 	{"death-list", 2, (*turn).deathList},
 	{"answer", 8, (*turn).fetchAndAnswer},
 	{"reassign", 2, (*turn).reassign},

@@ -87,8 +87,15 @@ func (t *turn) household() *model.Person {
 
 func sexOf(p *model.Person) string { return map[bool]string{true: "male", false: "female"}[p.Male] }
 
-// eventDay is today, or for a person without a history sometimes a month earlier.
+// eventDay is today, or for a person without a history sometimes a month earlier. A spouse's death is part of that
+// history, because the book refuses an exit before the widowhood.
 func (t *turn) eventDay(p *model.Person) time.Time {
+	widows := func(e *model.Entry) bool {
+		return e.Kind == model.Death && (e.Person == p.Husband || e.Person.Husband == p)
+	}
+	if slices.ContainsFunc(t.Live(), widows) {
+		return t.w.today
+	}
 	if last := t.Record(p).Last; last.Kind == model.Listed && t.LastDay(p, nil).Equal(opened) && t.w.model.BooksOf(p) == 1 && t.replaced == nil && t.roll("late", 3) == 0 {
 		return t.w.today.AddDate(0, 0, -30)
 	}

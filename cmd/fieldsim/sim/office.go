@@ -108,15 +108,19 @@ func (t *turn) planningList() string {
 }
 
 // staleList imports a list of family planning that still has a method for the wives who have since stopped
-// theirs or become pregnant. The officer rejects what the page asks about, so nothing may change.
+// theirs. The officer rejects what the page asks about, so nothing may change.
 func (t *turn) staleList() string {
+	if t.replaced != nil || t.skew != 0 {
+		return ""
+	}
 	rows := [][]string{{"Họ tên", "Ngày sinh", "BPTT"}}
 	for _, p := range t.w.model.Persons {
-		if r := t.Record(p); p.Mother && !r.Hidden && t.settled(p, r) && slices.Contains([]model.Kind{model.NoMethod, model.Pregnancy}, t.LastSave(p).Kind) {
+		if r := t.Record(p); p.Mother && !r.Hidden && t.settled(p, r) && t.LastSave(p).Kind == model.NoMethod {
+			t.after(p)
 			rows = append(rows, []string{p.Name, p.Born.Format(dayLayout), "Que cấy"})
 		}
 	}
-	if len(rows) == 1 || t.replaced != nil || t.skew != 0 {
+	if len(rows) == 1 {
 		return ""
 	}
 	s := t.as(head).visit("/nhap")
