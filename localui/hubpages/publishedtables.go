@@ -1,7 +1,9 @@
 package hubpages
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -35,6 +37,7 @@ type tableBody struct {
 	Grid          *querypages.Grid
 	Name, When    string // the preview's question and period
 	Fixed         string // the months of When
+	Seen          string // a digest of the preview
 	Wrong         string
 	Done, Manages bool
 }
@@ -70,10 +73,15 @@ func (q *questionPages) publish(w http.ResponseWriter, r *http.Request, v *local
 		if b.Fixed, b.When = string(p.Table.Question.When), p.Table.To.Vi(); p.Table.From != p.Table.To {
 			b.When = p.Table.From.Vi() + ".." + b.When
 		}
-		if r.Method == http.MethodPost {
-			err = questions.Publish(r.Context(), q.o.Hub, q.actor(r, v), *p)
-		} else {
+		b.Seen = fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.Hidden, p.Table.Total)))
+		if seen := r.PostFormValue("da-xem"); r.Method != http.MethodPost {
 			err = q.logAnswer(r, v, p.Table.Question, false)
+		} else if seen != "" && seen != b.Seen {
+			if err = q.logAnswer(r, v, p.Table.Question, false); err == nil {
+				err = questions.ErrChanged
+			}
+		} else {
+			err = questions.Publish(r.Context(), q.o.Hub, q.actor(r, v), *p)
 		}
 	}
 	if err == nil && r.Method == http.MethodPost {

@@ -103,7 +103,9 @@ func TestQuestionsAtHub(t *testing.T) {
 	preview := "/hoi/xem-truoc?ten=" + url.QueryEscape(name)
 	analyst.get(forbidden, preview)
 	operator.get(refused, preview+"&ky=this-month")
-	operator.post(ok, "/hoi/xem-truoc", "ten", name)
+	operator.post(refused, "/hoi/xem-truoc", "ten", name, "da-xem", "another preview")
+	_, seen, _ := strings.Cut(operator.get(ok, preview), `name="da-xem" value="`)
+	operator.post(ok, "/hoi/xem-truoc", "ten", name, "da-xem", seen[:strings.Index(seen, `"`)])
 	tables, err := questions.Tables(w.Hub)
 	must(t, err)
 	table := "/hoi/cong-bo/" + tables[0].ID

@@ -136,8 +136,8 @@ func (w *fixture) publishedTables(t *testing.T) {
 	early, err := w.prepare(t, "when=last-month&rows=sex")
 	must(t, err)
 	must(t, questions.Publish(t.Context(), w.Hub, by, *p))
-	if err := questions.Publish(t.Context(), w.Hub, by, *early); !errors.Is(err, questions.ErrRace) {
-		t.Errorf("a table that was prepared before another was published: got %v, want %v", err, questions.ErrRace)
+	if err := questions.Publish(t.Context(), w.Hub, by, *early); !errors.Is(err, questions.ErrChanged) {
+		t.Errorf("a table that was prepared before another was published: got %v, want %v", err, questions.ErrChanged)
 	}
 	if err := questions.Publish(t.Context(), w.Hub, by, *p); !errors.Is(err, questions.ErrExists) {
 		t.Errorf("a second edition: %v", err)

@@ -43,7 +43,7 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 	add(10, 0, 2020, 1)
 	f.Events = f.Events[:len(f.Events)-4]            // December 2025 has 2 births
 	f.Events[len(f.Events)-80].Marks = facts.Backlog // of 2024
-	for i := range 72 { // 2022 has one pair of twins, who are both second children
+	for i := range 72 {                              // 2022 has one pair of twins, who are both second children
 		f.Events[6*72+i].Mother, f.Events[6*72+i].Detail = uint32(max(i, 1)), uint32(max(i, 1)%3)
 	}
 	marry := func(n int, sex population.Sex, age uint16) {

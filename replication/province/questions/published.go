@@ -38,10 +38,10 @@ var (
 	ErrHealth      = i18n.NewError("Bảng có thông tin sức khỏe không công bố cho cơ quan khác được.", "a table with health data cannot be published")
 	ErrNotOver     = i18n.NewError("Chỉ công bố được số liệu của kỳ đã hết. Hãy chọn tháng trước hoặc một kỳ sớm hơn.",
 		"only a period that is over can be published; choose last month or an earlier period")
-	ErrNoData = i18n.NewError("Kỳ này chưa xã nào có số liệu.", "no commune has data for this period")
-	ErrLarge  = i18n.NewError("Bảng lớn quá. Hãy bớt hàng hoặc cột.", "the table is too large; use fewer rows or columns")
-	ErrRace   = i18n.NewError("Vừa có người công bố một bảng khác. Hãy xem lại bảng này rồi công bố.",
-		"another table has just been published; review this table and publish it again")
+	ErrNoData  = i18n.NewError("Kỳ này chưa xã nào có số liệu.", "no commune has data for this period")
+	ErrLarge   = i18n.NewError("Bảng lớn quá. Hãy bớt hàng hoặc cột.", "the table is too large; use fewer rows or columns")
+	ErrChanged = i18n.NewError("Chưa công bố, vì sổ vừa thay đổi hoặc vừa có bảng khác được công bố. Hãy xem lại bảng này rồi công bố.",
+		"the registers have just changed, or another table has been published; review this table and publish it again")
 	ErrExists = i18n.NewError("Bảng này đã công bố cho kỳ này rồi. Chỉ gỡ và công bố lại khi số liệu sai.",
 		"this table is already published for this period; withdraw and publish it again only if it is wrong")
 )
@@ -148,7 +148,7 @@ func Publish(ctx context.Context, h docstore.Hub, by staff.Entry, p Published) e
 		case slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return d.Key == p.ID }):
 			return nil, ErrExists
 		case slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return !slices.Contains(p.compared, d.Key) }):
-			return nil, ErrRace
+			return nil, ErrChanged
 		case len(docs) >= maxTables:
 			return nil, savedquery.ErrTooMany
 		}
