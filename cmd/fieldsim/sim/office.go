@@ -113,11 +113,12 @@ func (t *turn) staleList() string {
 	if t.replaced != nil || t.skew != 0 {
 		return ""
 	}
-	rows := [][]string{{"Họ tên", "Ngày sinh", "BPTT"}}
+	rows := [][]string{{"STT", "Họ tên", "Ngày sinh", "BPTT"}}
 	for _, p := range t.w.model.Persons {
 		if r := t.Record(p); p.Mother && !r.Hidden && t.settled(p, r) && t.LastSave(p).Kind == model.NoMethod {
 			t.after(p)
-			rows = append(rows, []string{p.Name, p.Born.Format(dayLayout), "Que cấy"})
+			t.staleRows++ // the page refuses a file that it has had before
+			rows = append(rows, []string{strconv.Itoa(t.staleRows), p.Name, p.Born.Format(dayLayout), "Que cấy"})
 		}
 	}
 	if len(rows) == 1 {

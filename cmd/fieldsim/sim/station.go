@@ -37,23 +37,24 @@ var users = []struct{ login, name, role string }{
 // A commune is a book and the station that keeps it.
 type commune struct {
 	*model.Book
-	w        *world
-	number   int
-	config   config.Station
-	dir      string
-	cables   [3]cable // to each hub node
-	disk     *disk
-	skew     time.Duration // of the PC's clock
-	era      int           // of the hub when the station last delivered
-	ward     bool          // the commune has been renamed
-	divided  bool          // the book spans two communes
-	faulty   bool          // the disk is low or about to stop
-	stop     func()        // nil if the station is stopped
-	ended    chan error
-	sessions map[string]*session // of the users who have a password on this PC
-	slips    map[string]bool     // the addresses of those that were filled in
-	courier  [][]byte            // files on their way to the hub
-	replies  [][]byte            // and back
+	w         *world
+	number    int
+	config    config.Station
+	dir       string
+	cables    [3]cable // to each hub node
+	disk      *disk
+	skew      time.Duration // of the PC's clock
+	era       int           // of the hub when the station last delivered
+	ward      bool          // the commune has been renamed
+	divided   bool          // the book spans two communes
+	staleRows int           // the number of rows that stale lists have had
+	faulty    bool          // the disk is low or about to stop
+	stop      func()        // nil if the station is stopped
+	ended     chan error
+	sessions  map[string]*session // of the users who have a password on this PC
+	slips     map[string]bool     // the addresses of those that were filled in
+	courier   [][]byte            // files on their way to the hub
+	replies   [][]byte            // and back
 
 	backup      string // the folder of the last one
 	backupSaved uint64
