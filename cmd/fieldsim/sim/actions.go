@@ -83,6 +83,7 @@ var work = []action{
 var faults = []action{
 	{"kill", 2, func(t *turn) string { t.kill(); t.start(); return "done" }},
 	{"power-cut", 2, (*turn).powerCut},
+	{"cut-after-save", 2, (*turn).cutAfterSave},
 	{"damage", 2, (*turn).damage},
 	{"lose-tail", 2, anywhere((*turn).loseTail)},
 	{"low-disk", 2, (*turn).lowDisk},

@@ -25,7 +25,7 @@
 //
 // The faults:
 //
-//   - Station: kill, power-cut, damage, lose-tail, low-disk, wrong-clock, restore.
+//   - Station: kill, power-cut, cut-after-save, damage, lose-tail, low-disk, wrong-clock, restore.
 //   - Network: partition, one-node, isolate-node.
 //   - District: kill-district, damage-district, restore-district.
 //   - Hub and nation: stop-node, kill-leader, replace-node, restore-hub, restore-nation.

@@ -73,6 +73,18 @@ func (t *turn) powerCut() string {
 	return p.Name + " arrives"
 }
 
+// cutAfterSave stops the station directly after a save that may have several entries, and loses what it has not synced.
+func (t *turn) cutAfterSave() string {
+	saves := []func(*turn) string{(*turn).split, (*turn).slip, (*turn).death}
+	result := saves[t.roll("save", len(saves))](t)
+	if result != "" {
+		t.kill()
+		t.disk.loseUnsynced()
+		t.start()
+	}
+	return result
+}
+
 // damage deletes, empties or halves one file of the stopped station, outside its journal.
 func (t *turn) damage() string {
 	if t.roll("kill", 2) == 0 {

@@ -99,15 +99,18 @@ func (c *commune) admit() {
 	branch := slices.Clone(c.Entries[old.entries:])
 	c.Entries = append(slices.DeleteFunc(c.Entries[:old.entries], func(e *model.Entry) bool { return e.Saved > kept }), branch...)
 	c.replaced = nil
+	listed := make(map[*model.Person]bool)
 	for _, e := range c.Entries {
-		e.Hidden = false
+		e.Hidden, listed[e.Person] = false, listed[e.Person] || e.Kind == model.Listed
 	}
 	w.await(ruleSaved, func() string { // the station replays in the background
 		c.deliver()
 		s := c.as(head).visit("/ghi-lai")
 		for _, left := range browser.FindAll(s.Page, browser.Attr("class", "entry"), func(n *node) bool { return n.Parent.Data == "section" }) {
 			title := browser.TextOf(s.FindIn(left, browser.Tag("b")))
-			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool { return slices.Contains(branch, e) && isLeftover(e, title, left) })
+			c.Entries = slices.DeleteFunc(c.Entries, func(e *model.Entry) bool {
+				return slices.Contains(branch, e) && isLeftover(e, title, left, listed[e.Person])
+			})
 			w.count("reported as lost", done)
 		}
 		if len(browser.FindAll(s.Page, browser.Attr("action", "/ghi-lai"))) > 0 {
@@ -129,8 +132,9 @@ var healthTitles = map[model.Kind]string{model.Method: "Dùng biện pháp trán
 var changeKinds = map[string]model.Kind{"Chuyển đi": model.Departure, "Chuyển trong xã": model.Move, "Tách hộ": model.Move,
 	"Kết hôn": model.Marriage, "Ly hôn": model.Divorce, "Đổi thông tin": model.Insured}
 
-// isLeftover reports whether an item of the page "Chưa vào sổ" says that e was not recorded again.
-func isLeftover(e *model.Entry, title string, item *node) bool {
+// isLeftover reports whether an item of the page "Chưa vào sổ" says that e was not recorded again. listed is set
+// if a list has given e's person a record.
+func isLeftover(e *model.Entry, title string, item *node, listed bool) bool {
 	switch {
 	case e.Person == nil || !browser.Says(e.Person.Name)(item):
 		return false
@@ -139,6 +143,8 @@ func isLeftover(e *model.Entry, title string, item *node) bool {
 		return healthTitles[e.Kind] == title && (e.Kind == model.InUse || browser.Says(title+" "+e.Day.Format(dayLayout))(item))
 	case changeKinds[title] != "":
 		return e.Kind == changeKinds[title]
+	case listed && title == "Bổ sung người bỏ sót": // a second record; the entries of the first are replayed
+		return e.Kind == model.Missed
 	}
 	// Deaths and annulments may be replayed without the person's other entries, and those without them.
 	return (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo) == (title == "Hủy việc đã ghi")
