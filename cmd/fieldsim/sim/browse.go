@@ -79,6 +79,24 @@ func (t *turn) browse() string {
 	return fmt.Sprint(len(seen), " pages of ", v.where, " as ", v.login)
 }
 
+// browseSums follows the links of the hub's sums from commune to commune and from period to period, starting at the
+// first and the present month. Random browsing rarely gets so far, and borders may change in between.
+func (w *world) browseSums() {
+	v := visitor{w.leader().operator, "the hub", func(*model.Person) bool { return true }}
+	v.visit("/")
+	for _, month := range slices.Compact([]string{opened.Format("2006-01"), w.today.Format("2006-01")}) {
+		next := []string{"/tong-hop?ky=" + month}
+		from := map[string]string{next[0]: ""}
+		for i := 0; i < min(len(next), 16); i++ {
+			for _, link := range v.look(w, next[i], from[next[i]]) {
+				if _, known := from[link]; !known && strings.HasPrefix(link, "/tong-hop?") && strings.Contains(link, "xa=") && !strings.Contains(link, "tep=") {
+					from[link], next = next[i], append(next, link)
+				}
+			}
+		}
+	}
+}
+
 // ask lists persons and events, now and in past months, as each collaborator.
 func (t *turn) ask() string {
 	this, last, first := t.w.today.Format("2006-01"), model.MonthOf(t.w.today).AddDate(0, -1, 0).Format("2006-01"), opened.Format("2006-01")

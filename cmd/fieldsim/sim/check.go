@@ -25,6 +25,7 @@ func (w *world) checkAll() {
 	}
 	w.checkQuestions()
 	w.checkFigures()
+	w.browseSums()
 }
 
 func (w *world) checkFigures() {

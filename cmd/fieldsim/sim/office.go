@@ -125,11 +125,12 @@ func (t *turn) staleList() string {
 		return ""
 	}
 	s := t.as(head).visit("/nhap")
-	s.Upload("/nhap/tep", fmt.Sprint("bptt-cu-", t.pick, ".csv"), csvOf(rows))
+	title := []string{"Danh sách tránh thai (tính đến ngày " + t.day() + ")", "", "", ""} // gives the preview its date
+	s.Upload("/nhap/tep", fmt.Sprint("bptt-cu-", t.pick, ".csv"), csvOf(slices.Insert(rows, 0, title)))
 	t.awaitForm(s, "/nhap/cot")
 	t.decide(s, func(*node) bool { return false })
 	if forms := browser.FindAll(s.Page, browser.Attr("action", "/nhap/vao")); len(forms) > 0 {
-		s.Submit(forms[0], "ngay", t.day())
+		s.Submit(forms[0])
 	}
 	t.dropList(s)
 	return fmt.Sprint(len(rows)-1, " wives")
