@@ -160,6 +160,7 @@ func (b *Book) Signed(p Period) string {
 // Revised reports whether an entry has changed a month after it was signed.
 func (b *Book) Revised() bool {
 	open := b.Opened
+	months := make(map[*Entry]time.Time) // in which each amended entry counts so far
 	for _, e := range b.Entries {
 		changed := cmp.Or(e.Undoes, e.Amends)
 		for changed != nil && changed.Undoes != nil { // annulling an annulment restores the entry
@@ -168,8 +169,11 @@ func (b *Book) Revised() bool {
 		switch {
 		case e.Kind == Sign && !e.Period.To.Before(open):
 			open = e.Period.To.AddDate(0, 1, 0)
-		case changed != nil && changed.Month.Before(open), e.Kind == Merge && open.After(b.Opened):
+		case changed != nil && cmp.Or(months[changed], changed.Month).Before(open), e.Kind == Merge && open.After(b.Opened):
 			return true
+		}
+		if e.Amends != nil {
+			months[e.Amends] = e.Month
 		}
 	}
 	return false
