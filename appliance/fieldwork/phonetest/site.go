@@ -73,11 +73,14 @@ func bearer(box phonemsg.MailboxID, secret [32]byte) string {
 
 func (s Site) messages(ctx context.Context, box phonemsg.MailboxID, secret [32]byte, after uint64) (list [][]byte, err error) {
 	b, err := s.do(ctx, http.MethodGet, "/hop/letters?after="+strconv.FormatUint(after, 10), nil, map[string]string{"Authorization": bearer(box, secret)})
+	if err != nil {
+		return nil, err
+	}
 	for len(b) >= 12 {
 		size := binary.BigEndian.Uint32(b[8:])
 		list, b = append(list, b[12:12+size]), b[12+size:]
 	}
-	return list, err
+	return list, nil
 }
 
 func (s Site) do(ctx context.Context, method, path string, body []byte, head map[string]string) ([]byte, error) {
