@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"maps"
 	"io"
 	"net/http"
 	"net/url"
@@ -89,6 +90,48 @@ func (w *fixture) tablesLikePopulation(t *testing.T) {
 		}
 		if large == 0 {
 			t.Errorf("%s: got no hidden count of 5 or more, want some", path)
+		}
+	}
+}
+
+// tablesLikeFigures asks for the months that /figures hides. Their counts cover small ones, even if they are zero:
+// the growth of a commune gives its births if its other events are known.
+func (w *fixture) tablesLikeFigures(t *testing.T) {
+	plain, exact := w.issue(t, agency.Grant{}), w.issue(t, agency.Grant{Exact: true})
+	measures := map[string]string{"birth": "births", "death": "deaths", "arrival": "arrivals", "departure": "departures"}
+	hidden, zeros := make(map[[3]string]bool), 0 // by commune, month and event
+	for month := 7; month <= 12; month++ {
+		period := fmt.Sprintf("2025-%02d", month)
+		all := ask[agency.Counts[agency.Figures]](t, w, "figures?period="+period, exact)
+		for i, c := range ask[agency.Counts[agency.Figures]](t, w, "figures?period="+period, plain).Communes {
+			for event, measure := range measures {
+				if f := all.Communes[i].Values[measure]; c.Values[measure].Hidden && f.Known {
+					hidden[[3]string{c.Code, period, event}] = true
+					zeros += 1 - min(f.Count, 1)
+				}
+			}
+		}
+	}
+	if zeros == 0 {
+		t.Error("got no hidden zero, want some")
+	}
+	for _, layout := range []string{"rows=commune,month,event", "rows=commune,month&columns=event", "rows=commune,month,event&columns=sex",
+		"rows=commune,month,event&age=0-59", "rows=commune,month,event&columns=age:18/60"} {
+		p, err := w.prepare(t, "subject=events&event=birth,death,arrival,departure&when=2025-07..2025-12&"+layout)
+		must(t, err)
+		missing := maps.Clone(hidden)
+		for row := range p.Table.Rows {
+			for column := query.All; column < len(p.Table.Columns); column++ {
+				c := p.Table.Cell(row, column)
+				if key := [3]string(append(c.Row, c.Column)); hidden[key] {
+					if delete(missing, key); !p.IsHidden(row, column) {
+						t.Errorf("%s, %v: got %d, want a hidden count", layout, c, p.Table.At(row, column))
+					}
+				}
+			}
+		}
+		if len(missing) > 0 {
+			t.Errorf("%s: got no cells for %v, want hidden counts", layout, missing)
 		}
 	}
 }

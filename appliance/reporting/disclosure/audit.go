@@ -22,7 +22,7 @@ const (
 
 // Audit returns the new counts that must be hidden so that no sum of multiples of counts is the number of 1 to 4
 // persons, unless the old counts reveal that number by themselves. It assumes that the reader knows which
-// combinations of counts include nobody.
+// combinations of counts include nobody, except for groups of size 0, which it protects like small ones.
 //
 // The counts are numbered from 0; isNew tells the new from the old. groups yields the size of each group of persons,
 // and the counts that include the group. Audit reads it more than once.
@@ -39,7 +39,7 @@ func Audit(ctx context.Context, isNew []bool, groups iter.Seq2[int, []int]) (hid
 	var f form
 	for _, small := range []bool{false, true} {
 		for size, list := range groups {
-			if Small(size) != small {
+			if (size < MinCount) != small {
 				continue
 			}
 			f = f[:0]

@@ -80,7 +80,7 @@ func (t *Table) hideSubtotal(s *Subtotal, owners map[int]*Subtotal) {
 					total[axis] = 0
 				}
 			}
-			t.hide(total)
+			t.Hide(total)
 		}
 	}
 }

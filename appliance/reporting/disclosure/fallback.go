@@ -29,7 +29,7 @@ func (t *Table) hideSwap(c Cell) bool {
 	from := outside[max(0, slices.IndexFunc(outside, func(o Cell) bool { return o[0] == to[0] }))]
 	for other := range t.Cells() {
 		if includes(other, to) != includes(other, from) {
-			t.hide(other)
+			t.Hide(other)
 		}
 	}
 	return true

@@ -84,11 +84,15 @@ func (f *Filter) Err() error {
 // Figure returns figure, the value of i in the months m for the given places together, or a hidden
 // figure if it would reveal a hidden count. The place "" is the whole region.
 func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report.Months, places ...string) indicator.Figure {
-	if f == nil || !figure.Known && figure.Count == 0 && figure.Unknown == 0 {
+	if f == nil {
 		return figure
 	}
 	m = f.elapsed(m)
 	rows := f.rowsOf(places)
+	// A share of no events has no value either, and must not tell that the hidden number of events is zero.
+	if !figure.Known && figure.Count == 0 && figure.Unknown == 0 && (needs[i.Code] == nil || figure.Unrecorded > 0 || !f.reported(rows, m)) {
+		return figure
+	}
 	all := func(shown func(row int) bool) bool {
 		return !slices.ContainsFunc(rows, func(row int) bool { return !shown(row) })
 	}
@@ -104,13 +108,36 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 		}
 		return figure
 	}
-	if Small(figure.Unknown) {
-		figure.Unknown = 0
-	}
 	if Small(figure.Count) && !netRates[i.Code] || !all(func(row int) bool { return f.shows(i, row, m) }) {
 		return indicator.Figure{Hidden: true}
 	}
+	showsRest := all(func(row int) bool { return f.showsRemainders(i, row, m) })
+	switch i.Code {
+	case "fertility":
+		if !all(func(row int) bool { return f.showsWomen(row, m) }) {
+			return rounded(i, figure)
+		}
+	case "any_method", "modern_method":
+		showsRest = all(func(row int) bool { return row > 0 || f.showsUnrecorded(i, m.To) })
+	default:
+		if !showsRest {
+			return withoutCounts(i, figure)
+		}
+	}
+	if !showsRest || Small(figure.Unknown) {
+		figure.Unknown = 0
+	}
 	return figure
+}
+
+// reported reports whether a book in any of the rows has reported any of the months m.
+func (f *Filter) reported(rows []int, m report.Months) bool {
+	for part, s := range f.sumsOf(m) {
+		if s.Extent.Reporting > 0 && (slices.Contains(rows, 0) || slices.Contains(rows, 1+part)) {
+			return true
+		}
+	}
+	return false
 }
 
 // elapsed returns m without the months before the first book and after today. They count nothing,
@@ -157,17 +184,24 @@ func (f *Filter) showsBands(row int, end population.Period, limits []int) bool {
 // withoutCounts returns the rounded value of a percentage, or a hidden figure if the last digit
 // would locate its count within MinCount values.
 func withoutCounts(i indicator.Indicator, f indicator.Figure) indicator.Figure {
-	scale := math.Pow10(i.Decimals)
-	if !f.Known || f.Of/100/scale < MinCount {
+	if !f.Known || f.Of/100/math.Pow10(i.Decimals) < MinCount {
 		return indicator.Figure{Hidden: true}
 	}
-	return indicator.Figure{Known: true, Hidden: true, Value: math.Round(f.Value*scale) / scale, Open: f.Open, Partial: f.Partial}
+	return rounded(i, f)
+}
+
+// rounded returns f without its counts, and with only the digits that a page prints.
+func rounded(i indicator.Indicator, f indicator.Figure) indicator.Figure {
+	scale := math.Pow10(i.Decimals)
+	return indicator.Figure{Known: f.Known, Hidden: true, Value: math.Round(f.Value*scale) / scale,
+		Small: f.Small, Unrecorded: f.Unrecorded, Open: f.Open, Partial: f.Partial}
 }
 
 type tableKey struct {
-	measure string
-	months  report.Months
-	part    int // nonzero for a breakdown of another table
+	measure   string
+	remainder int // see need
+	months    report.Months
+	part      int // nonzero for a breakdown of another table
 }
 
 // table returns the table that build makes, with its cells suppressed, and caches it.

@@ -19,8 +19,9 @@ const timeAxis = 3
 
 // A need is a count of events that a figure reveals.
 type need struct {
-	measure string
-	sex     int
+	measure   string
+	sex       int
+	remainder int // if nonzero, the count is this one of the remaindersOf the measure, from 1
 }
 
 // needs lists the counts that each indicator of events reveals. An indicator that is not listed
@@ -28,7 +29,7 @@ type need struct {
 var needs = map[string][]need{
 	"birth_rate":         {{measure: "births"}},
 	"fertility":          {{measure: "births"}},
-	"sex_ratio_at_birth": {{"births", Male}, {"births", Female}},
+	"sex_ratio_at_birth": {{measure: "births", sex: Male}, {measure: "births", sex: Female}, {measure: "births", sex: UnknownSex}},
 	"second_births":      {{measure: "births"}, {measure: "second_births"}},
 	"third_births":       {{measure: "births"}, {measure: "third_births"}},
 	"young_mothers":      {{measure: "births"}, {measure: "young_mothers"}},
@@ -63,14 +64,28 @@ func (f *Filter) shows(i indicator.Indicator, row int, m report.Months) bool {
 	if !ok {
 		list = []need{{measure: i.Code}}
 	}
-	for _, n := range list {
-		for year := report.YearOf(m.From); year.From <= m.To; year = year.Step(1) {
-			if !f.showsSum(n, row, m, year, f.events(n.measure, year, false), 0) {
-				return false
-			}
+	return !slices.ContainsFunc(list, func(n need) bool { return !f.showsEvents(n, row, m) })
+}
+
+// showsEvents reports whether n is a sum of shown counts for a row and the months m.
+func (f *Filter) showsEvents(n need, row int, m report.Months) bool {
+	for year := report.YearOf(m.From); year.From <= m.To; year = year.Step(1) {
+		if !f.showsSum(n, row, m, year, f.events(n, year, false), 0) {
+			return false
 		}
 	}
 	return true
+}
+
+// HidesEvents reports whether the number of events of a measure of the open data, in the months m and the given
+// places together, is hidden. sex is AllSexes, Male, Female or UnknownSex.
+func (f *Filter) HidesEvents(measure string, sex int, m report.Months, places ...string) bool {
+	if !slices.Contains(balanceTerms, measure) {
+		sex = AllSexes
+	}
+	return slices.ContainsFunc(f.rowsOf(places), func(row int) bool {
+		return !f.showsEvents(need{measure: measure, sex: sex}, row, f.elapsed(m))
+	})
 }
 
 // showsSum reports whether the part of m that lies in period is a sum of shown counts. The count of
@@ -82,7 +97,7 @@ func (f *Filter) showsSum(n need, row int, m, period report.Months, t *Table, at
 	case m.From <= p.From && p.To <= m.To:
 		return !t.Hidden(Cell{row, n.sex, max(0, slices.Index(balanceTerms, n.measure)), at})
 	}
-	parts := f.events(n.measure, period, true)
+	parts := f.events(n, period, true)
 	for i, part := range partsOf(period) {
 		if !f.showsSum(n, row, m, part, parts, 1+i) {
 			return false
@@ -103,11 +118,11 @@ func partsOf(m report.Months) (parts []report.Months) {
 	return parts
 }
 
-// events returns a table of the measure in a year or, if split is set, in the parts of a year or
+// events returns a table of the counts that include n in a year or, if split is set, in the parts of a year or
 // quarter. The terms of the population balance share one table.
-func (f *Filter) events(measure string, m report.Months, split bool) *Table {
-	inBalance := slices.Contains(balanceTerms, measure)
-	key, parts, size := tableKey{measure: measure, months: m}, []report.Months{m}, 1
+func (f *Filter) events(n need, m report.Months, split bool) *Table {
+	inBalance := slices.Contains(balanceTerms, n.measure)
+	key, parts, size := tableKey{measure: n.measure, remainder: n.remainder, months: m}, []report.Months{m}, 1
 	if inBalance {
 		key.measure = "balance"
 	}
@@ -121,18 +136,17 @@ func (f *Filter) events(measure string, m report.Months, split bool) *Table {
 			t = NewTable(1+len(f.parts), sexes, len(balanceTerms), size)
 			t.SetBalance(balanceSigns)
 		}
-		i, _ := indicator.ByCode(measure)
-		for n, part := range parts {
-			at := n + size - len(parts)
+		i, _ := indicator.ByCode(n.measure)
+		for k, part := range parts {
+			at := k + size - len(parts)
 			for row, s := range f.sumsOf(part) {
-				if inBalance {
+				switch c := (Cell{1 + row, 0, 0, at}); {
+				case inBalance:
 					addBalance(t, 1+row, at, s)
-				} else {
-					addFigure(t, Cell{1 + row, 0, 0, at}, i, i.Of(s))
-				}
-				// The first births follow from the second and the third.
-				if e := &s.Events; measure == "second_births" && Small(int(e[indicator.Deliveries]-e[indicator.SecondDeliveries]-e[indicator.ThirdBirths])) {
-					t.Protect(Cell{1 + row, 0, 0, at})
+				case n.remainder > 0:
+					t.Add(c, max(0, remaindersOf(i, s)[n.remainder-1]))
+				default:
+					addFigure(t, c, i, i.Of(s))
 				}
 			}
 		}
@@ -142,15 +156,15 @@ func (f *Filter) events(measure string, m report.Months, split bool) *Table {
 				f.hideLikeOpenData(t, year.From.Year(), balanceTerms[term], term)
 			}
 		case !split:
-			f.hideLikeOpenData(t, year.From.Year(), measure, 0)
+			f.hideLikeOpenData(t, year.From.Year(), n.measure, 0)
 		case m == year:
-			t.inherit(f.events(measure, year, false), timeAxis, 0)
+			t.inherit(f.events(n, year, false), timeAxis, 0)
 		default:
-			t.inherit(f.events(measure, year, true), timeAxis, m.To.Month()/3)
+			t.inherit(f.events(n, year, true), timeAxis, m.To.Month()/3)
 		}
-		for n, part := range parts {
+		for k, part := range parts {
 			if inBalance {
-				f.editionsOf(m.From).Restrict(t, part, n+size-len(parts))
+				f.editionsOf(m.From).Restrict(t, part, k+size-len(parts))
 			}
 		}
 		return t

@@ -3,6 +3,7 @@ package disclosure
 import (
 	"slices"
 
+	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 )
 
@@ -32,7 +33,10 @@ func (f *Filter) Shows(k Key, m report.Months) bool {
 		f.stock(m.To)
 	default:
 		edition := row == 0 && k.Sex == AllSexes && (k.Measure == "births" || k.Measure == "deaths")
-		shown = f.showsSum(need{k.Measure, k.Sex}, row, m, year, f.events(k.Measure, year, false), 0) || edition && f.editionsOf(m.From)[m.String()]
+		shown = f.showsEvents(need{measure: k.Measure, sex: k.Sex}, row, m) || edition && f.editionsOf(m.From)[m.String()]
+		if i, _ := indicator.ByCode(k.Measure); needs[k.Measure] != nil {
+			shown = f.shows(i, row, m) && f.showsRemainders(i, row, m)
+		}
 	}
 	// The table has read the keys that the open data hide. There are none if the year cannot be published.
 	hidden := f.hidden[m.To.Year()]

@@ -78,15 +78,15 @@ func (f *Filter) HidesAge(end population.Period, sex population.Sex, age int, pl
 	return f != nil && f.hidesAny(f.ages(f.elapsed(single(end)).To, group), Cell{0, sexColumns[sex], 1 + age - 5*group}, places)
 }
 
-// HidesAges reports whether the number of persons in a place who have one of the ages at the end of a month is
+// HidesAges reports whether the number of persons in the places who have one of the ages at the end of a month is
 // hidden. It is shown only if it is a sum of shown counts, or a shown total less such a sum. sex is AllSexes,
 // Male, Female or UnknownSex.
-func (f *Filter) HidesAges(end population.Period, sex int, ages []int, place string) bool {
+func (f *Filter) HidesAges(end population.Period, sex int, ages []int, places ...string) bool {
 	if f == nil {
 		return false
 	}
 	end = f.elapsed(single(end)).To
-	hides := func(t *Table, at int) bool { return f.hidesAny(t, Cell{0, sex, at}, []string{place}) }
+	hides := func(t *Table, at int) bool { return f.hidesAny(t, Cell{0, sex, at}, places) }
 	var inside, outside bool // whether the sum over ages, and that over all other ages, needs a hidden count
 	for group := range AgeGroups {
 		first, last := agesOf(group)
@@ -106,32 +106,6 @@ func (f *Filter) HidesAges(end population.Period, sex int, ages []int, place str
 		inside, outside = inside || hidden && in != nil, outside || hidden && out != nil
 	}
 	return inside && (outside || hides(f.stock(end), 0))
-}
-
-// HiddenAgeCounts returns the values of the counts by single age and by age group that are hidden for p at the
-// end of a month. p is the region or one of its parts. The values must not be published.
-func (f *Filter) HiddenAgeCounts(end population.Period, p indicator.Place) (counts []int) {
-	stock := p.Counts(end, end).End
-	add := func(hides func(sex int) bool, first, last int) {
-		if hides(AllSexes) {
-			counts = append(counts, stock.CountByAge(first, last))
-		}
-		for sex, column := range sexColumns {
-			if hides(column) {
-				counts = append(counts, stock.Of(population.Sex(sex), first, last))
-			}
-		}
-	}
-	for group := range AgeGroups {
-		first, last := agesOf(group)
-		add(func(sex int) bool { return f.HidesAgeGroup(end, sex, group, p.Code) }, first, last)
-		for age := first; age <= last && first < last; age++ {
-			add(func(sex int) bool {
-				return f.hidesAny(f.ages(f.elapsed(single(end)).To, group), Cell{0, sex, 1 + age - first}, []string{p.Code})
-			}, age, age)
-		}
-	}
-	return counts
 }
 
 // hidesAny reports whether t hides c in the row of any of the places.

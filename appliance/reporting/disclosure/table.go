@@ -24,8 +24,6 @@ type Table struct {
 
 	// signs, if set, makes axis 2 a balance. See SetBalance.
 	signs []int
-	// breakdown is set by inherit. Parts are hidden whatever their count, so a zero among them is hard to guess.
-	breakdown bool
 	// bounds holds what other publications reveal about each cell. It is nil if they reveal nothing.
 	bounds []bound
 }
@@ -115,7 +113,8 @@ func (t *Table) Hidden(c Cell) bool { return t.state[t.index(c)] >= hidden }
 // Protect makes Suppress treat c like a small count.
 func (t *Table) Protect(c Cell) { t.state[t.index(c)] = protected }
 
-func (t *Table) hide(c Cell) { t.state[t.index(c)] = max(t.state[t.index(c)], hidden) }
+// Hide hides c, but does not keep it from being derived.
+func (t *Table) Hide(c Cell) { t.state[t.index(c)] = max(t.state[t.index(c)], hidden) }
 
 // SetKnown tells Suppress that a reader knows the count in c, so that hiding it would protect nothing.
 func (t *Table) SetKnown(c Cell) { t.setBound(c, known) }
@@ -142,7 +141,6 @@ func (t *Table) isKnown(i int) bool {
 // inherit makes t a breakdown of parent along axis. The totals of that axis get the state of the
 // parent's cells at position at, and all parts of a hidden total are hidden.
 func (t *Table) inherit(parent *Table, axis, at int) {
-	t.breakdown = true
 	for c := range t.Cells() {
 		total := c
 		total[axis] = at
@@ -150,7 +148,7 @@ func (t *Table) inherit(parent *Table, axis, at int) {
 		case c[axis] == 0:
 			t.state[t.index(c)] = max(s, published)
 		case s >= hidden:
-			t.hide(c)
+			t.Hide(c)
 		}
 	}
 }
@@ -244,9 +242,9 @@ next:
 			} else {
 				up = min(up, s.slack(k.index))
 			}
-			if isHidden := s.state[k.index] >= hidden; count == 0 && !(s.breakdown && isHidden) {
+			if count == 0 {
 				cost += costOfZero
-			} else if !isHidden {
+			} else if s.state[k.index] < hidden {
 				cost += costOfCell + count
 			}
 			if cost >= s.least || up+down+1 < MinCount || s.isKnown(k.index) {

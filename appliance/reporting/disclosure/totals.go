@@ -27,6 +27,7 @@ func (f *Filter) HiddenTotals(year int) Totals {
 		for _, i := range indicator.All {
 			if ageRatios[i.Code] == nil {
 				f.shows(i, 0, m)
+				f.showsRemainders(i, 0, m)
 			}
 		}
 	}
@@ -62,14 +63,14 @@ func (f *Filter) hideLikeInner(key tableKey, t *Table) {
 		for _, totals := range provinces {
 			for _, c := range totals[key] {
 				c[0] = f.rows[code]
-				t.hide(c)
+				t.Hide(c)
 			}
 		}
 	}
 	for c := range t.Cells() {
 		if t.Hidden(c) {
 			c[0] = 0
-			t.hide(c)
+			t.Hide(c)
 		}
 	}
 }

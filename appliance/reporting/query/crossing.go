@@ -22,6 +22,7 @@ type Crossing struct {
 type crossingNode struct {
 	parent, cell int32
 	rows         int32 // that are in no further cell
+	empty        int32 // those among rows that are events of no person
 }
 
 // NewCrossing returns a Crossing without tables.
@@ -128,12 +129,16 @@ func (c *Crossing) Add(ctx context.Context, q Question, how Counting) (cells [][
 		rows[row] = child
 		c.nodes[parent].rows--
 		c.nodes[child].rows++
+		if s.event != nil && s.event.Person == 0 {
+			c.nodes[parent].empty--
+			c.nodes[child].empty++
+		}
 	}
 	return cells, s.run(ctx)
 }
 
 // Groups returns the number of rows in each group, and the numbers of the cells that count them. The slice is
-// valid until the next iteration.
+// valid until the next iteration. An event of no person belongs to a group, but does not add to its size.
 func (c *Crossing) Groups() iter.Seq2[int, []int] {
 	return func(yield func(int, []int) bool) {
 		var cells []int
@@ -145,7 +150,7 @@ func (c *Crossing) Groups() iter.Seq2[int, []int] {
 			for at := int32(i); at != 0; at = c.nodes[at].parent {
 				cells = append(cells, int(c.nodes[at].cell))
 			}
-			if !yield(int(n.rows), cells) {
+			if !yield(int(n.rows-n.empty), cells) {
 				return
 			}
 		}

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/reporting/coverage"
 )
 
-// table returns the Table for the counts of a finished scan.
-func (s *scanner) table() (*Table, error) {
+// table returns the Table for the counts of a finished scan. See RunKeeping for keep, which may be nil.
+func (s *scanner) table(keep func(row []Value) bool) (*Table, error) {
 	t := &Table{Question: s.q, From: s.from, To: s.to, Rows: []Row{}, Columns: []Heading{}, Undecided: s.undecided, Basis: coverage.AsKnownNow}
 	for i, filter := range s.q.Filters {
 		if n := s.undecidedBy[i]; n > 0 {
@@ -45,14 +45,23 @@ func (s *scanner) table() (*Table, error) {
 			sum += Count(n)
 		}
 		// With several row groups, most combinations are empty and are left out.
-		if sum == 0 && (len(rowAxes) > 1 || len(rowAxes) == 1 && !shown[0][rowAxes[0].indexAt(start)]) {
+		optional := sum == 0 && len(rowAxes) > 1
+		if optional && keep == nil {
+			continue
+		}
+		row, isObserved := Row{Total: NoData}, observedRows[s.placeAndTime(start)/width]
+		for i, a := range rowAxes {
+			if shown[i][a.indexAt(start)] {
+				row.Values = append(row.Values, a.values[a.indexAt(start)])
+			}
+		}
+		if len(row.Values) < len(rowAxes) || optional && !(isObserved && keep(row.Values)) {
 			continue
 		}
 		if len(columns) > MaxColumns || (len(t.Rows)+1)*max(len(columns), 1) > MaxCells {
 			return nil, errTooLarge
 		}
-		row := Row{Total: NoData}
-		if observedRows[s.placeAndTime(start)/width] {
+		if isObserved {
 			row.Total, t.Total = sum, t.Total+sum
 		}
 		for _, column := range columns {
@@ -61,9 +70,6 @@ func (s *scanner) table() (*Table, error) {
 				n = Count(s.counts[start+column])
 			}
 			row.Counts = append(row.Counts, n)
-		}
-		for _, a := range rowAxes {
-			row.Values = append(row.Values, a.values[a.indexAt(start)])
 		}
 		t.Rows = append(t.Rows, row)
 	}

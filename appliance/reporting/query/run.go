@@ -8,6 +8,12 @@ import (
 
 // Run answers a question.
 func Run(ctx context.Context, src Source, q Question) (*Table, error) {
+	return RunKeeping(ctx, src, q, nil)
+}
+
+// RunKeeping is like [Run], but a table with several row groups also has the empty rows for which keep returns true.
+// Only rows that a book covers are offered to keep, and only values that a table with one group would have.
+func RunKeeping(ctx context.Context, src Source, q Question, keep func(row []Value) bool) (*Table, error) {
 	p, err := newPlan(ctx, src, q, false)
 	if err != nil {
 		return nil, err
@@ -16,7 +22,7 @@ func Run(ctx context.Context, src Source, q Question) (*Table, error) {
 	if err := s.run(ctx); err != nil {
 		return nil, err
 	}
-	return s.table()
+	return s.table(keep)
 }
 
 // Describe returns the Sentence that the table for q would have, without counting. Like [Run], it fails if

@@ -18,7 +18,6 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
-	"tramxa/replication/province/borders"
 )
 
 // NewFilter returns the disclosure filter for a province's totals within the borders of day. It
@@ -52,12 +51,11 @@ func HiddenKeys(ctx context.Context, o agency.Service, year int, day population.
 		return nil, nil, err
 	}
 	keys, err1 := readHiddenKeys(file)
-	then, err2 := o.Map(population.MonthPeriod(year, 12).Last())
-	now, err3 := o.Map(day)
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	successors, err2 := Successors(o, population.MonthPeriod(year, 12).Last(), day)
+	if err := cmp.Or(err1, err2); err != nil {
 		return nil, nil, err
 	}
-	return keys, successors(then, now), nil
+	return keys, successors, nil
 }
 
 // publishedOrDraft returns the CSV file of a year, or nil if the year cannot be published.
@@ -81,8 +79,13 @@ func published(h docstore.Store, year int) (io.Reader, error) {
 	return gzip.NewReader(bytes.NewReader(d.Value))
 }
 
-// successors maps the code of each commune in then to the communes in now that share a register with it.
-func successors(then, now *borders.Map) map[string][]string {
+// Successors maps the code of each commune on the day from to the communes on the day to that share a register with it.
+func Successors(o agency.Service, from, to population.Date) (map[string][]string, error) {
+	then, err1 := o.Map(from)
+	now, err2 := o.Map(to)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
 	codes := make(map[string][]string)
 	for _, old := range then.Communes {
 		for _, c := range now.Communes {
@@ -92,7 +95,7 @@ func successors(then, now *borders.Map) map[string][]string {
 			}
 		}
 	}
-	return codes
+	return codes, nil
 }
 
 // readHiddenKeys returns the hidden counts of a file.

@@ -3,7 +3,6 @@ package questions
 import (
 	"context"
 	"errors"
-	"iter"
 	"slices"
 	"strings"
 
@@ -16,17 +15,19 @@ import (
 // A ledger numbers the counts that a reader has, and records which rows of the registers each includes.
 type ledger struct {
 	crossing *query.Crossing
-	counts   [][]int // by cell of crossing: the counts that include it
-	isNew    []bool  // by count
-
-	denominators []int // the counts that are those of public shares
+	counts   [][]int      // by cell of crossing: the counts that include it
+	absent   map[int]bool // the cells of crossing that their table lacks
+	isNew    []bool       // by count
 }
 
 // hideCombinations hides more counts of p, so that no combination of its counts with those of the other tables and
 // the public ones is a small count.
 func hideCombinations(ctx context.Context, src query.Source, p *Published, others []*Published, public publicFilter) error {
-	l := &ledger{crossing: query.NewCrossing(src)}
 	s := scopeOf(p.Table, others)
+	if crossesBirths(p.Table.Question) || slices.ContainsFunc(s.tables, func(o *Published) bool { return crossesBirths(o.Table.Question) }) {
+		src = withEmptyKinds(src, s.from, s.to)
+	}
+	l := &ledger{crossing: query.NewCrossing(src), absent: make(map[int]bool)}
 	if err := l.addPublic(ctx, s, population.PeriodOf(src.Today), public); err != nil {
 		return err
 	}
@@ -43,37 +44,27 @@ func hideCombinations(ctx context.Context, src query.Source, p *Published, other
 	if err != nil {
 		return err
 	}
-	// The API itself can single out the few cases that a denominator lacks, such as twins. Audit takes those for
-	// revealed, so a second audit without the denominators keeps the table from telling more about them.
-	omitted := make([]bool, len(l.isNew))
-	for pass := range 1 + min(1, len(l.denominators)) {
-		for _, count := range l.denominators {
-			omitted[count] = pass > 0
-		}
-		hide, err := disclosure.Audit(ctx, l.isNew, l.groups(omitted))
-		if err != nil {
-			return err
-		}
-		for _, count := range hide {
-			p.Hidden, omitted[count] = append(p.Hidden, cells[count]), true
-		}
+	hide, err := disclosure.Audit(ctx, l.isNew, l.groups)
+	for _, count := range hide {
+		p.Hidden = append(p.Hidden, cells[count])
 	}
 	slices.SortFunc(p.Hidden, compareCells)
-	return nil
+	return err
 }
 
-// groups returns the groups of rows for disclosure.Audit, without the omitted counts.
-func (l *ledger) groups(omitted []bool) iter.Seq2[int, []int] {
-	return func(yield func(int, []int) bool) {
-		var counts []int
-		for size, cells := range l.crossing.Groups() {
-			counts = counts[:0]
-			for _, c := range cells {
-				counts = append(counts, l.counts[c]...)
-			}
-			if !yield(size, slices.DeleteFunc(counts, func(count int) bool { return omitted[count] })) {
-				return
-			}
+// groups yields the groups of rows for disclosure.Audit.
+func (l *ledger) groups(yield func(int, []int) bool) {
+	var counts []int
+	for size, cells := range l.crossing.Groups() {
+		if size == 0 && slices.ContainsFunc(cells, func(c int) bool { return l.absent[c] }) {
+			continue // a reader knows that a missing row or column is empty
+		}
+		counts = counts[:0]
+		for _, c := range cells {
+			counts = append(counts, l.counts[c]...)
+		}
+		if !yield(size, counts) {
+			return
 		}
 	}
 }
@@ -154,6 +145,8 @@ func (l *ledger) addTable(ctx context.Context, p *Published, isNew bool) (map[in
 					list = append(list, counts[c])
 				}
 			}
+		} else {
+			l.absent[len(l.counts)] = true
 		}
 		l.counts = append(l.counts, list)
 	}

@@ -15,7 +15,8 @@ import (
 // A publicFilter tells which counts the API and the open data show. See disclosure.Filter.
 type publicFilter interface {
 	Shows(k disclosure.Key, m report.Months) bool
-	HidesAges(end population.Period, sex int, ages []int, place string) bool
+	HidesAges(end population.Period, sex int, ages []int, places ...string) bool
+	HidesEvents(measure string, sex int, m report.Months, places ...string) bool
 }
 
 // A publicCount names a count of the API or the open data.
@@ -50,9 +51,7 @@ func (l *ledger) addPublic(ctx context.Context, s scope, present population.Peri
 					n, ok := numbers[c]
 					if !ok {
 						if n = -1; c.shownBy(f) {
-							if n = l.newCount(false); c.base {
-								l.denominators = append(l.denominators, n)
-							}
+							n = l.newCount(false)
 						}
 						numbers[c] = n
 					}

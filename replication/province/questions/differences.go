@@ -1,6 +1,7 @@
 package questions
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -68,10 +69,10 @@ func (c *comparison) numbersOf(field, key string) (span, bool) {
 	return spanOfNumbers(key), field == c.scale.field
 }
 
-// extentOf returns the extent of a cell that is not a total.
-func (c *comparison) extentOf(cell disclosure.Cell) extent {
+// extentOf returns the extent of the cell with the given fields and keys.
+func (c *comparison) extentOf(values iter.Seq2[string, string]) extent {
 	e := c.whole
-	for field, key := range valuesOf(c.t, cell) {
+	for field, key := range values {
 		switch field {
 		case "commune":
 			e.place = key
@@ -104,7 +105,7 @@ func (c *comparison) extentOf(cell disclosure.Cell) extent {
 func (c *comparison) partitions(cells []disclosure.Cell) [][]extent {
 	finest := make([]extent, len(cells))
 	for i, cell := range cells {
-		finest[i] = c.extentOf(cell)
+		finest[i] = c.extentOf(valuesOf(c.t, cell))
 	}
 	list := [][]extent{finest}
 	for _, widen := range []func(*extent){

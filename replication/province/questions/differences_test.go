@@ -109,7 +109,7 @@ func TestPublicCountMinusTableIsNotSmall(t *testing.T) {
 			counted, lastMonth = slices.DeleteFunc(counted, func(b birth) bool { return b["month"] == "2025-12" }), 11
 		}
 		table, cells := tabulate(q, lastMonth, counted)
-		hidden := hiddenCells(table, nil, publicBirths(all))
+		hidden := hiddenCells(table, nil, nil, publicBirths(all))
 
 		width := 1 + len(table.Columns)
 		var known basis
@@ -182,7 +182,7 @@ func TestOnlySmallDifferencesAreHidden(t *testing.T) {
 		table.From, table.To = population.MonthPeriod(2025, 1), population.MonthPeriod(2025, 12)
 		table.Question.Filters = []query.Filter{{Field: "birth-place", Values: []string{"1"}}}
 		var got []int
-		for _, cell := range hiddenCells(table, nil, publicBirths(all)) {
+		for _, cell := range hiddenCells(table, nil, nil, publicBirths(all)) {
 			got = append(got, cell[0])
 		}
 		if !slices.Equal(got, c.want) {

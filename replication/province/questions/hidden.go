@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"tramxa/appliance/reporting/disclosure"
-	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/query"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
@@ -20,7 +19,7 @@ const (
 	anyPlace      = "*"
 )
 
-// A placeCount is the place and value of a count that the open data or the API hide.
+// A placeCount is the place and value of a count that the open data hide.
 type placeCount struct {
 	place string
 	count int
@@ -60,22 +59,6 @@ func hiddenByOpenData(ctx context.Context, o agency.Service, src query.Source, t
 		}
 	}
 	return hidden, nil
-}
-
-// addHiddenAges adds to hidden the counts of single ages and age groups that the API hides at the end of t's
-// period, if t counts persons by age or year of birth. It omits zeros, which would match every empty cell.
-func addHiddenAges(f *disclosure.Filter, region *indicator.Region, t *query.Table, hidden map[placeCount]bool) {
-	byAge := func(f *query.Field) bool { return f.Code == "age" || f.Code == "birth-year" }
-	if t.Question.Subject != query.Persons || !slices.ContainsFunc(t.Question.Fields(), byAge) {
-		return
-	}
-	for _, p := range append([]indicator.Place{region.Place}, region.Parts...) {
-		for _, n := range f.HiddenAgeCounts(t.To, p) {
-			if n > 0 {
-				hidden[placeCount{p.Code, n}], hidden[placeCount{anyPlace, n}] = true, true
-			}
-		}
-	}
 }
 
 func subjectOf(measure string) query.Subject {
@@ -146,9 +129,9 @@ func ageGroupOf(key string) int {
 }
 
 // hiddenCells returns the row and column of each count of t that must be hidden: small counts, those
-// that equal a count in open, those that differ from a public count by a small count,
-// and enough others that the totals do not reveal them.
-func hiddenCells(t *query.Table, open map[placeCount]bool, public ...publicCounts) (hidden [][2]int) {
+// that equal a count in open, those in parts (which may be nil), those that differ from a public count by a
+// small count, and enough others that the totals do not reveal them.
+func hiddenCells(t *query.Table, open map[placeCount]bool, parts *hiddenParts, public ...publicCounts) (hidden [][2]int) {
 	d := disclosure.NewTable(1+len(t.Rows), 1+len(t.Columns))
 	var inner []disclosure.Cell
 	for c := range d.Cells() {
@@ -163,6 +146,8 @@ func hiddenCells(t *query.Table, open map[placeCount]bool, public ...publicCount
 		}
 		if matches(t.Question, open, positionOf(t, c).commune, int(n)) {
 			d.Protect(c)
+		} else if parts != nil && parts.includes(valuesOf(t, c)) {
+			d.Hide(c)
 		}
 	}
 	protectSubtotals(d, t, inner, open)

@@ -37,7 +37,7 @@ func TestTablesHideWhatOpenDataHide(t *testing.T) {
 		"hamlets": {tableOf([]query.Group{"hamlet"}, []string{"1/a", "1/b", "3/a", "9/a"}, 8, 9, 7, 50), []int{0, 1, 2}},
 	} {
 		var rows []int
-		for _, cell := range hiddenCells(c.table, open) {
+		for _, cell := range hiddenCells(c.table, open, nil) {
 			rows = append(rows, cell[0])
 		}
 		if !slices.Equal(rows, c.rows) {

@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/reporting/report"
 )
 
 func count(t testing.TB, src query.Source, encoded string) *query.Table {
@@ -43,8 +45,11 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 	add(10, 0, 2020, 1)
 	f.Events = f.Events[:len(f.Events)-4]            // December 2025 has 2 births
 	f.Events[len(f.Events)-80].Marks = facts.Backlog // of 2024
-	for i := range 72 {                              // 2022 has one pair of twins, who are both second children
-		f.Events[6*72+i].Mother, f.Events[6*72+i].Detail = uint32(max(i, 1)), uint32(max(i, 1)%3)
+	for i := range 72 {                              // 2022 has six pairs of twins; one pair are second children
+		e := &f.Events[6*72+i]
+		if e.Mother, e.Detail = uint32(1+i), uint32(i%3); i < 12 {
+			e.Mother, e.Detail = uint32(1+i/2), uint32(1-min(i/2, 1))
+		}
 	}
 	marry := func(n int, sex population.Sex, age uint16) {
 		m := population.MonthPeriod(2025, 12)
@@ -93,7 +98,7 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 		{"", births + "2024", query.All, 72, true},
 		{"", births + "2023", query.All, 72, false},
 		{"", births + "2023&birth-order=2", query.All, 14, true},
-		{"", births + "2022&birth-order=2", query.All, 25, true},
+		{"", births + "2022&birth-order=2", query.All, 22, true},
 		// The first table shows the 103, so hiding that count would not conceal the 22.
 		{"when=2025&rows=age:15/60&age=20-89", "when=2025&rows=age:15/60", 0, 10, true},
 		// Neither count includes the other, or they differ by 0 or by more than 4.
@@ -115,6 +120,41 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 		}
 		if count, hidden := second.Table.At(c.row, query.All), second.IsHidden(c.row, query.All); count != c.count || hidden != c.hidden {
 			t.Errorf("%s after %s: got %d, hidden %t, want %d, hidden %t", c.second, c.first, count, hidden, c.count, c.hidden)
+		}
+	}
+}
+
+// sexTotals is like yearTotals, but also shows the counts of each sex.
+type sexTotals struct{ yearTotals }
+
+func (sexTotals) Shows(k disclosure.Key, m report.Months) bool { return m == report.YearOf(m.From) }
+
+// The API has 6 girls and 5 third children. A table that tells that no boy is among those reveals the other girl.
+func TestZeroOfTableRevealsNoSmallCount(t *testing.T) {
+	for _, thirdBoys := range []int{0, 7} {
+		src := oddProvince(1)
+		region, _ := src.Load(t.Context(), 0, 0)
+		f, m := region.Books[0].Facts, population.MonthPeriod(2025, 6)
+		f.Events = nil
+		add := func(n int, sex population.Sex, order uint32) {
+			for range n {
+				f.Events = append(f.Events, facts.Event{Kind: facts.Birth, Period: m, Date: m.First(), Person: 1, Mother: uint32(1 + len(f.Events)),
+					Detail: order - 1, MotherBorn: population.Date{Year: 1995}, Traits: facts.Traits{Sex: sex, Born: m.First()}})
+			}
+		}
+		add(5, population.Female, 3)
+		add(1+thirdBoys, population.Female, 1)
+		add(thirdBoys, population.Male, 3)
+		add(20, population.Male, 1)
+		add(10, population.Male, 2)
+		for _, filter := range []string{"birth-order=3%2B", "birth-order=1-2"} {
+			p := &Published{Table: count(t, src, "subject=events&event=birth&when=2025&sex=male&"+filter)}
+			if err := hideCombinations(t.Context(), src, p, nil, sexTotals{}); err != nil {
+				t.Fatal(err)
+			}
+			if got, want := p.IsHidden(query.All, query.All), thirdBoys == 0; got != want {
+				t.Errorf("boys with %s, %d of them third children: got hidden %t, want %t", filter, thirdBoys, got, want)
+			}
 		}
 	}
 }

@@ -135,9 +135,9 @@ func januaryOf(t *query.Table) population.Period { return population.MonthPeriod
 func selectedCommunes(ctx context.Context, src query.Source, q query.Question) (map[string]string, error) {
 	q.Rows, q.Column = []query.Group{"commune", "urban"}, ""
 	q.Filters = slices.DeleteFunc(slices.Clone(q.Filters), func(f query.Filter) bool {
-		return f.Field != "event" && f.Field != "urban" && query.FieldOf(q.Subject, f.Field).Kind != query.Place
+		return f.Field != "event" && !isPlace(q.Subject, f.Field)
 	})
-	t, err := query.Run(ctx, src, q)
+	t, err := query.RunKeeping(ctx, src, q, func([]query.Value) bool { return true })
 	if err != nil {
 		return nil, err
 	}
@@ -146,6 +146,10 @@ func selectedCommunes(ctx context.Context, src query.Source, q query.Question) (
 		selected[r.Values[0].Key] = r.Values[1].Key
 	}
 	return selected, nil
+}
+
+func isPlace(s query.Subject, field string) bool {
+	return field == "urban" || query.FieldOf(s, field).Kind == query.Place
 }
 
 // maxMonths is the length of the longest period that package query accepts.

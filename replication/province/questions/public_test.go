@@ -51,13 +51,15 @@ func (f yearTotals) Shows(k disclosure.Key, m report.Months) bool {
 	return !f.none && k.Sex == disclosure.AllSexes && k.Age == 0 && m == report.YearOf(m.From)
 }
 
-func (yearTotals) HidesAges(population.Period, int, []int, string) bool { return true }
+func (yearTotals) HidesAges(population.Period, int, []int, ...string) bool { return true }
+
+func (yearTotals) HidesEvents(string, int, report.Months, ...string) bool { return false }
 
 // publish returns table as Prepare would at a hub whose public counts are the yearTotals.
 func publish(t testing.TB, src query.Source, table *query.Table, before []*Published) *Published {
 	t.Helper()
 	public, err := countPublic(t.Context(), src, table)
-	p := &Published{Table: table, Hidden: hiddenCells(table, nil, public...)}
+	p := &Published{Table: table, Hidden: hiddenCells(table, nil, nil, public...)}
 	if err := cmp.Or(err, hideCombinations(t.Context(), src, p, before, yearTotals{})); err != nil {
 		t.Fatalf("%s: got %v, want no error", table.Question.Encode(), err)
 	}

@@ -73,7 +73,7 @@ func (p *Published) IsHidden(row, column int) bool {
 }
 
 // Prepare counts the table for q, over a period that is over, and hides its small counts, those that
-// the open data or the API's population by age hide, and those that would reveal a small count together
+// the open data or the API hide with their parts, and those that would reveal a small count together
 // with public counts and the tables published before.
 func Prepare(ctx context.Context, o agency.Service, title string, q query.Question) (*Published, error) {
 	if q.Health() {
@@ -92,19 +92,30 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 		return nil, ErrNotOver
 	case t.Total == query.NoData:
 		return nil, ErrNoData
-	case (1+len(t.Rows))*(1+len(t.Columns)) > maxCells:
-		return nil, ErrLarge
-	}
-	open, err := hiddenByOpenData(ctx, o, src, t)
-	if err != nil {
-		return nil, err
 	}
 	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), src.Today, src.Today)
 	if err != nil {
 		return nil, err
 	}
 	filter := opendata.NewFilter(ctx, o, region, src.Today)
-	addHiddenAges(filter, region, t, open)
+	successors, err := opendata.Successors(o, t.To.Last(), src.Today)
+	if err != nil {
+		return nil, err
+	}
+	parts, err := newHiddenParts(ctx, src, t, filter, successors)
+	if err == nil && q.Subject == query.Events && len(q.Rows) > 1 {
+		t, err = query.RunKeeping(ctx, src, q, parts.keepsRow)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if (1+len(t.Rows))*(1+len(t.Columns)) > maxCells {
+		return nil, ErrLarge
+	}
+	open, err := hiddenByOpenData(ctx, o, src, t)
+	if err != nil {
+		return nil, err
+	}
 	public, err := countPublic(ctx, src, t)
 	if err != nil {
 		return nil, err
@@ -120,7 +131,7 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 			"%s The books lack much of the data needed: each count is only a lower bound.", t.Notes[0])
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
-	p := &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, public...)}
+	p := &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, parts, public...)}
 	for _, o := range others {
 		p.compared = append(p.compared, o.ID)
 	}

@@ -1,0 +1,107 @@
+package questions
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/facts"
+	"tramxa/appliance/reporting/query"
+)
+
+// crossesBirths reports whether q combines fields by which the API divides births only one at a time.
+func crossesBirths(q query.Question) bool {
+	fields := slices.DeleteFunc(q.Fields(), func(f *query.Field) bool {
+		return f.Code != "sex" && f.Code != "birth-order" && f.Code != "mother-age"
+	})
+	return slices.ContainsFunc(fields, func(f *query.Field) bool { return f != fields[0] })
+}
+
+// A birthKind is a combination of the classes into which the API divides births.
+type birthKind struct {
+	sex       population.Sex
+	order     uint8 // 0 if unknown, and 3 for all later children
+	motherAge int   // one of motherAges
+}
+
+// motherAges holds an age for each class: unknown, under 20, and older.
+var motherAges = [...]int{0, 18, 30}
+
+func kindOf(f *facts.Facts, e *facts.Event) birthKind {
+	k := birthKind{sex: e.Sex, order: min(f.Details[e.Detail].Order, 3)}
+	if age, _ := e.MotherBorn.First().AgeOn(e.Date.Last()); !e.MotherBorn.IsZero() {
+		if k.motherAge = motherAges[2]; age < 20 {
+			k.motherAge = motherAges[1]
+		}
+	}
+	return k
+}
+
+// withEmptyKinds returns the events of src in the months [from, to], and a birth of no person for each kind that a
+// commune's month lacks. An audit then protects those zeros: with six girls and five third children in the API,
+// the absence of third-born boys reveals the other girl.
+func withEmptyKinds(src query.Source, from, to population.Period) query.Source {
+	filled, load := make(map[uint32]*facts.Facts), src.Load
+	src.Load = func(ctx context.Context, first, last population.Period) (*query.Region, error) {
+		loaded, err := load(ctx, first, last)
+		if err != nil {
+			return nil, err
+		}
+		r := *loaded
+		r.Books = slices.Clone(r.Books)
+		for i, b := range r.Books {
+			if filled[b.Station] == nil {
+				f := b.Facts
+				all := &facts.Facts{Opening: f.Opening, Recorded: f.Recorded, Persons: f.Persons, Households: f.Households, Areas: f.Areas,
+					Details: slices.Concat(f.Details, []facts.Detail{{Order: 0}, {Order: 1}, {Order: 2}, {Order: 3}})}
+				for month := from; month <= to; month++ {
+					all.Events = append(append(all.Events, f.During(month, month)...), emptyKinds(&b, month)...)
+				}
+				filled[b.Station] = all
+			}
+			r.Books[i].Facts = filled[b.Station]
+		}
+		return &r, nil
+	}
+	return src
+}
+
+// emptyKinds returns a birth of no person for each kind that is empty in a commune of b which has births in the month.
+// Their details follow those of b, by order.
+func emptyKinds(b *query.Book, month population.Period) (births []facts.Event) {
+	f := b.Facts
+	var models []facts.Event // one for each commune
+	communeOf := func(e *facts.Event) string {
+		if len(b.Communes) == 1 {
+			return ""
+		}
+		return b.CommuneOf(f.Households[e.Household], f.Areas[e.Area])
+	}
+	kinds := make(map[string][]birthKind)
+	for _, e := range f.During(month, month) {
+		if e.Kind == facts.Birth && !e.Marks.Has(facts.Backlog) {
+			commune := communeOf(&e)
+			if kinds[commune] = append(kinds[commune], kindOf(f, &e)); len(kinds[commune]) == 1 {
+				models = append(models, e)
+			}
+		}
+	}
+	for _, e := range models {
+		present := kinds[communeOf(&e)]
+		for _, e.Sex = range []population.Sex{population.Male, population.Female} {
+			for order := range uint8(4) {
+				for _, age := range motherAges {
+					if e.Detail, e.MotherBorn = uint32(len(f.Details))+uint32(order), (population.Date{}); age > 0 {
+						e.MotherBorn.Year = uint16(month.Year() - age)
+					}
+					if !slices.Contains(present, birthKind{e.Sex, order, age}) {
+						e.Person, e.Mother = 0, math.MaxUint32-uint32(len(births)) // so that none are twins
+						births = append(births, e)
+					}
+				}
+			}
+		}
+	}
+	return births
+}
