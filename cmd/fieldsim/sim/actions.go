@@ -29,6 +29,7 @@ var work = []action{
 	{"departure", 4, (*turn).departure},
 	{"arrival", 4, (*turn).arrival},
 	{"duplicate", 4, (*turn).duplicate},
+	{"duplicate-death", 2, preparedBy((*turn).duplicate, (*turn).duplicateDeath)},
 	{"move", 2, (*turn).move},
 	{"split", 2, (*turn).split},
 	{"marriage", 2, anywhere((*turn).marriage)},
@@ -76,7 +77,7 @@ var work = []action{
 	{"backup-district", 2, func(t *turn) string { t.w.backUpDistrict(); return "done" }},
 	{"feed", 3, (*turn).feed},
 	{"backup-nation", 3, func(t *turn) string { return t.w.backUpNation() }},
-	{"finalize", 8, anywhere((*turn).finalize)},
+	{"finalize", 14, anywhere((*turn).finalize)},
 	{"check", 2, func(t *turn) string { t.w.heal(); t.w.checkAll(); return "done" }},
 }
 

@@ -16,7 +16,7 @@
 //
 //   - Forms: birth, death, departure, arrival, move, split, marriage, divorce, correction, amend, undo, redo.
 //   - Health: method, stop-method, pregnancy, miscarriage, checkup.
-//   - Second records: double and merge within a book; duplicate and answer between books.
+//   - Second records: double and merge within a book; duplicate, duplicate-death and answer between books.
 //   - Other input: slip, phone, list, undo-list, planning-list, stale-list, death-list.
 //   - Territory: reassign, transfer, hamlet, merge-hamlets, split-hamlet, border, merge-communes, split-commune.
 //   - Time: wait, month-end, sign, sign-quarter, sign-year, reissue.

@@ -118,8 +118,16 @@ func (t *turn) newborn() *model.Person {
 	return p
 }
 
-func (t *turn) death() string {
-	p := t.person(func(p *model.Person, r model.Record) bool { return !p.Head && r.Count > 0 && r.Deaths == 0 })
+func (t *turn) death() string { return t.die(t.person(mortal)) }
+
+// duplicateDeath records the death of a person whom the books count wrongly, and about whom they are asked.
+func (t *turn) duplicateDeath() string {
+	return t.die(t.person(func(p *model.Person, r model.Record) bool { return mortal(p, r) && t.w.model.Miscounted(p) != "" }))
+}
+
+func mortal(p *model.Person, r model.Record) bool { return !p.Head && r.Count > 0 && r.Deaths == 0 }
+
+func (t *turn) die(p *model.Person) string {
 	if p == nil {
 		return ""
 	}
