@@ -155,7 +155,7 @@ func (v *view) extremes(i indicator.Indicator) string {
 func (v *view) change(i indicator.Indicator, now, before indicator.Figure) string {
 	key := "atlas.say_more"
 	switch {
-	case !before.Known:
+	case !before.Known, now.Hidden, before.Hidden: // a hidden figure has no interval to tell a change from chance
 		return ""
 	case v.number(now.Value, i.Decimals) == v.number(before.Value, i.Decimals):
 		key = "atlas.say_same"

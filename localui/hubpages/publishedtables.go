@@ -73,7 +73,7 @@ func (q *questionPages) publish(w http.ResponseWriter, r *http.Request, v *local
 		if b.Fixed, b.When = string(p.Table.Question.When), p.Table.To.Vi(); p.Table.From != p.Table.To {
 			b.When = p.Table.From.Vi() + ".." + b.When
 		}
-		b.Seen = fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.Hidden, p.Table.Total)))
+		b.Seen = fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.Hidden, p.Table.Total, p.Table.Rows, p.Table.Columns)))
 		if seen := r.PostFormValue("da-xem"); r.Method != http.MethodPost {
 			err = q.logAnswer(r, v, p.Table.Question, false)
 		} else if seen != "" && seen != b.Seen {

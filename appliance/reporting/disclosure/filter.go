@@ -101,7 +101,7 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 	}
 	if bands, ok := ageRatios[i.Code]; ok {
 		if !all(func(row int) bool { return f.showsBands(row, m.To, bands) }) {
-			return withoutCounts(i, figure)
+			return valueOrNothing(i, figure)
 		}
 		if !all(func(row int) bool { return !f.stock(m.To).Hidden(Cell{row, AllSexes, AgeGroups}) }) {
 			figure.Unknown = 0
@@ -113,15 +113,18 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 	}
 	showsRest := all(func(row int) bool { return f.showsRemainders(i, row, m) })
 	switch i.Code {
-	case "fertility":
-		if !all(func(row int) bool { return f.showsWomen(row, m) }) {
-			return rounded(i, figure)
+	case "fertility": // all the digits of its value would give the births of each age group
+		if exact := figure.Value; exact > 0 {
+			figure.Value = round(i, exact)
+			figure.Low, figure.High = figure.Low/exact*figure.Value, figure.High/exact*figure.Value
 		}
-	case "any_method", "modern_method":
-		showsRest = all(func(row int) bool { return row > 0 || f.showsUnrecorded(i, m.To) })
+		if !all(func(row int) bool { return f.showsWomen(row, m) }) {
+			return valueOnly(i, figure)
+		}
+	case "any_method", "modern_method": // the remainder is only in Unknown
 	default:
 		if !showsRest {
-			return withoutCounts(i, figure)
+			return valueOrNothing(i, figure)
 		}
 	}
 	if !showsRest || Small(figure.Unknown) {
@@ -130,7 +133,8 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 	return figure
 }
 
-// reported reports whether a book in any of the rows has reported any of the months m.
+// reported reports whether a book in any of the rows has reported any of the months m, so that having no events
+// means zero.
 func (f *Filter) reported(rows []int, m report.Months) bool {
 	for part, s := range f.sumsOf(m) {
 		if s.Extent.Reporting > 0 && (slices.Contains(rows, 0) || slices.Contains(rows, 1+part)) {
@@ -181,20 +185,24 @@ func (f *Filter) showsBands(row int, end population.Period, limits []int) bool {
 	return len(affected) < 2 // hidden groups in one band add up to the rest of the population
 }
 
-// withoutCounts returns the rounded value of a percentage, or a hidden figure if the last digit
+// valueOrNothing returns the rounded value of a percentage, or a hidden figure if the last digit
 // would locate its count within MinCount values.
-func withoutCounts(i indicator.Indicator, f indicator.Figure) indicator.Figure {
+func valueOrNothing(i indicator.Indicator, f indicator.Figure) indicator.Figure {
 	if !f.Known || f.Of/100/math.Pow10(i.Decimals) < MinCount {
 		return indicator.Figure{Hidden: true}
 	}
-	return rounded(i, f)
+	return valueOnly(i, f)
 }
 
-// rounded returns f without its counts, and with only the digits that a page prints.
-func rounded(i indicator.Indicator, f indicator.Figure) indicator.Figure {
+// valueOnly returns f with a rounded value, and without its counts and interval.
+func valueOnly(i indicator.Indicator, f indicator.Figure) indicator.Figure {
+	return indicator.Figure{Known: f.Known, Hidden: true, Value: round(i, f.Value), Small: f.Small, Unrecorded: f.Unrecorded, Open: f.Open, Partial: f.Partial}
+}
+
+// round returns a value of i with only the digits that a page prints.
+func round(i indicator.Indicator, value float64) float64 {
 	scale := math.Pow10(i.Decimals)
-	return indicator.Figure{Known: f.Known, Hidden: true, Value: math.Round(f.Value*scale) / scale,
-		Small: f.Small, Unrecorded: f.Unrecorded, Open: f.Open, Partial: f.Partial}
+	return math.Round(value*scale) / scale
 }
 
 type tableKey struct {

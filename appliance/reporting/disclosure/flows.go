@@ -24,24 +24,27 @@ type need struct {
 	remainder int // if nonzero, the count is this one of the remaindersOf the measure, from 1
 }
 
-// needs lists the counts that each indicator of events reveals. An indicator that is not listed
-// reveals only its own count.
+var birthsBySex = []need{{measure: "births", sex: Male}, {measure: "births", sex: Female}, {measure: "births", sex: UnknownSex}}
+
+// needs lists the counts that each indicator of events reveals, the total first. An indicator that is
+// not listed reveals only its own count.
 var needs = map[string][]need{
-	"birth_rate":         {{measure: "births"}},
-	"fertility":          {{measure: "births"}},
-	"sex_ratio_at_birth": {{measure: "births", sex: Male}, {measure: "births", sex: Female}, {measure: "births", sex: UnknownSex}},
-	"second_births":      {{measure: "births"}, {measure: "second_births"}},
-	"third_births":       {{measure: "births"}, {measure: "third_births"}},
-	"young_mothers":      {{measure: "births"}, {measure: "young_mothers"}},
-	"death_rate":         {{measure: "deaths"}},
-	"natural_increase":   {{measure: "births"}, {measure: "deaths"}},
-	"net_migration":      {{measure: "arrivals"}, {measure: "departures"}},
-	"marriage_rate":      {{measure: "married"}},
-	"early_marriage":     {{measure: "married"}, {measure: "early_marriage"}},
-	"prenatal_screening": {{measure: "births"}, {measure: "prenatal_screening"}},
-	"newborn_screening":  {{measure: "births"}, {measure: "newborn_screening"}},
-	"premarital_couples": {{measure: "married"}, {measure: "premarital_couples"}},
-	"premarital_check":   {{measure: "married"}, {measure: "premarital_check"}},
+	"birth_rate":              {{measure: "births"}},
+	"fertility":               {{measure: "births"}},
+	"sex_ratio_at_birth":      birthsBySex,
+	"sex_ratio_at_birth_fall": birthsBySex,
+	"second_births":           {{measure: "births"}, {measure: "second_births"}},
+	"third_births":            {{measure: "births"}, {measure: "third_births"}},
+	"young_mothers":           {{measure: "births"}, {measure: "young_mothers"}},
+	"death_rate":              {{measure: "deaths"}},
+	"natural_increase":        {{measure: "births"}, {measure: "deaths"}},
+	"net_migration":           {{measure: "arrivals"}, {measure: "departures"}},
+	"marriage_rate":           {{measure: "married"}},
+	"early_marriage":          {{measure: "married"}, {measure: "early_marriage"}},
+	"prenatal_screening":      {{measure: "births"}, {measure: "prenatal_screening"}},
+	"newborn_screening":       {{measure: "births"}, {measure: "newborn_screening"}},
+	"premarital_couples":      {{measure: "married"}, {measure: "premarital_couples"}},
+	"premarital_check":        {{measure: "married"}, {measure: "premarital_check"}},
 }
 
 // shows reports whether all counts that the indicator i reveals are shown for a row and the months m.
@@ -149,6 +152,9 @@ func (f *Filter) events(n need, m report.Months, split bool) *Table {
 					addFigure(t, c, i, i.Of(s))
 				}
 			}
+			if n.remainder == 1 && f.separatesBooks(i, part, func(row int) bool { return !f.showsEvents(needs[i.Code][0], row, f.elapsed(part)) }) {
+				t.Hide(Cell{0, 0, 0, at})
+			}
 		}
 		switch year := report.YearOf(m.From); {
 		case !split && inBalance:
@@ -177,6 +183,9 @@ func (f *Filter) shares(i indicator.Indicator, m report.Months) *Table {
 		t := NewTable(1 + len(f.parts))
 		for row, s := range f.sumsOf(m) {
 			addFigure(t, Cell{1 + row}, i, i.Of(s))
+		}
+		if f.separatesBooks(i, m, func(row int) bool { return !f.showsBands(row, m.To, ageRatios["elderly_share"]) }) {
+			t.Hide(Cell{})
 		}
 		return t
 	})

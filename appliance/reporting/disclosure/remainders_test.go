@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
@@ -147,7 +148,7 @@ func TestUnknownCasesAreNotRevealed(t *testing.T) {
 	} {
 		s := indicator.Series{First: year.From, Months: make([]indicator.Month, 12)}
 		for i := range s.Months {
-			s.Months[i].Persons[population.Male][30], s.Months[i].Persons[population.Female][30] = 5000, 5000
+			s.Months[i].Persons[population.Male][30], s.Months[i].Persons[population.Female][30] = 5000, 5003
 		}
 		m := &s.Months[5]
 		m.Persons[population.Female][indicator.UnknownAge] = c.ageless
@@ -160,6 +161,9 @@ func TestUnknownCasesAreNotRevealed(t *testing.T) {
 		commune := indicator.Place{Code: "1", Today: (year.To + 2).First(), Series: s}
 		f := disclosure.NewFilter(&indicator.Region{Place: indicator.Merge(commune), Parts: []indicator.Place{commune}}, nil)
 		got := shown(f, c.code, commune, year)
+		if c.code == "fertility" && got.Value != 0.3 {
+			t.Errorf("%+v: got %v, want the rounded value 0.3", c, got.Value)
+		}
 		if ok := map[want]bool{
 			exact:     !got.Hidden && got.Unknown == int(c.unknown),
 			noUnknown: !got.Hidden && got.Unknown == 0,
@@ -182,7 +186,7 @@ func TestShareOfNoBirthsIsHiddenWithThem(t *testing.T) {
 				continue
 			}
 			zeros++
-			for _, code := range []string{"third_births", "sex_ratio_at_birth"} {
+			for _, code := range []string{"third_births", "sex_ratio_at_birth", "sex_ratio_at_birth_fall"} {
 				if got := shown(f, code, p, m); !got.Hidden {
 					t.Errorf("%s of commune %s in %s: got %+v, want a hidden figure", code, p.Code, m, got)
 				}
@@ -191,5 +195,45 @@ func TestShareOfNoBirthsIsHiddenWithThem(t *testing.T) {
 	}
 	if zeros == 0 {
 		t.Error("got no hidden zero, want some")
+	}
+}
+
+// A commune with 3 cases hides behind one with 40. A total over only the books of one kind must not part them.
+func TestTotalOfSomeBooksRevealsNoSmallCount(t *testing.T) {
+	regionOf := func(parts ...indicator.Place) *indicator.Region {
+		return &indicator.Region{Place: indicator.Merge(parts...), Parts: parts}
+	}
+	commune := func(code string, n int32, records bool) indicator.Place {
+		s := indicator.Series{First: year.From, Months: make([]indicator.Month, 12)}
+		for i := range s.Months {
+			m := &s.Months[i]
+			m.Persons[population.Male][30], m.Persons[population.Female][30] = 5000, 5000
+			m.Couples[0], m.Couples[1], m.Couples[8] = n, 500, 100
+		}
+		if s.Months[0].Events[indicator.Married] = n; records {
+			s.Months[0].Events[indicator.PremaritalScreened], s.Months[0].Events[indicator.PremaritalChecked] = n*2/3, n*2/3
+		}
+		today := (year.To + 2).First()
+		span := coverage.Span{Opened: year.From.First(), Last: year.To, Closed: year.To, Today: today}
+		return indicator.Place{Code: code, Today: today, Series: s, Books: []indicator.Book{{Series: s, Span: span, MethodsAtOpening: !records}}}
+	}
+	for _, alike := range []bool{true, false} {
+		region := regionOf(commune("1", 3, true), commune("2", 40, alike), commune("3", 300, true), commune("4", 320, false))
+		first, second := region.Place, commune("p2", 600, true)
+		first.Code = "p1"
+		nation := regionOf(first, second)
+		national := disclosure.NewFilter(nation, nil)
+		national.SetInner(func(y int) (map[string][]disclosure.Totals, error) {
+			return map[string][]disclosure.Totals{"p1": {provinceFilter(region).HiddenTotals(y)}}, nil
+		})
+		for name, figureOf := range map[string]func(code string) indicator.Figure{
+			"the province":               func(code string) indicator.Figure { return shown(provinceFilter(region), code, region.Place, year) },
+			"the province at the nation": func(code string) indicator.Figure { return shown(national, code, first, year) },
+			"the nation":                 func(code string) indicator.Figure { return shown(national, code, nation.Place, year) },
+		} {
+			if married, couples := figureOf("premarital_check").Of, figureOf("any_method").Unknown; (married > 0) != alike || (couples > 0) != alike {
+				t.Errorf("%s: got %v married and %d unknown couples, want them shown: %t", name, married, couples, alike)
+			}
+		}
 	}
 }

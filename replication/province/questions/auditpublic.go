@@ -23,8 +23,8 @@ type publicFilter interface {
 type publicCount struct {
 	disclosure.Key
 	months report.Months
-	single int  // a single age plus 1, or 0
-	base   bool // the count is the denominator of the share Key.Measure
+	single int    // a single age plus 1, or 0
+	field  string // "of" or "unknown" if the count is that field of the figure for Key.Measure
 }
 
 func (c publicCount) shownBy(f publicFilter) bool {
@@ -126,7 +126,7 @@ type division struct {
 func divisionsOf(event string) []division {
 	// share returns the counts of an indicator that include an event for which a number is known or not.
 	share := func(measure string, number int, counted bool) (list []publicCount) {
-		if c := (publicCount{Key: disclosure.Key{Measure: measure}, base: true}); number != unknownNumber {
+		if c := (publicCount{Key: disclosure.Key{Measure: measure}, field: "of"}); number != unknownNumber {
 			if list = append(list, c); counted {
 				list = append(list, publicCount{Key: c.Key})
 			}
@@ -138,11 +138,17 @@ func divisionsOf(event string) []division {
 	}}}
 	switch event {
 	case "birth":
-		return append(list, division{query.AsIndicator, ",mother-age:0/20&columns=birth-order:1/3", func(keys []string) []publicCount {
+		return append(list, division{query.AsIndicator, ",mother-age:0/15/20/50&columns=birth-order:1/3", func(keys []string) []publicCount {
 			age, order := spanOfNumbers(keys[0]).from, spanOfNumbers(keys[1]).from
-			return slices.Concat(share("young_mothers", age, age < 20), share("third_births", order, order > 2))
+			list := slices.Concat(share("young_mothers", age, age < 20), share("third_births", order, order > 2))
+			if age < 15 || age >= 50 {
+				list = append(list, publicCount{Key: disclosure.Key{Measure: "fertility"}, field: "unknown"})
+			}
+			return list
+		}}, division{query.AsDeliveries, "&birth-order=" + query.Unknown, func([]string) []publicCount {
+			return []publicCount{{Key: disclosure.Key{Measure: "second_births"}, field: "unknown"}}
 		}}, division{query.AsDeliveries, "&birth-order=1%2B", func([]string) []publicCount {
-			return []publicCount{{Key: disclosure.Key{Measure: "second_births"}, base: true}}
+			return []publicCount{{Key: disclosure.Key{Measure: "second_births"}, field: "of"}}
 		}}, division{query.AsDeliveries, "&birth-order=2", func([]string) []publicCount {
 			return []publicCount{{Key: disclosure.Key{Measure: "second_births"}}}
 		}})

@@ -1,6 +1,7 @@
 package questions
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -30,7 +31,7 @@ var motherAges = [...]int{0, 18, 30}
 
 func kindOf(f *facts.Facts, e *facts.Event) birthKind {
 	k := birthKind{sex: e.Sex, order: min(f.Details[e.Detail].Order, 3)}
-	if age, _ := e.MotherBorn.First().AgeOn(e.Date.Last()); !e.MotherBorn.IsZero() {
+	if age, _ := e.MotherBorn.First().AgeOn(cmp.Or(e.Date.Last(), e.Period.Last())); !e.MotherBorn.IsZero() {
 		if k.motherAge = motherAges[2]; age < 20 {
 			k.motherAge = motherAges[1]
 		}
@@ -52,11 +53,13 @@ func withEmptyKinds(src query.Source, from, to population.Period) query.Source {
 		r.Books = slices.Clone(r.Books)
 		for i, b := range r.Books {
 			if filled[b.Station] == nil {
+				// These are all the tables that a hub's questions about events read.
 				f := b.Facts
-				all := &facts.Facts{Opening: f.Opening, Recorded: f.Recorded, Persons: f.Persons, Households: f.Households, Areas: f.Areas,
-					Details: slices.Concat(f.Details, []facts.Detail{{Order: 0}, {Order: 1}, {Order: 2}, {Order: 3}})}
+				all := &facts.Facts{Level: f.Level, Opening: f.Opening, Recorded: f.Recorded, Persons: f.Persons, Households: f.Households,
+					Areas: f.Areas, Details: slices.Clone(f.Details)}
 				for month := from; month <= to; month++ {
-					all.Events = append(append(all.Events, f.During(month, month)...), emptyKinds(&b, month)...)
+					all.Events = append(all.Events, f.During(month, month)...)
+					addEmptyKinds(all, &b, month)
 				}
 				filled[b.Station] = all
 			}
@@ -67,9 +70,9 @@ func withEmptyKinds(src query.Source, from, to population.Period) query.Source {
 	return src
 }
 
-// emptyKinds returns a birth of no person for each kind that is empty in a commune of b which has births in the month.
-// Their details follow those of b, by order.
-func emptyKinds(b *query.Book, month population.Period) (births []facts.Event) {
+// addEmptyKinds adds to all a birth of no person for each kind that is empty in a commune of b in a month. It is
+// otherwise like the commune's first birth of that month, so that tables by other fields have a row for it.
+func addEmptyKinds(all *facts.Facts, b *query.Book, month population.Period) {
 	f := b.Facts
 	var models []facts.Event // one for each commune
 	communeOf := func(e *facts.Event) string {
@@ -88,20 +91,20 @@ func emptyKinds(b *query.Book, month population.Period) (births []facts.Event) {
 		}
 	}
 	for _, e := range models {
-		present := kinds[communeOf(&e)]
-		for _, e.Sex = range []population.Sex{population.Male, population.Female} {
-			for order := range uint8(4) {
+		present, detail := kinds[communeOf(&e)], f.Details[e.Detail]
+		for detail.Order = range uint8(4) {
+			e.Detail, all.Details = uint32(len(all.Details)), append(all.Details, detail)
+			for _, e.Sex = range []population.Sex{population.Male, population.Female} {
 				for _, age := range motherAges {
-					if e.Detail, e.MotherBorn = uint32(len(f.Details))+uint32(order), (population.Date{}); age > 0 {
+					if e.MotherBorn = (population.Date{}); age > 0 {
 						e.MotherBorn.Year = uint16(month.Year() - age)
 					}
-					if !slices.Contains(present, birthKind{e.Sex, order, age}) {
-						e.Person, e.Mother = 0, math.MaxUint32-uint32(len(births)) // so that none are twins
-						births = append(births, e)
+					if !slices.Contains(present, birthKind{e.Sex, detail.Order, age}) {
+						e.Person, e.Mother = 0, math.MaxUint32-uint32(len(all.Events)) // so that none are twins
+						all.Events = append(all.Events, e)
 					}
 				}
 			}
 		}
 	}
-	return births
 }

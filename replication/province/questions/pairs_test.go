@@ -147,9 +147,13 @@ func TestZeroOfTableRevealsNoSmallCount(t *testing.T) {
 		add(thirdBoys, population.Male, 3)
 		add(20, population.Male, 1)
 		add(10, population.Male, 2)
+		for i := range f.Details {
+			f.Details[i].Place = 1
+		}
+		byPlace := []*Published{{Table: count(t, src, "subject=events&event=birth&when=2025&rows=birth-place")}}
 		for _, filter := range []string{"birth-order=3%2B", "birth-order=1-2"} {
 			p := &Published{Table: count(t, src, "subject=events&event=birth&when=2025&sex=male&"+filter)}
-			if err := hideCombinations(t.Context(), src, p, nil, sexTotals{}); err != nil {
+			if err := hideCombinations(t.Context(), src, p, byPlace, sexTotals{}); err != nil {
 				t.Fatal(err)
 			}
 			if got, want := p.IsHidden(query.All, query.All), thirdBoys == 0; got != want {

@@ -108,7 +108,7 @@ func (h *hiddenParts) monthsOf(e extent) report.Months {
 }
 
 // keepsRow reports whether a table of events must have a row even if it is empty, because its absence would tell
-// that a hidden count is zero. The API needs zeros as cover only in the population balance.
+// that a hidden count is zero. In a table that crossesBirths, the audit may hide any row.
 func (h *hiddenParts) keepsRow(row []query.Value) bool {
 	q := h.t.Question
 	values := make(map[string]string)
