@@ -25,12 +25,15 @@ func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Mo
 		selected.To, other.To = selected.To-n, other.To-n
 	}
 	now, then := p.Matched(selected.From, selected.To, other.From, other.To)
-	var c comparison
-	if c.now = v.of(i, now, selected); !c.now.Known {
+	c := comparison{now: v.of(i, now, selected)}
+	if !c.now.Known && !c.now.Hidden {
 		return comparison{}
 	}
-	if c.then = v.of(i, then, other); !c.then.Known {
+	switch c.then = v.of(i, then, other); {
+	case !c.then.Known && !c.then.Hidden:
 		return comparison{}
+	case !c.now.Known || !c.then.Known:
+		return comparison{now: indicator.Figure{Hidden: true}, then: indicator.Figure{Hidden: true}}
 	}
 	all, allThen := v.of(i, p, v.months), v.of(i, p, wholeOther)
 	c.narrowed = c.now.Count != all.Count || c.now.Of != all.Of || c.then.Count != allThen.Count || c.then.Of != allThen.Of

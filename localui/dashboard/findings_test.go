@@ -148,6 +148,19 @@ func TestHiddenFigureHasNoChange(t *testing.T) {
 	}
 }
 
+func TestHiddenComparisonIsNotMissing(t *testing.T) {
+	d := show(t, YearbookPath, "", (*view).yearbook, testBook{before: 20, now: 30}, testBook{before: 20, now: 30, change: func(per population.Period, m *indicator.Month) {
+		if m.Events[indicator.Divorced] = 0; per == january-1 {
+			m.Events[indicator.Divorced] = 2
+		}
+	}})
+	rows := d.Panels[len(d.Panels)-1].Rows
+	i := slices.IndexFunc(rows, func(row []cell) bool { return strings.HasPrefix(row[0].Text, "Số người ly hôn") })
+	if got := rows[i][len(rows[i])-1].Text; got != hiddenMark || !d.Local {
+		t.Errorf("got %q for the 2 divorces of the year before and the warning %t, want %q and a warning", got, d.Local, hiddenMark)
+	}
+}
+
 func TestPeriodThatEndsInAGapSaysSo(t *testing.T) {
 	b := testBook{now: 30, opened: january, gaps: []population.Period{january, january + 1, january + 2, january + 4, january + 5}}
 	for query, want := range map[string]string{"ky=2026-Q1": "Sổ bỏ trống 3 tháng, từ tháng 01/2026", "ky=2026-Q2": "Sổ bỏ trống 2 tháng, từ tháng 05/2026"} {

@@ -23,6 +23,7 @@ type document struct {
 	Source                        string
 	Concerns                      []Concern // on the page only
 	Publisher, Internal, Contents string    // of a yearbook; the last two are headings
+	Local                         bool      // a station or district has hidden the counts, without knowing what the province hides
 	Tiles                         []tile
 	Panels                        []panel
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func (v *view) yearbook() *document {
-	d := &document{Title: v.Text("atlas.yearbook_title"), Publisher: v.publisher()}
+	d := &document{Title: v.Text("atlas.yearbook_title"), Publisher: v.publisher(), Local: v.rule != nil && v.land.Disclosure == nil}
 	if v.rule == nil {
 		d.Internal = v.Text("atlas.internal")
 	}
