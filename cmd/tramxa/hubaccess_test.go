@@ -31,6 +31,7 @@ import (
 	"tramxa/replication/link"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
@@ -131,6 +132,9 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	}
 	noError(t, docstore.Write(t.Context(), n.Hub, docstore.Collection[json.RawMessage](hub.OpenDataCollection).Set("2025", json.RawMessage(`{"year":2025}`)),
 		docstore.Collection[[]byte]("open-data-gzip").Set("2025", []byte("file"))))
+	for _, id := range []string{"kept", "withdrawn"} {
+		noError(t, docstore.Write(t.Context(), n.Hub, docstore.Collection[json.RawMessage]("published-table").Set(id, json.RawMessage(`{"id":"`+id+`","table":{}}`))))
+	}
 	n.do("", "alerts", "webhook", "http://"+n.Config.Link+"/secret")
 	closePhone := withPhone(n)
 	n.says(`"restored": ?false`, "access", "--json")
@@ -146,7 +150,7 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	m.api(revoked.Secret, http.StatusUnauthorized, "tạm ngưng")
 	m.api("txa1-"+revoked.ID+"-"+strings.Repeat("A", 26), http.StatusUnauthorized, "không đúng")
 	m.user("").page(http.StatusNotFound, "/chia-se/du-lieu-mo/2025.csv")
-	m.says(`suspended: account \(4\).*token \(2\).*invitation \(1\).*opendata \(1\).*to review: stations \(1\).*phones \(1\).*alerts \(1\)`, "status")
+	m.says(`suspended: account \(4\).*token \(2\).*invitation \(1\).*opendata \(1\).*table \(2\).*to review: stations \(1\).*phones \(1\).*alerts \(1\)`, "status")
 	var joined bytes.Buffer
 	join := []string{"station", "join", invited.Code, "--hub", m.Config.Link, "--dir", filepath.Join(root, "xa")}
 	if code := run(t.Context(), join, cliout.Stdio{Out: &joined, Err: &joined}); code != cliout.ExitRefused || !strings.Contains(joined.String(), "restored") {
@@ -165,7 +169,8 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 		shootRestoredPage(t, m.site)
 	}
 	lan.find("ít nhất một", lan.page(http.StatusUnprocessableEntity, "/sau-khoi-phuc", "do", "confirm", "kind", "token"))
-	for _, f := range [][3]string{{"confirm", "token", kept.ID}, {"revoke", "token", revoked.ID}, {"revoke", "account", "nam"}, {"confirm", "opendata", "2025"}, {"revoke", "invitation", "5"}} {
+	for _, f := range [][3]string{{"confirm", "token", kept.ID}, {"revoke", "token", revoked.ID}, {"revoke", "account", "nam"}, {"confirm", "opendata", "2025"}, {"revoke", "invitation", "5"},
+		{"confirm", "table", "kept"}, {"revoke", "table", "withdrawn"}} {
 		lan.page(http.StatusOK, "/sau-khoi-phuc", "do", f[0], "kind", f[1], "item", f[2])
 	}
 	lan.page(http.StatusOK, "/sau-khoi-phuc", "do", "confirm", "kind", "stations")
@@ -173,6 +178,9 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	m.api(revoked.Secret, http.StatusUnauthorized, "thu hồi")
 	m.loginFails("nam", hubPassword, http.StatusUnauthorized, "không đúng")
 	m.says("2025: published", "opendata", "list")
+	if tables, err := questions.Tables(m.Hub); err != nil || len(tables) != 1 || tables[0].ID != "kept" || tables[0].Suspended {
+		t.Errorf("got the tables %+v, %v; want only the confirmed one", tables, err)
+	}
 	m.do("mưa rơi ba bến", "operator", "reset", "mai")
 	m.says(`suspended: account\n  hoa [^\n]*\n  hint[^\n]*\nto review: phones`, "access")
 	closePhone(m)

@@ -221,7 +221,7 @@ func renameNode(from, to string) error {
 // stepsAfterRestore returns the steps that give the operator access to a restored hub.
 func stepsAfterRestore(dir string) []string {
 	return []string{
-		"all accounts, tokens, invitations and open data are suspended, because some may have been revoked after the backup",
+		"all accounts, tokens, invitations, open data and published tables are suspended, because some may have been revoked after the backup",
 		"start the nodes; 'tramxa hub access --dir " + dir + "' lists what waits, and the stations, districts, phones and other access to review",
 		"confirm one operator with 'tramxa hub access confirm account LOGIN --dir " + dir + "'; she can confirm the rest on the page /sau-khoi-phuc",
 	}

@@ -15,11 +15,12 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 )
 
 var (
-	errKind = i18n.Errorf("Không có loại này.", "the kinds are account, token, invitation, district-invitation, opendata, stations, districts, phones, dhis2, alerts, signers and acme")
+	errKind = i18n.Errorf("Không có loại này.", "the kinds are account, token, invitation, district-invitation, opendata, table, stations, districts, phones, dhis2, alerts, signers and acme")
 	errFeed = i18n.Errorf("Việc này làm bằng lệnh “tramxa hub feed” trên máy chủ.", "resume the feed with 'tramxa hub feed start', or end it with 'tramxa hub feed stop'")
 	errNone = i18n.Errorf("Hãy chọn ít nhất một mục.", "name at least one item; 'access list' lists them")
 
@@ -34,8 +35,8 @@ var (
 
 var shelves = map[Kind]docstore.Collection[map[string]json.RawMessage]{Token: hub.TokenCollection, OpenData: hub.OpenDataCollection}
 
-// Confirm re-enables accounts, tokens or open data that a restore suspended or, for a kind that is
-// never suspended, marks the kind as reviewed. Invalid input returns an *i18n.Error and changes
+// Confirm re-enables accounts, tokens, open data or tables that a restore suspended or, for a kind that
+// is never suspended, marks the kind as reviewed. Invalid input returns an *i18n.Error and changes
 // nothing.
 func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	switch {
@@ -49,8 +50,11 @@ func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys [
 		return o.review(ctx, by, kind)
 	}
 	return o.each(ctx, kind, keys, func(office *staff.Service, key string) error {
-		if kind == Account {
+		switch kind {
+		case Account:
 			return office.Confirm(ctx, by, key)
+		case Table:
+			return questions.Confirm(ctx, o.Agency.Hub, o.entry(by, "", ""), key)
 		}
 		return docstore.Update(ctx, o.store(), func(v docstore.Reader) ([]docstore.Edit, error) {
 			d, err := shelves[kind].Get(v, key)
@@ -63,7 +67,7 @@ func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys [
 	})
 }
 
-// Revoke disables suspended accounts, revokes tokens, or withdraws invitations or open data.
+// Revoke disables suspended accounts, revokes tokens, or withdraws invitations, open data or tables.
 func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	return o.each(ctx, kind, keys, func(office *staff.Service, key string) error {
 		switch kind {
@@ -72,6 +76,8 @@ func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []
 		case Token:
 			_, err := o.Agency.Revoke(ctx, by.Login, key)
 			return err
+		case Table:
+			return questions.Withdraw(ctx, o.Agency.Hub, o.entry(by, "", ""), key)
 		case OpenData:
 			m, _ := opendata.ParsePeriod(key)
 			if o.Nation != nil {

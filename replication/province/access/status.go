@@ -21,6 +21,7 @@ import (
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 )
@@ -36,6 +37,7 @@ const (
 	Invitation         Kind = "invitation"
 	DistrictInvitation Kind = "district-invitation"
 	OpenData           Kind = "opendata"
+	Table              Kind = "table" // published for other agencies
 	Feed               Kind = "feed"
 )
 
@@ -51,7 +53,7 @@ const (
 )
 
 var (
-	suspendedKinds = []Kind{Account, Token, Invitation, DistrictInvitation, OpenData, Feed}
+	suspendedKinds = []Kind{Account, Token, Invitation, DistrictInvitation, OpenData, Table, Feed}
 	reviewedKinds  = []Kind{Stations, Districts, Phones, DHIS2, Alerts, Signers, ACME}
 )
 
@@ -156,6 +158,14 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 		list, err := opendata.SuspendedEditions(o.store())
 		for _, e := range list {
 			items = append(items, Item{Key: e.Key(), Name: e.Place})
+		}
+		return items, err
+	case Table:
+		list, err := questions.Tables(o.Agency.Hub)
+		for _, p := range list {
+			if p.Suspended {
+				items = append(items, Item{Key: p.ID, Name: fmt.Sprintf("%s (%s)", p.Title, p.Table.Question.When)})
+			}
 		}
 		return items, err
 	case Feed:

@@ -22,9 +22,9 @@ type AccessNode interface {
 
 // AccessCommand returns the command 'access' of a level: hub or nation. Its server is an AccessNode.
 func AccessCommand(level string) op.Op {
-	short, kinds := "Review accounts, tokens and other access after a restore", "account, token, opendata period or invitation"
-	long := "KIND is account, token or opendata, with keys; or stations, districts, phones, dhis2, alerts, signers or acme, to record their review."
-	revoke := "KIND is account, token, opendata, invitation or district-invitation."
+	short, kinds := "Review accounts, tokens and other access after a restore", "account, token, opendata period, table or invitation"
+	long := "KIND is account, token, opendata or table, with keys; or stations, districts, phones, dhis2, alerts, signers or acme, to record their review."
+	revoke := "KIND is account, token, opendata, table, invitation or district-invitation."
 	if level == "nation" {
 		short, kinds, long = "Review accounts and open data after a restore", "account or opendata year", "KIND is account or opendata."
 		revoke = long
