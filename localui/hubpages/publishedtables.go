@@ -40,14 +40,19 @@ type tableBody struct {
 	Seen          string // a digest of the preview
 	Wrong         string
 	Done, Manages bool
+	Shown         int // the number of counts that are not hidden
 }
 
 // show sets the table as a token without the right to exact counts sees it.
 func (b *tableBody) show(w localui.Localizer, p *questions.Published) {
 	b.Published = p
 	b.Grid = querypages.NewGrid(w, p.Table, "", func(row, column int, c *querypages.GridCell) {
-		if p.IsHidden(row, column) && p.Table.At(row, column) != query.NoData {
+		switch {
+		case p.Table.At(row, column) == query.NoData:
+		case p.IsHidden(row, column):
 			*c = querypages.GridCell{Text: sharesite.HiddenMark, Pale: true}
+		default:
+			b.Shown++
 		}
 	})
 }

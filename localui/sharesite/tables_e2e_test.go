@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"tramxa/localui/browsertest"
+	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
@@ -103,6 +104,10 @@ func TestQuestionsAtHub(t *testing.T) {
 	preview := "/hoi/xem-truoc?ten=" + url.QueryEscape(name)
 	analyst.get(forbidden, preview)
 	operator.get(refused, preview+"&ky=this-month")
+	operator.post(ok, "/hoi/da-luu", "viec", "luu", "ten", "Ít", "cau-hoi", "subject=events&event=birth&commune=99001&when=2025")
+	if useless := "Mọi ô đều bị ẩn"; !strings.Contains(operator.get(ok, "/hoi/xem-truoc?ten=%C3%8Dt"), useless) || strings.Contains(operator.get(ok, preview), useless) {
+		t.Errorf("got the warning %q on the wrong preview, want it only if all cells are hidden", useless)
+	}
 	operator.post(refused, "/hoi/xem-truoc", "ten", name, "da-xem", "another preview")
 	_, seen, _ := strings.Cut(operator.get(ok, preview), `name="da-xem" value="`)
 	operator.post(ok, "/hoi/xem-truoc", "ten", name, "da-xem", seen[:strings.Index(seen, `"`)])
@@ -113,6 +118,13 @@ func TestQuestionsAtHub(t *testing.T) {
 		t.Error("another office does not see the table with its small counts hidden")
 	}
 	outsider.get(ok, table+"?tep=pdf")
+	for _, audited := range []bool{true, false} { // release 0.3.0 did not store the field
+		tables[0].Audited = tables[0].Audited && audited
+		must(t, docstore.Write(t.Context(), w.Hub, docstore.Collection[*questions.Published]("published-table").Set(tables[0].ID, tables[0])))
+		if list, page := strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Cần công bố lại"), strings.Contains(operator.get(ok, table), "bản cũ"); list == audited || page == audited {
+			t.Errorf("got warnings %t in the list and %t on the page, want %t", list, page, !audited)
+		}
+	}
 	outsider.post(forbidden, table, "viec", "go")
 
 	h := tab{browsertest.Start(t, browsertest.Options{}).Open(office.URL + "/dang-nhap?next=/hoi"), t}

@@ -54,6 +54,8 @@ type Published struct {
 	Table *query.Table    `json:"table"` // with exact counts; see IsHidden
 	// Hidden lists the row and column of each count that package disclosure hides, in ascending order.
 	Hidden [][2]int `json:"hidden"`
+	// Audited is false if release 0.3.0 published the table, without comparing it with all other counts.
+	Audited bool `json:"audited,omitempty"`
 
 	// Incarnation is that of the hub that published the table. A restored hub cannot know whether the table was
 	// withdrawn after the backup, so it is Suspended until an operator confirms it.
@@ -131,7 +133,7 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 			"%s The books lack much of the data needed: each count is only a lower bound.", t.Notes[0])
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
-	p := &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, parts, public...)}
+	p := &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, parts, public...), Audited: true}
 	for _, o := range others {
 		p.compared = append(p.compared, o.ID)
 	}
