@@ -199,7 +199,7 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 
 	// A second restore suspends what was confirmed, and keeps suspended what was not.
 	k := m.restoreAs("k1", func() { m.says(`hub.backup +\S+tramhub.*hub.backup.code`, "audit") })
-	k.says(`account\n  hoa .*lan .*mai .*token\n  `+kept.ID+`.*to review: stations`, "access")
+	k.says(`account\n  hoa .*lan .*mai .*token\n  `+kept.ID+`.*table\n  kept .*revoke table ID.*to review: stations`, "access")
 	ownPasswords(k)
 }
 

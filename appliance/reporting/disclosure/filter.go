@@ -109,7 +109,8 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 		return figure
 	}
 	if Small(figure.Count) && !netRates[i.Code] || !all(func(row int) bool { return f.shows(i, row, m) }) {
-		return indicator.Figure{Hidden: true}
+		// Without a year before, there is no fall to hide.
+		return indicator.Figure{Hidden: i.Code != "sex_ratio_at_birth_fall" || f.reported(rows, report.Months{From: m.From - 12, To: m.To - 12})}
 	}
 	showsRest := all(func(row int) bool { return f.showsRemainders(i, row, m) })
 	switch i.Code {

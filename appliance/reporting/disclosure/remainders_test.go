@@ -177,18 +177,25 @@ func TestUnknownCasesAreNotRevealed(t *testing.T) {
 
 func TestShareOfNoBirthsIsHiddenWithThem(t *testing.T) {
 	zeros := 0
-	region := province(2, 4, 2)
-	f := provinceFilter(region)
-	for _, p := range region.Parts[:4] {
-		for month := year.From; month <= year.To; month++ {
-			m := report.Months{From: month, To: month}
-			if p.At(month).Events[indicator.Births] > 0 || !shown(f, "births", p, m).Hidden {
-				continue
-			}
-			zeros++
-			for _, code := range []string{"third_births", "sex_ratio_at_birth", "sex_ratio_at_birth_fall"} {
-				if got := shown(f, code, p, m); !got.Hidden {
-					t.Errorf("%s of commune %s in %s: got %+v, want a hidden figure", code, p.Code, m, got)
+	for _, yearBefore := range []bool{false, true} {
+		region := province(2, 4, 2)
+		for i := 0; yearBefore && i < 4; i++ {
+			p := &region.Parts[i]
+			p.First, p.Months = year.From-12, slices.Repeat(p.Months, 2)
+		}
+		region.Place = indicator.Merge(region.Parts[:4]...)
+		f := provinceFilter(region)
+		for _, p := range region.Parts[:4] {
+			for month := year.From; month <= year.To; month++ {
+				m := report.Months{From: month, To: month}
+				if p.At(month).Events[indicator.Births] > 0 || !shown(f, "births", p, m).Hidden {
+					continue
+				}
+				zeros++
+				for code, hidden := range map[string]bool{"third_births": true, "sex_ratio_at_birth": true, "sex_ratio_at_birth_fall": yearBefore} {
+					if got, want := shown(f, code, p, m), (indicator.Figure{Hidden: hidden}); got != want {
+						t.Errorf("%s of commune %s in %s: got %+v, want %+v", code, p.Code, m, got, want)
+					}
 				}
 			}
 		}

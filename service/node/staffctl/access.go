@@ -77,6 +77,7 @@ var accessHints = map[access.Kind]string{
 	access.Token:      "'tramxa hub access confirm|revoke token ID…'",
 	access.Invitation: "'tramxa hub invite --station N' gives a new code; or 'tramxa hub access revoke invitation N…'",
 	access.OpenData:   "'tramxa hub access confirm|revoke opendata YEAR…'",
+	access.Table:      "'tramxa hub access confirm|revoke table ID…'",
 	access.Feed:       "'tramxa hub feed start' or 'tramxa hub feed stop'",
 	access.Stations:   "repeat each 'fence' and 'replace' made after the backup, then 'tramxa hub access confirm stations'",
 	access.Phones:     "closed phones are closed again once their station has resent its records; then 'tramxa hub access confirm phones'",
