@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -93,6 +94,9 @@ func (p *province) compareAPI(t *testing.T) {
 			indicators := place.Indicators(in.Period)
 			for code, got := range all[place.Code] {
 				want := indicators[code]
+				if code == "fertility" { // all its digits would reveal the births by the mothers' age
+					want.Value = math.Round(want.Value*100) / 100
+				}
 				ok := equalFigures(got.Figure, want) && !revealsSmall(code, want)
 				if got.Hidden { // a ratio of large counts may keep its rounded value
 					ok = got.Count == 0 && got.Of == 0 && (!got.Known || roundsTo(want.Value, got.Value, 1) && !small(want.Count))
