@@ -111,7 +111,7 @@ setInterval(async () => {
   const said = await res.json(), who = $("#s-who");
   who.textContent = said.who;
   who.hidden = !said.who;
-  if (said.lines > lines) enqueue(load);
+  if (said.lines > lines) queue = queue.then(load).catch(console.error); // approval does not wait for it
 }, 5000);
 
 // --- the tables in use, and the footer ---------------------------------------

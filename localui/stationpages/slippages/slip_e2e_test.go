@@ -128,8 +128,20 @@ func TestASlipByKeysAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
+	var stall atomic.Bool // the page is told of new rows, and its request for them gets no answer
+	pages := pagetest.WithSession(w.Pages, token, nil)
+	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		switch {
+		case stall.Load() && strings.HasSuffix(r.URL.Path, "/ai"):
+			fmt.Fprint(rw, `{"lines": 999, "who": "stalled"}`)
+		case stall.Load() && r.Method == http.MethodGet && r.URL.Path == w.SlipURL():
+			<-r.Context().Done()
+		default:
+			pages.ServeHTTP(rw, r)
+		}
+	}))
 	defer srv.Close()
+	defer srv.CloseClientConnections()
 	shot := func(name string) {
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
 			h.WaitLoaded()
@@ -184,6 +196,9 @@ func TestASlipByKeysAlone(t *testing.T) {
 	if hard := h.Eval(`[...document.querySelectorAll(".finding.hard")].map((f) => f.innerText).join("; ")`); hard != "" {
 		t.Errorf("the rules refuse: %s", hard)
 	}
+	stall.Store(true)
+	h.Eval(`dispatchEvent(new Event("keydown"))`) // a page that is left alone stops asking
+	h.Until(`document.querySelector("#s-who").textContent`, "stalled")
 	h.WaitFocus("#ly-do")
 	h.Press("Enter", "Enter") // no reason, then the button
 	h.WaitPage("/phieu-thu-tin", ".note.good")
