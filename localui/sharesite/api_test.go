@@ -43,6 +43,7 @@ func TestAPI(t *testing.T) {
 	t.Run("published tables hide the ages that the API hides", w.tablesLikePopulation)
 	t.Run("published tables hide the events that the API hides", w.tablesLikeFigures)
 	t.Run("published tables do not differ from public counts by a small count", w.tablesMinusPublicCounts)
+	t.Run("tables of release 0.3.0", w.oldTables)
 	t.Run("open data", w.openData)
 	t.Run("months and quarters", w.periods)
 	t.Run("small counts", w.smallCounts)

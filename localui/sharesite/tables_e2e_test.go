@@ -120,8 +120,8 @@ func TestQuestionsAtHub(t *testing.T) {
 	outsider.get(ok, table+"?tep=pdf")
 	for _, audited := range []bool{true, false} { // release 0.3.0 did not store the field
 		tables[0].Audited = tables[0].Audited && audited
-		must(t, docstore.Write(t.Context(), w.Hub, docstore.Collection[*questions.Published]("published-table").Set(tables[0].ID, tables[0])))
-		if list, page := strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Cần công bố lại"), strings.Contains(operator.get(ok, table), "bản cũ"); list == audited || page == audited {
+		must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(tables[0].ID, tables[0])))
+		if list, page := strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Tạm ẩn mọi số"), strings.Contains(operator.get(ok, table), "bản cũ"); list == audited || page == audited {
 			t.Errorf("got warnings %t in the list and %t on the page, want %t", list, page, !audited)
 		}
 	}

@@ -23,6 +23,9 @@ import (
 
 func (w *fixture) prepare(t *testing.T, encoded string) (*questions.Published, error) {
 	t.Helper()
+	if w.old {
+		return w.auditOld(t, encoded)
+	}
 	q, err := query.ParseQuery(encoded)
 	must(t, err)
 	return questions.Prepare(t.Context(), w.office, "Bảng thử", q)
@@ -239,7 +242,7 @@ func (w *fixture) publishedTables(t *testing.T) {
 
 	// A table that another incarnation of the hub published stays suspended until it is confirmed.
 	province.Incarnation = "before the restore"
-	must(t, docstore.Write(t.Context(), w.Hub, docstore.Collection[*questions.Published]("published-table").Set(province.ID, province)))
+	must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(province.ID, province)))
 	w.want(t, http.StatusNotFound, "tables/"+province.ID, plain.Secret)
 	must(t, questions.Confirm(t.Context(), w.Hub, by, province.ID))
 	w.want(t, http.StatusOK, "tables/"+province.ID, plain.Secret)

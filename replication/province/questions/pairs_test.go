@@ -111,10 +111,10 @@ func TestTableMinusPublishedTableIsNotSmall(t *testing.T) {
 		var first []*Published
 		for q := range strings.SplitSeq(c.first, "; ") {
 			if q != "" {
-				first = append(first, &Published{Table: count(t, src, q)})
+				first = append(first, &Published{Audited: true, Table: count(t, src, q)})
 			}
 		}
-		second := &Published{Table: count(t, src, c.second)}
+		second := &Published{Audited: true, Table: count(t, src, c.second)}
 		if err := hideCombinations(t.Context(), src, second, first, yearTotals{none: c.first != ""}); err != nil {
 			t.Fatal(err)
 		}
@@ -150,9 +150,9 @@ func TestZeroOfTableRevealsNoSmallCount(t *testing.T) {
 		for i := range f.Details {
 			f.Details[i].Place = 1
 		}
-		byPlace := []*Published{{Table: count(t, src, "subject=events&event=birth&when=2025&rows=birth-place")}}
+		byPlace := []*Published{{Audited: true, Table: count(t, src, "subject=events&event=birth&when=2025&rows=birth-place")}}
 		for _, filter := range []string{"birth-order=3%2B", "birth-order=1-2"} {
-			p := &Published{Table: count(t, src, "subject=events&event=birth&when=2025&sex=male&"+filter)}
+			p := &Published{Audited: true, Table: count(t, src, "subject=events&event=birth&when=2025&sex=male&"+filter)}
 			if err := hideCombinations(t.Context(), src, p, byPlace, sexTotals{}); err != nil {
 				t.Fatal(err)
 			}

@@ -59,7 +59,7 @@ func (yearTotals) HidesEvents(string, int, report.Months, ...string) bool { retu
 func publish(t testing.TB, src query.Source, table *query.Table, before []*Published) *Published {
 	t.Helper()
 	public, err := countPublic(t.Context(), src, table)
-	p := &Published{Table: table, Hidden: hiddenCells(table, nil, nil, public...)}
+	p := &Published{Audited: true, Table: table, Hidden: hiddenCells(table, nil, nil, public...)}
 	if err := cmp.Or(err, hideCombinations(t.Context(), src, p, before, yearTotals{})); err != nil {
 		t.Fatalf("%s: got %v, want no error", table.Question.Encode(), err)
 	}

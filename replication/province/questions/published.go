@@ -17,11 +17,8 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/agency"
-	"tramxa/replication/province/figures"
-	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/querysource"
 	"tramxa/replication/province/staff"
-	"tramxa/replication/province/submissions"
 )
 
 const published docstore.Collection[Published] = "published-table"
@@ -54,7 +51,8 @@ type Published struct {
 	Table *query.Table    `json:"table"` // with exact counts; see IsHidden
 	// Hidden lists the row and column of each count that package disclosure hides, in ascending order.
 	Hidden [][2]int `json:"hidden"`
-	// Audited is false if release 0.3.0 published the table, without comparing it with all other counts.
+	// Audited is false for a table that release 0.3.0 published, until AuditOldTables has compared it with all
+	// other counts. Until then, all its counts are hidden.
 	Audited bool `json:"audited,omitempty"`
 
 	// Incarnation is that of the hub that published the table. A restored hub cannot know whether the table was
@@ -62,7 +60,7 @@ type Published struct {
 	Incarnation string `json:"incarnation"`
 	Suspended   bool   `json:"-"`
 
-	compared []string // the IDs of the tables that Prepare has seen
+	compared []string // the IDs of the tables that the audit has seen
 }
 
 func compareCells(a, b [2]int) int { return slices.Compare(a[:], b[:]) }
@@ -71,7 +69,7 @@ func compareCells(a, b [2]int) int { return slices.Compare(a[:], b[:]) }
 // token that has the right to exact counts.
 func (p *Published) IsHidden(row, column int) bool {
 	_, found := slices.BinarySearchFunc(p.Hidden, [2]int{row, column}, compareCells)
-	return found
+	return found || !p.Audited
 }
 
 // Prepare counts the table for q, over a period that is over, and hides its small counts, those that
@@ -95,35 +93,11 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 	case t.Total == query.NoData:
 		return nil, ErrNoData
 	}
-	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), src.Today, src.Today)
+	h, err := newHider(ctx, o, src, t)
 	if err != nil {
 		return nil, err
 	}
-	filter := opendata.NewFilter(ctx, o, region, src.Today)
-	successors, err := opendata.Successors(o, t.To.Last(), src.Today)
-	if err != nil {
-		return nil, err
-	}
-	parts, err := newHiddenParts(ctx, src, t, filter, successors)
-	if err == nil && q.Subject == query.Events && len(q.Rows) > 1 {
-		t, err = query.RunKeeping(ctx, src, q, parts.keepsRow)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if (1+len(t.Rows))*(1+len(t.Columns)) > maxCells {
-		return nil, ErrLarge
-	}
-	open, err := hiddenByOpenData(ctx, o, src, t)
-	if err != nil {
-		return nil, err
-	}
-	public, err := countPublic(ctx, src, t)
-	if err != nil {
-		return nil, err
-	}
-	others, err := Tables(o.Hub)
-	if err != nil {
+	if t, err = h.withEmptyRows(ctx, t); err != nil {
 		return nil, err
 	}
 	// These have counts outside the table, which are not protected.
@@ -133,11 +107,8 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 			"%s The books lack much of the data needed: each count is only a lower bound.", t.Notes[0])
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
-	p := &Published{ID: id, Title: title, Day: src.Today, Table: t, Hidden: hiddenCells(t, open, parts, public...), Audited: true}
-	for _, o := range others {
-		p.compared = append(p.compared, o.ID)
-	}
-	if err := cmp.Or(hideCombinations(ctx, src, p, others, filter), filter.Err()); err != nil {
+	p := &Published{ID: id, Title: title, Day: src.Today, Table: t}
+	if err := h.hide(ctx, p); err != nil {
 		return nil, err
 	}
 	return p, nil
@@ -150,9 +121,6 @@ func incarnationOf(v *fsm.View) (string, error) {
 
 // Publish stores a table that Prepare has returned. A question can be published once for each period.
 func Publish(ctx context.Context, h docstore.Hub, by staff.Entry, p Published) error {
-	if b, err := json.Marshal(p); err != nil || len(b) > fsm.MaxDocument-4<<10 { // leave space for the audit log entry
-		return cmp.Or[error](err, ErrLarge)
-	}
 	return docstore.Change(ctx, h, func(v *fsm.View) (_ []docstore.Edit, err error) {
 		docs, err := published.List(v, docstore.Range{})
 		switch {
@@ -160,14 +128,26 @@ func Publish(ctx context.Context, h docstore.Hub, by staff.Entry, p Published) e
 			return nil, err
 		case slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return d.Key == p.ID }):
 			return nil, ErrExists
-		case slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return !slices.Contains(p.compared, d.Key) }):
-			return nil, ErrChanged
 		case len(docs) >= maxTables:
 			return nil, savedquery.ErrTooMany
+		}
+		if err := p.checkStorable(docs); err != nil {
+			return nil, err
 		}
 		p.Incarnation, err = incarnationOf(v)
 		return []docstore.Edit{published.Put(docstore.Doc[Published]{Key: p.ID, Value: p}), audited(by, "table.publish", p.describe())}, err
 	})
+}
+
+// checkStorable returns an error if p is too large for a document, or if docs show counts that its audit has not seen.
+func (p *Published) checkStorable(docs []docstore.Doc[Published]) error {
+	if b, err := json.Marshal(p); err != nil || len(b) > fsm.MaxDocument-4<<10 { // leave space for the audit log entry
+		return cmp.Or[error](err, ErrLarge)
+	}
+	if slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return d.Value.Audited && !slices.Contains(p.compared, d.Key) }) {
+		return ErrChanged
+	}
+	return nil
 }
 
 func (p *Published) describe() string { return p.ID + " " + p.Title + " " + p.Table.Question.Encode() }
