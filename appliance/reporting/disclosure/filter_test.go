@@ -215,6 +215,39 @@ func TestNationRevealsNothingThatProvincesHide(t *testing.T) {
 	}
 }
 
+// The nation's forecast of first graders is close to these counts.
+func TestNationHidesTheChildrenThatProvincesHide(t *testing.T) {
+	nation, inner := new(indicator.Region), make(map[string][]disclosure.Totals)
+	var hubs []*disclosure.Filter
+	for i := range uint64(6) {
+		region := province(200+i, 3, 2+int(i))
+		part := region.Place
+		part.Code = fmt.Sprint("p", i)
+		hubs, nation.Parts = append(hubs, provinceFilter(region)), append(nation.Parts, part)
+		inner[part.Code] = []disclosure.Totals{provinceFilter(region).HiddenTotals(year.From.Year())}
+	}
+	nation.Place = indicator.Merge(nation.Parts...)
+	f, large := disclosure.NewFilter(nation, nil), 0
+	f.SetInner(func(int) (map[string][]disclosure.Totals, error) { return inner, nil })
+	for i, p := range nation.Parts {
+		for month := year.From; month <= year.To; month++ {
+			for age := range 6 {
+				if !hubs[i].HidesAge(month, population.Male, age, "") {
+					continue
+				}
+				if n := p.At(month).Persons[population.Male][age]; !f.HidesAge(month, population.Male, age, p.Code) {
+					t.Errorf("province %s, %s: got %d boys of %d, want a hidden count", p.Code, month, n, age)
+				} else if n >= 5 {
+					large++
+				}
+			}
+		}
+	}
+	if large == 0 {
+		t.Error("got no hidden count of 5 or more, want some")
+	}
+}
+
 func TestSingleAgesDoNotRevealHiddenGroups(t *testing.T) {
 	region := province(1, 5, 3)
 	f, hidden := disclosure.NewFilter(region, nil), 0

@@ -11,7 +11,8 @@ import (
 // Totals holds the counts of its whole region that a Filter hides in one year.
 type Totals map[tableKey][]Cell
 
-// HiddenTotals returns the counts of the whole region that f hides in a year, except for single ages.
+// HiddenTotals returns the counts of the whole region that f hides in a year. Of the single ages it has
+// only those under 10, because the nation shows none but in its forecast of first graders.
 func (f *Filter) HiddenTotals(year int) Totals {
 	whole := report.YearOf(population.MonthPeriod(year, 1))
 	periods := []report.Months{whole}
@@ -23,7 +24,8 @@ func (f *Filter) HiddenTotals(year int) Totals {
 			continue
 		}
 		f.HidesMethod(m.To, 1, "")
-		f.stock(m.To)
+		f.ages(m.To, 0)
+		f.ages(m.To, 1)
 		for _, i := range indicator.All {
 			if ageRatios[i.Code] == nil {
 				f.shows(i, 0, m)
