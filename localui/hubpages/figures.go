@@ -2,6 +2,7 @@ package hubpages
 
 import (
 	"context"
+	"net/http"
 	"strings"
 
 	"tramxa/appliance/population"
@@ -80,10 +81,28 @@ func (h *hubPages) addFigures() {
 		CanEditPlaces: func(v *localui.Visit) bool { return h.may(v, manage) },
 		IsExternal:    func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {
+		if h.tier != nil && h.tier.Level == coverage.District {
+			page = h.referAgencies(page)
+		}
 		h.handleScoped(pattern, seeFigures, page)
 	}
 	h.handleScoped("GET "+dashboard.CoveragePath, seeFigures, h.coveragePage)
 	h.handle("GET "+localui.OutlinesPath, manage, h.outlines)
 	h.handle("POST "+localui.OutlinesPath, manage, h.outlines)
 	h.addToMenu(dashboard.Path, "menu.atlas", seeFigures)
+}
+
+// referAgencies refers the users of other agencies to the province. A district does not know which counts the
+// province hides, so any count that it showed could reveal one of them.
+func (h *hubPages) referAgencies(page localui.Handler) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		if h.may(v, seeWork) {
+			return page(w, r, v)
+		}
+		status := http.StatusOK
+		if r.FormValue("tep") != "" {
+			status = http.StatusForbidden
+		}
+		return h.Show(w, v, status, "ask-province", v.Text("menu.atlas"), nil)
+	}
 }
