@@ -156,8 +156,8 @@ func TestHiddenComparisonIsNotMissing(t *testing.T) {
 	}})
 	rows := d.Panels[len(d.Panels)-1].Rows
 	i := slices.IndexFunc(rows, func(row []cell) bool { return strings.HasPrefix(row[0].Text, "Số người ly hôn") })
-	if got := rows[i][len(rows[i])-1].Text; got != hiddenMark || !d.Local {
-		t.Errorf("got %q for the 2 divorces of the year before and the warning %t, want %q and a warning", got, d.Local, hiddenMark)
+	if got := rows[i][len(rows[i])-1].Text; got != hiddenMark {
+		t.Errorf("got %q for the 2 divorces of the year before, want %q", got, hiddenMark)
 	}
 }
 

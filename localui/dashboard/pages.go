@@ -65,9 +65,10 @@ type Data struct {
 	Registers func(code string) ([]demography.Book, error)
 	// Surplus, if set, returns the number of known duplicates in the whole region's population at the end of a month.
 	Surplus func(month population.Period) (n int, known bool)
-	// Disclosure hides small counts in what leaves the office. If it is nil, a filter of Region alone is used.
+	// Disclosure hides small counts in what leaves the office. It is nil at a station or district, which does not
+	// know what the province hides. Their yearbook hides the small counts of Region, but is for internal use.
 	Disclosure *disclosure.Filter
-	// DisclosureCache, if set, is the cache of that filter.
+	// DisclosureCache, if set, is the cache of the filter of Region.
 	DisclosureCache *disclosure.Cache
 	Publisher       string // of the yearbook, unless the user names another
 	// ScopeOf, if set, returns the code of the localui.Scope that shows the parts of a subdivision, or "".
@@ -92,7 +93,7 @@ type Options struct {
 	PlacesPath    string
 	CanEditPlaces func(*localui.Visit) bool
 	// IsExternal reports whether the user belongs to another agency and must not see health
-	// indicators. If it is nil, no user is external.
+	// indicators. If it is nil, no user is external. Such a user needs Data.Disclosure.
 	IsExternal func(*localui.Visit) bool
 }
 

@@ -23,7 +23,7 @@ type document struct {
 	Source                        string
 	Concerns                      []Concern // on the page only
 	Publisher, Internal, Contents string    // of a yearbook; the last two are headings
-	Local                         bool      // a station or district has hidden the counts, without knowing what the province hides
+	Restriction                   string    // says that a station or district has no public yearbook
 	Tiles                         []tile
 	Panels                        []panel
 }

@@ -171,6 +171,22 @@ func TestTiers(t *testing.T) {
 		}
 		answered(t, must(o.client.Get(o.url+"/tong-hop?tu=2/2026&den=3/2026")), http.StatusNotFound, "hãy hỏi tỉnh")
 		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf?"+month)), append(said, "KHU VỰC IA GRAI")...)
+		const internal = "Không đăng hay gửi bản này ra ngoài"
+		for _, page := range []string{"/nien-giam?ky=2025", "/nien-giam?noi=99002", "/nien-giam?so-nho=1"} {
+			o.get(t, page, "Lưu hành nội bộ", internal)
+			holds(t, workbook(t, o.get(t, page+"&tep=xlsx")), "Lưu hành nội bộ", internal)
+			holds(t, pdfText(t, o.get(t, page+"&tep=pdf")), "LƯU HÀNH NỘI BỘ", internal)
+		}
+
+		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})),
+			http.StatusOK, "Cơ quan khác cần tài khoản ở máy chủ tỉnh")
+		o.logIn(t, "hoa")
+		for _, page := range []string{"/", "/thong-ke", "/thong-ke/bang", "/thong-ke/bieu-do", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"} {
+			if text := o.get(t, page, "xin tỉnh một tài khoản"); strings.Contains(text, first.Places[0].Name) {
+				t.Errorf("%s: got a commune's figures for another agency, want none", page)
+			}
+		}
+		answered(t, must(o.client.Get(o.url+"/nien-giam?tep=xlsx")), http.StatusForbidden, "xin tỉnh một tài khoản")
 	})
 
 	provinces := []submissions.Province{{Code: "01", Name: "Hà Nội", Communes: 126}, {Code: "52", Name: "Gia Lai", Contact: first.Now()}, {Code: "66", Name: "Đắk Lắk", Contact: first.Now()}}

@@ -10,10 +10,10 @@ import (
 
 // writeXLSX writes a first sheet with all sentences, and a sheet for each table.
 func (d *document) writeXLSX(w io.Writer) error {
-	about := d.Place + " · " + d.Period
+	about := strings.TrimSuffix(d.Place+" · "+d.Period+" · "+d.Internal, " · ")
 	tables := []tablewriter.Table{{Title: d.Title, Notes: slices.Concat([]string{about}, d.Notes, []string{d.Source})}}
 	if d.Contents != "" {
-		tables[0].Notes = slices.Concat([]string{strings.TrimSuffix(d.Publisher+" · "+d.Internal, " · ")}, tables[0].Notes, []string{"", d.Contents})
+		tables[0].Notes = slices.Concat([]string{d.Publisher}, tables[0].Notes, []string{d.Restriction, d.Contents})
 		for _, p := range d.Panels {
 			if p.Rows != nil {
 				tables[0].Notes = append(tables[0].Notes, p.Title)

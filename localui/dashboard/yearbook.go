@@ -9,9 +9,12 @@ import (
 )
 
 func (v *view) yearbook() *document {
-	d := &document{Title: v.Text("atlas.yearbook_title"), Publisher: v.publisher(), Local: v.rule != nil && v.land.Disclosure == nil}
-	if v.rule == nil {
+	d := &document{Title: v.Text("atlas.yearbook_title"), Publisher: v.publisher()}
+	if v.rule == nil || v.land.Disclosure == nil {
 		d.Internal = v.Text("atlas.internal")
+	}
+	if v.land.Disclosure == nil {
+		d.Restriction = v.Text("atlas.local_edition")
 	}
 	if v.empty() {
 		return d

@@ -29,6 +29,7 @@ func TestDashboardAndHamletPoints(t *testing.T) {
 	for _, page := range []string{"/thong-ke", "/du-bao", "/nien-giam?so-nho=1"} {
 		b.Get(page).Is(http.StatusOK).MustContain("Tháp dân số", "chưa chốt sổ")
 	}
+	b.Get("/nien-giam").Is(http.StatusOK).MustContain("Lưu hành nội bộ", "Bản công khai do tỉnh lập")
 	var hamlet string
 	w.View(func(v *register.View) { hamlet = v.Areas()[0].Hamlet })
 	b.Get("/ban-do").MustContain(hamlet, "Thôn chưa đặt vị trí")
