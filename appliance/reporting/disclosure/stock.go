@@ -42,8 +42,32 @@ func (f *Filter) stock(end population.Period) *Table {
 		if end.Month() == 12 {
 			f.hideLikeOpenData(t, end.Year(), "population", 0)
 		}
+		if f.inner == nil { // provinces choose their own
+			t.ProtectSexTotals()
+		}
 		return t
 	})
+}
+
+// ProtectSexTotals prepares a table of the population by place, sex and age in which a place has 1 to 4 persons of
+// unknown sex. It protects the totals by sex of all parts that have any such person. Suppress alone would
+// hide fewer of them, but not the same ones at each date, and the events between two dates give one total from the other.
+func (t *Table) ProtectSexTotals() {
+	var rows []int
+	small := false
+	for row := range t.size[0] {
+		if n := t.Count(Cell{row, UnknownSex}); Small(n) || row > 0 && n > 0 {
+			rows, small = append(rows, row), small || Small(n)
+		}
+	}
+	if !small {
+		return
+	}
+	for _, row := range rows {
+		for _, sex := range sexColumns {
+			t.Protect(Cell{row, sex})
+		}
+	}
 }
 
 // ages returns the population of one age group by place, sex and single age.

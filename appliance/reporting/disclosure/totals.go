@@ -12,7 +12,7 @@ import (
 type Totals map[tableKey][]Cell
 
 // HiddenTotals returns the counts of the whole region that f hides in a year. Of the single ages it has
-// only those under 10, because the nation shows none but in its forecast of first graders.
+// only those under 10, because the nation uses ages only in its forecast of first graders.
 func (f *Filter) HiddenTotals(year int) Totals {
 	whole := report.YearOf(population.MonthPeriod(year, 1))
 	periods := []report.Months{whole}
