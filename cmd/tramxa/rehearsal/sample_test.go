@@ -134,7 +134,7 @@ func TestSampleCheck(t *testing.T) {
 func shoot(t *testing.T, dir, site string, pages map[string]string) {
 	h := browsertest.Start(t, browsertest.Options{}).Open(site + "/dang-nhap")
 	h.WaitPage("/dang-nhap", "#login")
-	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.Submit(); ""`, password))
+	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.submit(); ""`, password))
 	h.WaitPage("/", "main h1")
 	for name, path := range pages {
 		for width, height := range map[int]int{1366: 768, 360: 740} {
