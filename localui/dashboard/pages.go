@@ -180,9 +180,12 @@ func (v *view) send(w http.ResponseWriter, d *document, format string) error {
 	if format != "pdf" {
 		kind = tablewriter.ContentType(format)
 	}
-	name := fmt.Sprintf("%s_%s_%s.%s", path.Base(v.path), strings.ReplaceAll(population.PlainNameKey(v.fileName), " ", "-"), v.months, format)
+	name := fmt.Sprintf("%s_%s_%s", path.Base(v.path), strings.ReplaceAll(population.PlainNameKey(v.fileName), " ", "-"), v.months)
+	if d.Internal != "" {
+		name += "_noi-bo"
+	}
 	w.Header().Set("Content-Type", kind)
-	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name + "." + format}))
 	_, _ = file.WriteTo(w) // fails only if the client has disconnected
 	return nil
 }

@@ -175,7 +175,9 @@ func TestTiers(t *testing.T) {
 		for _, page := range []string{"/nien-giam?ky=2025", "/nien-giam?noi=99002", "/nien-giam?so-nho=1"} {
 			o.get(t, page, "Lưu hành nội bộ", internal)
 			holds(t, workbook(t, o.get(t, page+"&tep=xlsx")), "Lưu hành nội bộ", internal)
-			holds(t, pdfText(t, o.get(t, page+"&tep=pdf")), "LƯU HÀNH NỘI BỘ", internal)
+			file := must(o.client.Get(o.url + page + "&tep=pdf"))
+			holds(t, pdfText(t, answered(t, file, http.StatusOK)), "LƯU HÀNH NỘI BỘ", internal)
+			holds(t, file.Header.Get("Content-Disposition"), "_noi-bo.pdf")
 		}
 
 		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})),
