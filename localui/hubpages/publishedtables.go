@@ -45,8 +45,11 @@ type tableBody struct {
 
 // show sets the table as a token without the right to exact counts sees it.
 func (b *tableBody) show(w localui.Localizer, p *questions.Published) {
-	b.Published = p
-	b.Grid = querypages.NewGrid(w, p.Table, "", func(row, column int, c *querypages.GridCell) {
+	t := *p.Table
+	if b.Published = p; p.HidesRows() {
+		t.Rows = nil
+	}
+	b.Grid = querypages.NewGrid(w, &t, "", func(row, column int, c *querypages.GridCell) {
 		switch {
 		case p.Table.At(row, column) == query.NoData:
 		case p.IsHidden(row, column):

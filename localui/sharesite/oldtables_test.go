@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ import (
 
 const storedTables docstore.Collection[*questions.Published] = "published-table"
 
-// storeOld stores a table as release 0.3.0 did, without its empty rows, but hides only its last row's total.
+// storeOld stores a table as release 0.3.0 did, without its empty rows, but hides only its first row's total.
 // change, if not nil, makes the counts differ from those of the registers.
 func (w *fixture) storeOld(t *testing.T, encoded string, change func(*query.Table)) *questions.Published {
 	t.Helper()
@@ -28,7 +29,7 @@ func (w *fixture) storeOld(t *testing.T, encoded string, change func(*query.Tabl
 	if change != nil {
 		change(table)
 	}
-	p := &questions.Published{ID: fmt.Sprintf("%.6x", sha256.Sum256([]byte(encoded))), Title: encoded, Day: w.Today, Table: table, Hidden: [][2]int{{len(table.Rows) - 1, query.All}}}
+	p := &questions.Published{ID: fmt.Sprintf("%.6x", sha256.Sum256([]byte(encoded))), Title: encoded, Day: w.Today, Table: table, Hidden: [][2]int{{0, query.All}}}
 	must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(p.ID, p)))
 	return p
 }
@@ -78,9 +79,18 @@ func (w *fixture) oldTables(t *testing.T) {
 		}
 		return n
 	}
-	lateEntry := func(table *query.Table) { table.Rows[0].Total, table.Total = table.Rows[0].Total+7, table.Total+7 }
+	lateEntry := func(table *query.Table) { table.Rows[1].Total, table.Total = table.Rows[1].Total+7, table.Total+7 }
 	const events = "subject=events&event=birth,arrival&when=2025&rows=commune,"
-	wide, narrow := w.storeOld(t, "when=2026-01&rows=commune&marital=married&age=0-130", nil), w.storeOld(t, "when=2026-01&rows=commune&marital=married&age=22-130", nil)
+	const married = "when=2026-01&rows=commune&marital=married&age="
+	wide := w.storeOld(t, married+"0-130", nil)
+	early, err := w.prepare(t, married+"25-129")
+	must(t, err)
+	for i, r := range early.Table.Rows {
+		if n := wide.Table.Rows[i].Total; i > 0 && n > r.Total && n < r.Total+5 && !early.IsHidden(i, query.All) {
+			t.Errorf("a new table: got %d next to an old table's %d, want a hidden count", r.Total, n)
+		}
+	}
+	narrow := w.storeOld(t, married+"25-130", nil)
 	late, sparse := w.storeOld(t, "when=2025-11&rows=commune", lateEntry), w.storeOld(t, events+"month,event", nil)
 	lateAndSparse := w.storeOld(t, "subject=events&event=death&when=2025&rows=commune,month", lateEntry)
 	all := []*questions.Published{wide, narrow, late, sparse, lateAndSparse}
@@ -91,8 +101,6 @@ func (w *fixture) oldTables(t *testing.T) {
 			t.Errorf("%s: got %v before the audit, want no count", p.Title, read(p, plain))
 		}
 	}
-	early, err := w.prepare(t, "when=2026-01&rows=sex")
-	must(t, err)
 
 	for range 2 {
 		if err := questions.AuditOldTables(t.Context(), w.office); err == nil || strings.Count(err.Error(), "table ") != 2 || !strings.Contains(err.Error(), lateAndSparse.ID) {
@@ -104,13 +112,19 @@ func (w *fixture) oldTables(t *testing.T) {
 	}
 	for i, p := range all {
 		counts, hidden := read(p, exact), read(p, plain)
+		if p == lateAndSparse {
+			if !maps.Equal(counts, before[i]) {
+				t.Errorf("%s: got %v, want %v", p.Title, counts, before[i])
+			}
+			continue
+		}
 		for key, n := range counts {
 			if n != before[i][key] || hidden[key] != -1 && (hidden[key] != n || n > 0 && n < 5) {
 				t.Errorf("%s, row %q: got %d and for a plain token %d, want %d, hidden if small", p.Title, key, n, hidden[key], before[i][key])
 			}
 		}
-		if last := strings.Join(p.Table.Cell(p.Hidden[0][0], query.All).Row, " "); hidden[last] != -1 {
-			t.Errorf("%s, row %q: got %d, want the count to stay hidden", p.Title, last, hidden[last])
+		if first := strings.Join(p.Table.Cell(0, query.All).Row, " "); hidden[first] != -1 {
+			t.Errorf("%s, row %q: got %d, want the count to stay hidden", p.Title, first, hidden[first])
 		}
 		if added := len(counts) - len(before[i]); added < 0 || added > 0 != (p == sparse) {
 			t.Errorf("%s: got %d more rows, want more only in %s", p.Title, added, sparse.Title)
@@ -118,6 +132,15 @@ func (w *fixture) oldTables(t *testing.T) {
 	}
 	if got := []int{shown(wide) + shown(narrow), shown(late), shown(lateAndSparse)}; got[0] == 0 || got[1] == 0 || got[2] > 0 {
 		t.Errorf("got %v counts shown, want some in all tables but the last", got)
+	}
+	for p, want := range map[*questions.Published]string{late: "registers have changed", lateAndSparse: "all counts are hidden"} {
+		got := ask[questions.SharedTable](t, w, "tables/"+p.ID, plain)
+		if !strings.Contains(got.Coverage.En, want) || (len(got.Rows) == 0) != (p == lateAndSparse) {
+			t.Errorf("%s: got %q and %d rows, want %q and rows only after an audit", p.Title, got.Coverage.En, len(got.Rows), want)
+		}
+	}
+	if got := read(late, plain); got["99002"] != -1 || got[""] != -1 {
+		t.Errorf("got %v, want the counts that have changed hidden", got)
 	}
 	small, a, b := 0, read(wide, plain), read(narrow, plain)
 	for key, n := range before[0] {

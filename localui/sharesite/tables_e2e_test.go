@@ -125,6 +125,19 @@ func TestQuestionsAtHub(t *testing.T) {
 			t.Errorf("got warnings %t in the list and %t on the page, want %t", list, page, !audited)
 		}
 	}
+	sparse := w.storeOld(t, "subject=events&event=birth&when=2025&rows=commune,month", nil)
+	must(t, questions.Confirm(t.Context(), w.Hub, staff.Entry{Who: "lan"}, sparse.ID))
+	if page := outsider.get(ok, "/hoi/cong-bo/"+sparse.ID); strings.Contains(page, sparse.Table.Rows[0].Values[0].Label.Vi) {
+		t.Error("got the rows that have births before the audit, want no rows")
+	}
+	outsider.get(ok, "/hoi/cong-bo/"+sparse.ID+"?tep=pdf")
+	operator.post(ok, "/hoi/cong-bo/"+sparse.ID, "viec", "go")
+	tables[0].Table.Total++
+	must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(tables[0].ID, tables[0])))
+	must(t, questions.AuditOldTables(t.Context(), w.office))
+	if !strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Sổ đã thay đổi") || !strings.Contains(operator.get(ok, table), "Muốn có số mới") {
+		t.Error("got no advice on a table whose total has changed, want a tag and the next step")
+	}
 	outsider.post(forbidden, table, "viec", "go")
 
 	h := tab{browsertest.Start(t, browsertest.Options{}).Open(office.URL + "/dang-nhap?next=/hoi"), t}
@@ -144,7 +157,7 @@ func TestQuestionsAtHub(t *testing.T) {
 		}
 	}
 	for name, path := range map[string]string{"pyramid": "/hoi?rows=age&columns=sex&xem=bieu-do", "map": "/hoi?rows=commune&columns=sex&ty-le=row&xem=ban-do",
-		"saved": "/hoi/da-luu", "preview": preview, "published": "/hoi/cong-bo"} {
+		"saved": "/hoi/da-luu", "preview": preview, "published": "/hoi/cong-bo", "table": table} {
 		h.Go(office.URL + path)
 		h.WaitLoaded()
 		look(name)

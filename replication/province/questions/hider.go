@@ -57,16 +57,24 @@ func (h *hider) hide(ctx context.Context, p *Published) error {
 	if err != nil {
 		return err
 	}
-	others, err := Tables(h.office.Hub)
+	all, err := Tables(h.office.Hub)
 	if err != nil {
 		return err
 	}
-	others = slices.DeleteFunc(others, func(o *Published) bool { return !o.Audited })
-	for _, o := range others {
-		p.compared = append(p.compared, o.ID)
+	var audited []*Published
+	for _, o := range all {
+		if o.Audited {
+			audited, p.compared = append(audited, o), append(p.compared, o.ID)
+		}
+		o.Audited = true // to show what release 0.3.0 has shown
 	}
+	isNew := !slices.ContainsFunc(all, func(o *Published) bool { return o.ID == p.ID })
 	p.Hidden, p.Audited = append(p.Hidden, hiddenCells(t, open, h.parts, public...)...), true
 	slices.SortFunc(p.Hidden, compareCells)
 	p.Hidden = slices.Compact(p.Hidden)
-	return cmp.Or(hideCombinations(ctx, h.src, p, others, h.filter), h.filter.Err())
+	err = hideCombinations(ctx, h.src, p, audited, h.filter)
+	if err == nil && isNew && len(audited) < len(all) { // some readers have the other tables too
+		err = hideCombinations(ctx, h.src, p, all, h.filter)
+	}
+	return cmp.Or(err, h.filter.Err())
 }

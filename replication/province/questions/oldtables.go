@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"slices"
 	"time"
@@ -18,7 +19,7 @@ import (
 	"tramxa/replication/province/querysource"
 )
 
-// errCountsChanged means that the rows which a table lacks cannot be told from those that had no data.
+// errCountsChanged means that a new count differs from a table, so that its empty rows cannot be restored.
 var errCountsChanged = errors.New("the registers have changed since the table was counted")
 
 // Run calls AuditOldTables on the leader, at growing intervals, until ctx is canceled.
@@ -28,10 +29,12 @@ func Run(ctx context.Context, o agency.Service, log *slog.Logger) {
 			pause = time.Second / 2
 			continue
 		}
-		if err := AuditOldTables(ctx, o); err != nil && ctx.Err() == nil {
+		pause = min(4*pause, time.Hour)
+		if err := AuditOldTables(ctx, o); errors.Is(err, ErrChanged) {
+			pause = time.Second
+		} else if err != nil && ctx.Err() == nil {
 			log.Warn("tables of an earlier version stay hidden; if this persists, withdraw and publish them again", "err", err)
 		}
-		pause = min(4*pause, time.Hour)
 	}
 }
 
@@ -56,8 +59,12 @@ func AuditOldTables(ctx context.Context, o agency.Service) error {
 }
 
 func auditOldTable(ctx context.Context, o agency.Service, d docstore.Doc[Published]) error {
-	p := &d.Value
-	h, err := newHider(ctx, o, querysource.New(o.Hub, o.Today()), p.Table)
+	p, src := &d.Value, querysource.New(o.Hub, o.Today())
+	today, err := query.Run(ctx, src, p.Table.Question)
+	if err != nil {
+		return err
+	}
+	h, err := newHider(ctx, o, src, p.Table)
 	if err != nil {
 		return err
 	}
@@ -68,16 +75,44 @@ func auditOldTable(ctx context.Context, o agency.Service, d docstore.Doc[Publish
 	if err := p.addEmptyRows(full); err != nil {
 		return err
 	}
+	p.hideChanged(today)
 	if err := h.hide(ctx, p); err != nil {
 		return err
 	}
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		docs, err := published.List(v, docstore.Range{})
 		if err != nil || !slices.ContainsFunc(docs, func(e docstore.Doc[Published]) bool { return e.Key == d.Key && e.Version == d.Version }) {
-			return nil, err // the table was withdrawn or confirmed meanwhile
+			return nil, cmp.Or[error](err, ErrChanged) // the table was withdrawn or confirmed meanwhile
 		}
 		return []docstore.Edit{published.Put(d)}, p.checkStorable(docs)
 	})
+}
+
+// hideChanged hides the counts of p that differ from today's, because the audit knows only today's registers.
+func (p *Published) hideChanged(today *query.Table) {
+	name := func(t *query.Table, c [2]int) string { return fmt.Sprintf("%#v", t.Cell(c[0], c[1])) }
+	counts := make(map[string]query.Count)
+	for c := range cellsOf(today) {
+		counts[name(today, c)] = today.At(c[0], c[1])
+	}
+	for c := range cellsOf(p.Table) {
+		if n := p.Table.At(c[0], c[1]); n != query.NoData && n != counts[name(p.Table, c)] {
+			p.Hidden, p.Outdated = append(p.Hidden, c), true
+		}
+	}
+}
+
+// cellsOf returns the row and column of each count of t, totals included.
+func cellsOf(t *query.Table) iter.Seq[[2]int] {
+	return func(yield func([2]int) bool) {
+		for row := query.All; row < len(t.Rows); row++ {
+			for column := query.All; column < len(t.Columns); column++ {
+				if !yield([2]int{row, column}) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // addEmptyRows adds the rows of full that p lacks. The two tables must otherwise have the same counts.

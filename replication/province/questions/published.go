@@ -54,6 +54,8 @@ type Published struct {
 	// Audited is false for a table that release 0.3.0 published, until AuditOldTables has compared it with all
 	// other counts. Until then, all its counts are hidden.
 	Audited bool `json:"audited,omitempty"`
+	// Outdated is set if AuditOldTables has hidden counts because the registers no longer give them.
+	Outdated bool `json:"outdated,omitempty"`
 
 	// Incarnation is that of the hub that published the table. A restored hub cannot know whether the table was
 	// withdrawn after the backup, so it is Suspended until an operator confirms it.
@@ -71,6 +73,10 @@ func (p *Published) IsHidden(row, column int) bool {
 	_, found := slices.BinarySearchFunc(p.Hidden, [2]int{row, column}, compareCells)
 	return found || !p.Audited
 }
+
+// HidesRows reports whether the rows of p are shown only to a token that has the right to exact counts. Before its
+// audit, a table with several row groups lacks its empty rows, so the others tell where the events or persons are.
+func (p *Published) HidesRows() bool { return !p.Audited && len(p.Table.Question.Rows) > 1 }
 
 // Prepare counts the table for q, over a period that is over, and hides its small counts, those that
 // the open data or the API hide with their parts, and those that would reveal a small count together

@@ -51,7 +51,16 @@ type SharedCount struct {
 
 // Info returns the description of p.
 func (p *Published) Info() TableInfo {
-	return TableInfo{p.ID, p.Title, p.Table.Sentence, p.Table.From, p.Table.To, p.Day, p.Table.Notes[0]}
+	note := p.Table.Notes[0]
+	switch {
+	case !p.Audited:
+		note = i18n.Sprintf("%s Mọi số tạm ẩn đến khi tỉnh kiểm tra lại bảng, trừ với mã được xem số nhỏ.",
+			"%s Except for tokens that see small counts, all counts are hidden until the province has checked the table.", note)
+	case p.Outdated:
+		note = i18n.Sprintf("%s Sổ đã thay đổi sau khi công bố; ô không còn khớp với sổ được ẩn như số nhỏ.",
+			"%s The registers have changed since the table was published; the counts that differ are hidden like small ones.", note)
+	}
+	return TableInfo{p.ID, p.Title, p.Table.Sentence, p.Table.From, p.Table.To, p.Day, note}
 }
 
 // rowsFor returns the rows that a grant covers, and whether it covers the whole table. A grant for some
@@ -95,6 +104,9 @@ func (p *Published) For(g agency.Grant) (SharedTable, error) {
 		s.Columns = append(s.Columns, Label{c.Key, c.Title()})
 	}
 	rows, whole := p.rowsFor(g)
+	if p.HidesRows() && !g.Exact {
+		rows = nil
+	}
 	for _, i := range rows {
 		row := p.sharedRow(i, g.Exact)
 		for _, v := range t.Rows[i].Values {
