@@ -42,30 +42,27 @@ func (f *Filter) stock(end population.Period) *Table {
 		if end.Month() == 12 {
 			f.hideLikeOpenData(t, end.Year(), "population", 0)
 		}
-		if f.inner == nil { // provinces choose their own
-			t.ProtectSexTotals()
+		if f.inner == nil { // the nation hides what each province hides; see hideLikeInner
+			t.HideUnknownSex()
 		}
 		return t
 	})
 }
 
-// ProtectSexTotals prepares a table of the population by place, sex and age in which a place has 1 to 4 persons of
-// unknown sex. It protects the totals by sex of all parts that have any such person. Suppress alone would
-// hide fewer of them, but not the same ones at each date, and the events between two dates give one total from the other.
-func (t *Table) ProtectSexTotals() {
-	var rows []int
+// HideUnknownSex prepares a table of the population by place, sex and age. If a place has 1 to 4 persons of unknown
+// sex, it hides the counts by sex wherever there is any such person, except for large totals of the region. Suppress
+// alone would hide other totals at each date, and the events between two dates give one total from the other.
+func (t *Table) HideUnknownSex() {
 	small := false
 	for row := range t.size[0] {
-		if n := t.Count(Cell{row, UnknownSex}); Small(n) || row > 0 && n > 0 {
-			rows, small = append(rows, row), small || Small(n)
-		}
+		small = small || Small(t.Count(Cell{row, UnknownSex}))
 	}
 	if !small {
 		return
 	}
-	for _, row := range rows {
-		for _, sex := range sexColumns {
-			t.Protect(Cell{row, sex})
+	for c := range t.Cells() {
+		if n := t.Count(Cell{c[0], UnknownSex, c[2]}); c[1] != AllSexes && n > 0 && (c[0] > 0 || c[2] > 0 || Small(n)) {
+			t.Hide(c)
 		}
 	}
 }

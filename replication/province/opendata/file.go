@@ -77,7 +77,7 @@ func measures(y provinceYear) []measure {
 	if !disclosure.Small(stock.Count(disclosure.Cell{})) { // December's edition shows it
 		stock.SetKnown(disclosure.Cell{})
 	}
-	stock.ProtectSexTotals()
+	stock.HideUnknownSex()
 	y.editions.Restrict(flow, y.months, 0)
 	for _, m := range all {
 		m.Suppress()
