@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -93,12 +94,19 @@ func (w *fixture) oldTables(t *testing.T) {
 	narrow := w.storeOld(t, married+"25-130", nil)
 	late, sparse := w.storeOld(t, "when=2025-11&rows=commune", lateEntry), w.storeOld(t, events+"month,event", nil)
 	lateAndSparse := w.storeOld(t, "subject=events&event=death&when=2025&rows=commune,month", lateEntry)
-	all := []*questions.Published{wide, narrow, late, sparse, lateAndSparse}
+	lateAndFull := w.storeOld(t, "when=2025-10&rows=commune,sex", lateEntry)
+	all := []*questions.Published{wide, narrow, late, sparse, lateAndFull, lateAndSparse}
 	var before []map[string]int
 	for _, p := range all {
 		must(t, questions.Confirm(t.Context(), w.Hub, by, p.ID))
 		if before = append(before, read(p, exact)); shown(p) > 0 {
 			t.Errorf("%s: got %v before the audit, want no count", p.Title, read(p, plain))
+		}
+	}
+
+	for _, code := range []string{"99001", "99002", "99003", "99004"} { // not all have deaths
+		if got := ask[questions.SharedTable](t, w, "tables/"+lateAndSparse.ID, w.issue(t, agency.Grant{Communes: []string{code}})); len(got.Rows) > 0 {
+			t.Errorf("commune %s: got %d rows before the audit, want none", code, len(got.Rows))
 		}
 	}
 
@@ -130,7 +138,7 @@ func (w *fixture) oldTables(t *testing.T) {
 			t.Errorf("%s: got %d more rows, want more only in %s", p.Title, added, sparse.Title)
 		}
 	}
-	if got := []int{shown(wide) + shown(narrow), shown(late), shown(lateAndSparse)}; got[0] == 0 || got[1] == 0 || got[2] > 0 {
+	if got := []int{shown(wide) + shown(narrow), shown(late), shown(lateAndFull), shown(lateAndSparse)}; slices.Contains(got[:3], 0) || got[3] > 0 {
 		t.Errorf("got %v counts shown, want some in all tables but the last", got)
 	}
 	for p, want := range map[*questions.Published]string{late: "registers have changed", lateAndSparse: "all counts are hidden"} {

@@ -94,6 +94,26 @@ func (w *fixture) tablesLikePopulation(t *testing.T) {
 		if large == 0 {
 			t.Errorf("%s: got no hidden count of 5 or more, want some", path)
 		}
+		// A missing row would tell that a hidden count is zero.
+		p, err := w.prepare(t, "rows=commune,sex,age:1&age=60-74&when="+period)
+		must(t, err)
+		rows, zeros := make(map[string]bool), 0
+		for row := range p.Table.Rows {
+			rows[strings.Join(p.Table.Cell(row, query.All).Row, " ")] = p.IsHidden(row, query.All)
+		}
+		for i, c := range shown.Communes {
+			for age := 60; age < 75; age++ {
+				if c.Values.Male[age] != agency.HiddenCount {
+					continue
+				}
+				if zeros += 1 - min(int(exact.Communes[i].Values.Male[age]), 1); !rows[fmt.Sprint(c.Code, " male ", age)] {
+					t.Errorf("%s, commune %s: got no hidden row for men of %d, want one", period, c.Code, age)
+				}
+			}
+		}
+		if zeros == 0 {
+			t.Errorf("%s: got no hidden zero, want some", path)
+		}
 	}
 }
 

@@ -37,7 +37,7 @@ func newHider(ctx context.Context, o agency.Service, src query.Source, t *query.
 
 // withEmptyRows returns t or, if t can lack rows whose absence reveals a hidden count, a new count that has them.
 func (h *hider) withEmptyRows(ctx context.Context, t *query.Table) (*query.Table, error) {
-	if t.Question.Subject != query.Events || len(t.Question.Rows) < 2 {
+	if len(t.Question.Rows) < 2 {
 		return t, nil
 	}
 	return query.RunKeeping(ctx, h.src, t.Question, h.parts.keepsRow)
@@ -66,7 +66,7 @@ func (h *hider) hide(ctx context.Context, p *Published) error {
 		if o.Audited {
 			audited, p.compared = append(audited, o), append(p.compared, o.ID)
 		}
-		o.Audited = true // to show what release 0.3.0 has shown
+		o.Audited = true // IsHidden then reports what release 0.3.0 hid; this copy is not stored
 	}
 	isNew := !slices.ContainsFunc(all, func(o *Published) bool { return o.ID == p.ID })
 	p.Hidden, p.Audited = append(p.Hidden, hiddenCells(t, open, h.parts, public...)...), true

@@ -72,8 +72,10 @@ func auditOldTable(ctx context.Context, o agency.Service, d docstore.Doc[Publish
 	if err != nil {
 		return err
 	}
-	if err := p.addEmptyRows(full); err != nil {
-		return err
+	if lacksRows(p.Table, full, h.parts.keepsRow) {
+		if err := p.addEmptyRows(full); err != nil {
+			return err
+		}
 	}
 	p.hideChanged(today)
 	if err := h.hide(ctx, p); err != nil {
@@ -90,17 +92,19 @@ func auditOldTable(ctx context.Context, o agency.Service, d docstore.Doc[Publish
 
 // hideChanged hides the counts of p that differ from today's, because the audit knows only today's registers.
 func (p *Published) hideChanged(today *query.Table) {
-	name := func(t *query.Table, c [2]int) string { return fmt.Sprintf("%#v", t.Cell(c[0], c[1])) }
 	counts := make(map[string]query.Count)
 	for c := range cellsOf(today) {
-		counts[name(today, c)] = today.At(c[0], c[1])
+		counts[cellName(today, c)] = today.At(c[0], c[1])
 	}
 	for c := range cellsOf(p.Table) {
-		if n := p.Table.At(c[0], c[1]); n != query.NoData && n != counts[name(p.Table, c)] {
-			p.Hidden, p.Outdated = append(p.Hidden, c), true
+		if n := p.Table.At(c[0], c[1]); n != query.NoData && n != counts[cellName(p.Table, c)] {
+			p.Hidden, p.Changed = append(p.Hidden, c), true
 		}
 	}
 }
+
+// cellName returns a name that the cell c of t has in every count of the same question.
+func cellName(t *query.Table, c [2]int) string { return fmt.Sprintf("%#v", t.Cell(c[0], c[1])) }
 
 // cellsOf returns the row and column of each count of t, totals included.
 func cellsOf(t *query.Table) iter.Seq[[2]int] {
@@ -113,6 +117,20 @@ func cellsOf(t *query.Table) iter.Seq[[2]int] {
 			}
 		}
 	}
+}
+
+// lacksRows reports whether full has a row that t lacks and must have.
+func lacksRows(t, full *query.Table, must func([]query.Value) bool) bool {
+	has := make(map[string]bool)
+	for row := range t.Rows {
+		has[cellName(t, [2]int{row, query.All})] = true
+	}
+	for row, r := range full.Rows {
+		if !has[cellName(full, [2]int{row, query.All})] && must(r.Values) {
+			return true
+		}
+	}
+	return false
 }
 
 // addEmptyRows adds the rows of full that p lacks. The two tables must otherwise have the same counts.

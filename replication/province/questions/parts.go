@@ -107,7 +107,7 @@ func (h *hiddenParts) monthsOf(e extent) report.Months {
 	return report.Months{From: max(h.t.From, january+population.Period(e.months.from)), To: min(h.t.To, january+population.Period(e.months.to))}
 }
 
-// keepsRow reports whether a table of events must have a row even if it is empty, because its absence would tell
+// keepsRow reports whether a table must have a row even if it is empty, because its absence would tell
 // that a hidden count is zero. In a table that crossesBirths, the audit may hide any row.
 func (h *hiddenParts) keepsRow(row []query.Value) bool {
 	q := h.t.Question

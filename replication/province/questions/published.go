@@ -54,8 +54,8 @@ type Published struct {
 	// Audited is false for a table that release 0.3.0 published, until AuditOldTables has compared it with all
 	// other counts. Until then, all its counts are hidden.
 	Audited bool `json:"audited,omitempty"`
-	// Outdated is set if AuditOldTables has hidden counts because the registers no longer give them.
-	Outdated bool `json:"outdated,omitempty"`
+	// Changed is set if AuditOldTables has hidden counts because the registers no longer give them.
+	Changed bool `json:"changed,omitempty"`
 
 	// Incarnation is that of the hub that published the table. A restored hub cannot know whether the table was
 	// withdrawn after the backup, so it is Suspended until an operator confirms it.

@@ -56,7 +56,7 @@ func (p *Published) Info() TableInfo {
 	case !p.Audited:
 		note = i18n.Sprintf("%s Mọi số tạm ẩn đến khi tỉnh kiểm tra lại bảng, trừ với mã được xem số nhỏ.",
 			"%s Except for tokens that see small counts, all counts are hidden until the province has checked the table.", note)
-	case p.Outdated:
+	case p.Changed:
 		note = i18n.Sprintf("%s Sổ đã thay đổi sau khi công bố; ô không còn khớp với sổ được ẩn như số nhỏ.",
 			"%s The registers have changed since the table was published; the counts that differ are hidden like small ones.", note)
 	}
@@ -81,6 +81,9 @@ func (p *Published) rowsFor(g agency.Grant) (rows []int, whole bool) {
 // VisibleTo reports whether a grant covers any part of p.
 func (p *Published) VisibleTo(g agency.Grant) bool {
 	rows, whole := p.rowsFor(g)
+	if p.HidesRows() && !g.Exact { // the answer must not tell whether the grant's communes have rows
+		return !p.Suspended && (whole || slices.Contains(p.Table.Question.Rows, "commune"))
+	}
 	return !p.Suspended && (whole || rows != nil)
 }
 
