@@ -182,7 +182,10 @@ func workbook(t *testing.T, file string) (all string) {
 
 func (o fixture) yearbook(t *testing.T) {
 	said := []string{"Dân số là " + o.counted(t, "end") + " người", "Số người chết là " + o.counted(t, "deaths") + " người", "đủ số liệu 6/6", "chưa khác rõ"}
-	o.get(t, "/nien-giam", "Bản công khai")
+	o.get(t, "/nien-giam", "Bản công khai", "Dấu ×")
+	if strings.Contains(o.get(t, "/nien-giam?so-nho=1"), "Dấu ×") {
+		t.Error("got a legend for hidden counts in the exact edition, want none")
+	}
 	o.get(t, "/nien-giam?so-nho=1", append(said, "Triệt sản", "sàng lọc sơ sinh là", "Lưu hành nội bộ")...)
 	said = append(said, "Chi cục Dân số", "Bảng 1. ", "Hình 1. ")
 	o.get(t, "/nien-giam", append(said, "Mục lục", "được ẩn bằng dấu ×")...)

@@ -13,6 +13,6 @@ func (v *view) definitionsPage() *document {
 		table.Rows = append(table.Rows, []cell{{Text: v.heading(i), Href: v.href(chartPath, "chi-so", i.Code)}, {Text: i.Formula.In(v.Lang)}, {Text: goal}})
 	}
 	marks := panel{Title: v.Text("atlas.how_to_read"),
-		Sentences: v.texts("atlas.about_change", "atlas.about_trend", "atlas.about_finding", "atlas.star", "atlas.about_interval", "atlas.unranked")}
+		Sentences: v.texts("atlas.about_change", "atlas.about_trend", "atlas.about_finding", "atlas.star", "atlas.cross", "atlas.about_interval", "atlas.unranked")}
 	return &document{Title: v.Text("atlas.definitions"), Panels: []panel{marks, table}}
 }

@@ -29,6 +29,14 @@ func (v *view) applyDisclosure() {
 	}
 }
 
+// legend explains the marks that a table can have.
+func (v *view) legend() string {
+	if v.rule == nil {
+		return v.Text("atlas.star")
+	}
+	return v.Text("atlas.star") + " " + v.Text("atlas.cross")
+}
+
 // of returns indicator i for place p and months m, as far as it may be disclosed.
 func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
 	f := i.Of(v.sum(p, m))

@@ -35,7 +35,7 @@ func (v *view) scorecardPage() *document {
 		}
 	}
 	table := panel{Title: v.Text("atlas.ranked_by", "name", v.inSentence(v.selected)), Finding: v.spreadFinding(v.selected), Scorecard: true,
-		Note:  v.Text("atlas.rank_note") + " " + v.Text("atlas.unranked") + " " + v.Text("atlas.goal_marks") + " " + v.Text("atlas.star"),
+		Note:  v.Text("atlas.rank_note") + " " + v.Text("atlas.unranked") + " " + v.Text("atlas.goal_marks") + " " + v.legend(),
 		Heads: v.texts("atlas.place", "atlas.rank"), Sorts: []string{"", ""}}
 	for _, i := range columns {
 		table.Heads, table.Sorts = append(table.Heads, v.heading(i)), append(table.Sorts, v.href(rankingPath, "chi-so", i.Code))

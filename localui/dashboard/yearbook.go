@@ -81,7 +81,7 @@ func (v *view) chapter(key string, places []cell, codes []string, drawings ...pa
 		return nil
 	}
 	text := panel{Title: v.Text(key)}
-	table := panel{Title: text.Title + " · " + v.either("atlas.by_commune", "atlas.by_hamlet"), Heads: v.texts("atlas.place"), Note: v.Text("atlas.star")}
+	table := panel{Title: text.Title + " · " + v.either("atlas.by_commune", "atlas.by_hamlet"), Heads: v.texts("atlas.place"), Note: v.legend()}
 	var hidden []string
 	for _, code := range codes {
 		table.Heads = append(table.Heads, v.heading(named(code)))
