@@ -40,7 +40,6 @@ type tableBody struct {
 	Seen          string // a digest of the preview
 	Wrong         string
 	Done, Manages bool
-	Shown         int // the number of counts that are not hidden
 }
 
 // show sets the table as a token without the right to exact counts sees it.
@@ -50,12 +49,8 @@ func (b *tableBody) show(w localui.Localizer, p *questions.Published) {
 		t.Rows = nil
 	}
 	b.Grid = querypages.NewGrid(w, &t, "", func(row, column int, c *querypages.GridCell) {
-		switch {
-		case p.Table.At(row, column) == query.NoData:
-		case p.IsHidden(row, column):
+		if p.Table.At(row, column) != query.NoData && p.IsHidden(row, column) {
 			*c = querypages.GridCell{Text: sharesite.HiddenMark, Pale: true}
-		default:
-			b.Shown++
 		}
 	})
 }

@@ -131,6 +131,12 @@ func TestQuestionsAtHub(t *testing.T) {
 		t.Error("got the rows that have births before the audit, want no rows")
 	}
 	outsider.get(ok, "/hoi/cong-bo/"+sparse.ID+"?tep=pdf")
+	few := w.storeOld(t, "subject=events&event=death&when=2025&rows=sex&commune=99001", nil)
+	must(t, questions.AuditOldTables(t.Context(), w.office))
+	if !strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Mọi ô đều ẩn") {
+		t.Error("got no tag on a table whose counts are all hidden, want one")
+	}
+	operator.post(ok, "/hoi/cong-bo/"+few.ID, "viec", "go")
 	operator.post(ok, "/hoi/cong-bo/"+sparse.ID, "viec", "go")
 	tables[0].Table.Total++
 	must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(tables[0].ID, tables[0])))

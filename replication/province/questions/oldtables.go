@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"log/slog"
 	"slices"
 	"time"
@@ -105,19 +104,6 @@ func (p *Published) hideChanged(today *query.Table) {
 
 // cellName returns a name that the cell c of t has in every count of the same question.
 func cellName(t *query.Table, c [2]int) string { return fmt.Sprintf("%#v", t.Cell(c[0], c[1])) }
-
-// cellsOf returns the row and column of each count of t, totals included.
-func cellsOf(t *query.Table) iter.Seq[[2]int] {
-	return func(yield func([2]int) bool) {
-		for row := query.All; row < len(t.Rows); row++ {
-			for column := query.All; column < len(t.Columns); column++ {
-				if !yield([2]int{row, column}) {
-					return
-				}
-			}
-		}
-	}
-}
 
 // lacksRows reports whether full has a row that t lacks and must have.
 func lacksRows(t, full *query.Table, must func([]query.Value) bool) bool {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 
 	"tramxa/appliance/lib/i18n"
@@ -72,6 +73,29 @@ func compareCells(a, b [2]int) int { return slices.Compare(a[:], b[:]) }
 func (p *Published) IsHidden(row, column int) bool {
 	_, found := slices.BinarySearchFunc(p.Hidden, [2]int{row, column}, compareCells)
 	return found || !p.Audited
+}
+
+// HidesAll reports whether every count of p is hidden.
+func (p *Published) HidesAll() bool {
+	for c := range cellsOf(p.Table) {
+		if p.Table.At(c[0], c[1]) != query.NoData && !p.IsHidden(c[0], c[1]) {
+			return false
+		}
+	}
+	return true
+}
+
+// cellsOf returns the row and column of each count of t, totals included.
+func cellsOf(t *query.Table) iter.Seq[[2]int] {
+	return func(yield func([2]int) bool) {
+		for row := query.All; row < len(t.Rows); row++ {
+			for column := query.All; column < len(t.Columns); column++ {
+				if !yield([2]int{row, column}) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // HidesRows reports whether the rows of p are shown only to a token that has the right to exact counts. Before its

@@ -54,8 +54,8 @@ func (p *Published) Info() TableInfo {
 	note := p.Table.Notes[0]
 	switch {
 	case !p.Audited:
-		note = i18n.Sprintf("%s Mọi số tạm ẩn đến khi tỉnh kiểm tra lại bảng, trừ với mã được xem số nhỏ.",
-			"%s Except for tokens that see small counts, all counts are hidden until the province has checked the table.", note)
+		note = i18n.Sprintf("Mọi số tạm ẩn đến khi tỉnh kiểm tra lại bảng, trừ với mã được xem số nhỏ. %s",
+			"Except for tokens that see small counts, all counts are hidden until the province has checked the table. %s", note)
 	case p.Changed:
 		note = i18n.Sprintf("%s Sổ đã thay đổi sau khi công bố; ô không còn khớp với sổ được ẩn như số nhỏ.",
 			"%s The registers have changed since the table was published; the counts that differ are hidden like small ones.", note)
