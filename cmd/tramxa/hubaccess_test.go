@@ -133,7 +133,7 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	noError(t, docstore.Write(t.Context(), n.Hub, docstore.Collection[json.RawMessage](hub.OpenDataCollection).Set("2025", json.RawMessage(`{"year":2025}`)),
 		docstore.Collection[[]byte]("open-data-gzip").Set("2025", []byte("file"))))
 	for _, id := range []string{"kept", "withdrawn"} {
-		noError(t, docstore.Write(t.Context(), n.Hub, docstore.Collection[json.RawMessage]("published-table").Set(id, json.RawMessage(`{"id":"`+id+`","table":{}}`))))
+		noError(t, docstore.Write(t.Context(), n.Hub, docstore.Collection[json.RawMessage]("published-table").Set(id, json.RawMessage(`{"id":"`+id+`","table":{},"audited":true}`))))
 	}
 	n.do("", "alerts", "webhook", "http://"+n.Config.Link+"/secret")
 	closePhone := withPhone(n)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/querysource"
@@ -163,5 +164,13 @@ func (w *fixture) oldTables(t *testing.T) {
 	}
 	for _, p := range all {
 		must(t, questions.Withdraw(t.Context(), w.Hub, by, p.ID))
+	}
+}
+
+func TestAuditSurvivesAMalformedTable(t *testing.T) {
+	w := openProvince(t, synthetic.ProvinceOptions{Seed: 1, Communes: 1, Persons: 20, Months: 2})
+	must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set("empty", &questions.Published{})))
+	if err := questions.AuditOldTables(t.Context(), w.office); err == nil || !strings.Contains(err.Error(), "table empty") {
+		t.Errorf("got %v, want an error that names the table", err)
 	}
 }

@@ -57,7 +57,12 @@ func AuditOldTables(ctx context.Context, o agency.Service) error {
 	return err
 }
 
-func auditOldTable(ctx context.Context, o agency.Service, d docstore.Doc[Published]) error {
+func auditOldTable(ctx context.Context, o agency.Service, d docstore.Doc[Published]) (err error) {
+	defer func() { // a malformed table must not stop each leader in turn
+		if p := recover(); p != nil {
+			err = fmt.Errorf("the audit failed: %v", p)
+		}
+	}()
 	p, src := &d.Value, querysource.New(o.Hub, o.Today())
 	today, err := query.Run(ctx, src, p.Table.Question)
 	if err != nil {
