@@ -5,15 +5,19 @@ import (
 	"slices"
 )
 
-// hideSwap protects a cell that has no box because the grand total is known, such as that of one person of unknown
+// hideSwap protects a cell that has no box without the total of a place, such as that of one person of unknown
 // sex and age. It hides the cells that would change if persons of another cell belonged to c instead, and reports
 // whether it found such a cell.
 func (t *Table) hideSwap(c Cell) bool {
 	if t.signs != nil || t.bounds == nil {
 		return false
 	}
+	cells := t.Cells()
+	if t.swapsWithin(c[0]) {
+		cells = t.cellsOfRows(c[0], 1)
+	}
 	var inside, outside []Cell
-	for other := range t.Cells() {
+	for other := range cells {
 		switch {
 		case !t.isInner(other):
 		case includes(c, other):
@@ -27,12 +31,27 @@ func (t *Table) hideSwap(c Cell) bool {
 	}
 	to := slices.MaxFunc(inside, func(a, b Cell) int { return cmp.Compare(t.Count(a), t.Count(b)) })
 	from := outside[max(0, slices.IndexFunc(outside, func(o Cell) bool { return o[0] == to[0] }))]
-	for other := range t.Cells() {
-		if includes(other, to) != includes(other, from) {
-			t.Hide(other)
+	for _, row := range []int{0, to[0], from[0]} {
+		for other := range t.cellsOfRows(row, 1) {
+			if includes(other, to) != includes(other, from) {
+				t.Hide(other)
+			}
 		}
 	}
 	return true
+}
+
+// swapsWithin reports whether hideSwap can protect each small count of a row with persons of the same place.
+func (t *Table) swapsWithin(row int) bool {
+	if t.signs != nil || t.bounds == nil {
+		return false
+	}
+	for c := range t.cellsOfRows(row, 1) {
+		if t.isInner(c) && t.Count(c) >= MinCount {
+			return true
+		}
+	}
+	return false
 }
 
 // isInner reports whether c is no total.

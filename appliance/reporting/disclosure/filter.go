@@ -108,6 +108,10 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 		}
 		return figure
 	}
+	if i.Code == "sex_ratio" && !all(func(row int) bool { return f.shows(i, row, m) }) &&
+		all(func(row int) bool { return !f.stock(m.To).Hidden(Cell{row, Female}) }) {
+		return roundedSexRatio(i, figure)
+	}
 	if Small(figure.Count) && !netRates[i.Code] || !all(func(row int) bool { return f.shows(i, row, m) }) {
 		// Without a year before, there is no fall to hide.
 		return indicator.Figure{Hidden: i.Code != "sex_ratio_at_birth_fall" || f.reported(rows, report.Months{From: m.From - 12, To: m.To - 12})}

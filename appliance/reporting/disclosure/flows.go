@@ -60,6 +60,8 @@ func (f *Filter) shows(i indicator.Indicator, row int, m report.Months) bool {
 	case "sex_ratio_at_birth_fall":
 		ratio, _ := indicator.ByCode("sex_ratio_at_birth")
 		return f.shows(ratio, row, m) && f.shows(ratio, row, f.elapsed(report.Months{From: m.From - 12, To: m.To - 12}))
+	case "marriage_rate": // HideEventsOf covers the denominators of the other rates
+		return f.showsEvents(need{measure: "married"}, row, m) && f.showsPersonYears(row, m)
 	case "elderly_check":
 		return f.showsBands(row, m.To, ageRatios["elderly_share"]) && !f.shares(i, m).Hidden(Cell{row})
 	}
@@ -161,6 +163,10 @@ func (f *Filter) events(n need, m report.Months, split bool) *Table {
 			for term := 1; term < len(balanceTerms); term++ {
 				f.hideLikeOpenData(t, year.From.Year(), balanceTerms[term], term)
 			}
+			t.HideUnknownSex()
+			for end := max(year.From-1, f.region.First); end <= f.elapsed(year).To; end++ {
+				t.HideEventsOf(f.stock(end))
+			}
 		case !split:
 			f.hideLikeOpenData(t, year.From.Year(), n.measure, 0)
 		case m == year:
@@ -201,26 +207,9 @@ func addFigure(t *Table, c Cell, i indicator.Indicator, f indicator.Figure) {
 }
 
 func addBalance(t *Table, row, at int, s *indicator.Sum) {
-	bySex := func(groups *indicator.ByGroup) (n [3]int) {
-		for sex := range groups {
-			for _, count := range groups[sex] {
-				n[sex] += int(count)
-			}
+	for i, event := range []indicator.Event{indicator.Births, indicator.Deaths, indicator.Arrivals, indicator.Departures} {
+		for sex, n := range s.BySex(event) {
+			t.Add(Cell{row, sexColumns[sex], 1 + i, at}, n)
 		}
-		return n
-	}
-	for i, term := range []struct {
-		event indicator.Event
-		n     [3]int
-	}{
-		{indicator.Births, [3]int{population.Male: int(s.Events[indicator.Boys]), population.Female: int(s.Events[indicator.Girls])}},
-		{indicator.Deaths, bySex(&s.Died)},
-		{indicator.Arrivals, bySex(&s.Came)},
-		{indicator.Departures, bySex(&s.Left)},
-	} {
-		male, female := term.n[population.Male], term.n[population.Female]
-		t.Add(Cell{row, Male, 1 + i, at}, male)
-		t.Add(Cell{row, Female, 1 + i, at}, female)
-		t.Add(Cell{row, UnknownSex, 1 + i, at}, int(s.Events[term.event])-male-female)
 	}
 }

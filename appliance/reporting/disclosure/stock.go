@@ -36,35 +36,15 @@ func (f *Filter) stock(end population.Period) *Table {
 				}
 			}
 		}
-		if f.stored != nil && !Small(t.Count(Cell{})) {
+		if (f.stored != nil || f.inner != nil) && !Small(t.Count(Cell{})) {
 			t.SetKnown(Cell{})
 		}
 		if end.Month() == 12 {
 			f.hideLikeOpenData(t, end.Year(), "population", 0)
 		}
-		if f.inner == nil { // the nation hides what each province hides; see hideLikeInner
-			t.HideUnknownSex()
-		}
+		t.HideUnknownSex()
 		return t
 	})
-}
-
-// HideUnknownSex prepares a table of the population by place, sex and age. If a place has 1 to 4 persons of unknown
-// sex, it hides the counts by sex wherever there is any such person, except for large totals of the region. Suppress
-// alone would hide other totals at each date, and the events between two dates give one total from the other.
-func (t *Table) HideUnknownSex() {
-	small := false
-	for row := range t.size[0] {
-		small = small || Small(t.Count(Cell{row, UnknownSex}))
-	}
-	if !small {
-		return
-	}
-	for c := range t.Cells() {
-		if n := t.Count(Cell{c[0], UnknownSex, c[2]}); c[1] != AllSexes && n > 0 && (c[0] > 0 || c[2] > 0 || Small(n)) {
-			t.Hide(c)
-		}
-	}
 }
 
 // ages returns the population of one age group by place, sex and single age.

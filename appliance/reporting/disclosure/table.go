@@ -3,6 +3,7 @@ package disclosure
 import (
 	"iter"
 	"math"
+	"slices"
 )
 
 // MinCount is the smallest nonzero count that is published. For each smaller count, the published cells
@@ -68,10 +69,13 @@ func (t *Table) index(c Cell) int {
 }
 
 // Cells returns the cells of t, totals included. The last axis varies fastest.
-func (t *Table) Cells() iter.Seq[Cell] {
+func (t *Table) Cells() iter.Seq[Cell] { return t.cellsOfRows(0, t.size[0]) }
+
+// cellsOfRows returns the cells of n rows, starting with the row first.
+func (t *Table) cellsOfRows(first, n int) iter.Seq[Cell] {
 	return func(yield func(Cell) bool) {
-		var c Cell
-		for range t.state {
+		c := Cell{first}
+		for range n * t.stride[0] {
 			if (t.signs == nil || c[balanceAxis] != 0) && !yield(c) {
 				return
 			}
@@ -175,6 +179,11 @@ func (t *Table) Suppress() {
 // hideBox hides the cheapest box that has a corner at c, and reports whether there is one.
 func (t *Table) hideBox(c Cell) bool {
 	s := search{Table: t, from: c, least: math.MaxInt}
+	if t.swapsWithin(c[0]) { // a place whose total is hidden loses all its figures
+		s.accept = func(corners []corner, _, _ int) bool {
+			return !slices.ContainsFunc(corners, func(k corner) bool { return k.index%t.stride[0] == 0 })
+		}
+	}
 	s.corners[0] = corner{t.index(c), 1}
 	s.extend(0, 1, 0, MinCount, min(MinCount, t.slack(t.index(c))))
 	for _, k := range s.best {

@@ -206,6 +206,7 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 			c := communeOf(l)
 			if place, ok := s.Find(l.Code); ok {
 				c.setEvents(place.Sum(m.From, m.To))
+				c.setBefore(&place.Counts(m.From-1, m.From-1).End)
 			}
 			y.communes = append(y.communes, c)
 		}
@@ -234,6 +235,15 @@ func (c *commune) setEvents(s *indicator.Sum) {
 		c.flows[i] = [3]int{n[population.Male], n[population.Female], n[population.SexUnknown]}
 	}
 	c.married, c.divorced = int(s.Events[indicator.Married]), int(s.Events[indicator.Divorced])
+}
+
+func (c *commune) setBefore(s *indicator.Stock) {
+	for i, sex := range []population.Sex{population.Male, population.Female, population.SexUnknown} {
+		for age, n := range s.Persons[sex][:indicator.UnknownAge] {
+			c.before[min(age/5, ageGroups-2)][i] += int(n)
+		}
+		c.before[ageGroups-1][i] = int(s.Persons[sex][indicator.UnknownAge])
+	}
 }
 
 // Publish builds and publishes a period's open data file. It fails if the period is already published or,

@@ -242,29 +242,6 @@ func TestTotalsDoNotRevealSmallCells(t *testing.T) {
 	}
 }
 
-// A total by sex that one year's file showed would give next year's, together with the events.
-func TestEveryYearHidesTheSameTotalsBySex(t *testing.T) {
-	for seed := range uint64(10) {
-		list := syntheticCommunes(seed, 4, 150)
-		for i, n := range []int{2, 0, 7, 9} {
-			list[i].stock[ageGroups-1] = [3]int{}
-			list[i].stock[6][2] = n
-		}
-		f, err := write(unit{code: "0"}, provinceYear{months: Year(2026), communes: list})
-		if err != nil {
-			t.Fatal(err)
-		}
-		hidden := hiddenIn(t, f, truth(list))
-		for u, want := range []bool{false, true, false, true, true} {
-			for _, sex := range []string{"male", "female"} {
-				if got := slices.Contains(hidden, cell{u, "population", sex, "all"}); got != want {
-					t.Errorf("seed %d, unit %d, %s: got hidden %t, want %t", seed, u, sex, got, want)
-				}
-			}
-		}
-	}
-}
-
 func TestLargestProvinceKeepsMostCells(t *testing.T) {
 	list := syntheticCommunes(1, 168, 1500)
 	f, err := write(unit{code: "0"}, provinceYear{months: Year(2026), communes: list})

@@ -1,0 +1,84 @@
+package disclosure_test
+
+import (
+	"math"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
+	"tramxa/appliance/reporting/indicator"
+)
+
+// withUnknownSex returns a province of large communes that have the given numbers of persons of unknown sex and one age.
+func withUnknownSex(seed uint64, age int, unknown ...int) *indicator.Region {
+	region := province(seed, len(unknown), 60)
+	for i, n := range unknown {
+		for month := range region.Parts[i].Months {
+			region.Parts[i].Months[month].Persons[population.SexUnknown][age] = int32(n)
+		}
+	}
+	region.Place = indicator.Merge(region.Parts[:len(unknown)]...)
+	return region
+}
+
+// A list with rows that have only a name must not cost a commune its place in the yearbook.
+func TestUnknownSexHidesNoTotalAndNoFemales(t *testing.T) {
+	for _, age := range []int{32, indicator.UnknownAge} {
+		for _, unknown := range [][]int{{1, 0, 0}, {1, 3, 0}, {2, 9, 0}, {7, 9, 0}} {
+			region := withUnknownSex(1, age, unknown...)
+			nation := disclosure.NewFilter(region, nil)
+			nation.SetInner(func(int) (map[string][]disclosure.Totals, error) { return nil, nil })
+			for name, f := range map[string]*disclosure.Filter{"hub": provinceFilter(region), "nation": nation} {
+				for row, code := range []string{"1", "2", "3", ""} {
+					for sex, want := range []bool{disclosure.AllSexes: false, disclosure.Male: row == 3 || unknown[row] > 0, disclosure.Female: false} {
+						if got := f.HidesAgeGroup(year.To, sex, -1, code); got != want { // the total precedes the groups
+							t.Errorf("%s, %v of age %d, place %q, sex %d: got hidden %t, want %t", name, unknown, age, code, sex, got, want)
+						}
+					}
+					if f.HidesEvents("births", disclosure.Male, year, code) {
+						t.Errorf("%s, %v of age %d, place %q: got the boys hidden, want them shown", name, unknown, age, code)
+					}
+				}
+			}
+		}
+	}
+}
+
+// The males and the persons of unknown sex have a public sum, so a ratio that depends on how it splits would reveal both.
+func TestSexRatioIsTheSameForEverySmallCountOfUnknownSex(t *testing.T) {
+	known := 0
+	for seed := range uint64(30) {
+		var first indicator.Figure
+		for unknown := 1; unknown <= disclosure.MinCount; unknown++ {
+			region := withUnknownSex(seed, 32, unknown)
+			end := &region.Parts[0].Months[11].Stock
+			end.Persons[population.Male][32] += int32(10 - unknown)
+			got := shown(provinceFilter(region), "sex_ratio", region.Parts[0], year)
+			want := indicator.Figure{Hidden: true}
+			if males, females := end.Of(population.Male, 0, 100), end.Of(population.Female, 0, 100); got.Known {
+				want.Known, want.Value = true, math.Round(1000*float64(males)/float64(females))/10
+				known++
+			}
+			if unknown == 1 {
+				first = got
+			}
+			if got != want || got != first {
+				t.Errorf("seed %d, %d of unknown sex: got %+v, want %+v, as with 1: %+v", seed, unknown, got, want, first)
+			}
+		}
+	}
+	if known == 0 || known == 30*disclosure.MinCount {
+		t.Errorf("got %d ratios, want some but not all", known)
+	}
+}
+
+// The open data count these deaths by sex, and the filter must protect the same counts.
+func TestEventsOfUnknownAgeKeepTheirSex(t *testing.T) {
+	region := province(2, 3, 60)
+	m := &region.Parts[0].Months[3]
+	m.AgeUnknown[0][population.Female]++
+	m.Events[indicator.Deaths]++
+	if f := provinceFilter(region); f.HidesEvents("deaths", disclosure.UnknownSex, year, "1") {
+		t.Error("got the deaths of unknown sex hidden, want their zero shown")
+	}
+}
