@@ -1,6 +1,9 @@
 package disclosure
 
 import (
+	"math"
+
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 )
@@ -21,31 +24,80 @@ func (t *Table) HideUnknownSex() {
 	}
 }
 
-// HideEventsOf hides all counts of each place whose total or female population is hidden in stock, which must
-// be suppressed and have the same places as t. HideUnknownSex covers a place that hides only its males.
-func (t *Table) HideEventsOf(stock *Table) {
-	for c := range t.Cells() {
-		if stock.Hidden(Cell{c[0]}) || stock.Hidden(Cell{c[0], Female}) {
-			t.Hide(c)
-		}
+// HideRow hides all counts of a place.
+func (t *Table) HideRow(row int) {
+	for c := range t.cellsOfRows(row, 1) {
+		t.Hide(c)
 	}
 }
 
-// showsPersonYears reports whether the population of a row is shown from the start of the months m to their end.
-func (f *Filter) showsPersonYears(row int, m report.Months) bool {
-	for end := max(m.From-1, f.region.First); end <= m.To; end++ {
-		if f.stock(end).Hidden(Cell{row}) {
-			return false
+// followsFromEvents reports whether a corner of a box in a population is a total that a reader can derive from another
+// date, unless the events of its place are hidden. HideUnknownSex covers the males and the unknown sex.
+func (t *Table) followsFromEvents(k corner) bool {
+	sex, age := k.index%t.stride[0]/t.stride[1], k.index%t.stride[1]
+	return age == 0 && (sex == AllSexes || sex == Female || t.counts[k.index] == 0)
+}
+
+// HidesPopulation reports whether f hides the total or female population of a place at any month's end from the start
+// of m to its end. The events of that place must then be hidden too; HideUnknownSex covers one that hides only its males.
+func (f *Filter) HidesPopulation(m report.Months, place string) bool {
+	row, ok := f.rows[place]
+	return ok && f.hidesPopulation(m, row)
+}
+
+func (f *Filter) hidesPopulation(m report.Months, row int) bool {
+	return f.hidesAtAnyDate(m, f.stock, Cell{row}) || f.hidesAtAnyDate(m, f.stock, Cell{row, Female})
+}
+
+// hidesAtAnyDate reports whether c is hidden in the table of any month's end from the start of m to its end.
+func (f *Filter) hidesAtAnyDate(m report.Months, table func(population.Period) *Table, c Cell) bool {
+	for end := max(m.From-1, f.region.First); end <= f.elapsed(m).To; end++ {
+		if table(end).Hidden(c) {
+			return true
 		}
 	}
-	return true
+	return false
 }
+
+// personYears returns a table by place and sex that hides the denominators which a hidden population at the end of a
+// month enters: all persons for the crude rates, and the women aged 15 to 49 or of unknown age for fertility. A part
+// hides the region's too, because late and silent books have other weights there than in the population.
+func (f *Filter) personYears(end population.Period) *Table {
+	return f.table(tableKey{measure: "person-years", months: single(end)}, func() *Table {
+		t, stock := NewTable(1+len(f.parts), sexes), f.stock(end)
+		for c := range stock.Cells() {
+			first, _ := agesOf(c[2] - 1)
+			women := c[1] == Female && (15 <= first && first < 50 || first == indicator.UnknownAge)
+			if stock.Hidden(c) && (women || c == Cell{c[0]}) {
+				t.Hide(Cell{c[0], c[1]})
+				t.Hide(Cell{0, c[1]})
+			}
+		}
+		return t
+	})
+}
+
+// crudeRates lists the indicators whose denominator is the person-years of everybody.
+var crudeRates = map[string]bool{"birth_rate": true, "death_rate": true, "natural_increase": true, "net_migration": true, "marriage_rate": true}
+
+// roundedRate returns the rounded value of a crude rate, or a hidden figure if its last digit would locate the
+// denominator within MinCount person-years.
+func roundedRate(i indicator.Indicator, f indicator.Figure) indicator.Figure {
+	if !f.Known || f.Of/math.Pow10(i.Decimals) < MinCount*math.Abs(f.Value) {
+		return indicator.Figure{Hidden: true}
+	}
+	return valueOnly(i, f)
+}
+
+// minFemales is the fewest females of a place that gets a rounded sex ratio. The last digit then spans 100 males,
+// so that the ratios of several months do not locate the persons of unknown sex either.
+const minFemales = 100_000
 
 // roundedSexRatio returns the rounded value of a sex ratio whose males are hidden. It returns a hidden figure unless
 // that value would be the same with any number of persons of unknown sex up to MinCount.
 func roundedSexRatio(i indicator.Indicator, f indicator.Figure) indicator.Figure {
 	with := func(unknown int) float64 { return round(i, 100*float64(f.Count+f.Unknown-unknown)/f.Of) }
-	if !f.Known || with(0) != with(MinCount) {
+	if f.Of < minFemales || with(0) != with(MinCount) {
 		return indicator.Figure{Hidden: true}
 	}
 	return valueOnly(i, f)

@@ -2,6 +2,7 @@ package disclosure_test
 
 import (
 	"math"
+	"math/rand/v2"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -44,15 +45,37 @@ func TestUnknownSexHidesNoTotalAndNoFemales(t *testing.T) {
 	}
 }
 
+func TestUnknownAgesOfAnySexHideNoEvents(t *testing.T) {
+	for seed := range uint64(20) {
+		r, region := rand.New(rand.NewPCG(seed, 5)), province(seed, 6, 60)
+		for _, p := range region.Parts[:1+r.IntN(6)] {
+			for sex := range 3 {
+				n := []int32{0, 0, 1, 2, 3, 4, 6, 9}[r.IntN(8)]
+				for month := range p.Months {
+					p.Months[month].Persons[sex][indicator.UnknownAge] = n
+				}
+			}
+		}
+		region.Place = indicator.Merge(region.Parts[:6]...)
+		f := provinceFilter(region)
+		for _, p := range append(region.Parts[:6], region.Place) {
+			if f.HidesPopulation(year, p.Code) || shown(f, "birth_rate", p, year).Hidden {
+				t.Errorf("seed %d, place %q: got its population or birth rate hidden, want both shown", seed, p.Code)
+			}
+		}
+	}
+}
+
 // The males and the persons of unknown sex have a public sum, so a ratio that depends on how it splits would reveal both.
 func TestSexRatioIsTheSameForEverySmallCountOfUnknownSex(t *testing.T) {
 	known := 0
-	for seed := range uint64(30) {
+	for seed := range uint64(60) {
 		var first indicator.Figure
 		for unknown := 1; unknown <= disclosure.MinCount; unknown++ {
 			region := withUnknownSex(seed, 32, unknown)
 			end := &region.Parts[0].Months[11].Stock
-			end.Persons[population.Male][32] += int32(10 - unknown)
+			end.Persons[population.Male][32] += int32(90_000 - unknown)
+			end.Persons[population.Female][32] += 90_000
 			got := shown(provinceFilter(region), "sex_ratio", region.Parts[0], year)
 			want := indicator.Figure{Hidden: true}
 			if males, females := end.Of(population.Male, 0, 100), end.Of(population.Female, 0, 100); got.Known {
@@ -67,7 +90,7 @@ func TestSexRatioIsTheSameForEverySmallCountOfUnknownSex(t *testing.T) {
 			}
 		}
 	}
-	if known == 0 || known == 30*disclosure.MinCount {
+	if known == 0 || known == 60*disclosure.MinCount {
 		t.Errorf("got %d ratios, want some but not all", known)
 	}
 }

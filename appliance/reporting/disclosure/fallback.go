@@ -2,35 +2,34 @@ package disclosure
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 )
 
-// hideSwap protects a cell that has no box without the total of a place, such as that of one person of unknown
-// sex and age. It hides the cells that would change if persons of another cell belonged to c instead, and reports
+// swaps reports whether t is a table of the population by place, sex and age whose grand total is known.
+func (t *Table) swaps() bool { return t.signs == nil && t.bounds != nil }
+
+// hideSwap protects a cell of a population that has no acceptable box, such as that of one person of unknown sex and
+// age. It hides the cells that would change if persons of another cell belonged to c instead, and reports
 // whether it found such a cell.
 func (t *Table) hideSwap(c Cell) bool {
-	if t.signs != nil || t.bounds == nil {
+	if !t.swaps() {
 		return false
 	}
-	cells := t.Cells()
-	if t.swapsWithin(c[0]) {
-		cells = t.cellsOfRows(c[0], 1)
+	to := t.largestPart(c)
+	from, ok := t.donor(c, to, t.cellsOfRows(to[0], 1))
+	if !ok {
+		from, ok = t.donor(c, to, t.Cells())
 	}
-	var inside, outside []Cell
-	for other := range cells {
-		switch {
-		case !t.isInner(other):
-		case includes(c, other):
-			inside = append(inside, other)
-		case t.Count(other) >= MinCount:
-			outside = append(outside, other)
+	if !ok { // try the other sex
+		other := Cell{1: Female}
+		if to[1] == Female {
+			other[1] = Male
+		}
+		if from, ok = t.donor(c, other, t.Cells()); !ok {
+			return false
 		}
 	}
-	if outside == nil {
-		return false
-	}
-	to := slices.MaxFunc(inside, func(a, b Cell) int { return cmp.Compare(t.Count(a), t.Count(b)) })
-	from := outside[max(0, slices.IndexFunc(outside, func(o Cell) bool { return o[0] == to[0] }))]
 	for _, row := range []int{0, to[0], from[0]} {
 		for other := range t.cellsOfRows(row, 1) {
 			if includes(other, to) != includes(other, from) {
@@ -41,17 +40,41 @@ func (t *Table) hideSwap(c Cell) bool {
 	return true
 }
 
-// swapsWithin reports whether hideSwap can protect each small count of a row with persons of the same place.
-func (t *Table) swapsWithin(row int) bool {
-	if t.signs != nil || t.bounds == nil {
+// swapsWithinPlace reports whether hideSwap can protect c without hiding the total or female population of any place.
+func (t *Table) swapsWithinPlace(c Cell) bool {
+	if !t.swaps() {
 		return false
 	}
-	for c := range t.cellsOfRows(row, 1) {
-		if t.isInner(c) && t.Count(c) >= MinCount {
-			return true
+	to := t.largestPart(c)
+	_, ok := t.donor(c, to, t.cellsOfRows(to[0], 1))
+	return ok
+}
+
+// largestPart returns the largest of the inner cells that add up to c.
+func (t *Table) largestPart(c Cell) (largest Cell) {
+	if t.isInner(c) {
+		return c
+	}
+	cells, most := t.Cells(), -1
+	if c[0] > 0 {
+		cells = t.cellsOfRows(c[0], 1)
+	}
+	for part := range cells {
+		if t.isInner(part) && includes(c, part) && t.Count(part) > most {
+			largest, most = part, t.Count(part)
 		}
 	}
-	return false
+	return largest
+}
+
+// donor returns the first of cells that is an inner cell outside c, is not small, and is female if and only if to is.
+func (t *Table) donor(c, to Cell, cells iter.Seq[Cell]) (Cell, bool) {
+	for from := range cells {
+		if t.isInner(from) && !includes(c, from) && t.Count(from) >= MinCount && (from[1] == Female) == (to[1] == Female) {
+			return from, true
+		}
+	}
+	return Cell{}, false
 }
 
 // isInner reports whether c is no total.

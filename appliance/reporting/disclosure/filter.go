@@ -116,6 +116,12 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 		// Without a year before, there is no fall to hide.
 		return indicator.Figure{Hidden: i.Code != "sex_ratio_at_birth_fall" || f.reported(rows, report.Months{From: m.From - 12, To: m.To - 12})}
 	}
+	showsYears := func(sex int) bool {
+		return all(func(row int) bool { return !f.hidesAtAnyDate(m, f.personYears, Cell{row, sex}) })
+	}
+	if crudeRates[i.Code] && !showsYears(AllSexes) {
+		return roundedRate(i, figure)
+	}
 	showsRest := all(func(row int) bool { return f.showsRemainders(i, row, m) })
 	switch i.Code {
 	case "fertility": // all the digits of its value would give the births of each age group
@@ -123,7 +129,7 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 			figure.Value = round(i, exact)
 			figure.Low, figure.High = figure.Low/exact*figure.Value, figure.High/exact*figure.Value
 		}
-		if !all(func(row int) bool { return f.showsWomen(row, m) }) {
+		if !showsYears(Female) {
 			return valueOnly(i, figure)
 		}
 	case "any_method", "modern_method": // the remainder is only in Unknown

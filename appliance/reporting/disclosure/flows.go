@@ -60,8 +60,6 @@ func (f *Filter) shows(i indicator.Indicator, row int, m report.Months) bool {
 	case "sex_ratio_at_birth_fall":
 		ratio, _ := indicator.ByCode("sex_ratio_at_birth")
 		return f.shows(ratio, row, m) && f.shows(ratio, row, f.elapsed(report.Months{From: m.From - 12, To: m.To - 12}))
-	case "marriage_rate": // HideEventsOf covers the denominators of the other rates
-		return f.showsEvents(need{measure: "married"}, row, m) && f.showsPersonYears(row, m)
 	case "elderly_check":
 		return f.showsBands(row, m.To, ageRatios["elderly_share"]) && !f.shares(i, m).Hidden(Cell{row})
 	}
@@ -164,8 +162,10 @@ func (f *Filter) events(n need, m report.Months, split bool) *Table {
 				f.hideLikeOpenData(t, year.From.Year(), balanceTerms[term], term)
 			}
 			t.HideUnknownSex()
-			for end := max(year.From-1, f.region.First); end <= f.elapsed(year).To; end++ {
-				t.HideEventsOf(f.stock(end))
+			for row := range t.size[0] {
+				if f.hidesPopulation(year, row) {
+					t.HideRow(row)
+				}
 			}
 		case !split:
 			f.hideLikeOpenData(t, year.From.Year(), n.measure, 0)

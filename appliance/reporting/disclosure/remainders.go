@@ -51,19 +51,6 @@ func (f *Filter) showsRemainders(i indicator.Indicator, row int, m report.Months
 	return true
 }
 
-// showsWomen reports whether the counts behind the denominator of the fertility rate are shown: those of the
-// women aged 15 to 49 and of unknown age, in each month.
-func (f *Filter) showsWomen(row int, m report.Months) bool {
-	for end := max(m.From-1, f.region.First); end <= m.To; end++ {
-		for group := 15 / 5; group < AgeGroups; group++ {
-			if (group < 50/5 || group == AgeGroups-1) && f.stock(end).Hidden(Cell{row, Female, 1 + group}) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
 // unknownCouples returns a table that hides the region's unknown cases of a contraception rate if necessary. They
 // are the couples without a method in only some books.
 func (f *Filter) unknownCouples(i indicator.Indicator, end population.Period) *Table {

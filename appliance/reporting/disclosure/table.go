@@ -179,10 +179,8 @@ func (t *Table) Suppress() {
 // hideBox hides the cheapest box that has a corner at c, and reports whether there is one.
 func (t *Table) hideBox(c Cell) bool {
 	s := search{Table: t, from: c, least: math.MaxInt}
-	if t.swapsWithin(c[0]) { // a place whose total is hidden loses all its figures
-		s.accept = func(corners []corner, _, _ int) bool {
-			return !slices.ContainsFunc(corners, func(k corner) bool { return k.index%t.stride[0] == 0 })
-		}
+	if t.swapsWithinPlace(c) {
+		s.accept = func(corners []corner, _, _ int) bool { return !slices.ContainsFunc(corners, t.followsFromEvents) }
 	}
 	s.corners[0] = corner{t.index(c), 1}
 	s.extend(0, 1, 0, MinCount, min(MinCount, t.slack(t.index(c))))

@@ -24,6 +24,7 @@ func (f *Filter) HiddenTotals(year int) Totals {
 			continue
 		}
 		f.HidesMethod(m.To, 1, "")
+		f.personYears(m.To)
 		f.ages(m.To, 0)
 		f.ages(m.To, 1)
 		for _, i := range indicator.All {

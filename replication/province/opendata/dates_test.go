@@ -109,12 +109,13 @@ func (h history) region() *indicator.Region {
 
 // publish returns the counts that the file of a year hides.
 func (h history) publish(t *testing.T, r *indicator.Region, m report.Months) map[disclosure.Key]bool {
-	y := provinceYear{months: m, editions: disclosure.Editions(nil).Decide(r.Place, m.To)}
-	for _, p := range r.Parts {
+	y := provinceYear{months: m, editions: disclosure.Editions(nil).Decide(r.Place, m.To), hiddenPlaces: hiddenPlaces(r, m)}
+	for i, p := range r.Parts {
 		c := commune{unit: unit{code: p.Code}}
-		c.setBefore(&p.At(m.To).Stock)
-		c.stock, c.before = c.before, [ageGroups][3]int{}
-		c.setBefore(&p.At(m.From - 1).Stock)
+		for f := range h.parts(fact{unit: 1 + i}) {
+			f.month = m.To
+			c.stock[f.age-1][f.sex-1] = h.counts[f]
+		}
 		c.setEvents(p.Sum(m.From, m.To))
 		y.communes = append(y.communes, c)
 	}
@@ -232,7 +233,13 @@ func TestDatesTogetherRevealNoSmallCount(t *testing.T) {
 						}
 					}
 				}
-				if month == twoYears.From || unit == 0 {
+				if unit == 0 {
+					continue
+				}
+				if month == twoYears.From { // the books have no events in their first month
+					for flow := 1; flow < len(flows); flow++ {
+						read(fact{unit: unit, sex: sex, flow: flow}, one, true)
+					}
 					continue
 				}
 				if p := r.Parts[unit-1]; sex == 0 && api.Figure(marriageRate, marriageRate.Of(p.Sum(month, month)), one, p.Code).Of > 0 {

@@ -38,7 +38,7 @@ type unit struct {
 // commune holds a commune's counts for one year, by sex in the order of sexes.
 type commune struct {
 	unit
-	stock, before                 [ageGroups][3]int // at the end of this year and of the last
+	stock                         [ageGroups][3]int
 	flows                         [4][3]int
 	households, married, divorced int
 }
@@ -52,8 +52,7 @@ type measure struct {
 // measures returns the tables of a year, with their cells suppressed.
 func measures(y provinceYear) []measure {
 	units := 1 + len(y.communes)
-	stock := stockTable(y.communes, func(c *commune) *[ageGroups][3]int { return &c.stock })
-	flow := disclosure.NewTable(units, len(sexes), len(flows))
+	stock, flow := disclosure.NewTable(units, len(sexes), len(ages)), disclosure.NewTable(units, len(sexes), len(flows))
 	flow.SetBalance([]int{0, 1, -1, 1, -1})
 	all := []measure{
 		{stock, func(i int) (string, string) { return "population", ages[i] }},
@@ -63,41 +62,34 @@ func measures(y provinceYear) []measure {
 		all = append(all, measure{disclosure.NewTable(units), func(int) (string, string) { return name, "all" }})
 	}
 	for u, c := range y.communes {
-		for i, bySex := range c.flows {
-			for sex, n := range bySex {
-				flow.Add(disclosure.Cell{u + 1, sex + 1, i + 1}, n)
+		for sex := range 3 {
+			for i, n := range c.stock {
+				stock.Add(disclosure.Cell{u + 1, sex + 1, i + 1}, n[sex])
+			}
+			for i, n := range c.flows {
+				flow.Add(disclosure.Cell{u + 1, sex + 1, i + 1}, n[sex])
 			}
 		}
 		for i, n := range []int{c.households, c.married, c.divorced} {
 			all[2+i].Add(disclosure.Cell{u + 1}, n)
 		}
 	}
+	if !disclosure.Small(stock.Count(disclosure.Cell{})) { // December's edition shows it
+		stock.SetKnown(disclosure.Cell{})
+	}
+	stock.HideUnknownSex()
+	stock.Suppress()
 	flow.HideUnknownSex()
-	flow.HideEventsOf(stock)
-	flow.HideEventsOf(stockTable(y.communes, func(c *commune) *[ageGroups][3]int { return &c.before }))
+	for u := range units {
+		if y.hiddenPlaces[y.codeOf(u)] || stock.Hidden(disclosure.Cell{u}) || stock.Hidden(disclosure.Cell{u, disclosure.Female}) {
+			flow.HideRow(u)
+		}
+	}
 	y.editions.Restrict(flow, y.months, 0)
 	for _, m := range all[1:] {
 		m.Suppress()
 	}
 	return all
-}
-
-// stockTable returns the suppressed table of the population that persons gives for each commune.
-func stockTable(communes []commune, persons func(*commune) *[ageGroups][3]int) *disclosure.Table {
-	t := disclosure.NewTable(1+len(communes), len(sexes), len(ages))
-	for u := range communes {
-		for age, bySex := range persons(&communes[u]) {
-			for sex, n := range bySex {
-				t.Add(disclosure.Cell{u + 1, sex + 1, age + 1}, n)
-			}
-		}
-	}
-	if !disclosure.Small(t.Count(disclosure.Cell{})) { // December's edition shows it
-		t.SetKnown(disclosure.Cell{})
-	}
-	t.HideUnknownSex()
-	t.Suppress()
-	return t
 }
 
 // A file is one period's open data as CSV, with the number of its cells and of the suppressed ones.

@@ -78,12 +78,8 @@ func (n *Nation) provinceFilter(ctx context.Context, s submissions.Scope, r *ind
 		for _, m := range measures(y) {
 			for p := range m.Cells() {
 				what, age := m.label(p[2])
-				k := disclosure.Key{Measure: what, Sex: p[1], Age: slices.Index(ages, age)}
-				if p[0] > 0 {
-					k.Place = y.communes[p[0]-1].code
-				}
 				if m.Hidden(p) {
-					keys[k] = true
+					keys[disclosure.Key{Place: y.codeOf(p[0]), Measure: what, Sex: p[1], Age: slices.Index(ages, age)}] = true
 				}
 			}
 		}

@@ -177,6 +177,27 @@ type provinceYear struct {
 	editions disclosure.Editions // up to the end of months
 	cover    *report.Cover
 	open     int // communes that have a book and have not closed the period
+
+	hiddenPlaces map[string]bool // see hiddenPlaces
+}
+
+// codeOf returns the code of a row of the year's tables, which is empty for the province.
+func (y provinceYear) codeOf(row int) string {
+	if row == 0 {
+		return ""
+	}
+	return y.communes[row-1].code
+}
+
+// hiddenPlaces returns the codes of the places whose events of a year would reveal a hidden population.
+func hiddenPlaces(r *indicator.Region, year report.Months) map[string]bool {
+	f := disclosure.NewFilter(r, nil)
+	f.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
+	hidden := map[string]bool{"": f.HidesPopulation(year, "")}
+	for _, p := range r.Parts {
+		hidden[p.Code] = f.HidesPopulation(year, p.Code)
+	}
+	return hidden
 }
 
 // read returns an *i18n.Error if the period is not over, or if no commune has figures.
@@ -196,6 +217,9 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 	y.months, y.cover = m, sum.Cover
 	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
 		y.total, y.editions = s.Sum(m.From, m.To), stored.Decide(s.Place, m.To)
+		if m == report.YearOf(m.From) {
+			y.hiddenPlaces = hiddenPlaces(s.Region, m)
+		}
 		for _, l := range sum.Lines {
 			if l.First != 0 && !l.Closed {
 				y.open++
@@ -206,7 +230,6 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 			c := communeOf(l)
 			if place, ok := s.Find(l.Code); ok {
 				c.setEvents(place.Sum(m.From, m.To))
-				c.setBefore(&place.Counts(m.From-1, m.From-1).End)
 			}
 			y.communes = append(y.communes, c)
 		}
@@ -235,15 +258,6 @@ func (c *commune) setEvents(s *indicator.Sum) {
 		c.flows[i] = [3]int{n[population.Male], n[population.Female], n[population.SexUnknown]}
 	}
 	c.married, c.divorced = int(s.Events[indicator.Married]), int(s.Events[indicator.Divorced])
-}
-
-func (c *commune) setBefore(s *indicator.Stock) {
-	for i, sex := range []population.Sex{population.Male, population.Female, population.SexUnknown} {
-		for age, n := range s.Persons[sex][:indicator.UnknownAge] {
-			c.before[min(age/5, ageGroups-2)][i] += int(n)
-		}
-		c.before[ageGroups-1][i] = int(s.Persons[sex][indicator.UnknownAge])
-	}
 }
 
 // Publish builds and publishes a period's open data file. It fails if the period is already published or,
