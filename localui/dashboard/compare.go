@@ -36,7 +36,10 @@ func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Mo
 		return comparison{now: indicator.Figure{Hidden: true}, then: indicator.Figure{Hidden: true}}
 	}
 	all, allThen := v.of(i, p, v.months), v.of(i, p, wholeOther)
-	c.narrowed = c.now.Count != all.Count || c.now.Of != all.Of || c.then.Count != allThen.Count || c.then.Of != allThen.Of
+	differ := func(a, b indicator.Figure) bool {
+		return a.Count != b.Count || a.Of != b.Of || a.Hidden && a.Value != b.Value
+	}
+	c.narrowed = differ(c.now, all) || differ(c.then, allThen)
 	return c
 }
 

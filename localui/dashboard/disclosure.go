@@ -44,7 +44,7 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 		return v.rule.Figure(i, f, m, p.Code)
 	}
 	// A comparison covers some books and months. It is shown if it equals a sum of whole places.
-	if whole, _ := v.land.Find(p.Code); v.countOf(i, whole, m) == f.Count {
+	if whole, _ := v.land.Find(p.Code); v.countOf(i, whole, m) == f.Count && (p.NumBooks() == whole.NumBooks() || i.Of(v.sum(whole, m)).Of == f.Of) {
 		return v.rule.Figure(i, f, m, p.Code)
 	}
 	if !slices.ContainsFunc(v.land.Parts, func(part indicator.Place) bool { return len(part.Months) > 0 && !part.SharesBook(p) }) {
@@ -101,6 +101,11 @@ func (v *view) disclosedAges(end population.Period) chart.Ages {
 	return a
 }
 
+// hidesPopulation reports whether the population of the selected place at the end of a month is hidden.
+func (v *view) hidesPopulation(end population.Period) bool {
+	return v.rule != nil && v.of(named("population"), v.place, report.Months{From: end, To: end}).Hidden
+}
+
 // disclosedSeries returns those of the series whose forecast reveals no hidden count. The first years of
 // a forecast are close to today's persons of the matching ages.
 func (v *view) disclosedSeries(f forecast.Forecast, list ...series) []series {
@@ -109,6 +114,9 @@ func (v *view) disclosedSeries(f forecast.Forecast, list ...series) []series {
 	}
 	const schoolAge = 6
 	start := f.Years[0].End
+	if v.hidesPopulation(start) {
+		return nil
+	}
 	young := v.of(named("births"), v.place, report.YearOf(start)).Hidden
 	for age := range schoolAge {
 		young = young || v.rule.HidesAge(start, population.Male, age, v.place.Code) || v.rule.HidesAge(start, population.Female, age, v.place.Code)

@@ -1,8 +1,11 @@
 package dashboard
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 )
@@ -35,6 +38,54 @@ func TestYearbookShowsOnlySumsOfWholePlaces(t *testing.T) {
 		got := v.of(named("births"), r.Throughout(january-12, december), report.YearOf(december))
 		if got.Count != c.want || got.Hidden != (c.want == 0) {
 			t.Errorf("%s: got %d births and hidden %v, want %d and %v", c.name, got.Count, got.Hidden, c.want, c.want == 0)
+		}
+	}
+}
+
+// Commune A has a few persons and B is its cover. Moving some persons from B to A must change nothing that an agency sees.
+func TestDocumentsDoNotDependOnAHiddenPopulation(t *testing.T) {
+	pages := map[string]func(*view) *document{
+		Path: (*view).dashboard, chartPath: (*view).chartPage, tablePath: (*view).tablePage, rankingPath: (*view).scorecardPage,
+		MapPath: (*view).mapPage, ForecastPath: (*view).forecastPage, YearbookPath: (*view).yearbook,
+	}
+	for name, a := range map[string]testBook{
+		"complete": {}, "late": {opened: december - 1}, "silent": {last: january + 3}, "with a gap": {gaps: []population.Period{december - 2}},
+	} {
+		lines := func(path, query string, few int32) []string {
+			a, b := a, testBook{persons: 18000, before: 20, now: 30, deaths: 9}
+			a.change = func(_ population.Period, m *indicator.Month) {
+				m.Stock = indicator.Stock{}
+				m.Persons[population.Female][30], m.Events[indicator.Backlog] = few, few
+			}
+			b.change = func(per population.Period, m *indicator.Month) {
+				if per >= a.opened {
+					m.Persons[population.Female][30] -= few
+				}
+			}
+			d := showTo(t, true, path, query, pages[path], a, b, testBook{persons: 22000, before: 25, now: 28, deaths: 11})
+			list := append(d.Notes, fmt.Sprintf("%+v %+v", d.Tiles, d.Concerns))
+			for _, p := range d.Panels {
+				if !strings.Contains(query, "noi") && len(p.Heads) > 0 && p.Heads[0] == "Cuối tháng" {
+					continue // the province's forecast, whose rates leave out the months that a book has not reported
+				}
+				if p.Drawing != nil {
+					list = append(list, strings.SplitAfter(string(p.Drawing.SVG()), ">")...)
+				}
+				p.Drawing, p.Wide = nil, nil
+				list = append(list, fmt.Sprintf("%+v", p))
+			}
+			return list
+		}
+		for path := range pages {
+			for _, query := range []string{"", "noi=A", "noi=B", "ky=2026-11", "ky=2026-Q4&noi=B"} {
+				got, want := lines(path, query, 4), lines(path, query, 1)
+				for i := range max(len(got), len(want)) {
+					if g, w := got[min(i, len(got)-1)], want[min(i, len(want)-1)]; g != w {
+						t.Errorf("%s, %s?%s: got %s with 4 persons, want %s as with 1", name, path, query, g, w)
+						break
+					}
+				}
+			}
 		}
 	}
 }

@@ -69,6 +69,12 @@ func (b testBook) book() indicator.Book {
 // show builds a page for communes named A, B, C… The query's default period is 2026.
 func show(t *testing.T, path, query string, build func(*view) *document, books ...testBook) *document {
 	t.Helper()
+	return showTo(t, false, path, query, build, books...)
+}
+
+// showTo is like show, for a user of another agency if external is set.
+func showTo(t *testing.T, external bool, path, query string, build func(*view) *document, books ...testBook) *document {
+	t.Helper()
 	var parts []indicator.Place
 	for n, b := range books {
 		name := string(rune('A' + n))
@@ -87,7 +93,7 @@ func show(t *testing.T, path, query string, build func(*view) *document, books .
 		t.Fatal(err)
 	}
 	q, _ := url.ParseQuery(query)
-	d, err := (&view{Localizer: localui.Localizer{Locale: r.Locales["vi"], Lang: "vi"}, path: path, query: q}).build(land, build)
+	d, err := (&view{Localizer: localui.Localizer{Locale: r.Locales["vi"], Lang: "vi"}, path: path, query: q, external: external}).build(land, build)
 	if err != nil {
 		t.Fatal(err)
 	}

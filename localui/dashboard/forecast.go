@@ -82,7 +82,7 @@ func (v *view) fan(f forecast.Forecast) panel {
 		c.Times, c.Low, c.High = append(c.Times, end.Vi()), append(c.Low, plottable(ahead, float64(y.Low))), append(c.High, plottable(ahead, float64(y.High)))
 	}
 	for end := f.Years[0].End - 12*forecast.RateYears; end < f.Years[0].End; end += 12 {
-		if v.sameBooksSince(end, f.Years[0].End) {
+		if v.sameBooksSince(end, f.Years[0].End) && !v.hidesPopulation(end) {
 			add(end, forecast.Year{})
 		}
 	}

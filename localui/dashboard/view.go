@@ -111,11 +111,11 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	if err := v.readCoverage(); err != nil {
 		return nil, err
 	}
+	v.applyDisclosure()
 	notes, err := v.notes()
 	if err != nil {
 		return nil, err
 	}
-	v.applyDisclosure()
 	d := build(v)
 	if err := cmp.Or(v.err, v.rule.Err()); err != nil {
 		return nil, err
