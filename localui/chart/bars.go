@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"math"
 	"slices"
 
 	"github.com/paulmach/orb"
@@ -44,7 +45,7 @@ type Ages struct {
 }
 
 // Pyramid returns a population pyramid. It draws ages[0] as bars and the others as
-// outlines over them.
+// outlines over them. A count of NaN gets a cross instead of a bar, and interrupts an outline.
 func Pyramid(title string, sexes [2]string, groups []string, ages []Ages, number NumberFormatter) *Drawing {
 	const row, top, gap = 12.0, 18, 20
 	values := []float64{0}
@@ -66,15 +67,23 @@ func Pyramid(title string, sexes [2]string, groups []string, ages []Ages, number
 		}
 		keys[0] = key{ages[0].Name, pdf.Paint{Fill: [2]pdf.Colour{0x56B4E9, 0xE69F00}[sex]}}
 		for g, v := range ages[0].Sexes[sex] {
+			if math.IsNaN(v) {
+				d.labels = append(d.labels, label{x(0) + side*6, bottom - row*float64(g) - 2.5, 10, middle, "×"})
+				continue
+			}
 			d.box(keys[0].paint, x(0), bottom-row*float64(g+1)+.5, x(v)-x(0), row-1)
 		}
 		for i, a := range ages[1:] {
-			var stairs []orb.Point
-			for g, v := range a.Sexes[sex] {
-				stairs = append(stairs, orb.Point{x(v), bottom - row*float64(g)}, orb.Point{x(v), bottom - row*float64(g+1)})
-			}
 			keys[i+1] = key{a.Name, pdf.Paint{Stroke: Ink, Width: 1, Dash: 2 * float64(i)}}
-			d.path(keys[i+1].paint, stairs...)
+			var stairs []orb.Point
+			for g, v := range append(slices.Clip(a.Sexes[sex]), math.NaN()) {
+				if !math.IsNaN(v) {
+					stairs = append(stairs, orb.Point{x(v), bottom - row*float64(g)}, orb.Point{x(v), bottom - row*float64(g+1)})
+				} else if stairs != nil {
+					d.path(keys[i+1].paint, stairs...)
+					stairs = nil
+				}
+			}
 		}
 	}
 	d.legend(keys...)

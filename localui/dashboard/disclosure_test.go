@@ -89,3 +89,12 @@ func TestDocumentsDoNotDependOnAHiddenPopulation(t *testing.T) {
 		}
 	}
 }
+
+func TestPyramidMarksHiddenMales(t *testing.T) {
+	book := testBook{change: func(_ population.Period, m *indicator.Month) { m.Persons[population.SexUnknown][70] = 8 }}
+	d := showTo(t, true, Path, "", func(v *view) *document { return &document{Panels: []panel{v.pyramid()}} }, book)
+	svg := string(d.Panels[0].Drawing.SVG())
+	if got := strings.Count(svg, ">"+hiddenMark+"<"); got != 1 || strings.Contains(svg, "NaN") {
+		t.Errorf("got %d crosses in %s, want 1 and no NaN", got, svg)
+	}
+}

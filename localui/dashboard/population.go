@@ -62,7 +62,7 @@ func (v *view) ages(title string, ages []chart.Ages) panel {
 		for _, a := range ages {
 			for _, counts := range a.Sexes {
 				if row = append(row, v.cell(counts[g], 0)); math.IsNaN(counts[g]) {
-					row[len(row)-1], counts[g] = cell{Text: hiddenMark}, 0
+					row[len(row)-1] = cell{Text: hiddenMark}
 				}
 			}
 		}
