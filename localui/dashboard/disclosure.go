@@ -44,7 +44,7 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 		return v.rule.Figure(i, f, m, p.Code)
 	}
 	// A comparison covers some books and months. It is shown if it equals a sum of whole places.
-	if whole, _ := v.land.Find(p.Code); v.countOf(i, whole, m) == f.Count && (p.NumBooks() == whole.NumBooks() || i.Of(v.sum(whole, m)).Of == f.Of) {
+	if whole, _ := v.land.Find(p.Code); v.countOf(i, whole, m) == f.Count && i.Of(v.sum(whole, m)).Of == f.Of {
 		return v.rule.Figure(i, f, m, p.Code)
 	}
 	if !slices.ContainsFunc(v.land.Parts, func(part indicator.Place) bool { return len(part.Months) > 0 && !part.SharesBook(p) }) {
@@ -121,7 +121,8 @@ func (v *view) disclosedSeries(f forecast.Forecast, list ...series) []series {
 	for age := range schoolAge {
 		young = young || v.rule.HidesAge(start, population.Male, age, v.place.Code) || v.rule.HidesAge(start, population.Female, age, v.place.Code)
 	}
-	old := v.rule.HidesAgeGroup(start, disclosure.AllSexes, disclosure.AgeGroups-2, v.place.Code)
+	hidesOld := func(sex int) bool { return v.rule.HidesAgeGroup(start, sex, disclosure.AgeGroups-2, v.place.Code) }
+	old := hidesOld(disclosure.AllSexes) || hidesOld(disclosure.UnknownSex) // a forecast has only males and females
 	return slices.DeleteFunc(slices.Clone(list), func(n series) bool {
 		return n.key == firstGrade.key && young || n.key == oldest.key && old ||
 			n.key != screening.key && slices.ContainsFunc(f.Years, func(y forecast.Year) bool { return disclosure.Small(n.of(y)) })

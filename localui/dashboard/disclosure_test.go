@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,6 +45,7 @@ func TestYearbookShowsOnlySumsOfWholePlaces(t *testing.T) {
 
 // Commune A has a few persons and B is its cover. Moving some persons from B to A must change nothing that an agency sees.
 func TestDocumentsDoNotDependOnAHiddenPopulation(t *testing.T) {
+	lastDigits := regexp.MustCompile(`(\.\d{8})\d+`) // they depend on the order of a sum
 	pages := map[string]func(*view) *document{
 		Path: (*view).dashboard, chartPath: (*view).chartPage, tablePath: (*view).tablePage, rankingPath: (*view).scorecardPage,
 		MapPath: (*view).mapPage, ForecastPath: (*view).forecastPage, YearbookPath: (*view).yearbook,
@@ -72,7 +74,7 @@ func TestDocumentsDoNotDependOnAHiddenPopulation(t *testing.T) {
 					list = append(list, strings.SplitAfter(string(p.Drawing.SVG()), ">")...)
 				}
 				p.Drawing, p.Wide = nil, nil
-				list = append(list, fmt.Sprintf("%+v", p))
+				list = append(list, lastDigits.ReplaceAllString(fmt.Sprintf("%+v", p), "$1"))
 			}
 			return list
 		}
@@ -96,5 +98,21 @@ func TestPyramidMarksHiddenMales(t *testing.T) {
 	svg := string(d.Panels[0].Drawing.SVG())
 	if got := strings.Count(svg, ">"+hiddenMark+"<"); got != 1 || strings.Contains(svg, "NaN") {
 		t.Errorf("got %d crosses in %s, want 1 and no NaN", got, svg)
+	}
+}
+
+// The forecast counts the males and females of 80 and over, and the API counts everybody of that age.
+func TestForecastRevealsNoOldPersonsOfUnknownSex(t *testing.T) {
+	for unknown, want := range []bool{true, false} {
+		book := testBook{before: 20, now: 20, change: func(_ population.Period, m *indicator.Month) {
+			m.Persons[population.Male][82], m.Persons[population.SexUnknown][82] = 500, int32(unknown)
+			for age := range 30 {
+				m.Persons[population.Male][age], m.Persons[population.Female][age] = 100, 100
+			}
+		}}
+		text := strings.Join(showTo(t, true, ForecastPath, "", (*view).forecastPage, book).Panels[0].Sentences, " ")
+		if got := strings.Contains(text, " 500 "); got != want {
+			t.Errorf("%d of unknown sex: got %q, want the 500 in it: %t", unknown, text, want)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package disclosure
 
 import (
 	"math"
+	"slices"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
@@ -24,10 +25,14 @@ func (t *Table) HideUnknownSex() {
 	}
 }
 
-// HideRow hides all counts of a place.
-func (t *Table) HideRow(row int) {
+// HideEvents hides all counts of a place in a table of the population balance. It also hides the moves of the region,
+// whose growth less its events would give the persons that a new book has registered.
+func (t *Table) HideEvents(row int) {
 	for c := range t.cellsOfRows(row, 1) {
-		t.Hide(c)
+		if t.Hide(c); c[balanceAxis] >= arrivalsTerm {
+			c[0] = 0
+			t.Hide(c)
+		}
 	}
 }
 
@@ -46,34 +51,59 @@ func (f *Filter) HidesPopulation(m report.Months, place string) bool {
 }
 
 func (f *Filter) hidesPopulation(m report.Months, row int) bool {
-	return f.hidesAtAnyDate(m, f.stock, Cell{row}) || f.hidesAtAnyDate(m, f.stock, Cell{row, Female})
-}
-
-// hidesAtAnyDate reports whether c is hidden in the table of any month's end from the start of m to its end.
-func (f *Filter) hidesAtAnyDate(m report.Months, table func(population.Period) *Table, c Cell) bool {
 	for end := max(m.From-1, f.region.First); end <= f.elapsed(m).To; end++ {
-		if table(end).Hidden(c) {
+		if t := f.ownStock(end); t.Hidden(Cell{row}) || t.Hidden(Cell{row, Female}) {
 			return true
 		}
 	}
 	return false
 }
 
-// personYears returns a table by place and sex that hides the denominators which a hidden population at the end of a
-// month enters: all persons for the crude rates, and the women aged 15 to 49 or of unknown age for fertility. A part
-// hides the region's too, because late and silent books have other weights there than in the population.
-func (f *Filter) personYears(end population.Period) *Table {
-	return f.table(tableKey{measure: "person-years", months: single(end)}, func() *Table {
-		t, stock := NewTable(1+len(f.parts), sexes), f.stock(end)
-		for c := range stock.Cells() {
-			first, _ := agesOf(c[2] - 1)
-			women := c[1] == Female && (15 <= first && first < 50 || first == indicator.UnknownAge)
-			if stock.Hidden(c) && (women || c == Cell{c[0]}) {
-				t.Hide(Cell{c[0], c[1]})
-				t.Hide(Cell{0, c[1]})
+// showsPersonYears reports whether the denominator of a rate is shown for a row and the months m. sex is AllSexes for
+// a crude rate, and Female for fertility.
+func (f *Filter) showsPersonYears(row, sex int, m report.Months) bool {
+	for month := m.From; month <= m.To; month++ {
+		if f.personYears(month).Hidden(Cell{row, sex}) {
+			return false
+		}
+	}
+	return true
+}
+
+// personYears returns a table by place and sex that hides the denominators of a month that depend on a hidden population.
+func (f *Filter) personYears(month population.Period) *Table {
+	return f.table(tableKey{measure: "person-years", months: single(month)}, func() *Table {
+		t := NewTable(1+len(f.parts), sexes)
+		for end := max(month-1, f.region.First); end <= month; end++ {
+			stock := f.stock(end)
+			for c := range stock.Cells() {
+				if !stock.Hidden(c) || !inDenominator(c) {
+					continue
+				}
+				if t.Hide(Cell{c[0], c[1]}); c[0] > 0 && hasOwnWeight(f.parts[c[0]-1], month) {
+					t.Hide(Cell{0, c[1]})
+				}
 			}
 		}
 		return t
+	})
+}
+
+// inDenominator reports whether a cell of a population enters the denominator of a rate. Fertility counts the women
+// aged 15 to 49, and distributes those of unknown age over all females.
+func inDenominator(c Cell) bool {
+	if c[2] == 0 {
+		return c[1] == AllSexes || c[1] == Female
+	}
+	first, _ := agesOf(c[2] - 1)
+	return c[1] == Female && (15 <= first && first < 50 || first == indicator.UnknownAge)
+}
+
+// hasOwnWeight reports whether a book of p opens in a month or has not reported it. Its persons then have another weight
+// in the region's person-years than in its population, and the two together would give their number.
+func hasOwnWeight(p indicator.Place, month population.Period) bool {
+	return p.First == month || slices.ContainsFunc(p.Books, func(b indicator.Book) bool {
+		return (b.Span.First() == month || !b.Span.Contains(month)) && b.At(month-1).Total()+b.At(month).Total() > 0
 	})
 }
 

@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 )
 
 // withUnknownSex returns a province of large communes that have the given numbers of persons of unknown sex and one age.
@@ -62,6 +64,45 @@ func TestUnknownAgesOfAnySexHideNoEvents(t *testing.T) {
 			if f.HidesPopulation(year, p.Code) || shown(f, "birth_rate", p, year).Hidden {
 				t.Errorf("seed %d, place %q: got its population or birth rate hidden, want both shown", seed, p.Code)
 			}
+		}
+	}
+}
+
+// A silent book is in the province's population but not in its person-years.
+func TestProvinceHidesItsDenominatorsOnlyForABookThatIsNotInThem(t *testing.T) {
+	for _, c := range []struct {
+		last   population.Period
+		age    int // of the book's only persons, two women
+		hidden bool
+	}{{year.To, 60, false}, {year.To, 30, false}, {year.From + 3, 60, true}, {year.From + 3, 30, true}} {
+		region := province(3, 4, 60)
+		p := &region.Parts[0]
+		for month := range p.Months {
+			region.Parts[1].Months[month].Mothers[6] = region.Parts[1].Months[month].Events[indicator.Births]
+			p.Months[month] = indicator.Month{}
+			p.Months[month].Persons[population.Female][c.age] = 2
+		}
+		*p = indicator.NewPlace(p.Code, "", p.Today, indicator.Book{Series: p.Series, Span: coverage.Span{Opened: year.From.First(), Last: c.last, Today: p.Today}})
+		region.Place = indicator.Merge(region.Parts[:4]...)
+		for _, code := range []string{"birth_rate", "fertility"} {
+			i, _ := indicator.ByCode(code)
+			got := shown(provinceFilter(region), code, region.Place, report.QuarterOf(year.To))
+			if got.Hidden != c.hidden || (got.Of == 0) != c.hidden || i.Comparable(got) != got.Known {
+				t.Errorf("%+v, %s: got %+v, want the denominator hidden: %t, and a known value ranked", c, code, got, c.hidden)
+			}
+		}
+	}
+}
+
+// Release 0.3.0 hid the totals of a commune and its province to cover two persons of unknown sex.
+func TestOldFileHidesNoMoreEvents(t *testing.T) {
+	region := withUnknownSex(1, 32, 2, 0, 0)
+	f := disclosure.NewFilter(region, func(int) (map[disclosure.Key]bool, error) {
+		return map[disclosure.Key]bool{{Measure: "population"}: true, {Place: "1", Measure: "population"}: true}, nil
+	})
+	for _, code := range []string{"", "1"} {
+		if !f.HidesAgeGroup(year.To, disclosure.AllSexes, -1, code) || f.HidesEvents("births", disclosure.AllSexes, year, code) {
+			t.Errorf("place %q: got its population shown or its births hidden, want the opposite", code)
 		}
 	}
 }

@@ -116,10 +116,7 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 		// Without a year before, there is no fall to hide.
 		return indicator.Figure{Hidden: i.Code != "sex_ratio_at_birth_fall" || f.reported(rows, report.Months{From: m.From - 12, To: m.To - 12})}
 	}
-	showsYears := func(sex int) bool {
-		return all(func(row int) bool { return !f.hidesAtAnyDate(m, f.personYears, Cell{row, sex}) })
-	}
-	if crudeRates[i.Code] && !showsYears(AllSexes) {
+	if crudeRates[i.Code] && !all(func(row int) bool { return f.showsPersonYears(row, AllSexes, m) }) {
 		return roundedRate(i, figure)
 	}
 	showsRest := all(func(row int) bool { return f.showsRemainders(i, row, m) })
@@ -129,7 +126,7 @@ func (f *Filter) Figure(i indicator.Indicator, figure indicator.Figure, m report
 			figure.Value = round(i, exact)
 			figure.Low, figure.High = figure.Low/exact*figure.Value, figure.High/exact*figure.Value
 		}
-		if !showsYears(Female) {
+		if !all(func(row int) bool { return f.showsPersonYears(row, Female, m) }) {
 			return valueOnly(i, figure)
 		}
 	case "any_method", "modern_method": // the remainder is only in Unknown

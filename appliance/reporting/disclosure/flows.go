@@ -164,7 +164,7 @@ func (f *Filter) events(n need, m report.Months, split bool) *Table {
 			t.HideUnknownSex()
 			for row := range t.size[0] {
 				if f.hidesPopulation(year, row) {
-					t.HideRow(row)
+					t.HideEvents(row)
 				}
 			}
 		case !split:

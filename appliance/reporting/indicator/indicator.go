@@ -33,7 +33,7 @@ func (i Indicator) Of(s *Sum) Figure {
 // Comparable reports whether f, a value of i, can be ranked with other places. A number of events
 // cannot if it covers only a part of the period.
 func (i Indicator) Comparable(f Figure) bool {
-	return f.Known && (!f.Partial || f.Of > 0 || i.Code == "population")
+	return f.Known && (!f.Partial || f.Of > 0 || f.Hidden || i.Code == "population") // only a rate is both known and hidden
 }
 
 // ByCode returns the indicator with the given code.

@@ -28,6 +28,7 @@ type fact struct {
 type history struct {
 	communes int
 	counts   map[fact]int
+	opened   population.Period // the first month of the first commune's book
 }
 
 var (
@@ -37,9 +38,12 @@ var (
 )
 
 // randomHistory returns communes whose populations change only by their events. In some, persons of unknown sex
-// come and go. If sparse is set, the first commune starts with very few persons.
+// come and go. If sparse is set, the first commune starts with very few persons, and may start late.
 func randomHistory(seed uint64, communes int, sparse bool) history {
-	r, h := rand.New(rand.NewPCG(seed, 4)), history{communes, make(map[fact]int)}
+	r, h := rand.New(rand.NewPCG(seed, 4)), history{communes, make(map[fact]int), twoYears.From}
+	if sparse && r.IntN(2) == 0 {
+		h.opened += population.Period(1 + seed%20)
+	}
 	for unit := 1; unit <= communes; unit++ {
 		for sex := disclosure.Male; sex <= disclosure.UnknownSex; sex++ {
 			persons, quiet := make(map[int]int), twoYears.From // by age
@@ -54,8 +58,8 @@ func randomHistory(seed uint64, communes int, sparse bool) history {
 			default:
 				persons[1], persons[5], persons[7] = 400+r.IntN(20), 400+r.IntN(20), 400+r.IntN(20)
 			}
-			for month := twoYears.From; month <= twoYears.To; month++ {
-				for flow := 1; flow < len(flows) && month > quiet; flow++ {
+			for month := h.first(unit); month <= twoYears.To; month++ {
+				for flow := 1; flow < len(flows) && month > max(quiet, h.first(unit)); flow++ {
 					n, age := size(), 1
 					if flow > 1 {
 						age = usedAges[r.IntN(3)]
@@ -75,6 +79,14 @@ func randomHistory(seed uint64, communes int, sparse bool) history {
 	return h
 }
 
+// first returns the first month of a commune's book, which has no events.
+func (h history) first(unit int) population.Period {
+	if unit == 1 {
+		return h.opened
+	}
+	return twoYears.From
+}
+
 // codeOf returns the code of a unit, which is empty for the province.
 func codeOf(unit int) string { return strings.TrimPrefix(fmt.Sprint(unit), "0") }
 
@@ -82,11 +94,11 @@ func codeOf(unit int) string { return strings.TrimPrefix(fmt.Sprint(unit), "0") 
 func (h history) region() *indicator.Region {
 	r := new(indicator.Region)
 	for unit := 1; unit <= h.communes; unit++ {
-		s := indicator.Series{First: twoYears.From, Months: make([]indicator.Month, 24)}
+		s := indicator.Series{First: h.first(unit), Months: make([]indicator.Month, twoYears.To+1-h.first(unit))}
 		r.Parts = append(r.Parts, indicator.Place{Code: codeOf(unit), Today: (twoYears.To + 1).First(), Series: s})
 	}
 	for f, n := range h.counts {
-		m, n := &r.Parts[f.unit-1].Months[f.month-twoYears.From], int32(n)
+		m, n := &r.Parts[f.unit-1].Months[f.month-h.first(f.unit)], int32(n)
 		sex := []population.Sex{1: population.Male, 2: population.Female, 3: population.SexUnknown}[f.sex]
 		switch m.Events[indicator.Married] = 10; {
 		case f.age == ageGroups:
@@ -236,7 +248,7 @@ func TestDatesTogetherRevealNoSmallCount(t *testing.T) {
 				if unit == 0 {
 					continue
 				}
-				if month == twoYears.From { // the books have no events in their first month
+				if month <= h.first(unit) {
 					for flow := 1; flow < len(flows); flow++ {
 						read(fact{unit: unit, sex: sex, flow: flow}, one, true)
 					}

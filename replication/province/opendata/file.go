@@ -82,7 +82,7 @@ func measures(y provinceYear) []measure {
 	flow.HideUnknownSex()
 	for u := range units {
 		if y.hiddenPlaces[y.codeOf(u)] || stock.Hidden(disclosure.Cell{u}) || stock.Hidden(disclosure.Cell{u, disclosure.Female}) {
-			flow.HideRow(u)
+			flow.HideEvents(u)
 		}
 	}
 	y.editions.Restrict(flow, y.months, 0)
