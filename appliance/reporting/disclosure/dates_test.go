@@ -61,7 +61,7 @@ func TestUnknownAgesOfAnySexHideNoEvents(t *testing.T) {
 		region.Place = indicator.Merge(region.Parts[:6]...)
 		f := provinceFilter(region)
 		for _, p := range append(region.Parts[:6], region.Place) {
-			if f.HidesPopulation(year, p.Code) || shown(f, "birth_rate", p, year).Hidden {
+			if f.HidesPopulation(year, disclosure.AllSexes, p.Code) || f.HidesPopulation(year, disclosure.Female, p.Code) || shown(f, "birth_rate", p, year).Hidden {
 				t.Errorf("seed %d, place %q: got its population or birth rate hidden, want both shown", seed, p.Code)
 			}
 		}
@@ -94,15 +94,24 @@ func TestProvinceHidesItsDenominatorsOnlyForABookThatIsNotInThem(t *testing.T) {
 	}
 }
 
-// Release 0.3.0 hid the totals of a commune and its province to cover two persons of unknown sex.
-func TestOldFileHidesNoMoreEvents(t *testing.T) {
-	region := withUnknownSex(1, 32, 2, 0, 0)
-	f := disclosure.NewFilter(region, func(int) (map[disclosure.Key]bool, error) {
-		return map[disclosure.Key]bool{{Measure: "population"}: true, {Place: "1", Measure: "population"}: true}, nil
-	})
-	for _, code := range []string{"", "1"} {
-		if !f.HidesAgeGroup(year.To, disclosure.AllSexes, -1, code) || f.HidesEvents("births", disclosure.AllSexes, year, code) {
-			t.Errorf("place %q: got its population shown or its births hidden, want the opposite", code)
+// A published file may have another cover than today's counts would get. Those of release 0.3.0 also use the province.
+func TestPublishedCoverHidesItsEvents(t *testing.T) {
+	quarter := report.QuarterOf(year.From)
+	for _, sex := range []int{disclosure.AllSexes, disclosure.Female} {
+		f := disclosure.NewFilter(province(1, 3, 60), func(int) (map[disclosure.Key]bool, error) {
+			return map[disclosure.Key]bool{{Measure: "population", Sex: sex}: true, {Place: "1", Measure: "population", Sex: sex}: true}, nil
+		})
+		for _, c := range []struct {
+			place, measure string
+			sex            int
+			want           bool
+		}{
+			{"1", "births", sex, true}, {"1", "births", disclosure.AllSexes, sex == disclosure.AllSexes},
+			{"", "arrivals", sex, true}, {"", "births", sex, false}, {"2", "arrivals", sex, false},
+		} {
+			if got := f.HidesEvents(c.measure, c.sex, quarter, c.place); got != c.want {
+				t.Errorf("population of sex %d hidden, %+v: got hidden %t, want %t", sex, c, got, c.want)
+			}
 		}
 	}
 }

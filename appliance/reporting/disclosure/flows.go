@@ -162,11 +162,7 @@ func (f *Filter) events(n need, m report.Months, split bool) *Table {
 				f.hideLikeOpenData(t, year.From.Year(), balanceTerms[term], term)
 			}
 			t.HideUnknownSex()
-			for row := range t.size[0] {
-				if f.hidesPopulation(year, row) {
-					t.HideEvents(row)
-				}
-			}
+			t.HideEvents(func(row, sex int) bool { return f.hidesPopulation(year, sex, row) })
 		case !split:
 			f.hideLikeOpenData(t, year.From.Year(), n.measure, 0)
 		case m == year:

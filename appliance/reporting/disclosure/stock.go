@@ -27,37 +27,24 @@ func single(p population.Period) report.Months { return report.Months{From: p, T
 // stock returns the population at the end of a month by place, sex and age group.
 func (f *Filter) stock(end population.Period) *Table {
 	return f.table(tableKey{measure: "population", months: single(end)}, func() *Table {
-		t := f.countStock(end)
+		t := NewTable(1+len(f.parts), sexes, 1+AgeGroups)
+		for i, s := range f.sumsOf(single(end)) {
+			for sex, column := range sexColumns {
+				for group := range AgeGroups {
+					first, last := agesOf(group)
+					t.Add(Cell{1 + i, column, 1 + group}, s.End.Of(population.Sex(sex), first, last))
+				}
+			}
+		}
+		if (f.stored != nil || f.inner != nil) && !Small(t.Count(Cell{})) {
+			t.SetKnown(Cell{})
+		}
 		if end.Month() == 12 {
 			f.hideLikeOpenData(t, end.Year(), "population", 0)
 		}
+		t.HideUnknownSex()
 		return t
 	})
-}
-
-// ownStock is like stock, but ignores the open data. Files of release 0.3.0 hide totals that need no hiding.
-func (f *Filter) ownStock(end population.Period) *Table {
-	if end.Month() != 12 || f.openData == nil {
-		return f.stock(end)
-	}
-	return f.table(tableKey{measure: "own population", months: single(end)}, func() *Table { return f.countStock(end) })
-}
-
-func (f *Filter) countStock(end population.Period) *Table {
-	t := NewTable(1+len(f.parts), sexes, 1+AgeGroups)
-	for i, s := range f.sumsOf(single(end)) {
-		for sex, column := range sexColumns {
-			for group := range AgeGroups {
-				first, last := agesOf(group)
-				t.Add(Cell{1 + i, column, 1 + group}, s.End.Of(population.Sex(sex), first, last))
-			}
-		}
-	}
-	if (f.stored != nil || f.inner != nil) && !Small(t.Count(Cell{})) {
-		t.SetKnown(Cell{})
-	}
-	t.HideUnknownSex()
-	return t
 }
 
 // ages returns the population of one age group by place, sex and single age.

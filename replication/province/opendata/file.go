@@ -80,11 +80,9 @@ func measures(y provinceYear) []measure {
 	stock.HideUnknownSex()
 	stock.Suppress()
 	flow.HideUnknownSex()
-	for u := range units {
-		if y.hiddenPlaces[y.codeOf(u)] || stock.Hidden(disclosure.Cell{u}) || stock.Hidden(disclosure.Cell{u, disclosure.Female}) {
-			flow.HideEvents(u)
-		}
-	}
+	flow.HideEvents(func(row, sex int) bool {
+		return stock.Hidden(disclosure.Cell{row, sex}) || y.hiddenTotals[disclosure.Key{Place: y.codeOf(row), Sex: sex}]
+	})
 	y.editions.Restrict(flow, y.months, 0)
 	for _, m := range all[1:] {
 		m.Suppress()

@@ -178,7 +178,7 @@ type provinceYear struct {
 	cover    *report.Cover
 	open     int // communes that have a book and have not closed the period
 
-	hiddenPlaces map[string]bool // see hiddenPlaces
+	hiddenTotals map[disclosure.Key]bool // see the function hiddenTotals
 }
 
 // codeOf returns the code of a row of the year's tables, which is empty for the province.
@@ -189,13 +189,16 @@ func (y provinceYear) codeOf(row int) string {
 	return y.communes[row-1].code
 }
 
-// hiddenPlaces returns the codes of the places whose events of a year would reveal a hidden population.
-func hiddenPlaces(r *indicator.Region, year report.Months) map[string]bool {
+// hiddenTotals returns the places and sexes whose population the API hides at any date of a year.
+func hiddenTotals(r *indicator.Region, year report.Months) map[disclosure.Key]bool {
 	f := disclosure.NewFilter(r, nil)
 	f.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
-	hidden := map[string]bool{"": f.HidesPopulation(year, "")}
-	for _, p := range r.Parts {
-		hidden[p.Code] = f.HidesPopulation(year, p.Code)
+	hidden := make(map[disclosure.Key]bool)
+	for _, sex := range []int{disclosure.AllSexes, disclosure.Female} {
+		hidden[disclosure.Key{Sex: sex}] = f.HidesPopulation(year, sex, "")
+		for _, p := range r.Parts {
+			hidden[disclosure.Key{Place: p.Code, Sex: sex}] = f.HidesPopulation(year, sex, p.Code)
+		}
 	}
 	return hidden
 }
@@ -218,7 +221,7 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
 		y.total, y.editions = s.Sum(m.From, m.To), stored.Decide(s.Place, m.To)
 		if m == report.YearOf(m.From) {
-			y.hiddenPlaces = hiddenPlaces(s.Region, m)
+			y.hiddenTotals = hiddenTotals(s.Region, m)
 		}
 		for _, l := range sum.Lines {
 			if l.First != 0 && !l.Closed {
