@@ -2,10 +2,12 @@ package sharesite_test
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -109,4 +111,30 @@ func TestIncompleteYearAcceptsNoDecember(t *testing.T) {
 	}
 	_, err = opendata.Publish(t.Context(), office, "lan", period(t, "2025-11"), true)
 	must(t, err)
+}
+
+// This year's population less its events would be the population that last year's file hides.
+func TestYearHidesTheEventsOfLastYearsCover(t *testing.T) {
+	p := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 2, Persons: 3000, Months: 12, Today: population.Date{Year: 2026, Month: 1, Day: 10}})
+	office := agency.Service{Hub: p.Hub, Now: p.Now}
+	births := func() (code, status string) {
+		_, file, err := opendata.Preview(t.Context(), office, opendata.Year(2025))
+		must(t, err)
+		rows, err := csv.NewReader(bytes.NewReader(file)).ReadAll()
+		must(t, err)
+		row := rows[slices.IndexFunc(rows, func(row []string) bool { return row[1] == "commune" && row[5] == "births" })]
+		return row[2], row[9]
+	}
+	code, status := births()
+	if status != "exact" {
+		t.Fatalf("got the status %q before 2024 is published, want exact", status)
+	}
+	var last bytes.Buffer
+	z := gzip.NewWriter(&last)
+	fmt.Fprintf(z, "2024,commune,%s,Xã,true,population,all,all,,hidden\n", code)
+	must(t, z.Close())
+	must(t, docstore.Write(t.Context(), p.Hub, docstore.Collection[[]byte]("open-data-gzip").Set("2024", last.Bytes())))
+	if _, status := births(); status != "hidden" {
+		t.Errorf("got the status %q, want hidden", status)
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 )
@@ -25,22 +26,27 @@ import (
 func NewFilter(ctx context.Context, o agency.Service, r *indicator.Region, day population.Date) *disclosure.Filter {
 	f := disclosure.NewFilter(r, func(year int) (map[disclosure.Key]bool, error) {
 		keys, successors, err := HiddenKeys(ctx, o, year, day)
-		moved := make(map[disclosure.Key]bool)
-		for k := range keys {
-			if k.Place == "" {
-				moved[k] = true
-			}
-			for _, k.Place = range successors[k.Place] {
-				moved[k] = true
-			}
-		}
-		return moved, err
+		return inNewBorders(keys, successors), err
 	})
 	f.SetEditions(func(year int) (disclosure.Editions, error) {
 		d, err := decisions.Read(o.Hub, strconv.Itoa(year))
 		return d.Value, err
 	})
 	return f
+}
+
+// inNewBorders returns keys with each commune replaced by its successors.
+func inNewBorders(keys map[disclosure.Key]bool, successors map[string][]string) map[disclosure.Key]bool {
+	moved := make(map[disclosure.Key]bool)
+	for k := range keys {
+		if k.Place == "" {
+			moved[k] = true
+		}
+		for _, k.Place = range successors[k.Place] {
+			moved[k] = true
+		}
+	}
+	return moved
 }
 
 // HiddenKeys returns the counts that the open data of a year hide, or would hide if the year were published
@@ -56,6 +62,38 @@ func HiddenKeys(ctx context.Context, o agency.Service, year int, day population.
 		return nil, nil, err
 	}
 	return keys, successors, nil
+}
+
+// hiddenTotals returns the places and sexes whose population the API hides at any date of a year.
+func hiddenTotals(r *indicator.Region, year report.Months) map[disclosure.Key]bool {
+	f := disclosure.NewFilter(r, nil)
+	f.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
+	hidden := make(map[disclosure.Key]bool)
+	for _, sex := range []int{disclosure.AllSexes, disclosure.Female} {
+		hidden[disclosure.Key{Sex: sex}] = f.HidesPopulation(year, sex, "")
+		for _, p := range r.Parts {
+			hidden[disclosure.Key{Place: p.Code, Sex: sex}] = f.HidesPopulation(year, sex, p.Code)
+		}
+	}
+	return hidden
+}
+
+// hideLikeLastYear adds to y.hiddenTotals the populations that the published file of the year before hides. Today's
+// counts may choose other covers than that file did.
+func (y provinceYear) hideLikeLastYear(o agency.Service) error {
+	december := y.months.From - 1
+	file, err := published(o.Hub, december.Year())
+	if file == nil || err != nil {
+		return err
+	}
+	keys, err1 := readHiddenKeys(file)
+	successors, err2 := Successors(o, december.Last(), y.months.To.Last())
+	for k := range inNewBorders(keys, successors) {
+		if k.Measure == "population" && k.Age == 0 {
+			y.hiddenTotals[disclosure.Key{Place: k.Place, Sex: k.Sex}] = true
+		}
+	}
+	return cmp.Or(err1, err2)
 }
 
 // publishedOrDraft returns the CSV file of a year, or nil if the year cannot be published.

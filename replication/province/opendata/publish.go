@@ -109,6 +109,9 @@ func build(ctx context.Context, o agency.Service, m report.Months) (e Edition, c
 	province := unit{land.Province.Code, e.Place, e.Complete == e.Communes}
 	var f file
 	if isYear {
+		if err := y.hideLikeLastYear(o); err != nil {
+			return e, nil, decided, err
+		}
 		f, err = write(province, y)
 	} else {
 		e.Period = m.String()
@@ -187,20 +190,6 @@ func (y provinceYear) codeOf(row int) string {
 		return ""
 	}
 	return y.communes[row-1].code
-}
-
-// hiddenTotals returns the places and sexes whose population the API hides at any date of a year.
-func hiddenTotals(r *indicator.Region, year report.Months) map[disclosure.Key]bool {
-	f := disclosure.NewFilter(r, nil)
-	f.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
-	hidden := make(map[disclosure.Key]bool)
-	for _, sex := range []int{disclosure.AllSexes, disclosure.Female} {
-		hidden[disclosure.Key{Sex: sex}] = f.HidesPopulation(year, sex, "")
-		for _, p := range r.Parts {
-			hidden[disclosure.Key{Place: p.Code, Sex: sex}] = f.HidesPopulation(year, sex, p.Code)
-		}
-	}
-	return hidden
 }
 
 // read returns an *i18n.Error if the period is not over, or if no commune has figures.
