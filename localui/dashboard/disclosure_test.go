@@ -116,3 +116,11 @@ func TestForecastRevealsNoOldPersonsOfUnknownSex(t *testing.T) {
 		}
 	}
 }
+
+func TestForecastSaysThatItIsHidden(t *testing.T) {
+	const want = "Không công bố dự báo"
+	d := showTo(t, true, ForecastPath, "noi=B", (*view).forecastPage, testBook{persons: 4}, testBook{before: 20, now: 20})
+	if got := fmt.Sprint(d.Panels); !strings.Contains(got, want) {
+		t.Errorf("got %s, want %q", got, want)
+	}
+}

@@ -29,7 +29,11 @@ func (v *view) forecastPage() *document {
 	start := v.months.To
 	d := &document{Title: v.Text("atlas.forecast_title"), Period: v.period(report.Months{From: start, To: start + 12*forecast.Years})}
 	f := forecast.Project(v.land.Region, v.place, start)
-	if f.Years == nil || len(v.disclosedSeries(f, everybody)) == 0 {
+	if f.Years == nil {
+		return d
+	}
+	if len(v.disclosedSeries(f, everybody)) == 0 {
+		d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: []string{v.Text("atlas.forecast_hidden", "start", start.Vi())}}}
 		return d
 	}
 	d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: append(v.outlook(f), v.explainStart(start))}, v.fan(f)}
