@@ -103,7 +103,9 @@ func (p *province) compareAPI(t *testing.T) {
 					if place.Code != "" {
 						hidden[code]++
 					}
-				} else if got.Count > 0 {
+				}
+				// In every month some late or silent book hides a group of women, so fertility has only its value.
+				if got.Count > 0 || code == "fertility" && got.Known {
 					shown[code]++
 				}
 				if !ok {
