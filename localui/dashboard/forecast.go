@@ -33,7 +33,7 @@ func (v *view) forecastPage() *document {
 		return d
 	}
 	if len(v.disclosedSeries(f, everybody)) == 0 {
-		d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: []string{v.Text("atlas.forecast_hidden", "start", start.Vi())}}}
+		d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: v.texts("atlas.forecast_hidden")}}
 		return d
 	}
 	d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: append(v.outlook(f), v.explainStart(start))}, v.fan(f)}

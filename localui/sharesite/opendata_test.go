@@ -122,8 +122,11 @@ func TestYearHidesTheEventsOfLastYearsCover(t *testing.T) {
 		must(t, err)
 		rows, err := csv.NewReader(bytes.NewReader(file)).ReadAll()
 		must(t, err)
-		row := rows[slices.IndexFunc(rows, func(row []string) bool { return row[1] == "commune" && row[5] == "births" })]
-		return row[2], row[9]
+		at := slices.IndexFunc(rows, func(row []string) bool { return row[1] == "commune" && row[5] == "births" })
+		if at < 0 {
+			t.Fatal("got no births of a commune, want some")
+		}
+		return rows[at][2], rows[at][9]
 	}
 	code, status := births()
 	if status != "exact" {

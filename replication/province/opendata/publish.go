@@ -181,7 +181,7 @@ type provinceYear struct {
 	cover    *report.Cover
 	open     int // communes that have a book and have not closed the period
 
-	hiddenTotals map[disclosure.Key]bool // see the function hiddenTotals
+	hiddenTotals map[disclosure.Key]bool // the populations by place and sex that are hidden at other dates
 }
 
 // codeOf returns the code of a row of the year's tables, which is empty for the province.
