@@ -5,11 +5,13 @@
 // enough other cells (the hypercube method) that they cannot be derived from the totals over
 // communes, sexes or ages. Nor can small counts of births, deaths or moves be derived from the
 // growth between two dates, or from the files of other periods; see [disclosure.Editions]. Nor can a suppressed
-// population be derived from another date and the events since. A year's file does not reveal which suppressed cells are the small ones.
+// population be derived from another date and the events since. A year's file does not reveal which
+// suppressed cells are the small ones.
 //
 // A period is counted once, on publication, and stored in the collection "open-data"; a file that
 // tracked the register would reveal each late entry. There is no protection against a reader
-// who knows suppressed cells from another source or compares files from before and after a correction.
+// who knows suppressed cells from another source, guesses that a silent book's population has not changed,
+// or compares files from before and after a correction.
 //
 // The package publishes nothing about health or ethnicity, and nothing below the commune level.
 //
