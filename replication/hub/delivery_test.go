@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/batch"
@@ -23,6 +24,7 @@ type pc struct {
 	box     *replicationtest.Outbox
 	install byte
 	state   *spoke.State
+	clock   func() (time.Time, bool)
 }
 
 func newPC(w *replicationtest.Cluster, s *replicationtest.Station, install byte) *pc {
@@ -30,7 +32,7 @@ func newPC(w *replicationtest.Cluster, s *replicationtest.Station, install byte)
 }
 
 func (p *pc) carrier() *spoke.Courier {
-	c, err := spoke.NewCourier(spoke.Options{Outbox: p.box, Origin: p.s.Origin, Secret: p.s.Secret, Signer: p.s.Key, Install: [16]byte{p.install}, State: p.state})
+	c, err := spoke.NewCourier(spoke.Options{Outbox: p.box, Origin: p.s.Origin, Secret: p.s.Secret, Signer: p.s.Key, Install: [16]byte{p.install}, State: p.state, Clock: p.clock})
 	if err != nil {
 		p.w.T.Fatal(err)
 	}
@@ -57,7 +59,7 @@ func (p *pc) head() journal.Seq {
 
 func TestCourierDelivery(t *testing.T) {
 	t.Parallel()
-	w := world(t, 6)
+	w := world(t, 7)
 	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		if !h.HasDocuments() {
 			return hub.ErrNotLeader // try again
@@ -81,6 +83,7 @@ func TestCourierDelivery(t *testing.T) {
 			}
 		}
 	})
+	t.Run("never admitted", func(t *testing.T) { testFormerPC(t, newPC(w, w.Stations[6], 1)) })
 	t.Run("unknown station", func(t *testing.T) {
 		s := replicationtest.NewStation(99, 1)
 		_, answer, err := carry(w, newPC(w, s, 1).export(1))
@@ -160,6 +163,36 @@ func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 
 func replacePC(p *pc) {
 	p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.UnbindInstall(ctx, p.s.Origin.Station, 1) })
+}
+
+// testFormerPC delivers files of a PC that the hub has never admitted. Only one that may be newer than the
+// working PC's first file asks for a replacement.
+func testFormerPC(t *testing.T, working *pc) {
+	w := working.w
+	former := newPC(w, working.s.Clone(9), 2)
+	if c, _, err := carry(w, working.export(2)); err != nil || c.Refused != "" {
+		t.Fatalf("got %+v, %v for the working PC, want it admitted", c, err)
+	}
+	for _, tt := range []struct {
+		age            time.Duration
+		trusted, other bool
+	}{{time.Hour, true, false}, {time.Hour, false, true}, {0, true, true}, {-time.Hour, true, true}} {
+		former.clock = func() (time.Time, bool) { return time.Now().Add(-tt.age), tt.trusted }
+		c, answer, err := carry(w, former.export(3))
+		if err != nil || c.Refused != "fenced" || (c.Late == 0) != tt.other {
+			t.Errorf("%+v: got %+v, %v, want a refusal, with late records only for a former PC", tt, c, err)
+		}
+		if _, err := former.carrier().Read(t.Context(), answer); errors.Is(err, spoke.ErrReplaced) == tt.other {
+			t.Errorf("%+v: got %v at the PC, want ErrReplaced only for a former PC", tt, err)
+		}
+		w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
+			list, err := h.Stations()
+			if err == nil && list[6].Other.IsZero() == tt.other {
+				t.Errorf("%+v: got another PC at %v, want one only if the file may be new", tt, list[6].Other)
+			}
+			return err
+		})
+	}
 }
 
 // testLateFile replaces a PC whose last file is still on its way.

@@ -58,9 +58,6 @@ func (h *Hub) noteHealth(ctx context.Context, hello link.Hello, welcome link.Wel
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	c := h.contacts[hello.Station]
-	if c.other == hello.Install { // that installation has been admitted since
-		c.otherAt = time.Time{}
-	}
 	if mark := welcome.Watermark(journal.LaneRegister).Seq; w.Head > mark {
 		if w.Mark, w.Since = mark, c.health.Since; c.health.Mark != mark || w.Since.IsZero() {
 			w.Since = w.At

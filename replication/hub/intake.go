@@ -55,7 +55,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 		w.Status = link.StatusUpgrade
 		return w, nil
 	}
-	due, err := h.fillWelcome(&w, hello)
+	due, err := h.fillWelcome(ctx, &w, hello)
 	if err == nil && w.Status == link.StatusWelcome {
 		h.setWelcomeTime(&w, hello)
 	}
@@ -66,6 +66,9 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 		return w, err
 	}
 	if due {
+		if err := h.noteAdmission(ctx, hello); err != nil {
+			h.o.Log.Warn("cannot store the time of an installation's admission", "station", hello.Station, "error", err)
+		}
 		v, _, err := h.propose(ctx, fsm.Contact{At: h.contactTime(ctx).Unix(), Station: hello.Station, Epoch: hello.Epoch, Install: hello.Install})
 		switch {
 		case errors.Is(err, ErrBusy):
@@ -89,7 +92,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 
 // fillWelcome compares a hello with the state and fills in w. due reports whether an
 // fsm.Contact should be proposed.
-func (h *Hub) fillWelcome(w *link.Welcome, hello link.Hello) (due bool, err error) {
+func (h *Hub) fillWelcome(ctx context.Context, w *link.Welcome, hello link.Hello) (due bool, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if w.Incarnation, err = v.Incarnation(); err != nil {
 			return err
@@ -108,16 +111,17 @@ func (h *Hub) fillWelcome(w *link.Welcome, hello link.Hello) (due bool, err erro
 		}
 		w.Epoch = st.Epoch
 		none := [16]byte{}
+		other := st.Install != none && hello.Install != none && hello.Install != st.Install
 		switch {
 		case !ok || !known || !ep.Key.Equal(hello.PeerKey):
 			w.Status = link.StatusUnregistered
 		case hello.Epoch != st.Epoch || st.Fenced:
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapClosed}
-		case replaced.Value.has(hello.Install):
+		case replaced.Value.has(hello.Install), other && replaced.Value.precedes(h.sentAt(ctx, hello), h.o.Now(), st.Install):
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapReplaced}
-		case st.Install != none && hello.Install != none && hello.Install != st.Install:
+		case other:
 			w.Status = link.StatusFenced
-			h.noteRejectedInstall(hello)
+			h.noteRejectedInstall(hello.Station, st.Install)
 			h.o.Log.Warn("a second installation claims to be a station", "station", st.Station, "epoch", st.Epoch)
 		}
 		if w.Status != link.StatusWelcome {

@@ -6,11 +6,13 @@ import (
 	"slices"
 	"sort"
 	"strconv"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/batch"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/link"
 )
 
 // replacements is the collection that lists each station's replaced installations, by station number.
@@ -22,7 +24,14 @@ type replacement struct {
 	// Unknown is set if the replaced installation had never contacted the hub. Any courier
 	// file may be its late file then, so no file binds.
 	Unknown bool `json:"unknown,omitempty"`
+
+	// Admitted is the installation that was bound last, and AdmittedAt when it sent its first hello.
+	Admitted   string    `json:"admitted,omitempty"` // hex
+	AdmittedAt time.Time `json:"admitted_at,omitzero"`
 }
+
+// sentMargin allows for the error of the times that sentAt returns.
+const sentMargin = 10 * time.Second
 
 func replacementOf(v *fsm.View, s journal.Station) (docstore.Doc[replacement], error) {
 	return replacements.Get(v, strconv.FormatUint(uint64(s), 10))
@@ -30,6 +39,44 @@ func replacementOf(v *fsm.View, s journal.Station) (docstore.Doc[replacement], e
 
 func (r replacement) has(install [16]byte) bool {
 	return slices.Contains(r.Installs, hex.EncodeToString(install[:]))
+}
+
+// precedes reports whether a file that was sent at the given time is older than the first hello of the bound
+// installation. Its sender is then a former PC that the list lacks: the hub never admitted it, or was restored
+// from an earlier backup. Showing it as a PC that asks to take over would have operators replace the working one.
+func (r replacement) precedes(sent, now time.Time, bound [16]byte) bool {
+	return r.Admitted == hex.EncodeToString(bound[:]) && sent.Add(sentMargin).Before(r.AdmittedAt) && !r.AdmittedAt.After(now)
+}
+
+// sentAt returns when a hello left its station. For a courier file that is its handover to a district, or
+// else the time of the station's clock, if that is trusted.
+func (h *Hub) sentAt(ctx context.Context, hello link.Hello) time.Time {
+	var sent time.Time
+	if from, ok := handoverOf(ctx); ok {
+		sent = from.Received
+	} else if len(hello.Heads) == 0 && !slices.Contains(hello.Capabilities, link.CapFetch) && hello.ClockTrusted {
+		sent = time.Unix(hello.Clock, 0)
+	}
+	if now := h.o.Now(); sent.Unix() <= 0 || sent.After(now) {
+		return now
+	}
+	return sent
+}
+
+// noteAdmission stores when an installation that is about to be bound sent its hello.
+func (h *Hub) noteAdmission(ctx context.Context, hello link.Hello) error {
+	if !h.HasDocuments() || hello.Install == [16]byte{} {
+		return nil
+	}
+	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+		st, _, err := v.Station(hello.Station)
+		if err != nil || st.Install != [16]byte{} {
+			return nil, err
+		}
+		doc, err := replacementOf(v, hello.Station)
+		doc.Value.Admitted, doc.Value.AdmittedAt = hex.EncodeToString(hello.Install[:]), h.sentAt(ctx, hello).UTC()
+		return []docstore.Edit{replacements.Put(doc)}, err
+	})
 }
 
 // UnbindInstall lets the next installation that contacts the hub take over a station. The current one

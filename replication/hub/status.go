@@ -15,8 +15,8 @@ type contact struct {
 	head [fsm.Lanes]journal.Seq
 	app  string // the version that the station reported
 
-	other   [16]byte  // the last rejected installation of the station
-	otherAt time.Time // when it was last rejected
+	otherAt time.Time // when a second installation of the station was last rejected
+	bound   [16]byte  // the installation that was bound then; binding another ends the rejection
 
 	health  Health       // from its last hello
 	samples bool         // that hello had link.CapSamples
@@ -27,18 +27,21 @@ type contact struct {
 // last attempt.
 const rejectedInstallTTL = 48 * time.Hour
 
-func (h *Hub) noteRejectedInstall(hello link.Hello) {
+func (h *Hub) noteRejectedInstall(s journal.Station, bound [16]byte) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	c := h.contacts[hello.Station]
-	c.other, c.otherAt = hello.Install, h.o.Now()
-	h.contacts[hello.Station] = c
+	c := h.contacts[s]
+	c.bound, c.otherAt = bound, h.o.Now()
+	h.contacts[s] = c
 }
 
 func (h *Hub) noteHello(hello link.Hello, at time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	c := h.contacts[hello.Station]
+	if !c.otherAt.IsZero() && hello.Install != [16]byte{} && hello.Install != c.bound {
+		c.otherAt, c.health.Received = time.Time{}, h.o.Now().UTC()
+	}
 	c.at, c.app, c.head = at, hello.App, [fsm.Lanes]journal.Seq{}
 	for _, m := range hello.Heads {
 		if int(m.Lane) < len(c.head) {
@@ -119,7 +122,7 @@ func (h *Hub) stationStatus(s fsm.StationRow, unit string) StationStatus {
 	if ok && c.at.After(l.LastContact) {
 		l.LastContact = c.at.UTC()
 	}
-	if none := [16]byte{}; s.Install != none && s.Install != c.other && h.o.Now().Sub(c.otherAt) < rejectedInstallTTL {
+	if s.Install == c.bound && h.o.Now().Sub(c.otherAt) < rejectedInstallTTL {
 		l.Other = c.otherAt.UTC()
 	}
 	l.Version = c.app

@@ -256,6 +256,7 @@ func (c *commune) backUp() {
 func (c *commune) restore() {
 	c.replaced = &replacement{era: c.era, acked: c.status().Acked, entries: len(c.Entries), courier: c.courier}
 	c.kill()
+	c.w.ahead.Add(int64(30 * time.Second)) // the hub tells the two PCs' files apart by their times
 	for _, e := range c.Entries {
 		e.Hidden = e.Saved > c.backupSaved
 	}
