@@ -54,6 +54,7 @@ type Filter struct {
 
 	editions    map[report.Months]Editions // by year
 	innerTotals map[int]map[string][]Totals
+	withheld    map[population.Period][]int // see withheldRows
 }
 
 // NewFilter returns a Filter for r. If openData is not nil, it returns the counts that a year's open

@@ -42,6 +42,9 @@ func (f *Filter) stock(end population.Period) *Table {
 		if end.Month() == 12 {
 			f.hideLikeOpenData(t, end.Year(), "population", 0)
 		}
+		for _, row := range f.withheldRows(end) {
+			t.HideRow(row)
+		}
 		t.HideUnknownSex()
 		return t
 	})

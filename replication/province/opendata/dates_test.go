@@ -121,7 +121,8 @@ func (h history) region() *indicator.Region {
 
 // publish returns the counts that the file of a year hides.
 func (h history) publish(t *testing.T, r *indicator.Region, m report.Months) map[disclosure.Key]bool {
-	y := provinceYear{months: m, editions: disclosure.Editions(nil).Decide(r.Place, m.To), hiddenTotals: hiddenTotals(r, m)}
+	y := provinceYear{months: m, editions: disclosure.Editions(nil).Decide(r.Place, m.To)}
+	y.hideLikeAPI(r)
 	for i, p := range r.Parts {
 		c := commune{unit: unit{code: p.Code}}
 		for f := range h.parts(fact{unit: 1 + i}) {

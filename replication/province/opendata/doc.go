@@ -10,8 +10,7 @@
 //
 // A period is counted once, on publication, and stored in the collection "open-data"; a file that
 // tracked the register would reveal each late entry. There is no protection against a reader
-// who knows suppressed cells from another source, guesses that a silent book's population has not changed,
-// or compares files from before and after a correction.
+// who knows or guesses suppressed cells, or compares files from before and after a correction.
 //
 // The package publishes nothing about health or ethnicity, and nothing below the commune level.
 //

@@ -3,6 +3,7 @@ package opendata
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"tramxa/appliance/lib/tablewriter"
@@ -76,6 +77,11 @@ func measures(y provinceYear) []measure {
 	}
 	if !disclosure.Small(stock.Count(disclosure.Cell{})) { // December's edition shows it
 		stock.SetKnown(disclosure.Cell{})
+	}
+	for row := range units {
+		if slices.Contains(y.withheld, y.codeOf(row)) {
+			stock.HideRow(row)
+		}
 	}
 	stock.HideUnknownSex()
 	stock.Suppress()

@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
-	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 )
@@ -64,18 +63,17 @@ func HiddenKeys(ctx context.Context, o agency.Service, year int, day population.
 	return keys, successors, nil
 }
 
-// hiddenTotals returns the places and sexes whose population the API hides at any date of a year.
-func hiddenTotals(r *indicator.Region, year report.Months) map[disclosure.Key]bool {
+// hideLikeAPI sets y.hiddenTotals and y.withheld to what the API hides of r.
+func (y *provinceYear) hideLikeAPI(r *indicator.Region) {
 	f := disclosure.NewFilter(r, nil)
 	f.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
-	hidden := make(map[disclosure.Key]bool)
+	y.hiddenTotals, y.withheld = make(map[disclosure.Key]bool), f.Withheld(y.months.To)
 	for _, sex := range []int{disclosure.AllSexes, disclosure.Female} {
-		hidden[disclosure.Key{Sex: sex}] = f.HidesPopulation(year, sex, "")
+		y.hiddenTotals[disclosure.Key{Sex: sex}] = f.HidesPopulation(y.months, sex, "")
 		for _, p := range r.Parts {
-			hidden[disclosure.Key{Place: p.Code, Sex: sex}] = f.HidesPopulation(year, sex, p.Code)
+			y.hiddenTotals[disclosure.Key{Place: p.Code, Sex: sex}] = f.HidesPopulation(y.months, sex, p.Code)
 		}
 	}
-	return hidden
 }
 
 // hideLikeLastYear adds to y.hiddenTotals the populations that the published file of the year before hides. Today's

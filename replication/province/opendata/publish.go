@@ -182,6 +182,7 @@ type provinceYear struct {
 	open     int // communes that have a book and have not closed the period
 
 	hiddenTotals map[disclosure.Key]bool // the populations by place and sex that are hidden at other dates
+	withheld     []string                // see disclosure.Filter.Withheld
 }
 
 // codeOf returns the code of a row of the year's tables, which is empty for the province.
@@ -210,7 +211,7 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
 		y.total, y.editions = s.Sum(m.From, m.To), stored.Decide(s.Place, m.To)
 		if m == report.YearOf(m.From) {
-			y.hiddenTotals = hiddenTotals(s.Region, m)
+			y.hideLikeAPI(s.Region)
 		}
 		for _, l := range sum.Lines {
 			if l.First != 0 && !l.Closed {
