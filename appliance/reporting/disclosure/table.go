@@ -27,6 +27,8 @@ type Table struct {
 	signs []int
 	// bounds holds what other publications reveal about each cell. It is nil if they reveal nothing.
 	bounds []bound
+	// hiddenRows lists the arguments of HideRow.
+	hiddenRows []int
 }
 
 type bound uint8
@@ -228,7 +230,7 @@ func (s *search) extend(axis, n, cost, up, down int) {
 	from, balance := s.from[axis], s.signs != nil && axis == balanceAxis
 next:
 	for to := 0; to < s.size[axis] && cost < s.least; to++ {
-		if to == from || to == 0 && balance {
+		if to == from || to == 0 && balance || axis == 0 && !s.covers(to, from) {
 			continue
 		}
 		cost, up, down, sign := cost, up, down, -1

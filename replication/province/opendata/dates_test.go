@@ -215,8 +215,7 @@ func TestDatesTogetherRevealNoSmallCount(t *testing.T) {
 		if seed%2 == 0 { // the API also answers for a year that has no file yet
 			delete(files, 2026)
 		}
-		api := disclosure.NewFilter(r, func(year int) (map[disclosure.Key]bool, error) { return files[year], nil })
-		api.SetEditions(func(int) (disclosure.Editions, error) { return nil, nil })
+		api := filterOf(r, files)
 
 		known, secrets := make(knowledge), make(map[string]combination)
 		read := func(f fact, m report.Months, shown bool) {
