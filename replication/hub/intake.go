@@ -111,15 +111,14 @@ func (h *Hub) fillWelcome(ctx context.Context, w *link.Welcome, hello link.Hello
 		}
 		w.Epoch = st.Epoch
 		none := [16]byte{}
-		other := st.Install != none && hello.Install != none && hello.Install != st.Install
 		switch {
 		case !ok || !known || !ep.Key.Equal(hello.PeerKey):
 			w.Status = link.StatusUnregistered
 		case hello.Epoch != st.Epoch || st.Fenced:
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapClosed}
-		case replaced.Value.has(hello.Install), other && replaced.Value.precedes(h.sentAt(ctx, hello), h.o.Now(), st.Install):
+		case replaced.Value.has(hello.Install), h.isFormer(ctx, hello, replaced.Value, st.Install):
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapReplaced}
-		case other:
+		case st.Install != none && hello.Install != none && hello.Install != st.Install:
 			w.Status = link.StatusFenced
 			h.noteRejectedInstall(hello.Station, st.Install)
 			h.o.Log.Warn("a second installation claims to be a station", "station", st.Station, "epoch", st.Epoch)

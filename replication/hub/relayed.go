@@ -15,7 +15,8 @@ type Handover struct {
 	At    time.Time
 	Acked journal.Seq // the station's cursor; a lower watermark means that the hub has lost records
 
-	// Received is the value of At before ImportRelayed has raised it to the station's last contact.
+	// Received equals At if the district's clock was compared with the hub's, and is zero otherwise.
+	// ImportRelayed may raise At, but not Received.
 	Received time.Time `json:",omitzero"`
 }
 
@@ -25,7 +26,6 @@ type handoverKey struct{}
 // contact and the arrival of its records are dated by the handover, so an old file is not a new contact.
 func (h *Hub) ImportRelayed(ctx context.Context, file []byte, from Handover, answer io.Writer) (CourierResult, error) {
 	head, _ := courier.ReadHeader(file) // ImportCourier reports an invalid header
-	from.Received = from.At
 	err := h.fsm.View(func(v *fsm.View) error {
 		row, _, err := v.Station(head.Station)
 		if last := h.stationStatus(row, "").LastContact; last.After(from.At) { // the last contact never moves back

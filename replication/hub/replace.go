@@ -3,6 +3,7 @@ package hub
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"slices"
 	"sort"
 	"strconv"
@@ -25,13 +26,16 @@ type replacement struct {
 	// file may be its late file then, so no file binds.
 	Unknown bool `json:"unknown,omitempty"`
 
-	// Admitted is the installation that was bound last, and AdmittedAt when it sent its first hello.
+	// Admitted is the installation that the hub last set out to bind, and AdmittedAt the earliest time at which it
+	// may have sent that hello. Both are empty for a station that a release before 0.4.0 bound.
 	Admitted   string    `json:"admitted,omitempty"` // hex
 	AdmittedAt time.Time `json:"admitted_at,omitzero"`
 }
 
-// sentMargin allows for the error of the times that sentAt returns.
-const sentMargin = 10 * time.Second
+const (
+	sentMargin       = 10 * time.Second // allows for the error of the times that sentBetween returns
+	admissionTimeout = 5 * time.Second  // leaves the rest of a hello time to finish
+)
 
 func replacementOf(v *fsm.View, s journal.Station) (docstore.Doc[replacement], error) {
 	return replacements.Get(v, strconv.FormatUint(uint64(s), 10))
@@ -41,40 +45,56 @@ func (r replacement) has(install [16]byte) bool {
 	return slices.Contains(r.Installs, hex.EncodeToString(install[:]))
 }
 
-// precedes reports whether a file that was sent at the given time is older than the first hello of the bound
-// installation. Its sender is then a former PC that the list lacks: the hub never admitted it, or was restored
-// from an earlier backup. Showing it as a PC that asks to take over would have operators replace the working one.
-func (r replacement) precedes(sent, now time.Time, bound [16]byte) bool {
-	return r.Admitted == hex.EncodeToString(bound[:]) && sent.Add(sentMargin).Before(r.AdmittedAt) && !r.AdmittedAt.After(now)
+// isFormer reports whether a hello is from a file that another installation wrote before the hub admitted the last
+// one. Its sender is then a former PC that r does not list: the hub never admitted it, or was restored from an earlier
+// backup. Showing it as a PC that asks to take over would have operators replace the working one.
+func (h *Hub) isFormer(ctx context.Context, hello link.Hello, r replacement, bound [16]byte) bool {
+	none := [16]byte{}
+	if hello.Install == none || r.Admitted == hex.EncodeToString(hello.Install[:]) || bound != none && r.Admitted != hex.EncodeToString(bound[:]) {
+		return false
+	}
+	_, sent := h.sentBetween(ctx, hello)
+	return sent.Add(sentMargin).Before(r.AdmittedAt) && !r.AdmittedAt.After(h.o.Now())
 }
 
-// sentAt returns when a hello left its station. For a courier file that is its handover to a district, or
-// else the time of the station's clock, if that is trusted.
-func (h *Hub) sentAt(ctx context.Context, hello link.Hello) time.Time {
-	var sent time.Time
-	if from, ok := handoverOf(ctx); ok {
-		sent = from.Received
-	} else if len(hello.Heads) == 0 && !slices.Contains(hello.Capabilities, link.CapFetch) && hello.ClockTrusted {
-		sent = time.Unix(hello.Clock, 0)
+// sentBetween returns the range of times in which a hello left its station. For a link both are the present. A courier
+// file is dated by its handover and by the station's clock, if that is trusted; either may be wrong or missing.
+func (h *Hub) sentBetween(ctx context.Context, hello link.Hello) (earliest, latest time.Time) {
+	now := h.o.Now()
+	if len(hello.Heads) > 0 || slices.Contains(hello.Capabilities, link.CapFetch) {
+		return now, now
 	}
-	if now := h.o.Now(); sent.Unix() <= 0 || sent.After(now) {
-		return now
+	var times []time.Time
+	if from, _ := handoverOf(ctx); from.Received.Unix() > 0 {
+		times = append(times, from.Received)
 	}
-	return sent
+	if hello.ClockTrusted {
+		times = append(times, time.Unix(hello.Clock, 0))
+	}
+	if len(times) == 0 {
+		return time.Time{}, now
+	}
+	if earliest = slices.MinFunc(times, time.Time.Compare); earliest.After(now.Add(sentMargin)) {
+		return time.Time{}, now
+	}
+	return earliest, slices.MaxFunc(times, time.Time.Compare)
 }
 
 // noteAdmission stores when an installation that is about to be bound sent its hello.
 func (h *Hub) noteAdmission(ctx context.Context, hello link.Hello) error {
-	if !h.HasDocuments() || hello.Install == [16]byte{} {
+	if !h.HasDocuments() || hello.Install == [16]byte{} || h.disk.Check() != nil {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
+	defer cancel()
+	sent, _ := h.sentBetween(ctx, hello)
 	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		st, _, err := v.Station(hello.Station)
 		if err != nil || st.Install != [16]byte{} {
 			return nil, err
 		}
 		doc, err := replacementOf(v, hello.Station)
-		doc.Value.Admitted, doc.Value.AdmittedAt = hex.EncodeToString(hello.Install[:]), h.sentAt(ctx, hello).UTC()
+		doc.Value.Admitted, doc.Value.AdmittedAt = hex.EncodeToString(hello.Install[:]), sent.UTC()
 		return []docstore.Edit{replacements.Put(doc)}, err
 	})
 }
@@ -112,7 +132,15 @@ func (h *Hub) UnbindInstall(ctx context.Context, station journal.Station, epoch 
 // ReadmitInstalls clears the list of a station's replaced installations. It undoes an UnbindInstall
 // made by mistake, and does not affect the station's current installation.
 func (h *Hub) ReadmitInstalls(ctx context.Context, station journal.Station) error {
-	return docstore.Write(ctx, h, replacements.Set(strconv.FormatUint(uint64(station), 10), replacement{}))
+	h.CatchUp(ctx)
+	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+		st, _, err1 := v.Station(station)
+		doc, err2 := replacementOf(v, station)
+		if doc.Value.Installs, doc.Value.Unknown = nil, false; st.Install == [16]byte{} {
+			doc.Value = replacement{}
+		}
+		return []docstore.Edit{replacements.Put(doc)}, errors.Join(err1, err2)
+	})
 }
 
 // missing counts the register records in batches that the hub does not have.

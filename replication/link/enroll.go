@@ -18,7 +18,7 @@ const EnrollProtocol = "tramxa-gate/1"
 // permanently. Without it, another installation is bound to the station.
 const CapClosed = "closed"
 
-// CapReplaced is in the welcome of a fenced installation that an operator has replaced.
+// CapReplaced is in the welcome of a fenced installation that another has replaced.
 const CapReplaced = "replaced"
 
 // addEnrollment adds the enrollment endpoint to srv and returns the TLS configuration for its

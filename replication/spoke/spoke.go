@@ -46,7 +46,7 @@ var (
 // ErrClosed wraps ErrFenced and means that an operator has closed the station permanently.
 var ErrClosed = error(fencedError("the station is closed for good: ask the province for a successor"))
 
-// ErrReplaced wraps ErrFenced and means that an operator has replaced this installation.
+// ErrReplaced wraps ErrFenced and means that another installation has replaced this one.
 var ErrReplaced = error(fencedError("another installation has replaced it; export a courier file here and import it on the new PC"))
 
 // A fencedError is an ErrFenced whose reason is known.

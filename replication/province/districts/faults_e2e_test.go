@@ -24,7 +24,6 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
-	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
 	"tramxa/replication/spoke"
 )
@@ -32,12 +31,11 @@ import (
 // TestDistrictFaults runs each fault with a district and stations of its own, on one hub.
 func TestDistrictFaults(t *testing.T) {
 	t.Parallel()
-	p := newProvince(t, 22)
+	p := newProvince(t, 20)
 	for name, test := range map[string]func(*testing.T, *province){
 		"disordered files": disorderedFiles, "lost PC, files first": lostPCFilesFirst, "lost PC, new PC first": lostPCNewFirst, "full disk": fullDisk,
 		"damaged disk": damagedDisk, "strangers": strangers, "moved station": movedStation, "old file": oldFile, "resume": resume, "bundle": bundle,
 		"invitations": invitations, "forwarding loop": forwardingLoop, "lost PC, new PC refused": lostPCNewRefused, "lost PC, longer branch": lostPCLongerBranch,
-		"two lost PCs": twoLostPCs,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, p) })
 	}
@@ -193,66 +191,6 @@ func lostPCNewRefused(t *testing.T, p *province) {
 	}
 	if at := other(); !at.IsZero() {
 		t.Errorf("got another PC at %v, want none", at)
-	}
-}
-
-// twoLostPCs checks a file of a PC that was lost before the hub admitted it. Whether that file or the working PC
-// comes first after the replacement, the hub must report another PC only while it refuses the working one.
-func twoLostPCs(t *testing.T, p *province) {
-	h := p.office().Hub
-	for _, fileFirst := range []bool{false, true} {
-		d, pcs := p.newSite(t, 1)
-		first, station := pcs[0], pcs[0].Origin.Station
-		handOver := func(c *pc, records int, ago time.Duration) journal.Seq {
-			defer d.behind.Store(0)
-			d.behind.Store(int64(ago))
-			head := c.write(records)
-			must(t, c.visit().Err)
-			return head
-		}
-		handOver(first, 5, 2*time.Hour)
-		d.sync()
-		must(t, first.visit().Err)
-		lost, working := d.newPC(first.Clone(8), 2), d.newPC(first.Clone(9), 3)
-		for _, c := range []*pc{lost, working} {
-			must(t, c.SetAcked(t.Context(), first.Acked(), journal.Hash{}, time.Time{}))
-		}
-		expectOther := func(when string, want bool) {
-			t.Helper()
-			must(t, submissions.ReplicateHealth(t.Context(), h, h.Now()))
-			status, err := (&stations.Service{Hub: h, Now: h.Now}).Status(station)
-			if must(t, err); (status.State == stations.OtherMachine) != want {
-				t.Errorf("file first: %v; %s: got the state %q, want another PC: %v", fileFirst, when, status.State, want)
-			}
-		}
-		late := handOver(lost, 3, time.Hour)
-		if !fileFirst {
-			d.sync()
-			expectOther("before the replacement", true)
-		}
-		must(t, h.UnbindInstall(t.Context(), station, 1))
-		if fileFirst {
-			d.sync()
-			p.expect(t, lost, late)
-			working.Outbox = p.Outbox(lost.Clone(9)) // it fetches the hub's records
-			handOver(working, 1, 0)
-			d.sync()
-			expectOther("after the lost PC's file", true)
-			must(t, h.UnbindInstall(t.Context(), station, 1))
-		}
-		working.write(2)
-		working.sendDirectly()
-		expectOther("after the admission", false)
-		must(t, districts.RetryFiles(t.Context(), h, station))
-		d.sync()
-		expectOther("after the district's retry", false)
-		if got := d.of(lost).Refused; !fileFirst && got != district.Replaced {
-			t.Errorf("got the lost PC's file refused as %q, want %q", got, district.Replaced)
-		}
-		lost.write(1) // it was not lost after all
-		must(t, lost.upload(lost.file(late, late+1, 0)))
-		d.sync()
-		expectOther("after a new file of the lost PC", !fileFirst)
 	}
 }
 

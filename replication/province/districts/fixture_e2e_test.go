@@ -239,6 +239,7 @@ type pc struct {
 	line    line
 	client  *district.Client
 	state   spoke.State
+	clock   func() (time.Time, bool) // see spoke.Options
 }
 
 func (d *site) newPC(s *replicationtest.Station, install byte) *pc {
@@ -262,7 +263,8 @@ func (c *pc) write(n int) journal.Seq {
 }
 
 func (c *pc) options() spoke.Options {
-	return spoke.Options{Outbox: c.Outbox, Origin: c.Origin, Secret: c.Secret, Signer: c.Key, Install: c.install, App: "test", State: &c.state, MinBackoff: time.Hour, MaxBackoff: time.Hour}
+	return spoke.Options{Outbox: c.Outbox, Origin: c.Origin, Secret: c.Secret, Signer: c.Key, Install: c.install, App: "test", State: &c.state, Clock: c.clock,
+		MinBackoff: time.Hour, MaxBackoff: time.Hour}
 }
 
 // visit runs the station's link to its district for one contact.

@@ -21,13 +21,18 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// importParcel imports the files of a parcel. skew is how far the district's clock is behind the hub's.
-func (o *Service) importParcel(ctx context.Context, d District, p district.Parcel, skew time.Duration) (district.Result, error) {
+// importParcel imports the files of a parcel. skew is how far the district's clock is behind the hub's,
+// or nil if that is unknown.
+func (o *Service) importParcel(ctx context.Context, d District, p district.Parcel, skew *time.Duration) (district.Result, error) {
 	result := district.Result{Station: p.Station, Install: p.Install}
 	for _, f := range p.Files {
 		var response bytes.Buffer
-		f.Received = f.Received.Add(skew)
-		why, err := o.importFile(ctx, d, p.Station, f, &response)
+		from := hub.Handover{At: f.Received, Acked: f.Acked}
+		if skew != nil {
+			from.At = f.Received.Add(*skew)
+			from.Received = from.At
+		}
+		why, err := o.importFile(ctx, d, p.Station, f, from, &response)
 		if err != nil {
 			return result, err
 		}
@@ -44,7 +49,7 @@ func (o *Service) importParcel(ctx context.Context, d District, p district.Parce
 }
 
 // importFile imports a file and returns why it is refused, or "" if the district may delete it.
-func (o *Service) importFile(ctx context.Context, d District, s journal.Station, f district.ParcelFile, response io.Writer) (district.Reason, error) {
+func (o *Service) importFile(ctx context.Context, d District, s journal.Station, f district.ParcelFile, from hub.Handover, response io.Writer) (district.Reason, error) {
 	head, err := courier.ReadHeader(f.Content)
 	switch {
 	case errors.Is(err, courier.ErrNewer):
@@ -61,7 +66,7 @@ func (o *Service) importFile(ctx context.Context, d District, s journal.Station,
 	default:
 		return district.NotMember, nil
 	}
-	got, err := o.Hub.ImportRelayed(ctx, f.Content, hub.Handover{At: f.Received, Acked: f.Acked}, response)
+	got, err := o.Hub.ImportRelayed(ctx, f.Content, from, response)
 	switch {
 	case errors.Is(err, hub.ErrUnknownStation):
 		return district.Unknown, nil
@@ -163,7 +168,7 @@ func (o *Service) ImportBundle(ctx context.Context, by staff.Actor, from io.Read
 			if err != nil {
 				return err
 			}
-			result, err := o.importParcel(ctx, d, parcel, 0)
+			result, err := o.importParcel(ctx, d, parcel, nil)
 			for _, id := range result.Done {
 				if lacked[id] {
 					sum.New++

@@ -127,7 +127,7 @@ func (o *Service) serveParcel(w http.ResponseWriter, r *http.Request, body io.Re
 		district.Refuse(w, district.Damaged)
 		return nil
 	}
-	result, err := o.importParcel(r.Context(), d, parcel, skew)
+	result, err := o.importParcel(r.Context(), d, parcel, &skew)
 	if err != nil {
 		o.partials.put(d.ID, u.ID, buf.Bytes()) // the retry sends no data
 		return err
