@@ -64,12 +64,21 @@ func (w *world) heal() {
 	}
 }
 
-// deliver syncs until the hub has all of the station's records. It admits the PC if the hub says that another one calls.
+// deliver is like reachHub, and then waits for the pages.
 func (c *commune) deliver() {
+	c.reachHub()
+	c.era = c.w.hub.era
+	c.awaitPages()
+}
+
+// reachHub syncs until the hub has all of the station's records. It admits the PC if the hub says that another one calls,
+// and returns the number of records that the hub had from other PCs by then.
+func (c *commune) reachHub() (inherited uint64) {
 	c.w.await(ruleStuck, func() string {
 		problem := c.sync()
 		here, there := c.status(), c.atHub()
 		if there.State == "other" {
+			inherited = uint64(there.Watermark)
 			_, err := command(c.w.ctx, c.w.leader().dir, fmt.Sprint("POST /v1/station?do=replace&station=", c.number), nil)
 			if err != nil { // the advice is to let the district report first
 				c.w.atDistrict("POST /v1/district/sync", nil)
@@ -80,8 +89,7 @@ func (c *commune) deliver() {
 		}
 		return fmt.Sprintf("%s: got %d records at the hub, want %d; the fleet page says %q (%s); %s", c, there.Watermark, here.Saved, there.State, there.Level, problem)
 	})
-	c.era = c.w.hub.era
-	c.awaitPages()
+	return inherited
 }
 
 // admit lets a restored PC replace the lost one, and updates the model: what the old PC never sent is gone,
@@ -96,6 +104,7 @@ func (c *commune) admit() {
 	if kept < old.acked && w.hub.era == old.era {
 		violate(ruleSaved, "%s: got %d records at the hub, want the %d that the lost PC showed as received", c, kept, old.acked)
 	}
+	kept = max(kept, c.reachHub()) // a restored hub may admit the lost PC first, by a file at the district
 	branch := slices.Clone(c.Entries[old.entries:])
 	c.Entries = append(slices.DeleteFunc(c.Entries[:old.entries], func(e *model.Entry) bool { return e.Saved > kept }), branch...)
 	c.replaced = nil
