@@ -55,6 +55,16 @@ func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request, v visitor) 
 	w.WriteHeader(http.StatusNoContent)
 }
 
+// forgetFormerPCs drops the records of other PCs of each station for which next names a new one. A lost PC would
+// otherwise seem to ask for a replacement; one that runs sends its record again. s.mu must be held.
+func (s *Server) forgetFormerPCs(next Roster) {
+	for _, m := range next.Stations {
+		if old, _ := s.roster.Member(m.Station); m.PC != old.PC && m.PC != (ID{}) && m.PC != s.state.Health[m.Station].PC {
+			delete(s.state.Health, m.Station)
+		}
+	}
+}
+
 // noteClock compares the clock with the hub's time in the reply to a request that began at the given time.
 func (s *Server) noteClock(hub, began time.Time) {
 	s.mu.Lock()

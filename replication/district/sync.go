@@ -280,6 +280,7 @@ func (s *Server) apply(reply Reply) error {
 	s.state.Serial, s.state.HubTime = reply.Serial, reply.At
 	if reply.Roster != nil {
 		s.state.Hub = enrolment.MergeAddresses([]string{inUse}, s.hubAddresses())
+		s.forgetFormerPCs(roster)
 		s.state.Roster, s.roster = reply.Roster, roster
 	}
 	if reply.Marks != nil {

@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/district"
+	"tramxa/replication/health"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
@@ -88,6 +89,11 @@ func TestFormerPC(t *testing.T) {
 		s.handOver(s.lost, time.Hour)
 		s.sync()
 		s.expect("before the replacement", nil, true)
+		state, err := s.lost.client.Contact(t.Context(), s.lost.Acked())
+		must(t, err)
+		if must(t, s.lost.client.PutHealth(t.Context(), state, health.Record{Serial: 1, FreeMB: 5000}.Marshal())); !s.of(s.lost).OtherPC {
+			t.Error("got no other PC at the district, want one")
+		}
 		s.replace()
 		s.working.write(2)
 		s.working.sendDirectly()
@@ -95,6 +101,9 @@ func TestFormerPC(t *testing.T) {
 		s.sync()
 		s.expect("after the district's retry", s.working, false)
 		s.expectRefusal(s.lost, district.Replaced)
+		if s.of(s.lost).OtherPC {
+			t.Error("got another PC at the district after the admission, want none")
+		}
 
 		h := p.office().Hub
 		must(t, (&stations.Service{Hub: h, Now: h.Now}).ReadmitPCs(t.Context(), staff.AtConsole, s.station))
