@@ -25,10 +25,12 @@ func (v *view) dashboard() *document {
 	}
 	d.Panels = append(d.Panels, v.trend(named("fertility"), 12), v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12),
 		v.trend(named("ageing_index"), 1), v.events("atlas.moves", "arrivals", "departures", 0), v.events("atlas.marriages", "married", "divorced", 0), v.indicators())
-	if v.onScreen() {
+	if v.onScreen() || v.param("tep") == "pdf" {
 		for n := range d.Panels {
 			v.explainHidden(&d.Panels[n])
 		}
+	}
+	if v.onScreen() {
 		vital.Folded = true // the first screen has no room for the chart's numbers
 		d.Panels = append(d.Panels, vital)
 	}
