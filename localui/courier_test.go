@@ -78,6 +78,7 @@ func TestLateFileCounts(t *testing.T) {
 		t.Error("the page reports success although entries were not recorded")
 	}
 	b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).MustContain("✓ Đã đọc tệp của máy cũ. Vừa ghi lại: 0 việc. Sổ đã có sẵn: 7 việc. Chưa ghi được: 0 việc.")
+	b.Upload("/mang-di/tra-loi", []byte("PK\x03\x04")).Is(http.StatusUnprocessableEntity).MustContain("Hãy giải nén")
 }
 
 // hubCourier implements courier files for the hub's pages, on the current leader.

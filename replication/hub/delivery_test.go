@@ -225,7 +225,7 @@ func testLateFile(t *testing.T, old *pc, lateFirst bool) {
 		}
 		deliverLate()
 	}
-	if records, err := next.carrier().MissingRecords(late); err != nil || len(records) != lost || records[0].Seq != sent+1 {
+	if records, err := next.carrier().MissingRecords(late, nil); err != nil || len(records) != lost || records[0].Seq != sent+1 {
 		t.Errorf("the successor finds %d records in the late file, want %d: %v", len(records), lost, err)
 	}
 	replacePC(next)

@@ -127,7 +127,7 @@ func (d *DistrictLink) findLost(ctx context.Context, st district.State) (found b
 		more, _ := courier.Read(file, d.s.o.Secret) // a file that is gone or damaged has no records
 		pieces = append(pieces, more...)
 	}
-	records, _ := d.c.missingIn(pieces) // use those before a gap
+	records, _ := d.c.missingIn(pieces, nil) // use those before a gap
 	if found = len(records) > 0 && d.o.Lost(records[0].Seq-1); found {
 		d.o.OnFound(records)
 	}

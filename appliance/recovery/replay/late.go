@@ -1,8 +1,11 @@
 package replay
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -23,11 +26,25 @@ type LateFile struct {
 }
 
 // Add stores the records of a replaced PC's courier file as a branch, and replays them. Adding them
-// again replays them again, so the result describes the current register. records must not be empty.
+// again replays them again, so the result describes the current register. Of two branches of which one
+// continues the other, only the longer is replayed and listed. records must not be empty.
 func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile, error) {
 	l.adding.Lock()
 	defer l.adding.Unlock()
 	if err := PrepareRejoin(l.storeOptions()); err != nil {
+		return nil, err
+	}
+	var shorter []string
+	err := l.EachBranch(ctx, func(folder string, other []journal.Record) bool {
+		n := min(len(records), len(other))
+		if slices.EqualFunc(records[:n], other[:n], sameRecord) {
+			if shorter = append(shorter, folder); len(other) > n {
+				records = other
+			}
+		}
+		return true
+	})
+	if err != nil {
 		return nil, err
 	}
 	if err := l.Station.Store().AddBranch(ctx, records); err != nil {
@@ -37,7 +54,7 @@ func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile
 	if err != nil {
 		return nil, err
 	}
-	if err := l.reopen(folder); err != nil {
+	if err := l.reopen(folder, shorter); err != nil {
 		return nil, err
 	}
 	results, err := l.replayAll(ctx)
@@ -50,6 +67,32 @@ func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile
 	}
 	return &LateFile{Records: len(records), Left: len(l.List()), Recorded: res.recorded,
 		Present: res.present + len(res.left) - res.listed, NotRecorded: res.listed}, nil
+}
+
+func sameRecord(a, b journal.Record) bool {
+	return a.Seq == b.Seq && bytes.Equal(a.Head, b.Head) && bytes.Equal(a.Body, b.Body)
+}
+
+// EachBranch calls fn with the folder name and the records of each branch of the register, until fn returns false.
+// It skips a branch that is empty or cannot be read.
+func (l *Replayer) EachBranch(ctx context.Context, fn func(folder string, records []journal.Record) bool) error {
+	branches, err := store.Branches(l.storeOptions())
+	for _, b := range branches {
+		if b.Lane != journal.LaneRegister {
+			continue
+		}
+		var records []journal.Record
+		err := store.ReadBranch(ctx, l.storeOptions(), b, func(r journal.Record) error {
+			records = append(records, journal.Record{Seq: r.Seq, Head: bytes.Clone(r.Head), Body: bytes.Clone(r.Body)})
+			return nil
+		})
+		if err != nil {
+			l.Log.Warn("cannot read a branch", "from", b.From, "error", err)
+		} else if len(records) > 0 && !fn(filepath.Base(b.Folder), records) {
+			break
+		}
+	}
+	return cmp.Or(err, ctx.Err())
 }
 
 // branchFolder returns the name of the folder in which Store.AddBranch has stored records.

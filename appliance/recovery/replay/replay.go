@@ -159,14 +159,17 @@ func (l *Replayer) finish(folders []string) error {
 }
 
 // reopen marks a branch as unfinished, so that replayAll replays it and lists its remaining entries.
-func (l *Replayer) reopen(folder string) error {
+// It marks the others that it includes as finished.
+func (l *Replayer) reopen(folder string, included []string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	f, _, err := l.finished()
-	if err != nil || !slices.Contains(f.Done, folder) {
+	if err != nil {
 		return err
 	}
-	f.Done = slices.DeleteFunc(f.Done, func(done string) bool { return done == folder })
+	f.Version, f.Done = 1, append(f.Done, included...)
+	slices.Sort(f.Done)
+	f.Done = slices.DeleteFunc(slices.Compact(f.Done), func(done string) bool { return done == folder })
 	return f.write(l.file())
 }
 

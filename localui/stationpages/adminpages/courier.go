@@ -75,6 +75,9 @@ func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui
 	if err == nil && file == nil {
 		return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.none")})
 	}
+	if bytes.HasPrefix(file, []byte("PK\x03\x04")) { // as a district saves refused files
+		return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.zip")})
+	}
 	var late *replay.LateFile
 	if err == nil {
 		late, err = s.Courier.Import(r.Context(), v.Caller(), file)
@@ -103,6 +106,7 @@ func courierProblem(err error) string {
 		{spoke.ErrNotResponse, "courier.own"}, {courier.ErrNotCourier, "courier.other"}, {courier.ErrNewer, "courier.newer"},
 		{courier.ErrTruncated, "courier.cut"}, {courier.ErrAltered, "courier.altered"}, {spoke.ErrOutdated, "courier.outdated"}, {spoke.ErrReplaced, "sync.replaced"},
 		{spoke.ErrFenced, "courier.stopped"}, {spoke.ErrForked, "courier.behind"}, {spoke.ErrRewound, "courier.behind"}, {spoke.ErrUnregistered, "courier.unknown"},
+		{spoke.ErrGap, "courier.gap"},
 	} {
 		if errors.Is(err, known.err) {
 			return known.key

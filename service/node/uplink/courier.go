@@ -1,11 +1,13 @@
 package uplink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/identity"
@@ -59,14 +61,26 @@ func (c carrier) Import(ctx context.Context, by access.Caller, file []byte) (*re
 	before := c.u.Outbox().Acked()
 	_, err = s.Read(ctx, file)
 	if errors.Is(err, spoke.ErrNotResponse) {
-		records, err := s.MissingRecords(file)
-		if err != nil || len(records) == 0 {
-			return &replay.LateFile{}, err
-		}
-		return c.u.Replayer.Add(ctx, records)
+		return c.importLate(ctx, s, file)
 	}
 	if c.u.Outbox().Acked() != before { // otherwise the connection keeps its old cursor
 		c.u.conn.reconnect()
 	}
 	return nil, err
+}
+
+// importLate imports a file of a replaced PC. It may continue one that was imported before.
+func (c carrier) importLate(ctx context.Context, s *spoke.Courier, file []byte) (*replay.LateFile, error) {
+	records, err := s.MissingRecords(file, nil)
+	if errors.Is(err, spoke.ErrGap) {
+		failed := c.u.Replayer.EachBranch(ctx, func(_ string, earlier []journal.Record) bool {
+			records, err = s.MissingRecords(file, earlier)
+			return errors.Is(err, spoke.ErrGap)
+		})
+		err = cmp.Or(failed, err)
+	}
+	if err != nil || len(records) == 0 {
+		return &replay.LateFile{}, err
+	}
+	return c.u.Replayer.Add(ctx, records)
 }

@@ -1,0 +1,110 @@
+package station
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/access"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/store"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// TestLostPCFilesInAnyOrder imports files of which each starts where the one before ends, as those at a district do.
+// A file is recorded if and only if the earlier ones were, and no entry is recorded or listed twice.
+func TestLostPCFilesInAnyOrder(t *testing.T) {
+	ctx, root := t.Context(), t.TempDir()
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	open := func(dir string, ahead time.Duration) *Node {
+		n, err := Open(ctx, dir, cliout.NewLogger(t.Output(), 0), func(o *appliance.Options) { o.Now = func() time.Time { return time.Now().Add(ahead) } })
+		must(nil, err)
+		return n
+	}
+	settings := config.Station{Key: filepath.Join(root, "key"), Listen: "127.0.0.1:0", Reserve: 1}
+	must(config.InitStation(filepath.Join(root, "lost"), settings, 8, 8, "23764"))
+	lost := open(filepath.Join(root, "lost"), 0)
+	opened, day := population.DateOf(time.Now().AddDate(0, -4, 0)), population.DateOf(time.Now().AddDate(0, 0, -2))
+	person := func(name string, born population.Date, relation population.Code) population.Member {
+		return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: population.Male, Born: born, Ethnicity: 1,
+			Marital: population.NeverMarried, Residence: population.ResPresent}}
+	}
+	area := population.NewID(8, 1)
+	must(nil, lost.RecordConfirmed(ctx, population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead}))
+	must(nil, lost.RecordConfirmed(ctx, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Làng Dút", Date: opened}))
+	must(nil, lost.RecordConfirmed(ctx, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 1},
+		Date: opened, Members: []population.Member{person("Lê Văn An", population.DateOf(time.Now().AddDate(-40, 0, 0)), population.RelHead)}}))
+	must(lost.Store().Backup(ctx, filepath.Join(root, "stick")))
+	members := func(n *Node) (home population.ID, names []string) {
+		must(nil, n.View(ctx, func(v *register.View) error {
+			home = v.HouseholdsOf(area)[0].ID
+			for _, id := range v.Members(home) {
+				names = append(names, v.Person(id).Name)
+			}
+			return v.Err()
+		}))
+		slices.Sort(names)
+		return home, names
+	}
+	home, _ := members(lost)
+
+	// Each file has a birth, and an account, which is listed but not recorded again. The third annuls the first birth.
+	children, wants := []string{"Lê Văn Bình", "Lê Đức Cường", "Lê Minh Dũng"}, [][]string{{"Lê Văn An"}, {"Lê Văn An", "Lê Văn Bình"},
+		{"Lê Văn An", "Lê Văn Bình", "Lê Đức Cường"}, {"Lê Minh Dũng", "Lê Văn An", "Lê Đức Cường"}}
+	typed := func(seq int, e population.Entry) {
+		t.Helper()
+		cmd := registrar.Command{Key: registrar.Key{Device: 9, Seq: uint64(seq)}, Entries: []population.Entry{e}, ConfirmAll: "đã hỏi"}
+		if got, err := lost.Registrar().Record(ctx, 1, cmd); err != nil || got.Status != registrar.StatusRecorded {
+			t.Fatalf("got %+v, %v, want the %s recorded", got, err, e.Kind())
+		}
+	}
+	backedUp, _ := lost.Outbox().Head()
+	files := make([]bytes.Buffer, len(children))
+	for i, name := range children {
+		head, hash := lost.Outbox().Head()
+		must(nil, lost.Outbox().SetAckedByCourier(ctx, head, hash, time.Now()))
+		typed(1+i, population.Birth{Household: home, Child: person(name, day, population.RelChild), MotherName: "Mẹ của " + name, Order: 1})
+		must(nil, lost.RecordConfirmed(ctx, population.UserCreated{Number: uint32(2 + i), Login: fmt.Sprint("kiem", i), Name: "Phạm Thị Hoa", Role: population.RoleOfficer}))
+		if i == 2 {
+			typed(9, population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: uint64(backedUp) + 1, Last: uint64(backedUp) + 1})
+		}
+		must(lost.Courier().Export(ctx, access.Console, &files[i]))
+	}
+	must(nil, lost.Close())
+
+	for seed := range uint64(3) {
+		o := store.Options{Dir: filepath.Join(root, fmt.Sprint("restored", seed)), KeyFile: settings.Key, Reserve: 1 << 20}
+		must(store.Restore(ctx, filepath.Join(root, "stick"), o))
+		must(nil, config.Write(o.Dir, config.File{Station: &settings}))
+		n, r := open(o.Dir, time.Hour), rand.New(rand.NewPCG(seed, 1))
+		must(nil, n.RecordConfirmed(ctx, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Làng Dút", Date: opened}))
+		for imported, step := 0, 0; imported < len(files) || step < 10; step++ {
+			i := r.IntN(len(files))
+			_, err := n.Courier().Import(ctx, access.Console, files[i].Bytes())
+			if gap := i > imported; gap != errors.Is(err, spoke.ErrGap) || !gap && err != nil {
+				t.Fatalf("seed %d: got %v for file %d after %d files, want ErrGap: %v", seed, err, 1+i, imported, gap)
+			} else if i == imported {
+				imported++
+			}
+			if _, got := members(n); !slices.Equal(got, wants[imported]) || len(n.Replayer.List()) != imported {
+				t.Fatalf("seed %d, file %d after %d files: got %q with %d leftovers, want %q with %d", seed, 1+i, imported, got, len(n.Replayer.List()), wants[imported], imported)
+			}
+		}
+		must(nil, n.Close())
+	}
+}
