@@ -55,12 +55,14 @@ func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request, v visitor) 
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// forgetFormerPCs drops the records of other PCs of each station for which next names a new one. A lost PC would
-// otherwise seem to ask for a replacement; one that runs sends its record again. s.mu must be held.
+// forgetFormerPCs marks the record of another PC as stale, and forgets its sender, if next names a new PC of that
+// station. A lost PC would otherwise seem to ask for a replacement; one that runs sends its record again. s.mu must be held.
 func (s *Server) forgetFormerPCs(next Roster) {
 	for _, m := range next.Stations {
-		if old, _ := s.roster.Member(m.Station); m.PC != old.PC && m.PC != (ID{}) && m.PC != s.state.Health[m.Station].PC {
-			delete(s.state.Health, m.Station)
+		h, ok := s.state.Health[m.Station]
+		if old, _ := s.roster.Member(m.Station); ok && m.PC != old.PC && m.PC != (ID{}) && m.PC != h.PC {
+			h.PC, h.Stale = ID{}, true
+			s.state.Health[m.Station] = h
 		}
 	}
 }
