@@ -66,9 +66,10 @@ func (c lateCourier) Import(context.Context, access.Caller, []byte) (*replay.Lat
 
 // TestLateFileCounts checks that the page shows a tick only if no entry is missing.
 func TestLateFileCounts(t *testing.T) {
-	results := make(chan replay.LateFile, 2)
+	results := make(chan replay.LateFile, 3)
 	results <- replay.LateFile{Recorded: 2, Present: 1, NotRecorded: 4}
 	results <- replay.LateFile{Present: 7}
+	results <- replay.LateFile{}
 	b := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Courier = lateCourier{stationCourier{w}, results}
 	}).WithUsers().Login("nam")
@@ -78,6 +79,7 @@ func TestLateFileCounts(t *testing.T) {
 		t.Error("the page reports success although entries were not recorded")
 	}
 	b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).MustContain("✓ Đã đọc tệp của máy cũ. Vừa ghi lại: 0 việc. Sổ đã có sẵn: 7 việc. Chưa ghi được: 0 việc.")
+	b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).MustContain("không có việc nào sổ còn thiếu")
 	b.Upload("/mang-di/tra-loi", []byte("PK\x03\x04")).Is(http.StatusUnprocessableEntity).MustContain("Hãy giải nén")
 }
 

@@ -32,6 +32,10 @@ type OrphanedEntry struct {
 // events. A command that was already replayed is not written twice, so an interrupted replay
 // can restart from the beginning.
 type Replayer struct {
+	// Settled is the last sequence number of the commands that a user has dealt with. Record only looks
+	// those up, and returns ErrManualReplay for one that the register lacks.
+	Settled uint64
+
 	r       *Registrar
 	common  uint64                          // last sequence number that both branches share
 	seqs    map[uint64]uint64               // old sequence numbers to new ones
@@ -97,6 +101,9 @@ func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Result, err
 	}
 	if len(had) > 0 {
 		return Result{Status: StatusRecorded, Seqs: had, Repeat: true}, a.addMappings(ctx, old, had)
+	}
+	if old[len(old)-1].Seq <= a.Settled {
+		return Result{}, ErrManualReplay
 	}
 	answer, err := a.r.execute(ctx, env.Actor, cmd, false)
 	if err == nil && answer.Status == StatusRecorded {

@@ -26,24 +26,30 @@ type LateFile struct {
 }
 
 // Add stores the records of a replaced PC's courier file as a branch, and replays them. Adding them
-// again replays them again, so the result describes the current register. Of two branches of which one
-// continues the other, only the longer is replayed and listed. records must not be empty.
+// again replays them again, so the result describes the current register. If they continue a finished
+// branch, only the new ones are replayed. records must not be empty.
 func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile, error) {
 	l.adding.Lock()
 	defer l.adding.Unlock()
 	if err := PrepareRejoin(l.storeOptions()); err != nil {
 		return nil, err
 	}
-	var shorter []string
-	err := l.EachBranch(ctx, func(folder string, other []journal.Record) bool {
-		n := min(len(records), len(other))
-		if slices.EqualFunc(records[:n], other[:n], sameRecord) {
-			if shorter = append(shorter, folder); len(other) > n {
-				records = other
-			}
+	var earlier []string // to reopen, if the file adds no records
+	known := false
+	err := l.EachBranch(ctx, func(_ string, other []journal.Record) bool {
+		if includes(other, records) {
+			records, known = other, true
 		}
 		return true
 	})
+	if err == nil && known {
+		err = l.EachBranch(ctx, func(folder string, other []journal.Record) bool {
+			if includes(records, other) {
+				earlier = append(earlier, folder)
+			}
+			return true
+		})
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +60,7 @@ func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile
 	if err != nil {
 		return nil, err
 	}
-	if err := l.reopen(folder, shorter); err != nil {
+	if err := l.reopen(append(earlier, folder)); err != nil {
 		return nil, err
 	}
 	results, err := l.replayAll(ctx)
@@ -69,8 +75,54 @@ func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile
 		Present: res.present + len(res.left) - res.listed, NotRecorded: res.listed}, nil
 }
 
-func sameRecord(a, b journal.Record) bool {
-	return a.Seq == b.Seq && bytes.Equal(a.Head, b.Head) && bytes.Equal(a.Body, b.Body)
+// includes reports whether long starts with the records of short.
+func includes(long, short []journal.Record) bool {
+	return len(long) >= len(short) && slices.EqualFunc(long[:len(short)], short, func(a, b journal.Record) bool {
+		return a.Seq == b.Seq && bytes.Equal(a.Head, b.Head) && bytes.Equal(a.Body, b.Body)
+	})
+}
+
+// A lineage tells how a branch relates to those that other files of the same PC made.
+type lineage struct {
+	within  string      // the folder of the longest unfinished branch that continues it, if any
+	settled journal.Seq // the last record of the longest finished branch that it continues, or 0
+}
+
+// lineages returns the lineage of each unfinished branch by folder name.
+func (l *Replayer) lineages(ctx context.Context, branches []store.Branch, finished []string) (map[string]lineage, error) {
+	all, starts, related := make(map[string]lineage), make(map[journal.Seq]int), false
+	for _, b := range branches {
+		starts[b.From]++
+	}
+	for _, b := range branches {
+		related = related || starts[b.From] > 1 && !slices.Contains(finished, filepath.Base(b.Folder))
+	}
+	if !related {
+		return all, nil
+	}
+	records := make(map[string][]journal.Record)
+	err := l.EachBranch(ctx, func(folder string, list []journal.Record) bool {
+		if starts[list[0].Seq] > 1 {
+			records[folder] = list
+		}
+		return true
+	})
+	longer := func(a, b string) bool { // of two equal branches, one must stand for both
+		return cmp.Or(cmp.Compare(len(records[a]), len(records[b])), cmp.Compare(a, b)) > 0
+	}
+	for name, own := range records {
+		var is lineage
+		for other, list := range records {
+			switch done := slices.Contains(finished, other); {
+			case done && len(own) > len(list) && includes(own, list):
+				is.settled = max(is.settled, list[len(list)-1].Seq)
+			case !done && longer(other, cmp.Or(is.within, name)) && includes(list, own):
+				is.within = other
+			}
+		}
+		all[name] = is
+	}
+	return all, err
 }
 
 // EachBranch calls fn with the folder name and the records of each branch of the register, until fn returns false.

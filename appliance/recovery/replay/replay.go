@@ -158,18 +158,16 @@ func (l *Replayer) finish(folders []string) error {
 	return branchesDone{Version: 1, Done: append(f.Done, folders...)}.write(l.file())
 }
 
-// reopen marks a branch as unfinished, so that replayAll replays it and lists its remaining entries.
-// It marks the others that it includes as finished.
-func (l *Replayer) reopen(folder string, included []string) error {
+// reopen marks branches as unfinished, so that replayAll replays them and lists their remaining entries.
+func (l *Replayer) reopen(folders []string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	f, _, err := l.finished()
-	if err != nil {
+	reopened := func(done string) bool { return slices.Contains(folders, done) }
+	if err != nil || !slices.ContainsFunc(f.Done, reopened) {
 		return err
 	}
-	f.Version, f.Done = 1, append(f.Done, included...)
-	slices.Sort(f.Done)
-	f.Done = slices.DeleteFunc(slices.Compact(f.Done), func(done string) bool { return done == folder })
+	f.Done = slices.DeleteFunc(f.Done, reopened)
 	return f.write(l.file())
 }
 
@@ -208,15 +206,19 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 	if err != nil {
 		return nil, err
 	}
+	lineages, err := l.lineages(ctx, branches, finished.Done)
+	if err != nil {
+		return nil, err
+	}
 	results := map[string]replayResult{}
 	var open, whole []string
 	var left []Leftover
 	for _, b := range branches {
 		name := filepath.Base(b.Folder)
-		if b.Lane != journal.LaneRegister || slices.Contains(finished.Done, name) {
+		if b.Lane != journal.LaneRegister || slices.Contains(finished.Done, name) || lineages[name].within != "" {
 			continue
 		}
-		res, err := l.replayBranch(ctx, o, b)
+		res, err := l.replayBranch(ctx, o, b, lineages[name].settled)
 		if err != nil {
 			return nil, err
 		}
@@ -226,11 +228,17 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 		}
 		res.listed = len(missing)
 		results[name] = res
+		names := []string{name}
+		for shorter, is := range lineages {
+			if is.within == name && !slices.Contains(finished.Done, shorter) {
+				names = append(names, shorter)
+			}
+		}
 		if len(res.left) == 0 {
-			whole = append(whole, name)
+			whole = append(whole, names...)
 			continue
 		}
-		open, left = append(open, name), append(left, missing...)
+		open, left = append(open, names...), append(left, missing...)
 	}
 	l.mu.Lock()
 	l.open, l.results, l.list, l.listedAt = open, results, left, 0
@@ -239,8 +247,10 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 	return results, l.finish(whole)
 }
 
-func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Branch) (res replayResult, err error) {
+// replayBranch replays b. A user has dealt with its commands up to the record settled, so it neither records nor lists those.
+func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Branch, settled journal.Seq) (res replayResult, err error) {
 	again := l.Station.Registrar().NewReplayer(b.From - 1)
+	again.Settled = uint64(settled)
 	res.replayer = again
 	var cmd []registrar.OrphanedEntry
 	imports := newBranchImports(uint64(b.From))
@@ -266,7 +276,8 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 		}
 		env := cmd[0].Envelope
 		begun, begins := cmd[0].Entry.(population.OperationBegun)
-		if begins {
+		done := cmd[len(cmd)-1].Seq <= again.Settled
+		if begins && !done {
 			if slips[cmd[0].Seq], err = l.ReopenSlip(ctx, cmd[0].Seq, begun, env); err != nil {
 				return err
 			}
@@ -275,7 +286,7 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 		case slips[cmd[0].Seq]:
 		case begins && begun.What == importOperation:
 			imports.files[cmd[0].Seq] = begun.Source
-		case cmd[0].Entry.Kind() != population.KindOperationEnded:
+		case !done && cmd[0].Entry.Kind() != population.KindOperationEnded:
 			left := Leftover{At: clock.RecordTime(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
 			if left.Slip {
 				approval, _ := written.bySeq[uint64(env.Op)].(population.OperationBegun)

@@ -87,11 +87,14 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 	}
 	must(nil, lost.Close())
 
-	for seed := range uint64(3) {
-		o := store.Options{Dir: filepath.Join(root, fmt.Sprint("restored", seed)), KeyFile: settings.Key, Reserve: 1 << 20}
+	restore := func(name string) *Node {
+		o := store.Options{Dir: filepath.Join(root, name), KeyFile: settings.Key, Reserve: 1 << 20}
 		must(store.Restore(ctx, filepath.Join(root, "stick"), o))
 		must(nil, config.Write(o.Dir, config.File{Station: &settings}))
-		n, r := open(o.Dir, time.Hour), rand.New(rand.NewPCG(seed, 1))
+		return open(o.Dir, time.Hour)
+	}
+	for seed := range uint64(3) {
+		n, r := restore(fmt.Sprint("restored", seed)), rand.New(rand.NewPCG(seed, 1))
 		must(nil, n.RecordConfirmed(ctx, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Làng Dút", Date: opened}))
 		for imported, step := 0, 0; imported < len(files) || step < 10; step++ {
 			i := r.IntN(len(files))
@@ -106,5 +109,19 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 			}
 		}
 		must(nil, n.Close())
+	}
+
+	// The new PC has the first birth, which is therefore listed. Its user finishes the list, and then annuls that birth.
+	n := restore("finished")
+	defer n.Close()
+	must(nil, n.RecordConfirmed(ctx, population.Birth{Household: home, Child: person(children[0], day, population.RelChild), MotherName: "Mẹ của " + children[0], Order: 1}))
+	own, _ := n.Outbox().Head()
+	must(n.Courier().Import(ctx, access.Console, files[0].Bytes()))
+	must(nil, n.Replayer.Done())
+	must(nil, n.RecordConfirmed(ctx, population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: uint64(own), Last: uint64(own)}))
+	must(n.Courier().Import(ctx, access.Console, files[1].Bytes()))
+	must(nil, n.Replayer.Run(ctx)) // as at the next start
+	if _, got := members(n); !slices.Equal(got, []string{"Lê Văn An", children[1]}) || len(n.Replayer.List()) != 1 {
+		t.Errorf("after a finished file: got %q with %d leftovers, want only the second child with 1", got, len(n.Replayer.List()))
 	}
 }
