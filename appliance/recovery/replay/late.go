@@ -34,45 +34,42 @@ func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile
 	if err := PrepareRejoin(l.storeOptions()); err != nil {
 		return nil, err
 	}
-	var earlier []string // to reopen, if the file adds no records
-	known := false
-	err := l.EachBranch(ctx, func(_ string, other []journal.Record) bool {
-		if includes(other, records) {
-			records, known = other, true
-		}
-		return true
-	})
-	if err == nil && known {
-		err = l.EachBranch(ctx, func(folder string, other []journal.Record) bool {
-			if includes(records, other) {
-				earlier = append(earlier, folder)
-			}
-			return true
-		})
-	}
+	folders, err := l.branchesWith(ctx, records)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.Station.Store().AddBranch(ctx, records); err != nil {
-		return nil, err
-	}
-	folder, err := l.branchFolder(records)
-	if err != nil {
-		return nil, err
-	}
-	if err := l.reopen(append(earlier, folder)); err != nil {
+	if err := l.reopen(folders); err != nil {
 		return nil, err
 	}
 	results, err := l.replayAll(ctx)
 	if err != nil {
 		return nil, err
 	}
-	res, ok := results[folder]
-	if !ok {
-		return nil, hint.New("the courier file's records were not replayed", "import it again")
+	for _, folder := range folders {
+		if res, ok := results[folder]; ok { // only the longest has a result
+			return &LateFile{Records: len(records), Left: len(l.List()), Recorded: res.recorded,
+				Present: res.present + len(res.left) - res.listed, NotRecorded: res.listed}, nil
+		}
 	}
-	return &LateFile{Records: len(records), Left: len(l.List()), Recorded: res.recorded,
-		Present: res.present + len(res.left) - res.listed, NotRecorded: res.listed}, nil
+	return nil, hint.New("the courier file's records were not replayed", "import it again")
+}
+
+// branchesWith returns the folder names of the branches that start with records. It stores one if there is none.
+func (l *Replayer) branchesWith(ctx context.Context, records []journal.Record) (folders []string, err error) {
+	err = l.EachBranch(ctx, func(folder string, other []journal.Record) bool {
+		if includes(other, records) {
+			folders = append(folders, folder)
+		}
+		return true
+	})
+	if err != nil || folders != nil {
+		return folders, err
+	}
+	if err := l.Station.Store().AddBranch(ctx, records); err != nil {
+		return nil, err
+	}
+	folder, err := l.branchFolder(records)
+	return []string{folder}, err
 }
 
 // includes reports whether long starts with the records of short.

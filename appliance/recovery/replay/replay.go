@@ -108,6 +108,7 @@ type Replayer struct {
 
 	mu       sync.Mutex
 	open     []string                // branch folders with such entries
+	included []string                // the folders of the unfinished branches that those continue
 	results  map[string]replayResult // by folder
 	list     []Leftover
 	listedAt journal.Seq // the register's last record when list was computed
@@ -124,10 +125,10 @@ func (l *Replayer) List() []Leftover {
 func (l *Replayer) Done() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := l.finish(l.open); err != nil {
+	if err := l.finish(slices.Concat(l.open, l.included)); err != nil {
 		return err
 	}
-	l.open, l.results, l.list = nil, nil, nil
+	l.open, l.included, l.results, l.list = nil, nil, nil, nil
 	l.Station.Store().Notify()
 	return nil
 }
@@ -211,7 +212,7 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 		return nil, err
 	}
 	results := map[string]replayResult{}
-	var open, whole []string
+	var open, included, whole []string
 	var left []Leftover
 	for _, b := range branches {
 		name := filepath.Base(b.Folder)
@@ -228,20 +229,20 @@ func (l *Replayer) replayAll(ctx context.Context) (map[string]replayResult, erro
 		}
 		res.listed = len(missing)
 		results[name] = res
-		names := []string{name}
+		var names []string
 		for shorter, is := range lineages {
 			if is.within == name && !slices.Contains(finished.Done, shorter) {
 				names = append(names, shorter)
 			}
 		}
 		if len(res.left) == 0 {
-			whole = append(whole, names...)
+			whole = append(append(whole, name), names...)
 			continue
 		}
-		open, left = append(open, names...), append(left, missing...)
+		open, included, left = append(open, name), append(included, names...), append(left, missing...)
 	}
 	l.mu.Lock()
-	l.open, l.results, l.list, l.listedAt = open, results, left, 0
+	l.open, l.included, l.results, l.list, l.listedAt = open, included, results, left, 0
 	l.mu.Unlock()
 	l.Station.Store().Notify()
 	return results, l.finish(whole)

@@ -2,11 +2,13 @@ package station
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -91,7 +93,16 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 		o := store.Options{Dir: filepath.Join(root, name), KeyFile: settings.Key, Reserve: 1 << 20}
 		must(store.Restore(ctx, filepath.Join(root, "stick"), o))
 		must(nil, config.Write(o.Dir, config.File{Station: &settings}))
-		return open(o.Dir, time.Hour)
+		n := open(o.Dir, time.Hour)
+		watching, stop := context.WithCancel(ctx)
+		var watcher sync.WaitGroup
+		watcher.Go(func() { _ = n.Replayer.Watch(watching) }) // it returns when it is stopped
+		t.Cleanup(func() {
+			stop()
+			watcher.Wait()
+			must(nil, n.Close())
+		})
+		return n
 	}
 	for seed := range uint64(3) {
 		n, r := restore(fmt.Sprint("restored", seed)), rand.New(rand.NewPCG(seed, 1))
@@ -108,18 +119,22 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 				t.Fatalf("seed %d, file %d after %d files: got %q with %d leftovers, want %q with %d", seed, 1+i, imported, got, len(n.Replayer.List()), wants[imported], imported)
 			}
 		}
-		must(nil, n.Close())
+		must(nil, n.Replayer.Done())
+		if must(nil, n.Replayer.Run(ctx)); len(n.Replayer.List()) != 0 {
+			t.Errorf("seed %d: got %d leftovers after Done, want none", seed, len(n.Replayer.List()))
+		}
 	}
 
 	// The new PC has the first birth, which is therefore listed. Its user finishes the list, and then annuls that birth.
 	n := restore("finished")
-	defer n.Close()
 	must(nil, n.RecordConfirmed(ctx, population.Birth{Household: home, Child: person(children[0], day, population.RelChild), MotherName: "Mẹ của " + children[0], Order: 1}))
 	own, _ := n.Outbox().Head()
 	must(n.Courier().Import(ctx, access.Console, files[0].Bytes()))
 	must(nil, n.Replayer.Done())
 	must(nil, n.RecordConfirmed(ctx, population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: uint64(own), Last: uint64(own)}))
-	must(n.Courier().Import(ctx, access.Console, files[1].Bytes()))
+	for range 2 {
+		must(n.Courier().Import(ctx, access.Console, files[1].Bytes()))
+	}
 	must(nil, n.Replayer.Run(ctx)) // as at the next start
 	if _, got := members(n); !slices.Equal(got, []string{"Lê Văn An", children[1]}) || len(n.Replayer.List()) != 1 {
 		t.Errorf("after a finished file: got %q with %d leftovers, want only the second child with 1", got, len(n.Replayer.List()))
