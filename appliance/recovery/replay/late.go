@@ -29,8 +29,8 @@ type LateFile struct {
 // again replays them again, so the result describes the current register. If they continue a finished
 // branch, only the new ones are replayed. records must not be empty.
 func (l *Replayer) Add(ctx context.Context, records []journal.Record) (*LateFile, error) {
-	l.adding.Lock()
-	defer l.adding.Unlock()
+	l.replaying.Lock()
+	defer l.replaying.Unlock()
 	if err := PrepareRejoin(l.storeOptions()); err != nil {
 		return nil, err
 	}

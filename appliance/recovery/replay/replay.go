@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -104,7 +105,7 @@ type Replayer struct {
 	// approved a slip, and if so lets the slip be approved again.
 	ReopenSlip func(ctx context.Context, op uint64, begun population.OperationBegun, env journal.Envelope) (bool, error)
 
-	adding sync.Mutex // held by Add
+	replaying sync.Mutex // held by Add, Done and each attempt of Run; taken before mu
 
 	mu       sync.Mutex
 	open     []string                // branch folders with such entries
@@ -121,10 +122,27 @@ func (l *Replayer) List() []Leftover {
 	return l.list
 }
 
-// Done marks all remaining entries as handled.
-func (l *Replayer) Done() error {
+// ErrListChanged means that a branch was added after the user had read the list.
+var ErrListChanged = errors.New("the list has new entries; read it again")
+
+// Revision returns a text that changes when List gains the entries of another branch. Call it before List.
+func (l *Replayer) Revision() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	return l.revision()
+}
+
+func (l *Replayer) revision() string { return strings.Join(l.open, " ") }
+
+// Done marks all remaining entries as handled. If revision is neither empty nor current, it returns ErrListChanged.
+func (l *Replayer) Done(revision string) error {
+	l.replaying.Lock()
+	defer l.replaying.Unlock()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if revision != "" && len(l.open) > 0 && revision != l.revision() {
+		return ErrListChanged
+	}
 	if err := l.finish(slices.Concat(l.open, l.included)); err != nil {
 		return err
 	}
@@ -178,7 +196,9 @@ const retryInterval = time.Minute
 // Run replays all unfinished branches, retrying until it succeeds or ctx is done.
 func (l *Replayer) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
+		l.replaying.Lock()
 		_, err := l.replayAll(ctx)
+		l.replaying.Unlock()
 		if err == nil {
 			return nil
 		}

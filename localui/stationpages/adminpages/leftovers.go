@@ -1,6 +1,7 @@
 package adminpages
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -18,16 +19,21 @@ import (
 // The station retains them until a user has handled them all and Done is called.
 type Leftovers interface {
 	List() []replay.Leftover
-	Done() error
+	Revision() string
+	Done(revision string) error
 }
 
 func (s *Pages) leftRoutes() {
 	if s.Leftovers == nil {
 		return
 	}
-	s.Handle("GET "+pagekit.LeftoverPath, access.Write, s.leftPage)
-	s.Handle("POST "+pagekit.LeftoverPath, access.Write, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-		if err := s.Leftovers.Done(); err != nil {
+	s.Handle("GET "+pagekit.LeftoverPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return s.leftPage(w, r, v, false)
+	})
+	s.Handle("POST "+pagekit.LeftoverPath, access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		if err := s.Leftovers.Done(r.PostFormValue("ban")); errors.Is(err, replay.ErrListChanged) {
+			return s.leftPage(w, r, v, true)
+		} else if err != nil {
 			return err
 		}
 		return localui.Redirect(w, r, "/trang-thai")
@@ -84,8 +90,14 @@ func describeLeftover(w localui.Localizer, book *register.View, l replay.Leftove
 	return line
 }
 
-func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	var lines []leftLine
+type leftBody struct {
+	Lines    []leftLine
+	Revision string
+	Changed  bool // the user has tried to finish an earlier revision
+}
+
+func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visit, changed bool) error {
+	body := leftBody{Revision: s.Leftovers.Revision(), Changed: changed}
 	err := s.View(r.Context(), func(book *register.View) error {
 		for _, l := range s.Leftovers.List() {
 			line := leftLine{Entry: describeLeftover(v.Localizer, book, l), Why: pagekit.FindingsText(l.Why, v.Lang)}
@@ -102,7 +114,7 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			case line.Why == "":
 				line.Why = v.Text("left.hand")
 			}
-			lines = append(lines, line)
+			body.Lines = append(body.Lines, line)
 			shown := l.Entry
 			if l.Target != nil {
 				shown = l.Target
@@ -124,5 +136,5 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	access.MarkRead(r.Context(), 0)
-	return s.Show(w, v, http.StatusOK, "left", v.Text("left.title"), lines)
+	return s.Show(w, v, http.StatusOK, "left", v.Text("left.title"), body)
 }

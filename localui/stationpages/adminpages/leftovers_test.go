@@ -2,6 +2,7 @@ package adminpages_test
 
 import (
 	"net/http"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -25,7 +26,12 @@ func (l *left) List() []replay.Leftover {
 	return list
 }
 
-func (l *left) Done() error {
+func (l *left) Revision() string { return strconv.Itoa(len(l.List())) }
+
+func (l *left) Done(revision string) error {
+	if revision != l.Revision() {
+		return replay.ErrListChanged
+	}
 	l.list.Store([]replay.Leftover(nil))
 	return nil
 }
@@ -71,6 +77,8 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	pagetest.CheckPage(t, b.Get("/ghi-lai?lang=en").Is(http.StatusOK), "en")
 	b.Get("/ghi-lai?lang=vi")
 	w.Login("kiem").Get("/ghi-lai").Is(http.StatusForbidden)
+	l.list.Store(append(l.List(), replay.Leftover{Actor: 2, Entry: population.Death{Person: ids[0], Date: pagetest.Day(2027, 3, 1)}}))
+	page = b.Post("/ghi-lai", page.HiddenFields()).Is(http.StatusOK).MustContain("Danh sách vừa có thêm việc")
 	b.Post("/ghi-lai", page.HiddenFields()).Is(http.StatusOK)
 	b.Get("/ghi-lai").Is(http.StatusOK).MustContain("Không còn việc nào chờ xem")
 }

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/access"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/store"
@@ -119,7 +120,7 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 				t.Fatalf("seed %d, file %d after %d files: got %q with %d leftovers, want %q with %d", seed, 1+i, imported, got, len(n.Replayer.List()), wants[imported], imported)
 			}
 		}
-		must(nil, n.Replayer.Done())
+		must(nil, n.Replayer.Done(n.Replayer.Revision()))
 		if must(nil, n.Replayer.Run(ctx)); len(n.Replayer.List()) != 0 {
 			t.Errorf("seed %d: got %d leftovers after Done, want none", seed, len(n.Replayer.List()))
 		}
@@ -130,10 +131,14 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 	must(nil, n.RecordConfirmed(ctx, population.Birth{Household: home, Child: person(children[0], day, population.RelChild), MotherName: "Mẹ của " + children[0], Order: 1}))
 	own, _ := n.Outbox().Head()
 	must(n.Courier().Import(ctx, access.Console, files[0].Bytes()))
-	must(nil, n.Replayer.Done())
+	read := n.Replayer.Revision()
+	must(nil, n.Replayer.Done(read))
 	must(nil, n.RecordConfirmed(ctx, population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: uint64(own), Last: uint64(own)}))
 	for range 2 {
 		must(n.Courier().Import(ctx, access.Console, files[1].Bytes()))
+	}
+	if err := n.Replayer.Done(read); !errors.Is(err, replay.ErrListChanged) {
+		t.Errorf("got %v for the page of the first file, want ErrListChanged", err)
 	}
 	must(nil, n.Replayer.Run(ctx)) // as at the next start
 	if _, got := members(n); !slices.Equal(got, []string{"Lê Văn An", children[1]}) || len(n.Replayer.List()) != 1 {
