@@ -3,18 +3,23 @@
 //
 // A nightly job is due if it has not run since its time of day last came, or if its last run is dated
 // in the future. Jobs run one at a time, and not in the first minutes after a start or a wake-up.
+// A job that fails, for any reason, has a bad check until it succeeds.
 package schedule
 
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -34,13 +39,18 @@ const (
 	maxFile     = 64 << 10
 )
 
+// ErrPostponed is returned by a job that could not try its work through no fault, as when the computer
+// is offline. The job is repeated like a failed one, and its check does not change.
+var ErrPostponed = errors.New("postponed")
+
 // A Job is work that recurs every night, or at a shorter interval.
 type Job struct {
-	Name string        // is stored, so it must not change
-	At   time.Duration // time of day in Vietnam
+	Name  string        // is stored, so it must not change
+	Title i18n.Text     // the title of its check
+	At    time.Duration // time of day in Vietnam
 
-	// Every, if not zero, makes the job recur at this interval. Its runs are not stored, so it also
-	// runs after each start.
+	// Every, if not zero, makes the job recur at this interval. Only its failures are stored, so it
+	// also runs after each start.
 	Every time.Duration
 	Retry time.Duration // pause after a failure or a crash; 0: an hour
 	Delay time.Duration // the job does not run for this long after the start
@@ -48,7 +58,8 @@ type Job struct {
 	Run func(context.Context) error
 }
 
-// A Scheduler runs the jobs of one process. Dir, Now and Log are required.
+// A Scheduler runs the jobs of one process. Dir, Now and Log are required. The fields must not
+// change after the first call of a method.
 type Scheduler struct {
 	Dir  string // holds FileName
 	Now  func() (now time.Time, trusted bool)
@@ -58,6 +69,12 @@ type Scheduler struct {
 
 	FS    vfs.FS                                    // nil: vfs.OS
 	Sleep func(context.Context, time.Duration) bool // nil: ctxtime.Sleep
+
+	once   sync.Once
+	turn   sync.Mutex // held while a job runs
+	saving sync.Mutex // orders the writes; mu is not held, so that Checks answers while the disk hangs
+	mu     sync.Mutex // guards the elements of states
+	states []*state
 }
 
 // file is the format of FileName.
@@ -70,6 +87,10 @@ type file struct {
 type run struct {
 	Began time.Time `json:"began"`
 	Done  bool      `json:"done"`
+
+	Postponed bool      `json:"postponed,omitempty"`
+	Error     string    `json:"error,omitempty"` // of the last failure since the last success
+	Title     i18n.Text `json:"title,omitzero"`  // the job's, if there is an error
 }
 
 // state is what a running Scheduler knows about a job.
@@ -78,6 +99,9 @@ type state struct {
 	last run
 	ran  bool          // in this process
 	idle time.Duration // running time since the last attempt or the start
+
+	started     time.Time // of the run in progress, by the monotonic clock
+	interrupted bool      // a process died during the job, which has not ended since
 }
 
 // Missed reports whether a nightly job that is planned for the time of day at, and last ran at last, is due.
@@ -109,24 +133,48 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	if sleep == nil {
 		sleep = ctxtime.Sleep
 	}
-	jobs := s.load()
+	s.load()
 	var before time.Time
 	for wait := settleTime; sleep(ctx, wait); before, _ = s.now() {
-		for _, j := range jobs {
+		now, trusted := s.now()
+		s.mu.Lock()
+		for _, j := range s.states {
 			j.idle += wait
 		}
-		now, trusted := s.now()
+		i := slices.IndexFunc(s.states, func(j *state) bool { return j.started.IsZero() && j.due(now, trusted) })
+		s.mu.Unlock()
 		if wait == tick && now.Sub(before).Abs() > 3*tick {
 			wait = settleTime
 			continue
 		}
 		wait = tick
-		i := slices.IndexFunc(jobs, func(j *state) bool { return j.due(now, trusted) })
 		if i >= 0 && (s.Busy == nil || !s.Busy()) {
-			s.run(ctx, jobs, jobs[i], now)
+			s.run(ctx, s.states[i])
 		}
 	}
 	return ctx.Err()
+}
+
+// RunNow runs the named jobs, or all if none is named, whether or not they are due. Checks has the results.
+func (s *Scheduler) RunNow(ctx context.Context, names ...string) {
+	s.load()
+	for _, j := range s.states {
+		if ctx.Err() == nil && (len(names) == 0 || slices.Contains(names, j.Name)) {
+			s.run(ctx, j)
+		}
+	}
+}
+
+// Succeeded clears the failure of a job whose work was done in another way, as by a user's command.
+func (s *Scheduler) Succeeded(name string) {
+	s.load()
+	for _, j := range s.states {
+		if j.Name == name {
+			s.update(j, func() {
+				j.last, j.interrupted = run{Began: j.last.Began, Done: !j.last.Began.IsZero()}, false
+			})
+		}
+	}
 }
 
 // now is s.Now without the monotonic reading, which hides sleep and jumps.
@@ -136,43 +184,79 @@ func (s *Scheduler) now() (time.Time, bool) {
 }
 
 // run stores the attempt first, so that a job that kills the process does not do so after every start.
-func (s *Scheduler) run(ctx context.Context, jobs []*state, j *state, now time.Time) {
-	record := func(r run) {
-		if j.last = r; j.Every == 0 {
-			s.save(jobs)
+func (s *Scheduler) run(ctx context.Context, j *state) {
+	s.turn.Lock()
+	defer s.turn.Unlock()
+	now, _ := s.now()
+	var previous run
+	s.update(j, func() {
+		previous, j.ran, j.idle, j.started = j.last, true, 0, time.Now()
+		j.last.Began, j.last.Done, j.last.Postponed = now.UTC(), false, false
+	})
+	err := j.Run(ctx)
+	s.update(j, func() {
+		j.started = time.Time{}
+		switch {
+		case ctx.Err() != nil: // the job stays due
+			j.last = previous
+			return
+		case errors.Is(err, ErrPostponed):
+			j.last.Postponed = true
+		case err != nil:
+			j.last.Done, j.last.Error, j.last.Title = false, cmp.Or(fmt.Sprintf("%.400v", err), "no message"), j.Title
+		default:
+			j.last = run{Began: now.UTC(), Done: true}
 		}
-	}
-	previous := j.last
-	j.ran, j.idle = true, 0
-	record(run{Began: now.UTC()})
-	switch err := j.Run(ctx); {
-	case ctx.Err() != nil: // the job stays due
-		record(previous)
-	case err != nil:
+		j.interrupted = false
+	})
+	if err != nil && ctx.Err() == nil && !errors.Is(err, ErrPostponed) {
 		s.Log.Warn("a scheduled job failed and will be repeated", "job", j.Name, "error", err)
-	default:
-		record(run{Began: now.UTC(), Done: true})
 	}
 }
 
-func (s *Scheduler) load() (jobs []*state) {
+func (s *Scheduler) load() {
+	s.once.Do(func() {
+		runs := s.read()
+		for _, j := range s.Jobs {
+			last := runs[j.Name]
+			s.states = append(s.states, &state{Job: j, last: last, interrupted: !last.Began.IsZero() && !last.Done && !last.Postponed})
+		}
+	})
+}
+
+func (s *Scheduler) read() map[string]run {
 	var f file
 	b, err := vfs.ReadFile(cmp.Or(s.FS, vfs.OS), filepath.Join(s.Dir, FileName), maxFile)
 	if err != nil || crcjson.Decode(b, &f) != nil || f.Version != fileVersion {
-		f.Runs = nil
+		return nil
 	}
-	for _, j := range s.Jobs {
-		jobs = append(jobs, &state{Job: j, last: f.Runs[j.Name]})
-	}
-	return jobs
+	return f.Runs
 }
 
-func (s *Scheduler) save(jobs []*state) {
+// stored returns j's entry in the file, or the zero run if it has none.
+func (j *state) stored() run {
+	if j.Every != 0 && j.last.Error == "" {
+		return run{}
+	}
+	return j.last
+}
+
+// update calls change with s.mu held, and writes the file if j's entry has changed.
+func (s *Scheduler) update(j *state, change func()) {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	s.mu.Lock()
+	before := j.stored()
+	change()
 	f := file{Version: fileVersion, Runs: make(map[string]run)}
-	for _, j := range jobs {
-		if j.Every == 0 && !j.last.Began.IsZero() {
-			f.Runs[j.Name] = j.last
+	for _, j := range s.states {
+		if r := j.stored(); r != (run{}) {
+			f.Runs[j.Name] = r
 		}
+	}
+	s.mu.Unlock()
+	if f.Runs[j.Name] == before {
+		return
 	}
 	b, err := crcjson.Encode(f)
 	if err == nil {
