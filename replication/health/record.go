@@ -9,6 +9,8 @@ import (
 	"hash/crc32"
 	"regexp"
 	"time"
+
+	"tramxa/appliance/lib/check"
 )
 
 // A Record is the condition of one PC. Its values are rounded, so that it seldom changes.
@@ -35,6 +37,8 @@ type Record struct {
 
 	Way      string   `json:"way,omitempty"`      // how the station reaches the hub
 	Settings []string `json:"settings,omitempty"` // see orders.Applied.Codes
+
+	Checks check.List `json:"-"`
 }
 
 // fields lists the fields by tag. Tags are part of the format: append only.
