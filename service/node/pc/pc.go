@@ -91,20 +91,19 @@ func (p *PC) RecordStart(floor time.Time) {
 // MeasureJob returns the job that records the daily measurements: disk health, fsync latency,
 // temperature, and the free space that space returns.
 func (p *PC) MeasureJob(space func() (free, reserve uint64)) schedule.Job {
-	return schedule.Job{Name: "machine", At: 4 * time.Hour, Run: func(ctx context.Context) error {
+	return schedule.Job{Name: "machine", Title: i18n.Text{Vi: "Đo sức khỏe máy", En: "Hardware measurements"}, At: 4 * time.Hour, Run: func(ctx context.Context) error {
 		free, reserve := space()
-		p.measure(ctx, free, reserve)
-		return nil
+		return p.measure(ctx, free, reserve)
 	}}
 }
 
-func (p *PC) measure(ctx context.Context, free, reserve uint64) {
+func (p *PC) measure(ctx context.Context, free, reserve uint64) error {
 	f := machine.Inspect(ctx, p.dir)
 	m := machine.Measured{At: time.Now(), Flush: f.Flush.Median, Free: free, Reserve: reserve, Heat: f.Heat}
 	if s := p.smart(ctx); s.Verdict != machine.HealthUnknown {
 		m.Smart = &s
 	}
-	p.Observe(m)
+	return p.Watch.Observe(m)
 }
 
 // smartAge is how long SMART data are cached. A sleeping disk can take half a minute to wake up.
