@@ -67,7 +67,7 @@ func send(t *http.Transport, addr string, req *http.Request) (*http.Response, er
 	resp, err := t.RoundTrip(req)
 	if err != nil {
 		kind := ErrUnreachable
-		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrCertificate && (e.Route.Proxy || e.Cause == tunnel.ErrInspected || e.Cause == tunnel.ErrPortal || e.Cause == tunnel.ErrWebPage) {
+		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrCertificate && (e.Route.Proxy || e.Cause == tunnel.ErrInspected || e.Cause == tunnel.ErrPortal || e.Cause == tunnel.ErrWebPage || e.Cause == tunnel.ErrHubDown) {
 			return nil, &i18n.Error{Text: i18n.Sprintf("%s (%s)", "%s (%s: %v)", e.Cause.Text, addr, e.Err), Err: errors.Join(kind, err)}
 		}
 		if err = link.HandshakeError(err); errors.Is(err, link.ErrKeyRejected) || errors.Is(err, identity.ErrUntrustedDistrict) || errors.Is(err, identity.ErrUntrustedHub) {

@@ -117,7 +117,7 @@ func (a Attempt) rank() int {
 		return 0
 	case a.Cause == Refused, a.Cause == Fenced, a.Cause == Unregistered:
 		return 1
-	case step == StepPortal, a.Cause == ProxyPassword, a.Cause == Busy:
+	case step == StepPortal, a.Cause == ProxyPassword, a.Cause == Busy, a.Advice == tunnel.ErrHubDown.Text:
 		return 3
 	case step == StepCable: // one address may be IPv6
 		return 5
@@ -151,7 +151,7 @@ func Explain(err error) Result { return explain(err, false).result() }
 func CheckPortal(ctx context.Context, addr string, err error) error {
 	host, _, _ := net.SplitHostPort(addr)
 	e, ok := errors.AsType[*tunnel.Error](err)
-	if !ok || e.Route.Proxy || !slices.Contains([]Cause{NoAnswer, Firewall, ServerDown}, Explain(err).Cause) || host == "localhost" || net.ParseIP(host).IsLoopback() {
+	if !ok || e.Route.Proxy || e.Cause == tunnel.ErrHubDown || !slices.Contains([]Cause{NoAnswer, Firewall, ServerDown}, Explain(err).Cause) || host == "localhost" || net.ParseIP(host).IsLoopback() {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, portalTimeout)
@@ -163,7 +163,7 @@ func CheckPortal(ctx context.Context, addr string, err error) error {
 	}
 	resp.Body.Close()
 	// The province's own redirect to HTTPS keeps the path.
-	if to, _ := resp.Location(); resp.StatusCode == http.StatusNetworkAuthenticationRequired || to != nil && to.Hostname() != host && to.Path != tunnel.Path {
+	if to, _ := resp.Location(); resp.StatusCode == http.StatusNetworkAuthenticationRequired || to != nil && to.Hostname() != host && to.Path != tunnel.Path && !tunnel.MentionsMaintenance(to.String()) {
 		e.Cause = tunnel.ErrPortal
 	}
 	return err

@@ -45,6 +45,7 @@ func TestRunNamesTheCause(t *testing.T) {
 		{"clock ahead", []Target{hub(now.AddDate(-9, 0, 0), nil), relay(failing(nil))}, Clock, "pppspfs", "đồng hồ"},
 		{"the first address counts", []Target{dns, silent}, DNS, "pfsssss", "DNS"},
 		{"no route to one address", []Target{blocked(tunnel.Error{Cause: tunnel.ErrNoNetwork}), silent}, NoAnswer, "pppsfss", "Tường lửa"},
+		{"a gateway has answered", []Target{silent, blocked(tunnel.Error{Cause: tunnel.ErrHubDown})}, ServerDown, "pppspsf", "Mạng vẫn tốt"},
 		{"proxy password", []Target{silent, password}, ProxyPassword, "pppfsss", "mật khẩu"},
 		{"replaced", []Target{silent, failing(spoke.ErrReplaced), relay(failing(nil))}, Fenced, "pppspsf", "máy khác thay"},
 		{"only the district", []Target{silent, relay(failing(nil))}, "", "pppspspp", "qua khu vực"},

@@ -1,6 +1,7 @@
 package tunnel
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -50,8 +51,12 @@ func (d *Dialer) DialTLS(ctx context.Context, addr string, conf *tls.Config) (*t
 	s := search{d: d, addr: addr, conf: conf, proxy: proxy, past: d.update(addr, func(*history) {})}
 	r := s.run(ctx)
 	if r.err != nil {
+		// Between searches only one way is tried, which may not get the gateway's explanation.
+		if c := r.err.Cause; s.past.hubDown && !s.past.searchDue() && (c == ErrInspected || c == ErrFirewall) {
+			r.err.Cause = ErrHubDown
+		}
 		if r.err.Connected {
-			d.update(addr, func(h *history) { h.failures++ })
+			d.update(addr, func(h *history) { h.failures, h.hubDown = h.failures+1, r.err.Cause == ErrHubDown })
 		}
 		// An unusable setting is the likely cause, unless the direct route is known to work.
 		if cause, ok := errors.AsType[*i18n.Error](proxyErr); ok && r.err.Cause != ErrNoNetwork && (s.past.Since.IsZero() || s.past.Proxy) {
@@ -197,8 +202,8 @@ func (s search) tryWays(ctx context.Context, proxied bool) (failed result) {
 		if r.err == nil {
 			return r
 		}
-		// A response to a POST or a handshake through the tunnel explains more than a refused direct stream.
-		if c := r.err.Cause; i == 0 || way == Post && (c == ErrPortal || c == ErrWebPage || c == ErrHubDown || c == ErrProxyPassword) || c == ErrCertificate {
+		// A gateway's response, one to a POST, or a handshake through the tunnel explains more than a refused direct stream.
+		if c := r.err.Cause; i == 0 || way == Post && (c == ErrPortal || c == ErrWebPage || c == ErrProxyPassword) || c == ErrHubDown || c == ErrCertificate {
 			failed = r
 		}
 		searching = searching || s.past.failures == 0 && r.err.deliberate()
@@ -206,15 +211,15 @@ func (s search) tryWays(ctx context.Context, proxied bool) (failed result) {
 			break
 		}
 	}
-	if errors.As(failed.err.Err, new(tls.RecordHeaderError)) && s.isWebPage(ctx, proxied) {
-		failed.err.Cause = ErrWebPage
+	if errors.As(failed.err.Err, new(tls.RecordHeaderError)) {
+		failed.err.Cause = cmp.Or(s.plainSite(ctx, proxied), failed.err.Cause)
 	}
 	return failed
 }
 
-// isWebPage reports whether the server that has answered TLS with plain text is a web site. A captive
-// portal or a firewall would answer any path with its own page.
-func (s search) isWebPage(ctx context.Context, proxied bool) bool {
+// plainSite returns the cause if the server that has answered TLS with plain text is a web site or a gateway,
+// and otherwise nil. A captive portal or a firewall would answer any path with its own page.
+func (s search) plainSite(ctx context.Context, proxied bool) *i18n.Error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	t := http.Transport{DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader,
@@ -222,10 +227,17 @@ func (s search) isWebPage(ctx context.Context, proxied bool) bool {
 	req := http.Request{URL: &url.URL{Scheme: "http", Host: s.addr, Path: Path}, Header: http.Header{"User-Agent": {userAgent}}}
 	resp, err := t.RoundTrip(req.WithContext(ctx))
 	if err != nil {
-		return false
+		return nil
 	}
-	resp.Body.Close()
-	return resp.StatusCode == http.StatusNotFound || statusError(resp, ErrPortal).Cause == ErrWebPage
+	defer resp.Body.Close()
+	// A portal's own page may never end, so only the header counts.
+	switch cause := siteError(resp, nil).Cause; {
+	case cause == ErrHubDown, cause == ErrWebPage:
+		return cause
+	case resp.StatusCode == http.StatusNotFound:
+		return ErrWebPage
+	}
+	return nil
 }
 
 // try performs the handshake over one route. opened reports whether the path led to the address.

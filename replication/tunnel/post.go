@@ -103,13 +103,13 @@ func (p *postClient) open(ctx context.Context) error {
 		return err
 	}
 	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, 100))
+	b, err := io.ReadAll(io.LimitReader(resp.Body, maxPage))
 	if err != nil {
 		return err
 	}
 	id := sessionReply.FindSubmatch(b)
 	if id == nil {
-		return statusError(resp, ErrInspected)
+		return siteError(resp, b)
 	}
 	p.url += "?s=" + string(id[1])
 	return nil

@@ -42,7 +42,8 @@ type history struct {
 	Since   time.Time `json:"since"`   // when Route first worked; zero if no route has
 	Checked time.Time `json:"checked"` // when the cheaper routes last failed
 
-	failures int // consecutive failures after a TCP connect
+	failures int  // consecutive failures after a TCP connect
+	hubDown  bool // the cause of the last one was ErrHubDown
 }
 
 // searchDue reports whether the next attempt should try every way. Searches become rarer during an
@@ -83,7 +84,7 @@ func (d *Dialer) update(addr string, change func(*history)) history {
 }
 
 func (h *history) worked(r Route) {
-	if h.failures = 0; h.Since.IsZero() || h.Route != r {
+	if h.failures, h.hubDown = 0, false; h.Since.IsZero() || h.Route != r {
 		now := time.Now().Round(0)
 		h.Route, h.Since, h.Checked = r, now, now
 	}

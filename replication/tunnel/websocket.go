@@ -2,6 +2,7 @@ package tunnel
 
 import (
 	"context"
+	"crypto/tls"
 	"io"
 	"math"
 	"net"
@@ -41,7 +42,10 @@ func dialWebSocket(ctx context.Context, addr string, dial dialFunc) (net.Conn, e
 	ws, resp, err := d.Dial(endpoint("wss", addr), http.Header{"User-Agent": {userAgent}})
 	if err != nil {
 		if c.Close(); resp != nil {
-			return nil, statusError(resp, ErrInspected)
+			if outer, ok := c.(*tls.Conn); ok {
+				resp.TLS = new(outer.ConnectionState())
+			}
+			return nil, siteError(resp, readPage(resp))
 		}
 		return nil, err
 	}
