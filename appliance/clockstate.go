@@ -62,7 +62,7 @@ func (s *Station) loadClock(ctx context.Context, o Options) error {
 	}
 	now := time.Now().Round(0)
 	if o.Now != nil {
-		now = o.Now().Round(0)
+		now, o.Board = o.Now().Round(0), nil
 	}
 	if len(stamps) > 0 {
 		newest := stamps[len(stamps)-1]
@@ -81,7 +81,10 @@ func (s *Station) loadClock(ctx context.Context, o Options) error {
 	if idle := now.Sub(f.Floor); missing && idle > 0 && idle <= clock.LongGap {
 		f.Floor = now
 	}
-	s.clock = clock.New(clock.Options{Now: o.Now, Floor: o.Built, State: f.State})
+	s.clock = clock.New(clock.Options{Now: o.Now, Board: o.Board, Floor: o.Built, State: f.State})
+	if s.clock.State().Lost { // by the next start, the clock may look right
+		s.saveClockIfStale()
+	}
 	return nil
 }
 
@@ -134,7 +137,8 @@ func (s *Station) saveClockIfStale() {
 	saved := s.clockFile.saved
 	s.clockFile.mu.Unlock()
 	age := state.Floor.Sub(saved.Floor)
-	if age > -time.Minute && age < saveClockEvery && (state.Offset-saved.Offset).Abs() < time.Minute && state.Verified.Sub(saved.Verified) < saveClockEvery {
+	if state.Lost == saved.Lost && state.Boot == saved.Boot && age > -time.Minute && age < saveClockEvery &&
+		(state.Offset-saved.Offset).Abs() < time.Minute && state.Verified.Sub(saved.Verified) < saveClockEvery {
 		return
 	}
 	if err := s.saveClock(); err != nil {

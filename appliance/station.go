@@ -25,8 +25,9 @@ type Options struct {
 	FS      vfs.FS
 	ViewDir string
 	Log     *slog.Logger
-	Now     func() time.Time // nil: time.Now
-	Built   time.Time        // build time of this binary, a lower bound for the clock; zero if unknown
+	Now     func() time.Time   // nil: time.Now
+	Board   func() clock.Board // reads the hardware clock; ignored if Now is set
+	Built   time.Time          // build time of this binary, a lower bound for the clock; zero if unknown
 
 	Reserve         uint64 // for this field and the following, see store.Options
 	Ballast         int64

@@ -145,7 +145,11 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	http.Redirect(w, r, SafeRedirectPath(r.PostForm.Get("next")), http.StatusSeeOther)
+	next := SafeRedirectPath(r.PostForm.Get("next"))
+	if s.AfterLogin != nil {
+		next = s.AfterLogin(next)
+	}
+	http.Redirect(w, r, next, http.StatusSeeOther)
 }
 
 // writeLoginPage writes the login page after a failed login or a post without a session. kept

@@ -54,6 +54,7 @@ type Site struct {
 	CreateFirstAccount func(ctx context.Context, f FirstAccount) error                                 // creates the first user and account
 	HasUsers           func(ctx context.Context) bool                                                  // reports whether the book has users; nil on a hub
 	Frame              func(v *Visit) Frame                                                            // returns the menu and status for a page
+	AfterLogin         func(next string) string                                                        // returns the page to open instead of next; may be nil
 
 	Accounts Accounts // set on a hub; if nil, Auth and User are used
 }

@@ -47,6 +47,8 @@ type State struct {
 	Floor    time.Time     `json:"floor"`             // zero: no history
 	Verified time.Time     `json:"verified,omitzero"` // when the system clock last agreed with the hub
 	Offset   time.Duration `json:"offset_ns"`         // added to the system clock
+	Boot     string        `json:"boot,omitempty"`    // if set, Offset is valid only during this boot
+	Lost     bool          `json:"lost,omitempty"`    // the clock fell behind, and the time has not been given since
 }
 
 // Options configure a Clock. The zero value is the system clock without history.
@@ -55,6 +57,7 @@ type Options struct {
 	Uptime func() time.Duration // a monotonic clock; nil: that of the values of Now
 	Floor  time.Time            // a time known to have passed, perhaps years ago
 	MaxGap time.Duration        // 0: MaxGap
+	Board  func() Board         // reads the hardware clock; nil: only Now is checked
 	State  State
 }
 
@@ -73,6 +76,11 @@ type Clock struct {
 	verified time.Time
 	synced   bool          // the system clock agreed with the hub and has not jumped since
 	hubSkew  time.Duration // the hub's time minus the floor, if the hub was not followed
+
+	boot   string
+	lag    time.Duration // subtracted from the system clock, to undo a guess of the operating system
+	polled time.Time     // wall at the last call of Options.Board
+	lost   bool
 }
 
 // New returns a Clock that resumes from o.State and checks the system clock against it.
@@ -86,7 +94,9 @@ func New(o Options) *Clock {
 	if o.Uptime != nil {
 		c.uptime = o.Uptime()
 	}
-	if c.offset > day && !c.corrected().After(c.floor) {
+	if o.Board != nil {
+		c.startFromBoard()
+	} else if c.offset > day && !c.corrected().After(c.floor) {
 		c.offset = 0 // a dead battery has reset the system clock again
 	}
 	c.evaluate()
@@ -105,7 +115,7 @@ func WithinTolerance(a, b time.Time) bool { return a.Round(0).Sub(b).Abs() <= To
 
 // update reads the system clock and detects jumps by comparing it with the monotonic clock.
 func (c *Clock) update() {
-	wall := c.o.Now()
+	wall := c.o.Now().Add(-c.lag)
 	elapsed := wall.Sub(c.wall)
 	if c.o.Uptime != nil {
 		uptime := c.o.Uptime()
@@ -120,7 +130,7 @@ func (c *Clock) update() {
 		c.floor = c.floor.Add(elapsed)
 	}
 	c.wall = wall
-	if step.Abs() > slack {
+	if jumped := step.Abs() > slack; c.pollBoard(jumped) || jumped {
 		c.synced, c.hubSkew = false, 0
 	} else if c.doubt == "" {
 		c.floor = c.corrected()
@@ -146,7 +156,13 @@ func (c *Clock) evaluate() {
 	switch t := c.corrected(); {
 	case plausible(t):
 		c.floor, c.history, c.doubt = t, true, ""
+		if c.lost {
+			c.doubt = Behind
+		}
 	case t.Before(c.floor):
+		if c.doubt != Behind && c.o.Board != nil {
+			c.fallBehind()
+		}
 		c.doubt = Behind
 	default:
 		c.doubt = Ahead
@@ -168,6 +184,7 @@ func (c *Clock) estimate() time.Time {
 func (c *Clock) set(t time.Time) {
 	t = t.Round(0)
 	c.floor, c.history, c.offset, c.doubt, c.hubSkew = t, true, t.Sub(c.wall), "", 0
+	c.lost = false
 	if c.verified.After(t) {
 		c.verified = t
 	}
@@ -218,7 +235,7 @@ func (c *Clock) ObservePastHubTime(t time.Time) {
 	age := c.wall.Round(0).Sub(t)
 	switch {
 	case t.Before(c.earliest):
-	case c.doubt != "" && age >= -Tolerance && age <= c.o.MaxGap:
+	case c.doubt != "" && !c.lost && age >= -Tolerance && age <= c.o.MaxGap:
 		c.set(c.wall)
 	case t.Sub(c.floor) > Tolerance && !c.synced && c.follows(t):
 		c.floor, c.history = t.Round(0), true
@@ -247,7 +264,7 @@ func (c *Clock) Confirm(t time.Time) error {
 
 // Status is a snapshot of a Clock: the system time, the most likely time and any reason for distrust.
 type Status struct {
-	Wall  time.Time // the system clock
+	Wall  time.Time // the system clock, or the hardware clock if the system clock is a guess
 	Time  time.Time // the most likely time
 	Floor time.Time // the latest time known to have passed
 	Doubt Doubt
@@ -274,7 +291,11 @@ func (c *Clock) State() State {
 	if !c.history {
 		return State{}
 	}
-	return State{Floor: c.floor.UTC(), Verified: c.verified.UTC(), Offset: c.offset}
+	s := State{Floor: c.floor.UTC(), Verified: c.verified.UTC(), Offset: c.offset, Lost: c.lost}
+	if c.offset > MaxGap {
+		s.Boot = c.boot
+	}
+	return s
 }
 
 // Time returns the most likely time and whether it is trusted. Use it for dates and expiries.

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"tramxa/appliance/clock"
 )
 
 func system() tree { return tree{os.DirFS("/")} }
@@ -25,4 +27,11 @@ func space(dir string) (free, total uint64, err error) {
 		return 0, 0, err
 	}
 	return st.Bavail * uint64(st.Bsize), st.Blocks * uint64(st.Bsize), nil
+}
+
+// BoardClock compares the hardware clock with the system clock.
+func BoardClock() clock.Board {
+	var now unix.Timeval
+	_ = unix.Gettimeofday(&now) // cannot fail; unlike time.Now, test builds do not shift it
+	return system().boardClock(time.Unix(now.Unix()))
 }

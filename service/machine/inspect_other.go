@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -16,6 +17,9 @@ func inspect(f *Facts, dir string) {
 		f.Disk.Free, f.Disk.Total, _ = space(dir) // already reported above
 	}
 }
+
+// BoardClock returns the zero value, because the hardware clock cannot be read here.
+func BoardClock() clock.Board { return clock.Board{} }
 
 func space(dir string) (free, total uint64, err error) {
 	free, err = vfs.OS.Free(dir)

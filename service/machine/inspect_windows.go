@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/registry"
+
+	"tramxa/appliance/clock"
 )
 
 var (
@@ -40,6 +42,9 @@ func inspect(f *Facts, dir string) {
 		f.missing("space", err)
 	}
 }
+
+// BoardClock identifies the boot. Windows shows the hardware clock only through the system clock.
+func BoardClock() clock.Board { return clock.Board{Boot: bootID()} }
 
 // bootID returns an ID based on Windows' boot counter, or "" if there is none.
 func bootID() string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"sync"
@@ -31,6 +32,16 @@ func (s *Pages) clockRoutes() {
 	}
 	s.Handle("GET "+pagekit.ClockPath, nil, s.clockPage)
 	s.Handle("POST "+pagekit.ClockPath, access.Operate, s.clockPost)
+	s.AfterLogin = s.askDate
+}
+
+// askDate puts the question for the date before the page next if the clock is behind, because the
+// station then cannot even estimate the date.
+func (s *Pages) askDate(next string) string {
+	if s.Clock.Clock().Status().Doubt != clock.Behind {
+		return next
+	}
+	return pagekit.ClockPath + "?next=" + url.QueryEscape(next)
 }
 
 func formatTime(t time.Time) string { return t.In(clock.Country).Format("15:04 02/01/2006") }
@@ -57,17 +68,33 @@ type clockBody struct {
 	CanSet, CanConfirm  bool
 	Shown               int64 // the system clock that the confirm button names, in Unix seconds
 	Date, Hour, Error   string
+	Next                string // the page that the login was going to open
+	Seen                string // an unlikely date that the user was asked to check
 	Closed              string // the last closed month, if it has not ended
 	Future              []localui.Link
 }
 
 func (s *Pages) clockPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.clockShow(w, r, v, http.StatusOK, clockBody{})
+	next := nextPage(r.URL.Query())
+	if _, trusted := s.Clock.Clock().Time(); next != "" && (trusted || !slices.Contains(access.Operate, v.User.Role)) {
+		return localui.Redirect(w, r, next)
+	}
+	return s.clockShow(w, r, v, http.StatusOK, clockBody{Next: next})
+}
+
+func nextPage(form url.Values) string {
+	if !form.Has("next") {
+		return ""
+	}
+	return localui.SafeRedirectPath(form.Get("next"))
 }
 
 func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b clockBody) error {
 	c := s.Clock.Clock().Status()
 	b.Doubt, b.Time, b.System, b.Floor, b.Shown = string(c.Doubt), formatTime(c.Time), formatTime(c.Wall), formatTime(c.Floor), c.Wall.Unix()
+	if c.Doubt == clock.Behind && c.Floor.Sub(c.Wall) < time.Minute {
+		b.Doubt = "lost"
+	}
 	b.CanSet = slices.Contains(access.Operate, v.User.Role)
 	b.CanConfirm = b.CanSet && c.Wall.After(clock.Earliest) && (c.Doubt != "" || !clock.WithinTolerance(c.Wall, c.Time))
 	if !c.Hub.IsZero() {
@@ -94,11 +121,11 @@ func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 }
 
 func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	f, wall := r.PostForm, s.Clock.Clock().Status().Wall
-	b := clockBody{Date: localui.CleanLine(f.Get("ngay")), Hour: localui.CleanLine(f.Get("gio"))}
-	t := wall
+	f, c := r.PostForm, s.Clock.Clock().Status()
+	b := clockBody{Date: localui.CleanLine(f.Get("ngay")), Hour: localui.CleanLine(f.Get("gio")), Next: nextPage(f)}
+	t := c.Wall
 	if f.Has("dung") { // the button confirms the time that it showed, not a later jump
-		if shown, err := strconv.ParseInt(f.Get("dung"), 10, 64); err != nil || !clock.WithinTolerance(wall, time.Unix(shown, 0)) {
+		if shown, err := strconv.ParseInt(f.Get("dung"), 10, 64); err != nil || !clock.WithinTolerance(c.Wall, time.Unix(shown, 0)) {
 			b.Error = v.Text("clock.changed")
 		}
 	} else {
@@ -108,6 +135,11 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			b.Error = v.Text("clock.unreadable")
 		}
 		t = time.Date(int(day.Year), time.Month(day.Month), int(day.Day), hour, minute, 0, 0, clock.Country)
+	}
+	// With a dead battery the date is typed every morning, so a slip in the month or year is likely.
+	if gap := t.Sub(c.Floor); b.Error == "" && b.Next != "" && t.After(clock.Earliest) &&
+		(gap < -clock.Tolerance || gap > clock.MaxGap) && f.Get("da-xem") != b.Date {
+		b.Error, b.Seen = v.Text("clock.far", "floor", formatTime(c.Floor)), b.Date
 	}
 	if b.Error == "" {
 		if err := s.Clock.ConfirmClock(v.Caller(), t); errors.Is(err, clock.ErrImplausible) {
@@ -119,7 +151,7 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if b.Error != "" {
 		return s.clockShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
-	return localui.Redirect(w, r, pagekit.ClockPath)
+	return localui.Redirect(w, r, cmp.Or(b.Next, pagekit.ClockPath))
 }
 
 // datedEntry identifies an entry and its earliest possible date.

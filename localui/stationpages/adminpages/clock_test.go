@@ -43,6 +43,33 @@ func TestOfficerCorrectsWrongYear(t *testing.T) {
 	b.SignReport("2027-01").Is(http.StatusOK).MustContain("đã ký", "21/03/2027")
 }
 
+func TestLoginAsksForDateAfterDeadBattery(t *testing.T) {
+	w := pagetest.New(t, withClock).WithUsers()
+	ids := w.AddFamily()
+	b := w.Login("nam")
+	login := func(name string) url.Values {
+		return url.Values{"_login": {name}, "_password": {pagetest.Password}, "next": {"/bien-dong"}}
+	}
+	const question = "Hôm nay là ngày nào?"
+	w.ClockOffset.Store(int64(-17 * 365 * 24 * time.Hour))
+	if strings.Contains(b.Post("/dang-nhap", login("kiem")).Text(), question) {
+		t.Error("got the question for a user who may not answer, want the next page")
+	}
+	form := b.Post("/dang-nhap", login("nam")).MustContain(question).HiddenFields()
+	form.Set("gio", "8:00")
+	form.Set("ngay", "23/03/2028")
+	b.Post("/ngay-gio", form).Is(http.StatusUnprocessableEntity).MustContain(question, "nếu đúng thì bấm lần nữa")
+	form.Set("ngay", "23/03/2027")
+	b.Post("/ngay-gio", form).Is(http.StatusOK)
+	if st := w.App.Status(); !st.Trusted || st.Today != pagetest.Day(2027, 3, 23) {
+		t.Fatalf("got %v, trusted %v; want 2027-03-23, true", st.Today, st.Trusted)
+	}
+	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 23)})
+	if strings.Contains(b.Post("/dang-nhap", login("nam")).Text(), question) {
+		t.Error("got the question again, want the next page")
+	}
+}
+
 func TestTheClosingPageUsesTheProvincesCalendar(t *testing.T) {
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
 		o.Calendar = func() calendar.Calendar {

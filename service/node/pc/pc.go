@@ -85,7 +85,11 @@ func (p *PC) RecordStart(floor time.Time) {
 		return
 	}
 	p.started = true
-	p.Observe(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.FingerprintOf(p.Facts)})
+	now := time.Now()
+	if lag := p.Facts.Clock.Drift; lag > 24*time.Hour { // Linux hides a dead battery by moving the system clock forward
+		now = now.Add(-lag)
+	}
+	p.Observe(machine.Started{Boot: p.Facts.Boot, Clock: now, Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.FingerprintOf(p.Facts)})
 }
 
 // MeasureJob returns the job that records the daily measurements: disk health, fsync latency,

@@ -77,7 +77,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	if err != nil {
 		return nil, err
 	}
-	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20}
+	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20, Board: machine.BoardClock}
 	if len(c.Hub) == 0 && config.WithDistrict(dir, c).District == "" { // otherwise the hub sets the level; see package uplink
 		o.Level = config.MaxDataLevel(dir)
 	}
