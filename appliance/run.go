@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 )
 
@@ -41,14 +42,9 @@ func (s *Station) watchDisk(was bool) (full bool) {
 // OnNight makes RunNightly call check after the view has been verified. It must be called before the first run.
 func (s *Station) OnNight(check func(context.Context) error) { s.nightly = check }
 
-// NightlyJob returns the job that calls RunNightly. Damage is logged, and does not make the job repeat.
+// NightlyJob returns the job that calls RunNightly.
 func (s *Station) NightlyJob() schedule.Job {
-	return schedule.Job{Name: "check", At: 2 * time.Hour, Run: func(ctx context.Context) error {
-		if err := s.RunNightly(ctx); err != nil && ctx.Err() == nil {
-			s.log.Error("appliance: nightly verification failed", "cause", err)
-		}
-		return nil
-	}}
+	return schedule.Job{Name: "check", Title: i18n.Text{Vi: "Kiểm tra sổ hằng đêm", En: "Nightly check of the book"}, At: 2 * time.Hour, Run: s.RunNightly}
 }
 
 // RunNightly verifies that the journal, checkpoints and view are intact and consistent, and
@@ -56,6 +52,9 @@ func (s *Station) NightlyJob() schedule.Job {
 func (s *Station) RunNightly(ctx context.Context) error {
 	begin := time.Now()
 	r, err := s.store.Verify(ctx, nil)
+	if len(r.Bad) > 0 {
+		err = errors.Join(err, s.store.RepairCheckpoints(ctx))
+	}
 	if err := errors.Join(err, s.store.Checkpoint(ctx)); err != nil {
 		return err
 	}

@@ -18,6 +18,9 @@ const (
 	KindHealthExport = "health:export" // the person was on a downloaded list with health data
 
 	KindLossAcknowledged = "loss:acknowledged" // the head has seen that saved records are lost
+	KindRepairDismissed  = "repair:dismissed"  // the user has seen that the journal was repaired
+	KindBackupDrive      = "backup:drive"      // a drive was chosen for backups
+	KindShrinkConfirmed  = "shrink:confirmed"  // the user has confirmed that the book became much smaller
 	KindSheetReset       = "password:sheet"    // the head's password was reset with the recovery sheet
 	KindSheetRefused     = "password:refused"  // a wrong recovery code was given for that
 )

@@ -33,6 +33,7 @@ type Options struct {
 	Signer      ed25519.PrivateKey // signs segment seals; its public key is Genesis.Key. Not needed by Verify
 	SegmentSize int64              // in bytes; 0 or more than MaxSegmentSize means MaxSegmentSize
 	Log         *slog.Logger       // nil: discard
+	OnDamage    func(error)        // called when Read or HashAt cannot read saved records; may be nil
 
 	salts io.Reader // source of segment salts; nil: crypto/rand. Tests set it for reproducible files
 }
@@ -43,6 +44,9 @@ func (o Options) defaults() Options {
 		o.SegmentSize = MaxSegmentSize
 	}
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
+	if o.OnDamage == nil {
+		o.OnDamage = func(error) {}
+	}
 	o.salts = cmp.Or(o.salts, rand.Reader)
 	return o
 }

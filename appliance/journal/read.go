@@ -65,6 +65,7 @@ func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte
 	}
 	buf, err = j.o.readRange(s.name(), m.off, s.end, buf)
 	if err != nil {
+		j.o.OnDamage(err)
 		return buf, err
 	}
 	end, next, _, err := walk(ctx, buf, 0, m.seq+1, fc, visit)
@@ -77,6 +78,7 @@ func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte
 		if at, first, found := resync(buf, min(end+1, len(buf)), next+1); found {
 			d.To, d.Length = first-1, int64(at-end)
 		}
+		j.o.OnDamage(d)
 		return buf, d
 	}
 	return buf, nil

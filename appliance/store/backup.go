@@ -67,7 +67,11 @@ func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 
 // BackupTo writes the files of a backup to a sink, without verifying them. It returns the manifest,
 // which the caller must write last, and the register's fingerprint at the manifest's sequence.
+// It refuses a damaged journal, whose copy would become the newest backup and displace good ones.
 func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) {
+	if err := s.VerifyJournal(ctx); err != nil {
+		return Manifest{}, State{}, err
+	}
 	b := backup{s: s, to: to, got: map[string]ManifestFile{}, release: func() {}}
 	defer func() { b.release() }()
 	if err := b.checkpoint(ctx); err != nil {

@@ -148,6 +148,11 @@ func timeAt(ctx context.Context, j *journal.Journal, seq journal.Seq) (at int64)
 	return at
 }
 
+// SavedAt returns the time of the register's record seq, or the zero time if it cannot be read.
+func (s *Store) SavedAt(seq journal.Seq) time.Time {
+	return fromUnix(timeAt(s.lifetime, s.lanes[journal.LaneRegister], seq))
+}
+
 // openLosses reads the losses. It drops those whose records are in the journal again, and dates the
 // others by the last record that is.
 func (s *Store) openLosses() error {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -132,6 +133,12 @@ const (
 	branchExt    = ".branch-" // followed by the branch's first sequence, "-" and the time; see Branch
 )
 
+// Repairs returns the names of the damaged journals that repairs have set aside.
+func (s *Store) Repairs() ([]string, error) {
+	names, err := s.fs.ReadDir(filepath.Dir(laneDir(s.dir, s.keys.Epoch, journal.LaneRegister)))
+	return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(name, asideExt) }), err
+}
+
 // A repairer rebuilds the damaged journal of one lane.
 type repairer struct {
 	o          Options
@@ -139,6 +146,9 @@ type repairer struct {
 	sources    []Source
 	acceptEnd  bool
 	unattended bool
+	lossless   bool  // fail rather than store a Loss
+	endKnown   bool  // this process wrote the last record
+	size       int64 // of the damaged journal
 	lane       journal.Lane
 	dir        string
 	genesis    journal.Genesis
@@ -162,10 +172,15 @@ func (h *repairer) repair(ctx context.Context) error {
 		}
 	}
 	head, hash, err := h.build(ctx, temp)
+	if err == nil && h.lossless && h.loss != nil {
+		err = &LostError{Lane: h.lane, From: h.kept.Seq + 1, To: h.loss.To, End: true}
+	}
 	if err != nil {
 		return errors.Join(err, removeFolder(h.o.FS, temp))
 	}
-	r, err := journal.Verify(ctx, h.options(temp), nil)
+	written := h.options(temp)
+	written.FS = uncachedFS{written.FS}
+	r, err := journal.Verify(ctx, written, nil)
 	if err == nil && (r.Head != head || r.Hash != hash) {
 		err = fmt.Errorf("%w: the rebuilt journal fails verification", journal.ErrDamaged)
 	}
@@ -177,7 +192,7 @@ func (h *repairer) repair(ctx context.Context) error {
 			return err
 		}
 	}
-	if (h.open || h.known > h.kept.Seq) && h.lane == journal.LaneRegister { // lost records may have allocated ids
+	if (h.open || h.known > h.kept.Seq) && !h.endKnown && h.lane == journal.LaneRegister { // lost records may have allocated ids
 		if err := ResetCopyID(h.o.FS, h.o.Dir); err != nil {
 			return err
 		}
@@ -241,7 +256,7 @@ func (h *repairer) examine(ctx context.Context) (err error) {
 	if err != nil && len(r.Damage) == 0 {
 		return err
 	}
-	h.result.Damage = r.Damage
+	h.result.Damage, h.size = r.Damage, r.Bytes
 	if h.tail, err = readTail(h.o.FS, h.o.Dir, h.genesis, h.lane); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
@@ -17,6 +18,8 @@ type rewriter struct {
 	to    *journal.Journal
 	group []journal.Record
 	size  int
+
+	unchecked bool // records were fetched since the last stored hash
 }
 
 func (w *rewriter) next() journal.Seq {
@@ -43,6 +46,7 @@ func (w *rewriter) checkHash(ctx context.Context, seq journal.Seq, hash journal.
 	if err := w.flush(); err != nil {
 		return err
 	}
+	w.unchecked = false
 	own, err := w.to.HashAt(seq)
 	if err == nil && own != hash {
 		err = fmt.Errorf("%w: the records up to %d do not match the chain hash recorded in the journal", journal.ErrDamaged, seq)
@@ -58,8 +62,16 @@ func (w *rewriter) end(ctx context.Context) error {
 		return err
 	}
 	h.kept.Seq, h.kept.Hash = w.to.Head()
+	if w.unchecked && 0 < h.tail.seq && h.tail.seq <= h.kept.Seq { // only the witness covers a gap in an unsealed segment
+		if err := w.checkHash(ctx, h.tail.seq, h.tail.hash); err != nil {
+			return err
+		}
+	}
 	if h.kept.Seq >= h.known && !h.open {
 		return nil
+	}
+	if h.unattended {
+		h.sources = slices.DeleteFunc(slices.Clone(h.sources), func(s Source) bool { return h.contradicts(ctx, s) })
 	}
 	switch err := w.fetch(ctx, 0); {
 	case errors.Is(err, errSource) && (h.open || w.next() <= h.known):
@@ -89,6 +101,16 @@ func (w *rewriter) end(ctx context.Context) error {
 		return nil
 	}
 	return lost
+}
+
+// contradicts reports whether s is a backup that continues the intact records with others than the witness names.
+func (h *repairer) contradicts(ctx context.Context, s Source) bool {
+	if _, backup := s.(*BackupSource); !backup || h.tail.seq <= h.kept.Seq {
+		return false
+	}
+	g := gapFiller{epoch: h.keys.Epoch, recent: heldRecords{}, chain: journal.Chain{Secret: h.keys.Secret, Lane: h.lane, Seq: h.kept.Seq, Hash: h.kept.Hash}}
+	end, _, _ := g.try(ctx, s, h.tail.seq)
+	return end.Seq == h.tail.seq && end.Hash != h.tail.hash
 }
 
 // fill fetches the missing records up to sequence to.
@@ -126,6 +148,7 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 				return fmt.Errorf("%w: a source returned record %d instead of %d", journal.ErrFormat, r.Seq, w.next())
 			}
 			w.h.result.Fetched++
+			w.unchecked = true
 			broken = w.add(r)
 			return broken
 		})

@@ -35,6 +35,9 @@ type Store struct {
 	lanes  [2]*journal.Journal
 	origin journal.Origin // of lane 0
 
+	recent    *recentRecords
+	onJournal atomic.Pointer[func(error)]
+
 	witnesses [2]witnessWriter
 	copiedMu  sync.Mutex // serializes MarkCopied
 	lossMu    sync.Mutex
@@ -87,7 +90,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{
-		o: o, fs: o.FS, dir: o.Dir, log: o.Log,
+		o: o, fs: o.FS, dir: o.Dir, log: o.Log, recent: new(recentRecords),
 		space:    diskspace.Guard{FS: o.FS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast},
 		requests: make(chan *request, journal.MaxGroup), calls: make(chan func()),
 		damaged: make(chan viewDamage, 1), ended: make(chan struct{}), due: make(chan struct{}, 1), changed: make(chan struct{}),
@@ -164,7 +167,7 @@ func noStation(dir string, err error) error {
 func (s *Store) laneOptions(lane journal.Lane) journal.Options {
 	return journal.Options{
 		FS: s.fs, Dir: laneDir(s.dir, s.keys.Epoch, lane), Lane: lane, Key: s.keys.Data,
-		Secret: s.keys.Secret, Signer: s.keys.Signer, SegmentSize: s.o.SegmentSize, Log: s.log,
+		Secret: s.keys.Secret, Signer: s.keys.Signer, SegmentSize: s.o.SegmentSize, Log: s.log, OnDamage: s.reportJournal,
 	}
 }
 

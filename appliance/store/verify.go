@@ -44,13 +44,8 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 		}
 		return ctx.Err()
 	}
-	for lane := range s.lanes {
-		var err error
-		if r.Lanes[lane], err = VerifyLane(ctx, s.o, journal.Lane(lane), progress); err != nil {
-			if err := note(fmt.Errorf("lane %d: %w", lane, err)); err != nil {
-				return r, err
-			}
-		}
+	if err := note(s.verifyLanes(ctx, &r, progress)); err != nil {
+		return r, err
 	}
 	if err := s.verifyCheckpoints(ctx, &r, note); err != nil {
 		return r, err
@@ -71,12 +66,52 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 
 // VerifyJournal checks every byte of the journal's lanes, and returns the first problem.
 func (s *Store) VerifyJournal(ctx context.Context) error {
-	for lane := range s.lanes {
-		if _, err := VerifyLane(ctx, s.o, journal.Lane(lane), func(Progress) {}); err != nil {
-			return err
+	return s.verifyLanes(ctx, new(Verification), func(Progress) {})
+}
+
+// OnJournal makes the store call fn with the result of each verification of the journal, and with the error
+// of any reader that meets damage. fn may run in the writer, so it must not use the register.
+func (s *Store) OnJournal(fn func(error)) { s.onJournal.Store(&fn) }
+
+func (s *Store) reportJournal(err error) {
+	if fn := s.onJournal.Load(); fn != nil {
+		(*fn)(err)
+	}
+}
+
+func (s *Store) verifyLanes(ctx context.Context, r *Verification, progress func(Progress)) (first error) {
+	for lane, j := range s.lanes {
+		var err error
+		for range 2 { // a segment that is being sealed can look damaged once
+			head, _ := j.Head()
+			if r.Lanes[lane], err = verifyLane(ctx, s.o, s.keys, journal.Lane(lane), head, progress); err == nil {
+				break
+			}
+		}
+		if err != nil && first == nil {
+			first = fmt.Errorf("lane %d: %w", lane, err)
 		}
 	}
-	return nil
+	if ctx.Err() == nil {
+		s.reportJournal(first)
+	}
+	return first
+}
+
+// RepairCheckpoints verifies the checkpoints, and replaces damaged ones with a new one.
+func (s *Store) RepairCheckpoints(ctx context.Context) error {
+	var r Verification
+	err := s.verifyCheckpoints(ctx, &r, func(cause error) error {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		s.log.Error("store: replacing a damaged checkpoint", "cause", cause)
+		return s.rejectCheckpoint(r.Bad[len(r.Bad)-1])
+	})
+	if err != nil || len(r.Bad) == 0 {
+		return err
+	}
+	return s.Checkpoint(ctx)
 }
 
 func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, note func(error) error) error {
@@ -88,7 +123,7 @@ func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, note fun
 	}
 	for _, seq := range seqs {
 		r.Checkpoints = append(r.Checkpoints, seq)
-		if err := verifyCheckpoint(ctx, s.fs, ckptPath(s.dir, seq), s.keys.Data); err != nil {
+		if err := verifyCheckpoint(ctx, uncachedFS{s.fs}, ckptPath(s.dir, seq), s.keys.Data); err != nil {
 			r.Bad = append(r.Bad, seq)
 			s.forgetCheckpoint()
 			if err := note(fmt.Errorf("checkpoint %d: %w", seq, err)); err != nil {
@@ -113,7 +148,12 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 	if err != nil {
 		return journal.VerifyReport{}, err
 	}
-	jo := journal.Options{FS: o.FS, Dir: laneDir(o.Dir, keys.Epoch, lane), Lane: lane, Key: keys.Data, Secret: keys.Secret, Log: o.Log}
+	return verifyLane(ctx, o, keys, lane, 0, progress)
+}
+
+// verifyLane is like VerifyLane. The journal must reach record head, even if its witnesses are lost.
+func verifyLane(ctx context.Context, o Options, keys Keys, lane journal.Lane, head journal.Seq, progress func(Progress)) (journal.VerifyReport, error) {
+	jo := journal.Options{FS: uncachedFS{o.FS}, Dir: laneDir(o.Dir, keys.Epoch, lane), Lane: lane, Key: keys.Data, Secret: keys.Secret, Log: o.Log}
 	g, err := journal.ReadGenesis(o.FS, jo.Dir)
 	if err != nil {
 		return journal.VerifyReport{}, err
@@ -125,6 +165,9 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 	r, err := journal.Verify(ctx, jo, func(done, total int64) { progress(Progress{Stage: StageJournal, Done: done, Total: total}) })
 	if err != nil {
 		return r, err
+	}
+	if head > t.seq {
+		t.seq, t.source = head, "the station has saved"
 	}
 	err = t.check(r.Head)
 	if d, ok := errors.AsType[*journal.Damage](err); ok {

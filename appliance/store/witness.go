@@ -127,10 +127,14 @@ func (s *Store) openWitnesses() (err error) {
 // segment's first group, which is enough to notice the loss of that file after a power cut.
 func (s *Store) append(lane journal.Lane, drafts []journal.Draft) (first journal.Seq, err error) {
 	j, w := s.lanes[lane], &s.witnesses[lane]
-	if first, err = j.Append(drafts); err == nil && s.writeWitness(lane, j.Segment() != w.segment) {
+	if first, err = j.Append(drafts); err != nil {
+		return first, err
+	}
+	s.recent.add(lane, first, drafts)
+	if s.writeWitness(lane, j.Segment() != w.segment) {
 		w.segment = j.Segment()
 	}
-	return first, err
+	return first, nil
 }
 
 // writeWitness writes a lane's head to its live witness and reports whether it succeeded. A failure

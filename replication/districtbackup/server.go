@@ -57,7 +57,9 @@ type Server struct {
 	state   state
 	offered map[journal.Station]map[string]store.ManifestFile // the files that may be uploaded, by hash
 	served  map[journal.Station]map[string]store.ManifestFile // those that may be downloaded
-	usage   map[string]Usage                                  // by folder; a cache
+
+	journals map[journal.Station]ownJournal
+	usage    map[string]Usage // by folder; a cache
 }
 
 // StateFile returns the file with the quota and the releases of the district server in dir.
@@ -86,7 +88,7 @@ type rebuilt struct {
 // Open adds the handlers for backups to d, which must not serve yet. It calls onFetch whenever a PC has
 // proved a station's key and gets a backup.
 func Open(d *district.Server, onFetch func(station journal.Station, number int)) *Server {
-	s := &Server{d: d, o: d.Options(), dir: filepath.Join(d.Options().Dir, dirName), onFetch: onFetch, usage: map[string]Usage{},
+	s := &Server{d: d, o: d.Options(), dir: filepath.Join(d.Options().Dir, dirName), onFetch: onFetch, usage: map[string]Usage{}, journals: map[journal.Station]ownJournal{},
 		offered: map[journal.Station]map[string]store.ManifestFile{}, served: map[journal.Station]map[string]store.ManifestFile{}}
 	b, err := vfs.ReadFile(s.o.FS, filepath.Join(s.dir, stateName), 1<<20)
 	if err == nil {
@@ -107,6 +109,7 @@ func Open(d *district.Server, onFetch func(station journal.Station, number int))
 	}
 	handle("PUT "+backupPath, s.serveOffer)
 	handle("PUT "+filePath+"{hash}", s.serveUpload)
+	handle("GET "+journalPath, s.serveJournal)
 	handle("GET "+backupPath, s.serveBackup)
 	handle("GET "+filePath+"{hash}", s.serveDownload)
 	d.HandleAnonymous("GET "+keysPath, func(w http.ResponseWriter, r *http.Request) { s.refuse(w, s.serveKeys(w, r)) })
@@ -416,9 +419,12 @@ func (s *Server) serveBackup(w http.ResponseWriter, r *http.Request, m district.
 }
 
 func (s *Server) serveDownload(w http.ResponseWriter, r *http.Request, m district.Member) error {
-	f, at, ok := s.requested(r, s.served, m.Station)
-	if s.release(m.Station).Number == 0 {
-		return ErrNotReleased
+	f, at, ok := s.requestedOwn(r, m)
+	if !ok {
+		if s.release(m.Station).Number == 0 {
+			return ErrNotReleased
+		}
+		f, at, ok = s.requested(r, s.served, m.Station)
 	}
 	if !ok {
 		return fmt.Errorf("station %d asks for a file of another backup", m.Station)

@@ -31,3 +31,5 @@ func disks(context.Context) ([]Device, error) { return nil, errNotHere }
 func denied(string) []Volume { return nil }
 
 func removable(context.Context) ([]Volume, error) { return nil, errNotHere }
+
+func compareDisks(string, string) Placement { return UnknownDisk }

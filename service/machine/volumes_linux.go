@@ -29,3 +29,5 @@ func probeDevice(device string) (kind, label string) {
 	defer f.Close()
 	return probeFS(f)
 }
+
+func compareDisks(a, b string) Placement { return system().compareDisks(a, b) }

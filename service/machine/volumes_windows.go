@@ -190,3 +190,21 @@ func removable(context.Context) ([]Volume, error) {
 
 // denied returns nil: Windows mounts a drive for all users.
 func denied(string) []Volume { return nil }
+
+func compareDisks(a, b string) Placement {
+	rootA, errA := volumeRoot(a)
+	rootB, errB := volumeRoot(b)
+	if errA != nil || errB != nil {
+		return UnknownDisk
+	}
+	diskA, spansA, errA := diskOf(rootA)
+	diskB, spansB, errB := diskOf(rootB)
+	known := errA == nil && errB == nil
+	switch {
+	case strings.EqualFold(rootA, rootB), known && diskA == diskB:
+		return SameDisk
+	case known && !spansA && !spansB, windows.GetDriveType(windows.StringToUTF16Ptr(rootB)) == windows.DRIVE_REMOTE:
+		return OtherDisk
+	}
+	return UnknownDisk
+}

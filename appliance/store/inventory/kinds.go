@@ -96,7 +96,7 @@ var Kinds = []*Kind{
 	{ID: "view", Class: Derived, Scratch: true, Patterns: []string{"view/", "view.bad-*/"}},
 	{ID: "facts", Class: Derived, Scratch: true, Patterns: []string{FactsDir + "/"}}, // the facts and the work lists; see package factstore
 	{ID: "checkpoint", Class: Derived, Patterns: []string{"checkpoints/"}},
-	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", BranchesName, "schedule.json", "head*.txw", LostName}},
+	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", BranchesName, "schedule.json", "checks.json", "safety.json", "head*.txw", LostName}},
 
 	// Data that users save outside the journal.
 	{ID: Slip, Class: Durable, Patterns: []string{slip.Dir + "/*_*.txp"}, format: slipFile, Backup: true, Replicated: true, AppendOnly: true},
