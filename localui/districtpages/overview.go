@@ -18,7 +18,8 @@ type message struct{ Done, Failed string }
 
 type statusBody struct {
 	message
-	Problems []string
+	Problems []localui.CheckLine
+	NotSent  string
 	Manage   bool
 
 	Heard, Members  int // stations that were in contact recently, and all on the roster
@@ -41,12 +42,9 @@ type stationRow struct {
 
 // pill returns the badge in the header of every page.
 func pill(w localui.Localizer, s Status) localui.Pill {
-	refused, unconfirmed := false, false
-	for _, m := range s.Stations {
-		refused, unconfirmed = refused || m.Refused != "", unconfirmed || m.Unconfirmed
-	}
+	unconfirmed := slices.ContainsFunc(s.Stations, func(m Station) bool { return m.Unconfirmed })
 	switch {
-	case len(s.Problems) > 0 || refused:
+	case len(s.Checks.Problems()) > 0:
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("relay.pill.problem")}
 	case !s.CutOff.IsZero() || s.LastSync.IsZero():
 		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("relay.pill.cut")}
@@ -68,11 +66,9 @@ func (p *pages) showStatus(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		Backlog: v.Text("relay.backlog_none"), Uplink: uplinkText(v.Localizer, s, now),
 		Disk: v.Text("relay.free", "size", v.Bytes(int64(s.FreeMB<<20))), Code: r.PostForm.Get("code"), Hub: r.PostForm.Get("hub")}
 	_, b.Port, _ = net.SplitHostPort(s.Address)
-	for _, problem := range s.Problems {
-		b.Problems = append(b.Problems, problem.Text.In(v.Lang))
-	}
+	b.Problems = v.CheckLines(s.Checks.Problems(), now, nil)
 	if text := s.Error.In(v.Lang); text != "" && m.Failed == "" {
-		b.Problems = append(b.Problems, v.Text("relay.not_sent", "why", text))
+		b.NotSent = v.Text("relay.not_sent", "why", text)
 	}
 	if s.Files > 0 {
 		b.Backlog = v.Text("relay.backlog", "n", v.Num(s.Files), "size", v.Bytes(s.Bytes), "since", v.Clock(s.Oldest, now))
@@ -125,17 +121,9 @@ func describe(w localui.Localizer, l *hubpages.FleetLine, m Station, now time.Ti
 }
 
 // checks returns the rows of the maintenance page.
-func (p *pages) checks(w localui.Localizer) []localui.CheckResult {
-	s, now := p.o.Status(), p.o.Tier.Now()
-	check := func(label string, good bool, text string) localui.CheckResult {
-		if good {
-			return localui.CheckResult{Label: label, Class: "good", Sign: "✓", Text: text}
-		}
-		return localui.CheckResult{Label: label, Class: "warn", Sign: "⚠", Text: text, Href: statusPath}
+func (p *pages) checks(w localui.Localizer) (rows []localui.CheckResult) {
+	for _, l := range w.CheckLines(p.o.Status().Checks, p.o.Tier.Now(), nil) {
+		rows = append(rows, l.CheckResult)
 	}
-	return []localui.CheckResult{
-		check(w.Text("relay.uplink"), s.CutOff.IsZero() && !s.LastSync.IsZero(), uplinkText(w, s, now)),
-		check(w.Text("relay.disk"), !s.DiskFull, w.Text("relay.free", "size", w.Bytes(int64(s.FreeMB<<20)))),
-		check(w.Text("relay.roster"), !s.Roster.IsZero(), w.Clock(s.Roster, now)),
-	}
+	return rows
 }

@@ -3,6 +3,7 @@ package districtpages
 import (
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/replication/district"
@@ -18,10 +19,11 @@ type Status struct {
 	Address  string            `json:"address"`         // at which it accepts stations
 	Roster   time.Time         `json:"roster,omitzero"` // when the province issued the list of stations
 	district.Status
-	Waiting  uint64    `json:"waiting"` // records that the province has not confirmed
-	FreeMB   uint64    `json:"free_mb"`
-	Problems []Problem `json:"problems"`
-	Stations []Station `json:"stations"` // hides district.Status.Stations
+	Waiting  uint64     `json:"waiting"` // records that the province has not confirmed
+	FreeMB   uint64     `json:"free_mb"`
+	Checks   check.List `json:"checks"`
+	Problems []Problem  `json:"problems"` // derived from Checks
+	Stations []Station  `json:"stations"` // hides district.Status.Stations
 
 	Fleet []fleet.Station `json:"-"` // in the order of Stations
 }

@@ -51,6 +51,7 @@ var aboutFormats = map[string]*regexp.Regexp{
 	"district.import": regexp.MustCompile(`^(\d+) \((\d+)/(\d+)\)$`),
 	"district.assign": regexp.MustCompile(`^\[([\d ]+)\] → ([1-9]\d*)$`),
 	"station.add":     regexp.MustCompile(`^(\d+) (\d+)$`),
+	"station.dismiss": regexp.MustCompile(`^(\d+) `),
 	"station.request": regexp.MustCompile(`^(\d+) `),
 	"station":         regexp.MustCompile(`^0*(\d+)$`),
 	"release.ring":    regexp.MustCompile(`^(\d+) → (\d+)$`),
@@ -75,7 +76,7 @@ var codeWord = regexp.MustCompile(`[a-z_]+|#`)
 
 // describeAbout puts the numbers of e.About into words. It leaves an unknown format unchanged.
 func describeAbout(w localui.Localizer, e staff.Entry) string {
-	if e.What == "station.request" || e.What == "station.defaults" {
+	if e.What == "station.request" || e.What == "station.dismiss" || e.What == "station.defaults" {
 		e.About = codeWord.ReplaceAllStringFunc(e.About, func(code string) string { return cmp.Or(w.Locale["audit.word."+code], code) })
 	}
 	if name := aboutNumbers[e.What]; name != "" {

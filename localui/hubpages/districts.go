@@ -8,10 +8,13 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
+	"slices"
 	"strconv"
+	"time"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
@@ -19,6 +22,7 @@ import (
 	"tramxa/replication/enrolment"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/districts"
+	"tramxa/replication/province/fleet"
 )
 
 const districtsPath = "/tram/khu-vuc"
@@ -55,6 +59,7 @@ type districtView struct {
 	localui.CheckResult
 	Contact          string
 	Backlog, Refused int
+	Failed           []localui.CheckLine
 }
 
 type assignedView struct {
@@ -64,8 +69,10 @@ type assignedView struct {
 	Since, Contact string // Since is the handover of its oldest file at the district
 }
 
-func viewOfDistrict(v *localui.Visit, d districts.District, contact string) districtView {
-	view := districtView{District: d, Contact: contact}
+func viewOfDistrict(v *localui.Visit, d districts.District, now time.Time) districtView {
+	line := newFleetLine(v.Localizer, fleet.Districts([]districts.District{d}, now)[0], now)
+	view := districtView{District: d, Contact: line.Contact}
+	view.Failed = slices.DeleteFunc(line.CheckLines, func(l localui.CheckLine) bool { return l.Result != check.Bad })
 	view.Backlog, view.Refused = d.Files()
 	style := func(class, sign, label, advice string) {
 		view.CheckResult = localui.CheckResult{Class: class, Sign: sign, Label: v.Text(label), Text: v.Text(advice)}
@@ -81,6 +88,9 @@ func viewOfDistrict(v *localui.Visit, d districts.District, contact string) dist
 		style("warn", "⚠", "districts.refused", "districts.refused.do")
 	default:
 		style("good", "✓", "districts.works", "districts.works.do")
+		if line.Level != fleet.Good {
+			view.CheckResult = line.Tags[0]
+		}
 	}
 	return view
 }
@@ -94,7 +104,7 @@ func (h *hubPages) districtsShow(w http.ResponseWriter, r *http.Request, v *loca
 	}
 	b.Error, b.FilesWait, b.Done, b.Manages = text, errors.Is(failed, districts.ErrFilesWait), r.Form.Has("xong"), h.may(v, manage)
 	for _, d := range list {
-		b.Districts = append(b.Districts, viewOfDistrict(v, d, ago(v.Localizer, d.LastContact, h.o.Now())))
+		b.Districts = append(b.Districts, viewOfDistrict(v, d, h.o.Now()))
 	}
 	for _, s := range stations {
 		d, assigned := districts.Of(list, s.Station)

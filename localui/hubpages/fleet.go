@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -54,6 +55,7 @@ type FleetLine struct {
 	fleet.Station
 	Title, Href, Contact, Backup, Place, Note string
 	Tags                                      []localui.CheckResult // with advice as Text; never empty
+	CheckLines                                []localui.CheckLine
 	Facts                                     []Fact
 	Tel                                       template.URL
 }
@@ -61,35 +63,16 @@ type FleetLine struct {
 // A Fact is a labeled value. Its Value is "" if it is unknown or does not apply.
 type Fact struct{ Label, Value string }
 
-func advice(w localui.Localizer, s fleet.Station, p fleet.Problem) string {
-	return w.Text("tram."+string(p)+".do", "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(),
-		"n", w.Num(s.Quarantined), "unsent", w.Num(s.Unsent), "other", s.Sibling)
-}
-
-// AddAdvice sets the advice of every finding in list, in English.
-func AddAdvice(list []fleet.Station) error {
-	pages, err := localui.SharedRenderer()
-	if err != nil {
-		return err
-	}
-	for _, s := range list {
-		for i, f := range s.Findings {
-			s.Findings[i].Advice = advice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, s, f.Problem)
-		}
-	}
-	return nil
-}
-
 func stationTitle(w localui.Localizer, s hub.StationStatus) string {
 	return cmp.Or(s.Name, s.UnitName, w.Text("board.station", "n", s.Station))
 }
 
 func newFleetLine(w localui.Localizer, s fleet.Station, now time.Time) FleetLine {
 	l := FleetLine{Station: s, Title: stationTitle(w, s.StationStatus), Contact: ago(w, s.LastContact, now),
-		Tel: telLink(s.Call), Facts: healthFacts(w, s)}
+		Tel: telLink(s.Call), Facts: healthFacts(w, s), CheckLines: w.CheckLines(s.Checks, now, nil)}
 	for _, f := range s.Findings {
 		tag := levelStyles[f.Level]
-		tag.Label, tag.Text = w.Text("tram."+string(f.Problem)), advice(w, s, f.Problem)
+		tag.Label, tag.Text = f.Label.In(w.Lang), f.Remedy.In(w.Lang)
 		l.Tags = append(l.Tags, tag)
 	}
 	if l.Tags == nil {
@@ -195,6 +178,11 @@ func (l FleetLine) matches(query string) bool {
 	texts := []string{l.Title, l.UnitName, l.DistrictName}
 	for _, tag := range l.Tags {
 		texts = append(texts, tag.Label)
+	}
+	for _, c := range l.CheckLines {
+		if c.Result == check.Bad {
+			texts = append(texts, c.Text)
+		}
 	}
 	return slices.ContainsFunc(texts, func(text string) bool {
 		return strings.Contains(population.PlainNameKey(text), population.PlainNameKey(query))

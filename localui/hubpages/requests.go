@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/replication/orders"
@@ -20,7 +21,23 @@ func (h *hubPages) addRequests() {
 	h.handle("POST /tram/thiet-lap", manage, h.defaultsPage)
 }
 
-// requestsPage shows the requests to a station. A POST sends one, or downloads the diagnostic bundle.
+// A dismissal is the form that ends a bad check.
+type dismissal struct {
+	Station     journal.Station
+	What, Title string
+	Repeat      orders.Kind // "" for a twin
+}
+
+func dismissals(v *localui.Visit, s journal.Station, checks check.List) (list []dismissal) {
+	for _, c := range checks {
+		if what := stations.DismissalOf(c); what != "" {
+			list = append(list, dismissal{s, what, c.Title.In(v.Lang), orders.KindOf(c)})
+		}
+	}
+	return list
+}
+
+// requestsPage shows the requests to a station. A POST sends one, dismisses a failure, or downloads the diagnostic bundle.
 func (h *hubPages) requestsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	office := h.o.Stations.Office
 	s, err1 := parseStation(r.PathValue("n"))
@@ -31,6 +48,10 @@ func (h *hubPages) requestsPage(w http.ResponseWriter, r *http.Request, v *local
 	var failed error
 	switch kind := orders.Kind(r.PostForm.Get("kind")); {
 	case r.Method != http.MethodPost:
+	case r.PostForm.Has("dismiss"):
+		if failed = office.Dismiss(r.Context(), actorOf(r, v), s, r.PostForm.Get("dismiss")); failed == nil {
+			return localui.Redirect(w, r, fmt.Sprintf("/tram/%d?xong=1", s))
+		}
 	case kind != "":
 		if failed = office.Request(r.Context(), actorOf(r, v), s, kind); failed == nil {
 			return localui.Redirect(w, r, r.URL.Path)
@@ -48,7 +69,7 @@ func (h *hubPages) requestsPage(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	return h.Show(w, v, status, "requests", v.Text("request.title"), map[string]any{"Station": s, "Unable": list.Unable, "Kinds": orders.Kinds,
-		"Lines": localui.RequestLines(v.Localizer, list.List, h.o.Now()), "Error": text, "Manages": h.may(v, manage)})
+		"Lines": localui.RequestLines(v.Localizer, list.List, h.o.Now()), "Dismissals": dismissals(v, s, list.Failed), "Error": text, "Manages": h.may(v, manage)})
 }
 
 // defaultsPage shows the stations' settings. A POST changes defaults.

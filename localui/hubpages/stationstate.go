@@ -20,15 +20,11 @@ import (
 	"tramxa/replication/province/stations"
 )
 
-// StationAdvice returns localized advice on the action that a station's state requires.
-func StationAdvice(w localui.Localizer, s stations.Status) string {
-	return advice(w, fleet.Station{StationStatus: s.StationStatus, Successor: s.Successor, Predecessor: s.Predecessor}, fleet.Problem(s.State))
-}
-
 // standingBody is the template data of a station's page.
 type standingBody struct {
 	stations.Status
 	Line          FleetLine
+	Dismissals    []dismissal
 	Title, Keys   string
 	Persons       int
 	Heirs, Months []localui.OptionView // possible successors and starting months
@@ -59,6 +55,9 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 	}
 	line := newFleetLine(v.Localizer, all[i], h.o.Now())
 	b := standingBody{Status: s, Line: line, Title: line.Title, Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	if b.Manages {
+		b.Dismissals = dismissals(v, s.Station, line.Checks)
+	}
 	if !s.KeysAt.IsZero() {
 		b.Keys = v.Clock(s.KeysAt, h.o.Now())
 	}

@@ -3,14 +3,21 @@ package district
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"net/http"
+	"path/filepath"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/health"
 )
 
 const healthPath = "/v1/health"
+
+// recordsFile has the stations' encoded health records. Release 0.4.0 would refuse a stateFile with them.
+const recordsFile = "district-health.json"
 
 // takeBackAfter is how long a station's newer PC must have sent no record before the district accepts one
 // from the PC before it. Only the hub knows which is current, and the newer one may have been a clone.
@@ -49,10 +56,40 @@ func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request, v visitor) 
 		if !bytes.Equal(from, old.Install) {
 			old.Former = old.Install
 		}
+		next.Evidence = health.Evidence{Data: next.Data} // each contact confirms the record
 		s.state.Health[v.Station] = stationHealth{next, old.Former, IDOf(v.install[:])}
+		s.saveRecords()
 		s.saveState()
 	}
 	w.WriteHeader(http.StatusNoContent)
+}
+
+// saveRecords only logs a failure, because the stations send a missing record again. s.mu must be held.
+func (s *Server) saveRecords() {
+	records := map[journal.Station][]byte{}
+	for station, h := range s.state.Health {
+		records[station] = h.Data
+	}
+	b, err := json.Marshal(records)
+	if err == nil {
+		err = vfs.WriteFileAtomic(s.o.FS, filepath.Join(s.o.Dir, recordsFile), b, 0o600)
+	}
+	if err != nil {
+		s.o.Log.Warn("cannot save the stations' health records", "error", err)
+	}
+}
+
+// loadRecords adds to the state the records whose checksums it has.
+func (s *Server) loadRecords() {
+	var records map[journal.Station][]byte
+	if b, err := vfs.ReadFile(s.o.FS, filepath.Join(s.o.Dir, recordsFile), 2*maxMessage); err != nil || json.Unmarshal(b, &records) != nil {
+		return
+	}
+	for station, h := range s.state.Health {
+		if h.Data = records[station]; bytes.Equal(health.Sum(h.Data), h.Sum) {
+			s.state.Health[station] = h
+		}
+	}
 }
 
 // forgetFormerPCs marks the record of another PC as stale, and forgets its sender, if next names a new PC of that

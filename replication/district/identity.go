@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"time"
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
@@ -180,4 +181,9 @@ func explainJoin(err error) error {
 		text = Busy.Err().Text
 	}
 	return &i18n.Error{Text: text, Err: err}
+}
+
+// Validity returns the dates of the server's certificate.
+func (s *Server) Validity() (from, until time.Time) {
+	return s.id.cert.Leaf.NotBefore, s.id.cert.Leaf.NotAfter
 }

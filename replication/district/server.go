@@ -143,6 +143,7 @@ func (s *Server) loadState() {
 	if s.state.Health == nil {
 		s.state.Health = map[journal.Station]stationHealth{}
 	}
+	s.loadRecords()
 	stored := s.state.Roster
 	s.state.Roster, s.roster = nil, Roster{District: s.id.District, Name: s.id.Name}
 	for _, signed := range [][]byte{s.id.credentials.Roster, stored} {
@@ -154,7 +155,13 @@ func (s *Server) loadState() {
 
 // saveState only logs a failure, such as a full disk. s.mu must be held.
 func (s *Server) saveState() {
-	b, err := crcjson.Encode(s.state)
+	state := s.state
+	state.Health = map[journal.Station]stationHealth{}
+	for station, h := range s.state.Health {
+		h.Evidence = health.Evidence{} // see recordsFile
+		state.Health[station] = h
+	}
+	b, err := crcjson.Encode(state)
 	if err == nil {
 		err = vfs.WriteFileAtomic(s.o.FS, filepath.Join(s.o.Dir, stateFile), b, 0o600)
 	}

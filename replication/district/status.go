@@ -72,7 +72,7 @@ func (s *Server) Status() Status {
 
 func (s *Server) stationStatus(m Member) StationStatus {
 	st := StationStatus{Member: m, Confirmed: findMark(s.state.Marks, m.Station), Contact: s.state.Contacts[m.Station]}
-	st.Held, st.Health = st.Confirmed.Seq, s.state.Health[m.Station].Stored
+	st.Held, st.Health = st.Confirmed.Seq, s.state.Health[m.Station].Decoded()
 	pc := s.state.Health[m.Station].PC
 	st.OtherPC = pc != ID{} && m.PC != ID{} && pc != m.PC
 	after := journal.Seq(math.MaxInt64) // the station may have sent directly since the last exchange

@@ -1,6 +1,6 @@
 // Package health defines the record in which a station or district server reports its condition, and
-// the rule by which a server keeps the newest one. A record has only numbers, times and codes, so it
-// cannot name a person.
+// the rule by which a server keeps the newest one. A record has only numbers, times, codes and the
+// fixed texts of checks, so it names no person.
 package health
 
 import (
@@ -38,10 +38,12 @@ type Record struct {
 	Way      string   `json:"way,omitempty"`      // how the station reaches the hub
 	Settings []string `json:"settings,omitempty"` // see orders.Applied.Codes
 
+	// Checks travel without times, details and links. They are not in the JSON form, which release 0.4.0
+	// decodes strictly.
 	Checks check.List `json:"-"`
 }
 
-// fields lists the fields by tag. Tags are part of the format: append only.
+// fields lists the fields by tag. Tags are part of the format, and tagUsual is the next one.
 func (r *Record) fields() []any {
 	return []any{&r.Serial, &r.Version, &r.Backup, &r.BackupPlace, &r.External, &r.District, &r.FreeMB, &r.Smart, &r.PowerCuts,
 		&r.Damaged, &r.Warnings, &r.Head, &r.Error, &r.ErrorOn, &r.Way, &r.Settings}
@@ -52,6 +54,7 @@ const (
 	WarnClock     = "clock"    // the clock is wrong or untrusted
 	WarnWrites    = "writes"   // writes fail until the next start
 	WarnLeftovers = "left"     // saved entries of an abandoned branch wait for a user
+	WarnChecks    = "checks"   // a check is bad, for servers that skip Record.Checks
 	ErrorReplaced = "replaced" // the province has replaced this PC
 )
 
@@ -109,7 +112,7 @@ func (r Record) Marshal() []byte {
 			}
 		}
 	}
-	return b
+	return appendChecks(b, r.Checks)
 }
 
 var errMalformed = errors.New("malformed health record")
@@ -119,7 +122,7 @@ func Parse(b []byte) (r Record, err error) {
 	if len(b) == 0 || len(b) > MaxSize || b[0] != version {
 		return r, errMalformed
 	}
-	fields := r.fields()
+	fields, good := r.fields(), uint64(0)
 	for b = b[1:]; len(b) > 0; {
 		key, i := binary.Uvarint(b)
 		n, j := binary.Uvarint(b[max(i, 0):])
@@ -132,6 +135,15 @@ func Parse(b []byte) (r Record, err error) {
 				return Record{}, errMalformed
 			}
 			text, b = string(b[:n]), b[n:]
+		}
+		switch key {
+		case 2 * tagUsual:
+			good = n
+		case 2*tagCheck + 1:
+			if text == "" || len(r.Checks) == maxChecks {
+				return Record{}, errMalformed
+			}
+			r.Checks = append(r.Checks, parseCheck(text))
 		}
 		if key/2 >= uint64(len(fields)) {
 			continue
@@ -151,6 +163,7 @@ func Parse(b []byte) (r Record, err error) {
 			return Record{}, errMalformed
 		}
 	}
+	r.Checks = append(r.Checks, parseUsual(good)...)
 	return r, nil
 }
 

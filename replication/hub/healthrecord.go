@@ -2,6 +2,7 @@ package hub
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -22,14 +23,21 @@ var _ link.HealthStore = (*Hub)(nil)
 
 // StoreHealth implements link.HealthStore.
 func (h *Hub) StoreHealth(ctx context.Context, hello link.Hello) error {
-	_, err := h.mergeHealth(ctx, hello)
+	hello.Capabilities = nil // the process may have ended since it sent the message
+	_, err := h.changeHealth(ctx, hello, true, false)
 	return err
 }
 
-// mergeHealth stores hello.Health if it is new and from the station's current installation, and returns
-// the stored record.
-func (h *Hub) mergeHealth(ctx context.Context, hello link.Hello) (stored health.Stored, err error) {
+func (h *Hub) takesHealth(hello link.Hello) bool {
+	return !slices.Contains(hello.Capabilities, link.CapFetch) && h.HasDocuments() && h.disk.Check() == nil
+}
+
+// changeHealth notes the sender of a hello from the station's current installation, and returns the stored
+// record. If admitted is set, it also stores hello.Health. twin means that the caller has seen a second PC.
+func (h *Hub) changeHealth(ctx context.Context, hello link.Hello, admitted, twin bool) (stored health.Stored, err error) {
 	a := health.Arrival{Data: hello.Health, Version: hello.App, Install: hello.Install[:4], Live: len(hello.Heads) > 0, At: h.o.Now()}
+	from, _ := handoverOf(ctx)
+	a.Handover, a.Runs = from.Received, health.ParseRuns(hello.Capabilities)
 	if hello.ClockTrusted {
 		a.Written = time.Unix(hello.Clock, 0)
 	}
@@ -40,13 +48,20 @@ func (h *Hub) mergeHealth(ctx context.Context, hello link.Hello) (stored health.
 		if err != nil || row.Install != hello.Install {
 			return nil, err
 		}
-		doc, err := HealthRecords.Get(v, StationKey(hello.Station))
-		changed := false
-		if stored, changed = doc.Value.Merge(a); err != nil || !changed {
-			return nil, err
+		doc, err1 := HealthRecords.Get(v, StationKey(hello.Station))
+		changed, proven := false, false
+		if stored = doc.Value; admitted {
+			stored, changed = stored.Merge(a)
 		}
-		doc.Value = stored
-		return []docstore.Edit{HealthRecords.Put(doc)}, nil
+		if bytes.Equal(stored.Install, a.Install) {
+			stored.Senders, proven = stored.Senders.Observe(a)
+		}
+		edits, err2 := twinEdits(v, hello, twin || proven, a.At)
+		if changed || !slices.Equal(stored.Senders.Current, doc.Value.Senders.Current) {
+			doc.Value = stored
+			edits = append(edits, HealthRecords.Put(doc))
+		}
+		return edits, cmp.Or(err1, err2)
 	})
 	return stored, err
 }
@@ -54,10 +69,10 @@ func (h *Hub) mergeHealth(ctx context.Context, hello link.Hello) (stored health.
 // healthReceipt stores the health record in a hello and returns Welcome.Health. A failure must not keep
 // the station from sending, and without a receipt the station repeats the record.
 func (h *Hub) healthReceipt(ctx context.Context, hello link.Hello) []byte {
-	if slices.Contains(hello.Capabilities, link.CapFetch) || !h.HasDocuments() || h.disk.Check() != nil {
+	if !h.takesHealth(hello) {
 		return nil
 	}
-	stored, err := h.mergeHealth(ctx, hello)
+	stored, err := h.changeHealth(ctx, hello, true, false)
 	if err != nil {
 		h.o.Log.Warn("cannot store a health record", "station", hello.Station, "error", err)
 		return nil

@@ -62,6 +62,9 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	if err == nil {
 		h.noteHealth(ctx, hello, w)
 	}
+	if w.Status == link.StatusRewound || w.Status == link.StatusForked {
+		h.noteSender(ctx, hello, false)
+	}
 	if err != nil || w.Status != link.StatusWelcome {
 		return w, err
 	}

@@ -54,6 +54,9 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if welcome.Status == StatusWelcome && !h.sessions.activate(hello.Station, session) {
 		log.Error("two copies of one station are running; the second is fenced")
+		if store, ok := h.o.Intake.(HealthStore); ok {
+			store.NoteTwin(r.Context(), hello)
+		}
 		welcome = Welcome{Status: StatusFenced, Epoch: welcome.Epoch, Incarnation: welcome.Incarnation, HubTime: welcome.HubTime}
 	}
 	if welcome.Status != StatusWelcome {

@@ -29,6 +29,8 @@ func getHealth(h http.Header) []byte {
 type HealthStore interface {
 	// StoreHealth stores h.Health, which arrived on the link that h opened.
 	StoreHealth(ctx context.Context, h Hello) error
+	// NoteTwin records that h was refused because another process of the installation has a live link.
+	NoteTwin(ctx context.Context, h Hello)
 }
 
 // withHealth returns a message handler that stores health records and passes all other messages to next.

@@ -20,6 +20,9 @@ type Orders struct {
 	All      Settings  `json:"all,omitempty"`
 	Defaults Settings  `json:"defaults,omitempty"` // for this station; they override All
 	Requests []Request `json:"requests,omitempty"` // unanswered; at most one of each kind
+
+	Dismissed map[Kind]string `json:"dismissed,omitempty"` // the subjects of failed requests
+	Twin      Twin            `json:"twin,omitzero"`
 }
 
 // A Kind is what a Request asks for. A request has no parameters.

@@ -77,6 +77,8 @@ type districtState struct {
 	Files          time.Time `json:"files,omitzero"`     // when station files were last included
 	Listed         []byte    `json:"listed,omitempty"`   // the installation that has received the hub's file list
 	CircularMisses int       `json:"circular_misses,omitempty"`
+
+	Verdict uint32 `json:"verdict,omitempty"` // the health.Verdict at the last contact
 }
 
 // DistrictStatus is the status of a DistrictLink.
@@ -215,6 +217,9 @@ func (d *DistrictLink) Run(ctx context.Context) {
 		d.s.last, d.inUse, d.notBefore = now, v.inUse, time.Time{}
 		if d.failures++; err == nil {
 			d.failures = 0
+			if verdict := d.s.takeVerdict(); verdict != d.state().Verdict {
+				d.save(func(v *districtState) { v.Verdict = verdict })
+			}
 		} else {
 			d.notBefore = now.Add(d.retryDelay(err))
 			d.s.o.Log.Info("cannot exchange files with the district", "error", err)
@@ -257,6 +262,9 @@ func (d *DistrictLink) wait(ctx context.Context) (visit, error) {
 		}
 		poll := d.pollAt(s.last, now)
 		earlier(poll)
+		if s.healthDue(d.state().Verdict) {
+			earlier(now)
+		}
 		head, _ := l.Head()
 		if l.done = head; v.inUse {
 			if d.refused == nil {

@@ -2,14 +2,35 @@ package spoke
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/health"
 	"tramxa/replication/link"
 )
+
+const (
+	// healthPoll is how often a waiting station looks for changed results.
+	healthPoll = 30 * time.Second
+	// healthRepeat is how often an open link repeats the record, so that its good results do not expire.
+	healthRepeat = 6 * time.Hour
+	// maxHealthContacts limits what a flapping check costs a metered station in a day. Urgent results get twice as many.
+	maxHealthContacts = 6
+)
+
+// healthState is what one Spoke knows about the station's checks.
+type healthState struct {
+	checks   check.List // in the last record
+	first    time.Time  // when the first record was made
+	sent     time.Time  // when a link last got the record or its checksum
+	pending  bool       // a changed result waits for a contact
+	since    time.Time
+	contacts int // that changed results have caused since then
+}
 
 // health returns the station's encoded health record, or nil if Options.Health is nil. It gives a
 // changed record the next serial.
@@ -18,6 +39,10 @@ func (s *Spoke) health() []byte {
 		return nil
 	}
 	r, now := s.o.Health(), s.now()
+	s.condition.checks, s.condition.first = r.Checks, cmp.Or(s.condition.first, time.Now())
+	if len(r.Warnings) == 0 && slices.ContainsFunc(r.Checks, isUrgent) {
+		r.Warnings = []string{health.WarnChecks}
+	}
 	l := lane{Outbox: s.o.Outbox, done: s.o.Outbox.Acked()}
 	if head, _ := l.Head(); head > l.done && now.Sub(l.oldestUnsent(context.Background(), now)) > 24*time.Hour {
 		r.Head = uint64(head)
@@ -53,25 +78,72 @@ func (s *Spoke) noteReceipt(receipt []byte) {
 }
 
 // sendHealth sends a changed health record on conn. If conn is nil, it asks for a contact only when
-// the record has a new alarm; any other change waits for the next hello.
+// a result has changed; a changed figure waits for the next hello.
 func (s *Spoke) sendHealth(conn *link.Conn) error {
-	offer := s.offerHealth()
-	if len(offer) <= health.SumSize || bytes.Equal(offer, s.offered) {
-		return nil
-	}
 	if conn == nil {
-		s.wanted = s.wanted || hasAlarm(offer) && !hasAlarm(s.offered)
+		s.wanted = s.wanted || s.healthDue(s.o.State.get().Verdict)
 		return nil
 	}
-	s.offered = offer
-	if err := conn.SendHealth(offer); !errors.Is(err, errors.ErrUnsupported) {
-		return err
+	record := s.health()
+	known := bytes.Equal(record, s.offered) || bytes.Equal(health.Sum(record), s.o.State.get().HealthReceipt)
+	if record != nil && (!known || time.Since(s.condition.sent) >= healthRepeat) {
+		s.offered, s.condition.sent = record, time.Now()
+		if err := conn.SendHealth(record); err != nil && !errors.Is(err, errors.ErrUnsupported) {
+			return err
+		}
+	}
+	if !s.o.Metered { // a metered link may close before the message arrives
+		s.noteVerdict()
 	}
 	return nil
 }
 
-// hasAlarm reports whether an encoded record shows that data are at risk today.
-func hasAlarm(record []byte) bool {
-	r, _ := health.Parse(record)
-	return r.Damaged > 0 || r.Smart == "failing" || slices.Contains(r.Warnings, health.WarnWrites) || slices.Contains(r.Warnings, "space.full")
+// noteVerdict remembers that the hub has the results of the last record.
+func (s *Spoke) noteVerdict() {
+	if verdict := s.takeVerdict(); verdict != s.o.State.get().Verdict {
+		s.save(func(v *stateFile) { v.Verdict = verdict })
+	}
+}
+
+// takeVerdict returns the health.Verdict of the last record, which a server has received.
+func (s *Spoke) takeVerdict() uint32 {
+	s.condition.pending = false
+	return health.Verdict(s.condition.checks)
+}
+
+// healthDue reports whether to contact a server that knows the given health.Verdict.
+func (s *Spoke) healthDue(known uint32) bool {
+	h := &s.condition
+	if s.health() == nil || health.Verdict(h.checks) == known {
+		return false
+	}
+	period, limit := 10*time.Minute, maxHealthContacts
+	if s.o.Metered {
+		period = 24 * time.Hour
+	}
+	if slices.ContainsFunc(h.checks, isUrgent) {
+		limit *= 2
+	} else if time.Since(h.first) < healthPoll { // the checks of a start are still running
+		return false
+	}
+	if time.Since(h.since) >= period {
+		h.since, h.contacts = time.Now(), 0
+	}
+	if !h.pending && h.contacts < limit {
+		h.pending, h.contacts = true, h.contacts+1
+	}
+	return h.pending
+}
+
+// healthChanged reports whether a result differs from the last record's, or was held back by a start.
+func (s *Spoke) healthChanged() bool {
+	return s.o.Health != nil && (time.Since(s.condition.first) < 2*healthPoll || health.Verdict(s.o.Health().Checks) != health.Verdict(s.condition.checks))
+}
+
+func isUrgent(c check.Check) bool { return c.Result == check.Bad && c.Urgent }
+
+// runs returns the IDs by which the hub tells two copies of the station apart.
+func (s *Spoke) runs() health.Runs {
+	s.o.State.started.Do(func() { s.save(func(v *stateFile) { v.Runs = v.Runs.Next() }) })
+	return s.o.State.get().Runs
 }

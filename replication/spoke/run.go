@@ -115,6 +115,7 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	w := conn.Welcome()
 	s.noteWatermark(w)
 	s.noteReceipt(w.Health)
+	s.noteVerdict()
 	if err := s.sendHealth(conn); err != nil { // a restored hub lacks the record
 		return false, err
 	}
@@ -244,6 +245,9 @@ func (s *Spoke) hello() (link.Hello, error) {
 	}
 	s.reported, s.reportedAt = s.problems()|s.stopReason(), wall.Round(0)
 	h.Capabilities, h.Health = s.reported.Names(), s.offerHealth()
+	if h.Health != nil {
+		h.Capabilities, s.condition.sent = append(h.Capabilities, s.runs().Capability()), time.Now()
+	}
 	if len(h.Health) > health.SumSize {
 		s.offered = h.Health
 	} else {

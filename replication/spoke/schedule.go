@@ -87,17 +87,24 @@ func (s *Spoke) pause(ctx context.Context, cut <-chan struct{}, d time.Duration)
 	defer stop()
 	t := time.NewTimer(d)
 	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-cut:
-		return errIdleClosed
-	case <-s.wake:
-		s.wanted = true
-	case <-s.watchChanges(working):
-	case <-t.C:
+	changes, poll := s.watchChanges(working), time.Tick(healthPoll)
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-cut:
+			return errIdleClosed
+		case <-s.wake:
+			s.wanted = true
+		case <-changes:
+		case <-t.C:
+		case <-poll:
+			if !s.healthChanged() {
+				continue
+			}
+		}
+		return nil
 	}
-	return nil
 }
 
 // watchChanges returns a channel that receives when a lane gets its first pending record or

@@ -164,6 +164,7 @@ type Spoke struct {
 	reported   link.Problems // in the last hello
 	reportedAt time.Time     // of that hello or the last batch, by the station's clock
 	offered    []byte        // the last health record that was given to a link
+	condition  healthState
 
 	mu     sync.Mutex
 	status Status

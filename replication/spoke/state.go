@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/replication/health"
 )
 
 const (
@@ -30,6 +31,7 @@ type State struct {
 	v  stateFile
 
 	healthMu sync.Mutex // held while a health record gets its serial
+	started  sync.Once  // adds this process to Runs
 }
 
 type stateFile struct {
@@ -49,6 +51,9 @@ type stateFile struct {
 
 	Health        []byte `json:"health,omitempty"`         // the last health record
 	HealthReceipt []byte `json:"health_receipt,omitempty"` // the checksum of the one at the hub
+	Verdict       uint32 `json:"verdict,omitempty"`        // the health.Verdict that a link last got
+
+	Runs health.Runs `json:"runs,omitempty"`
 
 	District districtState `json:"district,omitzero"`
 }

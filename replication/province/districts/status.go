@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/downlink"
@@ -168,7 +169,7 @@ func (d District) state(now time.Time) State {
 		return Invited
 	case now.Sub(d.SilentSince()) > SilentAfter:
 		return CutOff
-	case len(d.Problems) > 0:
+	case len(d.Problems) > 0, d.Health != nil && d.Health.Checks.Result() == check.Bad:
 		return Ailing
 	case refused > 0:
 		return Refused

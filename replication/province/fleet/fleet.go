@@ -1,4 +1,4 @@
-// Package fleet judges the stations and district servers by their contacts and health records, and
+// Package fleet joins the checks of each station and district server with those that only a server can make, and
 // ranks them by need. The pages, commands, alerts and metrics of hub and district all use [Rank].
 package fleet
 
@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/district"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
-	"tramxa/replication/orders"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/province/submissions"
 )
@@ -38,24 +39,29 @@ type Station struct {
 	Successor, Predecessor hub.Succession `json:"-"`
 	// Known has the problems that the server has found by other means than the health record.
 	Known []Problem `json:"-"`
+	// Shared is the result of stations.Checks.
+	Shared check.List `json:"-"`
 }
 
 // An Assessment is the result of Rank for one station.
 type Assessment struct {
-	Rank     int       `json:"rank"` // 1 is the station in most need
-	Level    Level     `json:"level"`
-	Findings []Finding `json:"findings"` // the most urgent first
+	Rank     int        `json:"rank"` // 1 is the station in most need
+	Level    Level      `json:"level"`
+	Findings []Finding  `json:"findings"` // summarize Checks, the most urgent first
+	Checks   check.List `json:"checks"`
 
 	BackupAgeHours *int   `json:"backup_age_hours"` // by the server's clock; null if no backup is known
 	BackupOverdue  bool   `json:"backup_overdue,omitempty"`
 	Unsent         uint64 `json:"unsent,omitempty"` // records that the hub lacks, if some have waited for a day
 }
 
-// A Finding is a problem of a station.
+// A Finding stands for the checks of a station that have one Problem.
 type Finding struct {
 	Problem Problem `json:"problem"`
 	Level   Level   `json:"level"`
-	Advice  string  `json:"advice,omitempty"` // set by hubpages.AddAdvice
+	Advice  string  `json:"advice,omitempty"` // Remedy in English
+
+	Label, Remedy i18n.Text `json:"-"`
 }
 
 // Has reports whether a has one of the problems.
@@ -78,87 +84,15 @@ const (
 // Levels lists the values of Level.
 var Levels = []Level{Bad, Warn, Unknown, Good, Retired}
 
-// A Problem is the code of a finding. Every stations.State but Healthy is one.
-type Problem string
-
-// The values of Problem that are no stations.State.
-const (
-	DiskFailing    Problem = "disk_failing"
-	DiskFull       Problem = "disk_full"
-	DiskLow        Problem = "disk_low"
-	DiskWorn       Problem = "disk_worn"
-	Damaged        Problem = "damaged"
-	Leftovers      Problem = "leftovers" // see health.WarnLeftovers
-	NoBackup       Problem = "no_backup"
-	BackupOld      Problem = "backup_old"
-	BackupLocal    Problem = "backup_local" // no recent backup is on another drive
-	Unsent         Problem = "unsent"
-	Clock          Problem = "clock"
-	UpdateFailed   Problem = "update_failed"
-	PowerCuts      Problem = "power_cuts"
-	Crashes        Problem = "crashes"
-	Machine        Problem = "machine"        // any other warning about the PC
-	Refused        Problem = "refused"        // a district keeps files that the hub has refused
-	SameBook       Problem = "same_book"      // another station of the commune has the same persons
-	SecondStation  Problem = "second_station" // its book is empty, and another station of the commune has one
-	DistrictCutOff Problem = "district_cut_off"
-	Quiet          Problem = "quiet"      // no contact for QuietAfter
-	Unreported     Problem = "unreported" // it has sent no health record, as an old version does
-	Stale          Problem = "stale"      // see health.Stored
-	Former         Problem = "former"     // it has left the district
-)
-
-// order lists all findings, the most urgent first. A station without findings ranks at the empty one.
-var order = slices.Concat(
-	findings(Bad, DiskFailing, Damaged, DiskFull, Problem(stations.OtherMachine), Problem(stations.Rejected), Problem(stations.Stuck), Refused,
-		Problem(stations.Quarantined), SameBook, Problem(stations.Closed)),
-	findings(Unknown, DistrictCutOff, Problem(stations.Silent)),
-	findings(Warn, Problem(stations.Unbound), Problem(stations.Behind), Problem(stations.PendingSuccessor), SecondStation, Leftovers, NoBackup, BackupOld, DiskLow, Unsent,
-		Clock, DiskWorn, UpdateFailed, Crashes, PowerCuts, Machine, BackupLocal, Problem(stations.NoKeys)),
-	findings(Unknown, Problem(stations.NeverSeen), Quiet, Stale, Unreported),
-	findings(Good, ""),
-	findings(Retired, Problem(stations.Succeeded), Former),
-)
-
-func findings(l Level, problems ...Problem) (list []Finding) {
-	for _, p := range problems {
-		list = append(list, Finding{Problem: p, Level: l})
-	}
-	return list
-}
-
-// Problems returns every value of Problem, the most urgent first.
-func Problems() (list []Problem) {
-	for _, f := range order {
-		if f.Level != Good {
-			list = append(list, f.Problem)
-		}
-	}
-	return list
-}
-
-// warnings maps the codes in health.Record.Warnings and district.Report.Problems. Others mean Machine.
-var warnings = map[string]Problem{
-	health.WarnWrites: DiskFailing, "disk.failing": DiskFailing, "disk.growing": DiskFailing, "disk.lies": DiskFailing,
-	"disk.watch": DiskWorn, "disk.cable": DiskWorn, "disk.slow": DiskWorn,
-	"space.full": DiskFull, district.ProblemDiskFull: DiskFull, "space": DiskLow, "space.soon": DiskLow,
-	health.WarnClock: Clock, "cmos": Clock, "nortc": Clock, "unclean": PowerCuts, "crash": Crashes, health.WarnLeftovers: Leftovers,
-}
-
 // Rank sets the Assessment of every station in list. It does not reorder the list; see ByRank.
 func Rank(list []Station, now time.Time) {
 	keys, index := make([][]int, len(list)), make([]int, len(list))
 	for i := range list {
-		s := &list[i]
-		s.Assessment, index[i] = Assessment{Findings: []Finding{}}, i
-		found := s.problems(now)
-		for place, f := range order {
-			if slices.Contains(found, f.Problem) {
-				s.Findings, keys[i] = append(s.Findings, f), append(keys[i], place)
-			}
+		list[i].assess(now)
+		for _, f := range list[i].Findings {
+			keys[i] = append(keys[i], f.place())
 		}
-		keys[i] = append(keys[i], slices.Index(order, Finding{Level: Good})) // so that more findings rank first
-		s.Level = order[keys[i][0]].Level
+		keys[i], index[i] = append(keys[i], Finding{Level: Good}.place()), i // so that more findings rank first
 	}
 	slices.SortStableFunc(index, func(a, b int) int { return slices.Compare(keys[a], keys[b]) })
 	for rank, i := range index {
@@ -169,66 +103,6 @@ func Rank(list []Station, now time.Time) {
 // ByRank returns a copy of list with the station in most need first.
 func ByRank(list []Station) []Station {
 	return slices.SortedFunc(slices.Values(list), func(a, b Station) int { return cmp.Compare(a.Rank, b.Rank) })
-}
-
-// problems returns the station's problems in any order, and sets the figures in s.Assessment.
-func (s *Station) problems(now time.Time) []Problem {
-	switch {
-	case s.State == stations.Succeeded:
-		return []Problem{Problem(s.State)}
-	case slices.Contains(s.Known, Former):
-		return s.Known
-	case s.Fenced:
-		return []Problem{Problem(stations.Closed)}
-	case s.LastContact.IsZero():
-		return append([]Problem{Problem(stations.NeverSeen)}, s.Known...)
-	}
-	found, r, silence := slices.Clone(s.Known), s.Health, now.Sub(s.LastContact)
-	add := func(p Problem, is bool) {
-		if is {
-			found = append(found, p)
-		}
-	}
-	current := !r.At.IsZero() && !r.Stale
-	silent := silence > stations.SilentAfter && !slices.Contains(found, DistrictCutOff)
-	add(Problem(s.State), s.State != "" && s.State != stations.Silent && (s.State != stations.NoKeys || current && silence <= QuietAfter))
-	add(Problem(stations.OtherMachine), !s.Other.IsZero())
-	add(Problem(stations.Quarantined), s.Quarantined > 0)
-	add(Problem(stations.Silent), silent)
-	add(Quiet, silence.Abs() > QuietAfter && !silent && !slices.Contains(found, DistrictCutOff))
-	add(Unreported, r.At.IsZero())
-	add(Stale, r.Stale)
-	add(UpdateFailed, s.Update != nil && (s.Update.Outcome == "rolled_back" || s.Update.Outcome == "failed" || s.Update.Outcome == "refused"))
-	add(DiskFailing, r.Smart == "failing")
-	add(DiskWorn, r.Smart == "watch")
-	add(Damaged, r.Damaged > 0)
-	for _, w := range r.Warnings {
-		add(cmp.Or(warnings[w], Machine), true)
-	}
-	s.Unsent = r.Head - min(r.Head, uint64(s.Watermark))
-	add(Unsent, s.Unsent > 0)
-	if s.Station == 0 || r.At.IsZero() {
-		return found
-	}
-	if r.Backup.Sub(r.At) > 24*time.Hour { // it is dated in the future, so its age is unknown
-		return append(found, Clock)
-	}
-	limit := time.Duration(cmp.Or(s.BackupDays, orders.DefaultBackupDays)) * 24 * time.Hour
-	if !r.Backup.IsZero() {
-		s.BackupAgeHours, s.BackupOverdue = new(int(max(now.Sub(r.Backup), 0).Hours())), now.Sub(r.Backup) > limit
-	}
-	// A PC that is off makes no backup and changes no data, so the findings count to the last contact.
-	switch {
-	case !current:
-	case r.Backup.IsZero():
-		add(NoBackup, true)
-	case s.LastContact.Sub(r.Backup) > limit:
-		add(BackupOld, true)
-	default:
-		add(BackupLocal, s.LastContact.Sub(r.External) > limit && s.LastContact.Sub(r.District) > limit)
-		add(Quiet, s.BackupOverdue && !silent) // there may be a newer backup
-	}
-	return found
 }
 
 // Problems returns the codes of a's findings, separated by spaces.

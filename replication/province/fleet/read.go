@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/district"
 	"tramxa/replication/districtbackup"
 	"tramxa/replication/fsm"
@@ -31,18 +32,24 @@ func Read(office *stations.Service) ([]Station, error) {
 			record, err1 := hub.HealthRecords.Get(v, hub.StationKey(st.Station))
 			hello, err2 := submissions.StationHealth(v, st.Station)
 			settings, err3 := stations.SettingsOf(v, fsm.StationRow{Station: st.Station})
-			if err := cmp.Or(err1, err2, err3); err != nil {
+			own := record.Value.Decoded()
+			shared, err4 := stations.Checks(v, st.Station, own)
+			if err := cmp.Or(err1, err2, err3, err4); err != nil {
 				return err
 			}
+			own.Checks = slices.DeleteFunc(own.Checks, func(c check.Check) bool { return stations.DismissalOf(c) != "" })
 			relay, _ := districts.Of(relays, st.Station)
 			s := Station{StationStatus: st.StationStatus, State: st.State, Successor: st.Successor, Predecessor: st.Predecessor,
-				District: relay.ID, DistrictName: relay.Name, Health: record.Value, BackupDays: settings.Settings.Days(),
+				District: relay.ID, DistrictName: relay.Name, Health: own, Shared: shared, BackupDays: settings.Settings.Days(),
 				Metered: settings.Settings[orders.Metered].Value == "yes"}
 			if !s.Health.Stale { // only the leader has seen the hello
 				s.Version = cmp.Or(s.Version, s.Health.Version)
 			}
 			if !s.Health.At.IsZero() && !s.Health.Stale && hello.Carried { // the file may be older than the record
 				hello = hub.Health{}
+			}
+			if len(own.Checks) > 0 && !own.Stale { // the checks are newer than the hello
+				hello.Problems = 0
 			}
 			for p, is := range map[Problem]bool{
 				DiskFull: hello.Problems&link.ProblemDiskFull != 0, DiskFailing: hello.Problems&link.ProblemDiskFailed != 0, Clock: hello.Clock,
@@ -90,7 +97,7 @@ func Districts(relays []districts.District, now time.Time) (list []Station) {
 			s.Health = health.Stored{Record: *d.Health, At: d.LastContact}
 		}
 		for _, code := range d.Problems {
-			if code != "machine" || d.Health == nil { // the record has the details
+			if d.Health == nil || warnings[code] != "" || code != "machine" && len(d.Health.Checks) == 0 { // otherwise the record has the details
 				s.Known = append(s.Known, cmp.Or(warnings[code], Machine))
 			}
 		}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/check"
+	"tramxa/replication/health"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/servers"
@@ -69,12 +71,15 @@ var (
 	stationLevels    = gauge("stations_by_level", Cluster, "Number of stations at each level of need.", "level")
 	stationProblems  = gauge("stations_with_problem", Cluster, "Number of stations with each finding.", "problem")
 	stationAtRisk    = gauge("station_at_risk", Cluster, "1 if a station reports a failing or full disk, or damaged files.", "station", "unit")
+	stationChecks    = gauge("station_check", Cluster, "Number of a station's checks of one name that are good, bad or unknown.", "station", "unit", "check", "result")
+	stationProblem   = gauge("station_problem", Cluster, "1 for each finding of a bad check that no other alert covers.", "station", "unit", "problem")
 	stationBackupAge = gauge("station_backup_age_seconds", Cluster, "Age of the newest verified backup that a station has reported.", "station", "unit")
 	stationDiskFree  = gauge("station_disk_free_bytes", Cluster, "Free space that a station has reported, rounded down to one digit.", "station", "unit")
 	stationsUnsaved  = gauge("stations_without_backup", Cluster, "Number of stations that had no recent backup at their last contact.")
 
 	districtSilence  = gauge("district_silence_seconds", Cluster, "Time since the last report of a district server.", "district")
 	districtProblems = gauge("district_problems", Cluster, "Number of problems in a district server's last report.", "district")
+	districtChecks   = gauge("district_check", Cluster, "Number of a district server's checks of one name that are good, bad or unknown.", "district", "check", "result")
 	districtWaiting  = gauge("district_files_waiting", Cluster, "Files that waited at a district server at its last report.", "district")
 	districtRefused  = gauge("district_files_refused", Cluster, "Files that the hub has refused and a district server keeps.", "district")
 )
@@ -210,17 +215,51 @@ func (all *samples) addCluster(s Snapshot) {
 	all.add(acmeFailing, number(s.ACMEFailing))
 	all.add(feedFailing, number(s.FeedFailing))
 	all.addStations(s.Stations, s.Time)
-	for _, d := range s.Districts {
+	assessed := fleet.Districts(s.Districts, s.Time)
+	for i, d := range s.Districts {
 		if d.State == districts.Invited {
 			continue
 		}
 		id := fmt.Sprint(d.ID)
 		waiting, refused := d.Files()
 		all.add(districtSilence, s.Time.Sub(d.SilentSince()).Seconds(), id).detail = "Im lặng từ ngày " + day(d.SilentSince()) + "."
-		all.add(districtProblems, float64(len(d.Problems)), id).detail = "Mã sự cố: " + strings.Join(d.Problems, ", ") + "."
+		var codes []string
+		for _, f := range assessed[i].Findings {
+			if f.Level != fleet.Unknown && f.Problem != fleet.Refused { // those have their own alerts
+				codes = append(codes, string(f.Problem))
+			}
+		}
+		all.addChecks(districtChecks, assessed[i].Checks, id)
+		all.add(districtProblems, float64(max(len(codes), len(d.Problems))), id).detail = "Mã sự cố: " + strings.Join(codes, ", ") + "."
 		all.add(districtWaiting, float64(waiting), id)
 		all.add(districtRefused, float64(refused), id)
 	}
+}
+
+// addChecks counts the checks in list by name and result, which follow the given labels.
+func (all *samples) addChecks(m *Metric, list check.List, labels ...string) {
+	index := map[[2]string]int{}
+	for _, c := range list {
+		key := [2]string{c.Name, c.Result.String()}
+		if _, ok := index[key]; !ok {
+			index[key] = len(*all)
+			all.add(m, 0, slices.Concat(labels, key[:])...)
+		}
+		(*all)[index[key]].Value++
+	}
+}
+
+// needsAlert reports whether f is about a bad check that has no alert of its own.
+func needsAlert(f fleet.Finding) bool {
+	switch f.Problem {
+	case fleet.DiskFailing, fleet.DiskFull, fleet.Damaged:
+		return false
+	case fleet.Problem(stations.Closed): // an operator has decided it, and the alert might never end
+		return false
+	case fleet.NoBackup, fleet.BackupOld: // their alert waits for a day
+		return f.Level == fleet.Bad
+	}
+	return f.Level == fleet.Bad || f.Level == fleet.Warn
 }
 
 // crowd is the number of stations from which one is silent only in comparison with the others. A holiday
@@ -236,7 +275,11 @@ func (all *samples) addStations(list []fleet.Station, now time.Time) {
 		levels[st.Level]++
 		for _, f := range st.Findings {
 			problems[f.Problem]++
+			if needsAlert(f) {
+				all.add(stationProblem, 1, fmt.Sprint(st.Station), st.Unit, string(f.Problem)).detail = health.Line(f.Label.Vi + ": " + f.Remedy.Vi)
+			}
 		}
+		all.addChecks(stationChecks, st.Checks, fmt.Sprint(st.Station), st.Unit)
 		if st.State != stations.Closed && st.State != stations.Succeeded && !st.LastContact.IsZero() {
 			open = append(open, st)
 		}

@@ -82,6 +82,10 @@ var Rules = []Rule{{
 	Action: i18n.Text{Vi: "Mở trang Trạm để xem việc cần làm và số điện thoại, rồi gọi cho trạm hôm nay.",
 		En: "Run 'tramxa hub stations list' for the advice and the phone number, and call the station today."},
 }, {
+	Name: "TramxaStationProblem", Metric: stationProblem, For: 15 * time.Minute,
+	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) có sự cố ({problem}).", En: "Station {station} (commune {unit}) has a bad check ({problem})."},
+	Action:  i18n.Text{Vi: "Mở trang Trạm để xem việc cần làm và số điện thoại.", En: "Run 'tramxa hub stations list' for the advice and the phone number."},
+}, {
 	Name: "TramxaStationsWithoutBackup", Metric: stationsUnsaved, For: 24 * time.Hour,
 	Summary: i18n.Text{Vi: "Có trạm đang làm việc mà không có bản sao lưu mới.", En: "Some stations work without a recent backup."},
 	Action: i18n.Text{Vi: "Mở trang Trạm, tìm “sao lưu”, rồi nhờ từng trạm cắm USB và sao lưu.",

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/docstore"
 	"tramxa/replication/downlink"
 	"tramxa/replication/fsm"
@@ -57,15 +58,16 @@ func (o *Service) Request(ctx context.Context, by staff.Actor, s journal.Station
 // Requests is the state of the province's requests to one station.
 type Requests struct {
 	Station journal.Station `json:"station"`
-	Unable  bool            `json:"unable"`   // its version takes no requests
-	List    []orders.Entry  `json:"requests"` // the open ones and the last result of each kind, newest first
+	Unable  bool            `json:"unable"`           // its version takes no requests
+	List    []orders.Entry  `json:"requests"`         // the open ones and the last result of each kind, newest first
+	Failed  check.List      `json:"checks,omitempty"` // the failures that nobody has dismissed
 }
 
 // readsOrders reports whether a station's version reads link.OrdersDocument, and returns the settings in
 // its health record. Both came with the same release.
 func readsOrders(v *fsm.View, s journal.Station) (ok bool, settings []string, err error) {
 	doc, err := hub.HealthRecords.Get(v, hub.StationKey(s))
-	return doc.Found() && !doc.Value.Stale, doc.Value.Settings, err
+	return !doc.Value.At.IsZero() && !doc.Value.Stale, doc.Value.Settings, err
 }
 
 // Requests returns the state of the requests to a station.
@@ -94,7 +96,10 @@ func (o *Service) Requests(s journal.Station) (Requests, error) {
 		for _, d := range results {
 			r.List = append(r.List, d.Value)
 		}
-		return cmp.Or(err1, err2, err3, err4)
+		record, err5 := hub.HealthRecords.Get(v, hub.StationKey(s))
+		checks, err6 := Checks(v, s, record.Value.Decoded())
+		r.Failed = slices.DeleteFunc(checks, func(c check.Check) bool { return c.Name != orders.RequestCheck })
+		return cmp.Or(err1, err2, err3, err4, err5, err6)
 	})
 	slices.SortStableFunc(r.List, func(a, b orders.Entry) int { return b.At.Compare(a.At) })
 	return r, err

@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
-	"tramxa/localui/districtpages"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/districtbackup"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -47,7 +50,13 @@ var BackupsCommand = op.Op{Use: "backups", Short: "List the stations' backups, o
 			return n.relay().SetBackupQuota(ctx, staff.AtConsole, q.MB)
 		})},
 	{Use: "verify", Short: "Read all backups back from the disk", Example: "--dir district", Route: "POST /v1/district/backups/verify",
-		Action: backupAction(func(n *Node, ctx context.Context, _ struct{}) error { return n.backups.Verify(ctx) })},
+		Action: backupAction(func(n *Node, ctx context.Context, _ struct{}) error {
+			err := n.verifyBackups(ctx)
+			if err == nil {
+				n.jobs.Succeeded(verifyJob)
+			}
+			return err
+		})},
 }}
 
 // backupAction returns an action that calls run and then lists the backups.
@@ -93,19 +102,51 @@ func (n *Node) logBackupFetch(station journal.Station, number int) {
 	n.staff.Log(context.Background(), by.Entry(n.o.Now(), "district.backup_fetch", fmt.Sprintf("%d (#%d)", station, number)))
 }
 
+const (
+	verifyJob    = "verify-backups"
+	verifiedFile = "backups-verified.txt" // when all backups were last read back
+	verifiedFor  = 14 * 24 * time.Hour    // outlasts a holiday; a job that fails or is overdue has a check of its own
+)
+
 // verifyBackupsJob runs after the stations' nightly uploads.
 func (n *Node) verifyBackupsJob() schedule.Job {
-	return schedule.Job{Name: "verify-backups", At: 5 * time.Hour, Run: n.backups.Verify}
+	return schedule.Job{Name: verifyJob, Title: i18n.Text{Vi: "Đọc lại bản sao của các trạm", En: "Verifying the stations' backups"}, At: 5 * time.Hour, Run: n.verifyBackups}
 }
 
-// backupProblems reports the stations whose newest backup is damaged.
-func (n *Node) backupProblems() (list []districtpages.Problem) {
+func (n *Node) verifyBackups(ctx context.Context) error {
+	began := n.o.Now().UTC().Format(time.RFC3339)
+	if err := n.backups.Verify(ctx); err != nil {
+		return err
+	}
+	if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.Dir, verifiedFile), []byte(began), 0o600); err != nil {
+		n.o.Log.Warn("cannot save the time of the verification", "error", err)
+	}
+	return nil
+}
+
+// backupChecks returns a bad check for each station whose newest backup is damaged, or else one for all backups.
+func (n *Node) backupChecks(now time.Time) (list check.List) {
+	c := check.Check{Name: "backup", Title: i18n.Text{Vi: "Bản sao của các trạm", En: "The stations' backups"}}
+	var received []time.Time
 	for _, u := range n.backups.Status().Stations {
-		if u.Damaged && !u.Former {
-			list = append(list, districtpages.Problem{Code: "backup", Text: i18n.Sprintf(
-				"Bản sao lưu của trạm %d bị hỏng. Hãy nhờ trạm bấm Sao lưu ngay; nếu lại hỏng thì thay ổ đĩa của máy này.",
-				"A backup of station %d is damaged. Ask the station to back up now; if it happens again, replace this PC's disk.", u.Station)})
+		switch {
+		case u.Former:
+		case u.Damaged:
+			c.Subject, c.Remedy = fmt.Sprint(u.Station), i18n.Text{Vi: "Hãy nhờ trạm bấm Sao lưu ngay; nếu lại hỏng thì thay ổ đĩa của máy này.",
+				En: "Ask the station to back up now; if it happens again, replace this PC's disk."}
+			list = append(list, c.Failed(now, i18n.Sprintf("Bản sao lưu của trạm %d bị hỏng.", "A backup of station %d is damaged.", u.Station)))
+		case len(u.Copies) > 0:
+			received = append(received, u.Copies[0].Received)
 		}
 	}
-	return list
+	if len(list) > 0 || len(received) == 0 {
+		return list
+	}
+	at := slices.MinFunc(received, time.Time.Compare) // an upload is verified too
+	text, _ := vfs.ReadFile(vfs.OS, filepath.Join(n.Dir, verifiedFile), 64)
+	if verified, err := time.Parse(time.RFC3339, string(text)); err == nil && (verified.After(at) || at.After(now)) {
+		at = verified
+	}
+	c.Remedy = i18n.Text{Vi: "Để máy bật qua đêm.", En: "Leave the PC on overnight, or run 'tramxa district backups verify'."}
+	return check.List{c.Passed(at, verifiedFor, i18n.Text{Vi: "Nguyên vẹn.", En: "They are intact."})}
 }

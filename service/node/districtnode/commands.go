@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/districtpages"
 	"tramxa/replication/district"
@@ -98,6 +99,9 @@ func ShowStatus(w io.Writer, s districtpages.Status) error {
 	for _, p := range s.Problems {
 		fmt.Fprintf(t, "problem: %s\n", p.Text.En)
 	}
+	if err := cliout.WriteChecks(t, slices.DeleteFunc(slices.Clone(s.Checks), func(c check.Check) bool { return problemCode(c) != "" })); err != nil {
+		return err
+	}
 	fmt.Fprintf(t, "waiting: %d records in %d files, %d bytes\nfree disk: %d MB\n", s.Waiting, s.Files, s.Bytes, s.FreeMB)
 	if len(s.Stations) == 0 {
 		fmt.Fprintln(t, "hint: there is no station yet; the province assigns them with 'tramxa hub districts assign'")
@@ -119,6 +123,9 @@ func ShowStatus(w io.Writer, s districtpages.Status) error {
 	for _, m := range slices.SortedFunc(slices.Values(s.Stations), func(a, b districtpages.Station) int { return a.Rank - b.Rank }) {
 		if len(m.Findings) > 0 {
 			fmt.Fprintf(t, "station %d: %s: %s\n", m.Station, m.Assessment.Problems(), m.Findings[0].Advice)
+			for _, f := range m.Findings[1:] {
+				fmt.Fprintf(t, "  %s: %s\n", f.Problem, f.Advice)
+			}
 		}
 	}
 	return t.Flush()

@@ -15,6 +15,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/district"
 	"tramxa/replication/districtbackup"
@@ -69,6 +70,8 @@ type Node struct {
 	archive   *submissions.Archive
 	staff     *staff.Service
 	backups   *districtbackup.Server
+	probe     *pc.WriteProbe
+	jobs      *schedule.Scheduler
 	releases  *district.Releases // set by Start
 
 	pages      *httpserver.StationServer
@@ -126,6 +129,7 @@ func (n *Node) open() error {
 	}
 	if err == nil {
 		n.backups = districtbackup.Open(n.Server, n.logBackupFetch)
+		n.probe, n.jobs = pc.NewWriteProbe(nil, n.Dir, documentsFile), n.newScheduler()
 	}
 	return err
 }

@@ -17,7 +17,7 @@ import (
 func (n *Node) site() (http.Handler, error) {
 	m := adminpages.Maintenance{Addresses: func() ([]string, string) { return n.pages.Addresses(), n.pages.Fingerprint() }}
 	if p := n.o.PC; p != nil {
-		m.Warnings, m.Machine = func() []adminpages.Warning { return p.Warnings(n.diskSpace()) }, p.HealthSections
+		m.Machine = p.HealthSections
 	}
 	if u := n.updates; u != nil {
 		m.Updates, m.UpdateCheck, m.UpdateApply, m.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack

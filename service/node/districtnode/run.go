@@ -8,6 +8,7 @@ import (
 	"net"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/replication/district"
@@ -136,15 +137,25 @@ func (n *Node) maintainStaff(ctx context.Context) {
 	staffctl.Maintain(ctx, n.o.Log.Logger, n.staff.Maintain)
 }
 
-// watchMachine records the start, and measures the machine and verifies the backups every night.
+// newScheduler returns the nightly jobs. Without a PC they never run, but their stored results count.
+func (n *Node) newScheduler() *schedule.Scheduler {
+	return &schedule.Scheduler{Dir: n.Dir, Now: n.newClock().Time, Log: n.o.Log.For("schedule", n.Dir),
+		Jobs: []schedule.Job{n.o.PC.MeasureJob(n.diskSpace), n.verifyBackupsJob()}}
+}
+
+func (n *Node) newClock() *clock.Clock { return clock.New(clock.Options{Floor: n.Roster().Issued}) }
+
+// watchMachine records the start, and runs the write probe and the nightly jobs.
 func (n *Node) watchMachine(ctx context.Context) {
 	if n.o.PC == nil {
 		return
 	}
-	c := clock.New(clock.Options{Floor: n.Roster().Issued})
-	n.o.PC.RecordStart(c.Floor())
-	s := schedule.Scheduler{Dir: n.Dir, Now: c.Time, Log: n.o.Log.For("schedule", n.Dir), Jobs: []schedule.Job{n.o.PC.MeasureJob(n.diskSpace), n.verifyBackupsJob()}}
-	_ = s.Run(ctx) // only returns ctx's error
+	n.running.Go(func() { _ = n.probe.Run(ctx) })
+	n.o.PC.RecordStart(n.newClock().Floor())
+	if c, ok := n.Checks().Find("backup"); ok && c.Result == check.Unknown {
+		n.jobs.RunNow(ctx, verifyJob)
+	}
+	_ = n.jobs.Run(ctx) // only returns ctx's error
 }
 
 // reportHealth tells the launcher that the server responds. A broken uplink counts as healthy, because a

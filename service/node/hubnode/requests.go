@@ -21,14 +21,25 @@ var RequestCommand = op.Op{Use: "request", Short: "Ask a station for a diagnosti
 		Route: "POST /v1/requests", Action: op.Do((*Node).sendRequest, op.Table(showRequests))},
 	{Use: "list STATION", Short: "Show a station's requests and their results", Example: "7 --dir hub",
 		Route: "GET /v1/requests", Action: op.Do((*Node).listRequests, op.Table(showRequests))},
+	{Use: "dismiss STATION KIND", Short: "Stop reporting a failed request as a problem", Example: "7 verify --dir hub",
+		Route: "POST /v1/requests/dismiss", Action: op.Do((*Node).dismissRequest, op.Table(showRequests))},
 	{Use: "download STATION", Short: "Save a station's last diagnostic bundle", Example: "7 --out tram-7.zip --dir hub",
 		Route: "POST /v1/requests/bundle", Action: op.Do((*Node).downloadBundle, writeBundle)},
 }}
 
-func (n *Node) sendRequest(ctx context.Context, q struct {
+type requestArgs struct {
 	stationArg
 	Kind orders.Kind `name:"kind" arg:""`
-}) (stations.Requests, error) {
+}
+
+func (n *Node) dismissRequest(ctx context.Context, q requestArgs) (stations.Requests, error) {
+	if err := n.StationService().Dismiss(ctx, n.console(), q.Station, string(q.Kind)); err != nil {
+		return stations.Requests{}, err
+	}
+	return n.listRequests(ctx, q.stationArg)
+}
+
+func (n *Node) sendRequest(ctx context.Context, q requestArgs) (stations.Requests, error) {
 	if err := n.StationService().Request(ctx, n.console(), q.Station, q.Kind); err != nil {
 		return stations.Requests{}, err
 	}

@@ -11,11 +11,10 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
-	"tramxa/localui"
-	"tramxa/localui/hubpages"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/orders"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/stations"
@@ -36,7 +35,7 @@ func (n *Node) openStations(w *components) {
 	n.serve(nil, append(StationsCommands, InviteCommand, StationCommand, RequestCommand, DefaultsCommand)...)
 	w.handle("GET /v1/stations", control.JSONHandler(func(*http.Request) (any, error) {
 		list, err := fleet.Read(n.StationService())
-		return list, cmp.Or(err, fleet.AddContacts(n.Hub, list), hubpages.AddAdvice(list))
+		return list, cmp.Or(err, fleet.AddContacts(n.Hub, list))
 	}))
 	w.handle("GET /v1/stations/unknown", control.JSONHandler(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
@@ -132,6 +131,8 @@ var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and 
 		{Use: "replace N", Short: "Admit a new PC in place of the station's current one", Example: "7 --dir hub",
 			Route: "POST /v1/station?do=replace", Action: op.Do((*Node).replacePC, showStation)},
 		{Use: "readmit N", Short: "Admit a replaced PC again", Example: "7 --dir hub", Route: "POST /v1/station?do=readmit", Action: op.Do((*Node).readmit, showStation)},
+		{Use: "dismiss-twin N", Short: "Confirm that only one PC still sends as the station", Example: "7 --dir hub",
+			Route: "POST /v1/station?do=dismiss-twin", Action: op.Do((*Node).dismissTwin, showStation)},
 		{Use: "close N", Short: "Close a station permanently", Example: "7 --dir hub", Route: "POST /v1/station?do=close", Action: op.Do((*Node).closeStation, showStation)},
 		{Use: "succeed N NEW", Short: "Count station NEW in place of station N", Example: "7 8 --from 2026-03 --dir hub",
 			Route: "POST /v1/station?do=succeed", Action: op.Do((*Node).succeed, showStation)},
@@ -148,16 +149,16 @@ type StationResponse struct {
 // stationAfter returns the state of a station after an action, unless that failed.
 func (n *Node) stationAfter(s journal.Station, failed error) (StationResponse, error) {
 	standing, err1 := n.StationService().Status(s)
-	pages, err2 := localui.SharedRenderer()
-	list, err3 := fleet.Read(n.StationService())
+	list, err2 := fleet.Read(n.StationService())
 	i := slices.IndexFunc(list, func(x fleet.Station) bool { return x.Station == s })
-	if err := cmp.Or(failed, err1, err2, err3, hubpages.AddAdvice(list)); err != nil || i < 0 {
+	if err := cmp.Or(failed, err1, err2); err != nil || i < 0 {
 		return StationResponse{}, cmp.Or[error](err, stations.ErrNoStation)
 	}
-	r := StationResponse{standing, list[i].Assessment, list[i].Health, hubpages.StationAdvice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, standing)}
+	r := StationResponse{standing, list[i].Assessment, list[i].Health, list[i].Advice(fleet.Problem(standing.State)).En}
 	if r.State == stations.Healthy && len(r.Findings) > 0 {
 		r.Advice = r.Findings[0].Advice
 	}
+	r.Advice = cmp.Or(r.Advice, "The station can reach the province. No action is needed.")
 	return r, nil
 }
 
@@ -175,6 +176,10 @@ func (n *Node) replacePC(ctx context.Context, q struct {
 
 func (n *Node) readmit(ctx context.Context, q stationArg) (StationResponse, error) {
 	return n.stationAfter(q.Station, n.StationService().ReadmitPCs(ctx, n.console(), q.Station))
+}
+
+func (n *Node) dismissTwin(ctx context.Context, q stationArg) (StationResponse, error) {
+	return n.stationAfter(q.Station, n.StationService().Dismiss(ctx, n.console(), q.Station, orders.TwinCheck))
 }
 
 func (n *Node) closeStation(ctx context.Context, q stationArg) (StationResponse, error) {

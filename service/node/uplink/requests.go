@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
@@ -91,6 +92,11 @@ func (u *Uplink) ProvinceRequests() []orders.Entry {
 	return list
 }
 
+// ProvinceChecks returns the checks on which station and hub agree: failed requests, and a twin.
+func (u *Uplink) ProvinceChecks() check.List {
+	return downlink.Orders.Get(u.documents()).Checks(orders.PC(u.installID()), u.ProvinceRequests())
+}
+
 // logRequest adds e to the log, or replaces its last entry with it.
 func (u *Uplink) logRequest(e orders.Entry, bundle []byte, running bool) error {
 	s := &u.requests
@@ -99,8 +105,12 @@ func (u *Uplink) logRequest(e orders.Entry, bundle []byte, running bool) error {
 	f := s.file
 	e.Signature, e.Ended = nil, u.now().UTC().Truncate(time.Second)
 	f.Version, f.Log = requestsFileVersion, append(slices.DeleteFunc(slices.Clone(f.Log), func(x orders.Entry) bool { return x.ID == e.ID }), e)
-	for len(f.Log) > keptRequests && e.At.After(f.Log[0].Until) { // by the hub's clock
-		f.Log = f.Log[1:]
+	for i := 0; i < len(f.Log) && len(f.Log) > keptRequests && e.At.After(f.Log[i].Until); { // by the hub's clock
+		if slices.ContainsFunc(f.Log[i+1:], func(x orders.Entry) bool { return x.Kind == f.Log[i].Kind }) {
+			f.Log = slices.Delete(f.Log, i, i+1)
+		} else {
+			i++ // the last result of a kind decides its check
+		}
 	}
 	if e.Kind == orders.Diagnosis {
 		f.Bundle = bundle

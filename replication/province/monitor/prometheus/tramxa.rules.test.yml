@@ -36,6 +36,7 @@ tests:
       - {series: 'tramxa_hub_acme_failing{job="tramxa"}', values: 1x120}
       - {series: 'tramxa_hub_feed_failing{job="tramxa"}', values: 1x120}
       - {series: 'tramxa_hub_station_at_risk{job="tramxa",station="12",unit="23764"}', values: 1x120}
+      - {series: 'tramxa_hub_station_problem{job="tramxa",station="12",unit="23764",problem="twin"}', values: 1x120}
       - {series: 'tramxa_hub_stations_median_silence_seconds{job="tramxa"}', values: 345601x120}
       - {series: 'tramxa_hub_alert_delivery_failing{job="tramxa",channel="email"}', values: 1x120}
     promql_expr_test:
@@ -54,6 +55,7 @@ tests:
           - {labels: '{alertname="TramxaCertificateRenewalFailing",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaFeedFailing",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaStationAtRisk",severity="warning"}', value: 1}
+          - {labels: '{alertname="TramxaStationProblem",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaMostStationsSilent",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaAlertDeliveryFailing",severity="warning"}', value: 1}
 
