@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/replication/health"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -13,13 +14,14 @@ import (
 
 // sender is the measured station: a real spoke that reads an in-memory journal.
 type sender struct {
-	box   *outbox
-	hub   string
-	dial  *link.Dialer
-	pace  spoke.Schedule       // zero sends records without delay
-	files spoke.FileReplicator // may be nil
-	sp    *spoke.Spoke
-	stop  func()
+	box    *outbox
+	hub    string
+	dial   *link.Dialer
+	pace   spoke.Schedule       // zero sends records without delay
+	files  spoke.FileReplicator // may be nil
+	health func() health.Record // may be nil
+	sp     *spoke.Spoke
+	stop   func()
 }
 
 // newSender returns a simulated station whose records the hub has acknowledged up to head.
@@ -35,7 +37,7 @@ func (p *province) newSender(r network, hub string, head journal.Seq) (*sender, 
 func (s *sender) run(metered bool) error {
 	var err error
 	s.sp, err = spoke.New(spoke.Options{Outbox: s.box, Origin: origin, Secret: s.box.secret, Signer: s.box.key, Dialer: s.dial,
-		Addresses: []string{s.hub}, Install: [16]byte{1}, Boot: [8]byte{1}, App: "1.0.0", Metered: metered, Schedule: s.pace, Files: s.files})
+		Addresses: []string{s.hub}, Install: [16]byte{1}, Boot: [8]byte{1}, App: "1.0.0", Metered: metered, Schedule: s.pace, Files: s.files, Health: s.health})
 	if err != nil {
 		return err
 	}

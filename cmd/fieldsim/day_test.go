@@ -3,14 +3,18 @@
 package main
 
 import (
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
+	"tramxa/replication/health"
 	"tramxa/replication/link"
 	"tramxa/service/node/uplink"
 )
@@ -60,7 +64,7 @@ func TestDailyTrafficBudget(t *testing.T) {
 				t.Fatal(err)
 			}
 			office := newOffice(t, t.TempDir(), c.metered)
-			s.files = office.mirror
+			s.files, s.health = office.mirror, usualHealth
 			office.mirror.Flush() // older modification times, which are not the bubble's, then count as now
 			s.pace = uplink.SyncSchedule(61, c.metered, clock.New(clock.Options{}))
 			if err := s.run(c.metered); err != nil {
@@ -89,6 +93,16 @@ func TestDailyTrafficBudget(t *testing.T) {
 			}
 		})
 	}
+}
+
+// usualHealth returns the record of a station that is well: it backs up every night, and its checks' times advance.
+func usualHealth() health.Record {
+	night := time.Now().Truncate(24 * time.Hour)
+	r := health.Record{Backup: night, BackupPlace: "stick", External: night, FreeMB: 40000, Smart: "good"}
+	for name := range strings.FieldsSeq("write space disk key clock sync book journal files backup copy recovery certificate") {
+		r.Checks = append(r.Checks, check.Check{Name: name}.Passed(time.Now(), time.Hour, i18n.Text{Vi: "Đã kiểm tra.", En: "Checked."}))
+	}
+	return r
 }
 
 // oneDay returns a small commune and fifty changes saved at the given times.

@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/batch"
+	"tramxa/replication/health"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/link/linktest"
@@ -107,7 +108,7 @@ func (p *province) openHub(r network, has journal.Seq) (addr string, stop func()
 			return "", nil, &verdictError{v}
 		}
 	}
-	hub, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(p.node, intake.IsStationKey), Intake: intake})
+	hub, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(p.node, intake.IsStationKey), Intake: healthIntake{intake}})
 	if err != nil {
 		return "", nil, err
 	}
@@ -120,6 +121,20 @@ func (p *province) openHub(r network, has journal.Seq) (addr string, stop func()
 	go func() { served <- hub.Serve(ctx, ln) }()
 	return ln.Addr().String(), func() { cancel(); <-served }, nil
 }
+
+// healthIntake confirms health records as a hub does, so that their traffic is measured.
+type healthIntake struct{ *linktest.Intake }
+
+func (in healthIntake) Hello(ctx context.Context, h link.Hello) (link.Welcome, error) {
+	w, err := in.Intake.Hello(ctx, h)
+	if len(h.Health) > health.SumSize {
+		w.Health = health.Sum(h.Health)
+	}
+	return w, err
+}
+
+func (healthIntake) StoreHealth(context.Context, link.Hello) error { return nil }
+func (healthIntake) NoteTwin(context.Context, link.Hello)          {}
 
 type verdictError struct{ v link.Result }
 

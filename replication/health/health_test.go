@@ -53,7 +53,7 @@ func TestRecordHasNoFreeText(t *testing.T) {
 }
 
 func TestLargestRecordParses(t *testing.T) {
-	var r health.Record
+	r := health.Record{Checks: slices.Repeat(sampleChecks, 50)}
 	long := strings.Repeat("x", 40)
 	for _, f := range reflect.ValueOf(&r).Elem().Fields() {
 		for _, v := range []any{^uint64(0), long, slices.Repeat([]string{long}, 100), time.Unix(1<<50, 0)} {
@@ -69,13 +69,18 @@ func TestLargestRecordParses(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	f.Add(sample.Marshal())
+	f.Add(health.Record{Checks: sampleChecks}.Marshal())
 	f.Add([]byte{1, 4, 0xff, 0xff, 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r, err := health.Parse(b)
 		if err != nil {
 			return
 		}
-		if again, err := health.Parse(r.Marshal()); err != nil || !reflect.DeepEqual(again, r) {
+		again, err := health.Parse(r.Marshal())
+		if got, want := again.Checks.Result(), r.Checks.Result(); got != want {
+			t.Errorf("got the result %v, want %v", got, want)
+		}
+		if again.Checks = r.Checks; err != nil || !reflect.DeepEqual(again, r) { // Marshal sorts and shortens the checks
 			t.Errorf("got %+v, %v, want %+v", again, err, r)
 		}
 	})

@@ -1,7 +1,10 @@
 package fleet_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -165,6 +168,27 @@ func TestDistrictFollowsTheRoster(t *testing.T) {
 		s := fleet.AtDistrict(district.Roster{Stations: []district.Member{tt.member}, Communes: communes}, []district.StationStatus{held}, nil, now)[0]
 		if s.Problems() != tt.want || s.Call.Phone != tt.phone {
 			t.Errorf("%+v, %q: got %q and phone %q, want %q and %q", tt.member, tt.codes, s.Problems(), s.Call.Phone, tt.want, tt.phone)
+		}
+	}
+}
+
+// A hub of release 0.4.0 stored this record of a station with a bad sector, and called the station good.
+func TestReleasedRecordOfDamagedBook(t *testing.T) {
+	var stored health.Stored
+	if b, err := os.ReadFile("testdata/stored-0.4.0.json"); err != nil || json.Unmarshal(b, &stored) != nil {
+		t.Fatalf("got %q, %v, want a record", b, err)
+	}
+	sent, _ := health.Stored{}.Merge(health.Arrival{Data: stored.Marshal(), Live: true, At: stored.At})
+	if !bytes.Equal(sent.Sum, stored.Receipt()) {
+		t.Fatalf("got the checksum %x, want %x, that of the bytes that the station sent", sent.Sum, stored.Sum)
+	}
+	for _, r := range []health.Stored{stored, sent} {
+		for later, want := range map[time.Duration]string{0: "damaged backup_failed", 2 * day: ""} { // by then the error is over
+			list := []fleet.Station{well(1, 0)}
+			list[0].Health, list[0].LastContact = r.Decoded(), r.At.Add(later)
+			if fleet.Rank(list, r.At.Add(later)); list[0].Problems() != want {
+				t.Errorf("after %v: got %q, want %q", later, list[0].Problems(), want)
+			}
 		}
 	}
 }

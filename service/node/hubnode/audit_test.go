@@ -30,6 +30,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
+	"tramxa/replication/orders"
 	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
@@ -176,6 +177,9 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Page("POST /tram/2/yeu-cau", "kind=diagnosis", "station.request")
 	w.Page("POST /tram/2/yeu-cau", "kind=diagnosis") // it is waiting
 	must(0, docstore.Write(t.Context(), n.Hub, hub.Bundles.Set(hub.StationKey(2)+"/00", []byte("PK"))))
+	failed := orders.Entry{Request: orders.Request{Kind: orders.Backup, PC: orders.PC([16]byte{2})}, Result: orders.Result{Outcome: orders.Failed}}
+	must(0, docstore.Write(t.Context(), n.Hub, hub.Results.Set(hub.StationKey(2)+"/backup", failed)))
+	w.Command("POST /v1/requests/dismiss?station=2&kind=backup", "", "station.dismiss")
 	w.Command("POST /v1/requests/bundle?station=2", "", "station.bundle")
 	w.Page("POST /tram/2/yeu-cau", "", "station.bundle")
 

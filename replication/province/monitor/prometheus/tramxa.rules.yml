@@ -112,6 +112,16 @@ groups:
           description: "Mở trang Trạm để xem việc cần làm và số điện thoại, rồi gọi cho trạm hôm nay."
           summary_en: "Station {{ $labels.station }} (commune {{ $labels.unit }}) reports a failing or full disk, or damaged files."
           description_en: "Run 'tramxa hub stations list' for the advice and the phone number, and call the station today."
+      - alert: TramxaStationProblem
+        expr: min by (job, station, unit, problem) (tramxa_hub_station_problem) > 0
+        for: 900s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Trạm {{ $labels.station }} (mã xã {{ $labels.unit }}) có sự cố ({{ $labels.problem }})."
+          description: "Mở trang Trạm để xem việc cần làm và số điện thoại."
+          summary_en: "Station {{ $labels.station }} (commune {{ $labels.unit }}) has a bad check ({{ $labels.problem }})."
+          description_en: "Run 'tramxa hub stations list' for the advice and the phone number."
       - alert: TramxaStationsWithoutBackup
         expr: min by (job) (tramxa_hub_stations_without_backup) > 0
         for: 86400s
