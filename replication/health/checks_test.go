@@ -89,9 +89,10 @@ func TestOnlyACopyIsATwin(t *testing.T) {
 			hub, twin = hub.Observe(a)
 			return twin
 		}
+		starts := 0
 		start := func(r health.Runs) health.Runs {
-			r = r.Next()
-			r[0] = fmt.Sprintf("%06x", rnd.IntN(1<<24))
+			r, starts = r.Next(), starts+1
+			r[0] = fmt.Sprintf("%.2s%04x", r[0], starts)
 			return health.ParseRuns([]string{"mail", r.Capability()})
 		}
 		pc := start(nil)
@@ -121,6 +122,9 @@ func TestOnlyACopyIsATwin(t *testing.T) {
 		}
 		send(health.Arrival{Runs: pc, Live: true})
 		pcs := [2]health.Runs{start(pc), start(pc)}
+		for range rnd.IntN(30) { // the copy may be weeks old
+			pcs[0] = start(pcs[0])
+		}
 		for turn := range 20 {
 			if now = now.Add(time.Hour); rnd.IntN(2) == 0 {
 				pcs[turn%2] = start(pcs[turn%2])

@@ -2,13 +2,16 @@ package health
 
 import (
 	"crypto/rand"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
 
-// Runs has the random IDs of the last processes that sent from a station's directory, newest first.
+// Runs has the IDs of the last processes that sent from a station's directory, newest first.
 // Two copies of a directory get different IDs from their next start on, whatever their hardware.
+// An ID is a count in two hex digits, followed by random characters.
 type Runs []string
 
 const (
@@ -18,7 +21,16 @@ const (
 )
 
 // Next returns r with the ID of a new process.
-func (r Runs) Next() Runs { return r.with(rand.Text()[:runIDSize]) }
+func (r Runs) Next() Runs { return r.with(fmt.Sprintf("%02x%s", r.count()+1, rand.Text())[:runIDSize]) }
+
+// count returns the number of processes so far, which wraps around.
+func (r Runs) count() uint8 {
+	if len(r) == 0 || len(r[0]) != runIDSize {
+		return 0
+	}
+	n, _ := strconv.ParseUint(r[0][:2], 16, 8) // 0 if invalid
+	return uint8(n)
+}
 
 func (r Runs) with(id string) Runs { return append(Runs{id}, r[:min(len(r), maxRuns-1)]...) }
 
@@ -67,7 +79,7 @@ func (s Senders) Observe(a Arrival) (_ Senders, twin bool) {
 		}
 	}
 	twin = twin || slices.ContainsFunc(s.Abandoned, a.Runs.has)
-	if twin || a.Live || slices.ContainsFunc(s.Current, a.Runs.has) { // an unrelated file may be older than it says
+	if twin || int8(a.Runs.count()-s.Current.count()) < maxRuns { // after more starts, even a descendant lacks the ID
 		next.Abandoned = slices.DeleteFunc(slices.Clone(s.Abandoned), a.Runs.has).with(s.Current[0])
 	}
 	return next, twin
