@@ -37,7 +37,9 @@ func TestScreenshots(t *testing.T) {
 	}
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	var p pagetest.FakeProvince
-	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) { o.Maintenance = w.FakeMaintenance(new([]string)) }, pagetest.WithDocuments, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = stationCourier{w} },
+	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) {
+		o.Maintenance, o.Checker = w.FakeMaintenance(new([]string)), pagetest.DiskChecks
+	}, pagetest.WithDocuments, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = stationCourier{w} },
 		func(_ *pagetest.Station, o *stationpages.Options) {
 			o.SyncNow, o.SetMetered = func() {}, func(access.Caller, bool) error { return nil }
 		})

@@ -246,6 +246,7 @@ func (p *scene) calls() []call {
 		{command: "station compare", dir: "xa", args: []string{"list"}},
 		{command: "station import", dir: "xa", lines: true, args: []string{"undo", "4"}},
 		{command: "station status", dir: "xa"},
+		{command: "station check", dir: "xa"},
 		{command: "station district", dir: "xa"},
 		{command: "station report", dir: "xa", args: []string{"--period", "2026-03"}},
 		{command: "station query", dir: "xa", args: []string{"--rows", "sex"}},

@@ -27,7 +27,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 		stationOp(netctl.ConnectionCommand, std), stationOp(netctl.ProxyCommand, std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
-		stationOp(station.BackupCommand, std),
+		stationOp(station.BackupCommand, std), stationOp(station.CheckCommand, std),
 		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), clockCommand(std, "station", stationOpener(std)))
 }
 

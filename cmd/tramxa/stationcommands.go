@@ -43,19 +43,11 @@ func showStatus(w io.Writer, s station.Status) error {
 	if !s.Leaves.IsZero() {
 		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves.Local()))
 	}
-	if !s.Trusted {
-		fmt.Fprint(w, "clock: cannot be trusted; type full dates; no month can be closed until 'tramxa station clock --confirm' or the hub confirms it\n")
-	}
-	for name, bad := range map[string]string{"line problem": s.Problem, "stopped": s.Failed} {
-		if bad != "" {
-			fmt.Fprintf(w, "%s: %s\n", name, bad)
-		}
+	if s.Problem != "" {
+		fmt.Fprintf(w, "line problem: %s\n", s.Problem)
 	}
 	if s.Cause != "" {
 		fmt.Fprintf(w, "cause: %s; 'tramxa station connection' says what to do\n", s.Cause)
-	}
-	if s.Full {
-		fmt.Fprintln(w, "disk: nearly full, nothing is written until there is room")
 	}
 	if next := finalizeNext[pagekit.FinalizeState(s.Finalize)]; next != "" {
 		fmt.Fprintf(w, "data level %d; new features wait for %s\n", s.Level, next)
@@ -67,10 +59,7 @@ func showStatus(w io.Writer, s station.Status) error {
 		fmt.Fprintf(w, "from another PC or phone: %s\n", url)
 	}
 	s.Backup.Show(w)
-	for _, text := range s.DeniedDrives {
-		fmt.Fprintf(w, "backup problem: %s\n", text)
-	}
-	return nil
+	return cliout.WriteChecks(w, s.Checks)
 }
 
 func stationRecordCommand(std cliout.Stdio) *cobra.Command {

@@ -5,10 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -46,36 +44,17 @@ func TestRecentEntries(t *testing.T) {
 	}
 }
 
-// Whatever is wrong with a backup is on the home page without a click.
-func TestHomeShowsBackupWarnings(t *testing.T) {
-	var places []backups.TargetStatus
+// Every check that is not good is on the home page without a click, with a remedy that the user can follow.
+func TestHomeShowsProblems(t *testing.T) {
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Maintenance.Backups = func() backups.Status { return backups.Status{Places: places} }
+		o.Checker = append(pagetest.FixedChecks{{Name: "copy"}}, pagetest.DiskChecks...)
 	}).WithUsers()
-	b := w.Login("nam")
-	good := backups.TargetStatus{Label: "USB A", Made: pagetest.Start.Add(-time.Hour), Verified: backups.VerifiedByRestore}
-	with := func(change func(*backups.TargetStatus)) []backups.TargetStatus {
-		bad := good
-		bad.Label = "USB B"
-		change(&bad)
-		return []backups.TargetStatus{good, bad}
-	}
-	for name, c := range map[string]struct {
-		places []backups.TargetStatus
-		want   string
-	}{
-		"good":       {[]backups.TargetStatus{good}, `^$`},
-		"none":       {nil, "Chưa có bản sao lưu nào"},
-		"never":      {with(func(p *backups.TargetStatus) { p.Made = time.Time{} }), "USB B: chưa có bản nào"},
-		"old":        {with(func(p *backups.TargetStatus) { p.Made = p.Made.AddDate(0, 0, -30) }), "USB B: đã 30 ngày"},
-		"unverified": {with(func(p *backups.TargetStatus) { p.Verified = "" }), "USB B: không đạt kiểm tra"},
-		"no space":   {with(func(p *backups.TargetStatus) { p.Problem = backups.NoSpace }), "USB B: .*không đủ chỗ"},
-	} {
-		places = c.places
-		open := regexp.MustCompile(`(?s)<details>.*?</details>`).ReplaceAllString(b.Get("/").Body, "")
-		got := strings.Join(regexp.MustCompile(`<p class="note (warn|bad)".*?</p>`).FindAllString(open, -1), " ")
-		if !regexp.MustCompile(c.want).MatchString(got) {
-			t.Errorf("%s: got warnings %q, want %q", name, got, c.want)
+	for login, remedy := range map[string]string{"huong": `<a href="/ky-thuat">Sao lưu hôm nay.`, "kiem": "Nhờ người phụ trách: Sao lưu hôm nay."} {
+		page := w.Login(login).Get("/")
+		page.Body = regexp.MustCompile(`(?s)<details>.*?</details>`).ReplaceAllString(page.Body, "")
+		page.MustContain("Ổ đĩa sắp đầy", "Ổ đĩa sắp hỏng", `data-check="copy"`, remedy)
+		if got := regexp.MustCompile("Ghi được|700 MB|Không có việc nào").FindString(page.Body); got != "" {
+			t.Errorf("%s: got %q, want only problems, without details", login, got)
 		}
 	}
 }

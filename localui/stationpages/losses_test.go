@@ -48,11 +48,9 @@ func TestLossIsShownUntilAcknowledged(t *testing.T) {
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("huong")
-	const signing, checks, whole, loss = "/thang/khoa?ky=2027-01", "/trang-thai", "mọi bản ghi đều đọc được", "Sổ bị mất ít nhất 3 bản ghi"
+	const signing, loss = "/thang/khoa?ky=2027-01", "Sổ bị mất ít nhất 3 bản ghi"
 	b.Get(signing).Is(http.StatusOK).MustContain("Nên xem trước khi ký", loss)
-	if page := b.Get(checks).Is(http.StatusOK).MustContain(loss); strings.Contains(page.Body, whole) {
-		t.Errorf("checks: got %q, want only the loss", whole)
-	}
+	b.Get("/").MustContain(loss)
 
 	search := url.Values{"viec": {"lay-lai"}}
 	b.Post("/mat-ban-ghi", search).MustContain("Không thấy USB sao lưu")
@@ -65,7 +63,6 @@ func TestLossIsShownUntilAcknowledged(t *testing.T) {
 		t.Errorf("got confirmation %q, want the advice to type from paper and the only button that acknowledges", confirmation)
 	}
 	b.Post("/mat-ban-ghi", url.Values{"viec": {"da-biet"}}).Is(http.StatusOK)
-	b.Get(checks).MustContain(whole)
 	if page := b.Get(signing); strings.Contains(page.Body, "bị mất") {
 		t.Errorf("signing page after the acknowledgment: got %s, want no loss", page.Text())
 	}

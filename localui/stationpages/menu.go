@@ -11,7 +11,7 @@ import (
 
 // frameOf returns the menu and the sync status for a user.
 func (s *station) frameOf(v *localui.Visit) localui.Frame {
-	f := localui.Frame{Pill: adminpages.SyncBadge(v.Localizer, s.o.Status()), Live: s.o.Changed != nil, Alert: s.admin.ClockAlert(v)}
+	f := localui.Frame{Pill: adminpages.SyncBadge(v.Localizer, s.o.Status(), s.admin.Checks()), Live: s.o.Changed != nil, Alert: s.admin.ClockAlert(v)}
 	pages := s.technicianPages
 	if v.User.Role != population.RoleTechnician {
 		pages, f.Search = s.siteMap, true

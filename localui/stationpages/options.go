@@ -102,6 +102,7 @@ type Options struct {
 	Counted func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
 	Log     *slog.Logger
 
+	Checker   adminpages.Checker  // if nil, the pages show only the problems of the sync
 	Losses    adminpages.Losses   // may be nil
 	HeadReset *headreset.Resetter // if nil, the login page offers no reset
 }

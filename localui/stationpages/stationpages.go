@@ -80,7 +80,7 @@ func New(o Options) (http.Handler, error) {
 	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves, Counted: o.Counted}
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
 		Files: o.Files, Leftovers: o.Leftovers, Losses: o.Losses, Enrollment: o.Enrollment, Connection: o.Connection,
-		Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}
+		Checker: o.Checker, Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}
 	slips := &slippages.Pages{Station: kit, Slips: o.Slips, Phones: o.Phones}
 	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
 		Documents: o.Documents, Circulars: o.Circulars}

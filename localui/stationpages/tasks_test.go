@@ -131,7 +131,8 @@ func TestIncompleteBookWarnsBeforeSigning(t *testing.T) {
 	} {
 		sync.Store(&c.status)
 		b.Get(signing).MustContain(c.want)
-		hasSteps(b, "checks=open").MustContain(c.want)
+		link, text, _ := strings.Cut(c.want, "⚠ ")
+		hasSteps(b, "checks=open").MustContain("</b> "+text, ". <a href="+link)
 	}
 	b.SignReport("2027-01").Is(http.StatusOK)
 	b.Get("/thang?ky=2027-01").MustContain("✓ đã ký")

@@ -101,6 +101,7 @@ type Replayer struct {
 	Station      *appliance.Station
 	Dir, KeyFile string
 	Log          *slog.Logger
+	OnResult     func(error) // called after each attempt of Run; may be nil
 	// ReopenSlip is called for each operation that is not replayed. It reports whether the operation
 	// approved a slip, and if so lets the slip be approved again.
 	ReopenSlip func(ctx context.Context, op uint64, begun population.OperationBegun, env journal.Envelope) (bool, error)
@@ -199,6 +200,9 @@ func (l *Replayer) Run(ctx context.Context) error {
 		l.replaying.Lock()
 		_, err := l.replayAll(ctx)
 		l.replaying.Unlock()
+		if l.OnResult != nil {
+			l.OnResult(err)
+		}
 		if err == nil {
 			return nil
 		}

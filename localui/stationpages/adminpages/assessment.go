@@ -16,9 +16,10 @@ import (
 // which data is processed, why, and how it is protected. The station fills in Facts; the staff
 // tick the rest on paper.
 type assessmentBody struct {
-	Date  string
-	Facts []pagekit.LabeledValue
-	Asks  []string // checklist items for the staff
+	Date   string
+	Facts  []pagekit.LabeledValue
+	Checks []localui.CheckLine
+	Asks   []string // checklist items for the staff
 }
 
 var assessmentChecklist = [...]string{"assess.ask.room", "assess.ask.password", "assess.ask.paper", "assess.ask.stick", "assess.ask.left", "assess.ask.phone", "assess.ask.lists", "assess.ask.told"}
@@ -51,16 +52,7 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		add("assess.copies", backupSummary(v.Localizer, s.Maintenance, st.Now))
 	}
 	add("assess.version", st.Version)
-	if s.Maintenance.Warnings != nil {
-		var texts []string
-		for _, warning := range s.Maintenance.Warnings() {
-			texts = append(texts, warning.Text.In(v.Lang))
-		}
-		if len(texts) == 0 {
-			texts = []string{v.Text("assess.no_warning")}
-		}
-		add("assess.warnings", strings.Join(texts, " · "))
-	}
+	b.Checks = v.CheckLines(problemsFirst(s.Checks()), st.Now, nil)
 	for _, key := range assessmentChecklist {
 		b.Asks = append(b.Asks, v.Text(key))
 	}

@@ -61,28 +61,6 @@ func (s *Pages) IsDamaged(name string) bool {
 	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
 }
 
-func (s *Pages) itemsCheck(v *localui.Visit) []localui.CheckResult {
-	if s.Maintenance.Inventory == nil {
-		return nil
-	}
-	c := localui.CheckResult{Label: v.Text("damaged.check"), Class: "good", Sign: "✓", Text: v.Text("damaged.none")}
-	if n := len(s.problems()); n > 0 {
-		c.Class, c.Sign, c.Text = "bad", "✕", v.Text("damaged.todo", "n", n)
-		if slices.Contains(access.Operate, v.User.Role) {
-			c.Href = damagedPath
-		}
-	}
-	return []localui.CheckResult{c}
-}
-
-// DamageTodos returns a to-do line if any stored item is damaged or missing.
-func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	if n := len(s.problems()); n > 0 {
-		return []pagekit.Todo{{Text: v.Text("damaged.todo", "n", n), Href: damagedPath, Warn: true}}, nil
-	}
-	return nil, nil
-}
-
 // ShowDamagedSlip shows the damaged-files page, with recovery advice, instead of a page that needs a damaged slip.
 func (s *Pages) ShowDamagedSlip(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if s.Maintenance.Inventory == nil {

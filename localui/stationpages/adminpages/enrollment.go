@@ -36,24 +36,13 @@ type joinView struct {
 	Restart           bool
 }
 
-// showProvince adds to b whether the hub has a backup of the station's keys, and the invitation form if
-// the station needs to enroll.
+// showProvince adds the invitation form to b if the station needs to enroll.
 func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 	p := s.Enrollment
 	if p == nil {
 		return
 	}
 	b.Joined = r.Form.Has("nhan")
-	if b.Line != pagekit.LineNone {
-		c := localui.CheckResult{Label: v.Text("gate.keys"), Class: "warn", Sign: "⚠", Text: v.Text("gate.keys_here")}
-		switch p.Keys() {
-		case KeysNoCode:
-			c.Text = v.Text("gate.keys_no_code")
-		case KeysAtHub:
-			c.Class, c.Sign, c.Text = "good", "✓", v.Text("gate.keys_at_hub")
-		}
-		b.Checks = append(b.Checks, c)
-	}
 	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(p.JoinRoles(), v.User.Role) {
 		return
 	}

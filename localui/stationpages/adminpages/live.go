@@ -52,7 +52,7 @@ func (s *Pages) push(conn *websocket.Conn, w localui.Localizer, token string, go
 	var last liveState
 	for {
 		changed := s.Changed()
-		if now := liveOf(w, s.Status()); now != last {
+		if now := liveOf(w, s.Status(), s.Checks()); now != last {
 			_ = conn.SetWriteDeadline(time.Now().Add(liveWrite))
 			if conn.WriteJSON(now) != nil {
 				return

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/localui"
 )
 
@@ -12,7 +13,7 @@ import (
 // Its methods are the handlers of GET /ky-thuat, GET /ky-thuat/may and POST /ky-thuat/cap-nhat.
 type MachinePages struct {
 	Maintenance Maintenance // Machine is required
-	Checks      func(localui.Localizer) []localui.CheckResult
+	Checks      func() check.List
 	Show        func(w http.ResponseWriter, v *localui.Visit, status int, name, title string, body any) error
 	Now         func() time.Time
 	Log         *slog.Logger
@@ -24,14 +25,14 @@ func (p MachinePages) Overview(w http.ResponseWriter, r *http.Request, v *localu
 }
 
 func (p MachinePages) show(w http.ResponseWriter, _ *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
-	b.Checks = p.Checks(v.Localizer)
+	b.Checks.Lines = v.CheckLines(problemsFirst(p.Checks()), p.Now(), func(string) bool { return true })
 	b.fill(v, p.Maintenance, p.Now())
 	return p.Show(w, v, status, "care", v.Text("care.title"), b)
 }
 
 // Hardware shows the machine's health sheet.
 func (p MachinePages) Hardware(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return p.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), newMachineBody(r, v, p.Maintenance, p.Now()))
+	return p.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), newMachineBody(r, v, p.Maintenance, p.Checks(), p.Now()))
 }
 
 // Update checks for, applies or rolls back an update.

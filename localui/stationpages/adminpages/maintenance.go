@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
@@ -17,8 +18,7 @@ import (
 )
 
 type maintenanceBody struct {
-	Checks    []localui.CheckResult
-	Warnings  []WarningLine
+	Checks    checksCard
 	Addresses []string
 	Print     string
 	Backups   *BackupView
@@ -32,12 +32,6 @@ type maintenanceBody struct {
 	PC        bool
 	Done      string
 	Error     string
-}
-
-// WarningLine is a Warning in the user's language.
-type WarningLine struct {
-	Bad  bool
-	Text string
 }
 
 // BackupView is the data of the template "backups".
@@ -76,10 +70,6 @@ func doneText(v *localui.Visit, what string) string {
 }
 
 func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
-	quarantined, pending, err := s.countUnapplied(r)
-	if err != nil {
-		return err
-	}
 	if r.URL.Query().Get("xong") == "sao-luu" && s.Maintenance.Backups != nil { // reload until the requested backup has ended
 		next := "/ky-thuat"
 		if s.Maintenance.Backups().Running {
@@ -88,7 +78,7 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 		w.Header().Set("Refresh", "3; url="+next)
 	}
 	st := s.Status()
-	b.Checks = append(s.checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Checks = s.checksCard(v, "/ky-thuat")
 	if s.FinalizeState() != pagekit.FinalizeDone {
 		b.Finalize = s.DataLevelMessage(v.Localizer)
 	}
@@ -103,7 +93,6 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 
 // fill sets the fields that do not depend on the register.
 func (b *maintenanceBody) fill(v *localui.Visit, c Maintenance, now time.Time) {
-	b.Warnings = LocalizeWarnings(v.Localizer, c)
 	if c.Addresses != nil {
 		b.Addresses, b.Print = c.Addresses()
 	}
@@ -115,17 +104,6 @@ func (b *maintenanceBody) fill(v *localui.Visit, c Maintenance, now time.Time) {
 	}
 	b.Moved = c.Moved != nil && c.ConfirmMove != nil && c.Moved()
 	b.Diagnosis, b.Machine, b.PC = c.Diagnosis != nil, c.Machine != nil, c.PC != nil
-}
-
-// LocalizeWarnings returns the machine's warnings in the user's language.
-func LocalizeWarnings(w localui.Localizer, c Maintenance) []WarningLine {
-	var out []WarningLine
-	if c.Warnings != nil {
-		for _, x := range c.Warnings() {
-			out = append(out, WarningLine{x.Bad, x.Text.In(w.Lang)})
-		}
-	}
-	return out
 }
 
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
@@ -283,7 +261,7 @@ func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Vis
 
 type machineBody struct {
 	Sections []localui.SectionView
-	Warnings []WarningLine
+	Checks   []localui.CheckLine
 	At       string
 }
 
@@ -291,10 +269,10 @@ func (s *Pages) machinePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if s.Maintenance.Machine == nil {
 		return localui.ErrNotFound
 	}
-	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), newMachineBody(r, v, s.Maintenance, s.Status().Now))
+	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), newMachineBody(r, v, s.Maintenance, s.Checks(), s.Status().Now))
 }
 
-func newMachineBody(r *http.Request, v *localui.Visit, c Maintenance, now time.Time) machineBody {
+func newMachineBody(r *http.Request, v *localui.Visit, c Maintenance, checks check.List, now time.Time) machineBody {
 	sections, _ := v.Sections(c.Machine(r.Context()))
-	return machineBody{Sections: sections, Warnings: LocalizeWarnings(v.Localizer, c), At: now.In(clock.Country).Format("15:04 02/01/2006")}
+	return machineBody{Sections: sections, Checks: v.CheckLines(problemsFirst(checks), now, nil), At: now.In(clock.Country).Format("15:04 02/01/2006")}
 }

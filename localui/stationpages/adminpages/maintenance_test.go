@@ -12,7 +12,9 @@ import (
 
 func TestMaintenancePage(t *testing.T) {
 	var asked []string
-	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Maintenance = w.FakeMaintenance(&asked) }).WithUsers()
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Maintenance, o.Checker = w.FakeMaintenance(&asked), pagetest.DiskChecks
+	}).WithUsers()
 	tech := w.Login("tho")
 	tech.Get("/ky-thuat").Is(http.StatusOK).MustContain("Ổ đĩa sắp hỏng", "còn 700 MB", "31 MB", "USB KINGSTON", "đã 6 ngày", "không đạt kiểm tra",
 		"1.4.0", "abc1234", "Cập nhật lên 1.5.0", "Quay về 1.3.0", "không trả lời trong 45 giây", "thay USB hoặc ổ đĩa này", "https://192.168.1.10:8443", "AB CD EF 01")
@@ -57,7 +59,7 @@ func TestPendingRestartIsShown(t *testing.T) {
 
 // The maintenance page works with a zero Maintenance.
 func TestMaintenanceIsOptional(t *testing.T) {
-	w := pagetest.New(t).WithUsers()
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Checker = pagetest.DiskChecks }).WithUsers()
 	tech := w.Login("tho")
 	tech.Get("/ky-thuat").Is(http.StatusOK).MustContain("Ghi sổ")
 	tech.Get("/ky-thuat/may").Is(http.StatusNotFound)

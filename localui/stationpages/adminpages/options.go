@@ -23,8 +23,6 @@ type Maintenance struct {
 	RepairItems func(ctx context.Context) error
 	// HasBackupDrive reports whether a connected USB drive or second disk has a backup of the station.
 	HasBackupDrive func() bool
-	// Warnings returns the problems that need attention, the most serious first.
-	Warnings func() []Warning
 	// Machine describes the PC; it may take a second.
 	Machine func(ctx context.Context) []localui.Section
 	// Moved reports whether the book was on another machine before. ConfirmMove confirms that
@@ -58,12 +56,6 @@ type Maintenance struct {
 	// Diagnosis writes a zip file for remote support with logs, status and machine details, and
 	// no personal data.
 	Diagnosis func(ctx context.Context, w io.Writer) error
-}
-
-// Warning describes a problem of the machine that needs attention.
-type Warning struct {
-	Text i18n.Text
-	Bad  bool // urgent
 }
 
 // UpdateStatus describes the running version and the available update and rollback.

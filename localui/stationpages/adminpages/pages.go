@@ -24,6 +24,7 @@ type Pages struct {
 	*pagekit.Station
 	TerritoryPages *territorypages.Pages
 	Maintenance    Maintenance
+	Checker        Checker
 	Clock          Clock
 	Courier        Courier
 	Files          FileReplication
@@ -64,6 +65,7 @@ func (s *Pages) Routes() {
 	s.courierRoutes()
 	s.leftRoutes()
 
+	s.checkRoutes()
 	s.damagedRoutes()
 	s.Handle("GET /ky-thuat", access.Maintain, s.maintenancePage)
 	s.Handle("POST /ky-thuat/sao-luu", access.Maintain, s.backupNow)

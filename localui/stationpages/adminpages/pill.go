@@ -3,18 +3,29 @@ package adminpages
 import (
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// SyncBadge returns the sync status badge that every page shows.
-func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
+// SyncBadge returns the badge that every page shows: the state of the sync, unless a check needs action
+// today. It is green only if all checks are good.
+func SyncBadge(w localui.Localizer, s pagekit.Status, checks check.List) localui.Pill {
+	p := lineBadge(w, s)
+	switch problems := checks.Problems(); {
+	case len(problems) == 0:
+		return p
+	case problems[0].Result == check.Bad && problems[0].Urgent:
+		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
+	}
+	return localui.Pill{Class: "wait", Sign: "⚠", Text: w.Text("pill.look", "state", p.Text)}
+}
+
+func lineBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 	waiting := s.Unsent() - s.AtDistrict()
 	switch {
-	case s.Failed == "" && !s.Full && s.Line == pagekit.LineStopped && s.Stopped == pagekit.StoppedBehind:
+	case s.Line == pagekit.LineStopped && s.Stopped == pagekit.StoppedBehind:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("line.behind")}
-	case s.Failed != "" || s.Full || s.Line == pagekit.LineStopped || s.Stopped == pagekit.StoppedForgotten || s.Left > 0:
-		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
 	case s.Rebuilding:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.rebuilding")}
 	case s.Line == pagekit.LineNone:

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/localui"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/adminpages"
@@ -35,10 +36,14 @@ func TestPillShowsSyncStatus(t *testing.T) {
 		{"offline for days", pagekit.Status{Head: 17, Acked: 5, AckedAt: now.AddDate(0, 0, -3), Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối 3 ngày · chờ gửi 12"}},
 		{"offline since the morning", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối · chờ gửi 12"}},
 		{"stopped", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineStopped}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
-		{"disk full", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, Full: true}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
 	} {
-		if got := adminpages.SyncBadge(w, c.s); got != c.want {
+		if got := adminpages.SyncBadge(w, c.s, c.s.Checks()); got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
+		}
+	}
+	for c, want := range map[check.Check]string{{Result: check.Good}: "good", {}: "wait", {Result: check.Bad}: "wait", {Result: check.Bad, Urgent: true}: "bad"} {
+		if got := adminpages.SyncBadge(w, pagekit.Status{Head: 5, Acked: 5, Line: pagekit.LineIdle}, check.List{c}).Class; got != want {
+			t.Errorf("all received, beside %+v: got %s, want %s", c, got, want)
 		}
 	}
 }

@@ -8,10 +8,9 @@ import (
 	"time"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/orders"
@@ -23,7 +22,8 @@ type syncBody struct {
 	Now       liveState
 	CanMeter  bool
 	Refused   string // why a change of settings was rejected
-	Checks    []localui.CheckResult
+	Checks    checksCard
+	Problems  []localui.CheckLine
 	CanSync   bool
 	CanTest   bool
 	Asked     bool
@@ -46,33 +46,24 @@ func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.syncShow(w, r, v, http.StatusOK, "")
 }
 
-func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) error {
+func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) (err error) {
 	st := s.Status()
-	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(access.Operate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
+	b := syncBody{Status: st, Now: liveOf(v.Localizer, st, nil), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(access.Operate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
 	b.CanTest, b.Tethered = s.Connection != nil, s.Maintenance.PC != nil && s.Maintenance.PC.Tethered()
 	if p := s.Maintenance.Province; p != nil {
 		b.Metering = p.Settings()[orders.Metered].Source
 	}
 	s.showDistrict(r, v, &b)
-	quarantined, pending, err := s.countUnapplied(r)
-	if err != nil {
-		return err
-	}
-	b.Checks = append(s.checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Checks = s.checksCard(v, "/trang-thai")
+	b.Problems = slices.DeleteFunc(slices.Clone(b.Checks.Lines), func(l localui.CheckLine) bool {
+		return l.Result == check.Good || l.Name == "sync" || l.Name == "leftovers" || l.Name == "clock" // these have notes of their own
+	})
 	s.showProvince(r, v, &b)
 	if b.Files, err = s.filesCard(r, v); err != nil {
 		return err
 	}
 	return s.Show(w, v, status, "sync", v.Text("sync.title"), b)
-}
-
-func (s *Pages) countUnapplied(r *http.Request) (quarantined, pending int, err error) {
-	err = s.View(r.Context(), func(book *register.View) error {
-		quarantined, pending = book.CountUnfolded()
-		return nil
-	})
-	return quarantined, pending, err
 }
 
 // liveState is the websocket message: the sync status badge and the figures of the sync status page.
@@ -90,8 +81,8 @@ type liveState struct {
 	District string `json:"district"` // result of districtText
 }
 
-func liveOf(w localui.Localizer, st pagekit.Status) liveState {
-	l := liveState{Pill: SyncBadge(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent() - st.AtDistrict()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
+func liveOf(w localui.Localizer, st pagekit.Status, checks check.List) liveState {
+	l := liveState{Pill: SyncBadge(w, st, checks), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent() - st.AtDistrict()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
 		Got: w.Text("sync.never"), Ask: w.Text("sync.now"), All: st.Unsent() == 0}
 	if st.District.Address != "" {
 		l.Held, l.District = w.Num(st.AtDistrict()), districtText(w, st)
@@ -155,47 +146,6 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	return localui.Redirect(w, r, "/trang-thai")
-}
-
-// checks returns the basic health checks: journal, disk, clock, book and checkpoint.
-func (s *Pages) checks(w localui.Localizer, st pagekit.Status, quarantined, pending int) []localui.CheckResult {
-	var out []localui.CheckResult
-	add := func(key string, level string, text string) {
-		sign := map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}[level]
-		out = append(out, localui.CheckResult{Label: w.Text("check." + key), Class: level, Sign: sign, Text: text})
-	}
-	if st.Failed == "" {
-		add("journal", "good", w.Text("check.journal.good", "n", w.Num(st.Head)))
-	} else {
-		add("journal", "bad", w.Text("check.journal.bad"))
-	}
-	switch {
-	case st.Full:
-		add("disk", "bad", w.Text("check.disk.bad", "mb", w.Num(st.FreeMB)))
-	case st.FreeMB < 1024:
-		add("disk", "warn", w.Text("check.disk.good", "mb", w.Num(st.FreeMB)))
-	default:
-		add("disk", "good", w.Text("check.disk.good", "mb", w.Num(st.FreeMB)))
-	}
-	if st.Trusted {
-		add("clock", "good", st.Now.In(clock.Country).Format("15:04 02/01/2006"))
-	} else {
-		add("clock", "warn", w.Text("check.clock.bad", "at", st.Now.In(clock.Country).Format("15:04 02/01/2006")))
-	}
-	whole := true
-	for _, l := range s.LossLines(w) {
-		out, whole = append(out, localui.CheckResult{Label: l.Journal, Class: "bad", Sign: "✕", Text: l.Text}), whole && !l.Register
-	}
-	if quarantined+pending > 0 {
-		add("book", "warn", w.Text("check.book.bad", "n", quarantined, "m", pending))
-	} else if whole {
-		add("book", "good", w.Text("check.book.good"))
-	}
-	if st.FactsRepaired {
-		add("facts", "warn", w.Text("check.facts.bad"))
-	}
-	add("checkpoint", "good", w.Text("check.checkpoint.good", "n", w.Num(st.Checkpoint)))
-	return out
 }
 
 // syncNow requests an exchange with the hub. Repeating the request is safe.

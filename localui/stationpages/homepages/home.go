@@ -21,7 +21,8 @@ type homeBody struct {
 	CanTry   bool // there is a practice commune to enter
 	Alerts   alerts
 	Notices  []noticeView
-	Warnings []adminpages.WarningLine
+	Urgent   []localui.CheckLine // above the page
+	Problems []localui.CheckLine // the other checks that are not good
 	Backups  *adminpages.BackupView
 	Tasks    []*taskList   // the steps to go live, and those of the reports
 	Receipt  *pagekit.Todo // see reportpages.Pages.Receipt
@@ -45,7 +46,13 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
 	}
 	b.CanRead, b.Alerts = true, s.alerts(r, v)
-	b.Warnings = adminpages.LocalizeWarnings(v.Localizer, s.AdminPages.Maintenance)
+	for _, l := range s.AdminPages.CheckLines(v, s.AdminPages.Checks().Problems()) {
+		if l.Class == "bad" {
+			b.Urgent = append(b.Urgent, l)
+		} else {
+			b.Problems = append(b.Problems, l)
+		}
+	}
 	if s.AdminPages.Maintenance.Backups != nil {
 		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance, st.Now)
 	}
@@ -143,7 +150,7 @@ func splitTodo(all []pagekit.Todo) (shown, more []pagekit.Todo) {
 // each must return in milliseconds, from cached counts, and must name no person.
 func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	return pagekit.CollectTodos(v, book,
-		s.IncompleteTodos, s.AdminPages.DamageTodos, s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.CaseTodos,
+		s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.CaseTodos,
 		s.ReportPages.DoubleCountTodos, s.ReportPages.CircularTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.SampleTodos,
 		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos,
 		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.ReportPages.FigureTodos, s.listTodos,

@@ -31,16 +31,11 @@ type Status struct {
 	Behind     bool          // the hub had records that the station still lacks; known even while offline
 	Left       int           // leftover commands listed at LeftoverPath
 	Rebuilt    i18n.Text     // what a PC that was rebuilt at the district waits for
-	Failed     string        // if not "", writes are disabled until the next start
-	Full       bool          // writes are disabled because the disk is nearly full
-	FreeMB     uint64
 	Rebuilding bool
-	Checkpoint uint64 // sequence number of the newest checkpoint
 	Version    string // of the binary
 	Level      uint8  // data level; 0 means 1
 
-	FactsRepaired bool // the last nightly check found and replaced wrong facts or work lists
-	FilesWaiting  int  // files that the hub has not acknowledged
+	FilesWaiting int // files that the hub has not acknowledged
 
 	District District
 }

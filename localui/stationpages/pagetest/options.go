@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/exchange/notice"
@@ -20,6 +21,7 @@ import (
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
@@ -113,9 +115,6 @@ func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
 func (w *Station) FakeMaintenance(asked *[]string) adminpages.Maintenance {
 	do := func(what string) { *asked = append(*asked, what) }
 	return adminpages.Maintenance{
-		Warnings: func() []adminpages.Warning {
-			return []adminpages.Warning{{Text: i18n.Text{Vi: "Ổ đĩa sắp hỏng. Sao lưu ngay ra USB và thay ổ đĩa."}, Bad: true}, {Text: i18n.Text{Vi: "Ổ đĩa gần đầy, còn 700 MB.", En: "The disk is nearly full."}}}
-		},
 		Machine: func(context.Context) []localui.Section {
 			return []localui.Section{{Title: i18n.Text{Vi: "Ổ đĩa", En: "Disk"}, Rows: []localui.Row{
 				{Label: i18n.Text{Vi: "Kiểu", En: "Kind"}, Value: i18n.Text{Vi: "đĩa cứng", En: "hard disk"}, State: "warn", Hint: i18n.Text{Vi: "thay ổ", En: "replace it"}}}}}
@@ -147,7 +146,7 @@ func (w *Station) PagesDuringUpdate(stage string) http.Handler {
 	w.T.Helper()
 	care := w.FakeMaintenance(new([]string))
 	status := care.Updates
-	care.Warnings, care.Moved = nil, nil
+	care.Moved = nil
 	care.Updates = func() adminpages.UpdateStatus {
 		u := status()
 		u.Stage, u.Refused, u.Why = stage, "", i18n.Text{}
@@ -195,3 +194,18 @@ const BookCSV = "Thôn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh
 	"Làng Kép;1;Rơ Mah Hyuk;Chồng;Nam;31/2/1978;Jarai\n" +
 	"Làng Kép;2;Nguyễn Văn An;Chủ hộ;Nam;1970;Người Kinh ta\n" +
 	"Làng Kép;2;;Vợ;Nữ;1972;Kinh\n"
+
+// FixedChecks is an adminpages.Checker whose results never change.
+type FixedChecks check.List
+
+func (l FixedChecks) Checks() check.List                             { return check.List(l) }
+func (FixedChecks) RunChecks(context.Context)                        {}
+func (FixedChecks) ConfirmSize(context.Context, access.Caller) error { return nil }
+
+// DiskChecks has an urgent check, another bad one and a good one.
+var DiskChecks = FixedChecks{
+	{Name: "write", Result: check.Good, Title: i18n.Text{Vi: "Ghi sổ"}, Text: i18n.Text{Vi: "Ghi được."}},
+	{Name: "space", Result: check.Bad, Title: i18n.Text{Vi: "Ổ đĩa"}, Text: i18n.Text{Vi: "Ổ đĩa sắp đầy."}, Detail: i18n.Text{Vi: "còn 700 MB"}},
+	{Name: "machine.disk.failing", Result: check.Bad, Urgent: true, Title: i18n.Text{Vi: "Máy tính"}, Text: i18n.Text{Vi: "Ổ đĩa sắp hỏng."},
+		Remedy: i18n.Text{Vi: "Sao lưu hôm nay."}, Link: "/ky-thuat"},
+}

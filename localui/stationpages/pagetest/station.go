@@ -100,7 +100,7 @@ func (w *Station) check(err error) {
 func (w *Station) Status() pagekit.Status {
 	st := w.App.Status()
 	return pagekit.Status{Station: 7, Epoch: 1, Unit: st.Unit, Head: uint64(st.Head), Acked: uint64(st.Acked.Seq), AckedAt: st.Acked.At,
-		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineIdle, FreeMB: st.Free >> 20, Version: "test", Level: w.App.Store().Level()}
+		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineIdle, Version: "test", Level: w.App.Store().Level()}
 }
 
 // WithUsers makes user 1 "huong" the head, 2 "nam" an officer, 3 "kiem" an

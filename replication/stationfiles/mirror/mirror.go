@@ -3,6 +3,7 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync"
@@ -46,7 +47,7 @@ type Store interface {
 // A Caller sends one request to the hub.
 type Caller = func(context.Context, stationfiles.Request) (stationfiles.Reply, error)
 
-// Options configure a Mirror. All fields but OnChange and Log are required.
+// Options configure a Mirror. All fields but OnChange, OnResult and Log are required.
 type Options struct {
 	Key       []byte // the station's data key
 	Store     Store
@@ -62,6 +63,8 @@ type Options struct {
 	Now    func() time.Time
 	// OnChange is called when an exchange may have changed the status. It must not block.
 	OnChange func()
+	// OnResult is called after a complete exchange, with an error that another connection would not cure.
+	OnResult func(error)
 	Log      *slog.Logger
 }
 
@@ -288,12 +291,16 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 	m.mu.Unlock()
 
 	if run {
-		if err := r.run(ctx); err == errYield {
+		err := r.run(ctx)
+		if err == errYield {
 			return true, nil
 		} else if fatal(err) || ctx.Err() != nil {
 			return false, err
 		} else if err != nil { // another connection would not help
 			m.o.Log.Warn("files are not replicated", "error", err)
+		}
+		if m.o.OnResult != nil {
+			m.o.OnResult(cmp.Or(err, m.heldError()))
 		}
 	}
 	m.mu.Lock()
@@ -306,6 +313,18 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 	}
 	m.flushes = m.flushes[flushes:]
 	return false, nil
+}
+
+// heldError returns an error while a file waits to be repeated after a failure.
+func (m *Mirror) heldError() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, h := range m.holds {
+		if h.state == Waiting || h.state == Full {
+			return fmt.Errorf("a file was not copied (%s); the log has the cause", h.state)
+		}
+	}
+	return nil
 }
 
 // Restore downloads every file that is missing, damaged or older than the hub's copy, whatever its

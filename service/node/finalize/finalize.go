@@ -179,6 +179,9 @@ func backUpOnce(ctx context.Context, o backups.Options) error {
 	return err
 }
 
+// Loop is the name under which FollowHub reports its results.
+const Loop = "finalize"
+
 // FollowHub finalizes the station when the hub requests it. It also disables rollback if the data level
 // is above the one recorded in the update slots, as after a restore. It returns when ctx is done or
 // nothing is left to do.
@@ -187,6 +190,7 @@ func (f *Finalizer) FollowHub(ctx context.Context) error {
 		wait = orderInterval
 		level := f.Store().Level()
 		if err := f.recordLevel(level); err == nil && level >= register.MaxLevel() {
+			f.OnResult(Loop, nil) // a user may have finalized
 			return nil
 		}
 		if sp := f.Spoke.Load(); sp != nil && level < register.MaxLevel() && !f.Metered() {
@@ -199,7 +203,8 @@ func (f *Finalizer) FollowHub(ctx context.Context) error {
 		if hub, _ := f.HubLevel(); hub.Ordered <= level || hub.Ordered < f.target() || f.State() != pagekit.FinalizeReady {
 			continue
 		}
-		if _, err := f.Finalize(ctx, access.Console, ""); err != nil && ctx.Err() == nil {
+		_, err := f.Finalize(ctx, access.Console, "")
+		if f.ReportRequest(Loop, err); err != nil && ctx.Err() == nil {
 			f.Log.Error("the finalize requested by the hub failed", "error", err, "retry_in", orderRetry)
 			wait = orderRetry
 		}

@@ -19,7 +19,6 @@ import (
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 )
@@ -140,9 +139,9 @@ func (p *PC) HealthSections(ctx context.Context) []localui.Section {
 	if facts.Clock.Now = time.Now(); !facts.Clock.RTC.IsZero() { // the facts date from the start
 		facts.Clock.RTC = facts.Clock.Now.Add(-facts.Clock.Drift)
 	}
-	sheet := machine.NewSheet(facts, p.Profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
+	sheet := machine.NewSheet(facts, p.Profile, h.Tested, p.smart(ctx), nil)
 	var out []localui.Section
-	for _, s := range sheet.Sections {
+	for _, s := range sheet.Sections[1:] { // the page shows the checks in place of the warnings
 		sec := localui.Section{Title: localized(s.Key, nil)}
 		for _, r := range s.Rows {
 			row := localui.Row{State: stateOf(r.Level)}
@@ -172,16 +171,6 @@ func stateOf(l machine.Severity) string {
 		return "bad"
 	}
 	return ""
-}
-
-// Warnings returns the hardware problems that need attention.
-// It judges the disk by the given bytes, because the daily measurement may be out of date.
-func (p *PC) Warnings(free, reserve uint64) []adminpages.Warning {
-	var out []adminpages.Warning
-	for _, w := range warnings(p.Watch.History(), free, reserve) {
-		out = append(out, adminpages.Warning{Text: localized(w.Key, w.Values), Bad: w.Level == machine.Alarm})
-	}
-	return out
 }
 
 func warnings(h machine.History, free, reserve uint64) []machine.Warning {

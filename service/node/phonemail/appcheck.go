@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/phonesite"
 )
@@ -16,7 +17,8 @@ const appCheckTimeout = 5 * time.Minute
 // AppCheckJob returns the job that compares the phone app that the hub serves with the one in this
 // binary. Its result is not stored, so it also runs after each start. A metered station skips it.
 func (m *Mail) AppCheckJob() schedule.Job {
-	return schedule.Job{Name: "phone-app", At: 5 * time.Hour, Every: 24 * time.Hour, Run: func(ctx context.Context) error {
+	title := i18n.Text{Vi: "Kiểm tra ứng dụng điện thoại", En: "Verifying the phone app"}
+	return schedule.Job{Name: "phone-app", Title: title, At: 5 * time.Hour, Every: 24 * time.Hour, Run: func(ctx context.Context) error {
 		site := m.Post.Phones().Mailbox().Site
 		if site == "" || m.n.Metered() {
 			return nil
@@ -29,19 +31,19 @@ func (m *Mail) AppCheckJob() schedule.Job {
 		// station may not know the site's CA.
 		client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 		defer client.CloseIdleConnections()
-		m.recordAppCheck(own.Compare(ctx, client, site))
-		return nil
+		return m.recordAppCheck(own.Compare(ctx, client, site))
 	}}
 }
 
 // recordAppCheck stores whether the hub's phone app matches the release. If the hub's site was
 // unreachable, the previous result remains.
-func (m *Mail) recordAppCheck(err error) {
+func (m *Mail) recordAppCheck(err error) error {
 	var altered *phonesite.AlteredFileError
 	switch {
 	case errors.As(err, &altered):
 		m.altered.Store(true)
 		m.log.Error("the hub serves a phone app that differs from the release; invite no phones until it is fixed", "file", altered.File)
+		return err
 	case errors.Is(err, phonesite.ErrOtherRelease):
 		m.unknown.Store(true)
 	case err == nil:
@@ -49,5 +51,7 @@ func (m *Mail) recordAppCheck(err error) {
 		m.unknown.Store(false)
 	default:
 		m.log.Info("the phones' app was not compared", "error", err)
+		return schedule.ErrPostponed
 	}
+	return nil
 }

@@ -40,6 +40,9 @@ type Mail struct {
 	asked time.Time  // last request for the phone site's address
 }
 
+// Loop is the name under which a Mail reports the results of its exchanges.
+const Loop = "mail"
+
 const (
 	// mailInterval is how often an unmetered station sends slip results to the phones.
 	mailInterval = 10 * time.Minute
@@ -108,12 +111,13 @@ var errStoppedMail = errors.New("phone messages wait until the province accepts 
 
 // exchange sends and receives pending messages. If asked is true, it checks the mailbox even
 // without an announcement.
-func (m *Mail) exchange(ctx context.Context, asked bool) error {
+func (m *Mail) exchange(ctx context.Context, asked bool) (err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if sp := m.n.Spoke.Load(); sp != nil && sp.Status().Stage == spoke.StageStopped {
 		return errStoppedMail
 	}
+	defer func() { m.n.ReportRequest(Loop, err) }()
 	dialer, err := m.n.Dialer()
 	if err != nil {
 		return err

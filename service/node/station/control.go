@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
@@ -28,7 +29,14 @@ import (
 // Handler returns the station's control port handler, which serves the 'tramxa station' commands.
 func Handler(n *Node) http.Handler {
 	mux := http.NewServeMux()
-	handle := func(pattern string, fn control.HandlerFunc) { mux.Handle(pattern, fn) }
+	handle := func(pattern string, fn control.HandlerFunc) {
+		mux.Handle(pattern, control.HandlerFunc(func(w http.ResponseWriter, r *http.Request) error {
+			if r.Method == http.MethodPost {
+				defer n.measureAfterCommand(r.Context())
+			}
+			return fn(w, r)
+		}))
+	}
 	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
@@ -69,7 +77,7 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/report", n.handleReport)
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
-	op.Server{Node: n, Handle: handle}.Register(UserCommand, BackupCommand, PhoneCommand, OverwrittenCommand, AdoptCommand)
+	op.Server{Node: n, Handle: handle}.Register(UserCommand, BackupCommand, PhoneCommand, OverwrittenCommand, AdoptCommand, CheckCommand)
 	op.Server{Node: n, Handle: handle}.Register(netctl.ConnectionCommand, netctl.ProxyCommand)
 	return mux
 }
@@ -116,6 +124,8 @@ type Status struct {
 
 	Settings orders.Applied `json:"settings"`
 	Requests []orders.Entry `json:"requests,omitempty"` // of the province, newest first
+
+	Checks check.List `json:"checks"`
 }
 
 // Summary returns the output of 'station status'.
@@ -125,7 +135,7 @@ func (n *Node) Summary() Status {
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
 	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired() || n.worklists.Repaired()
-	s.Settings, s.Requests = n.Settings(), n.ProvinceRequests()
+	s.Settings, s.Requests, s.Checks = n.Settings(), n.ProvinceRequests(), n.Checks()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
 		s.Rebuilt = r.Text().En

@@ -2,8 +2,11 @@ package station
 
 import (
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/health"
@@ -12,23 +15,17 @@ import (
 	"tramxa/service/node/stationbackup"
 )
 
-// maxClockError is how far the system clock may be from the station's best estimate without a warning.
-const maxClockError = time.Hour
-
 // healthRecord returns the condition of the PC, the register and the backups, for the province.
 func (n *Node) healthRecord() health.Record {
-	history, backup := n.maintenanceState()
-	st, clock := n.Store().Status(), n.Clock().Status()
-	r := pc.HealthRecord(history, st.Free, st.Reserve)
+	checks, st := n.Checks(), n.Store().Status()
+	r := pc.HealthRecord(n.machineHistory(), st.Free, st.Reserve)
+	r.Checks, r.Warnings = checks, warningCodes(checks)
 	r.Damaged = health.Round(uint64(len(n.Store().Inventory().Problems())))
-	if st.Failed != nil {
-		r.Warnings = append([]string{health.WarnWrites}, r.Warnings...)
-	}
-	if len(n.Replayer.List()) > 0 {
-		r.Warnings = append([]string{health.WarnLeftovers}, r.Warnings...)
-	}
-	if clock.Doubt != "" || !clock.Hub.IsZero() || clock.Wall.Sub(clock.Time).Abs() > maxClockError {
-		r.Warnings = append(r.Warnings, health.WarnClock)
+	var backup backups.Status
+	if n.Maintenance != nil {
+		backup = n.Maintenance.Backups.Status()
+	} else {
+		backup = stationbackup.StoredStatus(n.Dir, n.Store().Origin().Station)
 	}
 	for _, p := range append(backup.Places, stationbackup.Origin(n.Dir)) {
 		if p.Problem != backups.NoProblem {
@@ -51,16 +48,36 @@ func (n *Node) healthRecord() health.Record {
 	return r
 }
 
-// maintenanceState returns the machine's history and the backups' status. A station that is open for
-// one command reads them from the installation's directory or from its own.
-func (n *Node) maintenanceState() (h machine.History, _ backups.Status) {
+// warningCodes returns a code for each bad check, the urgent first. A hub or district of version 0.4.0
+// reads only these, and shows a code that it does not know as a problem of the machine.
+func warningCodes(list check.List) (codes []string) {
+	for _, c := range list.Problems() {
+		code := strings.TrimPrefix(c.Name, "machine.")
+		switch {
+		case code == "write":
+			code = health.WarnWrites
+		case code == "leftovers":
+			code = health.WarnLeftovers
+		case code == "space" && c.Urgent:
+			code = "space.full"
+		}
+		if c.Result == check.Bad && !slices.Contains(codes, code) {
+			codes = append(codes, code)
+		}
+	}
+	return codes
+}
+
+// machineHistory returns the machine's history. A station that is open for one command reads it from the
+// installation's directory or from its own.
+func (n *Node) machineHistory() (h machine.History) {
 	if c := n.Maintenance; c != nil {
-		return c.pc.Watch.History(), c.Backups.Status()
+		return c.pc.Watch.History()
 	}
 	for _, dir := range []string{filepath.Dir(n.Dir), n.Dir} {
 		if read, err := machine.ReadHistory(vfs.OS, filepath.Join(dir, machine.HistoryFileName)); err == nil && len(read.Boots) > 0 {
 			h = read
 		}
 	}
-	return h, stationbackup.StoredStatus(n.Dir, n.Store().Origin().Station)
+	return h
 }

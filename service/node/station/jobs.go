@@ -1,8 +1,24 @@
 package station
 
-import "tramxa/appliance/lib/schedule"
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
 
-// scheduler returns the scheduler of the station's periodic jobs.
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/schedule"
+)
+
+// jobs returns the station's scheduler. That of a station that is open for one command runs jobs only on request.
+func (n *Node) jobs() *schedule.Scheduler {
+	if n.schedule.Load() == nil {
+		n.schedule.CompareAndSwap(nil, n.scheduler())
+	}
+	return n.schedule.Load()
+}
+
+// scheduler returns a new scheduler of the station's periodic jobs.
 func (n *Node) scheduler() *schedule.Scheduler {
 	jobs := []schedule.Job{n.NightlyJob()}
 	if c := n.Maintenance; c != nil {
@@ -10,8 +26,19 @@ func (n *Node) scheduler() *schedule.Scheduler {
 		jobs = append(jobs, c.sendBackupJob())
 		jobs = append(jobs, c.pc.MeasureJob(func() (free, reserve uint64) { st := n.Status(); return st.Free, st.Reserve }))
 	}
-	if m, err := n.phones(); err == nil {
-		jobs = append(jobs, m.AppCheckJob())
+	if n.Serving() {
+		if m, err := n.phones(); err == nil {
+			jobs = append(jobs, m.AppCheckJob())
+		}
+		jobs = append(jobs, schedule.Job{Name: "retry", Title: i18n.Text{Vi: "Làm lại việc bị lỗi", En: "Repeating failed work"}, Every: 6 * time.Hour,
+			Run: func(ctx context.Context) error { n.retryLoops(ctx); return nil }})
+	} else {
+		for _, c := range schedule.StoredChecks(n.Dir) { // keep the failures of the jobs that only a running station has
+			name := strings.TrimPrefix(c.Name, schedule.CheckPrefix)
+			if !slices.ContainsFunc(jobs, func(j schedule.Job) bool { return j.Name == name }) {
+				jobs = append(jobs, schedule.Job{Name: name, Title: c.Title, Run: func(context.Context) error { return schedule.ErrPostponed }})
+			}
+		}
 	}
 	return &schedule.Scheduler{Dir: n.Dir, Now: n.Clock().Time, Log: n.log.For("schedule", n.Dir), Jobs: jobs, Busy: n.Tasks.Busy}
 }

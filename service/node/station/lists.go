@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/service/node/updater"
@@ -35,7 +36,8 @@ func (n *Node) lists(jobs *schedule.Scheduler) (o *importpages.ListOptions, part
 	if err := d.Sweep(); err != nil { // the pages must not offer a list that expired while the PC was off
 		n.log.Error("cannot remove expired uploaded lists", "error", err)
 	}
-	jobs.Jobs = append(jobs.Jobs, schedule.Job{Name: "uploads", Every: time.Hour, Run: func(context.Context) error { return d.Sweep() }})
+	jobs.Jobs = append(jobs.Jobs, schedule.Job{Name: "uploads", Title: i18n.Text{Vi: "Xóa danh sách tải lên đã cũ", En: "Removing old uploads"},
+		Every: time.Hour, Run: func(context.Context) error { return d.Sweep() }})
 	return o, []func(context.Context) error{e.Run}, nil
 }
 

@@ -109,18 +109,6 @@ func (c *Maintenance) BackupNow() {
 	}
 }
 
-func (c *Maintenance) warnings() []adminpages.Warning {
-	st := c.n.Status()
-	list := c.pc.Warnings(st.Free, st.Reserve)
-	if r, ok := stationbackup.ReadRebuilt(c.n.Dir); ok {
-		list = append(list, adminpages.Warning{Text: r.Text()})
-	}
-	for _, text := range c.deniedDrives() {
-		list = append(list, adminpages.Warning{Text: text})
-	}
-	return list
-}
-
 // deniedDrives says why the USB drives that are plugged in get no backup. c may be nil.
 func (c *Maintenance) deniedDrives() []i18n.Text {
 	if c != nil {
@@ -133,7 +121,6 @@ func (c *Maintenance) deniedDrives() []i18n.Text {
 
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
 	p := adminpages.Maintenance{
-		Warnings:    c.warnings,
 		Machine:     c.pc.HealthSections,
 		Moved:       func() bool { return c.pc.Watch.History().Moved },
 		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.MoveAccepted{}) },

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/factstore"
@@ -59,6 +60,11 @@ type Node struct {
 	code        atomic.Pointer[string]                   // setup code for the first account
 	Restart     func(why string)                         // exits immediately for a restart; set by Serve; see RestartWhenIdle
 	Tasks       updater.LongTasks                        // the tasks that RestartWhenIdle waits for
+
+	probe    *pc.WriteProbe
+	files    fileState
+	checked  checkState
+	schedule atomic.Pointer[schedule.Scheduler] // see jobs
 
 	finalizer *finalize.Finalizer
 	headReset *headreset.Resetter
@@ -118,7 +124,9 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	work := worklist.NewKeeper(s, stored, log.For("facts", dir))
 	s.OnNight(func(ctx context.Context) error { return errors.Join(stored.Verify(ctx), work.Verify(ctx)) })
 	n := &Node{Station: s, facts: stored, worklists: work, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
-	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Execute: n.execute, Health: n.healthRecord,
+	n.probe, n.files.sameKeyDir = pc.NewWriteProbe(o.FS, dir, "lock", "journal"), pc.Unreplaced(filepath.Dir(c.Key))
+	n.loadCheckState()
+	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Execute: n.execute, Health: n.healthRecord, OnResult: n.report,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
 	if r, ok := stationbackup.ReadRebuilt(dir); ok { // the hub may be unreachable for weeks
 		if err := s.Store().RaiseLevel(min(r.Level, config.MaxDataLevel(dir))); err != nil {

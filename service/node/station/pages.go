@@ -58,7 +58,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if n.Online() {
 		o.Counted = n.CountedElsewhere()
 	}
-	o.Clock = n.Station
+	o.Clock, o.Checker = n.Station, n
 	if !n.Practice {
 		o.Courier, o.Enrollment, o.Files = n.Courier(), n.Enrollment(), n.Files()
 		o.SetDistrict, o.Losses, o.HeadReset = n.SetDistrict, n.Station, n.headReset
@@ -70,10 +70,9 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		}
 		o.Documents.SetLedger(n.Store().Inventory())
 	}
-	if m, err := n.phones(); err == nil {
-		o.Phones = m.Pages()
-	} else { // the register must stay usable
-		n.log.Error("phone sync is disabled until the next start", "error", err)
+	mail, err := n.phones()
+	if n.report(phonesLoop, err); err == nil { // the register must stay usable
+		o.Phones = mail.Pages()
 	}
 	if n.Online() && !n.Practice {
 		o.SetMetered = n.SetMetered
@@ -96,6 +95,9 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	}
 	if n.PracticeCommune != nil {
 		h = stationpages.WithPractice(h, n.PracticeCommune.Handler)
+	}
+	if h, err = stationpages.WithOutage(h, o, n.outage); err != nil {
+		return err
 	}
 	n.server.Store(d)
 	n.code.Store(&code)
@@ -123,20 +125,20 @@ func (n *Node) logAccess(ctx context.Context, actor uint32, look string, ref pop
 }
 
 func (n *Node) pageStatus() pagekit.Status {
-	st := n.Status()
+	s := n.syncStatus(n.Status())
+	s.FilesWaiting, s.Version = n.FilesWaiting(), cliout.ReadVersion().Version
+	return s
+}
+
+// syncStatus returns the part of pageStatus that the checks need.
+func (n *Node) syncStatus(st appliance.Status) pagekit.Status {
 	s := pagekit.Status{
 		Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Head: uint64(st.Head), Acked: uint64(st.Acked.Seq), AckedAt: st.Acked.At, AccessHead: uint64(st.AccessHead),
 		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineNone,
-		Full: st.Full, FreeMB: st.Free >> 20, Rebuilding: st.Rebuilding, Checkpoint: uint64(st.Checkpoint), Version: cliout.ReadVersion().Version, Level: n.Store().Level(),
+		Rebuilding: st.Rebuilding, Level: n.Store().Level(),
 	}
-	s.FilesWaiting, s.FactsRepaired = n.FilesWaiting(), n.facts.Repaired() || n.worklists.Repaired()
-	if st.Failed != nil {
-		s.Failed = st.Failed.Error()
-	}
-	if n.canRejoin {
-		s.Left = len(n.Replayer.List())
-	}
+	s.Left = len(n.Replayer.List())
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
 		s.Rebuilt = r.Text()
 	}

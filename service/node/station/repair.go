@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
@@ -100,6 +101,11 @@ func (n *Node) redactor(ctx context.Context) diagnosis.Redactor {
 
 func (n *Node) writeBundle(ctx context.Context, w io.Writer, limit int) error {
 	status := n.Summary()
-	status.Requests = nil // they name operators
-	return n.redactor(ctx).WriteBundle(w, limit, n.Config, n.recent, diagnosis.Part{Name: "status.json", Value: status}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
+	checks := make(map[string]any) // the redactor keeps keys, and would garble the Vietnamese texts
+	for _, c := range status.Checks {
+		checks[strings.TrimSpace(c.Name+" "+c.Subject)] = map[string]any{"value": c.Result, "at": c.At, "detail": c.Detail.En}
+	}
+	status.Checks, status.Requests = nil, nil // requests name operators
+	return n.redactor(ctx).WriteBundle(w, limit, n.Config, n.recent, diagnosis.Part{Name: "status.json", Value: status},
+		diagnosis.Part{Name: "checks.json", Value: checks}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
 }

@@ -112,6 +112,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 		n.log.Error("backups, hardware monitoring and updates are disabled until the next start", "error", err)
 		n.Maintenance = nil
 	}
+	n.report(maintenanceLoop, err)
 	if d == nil {
 		if d, err = httpserver.Open(n.Config, n.Dir, n.Config.Place(n.Store().Genesis().Unit), r.Log, r.Out); err != nil {
 			return repair.CannotOpen(err)
@@ -186,16 +187,15 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		n.Launcher.Restart(why)
 		stop(cliout.ErrRestart)
 	}
+	jobs := n.scheduler()
+	lists, parts, err := n.lists(jobs)
+	n.report(listsLoop, err) // the register must stay usable
+	n.schedule.Store(jobs)
 	stopControl, err := control.Serve(n.Dir, Handler(n))
 	if err != nil {
 		return repair.CannotOpen(err)
 	}
 	defer stopControl()
-	jobs := n.scheduler()
-	lists, parts, err := n.lists(jobs)
-	if err != nil { // the register must stay usable
-		n.log.Error("importing lists on the pages is disabled until the next start", "error", err)
-	}
 	if !n.Online() {
 		parts = append(parts, func(ctx context.Context) error { return n.awaitDistrict(ctx, d, lists) })
 	}
@@ -205,15 +205,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	}
 	n.Launcher.Ready()
 	parts = append(parts, n.Loops()...)
-	parts = append(parts, jobs.Run, n.finalizer.FollowHub, n.Run, n.checkItems, n.health)
-	started, _ := n.Store().Head()
-	updateLists := func(ctx context.Context) error {
-		if head, _ := n.Store().Head(); head == started { // a start alone searches for no duplicates; the first page or change does
-			return n.worklists.Load(ctx)
-		}
-		return n.worklists.Update(ctx)
-	}
-	parts = append(parts, func(ctx context.Context) error { return n.facts.Run(ctx, updateLists) })
+	parts = append(parts, jobs.Run, n.probe.Run, n.watchChecks, n.runFacts, n.finalizer.FollowHub, n.Run, n.checkItems, n.health)
 	if m, err := n.phones(); err == nil {
 		parts = append(parts, m.Run)
 	}

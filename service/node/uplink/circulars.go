@@ -42,9 +42,7 @@ func (u *Uplink) watchCirculars(ctx context.Context) error {
 		if !u.conn.news.due(askCirculars, u.Metered(), now) {
 			continue
 		}
-		if err := u.fetchCirculars(ctx); err != nil && ctx.Err() == nil {
-			u.log.Info("cannot fetch circulars", "error", err)
-		}
+		u.FetchCirculars(ctx)
 	}
 	return nil
 }
@@ -86,4 +84,9 @@ func (u *Uplink) fetchCirculars(ctx context.Context) error {
 	u.conn.news.settled(askCirculars, now)
 	u.saveConnectionCache()
 	return nil
+}
+
+// FetchCirculars fetches the new circulars, and reports the result.
+func (u *Uplink) FetchCirculars(ctx context.Context) {
+	u.ReportRequest(CircularsLoop, u.fetchCirculars(ctx))
 }

@@ -126,8 +126,8 @@ func (u *Uplink) runDistrict(ctx context.Context) error {
 		once, restart := context.WithCancel(ctx)
 		d.set(nil, restart)
 		l, err := u.newDistrictLink(u.hubDown)
-		if err != nil {
-			u.log.Error("cannot use the district server", "error", err)
+		if u.OnResult(DistrictLoop, err); l == nil {
+			u.OnResult(SummariesLoop, nil) // none are due without a district
 		}
 		d.set(l, restart)
 		if u.Store().Notify(); l != nil {

@@ -1,6 +1,7 @@
 package uplink
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -163,15 +164,6 @@ func (c *documentCache) markOutdated() {
 	}
 }
 
-// fetchDocuments downloads the documents that have changed. Errors are logged; the next welcome retries.
-func (u *Uplink) fetchDocuments(ctx context.Context) {
-	for _, d := range link.Documents {
-		if err := u.fetchDocument(ctx, d); err != nil && ctx.Err() == nil {
-			u.log.Info("cannot fetch a document of the province", "document", d.Name, "error", err)
-		}
-	}
-}
-
 func (u *Uplink) fetchDocument(ctx context.Context, d link.Document) error {
 	if c := u.documents(); d.Large && u.Metered() {
 		if !c.lacks(d, true) {
@@ -203,7 +195,7 @@ func (u *Uplink) syncDocuments(ctx context.Context) {
 			return
 		}
 	}
-	u.fetchDocuments(ctx)
+	u.FetchDocuments(ctx)
 }
 
 // watchDocuments keeps the documents current until ctx ends.
@@ -221,7 +213,7 @@ func (u *Uplink) watchDocuments(ctx context.Context) error {
 			}
 		}
 		fetch, cancel := context.WithTimeout(ctx, 2*time.Minute)
-		u.fetchDocuments(fetch)
+		u.FetchDocuments(fetch)
 		cancel()
 		u.wakeRequests()
 	}
@@ -234,3 +226,14 @@ func (u *Uplink) ProvinceQuestions() savedquery.List {
 
 // DocumentsChanged makes the station fetch the province's documents soon.
 func (u *Uplink) DocumentsChanged() { u.documents().markOutdated() }
+
+// FetchDocuments fetches the documents that have changed, and reports the result.
+func (u *Uplink) FetchDocuments(ctx context.Context) {
+	var failed error
+	for _, d := range link.Documents {
+		if err := u.fetchDocument(ctx, d); err != nil {
+			failed = cmp.Or(failed, fmt.Errorf("%s: %w", d.Name, err))
+		}
+	}
+	u.ReportRequest(DocumentsLoop, failed)
+}

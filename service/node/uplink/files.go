@@ -31,6 +31,7 @@ func (u *Uplink) mirror() (*mirror.Mirror, error) {
 		key := u.Store().Keys().Data.Bytes
 		o := mirror.Options{Key: key[:], Store: mirror.InventoryStore(u.Store().Inventory(), u.Dir), AccessLog: u.Store().AccessLog(),
 			StateFile: filepath.Join(u.Dir, mirror.StateFileName), Metered: u.Metered, Level: u.Store().Level, OnChange: u.Store().Notify, Log: u.log.For("files", u.Dir)}
+		o.OnResult = func(err error) { u.OnResult(FilesLoop, err) }
 		o.Now = func() time.Time { now, _ := u.Clock().Now(); return now }
 		o.SendAt = func(since time.Time) time.Time {
 			return newSchedule(u.Store().Origin().Station, u.Metered(), u.sendSetting(), u.Clock()).filesSendAt(since)

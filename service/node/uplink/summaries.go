@@ -13,11 +13,12 @@ import (
 // Calls must not overlap. The function reads nothing if the register has not changed.
 func (u *Uplink) summarySender() func(context.Context, *district.Client, district.State) error {
 	var sender summary.Sender
-	return func(ctx context.Context, c *district.Client, st district.State) error {
+	return func(ctx context.Context, c *district.Client, st district.State) (err error) {
 		status := u.Status()
 		if !status.Trusted || status.Rebuilding || st.Full { // a wrong date or a partial register would withdraw months
 			return nil
 		}
+		defer func() { u.ReportRequest(SummariesLoop, err) }()
 		held, err := summary.ParseIndex(st.Summaries)
 		if err != nil {
 			return err

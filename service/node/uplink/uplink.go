@@ -39,8 +39,9 @@ type Options struct {
 	Serving  func() bool                                                         // reports whether the station is running, rather than open for one command
 	Execute  func(context.Context, orders.Kind) (r orders.Result, bundle []byte) // carries out a request of the province
 	Mail     func() (Mail, error)
-	OnMail   func(newest uint64)  // called when the hub announces a message; must not block
-	Health   func() health.Record // returns the condition of the PC, the register and the backups
+	OnMail   func(newest uint64)          // called when the hub announces a message; must not block
+	OnResult func(loop string, err error) // called after each attempt of background work
+	Health   func() health.Record         // returns the condition of the PC, the register and the backups
 }
 
 // Mail is the station's exchange of messages with phones.

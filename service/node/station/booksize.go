@@ -1,0 +1,131 @@
+package station
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
+	"tramxa/localui/stationpages/adminpages"
+)
+
+// peakLife is how long a peak counts, so that a slow decline is no sharp one.
+const peakLife = 30 * 24 * time.Hour
+
+// bookSize follows the number of persons in the book, including those who left with a handover slip.
+type bookSize struct {
+	Seq     uint64    `json:"seq"` // the newest record that Persons includes
+	Persons int       `json:"persons"`
+	Peak    int       `json:"peak"`
+	PeakAt  time.Time `json:"peak_at"`
+}
+
+// shrunk reports whether the book has lost a tenth of its peak and at least 10 persons, or 1,000 persons.
+func (s bookSize) shrunk() bool { return s.Peak-s.Persons >= min(max(s.Peak/10, 10), 1000) }
+
+// observe returns s after a new count.
+func (s bookSize) observe(seq uint64, persons int, now time.Time) bookSize {
+	if !s.shrunk() && now.Sub(s.PeakAt).Abs() > peakLife {
+		s.Peak, s.PeakAt = s.Persons, now
+	}
+	if s.Seq, s.Persons = seq, persons; persons > s.Peak {
+		s.Peak, s.PeakAt = persons, now
+	}
+	return s
+}
+
+// measureSize counts the persons if the book has changed.
+func (n *Node) measureSize(ctx context.Context) error {
+	if n.Practice {
+		return nil
+	}
+	var err error
+	saveErr := n.checked.update(func(st *storedChecks) bool {
+		old := st.Size
+		err = n.View(ctx, func(v *register.View) error {
+			if uint64(v.Applied()) == old.Seq {
+				return nil
+			}
+			persons, err := countPersons(v)
+			if err == nil {
+				st.Size = old.observe(uint64(v.Applied()), persons, n.now())
+			}
+			return err
+		})
+		_, failed := st.Failures[sizeLoop]
+		// A running station does not write for each birth.
+		return failed || st.Size != old && (!n.Serving() || st.Size.Peak/5 != old.Peak/5 || st.Size.Persons/5 != old.Persons/5 || st.Size.shrunk() != old.shrunk())
+	})
+	return cmp.Or(err, saveErr)
+}
+
+// measureAfterCommand counts the persons after a command that wrote many records, because the next
+// command may undo it before a running station has counted them.
+func (n *Node) measureAfterCommand(ctx context.Context) {
+	size := n.checked.current.Load().Size
+	if head, _ := n.Store().Head(); uint64(head) > size.Seq+uint64(size.Peak/200) && !n.probe.Down() {
+		n.report(sizeLoop, n.measureSize(ctx))
+	}
+}
+
+// countPersons returns the value of bookSize.Persons. It uses the facts if they are current, and derives none.
+func countPersons(v *register.View) (count int, err error) {
+	var f *facts.Facts
+	if cache := facts.CacheOf(v); cache != nil {
+		f = cache.Latest()
+	}
+	if f != nil && f.Seq == v.NewestSeq() {
+		count = f.Residents.Count(facts.Open-1) + f.Visitors.Count(facts.Open-1)
+	} else {
+		err = v.Persons(func(p *population.Person) bool {
+			if p.Active() {
+				count++
+			}
+			return true
+		})
+	}
+	left := make(map[population.ID]bool)
+	for _, l := range v.Handovers() {
+		given, _ := l.Entry.(population.HandoverGiven)
+		for _, id := range given.Persons {
+			if p := v.Person(id); p != nil && p.LastStay().Out == population.CauseDeparture {
+				left[id] = true
+			}
+		}
+	}
+	return count + len(left), cmp.Or(err, v.Err())
+}
+
+func (n *Node) sizeChecks() check.List {
+	size := n.checked.current.Load().Size
+	if n.Practice || !size.shrunk() {
+		return nil
+	}
+	c := check.Check{Name: "shrunk", Title: i18n.Text{Vi: "Số người trong sổ", En: "Size of the book"}, Urgent: true, Link: adminpages.ShrunkPath,
+		Remedy: i18n.Text{Vi: "Trưởng trạm xem và xác nhận.", En: "The head must review and confirm this."},
+		Detail: i18n.Sprintf("Sổ giảm %d người.", "The book has %d persons fewer.", size.Peak-size.Persons)}
+	return check.List{c.Failed(n.now(), i18n.Text{Vi: "Giảm đột ngột.", En: "The book has shrunk sharply."})}
+}
+
+// ConfirmSize records that the book has shrunk on purpose.
+func (n *Node) ConfirmSize(ctx context.Context, by access.Caller) error {
+	if err := by.Require(access.Head); err != nil {
+		return err
+	}
+	if err := n.measureSize(ctx); err != nil || n.sizeChecks() == nil {
+		return err
+	}
+	if err := n.logAccess(ctx, by.Number, access.KindShrinkConfirmed, 0); err != nil {
+		return err
+	}
+	defer n.Store().Notify()
+	return n.checked.update(func(st *storedChecks) bool {
+		st.Size.Peak, st.Size.PeakAt = st.Size.Persons, n.now()
+		return true
+	})
+}

@@ -1,0 +1,38 @@
+package station
+
+import (
+	"context"
+	"io"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/lib/check"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
+)
+
+// CheckCommand is 'station check'.
+var CheckCommand = op.Op{
+	Use: "check", Short: "Run all checks at once, and repeat the jobs that have failed", Example: "--dir station",
+	Route: "POST /v1/check", Action: op.Do((*Node).checkNow, func(w io.Writer, r CheckResult) error { return cliout.WriteChecks(w, r.Checks) }),
+}
+
+type checkRequest struct {
+	ConfirmSize bool `name:"confirm-size" help:"confirm that the book has shrunk on purpose"`
+}
+
+// CheckResult is the output of 'station check'.
+type CheckResult struct {
+	Result check.Result `json:"result"` // the worst of the checks
+	Checks check.List   `json:"checks"`
+}
+
+func (n *Node) checkNow(ctx context.Context, q checkRequest) (CheckResult, error) {
+	if q.ConfirmSize {
+		if err := n.ConfirmSize(ctx, access.Console); err != nil {
+			return CheckResult{}, err
+		}
+	}
+	n.RunChecks(ctx)
+	list := n.Checks()
+	return CheckResult{list.Result(), list}, ctx.Err()
+}

@@ -1,0 +1,131 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/store"
+	"tramxa/service/node/finalize"
+	"tramxa/service/node/phonemail"
+	"tramxa/service/node/uplink"
+)
+
+// A loop is background work that an event or the start triggers, not the scheduler. Like a job, it has
+// a bad check from a failure until its next success. Each attempt calls Node.report.
+type loop struct {
+	name, vi, en string
+	retry        func(context.Context) // nil if only a start repeats the work
+}
+
+// Names of loops. They are stored.
+const (
+	factsLoop       = "facts"
+	sizeLoop        = "size"
+	replayLoop      = "replay"
+	maintenanceLoop = "maintenance"
+	listsLoop       = "lists"
+	phonesLoop      = "phones"
+)
+
+func (n *Node) loops() []loop {
+	sync := func(context.Context) { n.SyncNow() }
+	wait := func(context.Context) {} // the loop has a timer of its own
+	return []loop{
+		{factsLoop, "Đếm số liệu và việc cần làm", "Counts and work lists", func(ctx context.Context) { n.updateFacts(ctx, n.worklists.Update) }},
+		{sizeLoop, "Đếm số người trong sổ", "Counting the book", func(ctx context.Context) { n.report(sizeLoop, n.measureSize(ctx)) }},
+		{replayLoop, "Ghi lại việc sau khi thay máy", "Replay after a rejoin", wait},
+		{maintenanceLoop, "Tự sao lưu và cập nhật", "Automatic backups and updates", nil},
+		{listsLoop, "Nhập danh sách", "Importing lists", nil},
+		{phonesLoop, "Điện thoại cộng tác viên", "Collaborators' phones", nil},
+		{phonemail.Loop, "Nhận phiếu từ điện thoại", "Phones' messages", func(ctx context.Context) {
+			if m, err := n.phones(); err == nil {
+				_ = m.ExchangeNow(ctx) // it reports the result
+			}
+		}},
+		{uplink.CircularsLoop, "Nhận biểu mẫu của tỉnh", "Fetching circulars", n.FetchCirculars},
+		{uplink.DocumentsLoop, "Nhận lịch và yêu cầu của tỉnh", "Fetching the province's documents", n.FetchDocuments},
+		{uplink.FilesLoop, "Gửi bản sao phiếu lên tỉnh", "Copying files to the province", sync},
+		{uplink.SummariesLoop, "Gửi số liệu cho khu vực", "Summaries for the district", sync},
+		{uplink.DistrictLoop, "Nối với khu vực", "Link to the district", nil},
+		{finalize.Loop, "Hoàn tất cập nhật", "Finalizing the update", wait},
+	}
+}
+
+// A failure is a loop's first error since its last success.
+type failure struct {
+	At    time.Time `json:"at"`
+	Error string    `json:"error"`
+}
+
+// report records the result of a loop's attempt. Stopping and rebuilding change nothing.
+func (n *Node) report(name string, err error) {
+	_, failed := n.checked.current.Load().Failures[name]
+	if failed == (err != nil) || errors.Is(err, context.Canceled) || errors.Is(err, store.ErrRebuilding) || errors.Is(err, store.ErrClosed) {
+		return
+	}
+	if err != nil {
+		n.log.Warn("background work has failed", "job", name, "error", err)
+	}
+	saveErr := n.checked.update(func(st *storedChecks) bool {
+		if delete(st.Failures, name); err != nil {
+			st.Failures[name] = failure{n.now(), errorText(err).En}
+		}
+		return true
+	})
+	if saveErr != nil {
+		n.log.Warn("cannot store the result", "job", name, "error", saveErr)
+	}
+}
+
+func (n *Node) loopChecks() (list check.List) {
+	failures := n.checked.current.Load().Failures
+	for _, l := range n.loops() {
+		f, failed := failures[l.name]
+		if !failed {
+			continue
+		}
+		c := check.Check{Name: schedule.CheckPrefix + l.name, Title: i18n.Text{Vi: l.vi, En: l.en}, Detail: i18n.Text{Vi: f.Error, En: f.Error},
+			Remedy: i18n.Text{Vi: "Máy sẽ tự làm lại. Nếu mai vẫn còn, báo kỹ thuật viên.", En: "It is repeated. If this remains tomorrow, call the technician."}}
+		if l.retry == nil {
+			c.Remedy = i18n.Text{Vi: "Khởi động lại máy. Nếu vẫn còn, báo kỹ thuật viên.", En: "Restart the computer. If this remains, call the technician."}
+		}
+		list = append(list, c.Failed(f.At, i18n.Text{Vi: "Lần chạy gần nhất bị lỗi.", En: "The last run failed."}))
+	}
+	return list
+}
+
+// retryLoops repeats the failed loops, whose next event may be far off.
+func (n *Node) retryLoops(ctx context.Context) {
+	for _, l := range n.loops() {
+		if _, failed := n.checked.current.Load().Failures[l.name]; failed && l.retry != nil {
+			l.retry(ctx)
+		}
+	}
+}
+
+// updateFacts brings all that is derived from the book up to date.
+func (n *Node) updateFacts(ctx context.Context, updateLists func(context.Context) error) {
+	err := n.facts.Update(ctx)
+	n.report(sizeLoop, n.measureSize(ctx))
+	n.report(factsLoop, errors.Join(err, updateLists(ctx)))
+}
+
+// runFacts calls updateFacts after each change of the book, until ctx is done.
+func (n *Node) runFacts(ctx context.Context) error {
+	started, _ := n.Store().Head()
+	if uint64(started) < n.checked.current.Load().Size.Seq { // a restored book, which may be empty
+		n.report(sizeLoop, n.measureSize(ctx))
+	}
+	return n.facts.Run(ctx, func(ctx context.Context) error {
+		updateLists := n.worklists.Update
+		if head, _ := n.Store().Head(); head == started { // a start alone searches for no duplicates; the first page or change does
+			updateLists = n.worklists.Load
+		}
+		n.updateFacts(ctx, updateLists)
+		return nil
+	})
+}
