@@ -7,6 +7,7 @@ import (
 	"embed"
 	"net/http"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/netview"
@@ -54,7 +55,8 @@ func New(o Options) (_ http.Handler, err error) {
 	if p.Tier, err = hubpages.NewTier(o.Tier); err != nil {
 		return nil, err
 	}
-	machine := adminpages.MachinePages{Maintenance: o.Maintenance, Checks: p.checks, Show: p.Show, Now: o.Tier.Now, Log: o.Tier.Log}
+	machine := adminpages.MachinePages{Maintenance: o.Maintenance, Checks: func() check.List { return o.Status().Checks },
+		Show: p.Show, Now: o.Tier.Now, Log: o.Tier.Log}
 	p.Add(
 		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Menu: "relay.menu", Handler: p.statusPage},
 		hubpages.Page{Pattern: "POST " + statusPath + "/gui", Need: staff.Manage, Handler: p.send},

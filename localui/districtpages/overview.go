@@ -119,11 +119,3 @@ func describe(w localui.Localizer, l *hubpages.FleetLine, m Station, now time.Ti
 	}
 	l.Facts = append(l.Facts, hubpages.Fact{Label: w.Text("relay.confirmed"), Value: w.Num(uint64(m.Confirmed.Seq))})
 }
-
-// checks returns the rows of the maintenance page.
-func (p *pages) checks(w localui.Localizer) (rows []localui.CheckResult) {
-	for _, l := range w.CheckLines(p.o.Status().Checks, p.o.Tier.Now(), nil) {
-		rows = append(rows, l.CheckResult)
-	}
-	return rows
-}

@@ -92,7 +92,7 @@ func (s *Station) addReported(now time.Time) problemSet {
 	}
 	list := slices.Clone(s.Shared)
 	for _, c := range r.Checks {
-		if c.Name == "unsent" && r.Head > 0 && s.Unsent == 0 { // the records have arrived with the complaint
+		if c.Name == "recovery" && c.Result == check.Unknown { // the keys may have arrived with the record; see stations.NoKeys
 			continue
 		}
 		if c.At = confirmed; c.Result == check.Good && recent {
@@ -164,8 +164,8 @@ func (a *Assessment) addFinding(f Finding) {
 // checkProblems maps the names of bad checks to codes.
 var checkProblems = map[string]Problem{
 	"write": DiskFailing, "space": DiskLow, "disk": DiskWorn, "repaired": DiskWorn, "journal": Damaged, "files": Damaged, "key": Damaged,
-	"backup": BackupFailed, "copy": BackupLocal, "clock": Clock, "unsent": Unsent, "leftovers": Leftovers, "update": UpdateFailed,
-	"job": JobFailed, "accounts": Machine, orders.RequestCheck: RequestFailed, orders.TwinCheck: Twin,
+	"backup": BackupFailed, "copy": BackupLocal, "clock": Clock, "leftovers": Leftovers, "update": UpdateFailed,
+	"recovery": Problem(stations.NoKeys), "job": JobFailed, "accounts": Machine, orders.RequestCheck: RequestFailed, orders.TwinCheck: Twin,
 }
 
 // problemOf returns the code of a bad check.

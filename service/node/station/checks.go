@@ -58,6 +58,7 @@ func (n *Node) collectChecks() check.List {
 		n.sizeChecks(),
 		n.syncStatus(st).Checks(),
 		n.recoveryChecks(st.Now),
+		n.ProvinceChecks(),
 		n.jobs().Checks(),
 		n.loopChecks(),
 	).AsOf(n.now())
