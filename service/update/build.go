@@ -130,6 +130,12 @@ func wholePatch(w io.Writer, older, file string) error {
 		return err
 	}
 	patch, err := packPatch(old, b)
+	if err == nil && len(b) > frameSize { // frames are smaller unless the contents have moved far
+		var framed []byte
+		if framed, err = packFrames(old, b, frameSize); len(framed) < len(patch) {
+			patch = framed
+		}
+	}
 	if err == nil {
 		_, err = w.Write(patch)
 	}
