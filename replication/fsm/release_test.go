@@ -396,7 +396,7 @@ func TestTallyAndHealth(t *testing.T) {
 			{fsm.RingTen, 900, 2000, fsm.RolloutHealth{Members: 3, Confirmed: 1}}, // without the one that refused
 		} {
 			r.Ring = tc.ring
-			if h, err := v.RolloutHealth(r, tc.heard, tc.confirmed); err != nil || h != tc.want {
+			if h, err := v.RolloutHealth(r, tc.heard, tc.confirmed, func(journal.Station) (bool, error) { return false, nil }); err != nil || h != tc.want {
 				t.Errorf("%+v: %+v, %v", tc, h, err)
 			}
 		}

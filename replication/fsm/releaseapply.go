@@ -212,13 +212,14 @@ func (v *View) RingTallies(r ReleaseRow) (t [RingAll + 1]RingTally, err error) {
 type RolloutHealth struct {
 	Members   int // stations that must confirm the release
 	Confirmed int // members that confirmed it long enough ago
+	Exempt    int // active stations that are not expected to try it
 }
 
 // RolloutHealth counts the stations in r's current and earlier rings. A station counts as Confirmed if
 // it confirmed r by the Unix time confirmed. Other stations count only if they contacted the hub at or
-// after the time heard. Stations that refused r, or failed before r was resumed, are excluded. The
-// result depends on a clock, so only the leader may act on it.
-func (v *View) RolloutHealth(r ReleaseRow, heard, confirmed int64) (h RolloutHealth, err error) {
+// after the time heard. Stations that refused r, or failed before r was resumed, are excluded, as are
+// those without a report for which exempt is true. The result depends on a clock, so only the leader may act on it.
+func (v *View) RolloutHealth(r ReleaseRow, heard, confirmed int64, exempt func(journal.Station) (bool, error)) (h RolloutHealth, err error) {
 	stages := map[journal.Station]OutcomeRow{}
 	err = v.ReleaseOutcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o; return nil })
 	if err != nil {
@@ -233,6 +234,10 @@ func (v *View) RolloutHealth(r ReleaseRow, heard, confirmed int64) (h RolloutHea
 			h.Members++
 			h.Confirmed++
 		case s.Contact >= heard:
+			if ok, err := exempt(s.Station); err != nil || ok && o.Stage == 0 {
+				h.Exempt++
+				return err
+			}
 			h.Members++
 		}
 		return nil

@@ -18,6 +18,10 @@ func offeredToDistricts(r fsm.ReleaseRow) bool { return r.Ring == fsm.RingAll &&
 // DistrictOffer returns the newest release that a district server may install, or nil.
 func (h *Hub) DistrictOffer(q link.UpdateQuery) (offer *link.Offer, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
+		var err error
+		if offer, _, err = rootRelease(v, q, offeredToDistricts); err != nil { // any newer program replaces it
+			return err
+		}
 		return v.Releases(func(r fsm.ReleaseRow) error {
 			if !offeredToDistricts(r) || r.Sequence <= q.Sequence || q.Sequence < r.MinFrom || offer != nil && r.Sequence < offer.Sequence {
 				return nil

@@ -4,36 +4,22 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"tramxa/replication/fsm"
 )
 
 // requiredParts returns the hashes and sizes of the release files that this node must store: those of
-// every release that has not been superseded by two fully rolled out releases.
+// every release that two fully rolled out releases have not superseded on each of its platforms.
 func requiredParts(v *fsm.View) (map[hash]int64, error) {
-	var all []fsm.ReleaseRow
-	if err := v.Releases(func(r fsm.ReleaseRow) error { all = append(all, r); return nil }); err != nil {
-		return nil, err
-	}
-	want, everywhere := map[hash]int64{}, 0
-	for _, r := range slices.Backward(all) {
-		if everywhere >= 2 {
-			break
-		}
-		if r.Ring == fsm.RingAll && !r.Stopped {
-			everywhere++
-		}
-		list, err := v.ReleaseParts(r.Sequence)
-		if err != nil {
-			return nil, err
-		}
-		for _, p := range list {
+	list, err := currentReleases(v, 2, func(r fsm.ReleaseRow) bool { return r.Ring == fsm.RingAll && !r.Stopped })
+	want := map[hash]int64{}
+	for _, r := range list {
+		for _, p := range r.parts {
 			want[p.Hash] = p.Size
 		}
 	}
-	return want, nil
+	return want, err
 }
 
 // syncParts runs until the node stops. It fetches missing release files from other nodes and deletes

@@ -183,24 +183,32 @@ func (h *Hub) ResumeRelease(ctx context.Context, sequence uint64, by string) err
 // downloadSpread is the period at the start of the night over which stations' release downloads are spread.
 const downloadSpread = 5 * time.Hour
 
-// OfferRelease implements link.Releases. It returns the newest release that the station may install.
-func (h *Hub) OfferRelease(_ context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
+// OfferRelease implements link.Releases. It returns the newest release that the station may install
+// or, if there is none, the newest root that it lacks.
+func (h *Hub) OfferRelease(ctx context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
 	h.noteVersion(p.Station, a.App)
+	lacking := false
+	var release fsm.ReleaseRow
 	err = h.fsm.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
-		return v.OfferedReleases(p.Station, a.Sequence, func(r fsm.ReleaseRow) (bool, error) {
-			var err error
-			if offer, err = offerOf(v, r, a); offer == nil {
-				return false, err
-			}
-			if r.Ring > fsm.RingOne {
-				offer.After = int64(r.Score(p.Station) % uint64(downloadSpread/time.Second))
-			}
-			return true, err
+		err := v.OfferedReleases(p.Station, a.Sequence, func(r fsm.ReleaseRow) (_ bool, err error) {
+			offer, err = offerOf(v, r, a)
+			release, lacking = r, lacking || offer == nil
+			return offer != nil, err
 		})
+		if err == nil && offer == nil {
+			offer, release, err = rootRelease(v, a, func(r fsm.ReleaseRow) bool { return r.Open(p.Station) })
+		}
+		return err
 	})
+	if offer != nil && release.Ring > fsm.RingOne {
+		offer.After = int64(release.Score(p.Station) % uint64(downloadSpread/time.Second))
+	}
+	if err == nil && len(a.Systems) > 0 {
+		h.notePlatform(ctx, p.Station, a.Systems[0], lacking)
+	}
 	return offer, h.stationError(err)
 }
 

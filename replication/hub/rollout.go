@@ -4,10 +4,11 @@ import (
 	"context"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
 )
 
-// rollout runs until the node stops. On the leader it advances the newest unstopped release to
+// rollout runs until the node stops. On the leader it advances each platform's newest unstopped release to
 // its next ring once every active station that got it has had it confirmed for
 // Options.SoakTime. A ring without active stations waits for an operator. It also raises the
 // fold version when all nodes permit that.
@@ -37,24 +38,25 @@ func (h *Hub) rollout() {
 	}
 }
 
-// advance moves the newest unstopped release to its next ring if that is due.
+// advance moves a release to its next ring if that is due. Ring 1 is passed over if all its stations are
+// exempt, but a release that no station has confirmed never reaches all stations by itself.
 func (h *Hub) advance(ctx context.Context) error {
 	var next fsm.ReleaseRow
 	now := h.o.Now()
 	err := h.fsm.View(func(v *fsm.View) error {
-		var newest fsm.ReleaseRow
-		err := v.Releases(func(r fsm.ReleaseRow) error {
-			if !r.Stopped {
-				newest = r
+		list, err := currentReleases(v, 1, func(r fsm.ReleaseRow) bool { return !r.Stopped })
+		for _, r := range list {
+			if r.Stopped || r.Ring >= fsm.RingAll {
+				continue
 			}
-			return nil
-		})
-		if err != nil || newest.Sequence == 0 || newest.Ring >= fsm.RingAll {
-			return err
-		}
-		health, err := v.RolloutHealth(newest, now.Add(-h.o.ActiveWithin).Unix(), now.Add(-h.o.SoakTime).Unix())
-		if err == nil && health.Members > 0 && health.Confirmed == health.Members {
-			next = newest
+			exempt := func(s journal.Station) (bool, error) { return r.exempt(v, s) }
+			health, err := v.RolloutHealth(r.ReleaseRow, now.Add(-h.o.ActiveWithin).Unix(), now.Add(-h.o.SoakTime).Unix(), exempt)
+			if err != nil {
+				return err
+			}
+			if health.Confirmed == health.Members && (health.Members > 0 || health.Exempt > 0 && r.Ring == fsm.RingOne) {
+				next = r.ReleaseRow
+			}
 		}
 		return err
 	})

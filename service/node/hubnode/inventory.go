@@ -38,7 +38,7 @@ var RowKinds = []*inventory.Kind{
 	rows("unit", durable, "table/u"),
 	rows("state-hash", derived, "table/h"),
 	rows("release", durable, "table/r", "table/n", "table/p"),
-	rows("update-report", derived, "table/w", "table/o"), // stations report again
+	rows("update-report", derived, "table/w", "table/o", "shelf/platform"), // stations report again
 	rows("circular", durable, "table/c"),
 	rows("mail", durable, "table/x", "table/y", "table/j", "table/z"),
 	rows("station-file", durable, "table/e", "table/f", "table/q"),
