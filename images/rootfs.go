@@ -161,7 +161,8 @@ chroot "$root" systemd-sysusers
 done
 for k in "$root"/usr/lib/modules/*; do
 	chroot "$root" depmod "${k##*/}"
-	INITRD=Yes chroot "$root" update-initramfs -c -k "${k##*/}"
+	# With a fixed time, an unchanged initrd keeps its hash and is not downloaded again.
+	SOURCE_DATE_EPOCH=1000000000 INITRD=Yes chroot "$root" update-initramfs -c -k "${k##*/}"
 	mv "$root/boot/initrd.img-${k##*/}" "$root/` + buildDir + `/initrd.img"
 	cp "$root/boot/vmlinuz-${k##*/}" "$root/` + buildDir + `/vmlinuz"
 done

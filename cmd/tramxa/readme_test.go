@@ -243,6 +243,7 @@ func (p *scene) calls() []call {
 		{command: "station import", dir: "xa", lines: true, args: []string{in("so.csv"), "--date", "2026-02-01"}},
 		{command: "station doubles", dir: "xa", lines: true},
 		{command: "station overwritten", dir: "xa"},
+		{command: "station download", dir: "xa"},
 		{command: "station compare", dir: "xa", args: []string{"list"}},
 		{command: "station import", dir: "xa", lines: true, args: []string{"undo", "4"}},
 		{command: "station status", dir: "xa"},

@@ -24,7 +24,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Group("station", "Run and manage a commune's station",
 		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRebuildCommand(std), stationRunCommand(std),
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
-		stationOp(netctl.ConnectionCommand, std), stationOp(netctl.ProxyCommand, std),
+		stationOp(netctl.ConnectionCommand, std), stationOp(netctl.ProxyCommand, std), stationOp(station.DownloadCommand, std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
 		stationOp(station.BackupCommand, std), stationOp(station.CheckCommand, std),

@@ -271,6 +271,11 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 		}
 		choice := update.InstallOptions{Manual: true, Again: *again}
 		best, warnings, err := c.slots.NewestInstallable(found, choice)
+		if err == nil { // first, so that a root does not take the disk space that the program needs
+			if err := c.slots.StageBundle(ctx, best.Bundle, choice); err != nil {
+				return explainUpdate(err)
+			}
+		}
 		root, rootErr := c.applyRoot(ctx, found)
 		if err != nil && (root.IsZero() || rootErr != nil) {
 			return explainUpdate(errors.Join(err, rootErr))
@@ -281,9 +286,6 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil { // the program is current; only the operating system is updated
 			printBoth(std.Out, root)
 			return nil
-		}
-		if err := c.slots.StageBundle(ctx, best.Bundle, choice); err != nil {
-			return explainUpdate(err)
 		}
 		if !root.IsZero() {
 			printBoth(std.Err, root)

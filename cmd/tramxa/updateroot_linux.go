@@ -31,8 +31,9 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.FoundBundle) 
 	if err != nil {
 		return i18n.Text{}, nil // not running from the image
 	}
+	running, _ := c.slots.RunningRoot() // if it is unknown, the installer decides
 	for _, f := range found {
-		if f.Err != nil {
+		if f.Err != nil || f.Release.Sequence <= running.Sequence {
 			continue
 		}
 		if _, ok := f.Release.File(station.ImagePlatform(), update.KindRoot); !ok {

@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/service/node/station"
 	"tramxa/service/node/updater"
+	"tramxa/service/update"
 )
 
 func TestUpdatesRunAtNight(t *testing.T) {
@@ -36,7 +37,11 @@ func TestUpdatesRunAtNight(t *testing.T) {
 func TestApplyDuringAutomaticUpdateCheck(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
-	u := station.NewUpdater(n, nil)
+	slots, err := update.Open(update.Options{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	u := station.NewUpdater(n, slots)
 	u.Stage, u.Offer = "checking", &updater.AvailableRelease{}
 	if err := u.Apply(t.Context()); err != nil || len(u.Requested) != 1 {
 		t.Errorf("from the province: %v, %d wanted", err, len(u.Requested))

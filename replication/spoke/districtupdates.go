@@ -60,7 +60,8 @@ func (u *DistrictUpdates) Check(ctx context.Context, q link.UpdateQuery) (*link.
 	if !u.District.o.HubDown() {
 		return u.Hub.Check(ctx, q)
 	}
-	if age := u.District.s.now().Sub(u.Offer.At); u.Offer.Sequence() <= q.Sequence || age > offerLifetime || age < -maxClockLead {
+	root, _ := courier.RootQuery(q)
+	if age := u.District.s.now().Sub(u.Offer.At); u.Offer.Sequence() <= min(q.Sequence, root.Sequence) || age > offerLifetime || age < -maxClockLead {
 		return nil, nil
 	}
 	return u.Offer.Offer, nil
@@ -71,10 +72,8 @@ func (u *DistrictUpdates) Fetch(ctx context.Context, p link.OfferedPart, to Down
 	d := u.District
 	defer d.o.Client.Close()
 	if d.o.HubDown() || d.hasFile(ctx, p.SHA256) {
-		c := &UpdateClient{Dialer: new(link.Dialer), Addresses: []string{d.o.Address}, Log: d.s.o.Log, transport: districtTransport{d.o.Client},
-			Busy: func() bool { return d.Status().Sending }}
 		var err error
-		if have, err = c.Fetch(ctx, p, to, have); err == nil {
+		if have, err = d.updateClient().Fetch(ctx, p, to, have); err == nil {
 			return have, nil
 		}
 		if d.o.HubDown() || errors.Is(err, ErrPartMismatch) {
@@ -82,6 +81,22 @@ func (u *DistrictUpdates) Fetch(ctx context.Context, p link.OfferedPart, to Down
 		}
 	}
 	return u.Hub.Fetch(ctx, p, to, have)
+}
+
+// FetchUnmetered downloads a release file from the district alone. It returns link.ErrUnavailable if the
+// file would first have to cross the district's own uplink, unless that is known to be up and unmetered.
+func (d *DistrictLink) FetchUnmetered(ctx context.Context, p link.OfferedPart, to DownloadFile, have int64) (int64, error) {
+	defer d.o.Client.Close()
+	st := d.Status()
+	if free := st.Relays && !st.Metered && st.Err == nil && st.CutOff.IsZero(); !free && !d.hasFile(ctx, p.SHA256) {
+		return have, link.ErrUnavailable
+	}
+	return d.updateClient().Fetch(ctx, p, to, have)
+}
+
+func (d *DistrictLink) updateClient() *UpdateClient {
+	return &UpdateClient{Dialer: new(link.Dialer), Addresses: []string{d.o.Address}, Log: d.s.o.Log, transport: districtTransport{d.o.Client},
+		Busy: func() bool { return d.Status().Sending }}
 }
 
 // Report sends r to the hub. While that is down, reports travel in courier files instead; see Extras.

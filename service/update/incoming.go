@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
@@ -15,6 +16,8 @@ import (
 
 const (
 	partSuffix = ".part"
+	// rootPartSuffix marks the downloads for a root, which must outlast updates of the program.
+	rootPartSuffix = ".rootpart"
 	// partStep is the number of bytes written between syncs of a download. After a power cut
 	// that many bytes are downloaded again.
 	partStep = 1 << 20
@@ -38,16 +41,16 @@ func (s *Store) PartsToDownload(r Release) ([]Part, []i18n.Text, error) {
 			p = q
 		}
 	}
-	keep := map[string]bool{p.SHA256.String() + partSuffix: true}
-	for _, file := range r.Files { // keep partial downloads of a root
-		for _, q := range file.Packings {
-			if file.Kind != KindProgram {
-				keep[q.SHA256.String()+partSuffix] = true
-			}
-		}
-	}
-	s.sweep("incoming", func(name string) bool { return strings.HasSuffix(name, partSuffix) && !keep[name] })
+	s.dropDownloads(partSuffix, r.Parts())
 	return []Part{{SHA256: p.SHA256, Size: p.Size, System: f.System, Kind: f.Kind, Encoding: p.Encoding, From: p.From}}, warnings, nil
+}
+
+// dropDownloads removes the downloads with the given suffix, except those of the parts in keep.
+func (s *Store) dropDownloads(suffix string, keep []Part) {
+	s.sweep("incoming", func(name string) bool {
+		sum, ok := strings.CutSuffix(name, suffix)
+		return ok && !slices.ContainsFunc(keep, func(p Part) bool { return p.SHA256.String() == sum })
+	})
 }
 
 // A Download is a release file or patch that is being downloaded. It is not safe for concurrent use.
@@ -67,9 +70,17 @@ func (s *Store) OpenDownload(p Part) (*Download, error) {
 	return &Download{s: s, part: p, f: f}, nil
 }
 
-func (s *Store) partPath(p Part) string { return s.path("incoming", p.SHA256.String()+partSuffix) }
+func (s *Store) partPath(p Part) string {
+	if p.Kind == KindProgram {
+		return s.path("incoming", p.SHA256.String()+partSuffix)
+	}
+	return s.path("incoming", p.SHA256.String()+rootPartSuffix)
+}
 
-// ResumeOffset returns the offset at which the download should continue.
+// Size returns the length of the file so far.
+func (in *Download) Size() (int64, error) { return in.f.Size() }
+
+// ResumeOffset returns the offset at which the download should continue after a power cut.
 func (in *Download) ResumeOffset() (int64, error) {
 	size, err := in.f.Size()
 	if err != nil || size == in.part.Size {
@@ -121,7 +132,7 @@ func (in *Download) Close() error { return in.f.Close() }
 func (s *Store) StageDownloaded(ctx context.Context, r Release, c InstallOptions) error {
 	err := s.Stage(ctx, r, c, s.openIncoming)
 	if err == nil {
-		s.sweep("incoming", func(name string) bool { return strings.HasSuffix(name, partSuffix) })
+		s.dropDownloads(partSuffix, nil)
 	}
 	return err
 }

@@ -261,3 +261,9 @@ func (m Manifest) Parts() []Part {
 	}
 	return parts
 }
+
+// Whole returns the full file that can replace p, which must be a part of m.
+func (m Manifest) Whole(p Part) Part {
+	f, _ := m.File(p.System, p.Kind)
+	return Part{SHA256: f.Packings[0].SHA256, Size: f.Packings[0].Size, System: p.System, Kind: p.Kind, Encoding: EncodingZstd}
+}

@@ -155,10 +155,10 @@ func (m RootInstaller) apply(ctx context.Context) (Release, error) {
 	if err := m.writeRoot(ctx, m.Devices[slot], root); err != nil {
 		return r, fmt.Errorf("write root partition %s: %w", slot, err)
 	}
-	for _, b := range []struct{ kind, name string }{{KindKernel, "vmlinuz"}, {KindInitrd, "initrd.img"}} {
-		f, _ := r.File(m.System, b.kind)
-		if err := m.writeBootFile(ctx, filepath.Join(m.Boot, slot.String(), b.name), f); err != nil {
-			return r, fmt.Errorf("write the %s for root partition %s: %w", b.kind, slot, err)
+	for _, kind := range []string{KindKernel, KindInitrd} {
+		f, _ := r.File(m.System, kind)
+		if err := m.writeBootFile(ctx, filepath.Join(m.Boot, slot.String(), bootFileNames[kind]), f); err != nil {
+			return r, fmt.Errorf("write the %s for root partition %s: %w", kind, slot, err)
 		}
 	}
 	doc, err := NewRoot(r.Sequence, root.SHA256, root.Size).Bytes()
@@ -242,6 +242,7 @@ func (m RootInstaller) recordRunning() {
 	b, err := vfs.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)
 	if err == nil && decode("root of the slot", b, maxState, &r) == nil {
 		_ = vfs.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, runningName), b, 0o644) // best effort
+		m.recordReusable(r.SHA256)
 	}
 }
 

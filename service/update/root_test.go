@@ -238,7 +238,7 @@ func TestRootArrivesAsAPatch(t *testing.T) {
 		t.Fatalf("%+v of %+v", p, whole)
 	}
 	for _, name := range pc.disk.Files() {
-		if strings.HasSuffix(name, partSuffix) && strings.Contains(name, "incoming") {
+		if strings.HasSuffix(name, rootPartSuffix) {
 			t.Errorf("%s was left", name)
 		}
 	}

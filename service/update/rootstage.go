@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
@@ -37,14 +38,24 @@ func (r Release) CheckRootSize(system string, slot int64) error {
 	return nil
 }
 
-// RootPartsToDownload returns the files needed to update the bootable image: the kernel, the initrd,
-// and a patch for the running root file system if there is one, or else the full file system.
+// RootPartsToDownload returns the files needed to update the bootable image: the root file system, as a
+// patch if possible, and the kernel and initrd if they have changed. After a failed attempt to install r it
+// returns all three in full, because the running ones may be damaged.
 func (s *Store) RootPartsToDownload(r Release, system string) ([]Part, error) {
+	s.dropDownloads(rootPartSuffix, r.Parts())
+	if last, _ := s.RootResult(); last.Sequence == r.Sequence && last.Outcome == OutcomeFailed {
+		return rootParts(r, system, Hash{})
+	}
 	running, err := s.RunningRoot()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		s.o.Log.Warn("the running root is not known", "err", err)
 	}
-	return rootParts(r, system, running.SHA256)
+	parts, err := rootParts(r, system, running.SHA256)
+	have := s.reusable(running.SHA256)
+	return slices.DeleteFunc(parts, func(p Part) bool {
+		f, _ := r.File(system, p.Kind)
+		return f.SHA256 == have[p.Kind]
+	}), err
 }
 
 // StageDownloadedRoot is like [Store.StageRoot] but copies the downloaded files.
@@ -53,13 +64,7 @@ func (s *Store) StageDownloadedRoot(ctx context.Context, r Release, system strin
 	if err != nil {
 		return err
 	}
-	err = s.stageRoot(ctx, r, parts, s.openIncoming)
-	if err == nil {
-		for _, p := range parts {
-			_ = s.fs.Remove(s.partPath(p)) // a failure only wastes space
-		}
-	}
-	return err
+	return s.stageRoot(ctx, r, parts, s.openIncoming)
 }
 
 func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open PartOpener) error {
@@ -99,11 +104,17 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Par
 	if err != nil {
 		return err
 	}
-	return s.stageError(vfs.WriteFileAtomic(s.fs, filepath.Join(dir, pendingName), doc, 0o644))
+	if err := vfs.WriteFileAtomic(s.fs, filepath.Join(dir, pendingName), doc, 0o644); err != nil {
+		return s.stageError(err)
+	}
+	s.dropDownloads(rootPartSuffix, nil)
+	return nil
 }
 
 // isStagedFile reports whether a file in the staging directory root/ belongs to a single update.
-func isStagedFile(name string) bool { return name != resultName && name != runningName }
+func isStagedFile(name string) bool {
+	return name != resultName && name != runningName && name != reusableName
+}
 
 func (s *Store) copyPart(ctx context.Context, open PartOpener, p Part, to string) error {
 	r, err := open(p)
@@ -145,11 +156,47 @@ func rootParts(r Release, system string, running Hash) ([]Part, error) {
 	return parts, nil
 }
 
+// ErrRootBusy means that a root is being written, or waits for its first boot or its confirmation.
+var ErrRootBusy error = refuse(ReasonTrying, i18n.Text{
+	Vi: "Lần cập nhật hệ điều hành trước chưa xong. Khởi động lại máy, đợi năm phút rồi làm lại.",
+	En: "the last update of the system is unfinished; restart the computer, wait five minutes and try again"})
+
+// requested reports whether the installer has yet to finish the request in the named file.
+func (s *Store) requested(name string) bool {
+	_, err := s.fs.Stat(s.path("root", name))
+	return err == nil
+}
+
+// CheckRootIdle returns ErrRootBusy if the installer would refuse another root.
+func (s *Store) CheckRootIdle() error {
+	busy := s.requested(pendingName) || s.requested(confirmName)
+	running, _ := s.RunningRoot()
+	if last, _ := s.RootResult(); busy || last.Outcome == OutcomeStaged && last.Sequence > running.Sequence {
+		return ErrRootBusy
+	}
+	return nil
+}
+
+// RootSequence returns the release of the root that is being written, or else of the running one.
+func (s *Store) RootSequence() uint64 {
+	var pending pendingRoot
+	if b, err := vfs.ReadFile(s.fs, s.path("root", pendingName), maxState); err == nil && decode("pending root", b, maxState, &pending) == nil {
+		return pending.Sequence
+	}
+	if running, err := s.RunningRoot(); err == nil {
+		return running.Sequence
+	}
+	if st, err := s.State(); err == nil {
+		return st.Factory.Sequence // the launcher is part of the root
+	}
+	return 0
+}
+
 // RequestRootConfirm asks the privileged installer to mark the running root file system as good.
 func (s *Store) RequestRootConfirm() error {
 	// In released roots, a confirmation makes the boot partition read-only while an update writes to it.
-	if _, err := s.fs.Stat(s.path("root", pendingName)); err == nil {
-		return errors.New("another root is being written")
+	if s.requested(pendingName) {
+		return ErrRootBusy
 	}
 	if err := s.fs.MkdirAll(s.path("root"), 0o755); err != nil {
 		return err
@@ -158,9 +205,14 @@ func (s *Store) RequestRootConfirm() error {
 }
 
 // QueueRootReport queues the result of the last root file system update, if any, for the hub, once.
+// A root that waits for a reboot is not reported: that would replace the program's confirmation at
+// the hub and hold up the rollout.
 func (s *Store) QueueRootReport() error {
+	if s.requested(pendingName) {
+		return nil
+	}
 	r, err := s.RootResult()
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || r.Outcome == OutcomeStaged {
 		return nil
 	}
 	if err != nil {

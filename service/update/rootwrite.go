@@ -97,7 +97,11 @@ func (m RootInstaller) writeBootFile(ctx context.Context, name string, f Manifes
 		return err
 	}
 	defer d.Discard()
-	if err := m.unpackTo(ctx, f, func() io.Writer { return &writerAt{f: d} }); err != nil {
+	err = m.unpackTo(ctx, f, func() io.Writer { return &writerAt{f: d} })
+	if errors.Is(err, ErrNoPart) { // an unchanged file is not downloaded
+		err = m.copyRunning(&writerAt{f: d}, f)
+	}
+	if err != nil {
 		return err
 	}
 	if err := d.Sync(); err != nil {

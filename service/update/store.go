@@ -22,6 +22,7 @@ import (
 //	incoming/                partial downloads, a binary being unpacked
 //	before-<sequence>/       snapshot of the small files before a trial
 //	root/                    bootable image only: a staged root
+//	downloads.json           the hub's offer, metered bytes and consent
 //	lock                     held while the state is changed
 const (
 	stateName = "state.json"

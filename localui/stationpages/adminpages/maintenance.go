@@ -53,6 +53,7 @@ type updateView struct {
 	Stage string
 	Check bool
 	Apply bool
+	Allow bool
 	Back  bool
 }
 
@@ -63,7 +64,7 @@ func (s *Pages) maintenancePage(w http.ResponseWriter, r *http.Request, v *local
 
 func doneText(v *localui.Visit, what string) string {
 	switch what {
-	case "sao-luu", "may-nay", "kiem-tra", "ap-dung", "quay-lai":
+	case "sao-luu", "may-nay", "kiem-tra", "ap-dung", "he-dieu-hanh", "tai", "quay-lai":
 		return v.Text("care.done." + what)
 	}
 	return ""
@@ -177,7 +178,8 @@ func updates(w localui.Localizer, c Maintenance) *updateView {
 	v := &updateView{UpdateStatus: u, Short: u.Build[:min(12, len(u.Build))], Left: u.Why.In(w.Lang)}
 	idle := u.Stage == ""
 	v.Check = c.UpdateCheck != nil && idle && !u.Development
-	v.Apply = c.UpdateApply != nil && idle && u.Offered != ""
+	v.Apply = c.UpdateApply != nil && idle && u.Offered != "" && u.DownloadMB == 0
+	v.Allow = c.UpdateAllow != nil && idle && u.DownloadMB > 0
 	v.Back = c.UpdateRollback != nil && idle && u.Previous != ""
 	if !idle {
 		v.Stage = w.Text("update.stage."+u.Stage, "percent", strconv.Itoa(u.Percent))
@@ -223,6 +225,10 @@ func runUpdateAction(w http.ResponseWriter, r *http.Request, v *localui.Visit, c
 	}
 	if c.UpdateApply != nil {
 		do["ap-dung"] = func() error { return c.UpdateApply(r.Context()) }
+		do["he-dieu-hanh"] = do["ap-dung"]
+	}
+	if c.UpdateAllow != nil {
+		do["tai"] = func() error { return c.UpdateAllow(r.Context(), v.Caller(), r.PostForm.Get("ban")) }
 	}
 	if c.UpdateRollback != nil {
 		do["quay-lai"] = func() error { return c.UpdateRollback(r.Context()) }

@@ -47,6 +47,8 @@ type Maintenance struct {
 	UpdateCheck    func(ctx context.Context) error // looks for a release on USB drives and at the hub
 	UpdateApply    func(ctx context.Context) error // installs the offered release and restarts the station
 	UpdateRollback func(ctx context.Context) error // rolls back to the previous version
+	// UpdateAllow allows the download of a version over a metered connection.
+	UpdateAllow func(ctx context.Context, by access.Caller, version string) error
 
 	// FinalizeState reports which condition blocks the newest data level. Finalize takes a
 	// verified backup, gives up rollback and raises the level.
@@ -66,6 +68,8 @@ type UpdateStatus struct {
 	Trial           bool      // not confirmed yet
 	Previous        string    // version to roll back to, or ""
 	Offered         string    // version ready to install, or ""
+	RootOnly        bool      // only the operating system of that version is missing
+	DownloadMB      int64     // size of its download if that waits for consent, or 0
 	Stage           string    // "", checking, fetching, trying, or waiting (for running tasks to end before the restart)
 	Percent         int       // download progress
 	Refused         string    // version that was tried and rolled back, or ""

@@ -78,7 +78,7 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
 	op.Server{Node: n, Handle: handle}.Register(UserCommand, BackupCommand, PhoneCommand, OverwrittenCommand, AdoptCommand, CheckCommand)
-	op.Server{Node: n, Handle: handle}.Register(netctl.ConnectionCommand, netctl.ProxyCommand)
+	op.Server{Node: n, Handle: handle}.Register(netctl.ConnectionCommand, netctl.ProxyCommand, DownloadCommand)
 	return mux
 }
 

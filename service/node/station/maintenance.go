@@ -154,6 +154,7 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 	}
 	if u := c.updates; u != nil {
 		p.Updates, p.UpdateCheck, p.UpdateApply, p.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
+		p.UpdateAllow = u.Allow
 	}
 	return p
 }

@@ -5,114 +5,109 @@ import (
 	"errors"
 
 	"tramxa/replication/link"
-	"tramxa/replication/spoke"
 	"tramxa/service/update"
 )
 
-// install stages a release and restarts the service once no long task is running.
+// install stages a program and restarts the service once no long task is running, or stages a root.
 func (u *Updater) install(ctx context.Context, o *AvailableRelease, byHand bool) error {
 	defer u.set("", 0)
-	c := update.InstallOptions{Manual: byHand}
 	var err error
-	if o.File != "" {
+	switch {
+	case o.File != "":
 		u.set("checking", 0)
-		err = u.fromFile(ctx, o.File)
-	} else {
-		err = u.fromHub(ctx, o.release, c)
+		err = u.fromFile(ctx, o)
+	case o.rootOnly:
+		err = u.record(stepInstall, u.rootFromHub(ctx, o))
+	default:
+		err = u.record(stepInstall, u.programFromHub(ctx, o, update.InstallOptions{Manual: byHand}))
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, link.ErrNoPart) {
 		return err
 	}
 	u.mu.Lock()
 	u.Offer = nil
 	u.mu.Unlock()
-	u.n.Restart("update to " + o.release.Version)
-	return nil
+	_ = u.change(func(s *state) { // a stored offer is checked again before it is used
+		s.setOffer(nil)
+		s.Query = "outdated" // also if the installation fails later, which leaves the query as it was
+	})
+	if err == nil && !o.rootOnly {
+		u.n.Restart("update to " + o.release.Version)
+	}
+	return err
 }
 
-func (u *Updater) fromFile(ctx context.Context, name string) error {
+func (u *Updater) fromFile(ctx context.Context, o *AvailableRelease) error {
 	trust, err := u.store.TrustedKeys()
 	if err != nil {
 		return err
 	}
-	b, closer, err := update.OpenBundleFile(name, trust)
+	b, closer, err := update.OpenBundleFile(o.File, trust)
 	if err != nil {
 		return err
 	}
 	defer closer.Close()
-	if err := u.store.StageBundle(ctx, b, update.InstallOptions{Manual: true}); err != nil || !u.takesRoot(b.Release) {
-		return err
+	if !o.rootOnly {
+		if err := u.store.StageBundle(ctx, b, update.InstallOptions{Manual: true}); err != nil || !u.takesRoot(b.Release) {
+			return err
+		}
 	}
-	return u.store.StageRoot(ctx, b, ImagePlatform())
+	if err = u.store.CheckRootIdle(); err == nil {
+		err = u.store.StageRoot(ctx, b, u.image.platform)
+	}
+	if err != nil && !o.rootOnly {
+		u.n.Log.Warn("only the program is updated; the root will be offered again", "error", err)
+		return nil
+	}
+	return err
 }
 
-func (u *Updater) fromHub(ctx context.Context, r update.Release, c update.InstallOptions) error {
-	client, err := u.n.Source()
-	if err != nil {
-		return err
+// parts returns the files to download for o.
+func (u *Updater) parts(o *AvailableRelease) ([]update.Part, error) {
+	r := o.release
+	if o.rootOnly {
+		return u.store.RootPartsToDownload(r, u.image.platform)
 	}
 	parts, _, err := u.store.PartsToDownload(r)
+	if err == nil && u.current().Accounts[r.Sequence].NoPatch {
+		parts[0] = r.Whole(parts[0])
+	}
+	return parts, err
+}
+
+func (u *Updater) programFromHub(ctx context.Context, o *AvailableRelease, c update.InstallOptions) error {
+	parts, err := u.parts(o)
 	if err != nil {
 		return err
 	}
-	if u.takesRoot(r) { // first, because the release is not offered again once the binary is staged
-		if err := u.rootFromHub(ctx, client, r); err != nil {
-			return err
-		}
-	}
-	if err := u.fetchAll(ctx, client, parts); err != nil {
+	if err := u.download(ctx, o, parts); err != nil {
 		return err
 	}
-	return u.store.StageDownloaded(ctx, r, c)
+	err = u.store.StageDownloaded(ctx, o.release, c)
+	if no := update.AsRefusal(err); no == nil || no.Reason != update.ReasonSystem || parts[0].From.IsZero() {
+		return err
+	}
+	// The patch did not apply, and the full file is missing.
+	if err := u.changeAccount(o.release.Sequence, func(a *account) { a.NoPatch = true }); err != nil {
+		return err
+	}
+	return u.programFromHub(ctx, o, c)
 }
 
-func (u *Updater) rootFromHub(ctx context.Context, client Source, r update.Release) error {
-	parts, err := u.store.RootPartsToDownload(r, ImagePlatform())
+func (u *Updater) rootFromHub(ctx context.Context, o *AvailableRelease) error {
+	if err := u.checkRootReady(); err != nil {
+		return err
+	}
+	parts, err := u.parts(o)
 	if err != nil {
 		return err
 	}
-	if err := u.fetchAll(ctx, client, parts); err != nil {
+	if err := u.download(ctx, o, parts); err != nil {
 		return err
 	}
-	return u.store.StageDownloadedRoot(ctx, r, ImagePlatform())
-}
-
-func (u *Updater) fetchAll(ctx context.Context, client Source, parts []update.Part) error {
-	for _, p := range parts {
-		if err := u.fetch(ctx, client, p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// fetch downloads one file of a release from the hub, resuming an earlier attempt.
-func (u *Updater) fetch(ctx context.Context, client Source, p update.Part) error {
-	in, err := u.store.OpenDownload(p)
-	if err != nil {
+	first := u.rootToRetry() != o.release.Sequence
+	if err := u.store.StageDownloadedRoot(ctx, o.release, u.image.platform); err != nil {
 		return err
 	}
-	defer in.Close()
-	have, err := in.ResumeOffset()
-	if err != nil {
-		return err
-	}
-	to := &progressWriter{Download: in, size: p.Size, say: func(percent int) { u.set("fetching", percent) }}
-	_, err = client.Fetch(ctx, link.OfferedPart{SHA256: link.Hash(p.SHA256), Size: p.Size, System: p.System, From: link.Hash(p.From)}, to, have)
-	if err != nil && !errors.Is(err, spoke.ErrPartMismatch) {
-		return err
-	}
-	return errors.Join(in.Finish(), err) // Done discards a corrupt part
-}
-
-type progressWriter struct {
-	*update.Download
-	size int64
-	say  func(percent int)
-}
-
-func (c *progressWriter) WriteAt(b []byte, off int64) (int, error) {
-	n, err := c.Download.WriteAt(b, off)
-	c.say(int((off + int64(n)) * 100 / max(1, c.size)))
-	return n, err
+	return u.changeAccount(o.release.Sequence, func(a *account) { a.RetryRoot = first })
 }

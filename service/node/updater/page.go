@@ -18,10 +18,13 @@ func (u *Updater) Status() adminpages.UpdateStatus {
 	out := adminpages.UpdateStatus{Version: v.Version, Commit: v.Commit, Build: v.Build, Trial: u.n.Launcher.Trial()}
 	u.mu.Lock()
 	out.Stage, out.Percent = u.Stage, u.percent
-	if u.Offer != nil {
-		out.Offered = u.Offer.release.Version
-	}
+	o := u.Offer
 	u.mu.Unlock()
+	if d := u.Waiting(); d.Bytes > 0 && (o == nil || o.File == "") {
+		out.Offered, out.RootOnly, out.DownloadMB = d.Version, d.Root, d.MB()
+	} else if o != nil {
+		out.Offered, out.RootOnly = o.release.Version, o.rootOnly
+	}
 	switch {
 	case out.Trial:
 		out.Stage = "trying"
@@ -46,7 +49,7 @@ func (u *Updater) Status() adminpages.UpdateStatus {
 // Check looks for a new release for the update page. It ignores a connection failure if a USB drive has
 // a new version.
 func (u *Updater) Check(ctx context.Context) error {
-	err := u.findRelease(ctx, true)
+	_, err := u.findRelease(ctx, true)
 	u.mu.Lock()
 	found := u.Offer != nil
 	u.mu.Unlock()
@@ -72,10 +75,7 @@ func (u *Updater) Apply(ctx context.Context) error {
 	case stage == "fetching":
 		return nil // already in progress
 	case o.File == "": // starts once the search is done
-		select {
-		case u.Requested <- struct{}{}: // the download may take an hour
-		default:
-		}
+		u.request()
 		return nil
 	}
 	return ExplainRefusal(u.install(ctx, o, true))

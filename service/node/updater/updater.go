@@ -4,8 +4,8 @@ package updater
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/clock"
@@ -37,30 +37,37 @@ type Node struct {
 
 	// The remaining functions save traffic, and may be nil.
 	Due     func() bool // reports whether the hub's offer may have changed
-	Settled func()      // is called when the hub offers nothing to install
+	Settled func()      // is called when the hub need not be asked until its offer changes
 	Refused func() bool // reports whether the hub refuses this node
+
+	Metered func() bool
+	LAN     func(context.Context) FetchFunc // returns nil if no source avoids the metered connection
+	Audit   AuditFunc                       // required with Metered
 }
+
+// An AuditFunc durably logs a user's action.
+type AuditFunc func(ctx context.Context, user uint32, what string) error
 
 // Updater finds new releases on USB drives and at the hub, downloads them at night, and reports
 // the outcome to the hub.
 type Updater struct {
-	n     Node
-	store *update.Store
+	n      Node
+	store  *update.Store
+	image  image
+	free   int64 // freeBytes, except in tests
+	drives func(context.Context) ([]machine.Volume, error)
 
-	mu       sync.Mutex
-	Stage    string // "", checking, fetching; see adminpages.UpdateStatus
-	percent  int
-	Offer    *AvailableRelease
-	hubOffer *AvailableRelease // the hub's last offer
+	state         atomic.Pointer[state]
+	saving        sync.Mutex // serializes changes of state
+	written       sync.Map   // by update.Hash, the int64 offset up to which this process has written a download
+	rootConfirmed atomic.Bool
+
+	mu      sync.Mutex
+	Stage   string // "", checking, fetching; see adminpages.UpdateStatus
+	percent int
+	Offer   *AvailableRelease
 
 	Requested chan struct{} // signals a request to download now
-}
-
-// AvailableRelease is a release that can be installed, from a file or from the hub.
-type AvailableRelease struct {
-	release update.Release
-	File    string        // "" if the hub offers it
-	after   time.Duration // delay after the start of the night, to spread the load
 }
 
 // The updater's schedule.
@@ -74,10 +81,20 @@ const (
 
 // New returns an Updater that installs releases into the slots s.
 func New(n Node, s *update.Store) *Updater {
-	return &Updater{n: n, store: s, Requested: make(chan struct{}, 1)}
+	u := &Updater{n: n, store: s, image: thisImage(), free: freeBytes, drives: machine.RemovableVolumes, Requested: make(chan struct{}, 1)}
+	u.loadState()
+	return u
 }
 
-// Run checks for and installs updates until ctx is done. Failures are logged and retried later.
+// request starts a round in the background, because a download may take an hour.
+func (u *Updater) request() {
+	select {
+	case u.Requested <- struct{}{}:
+	default:
+	}
+}
+
+// Run checks for and installs updates until ctx is done. Failures appear in Checks and are retried later.
 func (u *Updater) Run(ctx context.Context) error {
 	var root sync.WaitGroup
 	defer root.Wait()
@@ -94,16 +111,23 @@ func (u *Updater) Run(ctx context.Context) error {
 			byHand = true
 		case <-tick.C:
 		}
+		u.dropOutdatedOffer()
 		if u.n.Launcher.Trial() || u.n.RestartPending() {
 			continue // one update at a time
 		}
 		tick.Reset(updateEvery)
-		u.sendReports(ctx)
+		if err := u.record(stepReport, u.sendReports(ctx)); err != nil {
+			u.n.Log.Info("cannot send an update report; will retry", "error", err)
+		}
 		if !byHand && time.Since(asked) < askEvery {
 			continue
 		}
 		asked = time.Now()
-		if err := u.round(ctx, byHand); err != nil && ctx.Err() == nil {
+		confirmed := u.rootConfirmed.Load()
+		switch err := u.round(ctx, byHand); {
+		case errors.Is(err, update.ErrRootBusy) && !confirmed:
+			asked = time.Time{} // the running root is confirmed by the next tick
+		case err != nil && ctx.Err() == nil && !errors.Is(err, errNeedsConsent):
 			u.n.Log.Warn("update", "error", err)
 		}
 	}
@@ -112,16 +136,11 @@ func (u *Updater) Run(ctx context.Context) error {
 // round checks for a release and installs the one that the hub offers if it is night, the release is
 // overdue, or a user asked. A release on a USB drive is installed only by Apply.
 func (u *Updater) round(ctx context.Context, byHand bool) error {
-	if err := u.findRelease(ctx, byHand); err != nil {
+	o, err := u.findRelease(ctx, byHand)
+	if o == nil || !byHand && !u.allowed(o) && !u.night(o.after) && !u.overdue(o.release) {
 		return err
 	}
-	u.mu.Lock()
-	o := u.Offer
-	u.mu.Unlock()
-	if o == nil || o.File != "" || !byHand && !u.night(o.after) && !u.overdue(o.release) {
-		return nil
-	}
-	return u.install(ctx, o, byHand)
+	return errors.Join(err, u.install(ctx, o, byHand))
 }
 
 // night reports whether the nightly update window is open. It returns true if the clock is not trusted.
@@ -145,76 +164,6 @@ func InUpdateWindow(now time.Time, after time.Duration) bool {
 	now = now.In(clock.Country)
 	since := time.Duration(now.Hour()+24-nightBegins)%24*time.Hour + time.Duration(now.Minute())*time.Minute
 	return since < long && since >= min(after, long-2*askEvery) // a longer delay still gets the last two hours
-}
-
-// findRelease sets u.Offer to the newest installable release. If byHand is true, it polls the
-// hub even if nothing new was announced.
-func (u *Updater) findRelease(ctx context.Context, byHand bool) error {
-	u.set("checking", 0)
-	defer u.set("", 0)
-	best, err := u.findOnUSB(ctx)
-	hub, hubErr := u.fromProvince(ctx, byHand)
-	if hub != nil && (best == nil || hub.release.Sequence > best.release.Sequence) {
-		best = hub
-	}
-	u.mu.Lock()
-	u.Offer = best
-	u.mu.Unlock()
-	return errors.Join(err, hubErr)
-}
-
-func (u *Updater) findOnUSB(ctx context.Context) (*AvailableRelease, error) {
-	sticks, err := machine.RemovableVolumes(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var places []string
-	for _, v := range sticks {
-		places = append(places, v.Dir)
-	}
-	if len(places) == 0 {
-		return nil, nil
-	}
-	found, err := u.store.FindBundles(places...)
-	if err != nil || len(found) == 0 {
-		return nil, err
-	}
-	f, _, err := u.store.NewestInstallable(found, update.InstallOptions{Manual: true})
-	if err != nil {
-		return nil, nil // none is newer, or none is for this machine: nothing to offer
-	}
-	return &AvailableRelease{release: f.Release, File: f.Path}, nil
-}
-
-// fromProvince returns the hub's offer. It polls the hub only if the offer may have changed or
-// byHand is true.
-func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRelease, error) {
-	if u.n.Due != nil && !u.n.Due() && !byHand {
-		u.mu.Lock()
-		defer u.mu.Unlock()
-		return u.hubOffer, nil
-	}
-	o, err := u.queryHub(ctx)
-	if o == nil && (err == nil || update.AsRefusal(err) != nil) && u.n.Settled != nil {
-		u.n.Settled()
-	}
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.hubOffer = o
-	return o, err
-}
-
-// Query describes the installed release to the hub.
-func (u *Updater) Query() (link.UpdateQuery, error) {
-	st, err := u.store.Status()
-	if err != nil {
-		return link.UpdateQuery{}, err
-	}
-	a := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: append([]string{update.CurrentPlatform()}, rootSystems()...), From: []link.Hash{link.Hash(st.Current.SHA256)}}
-	if st.Previous != nil {
-		a.From = append(a.From, link.Hash(st.Previous.SHA256))
-	}
-	return a, nil
 }
 
 // A Report is an update report that the hub has not acknowledged.
@@ -242,45 +191,19 @@ func (u *Updater) Reports() (list []Report, err error) {
 // AckReports drops the reports up to number.
 func (u *Updater) AckReports(number uint64) error { return u.store.AckReports(number) }
 
-// queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
-func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
-	client, err := u.n.Source()
-	if client == nil || err != nil {
-		return nil, err
-	}
-	a, err := u.Query()
-	if err != nil {
-		return nil, err
-	}
-	offer, err := client.Check(ctx, a)
-	if err != nil || offer == nil {
-		return nil, err
-	}
-	trust, err := u.store.TrustedKeys()
-	if err != nil {
-		return nil, err
-	}
-	r, err := trust.Verify(offer.Manifest, offer.Signatures)
-	if err != nil {
-		return nil, fmt.Errorf("verify the release that the hub offers: %w", err)
-	}
-	if _, err := u.store.Check(r, update.InstallOptions{}); err != nil {
-		if no := update.AsRefusal(err); no != nil && no.Reason != update.ReasonFailed { // a rollback is reported separately
-			return nil, errors.Join(err, u.store.ReportRefusal(r, no))
+func (u *Updater) sendReports(ctx context.Context) error {
+	if u.rootConfirmed.Load() && u.rootToRetry() == 0 {
+		if err := u.store.QueueRootReport(); err != nil {
+			return err
 		}
-		return nil, err
 	}
-	return &AvailableRelease{release: r, after: time.Duration(offer.After) * time.Second}, nil
-}
-
-func (u *Updater) sendReports(ctx context.Context) {
 	reports, err := u.Reports()
 	if err != nil || len(reports) == 0 || u.n.Refused != nil && u.n.Refused() {
-		return
+		return err
 	}
 	client, err := u.n.Source()
 	if client == nil || err != nil {
-		return
+		return err
 	}
 	for _, r := range reports {
 		err := client.Report(ctx, r.UpdateReport)
@@ -292,10 +215,10 @@ func (u *Updater) sendReports(ctx context.Context) {
 			err = u.store.AckReports(r.Number)
 		}
 		if err != nil {
-			u.n.Log.Info("cannot send an update report; will retry", "error", err)
-			return
+			return err
 		}
 	}
+	return nil
 }
 
 func (u *Updater) set(stage string, percent int) {

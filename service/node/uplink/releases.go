@@ -1,14 +1,17 @@
 package uplink
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"slices"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/courier"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
+	"tramxa/service/node/config"
 	"tramxa/service/node/updater"
 	"tramxa/service/update"
 )
@@ -16,7 +19,15 @@ import (
 // OpenUpdater returns an updater for the process p that gets its releases through this uplink, and
 // whose reports travel in courier files. It must be called before Run.
 func (u *Uplink) OpenUpdater(p updater.Node, s *update.Store) *updater.Updater {
-	p.Source = u.releaseSource
+	p.Source, p.Metered = u.releaseSource, u.Metered
+	var lan lanDetector
+	p.LAN = func(ctx context.Context) updater.FetchFunc {
+		a, _ := u.assignedDistrict()
+		if l := u.conn.district.current(); l != nil && lan.contains(ctx, a.Address) {
+			return l.FetchUnmetered
+		}
+		return nil
+	}
 	p.Refused = func() bool { return u.hubRefuses() || u.usesDistrict() }
 	p.Due = func() bool {
 		now, _ := u.Clock().Now()
@@ -30,9 +41,25 @@ func (u *Uplink) OpenUpdater(p updater.Node, s *update.Store) *updater.Updater {
 		u.conn.news.settled(askReleases, now)
 		u.saveConnectionCache()
 	}
-	u.updater = updater.New(p, s)
-	return u.updater
+	u.updater.Store(updater.New(p, s))
+	return u.updater.Load()
 }
+
+// Updater returns the running updater. For a stopped station it returns one that only has the stored
+// state and logs consent with audit. It returns nil if the station is not installed.
+func (u *Uplink) Updater(audit updater.AuditFunc) *updater.Updater {
+	if running := u.updater.Load(); running != nil {
+		return running
+	}
+	slots, err := config.OpenSlots(u.Dir)
+	if slots == nil || err != nil {
+		return nil
+	}
+	return updater.New(updater.Node{Log: u.log, Audit: audit}, slots)
+}
+
+// UpdateChecks returns the updater's checks, also for a stopped station.
+func (u *Uplink) UpdateChecks() check.List { return u.Updater(nil).Checks() }
 
 // releaseSource returns a client for the hub's releases, or nil if the station has neither hub nor district.
 func (u *Uplink) releaseSource() (updater.Source, error) {
@@ -71,13 +98,14 @@ func (u *Uplink) carriedOffer() (o spoke.CarriedOffer) {
 // updateRequests returns the update reports for a courier file. If the station has a district to
 // download from, it also makes q ask for an offer.
 func (u *Uplink) updateRequests(q *courier.Query) (requests []courier.Request) {
-	if u.updater == nil {
+	updates := u.updater.Load()
+	if updates == nil {
 		return nil
 	}
-	if query, err := u.updater.Query(); err == nil && u.conn.district.current() != nil {
+	if query, err := updates.Query(); err == nil && u.conn.district.current() != nil {
 		q.Update, q.Offered = query, u.carriedOffer().Sequence()
 	}
-	reports, _ := u.updater.Reports() // they are repeated in the next file
+	reports, _ := updates.Reports() // they are repeated in the next file
 	for _, r := range reports {
 		requests = append(requests, spoke.ReportRequest(r.Number, r.UpdateReport))
 	}
@@ -86,16 +114,17 @@ func (u *Uplink) updateRequests(q *courier.Query) (requests []courier.Request) {
 
 // importUpdates drops the reports that the hub has answered and stores its offer.
 func (u *Uplink) importUpdates(w link.Welcome, a *courier.Reply, current bool) error {
-	if u.updater == nil {
+	updates := u.updater.Load()
+	if updates == nil {
 		return nil
 	}
-	reports, err := u.updater.Reports()
+	reports, err := updates.Reports()
 	for _, r := range reports {
 		id := spoke.ReportRequest(r.Number, r.UpdateReport).ID()
 		if err != nil || !slices.ContainsFunc(a.Results, func(x courier.Result) bool { return x.ID == id }) {
 			break
 		}
-		err = u.updater.AckReports(r.Number)
+		err = updates.AckReports(r.Number)
 	}
 	offer := u.carriedOffer()
 	if !current || offer.Offer == nil && a.Offer == nil {

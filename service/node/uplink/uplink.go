@@ -65,7 +65,7 @@ type Uplink struct {
 	documentCache documentCache
 	requests      requestState
 	settings      settingsState
-	updater       *updater.Updater // nil until OpenUpdater
+	updater       atomic.Pointer[updater.Updater] // nil until OpenUpdater
 }
 
 // New returns an Uplink. It opens no connection.
