@@ -272,7 +272,7 @@ func (s *installed) patch(p *province) {
 	s.runs(trialTimeout, "four")
 	fetched := p.carried.Load() - before
 	s.t.Logf("patch: %d bytes came over the line", fetched)
-	if fetched > 4<<20 {
-		s.t.Error(fmt.Sprint("that is the whole: ", fetched))
+	if fetched > 3_000_000 {
+		s.t.Error(fmt.Sprint("got ", fetched, " bytes for a patch, want at most 3 MB"))
 	}
 }

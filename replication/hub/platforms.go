@@ -103,6 +103,6 @@ func (r platformRelease) exempt(v *fsm.View, s journal.Station) (bool, error) {
 	platform, err1 := stationPlatforms.Get(v, StationKey(s))
 	report, _, err2 := v.LatestUpdateReport(s)
 	health, err3 := HealthRecords.Get(v, StationKey(s))
-	download, waits := health.Value.Checks.Find("download")
+	download, waits := health.Value.Decoded().Checks.Find("download")
 	return platform.Value != "" && !r.has(platform.Value) || report.Running > r.Sequence || waits && download.Subject == "", errors.Join(err1, err2, err3)
 }

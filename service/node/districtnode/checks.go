@@ -37,7 +37,7 @@ func (n *Node) Checks() check.List {
 				En: "The disk is full. No more files are accepted, and the stations keep their records."})
 		}
 	}
-	return slices.Concat(list, n.backupChecks(now), hardware, refusalChecks(st, now), n.jobs.Checks()).AsOf(now)
+	return slices.Concat(list, n.backupChecks(now), hardware, refusalChecks(st, now), n.jobs.Checks(), n.updates.Checks()).AsOf(now)
 }
 
 // refusalCheck is the name of the checks that repeat what the hub has said. They are not sent back to it.

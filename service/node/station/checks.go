@@ -59,6 +59,7 @@ func (n *Node) collectChecks() check.List {
 		n.syncStatus(st).Checks(),
 		n.recoveryChecks(st.Now),
 		n.ProvinceChecks(),
+		n.UpdateChecks(),
 		n.jobs().Checks(),
 		n.loopChecks(),
 	).AsOf(n.now())
