@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
@@ -139,6 +140,13 @@ func showDistricts(w io.Writer, list []districts.District) error {
 		waiting, refused := d.Files()
 		state := strings.Join(append([]string{string(d.State)}, d.Problems...), " ")
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\t%s\n", d.ID, d.Name, d.Address, contact, waiting, refused, state, strings.Trim(fmt.Sprint(d.Stations), "[]"))
+	}
+	for _, d := range list {
+		for _, c := range d.Checks {
+			if c.Result == check.Bad {
+				fmt.Fprintf(t, "district %d: %s: %s %s\n", d.ID, c.Name, c.Text.In("en"), c.Remedy.In("en"))
+			}
+		}
 	}
 	return t.Flush()
 }

@@ -105,6 +105,8 @@ type District struct {
 	Waiting     []district.Backlog `json:"waiting,omitempty"`
 	Health      *health.Record     `json:"health,omitempty"` // nil from an older version
 
+	Checks check.List `json:"checks,omitempty"` // from fleet.Districts; set only for commands
+
 	record record
 }
 

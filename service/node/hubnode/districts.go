@@ -11,6 +11,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -28,7 +29,7 @@ func (n *Node) openDistricts(w *components) {
 	w.pages.Stations.Districts = n.Districts
 	w.handle("GET /v1/districts", control.JSONHandler(func(r *http.Request) (any, error) {
 		n.CatchUp(r.Context())
-		return districts.All(n.Hub)
+		return n.listDistricts()
 	}))
 	w.handle("POST /v1/districts/invite", control.JSONHandler(n.inviteDistrict))
 	w.handle("POST /v1/districts/change", control.JSONHandler(n.changeDistrict))
@@ -99,5 +100,14 @@ func (n *Node) changeDistrict(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return districts.All(n.Hub)
+	return n.listDistricts()
+}
+
+// listDistricts returns the districts with their checks.
+func (n *Node) listDistricts() ([]districts.District, error) {
+	list, err := districts.All(n.Hub)
+	for i, d := range fleet.Districts(list, n.Hub.Now()) {
+		list[i].Checks = d.Checks
+	}
+	return list, err
 }

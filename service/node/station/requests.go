@@ -32,7 +32,9 @@ func (n *Node) execute(ctx context.Context, kind orders.Kind) (r orders.Result, 
 			r.Detail.En += " The connection is metered, so the district gets no backup."
 		}
 	case orders.Verify:
-		ok, r.Detail, err = n.verifyOnRequest(ctx)
+		if ok, r.Detail, err = n.verifyOnRequest(ctx); !ok {
+			n.RunChecks(ctx) // so that dismissing the request does not hide the damage
+		}
 	}
 	if err != nil {
 		cause := n.redactor(ctx).Redact(err.Error())
