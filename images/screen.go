@@ -6,11 +6,11 @@ import (
 )
 
 // screenPackages are installed in a root with a screen. Each line is one function: the screen,
-// the browser, Telex, printing, printer drivers, and further Wi-Fi firmware.
+// the browser, the keyboard, printing, printer drivers, and further Wi-Fi firmware.
 var screenPackages = strings.Fields(`
 	xserver-xorg-core xserver-xorg-input-libinput xserver-xorg-video-fbdev xauth x11-xserver-utils openbox tint2 dbus dbus-x11
 	firefox-esr firefox-esr-l10n-vi fonts-dejavu-core fonts-liberation locales
-	fcitx5 fcitx5-unikey fcitx5-frontend-gtk3
+	fcitx5 fcitx5-unikey fcitx5-frontend-gtk3 numlockx
 	cups cups-filters avahi-daemon ipp-usb cups-ipp-utils
 	printer-driver-brlaser printer-driver-splix printer-driver-foo2zjs printer-driver-hpcups
 	iw firmware-iwlwifi firmware-brcm80211`)

@@ -229,6 +229,10 @@ func TestScreen(t *testing.T) {
 	s.typeAs("Nguyeexn Thij Pherr Zbqkv", "Nguyễn Thị Pher Zbqkv")
 	s.typeAs("Breenh Blix Hyuwn Kroong DDawsk Byeer Phiowr", "Brênh Blĩ Hyưn Krông Đắk Byể Phiở")
 	s.typeAs("Byeerr Phiowrr Ksorr Nguyeetj Hoafng", "Byêr Phiơr Ksor Nguyệt Hoàng")
+	s.run("xdotool", "mousemove", "40", "755", "click", "1") // the panel's "Đổi sang VNI"
+	s.await("VNI to be saved", func() bool { return s.sh("cat /data/input-method") == "VNI" })
+	s.idle()
+	s.typeAs("Nguye6n4 Thi5 Pher D9a8k1", "Nguyễn Thị Pher Đắk")
 	s.press("ctrl+space")
 	s.typeAs("Pher Zbqkv", "Pher Zbqkv")
 	s.press("Return")
@@ -272,6 +276,15 @@ func TestScreen(t *testing.T) {
 	s.see("Đăng nhập") // the cookie is gone
 	if got := s.sh("find " + session + "/run/desk " + session + "/tmp/ -name old -o -name '*.xlsx'"); got != "" {
 		t.Errorf("after a crash: got %q, want no old files", got)
+	}
+	for script, want := range map[string]string{
+		"cat " + session + "/run/desk/config/fcitx5/conf/unikey.conf": "InputMethod=VNI",
+		// A laptop leaves Num Lock off.
+		"grep -qsxE '8|9|10|14|3[012]' /sys/class/dmi/id/chassis_type && echo is on || DISPLAY=:0 numlockx status": "is on",
+	} {
+		if got := s.sh(script); !strings.Contains(got, want) {
+			t.Errorf("after a crash, %s: got %q, want %q", script, got, want)
+		}
 	}
 	for range 3 {
 		s.crash()

@@ -19,14 +19,15 @@ import (
 
 // VM is one emulated PC.
 type VM struct {
-	cmd    *exec.Cmd
-	done   chan error
-	serial string
-	began  time.Time
-	HTTPS  string // host:port of the station's pages
-	SSH    string // SSH port on the host
-	Key    string // private key for SSH
-	shell  bool   // the SSH server has responded
+	cmd     *exec.Cmd
+	monitor io.Writer // takes commands for the emulator
+	done    chan error
+	serial  string
+	began   time.Time
+	HTTPS   string // host:port of the station's pages
+	SSH     string // SSH port on the host
+	Key     string // private key for SSH
+	shell   bool   // the SSH server has responded
 }
 
 // PC describes the machine to emulate.
@@ -104,7 +105,7 @@ func (pc PC) Start(ctx context.Context) (*VM, error) {
 		pc.Memory = 1024
 	}
 	v := &VM{serial: filepath.Join(pc.Dir, fmt.Sprintf("serial-%d.log", time.Now().UnixNano())), HTTPS: "127.0.0.1:" + web, SSH: ssh, Key: pc.Key, began: time.Now(), done: make(chan error, 1)}
-	args := []string{"-accel", "tcg", "-smp", "1", "-m", fmt.Sprint(pc.Memory), "-display", "none", "-serial", "file:" + v.serial, "-monitor", "none",
+	args := []string{"-accel", "tcg", "-smp", "1", "-m", fmt.Sprint(pc.Memory), "-display", "none", "-serial", "file:" + v.serial, "-monitor", "stdio",
 		"-netdev", fmt.Sprintf("user,id=n,restrict=on,hostfwd=tcp:127.0.0.1:%s-:443,hostfwd=tcp:127.0.0.1:%s-:22", web, ssh), "-device", "e1000,netdev=n"}
 	for _, d := range pc.Disks {
 		args = append(args, "-drive", "file="+d+",format=raw,if=ide,cache=writeback")
@@ -114,7 +115,7 @@ func (pc PC) Start(ctx context.Context) (*VM, error) {
 	}
 	if pc.BootUSB != "" {
 		args = append(args, "-drive", "file="+pc.BootUSB+",format=raw,if=none,id=stick,cache=writeback",
-			"-device", "usb-storage,drive=stick,bootindex=0")
+			"-device", "usb-storage,id=boot,drive=stick,bootindex=0")
 	}
 	if pc.DataUSB != "" {
 		args = append(args, "-drive", "file="+pc.DataUSB+",format=raw,if=none,id=plugged,cache=writeback",
@@ -139,6 +140,9 @@ func (pc PC) Start(ctx context.Context) (*VM, error) {
 	v.cmd = exec.CommandContext(ctx, "qemu-system-x86_64", args...)
 	var problems bytes.Buffer
 	v.cmd.Stderr = &problems
+	if v.monitor, err = v.cmd.StdinPipe(); err != nil {
+		return nil, err
+	}
 	if err := v.cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -158,6 +162,12 @@ func (v *VM) PowerOff() {
 	_ = v.cmd.Process.Kill()
 	<-v.done
 }
+
+// PullBootUSB removes the USB drive that the machine booted from.
+func (v *VM) PullBootUSB() { fmt.Fprintln(v.monitor, "device_del boot") }
+
+// PressPower presses the power button briefly.
+func (v *VM) PressPower() { fmt.Fprintln(v.monitor, "system_powerdown") }
 
 // Wait waits up to timeout for the machine to power itself off.
 func (v *VM) Wait(timeout time.Duration) error {

@@ -113,10 +113,10 @@ func HasStation() bool {
 	return err == nil
 }
 
-// CopyData returns a function for Job.Fill that copies the network and printer settings, and
+// CopyData returns a function for Job.Fill that copies the network, printer and keyboard settings, and
 // optionally the station, from the boot USB drive to the new data partition on target.
 func CopyData(target string, station bool) func(ctx context.Context, offset, size int64) error {
-	names := []string{"network", "printer.json"}
+	names := []string{"network", "printer.json", "input-method"}
 	if station {
 		names = append(names, "tramxa", "tramxa-keys", "machine-id", "ssh")
 	}

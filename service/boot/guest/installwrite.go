@@ -191,7 +191,7 @@ func (j Job) makeData(ctx context.Context, p disk.Part) error {
 // and a seed file that erases nothing.
 func (j Job) bootFiles(t disk.Table) (disk.FAT, error) {
 	p := t.Parts[disk.Boot]
-	f := disk.FAT{Size: p.Size(), Hidden: p.First, ID: j.ID ^ 0x54524158, Label: "TRAMBOOT", Time: j.Now}
+	f := disk.FAT{Size: p.Size(), Hidden: p.First, ID: j.ID ^ disk.InstalledMask, Label: "TRAMBOOT", Time: j.Now}
 	for _, folder := range bootFolders {
 		from := filepath.Join(j.Boot, folder)
 		if folder == "tramxa" && j.Settings != "" {

@@ -83,9 +83,6 @@ func (p *preparation) data(ctx context.Context) error {
 	if dev == "" {
 		return errors.New("không có phân vùng dữ liệu / there is no data partition")
 	}
-	if err := p.growPartition(ctx); err != nil {
-		p.log.Error("cannot grow the data partition", "error", err)
-	}
 	undo := filepath.Join(Run, "repair", "data.e2undo")
 	says, hard, err := repairFS(ctx, dev, undo)
 	p.log.Info("data partition was checked", "says", says)
@@ -98,6 +95,15 @@ func (p *preparation) data(ctx context.Context) error {
 	}
 	if err := saveUndo(undo, filepath.Join(Data, "repairs"), time.Now()); err != nil {
 		p.log.Error("cannot save the undo files of the data partition repair", "error", err)
+	}
+	used := holdsBook(os.DirFS(Data))
+	if err := p.takeID(used); err != nil {
+		p.log.Error("cannot give the drive its own ID", "error", err)
+	}
+	if err := p.growPartition(ctx, used); errors.Is(err, disk.ErrCapacity) {
+		return errors.Join(fmt.Errorf("USB này hỏng hoặc có dung lượng giả, hãy dùng USB khác / use another USB drive: %w", err), unix.Unmount(Data, unix.MNT_DETACH))
+	} else if err != nil {
+		p.log.Error("cannot grow the data partition", "error", err)
 	}
 	if smaller(dev) {
 		if out, err := exec.CommandContext(ctx, "resize2fs", dev).CombinedOutput(); err != nil {
@@ -132,8 +138,8 @@ func (p *preparation) data(ctx context.Context) error {
 }
 
 // growPartition extends the data partition to the end of the disk. It writes one sector, so a
-// power cut leaves the old or the new table.
-func (p *preparation) growPartition(ctx context.Context) error {
+// power cut leaves the old or the new table. A flash drive must first pass the capacity test.
+func (p *preparation) growPartition(ctx context.Context, used bool) error {
 	f, err := os.OpenFile(p.disk.Device(), os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -150,6 +156,14 @@ func (p *preparation) growPartition(ctx context.Context) error {
 	t, err := old.Grow(p.disk.Size)
 	if err != nil || t.Parts[disk.Data].Size() < old.Parts[disk.Data].Size()+32*disk.MB {
 		return err
+	}
+	if p.disk.Removable {
+		if used { // on a counterfeit, the test could overwrite the book
+			return nil
+		}
+		if err := disk.CheckCapacity(uncached{f}, old.End(), t.End()); err != nil {
+			return err
+		}
 	}
 	sector := t.Marshal(first)
 	if _, err := f.WriteAt(sector[:], 0); err != nil {

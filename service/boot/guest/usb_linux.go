@@ -18,7 +18,8 @@ import (
 var deviceName = regexp.MustCompile(`^[a-z]+[a-z0-9]{1,30}$`)
 
 // MountUSB mounts the USB partition name, such as sdb1, for the station and the browser. It
-// does nothing for a partition of the boot disk.
+// does nothing for a partition of the boot disk. It mounts another tramxa drive's data only for
+// the setup, which offers to restore it.
 func MountUSB(name string) error {
 	if !deviceName.MatchString(name) {
 		return fmt.Errorf("%q is not a device name", name)
@@ -28,7 +29,7 @@ func MountUSB(name string) error {
 		return err
 	}
 	dev := "/dev/" + name
-	if strings.HasPrefix(dev, s.Disk) {
+	if strings.HasPrefix(dev, s.Disk) || udevProperty(name, "ID_FS_LABEL") == "TRAMDATA" && HasStation() {
 		return nil
 	}
 	dir := filepath.Join(USBMounts, name)
