@@ -175,7 +175,7 @@ func (s *Station) problemOf(c check.Check) Problem {
 		return cmp.Or(warnings[key], Machine)
 	case group == "space" && c.Urgent:
 		return DiskFull
-	case group == "backup" && s.Station != 0 && s.Health.Backup.IsZero():
+	case (group == "backup" || group == "copy") && s.Station != 0 && s.Health.Backup.IsZero():
 		return NoBackup
 	case group == "backup" && s.BackupOverdue:
 		return BackupOld
