@@ -204,6 +204,9 @@ func TestTroublesArriveByEveryWay(t *testing.T) {
 		}
 		w.local("", fmt.Sprintf("station init --station %d --unit 2376%[1]d --listen 127.0.0.1:0 %s --dir %s", s.number, address, s.dir))
 		w.local("", "hub stations add "+w.path(s.dir+"/"+config.RegistrationFile)+" --dir hub")
+		w.local("gạo trắng nước trong\n", "station user add lan --name Lan --role head --dir "+s.dir)
+		w.local(fmt.Sprintf(`{"key":"9:1","entry":{"kind":"area_defined","number":1,"unit":2376%d,"hamlet":"Làng Kép","date":"2026-01-01"}}`+"\n", s.number),
+			"station record --dir "+s.dir) // an empty book needs no backup
 		settings, err := os.ReadFile(w.path(s.dir + "/" + config.FileName))
 		noError(t, err)
 		noError(t, os.WriteFile(w.path(s.dir+"/"+config.FileName), fmt.Appendf(settings, "reserve_mb = %d\n", free>>20*2/3), 0o600))
