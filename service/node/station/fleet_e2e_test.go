@@ -1,0 +1,78 @@
+//go:build e2e
+
+package station
+
+import (
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/schedule"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func TestEachFailedJobReachesTheFleetPage(t *testing.T) {
+	ctx, dir, log := t.Context(), t.TempDir(), cliout.NewLogger(nil, 0)
+	tune := hubnode.Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
+		Times: hub.Timeouts{Heartbeat: time.Second, Election: time.Second, Lease: time.Second, Commit: 10 * time.Millisecond}}
+	p := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}
+	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
+	pin := must(hubnode.Init(dir, filepath.Join(t.TempDir(), "ca"), c))
+	noError(t, must(auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})).AddAccount(ctx, 1, "tinh", testPassword))
+	province := must(hubnode.Open(ctx, dir, c, tune, log))
+	defer province.Shutdown()
+	eventually(t, "a working hub", province.HasDocuments)
+	pages := must(hubnode.ServePages(dir, province, false, io.Discard, log))
+	defer pages.Close()
+	operator := logIn(t, pages.Addr, "tinh")
+
+	s := newCheckedStation(t, config.Station{Hub: []string{p.Link}, HubPin: pin.String(), Backup: []string{t.TempDir()}})
+	noError(t, province.RegisterStation(ctx, must(identity.ParseRegistration(must(os.ReadFile(filepath.Join(s.Dir, config.RegistrationFile))))), "Ia Grai"))
+	head := logIn(t, s.serve(), "lan")
+
+	var failing string
+	jobs := s.scheduler()
+	jobs.Jobs = slices.Clone(s.jobs().Jobs)
+	for i, j := range jobs.Jobs {
+		jobs.Jobs[i].Run = func(context.Context) error { return map[string]error{failing: errUnforeseen}[j.Name] }
+	}
+	s.schedule.Store(jobs)
+	for _, j := range jobs.Jobs {
+		if j.Title.Vi == "" || slices.ContainsFunc(s.loops(), func(l loop) bool { return l.name == j.Name }) {
+			t.Errorf("got job %s with the title %q, want a title, and a name that no loop has", j.Name, j.Title.Vi)
+			continue
+		}
+		shown := func() bool {
+			s.SyncNow()
+			time.Sleep(50 * time.Millisecond)
+			return strings.Contains(operator("/tram"), j.Title.Vi)
+		}
+		failing = j.Name
+		jobs.RunNow(ctx, j.Name)
+		if got := badOnPage(head("/")); !slices.Contains(got, schedule.CheckPrefix+j.Name) {
+			t.Errorf("got %q at home, want job %s", got, j.Name)
+		}
+		eventually(t, "job "+j.Name+" on the fleet page", shown)
+		failing = ""
+		s.RunChecks(ctx)
+		eventually(t, "a fleet page without job "+j.Name, func() bool { return !shown() })
+	}
+}
