@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/replay"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
@@ -103,6 +104,7 @@ func TestIncompleteBookWarnsBeforeSigning(t *testing.T) {
 	var sync atomic.Pointer[pagekit.Status]
 	sync.Store(new(pagekit.Status))
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Leftovers = new(replay.Replayer)
 		o.Status = func() pagekit.Status {
 			st, s := w.Status(), sync.Load()
 			st.Line, st.Stopped, st.Left, st.Rebuilt, st.District = s.Line, s.Stopped, s.Left, s.Rebuilt, s.District

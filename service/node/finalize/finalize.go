@@ -4,6 +4,7 @@ package finalize
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"sync"
@@ -204,7 +205,10 @@ func (f *Finalizer) FollowHub(ctx context.Context) error {
 			continue
 		}
 		_, err := f.Finalize(ctx, access.Console, "")
-		if f.ReportRequest(Loop, err); err != nil && ctx.Err() == nil {
+		if !errors.Is(err, errHubUnreachable) && !errors.Is(err, updater.ErrRestartPending) {
+			f.OnResult(Loop, err)
+		}
+		if err != nil && ctx.Err() == nil {
 			f.Log.Error("the finalize requested by the hub failed", "error", err, "retry_in", orderRetry)
 			wait = orderRetry
 		}

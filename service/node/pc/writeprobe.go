@@ -75,8 +75,8 @@ func Unreplaced(name string) func() bool {
 
 // Run repeats the test until ctx is done, and returns ctx's error.
 func (p *WriteProbe) Run(ctx context.Context) error {
-	for p.test(ctx, false); ctxtime.Sleep(ctx, probeInterval); {
-		p.test(ctx, false)
+	for ok := true; ok; ok = ctxtime.Sleep(ctx, probeInterval) {
+		p.test(context.Background(), false) // no write may outlive Run
 	}
 	return ctx.Err()
 }

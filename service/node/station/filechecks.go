@@ -25,7 +25,6 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/replication/identity"
-	"tramxa/service/installdir"
 	"tramxa/service/node/config"
 	"tramxa/service/update"
 )
@@ -82,8 +81,7 @@ func (n *Node) startChecks(now time.Time) check.List {
 	} else if _, _, err = net.SplitHostPort(settings.Listen); err == nil && len(settings.Hub) > 0 {
 		_, err = identity.ParsePin(config.WithDistrict(n.Dir, settings).HubPin)
 	}
-	for _, f := range []spare.File{config.InstallID(n.Dir), auth.Spare(filepath.Join(n.Dir, config.AccountsFile)),
-		spare.Checksummed(nil, filepath.Join(n.Dir, "level.json"))} {
+	for _, f := range []spare.File{config.InstallID(n.Dir), auth.Spare(filepath.Join(n.Dir, config.AccountsFile))} {
 		err = errors.Join(err, unusable(f))
 	}
 	list := check.List{n.keyCheck(settings.Key, now)}
@@ -196,13 +194,9 @@ func (n *Node) certificateChecks() check.List {
 
 // rollbackChecks reports a newer version that has failed its trial.
 func (n *Node) rollbackChecks(now time.Time) check.List {
-	base := installdir.Base(filepath.Dir(n.Dir))
-	if _, err := os.Stat(base.App()); err != nil || base.Station() != n.Dir {
+	slots, err := config.OpenSlots(n.Dir)
+	if err != nil || slots == nil { // not installed, or the updater reports the error
 		return nil
-	}
-	slots, err := OpenSlots(base)
-	if err != nil {
-		return nil // the updater reports it
 	}
 	st, err := slots.Status()
 	if err != nil || !slices.ContainsFunc(st.Left, func(v update.RolledBackVersion) bool {

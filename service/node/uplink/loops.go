@@ -28,6 +28,9 @@ var connectionErrors = []error{context.DeadlineExceeded, io.ErrUnexpectedEOF, li
 
 // ReportRequest passes the result of work that needs the connection to Options.OnResult. Being offline is no failure.
 func (u *Uplink) ReportRequest(loop string, err error) {
+	if loop != SummariesLoop && len(u.HubAddresses()) == 0 { // courier files do this work
+		err = nil
+	}
 	if errors.As(err, new(*url.Error)) || errors.As(err, new(*net.OpError)) || errors.As(err, new(*tunnel.Error)) || errors.As(err, new(*link.NotLeaderError)) ||
 		slices.ContainsFunc(connectionErrors, func(target error) bool { return errors.Is(err, target) }) {
 		return
