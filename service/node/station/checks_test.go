@@ -266,6 +266,7 @@ func TestFailuresOutlastARestart(t *testing.T) {
 	jobs := s.scheduler()
 	jobs.Jobs = []schedule.Job{{Name: "machine", Run: func(context.Context) error { return errUnforeseen }}}
 	jobs.RunNow(t.Context())
+	s.Config.Hub = []string{"127.0.0.1:1"} // never dialed
 	s.report(factsLoop, errUnforeseen)
 	s.ReportRequest(factsLoop, &url.Error{Err: io.EOF})
 	s.ReportRequest(listsLoop, &url.Error{Err: io.EOF})
