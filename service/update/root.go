@@ -213,8 +213,9 @@ func (m RootInstaller) Confirm() (RootResult, error) {
 	m.recordRunning()
 	res := RootResult{Format: rootFormat, Version: 1, Sequence: env.Seq, Outcome: OutcomeConfirmed}
 	switch {
-	case env.Slot != m.Running:
-		return res, fmt.Errorf("root partition %s is running, but the boot loader selects %s; nothing was changed", m.Running, env.Slot)
+	case env.Slot != m.Running: // a request that stayed would confirm the other root at boot, without a trial
+		err := fmt.Errorf("root partition %s is running, but the boot loader selects %s; nothing was changed", m.Running, env.Slot)
+		return res, errors.Join(err, m.drop(isConfirm))
 	case env.Good && !env.Rolled:
 		return res, m.drop(isConfirm)
 	case env.Rolled:

@@ -161,6 +161,14 @@ func TestRootIsWrittenTriedAndConfirmed(t *testing.T) {
 	if r := pc.rootResult(s); r.Outcome != OutcomeStaged || r.Sequence != 2 {
 		t.Fatalf("%+v", r)
 	}
+	must(t, s.RequestRootConfirm()) // by the new program, before the reboot
+	if _, err := pc.machine(grubenv.A).Confirm(); err == nil || s.requested(confirmName) {
+		t.Errorf("got error %v and a remaining request %v, want an error and no request", err, s.requested(confirmName))
+	}
+	must(t, s.RequestRootConfirm())
+	if s.WithdrawRootConfirm(); s.requested(confirmName) {
+		t.Error("after the withdrawal: got a request, want none")
+	}
 	pc.onTrial(grubenv.A, false) // it runs still
 	pc.wantBoot(grubenv.B, 2)
 	pc.onTrial(grubenv.B, true)

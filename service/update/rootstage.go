@@ -204,6 +204,10 @@ func (s *Store) RequestRootConfirm() error {
 	return vfs.WriteFileAtomic(s.fs, s.path("root", confirmName), []byte("good\n"), 0o644)
 }
 
+// WithdrawRootConfirm removes a request that the installer has refused. The installers of 0.4.0 and
+// earlier leave it, and it would confirm the next root at boot, without a trial.
+func (s *Store) WithdrawRootConfirm() { s.sweep("root", isConfirm) }
+
 // QueueRootReport queues the result of the last root file system update, if any, for the hub, once.
 // A root that waits for a reboot is not reported: that would replace the program's confirmation at
 // the hub and hold up the rollout.

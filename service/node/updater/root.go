@@ -36,6 +36,9 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 		}
 		if err == nil {
 			u.rootConfirmed.Store(true)
+			if ctxtime.Sleep(ctx, time.Minute) { // systemd has started the installer by then
+				u.store.WithdrawRootConfirm()
+			}
 			return
 		}
 		u.n.Log.Warn("cannot confirm the running root file system yet", "error", err)
