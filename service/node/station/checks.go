@@ -77,6 +77,9 @@ func (n *Node) RunChecks(ctx context.Context) {
 		n.jobs().RunNow(ctx, strings.TrimPrefix(c.Name, schedule.CheckPrefix))
 	}
 	n.retryLoops(ctx)
+	brief, cancel := context.WithTimeout(ctx, checkTimeout) // a dead connection must not hold up the results
+	defer cancel()
+	n.Updater(nil).Retry(brief)
 }
 
 // watchChecks keeps the results fresh while no page is open, and logs and announces each new set of problems.

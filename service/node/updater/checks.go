@@ -51,6 +51,25 @@ func (u *Updater) Checks() (list check.List) {
 	return list
 }
 
+// Retry repeats the steps behind the results of Checks. An installation goes on in the background.
+// It does nothing if u is nil or belongs to a stopped station.
+func (u *Updater) Retry(ctx context.Context) {
+	if len(u.Checks()) > 0 && u.n.Source != nil {
+		_ = u.Check(ctx) // Checks has the outcome
+	}
+}
+
+// retryFailed repeats the failed steps that a search for releases does not include.
+func (u *Updater) retryFailed(ctx context.Context) {
+	failures := u.current().Failures
+	if _, ok := failures[stepReport]; ok {
+		_ = u.record(stepReport, u.sendReports(ctx))
+	}
+	if _, ok := failures[stepInstall]; ok {
+		u.request()
+	}
+}
+
 // record stores the outcome of a step and returns err. An attempt without a connection proves nothing,
 // so it leaves the last outcome.
 func (u *Updater) record(step string, err error) error {
@@ -70,7 +89,8 @@ func (u *Updater) record(step string, err error) error {
 // isFault reports whether err needs attention that no other check asks for.
 func isFault(err error) bool {
 	if no := update.AsRefusal(err); no != nil {
-		return !slices.Contains([]update.Reason{update.ReasonDevelopment, update.ReasonCurrent, update.ReasonOlder, update.ReasonTrying, update.ReasonFailed}, no.Reason)
+		usual := []update.Reason{update.ReasonDevelopment, update.ReasonChannel, update.ReasonCurrent, update.ReasonOlder, update.ReasonTrying, update.ReasonFailed}
+		return !slices.Contains(usual, no.Reason)
 	}
 	return err != nil && !errors.Is(err, errNeedsConsent) && !errors.Is(err, link.ErrNoPart) // ErrNoPart: the release was stopped
 }
@@ -80,6 +100,6 @@ func isFault(err error) bool {
 func isOffline(err error) bool {
 	causes := []error{link.ErrUnreachable, link.ErrUnavailable, link.ErrStalled, link.ErrFenced,
 		district.ErrUnreachable, district.ErrUntrusted, district.Busy.Err(), context.DeadlineExceeded, io.ErrUnexpectedEOF}
-	return update.AsRefusal(err) == nil && (errors.As(err, new(*net.OpError)) || errors.As(err, new(*url.Error)) ||
+	return update.AsRefusal(err) == nil && (errors.As(err, new(*net.OpError)) || errors.As(err, new(*url.Error)) || errors.As(err, new(*link.NotLeaderError)) ||
 		slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) }))
 }

@@ -11,13 +11,14 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/replication/link"
 	"tramxa/service/machine"
+	"tramxa/service/update"
 )
 
 func TestDownloads(t *testing.T) {
 	r := newReleases(t)
 	for name, test := range map[string]func(*testing.T, *releases){
 		"consent": testConsent, "failed patches": testFailedPatches, "repeated attempts": testRepeatedAttempts,
-		"old installer": testOldInstaller, "failures": testFailures,
+		"old installer": testOldInstaller, "failures": testFailures, "retry": testRetry,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, r) })
 	}
@@ -156,9 +157,10 @@ func testOldInstaller(t *testing.T, r *releases) {
 func testFailures(t *testing.T, r *releases) {
 	for _, cause := range []error{errors.New("unforeseen"), syscall.EIO} {
 		p := newPC(t, r, 3)
-		p.hub.err = link.ErrUnreachable
-		p.run(1)
-		p.want(1, false)
+		for _, p.hub.err = range []error{link.ErrUnreachable, &link.NotLeaderError{}, &update.Refusal{Reason: update.ReasonChannel}} {
+			p.run(1)
+			p.want(1, false)
+		}
 		for _, p.hub.err = range []error{cause, link.ErrUnreachable} {
 			p.run(1)
 			p.restart()
@@ -167,5 +169,25 @@ func testFailures(t *testing.T, r *releases) {
 		p.hub.err = nil
 		p.run(1)
 		p.want(3, false)
+	}
+}
+
+func testRetry(t *testing.T, r *releases) {
+	p := newPC(t, r, 3)
+	if p.Retry(t.Context()); p.hub.polls != 0 {
+		t.Errorf("without a failure: got %d polls, want none", p.hub.polls)
+	}
+	for _, step := range []string{stepUSB, stepQuery, stepReport} {
+		_ = p.record(step, syscall.EIO)
+		New(Node{Log: p.n.Log}, p.slots).Retry(t.Context()) // a stopped station
+		p.want(1, false, "job.update")
+		p.Retry(t.Context())
+		p.want(1, false)
+	}
+	for want := range 2 {
+		if p.Retry(t.Context()); len(p.Requested) != want {
+			t.Errorf("got %d requests to install, want %d", len(p.Requested), want)
+		}
+		_ = p.record(stepInstall, syscall.EIO)
 	}
 }

@@ -46,10 +46,11 @@ func (u *Updater) Status() adminpages.UpdateStatus {
 	return out
 }
 
-// Check looks for a new release for the update page. It ignores a connection failure if a USB drive has
-// a new version.
+// Check looks for a new release for the update page, and repeats the steps that have failed. It ignores
+// a connection failure if a USB drive has a new version.
 func (u *Updater) Check(ctx context.Context) error {
 	_, err := u.findRelease(ctx, true)
+	u.retryFailed(ctx)
 	u.mu.Lock()
 	found := u.Offer != nil
 	u.mu.Unlock()

@@ -59,6 +59,7 @@ type Updater struct {
 
 	state         atomic.Pointer[state]
 	saving        sync.Mutex // serializes changes of state
+	reporting     sync.Mutex // keeps reports in order
 	written       sync.Map   // by update.Hash, the int64 offset up to which this process has written a download
 	rootConfirmed atomic.Bool
 
@@ -192,6 +193,10 @@ func (u *Updater) Reports() (list []Report, err error) {
 func (u *Updater) AckReports(number uint64) error { return u.store.AckReports(number) }
 
 func (u *Updater) sendReports(ctx context.Context) error {
+	if !u.reporting.TryLock() {
+		return link.ErrUnavailable // the other call records the outcome
+	}
+	defer u.reporting.Unlock()
 	if u.rootConfirmed.Load() && u.rootToRetry() == 0 {
 		if err := u.store.QueueRootReport(); err != nil {
 			return err
