@@ -19,10 +19,11 @@ type addressesBody struct {
 	Public       bool
 	Typed, Error string
 	Saved        bool
+	Warning      []localui.CheckLine
 }
 
 func (h *hubPages) addresses(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := addressesBody{Saved: r.URL.Query().Has("da-luu")}
+	b := addressesBody{Saved: r.URL.Query().Has("da-luu"), Warning: v.CheckLines(h.o.Hub.AddressChecks(), h.o.Hub.Now(), nil)}
 	if b.InUse, b.Public = h.o.Hub.Addresses(); b.Public {
 		b.Typed = strings.Join(b.InUse, ", ")
 	}

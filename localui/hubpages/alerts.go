@@ -49,9 +49,9 @@ func cardOfAlerts(w localui.Localizer, m *monitor.Monitor, now time.Time) *alert
 	return c
 }
 
-// alertsPill turns a green status indicator red while an alert is firing.
+// alertsPill turns the status indicator red while an alert is firing.
 func alertsPill(w localui.Localizer, m *monitor.Monitor, pill localui.Pill) localui.Pill {
-	if pill.Class == "good" && slices.ContainsFunc(m.Alerts(), func(a monitor.Alert) bool { return a.Status == monitor.Firing }) {
+	if pill.Class != "bad" && slices.ContainsFunc(m.Alerts(), func(a monitor.Alert) bool { return a.Status == monitor.Firing }) {
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
 	}
 	return pill

@@ -3,37 +3,33 @@ package hubpages
 import (
 	"cmp"
 	"net/http"
-	"slices"
-	"strings"
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/check"
 	"tramxa/localui"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/agency"
 	"tramxa/replication/province/servers"
 )
 
-func hubPill(w localui.Localizer, s Status) localui.Pill {
-	switch {
-	case len(s.Problems) > 0 || s.State == "stopped" || slices.ContainsFunc(s.Sites, func(site Site) bool { return len(site.Faults) > 0 }):
-		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
-	case s.Leader == "":
-		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("hub.no_leader")}
+// hubPill returns the badge for the worst of the hub's checks.
+func (h *hubPages) hubPill(w localui.Localizer) localui.Pill {
+	list := h.o.Board.Status().Checks
+	switch list.Result() {
+	case check.Good:
+		return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("hub.works")}
+	case check.Unknown:
+		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("hub.unknown")}
 	}
-	return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("hub.works")}
-}
-
-// serversPill returns a warning badge if the cluster has a problem, and otherwise the node's badge, own.
-func serversPill(w localui.Localizer, all servers.List, own localui.Pill) localui.Pill {
-	switch working, voters := all.CountVoters(); {
-	case voters > 0 && all.FailureTolerance() < 0:
-		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.stands")}
-	case working < voters:
-		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.some", "n", working, "of", voters)}
-	case all.HasProblems() || len(all.Failing()) > 0:
-		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
+	pill, problems := localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}, list.Problems()
+	if problems[0].Name == "quorum" {
+		pill.Text = w.Text("servers.pill.stands")
+	} else if c, _ := problems.Find("node"); c.Result == check.Bad {
+		working, voters := h.o.Staff.Servers.LastPoll().CountVoters()
+		pill.Text = w.Text("servers.pill.some", "n", working, "of", voters)
 	}
-	return own
+	return pill
 }
 
 // clusterBody is the template data of the servers page.
@@ -47,6 +43,8 @@ type clusterBody struct {
 	Manage bool
 	Busy   bool // a membership change is in progress
 
+	Shown, Passed []localui.CheckLine // the checks that need attention, and the others
+
 	Finalize bool // the finalize page is available
 }
 
@@ -55,13 +53,12 @@ const jobShown = time.Hour
 
 func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := time.Now() // the servers report system time, not hub time
-	b := clusterBody{Status: h.o.Board.Status(), Asked: v.Clock(now, now), Manage: h.may(v, manage) && !v.Session.Narrow}
+	b := clusterBody{Asked: v.Clock(now, now), Manage: h.may(v, manage) && !v.Session.Narrow}
 	if h.o.Trust != nil {
 		b.Trust = TrustPath
 	}
 	if watch := h.o.Staff.Servers; watch != nil {
 		job, all := watch.LastMembershipJob(), watch.Poll(r.Context())
-		b.Notes = append(b.Notes, serversSummary(v.Localizer, all, b.Leader != ""))
 		for _, s := range all {
 			b.Cards = append(b.Cards, cardOfServer(v.Localizer, s, now))
 		}
@@ -72,6 +69,18 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			b.Notes = append(b.Notes, jobNote(v.Localizer, job, now))
 		}
 	}
+	b.Status = h.o.Board.Status() // after the poll
+	shown, passed := b.Checks.Problems(), check.List{}
+	for _, c := range b.Checks {
+		switch {
+		case c.Result != check.Good:
+		case c.Name == "quorum", c.Name == agency.TokenCheck:
+			shown = append(shown, c)
+		default:
+			passed = append(passed, c)
+		}
+	}
+	b.Shown, b.Passed = v.CheckLines(shown, now, func(string) bool { return b.Manage }), v.CheckLines(passed, now, nil)
 	if m := h.o.Monitor; m != nil {
 		b.Alerts = cardOfAlerts(v.Localizer, m, now)
 	}
@@ -84,30 +93,6 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Notes = append(b.Notes, localui.CheckResult{Class: "warn", Text: v.Text("hindrance.narrow.hint")})
 	}
 	return h.Show(w, v, http.StatusOK, "cluster", v.Text("cluster.title"), b)
-}
-
-// serversSummary returns a sentence on whether the hub accepts records and how many more node
-// failures it tolerates.
-func serversSummary(w localui.Localizer, all servers.List, led bool) localui.CheckResult {
-	working, voters := all.CountVoters()
-	say := func(class, sign, key string) localui.CheckResult {
-		return localui.CheckResult{Class: class, Sign: sign, Text: w.Text(key, "n", working, "of", voters, "spare", all.FailureTolerance(), "ids", strings.Join(all.Failing(), ", "))}
-	}
-	switch {
-	case !slices.ContainsFunc(all, func(s servers.Server) bool { return s.Here }):
-		return say("warn", "⚠", "servers.out")
-	case all.FailureTolerance() < 0:
-		return say("bad", "⚠", "servers.stands")
-	case !led:
-		return say("warn", "●", "servers.elects")
-	case all.FailureTolerance() == 0 && working < voters:
-		return say("bad", "⚠", "servers.weak")
-	case all.FailureTolerance() == 0:
-		return say("warn", "⚠", "servers.few")
-	case working < voters:
-		return say("warn", "⚠", "servers.good")
-	}
-	return say("good", "✓", "servers.good")
 }
 
 func jobNote(w localui.Localizer, job servers.MembershipJob, now time.Time) localui.CheckResult {
@@ -123,25 +108,21 @@ func jobNote(w localui.Localizer, job servers.MembershipJob, now time.Time) loca
 
 type serverCard struct {
 	servers.Server
-	Head    localui.CheckResult
-	Facts   []serverFact
-	Details []string // for a technician
+	Head  localui.CheckResult
+	Facts []serverFact
 }
 
 type serverFact struct {
 	Label string
-	Lines []localui.CheckResult
+	Lines []string
 }
 
-func (c *serverCard) addFact(label, text string, bad bool) {
+func (c *serverCard) addFact(label, text string) {
 	if len(c.Facts) == 0 || c.Facts[len(c.Facts)-1].Label != label {
 		c.Facts = append(c.Facts, serverFact{Label: label})
 	}
-	fact, line := &c.Facts[len(c.Facts)-1], localui.CheckResult{Text: text}
-	if bad {
-		line.Class = "warn"
-	}
-	fact.Lines = append(fact.Lines, line)
+	fact := &c.Facts[len(c.Facts)-1]
+	fact.Lines = append(fact.Lines, text)
 }
 
 func cardOfServer(w localui.Localizer, s servers.Server, now time.Time) serverCard {
@@ -159,35 +140,29 @@ func cardOfServer(w localui.Localizer, s servers.Server, now time.Time) serverCa
 		when = w.Text("servers.at_least", "at", w.Clock(s.Since, now))
 	}
 	if !s.Since.IsZero() {
-		c.addFact(since, when, false)
+		c.addFact(since, when)
 	}
 	switch {
 	case s.State == servers.Down && (s.Applied == 0 || s.Behind == 0): // the position is unknown, or nothing was written since
 	case s.Behind == 0:
-		c.addFact(w.Text("servers.data"), w.Text("servers.level"), false)
+		c.addFact(w.Text("servers.data"), w.Text("servers.level"))
 	default:
-		c.addFact(w.Text("servers.data"), w.Text("servers.behind", "n", w.Num(s.Behind)), s.State == servers.Stuck)
-	}
-	if s.Problem != "" && s.State != servers.Joining {
-		c.Details = append(c.Details, s.Problem)
+		c.addFact(w.Text("servers.data"), w.Text("servers.behind", "n", w.Num(s.Behind)))
 	}
 	if s.Machine != nil {
 		c.machine(w, *s.Machine, now)
 	}
-	c.addFact(w.Text("servers.address"), s.Raft, false)
+	c.addFact(w.Text("servers.address"), s.Raft)
 	return c
 }
 
 func (c *serverCard) machine(w localui.Localizer, m servers.Machine, now time.Time) {
-	c.addFact(w.Text("servers.disk"), w.Text("servers.free", "size", w.Bytes(int64(m.Free))), m.LowDisk())
-	if m.Volume == "clear" {
-		c.addFact(w.Text("servers.disk"), w.Text("servers.clear"), true)
-	}
+	c.addFact(w.Text("servers.disk"), w.Text("servers.free", "size", w.Bytes(int64(m.Free))))
 	if len(m.Backups) == 0 {
-		c.addFact(w.Text("servers.copy"), w.Text("servers.no_copies"), true)
+		c.addFact(w.Text("servers.copy"), w.Text("servers.no_copies"))
 	}
 	for _, p := range m.Backups {
-		c.addFact(w.Text("servers.copy"), ago(w, p.Made, now)+" · "+p.Place, p.Bad)
+		c.addFact(w.Text("servers.copy"), ago(w, p.Made, now)+" · "+p.Place)
 	}
 	for _, cert := range m.Certificates {
 		text := w.Text("servers.until", "day", cert.Until.In(clock.Country).Format("02/01/2006"))
@@ -197,11 +172,7 @@ func (c *serverCard) machine(w localui.Localizer, m servers.Machine, now time.Ti
 		case cert.Renews:
 			text = w.Text("servers.renews")
 		}
-		c.addFact(w.Text("servers.certificate"), cmp.Or(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text, cert.Bad)
+		c.addFact(w.Text("servers.certificate"), cmp.Or(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text)
 	}
-	c.addFact(w.Text("sync.version"), m.Version, false)
-	if len(m.Problems) > 0 {
-		c.addFact(w.Text("servers.fault"), w.Text("servers.call"), true)
-		c.Details = append(c.Details, m.Problems...)
-	}
+	c.addFact(w.Text("sync.version"), m.Version)
 }

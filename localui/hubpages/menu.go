@@ -40,7 +40,7 @@ func (h *hubPages) addToMenu(href, key string, r right) {
 func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
 	f := localui.Frame{Office: cmp.Or(h.provinceName(), h.o.Place)}
 	if h.tier == nil {
-		f.Pill = hubPill(v.Localizer, h.o.Board.Status())
+		f.Pill = h.hubPill(v.Localizer)
 	} else if h.tier.Pill != nil {
 		f.Pill = h.tier.Pill(v)
 	}

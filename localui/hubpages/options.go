@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/monitor"
@@ -48,22 +48,21 @@ type Board interface {
 
 // Status is the state of this node and its view of the cluster.
 type Status struct {
-	Node     string
-	State    string // leader, follower, candidate, stopped
-	Leader   string // "" if unknown
-	Term     uint64
-	Applied  uint64
-	Peers    []string // ids of all nodes
-	Problems []string // untranslated error messages
-	Version  string
-	Sites    []Site // the HTTPS sites that this node serves
+	Node    string
+	State   string // leader, follower, candidate, stopped
+	Leader  string // "" if unknown
+	Term    uint64
+	Applied uint64
+	Peers   []string   // ids of all nodes
+	Checks  check.List // of the whole hub
+	Version string
+	Sites   []Site // the HTTPS sites that this node serves
 }
 
 // Site describes an HTTPS site of the node and its certificate.
 type Site struct {
 	Kind      string // office, phones
 	Addresses []string
-	Until     time.Time   // certificate expiry; zero if there is no certificate
-	Own       bool        // the hub's own CA issues and renews the certificate
-	Faults    []i18n.Text // problems, each with advice
+	Until     time.Time // certificate expiry; zero if there is no certificate
+	Own       bool      // the hub's own CA issues and renews the certificate
 }

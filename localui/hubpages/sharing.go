@@ -32,6 +32,7 @@ func (h *hubPages) addSharing() {
 	h.handle("GET "+tokensPath+"/cap", manage, h.tokenForm)
 	h.handle("POST "+tokensPath+"/cap", manage, h.tokenIssue)
 	h.handle("POST "+tokensPath+"/thu-hoi", manage, h.tokenRevoke)
+	h.handle("POST "+tokensPath+"/gia-han", manage, h.tokenExtend)
 	h.handle("POST "+tokensPath+"/so-nho", manage, h.tokenSetExact)
 	h.handle("GET "+openDataPath, seeWork, h.openDataPage)
 	h.handle("POST "+openDataPath, manage, h.openDataPost)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -22,6 +23,7 @@ type tokenLine struct {
 	agency.Token
 	Places, Titles []string
 	LastDay        population.Date
+	Warning        []localui.CheckLine
 }
 
 func (h *hubPages) tokensPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -32,12 +34,14 @@ func (h *hubPages) tokensShow(w http.ResponseWriter, r *http.Request, v *localui
 	o := h.o.Sharing.Office
 	list, err1 := o.Tokens()
 	land, err2 := o.Map(o.Today())
-	if err := cmp.Or(err1, err2); err != nil {
+	checks, err3 := o.TokenChecks(o.Now())
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
 	var review, lines []tokenLine
 	for _, t := range list {
 		l := tokenLine{Token: t, LastDay: submissions.VietnamDate(t.Used)}
+		l.Warning = v.CheckLines(slices.DeleteFunc(checks.Problems(), func(c check.Check) bool { return c.Subject != t.ID }), o.Now(), nil)
 		for _, code := range t.Communes {
 			c, _ := land.Commune(code)
 			l.Places = append(l.Places, cmp.Or(c.Name, code))
@@ -45,7 +49,7 @@ func (h *hubPages) tokensShow(w http.ResponseWriter, r *http.Request, v *localui
 		for _, a := range appsOf(t.Grant) {
 			l.Titles = append(l.Titles, a.Title.In(v.Lang))
 		}
-		if t.Review {
+		if t.Review || len(l.Warning) > 0 {
 			review = append(review, l)
 		} else {
 			lines = append(lines, l)
@@ -137,6 +141,17 @@ func (h *hubPages) tokenRevoke(w http.ResponseWriter, r *http.Request, v *localu
 
 func (h *hubPages) tokenSetExact(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if _, err := h.o.Sharing.Office.SetExact(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id"), r.PostForm.Has("exact")); err != nil {
+		return h.tokensShow(w, r, v, err)
+	}
+	return localui.Redirect(w, r, tokensPath+"?xong=1")
+}
+
+func (h *hubPages) tokenExtend(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	g, err := grantOf(r.PostForm, v.Localizer)
+	if err == nil {
+		_, err = h.o.Sharing.Office.Extend(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id"), g.Until)
+	}
+	if err != nil {
 		return h.tokensShow(w, r, v, err)
 	}
 	return localui.Redirect(w, r, tokensPath+"?xong=1")

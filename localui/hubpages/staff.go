@@ -86,14 +86,11 @@ func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccou
 	return err
 }
 
-// ownFrame returns the layout's frame with a status badge for all hub nodes.
+// ownFrame returns the layout's frame, without the badge for a user who may not see it.
 func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	f := h.frameOf(v)
-	switch {
-	case !h.may(v, seeWork):
+	if !h.may(v, seeWork) {
 		f.Pill = localui.Pill{}
-	case h.o.Staff.Servers != nil:
-		f.Pill = serversPill(v.Localizer, h.o.Staff.Servers.LastPoll(), f.Pill)
 	}
 	return f
 }

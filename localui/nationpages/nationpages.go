@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
@@ -26,6 +27,7 @@ type Options struct {
 	Store   *nation.Store
 	Figures *nation.Figures
 	Now     func() time.Time
+	Checks  func() check.List
 }
 
 type pages struct {

@@ -33,6 +33,7 @@ type provinceRow struct {
 type statusBody struct {
 	Servers   []nation.ServerStatus
 	Provinces []provinceRow
+	Checks    []localui.CheckLine
 	Silent    bool // a province has never sent anything
 	Now       time.Time
 	Manage    bool
@@ -47,6 +48,7 @@ func (p *pages) status(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 func (p *pages) showStatus(w http.ResponseWriter, v *localui.Visit, code int, b statusBody) error {
 	status, _ := p.o.Figures.Status() // its servers show the error
 	b.Servers, b.Now, b.Manage = status.Servers, p.o.Now(), p.May(v, staff.Manage)
+	b.Checks = v.CheckLines(p.o.Checks(), b.Now, nil)
 	for _, province := range status.Provinces {
 		b.Provinces = append(b.Provinces, provinceRow{province, stateViews[province.State]})
 		b.Silent = b.Silent || province.State == nation.Silent
@@ -90,7 +92,7 @@ func (p *pages) addStatus(v *localui.Visit, f *localui.Frame) {
 	}
 	current := len(names[nation.Current])
 	f.Pill = localui.Pill{Class: "good", Sign: "✓", Text: v.Text("nation.pill", "n", current, "all", len(status.Provinces))}
-	if current < len(status.Provinces) {
+	if current < len(status.Provinces) || len(p.o.Checks().Problems()) > 0 {
 		f.Pill.Class, f.Pill.Sign = "wait", "⚠"
 	}
 	if len(warnings) > 0 {

@@ -14,6 +14,9 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
 )
 
 // Authority is a CA that issues certificates for one hub's pages. Users install its root on
@@ -97,7 +100,13 @@ func constrain(c *x509.Certificate, hosts []string) {
 func (a *Authority) Root() []byte { return a.root.Raw }
 
 // State returns the root's expiry. Leaf certificates are renewed automatically.
-func (a *Authority) State() State { return State{Until: a.root.NotAfter, Own: true} }
+func (a *Authority) State() State {
+	s := State{Until: a.root.NotAfter, Own: true}
+	if time.Now().After(check.WarnFrom(a.root.NotBefore, s.Until)) {
+		s.Fault = i18n.Sprintf("Chứng thư gốc chỉ dùng được đến ngày %s. Hãy cài chứng thư khác.", "The root certificate is valid only until %s. Install another certificate.", s.Until.Format("02/01/2006"))
+	}
+	return s
+}
 
 // GetCertificate implements tls.Config.GetCertificate. Each host gets its own certificate,
 // because devices with an older root would reject one that also names a newer host.

@@ -4,6 +4,7 @@ import (
 	"crypto/x509"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 )
 
@@ -12,12 +13,6 @@ type State struct {
 	Until time.Time // expiry; zero if there is no certificate
 	Own   bool      // issued and renewed by the hub's own CA
 	Fault i18n.Text // problem and remedy; zero if there is none
-}
-
-// warnBefore returns how long before expiry to warn: three weeks or a quarter of the lifetime,
-// whichever is less.
-func warnBefore(leaf *x509.Certificate) time.Duration {
-	return min(21*24*time.Hour, leaf.NotAfter.Sub(leaf.NotBefore)/4)
 }
 
 func checkDates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
@@ -29,7 +24,7 @@ func checkDates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
 	case now.Before(leaf.NotBefore):
 		return i18n.Sprintf("Chứng thư chỉ có hiệu lực từ %s. Đồng hồ máy chủ có đúng không?",
 			"The certificate is not valid until %s. Check this server's clock.", leaf.NotBefore.Local().Format("15:04 02/01/2006"))
-	case leaf.NotAfter.Sub(now) < warnBefore(leaf):
+	case now.After(check.WarnFrom(leaf.NotBefore, leaf.NotAfter)):
 		return i18n.Sprintf("Chứng thư sẽ hết hạn ngày %s. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
 			"The certificate expires on %s. Renew it and replace the files; no restart is needed.", day)
 	}

@@ -143,8 +143,8 @@ func (f *Facts) read(v *fsm.View, s fsm.StationRow) (*facts.Facts, error) {
 const settleTime = 3 * time.Second
 
 // Run keeps the facts up to date in the background until ctx is canceled, so that requests rarely wait
-// for them.
-func (f *Facts) Run(ctx context.Context, state State) {
+// for them. It passes the result of each update to report.
+func (f *Facts) Run(ctx context.Context, state State, report func(error)) {
 	var previous map[journal.Station]journal.Seq
 	for logged := ""; ; {
 		var err error
@@ -152,6 +152,7 @@ func (f *Facts) Run(ctx context.Context, state State) {
 			logged = err.Error()
 			f.log.Warn("cannot update the facts; will retry", "error", err)
 		}
+		report(err)
 		if !ctxtime.Sleep(ctx, settleTime) {
 			return
 		}

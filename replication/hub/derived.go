@@ -2,12 +2,12 @@ package hub
 
 import (
 	"context"
-	"errors"
 	"math"
 	"path/filepath"
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/derived"
 )
 
@@ -26,18 +26,18 @@ func (h *Hub) VerifyFacts(ctx context.Context) ([]journal.Station, error) {
 func (h *Hub) maintainFacts() {
 	ctx, cancel := h.timeoutContext(math.MaxInt64)
 	defer cancel()
-	h.facts.Run(ctx, h.fsm)
+	h.facts.Run(ctx, h.fsm, func(err error) {
+		h.NoteJob("facts", i18n.Text{Vi: "Cập nhật số liệu", En: "Updating the facts"}, err)
+	})
 }
 
-// verifyFactsNightly calls VerifyFacts and logs the result.
-func (h *Hub) verifyFactsNightly(ctx context.Context) {
+// verifyFactsNightly calls VerifyFacts and logs the differences.
+func (h *Hub) verifyFactsNightly(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Hour)
 	defer cancel()
 	differing, err := h.VerifyFacts(ctx)
 	if len(differing) > 0 {
 		h.o.Log.Error("facts differed from their registers and were rebuilt", "stations", differing)
 	}
-	if err != nil && !errors.Is(err, context.Canceled) {
-		h.o.Log.Error("nightly comparison of the facts failed", "error", err)
-	}
+	return err
 }

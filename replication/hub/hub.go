@@ -11,11 +11,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/recurring"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/derived"
 	"tramxa/replication/fsm"
@@ -65,6 +66,9 @@ type Hub struct {
 	mail       mailState
 	unknown    unknownStations
 	links      atomic.Pointer[linkListener] // nil until LinkListener
+
+	jobs   recurring.Failures
+	probed atomic.Pointer[check.Check] // the result of the last disk probe
 
 	allowing sync.Mutex    // held by AllowLevel
 	allowed  atomic.Uint32 // see AllowedLevel

@@ -142,7 +142,7 @@ func (h *Hub) fillWelcome(ctx context.Context, w *link.Welcome, hello link.Hello
 		if err != nil {
 			return err
 		}
-		documents, err := documentCapabilities(v, st.Station)
+		documents, err := h.documentCapabilities(v, st.Station)
 		if err != nil {
 			return err
 		}

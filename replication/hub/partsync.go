@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/fsm"
 )
 
@@ -37,6 +38,7 @@ func (h *Hub) syncParts() {
 				h.o.Log.Warn("cannot sync release parts", "error", failed)
 			}
 			h.setPartsError(failed)
+			h.NoteJob("release-files", i18n.Text{Vi: "Chép tệp cập nhật", En: "Copying release files"}, failed)
 			seen = at
 		}
 		select {

@@ -2,9 +2,11 @@ package hub
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/fsm"
 )
 
@@ -24,17 +26,15 @@ func (h *Hub) rollout() {
 		case <-h.rolloutWake:
 		case <-tick.C:
 		}
-		if !h.IsLeader() {
-			continue
+		var err error
+		if h.IsLeader() {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+			if err = errors.Join(h.advance(ctx), h.raise(ctx)); err != nil {
+				h.o.Log.Warn("cannot advance the release or raise the fold version", "error", err)
+			}
+			cancel()
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		if err := h.advance(ctx); err != nil {
-			h.o.Log.Warn("cannot advance the release", "error", err)
-		}
-		if err := h.raise(ctx); err != nil {
-			h.o.Log.Warn("cannot raise the fold version", "error", err)
-		}
-		cancel()
+		h.NoteJob("rollout", i18n.Text{Vi: "Phát hành bản cập nhật", En: "Release rollout"}, err)
 	}
 }
 

@@ -19,12 +19,15 @@ var _ link.DocumentSource = (*Hub)(nil)
 // StationKey returns the key under which a station's own content of a link.Document is stored.
 func StationKey(s journal.Station) string { return fmt.Sprintf("%08d", s) }
 
-func stationDocument(v *fsm.View, d link.Document, s journal.Station) ([]byte, error) {
+func (h *Hub) stationDocument(v *fsm.View, d link.Document, s journal.Station) ([]byte, error) {
 	key := StationDocumentKey
 	if d.PerStation {
 		key = StationKey(s)
 	}
 	doc, err := v.Document(d.Name + "/" + key)
+	if err == nil && d == link.AddressesDocument {
+		return h.addressesDocument(doc.Body)
+	}
 	if err != nil || d != link.OrdersDocument {
 		return doc.Body, err
 	}
@@ -45,16 +48,16 @@ func (h *Hub) StationDocument(_ context.Context, p link.Peer, d link.Document) (
 		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
-		content, err = stationDocument(v, d, p.Station)
+		content, err = h.stationDocument(v, d, p.Station)
 		return err
 	})
 	return content, err
 }
 
 // documentCapabilities returns the welcome capabilities that announce the versions of all link.Documents.
-func documentCapabilities(v *fsm.View, s journal.Station) (names []string, err error) {
+func (h *Hub) documentCapabilities(v *fsm.View, s journal.Station) (names []string, err error) {
 	for _, d := range link.Documents {
-		content, err := stationDocument(v, d, s)
+		content, err := h.stationDocument(v, d, s)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package hub
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 )
@@ -95,6 +97,16 @@ func (h *Hub) probeDisk(start time.Time, begun *atomic.Int64) {
 	tick := time.NewTicker(h.o.WatchDisk)
 	defer tick.Stop()
 	for block := make([]byte, 4096); ; {
+		begun.Store(int64(time.Since(start)))
+		if _, err = f.WriteAt(block, 0); err == nil {
+			err = f.Sync()
+		}
+		begun.Store(0)
+		h.noteProbe(err)
+		if err != nil && !vfs.IsNoSpace(err) { // watchSpace handles a full disk
+			h.fail(fmt.Errorf("disk: %w", err))
+			return
+		}
 		select {
 		case <-h.stop:
 			return
@@ -102,42 +114,27 @@ func (h *Hub) probeDisk(start time.Time, begun *atomic.Int64) {
 			return
 		case <-tick.C:
 		}
-		begun.Store(int64(time.Since(start)))
-		if _, err = f.WriteAt(block, 0); err == nil {
-			err = f.Sync()
-		}
-		begun.Store(0)
-		if err != nil && !vfs.IsNoSpace(err) { // watchSpace handles a full disk
-			h.fail(fmt.Errorf("disk: %w", err))
-			return
-		}
 	}
 }
 
 // NightlyJob returns the job that verifies the state and the facts and takes a snapshot. The leader
-// also compares the states of all nodes. Failures are logged, and do not make the job repeat.
+// also compares the states of all nodes.
 func (h *Hub) NightlyJob() schedule.Job {
-	return schedule.Job{Name: "check", At: 2 * time.Hour, Run: func(ctx context.Context) error {
-		h.runNightly(ctx)
-		h.verifyFactsNightly(ctx)
-		return nil
+	return schedule.Job{Name: "check", At: 2 * time.Hour, Retry: 6 * time.Hour, Title: i18n.Text{Vi: "Kiểm tra dữ liệu hằng đêm", En: "Nightly data check"}, Run: func(ctx context.Context) error {
+		return errors.Join(h.runNightly(ctx), h.verifyFactsNightly(ctx))
 	}}
 }
 
-func (h *Hub) runNightly(ctx context.Context) {
+func (h *Hub) runNightly(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Hour)
 	defer cancel()
 	if err := h.Verify(); err != nil {
-		h.o.Log.Error("nightly state verification failed", "error", err)
-		return // watch stops this node
+		return fmt.Errorf("verify the state: %w", err) // watch stops this node
 	}
-	if err := h.Snapshot(ctx); err != nil {
-		h.o.Log.Error("nightly snapshot failed", "error", err)
+	err := h.Snapshot(ctx)
+	if h.IsLeader() {
+		_, _, failed := h.CompareStates(ctx)
+		err = errors.Join(err, failed)
 	}
-	if !h.IsLeader() {
-		return
-	}
-	if _, _, err := h.CompareStates(ctx); err != nil {
-		h.o.Log.Error("nightly state comparison failed", "error", err)
-	}
+	return err
 }

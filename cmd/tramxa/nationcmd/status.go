@@ -101,6 +101,7 @@ func printStatus(c nodecli.Call, s nationnode.Status) error {
 		}
 	}
 	showMatchingStatus(&b, s.Matching)
+	_ = cliout.WriteChecks(&b, s.Checks)
 	_ = staffctl.ShowRestore(&b, "nation", s.Restore)
 	_, err := io.WriteString(c.Out, b.String())
 	return err

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/population"
 	"tramxa/replication/nation"
@@ -60,7 +61,7 @@ func (m *Matcher) Request() {
 func (m *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	for ctxtime.Sleep(ctx, 200*time.Millisecond) {
 		if len(m.requested) > 0 {
-			m.matchAndLog(ctx, log)
+			_ = m.matchAndLog(ctx, log) // Status has the error
 			<-m.requested
 		}
 	}
@@ -69,21 +70,26 @@ func (m *Matcher) Run(ctx context.Context, log *slog.Logger) {
 // Job returns the job that runs a pass every night. Several servers may share the database, so the
 // job looks there each hour for the last complete pass.
 func (m *Matcher) Job(log *slog.Logger) schedule.Job {
-	return schedule.Job{Name: "matching", Every: time.Hour, Run: func(ctx context.Context) error {
+	return schedule.Job{Name: "matching", Title: i18n.Text{Vi: "Đối chiếu giữa các tỉnh", En: "Matching the provinces"}, Every: time.Hour, Run: func(ctx context.Context) error {
 		s, err := m.Status(ctx)
 		if err == nil && (s.Result == nil || len(s.Unavailable()) > 0 || schedule.Missed(nightTime, s.At, m.now())) {
-			m.matchAndLog(ctx, log)
+			err = m.matchAndLog(ctx, log)
+		}
+		if errors.Is(err, ErrBusy) {
+			return schedule.ErrPostponed
 		}
 		return err
 	}}
 }
 
-func (m *Matcher) matchAndLog(ctx context.Context, log *slog.Logger) {
-	if r, err := m.Match(ctx); err == nil {
+func (m *Matcher) matchAndLog(ctx context.Context, log *slog.Logger) error {
+	r, err := m.Match(ctx)
+	if err == nil {
 		log.Info("matched the provinces", "seconds", r.Seconds, "unavailable", r.Unavailable())
 	} else if ctx.Err() == nil {
 		log.Warn("matching the provinces failed", "error", err)
 	}
+	return err
 }
 
 // Match runs a pass, after any that this Matcher is running. If it fails, the findings stay as they were.

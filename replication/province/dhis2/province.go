@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/smallsort"
@@ -21,9 +22,10 @@ import (
 )
 
 const (
-	mappings    docstore.Collection[Mapping] = "dhis2"
-	addresses   docstore.Collection[string]  = "dhis2-address"
-	provinceKey                              = "province" // document key in both collections
+	mappings    docstore.Collection[Mapping]   = "dhis2"
+	addresses   docstore.Collection[string]    = "dhis2-address"
+	failures    docstore.Collection[time.Time] = "dhis2-failure"
+	provinceKey                                = "province" // document key in both collections
 )
 
 // EditableMapping returns the mapping for a user to edit: a line for each commune that exists today or
@@ -164,6 +166,13 @@ func Push(ctx context.Context, o agency.Service, by, period string, s Server, dr
 		return e, err
 	}
 	outcome, err := s.send(ctx, e, dryRun)
+	if !dryRun {
+		var failed time.Time
+		if err != nil || outcome.Refused {
+			failed = o.Now().UTC()
+		}
+		_ = docstore.Write(ctx, o.Hub, failures.Set(provinceKey, failed)) // the user sees the outcome anyway
+	}
 	if err != nil {
 		return e, err
 	}
@@ -171,4 +180,10 @@ func Push(ctx context.Context, o agency.Service, by, period string, s Server, dr
 		_ = docstore.Write(ctx, o.Hub, addresses.Set(provinceKey, s.Address)) // on failure the user re-enters the address
 	}
 	return e, nil
+}
+
+// LastFailure returns the time of the last push if it failed or had refused values, and otherwise zero.
+func LastFailure(h docstore.Hub) (time.Time, error) {
+	d, err := failures.Read(h, provinceKey)
+	return d.Value, err
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/demography"
 	"tramxa/appliance/reporting/geo"
@@ -103,7 +104,9 @@ func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slo
 	const every = 5 * time.Second
 	for rest := every; ctxtime.Sleep(ctx, rest); {
 		began := time.Now()
-		if _, err := ProvinceTotals(ctx, submissions.FromHub(h), today(), today()); err != nil && ctx.Err() == nil {
+		_, err := ProvinceTotals(ctx, submissions.FromHub(h), today(), today())
+		h.NoteJob("figures", i18n.Text{Vi: "Tính số liệu thống kê", En: "Computing the figures"}, err)
+		if err != nil && ctx.Err() == nil {
 			log.Debug("cannot precompute figures", "error", err)
 		}
 		rest = min(max(every, 9*time.Since(began)), 2*time.Minute)

@@ -97,6 +97,7 @@ type Sample struct {
 type Snapshot struct {
 	Time        time.Time
 	Servers     servers.List
+	Checks      check.List // the hub's own
 	Stations    []fleet.Station
 	Districts   []districts.District
 	FeedFailing bool
@@ -119,6 +120,8 @@ func (s Snapshot) gone(m *Metric, labels []string) bool {
 	switch {
 	case len(labels) == 0:
 		return false
+	case m == hubCheckFailing:
+		return s.checkGone(labels[1])
 	case m.Scope == PerNode:
 		i := slices.IndexFunc(s.Servers, func(v servers.Server) bool { return v.ID == labels[0] })
 		return i < 0 && s.hasQuorum() || i >= 0 && reports(s.Servers[i])
@@ -156,6 +159,7 @@ func (s Snapshot) samples() (all samples) {
 	if failing := s.Servers.Failing(); len(failing) > 0 {
 		q.detail += " Máy cần kiểm tra: " + strings.Join(failing, ", ") + "."
 	}
+	all.addHubChecks(s)
 	all.add(voters, float64(total))
 	all.add(votersWorking, float64(working))
 	for channel, failing := range s.failing {

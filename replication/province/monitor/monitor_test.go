@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
@@ -150,6 +151,14 @@ func TestAlerts(t *testing.T) {
 		n2.machine.Free = 2 << 30
 		c.expect(time.Second, "n1 resolved TramxaDiskLow n2")
 		c.expect(5 * time.Hour)
+	})
+	run("a check without a rule, also while its node restarts", func(t *testing.T, c *cluster, _, n2, _ *node) {
+		c.state.Checks = check.List{{Name: "new", Subject: "n2", Result: check.Bad}, {Name: "space", Result: check.Bad}, {Name: "write", Result: check.Good}}
+		c.expect(5*time.Minute, "n1 firing TramxaHubCheck")
+		c.state.Checks, n2.monitor = nil, nil
+		c.expect(time.Minute)
+		c.start(n2)
+		c.expect(time.Second, "n1 resolved TramxaHubCheck")
 	})
 	run("loss of quorum", func(t *testing.T, c *cluster, n1, n2, _ *node) {
 		n1.monitor, n2.monitor = nil, nil

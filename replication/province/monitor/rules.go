@@ -72,6 +72,10 @@ var Rules = []Rule{{
 	Action: i18n.Text{Vi: "Gõ “tramxa hub acme status” để xem lý do. Kiểm tra tên miền và cổng 443 từ Internet, rồi gõ “tramxa hub acme renew”.",
 		En: "Run 'tramxa hub acme status' to see why. Check the DNS name and port 443 from the Internet, then run 'tramxa hub acme renew'."},
 }, {
+	Name: "TramxaHubCheck", Metric: hubCheckFailing, For: 5 * time.Minute,
+	Summary: i18n.Text{Vi: "Mục kiểm tra {check} {subject} của cụm chưa đạt.", En: "The hub's check {check} {subject} is not good."},
+	Action:  i18n.Text{Vi: "Mở trang Cụm máy chủ và làm theo hướng dẫn.", En: "Run 'tramxa hub status' and follow its advice."},
+}, {
 	Name: "TramxaFeedFailing", Metric: feedFailing, For: 15 * time.Minute,
 	Summary: i18n.Text{Vi: "Dữ liệu không chuyển được sang PostgreSQL.", En: "The feed to PostgreSQL fails or is held."},
 	Action: i18n.Text{Vi: "Gõ “tramxa hub feed status” để xem lý do. Nếu máy chủ vừa được phục hồi, gõ “tramxa hub feed start”.",

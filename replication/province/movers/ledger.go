@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/match"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -62,7 +63,9 @@ const saveShare = 0.2
 // It saves its state in a derived file, from which the next Matcher continues.
 func (l *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	save := func(share float64) {
-		if err := l.save(share); err != nil {
+		err := l.save(share)
+		l.hub.NoteJob("matcher-state", i18n.Text{Vi: "Lưu kết quả đối chiếu", En: "Saving the matches"}, err)
+		if err != nil {
 			log.Warn("cannot save the possible matches; the next start will take longer", "error", err)
 		}
 	}
@@ -81,6 +84,7 @@ func (l *Matcher) Run(ctx context.Context, log *slog.Logger) {
 		if err == nil && l.hub.IsLeader() {
 			_, err = l.NotifyStations(ctx)
 		}
+		l.hub.NoteJob("matcher", i18n.Text{Vi: "Đối chiếu chuyển đi, chuyển đến", En: "Matching moves"}, err)
 		if err != nil && ctx.Err() == nil {
 			log.Warn("matching moves failed; will retry", "error", err)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/staff"
@@ -144,6 +145,7 @@ func (f Feed) Stop(ctx context.Context, who string) error {
 // Run runs the periodic feed whenever this node is the leader, until ctx is canceled.
 func (f Feed) Run(ctx context.Context, log *slog.Logger) {
 	var ended time.Time
+	var failed error  // of the last pass, unless Status has it
 	var served uint64 // version of the schedule
 	for ctxtime.Sleep(ctx, time.Second) {
 		d, _, err := f.readSchedule()
@@ -152,12 +154,16 @@ func (f Feed) Run(ctx context.Context, log *slog.Logger) {
 		if o.State == Failing {
 			rest = min(rest, 5*time.Minute)
 		}
+		if o.State == Off || o.State == Failing || !f.Hub.IsLeader() {
+			failed = nil
+		}
+		f.Hub.NoteJob("feed", i18n.Text{Vi: "Chuyển sang PostgreSQL", En: "PostgreSQL feed"}, cmp.Or(err, failed))
 		due := time.Since(ended) >= rest || o.State == Starting && d.Version != served
 		if err != nil || o.State == Off || o.State == Paused || !due || !f.Hub.IsLeader() {
 			continue
 		}
-		if err := f.runPass(ctx, d); err != nil {
-			log.Warn("PostgreSQL feed failed", "to", o.String(), "error", err)
+		if failed = f.runPass(ctx, d); failed != nil {
+			log.Warn("PostgreSQL feed failed", "to", o.String(), "error", failed)
 		}
 		ended, served = time.Now(), d.Version
 	}

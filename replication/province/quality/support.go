@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -19,7 +20,9 @@ const support docstore.Collection[bool] = "sample-support"
 // Run replicates which stations can take part, until ctx is canceled. Every node runs it.
 func Run(ctx context.Context, h *hub.Hub, log *slog.Logger) {
 	for ctxtime.Sleep(ctx, 2*time.Second) {
-		if err := replicateSupport(ctx, h); err != nil && ctx.Err() == nil {
+		err := replicateSupport(ctx, h)
+		h.NoteJob("samples", i18n.Text{Vi: "Chuẩn bị phúc tra", En: "Preparing sample checks"}, err)
+		if err != nil && ctx.Err() == nil {
 			log.Info("cannot store which stations read sample orders; retrying", "err", err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/reporting/query"
 	"tramxa/replication/docstore"
@@ -23,15 +24,19 @@ var errCountsChanged = errors.New("the registers have changed since the table wa
 
 // Run calls AuditOldTables on the leader, at growing intervals, until ctx is canceled.
 func Run(ctx context.Context, o agency.Service, log *slog.Logger) {
+	note := func(err error) {
+		o.Hub.NoteJob("opendata", i18n.Text{Vi: "Rà soát dữ liệu mở", En: "Auditing open data"}, err)
+	}
 	for pause := time.Second / 2; ctxtime.Sleep(ctx, pause); {
 		if !o.Hub.IsLeader() {
 			pause = time.Second / 2
+			note(nil)
 			continue
 		}
 		pause = min(4*pause, time.Hour)
 		if err := AuditOldTables(ctx, o); errors.Is(err, ErrChanged) {
 			pause = time.Second
-		} else if err != nil && ctx.Err() == nil {
+		} else if note(err); err != nil && ctx.Err() == nil {
 			log.Warn("tables of an earlier version stay hidden; if this persists, withdraw and publish them again", "err", err)
 		}
 	}

@@ -8,9 +8,10 @@ package servers
 
 import (
 	"encoding/json"
-	"slices"
 	"time"
 
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/hub"
 )
 
@@ -25,6 +26,8 @@ type Machine struct {
 	Certificates []Certificate `json:"certificates,omitempty"`
 	Problems     []string      `json:"problems,omitempty"` // storage and state errors
 	Starting     bool          `json:"starting,omitempty"` // Backups and Certificates are not complete yet
+
+	Checks check.List `json:"checks,omitempty"` // those that do not follow from the fields above
 }
 
 const (
@@ -36,10 +39,11 @@ const (
 
 // Backup describes the latest hub backup at one destination.
 type Backup struct {
-	Place  string    `json:"place"`
-	Made   time.Time `json:"made,omitzero"`
-	Bad    bool      `json:"bad,omitempty"`    // it is too old, or the last one failed
-	Failed bool      `json:"failed,omitempty"` // the last one failed, or the place is unreadable
+	Place   string    `json:"place"`
+	Made    time.Time `json:"made,omitzero"`
+	Bad     bool      `json:"bad,omitempty"`    // it is too old, or the last one failed
+	Failed  bool      `json:"failed,omitempty"` // the last one failed, or the place is unreadable
+	Problem string    `json:"problem,omitempty"`
 }
 
 // Certificate describes a TLS certificate that a node serves.
@@ -48,16 +52,11 @@ type Certificate struct {
 	Until  time.Time `json:"until,omitzero"`
 	Renews bool      `json:"renews,omitempty"` // renewed automatically
 	Bad    bool      `json:"bad,omitempty"`    // it expires soon or cannot be served
+	Fault  i18n.Text `json:"fault,omitzero"`
 }
 
 // LowDisk reports whether the disk is near the point at which writing stops.
 func (m Machine) LowDisk() bool { return m.Free < LowDiskFactor*m.Reserve }
-
-// HasProblems reports whether the machine needs an operator's attention.
-func (m Machine) HasProblems() bool {
-	return m.LowDisk() || len(m.Problems) > 0 || slices.ContainsFunc(m.Backups, func(c Backup) bool { return c.Bad }) ||
-		slices.ContainsFunc(m.Certificates, func(c Certificate) bool { return c.Bad })
-}
 
 // State summarizes the health of a node.
 type State string
@@ -122,9 +121,4 @@ func (all List) Failing() (ids []string) {
 		}
 	}
 	return ids
-}
-
-// HasProblems reports whether any reachable machine needs an operator's attention.
-func (all List) HasProblems() bool {
-	return slices.ContainsFunc(all, func(s Server) bool { return s.Machine != nil && s.Machine.HasProblems() })
 }

@@ -55,6 +55,9 @@ type PendingInvitation struct {
 	Until time.Time `json:"until"`
 }
 
+// Issued returns when the invitation was made.
+func (i PendingInvitation) Issued() time.Time { return i.Until.Add(-i.ttl()) }
+
 type invitation struct {
 	PendingInvitation
 	Key  []byte `json:"key,omitempty"`  // nil if withdrawn

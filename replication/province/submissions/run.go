@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
@@ -24,19 +25,20 @@ const every = 2 * time.Second
 // node runs it.
 func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger) {
 	var jobs sync.WaitGroup
-	repeat := func(what string, job func() error) {
+	repeat := func(name string, title i18n.Text, job func() error) {
 		for said := ""; ctxtime.Sleep(ctx, every); {
-			if err := job(); err != nil && ctx.Err() == nil && !errors.Is(err, hub.ErrOldNodes) && err.Error() != said {
+			err := job()
+			if h.NoteJob(name, title, err); err != nil && ctx.Err() == nil && !errors.Is(err, hub.ErrOldNodes) && err.Error() != said {
 				said = err.Error()
-				log.Warn(what, "err", err)
+				log.Warn("a background job failed; retrying", "job", name, "err", err)
 			}
 		}
 	}
 	a := precomputer{h: h}
 	jobs.Go(func() {
-		repeat("cannot replicate station health", func() error { return ReplicateHealth(ctx, h, now()) })
+		repeat("health", i18n.Text{Vi: "Lưu tình trạng các trạm", En: "Storing station health"}, func() error { return ReplicateHealth(ctx, h, now()) })
 	})
-	repeat("cannot precompute the month board", func() error { return a.step(ctx, DueMonth(now())) })
+	repeat("months", i18n.Text{Vi: "Tính bảng báo cáo tháng", En: "Computing the month board"}, func() error { return a.step(ctx, DueMonth(now())) })
 	jobs.Wait()
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/pgfeed"
@@ -31,8 +32,14 @@ func (n *Node) openAccess(w *components) {
 	w.run(func(ctx context.Context) {
 		for second := 1; ctxtime.Sleep(ctx, time.Second); second++ {
 			err := n.writeQueuedAudit(ctx)
-			if second%closePhonesEvery == 0 && n.IsLeader() {
-				err = errors.Join(err, o.RecloseMailboxes(ctx))
+			n.NoteJob("audit", i18n.Text{Vi: "Ghi nhật ký", En: "Writing the audit log"}, err)
+			if second%closePhonesEvery == 0 {
+				var failed error
+				if n.IsLeader() {
+					failed = o.RecloseMailboxes(ctx)
+				}
+				n.NoteJob("mailboxes", i18n.Text{Vi: "Đóng hộp thư điện thoại", En: "Closing phone mailboxes"}, failed)
+				err = errors.Join(err, failed)
 			}
 			if err != nil {
 				w.log.For("access", n.Config.ID).Debug("cannot write queued audit entries or close phone mailboxes yet", "error", err)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/op"
@@ -23,11 +24,14 @@ var AddressesCommand = op.Op{Use: "addresses", Short: "Show or set the public ad
 type addressList struct {
 	Addresses []string `json:"addresses"`
 	Public    bool     `json:"public"` // otherwise they are those of the phones' site and the nodes
+
+	Checks check.List `json:"checks,omitempty"`
 }
 
 func (n *Node) listAddresses(ctx context.Context, _ struct{}) (l addressList, _ error) {
 	n.CatchUp(ctx)
 	l.Addresses, l.Public = n.Hub.Addresses()
+	l.Checks = n.AddressChecks()
 	return l, nil
 }
 
@@ -56,6 +60,9 @@ func showAddresses(w io.Writer, l addressList) error {
 		"hint: unused invitations show the former address; their codes also work with the new one\n"
 	if !l.Public {
 		format = "no public address; invitations give: %s\n"
+	}
+	for _, c := range l.Checks {
+		fmt.Fprintf(op.Stderr(w), "warning: %s: %s\nhint: %s\n", c.Title.En, c.Text.En, c.Remedy.En)
 	}
 	_, err := fmt.Fprintf(w, format, strings.Join(l.Addresses, " "))
 	return err

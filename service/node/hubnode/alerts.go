@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/monitor"
-	"tramxa/replication/province/pgfeed"
 )
 
 // alertsFile records which alerts were sent. If it is lost, the node gets the record from its peers.
@@ -33,12 +33,13 @@ func (n *Node) openAlerts(w *components) {
 // snapshot collects the health of the nodes, stations, PostgreSQL feed and ACME for the alert monitor.
 func (n *Node) snapshot() monitor.Snapshot {
 	stations, err1 := fleet.Read(n.StationService())
-	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
-	relays, err3 := districts.All(n.Hub)
+	relays, err2 := districts.All(n.Hub)
+	checks := n.Checks()
+	bad := func(name string) bool { c, _ := checks.Find(name); return c.Result == check.Bad }
 	return monitor.Snapshot{
 		Time: n.Hub.Now(), Servers: n.components.pages.Staff.Servers.LastPoll(), Stations: stations, Districts: relays,
-		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Paused, ACMEFailing: n.acme.Status().State == acmecert.Failing,
-		Unreadable: err1 != nil || err2 != nil || err3 != nil,
+		Checks: checks, FeedFailing: bad("feed"), ACMEFailing: bad("acme"),
+		Unreadable: err1 != nil || err2 != nil || bad("documents"),
 	}
 }
 
@@ -55,20 +56,9 @@ func (n *Node) Monitoring() Monitoring {
 	return Monitoring{AlertsResponse{n.monitor.Alerts(), receivers}, n.acme.Status(), n.metrics.answer()}
 }
 
-// showMonitoring prints firing alerts and the failures of monitoring and ACME for 'hub status'.
+// showMonitoring prints firing alerts for 'hub status'.
 func showMonitoring(w io.Writer, s Monitoring) error {
 	var b strings.Builder
-	if s.ACME.State == acmecert.Failing {
-		fmt.Fprintf(&b, "problem: ACME: %s\n", s.ACME.Error)
-	}
-	if s.Metrics.Problem != "" {
-		fmt.Fprintf(&b, "problem: metrics: %s\n", s.Metrics.Problem)
-	}
-	for _, d := range s.Receivers {
-		if d.Error != "" {
-			fmt.Fprintf(&b, "problem: alerts by %s: %s\n", d.Channel, d.Error)
-		}
-	}
 	for _, a := range s.Alerts {
 		if a.Status == monitor.Firing {
 			fmt.Fprintf(&b, "alert: %s\n", a.Summary.En)

@@ -7,11 +7,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
@@ -36,6 +39,8 @@ type backupRunner struct {
 	log          cliout.Logger
 
 	SameDisk func(a, b string) bool // if nil, sameDevice is used
+
+	jobs atomic.Pointer[schedule.Scheduler] // nil until RunJobs
 
 	running      sync.Mutex
 	mu           sync.Mutex
@@ -79,6 +84,10 @@ func (h *backupRunner) handle(w http.ResponseWriter, r *http.Request) error {
 	c, err := h.backup(r.Context(), to)
 	if err != nil {
 		return err
+	}
+	nightly := slices.ContainsFunc(h.Config.Backup, func(place string) bool { return filepath.Clean(place) == filepath.Clean(to) })
+	if jobs := h.jobs.Load(); jobs != nil && nightly && h.failure() == nil {
+		jobs.Succeeded("backup")
 	}
 	a := DescribeBackup(c)
 	a.Verified, a.SameDisk = true, h.onDataDisk(to)
@@ -189,10 +198,20 @@ const (
 // waits for the next night.
 func (h *backupRunner) Job() schedule.Job {
 	turn := h.StartOffset()
-	return schedule.Job{Name: "backup", At: backupHour*time.Hour + turn, Delay: turn, Run: func(ctx context.Context) error {
+	return schedule.Job{Name: "backup", At: backupHour*time.Hour + turn, Delay: turn, Retry: 24 * time.Hour, Title: i18n.Text{Vi: "Sao lưu hằng đêm", En: "Nightly backup"}, Run: func(ctx context.Context) error {
 		h.BackUpStale(ctx, time.Now(), time.Hour)
-		return nil
+		return h.failure()
 	}}
+}
+
+// failure returns why the last backups to the configured folders failed, or nil.
+func (h *backupRunner) failure() (err error) {
+	for _, p := range h.Status() {
+		if p.failed {
+			err = errors.Join(err, fmt.Errorf("%s: %s", p.Place, p.Problem))
+		}
+	}
+	return err
 }
 
 // RunJobs runs the node's nightly check and backup until ctx is done.
@@ -201,9 +220,10 @@ func (n *Node) RunJobs(ctx context.Context) {
 	s := schedule.Scheduler{Dir: h.dir, Now: func() (time.Time, bool) { return n.Hub.Now(), true }, Log: h.log.For("schedule", h.Config.ID),
 		Jobs: []schedule.Job{n.Hub.NightlyJob()}}
 	if len(h.Config.Backup) > 0 {
-		h.refresh()
 		s.Jobs = append(s.Jobs, h.Job())
 	}
+	h.jobs.Store(&s)
+	h.refresh()
 	_ = s.Run(ctx) // only returns ctx's error
 }
 

@@ -1,6 +1,7 @@
 package hubnode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/register"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
@@ -97,6 +99,8 @@ type StatusResponse struct {
 
 	Monitoring
 
+	Checks check.List `json:"checks"`
+
 	Restore *access.Status `json:"restore,omitempty"` // nil if the hub was never restored
 	Damaged []DamagedFile  `json:"damaged_files,omitempty"`
 }
@@ -106,7 +110,7 @@ func (n *Node) Summary() StatusResponse {
 	s := StatusResponse{Status: n.Status(), Copies: n.Backups.Status(), Volume: n.Volume, Sites: n.pages.Load().Sites()}
 	s.Damaged = damagedFiles(n.components.dir)
 	s.Servers = n.components.pages.Staff.Servers.Poll(context.Background())
-	s.Monitoring = n.Monitoring()
+	s.Monitoring, s.Checks = n.Monitoring(), n.Checks()
 	var err error
 	if s.Mail, err = n.MailStatus(); err != nil && s.Error == "" {
 		s.Error = err.Error()
@@ -138,7 +142,7 @@ func ShowBackups(w io.Writer, list []folderStatus, now time.Time) error {
 			}
 		}
 		if p.Problem != "" {
-			if _, err := fmt.Fprintf(w, "problem: copies in %s: %s\n", p.Place, p.Problem); err != nil {
+			if _, err := fmt.Fprintf(w, "copies in %s: %s\n", p.Place, p.Problem); err != nil {
 				return err
 			}
 		}
@@ -166,10 +170,8 @@ var StatusCommand = op.Op{Use: "status", Short: "Show the state of each node: la
 
 func showStatus(w io.Writer, s StatusResponse) error {
 	_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
-	for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Facts, s.Clock} {
-		if bad != "" {
-			_, err = fmt.Fprintf(w, "problem: %s\n", bad)
-		}
+	if why := cmp.Or(s.Error, s.Waits); why != "" { // a node outside the cluster has no checks
+		_, err = fmt.Fprintf(w, "problem: %s\n", why)
 	}
 	if newest := uint32(register.MaxLevel()); s.Fold < newest {
 		_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
@@ -181,6 +183,6 @@ func showStatus(w io.Writer, s StatusResponse) error {
 		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
 		err = errors.Join(err, err2)
 	}
-	return errors.Join(err, showDamagedFiles(w, s.Damaged), staffctl.ShowRestore(w, "hub", s.Restore), ShowUnknownStations(w, s.Unknown), showServers(w, s.Servers), ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
-		showMonitoring(w, s.Monitoring))
+	return errors.Join(err, staffctl.ShowRestore(w, "hub", s.Restore), ShowUnknownStations(w, s.Unknown), showServers(w, s.Servers), ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
+		showChecks(w, s.Checks), showMonitoring(w, s.Monitoring))
 }

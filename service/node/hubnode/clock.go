@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/hubclock"
 	"tramxa/service/node/cliout"
 )
@@ -47,7 +48,9 @@ func (n *Node) openClock(w *components) {
 func (n *Node) watchClock(ctx context.Context, k *hubclock.Clock, log *slog.Logger) {
 	var saved time.Time
 	save := func() {
-		if saved = k.Now(); k.Save() != nil {
+		err := k.Save()
+		n.NoteJob("clock", i18n.Text{Vi: "Lưu giờ", En: "Saving the time"}, err)
+		if saved = k.Now(); err != nil {
 			log.Warn("cannot save the clock's state")
 		}
 	}

@@ -3,7 +3,6 @@ package hubnode
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path/filepath"
 	"strings"
@@ -156,16 +155,6 @@ func damagedFiles(dir string) (list []DamagedFile) {
 	_, err = readAccounts(dir)
 	check(config.AccountsFile, err)
 	return list
-}
-
-// showDamagedFiles prints each damaged file and its remedy for 'hub status'.
-func showDamagedFiles(w io.Writer, list []DamagedFile) error {
-	for _, d := range list {
-		if _, err := fmt.Fprintf(w, "problem: %s is damaged: %s\nhint: %s\n", d.Kind, d.Problem, d.Remedy); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 var errAccountsDamaged = errors.New(config.AccountsFile + " is damaged")

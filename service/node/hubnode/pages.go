@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/report"
@@ -208,15 +207,9 @@ func (b Board) Status() hubpages.Status {
 	for _, p := range b.N.Peers() {
 		out.Peers = append(out.Peers, p.ID)
 	}
-	for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Facts, s.Clock} {
-		if bad != "" {
-			out.Problems = append(out.Problems, bad)
-		}
-	}
-	out.Problems = append(out.Problems, b.N.Volume.Problem()...)
 	for _, site := range b.N.pages.Load().Sites() {
-		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil, Faults: site.Faults})
+		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil})
 	}
-	out.Problems = append(out.Problems, BackupProblems(b.N.Backups.Status(), time.Now())...)
+	out.Checks = b.N.Checks()
 	return out
 }

@@ -1,18 +1,19 @@
 package hubnode
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/servers"
 	"tramxa/service/node/cliout"
 )
-
-// nodeCertificateSoon is how long before expiry a node's certificate is reported as a problem.
-const nodeCertificateSoon = 90 * 24 * time.Hour
 
 func (n *Node) openServers(w *components) {
 	var until time.Time
@@ -26,7 +27,10 @@ func (n *Node) openServers(w *components) {
 
 // machine returns the health information that this node reports to its peers.
 func (n *Node) machine(version string, started, until time.Time) servers.Machine {
-	m := servers.Machine{Version: version, Certificates: []servers.Certificate{{Kind: "node", Until: until, Bad: time.Until(until) < nodeCertificateSoon}}}
+	m := servers.Machine{Version: version, Checks: n.localChecks(), Certificates: []servers.Certificate{{Kind: "node", Until: until}}}
+	if c := &m.Certificates[0]; time.Now().After(check.WarnFrom(time.Time{}, until)) {
+		c.Bad, c.Fault = true, i18n.Text{Vi: "Bấm Thay máy ở trang Cụm máy chủ.", En: "Replace the node."}
+	}
 	var err error
 	if m.Free, m.Reserve, err = n.DiskSpace(); err != nil {
 		m.Problems = append(m.Problems, err.Error())
@@ -38,13 +42,14 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 		}
 	}
 	for _, p := range n.Backups.Status() {
-		m.Backups = append(m.Backups, servers.Backup{Place: p.Place, Made: p.Made, Failed: p.failed, Bad: len(BackupProblems([]folderStatus{p}, time.Now())) > 0})
+		problem := fmt.Sprintf("%.1000s", strings.Join(BackupProblems([]folderStatus{p}, time.Now()), ""))
+		m.Backups = append(m.Backups, servers.Backup{Place: p.Place, Made: p.Made, Failed: p.failed, Bad: problem != "", Problem: problem})
 		m.Starting = m.Starting || p.Unread && time.Since(started) < 2*folderTimeout
 	}
 	if pages := n.pages.Load(); pages != nil { // Volume is set before the pages are served
 		m.Volume = string(n.Volume)
 		for _, site := range pages.Sites() {
-			m.Certificates = append(m.Certificates, servers.Certificate{Kind: site.Kind, Until: site.Until, Renews: site.Root != nil, Bad: len(site.Problems) > 0})
+			m.Certificates = append(m.Certificates, servers.Certificate{Kind: site.Kind, Until: site.Until, Renews: site.Root != nil, Bad: len(site.Problems) > 0, Fault: cmp.Or(site.Faults...)})
 		}
 	} else {
 		m.Starting = true
@@ -52,38 +57,35 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 	return m
 }
 
+// localChecks returns the checks that only this node can make.
+func (n *Node) localChecks() check.List {
+	list := n.Hub.Checks()
+	if jobs := n.Backups.jobs.Load(); jobs != nil {
+		// A folder's own check has the failure, but forgets it at a restart.
+		list = append(list, slices.DeleteFunc(jobs.Checks(), func(c check.Check) bool { return c.Name == "job.backup" && n.Backups.failure() != nil })...)
+	}
+	for _, d := range damagedFiles(n.components.dir) {
+		c := check.Check{Name: "files", Subject: d.Kind, Urgent: true, Title: i18n.Text{Vi: "Tệp của máy", En: "Node files"},
+			Detail: servers.Detail("%s is damaged: %.400s", d.Kind, d.Problem), Remedy: i18n.Text{Vi: "Gọi kỹ thuật viên trước khi khởi động lại.", En: d.Remedy}}
+		list = append(list, c.Failed(time.Now(), i18n.Text{Vi: "Có tệp bị hỏng.", En: "A file is damaged."}))
+	}
+	if problem := n.metrics.answer().Problem; problem != "" {
+		c := check.Check{Name: "metrics", Title: i18n.Text{Vi: "Prometheus", En: "Prometheus"}, Detail: servers.Detail("metrics: %.400s", problem), Remedy: run("metrics --listen HOST:PORT")}
+		list = append(list, c.Failed(time.Now(), i18n.Text{Vi: "Không mở được cổng số đo.", En: "The metrics cannot be served."}))
+	}
+	return list
+}
+
 // showServers prints the state of each node for 'hub status'.
 func showServers(w io.Writer, all servers.List) error {
 	var b strings.Builder
 	for _, s := range all {
-		b.WriteString(serverLine(s) + "\n")
-	}
-	if working, voters := all.CountVoters(); voters > 0 && all.FailureTolerance() < 0 {
-		fmt.Fprintf(&b, "problem: %d of %d servers work, so the hub takes nothing; stations keep their records until it does\n", working, voters)
+		if s.Machine == nil {
+			fmt.Fprintf(&b, "server %s is %s, %d commands behind\n", s.ID, s.State, s.Behind)
+		} else {
+			fmt.Fprintf(&b, "server %s is %s since %s, %d commands behind, %.1f GB free\n", s.ID, s.State, cliout.ShortTime(s.Since.Local()), s.Behind, float64(s.Machine.Free)/(1<<30))
+		}
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-func serverLine(s servers.Server) string {
-	since := "since " + cliout.ShortTime(s.Since.Local())
-	if s.AtLeast {
-		since = "at least " + since
-	}
-	switch s.State {
-	case servers.Down:
-		return fmt.Sprintf("problem: server %s is down %s: %s", s.ID, since, s.Problem)
-	case servers.Apart:
-		return fmt.Sprintf("problem: server %s takes no part: %s", s.ID, s.Problem)
-	case servers.Stuck:
-		return fmt.Sprintf("problem: server %s is %d commands behind and does not catch up", s.ID, s.Behind)
-	}
-	if s.Machine == nil {
-		return fmt.Sprintf("server %s is %s, %d commands behind", s.ID, s.State, s.Behind)
-	}
-	line := fmt.Sprintf("server %s is %s %s, %d commands behind, %.1f GB free", s.ID, s.State, since, s.Behind, float64(s.Machine.Free)/(1<<30))
-	if s.Machine.HasProblems() && !s.Here {
-		line += "; its disk, copies or certificates need care: see 'tramxa hub status' there"
-	}
-	return line
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/config"
 	"tramxa/service/node/staffctl"
@@ -24,7 +25,9 @@ func (n *Node) openStaff(w *components) {
 	w.run(func(ctx context.Context) {
 		staffctl.Maintain(ctx, w.log.For("staff", n.Config.ID), func(ctx context.Context) error {
 			if p := n.pages.Load(); p != nil {
-				return p.options.Staff.Office.Maintain(ctx)
+				err := p.options.Staff.Office.Maintain(ctx)
+				n.NoteJob("accounts", i18n.Text{Vi: "Lưu tài khoản và nhật ký", En: "Storing accounts and the audit log"}, err)
+				return err
 			}
 			return nil
 		})

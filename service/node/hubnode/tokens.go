@@ -22,6 +22,8 @@ var TokenCommand = op.Op{Use: "token", Short: "Manage the tokens with which othe
 		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]agency.Token, error) { return n.sharing().Tokens() }, showTokenList)},
 	{Use: "issue", Short: "Create a token and print it once", Example: "--agency 'Sở Nội vụ' --purpose 'Bầu cử' --list voters --dir hub",
 		HelpArgs: map[string][]any{"list": {strings.Join(agency.ListNames(), ", ")}}, Route: "POST /v1/token/issue", Action: op.Do((*Node).issueToken, showIssued)},
+	{Use: "extend ID", Short: "Give a token a later last day, without changing it", Example: "ID --until 2027-06-30 --dir hub", Route: "POST /v1/token/extend", JSONBody: true,
+		Action: op.Do((*Node).extendToken, showToken)},
 	changeToken("revoke", "Revoke a token on all nodes", agency.Service.Revoke),
 	changeToken("hide-small", "Hide small counts from a token that gets exact ones",
 		func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error) {
@@ -45,8 +47,17 @@ func changeToken(name, short string, do func(o agency.Service, ctx context.Conte
 		func(n *Node, ctx context.Context, q request) (agency.Token, error) {
 			return do(n.sharing(), ctx, staff.Console, q.ID)
 		},
-		func(w io.Writer, t agency.Token) error { return showTokens(w, []agency.Token{t}) })}
+		showToken)}
 }
+
+func (n *Node) extendToken(ctx context.Context, q struct {
+	ID    string          `json:"id" arg:""`
+	Until population.Date `json:"until,omitzero" flag:"until" help:"last {day} of validity (default: in 90 days)"`
+}) (agency.Token, error) {
+	return n.sharing().Extend(ctx, staff.Console, q.ID, q.Until)
+}
+
+func showToken(w io.Writer, t agency.Token) error { return showTokens(w, []agency.Token{t}) }
 
 type confirmTokenRequest struct {
 	IDs  []string               `arg:""`

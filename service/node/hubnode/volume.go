@@ -22,16 +22,8 @@ func (v VolumeEncryption) Show(w io.Writer) error {
 	case VolumeEncrypted:
 		text = "data: on a disk that the system encrypts"
 	case VolumeClear:
-		text = "problem: the data lie in clear on their disk: whoever takes it can read the whole register; put them on an encrypted volume (docs/vi/tinh/cai-dat.md)"
+		text = "data: they lie in clear on their disk: whoever takes it can read the whole register; put them on an encrypted volume (docs/vi/tinh/cai-dat.md)"
 	}
 	_, err := fmt.Fprintln(w, text)
 	return err
-}
-
-// Problem returns a bilingual warning for the pages if the disk is not encrypted, and nil otherwise.
-func (v VolumeEncryption) Problem() []string {
-	if v != VolumeClear {
-		return nil
-	}
-	return []string{"Dữ liệu nằm trên ổ đĩa không mã hóa: ai lấy được ổ là đọc được cả sổ, xem docs/vi/tinh/cai-dat.md / the data lie in clear on their disk: put them on an encrypted volume"}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/nation"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/staff"
@@ -23,6 +25,7 @@ type Status struct {
 
 	Matching *MatchingStatus `json:"matching,omitempty"`
 	Restore  *access.Status  `json:"restore,omitempty"` // nil if the nation was never restored
+	Checks   check.List      `json:"checks,omitempty"`
 }
 
 // A KeyRequest is the request body of 'nation accept-key'.
@@ -55,7 +58,7 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 }
 
 func (n *Node) status(ctx context.Context, _ struct{}) (Status, error) {
-	s := Status{Running: n.Addr != "", Page: n.Addr, Sites: n.sites()}
+	s := Status{Running: n.Addr != "", Page: n.Addr, Sites: n.sites(), Checks: n.Checks()}
 	var err error
 	if s.Status, err = n.Figures.Refresh(ctx); err != nil {
 		s.Problem = new(control.NewProblem(Explain(err)))
@@ -65,6 +68,18 @@ func (n *Node) status(ctx context.Context, _ struct{}) (Status, error) {
 		s.Restore, _ = o.Status() // 'nation access' reports the error
 	}
 	return s, nil
+}
+
+// Checks returns the server's failed jobs and the problems of its certificate.
+func (n *Node) Checks() check.List {
+	list := append(n.scheduler.Checks(), n.failures.Checks()...)
+	for _, site := range n.sites() {
+		if len(site.Faults) > 0 {
+			c := check.Check{Name: "certificate", Subject: site.Kind, Title: i18n.Text{Vi: "Chứng thư", En: "Certificate"}}
+			list = append(list, c.Failed(n.now(), site.Faults[0]))
+		}
+	}
+	return list
 }
 
 func (n *Node) console() staff.Entry { return staff.Entry{At: n.now(), Who: staff.Console} }

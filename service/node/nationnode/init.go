@@ -56,7 +56,7 @@ func Init(ctx context.Context, dir string, o InitOptions) (InitResult, error) {
 			return InitResult{}, err
 		}
 	}
-	if err := check(c); err != nil {
+	if err := checkConfig(c); err != nil {
 		return InitResult{}, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -100,7 +100,7 @@ func Configure(dir string, change func(*config.Nation) error) ([]tlssite.Status,
 		err = change(&c)
 	}
 	if err == nil {
-		err = check(c)
+		err = checkConfig(c)
 	}
 	if err != nil {
 		return nil, err
@@ -112,8 +112,8 @@ func Configure(dir string, change func(*config.Nation) error) ([]tlssite.Status,
 	return sites, config.WriteNation(dir, c)
 }
 
-// check validates the addresses in c.
-func check(c config.Nation) error {
+// checkConfig validates the addresses in c.
+func checkConfig(c config.Nation) error {
 	host, _, err := net.SplitHostPort(c.Page)
 	if err != nil || host != "localhost" && !net.ParseIP(host).IsLoopback() {
 		return cliout.Usagef("the pages without TLS need an address on this machine, such as %s, not %q; --office serves other machines", config.DefaultNationPage, c.Page)

@@ -48,11 +48,15 @@ func (n *Node) matchOnRequest(ctx context.Context) {
 }
 
 func (n *Node) matchNightly(ctx context.Context) {
+	_ = n.scheduler.Run(ctx) // only returns ctx's error
+}
+
+func (n *Node) newScheduler() *schedule.Scheduler {
 	log := n.log.For("matching", "nation")
 	s := schedule.Scheduler{Dir: n.dir, Now: func() (time.Time, bool) { return time.Now(), true }, Log: log, Jobs: []schedule.Job{n.Matcher.Job(log)}}
 	// The scheduler's long pause after a start spares an old PC. A server catches up after a minute.
 	s.Sleep = func(ctx context.Context, d time.Duration) bool { return ctxtime.Sleep(ctx, min(d, time.Minute)) }
-	_ = s.Run(ctx) // only returns ctx's error
+	return &s
 }
 
 func (n *Node) serveMatch(w http.ResponseWriter, r *http.Request) error {
@@ -66,6 +70,7 @@ func (n *Node) serveMatch(w http.ResponseWriter, r *http.Request) error {
 	} else if err != nil {
 		return err
 	}
+	n.scheduler.Succeeded("matching")
 	return n.serveMigration(w, r)
 }
 

@@ -16,6 +16,9 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/recurring"
+	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/nation"
 	"tramxa/replication/nation/matching"
@@ -56,13 +59,15 @@ type Node struct {
 	stopJobs    context.CancelFunc
 	stopControl func()
 	jobs        sync.WaitGroup
+	scheduler   *schedule.Scheduler
+	failures    recurring.Failures
 }
 
 // Open opens the server in dir without connecting to PostgreSQL or serving anything.
 func Open(dir string, o Options) (*Node, error) {
 	c, err := config.ReadNation(dir)
 	if err == nil {
-		err = check(c)
+		err = checkConfig(c)
 	}
 	if err != nil {
 		return nil, err
@@ -84,6 +89,7 @@ func Open(dir string, o Options) (*Node, error) {
 	}
 	n.Figures, n.Staff = nation.NewFigures(n.Store, n.now), staff.NewStandalone(n.Store, sessions, n.now)
 	n.Matcher = matching.New(n.Store, n.now)
+	n.scheduler = n.newScheduler()
 	return n, nil
 }
 
@@ -172,7 +178,9 @@ func (n *Node) watch(ctx context.Context) {
 func (n *Node) preload(ctx context.Context) {
 	var last string
 	for {
-		if err := n.Figures.Preload(ctx); err != nil && ctx.Err() == nil && err.Error() != last {
+		err := n.Figures.Preload(ctx)
+		n.failures.Note("figures", i18n.Text{Vi: "Nạp số liệu các tỉnh", En: "Loading the figures"}, err)
+		if err != nil && ctx.Err() == nil && err.Error() != last {
 			last = err.Error()
 			n.log.Warn("cannot load the provinces' figures; retrying", "error", err)
 		}
@@ -183,5 +191,9 @@ func (n *Node) preload(ctx context.Context) {
 }
 
 func (n *Node) maintainStaff(ctx context.Context) {
-	staffctl.Maintain(ctx, n.log.Logger, n.Staff.Maintain)
+	staffctl.Maintain(ctx, n.log.Logger, func(ctx context.Context) error {
+		err := n.Staff.Maintain(ctx)
+		n.failures.Note("accounts", i18n.Text{Vi: "Lưu tài khoản và nhật ký", En: "Storing accounts and the audit log"}, err)
+		return err
+	})
 }

@@ -39,7 +39,7 @@ func (n *Node) servePages() error {
 	if err != nil {
 		return err
 	}
-	site := nationpages.Add(tier, nationpages.Options{Store: n.Store, Figures: n.Figures, Now: n.now})
+	site := nationpages.Add(tier, nationpages.Options{Checks: n.Checks, Store: n.Store, Figures: n.Figures, Now: n.now})
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {
 			n.serveReady(w, r)

@@ -54,7 +54,7 @@ func (u *Uplink) learnAddresses(c *documentCache, stored, f documentFile, inUse 
 	list := enrolment.MergeAddresses(known, got.List)
 	if got.Serial > have.Serial {
 		list = enrolment.MergeAddresses(got.List, []string{inUse}, known)
-	} else {
+	} else if have.Serial > 0 || len(got.List) == 0 { // the nodes' own addresses have no serial
 		f.Content, f.value = stored.Content, stored.value
 	}
 	if len(u.Config.Hub) == 0 || len(got.List) == 0 {

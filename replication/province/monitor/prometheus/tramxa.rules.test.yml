@@ -118,6 +118,17 @@ tests:
               description_en: "Call the station: is its PC on and online? If it is offline, ask for a courier file."
       - {alertname: TramxaStationSilent, eval_time: 1452m}
 
+  - name: a check without a rule of its own raises the general alert
+    interval: 1m
+    input_series:
+      - {series: 'tramxa_hub_quorum{job="tramxa",instance="a"}', values: 1x10}
+      - {series: 'tramxa_hub_check_failing{job="tramxa",check="job.check",subject="n2"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="TramxaHubCheck"}', value: 1}
+
   - name: all nodes are down
     interval: 1m
     input_series:

@@ -92,6 +92,16 @@ groups:
           description: "Gõ “tramxa hub acme status” để xem lý do. Kiểm tra tên miền và cổng 443 từ Internet, rồi gõ “tramxa hub acme renew”."
           summary_en: "The public certificate cannot be obtained or renewed."
           description_en: "Run 'tramxa hub acme status' to see why. Check the DNS name and port 443 from the Internet, then run 'tramxa hub acme renew'."
+      - alert: TramxaHubCheck
+        expr: min by (job, check, subject) (tramxa_hub_check_failing) > 0
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Mục kiểm tra {{ $labels.check }} {{ $labels.subject }} của cụm chưa đạt."
+          description: "Mở trang Cụm máy chủ và làm theo hướng dẫn."
+          summary_en: "The hub's check {{ $labels.check }} {{ $labels.subject }} is not good."
+          description_en: "Run 'tramxa hub status' and follow its advice."
       - alert: TramxaFeedFailing
         expr: min by (job) (tramxa_hub_feed_failing) > 0
         for: 900s
