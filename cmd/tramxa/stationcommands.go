@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -123,25 +124,22 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	dir := nodecli.DirFlag(f, "station")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			var r uplink.SyncResult
-			err := c.Decode(ctx, http.MethodPost, "/v1/sync", nil, nil, &r)
-			switch {
-			case err != nil:
-			case *asJSON:
-				err = cliout.WriteJSON(std.Out, r)
-			default:
-				err = showSync(std.Out, r)
-			}
-			if err == nil && r.Waiting > 0 {
-				err = cliout.UnreachableError(fmt.Errorf("%d bản ghi đã đến khu vực, tỉnh chưa nhận / %[1]d records are at the district, but the province does not have them yet", r.AtDistrict),
-					"nothing is lost; the district forwards them when it can")
-			}
-			if err == nil && r.District != nil && r.FilesWaiting > 0 && !r.District.CutOff.IsZero() {
-				err = cliout.UnreachableError(fmt.Errorf("%d files have not reached the province, because the district is cut off", r.FilesWaiting), "nothing is lost; they are sent when the connection is back")
-			}
-			return err
-		})
+		r, err := station.Sync(ctx, *dir, cliout.NewLogger(std.Err, slog.LevelWarn))
+		switch {
+		case err != nil:
+		case *asJSON:
+			err = cliout.WriteJSON(std.Out, r)
+		default:
+			err = showSync(std.Out, r)
+		}
+		if err == nil && r.Waiting > 0 {
+			err = cliout.UnreachableError(fmt.Errorf("%d bản ghi đã đến khu vực, tỉnh chưa nhận / %[1]d records are at the district, but the province does not have them yet", r.AtDistrict),
+				"nothing is lost; the district forwards them when it can")
+		}
+		if err == nil && r.District != nil && r.FilesWaiting > 0 && !r.District.CutOff.IsZero() {
+			err = cliout.UnreachableError(fmt.Errorf("%d files have not reached the province, because the district is cut off", r.FilesWaiting), "nothing is lost; they are sent when the connection is back")
+		}
+		return err
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
@@ -129,7 +130,7 @@ func (f *Files) checkChain(pair *tls.Certificate) (none i18n.Text) {
 			intermediates.AddCert(c)
 		}
 	}
-	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: pair.Leaf.NotBefore.Add(warnBefore(pair.Leaf))})
+	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: pair.Leaf.NotBefore.Add(pair.Leaf.NotAfter.Sub(check.WarnFrom(pair.Leaf.NotBefore, pair.Leaf.NotAfter)))})
 	var unknownCA x509.UnknownAuthorityError
 	switch {
 	case !errors.As(err, &unknownCA):

@@ -58,7 +58,7 @@ func (s *Server) route(pattern string, former bool, handle func(http.ResponseWri
 		w.Header()["Date"] = nil
 		v, ok := s.authenticate(r)
 		if !ok {
-			s.refreshRoster(r.Context())
+			s.RefreshRoster(r.Context())
 			v, ok = s.authenticate(r)
 		}
 		if ok && (v.listed || former) {

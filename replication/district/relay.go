@@ -52,8 +52,9 @@ type relayState struct {
 	day     time.Time
 
 	// A stranger may have joined. changes counts the starts and ends of strangers' streams, and synced is
-	// its value before the last exchange that refreshRoster made.
+	// its value before the last exchange that RefreshRoster made.
 	changes, synced int
+	asked           time.Time // when an unknown PC last counted as a change
 }
 
 // count adds streams and bytes to a client's account, and reports whether it is within its limits.
@@ -82,10 +83,22 @@ func (s *Server) noteStranger() {
 	s.relays.changes++
 }
 
-// refreshRoster asks the hub for the roster if a station may have joined since the last call.
-func (s *Server) refreshRoster(ctx context.Context) {
+// RefreshRoster asks the hub for the roster before an unknown station or PC is refused, because the province
+// may just have admitted it. Anybody can cause that, so it is limited, and left to Run during an outage.
+func (s *Server) RefreshRoster(ctx context.Context) {
+	pause := 5 * time.Second
+	if s.o.Metered {
+		pause = time.Hour
+	}
+	s.mu.Lock()
+	online := s.failure == nil
+	s.mu.Unlock()
 	r := &s.relays
 	r.mu.Lock()
+	if online && time.Since(r.asked) > pause {
+		r.asked = time.Now()
+		r.changes++
+	}
 	changes, synced := r.changes, r.synced
 	r.mu.Unlock()
 	if changes == synced {
@@ -123,7 +136,7 @@ func (s *Server) relayClient(ctx context.Context, c *tls.Conn) (journal.Station,
 		return err == nil && ok && m.Key.Equal(key)
 	}
 	if !listed() {
-		if s.refreshRoster(ctx); !listed() {
+		if s.RefreshRoster(ctx); !listed() {
 			return stranger, enrolment.ErrNotMember
 		}
 	}

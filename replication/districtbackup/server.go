@@ -194,6 +194,12 @@ func byHash(files []store.ManifestFile) map[string]store.ManifestFile {
 // serveOffer stores the offered backup if the district has all its files, and otherwise asks for the others.
 func (s *Server) serveOffer(w http.ResponseWriter, r *http.Request, m district.Member) error {
 	if !s.mayUpload(m, pcOf(r)) {
+		s.d.RefreshRoster(r.Context())
+		if fresh, ok := s.d.Roster().Member(m.Station); ok && fresh.Key.Equal(m.Key) {
+			m = fresh
+		}
+	}
+	if !s.mayUpload(m, pcOf(r)) {
 		_, _ = io.CopyN(io.Discard, r.Body, maxIndex) // a client that is still sending would miss the response
 		return ErrOtherPC
 	}

@@ -64,9 +64,9 @@ func (h *Hub) AddressChecks() check.List {
 	if !public || len(peers) < 2 {
 		return nil
 	}
-	node, gateway := destination(list[0], peers)
+	node := nodeAt(list[0], peers)
 	for _, address := range list[1:] {
-		if n, g := destination(address, peers); n != node || g != gateway {
+		if node == "" || nodeAt(address, peers) != node {
 			return nil
 		}
 	}
@@ -80,23 +80,20 @@ func (h *Hub) AddressChecks() check.List {
 	return check.List{c}
 }
 
-// destination returns the node that has the given address, or else a name for the gateway that has it.
-func destination(address string, peers []Peer) (node, gateway string) {
-	host, port, _ := net.SplitHostPort(address)
+// nodeAt returns the ID of the node that has the given address, or "" if that is a gateway's or is ambiguous.
+func nodeAt(address string, peers []Peer) string {
+	host, _, _ := net.SplitHostPort(address)
 	var onHost []string
 	for _, p := range peers {
-		linkHost, linkPort, _ := net.SplitHostPort(strings.ToLower(p.Link))
-		if linkHost == host && linkPort == port {
-			return p.ID, ""
-		} else if linkHost == host {
+		if strings.EqualFold(p.Link, address) {
+			return p.ID
+		}
+		if linkHost, _, _ := net.SplitHostPort(p.Link); strings.EqualFold(linkHost, host) {
 			onHost = append(onHost, p.ID)
 		}
 	}
-	switch {
-	case len(onHost) == 1:
-		return onHost[0], ""
-	case port == "443", port == "8492": // a router forwards both usual ports to the same node
-		return "", host
+	if len(onHost) != 1 {
+		return ""
 	}
-	return "", address
+	return onHost[0]
 }

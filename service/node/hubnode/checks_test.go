@@ -53,7 +53,7 @@ func TestChecksAreTheSameEverywhere(t *testing.T) {
 	}
 
 	for addresses, warns := range map[string]bool{"": false, follower.Config.Link: true, follower.Config.Link + " " + n.Config.Link: false,
-		"a.example:443 a.example:8492": true, "a.example:443 a.example:8443": false} {
+		"a.example:443": true, "a.example:443 a.example:8492": false} {
 		must(0, stations.SetAddresses(ctx, n.Hub, n.console(), addresses))
 		expect("one node", warns)
 	}

@@ -3,18 +3,22 @@ package station
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/district"
 	"tramxa/replication/districtbackup"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/op"
 	"tramxa/service/node/stationbackup"
+	"tramxa/service/node/uplink"
 )
 
 // BackupCommand is 'station backup'.
@@ -70,13 +74,22 @@ func (n *Node) districtTarget() *backups.Remote {
 // start whether the district still has the backup.
 func (c *Maintenance) sendBackupJob() schedule.Job {
 	sent := []byte{0}
-	return schedule.Job{Name: "backup-to-district", Every: time.Hour, Run: func(ctx context.Context) error {
+	return schedule.Job{Name: "backup-to-district", Title: i18n.Text{Vi: "Gửi bản sao lên khu vực", En: "Backup to the district"}, Every: time.Hour, Run: func(ctx context.Context) error {
 		keys, _ := config.ReadIfExists(filepath.Join(c.n.Dir, backups.KeysFileName), backups.KeysFileSize) // the upload reports an error
 		again := !bytes.Equal(keys, sent)
 		sent = keys
-		_ = c.Backups.SendNewest(ctx, again) // errors are logged and shown in the status
-		return nil
+		err := c.Backups.SendNewest(ctx, again)
+		if onlyError(err, district.ErrUnreachable) {
+			return schedule.ErrPostponed
+		}
+		return err
 	}}
+}
+
+// onlyError reports whether err is target, and is not joined with another error.
+func onlyError(err, target error) bool {
+	joined, ok := err.(interface{ Unwrap() []error })
+	return errors.Is(err, target) && (!ok || len(joined.Unwrap()) == 1)
 }
 
 func (n *Node) backUpNow(ctx context.Context, _ struct{}) (*stationbackup.Summary, error) {
@@ -85,6 +98,9 @@ func (n *Node) backUpNow(ctx context.Context, _ struct{}) (*stationbackup.Summar
 		return nil, err
 	}
 	st, err := s.RunOnce(ctx)
+	if onlyError(err, uplink.ErrNotListedYet) { // the summary says so
+		err = nil
+	}
 	now, _ := n.Clock().Time()
 	return stationbackup.Summarize(st, now), err
 }

@@ -62,6 +62,14 @@ func (r *Process) rejoin(ctx context.Context, b *behindError) (*httpserver.Stati
 	d.SetHandler(rejoinPage)
 	done := r.keepAlive(ctx, d)
 	defer done()
+	if err := r.rejoinStore(ctx, b); err != nil {
+		r.Log.Error("rejoin failed; continuing without the hub's records for now", "error", err, "again", rejoinRetry)
+		r.rejoinAfter = time.Now().Add(rejoinRetry)
+	}
+	return d, nil
+}
+
+func (r *Process) rejoinStore(ctx context.Context, b *behindError) (err error) {
 	o := store.Options{Dir: r.Dir, KeyFile: b.config.Key, Reserve: b.config.Reserve << 20, Log: r.Log.For("station", r.Dir)}
 	var lanes []store.RejoinedLane
 	for end := time.Now().Add(control.LockTimeout); ; time.Sleep(100 * time.Millisecond) {
@@ -75,11 +83,7 @@ func (r *Process) rejoin(ctx context.Context, b *behindError) (*httpserver.Stati
 	for _, l := range lanes {
 		r.Log.Info("restored records from the hub", "lane", uint8(l.Lane), "taken", l.Fetched, "beside", l.Branched)
 	}
-	if err != nil {
-		r.Log.Error("rejoin failed; continuing without the hub's records for now", "error", err, "again", rejoinRetry)
-		r.rejoinAfter = time.Now().Add(rejoinRetry)
-	}
-	return d, nil
+	return err
 }
 
 // rejoinPage is served on all addresses during a rejoin.

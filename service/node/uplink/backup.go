@@ -3,13 +3,20 @@ package uplink
 import (
 	"cmp"
 	"context"
+	"errors"
 	"path/filepath"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/district"
 	"tramxa/replication/districtbackup"
 	"tramxa/replication/downlink"
 )
+
+// ErrNotListedYet means that the district has not heard of the station's assignment. It counts as being offline.
+var ErrNotListedYet = &i18n.Error{Err: district.ErrUnreachable, Text: i18n.Text{Vi: "Khu vực chưa nhận danh sách mới của tỉnh. Máy sẽ tự gửi bản sao sau.",
+	En: "the district has not received the province's new roster yet; the backup will be sent later"}}
 
 // BackupTarget returns the station's district as a target for backups, or nil if it has none.
 func (u *Uplink) BackupTarget(s districtbackup.Settings) *backups.Remote {
@@ -31,7 +38,11 @@ func (u *Uplink) BackupTarget(s districtbackup.Settings) *backups.Remote {
 		if _, err := backups.ParseKeysInfo(keys); err != nil { // the status shows that they are missing
 			keys = nil
 		}
-		return c.Send(ctx, b, s, keys)
+		got, err := c.Send(ctx, b, s, keys)
+		if errors.Is(err, district.ErrNotMember) && s.Assigned == a.Address {
+			got.Problem, err = backups.Gone, ErrNotListedYet
+		}
+		return got, err
 	}
 	return &backups.Remote{Target: backups.Target{Dir: "district " + a.Address, Kind: backups.District}, Send: send}
 }

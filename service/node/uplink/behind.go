@@ -33,7 +33,7 @@ func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
 		}
 		var again <-chan time.Time
 		if d := u.District(); isBehind(u.DirectStatus().LastError) || d.Problem == pagekit.DistrictBehind && d.CutOff.IsZero() {
-			switch hub, err := u.fetchMissing(ctx); {
+			switch hub, err := u.FetchMissing(ctx); {
 			case err != nil:
 				u.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", pause)
 			case hub == nil: // no longer behind
@@ -85,9 +85,9 @@ func isBehind(err error) bool {
 	return errors.Is(err, spoke.ErrRewound) || errors.Is(err, spoke.ErrForked)
 }
 
-// fetchMissing fetches all records that the station lacks from the hub. It returns nil if there
+// FetchMissing fetches all records that the station lacks from the hub. It returns nil if there
 // are none.
-func (u *Uplink) fetchMissing(ctx context.Context) (store.Source, error) {
+func (u *Uplink) FetchMissing(ctx context.Context) (store.Source, error) {
 	id, err := os.ReadFile(filepath.Join(u.Dir, config.InstallFile))
 	if err != nil {
 		return nil, err

@@ -111,7 +111,7 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 		case checked && errors.Is(link.Refused, spoke.ErrUnregistered) && s.u.delivery().ForgottenByHub():
 			return nil, cliout.UnreachableError(errForgotten, s.u.rejoinHint())
 		case checked && link.Refused != nil && (!link.Expects || timeout):
-			return nil, &cliout.ExitError{Err: link.Refused, Code: cliout.ExitFailed}
+			return nil, refusal(link.Refused, d.Problem == pagekit.DistrictBehind && d.CutOff.IsZero())
 		case handedOver && (!link.Expects || timeout), checked && link.Err != nil && st.Unsent() == 0 && s.u.FilesWaiting() == 0:
 			return &SyncResult{Moved: st.Acked - before, Waiting: st.Unsent(), FilesWaiting: s.u.FilesWaiting(), AtDistrict: st.AtDistrict(), District: &d}, nil
 		case timeout, checked && (errors.Is(link.Err, district.ErrFull) || errors.Is(link.Err, district.ErrNotMember) || errors.Is(link.Err, district.ErrUntrusted)):

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/hint"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
@@ -19,6 +20,7 @@ type SyncResult struct {
 	Waiting      uint64 `json:"waiting"` // records that it lacks
 	FilesWaiting int    `json:"files_waiting,omitempty"`
 	OldHub       bool   `json:"hub_not_finalized,omitempty"`
+	Behind       bool   `json:"behind,omitempty"` // the hub has records that the station lacks
 
 	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
 	District   *pagekit.District `json:"district,omitempty"`    // set if the sync went through the district
@@ -80,7 +82,7 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 		}
 		// A station that is only behind the hub catches up while it runs, and need not fail with nothing to send.
 		if checked && !line.Connected && (isRefusal(line.LastError) || line.Stage == spoke.StageStopped && st.Waiting > 0) {
-			return nil, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
+			return nil, refusal(line.LastError, isBehind(line.LastError))
 		}
 		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
 			extras, stop := context.WithTimeout(ctx, syncExtrasTimeout)
@@ -99,7 +101,7 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 				return nil, err
 			}
 			via.visit(ctx)
-			return &SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && u.hubLacksFiles()}, nil
+			return &SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && u.hubLacksFiles(), Behind: isBehind(line.LastError)}, nil
 		}
 		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
 			sp.SyncNow()
@@ -114,6 +116,16 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 			return nil, ctx.Err()
 		}
 	}
+}
+
+// BehindHint is the hint of a Sync that fails only because the station must first fetch its own records.
+const BehindHint = "a restored station fetches the province's records by itself while it runs"
+
+func refusal(err error, behind bool) error {
+	if behind {
+		err = hint.Wrap(err, BehindHint)
+	}
+	return &cliout.ExitError{Err: err, Code: cliout.ExitFailed}
 }
 
 // isRefusal reports whether the hub takes no records from this copy of the station.
