@@ -11,8 +11,8 @@ import (
 	"os"
 	"runtime"
 	"strings"
+	"time"
 
-	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
@@ -130,7 +130,7 @@ func (f *Files) checkChain(pair *tls.Certificate) (none i18n.Text) {
 			intermediates.AddCert(c)
 		}
 	}
-	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: pair.Leaf.NotBefore.Add(pair.Leaf.NotAfter.Sub(check.WarnFrom(pair.Leaf.NotBefore, pair.Leaf.NotAfter)))})
+	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: pair.Leaf.NotBefore.Add(min(21*24*time.Hour, pair.Leaf.NotAfter.Sub(pair.Leaf.NotBefore)/4))})
 	var unknownCA x509.UnknownAuthorityError
 	switch {
 	case !errors.As(err, &unknownCA):

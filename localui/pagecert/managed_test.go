@@ -30,7 +30,8 @@ func TestManagedFallsBackToFiles(t *testing.T) {
 		"expired":                {acme(host, -1), true, files, false, ""},
 		"other name":             {acme("other.example", 30), true, files, false, ""},
 		"stopped":                {acme(host, 30), false, files, false, ""},
-		"stopped without files":  {acme(host, 30), false, nil, true, ""},
+		"stopped without files":  {acme(host, 31), false, nil, true, ""},
+		"stopped and ending":     {acme(host, 29), false, nil, true, "has not been renewed"},
 		"other name and no file": {acme("other.example", 30), true, nil, true, "does not cover " + host},
 	} {
 		m := Managed{Source: func() (*tls.Certificate, bool) { return test.pair, test.renewed }, Files: test.files, Hosts: []string{host}}

@@ -91,7 +91,7 @@ func (s *Server) RefreshRoster(ctx context.Context) {
 		pause = time.Hour
 	}
 	s.mu.Lock()
-	online := s.failure == nil
+	online := s.failure == nil && len(s.hubAddresses()) > 0
 	s.mu.Unlock()
 	r := &s.relays
 	r.mu.Lock()

@@ -51,10 +51,15 @@ func (u *Uplink) learnAddresses(c *documentCache, stored, f documentFile, inUse 
 	if known == nil {
 		known = u.Config.Hub
 	}
+	// The nodes' own addresses have no serial. A station with several gateways does not need them, and would
+	// only wait for them to time out.
+	if got.Serial == 0 && len(known) > 1 && !slices.ContainsFunc(known, func(a string) bool { return slices.Contains(got.List, a) }) {
+		got.List = nil
+	}
 	list := enrolment.MergeAddresses(known, got.List)
 	if got.Serial > have.Serial {
 		list = enrolment.MergeAddresses(got.List, []string{inUse}, known)
-	} else if have.Serial > 0 || len(got.List) == 0 { // the nodes' own addresses have no serial
+	} else if have.Serial > 0 || len(got.List) == 0 {
 		f.Content, f.value = stored.Content, stored.value
 	}
 	if len(u.Config.Hub) == 0 || len(got.List) == 0 {
