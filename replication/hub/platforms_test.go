@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/courier"
 	"tramxa/replication/fsm"
+	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/replicationtest"
@@ -68,4 +70,20 @@ func TestReleaseForAnotherPlatformHoldsNothingUp(t *testing.T) {
 	}
 	everywhere(t, w, 5, "ring 3", func(r hub.ReleaseStatus) bool { return r.Ring == fsm.RingAll })
 	everywhere(t, w, 6, "ring 2, since no station has tried it", func(r hub.ReleaseStatus) bool { return r.Ring == fsm.RingTen })
+}
+
+func TestWaitingDownloadHoldsNothingUp(t *testing.T) {
+	t.Parallel()
+	w := linked(t, 1, func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond })
+	hello := helloOf(w.Stations[0], 1)
+	hello.Health = health.Record{Checks: check.List{{Name: "download", Result: check.Bad}}}.Marshal()
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
+		if _, err := h.Hello(ctx, hello); err != nil {
+			return err
+		}
+		return h.StoreHealth(ctx, hello)
+	})
+	b, _ := release(5, 100)
+	publish(t, w, b)
+	everywhere(t, w, 5, "ring 2", func(r hub.ReleaseStatus) bool { return r.Ring == fsm.RingTen })
 }
