@@ -29,6 +29,7 @@ import (
 	"tramxa/localui/phonesite"
 	"tramxa/replication/courier"
 	"tramxa/replication/district"
+	"tramxa/replication/districtbackup"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
@@ -51,6 +52,7 @@ type relayScene struct {
 
 	server   *district.Server
 	releases *district.Releases
+	backups  bool // the district takes backups
 	stop     func()
 	uplink   link.Meter
 	cut      atomic.Bool
@@ -81,6 +83,9 @@ func (s *relayScene) startDistrict(reserve uint64) {
 	noError(s.t, err)
 	s.server, err = district.Open(district.Options{Dir: s.path("kv"), Reserve: max(reserve, 1), NetDial: s.uplink.Dial(s.dialUplink)})
 	noError(s.t, err)
+	if s.backups {
+		districtbackup.Open(s.server, func(journal.Station, int) {})
+	}
 	s.releases, err = district.OpenReleases(s.server)
 	noError(s.t, err)
 	_ = s.server.Sync(s.t.Context()) // it fails while the uplink is cut

@@ -16,6 +16,7 @@ var setupData = []string{DataEmpty, DataPractice, DataImport}
 // dataView is the template data of the setup's last form, which selects the register's initial contents.
 type dataView struct {
 	Choices []choiceView
+	Drives  []choiceView
 	CanBack bool
 	Unit    string
 	Place   string
@@ -36,6 +37,7 @@ func viewData(s *setup, v *setupVisit) (any, error) {
 			{DataPractice, v.Text("setup.data.practice"), v.Text("setup.data.practice.about"), on == DataPractice},
 			{DataImport, v.Text("setup.data.import"), v.Text("setup.data.import.about"), on == DataImport},
 		},
+		Drives:  s.driveChoices(v),
 		CanBack: s.o.Restore != nil, Unit: s.state.UnitName + " (" + s.state.Unit + ")", Place: s.state.Place, Station: s.state.Station,
 		Head: s.state.Name + " (" + s.state.Login + ")",
 	}, nil
@@ -60,6 +62,9 @@ func postData(s *setup, v *setupVisit) error {
 	if s.restore.View(v.Localizer).Running {
 		v.redirect("khoi-phuc")
 		return errShown
+	}
+	if !s.useDrive(v) {
+		return nil
 	}
 	err := s.o.Finish(context.WithoutCancel(v.r.Context()), s.answers())
 	s.password = ""

@@ -54,6 +54,10 @@ type Options struct {
 	USBFiles      func(ctx context.Context) []USBFile
 	ImportUSBFile func(ctx context.Context, id string) (ImportedFile, error)
 
+	// Drives lists the drives that may take backups, and UseDrive prepares one by ID. Both are optional.
+	Drives   func(ctx context.Context) []Drive
+	UseDrive func(ctx context.Context, id string) error
+
 	// Backups lists the backups that can be restored instead of creating a station. Restore
 	// restores one in the background; it needs the recovery code unless the key is on this PC.
 	// The setup ends when Restore returns nil, or ErrRegisterMismatch, which adds a warning. If

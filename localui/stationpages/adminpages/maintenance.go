@@ -22,6 +22,8 @@ type maintenanceBody struct {
 	Addresses []string
 	Print     string
 	Backups   *BackupView
+	Drives    []DriveOffer
+	Repaired  bool
 	CanBackup bool
 	District  string // "on" or "off" if the station can back up to a district
 	Updates   *updateView
@@ -88,6 +90,9 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 			b.District = "on"
 		}
 	}
+	if d := s.Maintenance.Drives; d != nil {
+		b.Drives, b.Repaired = s.driveOffers(r, v), d.Repaired()
+	}
 	b.fill(v, s.Maintenance, st.Now)
 	return s.Show(w, v, status, "care", v.Text("care.title"), b)
 }
@@ -144,6 +149,9 @@ func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupVie
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.read")
 		default:
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.read_restored", "when", w.Clock(p.Oldest, now))
+		}
+		if c.Drives != nil && l.Class == "good" && p.Kind != backups.District {
+			l.describeFlaw(w, c.Drives.Flaw(p.Dir))
 		}
 		if p.Kind == backups.District {
 			l.describeDistrict(w, p)

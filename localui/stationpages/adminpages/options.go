@@ -37,6 +37,7 @@ type Maintenance struct {
 
 	Province Province
 
+	Drives    Drives
 	Backups   func() backups.Status
 	BackupNow func() // starts a backup unless one is running
 	// DistrictBackup reports whether the station backs up to its district server.

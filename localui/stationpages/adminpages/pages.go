@@ -69,6 +69,8 @@ func (s *Pages) Routes() {
 	s.damagedRoutes()
 	s.Handle("GET /ky-thuat", access.Maintain, s.maintenancePage)
 	s.Handle("POST /ky-thuat/sao-luu", access.Maintain, s.backupNow)
+	s.Handle("POST /ky-thuat/o-sao-luu", access.Maintain, s.useDrive)
+	s.Handle("POST /ky-thuat/da-sua", access.Maintain, s.dismissRepairs)
 	s.Handle("POST /ky-thuat/cap-nhat", access.Maintain, s.updatePost)
 	s.Handle("GET "+pagekit.FinalizePath, nil, s.finalizePage)
 	s.Handle("POST "+pagekit.FinalizePath, access.Maintain, s.finalizePost)

@@ -24,6 +24,7 @@ type homeBody struct {
 	Urgent   []localui.CheckLine // above the page
 	Problems []localui.CheckLine // the other checks that are not good
 	Backups  *adminpages.BackupView
+	Drives   []adminpages.DriveOffer
 	Tasks    []*taskList   // the steps to go live, and those of the reports
 	Receipt  *pagekit.Todo // see reportpages.Pages.Receipt
 	Todo     []pagekit.Todo
@@ -56,6 +57,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	if s.AdminPages.Maintenance.Backups != nil {
 		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance, st.Now)
 	}
+	b.Drives = s.AdminPages.FirstDriveOffers(r, v)
 	var current map[string]bool
 	if b.CanWrite {
 		current = s.CheckPages.FreshCounts(r.Context())

@@ -186,6 +186,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet,
 		Proxy: func() netcheck.ProxySetting { return netcheck.LoadProxy(f.Dir) }, SetProxy: func(s netcheck.ProxySetting) error { return s.Save(f.Dir) },
 		CreateDistrict: f.createDistrict, IsDistrictInvitation: isDistrictInvitation,
+		Drives: f.driveChoices, UseDrive: f.useDrive,
 		ImportFile: f.importFile, USBFiles: f.usbFiles, ImportUSBFile: f.importUSBFile,
 		Addresses: f.server.Addresses, Fingerprint: f.server.Fingerprint,
 		Opened:    sync.OnceFunc(func() { close(f.opened) }),

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/recovery/backups"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/stationbackup"
 )
@@ -23,8 +24,12 @@ func (n *Node) handleBackup(w http.ResponseWriter, r *http.Request) error {
 
 // backupState summarizes the nightly backups, whether or not the station is running.
 func (n *Node) backupState(now time.Time) *stationbackup.Summary {
+	return stationbackup.Summarize(n.backupStatus(), now)
+}
+
+func (n *Node) backupStatus() backups.Status {
 	if n.Maintenance != nil {
-		return stationbackup.Summarize(n.Maintenance.Backups.Status(), now)
+		return n.Maintenance.Backups.Status()
 	}
-	return stationbackup.Summarize(stationbackup.StoredStatus(n.Dir, n.Store().Origin().Station), now)
+	return stationbackup.StoredStatus(n.Dir, n.Store().Origin().Station)
 }

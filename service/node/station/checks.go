@@ -54,6 +54,7 @@ func (n *Node) collectChecks() check.List {
 		writeChecks(write, st),
 		pc.Checks(n.machineHistory(), st.Free, st.Reserve, st.Now),
 		n.fileChecks(false),
+		n.safetyChecks(),
 		check.List{clockCheck(n.Clock().Status())},
 		n.sizeChecks(),
 		n.syncStatus(st).Checks(),
@@ -68,10 +69,14 @@ func (n *Node) collectChecks() check.List {
 // RunChecks runs every test at once, and repeats the jobs that have failed. Checks has the results.
 func (n *Node) RunChecks(ctx context.Context) {
 	defer n.Store().Notify()
+	if end, err := n.Tasks.Begin("check"); err == nil { // a repair waits for the round
+		defer end()
+	}
 	if n.probe.Write(ctx); n.probe.Down() {
 		return
 	}
 	n.fileChecks(true)
+	n.runSafetyChecks(ctx)
 	n.report(sizeLoop, n.measureSize(ctx))
 	for _, c := range n.jobs().Checks() {
 		n.jobs().RunNow(ctx, strings.TrimPrefix(c.Name, schedule.CheckPrefix))

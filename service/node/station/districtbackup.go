@@ -22,7 +22,7 @@ import (
 )
 
 // BackupCommand is 'station backup'.
-var BackupCommand = op.Op{Use: "backup", Short: "Make the nightly backup now, or switch backups to the district on or off", NoDefault: true, Sub: []op.Op{
+var BackupCommand = op.Op{Use: "backup", Short: "Make the nightly backup now, choose a drive, or switch backups to the district on or off", NoDefault: true, Sub: []op.Op{
 	{Use: "now", Short: "Back up to every target, including the district server", Example: "--dir station", Route: "POST /v1/backup/now",
 		Action: op.Do((*Node).backUpNow, func(w io.Writer, s *stationbackup.Summary) error { s.Show(w); return nil })},
 	{Use: "district SETTING", Short: "Set backups to the district server to on, off or auto (on unless metered)", Example: "on --dir station",
@@ -30,6 +30,7 @@ var BackupCommand = op.Op{Use: "backup", Short: "Make the nightly backup now, or
 			_, err := io.WriteString(w, map[bool]string{true: "backups to the district: on\n", false: "backups to the district: off\n"}[r.Enabled])
 			return err
 		})},
+	drivesCommand, useDriveCommand,
 }}
 
 // newBackups returns the scheduler of the backups of a station that is installed in base, which may be "".
@@ -47,7 +48,7 @@ func (n *Node) newBackups(base installdir.Base) (*backups.Scheduler, error) {
 	}
 	return backups.New(backups.Options{
 		Station: n.Store(), KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo,
-		Targets: targets, Remote: n.districtTarget, Home: home, Now: n.Clock().Time, Running: n.BackupTracker(), Log: n.log.For("backups", n.Dir),
+		Targets: targets, Remote: n.districtTarget, Home: home, Now: n.Clock().Time, Running: n.onBackup(), Log: n.log.For("backups", n.Dir),
 	})
 }
 

@@ -21,13 +21,7 @@ func (n *Node) healthRecord() health.Record {
 	r := pc.HealthRecord(n.machineHistory(), st.Free, st.Reserve)
 	r.Checks, r.Warnings = checks, warningCodes(checks)
 	r.Damaged = health.Round(uint64(len(n.Store().Inventory().Problems())))
-	var backup backups.Status
-	if n.Maintenance != nil {
-		backup = n.Maintenance.Backups.Status()
-	} else {
-		backup = stationbackup.StoredStatus(n.Dir, n.Store().Origin().Station)
-	}
-	for _, p := range append(backup.Places, stationbackup.Origin(n.Dir)) {
+	for _, p := range append(n.backupStatus().Places, stationbackup.Origin(n.Dir)) {
 		if p.Problem != backups.NoProblem {
 			r.Error = "backup." + string(p.Problem)
 		}

@@ -22,7 +22,7 @@ func (n *Node) jobs() *schedule.Scheduler {
 func (n *Node) scheduler() *schedule.Scheduler {
 	jobs := []schedule.Job{n.NightlyJob()}
 	if c := n.Maintenance; c != nil {
-		jobs = append(jobs, c.Backups.Jobs()...)
+		jobs = append(jobs, c.backupJobs()...)
 		jobs = append(jobs, c.sendBackupJob())
 		jobs = append(jobs, c.pc.MeasureJob(func() (free, reserve uint64) { st := n.Status(); return st.Free, st.Reserve }))
 	}

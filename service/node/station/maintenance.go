@@ -127,6 +127,7 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
 		Backups:     c.Backups.Status,
 		BackupNow:   c.BackupNow,
+		Drives:      drivePages{&c.n.safety, c},
 		Diagnosis:   func(ctx context.Context, w io.Writer) error { return c.n.writeBundle(ctx, w, math.MaxInt) },
 		Province:    c.n.Uplink,
 

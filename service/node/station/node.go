@@ -68,6 +68,7 @@ type Node struct {
 
 	finalizer *finalize.Finalizer
 	headReset *headreset.Resetter
+	safety    safetyState
 
 	canRejoin   bool      // the caller of Serve handles *behindError
 	rejoinAfter time.Time // earliest time of the next rejoin
@@ -133,6 +134,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 			log.Error("cannot raise the data level", "error", err)
 		}
 	}
+	n.safety.Monitor = n.newSafety()
 	n.finalizer = &finalize.Finalizer{Uplink: n.Uplink, Tasks: &n.Tasks, BackupInfo: n.BackupInfo, Log: log}
 	return n, nil
 }
@@ -145,7 +147,12 @@ func (n *Node) Close() error {
 	if err := n.worklists.Close(); err != nil {
 		n.log.Warn("the work lists will be computed again after the next start", "error", err)
 	}
-	return n.Station.Close()
+	n.safety.Close()
+	err := n.Station.Close()
+	if patch := n.safety.patch.Swap(nil); patch != nil {
+		return stationbackup.ApplyPatch(context.Background(), n.Dir, n.log, patch) // the damage may have caused err
+	}
+	return err
 }
 
 func explainOpen(err error, dir string) error {

@@ -39,16 +39,21 @@ func (n *Node) watchBehind(ctx context.Context) error {
 		return nil
 	}
 	hub := n.AwaitMissingRecords(ctx)
-	if hub == nil {
+	if hub == nil || !n.awaitIdle(ctx) {
 		return nil
 	}
+	return &behindError{config: n.Config, place: n.Config.Place(n.Store().Genesis().Unit), hub: hub}
+}
+
+// awaitIdle waits until no long task is running, and then refuses new ones. It returns false if ctx is done first.
+func (n *Node) awaitIdle(ctx context.Context) bool {
 	idle := make(chan struct{})
 	n.Tasks.RestartWhenIdle(func([]string) { close(idle) })
 	select {
 	case <-ctx.Done():
-		return nil
+		return false
 	case <-idle:
-		return &behindError{config: n.Config, place: n.Config.Place(n.Store().Genesis().Unit), hub: hub}
+		return true
 	}
 }
 
@@ -87,12 +92,17 @@ func (r *Process) rejoinStore(ctx context.Context, b *behindError) (err error) {
 }
 
 // rejoinPage is served on all addresses during a rejoin.
-var rejoinPage = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/healthz" {
-		return
+var rejoinPage = waitingPage("Trạm đang nhận lại những gì máy cũ đã gửi lên tỉnh. Trang tự mở lại sau ít phút; không mất gì.\n" +
+	"The station is restoring the records that the old machine had sent to the province. This page opens again within minutes; nothing is lost.")
+
+// waitingPage returns a page that shows text and reloads until the station is open.
+func waitingPage(text string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/healthz" {
+			return
+		}
+		w.Header().Set("Retry-After", "5")
+		w.Header().Set("Refresh", "5")
+		http.Error(w, text, http.StatusServiceUnavailable)
 	}
-	w.Header().Set("Retry-After", "5")
-	w.Header().Set("Refresh", "5")
-	http.Error(w, "Trạm đang nhận lại những gì máy cũ đã gửi lên tỉnh. Trang tự mở lại sau ít phút; không mất gì.\n"+
-		"The station is restoring the records that the old machine had sent to the province. This page opens again within minutes; nothing is lost.", http.StatusServiceUnavailable)
-})
+}

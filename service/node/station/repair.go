@@ -10,10 +10,13 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/uplink"
@@ -35,9 +38,13 @@ func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backup
 	return n.RepairFromHub(ctx, done), nil
 }
 
-// openRepairing is like Open, but first repairs a journal that has lost its end. It logs what remains lost.
+// openRepairing is like Open, but first repairs a damaged journal. It logs what remains lost.
 func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
 	n, err := Open(ctx, r.Dir, r.Log, r.Tune)
+	// A lost tail is left to RepairTail, because a copy may have records beyond the last stored hash.
+	if errors.Is(err, journal.ErrDamaged) && !errors.Is(err, store.ErrLostTail) && r.patchStopped(ctx) {
+		n, err = Open(ctx, r.Dir, r.Log, r.Tune)
+	}
 	if errors.Is(err, store.ErrLostTail) {
 		r.Log.Error("repairing the journal", "error", err)
 		if err := stationbackup.RepairTail(ctx, r.Dir, r.Log, func(p store.Progress) { r.Report.Starting(fmt.Sprintf("%s %d/%d", p.Stage, p.Done, p.Total)) }); err != nil {
@@ -53,18 +60,21 @@ func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
 	return n, err
 }
 
-// checkItems verifies the inventory once after the start, so that the pages need not wait
-// for the night to report damage.
-func (n *Node) checkItems(ctx context.Context) error {
-	problems, err := n.Store().CheckItems(ctx)
-	switch {
-	case err != nil && ctx.Err() == nil:
-		n.log.Warn("the stored items were not verified", "error", err)
-	case len(problems) > 0:
-		n.log.Error("stored items are damaged or missing", "items", problems.Error())
-		n.Store().Notify()
+// patchStopped repairs the journal of a station that cannot open, if that loses nothing, and reports whether it did.
+func (r *Process) patchStopped(ctx context.Context) bool {
+	o := appliance.Options{}
+	r.Tune(&o)
+	c, err := config.ReadStation(r.Dir)
+	if err != nil {
+		return false
 	}
-	return nil
+	sources, _ := stationbackup.Sources(r.Dir, r.Log, true) // FindPatch meets the same error
+	patch, err := store.FindPatch(ctx, store.Options{Dir: r.Dir, KeyFile: c.Key, FS: o.FS, Reserve: c.Reserve << 20, Progress: o.Progress}, sources)
+	if patch == nil {
+		r.Log.Warn("the journal cannot be repaired in full", "error", err)
+		return false
+	}
+	return stationbackup.ApplyPatch(ctx, r.Dir, r.Log, patch) == nil
 }
 
 // FetchFiles downloads the files of the stopped station in dir from the hub. If it fails, the
@@ -83,6 +93,9 @@ func (n *Node) handleVerify(w http.ResponseWriter, r *http.Request) error {
 	d, err := diagnosis.Verify(r.Context(), n.Store())
 	if err != nil {
 		return err
+	}
+	if d.Whole {
+		n.jobs().Succeeded(n.NightlyJob().Name)
 	}
 	return cliout.WriteJSON(w, d)
 }

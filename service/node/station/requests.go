@@ -54,7 +54,7 @@ func (n *Node) backUpOnRequest(ctx context.Context) (done bool, _ i18n.Text, _ e
 	st, err := s.RunOnce(ctx)
 	switch {
 	case err != nil && len(st.Places) == 0:
-		return false, i18n.Text{Vi: "Trạm chưa có nơi sao lưu. Hãy cắm USB có thư mục tramxa-backup.", En: "There is no backup target. Plug in a USB drive with a folder tramxa-backup."}, nil
+		return false, i18n.Text{Vi: "Trạm chưa có nơi sao lưu. Hãy cắm USB và chọn ở trang Kỹ thuật.", En: "There is no backup target. Plug in a USB drive and choose it on the Technical page."}, nil
 	case err != nil:
 		return false, i18n.Text{Vi: "Có nơi chưa sao lưu được. Hãy xem trang Kỹ thuật của trạm.", En: "Not every target has the backup. See the station's technical page."}, err
 	case !st.VerifiedOnOtherDrive():

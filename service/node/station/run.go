@@ -42,6 +42,8 @@ type Process struct {
 	Adjust func(*appliance.Options)
 
 	rejoinAfter time.Time // earliest time of the next rejoin
+	repairAfter time.Time // and of the next repair
+	repairs     int
 }
 
 // UseInstalledPaths defaults Dir and Key to their locations in the installation directory.
@@ -82,6 +84,10 @@ func (r *Process) Tune(o *appliance.Options) {
 func (r *Process) Run(ctx context.Context, d *httpserver.StationServer) error {
 	for {
 		err := r.openAndServe(ctx, d)
+		if damaged, ok := errors.AsType[*damagedError](err); ok {
+			d = r.applyPatch(ctx, damaged)
+			continue
+		}
 		var b *behindError
 		if !errors.As(err, &b) || ctx.Err() != nil {
 			return err
@@ -92,8 +98,8 @@ func (r *Process) Run(ctx context.Context, d *httpserver.StationServer) error {
 	}
 }
 
-// openAndServe opens the station and serves it until it stops. It returns a *behindError if the
-// station must rejoin and reopen. d is nil or an open server.
+// openAndServe opens the station and serves it until it stops. It returns a *behindError or a *damagedError
+// if the station must reopen. d is nil or an open server.
 func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer) error {
 	debug.FreeOSMemory() // encrypting the keys used more memory than the station needs
 	opened := r.keepAlive(ctx, d)
@@ -107,6 +113,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 	}
 	defer n.Close()
 	n.recent, n.Launcher, n.canRejoin, n.rejoinAfter = r.Recent, r.Report, true, r.rejoinAfter
+	n.safety.repairAfter = r.repairAfter
 	n.PracticeCommune = n.NewPractice()
 	if n.Maintenance, err = NewMaintenance(r, n); err != nil { // the register must stay usable
 		n.log.Error("backups, hardware monitoring and updates are disabled until the next start", "error", err)
@@ -205,7 +212,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	}
 	n.Launcher.Ready()
 	parts = append(parts, n.Loops()...)
-	parts = append(parts, jobs.Run, n.probe.Run, n.watchChecks, n.runFacts, n.finalizer.FollowHub, n.Run, n.checkItems, n.health)
+	parts = append(parts, jobs.Run, n.probe.Run, n.watchChecks, n.runFacts, n.finalizer.FollowHub, n.Run, n.watchSafety, n.health)
 	if m, err := n.phones(); err == nil {
 		parts = append(parts, m.Run)
 	}
@@ -216,7 +223,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		parts = append(parts, n.Maintenance.Run)
 	}
 	if n.canRejoin {
-		parts = append(parts, n.watchBehind, n.Replayer.Run, n.Replayer.Watch)
+		parts = append(parts, n.watchBehind, n.watchDamage, n.Replayer.Run, n.Replayer.Watch)
 	}
 	var running sync.WaitGroup
 	for _, part := range parts {

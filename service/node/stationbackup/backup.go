@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/service/installdir"
-	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
@@ -70,7 +69,7 @@ func Targets(c config.Station, base installdir.Base, log cliout.Logger) []backup
 	for _, dir := range c.Backup {
 		list = append(list, backups.Target{Dir: dir, Kind: backups.Disk, Label: dir})
 	}
-	sticks, err := machine.RemovableVolumes(context.Background())
+	sticks, err := Volumes(context.Background())
 	if err != nil {
 		log.Warn("cannot list USB drives", "error", err)
 	}

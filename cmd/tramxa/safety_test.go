@@ -1,0 +1,145 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/lib/check"
+	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/stationbackup"
+)
+
+// results runs 'station status' or 'station check', and returns the results of the named checks; "-" if there is none.
+func (s *smallStation) results(command string, names ...string) string {
+	var out bytes.Buffer
+	run(s.t.Context(), []string{"station", command, "--json", "--dir", s.dir}, cliout.Stdio{Out: &out, Err: s.t.Output()})
+	var reply struct{ Checks check.List }
+	_ = json.NewDecoder(&out).Decode(&reply) // a station that is reopening has no checks
+	var got []string
+	for _, name := range names {
+		result := "-"
+		if c, ok := reply.Checks.Find(name); ok {
+			result = c.Result.String()
+		}
+		got = append(got, name+"="+result)
+	}
+	return strings.Join(got, " ")
+}
+
+func (s *smallStation) wantResults(command, want string) {
+	s.t.Helper()
+	if got := s.results(command, strings.Fields(regexp.MustCompile(`=\S+`).ReplaceAllString(want, ""))...); got != want {
+		s.t.Fatalf("%s: got %s, want %s", command, got, want)
+	}
+}
+
+func flipByte(t *testing.T, name string, at int) {
+	t.Helper()
+	f, err := os.OpenFile(name, os.O_RDWR, 0)
+	noError(t, err)
+	defer f.Close()
+	b := []byte{0}
+	_, err = f.ReadAt(b, int64(at))
+	noError(t, err)
+	_, err = f.WriteAt([]byte{^b[0]}, int64(at))
+	noError(t, err)
+}
+
+// awaitRepair waits until the station has reopened with an intact journal.
+func (s *smallStation) awaitRepair(n *damagedNode) {
+	s.t.Helper()
+	waitUntil(s.t, "the repair", func() bool { return strings.Contains(n.log(), "a damaged journal was rebuilt") })
+	n.page()
+	s.wantResults("check", "journal=good files=good repaired=bad")
+}
+
+func TestDamagedBookIsBadUntilRepaired(t *testing.T) {
+	t.Parallel()
+	s, usb := newSmallStation(t), filepath.Join(t.TempDir(), "usb")
+	noError(t, os.WriteFile(s.path("tramxa.toml"), fmt.Appendf(nil, "%sbackup = ['%s']\n", s.read("tramxa.toml"), usb), 0o600))
+	s.do("", "station", "backup", "now")
+	s.wantResults("status", "journal=good files=good backup=good copy=bad repaired=-") // the folder is on the same disk
+	const segment = "journal/e1/lane0/00000001.txj"
+	flipByte(t, s.path(segment), len(s.read(segment))-10) // the station opens with a damaged seal
+	code := run(t.Context(), []string{"station", "backup", "now", "--dir", s.dir}, cliout.Stdio{Out: t.Output(), Err: t.Output()})
+	if copies, _ := filepath.Glob(filepath.Join(usb, "*/copies/*")); code == 0 || len(copies) != 1 {
+		t.Fatalf("a backup of the damaged book: got exit code %d and %q, want a failure and only the good backup", code, copies)
+	}
+	noError(t, os.Rename(usb, usb+".away"))
+	s.wantResults("status", "journal=bad backup=bad")
+	s.wantResults("check", "journal=bad")
+	s.wantResults("status", "journal=good repaired=bad")
+
+	n := startDamagedStation(t, s.dir, false)
+	n.page()
+	flipByte(t, s.path(segment), 150)
+	s.wantResults("check", "journal=bad")
+	waitUntil(t, "the search for a source", func() bool { return strings.Contains(n.log(), "cannot be repaired yet") })
+	s.do(`{"entry":{"kind":"area_defined","number":2,"unit":23764,"hamlet":"Làng Kép","date":"2026-03-01"}}`, "station", "record", "--as", "lan")
+	noError(t, os.Rename(usb+".away", usb))
+	s.wantResults("check", "journal=bad")
+	s.awaitRepair(n)
+	waitUntil(t, "the next backup", func() bool { return s.results("status", "backup") == "backup=good" })
+	wantOnPage(t, strings.ReplaceAll(s.do("", "station", "status", "--json"), " ", ""), `"saved":4`)
+	n.logsIn(damagePassword)
+	wantOnPage(t, n.c.get("/ky-thuat"), "Đã kiểm tra ổ đĩa", "cùng ổ với sổ")
+	n.c.post("/ky-thuat/da-sua", nil)
+	noError(t, n.stop())
+	s.wantResults("status", "journal=good repaired=-")
+}
+
+func TestNewDriveIsOffered(t *testing.T) {
+	usb := t.TempDir()
+	t.Cleanup(func() {
+		stationbackup.Volumes, stationbackup.CompareDisks = machine.RemovableVolumes, machine.CompareDisks
+	})
+	volumes := []machine.Volume{{Dir: usb, Label: "KINGSTON", Size: 8 << 30, Free: 8 << 30}, {Dir: t.TempDir(), Free: 8 << 30},
+		{Dir: usb + "-locked", Free: 8 << 30, ReadOnly: true}, {Dir: usb + "-small", Free: 1 << 20}}
+	stationbackup.Volumes = func(context.Context) ([]machine.Volume, error) { return volumes, nil }
+	stationbackup.CompareDisks = func(_, b string) machine.Placement {
+		if strings.HasPrefix(b, usb) {
+			return machine.OtherDisk
+		}
+		return machine.SameDisk
+	}
+	s := newSmallStation(t)
+	n := startDamagedStation(t, s.dir, false)
+	n.page()
+	n.logsIn(damagePassword)
+	wantOnPage(t, n.c.get("/ky-thuat"), "KINGSTON", "chính ổ này", "khóa ghi", "không đủ chỗ")
+	offers := regexp.MustCompile(`name="o" value="(\w+)"`).FindAllStringSubmatch(n.c.get("/"), -1)
+	if files, _ := os.ReadDir(usb); len(offers) != 1 || len(files) > 0 {
+		t.Fatalf("got %d offers and the files %v, want one offer and an untouched drive", len(offers), files)
+	}
+	n.c.post("/ky-thuat/o-sao-luu", url.Values{"o": {offers[0][1]}})
+	waitUntil(t, "the backup", func() bool { return s.results("status", "backup") == "backup=good" })
+	noError(t, n.stop())
+	s.wantResults("status", "copy=bad") // only this disk has the key
+	s.do("", "backup", "code")
+	s.do("", "station", "backup", "now")
+	s.wantResults("status", "backup=good copy=good")
+
+	plugged := volumes
+	volumes = nil
+	s.wantResults("check", "backup=good copy=good")
+	volumes = plugged
+	pool, _ := filepath.Glob(filepath.Join(usb, "*/*/pool/*/*"))
+	for _, name := range pool {
+		flipByte(t, name, 0)
+	}
+	s.wantResults("check", "backup=bad copy=bad")
+	noError(t, os.RemoveAll(filepath.Join(usb, "tramxa-backup")))
+	s.do("", "station", "backup", "use", usb)
+	s.wantResults("status", "backup=good copy=good")
+	noError(t, os.RemoveAll(filepath.Join(usb, "tramxa-backup")))
+	s.wantResults("status", "copy=bad")
+}

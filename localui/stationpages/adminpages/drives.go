@@ -1,0 +1,103 @@
+package adminpages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui"
+)
+
+// Drives describes the station's disk and backup drives. Its actions check the caller's role and write the access log.
+type Drives interface {
+	NewDrives(context.Context) []Drive
+	// UseDrive makes a new drive a backup drive and starts a backup. An *i18n.Error says why it cannot.
+	UseDrive(ctx context.Context, by access.Caller, id string) error
+	// HasDrive reports whether a backup drive is plugged in.
+	HasDrive() bool
+	// Flaw returns the flaw of the backup in the target dir, or "".
+	Flaw(dir string) Flaw
+
+	// Repaired reports whether the disk has damaged the journal since the last DismissRepairs.
+	Repaired() bool
+	DismissRepairs(context.Context, access.Caller) error
+}
+
+// A Drive is a removable drive that is plugged in and gets no backups.
+type Drive struct {
+	ID, Dir, Name string
+	Size          int64
+	Problem       i18n.Text // why it cannot be used
+}
+
+// A Flaw is the reason why a backup may not restore the station after the loss of its disk. It is a locale key.
+type Flaw string
+
+// The values of Flaw.
+const (
+	Unreadable    Flaw = "backup.flaw.unreadable"
+	OnOwnDisk     Flaw = "backup.flaw.own_disk"
+	OnUnknownDisk Flaw = "backup.flaw.unknown_disk"
+	WithoutKeys   Flaw = "backup.district.no_keys"
+)
+
+// describeFlaw takes the tick from a backup that has a flaw.
+func (l *backupLine) describeFlaw(w localui.Localizer, f Flaw) {
+	switch f {
+	case Unreadable:
+		l.Class, l.Sign, l.Text = "bad", "✕", w.Text(string(f))
+	case OnOwnDisk: // every installed station has one, so it is no warning
+		l.Class, l.Sign, l.Text = "", "–", l.Text+"; "+w.Text(string(f))
+	case OnUnknownDisk, WithoutKeys:
+		l.Class, l.Sign, l.Text = "warn", "⚠", l.Text+"; "+w.Text(string(f))
+	}
+}
+
+// A DriveOffer is a Drive in the user's language.
+type DriveOffer struct{ ID, Text, Problem string }
+
+func (s *Pages) driveOffers(r *http.Request, v *localui.Visit) (list []DriveOffer) {
+	for _, d := range s.Maintenance.Drives.NewDrives(r.Context()) {
+		list = append(list, DriveOffer{d.ID, v.Text("drive.new", "name", d.Name, "size", v.Bytes(d.Size)), d.Problem.In(v.Lang)})
+	}
+	return list
+}
+
+// FirstDriveOffers returns the usable drives for the home page, while no backup drive is plugged in.
+func (s *Pages) FirstDriveOffers(r *http.Request, v *localui.Visit) (list []DriveOffer) {
+	if d := s.Maintenance.Drives; d == nil || d.HasDrive() || !v.Caller().May(access.Maintain) {
+		return nil
+	}
+	for _, o := range s.driveOffers(r, v) {
+		if o.Problem == "" {
+			list = append(list, o)
+		}
+	}
+	return list
+}
+
+func (s *Pages) useDrive(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Maintenance.Drives == nil {
+		return localui.ErrNotFound
+	}
+	err := s.Maintenance.Drives.UseDrive(r.Context(), v.Caller(), r.PostForm.Get("o"))
+	if refused, ok := errors.AsType[*i18n.Error](err); ok {
+		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: refused.In(v.Lang)})
+	}
+	if err != nil {
+		return err
+	}
+	return localui.Redirect(w, r, "/ky-thuat?xong=sao-luu")
+}
+
+func (s *Pages) dismissRepairs(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Maintenance.Drives == nil {
+		return localui.ErrNotFound
+	}
+	if err := s.Maintenance.Drives.DismissRepairs(r.Context(), v.Caller()); err != nil {
+		return err
+	}
+	return localui.Redirect(w, r, "/ky-thuat")
+}

@@ -1,0 +1,158 @@
+package safety
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/register"
+	"tramxa/service/machine"
+)
+
+// catchUp is how long a station may take after its start to make the backup that it has missed.
+const catchUp = 30 * time.Minute
+
+// recordAge holds what Monitor.recent needs to date the records that a copy lacks.
+type recordAge struct {
+	opened time.Time
+	head   journal.Seq // at that time
+	times  sync.Map    // time.Time by journal.Seq
+}
+
+func (m *Monitor) savedAt(seq journal.Seq) time.Time {
+	at, ok := m.age.times.Load(seq)
+	if !ok {
+		at = m.store.SavedAt(seq)
+		m.age.times.Store(seq, at)
+	}
+	return at.(time.Time)
+}
+
+// recent reports whether a copy that ends at record last lacks no record older than BackupAge.
+// Soon after a start, the days for which the PC was off do not count.
+func (m *Monitor) recent(last journal.Seq) bool {
+	if head, _ := m.store.Head(); last >= head {
+		return true
+	}
+	now := m.now()
+	if now.Sub(m.age.opened) < catchUp {
+		now = m.savedAt(m.age.head)
+	}
+	return now.Sub(m.savedAt(last+1)) <= m.BackupAge()
+}
+
+var backUpNow = i18n.Text{Vi: "Cắm USB sao lưu rồi bấm Sao lưu ngay.", En: "Plug in the backup drive and press Back up now."}
+
+// backupCheck says whether making backups works. It does not apply before the first attempt.
+func (m *Monitor) backupCheck(r results) check.List {
+	c := check.Check{Name: "backup", Title: i18n.Text{Vi: "Sao lưu", En: "Backup"}, Link: technicalPage}
+	st := m.Backups()
+	for _, p := range st.Places {
+		found, _ := m.Copy(p.Dir)
+		if remedy, failed := failure(p); failed && (found.Attached || p.Kind == backups.District) {
+			c.Remedy, c.Detail = remedy, verbatim(p.Dir+": "+p.Error)
+			return check.List{c.Failed(st.Tried, i18n.Text{Vi: "Lần sao lưu gần nhất bị lỗi.", En: "The last backup failed."})}
+		}
+		if found.Attached && !found.Intact && verified(p) {
+			c.Remedy, c.Detail = backUpNow, verbatim(p.Dir)
+			return check.List{c.Failed(m.now(), i18n.Text{Vi: "Bản sao lưu bị mất, hỏng hoặc không khớp với sổ.", En: "A backup is missing, damaged or does not match the book."})}
+		}
+	}
+	for _, found := range r.Copies {
+		if found.Intact && m.recent(found.Sequence) {
+			return check.List{m.passed(c, found, i18n.Text{Vi: "Đã sao lưu và đọc lại.", En: "Backed up and read back."})}
+		}
+	}
+	if !slices.ContainsFunc(r.Copies, func(c Copy) bool { return c.Intact }) {
+		return nil
+	}
+	c.Remedy = backUpNow
+	return check.List{c.Failed(m.now(), i18n.Text{Vi: "Bản sao lưu đã cũ.", En: "The backup is old."})}
+}
+
+// failure returns the remedy if a target's last backup failed for a reason that needs a user.
+func failure(p backups.TargetStatus) (remedy i18n.Text, failed bool) {
+	switch {
+	case p.Problem == backups.NoProblem, p.Problem == backups.Incomplete: // see filesCheck
+		return remedy, false
+	case p.Kind == backups.District: // being offline or not yet on its roster is no fault
+		waits := slices.Contains([]backups.Problem{backups.Gone, backups.TooMany, backups.Unsupported}, p.Problem) || p.Problem == backups.Refused && p.Made.IsZero()
+		return i18n.Text{Vi: "Gọi khu vực: máy chủ ở đó không nhận bản sao lưu.", En: "Call the district: its server does not take the backup."}, !waits
+	case p.Problem == backups.SourceDamaged:
+		return i18n.Text{Vi: "Giữ nguyên USB. Trạm sao lưu lại khi sổ đã được sửa.", En: "Keep the drive as it is. Backups resume once the book is repaired."}, true
+	case p.Problem == backups.NoSpace, p.Problem == backups.NotTestRestored:
+		return i18n.Text{Vi: "Thiếu chỗ: xóa bớt tệp khác rồi bấm Sao lưu ngay.", En: "Free disk space and press Back up now."}, true
+	}
+	return i18n.Text{Vi: "Cắm lại hoặc thay ổ sao lưu, rồi bấm Sao lưu ngay.", En: "Reconnect or replace the backup drive, and press Back up now."}, true
+}
+
+// passed returns c as good on the evidence of found. A drive that is locked away cannot be read again.
+func (m *Monitor) passed(c check.Check, found Copy, text i18n.Text) check.Check {
+	if c = c.Passed(found.ReadAt, life, text); !found.Attached {
+		c.Expires = m.now().Add(life)
+	}
+	return c
+}
+
+// copyCheck says whether the station can be restored without its disk.
+func (m *Monitor) copyCheck(r results) check.List {
+	c := check.Check{Name: "copy", Title: i18n.Text{Vi: "Bản sao ngoài máy", En: "Copy elsewhere"}, Link: technicalPage}
+	var old, locked, unsure bool
+	counts := func(last journal.Seq, opens bool) bool {
+		recent := m.recent(last)
+		old, locked = old || !recent, locked || recent && !opens
+		return recent && opens
+	}
+	// The text does not name the place, so that the health record stays the same.
+	good := i18n.Text{Vi: "Có. Ổ đĩa hỏng vẫn khôi phục được.", En: "The book can be restored without this disk."}
+	if acked := m.store.Acked(); acked.Seq > 0 && counts(acked.Seq, m.HubHasKeys()) {
+		c.Detail = i18n.Text{Vi: "Ở tỉnh.", En: "At the province."}
+		return check.List{c.Passed(m.now(), life, good)}
+	}
+	for _, p := range m.Backups().Places {
+		if p.Kind == backups.District && verified(p) && counts(journal.Seq(p.Sequence), p.HasKeys) {
+			c.Detail = i18n.Text{Vi: "Ở khu vực.", En: "At the district."}
+			return check.List{m.passed(c, Copy{ReadAt: p.VerifiedAt}, good)}
+		}
+	}
+	for _, found := range r.Copies {
+		if !found.Intact || found.Disk == machine.SameDisk || !counts(found.Sequence, found.Opens) {
+			continue
+		}
+		if c.Detail, unsure = verbatim(found.Dir), true; found.Disk == machine.OtherDisk {
+			return check.List{m.passed(c, found, good)}
+		}
+	}
+	c.Remedy = i18n.Text{Vi: "Cắm một USB riêng và chọn làm ổ sao lưu.", En: "Plug in a separate USB drive and choose it for backups."}
+	text := i18n.Text{Vi: "Chưa có. Ổ đĩa hỏng là mất sổ.", En: "There is none. If this disk fails, the book is lost."}
+	switch {
+	case m.empty():
+		return nil
+	case unsure:
+		c.At, c.Text = m.now(), i18n.Text{Vi: "Không rõ bản sao lưu có nằm trên ổ khác không.", En: "It is unknown whether the backup is on another disk."}
+		return check.List{c}
+	case locked:
+		text = i18n.Text{Vi: "Bản sao chưa mở được nếu mất máy này.", En: "The copy cannot be opened without this PC."}
+		c.Remedy = i18n.Text{Vi: "Chưa có phiếu khôi phục thì nhờ kỹ thuật viên lập (tramxa backup code). Rồi sao lưu hoặc gửi tỉnh lại.",
+			En: "If there is no recovery sheet, run 'tramxa backup code'. Then back up or sync again."}
+	case old:
+		text, c.Remedy = i18n.Text{Vi: "Bản sao đã cũ.", En: "The copy is old."}, backUpNow
+	case m.HasDrive():
+		c.Remedy = backUpNow
+	}
+	return check.List{c.Failed(m.now(), text)}
+}
+
+// empty reports whether the book has only its users.
+func (m *Monitor) empty() (empty bool) {
+	_ = m.store.View(context.Background(), func(v *register.View) error { // an unreadable book counts as used
+		empty = v.Applied() <= journal.Seq(len(v.Users()))
+		return nil
+	})
+	return empty
+}

@@ -1,0 +1,105 @@
+package station
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"tramxa/appliance/access"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
+	"tramxa/service/node/stationbackup"
+)
+
+// Subcommands of 'station backup'.
+var (
+	drivesCommand = op.Op{Use: "drives", Short: "List the USB drives that get no backup yet", Example: "--dir station", Route: "GET /v1/backup/drives",
+		Action: op.Do(func(n *Node, ctx context.Context, _ struct{}) (drivesResponse, error) {
+			return drivesResponse{n.newDrives(ctx)}, nil
+		}, showDrives)}
+	useDriveCommand = op.Op{Use: "use DRIVE", Short: "Make a USB drive a backup drive, and back up now", Example: "/media/usb --dir station", Route: "POST /v1/backup/drives",
+		Action: op.Do((*Node).backUpToDrive, func(w io.Writer, s *stationbackup.Summary) error { s.Show(w); return nil })}
+)
+
+type drivesResponse struct {
+	Drives []stationbackup.Drive `json:"drives,omitempty"`
+}
+
+func showDrives(w io.Writer, r drivesResponse) error {
+	if len(r.Drives) == 0 {
+		fmt.Fprintln(w, "no new drive is plugged in")
+	}
+	for _, d := range r.Drives {
+		fmt.Fprintf(w, "%s: %s, %d MB. %s\n", d.Dir, d.Name, d.Size>>20, d.Problem.En)
+	}
+	return nil
+}
+
+type useDriveRequest struct {
+	Drive string `name:"drive" arg:""`
+}
+
+func (n *Node) backUpToDrive(ctx context.Context, q useDriveRequest) (*stationbackup.Summary, error) {
+	if err := n.useDrive(ctx, access.Console, q.Drive); err != nil {
+		return nil, cliout.Refusedf("%w 'tramxa station backup drives' lists the new drives", err)
+	}
+	return n.backUpNow(ctx, struct{}{})
+}
+
+func (n *Node) newDrives(ctx context.Context) []stationbackup.Drive {
+	if n.Practice {
+		return nil
+	}
+	return stationbackup.NewDrives(ctx, n.Dir, func() int64 {
+		size, _ := n.Store().BackupSize() // the backup itself reports an error
+		return size
+	})
+}
+
+// useDrive makes the drive with the given ID or path a backup target.
+func (n *Node) useDrive(ctx context.Context, by access.Caller, id string) error {
+	if err := by.Require(access.Maintain); err != nil {
+		return err
+	}
+	if err := stationbackup.PrepareDrive(n.newDrives(ctx), id); err != nil {
+		return err
+	}
+	return n.logAccess(ctx, by.Number, access.KindBackupDrive, 0)
+}
+
+// drivePages implements adminpages.Drives.
+type drivePages struct {
+	*safetyState
+	c *Maintenance
+}
+
+func (p drivePages) NewDrives(ctx context.Context) (list []adminpages.Drive) {
+	for _, d := range p.c.n.newDrives(ctx) {
+		list = append(list, adminpages.Drive(d))
+	}
+	return list
+}
+
+func (p drivePages) UseDrive(ctx context.Context, by access.Caller, id string) error {
+	err := p.c.n.useDrive(ctx, by, id)
+	if err == nil {
+		p.c.BackupNow()
+	}
+	return err
+}
+
+func (p drivePages) Flaw(dir string) adminpages.Flaw {
+	switch c, ok := p.Copy(dir); {
+	case ok && !c.Intact:
+		return adminpages.Unreadable
+	case c.Disk == machine.SameDisk:
+		return adminpages.OnOwnDisk
+	case c.Disk == machine.UnknownDisk:
+		return adminpages.OnUnknownDisk
+	case !c.Opens:
+		return adminpages.WithoutKeys
+	}
+	return ""
+}

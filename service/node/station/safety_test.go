@@ -1,0 +1,58 @@
+package station
+
+import (
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/lib/check"
+	"tramxa/appliance/population"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// TestBackupAgesOnlyWithUse switches a PC off for Tết with one record that no backup has.
+func TestBackupAgesOnlyWithUse(t *testing.T) {
+	t.Parallel()
+	ctx, dir, usb := t.Context(), filepath.Join(t.TempDir(), "station"), t.TempDir()
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var hours atomic.Int64
+	open := func() *Node {
+		n, err := Open(ctx, dir, cliout.NewLogger(nil, 0), func(o *appliance.Options) {
+			o.Now, o.Ballast = func() time.Time { return time.Now().Add(time.Duration(hours.Load()) * time.Hour) }, -1
+		})
+		must(nil, err)
+		return n
+	}
+	must(config.InitStation(dir, config.Station{Key: dir + ".key", Listen: "127.0.0.1:0", Reserve: 1, Backup: []string{usb}}, 8, 8, "23764"))
+	n := open()
+	expect := func(when string, want check.Result) {
+		t.Helper()
+		if list := n.safetyChecks().AsOf(n.now()); list.Result() != want {
+			t.Errorf("%s: got the problems %+v, want the result %v", when, list.Problems(), want)
+		}
+	}
+	expect("a new station", check.Good)
+	must(n.backUpNow(ctx, struct{}{}))
+	must(nil, n.RecordConfirmed(ctx, population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead}))
+	must(nil, n.Close())
+	hours.Add(9 * 24)
+	n = open()
+	defer n.Close()
+	expect("after Tết", check.Good)
+	hours.Add(1)
+	expect("an hour later", check.Bad)
+	must(n.backUpNow(ctx, struct{}{}))
+	expect("after a backup", check.Good)
+	must(nil, os.RemoveAll(usb))
+	n.runSafetyChecks(ctx)
+	expect("after its deletion", check.Bad)
+}
