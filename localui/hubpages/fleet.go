@@ -79,7 +79,7 @@ func newFleetLine(w localui.Localizer, s fleet.Station, now time.Time) FleetLine
 		l.Tags = []localui.CheckResult{levelStyles[fleet.Good]}
 		l.Tags[0].Label = w.Text("fleet.level.good")
 	}
-	if s.Metered && s.District != 0 && s.Has(fleet.NoBackup, fleet.BackupOld, fleet.BackupLocal) {
+	if s.Metered && s.District != 0 && (s.Health.BackupPlace == "local" || s.Has(fleet.NoBackup, fleet.BackupOld, fleet.BackupLocal)) {
 		l.Note = w.Text("setting.metered_help")
 	}
 	if s.BackupAgeHours != nil {

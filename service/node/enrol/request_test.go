@@ -39,6 +39,6 @@ func TestBackupRequestToMeteredStation(t *testing.T) {
 	must(0, province.StationService().Request(ctx, staff.AtConsole, 1, orders.Backup))
 	pc.post("/trang-thai/gui")
 	office.awaits("/tram/1/yeu-cau", "không sao lưu lên khu vực")
-	office.awaits("/tram", "Chỉ sao lưu trên ổ chính")
+	office.awaits("/tram", ">ổ chính<")
 	office.sees("không sao lưu lên khu vực")
 }
