@@ -54,7 +54,6 @@ const (
 	WarnClock     = "clock"    // the clock is wrong or untrusted
 	WarnWrites    = "writes"   // writes fail until the next start
 	WarnLeftovers = "left"     // saved entries of an abandoned branch wait for a user
-	WarnChecks    = "checks"   // a check is bad, for servers that skip Record.Checks
 	ErrorReplaced = "replaced" // the province has replaced this PC
 )
 

@@ -261,10 +261,10 @@ func (d *DistrictLink) wait(ctx context.Context) (visit, error) {
 			}
 		}
 		poll := d.pollAt(s.last, now)
-		earlier(poll)
 		if s.healthDue(d.state().Verdict) {
 			earlier(now)
 		}
+		earlier(s.afterRenewal(poll, now))
 		head, _ := l.Head()
 		if l.done = head; v.inUse {
 			if d.refused == nil {

@@ -20,6 +20,8 @@ const (
 	healthRepeat = 6 * time.Hour
 	// maxHealthContacts limits what a flapping check costs a metered station in a day. Urgent results get twice as many.
 	maxHealthContacts = 6
+	// meteredStartup is how long after its start a metered station waits for unknown results.
+	meteredStartup = 10 * time.Minute
 )
 
 // healthState is what one Spoke knows about the station's checks.
@@ -40,9 +42,6 @@ func (s *Spoke) health() []byte {
 	}
 	r, now := s.o.Health(), s.now()
 	s.condition.checks, s.condition.first = r.Checks, cmp.Or(s.condition.first, time.Now())
-	if len(r.Warnings) == 0 && slices.ContainsFunc(r.Checks, isUrgent) {
-		r.Warnings = []string{health.WarnChecks}
-	}
 	l := lane{Outbox: s.o.Outbox, done: s.o.Outbox.Acked()}
 	if head, _ := l.Head(); head > l.done && now.Sub(l.oldestUnsent(context.Background(), now)) > 24*time.Hour {
 		r.Head = uint64(head)
@@ -121,10 +120,13 @@ func (s *Spoke) healthDue(known uint32) bool {
 	if s.o.Metered {
 		period = 24 * time.Hour
 	}
-	if slices.ContainsFunc(h.checks, isUrgent) {
+	switch {
+	case slices.ContainsFunc(h.checks, isUrgent):
 		limit *= 2
-	} else if time.Since(h.first) < healthPoll { // the checks of a start are still running
+	case time.Since(h.first) < healthPoll, s.awaits(isUnknown): // the checks of a start are still running
 		return false
+	case h.checks.Result() == check.Good: // a flapping check must not leave the server with its good result
+		limit--
 	}
 	if time.Since(h.since) >= period {
 		h.since, h.contacts = time.Now(), 0
@@ -135,12 +137,28 @@ func (s *Spoke) healthDue(known uint32) bool {
 	return h.pending
 }
 
+// awaits reports whether a metered station has just started and has a check that satisfies f.
+func (s *Spoke) awaits(f func(check.Check) bool) bool {
+	return s.o.Metered && time.Since(s.condition.first) < meteredStartup && slices.ContainsFunc(s.condition.checks, f)
+}
+
+// afterRenewal postpones a contact that is due while a metered station renews the results that expired
+// when it was off. Reporting them as unknown would cost a second contact.
+func (s *Spoke) afterRenewal(due, now time.Time) time.Time {
+	if !due.IsZero() && !due.After(now) && s.awaits(isExpired) {
+		return now.Add(time.Second)
+	}
+	return due
+}
+
 // healthChanged reports whether a result differs from the last record's, or was held back by a start.
 func (s *Spoke) healthChanged() bool {
 	return s.o.Health != nil && (time.Since(s.condition.first) < 2*healthPoll || health.Verdict(s.o.Health().Checks) != health.Verdict(s.condition.checks))
 }
 
-func isUrgent(c check.Check) bool { return c.Result == check.Bad && c.Urgent }
+func isUrgent(c check.Check) bool  { return c.Result == check.Bad && c.Urgent }
+func isUnknown(c check.Check) bool { return c.Result == check.Unknown }
+func isExpired(c check.Check) bool { return isUnknown(c) && !c.Expires.IsZero() }
 
 // runs returns the IDs by which the hub tells two copies of the station apart.
 func (s *Spoke) runs() health.Runs {

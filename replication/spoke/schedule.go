@@ -52,7 +52,7 @@ func (s *Spoke) waitUntilDue(ctx context.Context, conn *link.Conn) error {
 		}
 		now := s.now()
 		at, some := s.due(ctx, now, conn != nil)
-		next := s.filesDue(ctx, at)
+		next := s.afterRenewal(s.filesDue(ctx, at), now)
 		if s.wanted || !next.IsZero() && !next.After(now) {
 			s.markAllDue()
 			if !s.Status().Active {

@@ -34,6 +34,7 @@ type reporter struct {
 	n       *Node
 	peer    link.Peer
 	options spoke.Options
+	relayed bool // a district forwards the files
 }
 
 var writeCheck = check.Check{Name: "write", Result: check.Good}
@@ -46,7 +47,7 @@ func newReporter(t *testing.T) *reporter {
 	w.Command("POST /v1/stations", string(must(s.Registration().Marshal())), "station.add")
 	must(0, docstore.Write(t.Context(), n.Hub, docstore.Collection[map[string]any]("sealed-keys").Set("1", map[string]any{"at": time.Now()})))
 	return &reporter{w, n, link.Peer{Station: 1, Key: s.Registration().PublicKey},
-		spoke.Options{Outbox: new(replicationtest.Cluster).Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1}, App: "9", State: new(spoke.State)}}
+		spoke.Options{Outbox: new(replicationtest.Cluster).Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1}, App: "9", State: new(spoke.State)}, false}
 }
 
 // send delivers a file of the given age.
@@ -56,6 +57,10 @@ func (r *reporter) send(age time.Duration, list ...check.Check) {
 	o.Clock = func() (time.Time, bool) { return time.Now().Add(-age), true }
 	var file bytes.Buffer
 	must(must(spoke.NewCourier(o)).Write(r.T.Context(), &file))
+	if at := time.Now().Add(-age); r.relayed {
+		must(r.n.ImportRelayed(r.T.Context(), file.Bytes(), hub.Handover{At: at, Received: at}, io.Discard))
+		return
+	}
 	must(r.n.ImportCourier(r.T.Context(), file.Bytes(), io.Discard))
 }
 
@@ -158,4 +163,8 @@ func TestLateFilesRequestsAndTwins(t *testing.T) {
 	r.Command("POST /v1/station?station=1&do=dismiss-twin", "", "station.dismiss")
 	start(0, "")
 	start(0, "")
+	r.relayed = true
+	start(0, "")
+	start(1, "")
+	start(0, "twin")
 }
