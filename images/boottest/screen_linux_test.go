@@ -232,7 +232,7 @@ func TestScreen(t *testing.T) {
 	s.run("xdotool", "mousemove", "40", "755", "click", "1") // the panel's "Đổi sang VNI"
 	s.await("VNI to be saved", func() bool { return s.sh("cat /data/input-method") == "VNI" })
 	s.idle()
-	s.typeAs("Nguye6n4 Thi5 Pher D9a8k1", "Nguyễn Thị Pher Đắk")
+	s.typeAs("Nguye6n4 Thi5 Pher D9a81k", "Nguyễn Thị Pher Đắk")
 	s.press("ctrl+space")
 	s.typeAs("Pher Zbqkv", "Pher Zbqkv")
 	s.press("Return")
