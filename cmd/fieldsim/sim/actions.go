@@ -81,7 +81,7 @@ var work = []action{
 	{"check", 2, func(t *turn) string { t.w.heal(); t.w.checkAll(); return "done" }},
 }
 
-var faults = []action{
+var faults = judged([]action{
 	{"kill", 2, func(t *turn) string { t.kill(); t.start(); return "done" }},
 	{"power-cut", 2, (*turn).powerCut},
 	{"cut-after-save", 2, (*turn).cutAfterSave},
@@ -101,7 +101,11 @@ var faults = []action{
 	{"restore-district", 2, func(t *turn) string { t.w.restoreDistrict(); return "done" }},
 	{"restore-hub", 3, (*turn).restoreHub},
 	{"restore-nation", 3, func(t *turn) string { return t.w.restoreNation() }},
-}
+	{"bad-sector", 2, (*turn).badSector},
+	{"lose-key", 2, (*turn).loseKey},
+	{"damage-drive", 2, (*turn).damageDrive},
+	{"pull-disk", 2, (*turn).pullDisk},
+})
 
 // action returns the action of a name, or nil if the story cannot have it.
 func (s Story) action(name string) *action {

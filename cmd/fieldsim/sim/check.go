@@ -54,7 +54,7 @@ func (c *commune) checkReplicas() {
 }
 
 // checkFleet checks, after some days have passed, that the hub names the silence of each station whose records
-// cannot reach it. The level alone would prove nothing, because all backups here are on the main disk.
+// cannot reach it.
 func (w *world) checkFleet() {
 	silence := func(f fleet.Finding) bool {
 		return slices.Contains([]fleet.Problem{fleet.Quiet, fleet.Problem(stations.Silent), fleet.DistrictCutOff, fleet.Unsent}, f.Problem)

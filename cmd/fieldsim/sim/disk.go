@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"math"
 	"os"
+	"path/filepath"
 	"sync"
 	"syscall"
 
@@ -43,6 +45,30 @@ func (d *disk) loseUnsynced() {
 			check(vfs.WriteFileAtomic(vfs.OS, name, content, 0o600))
 		}
 	}
+}
+
+// clone copies the directory of a running station as a kill would leave it, and returns a disk with d's faults.
+func (d *disk) clone(from, to string) (*disk, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	copied := newDisk()
+	copied.left, copied.low = d.left, d.low
+	return copied, fs.WalkDir(os.DirFS(from), ".", func(name string, e fs.DirEntry, err error) error {
+		var content []byte
+		switch target := filepath.Join(to, name); {
+		case err != nil:
+		case e.IsDir():
+			err = os.Mkdir(target, 0o700)
+		case e.Type().IsRegular():
+			if content, err = os.ReadFile(filepath.Join(from, name)); err == nil { // preallocated files stay sparse
+				err = errors.Join(os.WriteFile(target, bytes.TrimRight(content, "\x00"), 0o600), os.Truncate(target, int64(len(content))))
+			}
+		}
+		if errors.Is(err, fs.ErrNotExist) { // the station removes some files directly
+			return nil
+		}
+		return err
+	})
 }
 
 func (d *disk) change(do func() error) error {

@@ -26,6 +26,7 @@
 // The faults:
 //
 //   - Station: kill, power-cut, cut-after-save, damage, lose-tail, low-disk, wrong-clock, restore.
+//   - A running station, within one step: bad-sector, lose-key, damage-drive, pull-disk.
 //   - Network: partition, one-node, isolate-node.
 //   - District: kill-district, damage-district, restore-district.
 //   - Hub and nation: stop-node, kill-leader, replace-node, restore-hub, restore-nation.
@@ -69,6 +70,9 @@
 //  6. In the end, the latest editions hold each real event once and no other, summed over months, over quarters and
 //     over years, at each station and at the hub. Earlier editions keep their figures. Without Clerk, the real events
 //     are the saves in force, and the sums include the open periods.
+//  7. After each fault and one round of checks, before any healing: if a station is green at home, or at a hub that it
+//     can reach, a copy of its disk opens and takes a save, and so does a restore from its drive with its recovery
+//     code. Every station is green in both places before the first step, and at the end of a story without faults.
 //
 // The model has no rule for the month in which a late or corrected event counts. Rule 3 takes it from the event's row
 // on the station's page, and rule 6 needs none.
@@ -80,8 +84,8 @@
 // simulated; a killed hub node loses no write. Passwords are hashed cheaply.
 //
 // Heads of households never leave, and a restored station leaves alone the persons whose entries it lacks.
-// There are no screenings, offices' lists other than of deaths, successor stations or second province. The only damage
-// to a journal is a lost tail, and only stations have wrong clocks or full disks. After a signed month of a
+// There are no screenings, offices' lists other than of deaths, successor stations or second province. Every station has a
+// backup drive, and only stations have wrong clocks or full disks. After a signed month of a
 // divided book has been corrected, the levels are compared only by the population at the end of open periods.
 //
 // Nothing else happens in a household while the clerk has one of its events wrong. She uses no lists or phones.

@@ -154,6 +154,7 @@ func (t *turn) loseTail() string {
 // lowDisk leaves less space than the station reserves. Its pages must still open, and a save may be refused.
 func (t *turn) lowDisk() string {
 	t.disk.setLow(true)
+	t.checkVerdict()
 	result := t.browse()
 	t.faulty = true
 	result += "; " + t.arrival()

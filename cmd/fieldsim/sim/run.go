@@ -35,6 +35,9 @@ const (
 	ruleSigned  = "a signed report does not change"
 	ruleLevels  = "the levels add up"
 	ruleStuck   = "no station is stuck"
+	ruleGreen   = "a green station restarts, saves and can be restored"
+	ruleAlarm   = "a station without a fault is green"
+	ruleMend    = "a station repairs its journal"
 	ruleStatus  = "no page answers 5xx"
 	ruleLink    = "no link leads to 404"
 	ruleScope   = "no role sees a person outside its scope"
@@ -125,6 +128,11 @@ func Run(ctx context.Context, story Story, o Options) (played Story, err error) 
 		}
 	}
 	w.checkFigures()
+	if !w.hadFault {
+		for _, c := range w.stations {
+			c.awaitGreen()
+		}
+	}
 	if o.Counts != nil {
 		o.Counts.Runs++
 		o.Counts.StationYears += float64(len(w.stations)) * years

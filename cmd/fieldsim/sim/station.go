@@ -9,12 +9,14 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/cmd/fieldsim/sim/model"
@@ -63,6 +65,10 @@ type commune struct {
 	listed                map[string][]row // the persons before the first event
 	spousesIn, spousesOut int              // persons who have moved on their wedding day
 
+	code       backups.RecoveryCode
+	driveDay   time.Time // of the last backup to the drive
+	driveSaved uint64
+
 	backup      string // the folder of the last one
 	backupSaved uint64
 	replaced    *replacement // nil unless a restored PC waits for the province
@@ -85,6 +91,8 @@ func (w *world) createStation(number int, b *model.Book, upgrade bool) *commune 
 	c.eventDays = make(map[*model.Person]time.Time)
 	// The station sends only when it starts or is told to, so that the story decides what the hub has.
 	c.config = config.Station{Listen: w.freeAddress(), Name: "Trạm y tế xã " + b.Name, HubPin: w.hub.pin.String(), Key: c.dir + ".key", Reserve: 64, Gather: "4h"}
+	c.config.Backup = []string{w.newPath(driveName)}
+	check(os.Mkdir(c.drive(), 0o700))
 	for i, n := range w.hub.nodes {
 		if c.direct() {
 			c.config.Hub = append(c.config.Hub, w.forward(&c.cables[i], n.config.Link))
@@ -95,6 +103,7 @@ func (w *world) createStation(number int, b *model.Book, upgrade bool) *commune 
 	} else {
 		must(config.InitStation(c.dir, c.config, uint32(number), uint32(number), b.Code))
 	}
+	c.printSheet()
 	w.atHub("POST /v1/stations", must(vfs.ReadFile(vfs.OS, filepath.Join(c.dir, config.RegistrationFile), 1<<20)))
 	w.cleanup = append(w.cleanup, c.shutDown)
 	return c
@@ -135,18 +144,24 @@ func csvOf(rows [][]string) []byte {
 
 // start runs the station as 'station run' does, and waits for its pages.
 func (c *commune) start() {
-	w, d, skew := c.w, newDisk(), c.skew
+	w, d := c.w, newDisk()
 	p := &station.Process{Dir: c.dir, Out: io.Discard, Log: w.log, Recent: diagnosis.NewRecentLog(), PC: must(pc.Open(c.dir, machine.Facts{}, w.log))}
-	p.Adjust = func(o *appliance.Options) {
-		o.FS, o.Ballast, o.Built, o.Now = d, -1, opened, func() time.Time { return w.now().Add(skew) }
-		o.View = store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
-	}
+	p.Adjust = c.adjust(d)
 	ctx, stop := context.WithCancel(context.WithoutCancel(w.ctx))
 	ended := make(chan error, 1)
 	c.disk, c.faulty, c.stop, c.ended = d, false, stop, ended
 	go func() { ended <- p.Run(ctx, nil); close(ended) }()
 	c.awaitPages()
 	w.started = time.Now()
+}
+
+// adjust returns a function that gives a station the disk d, the PC's present clock and small caches.
+func (c *commune) adjust(d *disk) func(*appliance.Options) {
+	skew := c.skew
+	return func(o *appliance.Options) {
+		o.FS, o.Ballast, o.Built, o.Now = d, -1, opened, func() time.Time { return c.w.now().Add(skew) }
+		o.View = store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
+	}
 }
 
 // awaitPages waits while the station opens or rejoins.

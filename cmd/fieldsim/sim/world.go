@@ -21,6 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
+	"tramxa/service/node/stationbackup"
 )
 
 const (
@@ -40,6 +41,7 @@ type world struct {
 	log       cliout.Logger
 	model     *model.Province
 	clerk     bool // see Story.Clerk
+	hadFault  bool
 	today     time.Time
 	ahead     atomic.Int64 // of the machine's clock, as a time.Duration
 	started   time.Time    // when a station last started, by the machine's clock
@@ -56,7 +58,7 @@ type world struct {
 // build starts the province. The first station reaches the hub, the third the district, and the second both.
 func (w *world) build(story Story) {
 	w.log, w.addresses = cliout.NewLogger(w.Log, slog.LevelDebug), make(map[string]bool)
-	station.CheapPasswords = true
+	station.CheapPasswords, stationbackup.CompareDisks = true, compareDisks
 	w.model = story.province()
 	w.travel(opened.AddDate(0, 1, 2))
 	w.createHub(story.Upgrade)
@@ -71,6 +73,9 @@ func (w *world) build(story Story) {
 		w.createNation()
 	}
 	w.heal()
+	for _, c := range w.stations {
+		c.awaitGreen()
+	}
 	w.backUpHub()
 	for _, c := range w.stations {
 		c.backUp()
