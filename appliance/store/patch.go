@@ -41,8 +41,8 @@ func (p *Patch) find(ctx context.Context, sources []Source) (*Patch, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
-		err = errors.Join(err, p.findLane(ctx, p.repairer(keys, lane), sources))
+	if err = p.findLane(ctx, p.repairer(keys, journal.LaneRegister), sources); err == nil || p.recent == nil { // an open station must not close on a damaged register
+		err = errors.Join(err, p.findLane(ctx, p.repairer(keys, journal.LaneAccess), sources))
 	}
 	if len(p.lanes) == 0 {
 		return nil, err

@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -144,6 +145,31 @@ func TestLostTailIsNotTakenFromABranch(t *testing.T) {
 	if got, _ := chainEnds(t, o); err != nil || got != want {
 		t.Errorf("got the chains %x (%v), want %x", got, err, want)
 	}
+}
+
+// TestNoPatchWhileRegisterStaysDamaged checks that a station does not close for its access log if it could not open again.
+func TestNoPatchWhileRegisterStaysDamaged(t *testing.T) {
+	o, _, _, _, _ := backedUp(t)
+	s := open(t, o)
+	defer closeStore(t, s)
+	spoil(t, segments(t, o, "lane1")[0], 5, 4)
+	whole := sourcesNamed(t, o, "whole")[0]
+	sources := []store.Source{accessOnly{whole}}
+	if patch, err := s.FindPatch(t.Context(), sources); patch == nil {
+		t.Fatalf("with an intact register: got %v, want a patch", err)
+	}
+	spoil(t, segments(t, o, "lane0")[0], 5, 4)
+	_, err := s.FindPatch(t.Context(), sources)
+	wantError(t, err, store.ErrLost)
+}
+
+type accessOnly struct{ store.Source }
+
+func (s accessOnly) Records(ctx context.Context, r journal.Range, fn func(journal.Record) error) error {
+	if r.Lane != journal.LaneAccess {
+		return nil
+	}
+	return s.Source.Records(ctx, r, fn)
 }
 
 func TestPatchNeedsDiskSpace(t *testing.T) {

@@ -220,7 +220,16 @@ func (u *usedStation) status() (s station.Status) {
 // wantWhole starts the station, whose file name is damaged, does what its pages say, and reads every sample back.
 func (u *usedStation) wantWhole(name string) {
 	n := startDamagedStation(u.t, u.dir, false)
-	if n.follow(u.code); !n.logsIn(damagePassword) {
+	if n.follow(u.code); filepath.Ext(name) == ".txj" { // a station opens with some damage, and then closes to repair it
+		waitUntil(u.t, "the repair", func() bool {
+			o := store.Options{Dir: u.dir, KeyFile: u.dir + ".key"}
+			_, registerErr := store.VerifyLane(u.t.Context(), o, journal.LaneRegister, nil)
+			_, accessErr := store.VerifyLane(u.t.Context(), o, journal.LaneAccess, nil)
+			return registerErr == nil && accessErr == nil
+		})
+		n.page()
+	}
+	if !n.logsIn(damagePassword) {
 		u.t.Fatalf("got a refusal, want a login with the password\n%s", n.log())
 	}
 	u.c = n.c

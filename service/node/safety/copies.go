@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -52,8 +53,12 @@ func (m *Monitor) HasDrive() bool {
 }
 
 func (m *Monitor) watchCopies(ctx context.Context) {
+	every := pollEvery
+	if runtime.GOOS != "linux" { // listing the drives queries each device
+		every = time.Minute
+	}
 	var seen []backups.Target
-	for last := (time.Time{}); ctx.Err() == nil; ctxtime.Sleep(ctx, pollEvery) {
+	for last := (time.Time{}); ctx.Err() == nil; ctxtime.Sleep(ctx, every) {
 		targets := m.Targets()
 		changed := !slices.Equal(targets, seen)
 		if changed {

@@ -34,16 +34,20 @@ func (m *Monitor) savedAt(seq journal.Seq) time.Time {
 }
 
 // recent reports whether a copy that ends at record last lacks no record older than BackupAge.
-// Soon after a start, the days for which the PC was off do not count.
+// Soon after a start, the days for which the PC was off do not count, unless the copy was old before.
 func (m *Monitor) recent(last journal.Seq) bool {
 	if head, _ := m.store.Head(); last >= head {
 		return true
 	}
-	now := m.now()
-	if now.Sub(m.age.opened) < catchUp {
+	now, wasOld := m.now(), last < m.get().Overdue
+	if !wasOld && now.Sub(m.age.opened).Abs() < catchUp {
 		now = m.savedAt(m.age.head)
 	}
-	return now.Sub(m.savedAt(last+1)) <= m.BackupAge()
+	old := now.Sub(m.savedAt(last+1)) > m.BackupAge()
+	if old && !wasOld {
+		m.update(func(r *results) { r.Overdue = max(r.Overdue, last+1) })
+	}
+	return !old
 }
 
 var backUpNow = i18n.Text{Vi: "Cắm USB sao lưu rồi bấm Sao lưu ngay.", En: "Plug in the backup drive and press Back up now."}

@@ -75,15 +75,11 @@ func (m *Monitor) FindPatch(ctx context.Context) *store.Patch {
 
 // AwaitPatch returns a patch once the journal is damaged and can be repaired, or nil when ctx is done.
 // It searches again when a drive appears, and at growing intervals for the network's sake.
-// Before notBefore it only reports that the disk needs a technician.
-func (m *Monitor) AwaitPatch(ctx context.Context, notBefore time.Time) *store.Patch {
+func (m *Monitor) AwaitPatch(ctx context.Context) *store.Patch {
 	for pause := pollEvery; ; {
-		switch {
-		case m.get().JournalError == "":
+		if m.get().JournalError == "" {
 			pause = pollEvery
-		case time.Now().Before(notBefore):
-			m.update(func(r *results) { r.Obstacle = badDisk })
-		default:
+		} else {
 			if patch := m.FindPatch(ctx); patch != nil {
 				return patch
 			}
@@ -99,6 +95,9 @@ func (m *Monitor) AwaitPatch(ctx context.Context, notBefore time.Time) *store.Pa
 		}
 	}
 }
+
+// ReportBadDisk makes the journal's check ask for a technician, because the repair is postponed.
+func (m *Monitor) ReportBadDisk() { m.update(func(r *results) { r.Obstacle = badDisk }) }
 
 // Repaired reports whether the journal has had a repair that no user has dismissed. The damaged journal
 // that was set aside is the evidence, so a power cut cannot lose the report.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/ctxtime"
@@ -74,7 +75,8 @@ type results struct {
 	FilesError   string    `json:"files_error,omitempty"`
 	FilesDamaged bool      `json:"files_damaged,omitempty"`
 
-	Copies []Copy `json:"copies,omitempty"`
+	Copies  []Copy      `json:"copies,omitempty"`
+	Overdue journal.Seq `json:"overdue,omitempty"` // the newest record that a copy has lacked for too long
 }
 
 // New returns a Monitor with the stored results.

@@ -18,6 +18,7 @@ var CheckCommand = op.Op{
 
 type checkRequest struct {
 	ConfirmSize bool `name:"confirm-size" help:"confirm that the book has shrunk on purpose"`
+	ConfirmDisk bool `name:"confirm-disk" help:"confirm that the disk was tested after a repair"`
 }
 
 // CheckResult is the output of 'station check'.
@@ -29,6 +30,11 @@ type CheckResult struct {
 func (n *Node) checkNow(ctx context.Context, q checkRequest) (CheckResult, error) {
 	if q.ConfirmSize {
 		if err := n.ConfirmSize(ctx, access.Console); err != nil {
+			return CheckResult{}, err
+		}
+	}
+	if q.ConfirmDisk {
+		if err := n.safety.DismissRepairs(ctx, access.Console); err != nil {
 			return CheckResult{}, err
 		}
 	}

@@ -125,7 +125,11 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 			return repair.CannotOpen(err)
 		}
 	}
-	return Serve(ctx, n, d, r.Out)
+	err = Serve(ctx, n, d, r.Out)
+	if damaged, ok := errors.AsType[*damagedError](err); ok { // after any other stop, Close applies the patch
+		damaged.patch = n.safety.patch.Swap(nil)
+	}
+	return err
 }
 
 // openTimeout is how long a station may take to open before the launcher considers it hung.

@@ -1,6 +1,7 @@
 package station
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -46,13 +47,61 @@ func TestBackupAgesOnlyWithUse(t *testing.T) {
 	must(nil, n.Close())
 	hours.Add(9 * 24)
 	n = open()
-	defer n.Close()
+	defer func() { n.Close() }()
 	expect("after Tết", check.Good)
 	hours.Add(1)
 	expect("an hour later", check.Bad)
+	must(nil, n.Close())
+	n = open()
+	expect("after a restart", check.Bad)
 	must(n.backUpNow(ctx, struct{}{}))
 	expect("after a backup", check.Good)
 	must(nil, os.RemoveAll(usb))
 	n.runSafetyChecks(ctx)
 	expect("after its deletion", check.Bad)
+}
+
+// TestPostponedRepairRunsAtStop stops a station whose damaged record is intact only in memory.
+func TestPostponedRepairRunsAtStop(t *testing.T) {
+	t.Parallel()
+	ctx, dir := t.Context(), filepath.Join(t.TempDir(), "station")
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	open := func() *Node {
+		n, err := Open(ctx, dir, cliout.NewLogger(nil, 0), func(o *appliance.Options) { o.Ballast = -1 })
+		must(nil, err)
+		return n
+	}
+	must(config.InitStation(dir, config.Station{Key: dir + ".key", Listen: "127.0.0.1:0", Reserve: 1}, 8, 8, "23764"))
+	n := open()
+	must(nil, n.RecordConfirmed(ctx, population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead}))
+	_, want := n.Store().Head()
+	f, err := os.OpenFile(filepath.Join(dir, "journal/e1/lane0/00000001.txj"), os.O_WRONLY, 0)
+	must(nil, err)
+	must(f.Write(make([]byte, 512)))
+	must(nil, f.Close())
+	n.safety.Run(ctx)
+	n.safety.repairAfter = time.Now().Add(repairRetry)
+	running, stop := context.WithTimeout(ctx, time.Minute)
+	go func() {
+		defer stop()
+		for n.safety.patch.Load() == nil && running.Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+	}()
+	must(nil, n.watchDamage(running))
+	must(nil, n.Close())
+
+	n = open()
+	defer n.Close()
+	if _, got := n.Store().Head(); got != want || !n.safety.Repaired() {
+		t.Errorf("got the chain %x and repaired = %t, want %x and true", got, n.safety.Repaired(), want)
+	}
+	if must(n.checkNow(ctx, checkRequest{ConfirmDisk: true})); n.safety.Repaired() {
+		t.Error("after --confirm-disk: got a report of the repair, want none")
+	}
 }

@@ -30,13 +30,35 @@ const (
 
 // watchDamage returns a *damagedError once a patch is ready and no long task is running.
 func (n *Node) watchDamage(ctx context.Context) error {
-	patch := n.safety.AwaitPatch(ctx, n.safety.repairAfter)
-	n.safety.patch.Store(patch) // in case the station stops first
-	// The pause lets the request that met the damage send its response.
-	if !ctxtime.Sleep(ctx, 300*time.Millisecond) || n.Tasks.RestartPending() || !n.awaitIdle(ctx) {
+	if !n.holdPatch(ctx) {
 		return nil
 	}
-	return &damagedError{n.Config, n.Config.Place(n.Store().Genesis().Unit), n.safety.patch.Swap(nil)}
+	head, _ := n.Store().Head()
+	pause := time.Until(n.safety.repairAfter)
+	if pause > 0 {
+		n.safety.ReportBadDisk()
+	}
+	const brief = 300 * time.Millisecond // lets the request that met the damage send its response
+	for wait := max(pause, brief); ctxtime.Sleep(ctx, wait) && n.Tasks.Busy(); {
+		wait = brief
+	}
+	// An import may have saved more to a damaged segment than the memory holds, and damage may have spread.
+	if latest, _ := n.Store().Head(); (latest != head || pause > 0) && !n.holdPatch(ctx) {
+		return nil
+	}
+	if ctx.Err() != nil || n.Tasks.RestartPending() || !n.awaitIdle(ctx) {
+		return nil
+	}
+	return &damagedError{config: n.Config, place: n.Config.Place(n.Store().Genesis().Unit)}
+}
+
+// holdPatch waits for a patch, and stores it for Close in case the station stops first. It returns false if ctx is done.
+func (n *Node) holdPatch(ctx context.Context) bool {
+	patch := n.safety.AwaitPatch(ctx)
+	if patch != nil {
+		n.safety.patch.Store(patch)
+	}
+	return patch != nil
 }
 
 // applyPatch repairs the closed station while serving a placeholder page. A failure changes nothing.
