@@ -59,7 +59,8 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 	operator.post("/sao-luu", "viec", "cho", "tram", "1", "ban", "0").sees("bản số 1 lấy được đến")
 	pc.post("/cai-dat/tu-khu-vuc").awaits("/cai-dat/tu-khu-vuc", "Sổ dùng được ngay") // nothing is typed again
 	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
-	pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Khi đó 1 bản ghi máy cũ đã gửi sẽ tự về")
+	pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Sổ có thể còn thiếu")
+	pc.get("/trang-thai").sees("Khi đó 1 bản ghi máy cũ đã gửi sẽ tự về")
 	pc.post("/trang-thai/gui")
 	if operator.awaits("/khu-vuc", "Máy khác xin thay"); strings.Contains(operator.page, "Chưa có bản sao lưu") {
 		t.Error("got a district page without a backup, want the one that the district stores")
