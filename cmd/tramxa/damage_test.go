@@ -465,3 +465,13 @@ func TestMistypedKeyPath(t *testing.T) {
 	wantOnPage(t, n.page(), "Đường dẫn tới tệp khóa", "Dùng lại cấu hình cũ")
 	wantOnPage(t, n.press("previous", ""), `name="_password"`)
 }
+
+// waitUntil waits until ok returns true. what describes the condition.
+func waitUntil(t *testing.T, what string, ok func() bool) {
+	t.Helper()
+	for end := time.Now().Add(testTimeout); !ok(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%s: not within %v", what, testTimeout)
+		}
+	}
+}

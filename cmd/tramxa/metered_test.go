@@ -102,13 +102,3 @@ func TestMeteredSessionSurvivesRestart(t *testing.T) {
 		t.Errorf("the configuration says %+v, %v", c, err)
 	}
 }
-
-// waitUntil waits until ok returns true. what describes the condition.
-func waitUntil(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(testTimeout); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not within %v", what, testTimeout)
-		}
-	}
-}
