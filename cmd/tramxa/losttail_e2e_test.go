@@ -98,11 +98,13 @@ func TestLostTail(t *testing.T) {
 		if home := browser.homeOfLan(); !strings.Contains(home, "Sổ bị mất ít nhất 3 bản ghi") {
 			t.Fatalf("home page: got %s, want the loss", home)
 		}
+		browser.waitForText("/trang-thai", `data-check="files" data-result="bad"`)
 		x.wantDoctor(cliout.ExitFailed, `"lost_records"`)
 		x.write(1)
 		if home := browser.post("/mat-ban-ghi", url.Values{"viec": {"da-biet"}}); strings.Contains(home, "bị mất") {
 			t.Errorf("home page after the acknowledgment: got %s, want no loss", home)
 		}
+		browser.waitForText("/trang-thai", `data-check="files" data-result="good"`)
 		x.wantDoctor(cliout.ExitOK, `"whole"`)
 		stop()
 

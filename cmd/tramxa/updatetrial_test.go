@@ -83,6 +83,9 @@ func TestBadReleaseIsRolledBack(t *testing.T) {
 			if page := s.page().get("/ky-thuat"); !strings.Contains(page, st.Left[0].Reason.Vi) {
 				t.Errorf("the page does not say why:\n%s", page)
 			}
+			if page := s.page().get("/ky-thuat"); !strings.Contains(page, `data-check="update" data-result="bad"`) {
+				t.Errorf("got %s, want a bad check update", page)
+			}
 			if got := st.Left[0].Reason.En; !strings.Contains(got, why) {
 				t.Errorf("left because %q, not because %q", got, why)
 			}

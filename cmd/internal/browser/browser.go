@@ -231,7 +231,8 @@ func (b *Browser) Try(path string, typed ...string) bool {
 		}
 		b.Submit(b.Form(path), typed...)
 	}
-	return b.Status == http.StatusOK && len(FindAll(b.Page, Attr("class", "note bad"), func(n *html.Node) bool { return !Has(n, "hidden") })) == 0
+	refusal := func(n *html.Node) bool { return !Has(n, "hidden") && !Has(n, "data-check") } // a check is about the machine, not the form
+	return b.Status == http.StatusOK && len(FindAll(b.Page, Attr("class", "note bad"), refusal)) == 0
 }
 
 // Save is like Try, but fails unless the page accepts the form.
