@@ -1,5 +1,5 @@
-// Package recurring turns the errors of background loops into checks. It stores nothing: unlike the jobs of
-// package schedule, a loop runs again right after a start.
+// Package recurring turns the errors of background loops into checks. It stores nothing: a process
+// whose loops do not run right after a start stores the checks itself, and restores them.
 package recurring
 
 import (
@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,8 +33,18 @@ func (f *Failures) Note(name string, title i18n.Text, err error) {
 		delete(f.jobs, name)
 	} else if !errors.Is(err, context.Canceled) {
 		c := check.Check{Name: schedule.CheckPrefix + name, Title: title, Detail: i18n.Sprintf("%.400s", "%.400s", err.Error()),
-			Remedy: i18n.Text{Vi: "Máy sẽ tự làm lại. Nếu vẫn còn, báo kỹ thuật viên.", En: "The server tries again. If this remains, call the technician."}}
+			Remedy: i18n.Text{Vi: "Máy sẽ tự làm lại. Nếu vẫn còn, báo kỹ thuật viên.", En: "The program tries again. If this remains, call the technician."}}
 		f.jobs[name] = c.Failed(time.Now(), i18n.Text{Vi: "Lần chạy gần nhất bị lỗi.", En: "The last run failed."})
+	}
+}
+
+// Restore replaces the failures with an earlier result of Checks.
+func (f *Failures) Restore(list check.List) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.jobs = map[string]check.Check{}
+	for _, c := range list {
+		f.jobs[strings.TrimPrefix(c.Name, schedule.CheckPrefix)] = c
 	}
 }
 

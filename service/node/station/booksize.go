@@ -57,7 +57,7 @@ func (n *Node) measureSize(ctx context.Context) error {
 			}
 			return err
 		})
-		_, failed := st.Failures[sizeLoop]
+		_, failed := n.loopFailure(sizeLoop)
 		// A running station does not write for each birth.
 		return failed || st.Size != old && (!n.Serving() || st.Size.Peak/5 != old.Peak/5 || st.Size.Persons/5 != old.Persons/5 || st.Size.shrunk() != old.shrunk())
 	})

@@ -76,6 +76,7 @@ func (n *Node) RunChecks(ctx context.Context) {
 		return
 	}
 	n.fileChecks(true)
+	n.Maintenance.deniedDrives(0)
 	n.runSafetyChecks(ctx)
 	n.report(sizeLoop, n.measureSize(ctx))
 	for _, c := range n.jobs().Checks() {
@@ -91,6 +92,7 @@ func (n *Node) RunChecks(ctx context.Context) {
 func (n *Node) watchChecks(ctx context.Context) error {
 	var before []string
 	for ctxtime.Sleep(ctx, fileInterval) {
+		n.storeLeftovers()
 		var names []string
 		for _, c := range n.Checks().Problems() {
 			names = append(names, c.Name)

@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -247,8 +249,9 @@ func TestKeyFileIsRewrittenOnlyIfThatIsSafe(t *testing.T) {
 		want  []byte
 	}{
 		{"deleted with its copy", func() error { return errors.Join(os.Remove(name), os.Remove(name+spare.Suffix)) }, own},
-		{"damaged", func() error { return os.WriteFile(name, own[:40], 0o600) }, own},
+		{"damaged", func() error { return os.WriteFile(name, other[:len(other)-9], 0o600) }, own},
 		{"another station's", func() error { return os.WriteFile(name, other, 0o600) }, other},
+		{"its copy is another station's", func() error { return os.Rename(name, name+spare.Suffix) }, nil},
 		{"its drive removed", func() error { return errors.Join(os.Rename(dir, dir+".away"), os.Mkdir(dir, 0o700)) }, nil},
 	} {
 		noError(t, c.fault())
@@ -257,6 +260,47 @@ func TestKeyFileIsRewrittenOnlyIfThatIsSafe(t *testing.T) {
 		if got, _ := os.ReadFile(name); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got the key file %q, want %q", c.name, got, c.want)
 		}
+	}
+	for pattern, want := range map[string][]byte{"key.damaged-*": other[:len(other)-9], "key" + spare.Suffix: other} {
+		names, _ := filepath.Glob(filepath.Join(dir+".away", pattern))
+		if got, _ := os.ReadFile(cmp.Or(names...)); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want the other station's %q", pattern, got, want)
+		}
+	}
+}
+
+func TestLeftoversAreBadUntilAReplayFindsNone(t *testing.T) {
+	t.Parallel()
+	s := newCheckedStation(t, config.Station{})
+	noError(t, s.checked.update(func(st *storedChecks) bool { st.Leftovers = 2; return true }))
+	s.reopen()
+	s.wantBad("stopped", "leftovers", true)
+	noError(t, s.Replayer.Run(t.Context()))
+	s.reopen()
+	s.wantBad("replayed", "leftovers", false)
+}
+
+func TestPracticeHomeIsCalm(t *testing.T) {
+	t.Parallel()
+	s := newCheckedStation(t, config.Station{})
+	s.Practice = true
+	open := logIn(t, s.serve(), "lan")
+	eventually(t, "a home page without problems", func() bool { return !strings.Contains(open("/"), "data-check") })
+}
+
+func TestCertificateWarnsBeforeItExpires(t *testing.T) {
+	t.Parallel()
+	s := newCheckedStation(t, config.Station{})
+	key := s.Store().Keys().Signer
+	private, err := x509.MarshalPKCS8PrivateKey(key)
+	noError(t, err)
+	for days, want := range map[int]bool{31: false, 29: true, -1: true} {
+		template := &x509.Certificate{NotBefore: s.now().AddDate(-1, 0, 0), NotAfter: s.now().AddDate(0, 0, days)}
+		cert, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+		b := append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})...)
+		noError(t, err, os.WriteFile(filepath.Join(s.Dir, "lan.pem"), b, 0o600))
+		s.RunChecks(t.Context())
+		s.wantBad(fmt.Sprint(days, " days left"), "certificate", want)
 	}
 }
 

@@ -1,14 +1,16 @@
 package station
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/recurring"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -19,14 +21,18 @@ type checkState struct {
 	files   [2]string
 	mu      sync.Mutex // orders the updates
 	current atomic.Pointer[storedChecks]
+
+	failures recurring.Failures // of the loops
+	replayed atomic.Bool        // the Replayer's list is complete
 }
 
 // storedChecks is the format of a checkState's files.
 type storedChecks struct {
-	Book     string             `json:"book"`   // identifies the keys
-	Serial   uint64             `json:"serial"` // the file with the higher one is newer
-	Size     bookSize           `json:"size"`
-	Failures map[string]failure `json:"failures,omitempty"` // by loop
+	Book      string     `json:"book"`   // identifies the keys
+	Serial    uint64     `json:"serial"` // the file with the higher one is newer
+	Size      bookSize   `json:"size"`
+	Failures  check.List `json:"failures,omitempty"`
+	Leftovers int        `json:"leftovers,omitempty"`
 }
 
 // loadCheckState reads the stored results. A damaged file counts as missing.
@@ -40,10 +46,31 @@ func (n *Node) loadCheckState() {
 			continue
 		}
 		if st.Serial, st.Size = read.Serial, read.Size; i == 0 {
-			st.Failures = read.Failures
+			st.Failures, st.Leftovers = read.Failures, read.Leftovers
 		}
 	}
+	n.checked.failures.Restore(st.Failures)
 	n.checked.current.Store(&st)
+}
+
+// leftovers returns the number of entries that wait to be recorded again. Only a replay lists them, which
+// a station that is open for one command does not run.
+func (n *Node) leftovers() int {
+	if n.checked.replayed.Load() {
+		return len(n.Replayer.List())
+	}
+	return cmp.Or(len(n.Replayer.List()), n.checked.current.Load().Leftovers)
+}
+
+// storeLeftovers stores the result of leftovers if it has changed.
+func (n *Node) storeLeftovers() {
+	count := n.leftovers()
+	if count == n.checked.current.Load().Leftovers || n.probe.Down() {
+		return
+	}
+	if err := n.checked.update(func(st *storedChecks) bool { st.Leftovers = count; return true }); err != nil {
+		n.log.Warn("cannot store the number of leftovers", "error", err)
+	}
 }
 
 // update applies change to a copy of the state, and writes the files if change returns true.
@@ -51,7 +78,7 @@ func (s *checkState) update(change func(*storedChecks) (save bool)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := *s.current.Load()
-	st.Serial, st.Failures = st.Serial+1, maps.Collect(maps.All(st.Failures))
+	st.Serial, st.Failures = st.Serial+1, s.failures.Checks()
 	save := change(&st)
 	if s.current.Store(&st); !save {
 		return nil

@@ -135,6 +135,9 @@ func (n *Node) Summary() Status {
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
 	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired() || n.worklists.Repaired()
+	for _, text := range n.Maintenance.deniedDrives(0) { // Checks reuses this result
+		s.DeniedDrives = append(s.DeniedDrives, text.En)
+	}
 	s.Settings, s.Requests, s.Checks = n.Settings(), n.ProvinceRequests(), n.Checks()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
@@ -142,9 +145,6 @@ func (n *Node) Summary() Status {
 	}
 	if d := n.server.Load(); d != nil {
 		s.Addresses = d.Addresses()
-	}
-	for _, text := range n.Maintenance.deniedDrives() {
-		s.DeniedDrives = append(s.DeniedDrives, text.En)
 	}
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()

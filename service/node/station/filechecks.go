@@ -3,6 +3,7 @@ package station
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -136,9 +137,13 @@ func (n *Node) keyCheck(name string, now time.Time) check.Check {
 	}
 	err := read()
 	lost := errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrBadKeys)
-	if lost && name == n.Config.Key && (n.files.sameKeyDir() || file.Copy() != nil) && file.Write(own) == nil {
-		n.log.Warn("the key file was written again; if this recurs, check the disk", "cause", err)
-		n.files.keyWritten, err = true, read()
+	if lost && name == n.Config.Key && (n.files.sameKeyDir() || file.Copy() != nil) {
+		if failed := rewriteKeys(file, own); failed != nil {
+			err = errors.Join(err, failed)
+		} else {
+			n.log.Warn("the key file was written again; if this recurs, check the disk", "cause", err)
+			n.files.keyWritten, err = true, read()
+		}
 	}
 	c := check.Check{Name: "key", Title: i18n.Text{Vi: "Tệp khóa", En: "Key file"}, Urgent: true, Remedy: keepRunning}
 	if err == nil {
@@ -152,6 +157,27 @@ func (n *Node) keyCheck(name string, now time.Time) check.Check {
 		return c.Failed(now, i18n.Text{Vi: "Không thấy tệp khóa.", En: "The key file is missing."})
 	}
 	return c.Failed(now, i18n.Text{Vi: "Không mở được sổ này.", En: "The key file does not open this book."})
+}
+
+// rewriteKeys writes own to f and its copy, unless either has other keys. It keeps content that it cannot
+// parse, which may be another station's keys with one wrong byte or in a newer format.
+func rewriteKeys(f spare.File, own []byte) error {
+	for _, name := range []string{f.Name + spare.Suffix, f.Name} {
+		b, err := vfs.ReadFile(vfs.OS, name, 64<<10)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err == nil {
+			err = f.Verify(b)
+		}
+		if errors.Is(err, store.ErrBadKeys) {
+			err = vfs.WriteFileAtomic(vfs.OS, fmt.Sprintf("%s.damaged-%.4x", f.Name, sha256.Sum256(b)), b, 0o600)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", filepath.Base(name), err)
+		}
+	}
+	return f.Write(own)
 }
 
 // bookChecks reports records that the register leaves out, and counts that were wrong.

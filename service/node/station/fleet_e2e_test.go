@@ -4,6 +4,7 @@ package station
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -75,4 +76,18 @@ func TestEachFailedJobReachesTheFleetPage(t *testing.T) {
 		s.RunChecks(ctx)
 		eventually(t, "a fleet page without job "+j.Name, func() bool { return !shown() })
 	}
+
+	t.Run("a refusal outlasts a restart", func(t *testing.T) {
+		s.stop()
+		name := filepath.Join(s.Dir, config.InstallFile)
+		own := must(os.ReadFile(name))
+		other := append([]byte{^own[0]}, own[1:]...)
+		for _, id := range [][]byte{other, own} {
+			noError(t, config.InstallID(s.Dir).Write(id))
+			s.reopen()
+			_, err := s.Sync(ctx)
+			s.reopen()
+			s.wantBad(fmt.Sprint("after a sync with the error ", err), "sync", !slices.Equal(id, own))
+		}
+	})
 }

@@ -3,7 +3,6 @@ package station
 import (
 	"context"
 	"errors"
-	"time"
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
@@ -55,45 +54,39 @@ func (n *Node) loops() []loop {
 	}
 }
 
-// A failure is a loop's first error since its last success.
-type failure struct {
-	At    time.Time `json:"at"`
-	Error string    `json:"error"`
+// loopFailure returns the check of the named loop, if its last attempt has failed.
+func (n *Node) loopFailure(name string) (_ check.Check, failed bool) {
+	return n.checked.failures.Checks().Find(schedule.CheckPrefix + name)
 }
 
 // report records the result of a loop's attempt. Stopping and rebuilding change nothing.
 func (n *Node) report(name string, err error) {
-	_, failed := n.checked.current.Load().Failures[name]
+	_, failed := n.loopFailure(name)
 	if failed == (err != nil) || errors.Is(err, context.Canceled) || errors.Is(err, store.ErrRebuilding) || errors.Is(err, store.ErrClosed) {
 		return
 	}
 	if err != nil {
 		n.log.Warn("background work has failed", "job", name, "error", err)
 	}
-	saveErr := n.checked.update(func(st *storedChecks) bool {
-		if delete(st.Failures, name); err != nil {
-			st.Failures[name] = failure{n.now(), errorText(err).En}
+	for _, l := range n.loops() {
+		if l.name == name {
+			n.checked.failures.Note(name, i18n.Text{Vi: l.vi, En: l.en}, err)
 		}
-		return true
-	})
-	if saveErr != nil {
-		n.log.Warn("cannot store the result", "job", name, "error", saveErr)
+	}
+	if err := n.checked.update(func(*storedChecks) bool { return true }); err != nil {
+		n.log.Warn("cannot store the result", "job", name, "error", err)
 	}
 }
 
+// loopChecks omits the stored failures of another version's loops, which nothing would clear.
 func (n *Node) loopChecks() (list check.List) {
-	failures := n.checked.current.Load().Failures
 	for _, l := range n.loops() {
-		f, failed := failures[l.name]
-		if !failed {
-			continue
+		if c, failed := n.loopFailure(l.name); failed {
+			if l.retry == nil {
+				c.Remedy = i18n.Text{Vi: "Khởi động lại máy. Nếu vẫn còn, báo kỹ thuật viên.", En: "Restart the computer. If this remains, call the technician."}
+			}
+			list = append(list, c)
 		}
-		c := check.Check{Name: schedule.CheckPrefix + l.name, Title: i18n.Text{Vi: l.vi, En: l.en}, Detail: i18n.Text{Vi: f.Error, En: f.Error},
-			Remedy: i18n.Text{Vi: "Máy sẽ tự làm lại. Nếu mai vẫn còn, báo kỹ thuật viên.", En: "It is repeated. If this remains tomorrow, call the technician."}}
-		if l.retry == nil {
-			c.Remedy = i18n.Text{Vi: "Khởi động lại máy. Nếu vẫn còn, báo kỹ thuật viên.", En: "Restart the computer. If this remains, call the technician."}
-		}
-		list = append(list, c.Failed(f.At, i18n.Text{Vi: "Lần chạy gần nhất bị lỗi.", En: "The last run failed."}))
 	}
 	return list
 }
@@ -101,7 +94,7 @@ func (n *Node) loopChecks() (list check.List) {
 // retryLoops repeats the failed loops, whose next event may be far off.
 func (n *Node) retryLoops(ctx context.Context) {
 	for _, l := range n.loops() {
-		if _, failed := n.checked.current.Load().Failures[l.name]; failed && l.retry != nil {
+		if _, failed := n.loopFailure(l.name); failed && l.retry != nil {
 			l.retry(ctx)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/access"
@@ -34,6 +35,7 @@ type Maintenance struct {
 	updates *updater.Updater // nil if not installed, or if no launcher has run yet
 
 	wanted chan struct{} // signals a request for an immediate backup
+	denied atomic.Pointer[deniedResult]
 }
 
 // NewMaintenance returns the Maintenance of a running station. It also records the start and
@@ -109,14 +111,25 @@ func (c *Maintenance) BackupNow() {
 	}
 }
 
-// deniedDrives says why the USB drives that are plugged in get no backup. c may be nil.
-func (c *Maintenance) deniedDrives() []i18n.Text {
-	if c != nil {
-		if denied := machine.DeniedVolumes(backups.USBFolder); len(denied) > 0 {
-			return stationbackup.DeniedDrives(denied, c.targets())
-		}
+// deniedDrives says why the USB drives that are plugged in get no backup. Listing the drives is too slow for
+// every page, so it reuses a result that is younger than maxAge. c may be nil.
+func (c *Maintenance) deniedDrives(maxAge time.Duration) (list []i18n.Text) {
+	if c == nil {
+		return nil
 	}
-	return nil
+	if last := c.denied.Load(); last != nil && time.Since(last.at) < maxAge {
+		return last.list
+	}
+	if denied := machine.DeniedVolumes(backups.USBFolder); len(denied) > 0 {
+		list = stationbackup.DeniedDrives(denied, c.targets())
+	}
+	c.denied.Store(&deniedResult{list, time.Now()})
+	return list
+}
+
+type deniedResult struct {
+	list []i18n.Text
+	at   time.Time
 }
 
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {

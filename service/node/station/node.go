@@ -147,6 +147,7 @@ func (n *Node) Close() error {
 	if err := n.worklists.Close(); err != nil {
 		n.log.Warn("the work lists will be computed again after the next start", "error", err)
 	}
+	n.storeLeftovers()
 	n.safety.Close()
 	err := n.Station.Close()
 	if patch := n.safety.patch.Swap(nil); patch != nil {

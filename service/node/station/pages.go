@@ -138,7 +138,7 @@ func (n *Node) syncStatus(st appliance.Status) pagekit.Status {
 		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineNone,
 		Rebuilding: st.Rebuilding, Level: n.Store().Level(),
 	}
-	s.Left = len(n.Replayer.List())
+	s.Left = n.leftovers()
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
 		s.Rebuilt = r.Text()
 	}

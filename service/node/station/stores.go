@@ -68,7 +68,11 @@ func (n *Node) onMail(newest uint64) {
 
 func (n *Node) newReplayer() *replay.Replayer {
 	return &replay.Replayer{Station: n.Station, Dir: n.Dir, KeyFile: n.Config.Key, Log: n.log.For("station", n.Dir),
-		OnResult: func(err error) { n.report(replayLoop, err) },
+		OnResult: func(err error) {
+			n.checked.replayed.Store(err == nil)
+			n.storeLeftovers()
+			n.report(replayLoop, err)
+		},
 		ReopenSlip: func(ctx context.Context, op uint64, begun population.OperationBegun, env journal.Envelope) (bool, error) {
 			if begun.What != slipentry.Operation {
 				return false, nil

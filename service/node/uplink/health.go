@@ -3,8 +3,10 @@ package uplink
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/replication/health"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -18,6 +20,11 @@ const reportOutageAfter = time.Hour
 func (u *Uplink) healthRecord() (r health.Record) {
 	if u.Health != nil {
 		r = u.Health()
+	}
+	// The hub knows its own refusal. The hello that ends the refusal must not report it.
+	if u.lastRefusal().Refused && u.DirectStatus().Stage != spoke.StageStopped {
+		r.Checks = slices.DeleteFunc(r.Checks, func(c check.Check) bool { return c.Name == "sync" })
+		r.Warnings = slices.DeleteFunc(r.Warnings, func(code string) bool { return code == "sync" })
 	}
 	if route, _ := u.Tunnel.LastRoute(); route != (tunnel.Route{}) { // a direct link pays no bytes for saying so
 		r.Way = route.String()

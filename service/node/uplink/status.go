@@ -33,6 +33,9 @@ func (u *Uplink) ShowConnection(s *pagekit.Status) {
 	if u.showDistrict(s); s.District.InUse {
 		s.Advice = i18n.Text{} // the district's state matters, and has its own text
 	}
+	if r := u.lastRefusal(); r.Refused && s.Line != pagekit.LineStopped && len(u.Config.Hub) > 0 {
+		s.Line, s.Stopped = pagekit.LineStopped, r.Reason
+	}
 	s.Behind = u.delivery().Behind(u.Store().Origin().Epoch, u.Outbox())
 	if u.delivery().ForgottenByHub() {
 		s.Stopped = pagekit.StoppedForgotten

@@ -86,9 +86,7 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 		}
 		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
 			extras, stop := context.WithTimeout(ctx, syncExtrasTimeout)
-			if err := u.fetchCirculars(extras); err != nil {
-				u.log.Info("cannot fetch circulars", "error", err)
-			}
+			u.FetchCirculars(extras)
 			u.syncDocuments(extras)
 			stop()
 			u.syncMail(ctx)

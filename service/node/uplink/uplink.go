@@ -98,6 +98,7 @@ type connection struct {
 
 	files    lazyMirror
 	district districtState
+	refusal  refusalState
 
 	once sync.Once
 	boot [8]byte // random ID of this process
@@ -196,7 +197,11 @@ func (u *Uplink) newSpoke() (*spoke.Spoke, error) {
 	o.Addresses, o.Boot, o.Metered = u.Config.Hub, u.conn.boot, u.Metered()
 	o.Learned = u.learnedAddresses
 	o.Schedule = newSchedule(o.Origin.Station, o.Metered, u.sendSetting(), u.Clock()).pace()
+	var sp *spoke.Spoke
 	o.OnChange = func() {
+		if sp != nil {
+			u.noteRefusal(sp.Status())
+		}
 		if l := u.conn.district.current(); l != nil {
 			l.HubChanged()
 		}
@@ -206,7 +211,8 @@ func (u *Uplink) newSpoke() (*spoke.Spoke, error) {
 	if !o.Metered { // an unmetered link stays open while the station runs
 		o.LastContact.At = time.Time{}
 	}
-	return spoke.New(o)
+	sp, err = spoke.New(o)
+	return sp, err
 }
 
 // spokeOptions returns the options common to syncing by network and by courier file.
@@ -222,6 +228,7 @@ func (u *Uplink) spokeOptions() (spoke.Options, error) {
 	o.OnWelcome = func(w link.Welcome) {
 		u.setHubLevel(HubLevel{w.Level(), w.FinalizeLevel()})
 		u.noteDocuments(w)
+		u.storeRefusal(storedRefusal{})
 		stationbackup.ClearRebuilt(u.Dir)
 	}
 	o.Document, o.Extras, o.Health = u.storeDocument, extras{u}, u.healthRecord
