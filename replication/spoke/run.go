@@ -16,12 +16,14 @@ const maxRedirects = 3
 // growing, jittered delays and shown in Status.
 func (s *Spoke) Run(ctx context.Context) error {
 	var failed failures
+	var gateway gatewayFailure
 	for s.waitUntilDue(ctx, nil) == nil {
 		began := time.Now()
 		progress, err := s.attempt(ctx)
 		if ctx.Err() != nil {
 			break
 		}
+		shown := gateway.explain(s.Status().Hub, err)
 		if progress {
 			failed = failures{}
 		}
@@ -50,7 +52,7 @@ func (s *Spoke) Run(ctx context.Context) error {
 			delay = max(delay, busy.after)
 		}
 		s.set(func(st *Status) {
-			st.Stage, st.LastError, st.Checked = stage, err, began
+			st.Stage, st.LastError, st.Checked = stage, shown, began
 			if st.Down.IsZero() {
 				st.Down = time.Now()
 			}
