@@ -25,7 +25,8 @@ type Figures struct {
 	archive *submissions.Archive
 
 	refreshing sync.Mutex
-	preloaded  map[string]string // the version of each province at the last Preload
+	preloaded  map[string]preloadResult // the outlines, by province
+	totals     preloadResult
 
 	mu      sync.Mutex
 	status  Status // replaced, never modified
@@ -38,7 +39,7 @@ type Figures struct {
 
 // NewFigures returns the Figures of a store. Call Refresh before using it.
 func NewFigures(s *Store, now func() time.Time) *Figures {
-	f := &Figures{store: s, now: now, preloaded: make(map[string]string), invalid: make(map[string]ProvinceStatus), skipped: make(map[string]int)}
+	f := &Figures{store: s, now: now, preloaded: make(map[string]preloadResult), invalid: make(map[string]ProvinceStatus), skipped: make(map[string]int)}
 	f.archive = submissions.NewArchive(summaryTables{f}, now)
 	return f
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"time"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
@@ -15,30 +16,39 @@ import (
 	"tramxa/replication/province/pgfeed"
 )
 
+// A preloadResult is the last result of one step of Preload.
+type preloadResult struct {
+	version string
+	at      time.Time
+	err     error
+}
+
+// due reports whether the step must run. Damaged data is expensive to verify, so a failure waits a minute.
+func (r preloadResult) due(version string) bool {
+	return r.version != version || r.err != nil && (isDown(r.err) || time.Since(r.at) > time.Minute)
+}
+
 // Preload verifies and caches the totals of the provinces that have changed, and copies their new
-// outlines to the map. It must not be called concurrently.
+// outlines to the map. It returns a step's error until that step succeeds. It must not be called concurrently.
 func (f *Figures) Preload(ctx context.Context) error {
 	status, _ := f.Status() // an error leaves no provinces
 	today := population.DateOf(f.now().In(clock.Country))
 	var errs []error
-	changed := false
+	var versions string
 	for _, p := range status.Provinces {
 		version := today.String() + f.sourceOf(p).Version
-		if f.preloaded[p.Code] == version {
-			continue
+		versions += version
+		if f.preloaded[p.Code].due(version) {
+			f.preloaded[p.Code] = preloadResult{version, time.Now(), f.copyOutlines(ctx, p)}
 		}
-		changed, f.preloaded[p.Code] = true, version
-		if err := f.copyOutlines(ctx, p); err != nil {
+		if err := f.preloaded[p.Code].err; err != nil {
 			errs = append(errs, fmt.Errorf("outlines of province %s: %w", p.Code, err))
-			if isDown(err) {
-				delete(f.preloaded, p.Code)
-			}
 		}
 	}
-	if changed {
-		errs = append(errs, f.loadTotals(ctx, today))
+	if len(status.Provinces) > 0 && f.totals.due(versions) {
+		f.totals = preloadResult{versions, time.Now(), f.loadTotals(ctx, today)}
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, f.totals.err)...)
 }
 
 func (f *Figures) loadTotals(ctx context.Context, today population.Date) error {

@@ -101,3 +101,18 @@ func TestSummariesFromTheFutureAreLate(t *testing.T) {
 		}
 	}
 }
+
+func TestPreloadKeepsItsError(t *testing.T) {
+	t.Parallel()
+	c := newCountry(t)
+	f := nation.NewFigures(c.init(nation.InitOptions{Provinces: []string{"52"}}), time.Now)
+	ask(t, c.urls["52"], `SET search_path = tramxa_52; INSERT INTO source VALUES (52, 1, 'hub', now());
+		INSERT INTO publisher VALUES (52, repeat('aa', 32), gen_random_uuid(), now(), 'damaged')`)
+	_, err := f.Refresh(t.Context())
+	must(t, err)
+	for i := range 3 {
+		if err := f.Preload(t.Context()); err == nil || !strings.Contains(err.Error(), "outlines are damaged") {
+			t.Errorf("call %d: got %v, want damaged outlines", i, err)
+		}
+	}
+}
