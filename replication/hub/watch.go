@@ -133,8 +133,9 @@ func (h *Hub) runNightly(ctx context.Context) error {
 	}
 	err := h.Snapshot(ctx)
 	if h.IsLeader() {
-		_, _, failed := h.CompareStates(ctx)
-		err = errors.Join(err, failed)
+		if _, _, failed := h.CompareStates(ctx); !errors.Is(failed, ErrNotLeader) { // an election is no fault
+			err = errors.Join(err, failed)
+		}
 	}
 	return err
 }

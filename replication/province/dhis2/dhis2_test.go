@@ -109,18 +109,27 @@ func TestPush(t *testing.T) {
 		must(t, err)
 		return e
 	}
+	wantFailure := func(want bool) {
+		t.Helper()
+		if at, err := LastFailure(w.Hub); err != nil || at.IsZero() == want {
+			t.Errorf("got last failure %v, %v, want a failure = %v", at, err, want)
+		}
+	}
 	fill(t, o, "csv", "typo")
 	if got := push(to, true).Outcome; !got.Refused || !got.DryRun || got.Accepted != 1 || got.Conflicts[0] != "typo: unit not found" {
 		t.Errorf("%+v", got)
 	}
+	wantFailure(false)
 	m := fill(t, o, "xlsx", "XA2")
-	push(to, true)
 	for _, wrong := range []Server{{to.Address, "wrong"}, {to.Address, ""}, {server.URL + "/moved", to.Secret}} {
 		if _, err := Push(t.Context(), o, "lan", "2026-Q2", wrong, false); !errors.As(err, new(*i18n.Error)) {
 			t.Errorf("%v: %v", wrong, err)
 		}
 	}
+	push(to, true)
+	wantFailure(true)
 	e := push(to, false) // nothing was saved before it
+	wantFailure(false)
 	if e.Outcome.Imported != e.Values || e.Taken != 2 || !there.completed["XA1 2026Q2"] || !there.completed["XA2 2026Q2"] || len(e.Open) != 1 || len(e.NoUnit) != 1 || e.NoRow != nil || e.Set.DataSet == "" {
 		t.Errorf("%+v %+v", e, e.Outcome)
 	}

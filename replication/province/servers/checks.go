@@ -49,7 +49,8 @@ func (all List) quorum() check.Check {
 			En: "Check the servers' power and network. Stations keep their records and send them later."}
 		return c.Failed(all[0].asked, i18n.Sprintf("Chỉ thấy %d/%d máy làm việc: cụm ngừng nhận.", "%d of %d servers work, so the hub takes nothing.", working, voters))
 	case !slices.ContainsFunc(all, func(s Server) bool { return s.Leader }):
-		c.Text = i18n.Text{Vi: "Các máy đang chọn máy dẫn. Chờ vài giây.", En: "The servers are electing a leader. Wait a few seconds."}
+		c.Text = i18n.Text{Vi: "Chưa có máy dẫn nên cụm chưa nhận.", En: "The hub takes nothing until it has a leader."}
+		c.Remedy = i18n.Text{Vi: "Sau một phút vẫn thế thì kiểm tra mạng giữa các máy.", En: "If this lasts a minute, check the network between the servers."}
 	case spare == 0:
 		return c.Passed(all[0].asked, pollLife, i18n.Sprintf("%d/%d máy đang chạy. Mất một máy là ngừng nhận; nên có ba máy chạy.",
 			"%d of %d servers are up. The hub stops if one fails; three should run.", working, voters))

@@ -1,6 +1,10 @@
 package hubnode
 
 import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"slices"
@@ -51,6 +55,18 @@ func TestChecksAreTheSameEverywhere(t *testing.T) {
 			t.Errorf("after %d tenths of an invitation's life: got %v, want %d warnings", tenths, got, want)
 		}
 	}
+
+	key, end := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), n.Now().AddDate(0, 0, 29)
+	addRoot := func(name string, until time.Time) {
+		c := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: end.AddDate(-5, 0, 0), NotAfter: until, IsCA: true, BasicConstraintsValid: true}
+		must(0, n.AddSignerRoots(ctx, must(x509.ParseCertificates(must(x509.CreateCertificate(rand.Reader, c, c, key.Public(), key))))))
+	}
+	addRoot("B", end.AddDate(0, 0, 2))
+	expect("Signers' root", false)
+	addRoot("A", end)
+	expect("problem: Signers' root", true)
+	addRoot("A", end.AddDate(5, 0, 0))
+	expect("Signers' root", false)
 
 	for addresses, warns := range map[string]bool{"": false, follower.Config.Link: true, follower.Config.Link + " " + n.Config.Link: false,
 		"a.example:443": true, "a.example:443 a.example:8492": false} {
