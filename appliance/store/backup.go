@@ -67,9 +67,9 @@ func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 
 // BackupTo writes the files of a backup to a sink, without verifying them. It returns the manifest,
 // which the caller must write last, and the register's fingerprint at the manifest's sequence.
-// It refuses a damaged journal, whose copy would become the newest backup and displace good ones.
+// It refuses a damaged register. A copy with a damaged access log fails verification, but is a Source of new records.
 func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) {
-	if err := s.VerifyJournal(ctx); err != nil {
+	if err := verifyRegister(ctx, s); err != nil {
 		return Manifest{}, State{}, err
 	}
 	b := backup{s: s, to: to, got: map[string]ManifestFile{}, release: func() {}}
@@ -545,4 +545,14 @@ func (s *Store) BackupSize() (sum int64, err error) {
 		sum += it.Size
 	}
 	return sum, err
+}
+
+// verifyRegister is like VerifyJournal, but returns nil if only the access log is damaged.
+func verifyRegister(ctx context.Context, s *Store) error {
+	var r Verification
+	err := s.verifyLanes(ctx, &r, func(Progress) {})
+	if len(r.Lanes[journal.LaneRegister].Damage) == 0 && len(r.Lanes[journal.LaneAccess].Damage) > 0 {
+		return nil
+	}
+	return err
 }

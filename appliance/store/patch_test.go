@@ -101,8 +101,12 @@ func TestPatchRandomDamage(t *testing.T) {
 				spoil(t, name, rng.IntN(n), 512)
 			}
 			if running {
+				want := journal.ErrDamaged
+				if filepath.Base(filepath.Dir(name)) == "lane1" {
+					want = store.ErrBadBackup
+				}
 				_, err := s.Backup(t.Context(), filepath.Join(quickDir(t), "new"))
-				wantError(t, err, journal.ErrDamaged)
+				wantError(t, err, want)
 			}
 			patch, err := find(names...)
 			if patch == nil {
@@ -178,4 +182,21 @@ func TestPatchNeedsDiskSpace(t *testing.T) {
 	o.Reserve = 1 << 60
 	_, err := store.FindPatch(t.Context(), o, sourcesNamed(t, o, "whole"))
 	wantError(t, err, store.ErrFull)
+}
+
+func TestNewRecordsAreCopiedDespiteDamagedAccessLog(t *testing.T) {
+	o, _, _, _, _ := backedUp(t)
+	s := open(t, o)
+	defer closeStore(t, s)
+	spoil(t, segments(t, o, "lane1")[0], 5, 4)
+	mustSave(t, s, 1, 121, 125)
+	to := filepath.Join(quickDir(t), "new")
+	_, err := s.Backup(t.Context(), to)
+	wantError(t, err, store.ErrBadBackup)
+	var got journal.Seq
+	all := journal.Range{Epoch: s.Origin().Epoch, From: 1, Pre: journal.InitialChainHash(s.Genesis(), journal.LaneRegister)}
+	check(t, backupSource(t, to, o).Records(t.Context(), all, func(r journal.Record) error { got = r.Seq; return nil }))
+	if want, _ := s.Head(); got != want {
+		t.Errorf("got %d records in the copy, want %d", got, want)
+	}
 }

@@ -20,7 +20,7 @@ func (n *Node) jobs() *schedule.Scheduler {
 
 // scheduler returns a new scheduler of the station's periodic jobs.
 func (n *Node) scheduler() *schedule.Scheduler {
-	jobs := []schedule.Job{n.NightlyJob()}
+	jobs := []schedule.Job{n.checkAndRestoreJob()}
 	if c := n.Maintenance; c != nil {
 		jobs = append(jobs, c.backupJobs()...)
 		jobs = append(jobs, c.sendBackupJob())

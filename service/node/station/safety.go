@@ -60,10 +60,11 @@ func (n *Node) safetyChecks() check.List {
 	return list
 }
 
-// runSafetyChecks reads the journal, the files and the backups. A repair follows when the station closes, which a
+// runSafetyChecks reads the journal, the files and the backups. The journal's repair follows when the station closes, which a
 // running one does by itself.
 func (n *Node) runSafetyChecks(ctx context.Context) {
-	if n.safety.Run(ctx); !n.Serving() {
+	n.safety.Run(ctx)
+	if n.restoreFiles(); !n.Serving() {
 		n.safety.patch.Store(n.safety.FindPatch(ctx))
 	}
 }

@@ -2,6 +2,7 @@ package station
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -9,6 +10,8 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/population"
 	"tramxa/service/node/cliout"
@@ -54,8 +57,18 @@ func TestBackupAgesOnlyWithUse(t *testing.T) {
 	must(nil, n.Close())
 	n = open()
 	expect("after a restart", check.Bad)
+	key, k := n.Store().Keys().Data.Bytes, slip.Key{Area: 8<<32 | 1, Month: population.MonthPeriod(2026, 3)}
+	slips, err := slip.Open(slip.Options{Dir: dir, Key: key[:], Ledger: n.Store().Inventory()})
+	must(nil, err)
+	must(slips.Put(k, 1, slip.Row{Ref: "a", Table: 1}))
 	must(n.backUpNow(ctx, struct{}{}))
 	expect("after a backup", check.Good)
+	for _, round := range []func(){func() { n.runSafetyChecks(ctx) }, func() { must(nil, n.checkAndRestoreJob().Run(ctx)) }} {
+		must(nil, os.Remove(filepath.Join(dir, k.Path())))
+		round()
+		must(os.Stat(filepath.Join(dir, k.Path())))
+		expect("after the loss of a slip", check.Good)
+	}
 	must(nil, os.RemoveAll(usb))
 	n.runSafetyChecks(ctx)
 	expect("after its deletion", check.Bad)
@@ -101,7 +114,17 @@ func TestPostponedRepairRunsAtStop(t *testing.T) {
 	if _, got := n.Store().Head(); got != want || !n.safety.Repaired() {
 		t.Errorf("got the chain %x and repaired = %t, want %x and true", got, n.safety.Repaired(), want)
 	}
+	officer := access.As(population.User{Role: population.RoleOfficer})
+	for _, err := range []error{n.safety.DismissRepairs(ctx, officer), n.useDrive(ctx, officer, "usb")} {
+		if !errors.Is(err, access.ErrForbidden) {
+			t.Errorf("as an officer: got %v, want %v", err, access.ErrForbidden)
+		}
+	}
+	logged := n.Status().AccessHead
 	if must(n.checkNow(ctx, checkRequest{ConfirmDisk: true})); n.safety.Repaired() {
 		t.Error("after --confirm-disk: got a report of the repair, want none")
+	}
+	if got := n.Status().AccessHead - logged; got != 1 {
+		t.Errorf("got %d new access records, want 1", got)
 	}
 }

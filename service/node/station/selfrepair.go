@@ -3,10 +3,14 @@ package station
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/stationbackup"
@@ -77,3 +81,42 @@ func (r *Process) applyPatch(ctx context.Context, e *damagedError) *httpserver.S
 
 var patchPage = waitingPage("Trạm đang tự sửa một phần sổ bị hỏng. Trang tự mở lại sau ít phút; đừng tắt máy.\n" +
 	"The station is repairing a damaged part of the book. This page opens again within minutes; leave the PC on.")
+
+// restoreFiles restores damaged slips and signed PDFs from the backups, and reports whether any is whole again.
+// An older copy of another file could undo a change, such as a phone's revocation, so a user must ask for that.
+func (n *Node) restoreFiles() (restored bool) {
+	inv := n.Store().Inventory()
+	problems := inv.Problems().InBackups()
+	if len(problems) == 0 {
+		return false
+	}
+	list := stationbackup.Own(n.Store().Genesis(), n.backupTargets(), n.log)
+	slices.SortStableFunc(list, func(a, b backups.Backup) int { return b.CreatedAt().Compare(a.CreatedAt()) })
+	for _, p := range problems {
+		if k := inventory.KindOf(p.Name); !k.AppendOnly && !k.Immutable {
+			continue
+		}
+		outcome, err := inv.RestoreFiles(p.Name, func(yield func([]byte) bool) {
+			for _, b := range list {
+				if file := b.File(p.Name); file != nil && !yield(file) {
+					return
+				}
+			}
+		})
+		n.log.Warn("tried to restore a damaged file", "kind", p.Kind, "outcome", string(outcome), "error", err)
+		restored = restored || outcome == inventory.Restored
+	}
+	return restored
+}
+
+// checkAndRestoreJob is like NightlyJob, and also calls restoreFiles.
+func (n *Node) checkAndRestoreJob() schedule.Job {
+	j := n.NightlyJob()
+	j.Run = func(ctx context.Context) error {
+		if err := n.RunNightly(ctx); ctx.Err() != nil || !n.restoreFiles() {
+			return err
+		}
+		return n.RunNightly(ctx)
+	}
+	return j
+}
