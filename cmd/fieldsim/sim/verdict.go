@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -93,7 +94,11 @@ func judged(faults []action) []action {
 
 // checkVerdict checks that the station is sound if it is green at home, or at a hub that can hear from it.
 func (c *commune) checkVerdict() {
-	if c.complaints() == "" {
+	text := c.complaints()
+	if c.w.Steps != nil {
+		fmt.Fprintf(c.w.Steps, "# %s: %s\n", c, cmp.Or(text, "green"))
+	}
+	if text == "" {
 		c.w.count("green after a fault", done)
 		if err := c.unsound(); err != nil {
 			violate(ruleGreen, "%s: got green at home, want a warning: %v", c, err)
