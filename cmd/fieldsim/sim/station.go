@@ -147,6 +147,9 @@ func (c *commune) start() {
 	w, d := c.w, newDisk()
 	p := &station.Process{Dir: c.dir, Out: io.Discard, Log: w.log, Recent: diagnosis.NewRecentLog(), PC: must(pc.Open(c.dir, machine.Facts{}, w.log))}
 	p.Adjust = c.adjust(d)
+	// Warnings about the machine's real clock, or about a story's many restarts, would hide every false tick.
+	p.PC.RecordStart(time.Time{})
+	p.PC.Observe(machine.Stopped{})
 	ctx, stop := context.WithCancel(context.WithoutCancel(w.ctx))
 	ended := make(chan error, 1)
 	c.disk, c.faulty, c.stop, c.ended = d, false, stop, ended
