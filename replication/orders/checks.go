@@ -44,7 +44,8 @@ var kindTitles = map[Kind]i18n.Text{
 func (o Orders) Checks(pc string, log []Entry) (list check.List) {
 	if o.Twin.PC == pc {
 		list = append(list, check.Check{Name: TwinCheck, Urgent: true, Title: i18n.Text{Vi: "Hai máy cùng là một trạm", En: "Two PCs send as one station"},
-			Remedy: i18n.Text{Vi: "Gửi hết lên tỉnh, rồi chỉ dùng một máy và báo cho tỉnh.", En: "Send everything, then use only one PC and tell the province."},
+			Remedy: i18n.Text{Vi: "Mỗi lần chỉ bật một máy và bấm Gửi ngay. Giữ máy gửi sau cùng, thôi hẳn máy kia, rồi báo cho tỉnh.",
+				En: "Switch on one PC at a time and send. Keep the PC that sent last, retire the other, and tell the province."},
 		}.Failed(o.Twin.At, i18n.Text{Vi: "Một bản chép của trạm cũng đang gửi lên tỉnh.", En: "A copy of this station also sends to the province."}))
 	}
 	for _, kind := range Kinds {

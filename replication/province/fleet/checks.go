@@ -90,6 +90,9 @@ func (s *Station) addReported(now time.Time) problemSet {
 	if recent = recent && !has(Quiet) && !has(Stale) && !has(Unreported); recent {
 		s.Checks = append(s.Checks, contact)
 	}
+	if _, twin := s.Shared.Find(orders.TwinCheck); twin { // two PCs alternate their records, so the advice for a stale one is wrong
+		found = slices.DeleteFunc(found, func(p Problem) bool { return p == Stale })
+	}
 	list := slices.Clone(s.Shared)
 	for _, c := range r.Checks {
 		if c.Name == "recovery" && c.Result == check.Unknown { // the keys may have arrived with the record; see stations.NoKeys
