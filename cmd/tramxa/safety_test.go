@@ -68,6 +68,10 @@ func TestDamagedBookIsBadUntilRepaired(t *testing.T) {
 	noError(t, os.WriteFile(s.path("tramxa.toml"), fmt.Appendf(nil, "%sbackup = ['%s']\n", s.read("tramxa.toml"), usb), 0o600))
 	s.do("", "station", "backup", "now")
 	s.wantResults("status", "journal=good files=good backup=good copy=bad repaired=-") // the folder is on the same disk
+	wantOnPage(t, s.do("", "station", "status", "--json"), `"elsewhere":false`)
+	if code := run(t.Context(), []string{"station", "check", "--dir", s.dir}, cliout.Stdio{Out: t.Output(), Err: t.Output()}); code != 1 {
+		t.Errorf("station check: got exit code %d, want 1", code)
+	}
 	const segment = "journal/e1/lane0/00000001.txj"
 	flipByte(t, s.path(segment), len(s.read(segment))-10) // the station opens with a damaged seal
 	code := run(t.Context(), []string{"station", "backup", "now", "--dir", s.dir}, cliout.Stdio{Out: t.Output(), Err: t.Output()})

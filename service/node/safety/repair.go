@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance"
@@ -105,12 +106,12 @@ func (m *Monitor) Repaired() bool { return len(m.repairedCheck(m.get())) > 0 }
 
 func (m *Monitor) repairedCheck(r results) check.List {
 	names, _ := m.store.Repairs() // the journal's check reports an unreadable folder
-	i := slices.IndexFunc(names, func(name string) bool { return !slices.Contains(r.Dismissed, name) })
-	if i < 0 {
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(r.Dismissed, name) })
+	if len(names) == 0 {
 		return nil
 	}
 	c := check.Check{Name: "repaired", Title: i18n.Text{Vi: "Sổ đã được sửa", En: "Repaired book"}, Link: technicalPage,
-		Detail: i18n.Sprintf("Bản hỏng được giữ ở %s.", "The damaged journal is kept in %s.", names[i]),
+		Detail: i18n.Sprintf("Bản hỏng được giữ ở %s.", "The damaged journal is kept in %s.", strings.Join(names, ", ")),
 		Remedy: i18n.Text{Vi: "Nhờ kỹ thuật viên kiểm tra hoặc thay ổ đĩa.", En: "Have the technician test or replace the disk."}}
 	return check.List{c.Failed(r.JournalAt, i18n.Text{Vi: "Ổ đĩa từng làm hỏng sổ và có thể sắp hỏng hẳn.", En: "The disk has damaged the book and may be failing."})}
 }

@@ -2,6 +2,7 @@ package station
 
 import (
 	"context"
+	"errors"
 	"io"
 
 	"tramxa/appliance/access"
@@ -13,7 +14,7 @@ import (
 // CheckCommand is 'station check'.
 var CheckCommand = op.Op{
 	Use: "check", Short: "Run all checks at once, and repeat the jobs that have failed", Example: "--dir station",
-	Route: "POST /v1/check", Action: op.Do((*Node).checkNow, func(w io.Writer, r CheckResult) error { return cliout.WriteChecks(w, r.Checks) }),
+	Route: "POST /v1/check", Action: op.Do((*Node).checkNow, showChecks),
 }
 
 type checkRequest struct {
@@ -41,4 +42,11 @@ func (n *Node) checkNow(ctx context.Context, q checkRequest) (CheckResult, error
 	n.RunChecks(ctx)
 	list := n.Checks()
 	return CheckResult{list.Result(), list}, ctx.Err()
+}
+
+func showChecks(w io.Writer, r CheckResult) error {
+	if err := cliout.WriteChecks(w, r.Checks); err != nil || r.Result != check.Bad {
+		return err
+	}
+	return errors.New("a check has failed; follow its remedy, then check again")
 }

@@ -37,8 +37,8 @@ type storedChecks struct {
 
 // loadCheckState reads the stored results. A damaged file counts as missing.
 func (n *Node) loadCheckState() {
-	n.checked.files = [2]string{filepath.Join(n.Dir, "checks.json"), n.Config.Key + ".checks"}
 	st := storedChecks{Book: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, n.Store().Keys().Signer.Public())))}
+	n.checked.files = [2]string{filepath.Join(n.Dir, "checks.json"), filepath.Join(filepath.Dir(n.Config.Key), "checks-"+st.Book+".json")}
 	for i, name := range n.checked.files {
 		var read storedChecks
 		b, err := vfs.ReadFile(vfs.OS, name, 64<<10)

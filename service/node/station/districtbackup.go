@@ -103,7 +103,7 @@ func (n *Node) backUpNow(ctx context.Context, _ struct{}) (*stationbackup.Summar
 		err = nil
 	}
 	now, _ := n.Clock().Time()
-	return stationbackup.Summarize(st, now), err
+	return n.summarizeBackups(st, now), err
 }
 
 type districtBackupRequest struct {

@@ -148,7 +148,7 @@ func (n *Node) keyCheck(name string, now time.Time) check.Check {
 	c := check.Check{Name: "key", Title: i18n.Text{Vi: "Tệp khóa", En: "Key file"}, Urgent: true, Remedy: keepRunning}
 	if err == nil {
 		if n.files.keyWritten {
-			c.Detail = i18n.Text{Vi: "Tệp bị mất hoặc hỏng; trạm đã tự ghi lại.", En: "It was missing or damaged, and the station has written it again."}
+			c.Detail = i18n.Text{Vi: "Trạm đã tự tạo lại tệp khóa.", En: "It was missing or damaged, and the station has written it again."}
 		}
 		return c.Passed(now, checkLife, i18n.Text{Vi: "Mở được sổ.", En: "It opens the book."})
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/service/node/cliout"
 )
@@ -19,7 +20,9 @@ type Summary struct {
 	Proven    backups.Verification `json:"proven"`
 	MB        int64                `json:"mb"`
 	Place     string               `json:"place"`
-	Elsewhere bool                 `json:"elsewhere"` // a verified backup exists on another disk
+	Elsewhere bool                 `json:"elsewhere"`              // a verified backup exists on another disk
+	Others    []string             `json:"other_places,omitempty"` // the other folders with an intact backup
+	Copy      check.Result         `json:"copy,omitempty"`         // of the check "copy", which also counts the hub
 	Problems  []string             `json:"problems,omitempty"`
 
 	District *Summary `json:"district,omitempty"` // of the backup at the district alone
@@ -71,7 +74,10 @@ func (b *Summary) Show(w io.Writer) {
 	if d := b.District; d != nil && d.Proven != backups.Unverified {
 		fmt.Fprintf(w, "backup at the %s: %s (%d h old), up to record %d\n", d.Place, cliout.ShortTime(d.Made.Local()), d.AgeHours, d.Sequence)
 	}
-	if !b.Elsewhere {
+	for _, dir := range b.Others {
+		fmt.Fprintf(w, "backup: also in %s\n", dir)
+	}
+	if !b.Elsewhere && b.Copy != check.Good {
 		fmt.Fprintln(w, "backup: no copy lies on another disk or stick; a dead disk takes all")
 	}
 	for _, p := range b.Problems {
