@@ -35,7 +35,7 @@ func TestChecksGolden(t *testing.T) {
 	}
 	for i := range r.Checks { // these do not travel
 		c := &r.Checks[i]
-		c.At, c.Expires, c.Detail.Vi, c.Link = march(1, i), march(2, i), "/home/an", "/ky-thuat"
+		c.At, c.Expires, c.Detail.Vi, c.Link = march(1, i), march(2, i), "E:/an", "/ky-thuat"
 	}
 	if got := r.Marshal(); !bytes.Equal(got, golden) {
 		t.Errorf("Marshal: got %x, want %x", got, golden)

@@ -25,7 +25,7 @@ const (
 	mappings    docstore.Collection[Mapping]   = "dhis2"
 	addresses   docstore.Collection[string]    = "dhis2-address"
 	failures    docstore.Collection[time.Time] = "dhis2-failure"
-	provinceKey                                = "province" // document key in both collections
+	provinceKey                                = "province" // document key in each collection
 )
 
 // EditableMapping returns the mapping for a user to edit: a line for each commune that exists today or

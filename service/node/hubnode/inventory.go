@@ -68,7 +68,7 @@ var RowKinds = []*inventory.Kind{
 	rows("national-list", durable, "shelf/communes"),
 	rows("question-count", derived, "shelf/counted-questions"), // a loss resets the day's limit
 	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip", "shelf/open-data-shown"),
-	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address"),
+	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address", "shelf/dhis2-failure"),
 	rows("feed", durable, "shelf/feed", "shelf/feed-key"),
 	rows("signer-root", durable, "shelf/signer-roots"),
 	rows("alert-receiver", durable, "shelf/alert-receivers"),
