@@ -356,6 +356,15 @@ func TestNightlyHubBackups(t *testing.T) {
 	if job := c.Job(); job.At != 4*time.Hour+20*time.Minute || job.Delay != 80*time.Minute {
 		t.Errorf("third node's backup: got time of day %v and delay %v, want 4h20m and 1h20m", job.At, job.Delay)
 	}
+
+	// A backup by hand is allowed on the disk of the data, but must not make the hub green.
+	c.SameDisk, c.StateProblem = nil, func() string { return "" }
+	p.answers(call{command: "hub backup", dir: "tinh", args: []string{"--to", good}})
+	waitUntil(t, "the warning about the disk", func() bool {
+		out.Reset()
+		run(t.Context(), []string{"hub", "status", "--json", "--dir", filepath.Join(dir, "tinh")}, cliout.Stdio{Out: &out, Err: t.Output()})
+		return strings.Contains(out.String(), "The backups are on the disk of the data.")
+	})
 }
 
 // failingWriter simulates a closed terminal.

@@ -73,7 +73,7 @@ var Rules = []Rule{{
 		En: "Run 'tramxa hub acme status' to see why. Check the DNS name and port 443 from the Internet, then run 'tramxa hub acme renew'."},
 }, {
 	Name: "TramxaHubCheck", Metric: hubCheckFailing, For: 5 * time.Minute,
-	Summary: i18n.Text{Vi: "Mục kiểm tra {check} {subject} của cụm chưa đạt.", En: "The hub's check {check} {subject} is not good."},
+	Summary: i18n.Text{Vi: "Cụm máy chủ có mục chưa đạt.", En: "The hub's check {check} {subject} is not good."},
 	Action:  i18n.Text{Vi: "Mở trang Cụm máy chủ và làm theo hướng dẫn.", En: "Run 'tramxa hub status' and follow its advice."},
 }, {
 	Name: "TramxaFeedFailing", Metric: feedFailing, For: 15 * time.Minute,
@@ -87,7 +87,7 @@ var Rules = []Rule{{
 		En: "Run 'tramxa hub stations list' for the advice and the phone number, and call the station today."},
 }, {
 	Name: "TramxaStationProblem", Metric: stationProblem, For: 15 * time.Minute,
-	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) có sự cố ({problem}).", En: "Station {station} (commune {unit}) has a bad check ({problem})."},
+	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) có sự cố.", En: "Station {station} (commune {unit}) has a bad check ({problem})."},
 	Action:  i18n.Text{Vi: "Mở trang Trạm để xem việc cần làm và số điện thoại.", En: "Run 'tramxa hub stations list' for the advice and the phone number."},
 }, {
 	Name: "TramxaStationsWithoutBackup", Metric: stationsUnsaved, For: 24 * time.Hour,

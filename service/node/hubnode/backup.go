@@ -40,7 +40,8 @@ type backupRunner struct {
 
 	SameDisk func(a, b string) bool // if nil, sameDevice is used
 
-	jobs atomic.Pointer[schedule.Scheduler] // nil until RunJobs
+	onlyDataDisk atomic.Bool                        // every nightly folder is on the disk of the data
+	jobs         atomic.Pointer[schedule.Scheduler] // nil until RunJobs
 
 	running      sync.Mutex
 	mu           sync.Mutex
@@ -85,8 +86,7 @@ func (h *backupRunner) handle(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	nightly := slices.ContainsFunc(h.Config.Backup, func(place string) bool { return filepath.Clean(place) == filepath.Clean(to) })
-	if jobs := h.jobs.Load(); jobs != nil && nightly && h.failure() == nil {
+	if jobs := h.jobs.Load(); jobs != nil && h.isNightly(to) && h.failure() == nil {
 		jobs.Succeeded("backup")
 	}
 	a := DescribeBackup(c)
@@ -103,7 +103,19 @@ func (h *backupRunner) onDataDisk(place string) bool {
 	return sameDevice(place, h.dir)
 }
 
+func (h *backupRunner) isNightly(place string) bool {
+	return slices.ContainsFunc(h.Config.Backup, func(p string) bool { return filepath.Clean(p) == filepath.Clean(place) })
+}
+
+// compareDisks sets onlyDataDisk. The checks cannot look themselves, because a network folder may hang.
+func (h *backupRunner) compareDisks() {
+	h.onlyDataDisk.Store(len(h.Config.Backup) > 0 && !slices.ContainsFunc(h.Config.Backup, func(place string) bool { return !h.onDataDisk(place) }))
+}
+
 func (h *backupRunner) backup(ctx context.Context, place string) (*hubbackup.Backup, error) {
+	if h.isNightly(place) {
+		defer h.compareDisks() // the first backup creates the folder
+	}
 	return h.track(place, func() (*hubbackup.Backup, error) { return h.create(ctx, place) })
 }
 
@@ -222,6 +234,7 @@ func (n *Node) RunJobs(ctx context.Context) {
 	if len(h.Config.Backup) > 0 {
 		s.Jobs = append(s.Jobs, h.Job())
 	}
+	go h.compareDisks()
 	h.jobs.Store(&s)
 	h.refresh()
 	_ = s.Run(ctx) // only returns ctx's error

@@ -64,6 +64,11 @@ func (n *Node) localChecks() check.List {
 		// A folder's own check has the failure, but forgets it at a restart.
 		list = append(list, slices.DeleteFunc(jobs.Checks(), func(c check.Check) bool { return c.Name == "job.backup" && n.Backups.failure() != nil })...)
 	}
+	if n.Backups.onlyDataDisk.Load() {
+		c := check.Check{Name: "copy", Title: i18n.Text{Vi: "Ổ bản sao", En: "Backup disk"},
+			Remedy: i18n.Text{Vi: "Gắn ổ khác cho thư mục sao lưu, rồi sao lưu lại.", En: "Put the backup folder on another disk, and back up again."}}
+		list = append(list, c.Failed(time.Now(), i18n.Text{Vi: "Bản sao nằm cùng ổ với dữ liệu.", En: "The backups are on the disk of the data."}))
+	}
 	for _, d := range damagedFiles(n.components.dir) {
 		c := check.Check{Name: "files", Subject: d.Kind, Urgent: true, Title: i18n.Text{Vi: "Tệp của máy", En: "Node files"},
 			Detail: servers.Detail("%s is damaged: %.400s", d.Kind, d.Problem), Remedy: i18n.Text{Vi: "Gọi kỹ thuật viên trước khi khởi động lại.", En: d.Remedy}}

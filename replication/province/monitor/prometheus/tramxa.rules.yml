@@ -98,7 +98,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Mục kiểm tra {{ $labels.check }} {{ $labels.subject }} của cụm chưa đạt."
+          summary: "Cụm máy chủ có mục chưa đạt."
           description: "Mở trang Cụm máy chủ và làm theo hướng dẫn."
           summary_en: "The hub's check {{ $labels.check }} {{ $labels.subject }} is not good."
           description_en: "Run 'tramxa hub status' and follow its advice."
@@ -128,7 +128,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Trạm {{ $labels.station }} (mã xã {{ $labels.unit }}) có sự cố ({{ $labels.problem }})."
+          summary: "Trạm {{ $labels.station }} (mã xã {{ $labels.unit }}) có sự cố."
           description: "Mở trang Trạm để xem việc cần làm và số điện thoại."
           summary_en: "Station {{ $labels.station }} (commune {{ $labels.unit }}) has a bad check ({{ $labels.problem }})."
           description_en: "Run 'tramxa hub stations list' for the advice and the phone number."
