@@ -132,6 +132,14 @@ func TestNewDriveIsOffered(t *testing.T) {
 	s.do("", "station", "backup", "now")
 	s.wantResults("status", "backup=good copy=good")
 
+	var areas strings.Builder
+	for number := range 30 {
+		fmt.Fprintf(&areas, `{"entry":{"kind":"area_defined","number":%d,"unit":23764,"hamlet":"Làng Kép","date":"2026-03-01"}}`+"\n", 10+number)
+	}
+	s.do(areas.String(), "station", "record", "--as", "lan")
+	s.wantResults("status", "copy=bad") // the backup is new, but lacks most of the book
+	s.do("", "station", "backup", "now")
+
 	plugged := volumes
 	volumes = nil
 	s.wantResults("check", "backup=good copy=good")
@@ -146,4 +154,11 @@ func TestNewDriveIsOffered(t *testing.T) {
 	s.wantResults("status", "backup=good copy=good")
 	noError(t, os.RemoveAll(filepath.Join(usb, "tramxa-backup")))
 	s.wantResults("status", "copy=bad")
+
+	noError(t, os.Mkdir(filepath.Join(usb, "tramxa-backup"), 0o700)) // as the setup leaves it
+	s = newSmallStation(t)
+	n = startDamagedStation(t, s.dir, false)
+	n.page()
+	waitUntil(t, "a new station's first backup", func() bool { return s.results("status", "backup") == "backup=good" })
+	noError(t, n.stop())
 }

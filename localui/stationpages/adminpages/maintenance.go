@@ -157,6 +157,8 @@ func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupVie
 			l.describeDistrict(w, p)
 		} else if !p.There && (p.Kind == backups.USB || p.Kind == backups.Disk) {
 			l.Text += "; " + w.Text("backup.absent")
+		} else if l.Class == "good" && p.Problem != backups.NoProblem {
+			l.Class, l.Sign = "warn", "⚠"
 		}
 		b.Lines = append(b.Lines, l)
 	}

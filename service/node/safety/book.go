@@ -69,7 +69,7 @@ func (m *Monitor) filesCheck(r results) check.Check {
 		c.Urgent, c.Link, c.Remedy = true, "/tep-hong", i18n.Text{Vi: "Lấy lại từ bản sao lưu.", En: "Restore them from a backup."}
 		return c.Failed(r.FilesAt, i18n.Sprintf("%d phiếu hoặc tệp đã lưu bị hỏng hoặc mất.", "Damaged or missing slips and files: %d.", max(len(problems), 1)))
 	case len(losses) > 0:
-		c.Urgent, c.Link, c.Remedy = true, "/", i18n.Text{Vi: "Trưởng trạm xem lời báo ở trang đầu.", En: "The head must read the notice on Home."}
+		c.Urgent, c.Link, c.Remedy = true, "/", i18n.Text{Vi: "Xem lời báo ở trang đầu.", En: "The head must read the notice on Home."}
 		return c.Failed(r.FilesAt, i18n.Text{Vi: "Thiếu một số bản ghi đã lưu.", En: "Some saved records are missing."})
 	case r.FilesError != "":
 		c.Detail, c.Remedy = verbatim(r.FilesError), i18n.Text{Vi: "Báo kỹ thuật viên.", En: "Call the technician."}

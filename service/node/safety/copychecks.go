@@ -17,6 +17,9 @@ import (
 // catchUp is how long a station may take after its start to make the backup that it has missed.
 const catchUp = 30 * time.Minute
 
+// smallGap is the number of recent records that a copy may lack even if they are most of the book.
+const smallGap = 20
+
 // recordAge holds what Monitor.recent needs to date the records that a copy lacks.
 type recordAge struct {
 	opened time.Time
@@ -106,29 +109,40 @@ func (m *Monitor) passed(c check.Check, found Copy, text i18n.Text) check.Check 
 // copyCheck says whether the station can be restored without its disk.
 func (m *Monitor) copyCheck(r results) check.List {
 	c := check.Check{Name: "copy", Title: i18n.Text{Vi: "Bản sao ngoài máy", En: "Copy elsewhere"}, Link: technicalPage}
-	var old, locked, unsure bool
-	counts := func(last journal.Seq, opens bool) bool {
-		recent := m.recent(last)
-		old, locked = old || !recent, locked || recent && !opens
-		return recent && opens
+	var old, partial, locked, unsure bool
+	head, _ := m.store.Head()
+	counts := func(last journal.Seq, opens bool, place i18n.Text) bool {
+		switch missing := head - min(head, last); {
+		case !m.recent(last):
+			old = true
+		case missing > max(last, smallGap): // as after the first import
+			partial = true
+		case !opens:
+			locked = true
+		default:
+			if c.Detail = place; missing > 0 {
+				gap := i18n.Sprintf("; còn thiếu %d bản ghi mới", "; lacks %d new records", missing)
+				c.Detail = i18n.Text{Vi: place.Vi + gap.Vi, En: place.En + gap.En}
+			}
+			return true
+		}
+		return false
 	}
 	// The text does not name the place, so that the health record stays the same.
 	good := i18n.Text{Vi: "Có. Ổ đĩa hỏng vẫn khôi phục được.", En: "The book can be restored without this disk."}
-	if acked := m.store.Acked(); acked.Seq > 0 && counts(acked.Seq, m.HubHasKeys()) {
-		c.Detail = i18n.Text{Vi: "Ở tỉnh.", En: "At the province."}
+	if acked := m.store.Acked(); acked.Seq > 0 && counts(acked.Seq, m.HubHasKeys(), i18n.Text{Vi: "Ở tỉnh", En: "At the province"}) {
 		return check.List{c.Passed(m.now(), life, good)}
 	}
 	for _, p := range m.Backups().Places {
-		if p.Kind == backups.District && verified(p) && counts(journal.Seq(p.Sequence), p.HasKeys) {
-			c.Detail = i18n.Text{Vi: "Ở khu vực.", En: "At the district."}
+		if p.Kind == backups.District && verified(p) && counts(journal.Seq(p.Sequence), p.HasKeys, i18n.Text{Vi: "Ở khu vực", En: "At the district"}) {
 			return check.List{m.passed(c, Copy{ReadAt: p.VerifiedAt}, good)}
 		}
 	}
 	for _, found := range r.Copies {
-		if !found.Intact || found.Disk == machine.SameDisk || !counts(found.Sequence, found.Opens) {
+		if !found.Intact || found.Disk == machine.SameDisk || !counts(found.Sequence, found.Opens, verbatim(found.Dir)) {
 			continue
 		}
-		if c.Detail, unsure = verbatim(found.Dir), true; found.Disk == machine.OtherDisk {
+		if unsure = true; found.Disk == machine.OtherDisk {
 			return check.List{m.passed(c, found, good)}
 		}
 	}
@@ -144,6 +158,9 @@ func (m *Monitor) copyCheck(r results) check.List {
 		text = i18n.Text{Vi: "Bản sao chưa mở được nếu mất máy này.", En: "The copy cannot be opened without this PC."}
 		c.Remedy = i18n.Text{Vi: "Chưa có phiếu khôi phục thì nhờ kỹ thuật viên lập (tramxa backup code). Rồi sao lưu hoặc gửi tỉnh lại.",
 			En: "If there is no recovery sheet, run 'tramxa backup code'. Then back up or sync again."}
+	case partial:
+		text = i18n.Text{Vi: "Phần lớn sổ chưa có bản sao.", En: "Most of the book has no copy."}
+		c.Remedy = i18n.Text{Vi: "Gửi lên tỉnh, hoặc cắm USB rồi bấm Sao lưu ngay.", En: "Send to the province, or plug in a drive and press Back up now."}
 	case old:
 		text, c.Remedy = i18n.Text{Vi: "Bản sao đã cũ.", En: "The copy is old."}, backUpNow
 	case m.HasDrive():

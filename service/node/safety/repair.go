@@ -27,8 +27,8 @@ const (
 func (o obstacle) remedy() i18n.Text {
 	switch o {
 	case noSource:
-		return i18n.Text{Vi: "Đừng tắt máy. Cắm USB sao lưu, nối mạng để trạm tự sửa, và gọi kỹ thuật viên.",
-			En: "Leave the PC on. Connect the backup drive and the network so that the station can repair it, and call the technician."}
+		return i18n.Text{Vi: "Đừng tắt máy. Cắm USB sao lưu hoặc nối mạng để trạm tự sửa. Không có thì tải ngay cả sổ ra Excel và gọi kỹ thuật viên.",
+			En: "Leave the PC on. Connect the backup drive or the network for a repair. Without a copy, export the book at once and call the technician."}
 	case noSpace:
 		return i18n.Text{Vi: "Xóa bớt tệp khác trên máy để trạm có chỗ tự sửa.", En: "Free disk space so that the station can repair it."}
 	case badDisk:

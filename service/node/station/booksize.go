@@ -107,7 +107,7 @@ func (n *Node) sizeChecks() check.List {
 		return nil
 	}
 	c := check.Check{Name: "shrunk", Title: i18n.Text{Vi: "Số người trong sổ", En: "Size of the book"}, Urgent: true, Link: adminpages.ShrunkPath,
-		Remedy: i18n.Text{Vi: "Trưởng trạm xem và xác nhận.", En: "The head must review and confirm this."},
+		Remedy: i18n.Text{Vi: "Xem lại, rồi để trưởng trạm xác nhận.", En: "The head must review and confirm this."},
 		Detail: i18n.Sprintf("Sổ giảm %d người.", "The book has %d persons fewer.", size.Peak-size.Persons)}
 	return check.List{c.Failed(n.now(), i18n.Text{Vi: "Giảm đột ngột.", En: "The book has shrunk sharply."})}
 }

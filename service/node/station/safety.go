@@ -63,6 +63,11 @@ func (n *Node) safetyChecks() check.List {
 // runSafetyChecks reads the journal, the files and the backups. The journal's repair follows when the station closes, which a
 // running one does by itself.
 func (n *Node) runSafetyChecks(ctx context.Context) {
+	if c := n.Maintenance; c != nil && !c.Backups.Status().Running { // only the district can tell whether it still has the backup
+		brief, cancel := context.WithTimeout(ctx, 10*time.Second)
+		_ = c.Backups.SendNewest(brief, true) // the backups' status has the error
+		cancel()
+	}
 	n.safety.Run(ctx)
 	if n.restoreFiles(); !n.Serving() {
 		n.safety.patch.Store(n.safety.FindPatch(ctx))
@@ -71,6 +76,12 @@ func (n *Node) runSafetyChecks(ctx context.Context) {
 
 // watchSafety keeps the checks current. After a repair it repeats the jobs that the damage has made fail.
 func (n *Node) watchSafety(ctx context.Context) error {
+	if c := n.Maintenance; c != nil && len(n.backupStatus().Places) == 0 { // the setup's drive must get its backup before the technician leaves
+		drives := slices.DeleteFunc(c.targets(), func(t backups.Target) bool { return t.Kind != backups.USB })
+		if len(drives) > 0 && len(stationbackup.Own(n.Store().Genesis(), drives, n.log)) == 0 {
+			c.BackupNow()
+		}
+	}
 	n.safety.Watch(ctx, func() {
 		if name := n.NightlyJob().Name; slices.ContainsFunc(n.jobs().Checks(), func(c check.Check) bool { return c.Name == schedule.CheckPrefix+name }) {
 			n.jobs().RunNow(ctx, name)
