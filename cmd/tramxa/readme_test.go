@@ -157,7 +157,7 @@ func (p *scene) elsewhere(leaf string) bool {
 		"update":   {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"service":  {"service/servicetest/*_test.go"},
 		"hub":      {"cmd/tramxa/testdata/script/addresses.txtar", "cmd/tramxa/testdata/script/month.txtar", "cmd/tramxa/testdata/script/signers.txtar", "cmd/tramxa/testdata/script/sample.txtar", "cmd/tramxa/testdata/script/hubdistricts.txtar"},
-		"station":  {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar", "cmd/tramxa/testdata/script/district_backup.txtar"},
+		"station":  {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/technician.txtar", "cmd/tramxa/testdata/script/certificates.txtar", "cmd/tramxa/testdata/script/district_backup.txtar"},
 	}[word]
 	loose := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(leaf), " ", `[", ]+`))
 	for _, pattern := range places {
@@ -234,7 +234,6 @@ func (p *scene) calls() []call {
 		{command: "hub units", dir: "tinh", args: []string{"import", in("units.csv")}},
 		{command: "hub notice", dir: "tinh", args: []string{"Thứ ba tới, 8 giờ.", "--title", "Tập huấn"}},
 		{command: "hub release", dir: "tinh", args: []string{"list"}},
-		{command: "station check", dir: "xa"},
 		{command: "station user", dir: "xa", args: []string{"add", "lan", "--name", "Trần Thị Lan", "--role", "head"}, in: password},
 		{command: "station user", dir: "xa", args: []string{"reset", "lan"}, in: password},
 		{command: "station user", dir: "xa", args: []string{"list"}},
