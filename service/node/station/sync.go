@@ -11,15 +11,17 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/node/uplink"
 )
 
 // rejoinTimeout is how long Sync waits for a running station to rejoin, and for a stopped one to replay.
 const rejoinTimeout = time.Minute
 
-// Sync is 'station sync'. A station that was rebuilt from a backup first takes the newer records that its old
+// Sync is 'station sync'. A station that was rebuilt at its district first takes the newer records that its old
 // PC had sent. It closes for that, so one request cannot do it.
 func Sync(ctx context.Context, dir string, log cliout.Logger) (r uplink.SyncResult, err error) {
 	c, err := control.Open(ctx, dir, Opener(dir, log))
@@ -38,6 +40,9 @@ func Sync(ctx context.Context, dir string, log cliout.Logger) (r uplink.SyncResu
 		return r, err
 	}
 	if c.Token == "" { // no process serves the station
+		if stationbackup.Origin(dir).Kind != backups.District { // a sync must not rewrite a stray copy; that rejoins when it runs
+			return r, err
+		}
 		return rejoinAndSync(ctx, dir, log)
 	}
 	for end := time.Now().Add(rejoinTimeout); time.Now().Before(end) && ctxtime.Sleep(ctx, time.Second); {
