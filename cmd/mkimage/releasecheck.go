@@ -19,8 +19,10 @@ import (
 // checkInputs checks the files that the flags name.
 func (r *release) checkInputs(context.Context) error {
 	for _, dir := range r.older {
-		if !slices.ContainsFunc(pack.Targets, func(t pack.Target) bool { return hasProgram(dir, t) }) {
-			return fmt.Errorf("older release: %s has no program; name a directory created by 'mkimage release'", dir)
+		for _, t := range pack.Targets {
+			if _, err := os.Stat(programIn(dir, t)); err != nil {
+				return fmt.Errorf("older release: %w; name a directory created by 'mkimage release'", err)
+			}
 		}
 	}
 	if r.cert != "" {
@@ -46,10 +48,10 @@ func (r *release) checkTools(context.Context) error {
 		}
 		missing = images.Missing()
 	}
-	if _, err := exec.LookPath("makensis"); err != nil && r.all && r.packages(windowsTarget) {
+	if _, err := exec.LookPath("makensis"); err != nil && r.all {
 		missing = append(missing, "nsis")
 	}
-	if _, err := exec.LookPath("osslsigncode"); err != nil && r.cert != "" && slices.Contains(r.targets(), windowsTarget) {
+	if _, err := exec.LookPath("osslsigncode"); err != nil && r.cert != "" {
 		missing = append(missing, "osslsigncode")
 	}
 	if len(missing) == 0 {
