@@ -109,7 +109,7 @@ func TestSharingInBrowser(t *testing.T) {
 	phone.opens(link, list[1][1])
 	desk.Go(office.URL + "/co-quan")
 	desk.checkLayout("tokens")
-	desk.Click("main summary")
+	desk.Click("main details:has(.danger) summary")
 	desk.Click("main .danger")
 	desk.reads("Đã thu hồi")
 	phone.Eval("dispatchEvent(new Event('online'))")
