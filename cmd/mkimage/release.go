@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -31,6 +32,8 @@ type releaseOptions struct {
 	channel           string
 	sequence, minFrom uint64
 	maintainer, home  string
+	platforms         []string // empty for all
+	programOnly       bool
 	all, dirty        bool
 	stdout            io.Writer // progress, one line per file
 }
@@ -49,6 +52,8 @@ func releaseCommand(out io.Writer) *cobra.Command {
 	f.StringVar(&o.certKey, "cert-key", "", "key of that certificate")
 	f.StringVar(&o.plan, "plan", "", "also build the bootable image from this plan")
 	f.StringArrayVar(&o.older, "older", nil, "directory of an earlier release to update from; may be repeated")
+	f.BoolVar(&o.programOnly, "program-only", false, "build only the programs and their bundle: no packages, and no image even with --plan")
+	f.StringArrayVar(&o.platforms, "platform", nil, "build only for linux/amd64 (which has the images), linux/arm64 or windows/amd64; may be repeated")
 	f.StringVar(&o.channel, "channel", "stable", "release channel")
 	f.Uint64Var(&o.sequence, "sequence", 0, "sequence number of the release (default: the number of commits)")
 	f.Uint64Var(&o.minFrom, "min-from", 0, "lowest sequence number that may update to this release")
@@ -78,12 +83,47 @@ func (o *releaseOptions) complete(version string) error {
 	case (o.cert == "") != (o.certKey == ""):
 		return fmt.Errorf("%w: --cert and --cert-key go together", errUsage)
 	}
+	for _, name := range o.platforms {
+		if !slices.ContainsFunc(pack.Targets, func(t pack.Target) bool { return t.String() == name }) {
+			return fmt.Errorf("%w: unknown platform %q; choose from %v", errUsage, name, pack.Targets)
+		}
+	}
+	if !o.packages(imageTarget) {
+		o.plan = "" // 'make release' always passes one
+	}
 	var err error
 	if o.version, err = pack.ParseVersion(version); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
 	o.out, err = filepath.Abs(cmp.Or(o.out, filepath.Join("dist", version)))
 	return err
+}
+
+// targets returns the platforms for which the release has a program.
+func (o *releaseOptions) targets() []pack.Target {
+	return slices.DeleteFunc(slices.Clone(pack.Targets), func(t pack.Target) bool {
+		return len(o.platforms) > 0 && !slices.Contains(o.platforms, t.String())
+	})
+}
+
+// packages reports whether the release has packages for t.
+func (o *releaseOptions) packages(t pack.Target) bool {
+	return !o.programOnly && slices.Contains(o.targets(), t)
+}
+
+// olderPrograms returns the programs for t in the older releases, each of which may lack some platforms.
+func (o *releaseOptions) olderPrograms(t pack.Target) (names []string) {
+	for _, dir := range o.older {
+		if hasProgram(dir, t) {
+			names = append(names, programIn(dir, t))
+		}
+	}
+	return names
+}
+
+func hasProgram(dir string, t pack.Target) bool {
+	_, err := os.Stat(programIn(dir, t))
+	return err == nil
 }
 
 // makeRelease builds a release in a temporary directory and renames it to o.out, which must not exist.
@@ -156,7 +196,7 @@ func (r *release) programs(ctx context.Context) error {
 	if len(r.signers.chain) > 0 {
 		set["tramxa/service/update.releaseKeys"] = r.signers.chain.Last().Embedded()
 	}
-	for _, t := range pack.Targets {
+	for _, t := range r.targets() {
 		if err := errors.Join(r.printf("compiling for %s", t), os.MkdirAll(filepath.Dir(r.program(t)), 0o755)); err != nil {
 			return err
 		}

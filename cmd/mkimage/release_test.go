@@ -189,6 +189,7 @@ func TestReleaseValidatesBeforeBuilding(t *testing.T) {
 	refused(t, 1, "one passphrase per line", release("--keys", keys, "--passphrases", none)...)
 	refused(t, 1, "leave line 4", release("--keys", keys, "--passphrases", write(t, filepath.Join(dir, "four"), "\n\n\nmột hai ba bốn năm\n"))...)
 	refused(t, 1, "created by 'mkimage release'", release("--older", dir, "--chain", filepath.Join(keys, chainFile))...)
+	refused(t, 2, "linux/arm64", release("--platform", "image/amd64")...)
 	refused(t, 1, "come from the release", release("--plan", "../../images/plans/pc.toml")...)
 	refused(t, 1, "--cert and --cert-key", release("--cert", none, "--cert-key", one)...)
 	if left, err := filepath.Glob(filepath.Join(dir, ".release-*")); len(left) != 0 || err != nil {
@@ -263,5 +264,31 @@ func TestReleaseRejectsDirtyTree(t *testing.T) {
 	}
 	if s, err := readSource(t.Context(), true); err != nil || !strings.HasSuffix(s.commit, "+dirty") {
 		t.Errorf("%v %+v", err, s)
+	}
+}
+
+// TestPartialRelease runs the steps after compiling, with one older release of another platform.
+func TestPartialRelease(t *testing.T) {
+	keys, _ := keys(t)
+	same, other := t.TempDir(), t.TempDir()
+	r := release{dir: t.TempDir(), source: source{root: "../..", at: time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC)},
+		releaseOptions: releaseOptions{programOnly: true, platforms: []string{"linux/amd64"}, all: true, plan: "release.toml", older: []string{same, other},
+			chain: filepath.Join(keys, chainFile), channel: "stable", sequence: 8, stdout: io.Discard}}
+	program, err1 := os.ReadFile("release.go")
+	write(t, programIn(same, imageTarget), string(program))
+	write(t, programIn(other, windowsTarget), string(program))
+	write(t, r.program(imageTarget), string(program)+"fix")
+	var err2 error
+	r.signers, err2 = readSigners(r.releaseOptions)
+	ctx := t.Context()
+	if err := errors.Join(err1, err2, r.complete("1.2.4"), r.checkInputs(ctx), r.checkTools(ctx), r.linux(ctx), r.windows(ctx), r.image(ctx), r.bundle(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	b, _ := os.ReadFile(r.path(manifestFile))
+	if m, err := update.ParseManifest(b); err != nil || len(m.Files) != 1 || len(m.Files[0].Packings) != 2 {
+		t.Errorf("got files %+v and error %v, want one program with one patch", m.Files, err)
+	}
+	if got, _ := filepath.Glob(r.path("tramxa*")); len(got) != 0 {
+		t.Errorf("got packages %q, want none", got)
 	}
 }

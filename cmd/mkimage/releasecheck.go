@@ -19,10 +19,8 @@ import (
 // checkInputs checks the files that the flags name.
 func (r *release) checkInputs(context.Context) error {
 	for _, dir := range r.older {
-		for _, t := range pack.Targets {
-			if _, err := os.Stat(programIn(dir, t)); err != nil {
-				return fmt.Errorf("older release: %w; name a directory created by 'mkimage release'", err)
-			}
+		if !slices.ContainsFunc(pack.Targets, func(t pack.Target) bool { return hasProgram(dir, t) }) {
+			return fmt.Errorf("older release: %s has no program; name a directory created by 'mkimage release'", dir)
 		}
 	}
 	if r.cert != "" {
@@ -48,10 +46,10 @@ func (r *release) checkTools(context.Context) error {
 		}
 		missing = images.Missing()
 	}
-	if _, err := exec.LookPath("makensis"); err != nil && r.all {
+	if _, err := exec.LookPath("makensis"); err != nil && r.all && r.packages(windowsTarget) {
 		missing = append(missing, "nsis")
 	}
-	if _, err := exec.LookPath("osslsigncode"); err != nil && r.cert != "" {
+	if _, err := exec.LookPath("osslsigncode"); err != nil && r.cert != "" && slices.Contains(r.targets(), windowsTarget) {
 		missing = append(missing, "osslsigncode")
 	}
 	if len(missing) == 0 {

@@ -43,7 +43,7 @@ func (r *release) linux(context.Context) error {
 		return err
 	}
 	for _, t := range pack.Targets {
-		if t.OS != "linux" {
+		if t.OS != "linux" || !r.packages(t) {
 			continue
 		}
 		l := pack.Linux{Version: r.version, Arch: t.Arch, Maintainer: r.maintainer, Homepage: r.home, License: license, Units: units, Sysusers: service.Sysusers()}
@@ -63,10 +63,15 @@ func (r *release) linux(context.Context) error {
 	return nil
 }
 
+var windowsTarget = pack.Target{OS: "windows", Arch: "amd64"}
+
 // windows writes the archive and the installer. Without makensis it reports the installer as
 // skipped, or fails if --all is set.
 func (r *release) windows(ctx context.Context) error {
-	t := pack.Target{OS: "windows", Arch: "amd64"}
+	t := windowsTarget
+	if !r.packages(t) {
+		return nil
+	}
 	x := pack.Windows{Version: r.version}
 	var errs [3]error
 	x.Program, errs[0] = os.ReadFile(r.program(t))
@@ -98,12 +103,8 @@ func (r *release) bundle(ctx context.Context) error {
 	d := update.Draft{Channel: r.channel, Sequence: r.sequence, Version: r.version.String(), Commit: r.signedCommit(),
 		Released: r.at, Expires: r.at.AddDate(3, 0, 0), MinFrom: r.minFrom, Formats: update.ThisFormats,
 		Requires: update.Requires{FreeDisk: 64 << 20, RAM: 900 << 20, OSMin: []update.OSMin{{System: "linux", Version: "3.2"}, {System: "windows", Version: "10.0.10240"}}}}
-	for _, t := range pack.Targets {
-		f := update.DraftFile{System: t.String(), Kind: update.KindProgram, Path: r.program(t)}
-		for _, dir := range r.older {
-			f.Older = append(f.Older, programIn(dir, t))
-		}
-		d.Files = append(d.Files, f)
+	for _, t := range r.targets() {
+		d.Files = append(d.Files, update.DraftFile{System: t.String(), Kind: update.KindProgram, Path: r.program(t), Older: r.olderPrograms(t)})
 	}
 	d.Files = slices.Concat(d.Files, r.rootFiles(update.SmallRoot), r.rootFiles(update.ScreenRoot))
 	if err := os.Mkdir(r.path(partsDir), 0o755); err != nil {
