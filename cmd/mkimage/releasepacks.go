@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,6 +33,19 @@ func units() (map[string]string, error) {
 	return out, nil
 }
 
+// docs returns the English manual. Its pages keep their paths, because the help names them so.
+func (r *release) docs() (t pack.Tree, err error) {
+	names, err := fs.Glob(os.DirFS(r.root), "docs/*.md")
+	for _, name := range names {
+		b, err := os.ReadFile(filepath.Join(r.root, name))
+		if err != nil {
+			return nil, err
+		}
+		t = append(t, pack.Entry{Path: name, Mode: 0o644, Data: b})
+	}
+	return t, err
+}
+
 // linux writes the .deb and the archive for each Linux target.
 func (r *release) linux(context.Context) error {
 	units, err := units()
@@ -42,11 +56,15 @@ func (r *release) linux(context.Context) error {
 	if err != nil {
 		return err
 	}
+	docs, err := r.docs()
+	if err != nil {
+		return err
+	}
 	for _, t := range pack.Targets {
 		if t.OS != "linux" || !r.packages(t) {
 			continue
 		}
-		l := pack.Linux{Version: r.version, Arch: t.Arch, Maintainer: r.maintainer, Homepage: r.home, License: license, Units: units, Sysusers: service.Sysusers()}
+		l := pack.Linux{Version: r.version, Arch: t.Arch, Maintainer: r.maintainer, Homepage: r.home, License: license, Docs: docs, Units: units, Sysusers: service.Sysusers()}
 		if l.Program, err = os.ReadFile(r.program(t)); err != nil {
 			return err
 		}
@@ -73,10 +91,11 @@ func (r *release) windows(ctx context.Context) error {
 		return nil
 	}
 	x := pack.Windows{Version: r.version}
-	var errs [3]error
+	var errs [4]error
 	x.Program, errs[0] = os.ReadFile(r.program(t))
 	x.SBOM, errs[1] = os.ReadFile(r.path(r.sbomName(t)))
 	x.License, errs[2] = os.ReadFile(filepath.Join(r.root, "LICENSE"))
+	x.Docs, errs[3] = r.docs()
 	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ import (
 
 func hubCircularCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("circular", "Sign and publish new forms and code lists")
-	cmd.Long = "appliance/reporting/DESIGN.md describes the format."
+	cmd.Long = "docs/circulars.md describes the format."
 	c := nodecli.NewHubCall(f, std)
 	ca := f.String("ca", "", "file with the key of the hub's certificate authority")
 	out := f.String("out", "", "signed file to create, such as tt-05-2027"+circular.Extension)

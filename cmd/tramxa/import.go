@@ -29,7 +29,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("import FILE", "Import a register or a health list (mục II) from XLSX, XLS or text",
 		"so.xlsx --preview --dir station", "so.xlsx --answer month-first=yes --dir station",
 		"so-moi.xlsx --plan --dir station", "so-moi.xlsx --accept birth --reject move:17 --dir station")
-	cmd.Long = "cmd/tramxa/FORMAT.md lists the questions about a file, their defaults, and the groups of differences."
+	cmd.Long = "docs/formats.md lists the questions about a file, their defaults, and the groups of differences."
 	dir := nodecli.DirFlag(f, "station")
 	as := f.String("as", "", "login of the user who imports")
 	preview := f.Bool("preview", false, "show what would happen and write nothing")

@@ -15,6 +15,7 @@ type Linux struct {
 	Program    []byte
 	License    []byte
 	SBOM       []byte
+	Docs       Tree              // the manual, which the help refers to
 	Units      map[string]string // unit files by name; must include tramxa.service
 	Sysusers   string            // the service user, in sysusers.d(5) format
 }
@@ -40,6 +41,9 @@ func (l Linux) Deb(w io.Writer, at time.Time) error {
 		file(doc+"copyright", text("deb/copyright", v)),
 		file(doc+"tramxa.cdx.json", string(l.SBOM)),
 	}
+	for _, page := range l.Docs {
+		t = append(t, file(doc+page.Path, string(page.Data)))
+	}
 	for _, name := range sorted(l.Units) {
 		t = append(t, file("usr/lib/systemd/system/"+name, l.Units[name]))
 	}
@@ -64,12 +68,12 @@ func (l Linux) Deb(w io.Writer, at time.Time) error {
 // TarGz writes the archive for systems without dpkg.
 func (l Linux) TarGz(w io.Writer, at time.Time) error {
 	v := l.Version.String()
-	return TarGz(w, "tramxa-"+v, Tree{
+	return TarGz(w, "tramxa-"+v, append(Tree{
 		{Path: "tramxa", Mode: 0o755, Data: l.Program},
 		{Path: "LICENSE", Mode: 0o644, Data: l.License},
 		file("README.txt", text("linux/README.txt", v)),
 		file("tramxa.cdx.json", string(l.SBOM)),
-	}, at)
+	}, l.Docs...), at)
 }
 
 func file(path, content string) Entry { return Entry{Path: path, Mode: 0o644, Data: []byte(content)} }

@@ -27,6 +27,7 @@ func sample(t *testing.T, version string) Linux {
 		t.Fatal(err)
 	}
 	return Linux{Version: v, Arch: "amd64", Maintainer: "Trạm xã <tramxa@example.org>", Program: []byte("#!/bin/sh\nexit 0\n"), License: []byte("free\n"), SBOM: []byte("{}\n"),
+		Docs:     Tree{file("docs/formats.md", "# Formats\n")},
 		Sysusers: "u tramxa - \"tramxa station\" /var/lib/tramxa /usr/sbin/nologin\n", Units: map[string]string{"tramxa.service": "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n", "tramxa-hub.service": "[Service]\nExecStart=/bin/true\n"}}
 }
 
@@ -128,7 +129,7 @@ func TestDpkgReadsThePackage(t *testing.T) {
 		want []string
 	}{
 		{[]string{"--field", file}, []string{"Package: tramxa\n", "Version: 1.2.3~rc.1\n", "Architecture: arm64\n", "Maintainer: Trạm xã <tramxa@example.org>\n"}},
-		{[]string{"--contents", file}, []string{"./usr/lib/tramxa/tramxa\n", "./usr/bin/tramxa -> ../lib/tramxa/tramxa\n", "./usr/lib/systemd/system/tramxa-hub.service\n", "root/root", "2026-11-22 03:04", "./usr/share/doc/tramxa/copyright\n"}},
+		{[]string{"--contents", file}, []string{"./usr/lib/tramxa/tramxa\n", "./usr/bin/tramxa -> ../lib/tramxa/tramxa\n", "./usr/lib/systemd/system/tramxa-hub.service\n", "root/root", "2026-11-22 03:04", "./usr/share/doc/tramxa/copyright\n", "./usr/share/doc/tramxa/docs/formats.md\n"}},
 		{[]string{"--info", file}, []string{"postinst", "prerm", "postrm", "preinst", "md5sums"}},
 	} {
 		out, err := utc(exec.Command("dpkg-deb", ask.args...)).CombinedOutput()
@@ -172,7 +173,7 @@ func TestArchivesUnpack(t *testing.T) {
 		}
 		modes[h.Name] = h.FileInfo().Mode()
 	}
-	if modes["tramxa-1.2.3/tramxa"] != 0o755 || modes["tramxa-1.2.3/README.txt"] != 0o644 || modes["tramxa-1.2.3/"] != fs.ModeDir|0o755 {
+	if modes["tramxa-1.2.3/tramxa"] != 0o755 || modes["tramxa-1.2.3/README.txt"] != 0o644 || modes["tramxa-1.2.3/docs/formats.md"] != 0o644 || modes["tramxa-1.2.3/"] != fs.ModeDir|0o755 {
 		t.Errorf("the archive has %v", modes)
 	}
 

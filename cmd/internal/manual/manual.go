@@ -14,7 +14,7 @@ import (
 func Pages(t testing.TB, root string) map[string]string {
 	t.Helper()
 	pages := make(map[string]string)
-	for _, pattern := range []string{"README*.md", "SECURITY.md", "CONTRIBUTING.md", "cmd/tramxa/FORMAT.md", "docs/*.md", "docs/vi/*.md", "docs/vi/*/*.md"} {
+	for _, pattern := range []string{"README*.md", "SECURITY.md", "CONTRIBUTING.md", "docs/*.md", "docs/vi/*.md", "docs/vi/*/*.md"} {
 		names, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(names) == 0 {
 			t.Fatalf("%s: got no page and error %v, want pages", pattern, err)
