@@ -138,6 +138,11 @@ func (r *release) bundle(ctx context.Context) error {
 			return err
 		}
 	}
+	for _, omitted := range p.Omitted {
+		if err := r.printf("  omitted  %s", omitted); err != nil {
+			return err
+		}
+	}
 	if err := r.write(manifestFile, func(w io.Writer) error { _, err := w.Write(p.Bytes); return err }); err != nil || len(r.signers.keys) == 0 {
 		return err
 	}

@@ -39,7 +39,8 @@ type DraftFile struct {
 // A PackedRelease is a release ready for signing: a manifest and a directory of compressed files.
 type PackedRelease struct {
 	Manifest Manifest
-	Bytes    []byte // the encoded manifest, which is signed
+	Bytes    []byte   // the encoded manifest, which is signed
+	Omitted  []string // the patches that the release lacks, each with the reason
 	dir      string
 }
 
@@ -55,11 +56,12 @@ func Pack(ctx context.Context, d Draft, dir string) (*PackedRelease, error) {
 	if m.Requires.OSMin == nil {
 		m.Requires.OSMin = []OSMin{}
 	}
+	p := &PackedRelease{dir: dir}
 	for _, f := range d.Files {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		packed, err := packFile(f, dir)
+		packed, err := p.packFile(f)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Path, err)
 		}
@@ -72,15 +74,16 @@ func Pack(ctx context.Context, d Draft, dir string) (*PackedRelease, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &PackedRelease{Manifest: m, Bytes: b, dir: dir}, nil
+	p.Manifest, p.Bytes = m, b
+	return p, nil
 }
 
-func packFile(f DraftFile, dir string) (ManifestFile, error) {
+func (p *PackedRelease) packFile(f DraftFile) (ManifestFile, error) {
 	sum, size, err := HashFile(f.Path)
 	if err != nil {
 		return ManifestFile{}, err
 	}
-	whole, err := writePartFile(dir, func(w io.Writer) error {
+	whole, err := writePartFile(p.dir, func(w io.Writer) error {
 		r, err := os.Open(f.Path)
 		if err != nil {
 			return err
@@ -94,12 +97,21 @@ func packFile(f DraftFile, dir string) (ManifestFile, error) {
 	whole.Encoding = EncodingZstd
 	m := ManifestFile{System: f.System, Kind: f.Kind, Size: size, SHA256: sum, Packings: []Packing{whole}}
 	for _, older := range f.Older {
-		p, err := patchFrom(older, f, dir)
+		patch, err := patchFrom(older, f, p.dir)
 		if err != nil {
 			return ManifestFile{}, err
 		}
-		if p.From != sum && patchWorthwhile(p.Size, whole.Size) && !slices.ContainsFunc(m.Packings, func(q Packing) bool { return q.From == p.From }) {
-			m.Packings = append(m.Packings, p)
+		omit := func(why string) {
+			p.Omitted = append(p.Omitted, fmt.Sprintf("patch from %s: %s; its stations download the whole %s", older, why, f.Kind))
+		}
+		switch {
+		case patch.From == sum || slices.ContainsFunc(m.Packings, func(q Packing) bool { return q.From == patch.From }):
+		case !patchWorthwhile(patch.Size, whole.Size):
+			omit("it saves too little")
+		case len(m.Packings) == maxPackings:
+			omit(fmt.Sprintf("released programs accept at most %d patches", maxPackings-1))
+		default:
+			m.Packings = append(m.Packings, patch)
 		}
 	}
 	return m, nil
