@@ -2,12 +2,9 @@ package pack
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 )
 
@@ -53,24 +50,6 @@ func checkStamp(name, value string) error {
 	return nil
 }
 
-// noInlineFile is an optional file in a main package's directory. It lists the packages to
-// compile without inlining, one pattern per line. Lines that start with # are comments.
-const noInlineFile = "noinline.txt"
-
-// noInlineFlags returns the go build flags for the patterns in a noInlineFile.
-func noInlineFlags(name string) (flags []string, err error) {
-	list, err := os.ReadFile(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	for line := range strings.Lines(string(list)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			flags = append(flags, "-gcflags="+line+"=-l")
-		}
-	}
-	return flags, err
-}
-
 // Program compiles the binary for t into the file out. It downloads only the toolchain and the
 // modules in go.sum.
 func (b Build) Program(ctx context.Context, t Target, out string) error {
@@ -85,14 +64,9 @@ func (b Build) Program(ctx context.Context, t Target, out string) error {
 	if what == "" {
 		what = "./cmd/tramxa"
 	}
-	gcflags, err := noInlineFlags(filepath.Join(b.Root, what, noInlineFile))
-	if err != nil {
-		return err
-	}
 	// Set supplies the commit, because VCS stamping differs between a clone, a worktree and an
 	// unpacked archive.
-	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", strings.Join(flags, " ")}, gcflags...)
-	cmd := exec.CommandContext(ctx, "go", append(args, "-o", out, what)...)
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", strings.Join(flags, " "), "-o", out, what)
 	cmd.Dir = b.Root
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+t.OS, "GOARCH="+t.Arch, "GOAMD64=v1", "GOARM64=v8.0", "GOFLAGS=", "GOEXPERIMENT=", "GOWORK=off")
 	if b.Toolchain != "" {

@@ -51,17 +51,3 @@ func TestStampRejectsSpecialCharacters(t *testing.T) {
 		}
 	}
 }
-
-func TestNoInlineFlags(t *testing.T) {
-	name := filepath.Join(t.TempDir(), noInlineFile)
-	if flags, err := noInlineFlags(name); flags != nil || err != nil {
-		t.Errorf("without the file: %q, %v", flags, err)
-	}
-	if err := os.WriteFile(name, []byte("# comment\r\n\r\nnet/http/...\r\ncrypto/tls"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	flags, err := noInlineFlags(name)
-	if got, want := strings.Join(flags, " "), "-gcflags=net/http/...=-l -gcflags=crypto/tls=-l"; got != want || err != nil {
-		t.Errorf("got %q, %v; want %q", got, err, want)
-	}
-}
