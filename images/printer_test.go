@@ -45,6 +45,8 @@ cat $6 >/run/usb.tmp && mv /run/usb.tmp /run/usb.out
 
 // TestPrinting boots the root with a screen as a container, with a second one as its network.
 // TRAMXA_SCREEN_ROOT may name an unpacked Debian with the packages, and TRAMXA_PROGRAM a tramxa binary.
+//
+//ci:image
 func TestPrinting(t *testing.T) {
 	if os.Getenv("TRAMXA_SYSTEM") != "1" {
 		t.Skip("skipped: needs TRAMXA_SYSTEM=1, root and systemd-nspawn")

@@ -30,6 +30,8 @@ import (
 
 // TestScreenshots saves screenshots of the main pages of a synthetic commune in the directory
 // TRAMXA_SHOTS, for manual review.
+//
+//ci:screenshots
 func TestScreenshots(t *testing.T) {
 	dir := os.Getenv("TRAMXA_SHOTS")
 	if dir == "" {

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/store"
 )
 
+//ci:arch
 func TestA32BitBuildRefuses(t *testing.T) {
 	if strconv.IntSize != 32 {
 		t.Skip("this is a 64-bit build; run with GOARCH=386")

@@ -12,6 +12,8 @@ import (
 
 // TestCommunePassesRulesLong is like TestCommunePassesRules for many seeds and ten years. It
 // takes minutes.
+//
+//ci:campaigns
 func TestCommunePassesRulesLong(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") == "" {
 		t.Skip("a campaign over many seeds; set TRAMXA_LONG=1 to run it")

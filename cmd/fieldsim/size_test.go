@@ -15,6 +15,8 @@ import (
 
 // TestSizeOfASmallProvince checks that a second run reuses the hub, and that the feed has every
 // person after its node is killed.
+//
+//ci:campaigns
 func TestSizeOfASmallProvince(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") != "1" {
 		t.Skip("skipped: it builds the program and runs three nodes; TRAMXA_LONG=1 runs it")

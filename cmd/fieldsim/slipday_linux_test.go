@@ -22,6 +22,8 @@ import (
 
 // TestSlipDayOfProcesses counts every IP packet of a metered day with five slips, between a real hub and
 // a real station. It makes the two contacts that TestDailyTrafficBudget finds, without waiting for them.
+//
+//ci:campaigns
 func TestSlipDayOfProcesses(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") == "" {
 		t.Skip("set TRAMXA_LONG=1")

@@ -16,6 +16,8 @@ import (
 
 // TestReleaseIsReproducible builds a release in the repository and another in a clone, and
 // compares every file.
+//
+//ci:packages
 func TestReleaseIsReproducible(t *testing.T) {
 	if os.Getenv("TRAMXA_SYSTEM") == "" {
 		t.Skip("skipped: builds every package twice, minutes; set TRAMXA_SYSTEM=1")

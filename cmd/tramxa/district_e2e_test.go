@@ -38,6 +38,8 @@ import (
 
 // TestDistrictOutage takes stations through an outage of the uplink, during which the district is killed and
 // loses its disk. The hub, the district and each command that connects to them are processes.
+//
+//ci:long
 func TestDistrictOutage(t *testing.T) {
 	t.Parallel()
 	stations, days, kills := 2, 3, 3

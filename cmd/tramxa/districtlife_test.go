@@ -169,6 +169,8 @@ func TestLifeBehindDistrict(t *testing.T) {
 }
 
 // TestUpdateThroughDistrict is like TestLifeBehindDistrict for an installed station that is also updated.
+//
+//ci:updates
 func TestUpdateThroughDistrict(t *testing.T) {
 	longOnly(t)
 	liveBehindDistrict(t, buildReleases(t))

@@ -16,6 +16,8 @@ import (
 
 // TestDistrictUpdatesUnderLauncher runs a district server under the real launcher. It takes a release from
 // the hub, and rolls back a bad release from a file.
+//
+//ci:updates
 func TestDistrictUpdatesUnderLauncher(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

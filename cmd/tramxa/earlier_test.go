@@ -20,6 +20,9 @@ import (
 var deployedCommits = []string{"529ec1a", "97433b6", "4f50703", "4ee154b"}
 
 // TestEarlierVersionsInteroperate runs testdata/earlier with each deployed version as $OLD.
+//
+//ci:versions
+//ci:history
 func TestEarlierVersionsInteroperate(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: builds earlier programs from the history; set TRAMXA_LONG=1")

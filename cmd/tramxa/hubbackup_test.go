@@ -397,6 +397,8 @@ func TestUnprintedRecoveryCodeIsDiscarded(t *testing.T) {
 
 // TestKilledHubBackupAndRestore kills 'hub backup' and 'hub restore' at random times. A backup
 // or node directory must be complete or absent, and a retry must need no cleanup.
+//
+//ci:long
 func TestKilledHubBackupAndRestore(t *testing.T) {
 	t.Parallel()
 	kills := 8

@@ -20,6 +20,8 @@ import (
 
 // TestNextVersionRestoresHubBackup checks that the next version verifies, restores and serves
 // this version's backup, with the same state and report.
+//
+//ci:versions
 func TestNextVersionRestoresHubBackup(t *testing.T) {
 	t.Parallel()
 	next := buildNext(t)

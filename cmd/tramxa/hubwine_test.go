@@ -16,6 +16,8 @@ import (
 
 // TestHubUnderWine runs a hub on Windows. Raft's log segments hold 64 MiB and snapshots are rare,
 // so the tests of package hub, which use smaller limits, cover those.
+//
+//ci:wine
 func TestHubUnderWine(t *testing.T) {
 	t.Parallel()
 	w := newWine(t)

@@ -29,6 +29,8 @@ import (
 // TestImportedBookReachesTheHub imports a register, undoes the import and repeats it. It
 // compares each hub node's counts by hamlet, sex and age with a direct count of the
 // spreadsheet's rows.
+//
+//ci:long
 func TestImportedBookReachesTheHub(t *testing.T) {
 	t.Parallel()
 	persons := testsize.Pick(300, 800)

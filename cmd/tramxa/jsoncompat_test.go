@@ -18,6 +18,9 @@ import (
 
 // TestJSONOutputIsBackwardCompatible runs testdata/programs with the first deployed version and
 // the current one. Every field of the old output must still have the same value.
+//
+//ci:versions
+//ci:history
 func TestJSONOutputIsBackwardCompatible(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: builds an earlier program from the history; set TRAMXA_LONG=1")

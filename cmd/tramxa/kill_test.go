@@ -27,6 +27,8 @@ import (
 // TestKilledStationKeepsAcknowledgedWrites kills the station while clerks write through its
 // control port. After the restart, acknowledged commands must have the same sequence numbers
 // and IDs, others must be recorded at most once, and there must be no other records.
+//
+//ci:long
 func TestKilledStationKeepsAcknowledgedWrites(t *testing.T) {
 	t.Parallel()
 	kills := 10

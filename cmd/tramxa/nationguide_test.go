@@ -29,6 +29,8 @@ import (
 // TestNationGuide runs every command of docs/vi/trung-uong.md with three hubs, whose stations all have
 // number 1, and with PostgreSQL on a main server and two workers. TRAMXA_LONG=1 raises the kills to fifty
 // and adds a hub of the last release.
+//
+//ci:long
 func TestNationGuide(t *testing.T) {
 	t.Parallel()
 	c := newNationRun(t)

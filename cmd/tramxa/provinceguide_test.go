@@ -33,6 +33,8 @@ type chapterRun struct {
 
 // TestProvinceGuide runs every tramxa command in the code blocks of provinceGuide as a process.
 // Servers are killed, replaced, added and removed while a station writes.
+//
+//ci:campaigns
 func TestProvinceGuide(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: it waits for elections for three minutes; set TRAMXA_LONG=1. TestProvinceGuideFirstSetup does its first part")

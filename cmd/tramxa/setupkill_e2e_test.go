@@ -66,6 +66,8 @@ func (r *realStart) kill() {
 
 // TestKilledDuringSetup kills the binary at various points of station creation. The next start
 // must lead to a station whose head can log in and whose keys the recovery sheet decrypts.
+//
+//ci:long
 func TestKilledDuringSetup(t *testing.T) {
 	t.Parallel()
 	program := buildProgram(t)
@@ -211,6 +213,8 @@ func isRefusal(err error, no **i18n.Error) bool {
 // TestKilledDuringSetupRestore kills the binary at various points of a restore through the
 // setup pages. The next start must offer the backup again or open the station. In the end the
 // station is complete and no stray key files remain.
+//
+//ci:long
 func TestKilledDuringSetupRestore(t *testing.T) {
 	t.Parallel()
 	program := buildProgram(t)

@@ -25,6 +25,8 @@ import (
 
 // TestKilledStationKeepsSlipRows kills the station while two users edit the same slip. Each
 // acknowledged row must be there once, and no other row except those in flight.
+//
+//ci:long
 func TestKilledStationKeepsSlipRows(t *testing.T) {
 	t.Parallel()
 	kills := 2

@@ -13,6 +13,8 @@ import (
 
 // TestPowerCutsWhileUpdating cuts the power at random times while a release is installed and on
 // trial. After each cut an intact, signed binary must run, with all acknowledged writes.
+//
+//ci:updates
 func TestPowerCutsWhileUpdating(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

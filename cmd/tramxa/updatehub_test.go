@@ -178,6 +178,8 @@ func (s *installed) take(want string) {
 // TestUpdateThroughHub downloads a release over a failing connection and confirms it. The next
 // release is bad: the station rolls back and reports why, and the ring halts. The third arrives
 // as a patch.
+//
+//ci:updates
 func TestUpdateThroughHub(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

@@ -17,6 +17,8 @@ import (
 
 // TestHubNodeUpdates checks that a hub node rolls back a bad release and confirms a good one,
 // and that it leads with its state intact each time.
+//
+//ci:updates
 func TestHubNodeUpdates(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

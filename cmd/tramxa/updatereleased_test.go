@@ -29,6 +29,9 @@ import (
 // TestUpdateOfReleasedPrograms installs a hub of three nodes and three stations with a
 // released program, updates them with one bundle and finalizes them. A station then imports
 // mục II, signs a month and invites a phone. The released launcher keeps running throughout.
+//
+//ci:versions
+//ci:history
 func TestUpdateOfReleasedPrograms(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
@@ -192,6 +195,8 @@ func (s *installed) file(name, content string) string {
 
 // TestCommandsRunUpdatedVersion checks that the package's binary forwards commands to the
 // confirmed version, and stops doing so after a rollback.
+//
+//ci:updates
 func TestCommandsRunUpdatedVersion(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

@@ -15,6 +15,8 @@ import (
 
 // TestUpdateBeforeTheSetup installs an old package, applies a newer bundle and runs the setup
 // during the trial. A bad version must be rolled back even before a station exists.
+//
+//ci:updates
 func TestUpdateBeforeTheSetup(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

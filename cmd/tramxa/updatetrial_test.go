@@ -21,6 +21,8 @@ func longOnly(t *testing.T) {
 
 // TestUpdateFromFileIsConfirmed applies a bundle file and checks that the new version passes
 // its trial and keeps all writes.
+//
+//ci:updates
 func TestUpdateFromFileIsConfirmed(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
@@ -58,6 +60,8 @@ func TestUpdateFromFileIsConfirmed(t *testing.T) {
 // TestBadReleaseIsRolledBack checks, with the real timeouts, that a bad release is rolled back
 // for the right reason after two starts or one long one. It only logs the downtime; package
 // service checks the three-minute limit in simulated time.
+//
+//ci:updates
 func TestBadReleaseIsRolledBack(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

@@ -164,6 +164,8 @@ func (v *versions) stateOf(answer []byte) (r restored) {
 
 // TestBackupsRestoreAcrossVersions checks that the next version restores this version's backup,
 // and the reverse as long as no newer entry was written.
+//
+//ci:versions
 func TestBackupsRestoreAcrossVersions(t *testing.T) {
 	t.Parallel()
 	v := newVersionsOf(t, buildNext(t))

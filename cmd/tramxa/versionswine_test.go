@@ -92,6 +92,8 @@ func (w *wine) tramxa(in string, args ...string) []byte {
 }
 
 // TestBackupsRestoreAcrossSystems restores a Linux backup on Windows, and a Windows backup on Linux.
+//
+//ci:wine
 func TestBackupsRestoreAcrossSystems(t *testing.T) {
 	t.Parallel()
 	w := newWine(t)

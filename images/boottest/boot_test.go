@@ -91,6 +91,8 @@ func mtool(t *testing.T, in []byte, args ...string) []byte {
 
 // TestLoaderMatchesGrubenv runs only the boot loader, with each boot state, and compares its
 // choice and saved state with package grubenv.
+//
+//ci:image
 func TestLoaderMatchesGrubenv(t *testing.T) {
 	img, _ := image(t)
 	for name, c := range map[string]struct {
@@ -140,6 +142,8 @@ func TestLoaderMatchesGrubenv(t *testing.T) {
 
 // TestStationFromUSB boots a new image, sets it up over the LAN, writes entries, cuts the power
 // and reboots. No acknowledged write may be lost, and the root must be unchanged.
+//
+//ci:image
 func TestStationFromUSB(t *testing.T) {
 	img, key := image(t)
 	if key == "" {
@@ -359,6 +363,8 @@ func sequence(t *testing.T, line string) string {
 // TestUnattendedInstall boots a USB drive whose seed file requests an installation. The machine
 // must power off and then boot from its own disk, and must not be erased again if the drive
 // stays attached.
+//
+//ci:boots
 func TestUnattendedInstall(t *testing.T) {
 	img, key := image(t)
 	if !long() {
@@ -393,6 +399,8 @@ func TestUnattendedInstall(t *testing.T) {
 
 // TestRootOnTrial writes a second root as an update would. A root that panics must be rolled
 // back, and a confirmed one must stay.
+//
+//ci:boots
 func TestRootOnTrial(t *testing.T) {
 	img, key := image(t)
 	if !long() {

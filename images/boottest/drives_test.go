@@ -17,6 +17,8 @@ func mustAwait(t *testing.T, v *VM, what string) {
 
 // TestOneDriveAmongOthers follows a USB drive through a boot beside an identical one, a pull, and a
 // boot beside a spare with a dead clock battery.
+//
+//ci:boots
 func TestOneDriveAmongOthers(t *testing.T) {
 	img, key := image(t)
 	if !long() {

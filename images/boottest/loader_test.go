@@ -67,6 +67,8 @@ func replaceLoader(t *testing.T, img string) {
 
 // TestEachFirmwareStartsTheKernel boots a USB drive with a replaced loader, a slot on trial and
 // safe graphics, until the kernel's first messages.
+//
+//ci:image
 func TestEachFirmwareStartsTheKernel(t *testing.T) {
 	img, _ := image(t)
 	for firmware, want := range map[string]string{
@@ -98,6 +100,8 @@ func TestEachFirmwareStartsTheKernel(t *testing.T) {
 // TestInstallUnderSecureBoot installs from a USB drive whose loader is older than its root's.
 // The loader must be replaced, the firmware must get a boot entry, and the installed disk must
 // boot under each firmware.
+//
+//ci:boots
 func TestInstallUnderSecureBoot(t *testing.T) {
 	img, key := image(t)
 	if !long() {

@@ -14,6 +14,8 @@ import (
 )
 
 // TestOldMachines boots the image on the kinds of old PC that communes have.
+//
+//ci:boots
 func TestOldMachines(t *testing.T) {
 	img, key := image(t)
 	if !long() {
@@ -98,6 +100,8 @@ func clockIsSet(t *testing.T, v *VM, pc PC, c *Clerk, code string) {
 
 // TestBrokenDataPartition checks that an unrepairable partition is reported on the console and
 // not overwritten.
+//
+//ci:boots
 func TestBrokenDataPartition(t *testing.T) {
 	img, key := image(t)
 	if !long() {
@@ -141,6 +145,8 @@ func TestBrokenDataPartition(t *testing.T) {
 
 // TestClockBesideWindows boots from USB on a PC whose hardware clock keeps Vietnam's time. The
 // system must show that time and keep it there, until an installation removes Windows.
+//
+//ci:boots
 func TestClockBesideWindows(t *testing.T) {
 	img, key := image(t)
 	if !long() {

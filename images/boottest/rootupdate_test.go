@@ -210,6 +210,8 @@ func (u *updated) install(sequence uint64) {
 // TestRootUpdateFromUSB updates root and binary from a USB drive, with power cuts after the
 // write and during the trial. The next release does not boot and must be rolled back. No
 // acknowledged write may be lost.
+//
+//ci:boots
 func TestRootUpdateFromUSB(t *testing.T) {
 	image(t)
 	if !long() {
@@ -297,6 +299,8 @@ func (u *updated) identity() string {
 
 // TestReleasedImageMoves updates an installed image of 4f50703 to this program and the small root,
 // and then moves it to the new layout, with a power cut after the disk was erased.
+//
+//ci:boots
 func TestReleasedImageMoves(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: builds two images and starts them often; TRAMXA_LONG=1 runs it")

@@ -212,6 +212,8 @@ func (s *screen) crash() {
 }
 
 // TestScreen works at the PC's own screen with the real root, units and station.
+//
+//ci:boots
 func TestScreen(t *testing.T) {
 	s := startScreen(t)
 	s.see("Ngôn ngữ") // the setup, without its code

@@ -21,6 +21,8 @@ import (
 // TestStopwatchFromUSB boots a USB drive with a prepared seed file and uses a real browser to
 // get from setup to the first recorded birth. It prints the keys and clicks used, which must
 // not exceed browsertest.MaxInputs. TRAMXA_SHOTS names a directory for screenshots.
+//
+//ci:boots
 func TestStopwatchFromUSB(t *testing.T) {
 	img, key := image(t)
 	if key == "" {

@@ -91,6 +91,8 @@ func (b *box) run(args ...string) string {
 }
 
 // TestDebWithoutSystemd installs, upgrades and removes the package in a chroot without systemd.
+//
+//ci:packages
 func TestDebWithoutSystemd(t *testing.T) {
 	requireSystem(t, "chroot", "cp")
 	root := debian(t)
@@ -141,6 +143,8 @@ func checkDataSafety(t *testing.T, b *box) {
 }
 
 // TestDebUnderSystemd installs, upgrades and removes the package with the services running.
+//
+//ci:packages
 func TestDebUnderSystemd(t *testing.T) {
 	requireSystem(t, "systemd-nspawn", "nsenter", "cp")
 	root := debian(t)

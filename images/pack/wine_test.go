@@ -195,6 +195,8 @@ func installerFor(t *testing.T, root string) {
 
 // TestInstallerUnderWine tests a Windows installation from install to uninstall. Wine has no
 // firewall, Defender or file permissions.
+//
+//ci:packages
 func TestInstallerUnderWine(t *testing.T) {
 	requireSystem(t, "unshare", "chroot", "makensis", "ip")
 	root := os.Getenv("TRAMXA_WINE_ROOT")

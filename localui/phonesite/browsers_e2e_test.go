@@ -13,6 +13,8 @@ import (
 )
 
 // TestInEachBrowser pairs a phone, saves a row offline, reopens the app offline and sends the row.
+//
+//ci:browsers
 func TestInEachBrowser(t *testing.T) {
 	remote := func(t *testing.T, r *browsertest.Remote) tab {
 		t.Logf("version %s", r.Version)
@@ -85,6 +87,8 @@ func userAgent(agent string) string {
 
 // TestTheBrowserIsCheckedBeforePairing uses Chromium under other browsers' names. An unfit
 // browser gets advice, and the invitation stays in the address for the next browser.
+//
+//ci:browsers
 func TestTheBrowserIsCheckedBeforePairing(t *testing.T) {
 	w, b := newFixture(t), start(t, "")
 	link := w.invite().Link(w.url)

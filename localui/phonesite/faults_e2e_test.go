@@ -107,6 +107,8 @@ func (w *fixture) checkErased(h *thumb, rows ...string) {
 
 // TestAClosedPhoneKeepsOnlyUnsentRows disables the user while a form is open. The unsent
 // row can be handed over as a file, and goes out by itself after a new invitation.
+//
+//ci:browsers
 func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 	w, h := withRows(t)
 	user := population.UserChanged{Number: w.user, Name: "Siu Hoa", Role: population.RoleCollaborator, Areas: []population.ID{w.area}, Disabled: true}
@@ -148,6 +150,8 @@ func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 }
 
 // TestAReassignedPhoneErasesTheArea delivers the new book by file, so that a row is still unsent.
+//
+//ci:browsers
 func TestAReassignedPhoneErasesTheArea(t *testing.T) {
 	w, h := withRows(t)
 	w.record(1, population.UserChanged{Number: w.user, Name: "Siu Hoa", Role: population.RoleCollaborator, Areas: []population.ID{w.area}})
@@ -183,6 +187,8 @@ const trackConnections = `{ const open = IDBFactory.prototype.open; self.dbs = [
 
 // TestStorageFaultsLoseNoRow closes the connection, damages records on the phone, and
 // finally deletes the database under the running app.
+//
+//ci:browsers
 func TestStorageFaultsLoseNoRow(t *testing.T) {
 	w, h := pairedPhone(t)
 	w.network(false)
@@ -235,6 +241,8 @@ func TestStorageFaultsLoseNoRow(t *testing.T) {
 }
 
 // TestThePhoneResendsALostSlip deletes the station's slip after it was acknowledged.
+//
+//ci:browsers
 func TestThePhoneResendsALostSlip(t *testing.T) {
 	w, h := pairedPhone(t)
 	h.birth(1, "Bé Một")
@@ -251,6 +259,9 @@ func TestThePhoneResendsALostSlip(t *testing.T) {
 }
 
 // TestStorageOfTheReleasedAppOpens saves a row and a draft with the app of 97433b6, then updates the app.
+//
+//ci:browsers
+//ci:history
 func TestStorageOfTheReleasedAppOpens(t *testing.T) {
 	dir := t.TempDir()
 	extract := exec.Command("sh", "-c", `git -C ../.. archive 97433b6:localui/phonesite/app | tar -x -C "$0"`, dir)

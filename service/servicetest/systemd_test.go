@@ -24,6 +24,8 @@ const (
 )
 
 // TestLifecycleUnderSystemd takes a station from install to uninstall.
+//
+//ci:systemd
 func TestLifecycleUnderSystemd(t *testing.T) {
 	requireSystem(t, "systemd-nspawn", "nsenter")
 	c := boot(t, build(t, "linux"))

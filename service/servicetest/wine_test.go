@@ -206,6 +206,8 @@ func (w *windows) log() string {
 
 // TestLifecycleUnderWine takes the service from install to uninstall under Wine. Wine has no
 // accounts and no recovery actions, so a killed launcher is not restarted.
+//
+//ci:wine
 func TestLifecycleUnderWine(t *testing.T) {
 	requireSystem(t, "unshare", "chroot")
 	w := bootWine(t, build(t, "windows"))
@@ -229,6 +231,8 @@ func TestLifecycleUnderWine(t *testing.T) {
 
 // TestOldWindowsIsRefused checks that install fails before changing anything and suggests an
 // alternative.
+//
+//ci:wine
 func TestOldWindowsIsRefused(t *testing.T) {
 	requireSystem(t, "unshare", "chroot")
 	w := bootWine(t, build(t, "windows"))

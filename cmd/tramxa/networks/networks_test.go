@@ -15,6 +15,7 @@ import (
 	"testing"
 )
 
+//ci:networks
 func TestNetworks(t *testing.T) {
 	if os.Getenv("TRAMXA_SYSTEM") == "" {
 		t.Skip("skipped: it needs root, nftables, dnsmasq, nginx, squid-openssl and tcpdump; set TRAMXA_SYSTEM=1")

@@ -19,6 +19,8 @@ import (
 )
 
 // TestScreenshotsOfPhones saves screenshots of the phone pages for manual review.
+//
+//ci:screenshots
 func TestScreenshotsOfPhones(t *testing.T) {
 	dir := os.Getenv("TRAMXA_SHOTS")
 	if dir == "" {

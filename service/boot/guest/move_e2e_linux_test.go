@@ -111,6 +111,7 @@ func (pc movingPC) finish() bool {
 	return unfinished != ""
 }
 
+//ci:image
 func TestMoveSurvivesPowerCuts(t *testing.T) {
 	pc, old := oldPC(t)
 	before := pc.clone()
@@ -175,6 +176,7 @@ func (pc movingPC) refuses(m Move, target Target, want string) {
 	}
 }
 
+//ci:image
 func TestMoveRefusals(t *testing.T) {
 	pc, old := oldPC(t)
 	pc.sh("mkdir small; mount -t tmpfs -o size=20M small small")

@@ -61,6 +61,8 @@ func cpuTime() time.Duration {
 
 // TestPagesOfTheWholeCountry logs the figures of docs/figures.md. A real hub with 98 communes feeds province 52.
 // The other 33 provinces get its totals under their own codes, and half of them are on a worker.
+//
+//ci:campaigns
 func TestPagesOfTheWholeCountry(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") == "" {
 		t.Skip("skipped: it counts three years of 98 communes; set TRAMXA_LONG=1")
