@@ -60,6 +60,9 @@ func (t *turn) damageDrive() string {
 		return ""
 	}
 	result := t.damageFile(t.drive(), func(string) bool { return true })
+	if strings.Contains(result, "/copies/") { // without its index a backup is gone, and a recent older one may stand in
+		t.driveSaved = 0
+	}
 	t.checkVerdict()
 	check(errors.Join(os.RemoveAll(t.drive()), os.Mkdir(t.drive(), 0o700)))
 	t.backUpToDrive()

@@ -1,6 +1,7 @@
 package safety
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -28,8 +29,9 @@ type Copy struct {
 	Made     time.Time   `json:"made,omitzero"`
 	Sequence journal.Seq `json:"sequence,omitempty"`
 	ReadAt   time.Time   `json:"read_at,omitzero"`
-	Intact   bool        `json:"intact,omitempty"` // it was read back, and has this book's history
-	Opens    bool        `json:"opens,omitempty"`  // its keys survive the station's disk
+	Intact   bool        `json:"intact,omitempty"`  // it was read back, and has this book's history
+	Opens    bool        `json:"opens,omitempty"`   // its keys survive the station's disk
+	NoKeys   bool        `json:"no_keys,omitempty"` // the station has a recovery sheet that does not open it
 }
 
 const (
@@ -129,8 +131,10 @@ func (m *Monitor) readCopy(ctx context.Context, t backups.Target, all bool) Copy
 	}
 	b := own[len(own)-1]
 	c.Number, c.Made, c.Sequence = b.Number, b.CreatedAt().UTC(), b.Manifest.Seq
-	_, err := b.EncryptedKeys()
-	c.Opens = err == nil || stationbackup.CompareDisks(m.Dir, m.KeyFile) == machine.OtherDisk
+	keys, err := b.EncryptedKeys()
+	current := m.sheetKeys(b.Manifest)
+	c.NoKeys = current != nil && !bytes.Equal(keys, current)
+	c.Opens = err == nil && !c.NoKeys || stationbackup.CompareDisks(m.Dir, m.KeyFile) == machine.OtherDisk
 	folder := backups.Folder{FS: vfs.OS, Dir: b.Folder}
 	if slices.ContainsFunc(b.Manifest.Files, func(f store.ManifestFile) bool { return !folder.Has(f) }) {
 		return c
@@ -157,6 +161,15 @@ func (m *Monitor) readCopy(ctx context.Context, t backups.Target, all bool) Copy
 	}
 	c.ReadAt, c.Intact = m.now(), err == nil
 	return c
+}
+
+// sheetKeys returns the encrypted keys that the next backup of this book will carry, or nil if there are none.
+func (m *Monitor) sheetKeys(of store.Manifest) []byte {
+	b, _ := vfs.ReadFile(vfs.OS, filepath.Join(m.Dir, backups.KeysFileName), backups.KeysFileSize)
+	if info, err := backups.ParseKeysInfo(b); err != nil || info.Station != of.Station || info.Epoch != of.Epoch {
+		return nil
+	}
+	return b
 }
 
 // isOtherHistory reports whether a backup has records that the book lacks, as one from before a restore may.

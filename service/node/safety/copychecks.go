@@ -69,6 +69,10 @@ func (m *Monitor) backupCheck(r results) check.List {
 			c.Remedy, c.Detail = backUpNow, verbatim(p.Dir)
 			return check.List{c.Failed(m.now(), i18n.Text{Vi: "Bản sao lưu bị mất, hỏng hoặc không khớp với sổ.", En: "A backup is missing, damaged or does not match the book."})}
 		}
+		if found.Attached && found.NoKeys { // a copy at the hub satisfies copyCheck, so only this check shows it
+			c.Remedy, c.Detail = backUpNow, verbatim(p.Dir)
+			return check.List{c.Failed(m.now(), i18n.Text{Vi: "Phiếu khôi phục không mở được bản sao lưu này.", En: "The recovery sheet does not open this backup."})}
+		}
 	}
 	for _, found := range r.Copies {
 		if found.Intact && m.recent(found.Sequence) {
