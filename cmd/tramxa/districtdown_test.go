@@ -342,7 +342,7 @@ func testDistrictRefusals(x *relayStation) {
 // for a connection to the hub.
 func testCarriedMail(x *relayStation, exchange func()) {
 	t, number := x.t, journal.Station(x.status().Station)
-	pages, err := phonesite.New(phonesite.Options{Mailboxes: x.hub.Hub})
+	pages, err := phonesite.New(phonesite.Options{Mailboxes: x.hub.Mail})
 	noError(t, err)
 	srv := httptest.NewTLSServer(pages)
 	defer srv.Close()
@@ -518,8 +518,8 @@ func testReleaseCrossesOnce(t *testing.T, s *relayScene) {
 	rand.Read(content)
 	bundle := &replicationtest.Bundle{Sequence: 5}
 	part := link.OfferedPart{SHA256: bundle.Add("linux/amd64", content, [32]byte{}), Size: int64(len(content))}
-	_, err := s.hub.Publish(t.Context(), bytes.NewReader(bundle.Bytes()), int64(len(bundle.Bytes())), "lan", false)
-	noError(t, errors.Join(err, s.hub.SetRing(t.Context(), 5, fsm.RingStop, "lan", "trial")))
+	_, err := s.hub.Releases.Publish(t.Context(), bytes.NewReader(bundle.Bytes()), int64(len(bundle.Bytes())), "lan", false)
+	noError(t, errors.Join(err, s.hub.Releases.SetRing(t.Context(), 5, fsm.RingStop, "lan", "trial")))
 	var sources []*spoke.DistrictUpdates
 	for number := journal.Station(11); number <= 13; number++ {
 		sources = append(sources, &spoke.DistrictUpdates{District: s.addLink(t, number, spoke.Options{})})
@@ -542,7 +542,7 @@ func testReleaseCrossesOnce(t *testing.T, s *relayScene) {
 	if offer, err := s.releases.Check(t.Context(), query); offer != nil || err != nil || !errors.Is(fetch(sources[0].Fetch), link.ErrNoPart) {
 		t.Fatalf("a stopped release is offered or served: %+v, %v", offer, err)
 	}
-	noError(t, s.hub.SetRing(t.Context(), 5, fsm.RingAll, "lan", ""))
+	noError(t, s.hub.Releases.SetRing(t.Context(), 5, fsm.RingAll, "lan", ""))
 
 	// The uplink breaks half-way, and then the district restarts.
 	before := s.uplink.BytesReceived()

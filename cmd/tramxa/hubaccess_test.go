@@ -274,7 +274,7 @@ func withPhone(n *testNode) func(*testNode) {
 	public := [phonemsg.PublicSize]byte(key.PublicKey().Bytes())
 	phone := phonemsg.Phone{Box: phonemsg.MailboxID{7}, Seal: public, Sign: public}
 	noError(t, n.RegisterStation(t.Context(), s.Registration(), "Ia Grai"))
-	noError(t, n.OpenBox(t.Context(), link.Peer{Station: 1, Key: s.Registration().PublicKey}, link.Box{ID: link.BoxID(phone.Box), Access: [32]byte{7}}))
+	noError(t, n.Mail.OpenBox(t.Context(), link.Peer{Station: 1, Key: s.Registration().PublicKey}, link.Box{ID: link.BoxID(phone.Box), Access: [32]byte{7}}))
 	return func(m *testNode) {
 		day := population.Date{Year: 2026, Month: 3, Day: 1}
 		noError(t, s.Write(population.UserCreated{Number: 1, Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator},

@@ -287,15 +287,15 @@ func TestStationsReceivePhoneSiteURL(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer pages.Close()
-	if site := p.node.PhoneSite(); site != "" {
+	if site := p.node.Mail.PhoneSite(); site != "" {
 		t.Errorf("%s before there is one", site)
 	}
 	p.answers(call{command: "hub pages", dir: "tinh", args: phoneFlags(t, p.port(), "dan.example:443")})
-	if site := p.node.PhoneSite(); site != "https://dan.example" {
+	if site := p.node.Mail.PhoneSite(); site != "https://dan.example" {
 		t.Errorf("stations hear %q", site)
 	}
 	p.answers(call{command: "hub pages", dir: "tinh", args: []string{"--phones", "none"}})
-	if site := p.node.PhoneSite(); site != "" {
+	if site := p.node.Mail.PhoneSite(); site != "" {
 		t.Errorf("%s after it was taken away", site)
 	}
 }

@@ -114,8 +114,8 @@ func fillTables(n *testNode, root string) {
 	_, err = n.Submit(ctx, batch)
 	noError(t, err)
 	noError(t, n.Hub.Execute(ctx, fsm.GrantMint{At: 1, Station: 1, Epoch: 1, Mint: 100_001, Copy: [16]byte{1}}))
-	noError(t, n.OpenBox(ctx, peer, link.Box{ID: link.BoxID{7}, Access: [32]byte{7}}))
-	noError(t, n.PutMessage(ctx, peer, link.BoxID{7}, 1, []byte("a message for a phone")))
+	noError(t, n.Mail.OpenBox(ctx, peer, link.Box{ID: link.BoxID{7}, Access: [32]byte{7}}))
+	noError(t, n.Mail.PutMessage(ctx, peer, link.BoxID{7}, 1, []byte("a message for a phone")))
 	hello := link.Hello{Station: 1, Epoch: 1, Install: [16]byte{1}, PeerKey: peer.Key, ProtocolMin: link.ProtocolMax, ProtocolMax: link.ProtocolMax}
 	_, err = n.Hello(ctx, hello)
 	noError(t, err)
@@ -124,9 +124,9 @@ func fillTables(n *testNode, root string) {
 	noError(t, err)
 	bundle := &replicationtest.Bundle{Sequence: 4}
 	bundle.Add("linux/amd64", []byte(stateRelease), [32]byte{})
-	_, err = n.PublishFrom(ctx, bytes.NewReader(bundle.Bytes()), "lan", false)
+	_, err = n.Releases.PublishFrom(ctx, bytes.NewReader(bundle.Bytes()), "lan", false)
 	noError(t, err)
-	noError(t, n.SubmitReport(ctx, peer, link.UpdateReport{Sequence: 4, Stage: "confirmed", Running: 4}))
+	noError(t, n.Releases.SubmitReport(ctx, peer, link.UpdateReport{Sequence: 4, Stage: "confirmed", Running: 4}))
 	_, _, err = n.CompareStates(ctx)
 	noError(t, err)
 
@@ -374,7 +374,7 @@ func (h *hubState) restore(root string) {
 	h.nodes, h.restored = nodes, true
 	h.wantListOfMoves(box, messages)
 	h.check("a restore")
-	if releases, err := h.leader.Releases(); err != nil || len(releases) != 1 || releases[0].Held != 0 {
+	if releases, err := h.leader.Releases.List(); err != nil || len(releases) != 1 || releases[0].Held != 0 {
 		t.Errorf("release files are in no backup, but the hub reports %+v, %v", releases, err)
 	}
 

@@ -47,7 +47,7 @@ func TestPhoneSyncThroughHub(t *testing.T) {
 		}
 		p.answers(c)
 	}
-	pages, err := phonesite.New(phonesite.Options{Mailboxes: p.node.Hub})
+	pages, err := phonesite.New(phonesite.Options{Mailboxes: p.node.Mail})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -62,7 +62,7 @@ const officer = 2
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	p := newProvince(t)
-	return (&fixture{t: t, hub: p.Follower().Hub(), mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
+	return (&fixture{t: t, hub: p.Follower().Hub().Mail, mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
 }
 
 // linked is the station's connection to the hub's mailboxes.

@@ -32,7 +32,7 @@ type province struct {
 func newProvince(t *testing.T) *province {
 	t.Helper()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 6, Links: true})
-	site, err := phonesite.New(phonesite.Options{Mailboxes: w.Follower().Hub()})
+	site, err := phonesite.New(phonesite.Options{Mailboxes: w.Follower().Hub().Mail})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,4 +194,4 @@ func TestRateLimits(t *testing.T) {
 	p.is(p.letters(4, 7, 0), http.StatusTooManyRequests)
 }
 
-var _ phonesite.Mailboxes = (*hub.Hub)(nil)
+var _ phonesite.Mailboxes = (*hub.Mail)(nil)

@@ -28,7 +28,7 @@ func (stubBoard) Status() hubpages.Status { return hubpages.Status{Leader: "n1"}
 // serve starts the office site and the public site. The public site fails the test if a URL
 // contains a token.
 func (w *fixture) serve(t *testing.T) (office, public *httptest.Server) {
-	phones, err := phonesite.New(phonesite.Options{Mailboxes: w.Hub})
+	phones, err := phonesite.New(phonesite.Options{Mailboxes: w.Hub.Mail})
 	must(t, err)
 	public = httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.RequestURI+r.Referer()+r.Header.Get("Cookie"), "txa1") {

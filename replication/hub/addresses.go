@@ -26,7 +26,7 @@ func (h *Hub) Addresses() (list []string, public bool) {
 	if len(list) > 0 {
 		return list, true
 	}
-	if site, err := url.Parse(h.PhoneSite()); err == nil && site.Scheme == "https" {
+	if site, err := url.Parse(h.Mail.PhoneSite()); err == nil && site.Scheme == "https" {
 		list = append(list, net.JoinHostPort(site.Hostname(), cmp.Or(site.Port(), "443")))
 	}
 	for _, p := range h.Peers() {

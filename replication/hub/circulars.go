@@ -57,5 +57,5 @@ func (h *Hub) Circular(_ context.Context, p link.Peer, have []link.Hash) (file [
 	if errors.Is(err, errFound) {
 		return file, nil
 	}
-	return nil, h.stationError(err)
+	return nil, stationError(err)
 }

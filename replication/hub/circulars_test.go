@@ -82,12 +82,12 @@ func TestFollowerPublishes(t *testing.T) {
 	file, err := circular.Sign([]byte(newForms), w.Sign)
 	_, err1 := h.WaitLeader(ctx)
 	_, err2 := h.PublishCircular(ctx, file, "lan")
-	_, err3 := h.PublishFrom(ctx, bytes.NewReader(b.Bytes()), "lan", false)
-	if err := errors.Join(err, err1, err2, err3, h.SetRing(ctx, 1, fsm.RingStop, "lan", "thử"), h.ResumeRelease(ctx, 1, "lan"), h.SetRing(ctx, 1, 2, "lan", "")); err != nil {
+	_, err3 := h.Releases.PublishFrom(ctx, bytes.NewReader(b.Bytes()), "lan", false)
+	if err := errors.Join(err, err1, err2, err3, h.Releases.SetRing(ctx, 1, fsm.RingStop, "lan", "thử"), h.Releases.ResumeRelease(ctx, 1, "lan"), h.Releases.SetRing(ctx, 1, 2, "lan", "")); err != nil {
 		t.Fatal(err)
 	}
 	everywhere(t, w, 1, "in ring 2 with its file", func(r hub.ReleaseStatus) bool { return r.Ring == 2 && !r.Stopped && r.Held == 1 })
-	if err := h.SetRing(ctx, 9, 2, "lan", ""); !errors.Is(err, hub.ErrRefused) {
+	if err := h.Releases.SetRing(ctx, 9, 2, "lan", ""); !errors.Is(err, hub.ErrRefused) {
 		t.Errorf("unknown release: got %v, want %v", err, hub.ErrRefused)
 	}
 }

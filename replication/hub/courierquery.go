@@ -32,7 +32,7 @@ func (h *Hub) courierReply(ctx context.Context, hello link.Hello, q *courier.Que
 	if a.Results, err = h.courierRequests(ctx, p, q.Seen, requests); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(h.replyMail(&a, p, q), h.replyCirculars(ctx, &a, p, q), h.replyOffer(ctx, &a, p, q)); err != nil {
+	if err := errors.Join(h.Mail.replyMail(&a, p, q), h.replyCirculars(ctx, &a, p, q), h.Releases.replyOffer(ctx, &a, p, q)); err != nil {
 		return nil, err
 	}
 	if a.SignerRoots, err = h.SignerRootsFor(ctx, p); err != nil {
@@ -43,12 +43,12 @@ func (h *Hub) courierReply(ctx context.Context, hello link.Hello, q *courier.Que
 }
 
 // replyMail marks the messages that the station has stored as read, and adds the next ones to a.
-func (h *Hub) replyMail(a *courier.Reply, p link.Peer, q *courier.Query) error {
+func (m *Mail) replyMail(a *courier.Reply, p link.Peer, q *courier.Query) error {
 	if !q.Mail {
 		return nil
 	}
 	var box fsm.BoxRow
-	err := h.fsm.View(func(v *fsm.View) (err error) {
+	err := m.node.View(func(v *fsm.View) (err error) {
 		if err = checkMailEnabled(v); err == nil {
 			box, _, err = v.Box(fsm.StationBox(p.Station))
 		}
@@ -58,8 +58,8 @@ func (h *Hub) replyMail(a *courier.Reply, p link.Peer, q *courier.Query) error {
 		return nil
 	}
 	if err == nil {
-		a.After, a.Site = q.After, h.PhoneSite()
-		a.Messages, err = h.readMessages(box, q.After, replyMailBytes, true)
+		a.After, a.Site = q.After, m.PhoneSite()
+		a.Messages, err = m.readMessages(box, q.After, replyMailBytes, true)
 	}
 	return err
 }
@@ -81,11 +81,11 @@ func (h *Hub) replyCirculars(ctx context.Context, a *courier.Reply, p link.Peer,
 	return nil
 }
 
-func (h *Hub) replyOffer(ctx context.Context, a *courier.Reply, p link.Peer, q *courier.Query) error {
+func (rs *Releases) replyOffer(ctx context.Context, a *courier.Reply, p link.Peer, q *courier.Query) error {
 	if len(q.Update.Systems) == 0 {
 		return nil
 	}
-	offer, err := h.OfferRelease(ctx, p, q.Update)
+	offer, err := rs.OfferRelease(ctx, p, q.Update)
 	if offer != nil {
 		if a.Offered = offer.Sequence; a.Offered != q.Offered {
 			a.Offer = offer
@@ -115,7 +115,7 @@ func (h *Hub) courierRequests(ctx context.Context, p link.Peer, seen int64, requ
 		var err error
 		switch r.Op {
 		case courier.OpenBox, courier.CloseBox, courier.PutMessage:
-			err = h.mailRequest(ctx, p, r)
+			err = h.Mail.mailRequest(ctx, p, r)
 		case courier.StoreKeys:
 			err = h.keysRequest(ctx, station, r.Data, seen)
 		case courier.StoreResult:
@@ -125,7 +125,7 @@ func (h *Hub) courierRequests(ctx context.Context, p link.Peer, seen int64, requ
 				continue
 			}
 			if i > stored {
-				err = h.reportRequest(ctx, p, r.Data)
+				err = h.Releases.reportRequest(ctx, p, r.Data)
 			}
 		default: // from a newer version
 			continue
@@ -148,18 +148,18 @@ func (h *Hub) courierRequests(ctx context.Context, p link.Peer, seen int64, requ
 // errNotStored means that the station should repeat a request in a later file.
 var errNotStored = errors.New("the request was not carried out")
 
-func (h *Hub) mailRequest(ctx context.Context, p link.Peer, r courier.Request) error {
+func (m *Mail) mailRequest(ctx context.Context, p link.Peer, r courier.Request) error {
 	switch {
 	case r.Op == courier.CloseBox:
-		return h.CloseBox(ctx, p, r.Box)
+		return m.CloseBox(ctx, p, r.Box)
 	case r.Op == courier.PutMessage && r.Number > 0 && len(r.Data) > 0:
-		return h.PutMessage(ctx, p, r.Box, r.Number, r.Data)
+		return m.PutMessage(ctx, p, r.Box, r.Number, r.Data)
 	case r.Op == courier.OpenBox && len(r.Data) == sha256.Size && r.Number < 1<<40:
 		box := link.Box{ID: r.Box, Access: [sha256.Size]byte(r.Data)}
 		if r.Number != 0 {
 			box.Until = time.Unix(int64(r.Number), 0)
 		}
-		return h.OpenBox(ctx, p, box)
+		return m.OpenBox(ctx, p, box)
 	}
 	return fmt.Errorf("%w: invalid mail request", link.ErrProtocol)
 }
@@ -180,12 +180,12 @@ func (h *Hub) keysRequest(ctx context.Context, s fsm.StationRow, sealed []byte, 
 	return err
 }
 
-func (h *Hub) reportRequest(ctx context.Context, p link.Peer, data []byte) error {
+func (rs *Releases) reportRequest(ctx context.Context, p link.Peer, data []byte) error {
 	r, err := link.ParseUpdateReport(bytes.NewReader(data))
 	if err != nil {
 		return err
 	}
-	return h.SubmitReport(ctx, p, r)
+	return rs.SubmitReport(ctx, p, r)
 }
 
 // lastIndexOfReport returns the index of the last request that repeats the report u, or -1.

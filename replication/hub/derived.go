@@ -2,7 +2,6 @@ package hub
 
 import (
 	"context"
-	"math"
 	"path/filepath"
 	"time"
 
@@ -22,10 +21,8 @@ func (h *Hub) VerifyFacts(ctx context.Context) ([]journal.Station, error) {
 	return h.facts.Verify(ctx, h.fsm)
 }
 
-// maintainFacts updates the facts in the background until the node stops.
-func (h *Hub) maintainFacts() {
-	ctx, cancel := h.timeoutContext(math.MaxInt64)
-	defer cancel()
+// maintainFacts updates the facts until ctx is done.
+func (h *Hub) maintainFacts(ctx context.Context) {
 	h.facts.Run(ctx, h.fsm, func(err error) {
 		h.NoteJob("facts", i18n.Text{Vi: "Cập nhật số liệu", En: "Updating the facts"}, err)
 	})

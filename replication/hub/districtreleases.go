@@ -16,8 +16,8 @@ import (
 func offeredToDistricts(r fsm.ReleaseRow) bool { return r.Ring == fsm.RingAll && !r.Stopped }
 
 // DistrictOffer returns the newest release that a district server may install, or nil.
-func (h *Hub) DistrictOffer(q link.UpdateQuery) (offer *link.Offer, err error) {
-	err = h.fsm.View(func(v *fsm.View) error {
+func (rs *Releases) DistrictOffer(q link.UpdateQuery) (offer *link.Offer, err error) {
+	err = rs.node.View(func(v *fsm.View) error {
 		var err error
 		if offer, _, err = rootRelease(v, q, offeredToDistricts); err != nil { // any newer program replaces it
 			return err
@@ -33,15 +33,15 @@ func (h *Hub) DistrictOffer(q link.UpdateQuery) (offer *link.Offer, err error) {
 			return err
 		})
 	})
-	return offer, h.stationError(err)
+	return offer, stationError(err)
 }
 
 // OpenDistrictFile opens the circular or release file with the hash x for a district server. It returns
 // link.ErrNoPart unless the release is offered to the district or to one of its stations.
-func (h *Hub) OpenDistrictFile(stations []journal.Station, x link.Hash) (io.ReadSeekCloser, error) {
+func (rs *Releases) OpenDistrictFile(stations []journal.Station, x link.Hash) (io.ReadSeekCloser, error) {
 	var circular []byte
 	offered := false
-	err := h.fsm.View(func(v *fsm.View) error {
+	err := rs.node.View(func(v *fsm.View) error {
 		err := v.Circulars(func(r fsm.CircularRow) error {
 			if sha256.Sum256(r.File) == x {
 				circular = r.File
@@ -55,13 +55,13 @@ func (h *Hub) OpenDistrictFile(stations []journal.Station, x link.Hash) (io.Read
 	})
 	switch {
 	case err != nil:
-		return nil, h.stationError(err)
+		return nil, stationError(err)
 	case circular != nil:
 		return memoryFile{bytes.NewReader(circular)}, nil
 	case !offered:
 		return nil, link.ErrNoPart
 	}
-	return h.openPart(x)
+	return rs.openPart(x)
 }
 
 type memoryFile struct{ *bytes.Reader }

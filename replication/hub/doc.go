@@ -1,6 +1,6 @@
 // Package hub implements one node of the hub. It runs raft with the state machine of package
-// fsm, receives batches from links and courier files, serves mail and releases, reports the
-// status of stations, and computes reports from the replicated registers.
+// fsm, receives batches from links and courier files, reports the status of stations, and computes
+// reports from the replicated registers. Hub.Mail and Hub.Releases serve mail and releases.
 //
 // A batch is acknowledged only after a majority has committed it and this node has applied it.
 // If the outcome of a proposal is unknown, the station is told to send the batch again. The

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync"
 	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/fsm"
-	"tramxa/replication/link"
 )
 
 // Any node accepts mail and operator commands (see Execute). A follower forwards them to the
@@ -48,12 +48,47 @@ type forwardConn struct {
 	used time.Time
 }
 
+// forwardPool holds a follower's connections to the leader.
+type forwardPool struct {
+	slots chan struct{} // semaphore for the connections in use
+
+	mu   sync.Mutex
+	idle []*forwardConn
+}
+
+// idleConn returns an idle connection to the node to, or nil. It closes expired connections and
+// those to other nodes.
+func (p *forwardPool) idleConn(to string) (found *forwardConn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	kept := p.idle[:0]
+	for _, l := range p.idle {
+		switch {
+		case l.to != to || time.Since(l.used) > forwardIdleTimeout:
+			_ = l.Close() // it is idle
+		case found == nil:
+			found = l
+		default:
+			kept = append(kept, l)
+		}
+	}
+	p.idle = kept
+	return found
+}
+
+func (p *forwardPool) putIdle(l *forwardConn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	l.used = time.Now()
+	p.idle = append(p.idle, l)
+}
+
 // proposeAndNotify proposes a command and, if it adds mail for a station, notifies the watchers.
 func (h *Hub) proposeAndNotify(ctx context.Context, c fsm.Command) (fsm.Result, uint64, error) {
 	v, index, err := h.propose(ctx, c)
 	if l, ok := c.(fsm.PutMessage); ok && err == nil && v.Outcome == fsm.Done {
 		if s, own := l.To.Owner(); own {
-			h.mail.notify(s, uint64(v.Seq))
+			h.Mail.notify(s, uint64(v.Seq))
 		}
 	}
 	return v, index, err
@@ -91,8 +126,8 @@ func (h *Hub) forward(ctx context.Context, c fsm.Command) (fsm.Result, uint64, e
 // fails, it retries on another.
 func (h *Hub) askLeader(ctx context.Context, command []byte) (a forwardResponse, err error) {
 	select {
-	case h.mail.connSlots <- struct{}{}:
-		defer func() { <-h.mail.connSlots }()
+	case h.forwards.slots <- struct{}{}:
+		defer func() { <-h.forwards.slots }()
 	case <-ctx.Done():
 		return a, ctx.Err()
 	}
@@ -101,19 +136,17 @@ func (h *Hub) askLeader(ctx context.Context, command []byte) (a forwardResponse,
 		return a, ErrNotLeader
 	}
 	for {
-		l := h.mail.idleConn(p.ID)
+		l := h.forwards.idleConn(p.ID)
 		fresh := l == nil
 		if fresh {
-			one, cancel := context.WithTimeout(ctx, handshakeTimeout)
-			c, err := h.stream.dial(one, p, purposeForward)
-			cancel()
+			c, err := h.stream.connect(ctx, p, purposeForward)
 			if err != nil {
 				return a, err
 			}
 			l = &forwardConn{Conn: c, to: p.ID}
 		}
 		if a, err = l.roundTrip(ctx, command); err == nil {
-			h.mail.putIdle(l)
+			h.forwards.putIdle(l)
 			return a, nil
 		}
 		_ = l.Close() // err is the more useful error
@@ -193,7 +226,7 @@ func (h *Hub) applyForwarded(b []byte) (a forwardResponse, err error) {
 	defer cancel()
 	v, index, err := h.proposeAndNotify(ctx, c)
 	if _, ok := c.(fsm.PublishRelease); ok { // the follower has its files
-		h.wakePartsSync()
+		h.Releases.parts.wake()
 	}
 	for name, trouble := range forwardErrors {
 		if errors.Is(err, trouble) {
@@ -214,26 +247,6 @@ func (h *Hub) waitApplied(ctx context.Context, index uint64) {
 		}
 	}
 }
-
-// catchUp waits briefly for this node to reach the leader's applied index. Without a leader it
-// does nothing. Concurrent callers share one request.
-func (h *Hub) catchUp(ctx context.Context) {
-	if h.IsLeader() {
-		return
-	}
-	came := time.Now()
-	h.mail.asking.Lock()
-	defer h.mail.asking.Unlock()
-	if h.mail.asked.After(came) {
-		return
-	}
-	h.mail.asked = time.Now()
-	if _, index, err := h.forward(ctx, nil); err == nil {
-		h.waitApplied(ctx, index)
-	}
-}
-
-var _ link.Mailboxes = (*Hub)(nil)
 
 // SyncWithLeader is like CatchUp, but returns an error unless this node has applied everything
 // that the leader has. Use it where a stale read is not acceptable.

@@ -21,7 +21,6 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/derived"
 	"tramxa/replication/fsm"
-	"tramxa/replication/partstore"
 )
 
 // Errors that callers test for.
@@ -45,6 +44,9 @@ var (
 
 // Hub is a running node of the hub.
 type Hub struct {
+	Mail     *Mail
+	Releases *Releases
+
 	o     Options
 	fsm   *fsm.FSM
 	facts *derived.Facts
@@ -58,13 +60,11 @@ type Hub struct {
 	stream     *stream
 	members    members
 	fresh      bool // raft had nothing on the disk at the start
-	parts      *partstore.Store
-	wake       chan struct{} // wakes syncParts
 	slots      chan struct{}
 	validating sync.Mutex
 	calls      chan raft.RPC // RPCs from other nodes that throttle has passed to raft
 	delivering sync.Mutex    // held by deliver
-	mail       mailState
+	forwards   forwardPool
 	unknown    unknownStations
 	links      atomic.Pointer[linkListener] // nil until LinkListener
 
@@ -84,13 +84,11 @@ type Hub struct {
 	closed      sync.Once
 	shut        func() raft.Future // shuts raft down once
 
-	mu           sync.Mutex
-	contacts     map[journal.Station]contact
-	partsMissing int    // number of required release parts that are missing
-	partsError   string // why they are missing
-	waits        string // see WaitReason
-	failed       error
-	down         chan struct{} // closed at the first failure
+	mu       sync.Mutex
+	contacts map[journal.Station]contact
+	waits    string // see WaitReason
+	failed   error
+	down     chan struct{} // closed at the first failure
 }
 
 // Open starts a node. It opens the state and the raft log, restores the state from a snapshot
@@ -111,7 +109,8 @@ func prepare(o Options) (*Hub, error) {
 		return nil, err
 	}
 	h := &Hub{o: o, slots: make(chan struct{}, o.MaxInFlight), leads: make(chan bool, 16), rolloutWake: make(chan struct{}, 1), stop: make(chan struct{}),
-		down: make(chan struct{}), wake: make(chan struct{}, 1), contacts: map[journal.Station]contact{}, mail: newMailState()}
+		down: make(chan struct{}), contacts: map[journal.Station]contact{}, forwards: forwardPool{slots: make(chan struct{}, maxForwardConns)}}
+	h.Mail = &Mail{node: h, site: o.Site, log: o.Log, reads: map[fsm.BoxID]uint64{}}
 	h.disk = diskspace.Guard{FS: o.Disk, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
 	h.facts = derived.NewFacts(h.Derived(), o.Log)
 	h.members.set(o.Peers)
@@ -131,10 +130,18 @@ func (h *Hub) start(take func() error) {
 	if h.fresh {
 		h.work.Go(h.joinOrBootstrap)
 	}
-	h.work.Go(h.syncParts)
 	h.work.Go(h.rollout)
-	h.work.Go(h.maintainMail)
-	h.work.Go(h.maintainFacts)
+	ctx, cancel := context.WithCancel(context.Background()) // so that Close does not wait for an unresponsive node
+	h.work.Go(func() {
+		defer cancel()
+		select {
+		case <-h.stop:
+		case <-h.down:
+		}
+	})
+	h.work.Go(func() { h.Releases.parts.run(ctx, h.o.PartsSyncEvery, h.NoteJob) })
+	h.work.Go(func() { h.Mail.maintain(ctx) })
+	h.work.Go(func() { h.maintainFacts(ctx) })
 }
 
 // open opens the state, log and snapshots, then the raft port, over which a damaged state may
@@ -149,6 +156,9 @@ func (h *Hub) open() error {
 	}
 	restore, err := h.planRestore()
 	if err != nil {
+		return err
+	}
+	if h.Releases, err = newReleases(h); err != nil {
 		return err
 	}
 	if restore || h.fsm.Damage() != nil { // the derived files are from a state that is being replaced
@@ -212,10 +222,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 	return err
 }
 
-func (h *Hub) openPort() (err error) {
-	if h.parts, err = partstore.New(filepath.Join(h.o.Dir, "releases"), h.o.PartsReserve); err != nil {
-		return err
-	}
+func (h *Hub) openPort() error {
 	lineage, err := h.lineage()
 	if err != nil {
 		return err
@@ -241,7 +248,7 @@ func (h *Hub) planRestore() (restore bool, err error) {
 func (h *Hub) serve(purpose byte, c net.Conn) {
 	switch purpose {
 	case purposeParts:
-		h.serveParts(c)
+		h.Releases.parts.serveParts(c)
 	case purposeForward:
 		h.serveForwarded(c)
 	default:
@@ -346,6 +353,7 @@ func (h *Hub) close(handOver bool) (err error) {
 }
 
 func (h *Hub) closeResources() error {
+	h.forwards.idleConn("") // closes all idle connections
 	var errs []error
 	if h.trans != nil {
 		errs = append(errs, h.trans.Close())

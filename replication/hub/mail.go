@@ -19,13 +19,13 @@ const mailPageBytes = 1 << 20
 // JoinPhone opens the mailbox named in a phone's invitation. access is the SHA-256 of the phone's
 // secret. fresh is false if the phone had already joined, in which case the invitation may have
 // expired.
-func (h *Hub) JoinPhone(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error) {
+func (m *Mail) JoinPhone(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error) {
 	t, err := phonemsg.ParseToken(token)
 	if err != nil {
 		return false, link.ErrInvitation
 	}
-	c := fsm.OpenBox{At: h.now(), Box: fsm.BoxID(t.Box), Station: journal.Station(t.Station), Epoch: journal.Epoch(t.Epoch), Access: access}
-	b, good, err := h.checkInvitation(ctx, t)
+	c := fsm.OpenBox{At: m.node.now(), Box: fsm.BoxID(t.Box), Station: journal.Station(t.Station), Epoch: journal.Epoch(t.Epoch), Access: access}
+	b, good, err := m.checkInvitation(ctx, t)
 	switch {
 	case err != nil:
 		return false, err
@@ -35,25 +35,25 @@ func (h *Hub) JoinPhone(ctx context.Context, token []byte, access [32]byte) (fre
 		return false, nil
 	case b.Opened != 0:
 		return false, link.ErrInvitationUsed
-	case !good || phonemsg.UnixDay(h.o.Now()) > t.Until:
+	case !good || phonemsg.UnixDay(m.node.Now()) > t.Until:
 		return false, link.ErrInvitation
 	}
-	v, index, err := h.forward(ctx, c)
+	v, index, err := m.node.forward(ctx, c)
 	switch {
 	case err != nil:
-		return false, h.stationError(err)
+		return false, stationError(err)
 	case v.Outcome == fsm.Conflict:
 		return false, link.ErrInvitationUsed
 	case v.Outcome == fsm.Fenced, v.Outcome == fsm.Unregistered:
 		return false, link.ErrInvitation
 	}
-	h.waitApplied(ctx, index)
+	m.node.waitApplied(ctx, index)
 	return v.Outcome == fsm.Done, mailError(v)
 }
 
 // checkInvitation returns the mailbox of an invitation and whether the invitation is signed by
 // its station's current key.
-func (h *Hub) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good bool, err error) {
+func (m *Mail) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good bool, err error) {
 	look := func(v *fsm.View) error {
 		if err := checkMailEnabled(v); err != nil {
 			return err
@@ -64,11 +64,11 @@ func (h *Hub) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.BoxR
 		b, _, err = v.Box(fsm.BoxID(t.Box))
 		return errors.Join(err1, err2, err)
 	}
-	if err = h.fsm.View(look); err == nil && !good { // this node may not have applied the station's registration yet
-		h.catchUp(ctx)
-		err = h.fsm.View(look)
+	if err = m.node.View(look); err == nil && !good { // this node may not have applied the station's registration yet
+		m.catchUp(ctx)
+		err = m.node.View(look)
 	}
-	return b, good, h.stationError(err)
+	return b, good, stationError(err)
 }
 
 func checkMailEnabled(v *fsm.View) error {
@@ -80,7 +80,7 @@ func checkMailEnabled(v *fsm.View) error {
 }
 
 // box authenticates a phone and returns its mailbox.
-func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) {
+func (m *Mail) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) {
 	known := false
 	look := func(v *fsm.View) error {
 		if err := checkMailEnabled(v); err != nil {
@@ -89,61 +89,61 @@ func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) 
 		b, known, err = v.Box(fsm.BoxID(k.Box))
 		return err
 	}
-	if err = h.fsm.View(look); err == nil && !known {
-		h.catchUp(ctx)
-		err = h.fsm.View(look)
+	if err = m.node.View(look); err == nil && !known {
+		m.catchUp(ctx)
+		err = m.node.View(look)
 	}
 	access := sha256.Sum256(k.Secret[:])
 	switch {
 	case err != nil:
-		return b, h.stationError(err)
+		return b, stationError(err)
 	case !known:
 		return b, link.ErrNoBox
 	case b.Closed == 0 && subtle.ConstantTimeCompare(access[:], b.Access[:]) != 1:
 		return b, link.ErrWrongSecret
-	case b.Closed != 0 || b.Until != 0 && h.now() >= b.Until:
+	case b.Closed != 0 || b.Until != 0 && m.node.now() >= b.Until:
 		return b, link.ErrBoxClosed
 	}
 	return b, nil
 }
 
 // SendFromPhone adds a phone's message to its station's mailbox. fresh is false for a duplicate.
-func (h *Hub) SendFromPhone(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error) {
-	b, err := h.box(ctx, k)
+func (m *Mail) SendFromPhone(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error) {
+	b, err := m.box(ctx, k)
 	if err != nil {
 		return false, err
 	}
-	v, _, err := h.forward(ctx, fsm.PutMessage{At: h.now(), To: fsm.StationBox(b.Station), From: b.ID, Sent: number, Ciphertext: sealed})
+	v, _, err := m.node.forward(ctx, fsm.PutMessage{At: m.node.now(), To: fsm.StationBox(b.Station), From: b.ID, Sent: number, Ciphertext: sealed})
 	if err != nil {
-		return false, h.stationError(err)
+		return false, stationError(err)
 	}
 	return v.Outcome == fsm.Done, mailError(v)
 }
 
 // PhoneMessages acknowledges the messages up to after in a phone's mailbox and returns the following
 // ones, up to a total of max bytes. It returns at least one if there is any.
-func (h *Hub) PhoneMessages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error) {
-	b, err := h.box(ctx, k)
+func (m *Mail) PhoneMessages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error) {
+	b, err := m.box(ctx, k)
 	if err != nil {
 		return nil, err
 	}
-	return h.readMessages(b, after, max, true)
+	return m.readMessages(b, after, max, true)
 }
 
 // readMessages returns the messages numbered above after. If has is set, it also acknowledges
 // those up to after.
-func (h *Hub) readMessages(b fsm.BoxRow, after uint64, max int, has bool) (list []link.MailMessage, err error) {
+func (m *Mail) readMessages(b fsm.BoxRow, after uint64, max int, has bool) (list []link.MailMessage, err error) {
 	if has && after > b.After && b.Last > b.After {
-		h.mail.read(b.ID, after)
+		m.read(b.ID, after)
 	}
-	err = h.fsm.View(func(v *fsm.View) error {
+	err = m.node.View(func(v *fsm.View) error {
 		all, err := v.Messages(b.ID, after, max)
 		for _, l := range all {
 			list = append(list, link.MailMessage{Number: l.Number, From: link.BoxID(l.From), Sent: l.Sent, At: l.At, Ciphertext: l.Ciphertext})
 		}
 		return err
 	})
-	return list, h.stationError(err)
+	return list, stationError(err)
 }
 
 // mailError returns the error for the result of a mail command, or nil if the command took
@@ -173,9 +173,9 @@ type MailStatus struct {
 	Bytes   uint64 `json:"bytes"`
 }
 
-// MailStatus counts the open phone mailboxes and the stored messages.
-func (h *Hub) MailStatus() (s MailStatus, err error) {
-	err = h.fsm.View(func(v *fsm.View) error {
+// Status counts the open phone mailboxes and the stored messages.
+func (m *Mail) Status() (s MailStatus, err error) {
+	err = m.node.View(func(v *fsm.View) error {
 		return v.Boxes(func(b fsm.BoxRow) error {
 			if _, own := b.ID.Owner(); !own && b.Closed == 0 && b.Until == 0 {
 				s.Phones++

@@ -20,7 +20,7 @@ import (
 func lettersAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, after uint64) (list []string, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) error {
-		all, err := h.PhoneMessages(ctx, k, after, 1<<20)
+		all, err := h.Mail.PhoneMessages(ctx, k, after, 1<<20)
 		list = nil
 		for _, l := range all {
 			list = append(list, fmt.Sprintf("%d %s", l.Number, l.Ciphertext))
@@ -133,7 +133,7 @@ func TestMailThroughAnyNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.WaitConverged(replicationtest.Timeout)
-	if s, err := w.Nodes[0].Hub().MailStatus(); err != nil || s.Phones != 0 || s.Letters < 13 || s.Letters > 14 { // a sweep may have emptied the closed box
+	if s, err := w.Nodes[0].Hub().Mail.Status(); err != nil || s.Phones != 0 || s.Letters < 13 || s.Letters > 14 { // a sweep may have emptied the closed box
 		t.Errorf("%+v, %v", s, err)
 	}
 	for _, n := range w.Nodes {

@@ -45,7 +45,7 @@ func onNode(t *testing.T, n *replicationtest.Node, fn func(ctx context.Context, 
 func joinAt(t *testing.T, n *replicationtest.Node, token []byte, access [32]byte) (fresh bool, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) (err error) {
-		fresh, err = h.JoinPhone(ctx, token, access)
+		fresh, err = h.Mail.JoinPhone(ctx, token, access)
 		return err
 	})
 	return fresh, err
@@ -54,7 +54,7 @@ func joinAt(t *testing.T, n *replicationtest.Node, token []byte, access [32]byte
 func sendAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, number uint64, sealed string) (fresh bool, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) (err error) {
-		fresh, err = h.SendFromPhone(ctx, k, number, []byte(sealed))
+		fresh, err = h.Mail.SendFromPhone(ctx, k, number, []byte(sealed))
 		return err
 	})
 	return fresh, err

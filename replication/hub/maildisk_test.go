@@ -51,7 +51,7 @@ func TestHubStoresNoMailPlaintext(t *testing.T) {
 	if _, err := joinAt(t, w.Nodes[0], token.Marshal(), phone.AccessHash()); err != nil {
 		t.Fatal(err)
 	}
-	site, err := phonesite.New(phonesite.Options{Mailboxes: w.Leader().Hub()})
+	site, err := phonesite.New(phonesite.Options{Mailboxes: w.Leader().Hub().Mail})
 	if err != nil {
 		t.Fatal(err)
 	}

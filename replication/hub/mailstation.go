@@ -8,80 +8,80 @@ import (
 	"tramxa/replication/link"
 )
 
-// The methods in this file implement link.Mailboxes.
+var _ link.Mailboxes = (*Mail)(nil)
 
 // mailStation checks that a peer may use mailboxes, and returns its station row.
-func (h *Hub) mailStation(p link.Peer) (st fsm.StationRow, err error) {
-	err = h.fsm.View(func(v *fsm.View) error {
+func (m *Mail) mailStation(p link.Peer) (st fsm.StationRow, err error) {
+	err = m.node.View(func(v *fsm.View) error {
 		if err := checkMailEnabled(v); err != nil {
 			return err
 		}
 		st, err = activeStation(v, p)
 		return err
 	})
-	return st, h.stationError(err)
+	return st, stationError(err)
 }
 
-func (h *Hub) forwardMail(ctx context.Context, c fsm.Command) error {
-	v, _, err := h.forward(ctx, c)
+func (m *Mail) forwardMail(ctx context.Context, c fsm.Command) error {
+	v, _, err := m.node.forward(ctx, c)
 	if err != nil {
-		return h.stationError(err)
+		return stationError(err)
 	}
 	return mailError(v)
 }
 
 // OpenBox opens a mailbox of a station.
-func (h *Hub) OpenBox(ctx context.Context, p link.Peer, b link.Box) error {
-	st, err := h.mailStation(p)
+func (m *Mail) OpenBox(ctx context.Context, p link.Peer, b link.Box) error {
+	st, err := m.mailStation(p)
 	if err != nil {
 		return err
 	}
-	c := fsm.OpenBox{At: h.now(), Box: fsm.BoxID(b.ID), Station: p.Station, Epoch: st.Epoch, Access: b.Access}
+	c := fsm.OpenBox{At: m.node.now(), Box: fsm.BoxID(b.ID), Station: p.Station, Epoch: st.Epoch, Access: b.Access}
 	if !b.Until.IsZero() {
 		c.Until = max(b.Until.Unix(), 1)
 	}
-	return h.forwardMail(ctx, c)
+	return m.forwardMail(ctx, c)
 }
 
 // CloseBox permanently closes a mailbox that a station owns.
-func (h *Hub) CloseBox(ctx context.Context, p link.Peer, id link.BoxID) error {
-	if _, err := h.mailStation(p); err != nil {
+func (m *Mail) CloseBox(ctx context.Context, p link.Peer, id link.BoxID) error {
+	if _, err := m.mailStation(p); err != nil {
 		return err
 	}
-	return h.forwardMail(ctx, fsm.CloseBox{At: h.now(), Box: fsm.BoxID(id), Station: p.Station})
+	return m.forwardMail(ctx, fsm.CloseBox{At: m.node.now(), Box: fsm.BoxID(id), Station: p.Station})
 }
 
 // PutMessage adds a station's message to a mailbox.
-func (h *Hub) PutMessage(ctx context.Context, p link.Peer, to link.BoxID, number uint64, sealed []byte) error {
-	if _, err := h.mailStation(p); err != nil {
+func (m *Mail) PutMessage(ctx context.Context, p link.Peer, to link.BoxID, number uint64, sealed []byte) error {
+	if _, err := m.mailStation(p); err != nil {
 		return err
 	}
-	return h.forwardMail(ctx, fsm.PutMessage{At: h.now(), To: fsm.BoxID(to), From: fsm.StationBox(p.Station), Sent: number, Ciphertext: sealed})
+	return m.forwardMail(ctx, fsm.PutMessage{At: m.node.now(), To: fsm.BoxID(to), From: fsm.StationBox(p.Station), Sent: number, Ciphertext: sealed})
 }
 
 // ReadMessages returns the next page of messages in a station's own mailbox.
-func (h *Hub) ReadMessages(ctx context.Context, p link.Peer, after uint64, first bool) ([]link.MailMessage, error) {
+func (m *Mail) ReadMessages(ctx context.Context, p link.Peer, after uint64, first bool) ([]link.MailMessage, error) {
 	if first {
-		h.catchUp(ctx) // the leader may have announced a message that this node has not applied yet
+		m.catchUp(ctx) // the leader may have announced a message that this node has not applied yet
 	}
-	if _, err := h.mailStation(p); err != nil {
+	if _, err := m.mailStation(p); err != nil {
 		return nil, err
 	}
 	var b fsm.BoxRow
-	err := h.fsm.View(func(v *fsm.View) (err error) {
+	err := m.node.View(func(v *fsm.View) (err error) {
 		b, _, err = v.Box(fsm.StationBox(p.Station))
 		return err
 	})
 	if err != nil {
-		return nil, h.stationError(err)
+		return nil, stationError(err)
 	}
-	return h.readMessages(b, after, mailPageBytes, first)
+	return m.readMessages(b, after, mailPageBytes, first)
 }
 
 // NewestMessage returns the number of the newest message in a station's mailbox, or 0 if there is none
 // or the state cannot be read.
-func (h *Hub) NewestMessage(s journal.Station) (number uint64) {
-	_ = h.fsm.View(func(v *fsm.View) error { // the caller polls again
+func (m *Mail) NewestMessage(s journal.Station) (number uint64) {
+	_ = m.node.View(func(v *fsm.View) error { // the caller polls again
 		b, _, err := v.Box(fsm.StationBox(s))
 		number = b.Last
 		return err
@@ -90,18 +90,18 @@ func (h *Hub) NewestMessage(s journal.Station) (number uint64) {
 }
 
 // PhoneSite returns the address of the phone app's site, or "" if there is none.
-func (h *Hub) PhoneSite() string {
-	if h.o.Site == nil {
+func (m *Mail) PhoneSite() string {
+	if m.site == nil {
 		return ""
 	}
-	return h.o.Site()
+	return m.site()
 }
 
 // WatchMail registers a callback for each message to a station that this node commits as leader.
-func (h *Hub) WatchMail(tell func(s journal.Station, number uint64)) {
-	h.mail.mu.Lock()
-	defer h.mail.mu.Unlock()
-	h.mail.watchers = append(h.mail.watchers, tell)
+func (m *Mail) WatchMail(tell func(s journal.Station, number uint64)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.watchers = append(m.watchers, tell)
 }
 
 // mailCapabilities returns the welcome capability that announces a station's newest message, or

@@ -3,11 +3,14 @@ package hub
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/fsm"
+	"tramxa/replication/partstore"
 )
 
 // requiredParts returns the hashes and sizes of the release files that this node must store: those of
@@ -23,39 +26,58 @@ func requiredParts(v *fsm.View) (map[hash]int64, error) {
 	return want, err
 }
 
-// syncParts runs until the node stops. It fetches missing release files from other nodes and deletes
-// those that are no longer required.
-func (h *Hub) syncParts() {
-	tick := time.NewTicker(h.o.PartsSyncEvery)
+// partSync keeps a node's release files in step with the replicated state, which has only their hashes.
+type partSync struct {
+	store  *partstore.Store
+	state  *fsm.FSM
+	stream *stream
+	others func() []Peer
+	log    *slog.Logger
+	wakeup chan struct{}
+
+	missing int                    // number of required files that are missing; used only by run
+	problem atomic.Pointer[string] // the error of the last pass, or nil
+}
+
+// wake makes run start its next pass at once.
+func (s *partSync) wake() {
+	select {
+	case s.wakeup <- struct{}{}:
+	default:
+	}
+}
+
+// run runs until ctx is done, and reports the result of each pass to note. It fetches missing release files from
+// other nodes and deletes those that are no longer required.
+func (s *partSync) run(ctx context.Context, every time.Duration, note func(string, i18n.Text, error)) {
+	tick := time.NewTicker(every)
 	defer tick.Stop()
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
 	var failed error // retry until it succeeds
 	for seen := uint64(0); ; {
-		at := h.fsm.Applied().Index
-		if at != seen || failed != nil || h.missingParts() > 0 {
-			if failed = h.syncPartsOnce(ctx); failed != nil {
-				h.o.Log.Warn("cannot sync release parts", "error", failed)
+		at := s.state.Applied().Index
+		if at != seen || failed != nil || s.missing > 0 {
+			if failed = s.syncOnce(ctx); failed != nil {
+				s.log.Warn("cannot sync release parts", "error", failed)
+				s.problem.Store(new(failed.Error()))
+			} else {
+				s.problem.Store(nil)
 			}
-			h.setPartsError(failed)
-			h.NoteJob("release-files", i18n.Text{Vi: "Chép tệp cập nhật", En: "Copying release files"}, failed)
+			note("release-files", i18n.Text{Vi: "Chép tệp cập nhật", En: "Copying release files"}, failed)
 			seen = at
 		}
 		select {
-		case <-h.stop:
+		case <-ctx.Done():
 			return
-		case <-h.down:
-			return
-		case <-h.wake:
+		case <-s.wakeup:
 		case <-tick.C:
 		}
 	}
 }
 
-func (h *Hub) syncPartsOnce(ctx context.Context) error {
+func (s *partSync) syncOnce(ctx context.Context) error {
 	var want map[hash]int64
-	err := h.parts.Sweep(func() (map[hash]int64, error) {
-		err := h.fsm.View(func(v *fsm.View) (err error) { want, err = requiredParts(v); return err })
+	err := s.store.Sweep(func() (map[hash]int64, error) {
+		err := s.state.View(func(v *fsm.View) (err error) { want, err = requiredParts(v); return err })
 		return want, err
 	})
 	if err != nil {
@@ -64,7 +86,7 @@ func (h *Hub) syncPartsOnce(ctx context.Context) error {
 	var errs []error
 	missing := map[hash]int64{}
 	for x, size := range want {
-		here, err := h.parts.Check(x, size)
+		here, err := s.store.Check(x, size)
 		if err != nil {
 			errs = append(errs, err)
 		}
@@ -72,29 +94,29 @@ func (h *Hub) syncPartsOnce(ctx context.Context) error {
 			missing[x] = size
 		}
 	}
-	h.setMissingParts(len(missing))
+	s.missing = len(missing)
 	if len(missing) > 0 {
-		errs = append(errs, h.fetchParts(ctx, missing))
+		errs = append(errs, s.fetchParts(ctx, missing))
 	}
 	return errors.Join(errs...)
 }
 
-func (h *Hub) fetchParts(ctx context.Context, missing map[hash]int64) error {
-	peers := h.others()
+func (s *partSync) fetchParts(ctx context.Context, missing map[hash]int64) error {
+	peers := s.others()
 	rand.Shuffle(len(peers), func(i, k int) { peers[i], peers[k] = peers[k], peers[i] })
 	var errs []error
 	for _, p := range peers {
 		if len(missing) == 0 {
 			break
 		}
-		a, err := h.dialParts(ctx, p)
+		a, err := s.dialParts(ctx, p)
 		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		errs = append(errs, h.fetchFromPeer(a, missing))
+		errs = append(errs, s.fetchFromPeer(a, missing))
 		_ = a.Close() // only read from
-		h.setMissingParts(len(missing))
+		s.missing = len(missing)
 	}
 	if len(missing) == 0 {
 		return nil
@@ -102,9 +124,9 @@ func (h *Hub) fetchParts(ctx context.Context, missing map[hash]int64) error {
 	return errors.Join(errs...)
 }
 
-func (h *Hub) fetchFromPeer(a *partClient, missing map[hash]int64) error {
+func (s *partSync) fetchFromPeer(a *partClient, missing map[hash]int64) error {
 	for x, size := range missing {
-		err := h.fetchPart(a, x, size)
+		err := s.fetchPart(a, x, size)
 		switch {
 		case err == nil:
 			delete(missing, x)
@@ -118,38 +140,17 @@ func (h *Hub) fetchFromPeer(a *partClient, missing map[hash]int64) error {
 
 var errClaimed = errors.New("release file is already being written")
 
-func (h *Hub) fetchPart(a *partClient, x hash, size int64) error {
-	if !h.parts.Claim(x) {
+func (s *partSync) fetchPart(a *partClient, x hash, size int64) error {
+	if !s.store.Claim(x) {
 		return errClaimed
 	}
-	defer h.parts.Unclaim(x)
-	f, have, err := h.parts.Begin(x, size)
+	defer s.store.Unclaim(x)
+	f, have, err := s.store.Begin(x, size)
 	if err != nil {
 		return err
 	}
 	if err := a.download(x, size, have, f); err != nil {
 		return errors.Join(err, f.Close())
 	}
-	return h.parts.Finish(f, x, size)
-}
-
-func (h *Hub) missingParts() int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.partsMissing
-}
-
-func (h *Hub) setPartsError(err error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.partsError = ""
-	if err != nil {
-		h.partsError = err.Error()
-	}
-}
-
-func (h *Hub) setMissingParts(n int) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.partsMissing = n
+	return s.store.Finish(f, x, size)
 }

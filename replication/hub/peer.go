@@ -1,14 +1,43 @@
 package hub
 
 import (
+	"errors"
+	"fmt"
+
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 )
 
 // CheckPeer returns link.ErrFenced unless p is a registered station that may send.
 func (h *Hub) CheckPeer(p link.Peer) error {
-	return h.stationError(h.fsm.View(func(v *fsm.View) error {
+	return stationError(h.fsm.View(func(v *fsm.View) error {
 		_, err := activeStation(v, p)
 		return err
 	}))
+}
+
+// activeStation returns the row of a peer's station. It returns link.ErrFenced if the station
+// is fenced or the key is not that of its current epoch.
+func activeStation(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
+	st, ok, err := v.Station(p.Station)
+	if err != nil {
+		return st, err
+	}
+	ep, known, err := v.Epoch(p.Station, st.Epoch)
+	if err != nil {
+		return st, err
+	}
+	if !ok || !known || st.Fenced || !ep.Key.Equal(p.Key) {
+		return st, link.ErrFenced
+	}
+	return st, nil
+}
+
+// stationError wraps this node's internal errors in link.ErrUnavailable, so that the station
+// tries another node.
+func stationError(err error) error {
+	if err == nil || errors.Is(err, link.ErrFenced) || errors.Is(err, link.ErrNoPart) || errors.Is(err, link.ErrNoMail) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", link.ErrUnavailable, err)
 }

@@ -33,17 +33,17 @@ const (
 
 var errNotHeld = errors.New("the other node does not have this release file")
 
-func (h *Hub) serveParts(c net.Conn) {
+func (s *partSync) serveParts(c net.Conn) {
 	defer c.Close()
 	for {
-		if err := h.servePartRequest(c); err != nil {
-			h.o.Log.Debug("parts connection ended", "error", err)
+		if err := s.servePartRequest(c); err != nil {
+			s.log.Debug("parts connection ended", "error", err)
 			return
 		}
 	}
 }
 
-func (h *Hub) servePartRequest(c net.Conn) error {
+func (s *partSync) servePartRequest(c net.Conn) error {
 	var q [peerRequestSize]byte
 	if err := c.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (h *Hub) servePartRequest(c net.Conn) error {
 	if q[0] != peerVersion {
 		return fmt.Errorf("unsupported version %d of the protocol for release files", q[0])
 	}
-	file, size, err := h.parts.Open(hash(q[1:33]))
+	file, size, err := s.store.Open(hash(q[1:33]))
 	offset := binary.BigEndian.Uint64(q[33:])
 	if err != nil || offset > uint64(size) {
 		if err == nil {
@@ -82,10 +82,8 @@ func (w deadlineWriter) Write(b []byte) (int, error) {
 
 type partClient struct{ net.Conn }
 
-func (h *Hub) dialParts(ctx context.Context, p Peer) (*partClient, error) {
-	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
-	defer cancel()
-	c, err := h.stream.dial(ctx, p, purposeParts)
+func (s *partSync) dialParts(ctx context.Context, p Peer) (*partClient, error) {
+	c, err := s.stream.connect(ctx, p, purposeParts)
 	if err != nil {
 		return nil, err
 	}
@@ -137,8 +135,8 @@ func (a *partClient) download(x hash, size, have int64, f *os.File) error {
 }
 
 // knowsParts checks that a peer's version supports releases.
-func (h *Hub) knowsParts(ctx context.Context, p Peer) error {
-	a, err := h.dialParts(ctx, p)
+func (s *partSync) knowsParts(ctx context.Context, p Peer) error {
+	a, err := s.dialParts(ctx, p)
 	if err != nil {
 		return err
 	}

@@ -78,8 +78,8 @@ func rootRelease(v *fsm.View, q link.UpdateQuery, open func(fsm.ReleaseRow) bool
 
 // notePlatform stores a station's platform if a release lacks it or the stored one is outdated. After a
 // failure the rollout waits for the station's next query, or for an operator.
-func (h *Hub) notePlatform(ctx context.Context, s journal.Station, platform string, lacking bool) {
-	if !h.HasDocuments() {
+func (rs *Releases) notePlatform(ctx context.Context, s journal.Station, platform string, lacking bool) {
+	if !rs.node.HasDocuments() {
 		return
 	}
 	edits := func(v *fsm.View) ([]docstore.Edit, error) {
@@ -92,8 +92,8 @@ func (h *Hub) notePlatform(ctx context.Context, s journal.Station, platform stri
 	}
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	if err := docstore.Change(ctx, h, edits); err != nil {
-		h.o.Log.Info("cannot store a station's platform", "station", uint32(s), "error", err)
+	if err := docstore.Change(ctx, rs.node, edits); err != nil {
+		rs.log.Info("cannot store a station's platform", "station", uint32(s), "error", err)
 	}
 }
 

@@ -33,7 +33,7 @@ func TestRootIsOfferedAfterPrograms(t *testing.T) {
 		t.Helper()
 		q := link.UpdateQuery{App: "1.0.0", Sequence: program, Systems: []string{amd64, courier.RootSystem(image, root)}}
 		station, err1 := w.UpdateClient(w.Stations[0]).Check(t.Context(), q)
-		district, err2 := w.Nodes[0].Hub().DistrictOffer(q)
+		district, err2 := w.Nodes[0].Hub().Releases.DistrictOffer(q)
 		for _, o := range []*link.Offer{station, district} {
 			if err1 != nil || err2 != nil || (o == nil) != (want == 0) || o != nil && o.Sequence != want {
 				t.Errorf("program %d, root %d: got %+v (%v, %v), want release %d", program, root, o, err1, err2, want)

@@ -45,7 +45,7 @@ func publish(t *testing.T, w *replicationtest.Cluster, b *replicationtest.Bundle
 	t.Helper()
 	raw := b.Bytes()
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
-		_, err := h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
+		_, err := h.Releases.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
 		return err
 	})
 }
@@ -57,7 +57,7 @@ func everywhere(t *testing.T, w *replicationtest.Cluster, sequence uint64, what 
 		behind := ""
 		for _, n := range w.Nodes {
 			if h := n.Hub(); h != nil {
-				list, err := h.Releases()
+				list, err := h.Releases.List()
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -98,7 +98,7 @@ func asking() link.UpdateQuery {
 
 func setRing(t *testing.T, w *replicationtest.Cluster, sequence uint64, ring fsm.Ring) {
 	t.Helper()
-	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.SetRing(ctx, sequence, ring, "lan", "") })
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Releases.SetRing(ctx, sequence, ring, "lan", "") })
 }
 
 func fetch(t *testing.T, u *spoke.UpdateClient, p link.OfferedPart) ([]byte, error) {
@@ -173,7 +173,7 @@ func TestFirstReleaseNeedsEveryNode(t *testing.T) {
 	raw := b.Bytes()
 	try := func(force bool) (err error) {
 		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
-			_, err = h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", force)
+			_, err = h.Releases.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", force)
 			if errors.Is(err, hub.ErrNotLeader) || errors.Is(err, hub.ErrUnknownOutcome) || errors.Is(err, hub.ErrBusy) {
 				return err
 			}
@@ -215,7 +215,7 @@ func TestRefusedReleases(t *testing.T) {
 		{"no room", b.Bytes(), hub.ErrNoSpace}, {"without parts", none.Bytes(), hub.ErrRefused}, {"cut", b.Bytes()[:5000], nil}, {"none", []byte("hello"), nil},
 	} {
 		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
-			_, err := h.Publish(ctx, bytes.NewReader(tc.raw), int64(len(tc.raw)), "lan", false)
+			_, err := h.Releases.Publish(ctx, bytes.NewReader(tc.raw), int64(len(tc.raw)), "lan", false)
 			if err == nil || tc.want != nil && !errors.Is(err, tc.want) {
 				if errors.Is(err, hub.ErrNotLeader) || errors.Is(err, hub.ErrOldPeer) {
 					return err
@@ -240,14 +240,14 @@ func TestAlteredBundleIsRefused(t *testing.T) {
 	lying.Parts[0].Hash[0] ^= 1
 	raw := lying.Bytes()
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
-		_, err := h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
+		_, err := h.Releases.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
 		if errors.Is(err, hub.ErrNotLeader) || errors.Is(err, hub.ErrOldPeer) {
 			return err
 		}
 		if err == nil {
 			t.Error("taken")
 		}
-		list, lerr := h.Releases()
+		list, lerr := h.Releases.List()
 		if lerr != nil || len(list) != 0 {
 			t.Errorf("%+v %v", list, lerr)
 		}

@@ -5,16 +5,56 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
+	"tramxa/appliance/journal"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 	"tramxa/replication/partstore"
 )
 
-var _ link.Releases = (*Hub)(nil)
+// Releases publishes releases of the program, rolls them out, and serves them to stations and district servers.
+type Releases struct {
+	node  releasesNode
+	parts *partSync
+	log   *slog.Logger
+
+	// These are from Options.
+	openBundle             BundleVerifier
+	soakTime, activeWithin time.Duration
+}
+
+var _ link.Releases = (*Releases)(nil)
+
+// releasesNode is the part of a Hub that Releases uses.
+type releasesNode interface {
+	proposer
+	docstore.Store
+	HasDocuments() bool
+	CatchUp(context.Context)
+	SyncWithLeader(context.Context) error
+	verifyLeader(context.Context) bool
+	leaderLink() string
+	submit(context.Context, fsm.Command) error
+	proposeAdmin(context.Context, fsm.Command) error
+	noteVersion(s journal.Station, app string)
+}
+
+// newReleases opens the release files of a node whose state and raft port are open.
+func newReleases(h *Hub) (*Releases, error) {
+	o := h.o
+	store, err := partstore.New(filepath.Join(o.Dir, "releases"), o.PartsReserve)
+	if err != nil {
+		return nil, err
+	}
+	parts := &partSync{store: store, state: h.fsm, stream: h.stream, others: h.others, log: o.Log, wakeup: make(chan struct{}, 1)}
+	return &Releases{node: h, parts: parts, log: o.Log, openBundle: o.OpenBundle, soakTime: o.SoakTime, activeWithin: o.ActiveWithin}, nil
+}
 
 // ErrNoReleases means that Options.OpenBundle is nil, so this node cannot verify releases.
 var ErrNoReleases = errors.New("this build cannot publish releases")
@@ -54,102 +94,102 @@ type BundleVerifier func(r io.ReaderAt, size int64) (*Bundle, error)
 // Publish stores a bundle's files on this node and commits its manifest, which starts the release in
 // ring 1. The other nodes then fetch the files. Publish is idempotent. With force, it proceeds even if
 // a node does not respond.
-func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by string, force bool) (fsm.PublishRelease, error) {
+func (rs *Releases) Publish(ctx context.Context, from io.ReaderAt, size int64, by string, force bool) (fsm.PublishRelease, error) {
 	var c fsm.PublishRelease
-	if h.o.OpenBundle == nil {
+	if rs.openBundle == nil {
 		return c, ErrNoReleases
 	}
-	b, err := h.o.OpenBundle(from, size)
+	b, err := rs.openBundle(from, size)
 	if err != nil {
 		return c, err
 	}
-	c = fsm.PublishRelease{At: h.now(), By: by, Sequence: b.Sequence, MinFrom: b.MinFrom, Version: b.Version, Manifest: b.Manifest, Signatures: b.Signatures}
+	c = fsm.PublishRelease{At: rs.node.now(), By: by, Sequence: b.Sequence, MinFrom: b.MinFrom, Version: b.Version, Manifest: b.Manifest, Signatures: b.Signatures}
 	for _, p := range b.Parts {
 		c.Parts = append(c.Parts, p.ReleasePart)
 	}
 	if err := c.Check(); err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	if err := h.SyncWithLeader(ctx); err != nil {
+	if err := rs.node.SyncWithLeader(ctx); err != nil {
 		return c, err
 	}
-	if err := h.peersKnowReleases(ctx); err != nil && !force {
+	if err := rs.peersKnowReleases(ctx); err != nil && !force {
 		return c, err
 	}
-	release, err := h.storeParts(b)
+	release, err := rs.storeParts(b)
 	defer release()
 	if err != nil {
 		return c, err
 	}
-	if err = h.submit(ctx, c); err == nil {
-		h.wakePartsSync()
+	if err = rs.node.submit(ctx, c); err == nil {
+		rs.parts.wake()
 	}
 	return c, err
 }
 
 // PublishFrom is like Publish, but first copies the bundle from a stream to a temporary file.
-func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, force bool) (fsm.PublishRelease, error) {
-	f, size, err := h.parts.Spool(from)
+func (rs *Releases) PublishFrom(ctx context.Context, from io.Reader, by string, force bool) (fsm.PublishRelease, error) {
+	f, size, err := rs.parts.store.Spool(from)
 	if err != nil {
 		return fsm.PublishRelease{}, err
 	}
-	c, err := h.Publish(ctx, f, size, by, force)
+	c, err := rs.Publish(ctx, f, size, by, force)
 	return c, errors.Join(err, f.Close(), os.Remove(f.Name()))
 }
 
 // storeParts writes a bundle's files to disk. They are protected from cleanup until the caller calls
 // the returned function.
-func (h *Hub) storeParts(b *Bundle) (release func(), err error) {
+func (rs *Releases) storeParts(b *Bundle) (release func(), err error) {
 	var claimed []hash
 	release = func() {
 		for _, x := range claimed {
-			h.parts.Unclaim(x)
+			rs.parts.store.Unclaim(x)
 		}
 	}
 	total := int64(0)
 	for _, p := range b.Parts {
-		if _, held := h.parts.Holds(p.Hash); !held {
+		if _, held := rs.parts.store.Holds(p.Hash); !held {
 			total += p.Size
 		}
 	}
-	if err := h.parts.CheckSpace(total); err != nil {
+	if err := rs.parts.store.CheckSpace(total); err != nil {
 		return release, err
 	}
 	for _, p := range b.Parts {
 		if slices.Contains(claimed, p.Hash) {
 			continue
 		}
-		if !h.parts.Claim(p.Hash) {
+		if !rs.parts.store.Claim(p.Hash) {
 			return release, fmt.Errorf("%w: a file of this release is being fetched from another node", ErrBusy)
 		}
 		claimed = append(claimed, p.Hash)
-		if err := h.storePart(p); err != nil {
+		if err := rs.storePart(p); err != nil {
 			return release, fmt.Errorf("store the file for platform %s of release %d: %w", p.System, b.Sequence, err)
 		}
 	}
 	return release, nil
 }
 
-func (h *Hub) storePart(p BundlePart) error {
+func (rs *Releases) storePart(p BundlePart) error {
 	from, err := p.Open()
 	if err != nil {
 		return err
 	}
 	defer from.Close()
-	return h.parts.Put(p.Hash, p.Size, from)
+	return rs.parts.store.Put(p.Hash, p.Size, from)
 }
 
 // peersKnowReleases checks, before the first release, that every node supports release commands.
-func (h *Hub) peersKnowReleases(ctx context.Context) error {
+func (rs *Releases) peersKnowReleases(ctx context.Context) error {
 	known := false
-	err := h.fsm.View(func(v *fsm.View) error {
+	err := rs.node.View(func(v *fsm.View) error {
 		return v.Releases(func(fsm.ReleaseRow) error { known = true; return nil })
 	})
 	if err != nil || known {
 		return err
 	}
-	for _, p := range h.others() {
-		if err := h.knowsParts(ctx, p); err != nil {
+	for _, p := range rs.parts.others() {
+		if err := rs.parts.knowsParts(ctx, p); err != nil {
 			return fmt.Errorf("%w: node %s: %w", ErrOldPeer, p.ID, err)
 		}
 	}
@@ -158,15 +198,15 @@ func (h *Hub) peersKnowReleases(ctx context.Context) error {
 
 // SetRing moves a release to a ring, or with fsm.RingStop stops it. by names the
 // operator.
-func (h *Hub) SetRing(ctx context.Context, sequence uint64, ring fsm.Ring, by, reason string) error {
-	return h.submit(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
+func (rs *Releases) SetRing(ctx context.Context, sequence uint64, ring fsm.Ring, by, reason string) error {
+	return rs.node.submit(ctx, fsm.SetRing{At: rs.node.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
 }
 
 // ResumeRelease resumes a stopped release in its current ring. Earlier failures no longer count.
-func (h *Hub) ResumeRelease(ctx context.Context, sequence uint64, by string) error {
-	h.CatchUp(ctx)
+func (rs *Releases) ResumeRelease(ctx context.Context, sequence uint64, by string) error {
+	rs.node.CatchUp(ctx)
 	var ring fsm.Ring
-	err := h.fsm.View(func(v *fsm.View) error {
+	err := rs.node.View(func(v *fsm.View) error {
 		r, ok, err := v.Release(sequence)
 		if err == nil && !ok {
 			err = fmt.Errorf("%w: release %d is not known", ErrRefused, sequence)
@@ -177,7 +217,7 @@ func (h *Hub) ResumeRelease(ctx context.Context, sequence uint64, by string) err
 	if err != nil {
 		return err
 	}
-	return h.SetRing(ctx, sequence, ring, by, "")
+	return rs.SetRing(ctx, sequence, ring, by, "")
 }
 
 // downloadSpread is the period at the start of the night over which stations' release downloads are spread.
@@ -185,11 +225,11 @@ const downloadSpread = 5 * time.Hour
 
 // OfferRelease implements link.Releases. It returns the newest release that the station may install
 // or, if there is none, the newest root that it lacks.
-func (h *Hub) OfferRelease(ctx context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
-	h.noteVersion(p.Station, a.App)
+func (rs *Releases) OfferRelease(ctx context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
+	rs.node.noteVersion(p.Station, a.App)
 	lacking := false
 	var release fsm.ReleaseRow
-	err = h.fsm.View(func(v *fsm.View) error {
+	err = rs.node.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
@@ -207,9 +247,9 @@ func (h *Hub) OfferRelease(ctx context.Context, p link.Peer, a link.UpdateQuery)
 		offer.After = int64(release.Score(p.Station) % uint64(downloadSpread/time.Second))
 	}
 	if err == nil && len(a.Systems) > 0 {
-		h.notePlatform(ctx, p.Station, a.Systems[0], lacking)
+		rs.notePlatform(ctx, p.Station, a.Systems[0], lacking)
 	}
-	return offer, h.stationError(err)
+	return offer, stationError(err)
 }
 
 // offerOf returns the offer of r, or nil if r has no file for the platforms in a.
@@ -242,36 +282,10 @@ func usableParts(list []fsm.ReleasePart, a link.UpdateQuery) []link.OfferedPart 
 	return append(patches, whole...)
 }
 
-// activeStation returns the row of a peer's station. It returns link.ErrFenced if the station
-// is fenced or the key is not that of its current epoch.
-func activeStation(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
-	st, ok, err := v.Station(p.Station)
-	if err != nil {
-		return st, err
-	}
-	ep, known, err := v.Epoch(p.Station, st.Epoch)
-	if err != nil {
-		return st, err
-	}
-	if !ok || !known || st.Fenced || !ep.Key.Equal(p.Key) {
-		return st, link.ErrFenced
-	}
-	return st, nil
-}
-
-// stationError wraps this node's internal errors in link.ErrUnavailable, so that the station
-// tries another node.
-func (h *Hub) stationError(err error) error {
-	if err == nil || errors.Is(err, link.ErrFenced) || errors.Is(err, link.ErrNoPart) || errors.Is(err, link.ErrNoMail) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", link.ErrUnavailable, err)
-}
-
 // OpenReleasePart implements link.Releases. It opens a file of a release that is offered to the station.
-func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
+func (rs *Releases) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
 	may := false
-	err := h.fsm.View(func(v *fsm.View) error {
+	err := rs.node.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
@@ -280,19 +294,19 @@ func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.R
 		return err
 	})
 	if err != nil {
-		return nil, h.stationError(err)
+		return nil, stationError(err)
 	}
 	if !may {
 		return nil, link.ErrNoPart
 	}
-	return h.openPart(x)
+	return rs.openPart(x)
 }
 
-func (h *Hub) openPart(x link.Hash) (io.ReadSeekCloser, error) {
-	f, _, err := h.parts.Open(x)
+func (rs *Releases) openPart(x link.Hash) (io.ReadSeekCloser, error) {
+	f, _, err := rs.parts.store.Open(x)
 	if err != nil {
-		h.wakePartsSync()
-		return nil, h.stationError(err)
+		rs.parts.wake()
+		return nil, stationError(err)
 	}
 	return f, nil
 }
@@ -317,20 +331,20 @@ func partOffered(v *fsm.View, x link.Hash, offered func(fsm.ReleaseRow) bool) (m
 
 // SubmitReport implements link.Releases. It commits a station's report unless it repeats the
 // previous one.
-func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.UpdateReport) error {
+func (rs *Releases) SubmitReport(ctx context.Context, p link.Peer, r link.UpdateReport) error {
 	stage, ok := fsm.ParseStage(r.Stage)
 	if !ok {
 		return fmt.Errorf("%w: outcome %.20q", link.ErrProtocol, r.Stage)
 	}
-	c := fsm.UpdateReport{At: h.now(), Station: p.Station, Sequence: r.Sequence, Stage: stage, Running: r.Running, Version: r.Version, Reason: r.Reason}
+	c := fsm.UpdateReport{At: rs.node.now(), Station: p.Station, Sequence: r.Sequence, Stage: stage, Running: r.Running, Version: r.Version, Reason: r.Reason}
 	if err := c.Check(); err != nil {
 		return fmt.Errorf("%w: %w", link.ErrProtocol, err)
 	}
-	if !h.IsLeader() {
-		return &link.NotLeaderError{Leader: h.leaderLink()}
+	if !rs.node.IsLeader() {
+		return &link.NotLeaderError{Leader: rs.node.leaderLink()}
 	}
 	known := false
-	err := h.fsm.View(func(v *fsm.View) error {
+	err := rs.node.View(func(v *fsm.View) error {
 		st, err := activeStation(v, p)
 		if err != nil {
 			return err
@@ -342,30 +356,23 @@ func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.UpdateReport
 	})
 	switch {
 	case err != nil:
-		return h.stationError(err)
-	case known && h.verifyLeader(ctx):
+		return stationError(err)
+	case known && rs.node.verifyLeader(ctx):
 		return nil
 	}
-	if err := h.peersKnowReleases(ctx); err != nil {
-		return h.stationError(err)
+	if err := rs.peersKnowReleases(ctx); err != nil {
+		return stationError(err)
 	}
-	v, _, err := h.propose(ctx, c)
+	v, _, err := rs.node.propose(ctx, c)
 	switch {
 	case errors.Is(err, ErrNotLeader):
-		return &link.NotLeaderError{Leader: h.leaderLink()}
+		return &link.NotLeaderError{Leader: rs.node.leaderLink()}
 	case err != nil:
-		return h.stationError(err)
+		return stationError(err)
 	case v.Outcome == fsm.Fenced || v.Outcome == fsm.Unregistered:
 		return link.ErrFenced
 	case v.Outcome != fsm.Done:
 		return fmt.Errorf("%w: %s", link.ErrConflict, v.Reason)
 	}
 	return nil
-}
-
-func (h *Hub) wakePartsSync() {
-	select {
-	case h.wake <- struct{}{}:
-	default:
-	}
 }

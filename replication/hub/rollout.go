@@ -29,7 +29,7 @@ func (h *Hub) rollout() {
 		var err error
 		if h.IsLeader() {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-			if err = errors.Join(h.advance(ctx), h.raise(ctx)); err != nil {
+			if err = errors.Join(h.Releases.advance(ctx), h.raise(ctx)); err != nil {
 				h.o.Log.Warn("cannot advance the release or raise the fold version", "error", err)
 			}
 			cancel()
@@ -40,17 +40,17 @@ func (h *Hub) rollout() {
 
 // advance moves a release to its next ring if that is due. Ring 1 is passed over if all its stations are
 // exempt, but a release that no station has confirmed never reaches all stations by itself.
-func (h *Hub) advance(ctx context.Context) error {
+func (rs *Releases) advance(ctx context.Context) error {
 	var next fsm.ReleaseRow
-	now := h.o.Now()
-	err := h.fsm.View(func(v *fsm.View) error {
+	now := rs.node.Now()
+	err := rs.node.View(func(v *fsm.View) error {
 		list, err := currentReleases(v, 1, func(r fsm.ReleaseRow) bool { return !r.Stopped })
 		for _, r := range list {
 			if r.Stopped || r.Ring >= fsm.RingAll {
 				continue
 			}
 			exempt := func(s journal.Station) (bool, error) { return r.exempt(v, s) }
-			health, err := v.RolloutHealth(r.ReleaseRow, now.Add(-h.o.ActiveWithin).Unix(), now.Add(-h.o.SoakTime).Unix(), exempt)
+			health, err := v.RolloutHealth(r.ReleaseRow, now.Add(-rs.activeWithin).Unix(), now.Add(-rs.soakTime).Unix(), exempt)
 			if err != nil {
 				return err
 			}
@@ -60,11 +60,11 @@ func (h *Hub) advance(ctx context.Context) error {
 		}
 		return err
 	})
-	if err != nil || next.Sequence == 0 || !h.clockSettled() {
+	if err != nil || next.Sequence == 0 || !rs.node.clockSettled() {
 		return err
 	}
-	h.o.Log.Info("release advances to the next ring", "sequence", next.Sequence, "ring", next.Ring+1)
-	return h.proposeAdmin(ctx, fsm.SetRing{At: h.now(), Sequence: next.Sequence, Ring: next.Ring + 1})
+	rs.log.Info("release advances to the next ring", "sequence", next.Sequence, "ring", next.Ring+1)
+	return rs.node.proposeAdmin(ctx, fsm.SetRing{At: rs.node.now(), Sequence: next.Sequence, Ring: next.Ring + 1})
 }
 
 // ReleaseStatus is the rollout status of a release according to this node.
@@ -87,16 +87,16 @@ type ReleaseStatus struct {
 	Retired   bool             `json:"retired"`           // superseded everywhere; its parts are deleted
 }
 
-// Releases returns all releases, newest first.
-func (h *Hub) Releases() ([]ReleaseStatus, error) {
+// List returns all releases, newest first.
+func (rs *Releases) List() ([]ReleaseStatus, error) {
 	list := []ReleaseStatus{} // never null in JSON
-	err := h.fsm.View(func(v *fsm.View) error {
+	err := rs.node.View(func(v *fsm.View) error {
 		want, err := requiredParts(v)
 		if err != nil {
 			return err
 		}
 		return v.Releases(func(r fsm.ReleaseRow) error {
-			s, err := h.releaseStatus(v, r, want)
+			s, err := rs.releaseStatus(v, r, want)
 			list = append([]ReleaseStatus{s}, list...)
 			return err
 		})
@@ -104,7 +104,7 @@ func (h *Hub) Releases() ([]ReleaseStatus, error) {
 	return list, err
 }
 
-func (h *Hub) releaseStatus(v *fsm.View, r fsm.ReleaseRow, want map[hash]int64) (ReleaseStatus, error) {
+func (rs *Releases) releaseStatus(v *fsm.View, r fsm.ReleaseRow, want map[hash]int64) (ReleaseStatus, error) {
 	s := ReleaseStatus{Sequence: r.Sequence, Version: r.Version, MinFrom: r.MinFrom, Published: time.Unix(r.At, 0).UTC(), By: r.By, Ring: r.Ring,
 		Since: time.Unix(r.Since, 0).UTC(), Stopped: r.Stopped, Stop: r.Stop}
 	if r.Stopped {
@@ -119,17 +119,15 @@ func (h *Hub) releaseStatus(v *fsm.View, r fsm.ReleaseRow, want map[hash]int64) 
 	for _, p := range list {
 		s.Parts++
 		s.Bytes += p.Size
-		if _, ok := h.parts.Holds(p.Hash); ok {
+		if _, ok := rs.parts.store.Holds(p.Hash); ok {
 			s.Held++
 		}
 		if _, ok := want[p.Hash]; !ok {
 			s.Retired = true
 		}
 	}
-	if s.Held < s.Parts && !s.Retired {
-		h.mu.Lock()
-		s.Trouble = h.partsError
-		h.mu.Unlock()
+	if problem := rs.parts.problem.Load(); problem != nil && s.Held < s.Parts && !s.Retired {
+		s.Trouble = *problem
 	}
 	return s, err
 }

@@ -183,9 +183,7 @@ func decodeNodeInfo(r io.Reader) (n nodeInfo, err error) {
 // startRPC connects to a node and sends a request. The caller reads the response and closes the
 // connection.
 func (h *Hub) startRPC(ctx context.Context, p Peer, what byte) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
-	defer cancel()
-	c, err := h.stream.dial(ctx, p, purposeRPC, rpcVersion, what)
+	c, err := h.stream.connect(ctx, p, purposeRPC, rpcVersion, what)
 	if err == nil {
 		err = c.SetDeadline(time.Now().Add(peerTimeout))
 	}

@@ -41,7 +41,7 @@ func (h *Hub) SignerRootsFor(_ context.Context, p link.Peer) (der []byte, err er
 		der = d.Value
 		return err
 	})
-	return der, h.stationError(err)
+	return der, stationError(err)
 }
 
 // AddSignerRoots imports certificate authorities. Duplicates are ignored.

@@ -221,6 +221,13 @@ func (s *stream) dial(ctx context.Context, p Peer, purpose ...byte) (net.Conn, e
 	return c, nil
 }
 
+// connect is like dial, but gives up after handshakeTimeout.
+func (s *stream) connect(ctx context.Context, p Peer, purpose ...byte) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	defer cancel()
+	return s.dial(ctx, p, purpose...)
+}
+
 func (s *stream) handshake(ctx context.Context, c *tls.Conn, p Peer, purpose []byte) error {
 	if err := c.HandshakeContext(ctx); err != nil {
 		return err

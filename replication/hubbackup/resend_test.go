@@ -78,13 +78,13 @@ func TestStationsResendToRestoredHub(t *testing.T) {
 		}
 	}
 	// Of its release it knows, and has no file until the bundle is published again.
-	if list, err := leading(w).Releases(); err != nil || len(list) != 1 || list[0].Sequence != 4 || list[0].Parts != 1 || list[0].Held != 0 {
+	if list, err := leading(w).Releases.List(); err != nil || len(list) != 1 || list[0].Sequence != 4 || list[0].Parts != 1 || list[0].Held != 0 {
 		t.Errorf("%+v, %v", list, err)
 	}
 	publish(w, bundle)
 	for _, n := range w.Nodes {
 		for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(20 * time.Millisecond) {
-			if list, err := n.Hub().Releases(); err == nil && len(list) == 1 && list[0].Held == 1 {
+			if list, err := n.Hub().Releases.List(); err == nil && len(list) == 1 && list[0].Held == 1 {
 				break
 			}
 			if time.Now().After(end) {
@@ -175,7 +175,7 @@ func publish(w *replicationtest.Cluster, b *replicationtest.Bundle) {
 	w.T.Helper()
 	raw := b.Bytes()
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
-		_, err := h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
+		_, err := h.Releases.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
 		return err
 	})
 }

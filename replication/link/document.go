@@ -54,7 +54,7 @@ const (
 	MaxLargeDocument = 224 << 10
 )
 
-// DocumentSource is an optional interface of a Releases that also serves the Documents.
+// DocumentSource is an optional interface of a Province that also serves the Documents.
 type DocumentSource interface {
 	// StationDocument returns the content of d, or nil if the province has set none.
 	StationDocument(ctx context.Context, p Peer, d Document) ([]byte, error)
@@ -102,7 +102,7 @@ func documentAt(path string) int {
 }
 
 func (h *Hub) document(w http.ResponseWriter, r *http.Request, p Peer) error {
-	source, ok := h.o.Releases.(DocumentSource)
+	source, ok := h.o.Province.(DocumentSource)
 	if !ok {
 		return ErrNoPart
 	}

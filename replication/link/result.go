@@ -13,14 +13,14 @@ const ResultPath = UpdatePath + "/result"
 // resultTimeout allows for a diagnostic bundle on a slow connection.
 const resultTimeout = 5 * time.Minute
 
-// ResultStore is an optional interface of a Releases that also takes the results of requests.
+// ResultStore is an optional interface of a Province that also takes the results of requests.
 type ResultStore interface {
 	// StoreResult stores an encoded orders.Report. It returns ErrProtocol if that is invalid.
 	StoreResult(ctx context.Context, p Peer, report []byte) error
 }
 
 func (h *Hub) result(w http.ResponseWriter, r *http.Request, p Peer) error {
-	store, ok := h.o.Releases.(ResultStore)
+	store, ok := h.o.Province.(ResultStore)
 	if !ok {
 		return ErrNoPart
 	}

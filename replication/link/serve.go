@@ -25,6 +25,8 @@ type HubOptions struct {
 	Archive Archive
 	// Releases serves software updates. If nil, none are offered.
 	Releases Releases
+	// Province serves circulars and documents. It is required if Releases is set.
+	Province Province
 	// Mailboxes serves mail requests. If nil, mail is unsupported.
 	Mailboxes Mailboxes
 	// Enroll handles a connection from a PC without a station key; see package enrolment. If
@@ -53,8 +55,8 @@ type Hub struct {
 
 // NewHub returns a link server. Call Serve to accept connections.
 func NewHub(o HubOptions) (*Hub, error) {
-	if o.TLS == nil || o.Intake == nil {
-		return nil, errors.New("link: a hub needs TLS settings and an intake")
+	if o.TLS == nil || o.Intake == nil || o.Releases != nil && o.Province == nil {
+		return nil, errors.New("link: a hub needs TLS settings, an intake and, with releases, a province")
 	}
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.PartialBytes <= 0 {

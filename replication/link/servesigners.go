@@ -18,7 +18,7 @@ func (h *Hub) signers(w http.ResponseWriter, r *http.Request, p Peer) error {
 	if err != nil {
 		return err
 	}
-	der, err := h.o.Releases.SignerRootsFor(r.Context(), p)
+	der, err := h.o.Province.SignerRootsFor(r.Context(), p)
 	if err != nil {
 		return err
 	}

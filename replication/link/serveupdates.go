@@ -218,7 +218,7 @@ func (h *Hub) circular(w http.ResponseWriter, r *http.Request, p Peer) error {
 			return err
 		}
 	}
-	file, err := h.o.Releases.Circular(r.Context(), p, have)
+	file, err := h.o.Province.Circular(r.Context(), p, have)
 	if err != nil {
 		return err
 	}

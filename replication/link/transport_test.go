@@ -61,7 +61,7 @@ func newHub(t *testing.T, wrap func(link.Intake) link.Intake) *hub {
 	if wrap != nil {
 		intake = wrap(intake)
 	}
-	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.intake.IsStationKey), Intake: intake, Archive: h.intake, Releases: h.releases})
+	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.intake.IsStationKey), Intake: intake, Archive: h.intake, Releases: h.releases, Province: h.releases})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -190,13 +190,17 @@ type Releases interface {
 	OpenReleasePart(ctx context.Context, p Peer, h Hash) (io.ReadSeekCloser, error)
 	// SubmitReport stores a report and returns when it is committed.
 	SubmitReport(ctx context.Context, p Peer, r UpdateReport) error
+}
+
+// Province serves what else a station fetches below UpdatePath. It must be safe for concurrent use.
+type Province interface {
 	// Circular returns the oldest circular that is not in have, or nil if there is none.
 	Circular(ctx context.Context, p Peer, have []Hash) ([]byte, error)
 	// SignerRootsFor returns the province's root certificates as concatenated DER.
 	SignerRootsFor(ctx context.Context, p Peer) ([]byte, error)
 }
 
-// Errors returned by Releases.
+// Errors returned by Releases and Province.
 var (
 	// ErrFenced means that the station is fenced or its key is not that of its current epoch.
 	ErrFenced = errors.New("this epoch of the station is fenced")

@@ -26,7 +26,7 @@ func (n *Node) startLinkServer(t testing.TB, h *hub.Hub) *linkServer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: h, Archive: h, Releases: h, Mailboxes: h}
+	o := link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: h, Archive: h, Releases: h.Releases, Province: h, Mailboxes: h.Mail}
 	if n.tune != nil {
 		n.tune(h, node, &o)
 	}

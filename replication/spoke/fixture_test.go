@@ -104,6 +104,7 @@ type world struct {
 
 	archive  link.Archive
 	releases link.Releases
+	province link.Province
 }
 
 func newNode(t *testing.T) *identity.Node {
@@ -149,7 +150,7 @@ func (w *world) serve(t *testing.T) {
 		intake = w.wrap(intake)
 	}
 	hub, err := link.NewHub(link.HubOptions{
-		TLS: identity.ServerTLS(w.node, w.intake.IsStationKey), Intake: intake, Archive: w.archive, Releases: w.releases,
+		TLS: identity.ServerTLS(w.node, w.intake.IsStationKey), Intake: intake, Archive: w.archive, Releases: w.releases, Province: w.province,
 		Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {

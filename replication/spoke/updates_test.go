@@ -33,7 +33,7 @@ func updatesWorld(t *testing.T, node *identity.Node, parts ...[]byte) (*world, *
 	w.stop()
 	r := new(linktest.Releases)
 	offer := r.Publish(9, system, parts...)
-	w.releases = r
+	w.releases, w.province = r, r
 	w.serve(t)
 	return w, r, offer
 }

@@ -36,7 +36,7 @@ func RunNode(ctx context.Context, dir, site string, in io.Reader, out io.Writer)
 		return err
 	}
 	defer n.Shutdown()
-	pages, err := phonesite.New(phonesite.Options{Mailboxes: n.Hub})
+	pages, err := phonesite.New(phonesite.Options{Mailboxes: n.Mail})
 	if err != nil {
 		return err
 	}

@@ -121,7 +121,7 @@ func (t *turn) phone() string {
 	w, area := t.w, t.AreaOf(cmp.Or(r.Home, t.Record(r.Person).Home))
 	t.deliver()
 	invitation := decode[station.PhoneInvitation](t.command("POST /v1/phones?as=lan&user="+t.Collaborator(area), nil))
-	handler := must(phonesite.New(phonesite.Options{Mailboxes: w.leader().node.Hub}))
+	handler := must(phonesite.New(phonesite.Options{Mailboxes: w.leader().node.Mail}))
 	site := phonetest.Site{Client: &http.Client{Transport: control.HandlerTransport{H: handler}}, URL: "https://phones.invalid"}
 	var phone *phonetest.Phone
 	w.await(ruleStuck, func() string {

@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// Releases is a link.Releases in memory with at most one release. The zero value
+// Releases is a link.Releases and link.Province in memory with at most one release. The zero value
 // offers nothing.
 type Releases struct {
 	// Fault, if not nil, is called before each request, which fails with its error. Set it

@@ -59,7 +59,7 @@ func (o *Service) RecloseMailboxes(ctx context.Context) error {
 		return err
 	}
 	for box, station := range reopened {
-		err = errors.Join(err, h.CloseBox(ctx, station, box))
+		err = errors.Join(err, h.Mail.CloseBox(ctx, station, box))
 	}
 	return err
 }

@@ -20,7 +20,7 @@ func (o *Service) serveOffer(w http.ResponseWriter, r *http.Request, d District)
 		district.Refuse(w, district.Invalid)
 		return
 	}
-	switch offer, err := o.Hub.DistrictOffer(q); {
+	switch offer, err := o.Hub.Releases.DistrictOffer(q); {
 	case err != nil:
 		o.fail(w, d.ID, err)
 	case offer == nil:
@@ -37,7 +37,7 @@ func (o *Service) serveDownload(w http.ResponseWriter, r *http.Request, d Distri
 		district.Refuse(w, district.Invalid)
 		return
 	}
-	switch file, err := o.Hub.OpenDistrictFile(d.Stations, hash); {
+	switch file, err := o.Hub.Releases.OpenDistrictFile(d.Stations, hash); {
 	case errors.Is(err, link.ErrNoPart):
 		w.WriteHeader(http.StatusNotFound)
 	case err != nil:

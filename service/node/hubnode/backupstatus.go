@@ -112,7 +112,7 @@ func (n *Node) Summary() StatusResponse {
 	s.Servers = n.components.pages.Staff.Servers.Poll(context.Background())
 	s.Monitoring, s.Checks = n.Monitoring(), n.Checks()
 	var err error
-	if s.Mail, err = n.MailStatus(); err != nil && s.Error == "" {
+	if s.Mail, err = n.Mail.Status(); err != nil && s.Error == "" {
 		s.Error = err.Error()
 	}
 	if s.Unknown, err = n.UnknownStations(); err != nil && s.Error == "" {

@@ -155,7 +155,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	office, relay := officeOf(h, node.Pin), newDistricts(h, node, log)
 	office.AdmitDistrict, office.AssignDistrict = relay.Admit, relay.Assign
 	office.Log = func(ctx context.Context, e staff.Entry) error { return n.logEntry(ctx, e) }
-	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h, Mailboxes: h,
+	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h.Releases, Province: h, Mailboxes: h.Mail,
 		Enroll: audited.gate(office), Districts: relay, Log: log.For("link", c.ID)})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())

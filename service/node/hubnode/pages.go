@@ -63,7 +63,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	if practice {
 		o.Place = synthetic.ProvinceName
 	}
-	p := &Pages{dir: dir, post: n.Hub, links: n.links, ready: n.ready, acme: n.acme, log: log, local: httpserver.NewServer(), options: o}
+	p := &Pages{dir: dir, post: n.Mail, links: n.links, ready: n.ready, acme: n.acme, log: log, local: httpserver.NewServer(), options: o}
 	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {
 		return nil, err
 	}

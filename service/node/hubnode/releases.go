@@ -28,7 +28,7 @@ const publishRoute = "POST /v1/releases"
 // ReleaseCommand is 'hub release'.
 var ReleaseCommand = op.Op{Use: "release", Short: "Roll out program releases to the stations", Sub: []op.Op{
 	{Use: "list", Short: "List the releases and their progress", Example: "--dir hub", Route: "GET /v1/releases",
-		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]hub.ReleaseStatus, error) { return n.Releases() }, showReleases)},
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]hub.ReleaseStatus, error) { return n.Releases.List() }, showReleases)},
 	{Use: "publish BUNDLE", Short: "Upload a release bundle to the hub", Example: "BUNDLE --dir hub",
 		Route: publishRoute, Audit: "release.publish", Action: op.Do((*Node).publishRelease, nil)},
 	{Use: "ring NUMBER 1|2|3|stop", Short: "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it", Example: "12 2 --dir hub",
@@ -49,7 +49,7 @@ func (n *Node) publishRelease(ctx context.Context, q struct {
 	Insist bool    `name:"insist" help:"publish even if a hub node is unreachable"`
 	op.ByFlag
 }) (publishedRelease, error) {
-	c, err := n.PublishFrom(ctx, q.Bundle, q.By, q.Insist)
+	c, err := n.Releases.PublishFrom(ctx, q.Bundle, q.By, q.Insist)
 	return publishedRelease{len(c.Parts), c.Sequence, fsm.RingOne, c.Version}, err
 }
 
@@ -69,7 +69,7 @@ func (q releaseRequest) sequence() (uint64, error) {
 func (n *Node) resumeRelease(ctx context.Context, q releaseRequest) (any, error) {
 	sequence, err := q.sequence()
 	if err == nil {
-		err = n.ResumeRelease(ctx, sequence, q.By)
+		err = n.Releases.ResumeRelease(ctx, sequence, q.By)
 	}
 	return map[string]any{"release": sequence, "ring": "resume"}, err
 }
@@ -96,7 +96,7 @@ func (n *Node) setRing(ctx context.Context, by staff.Actor, name string, sequenc
 	if err := by.MayManage(); err != nil {
 		return err
 	}
-	if err := n.SetRing(ctx, sequence, ring, name, by.Why); err != nil {
+	if err := n.Releases.SetRing(ctx, sequence, ring, name, by.Why); err != nil {
 		return err
 	}
 	if ring == fsm.RingStop {
@@ -177,7 +177,9 @@ func BundleVerifier(trust update.Trust) hub.BundleVerifier {
 // ReleaseAdapter lets the pages list releases and set their rings. It implements hubpages.Releases.
 type ReleaseAdapter struct{ N *Node }
 
-func (s ReleaseAdapter) List(context.Context) ([]hub.ReleaseStatus, error) { return s.N.Releases() }
+func (s ReleaseAdapter) List(context.Context) ([]hub.ReleaseStatus, error) {
+	return s.N.Releases.List()
+}
 
 func (s ReleaseAdapter) SetRing(ctx context.Context, sequence uint64, ring int, by staff.Actor) error {
 	err := s.N.setRing(ctx, by, by.Login, sequence, fsm.Ring(ring))
