@@ -15,7 +15,6 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
@@ -42,9 +41,7 @@ func TestScreenshots(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) {
 		o.Maintenance, o.Checker = w.FakeMaintenance(new([]string)), pagetest.DiskChecks
 	}, pagetest.WithDocuments, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = stationCourier{w} },
-		func(_ *pagetest.Station, o *stationpages.Options) {
-			o.SyncNow, o.SetMetered = func() {}, func(access.Caller, bool) error { return nil }
-		})
+		pagetest.WithUplink)
 	home := commune(w, 1200)
 	w.AddAccount("truongtram")
 	token, _, err := w.Auth.Login(context.Background(), "truongtram", pagetest.Password, "127.0.0.1")

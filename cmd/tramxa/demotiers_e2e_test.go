@@ -20,9 +20,9 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/population"
 	"tramxa/cmd/tramxa/demo"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 	"tramxa/replication/postgres/pgtemp"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
@@ -118,7 +118,7 @@ func TestDemoOfAllLevels(t *testing.T) {
 		t.Errorf("the successors of a divided commune: %s", got)
 	}
 
-	noError(t, station.Node.SetDistrict(access.Console, pagekit.DistrictNone))
+	noError(t, station.Node.SetDistrict(access.Console, stationstatus.DistrictNone))
 	noError(t, station.Node.RecordConfirmed(t.Context(), population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(1, 1), Number: population.HouseholdNumber{Number: 900},
 		Date: d.Provinces[0].Data.Today, Members: []population.Member{pagetest.Resident("Lò Văn Thử", population.RelHead, population.Male, 1980)}}))
 	expect("province")

@@ -155,6 +155,9 @@ func importRules() []importRule {
 		from: []string{"service/node"}, deny: []string{"std:flag", "github.com/spf13", "github.com/kardianos/service"}, direct: true,
 		reason: "flags are parsed in cmd, and a node also runs in the foreground",
 	}, {
+		from: []string{"service/node/uplink"}, deny: []string{"localui/stationpages"},
+		reason: "the pages depend on the connection through interfaces, and both share the types of stationstatus",
+	}, {
 		from: []string{"service/node/hubnode"}, deny: []string{"service/node/station"},
 		reason: "a hub node and a station communicate only over the network",
 	}, {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/population"
+	"tramxa/replication/orders"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/station"
@@ -89,11 +90,11 @@ func TestMeteredSessionSurvivesRestart(t *testing.T) {
 		t.Error("a session was not resumed, or a damaged one was")
 	}
 	life(func(n *station.Node) {
-		if err := n.SetMetered(access.Console, false); err != nil {
+		if err := n.Choose(access.Console, orders.Metered, "no"); err != nil {
 			t.Fatal(err)
 		}
 		waitUntil(t, "an open link", func() bool { return n.Spoke.Load().Status().Connected })
-		if err := n.SetMetered(access.Console, true); err != nil {
+		if err := n.Choose(access.Console, orders.Metered, "yes"); err != nil {
 			t.Fatal(err)
 		}
 		waitUntil(t, "the end of the link", func() bool { return !n.Spoke.Load().Status().Connected })

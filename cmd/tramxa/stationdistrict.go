@@ -11,7 +11,7 @@ import (
 
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
-	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -33,7 +33,7 @@ the one that the province assigns. A station without the province's key needs AD
 	})
 }
 
-func showDistrict(w io.Writer, d pagekit.District) error {
+func showDistrict(w io.Writer, d stationstatus.District) error {
 	if d.Address == "" {
 		_, err := fmt.Fprintf(w, "district: none (setting: %s)\n", d.Setting)
 		return err

@@ -15,12 +15,11 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 // openAs opens a page in a 1366×768 screen's viewport, as a user who has an account.
@@ -64,11 +63,11 @@ func TestHomeFitsOneScreen(t *testing.T) {
 	}
 	var restored atomic.Bool
 	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Maintenance.Backups = func() backups.Status { return backups.Status{} }
-		o.Status = func() pagekit.Status {
+		o.Maintenance.Backups = pagetest.FakeBackups{}
+		o.Status = func() stationstatus.Status {
 			st := w.Status()
 			if restored.Load() {
-				st.Line, st.Stopped, st.Left = pagekit.LineStopped, pagekit.StoppedCopy, 3
+				st.Line, st.Stopped, st.Left = stationstatus.LineStopped, stationstatus.StoppedCopy, 3
 			}
 			return st
 		}

@@ -31,6 +31,22 @@ func (c *lossCounter) AcknowledgeLosses(context.Context, access.Caller) error {
 	return nil
 }
 
+// driveBackups restores all but one of the lost records while its drive is connected.
+type driveBackups struct {
+	pagetest.FakeBackups
+	lost  *lossCounter
+	drive *atomic.Bool
+}
+
+func (b driveBackups) HasBackupDrive() bool { return b.drive.Load() }
+
+func (b driveBackups) RepairItems(context.Context) error {
+	if b.drive.Load() {
+		b.lost.Store(1)
+	}
+	return nil
+}
+
 func TestLossIsShownUntilAcknowledged(t *testing.T) {
 	var (
 		lost  lossCounter
@@ -38,13 +54,7 @@ func TestLossIsShownUntilAcknowledged(t *testing.T) {
 	)
 	lost.Store(3)
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Losses, o.Maintenance.HasBackupDrive = &lost, drive.Load
-		o.Maintenance.RepairItems = func(context.Context) error {
-			if drive.Load() {
-				lost.Store(1)
-			}
-			return nil
-		}
+		o.Losses, o.Maintenance.Backups = &lost, driveBackups{lost: &lost, drive: &drive}
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("huong")

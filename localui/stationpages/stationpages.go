@@ -18,6 +18,7 @@
 package stationpages
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"net/http"
@@ -70,23 +71,28 @@ func New(o Options) (http.Handler, error) {
 	}
 	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Worklists: o.Worklists, Forms: forms.BySlug(), Place: o.Place,
 		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode, Communes: o.Communes,
-		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Maintenance.FinalizeState)}
+		Province: cmp.Or[pagekit.Province](o.Province, pagekit.NoProvince{}), FinalizeState: func() pagekit.FinalizeState { return pagekit.FinalizeDone }}
+	if i := o.Maintenance.Installation; i != nil {
+		kit.FinalizeState = i.FinalizeState
+	}
 
-	book := &bookpages.Pages{Station: kit, Accesses: o.Accesses}
+	book := &bookpages.Pages{Station: kit}
 	imports := &importpages.Pages{Station: kit, Lists: o.Lists, Slips: o.Slips}
 	territory := &territorypages.Pages{Station: kit}
 	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Unmatched: o.Unmatched}
-	checks := &checkpages.Pages{Station: kit, BookPages: book, SampleOrders: orZero(o.SampleOrders)}
-	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves, Counted: o.Counted}
+	checks := &checkpages.Pages{Station: kit, BookPages: book}
+	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves}
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
-		Files: o.Files, Leftovers: o.Leftovers, Losses: o.Losses, Enrollment: o.Enrollment, Connection: o.Connection,
-		Checker: o.Checker, Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}
+		Uplink: o.Uplink, Leftovers: o.Leftovers, Losses: o.Losses, Checker: o.Checker, Changed: o.Changed}
 	slips := &slippages.Pages{Station: kit, Slips: o.Slips, Phones: o.Phones}
 	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
 		Documents: o.Documents, Circulars: o.Circulars}
 	ask := &askpages.Pages{Station: kit, Questions: o.Questions, QueryLog: o.QueryLog, HamletPoints: reports.HamletPoints}
 	home := &homepages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, MovePages: moves,
 		ReportPages: reports, SlipPages: slips, Notices: o.Notices, HeadReset: o.HeadReset, HasPractice: o.PracticeOf != nil}
+	if o.QueryLog != nil {
+		book.Accesses = o.QueryLog.AccessHistory
+	}
 	if o.Lists != nil {
 		entry.Uploads = o.Lists.Uploads
 	}
@@ -111,11 +117,4 @@ func New(o Options) (http.Handler, error) {
 		site.ServeHeadReset(o.HeadReset)
 	}
 	return site.Handler(), nil
-}
-
-func orZero[T any](fn func() T) func() T {
-	if fn != nil {
-		return fn
-	}
-	return func() (zero T) { return zero }
 }

@@ -13,8 +13,8 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 var stepItem = regexp.MustCompile(`<li class="([a-z ]+)" id="buoc-([a-z]+)">`)
@@ -73,7 +73,7 @@ func TestTotalsAreAStepOfABookOpenedMidYear(t *testing.T) {
 func TestStepsOfAMonth(t *testing.T) {
 	var acked atomic.Uint64
 	w := pagetest.New(t, pagetest.WithSlips, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Status = func() pagekit.Status { st := w.Status(); st.Acked = acked.Load(); return st }
+		o.Status = func() stationstatus.Status { st := w.Status(); st.Acked = acked.Load(); return st }
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
@@ -101,11 +101,11 @@ func TestSlipDoesNotFinishTheHealthStep(t *testing.T) {
 }
 
 func TestIncompleteBookWarnsBeforeSigning(t *testing.T) {
-	var sync atomic.Pointer[pagekit.Status]
-	sync.Store(new(pagekit.Status))
+	var sync atomic.Pointer[stationstatus.Status]
+	sync.Store(new(stationstatus.Status))
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Leftovers = new(replay.Replayer)
-		o.Status = func() pagekit.Status {
+		o.Status = func() stationstatus.Status {
 			st, s := w.Status(), sync.Load()
 			st.Line, st.Stopped, st.Left, st.Rebuilt, st.District = s.Line, s.Stopped, s.Left, s.Rebuilt, s.District
 			return st
@@ -114,22 +114,24 @@ func TestIncompleteBookWarnsBeforeSigning(t *testing.T) {
 	w.AddFamily()
 	b := w.Login("nam")
 	const signing, behind, refused = "/thang/khoa?ky=2027-01", `"/trang-thai">⚠ Sổ thiếu bản ghi`, `"/trang-thai">⚠ Sổ có thể còn thiếu`
-	stopped := func(why string) pagekit.Status { return pagekit.Status{Line: pagekit.LineStopped, Stopped: why} }
-	for _, st := range []pagekit.Status{{Line: pagekit.LineWaiting}, stopped(pagekit.StoppedForgotten)} {
+	stopped := func(why string) stationstatus.Status {
+		return stationstatus.Status{Line: stationstatus.LineStopped, Stopped: why}
+	}
+	for _, st := range []stationstatus.Status{{Line: stationstatus.LineWaiting}, stopped(stationstatus.StoppedForgotten)} {
 		sync.Store(&st)
 		b.Get(signing).MustContain("Không có gì vướng")
 	}
 	for _, c := range []struct {
-		status pagekit.Status
+		status stationstatus.Status
 		want   string
 	}{
-		{stopped(pagekit.StoppedBehind), behind},
-		{pagekit.Status{District: pagekit.District{Behind: true}}, behind},
-		{stopped(pagekit.StoppedCopy), refused},
-		{pagekit.Status{Rebuilt: i18n.Text{Vi: "Máy này vừa dựng lại."}}, refused},
-		{stopped(pagekit.StoppedReplaced), `"/trang-thai">⚠ Tỉnh đã thay máy này`},
-		{stopped(pagekit.StoppedClosed), `"/trang-thai">⚠ Tỉnh không nhận dữ liệu`},
-		{pagekit.Status{Left: 2}, `"/ghi-lai">⚠ 2 việc chưa vào sổ`},
+		{stopped(stationstatus.StoppedBehind), behind},
+		{stationstatus.Status{District: stationstatus.District{Behind: true}}, behind},
+		{stopped(stationstatus.StoppedCopy), refused},
+		{stationstatus.Status{Rebuilt: i18n.Text{Vi: "Máy này vừa dựng lại."}}, refused},
+		{stopped(stationstatus.StoppedReplaced), `"/trang-thai">⚠ Tỉnh đã thay máy này`},
+		{stopped(stationstatus.StoppedClosed), `"/trang-thai">⚠ Tỉnh không nhận dữ liệu`},
+		{stationstatus.Status{Left: 2}, `"/ghi-lai">⚠ 2 việc chưa vào sổ`},
 	} {
 		sync.Store(&c.status)
 		b.Get(signing).MustContain(c.want)

@@ -20,7 +20,7 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/importpages"
-	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 )
 
 func TestUploadPage(t *testing.T) {
@@ -28,7 +28,7 @@ func TestUploadPage(t *testing.T) {
 	accounts := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
 	must(0, accounts.AddAccount(t.Context(), 1, "lan", "gao trang nuoc trong"))
 	site := httptest.NewServer(must(stationpages.New(stationpages.Options{Book: b.station, Registrar: b.station.Registrar(), Auth: accounts,
-		Status: func() pagekit.Status { return pagekit.Status{Today: b.Today} },
+		Status: func() stationstatus.Status { return stationstatus.Status{Today: b.Today} },
 		Lists:  &importpages.ListOptions{Uploads: must(cryptfile.Open(t.TempDir(), make([]byte, 32), nil))}})))
 	defer site.Close()
 	client, page := &http.Client{Jar: must(cookiejar.New(nil))}, ""

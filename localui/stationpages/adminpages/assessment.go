@@ -49,7 +49,7 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	add("assess.at_rest", v.Text("assess.at_rest.text"))
 	add("assess.log", v.Text("assess.log.text", "n", v.Num(st.AccessHead)))
 	if s.Maintenance.Backups != nil {
-		add("assess.copies", backupSummary(v.Localizer, s.Maintenance, st.Now))
+		add("assess.copies", s.backupSummary(v.Localizer, st.Now))
 	}
 	add("assess.version", st.Version)
 	b.Checks = v.CheckLines(problemsFirst(s.Checks()), st.Now, nil)
@@ -95,9 +95,9 @@ func (s *Pages) casesOfTheYear(w localui.Localizer, book *register.View) string 
 	return w.Text("assess.cases.text", "requests", w.Num(requests), "incidents", w.Num(incidents), "late", w.Num(late))
 }
 
-func backupSummary(w localui.Localizer, c Maintenance, now time.Time) string {
+func (s *Pages) backupSummary(w localui.Localizer, now time.Time) string {
 	var parts []string
-	for _, l := range NewBackupView(w, c, now).Lines {
+	for _, l := range NewBackupView(w, s.Maintenance.Backups, s.Province.Settings(), now).Lines {
 		parts = append(parts, l.Name+": "+l.When+" ("+l.Text+")")
 	}
 	if len(parts) == 0 {

@@ -175,7 +175,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if written {
 		return localui.Redirect(w, r, pagekit.CasesPath)
 	}
-	e.Due = dueAfter(e.What, e.Step, e.Date, s.Calendar())
+	e.Due = dueAfter(e.What, e.Step, e.Date, s.Province.ProvinceCalendar())
 	a, err := s.Record(r, v, e)
 	if err != nil {
 		return err

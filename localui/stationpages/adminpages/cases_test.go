@@ -16,18 +16,10 @@ import (
 // A data request is recorded with its deadline, the extract shows the person's data and access
 // history, and a step closes the case.
 func TestDataRequestCase(t *testing.T) {
-	var w *pagetest.Station
-	w = pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Accesses = func(_ context.Context, of ...population.ID) (list []appliance.AccessRecord, err error) {
-			for _, look := range w.AccessLog { // the format of the fixture's access log
-				what, id, _ := strings.Cut(look, " ")
-				for _, wanted := range of {
-					if id == wanted.String() {
-						list = append(list, appliance.AccessRecord{At: pagetest.Start, Actor: 2, AccessEvent: appliance.AccessEvent{What: what}})
-					}
-				}
-			}
-			return list, nil
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Access = func(ctx context.Context, user uint32, kind string, ref population.ID) error {
+			w.AccessLog = append(w.AccessLog, kind+" "+ref.String())
+			return w.App.LogAccess(ctx, user, appliance.AccessEvent{What: kind, Of: ref})
 		}
 	}).WithUsers()
 	ids := w.AddFamily()

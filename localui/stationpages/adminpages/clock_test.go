@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -70,13 +71,16 @@ func TestLoginAsksForDateAfterDeadBattery(t *testing.T) {
 	}
 }
 
+// withHolidays is a province with two holidays, and a shorter deadline from February.
+type withHolidays struct{ pagekit.NoProvince }
+
+func (withHolidays) ProvinceCalendar() calendar.Calendar {
+	return calendar.Calendar{Rules: []calendar.Rule{{From: population.MonthPeriod(2027, 2), Days: 3}},
+		Holidays: []population.Date{pagetest.Day(2027, 2, 5), pagetest.Day(2027, 3, 2)}}
+}
+
 func TestTheClosingPageUsesTheProvincesCalendar(t *testing.T) {
-	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Calendar = func() calendar.Calendar {
-			return calendar.Calendar{Rules: []calendar.Rule{{From: population.MonthPeriod(2027, 2), Days: 3}},
-				Holidays: []population.Date{pagetest.Day(2027, 2, 5), pagetest.Day(2027, 3, 2)}}
-		}
-	}).WithUsers()
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Province = withHolidays{} }).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
 	b.Get("/thang/khoa?ky=2027-01").MustContain("Hạn nộp: 22/02/2027, đã quá hạn") // the circular's 15 working days, and a holiday

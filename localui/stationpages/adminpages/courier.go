@@ -15,6 +15,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/courier"
 	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
 )
 
 // Courier exports unsent records as a courier file for the province and imports the province's
@@ -46,7 +47,7 @@ func (s *Pages) courierRoutes() {
 }
 
 type courierBody struct {
-	pagekit.Status
+	stationstatus.Status
 	Waiting uint64
 	Done    bool
 	Late    *replay.LateFile

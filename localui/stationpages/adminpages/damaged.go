@@ -35,8 +35,16 @@ type damagedLine struct {
 	Accept            string // label of the button that accepts the loss; "" if there is none
 }
 
+// inventory returns nil if the station does not track damage.
+func (s *Pages) inventory() *inventory.Inventory {
+	if s.Maintenance.Backups == nil {
+		return nil
+	}
+	return s.Maintenance.Backups.Inventory()
+}
+
 func (s *Pages) damagedRoutes() {
-	if s.Maintenance.Inventory == nil {
+	if s.inventory() == nil {
 		return
 	}
 	s.Handle("GET "+damagedPath, access.Operate, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -47,23 +55,23 @@ func (s *Pages) damagedRoutes() {
 
 // problems returns the stored items known to be damaged, missing or incomplete.
 func (s *Pages) problems() inventory.Problems {
-	if s.Maintenance.Inventory == nil {
+	if s.inventory() == nil {
 		return nil
 	}
-	return s.Maintenance.Inventory.Problems()
+	return s.inventory().Problems()
 }
 
 // IsDamaged verifies the named stored item and reports whether the inventory lists a problem with it.
 func (s *Pages) IsDamaged(name string) bool {
-	if s.Maintenance.Inventory != nil {
-		s.Maintenance.Inventory.Recheck(name)
+	if s.inventory() != nil {
+		s.inventory().Recheck(name)
 	}
 	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
 }
 
 // ShowDamagedSlip shows the damaged-files page, with recovery advice, instead of a page that needs a damaged slip.
 func (s *Pages) ShowDamagedSlip(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Maintenance.Inventory == nil {
+	if s.inventory() == nil {
 		return slip.ErrDamaged
 	}
 	b := damagedBody{Note: v.Text("damaged.slip"), NoteClass: "bad"}
@@ -77,7 +85,7 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	before := len(s.problems())
 	switch name := r.PostForm.Get("tep"); r.PostForm.Get("viec") {
 	case "lay-lai":
-		if err := s.Maintenance.RepairItems(r.Context()); err != nil {
+		if err := s.Maintenance.Backups.RepairItems(r.Context()); err != nil {
 			return err
 		}
 		left := len(s.problems())
@@ -93,7 +101,7 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		if !pagekit.MayWrite(v.User) {
 			return localui.ErrForbidden
 		}
-		if err := s.Maintenance.Inventory.AcceptLoss(name); err != nil {
+		if err := s.inventory().AcceptLoss(name); err != nil {
 			return err
 		}
 		s.Log.Warn("localui: user accepted the loss of a stored item", "item", name, "user", v.User.Number)

@@ -59,7 +59,7 @@ func (l *backupLine) describeFlaw(w localui.Localizer, f Flaw) {
 type DriveOffer struct{ ID, Text, Problem string }
 
 func (s *Pages) driveOffers(r *http.Request, v *localui.Visit) (list []DriveOffer) {
-	for _, d := range s.Maintenance.Drives.NewDrives(r.Context()) {
+	for _, d := range s.Maintenance.Backups.NewDrives(r.Context()) {
 		list = append(list, DriveOffer{d.ID, v.Text("drive.new", "name", d.Name, "size", v.Bytes(d.Size)), d.Problem.In(v.Lang)})
 	}
 	return list
@@ -67,7 +67,7 @@ func (s *Pages) driveOffers(r *http.Request, v *localui.Visit) (list []DriveOffe
 
 // FirstDriveOffers returns the usable drives for the home page, while no backup drive is plugged in.
 func (s *Pages) FirstDriveOffers(r *http.Request, v *localui.Visit) (list []DriveOffer) {
-	if d := s.Maintenance.Drives; d == nil || d.HasDrive() || !v.Caller().May(access.Maintain) {
+	if d := s.Maintenance.Backups; d == nil || d.HasDrive() || !v.Caller().May(access.Maintain) {
 		return nil
 	}
 	for _, o := range s.driveOffers(r, v) {
@@ -79,10 +79,10 @@ func (s *Pages) FirstDriveOffers(r *http.Request, v *localui.Visit) (list []Driv
 }
 
 func (s *Pages) useDrive(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Maintenance.Drives == nil {
+	if s.Maintenance.Backups == nil {
 		return localui.ErrNotFound
 	}
-	err := s.Maintenance.Drives.UseDrive(r.Context(), v.Caller(), r.PostForm.Get("o"))
+	err := s.Maintenance.Backups.UseDrive(r.Context(), v.Caller(), r.PostForm.Get("o"))
 	if refused, ok := errors.AsType[*i18n.Error](err); ok {
 		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: refused.In(v.Lang)})
 	}
@@ -93,10 +93,10 @@ func (s *Pages) useDrive(w http.ResponseWriter, r *http.Request, v *localui.Visi
 }
 
 func (s *Pages) dismissRepairs(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Maintenance.Drives == nil {
+	if s.Maintenance.Backups == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.Maintenance.Drives.DismissRepairs(r.Context(), v.Caller()); err != nil {
+	if err := s.Maintenance.Backups.DismissRepairs(r.Context(), v.Caller()); err != nil {
 		return err
 	}
 	return localui.Redirect(w, r, "/ky-thuat")

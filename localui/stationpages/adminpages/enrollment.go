@@ -1,33 +1,13 @@
 package adminpages
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"slices"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
-)
-
-// Enrollment reports the station's enrollment and key backup state at the hub, and enrolls the station.
-type Enrollment interface {
-	Keys() string   // returns one of the Keys… constants
-	Refused() error // why the hub rejected the invitation given at setup, or nil
-	// JoinRoles returns the roles that may call Join.
-	JoinRoles() []population.Role
-	// Join enrolls the station with an invitation. restart is true if the station had no hub
-	// before and must restart to begin sending.
-	Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error)
-}
-
-// Results of Enrollment.Keys: where the station's keys, encrypted with the recovery code, are stored.
-const (
-	KeysNoCode = "no_code" // there is no recovery code
-	KeysHere   = "here"
-	KeysAtHub  = "at_hub"
+	"tramxa/replication/stationstatus"
 )
 
 // joinView is the data of the invitation form on the sync status page.
@@ -38,27 +18,26 @@ type joinView struct {
 
 // showProvince adds the invitation form to b if the station needs to enroll.
 func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
-	p := s.Enrollment
-	if p == nil {
+	if !s.ManagesUplink() {
 		return
 	}
 	b.Joined = r.Form.Has("nhan")
-	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(p.JoinRoles(), v.User.Role) {
+	if b.Line != stationstatus.LineNone && b.Stopped != stationstatus.StoppedUnknown && b.Stopped != stationstatus.StoppedForgotten || !slices.Contains(s.Uplink.JoinRoles(), v.User.Role) {
 		return
 	}
 	b.Join = &joinView{Code: r.PostForm.Get("code"), Hub: r.PostForm.Get("hub"), Restart: r.Form.Has("mo-lai")}
 	if r.PostForm.Has("code") {
 		b.Join.Failed, b.Refused = b.Refused, ""
-	} else if err := p.Refused(); err != nil {
+	} else if err := s.Uplink.InvitationError(); err != nil {
 		b.Join.Failed = v.ErrorMessage(err)
 	}
 }
 
 func (s *Pages) joinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Enrollment == nil {
+	if !s.ManagesUplink() {
 		return localui.ErrForbidden
 	}
-	restart, err := s.Enrollment.Join(r.Context(), v.Caller(), r.PostForm.Get("code"), r.PostForm.Get("hub"))
+	restart, err := s.Uplink.Join(r.Context(), v.Caller(), r.PostForm.Get("code"), r.PostForm.Get("hub"))
 	switch {
 	case errors.Is(err, access.ErrForbidden):
 		return err

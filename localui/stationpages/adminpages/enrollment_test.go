@@ -5,27 +5,16 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/access"
-	"tramxa/appliance/population"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/adminpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
-// districtOnly is the Enrollment of a station that has a district's address but not a hub's.
-type districtOnly struct{ adminpages.Enrollment }
-
-func (districtOnly) Keys() string                 { return adminpages.KeysHere }
-func (districtOnly) Refused() error               { return nil }
-func (districtOnly) JoinRoles() []population.Role { return access.Head }
-
 func TestJoinFormIsShownOnlyToThoseWhoMayJoin(t *testing.T) {
-	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Enrollment = districtOnly{}
-		o.Status = func() pagekit.Status {
+	w := pagetest.New(t, pagetest.WithUplink, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Status = func() stationstatus.Status {
 			st := w.Status()
-			st.Line, st.Stopped = pagekit.LineStopped, pagekit.StoppedUnknown
+			st.Line, st.Stopped = stationstatus.LineStopped, stationstatus.StoppedUnknown
 			return st
 		}
 	}).WithUsers()

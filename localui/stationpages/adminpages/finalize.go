@@ -45,7 +45,7 @@ func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int
 		}
 		b.Features = append(b.Features, v.Text("finalize.level6"))
 	}
-	if s.Maintenance.Finalize != nil && slices.Contains(access.Maintain, v.User.Role) {
+	if s.Maintenance.Installation != nil && slices.Contains(access.Maintain, v.User.Role) {
 		switch state {
 		case pagekit.FinalizeReady:
 			b.Button = v.Text("finalize.title")
@@ -57,10 +57,10 @@ func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int
 }
 
 func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Maintenance.Finalize == nil {
+	if s.Maintenance.Installation == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.Maintenance.Finalize(r.Context(), v.Caller()); err != nil {
+	if err := s.Maintenance.Installation.Finalize(r.Context(), v.Caller()); err != nil {
 		s.Log.Warn("localui: finalize", "error", err)
 		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: userMessage(v.Localizer, err)})
 	}

@@ -12,21 +12,33 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 )
 
+// finalizer is an Installation that can be finalized in the state FinalizeReady.
+type finalizer struct {
+	adminpages.Installation
+	w     *pagetest.Station
+	state *pagekit.FinalizeState
+}
+
+func (finalizer) Moved() bool                            { return false }
+func (f finalizer) FinalizeState() pagekit.FinalizeState { return *f.state }
+
+func (f finalizer) Finalize(context.Context, access.Caller) error {
+	if *f.state != pagekit.FinalizeReady {
+		return i18n.NewError("Tỉnh chưa xong.", "")
+	}
+	*f.state = pagekit.FinalizeDone
+	return f.w.App.Store().RaiseLevel(register.MaxLevel())
+}
+
 func TestFinalizePage(t *testing.T) {
 	state := pagekit.FinalizeHub
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Maintenance.FinalizeState = func() pagekit.FinalizeState { return state }
-		o.Maintenance.Finalize = func(context.Context, access.Caller) error {
-			if state != pagekit.FinalizeReady {
-				return i18n.NewError("Tỉnh chưa xong.", "")
-			}
-			state = pagekit.FinalizeDone
-			return w.App.Store().RaiseLevel(register.MaxLevel())
-		}
+		o.Maintenance.Installation = finalizer{w: w, state: &state}
 	}).WithUsers()
 	officer, head := w.Login("nam"), w.Login("huong")
 

@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/recovery/replay"
 	"tramxa/appliance/rules"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 // left is a fake Leftovers.
@@ -43,13 +43,13 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	var stopped atomic.Value
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Leftovers = l
-		o.Status = func() pagekit.Status {
+		o.Status = func() stationstatus.Status {
 			s := w.Status()
 			s.Left = len(l.List())
 			if s.Stopped, _ = stopped.Load().(string); s.Stopped != "" {
-				s.Line = pagekit.LineStopped
+				s.Line = stationstatus.LineStopped
 			}
-			if s.Stopped == pagekit.StoppedCopy {
+			if s.Stopped == stationstatus.StoppedCopy {
 				s.Rebuilt.Vi = "Máy này vừa dựng lại."
 			}
 			return s
@@ -58,9 +58,9 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	ids := w.AddFamily()
 	b := w.Login("nam")
 
-	stopped.Store(pagekit.StoppedCopy)
+	stopped.Store(stationstatus.StoppedCopy)
 	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).MustContain("Cần xử lý", "cho trạm số 7 thay máy", "tỉnh đang nhận từ máy khác", "Máy này vừa dựng lại. Tỉnh cho rồi"), "vi")
-	stopped.Store(pagekit.StoppedBehind)
+	stopped.Store(stationstatus.StoppedBehind)
 	b.Get("/trang-thai").Is(http.StatusOK).MustContain("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
 	stopped.Store("")
 

@@ -26,7 +26,7 @@ func (p MachinePages) Overview(w http.ResponseWriter, r *http.Request, v *localu
 
 func (p MachinePages) show(w http.ResponseWriter, _ *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
 	b.Checks.Lines = v.CheckLines(problemsFirst(p.Checks()), p.Now(), func(string) bool { return true })
-	b.fill(v, p.Maintenance, p.Now())
+	b.fill(v, p.Maintenance)
 	return p.Show(w, v, status, "care", v.Text("care.title"), b)
 }
 
@@ -37,5 +37,5 @@ func (p MachinePages) Hardware(w http.ResponseWriter, r *http.Request, v *localu
 
 // Update checks for, applies or rolls back an update.
 func (p MachinePages) Update(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return runUpdateAction(w, r, v, p.Maintenance, p.Log, p.show)
+	return runUpdateAction(w, r, v, p.Maintenance.Updates, p.Log, p.show)
 }

@@ -15,6 +15,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/orders"
+	"tramxa/replication/stationstatus"
 )
 
 type maintenanceBody struct {
@@ -24,7 +25,6 @@ type maintenanceBody struct {
 	Backups   *BackupView
 	Drives    []DriveOffer
 	Repaired  bool
-	CanBackup bool
 	District  string // "on" or "off" if the station can back up to a district
 	Updates   *updateView
 	Finalize  string // reason why the update is not finalized; "" if it is
@@ -49,7 +49,7 @@ type backupLine struct {
 }
 
 type updateView struct {
-	UpdateStatus
+	stationstatus.Update
 	Short string // prefix of the build's hash
 	Left  string // why the Refused version was rolled back
 	Stage string
@@ -75,7 +75,7 @@ func doneText(v *localui.Visit, what string) string {
 func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
 	if r.URL.Query().Get("xong") == "sao-luu" && s.Maintenance.Backups != nil { // reload until the requested backup has ended
 		next := "/ky-thuat"
-		if s.Maintenance.Backups().Running {
+		if s.Maintenance.Backups.Status().Running {
 			next += "?xong=sao-luu"
 		}
 		w.Header().Set("Refresh", "3; url="+next)
@@ -85,44 +85,39 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 	if s.FinalizeState() != pagekit.FinalizeDone {
 		b.Finalize = s.DataLevelMessage(v.Localizer)
 	}
-	if m := s.Maintenance; m.DistrictBackup != nil && st.District.Address != "" {
-		if b.District = "off"; m.DistrictBackup() {
-			b.District = "on"
+	if c := s.Maintenance.Backups; c != nil {
+		b.Backups, b.Drives, b.Repaired = NewBackupView(v.Localizer, c, s.Province.Settings(), st.Now), s.driveOffers(r, v), c.Repaired()
+		if st.District.Address != "" {
+			if b.District = "off"; c.DistrictBackup() {
+				b.District = "on"
+			}
 		}
 	}
-	if d := s.Maintenance.Drives; d != nil {
-		b.Drives, b.Repaired = s.driveOffers(r, v), d.Repaired()
+	if c := s.Maintenance.Installation; c != nil {
+		b.Moved, b.Diagnosis = c.Moved(), true
 	}
-	b.fill(v, s.Maintenance, st.Now)
+	b.fill(v, s.Maintenance)
 	return s.Show(w, v, status, "care", v.Text("care.title"), b)
 }
 
 // fill sets the fields that do not depend on the register.
-func (b *maintenanceBody) fill(v *localui.Visit, c Maintenance, now time.Time) {
+func (b *maintenanceBody) fill(v *localui.Visit, c Maintenance) {
 	if c.Addresses != nil {
 		b.Addresses, b.Print = c.Addresses()
 	}
-	if c.Backups != nil {
-		b.Backups, b.CanBackup = NewBackupView(v.Localizer, c, now), c.BackupNow != nil
-	}
 	if c.Updates != nil {
-		b.Updates = updates(v.Localizer, c)
+		b.Updates = updates(v.Localizer, c.Updates.Status())
 	}
-	b.Moved = c.Moved != nil && c.ConfirmMove != nil && c.Moved()
-	b.Diagnosis, b.Machine, b.PC = c.Diagnosis != nil, c.Machine != nil, c.PC != nil
+	b.Machine, b.PC = c.Machine != nil, c.PC != nil
 }
 
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
 	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete",
 	"source_damaged": "backup.problem.source_damaged"}
 
-// NewBackupView formats the result of c.Backups for display. now is the station's time.
-func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupView {
-	var settings orders.Applied
-	if c.Province != nil {
-		settings = c.Province.Settings()
-	}
-	st := c.Backups()
+// NewBackupView formats the status of c for display. now is the station's time.
+func NewBackupView(w localui.Localizer, c Backups, settings orders.Applied, now time.Time) *BackupView {
+	st := c.Status()
 	b := &BackupView{Running: st.Running}
 	for _, p := range st.Places {
 		l := backupLine{Name: p.Label, When: w.Clock(p.Made, now), Size: w.Bytes(p.Bytes)}
@@ -150,8 +145,8 @@ func NewBackupView(w localui.Localizer, c Maintenance, now time.Time) *BackupVie
 		default:
 			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.read_restored", "when", w.Clock(p.Oldest, now))
 		}
-		if c.Drives != nil && l.Class == "good" && p.Kind != backups.District {
-			l.describeFlaw(w, c.Drives.Flaw(p.Dir))
+		if l.Class == "good" && p.Kind != backups.District {
+			l.describeFlaw(w, c.Flaw(p.Dir))
 		}
 		if p.Kind == backups.District {
 			l.describeDistrict(w, p)
@@ -183,14 +178,13 @@ func (l *backupLine) describeDistrict(w localui.Localizer, p backups.TargetStatu
 	}
 }
 
-func updates(w localui.Localizer, c Maintenance) *updateView {
-	u := c.Updates()
-	v := &updateView{UpdateStatus: u, Short: u.Build[:min(12, len(u.Build))], Left: u.Why.In(w.Lang)}
+func updates(w localui.Localizer, u stationstatus.Update) *updateView {
+	v := &updateView{Update: u, Short: u.Build[:min(12, len(u.Build))], Left: u.Why.In(w.Lang)}
 	idle := u.Stage == ""
-	v.Check = c.UpdateCheck != nil && idle && !u.Development
-	v.Apply = c.UpdateApply != nil && idle && u.Offered != "" && u.DownloadMB == 0
-	v.Allow = c.UpdateAllow != nil && idle && u.DownloadMB > 0
-	v.Back = c.UpdateRollback != nil && idle && u.Previous != ""
+	v.Check = idle && !u.Development
+	v.Apply = idle && u.Offered != "" && u.DownloadMB == 0
+	v.Allow = idle && u.DownloadMB > 0
+	v.Back = idle && u.Previous != ""
 	if !idle {
 		v.Stage = w.Text("update.stage."+u.Stage, "percent", strconv.Itoa(u.Percent))
 	}
@@ -198,24 +192,24 @@ func updates(w localui.Localizer, c Maintenance) *updateView {
 }
 
 func (s *Pages) backupNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if s.Maintenance.BackupNow == nil {
+	if s.Maintenance.Backups == nil {
 		return localui.ErrNotFound
 	}
-	if to := r.PostForm.Get("khu-vuc"); to != "" && s.Maintenance.SetDistrictBackup != nil {
-		if err := s.Maintenance.SetDistrictBackup(r.Context(), to == "on"); err != nil {
+	if to := r.PostForm.Get("khu-vuc"); to != "" {
+		if err := s.Maintenance.Backups.SetDistrictBackup(r.Context(), to == "on"); err != nil {
 			return err
 		}
 		return localui.Redirect(w, r, "/ky-thuat")
 	}
-	s.Maintenance.BackupNow()
+	s.Maintenance.Backups.BackupNow()
 	return localui.Redirect(w, r, "/ky-thuat?xong=sao-luu")
 }
 
 func (s *Pages) confirmMove(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if s.Maintenance.ConfirmMove == nil {
+	if s.Maintenance.Installation == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.Maintenance.ConfirmMove(); err != nil {
+	if err := s.Maintenance.Installation.ConfirmMove(); err != nil {
 		return err
 	}
 	return localui.Redirect(w, r, "/ky-thuat?xong=may-nay")
@@ -224,31 +218,28 @@ func (s *Pages) confirmMove(w http.ResponseWriter, r *http.Request, _ *localui.V
 // updatePost checks for, applies or rolls back an update. If the action fails, the page shows
 // the reason and nothing has changed.
 func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return runUpdateAction(w, r, v, s.Maintenance, s.Log, s.maintenanceShow)
+	return runUpdateAction(w, r, v, s.Maintenance.Updates, s.Log, s.maintenanceShow)
 }
 
-func runUpdateAction(w http.ResponseWriter, r *http.Request, v *localui.Visit, c Maintenance, log *slog.Logger,
+func runUpdateAction(w http.ResponseWriter, r *http.Request, v *localui.Visit, u Updates, log *slog.Logger,
 	show func(http.ResponseWriter, *http.Request, *localui.Visit, int, maintenanceBody) error) error {
-	do := map[string]func() error{}
-	if c.UpdateCheck != nil {
-		do["kiem-tra"] = func() error { return c.UpdateCheck(r.Context()) }
-	}
-	if c.UpdateApply != nil {
-		do["ap-dung"] = func() error { return c.UpdateApply(r.Context()) }
-		do["he-dieu-hanh"] = do["ap-dung"]
-	}
-	if c.UpdateAllow != nil {
-		do["tai"] = func() error { return c.UpdateAllow(r.Context(), v.Caller(), r.PostForm.Get("ban")) }
-	}
-	if c.UpdateRollback != nil {
-		do["quay-lai"] = func() error { return c.UpdateRollback(r.Context()) }
-	}
+	var err error
 	what := r.PostForm.Get("viec")
-	fn := do[what]
-	if fn == nil {
+	switch {
+	case u == nil:
+		return localui.ErrBadInput
+	case what == "kiem-tra":
+		err = u.Check(r.Context())
+	case what == "ap-dung", what == "he-dieu-hanh":
+		err = u.Apply(r.Context())
+	case what == "tai":
+		err = u.Allow(r.Context(), v.Caller(), r.PostForm.Get("ban"))
+	case what == "quay-lai":
+		err = u.RollBack(r.Context())
+	default:
 		return localui.ErrBadInput
 	}
-	if err := fn(); err != nil {
+	if err != nil {
 		log.Warn("localui: update", "what", what, "error", err)
 		return show(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Localizer, err)})
 	}
@@ -267,12 +258,12 @@ func userMessage(w localui.Localizer, err error) string {
 // diagnosis streams the diagnostics archive, a few hundred kilobytes. An error after the first
 // byte leaves a visibly invalid zip file.
 func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Maintenance.Diagnosis == nil {
+	if s.Maintenance.Installation == nil {
 		return localui.ErrNotFound
 	}
 	name := "tramxa-" + strconv.Itoa(int(s.Status().Station)) + "-" + s.Status().Now.UTC().Format("20060102-1504") + ".zip"
 	localui.SetAttachment(w, "application/zip", name)
-	return s.Maintenance.Diagnosis(r.Context(), w)
+	return s.Maintenance.Installation.Diagnosis(r.Context(), w)
 }
 
 type machineBody struct {

@@ -27,16 +27,11 @@ type Pages struct {
 	Checker        Checker
 	Clock          Clock
 	Courier        Courier
-	Files          FileReplication
 	Leftovers      Leftovers
 	Losses         Losses
-	Enrollment     Enrollment
-	Connection     Connection
+	Uplink         Uplink
 	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil
 	Changed        func() <-chan struct{}
-	SyncNow        func()
-	SetMetered     func(by access.Caller, metered bool) error
-	SetDistrict    func(by access.Caller, setting string) error
 
 	newest newestEntries
 }

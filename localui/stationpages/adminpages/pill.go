@@ -5,12 +5,12 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 )
 
 // SyncBadge returns the badge that every page shows: the state of the sync, unless a check needs action
 // today. It is green only if all checks are good.
-func SyncBadge(w localui.Localizer, s pagekit.Status, checks check.List) localui.Pill {
+func SyncBadge(w localui.Localizer, s stationstatus.Status, checks check.List) localui.Pill {
 	p := lineBadge(w, s)
 	switch problems := checks.Problems(); {
 	case len(problems) == 0:
@@ -21,16 +21,16 @@ func SyncBadge(w localui.Localizer, s pagekit.Status, checks check.List) localui
 	return localui.Pill{Class: "wait", Sign: "⚠", Text: w.Text("pill.look", "state", p.Text)}
 }
 
-func lineBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
+func lineBadge(w localui.Localizer, s stationstatus.Status) localui.Pill {
 	waiting := s.Unsent() - s.AtDistrict()
 	switch {
-	case s.Line == pagekit.LineStopped && s.Stopped == pagekit.StoppedBehind:
+	case s.Line == stationstatus.LineStopped && s.Stopped == stationstatus.StoppedBehind:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("line.behind")}
 	case s.Rebuilding:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.rebuilding")}
-	case s.Line == pagekit.LineNone:
+	case s.Line == stationstatus.LineNone:
 		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("pill.local")}
-	case s.Line == pagekit.LineSending && waiting > 0:
+	case s.Line == stationstatus.LineSending && waiting > 0:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.sending", "n", w.Num(waiting))}
 	case waiting == 0 && s.AtDistrict() > 0:
 		return districtBadge(w, s)
@@ -38,9 +38,9 @@ func lineBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("files.pill", "n", w.Num(s.FilesWaiting))}
 	case waiting == 0 && s.Acked > 0:
 		return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("pill.received", "at", w.Clock(s.AckedAt, s.Now))}
-	case waiting == 0 && s.Line != pagekit.LineWaiting:
+	case waiting == 0 && s.Line != stationstatus.LineWaiting:
 		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("pill.local")}
-	case s.Line != pagekit.LineWaiting:
+	case s.Line != stationstatus.LineWaiting:
 		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("pill.waiting", "n", w.Num(waiting))}
 	}
 	last := s.AckedAt

@@ -10,8 +10,8 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/adminpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 func TestPillShowsSyncStatus(t *testing.T) {
@@ -24,25 +24,25 @@ func TestPillShowsSyncStatus(t *testing.T) {
 	at := now.Add(-time.Hour)
 	for _, c := range []struct {
 		name string
-		s    pagekit.Status
+		s    stationstatus.Status
 		want localui.Pill
 	}{
-		{"no province", pagekit.Status{Head: 5, Now: now}, localui.Pill{Class: "off", Sign: "○", Text: "Chưa nối với tỉnh"}},
-		{"all received", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle}, localui.Pill{Class: "good", Sign: "✓", Text: "Tỉnh đã nhận 15:00"}},
-		{"files wait", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, FilesWaiting: 2}, localui.Pill{Class: "wait", Sign: "●", Text: "Đã gửi số liệu · 2 bản sao chờ gửi"}},
-		{"received yesterday, offline now", pagekit.Status{Head: 5, Acked: 5, AckedAt: at.AddDate(0, 0, -1), Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "good", Sign: "✓", Text: "Tỉnh đã nhận 15:00 19/03/2027"}},
-		{"connected and waiting", pagekit.Status{Head: 1047, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, Connected: true}, localui.Pill{Class: "wait", Sign: "●", Text: "Chờ gửi 1.042"}},
-		{"sending", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineSending, Connected: true}, localui.Pill{Class: "wait", Sign: "↻", Text: "Đang gửi 12"}},
-		{"offline for days", pagekit.Status{Head: 17, Acked: 5, AckedAt: now.AddDate(0, 0, -3), Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối 3 ngày · chờ gửi 12"}},
-		{"offline since the morning", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối · chờ gửi 12"}},
-		{"stopped", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineStopped}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
+		{"no province", stationstatus.Status{Head: 5, Now: now}, localui.Pill{Class: "off", Sign: "○", Text: "Chưa nối với tỉnh"}},
+		{"all received", stationstatus.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: stationstatus.LineIdle}, localui.Pill{Class: "good", Sign: "✓", Text: "Tỉnh đã nhận 15:00"}},
+		{"files wait", stationstatus.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: stationstatus.LineIdle, FilesWaiting: 2}, localui.Pill{Class: "wait", Sign: "●", Text: "Đã gửi số liệu · 2 bản sao chờ gửi"}},
+		{"received yesterday, offline now", stationstatus.Status{Head: 5, Acked: 5, AckedAt: at.AddDate(0, 0, -1), Now: now, Line: stationstatus.LineWaiting}, localui.Pill{Class: "good", Sign: "✓", Text: "Tỉnh đã nhận 15:00 19/03/2027"}},
+		{"connected and waiting", stationstatus.Status{Head: 1047, Acked: 5, AckedAt: at, Now: now, Line: stationstatus.LineIdle, Connected: true}, localui.Pill{Class: "wait", Sign: "●", Text: "Chờ gửi 1.042"}},
+		{"sending", stationstatus.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: stationstatus.LineSending, Connected: true}, localui.Pill{Class: "wait", Sign: "↻", Text: "Đang gửi 12"}},
+		{"offline for days", stationstatus.Status{Head: 17, Acked: 5, AckedAt: now.AddDate(0, 0, -3), Now: now, Line: stationstatus.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối 3 ngày · chờ gửi 12"}},
+		{"offline since the morning", stationstatus.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: stationstatus.LineWaiting}, localui.Pill{Class: "off", Sign: "⌁", Text: "Mất kết nối · chờ gửi 12"}},
+		{"stopped", stationstatus.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: stationstatus.LineStopped}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
 	} {
 		if got := adminpages.SyncBadge(w, c.s, c.s.Checks()); got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
 		}
 	}
 	for c, want := range map[check.Check]string{{Result: check.Good}: "good", {}: "wait", {Result: check.Bad}: "wait", {Result: check.Bad, Urgent: true}: "bad"} {
-		if got := adminpages.SyncBadge(w, pagekit.Status{Head: 5, Acked: 5, Line: pagekit.LineIdle}, check.List{c}).Class; got != want {
+		if got := adminpages.SyncBadge(w, stationstatus.Status{Head: 5, Acked: 5, Line: stationstatus.LineIdle}, check.List{c}).Class; got != want {
 			t.Errorf("all received, beside %+v: got %s, want %s", c, got, want)
 		}
 	}
@@ -51,14 +51,18 @@ func TestPillShowsSyncStatus(t *testing.T) {
 // The pill keeps its text beside a refusal, but is not green and does not turn green. Every response in these tests is
 // also checked for a green "saved" beside a refusal; see pagetest.Browser.Do.
 func TestPillBesideARefusal(t *testing.T) {
-	for line, text := range map[string]string{pagekit.LineIdle: "Tỉnh đã nhận", pagekit.LineNone: "Chưa nối với tỉnh"} {
+	for line, text := range map[string]string{stationstatus.LineIdle: "Tỉnh đã nhận", stationstatus.LineNone: "Chưa nối với tỉnh"} {
 		w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-			o.Status = func() pagekit.Status { s := w.Status(); s.Line, s.Acked, s.AckedAt = line, s.Head, s.Now; return s }
+			o.Status = func() stationstatus.Status {
+				s := w.Status()
+				s.Line, s.Acked, s.AckedAt = line, s.Head, s.Now
+				return s
+			}
 		}).WithUsers()
 		ids := w.AddFamily()
 		b := w.Login("nam")
 		page, form := pagetest.OpenForm(b, "/ghi/chet?nguoi="+ids[1].String(), map[string]string{"date": "31/02/2027"})
-		if page.MustContain(text, "data-live"); line == pagekit.LineIdle {
+		if page.MustContain(text, "data-live"); line == stationstatus.LineIdle {
 			page.MustContain(`class="pill good"`)
 		}
 		refused := b.Post("/ghi/chet", form).Is(http.StatusUnprocessableEntity).MustContain("Chưa lưu", `class="pill off"`, text)

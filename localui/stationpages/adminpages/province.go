@@ -12,18 +12,9 @@ import (
 
 const provincePath = "/trang-thai/tinh"
 
-// Province gives the pages the province's requests and the station's settings.
-type Province interface {
-	ProvinceRequests() []orders.Entry
-	Settings() orders.Applied
-	// Choose stores the station's own value of a setting. An empty one returns to the province's default.
-	Choose(by access.Caller, name, value string) error
-}
-
 // provincePage shows the requests and the settings. A POST changes a setting.
 func (s *Pages) provincePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	p := s.Maintenance.Province
-	if p == nil {
+	if s.Uplink == nil {
 		return localui.ErrNotFound
 	}
 	var refused string
@@ -32,7 +23,7 @@ func (s *Pages) provincePage(w http.ResponseWriter, r *http.Request, v *localui.
 		if r.PostForm.Has("reset") {
 			value = ""
 		}
-		err := p.Choose(v.Caller(), r.PostForm.Get("name"), value)
+		err := s.Uplink.Choose(v.Caller(), r.PostForm.Get("name"), value)
 		if err == nil {
 			return localui.Redirect(w, r, provincePath)
 		}
@@ -42,6 +33,6 @@ func (s *Pages) provincePage(w http.ResponseWriter, r *http.Request, v *localui.
 		}
 		refused = no.In(v.Lang)
 	}
-	return s.Show(w, v, localui.FormStatus(refused), "province", v.Text("request.station_title"), map[string]any{"Names": orders.Names, "Settings": p.Settings(),
-		"Lines": localui.RequestLines(v.Localizer, p.ProvinceRequests(), s.Status().Now), "Refused": refused, "May": v.Caller().May(access.Operate)})
+	return s.Show(w, v, localui.FormStatus(refused), "province", v.Text("request.station_title"), map[string]any{"Names": orders.Names, "Settings": s.Province.Settings(),
+		"Lines": localui.RequestLines(v.Localizer, s.Uplink.ProvinceRequests(), s.Status().Now), "Refused": refused, "May": v.Caller().May(access.Operate)})
 }

@@ -10,24 +10,16 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagetest"
 	"tramxa/replication/orders"
 )
 
-type province struct {
-	adminpages.Province
-	days string
-}
-
-func (p province) Settings() orders.Applied {
-	return orders.Orders{All: orders.Settings{orders.BackupDays: p.days}}.Apply(nil)
-}
-
 func TestBackupWarningFollowsSetting(t *testing.T) {
 	now := time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
-	st := backups.Status{Places: []backups.TargetStatus{{Made: now.AddDate(0, 0, -4), Verified: backups.VerifiedByRestore}}}
+	b := pagetest.FakeBackups{Places: []backups.TargetStatus{{Made: now.AddDate(0, 0, -4), Verified: backups.VerifiedByRestore}}}
 	for days, want := range map[string]string{"": "warn", "3": "warn", "5": "good"} {
-		m := adminpages.Maintenance{Backups: func() backups.Status { return st }, Province: province{days: days}}
-		if got := adminpages.NewBackupView(localui.Localizer{Lang: "vi"}, m, now).Lines[0].Class; got != want {
+		settings := orders.Orders{All: orders.Settings{orders.BackupDays: days}}.Apply(nil)
+		if got := adminpages.NewBackupView(localui.Localizer{Lang: "vi"}, b, settings, now).Lines[0].Class; got != want {
 			t.Errorf("a backup of 4 days with the setting %q: got %s, want %s", days, got, want)
 		}
 	}
@@ -47,8 +39,7 @@ func TestBackupLineNamesItsVerification(t *testing.T) {
 		"đã đọc lại, không lỗi; thử phục hồi gần nhất lúc 15:00 06/03/2026": {Verified: backups.VerifiedByRead, Oldest: now.AddDate(0, 0, -3)},
 	} {
 		p.Made = now
-		m := adminpages.Maintenance{Backups: func() backups.Status { return backups.Status{Places: []backups.TargetStatus{p}} }}
-		if got := adminpages.NewBackupView(words, m, now).Lines[0].Text; got != want {
+		if got := adminpages.NewBackupView(words, pagetest.FakeBackups{Places: []backups.TargetStatus{p}}, nil, now).Lines[0].Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

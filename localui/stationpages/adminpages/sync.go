@@ -12,13 +12,13 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/orders"
+	"tramxa/replication/stationstatus"
 )
 
 // syncBody is the data of the sync status page: how many records are stored, unsent and acknowledged.
 type syncBody struct {
-	pagekit.Status
+	stationstatus.Status
 	Now       liveState
 	CanMeter  bool
 	Refused   string // why a change of settings was rejected
@@ -48,11 +48,13 @@ func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) (err error) {
 	st := s.Status()
-	b := syncBody{Status: st, Now: liveOf(v.Localizer, st, nil), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(access.Operate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
+	b := syncBody{Status: st, Now: liveOf(v.Localizer, st, nil), Refused: refused,
+		CanMeter: s.canMeter() && st.Line != stationstatus.LineNone && slices.Contains(access.Operate, v.User.Role),
+		CanSync:  s.Uplink != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
-	b.CanTest, b.Tethered = s.Connection != nil, s.Maintenance.PC != nil && s.Maintenance.PC.Tethered()
-	if p := s.Maintenance.Province; p != nil {
-		b.Metering = p.Settings()[orders.Metered].Source
+	b.CanTest, b.Tethered = s.ManagesUplink(), s.Maintenance.PC != nil && s.Maintenance.PC.Tethered()
+	if s.Uplink != nil {
+		b.Metering = s.Province.Settings()[orders.Metered].Source
 	}
 	s.showDistrict(r, v, &b)
 	b.Checks = s.checksCard(v, "/trang-thai")
@@ -81,13 +83,13 @@ type liveState struct {
 	District string `json:"district"` // result of districtText
 }
 
-func liveOf(w localui.Localizer, st pagekit.Status, checks check.List) liveState {
+func liveOf(w localui.Localizer, st stationstatus.Status, checks check.List) liveState {
 	l := liveState{Pill: SyncBadge(w, st, checks), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent() - st.AtDistrict()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
 		Got: w.Text("sync.never"), Ask: w.Text("sync.now"), All: st.Unsent() == 0}
 	if st.District.Address != "" {
 		l.Held, l.District = w.Num(st.AtDistrict()), districtText(w, st)
 	}
-	if st.Stopped == pagekit.StoppedForgotten {
+	if st.Stopped == stationstatus.StoppedForgotten {
 		l.Got = w.Text("sync.resend")
 	} else if st.Acked > 0 {
 		l.Got = w.Text("sync.there_text", "at", w.Clock(st.AckedAt, st.Now))
@@ -99,16 +101,16 @@ func liveOf(w localui.Localizer, st pagekit.Status, checks check.List) liveState
 }
 
 // ConnectionText describes the state of the connection to the hub and when unsent records will be sent.
-func ConnectionText(w localui.Localizer, st pagekit.Status) string {
+func ConnectionText(w localui.Localizer, st stationstatus.Status) string {
 	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > st.AtDistrict()
 	switch {
-	case st.Line == pagekit.LineStopped && st.Stopped != "":
+	case st.Line == stationstatus.LineStopped && st.Stopped != "":
 		return w.Text("line." + st.Stopped)
 	case !waits && st.AtDistrict() > 0:
 		return w.Text("district.all_there")
-	case st.Line == pagekit.LineSending && st.Takes > 0:
+	case st.Line == stationstatus.LineSending && st.Takes > 0:
 		return w.Text("line.sending_left", "left", remainingText(w, st.Takes))
-	case st.Line == pagekit.LineNone, st.Line == pagekit.LineStopped, st.Line == pagekit.LineSending, st.Line == pagekit.LineWaiting:
+	case st.Line == stationstatus.LineNone, st.Line == stationstatus.LineStopped, st.Line == stationstatus.LineSending, st.Line == stationstatus.LineWaiting:
 		return w.Text("line." + cmp.Or(st.Line, "none"))
 	case waits && st.Leaves.IsZero():
 		return w.Text("line.next")
@@ -135,10 +137,14 @@ func remainingText(w localui.Localizer, d time.Duration) string {
 
 // meteredPost sets whether the connection is metered. The setting applies immediately.
 func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.SetMetered == nil {
+	if !s.canMeter() {
 		return localui.ErrNotFound
 	}
-	err := s.SetMetered(v.Caller(), r.PostForm.Get("metered") != "")
+	metered := "no"
+	if r.PostForm.Get("metered") != "" {
+		metered = "yes"
+	}
+	err := s.Uplink.Choose(v.Caller(), orders.Metered, metered)
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
 	}
@@ -150,8 +156,8 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // syncNow requests an exchange with the hub. Repeating the request is safe.
 func (s *Pages) syncNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if s.SyncNow != nil {
-		s.SyncNow()
+	if s.Uplink != nil {
+		s.Uplink.SyncNow()
 	}
 	return localui.Redirect(w, r, "/trang-thai?gui=1")
 }

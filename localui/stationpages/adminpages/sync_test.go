@@ -12,42 +12,61 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/localui/netview"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
+
+// uplinkFunc passes the value of each setting that a page changes to set.
+type uplinkFunc struct {
+	pagetest.FakeUplink
+	set func(value string) error
+}
+
+func (u uplinkFunc) Choose(_ access.Caller, _, value string) error   { return u.set(value) }
+func (u uplinkFunc) SetDistrict(_ access.Caller, value string) error { return u.set(value) }
+
+// The demo's station has an uplink, but its pages cannot point it at another province.
+func TestSyntheticBookCannotChangeItsUplink(t *testing.T) {
+	head := pagetest.New(t, pagetest.WithUplink, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice = true }).WithUsers().Login("huong")
+	head.Get("/trang-thai").Is(http.StatusOK).MustContain(`action="/trang-thai/gui"`)
+	head.Post("/trang-thai/giay-moi", nil).Is(http.StatusForbidden)
+	for _, path := range []string{"/khu-vuc", "/duong-truyen", "/tep", netview.Path, netview.ProxyPath} {
+		head.Post("/trang-thai"+path, nil).Is(http.StatusNotFound)
+	}
+}
 
 // The pages show when unsent records will be sent and how long that takes, and let users mark
 // the connection as metered.
 func TestPagesShowConnectionState(t *testing.T) {
-	var line atomic.Pointer[pagekit.Status] // also read by background goroutines
+	var line atomic.Pointer[stationstatus.Status] // also read by background goroutines
 	var metered, fixed atomic.Bool
-	line.Store(new(pagekit.Status))
-	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.SyncNow = func() {}
-		o.Status = func() pagekit.Status {
+	line.Store(new(stationstatus.Status))
+	w := pagetest.New(t, pagetest.WithUplink, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Status = func() stationstatus.Status {
 			now, st := w.Status(), line.Load()
 			now.Head, now.Acked, now.AckedAt = 1045, 500, now.Now
 			now.Line, now.Takes, now.Leaves, now.Metered = st.Line, st.Takes, st.Leaves, metered.Load()
 			return now
 		}
-		o.SetMetered = func(_ access.Caller, on bool) error {
+		o.Uplink = uplinkFunc{set: func(value string) error {
 			if fixed.Load() {
 				return i18n.NewError("Hãy hỏi kỹ thuật viên.", "")
 			}
-			metered.Store(on)
+			metered.Store(value == "yes")
 			return nil
-		}
+		}}
 	}).WithUsers()
 	b := w.Login("nam")
-	for want, x := range map[string]pagekit.Status{
-		"gửi trong lần nối tới":            {Line: pagekit.LineIdle},
-		"tự gửi trong vòng một phút":       {Line: pagekit.LineIdle, Leaves: w.Now.Add(40 * time.Second)},
-		"gộp lại, tự gửi lúc":              {Line: pagekit.LineIdle, Leaves: w.Now.Add(3 * time.Hour)},
-		"đang gửi, còn khoảng 30 giây":     {Line: pagekit.LineSending, Takes: 25 * time.Second},
-		"đang gửi, còn khoảng 4 phút":      {Line: pagekit.LineSending, Takes: 4 * time.Minute},
-		"mất kết nối, sẽ tự thử lại":       {Line: pagekit.LineWaiting},
-		`data-now="ask">Gửi ngay</button>`: {Line: pagekit.LineIdle},
+	for want, x := range map[string]stationstatus.Status{
+		"gửi trong lần nối tới":            {Line: stationstatus.LineIdle},
+		"tự gửi trong vòng một phút":       {Line: stationstatus.LineIdle, Leaves: w.Now.Add(40 * time.Second)},
+		"gộp lại, tự gửi lúc":              {Line: stationstatus.LineIdle, Leaves: w.Now.Add(3 * time.Hour)},
+		"đang gửi, còn khoảng 30 giây":     {Line: stationstatus.LineSending, Takes: 25 * time.Second},
+		"đang gửi, còn khoảng 4 phút":      {Line: stationstatus.LineSending, Takes: 4 * time.Minute},
+		"mất kết nối, sẽ tự thử lại":       {Line: stationstatus.LineWaiting},
+		`data-now="ask">Gửi ngay</button>`: {Line: stationstatus.LineIdle},
 	} {
 		line.Store(&x)
 		b.Get("/trang-thai").Is(http.StatusOK).MustContain(want, `data-now="waiting">545<`)

@@ -11,14 +11,14 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 )
 
 const districtPath = "/trang-thai/khu-vuc"
 
 // districtBadge returns the badge of a station whose unsent records are all at its district. It says
 // for how many days they have not moved.
-func districtBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
+func districtBadge(w localui.Localizer, s stationstatus.Status) localui.Pill {
 	since, n := cmp.Or(s.District.CutOff, s.District.Contact, s.Now), w.Num(s.AtDistrict())
 	if days := int(s.Now.Sub(since) / (24 * time.Hour)); days > 1 {
 		return localui.Pill{Class: "off", Sign: "◐", Text: w.Text("pill.district_days", "n", n, "days", w.Num(days))}
@@ -27,30 +27,30 @@ func districtBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 }
 
 // districtText describes the state of the station's district server.
-func districtText(w localui.Localizer, st pagekit.Status) string {
+func districtText(w localui.Localizer, st stationstatus.Status) string {
 	d := st.District
 	switch d.Problem {
-	case pagekit.DistrictUnreachable:
+	case stationstatus.DistrictUnreachable:
 		if d.Contact.IsZero() {
 			return w.Text("district.never_answered", "address", d.Address)
 		}
 		return w.Text("district.unreachable", "address", d.Address)
-	case pagekit.DistrictWrongServer:
+	case stationstatus.DistrictWrongServer:
 		return w.Text("district.wrong_server", "address", d.Address)
-	case pagekit.DistrictFull:
+	case stationstatus.DistrictFull:
 		return w.Text("district.full")
-	case pagekit.DistrictNotMember:
+	case stationstatus.DistrictNotMember:
 		return w.Text("district.not_member", "n", st.Station)
-	case pagekit.DistrictRefused:
+	case stationstatus.DistrictRefused:
 		return w.Text("district.refused")
-	case pagekit.DistrictBehind:
+	case stationstatus.DistrictBehind:
 		if !d.CutOff.IsZero() {
 			return w.Text("district.behind_cut_off")
 		}
 		return w.Text("sync.behind")
-	case pagekit.DistrictOld:
+	case stationstatus.DistrictOld:
 		return w.Text("district.behind")
-	case pagekit.DistrictFailed:
+	case stationstatus.DistrictFailed:
 		return w.Text("district.failed")
 	}
 	switch {
@@ -66,24 +66,24 @@ func districtText(w localui.Localizer, st pagekit.Status) string {
 
 // showDistrict fills in the form for the district's address.
 func (s *Pages) showDistrict(r *http.Request, v *localui.Visit, b *syncBody) {
-	b.CanDistrict = s.SetDistrict != nil && slices.Contains(access.Operate, v.User.Role)
+	b.CanDistrict = s.ManagesUplink() && slices.Contains(access.Operate, v.User.Role)
 	switch setting := b.District.Setting; {
 	case r.URL.Path == districtPath:
 		b.DistrictTyped, b.DistrictRefused, b.Refused = r.PostForm.Get("address"), b.Refused, ""
-	case setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone:
+	case setting != stationstatus.DistrictAuto && setting != stationstatus.DistrictNone:
 		b.DistrictTyped = setting
 	}
 }
 
 func (s *Pages) districtPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.SetDistrict == nil {
+	if !s.ManagesUplink() {
 		return localui.ErrNotFound
 	}
-	setting := cmp.Or(strings.TrimSpace(r.PostForm.Get("address")), pagekit.DistrictAuto)
+	setting := cmp.Or(strings.TrimSpace(r.PostForm.Get("address")), stationstatus.DistrictAuto)
 	if r.PostForm.Get("none") != "" {
-		setting = pagekit.DistrictNone
+		setting = stationstatus.DistrictNone
 	}
-	err := s.SetDistrict(v.Caller(), setting)
+	err := s.Uplink.SetDistrict(v.Caller(), setting)
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
 	}

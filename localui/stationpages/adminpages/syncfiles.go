@@ -1,7 +1,6 @@
 package adminpages
 
 import (
-	"context"
 	"errors"
 	"io/fs"
 	"net/http"
@@ -16,20 +15,6 @@ import (
 	"tramxa/replication/stationfiles"
 	"tramxa/replication/stationfiles/mirror"
 )
-
-// FileReplication reports on the replication of the station's files and access log to the hub, and
-// resolves its conflicts.
-type FileReplication interface {
-	Status(context.Context) (FileStatus, error)
-	// Resolve is mirror.Mirror.ResolveConflict.
-	Resolve(key string, use bool) error
-}
-
-// FileStatus describes which of the station's files the hub has.
-type FileStatus struct {
-	mirror.Status
-	HubTooOld bool `json:"hub_not_finalized,omitempty"` // the hub stores no files yet
-}
 
 const (
 	filesPath = "/trang-thai/tep"
@@ -64,10 +49,10 @@ var fileStates = []struct {
 
 // filesCard returns nil if the station replicates no files.
 func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error) {
-	if s.Files == nil {
+	if !s.ManagesUplink() {
 		return nil, nil
 	}
-	st, err := s.Files.Status(r.Context())
+	st, err := s.Uplink.FileStatus(r.Context())
 	if err != nil {
 		s.Log.Error("localui: cannot get the file replication status", "error", err)
 		return &filesView{Summary: v.Text("files.unknown"), Class: "warn"}, nil
@@ -121,13 +106,13 @@ func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error)
 
 // filesPost applies the user's decision about a replicated file that is lost or has a conflicting version.
 func (s *Pages) filesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Files == nil {
+	if !s.ManagesUplink() {
 		return localui.ErrNotFound
 	}
 	if !pagekit.MayWrite(v.User) {
 		return localui.ErrForbidden
 	}
-	err := s.Files.Resolve(r.PostForm.Get("tep"), r.PostForm.Get("viec") == "dung")
+	err := s.Uplink.ResolveFile(r.PostForm.Get("tep"), r.PostForm.Get("viec") == "dung")
 	if errors.Is(err, fs.ErrNotExist) {
 		return localui.ErrBadInput
 	} else if err != nil {

@@ -13,8 +13,8 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 // Only the head, officers and the area's collaborator can read part II. Every access is logged,
@@ -140,7 +140,7 @@ func TestOverduePregnancyIsListed(t *testing.T) {
 // Below the required data level, the health forms and page are unavailable.
 func TestHealthRequiresDataLevel(t *testing.T) {
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Status = func() pagekit.Status {
+		o.Status = func() stationstatus.Status {
 			s := w.Status()
 			s.Level = 1
 			return s

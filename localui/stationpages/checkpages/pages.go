@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/fieldwork/sample"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/bookpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -22,8 +21,7 @@ func init() { localui.RegisterTemplates(files) }
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
 	*pagekit.Station
-	BookPages    *bookpages.Pages
-	SampleOrders func() sample.Orders
+	BookPages *bookpages.Pages
 
 	reviewing sync.Map   // user number → reviewPlace
 	sampling  sync.Mutex // held while a sample is changed

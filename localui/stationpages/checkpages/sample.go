@@ -36,7 +36,7 @@ func sampleTitle(w localui.Localizer, one *sample.Sample) string {
 
 // findSample returns the sample that the request's path names.
 func (s *Pages) findSample(r *http.Request, book *register.View) (*sample.Sample, error) {
-	list, err := sample.List(book, s.SampleOrders()...)
+	list, err := sample.List(book, s.Province.SampleOrders()...)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func pending(list []*sample.Sample) (open []*sample.Sample) {
 
 // SampleTodos returns a to-do line for each sample that the province is waiting for.
 func (s *Pages) SampleTodos(v *localui.Visit, book *register.View) (todos []pagekit.Todo, err error) {
-	list, err := sample.List(book, s.SampleOrders()...)
+	list, err := sample.List(book, s.Province.SampleOrders()...)
 	for _, one := range pending(list) {
 		text := v.Text("sample.todo", "homes", v.Num(len(one.Households)), "walks", v.Num(len(one.Segments)), "date", v.Date(one.Due))
 		todos = append(todos, pagekit.Todo{Text: text, Href: sampleURL(one)})
@@ -113,7 +113,7 @@ type qualityBody struct {
 func (s *Pages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := qualityBody{CanWrite: pagekit.MayWrite(v.User)}
 	err := s.View(r.Context(), func(book *register.View) error {
-		list, err := sample.List(book, s.SampleOrders()...)
+		list, err := sample.List(book, s.Province.SampleOrders()...)
 		if err != nil {
 			return err
 		}

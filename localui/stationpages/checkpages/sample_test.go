@@ -9,15 +9,24 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 )
 
 // The sample's pages reject what is not in the sample, keep a started sample that the hub no longer
 // offers, and freeze a finished one. TestSampleCheck in cmd/tramxa/rehearsal checks the rates.
+// sampling is a province that orders second visits.
+type sampling struct {
+	pagekit.NoProvince
+	orders *sample.Orders
+}
+
+func (p sampling) SampleOrders() sample.Orders { return *p.orders }
+
 func TestSamplePages(t *testing.T) {
 	var orders sample.Orders
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.SampleOrders = func() sample.Orders { return orders }
+		o.Province = sampling{orders: &orders}
 	}).WithUsers()
 	first, second := w.AddTwoHouseholds()
 	nam := w.Login("nam")

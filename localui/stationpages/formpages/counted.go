@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/link"
 )
 
 // countedHint tells the user that another commune counts a person who is being entered, and what to do.
@@ -69,10 +70,10 @@ func (s *Pages) countedHints(ctx context.Context, v *localui.Visit, f *forms.For
 				Action: v.Text("counted.coming_open"), Href: pagekit.UnmatchedPath})
 			continue
 		}
-		if s.Counted == nil || p.Number == "" {
+		if p.Number == "" {
 			continue
 		}
-		a := s.Counted(ctx, v.User.Number, p)
+		a := s.Province.CountedElsewhere(ctx, v.User.Number, p)
 		if a.Limited {
 			return append(hints, countedHint{Text: v.Text("counted.limited")})
 		}
@@ -90,7 +91,7 @@ func announces(it unmatched.Item, p population.Facts) bool {
 	})
 }
 
-func (s *Pages) countedHint(w localui.Localizer, f *forms.Form, values url.Values, name string, a pagekit.Counted) countedHint {
+func (s *Pages) countedHint(w localui.Localizer, f *forms.Form, values url.Values, name string, a link.CountedAnswer) countedHint {
 	h := countedHint{Text: w.Text("counted.there", "name", name, "place", a.Place)}
 	switch field := placeField(f); {
 	case field == "":

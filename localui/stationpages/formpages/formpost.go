@@ -117,7 +117,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 			body.Fields[i].Place = s.placeView(v.Localizer, sh.values, fv.Value)
 		}
 	}
-	body.Counted = body.Amends == 0 && addsPersons(sh.form) && (s.Counted != nil || s.MovePages.Unmatched != nil)
+	body.Counted = body.Amends == 0 && addsPersons(sh.form) && (s.Province.Online() || s.MovePages.Unmatched != nil)
 	body.Summary = sh.findings
 	body.Slug = sh.form.Slug
 	body.Returns = sh.returning()

@@ -13,12 +13,10 @@
 package formpages
 
 import (
-	"context"
 	"embed"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/cryptfile"
-	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/checkpages"
 	"tramxa/localui/stationpages/importpages"
@@ -38,7 +36,6 @@ type Pages struct {
 	ImportPages *importpages.Pages
 	MovePages   *movepages.Pages
 	Uploads     *cryptfile.Dir // holds uploaded certificates; if nil, none are accepted
-	Counted     func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

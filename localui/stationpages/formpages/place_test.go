@@ -17,6 +17,7 @@ import (
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/link"
 )
 
 // savedEntry returns the current version of the entry that a saved page shows.
@@ -93,10 +94,10 @@ func TestSlipRowsNameCommunes(t *testing.T) {
 func TestSavingDoesNotAskTheHub(t *testing.T) {
 	var asked []string
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Counted = func(_ context.Context, _ uint32, p population.Facts) pagekit.Counted {
+		o.Province = counting{answer: func(p population.Facts) link.CountedAnswer {
 			asked = append(asked, p.Number+" "+p.Name+" "+p.Born.String())
-			return pagekit.Counted{Unit: 90001, Place: "Xã Ia Mây, Gia Lai"}
-		}
+			return link.CountedAnswer{Unit: 90001, Place: "Xã Ia Mây, Gia Lai"}
+		}}
 	}).WithUsers()
 	home := w.AddFamily()[0].String()
 	b := w.Login("nam")
@@ -132,11 +133,11 @@ func TestSavingDoesNotAskTheHub(t *testing.T) {
 func TestSavingWhileTheHubHangs(t *testing.T) {
 	asked, release := make(chan struct{}), make(chan struct{})
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Counted = func(context.Context, uint32, population.Facts) pagekit.Counted {
+		o.Province = counting{answer: func(population.Facts) link.CountedAnswer {
 			close(asked)
 			<-release
-			return pagekit.Counted{}
-		}
+			return link.CountedAnswer{}
+		}}
 	}).WithUsers()
 	at, b := "/ghi/chuyen-den?ho="+w.AddFamily()[0].String(), w.Login("nam")
 	f := url.Values{"_form": {"chuyen-den"}, "date": {"10/03/2027"}, "member.name": {"Lê Thị Mơ"}, "member.sex": {"female"}, "member.born": {"03/04/1990"},
@@ -163,4 +164,14 @@ func TestOfflineFormFindsHandover(t *testing.T) {
 	if got := b.Post("/noi-khac", f).Body; strings.TrimSpace(got) != "[]" {
 		t.Errorf("a namesake: %s", got)
 	}
+}
+
+// counting is a province whose hub tells where a person is counted.
+type counting struct {
+	pagetest.FakeUplink
+	answer func(population.Facts) link.CountedAnswer
+}
+
+func (c counting) CountedElsewhere(_ context.Context, _ uint32, p population.Facts) link.CountedAnswer {
+	return c.answer(p)
 }

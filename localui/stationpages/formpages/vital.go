@@ -42,7 +42,7 @@ func (s *Pages) vitalRoutes() {
 }
 
 func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
-	return vitalforms.Clerk{Localizer: v.Localizer, Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller(), Roots: s.SignerRoots()}
+	return vitalforms.Clerk{Localizer: v.Localizer, Station: s.Actions(v), Registrar: s.Registrar, By: v.Caller(), Roots: s.Province.SignerRoots()}
 }
 
 // storedCertificates returns the uploaded certificates. If they cannot be read, it returns nil

@@ -31,17 +31,17 @@ func (s *Pages) alerts(r *http.Request, v *localui.Visit) (a alerts) {
 	for _, l := range a.Lost {
 		a.Register = a.Register || l.Register
 	}
-	by, m := access.As(v.User), s.AdminPages.Maintenance
+	by, backups := access.As(v.User), s.AdminPages.Maintenance.Backups
 	switch found, err := strconv.Atoi(r.URL.Query().Get("da-tim")); {
 	case err != nil:
 	case found > 0:
 		a.Searched = v.Text("loss.found", "n", v.Num(found), "left", v.Num(lostRecords(a.Lost)))
-	case m.HasBackupDrive != nil && m.HasBackupDrive():
+	case backups != nil && backups.HasBackupDrive():
 		a.Searched = v.Text("loss.not_found")
 	default:
 		a.Searched = v.Text("loss.no_drive")
 	}
-	a.MayAccept, a.MaySearch = by.May(access.Head), by.May(access.Write) && m.RepairItems != nil
+	a.MayAccept, a.MaySearch = by.May(access.Head), by.May(access.Write) && backups != nil
 	return a
 }
 
@@ -57,9 +57,9 @@ func (s *Pages) lossPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	switch do := r.PostForm.Get("viec"); {
 	case do == "da-biet" && admin.Losses != nil:
 		err = admin.Losses.AcknowledgeLosses(r.Context(), access.As(v.User))
-	case do == "lay-lai" && admin.Maintenance.RepairItems != nil:
+	case do == "lay-lai" && admin.Maintenance.Backups != nil:
 		before := lostRecords(admin.LossLines(v.Localizer))
-		err = admin.Maintenance.RepairItems(r.Context())
+		err = admin.Maintenance.Backups.RepairItems(r.Context())
 		to = "/?da-tim=" + strconv.Itoa(before-lostRecords(admin.LossLines(v.Localizer)))
 	default:
 		err = localui.ErrBadInput

@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/rules"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 )
 
 // preview is the result of a dry run of an import.
@@ -505,7 +506,7 @@ type pastImport struct {
 	closed  bool
 }
 
-func earlierImports(w localui.Localizer, book *register.View, st pagekit.Status) []pastImport {
+func earlierImports(w localui.Localizer, book *register.View, st stationstatus.Status) []pastImport {
 	var out []pastImport
 	for _, o := range book.OperationsOf("import") {
 		e := pastImport{Op: o.ID, File: o.Source, Rows: int(o.Rows), Taken: int(o.Taken), Undone: book.IsOperationUndone(o.ID), Unended: !o.Ended}

@@ -13,14 +13,6 @@ type Communes interface {
 	SetLocal(*communes.List) error
 }
 
-// Counted is the hub's answer to whether another commune counts a person. It is zero if none does,
-// or if the hub could not be asked.
-type Counted struct {
-	Unit    uint32
-	Place   string // the commune's name and province
-	Limited bool   // the station has used up the day's questions
-}
-
 // CommuneList returns the national list of communes, which may be empty.
 func (s *Station) CommuneList() (list *communes.List) {
 	if s.Communes != nil {

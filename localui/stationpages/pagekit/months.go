@@ -45,7 +45,7 @@ func (s *Station) ReportDeadline(book *register.View, m report.Months) (d Deadli
 	}
 	if s.Owes(book, m) {
 		status := s.Status()
-		d.Due = circular.ReportSettingsOf(book, m.To).DueOf(m, s.Calendar())
+		d.Due = circular.ReportSettingsOf(book, m.To).DueOf(m, s.Province.ProvinceCalendar())
 		d.Overdue = status.Trusted && status.Today.Days() > d.Due.Days()
 	}
 	return d

@@ -5,6 +5,7 @@ import (
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/reporting/report"
+	"tramxa/replication/stationstatus"
 )
 
 // Paths of the pages that other packages link to.
@@ -21,26 +22,26 @@ const (
 	GiveSlipPath      = "/giay-chuyen-di/" // the moving slip of a departure, followed by its sequence number
 	HamletsPath       = "/thon"            // hamlets
 	KinPath           = "/quan-he"         // uncertain mothers and spouses
-	LeftoverPath      = "/ghi-lai"         // commands that were not recorded again after a recovery
-	LetterPath        = "/thang/cong-van"  // the cover letter of a report
-	OpeningPath       = "/mo-so"           // the opening date of the book
-	OverduePath       = "/thai-qua-han"    // overdue pregnancies
-	PasswordPath      = "/tai-khoan"       // changing the user's own password
-	PhonesPath        = "/dien-thoai"      // the collaborators' phones
-	PointsPath        = "/ban-do/thon"     // placing hamlets on the map
-	PrintPath         = "/in-so"           // printing the A0 book
-	QualityPath       = "/chat-luong"      // error rates and the sample check
-	ReturnPath        = "/nguoi-tro-lai"   // finding a former resident who returns
-	ReviewPath        = "/ra-soat"         // reviewing the book
-	SignerPath        = "/nguoi-ky"        // the job title of the reports' signer
-	SlipPath          = "/phieu-thu-tin"   // the collaborators' monthly slips
-	UnmatchedPath     = "/di-den"          // moves that no other commune has matched
-	TakeSlipPath      = "/nhan-ho"         // receiving a moving slip
-	SheetPath         = "/theo-thon"       // the monthly sheet of hamlets
-	TargetsPath       = "/chi-tieu"        // the targets of a year
-	TotalsPath        = "/so-lieu-truoc"   // totals of the months before the opening
-	VisitorsPath      = "/tam-tru"         // temporary residents whom reports leave out until their stay is known
-	VitalPath         = "/giay-to"         // certificates from the civil registry
+	LeftoverPath      = stationstatus.LeftoverPath
+	LetterPath        = "/thang/cong-van" // the cover letter of a report
+	OpeningPath       = "/mo-so"          // the opening date of the book
+	OverduePath       = "/thai-qua-han"   // overdue pregnancies
+	PasswordPath      = "/tai-khoan"      // changing the user's own password
+	PhonesPath        = "/dien-thoai"     // the collaborators' phones
+	PointsPath        = "/ban-do/thon"    // placing hamlets on the map
+	PrintPath         = "/in-so"          // printing the A0 book
+	QualityPath       = "/chat-luong"     // error rates and the sample check
+	ReturnPath        = "/nguoi-tro-lai"  // finding a former resident who returns
+	ReviewPath        = "/ra-soat"        // reviewing the book
+	SignerPath        = "/nguoi-ky"       // the job title of the reports' signer
+	SlipPath          = "/phieu-thu-tin"  // the collaborators' monthly slips
+	UnmatchedPath     = "/di-den"         // moves that no other commune has matched
+	TakeSlipPath      = "/nhan-ho"        // receiving a moving slip
+	SheetPath         = "/theo-thon"      // the monthly sheet of hamlets
+	TargetsPath       = "/chi-tieu"       // the targets of a year
+	TotalsPath        = "/so-lieu-truoc"  // totals of the months before the opening
+	VisitorsPath      = "/tam-tru"        // temporary residents whom reports leave out until their stay is known
+	VitalPath         = "/giay-to"        // certificates from the civil registry
 )
 
 // ReissuePath is the path of the page that signs all due editions.

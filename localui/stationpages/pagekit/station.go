@@ -12,14 +12,13 @@ import (
 	"unicode/utf8"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui"
+	"tramxa/replication/stationstatus"
 )
 
 //go:embed templates/*.html locale
@@ -36,11 +35,10 @@ type Station struct {
 	Worklists     *worklist.Keeper
 	Forms         map[string]*forms.Form // by slug
 	Place         string
-	Status        func() Status
+	Status        func() stationstatus.Status
 	Access        func(ctx context.Context, actor uint32, look string, ref population.ID) error
 	HeadCode      func(seq uint64) (string, error)
-	Calendar      func() calendar.Calendar
-	SignerRoots   func() signers.Roots
+	Province      Province
 	FinalizeState func() FinalizeState
 	Communes      Communes
 

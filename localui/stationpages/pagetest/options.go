@@ -4,11 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
-	"errors"
-	"io"
-	"net/http"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -25,14 +21,12 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
-	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/circular/adopt"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/slippages"
 )
@@ -108,54 +102,6 @@ func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
 			return b, err
 		}
 	}
-}
-
-// FakeMaintenance returns a Maintenance with a problem in every section. It appends the actions
-// that the pages request to *asked.
-func (w *Station) FakeMaintenance(asked *[]string) adminpages.Maintenance {
-	do := func(what string) { *asked = append(*asked, what) }
-	return adminpages.Maintenance{
-		Machine: func(context.Context) []localui.Section {
-			return []localui.Section{{Title: i18n.Text{Vi: "Ổ đĩa", En: "Disk"}, Rows: []localui.Row{
-				{Label: i18n.Text{Vi: "Kiểu", En: "Kind"}, Value: i18n.Text{Vi: "đĩa cứng", En: "hard disk"}, State: "warn", Hint: i18n.Text{Vi: "thay ổ", En: "replace it"}}}}}
-		},
-		Addresses: func() ([]string, string) { return []string{"https://192.168.1.10:8443"}, "AB CD EF 01" },
-		Backups: func() backups.Status {
-			return backups.Status{Places: []backups.TargetStatus{
-				{Made: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Verified: backups.VerifiedByRestore},
-				{Label: "USB KINGSTON", Made: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Verified: backups.VerifiedByRestore, Kind: backups.USB},
-				{Label: "USB CU", Made: Start, Bytes: 1, Problem: "damaged", Kind: backups.USB}}}
-		},
-		Moved:       func() bool { return true },
-		ConfirmMove: func() error { do("moved"); return nil },
-		BackupNow:   func() { do("backup") },
-		Updates: func() adminpages.UpdateStatus {
-			return adminpages.UpdateStatus{Version: "1.4.0", Commit: "abc1234", Build: strings.Repeat("ab", 32), Previous: "1.3.0", Offered: "1.5.0", Refused: "1.4.9", Why: i18n.Text{Vi: "Chương trình không trả lời trong 45 giây.", En: "no answer for 45 s"}}
-		},
-		UpdateCheck: func(context.Context) error { do("check"); return nil },
-		UpdateApply: func(context.Context) error {
-			return i18n.NewError("Ổ đĩa còn quá ít chỗ.", "The disk has too little room.")
-		},
-		UpdateRollback: func(context.Context) error { return errors.New("engine words") },
-		Diagnosis:      func(_ context.Context, w io.Writer) error { _, err := io.WriteString(w, "PK"); return err },
-	}
-}
-
-// PagesDuringUpdate returns the station's pages as they are at the given stage of an update, without warnings.
-func (w *Station) PagesDuringUpdate(stage string) http.Handler {
-	w.T.Helper()
-	care := w.FakeMaintenance(new([]string))
-	status := care.Updates
-	care.Moved = nil
-	care.Updates = func() adminpages.UpdateStatus {
-		u := status()
-		u.Stage, u.Refused, u.Why = stage, "", i18n.Text{}
-		return u
-	}
-	h, err := stationpages.New(stationpages.Options{Book: w.App, Registrar: w.App.Registrar(), Auth: w.Auth, Status: w.Status,
-		Changed: w.App.Changed, Place: "Xã Ia Grai", Maintenance: care})
-	w.check(err)
-	return h
 }
 
 // FakeProvince signs circulars and implements reportpages.Circulars for a test station.

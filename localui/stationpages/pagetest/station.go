@@ -18,7 +18,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 )
 
 // Password is the password of every test account.
@@ -97,10 +97,10 @@ func (w *Station) check(err error) {
 }
 
 // Status returns the status that the pages show.
-func (w *Station) Status() pagekit.Status {
+func (w *Station) Status() stationstatus.Status {
 	st := w.App.Status()
-	return pagekit.Status{Station: 7, Epoch: 1, Unit: st.Unit, Head: uint64(st.Head), Acked: uint64(st.Acked.Seq), AckedAt: st.Acked.At,
-		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineIdle, Version: "test", Level: w.App.Store().Level()}
+	return stationstatus.Status{Station: 7, Epoch: 1, Unit: st.Unit, Head: uint64(st.Head), Acked: uint64(st.Acked.Seq), AckedAt: st.Acked.At,
+		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: stationstatus.LineIdle, Version: "test", Level: w.App.Store().Level()}
 }
 
 // WithUsers makes user 1 "huong" the head, 2 "nam" an officer, 3 "kiem" an

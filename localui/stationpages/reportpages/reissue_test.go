@@ -14,6 +14,7 @@ import (
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 const reissue = pagekit.ReissuePath
@@ -30,7 +31,7 @@ type commune struct {
 func newCommune(t *testing.T, opened population.Date) *commune {
 	c := new(commune)
 	c.Station = pagetest.New(t, pagetest.WithLists, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Status = func() pagekit.Status { st := w.Status(); st.Acked = c.acked.Load(); return st }
+		o.Status = func() stationstatus.Status { st := w.Status(); st.Acked = c.acked.Load(); return st }
 	}).WithUsers().Finalize()
 	c.ids = c.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: c.AreaID(1), Number: population.HouseholdNumber{Number: 1}, Date: opened,
 		Members: []population.Member{

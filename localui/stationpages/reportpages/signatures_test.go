@@ -18,6 +18,7 @@ import (
 
 	"tramxa/appliance/exchange/signers"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -54,7 +55,7 @@ func signPDF(t *testing.T, pdf, name string) (string, *x509.Certificate) {
 func TestReturnedPDFIsLabelled(t *testing.T) {
 	var roots signers.Roots
 	w := pagetest.New(t, pagetest.WithDocuments, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.SignerRoots = func() signers.Roots { return roots }
+		o.Province = trusting{roots: &roots}
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
@@ -92,3 +93,11 @@ func TestReturnedPDFIsLabelled(t *testing.T) {
 	signed, _ = signPDF(t, b.Get("/thang.pdf?ky=2027-02").Is(http.StatusOK).Body+picture+"x\nendstream\nendobj\n", "Lê Thị Hoa")
 	hand("e.pdf", signed).MustContain("có số khác")
 }
+
+// trusting is a province that trusts roots.
+type trusting struct {
+	pagekit.NoProvince
+	roots *signers.Roots
+}
+
+func (p trusting) SignerRoots() signers.Roots { return *p.roots }

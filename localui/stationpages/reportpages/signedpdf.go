@@ -59,7 +59,7 @@ func (s *Pages) documents(w localui.Localizer, book *register.View, signed *repo
 		if file, err := s.readDocument(kept); err != nil {
 			line.Labels = []signatureLabel{{"bad", w.Text("signers.unreadable")}}
 		} else {
-			line.Labels = signatureLabels(w, s.SignerRoots(), file, signed.Date, d.Date)
+			line.Labels = signatureLabels(w, s.Province.SignerRoots(), file, signed.Date, d.Date)
 			if pdf.IsScan(file) {
 				line.Labels = append(line.Labels, signatureLabel{"warn", w.Text("paper.scan")})
 			}

@@ -7,8 +7,8 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 // The slips and the report open on the oldest unsigned month. The due dates are the 15th weekday
@@ -18,7 +18,7 @@ func TestWorkingMonth(t *testing.T) {
 	var today population.Date
 	var trusted bool
 	w := pagetest.New(t, pagetest.WithSlips, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Status = func() pagekit.Status {
+		o.Status = func() stationstatus.Status {
 			st := w.Status()
 			st.Today, st.Trusted = today, trusted
 			return st

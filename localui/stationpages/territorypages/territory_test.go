@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/stationstatus"
 )
 
 // village has the areas 1 and 2 in "Thôn 1" and 3 in "Làng Kép", each with households of one
@@ -33,7 +33,7 @@ func newVillage(t *testing.T, level uint8) village {
 	}
 	w := village{Station: pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Documents = papers
-		o.Status = func() pagekit.Status {
+		o.Status = func() stationstatus.Status {
 			st := w.Status()
 			st.Level = level
 			return st

@@ -91,9 +91,8 @@ func (p *testPC) client() client {
 }
 
 func (p *testPC) site() *pagetest.Station {
-	return pagetest.New(p.t, func(_ *pagetest.Station, o *stationpages.Options) {
+	return pagetest.New(p.t, pagetest.WithUplink, func(_ *pagetest.Station, o *stationpages.Options) {
 		o.Maintenance.PC = p.client()
-		o.SetMetered = func(access.Caller, bool) error { return nil }
 	}).WithUsers()
 }
 

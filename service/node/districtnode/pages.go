@@ -19,8 +19,8 @@ func (n *Node) site() (http.Handler, error) {
 	if p := n.o.PC; p != nil {
 		m.Machine = p.HealthSections
 	}
-	if u := n.updates; u != nil {
-		m.Updates, m.UpdateCheck, m.UpdateApply, m.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
+	if n.updates != nil { // a nil pointer would make the interface non-nil
+		m.Updates = n.updates
 	}
 	return districtpages.New(districtpages.Options{
 		Tier: n.tierOptions(), Relay: n.relay(), Status: n.Status, Rejoin: n.rejoin, Maintenance: m, Dir: n.Dir, CheckConnection: n.CheckConnection,

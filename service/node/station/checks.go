@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/pc"
 )
 
@@ -149,10 +149,10 @@ func (n *Node) recoveryChecks(now time.Time) check.List {
 		return nil
 	}
 	c := check.Check{Name: "recovery", Title: i18n.Text{Vi: "Khóa dự phòng của sổ", En: "Encrypted keys"}}
-	switch n.Enrollment().Keys() {
-	case adminpages.KeysAtHub:
+	switch n.KeysLocation() {
+	case stationstatus.KeysAtHub:
 		c = c.Passed(now, checkLife, i18n.Text{Vi: "Tỉnh đang giữ.", En: "The province has them."})
-	case adminpages.KeysNoCode:
+	case stationstatus.KeysNoCode:
 		c.Remedy = i18n.Text{Vi: "Nhờ kỹ thuật viên chạy “tramxa backup code”.", En: "Have the technician run 'tramxa backup code'."}
 		c = c.Failed(now, i18n.Text{Vi: "Trạm chưa có mã khôi phục.", En: "The station has no recovery code."})
 	default:

@@ -14,10 +14,9 @@ import (
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
-	"tramxa/localui/stationpages/adminpages"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/orders"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/importapi"
@@ -104,10 +103,10 @@ type Status struct {
 	Accounts int            `json:"accounts"`
 	Keys     string         `json:"sealed_keys"` // no_code, here, at_hub
 
-	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
-	District   *pagekit.District `json:"district,omitempty"`
+	AtDistrict uint64                  `json:"at_district,omitempty"` // how many of the waiting records the district holds
+	District   *stationstatus.District `json:"district,omitempty"`
 
-	Files *adminpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
+	Files *stationstatus.Files `json:"files,omitempty"` // slips, signed reports and the like
 
 	FactsRepaired bool `json:"facts_repaired,omitempty"` // the last nightly check found and replaced wrong facts or work lists
 
@@ -134,7 +133,7 @@ func (n *Node) Summary() Status {
 	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
-	s.Keys, s.Files, s.FactsRepaired = n.Enrollment().Keys(), n.FileSummary(), n.facts.Repaired() || n.worklists.Repaired()
+	s.Keys, s.Files, s.FactsRepaired = n.KeysLocation(), n.FileSummary(), n.facts.Repaired() || n.worklists.Repaired()
 	for _, text := range n.Maintenance.deniedDrives(0) { // Checks reuses this result
 		s.DeniedDrives = append(s.DeniedDrives, text.En)
 	}
@@ -157,7 +156,7 @@ func (n *Node) Summary() Status {
 		}
 	}
 	if d := n.District(); d.Address != "" {
-		s.District, s.AtDistrict = &d, pagekit.Status{Head: s.Saved, Acked: s.Acked, District: d}.AtDistrict()
+		s.District, s.AtDistrict = &d, stationstatus.Status{Head: s.Saved, Acked: s.Acked, District: d}.AtDistrict()
 	}
 	if problem := n.Forgotten(); problem != "" {
 		s.Forgotten, s.Problem = true, problem

@@ -129,13 +129,13 @@ func (n *Node) switchDistrictBackup(_ context.Context, q districtBackupRequest) 
 	return districtBackupResponse{n.BacksUpToDistrict()}, nil
 }
 
-// setDistrictBackup switches backups to the district on or off for the page, and starts the first one.
-func (c *Maintenance) setDistrictBackup(ctx context.Context, on bool) error {
+// SetDistrictBackup switches backups to the district on or off for the page, and starts the first one.
+func (p backupPages) SetDistrictBackup(ctx context.Context, on bool) error {
 	setting := "off"
 	if on {
 		setting = "on"
-		defer c.BackupNow()
+		defer p.BackupNow()
 	}
-	_, err := c.n.switchDistrictBackup(ctx, districtBackupRequest{setting})
+	_, err := p.c.n.switchDistrictBackup(ctx, districtBackupRequest{setting})
 	return err
 }

@@ -4,8 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -69,20 +72,35 @@ func (n *Node) useDrive(ctx context.Context, by access.Caller, id string) error 
 	return n.logAccess(ctx, by.Number, access.KindBackupDrive, 0)
 }
 
-// drivePages implements adminpages.Drives.
-type drivePages struct {
+// backupPages implements adminpages.Backups.
+type backupPages struct {
 	*safetyState
 	c *Maintenance
 }
 
-func (p drivePages) NewDrives(ctx context.Context) (list []adminpages.Drive) {
+func (p backupPages) Status() backups.Status          { return p.c.Backups.Status() }
+func (p backupPages) BackupNow()                      { p.c.BackupNow() }
+func (p backupPages) DistrictBackup() bool            { return p.c.n.districtTarget() != nil }
+func (p backupPages) Inventory() *inventory.Inventory { return p.c.n.Store().Inventory() }
+
+func (p backupPages) RepairItems(ctx context.Context) error {
+	_, err := p.c.n.RepairItems(ctx, nil)
+	return err
+}
+
+func (p backupPages) HasBackupDrive() bool {
+	drives := slices.DeleteFunc(p.c.targets(), func(t backups.Target) bool { return t.Kind == backups.Local })
+	return len(stationbackup.Own(p.c.n.Store().Genesis(), drives, p.c.n.log)) > 0
+}
+
+func (p backupPages) NewDrives(ctx context.Context) (list []adminpages.Drive) {
 	for _, d := range p.c.n.newDrives(ctx) {
 		list = append(list, adminpages.Drive(d))
 	}
 	return list
 }
 
-func (p drivePages) UseDrive(ctx context.Context, by access.Caller, id string) error {
+func (p backupPages) UseDrive(ctx context.Context, by access.Caller, id string) error {
 	err := p.c.n.useDrive(ctx, by, id)
 	if err == nil {
 		p.c.BackupNow()
@@ -90,7 +108,7 @@ func (p drivePages) UseDrive(ctx context.Context, by access.Caller, id string) e
 	return err
 }
 
-func (p drivePages) Flaw(dir string) adminpages.Flaw {
+func (p backupPages) Flaw(dir string) adminpages.Flaw {
 	switch c, ok := p.Copy(dir); {
 	case ok && !c.Intact:
 		return adminpages.Unreadable

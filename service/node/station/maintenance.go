@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"math"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/orders"
 	"tramxa/service/boot/pcctl"
 	"tramxa/service/installdir"
@@ -133,44 +133,31 @@ type deniedResult struct {
 }
 
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
-	p := adminpages.Maintenance{
-		Machine:     c.pc.HealthSections,
-		Moved:       func() bool { return c.pc.Watch.History().Moved },
-		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.MoveAccepted{}) },
-		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
-		Backups:     c.Backups.Status,
-		BackupNow:   c.BackupNow,
-		Drives:      drivePages{&c.n.safety, c},
-		Diagnosis:   func(ctx context.Context, w io.Writer) error { return c.n.writeBundle(ctx, w, math.MaxInt) },
-		Province:    c.n.Uplink,
-
-		DistrictBackup:    func() bool { return c.n.districtTarget() != nil },
-		SetDistrictBackup: c.setDistrictBackup,
-
-		Inventory: c.n.Store().Inventory(),
-		RepairItems: func(ctx context.Context) error {
-			_, err := c.n.RepairItems(ctx, nil)
-			return err
-		},
-		HasBackupDrive: func() bool {
-			drives := slices.DeleteFunc(c.targets(), func(t backups.Target) bool { return t.Kind == backups.Local })
-			return len(stationbackup.Own(c.n.Store().Genesis(), drives, c.n.log)) > 0
-		},
-
-		FinalizeState: c.n.finalizer.State,
-		Finalize: func(ctx context.Context, by access.Caller) error {
-			_, err := c.n.finalizer.Finalize(ctx, by, "")
-			return err
-		},
-	}
+	p := adminpages.Maintenance{Machine: c.pc.HealthSections, Backups: backupPages{&c.n.safety, c}, Installation: installationPages{c},
+		Addresses: func() ([]string, string) { return d.Addresses(), d.Fingerprint() }}
 	if c.base != "" && !c.n.Practice {
 		p.PC = pcctl.Open(func(ctx context.Context, user uint32, kind string) error { return c.n.logAccess(ctx, user, kind, 0) })
 	}
-	if u := c.updates; u != nil {
-		p.Updates, p.UpdateCheck, p.UpdateApply, p.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
-		p.UpdateAllow = u.Allow
+	if c.updates != nil { // a nil pointer would make the interface non-nil
+		p.Updates = c.updates
 	}
 	return p
+}
+
+// installationPages implements adminpages.Installation.
+type installationPages struct{ *Maintenance }
+
+func (p installationPages) Moved() bool                          { return p.pc.Watch.History().Moved }
+func (p installationPages) ConfirmMove() error                   { return p.pc.Watch.Observe(machine.MoveAccepted{}) }
+func (p installationPages) FinalizeState() pagekit.FinalizeState { return p.n.finalizer.State() }
+
+func (p installationPages) Finalize(ctx context.Context, by access.Caller) error {
+	_, err := p.n.finalizer.Finalize(ctx, by, "")
+	return err
+}
+
+func (p installationPages) Diagnosis(ctx context.Context, w io.Writer) error {
+	return p.n.writeBundle(ctx, w, math.MaxInt)
 }
 
 // maintenanceReport is the machine and backup section of the diagnosis bundle.

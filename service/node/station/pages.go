@@ -19,6 +19,7 @@ import (
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/stationbackup"
@@ -44,25 +45,19 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	}
 	o := stationpages.Options{
 		Book: pageBook{n.Station}, Worklists: n.worklists, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
-		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.AccessHistory, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
+		Province: n.Uplink, Uplink: n.Uplink, Access: n.logAccess, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
 	}
 	if o.Questions, err = n.SavedQuestions(); err != nil {
 		return err
 	}
-	o.Calendar, o.SampleOrders = n.ProvinceCalendar, n.SampleOrders
 	o.Communes = n.Communes()
 	if n.HasProvince() {
 		o.Unmatched = n.unmatchedMoves()
 	}
-	if n.Online() {
-		o.Counted = n.CountedElsewhere()
-	}
 	o.Clock, o.Checker = n.Station, n
 	if !n.Practice {
-		o.Courier, o.Enrollment, o.Files = n.Courier(), n.Enrollment(), n.Files()
-		o.SetDistrict, o.Losses, o.HeadReset = n.SetDistrict, n.Station, n.headReset
-		o.Connection = n.Uplink
+		o.Courier, o.Losses, o.HeadReset = n.Courier(), n.Station, n.headReset
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
 		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {
@@ -74,11 +69,8 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if n.report(phonesLoop, err); err == nil { // the register must stay usable
 		o.Phones = mail.Pages()
 	}
-	if n.Online() && !n.Practice {
-		o.SetMetered = n.SetMetered
-	}
 	if n.HubPin() != "" && !n.Practice {
-		o.Circulars, o.SignerRoots = n.Circulars(), n.SignerRoots
+		o.Circulars = n.Circulars()
 	}
 	if n.PracticeCommune != nil {
 		o.PracticeOf = n.PracticeCommune
@@ -124,18 +116,18 @@ func (n *Node) logAccess(ctx context.Context, actor uint32, look string, ref pop
 	return n.LogAccess(ctx, actor, appliance.AccessEvent{What: look, Of: ref})
 }
 
-func (n *Node) pageStatus() pagekit.Status {
+func (n *Node) pageStatus() stationstatus.Status {
 	s := n.syncStatus(n.Status())
 	s.FilesWaiting, s.Version = n.FilesWaiting(), cliout.ReadVersion().Version
 	return s
 }
 
 // syncStatus returns the part of pageStatus that the checks need.
-func (n *Node) syncStatus(st appliance.Status) pagekit.Status {
-	s := pagekit.Status{
+func (n *Node) syncStatus(st appliance.Status) stationstatus.Status {
+	s := stationstatus.Status{
 		Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Head: uint64(st.Head), Acked: uint64(st.Acked.Seq), AckedAt: st.Acked.At, AccessHead: uint64(st.AccessHead),
-		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineNone,
+		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: stationstatus.LineNone,
 		Rebuilding: st.Rebuilding, Level: n.Store().Level(),
 	}
 	s.Left = n.leftovers()

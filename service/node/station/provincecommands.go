@@ -68,7 +68,7 @@ func (n *Node) handleJoin(w http.ResponseWriter, r *http.Request) error {
 	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxLine)).Decode(&typed); err != nil {
 		return err
 	}
-	restart, err := n.Enrollment().Join(r.Context(), access.Console, typed.Text, typed.Addresses)
+	restart, err := n.Join(r.Context(), access.Console, typed.Text, typed.Addresses)
 	if err != nil {
 		return err
 	}

@@ -4,18 +4,18 @@ import (
 	"context"
 
 	"tramxa/appliance/lib/i18n"
-	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
 // Status returns what the update page shows.
-func (u *Updater) Status() adminpages.UpdateStatus {
+func (u *Updater) Status() stationstatus.Update {
 	v, err := cliout.ReadBuild()
 	if err != nil {
 		v = cliout.ReadVersion()
 	}
-	out := adminpages.UpdateStatus{Version: v.Version, Commit: v.Commit, Build: v.Build, Trial: u.n.Launcher.Trial()}
+	out := stationstatus.Update{Version: v.Version, Commit: v.Commit, Build: v.Build, Trial: u.n.Launcher.Trial()}
 	u.mu.Lock()
 	out.Stage, out.Percent = u.Stage, u.percent
 	o := u.Offer

@@ -64,7 +64,7 @@ type Updater struct {
 	rootConfirmed atomic.Bool
 
 	mu      sync.Mutex
-	Stage   string // "", checking, fetching; see adminpages.UpdateStatus
+	Stage   string // "", checking, fetching; see stationstatus.Update
 	percent int
 	Offer   *AvailableRelease
 

@@ -9,8 +9,8 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/store"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
 )
@@ -32,7 +32,7 @@ func (u *Uplink) AwaitMissingRecords(ctx context.Context) store.Source {
 			return history
 		}
 		var again <-chan time.Time
-		if d := u.District(); isBehind(u.DirectStatus().LastError) || d.Problem == pagekit.DistrictBehind && d.CutOff.IsZero() {
+		if d := u.District(); isBehind(u.DirectStatus().LastError) || d.Problem == stationstatus.DistrictBehind && d.CutOff.IsZero() {
 			switch hub, err := u.FetchMissing(ctx); {
 			case err != nil:
 				u.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", pause)

@@ -11,13 +11,12 @@ import (
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/downlink"
 	"tramxa/replication/link"
 )
 
-// communeLists implements pagekit.Communes. It merges the province's list with the one imported at the station.
-type communeLists struct {
+// CommuneLists merges the province's list of communes with the one imported at the station.
+type CommuneLists struct {
 	u *Uplink
 
 	mu                       sync.Mutex
@@ -25,8 +24,8 @@ type communeLists struct {
 }
 
 // Communes loads the national list of communes.
-func (u *Uplink) Communes() pagekit.Communes {
-	c := &communeLists{u: u}
+func (u *Uplink) Communes() *CommuneLists {
+	c := &CommuneLists{u: u}
 	b, err := vfs.ReadFile(vfs.OS, c.path(), 2*link.MaxLargeDocument)
 	if err == nil {
 		err = crcjson.Decode(b, &c.local)
@@ -40,9 +39,9 @@ func (u *Uplink) Communes() pagekit.Communes {
 	return c
 }
 
-func (c *communeLists) path() string { return filepath.Join(c.u.Dir, inventory.CommunesName) }
+func (c *CommuneLists) path() string { return filepath.Join(c.u.Dir, inventory.CommunesName) }
 
-func (c *communeLists) Lists() (merged, local *communes.List) {
+func (c *CommuneLists) Lists() (merged, local *communes.List) {
 	province := downlink.Communes.Get(c.u.documents())
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,7 +51,7 @@ func (c *communeLists) Lists() (merged, local *communes.List) {
 	return c.current, c.local
 }
 
-func (c *communeLists) SetLocal(list *communes.List) (err error) {
+func (c *CommuneLists) SetLocal(list *communes.List) (err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var b []byte

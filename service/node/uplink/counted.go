@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/district"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -20,23 +19,16 @@ const (
 	countedCacheSize = 100
 )
 
-// countedClient asks the hub whether another commune counts a person.
-type countedClient struct {
-	u *Uplink
-
+// countedCache holds the hub's recent answers to CountedElsewhere.
+type countedCache struct {
 	mu    sync.Mutex // one question at a time
 	cache []countedEntry
 }
 
 type countedEntry struct {
 	query  link.CountedQuery
-	answer pagekit.Counted
+	answer link.CountedAnswer
 	at     time.Time
-}
-
-// CountedElsewhere returns a function that asks the hub whether another commune counts a person.
-func (u *Uplink) CountedElsewhere() func(context.Context, uint32, population.Facts) pagekit.Counted {
-	return (&countedClient{u: u}).ask
 }
 
 // liveClient returns a client for the hub if the link is open, or if the station's district reaches the hub
@@ -55,12 +47,12 @@ func (u *Uplink) liveClient() *spoke.UpdateClient {
 	return nil
 }
 
-// ask implements stationpages.Options.Counted. It opens no connection while the link is down, so
-// a metered station pays for none.
-func (c *countedClient) ask(ctx context.Context, user uint32, p population.Facts) pagekit.Counted {
-	client := c.u.liveClient()
+// CountedElsewhere asks the hub whether another commune counts a person. It opens no connection while the
+// link is down, so a metered station pays for none.
+func (u *Uplink) CountedElsewhere(ctx context.Context, user uint32, p population.Facts) link.CountedAnswer {
+	c, client := &u.counted, u.liveClient()
 	if client == nil {
-		return pagekit.Counted{}
+		return link.CountedAnswer{}
 	}
 	ctx, cancel := context.WithTimeout(ctx, countedTimeout)
 	defer cancel()
@@ -71,12 +63,11 @@ func (c *countedClient) ask(ctx context.Context, user uint32, p population.Facts
 	if i := slices.IndexFunc(c.cache, func(e countedEntry) bool { return e.query == q }); i >= 0 {
 		return c.cache[i].answer
 	}
-	a, err := client.Counted(ctx, q)
+	answer, err := client.Counted(ctx, q)
 	if err != nil {
-		c.u.log.Debug("cannot ask the hub about a person", "error", err)
-		return pagekit.Counted{}
+		u.log.Debug("cannot ask the hub about a person", "error", err)
+		return link.CountedAnswer{}
 	}
-	answer := pagekit.Counted(a)
 	c.cache = append(c.cache[max(len(c.cache)+1-countedCacheSize, 0):], countedEntry{q, answer, time.Now()})
 	return answer
 }

@@ -9,17 +9,17 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/recovery/replay"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/identity"
 	"tramxa/replication/spoke"
 )
 
 // Courier returns the station's exchange of courier files.
-func (u *Uplink) Courier() adminpages.Courier { return carrier{u} }
+func (u *Uplink) Courier() Courier { return Courier{u} }
 
-type carrier struct{ u *Uplink }
+// A Courier exchanges records and receipts with the hub as files.
+type Courier struct{ u *Uplink }
 
-func (c carrier) open(by access.Caller, withFiles bool) (*spoke.Courier, error) {
+func (c Courier) open(by access.Caller, withFiles bool) (*spoke.Courier, error) {
 	if err := by.Require(access.Operate); err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (u *Uplink) newCourier(o spoke.Options) (*spoke.Courier, error) {
 
 // Export writes a courier file with the records that the hub has not acknowledged, and returns
 // their number.
-func (c carrier) Export(ctx context.Context, by access.Caller, to io.Writer) (uint64, error) {
+func (c Courier) Export(ctx context.Context, by access.Caller, to io.Writer) (uint64, error) {
 	s, err := c.open(by, !c.u.hubLacksFiles())
 	if err != nil {
 		return 0, err
@@ -53,7 +53,7 @@ func (c carrier) Export(ctx context.Context, by access.Caller, to io.Writer) (ui
 }
 
 // Import imports the hub's response file, or a file that a replaced PC wrote for the hub.
-func (c carrier) Import(ctx context.Context, by access.Caller, file []byte) (*replay.LateFile, error) {
+func (c Courier) Import(ctx context.Context, by access.Caller, file []byte) (*replay.LateFile, error) {
 	s, err := c.open(by, true)
 	if err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func (c carrier) Import(ctx context.Context, by access.Caller, file []byte) (*re
 }
 
 // importLate imports a file of a replaced PC. It may continue one that was imported before.
-func (c carrier) importLate(ctx context.Context, s *spoke.Courier, file []byte) (*replay.LateFile, error) {
+func (c Courier) importLate(ctx context.Context, s *spoke.Courier, file []byte) (*replay.LateFile, error) {
 	records, err := s.MissingRecords(file, nil)
 	if errors.Is(err, spoke.ErrGap) {
 		failed := c.u.Replayer.EachBranch(ctx, func(_ string, earlier []journal.Record) bool {

@@ -12,11 +12,11 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/district"
 	"tramxa/replication/downlink"
 	"tramxa/replication/identity"
 	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/config"
 	"tramxa/service/node/stationbackup"
 )
@@ -40,16 +40,16 @@ func (u *Uplink) assignedDistrict() (a district.Assignment, setting string) {
 	d.mu.Lock()
 	if d.setting == "" {
 		b, _ := config.ReadIfExists(config.DistrictChoice(u.Dir).Name, 1<<10) // an unreadable file means the default
-		d.setting = cmp.Or(strings.TrimSpace(string(b)), pagekit.DistrictAuto)
+		d.setting = cmp.Or(strings.TrimSpace(string(b)), stationstatus.DistrictAuto)
 	}
 	setting = d.setting
 	d.mu.Unlock()
-	if setting == pagekit.DistrictNone {
+	if setting == stationstatus.DistrictNone {
 		return a, setting
 	}
 	assigned := downlink.District.Get(u.documents())
 	a, err := district.ParseAssignment(setting)
-	if setting == pagekit.DistrictAuto || err != nil {
+	if setting == stationstatus.DistrictAuto || err != nil {
 		a = assigned
 	}
 	a.Pin = cmp.Or(u.Config.HubPin, a.Pin, assigned.Pin)
@@ -70,12 +70,12 @@ func (u *Uplink) HubPin() string { return u.withDistrict().HubPin }
 // Online reports whether the station has the address of a hub or of a district.
 func (u *Uplink) Online() bool { return len(u.Config.Hub) > 0 || u.withDistrict().District != "" }
 
-// SetDistrict selects the station's district server; see pagekit.District.Setting.
+// SetDistrict selects the station's district server; see stationstatus.District.Setting.
 func (u *Uplink) SetDistrict(by access.Caller, setting string) error {
 	if err := by.Require(access.Operate); err != nil {
 		return err
 	}
-	if setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone {
+	if setting != stationstatus.DistrictAuto && setting != stationstatus.DistrictNone {
 		a, err := district.ParseAssignment(setting)
 		if err != nil {
 			return err
@@ -195,39 +195,39 @@ func (u *Uplink) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, erro
 }
 
 // districtStatus returns the state of the station's district for the pages and commands. l may be nil.
-func (u *Uplink) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.DistrictStatus) {
+func (u *Uplink) districtStatus(l *spoke.DistrictLink) (stationstatus.District, spoke.DistrictStatus) {
 	a, setting := u.assignedDistrict()
 	if a.Address == "" {
-		return pagekit.District{Setting: setting}, spoke.DistrictStatus{}
+		return stationstatus.District{Setting: setting}, spoke.DistrictStatus{}
 	}
 	st := u.delivery().District(a.Address, u.Outbox())
 	if l != nil {
 		st = l.Status()
 	}
-	d := pagekit.District{Address: a.Address, Name: cmp.Or(st.Name, a.Name), Setting: setting, InUse: st.InUse, Held: uint64(st.Held), Contact: st.Contact, CutOff: st.CutOff}
+	d := stationstatus.District{Address: a.Address, Name: cmp.Or(st.Name, a.Name), Setting: setting, InUse: st.InUse, Held: uint64(st.Held), Contact: st.Contact, CutOff: st.CutOff}
 	d.Behind = st.Behind || isBehind(st.Refused)
 	err := cmp.Or(st.Err, st.Refused)
 	switch {
 	case err == nil && d.Behind && !d.CutOff.IsZero(): // the hub cannot respond
-		d.Problem, err = pagekit.DistrictBehind, spoke.ErrRewound
+		d.Problem, err = stationstatus.DistrictBehind, spoke.ErrRewound
 	case err == nil:
 		return d, st
 	case errors.Is(err, district.ErrUntrusted), errors.As(err, new(tls.RecordHeaderError)):
-		d.Problem = pagekit.DistrictWrongServer
+		d.Problem = stationstatus.DistrictWrongServer
 	case errors.Is(err, district.ErrUnreachable):
-		d.Problem = pagekit.DistrictUnreachable
+		d.Problem = stationstatus.DistrictUnreachable
 	case errors.Is(err, district.ErrFull):
-		d.Problem = pagekit.DistrictFull
+		d.Problem = stationstatus.DistrictFull
 	case errors.Is(err, district.ErrNotMember), errors.Is(err, district.NotMember.Err()):
-		d.Problem = pagekit.DistrictNotMember
+		d.Problem = stationstatus.DistrictNotMember
 	case isBehind(err), errors.Is(err, district.Mismatch.Err()):
-		if d.Problem = pagekit.DistrictBehind; !st.Relays {
-			d.Problem = pagekit.DistrictOld
+		if d.Problem = stationstatus.DistrictBehind; !st.Relays {
+			d.Problem = stationstatus.DistrictOld
 		}
 	case st.Err == nil:
-		d.Problem = pagekit.DistrictRefused
+		d.Problem = stationstatus.DistrictRefused
 	default:
-		d.Problem = pagekit.DistrictFailed
+		d.Problem = stationstatus.DistrictFailed
 	}
 	d.Error = err.Error()
 	return d, st
@@ -235,25 +235,25 @@ func (u *Uplink) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.
 
 // showDistrict adds the district to s. While the district takes the station's records, the station
 // is not shown as offline.
-func (u *Uplink) showDistrict(s *pagekit.Status) {
+func (u *Uplink) showDistrict(s *stationstatus.Status) {
 	d, st := u.districtStatus(u.conn.district.current())
 	if d.Address != "" {
 		s.Metered = u.Metered()
 	}
 	switch s.District = d; {
-	case !d.InUse || s.Line == pagekit.LineStopped:
+	case !d.InUse || s.Line == stationstatus.LineStopped:
 	case st.Err != nil:
-		s.Line = pagekit.LineWaiting
+		s.Line = stationstatus.LineWaiting
 	case st.Refused != nil:
-		if s.Line, s.Stopped = pagekit.LineStopped, stopReason(st.Refused); d.Problem == pagekit.DistrictBehind {
-			s.Stopped = pagekit.StoppedBehind
-		} else if d.Problem == pagekit.DistrictOld {
+		if s.Line, s.Stopped = stationstatus.LineStopped, stopReason(st.Refused); d.Problem == stationstatus.DistrictBehind {
+			s.Stopped = stationstatus.StoppedBehind
+		} else if d.Problem == stationstatus.DistrictOld {
 			s.Stopped = "" // it cannot rejoin by itself
 		}
 	case st.Sending:
-		s.Line, s.Takes = pagekit.LineSending, 0
+		s.Line, s.Takes = stationstatus.LineSending, 0
 	default:
-		s.Line, s.Leaves = pagekit.LineIdle, st.NextSend
+		s.Line, s.Leaves = stationstatus.LineIdle, st.NextSend
 		if wall, _ := u.Clock().Now(); !s.Leaves.IsZero() { // the link plans by the system clock
 			s.Leaves = s.Leaves.Add(s.Now.Sub(wall))
 		}
@@ -261,13 +261,13 @@ func (u *Uplink) showDistrict(s *pagekit.Status) {
 }
 
 // District returns the state of the station's district server.
-func (u *Uplink) District() pagekit.District {
+func (u *Uplink) District() stationstatus.District {
 	d, _ := u.districtStatus(u.conn.district.current())
 	return d
 }
 
 // StoredDistrict is like District, but ignores the running link, which SetDistrict may be replacing.
-func (u *Uplink) StoredDistrict() pagekit.District {
+func (u *Uplink) StoredDistrict() stationstatus.District {
 	d, _ := u.districtStatus(nil)
 	return d
 }

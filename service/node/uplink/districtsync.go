@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/district"
 	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 )
 
@@ -101,7 +101,7 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 			return nil, nil
 		}
 		now := s.u.Status()
-		st := pagekit.Status{Head: uint64(now.Head), Acked: uint64(now.Acked.Seq), District: d}
+		st := stationstatus.Status{Head: uint64(now.Head), Acked: uint64(now.Acked.Seq), District: d}
 		if before = min(before, st.Acked); link.Sending || st.Acked+d.Held != progress {
 			progress, since = st.Acked+d.Held, time.Now()
 		}
@@ -111,7 +111,7 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 		case checked && errors.Is(link.Refused, spoke.ErrUnregistered) && s.u.delivery().ForgottenByHub():
 			return nil, cliout.UnreachableError(errForgotten, s.u.rejoinHint())
 		case checked && link.Refused != nil && (!link.Expects || timeout):
-			return nil, refusal(link.Refused, d.Problem == pagekit.DistrictBehind && d.CutOff.IsZero())
+			return nil, refusal(link.Refused, d.Problem == stationstatus.DistrictBehind && d.CutOff.IsZero())
 		case handedOver && (!link.Expects || timeout), checked && link.Err != nil && st.Unsent() == 0 && s.u.FilesWaiting() == 0:
 			return &SyncResult{Moved: st.Acked - before, Waiting: st.Unsent(), FilesWaiting: s.u.FilesWaiting(), AtDistrict: st.AtDistrict(), District: &d}, nil
 		case timeout, checked && (errors.Is(link.Err, district.ErrFull) || errors.Is(link.Err, district.ErrNotMember) || errors.Is(link.Err, district.ErrUntrusted)):

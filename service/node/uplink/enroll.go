@@ -16,11 +16,11 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/config"
 	"tramxa/service/node/enrol"
 )
@@ -169,22 +169,19 @@ func (u *Uplink) depositNow(ctx context.Context) {
 	u.deposit(ctx)
 }
 
-// Enrollment returns the station's enrollment with a hub.
-func (u *Uplink) Enrollment() adminpages.Enrollment { return province{u} }
-
-type province struct{ *Uplink }
-
-func (u province) Keys() string {
+// KeysLocation returns one of the stationstatus.Keys… constants.
+func (u *Uplink) KeysLocation() string {
 	switch sealed, at := u.sealedKeys(); {
 	case sealed == nil:
-		return adminpages.KeysNoCode
+		return stationstatus.KeysNoCode
 	case at == nil:
-		return adminpages.KeysHere
+		return stationstatus.KeysHere
 	}
-	return adminpages.KeysAtHub
+	return stationstatus.KeysAtHub
 }
 
-func (u province) Refused() error {
+// InvitationError returns why the hub rejected the invitation given at setup, or nil.
+func (u *Uplink) InvitationError() error {
 	if err := u.enrollment.refused.Load(); err != nil {
 		return enrol.ExplainError(*err)
 	}
@@ -192,14 +189,16 @@ func (u province) Refused() error {
 }
 
 // JoinRoles admits only the head at a station without a hub, which sends its whole book to the inviting hub.
-func (u province) JoinRoles() []population.Role {
+func (u *Uplink) JoinRoles() []population.Role {
 	if len(u.Config.Hub) == 0 {
 		return access.Head
 	}
 	return access.Operate
 }
 
-func (u province) Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error) {
+// Join enrolls the station with an invitation. restart is true if the station had no hub before, and must
+// restart to begin sending.
+func (u *Uplink) Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error) {
 	if err := by.Require(u.JoinRoles()); err != nil {
 		return false, err
 	}

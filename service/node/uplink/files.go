@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/fsm"
 	"tramxa/replication/spoke"
 	"tramxa/replication/stationfiles/mirror"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
@@ -52,13 +52,13 @@ func (u *Uplink) hubLacksFiles() bool {
 }
 
 // fileStatus reports which of the station's files the hub has stored.
-func (u *Uplink) fileStatus(ctx context.Context, withLog bool) (adminpages.FileStatus, error) {
+func (u *Uplink) fileStatus(ctx context.Context, withLog bool) (stationstatus.Files, error) {
 	m, err := u.mirror()
 	if err != nil {
-		return adminpages.FileStatus{}, err
+		return stationstatus.Files{}, err
 	}
 	st, err := m.Status(ctx, withLog)
-	return adminpages.FileStatus{Status: st, HubTooOld: u.hubLacksFiles()}, err
+	return stationstatus.Files{Status: st, HubTooOld: u.hubLacksFiles()}, err
 }
 
 // FilesWaiting returns the number of files whose content the hub has not confirmed. If that
@@ -79,7 +79,7 @@ func (u *Uplink) FilesWaiting() int {
 }
 
 // FileSummary returns the files' part of 'station status', or nil if there are none.
-func (u *Uplink) FileSummary() *adminpages.FileStatus {
+func (u *Uplink) FileSummary() *stationstatus.Files {
 	st, err := u.fileStatus(context.Background(), false)
 	if err != nil || st.Stored == 0 && len(st.Items) == 0 {
 		return nil
@@ -87,24 +87,21 @@ func (u *Uplink) FileSummary() *adminpages.FileStatus {
 	return &st
 }
 
-// Files returns the upload status of the station's files, for the pages.
-func (u *Uplink) Files() adminpages.FileReplication { return stationFiles{u} }
-
-type stationFiles struct{ u *Uplink }
-
-func (f stationFiles) Status(ctx context.Context) (adminpages.FileStatus, error) {
-	return f.u.fileStatus(ctx, true)
+// FileStatus reports which of the station's files and how much of its access log the hub has stored.
+func (u *Uplink) FileStatus(ctx context.Context) (stationstatus.Files, error) {
+	return u.fileStatus(ctx, true)
 }
 
-func (f stationFiles) Resolve(key string, use bool) error {
-	m, err := f.u.mirror()
+// ResolveFile calls mirror.Mirror.ResolveConflict.
+func (u *Uplink) ResolveFile(key string, use bool) error {
+	m, err := u.mirror()
 	if err != nil {
 		return err
 	}
 	if err := m.ResolveConflict(key, use); err != nil {
 		return err
 	}
-	if l := f.u.conn.district.current(); use && l != nil && f.u.hubDown() {
+	if l := u.conn.district.current(); use && l != nil && u.hubDown() {
 		l.SyncNow()
 	}
 	return nil

@@ -89,11 +89,6 @@ func (u *Uplink) applySettings() {
 	u.conn.district.reconnect()
 }
 
-// SetMetered stores the station's choice of whether the connection is charged by volume.
-func (u *Uplink) SetMetered(by access.Caller, metered bool) error {
-	return u.Choose(by, orders.Metered, map[bool]string{true: "yes", false: "no"}[metered])
-}
-
 // Choose stores the station's own value of a setting and applies it immediately. An empty value returns
 // to the province's default. It fails if an environment variable overrides the setting.
 func (u *Uplink) Choose(by access.Caller, name, text string) error {

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/i18n"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
 )
 
 // offlineAfter is how long the hub must be unreachable before the pages show it. Short outages
@@ -15,7 +15,7 @@ import (
 const offlineAfter = 45 * time.Second
 
 // ShowConnection sets the fields of s that describe the connection. s.Now and s.Acked must be set.
-func (u *Uplink) ShowConnection(s *pagekit.Status) {
+func (u *Uplink) ShowConnection(s *stationstatus.Status) {
 	if sp := u.Spoke.Load(); sp != nil {
 		line := sp.Status()
 		s.Line, s.Connected, s.Hub, s.Leaves = lineOf(line, time.Now()), line.Connected, line.Hub, line.NextSend
@@ -27,20 +27,20 @@ func (u *Uplink) ShowConnection(s *pagekit.Status) {
 			s.Problem, s.Advice = line.LastError.Error(), netcheck.Explain(line.LastError).Advice
 		}
 		if line.Stage == spoke.StageStopped || isUnknown(line, s.Acked) {
-			s.Line, s.Stopped = pagekit.LineStopped, stopReason(line.LastError)
+			s.Line, s.Stopped = stationstatus.LineStopped, stopReason(line.LastError)
 		}
 	}
 	if u.showDistrict(s); s.District.InUse {
 		s.Advice = i18n.Text{} // the district's state matters, and has its own text
 	}
-	if r := u.lastRefusal(); r.Refused && s.Line != pagekit.LineStopped && len(u.Config.Hub) > 0 {
-		s.Line, s.Stopped = pagekit.LineStopped, r.Reason
+	if r := u.lastRefusal(); r.Refused && s.Line != stationstatus.LineStopped && len(u.Config.Hub) > 0 {
+		s.Line, s.Stopped = stationstatus.LineStopped, r.Reason
 	}
 	s.Behind = u.delivery().Behind(u.Store().Origin().Epoch, u.Outbox())
 	if u.delivery().ForgottenByHub() {
-		s.Stopped = pagekit.StoppedForgotten
-		if s.Line != pagekit.LineNone {
-			s.Line = pagekit.LineStopped
+		s.Stopped = stationstatus.StoppedForgotten
+		if s.Line != stationstatus.LineNone {
+			s.Line = stationstatus.LineStopped
 		}
 	}
 }
@@ -50,15 +50,15 @@ func (u *Uplink) ShowConnection(s *pagekit.Status) {
 func lineOf(st spoke.Status, now time.Time) string {
 	switch {
 	case st.Stage == spoke.StageStopped:
-		return pagekit.LineStopped
+		return stationstatus.LineStopped
 	case !st.Down.IsZero() && now.Sub(st.Down) > offlineAfter, st.Failing() && netcheck.Explain(st.LastError).Cause.Step() == netcheck.StepProxy:
-		return pagekit.LineWaiting
+		return stationstatus.LineWaiting
 	case st.Active:
-		return pagekit.LineSending
+		return stationstatus.LineSending
 	case st.Stage == spoke.StageConnecting:
-		return pagekit.LineConnecting
+		return stationstatus.LineConnecting
 	}
-	return pagekit.LineIdle
+	return stationstatus.LineIdle
 }
 
 // isUnknown reports whether the hub does not know the station. A node that is still catching up
@@ -70,15 +70,15 @@ func isUnknown(line spoke.Status, acked uint64) bool {
 func stopReason(err error) string {
 	switch {
 	case isBehind(err):
-		return pagekit.StoppedBehind
+		return stationstatus.StoppedBehind
 	case errors.Is(err, spoke.ErrUnregistered):
-		return pagekit.StoppedUnknown
+		return stationstatus.StoppedUnknown
 	case errors.Is(err, spoke.ErrClosed):
-		return pagekit.StoppedClosed
+		return stationstatus.StoppedClosed
 	case errors.Is(err, spoke.ErrReplaced):
-		return pagekit.StoppedReplaced
+		return stationstatus.StoppedReplaced
 	case errors.Is(err, spoke.ErrFenced):
-		return pagekit.StoppedCopy
+		return stationstatus.StoppedCopy
 	}
 	return ""
 }

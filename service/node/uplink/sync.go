@@ -8,8 +8,8 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
@@ -22,8 +22,8 @@ type SyncResult struct {
 	OldHub       bool   `json:"hub_not_finalized,omitempty"`
 	Behind       bool   `json:"behind,omitempty"` // the hub has records that the station lacks
 
-	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
-	District   *pagekit.District `json:"district,omitempty"`    // set if the sync went through the district
+	AtDistrict uint64                  `json:"at_district,omitempty"` // how many of the waiting records the district holds
+	District   *stationstatus.District `json:"district,omitempty"`    // set if the sync went through the district
 }
 
 // syncTimeout is how long 'station sync' waits without progress. It is longer than a leader election.

@@ -63,6 +63,7 @@ type Uplink struct {
 	enrollment    enrollState
 	heardLevel    hubLevelCache
 	documentCache documentCache
+	counted       countedCache
 	requests      requestState
 	settings      settingsState
 	updater       atomic.Pointer[updater.Updater] // nil until OpenUpdater

@@ -1,13 +1,16 @@
-package pagekit
+// Package stationstatus describes a station's state: its connection, district, files and updates. The code
+// that does the work fills these types in, and pages and commands show them. They hold no personal data.
+package stationstatus
 
 import (
 	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/replication/stationfiles/mirror"
 )
 
-// Status is a snapshot of the station's state. It holds no personal data.
+// Status is a snapshot of the station's state.
 type Status struct {
 	Station    uint32
 	Epoch      uint32
@@ -106,3 +109,32 @@ const (
 	StoppedForgotten = "forgotten" // the hub had records and no longer knows the station; also with LineNone
 	StoppedReplaced  = "replaced"  // an operator has replaced this PC
 )
+
+// Files describes which of the station's files the hub has.
+type Files struct {
+	mirror.Status
+	HubTooOld bool `json:"hub_not_finalized,omitempty"` // the hub stores no files yet
+}
+
+// Where the station's keys, encrypted with the recovery code, are stored.
+const (
+	KeysNoCode = "no_code" // there is no recovery code
+	KeysHere   = "here"
+	KeysAtHub  = "at_hub"
+)
+
+// Update describes the running version and the available update and rollback.
+type Update struct {
+	Version, Commit string
+	Build           string    // SHA-256 of the running binary, in hexadecimal
+	Development     bool      // built without release keys, so it accepts no updates
+	Trial           bool      // not confirmed yet
+	Previous        string    // version to roll back to, or ""
+	Offered         string    // version ready to install, or ""
+	RootOnly        bool      // only the operating system of that version is missing
+	DownloadMB      int64     // size of its download if that waits for consent, or 0
+	Stage           string    // "", checking, fetching, trying, or waiting (for running tasks to end before the restart)
+	Percent         int       // download progress
+	Refused         string    // version that was tried and rolled back, or ""
+	Why             i18n.Text // reason for that rollback
+}
