@@ -2,8 +2,6 @@ package match
 
 import (
 	_ "embed"
-	"encoding/json"
-	"sync"
 
 	"tramxa/appliance/lib/i18n"
 )
@@ -55,13 +53,7 @@ func (r Reason) Against() bool {
 //go:embed reasons.json
 var reasonsJSON []byte
 
-var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
-	m := make(map[Reason]i18n.Text)
-	if err := json.Unmarshal(reasonsJSON, &m); err != nil {
-		panic("match: internal error: reasons.json: " + err.Error())
-	}
-	return m
-})
+var wordings = i18n.Table[Reason](reasonsJSON)
 
 // Text returns a description of r in English if lang is "en", and otherwise in Vietnamese.
 func (r Reason) Text(lang string) string {

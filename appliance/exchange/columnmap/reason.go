@@ -2,10 +2,8 @@ package columnmap
 
 import (
 	_ "embed"
-	"encoding/json"
 	"slices"
 	"strings"
-	"sync"
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/i18n"
@@ -68,13 +66,7 @@ const (
 //go:embed words.json
 var wordsJSON []byte
 
-var words = sync.OnceValue(func() map[string]i18n.Text {
-	m := make(map[string]i18n.Text)
-	if err := json.Unmarshal(wordsJSON, &m); err != nil {
-		panic("columnmap: internal error: words.json: " + err.Error())
-	}
-	return m
-})
+var words = i18n.Table[string](wordsJSON)
 
 // translate returns the text for a key, with each {} replaced by an argument, and reports
 // whether the key exists.

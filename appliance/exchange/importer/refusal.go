@@ -3,9 +3,7 @@ package importer
 import (
 	"cmp"
 	_ "embed"
-	"encoding/json"
 	"slices"
-	"sync"
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/i18n"
@@ -81,13 +79,7 @@ func (r Refusal) Held() bool {
 //go:embed reasons.json
 var reasonsJSON []byte
 
-var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
-	m := make(map[Reason]i18n.Text)
-	if err := json.Unmarshal(reasonsJSON, &m); err != nil {
-		panic("importer: internal error: reasons.json: " + err.Error())
-	}
-	return m
-})
+var wordings = i18n.Table[Reason](reasonsJSON)
 
 // Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (r Refusal) Text(lang string) string {

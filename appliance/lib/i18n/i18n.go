@@ -2,9 +2,11 @@
 package i18n
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // A Text is a message in Vietnamese and English. Its JSON form is used in stored files and API responses.
@@ -25,6 +27,17 @@ func (t Text) String() string { return t.En }
 
 // IsZero reports whether t is empty in both languages.
 func (t Text) IsZero() bool { return t == Text{} }
+
+// Table returns a function that returns the texts of data, an embedded JSON object. The first call
+// parses data, and panics if it is invalid.
+func Table[K ~string](data []byte) func() map[K]Text {
+	return sync.OnceValue(func() (texts map[K]Text) {
+		if err := json.Unmarshal(data, &texts); err != nil {
+			panic("i18n: invalid embedded texts: " + err.Error())
+		}
+		return texts
+	})
+}
 
 // Sprintf formats the same arguments in both languages. An argument of type Text is
 // inserted in the language of each format. A format may leave arguments unused.

@@ -2,8 +2,6 @@ package tablereader
 
 import (
 	_ "embed"
-	"encoding/json"
-	"sync"
 
 	"tramxa/appliance/lib/i18n"
 )
@@ -45,12 +43,6 @@ func (e *Error) Text(lang string) string { return message(e.Reason, lang) }
 //go:embed words.json
 var wordsJSON []byte
 
-var words = sync.OnceValue(func() map[Reason]i18n.Text {
-	m := make(map[Reason]i18n.Text)
-	if err := json.Unmarshal(wordsJSON, &m); err != nil {
-		panic("tablereader: internal error: words.json: " + err.Error())
-	}
-	return m
-})
+var words = i18n.Table[Reason](wordsJSON)
 
 func message(key Reason, lang string) string { return words()[key].In(lang) }
