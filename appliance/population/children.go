@@ -26,3 +26,8 @@ func (ChildrenReported) Kind() Kind        { return KindChildrenReported }
 func (e ChildrenReported) When() Date      { return e.Date }
 func (e ChildrenReported) Counted() Period { return e.Period }
 func (e ChildrenReported) Refs() []Ref     { return refs(nil).add(TypeChildren, e.Person) }
+
+// ForPhone returns the part of e that a phone may hold.
+func (e ChildrenReported) ForPhone() Entry {
+	return ChildrenReported{Person: e.Person, Date: e.Date, Total: e.Total, Sons: e.Sons, Daughters: e.Daughters, Period: e.Period}
+}

@@ -6,6 +6,9 @@ package population
 //
 // They change the person's TypeHealth entity, never the TypePerson entity, so code that reads persons
 // does not see them.
+//
+// A health entry reaches a collaborator's phone only if its type has a method ForPhone. That method
+// copies the fields that may travel, so a field that is added later stays at the station.
 
 // ContraceptionStarted records that a woman uses a method of contraception (biện pháp tránh
 // thai) from Date on (table 7 of form P0/CTV). A husband's method is recorded for his wife,
@@ -37,6 +40,11 @@ func (e ContraceptionStarted) When() Date      { return e.Date }
 func (e ContraceptionStarted) Counted() Period { return e.Period }
 func (e ContraceptionStarted) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
+// ForPhone returns the part of e that a phone may hold.
+func (e ContraceptionStarted) ForPhone() Entry {
+	return ContraceptionStarted{Person: e.Person, Date: e.Date, Method: e.Method, How: e.How, Place: e.Place, Children: e.Children, Period: e.Period}
+}
+
 // ContraceptionStopped records that a person stopped using a method of contraception (table 8
 // of form P0/CTV).
 type ContraceptionStopped struct {
@@ -64,6 +72,11 @@ func (e ContraceptionStopped) When() Date      { return e.Date }
 func (e ContraceptionStopped) Counted() Period { return e.Period }
 func (e ContraceptionStopped) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
+// ForPhone returns the part of e that a phone may hold.
+func (e ContraceptionStopped) ForPhone() Entry {
+	return ContraceptionStopped{Person: e.Person, Date: e.Date, Method: e.Method, Reason: e.Reason, Place: e.Place, Period: e.Period}
+}
+
 // PregnancyNoticed records that a woman is pregnant (table 9 of form P0/CTV).
 type PregnancyNoticed struct {
 	Common
@@ -87,6 +100,11 @@ func (PregnancyNoticed) Kind() Kind        { return KindPregnancyNoticed }
 func (e PregnancyNoticed) When() Date      { return e.Date }
 func (e PregnancyNoticed) Counted() Period { return e.Period }
 func (e PregnancyNoticed) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
+
+// ForPhone returns the part of e that a phone may hold.
+func (e PregnancyNoticed) ForPhone() Entry {
+	return PregnancyNoticed{Person: e.Person, Date: e.Date, Due: e.Due, Order: e.Order, Period: e.Period}
+}
 
 // PregnancyEnded records that a pregnancy ended without a child being added to this register
 // (table 9 of form P0/CTV). A Birth also ends a pregnancy; it is found through the woman's
@@ -113,6 +131,11 @@ func (PregnancyEnded) Kind() Kind        { return KindPregnancyEnded }
 func (e PregnancyEnded) When() Date      { return e.Date }
 func (e PregnancyEnded) Counted() Period { return e.Period }
 func (e PregnancyEnded) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
+
+// ForPhone returns the part of e that a phone may hold, which omits the outcome.
+func (e PregnancyEnded) ForPhone() Entry {
+	return PregnancyEnded{Person: e.Person, Date: e.Date, Order: e.Order, Period: e.Period}
+}
 
 // HealthChecked records that a person was screened, examined or counseled (tables 2, 10 and 11
 // of form P0/CTV). The type of check is a code, so a new screening needs no new kind.
@@ -173,6 +196,11 @@ func (HealthChecked) Kind() Kind        { return KindHealthChecked }
 func (e HealthChecked) When() Date      { return e.Date }
 func (e HealthChecked) Counted() Period { return e.Period }
 func (e HealthChecked) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
+
+// ForPhone returns the part of e that a phone may hold, which omits the results.
+func (e HealthChecked) ForPhone() Entry {
+	return HealthChecked{Person: e.Person, Date: e.Date, What: e.What, FollowUp: e.FollowUp, Place: e.Place, Period: e.Period}
+}
 
 // visitRuleIDs visits the Common fields of a health entry: only the ids of the confirmed rules.
 func (c *Common) visitRuleIDs(v visitor) {

@@ -190,8 +190,8 @@ func WithKin(v *register.View, e population.Entry) population.Entry {
 }
 
 // health collects the health entries that rules and forms need: the current contraceptive method, the
-// numbers of children, and recent entries. Entries of merged duplicates get the person's ID. Test
-// results and pregnancy outcomes are omitted.
+// numbers of children, and recent entries. Entries of merged duplicates get the person's ID. Of each
+// entry it takes only what ForPhone returns, and nothing if the kind has no such method.
 func (c *extractor) health(id population.ID) {
 	records := timeline.MergedIDs(c, id)
 	entries := append(timeline.LiveEntries(c, population.TypeHealth, id), timeline.LiveEntries(c, population.TypeChildren, id)...)
@@ -204,15 +204,11 @@ func (c *extractor) health(id population.ID) {
 		if !inUse && l.Entry.Kind() != population.KindChildrenReported && l.Entry.When().Before(c.since) == population.Yes {
 			continue
 		}
-		switch e := l.Entry.(type) {
-		case population.PregnancyEnded:
-			e.Outcome = 0
-			l.Entry = e
-		case population.HealthChecked:
-			e.Results = nil
-			l.Entry = e
+		shared, ok := l.Entry.(interface{ ForPhone() population.Entry })
+		if !ok {
+			continue
 		}
-		c.found[l.Seq] = population.MapIDs(population.Redact(l.Entry), func(o population.ID) population.ID {
+		c.found[l.Seq] = population.MapIDs(population.Redact(shared.ForPhone()), func(o population.ID) population.ID {
 			if slices.Contains(records, o) {
 				return id
 			}
