@@ -158,8 +158,8 @@ func (r redated) person(v View, id population.ID, day population.Date, leaves bo
 		return
 	}
 	for _, l := range healthAndChildren(v, id) {
-		k := l.Entry.Kind()
-		undated := k == population.KindChildrenReported || k != population.KindHealthChecked && k != population.KindPregnancyEnded && mayBeImported(v, l.Seq)
+		_, movable := WithDate(l.Entry, day) // only a state, such as a method in use, gets the date of its import
+		undated := l.Entry.Kind() == population.KindChildrenReported || movable && mayBeImported(v, l.Seq)
 		if s, ok := l.Entry.(population.ContraceptionStarted); (undated || ok && s.How == timeline.HowInUse) && listed(l) {
 			r.moveBack(l, day)
 		}

@@ -76,6 +76,8 @@ type Form struct {
 	Assemble func(rd *Parser)
 	// Fill, if not nil, sets the default values of an empty form.
 	Fill func(sub *Subject, set func(path, value string))
+
+	who audience // of a health form
 }
 
 // BySlug returns all forms, keyed by the last element of their URL path. The caller must not modify them.

@@ -17,14 +17,23 @@ const (
 	checkOld      population.Code = 4
 )
 
+// An audience is the set of persons to whom a health form is offered.
+type audience uint8
+
+const (
+	everybody audience = iota
+	women              // of childbearing age; a form that is opened for a husband concerns his wife
+	wives              // those of women who are married
+)
+
 // healthForms returns the forms for mục II of the A0 book (tables 2 and 7 to 11 of P0/CTV).
 // They have no free text and never ask for the sex of an unborn child.
 func healthForms() []*Form {
 	place := Field{Path: "place", Type: TypeCode, List: codelist.ServicePlace, Label: "f.service_place", Span: 3}
-	form := func(slug string, kind population.Kind, label string, fill func(*Subject, func(string, string)), fields ...Field) *Form {
-		return &Form{Slug: slug, Kind: kind, About: AboutPerson, Subject: "person", Label: label, Group: "g.health", Fill: fill, Fields: fields}
+	form := func(slug string, kind population.Kind, who audience, label string, fill func(*Subject, func(string, string)), fields ...Field) *Form {
+		return &Form{Slug: slug, Kind: kind, About: AboutPerson, Subject: "person", Label: label, Group: "g.health", Fill: fill, Fields: fields, who: who}
 	}
-	started := form("tranh-thai", population.KindContraceptionStarted, "form.contraception_started", fillStarted,
+	started := form("tranh-thai", population.KindContraceptionStarted, wives, "form.contraception_started", fillStarted,
 		dateField("f.method_date"),
 		Field{Path: "method", Type: TypeCode, List: codelist.Contraception, Label: "f.method", Must: true, Span: 4},
 		Field{Path: "how", Type: TypeCode, List: codelist.ContraceptionStart, Label: "f.how", Help: "help.how", Span: 5},
@@ -33,20 +42,20 @@ func healthForms() []*Form {
 	started.Assemble = methodStarted
 	return []*Form{
 		started,
-		form("thoi-tranh-thai", population.KindContraceptionStopped, "form.contraception_stopped", fillStopped,
+		form("thoi-tranh-thai", population.KindContraceptionStopped, wives, "form.contraception_stopped", fillStopped,
 			dateField("f.stop_date"),
 			Field{Path: "method", Type: TypeCode, List: codelist.Contraception, Label: "f.method_stopped", Must: true, Span: 4},
 			Field{Path: "reason", Type: TypeCode, List: codelist.ContraceptionStop, Label: "f.stop_reason", Span: 5},
 			place),
-		form("mang-thai", population.KindPregnancyNoticed, "form.pregnancy_noticed", fillPregnant,
+		form("mang-thai", population.KindPregnancyNoticed, women, "form.pregnancy_noticed", fillPregnant,
 			dateField("f.pregnancy_date"),
 			Field{Path: "due", Type: typeDate, Label: "f.due", Help: "help.date", Span: 3},
 			Field{Path: "order", Type: TypeDigits, Label: "f.pregnancy_order", Span: 3}),
-		form("het-thai", population.KindPregnancyEnded, "form.pregnancy_ended", fillPregnancyEnded,
+		form("het-thai", population.KindPregnancyEnded, women, "form.pregnancy_ended", fillPregnancyEnded,
 			dateField("f.end_date"),
 			Field{Path: "outcome", Type: TypeCode, List: codelist.PregnancyEnd, Label: "f.outcome", Help: "help.outcome", Must: true, Span: 6},
 			Field{Path: "order", Type: TypeDigits, Label: "f.pregnancy_order", Span: 3}),
-		form("so-con", population.KindChildrenReported, "kind.children_reported", fillToday,
+		form("so-con", population.KindChildrenReported, women, "kind.children_reported", fillToday,
 			dateField("f.children_date"),
 			Field{Path: "total", Type: TypeDigits, Label: "f.children", Help: "help.children", Must: true, Span: 3},
 			Field{Path: "sons", Type: TypeDigits, Label: "f.sons", Span: 3},
@@ -64,6 +73,9 @@ func healthForms() []*Form {
 func checkForm(slug, label string, what population.Code, place Field, diseases ...population.Code) *Form {
 	f := &Form{Slug: slug, Kind: population.KindHealthChecked, About: AboutPerson, Subject: "person", Label: label, Group: "g.health",
 		What: what, Fill: fillToday, Fields: []Field{dateField("f.check_date")}}
+	if what == checkPrenatal {
+		f.who = women
+	}
 	if what == 0 { // amends a check that has no form of its own
 		f.Group = ""
 		f.Fields = append(f.Fields, Field{Path: "what", Type: TypeCode, List: codelist.HealthCheck, Label: "f.check", Must: true, Span: 6})
@@ -90,7 +102,7 @@ func (s *Subject) health() timeline.Timeline { return timeline.ForPerson(s.asSho
 // contraception and pregnancy, the child for newborn screening.
 func (s *Subject) meant(f *Form) *population.Person {
 	p := s.Person
-	if f.Kind.Group() != population.Health || f.What == checkMarriage || f.What == checkOld || f.Slug == "kham-khac" {
+	if f.who == everybody && f.What != checkNewborn {
 		return p
 	}
 	woman := p
@@ -136,10 +148,8 @@ func (f *Form) AppliesTo(p *population.Person, today population.Date) bool {
 		return p.Marital != population.Married && most >= 17 && least < 50
 	case f.What == checkOld:
 		return p.Born.Year != 0 && int(today.Year)-int(p.Born.Year) >= 60
-	case f.Kind == population.KindContraceptionStarted, f.Kind == population.KindContraceptionStopped:
-		return fertile && p.Marital == population.Married
 	}
-	return fertile && (p.Marital == population.Married || most >= 18)
+	return f.who == everybody || fertile && (p.Marital == population.Married || f.who == women && most >= 18)
 }
 
 // methodStarted records whether a contraceptive method is new or a replacement, unless the user chose.

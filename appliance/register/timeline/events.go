@@ -8,6 +8,14 @@ import (
 	"tramxa/appliance/population"
 )
 
+// Derives reports whether the events of kind k are those of [Reader.Events], and not the entries themselves.
+func Derives(k population.Kind) bool {
+	return k == population.KindContraceptionStarted || k == population.KindContraceptionStopped || k == population.KindPregnancyNoticed
+}
+
+// changesStatus reports whether entries of kind k begin or end a method or a pregnancy.
+func changesStatus(k population.Kind) bool { return Derives(k) || k == population.KindPregnancyEnded }
+
 // A class identifies the events that have the same entry kind and contraceptive method.
 type class struct {
 	kind   population.Kind

@@ -13,12 +13,11 @@ import (
 // balance with the reports, so they apply in the month in which they count.
 func StateMonth(e population.Entry) population.Period {
 	counted := population.EffectivePeriod(e)
-	switch e.(type) {
-	case population.Marriage, population.Divorce, population.ContraceptionStarted, population.ContraceptionStopped,
-		population.PregnancyNoticed, population.PregnancyEnded, population.HealthChecked, birth:
-		if date := e.When(); !date.IsZero() {
-			return min(counted, population.PeriodOf(date.Last()))
-		}
+	_, born := e.(birth)
+	k, date := e.Kind(), e.When()
+	health := k.Group() == population.Health && k != population.KindChildrenReported // familyOf applies it when it counts
+	if !date.IsZero() && (health || born || k == population.KindMarriage || k == population.KindDivorce) {
+		return min(counted, population.PeriodOf(date.Last()))
 	}
 	return counted
 }
@@ -46,7 +45,7 @@ func (r *Reader) newHistory(records []population.ID, entries []population.LiveEn
 				per = min(per, max(r.inUseBy(e, l.Seq), previous))
 			}
 			for _, next := range entries[i+1:] {
-				if k := next.Entry.Kind(); next.Seq > l.Seq && k != population.KindBirth && k != population.KindHealthChecked {
+				if next.Seq > l.Seq && changesStatus(next.Entry.Kind()) {
 					per = min(per, population.EffectivePeriod(next.Entry))
 				}
 			}

@@ -129,11 +129,12 @@ func MoveEvents(v *register.View, id population.ID, seq uint64) (list []MoveEven
 			e.Code, e.Counted = entry.Method, derived()
 		case population.PregnancyNoticed:
 			e.Counted = derived()
-		case population.PregnancyEnded:
 		case population.HealthChecked:
 			e.Code = entry.What
 		default:
-			continue
+			if e.Kind.Group() != population.Health {
+				continue
+			}
 		}
 		list = append(list, e)
 	}

@@ -61,7 +61,7 @@ func (r *Reader) history(records []population.ID) *history {
 		return &r.last
 	}
 	entries := live(r.v, population.TypeHealth, records)
-	entries = slices.DeleteFunc(entries, func(l population.LiveEntry) bool { return l.Entry.Kind() == population.KindHealthChecked })
+	entries = slices.DeleteFunc(entries, func(l population.LiveEntry) bool { return !changesStatus(l.Entry.Kind()) })
 	if len(entries) > 0 {
 		entries = withBirths(entries, childrenOf(r.v, r.youngChildren, records))
 	}

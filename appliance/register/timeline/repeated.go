@@ -14,20 +14,22 @@ import (
 const sameWedding = 365
 
 // IsRepeatedEvent reports whether the entry l about the person id repeats an earlier one that was
-// written for a duplicate of that person or of the spouse. It handles births, deaths, arrivals,
-// departures, marriages, divorces, health checks and ends of pregnancies.
+// written for a duplicate of that person or of the spouse. It handles the groups Event and Health, except
+// moves inside the commune and the kinds that a timeline [Derives], which it counts once by itself.
 func IsRepeatedEvent(b *register.View, l population.LiveEntry, id population.ID) bool {
+	k := l.Entry.Kind()
+	if g := population.GroupOf(l.Entry); g != population.Event && g != population.Health || k == population.KindMoveInside || Derives(k) {
+		return false
+	}
 	mine := population.Subjects(l.Entry)
 	if !slices.ContainsFunc(mine, func(o population.ID) bool { return b.MergedInto(o) != 0 || len(b.Duplicates(o)) > 0 }) {
 		return false
 	}
 	records := MergedIDs(b, CanonicalID(b, id))
 	t := population.TypePerson
-	switch l.Entry.(type) {
-	case population.Marriage, population.Divorce:
-	case population.HealthChecked, population.PregnancyEnded:
-		t = population.TypeHealth
-	default:
+	if k.Group() == population.Health {
+		t = l.Entry.Refs()[0].Type
+	} else if k != population.KindMarriage && k != population.KindDivorce { // which a duplicate of the spouse may repeat too
 		mine = slices.DeleteFunc(mine, func(o population.ID) bool { return !slices.Contains(records, o) })
 	}
 	per := population.EffectivePeriod(l.Entry)
@@ -69,5 +71,5 @@ func same(b Book, first, second population.LiveEntry, records []population.ID) b
 		}
 		return len(stays) == 2 && !ended(stays[0], stays[1]) && !ended(stays[1], stays[0])
 	}
-	return false
+	return near(x, y, sameEvent) && slices.Equal(population.CodeFields(first.Entry), population.CodeFields(second.Entry))
 }

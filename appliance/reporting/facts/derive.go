@@ -168,7 +168,7 @@ func (d *deriver) noteRecorded(id population.ID) {
 }
 
 // when returns bits if ok is true, and otherwise 0.
-func when[T ~uint8 | ~uint16](ok bool, bits T) T {
+func when[T ~uint8 | ~uint16 | ~uint32](ok bool, bits T) T {
 	if ok {
 		return bits
 	}

@@ -32,7 +32,7 @@ func (d *deriver) events(r *record) {
 		}
 		for _, t := range []population.EntityType{population.TypeHealth, population.TypeChildren} {
 			for _, l := range d.v.LiveEntries(population.Ref{Type: t, ID: id}) {
-				if k := kindOf(l.Entry); k != MethodStarted && k != MethodStopped && k != Pregnancy {
+				if !timeline.Derives(l.Entry.Kind()) {
 					d.entry(r, of, l, nil)
 				}
 			}
@@ -112,24 +112,18 @@ func (d *deriver) entry(r, of *record, l population.LiveEntry, transitions []Eve
 		return
 	}
 	e, detail := d.event(r, per, l.Seq, at), detailOf(l.Entry)
-	e.Kind, e.Marks, e.Date = kindOf(l.Entry), OfEntry, l.Entry.When()
+	e.Kind, e.Marks, e.Date = cmp.Or(eventKinds[l.Entry.Kind()], Other), OfEntry, l.Entry.When()
+	// A repeated check remains an event, because it may add results to its screening.
+	if e.Kind != Check && timeline.IsRepeatedEvent(d.v, l, of.ID) {
+		return
+	}
 	switch entry := l.Entry.(type) {
-	case population.Birth, population.Death, population.Arrival, population.Departure, population.PregnancyEnded:
-		if timeline.IsRepeatedEvent(d.v, l, of.ID) {
-			return
-		}
 	case population.Marriage:
-		if timeline.IsRepeatedEvent(d.v, l, of.ID) {
-			return
-		}
 		if e.Marks |= d.marriageMark(of, l); !d.completesWedding(of, entry) {
 			e.Marks |= d.partnerMark(l, entry.A, of.ID)
 		}
 		detail.Premarital = screening.Premarital(d.timelines, r.ID, entry.Date)
 	case population.Divorce:
-		if timeline.IsRepeatedEvent(d.v, l, of.ID) {
-			return
-		}
 		e.Marks |= d.partnerMark(l, entry.A, of.ID)
 	case population.HealthChecked:
 		if d.screen(&detail, l.Seq, entry); detail.Repeated {
@@ -192,25 +186,15 @@ func (d *deriver) marriageMark(r *record, l population.LiveEntry) Marks {
 	}
 }
 
-// kindOf returns the kind of the event for an entry that is not a transition.
-func kindOf(e population.Entry) Kind {
-	switch e.Kind() {
-	case population.KindMarriage:
-		return Marriage
-	case population.KindDivorce:
-		return Divorce
-	case population.KindContraceptionStarted:
-		return MethodStarted
-	case population.KindContraceptionStopped:
-		return MethodStopped
-	case population.KindPregnancyNoticed:
-		return Pregnancy
-	case population.KindPregnancyEnded:
-		return PregnancyEnded
-	case population.KindHealthChecked:
-		return Check
-	}
-	return Other
+// eventKinds gives the kind of the event for an entry that is not a transition. Those that it omits are Other.
+var eventKinds = map[population.Kind]Kind{
+	population.KindMarriage:             Marriage,
+	population.KindDivorce:              Divorce,
+	population.KindContraceptionStarted: MethodStarted,
+	population.KindContraceptionStopped: MethodStopped,
+	population.KindPregnancyNoticed:     Pregnancy,
+	population.KindPregnancyEnded:       PregnancyEnded,
+	population.KindHealthChecked:        Check,
 }
 
 // detailOf returns the codes of an entry.
@@ -219,35 +203,29 @@ func detailOf(entry population.Entry) Detail {
 	member := func(relation population.Code, f population.Facts) {
 		d.Member = [...]population.Code{relation, f.Ethnicity, f.Education, f.Marital, f.Residence}
 	}
+	// The group Book is left to the cases below: visiting a whole household for each of its members is slow.
+	if g := population.GroupOf(entry); g == population.Event || g == population.Health {
+		for _, c := range population.CodeFields(entry) {
+			if field := d.code(c.Path); field != nil {
+				*field = c.Code
+			}
+		}
+	}
 	switch e := entry.(type) {
 	case population.PersonRegistered:
 		member(e.Member.Relation, e.Member.Facts)
-	case population.Birth:
-		member(e.Child.Relation, e.Child.Facts)
-		d.Place, d.Order, d.Weight = e.Place, e.Order, [2]uint8{uint8(e.Weight >> 8), uint8(e.Weight)}
-	case population.Death:
-		d.Place = e.Place
-	case population.Arrival:
-		member(e.Member.Relation, e.Member.Facts)
-		d.Reason = e.Reason
-	case population.Departure:
-		d.Reason = e.Reason
-	case population.Marriage:
-		d.Kin, d.Counselled = e.Kin, e.Counselled
 	case population.InformationChanged:
 		member(e.Relation, e.To)
 	case population.ScopeCorrection:
 		member(e.Member.Relation, e.Member.Facts)
-	case population.ContraceptionStarted:
-		d.Method, d.How, d.Place = e.Method, e.How, e.Place
-	case population.ContraceptionStopped:
-		d.Method, d.Reason, d.Place = e.Method, e.Reason, e.Place
+	case population.Birth:
+		d.Order, d.Weight = e.Order, [2]uint8{uint8(e.Weight >> 8), uint8(e.Weight)}
+	case population.Marriage:
+		d.Kin, d.Counselled = e.Kin, e.Counselled
 	case population.PregnancyNoticed:
 		d.Order = e.Order
 	case population.PregnancyEnded:
-		d.Outcome, d.Order = e.Outcome, e.Order
-	case population.HealthChecked:
-		d.What, d.Place = e.What, e.Place
+		d.Order = e.Order
 	}
 	return d
 }

@@ -42,7 +42,7 @@ type personRecorded struct {
 }
 
 // Recorded is a set of kinds of data. If a register has never recorded one, its count is unknown and not zero.
-type Recorded uint16
+type Recorded uint32
 
 // The members of a Recorded.
 const (
@@ -188,7 +188,8 @@ func (s Spells) Count(per population.Period) (n int) {
 // Kind says what happened in an Event.
 type Kind uint8
 
-// The kinds of events. Those up to Moved are the lines of the population balance.
+// The kinds of events. Those up to Moved are the lines of the population balance. Questions treat those
+// from MethodStarted on as health data.
 const (
 	Registered Kind = iota + 1 // first registration
 	Birth                      // the event's person is the child
@@ -271,25 +272,33 @@ type Detail struct {
 
 // Code returns the code with the given path in the entry's [population.CodeFields].
 func (d *Detail) Code(path string) population.Code {
+	if field := d.code(path); field != nil {
+		return *field
+	}
+	return 0
+}
+
+// code returns the field that holds the code with the given path, or nil if there is none, as for the items of a list.
+func (d *Detail) code(path string) *population.Code {
 	name := path[strings.LastIndexByte(path, '.')+1:]
 	switch name {
 	case "method":
-		return d.Method
+		return &d.Method
 	case "how":
-		return d.How
+		return &d.How
 	case "reason":
-		return d.Reason
+		return &d.Reason
 	case "place":
-		return d.Place
+		return &d.Place
 	case "outcome":
-		return d.Outcome
+		return &d.Outcome
 	case "what":
-		return d.What
+		return &d.What
 	}
-	if i := slices.Index([]string{"relation", "ethnicity", "education", "marital", "residence"}, name); i >= 0 {
-		return d.Member[i]
+	if i := slices.Index([]string{"relation", "ethnicity", "education", "marital", "residence"}, name); i >= 0 && !strings.Contains(path, "[") {
+		return &d.Member[i]
 	}
-	return 0
+	return nil
 }
 
 // Screening is the progress of a screening.

@@ -7,6 +7,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/facts"
 )
 
 const (
@@ -17,20 +18,36 @@ const (
 	maxWeight        = 9999 // grams
 )
 
-// The codes of the field "event".
-const (
-	eventBirth = iota + 1
-	eventDeath
-	eventArrival
-	eventDeparture
-	eventMarriage
-	eventDivorce
-	eventMethodStart
-	eventMethodStop
-	eventPregnancy
-	eventPregnancyEnd
-	eventScreening
-)
+// eventKinds lists the kinds of event that questions count: the values of the field "event".
+var eventKinds = []struct {
+	kind          facts.Kind
+	key           string
+	label, phrase i18n.Text
+}{
+	{facts.Birth, "birth", text("Sinh", "Birth"), text("trẻ sinh ra", "births")},
+	{facts.Death, "death", text("Chết", "Death"), text("người chết", "deaths")},
+	{facts.Arrival, "arrival", text("Chuyển đến", "Arrival"), text("người chuyển đến", "arrivals")},
+	{facts.Departure, "departure", text("Chuyển đi", "Departure"), text("người chuyển đi", "departures")},
+	{facts.Marriage, "marriage", text("Kết hôn", "Marriage"), text("người kết hôn", "persons who married")},
+	{facts.Divorce, "divorce", text("Ly hôn", "Divorce"), text("người ly hôn", "persons who divorced")},
+	{facts.MethodStarted, "method-start", text("Bắt đầu biện pháp tránh thai", "Method started"), text("lượt bắt đầu hoặc thay biện pháp tránh thai", "starts of a method")},
+	{facts.MethodStopped, "method-stop", text("Thôi biện pháp tránh thai", "Method stopped"), text("lượt thôi biện pháp tránh thai", "stops of a method")},
+	{facts.Pregnancy, "pregnancy", text("Mang thai", "Pregnancy"), text("lượt mang thai", "pregnancies")},
+	{facts.PregnancyEnded, "pregnancy-end", text("Kết thúc thai kỳ", "Pregnancy ended"), text("lượt kết thúc thai kỳ", "ended pregnancies")},
+	{facts.Check, "screening", text("Sàng lọc, khám", "Screening"), text("lượt sàng lọc, khám", "screenings")},
+}
+
+// eventChoices holds the values of the field "event", eventCodes their codes by facts.Kind, and healthEvents
+// the keys of those that are health data.
+var eventChoices, eventCodes, healthEvents = func() (choices []choice, codes [256]uint8, health []string) {
+	for i, e := range eventKinds {
+		choices, codes[e.kind] = append(choices, choice{key: e.key, label: e.label, phrase: e.phrase, codes: []int{i + 1}}), uint8(i+1)
+		if e.kind >= facts.MethodStarted {
+			health = append(health, e.key)
+		}
+	}
+	return choices, codes, health
+}()
 
 // The codes of a yes-or-no field.
 const (
@@ -44,8 +61,6 @@ const (
 	codeRural
 	codeSpecialZone
 )
-
-var healthEvents = []string{"method-start", "method-stop", "pregnancy", "pregnancy-end", "screening"}
 
 // option returns a choice whose phrase is its label in lower case.
 func option(key string, code int, vi, en string) choice {
@@ -238,18 +253,7 @@ func newCatalog() map[Subject][]*Field {
 			boundedCount("older-members", text("Số người cao tuổi", "Members aged 60 or over"), text("người cao tuổi", "members aged 60 or over")),
 		}, head, places),
 		Events: slices.Concat([]Field{
-			oneOf("event", text("Loại biến động", "Event"),
-				option("birth", eventBirth, "Sinh", "Birth").saying("trẻ sinh ra", "births"),
-				option("death", eventDeath, "Chết", "Death").saying("người chết", "deaths"),
-				option("arrival", eventArrival, "Chuyển đến", "Arrival").saying("người chuyển đến", "arrivals"),
-				option("departure", eventDeparture, "Chuyển đi", "Departure").saying("người chuyển đi", "departures"),
-				option("marriage", eventMarriage, "Kết hôn", "Marriage").saying("người kết hôn", "persons who married"),
-				option("divorce", eventDivorce, "Ly hôn", "Divorce").saying("người ly hôn", "persons who divorced"),
-				option("method-start", eventMethodStart, "Bắt đầu biện pháp tránh thai", "Method started").saying("lượt bắt đầu hoặc thay biện pháp tránh thai", "starts of a method"),
-				option("method-stop", eventMethodStop, "Thôi biện pháp tránh thai", "Method stopped").saying("lượt thôi biện pháp tránh thai", "stops of a method"),
-				option("pregnancy", eventPregnancy, "Mang thai", "Pregnancy").saying("lượt mang thai", "pregnancies"),
-				option("pregnancy-end", eventPregnancyEnd, "Kết thúc thai kỳ", "Pregnancy ended").saying("lượt kết thúc thai kỳ", "ended pregnancies"),
-				option("screening", eventScreening, "Sàng lọc, khám", "Screening").saying("lượt sàng lọc, khám", "screenings")),
+			oneOf("event", text("Loại biến động", "Event"), eventChoices...),
 		}, person, []Field{
 			count("birth-order", text("Con thứ", "Birth order"), text("là con thứ %s", "of birth order %s"), i18n.Text{}, 1, maxChildren).of("birth"),
 			ageField("mother-age", text("Tuổi của mẹ", "Mother's age"), text("có mẹ %s", "to mothers aged %s")).of("birth"),

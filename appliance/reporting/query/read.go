@@ -218,13 +218,6 @@ func (s *scanner) checked(checks uint8, what population.Code) int {
 	return s.recorded(checks&(1<<(what-1)) != 0, facts.RecordedCheck(what))
 }
 
-// eventCodes maps the kinds of event that questions count to the codes of the field "event".
-var eventCodes = [256]uint8{
-	facts.Birth: eventBirth, facts.Death: eventDeath, facts.Arrival: eventArrival, facts.Departure: eventDeparture,
-	facts.Marriage: eventMarriage, facts.Divorce: eventDivorce, facts.MethodStarted: eventMethodStart, facts.MethodStopped: eventMethodStop,
-	facts.Pregnancy: eventPregnancy, facts.PregnancyEnded: eventPregnancyEnd, facts.Check: eventScreening,
-}
-
 // kindsOf returns the set of facts.Kind for keys of the field "event".
 func kindsOf(keys []string) *[256]bool {
 	verdicts, set := FieldOf(Events, "event").verdicts(keys), new([256]bool)

@@ -183,11 +183,7 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 			add(w.Code("figure", f.What) + ": " + w.Num(f.Value))
 		}
 	default:
-		if population.GroupOf(e) == population.Health {
-			describeHealth(w, e, add)
-			return
-		}
-		describeFields(w, e, add)
+		describeHealth(w, e, add)
 	}
 }
 

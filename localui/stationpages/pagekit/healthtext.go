@@ -8,6 +8,7 @@ import (
 	"tramxa/localui"
 )
 
+// describeHealth describes the health entries that have their own wording, and any other entry by its form.
 func describeHealth(w localui.Localizer, e population.Entry, add func(string)) {
 	switch e := e.(type) {
 	case population.ContraceptionStarted:
@@ -40,6 +41,8 @@ func describeHealth(w localui.Localizer, e population.Entry, add func(string)) {
 			add(w.Text("f.follow_up"))
 		}
 		add(w.Code("service_place", e.Place))
+	default:
+		describeFields(w, e, add)
 	}
 }
 
