@@ -149,7 +149,7 @@ type leg struct {
 }
 
 func readLeg(v *row) leg {
-	return leg{v.ref(), v.text(), v.date().Days(), match.FingerprintsOf(match.Person{Name: v.text(), Sex: population.Sex(v.int()), Born: v.span()})}
+	return leg{v.ref(), v.text(), v.date().Days(), match.FingerprintsOf(match.Person{Name: v.text(), Sex: population.Sex(v.code()), Born: v.span()})}
 }
 
 // linkByPlace links each person who names a commune of another province with the similar persons in that

@@ -173,7 +173,9 @@ func parseStatus(rows [][]string) (s Status, err error) {
 	if r[0] != "" {
 		err = json.Unmarshal([]byte(r[0]), &s.Result)
 	}
-	if at, _ := strconv.ParseInt(r[1], 10, 64); at != 0 {
+	if r[1] != "" && err == nil {
+		var at int64
+		at, err = strconv.ParseInt(r[1], 10, 64)
 		s.FailedAt = time.Unix(at, 0).UTC()
 	}
 	s.Error, s.Running = r[2], r[3] == "t"

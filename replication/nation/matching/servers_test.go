@@ -7,11 +7,13 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"tramxa/replication/nation"
 	"tramxa/replication/nation/matching"
+	"tramxa/replication/postgres"
 	"tramxa/replication/postgres/pgtemp"
 )
 
@@ -50,6 +52,24 @@ func TestMatchingBehindPgBouncer(t *testing.T) {
 		if want := "0 0 0"; got != want {
 			t.Errorf("pass %d left locks, tables and a timeout: got %s, want %s", i, got, want)
 		}
+	}
+}
+
+func TestInvalidValueFailsThePass(t *testing.T) {
+	t.Parallel()
+	c := newCountry(t)
+	twice := c.woman("Đinh Thị Đôi", true)
+	c.hubs[0].stations[0].register(twice)
+	c.hubs[2].stations[0].register(twice)
+	c.night()
+	c.ask(c.servers[1].URL("postgres"), "UPDATE tramxa_79.person SET born = 'infinity'")
+	if _, err := c.matcher.Match(t.Context()); !errors.Is(err, postgres.ErrResult) {
+		t.Errorf("got %v, want ErrResult", err)
+	}
+	s, err := c.matcher.Status(t.Context())
+	must(t, err)
+	if want := "not a valid date"; !strings.Contains(s.Error, want) || s.Open.Duplicates != 1 {
+		t.Errorf("got error %q and %d duplicates, want %q and the earlier duplicate", s.Error, s.Open.Duplicates, want)
 	}
 }
 

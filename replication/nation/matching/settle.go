@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
 	"tramxa/replication/province/movers"
-	"tramxa/replication/province/pgfeed"
 )
 
 // batchSize is the number of persons or slips that a pass holds in memory at a time, on average.
@@ -80,14 +79,14 @@ func (p *pass) settleBatch(ctx context.Context, batch int) error {
 				kin+", "+kin+", "+kin+", resident, same_as IS NOT NULL FROM node JOIN person p USING (book, id) WHERE batch = $1", "mother", "father", "spouse"), batch)
 		},
 		read(func(r *movers.Record, v *row) {
-			r.Events = append(r.Events, movers.Event{Kind: movers.Kind(v.text()), Seq: uint64(v.int64()), Date: v.date(), Period: periodOf(v.date()), Unit: uint32(v.int())})
+			r.Events = append(r.Events, movers.Event{Kind: movers.Kind(v.text()), Seq: uint64(v.int64()), Date: v.date(), Period: periodOf(v.date()), Unit: v.unit()})
 		}, "kind, seq, day, month, other_unit", "event", "day, seq"),
 		read(func(r *movers.Record, v *row) {
-			r.Slips = append(r.Slips, movers.SlipUse{Given: v.bool(), Seq: uint64(v.int64()), Slip: v.id(), Digest: v.digest(), Unit: uint32(v.int())})
+			r.Slips = append(r.Slips, movers.SlipUse{Given: v.bool(), Seq: uint64(v.int64()), Slip: v.id(), Digest: v.digest(), Unit: v.unit()})
 		}, "given, seq, slip, digest, other_unit", "handover", "seq"),
 		read(func(r *movers.Record, v *row) {
-			r.Stays = append(r.Stays, population.Stay{In: pgfeed.ParseCause(v.text()), From: v.date(), FromPer: periodOf(v.date()),
-				Out: pgfeed.ParseCause(v.text()), To: v.date(), ToPer: periodOf(v.date())})
+			r.Stays = append(r.Stays, population.Stay{In: v.cause(), From: v.date(), FromPer: periodOf(v.date()),
+				Out: v.cause(), To: v.date(), ToPer: periodOf(v.date())})
 		}, "came, came_on, came_month, went, went_on, went_month", "stay", "n"),
 		func(ctx context.Context) error {
 			return p.each(ctx, func(v *row) { pairs = append(pairs, [2]movers.PersonRef{v.ref(), v.ref()}) },
@@ -112,7 +111,7 @@ func periodOf(d population.Date) population.Period {
 
 func (p *pass) readRecord(x movers.PersonRef, v *row) *movers.Record {
 	return &movers.Record{
-		Person: unmatched.Person{ID: x.Person, Name: fmt.Sprintf("%.120s", v.text()), Sex: population.Sex(v.int()), Born: v.span(), Number: fmt.Sprintf("%.20s", v.text()),
+		Person: unmatched.Person{ID: x.Person, Name: fmt.Sprintf("%.120s", v.text()), Sex: population.Sex(v.code()), Born: v.span(), Number: fmt.Sprintf("%.20s", v.text()),
 			Relation: v.code(), Education: v.code(), Marital: v.code(), Mother: v.id(), Father: v.id(), Spouse: v.id()},
 		Commune:    cmp.Or(p.households[household{x.Station, v.id()}], p.country.Books[x.Station].Communes[0]),
 		MotherName: v.text(), FatherName: v.text(), SpouseName: v.text(), Resident: v.bool(), Merged: v.bool(),

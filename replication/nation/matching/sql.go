@@ -11,39 +11,56 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/replication/nation"
+	"tramxa/replication/postgres"
 	"tramxa/replication/province/movers"
+	"tramxa/replication/province/pgfeed"
 )
 
-// A row is a result row that is read from left to right. NULL and invalid values read as zero values.
-type row [][]byte
+// A row is a result row that is read from left to right. NULL reads as the zero value. An invalid value
+// sets err, because a zero would pass for "unknown" or "none" and change the totals unnoticed.
+type row struct {
+	values [][]byte
+	read   int   // number of columns read so far
+	err    error // for the first invalid value; it omits the value, which may be personal data
+}
 
 func (r *row) text() string {
-	v := (*r)[0]
-	*r = (*r)[1:]
-	return string(v)
+	r.read++
+	return string(r.values[r.read-1])
+}
+
+// parseNext reads the next column with parse, unless it is NULL.
+func parseNext[T any](r *row, what string, parse func(string) (T, error)) (v T) {
+	if r.values[r.read] == nil {
+		r.read++
+		return v
+	}
+	v, err := parse(r.text())
+	if err != nil && r.err == nil {
+		r.err = fmt.Errorf("%w: column %d is not a valid %s", postgres.ErrResult, r.read, what)
+	}
+	return v
 }
 
 func (r *row) int64() int64 {
-	n, _ := strconv.ParseInt(r.text(), 10, 64)
-	return n
+	return parseNext(r, "number", func(s string) (int64, error) { return strconv.ParseInt(s, 10, 64) })
 }
 
-func (r *row) int() int              { return int(r.int64()) }
-func (r *row) bool() bool            { return r.text() == "t" }
-func (r *row) id() population.ID     { return population.ID(r.int64()) }
-func (r *row) code() population.Code { return population.Code(r.int64()) }
-func (r *row) book() journal.Station { return journal.Station(r.int64()) }
-func (r *row) ref() movers.PersonRef { return movers.PersonRef{Station: r.book(), Person: r.id()} }
-
-func (r *row) digest() []byte {
-	b, _ := hex.DecodeString(r.text())
-	return b
+// uint reads a number that must fit in the given number of bits.
+func (r *row) uint(bits int) uint64 {
+	return parseNext(r, "code", func(s string) (uint64, error) { return strconv.ParseUint(s, 10, bits) })
 }
 
-func (r *row) date() population.Date {
-	d, _ := population.ParseDate(r.text())
-	return d
-}
+func (r *row) int() int                    { return int(r.int64()) }
+func (r *row) bool() bool                  { return parseNext(r, "boolean", strconv.ParseBool) }
+func (r *row) id() population.ID           { return population.ID(r.int64()) }
+func (r *row) code() population.Code       { return population.Code(r.uint(8)) }
+func (r *row) unit() uint32                { return uint32(r.uint(32)) }
+func (r *row) book() journal.Station       { return journal.Station(r.uint(32)) }
+func (r *row) ref() movers.PersonRef       { return movers.PersonRef{Station: r.book(), Person: r.id()} }
+func (r *row) digest() []byte              { return parseNext(r, "digest", hex.DecodeString) }
+func (r *row) date() population.Date       { return parseNext(r, "date", population.ParseDate) }
+func (r *row) cause() population.StayCause { return parseNext(r, "cause", pgfeed.ParseCause) }
 
 // span reads the earliest and the latest day of a date that may be known in part.
 func (r *row) span() population.Date {
@@ -57,11 +74,13 @@ func (r *row) span() population.Date {
 	return d
 }
 
-// each calls fn for each row of a query. fn must not use the connection.
+// each calls fn for each row of a query, and fails if fn has read an invalid value. fn must not use the connection.
 func (p *pass) each(ctx context.Context, fn func(*row), sql string, args ...any) error {
 	return p.conn.Each(ctx, func(values [][]byte) error {
-		r := row(values)
-		fn(&r)
+		r := row{values: values}
+		if fn(&r); r.err != nil {
+			return fmt.Errorf("%w, in %.150q", r.err, sql)
+		}
 		return nil
 	}, sql, args...)
 }

@@ -48,14 +48,14 @@ var causes = map[population.StayCause]string{
 	population.CauseOut: "out", population.CauseSame: "same",
 }
 
-// ParseCause returns the cause that a value of the columns came and went stands for, or CauseNone.
-func ParseCause(text string) population.StayCause {
+// ParseCause returns the cause that a value of the columns came and went stands for.
+func ParseCause(text string) (population.StayCause, error) {
 	for cause, name := range causes {
 		if name == text {
-			return cause
+			return cause, nil
 		}
 	}
-	return population.CauseNone
+	return population.CauseNone, fmt.Errorf("unknown cause of a stay %.20q", text)
 }
 
 var checks = map[indicator.Event]string{
