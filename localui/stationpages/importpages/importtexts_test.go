@@ -71,7 +71,7 @@ func TestChoicesSurviveALogin(t *testing.T) {
 	kept := b.Post("/nhap/quyet-dinh", form).Is(401).MustContain("Đăng nhập và lưu tiếp").HiddenFields()
 	kept.Set("_login", "nam")
 	kept.Set("_password", pagetest.Password)
-	o.wantChoices(b.Post("/nhap/quyet-dinh", kept).Is(200), "birth:6=accept birth:7=reject")
+	o.wantChoices(b.WaitForTask(b.Post("/nhap/quyet-dinh", kept)).Is(200), "birth:6=accept birth:7=reject")
 	o.w.Login("kiem").Post("/nhap/quyet-dinh", form).Is(403)
 }
 

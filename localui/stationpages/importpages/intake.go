@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -88,8 +89,10 @@ var errBusy = errors.New("a list is being processed")
 
 // snapshot returns the upload's current state, and starts parsing the file if no parse is cached.
 func (in *intake) snapshot() intakeView {
+	// The task is checked first. If it ended between the two reads, its result would be discarded unseen.
+	running, err := in.task.State()
 	v := in.current()
-	if _, err := in.task.State(); err == nil && v.File != "" && v.Plan == nil && v.Found == nil && len(v.Result) == 0 {
+	if !running && err == nil && v.File != "" && v.Plan == nil && v.Found == nil && len(v.Result) == 0 {
 		in.read()
 	}
 	return v
@@ -274,14 +277,21 @@ func (in *intake) parse(ctx context.Context, v intakeView) (p *columnmap.Plan, e
 	return p, nil, err
 }
 
-// wait waits until the background task has ended, for at most d, and reports whether it has.
-func (in *intake) wait(ctx context.Context, d time.Duration) bool {
-	for end := time.Now().Add(d); ; time.Sleep(10 * time.Millisecond) {
-		if running, _ := in.task.State(); !running {
-			return true
-		}
-		if ctx.Err() != nil || time.Now().After(end) {
-			return false
+// settled returns the upload's state for a form that changes it, once the file is parsed and no task runs.
+// It has no timeout: a running task makes the change fail and the user's input is lost, and after a
+// restart an old PC may need minutes to read a large file again.
+func (in *intake) settled(ctx context.Context) intakeView {
+	in.wait(ctx) // an undo, for one, would keep the parse from starting
+	in.snapshot()
+	in.wait(ctx)
+	return in.current()
+}
+
+// wait waits until the background task has ended or ctx is done.
+func (in *intake) wait(ctx context.Context) {
+	for {
+		if running, _ := in.task.State(); !running || !ctxtime.Sleep(ctx, 10*time.Millisecond) {
+			return
 		}
 	}
 }

@@ -2,6 +2,7 @@ package importpages
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
 	"path"
@@ -78,10 +79,10 @@ func (s *Pages) handleForm(in *intake, action string, change changeFunc) {
 				return "", nil // the page shows the running import
 			}
 			stamp, _, _ := strings.Cut(r.PostForm.Get(stampField), ".")
-			if action != "/bo" && in.snapshot().Plan == nil { // the file is parsed again after a restart
-				in.wait(r.Context(), 10*formWait)
-			}
 			now := in.current()
+			if action != "/bo" { // a file need not be parsed to be dropped
+				now = in.settled(r.Context())
+			}
 			if stamp != "" && stamp != now.stamp() {
 				return "", errStale
 			}
@@ -95,7 +96,9 @@ func (s *Pages) handleForm(in *intake, action string, change changeFunc) {
 		case err != nil:
 			return err
 		default:
-			in.wait(r.Context(), formWait)
+			ctx, cancel := context.WithTimeout(r.Context(), formWait)
+			defer cancel()
+			in.wait(ctx)
 		}
 		return localui.Redirect(w, r, cmp.Or(next, at))
 	})
