@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/localui"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/hubpages"
@@ -215,7 +216,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 		return resp.TLS.PeerCertificates[0].NotAfter
 	}
 	before := ends()
-	if !strings.Contains(said, "certificate until "+before.Local().Format(time.DateOnly)) {
+	if !strings.Contains(said, "certificate until "+before.In(clock.Country).Format(time.DateOnly)) {
 		s.t.Errorf("'hub pages' says\n%s", said)
 	}
 	put(90)

@@ -138,6 +138,6 @@ func checkSheet(ctx context.Context, c *control.Client, code string, asJSON bool
 	if asJSON {
 		return nil
 	}
-	_, err := fmt.Fprintf(out, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At.Local()), a.Since)
+	_, err := fmt.Fprintf(out, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At), a.Since)
 	return err
 }

@@ -33,7 +33,7 @@ func stationStatusCommand(std cliout.Stdio) *cobra.Command {
 
 func showStatus(w io.Writer, s station.Status) error {
 	fmt.Fprintf(w, "station %d, epoch %d, unit %s\nsaved: %d\nprovince has: %d (%s)\npending: %d\nline: %s\nfree: %d MB\n",
-		s.Station, s.Epoch, s.Unit, s.Saved, s.Acked, cliout.ShortTime(s.AckedAt.Local()), s.Waiting, s.Line, s.FreeMB)
+		s.Station, s.Epoch, s.Unit, s.Saved, s.Acked, cliout.ShortTime(s.AckedAt), s.Waiting, s.Line, s.FreeMB)
 	if s.Files != nil && s.Files.Unsent() > 0 && s.Acked > 0 {
 		fmt.Fprintf(w, "files pending: %d\n", s.Files.Unsent())
 	}
@@ -42,7 +42,7 @@ func showStatus(w io.Writer, s station.Status) error {
 		_ = showDistrict(w, *s.District) // like the other lines
 	}
 	if !s.Leaves.IsZero() {
-		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves.Local()))
+		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves))
 	}
 	if s.Problem != "" {
 		fmt.Fprintf(w, "line problem: %s\n", s.Problem)

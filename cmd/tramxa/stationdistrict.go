@@ -38,9 +38,9 @@ func showDistrict(w io.Writer, d stationstatus.District) error {
 		_, err := fmt.Fprintf(w, "district: none (setting: %s)\n", d.Setting)
 		return err
 	}
-	_, err := fmt.Fprintf(w, "district: %s, last contact: %s\n", strings.TrimSpace(d.Name+" "+d.Address), cliout.ShortTime(d.Contact.Local()))
+	_, err := fmt.Fprintf(w, "district: %s, last contact: %s\n", strings.TrimSpace(d.Name+" "+d.Address), cliout.ShortTime(d.Contact))
 	if !d.CutOff.IsZero() {
-		_, err = fmt.Fprintf(w, "district cut off from the province since: %s\n", cliout.ShortTime(d.CutOff.Local()))
+		_, err = fmt.Fprintf(w, "district cut off from the province since: %s\n", cliout.ShortTime(d.CutOff))
 	}
 	if d.Error != "" {
 		_, err = fmt.Fprintf(w, "district problem: %s\n", d.Error)

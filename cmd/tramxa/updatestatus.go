@@ -48,7 +48,7 @@ func showUpdateStatus(w io.Writer, st update.Status) {
 	}
 	showFinalizeNext(w, st)
 	for _, m := range st.Left {
-		fmt.Fprintf(w, "đã bỏ / left: %s (%d), %s\n", m.Version, m.Sequence, m.At.Format("2006-01-02 15:04 UTC"))
+		fmt.Fprintf(w, "đã bỏ / left: %s (%d), %s\n", m.Version, m.Sequence, cliout.ShortTime(m.At))
 		printBoth(w, m.Reason)
 	}
 }

@@ -78,7 +78,7 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 }
 
 func showHubBackup(w io.Writer, a hubnode.BackupResponse) error {
-	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made.Local()), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
+	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
 	if a.SameDisk && err == nil {
 		_, err = fmt.Fprintln(w, "hint: it lies on the disk of the hub's own data and is lost with them: copy it to another one")
 	}

@@ -80,7 +80,7 @@ func inviteDistrict(ctx context.Context, c nodecli.Call, q url.Values, out strin
 			hubnode.ShowWarnings(c.Err(), i.Warnings)
 			_, err := fmt.Fprintf(w, "district %d (%s) is invited until %s\ninvitation: %s\ncode: %s\nhub:  %s\n"+
 				"hint: it is shown this once; type the code and one address, or paste the invitation, in the district server's setup, then run 'tramxa hub districts assign %[1]d STATION...'\n",
-				i.District, i.Name, cliout.ShortTime(i.Until.Local()), i.Text, i.Code, strings.Join(i.Hub(), ","))
+				i.District, i.Name, cliout.ShortTime(i.Until), i.Text, i.Code, strings.Join(i.Hub(), ","))
 			return err
 		})
 	}
@@ -135,7 +135,7 @@ func showDistricts(w io.Writer, list []districts.District) error {
 	for _, d := range list {
 		contact := "never"
 		if !d.LastContact.IsZero() {
-			contact = cliout.ShortTime(d.LastContact.Local())
+			contact = cliout.ShortTime(d.LastContact)
 		}
 		waiting, refused := d.Files()
 		state := strings.Join(append([]string{string(d.State)}, d.Problems...), " ")

@@ -161,7 +161,7 @@ func showStations(w io.Writer, list []fleet.Station) error {
 			state = "never seen"
 		}
 		name := cmp.Or(s.Name, s.UnitName)
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Local().Round(time.Second)), s.Watermark, s.Waiting, state)
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Round(time.Second)), s.Watermark, s.Waiting, state)
 		if s.Level == fleet.Bad || s.Level == fleet.Warn || s.Has(fleet.Unchecked, fleet.DistrictCutOff, fleet.Problem(stations.Silent)) {
 			hints = append(hints, strings.TrimSpace(fmt.Sprintf("station %d: %s %s", s.Station, s.Findings[0].Advice, s.Call.Phone)))
 			for _, f := range s.Findings[1:] {

@@ -9,11 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
@@ -71,7 +69,7 @@ func showMatchingStatus(b *strings.Builder, s *nationnode.MatchingStatus) {
 		return
 	}
 	if !s.At.IsZero() {
-		fmt.Fprintf(b, "last matching: %s\n", cliout.ShortTime(s.At.Local()))
+		fmt.Fprintf(b, "last matching: %s\n", cliout.ShortTime(s.At))
 	}
 	if len(s.Unavailable) > 0 {
 		fmt.Fprintf(b, "it could not read provinces %s and kept their findings; it is repeated every hour\n", strings.Join(s.Unavailable, " "))
@@ -83,7 +81,7 @@ func showMatchingStatus(b *strings.Builder, s *nationnode.MatchingStatus) {
 
 func showMatching(w io.Writer, a nationnode.MigrationResponse) error {
 	t, n := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0), a.Population
-	fmt.Fprintf(t, "matched at %s in %.1f s\n", a.At.In(clock.Country).Format(time.DateTime), a.Seconds)
+	fmt.Fprintf(t, "matched at %s in %.1f s\n", cliout.ShortTime(a.At), a.Seconds)
 	if a.Error != "" {
 		fmt.Fprintf(t, "a later matching failed: %s\n", a.Error)
 	}
@@ -102,7 +100,7 @@ func showMatching(w io.Writer, a nationnode.MigrationResponse) error {
 		default:
 			state := string(p.State)
 			if p.State == matching.Unavailable {
-				state += ", as of " + p.CountedAt.In(clock.Country).Format(time.DateTime)
+				state += ", as of " + cliout.ShortTime(p.CountedAt)
 			}
 			fmt.Fprintf(t, "%s %s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%s\n", p.Code, p.Name, p.Communes, p.Residents, o.Departures, o.Arrivals, o.Duplicates, o.Deaths, o.DeathsTwice, o.Lost, state)
 		}

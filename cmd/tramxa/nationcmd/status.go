@@ -116,7 +116,7 @@ func showProvinces(b *strings.Builder, list []nation.ProvinceStatus) {
 	for _, p := range list {
 		fed, stations := "-", "-"
 		if !p.FedAt.IsZero() {
-			fed, stations = cliout.ShortTime(p.FedAt.Local()), strconv.Itoa(p.Stations)
+			fed, stations = cliout.ShortTime(p.FedAt), strconv.Itoa(p.Stations)
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%.16s\n", p.Code, p.Name, p.State, fed, stations, p.Key)
 	}

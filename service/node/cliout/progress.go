@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/store"
 )
 
@@ -39,10 +40,11 @@ func StoreProgress(p *ProgressPrinter) func(store.Progress) {
 	return func(s store.Progress) { p.Show(s.Stage, s.Done, s.Total) }
 }
 
-// ShortTime formats t for a table. It returns "never" for the zero time.
+// ShortTime formats t for text output. It uses Vietnam's time, as the pages do, because a rented
+// server usually runs on UTC. It returns "never" for the zero time.
 func ShortTime(t time.Time) string {
 	if t.IsZero() {
 		return "never"
 	}
-	return t.Format(time.DateTime)
+	return t.In(clock.Country).Format(time.DateTime)
 }

@@ -102,15 +102,15 @@ func showACME(w io.Writer, s acmecert.Status) error {
 		fmt.Fprintf(&b, "ACME is on for %s at %s\n", strings.Join(s.Names, ", "), s.Directory)
 	}
 	if s.Serial != "" {
-		fmt.Fprintf(&b, "certificate %s is valid until %s\n", s.Serial, cliout.ShortTime(s.Until.Local()))
+		fmt.Fprintf(&b, "certificate %s is valid until %s\n", s.Serial, cliout.ShortTime(s.Until))
 	}
 	switch s.State {
 	case acmecert.Valid:
-		fmt.Fprintf(&b, "next renewal: %s\n", cliout.ShortTime(s.NextAttempt.Local()))
+		fmt.Fprintf(&b, "next renewal: %s\n", cliout.ShortTime(s.NextAttempt))
 	case acmecert.Ordering:
 		b.WriteString("a certificate is being ordered; this needs a leader that runs this version\n")
 	case acmecert.Failing:
-		fmt.Fprintf(&b, "failed attempts: %d; next attempt: %s\n", s.Failures, cliout.ShortTime(s.NextAttempt.Local()))
+		fmt.Fprintf(&b, "failed attempts: %d; next attempt: %s\n", s.Failures, cliout.ShortTime(s.NextAttempt))
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil || s.State != acmecert.Failing {
 		return err

@@ -110,7 +110,7 @@ func showRules(c op.Client, _ struct{}) error {
 func showAlerts(w io.Writer, a AlertsResponse) error {
 	var b strings.Builder
 	for _, alert := range a.Alerts {
-		fmt.Fprintf(&b, "%s %s since %s\n  %s\n  Cần làm: %s\n  %s %s\n", alert.Status, alert.Name, cliout.ShortTime(alert.Since.Local()),
+		fmt.Fprintf(&b, "%s %s since %s\n  %s\n  Cần làm: %s\n  %s %s\n", alert.Status, alert.Name, cliout.ShortTime(alert.Since),
 			alert.Summary.Vi, alert.Action.Vi, alert.Summary.En, alert.Action.En)
 	}
 	_, err := io.WriteString(w, cmp.Or(b.String(), "no alerts\n"))
@@ -122,9 +122,9 @@ func showReceivers(w io.Writer, a AlertsResponse) error {
 	for _, d := range a.Receivers {
 		fmt.Fprintf(&b, "%s: %s\n", d.Channel, d.To)
 		if d.Error != "" {
-			fmt.Fprintf(&b, "problem: node %s could not send at %s: %s\n", d.Node, cliout.ShortTime(d.Time.Local()), d.Error)
+			fmt.Fprintf(&b, "problem: node %s could not send at %s: %s\n", d.Node, cliout.ShortTime(d.Time), d.Error)
 		} else if !d.Time.IsZero() {
-			fmt.Fprintf(&b, "  last sent by node %s at %s\n", d.Node, cliout.ShortTime(d.Time.Local()))
+			fmt.Fprintf(&b, "  last sent by node %s at %s\n", d.Node, cliout.ShortTime(d.Time))
 		}
 	}
 	_, err := io.WriteString(w, cmp.Or(b.String(), "alerts are not sent anywhere\nhint: see 'tramxa hub alerts email' and 'tramxa hub alerts webhook'\n"))

@@ -49,7 +49,7 @@ func (h *backupRunner) Status() []folderStatus {
 			p.Problem, p.failed = why, true
 		}
 		if since, ok := h.readingSince[key]; ok && time.Since(since) > folderTimeout {
-			p.Problem = fmt.Sprintf("the folder has not answered since %s; hint: is the disk broken, or the connection to it?", cliout.ShortTime(since.Local()))
+			p.Problem = fmt.Sprintf("the folder has not answered since %s; hint: is the disk broken, or the connection to it?", cliout.ShortTime(since))
 			p.failed = true
 		}
 		list = append(list, p)
@@ -137,7 +137,7 @@ func ShowBackups(w io.Writer, list []folderStatus, now time.Time) error {
 			}
 		}
 		if p.Number > 0 {
-			if _, err := fmt.Fprintf(w, "copy %d in %s: made %s, %s old\n", p.Number, p.Place, cliout.ShortTime(p.Made.Local()), now.Sub(p.Made).Round(time.Hour)); err != nil {
+			if _, err := fmt.Fprintf(w, "copy %d in %s: made %s, %s old\n", p.Number, p.Place, cliout.ShortTime(p.Made), now.Sub(p.Made).Round(time.Hour)); err != nil {
 				return err
 			}
 		}

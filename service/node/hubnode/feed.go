@@ -133,7 +133,7 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 	}
 	switch s.State {
 	case pgfeed.Failing:
-		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Error), "the feed retries automatically and resumes where it stopped")
+		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since), s.Error), "the feed retries automatically and resumes where it stopped")
 	case pgfeed.Paused:
 		return hint.New("this hub was restored from a backup", "once the stations have resent their records, resume with 'tramxa hub feed start'")
 	}

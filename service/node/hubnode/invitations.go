@@ -186,7 +186,7 @@ func showInvitation(w io.Writer, l invited) error {
 	}
 	_, err := fmt.Fprintf(w, "station %d of commune %s is invited until %s\ncode: %s\nhub:  %s\n"+
 		"hint: the code is shown this once; type both in the station's setup, or 'tramxa station join %[4]s --hub %[5]s --dir D'\n",
-		l.Station, l.Unit, cliout.ShortTime(l.Until.Local()), l.Code, strings.Join(l.Hub, ","))
+		l.Station, l.Unit, cliout.ShortTime(l.Until), l.Code, strings.Join(l.Hub, ","))
 	if err != nil || l.File == "" {
 		return err
 	}
@@ -203,7 +203,7 @@ func showInvitation(w io.Writer, l invited) error {
 
 func showInvited(w io.Writer, list []stations.PendingInvitation) error {
 	for _, i := range list {
-		fmt.Fprintf(w, "station %d\t%s\tuntil %s\t%s\n", i.Station, i.Unit, cliout.ShortTime(i.Until.Local()), i.Name)
+		fmt.Fprintf(w, "station %d\t%s\tuntil %s\t%s\n", i.Station, i.Unit, cliout.ShortTime(i.Until), i.Name)
 	}
 	_, err := fmt.Fprintf(w, "invitations not used: %d\n", len(list))
 	return err

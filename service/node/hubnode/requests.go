@@ -53,7 +53,7 @@ func (n *Node) listRequests(ctx context.Context, q stationArg) (stations.Request
 
 func showRequests(w io.Writer, r stations.Requests) {
 	for _, e := range r.List {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", cliout.ShortTime(e.At.Local()), e.By, e.Kind, e.Outcome, strings.Trim(fmt.Sprintf("%q", e.Detail.En), `"`))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", cliout.ShortTime(e.At), e.By, e.Kind, e.Outcome, strings.Trim(fmt.Sprintf("%q", e.Detail.En), `"`))
 	}
 	if fmt.Fprintf(w, "requests to station %d: %d\n", r.Station, len(r.List)); r.Unable {
 		fmt.Fprintln(w, "the station's version takes no requests; update it first")

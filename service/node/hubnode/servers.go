@@ -88,7 +88,7 @@ func showServers(w io.Writer, all servers.List) error {
 		if s.Machine == nil {
 			fmt.Fprintf(&b, "server %s is %s, %d commands behind\n", s.ID, s.State, s.Behind)
 		} else {
-			fmt.Fprintf(&b, "server %s is %s since %s, %d commands behind, %.1f GB free\n", s.ID, s.State, cliout.ShortTime(s.Since.Local()), s.Behind, float64(s.Machine.Free)/(1<<30))
+			fmt.Fprintf(&b, "server %s is %s since %s, %d commands behind, %.1f GB free\n", s.ID, s.State, cliout.ShortTime(s.Since), s.Behind, float64(s.Machine.Free)/(1<<30))
 		}
 	}
 	_, err := io.WriteString(w, b.String())

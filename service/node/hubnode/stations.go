@@ -47,7 +47,7 @@ func ShowUnknownStations(w io.Writer, list []hub.UnknownStation) error {
 		if s.Taken {
 			do = "another station has this number; invite the commune as a new station"
 		}
-		if _, err := fmt.Fprintf(w, "unknown station %d called at %s and is not registered: %s\n", s.Station, cliout.ShortTime(s.Last.Local()), do); err != nil {
+		if _, err := fmt.Fprintf(w, "unknown station %d called at %s and is not registered: %s\n", s.Station, cliout.ShortTime(s.Last), do); err != nil {
 			return err
 		}
 	}

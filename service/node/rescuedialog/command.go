@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/rescue"
@@ -103,7 +104,7 @@ func (c *Command) find(ctx context.Context) error {
 		if l.Copy > 0 {
 			fmt.Fprintf(c.Std.Out, " (copy %d)", l.Copy)
 		}
-		fmt.Fprintf(c.Std.Out, ", %d MB, %s\n", l.Bytes>>20, l.Changed.Local().Format("2006-01-02 15:04"))
+		fmt.Fprintf(c.Std.Out, ", %d MB, %s\n", l.Bytes>>20, l.Changed.In(clock.Country).Format("2006-01-02 15:04"))
 	}
 	if len(lines) == 0 {
 		fmt.Fprintln(c.Std.Out, "no station and no copy found")

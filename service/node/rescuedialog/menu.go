@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
@@ -180,7 +181,7 @@ func (m *Menu) found(ctx context.Context) ([]rescue.Found, error) {
 // Describe returns a one-line description of a station or backup: its number, commune, date and path.
 func (m *Menu) Describe(f rescue.Found) string {
 	var s string
-	g, when := f.Genesis, f.Changed.Local().Format("02/01/2006 15:04")
+	g, when := f.Genesis, f.Changed.In(clock.Country).Format("02/01/2006 15:04")
 	if f.Changed.IsZero() {
 		when = m.text(rtNever)
 	}

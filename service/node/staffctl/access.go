@@ -92,9 +92,9 @@ var accessHints = map[access.Kind]string{
 
 func restoredLine(s *access.Status) string {
 	if s.Backup.Node == "" { // a dump of the nation does not say when it was made
-		return fmt.Sprintf("restored from a backup at %s\n", cliout.ShortTime(s.Started.Local()))
+		return fmt.Sprintf("restored from a backup at %s\n", cliout.ShortTime(s.Started))
 	}
-	return fmt.Sprintf("restored from backup %d of node %s, made %s\n", s.Backup.Number, s.Backup.Node, cliout.ShortTime(s.Backup.Made.Local()))
+	return fmt.Sprintf("restored from backup %d of node %s, made %s\n", s.Backup.Number, s.Backup.Node, cliout.ShortTime(s.Backup.Made))
 }
 
 func groupTitle(g access.Group) string {

@@ -156,7 +156,7 @@ func showAudit(w io.Writer, list []staff.Entry) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
 	for _, e := range list {
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", cliout.ShortTime(e.At), e.Who, e.From, e.What, e.Why, e.About)
 	}
 	if len(list) == op.Request[auditRequest](w).Limit {
 		fmt.Fprintln(t, "hint: there may be older lines; raise --limit")

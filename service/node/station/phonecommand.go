@@ -103,7 +103,7 @@ func (n *Node) listPhones(ctx context.Context, q asOfficer) ([]PhoneInfo, error)
 func showPhones(w io.Writer, list []PhoneInfo) {
 	fmt.Fprintln(w, "id\tcollaborator\tphone\tstate\tlast letter\trows that came late")
 	for _, p := range list {
-		fmt.Fprintf(w, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, p.Device, p.State, cliout.ShortTime(p.Heard.Local()), p.Late)
+		fmt.Fprintf(w, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, p.Device, p.State, cliout.ShortTime(p.Heard), p.Late)
 	}
 }
 

@@ -69,10 +69,10 @@ func (b *Summary) Show(w io.Writer) {
 	case b.Proven == backups.Unverified:
 		fmt.Fprintln(w, "backup: none that is proven")
 	default:
-		fmt.Fprintf(w, "backup: %s (%d h old), up to record %d, proven: %s, %d MB in %s\n", cliout.ShortTime(b.Made.Local()), b.AgeHours, b.Sequence, b.Proven, b.MB, b.Place)
+		fmt.Fprintf(w, "backup: %s (%d h old), up to record %d, proven: %s, %d MB in %s\n", cliout.ShortTime(b.Made), b.AgeHours, b.Sequence, b.Proven, b.MB, b.Place)
 	}
 	if d := b.District; d != nil && d.Proven != backups.Unverified {
-		fmt.Fprintf(w, "backup at the %s: %s (%d h old), up to record %d\n", d.Place, cliout.ShortTime(d.Made.Local()), d.AgeHours, d.Sequence)
+		fmt.Fprintf(w, "backup at the %s: %s (%d h old), up to record %d\n", d.Place, cliout.ShortTime(d.Made), d.AgeHours, d.Sequence)
 	}
 	for _, dir := range b.Others {
 		fmt.Fprintf(w, "backup: also in %s\n", dir)

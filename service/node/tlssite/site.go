@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
@@ -184,7 +185,7 @@ func Show(w io.Writer, list []Status) error {
 		case s.Thumbprint != "":
 			fmt.Fprintf(&b, "  certificate by the server's own authority, to be installed once on each device\n  for Windows: %s\n  SHA-256: %s\n", s.Thumbprint, s.Fingerprint)
 		case !s.Until.IsZero():
-			fmt.Fprintf(&b, "  certificate until %s\n", s.Until.Local().Format(time.DateOnly))
+			fmt.Fprintf(&b, "  certificate until %s\n", s.Until.In(clock.Country).Format(time.DateOnly))
 		}
 		for _, p := range s.Problems {
 			fmt.Fprintf(&b, "problem: %s: %s\n", s.Kind, p)
