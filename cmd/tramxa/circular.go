@@ -18,7 +18,6 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
-	"tramxa/service/node/station"
 )
 
 func hubCircularCommand(std cliout.Stdio) *cobra.Command {
@@ -68,13 +67,6 @@ func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 	}
 	_, err = fmt.Fprintf(std.Out, "%s is signed: %s\nhint: 'tramxa station adopt %s --preview' says what it changes at a station, 'tramxa hub circular publish %s' gives it to all\n", c.Name, out, out, out)
 	return err
-}
-
-func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
-	cmd := stationOp(station.AdoptCommand, std)
-	f := cmd.Flag("json")
-	f.Usage, f.DefValue = "the output is always JSON", "true"
-	return cmd
 }
 
 // readCircular reads a file, stopping one byte past the size limit of a circular.

@@ -13,17 +13,15 @@ import (
 
 func hubCommand(std cliout.Stdio) *cobra.Command {
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, "hub node", nodecli.HubOpener) }
-	station, notice := of(hubnode.StationCommand), of(hubnode.NoticeCommand)
+	station := of(hubnode.StationCommand)
 	cli.AllowArgFirst(station)
-	asJSON := notice.Flag("json")
-	asJSON.Usage, asJSON.DefValue = "the output is always JSON", "true"
 	return cli.Group("hub", "Run and manage the province's hub",
 		hubcmd.Init(std), hubcmd.Run(std), of(hubnode.StatusCommand), hubcmd.Pages(std),
 		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), of(hubnode.AddressesCommand), clockCommand(std, "hub", nodecli.HubOpener), of(hubnode.MetricsCommand),
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
 		of(hubnode.ReleaseCommand), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station, of(hubnode.RequestCommand), of(hubnode.DefaultsCommand),
-		hubcmd.Stations(std), hubcmd.Districts(std), notice, hubCircularCommand(std), of(hubnode.SignersCommand),
+		hubcmd.Stations(std), hubcmd.Districts(std), of(hubnode.NoticeCommand), hubCircularCommand(std), of(hubnode.SignersCommand),
 		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),
 		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), of(hubnode.MoversCommand), hubcmd.Hub.Figures(std), hubQueryCommand(std),
 		hubcmd.Measures(std), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), of(hubnode.TokenCommand),

@@ -26,7 +26,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationOp(netctl.ConnectionCommand, std), stationOp(netctl.ProxyCommand, std), stationOp(station.DownloadCommand, std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
-		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
+		stationQueryCommand(std), stationPrintCommand(std), stationOp(station.AdoptCommand, std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
 		stationOp(station.BackupCommand, std), stationOp(station.CheckCommand, std),
 		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), clockCommand(std, "station", stationOpener(std)))
 }

@@ -28,6 +28,9 @@ func Command(o op.Op, std cliout.Stdio, of string, open func(dir string) control
 	if o.Route != "" {
 		cli.Run(cmd, c.action(f, o, o.Sub != nil))
 	}
+	if asJSON := f.Lookup("json"); o.Sub == nil && o.Show == nil {
+		asJSON.Usage, asJSON.DefValue = "the output is always JSON", "true"
+	}
 	if c.AddOps(cmd, o.Sub...); o.Route == "" && !o.NoDefault {
 		cli.SetDefault(cmd.Commands()[0])
 	}
@@ -39,6 +42,11 @@ func (c Call) AddOps(parent *cobra.Command, ops ...op.Op) {
 	for _, o := range ops {
 		cli.AddSubcommand(parent, o.Use, o.Short, o.Example, c.action(parent.PersistentFlags(), o, true)).Long = o.Long
 	}
+}
+
+// Run runs o on the node in dir, for a command that chooses among several nodes. f has the flags of o and --json.
+func Run(ctx context.Context, o op.Op, f *pflag.FlagSet, std cliout.Stdio, dir string, open func(dir string) control.Opener) error {
+	return Call{&dir, new(f.Lookup("json").Value.String() == "true"), std.Out, std, open}.action(f, o, false)(ctx, nil)
 }
 
 // A textFlag collects the values of a flag. Package op parses them.
@@ -55,7 +63,7 @@ func (t *textFlag) Set(s string) error { t.values = append(t.values, s); return 
 // action defines those flags of o that f lacks, and returns the action that runs o. If other
 // commands share f, their help leaves out the flags that they do not take.
 func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
-	flags := make(map[string]*textFlag)
+	flags := make(map[string]pflag.Value)
 	for _, p := range op.Params(o.Request) {
 		name := p.Flag()
 		if name == "" {
@@ -64,16 +72,20 @@ func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
 		if f.Lookup(name) == nil {
 			defineFlag(f, p, o.HelpArgs[name])
 		}
-		t := f.Lookup(name).Value.(*textFlag)
-		if flags[name] = t; shared && !p.Has("all") {
+		flags[name] = f.Lookup(name).Value
+		if t, ok := flags[name].(*textFlag); ok && shared && !p.Has("all") {
 			t.users += " " + strings.Fields(o.Use)[0]
 			cli.LimitFlagsTo(f, t.users, name)
 		}
 	}
 	return func(ctx context.Context, args []string) error {
 		values := url.Values{}
-		for name, t := range flags {
-			values[name] = t.values
+		for name, v := range flags {
+			if t, ok := v.(*textFlag); ok {
+				values[name] = t.values
+			} else { // a hand-written command has defined the flag
+				values.Set(name, v.String())
+			}
 		}
 		client := op.Client{Stdio: c.std, Dir: *c.Dir, JSON: *c.JSON}
 		m, err := o.NewMessage(client, values, args)
@@ -83,6 +95,14 @@ func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
 		defer m.Close()
 		if o.Local != nil {
 			return o.Local(client, m.Request)
+		}
+		send := func() ([]byte, error) {
+			var response bytes.Buffer
+			err := c.With(ctx, func(node *control.Client) error { return node.Call(ctx, m.Method, m.Path, m.Query, m.Body, &response) })
+			return response.Bytes(), err
+		}
+		if m.Saver != nil {
+			return m.Saver.Save(client, send)
 		}
 		return c.With(ctx, func(node *control.Client) error { return c.send(ctx, node, m, o) })
 	}
@@ -114,7 +134,7 @@ func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, o o
 	if o.Show != nil && (!*c.JSON || o.ShowJSON) {
 		return o.Show(op.Output{Writer: c.Out, Err: c.std.Err, Request: m.Request}, response.Bytes())
 	}
-	if _, err := c.Out.Write(response.Bytes()); err != nil || o.Show == nil || m.Method != http.MethodPost {
+	if _, err := c.Out.Write(response.Bytes()); err != nil || o.Show == nil || m.Method != http.MethodPost && !o.JSONFails {
 		return err
 	}
 	return o.Show(io.Discard, response.Bytes())

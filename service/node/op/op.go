@@ -9,8 +9,10 @@
 //	default:"200"   the flag's default
 //	all:""          the help of every subcommand shows the flag
 //	arg:""          the field is the next positional argument; a slice takes the rest
-//	changes:""      a flag that selects Op.Route instead of Op.ReadRoute
-//	body:""         the field is the request's body, as JSON unless it is a File
+//	changes:""      a flag or argument that selects Op.Route instead of Op.ReadRoute
+//	body:""         the field is the request's body, as JSON unless it is a File or Text
+//	abs:""          the command makes the path absolute, because the node has another working directory
+//	saves:""        if the field is not zero, the request is a Saver
 //	audit:""        the field's value is part of the audit log entry; also in a response
 //
 // A field is a string, bool, integer, time.Duration, encoding.TextUnmarshaler or a slice
@@ -45,8 +47,10 @@ type Op struct {
 	// in a query: "POST /v1/station?do=close". A group without a route runs its first Sub.
 	Route     string
 	ReadRoute string // used instead of Route if no flag with the tag "changes" is given
+	Read      Action // serves ReadRoute, if Action cannot tell from the request that it must only read
 	JSONBody  bool   // the whole request is sent as JSON
 	ShowJSON  bool   // Show writes JSON itself, so --json changes nothing
+	JSONFails bool   // an error from Show counts with --json, as it does after every POST
 
 	// Audit is the action that the server records in its audit log when Route succeeds. It is
 	// empty if the command changes nothing, or calls an action that writes its own entry.
@@ -70,8 +74,14 @@ type Action struct {
 // Do returns the Action that calls run on the server and prints the result with show, which may
 // be nil. An error from show is the command's error; after a POST, also with --json.
 func Do[N, In, Out any](run func(N, context.Context, In) (Out, error), show func(io.Writer, Out) error) Action {
-	a := Action{Request: reflect.TypeFor[In]()}
+	a := Send[In](show)
 	a.run = func(ctx context.Context, n, in any) (any, error) { return run(n.(N), ctx, *in.(*In)) }
+	return a
+}
+
+// Send is like Do, for a command whose route another Op serves.
+func Send[In, Out any](show func(io.Writer, Out) error) Action {
+	a := Action{Request: reflect.TypeFor[In]()}
 	if show != nil {
 		a.Show = func(w io.Writer, response []byte) error {
 			var out Out
@@ -127,6 +137,15 @@ type Preparer interface {
 	Prepare(Client) error
 }
 
+// A Saver is a request whose response goes to a file. Save replaces Show, also with --json. It calls
+// send itself, so that it can make sure of the file before the node changes anything.
+type Saver interface {
+	Save(c Client, send func() (response []byte, err error)) error
+}
+
+// Raw is a response that is not JSON, for a Saver.
+type Raw []byte
+
 // A Client is the process that runs a command.
 type Client struct {
 	cliout.Stdio
@@ -160,24 +179,34 @@ func (s Server) Register(ops ...Op) {
 		}
 		routes[pattern] = slices.Insert(routes[pattern], at, route{o.Action, when, o.JSONBody, o.Audit})
 		if o.ReadRoute != "" {
-			routes[o.ReadRoute] = []route{{Action: o.Action}}
+			if o.Read.run == nil {
+				o.Read = o.Action
+			}
+			routes[o.ReadRoute] = []route{{Action: o.Read}}
 		}
 	}
 	for pattern, list := range routes {
-		s.Handle(pattern, control.JSONHandler(func(r *http.Request) (any, error) {
+		s.Handle(pattern, func(w http.ResponseWriter, r *http.Request) error {
 			out, err := s.serve(r, list)
 			if err != nil && s.Explain != nil {
 				err = s.Explain(err)
 			}
-			return out, err
-		}))
+			if err != nil {
+				return err
+			}
+			if raw, ok := out.(Raw); ok {
+				_, err = w.Write(raw)
+				return err
+			}
+			return cliout.WriteJSON(w, out)
+		})
 	}
 }
 
-// routed returns those of ops and of their subcommands that have a route.
+// routed returns those of ops and of their subcommands that serve a route.
 func routed(ops ...Op) (all []Op) {
 	for _, o := range ops {
-		if o.Route != "" {
+		if o.Route != "" && o.run != nil {
 			all = append(all, o)
 		}
 		all = append(all, routed(o.Sub...)...)

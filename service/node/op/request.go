@@ -12,18 +12,28 @@ import (
 	"net/url"
 	"os"
 	"os/user"
+	"path/filepath"
 	"reflect"
 	"strconv"
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
 // A File is the content of the file that an argument names, or of standard input for "-". It is
 // sent as the request's body. The action must limit what it reads.
-type File struct{ io.Reader }
+type File struct {
+	io.Reader
+	Name string // the argument; not sent
+}
+
+// Text is a short body that is sent as it is.
+type Text string
+
+const maxText = 1 << 10
 
 // Joined is a flag that may be repeated. Its values are joined with commas.
 type Joined string
@@ -61,6 +71,7 @@ type Message struct {
 	Query        url.Values
 	Body         io.Reader // may be nil
 	Request      any       // a pointer to the parsed request
+	Saver        Saver     // the request, if its response goes to a file
 	file         *os.File
 }
 
@@ -97,18 +108,22 @@ func (o Op) NewMessage(c Client, flags url.Values, args []string) (_ *Message, f
 				texts[i] = strings.TrimSpace(texts[i])
 			}
 		}
-		if p.Has("changes") && strings.Join(texts, "") != "" {
-			route = o.Route
-		}
 		var err error
 		if file, ok := v.Addr().Interface().(*File); !ok {
 			err = parse(v, texts, name)
-		} else if file.Reader = c.In; texts[0] != "-" {
+		} else if *file = (File{c.In, texts[0]}); texts[0] != "-" {
 			m.file, err = os.Open(texts[0])
 			file.Reader = m.file
 		}
+		if err == nil && p.Has("abs") && !v.IsZero() {
+			*v.Addr().Interface().(*string), err = filepath.Abs(v.String())
+		}
 		if err != nil {
 			return m, err
+		}
+		// An empty argument is a value, but an empty flag, or a switch that is off, changes nothing.
+		if p.Has("changes") && (!v.IsZero() || p.Has("arg") && texts != nil) {
+			route = o.Route
 		}
 	}
 	if p, ok := in.Interface().(Preparer); ok {
@@ -117,6 +132,11 @@ func (o Op) NewMessage(c Client, flags url.Values, args []string) (_ *Message, f
 		}
 	}
 	m.Request = in.Interface()
+	for _, p := range Params(o.Request) { // after Prepare, which may choose the file
+		if p.Has("saves") && !in.Elem().FieldByIndex(p.Index).IsZero() {
+			m.Saver = m.Request.(Saver)
+		}
+	}
 	route, m.Query = splitRoute(route)
 	m.Method, m.Path, _ = strings.Cut(route, " ")
 	return m, m.encode(in.Elem(), o.JSONBody)
@@ -131,6 +151,8 @@ func (m *Message) encode(in reflect.Value, jsonBody bool) error {
 		switch v, name := in.FieldByIndex(p.Index), p.Tag.Get("name"); {
 		case p.Type == reflect.TypeFor[File]():
 			m.Body = v.Interface().(File).Reader
+		case p.Type == reflect.TypeFor[Text]():
+			m.Body = strings.NewReader(v.String())
 		case p.Has("body"):
 			body = v
 		case name == "" || v.IsZero():
@@ -159,7 +181,13 @@ func decode(in reflect.Value, query url.Values, body io.ReadCloser, jsonBody boo
 	for _, p := range Params(in.Type().Elem()) {
 		switch v, name := in.Elem().FieldByIndex(p.Index), p.Tag.Get("name"); {
 		case p.Type == reflect.TypeFor[File]():
-			v.Set(reflect.ValueOf(File{body}))
+			v.Set(reflect.ValueOf(File{Reader: body}))
+		case p.Type == reflect.TypeFor[Text]():
+			text, err := bounded.Read(body, maxText)
+			if err != nil {
+				return err
+			}
+			v.SetString(string(text))
 		case p.Has("body"):
 			target = v.Addr().Interface()
 		case name != "":
