@@ -20,13 +20,14 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/importapi"
+	"tramxa/service/node/station"
 )
 
 func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("compare FILE", "Compare another office's list of births, deaths, marriages or moves with the register",
 		"khai-tu.xlsx --dir station", "di-den.xlsx --source police --from 2026-01-01 --to 2026-03-31 --accept --dir station",
 		"khai-tu.xlsx --column NgayTV=event_date --answer columns=yes --dir station")
-	dir := nodecli.DirFlag(f, "station")
+	node := nodecli.NewCall(f, std, "station", stationOpener(std))
 	as := f.String("as", "", "login of the user who compares (default: the only user who may write)")
 	kind := f.String("kind", "", "what the file lists, if it does not say: births, deaths, marriages, divorces, departures or arrivals")
 	source := f.String("source", "", "office that made the list: police, civil_registry, border_guard, health or other (default: from the title)")
@@ -36,7 +37,6 @@ func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 	keep := f.Bool("keep", false, "store the minutes and record no events")
 	ownYear := f.Bool("own-year", false, ownYearHelp)
 	lang := f.String("lang", "vi", "language of the messages: vi or en")
-	asJSON := jsonFlag(f)
 	mapping, overrides := mappingFlags(f)
 	cli.LimitFlagsTo(f, "compare", "map", "column", "answer", "value", "kind", "source", "from", "to", "accept", "keep", "own-year")
 	cmd.Args = func(_ *cobra.Command, args []string) error {
@@ -45,22 +45,11 @@ func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 		}
 		return nil
 	}
-	cli.AddSubcommand(cmd, "list", "List the stored comparisons", "--dir station", func(ctx context.Context, _ []string) error {
-		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			return nodecli.CallAndShow(ctx, c, http.MethodGet, "/v1/comparisons", url.Values{"as": {*as}}, nil, *asJSON, std.Out, func(w io.Writer, list []importapi.Comparison) error {
-				for _, one := range list {
-					one.Show(w, *lang)
-					fmt.Fprintln(w)
-				}
-				_, err := fmt.Fprintf(w, "comparisons: %d\n", len(list))
-				return err
-			})
-		})
-	})
+	node.AddOps(cmd, station.ListComparisons)
 	cli.AddSubcommand(cmd, "undo OPERATION", "Take back the events recorded from a list, or withdraw its minutes", "412 --dir station", func(ctx context.Context, args []string) error {
-		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+		return node.With(ctx, func(c *control.Client) error {
 			q := url.Values{"as": {*as}, "op": args, "lang": {*lang}}
-			if *asJSON {
+			if *node.JSON {
 				return c.Call(ctx, http.MethodPost, "/v1/compare/undo", q, nil, std.Out)
 			}
 			err := c.Call(ctx, http.MethodPost, "/v1/compare/undo", q, nil, io.Discard)
@@ -90,14 +79,14 @@ func stationCompareCommand(std cliout.Stdio) *cobra.Command {
 			return errors.New(tooLarge.Text(*lang))
 		}
 		var result importapi.Comparison
-		err = nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return c.Decode(ctx, http.MethodPost, "/v1/compare", q, file, &result) })
+		err = node.With(ctx, func(c *control.Client) error { return c.Decode(ctx, http.MethodPost, "/v1/compare", q, file, &result) })
 		if err != nil {
 			return err
 		}
 		if warning := importapi.NotRecorded.In(*lang); slices.Contains(result.Warnings, warning) {
 			fmt.Fprintln(std.Err, "tramxa:", warning) // a script may discard the output
 		}
-		if *asJSON {
+		if *node.JSON {
 			return cliout.WriteJSON(std.Out, result)
 		}
 		result.Show(std.Out, *lang)

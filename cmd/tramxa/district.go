@@ -42,6 +42,6 @@ func finalizeDistrict(base installdir.Base, asJSON bool, out io.Writer) error {
 	if asJSON {
 		return cliout.WriteJSON(out, station.FinalizeResponse{Level: level, Newest: level})
 	}
-	printBoth(out, i18n.Sprintf("Máy chủ khu vực đã ở mức dữ liệu %d.", "the district server is at data level %d.", level))
+	cliout.WriteBoth(out, i18n.Sprintf("Máy chủ khu vực đã ở mức dữ liệu %d.", "the district server is at data level %d.", level))
 	return nil
 }

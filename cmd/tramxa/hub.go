@@ -17,9 +17,9 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	cli.AllowArgFirst(station)
 	return cli.Group("hub", "Run and manage the province's hub",
 		hubcmd.Init(std), hubcmd.Run(std), of(hubnode.StatusCommand), hubcmd.Pages(std),
-		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), of(hubnode.AddressesCommand), clockCommand(std, "hub", nodecli.HubOpener), of(hubnode.MetricsCommand),
+		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), of(hubnode.AddressesCommand), of(hubnode.ClockCommand), of(hubnode.MetricsCommand),
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
-		of(hubnode.ReleaseCommand), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
+		of(hubnode.ReleaseCommand), of(hubnode.FinalizeCommand), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station, of(hubnode.RequestCommand), of(hubnode.DefaultsCommand),
 		hubcmd.Stations(std), hubcmd.Districts(std), of(hubnode.NoticeCommand), hubCircularCommand(std), of(hubnode.SignersCommand),
 		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),

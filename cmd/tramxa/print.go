@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/cmd/internal/cli"
@@ -27,8 +26,8 @@ import (
 
 func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("print", "Print and verify the sheets of the A0 book")
-	dir := nodecli.DirFlag(f, "station")
-	p := printA0{std: std}
+	node := nodecli.NewCall(f, std, "station", stationOpener(std))
+	p := printA0{std: std, asJSON: node.JSON}
 	f.StringVar(&p.out, "out", "", "PDF file to write or replace")
 	f.StringVar(&p.hamlet, "hamlet", "", "one hamlet, by its current or a former name")
 	f.StringVar(&p.area, "area", "", "number or ID of one area (địa bàn)")
@@ -37,7 +36,6 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&p.since, "changed-since", "", "only sheets that changed since this day, with the changes marked")
 	f.UintVar(&p.blank, "blank", 0, "print this many blank sheets instead")
 	f.BoolVar(&p.noHealth, "no-health", false, "leave health data (mục II) blank: methods, pregnancies, screenings")
-	f.BoolVar(&p.asJSON, "json", false, nodecli.JSONUsage)
 	cli.LimitFlagsTo(f, "a0", "out", "hamlet", "area", "collaborator", "household", "changed-since", "blank")
 	cli.AddSubcommand(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
 		"--out so.pdf --household 3-100 --dir station", func(ctx context.Context, _ []string) error {
@@ -47,12 +45,9 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 			if err := p.check(); err != nil {
 				return err
 			}
-			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
+			return node.With(ctx, func(c *control.Client) error { return p.run(ctx, c) })
 		})
-	cli.AddSubcommand(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
-		"3-1A2B3C4D --dir station", func(ctx context.Context, args []string) error {
-			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return checkSheet(ctx, c, args[0], p.asJSON, std.Out) })
-		})
+	node.AddOps(cmd, station.CheckSheet)
 	return cmd
 }
 
@@ -60,7 +55,8 @@ type printA0 struct {
 	std                                               cliout.Stdio
 	out, hamlet, area, collaborator, household, since string
 	blank                                             uint
-	asJSON, noHealth                                  bool
+	noHealth                                          bool
+	asJSON                                            *bool
 }
 
 func (p *printA0) check() error {
@@ -87,7 +83,7 @@ func (p *printA0) run(ctx context.Context, c *control.Client) error {
 	if err != nil {
 		return err
 	}
-	if p.asJSON {
+	if *p.asJSON {
 		return cliout.WriteJSON(p.std.Out, map[string]any{"file": p.out, "sheets": last.Sheets, "code": last.Code, "seconds": last.Seconds, "rss_mb": last.RSS})
 	}
 	_, err = fmt.Fprintf(p.std.Out, "%d sheets are in %s\n", last.Sheets, p.out)
@@ -119,25 +115,4 @@ func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, 
 	}
 	_, err = io.CopyN(w, in, last.Bytes)
 	return last, err
-}
-
-func checkSheet(ctx context.Context, c *control.Client, code string, asJSON bool, out io.Writer) error {
-	var a station.HeadCodeResponse
-	if err := c.Get(ctx, "/v1/print/check", url.Values{"code": {code}}, &a); err != nil {
-		return err
-	}
-	if asJSON {
-		if err := cliout.WriteJSON(out, a); err != nil {
-			return err
-		}
-	}
-	if !a.Known {
-		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(fmt.Errorf("this book never stood as %s says", code),
-			"check the code; otherwise the sheet is from another station, or from records that a restored backup lacked")}
-	}
-	if asJSON {
-		return nil
-	}
-	_, err := fmt.Fprintf(out, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At), a.Since)
-	return err
 }

@@ -15,24 +15,18 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
-	"tramxa/service/node/netctl"
-	"tramxa/service/node/op"
 	"tramxa/service/node/station"
 )
 
 func stationCommand(std cliout.Stdio) *cobra.Command {
-	return cli.Group("station", "Run and manage a commune's station",
-		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRebuildCommand(std), stationRunCommand(std),
-		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
-		stationOp(netctl.ConnectionCommand, std), stationOp(netctl.ProxyCommand, std), stationOp(station.DownloadCommand, std),
-		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
-		stationQueryCommand(std), stationPrintCommand(std), stationOp(station.AdoptCommand, std), stationDuplicatesCommand(std), stationCompareCommand(std), stationOp(station.UserCommand, std),
-		stationOp(station.BackupCommand, std), stationOp(station.CheckCommand, std),
-		stationOp(station.OverwrittenCommand, std), stationOp(station.PhoneCommand, std), clockCommand(std, "station", stationOpener(std)))
-}
-
-func stationOp(o op.Op, std cliout.Stdio) *cobra.Command {
-	return nodecli.Command(o, std, "station", stationOpener(std))
+	cmd := cli.Group("station", "Run and manage a commune's station",
+		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRebuildCommand(std), stationRunCommand(std), stationSyncCommand(std))
+	for _, o := range station.Commands {
+		cmd.AddCommand(nodecli.Command(o, std, "station", stationOpener(std)))
+	}
+	cmd.AddCommand(stationRecordCommand(std), stationImportCommand(std), stationCompareCommand(std), stationCertificatesCommand(std), stationDuplicatesCommand(std),
+		stationReportCommand(std), stationQueryCommand(std), stationListCommand(std), stationPrintCommand(std), stationExportCommand(std))
+	return cmd
 }
 
 func stationOpener(std cliout.Stdio) func(dir string) control.Opener {

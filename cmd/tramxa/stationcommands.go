@@ -16,52 +16,11 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
-	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 	"tramxa/service/node/uplink"
 )
-
-func stationStatusCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("status", "Show what is saved, what is pending and what the hub has", "--dir station")
-	c := nodecli.NewCall(f, std, "station", stationOpener(std))
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.Show(ctx, c, "GET /v1/status", nil, showStatus)
-	})
-}
-
-func showStatus(w io.Writer, s station.Status) error {
-	fmt.Fprintf(w, "station %d, epoch %d, unit %s\nsaved: %d\nprovince has: %d (%s)\npending: %d\nline: %s\nfree: %d MB\n",
-		s.Station, s.Epoch, s.Unit, s.Saved, s.Acked, cliout.ShortTime(s.AckedAt), s.Waiting, s.Line, s.FreeMB)
-	if s.Files != nil && s.Files.Unsent() > 0 && s.Acked > 0 {
-		fmt.Fprintf(w, "files pending: %d\n", s.Files.Unsent())
-	}
-	if s.District != nil {
-		fmt.Fprintf(w, "at the district: %d\n", s.AtDistrict)
-		_ = showDistrict(w, *s.District) // like the other lines
-	}
-	if !s.Leaves.IsZero() {
-		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves))
-	}
-	if s.Problem != "" {
-		fmt.Fprintf(w, "line problem: %s\n", s.Problem)
-	}
-	if s.Cause != "" {
-		fmt.Fprintf(w, "cause: %s; 'tramxa station connection' says what to do\n", s.Cause)
-	}
-	if next := finalizeNext[pagekit.FinalizeState(s.Finalize)]; next != "" {
-		fmt.Fprintf(w, "data level %d; new features wait for %s\n", s.Level, next)
-	}
-	if s.Rebuilt != "" {
-		fmt.Fprintf(w, "hint: %s\n", s.Rebuilt)
-	}
-	for _, url := range s.Addresses {
-		fmt.Fprintf(w, "from another PC or phone: %s\n", url)
-	}
-	s.Backup.Show(w)
-	return cliout.WriteChecks(w, s.Checks)
-}
 
 func stationRecordCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("record", "Record entries read as JSON lines from standard input", "--as lan --dir station < entries.jsonl")
@@ -153,7 +112,7 @@ func showSync(w io.Writer, r uplink.SyncResult) error {
 	}
 	if r.District != nil {
 		fmt.Fprintf(w, "at the district: %d\n", r.AtDistrict)
-		err = showDistrict(w, *r.District)
+		err = station.ShowDistrict(w, *r.District)
 	}
 	return err
 }

@@ -150,7 +150,7 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 		if noBest != nil {
 			return explainUpdate(noBest)
 		}
-		printBoth(std.Out, i18n.Text{
+		cliout.WriteBoth(std.Out, i18n.Text{
 			Vi: fmt.Sprintf("Có thể cập nhật lên %s: tramxa update apply", best.Release.Version),
 			En: fmt.Sprintf("%s may be installed: tramxa update apply", best.Release.Version),
 		})
@@ -177,14 +177,12 @@ func (c *updateCall) evaluate(f update.FoundBundle) foundBundle {
 func showFound(w io.Writer, b foundBundle) {
 	fmt.Fprintf(w, "%s  %s (%d)\n", b.Path, b.Version, b.Sequence)
 	if b.Text != nil {
-		printBoth(w, *b.Text)
+		cliout.WriteBoth(w, *b.Text)
 	}
 	for _, t := range b.Warnings {
-		printBoth(w, t)
+		cliout.WriteBoth(w, t)
 	}
 }
-
-func printBoth(w io.Writer, t i18n.Text) { fmt.Fprintf(w, "%s\n%s\n", t.Vi, t.En) }
 
 func explainUpdate(err error) error {
 	var no *update.Refusal
@@ -248,8 +246,8 @@ func (c *updateCall) finish(ctx context.Context, outcome string, what i18n.Text)
 		}
 		return cliout.WriteJSON(c.std.Out, map[string]any{"outcome": outcome, "text": what, "next": next, "status": st})
 	}
-	printBoth(c.std.Out, what)
-	printBoth(c.std.Out, next)
+	cliout.WriteBoth(c.std.Out, what)
+	cliout.WriteBoth(c.std.Out, next)
 	return nil
 }
 
@@ -281,14 +279,14 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 			return explainUpdate(errors.Join(err, rootErr))
 		}
 		for _, t := range warnings {
-			printBoth(std.Err, t)
+			cliout.WriteBoth(std.Err, t)
 		}
 		if err != nil { // the program is current; only the operating system is updated
-			printBoth(std.Out, root)
+			cliout.WriteBoth(std.Out, root)
 			return nil
 		}
 		if !root.IsZero() {
-			printBoth(std.Err, root)
+			cliout.WriteBoth(std.Err, root)
 		}
 		return errors.Join(explainUpdate(rootErr), c.finish(ctx, update.OutcomeStaged, i18n.Text{
 			Vi: fmt.Sprintf("Đã đặt phiên bản %s vào chỗ trống. Máy sẽ chạy thử; nếu lỗi thì tự quay lại.", best.Release.Version),
@@ -314,7 +312,7 @@ func updateConfirmCommand(std cliout.Stdio) *cobra.Command {
 		if *c.asJSON {
 			return cliout.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
 		}
-		printBoth(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
+		cliout.WriteBoth(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
 		showFinalizeNext(std.Out, st)
 		return nil
 	})

@@ -33,7 +33,7 @@ func updateStatusCommand(std cliout.Stdio) *cobra.Command {
 
 func showUpdateStatus(w io.Writer, st update.Status) {
 	if st.Development {
-		printBoth(w, update.AsRefusal(update.ErrDevelopment).Text)
+		cliout.WriteBoth(w, update.AsRefusal(update.ErrDevelopment).Text)
 	}
 	fmt.Fprintf(w, "đang chạy / runs: %s (%d), %s, mức dữ liệu / data level %d\n", st.Current.Version, st.Current.Sequence, st.Slot, st.Level)
 	if st.Trial != nil {
@@ -49,6 +49,6 @@ func showUpdateStatus(w io.Writer, st update.Status) {
 	showFinalizeNext(w, st)
 	for _, m := range st.Left {
 		fmt.Fprintf(w, "đã bỏ / left: %s (%d), %s\n", m.Version, m.Sequence, cliout.ShortTime(m.At))
-		printBoth(w, m.Reason)
+		cliout.WriteBoth(w, m.Reason)
 	}
 }

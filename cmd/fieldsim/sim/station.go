@@ -21,7 +21,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/cmd/fieldsim/sim/model"
 	"tramxa/service/machine"
-	"tramxa/service/node/cliout"
+	"tramxa/service/node/clockctl"
 	"tramxa/service/node/config"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/pc"
@@ -255,7 +255,7 @@ func (c *commune) find(p *model.Person) []row {
 	if rows := c.rows()[p.Name]; len(rows) > 0 {
 		return rows
 	}
-	var status cliout.ClockStatus
+	var status clockctl.Status
 	check(json.Unmarshal(c.command("GET /v1/clock", nil), &status))
 	if status.Trusted || !status.Time.Before(c.w.today) {
 		return nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/store"
 )
 
@@ -47,4 +48,15 @@ func ShortTime(t time.Time) string {
 		return "never"
 	}
 	return t.In(clock.Country).Format(time.DateTime)
+}
+
+// WriteBoth writes t in Vietnamese and then in English.
+func WriteBoth(w io.Writer, t i18n.Text) { fmt.Fprintf(w, "%s\n%s\n", t.Vi, t.En) }
+
+// WriteFinalized reports that a station or hub has the given data level. backup may be empty.
+func WriteFinalized(w io.Writer, level uint8, backup string) {
+	if backup != "" {
+		fmt.Fprintf(w, "bản sao lưu đã kiểm tra / verified backup: %s\n", backup)
+	}
+	WriteBoth(w, i18n.Text{Vi: fmt.Sprintf("Đã hoàn tất cập nhật: mức dữ liệu %d.", level), En: fmt.Sprintf("the update is finalized: data level %d.", level)})
 }

@@ -8,6 +8,12 @@ import (
 	"tramxa/service/node/cliout"
 )
 
+// A Question is the part of a request for 'query' that a station and a hub share.
+type Question struct {
+	Text string `name:"question"` // for query.ParseQuery
+	Lang string `name:"lang"`
+}
+
 // QuestionError converts an error in a question of package query to a usage error. The text is in English
 // unless lang is "vi". It returns other errors unchanged.
 func QuestionError(err error, lang string) error {

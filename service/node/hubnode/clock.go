@@ -3,12 +3,12 @@ package hubnode
 import (
 	"context"
 	"log/slog"
-	"net/http"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/hubclock"
-	"tramxa/service/node/cliout"
+	"tramxa/service/node/clockctl"
 )
 
 const (
@@ -23,25 +23,18 @@ func (n *Node) openClock(w *components) {
 	if k == nil {
 		return
 	}
-	serve := func(w http.ResponseWriter, r *http.Request) error {
-		s, _ := k.Status()
-		if err := cliout.ConfirmClock(r, s.Wall, k.Confirm); err != nil {
-			return err
-		}
-		s, problem := k.Status()
-		if r.Method == http.MethodPost {
-			if err := n.audit(r.Context(), n.console(), "clock.confirm", r.URL.Query().Get("set")); err != nil {
-				return err
-			}
-		}
-		c := cliout.NewClockStatus(s)
-		c.Problem = problem
-		return cliout.WriteJSON(w, c)
-	}
-	w.handle("GET /v1/clock", serve)
-	w.handle("POST /v1/clock", serve)
+	n.serve(nil, ClockCommand)
 	w.run(func(ctx context.Context) { n.watchClock(ctx, k, w.log.For("clock", n.Config.ID)) })
 }
+
+// ClockCommand is 'hub clock'.
+var ClockCommand = clockctl.Command("clock.confirm")
+
+// ClockStatus implements clockctl.Node.
+func (n *Node) ClockStatus() (clock.Status, string) { return n.clock.Status() }
+
+// ConfirmClockAtConsole implements clockctl.Node.
+func (n *Node) ConfirmClockAtConsole(t time.Time) error { return n.clock.Confirm(t) }
 
 // watchClock compares the clock with the other nodes', logs when a problem begins or ends,
 // and saves the clock's state.

@@ -4,20 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"io"
 	"os"
 	"path/filepath"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/link"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // FinalizeResponse is the output of 'hub finalize'.
@@ -27,24 +28,40 @@ type FinalizeResponse struct {
 }
 
 func (n *Node) openFinalize(w *components) {
-	w.handle("POST /v1/finalize", control.JSONHandler(n.handleFinalize))
+	n.serve(nil, FinalizeCommand)
 	w.pages.Staff.Finalize = func(ctx context.Context, by staff.Actor, stations bool) error {
 		_, err := n.finalize(ctx, by, "", stations)
 		return err
 	}
 }
 
-func (n *Node) handleFinalize(r *http.Request) (_ any, err error) {
-	ctx, to := r.Context(), r.URL.Query().Get("to")
-	if to != "" && !filepath.IsAbs(to) {
-		return nil, cliout.Usagef("the backup folder must be an absolute path")
+// FinalizeCommand is 'hub finalize'.
+var FinalizeCommand = op.Op{Use: "finalize", Short: "Back up, give up rollback and raise the data level", Example: "--stations --dir hub",
+	Long: "Update all nodes first.", Route: "POST /v1/finalize", Action: op.Do((*Node).finalizeAtConsole, showFinalized)}
+
+func (n *Node) finalizeAtConsole(ctx context.Context, q struct {
+	To       string `name:"to" abs:"" help:"folder for the backup (default: before-level-N next to the nightly backups)"`
+	Stations bool   `name:"stations" help:"also tell all stations to finalize"`
+}) (a FinalizeResponse, err error) {
+	if q.To != "" && !filepath.IsAbs(q.To) {
+		return a, cliout.Usagef("the backup folder must be an absolute path")
 	}
-	var a FinalizeResponse
-	if a.Backup, err = n.finalize(ctx, n.console(), to, r.URL.Query().Get("stations") == "true"); err != nil {
-		return nil, err
+	if a.Backup, err = n.finalize(ctx, n.console(), q.To, q.Stations); err == nil {
+		a.Levels, err = n.Levels()
 	}
-	a.Levels, err = n.Levels()
 	return a, err
+}
+
+func showFinalized(w io.Writer, a FinalizeResponse) error {
+	cliout.WriteFinalized(w, a.InForce, a.Backup)
+	next := i18n.Text{Vi: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",
+		En: "updated stations can be finalized now; add --stations to order all of them to do so."}
+	if a.Ordered >= a.InForce {
+		next = i18n.Text{Vi: "Đã yêu cầu các trạm: trạm nào đã cập nhật sẽ tự hoàn tất ở lần liên lạc tới.",
+			En: "the stations are ordered to finalize; each updated station does so at its next contact."}
+	}
+	cliout.WriteBoth(w, next)
+	return nil
 }
 
 // finalize backs up the hub to the given folder, raises its data level, and returns the backup's path. If

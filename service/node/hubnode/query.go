@@ -2,7 +2,6 @@ package hubnode
 
 import (
 	"context"
-	"net/http"
 
 	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/savedquery"
@@ -10,6 +9,7 @@ import (
 	"tramxa/replication/province/querysource"
 	"tramxa/replication/province/questions"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // openQueries serves 'hub query', and audits the tables of earlier versions.
@@ -17,13 +17,14 @@ func (n *Node) openQueries(w *components) {
 	w.run(func(ctx context.Context) {
 		questions.Run(ctx, agency.Service{Hub: n.Hub, Now: n.Hub.Now}, w.log.For("tables", n.Config.ID))
 	})
-	w.handle("GET /v1/query", control.JSONHandler(func(r *http.Request) (*query.Table, error) {
-		q, err := query.ParseQuery(r.FormValue("question"))
-		if err != nil {
-			return nil, control.QuestionError(err, r.FormValue("lang"))
-		}
-		t, err := query.Run(r.Context(), querysource.New(n.Hub, n.today()), q)
-		return t, control.QuestionError(err, r.FormValue("lang"))
-	}))
-	w.handle("GET /v1/questions", control.JSONHandler(func(*http.Request) (savedquery.List, error) { return questions.List(n.Hub) }))
+	n.serve(nil, op.Op{Route: "GET /v1/query", Action: op.Do((*Node).query, nil)},
+		op.Op{Route: "GET /v1/questions", Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (savedquery.List, error) { return questions.List(n.Hub) }, nil)})
+}
+
+func (n *Node) query(ctx context.Context, r control.Question) (t *query.Table, err error) {
+	q, err := query.ParseQuery(r.Text)
+	if err == nil {
+		t, err = query.Run(ctx, querysource.New(n.Hub, n.today()), q)
+	}
+	return t, control.QuestionError(err, r.Lang)
 }

@@ -99,14 +99,14 @@ func Local[In any](run func(Client, In) error) Action {
 	return Action{Request: reflect.TypeFor[In](), Local: func(c Client, in any) error { return run(c, *in.(*In)) }}
 }
 
-// Output is the writer that a show function gets, unless --json discards what it writes.
+// Output is the writer that a show function gets. With --json it discards what is written.
 type Output struct {
 	io.Writer
 	Err     io.Writer
 	Request any // see Message
 }
 
-// Request returns the request whose response a show function writes to w, or the zero value with --json.
+// Request returns the request whose response a show function writes to w.
 func Request[In any](w io.Writer) (in In) {
 	if o, ok := w.(Output); ok {
 		in = *o.Request.(*In)

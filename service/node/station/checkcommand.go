@@ -11,8 +11,8 @@ import (
 	"tramxa/service/node/op"
 )
 
-// CheckCommand is 'station check'.
-var CheckCommand = op.Op{
+// checkCommand is 'station check'.
+var checkCommand = op.Op{
 	Use: "check", Short: "Run all checks at once, and repeat the jobs that have failed", Example: "--dir station",
 	Route: "POST /v1/check", Action: op.Do((*Node).checkNow, showChecks),
 }

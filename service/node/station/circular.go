@@ -11,8 +11,8 @@ import (
 	"tramxa/service/node/op"
 )
 
-// AdoptCommand is 'station adopt'.
-var AdoptCommand = op.Op{
+// adoptCommand is 'station adopt'.
+var adoptCommand = op.Op{
 	Use: "adopt FILE", Short: "Adopt forms and code lists that the province signed", Example: "tt.tramxa-tt --preview --dir station",
 	Route: "POST /v1/circular", Action: op.Do((*Node).adopt, nil),
 }

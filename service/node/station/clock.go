@@ -1,19 +1,16 @@
 package station
 
 import (
-	"net/http"
 	"time"
 
 	"tramxa/appliance/access"
-	"tramxa/service/node/cliout"
+	"tramxa/appliance/clock"
 )
 
 func (n *Node) now() time.Time { return n.Clock().Status().Time }
 
-func (n *Node) handleClock(w http.ResponseWriter, r *http.Request) error {
-	confirm := func(t time.Time) error { return n.ConfirmClock(access.Console, t) }
-	if err := cliout.ConfirmClock(r, n.Clock().Status().Wall, confirm); err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, cliout.NewClockStatus(n.Clock().Status()))
-}
+// ClockStatus implements clockctl.Node.
+func (n *Node) ClockStatus() (clock.Status, string) { return n.Clock().Status(), "" }
+
+// ConfirmClockAtConsole implements clockctl.Node.
+func (n *Node) ConfirmClockAtConsole(t time.Time) error { return n.ConfirmClock(access.Console, t) }

@@ -5,8 +5,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"tramxa/appliance/lib/check"
@@ -14,16 +16,27 @@ import (
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/orders"
 	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/clockctl"
 	"tramxa/service/node/control"
 	"tramxa/service/node/importapi"
 	"tramxa/service/node/netctl"
 	"tramxa/service/node/op"
 	"tramxa/service/node/stationbackup"
 )
+
+// Commands are the subcommands of 'tramxa station' that have one request and one response. The list
+// builds both their routes and the command line.
+var Commands = []op.Op{statusCommand, checkCommand, userCommand, phoneCommand, backupCommand, clockctl.Command(""), districtCommand,
+	netctl.ConnectionCommand, netctl.ProxyCommand, downloadCommand, adoptCommand, overwrittenCommand}
+
+// partCommands are the parts of commands that are otherwise written by hand, because they stream or send several requests.
+var partCommands = []op.Op{ListComparisons, CheckSheet, Finalize,
+	{Route: "GET /v1/query", Action: op.Do((*Node).query, nil)}, {Route: "GET /v1/questions", Action: op.Do((*Node).questions, nil)}}
 
 // Handler returns the station's control port handler, which serves the 'tramxa station' commands.
 func Handler(n *Node) http.Handler {
@@ -36,7 +49,6 @@ func Handler(n *Node) http.Handler {
 			return fn(w, r)
 		}))
 	}
-	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
 	handle("GET /v1/restart", func(w http.ResponseWriter, _ *http.Request) error {
@@ -48,38 +60,24 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/undo", n.longHandler("undo", lists.Undo))
 	handle("POST /v1/compare", n.longHandler("compare", lists.Compare))
 	handle("POST /v1/compare/undo", n.longHandler("undo", lists.CompareUndo))
-	handle("GET /v1/comparisons", control.JSONHandler(func(r *http.Request) ([]importapi.Comparison, error) {
-		by, err := n.reader(r.Context(), r.FormValue("as"))
-		if err != nil {
-			return nil, err
-		}
-		list, err := importapi.Comparisons(r.Context(), n.actions(), by)
-		return list, refusal(err)
-	}))
-	handle("GET /v1/clock", n.handleClock)
-	handle("POST /v1/clock", n.handleClock)
 	handle("POST /v1/sync", n.handleSync)
-	handle("GET /v1/district", n.handleDistrict)
-	handle("POST /v1/district", n.handleDistrict)
 	handle("POST /v1/certificates", n.handleVital)
 	handle("POST /v1/join", n.handleJoin)
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)
 	handle("POST /v1/backup", n.longHandler("backup", n.handleBackup))
-	handle("POST /v1/finalize", control.JSONHandler(n.handleFinalize))
 	handle("POST /v1/verify", n.longHandler("verify", n.handleVerify))
 	handle("GET /v1/export", n.handleExport)
 	handle("GET /v1/list", n.handleList)
 	handle("GET /v1/print/a0", n.handlePrintA0)
-	handle("GET /v1/print/check", control.JSONHandler(n.handlePrintCheck))
 	handle("GET /v1/doubles", n.handleDuplicates)
 	handle("GET /v1/report", n.handleReport)
-	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
-	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))
-	op.Server{Node: n, Handle: handle}.Register(UserCommand, BackupCommand, PhoneCommand, OverwrittenCommand, AdoptCommand, CheckCommand)
-	op.Server{Node: n, Handle: handle}.Register(netctl.ConnectionCommand, netctl.ProxyCommand, DownloadCommand)
+	op.Server{Node: n, Handle: handle}.Register(slices.Concat(Commands, partCommands)...)
 	return mux
 }
+
+var statusCommand = op.Op{Use: "status", Short: "Show what is saved, what is pending and what the hub has", Example: "--dir station",
+	Route: "GET /v1/status", Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (Status, error) { return n.Summary(), nil }, showStatus)}
 
 // Status is the output of 'station status'.
 type Status struct {
@@ -162,6 +160,46 @@ func (n *Node) Summary() Status {
 		s.Forgotten, s.Problem = true, problem
 	}
 	return s
+}
+
+func showStatus(w io.Writer, s Status) error {
+	fmt.Fprintf(w, "station %d, epoch %d, unit %s\nsaved: %d\nprovince has: %d (%s)\npending: %d\nline: %s\nfree: %d MB\n",
+		s.Station, s.Epoch, s.Unit, s.Saved, s.Acked, cliout.ShortTime(s.AckedAt), s.Waiting, s.Line, s.FreeMB)
+	if s.Files != nil && s.Files.Unsent() > 0 && s.Acked > 0 {
+		fmt.Fprintf(w, "files pending: %d\n", s.Files.Unsent())
+	}
+	if s.District != nil {
+		fmt.Fprintf(w, "at the district: %d\n", s.AtDistrict)
+		_ = ShowDistrict(w, *s.District) // like the other lines
+	}
+	if !s.Leaves.IsZero() {
+		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves))
+	}
+	if s.Problem != "" {
+		fmt.Fprintf(w, "line problem: %s\n", s.Problem)
+	}
+	if s.Cause != "" {
+		fmt.Fprintf(w, "cause: %s; 'tramxa station connection' says what to do\n", s.Cause)
+	}
+	if next := finalizeNext[pagekit.FinalizeState(s.Finalize)]; next != "" {
+		fmt.Fprintf(w, "data level %d; new features wait for %s\n", s.Level, next)
+	}
+	if s.Rebuilt != "" {
+		fmt.Fprintf(w, "hint: %s\n", s.Rebuilt)
+	}
+	for _, url := range s.Addresses {
+		fmt.Fprintf(w, "from another PC or phone: %s\n", url)
+	}
+	s.Backup.Show(w)
+	return cliout.WriteChecks(w, s.Checks)
+}
+
+// finalizeNext holds the text in 'station status' for each step that finalizing may be waiting for.
+var finalizeNext = map[pagekit.FinalizeState]string{
+	pagekit.FinalizeTrial:   "the version on trial to be confirmed, then 'tramxa update finalize'",
+	pagekit.FinalizeContact: "a contact with the hub",
+	pagekit.FinalizeHub:     "the hub's operator to run 'tramxa hub finalize'",
+	pagekit.FinalizeReady:   "'tramxa update finalize'",
 }
 
 // screen returns the status for the machine's console.

@@ -21,8 +21,8 @@ import (
 	"tramxa/service/node/uplink"
 )
 
-// BackupCommand is 'station backup'.
-var BackupCommand = op.Op{Use: "backup", Short: "Make the nightly backup now, choose a drive, or switch backups to the district on or off", NoDefault: true, Sub: []op.Op{
+// backupCommand is 'station backup'.
+var backupCommand = op.Op{Use: "backup", Short: "Make the nightly backup now, choose a drive, or switch backups to the district on or off", NoDefault: true, Sub: []op.Op{
 	{Use: "now", Short: "Back up to every target, including the district server", Example: "--dir station", Route: "POST /v1/backup/now",
 		Action: op.Do((*Node).backUpNow, func(w io.Writer, s *stationbackup.Summary) error { s.Show(w); return nil })},
 	{Use: "district SETTING", Short: "Set backups to the district server to on, off or auto (on unless metered)", Example: "on --dir station",

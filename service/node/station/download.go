@@ -11,8 +11,8 @@ import (
 	"tramxa/service/node/updater"
 )
 
-// DownloadCommand is 'station download'. It is not under 'update', whose commands an older launcher runs itself.
-var DownloadCommand = op.Op{
+// downloadCommand is 'station download'. It is not under 'update', whose commands an older launcher runs itself.
+var downloadCommand = op.Op{
 	Use: "download", Short: "Show or allow an update that is too large for a metered connection", Example: "--dir station",
 	Route: "POST /v1/download", ReadRoute: "GET /v1/download", Action: op.Do((*Node).download, showDownload),
 }

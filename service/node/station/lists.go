@@ -2,6 +2,8 @@ package station
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -13,6 +15,8 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/stationpages/importpages"
+	"tramxa/service/node/importapi"
+	"tramxa/service/node/op"
 	"tramxa/service/node/updater"
 )
 
@@ -63,4 +67,31 @@ func (n *Node) comparer(ctx context.Context, login string) (c listcheck.Clerk, e
 	}
 	c.Slips, err = n.slips()
 	return c, err
+}
+
+// ListComparisons is 'station compare list'. Its parent defines the flags.
+var ListComparisons = op.Op{Use: "list", Short: "List the stored comparisons", Example: "--dir station",
+	Route: "GET /v1/comparisons", Action: op.Do((*Node).comparisons, showComparisons)}
+
+type comparisonsRequest struct {
+	As   string `name:"as" help:""`
+	Lang string `flag:"lang" help:""`
+}
+
+func (n *Node) comparisons(ctx context.Context, q comparisonsRequest) ([]importapi.Comparison, error) {
+	by, err := n.reader(ctx, q.As)
+	if err != nil {
+		return nil, err
+	}
+	list, err := importapi.Comparisons(ctx, n.actions(), by)
+	return list, refusal(err)
+}
+
+func showComparisons(w io.Writer, list []importapi.Comparison) error {
+	for _, c := range list {
+		c.Show(w, op.Request[comparisonsRequest](w).Lang)
+		fmt.Fprintln(w)
+	}
+	_, err := fmt.Fprintf(w, "comparisons: %d\n", len(list))
+	return err
 }

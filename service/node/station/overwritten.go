@@ -15,8 +15,8 @@ import (
 	"tramxa/service/node/op"
 )
 
-// OverwrittenCommand is 'station overwritten'.
-var OverwrittenCommand = op.Op{
+// overwrittenCommand is 'station overwritten'.
+var overwrittenCommand = op.Op{
 	Use: "overwritten", Short: "List or separate persons whom an import overwrote with another", Example: "--dir station",
 	Route: "POST /v1/overwritten", ReadRoute: "GET /v1/overwritten", Action: op.Do((*Node).overwritten, showOverwritten),
 }

@@ -24,8 +24,8 @@ import (
 	"tramxa/service/node/op"
 )
 
-// PhoneCommand is 'station phone'.
-var PhoneCommand = op.Op{Use: "phone", Short: "Manage the collaborators' phones", Sub: []op.Op{{
+// phoneCommand is 'station phone'.
+var phoneCommand = op.Op{Use: "phone", Short: "Manage the collaborators' phones", Sub: []op.Op{{
 	Use: "list", Short: "List the phones", Example: "--dir station",
 	Route: "GET /v1/phones", Action: op.Do((*Node).listPhones, op.Table(showPhones)),
 }, {

@@ -2,8 +2,11 @@ package station
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -13,11 +16,13 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages/bookpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // headCode returns the short code of the journal's hash chain at record seq, for the footer of printouts.
@@ -118,20 +123,37 @@ func householdNamed(v *register.View, s string) (population.ID, error) {
 	return id, nil
 }
 
-func (n *Node) handlePrintCheck(r *http.Request) (any, error) {
+// CheckSheet is 'station print check'.
+var CheckSheet = op.Op{Use: "check CODE", Short: "Verify by the code in its footer that a sheet is from this register", Example: "3-1A2B3C4D --dir station",
+	Route: "GET /v1/print/check", JSONFails: true, Action: op.Do((*Node).checkSheet, showSheet)}
+
+type sheetRequest struct {
+	Code string `name:"code" arg:""`
+}
+
+func showSheet(w io.Writer, a HeadCodeResponse) error {
+	if !a.Known {
+		return hint.Wrap(cliout.Refusedf("this book never stood as %s says", op.Request[sheetRequest](w).Code),
+			"check the code; otherwise the sheet is from another station, or from records that a restored backup lacked")
+	}
+	_, err := fmt.Fprintf(w, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At), a.Since)
+	return err
+}
+
+func (n *Node) checkSheet(ctx context.Context, q sheetRequest) (HeadCodeResponse, error) {
 	j := n.Store().Journal(journal.LaneRegister)
-	seq, known, err := j.CheckHeadCode(r.URL.Query().Get("code"))
+	seq, known, err := j.CheckHeadCode(q.Code)
 	if errors.Is(err, journal.ErrHeadCode) {
-		return nil, cliout.Usagef("%v", err)
+		err = cliout.Usagef("%v", err)
 	}
 	if err != nil {
-		return nil, err
+		return HeadCodeResponse{}, err
 	}
 	a := HeadCodeResponse{Known: known, Record: uint64(seq)}
 	if known {
 		head, _ := j.Head()
 		a.Since = uint64(head - seq)
-		err = n.View(r.Context(), func(v *register.View) error {
+		err = n.View(ctx, func(v *register.View) error {
 			if m, ok := v.Meta(uint64(seq)); ok {
 				a.At = clock.RecordTime(m.Envelope.At, m.Envelope.Offset)
 			}

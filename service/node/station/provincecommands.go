@@ -5,9 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"tramxa/appliance"
 	"tramxa/appliance/access"
@@ -17,7 +19,9 @@ import (
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
 	"tramxa/replication/netcheck"
+	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
 )
 
 func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
@@ -28,21 +32,36 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, result)
 }
 
-func (n *Node) handleDistrict(w http.ResponseWriter, r *http.Request) error {
-	if r.Method == http.MethodPost {
-		setting, err := bounded.Read(r.Body, 1<<10)
-		if err == nil {
-			err = n.SetDistrict(access.Console, string(setting))
-		}
-		if _, invalid := errors.AsType[*i18n.Error](err); invalid {
-			return &cliout.ExitError{Err: err, Code: cliout.ExitUsage}
-		}
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, n.StoredDistrict())
+var districtCommand = op.Op{Use: "district [ADDRESS|auto|none]", Short: "Show or set the station's district server", Example: "10.52.3.2:7445 --dir station",
+	Long: `A station that cannot reach the province sends through its district server. By default (auto) it uses
+the one that the province assigns. A station without the province's key needs ADDRESS#KEY.`,
+	Route: "POST /v1/district", Action: op.Do((*Node).changeDistrict, ShowDistrict),
+	ReadRoute: "GET /v1/district", Read: op.Do(func(n *Node, _ context.Context, _ struct{}) (any, error) { return n.District(), nil }, nil)}
+
+func (n *Node) changeDistrict(_ context.Context, q struct {
+	Setting op.Text `arg:"" changes:""`
+}) (stationstatus.District, error) {
+	err := n.SetDistrict(access.Console, string(q.Setting))
+	if _, invalid := errors.AsType[*i18n.Error](err); invalid {
+		err = &cliout.ExitError{Err: err, Code: cliout.ExitUsage}
 	}
-	return cliout.WriteJSON(w, n.District())
+	return n.StoredDistrict(), err
+}
+
+// ShowDistrict prints the state of the district server.
+func ShowDistrict(w io.Writer, d stationstatus.District) error {
+	if d.Address == "" {
+		_, err := fmt.Fprintf(w, "district: none (setting: %s)\n", d.Setting)
+		return err
+	}
+	_, err := fmt.Fprintf(w, "district: %s, last contact: %s\n", strings.TrimSpace(d.Name+" "+d.Address), cliout.ShortTime(d.Contact))
+	if !d.CutOff.IsZero() {
+		_, err = fmt.Fprintf(w, "district cut off from the province since: %s\n", cliout.ShortTime(d.CutOff))
+	}
+	if d.Error != "" {
+		_, err = fmt.Fprintf(w, "district problem: %s\n", d.Error)
+	}
+	return err
 }
 
 // SetProxyAtConsole implements netctl.Node.

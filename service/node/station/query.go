@@ -2,8 +2,8 @@ package station
 
 import (
 	"cmp"
+	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -17,9 +17,11 @@ import (
 	"tramxa/service/node/control"
 )
 
-func (n *Node) handleQuestions(r *http.Request) (savedquery.List, error) {
+func (n *Node) questions(ctx context.Context, q struct {
+	As string `name:"as"`
+}) (savedquery.List, error) {
 	store, err1 := n.SavedQuestions()
-	by, err2 := n.reader(r.Context(), r.FormValue("as"))
+	by, err2 := n.reader(ctx, q.As)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
@@ -27,19 +29,27 @@ func (n *Node) handleQuestions(r *http.Request) (savedquery.List, error) {
 	return list, refusal(err)
 }
 
-// handleQuery serves 'station query': a table or, if the parameter "list" is set, the persons behind it.
-func (n *Node) handleQuery(r *http.Request) (result any, err error) {
-	ctx, lang := r.Context(), r.FormValue("lang")
-	columns := r.Form["show"] // FormValue has parsed the form
-	q, err := query.ParseQuery(r.FormValue("question"))
+type queryRequest struct {
+	control.Question
+	As       string   `name:"as"`
+	Purpose  string   `name:"purpose"`
+	List     string   `name:"list"` // "counted" or "undecided"
+	Columns  []string `name:"show"`
+	Download bool     `name:"download"`
+}
+
+// query serves 'station query': a table or, if r.List is set, the persons behind it.
+func (n *Node) query(ctx context.Context, r queryRequest) (result any, err error) {
+	lang, columns := r.Lang, r.Columns
+	q, err := query.ParseQuery(r.Text)
 	if err != nil {
 		return nil, control.QuestionError(err, lang)
 	}
-	by, err := n.reader(ctx, r.FormValue("as"))
+	by, err := n.reader(ctx, r.As)
 	if err != nil {
 		return nil, err
 	}
-	a := &askpages.Access{Question: askpages.Rights(by).Restrict(q), Download: r.FormValue("download") != "", List: r.FormValue("list") != "", Purpose: r.FormValue("purpose")}
+	a := &askpages.Access{Question: askpages.Rights(by).Restrict(q), Download: r.Download, List: r.List != "", Purpose: r.Purpose}
 	if a.List {
 		a.Columns = query.ColumnFields(q.Subject, columns)
 		// A list with full names counts as a download wherever it is printed.
@@ -51,7 +61,7 @@ func (n *Node) handleQuery(r *http.Request) (result any, err error) {
 			result, err = query.Run(ctx, src, a.Question)
 			return err
 		}
-		list, err := query.ListPersons(ctx, v, src, a.Question, query.Cell{Undecided: r.FormValue("list") == "undecided"}, columns, lang)
+		list, err := query.ListPersons(ctx, v, src, a.Question, query.Cell{Undecided: r.List == "undecided"}, columns, lang)
 		if err != nil {
 			return err
 		}

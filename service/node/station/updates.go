@@ -1,8 +1,10 @@
 package station
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"path/filepath"
 
@@ -11,6 +13,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/finalize"
+	"tramxa/service/node/op"
 	"tramxa/service/node/updater"
 	"tramxa/service/update"
 )
@@ -72,18 +75,29 @@ func NewUpdater(n *Node, s *update.Store) *updater.Updater {
 // FinalizeResponse is the output of 'update finalize' on a station.
 type FinalizeResponse = finalize.Result
 
-func (n *Node) handleFinalize(r *http.Request) (any, error) {
-	to := r.URL.Query().Get("to")
-	if to != "" && !filepath.IsAbs(to) {
-		return nil, cliout.Usagef("the backup folder must be an absolute path")
+// Finalize is the station's part of 'update finalize', which defines the flags.
+var Finalize = op.Op{Route: "POST /v1/finalize", Action: op.Do((*Node).finalizeUpdate, showFinalized)}
+
+func (n *Node) finalizeUpdate(ctx context.Context, q struct {
+	To string `name:"to" abs:"" help:""`
+}) (FinalizeResponse, error) {
+	if q.To != "" && !filepath.IsAbs(q.To) {
+		return FinalizeResponse{}, cliout.Usagef("the backup folder must be an absolute path")
 	}
-	a, err := n.finalizer.Finalize(r.Context(), access.Console, to)
+	a, err := n.finalizer.Finalize(ctx, access.Console, q.To)
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		code := cliout.ExitRefused
 		if no == finalize.ErrNoBackup {
 			code = cliout.ExitFailed
 		}
-		return nil, &cliout.ExitError{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
+		err = &cliout.ExitError{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
 	}
 	return a, err
+}
+
+func showFinalized(w io.Writer, a FinalizeResponse) error {
+	if cliout.WriteFinalized(w, a.Level, a.Backup); a.Level < a.Newest {
+		cliout.WriteBoth(w, i18n.Sprintf("Mức %d còn chờ máy chủ tỉnh. Khi tỉnh hoàn tất, hãy làm lại.", "level %d waits for the province's hub; finalize again after it.", a.Newest))
+	}
+	return nil
 }

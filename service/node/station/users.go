@@ -16,8 +16,8 @@ import (
 	"tramxa/service/node/op"
 )
 
-// UserCommand is 'station user'.
-var UserCommand = op.Op{Use: "user", Short: "Manage the station's users",
+// userCommand is 'station user'.
+var userCommand = op.Op{Use: "user", Short: "Manage the station's users",
 	Long: "add and reset read the password from standard input and print JSON. Common passwords are rejected.",
 	Sub: []op.Op{{
 		Use: "list", Short: "List the users", Example: "--dir station", Route: "GET /v1/users",
