@@ -3,64 +3,40 @@
 package main
 
 import (
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui/setuppages"
+	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/config"
 )
-
-// frozenCode returns the recovery code of the frozen backup in testdata.
-func frozenCode(t *testing.T) string {
-	t.Helper()
-	code, err := backups.NewRecoveryCode(strings.NewReader("tramxa recovery code"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return code.Reveal()
-}
-
-// TestSetupRestoresChosenBackup gives the second backup a different register hash, so the
-// result shows which one was restored. The frozen backup has rows of level 1.
-func TestSetupRestoresChosenBackup(t *testing.T) {
-	t.Parallel()
-	for name, want := range map[string]error{"#1": nil, "#2": setuppages.ErrRegisterMismatch} {
-		f := emptyPC(t)
-		folder := frozenPlace(t, f.Base.Backups())
-		addCopy(t, folder, "000002.json", map[string]any{"number": 2, "fold": 1, "state": strings.Repeat("ab", 32)})
-		list := choices(t, f)
-		if len(list) != 2 || list[0].ID == list[1].ID {
-			t.Fatalf("%+v", list)
-		}
-		if err := f.RestoreByID(t.Context(), folder+name, frozenCode(t), noProgress); !errors.Is(err, want) {
-			t.Errorf("copy %s: %v", name, err)
-		}
-		if _, err := os.Stat(filepath.Join(f.Dir, config.FileName)); err != nil {
-			t.Errorf("copy %s is not in place: %v", name, err)
-		}
-	}
-	f := emptyPC(t)
-	var refused *i18n.Error
-	if err := f.RestoreByID(t.Context(), frozenPlace(t, f.Base.Backups()), frozenCode(t), noProgress); !errors.As(err, &refused) {
-		t.Errorf("a place is no copy: %v", err)
-	}
-}
 
 // TestRestoreReportsRegisterMismatch checks the command's warning, in Vietnamese first.
 func TestRestoreReportsRegisterMismatch(t *testing.T) {
 	t.Parallel()
 	stick := filepath.Join(t.TempDir(), backups.USBFolder)
-	addCopy(t, frozenPlace(t, stick), "000002.json", map[string]any{"number": 2, "fold": 1, "state": strings.Repeat("ab", 32)})
+	noError(t, os.CopyFS(stick, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))))
+	sheet, err := backups.NewRecoveryCode(strings.NewReader("tramxa recovery code"))
+	noError(t, err)
+
+	// The second backup is the frozen one with another register hash.
+	copies := filepath.Join(stick, "station-7-d86e846f", "copies")
+	b, err := os.ReadFile(filepath.Join(copies, "000001.json"))
+	noError(t, err)
+	var fields map[string]any
+	noError(t, store.DecodeJSON(b, &fields))
+	fields["number"], fields["fold"], fields["state"] = 2, 1, strings.Repeat("ab", 32)
+	b, err = store.EncodeJSON(fields)
+	noError(t, err)
+	noError(t, os.WriteFile(filepath.Join(copies, "000002.json"), b, 0o600))
+
 	for copy, want := range map[string]bool{"1": false, "2": true} {
 		var out strings.Builder
-		std := cliout.Stdio{In: strings.NewReader(frozenCode(t) + "\n"), Out: &out, Err: io.Discard}
+		std := cliout.Stdio{In: strings.NewReader(sheet.Reveal() + "\n"), Out: &out, Err: io.Discard}
 		if code := run(t.Context(), []string{"restore", stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); code != cliout.ExitOK {
 			t.Fatalf("exit code %d\n%s", code, &out)
 		}

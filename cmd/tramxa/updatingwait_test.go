@@ -5,11 +5,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/recovery/backups"
 	"tramxa/service"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -72,30 +70,5 @@ func TestUpdateCommandsFailWhileRestartIsPending(t *testing.T) {
 	end()
 	if err := c.checkNoRestartPending(t.Context()); err != nil {
 		t.Errorf("when it has begun: %v", err)
-	}
-}
-
-// TestRestartWaitsForBackup checks that a backup is written and verified before the restart.
-func TestRestartWaitsForBackup(t *testing.T) {
-	t.Parallel()
-	n, _, restarts := waitingStation(t)
-	to, asked := t.TempDir(), 0
-	b, err := backups.New(backups.Options{Station: n.Store(), KeyFile: n.Config.Key, Home: t.TempDir(), Reserve: 1, Running: n.BackupTracker(),
-		Targets: func() []backups.Target { // called when the backup starts
-			asked++
-			if waits := n.RestartWhenIdle("update"); !slices.Equal(waits, []string{"backup"}) || len(*restarts) > 0 {
-				t.Errorf("waits for %q, restarted: %q", waits, *restarts)
-			}
-			return []backups.Target{{Dir: to, Kind: backups.Local}}
-		}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	st, err := b.RunOnce(t.Context())
-	if err != nil || len(st.Places) != 1 || st.Places[0].Verified != backups.VerifiedByRestore {
-		t.Fatalf("%+v, %v", st, err)
-	}
-	if asked == 0 || !slices.Equal(*restarts, []string{"update"}) {
-		t.Errorf("asked %d times, restarts after the copy: %q", asked, *restarts)
 	}
 }

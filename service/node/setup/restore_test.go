@@ -1,4 +1,4 @@
-package main
+package setup
 
 import (
 	"bufio"
@@ -22,7 +22,6 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/rescuedialog"
-	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -59,19 +58,19 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 }
 
 // emptyPC returns a setup on a PC that has only backups.
-func emptyPC(t *testing.T) *setup.Wizard {
+func emptyPC(t *testing.T) *Wizard {
 	t.Helper()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	recent := diagnosis.NewRecentLog()
 	r := &station.Process{Base: base, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
 	r.UseInstalledPaths(false)
-	return &setup.Wizard{Process: r}
+	return &Wizard{Process: r}
 }
 
 func noProgress(i18n.Text, int64, int64) {}
 
 // choices returns the backups that the setup offers.
-func choices(t *testing.T, f *setup.Wizard) (list []setuppages.BackupChoice) {
+func choices(t *testing.T, f *Wizard) (list []setuppages.BackupChoice) {
 	t.Helper()
 	all, err := f.RestoreChoices(t.Context())
 	if err != nil {

@@ -1,6 +1,4 @@
-//go:build linux
-
-package main
+package pc
 
 import (
 	"os"
@@ -9,23 +7,27 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/pc"
 )
 
 // TestPageReportsUSBBridgeWithoutSMART replays smartctl output in which the service lacks
 // permission and the privileged job finds a USB bridge.
 func TestPageReportsUSBBridgeWithoutSMART(t *testing.T) {
-	recorded := filepath.Join(moduleRoot(t), "service", "machine", "testdata", "smart")
+	recorded := testfiles.Path(t, "service/machine/testdata/smart")
 	bin := t.TempDir()
 	script := "#!/bin/sh\ncat '" + filepath.Join(recorded, "refused.json") + "'\nexit 2\n"
-	noError(t, os.WriteFile(filepath.Join(bin, "smartctl"), []byte(script), 0o755))
+	if err := os.WriteFile(filepath.Join(bin, "smartctl"), []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 
-	p, err := pc.Open(t.TempDir(), machine.Facts{Disk: machine.Disk{Device: os.DevNull}}, cliout.NewLogger(nil, 0))
-	noError(t, err)
+	p, err := Open(t.TempDir(), machine.Facts{Disk: machine.Disk{Device: os.DevNull}}, cliout.NewLogger(nil, 0))
+	if err != nil {
+		t.Fatal(err)
+	}
 	p.SmartPath = filepath.Join(t.TempDir(), "smart.json")
 	page := func() string {
 		p.Smart, p.SmartTime = machine.Smart{}, time.Time{}
@@ -42,10 +44,16 @@ func TestPageReportsUSBBridgeWithoutSMART(t *testing.T) {
 		t.Errorf("without the job the page says\n%s", text)
 	}
 	b, err := os.ReadFile(filepath.Join(recorded, "usb-bridge.json"))
-	noError(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	s, err := machine.ParseSmart(b)
-	noError(t, err)
-	noError(t, machine.SaveSmart(vfs.OS, p.SmartPath, s))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := machine.SaveSmart(vfs.OS, p.SmartPath, s); err != nil {
+		t.Fatal(err)
+	}
 	if text := page(); !strings.Contains(text, bridge) || strings.Contains(text, noRights) {
 		t.Errorf("with the job's answer the page says\n%s", text)
 	}

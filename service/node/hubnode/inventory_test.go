@@ -1,4 +1,4 @@
-package main
+package hubnode
 
 import (
 	"io/fs"
@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/store/inventory"
-	"tramxa/service/node/hubnode"
 )
 
 // TestHubKindsCoverTheSource finds the tables and collections that the code declares, including
@@ -19,9 +19,9 @@ func TestHubKindsCoverTheSource(t *testing.T) {
 		"shelf/": regexp.MustCompile(`Collection(?:\[.*\])? += "([^"]+)"`),
 		"table/": regexp.MustCompile(`\btable[A-Z]\w+ +byte = '([^d])'`), // d holds the collections
 	}
-	source, found := os.DirFS(moduleRoot(t)), 0
+	source, found := os.DirFS(testfiles.Path(t, ".")), 0
 	for _, dir := range []string{"replication", "service/node/hubnode"} {
-		noError(t, fs.WalkDir(source, dir, func(name string, _ fs.DirEntry, err error) error {
+		err := fs.WalkDir(source, dir, func(name string, _ fs.DirEntry, err error) error {
 			if name == "replication/nation" {
 				return fs.SkipDir // its collections are in PostgreSQL
 			}
@@ -34,18 +34,21 @@ func TestHubKindsCoverTheSource(t *testing.T) {
 					if string(m[1]) == "scope-outlines" {
 						continue // only a district and the nation store it
 					}
-					if found++; hubnode.KindOf(hubnode.RowKinds, prefix+string(m[1])) == nil {
+					if found++; KindOf(RowKinds, prefix+string(m[1])) == nil {
 						t.Errorf("%s declares %s%s; add it to hubnode.RowKinds", name, prefix, m[1])
 					}
 				}
 			}
 			return err
-		}))
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 	if found < 40 {
 		t.Errorf("found only %d declarations", found)
 	}
-	for _, k := range hubnode.FileKinds {
+	for _, k := range FileKinds {
 		if k.Class == inventory.Durable && k.Remedy == "" {
 			t.Errorf("durable kind %s has no remedy", k.ID)
 		}

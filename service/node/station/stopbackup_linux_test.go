@@ -1,4 +1,4 @@
-package main
+package station
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/diagnosis"
-	"tramxa/service/node/station"
 )
 
 // heldStation is a station whose backup waits for the test.
@@ -37,7 +36,7 @@ func (h *heldStation) BackupTo(ctx context.Context, to store.Sink) (store.Manife
 func TestStopDuringBackup(t *testing.T) {
 	t.Parallel()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
-	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
+	r := &Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
 	r.UseInstalledPaths(false)
 	if _, err := config.InitStation(r.Dir, config.Station{Key: r.Key, Listen: "127.0.0.1:0", Reserve: 1}, 7, 7, "23764"); err != nil {
 		t.Fatal(err)
@@ -45,11 +44,11 @@ func TestStopDuringBackup(t *testing.T) {
 	if err := r.InspectMachine(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	n, err := station.Open(t.Context(), r.Dir, r.Log, r.Tune)
+	n, err := Open(t.Context(), r.Dir, r.Log, r.Tune)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n.Maintenance, err = station.NewMaintenance(r, n); err != nil {
+	if n.Maintenance, err = NewMaintenance(r, n); err != nil {
 		t.Fatal(err)
 	}
 	held := &heldStation{Store: n.Store(), begun: make(chan struct{}), release: make(chan struct{})}
@@ -65,7 +64,7 @@ func TestStopDuringBackup(t *testing.T) {
 	n.Maintenance.BackupNow()
 	select {
 	case <-held.begun:
-	case <-time.After(testTimeout):
+	case <-time.After(2 * time.Minute):
 		t.Fatal("no copy is made")
 	}
 	stop()
@@ -77,7 +76,7 @@ func TestStopDuringBackup(t *testing.T) {
 	close(held.release)
 	select {
 	case <-done:
-	case <-time.After(testTimeout):
+	case <-time.After(2 * time.Minute):
 		t.Fatal("the stop hangs")
 	}
 	st := n.Maintenance.Backups.Status()
