@@ -255,9 +255,14 @@ func TestMonitoringOfARealHub(t *testing.T) {
 	}
 	var page string
 	waitUntil(t, "metrics and page show the lost quorum", func() bool {
+		_, alerts := n.run("hub", "alerts", "--json")
 		_, page = fetchText(browser, "http://"+n.page+"/trang-thai")
-		return strings.Contains(n.scrape(), "\ntramxa_hub_quorum 0\n") && strings.Contains(page, `data-alert="TramxaNoQuorum"`)
+		return strings.Contains(n.scrape(), "\ntramxa_hub_quorum 0\n") && strings.Contains(page, `data-check="quorum" data-result="bad"`) &&
+			strings.Contains(alerts, "TramxaNoQuorum")
 	})
+	if got := regexp.MustCompile(`data-alert="\w+"`).FindAllString(page, -1); slices.ContainsFunc(got, func(a string) bool { return !strings.Contains(a, "Station") }) {
+		t.Errorf("got %q on the page, want only the alerts about the station, which has no backup", got)
+	}
 	said += n.want(cliout.ExitOK, "hub", "alerts", "test")
 	for body := ""; !strings.Contains(body, "Đây là cảnh báo thử"); {
 		body = <-posted

@@ -9,6 +9,7 @@ import (
 )
 
 type alertsCard struct {
+	None      bool
 	Groups    []alertGroup
 	Receivers []localui.CheckResult
 }
@@ -19,9 +20,11 @@ type alertGroup struct {
 	Lines               []localui.CheckResult
 }
 
+// cardOfAlerts omits the alerts about the hub itself, because the page lists its checks.
 func cardOfAlerts(w localui.Localizer, m *monitor.Monitor, now time.Time) *alertsCard {
-	c := new(alertsCard)
-	for _, a := range m.Alerts() {
+	alerts := m.Alerts()
+	c := &alertsCard{None: len(alerts) == 0}
+	for _, a := range slices.DeleteFunc(alerts, monitor.Alert.RepeatsCheck) {
 		if len(c.Groups) == 0 || c.Groups[len(c.Groups)-1].Name != a.Name {
 			c.Groups = append(c.Groups, alertGroup{Name: a.Name, Class: "warn", Action: a.Action.In(w.Lang)})
 		}
@@ -30,7 +33,9 @@ func cardOfAlerts(w localui.Localizer, m *monitor.Monitor, now time.Time) *alert
 		if a.Status == monitor.Firing {
 			g.Class, line.Sign, line.Label = "bad", "⚠", w.Text("alerts.firing", "at", w.Clock(a.Since, now))
 		}
-		g.Lines = append(g.Lines, line)
+		if !slices.Contains(g.Lines, line) { // a station's problems have the same summary
+			g.Lines = append(g.Lines, line)
+		}
 	}
 	deliveries, err := m.Deliveries()
 	if err != nil { // the page is needed most when the state is unreadable
@@ -38,8 +43,7 @@ func cardOfAlerts(w localui.Localizer, m *monitor.Monitor, now time.Time) *alert
 	}
 	for _, d := range deliveries {
 		line := localui.CheckResult{Text: w.Text("alerts.receiver", "channel", d.Channel, "to", d.To)}
-		if d.Error != "" {
-			line.Class = "bad"
+		if d.Error != "" { // the check "alerts" raises the alarm
 			line.Text += " " + w.Text("alerts.failed", "node", d.Node, "at", w.Clock(d.Time, now), "error", d.Error)
 		} else if !d.Time.IsZero() {
 			line.Text += " " + w.Text("alerts.sent", "at", w.Clock(d.Time, now))

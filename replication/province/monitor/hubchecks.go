@@ -16,6 +16,11 @@ var (
 // ownRule lists the hub's checks that have an alert of their own.
 var ownRule = []string{"quorum", "node", "state", "space", "backup", "certificate", "acme", "feed", "alerts"}
 
+// RepeatsCheck reports whether a says what one of the hub's checks says. The other alerts are about stations and districts.
+func (a Alert) RepeatsCheck() bool {
+	return !strings.Contains(a.Name, "Station") && !strings.Contains(a.Name, "District")
+}
+
 func (all *samples) addHubChecks(s Snapshot) {
 	for _, c := range s.Checks {
 		all.add(hubCheck, 1, c.Name, c.Subject, c.Result.String())
