@@ -443,3 +443,15 @@ func TestDamageIsFoundBeforeConfirmation(t *testing.T) {
 	must(0, s.send(oldPC, "papers/a", "a"))
 	s.want(1, 2)
 }
+
+func TestDeletedBackupIsNotListed(t *testing.T) {
+	s := newScene(t)
+	for _, name := range []string{"copies", "pool"} {
+		must(0, s.send(oldPC))
+		s.want(1)
+		must(0, s.disk.Rename(filepath.Join(s.folder(s.member).Dir, name), filepath.Join(s.Server.o.Dir, "deleted-"+name)))
+		if got := s.Status().Stations[0].Copies; len(got) > 0 && got[0].Usable {
+			t.Errorf("without the folder %s: got %+v, want no usable backup", name, got)
+		}
+	}
+}

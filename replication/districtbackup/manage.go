@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -34,7 +35,8 @@ type Usage struct {
 	Released int             `json:"released,omitempty"` // the number of a backup
 	Until    time.Time       `json:"until,omitzero"`     // the end of its release
 
-	folder backups.Folder
+	folder  backups.Folder
+	listing string // when it was measured
 }
 
 // A Copy describes one backup.
@@ -56,11 +58,21 @@ var (
 		"the station has a backup with this number under each of two keys; nothing was deleted; first delete all those of the former station")
 )
 
+// listing returns the names in the first two levels of a folder. They are cheap to read, and change if backups are deleted by hand.
+func listing(f backups.Folder) string {
+	names, _ := f.FS.ReadDir(f.Dir) // measure reports an error
+	for _, name := range names {
+		inner, _ := f.FS.ReadDir(filepath.Join(f.Dir, name))
+		names = append(names, inner...)
+	}
+	return strings.Join(names, "/")
+}
+
 // measure describes a folder from its index files and the sizes of its other files.
 func (s *Server) measure(folder backups.Folder) Usage {
 	list, bad, err := backups.List(folder.FS, folder.Dir)
 	pool, indexes := folder.Size()
-	u, has := Usage{Bytes: pool + indexes, Copies: []Copy{}, Damaged: err != nil || len(bad) > 0, folder: folder}, map[store.ManifestFile]bool{}
+	u, has := Usage{Bytes: pool + indexes, Copies: []Copy{}, Damaged: err != nil || len(bad) > 0, folder: folder, listing: listing(folder)}, map[store.ManifestFile]bool{}
 	_, _ = fmt.Sscanf(filepath.Base(folder.Dir), "station-%d-", &u.Station) // 0 for other names
 	for _, b := range slices.Backward(list) {
 		pc := find(b, pcName).SHA256
@@ -76,13 +88,17 @@ func (s *Server) measure(folder backups.Folder) Usage {
 	return u
 }
 
-// Status returns the state of the backups. Damage shows in it once a backup has been read.
+// Status returns the state of the backups. A deleted backup is gone from it at once; damage to a file shows once it has been read.
 func (s *Server) Status() Status {
 	st := Status{Quota: s.Quota(), Full: !s.hasRoom(0), Stations: []Usage{}}
 	usage := func(folder backups.Folder) Usage {
+		idle := s.disk.TryLock() // otherwise the folder may be half changed
+		if idle {
+			defer s.disk.Unlock()
+		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if _, ok := s.usage[folder.Dir]; !ok {
+		if u, ok := s.usage[folder.Dir]; !ok || idle && u.listing != listing(folder) {
 			s.usage[folder.Dir] = s.measure(folder)
 		}
 		return s.usage[folder.Dir]
