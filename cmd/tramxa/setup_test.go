@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"html"
 	"io"
 	"log/slog"
 	"net/url"
@@ -20,12 +21,14 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
+	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
+	"tramxa/service/node/stationbackup"
 )
 
 // firstStart runs the program over an empty base until stop.
@@ -205,4 +208,53 @@ func TestSetupCreatesStation(t *testing.T) {
 		t.Errorf("not there after a restart:\n%s", page)
 	}
 	f.end()
+}
+
+// TestSetupChoosesDrive also checks that the setup warns of the hardware, for which it has no list of checks yet.
+func TestSetupChoosesDrive(t *testing.T) {
+	base, usb, other := installdir.Base(filepath.Join(t.TempDir(), "tramxa")), t.TempDir(), t.TempDir()
+	t.Cleanup(func() {
+		stationbackup.Volumes, stationbackup.CompareDisks = machine.RemovableVolumes, machine.CompareDisks
+	})
+	stationbackup.Volumes = func(context.Context) ([]machine.Volume, error) {
+		return []machine.Volume{{Dir: usb, Label: "KINGSTON", Free: 8 << 30}, {Dir: other, Free: 8 << 30, ReadOnly: true}}, nil
+	}
+	stationbackup.CompareDisks = func(_, b string) machine.Placement {
+		if strings.HasPrefix(b, usb) || b == other {
+			return machine.OtherDisk
+		}
+		return machine.SameDisk
+	}
+	noError(t, os.MkdirAll(string(base), 0o700))
+	history, _, err := machine.OpenHistoryFile(vfs.OS, filepath.Join(string(base), machine.HistoryFileName))
+	noError(t, err)
+	noError(t, history.Observe(machine.Tested{Result: machine.DiskResult{Verdict: machine.LosesWrites}}))
+	warning := history.History().Warnings()[0]
+
+	f := startFirst(t, base)
+	c := newClerkAtPC(t, f.page)
+	c.waitFor("/cai-dat/ngon-ngu")
+	f.untilData(c)
+	wantOnPage(t, c.get("/cai-dat/may"), html.EscapeString(machine.Localize("vi", warning.Key, warning.Values)))
+	offers := regexp.MustCompile(`name="drive" value="(\w+)"`).FindAllStringSubmatch(c.get("/cai-dat/du-lieu"), -1)
+	if len(offers) != 2 {
+		t.Fatalf("got %d drives, want 2", len(offers))
+	}
+	for id, want := range map[string]string{offers[1][1]: "khóa ghi", "unplugged": "đã rút ra"} {
+		resp, err := c.http.PostForm(c.base+"/cai-dat/du-lieu", url.Values{"data": {"empty"}, "drive": {id}})
+		noError(t, err)
+		page, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		noError(t, err)
+		wantOnPage(t, string(page), `class="finding hard"><span>Ổ này `+want)
+	}
+	wantOnPage(t, c.post("/cai-dat/du-lieu", url.Values{"data": {"empty"}, "drive": {offers[0][1]}}), "Trạm đã sẵn sàng")
+	c.post("/cai-dat/mo", nil)
+	c.waitFor("/dang-nhap")
+	s := &smallStation{t: t, dir: base.Station()}
+	waitUntil(t, "the first backup on the drive", func() bool { return s.results("status", "backup", "copy") == "backup=good copy=good" })
+	f.end()
+	if files, _ := os.ReadDir(other); len(files) > 0 {
+		t.Errorf("got %v on the other drive, want nothing", files)
+	}
 }

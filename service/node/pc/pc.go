@@ -132,16 +132,19 @@ func (p *PC) querySmart(ctx context.Context) machine.Smart {
 	return machine.MoreInformativeSmart(machine.QuerySmart(ctx, p.Facts.Disk.Device), left)
 }
 
-// HealthSections returns the machine's health sheet for display on a page.
-func (p *PC) HealthSections(ctx context.Context) []localui.Section {
+// HealthSections is like SetupSections without the warnings, for a page that shows the checks in their place.
+func (p *PC) HealthSections(ctx context.Context) []localui.Section { return p.SetupSections(ctx)[1:] }
+
+// SetupSections returns the health sheet of a machine that has no checks yet. The first section has the warnings.
+func (p *PC) SetupSections(ctx context.Context) []localui.Section {
 	h := p.Watch.History()
 	facts := p.Facts
 	if facts.Clock.Now = time.Now(); !facts.Clock.RTC.IsZero() { // the facts date from the start
 		facts.Clock.RTC = facts.Clock.Now.Add(-facts.Clock.Drift)
 	}
-	sheet := machine.NewSheet(facts, p.Profile, h.Tested, p.smart(ctx), nil)
+	sheet := machine.NewSheet(facts, p.Profile, h.Tested, p.smart(ctx), h.Warnings())
 	var out []localui.Section
-	for _, s := range sheet.Sections[1:] { // the page shows the checks in place of the warnings
+	for _, s := range sheet.Sections {
 		sec := localui.Section{Title: localized(s.Key, nil)}
 		for _, r := range s.Rows {
 			row := localui.Row{State: stateOf(r.Level)}

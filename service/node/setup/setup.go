@@ -176,7 +176,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		Finish:   f.Finish,
 		Recovery: f.recovery,
 		Prefill:  prefillOf(s), SeedProblem: problem, Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
-		Machine: func() []localui.Section { return f.PC.HealthSections(context.Background()) }, DiskTest: f.PC.DiskTest,
+		Machine: func() []localui.Section { return f.PC.SetupSections(context.Background()) }, DiskTest: f.PC.DiskTest,
 		PC: pcctl.Open(func(_ context.Context, _ uint32, kind string) error {
 			f.Log.Info("setup: changed the PC", "request", kind) // there is no access log yet
 			return nil
