@@ -2,20 +2,32 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"log/slog"
+	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/districtnode"
+	"tramxa/service/node/station"
 )
 
 func machineCommand(std cliout.Stdio) *cobra.Command {
@@ -167,11 +179,47 @@ func machineSheetCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		checks := installedChecks(ctx, *m.dir, std)
 		if *m.json {
-			return cliout.WriteJSON(std.Out, sheet)
+			return cliout.WriteJSON(std.Out, struct {
+				machine.Sheet
+				Checks check.List `json:"checks,omitempty"`
+			}{sheet, checks})
+		}
+		if len(checks) > 0 { // they include the hardware's warnings
+			sheet.Sections[0] = machine.ChecksSection(checks, *m.lang)
 		}
 		return sheet.Write(std.Out, *m.lang)
 	})
+}
+
+// installedChecks returns the checks of the station or district server in dir, which may be an installation's base.
+// It returns nil if there is neither, and one unknown check if it cannot ask.
+func installedChecks(ctx context.Context, dir string, std cliout.Stdio) check.List {
+	if _, err := os.Stat(installdir.Base(dir).Station()); !errors.Is(err, fs.ErrNotExist) {
+		dir = installdir.Base(dir).Station()
+	}
+	c, err := config.Read(dir)
+	if _, statErr := os.Stat(filepath.Join(dir, config.FileName)); errors.Is(statErr, fs.ErrNotExist) || err == nil && c.Station == nil && c.District == nil {
+		return nil
+	}
+	route, opener := "/v1/status", station.Opener
+	if c.District != nil {
+		route, opener = "/v1/district/status", districtnode.Opener
+	}
+	open := opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn))
+	if runtime.GOOS != "windows" && !owns(dir) { // an administrator would leave files that the service cannot write
+		open = func(context.Context) (http.Handler, func() error, error) {
+			return nil, nil, errors.New("the service is not running")
+		}
+	}
+	var status struct{ Checks check.List }
+	if err = nodecli.WithControl(ctx, dir, open, func(c *control.Client) error { return c.Get(ctx, route, nil, &status) }); err != nil {
+		return check.List{{Name: "start", Title: i18n.Text{Vi: "Sổ", En: "Book"}, Text: i18n.Text{Vi: "Chưa kiểm tra được.", En: "It cannot be checked."},
+			Remedy: i18n.Text{Vi: "Bật dịch vụ tramxa, rồi in lại với quyền quản trị.", En: "Start the service, and print this again as administrator."},
+			Detail: i18n.Sprintf("%v", "%v", err)}}
+	}
+	return status.Checks
 }
 
 // machineSheet returns the machine's health report, from current measurements and the history in base.

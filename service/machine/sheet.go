@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/check"
 )
 
 // Sheet is a machine's health report, which a technician prints and leaves with the PC. It
@@ -85,6 +87,24 @@ func warningSection(ws []Warning) Section {
 	}
 	if len(ws) == 0 {
 		s.text("", "sheet.nowarning", nil, "")
+	}
+	return s
+}
+
+// ChecksSection lists checks in the given language, the problems first and with their remedies.
+func ChecksSection(list check.List, lang string) Section {
+	s := Section{Key: "sheet.checks"}
+	for _, c := range list.Problems() {
+		words := []string{c.Title.In(lang) + ":", c.Text.In(lang), c.Remedy.In(lang)}
+		if !c.Detail.IsZero() {
+			words = append(words, "("+c.Detail.In(lang)+")")
+		}
+		s.Rows = append(s.Rows, Row{Value: strings.Join(words, " "), Level: Warn})
+	}
+	for _, c := range list {
+		if c.Result == check.Good {
+			s.value("", c.Title.In(lang)+": "+c.Text.In(lang))
+		}
 	}
 	return s
 }
