@@ -2,6 +2,7 @@ package appliance
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -57,7 +58,7 @@ func (s *Station) loadClock(ctx context.Context, o Options) error {
 	}
 	s.clockFile.saved = f.State
 	stamps, err := trustedStamps(ctx, s.store, f.Head)
-	if err != nil {
+	if d, _ := errors.AsType[*journal.Damage](err); err != nil && (!o.AllowGap || d == nil || d.To >= head) {
 		return err
 	}
 	now := time.Now().Round(0)

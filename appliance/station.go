@@ -35,6 +35,10 @@ type Options struct {
 	Level           uint8
 	View            store.ViewOptions
 
+	// AllowGap lets a station open although recent records are damaged, provided that intact ones follow
+	// and that the view or a checkpoint has them all. Damage at the end must be repaired or given up first.
+	AllowGap bool
+
 	Progress func(store.Progress)
 }
 

@@ -80,6 +80,8 @@ func TestDamagedBookIsBadUntilRepaired(t *testing.T) {
 	}
 	noError(t, os.Rename(usb, usb+".away"))
 	s.wantResults("status", "journal=bad backup=bad")
+	wantOnPage(t, s.do("", "machine", "sheet"), " ! Sổ trên ổ đĩa: Một phần sổ trên máy này bị hỏng.", "   Tệp khóa: Mở được sổ.")
+	wantOnPage(t, s.do("", "machine", "sheet", "--json"), `"sheet.warnings"`, `"name":"journal","result":"bad"`)
 	s.wantResults("check", "journal=bad")
 	s.wantResults("status", "journal=good repaired=bad")
 
@@ -161,4 +163,30 @@ func TestNewDriveIsOffered(t *testing.T) {
 	n.page()
 	waitUntil(t, "a new station's first backup", func() bool { return s.results("status", "backup") == "backup=good" })
 	noError(t, n.stop())
+}
+
+// TestDamagedBookWithoutCopy follows the remedy of a station that has no source for a repair.
+func TestDamagedBookWithoutCopy(t *testing.T) {
+	t.Parallel()
+	s := newSmallStation(t)
+	n := startDamagedStation(t, s.dir, false)
+	n.page()
+	const segment = "journal/e1/lane0/00000002.txj" // has the household
+	flipByte(t, s.path(segment), len(s.read(segment))/2)
+	s.wantResults("check", "journal=bad")
+	waitUntil(t, "the search for a source", func() bool { return strings.Contains(n.log(), "cannot be repaired yet") })
+	s.do(`{"entry":{"kind":"household_opened","area":"1-1-H","number":"2","type":"family","date":"2026-03-01","members":[{"relation":1,"name":"Siu Blin","sex":"male","born":"1970","ethnicity":10,"marital":1,"residence":1}]}}`,
+		"station", "record", "--as", "lan")
+	n.logsIn(damagePassword)
+	wantOnPage(t, n.c.get("/"), "tải ngay cả sổ ra Excel")
+	wantOnPage(t, n.c.post("/tai-ve/so", url.Values{"kieu": {"csv"}, "muc-dich": {"work"}}), "Puih Thưn", "Siu Blin")
+	noError(t, n.stop())
+
+	for _, lost := range []string{"nothing", "clean.json"} { // without that file, the view is rebuilt from a checkpoint
+		noError(t, os.RemoveAll(s.path(lost)))
+		n = startDamagedStation(t, s.dir, false)
+		n.page()
+		waitUntil(t, "the warning", func() bool { return s.results("status", "journal") == "journal=bad" })
+		s.wantOpen(n, damagePassword)
+	}
 }

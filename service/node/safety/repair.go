@@ -97,6 +97,9 @@ func (m *Monitor) AwaitPatch(ctx context.Context) *store.Patch {
 	}
 }
 
+// Damaged reports whether the journal awaits a repair. The station may then not open again after a stop.
+func (m *Monitor) Damaged() bool { return m.get().JournalError != "" }
+
 // ReportBadDisk makes the journal's check ask for a technician, because the repair is postponed.
 func (m *Monitor) ReportBadDisk() { m.update(func(r *results) { r.Obstacle = badDisk }) }
 

@@ -42,8 +42,10 @@ func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backup
 func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
 	n, err := Open(ctx, r.Dir, r.Log, r.Tune)
 	// A lost tail is left to RepairTail, because a copy may have records beyond the last stored hash.
-	if errors.Is(err, journal.ErrDamaged) && !errors.Is(err, store.ErrLostTail) && r.patchStopped(ctx) {
-		n, err = Open(ctx, r.Dir, r.Log, r.Tune)
+	if errors.Is(err, journal.ErrDamaged) && !errors.Is(err, store.ErrLostTail) {
+		// Without a repair, the book must still be readable and exportable. The running station goes on searching.
+		gap := !r.patchStopped(ctx)
+		n, err = Open(ctx, r.Dir, r.Log, func(o *appliance.Options) { r.Tune(o); o.AllowGap = gap })
 	}
 	if errors.Is(err, store.ErrLostTail) {
 		r.Log.Error("repairing the journal", "error", err)

@@ -69,6 +69,7 @@ func NewUpdater(n *Node, s *update.Store) *updater.Updater {
 	return n.OpenUpdater(updater.Node{
 		Launcher: n.Launcher, Now: n.Clock().Time, CheckHealth: n.CheckHealth, Log: n.log, Audit: n.auditUpdate,
 		Restart: func(why string) { n.RestartWhenIdle(why) }, RestartPending: n.Tasks.RestartPending,
+		Hold: n.safety.Damaged,
 	}, s)
 }
 

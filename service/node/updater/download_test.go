@@ -18,7 +18,7 @@ func TestDownloads(t *testing.T) {
 	r := newReleases(t)
 	for name, test := range map[string]func(*testing.T, *releases){
 		"consent": testConsent, "failed patches": testFailedPatches, "repeated attempts": testRepeatedAttempts,
-		"old installer": testOldInstaller, "failures": testFailures, "retry": testRetry,
+		"old installer": testOldInstaller, "failures": testFailures, "retry": testRetry, "hold": testHold,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, r) })
 	}
@@ -190,4 +190,14 @@ func testRetry(t *testing.T, r *releases) {
 		}
 		_ = p.record(stepInstall, syscall.EIO)
 	}
+}
+
+func testHold(t *testing.T, r *releases) {
+	p, held := newPC(t, r, 3), true
+	p.n.Hold = func() bool { return held }
+	p.run(2)
+	p.want(1, false)
+	held = false
+	p.run(1)
+	p.want(3, false)
 }

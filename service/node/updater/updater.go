@@ -33,6 +33,8 @@ type Node struct {
 	CheckHealth    func(context.Context) error
 	Log            cliout.Logger
 
+	Hold func() bool // reports whether the node must not restart unless a user asks; may be nil
+
 	Source func() (Source, error) // returns nil, nil if there is no hub
 
 	// The remaining functions save traffic, and may be nil.
@@ -138,7 +140,7 @@ func (u *Updater) Run(ctx context.Context) error {
 // overdue, or a user asked. A release on a USB drive is installed only by Apply.
 func (u *Updater) round(ctx context.Context, byHand bool) error {
 	o, err := u.findRelease(ctx, byHand)
-	if o == nil || !byHand && !u.allowed(o) && !u.night(o.after) && !u.overdue(o.release) {
+	if o == nil || !byHand && (u.n.Hold != nil && u.n.Hold() || !u.allowed(o) && !u.night(o.after) && !u.overdue(o.release)) {
 		return err
 	}
 	return errors.Join(err, u.install(ctx, o, byHand))
