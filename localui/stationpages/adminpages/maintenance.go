@@ -120,7 +120,10 @@ func NewBackupView(w localui.Localizer, c Backups, settings orders.Applied, now 
 	st := c.Status()
 	b := &BackupView{Running: st.Running}
 	for _, p := range st.Places {
-		l := backupLine{Name: p.Label, When: w.Clock(p.Made, now), Size: w.Bytes(p.Bytes)}
+		l := backupLine{Name: p.Label, When: w.Clock(p.Made, now)}
+		if p.Bytes > 0 {
+			l.Size = w.Bytes(p.Bytes)
+		}
 		if p.Problem != "" {
 			l.Problem = w.Text(cmp.Or(backupProblems[string(p.Problem)], "backup.problem.failed"))
 		}

@@ -17,6 +17,9 @@ import (
 // catchUp is how long a station may take after its start to make the backup that it has missed.
 const catchUp = 30 * time.Minute
 
+// districtLife is how long a district's confirmation of a backup counts. Each nightly backup and each start renews it.
+const districtLife = 14 * 24 * time.Hour
+
 // smallGap is the number of recent records that a copy may lack even if they are most of the book.
 const smallGap = 20
 
@@ -53,12 +56,28 @@ func (m *Monitor) recent(last journal.Seq) bool {
 	return !old
 }
 
+// WithFound returns st with the intact backups that this PC has not made, as after a restore. Their size is unknown.
+func (m *Monitor) WithFound(st backups.Status) backups.Status {
+	for _, c := range m.get().Copies {
+		if !c.Intact || slices.ContainsFunc(st.Places, func(p backups.TargetStatus) bool { return p.Dir == c.Dir }) {
+			continue
+		}
+		p := backups.TargetStatus{Dir: c.Dir, Label: c.Dir, Kind: backups.Disk, There: c.Attached, Sequence: uint64(c.Sequence), Made: c.Made,
+			Verified: backups.VerifiedByRead, VerifiedAt: c.ReadAt}
+		if c.Volume != "" {
+			p.Kind, p.Label = backups.USB, ""
+		}
+		st.Places = append(slices.Clip(st.Places), p)
+	}
+	return st
+}
+
 var backUpNow = i18n.Text{Vi: "Cắm USB sao lưu rồi bấm Sao lưu ngay.", En: "Plug in the backup drive and press Back up now."}
 
 // backupCheck says whether making backups works. It does not apply before the first attempt.
 func (m *Monitor) backupCheck(r results) check.List {
 	c := check.Check{Name: "backup", Title: i18n.Text{Vi: "Sao lưu", En: "Backup"}, Link: technicalPage}
-	st := m.Backups()
+	st := m.WithFound(m.Backups())
 	for _, p := range st.Places {
 		found, _ := m.Copy(p.Dir)
 		if remedy, failed := failure(p); failed && (found.Attached || p.Kind == backups.District) {
@@ -73,6 +92,13 @@ func (m *Monitor) backupCheck(r results) check.List {
 			c.Remedy, c.Detail = backUpNow, verbatim(p.Dir)
 			return check.List{c.Failed(m.now(), i18n.Text{Vi: "Phiếu khôi phục không mở được bản sao lưu này.", En: "The recovery sheet does not open this backup."})}
 		}
+	}
+	// After a restore on a new PC, only the drive shows that the book was larger.
+	head, _ := m.store.Head()
+	if i := slices.IndexFunc(r.Copies, func(c Copy) bool { return c.Attached && c.Sequence > head }); i >= 0 {
+		c.Detail, c.Remedy = verbatim(r.Copies[i].Dir), i18n.Text{Vi: "Nếu khôi phục nhầm bản cũ, gọi kỹ thuật viên. Nếu không, bấm Sao lưu ngay.",
+			En: "If the wrong backup was restored, call the technician. Otherwise press Back up now."}
+		return check.List{c.Failed(m.now(), i18n.Text{Vi: "Ổ sao lưu có bản mới hơn sổ.", En: "A backup has more records than the book."})}
 	}
 	for _, found := range r.Copies {
 		if found.Intact && m.recent(found.Sequence) {
@@ -113,7 +139,7 @@ func (m *Monitor) passed(c check.Check, found Copy, text i18n.Text) check.Check 
 // copyCheck says whether the station can be restored without its disk.
 func (m *Monitor) copyCheck(r results) check.List {
 	c := check.Check{Name: "copy", Title: i18n.Text{Vi: "Bản sao ngoài máy", En: "Copy elsewhere"}, Link: technicalPage}
-	var old, partial, locked, unsure bool
+	var old, partial, locked, unsure, unconfirmed bool
 	head, _ := m.store.Head()
 	counts := func(last journal.Seq, opens bool, place i18n.Text) bool {
 		switch missing := head - min(head, last); {
@@ -139,7 +165,9 @@ func (m *Monitor) copyCheck(r results) check.List {
 	}
 	for _, p := range m.Backups().Places {
 		if p.Kind == backups.District && verified(p) && counts(journal.Seq(p.Sequence), p.HasKeys, i18n.Text{Vi: "Ở khu vực", En: "At the district"}) {
-			return check.List{m.passed(c, Copy{ReadAt: p.VerifiedAt}, good)}
+			if unconfirmed = m.now().Sub(p.VerifiedAt) >= districtLife; !unconfirmed {
+				return check.List{c.Passed(p.VerifiedAt, districtLife, good)}
+			}
 		}
 	}
 	for _, found := range r.Copies {
@@ -157,6 +185,9 @@ func (m *Monitor) copyCheck(r results) check.List {
 		return nil
 	case unsure:
 		c.At, c.Text = m.now(), i18n.Text{Vi: "Không rõ bản sao lưu có nằm trên ổ khác không.", En: "It is unknown whether the backup is on another disk."}
+		return check.List{c}
+	case unconfirmed:
+		c.At, c.Text = m.now(), i18n.Text{Vi: "Đã lâu khu vực chưa báo còn giữ bản sao.", En: "The district has not confirmed its copy recently."}
 		return check.List{c}
 	case locked:
 		text = i18n.Text{Vi: "Bản sao chưa mở được nếu mất máy này.", En: "The copy cannot be opened without this PC."}

@@ -3,6 +3,7 @@ package station
 import (
 	"net/http"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"tramxa/appliance/recovery/backups"
@@ -30,21 +31,27 @@ func (n *Node) backupState(now time.Time) *stationbackup.Summary {
 
 // summarizeBackups is like stationbackup.Summarize, but does not count what the checks have found damaged or on the book's disk.
 func (n *Node) summarizeBackups(st backups.Status, now time.Time) *stationbackup.Summary {
+	c, _ := n.safetyChecks().Find("copy") // first, because it reads the backups of a stopped station
+	st = n.safety.WithFound(st)
+	var safe backups.Status
+	var intact []string
+	for i, p := range st.Places {
+		switch found, seen := n.safety.Copy(p.Dir); {
+		case found.Intact:
+			if intact = append(intact, p.Dir); found.Disk != machine.SameDisk {
+				safe.Places = append(safe.Places, p)
+			}
+		case seen:
+			st.Places[i].Verified = backups.Unverified
+		case p.Kind != backups.Disk: // a folder that the settings no longer name may be on any disk
+			safe.Places = append(safe.Places, p)
+		}
+	}
 	b := stationbackup.Summarize(st, now)
 	if b == nil {
 		return nil
 	}
-	c, _ := n.safetyChecks().Find("copy")
-	var safe backups.Status
-	for _, p := range st.Places {
-		found, seen := n.safety.Copy(p.Dir)
-		if found.Intact && p.Dir != b.Place {
-			b.Others = append(b.Others, p.Dir)
-		}
-		if !seen || found.Intact && found.Disk != machine.SameDisk {
-			safe.Places = append(safe.Places, p)
-		}
-	}
+	b.Others = slices.DeleteFunc(intact, func(dir string) bool { return dir == b.Place })
 	b.Copy, b.Elsewhere = c.Result, safe.VerifiedOnOtherDrive()
 	return b
 }

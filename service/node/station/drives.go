@@ -78,7 +78,7 @@ type backupPages struct {
 	c *Maintenance
 }
 
-func (p backupPages) Status() backups.Status          { return p.c.Backups.Status() }
+func (p backupPages) Status() backups.Status          { return p.WithFound(p.c.Backups.Status()) }
 func (p backupPages) BackupNow()                      { p.c.BackupNow() }
 func (p backupPages) DistrictBackup() bool            { return p.c.n.districtTarget() != nil }
 func (p backupPages) Inventory() *inventory.Inventory { return p.c.n.Store().Inventory() }

@@ -63,14 +63,22 @@ func (n *Node) safetyChecks() check.List {
 // runSafetyChecks reads the journal, the files and the backups. The journal's repair follows when the station closes, which a
 // running one does by itself.
 func (n *Node) runSafetyChecks(ctx context.Context) {
-	if c := n.Maintenance; c != nil && !c.Backups.Status().Running { // only the district can tell whether it still has the backup
-		brief, cancel := context.WithTimeout(ctx, 10*time.Second)
-		_ = c.Backups.SendNewest(brief, true) // the backups' status has the error
-		cancel()
-	}
+	n.askDistrict(ctx)
 	n.safety.Run(ctx)
 	if n.restoreFiles(); !n.Serving() {
 		n.safety.patch.Store(n.safety.FindPatch(ctx))
+	}
+}
+
+// askDistrict offers the newest backup again, because only the district can tell whether it still has it.
+func (n *Node) askDistrict(ctx context.Context) {
+	if n.districtTarget() == nil {
+		return
+	}
+	if s, err := n.backups(); err == nil && !s.Status().Running {
+		ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+		defer cancel()
+		_ = s.SendNewest(ctx, true) // the backups' status has the error
 	}
 }
 

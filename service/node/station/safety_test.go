@@ -13,9 +13,14 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/safety"
+	"tramxa/service/node/stationbackup"
 )
 
 // TestBackupAgesOnlyWithUse switches a PC off for Tết with one record that no backup has.
@@ -72,6 +77,9 @@ func TestBackupAgesOnlyWithUse(t *testing.T) {
 	must(nil, os.RemoveAll(usb))
 	n.runSafetyChecks(ctx)
 	expect("after its deletion", check.Bad)
+	if got := n.backupState(n.now()).Proven; got != backups.Unverified {
+		t.Errorf("after its deletion: got a backup that is proven %q, want %q", got, backups.Unverified)
+	}
 }
 
 // TestPostponedRepairRunsAtStop stops a station whose damaged record is intact only in memory.
@@ -126,5 +134,63 @@ func TestPostponedRepairRunsAtStop(t *testing.T) {
 	}
 	if got := n.Status().AccessHead - logged; got != 1 {
 		t.Errorf("got %d new access records, want 1", got)
+	}
+}
+
+// TestRestoreOnNewPC restores each of a drive's two backups, without the old PC's key directory.
+func TestRestoreOnNewPC(t *testing.T) {
+	t.Parallel()
+	ctx, usb := t.Context(), t.TempDir()
+	s := newCheckedStation(t, config.Station{Backup: []string{usb}})
+	older, keys := filepath.Join(t.TempDir(), "older"), s.Store().Keys()
+	_, err := s.Store().Backup(ctx, older)
+	noError(t, err, s.RecordConfirmed(ctx, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Làng Dút", Date: s.Status().Today}))
+	_, err = s.backUpNow(ctx, struct{}{})
+	noError(t, err)
+	newest := stationbackup.Own(s.Store().Genesis(), s.backupTargets(), s.log)[0]
+	restore := func(src vfs.FS, from string) {
+		c := s.Config
+		s.stop()
+		s.Node, c.Key = &Node{Dir: filepath.Join(t.TempDir(), "station")}, filepath.Join(t.TempDir(), "key")
+		noError(t, store.PutKeys(vfs.OS, c.Key, keys))
+		_, err := store.RestoreReadable(ctx, src, from, store.Options{Dir: s.Dir, KeyFile: c.Key, Reserve: 1 << 20, Ballast: -1})
+		noError(t, err, config.Write(s.Dir, config.File{Station: &c}))
+		s.reopen()
+	}
+
+	restore(vfs.OS, older)
+	s.wantBad("the older backup", "backup", true)
+
+	restore(newest.FS())
+	s.wantBad("the newest backup", "backup", false)
+	if got := s.backupState(s.now()); got == nil || got.Place != usb || got.Proven != backups.VerifiedByRead {
+		t.Errorf("got the summary %+v, want a verified backup in %s", got, usb)
+	}
+	s.serve()
+	if got := (backupPages{&s.safety, s.Maintenance}).Status().Places; len(got) != 1 || got[0].Dir != usb {
+		t.Errorf("got %+v for the pages, want the backup in %s", got, usb)
+	}
+	s.reopen()
+	noError(t, os.RemoveAll(newest.Folder))
+	s.safety.Run(ctx)
+	if got := s.backupState(s.now()); got != nil {
+		t.Errorf("after its deletion: got the summary %+v, want none", got)
+	}
+}
+
+func TestDistrictCopyExpires(t *testing.T) {
+	t.Parallel()
+	s := newCheckedStation(t, config.Station{})
+	noError(t, s.RecordConfirmed(t.Context(), population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Làng Dút", Date: s.Status().Today}))
+	head, _ := s.Store().Head()
+	for days, want := range map[int]check.Result{13: check.Good, 15: check.Unknown} {
+		o := s.safety.Options
+		o.Backups = func() backups.Status {
+			return backups.Status{Places: []backups.TargetStatus{{Kind: backups.District, Sequence: uint64(head), HasKeys: true,
+				Verified: backups.VerifiedByRead, VerifiedAt: s.now().AddDate(0, 0, -days)}}}
+		}
+		if got, ok := safety.New(o).Checks().AsOf(s.now()).Find("copy"); !ok || got.Result != want {
+			t.Errorf("confirmed %d days ago: got %+v, want %v", days, got, want)
+		}
 	}
 }

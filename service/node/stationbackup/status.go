@@ -69,7 +69,11 @@ func (b *Summary) Show(w io.Writer) {
 	case b.Proven == backups.Unverified:
 		fmt.Fprintln(w, "backup: none that is proven")
 	default:
-		fmt.Fprintf(w, "backup: %s (%d h old), up to record %d, proven: %s, %d MB in %s\n", cliout.ShortTime(b.Made), b.AgeHours, b.Sequence, b.Proven, b.MB, b.Place)
+		size := "" // of a small backup, or one that another PC has made
+		if b.MB > 0 {
+			size = fmt.Sprint(b.MB, " MB ")
+		}
+		fmt.Fprintf(w, "backup: %s (%d h old), up to record %d, proven: %s, %sin %s\n", cliout.ShortTime(b.Made), b.AgeHours, b.Sequence, b.Proven, size, b.Place)
 	}
 	if d := b.District; d != nil && d.Proven != backups.Unverified {
 		fmt.Fprintf(w, "backup at the %s: %s (%d h old), up to record %d\n", d.Place, cliout.ShortTime(d.Made), d.AgeHours, d.Sequence)
