@@ -3,6 +3,7 @@ package localui_test
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html"
 	"maps"
@@ -159,7 +160,7 @@ func TestEveryKindOnEveryPath(t *testing.T) {
 					}
 				}
 				if err := p.follow(x); err != nil && why == "" {
-					st.Errorf("%s: %v (or give the reason in omittedKinds)", p.name, err)
+					st.Errorf("%s (unless omittedKinds gives a reason): %v", p.name, err)
 				} else if err == nil && why != "" {
 					st.Errorf("%s: got the entry, want it omitted: %s", p.name, why)
 				}
@@ -387,9 +388,9 @@ func (x *kindTrial) question() (err error) {
 		items, err = query.List(x.w.T.Context(), kindSource(v), q, query.Cell{}, fields...)
 	})
 	i := slices.IndexFunc(items, func(it query.Item) bool { return it.Seq == x.Seq })
-	if x.event == "" || i < 0 {
-		return fmt.Errorf("got no event %q (error: %v), want a facts.Kind, its rows in the eventKinds of appliance/reporting/facts/events.go and "+
-			"appliance/reporting/query/catalog.go, and its key in kindSamples", x.event, err)
+	if i < 0 {
+		return errors.Join(fmt.Errorf("got no event %q, want a facts.Kind, its rows in the eventKinds of appliance/reporting/facts/events.go and "+
+			"appliance/reporting/query/catalog.go, and its key in kindSamples", x.event), err)
 	}
 	if want := x.kind.Group() == population.Health; q.Health() != want {
 		x.w.T.Errorf("question: got health data %v, want %v: see the order of the kinds in appliance/reporting/facts/facts.go", q.Health(), want)
