@@ -30,7 +30,7 @@ func matchCommand(std cliout.Stdio) *cobra.Command {
 		var a nationnode.MigrationResponse
 		err := c.With(ctx, func(node *control.Client) error { return node.Post(ctx, "/v1/match", nil, &a) })
 		if err == nil {
-			err = nodecli.Print(c, a, showMatching)
+			err = cmp.Or(nodecli.Print(c, a, showMatching), a.InvalidValues())
 		}
 		if err == nil && len(a.Unavailable()) > 0 {
 			err = hint.Wrap(fmt.Errorf("provinces %s could not be read", strings.Join(a.Unavailable(), " ")), "see 'tramxa nation status'")

@@ -61,7 +61,7 @@ func (m *Matcher) Request() {
 func (m *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	for ctxtime.Sleep(ctx, 200*time.Millisecond) {
 		if len(m.requested) > 0 {
-			_ = m.matchAndLog(ctx, log) // Status has the error
+			_, _ = m.matchAndLog(ctx, log) // Status has the error
 			<-m.requested
 		}
 	}
@@ -73,27 +73,29 @@ func (m *Matcher) Job(log *slog.Logger) schedule.Job {
 	return schedule.Job{Name: "matching", Title: i18n.Text{Vi: "Đối chiếu giữa các tỉnh", En: "Matching the provinces"}, Every: time.Hour, Run: func(ctx context.Context) error {
 		s, err := m.Status(ctx)
 		if err == nil && (s.Result == nil || len(s.Unavailable()) > 0 || schedule.Missed(nightTime, s.At, m.now())) {
-			err = m.matchAndLog(ctx, log)
+			s.Result, err = m.matchAndLog(ctx, log)
 		}
 		if errors.Is(err, ErrBusy) {
 			return schedule.ErrPostponed
+		} else if err != nil {
+			return err
 		}
-		return err
+		return s.InvalidValues() // they stay until an operator acts, so the job's check must be bad
 	}}
 }
 
-func (m *Matcher) matchAndLog(ctx context.Context, log *slog.Logger) error {
+func (m *Matcher) matchAndLog(ctx context.Context, log *slog.Logger) (*Result, error) {
 	r, err := m.Match(ctx)
 	if err == nil {
 		log.Info("matched the provinces", "seconds", r.Seconds, "unavailable", r.Unavailable())
 	} else if ctx.Err() == nil {
 		log.Warn("matching the provinces failed", "error", err)
 	}
-	return err
+	return r, err
 }
 
 // Match runs a pass, after any that this Matcher is running. If it fails, the findings stay as they were.
-// A province that cannot be read at its start is no error: see [ProvinceResult].
+// A province that cannot be read at its start, or that has an invalid value, is no error: see [ProvinceResult].
 func (m *Matcher) Match(ctx context.Context) (*Result, error) {
 	select {
 	case m.turn <- struct{}{}:
@@ -101,7 +103,13 @@ func (m *Matcher) Match(ctx context.Context) (*Result, error) {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	r, err := m.match(ctx)
+	// An invalid value may turn up at any step, so the pass starts again without that province.
+	invalid := make(map[int]error)
+	r, err := m.match(ctx, invalid)
+	for known := 0; len(invalid) > known; {
+		known = len(invalid)
+		r, err = m.match(ctx, invalid)
+	}
 	if err != nil && !errors.Is(err, ErrBusy) && ctx.Err() == nil {
 		_, _ = m.query(ctx, 0, "UPDATE tramxa_nation.matching SET failed_at = to_timestamp($1), error = $2", m.now().Unix(), fmt.Sprintf("%.500s", err)) // the server may be down
 		err = hint.Wrap(err, "the earlier findings stay; check the servers with 'tramxa nation status', and try again")
@@ -122,7 +130,7 @@ DO 'BEGIN SET LOCAL client_connection_check_interval = 1000; EXCEPTION WHEN inva
 -- A session that has used temporary tables cannot change this one.
 DO 'BEGIN SET LOCAL temp_buffers = ''256MB''; EXCEPTION WHEN invalid_parameter_value THEN END'`
 
-func (m *Matcher) match(ctx context.Context) (*Result, error) {
+func (m *Matcher) match(ctx context.Context, invalid map[int]error) (*Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
 	status, err := m.store.Status(ctx, m.now())
@@ -135,7 +143,7 @@ func (m *Matcher) match(ctx context.Context) (*Result, error) {
 	}
 	defer conn.Close()
 	now := m.now()
-	p := &pass{conn: conn, today: population.DateOf(now.In(clock.Country)), result: &Result{At: now.UTC().Truncate(time.Second)}, began: time.Now()}
+	p := &pass{conn: conn, invalid: invalid, today: population.DateOf(now.In(clock.Country)), result: &Result{At: now.UTC().Truncate(time.Second)}, began: time.Now()}
 	for _, province := range status.Provinces {
 		r := ProvinceResult{Code: province.Code, Name: province.Name}
 		if province.State == nation.Misplaced {
@@ -178,10 +186,11 @@ func runSteps(ctx context.Context, steps ...func(context.Context) error) error {
 
 // A pass is one run of the matching.
 type pass struct {
-	conn   *postgres.Conn
-	today  population.Date
-	began  time.Time
-	result *Result
+	conn    *postgres.Conn
+	today   population.Date
+	began   time.Time
+	result  *Result
+	invalid map[int]error // by province; has the invalid values that this attempt and earlier ones found
 
 	country    movers.Country
 	read       []*ProvinceResult // the provinces that take part

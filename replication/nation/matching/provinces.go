@@ -39,13 +39,18 @@ func (p *pass) readProvinces(ctx context.Context) error {
 			continue
 		}
 		was := before.Province(r.Code)
-		if err := p.probe(ctx, r); err != nil {
+		if err := p.invalid[r.number()]; err != nil {
+			r.Invalid, r.Error = true, err.Error()
+		} else if err := p.probe(ctx, r); err != nil {
 			return err
 		}
 		switch {
 		case r.Error == "" && !r.FedAt.IsZero():
 			r.State, r.CountedAt, p.read = Matched, p.result.At, append(p.read, r)
 			if err := p.readProvince(ctx, r); err != nil {
+				if errors.Is(err, errInvalid) {
+					p.invalid[r.number()] = err
+				}
 				return fmt.Errorf("province %s: %w", r.Code, err)
 			}
 		case r.Error == "" && was.CountedAt.IsZero():

@@ -3,6 +3,7 @@ package matching
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -80,6 +81,7 @@ type ProvinceResult struct {
 	Name      string            `json:"name"`
 	State     State             `json:"state"`
 	Error     string            `json:"error,omitempty"`
+	Invalid   bool              `json:"invalid,omitempty"`   // it is unavailable because a table has an invalid value
 	FedAt     time.Time         `json:"fed_at,omitzero"`     // the end of its hub's last sync before CountedAt
 	CountedAt time.Time         `json:"counted_at,omitzero"` // zero if Residents is unknown
 	Opened    population.Period `json:"opened,omitzero"`     // the month in which its first book opened, if known
@@ -138,6 +140,16 @@ func (r *Result) Unavailable() (codes []string) {
 		}
 	}
 	return codes
+}
+
+// InvalidValues returns an error that names each province with an invalid value, or nil.
+func (r *Result) InvalidValues() (err error) {
+	for _, p := range r.Provinces {
+		if p.Invalid {
+			err = errors.Join(err, fmt.Errorf("province %s (%s) was left out; run 'tramxa hub feed run --anew' at its hub: %s", p.Code, p.Title(), p.Error))
+		}
+	}
+	return err
 }
 
 // Status is the result of the last successful pass, and what has happened since.

@@ -4,17 +4,19 @@ package matching_test
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"tramxa/replication/nation"
 	"tramxa/replication/nation/matching"
-	"tramxa/replication/postgres"
 	"tramxa/replication/postgres/pgtemp"
+	"tramxa/replication/province/pgfeed"
 )
 
 func TestMatchingBehindPgBouncer(t *testing.T) {
@@ -55,21 +57,48 @@ func TestMatchingBehindPgBouncer(t *testing.T) {
 	}
 }
 
-func TestInvalidValueFailsThePass(t *testing.T) {
+func TestInvalidValueLeavesOutItsProvince(t *testing.T) {
+	t.Parallel()
+	c := newCountry(t)
+	twice, later := c.woman("Đinh Thị Đôi", true), c.woman("Lê Thị Sau", true)
+	c.hubs[0].stations[0].register(twice)
+	c.hubs[2].stations[0].register(twice)
+	residents := c.night().Population.Registered
+	c.hubs[0].stations[0].register(later)
+	c.hubs[1].stations[0].register(later)
+	c.hubs[0].sync(t)
+	c.hubs[1].sync(t)
+	job := c.matcher.Job(slog.New(slog.DiscardHandler))
+	for _, damage := range []string{"person SET born = 'infinity'", "stay SET came_on = 'infinity'", "station SET observed_from = 'infinity'"} {
+		c.ask(c.servers[1].URL("postgres"), "UPDATE tramxa_79."+damage)
+		r, err := c.matcher.Match(t.Context())
+		must(t, err)
+		if !slices.Equal(r.Unavailable(), []string{"79"}) || r.Open.Duplicates != 2 || r.Population.Registered != residents+2 {
+			t.Errorf("%s: got %d duplicates among %d without %v, want 2 among %d without 79", damage, r.Open.Duplicates, r.Population.Registered, r.Unavailable(), residents+2)
+		}
+		if got := fmt.Sprint(job.Run(t.Context())); !strings.HasPrefix(got, "province 79") || !strings.Contains(got, "not a valid date") {
+			t.Errorf("%s: got %s from the job, want an invalid date in province 79", damage, got)
+		}
+		_, err = pgfeed.Feed{Hub: c.hubs[2].Hub, Now: c.hubs[2].Now}.Sync(t.Context(), c.hubs[2].target, true) // as the error advises
+		must(t, errors.Join(err, job.Run(t.Context())))
+	}
+}
+
+func TestCauseOfANewerHub(t *testing.T) {
 	t.Parallel()
 	c := newCountry(t)
 	twice := c.woman("Đinh Thị Đôi", true)
 	c.hubs[0].stations[0].register(twice)
-	c.hubs[2].stations[0].register(twice)
-	c.night()
-	c.ask(c.servers[1].URL("postgres"), "UPDATE tramxa_79.person SET born = 'infinity'")
-	if _, err := c.matcher.Match(t.Context()); !errors.Is(err, postgres.ErrResult) {
-		t.Errorf("got %v, want ErrResult", err)
+	id := c.hubs[2].stations[0].register(twice)
+	month := c.hubs[2].Last + 1
+	if got := c.night().Surplus.At(month + 1); got != 1 {
+		t.Fatalf("got %d surplus records, want 1", got)
 	}
-	s, err := c.matcher.Status(t.Context())
+	c.ask(c.servers[1].URL("postgres"), fmt.Sprintf("UPDATE tramxa_79.stay SET came = 'adopted', went = 'emigrated', went_month = '%s' WHERE person = %d", (month+1).First(), id))
+	r, err := c.matcher.Match(t.Context())
 	must(t, err)
-	if want := "not a valid date"; !strings.Contains(s.Error, want) || s.Open.Duplicates != 1 {
-		t.Errorf("got error %q and %d duplicates, want %q and the earlier duplicate", s.Error, s.Open.Duplicates, want)
+	if during, after := r.Surplus.At(month), r.Surplus.At(month+1); during != 1 || after != 0 || len(r.Unavailable()) > 0 {
+		t.Errorf("got %d surplus records during the stay and %d after it, without %v, want 1 and 0 with all provinces", during, after, r.Unavailable())
 	}
 }
 

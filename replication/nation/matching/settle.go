@@ -124,22 +124,23 @@ func (p *pass) matchSlips(ctx context.Context) error {
 	err := p.exec(ctx, `DECLARE slips CURSOR FOR
 		WITH slip AS (SELECT book, province, seq, given, slip, digest, day, other_unit, count(*) AS persons FROM handover WHERE slip IS NOT NULL GROUP BY 1, 2, 3, 4, 5, 6, 7, 8)
 		SELECT * FROM (
-			SELECT DISTINCT ON (t.book, t.seq) g.book, t.book, g.slip, t.digest <> g.digest, g.seq, g.day, g.persons, t.seq, t.day, t.persons, t.province <> g.province AS far
+			SELECT DISTINCT ON (t.book, t.seq) g.slip, t.digest <> g.digest, g.book, g.seq, g.day, g.persons, t.book, t.seq, t.day, t.persons, t.province <> g.province AS far
 			FROM slip g JOIN slip t ON t.slip = g.slip AND g.given AND NOT t.given
 			WHERE t.digest = g.digest OR (t.other_unit, g.book) IN (SELECT code, book FROM holder)
 			ORDER BY t.book, t.seq, t.digest = g.digest DESC NULLS LAST, g.book, g.seq DESC) s WHERE far`)
-	side := func(v *row) movers.Side {
-		key := v.book()
-		return p.country.Locate(movers.Side{Commune: p.country.Books[key].Communes[0], PersonRef: movers.PersonRef{Station: key}})
-	}
-	entry := func(v *row) movers.SlipEntry {
-		return movers.SlipEntry{Seq: uint64(v.int64()), Date: v.date(), Persons: v.int()}
+	end := func(v *row) (movers.Side, movers.SlipEntry) {
+		key := v.key()
+		side := p.country.Locate(movers.Side{Commune: p.country.Books[key].Communes[0], PersonRef: movers.PersonRef{Station: key}})
+		return side, movers.SlipEntry{Seq: uint64(v.int64()), Date: v.date(), Persons: v.int()}
 	}
 	for more := true; more && err == nil; {
 		var list []movers.Finding
 		err = p.each(ctx, func(v *row) {
-			c := movers.Case{Kind: movers.Slip, From: side(v), To: side(v)}
-			list = append(list, movers.Finding{DetailedCase: movers.DetailedCase{Case: c}, Slip: v.id(), Altered: v.bool(), Given: entry(v), Taken: entry(v)})
+			f := movers.Finding{Slip: v.id(), Altered: v.bool()}
+			f.Kind = movers.Slip
+			f.From, f.Given = end(v)
+			f.To, f.Taken = end(v)
+			list = append(list, f)
 		}, fmt.Sprintf("FETCH %d FROM slips", batchSize))
 		if more = len(list) > 0; err == nil {
 			err = p.addFindings(ctx, list)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -11,7 +12,6 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/replication/nation"
-	"tramxa/replication/postgres"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/pgfeed"
 )
@@ -20,8 +20,20 @@ import (
 // sets err, because a zero would pass for "unknown" or "none" and change the totals unnoticed.
 type row struct {
 	values [][]byte
-	read   int   // number of columns read so far
-	err    error // for the first invalid value; it omits the value, which may be personal data
+	read   int             // number of columns read so far
+	err    error           // for the first invalid value; it omits the value, which may be personal data
+	owner  journal.Station // key of the book that the values are from, or 0; fixed once err is set
+}
+
+var errInvalid = errors.New("invalid value")
+
+// key reads the key of the book that the following values are from.
+func (r *row) key() journal.Station {
+	key := r.book()
+	if r.err == nil {
+		r.owner = key
+	}
+	return key
 }
 
 func (r *row) text() string {
@@ -37,7 +49,7 @@ func parseNext[T any](r *row, what string, parse func(string) (T, error)) (v T) 
 	}
 	v, err := parse(r.text())
 	if err != nil && r.err == nil {
-		r.err = fmt.Errorf("%w: column %d is not a valid %s", postgres.ErrResult, r.read, what)
+		r.err = fmt.Errorf("%w: column %d is not a valid %s", errInvalid, r.read, what)
 	}
 	return v
 }
@@ -57,10 +69,10 @@ func (r *row) id() population.ID           { return population.ID(r.int64()) }
 func (r *row) code() population.Code       { return population.Code(r.uint(8)) }
 func (r *row) unit() uint32                { return uint32(r.uint(32)) }
 func (r *row) book() journal.Station       { return journal.Station(r.uint(32)) }
-func (r *row) ref() movers.PersonRef       { return movers.PersonRef{Station: r.book(), Person: r.id()} }
+func (r *row) ref() movers.PersonRef       { return movers.PersonRef{Station: r.key(), Person: r.id()} }
 func (r *row) digest() []byte              { return parseNext(r, "digest", hex.DecodeString) }
 func (r *row) date() population.Date       { return parseNext(r, "date", population.ParseDate) }
-func (r *row) cause() population.StayCause { return parseNext(r, "cause", pgfeed.ParseCause) }
+func (r *row) cause() population.StayCause { return pgfeed.ParseCause(r.text()) }
 
 // span reads the earliest and the latest day of a date that may be known in part.
 func (r *row) span() population.Date {
@@ -76,13 +88,22 @@ func (r *row) span() population.Date {
 
 // each calls fn for each row of a query, and fails if fn has read an invalid value. fn must not use the connection.
 func (p *pass) each(ctx context.Context, fn func(*row), sql string, args ...any) error {
-	return p.conn.Each(ctx, func(values [][]byte) error {
-		r := row{values: values}
-		if fn(&r); r.err != nil {
-			return fmt.Errorf("%w, in %.150q", r.err, sql)
+	var r row
+	err := p.conn.Each(ctx, func(values [][]byte) error {
+		if r.err == nil {
+			r = row{values: values}
+			fn(&r)
 		}
-		return nil
+		return nil // an error would close the connection, and the next attempt might find its locks still held
 	}, sql, args...)
+	if err != nil || r.err == nil {
+		return err
+	}
+	err = fmt.Errorf("%w, in %.150q", r.err, sql)
+	if b := p.country.Books[r.owner]; b != nil {
+		p.invalid[b.Province] = fmt.Errorf("station %d: %w", b.Station, err)
+	}
+	return err
 }
 
 // exec runs statements that are formatted as by fmt.Sprintf. The arguments must not contain input.

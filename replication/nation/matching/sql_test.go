@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/replication/postgres"
 )
 
 func TestRowRejectsInvalidValues(t *testing.T) {
@@ -26,7 +25,7 @@ func TestRowRejectsInvalidValues(t *testing.T) {
 		{"digest", func(r *row) any { return r.digest() }, "0aff", []byte{10, 255}, []byte(nil), []string{"0af", "zz"}},
 		{"date", func(r *row) any { return r.date() }, "1988-07-21", population.Date{Year: 1988, Month: 7, Day: 21}, population.Date{},
 			[]string{"infinity", "21/07/1988", "0988-07-21"}},
-		{"cause", func(r *row) any { return r.cause() }, "death", population.CauseDeath, population.CauseNone, []string{"", "adopted"}},
+		{"cause", func(r *row) any { return r.cause() }, "death", population.CauseDeath, population.CauseNone, nil},
 	} {
 		r := row{values: [][]byte{[]byte(tc.valid), nil}}
 		if got, want := fmt.Sprint(tc.read(&r), tc.read(&r)), fmt.Sprint(tc.want, tc.zero); got != want || r.err != nil {
@@ -36,8 +35,8 @@ func TestRowRejectsInvalidValues(t *testing.T) {
 			r := row{values: [][]byte{[]byte(value), []byte(tc.valid)}}
 			tc.read(&r)
 			tc.read(&r) // a valid value does not clear the error
-			if !errors.Is(r.err, postgres.ErrResult) || !strings.Contains(r.err.Error(), "column 1") {
-				t.Errorf("%s of %q: got %v, want ErrResult for column 1", tc.name, value, r.err)
+			if !errors.Is(r.err, errInvalid) || !strings.Contains(r.err.Error(), "column 1") {
+				t.Errorf("%s of %q: got %v, want errInvalid for column 1", tc.name, value, r.err)
 			} else if value != "" && strings.Contains(r.err.Error(), value) {
 				t.Errorf("%s: got %v, want an error without the value", tc.name, r.err)
 			}

@@ -48,14 +48,20 @@ var causes = map[population.StayCause]string{
 	population.CauseOut: "out", population.CauseSame: "same",
 }
 
-// ParseCause returns the cause that a value of the columns came and went stands for.
-func ParseCause(text string) (population.StayCause, error) {
+// OtherCause stands for a cause that only a newer hub knows. Such a stay still begins and ends in its months.
+const OtherCause population.StayCause = 255
+
+// ParseCause returns the cause that a value of the columns came and went stands for. NULL is passed as "".
+func ParseCause(text string) population.StayCause {
+	if text == "" {
+		return population.CauseNone
+	}
 	for cause, name := range causes {
 		if name == text {
-			return cause, nil
+			return cause
 		}
 	}
-	return population.CauseNone, fmt.Errorf("unknown cause of a stay %.20q", text)
+	return OtherCause
 }
 
 var checks = map[indicator.Event]string{

@@ -65,12 +65,13 @@ func (n *Node) serveMatch(w http.ResponseWriter, r *http.Request) error {
 	if err := staff.Record(r.Context(), n.Store, entry); err != nil {
 		return err
 	}
-	if _, err := n.Matcher.Match(r.Context()); errors.Is(err, matching.ErrBusy) {
+	if result, err := n.Matcher.Match(r.Context()); errors.Is(err, matching.ErrBusy) {
 		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	} else if err != nil {
 		return err
+	} else if result.InvalidValues() == nil {
+		n.scheduler.Succeeded("matching")
 	}
-	n.scheduler.Succeeded("matching")
 	return n.serveMigration(w, r)
 }
 
