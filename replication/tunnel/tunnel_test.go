@@ -259,9 +259,9 @@ func TestOutageCostsLittle(t *testing.T) {
 		most     int
 	}{"network is down": {false, 200}, "hub hangs": {true, 220}} {
 		synctest.Test(t, func(t *testing.T) {
-			dials := 0
+			var dials atomic.Int32 // attempts overlap
 			d := &Dialer{Proxy: NoProxy, NetDial: func(context.Context, string, string) (net.Conn, error) {
-				if dials++; !x.connects {
+				if dials.Add(1); !x.connects {
 					return nil, syscall.ENETUNREACH
 				}
 				c, _ := net.Pipe()
@@ -272,8 +272,8 @@ func TestOutageCostsLittle(t *testing.T) {
 				_, _ = d.DialTLS(ctx, hubAddr, conf)
 				cancel()
 			}
-			if dials < 200 || dials > x.most {
-				t.Errorf("%s: got %d connections, want 200 to %d", name, dials, x.most)
+			if got := int(dials.Load()); got < 200 || got > x.most {
+				t.Errorf("%s: got %d connections, want 200 to %d", name, got, x.most)
 			}
 		})
 	}
