@@ -21,6 +21,8 @@ import (
 
 // TestLANCertificateFollowsTheAddresses checks that a new address reissues the certificate with
 // the same key, and a returning address does not.
+//
+//ci:race
 func TestLANCertificateFollowsTheAddresses(t *testing.T) {
 	dir := t.TempDir()
 	now := time.Date(2027, 3, 20, 2, 0, 0, 0, time.UTC)
@@ -97,6 +99,8 @@ func oldPair(t *testing.T, dir, name string) *x509.Certificate {
 }
 
 // TestLANCertificateServesOverTLS does a handshake with the key of an outdated certificate.
+//
+//ci:race
 func TestLANCertificateServesOverTLS(t *testing.T) {
 	dir := t.TempDir()
 	old := oldPair(t, dir, "cu.lan")

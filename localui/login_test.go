@@ -11,6 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
+//ci:race
 func TestFirstAccountIsCreatedOnce(t *testing.T) {
 	w := pagetest.New(t)
 	b := w.NewBrowser()
@@ -66,6 +67,8 @@ func TestPrefilledLoginIsClearedAfterUse(t *testing.T) {
 }
 
 // TestFirstAccountPressedTwice checks that concurrent posts all succeed and create one account.
+//
+//ci:race
 func TestFirstAccountPressedTwice(t *testing.T) {
 	w := pagetest.New(t)
 	form := url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {pagetest.Password}, "again": {pagetest.Password}}

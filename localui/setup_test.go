@@ -252,6 +252,8 @@ func TestSetupStepsCannotBeSkipped(t *testing.T) {
 
 // TestSetupFinishesOnce checks that concurrent posts create one station, and that a failure
 // keeps all input except the password.
+//
+//ci:race
 func TestSetupFinishesOnce(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")

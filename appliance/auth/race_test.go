@@ -12,6 +12,8 @@ import (
 
 // TestConcurrentGuessesAreCounted checks that concurrent guesses get no more attempts than
 // sequential ones.
+//
+//ci:race
 func TestConcurrentGuessesAreCounted(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()

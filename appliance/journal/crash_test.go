@@ -25,6 +25,8 @@ type crashRun struct {
 
 // TestPowerCutKeepsAcknowledgedGroups repeatedly cuts the power, kills the process or fails a
 // call at a random point, including during Open, on the same disk.
+//
+//ci:norace
 func TestPowerCutKeepsAcknowledgedGroups(t *testing.T) {
 	want := 400
 	if long() {

@@ -75,6 +75,8 @@ func places(t *testing.T, disk *crashfs.FS) map[string][]place {
 // TestEveryFlippedBitIsLocated flips bits one at a time, in sealed and unsealed segments, and
 // expects the exact damaged records to be reported. The exception is a flip that looks like a
 // torn write; see looksTorn.
+//
+//ci:norace
 func TestEveryFlippedBitIsLocated(t *testing.T) {
 	step := 29
 	if long() {
@@ -218,6 +220,7 @@ func noWrongRecord(t *testing.T, o journal.Options, at place) {
 	}
 }
 
+//ci:norace
 func TestFlippedGenesisIsRefused(t *testing.T) {
 	disk, o := build(t, 5, true)
 	name := dir + "/" + journal.GenesisName

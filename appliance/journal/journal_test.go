@@ -93,6 +93,7 @@ func TestReadBeginsAnywhereInALargeSegment(t *testing.T) {
 	}
 }
 
+//ci:race
 func TestConcurrentReadAndAppend(t *testing.T) {
 	o := small(options(nil, filepath.Join(t.TempDir(), "j")))
 	create(t, o)
@@ -133,6 +134,7 @@ func check2(j *journal.Journal, from journal.Seq, seen *journal.Seq) error {
 	})
 }
 
+//ci:race
 func TestWaitReturnsWhenTheHeadMovesOrTheJournalEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := options(crashfs.New(crashfs.Options{}), dir)

@@ -50,6 +50,7 @@ func TestAWriteThatEndedEarlyIsTornAtEveryLength(t *testing.T) {
 	}
 }
 
+//ci:norace
 func TestAMissingSectorIsTornAndAFlippedBitIsNot(t *testing.T) {
 	for pad := 370; pad < 410; pad += 3 {
 		seg, _, at, end := group(t, pad, 1200)

@@ -161,6 +161,8 @@ func (i *importer) list(number uint32, on population.Date) listed {
 
 // TestLeavingBeforeRegistration records deaths and departures that precede the lists, and compares the
 // reports with a tally. Annulling them must restore the book exactly.
+//
+//ci:norace
 func TestLeavingBeforeRegistration(t *testing.T) {
 	for seed := range uint64(testsize.Pick(3, 12)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -131,6 +131,7 @@ func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 	})
 }
 
+//ci:race
 func TestSameKeyTwiceRecordsOnce(t *testing.T) {
 	s := newStation(t).withOfficer()
 	key := registrar.Key{Device: 3, Seq: 1}

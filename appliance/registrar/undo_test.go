@@ -137,6 +137,8 @@ func (s *station) wantConsistent(what string) {
 // TestUndoIsExactOrNamesLaterWork undoes and redoes imports in random order, between other work. An undo
 // either leaves a consistent book, or writes nothing and names later work, whose undo clears the
 // way. Without later work, the earlier state returns exactly.
+//
+//ci:norace
 func TestUndoIsExactOrNamesLaterWork(t *testing.T) {
 	met := map[string]bool{}
 	for seed := range uint64(testsize.Pick(5, 40)) {
@@ -270,6 +272,7 @@ func TestUndoOfManyCorrections(t *testing.T) {
 	s.wantState("after the undo", before)
 }
 
+//ci:race
 func TestUndoStopsAtWorkRecordedMeanwhile(t *testing.T) {
 	s := stationAt(t, 6)
 	var h listed

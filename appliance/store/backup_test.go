@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/store"
 )
 
+//ci:race
 func TestBackupAndRestore(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
@@ -78,6 +79,7 @@ func whileClerksSave(t *testing.T, s *store.Store, fn func()) {
 	fn()
 }
 
+//ci:race
 func TestBackupDuringWrites(t *testing.T) {
 	o := onDisk(t)
 	o.SegmentSize = 8 << 10
@@ -107,6 +109,7 @@ func TestBackupDuringWrites(t *testing.T) {
 	})
 }
 
+//ci:race
 func TestVerifyDuringWrites(t *testing.T) {
 	root := quickDir(t)
 	o := inRoot(root)

@@ -181,6 +181,7 @@ func TestAutomaticCheckpointsKeepTwo(t *testing.T) {
 	}
 }
 
+//ci:race
 func TestViewIsASnapshot(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 1, 1, 5)

@@ -58,6 +58,8 @@ func inRoot(root string) store.Options {
 // TestFlippedBitIsDetectedOrRepaired flips a random bit in a random file of a stopped station.
 // Journal damage must be reported with its range, other damage repaired automatically, and no
 // result may be wrong.
+//
+//ci:norace
 func TestFlippedBitIsDetectedOrRepaired(t *testing.T) {
 	flips := testsize.Pick(10, 50)
 	if long() {
@@ -146,6 +148,8 @@ func namedDamage(t *testing.T, name string, err error) string {
 }
 
 // TestViewDamagedWhileOpenIsRebuilt damages the table files of an open store.
+//
+//ci:race
 func TestViewDamagedWhileOpenIsRebuilt(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
@@ -193,6 +197,8 @@ func destroy(t *testing.T, o store.Options) {
 
 // TestNoCommandRunsOnDamagedView blocks the writer until both a command and a damage report are
 // pending. The view must be rebuilt first.
+//
+//ci:race
 func TestNoCommandRunsOnDamagedView(t *testing.T) {
 	from, _ := template(t)
 	for n := range 6 { // select would pick one at random

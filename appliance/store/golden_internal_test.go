@@ -124,6 +124,7 @@ func TestAManifestNamesNoFileOutside(t *testing.T) {
 	}
 }
 
+//ci:norace
 func TestOneFlippedBitInASmallFileIsFound(t *testing.T) {
 	b, err := testKeys(t).Marshal()
 	if err != nil {
@@ -213,6 +214,7 @@ func TestAnEmptyRegisterHasACheckpoint(t *testing.T) {
 	}
 }
 
+//ci:norace
 func TestEveryFlippedBitAndEveryCutOfACheckpointIsFound(t *testing.T) {
 	b, _ := encodeCheckpoint(t, testRows()[:3])
 	key := testKeys(t).Data

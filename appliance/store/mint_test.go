@@ -150,6 +150,8 @@ func TestDamagedMintFileResetsCopyID(t *testing.T) {
 
 // TestMintSurvivesPowerCut cuts the power during a restore and a grant. The result must be no
 // station, or one with a new CopyID.
+//
+//ci:norace
 func TestMintSurvivesPowerCut(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	o := store.Options{Dir: "station", KeyFile: "keys/station.key", FS: disk, ViewDir: filepath.Join(quickDir(t), "view"), Reserve: 1, Now: fixedNow}

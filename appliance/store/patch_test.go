@@ -63,6 +63,8 @@ func chainEnds(t *testing.T, o store.Options) (ends [2]journal.Hash, intact bool
 
 // TestPatchRandomDamage checks that a patch restores exactly the saved records, whatever the sources hold,
 // and that one is found once a source has them.
+//
+//ci:norace
 func TestPatchRandomDamage(t *testing.T) {
 	clone, rounds, refused := withBranch(t), testsize.Pick(20, 60), 0
 	if long() {

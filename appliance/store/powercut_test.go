@@ -22,6 +22,8 @@ import (
 // startup and shutdown, on the same disk. In between, the view is retained, lost, replaced by
 // an older copy or corrupted. Every acknowledged command must survive, and the view must match
 // the journal.
+//
+//ci:norace
 func TestPowerCutKeepsAcknowledgedCommands(t *testing.T) {
 	want := testsize.Pick(30, 200)
 	if long() {

@@ -149,6 +149,8 @@ func TestBranchIsKept(t *testing.T) {
 
 // TestRejoinSurvivesPowerCut cuts the power at any write, sync or rename. A second Rejoin must
 // finish, leaving exactly one complete branch.
+//
+//ci:norace
 func TestRejoinSurvivesPowerCut(t *testing.T) {
 	cuts := 25
 	if long() {

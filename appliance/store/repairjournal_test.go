@@ -260,6 +260,8 @@ func tree(t *testing.T, dir string) (out string) {
 
 // TestRepairSurvivesPowerCut cuts the power at any write, sync or rename of a repair. A second
 // repair or the next start must complete it without losing a record.
+//
+//ci:norace
 func TestRepairSurvivesPowerCut(t *testing.T) {
 	cuts := testsize.Pick(6, 25)
 	if long() {

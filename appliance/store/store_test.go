@@ -110,6 +110,8 @@ func TestACommandTooLargeForAGroupIsRefusedAlone(t *testing.T) {
 
 // TestEightClerksShareASync queues commands while the writer is blocked. They must be written
 // in groups, with one fsync per group.
+//
+//ci:race
 func TestEightClerksShareASync(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 9, 1, 1)
@@ -142,6 +144,7 @@ func TestEightClerksShareASync(t *testing.T) {
 	checkIntact(t, s, 9, 1)
 }
 
+//ci:race
 func TestGroupsSplitWhereTheyAreFull(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 9, 1, 1)
@@ -171,6 +174,7 @@ func TestGroupsSplitWhereTheyAreFull(t *testing.T) {
 	checkIntact(t, s, 9, 1)
 }
 
+//ci:race
 func TestCanceledCommandIsNotRecorded(t *testing.T) {
 	s := open(t, onDisk(t))
 	hold, held := make(chan struct{}), make(chan struct{})

@@ -488,6 +488,8 @@ func TestDamagedWitnessIsNoFault(t *testing.T) {
 
 // TestWitnessAfterPowerCut checks two invariants: a power cut alone is never a lost tail, and the loss
 // of the segment with the last acknowledged record is noticed after a power cut too.
+//
+//ci:norace
 func TestWitnessAfterPowerCut(t *testing.T) {
 	for seed := range uint64(testsize.Pick(8, 200)) {
 		rng := rand.New(rand.NewPCG(seed, 27))
@@ -517,6 +519,8 @@ func TestWitnessAfterPowerCut(t *testing.T) {
 }
 
 // TestLossSurvivesPowerCut cuts the power while a lost tail is given up. The loss must be reported once.
+//
+//ci:norace
 func TestLossSurvivesPowerCut(t *testing.T) {
 	from := killed(t)
 	from.must(from.disk.Remove(from.newest(journal.LaneRegister)))

@@ -15,6 +15,8 @@ import (
 
 // TestNoClockLeavesTheViewWithoutAKey checks that badger always uses the key from
 // ensureDataKey, whatever the wall clock shows.
+//
+//ci:race
 func TestNoClockLeavesTheViewWithoutAKey(t *testing.T) {
 	key, err := viewKey(journal.Key{})
 	if err != nil {

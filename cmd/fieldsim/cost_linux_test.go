@@ -11,6 +11,8 @@ import (
 )
 
 // TestCostOfATinyBook checks that every step works with the program's pages and commands.
+//
+//ci:slow
 func TestCostOfATinyBook(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "tramxa")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", program, "tramxa/cmd/tramxa").CombinedOutput(); err != nil {

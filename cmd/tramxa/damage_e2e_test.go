@@ -142,6 +142,8 @@ func editFile(t *testing.T, name, pattern, with string) {
 
 // TestEachStationFileIsDamaged damages each file of a used station in turn, after a kill and after a clean stop,
 // does what the pages say, and reads everything back. The hub is unreachable, so that the copies do not meet there.
+//
+//ci:slow
 func TestEachStationFileIsDamaged(t *testing.T) {
 	u := newUsedStation(t, 60_000)
 	u.command("", "station", "sync", "--dir", u.dir)

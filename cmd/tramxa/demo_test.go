@@ -57,6 +57,7 @@ func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool
 	return seed
 }
 
+//ci:race
 func TestDemoOnceHubMatchesStation(t *testing.T) {
 	usePrivateTempDir(t)
 	var out bytes.Buffer

@@ -8,6 +8,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
+//ci:race
 func TestDemoRejectsInvalidProvinceFlags(t *testing.T) {
 	t.Parallel()
 	for _, args := range []string{"--communes 0", "--communes 41", "--months 12", "--communes 3 --months 1", "--communes 40 --persons 9000",

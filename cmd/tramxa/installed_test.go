@@ -55,6 +55,8 @@ func TestHubDirectoryIsNotTheStations(t *testing.T) {
 }
 
 // TestEveryCommandFindsTheInstallation checks the --dir and --base that each command gets by default.
+//
+//ci:race
 func TestEveryCommandFindsTheInstallation(t *testing.T) {
 	base := t.TempDir()
 	t.Setenv("TRAMXA_TEST_BASE", base)

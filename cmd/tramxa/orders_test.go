@@ -32,6 +32,8 @@ import (
 )
 
 // Two commands lead from an initialized hub to the sheets of 135 communes.
+//
+//ci:slow
 func TestInviteWholeProvince(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

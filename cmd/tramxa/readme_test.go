@@ -127,6 +127,8 @@ func TestManualLinksExist(t *testing.T) {
 }
 
 // TestEveryCommandPrintsJSON runs every command with --json. Add new commands to scene.calls.
+//
+//ci:race
 func TestEveryCommandPrintsJSON(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)

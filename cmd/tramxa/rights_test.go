@@ -155,6 +155,8 @@ var actionPairs = []actionPair{
 }
 
 // TestEveryCommandWithAsHasAPage walks the command tree, so that a new command cannot escape TestCommandsFollowPages.
+//
+//ci:race
 func TestEveryCommandWithAsHasAPage(t *testing.T) {
 	t.Parallel()
 	var got []string

@@ -167,6 +167,8 @@ func (h finger) save() {
 // TestAMonthOnThePhone runs from invitation to approved slip, with killed browsers, a wrong
 // clock, an app update during input and a returned row. No row may be lost or duplicated on any
 // transport.
+//
+//ci:slow
 func TestAMonthOnThePhone(t *testing.T) {
 	for name, carry := range map[string]func(*fixture, *thumb){"hub": (*fixture).byHub, "file": (*fixture).byFile, "codes": (*fixture).byCodes} {
 		if name != "hub" && os.Getenv("TRAMXA_LONG") == "" {

@@ -97,6 +97,8 @@ func TestFromInvitationToTheStation(t *testing.T) {
 
 // TestASlowPhone times app startup with a six times slower CPU. The limit is enforced only if
 // TRAMXA_QUIET is set.
+//
+//ci:slow
 func TestASlowPhone(t *testing.T) {
 	w := newFixture(t)
 	h := newThumb(t, start(t, ""))

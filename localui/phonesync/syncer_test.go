@@ -201,8 +201,8 @@ func fateOf(t testing.TB, p *phonetest.Phone, k slip.Key, ref string) phonemsg.R
 	return phonemsg.RowStatus{}
 }
 
-// TestAMonthOnThePhone runs from invitation to approved slip, with one returned row.
-func TestAMonthOnThePhone(t *testing.T) {
+// TestAMonthOfSyncs runs from invitation to approved slip, with one returned row.
+func TestAMonthOfSyncs(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, true)
 	o.tell(p)

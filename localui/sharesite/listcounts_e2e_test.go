@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/province/agency"
 )
 
+//ci:slow
 func TestLargeCommunesShowListCounts(t *testing.T) {
 	w := openProvince(t, synthetic.ProvinceOptions{Seed: 5, Communes: 2, Persons: 27000, Months: 14, Signed: -1})
 	w.RunUntil(w.Today)

@@ -199,6 +199,8 @@ func (b *movingBook) requests(all bool) (list []request) {
 
 // TestRoutesKeepScopeAndLog visits every route as every role. No user may see a person outside her scope, and
 // each response that shows a person must have written to the access log.
+//
+//ci:e2e
 func TestRoutesKeepScopeAndLog(t *testing.T) {
 	for seed := range uint64(testsize.Pick(1, 3)) {
 		b := newMovingBook(t, seed)

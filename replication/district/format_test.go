@@ -78,6 +78,8 @@ func TestMessagesVersion1(t *testing.T) {
 }
 
 // TestConfirmationEndsGap checks that a refused file is forwarded again once the hub has its records.
+//
+//ci:race
 func TestConfirmationEndsGap(t *testing.T) {
 	s, err := openSpool(crashfs.New(crashfs.Options{}), "spool", slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -94,6 +96,7 @@ func TestConfirmationEndsGap(t *testing.T) {
 	}
 }
 
+//ci:race
 func TestHeld(t *testing.T) {
 	own := func(journal.Seq) (journal.Hash, error) { return journal.Hash{}, nil }
 	for name, c := range map[string]struct {

@@ -63,6 +63,7 @@ func listen(t *testing.T, node *identity.Node, serve func(*tls.Conn)) []string {
 	return []string{l.Addr().String()}
 }
 
+//ci:race
 func TestRequestNeedsBothProofs(t *testing.T) {
 	node := must(must(identity.CreateCA(filepath.Join(t.TempDir(), "ca"))).CreateNode(t.TempDir(), "n1", time.Now()))
 	i := NewInvitation(7, nil, node.Pin)

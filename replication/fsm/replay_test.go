@@ -116,6 +116,7 @@ func (m *machine) applyAll(log []*raft.Log, rng *rand.Rand) {
 	}
 }
 
+//ci:norace
 func TestGroupingDoesNotAffectState(t *testing.T) {
 	log, want := history(t)
 	for seed := range uint64(3) {
@@ -306,6 +307,8 @@ func TestEmptyMemtableOfAnotherProcess(t *testing.T) {
 
 // TestMissingTransactionIsDetected simulates a flipped bit in a write-ahead file. The database
 // must be set aside.
+//
+//ci:norace
 func TestMissingTransactionIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	log, want := history(t)
@@ -334,6 +337,8 @@ func TestMissingTransactionIsDetected(t *testing.T) {
 // TestFlippedBitsNeverGiveAWrongState flips bits in the files of a closed database. Either
 // reading fails, or the database opens with its old or an earlier state or is set aside, and
 // replaying the log restores the right state.
+//
+//ci:norace
 func TestFlippedBitsNeverGiveAWrongState(t *testing.T) {
 	src := t.TempDir()
 	log, want := history(t)

@@ -17,6 +17,8 @@ import (
 
 // TestLinkCutAnywhere drops the first connections after every n-th byte. Each record must be
 // applied once and in order.
+//
+//ci:norace
 func TestLinkCutAnywhere(t *testing.T) {
 	node := newNode(t)
 	run := func(t *testing.T, cut func(int) int, fault func(int) error) (bytes int) {

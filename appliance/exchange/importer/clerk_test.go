@@ -52,6 +52,8 @@ func TestClerkChecksRoleAndLogs(t *testing.T) {
 }
 
 // TestUndoUnfinishedImport undoes an import while it runs, which must fail, and after it was interrupted.
+//
+//ci:race
 func TestUndoUnfinishedImport(t *testing.T) {
 	s := newStation(t)
 	c := clerk(s, population.RoleOfficer, new([]string))

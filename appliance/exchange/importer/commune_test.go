@@ -35,6 +35,8 @@ func rejectsRow(r synthetic.RowDefect) bool {
 // TestCommuneBook imports a synthetic commune with 1% broken rows. Each must be reported with
 // its reason, and the register must match a direct count of the file. TRAMXA_LONG=1 uses 27,000
 // persons.
+//
+//ci:norace
 func TestCommuneBook(t *testing.T) {
 	persons := testsize.Pick(1500, 4000)
 	if os.Getenv("TRAMXA_LONG") == "1" {

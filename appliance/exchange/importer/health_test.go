@@ -146,6 +146,7 @@ func (s *station) undo(r *importer.Result) {
 	}
 }
 
+//ci:race
 func TestHealthColumnsRoundTrip(t *testing.T) {
 	s := newestStation(t)
 	r := s.take(withHealth)

@@ -96,6 +96,7 @@ func TestMistypedHouseholdNumber(t *testing.T) {
 	}
 }
 
+//ci:race
 func TestRunUndoRedo(t *testing.T) {
 	s := newStation(t)
 	b := read(t, small)
@@ -162,6 +163,8 @@ func TestRulesRefuseSingleLines(t *testing.T) {
 }
 
 // TestResumeInterruptedImport interrupts an import repeatedly.
+//
+//ci:race
 func TestResumeInterruptedImport(t *testing.T) {
 	s := newStation(t)
 	var csv bytes.Buffer

@@ -22,6 +22,8 @@ const childFile = "TRAMXA_TEST_IMPORT"
 
 // TestMemory imports 27,000 lines in a process of its own, which has nothing
 // else in its memory, and prints its peak. It asserts no figure.
+//
+//ci:slow
 func TestMemory(t *testing.T) {
 	if name := os.Getenv(childFile); name != "" {
 		child(t, name)

@@ -150,6 +150,8 @@ func (x *trial) added() (list []map[string]string) {
 }
 
 // TestSecondList checks the invariants of a reconciliation on seeded villages.
+//
+//ci:norace
 func TestSecondList(t *testing.T) {
 	stories, ran := make(map[string]int), uint64(0)
 	for seed := range seeds() {
@@ -356,6 +358,8 @@ func (x *trial) repeatAndUndo(t *testing.T) {
 }
 
 // TestOneBadCell spoils one cell of a list, other than a name, and checks that every person arrives.
+//
+//ci:norace
 func TestOneBadCell(t *testing.T) {
 	for seed := range 3 * seeds() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -375,6 +379,8 @@ func TestOneBadCell(t *testing.T) {
 }
 
 // TestFormerCommunes imports villages whose areas, hamlets and numbers all collide, and then each again.
+//
+//ci:norace
 func TestFormerCommunes(t *testing.T) {
 	for seed := range seeds() / 2 {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

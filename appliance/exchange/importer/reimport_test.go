@@ -53,6 +53,8 @@ func (s *station) missing() string {
 
 // TestImportCorrectedFile checks that a corrected file adds new values and persons without
 // duplicates, and can be undone.
+//
+//ci:race
 func TestImportCorrectedFile(t *testing.T) {
 	s := newStation(t)
 	first := s.run(read(t, given), s.options())

@@ -26,6 +26,8 @@ func describeResult(r *importer.Result) string {
 }
 
 // TestRevisedPreviewEqualsFreshOne makes and withdraws random decisions, while a colleague sometimes saves.
+//
+//ci:norace
 func TestRevisedPreviewEqualsFreshOne(t *testing.T) {
 	for seed := range seeds() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -82,8 +82,8 @@ func wifeMiscarries(s *station) {
 	s.MustConfirm(2, "test", population.PregnancyEnded{Person: s.resident("Đỗ Thị Hoa").ID, Outcome: 2, Date: day(3, 1)})
 }
 
-// TestStories imports a second list, of 1 July unless the story says otherwise, after firstList.
-func TestStories(t *testing.T) {
+// TestListStories imports a second list, of 1 July unless the story says otherwise, after firstList.
+func TestListStories(t *testing.T) {
 	const daughter = "Làng Kép;1;2;Phạm Thị Lụa;Con;Nữ;03/03/2015\n"
 	for _, test := range []struct {
 		name    string

@@ -86,6 +86,8 @@ func (c *commune) visit(t *testing.T, rng *rand.Rand, households, segments int) 
 
 // The 95% intervals contain the planted rates in about 95 of 100 samples. Where a sample often finds
 // nothing, they contain them more often, as every interval for small counts does.
+//
+//ci:slow
 func TestIntervalsCoverPlantedErrors(t *testing.T) {
 	const draws = 200
 	names := []string{"missed", "duplicated", "out of scope", "all"}

@@ -128,6 +128,7 @@ func (w *fixture) once(t *testing.T) backups.Status {
 	return st
 }
 
+//ci:race
 func TestBackupIsVerifiedInEveryTarget(t *testing.T) {
 	w := newFixture(t, nil)
 	w.record(t, 40)

@@ -20,6 +20,8 @@ import (
 // TestWardAfterTwentyYears backs up and restores a slip for every area and month of twenty
 // years. With 116 areas the manifest is just over the 4 MiB that earlier releases could read.
 // TRAMXA_LONG=1 takes 250 areas, 30,000 persons and three nights.
+//
+//ci:slow
 func TestWardAfterTwentyYears(t *testing.T) {
 	areas, nights := 116, 0
 	w := newFixtureIn(t, tempDir(t), 0, nil)

@@ -19,7 +19,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// This file adds to TestProvince a split commune, a new station that replaces the silent one, and three
+// This file adds to TestProvinceYear a split commune, a new station that replaces the silent one, and three
 // communes that disagree about six men.
 
 const january = time.December + 1

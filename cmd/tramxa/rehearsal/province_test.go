@@ -17,9 +17,11 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// TestProvince enters a year of twelve communes through their stations' pages, and compares
+// TestProvinceYear enters a year of twelve communes through their stations' pages, and compares
 // every output of the hub with the simulation.
-func TestProvince(t *testing.T) {
+//
+//ci:slow
+func TestProvinceYear(t *testing.T) {
 	p := newProvince(t)
 	t.Run("without duplicates", p.compareDistinct)
 	t.Run("figures", p.compareFigures)

@@ -81,6 +81,7 @@ func TestPagesShowConnectionState(t *testing.T) {
 	w.Login("kiem").Post("/trang-thai/duong-truyen", nil).Is(http.StatusForbidden)
 }
 
+//ci:race
 func TestLivePillFollowsTheBook(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	b := w.Login("nam")

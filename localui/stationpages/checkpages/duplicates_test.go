@@ -21,6 +21,8 @@ func answerDuplicate(b *pagetest.Browser, page pagetest.Response, button string)
 }
 
 // A pair is listed until it is decided. Either decision can be undone, which lists the pair again.
+//
+//ci:race
 func TestDuplicatesAreDecidedOnce(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
@@ -69,6 +71,8 @@ func TestMergeShowsTheSignedFiguresFirst(t *testing.T) {
 }
 
 // A household recorded twice is one decision, which leaves one household with the members of both.
+//
+//ci:race
 func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()

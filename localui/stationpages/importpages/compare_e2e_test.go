@@ -15,6 +15,8 @@ import (
 
 // TestCompareAWholeCommune compares lists of 5,000 and 27,000 persons with a book of 27,000,
 // and measures the comparison and a page reload.
+//
+//ci:slow
 func TestCompareAWholeCommune(t *testing.T) {
 	const persons, most = 27_000, 15 * time.Second
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()

@@ -14,6 +14,8 @@ import (
 
 // TestImportInTheBrowser covers column mapping, a value mapping, the preview, the import,
 // missing values, undo and redo.
+//
+//ci:race
 func TestImportInTheBrowser(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
@@ -86,6 +88,8 @@ func TestImportRejectsRepeatedFile(t *testing.T) {
 }
 
 // The page asks for information that the file lacks before it offers the import.
+//
+//ci:race
 func TestImportAsksOnce(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")

@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/register"
 )
 
+//ci:race
 func TestPersonInTwoHouseholdsIsComparedOnce(t *testing.T) {
 	const parents = listHeader + "8;Thôn Trà Vi;5;Lê Công Lâm;Chủ hộ;Nam;15/01/1956;Góa;\n8;Thôn Trà Vi;5;Lê Văn An;Con;Nam;22/03/1985;;064085000123\n"
 	o := newOfficer(t, firstList)

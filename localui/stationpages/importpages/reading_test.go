@@ -39,6 +39,7 @@ func (o *officer) compare(list string) pagetest.Response {
 // verdicts are the parts of the page that a doubtful list must not have.
 var verdicts = []string{"Khớp", "Rõ ràng", "/so-danh-sach/ghi", "/so-danh-sach/luu", "không có gì mới"}
 
+//ci:race
 func TestUnknownLayoutIsPointedOutOnce(t *testing.T) {
 	t.Parallel()
 	const header = "DANH SÁCH KHAI TỬ QUÝ I NĂM 2027\nHọ và tên;Đương sự;Mốc 1;Mốc 2;Ngăn kéo\n"

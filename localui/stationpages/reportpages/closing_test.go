@@ -8,6 +8,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
+//ci:race
 func TestMonthIsClosedOnce(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

@@ -44,6 +44,8 @@ func rows(w *pagetest.Station, ky string) map[string]int {
 
 // Manual figures are requested after the quarter ends, entered in one form and shown in the
 // report. State figures default to their last value in the next quarter.
+//
+//ci:race
 func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()

@@ -43,9 +43,9 @@ func TestNationAndHubSubtractTheSame(t *testing.T) {
 	casetest.Run(t, o)
 }
 
-// TestCasesFollowTheModel puts persons in three provinces for even seeds, and in two communes of one
+// TestNationCasesFollowTheModel puts persons in three provinces for even seeds, and in two communes of one
 // province and one of another for odd seeds. TRAMXA_LONG runs more seeds.
-func TestCasesFollowTheModel(t *testing.T) {
+func TestNationCasesFollowTheModel(t *testing.T) {
 	seeds := uint64(2)
 	if os.Getenv("TRAMXA_LONG") != "" {
 		seeds = 12

@@ -114,6 +114,7 @@ func TestEmailKeepsTextOutOfHeaders(t *testing.T) {
 	}
 }
 
+//ci:race
 func TestEmailFailures(t *testing.T) {
 	for _, test := range []struct {
 		server, want string
@@ -138,6 +139,7 @@ func TestEmailFailures(t *testing.T) {
 	}
 }
 
+//ci:race
 func TestWebhookFailuresHideTheURL(t *testing.T) {
 	server := httptest.NewServer(http.RedirectHandler("/secret", http.StatusFound))
 	w := Webhook(strings.Replace(server.URL, "//", "//user:secret@", 1) + "/secret?token=secret")

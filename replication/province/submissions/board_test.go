@@ -86,6 +86,7 @@ func TestUnsignedStationsAreRemindedOnceADay(t *testing.T) {
 	}))
 }
 
+//ci:norace
 func TestChangedPersons(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 2, Persons: 2500, Months: 2, Signed: 1})
 	var birth population.LiveEntry
