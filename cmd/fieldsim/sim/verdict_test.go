@@ -1,0 +1,26 @@
+//go:build e2e
+
+package sim
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestHarmlessFaultIsGreen keeps rule 7 from being met by stations that are always red.
+func TestHarmlessFaultIsGreen(t *testing.T) {
+	story, err := Parse(strings.NewReader("seed 1\nkill 1 1\npull-disk 2 1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var counts Counts
+	if played, err := Run(t.Context(), story, Options{Timeout: 2 * time.Minute, Counts: &counts}); err != nil {
+		t.Fatalf("got %v, want no violation in\n%s", err, played)
+	}
+	for _, verdict := range []string{"green after a fault", "red after a fault"} {
+		if counts.Steps[verdict][done] == 0 {
+			t.Errorf("got no station %s, want one", verdict)
+		}
+	}
+}
