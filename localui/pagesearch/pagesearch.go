@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 )
 
@@ -73,7 +72,7 @@ func find(query phrase, pages []Page, synonyms map[string]string) []Match {
 		}
 	}
 	matches = slices.DeleteFunc(matches, func(m Match) bool { return m.score == 0 })
-	smallsort.StableFunc(matches, func(a, b Match) int { return cmp.Compare(b.score, a.score) })
+	slices.SortStableFunc(matches, func(a, b Match) int { return cmp.Compare(b.score, a.score) })
 	var best []Match
 	for _, m := range matches {
 		if len(best) == maxMatches || m.score < minShare*matches[0].score {

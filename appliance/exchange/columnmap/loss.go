@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 )
 
@@ -124,7 +123,7 @@ func (p *Plan) listLosses(n lossCounts) {
 		}
 	}
 	add(fileLoss, "", Loss{Kind: UnreadRows, Rows: rows})
-	smallsort.StableFunc(p.Losses, func(a, b Loss) int { return b.Rows - a.Rows })
+	slices.SortStableFunc(p.Losses, func(a, b Loss) int { return b.Rows - a.Rows })
 }
 
 // placeholders returns the words, such as "Không" or "0", that were read as an empty cell. v may be nil.
@@ -137,7 +136,7 @@ func (v *values) placeholders() (list []CodedValue) {
 			list = append(list, *x)
 		}
 	}
-	smallsort.Func(list, byCount)
+	slices.SortFunc(list, byCount)
 	return list
 }
 
