@@ -8,14 +8,15 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"tramxa/localui/districtpages"
 	"tramxa/service/installdir"
 )
 
-// TestDistrictUpdatesUnderLauncher runs a district server under the real launcher. It takes a release from
-// the hub, and rolls back a bad release from a file.
+// TestDistrictUpdatesUnderLauncher runs a district server under the real launcher. It is metered, so it takes
+// a release from the hub only with consent. It rolls back a bad release from a file.
 //
 //ci:updates
 func TestDistrictUpdatesUnderLauncher(t *testing.T) {
@@ -29,13 +30,19 @@ func TestDistrictUpdatesUnderLauncher(t *testing.T) {
 	p.do("release", "publish", r.bundle(t, 2, r.dir+"/two"))
 	var invitation struct{ Text string }
 	noError(t, json.Unmarshal(p.do("districts", "invite", "--name", "Pleiku", "--address", "127.0.0.1:7445", "--json"), &invitation))
-	s.command("", "district", "init", invitation.Text, "--stations", "127.0.0.1:0", "--listen", "127.0.0.1:0", "--dir", s.dir)
+	s.command("", "district", "init", invitation.Text, "--metered", "--stations", "127.0.0.1:0", "--listen", "127.0.0.1:0", "--dir", s.dir)
 	s.command("gạo trắng nước trong\n", "district", "operator", "add", "lan", "--name", "Lan", "--factor=false", "--dir", s.dir)
 	s.start()
 	s.runs(testTimeout, "one")
 
 	p.do("release", "ring", "2", "3")
-	s.take("2.0.0")
+	page := s.page()
+	page.post("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}})
+	waitUntil(t, "the question", func() bool { return strings.Contains(page.get("/ky-thuat"), `value="tai"`) })
+	if cached, _ := filepath.Glob(filepath.Join(s.dir, "releases", "*")); len(cached) > 0 {
+		t.Errorf("before consent: got the downloads %q, want none", cached)
+	}
+	page.post("/ky-thuat/cap-nhat", url.Values{"viec": {"tai"}, "ban": {"2.0.0"}})
 	s.runs(trialTimeout, "two")
 	s.confirmed("2.0.0", func() {})
 	s.page().post("/khu-vuc/gui", url.Values{})

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"net/http"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
 	"tramxa/localui/districtpages"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/province/staff"
+	"tramxa/service/node/updater"
 )
 
 // site returns the handler of the pages.
@@ -20,11 +22,19 @@ func (n *Node) site() (http.Handler, error) {
 		m.Machine = p.HealthSections
 	}
 	if n.updates != nil { // a nil pointer would make the interface non-nil
-		m.Updates = n.updates
+		m.Updates = operatorUpdates{n.updates}
 	}
 	return districtpages.New(districtpages.Options{
 		Tier: n.tierOptions(), Relay: n.relay(), Status: n.Status, Rejoin: n.rejoin, Maintenance: m, Dir: n.Dir, CheckConnection: n.CheckConnection,
 	})
+}
+
+// operatorUpdates lets an operator, who has no role at a station, allow a download. The route requires
+// staff.Manage, and the site logs the form.
+type operatorUpdates struct{ *updater.Updater }
+
+func (u operatorUpdates) Allow(ctx context.Context, _ access.Caller, version string) error {
+	return u.Updater.Allow(ctx, access.Console, version)
 }
 
 func (n *Node) tierOptions() hubpages.TierOptions {

@@ -24,8 +24,9 @@ func (n *Node) openUpdates() {
 	n.slots = slots
 	n.updates = updater.New(updater.Node{
 		Launcher: n.o.Launcher, Restart: n.restart, RestartPending: n.restarting.Load, CheckHealth: n.checkHealth, Log: n.o.Log,
-		Now:    func() (time.Time, bool) { return n.o.Now(), !n.clockIsBehind() },
-		Source: func() (updater.Source, error) { return n.releases, nil },
+		Now:     func() (time.Time, bool) { return n.o.Now(), !n.clockIsBehind() },
+		Source:  func() (updater.Source, error) { return n.releases, nil },
+		Metered: func() bool { return n.Config.Metered },
 	}, slots)
 }
 

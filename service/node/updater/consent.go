@@ -56,8 +56,10 @@ func (u *Updater) Allow(ctx context.Context, by access.Caller, version string) e
 	if d.Bytes == 0 || d.Version != version {
 		return i18n.NewError("Bản này không chờ tải. Hãy xem lại bản nào đang chờ.", "This version is not waiting. Check which one is.")
 	}
-	if err := u.n.Audit(ctx, by.Number, fmt.Sprintf("download:%d", d.Sequence)); err != nil {
-		return err
+	if u.n.Audit != nil {
+		if err := u.n.Audit(ctx, by.Number, fmt.Sprintf("download:%d", d.Sequence)); err != nil {
+			return err
+		}
 	}
 	defer u.request()
 	return errors.Join(u.changeAccount(d.Sequence, func(a *account) { a.Allowed = a.Spent + d.Bytes + d.Bytes/4 }), u.endWait())

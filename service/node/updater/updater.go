@@ -44,7 +44,7 @@ type Node struct {
 
 	Metered func() bool
 	LAN     func(context.Context) FetchFunc // returns nil if no source avoids the metered connection
-	Audit   AuditFunc                       // required with Metered
+	Audit   AuditFunc                       // logs consent; nil if the caller of Allow does
 }
 
 // An AuditFunc durably logs a user's action.
