@@ -31,9 +31,8 @@ type releases struct {
 	chain update.Chain
 }
 
-// buildReleases builds 1.0.0, 2.0.0 and a bad release. The binaries trust three new keys, of
-// which two sign.
-func buildReleases(t *testing.T) *releases {
+// newReleases makes the three keys that the binaries trust, of which two sign.
+func newReleases(t *testing.T) *releases {
 	t.Helper()
 	needsGo(t)
 	r := &releases{dir: t.TempDir()}
@@ -47,10 +46,22 @@ func buildReleases(t *testing.T) *releases {
 	noError(t, err)
 	r.chain, err = update.NewChain(set)
 	noError(t, err)
+	return r
+}
+
+// buildReleases builds 1.0.0, 2.0.0 and a bad release.
+func buildReleases(t *testing.T) *releases {
+	t.Helper()
+	r := newReleases(t)
 	r.tramxa(t, "one", 1)
 	r.tramxa(t, "two", 2)
 	noError(t, goBuild(filepath.Join(r.dir, "bad"), "./testdata/badprogram", nil))
 	return r
+}
+
+// earlier builds a released commit as 1.0.0.
+func (r *releases) earlier(t *testing.T, commit string) string {
+	return buildEarlier(t, commit, "-ldflags", "-s -w -X main.version=1.0.0 -X tramxa/service/update.releaseSequence=1 -X tramxa/service/update.releaseKeys="+r.chain.Last().Embedded())
 }
 
 // tramxa builds tramxa as release number sequence.

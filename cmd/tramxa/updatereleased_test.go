@@ -39,8 +39,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 	for commit, level := range map[string]uint8{"529ec1a": 1, "97433b6": 4, "4f50703": 5} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			old := buildEarlier(t, commit, "-ldflags", "-s -w -X main.version=1.0.0 -X tramxa/service/update.releaseSequence=1 -X tramxa/service/update.releaseKeys="+r.chain.Last().Embedded())
-			p := installProvince(t, r, old, level)
+			p := installProvince(t, r, r.earlier(t, commit), level)
 			nodes, byButton, byOrder, alone := p.nodes, p.stations[0], p.stations[1], p.stations[2]
 			for _, s := range p.stations {
 				s.write(s.until(testTimeout, anyone).Client, 5)

@@ -4,11 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance/lib/vfs"
@@ -56,6 +59,9 @@ func Pack(ctx context.Context, d Draft, dir string) (*PackedRelease, error) {
 	if m.Requires.OSMin == nil {
 		m.Requires.OSMin = []OSMin{}
 	}
+	if err := d.checkReleased(); err != nil {
+		return nil, err
+	}
 	p := &PackedRelease{dir: dir}
 	for _, f := range d.Files {
 		if err := ctx.Err(); err != nil {
@@ -78,6 +84,28 @@ func Pack(ctx context.Context, d Draft, dir string) (*PackedRelease, error) {
 	return p, nil
 }
 
+var releasedSystems = regexp.MustCompile(`^(linux|windows|image)/(amd64|arm64)$`)
+
+// checkReleased rejects the names for which programs up to 0.4.0 reject the whole manifest. Those
+// programs must take every release, and they remain the launchers of the machines that they installed.
+func (d Draft) checkReleased() error {
+	for _, o := range d.Requires.OSMin {
+		if o.System != "linux" && o.System != "windows" {
+			return fmt.Errorf("%w: released programs reject a requirement for system %q", ErrFormat, o.System)
+		}
+	}
+	for _, f := range d.Files {
+		kinds := []string{KindProgram}
+		if strings.HasPrefix(f.System, "image/") {
+			kinds = []string{KindRoot, KindKernel, KindInitrd}
+		}
+		if !releasedSystems.MatchString(f.System) || !slices.Contains(kinds, f.Kind) {
+			return fmt.Errorf("%w: released programs reject a file of kind %q for system %q", ErrFormat, f.Kind, f.System)
+		}
+	}
+	return nil
+}
+
 func (p *PackedRelease) packFile(f DraftFile) (ManifestFile, error) {
 	sum, size, err := HashFile(f.Path)
 	if err != nil {
@@ -97,15 +125,23 @@ func (p *PackedRelease) packFile(f DraftFile) (ManifestFile, error) {
 	whole.Encoding = EncodingZstd
 	m := ManifestFile{System: f.System, Kind: f.Kind, Size: size, SHA256: sum, Packings: []Packing{whole}}
 	for _, older := range f.Older {
-		patch, err := patchFrom(older, f, p.dir)
+		var base InstalledBinary
+		if base.SHA256, base.Size, err = HashFile(older); err != nil {
+			return ManifestFile{}, err
+		}
+		from, pack := choosePatch(f.Kind, base)
+		if base.SHA256 == sum || slices.ContainsFunc(m.Packings, func(q Packing) bool { return q.From == from }) {
+			continue
+		}
+		patch, err := writePartFile(p.dir, func(w io.Writer) error { return pack(w, older, f.Path) })
 		if err != nil {
 			return ManifestFile{}, err
 		}
+		patch.Encoding, patch.From = patchEncoding(f.Kind), from
 		omit := func(why string) {
 			p.Omitted = append(p.Omitted, fmt.Sprintf("patch from %s: %s; its stations download the whole %s", older, why, f.Kind))
 		}
 		switch {
-		case patch.From == sum || slices.ContainsFunc(m.Packings, func(q Packing) bool { return q.From == patch.From }):
 		case !patchWorthwhile(patch.Size, whole.Size):
 			omit("it saves too little")
 		case len(m.Packings) == maxPackings:
@@ -117,22 +153,23 @@ func (p *PackedRelease) packFile(f DraftFile) (ManifestFile, error) {
 	return m, nil
 }
 
-// patchFrom writes to dir a patch from the file older to f. A root file system is patched in chunks.
-func patchFrom(older string, f DraftFile, dir string) (Packing, error) {
-	from, _, err := HashFile(older)
-	if err != nil {
-		return Packing{}, err
+// A patchFunc writes a patch from the file older to the file named file.
+type patchFunc func(w io.Writer, older, file string) error
+
+// choosePatch returns the name of a patch's base in the manifest, and how to write the patch.
+func choosePatch(kind string, base InstalledBinary) (Hash, patchFunc) {
+	switch {
+	case kind == KindRoot:
+		return base.SHA256, chunkedPatch(chunkSize)
+	case base.Size > maxDictionary:
+		return base.PatchBase(), chunkedPatch(frameSize)
 	}
-	encoding, pack := patchEncoding(f.Kind), wholePatch
-	if encoding == EncodingPieces {
-		pack = chunkedPatch
-	}
-	p, err := writePartFile(dir, func(w io.Writer) error { return pack(w, older, f.Path) })
-	p.Encoding, p.From = encoding, from
-	return p, err
+	return base.SHA256, dictionaryPatch
 }
 
-func wholePatch(w io.Writer, older, file string) error {
+// dictionaryPatch writes the kind of patch that released programs apply. They limit its base and its
+// window, but not its result, so frames also lead them to a program above maxDictionary.
+func dictionaryPatch(w io.Writer, older, file string) error {
 	old, err := os.ReadFile(older)
 	if err != nil {
 		return err
@@ -141,11 +178,11 @@ func wholePatch(w io.Writer, older, file string) error {
 	if err != nil {
 		return err
 	}
-	patch, err := packPatch(old, b)
-	if err == nil && len(b) > frameSize { // frames are smaller unless the contents have moved far
-		var framed []byte
-		if framed, err = packFrames(old, b, frameSize); len(framed) < len(patch) {
-			patch = framed
+	patch, err := packFrames(old, b, frameSize)
+	if err == nil && len(b) > frameSize && len(b) <= maxDictionary { // one frame is smaller if the contents have moved far
+		var single []byte
+		if single, err = packPatch(old, b); len(single) <= len(patch) {
+			patch = single
 		}
 	}
 	if err == nil {
@@ -154,26 +191,25 @@ func wholePatch(w io.Writer, older, file string) error {
 	return err
 }
 
-func chunkedPatch(w io.Writer, older, file string) error {
-	old, err := os.Open(older)
-	if err != nil {
-		return err
+func chunkedPatch(step int64) patchFunc {
+	return func(w io.Writer, older, file string) error {
+		old, err := os.Open(older)
+		if err != nil {
+			return err
+		}
+		defer old.Close()
+		f, err := os.Open(file)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		oldInfo, err1 := old.Stat()
+		info, err2 := f.Stat()
+		if err := errors.Join(err1, err2); err != nil {
+			return err
+		}
+		return packChunks(w, old, oldInfo.Size(), f, info.Size(), step)
 	}
-	defer old.Close()
-	f, err := os.Open(file)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	oldInfo, err := old.Stat()
-	if err != nil {
-		return err
-	}
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	return packChunks(w, old, oldInfo.Size(), f, info.Size(), chunkSize)
 }
 
 // writePartFile stores the output of write in dir, in a file named after its hash.

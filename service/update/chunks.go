@@ -11,7 +11,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// A part with encoding zstd-pieces is a patch for a large file, the root of an image. It is
+// The patch of a large file, which is the root of an image or a program above maxDictionary, is
 // split into chunks, each compressed against the surrounding region of the base file. Unchanged
 // data moves little between releases, and neither side needs the whole file in memory. Each
 // chunk is:
@@ -67,7 +67,7 @@ func readRange(r io.ReaderAt, p []byte, off int64) error {
 }
 
 // unpackChunks applies a chunked patch to old, writes the result to w and verifies it, so old needs no
-// verification. It uses about 60 MB of memory.
+// verification. Its memory depends only on the size of a chunk: about 60 MB for a root.
 func unpackChunks(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f ManifestFile) error {
 	carried, sum := sha256.New(), sha256.New()
 	counted := &counter{r: io.TeeReader(part, carried)}

@@ -16,6 +16,8 @@
 //     counted, so power cuts never roll back a confirmed version.
 //   - Data is written at a level that the previous version can read.
 //   - A binary is started only if its hash matches the signed one.
+//   - Release 0.4.0 accepts every manifest that [Pack] builds. This program also accepts, and skips,
+//     unknown platforms, kinds of file and encodings.
 //   - No decision depends on the clock: an expired manifest only causes a warning.
 //
 // There are six data levels. Levels 2, 5 and 6 added kinds of entries, level 3 the hub's

@@ -7,7 +7,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// frameSize is the number of bytes of a program in each frame of a framed patch.
+// frameSize is the number of bytes of a program in each frame or chunk of a patch.
 const frameSize = 2 << 20
 
 // filler hides a part of the dictionary from the encoder. It is unlikely to occur in a program.

@@ -36,7 +36,7 @@ func (s *Store) PartsToDownload(r Release) ([]Part, []i18n.Text, error) {
 	}
 	f, _ := r.File(s.o.Machine.System, KindProgram)
 	p := f.Packings[0]
-	for _, q := range f.Packings[1:] {
+	for _, q := range f.usable()[1:] {
 		if slot, ok := st.holding(q.From); ok && q.Size < p.Size && s.intact(st, slot, *st.In(slot)) == nil {
 			p = q
 		}

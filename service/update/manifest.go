@@ -30,9 +30,9 @@ const (
 	KindInitrd  = "initrd"
 )
 
-// The platforms of the two roots. Both are for amd64. Released programs reject a whole manifest
-// that names an unknown platform, so the root with a screen has the one valid name that no
-// release has used and no machine asks for. An image for arm64 needs a new manifest format.
+// The platforms of the two roots. Both are for amd64. Programs up to 0.4.0 reject a whole manifest
+// that names an unknown platform, so the root with a screen has the one name that they accept and no
+// machine asks for. Later programs skip unknown platforms.
 const (
 	SmallRoot  = "image/amd64"
 	ScreenRoot = "image/arm64"
@@ -44,7 +44,7 @@ const MaxSmallRoot = 288 << 20
 // The encodings in which a release file is distributed.
 const (
 	EncodingZstd   = "zstd"        // the whole file
-	EncodingPatch  = "zstd-patch"  // a patch that uses the file named by From as dictionary
+	EncodingPatch  = "zstd-patch"  // a patch of a program; see InstalledBinary.PatchBase
 	EncodingPieces = "zstd-pieces" // a patch in chunks, for roots
 )
 
@@ -84,7 +84,7 @@ type OSMin struct {
 // SHA256 refer to the encoded bytes.
 type Packing struct {
 	Encoding string `json:"encoding"`
-	From     Hash   `json:"from"` // patch only: hash of the base file
+	From     Hash   `json:"from"` // patch only: hash of the base file, or a program's PatchBase
 	Size     int64  `json:"size"`
 	SHA256   Hash   `json:"sha256"`
 }
@@ -95,7 +95,7 @@ type ManifestFile struct {
 	Kind     string    `json:"kind"`
 	Size     int64     `json:"size"`
 	SHA256   Hash      `json:"sha256"`
-	Packings []Packing `json:"packings"` // the first is the full file, the others are patches
+	Packings []Packing `json:"packings"` // the full file, then patches and any encodings of later programs
 }
 
 // Manifest is the signed description of a release.
@@ -119,7 +119,7 @@ var (
 	wordPattern   = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
 	versionText   = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z.+_~-]{0,63}$`)
 	commitText    = regexp.MustCompile(`^([0-9a-f]{7,64})?$`)
-	systemPattern = regexp.MustCompile(`^(linux|windows|image)/(amd64|arm64)$`)
+	systemPattern = regexp.MustCompile(`^[a-z0-9-]{1,20}/[a-z0-9-]{1,20}$`)
 	osVersionText = regexp.MustCompile(`^[0-9]{1,6}(\.[0-9]{1,6}){0,3}$`)
 )
 
@@ -190,7 +190,7 @@ func (r Requires) check() error {
 		return fmt.Errorf("%w: invalid requirements: %d bytes of disk, %d of memory, %d systems", ErrFormat, r.FreeDisk, r.RAM, len(r.OSMin))
 	}
 	for i, o := range r.OSMin {
-		if o.System != "linux" && o.System != "windows" || !osVersionText.MatchString(o.Version) ||
+		if !wordPattern.MatchString(o.System) || !osVersionText.MatchString(o.Version) ||
 			slices.ContainsFunc(r.OSMin[:i], func(p OSMin) bool { return p.System == o.System }) {
 			return fmt.Errorf("%w: invalid requirement: system %q version %q", ErrFormat, o.System, o.Version)
 		}
@@ -198,14 +198,12 @@ func (r Requires) check() error {
 	return nil
 }
 
+// check accepts platforms, kinds and encodings that this program does not know. It never selects them
+// for itself, but a hub passes them on to the programs that do.
 func (f ManifestFile) check() error {
-	image := len(f.System) > 6 && f.System[:6] == "image/"
 	switch {
-	case !systemPattern.MatchString(f.System):
-		return fmt.Errorf("%w: system %q", ErrFormat, f.System)
-	case f.Kind == KindProgram && image, f.Kind != KindProgram && !image,
-		!slices.Contains([]string{KindProgram, KindRoot, KindKernel, KindInitrd}, f.Kind):
-		return fmt.Errorf("%w: invalid file kind %q for system %s", ErrFormat, f.Kind, f.System)
+	case !systemPattern.MatchString(f.System) || !wordPattern.MatchString(f.Kind):
+		return fmt.Errorf("%w: invalid file kind %q or system %q", ErrFormat, f.Kind, f.System)
 	case f.Size < 1 || f.Size > maxFileSize || f.SHA256.IsZero():
 		return fmt.Errorf("%w: the %s file for %s has no hash or an invalid size of %d bytes", ErrFormat, f.Kind, f.System, f.Size)
 	case len(f.Packings) < 1 || len(f.Packings) > maxPackings:
@@ -213,8 +211,8 @@ func (f ManifestFile) check() error {
 	}
 	for i, p := range f.Packings {
 		whole := p.Encoding == EncodingZstd && p.From.IsZero()
-		patch := p.Encoding == patchEncoding(f.Kind) && !p.From.IsZero()
-		if whole != (i == 0) || patch == (i == 0) || p.Size < 1 || p.Size > maxFileSize || p.SHA256.IsZero() {
+		baseless := p.Encoding == patchEncoding(f.Kind) && p.From.IsZero()
+		if whole != (i == 0) || baseless || !wordPattern.MatchString(p.Encoding) || p.Size < 1 || p.Size > maxFileSize || p.SHA256.IsZero() {
 			return fmt.Errorf("%w: encoding %d of the %s %s file is invalid (%q, %d bytes); the first must be the full file and the others patches", ErrFormat, i, f.System, f.Kind, p.Encoding, p.Size)
 		}
 	}
@@ -227,6 +225,11 @@ func patchEncoding(kind string) string {
 		return EncodingPieces
 	}
 	return EncodingPatch
+}
+
+// usable returns the encodings of f that this program can unpack: the full file, then the patches.
+func (f ManifestFile) usable() []Packing {
+	return slices.DeleteFunc(slices.Clone(f.Packings), func(p Packing) bool { return p != f.Packings[0] && p.Encoding != patchEncoding(f.Kind) })
 }
 
 // File returns the release's file of the given platform and kind, and whether there is one.

@@ -13,11 +13,24 @@ const (
 	// maxWindow bounds the memory of decoding a part, in bytes. A patch needs a
 	// window over the old file and the new one together.
 	maxWindow = 128 << 20
-	// maxDictionary is the maximum size of a patch's base file, in bytes.
+	// maxDictionary is the size in bytes of the largest program that is patched in memory. A larger one is
+	// patched in chunks. The number is part of the format; see InstalledBinary.PatchBase.
 	maxDictionary = 60 << 20
 	// dictionaryID is 0, the number that 'zstd --patch-from' writes too.
 	dictionaryID = 0
 )
+
+// PatchBase returns the hash by which a patch names p as its base.
+//
+// Programs up to 0.4.0 reject a manifest with a new encoding, so the chunked patch of a large program has
+// the usual EncodingPatch. They cannot apply it, and do not fall back to the full file. Yet after a
+// rollback they hold the large program. Its patches therefore name a hash that they never compute.
+func (p InstalledBinary) PatchBase() Hash {
+	if p.Size <= maxDictionary {
+		return p.SHA256
+	}
+	return sha256.Sum256(append([]byte("tramxa chunked patch v1\x00"), p.SHA256[:]...))
+}
 
 // packWhole compresses a file. It uses one goroutine, so that the output is the same on every machine.
 func packWhole(w io.Writer, r io.Reader) error {
@@ -56,9 +69,6 @@ func packPatch(old, file []byte) ([]byte, error) {
 func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) error {
 	opts := []zstd.DOption{zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderLowmem(true)}
 	if p.Encoding == EncodingPatch {
-		if len(old) > maxDictionary {
-			return fmt.Errorf("the file to patch has %d bytes, but the limit is %d", len(old), maxDictionary)
-		}
 		opts = append(opts, zstd.WithDecoderDictRaw(dictionaryID, old))
 	}
 	carried := sha256.New()

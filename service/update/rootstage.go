@@ -146,7 +146,7 @@ func rootParts(r Release, system string, running Hash) ([]Part, error) {
 				"the bundle has no %[1]s for %[2]s; nothing was changed; get the bundle of the image", kind, system))
 		}
 		p := f.Packings[0]
-		for _, q := range f.Packings[1:] {
+		for _, q := range f.usable()[1:] {
 			if kind == KindRoot && q.From == running {
 				p = q
 			}

@@ -52,7 +52,7 @@ func (m RootInstaller) fill(ctx context.Context, d vfs.File, f ManifestFile) err
 // unpackTo writes the release file f from its staged patch or, failing that, from the staged full file.
 func (m RootInstaller) unpackTo(ctx context.Context, f ManifestFile, to func() io.Writer) error {
 	err := error(ErrNoPart)
-	for _, p := range slices.Backward(f.Packings) {
+	for _, p := range slices.Backward(f.usable()) {
 		part, oerr := m.dirFS().OpenFile(filepath.Join(m.Dir, p.SHA256.String()+partSuffix), os.O_RDONLY, 0)
 		if errors.Is(oerr, fs.ErrNotExist) {
 			continue

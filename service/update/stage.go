@@ -118,7 +118,7 @@ func refusalOr(err error) error {
 func (s *Store) unpackProgram(ctx context.Context, st State, r Release, p InstalledBinary, open PartOpener) error {
 	f, _ := r.File(s.o.Machine.System, KindProgram)
 	err := error(ErrNoPart)
-	for _, packing := range slices.Backward(f.Packings) {
+	for _, packing := range slices.Backward(f.usable()) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -141,16 +141,9 @@ func (s *Store) unpackProgram(ctx context.Context, st State, r Release, p Instal
 }
 
 func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestFile, open PartOpener) error {
-	var old []byte
-	if p.Encoding == EncodingPatch {
-		slot, ok := st.holding(p.From)
-		if !ok {
-			return ErrNoPart
-		}
-		var err error
-		if old, err = vfs.ReadFile(s.fs, s.program(st, slot), maxDictionary); err != nil {
-			return err
-		}
+	slot, held := st.holding(p.From)
+	if p.Encoding == EncodingPatch && !held {
+		return ErrNoPart
 	}
 	r, err := open(Part{SHA256: p.SHA256, Size: p.Size, System: f.System, Kind: f.Kind, Encoding: p.Encoding, From: p.From})
 	if err != nil {
@@ -158,7 +151,24 @@ func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestF
 	}
 	defer r.Close()
 	return s.writeFile(s.path("incoming", unpackName), 0o755, func(w io.Writer) error {
-		return unpack(w, &contextReader{ctx, r}, p, old, f)
+		part := &contextReader{ctx, r}
+		if p.Encoding != EncodingPatch {
+			return unpack(w, part, p, nil, f)
+		}
+		old, err := s.fs.OpenFile(s.program(st, slot), os.O_RDONLY, 0)
+		if err != nil {
+			return err
+		}
+		defer old.Close()
+		size := st.In(slot).Size
+		if size > maxDictionary {
+			return unpackChunks(w, part, p, old, f)
+		}
+		dictionary := make([]byte, size)
+		if err := readRange(old, dictionary, 0); err != nil {
+			return err
+		}
+		return unpack(w, part, p, dictionary, f)
 	})
 }
 
@@ -174,9 +184,10 @@ func (s *contextReader) Read(p []byte) (int, error) {
 	return s.r.Read(p)
 }
 
-func (s State) holding(sum Hash) (Slot, bool) {
+// holding returns the slot of the binary that a patch names as its base.
+func (s State) holding(from Hash) (Slot, bool) {
 	for _, slot := range []Slot{s.Current, s.Previous, Factory} {
-		if p := s.In(slot); p != nil && p.SHA256 == sum {
+		if p := s.In(slot); p != nil && p.PatchBase() == from {
 			return slot, true
 		}
 	}

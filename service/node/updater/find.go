@@ -107,9 +107,9 @@ func (u *Updater) Query() (link.UpdateQuery, error) {
 	if err != nil {
 		return link.UpdateQuery{}, err
 	}
-	q := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: []string{update.CurrentPlatform()}, From: []link.Hash{link.Hash(st.Current.SHA256)}}
+	q := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: []string{update.CurrentPlatform()}, From: []link.Hash{link.Hash(st.Current.PatchBase())}}
 	if st.Previous != nil {
-		q.From = append(q.From, link.Hash(st.Previous.SHA256))
+		q.From = append(q.From, link.Hash(st.Previous.PatchBase()))
 	}
 	if u.image.platform != "" {
 		q.Systems = append(q.Systems, courier.RootSystem(u.image.platform, u.rootSequence()))
