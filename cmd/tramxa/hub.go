@@ -17,7 +17,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	cli.AllowArgFirst(station)
 	return cli.Group("hub", "Run and manage the province's hub",
 		hubcmd.Init(std), hubcmd.Run(std), of(hubnode.StatusCommand), hubcmd.Pages(std),
-		nodecli.Strict(of(hubnode.ACMECommand)), hubcmd.Member(std), of(hubnode.AddressesCommand), of(hubnode.ClockCommand), of(hubnode.MetricsCommand),
+		nodecli.Strict(of(hubnode.ACMECommand)), of(hubnode.MemberCommand), of(hubnode.AddressesCommand), of(hubnode.ClockCommand), of(hubnode.MetricsCommand),
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
 		of(hubnode.ReleaseCommand), of(hubnode.FinalizeCommand), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station, of(hubnode.RequestCommand), of(hubnode.DefaultsCommand),

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -21,13 +20,9 @@ import (
 type peerList []config.Peer
 
 func (p *peerList) Set(s string) error {
-	id, rest, ok := strings.Cut(s, "=")
-	raft, link, ok2 := strings.Cut(rest, ",")
-	if !ok || !ok2 || id == "" || raft == "" || link == "" {
-		return errors.New("a peer must have the form ID=RAFTHOST:PORT,LINKHOST:PORT")
-	}
-	*p = append(*p, config.Peer{ID: id, Raft: raft, Link: link})
-	return nil
+	peer, err := config.ParsePeer(s)
+	*p = append(*p, peer)
+	return err
 }
 
 func backupDirs(folder string) ([]string, error) {

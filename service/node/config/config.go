@@ -89,6 +89,16 @@ type Peer struct {
 	Link string `toml:"link"`
 }
 
+// ParsePeer parses ID=RAFT,LINK.
+func ParsePeer(s string) (Peer, error) {
+	id, rest, _ := strings.Cut(s, "=")
+	raft, link, _ := strings.Cut(rest, ",")
+	if id == "" || raft == "" || link == "" {
+		return Peer{}, errors.New("a peer must have the form ID=RAFTHOST:PORT,LINKHOST:PORT")
+	}
+	return Peer{ID: id, Raft: raft, Link: link}, nil
+}
+
 const (
 	DefaultPage    = "127.0.0.1:8480"
 	DefaultHubPage = "127.0.0.1:8490"

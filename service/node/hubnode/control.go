@@ -39,10 +39,8 @@ func (n *Node) openBasics(w *components) {
 	w.handle("GET /v1/pages", sites.list)
 	w.handle("POST /v1/pages", sites.set)
 	w.handle("POST /v1/courier", control.JSONHandler(n.importCourier))
-	w.handle("GET /v1/members", control.JSONHandler(func(r *http.Request) (any, error) { return n.Members(r.Context()), nil }))
-	w.handle("POST /v1/members", control.JSONHandler(n.changeMembers))
 	w.handle("POST /v1/units", control.JSONHandler(n.importUnits))
-	n.serve(nil, StatusCommand, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand, AddressesCommand)
+	n.serve(nil, StatusCommand, MemberCommand, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand, AddressesCommand)
 	n.serve(signersError, SignersCommand)
 	n.serve(releaseError, ReleaseCommand)
 }
