@@ -21,7 +21,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
 		of(hubnode.ReleaseCommand), of(hubnode.FinalizeCommand), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station, of(hubnode.RequestCommand), of(hubnode.DefaultsCommand),
-		hubcmd.Stations(std), hubcmd.Districts(std), of(hubnode.NoticeCommand), hubCircularCommand(std), of(hubnode.SignersCommand),
+		hubcmd.Stations(std), of(hubnode.DistrictsCommand), of(hubnode.NoticeCommand), hubCircularCommand(std), of(hubnode.SignersCommand),
 		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),
 		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), of(hubnode.MoversCommand), hubcmd.Hub.Figures(std), hubQueryCommand(std),
 		hubcmd.Measures(std), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), of(hubnode.TokenCommand),

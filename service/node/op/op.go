@@ -153,6 +153,15 @@ type Client struct {
 	JSON bool   // the value of --json
 }
 
+// Print prints result with --json, and otherwise a formatted text.
+func (c Client) Print(result any, format string, args ...any) error {
+	if c.JSON {
+		return cliout.WriteJSON(c.Out, result)
+	}
+	_, err := fmt.Fprintf(c.Out, format, args...)
+	return err
+}
+
 // A Server serves the routes of commands.
 type Server struct {
 	Node    any // the first argument of each action
