@@ -24,7 +24,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		hubcmd.Stations(std), of(hubnode.DistrictsCommand), of(hubnode.NoticeCommand), hubCircularCommand(std), of(hubnode.SignersCommand),
 		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),
 		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), of(hubnode.MoversCommand), hubcmd.Hub.Figures(std), hubQueryCommand(std),
-		hubcmd.Measures(std), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), of(hubnode.TokenCommand),
+		of(hubnode.MeasuresCommand), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), of(hubnode.TokenCommand),
 		of(hubnode.OpenDataCommand), of(hubnode.DHIS2Command), of(hubnode.FeedCommand),
-		of(hubnode.SampleCommand), hubcmd.Quality(std), hubcmd.Programme(std))
+		of(hubnode.SampleCommand), of(hubnode.QualityCommand), of(hubnode.ProgrammeCommand))
 }

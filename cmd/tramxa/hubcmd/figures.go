@@ -18,12 +18,10 @@ import (
 
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/indicator"
-	"tramxa/appliance/reporting/report"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/hubnode"
 	"tramxa/service/node/officeapi"
 )
 
@@ -72,7 +70,7 @@ func showFigures(w io.Writer, a officeapi.FiguresResponse) error {
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s%s\n", i.Name.Vi, value, interval, i.Name.En, leftOut(i.Figure))
 	}
-	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
+	return cmp.Or(t.Flush(), officeapi.ShowExtent(w, a.Cover, a.Extent))
 }
 
 // leftOut describes the cases and books that a figure does not know.
@@ -84,59 +82,6 @@ func leftOut(f indicator.Figure) (text string) {
 		text += fmt.Sprintf("; books without records: %d", f.Unrecorded)
 	}
 	return text
-}
-
-// showExtent says what the figures above it cover.
-func showExtent(w io.Writer, c report.Cover, e indicator.Extent) error {
-	text := fmt.Sprintf("\nfigures %s for %s; communes: %s\n", c.Basis.Label().En, c.Place, c.States.List().En)
-	if e.Late > 0 {
-		text += fmt.Sprintf("%d of %d books opened during the period and count from that day\n", e.Late, e.Books)
-	}
-	if e.Silent > 0 {
-		text += fmt.Sprintf("%d of %d books have not reported the whole period; their %d persons count as last reported\n", e.Silent, e.Books, e.SilentPersons)
-	}
-	if e.WithGaps > 0 {
-		text += fmt.Sprintf("%d of %d books have skipped months; rates cover only their reported months\n", e.WithGaps, e.Books)
-	}
-	if e.Backlog > 0 {
-		text += fmt.Sprintf("events dated before their book opened, and left out: %d\n", e.Backlog)
-	}
-	_, err := io.WriteString(w, text)
-	return err
-}
-
-func Measures(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("measures", "Show fertility and migration by age, marriage ages, birth intervals, discontinuation and life tables", "--period 2024-01..2026-12 --dir hub")
-	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "period", "commune", "borders")
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return nodecli.Show(ctx, c, "GET /v1/measures", q, showMeasures)
-	})
-}
-
-func showMeasures(w io.Writer, a hubnode.MeasuresResponse) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintf(t, "%s, %s\n\n", a.Cover.Place, a.Period)
-	for _, table := range a.Tables {
-		fmt.Fprintf(t, "%s / %s\n%s\n%s", table.Title.Vi, table.Title.En, table.Formula.En, table.Heading.En)
-		for _, c := range table.Columns {
-			fmt.Fprint(t, "\t", c.Name.En)
-		}
-		for _, r := range table.Rows {
-			fmt.Fprint(t, "\n", r.Name.En)
-			for i, f := range r.Figures {
-				switch d := table.Columns[i].Decimals; {
-				case !f.Known:
-					fmt.Fprint(t, "\t–")
-				case f.High > f.Low:
-					fmt.Fprintf(t, "\t%.*f (%.*f … %.*f; n = %d)", d, f.Value, d, f.Low, d, f.High, f.Count)
-				default:
-					fmt.Fprintf(t, "\t%.*f", d, f.Value)
-				}
-			}
-		}
-		fmt.Fprint(t, "\n\n")
-	}
-	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
 }
 
 func (o Office) Forecast(std cliout.Stdio) *cobra.Command {
@@ -156,7 +101,7 @@ func showForecast(w io.Writer, a officeapi.ForecastResponse) error {
 	if a.MostlyNational() {
 		fmt.Fprintf(t, "\nwarning: the books have observed too little, so the national rates have %.0f%% of the weight\n", 100*a.National)
 	}
-	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
+	return cmp.Or(t.Flush(), officeapi.ShowExtent(w, a.Cover, a.Extent))
 }
 
 func (o Office) Yearbook(std cliout.Stdio) *cobra.Command {

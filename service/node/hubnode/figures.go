@@ -3,7 +3,10 @@ package hubnode
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"io"
 	"net/http"
+	"text/tabwriter"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/demography"
@@ -11,9 +14,9 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
-	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/officeapi"
+	"tramxa/service/node/op"
 )
 
 // MeasuresResponse is the output of 'hub measures'.
@@ -27,27 +30,65 @@ type MeasuresResponse struct {
 func (n *Node) today() population.Date { return submissions.VietnamDate(n.Hub.Now()) }
 
 func (n *Node) openFigures(w *components) {
-	w.handle("GET /v1/measures", n.office().WithPlace(serveMeasures))
+	n.serve(nil, MeasuresCommand)
 	w.handle("POST /v1/outlines", control.JSONHandler(n.importOutlines))
 	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
 }
 
-func serveMeasures(w http.ResponseWriter, r *http.Request, land figures.Snapshot, place indicator.Place) error {
-	m, err := officeapi.PeriodParam(r, land)
-	if err != nil {
-		return err
+// MeasuresCommand is 'hub measures'.
+var MeasuresCommand = op.Op{Use: "measures", Short: "Show fertility and migration by age, marriage ages, birth intervals, discontinuation and life tables",
+	Example: "--period 2024-01..2026-12 --dir hub", Route: "GET /v1/measures", Action: op.Do((*Node).measures, showMeasures)}
+
+func (n *Node) measures(ctx context.Context, q struct {
+	Period  string `name:"period" help:"the {period}: 2026-03, 2026-Q1, 2026 or 2026-01..2026-05 (default: the last twelve full months)"`
+	Commune string `name:"commune" help:"{code} of a commune (default: all)"`
+	Borders string `name:"borders" help:"use the commune borders of this {day} (default: today)"`
+}) (a MeasuresResponse, err error) {
+	err = n.office().ReadPlace(ctx, submissions.FromHub(n.Hub), q.Commune, q.Borders, func(land figures.Snapshot, place indicator.Place) error {
+		m, err := officeapi.ParsePeriod(q.Period, land)
+		if err != nil {
+			return err
+		}
+		cover, err1 := land.Cover(m, place.Code)
+		books, err2 := land.Registers(place.Code)
+		if err := cmp.Or(err1, err2); err != nil {
+			return err
+		}
+		sum := place.Sum(m.From, m.To)
+		a = MeasuresResponse{m.String(), cover, sum.Extent, demography.Tables(books, m, sum)}
+		return nil
+	})
+	return a, err
+}
+
+func showMeasures(w io.Writer, a MeasuresResponse) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintf(t, "%s, %s\n\n", a.Cover.Place, a.Period)
+	for _, table := range a.Tables {
+		fmt.Fprintf(t, "%s / %s\n%s\n%s", table.Title.Vi, table.Title.En, table.Formula.En, table.Heading.En)
+		for _, c := range table.Columns {
+			fmt.Fprint(t, "\t", c.Name.En)
+		}
+		for _, r := range table.Rows {
+			fmt.Fprint(t, "\n", r.Name.En)
+			for i, f := range r.Figures {
+				switch d := table.Columns[i].Decimals; {
+				case !f.Known:
+					fmt.Fprint(t, "\t–")
+				case f.High > f.Low:
+					fmt.Fprintf(t, "\t%.*f (%.*f … %.*f; n = %d)", d, f.Value, d, f.Low, d, f.High, f.Count)
+				default:
+					fmt.Fprintf(t, "\t%.*f", d, f.Value)
+				}
+			}
+		}
+		fmt.Fprint(t, "\n\n")
 	}
-	cover, err1 := land.Cover(m, place.Code)
-	books, err2 := land.Registers(place.Code)
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	sum := place.Sum(m.From, m.To)
-	return cliout.WriteJSON(w, MeasuresResponse{m.String(), cover, sum.Extent, demography.Tables(books, m, sum)})
+	return cmp.Or(t.Flush(), officeapi.ShowExtent(w, a.Cover, a.Extent))
 }
 
 func (n *Node) importOutlines(r *http.Request) (any, error) {
-	day, err := n.office().BordersParam(r)
+	day, err := n.office().ParseBorders(r.URL.Query().Get("borders"))
 	if err != nil {
 		return nil, err
 	}

@@ -1,17 +1,21 @@
 package hubnode
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
+	"path/filepath"
 	"strconv"
+	"strings"
 
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/reporting/completeness"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/province/borders"
@@ -22,21 +26,7 @@ import (
 
 func (n *Node) openQuality(w *components) {
 	w.run(func(ctx context.Context) { quality.Run(ctx, n.Hub, w.log.For("quality", n.Config.ID)) })
-	n.serve(invalidAsUsage, SampleCommand)
-	w.handle("GET /v1/quality", func(w http.ResponseWriter, r *http.Request) error {
-		o, err := quality.Read(r.Context(), n.Hub, r.FormValue("round"))
-		if err != nil {
-			return invalidAsUsage(err)
-		}
-		return writeJSONOrWorkbook(w, r, o, hubpages.QualityTables)
-	})
-	w.handle("GET /v1/programme", func(w http.ResponseWriter, r *http.Request) error {
-		p, err := quality.ReadProgramme(r.Context(), n.Hub, numberOr(r.FormValue("year"), int(n.today().Year)))
-		if err != nil {
-			return invalidAsUsage(err)
-		}
-		return writeJSONOrWorkbook(w, r, p, hubpages.ProgrammeTables)
-	})
+	n.serve(invalidAsUsage, SampleCommand, QualityCommand, ProgrammeCommand)
 }
 
 // numberOr returns the number in text, or usual if text is empty, or 0 if it is malformed.
@@ -86,14 +76,148 @@ func showPlaced(w io.Writer, p quality.Placed) {
 	}
 }
 
-// writeJSONOrWorkbook writes value as JSON, or as a Vietnamese workbook if the request asks for format xlsx.
-func writeJSONOrWorkbook[T any](w http.ResponseWriter, r *http.Request, value T, tables func(localui.Localizer, T) []tablewriter.Table) error {
-	if r.FormValue("format") != "xlsx" {
-		return cliout.WriteJSON(w, value)
+// The commands 'hub quality' and 'hub programme'.
+var (
+	QualityCommand = op.Op{Use: "quality", Short: "Show each commune's error rates, missing values and late events", Example: "--out chat-luong.xlsx --dir hub",
+		Route: "GET /v1/quality", Action: op.DoRaw((*Node).readQuality, op.Table(showQuality))}
+	ProgrammeCommand = op.Op{Use: "programme", Short: "Show a year's communes online, collaborators on phones and agencies using the data", Example: "--year 2026 --dir hub",
+		Route: "GET /v1/programme", Action: op.DoRaw((*Node).readProgramme, op.Table(showProgramme))}
+)
+
+func (n *Node) readQuality(ctx context.Context, q struct {
+	Round op.Joined `name:"round" help:"{id} of a round of 'hub sample' (default: each commune's newest)"`
+	workbookFlag
+}) (any, error) {
+	o, err := quality.Read(ctx, n.Hub, string(q.Round))
+	return withWorkbook(q.workbookFlag, o, err, hubpages.QualityTables)
+}
+
+func (n *Node) readProgramme(ctx context.Context, q struct {
+	Year op.Joined `name:"year" help:"the {year} (default: this year)"`
+	workbookFlag
+}) (any, error) {
+	p, err := quality.ReadProgramme(ctx, n.Hub, numberOr(string(q.Year), int(n.today().Year)))
+	return withWorkbook(q.workbookFlag, p, err, hubpages.ProgrammeTables)
+}
+
+type workbookFlag struct {
+	Out    string `flag:"out" saves:"" help:"write the tables to this .xlsx {file}"`
+	Format string `name:"format"`
+}
+
+func (q *workbookFlag) Prepare(op.Client) error {
+	if q.Out == "" {
+		return nil
 	}
-	locales, err := localui.LoadLocales()
+	if q.Format = "xlsx"; !strings.EqualFold(filepath.Ext(q.Out), ".xlsx") {
+		return cliout.Usagef("--out must name a file that ends in .xlsx")
+	}
+	return nil
+}
+
+func (q *workbookFlag) Save(c op.Client, send func() ([]byte, error)) error {
+	file, err := send()
+	if err == nil {
+		err = vfs.WriteOutputFile(q.Out, file, 0o644)
+	}
 	if err != nil {
 		return err
 	}
-	return tablewriter.WriteWorkbook(w, tables(localui.Localizer{Locale: locales["vi"], Lang: "vi"}, value))
+	return c.Print(map[string]any{"file": q.Out, "bytes": len(file)}, "the tables are in %s\n", q.Out)
+}
+
+// withWorkbook returns value, or its Vietnamese workbook if q asks for that, unless reading the value failed.
+func withWorkbook[T any](q workbookFlag, value T, failed error, tables func(localui.Localizer, T) []tablewriter.Table) (any, error) {
+	if failed != nil || q.Format != "xlsx" {
+		return value, failed
+	}
+	locales, err := localui.LoadLocales()
+	if err != nil {
+		return nil, err
+	}
+	var file bytes.Buffer
+	err = tablewriter.WriteWorkbook(&file, tables(localui.Localizer{Locale: locales["vi"], Lang: "vi"}, value))
+	return op.Raw(file.Bytes()), err
+}
+
+func showQuality(w io.Writer, o quality.Overview) {
+	figures := func(s *sample.Summary, c *completeness.Counts) (cells string) {
+		var rates sample.Rates
+		var counts completeness.Counts
+		if s != nil {
+			rates = s.Rates
+		}
+		if c != nil {
+			counts = *c
+		}
+		for _, r := range []*sample.Rate{rates.All, rates.Missed, rates.Duplicated, rates.OutOfScope, rates.WrongData} {
+			if r == nil {
+				cells += "\tunknown"
+			} else {
+				cells += fmt.Sprintf("\t%.1f (%.1f-%.1f)", r.Value, r.Low, r.High)
+			}
+		}
+		for _, share := range []completeness.Share{counts.Any, counts.Late} {
+			if x, ok := share.Percent(); ok {
+				cells += fmt.Sprintf("\t%.1f", x)
+			} else {
+				cells += "\tunknown"
+			}
+		}
+		return cells
+	}
+	fmt.Fprintln(w, "code\tcommune\tsample\tall errors\tmissed\tduplicated\tout of scope\twrong data\tmissing values\tlate events")
+	for _, c := range o.Communes {
+		state := strings.ReplaceAll(string(c.State), "_", " ")
+		if s := c.Sample; s != nil {
+			state += fmt.Sprintf(", %d/%d households, %d/%d segments", s.Resolved, s.Households, s.Walked, s.Segments)
+			if !s.Representative {
+				state += ", not in the total"
+			}
+		}
+		if c.State != quality.NotJoined {
+			fmt.Fprintf(w, "%s\t%s\t%s%s\n", c.Code, c.Title(), state, figures(c.Sample, c.Completeness))
+		}
+	}
+	t := o.Total
+	fmt.Fprintf(w, "total\t\t%d of %d communes%s\n", len(t.Covers), t.Communes, figures(t.Sample, t.Completeness))
+	fmt.Fprintf(w, "Figures are percentages, with 95%% intervals. Missing values and late events cover the %d communes that have joined.\n", t.Joined)
+	showComparisons(w, o.Communes)
+}
+
+// showComparisons prints the communes' completeness by other offices' lists, if there are any.
+func showComparisons(w io.Writer, communes []quality.Commune) {
+	var rows strings.Builder
+	for _, commune := range communes {
+		for _, book := range commune.Lists {
+			for _, c := range book.Comparisons {
+				value := "unknown"
+				if e := c.Estimate; e != nil {
+					value = fmt.Sprintf("%.1f (%.1f-%.1f)", 100*e.Value, 100*e.Low, 100*e.High)
+				}
+				fmt.Fprintf(&rows, "%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", commune.Code, book.Station, c.Event, c.Source, c.From, c.To, c.Date, value)
+			}
+		}
+	}
+	if rows.Len() > 0 {
+		fmt.Fprintf(w, "\ncode\tstation\tevent\tsource\tfrom\tto\tcompared\tcompleteness\n%sLists that copy each other overstate completeness.\n", &rows)
+	}
+}
+
+func showProgramme(w io.Writer, p quality.Programme) {
+	text := func(s quality.Share) string {
+		switch {
+		case s.Count == nil:
+			return "unknown"
+		case s.Of == nil:
+			return fmt.Sprintf("%d of an unknown number; see 'tramxa hub units'", *s.Count)
+		case s.Percent == nil:
+			return fmt.Sprint(*s.Count)
+		}
+		return fmt.Sprintf("%d of %d (%.1f%%)", *s.Count, *s.Of, *s.Percent)
+	}
+	fmt.Fprintf(w, "%d, as of %s\n", p.Year, p.AsOf)
+	fmt.Fprintf(w, "communes online\t%s\tsent their book or reported a month of the year\n", text(p.Online))
+	fmt.Fprintf(w, "collaborators on phones\t%s\thave a paired phone, in the %d communes that list collaborators\n", text(p.Phones), p.PhoneCommunes)
+	fmt.Fprintf(w, "agencies using the data\t%s\tread data, of those with a valid token\n", text(p.Agencies))
 }

@@ -2,7 +2,10 @@ package officeapi
 
 import (
 	"cmp"
+	"context"
 	"errors"
+	"fmt"
+	"io"
 	"net/http"
 
 	"tramxa/appliance/lib/hint"
@@ -14,6 +17,7 @@ import (
 	"tramxa/localui/dashboard"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -40,41 +44,47 @@ type ForecastResponse struct {
 	Extent indicator.Extent        `json:"extent"`
 }
 
-// BordersParam returns the day whose borders the request asks for, by default today.
-func (o Office) BordersParam(r *http.Request) (population.Date, error) {
-	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("borders"), o.today().String()))
+// ParseBorders returns the day that the flag --borders names, by default today.
+func (o Office) ParseBorders(text string) (population.Date, error) {
+	day, err := borders.ParseDay(cmp.Or(text, o.today().String()))
 	if err != nil {
 		return day, cliout.Usagef("--borders must be a date such as 2025-06-30")
 	}
 	return day, nil
 }
 
-// WithPlace returns a handler that looks up the commune named in the request, or the whole
-// territory if none is named, and passes it to serve.
-func (o Office) WithPlace(serve func(http.ResponseWriter, *http.Request, figures.Snapshot, indicator.Place) error) control.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		day, err := o.BordersParam(r)
-		if err != nil {
-			return err
+// ReadPlace calls fn with a commune within the borders of a day, or with the whole territory if commune is empty.
+func (o Office) ReadPlace(ctx context.Context, source submissions.Source, commune, borders string, fn func(figures.Snapshot, indicator.Place) error) error {
+	day, err := o.ParseBorders(borders)
+	if err != nil {
+		return err
+	}
+	return figures.Read(ctx, source, o.today(), day, func(land figures.Snapshot) error {
+		place, ok := land.Find(commune)
+		if !ok {
+			return hint.Wrap(cliout.Usagef("the %s has no commune %q on %s", o.whole(), commune, day), o.communesHint())
 		}
+		return fn(land, place)
+	})
+}
+
+// withPlace returns a handler that passes the request's place to serve.
+func (o Office) withPlace(serve func(http.ResponseWriter, *http.Request, figures.Snapshot, indicator.Place) error) control.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
 		source, err := o.Source(r)
 		if err != nil {
 			return err
 		}
-		return figures.Read(r.Context(), source, o.today(), day, func(land figures.Snapshot) error {
-			place, ok := land.Find(r.FormValue("commune"))
-			if !ok {
-				return hint.Wrap(cliout.Usagef("the %s has no commune %q on %s", o.whole(), r.FormValue("commune"), day), o.communesHint())
-			}
+		return o.ReadPlace(r.Context(), source, r.FormValue("commune"), r.FormValue("borders"), func(land figures.Snapshot, place indicator.Place) error {
 			return serve(w, r, land, place)
 		})
 	}
 }
 
-// PeriodParam returns the requested period, by default the last twelve full months.
-func PeriodParam(r *http.Request, land figures.Snapshot) (report.Months, error) {
+// ParsePeriod returns the months that the flag --period names, by default the last twelve full ones.
+func ParsePeriod(text string, land figures.Snapshot) (report.Months, error) {
 	usual := report.Months{From: land.LastFullMonth() - 11, To: land.LastFullMonth()}
-	m, err := report.ParseMonths(cmp.Or(r.FormValue("period"), usual.String()))
+	m, err := report.ParseMonths(cmp.Or(text, usual.String()))
 	if err != nil {
 		return m, cliout.Usagef("--period must have the form 2026-03, 2026-Q1, 2026 or 2026-01..2026-05")
 	}
@@ -82,7 +92,7 @@ func PeriodParam(r *http.Request, land figures.Snapshot) (report.Months, error) 
 }
 
 func serveFigures(w http.ResponseWriter, r *http.Request, land figures.Snapshot, place indicator.Place) error {
-	m, err := PeriodParam(r, land)
+	m, err := ParsePeriod(r.FormValue("period"), land)
 	if err != nil {
 		return err
 	}
@@ -122,5 +132,24 @@ func (o Office) serveYearbook(w http.ResponseWriter, r *http.Request, land figur
 	if errors.Is(err, localui.ErrBadInput) {
 		return cliout.Usagef("--year must be a year with a registered population, such as %d", land.LastFullMonth().Year())
 	}
+	return err
+}
+
+// ShowExtent says what the figures above it cover.
+func ShowExtent(w io.Writer, c report.Cover, e indicator.Extent) error {
+	text := fmt.Sprintf("\nfigures %s for %s; communes: %s\n", c.Basis.Label().En, c.Place, c.States.List().En)
+	if e.Late > 0 {
+		text += fmt.Sprintf("%d of %d books opened during the period and count from that day\n", e.Late, e.Books)
+	}
+	if e.Silent > 0 {
+		text += fmt.Sprintf("%d of %d books have not reported the whole period; their %d persons count as last reported\n", e.Silent, e.Books, e.SilentPersons)
+	}
+	if e.WithGaps > 0 {
+		text += fmt.Sprintf("%d of %d books have skipped months; rates cover only their reported months\n", e.WithGaps, e.Books)
+	}
+	if e.Backlog > 0 {
+		text += fmt.Sprintf("events dated before their book opened, and left out: %d\n", e.Backlog)
+	}
+	_, err := io.WriteString(w, text)
 	return err
 }

@@ -36,7 +36,7 @@ type Office struct {
 // Register calls handle for each route.
 func (o Office) Register(handle func(pattern string, h control.HandlerFunc)) {
 	for path, h := range map[string]control.HandlerFunc{"board": o.serveBoard, "report": o.serveReport,
-		"figures": o.WithPlace(serveFigures), "forecast": o.WithPlace(serveForecast), "yearbook": o.WithPlace(o.serveYearbook)} {
+		"figures": o.withPlace(serveFigures), "forecast": o.withPlace(serveForecast), "yearbook": o.withPlace(o.serveYearbook)} {
 		handle("GET /v1/"+path, func(w http.ResponseWriter, r *http.Request) error { return o.ExplainError(h(w, r)) })
 	}
 }

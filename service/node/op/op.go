@@ -74,6 +74,11 @@ type Action struct {
 // Do returns the Action that calls run on the server and prints the result with show, which may
 // be nil. An error from show is the command's error; after a POST, also with --json.
 func Do[N, In, Out any](run func(N, context.Context, In) (Out, error), show func(io.Writer, Out) error) Action {
+	return DoRaw(func(n N, ctx context.Context, in In) (any, error) { return run(n, ctx, in) }, show)
+}
+
+// DoRaw is like Do, but run returns either an Out or, to a Saver, a Raw.
+func DoRaw[N, In, Out any](run func(N, context.Context, In) (any, error), show func(io.Writer, Out) error) Action {
 	a := Send[In](show)
 	a.run = func(ctx context.Context, n, in any) (any, error) { return run(n.(N), ctx, *in.(*In)) }
 	return a
