@@ -15,18 +15,19 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/nationnode"
+	"tramxa/service/node/op"
 )
 
 // Command returns the command group.
 func Command(std cliout.Stdio) *cobra.Command {
 	office := hubcmd.Office{Level: "nation", Node: "nation", Open: nationnode.Opener, Flags: scopeFlags}
-	regions := nodecli.Strict(nodecli.Command(nationnode.RegionsCommand, std, "nation", nationnode.Opener))
-	access := nodecli.Command(nationnode.AccessCommand, std, "nation", nationnode.Opener)
+	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, "nation", nationnode.Opener) }
 	return cli.Group("nation", "Run the national level, which keeps all provinces in PostgreSQL", slices.Concat(
-		[]*cobra.Command{initCommand(std), runCommand(std), statusCommand(std)},
+		[]*cobra.Command{initCommand(std), runCommand(std), of(nationnode.StatusCommand)},
 		office.Commands(std),
-		[]*cobra.Command{matchCommand(std), migrationCommand(std), regions, pagesCommand(std), passwordCommand(std), acceptKeyCommand(std)},
-		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), access, nodecli.Audit(std, "nation", nationnode.Opener)},
+		[]*cobra.Command{of(nationnode.MatchCommand), of(nationnode.MigrationCommand), nodecli.Strict(of(nationnode.RegionsCommand))},
+		[]*cobra.Command{pagesCommand(std), passwordCommand(std), of(nationnode.AcceptKeyCommand)},
+		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), of(nationnode.AccessCommand), nodecli.Audit(std, "nation", nationnode.Opener)},
 	)...)
 }
 

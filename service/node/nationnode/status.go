@@ -1,6 +1,7 @@
-package nationcmd
+package nationnode
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,53 +11,73 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/spf13/cobra"
-
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/hint"
-	"tramxa/cmd/internal/cli"
-	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/nation"
+	"tramxa/replication/province/access"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/nationnode"
+	"tramxa/service/node/op"
 	"tramxa/service/node/staffctl"
+	"tramxa/service/node/tlssite"
 )
 
-func statusCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("status", "Show the database servers and each province's feed", "--dir nation")
-	cmd.Long = "The exit code is 4 if the main server is down, and 1 if a province's figures were received but cannot be shown."
-	c := newCall(f, std)
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		var s nationnode.Status
-		err := c.With(ctx, func(node *control.Client) error { return node.Get(ctx, "/v1/status", nil, &s) })
-		if err == nil {
-			err = printStatus(c, s)
-		}
-		if err != nil {
-			return err
-		}
-		return failure(s)
-	})
+// The commands 'nation status' and 'nation accept-key'.
+var (
+	StatusCommand = op.Op{Use: "status", Short: "Show the database servers and each province's feed", Example: "--dir nation",
+		Long:  "The exit code is 4 if the main server is down, and 1 if a province's figures were received but cannot be shown.",
+		Route: "GET /v1/status", JSONFails: true,
+		Action: op.Do((*Node).status, func(w io.Writer, s Status) error { return cmp.Or(showStatus(w, s), failure(s)) })}
+	AcceptKeyCommand = op.Op{Use: "accept-key PROVINCE KEY", Short: "Accept the new key with which a province signs its summaries", Example: "52 3fa85f6457174562 --dir nation",
+		Long:  "Ask the province's operator for the key in 'tramxa hub feed status'. Its first 16 digits are enough.",
+		Route: "POST /v1/key", JSONBody: true, Action: op.Do((*Node).acceptKey, showStatus)}
+)
+
+// Status is the output of 'nation status'.
+type Status struct {
+	nation.Status
+	Running bool             `json:"running"`
+	Page    string           `json:"page,omitempty"` // host:port of the local pages
+	Sites   []tlssite.Status `json:"sites"`
+	Problem *control.Problem `json:"problem,omitempty"` // why the main server cannot be read
+
+	Matching *MatchingStatus `json:"matching,omitempty"`
+	Restore  *access.Status  `json:"restore,omitempty"` // nil if the nation was never restored
+	Checks   check.List      `json:"checks,omitempty"`
 }
 
-func acceptKeyCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("accept-key PROVINCE KEY", "Accept the new key with which a province signs its summaries", "52 3fa85f6457174562 --dir nation")
-	cmd.Long = "Ask the province's operator for the key in 'tramxa hub feed status'. Its first 16 digits are enough."
-	c := newCall(f, std)
-	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		code, err := nation.ParseCode(args[0])
-		if err != nil {
-			return cliout.Usagef("%v", err)
-		}
-		var s nationnode.Status
-		err = c.With(ctx, func(node *control.Client) error {
-			return node.Post(ctx, "/v1/key", nationnode.KeyRequest{Province: code, Key: args[1]}, &s)
-		})
-		if err != nil {
-			return err
-		}
-		return printStatus(c, s)
-	})
+func (n *Node) status(ctx context.Context, _ struct{}) (Status, error) {
+	s := Status{Running: n.Addr != "", Page: n.Addr, Sites: n.sites(), Checks: n.Checks()}
+	var err error
+	if s.Status, err = n.Figures.Refresh(ctx); err != nil {
+		s.Problem = new(control.NewProblem(Explain(err)))
+	} else {
+		s.Matching = n.matchingStatus(ctx)
+		o, _ := n.Access()
+		s.Restore, _ = o.Status() // 'nation access' reports the error
+	}
+	return s, nil
+}
+
+// A KeyRequest is the request body of 'nation accept-key'.
+type KeyRequest struct {
+	Province string `json:"province" arg:""`
+	Key      string `json:"key" arg:""`
+}
+
+// Prepare normalizes the province's code.
+func (q *KeyRequest) Prepare(op.Client) (err error) {
+	if q.Province, err = nation.ParseCode(q.Province); err != nil {
+		return cliout.Usagef("%v", err)
+	}
+	return nil
+}
+
+func (n *Node) acceptKey(ctx context.Context, q KeyRequest) (Status, error) {
+	if err := n.Store.AcceptKey(ctx, n.console(), q.Province, q.Key); err != nil {
+		return Status{}, err
+	}
+	return n.status(ctx, struct{}{})
 }
 
 var advice = map[nation.State]string{
@@ -71,17 +92,14 @@ var advice = map[nation.State]string{
 		"on the main server; run 'tramxa nation init' again, and 'tramxa nation password NN'",
 }
 
-func printStatus(c nodecli.Call, s nationnode.Status) error {
-	if *c.JSON {
-		return cliout.WriteJSON(c.Out, s)
-	}
+func showStatus(w io.Writer, s Status) error {
 	var b strings.Builder
 	if s.Running {
 		fmt.Fprintf(&b, "the national server is running, with pages at http://%s\n", s.Page)
 	} else {
 		b.WriteString("the national server is not running\n")
 	}
-	_ = nationnode.ShowSites(&b, s.Sites) // a Builder does not fail
+	_ = ShowSites(&b, s.Sites) // a Builder does not fail
 	for _, server := range s.Servers {
 		kind, state := "main server", fmt.Sprintf("up, %d provinces", len(server.Provinces))
 		if server.Worker {
@@ -103,7 +121,7 @@ func printStatus(c nodecli.Call, s nationnode.Status) error {
 	showMatchingStatus(&b, s.Matching)
 	_ = cliout.WriteChecks(&b, s.Checks)
 	_ = staffctl.ShowRestore(&b, "nation", s.Restore)
-	_, err := io.WriteString(c.Out, b.String())
+	_, err := io.WriteString(w, b.String())
 	return err
 }
 
@@ -123,7 +141,7 @@ func showProvinces(b *strings.Builder, list []nation.ProvinceStatus) {
 	_ = t.Flush() // a Builder does not fail
 }
 
-func inState(s nationnode.Status, state nation.State) string {
+func inState(s Status, state nation.State) string {
 	var codes []string
 	for _, p := range s.Provinces {
 		if p.State == state {
@@ -134,7 +152,7 @@ func inState(s nationnode.Status, state nation.State) string {
 }
 
 // failure returns the first problem that the nation's own operator must act on.
-func failure(s nationnode.Status) error {
+func failure(s Status) error {
 	if s.Problem != nil {
 		text, _ := json.Marshal(s.Problem) // it has only strings and a number
 		return control.DecodeProblem(text)
@@ -151,4 +169,19 @@ func failure(s nationnode.Status) error {
 		}
 	}
 	return nil
+}
+
+func showMatchingStatus(b *strings.Builder, s *MatchingStatus) {
+	if s == nil {
+		return
+	}
+	if !s.At.IsZero() {
+		fmt.Fprintf(b, "last matching: %s\n", cliout.ShortTime(s.At))
+	}
+	if len(s.Unavailable) > 0 {
+		fmt.Fprintf(b, "it could not read provinces %s and kept their findings; it is repeated every hour\n", strings.Join(s.Unavailable, " "))
+	}
+	if s.Error != "" {
+		fmt.Fprintf(b, "the matching failed and is repeated every hour: %s\n", s.Error)
+	}
 }
