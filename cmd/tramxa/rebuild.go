@@ -57,7 +57,7 @@ func stationRebuildCommand(std cliout.Stdio) *cobra.Command {
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
 		}
-		_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'; the station sends after 'tramxa hub station %d replace' at the province\n", *shown, *number)
+		_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'; the station sends after 'tramxa hub station replace %d' at the province\n", *shown, *number)
 		return cmp.Or(err, incomplete)
 	})
 }

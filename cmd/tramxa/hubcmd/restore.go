@@ -78,7 +78,7 @@ func Restore(std cliout.Stdio) *cobra.Command {
 		_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+
 			"hint: never restore one server alone beside a server of this hub that runs: it has forgotten what it promised, and records shown as received could be lost. Stop all of them, then restore all of them.\n"+
 			"hint: this node makes no copies of its own until 'tramxa hub backup code --dir %s' was run on it and backup = [\"/mnt/…\"] stands under [hub] in its %s\n"+
-			"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.FileName, cliout.ShortTime(a.Copy.Made))
+			"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'hub station close' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.FileName, cliout.ShortTime(a.Copy.Made))
 		if err != nil {
 			return err
 		}

@@ -131,7 +131,7 @@ func explainLost(id string, err error) error {
 }
 
 func Stations(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("stations", "List, register, fence and replace stations")
+	cmd, f := cli.New("stations", "List and register stations")
 	c := nodecli.NewHubCall(f, std)
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the stations, including unregistered ones that tried to connect",
 		"--dir hub", func(ctx context.Context, _ []string) error {

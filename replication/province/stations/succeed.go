@@ -58,21 +58,29 @@ func (o *Service) ReadmitPCs(ctx context.Context, by staff.Actor, s journal.Stat
 
 // Close permanently stops all exchange with a station. Its register counts until another station replaces it.
 func (o *Service) Close(ctx context.Context, by staff.Actor, s journal.Station) error {
-	if err := o.fence(ctx, by, s); err != nil {
+	row, err := o.row(ctx, by, s)
+	if err != nil {
+		return err
+	}
+	return o.CloseEpoch(ctx, by, s, row.Epoch)
+}
+
+// CloseEpoch is like Close, but the hub refuses it unless epoch is the station's current one.
+func (o *Service) CloseEpoch(ctx context.Context, by staff.Actor, s journal.Station, epoch journal.Epoch) error {
+	if err := o.fence(ctx, by, s, epoch); err != nil {
 		return err
 	}
 	return by.Record(ctx, o.Hub, "station.close", keyOf(s))
 }
 
-func (o *Service) fence(ctx context.Context, by staff.Actor, s journal.Station) error {
-	row, err := o.row(ctx, by, s)
-	if err != nil {
+func (o *Service) fence(ctx context.Context, by staff.Actor, s journal.Station, epoch journal.Epoch) error {
+	if err := by.MayManage(); err != nil {
 		return err
 	}
 	if !o.Hub.HasDocuments() {
-		return o.Hub.Fence(ctx, s, row.Epoch)
+		return o.Hub.Fence(ctx, s, epoch)
 	}
-	return o.Hub.Execute(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
+	return o.Hub.Execute(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: epoch})
 }
 
 // row returns the current row of a station that by is about to change.
@@ -118,7 +126,11 @@ func (o *Service) SetSuccessor(ctx context.Context, by staff.Actor, s hub.Succes
 	if err != nil {
 		return err
 	}
-	return o.fence(ctx, by, s.Old)
+	old, err := o.row(ctx, by, s.Old)
+	if err != nil {
+		return err
+	}
+	return o.fence(ctx, by, s.Old, old.Epoch)
 }
 
 // checkBooks refuses to replace a station if persons or events would vanish from the province's counts.

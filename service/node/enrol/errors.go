@@ -42,7 +42,7 @@ var messages = map[enrolment.Error]i18n.Text{
 		En: "The province has closed this station for good. Ask for an invitation for a successor."},
 	enrolment.ErrBound: {Vi: "Tỉnh chưa cho thay máy. Trưởng trạm gọi tỉnh, đề nghị bấm “Cho máy mới thay máy cũ” ở trang của trạm; xong thì thử lại ở đây.",
 		En: "The province has not let a new PC in yet. The head calls the province to have “Let a new PC replace the old” pressed on the station's page " +
-			"('tramxa hub station N replace'); then try again here."},
+			"('tramxa hub station replace N'); then try again here."},
 	enrolment.ErrNoKeys: {Vi: "Máy cũ chưa kịp gửi khóa lên tỉnh. Hãy khôi phục từ USB sao lưu; không có USB thì xin tỉnh lập trạm kế nhiệm.",
 		En: "The old PC never stored its keys with the province. Restore from a USB backup; without one, ask the province for a successor."},
 	enrolment.ErrBusy: {Vi: "Máy chủ tỉnh chưa trả lời được lúc này. Vài phút nữa thử lại; vẫn thế thì gọi tỉnh.",

@@ -60,9 +60,9 @@ var StationsCommands = []op.Op{
 		Route: "POST /v1/numbers", Action: op.Do((*Node).grantStation, showGranted)},
 	{Use: "add FILE", Short: "Register a station from its registration file", Example: "registration.json --dir hub",
 		Route: "POST /v1/stations", Audit: "station.add", Action: op.Do((*Node).addStation, nil)},
-	{Use: "fence STATION EPOCH", Short: "Stop accepting records from a station", Example: "7 1 --dir hub",
-		Route: "POST /v1/fence", Audit: "station.close", Action: op.Do((*Node).fence, nil)},
-	{Use: "replace STATION EPOCH", Short: "Let a new disk take a station's place", Example: "7 1 --dir hub",
+	{Use: "fence STATION EPOCH", Short: "Close a station permanently. For a broken PC, use 'hub station replace'", Example: "7 1 --dir hub",
+		Long: "It is the same as 'hub station close'.", Route: "POST /v1/fence", Action: op.Do((*Node).fence, nil)},
+	{Use: "replace STATION EPOCH", Short: "Admit a new PC, like 'hub station replace'", Example: "7 1 --dir hub",
 		Route: "POST /v1/replace", Action: op.Do((*Node).replaceDisk, nil)},
 }
 
@@ -102,7 +102,7 @@ func (n *Node) addStation(ctx context.Context, q struct {
 }
 
 type stationArg struct {
-	Station journal.Station `name:"station" arg:"" audit:""`
+	Station journal.Station `name:"station" arg:""`
 }
 
 type epochArgs struct {
@@ -115,7 +115,7 @@ type giveUpFlag struct {
 }
 
 func (n *Node) fence(ctx context.Context, q epochArgs) (any, error) {
-	return map[string]any{"station": q.Station, "epoch": q.Epoch, "fenced": true}, n.Fence(ctx, q.Station, q.Epoch)
+	return map[string]any{"station": q.Station, "epoch": q.Epoch, "fenced": true}, n.StationService().CloseEpoch(ctx, n.console(), q.Station, q.Epoch)
 }
 
 func (n *Node) replaceDisk(ctx context.Context, q struct {
@@ -126,7 +126,7 @@ func (n *Node) replaceDisk(ctx context.Context, q struct {
 }
 
 // StationCommand is 'hub station'.
-var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and who must do what", Example: "7 --dir hub\n7 replace --dir hub",
+var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and who must do what", Example: "7 --dir hub\nreplace 7 --dir hub",
 	Long: "The number may come before or after a subcommand.", Route: "POST /v1/station", Action: op.Do((*Node).readStation, showStation), Sub: []op.Op{
 		{Use: "replace N", Short: "Admit a new PC in place of the station's current one", Example: "7 --dir hub",
 			Route: "POST /v1/station?do=replace", Action: op.Do((*Node).replacePC, showStation)},

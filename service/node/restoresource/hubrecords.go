@@ -93,7 +93,7 @@ func isDistrict(ctx context.Context, dir, addr string) bool {
 func ExplainRepairError(err error) error {
 	switch {
 	case errors.Is(err, spoke.ErrFenced):
-		return hint.Wrap(err, "if the other copy is off for good, 'tramxa hub stations replace STATION EPOCH' at the province lets this one take its place; then run it again")
+		return hint.Wrap(err, "if the other copy is off for good, 'tramxa hub station replace N' at the province lets this one take its place; then run it again")
 	case errors.Is(err, spoke.ErrUnregistered), errors.Is(err, spoke.ErrRejected):
 		return err
 	case errors.Is(err, store.ErrLocked):
