@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/phonesite"
+	"tramxa/replication/tunnel"
 )
 
 const appCheckTimeout = 5 * time.Minute
@@ -27,11 +28,20 @@ func (m *Mail) AppCheckJob() schedule.Job {
 		if err != nil {
 			return err
 		}
-		// The response is compared byte for byte, so the server need not be authenticated, and this
-		// station may not know the site's CA.
-		client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+		client := appClient(m.n.Dir)
 		defer client.CloseIdleConnections()
 		return m.recordAppCheck(own.Compare(ctx, client, site))
+	}}
+}
+
+// appClient returns a client that uses the proxy of the station in dir.
+func appClient(dir string) *http.Client {
+	return &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{
+		DialContext:       (&tunnel.Dialer{Dir: dir}).DialWeb,
+		ForceAttemptHTTP2: true,
+		// The response is compared byte for byte, so the server need not be authenticated, and this
+		// station may not know the site's CA.
+		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
 	}}
 }
 
