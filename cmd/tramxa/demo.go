@@ -13,7 +13,7 @@ import (
 )
 
 func demoCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("demo", "Run a station with synthetic data and a three-node hub on loopback", "--persons 500", "--communes 12",
+	cmd, f := cli.New("demo", "Run a commune and its province with made-up people, on this machine only", "--persons 500", "--communes 12",
 		"--communes 4 --districts 2", "--communes 2 --provinces 3", "--once --json")
 	o := demo.Options{Pace: time.Minute, Unit: demo.Unit}
 	f.StringVar(&o.Dir, "dir", "", "directory in which to keep the data (default: a temporary one)")

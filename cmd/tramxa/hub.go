@@ -15,16 +15,19 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, "hub node", nodecli.HubOpener) }
 	station := of(hubnode.StationCommand)
 	cli.AllowArgFirst(station)
-	return cli.Group("hub", "Run and manage the province's hub",
-		hubcmd.Init(std), hubcmd.Run(std), of(hubnode.StatusCommand), hubcmd.Pages(std),
-		nodecli.Strict(of(hubnode.ACMECommand)), of(hubnode.MemberCommand), of(hubnode.AddressesCommand), of(hubnode.ClockCommand), of(hubnode.MetricsCommand),
-		nodecli.Strict(of(hubnode.AlertsCommand)), hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand),
-		of(hubnode.ReleaseCommand), of(hubnode.FinalizeCommand), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
-		hubcmd.Units(std), hubcmd.Borders(std), of(hubnode.InviteCommand), station, of(hubnode.RequestCommand), of(hubnode.DefaultsCommand),
-		hubcmd.Stations(std), of(hubnode.DistrictsCommand), of(hubnode.NoticeCommand), hubCircularCommand(std), of(hubnode.SignersCommand),
-		hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand),
-		hubcmd.Hub.Report(std), of(hubnode.MovesCommand), of(hubnode.MoversCommand), hubcmd.Hub.Figures(std), hubQueryCommand(std),
-		of(hubnode.MeasuresCommand), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), of(hubnode.TokenCommand),
-		of(hubnode.OpenDataCommand), of(hubnode.DHIS2Command), of(hubnode.FeedCommand),
-		of(hubnode.SampleCommand), of(hubnode.QualityCommand), of(hubnode.ProgrammeCommand))
+	hub := cli.Group("hub", "The province's servers, which collect the registers")
+	cli.AddSection(hub, "Set up the servers", hubcmd.Init(std), hubcmd.Run(std), of(hubnode.MemberCommand), of(hubnode.AddressesCommand),
+		hubcmd.Pages(std), nodecli.Strict(of(hubnode.ACMECommand)), nodecli.Operator(std, "hub", nodecli.HubOpener))
+	cli.AddSection(hub, "Watch the servers", of(hubnode.StatusCommand), nodecli.Strict(of(hubnode.AlertsCommand)), of(hubnode.MetricsCommand),
+		of(hubnode.ClockCommand), nodecli.Audit(std, "hub", nodecli.HubOpener))
+	cli.AddSection(hub, "Back up and update", hubcmd.Backup(std), hubcmd.Restore(std), of(hubnode.AccessCommand), of(hubnode.ReleaseCommand), of(hubnode.FinalizeCommand))
+	cli.AddSection(hub, "Describe the communes", hubcmd.Units(std), hubcmd.Borders(std), hubcmd.Outlines(std))
+	cli.AddSection(hub, "Connect stations", of(hubnode.InviteCommand), hubcmd.Stations(std), station, of(hubnode.DistrictsCommand))
+	cli.AddSection(hub, "Send to stations", of(hubnode.NoticeCommand), of(hubnode.RequestCommand), of(hubnode.DefaultsCommand), hubCircularCommand(std), of(hubnode.SignersCommand))
+	cli.AddSection(hub, "Collect reports", hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand), hubcmd.Hub.Report(std))
+	cli.AddSection(hub, "Read figures", hubcmd.Hub.Figures(std), hubQueryCommand(std), of(hubnode.MeasuresCommand), of(hubnode.MovesCommand), of(hubnode.MoversCommand),
+		hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std))
+	cli.AddSection(hub, "Check quality", of(hubnode.SampleCommand), of(hubnode.QualityCommand), of(hubnode.ProgrammeCommand))
+	cli.AddSection(hub, "Share data", of(hubnode.TokenCommand), of(hubnode.OpenDataCommand), of(hubnode.DHIS2Command), of(hubnode.FeedCommand))
+	return hub
 }

@@ -37,7 +37,8 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	known := f.Bool("known-areas", false, "reject rows whose area is not in the register")
 	date := f.String("date", "", "day that the file describes, such as 2026-01-01 (default: this month for an empty register, otherwise the first open month)")
 	ownYear := f.Bool("own-year", false, ownYearHelp)
-	lang := f.String("lang", "vi", "language of the messages: vi or en")
+	lang := f.String("lang", "vi", "language of the messages: vi or en (default: English, with column names, questions and reasons in Vietnamese)")
+	f.Lookup("lang").DefValue = "" // the help would otherwise promise Vietnamese throughout
 	asJSON := f.Bool("json", false, "print JSON lines, including progress")
 	mapping, overrides := mappingFlags(f)
 	f.Func("hamlet", "`name` of the hamlet, if the file lacks it", func(s string) error { overrides.SetAnswer("hamlet", s); return nil })

@@ -26,6 +26,15 @@ func Group(name, short string, subcommands ...*cobra.Command) *cobra.Command {
 	return cmd
 }
 
+// AddSection adds subcommands to a Group, whose help then lists them briefly under title.
+func AddSection(group *cobra.Command, title string, subcommands ...*cobra.Command) {
+	group.AddGroup(&cobra.Group{ID: title})
+	for _, cmd := range subcommands {
+		cmd.GroupID = title
+	}
+	group.AddCommand(subcommands...)
+}
+
 // New returns a command and its flags, which its subcommands inherit.
 //
 // use is the command's name followed by its arguments, as in "confirm KIND [KEY...]", and
@@ -96,7 +105,15 @@ func checkArgs(cmd *cobra.Command, args []string) error {
 }
 
 func unknownCommand(parent *cobra.Command, name string) error {
-	return cliout.Usagef("unknown command %q after %q; '%[2]s help' lists them", name, parent.CommandPath())
+	err := cliout.Usagef("unknown command %q after %q; '%[2]s help' lists them", name, parent.CommandPath())
+	// cobra does not rank its suggestions, so the distance grows until there are some.
+	for distance := 1; distance <= 2 && name != ""; distance++ {
+		parent.SuggestionsMinimumDistance = distance
+		if near := parent.SuggestionsFor(name); len(near) > 0 {
+			return hint.Wrap(err, "did you mean '"+parent.CommandPath()+" "+strings.Join(near, "' or '")+"'?")
+		}
+	}
+	return err
 }
 
 // usageError returns a usage error with a hint that points to the help of cmd.

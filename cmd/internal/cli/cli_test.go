@@ -83,11 +83,19 @@ func TestUsageErrors(t *testing.T) {
 		"backup":               "backup takes TO; 0 given",
 		"print -dir d":         "missing command; 'app print help'",
 		"print x":              `unknown command "x" after "app print"`,
+		"bakcup":               "hint: did you mean 'app backup'?",
+		"hub token verfy x":    "hint: did you mean 'app hub token verify'?",
 		"completion":           "missing command",
 	} {
 		if _, err := execute(t, line); err == nil || cliout.ExitCode(err) != cliout.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want a usage error with %q", line, err, want)
 		}
+	}
+}
+
+func TestNoSuggestionForADistantName(t *testing.T) {
+	if _, err := execute(t, "nonsense"); err == nil || strings.Contains(err.Error(), "did you mean") {
+		t.Errorf("got %v, want an error without a suggestion", err)
 	}
 }
 

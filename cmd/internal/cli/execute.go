@@ -28,7 +28,7 @@ func Setup(root *cobra.Command, stdout, stderr io.Writer) *cobra.Command {
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	root.SilenceErrors, root.SilenceUsage = true, true
-	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { writeHelp(cmd.OutOrStdout(), cmd) })
+	root.SetHelpFunc(helpFunc(false))
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 			return usageError(cmd, "invalid value %q for flag -%s: %v", bad.GetValue(), bad.GetFlag().Name, withoutParser(bad.Unwrap()))
@@ -74,6 +74,8 @@ func normalize(root *cobra.Command, args []string) (_ []string, err error) {
 			cmd = sub
 		} else if slices.Contains([]string{"help", "-h", "-help", "--help"}, args[0]) {
 			help = true
+		} else if help && (args[0] == "--all" || args[0] == "-all") {
+			root.SetHelpFunc(helpFunc(true))
 		} else if !help {
 			return nil, unknownCommand(cmd, args[0])
 		}
@@ -100,7 +102,7 @@ func normalize(root *cobra.Command, args []string) (_ []string, err error) {
 	case help:
 		flags = append(flags, "--help")
 	case isGroup(cmd):
-		writeHelp(cmd.OutOrStdout(), cmd)
+		writeHelp(cmd.OutOrStdout(), cmd, false)
 		return nil, cliout.Usagef("missing command; see the list above")
 	case !cmd.Runnable(): // cobra would print the help and succeed
 		return nil, cmp.Or(cmd.ValidateArgs(args), cliout.Usagef("missing command; '%s help' lists them", cmd.CommandPath()))

@@ -11,8 +11,17 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// writeHelp replaces cobra's help, which would list every inherited flag as global.
-func writeHelp(w io.Writer, cmd *cobra.Command) {
+func helpFunc(all bool) func(*cobra.Command, []string) {
+	return func(cmd *cobra.Command, _ []string) { writeHelp(cmd.OutOrStdout(), cmd, all) }
+}
+
+// writeHelp replaces cobra's help, which would list every inherited flag as global. Unless all is
+// set, a command with sections lists only those.
+func writeHelp(w io.Writer, cmd *cobra.Command, all bool) {
+	if len(cmd.Groups()) > 0 && !all {
+		writeSections(w, cmd)
+		return
+	}
 	fmt.Fprintf(w, "%s\n\nUsage:\n", strings.TrimSpace(cmd.Short+".\n\n"+cmd.Long))
 	if cmd.Runnable() {
 		fmt.Fprintf(w, "  %s [flags]\n", Synopsis(cmd))
@@ -31,6 +40,31 @@ func writeHelp(w io.Writer, cmd *cobra.Command) {
 	}
 	if cmd.HasSubCommands() {
 		fmt.Fprintf(w, "\nRun '%s COMMAND --help' for more about a command.\n", cmd.CommandPath())
+	}
+}
+
+// writeSections writes the short help of a group. The commands come first, because a newcomer needs them first.
+func writeSections(w io.Writer, group *cobra.Command) {
+	fmt.Fprintf(w, "%s.\n\nUsage:\n  %s COMMAND [flags]\n", group.Short, group.CommandPath())
+	title, width := "", 0
+	for _, cmd := range group.Commands() {
+		width = max(width, len(cmd.Name()))
+	}
+	for _, cmd := range group.Commands() {
+		if cmd.GroupID != "" && cmd.GroupID != title { // cobra's own commands join the last section
+			title = cmd.GroupID
+			fmt.Fprintf(w, "\n%s\n", title)
+		}
+		if cmd.IsAvailableCommand() {
+			fmt.Fprintf(w, "  %-*s  %s\n", width, cmd.Name(), cmd.Short)
+		}
+	}
+	fmt.Fprintf(w, "\nRun '%s COMMAND --help' for more about a command.\n", group.CommandPath())
+	if !group.HasParent() {
+		fmt.Fprintf(w, "Run '%s help --all' for the list of all commands.\n", group.CommandPath())
+	}
+	if group.Long != "" {
+		fmt.Fprintf(w, "\n%s\n", group.Long)
 	}
 }
 

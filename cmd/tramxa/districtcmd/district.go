@@ -34,7 +34,7 @@ const node = "district server"
 func Command(std cliout.Stdio) *cobra.Command {
 	open := opener(std)
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, node, open) }
-	cmd := cli.Group("district", "Run and manage a district server (máy chủ khu vực)", initCommand(std), runCommand(std), of(districtnode.StatusCommand),
+	cmd := cli.Group("district", "An optional relay (máy chủ khu vực) for stations that cannot reach the hub", initCommand(std), runCommand(std), of(districtnode.StatusCommand),
 		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), refusedCommand(std), of(districtnode.BackupsCommand), keyCommand(std),
 		of(netctl.ConnectionCommand), of(netctl.ProxyCommand),
 		nodecli.Operator(std, "district", open), nodecli.Audit(std, "district", open))

@@ -22,7 +22,7 @@ import (
 func Command(std cliout.Stdio) *cobra.Command {
 	office := hubcmd.Office{Level: "nation", Node: "nation", Open: nationnode.Opener, Flags: scopeFlags}
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, "nation", nationnode.Opener) }
-	return cli.Group("nation", "Run the national level, which keeps all provinces in PostgreSQL", slices.Concat(
+	return cli.Group("nation", "The server that adds up the provinces, in PostgreSQL", slices.Concat(
 		[]*cobra.Command{initCommand(std), runCommand(std), of(nationnode.StatusCommand)},
 		office.Commands(std),
 		[]*cobra.Command{of(nationnode.MatchCommand), of(nationnode.MigrationCommand), nodecli.Strict(of(nationnode.RegionsCommand))},
