@@ -120,7 +120,7 @@ func (c *chapterRun) firstStation() {
 	code := c.find(`\d+(?:-\w{4}){3,}`, leader.do("hub invite"))
 	c.station = c.pc("xa")
 	c.station.enter(strings.Replace(c.line("station join"), "MÃ-MỜI", code, 1) + " --listen " + c.port("xa"))
-	c.station.enter("tramxa station user add huong --name Hương --role head --dir T", c.lan.password)
+	c.station.enter(c.line("station user add"), c.lan.password)
 	out := c.station.enter("tramxa station record --dir T", `{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-02-01"}}`)
 	c.area = c.find(`"(\d+-\d+-\w)"`, out)
 	c.writing("the first records", func() {})

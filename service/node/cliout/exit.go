@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/hint"
 )
 
@@ -52,4 +53,13 @@ func ExitCode(err error) int {
 		return exitRestart
 	}
 	return ExitFailed
+}
+
+// HintFirstUser names the missing step if err denies a write to the console. A command writes as the
+// console only if the station has no user who may write, and "permission denied" alone suggests sudo.
+func HintFirstUser(by access.Caller, err error) error {
+	if by.IsConsole() && errors.Is(err, access.ErrForbidden) {
+		return hint.Wrap(err, "the station has no user who may write; add one with 'tramxa station user add LOGIN --name NAME --role head'")
+	}
+	return err
 }

@@ -48,7 +48,7 @@ func (c *importCall) checkAreas(ctx context.Context, book *importer.Book) error 
 	}
 	res, err := c.clerk.Preview(ctx, book)
 	if err != nil {
-		return importHint(err)
+		return c.explain(err)
 	}
 	if res.Households == 0 || res.Resumed {
 		return nil

@@ -165,7 +165,7 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 		c.report(ImportLine{Refusals: refusalLines(book.Lines, res.StillInBook(), c.lang)}, true)
 	}
 	if err != nil {
-		c.report(ImportLine{Problem: control.ProblemJSON(importHint(err))}, true)
+		c.report(ImportLine{Problem: control.ProblemJSON(c.explain(err))}, true)
 		return nil
 	}
 	out := importOutcome{Preview: c.preview, Operation: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed,
@@ -182,12 +182,12 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 	return nil
 }
 
-func importHint(err error) error {
+func (c *importCall) explain(err error) error {
 	if errors.Is(err, importer.ErrAlreadyImported) {
 		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyImported, "undo the import first only if it was wrong; the file has nothing to add")}
 	}
 	if errors.Is(err, registrar.ErrForbidden) {
-		return err
+		return cliout.HintFirstUser(c.clerk.By, err)
 	}
 	return hint.Wrap(err, "import the same file again to resume")
 }
@@ -251,7 +251,7 @@ func (h Handlers) Undo(w http.ResponseWriter, r *http.Request) error {
 		err = cliout.Refusedf("%w", inLanguage(err, q.Get("lang")))
 	}
 	if err != nil {
-		report(ImportLine{Problem: control.ProblemJSON(err)}, true)
+		report(ImportLine{Problem: control.ProblemJSON(cliout.HintFirstUser(c.By, err))}, true)
 		return nil
 	}
 	line := ImportLine{Undone: &UndoOutcome{Operation: uint64(u.Op), Entries: u.Entries, Findings: cliout.FindingLines(u.Findings, q.Get("lang")),

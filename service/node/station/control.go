@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
@@ -46,7 +47,12 @@ func Handler(n *Node) http.Handler {
 			if r.Method == http.MethodPost {
 				defer n.measureAfterCommand(r.Context())
 			}
-			return fn(w, r)
+			err := fn(w, r)
+			if errors.Is(err, access.ErrForbidden) {
+				by, _ := n.writer(r.Context(), "") // an error means that there are users
+				err = cliout.HintFirstUser(by, err)
+			}
+			return err
 		}))
 	}
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
@@ -264,7 +270,7 @@ func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
 	for line := 1; ; line++ {
 		b, err := readLine(in)
 		if len(b) > 0 || err == nil || errors.Is(err, errLongLine) {
-			a := n.recordLine(r.Context(), by.Number, b, err, lang, ownYear)
+			a := n.recordLine(r.Context(), by, b, err, lang, ownYear)
 			a.Line = line
 			if a.Status != "" {
 				if err := cliout.WriteJSON(w, a); err != nil {
@@ -299,7 +305,7 @@ func readLine(in *bufio.Reader) ([]byte, error) {
 	return []byte{}, errLongLine
 }
 
-func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr error, lang string, ownYear bool) RecordResult {
+func (n *Node) recordLine(ctx context.Context, by access.Caller, b []byte, readErr error, lang string, ownYear bool) RecordResult {
 	if errors.Is(readErr, errLongLine) {
 		return RecordResult{Status: "error", Error: readErr.Error()}
 	}
@@ -311,9 +317,9 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 		return RecordResult{Status: "error", Error: err.Error()}
 	}
 	cmd.OwnYear = ownYear
-	a, err := n.Registrar().Record(ctx, actor, cmd)
+	a, err := n.Registrar().Record(ctx, by.Number, cmd)
 	if err != nil {
-		return RecordResult{Key: cmd.Key.String(), Status: "error", Error: err.Error()}
+		return RecordResult{Key: cmd.Key.String(), Status: "error", Error: cliout.HintFirstUser(by, err).Error()}
 	}
 	return RecordResult{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
 		Findings: cliout.FindingLines(a.Findings, lang)}
