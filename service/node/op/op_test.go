@@ -79,3 +79,35 @@ func TestFileFromStandardInput(t *testing.T) {
 		t.Errorf("got the body %q, want %q", got, "content")
 	}
 }
+
+// Only a flag with a value, a switch that is on, or an argument may turn a read into a change.
+func TestReadOrChange(t *testing.T) {
+	type change struct {
+		Confirm bool    `flag:"confirm" changes:"" help:"confirm"`
+		Setting op.Text `arg:"" changes:""`
+	}
+	o := op.Op{Route: "POST /v1/x", Action: op.Do(func(_ int, _ context.Context, q change) (string, error) { return "set " + string(q.Setting), nil }, nil),
+		ReadRoute: "GET /v1/x", Read: op.Do(func(int, context.Context, struct{}) (string, error) { return "read", nil }, nil)}
+	mux := http.NewServeMux()
+	op.Server{Node: 0, Handle: func(pattern string, h control.HandlerFunc) { mux.Handle(pattern, h) }}.Register(o)
+	for _, c := range []struct {
+		confirm, args []string
+		want          string
+	}{
+		{nil, nil, `"read"`},
+		{[]string{"false"}, nil, `"read"`},
+		{[]string{"true"}, nil, `"set "`},
+		{nil, []string{""}, `"set "`},
+		{nil, []string{"10.0.0.1:7445#key"}, `"set 10.0.0.1:7445#key"`},
+	} {
+		m, err := o.NewMessage(op.Client{}, url.Values{"confirm": c.confirm}, c.args)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := httptest.NewRecorder()
+		mux.ServeHTTP(w, httptest.NewRequest(m.Method, m.Path, m.Body))
+		if got := strings.TrimSpace(w.Body.String()); got != c.want || len(m.Query) > 0 {
+			t.Errorf("--confirm %q, arguments %q: got %s and the query %v, want %s and none", c.confirm, c.args, got, m.Query, c.want)
+		}
+	}
+}
