@@ -63,29 +63,72 @@ func TestUnknownPartsAreSkipped(t *testing.T) {
 		ManifestFile{System: "darwin/riscv64", Kind: KindProgram, Size: 1, SHA256: Hash{1}, Packings: []Packing{later(EncodingZstd, Hash{}, "3")}},
 		ManifestFile{System: testSystem, Kind: "firmware", Size: 1, SHA256: Hash{1}, Packings: []Packing{later(EncodingZstd, Hash{}, "4")}})
 	p.Manifest.Requires.OSMin = append(p.Manifest.Requires.OSMin, OSMin{"darwin", "99"})
-	p.Bytes, err = p.Manifest.Bytes()
-	must(t, err)
-	signatures, err := p.Sign(m.chain, m.keys...)
-	must(t, err)
-	var file bytes.Buffer
-	must(t, p.Write(&file, signatures))
 
-	b, s := made{bundle: file.Bytes()}.open(t, w.trust), w.store()
+	b, s := m.signEdited(p).open(t, w.trust), w.store()
 	if got := len(b.Parts()); got != 6 {
 		t.Errorf("got %d files for a hub to pass on, want all 6", got)
 	}
 	if parts, _, err := s.PartsToDownload(b.Release); err != nil || parts[0].SHA256 != patch.SHA256 {
 		t.Errorf("got the downloads %+v and error %v, want the known patch", parts, err)
 	}
-	var opened []string
-	must(t, s.Stage(t.Context(), b.Release, InstallOptions{}, func(part Part) (io.ReadCloser, error) {
-		opened = append(opened, part.Encoding)
-		return p.OpenPart(part)
-	}))
-	if want := []string{EncodingPatch}; !slices.Equal(opened, want) {
-		t.Errorf("got the encodings %q, want %q", opened, want)
+	if got, want := stagedEncodings(t, s, b), []string{EncodingPatch}; !slices.Equal(got, want) {
+		t.Errorf("got the encodings %q, want %q", got, want)
 	}
 	w.runs(s, made{Release: b.Release, file: m.file(2)}, true)
+}
+
+// TestLargeProgramIsPatchedInChunks also checks that the full file replaces a patch that fails. The package's
+// binary only claims to be large, which keeps the test fast: its size selects the format, and is not verified.
+func TestLargeProgramIsPatchedInChunks(t *testing.T) {
+	for name, want := range map[string][]string{"intact": {EncodingPatch}, "damaged": {EncodingPatch, EncodingZstd}} {
+		t.Run(name, func(t *testing.T) {
+			m := newMaker(t)
+			w := newMachine(t, m, 1)
+			w.self.Size = maxDictionary + 1
+			if name == "damaged" {
+				must(t, w.disk.FlipBit(factoryPath, 10, 1))
+			}
+			older, file := writeFile(t, m.dir, "old", m.file(1)), writeFile(t, m.dir, "new", m.file(2))
+			p, err := Pack(t.Context(), draft(t, 2, DraftFile{System: testSystem, Kind: KindProgram, Path: file}), m.dir)
+			must(t, err)
+			from, pack := choosePatch(KindProgram, InstalledBinary{SHA256: w.self.SHA256, Size: w.self.Size})
+			patch, err := writePartFile(m.dir, func(w io.Writer) error { return pack(w, older, file) })
+			must(t, err)
+			patch.Encoding, patch.From = EncodingPatch, from
+			p.Manifest.Files[0].Packings = append(p.Manifest.Files[0].Packings, patch)
+			b, s := m.signEdited(p).open(t, w.trust), w.store()
+			if parts, _, err := s.PartsToDownload(b.Release); err != nil || parts[0].SHA256 != patch.SHA256 {
+				t.Errorf("got the downloads %+v and error %v, want the patch", parts, err)
+			}
+			if got := stagedEncodings(t, s, b); !slices.Equal(got, want) {
+				t.Errorf("got the encodings %q, want %q", got, want)
+			}
+			w.runs(s, made{Release: b.Release, file: m.file(2)}, true)
+		})
+	}
+}
+
+// signEdited returns the bundle of a release whose manifest a test has changed.
+func (m *maker) signEdited(p *PackedRelease) made {
+	var err error
+	p.Bytes, err = p.Manifest.Bytes()
+	must(m.t, err)
+	signatures, err := p.Sign(m.chain, m.keys...)
+	must(m.t, err)
+	var file bytes.Buffer
+	must(m.t, p.Write(&file, signatures))
+	return made{bundle: file.Bytes()}
+}
+
+// stagedEncodings stages b and returns the encodings of the parts that were read.
+func stagedEncodings(t *testing.T, s *Store, b *Bundle) (opened []string) {
+	t.Helper()
+	must(t, s.Stage(t.Context(), b.Release, InstallOptions{}, func(part Part) (io.ReadCloser, error) {
+		opened = append(opened, part.Encoding)
+		r, err := b.OpenPart(part.SHA256)
+		return io.NopCloser(r), err
+	}))
+	return opened
 }
 
 // TestPatchBase pins a part of the manifest's format.

@@ -7,6 +7,9 @@
 // starts next and what follows a failure. [Store] applies those decisions to disk so that power
 // may fail at any time.
 //
+// A part is a compressed file or a patch. The two kinds of patch have golden files too: zstd frames
+// with the base as their dictionary (framedpatch.go), and chunks (chunks.go).
+//
 // Invariants:
 //
 //   - A release is accepted only if it is signed by the threshold of the key set built into

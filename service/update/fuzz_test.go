@@ -138,6 +138,10 @@ func FuzzUnpack(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(patch, true)
+	if patch, err = packFrames(old, program(2000, 4), 700); err != nil {
+		f.Fatal(err)
+	}
+	f.Add(patch, true)
 	var whole bytes.Buffer
 	if err := packWhole(&whole, bytes.NewReader(old)); err != nil {
 		f.Fatal(err)
@@ -169,6 +173,7 @@ func FuzzChunks(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(patch.Bytes())
+	seeds(f, "chunks1.bin")
 	f.Fuzz(func(t *testing.T, part []byte) {
 		sum, _, _ := hashOf(bytes.NewReader(part))
 		p := Packing{Encoding: EncodingPieces, Size: int64(len(part)), SHA256: sum}

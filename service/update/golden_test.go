@@ -2,7 +2,9 @@ package update
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"flag"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -129,5 +131,29 @@ func TestGoldenBundle(t *testing.T) {
 	must(t, unpack(&got, r, f.Packings[0], nil, f))
 	if b.Sequence != 7 || got.Len() != 3000 {
 		t.Fatalf("release %d with %d bytes", b.Sequence, got.Len())
+	}
+}
+
+// TestGoldenPatches checks that patches written by an earlier version still apply. Each has three frames or chunks.
+func TestGoldenPatches(t *testing.T) {
+	old, file := program(3000), program(3000, 1, 2)
+	if *rewrite {
+		frames, err := packFrames(old, file, 1000)
+		must(t, err)
+		var chunks bytes.Buffer
+		must(t, packChunks(&chunks, bytes.NewReader(old), 3000, bytes.NewReader(file), 3000, 1000))
+		writeFile(t, "testdata", "frames1.bin", frames)
+		writeFile(t, "testdata", "chunks1.bin", chunks.Bytes())
+	}
+	want := ManifestFile{Size: 3000, SHA256: sha256.Sum256(file)}
+	for name, apply := range map[string]func(io.Reader, Packing) error{
+		"frames1.bin": func(r io.Reader, p Packing) error { return unpack(io.Discard, r, p, old, want) },
+		"chunks1.bin": func(r io.Reader, p Packing) error { return unpackChunks(io.Discard, r, p, bytes.NewReader(old), want) },
+	} {
+		b, err := os.ReadFile(filepath.Join("testdata", name))
+		must(t, err)
+		if err := apply(bytes.NewReader(b), Packing{Encoding: EncodingPatch, Size: int64(len(b)), SHA256: sha256.Sum256(b)}); err != nil {
+			t.Errorf("%s: got %v, want the new file", name, err)
+		}
 	}
 }
