@@ -7,6 +7,7 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/replication/link"
@@ -19,6 +20,7 @@ func TestDownloads(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *releases){
 		"consent": testConsent, "failed patches": testFailedPatches, "repeated attempts": testRepeatedAttempts,
 		"old installer": testOldInstaller, "failures": testFailures, "retry": testRetry, "hold": testHold,
+		"waiting district": testWaitingDistrict,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, r) })
 	}
@@ -106,6 +108,24 @@ func testConsent(t *testing.T, r *releases) {
 	if want := []string{"download:2"}; !slices.Equal(p.audited, want) {
 		t.Errorf("got log %q, want %q", p.audited, want)
 	}
+}
+
+// testWaitingDistrict counts the polls of a node to which the hub announces no releases.
+func testWaitingDistrict(t *testing.T, r *releases) {
+	p := newPC(t, r, 2)
+	p.run(1)
+	p.n.Due, p.n.Settled, p.n.Audit, p.hub.polls = nil, nil, nil, 0
+	for want := 1; want <= 2; want++ {
+		p.run(3)
+		p.want(2, false, "download")
+		if p.hub.polls != want {
+			t.Errorf("got %d polls in %d days, want one a day", p.hub.polls, want)
+		}
+		p.Updater.settled.Store(new(time.Now().Add(-askWaiting)))
+	}
+	must(t, p.Allow(t.Context(), access.Console, "2"))
+	p.run(1)
+	p.want(2, true)
 }
 
 func testFailedPatches(t *testing.T, r *releases) {

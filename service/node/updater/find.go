@@ -86,7 +86,7 @@ func (u *Updater) findOnUSB(ctx context.Context) (*AvailableRelease, error) {
 // byHand is true.
 func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRelease, error) {
 	outdated := u.dropOutdatedOffer() && (u.n.Refused == nil || !u.n.Refused())
-	if u.n.Due != nil && !u.n.Due() && !byHand && !outdated {
+	if !u.due() && !byHand && !outdated {
 		o, err := u.verify(u.current().Offer)
 		if err != nil {
 			return nil, u.record(stepInstall, err)
@@ -95,10 +95,23 @@ func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRele
 	}
 	o, err := u.queryHub(ctx)
 	// An offer may wait for weeks on a metered connection, where each poll costs more than a day's records.
-	if (o == nil || u.metered()) && (err == nil || update.AsRefusal(err) != nil) && u.n.Settled != nil {
-		u.n.Settled()
+	if (o == nil || u.metered()) && (err == nil || update.AsRefusal(err) != nil) {
+		u.settled.Store(new(time.Now()))
+		if u.n.Settled != nil {
+			u.n.Settled()
+		}
 	}
 	return o, u.record(stepQuery, err)
+}
+
+// due reports whether the hub's offer may have changed. The hub announces no change to a district server,
+// which would otherwise pay for the same manifest every hour while a download waits for consent.
+func (u *Updater) due() bool {
+	if u.n.Due != nil {
+		return u.n.Due()
+	}
+	last := u.settled.Load()
+	return last == nil || u.Waiting().Bytes == 0 || time.Since(*last) >= askWaiting
 }
 
 // Query describes the installed release to the hub.

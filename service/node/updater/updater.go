@@ -64,6 +64,7 @@ type Updater struct {
 	reporting     sync.Mutex // keeps reports in order
 	written       sync.Map   // by update.Hash, the int64 offset up to which this process has written a download
 	rootConfirmed atomic.Bool
+	settled       atomic.Pointer[time.Time] // when the hub last answered; see due
 
 	mu      sync.Mutex
 	Stage   string // "", checking, fetching; see stationstatus.Update
@@ -78,6 +79,7 @@ const (
 	updateFirst = time.Minute      // after startup and during a trial, so that the outcome is reported soon
 	updateEvery = 10 * time.Minute // between reports to the hub
 	askEvery    = time.Hour        // between checks for releases; the hub is polled only if due
+	askWaiting  = 24 * time.Hour   // between polls while a download waits, if Node.Due is nil
 	nightBegins = 22               // hour in Vietnam
 	nightEnds   = 5
 )
