@@ -94,9 +94,6 @@ func NewHubCall(f *pflag.FlagSet, std cliout.Stdio) Call {
 	return NewCall(f, std, "hub node", HubOpener)
 }
 
-// Err returns the command's standard error.
-func (c Call) Err() io.Writer { return c.std.Err }
-
 // With calls fn with a client of the node.
 func (c Call) With(ctx context.Context, fn func(*control.Client) error) error {
 	return WithControl(ctx, *c.Dir, c.open(*c.Dir), fn)

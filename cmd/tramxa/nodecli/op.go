@@ -96,13 +96,12 @@ func (c Call) action(f *pflag.FlagSet, o op.Op, shared bool) cli.Action {
 		if o.Local != nil {
 			return o.Local(client, m.Request)
 		}
-		send := func() ([]byte, error) {
-			var response bytes.Buffer
-			err := c.With(ctx, func(node *control.Client) error { return node.Call(ctx, m.Method, m.Path, m.Query, m.Body, &response) })
-			return response.Bytes(), err
-		}
 		if m.Saver != nil {
-			return m.Saver.Save(client, send)
+			return m.Saver.Save(client, func() ([]byte, error) {
+				var response bytes.Buffer
+				err := c.With(ctx, func(node *control.Client) error { return node.Call(ctx, m.Method, m.Path, m.Query, m.Body, &response) })
+				return response.Bytes(), err
+			})
 		}
 		return c.With(ctx, func(node *control.Client) error { return c.send(ctx, node, m, o) })
 	}

@@ -183,7 +183,7 @@ func (n *Node) inviteDistrict(ctx context.Context, q inviteDistrictRequest) (i D
 }
 
 func showDistrictInvitation(w io.Writer, i DistrictInvitation) error {
-	ShowWarnings(op.Stderr(w), i.Warnings)
+	showWarnings(op.Stderr(w), i.Warnings)
 	_, err := fmt.Fprintf(w, "district %d (%s) is invited until %s\ninvitation: %s\ncode: %s\nhub:  %s\n"+
 		"hint: it is shown this once; type the code and one address, or paste the invitation, in the district server's setup, then run 'tramxa hub districts assign %[1]d STATION...'\n",
 		i.District, i.Name, cliout.ShortTime(i.Until), i.Text, i.Code, strings.Join(i.Hub(), ","))

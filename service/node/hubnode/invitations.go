@@ -91,7 +91,7 @@ func (n *Node) inviteAll(ctx context.Context, q inviteAllRequest) (r invitedAll,
 }
 
 func writeSheets(w io.Writer, r invitedAll) error {
-	ShowWarnings(op.Stderr(w), r.Warnings)
+	showWarnings(op.Stderr(w), r.Warnings)
 	if r.File != "" {
 		b, err := hubpages.InvitationSheets(r.Invitations)
 		if err == nil {
@@ -109,8 +109,8 @@ func writeSheets(w io.Writer, r invitedAll) error {
 	return nil
 }
 
-// ShowWarnings writes the warnings about an invitation to w.
-func ShowWarnings(w io.Writer, list stations.Warnings) {
+// showWarnings writes the warnings about an invitation to w.
+func showWarnings(w io.Writer, list stations.Warnings) {
 	for _, warning := range list {
 		if fmt.Fprintln(w, "warning:", warning.Text.En); warning.Reason == privateReason {
 			fmt.Fprintln(w, "hint: run 'tramxa hub addresses set HOST:443', then invite again")
@@ -181,7 +181,7 @@ func (n *Node) withdraw(ctx context.Context, q stationArg) ([]stations.PendingIn
 }
 
 func showInvitation(w io.Writer, l invited) error {
-	if ShowWarnings(op.Stderr(w), l.Warnings); l.Warnings != nil && l.Warnings[0].Reason != privateReason {
+	if showWarnings(op.Stderr(w), l.Warnings); l.Warnings != nil && l.Warnings[0].Reason != privateReason {
 		fmt.Fprintf(op.Stderr(w), "hint: if this is a mistake, run 'tramxa hub invite withdraw %d'\n", l.Station)
 	}
 	_, err := fmt.Fprintf(w, "station %d of commune %s is invited until %s\ncode: %s\nhub:  %s\n"+
