@@ -21,7 +21,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-var historyPersons = flag.Int("persons", 27_000, "persons with whom the book of BenchmarkPagesAfterTenYears opens")
+var historyPersons = flag.Int("persons", 27_000, "persons with whom the benchmarks' book opens")
 
 func cpuTime() time.Duration {
 	var u syscall.Rusage
@@ -29,15 +29,14 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkPagesAfterTenYears visits every GET route directly after a save and once more, in a book with ten years of
-// events. It logs the median CPU time of the slow pages, and reports the slowest as a multiple of a household's page.
-func BenchmarkPagesAfterTenYears(tb *testing.B) {
+// openSynthetic writes the opening households of a synthetic commune, and returns them.
+func openSynthetic(tb *testing.B, start population.Date) (*growingBook, *synthetic.Commune, []population.HouseholdOpened) {
 	b := new(growingBook)
 	b.Station = pagetest.New(tb, pagetest.WithLists, func(w *pagetest.Station, o *stationpages.Options) {
 		b.work = worklist.NewKeeper(w.App, nil, nil)
 		o.Worklists, o.Clock = b.work, w.App
 	}).Finalize()
-	c := synthetic.New(synthetic.Options{Seed: 1, Persons: *historyPersons, Mint: 12, Start: pagetest.Day(2017, 3, 1)})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: *historyPersons, Mint: 12, Start: start})
 	b.WriteUnchecked(0, c.SetupEntries()...)
 	homes := slices.Clone(c.Households)
 	b.seq, b.area, b.home, b.person = b.WriteUnchecked(0, homes[0]), homes[0].Area, homes[0].ID, homes[0].Members[0].ID
@@ -46,9 +45,54 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 		entries = append(entries, h)
 	}
 	b.WriteUnchecked(0, append(entries, c.ContraceptionEntries()...)...)
+	return b, c, homes
+}
+
+func (b *growingBook) loginHead() *pagetest.Browser {
+	var login string
+	b.View(func(v *register.View) { login = v.User(1).Login })
+	return b.Login(login)
+}
+
+func median(times []time.Duration) time.Duration {
+	return slices.Sorted(slices.Values(times))[len(times)/2]
+}
+
+// BenchmarkLongLists reports the median CPU time of the list of areas and of a page of the list of all residents,
+// each directly after a name has changed, as a multiple of a household's page.
+func BenchmarkLongLists(tb *testing.B) {
+	b, _, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1))
+	b.catchUp()
+	browser, month := b.loginHead(), population.MonthPeriod(2027, 2)
+	const residents = "/thang?ky=2027-02&so=balance.end&trang=7"
+	cost := make(map[string]time.Duration)
+	for tb.Loop() {
+		for _, page := range [][2]string{{"household", "/ho/" + b.home.String()}, {"areas", "/dia-ban"}, {"unsorted", residents},
+			{"by-name", residents + "&xep=ten"}, {"by-household", residents + "&xep=-ho"}} {
+			var times []time.Duration
+			for range 9 {
+				b.saves++
+				b.WriteUnchecked(0, population.InformationChanged{Person: homes[b.saves*37%len(homes)].Members[0].ID, Changed: []population.Field{population.FieldName},
+					To: population.Facts{Name: "Lê Văn Mới"}, Date: month.Last(), Period: month})
+				b.catchUp()
+				before := cpuTime()
+				browser.Get(page[1]).Is(http.StatusOK)
+				times = append(times, cpuTime()-before)
+			}
+			cost[page[0]] = median(times)
+			tb.ReportMetric(float64(cost[page[0]])/float64(cost["household"]), page[0]+"/household")
+		}
+	}
+	tb.Log(cost)
+}
+
+// BenchmarkPagesAfterTenYears visits every GET route directly after a save and once more, in a book with ten years of
+// events. It logs the median CPU time of the slow pages, and reports the slowest as a multiple of a household's page.
+func BenchmarkPagesAfterTenYears(tb *testing.B) {
+	b, c, homes := openSynthetic(tb, pagetest.Day(2017, 3, 1))
 	last := population.MonthPeriod(2027, 2)
 	for month := last - 119; month <= last; month++ {
-		entries = nil
+		var entries []population.Entry
 		for _, e := range append(c.GenerateMonth(month), c.HealthEvents(month)...) {
 			entries = append(entries, e.Entry)
 		}
@@ -58,9 +102,7 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 		b.WriteUnchecked(0, entries...)
 	}
 	b.catchUp()
-	var login string
-	b.View(func(v *register.View) { login = v.User(1).Login })
-	browser := b.Login(login)
+	browser := b.loginHead()
 	afterSave, again := make(map[string]time.Duration), make(map[string]time.Duration)
 	visit := func(path string) time.Duration {
 		before := cpuTime()
@@ -81,7 +123,6 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 			b.catchUp()
 		}
 	}
-	median := func(times []time.Duration) time.Duration { return slices.Sorted(slices.Values(times))[len(times)/2] }
 	for path := range first {
 		afterSave[path], again[path] = median(first[path]), median(second[path])
 	}
