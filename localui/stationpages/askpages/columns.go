@@ -16,7 +16,8 @@ type column struct {
 	code, label, class string
 	field              *query.Field
 	cell               func(query.Item) pagekit.Cell // if field is nil
-	order              func(query.Item) string       // if nil, the cell's text sorts the column
+	by                 pagekit.PersonKey             // sorts the column, if it is not 0
+	order              func(query.Item) string       // likewise; without either, the cell's text does
 }
 
 // registerColumns makes the columns that come from the register.
@@ -68,17 +69,13 @@ func (c *registerColumns) ofHousehold(cell func(*population.Household) pagekit.C
 
 // all returns every column of a subject's list. The first is always shown.
 func (c *registerColumns) all(subject query.Subject) []column {
-	key := func(text func(*population.Person) string) func(query.Item) string {
-		return func(it query.Item) string { return c.ofPerson(text)(it).Text }
-	}
-	name := column{code: "name", label: c.Text("f.name"), class: "lead", cell: func(it query.Item) pagekit.Cell { return c.name(it.Person) },
-		order: key(func(p *population.Person) string { return pagekit.NameSortKey(p.Name) })}
+	name := column{code: "name", label: c.Text("f.name"), class: "lead", cell: func(it query.Item) pagekit.Cell { return c.name(it.Person) }, by: pagekit.ByName}
 	if subject == query.Households {
 		name.label = c.Text("asklist.head")
 	}
 	columns := []column{name,
 		{code: "born", label: c.Text("f.born"), class: "mono", cell: c.ofPerson(func(p *population.Person) string { return p.Born.Vi() }),
-			order: key(func(p *population.Person) string { return p.Born.String() })},
+			by: pagekit.ByBirth},
 		{code: "household", label: c.Text("f.household_number"), class: "mono", cell: c.ofHousehold(func(h *population.Household) pagekit.Cell {
 			return pagekit.Cell{Text: localui.HouseholdLabel(c.book, h), Href: "/ho/" + h.ID.String()}
 		})},

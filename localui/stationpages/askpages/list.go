@@ -90,6 +90,11 @@ func (s *Pages) listing(ctx context.Context, v *localui.Visit, params url.Values
 		}
 		l.cell, l.undecided = describeCell(v.Localizer, l.table, cell), cell.Undecided
 		l.fill(columns, items)
+		for i, c := range columns {
+			if c.by != 0 {
+				l.Columns[i].Order = s.PersonOrder(book, c.by, l.Count, func(i int) population.ID { return items.At(i).Person })
+			}
+		}
 		err = read(l)
 		a.Persons = l.shown
 		return err

@@ -3,9 +3,9 @@ package bookpages
 import (
 	"net/http"
 	"net/url"
-	"strconv"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -17,12 +17,12 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 	opened := r.URL.Query().Get("mo")
 	err := s.View(r.Context(), func(book *register.View) error {
 		count := s.HouseholdCounter(book)
-		for _, a := range book.Areas() {
+		for _, a := range book.Territory().Areas(territory.Now) { // the Territory is cached, whereas book.Areas reads a row for each area
 			if book.HidesArea(a.ID) {
 				continue
 			}
-			l := areaLine{ID: a.ID.String(), Name: v.AreaName(a), Homes: count(a.ID), Closed: a.Closed, Unit: strconv.FormatUint(uint64(a.Unit), 10)}
-			l.Collaborator = pagekit.CollaboratorName(book, a.ID, territory.Now)
+			name := v.AreaName(&population.Area{Number: a.Number, Hamlet: a.HamletName, PaperNumber: a.PaperNumber})
+			l := areaLine{ID: a.ID.String(), Name: name, Collaborator: a.Collaborator.Name, Homes: count(a.ID), Closed: a.Closed}
 			l.Former, b.HasFormer = a.Former, b.HasFormer || a.Former != ""
 			b.Areas = append(b.Areas, l)
 			if l.ID != opened {

@@ -121,9 +121,9 @@ type areasBody struct {
 }
 
 type areaLine struct {
-	ID, Name, Collaborator, Unit, Former string
-	Homes                                int
-	Closed                               bool
+	ID, Name, Collaborator, Former string
+	Homes                          int
+	Closed                         bool
 }
 
 func homesList(w localui.Localizer, book *register.View, homes []*population.Household) *pagekit.List {

@@ -161,7 +161,7 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeVie
 	b.Save = s.DownloadButton(v.Localizer, "so-danh-sach", url.Values{"xem": {b.Tab}, "tu": {b.From}, "den": {b.To}})
 	if b.Tab == onlyTab {
 		if len(only) > 0 {
-			b.People = pagekit.PersonList(v.Localizer, book, s.Today(), only).View(v.Localizer, pagekit.ComparePath, url.Values{"xem": {onlyTab}, "tu": {b.From}, "den": {b.To}}, q, "")
+			b.People = s.PersonList(v.Localizer, book, only).View(v.Localizer, pagekit.ComparePath, url.Values{"xem": {onlyTab}, "tu": {b.From}, "den": {b.To}}, q, "")
 		}
 		return nil
 	}

@@ -396,10 +396,11 @@ func (s *Pages) missingList(book *register.View, w localui.Localizer) (*pagekit.
 	if err != nil {
 		return nil, err
 	}
-	person := func(i int) *population.Person { return cmp.Or(book.Person(found[i].Person), new(population.Person)) }
+	id := func(i int) population.ID { return found[i].Person }
+	person := func(i int) *population.Person { return cmp.Or(book.Person(id(i)), new(population.Person)) }
 	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
-		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(pagekit.HouseholdName(book, person(i))) }},
-		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(person(i).Name) }},
+		{Label: "f.household_number", Class: "mono", Name: "ho", Order: s.PersonOrder(book, pagekit.ByHousehold, len(found), id)},
+		{Label: "f.name", Class: "lead", Name: "ten", Order: s.PersonOrder(book, pagekit.ByName, len(found), id)},
 		{Label: "f.born", Class: "mono"}, {Label: "import.column"}, {Label: "import.written"}, {},
 	}, Row: func(i int) []pagekit.Cell {
 		m, p := found[i], w.PersonLineWithHousehold(book, person(i), s.Today())

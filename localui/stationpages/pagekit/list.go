@@ -2,12 +2,12 @@ package pagekit
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -28,7 +28,7 @@ type Column struct {
 	Label string             // locale key of the heading; "" for a button column, which downloads omit
 	Class string             // CSS class: lead (a card's heading on a phone), num, mono
 	Name  string             // sort value in the URL; "" if not sortable
-	Order func(i int) string // returns the sort key; see NameSortKey, TextSortKey
+	Order func(i int) string // returns the sort key; see Station.PersonOrder, NameSortKey, TextSortKey
 }
 
 // Cell is a cell of a List.
@@ -54,9 +54,9 @@ const (
 // RowsPerPage is the number of rows on one page of a list.
 const RowsPerPage = 300
 
-// pick returns the indexes of all rows that q selects, sorted.
-func (l *List) pick(q url.Values) []int {
-	rows := make([]int, 0, l.Count)
+// pick returns the indexes of all rows that q selects, and the function that orders them, or nil if they are in order.
+func (l *List) pick(q url.Values) (rows []int, compare func(a, b int) int) {
+	rows = make([]int, 0, l.Count)
 	for i := range l.Count {
 		if l.Filters == nil || !slices.ContainsFunc(l.Filters, func(f Filter) bool { want := q.Get(f.Name); return want != "" && f.Of(i) != want }) {
 			rows = append(rows, i)
@@ -65,22 +65,42 @@ func (l *List) pick(q url.Values) []int {
 	name, last := strings.CutPrefix(q.Get(sortedBy), "-")
 	at := slices.IndexFunc(l.Columns, func(c Column) bool { return c.Name != "" && c.Name == name })
 	if at < 0 {
-		return rows
+		return rows, nil
 	}
 	keys := make([]string, l.Count)
 	for _, i := range rows {
 		keys[i] = l.Columns[at].Order(i)
 	}
-	smallsort.StableFunc(rows, func(a, b int) int {
-		if (keys[a] == "") != (keys[b] == "") { // empty keys sort last in both directions
-			return cmp.Compare(keys[b], keys[a])
+	return rows, func(a, b int) int {
+		c := strings.Compare(keys[a], keys[b])
+		if last || keys[a] == "" || keys[b] == "" { // empty keys sort last in both directions
+			c = -c
 		}
-		if last {
-			a, b = b, a
+		return cmp.Or(c, a-b) // without ties, every page is cut from the same order
+	}
+}
+
+// sortRange puts in rows[from:to] what sorting all rows would put there. It is a quicksort that skips the parts
+// outside that range, so one page takes linear time.
+func sortRange(rows []int, from, to int, compare func(a, b int) int) {
+	switch {
+	case to <= 0 || from >= len(rows):
+		return
+	case from <= 0 && to >= len(rows):
+		slices.SortFunc(rows, compare)
+		return
+	}
+	at, last := rand.N(len(rows)), len(rows)-1 // a fixed pivot is slow for some orders, such as a sorted book
+	rows[at], rows[last] = rows[last], rows[at]
+	at = 0
+	for i, row := range rows {
+		if compare(row, rows[last]) <= 0 { // the pivot moves last, to rows[at-1]
+			rows[i], rows[at] = rows[at], row
+			at++
 		}
-		return cmp.Compare(keys[a], keys[b])
-	})
-	return rows
+	}
+	sortRange(rows[:at-1], from, to, compare)
+	sortRange(rows[at:], from-at, to-at, compare)
 }
 
 // ownParams returns the sort and filter parameters in q.
@@ -113,7 +133,11 @@ func (l *List) Write(w localui.Localizer, q url.Values, out tablewriter.Writer) 
 	if err := out.Row(row...); err != nil {
 		return err
 	}
-	for _, i := range l.pick(q) {
+	rows, compare := l.pick(q)
+	if compare != nil {
+		slices.SortFunc(rows, compare)
+	}
+	for _, i := range rows {
 		cells := l.Row(i)
 		row = row[:0]
 		for n, c := range cells {

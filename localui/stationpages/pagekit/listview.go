@@ -41,11 +41,14 @@ type filterView struct {
 // View returns the page of the list that the query q selects. Its links lead to the given path, with
 // the given extra parameters and URL fragment.
 func (l *List) View(w localui.Localizer, at string, of, q url.Values, mark string) *ListView {
-	rows := l.pick(q)
+	rows, compare := l.pick(q)
 	b := &ListView{People: l.People, Total: len(rows), At: at + mark}
 	page, _ := strconv.Atoi(q.Get(PageParam))
 	page = min(max(page, 0), max(0, len(rows)-1)/RowsPerPage)
 	from, to := page*RowsPerPage, min((page+1)*RowsPerPage, len(rows))
+	if compare != nil {
+		sortRange(rows, from, to, compare)
+	}
 	for _, i := range rows[from:to] {
 		if cells := l.Row(i); cells != nil {
 			b.Rows = append(b.Rows, cells)

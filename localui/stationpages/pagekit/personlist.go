@@ -9,24 +9,17 @@ import (
 )
 
 // PersonList returns a sortable list of persons with the standard columns.
-func PersonList(w localui.Localizer, book *register.View, today population.Date, ids []population.ID) *List {
-	order := func(of func(p *population.Person) string) func(i int) string {
-		return func(i int) string {
-			if p := book.Person(ids[i]); p != nil {
-				return of(p)
-			}
-			return ""
-		}
-	}
+func (s *Station) PersonList(w localui.Localizer, book *register.View, ids []population.ID) *List {
+	today, person := s.Today(), func(i int) population.ID { return ids[i] }
 	l := &List{Count: len(ids), People: true, Columns: personColumns(), Row: func(i int) []Cell {
 		if p := book.Person(ids[i]); p != nil {
 			return personCells(w, w.PersonLineWithHousehold(book, p, today))
 		}
 		return annulledCells(w, book, ids[i])
 	}}
-	l.sortBy("f.name", "ten", order(func(p *population.Person) string { return NameSortKey(p.Name) }))
-	l.sortBy("f.born", "sinh", order(func(p *population.Person) string { return p.Born.String() }))
-	l.sortBy("f.household_number", "ho", order(func(p *population.Person) string { return TextSortKey(HouseholdName(book, p)) }))
+	l.sortBy("f.name", "ten", s.PersonOrder(book, ByName, len(ids), person))
+	l.sortBy("f.born", "sinh", s.PersonOrder(book, ByBirth, len(ids), person))
+	l.sortBy("f.household_number", "ho", s.PersonOrder(book, ByHousehold, len(ids), person))
 	return l
 }
 

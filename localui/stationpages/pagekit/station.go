@@ -46,6 +46,8 @@ type Station struct {
 	LevelErrorPage localui.Handler
 	// DamagedSlipPage responds to a request whose handler returned slip.ErrDamaged.
 	DamagedSlipPage localui.Handler
+
+	sortKeys sortKeyCache
 }
 
 // Book is read access to a station's register. *appliance.Station implements it.

@@ -106,12 +106,13 @@ func (s *Pages) agencyLine(book *register.View, w localui.Localizer, l agencylis
 
 // agencyUncertain returns the page of persons who may belong on a list but whose data is incomplete.
 func (s *Pages) agencyUncertain(book *register.View, w localui.Localizer, l agencylist.List, day population.Date, unsure []agencylist.Undecided, q url.Values) *pagekit.ListBody {
-	person := func(i int) *population.Person { return cmp.Or(book.Person(unsure[i].Person), new(population.Person)) }
+	id := func(i int) population.ID { return unsure[i].Person }
+	person := func(i int) *population.Person { return cmp.Or(book.Person(id(i)), new(population.Person)) }
 	missing := func(i int) string { return unsure[i].Missing.In(w.Lang) }
 	doubts := &pagekit.List{Count: len(unsure), Columns: []pagekit.Column{
-		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(person(i).Name) }},
+		{Label: "f.name", Class: "lead", Name: "ten", Order: s.PersonOrder(book, pagekit.ByName, len(unsure), id)},
 		{Label: "f.born", Class: "mono"},
-		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(pagekit.HouseholdName(book, person(i))) }},
+		{Label: "f.household_number", Class: "mono", Name: "ho", Order: s.PersonOrder(book, pagekit.ByHousehold, len(unsure), id)},
 		{Label: "sector.missing"},
 	}, Row: func(i int) []pagekit.Cell {
 		p := w.PersonLineWithHousehold(book, person(i), s.Today())

@@ -129,13 +129,13 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			if err := s.LogAccess(r.Context(), v, access.KindHealth, 0); err != nil {
 				return err
 			}
-			return b.open(book, v.Localizer, rep, o, s.Today(), r.URL.Query())
+			return s.openRow(&b, book, v.Localizer, rep, o, r.URL.Query())
 		}
 		if err := s.LogAccess(r.Context(), v, access.List("month"), 0); err != nil {
 			return err
 		}
 		b.Download = s.DownloadButton(v.Localizer, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})
-		return b.open(book, v.Localizer, rep, o, s.Today(), r.URL.Query())
+		return s.openRow(&b, book, v.Localizer, rep, o, r.URL.Query())
 	})
 	if err != nil {
 		return s.noForm(w, v, b.Period, err)
@@ -149,8 +149,8 @@ func ofHealth(rep *report.Report, code string) bool {
 	return slices.ContainsFunc(rep.Rows, func(row report.Row) bool { return row.Code == code && reports.IsHealthRow(row) })
 }
 
-// open adds to b the list of persons counted in the report row with the code b.Code.
-func (b *monthBody) open(book *register.View, w localui.Localizer, rep *report.Report, o report.Options, today population.Date, q url.Values) error {
+// openRow adds to b the list of persons counted in the report row with the code b.Code.
+func (s *Pages) openRow(b *monthBody, book *register.View, w localui.Localizer, rep *report.Report, o report.Options, q url.Values) error {
 	ids, err := report.People(book, o, b.Code)
 	if err != nil {
 		return localui.ErrNotFound
@@ -177,7 +177,7 @@ func (b *monthBody) open(book *register.View, w localui.Localizer, rep *report.R
 	if b.Form != "" {
 		of.Set("mau", o.Layout)
 	}
-	people := pagekit.PersonList(w, book, today, ids)
+	people := s.PersonList(w, book, ids)
 	if ofHealth(rep, b.Code) {
 		people.MaskNames()
 	}
