@@ -250,6 +250,8 @@ func (p *scene) calls() []call {
 		{command: "station import", dir: "xa", lines: true, args: []string{"undo", "4"}},
 		{command: "station status", dir: "xa"},
 		{command: "station district", dir: "xa"},
+		{command: "station setting", dir: "xa", args: []string{"list"}},
+		{command: "station setting", dir: "xa", args: []string{"set", "backup_days", "5"}},
 		{command: "station report", dir: "xa", args: []string{"--period", "2026-03"}},
 		{command: "station query", dir: "xa", args: []string{"--rows", "sex"}},
 		{command: "station export", dir: "xa", args: []string{"--out", in("so.xlsx")}},

@@ -23,7 +23,7 @@ const (
 // DefaultBackupDays is the value of BackupDays if none is set, at station, district and hub.
 const DefaultBackupDays = 3
 
-// Names lists the settings.
+// Names lists the settings. Health records name them by position, so add a new one at the end; see docs/extending.md.
 var Names = []string{Metered, Send, BackupDays}
 
 // builtIn has the values that apply if nobody has chosen. The readers of the others have their own.
