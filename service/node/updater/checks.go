@@ -25,7 +25,7 @@ const (
 	stepConfirm = "confirm"
 )
 
-// Checks returns the checks "download", while a download waits for consent, and "job.update", while a
+// Checks returns the checks "download", while a download waits for consent or is held, and "job.update", while a
 // step of the recurring work has failed. It reads only memory. u may be nil.
 func (u *Updater) Checks() (list check.List) {
 	if u == nil {
@@ -39,6 +39,11 @@ func (u *Updater) Checks() (list check.List) {
 			c.Subject = "root" // the rollout still expects this station to try new programs
 		}
 		list = append(list, c.Failed(d.Since, d.Text()))
+	} else if u.holdsOffer() { // under this name, the hub's rollout does not wait for the station
+		now, _ := u.n.Now()
+		c := check.Check{Name: "download", Link: "/ky-thuat", Title: i18n.Text{Vi: "Tải bản mới", En: "Download"},
+			Remedy: i18n.Text{Vi: "Nhờ kỹ thuật viên sửa sổ trước.", En: "Have the technician repair the book first."}}
+		list = append(list, c.Failed(now, i18n.Text{Vi: "Chưa tự cập nhật vì sổ đang hỏng.", En: "The update waits, because the book is damaged."}))
 	}
 	for _, step := range []string{stepInstall, stepConfirm, stepQuery, stepReport, stepUSB} {
 		if f, ok := s.Failures[step]; ok {
@@ -49,6 +54,14 @@ func (u *Updater) Checks() (list check.List) {
 		}
 	}
 	return list
+}
+
+// holdsOffer reports whether Node.Hold keeps the hub's release from being installed.
+func (u *Updater) holdsOffer() bool {
+	u.mu.Lock()
+	o := u.Offer
+	u.mu.Unlock()
+	return o != nil && o.File == "" && u.n.Hold != nil && u.n.Hold()
 }
 
 // Retry repeats the steps behind the results of Checks. An installation goes on in the background.

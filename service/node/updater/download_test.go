@@ -216,7 +216,7 @@ func testHold(t *testing.T, r *releases) {
 	p, held := newPC(t, r, 3), true
 	p.n.Hold = func() bool { return held }
 	p.run(2)
-	p.want(1, false)
+	p.want(1, false, "download")
 	held = false
 	p.run(1)
 	p.want(3, false)
