@@ -62,12 +62,12 @@ func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 	if m, err = ReadManifest(s.fs, to); err != nil {
 		return Manifest{}, err
 	}
-	return m, verifyBackup(ctx, s.fs, to, m, s.keys)
+	return m, verifyBackup(ctx, s.fs, to, m, s.keys, false)
 }
 
 // BackupTo writes the files of a backup to a sink, without verifying them. It returns the manifest,
 // which the caller must write last, and the register's fingerprint at the manifest's sequence.
-// It refuses a damaged register. A copy with a damaged access log fails verification, but is a Source of new records.
+// It refuses a damaged register. A copy with a damaged access log fails verification, but RestoreReadable restores it.
 func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) {
 	if err := verifyRegister(ctx, s); err != nil {
 		return Manifest{}, State{}, err
@@ -294,8 +294,8 @@ func (b *backup) manifest() Manifest {
 }
 
 // verifyBackup checks a backup's file hashes, its journals up to the heads in the manifest, and
-// its checkpoints.
-func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys Keys) error {
+// its checkpoints. If lenient is set, it does not read the access log's records.
+func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys Keys, lenient bool) error {
 	for _, f := range m.Files {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -304,7 +304,10 @@ func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys
 			return err
 		}
 	}
-	heads := [...]journal.Seq{journal.LaneRegister: m.Seq, journal.LaneAccess: m.Access}
+	heads := []journal.Seq{journal.LaneRegister: m.Seq, journal.LaneAccess: m.Access}
+	if lenient {
+		heads = heads[:journal.LaneAccess]
+	}
 	for lane, want := range heads {
 		r, err := journal.Verify(ctx, journal.Options{
 			FS: fsys, Dir: laneDir(dir, m.Epoch, journal.Lane(lane)), Lane: journal.Lane(lane), Key: keys.Data, Secret: keys.Secret,
@@ -344,7 +347,8 @@ func RestoreFrom(ctx context.Context, src vfs.FS, from string, o Options) (Manif
 }
 
 // RestoreReadable is like RestoreFrom, but an inventory item that is damaged or missing in
-// the backup does not fail it. CheckItems of the restored station reports such items.
+// the backup does not fail it. CheckItems of the restored station reports such items. Nor does
+// a damaged access log: its unreadable records become a Loss.
 func RestoreReadable(ctx context.Context, src vfs.FS, from string, o Options) (Manifest, error) {
 	return restore(ctx, src, from, o, true)
 }
@@ -364,16 +368,22 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 		return m, err
 	}
 	good, bad := m, []string(nil)
+	var badLog []ManifestFile
 	if lenient {
 		good.Files = slices.DeleteFunc(slices.Clone(m.Files), func(f ManifestFile) bool {
-			if !inventory.KindOf(f.Name).Managed() || ctx.Err() != nil || verifyFile(src, from, f) == nil {
+			log := path.Ext(f.Name) == segmentExt && path.Dir(f.Name) == filepath.ToSlash(laneDir("", m.Epoch, journal.LaneAccess))
+			switch {
+			case !log && !inventory.KindOf(f.Name).Managed() || ctx.Err() != nil || verifyFile(src, from, f) == nil:
 				return false
+			case log:
+				badLog = append(badLog, f)
+			default:
+				bad = append(bad, f.Name)
 			}
-			bad = append(bad, f.Name)
 			return true
 		})
 	}
-	if err := verifyFor(ctx, src, from, good, keys); err != nil {
+	if err := verifyFor(ctx, src, from, good, keys, lenient); err != nil {
 		return m, err
 	}
 	if err := emptyDir(o.FS, o.Dir); err != nil {
@@ -388,7 +398,25 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 	if err := restoreDamaged(src, from, o, keys, bad); err != nil {
 		return m, err
 	}
+	for _, f := range badLog {
+		_ = restoreFile(src, from, o.FS, o.Dir, f) // it fails, but the part that it copies may have intact records
+	}
+	if lenient {
+		if err := salvageAccessLog(ctx, o, keys, m.Access); err != nil {
+			return m, fmt.Errorf("restore the access log: %w", err)
+		}
+	}
 	return m, openOnce(ctx, o, m)
+}
+
+// salvageAccessLog rebuilds a restored access log, which had head records, from those that are readable. It
+// deletes the damaged log, which the backup still has, because Repairs would blame this PC's disk for it.
+func salvageAccessLog(ctx context.Context, o Options, keys Keys, head journal.Seq) error {
+	h := repairer{o: o, keys: keys, acceptEnd: true, known: head, lane: journal.LaneAccess, dir: laneDir(o.Dir, keys.Epoch, journal.LaneAccess)}
+	if err := h.repair(ctx); err != nil || h.result.Aside == "" {
+		return err
+	}
+	return removeFolder(o.FS, h.result.Aside)
 }
 
 // restoreDamaged makes the named items, which are damaged or missing in the backup, equally so in the
@@ -418,16 +446,16 @@ func VerifyBackup(ctx context.Context, src vfs.FS, dir string, keys Keys) (Manif
 	if err != nil {
 		return Manifest{}, err
 	}
-	return m, verifyFor(ctx, src, dir, m, keys)
+	return m, verifyFor(ctx, src, dir, m, keys, false)
 }
 
 // verifyFor is like verifyBackup for a backup that another station or version may have written.
-func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Keys) error {
+func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Keys, lenient bool) error {
 	if m.Station != keys.Station || m.Epoch != keys.Epoch {
 		return fmt.Errorf("%w: the backup is of station %d, epoch %d, the keys of station %d, epoch %d",
 			journal.ErrWrongKey, m.Station, m.Epoch, keys.Station, keys.Epoch)
 	}
-	if err := verifyBackup(ctx, src, dir, m, keys); err != nil {
+	if err := verifyBackup(ctx, src, dir, m, keys, lenient); err != nil {
 		return err
 	}
 	return rejectNewerIn(ctx, src, dir, keys)

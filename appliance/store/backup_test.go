@@ -182,3 +182,73 @@ func TestInterruptedRestoreCannotBeOpened(t *testing.T) {
 	second.Progress = nil
 	checkIntact(t, open(t, second), 1, flipCommands)
 }
+
+// TestRestoreWithDamagedAccessLog damages an access log of five segments, with one record each, before or after its backup.
+func TestRestoreWithDamagedAccessLog(t *testing.T) {
+	root, want := quickDir(t), journal.Hash{}
+	initStation(t, inRoot(root))
+	for i, body := range "abcde" {
+		s := open(t, inRoot(root))
+		mustSave(t, s, 1, uint64(i+1), uint64(i+1))
+		check(t, s.AppendAccess(t.Context(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte{byte(body)}}))
+		if want = hashOf(t, s); body == 'e' {
+			_, err := s.Backup(t.Context(), filepath.Join(root, "whole"))
+			check(t, err)
+		}
+		closeStore(t, s)
+	}
+	accessLog := func(s *store.Store) (bodies string) {
+		check(t, s.AccessLog().Read(t.Context(), 1, func(r journal.Record) error { bodies += string(r.Body); return nil }))
+		return bodies
+	}
+	for name, c := range map[string]struct {
+		inBackup bool
+		kept     string
+		damage   func(segments []string)
+	}{
+		"the first frame":     {false, "bcde", func(s []string) { spoil(t, s[0], 130, 4) }},
+		"two gaps":            {false, "ace", func(s []string) { spoil(t, s[1], 130, 4); remove(t, s[3]) }},
+		"a gap and the end":   {false, "acd", func(s []string) { spoil(t, s[1], 20, 4); remove(t, s[4]) }},
+		"a seal":              {false, "abcde", func(s []string) { spoil(t, s[1], int(size(t, s[1]))-10, 4) }},
+		"the backup's frame":  {true, "abde", func(s []string) { spoil(t, s[2], 130, 4) }},
+		"the backup's seal":   {true, "abcde", func(s []string) { spoil(t, s[1], int(size(t, s[1]))-10, 4) }},
+		"the backup's newest": {true, "abcd", func(s []string) { remove(t, s[4]) }},
+	} {
+		dir := quickDir(t)
+		check(t, os.CopyFS(dir, os.DirFS(root)))
+		o, backup := inRoot(dir), filepath.Join(dir, "backup")
+		s := open(t, o)
+		if !c.inBackup {
+			c.damage(segments(t, o, "lane1"))
+		}
+		if _, err := s.Backup(t.Context(), backup); (err == nil) != c.inBackup {
+			t.Fatalf("%s: got the backup's error %v, want success = %t", name, err, c.inBackup)
+		}
+		closeStore(t, s)
+		if c.inBackup {
+			c.damage(segments(t, store.Options{Dir: backup}, "lane1"))
+		}
+
+		o.Dir = filepath.Join(dir, "new")
+		if _, err := store.RestoreReadable(t.Context(), nil, backup, o); err != nil {
+			t.Fatalf("%s: got %v, want a restored station", name, err)
+		}
+		s = open(t, o)
+		check(t, s.VerifyJournal(t.Context()))
+		lost := 0
+		for _, l := range s.Losses() {
+			lost += int(l.Records)
+		}
+		if got := accessLog(s); got != c.kept || lost != 5-len(c.kept) || hashOf(t, s) != want {
+			t.Errorf("%s: got the log %q and %d lost records, want %q, %d and the same register", name, got, lost, c.kept, 5-len(c.kept))
+		}
+		if names, _ := s.Repairs(); len(names) > 0 {
+			t.Errorf("%s: got the repairs %q on a new disk, want none", name, names)
+		}
+		_, err := s.RecoverLosses(t.Context(), []store.Source{backupSource(t, filepath.Join(dir, "whole"), o)}, nil)
+		if got := accessLog(s); err != nil || len(got) != 5 || len(s.Losses()) > 0 {
+			t.Errorf("%s, with an intact backup: got the log %q and the losses %v (%v), want all 5 records", name, got, s.Losses(), err)
+		}
+		closeStore(t, s)
+	}
+}

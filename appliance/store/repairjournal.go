@@ -29,7 +29,7 @@ type RepairOptions struct {
 	Sources []Source // tried in this order
 	// AcceptEnd accepts a journal with a damaged end as complete once all sources are
 	// exhausted, although later records may have existed. Records that are known to be lost
-	// become a Loss.
+	// become a Loss. Unless Unattended is set, so do gaps in the access log.
 	AcceptEnd bool
 	// Unattended means that no user has chosen AcceptEnd. A Loss then also reports that no
 	// witness shows where the journal ended.
@@ -53,7 +53,7 @@ var ErrLost = errors.New("damaged records are nowhere else, in no backup or hub 
 type LostError struct {
 	Lane     journal.Lane
 	From, To journal.Seq // To is 0 if the number of lost records, possibly none, is unknown
-	End      bool        // the records are the journal's last, so AcceptEnd gives them up
+	End      bool        // the records are the journal's last or the access log's, so AcceptEnd gives them up
 }
 
 func (e *LostError) Error() string { return e.Unwrap().Error() }
@@ -62,6 +62,10 @@ func (e *LostError) Unwrap() error {
 	err := fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To)
 	if e.To == 0 {
 		err = fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From)
+	}
+	if e.End && e.Lane == journal.LaneAccess {
+		return hint.Wrap(err, "Chưa có gì bị thay đổi. Hãy thử bản sao lưu khác, hoặc bỏ phần nhật ký truy cập bị hỏng bằng 'tramxa doctor --heal --accept-end'. / "+
+			"nothing was changed; try another backup, or give up the damaged part of the access log with --accept-end")
 	}
 	if e.End {
 		return hint.Wrap(err, "Chưa có gì bị thay đổi. Hãy thử bản sao lưu mới hơn, hoặc bỏ phần cuối bằng 'tramxa doctor --heal --accept-end'. / "+
@@ -252,7 +256,7 @@ func (h *repairer) examine(ctx context.Context) (err error) {
 	if h.genesis, err = journal.ReadGenesis(h.o.FS, h.dir); err != nil {
 		return hint.Wrap(err, "the other lane's folder has the same file")
 	}
-	r, err := VerifyLane(ctx, h.o, h.lane, h.o.Progress)
+	r, err := verifyLane(ctx, h.o, h.keys, h.lane, h.known, h.o.Progress)
 	if err != nil && len(r.Damage) == 0 {
 		return err
 	}
@@ -260,7 +264,7 @@ func (h *repairer) examine(ctx context.Context) (err error) {
 	if h.tail, err = readTail(h.o.FS, h.o.Dir, h.genesis, h.lane); err != nil {
 		return err
 	}
-	h.known = max(r.Head, h.tail.seq)
+	h.known = max(h.known, r.Head, h.tail.seq)
 	if len(r.Damage) == 0 {
 		return h.probe(ctx, r)
 	}

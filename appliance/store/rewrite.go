@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,11 +21,15 @@ type rewriter struct {
 	size  int
 
 	unchecked bool // records were fetched since the last stored hash
+
+	// skipped counts the access records that were given up. Later records move up by that many
+	// sequences, so neither the stored hashes nor the sources apply to them.
+	skipped journal.Seq
 }
 
 func (w *rewriter) next() journal.Seq {
 	head, _ := w.to.Head()
-	return head + journal.Seq(len(w.group)) + 1
+	return head + journal.Seq(len(w.group)) + w.skipped + 1
 }
 
 // record appends a salvaged record, after filling any gap before it.
@@ -35,12 +40,12 @@ func (w *rewriter) record(ctx context.Context, r journal.Record) error {
 	if err := w.fill(ctx, r.Seq-1); err != nil {
 		return err
 	}
-	return w.add(journal.Record{Seq: r.Seq, Head: bytes.Clone(r.Head), Body: bytes.Clone(r.Body)})
+	return w.add(journal.Record{Seq: r.Seq - w.skipped, Head: bytes.Clone(r.Head), Body: bytes.Clone(r.Body)})
 }
 
 // checkHash checks that the new journal has, at seq, the chain hash that the damaged journal recorded.
 func (w *rewriter) checkHash(ctx context.Context, seq journal.Seq, hash journal.Hash) error {
-	if err := w.fill(ctx, seq); err != nil {
+	if err := w.fill(ctx, seq); err != nil || w.skipped > 0 {
 		return err
 	}
 	if err := w.flush(); err != nil {
@@ -61,7 +66,9 @@ func (w *rewriter) end(ctx context.Context) error {
 	if err := w.flush(); err != nil {
 		return err
 	}
-	h.kept.Seq, h.kept.Hash = w.to.Head()
+	if h.kept.Seq, h.kept.Hash = w.to.Head(); w.skipped > 0 {
+		return w.fill(ctx, h.known)
+	}
 	if w.unchecked && 0 < h.tail.seq && h.tail.seq <= h.kept.Seq { // only the witness covers a gap in an unsealed segment
 		if err := w.checkHash(ctx, h.tail.seq, h.tail.hash); err != nil {
 			return err
@@ -113,17 +120,24 @@ func (h *repairer) contradicts(ctx context.Context, s Source) bool {
 	return end.Seq == h.tail.seq && end.Hash != h.tail.hash
 }
 
-// fill fetches the missing records up to sequence to.
-func (w *rewriter) fill(ctx context.Context, to journal.Seq) error {
-	if w.next() > to {
-		return nil
+// fill fetches the missing records up to sequence to. A user may give up those of the access log, because,
+// unlike the register's, its later records do not depend on them.
+func (w *rewriter) fill(ctx context.Context, to journal.Seq) (err error) {
+	h := w.h
+	if w.next() <= to && w.skipped == 0 {
+		err = w.fetch(ctx, to)
 	}
-	if err := w.fetch(ctx, to); err != nil {
+	switch {
+	case w.next() > to, err != nil && !errors.Is(err, errSource):
 		return err
+	case h.lane != journal.LaneAccess || !h.acceptEnd || h.unattended:
+		return cmp.Or[error](err, &LostError{Lane: h.lane, From: w.next(), To: to, End: h.lane == journal.LaneAccess})
+	case w.skipped == 0:
+		head, hash := w.to.Head()
+		h.loss = &lostRange{Lane: h.lane, From: head + 1, Pre: hexHash(hash), Since: timeAt(ctx, w.to, head)}
 	}
-	if w.next() <= to {
-		return &LostError{Lane: w.h.lane, From: w.next(), To: to}
-	}
+	w.skipped += to + 1 - w.next()
+	h.loss.To, h.loss.Found = to, uint64(to+1-h.loss.From-w.skipped) // one range spans all gaps
 	return nil
 }
 

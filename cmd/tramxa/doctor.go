@@ -35,7 +35,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	heal := f.Bool("heal", false, "repair the journals and files from a backup or the hub; stop the station first")
 	from := f.String("from", "", "with --heal: a backup, or a folder of nightly backups")
-	acceptEnd := f.Bool("accept-end", false, "with --heal: drop the damaged end of a journal if no source has those records")
+	acceptEnd := f.Bool("accept-end", false, "with --heal: drop the damaged end of a journal, or a gap in the access log, if no source has those records")
 	acceptLoss := f.Bool("accept-loss", false, "with --heal: give up lost records, damaged slips and other files that no backup has")
 	rejoin := f.Bool("rejoin", false, "after a restore, fetch the newer records that the hub has; stop the station first")
 	branch := f.Bool("branch", false, "print the records written between a restore and --rejoin, as JSON lines")

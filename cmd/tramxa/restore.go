@@ -72,6 +72,9 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		if *asJSON {
 			out := map[string]any{"files": files, "sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]),
 				"compared": s.Matches, "differs": s.Differs != nil, "taken": s.Fetched, "aside": s.Aside, "key": r.keys.File, "from_hub": fetched}
+			if len(s.Lost) > 0 {
+				out["lost_records"] = s.Lost
+			}
 			if incomplete != nil {
 				out["damaged_items"] = s.Items
 			}
@@ -87,6 +90,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 			fmt.Fprintf(std.Out, "restored %d files into %s\n", files, r.shown)
 		}
 		fmt.Fprintf(std.Out, "%d records, %d rows, state %x%s\n", s.Seq, s.State.Rows, s.State.Hash[:8], compared(s.Matches))
+		showLosses(std.Out, s.Lost)
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
 		}

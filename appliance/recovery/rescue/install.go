@@ -52,6 +52,7 @@ type Result struct {
 	Repaired []store.RepairedLane // journals rebuilt from Sources
 	Fetched  uint64               // records fetched from the hub, or taken from Target.Later
 	Items    inventory.Problems   // damaged or missing items
+	Lost     []store.Loss         // saved records that the station lacks
 }
 
 // MoveStation installs a station from another disk on this PC. It copies the directory without
@@ -206,6 +207,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	for _, p := range s.Items {
 		t.Log.addf(sayItem, p.Name)
 	}
+	for _, l := range s.Lost {
+		t.Log.addf(sayLost, l)
+	}
 	if err := t.keepNetworkFiles(temp); err != nil {
 		return s, err
 	}
@@ -329,13 +333,14 @@ func repairGenesis(dir string, epoch journal.Epoch) error {
 	return nil
 }
 
-// openOnce opens and closes a station to build its view, and records its state and inventory
+// openOnce opens and closes a station to build its view, and records its state, losses and inventory
 // problems in s.
 func openOnce(ctx context.Context, o store.Options, s *Result) error {
 	st, err := store.Open(ctx, o)
 	if err != nil {
 		return err
 	}
+	s.Lost = st.Losses()
 	if s.Seq, s.State, err = st.State(ctx); err == nil {
 		s.Items, err = st.CheckItems(ctx)
 	}

@@ -8,6 +8,7 @@ var (
 	sayLane     = i18n.Text{Vi: "  quyển %d: %d bản ghi nguyên vẹn, tới số %d", En: "  lane %d: %d intact records, up to %d"}
 	sayDamage   = i18n.Text{Vi: "  HỎNG: tệp %s, byte %d đến %d, bản ghi %d đến %d", En: "  DAMAGED: file %s, bytes %d to %d, records %d to %d"}
 	sayItem     = i18n.Text{Vi: "  HỎNG hoặc THIẾU: tệp %s", En: "  DAMAGED or MISSING: file %s"}
+	sayLost     = i18n.Text{Vi: "  THIẾU: %v", En: "  MISSING: %v"}
 	sayItemBack = i18n.Text{Vi: "  đã lấy lại từ bản sao: tệp %s", En: "  restored from a backup: file %s"}
 	sayNoKey    = i18n.Text{Vi: "  không có tệp khóa: không đọc được nội dung", En: "  no key file: the content cannot be read"}
 	sayCannot   = i18n.Text{Vi: "  không xem được: %v", En: "  cannot be examined: %v"}

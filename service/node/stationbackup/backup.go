@@ -3,6 +3,7 @@
 package stationbackup
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -33,13 +34,13 @@ type Result struct {
 // Write backs up the station in dir to the folder to. keyFile is only reported.
 func Write(ctx context.Context, s *store.Store, dir, keyFile string, info backups.Info, to string) (Result, error) {
 	m, err := s.Backup(ctx, to)
-	if err != nil {
+	if len(m.Files) == 0 { // a backup that only fails verification needs its keys, because its register may be intact
 		return Result{}, err
 	}
 	g := s.Genesis()
 	info.Genesis = g.Marshal()
-	sealed, err := writeMetadata(dir, info, to)
-	return Result{Files: len(m.Files), Sequence: uint64(m.Seq), Key: keyFile, Sealed: sealed, Items: s.Inventory().Problems().InBackups()}, err
+	sealed, metaErr := writeMetadata(dir, info, to)
+	return Result{Files: len(m.Files), Sequence: uint64(m.Seq), Key: keyFile, Sealed: sealed, Items: s.Inventory().Problems().InBackups()}, cmp.Or(err, metaErr)
 }
 
 // writeMetadata adds the station's metadata and, if they exist, its encrypted keys to a
