@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -186,8 +187,11 @@ func machineSheetCommand(std cliout.Stdio) *cobra.Command {
 				Checks check.List `json:"checks,omitempty"`
 			}{sheet, checks})
 		}
-		if len(checks) > 0 { // they include the hardware's warnings
-			sheet.Sections[0] = machine.ChecksSection(checks, *m.lang)
+		switch section := machine.ChecksSection(checks, *m.lang); {
+		case len(checks) == 1: // it says why the others have not run
+			sheet.Sections = slices.Insert(sheet.Sections, 0, section)
+		case len(checks) > 1: // they include the hardware's warnings
+			sheet.Sections[0] = section
 		}
 		return sheet.Write(std.Out, *m.lang)
 	})

@@ -145,7 +145,11 @@ func TestNewDriveIsOffered(t *testing.T) {
 	plugged := volumes
 	volumes = nil
 	s.wantResults("check", "backup=good copy=good")
+	s.do("", "backup", "code")
+	s.wantResults("status", "copy=bad") // the unplugged drive has the keys of the former sheet
 	volumes = plugged
+	s.do("", "station", "backup", "now")
+	s.wantResults("status", "backup=good copy=good")
 	pool, _ := filepath.Glob(filepath.Join(usb, "*/*/pool/*/*"))
 	for _, name := range pool {
 		flipByte(t, name, 0)
@@ -172,6 +176,8 @@ func TestDamagedBookWithoutCopy(t *testing.T) {
 	n := startDamagedStation(t, s.dir, false)
 	n.page()
 	const segment = "journal/e1/lane0/00000002.txj" // has the household
+	usb := filepath.Join(t.TempDir(), "usb")
+	s.do("", "backup", usb)
 	flipByte(t, s.path(segment), len(s.read(segment))/2)
 	s.wantResults("check", "journal=bad")
 	waitUntil(t, "the search for a source", func() bool { return strings.Contains(n.log(), "cannot be repaired yet") })
@@ -182,6 +188,12 @@ func TestDamagedBookWithoutCopy(t *testing.T) {
 	wantOnPage(t, n.c.post("/tai-ve/so", url.Values{"kieu": {"csv"}, "muc-dich": {"work"}}), "Puih Thưn", "Siu Blin")
 	noError(t, n.stop())
 
+	wantOnPage(t, s.do("", "machine", "sheet"), " ! Sổ: Chưa kiểm tra được.", "CẦN CHÚ Ý")
+
+	logs, _ := filepath.Glob(s.path("journal/e1/lane1/*.txj"))
+	info, err := os.Stat(logs[0])
+	noError(t, err)
+	flipByte(t, logs[0], int(info.Size())-10)                // the start repairs this seal, but not the register
 	for _, lost := range []string{"nothing", "clean.json"} { // without that file, the view is rebuilt from a checkpoint
 		noError(t, os.RemoveAll(s.path(lost)))
 		n = startDamagedStation(t, s.dir, false)
@@ -189,4 +201,35 @@ func TestDamagedBookWithoutCopy(t *testing.T) {
 		waitUntil(t, "the warning", func() bool { return s.results("status", "journal") == "journal=bad" })
 		s.wantOpen(n, damagePassword)
 	}
+
+	s.do("", "doctor", "--heal", "--from", usb) // a backup turns up
+	s.wantResults("check", "journal=good files=good")
+	wantOnPage(t, s.do("", "station", "query", "--list", "--show", "name", "--csv"), "Puih Thưn", "Siu Blin")
+}
+
+// TestAccessLogWithoutCopy restores the backups of a station whose access log has a gap, and then gives the gap up.
+func TestAccessLogWithoutCopy(t *testing.T) {
+	t.Parallel()
+	s, usb, folder := newSmallStation(t), t.TempDir(), t.TempDir()
+	noError(t, os.WriteFile(s.path("tramxa.toml"), fmt.Appendf(nil, "%sbackup = ['%s']\n", s.read("tramxa.toml"), usb), 0o600))
+	code := regexp.MustCompile(`(\w{5}-){4}\w{5}`).FindString(s.do("", "backup", "code"))
+	list := []string{"station", "query", "--list", "--show", "name", "--csv"}
+	s.do("", list...)
+	s.do("", list...)
+	flipByte(t, s.path("journal/e1/lane1/00000001.txj"), 130)
+	for _, args := range [][]string{{"station", "backup", "now"}, {"backup", folder}, {"doctor", "--heal"}} {
+		if got := run(t.Context(), append(args, "--dir", s.dir), cliout.Stdio{Out: t.Output(), Err: t.Output()}); got != 1 {
+			t.Errorf("%q: got exit code %d, want 1", args, got)
+		}
+	}
+	const notice = "nhật ký truy cập bị mất ít nhất"
+	for _, from := range []string{usb, folder} {
+		restored := &smallStation{t: t, dir: filepath.Join(t.TempDir(), "new")}
+		wantOnPage(t, restored.do(code+"\n", "restore", from, "--code"), notice)
+		wantOnPage(t, restored.do("", list...), "Puih Thưn")
+		restored.wantResults("status", "journal=good files=bad repaired=-")
+	}
+	wantOnPage(t, s.do("", "doctor", "--heal", "--accept-end"), notice)
+	s.do("", "station", "backup", "now")
+	s.wantResults("status", "journal=good files=bad backup=good")
 }

@@ -3,6 +3,7 @@ package safety
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"path/filepath"
 	"runtime"
@@ -32,6 +33,7 @@ type Copy struct {
 	Intact   bool        `json:"intact,omitempty"`  // it was read back, and has this book's history
 	Opens    bool        `json:"opens,omitempty"`   // its keys survive the station's disk
 	NoKeys   bool        `json:"no_keys,omitempty"` // the station has a recovery sheet that does not open it
+	Sheet    string      `json:"sheet,omitempty"`   // identifies the station's recovery sheet at that time
 }
 
 const (
@@ -117,6 +119,9 @@ func (m *Monitor) findCopies(ctx context.Context, all bool) (list []Copy) {
 		if old.Volume != "" && !slices.ContainsFunc(list, func(c Copy) bool { return c.Dir == old.Dir || c.Volume == old.Volume }) {
 			// A drive that is locked away still counts. One that is here without its folder does not.
 			old.Attached, old.Intact = false, old.Intact && !mounted[old.Volume]
+			if old.Sheet != sheetID(m.sheetKeys()) { // a newer sheet does not open it
+				old.Opens = m.keySurvives()
+			}
 			list = append(list, old)
 		}
 	}
@@ -132,9 +137,9 @@ func (m *Monitor) readCopy(ctx context.Context, t backups.Target, all bool) Copy
 	b := own[len(own)-1]
 	c.Number, c.Made, c.Sequence = b.Number, b.CreatedAt().UTC(), b.Manifest.Seq
 	keys, err := b.EncryptedKeys()
-	current := m.sheetKeys(b.Manifest)
-	c.NoKeys = current != nil && !bytes.Equal(keys, current)
-	c.Opens = err == nil && !c.NoKeys || stationbackup.CompareDisks(m.Dir, m.KeyFile) == machine.OtherDisk
+	current := m.sheetKeys()
+	c.NoKeys, c.Sheet = current != nil && !bytes.Equal(keys, current), sheetID(current)
+	c.Opens = err == nil && !c.NoKeys || m.keySurvives()
 	folder := backups.Folder{FS: vfs.OS, Dir: b.Folder}
 	if slices.ContainsFunc(b.Manifest.Files, func(f store.ManifestFile) bool { return !folder.Has(f) }) {
 		return c
@@ -164,12 +169,20 @@ func (m *Monitor) readCopy(ctx context.Context, t backups.Target, all bool) Copy
 }
 
 // sheetKeys returns the encrypted keys that the next backup of this book will carry, or nil if there are none.
-func (m *Monitor) sheetKeys(of store.Manifest) []byte {
+func (m *Monitor) sheetKeys() []byte {
+	of := m.store.Origin()
 	b, _ := vfs.ReadFile(vfs.OS, filepath.Join(m.Dir, backups.KeysFileName), backups.KeysFileSize)
 	if info, err := backups.ParseKeysInfo(b); err != nil || info.Station != of.Station || info.Epoch != of.Epoch {
 		return nil
 	}
 	return b
+}
+
+func sheetID(keys []byte) string { return fmt.Sprintf("%.8x", sha256.Sum256(keys)) }
+
+// keySurvives reports whether the key file is on another disk than the book.
+func (m *Monitor) keySurvives() bool {
+	return stationbackup.CompareDisks(m.Dir, m.KeyFile) == machine.OtherDisk
 }
 
 // isOtherHistory reports whether a backup has records that the book lacks, as one from before a restore may.

@@ -44,8 +44,8 @@ func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
 	// A lost tail is left to RepairTail, because a copy may have records beyond the last stored hash.
 	if errors.Is(err, journal.ErrDamaged) && !errors.Is(err, store.ErrLostTail) {
 		// Without a repair, the book must still be readable and exportable. The running station goes on searching.
-		gap := !r.patchStopped(ctx)
-		n, err = Open(ctx, r.Dir, r.Log, func(o *appliance.Options) { r.Tune(o); o.AllowGap = gap })
+		r.patchStopped(ctx) // it may repair only the access log
+		n, err = Open(ctx, r.Dir, r.Log, func(o *appliance.Options) { r.Tune(o); o.AllowGap = true })
 	}
 	if errors.Is(err, store.ErrLostTail) {
 		r.Log.Error("repairing the journal", "error", err)
@@ -62,21 +62,21 @@ func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
 	return n, err
 }
 
-// patchStopped repairs the journal of a station that cannot open, if that loses nothing, and reports whether it did.
-func (r *Process) patchStopped(ctx context.Context) bool {
+// patchStopped repairs the journal of a station that cannot open, if that loses nothing.
+func (r *Process) patchStopped(ctx context.Context) {
 	o := appliance.Options{}
 	r.Tune(&o)
 	c, err := config.ReadStation(r.Dir)
 	if err != nil {
-		return false
+		return
 	}
 	sources, _ := stationbackup.Sources(r.Dir, r.Log, true) // FindPatch meets the same error
 	patch, err := store.FindPatch(ctx, store.Options{Dir: r.Dir, KeyFile: c.Key, FS: o.FS, Reserve: c.Reserve << 20, Progress: o.Progress}, sources)
 	if patch == nil {
 		r.Log.Warn("the journal cannot be repaired in full", "error", err)
-		return false
+		return
 	}
-	return stationbackup.ApplyPatch(ctx, r.Dir, r.Log, patch) == nil
+	_ = stationbackup.ApplyPatch(ctx, r.Dir, r.Log, patch) // it logs the error
 }
 
 // FetchFiles downloads the files of the stopped station in dir from the hub. If it fails, the
