@@ -69,6 +69,22 @@ type slipTable struct {
 // InUse reports whether the table is visible when the page opens.
 func (t slipTable) InUse() bool { return t.Focus || t.Off || len(t.Rows) > 0 }
 
+// Table returns t's number, so that "slip-row-key" also serves the row that is being typed.
+func (t slipTable) Table() int { return t.No }
+
+// A rowForm is a row with what its forms need of the page, because a template takes only one argument.
+type rowForm struct {
+	slipRow
+	Table         int
+	At            string
+	Open, Entered bool
+}
+
+// Row returns the data of the template "slip-row".
+func (b slipBody) Row(t slipTable, r slipRow, entered bool) rowForm {
+	return rowForm{r, t.No, b.At, b.Open, entered}
+}
+
 type slipColumn struct {
 	slipentry.Column
 	Label   string
