@@ -189,17 +189,16 @@ func (d *Dialer) CheckProxy(ctx context.Context, addr string) (set bool, cause *
 	return true, cause
 }
 
-// DialWeb connects to an ordinary web server, for an http.Transport. It tries the proxy first, if there is
-// one. Unlike DialTLS it cannot tell the server from a middlebox, so it remembers no route.
+// DialWeb connects to an ordinary web server, for an http.Transport. It tries the proxy and the direct path
+// in the order of DialTLS. Unlike DialTLS it cannot tell the server from a middlebox, so it remembers no route.
 func (d *Dialer) DialWeb(ctx context.Context, _, addr string) (net.Conn, error) {
 	proxy, _ := d.ProxyFor(addr) // without a usable proxy, the direct path may work
 	s := search{d: d, addr: addr, proxy: proxy}
-	if proxy.Addr != "" {
-		if c, err := s.connect(ctx, true, func() {}); err == nil {
-			return c, nil
-		}
+	c, err := s.connect(ctx, s.preferred().Proxy, func() {})
+	if err != nil && proxy.Addr != "" {
+		return s.connect(ctx, !s.preferred().Proxy, func() {})
 	}
-	return s.connect(ctx, false, func() {})
+	return c, err
 }
 
 // getenv returns the first of the variables that is set, in upper or lower case.

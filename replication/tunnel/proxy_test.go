@@ -1,6 +1,8 @@
 package tunnel
 
 import (
+	"context"
+	"net"
 	"strings"
 	"testing"
 )
@@ -89,6 +91,21 @@ func TestWindowsProxy(t *testing.T) {
 	} {
 		if got, err := ParseProxy(windowsProxy(x[0], x[1], x[2])); got.Addr != x[3] || err != nil {
 			t.Errorf("windowsProxy(%q): got %q and %v, want %q", x[:3], got, err, x[3])
+		}
+	}
+}
+
+func TestDialWebPrefersOnlyTheUsersProxy(t *testing.T) {
+	setProxyEnv(t, "env:1", "")
+	for setting, want := range map[string]string{"own:2": "own:2 site:443", "": "site:443 env:1", NoProxy: "site:443"} {
+		var tried []string
+		d := &Dialer{Proxy: setting, NetDial: func(_ context.Context, _, addr string) (net.Conn, error) {
+			tried = append(tried, addr)
+			return nil, net.ErrClosed
+		}}
+		_, err := d.DialWeb(t.Context(), "tcp", "site:443")
+		if got := strings.Join(tried, " "); got != want || err == nil {
+			t.Errorf("setting %q: got dials to %q and error %v, want dials to %q and an error", setting, got, err, want)
 		}
 	}
 }
