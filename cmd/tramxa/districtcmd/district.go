@@ -35,7 +35,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 	open := opener(std)
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, node, open) }
 	cmd := cli.Group("district", "An optional relay (máy chủ khu vực) for stations that cannot reach the hub", initCommand(std), runCommand(std), of(districtnode.StatusCommand),
-		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), refusedCommand(std), of(districtnode.BackupsCommand), keyCommand(std),
+		of(districtnode.SyncCommand), exportCommand(std), of(districtnode.ImportCommand), of(districtnode.RefusedCommand), of(districtnode.BackupsCommand), keyCommand(std),
 		of(netctl.ConnectionCommand), of(netctl.ProxyCommand),
 		nodecli.Operator(std, "district", open), nodecli.Audit(std, "district", open))
 	cmd.AddCommand(hubcmd.Office{Level: "district", Node: node, Open: open}.Commands(std)...)
@@ -118,6 +118,14 @@ An installed district server is run by the service, like a station.`
 		o.PC.TuneRuntime()
 		defer o.PC.Observe(machine.Stopped{})
 		return districtnode.Run(ctx, *dir, o, nil, std.Out)
+	})
+}
+
+func exportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("export", "Write the waiting files to a bundle that is carried to the province", "--out /media/usb/khu-vuc-3.tramxa-goi --dir district")
+	c, out := nodecli.NewCall(f, std, node, opener(std)), f.String("out", "", "file to write")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return download(ctx, c, http.MethodPost, "/v1/district/export", *out, "at the province: 'tramxa hub districts import'; bring its response back to 'tramxa district import'")
 	})
 }
 

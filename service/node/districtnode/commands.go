@@ -1,10 +1,14 @@
 package districtnode
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"text/tabwriter"
 	"time"
@@ -13,6 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/localui/districtpages"
 	"tramxa/replication/district"
 	"tramxa/replication/province/staff"
@@ -20,7 +25,7 @@ import (
 	"tramxa/service/node/op"
 )
 
-// Commands of 'tramxa district'. DiscardCommand belongs to 'district refused'.
+// Commands of 'tramxa district'.
 var (
 	StatusCommand = op.Op{Use: "status", Short: "Show the connection to the province, and what waits for each station", Example: "--dir district", Route: "GET /v1/district/status",
 		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (districtpages.Status, error) { return n.Status(), nil }, ShowStatus)}
@@ -28,8 +33,12 @@ var (
 		Route: "POST /v1/district/sync", Action: op.Do((*Node).sync, ShowStatus)}
 	ImportCommand = op.Op{Use: "import FILE", Short: "Import the province's response to a bundle", Example: "/media/usb/tra-loi.tramxa-goi --dir district",
 		Route: "POST /v1/district/import", Action: op.Do((*Node).importBundle, showImported)}
-	DiscardCommand = op.Op{Use: "discard STATION", Short: "Delete those of one station", Example: "7 --dir district",
-		Route: "POST /v1/district/discard", Action: op.Do((*Node).discard, showDiscarded)}
+	RefusedCommand = op.Op{Use: "refused", Short: "Save or delete the files that the province has refused", NoDefault: true, Sub: []op.Op{
+		{Use: "save FOLDER", Short: "Write them to a folder, for 'tramxa courier import' on the station's new PC", Example: "/media/usb --dir district",
+			Route: "GET /v1/district/refused", Action: op.Do((*Node).exportRefused, nil)},
+		{Use: "discard STATION", Short: "Delete those of one station", Example: "7 --dir district",
+			Route: "POST /v1/district/discard", Action: op.Do((*Node).discard, showDiscarded)},
+	}}
 )
 
 func (n *Node) sync(ctx context.Context, _ struct{}) (districtpages.Status, error) {
@@ -77,6 +86,47 @@ func (n *Node) discard(ctx context.Context, q struct {
 func showDiscarded(w io.Writer, r map[string]int) error {
 	_, err := fmt.Fprintf(w, "deleted %d files\n", r["discarded"])
 	return err
+}
+
+// RefusedFile is a courier file that the province has refused.
+type RefusedFile struct {
+	Name    string `json:"name"`
+	Content []byte `json:"content"`
+}
+
+func (n *Node) exportRefused(ctx context.Context, _ saveRequest) ([]RefusedFile, error) {
+	list := []RefusedFile{}
+	err := n.relay().ExportRefused(ctx, staff.AtConsole, func(name string, content []byte) error {
+		list = append(list, RefusedFile{name, bytes.Clone(content)})
+		return nil
+	})
+	return list, err
+}
+
+type saveRequest struct {
+	Folder string `arg:"" saves:""`
+}
+
+func (q *saveRequest) Prepare(op.Client) error {
+	q.Folder = filepath.Clean(q.Folder) // "." for an empty argument, which would not be saved
+	return nil
+}
+
+func (q *saveRequest) Save(c op.Client, send func() ([]byte, error)) error {
+	var files []RefusedFile
+	response, err := send()
+	if err := cmp.Or(err, json.Unmarshal(response, &files)); err != nil {
+		return err
+	}
+	names, lines := []string{}, ""
+	for _, file := range files {
+		name := filepath.Join(q.Folder, filepath.Base(file.Name))
+		if err := vfs.WriteOutputFile(name, file.Content, 0o600); err != nil {
+			return err
+		}
+		names, lines = append(names, name), lines+name+"\n"
+	}
+	return c.Print(map[string][]string{"files": names}, "%ssaved %d files; import them in this order\n", lines, len(names))
 }
 
 func showTime(t time.Time) string {

@@ -1,7 +1,6 @@
 package districtnode
 
 import (
-	"bytes"
 	"context"
 	"net/http"
 
@@ -15,12 +14,6 @@ import (
 	"tramxa/service/node/staffctl"
 )
 
-// RefusedFile is a courier file that the province has refused.
-type RefusedFile struct {
-	Name    string `json:"name"`
-	Content []byte `json:"content"`
-}
-
 // handler returns the handler of the control port.
 func (n *Node) handler() http.Handler {
 	mux := http.NewServeMux()
@@ -29,11 +22,10 @@ func (n *Node) handler() http.Handler {
 }
 
 func (n *Node) routes(handle func(string, control.HandlerFunc)) {
-	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, DiscardCommand, BackupsCommand, netctl.ConnectionCommand, netctl.ProxyCommand)
+	op.Server{Node: n, Handle: handle}.Register(StatusCommand, SyncCommand, ImportCommand, RefusedCommand, BackupsCommand, netctl.ConnectionCommand, netctl.ProxyCommand)
 	handle("POST /v1/district/export", func(w http.ResponseWriter, r *http.Request) error {
 		return n.relay().ExportBundle(r.Context(), staff.AtConsole, w)
 	})
-	handle("GET /v1/district/refused", control.JSONHandler(n.exportRefused))
 	handle("GET /v1/district/credentials", func(w http.ResponseWriter, r *http.Request) error {
 		b, err := n.relay().Key(r.Context(), staff.AtConsole)
 		if err == nil {
@@ -53,15 +45,6 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 
 func (n *Node) relay() districts.Relay {
 	return districts.Relay{Server: n.Server, Backups: n.backups, Staff: n.staff, Store: n.documents, Now: n.o.Now}
-}
-
-func (n *Node) exportRefused(r *http.Request) ([]RefusedFile, error) {
-	list := []RefusedFile{}
-	err := n.relay().ExportRefused(r.Context(), staff.AtConsole, func(name string, content []byte) error {
-		list = append(list, RefusedFile{name, bytes.Clone(content)})
-		return nil
-	})
-	return list, err
 }
 
 // screen returns the status for the machine's console.
