@@ -21,8 +21,10 @@ func Doctor(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) erro
 		_ = c.Call(ctx, http.MethodPost, "/v1/district/backups/verify", nil, nil, io.Discard) // the status has the result; an older version has no backups
 		return c.Get(ctx, "/v1/district/status", nil, &s)
 	})
-	if err == nil {
-		err = nodecli.Print(nodecli.Call{JSON: &asJSON, Out: std.Out}, s, districtnode.ShowStatus)
+	if err == nil && asJSON {
+		err = cliout.WriteJSON(std.Out, s)
+	} else if err == nil {
+		err = districtnode.ShowStatus(std.Out, s)
 	}
 	if err == nil && len(s.Problems) > 0 {
 		return hint.New("the district server has a problem", s.Problems[0].Text.En)

@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"time"
@@ -60,32 +58,10 @@ func Backup(std cliout.Stdio) *cobra.Command {
 		if *to == "" || *ca != "" {
 			return errUsage
 		}
-		return hubBackupTo(ctx, *to, *dir, *asJSON, std)
-	})
-}
-
-func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio) error {
-	to, err := filepath.Abs(to)
-	if err != nil {
-		return err
-	}
-	return nodecli.WithControl(ctx, dir, hubnode.OfflineBackupOpener(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
-		return nodecli.CallAndShow(ctx, c, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, asJSON, std.Out, func(w io.Writer, a hubnode.BackupResponse) error {
-			_, err := fmt.Fprintf(w, "copied and restored to prove it: %s\n", a.File)
-			return errors.Join(err, showHubBackup(w, a))
+		return nodecli.Run(ctx, hubnode.BackUp, f, std, *dir, func(dir string) control.Opener {
+			return hubnode.OfflineBackupOpener(dir, cliout.NewLogger(std.Err, 0))
 		})
 	})
-}
-
-func showHubBackup(w io.Writer, a hubnode.BackupResponse) error {
-	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
-	if a.SameDisk && err == nil {
-		_, err = fmt.Fprintln(w, "hint: it lies on the disk of the hub's own data and is lost with them: copy it to another one")
-	}
-	if a.CutOff && err == nil {
-		_, err = fmt.Fprintln(w, "hint: this node was cut off from the others or not running: the copy is as new as this node was; stations send again what is newer")
-	}
-	return err
 }
 
 // NewCode creates a node's backup key and recovery code. The previous code still opens earlier
@@ -200,5 +176,5 @@ func verifyHubBackup(ctx context.Context, from string, want hubBackupKey, asJSON
 		return cliout.WriteJSON(std.Out, a)
 	}
 	_, err = fmt.Fprintf(std.Out, "restored and compared, it is the state the hub had: %s\n", a.File)
-	return errors.Join(err, showHubBackup(std.Out, a))
+	return errors.Join(err, a.Show(std.Out))
 }

@@ -74,10 +74,11 @@ func reportOutlines(w io.Writer, r figures.ImportResult, byName, preview, asJSON
 }
 
 func sendOutlines(ctx context.Context, c nodecli.Call, q url.Values, names []string, response io.Writer) error {
-	c.Out = response
 	if info, err := os.Stat(names[0]); len(names) == 1 && (err != nil || !info.IsDir()) {
 		q.Set("name", filepath.Base(names[0]))
-		return c.SendFile(ctx, "/v1/outlines", q, names[0])
+		return c.With(ctx, func(node *control.Client) error {
+			return nodecli.SendFile(ctx, node, "/v1/outlines", q, names[0], response)
+		})
 	}
 	archive, err := zipOutlines(names)
 	if err != nil {

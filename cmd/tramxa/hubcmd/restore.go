@@ -72,7 +72,7 @@ func Restore(std cliout.Stdio) *cobra.Command {
 			return cliout.WriteJSON(std.Out, a)
 		}
 		_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\n", a.ID, r.dir, a.Pin)
-		if err := errors.Join(err, showHubBackup(std.Out, a.Copy)); err != nil {
+		if err := errors.Join(err, a.Copy.Show(std.Out)); err != nil {
 			return err
 		}
 		_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+

@@ -63,19 +63,6 @@ func SendFile(ctx context.Context, c *control.Client, path string, q url.Values,
 	return c.Call(ctx, http.MethodPost, path, q, file, out)
 }
 
-// CallAndShow sends a request and prints the response, unchanged if asJSON is set and otherwise with show.
-func CallAndShow[T any](ctx context.Context, c *control.Client, method, path string, q url.Values, body io.Reader,
-	asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	if asJSON {
-		return c.Call(ctx, method, path, q, body, out)
-	}
-	var v T
-	if err := c.Decode(ctx, method, path, q, body, &v); err != nil {
-		return err
-	}
-	return show(out, v)
-}
-
 // A Call holds the --dir and --json flags of a command that talks to a running node.
 type Call struct {
 	Dir  *string
@@ -99,22 +86,17 @@ func (c Call) With(ctx context.Context, fn func(*control.Client) error) error {
 	return WithControl(ctx, *c.Dir, c.open(*c.Dir), fn)
 }
 
-func (c Call) SendFile(ctx context.Context, path string, q url.Values, name string) error {
-	return c.With(ctx, func(node *control.Client) error { return SendFile(ctx, node, path, q, name, c.Out) })
-}
-
 // Show sends a request to the node and prints the response, as JSON or with show. route is a method and a path.
 func Show[T any](ctx context.Context, c Call, route string, q url.Values, show func(io.Writer, T) error) error {
 	method, path, _ := strings.Cut(route, " ")
 	return c.With(ctx, func(node *control.Client) error {
-		return CallAndShow(ctx, node, method, path, q, nil, *c.JSON, c.Out, show)
+		if *c.JSON {
+			return node.Call(ctx, method, path, q, nil, c.Out)
+		}
+		var v T
+		if err := node.Decode(ctx, method, path, q, nil, &v); err != nil {
+			return err
+		}
+		return show(c.Out, v)
 	})
-}
-
-// Print prints a result as JSON or with show.
-func Print[T any](c Call, result T, show func(io.Writer, T) error) error {
-	if *c.JSON {
-		return cliout.WriteJSON(c.Out, result)
-	}
-	return show(c.Out, result)
 }

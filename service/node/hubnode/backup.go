@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -24,6 +25,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 )
 
 // backupRunner makes the backups of one node, one at a time. The node need not be running.
@@ -77,21 +79,40 @@ func DescribeBackup(c *hubbackup.Backup) BackupResponse {
 		Records: m.Records, State: m.State, CutOff: m.CutOff, Authority: c.CA != nil}
 }
 
-func (h *backupRunner) handle(w http.ResponseWriter, r *http.Request) error {
-	to := r.URL.Query().Get("to")
-	if !filepath.IsAbs(to) {
-		return cliout.Usagef("the backup folder must be an absolute path")
+// BackUp is the action of 'hub backup', which defines the flags.
+var BackUp = op.Op{Route: "POST /v1/backup", Action: op.Do((*backupRunner).backUpAtConsole, func(w io.Writer, a BackupResponse) error {
+	fmt.Fprintf(w, "copied and restored to prove it: %s\n", a.File)
+	return a.Show(w)
+})}
+
+func (h *backupRunner) backUpAtConsole(ctx context.Context, q struct {
+	To string `name:"to" abs:"" help:""`
+}) (a BackupResponse, _ error) {
+	if !filepath.IsAbs(q.To) {
+		return a, cliout.Usagef("the backup folder must be an absolute path")
 	}
-	c, err := h.backup(r.Context(), to)
+	c, err := h.backup(ctx, q.To)
 	if err != nil {
-		return err
+		return a, err
 	}
-	if jobs := h.jobs.Load(); jobs != nil && h.isNightly(to) && h.failure() == nil {
+	if jobs := h.jobs.Load(); jobs != nil && h.isNightly(q.To) && h.failure() == nil {
 		jobs.Succeeded("backup")
 	}
-	a := DescribeBackup(c)
-	a.Verified, a.SameDisk = true, h.onDataDisk(to)
-	return cliout.WriteJSON(w, a)
+	a = DescribeBackup(c)
+	a.Verified, a.SameDisk = true, h.onDataDisk(q.To)
+	return a, nil
+}
+
+// Show prints the backup's contents and warnings.
+func (a BackupResponse) Show(w io.Writer) error {
+	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
+	if a.SameDisk && err == nil {
+		_, err = fmt.Fprintln(w, "hint: it lies on the disk of the hub's own data and is lost with them: copy it to another one")
+	}
+	if a.CutOff && err == nil {
+		_, err = fmt.Fprintln(w, "hint: this node was cut off from the others or not running: the copy is as new as this node was; stations send again what is newer")
+	}
+	return err
 }
 
 // onDataDisk reports whether a folder is on the same disk as the node's data, so that both
@@ -320,6 +341,8 @@ func OfflineBackupOpener(dir string, log cliout.Logger) control.Opener {
 		}
 		copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: f, leader: func() (hub.Peer, bool) { return hub.Peer{}, false }, log: log,
 			diverged: f.Diverged, StateProblem: func() string { return "" }} // fsm.Open has verified the state
-		return control.HandlerFunc(copies.handle), f.Close, nil
+		var handler control.HandlerFunc
+		op.Server{Node: copies, Handle: func(_ string, h control.HandlerFunc) { handler = h }}.Register(BackUp)
+		return handler, f.Close, nil
 	}
 }

@@ -34,7 +34,7 @@ func Handler(n *Node) http.Handler {
 
 // openBasics adds the routes of the features that need no setup.
 func (n *Node) openBasics(w *components) {
-	w.handle("POST /v1/backup", n.Backups.handle)
+	op.Server{Node: n.Backups, Handle: w.handle}.Register(BackUp)
 	sites := siteControl{w.dir, n.pages.Load, w.log}
 	w.handle("GET /v1/pages", sites.list)
 	w.handle("POST /v1/pages", sites.set)
