@@ -24,7 +24,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 	for _, o := range station.Commands {
 		cmd.AddCommand(nodecli.Command(o, std, "station", stationOpener(std)))
 	}
-	cmd.AddCommand(stationRecordCommand(std), stationImportCommand(std), stationCompareCommand(std), stationCertificatesCommand(std), stationDuplicatesCommand(std),
+	cmd.AddCommand(stationRecordCommand(std), stationImportCommand(std), stationCompareCommand(std), stationDuplicatesCommand(std),
 		stationReportCommand(std), stationQueryCommand(std), stationListCommand(std), stationPrintCommand(std), stationExportCommand(std))
 	return cmd
 }

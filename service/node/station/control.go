@@ -33,7 +33,7 @@ import (
 // Commands are the subcommands of 'tramxa station' that have one request and one response. The list
 // builds both their routes and the command line.
 var Commands = []op.Op{statusCommand, checkCommand, userCommand, phoneCommand, backupCommand, clockctl.Command(""), districtCommand,
-	settingCommand, netctl.ConnectionCommand, netctl.ProxyCommand, downloadCommand, adoptCommand, overwrittenCommand}
+	settingCommand, netctl.ConnectionCommand, netctl.ProxyCommand, downloadCommand, adoptCommand, overwrittenCommand, certificatesCommand}
 
 // partCommands are the parts of commands that are otherwise written by hand, because they stream or send several requests.
 var partCommands = []op.Op{ListComparisons, CheckSheet, Finalize,
@@ -67,7 +67,6 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/compare", n.longHandler("compare", lists.Compare))
 	handle("POST /v1/compare/undo", n.longHandler("undo", lists.CompareUndo))
 	handle("POST /v1/sync", n.handleSync)
-	handle("POST /v1/certificates", n.handleVital)
 	handle("POST /v1/join", n.handleJoin)
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)
