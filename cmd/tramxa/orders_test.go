@@ -231,7 +231,7 @@ func TestDefaults(t *testing.T) {
 	want := func(settings string) {
 		t.Helper()
 		describe := func(a orders.Applied) (text string) {
-			for _, name := range orders.Names {
+			for _, name := range []string{orders.Metered, orders.Send, orders.BackupDays} {
 				text += fmt.Sprintf("%s by %s; ", a[name].Value, a[name].Source)
 			}
 			return text
