@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -191,8 +192,8 @@ func TestRestoreWithDamagedAccessLog(t *testing.T) {
 		s := open(t, inRoot(root))
 		mustSave(t, s, 1, uint64(i+1), uint64(i+1))
 		check(t, s.AppendAccess(t.Context(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte{byte(body)}}))
-		if want = hashOf(t, s); body == 'e' {
-			_, err := s.Backup(t.Context(), filepath.Join(root, "whole"))
+		if want = hashOf(t, s); body == 'b' || body == 'e' {
+			_, err := s.Backup(t.Context(), filepath.Join(root, "after-"+string(body)))
 			check(t, err)
 		}
 		closeStore(t, s)
@@ -245,7 +246,15 @@ func TestRestoreWithDamagedAccessLog(t *testing.T) {
 		if names, _ := s.Repairs(); len(names) > 0 {
 			t.Errorf("%s: got the repairs %q on a new disk, want none", name, names)
 		}
-		_, err := s.RecoverLosses(t.Context(), []store.Source{backupSource(t, filepath.Join(dir, "whole"), o)}, nil)
+		_, err := s.RecoverLosses(t.Context(), []store.Source{backupSource(t, filepath.Join(dir, "after-b"), o)}, nil)
+		lost = 0
+		for _, l := range s.Losses() {
+			lost += int(l.Records)
+		}
+		if got := accessLog(s); err != nil || strings.Count(got, "b") != 1 || lost != 5-len(got) {
+			t.Errorf("%s, with an older backup: got the log %q and %d lost records (%v), want one b and 5 records in all", name, got, lost, err)
+		}
+		_, err = s.RecoverLosses(t.Context(), []store.Source{backupSource(t, filepath.Join(dir, "after-e"), o)}, nil)
 		if got := accessLog(s); err != nil || len(got) != 5 || len(s.Losses()) > 0 {
 			t.Errorf("%s, with an intact backup: got the log %q and the losses %v (%v), want all 5 records", name, got, s.Losses(), err)
 		}

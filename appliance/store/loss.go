@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -50,7 +49,7 @@ type lostRange struct {
 	Chain        hexHash      `json:"chain"` // chain hash at To; zero if unknown
 	Since        int64        `json:"since"` // seconds since 1970 UTC
 	Acknowledged bool         `json:"acknowledged"`
-	Found        uint64       `json:"found,omitzero"` // records from From on that are back, but at other sequences
+	Found        uint64       `json:"found,omitzero"` // records of the range that are back or were kept, but at other sequences
 }
 
 // missing returns the number of records that are still lost. It is 1 for an unknown range.
@@ -222,18 +221,20 @@ func (s *Store) RecoverLosses(ctx context.Context, sources []Source, replay func
 		for _, l := range s.lostRanges() {
 			records := s.fetchLost(ctx, source, l)
 			n := uint64(len(records))
-			if n <= l.Found {
-				continue
-			}
-			if l.Lane == journal.LaneRegister {
+			if l.Lane == journal.LaneAccess && n > 0 { // l.Found also counts the records between two gaps, so n says little
+				var added uint64
+				added, err = s.appendLostAccess(ctx, records)
+				n = max(n, l.Found+added)
+			} else if n > l.Found {
 				err = replay(ctx, records)
-			} else {
-				err = s.appendLostAccess(ctx, records)
+			}
+			if err == nil && n <= l.Found {
+				continue
 			}
 			if err == nil {
 				err = s.editLosses(func(list []lostRange) []lostRange {
 					if i := slices.IndexFunc(list, func(o lostRange) bool { return o.Pre == l.Pre && o.Chain == l.Chain }); i >= 0 {
-						list[i].Found, list[i].Since = max(list[i].Found, n), max(list[i].Since, timeOf(records[n-1]))
+						list[i].Found, list[i].Since = max(list[i].Found, n), max(list[i].Since, timeOf(records[len(records)-1]))
 					}
 					return list
 				})
@@ -268,25 +269,31 @@ func (s *Store) fetchLost(ctx context.Context, source Source, l lostRange) (reco
 	return records
 }
 
-// appendLostAccess appends lost records to the access log, except those that have come back another way,
-// such as from the hub's copy.
-func (s *Store) appendLostAccess(ctx context.Context, records []journal.Record) error {
-	records = slices.Clone(records)
+// appendLostAccess appends lost records to the access log, except those that it has kept or that have come
+// back another way, such as from the hub's copy. It returns how many it appended.
+func (s *Store) appendLostAccess(ctx context.Context, records []journal.Record) (uint64, error) {
+	key := func(r journal.Record) string { return string(r.Head) + string(r.Body) }
+	missing := make(map[string]int) // equal records are separate accesses within one second
+	for _, r := range records {
+		missing[key(r)]++
+	}
 	err := s.lanes[journal.LaneAccess].Read(ctx, records[0].Seq, func(have journal.Record) error {
-		if i := slices.IndexFunc(records, func(r journal.Record) bool { return bytes.Equal(r.Head, have.Head) && bytes.Equal(r.Body, have.Body) }); i >= 0 {
-			records = slices.Delete(records, i, i+1)
+		if k := key(have); missing[k] > 0 {
+			missing[k]--
 		}
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	drafts := make([]journal.Draft, len(records))
-	for i, r := range records {
-		if drafts[i].Envelope, err = r.Envelope(); err != nil {
-			return err
+	var drafts []journal.Draft
+	for _, r := range records {
+		if k := key(r); err == nil && missing[k] > 0 {
+			missing[k]--
+			d := journal.Draft{Body: r.Body}
+			d.Envelope, err = r.Envelope()
+			drafts = append(drafts, d)
 		}
-		drafts[i].Body = r.Body
 	}
-	return s.AccessLog().Append(ctx, drafts)
+	if err != nil {
+		return 0, err
+	}
+	return uint64(len(drafts)), s.AccessLog().Append(ctx, drafts)
 }
