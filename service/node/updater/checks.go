@@ -32,18 +32,17 @@ func (u *Updater) Checks() (list check.List) {
 		return nil
 	}
 	s := u.current()
-	if d := s.Waiting; d.Bytes > 0 {
-		c := check.Check{Name: "download", Link: "/ky-thuat", Title: i18n.Text{Vi: "Tải bản mới", En: "Download"},
-			Remedy: i18n.Text{Vi: "Cho phép tải ở trang Kỹ thuật, hoặc cập nhật bằng USB.", En: "Allow it on the Technical page, or update from a USB drive."}}
+	c := check.Check{Name: "download", Link: "/ky-thuat", Title: i18n.Text{Vi: "Tải bản mới", En: "Download"}} // the hub's rollout does not wait for it
+	if u.holdsOffer() {                                                                                        // it comes first, because consent does not lift the hold
+		now, _ := u.n.Now()
+		c.Remedy = i18n.Text{Vi: "Nhờ kỹ thuật viên sửa sổ trước.", En: "Have the technician repair the book first."}
+		list = append(list, c.Failed(now, i18n.Text{Vi: "Chưa tự cập nhật vì sổ đang hỏng.", En: "The update waits, because the book is damaged."}))
+	} else if d := s.Waiting; d.Bytes > 0 {
+		c.Remedy = i18n.Text{Vi: "Cho phép tải ở trang Kỹ thuật, hoặc cập nhật bằng USB.", En: "Allow it on the Technical page, or update from a USB drive."}
 		if d.Root {
 			c.Subject = "root" // the rollout still expects this station to try new programs
 		}
 		list = append(list, c.Failed(d.Since, d.Text()))
-	} else if u.holdsOffer() { // under this name, the hub's rollout does not wait for the station
-		now, _ := u.n.Now()
-		c := check.Check{Name: "download", Link: "/ky-thuat", Title: i18n.Text{Vi: "Tải bản mới", En: "Download"},
-			Remedy: i18n.Text{Vi: "Nhờ kỹ thuật viên sửa sổ trước.", En: "Have the technician repair the book first."}}
-		list = append(list, c.Failed(now, i18n.Text{Vi: "Chưa tự cập nhật vì sổ đang hỏng.", En: "The update waits, because the book is damaged."}))
 	}
 	for _, step := range []string{stepInstall, stepConfirm, stepQuery, stepReport, stepUSB} {
 		if f, ok := s.Failures[step]; ok {

@@ -220,4 +220,13 @@ func testHold(t *testing.T, r *releases) {
 	held = false
 	p.run(1)
 	p.want(3, false)
+
+	// The check must not ask for a consent that would have no effect.
+	p = newPC(t, r, 2)
+	p.run(2)
+	p.n.Hold = func() bool { return true }
+	p.run(2)
+	if c, ok := p.Checks().Find("download"); !ok || c.Subject != "" || !p.Waiting().Root {
+		t.Errorf("got the check %+v and the download %+v, want the hold and a waiting root", c, p.Waiting())
+	}
 }
