@@ -2,6 +2,7 @@ package localui
 
 import (
 	"html/template"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -51,6 +52,20 @@ func (w Localizer) Num(v any) string {
 		return "−" + head
 	}
 	return head
+}
+
+// Decimal formats value, rounded to the given number of decimals: 1.042,5 or 1,042.5.
+func (w Localizer) Decimal(value float64, decimals int) string {
+	scale := int(math.Pow10(decimals))
+	n := int(math.Round(math.Abs(value) * float64(scale)))
+	text := w.Num(n / scale)
+	if decimals > 0 {
+		text += w.Text("num.point") + strconv.Itoa(scale + n%scale)[1:]
+	}
+	if value < 0 && n != 0 {
+		return "−" + text
+	}
+	return text
 }
 
 func (w Localizer) signed(sign, n int) string {

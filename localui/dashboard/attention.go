@@ -98,7 +98,7 @@ func (v *view) goalConcerns() (list []Concern) {
 	for _, i := range v.shown() {
 		f := v.current(i)
 		add := func(certain bool, key string, goal float64) {
-			u, text := Deviation, v.Text(key, "name", strings.ToLower(v.shortLabel(i)), "goal", v.number(goal, 0))
+			u, text := Deviation, v.Text(key, "name", strings.ToLower(v.shortLabel(i)), "goal", v.Decimal(goal, 0))
 			if !certain {
 				u, text = Routine, text+" "+v.Text("atlas.concern_chance")
 			}

@@ -8,7 +8,7 @@ func (v *view) definitionsPage() *document {
 		if i.Goal > 0 && i.Health {
 			goal = v.amount(i, i.Goal)
 		} else if i.Goal > 0 {
-			goal = "< " + v.number(i.Goal, 0)
+			goal = "< " + v.Decimal(i.Goal, 0)
 		}
 		table.Rows = append(table.Rows, []cell{{Text: v.heading(i), Href: v.href(chartPath, "chi-so", i.Code)}, {Text: i.Formula.In(v.Lang)}, {Text: goal}})
 	}

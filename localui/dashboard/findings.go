@@ -57,7 +57,7 @@ func (v *view) highest(i indicator.Indicator) (top placeFigure, ok bool) {
 	if len(list) < max(2, len(v.land.Parts)) {
 		return top, false
 	}
-	return list[0], solid(i, list[0].Figure) && v.number(list[0].Value, i.Decimals) != v.number(list[1].Value, i.Decimals)
+	return list[0], solid(i, list[0].Figure) && v.Decimal(list[0].Value, i.Decimals) != v.Decimal(list[1].Value, i.Decimals)
 }
 
 // monthsFinding says in how many months one of two event counts exceeded the other, if that is most of them.
@@ -92,7 +92,7 @@ func (v *view) trendFinding(i indicator.Indicator, c course) string {
 	if !solid(i, now) || !solid(i, before) || v.tooOpen(i, c.Place, last) || now.Value < before.Value && v.openTail(i, c.Place, last) > 0 {
 		return ""
 	}
-	from, to, key := v.number(before.Value, i.Decimals), v.number(now.Value, i.Decimals), "atlas.find_up"
+	from, to, key := v.Decimal(before.Value, i.Decimals), v.Decimal(now.Value, i.Decimals), "atlas.find_up"
 	if from == to || !beyondChance(counted(i, now), counted(i, before)) {
 		key = "atlas.find_level"
 	} else if now.Value < before.Value {

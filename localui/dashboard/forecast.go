@@ -94,7 +94,7 @@ func (v *view) fan(f forecast.Forecast) panel {
 		add(y.End, y)
 		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.count(y.Persons), v.count(y.Low), v.count(y.High)})
 	}
-	p.Drawing = c.Drawing(v.number)
+	p.Drawing = c.Drawing(v.Decimal)
 	return p
 }
 
@@ -105,7 +105,7 @@ func (v *view) seriesPanel(f forecast.Forecast, n series) panel {
 		c.Times, c.Lines[0].Values = append(c.Times, y.End.Vi()), append(c.Lines[0].Values, float64(n.of(y)))
 		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.count(n.of(y))})
 	}
-	p.Drawing = c.Drawing(v.number)
+	p.Drawing = c.Drawing(v.Decimal)
 	return p
 }
 
@@ -119,9 +119,9 @@ func (v *view) years(f forecast.Forecast) panel {
 	}
 	p := panel{Title: v.Text("atlas.by_year"), Heads: v.texts("atlas.end_of"), Rows: make([][]cell, forecast.Years),
 		Note: v.Text("atlas.assumed", "months", f.Months, "from", max(start+1-12*forecast.RateYears, v.place.First).Vi(), "to", start.Vi(),
-			"children", v.number(f.Rates.Children(), 2), "men", v.number(men, 1), "women", v.number(women, 1),
-			"by", v.number(100*forecast.Variation, 0), "price", v.Num(forecast.ScreeningPrice), "prior", prior,
-			"improvement", v.number(100*forecast.Improvement, 0))}
+			"children", v.Decimal(f.Rates.Children(), 2), "men", v.Decimal(men, 1), "women", v.Decimal(women, 1),
+			"by", v.Decimal(100*forecast.Variation, 0), "price", v.Num(forecast.ScreeningPrice), "prior", prior,
+			"improvement", v.Decimal(100*forecast.Improvement, 0))}
 	for i, y := range f.Years[1:] {
 		p.Rows[i] = []cell{{Text: y.End.Vi()}}
 	}

@@ -28,7 +28,7 @@ func (v *view) mapPage() *document {
 	panels[0].Finding = v.spreadFinding(v.selected)
 	wide := maps[0]
 	wide.Width, wide.Height = screenMapWidth, screenMapHeight
-	drawing, unnamed := wide.Layout(v.number)
+	drawing, unnamed := wide.Layout(v.Decimal)
 	panels[0].Wide, panels[0].Note = drawing, v.mapNote(wide, unnamed)
 	panels[0].Drawing.DropTips() // it is shown on touch screens only
 	ranking := v.ranking()
@@ -56,7 +56,7 @@ func (v *view) overviewMap() (_ panel, ok bool) {
 			m.Areas[n].Name, m.Areas[n].Text = "", ""
 		}
 	}
-	return panel{Title: v.heading(v.selected), Finding: v.spreadFinding(v.selected), Drawing: m.Drawing(v.number), Links: []link{v.link("atlas.map", MapPath)}}, true
+	return panel{Title: v.heading(v.selected), Finding: v.spreadFinding(v.selected), Drawing: m.Drawing(v.Decimal), Links: []link{v.link("atlas.map", MapPath)}}, true
 }
 
 // borderLinks returns links to the same map in other borders: those at the end of the period if they
@@ -97,7 +97,7 @@ func (v *view) maps(i indicator.Indicator, periods ...report.Months) (panels []p
 }
 
 func (v *view) mapPanel(m chart.Map) panel {
-	drawing, unnamed := m.Layout(v.number)
+	drawing, unnamed := m.Layout(v.Decimal)
 	return panel{Title: m.Title, Drawing: drawing, Note: v.mapNote(m, unnamed)}
 }
 

@@ -67,7 +67,7 @@ func (v *view) measure(t demography.Table) panel {
 func (v *view) estimate(f indicator.Figure, column demography.Column) cell {
 	c := v.figure(indicator.Indicator{Decimals: column.Decimals}, f)
 	if f.High > f.Low {
-		c.Below = v.number(f.Low, column.Decimals) + " … " + v.number(f.High, column.Decimals)
+		c.Below = v.Decimal(f.Low, column.Decimals) + " … " + v.Decimal(f.High, column.Decimals)
 		if column.Code != "net" && column.Code != "e" { // their counts are not their cases
 			c.Below += " · " + v.Text("atlas.cases", "n", v.Num(f.Count))
 		}

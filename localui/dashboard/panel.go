@@ -3,7 +3,6 @@ package dashboard
 import (
 	"html/template"
 	"math"
-	"strconv"
 	"strings"
 
 	"tramxa/appliance/reporting/indicator"
@@ -109,21 +108,8 @@ func (p panel) TableBody() template.HTML {
 
 const dash = "–"
 
-func (v *view) number(value float64, decimals int) string {
-	scale := int(math.Pow10(decimals))
-	n := int(math.Round(math.Abs(value) * float64(scale)))
-	text := v.Num(n / scale)
-	if decimals > 0 {
-		text += v.Text("atlas.point") + strconv.Itoa(scale + n%scale)[1:]
-	}
-	if value < 0 && n != 0 {
-		return "−" + text
-	}
-	return text
-}
-
 func (v *view) cell(value float64, decimals int) cell {
-	return cell{Text: v.number(value, decimals), number: true, value: value, decimals: decimals}
+	return cell{Text: v.Decimal(value, decimals), number: true, value: value, decimals: decimals}
 }
 
 func (v *view) count(n int) cell { return v.cell(float64(n), 0) }
@@ -147,7 +133,7 @@ func (v *view) figure(i indicator.Indicator, f indicator.Figure) cell {
 func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
 	row := []cell{v.figure(i, f), {}, {}}
 	if f.Of > 0 {
-		row[1].Text = v.Num(f.Count) + " / " + v.number(f.Of, 0)
+		row[1].Text = v.Num(f.Count) + " / " + v.Decimal(f.Of, 0)
 	}
 	var left []string
 	if f.Unknown > 0 {
@@ -162,7 +148,7 @@ func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
 		row[1].Text = strings.TrimSpace(row[1].Text + " (" + strings.Join(left, ", ") + ")")
 	}
 	if f.HasWideInterval() {
-		row[2].Text = v.number(f.Low, i.Decimals) + " … " + v.number(f.High, i.Decimals)
+		row[2].Text = v.Decimal(f.Low, i.Decimals) + " … " + v.Decimal(f.High, i.Decimals)
 	}
 	return row
 }
@@ -196,7 +182,7 @@ func (v *view) amount(i indicator.Indicator, value float64) string {
 	if !strings.ContainsAny(unit, "%‰") {
 		unit = " " + unit
 	}
-	return v.number(value, i.Decimals) + unit
+	return v.Decimal(value, i.Decimals) + unit
 }
 
 func (v *view) period(m report.Months) string {

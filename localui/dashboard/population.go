@@ -68,14 +68,14 @@ func (v *view) ages(title string, ages []chart.Ages) panel {
 		}
 		p.Rows = append(p.Rows, row)
 	}
-	p.Drawing = chart.Pyramid(title, sexes, groups, ages, v.number)
+	p.Drawing = chart.Pyramid(title, sexes, groups, ages, v.Decimal)
 	return p
 }
 
 // methods charts the contraceptive methods in use at the end of the period.
 func (v *view) methods() panel {
 	couples := v.current(named("any_method")).Of
-	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", v.number(couples, 0)), Links: v.viewLinks("modern_method"),
+	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", v.Decimal(couples, 0)), Links: v.viewLinks("modern_method"),
 		Heads: append(v.texts("atlas.methods", "atlas.couples"), "%"), plotted: 1, bars: true}
 	switch f := v.current(named("any_method")); {
 	case !f.Known && f.Unrecorded > 0:

@@ -55,8 +55,8 @@ func (v *view) scorecardPage() *document {
 	add(v.named(v.land.Place), cell{})
 	ranked := v.rankableOf(v.selected, v.land.Parts)
 	for _, s := range ranked {
-		shown := v.number(s.Value, v.selected.Decimals)
-		add(s.Place, v.count(1+slices.IndexFunc(ranked, func(o placeFigure) bool { return v.number(o.Value, v.selected.Decimals) == shown })))
+		shown := v.Decimal(s.Value, v.selected.Decimals)
+		add(s.Place, v.count(1+slices.IndexFunc(ranked, func(o placeFigure) bool { return v.Decimal(o.Value, v.selected.Decimals) == shown })))
 	}
 	absent := 0
 	for _, p := range v.land.Parts {

@@ -88,7 +88,7 @@ func (v *view) delta(i indicator.Indicator, c comparison) delta {
 		sign = "▼"
 	}
 	now, then := counted(i, c.now), counted(i, c.then)
-	d := delta{Text: sign + " " + v.number(math.Abs(by), decimals) + unit, Clear: by != 0 && beyondChance(now, then),
+	d := delta{Text: sign + " " + v.Decimal(math.Abs(by), decimals) + unit, Clear: by != 0 && beyondChance(now, then),
 		Detail: v.amount(i, now.Value) + v.change(i, now, then)}
 	if c.narrowed {
 		d.Detail = v.Text("atlas.say_same_books", "value", d.Detail)

@@ -70,7 +70,7 @@ func (v *view) events(key, first, second string, height float64) panel {
 	for _, m := range windows {
 		c.Times, p.Rows = append(c.Times, m.To.Vi()), append(p.Rows, []cell{{Text: m.To.Vi()}, v.figure(a, v.of(a, course.Place, m)), v.figure(b, v.of(b, course.Place, m))})
 	}
-	p.Drawing, p.Finding = c.Drawing(v.number), v.qualify(v.monthsFinding(a, b, c.Lines[0].Values, c.Lines[1].Values), course)
+	p.Drawing, p.Finding = c.Drawing(v.Decimal), v.qualify(v.monthsFinding(a, b, c.Lines[0].Values, c.Lines[1].Values), course)
 	return p
 }
 
@@ -107,6 +107,6 @@ func (v *view) trend(i indicator.Indicator, months int) panel {
 		c.Times, c.Low, c.High = append(c.Times, m.To.Vi()), append(c.Low, plottable(f.High > f.Low, f.Low)), append(c.High, plottable(f.High > f.Low, f.High))
 		p.Rows = append(p.Rows, append([]cell{{Text: v.period(m)}}, v.detailed(i, f)...))
 	}
-	p.Drawing = c.Drawing(v.number)
+	p.Drawing = c.Drawing(v.Decimal)
 	return p
 }

@@ -125,7 +125,7 @@ func (v *view) describe(i indicator.Indicator) string {
 		said = append(said, v.Text("atlas.say_unrecorded", "n", f.Unrecorded))
 	}
 	if f.Small && f.High > f.Low {
-		said = append(said, v.Text("atlas.say_small", "low", v.number(f.Low, i.Decimals), "high", v.number(f.High, i.Decimals)))
+		said = append(said, v.Text("atlas.say_small", "low", v.Decimal(f.Low, i.Decimals), "high", v.Decimal(f.High, i.Decimals)))
 	}
 	if i.Goal > 0 {
 		key := "atlas.say_goal"
@@ -152,7 +152,7 @@ func (v *view) extremes(i indicator.Indicator) string {
 	if high.Small || low.Small || high.Value == list[1].Value || low.Value == list[len(list)-2].Value {
 		return ""
 	}
-	return v.Text("atlas.say_ends", "high", v.number(high.Value, i.Decimals), "low", v.number(low.Value, i.Decimals), "first", high.Name, "last", low.Name)
+	return v.Text("atlas.say_ends", "high", v.Decimal(high.Value, i.Decimals), "low", v.Decimal(low.Value, i.Decimals), "first", high.Name, "last", low.Name)
 }
 
 func (v *view) change(i indicator.Indicator, now, before indicator.Figure) string {
@@ -160,12 +160,12 @@ func (v *view) change(i indicator.Indicator, now, before indicator.Figure) strin
 	switch {
 	case !before.Known, now.Hidden, before.Hidden: // a hidden figure has no interval to tell a change from chance
 		return ""
-	case v.number(now.Value, i.Decimals) == v.number(before.Value, i.Decimals):
+	case v.Decimal(now.Value, i.Decimals) == v.Decimal(before.Value, i.Decimals):
 		key = "atlas.say_same"
 	case !beyondChance(now, before):
 		key = "atlas.say_unclear"
 	case now.Value < before.Value:
 		key = "atlas.say_less"
 	}
-	return v.Text(key, "before", v.number(before.Value, i.Decimals))
+	return v.Text(key, "before", v.Decimal(before.Value, i.Decimals))
 }

@@ -33,7 +33,7 @@ func Percent(w localui.Localizer, x float64) string {
 }
 
 func decimal(w localui.Localizer, x float64) string {
-	return strings.Replace(strconv.FormatFloat(x, 'f', 1, 64), ".", w.Text("quality.point"), 1)
+	return strings.Replace(strconv.FormatFloat(x, 'f', 1, 64), ".", w.Text("num.point"), 1)
 }
 
 // A LabeledRate is an error rate with its name. Rate is nil if it is unknown.

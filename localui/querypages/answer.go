@@ -178,7 +178,7 @@ func (a *answerer) download(ctx context.Context, w http.ResponseWriter, format s
 	for _, row := range f.Rows {
 		for i, c := range row {
 			if c.Number {
-				row[i].Text = a.number(c.Value, c.Decimals)
+				row[i].Text = a.Decimal(c.Value, c.Decimals)
 			}
 		}
 	}

@@ -32,15 +32,11 @@ func (a *answerer) drawing(ctx context.Context) (d *chart.Drawing, note string, 
 	return a.drawBars(), note, nil
 }
 
-func (a *answerer) number(value float64, decimals int) string {
-	return formatNumber(a.Localizer, value, decimals)
-}
-
 // value returns a cell's count or share, and its text. The value is NaN if it is unknown.
 func (a *answerer) value(base query.Base, row, column int) (float64, string) {
 	n := a.table.At(row, column)
 	if share, ok := a.table.Percent(base, row, column); ok && base != "" {
-		return share, a.number(share, 1) + "%"
+		return share, a.Decimal(share, 1) + "%"
 	}
 	if base != "" || n == query.NoData {
 		return math.NaN(), "–"
@@ -117,7 +113,7 @@ func (a *answerer) drawPyramid() *chart.Drawing {
 			ages.Sexes[i] = append(ages.Sexes[i], float64(n))
 		}
 	}
-	return chart.Pyramid(a.table.Sentence.In(a.Lang), [2]string{a.Text("sex.male"), a.Text("sex.female")}, groups, []chart.Ages{ages}, a.number)
+	return chart.Pyramid(a.table.Sentence.In(a.Lang), [2]string{a.Text("sex.male"), a.Text("sex.female")}, groups, []chart.Ages{ages}, a.Decimal)
 }
 
 // columnIndex returns the index of the column with the given key, or query.All.
@@ -168,5 +164,5 @@ func (a *answerer) drawMap(ctx context.Context) (d *chart.Drawing, note string, 
 		decimals = 1
 	}
 	m.Classes = chart.NewColorScale(values, decimals)
-	return m.Drawing(a.number), strings.Join(notes, " "), nil
+	return m.Drawing(a.Decimal), strings.Join(notes, " "), nil
 }

@@ -1,9 +1,6 @@
 package querypages
 
 import (
-	"math"
-	"strconv"
-
 	"tramxa/appliance/reporting/query"
 	"tramxa/localui"
 )
@@ -55,7 +52,7 @@ func NewGrid(w localui.Localizer, t *query.Table, base query.Base, edit func(row
 			n := t.At(row, column)
 			list[i] = GridCell{Text: formatCount(w, n), Pale: n <= 0}
 			if share, ok := t.Percent(base, row, column); ok && base != "" {
-				list[i].Text, list[i].Count = formatNumber(w, share, 1)+"%", list[i].Text
+				list[i].Text, list[i].Count = w.Decimal(share, 1)+"%", list[i].Text
 			}
 			edit(row, column, &list[i])
 		}
@@ -86,14 +83,4 @@ func formatCount(w localui.Localizer, n query.Count) string {
 		return "–"
 	}
 	return w.Num(int(n))
-}
-
-// formatNumber formats a number that is not negative.
-func formatNumber(w localui.Localizer, value float64, decimals int) string {
-	scale := int(math.Pow10(decimals))
-	n := int(math.Round(value * float64(scale)))
-	if decimals == 0 {
-		return w.Num(n)
-	}
-	return w.Num(n/scale) + w.Text("ask.decimal_point") + strconv.Itoa(scale + n%scale)[1:]
 }
