@@ -75,9 +75,6 @@ func certify(key *ecdsa.PrivateKey, names []string, ips []net.IP) ([]byte, error
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: priv})...), nil
 }
 
-// fingerprint is the SHA-256 of the certificate in groups of four hex digits.
-func fingerprint(leaf *x509.Certificate) string { return Fingerprint(leaf.Raw) }
-
 // Fingerprint returns the SHA-256 of its argument in groups of four hex digits.
 func Fingerprint(of []byte) string {
 	sum := sha256.Sum256(of)

@@ -5,7 +5,6 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -131,17 +130,7 @@ func (c *LANCert) Config() *tls.Config {
 // changes when the certificate is reissued.
 func (c *LANCert) Fingerprint() string {
 	cert, _ := c.current() // on error, the previous certificate is returned
-	return fingerprint(cert.Leaf)
-}
-
-// KeyFingerprint returns the SHA-256 of the public key (SubjectPublicKeyInfo), which does not
-// change when the certificate is reissued.
-func (c *LANCert) KeyFingerprint() string {
-	der, err := x509.MarshalPKIXPublicKey(c.key.Public())
-	if err != nil {
-		return "" // a P-256 key always marshals
-	}
-	return Fingerprint(der)
+	return Fingerprint(cert.Leaf.Raw)
 }
 
 // LANAddresses returns this machine's HTTPS URLs on the LAN for port. IP addresses come first,

@@ -35,13 +35,13 @@ func TestLANCertificateFollowsTheAddresses(t *testing.T) {
 		return c
 	}
 	c := open()
-	print1, key := c.Fingerprint(), c.KeyFingerprint()
+	print1, key := c.Fingerprint(), c.key
 	for _, name := range append(machineNames(), "tram.lan", "192.168.1.10") {
 		if err := c.cert.Leaf.VerifyHostname(name); err != nil {
 			t.Error(err)
 		}
 	}
-	if again := open(); again.Fingerprint() != print1 || again.KeyFingerprint() != key {
+	if again := open(); again.Fingerprint() != print1 || !again.key.Equal(key) {
 		t.Fatal("made anew at the next start")
 	}
 	own = []net.IP{net.IPv4(10, 0, 0, 5)}
@@ -50,7 +50,7 @@ func TestLANCertificateFollowsTheAddresses(t *testing.T) {
 	}
 	now = now.Add(time.Minute)
 	print2 := c.Fingerprint()
-	if print2 == print1 || c.KeyFingerprint() != key {
+	if print2 == print1 || !c.key.Equal(key) {
 		t.Fatal("the certificate must be new, the key the same")
 	}
 	cert, err := c.GetCertificate(nil)
@@ -71,7 +71,7 @@ func TestLANCertificateFollowsTheAddresses(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "lan.pem"), []byte("not a pair"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if c = open(); c.KeyFingerprint() == key {
+	if c = open(); c.key.Equal(key) {
 		t.Fatal("a key out of nothing")
 	}
 }
@@ -128,10 +128,10 @@ func TestLANCertificateServesOverTLS(t *testing.T) {
 	}
 	defer conn.Close()
 	leaf := conn.ConnectionState().PeerCertificates[0]
-	if fingerprint(leaf) != c.Fingerprint() || !bytes.Equal(leaf.RawSubjectPublicKeyInfo, old.RawSubjectPublicKeyInfo) {
+	if Fingerprint(leaf.Raw) != c.Fingerprint() || !bytes.Equal(leaf.RawSubjectPublicKeyInfo, old.RawSubjectPublicKeyInfo) {
 		t.Fatal("another certificate or key")
 	}
-	if fingerprint(leaf) == fingerprint(old) || leaf.VerifyHostname("tram.lan") != nil {
+	if Fingerprint(leaf.Raw) == Fingerprint(old.Raw) || leaf.VerifyHostname("tram.lan") != nil {
 		t.Fatal("the old certificate does not stand for the new name")
 	}
 }
