@@ -90,6 +90,14 @@ func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 	return k, err
 }
 
+// requestedSlip returns the slip that the path names, and its key.
+func (s *Pages) requestedSlip(r *http.Request) (k slip.Key, now slip.Slip, err error) {
+	if k, err = s.slipKey(r); err == nil {
+		now, err = s.Slips.Get(k)
+	}
+	return k, now, err
+}
+
 type slipListBody struct {
 	Month    string
 	Deadline pagekit.Deadline

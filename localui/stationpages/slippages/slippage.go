@@ -307,11 +307,7 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 // slipViewers responds with the slip's other viewers and its version, as JSON for the script.
 func (s *Pages) slipViewers(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	k, err := s.slipKey(r)
-	if err != nil {
-		return err
-	}
-	now, err := s.Slips.Get(k)
+	k, now, err := s.requestedSlip(r)
 	if err != nil {
 		return err
 	}

@@ -21,11 +21,7 @@ var linesOfTable = map[int]int{1: 5, 2: 4, 3: 4, 4: 8, 5: 6, 6: 8, 7: 6, 8: 5, 9
 var columnWidths = map[slipentry.Kind]float64{slipentry.Home: 1.3, slipentry.Day: 2, slipentry.Number: 2.2, slipentry.Choice: 2, slipentry.Text: 3.5, slipentry.Person: 4, slipentry.Persons: 4}
 
 func (s *Pages) slipPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	k, err := s.slipKey(r)
-	if err != nil {
-		return err
-	}
-	now, err := s.Slips.Get(k)
+	k, now, err := s.requestedSlip(r)
 	if err != nil {
 		return err
 	}

@@ -12,11 +12,7 @@ import (
 
 // undoPage shows the signed figures that undoing a slip would change, or the corrections that prevent it.
 func (s *Pages) undoPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	k, err := s.slipKey(r)
-	if err != nil {
-		return err
-	}
-	now, err := s.Slips.Get(k)
+	k, now, err := s.requestedSlip(r)
 	if err != nil {
 		return err
 	}
