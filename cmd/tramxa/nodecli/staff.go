@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +11,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/op"
 	"tramxa/service/node/staffctl"
 )
 
@@ -68,9 +68,8 @@ func sendOperator(ctx context.Context, c *control.Client, q staffctl.OperatorReq
 	return showOperators(std.Out, list)
 }
 
-func showOperators(w io.Writer, list []staffctl.OperatorInfo) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "login\tname\trole\tstate")
+var showOperators = op.Table(func(w io.Writer, list []staffctl.OperatorInfo) {
+	fmt.Fprintln(w, "login\tname\trole\tstate")
 	for _, l := range list {
 		state := "password alone"
 		switch {
@@ -85,10 +84,9 @@ func showOperators(w io.Writer, list []staffctl.OperatorInfo) error {
 		case l.MustFactor:
 			state = "sets up a second factor at the next login"
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", l.Login, l.Name, l.Role, state)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", l.Login, l.Name, l.Role, state)
 	}
-	return t.Flush()
-}
+})
 
 func nodeOf(level string) string {
 	if level == "hub" {

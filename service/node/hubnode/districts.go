@@ -8,7 +8,6 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/check"
@@ -246,20 +245,18 @@ func (n *Node) listDistricts() ([]districts.District, error) {
 	return list, err
 }
 
-func showDistricts(w io.Writer, list []districts.District) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "district\tname\taddress\tlast contact\tfiles waiting\trefused\tstate\tstations")
+var showDistricts = op.Table(func(w io.Writer, list []districts.District) {
+	fmt.Fprintln(w, "district\tname\taddress\tlast contact\tfiles waiting\trefused\tstate\tstations")
 	for _, d := range list {
 		waiting, refused := d.Files()
 		state := strings.Join(append([]string{string(d.State)}, d.Problems...), " ")
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\t%s\n", d.ID, d.Name, d.Address, cliout.ShortTime(d.LastContact), waiting, refused, state, strings.Trim(fmt.Sprint(d.Stations), "[]"))
+		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%d\t%d\t%s\t%s\n", d.ID, d.Name, d.Address, cliout.ShortTime(d.LastContact), waiting, refused, state, strings.Trim(fmt.Sprint(d.Stations), "[]"))
 	}
 	for _, d := range list {
 		for _, c := range d.Checks {
 			if c.Result == check.Bad {
-				fmt.Fprintf(t, "district %d: %s: %s %s\n", d.ID, c.Name, c.Text.In("en"), c.Remedy.In("en"))
+				fmt.Fprintf(w, "district %d: %s: %s %s\n", d.ID, c.Name, c.Text.In("en"), c.Remedy.In("en"))
 			}
 		}
 	}
-	return t.Flush()
-}
+})

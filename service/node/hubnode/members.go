@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"text/tabwriter"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/hub"
@@ -88,9 +87,8 @@ func showMemberDone(w io.Writer, d MemberResponse) error {
 	return showMembers(w, d.Members)
 }
 
-func showMembers(w io.Writer, list []hub.MemberStatus) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "node\tfor the others\tfor stations\tapplied\tstate")
+var showMembers = op.Table(func(w io.Writer, list []hub.MemberStatus) {
+	fmt.Fprintln(w, "node\tfor the others\tfor stations\tapplied\tstate")
 	for _, m := range list {
 		state := "ok"
 		switch {
@@ -101,10 +99,9 @@ func showMembers(w io.Writer, list []hub.MemberStatus) error {
 		case !m.Voter:
 			state = "is being added"
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\n", m.ID, m.Raft, m.Link, m.Applied, state)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\n", m.ID, m.Raft, m.Link, m.Applied, state)
 	}
-	return t.Flush()
-}
+})
 
 // savePeers writes the hub's members to the node's configuration file for the next start, which
 // may be of an older version.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"text/tabwriter"
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/localui/hubpages"
@@ -28,7 +27,7 @@ const publishRoute = "POST /v1/releases"
 // ReleaseCommand is 'hub release'.
 var ReleaseCommand = op.Op{Use: "release", Short: "Roll out program releases to the stations", Sub: []op.Op{
 	{Use: "list", Short: "List the releases and their progress", Example: "--dir hub", Route: "GET /v1/releases",
-		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]hub.ReleaseStatus, error) { return n.Releases.List() }, showReleases)},
+		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]hub.ReleaseStatus, error) { return n.Releases.List() }, op.Table(showReleases))},
 	{Use: "publish BUNDLE", Short: "Upload a release bundle to the hub", Example: "BUNDLE --dir hub",
 		Route: publishRoute, Audit: "release.publish", Action: op.Do((*Node).publishRelease, nil)},
 	{Use: "ring NUMBER 1|2|3|stop", Short: "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it", Example: "12 2 --dir hub",
@@ -105,9 +104,8 @@ func (n *Node) setRing(ctx context.Context, by staff.Actor, name string, sequenc
 	return n.audit(ctx, by, "release.ring", fmt.Sprintf("%d → %d", sequence, ring))
 }
 
-func showReleases(w io.Writer, list []hub.ReleaseStatus) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "release\tversion\tring\tconfirmed\tunder way\trefused\twent back\tparts here\tstate")
+func showReleases(w io.Writer, list []hub.ReleaseStatus) {
+	fmt.Fprintln(w, "release\tversion\tring\tconfirmed\tunder way\trefused\twent back\tparts here\tstate")
 	for _, r := range list {
 		var all fsm.RingTally
 		for _, one := range r.Rings {
@@ -124,9 +122,8 @@ func showReleases(w io.Writer, list []hub.ReleaseStatus) error {
 		case r.Retired:
 			state = "replaced"
 		}
-		fmt.Fprintf(t, "%d\t%s\t%d\t%d/%d\t%d\t%d\t%d\t%d/%d\t%s\n", r.Sequence, r.Version, r.Ring, all.Confirmed, all.Stations, all.Underway, all.Refused, all.Bad, r.Held, r.Parts, state)
+		fmt.Fprintf(w, "%d\t%s\t%d\t%d/%d\t%d\t%d\t%d\t%d/%d\t%s\n", r.Sequence, r.Version, r.Ring, all.Confirmed, all.Stations, all.Underway, all.Refused, all.Bad, r.Held, r.Parts, state)
 	}
-	return t.Flush()
 }
 
 // releaseError adds a hint or exit code to errors of 'hub release'.

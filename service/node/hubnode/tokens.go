@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 
 	"tramxa/appliance/population"
 	"tramxa/replication/province/access"
@@ -112,12 +111,10 @@ func showTokenList(w io.Writer, list []agency.Token) error {
 	return showTokens(w, list)
 }
 
-func showTokens(w io.Writer, list []agency.Token) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact\tfhir")
+var showTokens = op.Table(func(w io.Writer, list []agency.Token) {
+	fmt.Fprintln(w, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact\tfhir")
 	for _, k := range list {
-		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
+		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
 			cmp.Or(strings.Join(k.Lists, ","), "none"), cmp.Or(strings.Join(k.Communes, ","), "all"), k.Exact, k.FHIR)
 	}
-	return t.Flush()
-}
+})

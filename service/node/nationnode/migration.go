@@ -149,12 +149,10 @@ func showMigration(w io.Writer, a MigrationResponse) error {
 	return t.Flush()
 }
 
-func showCases(w io.Writer, a MigrationResponse) error {
-	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "kind\tdate\tname\tborn\tfrom\tto")
+var showCases = op.Table(func(w io.Writer, a MigrationResponse) {
+	fmt.Fprintln(w, "kind\tdate\tname\tborn\tfrom\tto")
 	for _, c := range a.Cases {
 		p := cmp.Or(c.AtFrom, c.AtTo)
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", c.Kind, c.Date, p.Name, p.Born, c.From.Place, c.To.Place)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", c.Kind, c.Date, p.Name, p.Born, c.From.Place, c.To.Place)
 	}
-	return t.Flush()
-}
+})
