@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -93,10 +94,8 @@ func Language(w http.ResponseWriter, r *http.Request) string {
 
 // SupportedLanguage returns lang if it is in Languages, and "" otherwise.
 func SupportedLanguage(lang string) string {
-	for _, l := range Languages {
-		if l == lang {
-			return l
-		}
+	if slices.Contains(Languages, lang) {
+		return lang
 	}
 	return ""
 }

@@ -104,10 +104,7 @@ func normalizeCode(code string) string {
 // clientKey returns the client's IPv4 address, or its /64 prefix for IPv6, where one machine
 // can use many addresses.
 func clientKey(r *http.Request) string {
-	host, _, err := net.SplitHostPort(r.RemoteAddr)
-	if err != nil {
-		return r.RemoteAddr
-	}
+	host := localui.ClientIP(r)
 	if ip := net.ParseIP(host); ip != nil && ip.To4() == nil {
 		return hex.EncodeToString(ip[:8])
 	}

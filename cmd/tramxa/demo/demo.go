@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -234,10 +235,8 @@ func (d *Demo) WithLeader(ctx context.Context, fn func(ctx context.Context, lead
 				return err
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, 20*time.Millisecond) {
 			return fmt.Errorf("the hub accepts no commands: %w", errors.Join(ctx.Err(), err))
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/report"
 	"tramxa/service/node/config"
@@ -83,10 +84,8 @@ func (d *Demo) PlayMonth(ctx context.Context) error {
 			st := d.Station.Status()
 			fmt.Fprintf(d.out, "%d of %d acts · saved %d · province has %d\n", i+1, len(list), st.Head, st.Acked.Seq)
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, pause) {
 			return nil
-		case <-time.After(pause):
 		}
 	}
 	fmt.Fprintln(d.out, "the month is over; the pages stay until Ctrl-C")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
@@ -56,12 +57,10 @@ func Run(std cliout.Stdio) *cobra.Command {
 				return err
 			}
 			waited := life.ReportStartup(ctx)
-			select {
-			case <-ctx.Done():
-				waited()
+			slept := ctxtime.Sleep(ctx, wait)
+			waited()
+			if !slept {
 				return err
-			case <-time.After(wait):
-				waited()
 			}
 		}
 	})

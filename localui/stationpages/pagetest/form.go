@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -51,9 +52,7 @@ func (w *Station) SubmitForm(b *Browser, path string, change url.Values) Respons
 	page := b.Get(path).Is(http.StatusOK)
 	f := page.HiddenFields()
 	CopyFieldValues(page, f)
-	for k, v := range change {
-		f[k] = v
-	}
+	maps.Copy(f, change)
 	return b.Post(strings.SplitN(path, "?", 2)[0], f)
 }
 

@@ -2,6 +2,7 @@ package dhis2
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -118,10 +119,7 @@ func readSummary(status int, body io.Reader) (summary, error) {
 		inner.Message, inner.ErrorCode = s.Message, s.ErrorCode
 		s = *inner
 	}
-	detail := s.Description
-	if detail == "" {
-		detail = s.Message
-	}
+	detail := cmp.Or(s.Description, s.Message)
 	switch {
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		return summary{}, statusError{status, detail, i18n.Errorf("DHIS2 không nhận mã truy cập này (HTTP %d). Hãy hỏi người quản trị DHIS2.",

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -57,11 +58,7 @@ func NewContact(name, phone string) (Contact, error) {
 
 // SetContacts stores contacts by commune code. A zero Contact deletes the stored one.
 func SetContacts(ctx context.Context, h *hub.Hub, byCode map[string]Contact) error {
-	var codes []string
-	for code := range byCode {
-		codes = append(codes, code)
-	}
-	slices.Sort(codes)
+	codes := slices.Sorted(maps.Keys(byCode))
 	for chunk := range slices.Chunk(codes, fsm.MaxEdits) {
 		err := docstore.Change(ctx, h, func(v *fsm.View) (edits []docstore.Edit, _ error) {
 			for _, code := range chunk {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/store"
 	"tramxa/localui/repairpages"
@@ -197,10 +198,8 @@ func (o Options) reportFailing(ctx context.Context, cause error) {
 	for {
 		o.Launcher.Alive()
 		o.Launcher.Failing("cannot open: " + text)
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, aliveEvery) {
 			return
-		case <-time.After(aliveEvery):
 		}
 	}
 }
