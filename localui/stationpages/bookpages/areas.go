@@ -5,7 +5,6 @@ import (
 	"net/url"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -21,7 +20,7 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 			if book.HidesArea(a.ID) {
 				continue
 			}
-			name := v.AreaName(&population.Area{Number: a.Number, Hamlet: a.HamletName, PaperNumber: a.PaperNumber})
+			name := pagekit.AreaNameOn(v.Localizer, book, a.ID, territory.Now)
 			l := areaLine{ID: a.ID.String(), Name: name, Collaborator: a.Collaborator.Name, Homes: count(a.ID), Closed: a.Closed}
 			l.Former, b.HasFormer = a.Former, b.HasFormer || a.Former != ""
 			b.Areas = append(b.Areas, l)

@@ -81,10 +81,10 @@ func (l *List) pick(q url.Values) (rows []int, compare func(a, b int) int) {
 }
 
 // sortRange puts in rows[from:to] what sorting all rows would put there. It is a quicksort that skips the parts
-// outside that range, so one page takes linear time.
+// outside that range, so one page takes linear time. It does nothing if compare is nil.
 func sortRange(rows []int, from, to int, compare func(a, b int) int) {
 	switch {
-	case to <= 0 || from >= len(rows):
+	case compare == nil || to <= 0 || from >= len(rows):
 		return
 	case from <= 0 && to >= len(rows):
 		slices.SortFunc(rows, compare)
@@ -134,9 +134,7 @@ func (l *List) Write(w localui.Localizer, q url.Values, out tablewriter.Writer) 
 		return err
 	}
 	rows, compare := l.pick(q)
-	if compare != nil {
-		slices.SortFunc(rows, compare)
-	}
+	sortRange(rows, 0, len(rows), compare)
 	for _, i := range rows {
 		cells := l.Row(i)
 		row = row[:0]

@@ -46,9 +46,7 @@ func (l *List) View(w localui.Localizer, at string, of, q url.Values, mark strin
 	page, _ := strconv.Atoi(q.Get(PageParam))
 	page = min(max(page, 0), max(0, len(rows)-1)/RowsPerPage)
 	from, to := page*RowsPerPage, min((page+1)*RowsPerPage, len(rows))
-	if compare != nil {
-		sortRange(rows, from, to, compare)
-	}
+	sortRange(rows, from, to, compare)
 	for _, i := range rows[from:to] {
 		if cells := l.Row(i); cells != nil {
 			b.Rows = append(b.Rows, cells)
