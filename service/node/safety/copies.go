@@ -62,14 +62,15 @@ func (m *Monitor) watchCopies(ctx context.Context) {
 		every = time.Minute
 	}
 	var seen []backups.Target
+	var sheet []byte // 'tramxa backup code' replaces it without telling the running station
 	for last := (time.Time{}); ctx.Err() == nil; ctxtime.Sleep(ctx, every) {
 		targets := m.Targets()
 		changed := !slices.Equal(targets, seen)
 		if changed {
 			m.retryRepair()
 		}
-		if changed || m.now().Sub(last).Abs() > listEvery {
-			seen, last = targets, m.now()
+		if keys := m.sheetKeys(); changed || !bytes.Equal(keys, sheet) || m.now().Sub(last).Abs() > listEvery {
+			seen, sheet, last = targets, keys, m.now()
 			m.ReadCopies(ctx)
 		}
 	}
