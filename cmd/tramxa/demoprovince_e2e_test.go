@@ -15,12 +15,14 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
@@ -223,4 +225,27 @@ func (p *provinceVisit) largeFamily() {
 			p.t.Errorf("the household has %v", got)
 		}
 	})
+}
+
+func TestDemoHubHasNoFalseWarnings(t *testing.T) {
+	t.Parallel()
+	p := visitProvince(t)
+	waitUntil(t, "a good check of each node", func() bool {
+		good := 0
+		for _, c := range p.Nodes[0].Checks() {
+			if c.Name == "node" && c.Result == check.Good {
+				good++
+			}
+		}
+		return good == len(p.Nodes)
+	})
+	for _, n := range p.Nodes { // any of them may lead, and so raise the alerts
+		list, err := n.StationService().Statuses()
+		p.check(err)
+		for _, s := range list {
+			if s.State == stations.NoKeys {
+				t.Errorf("%s, station %d: got the state %q, want no warning about keys", n.Config.ID, s.Station, s.State)
+			}
+		}
+	}
 }

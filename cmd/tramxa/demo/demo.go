@@ -120,9 +120,10 @@ type Demo struct {
 	Month   population.Period
 	log     cliout.Logger
 
-	hubSize      int // nodes
-	hubPagesStop func()
-	hubNow       func() time.Time // nil means the system clock
+	hubSize     int // nodes
+	hubPages    []*hubnode.Pages
+	stopControl func()
+	hubNow      func() time.Time // nil means the system clock
 }
 
 // New returns a demo that has not started. It writes progress to out.
@@ -277,8 +278,11 @@ func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Lo
 // Close stops the station and the hub.
 func (d *Demo) Close() error {
 	var errs []error
-	if d.hubPagesStop != nil {
-		d.hubPagesStop()
+	if d.stopControl != nil {
+		d.stopControl()
+	}
+	for _, p := range d.hubPages {
+		p.Close()
 	}
 	if d.stop != nil {
 		d.stop()

@@ -28,10 +28,9 @@ func sameReport(a, b *report.Report) (bool, error) {
 	return bytes.Equal(x.Bytes(), y.Bytes()), nil
 }
 
-// serveHubPages serves the first node's pages and creates the demo's account there.
+// serveHubPages serves every node's pages, and returns those of the first, which has the demo's account.
 func (d *Demo) serveHubPages(ctx context.Context) (*hubnode.Pages, error) {
-	n := d.Nodes[0]
-	dir := filepath.Join(d.Options.Dir, "hub", n.Config.ID)
+	dir := filepath.Join(d.Options.Dir, "hub", d.Nodes[0].Config.ID)
 	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})
 	if err != nil {
 		return nil, err
@@ -39,12 +38,14 @@ func (d *Demo) serveHubPages(ctx context.Context) (*hubnode.Pages, error) {
 	if err := a.AddAccount(ctx, 1, Login, Password); err != nil {
 		return nil, err
 	}
-	pages, err := hubnode.ServePages(dir, n, true, nil, d.log)
-	if err != nil {
-		return nil, err
+	for _, n := range d.Nodes { // a node reports that it is starting until it serves its pages
+		pages, err := hubnode.ServePages(filepath.Join(d.Options.Dir, "hub", n.Config.ID), n, true, nil, d.log)
+		if err != nil {
+			return nil, err
+		}
+		d.hubPages = append(d.hubPages, pages)
 	}
-	d.hubPagesStop = pages.Close
-	return pages, nil
+	return d.hubPages[0], nil
 }
 
 // PlayMonth records the month gradually while it serves the pages, and then waits until ctx is done.

@@ -235,7 +235,7 @@ func (d *Province) Serve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.hubPagesStop = func() { stop(); pages.Close() }
+	d.stopControl = stop
 	t := tabwriter.NewWriter(d.out, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", d.name(), time.Since(d.started).Seconds())
 	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {

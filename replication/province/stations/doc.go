@@ -28,6 +28,8 @@ type Service struct {
 	Hub *hub.Hub
 	Pin identity.Pin
 	Now func() time.Time
+	// Practice reports whether the stations hold synthetic data, which need no recovery keys. It may be nil.
+	Practice func() bool
 	// AdmitDistrict handles a district server's enrollment.
 	AdmitDistrict enrolment.Authorizer
 	// AssignDistrict assigns a station that joins or recovers through a district server to it.

@@ -97,6 +97,9 @@ func (o *Service) standing(v *fsm.View, line hub.StationStatus, heard hub.Health
 		}
 	}
 	s.State = s.state(row, word, stuck, o.Now())
+	if s.State == NoKeys && o.Practice != nil && o.Practice() { // the station omits this check too
+		s.State = Healthy
+	}
 	return s, cmp.Or(err1, err2, err3)
 }
 

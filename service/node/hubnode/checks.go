@@ -27,7 +27,7 @@ import (
 // pages, the alerts and the metrics show this list.
 func (n *Node) Checks() check.List {
 	list, now := n.components.pages.Staff.Servers.LastPoll().Checks().AsOf(time.Now()), n.Hub.Now()
-	if p := n.pages.Load(); p != nil && p.options.Practice { // the demo has nothing to protect
+	if n.practice() { // the demo has nothing to protect
 		list = slices.DeleteFunc(list, func(c check.Check) bool { return c.Name == "backup" || c.Name == "volume" })
 	}
 	var failed error
@@ -41,6 +41,12 @@ func (n *Node) Checks() check.List {
 		list = append(list, c.Failed(now, i18n.Text{Vi: "Không đọc được.", En: "They cannot be read."}))
 	}
 	return append(list, n.AddressChecks()...)
+}
+
+// practice reports whether the node belongs to the demo.
+func (n *Node) practice() bool {
+	p := n.pages.Load()
+	return p != nil && p.options.Practice
 }
 
 // run returns the remedy of running a command of the hub.

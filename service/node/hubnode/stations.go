@@ -28,7 +28,11 @@ func officeOf(h *hub.Hub, pin identity.Pin) *stations.Service {
 }
 
 // StationService returns the service that invites, replaces and closes stations.
-func (n *Node) StationService() *stations.Service { return officeOf(n.Hub, n.Backups.pin) }
+func (n *Node) StationService() *stations.Service {
+	s := officeOf(n.Hub, n.Backups.pin)
+	s.Practice = n.practice
+	return s
+}
 
 func (n *Node) openStations(w *components) {
 	w.pages.Stations.Office, w.pages.Stations.Seed = n.StationService(), seedFile
