@@ -43,6 +43,7 @@ func (w Localizer) CheckLines(list check.List, now time.Time, mayOpen func(href 
 		case c.Result == check.Good || page == "" || mayOpen == nil:
 		case mayOpen(page):
 			l.Href = c.Link
+		case strings.HasPrefix(c.Remedy.Vi, "Nhờ "), strings.HasPrefix(c.Remedy.Vi, "Báo kỹ thuật"): // it already says whom to ask
 		default:
 			l.Remedy = strings.TrimSpace(w.Text("checks.ask") + " " + l.Remedy)
 		}

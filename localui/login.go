@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/smallsort"
@@ -108,15 +109,19 @@ func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, s
 // loginBody is the data of the login page. Kept holds the fields of a form posted after its
 // session expired; they are posted again with the login.
 type loginBody struct {
-	Action string
-	Login  string
-	Error  string
-	Next   string
-	Kept   []HiddenField
-	Ended  bool
-	Hub    bool // also ask for the second factor
-	Sheet  bool // offer the reset with the recovery sheet
+	Action   string
+	Login    string
+	Error    string
+	Next     string
+	Kept     []HiddenField
+	Ended    bool
+	Hub      bool // also ask for the second factor
+	Sheet    bool // offer the reset with the recovery sheet
+	Repaired bool // a repair of the journal ended the session
 }
+
+// justRepaired reports whether a repair explains the login. Later the sessions would have expired anyway.
+func (s *Site) justRepaired() bool { return time.Since(s.RepairedAt) < auth.IdleTimeout }
 
 // HiddenField is a form field that a page posts again unchanged.
 type HiddenField struct{ Name, Value string }
@@ -128,6 +133,7 @@ func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: knownLogin(r), Next: SafeRedirectPath(r.URL.Query().Get("next"))}
+	body.Repaired = s.justRepaired()
 	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.writeError(w, r, nil, lang, err)
 	}
@@ -158,6 +164,7 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 	l := Localizer{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
 	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: SafeRedirectPath(r.PostForm.Get("next"))}
+	body.Repaired = s.justRepaired()
 	if kept != nil && isReplayable(r.URL.Path) {
 		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
 		body.Kept = hiddenFields(kept)

@@ -56,6 +56,8 @@ type Site struct {
 	Frame              func(v *Visit) Frame                                                            // returns the menu and status for a page
 	AfterLogin         func(next string) string                                                        // returns the page to open instead of next; may be nil
 
+	RepairedAt time.Time // when a repair of the journal ended all sessions; zero if none did
+
 	Accounts Accounts // set on a hub; if nil, Auth and User are used
 }
 

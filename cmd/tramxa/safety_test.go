@@ -96,6 +96,7 @@ func TestDamagedBookIsBadUntilRepaired(t *testing.T) {
 	s.awaitRepair(n)
 	waitUntil(t, "the next backup", func() bool { return s.results("status", "backup") == "backup=good" })
 	wantOnPage(t, strings.ReplaceAll(s.do("", "station", "status", "--json"), " ", ""), `"saved":4`)
+	wantOnPage(t, n.page(), "để tự sửa sổ, nên cần đăng nhập lại")
 	n.logsIn(damagePassword)
 	wantOnPage(t, n.c.get("/ky-thuat"), "Đã kiểm tra ổ đĩa", "cùng ổ với sổ")
 	n.c.post("/ky-thuat/da-sua", nil)

@@ -59,6 +59,17 @@ func TestHomeShowsProblems(t *testing.T) {
 	}
 }
 
+func TestRemedyNamesOnePersonToAsk(t *testing.T) {
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
+		checks := pagetest.FixedChecks{{Name: "repaired", Link: "/ky-thuat"}}
+		checks[0].Remedy.Vi = "Nhờ kỹ thuật viên thay ổ đĩa."
+		o.Checker = checks
+	}).WithUsers()
+	if got := w.Login("nam").Get("/").MustContain("Nhờ kỹ thuật viên thay ổ đĩa.").Text(); strings.Contains(got, "Nhờ người phụ trách:") {
+		t.Errorf("got %q, want only the technician", got)
+	}
+}
+
 func TestCollaboratorsHomeNamesHerMenu(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: []population.ID{w.AreaID(1)}})

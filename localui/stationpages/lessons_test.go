@@ -45,3 +45,8 @@ func TestLessonsOfTheFirstMonth(t *testing.T) {
 		t.Error("the real book teaches")
 	}
 }
+
+func TestPracticeTechnicalPageExplainsItself(t *testing.T) {
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, stubPractice{} }).WithUsers()
+	w.Login("tho").Get("/ky-thuat").Is(http.StatusOK).MustContain("Bản tập không cần kiểm tra")
+}

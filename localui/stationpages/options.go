@@ -3,6 +3,7 @@ package stationpages
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/handover"
@@ -86,4 +87,6 @@ type Options struct {
 	Checker   adminpages.Checker  // if nil, the pages show only the problems of the sync
 	Losses    adminpages.Losses   // may be nil
 	HeadReset *headreset.Resetter // if nil, the login page offers no reset
+
+	RepairedAt time.Time // see localui.Site
 }

@@ -112,6 +112,7 @@ func New(o Options) (http.Handler, error) {
 	s.Handle("GET "+settingsPath, access.Read, s.indexPage)
 	site.User, site.HasUsers, site.CreateFirstAccount, site.Frame = s.currentUser, s.hasUsers, s.createFirstAccount, s.frameOf
 	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
+	site.RepairedAt = o.RepairedAt
 	s.practiceRoutes()
 	if o.HeadReset != nil {
 		site.ServeHeadReset(o.HeadReset)

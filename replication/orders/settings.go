@@ -59,7 +59,8 @@ func Parse(name, text string) (string, error) {
 		}
 		return "", i18n.NewError("Số ngày là từ 2 đến 90.", "the age of a backup must be 2 to 90 days")
 	}
-	return "", i18n.NewError("Không có thiết lập này.", "there is no such setting")
+	valid := strings.Join(Names, ", ")
+	return "", i18n.NewError("Không có thiết lập này. Chỉ có: "+valid+".", "there is no such setting; the settings are "+valid)
 }
 
 // Times returns the times since midnight in a value of Send, in order, or nil if it has none.

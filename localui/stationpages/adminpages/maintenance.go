@@ -66,7 +66,7 @@ func (s *Pages) maintenancePage(w http.ResponseWriter, r *http.Request, v *local
 
 func doneText(v *localui.Visit, what string) string {
 	switch what {
-	case "sao-luu", "may-nay", "kiem-tra", "ap-dung", "he-dieu-hanh", "tai", "quay-lai":
+	case "may-nay", "kiem-tra", "ap-dung", "he-dieu-hanh", "tai", "quay-lai":
 		return v.Text("care.done." + what)
 	}
 	return ""

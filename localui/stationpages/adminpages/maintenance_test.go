@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -24,7 +25,9 @@ func TestMaintenancePage(t *testing.T) {
 	if a := tech.Get("/ky-thuat/chan-doan.zip").Is(http.StatusOK); a.Body != "PK" {
 		t.Errorf("the bundle is %q", a.Body)
 	}
-	tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusOK).MustContain("Đang sao lưu")
+	if got := tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusOK).Text(); strings.Contains(got, "Đang sao lưu") {
+		t.Errorf("after the backup has ended: got %q, want no running backup", got)
+	}
 	tech.Post("/ky-thuat/may-nay", nil).Is(http.StatusOK).MustContain("từ nay sổ ở máy này")
 	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}}).Is(http.StatusOK).MustContain("Đã tìm bản mới")
 	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"ap-dung"}}).Is(http.StatusUnprocessableEntity).MustContain("Không thay đổi gì. Ổ đĩa còn quá ít chỗ.")
@@ -36,6 +39,17 @@ func TestMaintenancePage(t *testing.T) {
 	w.Login("huong").Get("/").MustContain("Ổ đĩa sắp hỏng", "Bản sao lưu", "31 MB")
 	w.Login("nam").Get("/ky-thuat").Is(http.StatusForbidden)
 	w.Login("kiem").Post("/ky-thuat/sao-luu", nil).Is(http.StatusForbidden)
+}
+
+type runningBackups struct{ pagetest.FakeBackups }
+
+func (runningBackups) Status() backups.Status { return backups.Status{Running: true} }
+
+func TestRunningBackupHasNoTick(t *testing.T) {
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Maintenance.Backups = runningBackups{} }).WithUsers()
+	if got := w.Login("tho").Get("/ky-thuat?xong=sao-luu").MustContain("↻ Đang sao lưu").Text(); strings.Contains(got, "✓ Đang sao lưu") {
+		t.Errorf("got %q, want no tick", got)
+	}
 }
 
 // While a restart is pending, the page shows the reason and the longest wait, and offers no

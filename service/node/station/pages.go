@@ -55,7 +55,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	if n.HasProvince() {
 		o.Unmatched = n.unmatchedMoves()
 	}
-	o.Clock, o.Checker = n.Station, n
+	o.Clock, o.Checker, o.RepairedAt = n.Station, n, n.safety.repairedAt
 	if !n.Practice {
 		o.Courier, o.Losses, o.HeadReset = n.Courier(), n.Station, n.headReset
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }

@@ -43,6 +43,7 @@ type Process struct {
 
 	rejoinAfter time.Time // earliest time of the next rejoin
 	repairAfter time.Time // and of the next repair
+	repairedAt  time.Time // end of the last repair
 	repairs     int
 }
 
@@ -113,7 +114,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 	}
 	defer n.Close()
 	n.recent, n.Launcher, n.canRejoin, n.rejoinAfter = r.Recent, r.Report, true, r.rejoinAfter
-	n.safety.repairAfter = r.repairAfter
+	n.safety.repairAfter, n.safety.repairedAt = r.repairAfter, r.repairedAt
 	n.PracticeCommune = n.NewPractice()
 	if n.Maintenance, err = NewMaintenance(r, n); err != nil { // the register must stay usable
 		n.log.Error("backups, hardware monitoring and updates are disabled until the next start", "error", err)

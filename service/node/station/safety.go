@@ -22,6 +22,7 @@ type safetyState struct {
 	refresh     sync.Once                   // of a station that is open for one command
 	patch       atomic.Pointer[store.Patch] // Close applies it
 	repairAfter time.Time                   // earliest time at which a running station closes for a repair
+	repairedAt  time.Time                   // when it last reopened after one
 }
 
 func (n *Node) newSafety() *safety.Monitor {
