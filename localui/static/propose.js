@@ -35,3 +35,33 @@ form.addEventListener("change", (e) => {
   if (m[2] === "relation" && e.target.value === "2") for (const n of [at, rows[1] + "0]."]) propose(n + "marital", "2");
   if (m[2] === "ethnicity" && rows[2] === "0") for (let i = 1; control(rows[1] + i + "].ethnicity"); i++) propose(rows[1] + i + "].ethnicity", e.target.value);
 });
+
+// The birth order, the father and the relation were proposed for one mother. They are erased as soon
+// as she changes, so that a quick save cannot record them, and then read from the new mother's form.
+if (form.dataset.form === "sinh" && !form.dataset.target) {
+  const names = ["order", "child.father", "child.relation"], initial = names.map((n) => control(n).value);
+  const follow = (from, member) => {
+    for (const name of names) {
+      const el = control(name), theirs = from?.elements.namedItem(name), search = box(name).querySelector("[role=combobox]");
+      if (control(name + "~")?.value) continue; // the user chose the father
+      // Her relation to the head says nothing if she lives in another household.
+      const value = !theirs || name === "child.relation" && !member ? "" : theirs.value;
+      if (search && value && ![...el.options].some((o) => o.value === value)) el.append(new Option(theirs.selectedOptions[0].text, value));
+      propose(name, value);
+      if (search) search.value = el.selectedOptions[0]?.text || "";
+    }
+  };
+  const mother = control("child.mother~");
+  mother.addEventListener("input", async () => {
+    const text = mother.value, id = text.match(/^(\d+-\d+(-\w+)?) /)?.[1];
+    follow(null);
+    if (!id) return;
+    const res = await fetch("/ghi/sinh?nguoi=" + id).catch(() => null);
+    const from = res?.ok && new DOMParser().parseFromString(await res.text(), "text/html").querySelector("#form");
+    // That form names another woman if this one is an unlikely mother.
+    if (!from || mother.value !== text || from.elements.namedItem("child.mother").value !== id) return;
+    follow(from, from.elements.ho.value === control("ho").value);
+    form.dispatchEvent(new Event("input")); // for the draft
+  });
+  form.addEventListener("restored", () => names.forEach((n, i) => { if (control(n).value !== initial[i]) box(n).classList.remove("proposed"); }));
+}

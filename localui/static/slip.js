@@ -16,7 +16,8 @@ function enqueue(request) {
 const homes = new Map(); // form → what was answered, or will be
 function ask(form) {
   const no = form.elements.bang.value, so = form.elements.ho.value.trim(), who = form.elements.nguoi;
-  const q = new URLSearchParams({ bang: no, so, ai: who && who.dataset.typed ? who.value : "" });
+  // An erased person is sent as a dash, because an empty one gets the likely person's values.
+  const q = new URLSearchParams({ bang: no, so, ai: who && who.dataset.typed ? who.value.trim() || "-" : "" });
   const turn = so ? fetch(at + "/ho?" + q).then((res) => res.ok && !res.redirected ? res.json() : null).catch(() => null) : Promise.resolve(null);
   homes.set(form, turn);
   turn.then((said) => { if (homes.get(form) === turn) show(form, said); });

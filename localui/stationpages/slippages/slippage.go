@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
@@ -288,7 +289,19 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	err = s.View(r.Context(), func(book *register.View) error {
 		sv := slipView{Localizer: v.Localizer, view: book, book: s.slipBook(book, now)}
 		no, _ := strconv.Atoi(r.FormValue("bang")) // 0 if absent
-		home, fill := sv.book.ProposeDefaults(k, slipentry.MarkSheetNumbering(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}}))
+		row := slipentry.MarkSheetNumbering(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}})
+		home, fill := sv.book.ProposeDefaults(k, row)
+		// The birth form replaces an unlikely or unknown mother by the household's likely one, but a slip records the typed one.
+		if t, _ := slipentry.TableByNumber(no); t.Form == "sinh" && r.FormValue("ai") != "" {
+			delete(fill, slipentry.ColPerson)
+			delete(fill, "order")
+			id, _ := population.ParseID(strings.Join(sv.book.Resolve(k, row).Values[slipentry.ColPerson], "")) // 0 for a name that is not in the book
+			if p := book.Person(id); p != nil && p.Sex == population.Female {
+				if n, ok := timeline.NextBirthOrder(book, id, s.Today()); ok {
+					fill["order"] = strconv.Itoa(n)
+				}
+			}
+		}
 		out.Says, out.Members = sv.home(home)
 		if out.Fill = fill; home == nil {
 			out.Says = v.Text("slip.no_home", "n", r.FormValue("so"))
