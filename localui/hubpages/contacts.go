@@ -64,7 +64,7 @@ func (h *hubPages) contacts(w http.ResponseWriter, r *http.Request, v *localui.V
 		return localui.ErrNotFound
 	}
 	smallsort.Func(b.Lines, func(a, b contactLine) int {
-		return cmp.Compare(population.PlainNameKey(a.Title), population.PlainNameKey(b.Title))
+		return cmp.Compare(localui.SortKey(a.Title), localui.SortKey(b.Title))
 	})
 	status := http.StatusOK
 	if r.Method == http.MethodPost {

@@ -7,7 +7,6 @@ import (
 	"net/url"
 
 	"tramxa/appliance/lib/smallsort"
-	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -64,7 +63,7 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	smallsort.Func(list, func(a, b submissions.CommuneCoverage) int {
-		return cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name))
+		return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name))
 	})
 	b := coverageBody{Title: v.Text("coverage.title", "period", reports.PeriodName(v.Localizer, m)), Months: m.String(), Board: h.may(v, seeWork),
 		Provinces: scope.Level.OfProvinces(), scope: scope}

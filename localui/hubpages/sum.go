@@ -187,7 +187,7 @@ func (b *sumBody) offerPlaces(ctx context.Context, w localui.Localizer, a submis
 		return err
 	}
 	byName := func(a, b borders.Commune) int {
-		return cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name))
+		return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name))
 	}
 	for _, c := range slices.SortedFunc(slices.Values(land.Communes), byName) {
 		b.Places = append(b.Places, localui.OptionView{Value: c.Code, Label: c.Title(), On: slices.Contains(a.Communes, c.Code)})

@@ -157,7 +157,7 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 		}
 	}
 	smallsort.StableFunc(hits, func(a, b hit) int {
-		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.Province, b.Province), cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name)))
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.Province, b.Province), cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name)))
 	})
 	if len(hits) > 1 && hits[0].rank == 0 && hits[1].rank > 0 {
 		hits = hits[:1]

@@ -23,7 +23,7 @@ func numbered(n int) *pagekit.List {
 		return fmt.Sprintf("1-%d", i+1)
 	}
 	return &pagekit.List{Count: n, Columns: []pagekit.Column{
-		{Label: "f.household_number", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(home(i)) }}, {Label: "f.hamlet"}, {},
+		{Label: "f.household_number", Name: "ho", Order: func(i int) string { return localui.SortKey(home(i)) }}, {Label: "f.hamlet"}, {},
 	}, Row: func(i int) []pagekit.Cell {
 		return []pagekit.Cell{{Text: home(i)}, {Text: hamlet(i)}, {Text: "Mở", Href: "/x", Button: true}}
 	},

@@ -25,7 +25,7 @@ func TestSortKeysAreNeverStale(t *testing.T) {
 		pagekit.ByName:  func(_ *register.View, p *population.Person) string { return pagekit.NameSortKey(p.Name) },
 		pagekit.ByBirth: func(_ *register.View, p *population.Person) string { return p.Born.String() },
 		pagekit.ByHousehold: func(v *register.View, p *population.Person) string {
-			return pagekit.TextSortKey(pagekit.HouseholdName(v, p))
+			return localui.SortKey(pagekit.HouseholdName(v, p))
 		},
 	}
 	stations := map[pagekit.PersonKey]*pagekit.Station{pagekit.ByName: {}, pagekit.ByBirth: {}, pagekit.ByHousehold: {}}

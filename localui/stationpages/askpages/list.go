@@ -115,7 +115,7 @@ func (l *listing) fill(columns []column, items *query.Selection) {
 			if c.field != nil && c.field.Kind == query.Time {
 				return items.At(i).Values[slices.Index(l.fields, c.field)].Key
 			}
-			return pagekit.TextSortKey(c.cell(items.At(i)).Text)
+			return localui.SortKey(c.cell(items.At(i)).Text)
 		}})
 	}
 	l.Row = func(i int) (cells []pagekit.Cell) {

@@ -128,10 +128,10 @@ type areaLine struct {
 
 func homesList(w localui.Localizer, book *register.View, homes []*population.Household) *pagekit.List {
 	return &pagekit.List{Count: len(homes), Columns: []pagekit.Column{
-		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Number.String()) }},
+		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return localui.SortKey(homes[i].Number.String()) }},
 		{Label: "areas.head", Name: "chu-ho", Order: func(i int) string { return pagekit.NameSortKey(w.HouseholdLine(book, homes[i]).Head) }},
-		{Label: "f.address", Name: "dia-chi", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Address) }},
-		{Label: "col.persons", Class: "num", Name: "so-nguoi", Order: func(i int) string { return pagekit.TextSortKey(strconv.Itoa(len(book.Members(homes[i].ID)))) }},
+		{Label: "f.address", Name: "dia-chi", Order: func(i int) string { return localui.SortKey(homes[i].Address) }},
+		{Label: "col.persons", Class: "num", Name: "so-nguoi", Order: func(i int) string { return localui.SortKey(strconv.Itoa(len(book.Members(homes[i].ID)))) }},
 	}, Row: func(i int) []pagekit.Cell {
 		h := w.HouseholdLine(book, homes[i])
 		return []pagekit.Cell{{Text: h.Number, Href: h.Href}, {Text: cmp.Or(h.Head, "–"), Href: h.Href}, {Text: h.Address}, {Text: strconv.Itoa(len(book.Members(homes[i].ID)))}}

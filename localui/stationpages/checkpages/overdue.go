@@ -55,7 +55,7 @@ func overdueList(w localui.Localizer, book *register.View, found []overduePregna
 	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
 		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(found[i].who.Name) }},
 		{Label: "f.born", Class: "mono"},
-		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(pagekit.HouseholdName(book, found[i].who)) }},
+		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return localui.SortKey(pagekit.HouseholdName(book, found[i].who)) }},
 		{Label: "f.pregnancy_date", Class: "mono"},
 		{Label: "f.due", Class: "mono", Name: "du-sinh", Order: func(i int) string { return found[i].Due.String() }}, {}, {},
 	}, Row: func(i int) []pagekit.Cell {

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"tramxa/appliance/lib/tablewriter"
@@ -28,7 +27,7 @@ type Column struct {
 	Label string             // locale key of the heading; "" for a button column, which downloads omit
 	Class string             // CSS class: lead (a card's heading on a phone), num, mono
 	Name  string             // sort value in the URL; "" if not sortable
-	Order func(i int) string // returns the sort key; see Station.PersonOrder, NameSortKey, TextSortKey
+	Order func(i int) string // returns the sort key; see Station.PersonOrder, NameSortKey, localui.SortKey
 }
 
 // Cell is a cell of a List.
@@ -158,17 +157,5 @@ func NameSortKey(name string) string {
 	if name == "" {
 		return ""
 	}
-	return population.PlainNameKey(population.GivenName(name)) + "\x00" + population.PlainNameKey(name) + "\x00" + population.StrictNameKey(name)
-}
-
-// TextSortKey returns a key that ignores diacritics and sorts numbers by value, so that household 2-9
-// precedes 2-10.
-func TextSortKey(text string) string {
-	words := strings.Fields(population.PlainNameKey(text))
-	for i, word := range words {
-		if n, err := strconv.ParseUint(word, 10, 32); err == nil {
-			words[i] = strconv.FormatUint(n+1e10, 10)
-		}
-	}
-	return strings.Join(words, " ")
+	return localui.SortKey(population.GivenName(name)) + "\x00" + localui.SortKey(name)
 }

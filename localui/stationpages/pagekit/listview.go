@@ -109,7 +109,7 @@ func (l *List) filterView(w localui.Localizer, f Filter, on string) filterView {
 	delete(counts, "")
 	v := filterView{Name: f.Name, Label: w.Text(f.Label)}
 	for _, value := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
-		return cmp.Or(cmp.Compare(TextSortKey(a), TextSortKey(b)), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(localui.SortKey(a), localui.SortKey(b)), cmp.Compare(a, b))
 	}) {
 		v.Options = append(v.Options, localui.OptionView{Value: value, Label: value + " (" + w.Num(counts[value]) + ")", On: value == on})
 	}

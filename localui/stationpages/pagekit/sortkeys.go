@@ -6,6 +6,7 @@ import (
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/localui"
 )
 
 // A PersonKey is a value of a person by which a list can be sorted.
@@ -29,7 +30,7 @@ func (k PersonKey) of(book *register.View, id population.ID) string {
 	case k == ByBirth:
 		return p.Born.String()
 	}
-	return TextSortKey(HouseholdName(book, p))
+	return localui.SortKey(HouseholdName(book, p))
 }
 
 // PersonOrder returns the Column.Order of a list of count rows, each about one person. It reads nothing until
