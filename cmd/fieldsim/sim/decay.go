@@ -32,7 +32,8 @@ func (t *turn) badSector() string {
 	check(errors.Join(err, f.Close()))
 	t.checkVerdict()
 	t.w.await(ruleMend, func() string {
-		if text := t.complaints(); strings.Contains(text, "journal is ") || !strings.Contains(text, "repaired is bad") {
+		text := t.complaints()
+		if strings.Contains(text, "journal is bad") || strings.Contains(text, "journal is unknown") || !strings.Contains(text, "repaired is bad") {
 			return fmt.Sprintf("%s: got %q, want an intact journal and a warning about the disk", t, text)
 		}
 		return ""
