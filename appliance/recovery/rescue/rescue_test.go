@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -453,8 +454,12 @@ func TestRestoreWithRecoveryCode(t *testing.T) {
 	}
 
 	// a damaged copy puts nothing in place and moves nothing away
-	pool, _ := filepath.Glob(filepath.Join(stick[0].Path, "pool", "*", "*"))
-	flip(t, pool[0])
+	files := stick[0].Backup.Manifest.Files // a restore tolerates damage to some files, but not to the register
+	i := slices.IndexFunc(files, func(f store.ManifestFile) bool {
+		return strings.Contains(f.Name, "/lane0/") && strings.HasSuffix(f.Name, ".txj")
+	})
+	sum := fmt.Sprintf("%x", files[i].SHA256[:])
+	flip(t, filepath.Join(stick[0].Path, "pool", sum[:2], sum))
 	before := sums(t, filepath.Dir(tg.Dir))
 	tg.SetAside = true
 	if _, err := rescue.Restore(ctx, stick[0], keys, tg); !errors.Is(err, store.ErrBadBackup) {
