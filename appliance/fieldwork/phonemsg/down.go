@@ -35,6 +35,10 @@ type Book struct {
 	Areas   []Area            `json:"areas"`
 	Entries Bytes             `json:"entries,omitempty"` // the encoded offline book, for the rules
 	Visits  []Visit           `json:"visits,omitempty"`
+
+	// The hub serves the app, so the app may be newer than the station and must ask what it accepts.
+	Level int    `json:"level,omitempty"` // the station's data level; 0 from a station of 0.4.0 or older
+	Post  string `json:"post,omitempty"`  // the health post's name; empty on a collaborator's phone
 }
 
 // Area is one of the collaborator's areas, with its households in the order of the household
@@ -83,6 +87,9 @@ type Visit struct {
 	Person    population.ID `json:"person,omitempty"`
 	Why       string        `json:"why"`
 	Due       string        `json:"due,omitempty"`
+	Topic     string        `json:"topic,omitempty"` // a visits.Topic
+	Key       string        `json:"key,omitempty"`   // identifies the question in Slip.Asked
+	Urgent    bool          `json:"urgent,omitempty"`
 }
 
 // State is the processing state of a slip or of one of its rows.

@@ -60,7 +60,8 @@ type Slip struct {
 	Last  uint64            `json:"last"`           // the phone's latest change number in any slip
 	Done  bool              `json:"done,omitempty"` // the collaborator has submitted it
 	Note  string            `json:"note,omitempty"`
-	Have  []SlipVersion     `json:"have,omitempty"` // all slips on the phone
+	Have  []SlipVersion     `json:"have,omitempty"`  // all slips on the phone
+	Asked []string          `json:"asked,omitempty"` // Visit.Key of each question that she asked this month, with nothing to report
 }
 
 // SlipVersion holds the number of a slip's latest change on the phone, so the station can detect lost messages.
