@@ -1,5 +1,6 @@
 // The frame of the app: which page is shown, what is said on it, what runs beside.
 import {b64} from './bytes.js';
+import {deskPage, deskTabs} from './desk.js';
 import {h, icon} from './dom.js';
 import {choose, homes, sheet, visits} from './home.js';
 import {Hop, keepGoing} from './hop.js';
@@ -173,7 +174,7 @@ const app = {
     const [path, query] = location.hash.replace(/^#\/?/, '').split('?'), [name, id] = path.split('/');
     if (this.practice && ['gui', 'ma', 'may', 'quet'].includes(name)) return {tab: 'gui', title: 'Gửi cho trạm', body: [h('p.empty', {}, 'Đang tập: không gửi gì đi đâu cả.')]};
     if (!this.work.book.areas.length && !['gui', 'ma', 'may', 'quet'].includes(name)) return noAreasPage(this);
-    return (pages[name] || homes)(this, Object.fromEntries(new URLSearchParams(query)), id);
+    return (deskPage(this, name) || pages[name] || homes)(this, Object.fromEntries(new URLSearchParams(query)), id);
   },
   // waiting is between the first opening and the book.
   waiting() {
@@ -198,7 +199,7 @@ const app = {
 
   tabs() {
     const waits = this.work.waiting(), back = this.work.returned().length, count = {gui: waits, phieu: back};
-    return tabs.map(([tab, href, shape, words]) => h('a', {href, 'aria-current': this.page.tab === tab ? 'page' : undefined}, icon(shape), words,
+    return deskTabs(this, tabs).map(([tab, href, shape, words]) => h('a', {href, 'aria-current': this.page.tab === tab ? 'page' : undefined}, icon(shape), words,
       count[tab] > 0 && h('b', {'aria-label': tab === 'gui' ? `${waits} đang chờ gửi` : `${back} cần sửa`}, count[tab])));
   },
 
