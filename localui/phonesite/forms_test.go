@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -30,6 +31,8 @@ type formTable struct {
 	No      int          `json:"no"`
 	Label   string       `json:"label"`
 	Health  bool         `json:"health,omitempty"` // shown to who keeps these tables
+	Report  bool         `json:"report,omitempty"`
+	Level   int          `json:"level,omitempty"` // offered from this data level of the station
 	Columns []formColumn `json:"columns"`
 }
 
@@ -40,6 +43,14 @@ type formColumn struct {
 	Must    bool                  `json:"must,omitempty"`
 	Choices string                `json:"choices,omitempty"` // key of the file's choices
 	By      map[string]formColumn `json:"by,omitempty"`      // how it is typed, by the choice before it
+	Level   int                   `json:"level,omitempty"`
+	Labels  *formLabels           `json:"labels,omitempty"`
+}
+
+// formLabels has a column's label for each value of the column By.
+type formLabels struct {
+	By string            `json:"by"`
+	Is map[string]string `json:"is"`
 }
 
 // choice is a keyed list of values and labels, in display order.
@@ -55,8 +66,11 @@ func TestForms(t *testing.T) {
 		t.Fatal(err)
 	}
 	f := &formsFile{words: all["vi"]}
-	for _, pt := range slipentry.Tables() {
+	for _, pt := range slices.Concat(slipentry.Tables(), slipentry.ReportTables()) {
 		ft := formTable{No: pt.No, Label: f.word(t, pt.Label), Health: pt.Health()}
+		if pt.IsReport() {
+			ft.Report, ft.Level = true, pt.DataLevel()
+		}
 		for _, c := range pt.Columns {
 			ft.Columns = append(ft.Columns, f.column(t, pt, c))
 		}
@@ -83,7 +97,13 @@ func (f *formsFile) word(t *testing.T, key string) string {
 }
 
 func (f *formsFile) column(t *testing.T, of slipentry.Table, c slipentry.Column) formColumn {
-	out := formColumn{Name: c.Name, Kind: c.Kind, Must: c.Must, Choices: f.choose(t, c)}
+	out := formColumn{Name: c.Name, Kind: c.Kind, Must: c.Must, Choices: f.choose(t, c), Level: c.Level}
+	if c.LabelBy != "" {
+		out.Labels = &formLabels{By: c.LabelBy, Is: make(map[string]string)}
+		for value, key := range c.Labels {
+			out.Labels.Is[value] = f.word(t, key)
+		}
+	}
 	if c.Of != 0 {
 		out.Label = codelist.Label(codelist.Disease, c.Of, "vi")
 	} else {

@@ -52,7 +52,7 @@ func (s *Store) Approve(k Key, by uint32, ownYear bool, check func(Slip) error, 
 		}
 		to := Approved
 		for _, r := range f.slip.Rows {
-			if !f.slip.Taken[r.Ref] && !slices.Contains(taken, r.Ref) {
+			if !r.IsReport() && !f.slip.Taken[r.Ref] && !slices.Contains(taken, r.Ref) {
 				to = HandedIn
 			}
 		}

@@ -42,6 +42,13 @@ type Row struct {
 	At   time.Time `json:"-"`
 }
 
+// FirstReport is the lowest table number of a report.
+const FirstReport = 21
+
+// IsReport reports whether r asks the officer to fill in a form. Approval neither records such a row
+// nor waits for it, so it is never in [Slip.Taken], and it can still change on an approved slip.
+func (r Row) IsReport() bool { return r.Table >= FirstReport }
+
 // State is the stage of a slip in the approval workflow.
 type State string
 

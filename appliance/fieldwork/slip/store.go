@@ -401,7 +401,11 @@ func (s *Store) Put(k Key, by uint32, r Row) (Slip, error) {
 		case !there && len(now.Rows) >= maxRows:
 			return nil, ErrFull
 		}
-		return &line{Row: &Row{Ref: r.Ref, Table: r.Table, Values: r.Values}}, now.checkEditable()
+		l := &line{Row: &Row{Ref: r.Ref, Table: r.Table, Values: r.Values}}
+		if old.IsReport() && r.IsReport() {
+			return l, nil
+		}
+		return l, now.checkEditable()
 	})
 }
 
@@ -416,6 +420,8 @@ func (s *Store) Remove(k Key, by uint32, ref string, seen int) (Slip, error) {
 			return nil, ErrRecorded
 		case old.Seen != seen:
 			return nil, ErrChanged
+		case old.IsReport():
+			return &line{Gone: ref}, nil
 		}
 		return &line{Gone: ref}, now.checkEditable()
 	})

@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 )
 
@@ -29,8 +30,30 @@ const (
 	colCounselled = "counselled" // table 6: they had premarital counselling
 	colFollowUp   = "follow_up"
 	colResidence  = "member.residence"
-	colHomeType   = "type" // table 4: family or collective, if the row opens the household
+	colHomeType   = "type"    // table 4: family or collective, if the row opens the household
+	colAddress    = "address" // of the household that the row opens
+
+	colName        = "member.name"
+	colBorn        = "member.born"
+	colRelation    = "member.relation"
+	colNote        = "note"
+	colSplitHead   = "newhead"
+	colDestination = "destination" // free text, because a collaborator does not know other areas' households
+	colOrigin      = "origin"      // free text
 )
+
+// Numbers of the report tables; see [slip.Row.IsReport].
+const (
+	Missed = slip.FirstReport + iota
+	Duplicate
+	MovedAway
+	MovedHere
+	Split
+	Note
+)
+
+// reportLevel is the data level of reports and of colAddress, which earlier releases would not record.
+const reportLevel = 7
 
 // Values of a yes/no column.
 const (
@@ -64,21 +87,36 @@ type Column struct {
 	Words []forms.Option  // further options of a Choice, shown before List
 	Of    population.Code // the disease tested for, from codelist.Disease
 	Must  bool
+	Level int // the data level from which the column is offered, or 0
+
+	// Labels replaces Label once the column LabelBy has a value. It maps each value to a locale key.
+	Labels  map[string]string
+	LabelBy string
 }
 
 // Table is one table of the slip. A row of table 4 (arrivals) may also create a new household.
 type Table struct {
 	No      int
 	Label   string // locale key
-	Form    string // slug of the form that parses its rows
+	Form    string // slug of the form that parses its rows; "" for a note
 	Columns []Column
 }
 
 // DataLevel returns the data level that the table's entries require.
-func (t Table) DataLevel() int { return forms.BySlug()[t.Form].Kind.Level() }
+func (t Table) DataLevel() int {
+	if t.IsReport() {
+		return reportLevel
+	}
+	return forms.BySlug()[t.Form].Kind.Level()
+}
+
+// IsReport reports whether t is one of the [ReportTables].
+func (t Table) IsReport() bool { return t.No >= slip.FirstReport }
 
 // Health reports whether the table holds health data.
-func (t Table) Health() bool { return forms.BySlug()[t.Form].Kind.Group() == population.Health }
+func (t Table) Health() bool {
+	return !t.IsReport() && forms.BySlug()[t.Form].Kind.Group() == population.Health
+}
 
 // Tables returns the tables of the slip in the order of the paper form.
 var Tables = sync.OnceValue(func() []Table {
@@ -87,7 +125,7 @@ var Tables = sync.OnceValue(func() []Table {
 		table(2, newborns, ColHome, ColPerson, "date", colTests, "place", colFollowUp),
 		table(3, "chet", ColHome, ColPerson, "date", "place", "note", colHead),
 		table(4, "chuyen-den", ColHome, "member.name", "member.number", "member.relation", "member.sex", "member.born", "member.ethnicity", "member.education", "member.marital", "date", "from",
-			colResidence, colHomeType),
+			colResidence, colHomeType, colAddress),
 		table(5, "chuyen-di", ColHome, colWho, "date", "to", colHead),
 		table(6, information, ColHome, ColPerson, colWhat, colValue, "date", colKin, colCounselled),
 		table(7, "tranh-thai", ColHome, ColPerson, "date", "method", "children", "place", "how"),
@@ -99,16 +137,36 @@ var Tables = sync.OnceValue(func() []Table {
 	}
 })
 
+// ReportTables returns the tables that only phones and posts have. The officer records their rows with the station's forms.
+var ReportTables = sync.OnceValue(func() []Table {
+	return []Table{
+		table(Missed, "bo-sot", ColHome, colName, "member.number", colRelation, "member.sex", colBorn, "member.ethnicity", "member.education",
+			"member.marital", colAddress),
+		table(Duplicate, "ghi-trung", ColHome, ColPerson, colNote),
+		table(MovedAway, move, ColHome, colWho, "date", colDestination),
+		table(MovedHere, move, ColHome, colName, colBorn, colRelation, "date", colOrigin, colAddress),
+		table(Split, split, ColHome, colWho, colSplitHead, "date", colAddress),
+		{No: Note, Label: "p0.table.26", Columns: []Column{
+			{Name: ColHome, Kind: Home, Label: "f.household_number"},
+			{Name: colNote, Kind: Text, Label: "p0.message", Must: true},
+		}},
+	}
+})
+
 // TableByNumber returns the table with the given number and reports whether it exists.
 func TableByNumber(no int) (Table, bool) {
-	i := slices.IndexFunc(Tables(), func(t Table) bool { return t.No == no })
+	list := Tables()
+	if no >= slip.FirstReport {
+		list = ReportTables()
+	}
+	i := slices.IndexFunc(list, func(t Table) bool { return t.No == no })
 	if i < 0 {
 		return Table{}, false
 	}
-	return Tables()[i], true
+	return list[i], true
 }
 
-// own defines the slip columns that do not correspond to a form field.
+// own defines the slip columns that are not a field of the table's form.
 var own = map[string]Column{
 	ColHome:   {Kind: Home, Label: "f.household_number", Must: true},
 	ColPerson: {Kind: Person, Label: "f.name", Must: true},
@@ -117,6 +175,14 @@ var own = map[string]Column{
 	colWhat:   {Kind: Choice, Label: "p0.what", Words: changes(), Must: true},
 	colValue:  {Kind: Text, Label: "p0.value"},
 	colEvent:  {Kind: Choice, Label: "p0.event", Words: []forms.Option{{Value: pregnant, Label: "form.pregnancy_noticed"}}, List: codelist.PregnancyEnd, Must: true},
+
+	colAddress:     {Kind: Text, Label: "p0.address", Level: reportLevel},
+	colName:        {Kind: Text, Label: "f.name", Must: true},
+	colBorn:        {Kind: Day, Label: "f.born"},
+	colRelation:    {Kind: Choice, Label: "f.relation", List: codelist.Relation, Must: true},
+	colSplitHead:   {Kind: Person, Label: "f.split_head", Must: true},
+	colDestination: {Kind: Text, Label: "p0.destination", Must: true},
+	colOrigin:      {Kind: Text, Label: "p0.origin"},
 
 	colKin:        {Kind: Choice, Label: "p0.kin", Words: yesNo},
 	colCounselled: {Kind: Choice, Label: "p0.counselled", Words: yesNo},
@@ -143,10 +209,37 @@ func table(no int, slug string, names ...string) Table {
 			c.Label, c.Must = "f.mother", false
 		case name == ColPerson && slug == newborns:
 			c.Label = "f.child_name"
+		case name == colWho && no == Split:
+			c.Label = "f.who_splits"
+		case name == colNote && no == Duplicate:
+			c.Label = "p0.duplicate_of"
+		case name == "date" && slug == information:
+			c.Label, c.LabelBy, c.Labels = "p0.date.6", colWhat, changeDates()
+		case name == "date" && slug == pregnant:
+			c.Label, c.LabelBy, c.Labels = "p0.date.9", colEvent, pregnancyDates()
 		}
 		t.Columns = append(t.Columns, c)
 	}
 	return t
+}
+
+// changeDates returns the label of the date for each kind of change.
+func changeDates() map[string]string {
+	labels := make(map[string]string)
+	for _, o := range changes() {
+		labels[o.Value] = "f.known_date"
+	}
+	labels[marriage], labels[divorce] = "f.marriage_date", "f.divorce_date"
+	return labels
+}
+
+// pregnancyDates returns the label of the date for a new pregnancy and for each way in which one ends.
+func pregnancyDates() map[string]string {
+	labels := map[string]string{pregnant: "f.pregnancy_date"}
+	for _, it := range codelist.Items(codelist.PregnancyEnd, population.Date{}) {
+		labels[forms.FormatCode(it.Code)] = "p0.ended_date"
+	}
+	return labels
 }
 
 // tests returns the result columns of a health screening: one for all diseases, if several, then one for each.
@@ -216,6 +309,8 @@ const (
 	newborns    = "sang-loc-so-sinh"
 	pregnant    = "mang-thai"
 	notPregnant = "het-thai"
+	move        = "chuyen-trong-xa"
+	split       = "tach-ho"
 )
 
 // changes returns the kinds of change, such as marriage or name, that a slip can report, most frequent first.
