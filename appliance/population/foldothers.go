@@ -51,7 +51,7 @@ func FoldOperation(id uint64, live []LiveEntry) Operation {
 	return o
 }
 
-// Phone is a collaborator's phone.
+// Phone is a collaborator's phone or a health post's browser.
 type Phone struct {
 	Number uint32
 	User   uint32
@@ -59,6 +59,7 @@ type Phone struct {
 	Keys   []byte
 	Health bool
 	Since  Date
+	Post   uint32 // the post's number, or 0; set by register.View.Phones
 	Closed bool
 }
 

@@ -136,7 +136,7 @@ const (
 	// Types added in data level 5.
 	TypeChildren  EntityType = 14 // ID is the woman's: the numbers of children she reported
 	TypeOpening   EntityType = 15 // ID is OpeningDate or OpeningTotals
-	TypeTerritory EntityType = 16 // see TerritoryRef and OriginsRef
+	TypeTerritory EntityType = 16 // see TerritoryRef, OriginsRef and PostsRef
 	TypeSettings  EntityType = 17 // ID is 1: all settings of the station
 
 	// Types added in data level 6.

@@ -59,12 +59,30 @@ func (v *View) SignedReports() (list []population.StoredReport) {
 
 // Phones returns all phones ever paired, including closed ones, ordered by number.
 func (v *View) Phones() (list []population.Phone) {
+	posts := v.Posts()
 	for _, id := range v.entities(population.TypePhone) {
 		if live := v.LiveEntries(population.Ref{Type: population.TypePhone, ID: id}); len(live) > 0 {
-			list = append(list, population.FoldPhone(uint32(id), live))
+			phone := population.FoldPhone(uint32(id), live)
+			phone.Post = population.PostOfDevice(posts, phone.Number).Number
+			list = append(list, phone)
 		}
 	}
 	return list
+}
+
+// Posts returns the health posts, including closed ones, in the order of their creation.
+func (v *View) Posts() []population.Post {
+	return population.FoldPosts(v.LiveEntries(population.PostsRef))
+}
+
+// Post returns the health post with the given number, or the zero Post.
+func (v *View) Post(number uint32) population.Post {
+	for _, p := range v.Posts() {
+		if p.Number == number {
+			return p
+		}
+	}
+	return population.Post{}
 }
 
 // PrivacyCases returns the data subjects' requests and the personal data incidents, ordered by number.

@@ -280,7 +280,7 @@ func (a *Replayer) translate(e population.Entry, together int) (population.Entry
 }
 
 // isReplayable reports whether an entry keeps its meaning in another branch. The numbers of
-// users, phones and operations may collide, and closing a month or signing a report needs a
+// users, phones, posts and operations may collide, and closing a month or signing a report needs a
 // user's review.
 func isReplayable(e population.Entry) bool {
 	switch e.(type) {

@@ -32,7 +32,7 @@ func authorize(v rules.View, actor uint32, cmd Command) error {
 // submit a monthly slip that an officer approves.
 func mayWrite(role population.Role, e population.Entry) bool {
 	switch e.(type) {
-	case population.UserCreated, population.UserChanged:
+	case population.UserCreated, population.UserChanged, population.PostDefined:
 		return role == population.RoleHead
 	}
 	return role == population.RoleHead || role == population.RoleOfficer

@@ -7,7 +7,7 @@ import (
 )
 
 // officeRules check entries of the group population.Office.
-var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleHandoverOnce, ruleNotice, ruleCase, ruleCompared}
+var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, rulePost, ruleHandoverOnce, ruleNotice, ruleCase, ruleCompared}
 
 func ruleOffice(x *Validation) {
 	for _, r := range officeRules {
@@ -116,8 +116,8 @@ func ruleAdopted(x *Validation) {
 	}
 }
 
-// rulePhone (V05, V06) checks that a phone is paired for an enabled collaborator and gets an
-// unused number.
+// rulePhone (V05, V06) checks that a phone is paired for an enabled collaborator, or a browser
+// for its post's user, and gets an unused number.
 func rulePhone(x *Validation) {
 	state := func(number uint32) (open, known bool) {
 		live := x.v.LiveEntries(population.Ref{Type: population.TypePhone, ID: population.ID(number)})
@@ -127,7 +127,9 @@ func rulePhone(x *Validation) {
 	case population.PhonePaired:
 		x.need(e.Number != 0, "number")
 		x.some(len(e.Keys), "keys")
-		if u := x.v.User(e.User); u == nil || u.Disabled || u.Role != population.RoleCollaborator {
+		if post := population.PostOfDevice(population.FoldPosts(x.v.LiveEntries(population.PostsRef)), e.Number); post.Number != 0 {
+			x.need(e.User == post.User && !post.Closed, "user")
+		} else if u := x.v.User(e.User); u == nil || u.Disabled || u.Role != population.RoleCollaborator {
 			x.add("V05", "user", nil)
 		}
 		if _, known := state(e.Number); known {
@@ -136,6 +138,32 @@ func rulePhone(x *Validation) {
 	case population.PhoneClosed:
 		if open, _ := state(e.Number); !open {
 			x.add("G02", "number", nil)
+		}
+	}
+}
+
+// rulePost (V06, V09) checks that an open post has areas and an enabled head or officer, and that a
+// post does not take over a paired device.
+func rulePost(x *Validation) {
+	e, ok := x.e.(population.PostDefined)
+	if !ok {
+		return
+	}
+	x.need(e.Number != 0, "number")
+	x.need(e.Name != "", "name")
+	if e.Device != 0 && len(x.v.LiveEntries(population.Ref{Type: population.TypePhone, ID: population.ID(e.Device)})) > 0 {
+		x.add("V06", "device", nil)
+	}
+	if e.Closed {
+		return
+	}
+	if !x.v.User(e.User).MayRunPost() {
+		x.add("V09", "user", nil)
+	}
+	x.some(len(e.Areas), "areas")
+	for i, id := range e.Areas {
+		if x.v.Area(id) == nil {
+			x.add("G02", "areas["+itoa(i)+"]", nil)
 		}
 	}
 }

@@ -22,14 +22,16 @@ import (
 func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone) (*phonemsg.Book, error) {
 	today := p.o.Today()
 	b := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Health: phone.Health && p.o.Health()}
+	b.Level = p.o.Registrar.Level()
 	b.Areas = []phonemsg.Area{} // the app needs a list even if there are no areas
 	err := p.view(ctx, func(v *register.View) error {
 		if u := v.User(phone.User); u != nil {
 			b.Who = u.Name
 		}
+		b.Post = v.Post(phone.Post).Name
 		var ids []population.ID
 		timelines := timeline.NewReader(v)
-		for _, a := range AssignedAreas(v, phone.User) {
+		for _, a := range DeviceAreas(v, phone) {
 			ids = append(ids, a.ID)
 			area := phonemsg.Area{ID: a.ID, Number: a.Number, Name: p.o.Words.AreaName(a), Households: []phonemsg.Household{}}
 			for _, h := range v.HouseholdsOf(a.ID) {
@@ -80,17 +82,6 @@ func household(v *register.View, timelines *timeline.Reader, h *population.House
 	return out
 }
 
-func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Visit {
-	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: QuestionText(p.o.Words, month, ask)}
-	if ask.Topic == visits.Unchecked {
-		out.Why = p.o.Words.Text("phone.unchecked")
-	}
-	if ask.Topic == visits.Expected && !ask.Date.IsZero() {
-		out.Due = ask.Date.String()
-	}
-	return out
-}
-
 // Outgoing is a message to a phone, before encryption.
 type Outgoing struct {
 	phonemsg.ToPhone
@@ -125,7 +116,7 @@ func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*Outgoing, er
 	var reassigned bool // sent at once, even on a metered connection
 	err = p.view(ctx, func(v *register.View) error {
 		var ids []population.ID
-		for _, a := range AssignedAreas(v, phone.User) {
+		for _, a := range DeviceAreas(v, phone) {
 			ids = append(ids, a.ID)
 		}
 		out.areas = sumOf(ids)

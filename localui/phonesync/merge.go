@@ -138,7 +138,7 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 			f.why = phones.TooSoon
 		case k.Month < this-monthsBack:
 			f.why = phones.TooOld
-		case !slices.ContainsFunc(AssignedAreas(v, f.one.User), func(a *population.Area) bool { return a.ID == k.Area }):
+		case !slices.ContainsFunc(DeviceAreas(v, f.one), func(a *population.Area) bool { return a.ID == k.Area }):
 			f.why = phones.NotAssigned
 		}
 		return nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/visits"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -41,4 +42,15 @@ func QuestionText(w localui.Localizer, month population.Period, a visits.Questio
 		return w.Text("round.missing", "columns", strings.Join(names, ", "))
 	}
 	return ""
+}
+
+func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Visit {
+	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: QuestionText(p.o.Words, month, ask), Topic: string(ask.Topic)}
+	if ask.Topic == visits.Unchecked {
+		out.Why = p.o.Words.Text("phone.unchecked")
+	}
+	if ask.Topic == visits.Expected && !ask.Date.IsZero() {
+		out.Due = ask.Date.String()
+	}
+	return out
 }

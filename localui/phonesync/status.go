@@ -24,7 +24,7 @@ func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg
 	out := phonemsg.ToPhone{Kind: phonemsg.KindSlips, From: this - monthsBack}
 	var keys []slip.Key
 	err := p.view(ctx, func(v *register.View) error {
-		for _, a := range AssignedAreas(v, phone.User) {
+		for _, a := range DeviceAreas(v, phone) {
 			for month := out.From; month <= this; month++ {
 				keys = append(keys, slip.Key{Area: a.ID, Month: month})
 			}

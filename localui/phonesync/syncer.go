@@ -74,8 +74,20 @@ func (p *Syncer) view(ctx context.Context, fn func(v *register.View) error) erro
 }
 
 // AssignedAreas lists the open areas that are assigned to a user, by number.
-func AssignedAreas(v *register.View, user uint32) (list []*population.Area) {
-	for _, id := range v.Territory().AreasOf(user) {
+func AssignedAreas(v *register.View, user uint32) []*population.Area {
+	return openAreas(v, v.Territory().AreasOf(user))
+}
+
+// DeviceAreas lists the open areas that a phone or a post's browser serves.
+func DeviceAreas(v *register.View, device phones.Phone) []*population.Area {
+	if device.Post != 0 {
+		return openAreas(v, v.Post(device.Post).Areas)
+	}
+	return AssignedAreas(v, device.User)
+}
+
+func openAreas(v *register.View, ids []population.ID) (list []*population.Area) {
+	for _, id := range ids {
 		if a := v.Area(id); a != nil && !a.Closed {
 			list = append(list, a)
 		}

@@ -44,6 +44,15 @@ func Encode(mint population.Mint, made population.Date, entries []population.Liv
 	return out, nil
 }
 
+// TruncateDate sets the day of extraction of an encoded book to the first of its month, so that the
+// bytes of an unchanged book are equal throughout the month.
+func TruncateDate(book []byte) {
+	r := reader{b: book}
+	r.bytes(1)
+	r.uint()
+	r.bytes(4)[3] = 1
+}
+
 // reader decodes numbers and bytes. Once the input is exhausted, it sets broken and returns zeros.
 type reader struct {
 	b      []byte

@@ -10,6 +10,8 @@ import (
 const (
 	KindBook  Kind = "book"  // the households of the collaborator's areas
 	KindSlips Kind = "slips" // the status of submitted slips
+	KindPart  Kind = "part"  // one part of a book
+	KindIndex Kind = "index" // like KindBook, with the areas in parts that were sent before
 )
 
 // ToPhone is the payload of a message from a station to a phone. The phone ignores unknown fields.
@@ -21,6 +23,9 @@ type ToPhone struct {
 	Slips []SlipStatus `json:"slips"`
 	// From is the month from which Slips lists all of the collaborator's slips at the station.
 	From population.Period `json:"from,omitempty"`
+
+	Part  *Part  `json:"part,omitempty"`
+	Index *Index `json:"index,omitempty"`
 
 	*Book
 }
@@ -48,6 +53,10 @@ type Area struct {
 	Number     uint32        `json:"number"`
 	Name       string        `json:"name"`
 	Households []Household   `json:"households"`
+
+	// In a book that is sent in parts, these replace the fields of Book.
+	Entries Bytes   `json:"entries,omitempty"`
+	Visits  []Visit `json:"visits,omitempty"`
 }
 
 // Household is a household as a phone displays it.

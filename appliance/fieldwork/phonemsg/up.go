@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 
 	"tramxa/appliance/population"
 )
@@ -37,6 +38,7 @@ type FromPhone struct {
 	App   string `json:"app,omitempty"`   // the app's version
 	Clock string `json:"clock,omitempty"` // of the phone, RFC 3339; it may be wrong
 	Got   uint64 `json:"got,omitempty"`   // number of the latest message that the phone has stored
+	Parts bool   `json:"parts,omitempty"` // the app reads KindPart and KindIndex
 
 	*Hello
 	*Slip
@@ -89,7 +91,8 @@ type DeletedRow struct {
 
 // Asks is a phone's request for data from the station.
 type Asks struct {
-	Want string `json:"want"` // WantBook
+	Want string   `json:"want"`           // WantBook
+	Held []string `json:"held,omitempty"` // Part.Sum of each part that the device has
 }
 
 // WantBook is the value of Asks.Want with which a phone requests fresh register data.
@@ -123,13 +126,20 @@ func (u FromPhone) valid() bool {
 	case KindSlip:
 		return u.Slip != nil && u.Slip.valid()
 	case KindRequest:
-		return u.Asks != nil && len(u.Want) <= maxWord
+		return u.Asks != nil && len(u.Want) <= maxWord && validKeys(u.Held)
 	}
 	return true // a kind from a newer app; the caller reports it
 }
 
+func validKeys(keys []string) bool {
+	return len(keys) <= maxRows && !slices.ContainsFunc(keys, func(k string) bool { return len(k) > maxWord })
+}
+
 func (s Slip) valid() bool {
 	if s.Area == 0 || s.Month == 0 || !s.Month.Valid() || len(s.Note) > maxNote || len(s.Rows) > maxRows || len(s.Gone) > maxRows || len(s.Have) > maxRows {
+		return false
+	}
+	if !validKeys(s.Asked) {
 		return false
 	}
 	seen := make(map[string]bool)

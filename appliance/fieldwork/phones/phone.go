@@ -17,6 +17,7 @@ type Phone struct {
 	Number  uint32         `json:"number,omitempty"` // in the register; 0 until the phone is paired
 	User    uint32         `json:"user"`             // the collaborator
 	Health  bool           `json:"health,omitempty"` // the collaborator may access health data
+	Post    uint32         `json:"post,omitempty"`   // the health post whose browser this is; 0 for a collaborator's phone
 
 	By      uint32    `json:"by"` // the inviting user
 	Invited time.Time `json:"invited"`
@@ -32,6 +33,7 @@ type Phone struct {
 
 	Heard time.Time `json:"heard,omitzero"`
 	App   string    `json:"app,omitempty"`   // version of the app
+	Parts bool      `json:"parts,omitempty"` // the app reads a book in parts
 	Up    uint64    `json:"up,omitempty"`    // latest message received from the phone
 	Got   uint64    `json:"got,omitempty"`   // latest message that the phone has acknowledged
 	Down  uint64    `json:"down,omitempty"`  // latest message to the phone that the province accepted
@@ -50,6 +52,10 @@ type SentBook struct {
 	Sum   string            `json:"sum"`
 	Areas string            `json:"areas,omitempty"` // hash of its area IDs
 	Homes []population.ID   `json:"homes,omitempty"` // its households
+
+	Parts      []string `json:"parts,omitempty"`      // Sum of each part that the device has, or that is in its mailbox
+	Rows       string   `json:"rows,omitempty"`       // hash of what the recent slips of its areas had put in the register
+	Incomplete bool     `json:"incomplete,omitempty"` // the extract was too large for an app that reads no parts
 }
 
 // Slip tracks the messages that a phone has sent about the slip for one area and month.

@@ -97,6 +97,7 @@ export class Phone extends Work {
     const letter = await this.pen.write(number, {
       kind: 'slip', ...clock(), got: got || undefined, area: slip.area, month: slip.month, rows,
       gone: [...slip.gone].map(([ref, n]) => ({ref, n})), last: Math.max(slip.last, this.n), done: Boolean(marks.done[id]) || undefined,
+      asked: marks.answered?.[id]?.slice(-2000), // the station refuses a longer list
       have: [...new Map([...this.slips, [id, slip]]).values()].map(({area, month, last}) => ({area, month, last})),
     });
     const was = this.outbox[id] || {};

@@ -176,7 +176,7 @@ func countCollaborators(book *register.View, where borders.Assignment, day popul
 	paired := make(map[uint32]bool) // by user
 	for _, phone := range book.Phones() {
 		entries := book.LiveEntries(population.Ref{Type: population.TypePhone, ID: population.ID(phone.Number)})
-		if then := population.FoldPhone(phone.Number, population.EntriesUntil(entries, day)); then.User != 0 && !then.Closed {
+		if then := population.FoldPhone(phone.Number, population.EntriesUntil(entries, day)); phone.Post == 0 && then.User != 0 && !then.Closed {
 			paired[then.User] = true
 		}
 	}
