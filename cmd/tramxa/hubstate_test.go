@@ -93,8 +93,13 @@ func fillHubAndDie(t *testing.T, root string) {
 	for _, n := range nodes {
 		(&chapterUser{chapter: &chapter{t: t}, login: "lan", password: hubPassword}).logInAt(n.site) // writes accounts.json
 	}
+	// A kill can come between writing a queued entry and removing its file.
+	repeated := staff.Entry{At: time.Now(), What: "written, but still queued"}
+	noError(t, hubnode.QueueAudit(n.dir, repeated))
+	(&hubState{t: t, leader: n}).auditHas(repeated.What)
 	var b bytes.Buffer
 	noError(t, gob.NewEncoder(&b).Encode(n.rows()))
+	noError(t, hubnode.QueueAudit(n.dir, repeated))
 	noError(t, hubnode.QueueAudit(n.dir, staff.Entry{At: time.Now(), What: "queued before the kill"}))
 	noError(t, os.WriteFile(filepath.Join(root, "rows"), b.Bytes(), 0o600))
 	self, err := os.FindProcess(os.Getpid())

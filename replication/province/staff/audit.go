@@ -50,20 +50,33 @@ func Record(ctx context.Context, h docstore.Store, e Entry) error {
 	return nil
 }
 
+// RecordOnce writes an entry unless the log has one with the same time and id. It is for entries
+// that a node repeats after a crash, and leaves the stored row untouched.
+func RecordOnce(ctx context.Context, h docstore.Store, e Entry, id string) error {
+	if err := docstore.Write(ctx, h, auditLog.Put(e.doc(id))); !errors.Is(err, docstore.ErrStale) {
+		return err
+	}
+	return nil
+}
+
 // Edit returns the entry as an edit for docstore.Write, so that it can be committed atomically
 // with the change it describes. Writing the same edit twice stores one entry.
 func (e Entry) Edit() docstore.Edit { return e.EditWithID(rand.Text()[:10]) }
 
-// EditWithID is like Edit but takes the audit log entry's id, so that an entry with the same time and
-// id is stored only once, even across restarts.
+// EditWithID is like Edit but takes the audit log entry's id. It replaces an entry with the same time and id.
 func (e Entry) EditWithID(id string) docstore.Edit {
+	d := e.doc(id)
+	return auditLog.Set(d.Key, d.Value)
+}
+
+func (e Entry) doc(id string) docstore.Doc[Entry] {
 	if e.At.IsZero() {
 		e.At = time.Now()
 	}
 	e.At = e.At.UTC()
 	e.Who, e.What, e.Why, e.From = short(e.Who), short(e.What), short(e.Why), short(e.From)
 	e.About = oneLine(e.About)
-	return auditLog.Set(e.At.Format(keyTime)+"-"+id, e)
+	return docstore.Doc[Entry]{Key: e.At.Format(keyTime) + "-" + id, Value: e}
 }
 
 func short(s string) string {

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/vfs"
-	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -66,7 +65,7 @@ func (n *Node) logEntry(ctx context.Context, e staff.Entry) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
 		defer cancel()
 		// The queue uses the same id, so an entry is stored once even if this write only seems to fail.
-		if b, err := json.Marshal(e); err == nil && docstore.Write(ctx, n.Hub, e.EditWithID(auditID(b))) == nil {
+		if b, err := json.Marshal(e); err == nil && staff.RecordOnce(ctx, n.Hub, e, auditID(b)) == nil {
 			return nil
 		}
 	}
@@ -113,7 +112,7 @@ func (n *Node) moveToAudit(ctx context.Context, name, id string) error {
 	if auditID(b) != id || json.Unmarshal(b, &e) != nil {
 		e = staff.Entry{At: info.ModTime(), Who: staff.Console, What: "entry.damaged", From: n.Config.ID}
 	}
-	if err := docstore.Write(ctx, n.Hub, e.EditWithID(id)); err != nil {
+	if err := staff.RecordOnce(ctx, n.Hub, e, id); err != nil {
 		return err
 	}
 	return os.Remove(name)
