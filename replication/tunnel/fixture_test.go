@@ -21,6 +21,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/formbody"
 	"tramxa/replication/identity"
 )
 
@@ -124,6 +125,7 @@ func endTLS(t *testing.T, h http.Handler) string {
 type relay struct {
 	nodes     []string
 	noUpgrade bool
+	formsOnly bool // it refuses other bodies; without this it drops formHeader, so the hub looks like one of 0.4.0
 	// fault, if not nil, handles a POST in place of forward, which sends it and returns the response.
 	fault func(n int32, r *http.Request, forward func() (int, []byte)) (int, []byte)
 
@@ -161,13 +163,24 @@ func (m *relay) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	body, _ := io.ReadAll(r.Body)
-	m.record(body)
+	kind := r.Header.Get("Content-Type")
+	if m.formsOnly && kind != "" && kind != formbody.ContentType {
+		w.WriteHeader(http.StatusForbidden)
+		return
+	}
+	data, _ := formbody.Read(bytes.NewReader(body), kind, maxChunk)
+	m.record(data)
 	forward := func() (int, []byte) {
-		resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(must(http.NewRequest(r.Method, "http"+url, bytes.NewReader(body))))
+		req := must(http.NewRequest(r.Method, "http"+url, bytes.NewReader(body)))
+		req.Header.Set("Content-Type", kind)
+		resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
 		if err != nil {
 			return http.StatusBadGateway, nil
 		}
 		defer resp.Body.Close()
+		if value := resp.Header.Get(formHeader); m.formsOnly && value != "" {
+			w.Header().Set(formHeader, value)
+		}
 		b, _ := io.ReadAll(resp.Body)
 		return resp.StatusCode, m.record(b)
 	}

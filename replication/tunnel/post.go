@@ -17,12 +17,15 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/formbody"
 )
 
 const (
 	maxChunk       = 64 << 10 // bytes of the stream in one request or response
 	chunkType      = "application/octet-stream"
+	formHeader     = "Tx-Form" // in a session's first response: the hub reads the bodies of package formbody
 	sessionPrefix  = "tramxa-tunnel/1 "
 	sessionTimeout = writeTimeout + quietInterval // without a request
 	retryTimeout   = 30 * time.Second             // how long a request is repeated
@@ -49,6 +52,7 @@ func readChunk(c net.Conn, deadline time.Time) ([]byte, error) {
 type postClient struct {
 	http    http.Client
 	url     string
+	form    bool // the hub has sent formHeader
 	carrier net.Conn
 }
 
@@ -89,11 +93,18 @@ func (s postStream) Close() error {
 }
 
 func (p *postClient) post(ctx context.Context, query string, body []byte) (*http.Response, error) {
+	header := http.Header{"User-Agent": {userAgent}}
+	if len(body) > 0 && p.form {
+		body = formbody.Encode(body)
+		header.Set("Content-Type", formbody.ContentType)
+	} else if len(body) > 0 {
+		header.Set("Content-Type", chunkType)
+	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, p.url+query, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
-	req.Header = http.Header{"User-Agent": {userAgent}, "Content-Type": {chunkType}}
+	req.Header = header
 	return p.http.Do(req)
 }
 
@@ -112,6 +123,7 @@ func (p *postClient) open(ctx context.Context) error {
 		return siteError(resp, b)
 	}
 	p.url += "?s=" + string(id[1])
+	p.form = resp.Header.Get(formHeader) != ""
 	return nil
 }
 
@@ -203,11 +215,12 @@ func (s *Server) openSession(w http.ResponseWriter, r *http.Request) {
 		<-s.slots
 	})
 	s.deliver(user)
+	w.Header().Set(formHeader, "1")
 	_, _ = io.WriteString(w, sessionPrefix+id) // if it is lost, the session expires
 }
 
 // serveSession handles a request of a session and returns the status and body of the response.
-func (s *Server) serveSession(w http.ResponseWriter, r *http.Request) (int, []byte) {
+func (s *Server) serveSession(r *http.Request) (int, []byte) {
 	q := r.URL.Query()
 	found, ok := s.sessions.Load(q.Get("s"))
 	switch {
@@ -227,19 +240,19 @@ func (s *Server) serveSession(w http.ResponseWriter, r *http.Request) (int, []by
 		return http.StatusBadRequest, nil
 	}
 	if q.Has("w") {
-		return c.write(at, http.MaxBytesReader(w, r.Body, maxChunk)), nil
+		return c.write(at, r), nil
 	}
 	return c.read(at)
 }
 
-func (c *session) write(at int64, body io.Reader) int {
+func (c *session) write(at int64, r *http.Request) int {
 	if !c.writing.TryLock() { // waiting requests would hold memory
 		return http.StatusServiceUnavailable
 	}
 	defer c.writing.Unlock()
-	chunk, err := io.ReadAll(body)
+	chunk, err := formbody.Read(r.Body, r.Header.Get("Content-Type"), maxChunk)
 	switch {
-	case errors.As(err, new(*http.MaxBytesError)):
+	case errors.As(err, new(bounded.LimitError)):
 		return http.StatusRequestEntityTooLarge
 	case err != nil:
 		return http.StatusRequestTimeout

@@ -67,7 +67,7 @@ func (s *Server) Handler(next http.Handler) http.Handler {
 			http.Error(w, "tramxa: đường truyền của trạm / the stations' tunnel", http.StatusBadRequest)
 		case !upgrade && r.URL.Query().Has("s"):
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(writeTimeout)) // else the server's applies
-			status, body := s.serveSession(w, r)
+			status, body := s.serveSession(r)
 			w.Header().Set("Content-Length", strconv.Itoa(len(body)))
 			w.WriteHeader(status)
 			_, _ = w.Write(body) // the station repeats the request

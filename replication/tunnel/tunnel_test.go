@@ -75,6 +75,7 @@ func TestRoutes(t *testing.T) {
 		"no upgrades":            {relay: &relay{noUpgrade: true}, want: "post"},
 		"proxy without upgrades": {proxy: true, relay: &relay{noUpgrade: true}, want: "proxy+post"},
 		"unreliable relay":       {relay: &relay{noUpgrade: true, fault: unreliable()}, want: "post"},
+		"unreliable firewall":    {relay: &relay{noUpgrade: true, formsOnly: true, fault: unreliable()}, want: "post"},
 		"three nodes in turn":    {relay: &relay{noUpgrade: true}, nodes: 3, want: "post"},
 	} {
 		t.Run(name, func(t *testing.T) {

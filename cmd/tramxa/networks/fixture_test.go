@@ -249,7 +249,8 @@ func (w *world) manual(text string) string {
 
 // nginx runs nginx on m with the given contents of its http block.
 func (w *world) nginx(m *machine, port, sites string) {
-	conf := w.write("nginx.conf", "daemon off; master_process off; pid nginx.pid; error_log stderr; events {}\nhttp { access_log access.log;\n"+
+	conf := w.write("nginx.conf", "load_module /usr/lib/nginx/modules/ngx_http_modsecurity_module.so;\n"+
+		"daemon off; master_process off; pid nginx.pid; error_log stderr; events {}\nhttp { access_log access.log;\n"+
 		"client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;\n"+
 		strings.ReplaceAll(sites, "/etc/tramxa", w.dir)+"}")
 	m.start("nginx", port, "nginx -e stderr -p $PWD -c "+conf)

@@ -18,7 +18,7 @@ import (
 //ci:networks
 func TestNetworks(t *testing.T) {
 	if os.Getenv("TRAMXA_SYSTEM") == "" {
-		t.Skip("skipped: it needs root, nftables, dnsmasq, nginx, squid-openssl and tcpdump; set TRAMXA_SYSTEM=1")
+		t.Skip("skipped: it needs root, nftables, dnsmasq, nginx with ModSecurity, squid-openssl and tcpdump; set TRAMXA_SYSTEM=1")
 	}
 	program := filepath.Join(t.TempDir(), "tramxa")
 	if out, err := exec.Command("go", "build", "-o", program, "tramxa/cmd/tramxa").CombinedOutput(); err != nil {
@@ -26,8 +26,9 @@ func TestNetworks(t *testing.T) {
 	}
 	for name, row := range map[string]func(*world){
 		"follower": follower, "only-443": only443, "proxy": proxy, "inspection": inspection, "interception": interception,
-		"nginx": func(w *world) { reverseProxy(w, true) }, "nginx-no-upgrade": func(w *world) { reverseProxy(w, false) },
-		"ipv6": ipv6, "forgetful-nat": forgetfulNAT, "portal": portal, "dead-dns": deadDNS, "new-address": newAddress,
+		"nginx": func(w *world) { reverseProxy(w, true, "") }, "nginx-no-upgrade": func(w *world) { reverseProxy(w, false, "") },
+		"modsecurity": modSecurity,
+		"ipv6":        ipv6, "forgetful-nat": forgetfulNAT, "portal": portal, "dead-dns": deadDNS, "new-address": newAddress,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -138,6 +139,9 @@ func inspection(w *world) {
 
 	// The inner handshake names its protocol in plain text. Encrypted records follow it.
 	capture := w.read("capture")
+	for _, file := range regexp.MustCompile(`filename="f"\r\n\r\n1([\w-]+)`).FindAllSubmatch(capture, -1) {
+		capture, _ = base64.RawURLEncoding.AppendDecode(capture, file[1]) // a packet's end may cut it short
+	}
 	for _, text := range []string{"POST /v1/tunnel", "tramxa-gate/1", "\r\n\r\n\x17\x03\x03"} {
 		if !bytes.Contains(capture, []byte(text)) {
 			w.Errorf("got a capture of %d bytes without %q, want the tunnel's bytes", len(capture), text)
@@ -165,14 +169,25 @@ func interception(w *world) {
 	w.wantRequests("squid/access.log", `/101 .* GET https://`+publicName+`/v1/tunnel`)
 }
 
-func reverseProxy(w *world, upgrades bool) {
+func modSecurity(w *world) {
+	reverseProxy(w, false, w.manual("modsecurity on"))
+	if log := w.read("access.log"); bytes.Contains(log, []byte(`" 403 `)) {
+		w.Errorf("got %s, want no refused request", log)
+	}
+	// The rules are on: they refuse plain bytes.
+	w.pc.sh(`printf 'POST /v1/tunnel HTTP/1.0\r\nHost: ` + publicName + `\r\nContent-Type: application/octet-stream\r\nContent-Length: 1\r\n\r\nx' |
+		openssl s_client -quiet -connect ` + publicName + `:443 || true`)
+	w.wantRequests("access.log", `" 403 `)
+}
+
+func reverseProxy(w *world, upgrades bool, firewall string) {
 	w.dns(publicName + "," + publicIP)
 	w.hub("10.52.0.11")
 	conf, want := w.manual("upstream"), `"GET /v1/tunnel HTTP/1.1" 101`
 	if !upgrades {
 		conf, want = regexp.MustCompile(`proxy_set_header (Upgrade|Connection) .*`).ReplaceAllString(conf, ""), `"POST /v1/tunnel\?s=\S+ HTTP/1.1" 204`
 	}
-	w.nginx(w.province, ":443", conf)
+	w.nginx(w.province, ":443", firewall+conf)
 	w.forward("443", "10.52.0.10:443")
 	w.invite(publicName + ":443")
 	w.join()

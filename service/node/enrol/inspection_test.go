@@ -16,6 +16,7 @@ import (
 	"sync"
 	"testing"
 
+	"tramxa/appliance/lib/formbody"
 	"tramxa/replication/identity"
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
@@ -39,7 +40,10 @@ func TestJoinAndRestoreBehindInspection(t *testing.T) {
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(&url.URL{Scheme: "http", Host: nodes[0].Config.Link})
 			r.Out.Header.Del("Upgrade")
-			_ = record(httputil.DumpRequest(r.Out, true))
+			dump, err := httputil.DumpRequest(r.Out, true)
+			_ = record(dump, err)
+			_, body, _ := bytes.Cut(dump, []byte("\r\n\r\n"))
+			_ = record(formbody.Read(bytes.NewReader(body), r.Out.Header.Get("Content-Type"), 1<<20))
 		},
 		ModifyResponse: func(r *http.Response) error { return record(httputil.DumpResponse(r, true)) }})
 	relay.Config.ErrorLog = log.New(io.Discard, "", 0)
