@@ -1,12 +1,12 @@
 package phonesite
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
-	"io"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -14,13 +14,14 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/lib/formbody"
 	"tramxa/replication/link"
 )
 
 // The phones' API:
 //
 //	POST /hop/join            {"token", "access"}: opens an invitation's mailbox
-//	POST /hop/letter          an encrypted message to the station, numbered by Tx-Number
+//	POST /hop/letter?number=N an encrypted message to the station; older apps send N in Tx-Number
 //	GET  /hop/letters?after=N acknowledges messages up to N and returns later ones
 //	GET  /hop/app             {"release"}: the hash of the served app
 //
@@ -30,6 +31,7 @@ const (
 	hopPath    = "/hop/"
 	maxMessage = 64 << 10
 	maxJoin    = 1 << 10
+	maxMark    = 32
 	// maxResponse limits the message bytes in one response, unless it has only one message.
 	maxResponse = 256 << 10
 	// maxConcurrent limits concurrent calls of Mailboxes. A request that waits for its phone
@@ -105,6 +107,10 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		http.NotFound(w, r)
 		return
+	}
+	// The app believes only a response that repeats its random mark, which no proxy's page or cache does.
+	if mark := r.Header.Get("Tx-Mark"); mark != "" && len(mark) <= maxMark {
+		w.Header().Set("Tx-Hub", mark)
 	}
 	until := time.Now().Add(transferTimeout)
 	c := http.NewResponseController(w)
@@ -220,7 +226,7 @@ func created(w http.ResponseWriter, fresh bool) {
 }
 
 func (h *handler) postMessage(w http.ResponseWriter, r *http.Request) error {
-	number, err := strconv.ParseUint(r.Header.Get("Tx-Number"), 10, 59)
+	number, err := strconv.ParseUint(cmp.Or(r.Header.Get("Tx-Number"), r.URL.Query().Get("number")), 10, 59)
 	if err != nil || number == 0 {
 		return errMalformed
 	}
@@ -250,7 +256,9 @@ func (h *handler) getMessages(w http.ResponseWriter, r *http.Request) error {
 			list, err = h.o.Mailboxes.PhoneMessages(r.Context(), k, after, maxResponse)
 			return err
 		})
-		if err != nil {
+		if ahead, ok := errors.AsType[*link.NumberError](err); ok { // older apps expect 204
+			w.Header().Set("Tx-Number", strconv.FormatUint(ahead.Last, 10))
+		} else if err != nil {
 			return err
 		}
 		if len(list) == 0 {
@@ -313,21 +321,20 @@ func keyOf(r *http.Request) (k link.BoxKey, ok bool) {
 
 func (h *handler) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, error) {
 	tooLarge := errors.Join(errTooLarge, bounded.LimitError(max))
-	if r.ContentLength > max {
+	kind := r.Header.Get("Content-Type")
+	size := formbody.Size(kind, max)
+	if r.ContentLength > size {
 		return nil, tooLarge
 	}
-	size := r.ContentLength
-	if size < 0 {
-		size = max
+	if r.ContentLength >= 0 {
+		size = r.ContentLength
 	}
 	defer h.transfers.begin(w, int(size))()
-	b, err := io.ReadAll(io.LimitReader(r.Body, max+1))
+	b, err := formbody.Read(r.Body, kind, max)
 	switch {
-	case err != nil:
-		return nil, errMalformed // broken connection; the response is lost anyway
-	case int64(len(b)) > max:
+	case errors.As(err, new(bounded.LimitError)):
 		return nil, tooLarge
-	case len(b) == 0:
+	case err != nil, len(b) == 0:
 		return nil, errMalformed
 	}
 	return b, nil

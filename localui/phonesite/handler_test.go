@@ -143,6 +143,9 @@ func TestMailboxAPI(t *testing.T) {
 		}
 	}
 	p.WaitConverged(replicationtest.Timeout)
+	if got := p.is(p.letters(1, 7, 1<<50), http.StatusNoContent).Header.Get("Tx-Number"); got != "3" {
+		t.Errorf("an impossible cursor: got the highest number %q, want 3", got)
+	}
 	for n := range uint64(3) { // two do not fit in one answer
 		b, err := io.ReadAll(p.is(p.letters(1, 7, n), http.StatusOK).Body)
 		if err != nil || len(b) != 12+len(big) || binary.BigEndian.Uint64(b) != n+1 || int(binary.BigEndian.Uint32(b[8:])) != len(big) || !bytes.Equal(b[12:], big) {

@@ -122,10 +122,20 @@ func (m *Mail) SendFromPhone(ctx context.Context, k link.BoxKey, number uint64, 
 
 // PhoneMessages acknowledges the messages up to after in a phone's mailbox and returns the following
 // ones, up to a total of max bytes. It returns at least one if there is any.
+//
+// If the mailbox has never had a number as high as after, either the phone's cursor is damaged or the hub
+// was restored. PhoneMessages then acknowledges nothing and returns a *link.NumberError.
 func (m *Mail) PhoneMessages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error) {
 	b, err := m.box(ctx, k)
+	if err == nil && after > b.Last { // the phone may have read from a node that is ahead of this one
+		m.catchUp(ctx)
+		b, err = m.box(ctx, k)
+	}
 	if err != nil {
 		return nil, err
+	}
+	if after > b.Last {
+		return nil, &link.NumberError{Last: b.Last}
 	}
 	return m.readMessages(b, after, max, true)
 }

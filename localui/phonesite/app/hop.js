@@ -1,6 +1,6 @@
 // The way to the province's mailbox. It tells nobody more than which mailbox writes, and
 // how much. Nothing here runs while the app is closed.
-import {b64, read32, read64, sha256, unb64} from './bytes.js';
+import {b64, random, read32, read64, sha256, unb64, utf8} from './bytes.js';
 import {openCode, readInvitation} from './letter.js';
 
 // Refused is an answer that waiting does not change, or not soon.
@@ -11,19 +11,30 @@ class Refused extends Error {
   }
 }
 
+// Foreign is a response that the hub did not write, such as a proxy's page. It only means "try later".
+class Foreign extends Error {
+  get name() { return 'Foreign'; }
+}
+
+// asForm wraps bytes as appliance/lib/formbody does, so that they pass a web application firewall.
+const FORM = 'multipart/form-data; boundary=tramxa.1';
+const asForm = (bytes) => `--tramxa.1\r\nContent-Disposition: form-data; name="f"; filename="f"\r\n\r\n1${b64(bytes)}\r\n--tramxa.1--\r\n`;
+
 // used counts what was sent and received, as the browser tells it: she pays for it.
 let used = 0;
 export function usage() { try { return JSON.parse(localStorage.getItem('used')) || {}; } catch { return {}; } }
 const takeUsed = () => { const n = used; used = 0; return n; };
 
-async function ask(path, {ok, ...options}) {
+async function ask(path, {ok, headers, send}) {
+  const mark = b64(random(6)), options = {headers: {...headers, 'Tx-Mark': mark, ...send && {'Content-Type': FORM}}, ...send && {method: 'POST', body: asForm(send)}};
   const timeout = new AbortController(), late = setTimeout(() => timeout.abort(), 120000);
   try {
     const res = await fetch('/hop/' + path, {cache: 'no-store', credentials: 'omit', signal: timeout.signal, ...options});
     const body = new Uint8Array(await res.arrayBuffer());
     used += 400 + body.length + (options.body ? options.body.length : 0); // heads of both: about 400
+    if (res.headers.get('Tx-Hub') !== mark) throw new Foreign();
     if (!ok.includes(res.status)) throw new Refused(res);
-    return {status: res.status, body};
+    return {body, highest: res.headers.get('Tx-Number')};
   } finally { clearTimeout(late); }
 }
 const bearer = (box, access) => ({Authorization: `Bearer ${box}.${access}`});
@@ -31,7 +42,8 @@ const bearer = (box, access) => ({Authorization: `Bearer ${box}.${access}`});
 function letters(body) {
   const out = [];
   for (let at = 0; at < body.length;) {
-    const n = read32(body, at + 8);
+    const n = at + 12 > body.length ? 0 : read32(body, at + 8);
+    if (!n || at + 12 + n > body.length) throw new Foreign(); // a proxy has cut or replaced the body
     out.push({number: read64(body, at), letter: body.slice(at + 12, at + 12 + n)});
     at += 12 + n;
   }
@@ -69,11 +81,15 @@ export class Hop {
       if (this.phone.overdue()) await this.phone.reseal();
       await this.exchange().catch((e) => this.mend(e));
       this.last = Date.now();
+      this.pause = 0;
       localStorage.setItem('hop', this.last);
       this.say({is: 'done'});
     } catch (e) {
       if (e.status === 410) await this.phone.close().catch(() => {}); // if that fails, the next opening tries again
-      if (e instanceof Refused) this.say({is: {403: 'over', 409: 'taken', 410: 'closed', 429: 'full'}[e.status] || 'later', wait: e.wait});
+      if (e instanceof Foreign) {
+        this.pause = Math.min(2 * this.pause || 50, 15 * 60); // seconds; she pays for each foreign page
+        this.say({is: 'later', wait: this.pause});
+      } else if (e instanceof Refused) this.say({is: {403: 'over', 409: !e.highest && 'taken', 410: 'closed', 429: e.wait > 60 && 'full'}[e.status] || 'later', wait: e.wait});
       else if (e.name === 'TypeError' || e.name === 'AbortError') this.say({is: 'offline'}); // no way, or it died
       else { this.say({is: 'fault'}); throw e; }
     }
@@ -88,7 +104,7 @@ export class Hop {
   async join() {
     if (localStorage.getItem('joined') === this.phone.id.box) return;
     const access = b64(await sha256(unb64(this.phone.id.access)));
-    await ask('join', {ok: [200, 201], method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify({token: this.phone.id.token, access})});
+    await ask('join', {ok: [200, 201], send: utf8(JSON.stringify({token: this.phone.id.token, access}))});
     localStorage.setItem('joined', this.phone.id.box);
   }
 
@@ -98,10 +114,12 @@ export class Hop {
     const p = this.phone, headers = bearer(p.id.box, p.id.access);
     for (let more = true; more || p.unsent().length;) {
       for (const [id, out] of p.unsent()) {
-        await ask('letter', {ok: [200, 201], method: 'POST', headers: {...headers, 'Tx-Number': out.number, 'Content-Type': 'application/octet-stream'}, body: out.letter});
+        await ask('letter?number=' + out.number, {ok: [200, 201], headers, send: out.letter});
         await p.sent(id, out.number, out.last);
       }
-      const {body} = await ask('letters?after=' + (await p.after()), {ok: [200, 204], headers});
+      const after = await p.after(), cursor = Number.isSafeInteger(after) && after >= 0 ? after : Number.MAX_SAFE_INTEGER;
+      const {body, highest} = await ask('letters?after=' + cursor, {ok: [200, 204], headers});
+      if (highest !== null) await p.rewind(Number(highest));
       more = body.length > 0;
       for (const l of letters(body)) await p.take(l.letter, l.number);
     }
@@ -122,7 +140,7 @@ export function keepGoing(hop) {
     if (document.visibilityState !== 'visible') return;
     const wait = hop.state.wait ? hop.state.wait * 1000 : 0, since = performance.now() - (hop.state.at || 0);
     if (since < wait || hop.ended()) return;
-    if (hop.phone.unsent().length || !hop.phone.book || Math.abs(Date.now() - hop.last) > 15 * 60000) hop.now();
+    if (hop.phone.unsent().length || !hop.phone.book || hop.state.is === 'later' || Math.abs(Date.now() - hop.last) > 15 * 60000) hop.now();
   };
   addEventListener('online', go);
   document.addEventListener('visibilitychange', go);

@@ -162,6 +162,15 @@ export class Phone extends Work {
     });
   }
   async after() { return (await store.read(this.db, 'meta', 'after')).hub; }
+  // rewind repairs a cursor that is beyond the mailbox's highest number. Messages in both directions may have been missed.
+  async rewind(highest) {
+    await this.reseal();
+    await this.ask();
+    await alone(async () => {
+      const was = await store.read(this.db, 'meta', 'after');
+      await store.write(this.db, [['meta', 'after', {...was, hub: Math.min(was.got, highest)}]]);
+    });
+  }
 
   // unanswered are the letters that the station has not said it has, as [id, letter], in
   // the order in which a mailbox takes them. The book answers hello.

@@ -34,7 +34,7 @@ export function invitationForm(app) {
         if (invitation) await app.invited(invitation);
         else failed(why, 'Không có giấy mời với mã này. Xem lại mã, hoặc xin mã mới.');
       }
-    } catch (err) { failed(why, err.name === 'TypeError' ? 'Chưa có mạng. Lần đầu cần mạng một lần.' : 'Không mở được giấy mời này. Xem lại mã, hoặc xin cán bộ mã mới.'); }
+    } catch (err) { failed(why, err.name === 'TypeError' ? 'Chưa có mạng. Lần đầu cần mạng một lần.' : err.name === 'Foreign' || err.wait ? 'Chưa tới được máy chủ tỉnh. Ít phút nữa bấm lại.' : 'Không mở được giấy mời này. Xem lại mã, hoặc xin cán bộ mã mới.'); }
     button.disabled = false;
     button.textContent = 'Mở giấy mời';
     return undefined;
