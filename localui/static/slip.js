@@ -94,7 +94,7 @@ function renew(page, own) {
   if (year) for (const radio of all("[name=nam]", page)) radio.checked = radio.value === year;
   const atEnd = own && $("#s-end").contains(document.activeElement);
   if (atEnd) document.activeElement.blur();
-  for (const part of all("tbody[id], span[id^=n], .jump b, #s-state, #s-message, #s-end, #s-approved", page)) {
+  for (const part of all("tbody[id], span[id^=n], .jump b, #s-state, #s-message, #s-end, #s-approved, #s-reports", page)) {
     const old = document.getElementById(part.id);
     if (old && !old.contains(document.activeElement)) old.replaceWith(document.adoptNode(part));
   }

@@ -40,6 +40,9 @@ type Row struct {
 	Seen int       `json:"-"` // row version: Slip.Lines at its last change; see Store.Put
 	By   uint32    `json:"-"` // the user who last changed it
 	At   time.Time `json:"-"`
+
+	// Earlier holds a report's former values, because the register may have one of those versions.
+	Earlier []map[string][]string `json:"-"`
 }
 
 // FirstReport is the lowest table number of a report.
@@ -111,6 +114,9 @@ func (s Slip) Op() uint64 {
 	}
 	return 0
 }
+
+// Events returns a copy of the rows that approval records, which are all but the reports.
+func (s Slip) Events() []Row { return slices.DeleteFunc(slices.Clone(s.Rows), Row.IsReport) }
 
 // NumRows returns the number of rows in a table.
 func (s Slip) NumRows(table int) (n int) {
@@ -214,6 +220,9 @@ func (s Slip) with(l line) Slip {
 		s.Rows = slices.Clone(s.Rows)
 		if i := s.find(r.Ref); i >= 0 {
 			r.No = s.Rows[i].No
+			if old := s.Rows[i]; old.IsReport() {
+				r.Earlier = append(slices.Clip(old.Earlier), old.Values)
+			}
 			s.Rows[i] = r
 			break
 		}

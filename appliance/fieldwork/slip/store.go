@@ -153,7 +153,8 @@ func (s *Store) IsEmpty() (bool, error) {
 func (s *Store) Unapproved(areas []*population.Area, first, last population.Period) (keys []Key) {
 	for month := first; month <= last; month++ {
 		for _, a := range areas {
-			if k := (Key{Area: a.ID, Month: month}); !s.knownSettled(k) {
+			k := Key{Area: a.ID, Month: month}
+			if _, settled := s.knownSettled(k); !settled {
 				if now, err := s.Get(k); err != nil || now.Lines > 0 && now.State() != Approved {
 					keys = append(keys, k)
 				}
@@ -163,16 +164,34 @@ func (s *Store) Unapproved(areas []*population.Area, first, last population.Peri
 	return keys
 }
 
-func (s *Store) knownSettled(k Key) bool {
+// WithReports returns the areas' readable slips from month first through last that have reports. It reads as little as Unapproved.
+func (s *Store) WithReports(areas []*population.Area, first, last population.Period) (list []Slip) {
+	for month := first; month <= last; month++ {
+		for _, a := range areas {
+			k := Key{Area: a.ID, Month: month}
+			now, settled := s.knownSettled(k)
+			if !settled {
+				now, _ = s.Get(k) // empty if unreadable
+			}
+			if slices.ContainsFunc(now.Rows, Row.IsReport) {
+				list = append(list, now)
+			}
+		}
+	}
+	return list
+}
+
+// knownSettled returns the cached slip, and whether it is known to be approved or absent.
+func (s *Store) knownSettled(k Key) (Slip, bool) {
 	s.mu.Lock()
 	f := s.files[k]
 	s.mu.Unlock()
 	if f == nil {
-		return false
+		return Slip{}, false
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return (f.absent && f.slip.Lines == 0 && !f.dirty || f.slip.State() == Approved) && f.slip.Lines >= s.o.Ledger.ChangeCount(k.Path())
+	return f.slip, (f.absent && f.slip.Lines == 0 && !f.dirty || f.slip.State() == Approved) && f.slip.Lines >= s.o.Ledger.ChangeCount(k.Path())
 }
 
 // Get returns the slip k, or an empty draft if it does not exist yet. The error wraps

@@ -135,13 +135,13 @@ func (d Approver) approve(ctx context.Context, actor uint32, k slip.Key, allow f
 }
 
 func beginning(now slip.Slip) population.OperationBegun {
-	return population.OperationBegun{What: Operation, Source: now.Source(), Rows: uint32(len(now.Rows))}
+	return population.OperationBegun{What: Operation, Source: now.Source(), Rows: uint32(len(now.Events()))}
 }
 
 // write records the remaining rows in the operation begun, or in a new one if that is 0. It returns the
 // operation and the refs of the rows that were accepted.
 func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun uint64, confirm func(slip.Row) registrar.Command) (_ uint64, taken []string, err error) {
-	rows := slices.DeleteFunc(slices.SortedStableFunc(slices.Values(now.Rows), inOrder), func(r slip.Row) bool { return now.Taken[r.Ref] })
+	rows := slices.DeleteFunc(slices.SortedStableFunc(slices.Values(now.Events()), inOrder), func(r slip.Row) bool { return now.Taken[r.Ref] })
 	op, today, accepted := journal.Seq(begun), d.Today(), make([]bool, len(rows))
 	// The first step begins the operation, the last one ends it, and each of the others is a row.
 	err = d.Registrar.RunSteps(ctx, actor, len(rows)+2, func(batch registrar.Batch, step int) (err error) {
@@ -150,7 +150,7 @@ func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun 
 		case i < 0 && begun == 0:
 			op, err = batch.BeginOperation(beginning(now))
 		case i == len(rows) && !slices.Contains(accepted, false):
-			err = batch.EndOperation(population.OperationEnded{Operation: uint64(op), Taken: uint32(len(now.Rows))})
+			err = batch.EndOperation(population.OperationEnded{Operation: uint64(op), Taken: uint32(len(now.Events()))})
 		case i >= 0 && i < len(rows) && !held(rows[i]):
 			cmd := confirm(rows[i])
 			cmd.Key, cmd.Op, cmd.OwnYear = registrar.OperationKey(op, uint64(rows[i].No)), op, now.OwnYear()

@@ -10,32 +10,62 @@ import (
 	"tramxa/appliance/population"
 )
 
-// arrives reports whether the head of a household that is not in the book yet arrives
-// on the same slip.
-func (b Book) arrives(number string) bool {
-	return slices.ContainsFunc(b.arrivals(number), func(r slip.Row) bool {
-		return slices.Equal(r.Values["member.relation"], []string{forms.FormatCode(population.RelHead)})
-	})
-}
+// afterReport is the Fault of a row whose person or household exists only in an open report.
+const afterReport = "p0.after_report"
 
-// arrivals returns the slip's arrival rows for a household, given by ID or, if it is new, by number.
-func (b Book) arrivals(home string) (rows []slip.Row) {
+// arrives reports whether the head of a household that is not in the book yet is on the same slip.
+func (b Book) arrives(number string) bool { return slices.ContainsFunc(b.newcomers(number), isHead) }
+
+func isHead(r slip.Row) bool { return cell(r, colRelation) == forms.FormatCode(population.RelHead) }
+
+// rowsOf returns the slip's rows of some tables for a household, given by ID or, if it is new, by number.
+func (b Book) rowsOf(home string, tables ...int) (rows []slip.Row) {
+	number := home // the rows of a new household keep its number after it is opened
+	if id, err := population.ParseID(home); err == nil && len(b.Rows) > 0 {
+		if h := b.V.Household(id); h != nil {
+			number = h.Number.String()
+		}
+	}
 	for _, r := range b.Rows {
-		if t, _ := TableByNumber(r.Table); t.Form == "chuyen-den" && slices.Equal(r.Values[ColHome], []string{home}) {
+		if at := cell(r, ColHome); slices.Contains(tables, r.Table) && at != "" && (at == home || at == number) && cell(r, colDismissed) == "" {
 			rows = append(rows, r)
 		}
 	}
 	return rows
 }
 
-// born returns the names of the children whose births the slip reports in household h.
-func (b Book) born(h *population.Household) (names []string) {
-	for _, r := range b.Rows {
-		if t, _ := TableByNumber(r.Table); h != nil && t.Form == "sinh" && slices.Equal(r.Values[ColHome], []string{h.ID.String()}) {
-			names = append(names, strings.Join(r.Values["child.name"], " "))
-		}
+// arrivals returns the slip's arrival rows for a household.
+func (b Book) arrivals(home string) []slip.Row { return b.rowsOf(home, Arrivals) }
+
+// newcomers returns the arrivals, and the reports that add a person to the household.
+func (b Book) newcomers(home string) []slip.Row { return b.rowsOf(home, Arrivals, Missed, MovedHere) }
+
+// born returns the names of the children whose births the slip reports in a household.
+func (b Book) born(home string) (names []string) {
+	for _, r := range b.rowsOf(home, births) {
+		names = append(names, cell(r, "child.name"))
 	}
 	return names
+}
+
+// adds reports whether a row of the slip adds a person of exactly that name to a household.
+func (b Book) adds(home, name string) bool {
+	return slices.ContainsFunc(b.rowsOf(home, births, Arrivals, Missed, MovedHere), func(r slip.Row) bool {
+		return sameName(cell(r, colName)+cell(r, "child.name"), name)
+	})
+}
+
+// sameName reports whether two names are equal but for case and spacing. Tones matter, since they tell siblings apart.
+func sameName(a, b string) bool { return population.StrictNameKey(a) == population.StrictNameKey(b) }
+
+// firstCell returns the first value that one of the rows has in a column.
+func firstCell(rows []slip.Row, column string) string {
+	for _, r := range rows {
+		if value := cell(r, column); value != "" {
+			return value
+		}
+	}
+	return ""
 }
 
 // birthsBy returns the slip's birth rows that name the woman as the mother.
@@ -75,7 +105,7 @@ func (b Book) meant(t Table, home, id population.ID) string {
 		return id.String()
 	}
 	if t.Form == newborns && !form.AppliesTo(sub.Person, b.Today) {
-		if names := b.born(b.V.Household(home)); len(names) == 1 {
+		if names := b.born(home.String()); len(names) == 1 {
 			return names[0]
 		}
 	}

@@ -68,7 +68,11 @@ func (r *row) ask(column, key, asks string, choices []population.ID) {
 func (r *row) missing(column string) {
 	raw := r.get(column)
 	n, _, numbered := onSheet(raw)
-	arrivals, born := r.arrivals(r.get(ColHome)), r.born(r.out.Household)
+	arrivals, born := r.arrivals(r.get(ColHome)), r.born(r.get(ColHome))
+	named := func(name string) bool {
+		return slices.ContainsFunc(strings.Split(raw, ","), func(one string) bool { return matchesName(name, one) })
+	}
+	added := func(a slip.Row) bool { return named(cell(a, colName)) }
 	var lines int
 	if r.out.Household != nil {
 		lines = len(r.lines(r.out.Household.ID))
@@ -76,10 +80,12 @@ func (r *row) missing(column string) {
 	switch next := numbered && n > lines && n <= lines+len(arrivals)+len(born); {
 	case r.stale:
 		r.fail(column, "p0.no_line")
-	case next && len(arrivals) == 0, slices.ContainsFunc(born, func(name string) bool { return matchesName(name, raw) }):
+	case next && len(arrivals) == 0, slices.ContainsFunc(born, named):
 		r.waits(column, "p0.after_birth")
-	case next, slices.ContainsFunc(arrivals, func(a slip.Row) bool { return matchesName(strings.Join(a.Values["member.name"], " "), raw) }):
+	case next, slices.ContainsFunc(arrivals, added):
 		r.waits(column, "p0.after_arrival")
+	case slices.ContainsFunc(r.newcomers(r.get(ColHome)), added):
+		r.waits(column, afterReport)
 	default:
 		r.fail(column, "p0.no_person")
 	}
@@ -109,8 +115,56 @@ func (b Book) Parse(k slip.Key, typed slip.Row) *ParsedRow {
 	if r.about(); len(out.Faults) > 0 {
 		return out
 	}
-	r.read()
+	switch t.No {
+	case Arrivals:
+		r.joinFamily(typed)
+		r.read()
+	case Missed, Duplicate, MovedAway, MovedHere, Split, Note:
+		r.checkReport()
+	default:
+		r.read()
+	}
 	return out
+}
+
+// joinFamily completes the arrival of a new household's member from the other members' rows.
+func (r *row) joinFamily(typed slip.Row) {
+	family := r.arrivals(cell(typed, ColHome))
+	i := slices.IndexFunc(family, isHead)
+	if i < 0 {
+		return
+	}
+	if !isHead(typed) && slices.ContainsFunc(Book{V: r.V, Rows: r.refused}.arrivals(r.get(ColHome)), isHead) {
+		r.waits(ColHome, "p0.after_head") // another family may have taken the number
+	}
+	if r.get("date") == "" {
+		r.typed["date"], r.typed["from"] = family[i].Values["date"], []string{cmp.Or(r.get("from"), cell(family[i], "from"))}
+	}
+	r.typed[colAddress] = []string{cmp.Or(r.get(colAddress), firstCell(family, colAddress))}
+}
+
+// checkReport checks that a report is complete. It has no entries, because the officer's form makes them.
+func (r *row) checkReport() {
+	notID := func(raw string) bool { _, err := population.ParseID(raw); return err != nil }
+	for _, c := range r.out.table.Columns {
+		switch value := r.get(c.Name); {
+		case value == "":
+			if c.Must {
+				r.fail(c.Name, "fault.must")
+			}
+		case c.Kind == Day:
+			if _, err := forms.ParseDate(value, c.Name, r.key.Month, r.Today); err != nil {
+				r.fail(c.Name, "fault.date")
+			}
+		case c.Kind == Person, c.Kind == Persons && value != All:
+			if slices.ContainsFunc(strings.Fields(value), notID) {
+				r.missing(c.Name)
+			}
+		}
+	}
+	if who := r.get(colWho); r.out.table.No == Split && len(r.out.Faults) == 0 && who != All && !slices.Contains(strings.Fields(who), r.get(colSplitHead)) {
+		r.fail(colSplitHead, "p0.no_stayer")
+	}
 }
 
 // about resolves the row's household and person.
@@ -129,18 +183,21 @@ func (r *row) about() {
 		h := r.V.Household(id)
 		return h.Area == r.key.Area && h.Number.String() == home && !h.Closed
 	})
+	_, adds := out.table.Column(colName)
 	switch {
-	case out.Household != nil:
+	case out.Household != nil, out.table.No == Note:
 	case home == "":
 		r.fail(ColHome, "fault.must")
-	case out.table.Form == "chuyen-den" && r.get("member.relation") == forms.FormatCode(population.RelHead) && free:
+	case adds && r.get(colRelation) == forms.FormatCode(population.RelHead) && free:
 		r.opens(home)
-	case r.arrives(home):
+	case slices.ContainsFunc(r.arrivals(home), isHead):
 		r.waits(ColHome, "p0.after_head")
+	case r.arrives(home):
+		r.waits(ColHome, afterReport)
 	case len(had) > 0:
 		r.ask(ColHome, "p0.ask_home", ColHome, had)
 		return
-	case out.table.Form == "chuyen-den":
+	case adds:
 		r.fail(ColHome, "p0.no_home_yet")
 	default:
 		r.fail(ColHome, "p0.no_home")
@@ -158,7 +215,7 @@ func (r *row) about() {
 		r.values.Set("nguoi", id.String())
 	case raw == "":
 		r.fail(ColPerson, "fault.must")
-	case out.table.Form == "sinh" && !numbered:
+	case out.table.Form == "sinh" && !numbered && !r.adds(home, raw):
 		r.values.Set("mother_name", raw) // the mother is not in the register
 	default:
 		r.missing(ColPerson)

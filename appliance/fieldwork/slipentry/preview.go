@@ -35,7 +35,7 @@ func (d Approver) Preview(ctx context.Context, actor uint32, now slip.Slip, rows
 
 // Try records all unapproved rows of a slip in t, as Approve would.
 func (d Approver) Try(t registrar.Trial, now slip.Slip) error {
-	rows := slices.DeleteFunc(slices.Clone(now.Rows), func(r slip.Row) bool { return now.Taken[r.Ref] })
+	rows := slices.DeleteFunc(now.Events(), func(r slip.Row) bool { return now.Taken[r.Ref] })
 	return d.try(t.Batch, now, rows, func(*register.View, slip.Row, CheckedRow) {})
 }
 
@@ -80,6 +80,9 @@ func (b Book) settle(row CheckedRow) CheckedRow {
 	for i, f := range row.Faults {
 		if len(b.refused) == 0 && (f.Key == "p0.after_birth" || f.Key == "p0.after_arrival") {
 			row.Faults[i] = Fault{Column: f.Column, Key: "p0.no_person"}
+		}
+		if f.Key == afterReport { // approval cannot end this wait
+			row.Faults[i].Waits = false
 		}
 	}
 	return row

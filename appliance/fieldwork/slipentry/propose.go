@@ -120,7 +120,7 @@ func (b Book) ApplyEdit(old, typed slip.Row) slip.Row {
 func (b Book) ProposeDefaults(k slip.Key, typed slip.Row) (home *population.Household, out map[string]string) {
 	out = make(map[string]string)
 	t, ok := TableByNumber(typed.Table)
-	if !ok {
+	if !ok || t.IsReport() {
 		return nil, out
 	}
 	r := &row{Book: b, key: k, typed: b.Resolve(k, typed).Values, values: url.Values{}, out: &ParsedRow{table: t, form: forms.BySlug()[t.Form]}}
@@ -173,7 +173,7 @@ func (r *row) likely(home *population.Household) (who population.ID, name string
 	}
 	var born []string
 	if r.out.table.Form == newborns {
-		born = slices.DeleteFunc(r.born(home), func(name string) bool {
+		born = slices.DeleteFunc(r.born(home.ID.String()), func(name string) bool {
 			return slices.ContainsFunc(members, func(id population.ID) bool { return r.V.Person(id).Name == name })
 		})
 	}

@@ -31,6 +31,7 @@ func (b Book) Resolve(k slip.Key, r slip.Row) slip.Row {
 type resolver struct {
 	Book
 	keyed bool // the row is Keyed
+	exact bool // names are whole, because a phone's user picks them from a list
 	open  bool // a line number was not resolved
 	stale bool // a line number meant another person in the release that saved the row
 }
@@ -42,6 +43,7 @@ func (s *resolver) resolve(k slip.Key, r slip.Row) slip.Row {
 		return r
 	}
 	r.Values = maps.Clone(r.Values)
+	s.exact = !s.keyed && strings.Contains(r.Ref, ".") // see PhoneRef
 	get := func(name string) string { return strings.TrimSpace(strings.Join(r.Values[name], " ")) }
 	set := func(name, value string) {
 		if delete(r.Values, name); value != "" {
@@ -122,9 +124,13 @@ func (s *resolver) person(home population.ID, raw string) population.ID {
 	if home == 0 {
 		return 0
 	}
+	matches := matchesName
+	if s.exact || b.adds(home.String(), raw) { // a member with a similar name must not stand in for a person who is not recorded yet
+		matches = sameName
+	}
 	var found population.ID
 	for _, id := range b.V.Members(home) {
-		if p := b.V.Person(id); p == nil || !matchesName(p.Name, raw) {
+		if p := b.V.Person(id); p == nil || !matches(p.Name, raw) {
 			continue
 		}
 		if found != 0 {

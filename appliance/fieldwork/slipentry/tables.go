@@ -40,6 +40,14 @@ const (
 	colSplitHead   = "newhead"
 	colDestination = "destination" // free text, because a collaborator does not know other areas' households
 	colOrigin      = "origin"      // free text
+
+	colDismissed = "phone.dismissed" // hidden: why the officer does not record a report
+)
+
+// Numbers of the tables that add a person.
+const (
+	births   = 1
+	Arrivals = 4
 )
 
 // Numbers of the report tables; see [slip.Row.IsReport].
@@ -52,8 +60,8 @@ const (
 	Note
 )
 
-// reportLevel is the data level of reports and of colAddress, which earlier releases would not record.
-const reportLevel = 7
+// ReportLevel is the data level of reports and of colAddress, which earlier releases would not record.
+const ReportLevel = 7
 
 // Values of a yes/no column.
 const (
@@ -105,7 +113,7 @@ type Table struct {
 // DataLevel returns the data level that the table's entries require.
 func (t Table) DataLevel() int {
 	if t.IsReport() {
-		return reportLevel
+		return ReportLevel
 	}
 	return forms.BySlug()[t.Form].Kind.Level()
 }
@@ -176,7 +184,7 @@ var own = map[string]Column{
 	colValue:  {Kind: Text, Label: "p0.value"},
 	colEvent:  {Kind: Choice, Label: "p0.event", Words: []forms.Option{{Value: pregnant, Label: "form.pregnancy_noticed"}}, List: codelist.PregnancyEnd, Must: true},
 
-	colAddress:     {Kind: Text, Label: "p0.address", Level: reportLevel},
+	colAddress:     {Kind: Text, Label: "p0.address", Level: ReportLevel},
 	colName:        {Kind: Text, Label: "f.name", Must: true},
 	colBorn:        {Kind: Day, Label: "f.born"},
 	colRelation:    {Kind: Choice, Label: "f.relation", List: codelist.Relation, Must: true},
@@ -264,6 +272,12 @@ func column(fd forms.Field) Column {
 		c.Kind = Day
 	}
 	return c
+}
+
+// AtLevel returns t without the columns that a station at that data level does not offer.
+func (t Table) AtLevel(level int) Table {
+	t.Columns = slices.DeleteFunc(slices.Clone(t.Columns), func(c Column) bool { return c.Level > level })
+	return t
 }
 
 // Column returns the column with the given name and reports whether it exists.

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/rules"
@@ -21,7 +20,7 @@ var order = map[int]int{4: 1, 1: 2, 12: 3, 6: 4, 2: 5, 8: 6, 7: 6, 9: 7, 10: 8, 
 // inOrder orders slip rows as they must be written to the register. A new household's head comes first.
 func inOrder(a, b slip.Row) int {
 	later := func(r slip.Row) int {
-		if slices.Equal(r.Values["member.relation"], []string{forms.FormatCode(population.RelHead)}) {
+		if isHead(r) {
 			return 0
 		}
 		return 1

@@ -20,6 +20,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/slippages"
 )
 
 // formPage shows a new form, or first asks for the person or household that it is about.
@@ -63,6 +64,12 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				home = sub.Household.ID
 			}
 			access.MarkRead(r.Context(), home)
+		}
+		if r.URL.Query().Has(slippages.ReportField) {
+			if !s.SlipPages.FillForm(r.Context(), book, f.Slug, r.URL.Query(), values) {
+				return localui.Redirect(w, r, slippages.ReportsPath)
+			}
+			clear(proposed) // the report has replaced the station's proposals
 		}
 		s.fillFromVital(book, v, r.URL.Query(), f, values, proposed)
 		if err := s.logFormAccess(r.Context(), v, f, sub, values, 0); err != nil {
@@ -181,6 +188,11 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 		hide(importpages.TabField, tab)
 		body.Cancel, body.Next = pagekit.ComparePath+"?xem="+url.QueryEscape(tab), false
 	}
+	if book, ok := sh.sub.V.(*register.View); ok && sh.values.Has(slippages.ReportField) {
+		id := sh.values.Get(slippages.ReportField)
+		hide(slippages.ReportField, id)
+		body.Cancel, body.Next, body.Listed = slippages.ReportsPath, false, s.SlipPages.ReportText(v.Localizer, book, id)
+	}
 	body.Cancel = cmp.Or(body.Cancel, "/ghi")
 	for _, fd := range sh.form.Fields {
 		if fd.Type == forms.TypeRows {
@@ -286,6 +298,10 @@ func (s *Pages) explain(book *register.View, sh *formRenderer, at *attempt, body
 	case errors.Is(at.err, registrar.ErrBadCommand):
 		body.Message = sh.Text("form.bad")
 		if seqs, used := book.LookupKey(at.cmd.Key.Device, at.cmd.Key.Seq); used && len(seqs) > 0 {
+			if sh.values.Has(slippages.ReportField) { // a new key would record the report twice
+				body.Message = sh.Text("form.report_used")
+				return
+			}
 			body.Message = sh.Text("form.used", "n", seqs[len(seqs)-1])
 			sh.values.Del("key") // issue a new key
 		}
@@ -315,6 +331,9 @@ func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, f *forms.F
 	}
 	if tab := r.PostForm.Get(importpages.TabField); tab != "" {
 		to = pagekit.ComparePath + "?" + url.Values{"xem": {tab}, "saved": {seq}}.Encode()
+	}
+	if r.PostForm.Has(slippages.ReportField) {
+		to = slippages.ReportsPath + "?saved=" + seq
 	}
 	w.Header().Set("X-Saved", seq)
 	return localui.Redirect(w, r, to)

@@ -22,6 +22,7 @@ import (
 	"tramxa/localui/stationpages/importpages"
 	"tramxa/localui/stationpages/movepages"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/slippages"
 )
 
 //go:embed templates/*.html locale
@@ -35,6 +36,7 @@ type Pages struct {
 	CheckPages  *checkpages.Pages
 	ImportPages *importpages.Pages
 	MovePages   *movepages.Pages
+	SlipPages   *slippages.Pages
 	Uploads     *cryptfile.Dir // holds uploaded certificates; if nil, none are accepted
 }
 

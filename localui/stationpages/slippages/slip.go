@@ -25,6 +25,7 @@ func (s *Pages) slipRoutes() {
 	}
 	s.slips.Approver = slipentry.Approver{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today, OwnYear: true} // previews show the preselected choice
 	s.Handle("GET "+pagekit.SlipPath, access.Write, s.slipList)
+	s.Handle("GET "+ReportsPath, access.Write, s.reportList)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", access.Write, s.meetingPage)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", access.Write, s.blankSlips)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", access.Write, s.slipPage)
@@ -114,6 +115,7 @@ type slipLine struct {
 	Collaborator string
 	State        slipState
 	Rows         int
+	Reports      int  // open ones
 	First        bool // gets the initial focus
 }
 
@@ -178,6 +180,7 @@ func (s *Pages) slipLines(w localui.Localizer, book *register.View, month popula
 			s.Log.Error("localui: cannot read a slip", "error", err)
 			l.State = slipState{"bad", w.Text("slip.unreadable")}
 		}
+		l.Reports = len(openReports(book, now))
 		l.Collaborator = pagekit.CollaboratorName(book, a.ID, month.Last())
 		lines = append(lines, l)
 	}
@@ -220,7 +223,7 @@ func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report
 	return lines, nil
 }
 
-// SlipTodos returns the home page's to-do lines for recent slips that await approval or were returned.
+// SlipTodos returns the home page's to-do lines for recent slips that await approval or were returned, and for open reports.
 func (s *Pages) SlipTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
 	if s.Slips == nil {
 		return nil, nil
@@ -241,7 +244,7 @@ func (s *Pages) SlipTodos(v *localui.Visit, book *register.View) (lines []pageki
 	}
 	count("slip.todo", slip.HandedIn, slip.Approving)
 	count("slip.todo_returned", slip.Returned)
-	return lines, nil
+	return append(lines, s.reportTodos(v, book)...), nil
 }
 
 // expectsSlip reports whether the area was open at the end of the month, whatever it is now.

@@ -55,6 +55,9 @@ func (b *slipBody) addWarnings(w localui.Localizer, held int) {
 	if held > 0 {
 		soft = append(soft, slipWarning{Text: w.Text("slip.held", "n", held)})
 	}
+	if open := slices.DeleteFunc(slices.Clone(b.Reports), func(r reportView) bool { return r.State != slipentry.ReportOpen }); len(open) > 0 && b.Approve {
+		soft = append(soft, slipWarning{Text: w.Text("slip.report.left", "n", len(open))})
+	}
 	b.Warnings = append(hard, soft...)
 }
 

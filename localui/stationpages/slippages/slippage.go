@@ -29,6 +29,7 @@ type slipBody struct {
 	By          string // the collaborator
 	State       slipState
 	Tables      []slipTable
+	Reports     []reportView
 	Lines       int
 	Others      string // other users viewing the slip
 	Torn        bool
@@ -202,6 +203,11 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		for _, t := range slipentry.Tables() {
 			if s.OffersForm(s.Forms[t.Form]) {
 				b.Tables = append(b.Tables, sv.table(t, display))
+			}
+		}
+		for _, row := range now.Rows {
+			if row.IsReport() {
+				b.Reports = append(b.Reports, s.report(sv, row))
 			}
 		}
 		sv.input(&b, r, again)

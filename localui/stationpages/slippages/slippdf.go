@@ -80,7 +80,7 @@ func (s *Pages) printSlips(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 func (s *Pages) slipOnPaper(sv slipView, blank bool) p0form.Slip {
-	sv.paper = true
+	sv.paper, sv.level = true, s.Registrar.Level()
 	a := sv.book.V.Area(sv.now.Key.Area)
 	paper := p0form.Slip{Commune: s.Place, Area: pagekit.AreaNameOn(sv.Localizer, sv.view, a.ID, sv.now.Key.Month.Last()), Month: "Tháng " + sv.Period(sv.now.Key.Month)}
 	paper.Collaborator = pagekit.CollaboratorName(sv.view, a.ID, sv.now.Key.Month.Last())
@@ -94,7 +94,11 @@ func (s *Pages) slipOnPaper(sv slipView, blank bool) p0form.Slip {
 			table.Blank = linesOfTable[t.No]
 		}
 		for _, c := range shown.Columns {
-			table.Columns = append(table.Columns, p0form.Column{Head: c.Label, Share: columnWidths[c.Kind]})
+			share := columnWidths[c.Kind]
+			if c.LabelBy != "" { // the heading names each kind's date
+				share = columnWidths[slipentry.Text]
+			}
+			table.Columns = append(table.Columns, p0form.Column{Head: c.Label, Share: share})
 		}
 		for _, row := range shown.Rows {
 			table.Rows = append(table.Rows, row.Cells)

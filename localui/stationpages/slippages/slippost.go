@@ -26,6 +26,9 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if table != 0 {
 		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // keep the focus in this table
 	}
+	if r.PostForm.Has("danh-sach") {
+		to = ReportsPath
+	}
 	var again *rowInput
 	switch r.PostForm.Get("viec") {
 	case "dong":
@@ -34,6 +37,8 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		err = s.slipAnswer(k, user, r)
 	case "tra-dong":
 		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.MarkReturned(row, note) })
+	case "tin":
+		err = s.decideReport(k, user, r, note)
 	case "chon":
 		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row {
 			return slipentry.ResolveConflict(row, r.PostForm.Get("ban") == "dien-thoai")
@@ -82,6 +87,8 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return localui.Redirect(w, r, to)
 }
 
+var errNoReason = errors.New("a returned or dismissed report needs a reason")
+
 // slipProblem returns the locale key and HTTP status for an error. The key is "" if the general
 // error page should handle it.
 func slipProblem(err error) (key string, status int) {
@@ -100,6 +107,8 @@ func slipProblem(err error) (key string, status int) {
 		return "slip.not_empty", http.StatusConflict
 	case errors.Is(err, slipentry.ErrCannotUndo):
 		return "slip.relied", http.StatusConflict
+	case errors.Is(err, errNoReason):
+		return "slip.report.no_reason", http.StatusUnprocessableEntity
 	case errors.Is(err, slip.ErrFull):
 		return "slip.full", http.StatusUnprocessableEntity
 	case errors.Is(err, slip.ErrInvalid):
@@ -116,12 +125,12 @@ func slipProblem(err error) (key string, status int) {
 // values, so that suggestions work without JavaScript.
 func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*rowInput, error) {
 	t, ok := slipentry.TableByNumber(table)
-	if !ok || !s.OffersForm(s.Forms[t.Form]) {
+	if !ok || t.IsReport() || !s.OffersForm(s.Forms[t.Form]) {
 		return nil, localui.ErrBadInput
 	}
 	row := slip.Row{Ref: r.PostForm.Get("ten"), Table: table, Values: make(map[string][]string)}
 	row.Seen, _ = strconv.Atoi(r.PostForm.Get("thay")) // 0 for a new row
-	for _, c := range t.Columns {
+	for _, c := range t.AtLevel(s.Registrar.Level()).Columns {
 		if value := strings.TrimSpace(r.PostForm.Get(c.Name)); value != "" {
 			row.Values[c.Name] = []string{value}
 		}
@@ -201,6 +210,9 @@ func (s *Pages) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
 	})
 	if err != nil {
 		return err
+	}
+	if r.PostForm.Has(moveField) && row.Table == slipentry.Arrivals && s.Registrar.Level() >= slipentry.ReportLevel {
+		row = slipentry.AsMove(row)
 	}
 	_, err = s.Slips.Put(k, user, row)
 	return err

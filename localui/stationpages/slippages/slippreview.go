@@ -47,6 +47,7 @@ type previewStamp struct {
 	head     uint64
 	today    population.Date
 	lang     string
+	level    int
 	communes *communes.List
 }
 
@@ -57,7 +58,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 	var stamp previewStamp
 	err := p.View(ctx, func(v *register.View) error {
 		sv.head = v.NewestSeq()
-		stamp = previewStamp{sv.head, sv.book.Today, string(sv.Lang), sv.communes}
+		stamp = previewStamp{sv.head, sv.book.Today, string(sv.Lang), sv.level, sv.communes}
 		was, sv := p.cached(stamp, now.Key), sv.in(v)
 		if is.restored = was.restored; was.rows == nil || was.steps != is.steps {
 			was.rows = nil // the steps hold the choice of year, and say which rows are left out
@@ -80,7 +81,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 	if err != nil {
 		return is, err
 	}
-	open := slices.DeleteFunc(slices.Clone(now.Rows), func(r slip.Row) bool { return now.Taken[r.Ref] })
+	open := slices.DeleteFunc(now.Events(), func(r slip.Row) bool { return now.Taken[r.Ref] })
 	for _, rows := range slipentry.Groups(open, func(r slip.Row) []string { return is.rows[versionOf(now, r)].links }) {
 		var group []rowVersion
 		for _, r := range rows {
@@ -140,7 +141,7 @@ func (sv slipView) previewNotes(r slip.Row, checked slipentry.CheckedRow, group 
 	if checked.LeftOut {
 		return []rowNote{{"waits", pagekit.Finding{Text: sv.Text("slip.left_out")}}}
 	}
-	notes := sv.notes(r, checked)
+	notes := append(sv.notes(r, checked), sv.alreadyResident(r)...)
 	repeats := func(o slip.Row) bool { return o.No < r.No && slipentry.EqualRows(o, r) }
 	if len(checked.Findings)+len(checked.Faults) == 0 && slices.ContainsFunc(group, repeats) {
 		notes = append(notes, rowNote{"soft", pagekit.Finding{Text: sv.Text("slip.repeated")}})

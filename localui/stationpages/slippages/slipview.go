@@ -33,6 +33,7 @@ type slipView struct {
 	now  slip.Slip
 
 	paper    bool // for the official form, which has no ages
+	level    int  // the station's data level
 	communes *communes.List
 	province string // the station's
 	head     uint64 // newest record; in a preview, later ones belong to the slip and will be discarded
@@ -40,7 +41,7 @@ type slipView struct {
 
 // slipView returns the view of a slip, without a register.
 func (s *Pages) slipView(v *localui.Visit, now slip.Slip) slipView {
-	return slipView{Localizer: v.Localizer, book: s.slipBook(nil, now), now: now, communes: s.CommuneList(), province: s.OwnProvince()}
+	return slipView{Localizer: v.Localizer, book: s.slipBook(nil, now), now: now, level: s.Registrar.Level(), communes: s.CommuneList(), province: s.OwnProvince()}
 }
 
 // in returns sv for reading the register v.
@@ -51,7 +52,7 @@ func (sv slipView) in(v *register.View) slipView {
 
 func (sv slipView) table(t slipentry.Table, display func(slip.Row) slipRow) slipTable {
 	out := slipTable{No: t.No, Title: sv.Text(t.Label), Short: sv.Text("slip.table." + strconv.Itoa(t.No))}
-	for _, c := range t.Columns {
+	for _, c := range t.AtLevel(sv.level).Columns {
 		out.Columns = append(out.Columns, slipColumn{Column: c, Label: sv.label(c), Options: sv.options(c)})
 	}
 	for _, r := range sv.now.Rows {
@@ -72,7 +73,7 @@ func (sv slipView) row(r slip.Row) slipRow {
 	t, _ := slipentry.TableByNumber(r.Table)
 	row := slipRow{ID: "d" + strconv.Itoa(r.No), Taken: sv.now.Taken[r.Ref], Ref: r.Ref, Seen: r.Seen, By: slipUsers(sv.book.V, []uint32{r.By})}
 	shown := sv.book.Display(r)
-	for _, c := range t.Columns {
+	for _, c := range t.AtLevel(sv.level).Columns {
 		value, options := shown[c.Name], sv.options(c)
 		if i := slices.IndexFunc(options, func(o localui.OptionView) bool { return o.Value == value }); i >= 0 && value != "" {
 			_, value, _ = strings.Cut(options[i].Label, " ")

@@ -1,0 +1,223 @@
+//go:build !js
+
+package slipentry
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// A ReportForm is one way to record a report: a form of the station and its values.
+type ReportForm struct {
+	Slug    string
+	Subject url.Values // for forms.LoadSubject
+	Values  url.Values
+	Match   population.ID // the person whom the form takes a reported name to mean, or 0
+}
+
+// ReportForms returns the forms among which the officer chooses to record r, or the faults that prevent it.
+// A name yields a form for each resident whom it may mean. A form includes the relatives' open reports.
+func ReportForms(v *register.View, today population.Date, now slip.Slip, r slip.Row) (list []ReportForm, faults []Fault) {
+	b := Book{V: v, Today: today, Rows: now.Rows}
+	if faults = b.Parse(now.Key, r).Faults; len(faults) > 0 {
+		return nil, faults
+	}
+	f := reportFiller{Book: b, area: now.Area, row: b.Resolve(now.Key, r)}
+	f.family = []slip.Row{f.row}
+	for _, o := range b.newcomers(cell(f.row, ColHome)) {
+		if o.Ref != r.Ref && o.Table == r.Table && cell(o, "date") == cell(r, "date") && StateOfReport(v, now, o) == ReportOpen &&
+			!slices.ContainsFunc(f.family, func(in slip.Row) bool { return sameName(cell(in, colName), cell(o, colName)) }) {
+			f.family = append(f.family, o)
+		}
+	}
+	switch r.Table {
+	case Missed:
+		list = append(list, f.missed())
+	case Duplicate:
+		list = append(list, f.duplicate())
+	case MovedAway: // the destination may be an existing household or a new one
+		list = append(list, f.leaving(false), f.leaving(true))
+	case Split:
+		list = append(list, f.leaving(true))
+	case MovedHere:
+		for _, p := range f.movers() {
+			list = append(list, f.movedHere(p))
+		}
+	}
+	return list, nil
+}
+
+type reportFiller struct {
+	Book
+	area   population.ID
+	row    slip.Row   // resolved
+	family []slip.Row // row, and the open reports of the other newcomers to its household
+}
+
+func (f reportFiller) form(slug, subject string, id population.ID) ReportForm {
+	day := dateIn(f.row, "date")
+	if day.IsZero() {
+		day = f.Today
+	}
+	return ReportForm{Slug: slug, Subject: url.Values{subject: {id.String()}}, Values: url.Values{"date": {day.Vi()}}}
+}
+
+// newHousehold fills in the household that the report opens.
+func (f reportFiller) newHousehold(values url.Values) {
+	values.Set("area", f.area.String())
+	values.Set("number", cell(f.row, ColHome))
+	values.Set(colAddress, firstCell(f.family, colAddress))
+}
+
+func (f reportFiller) missed() ReportForm {
+	out := f.form("bo-sot", "ho", idIn(f.row, ColHome))
+	member := func(prefix string, r slip.Row) {
+		t, _ := TableByNumber(Missed)
+		for _, c := range t.Columns {
+			if field, ok := strings.CutPrefix(c.Name, "member."); ok {
+				out.Values.Set(prefix+field, cell(r, c.Name))
+			}
+		}
+	}
+	if idIn(f.row, ColHome) != 0 {
+		member("member.", f.row)
+		return out
+	}
+	out = f.form("ho-sot", "diaban", f.area)
+	f.newHousehold(out.Values)
+	out.Values.Set("_rows", strconv.Itoa(len(f.family)))
+	for i, r := range f.family {
+		member(fmt.Sprintf("members[%d].", i), r)
+	}
+	return out
+}
+
+func (f reportFiller) duplicate() ReportForm {
+	p := f.V.Person(idIn(f.row, ColPerson))
+	out := f.form("ghi-trung", "nguoi", p.ID)
+	if others := slices.DeleteFunc(f.residents(p.Facts), func(o *population.Person) bool { return o.ID == p.ID }); len(others) == 1 {
+		out.Match = others[0].ID
+		out.Values.Set("canonical", out.Match.String())
+	}
+	return out
+}
+
+// moving returns the form that moves persons out of a household, into a new one if opens is true.
+func (f reportFiller) moving(from population.ID, persons []population.ID, opens bool) ReportForm {
+	out := f.form(move, "ho", from)
+	switch whole := !slices.ContainsFunc(f.V.Members(from), func(id population.ID) bool { return !slices.Contains(persons, id) }); {
+	case whole && opens && f.row.Table != Split:
+		out.Slug = "sua-ho"
+	case opens:
+		out.Slug = split
+	case whole:
+		out.Slug = "nhap-ho"
+	}
+	for _, id := range persons {
+		out.Values.Add(colWho, id.String())
+	}
+	return out
+}
+
+func (f reportFiller) leaving(opens bool) ReportForm {
+	persons := f.leavers(f.row)
+	out := f.moving(idIn(f.row, ColHome), persons, opens)
+	if f.row.Table == Split {
+		out.Values.Set(colSplitHead, cell(f.row, colSplitHead))
+		out.Values.Set(colAddress, cell(f.row, colAddress))
+		return out
+	}
+	out.Values.Set("area", "") // the form would propose the area that they have left
+	out.Values.Set("number", "")
+	if len(persons) == 1 {
+		out.Values.Set(colSplitHead, persons[0].String())
+	}
+	return out
+}
+
+// movedHere returns the form that moves p, and those of the family who live with p.
+func (f reportFiller) movedHere(p *population.Person) ReportForm {
+	persons, relations := []population.ID{p.ID}, []string{cell(f.row, colRelation)}
+	for _, r := range f.family[1:] {
+		found := slices.DeleteFunc(slices.Clone(f.V.Members(p.Household())), func(id population.ID) bool {
+			m := f.V.Person(id)
+			return m == nil || id == p.ID || !sameName(m.Name, cell(r, colName)) || !mayEqual(m.Born, dateIn(r, colBorn))
+		})
+		if len(found) == 1 {
+			persons, relations = append(persons, found[0]), append(relations, cell(r, colRelation))
+		}
+	}
+	opens := idIn(f.row, ColHome) == 0
+	out := f.moving(p.Household(), persons, opens)
+	out.Match = p.ID
+	for i, id := range persons {
+		out.Values.Set(colWho+".rel."+id.String(), relations[i])
+	}
+	if opens {
+		f.newHousehold(out.Values)
+		out.Values.Set(colSplitHead, p.ID.String())
+	} else {
+		out.Values.Set("into", cell(f.row, ColHome))
+	}
+	return out
+}
+
+// maxSimilar limits the search for names that resemble a reported one.
+const maxSimilar = 200
+
+// movers returns the residents of other households whom a report of table MovedHere may mean: those with
+// its name and date of birth or, if there are none, those with a similar name.
+func (f reportFiller) movers() []*population.Person {
+	if list := f.Residents(f.row); len(list) > 0 {
+		return list
+	}
+	name := cell(f.row, colName)
+	words := strings.Fields(name)
+	list, _ := f.V.FindPersons(words[0]+" "+words[len(words)-1], true, maxSimilar) // the view retains the error
+	for _, id := range f.V.PersonsByName(population.PlainNameKey(name)) {
+		if p := f.V.Person(id); p != nil && p.Active() && !slices.ContainsFunc(list, func(o *population.Person) bool { return o.ID == id }) {
+			list = append(list, p)
+		}
+	}
+	list = slices.DeleteFunc(list, func(p *population.Person) bool {
+		return !forms.SimilarNames(p.Name, name) || p.Household() == idIn(f.row, ColHome)
+	})
+	if aged := slices.DeleteFunc(slices.Clone(list), func(p *population.Person) bool { return !mayEqual(p.Born, dateIn(f.row, colBorn)) }); len(aged) > 0 {
+		return aged
+	}
+	return list
+}
+
+// Residents returns the residents of other households who may be the newcomer of a resolved row.
+func (b Book) Residents(r slip.Row) []*population.Person {
+	if cell(r, colName) == "" {
+		return nil
+	}
+	who := population.Facts{Name: cell(r, colName), Born: dateIn(r, colBorn)}
+	who.Sex = map[string]population.Sex{"male": population.Male, "female": population.Female}[cell(r, "member.sex")]
+	who.Number, _ = population.NormalizePersonalNumber(cell(r, "member.number"))
+	return slices.DeleteFunc(b.residents(who), func(p *population.Person) bool { return p.Household() == idIn(r, ColHome) })
+}
+
+func (b Book) residents(who population.Facts) (list []*population.Person) {
+	ids := slices.Clone(b.V.PersonsByName(population.PlainNameKey(who.Name)))
+	if who.Number != "" {
+		ids = append(ids, b.V.ByPersonalNumber(who.Number)...)
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		if p := b.V.Person(id); p != nil && p.Active() && match.IsSamePerson(who, p.Facts) {
+			list = append(list, p)
+		}
+	}
+	return list
+}
