@@ -17,6 +17,7 @@ const SVG = 'http://www.w3.org/2000/svg';
 const shapes = {
   home: 'M3 11 12 3l9 8M5 10v10h5v-6h4v6h5V10', ask: 'M4 4h16v12H9l-5 4V4M9 8h6M9 12h4', slip: 'M6 3h12v18H6zM9 8h6M9 12h6M9 16h4',
   send: 'M12 20V5M5 12l7-7 7 7', find: 'M16 16l5 5M10.5 18a7.5 7.5 0 1 1 0-15 7.5 7.5 0 0 1 0 15', back: 'M15 4l-8 8 8 8',
+  lock: 'M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4', figures: 'M5 20v-8M12 20V4M19 20V9',
 };
 // icon is a shape beside a word, never alone.
 export function icon(name) {
@@ -87,6 +88,7 @@ export const ageText = (born, today) => {
 };
 export const monthText = (m) => `tháng ${Number(m.slice(5))}/${m.slice(0, 4)}`;
 export const nextMonth = (m) => (m.slice(5) === '12' ? `${Number(m.slice(0, 4)) + 1}-01` : `${m.slice(0, 5)}${two(Number(m.slice(5)) + 1)}`);
+export const previousMonth = (m, n = 1) => monthOf(asDate(new Date(m.slice(0, 4), m.slice(5) - 1 - n)));
 export const monthOf = (t) => `${t.y}-${two(t.m)}`;
 export const when = (ms) => {
   const t = new Date(ms), day = asDate(t), now = asDate(new Date());

@@ -1,46 +1,65 @@
 // The form of one row of the slip. What is typed is kept at once as a draft; it is "đã
 // lưu" when the phone has it for good.
-import {h, monthText, parseDate, when} from './dom.js';
+import {cardReader} from './card.js';
+import {ageText, h, monthText, parseDate, when} from './dom.js';
+import {draftFor, draftRoute} from './drafts.js';
 import {servesForm} from './erase.js';
+import {dependents, familyColumns, nextNumber, opensHome} from './family.js';
 import {field} from './fields.js';
 import {headOf} from './home.js';
-import {findingText, rowTitle} from './rows.js';
+import {areaTitle, route} from './lists.js';
+import {cellOf, everyone, HEAD, isID, joins, leaves, memberOf, subjectsOf, T} from './overlay.js';
+import {findingText, rowTitle, subject} from './rows.js';
 import {newRef} from './work.js';
 
-const draftName = (no, q) => [no, q.ref || q.ho || 'mới', ...(q.what ? [q.what] : [])].join(' ');
 const one = (values, name) => (values[name] || [])[0] || '';
 
 export function entry(app, q, no) {
   const {work} = app, table = work.table(no), had = q.ref && work.row(q.ref);
   if (!table || (q.ref && !servesForm(work, q))) return {tab: 'phieu', title: 'Không có dòng này', back: '#/phieu', body: []};
-  const home = work.homes.get(had ? one(had.row.values, 'ho') : q.ho), fresh = !home;
-  if (fresh && !had && table.no !== 4) { location.replace(`#/?bang=${no}`); return {body: []}; }
+  const home = had ? !opensHome(had.row) && work.homeOf(had.slip.area, had.row) || undefined : work.home(q.ho);
+  if (!had && !work.accepts(table)) return {tab: 'phieu', title: 'Trạm chưa nhận loại việc này', back: '#/phieu', body: []};
+  if (!home && !had && ![...joins, T.note].includes(table.no)) { location.replace(`#/?bang=${no}`); return {body: []}; }
   const form = new Entry(app, q, table, had, home);
   return {
     tab: 'phieu', title: had ? 'Sửa: ' + table.label : q.what === 'ket-hon' ? 'Kết hôn' : table.label, back: home ? `#/ho/${home.id}` : '#/phieu', form: true, served: () => servesForm(work, q), body: form.body(), leave: () => form.leave(), ready: () => form.ready(),
+    resume: () => draftRoute({table: table.no, q, name: form.name}),
   };
 }
 
 class Entry {
   constructor(app, q, table, had, home) {
-    Object.assign(this, {app, q, table, had, home, work: app.work, name: draftName(table.no, q), fields: new Map(), area: had ? had.slip.area : home ? home.area.id : app.work.book.areas[0].id});
+    const {work} = app, draft = draftFor(work, table.no, q);
+    Object.assign(this, {app, q, table, had, home, work, draft, name: draft?.name || q.nhap || newRef(), fields: new Map()});
+    this.area = had?.slip.area || (home?.area || work.overlay.areas.get(draft?.area) || work.book.areas[0]).id;
+    this.opens = !home && joins.includes(table.no) && !(had && isID(one(had.row.values, 'ho')));
+    this.relative = work.row(q.cung)?.row; // the member of the same family whom she has just saved
   }
   // month is the slip that the row goes to: by the day it happened on.
   month() {
     if (this.had) return this.had.slip.month;
     const f = this.fields.get('date') || this.fields.get('child.born');
-    return this.work.monthFor(this.area, f && this.dated ? parseDate(f.get()) : null);
+    return this.work.monthFor(this.area, f ? parseDate(f.get()) : null);
   }
 
   body() {
-    const {work, table, home} = this, ctx = {work, table, home, month: () => work.month(this.area)};
+    const {work, table, home} = this, ctx = {work, table, home};
     this.errors = h('div', {role: 'alert'});
     this.kept = h('p.soft', {role: 'status'});
     this.into = h('p.soft', {});
     this.button = h('button.button.main.wide', {type: 'submit'}, 'Lưu');
-    const main = [], more = [];
-    for (const col of table.columns) {
-      if ((col.name === 'ho' || col.name === 'type') && home) continue;
+    this.another = !this.had && joins.includes(table.no) && h('button.button.wide', {type: 'button', onclick: () => this.save(true)}, 'Lưu và thêm người cùng hộ');
+    this.card = joins.includes(table.no) && cardReader((facts) => {
+      for (const [name, value] of Object.entries(facts)) this.fields.get('member.' + name)?.set(value);
+      this.typed({target: {}});
+    });
+    // A new household comes before its head, and the kind of an event before the date that it names.
+    const columns = work.columns(table), main = [], more = [];
+    const place = (c) => (this.opens && !c.name.startsWith('member.') ? -1 : Math.max(columns.indexOf(c), columns.findIndex((by) => by.name === c.labels?.by) + 0.5));
+    for (const col of [...columns].sort((a, b) => place(a) - place(b))) {
+      if (!this.opens && (col.name === 'ho' || joins.includes(table.no) && ['type', 'address'].includes(col.name))) continue;
+      if (familyColumns.includes(col.name) && this.relative) continue;
+      if (col.name === 'member.name') main.push(this.opens && h('h2', {}, 'Người đầu tiên: chủ hộ'), this.card.el);
       const f = col.name === 'ho' ? field({...col, kind: 'text', label: 'Số hộ mới'}, ctx) : field(col, ctx);
       f.col = col;
       f.why = h('p.why', {});
@@ -50,26 +69,40 @@ class Entry {
       (/^results\.\d/.test(col.name) && this.fields.has('results.all') ? more : main).push(f.el);
       if (col.name === 'results.all') main.push(more);
     }
-    this.dated = true;
     const parts = main.map((el) => (el === more ? h('details', {}, h('summary.plain', {}, 'Kết quả từng bệnh'), more) : el));
     this.el = h('form.entry', {noValidate: true, autocomplete: 'off'},
-      h('p.place', {}, home ? `Hộ ${home.no} · ${(headOf(home) || {name: ''}).name}` : 'Hộ mới đến'),
+      h('p.place', {}, home ? `Hộ ${home.no} · ${(headOf(home) || {name: ''}).name}` : this.opens && 'Hộ chưa có trong sổ'),
+      this.relative ? h('p', {}, `Người tiếp theo, cùng với ${subject(work, this.relative)}`, this.relative.values.date && `, đến ngày ${this.relative.values.date}`) : this.steer(),
+      this.had && work.stand(this.had.slip, this.had.row).is === 'booked' && h('p.note', {}, 'Dòng này đã vào sổ. Sửa hay bỏ thì cán bộ phải duyệt lại.'),
       this.had && work.stand(this.had.slip, this.had.row).is === 'returned' && h('p.note.bad', {}, 'Cán bộ trả lại: ', work.stand(this.had.slip, this.had.row).note || 'xem lại dòng này'),
-      !home && !this.had && work.book.areas.length > 1 && this.areas(), parts, this.errors, this.button, this.into, this.kept,
+      !home && !this.had && work.book.areas.length > 1 && this.areas(), parts, this.errors, this.button, this.another, this.into, this.kept,
       this.had && h('button.button.wide', {type: 'button', onclick: () => this.remove()}, 'Bỏ dòng này'));
+    if (this.card) for (const kind of ['keydown', 'input', 'change']) this.el.addEventListener(kind, this.card.listen);
     for (const kind of ['input', 'change']) this.el.addEventListener(kind, (e) => this.typed(e));
-    this.el.addEventListener('submit', (e) => { e.preventDefault(); this.save(); });
+    this.el.addEventListener('submit', (e) => { e.preventDefault(); this.save(this.warned && this.continues); });
     return [this.el];
   }
+  // steer keeps a move within the commune out of the tables that count as migration.
+  steer() {
+    const within = this.work.table({[T.arrival]: T.movedHere, [T.departure]: T.movedAway}[this.table.no]);
+    if (!within || this.had) return false;
+    if (!this.work.accepts(within)) return h('p.note', {}, 'Chuyển trong xã, tách hộ hay bị bỏ sót thì đừng ghi ở đây: báo cán bộ.');
+    const link = (t) => h('a', {href: route(`ghi/${t.no}`, {ho: this.q.ho, nguoi: this.q.nguoi})}, t.label);
+    return h('div.note.steer', {}, 'Vẫn ở trong xã thì chọn:', link(within), link(this.work.table(this.table.no === T.arrival ? T.missed : T.split)));
+  }
   areas() {
-    const select = h('select', {id: 'area'}, this.work.book.areas.map((a) => h('option', {value: a.id}, `Địa bàn ${a.number} · ${a.name}`)));
-    select.addEventListener('change', () => { this.area = select.value; });
+    const select = h('select', {id: 'area'}, this.work.book.areas.map((a) => h('option', {value: a.id, selected: a.id === this.area}, areaTitle(a))));
+    select.addEventListener('change', () => {
+      const number = this.fields.get('ho');
+      if (number?.get() === nextNumber(this.work, this.area)) number.set(nextNumber(this.work, select.value));
+      this.area = select.value;
+    });
     return h('div.field', {}, h('label', {htmlFor: 'area'}, 'Địa bàn'), select);
   }
 
   // ready fills the form: with the draft before anything can be typed over it.
   ready() {
-    const draft = this.work.drafts.get(this.name);
+    const {draft} = this;
     if (draft) {
       this.put(draft.values);
       this.kept.textContent = `Đã lấy lại phần đang ghi dở lúc ${when(draft.at)}`;
@@ -78,16 +111,18 @@ class Entry {
     this.shape();
   }
   put(values) {
-    this.rest = Object.fromEntries(Object.entries(values).filter(([name]) => name !== 'ho' && !this.fields.has(name))); // of another release: kept
+    this.rest = Object.fromEntries(Object.entries(values).filter(([name]) => !this.fields.has(name))); // of another release: kept
     for (const [name, f] of this.fields) {
       if (name === 'value') f.become(one(values, 'what'));
       if (one(values, name)) f.set(one(values, name));
     }
   }
   propose() {
-    const who = this.fields.get('nguoi');
+    if (this.opens) this.put({ho: [nextNumber(this.work, this.area)], 'member.relation': [String(HEAD)]});
+    if (this.relative) this.put(Object.fromEntries(Object.entries(this.relative.values).filter(([name]) => [...familyColumns, 'member.residence'].includes(name))));
+    const who = this.fields.get('nguoi') || this.fields.get('persons');
     if (!who) return;
-    if (this.q.nguoi) who.set(this.q.nguoi); else if (who.one) who.set(who.one);
+    if (memberOf(this.home, this.q.nguoi || '')) who.set(this.q.nguoi); else if (who.one && !this.q.nguoi) who.set(who.one);
     if (this.q.what) this.fields.get('what')?.set(this.q.what);
     this.inherit();
   }
@@ -95,14 +130,14 @@ class Entry {
     if (this.table.no !== 1 || this.had) return;
     const order = this.fields.get('order'), mother = this.work.people.get(this.fields.get('nguoi').get());
     if (order.get() && order.get() !== this.order) return;
-    const bore = mother && this.work.rowsOf(mother.home).some(({row}) => row.table === 1 && one(row.values, 'nguoi') === mother.id); // since the book was sent
+    const bore = mother?.rows?.some((row) => row.table === 1); // since the book was sent
     this.order = mother?.next_order && !bore ? String(mother.next_order) : '';
     order.set(this.order);
   }
   // inherit gives a child its mother's ethnic group, while nobody chose another.
   inherit() {
     this.proposeOrder();
-    const group = this.fields.get('child.ethnicity'), mother = group && this.work.people.get(this.fields.get('nguoi').get());
+    const group = this.fields.get('child.ethnicity'), mother = group && memberOf(this.home, this.fields.get('nguoi').get());
     if (!mother || !mother.ethnicity || (group.get() && group.get() !== this.given)) return;
     this.given = String(mother.ethnicity);
     group.set(this.given);
@@ -110,7 +145,7 @@ class Entry {
 
   values() {
     const out = {...this.rest};
-    if (this.home) out.ho = [this.home.id];
+    if (this.home && !this.had) out.ho = [cellOf(this.home)];
     for (const [name, f] of this.fields) {
       const v = f.el.hidden ? '' : f.get();
       if (v) out[name] = [v];
@@ -124,17 +159,28 @@ class Entry {
     const get = (name) => (this.fields.has(name) ? this.fields.get(name).get() : ''), head = this.fields.get('hc.head');
     if (head) {
       const gone = get('persons') || get('nguoi');
-      head.el.hidden = !this.home || this.home.members.length < 2 || gone === '*' || !gone.split(' ').includes(this.home.head);
+      const unchanged = this.had && get('hc.head') && gone === (one(this.had.row.values, 'persons') || one(this.had.row.values, 'nguoi')); // the book shows the new head
+      const headGoes = subjectsOf(this.home, {values: {persons: [gone]}}).some((p) => p.id === this.home.head || p.relation === HEAD);
+      head.el.hidden = !unchanged && (everyone(this.home).length < 2 || gone === '*' || !headGoes);
     }
     if (this.fields.has('value')) this.fields.get('value').become(get('what'));
     if (this.table.no === 6) for (const name of ['kin', 'counselled']) this.fields.get(name).el.hidden = get('what') !== 'ket-hon';
     if (this.table.no === 9) this.fields.get('due').el.hidden = get('outcome') !== 'mang-thai';
+    const date = this.fields.get('date'), labels = date?.col.labels;
+    if (labels) {
+      const label = labels.is[get(labels.by)] || 'Ngày';
+      if (this.table.no === T.pregnancy && this.dateLabel && label !== this.dateLabel) date.set(''); // it was the day of another event
+      this.dateLabel = labels.is[get(labels.by)];
+      date.col = {...date.col, label};
+      date.el.querySelector('label').textContent = label;
+    }
     this.into.textContent = `Ghi vào phiếu ${monthText(this.month())}`;
   }
   typed(e) {
     if (e.target.type === 'radio') this.inherit(); else if (this.table.no === 1 && !this.work.people.has(this.fields.get('nguoi').get())) this.proposeOrder();
     this.shape();
     this.warned = false;
+    this.errors.querySelector('.confirm')?.remove();
     this.button.textContent = 'Lưu';
     clearTimeout(this.late);
     this.late = setTimeout(() => this.keep(), 400);
@@ -146,14 +192,20 @@ class Entry {
     this.keeping = Promise.resolve(this.keeping).then(() => this.writeDraft());
   }
   async writeDraft() {
-    if (this.over) return;
+    if (this.over) return true;
     const at = Date.now();
     try {
-      await this.work.keepDraft(this.name, {table: this.table.no, q: this.q, values: this.values(), at});
+      await this.work.keepDraft(this.name, {table: this.table.no, q: this.q, area: this.area, values: this.values(), at});
       this.kept.textContent = `Bản nháp giữ lúc ${when(at)}, chưa lưu vào phiếu`;
-    } catch { this.kept.textContent = 'Máy đầy: chưa giữ được bản nháp'; }
+      return true;
+    } catch { this.kept.textContent = 'Máy đầy: chưa giữ được bản nháp'; return false; }
   }
-  leave() { if (this.late) this.keep(); }
+  // leave resolves to false if the draft could not be kept.
+  leave() {
+    if (this.card) this.card.stop();
+    if (this.late) this.keep();
+    return this.keeping;
+  }
 
   // wants lists what is missing or cannot be, by field.
   async wants(values) {
@@ -163,6 +215,8 @@ class Entry {
       const why = f.wants() || (f.col.must && !values[name] ? `Chưa ghi: ${f.col.label}` : '');
       if (why) out.push([f, '✕ ' + why]);
     }
+    const taken = this.opens && one(values, 'ho') !== this.had?.row?.values.ho?.[0] && this.work.home(`${this.area}~${one(values, 'ho')}`);
+    if (taken) out.push([this.fields.get('ho'), `✕ Đã có hộ số ${taken.no} (${headOf(taken)?.name}). Số còn trống: ${nextNumber(this.work, this.area)}`]);
     if (out.length) return out;
     for (const f of await this.app.judge(this.slipWith(values))) if (!f.waits) out.push([this.fields.get(f.column), findingText(f)]);
     return out;
@@ -173,23 +227,35 @@ class Entry {
     return this.change(values);
   }
 
-  async save() {
+  // confirmation names those whom the row removes from the book, with their ages.
+  confirmation(values) {
+    const whole = one(values, 'persons') === '*' && !this.had, today = this.work.today();
+    const persons = leaves[this.table.no] ? subjectsOf(this.home, {values}).filter((p) => !(whole && p.left)) : [];
+    return persons.length > 0 && h('div.note.warn.confirm', {}, 'Có đúng người không?',
+      h('ul', {}, persons.map((p) => h('li', {}, h('b', {}, `${p.name}, ${ageText(p.born, today)}`)))), leaves[this.table.no], values.date && ` ngày ${values.date}`);
+  }
+
+  async save(continues) {
     if (this.busy) return;
     this.busy = true;
+    this.continues = continues;
     try {
       const values = this.values(), wants = await this.wants(values);
-      if (wants.length && !this.warned) return this.warn(wants);
+      const confirmation = this.confirmation(values);
+      if ((wants.length || confirmation) && !this.warned) return this.warn(wants, confirmation);
       this.button.textContent = 'Đang lưu …';
       clearTimeout(this.late);
       this.late = 0;
       await this.keeping;
       const change = this.slipWith(values);
+      for (const other of this.had ? dependents(this.work, this.area, this.had.row, change) : []) await this.work.save(other);
       await this.work.save(change, this.name);
       this.over = true;
       this.app.saved(change);
       const row = this.work.row(change.ref);
       this.app.tell(`✓ Đã lưu trên máy: ${rowTitle(this.work, row.row)}`);
-      location.replace(this.home ? `#/ho/${this.home.id}` : '#/phieu');
+      const home = this.work.homeOf(this.area, change);
+      location.replace(!home ? `#/phieu?thang=${change.month}` : continues ? route(`ghi/${change.table}`, {ho: home.id, cung: change.ref}) : `#/ho/${home.id}`);
     } catch (e) {
       this.button.textContent = 'Lưu lại';
       const full = e.name === 'QuotaExceededError';
@@ -197,14 +263,16 @@ class Entry {
       if (!full) throw e;
     } finally { this.busy = false; }
   }
-  warn(wants) {
+  warn(wants, confirmation) {
     this.warned = true;
-    this.button.textContent = 'Vẫn lưu, bổ sung sau';
+    this.button.textContent = wants.length ? 'Vẫn lưu, bổ sung sau' : 'Đúng người. Vẫn lưu';
     for (const f of this.fields.values()) f.why.textContent = '';
     for (const [f, why] of wants) if (f && !f.why.textContent) f.why.textContent = why;
     this.errors.replaceChildren(h('div.note.warn', {}, h('b', {}, 'Xem lại trước khi lưu:'), h('ul', {}, wants.map(([, why]) => h('li', {}, why)))));
+    if (!wants.length) this.errors.replaceChildren();
+    if (confirmation) this.errors.append(confirmation);
     const first = wants.find(([f]) => f);
-    if (first) first[0].el.scrollIntoView({block: 'center'});
+    (first ? first[0].el : this.errors).scrollIntoView({block: 'center'});
   }
 
   async remove() {
@@ -213,6 +281,6 @@ class Entry {
     await this.work.save({ref: row.ref, area: slip.area, month: slip.month, gone: true, at: new Date().toISOString()}, this.name);
     this.over = true;
     this.app.tell(`Đã bỏ: ${rowTitle(this.work, row)}`, ['Lấy lại', () => this.work.save({ref: row.ref, area: slip.area, month: slip.month, table: row.table, values: row.values, at: row.at}).then(() => this.app.show())]);
-    location.replace('#/phieu');
+    location.replace(route('phieu', {thang: slip.month, diaban: slip.area}));
   }
 }

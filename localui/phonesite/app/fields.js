@@ -1,7 +1,9 @@
 // The fields of a form, made from forms.json. Each is {el, get, set, wants}: wants says
 // what is wrong with what stands there, '' nothing.
-import {age, ageText, asDate, fold, h, readDate, showDate} from './dom.js';
+import {age, ageText, asDate, fold, h, previousMonth, readDate, showDate} from './dom.js';
 import {fits} from './home.js';
+import {cellOf, everyone, isID, memberOf, splitPersons, T} from './overlay.js';
+import {valueText} from './rows.js';
 
 let made = 0;
 const label = (col) => [col.label, !col.must && h('small', {}, ' (nếu biết)')];
@@ -24,7 +26,9 @@ const weekdays = ['Chủ Nhật', 'Thứ Hai', 'Thứ Ba', 'Thứ Tư', 'Thứ N
 // day takes a date as people write it, and shows how it was understood.
 function day(col, ctx) {
   const input = h('input', {type: 'text', inputMode: 'numeric', autocomplete: 'off', placeholder: 'ngày/tháng/năm'}), read = h('p.soft', {role: 'status'});
-  const born = /^member\./.test(col.name), today = ctx.work.today(), value = () => readDate(input.value, ctx.month(), today, col.name);
+  const born = /^member\./.test(col.name), today = ctx.work.today(), present = ctx.work.thisMonth();
+  // A day without a month is the latest such day: on the 2nd, "28" is of last month.
+  const value = () => readDate(input.value, /^\d\d?$/.test(input.value.trim()) && input.value > today.d ? previousMonth(present) : present, today, col.name);
   const echo = () => {
     const d = input.value && value();
     read.textContent = d ? (d.d ? weekdays[new Date(d.y, d.m - 1, d.d).getDay()] + ', ' : '') + showDate(d) : '';
@@ -49,7 +53,7 @@ function day(col, ctx) {
 }
 
 // tiles are choices as large buttons; many selects several.
-function tiles(col, choices, {many, less = [], aside} = {}) {
+function tiles(col, choices, {many, less = [], aside, unlisted} = {}) {
   const name = `r${++made}`, box = h('div.tiles', {});
   const tile = ([value, words, small]) => h('label.tile', {}, h('input', {type: many ? 'checkbox' : 'radio', name, value}), h('span', {}, words, small && h('small', {}, small)));
   box.append(...choices.map(tile));
@@ -65,9 +69,10 @@ function tiles(col, choices, {many, less = [], aside} = {}) {
     radio.dataset.on = '1';
   });
   return {
-    el, all, get: () => all().filter((i) => i.checked).map((i) => i.value).join(' '), wants: () => '',
+    el, all, get: () => all().filter((i) => i.checked).map((i) => i.value).join(','), wants: () => '',
     set: (v) => {
-      const list = many ? v.split(' ') : [v];
+      const list = many ? v.split(',') : [v];
+      if (unlisted) box.prepend(...list.filter((x) => !all().some((i) => i.value === x)).map((x) => tile([x, unlisted(x)])));
       for (const i of all()) {
         i.checked = list.includes(i.value);
         if (i.checked && i.closest('details')) i.closest('details').open = true;
@@ -83,27 +88,36 @@ function choice(col, ctx) {
   return {el: line(col, select), get: () => select.value, set: (v) => { select.value = v; }, wants: () => ''};
 }
 
+// A saved row may name a person who has left the book since, or who was waiting and has an id by now.
+const unlisted = (work) => (value) => valueText(work, {kind: 'person'}, value);
+const current = (home, value) => cellOf(memberOf(home, value) || {id: value});
+const personTile = (p, today) => [cellOf(p), p.name, [ageText(p.born, today), p.added && p.waiting].filter(Boolean).join(', ')];
+
 // person is somebody of the household; who fits comes first.
 function person(col, ctx) {
-  const {work, table, home} = ctx, today = work.today(), about = (p) => [p.id, p.name, ageText(p.born, today)];
-  const members = home ? home.members : [], head = col.name === 'hc.head';
-  const likely = members.filter((p) => (head ? (age(p.born, today) || 99) >= 18 : fits(table, p, today)));
-  const babies = table.no === 2 ? work.rowsOf(home || {}).filter(({row}) => row.table === 1).map(({row}) => (row.values['child.name'] || [''])[0]).filter(Boolean) : [];
+  const {work, table, home} = ctx, today = work.today(), about = (p) => personTile(p, today);
+  const members = home ? home.members : [], head = col.name !== 'nguoi';
+  const likely = members.filter((p) => (head ? (age(p.born, today) ?? 99) >= 18 : fits(table, p, today)));
   const other = table.no === 1 && h('input', {type: 'text', autocomplete: 'off', autocapitalize: 'words'});
   const aside = other && h('details', {}, h('summary.plain', {}, 'Mẹ không có trong sổ'), line({label: 'Họ tên mẹ', must: true}, other));
-  const f = tiles(col, [...babies.map((name) => [name, name, 'mới ghi trong phiếu này']), ...likely.map(about)], {less: members.filter((p) => !likely.includes(p)).map(about), aside});
+  const f = tiles(col, likely.map(about), {less: everyone(home).filter((p) => !likely.includes(p)).map(about), aside, unlisted: unlisted(work)});
   const was = {...f};
   return {
     ...f, get: () => (other && other.value.normalize('NFC').trim()) || was.get(),
-    set: (v) => { was.set(v); if (other && v && !was.get()) { other.value = v; other.closest('details').open = true; } },
-    one: babies.length + likely.length === 1 && !head ? (babies[0] || likely[0].id) : '',
+    set: (v) => { if (other && !isID(v) && !memberOf(home, v)) { other.value = v; other.closest('details').open = true; } else was.set(current(home, v)); },
+    one: likely.length === 1 && !head ? likely[0].id : '',
   };
 }
 
-function persons(col, {work, home}) {
-  const f = tiles(col, [['*', 'Cả hộ chuyển đi'], ...(home ? home.members : []).map((p) => [p.id, p.name, ageText(p.born, work.today())])], {many: true});
-  const was = f.get;
-  return {...f, get: () => (was().startsWith('*') ? '*' : was())};
+function persons(col, {work, table, home}) {
+  const whole = table.no === T.split ? [] : [['*', 'Cả hộ chuyển đi']];
+  const f = tiles(col, [...whole, ...(home ? home.members : []).map((p) => personTile(p, work.today()))], {many: true, unlisted: unlisted(work)});
+  const get = () => {
+    const list = splitPersons(f.get());
+    if (list.includes('*')) return '*';
+    return list.every(isID) ? list.join(' ') : list.map((v) => work.nameOf(v) ?? v).join(','); // the station reads ids or names, not both
+  };
+  return {...f, get, set: (v) => f.set(splitPersons(v).map((x) => current(home, x)).join(','))};
 }
 
 // anew is the new value of table 6: how it is typed depends on what has changed.
@@ -128,17 +142,17 @@ function spouse(col, {work, home}) {
   input.addEventListener('input', () => {
     chosen = null;
     const [no, line] = input.value.split('/').map((s) => s.trim());
-    const onLine = [...work.people.values()].filter((p) => p.home.area === home?.area && p.home.no === no && String(p.order) === line);
-    const key = fold(input.value), hits = line ? onLine : key.length < 3 ? [] : [...work.people.values()].filter((p) => fold(p.name).includes(key)).slice(0, 4);
+    const onLine = work.home(`${home?.area.id}~${no}`)?.members.filter((p) => String(p.order) === line) || [];
+    const key = fold(input.value), hits = line ? onLine : key.length < 3 ? [] : work.find(key).slice(0, 200).flatMap((x) => x.members).filter((p) => fold(p.name).includes(key)).slice(0, 4);
     found.replaceChildren(...hits.map((p) => h('button.button', {type: 'button', onclick: () => pick(p)}, `${p.name}, hộ ${p.home.no}`)));
   });
   return {
-    el: line(col, input, found), get: () => (chosen ? chosen.id : input.value.normalize('NFC').trim()), wants: () => '',
+    el: line(col, input, found), get: () => (chosen ? cellOf(chosen) : input.value.normalize('NFC').trim()), wants: () => '',
     set: (v) => { const p = work.people.get(v); if (p) pick(p); else input.value = v; },
   };
 }
 
-// field makes the field of a column. ctx: work, table, home, month().
+// field makes the field of a column. ctx: work, table, home.
 export function field(col, ctx) {
   if (col.by) return anew(col, ctx);
   switch (col.kind) {

@@ -2,24 +2,30 @@
 import {b64} from './bytes.js';
 import {deskPage, deskTabs} from './desk.js';
 import {h, icon} from './dom.js';
-import {choose, homes, sheet, visits} from './home.js';
+import {unfinished} from './drafts.js';
+import {figuresPage} from './figures.js';
+import {choose, homes, sheet} from './home.js';
 import {Hop, keepGoing} from './hop.js';
 import {Judge} from './judge.js';
 import {closedPage, leftoverRows, noAreasPage} from './leftover.js';
 import {readInvitation} from './letter.js';
+import {lockButton} from './lock.js';
 import {codes, fileButton, hand, postPage, sayOf} from './post.js';
 import {entry} from './entry.js';
 import {Phone} from './phone.js';
 import {Practice} from './practice.js';
 import {device, lock, pair, welcome} from './start.js';
 import {canScan, scan} from './scan.js';
-import {slipPage, unfinished} from './slip.js';
+import {slipPage} from './slip.js';
 import * as store from './store.js';
+import {tasksPage} from './tasks.js';
 import {adopt, install} from './update.js';
 
 const root = document.getElementById('app'), IDLE = 15 * 60000;
-const tabs = [['ho', '#/', 'home', 'Hộ dân'], ['hoi', '#/hoi', 'ask', 'Cần hỏi'], ['phieu', '#/phieu', 'slip', 'Phiếu'], ['gui', '#/gui', 'send', 'Gửi']];
-const pages = {'': homes, ho: sheet, bang: choose, ghi: entry, hoi: visits, phieu: slipPage, gui: postPage, ma: codes, quet: scan, may: device};
+const tabs = [['ho', '#/', 'home', 'Hộ dân'], ['hoi', '#/hoi', 'ask', 'Cần hỏi'], ['phieu', '#/phieu', 'slip', 'Phiếu'],
+  ['so-lieu', '#/so-lieu', 'figures', 'Số liệu'], ['gui', '#/gui', 'send', 'Gửi']];
+const pages = {'': homes, ho: sheet, bang: choose, ghi: entry, hoi: tasksPage, phieu: slipPage, 'so-lieu': figuresPage,
+  gui: postPage, ma: codes, quet: scan, may: device};
 
 // renew puts new content in the place of old, where it differs; what was unfolded stays so,
 // and the focus where it was.
@@ -34,7 +40,7 @@ function renew(old, fresh) {
 }
 
 const app = {
-  page: null, scrolled: new Map(),
+  page: null, scrolled: new Map(), renew,
   get work() { return this.practice || this.phone; },
 
   async start() {
@@ -162,6 +168,7 @@ const app = {
         renew(this.nav, h('nav', {}, this.tabs()));
         if (this.page.book !== this.work.book) this.page.update?.();
         this.page.book = this.work.book;
+        this.page.refresh?.();
       }
     }, 60);
   },
@@ -220,7 +227,7 @@ const app = {
     const nav = open && !page.form ? h('nav.tabs', {'aria-label': 'Các phần'}, this.tabs()) : null;
     const frame = h('div', {}, [
       this.practice && h('aside.practice', {'aria-label': 'Tập ghi'}, h('p', {}, h('b', {}, 'TẬP GHI. '), this.practice.says()), h('button.link', {type: 'button', onclick: () => { this.practice = null; this.go('#/'); }}, 'Thôi tập')),
-      h('header', {}, page.back && h('a.back', {href: page.back}, icon('back'), 'Về'), title),
+      h('header', {}, this.phone && lockButton(this), page.back && h('a.back', {href: page.back}, icon('back'), 'Về'), title),
       h('main', {}, bar, ['ho', 'phieu'].includes(page.tab) && !page.form && !page.back && unfinished(this), open && this.work.clockWrong && h('p.note.warn', {}, 'Ngày giờ của máy bị sai: chỉnh lại trong Cài đặt. Việc đã lưu không bị ảnh hưởng.'), page.body),
       nav]);
     if (again && !renew(root, frame)) return;

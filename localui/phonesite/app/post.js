@@ -19,7 +19,7 @@ export const sayOf = (hop) => says[hop.state.is]();
 export function postPage(app) {
   const {phone, hop} = app, waits = phone.waiting(), used = usage();
   let rows = 0, got = 0;
-  for (const slip of phone.slips.values()) for (const row of slip.rows.values()) { rows++; got += ['got', 'booked', 'returned'].includes(phone.stand(slip, row).is); }
+  for (const slip of phone.slips.values()) for (const row of slip.rows.values()) { rows++; got += !['waits', 'sent'].includes(phone.stand(slip, row).is); }
   const line = (mark, words, n) => h('li', {}, h('span', {}, mark), h('span', {}, words), h('b', {}, n));
   const bad = ['closed', 'taken', 'over', 'fault', 'full'].includes(hop.state.is);
   return {

@@ -16,7 +16,7 @@ function inventedBook(today) {
         {id: id(8), order: 2, name: 'Phạm Thị Ví Dụ', sex: 'female', born: born(43), relation: 2, marital: 2, ethnicity: 1, education: 3}]}],
   };
   return {
-    made: yesterday, month: monthOf(today), commune: 'Xã Tập', who: '', health: true, areas: [area],
+    made: yesterday, month: monthOf(today), commune: 'Xã Tập', who: '', health: true, level: 7, areas: [area],
     visits: [{household: id(2), person: id(4), why: 'đang mang thai: đã sinh chưa?'}, {household: id(2), person: id(5), why: 'năm nay chưa khám sức khỏe'}],
   };
 }
@@ -39,7 +39,7 @@ export class Practice extends Work {
   has(no) { return this.rows().some((r) => r.table === no); }
   giveBack() {
     const row = this.rows().find((r) => r.table === 1), slip = this.row(row.ref).slip;
-    this.fates[`${slip.area} ${slip.month}`] = {state: 'returned', last: this.n, rows: [{ref: row.ref, state: 'returned', note: 'mẹ nói là bé trai'}]};
+    this.fates = {[`${slip.area} ${slip.month}`]: {state: 'returned', last: this.n, rows: [{ref: row.ref, state: 'returned', note: 'mẹ nói là bé trai'}]}};
   }
   fixed() { return this.rows().some((r) => r.table === 1 && r.values['child.sex']?.[0] === 'male'); }
   waiting() { return 0; }

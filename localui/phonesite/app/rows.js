@@ -1,12 +1,14 @@
 // A row of a slip in words: for lists, the sheet and what is sent.
 import {h} from './dom.js';
+import {isID, splitPersons} from './overlay.js';
+
+const named = (work, value) => work.nameOf(value) ?? (isID(value) ? '(không còn trong sổ)' : value);
 
 // valueText is a value as people read it: names for persons, words for codes.
 export function valueText(work, col, value) {
   if (!value) return '';
-  if (work.people.has(value)) return work.people.get(value).name;
-  if (col.kind === 'home') return (work.homes.get(value) || {no: value}).no;
-  if (col.kind === 'persons') return value === '*' ? 'cả hộ' : value.split(' ').map((id) => (work.people.get(id) || {name: id}).name).join(', ');
+  if (col.kind === 'persons') return value === '*' ? 'cả hộ' : splitPersons(value).map((id) => named(work, id)).join(', ');
+  if (work.nameOf(value) || ['home', 'person'].includes(col.kind)) return named(work, value);
   return work.word(col.choices, value) || value;
 }
 const of = (row, name) => (row.values[name] || [])[0] || '';
@@ -31,7 +33,7 @@ export function rowFacts(work, row) {
 export const findingText = (f) => (f.waits ? '' : f.hard ? '✕ ' : '⚠ ') + f.text + (f.about ? ` (${f.about.join(', ')})` : '');
 
 const tags = {
-  kept: ['good', '✓ đã lưu'],
+  kept: ['good', '✓ đã lưu'], read: ['good', '✓✓ trạm đã đọc'], annulled: ['bad', '✕ trạm đã hủy'],
   waits: ['wait', '● chờ gửi'], sent: ['sent', '✓ đã gửi'], got: ['sent', '✓✓ trạm đã nhận'], booked: ['good', '✓✓ đã vào sổ'], returned: ['bad', '✕ cần sửa'],
 };
 export function stateTag(stand) {

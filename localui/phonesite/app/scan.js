@@ -23,10 +23,29 @@ class Parts {
   }
 }
 
-export function scan(app) {
-  const video = h('video.scan', {muted: true, playsInline: true, 'aria-label': 'Hình từ máy ảnh'}), says = h('p.count', {role: 'status'}, 'Đưa mã QR vào giữa khung'), parts = new Parts();
+// camera passes each QR code that it sees to read, and reports errors in the element says.
+export function camera(read, says) {
+  const video = h('video.scan', {muted: true, playsInline: true, 'aria-label': 'Hình từ máy ảnh'});
   let stream = null, gone = false;
   const stop = () => { gone = true; if (stream) for (const track of stream.getTracks()) track.stop(); };
+  const start = async () => {
+    try { stream = await navigator.mediaDevices.getUserMedia({video: {facingMode: 'environment'}}); } catch { says.textContent = 'Chưa dùng được máy ảnh: cho phép trong Cài đặt, hoặc dùng cách khác.'; return; }
+    if (gone) { stop(); return; }
+    video.srcObject = stream;
+    await video.play().catch(() => {}); // fails if she has closed the camera
+    const eye = new BarcodeDetector({formats: ['qr_code']});
+    while (!gone) {
+      for (const code of await eye.detect(video).catch(() => [])) {
+        try { await read(code.rawValue); } catch { says.textContent = 'Mã này không dành cho máy này'; }
+      }
+      await new Promise((ok) => setTimeout(ok, 150));
+    }
+  };
+  return {video, start, stop};
+}
+
+export function scan(app) {
+  const says = h('p.count', {role: 'status'}, 'Đưa mã QR vào giữa khung'), parts = new Parts();
   const read = async (text) => {
     const invitation = /#([0-9A-Za-z_-]{200,})$/.exec(text);
     if (invitation && !app.phone) { stop(); await app.invited(readInvitation(invitation[1])); return; }
@@ -40,18 +59,6 @@ export function scan(app) {
       app.go('#/gui');
     }
   };
-  const ready = async () => {
-    try { stream = await navigator.mediaDevices.getUserMedia({video: {facingMode: 'environment'}}); } catch { says.textContent = 'Chưa dùng được máy ảnh: cho phép trong Cài đặt, hoặc dùng tệp.'; return; }
-    if (gone) { stop(); return; }
-    video.srcObject = stream;
-    await video.play();
-    const eye = new BarcodeDetector({formats: ['qr_code']});
-    while (!gone) {
-      for (const code of await eye.detect(video).catch(() => [])) {
-        try { await read(code.rawValue); } catch { says.textContent = 'Mã này không dành cho máy này'; }
-      }
-      await new Promise((ok) => setTimeout(ok, 150));
-    }
-  };
+  const {video, start: ready, stop} = camera(read, says);
   return {tab: 'gui', title: 'Quét mã QR', back: app.phone ? '#/gui' : '#/', body: [video, says], ready, leave: stop};
 }

@@ -1,12 +1,17 @@
 // What a collaborator has with her: the book of her areas and her slips, in memory.
 // Practice uses it as it is; phone.js keeps it.
-import {asDate, fold, monthOf, nextMonth, parseDate} from './dom.js';
+import {asDate, fold, monthOf, nextMonth, parseDate, previousMonth} from './dom.js';
+import {Overlay} from './overlay.js';
+
+// ANNULLED is the note by which a station reports that it annulled a recorded row.
+const ANNULLED = 'Trạm đã hủy việc này trong sổ';
 
 export const slipID = (area, month) => `${area} ${month}`;
 
 // after is a slip once a change is in it; the one before stays as it is.
 export function after(slip, n, c) {
-  const rows = new Map(slip.rows), gone = new Map(slip.gone);
+  const rows = new Map(slip.rows), gone = new Map(slip.gone), earlier = {...slip.earlier}, old = rows.get(c.ref);
+  if (old && told(old) !== told(c)) earlier[c.ref] = [...earlier[c.ref] || [], old]; // the register may have one of these versions
   if (c.gone) {
     rows.delete(c.ref);
     gone.set(c.ref, n);
@@ -14,7 +19,7 @@ export function after(slip, n, c) {
     rows.set(c.ref, {ref: c.ref, n, table: c.table, values: c.values, at: c.at});
     gone.delete(c.ref);
   }
-  return {...slip, rows, gone, last: n};
+  return {...slip, rows, gone, earlier, last: n};
 }
 
 // told is a row as the rules saw it.
@@ -39,26 +44,60 @@ export class Work {
   }
 
   word(list, code) { return (this.lists[list] && this.lists[list].get(String(code))) || ''; }
-  tables() { return this.forms.tables.filter((t) => this.book.health || !t.health); }
+  tables() { return this.forms.tables.filter((t) => (this.book.health || !t.health) && this.accepts(t)); }
+  columns(table) { return table.columns.filter((c) => this.accepts(c)); }
+  accepts(part) { return (part.level || 0) <= (this.book.level || 0); }
   table(no) { return this.forms.tables.find((t) => t.no === Number(no)); }
 
   setBook(book) {
+    if (book === this.book) return;
     this.book = book;
-    this.homes = new Map();
-    this.people = new Map();
-    if (!book) return;
-    for (const area of book.areas) {
-      for (const home of area.households) {
-        home.area = area;
-        this.homes.set(home.id, home);
-        for (const p of home.members || (home.members = [])) {
-          if (p.sex === 1 || p.sex === 2) p.sex = p.sex === 1 ? 'male' : 'female';
-          p.home = home;
-          this.people.set(p.id, p);
-        }
-        home.key = ' ' + fold([home.address || '', ...home.members.map((p) => p.name)].join(' '));
+    this.cache = {overlay: new Overlay(book?.areas || []), inputs: []};
+  }
+  // bookContext is stored with a new book: the statuses that say which rows it has, and the
+  // names in her rows, because the book omits the dead and the departed.
+  bookContext(areas, statuses) {
+    const served = (s) => areas.some((a) => a.id === s.area), names = {}, fates = {};
+    for (const slip of [...this.slips.values()].filter(served)) {
+      const rows = [...slip.rows.values(), ...Object.values(slip.earlier).flat()];
+      for (const id of rows.flatMap((row) => Object.values(row.values).join(' ').split(' '))) if (this.nameOf(id)) names[id] = this.nameOf(id);
+    }
+    for (const {area, month, state, last, rows} of (statuses || []).filter(served)) {
+      fates[slipID(area, month)] = {state, last, rows: rows?.map((r) => ({ref: r.ref, state: r.state, n: r.n}))};
+    }
+    return {names, fates};
+  }
+  // nameOf returns a person's name or a household's number.
+  nameOf(id) {
+    const name = this.people.get(id)?.name ?? this.homes.get(id)?.no ?? this.book?.context?.names[id];
+    return typeof name === 'string' ? name : undefined;
+  }
+
+  get overlay() {
+    const {cache} = this, inputs = [this.n, this.slips, this.fates];
+    if (this.book && inputs.some((input, i) => input !== cache.inputs[i])) {
+      cache.inputs = inputs;
+      cache.overlay.apply(this.missingRows());
+    }
+    return cache.overlay;
+  }
+  get homes() { return this.overlay.homes; }
+  get people() { return this.overlay.people; }
+  home(id) { return this.overlay.home(id); }
+  homeOf(area, row) { return this.overlay.homeOf(area, row); }
+  // missingRows are the rows that the book does not have and the station has not refused.
+  missingRows() {
+    const {context, made, month} = this.book, out = [], oldest = previousMonth(month, 3); // the station reports on no older slip
+    for (const slip of this.slips.values()) {
+      for (const row of slip.rows.values()) {
+        const {is, settled} = this.stand(slip, row);
+        if (settled || ['returned', 'annulled', 'read'].includes(is) || (slip.month < oldest && !['waits', 'sent'].includes(is))) continue;
+        // A book that an earlier release stored has no context, only its date.
+        const has = context ? this.stand(slip, row, context.fates[slipID(slip.area, slip.month)] || {}).is === 'booked' : is === 'booked' && !(row.at >= made);
+        if (!has) out.push({area: slip.area, row, earlier: slip.earlier[row.ref] || [], booked: is === 'booked'});
       }
     }
+    return out;
   }
 
   // find returns the households that a text means: a hộ số, or the beginnings of words of
@@ -81,37 +120,44 @@ export class Work {
   }
 
   slip(area, month) {
-    return this.slips.get(slipID(area, month)) || {area, month, rows: new Map(), gone: new Map(), last: 0};
+    return this.slips.get(slipID(area, month)) || {area, month, rows: new Map(), gone: new Map(), earlier: {}, last: 0};
   }
   fate(area, month) { return this.fates[slipID(area, month)] || {}; }
   done(area, month) { return Boolean(this.marks.done[slipID(area, month)]); }
 
-  // month is that of the slip she writes on: the first that is not handed in.
-  month(area) {
-    let m = this.book.month;
-    while (this.done(area, m) && m < '2100') m = nextMonth(m);
+  thisMonth() { return monthOf(this.today()); }
+  // month is the earliest slip, from a month on, that is not approved. A station of 0.4.0 refuses next month's.
+  month(area, from = previousMonth(this.thisMonth())) {
+    const latest = this.book.level ? nextMonth(this.thisMonth()) : this.thisMonth();
+    let m = from;
+    while (m < latest && this.fate(area, m).state === 'approved') m = nextMonth(m);
     return m;
   }
   // monthFor is the slip for what happened on a day: never one before that day.
   monthFor(area, date) {
-    const m = this.month(area), d = date && date.m ? monthOf(date) : '';
-    return d > m && d <= monthOf(this.today()) ? d : m;
+    const present = this.thisMonth();
+    return this.month(area, date && monthOf({y: date.y, m: date.m || 12}) < present ? previousMonth(present) : present);
   }
-  months() { // that have a slip, and the present one; newest first
+  months() { // that have a slip or can get one; newest first
     const all = new Set([...this.slips.values()].filter((s) => s.rows.size).map((s) => s.month));
+    all.add(this.thisMonth()).add(previousMonth(this.thisMonth()));
     for (const a of this.book.areas) all.add(this.month(a.id));
     for (const id of Object.keys({...this.fates, ...this.marks.done})) all.add(id.split(' ')[1]);
     return [...all].sort().reverse();
   }
 
-  // stand is how far a row has come: waits, sent, got, returned, booked.
-  stand(slip, row) {
-    const fate = this.fate(slip.area, slip.month);
+  // stand is how far a row has come: waits, sent, got, returned, annulled, booked; a note is read.
+  stand(slip, row, fate = this.fate(slip.area, slip.month)) {
     const said = (fate.rows || []).find((r) => r.ref === row.ref);
     const there = row.n <= Math.max(fate.last || 0, said?.n || 0); // said.n: another phone of hers sent it
     if (!there) return {is: row.n > this.away(slip) ? 'waits' : 'sent'};
-    if (said ? said.state === 'in_book' : fate.state === 'approved') return {is: 'booked'};
-    return said?.state === 'returned' ? {is: 'returned', note: said.note || fate.note} : {is: 'got'};
+    if (said ? said.state === 'in_book' : fate.state === 'approved' && !this.table(row.table)?.report) {
+      // A station of 0.4.0 says so whichever version of the row it recorded.
+      const unsure = !this.book?.level && slip.earlier[row.ref]?.some((old) => told(old) !== told(row));
+      return unsure ? {is: 'got', note: 'Dòng đã sửa: hỏi cán bộ xem sổ đã sửa theo chưa'} : {is: said?.note && this.table(row.table)?.report ? 'read' : 'booked'};
+    }
+    if (said?.note === ANNULLED) return {is: 'annulled'};
+    return said?.state === 'returned' ? {is: 'returned', note: said.note || fate.note} : {is: 'got', note: said?.note, settled: said?.settled};
   }
   // away is the newest change of a slip that is not only here: at the province's mailbox,
   // or at the station, for letters can be carried.
@@ -137,11 +183,11 @@ export class Work {
     }
     return out;
   }
-  rowsOf(home) { // of a household, in slips that are not closed
-    const out = [];
+  rowsOf(home) { // of a household, since the month before the book's
+    const out = [], since = previousMonth(this.book.month);
     for (const slip of this.slips.values()) {
-      if (slip.month < this.book.month) continue;
-      for (const row of slip.rows.values()) if ((row.values.ho || [])[0] === home.id) out.push({slip, row});
+      if (!home || slip.month < since) continue;
+      for (const row of slip.rows.values()) if (this.homeOf(slip.area, row)?.id === home.id) out.push({slip, row});
     }
     return out;
   }

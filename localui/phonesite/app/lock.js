@@ -1,0 +1,30 @@
+// The lock button. Reloading is the only way to drop the keys and the book from every timer and worker.
+import {h, icon} from './dom.js';
+
+const tabs = 'BroadcastChannel' in self ? new BroadcastChannel('tramxa-lock') : null;
+
+/**
+ * lock keeps the open form as a draft and reloads. If the draft cannot be kept, it warns once.
+ * @param {any} app
+ * @param {boolean} force
+ */
+async function lock(app, force) {
+  if (await app.page.leave?.() === false && !force) {
+    app.say('Máy đầy: khóa bây giờ thì mất phần đang ghi dở.', ['Vẫn khóa', () => lock(app, true)]);
+    return;
+  }
+  await navigator.locks?.request('tramxa', () => {}); // waits for a save in progress
+  if (app.page.resume) history.replaceState(null, '', app.page.resume());
+  document.body.hidden = true;
+  location.reload();
+}
+
+/** @param {any} app */
+export function lockButton(app) {
+  if (tabs) tabs.onmessage = () => lock(app, true);
+  const onclick = () => {
+    tabs?.postMessage('lock');
+    lock(app, false);
+  };
+  return h('button.link.lock', {type: 'button', onclick}, icon('lock'), 'Khóa');
+}
