@@ -174,7 +174,7 @@ func TestPracticeMode(t *testing.T) {
 	h.tap("Cả hộ chuyển đi")
 	h.tap("Hôm nay")
 	h.looked("07-leaving")
-	h.tap("Lưu")
+	h.save()
 	h.shows("Bài 3")
 	h.tap("Phiếu")
 	h.looked("08-slip")

@@ -125,6 +125,7 @@ func TestWithoutTheHub(t *testing.T) {
 	h.tap("Cả hộ chuyển đi")
 	h.tap("Hôm nay")
 	h.tap("Lưu")
+	h.tap("Vẫn lưu")
 	h.shows("CHƯA LƯU. Máy hết chỗ")
 	h.looked("21-full")
 	h.SetStorageQuota(w.url, -1)

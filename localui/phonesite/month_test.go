@@ -84,7 +84,7 @@ func month(w *fixture) (list []entry) {
 		add(no, "Người chết", name, "Hôm nay", "Tại nhà")
 	}
 	add("", "Chuyển đến từ xã khác", "Số hộ mới=9001", "Họ và tên=Lê Văn Tới", "Chủ hộ", "Nam", "Ngày sinh=12/3/1990", "Đang kết hôn", "Hôm nay", "Từ đâu đến=Pleiku")
-	add("", "Chuyển đến từ xã khác", "Số hộ mới=9001", "Họ và tên=Phạm Thị Tới", "Vợ/Chồng", "Nữ", "Ngày sinh=02041992", "Đang kết hôn", "Hôm nay", "Từ đâu đến=Pleiku")
+	add("9001", "Chuyển đến từ xã khác", "Họ và tên=Phạm Thị Tới", "Vợ/Chồng", "Nữ", "Ngày sinh=02041992", "Đang kết hôn", "Hôm nay", "Từ đâu đến=Pleiku")
 	no, _ := f.who(f.grown)
 	add(no, "Chuyển đến từ xã khác", "Họ và tên=Lê Thị Cháu", "Khác", "Nữ", "Ngày sinh=2010", "Chưa kết hôn", "Hôm nay")
 	no, _ = f.who(func(p *population.Person, all []*population.Person) bool { return len(all) == 1 })

@@ -179,14 +179,13 @@ func TestLostMessagesAreResent(t *testing.T) {
 	h.pair(w, w.invite())
 	h.installed()
 	w.network(false)
-	h.tap("Phiếu")
-	h.tap("Xong phiếu")
-	h.tap("Đúng, nộp phiếu")
-	h.shows("Đã báo xong")
+	this := w.slip().Month
+	h.handIn(this)
 	list := month(w)
-	h.write(list[0]) // into the slip of next month
+	h.write(list[0])
+	h.fill("Ngày sinh", (this - 1).Last().Vi()) // into the slip of last month
 	h.save()
-	h.tap("Phiếu")
+	h.openSlip(this)
 	h.tap("Ghi thêm vào phiếu này")
 	h.shows("Xong phiếu")
 	h.write(list[2])
@@ -207,8 +206,8 @@ func TestLostMessagesAreResent(t *testing.T) {
 	h.tap("Gửi")
 	w.both(h, func() bool { return h.kept("numbers", "letter") != letters })
 	w.byHub(h)
-	if now, late := w.slip(), w.post.Phones().List()[0].Late; len(now.Rows) != 1 || len(late) != 1 || now.State() != slip.Draft {
-		t.Errorf("the station has %+v, and of next month %+v", now, late)
+	if now, last := w.slip(), w.slipOf(this-1); len(now.Rows) != 1 || len(last.Rows) != 1 || now.State() != slip.Draft {
+		t.Errorf("the station has %+v, and of last month %+v", now, last)
 	}
 	h.Until(`document.querySelector(".places li:last-child b").textContent`, "2 dòng")
 }

@@ -71,7 +71,7 @@ function screenings(work, known) {
       const about = {household: home.id, person: p.id}, birth = p.rows?.find((row) => row.table === T.birth && p.id === `moi-${row.ref}`);
       if (birth) visits.push({...about, topic: 'newborn', why: `sinh ${p.born ?? ''}: đã sàng lọc sơ sinh chưa?`, urgent: Boolean(recent(birth))});
       if (p.pregnant && p.rows?.some(maternity) && !known.some((visit) => visit.person === p.id && visit.topic === 'prenatal')) {
-        visits.push({...about, topic: 'prenatal', why: 'đang mang thai: đã sàng lọc trước sinh chưa?'});
+        visits.push({...about, topic: 'prenatal', key: p.added ? undefined : `prenatal:${p.id}`, why: 'đang mang thai: đã sàng lọc trước sinh chưa?'});
       }
     }
   }
