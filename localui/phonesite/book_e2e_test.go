@@ -1,0 +1,196 @@
+//go:build e2e
+
+package phonesite_test
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// TestBookLogic runs testdata/book.js, which sets the clock and plays stations of several releases.
+//
+//ci:browsers
+func TestBookLogic(t *testing.T) {
+	script, err := os.ReadFile("testdata/book.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewServer(newSite(t))
+	defer srv.Close()
+	if got := start(t, "").Open(srv.URL).Eval(string(script)); got != "passed" {
+		t.Errorf("got %q, want passed", strings.Split(got, "\n"))
+	}
+}
+
+// Members of household 9002.
+const (
+	grandfather = "Lê Văn Cội"
+	grandmother = "Phan Thị Dậu"
+	youngWife   = "Trần Thị Bình"
+)
+
+// withFamily adds household 9002 and pairs a phone.
+func (w *fixture) withFamily() *thumb {
+	year := w.desk.Today().Year
+	member := func(name string, relation population.Code, sex population.Sex, age uint16) population.Member {
+		born := population.Date{Year: year - age, Month: 1, Day: 1}
+		return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: sex, Born: born, Marital: population.Married, Residence: population.ResPresent}}
+	}
+	w.record(officer, population.HouseholdOpened{
+		Type: population.KindFamily, Area: w.area, Number: population.HouseholdNumber{Number: 9002}, Date: population.Date{Year: year - 1, Month: 6, Day: 1},
+		Members: []population.Member{
+			member("Lê Văn An", population.RelHead, population.Male, 38),
+			member(youngWife, population.RelSpouse, population.Female, 35),
+			member(grandfather, population.RelParent, population.Male, 76),
+			member(grandmother, population.RelParent, population.Female, 73),
+		},
+	})
+	w.noRules.Store(true)
+	h := newThumb(w.t, start(w.t, ""))
+	h.pair(w, w.invite())
+	h.installed()
+	return h
+}
+
+func (w *fixture) slipOf(month population.Period) slip.Slip {
+	w.t.Helper()
+	s, err := w.desk.Slips.Get(slip.Key{Area: w.area, Month: month})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return s
+}
+
+// wantRows compares some columns of a slip at the station, with names for IDs.
+func (w *fixture) wantRows(month population.Period, columns string, want ...string) {
+	w.t.Helper()
+	var got []string
+	rows := w.slipOf(month).Rows
+	err := w.desk.View(w.t.Context(), func(v *register.View) error {
+		for _, r := range rows {
+			line := fmt.Sprint(r.Table)
+			for column := range strings.FieldsSeq(columns) {
+				for _, value := range r.Values[column] {
+					if id, err := population.ParseID(value); err == nil && v.Person(id) != nil {
+						value = v.Person(id).Name
+					}
+					line += " " + value
+				}
+			}
+			got = append(got, line)
+		}
+		return nil
+	})
+	if err != nil || !slices.Equal(got, want) {
+		w.t.Errorf("slip of %s: got %q, %v; want %q", month, got, err, want)
+	}
+}
+
+// route opens a page of the app and waits until it is drawn.
+func (h finger) route(hash string) {
+	h.Eval(`new Promise((ok) => { if (location.hash === ` + quote(hash) + `) ok("");
+		addEventListener("hashchange", () => ok(""), {once: true}); location.hash = ` + quote(hash) + `; })`)
+}
+
+func (h finger) openSlip(month population.Period) { h.route("#/phieu?thang=" + month.String()) }
+
+func (h finger) handIn(month population.Period) {
+	h.t.Helper()
+	h.openSlip(month)
+	h.tap("Xong phiếu")
+	h.tap("Đúng, nộp phiếu")
+	h.shows("Đã báo xong")
+}
+
+// about opens a form from the line of a member of household 9002.
+func (h finger) about(w *fixture, name, action string) {
+	h.t.Helper()
+	h.route(fmt.Sprintf("#/ho/%s~9002", w.area))
+	person := `[...document.querySelectorAll("details.person")].find((d) => d.firstChild.textContent.includes(` + quote(name) + `))`
+	h.ClickOn(person + `?.firstChild`)
+	h.ClickOn(`[...` + person + `.querySelectorAll("a")].find((a) => a.textContent.includes(` + quote(action) + `))`)
+	h.shows("Ghi vào phiếu")
+}
+
+// wantTexts waits until the elements that match selector have exactly these texts.
+func (h finger) wantTexts(selector string, want ...string) {
+	h.t.Helper()
+	h.Until(`"[" + [...document.querySelectorAll(`+quote(selector)+`)].map((e) => e.textContent).join("|") + "]"`, "["+strings.Join(want, "|")+"]")
+}
+
+// TestHerMonth writes last month's slip and this month's, with the mistakes that users made.
+//
+//ci:browsers
+func TestHerMonth(t *testing.T) {
+	w := newFixture(t)
+	h, today, this := w.withFamily(), w.desk.Today().Vi(), w.slip().Month
+	earlier := (this - 1).Last().Vi()
+	h.shows("ngày " + this.First().Vi())
+	h.looked("70-due")
+
+	h.about(w, grandmother, "Qua đời")
+	h.tap("Hôm nay")
+	h.shows("Bản nháp giữ lúc")
+	h.about(w, grandfather, "Qua đời")
+	h.fill("Ngày chết", earlier)
+	h.tap("Lưu")
+	h.wantTexts(".confirm li", grandfather+", 76 tuổi")
+	h.looked("71-confirm")
+	h.tap("Vẫn lưu")
+	h.wantTexts(".left s", grandfather)
+	h.about(w, youngWife, "Mang thai")
+	h.tap("Mang thai")
+	h.fill("Ngày biết có thai", earlier)
+	h.save()
+	h.wantTexts(".ask", youngWife+" đang mang thai: đã sàng lọc trước sinh chưa?", grandmother+" Năm nay chưa khám sức khỏe người cao tuổi")
+	h.looked("72-waiting")
+	h.route("#/hoi")
+	h.looked("73-tasks")
+	h.handIn(this - 1)
+	h.handIn(this)
+	w.byHub(h)
+	w.wantRows(this-1, "nguoi date", "3 "+grandfather+" "+earlier, "9 "+youngWife+" "+earlier)
+	if got := w.slip().State(); got != slip.HandedIn {
+		t.Errorf("empty slip: got %s, want %s", got, slip.HandedIn)
+	}
+	w.approve(w.slipOf(this - 1).Key)
+	w.byHub(h)
+
+	h.about(w, youngWife, "Mang thai")
+	h.tap("Sảy thai")
+	h.fill("Ngày thai kết thúc", today)
+	h.save()
+	h.about(w, grandmother, "đi khám")
+	h.tap("Hôm nay")
+	h.save()
+	h.wantTexts(".ask")
+	h.about(w, youngWife, "Đổi thông tin")
+	h.tap("Học vấn")
+	h.tap("Đại học")
+	h.fill("Từ ngày", earlier)
+	h.save()
+	w.byHub(h)
+	w.wantRows(this, "nguoi date", "9 "+youngWife+" "+today, "11 "+grandmother+" "+today, "6 "+youngWife+" "+earlier)
+	if late := w.post.Phones().List()[0].Late; len(late) != 0 {
+		t.Errorf("held rows: got %+v, want none", late)
+	}
+
+	h.openSlip(this - 1)
+	h.wantTexts(".row .tag", "✓✓ đã vào sổ", "✓✓ đã vào sổ")
+	h.tap("Người chết: " + grandfather)
+	h.title("Sửa")
+	h.tap(grandmother)
+	h.save()
+	w.byHub(h)
+	h.openSlip(this - 1)
+	h.wantTexts(".row .tag", "✓✓ trạm đã nhận", "✓✓ đã vào sổ")
+	h.looked("74-corrected")
+}
