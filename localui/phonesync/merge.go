@@ -20,15 +20,15 @@ const monthsBack = 3
 // slipMerge is the state of merging a phone's slip into the station's.
 type slipMerge struct {
 	*Syncer
-	ctx    context.Context
-	one    phones.Phone
-	was    phones.Slip // state before this message
-	now    phones.Slip
-	t      Result
-	why    phones.Reason // if not "", why the slip accepts no rows
-	late   []phones.PendingRow
-	loss   loss
-	others []phones.Slip // the same slip as the user's other phones sent it
+	ctx      context.Context
+	one      phones.Phone
+	was      phones.Slip // state before this message
+	now      phones.Slip
+	t        Result
+	why      phones.Reason // if not "", why the slip accepts no rows
+	late     []phones.PendingRow
+	loss     loss
+	released []string // refs of the rows that no longer await the officer
 }
 
 // fill merges the rows of a phone's message into the station's copy of the slip.
@@ -41,13 +41,8 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 		t.Outcome = Duplicate
 		return t, nil
 	}
-	f := &slipMerge{Syncer: p, ctx: ctx, one: phone, was: was, now: was, t: t, loss: lost}
+	f := &slipMerge{Syncer: p, ctx: ctx, one: phone, was: was, now: was.Clone(), t: t, loss: lost}
 	f.now.Unapplied = false
-	for _, other := range p.o.Phones.List() {
-		if other.User == phone.User && other.ID() != phone.ID() {
-			f.others = append(f.others, other.Slip(k))
-		}
-	}
 	if err := f.checkOpen(k); err != nil {
 		return t, err
 	}
@@ -72,10 +67,13 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 	for _, g := range u.Gone {
 		f.now.Last = max(f.now.Last, g.N)
 	}
+	if f.why == "" {
+		f.now.Asked = u.Asked
+	}
 	f.notePlaced(u)
 	_, err := p.o.Phones.Update(phone.ID(), func(file *phones.Phone) error {
 		file.Late = slices.DeleteFunc(slices.Clone(file.Late), func(l phones.PendingRow) bool {
-			return l.Why == phones.Damaged && !f.now.Unapplied && f.now.Placed[l.Row.Ref] >= l.Row.N
+			return slices.Contains(f.released, l.Row.Ref) || l.Why == phones.Damaged && !f.now.Unapplied && f.now.Placed[l.Row.Ref] >= l.Row.N
 		})
 		for _, l := range f.late {
 			file.SetPending(l)
@@ -100,13 +98,8 @@ func (f *slipMerge) notePlaced(u phonemsg.FromPhone) {
 	}
 	f.now.Placed = make(map[string]uint64)
 	for _, r := range u.Rows {
-		now, err := own, err
-		if at := f.home(r.Ref); at != f.was.Key() {
-			now, err = f.o.Slips.Await(at)
-			if f.now.Home(r.Ref) != at { // moved under an earlier pairing
-				f.now.Moved = append(slices.Clone(f.now.Moved), phones.Moved{Ref: r.Ref, Month: at.Month})
-			}
-		}
+		at, now, err := f.locate(f.one, f.now, r.Ref, f.o.Slips.Await)
+		f.now.SetHome(r.Ref, at.Month)
 		_, placed := f.was.Placed[r.Ref]
 		if row, there := now.Row(slipentry.PhoneRef(f.one.User, r.Ref)); there {
 			f.now.Placed[r.Ref] = slipentry.ChangeNumber(row)
@@ -134,7 +127,7 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 			f.why = phones.ClosedNew
 		case v.Area(k.Area) == nil:
 			f.why = phones.NoArea
-		case k.Month > this:
+		case k.Month > this+1: // a slip may be handed in before its month ends
 			f.why = phones.TooSoon
 		case k.Month < this-monthsBack:
 			f.why = phones.TooOld
@@ -145,77 +138,85 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 	})
 }
 
-// home returns the key of the slip that holds a row. The officer may have moved the row to another
-// month, whether it came from this phone or from the user's earlier one.
-func (f *slipMerge) home(ref string) slip.Key {
-	k := f.was.Key()
-	if at := f.was.Home(ref); at != k {
-		return at
-	}
-	for _, other := range f.others {
-		if at := other.Home(ref); at != k {
-			return at
-		}
-	}
-	return k
-}
-
 func (f *slipMerge) hold(k slip.Key, r phonemsg.Row, why phones.Reason) {
 	f.t.Pending++
 	f.late = append(f.late, phones.PendingRow{Area: k.Area, Month: k.Month, Row: r, Why: why, At: f.o.Now().UTC().Truncate(time.Second)})
 }
 
-// row stores a phone's row in its slip. A row that was received before is skipped, because the officer
+// row merges a phone's row. A row that was received before is skipped, because the officer
 // may have deleted it, unless it was lost with the slip's file.
 func (f *slipMerge) row(k slip.Key, r phonemsg.Row) error {
-	at, ref := f.home(r.Ref), slipentry.PhoneRef(f.one.User, r.Ref)
 	fresh := r.N > f.was.Last || f.loss.rows[r.Ref]
-	now, err := f.o.Slips.Await(at)
+	at, now, err := f.locate(f.one, f.now, r.Ref, f.o.Slips.Await)
 	if err != nil {
 		if fresh {
+			f.now.Unapplied = true
 			f.hold(k, r, phones.Damaged)
 		}
 		return nil
 	}
+	ref := slipentry.PhoneRef(f.one.User, r.Ref)
 	old, there := now.Row(ref)
-	if f.one.Closed && there {
-		if fresh && r.N > slipentry.ChangeNumber(old) {
-			f.hold(k, r, phones.ClosedEdit)
-		}
-		return nil
-	}
-	placed := at != k || now.Taken[ref] || there && f.why == phones.NotAssigned // moving it to this month would duplicate it
-	if f.why != "" && !placed || f.one.Closed {
-		if fresh {
-			f.hold(k, r, f.why)
-		}
-		return nil
-	}
-	if r.N <= slipentry.ChangeNumber(old) || !there && !fresh {
-		return nil
-	}
-	typed := slip.Key{Area: k.Area, Month: min(k.Month, at.Month)} // a moved row keeps the month of its abbreviated dates
-	next, err := f.settle(typed, now, slip.Row{Ref: ref, Table: r.Table, Values: r.Values, Seen: old.Seen})
+	next, version, err := f.resolve(k, now, old, r)
 	if err != nil {
 		return err
 	}
-	same, count := there && slipentry.EqualRows(old, next), &f.t.New
-	switch {
-	case now.Taken[ref] && !fresh: // the officer may have dropped the edit
-		return nil
-	case now.Taken[ref] && same:
-		return f.release(r.Ref)
-	case now.Taken[ref]:
-		f.hold(k, r, phones.RowInBook)
-		return nil
-	case there && slipentry.EditedAtStation(old) && !same:
-		next, count = slipentry.AddConflict(old, next, r.N), &f.t.Conflicts
-	default:
-		next = slipentry.MarkFromPhone(next, r.N)
+	known, sent := f.was.Versions[r.Ref], slices.Contains(f.was.Refs, r.Ref)
+	if fresh || known == "" || !sent {
+		f.now.Versions[r.Ref] = version
 	}
-	_, err = f.o.Slips.Put(at, f.one.User, next)
-	if err == nil && !same {
+	if r.N <= f.now.Refused[r.Ref].N && !f.loss.rows[r.Ref] {
+		return nil
+	}
+	delete(f.now.Refused, r.Ref)
+	same := there && version == slipentry.Version(old)
+	// Each of a user's devices has its own counter, so an edit may have a lower number than the slip's version.
+	concurrent := fresh && known != "" && known != version && r.N <= slipentry.ChangeNumber(old) &&
+		slipentry.EditedAtStation(slipentry.KeepPhoneMark(old, next)) // or else next is the version that the office has edited
+	switch {
+	case !there && (!fresh || !sent && known == version && now.Removed[ref] > 0): // the latter is a copy from the user's other device
+	case !there && f.why != "" && (at == k || f.one.Closed):
+		f.hold(k, r, f.why)
+	case !there:
+		if at, err = f.nextOpen(f.ctx, at); err != nil {
+			return f.holdIfRejected(k, r, err)
+		}
+		return f.put(k, at, r, slipentry.MarkDevice(old, slipentry.MarkFromPhone(next, r.N), f.one.Number), &f.t.New)
+	case same && (isFixed(now, old) || f.one.Closed || r.N <= slipentry.ChangeNumber(old)):
+		f.released = append(f.released, r.Ref)
+	case r.N <= slipentry.ChangeNumber(old) && !concurrent, !fresh && (isFixed(now, old) || f.one.Closed):
+	case f.one.Closed:
+		f.hold(k, r, phones.ClosedEdit)
+	case isFixed(now, old):
+		f.hold(k, r, phones.RowInBook)
+	case !same && (concurrent || slipentry.EditedAtStation(old)):
+		next = slipentry.AddConflict(old, next, max(r.N, slipentry.ChangeNumber(old)))
+		return f.put(k, at, r, slipentry.MarkDevice(old, next, f.one.Number), &f.t.Conflicts)
+	default:
+		count := &f.t.New
+		if same { // keep the officer's answers
+			next.Values, count = old.Values, new(int)
+		}
+		return f.put(k, at, r, slipentry.MarkDevice(old, slipentry.MarkFromPhone(next, r.N), f.one.Number), count)
+	}
+	return nil
+}
+
+// isFixed reports whether a row can change only through the officer, because the register has it or may have it.
+func isFixed(now slip.Slip, r slip.Row) bool {
+	return now.Taken[r.Ref] || now.State() == slip.Approving && !r.IsReport()
+}
+
+// put stores row, the phone's row r of the slip k, in the slip at, and increments count.
+func (f *slipMerge) put(k, at slip.Key, r phonemsg.Row, row slip.Row, count *int) error {
+	_, err := f.o.Slips.Put(at, f.one.User, row)
+	if errors.Is(err, slip.ErrClosed) { // approved meanwhile
+		return slip.ErrChanged
+	}
+	if err == nil {
 		*count++
+		f.now.SetHome(r.Ref, at.Month)
+		f.released = append(f.released, r.Ref)
 	}
 	return f.holdIfRejected(k, r, err)
 }
@@ -237,31 +238,52 @@ func (f *slipMerge) holdIfRejected(k slip.Key, r phonemsg.Row, err error) error 
 	return nil
 }
 
-func (f *slipMerge) settle(k slip.Key, now slip.Slip, r slip.Row) (out slip.Row, err error) {
+// resolve returns r as the slip now would store it in place of old, and its version. That is old's version if the
+// two differ only because the register has changed, as when a newborn has got an ID.
+func (f *slipMerge) resolve(k slip.Key, now slip.Slip, old slip.Row, r phonemsg.Row) (next slip.Row, version string, err error) {
+	k.Month = min(k.Month, now.Month) // a moved row keeps the month of its abbreviated dates
 	err = f.view(f.ctx, func(v *register.View) error {
-		out = slipentry.Book{V: v, Today: f.o.Today(), Rows: now.Rows}.Resolve(k, r)
+		b := slipentry.Book{V: v, Today: f.o.Today(), Rows: now.Rows}
+		next = b.Resolve(k, slipRow(f.one, r))
+		next.Seen, version = old.Seen, slipentry.Version(next)
+		if version == slipentry.Version(b.Resolve(k, old)) {
+			version = slipentry.Version(old)
+		}
 		return nil
 	})
-	return out, err
+	return next, version, err
+}
+
+// slipRow converts a phone's row. It drops the columns that only the station may set.
+func slipRow(phone phones.Phone, r phonemsg.Row) slip.Row {
+	return slip.Row{Ref: slipentry.PhoneRef(phone.User, r.Ref), Table: r.Table, Values: slipentry.UserValues(slip.Row{Values: r.Values})}
 }
 
 // deleteRow removes a row that was deleted on the phone.
 func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
-	if g.N <= f.was.Last && !f.loss.resend {
+	if g.N <= f.was.Last && !f.loss.resend || g.N < f.now.Refused[g.Ref].N {
 		return nil
 	}
-	at, ref := f.home(g.Ref), slipentry.PhoneRef(f.one.User, g.Ref)
-	now, err := f.o.Slips.Await(at)
+	delete(f.now.Versions, g.Ref)
+	delete(f.now.Refused, g.Ref)
+	f.released = append(f.released, g.Ref)
+	ref := slipentry.PhoneRef(f.one.User, g.Ref)
+	at, now, err := f.locate(f.one, f.now, g.Ref, f.o.Slips.Await)
 	old, there := now.Row(ref)
 	if err != nil || !there {
-		return f.release(g.Ref)
+		f.now.Unapplied = f.now.Unapplied || err != nil
+		return nil
 	}
 	row := phonemsg.Row{Ref: g.Ref, N: g.N, Table: old.Table, Values: slipentry.UserValues(old)}
 	if f.one.Closed {
 		f.hold(k, row, phones.ClosedGone)
 		return nil
 	}
-	if now.Taken[ref] { // even if it is annulled, because a restore or another approval would record it again
+	var entry uint64
+	if err := f.view(f.ctx, func(v *register.View) error { entry = slipentry.EntryFromReport(v, at, old); return nil }); err != nil {
+		return err
+	}
+	if entry != 0 || isFixed(now, old) { // even if it is annulled, because a restore or another approval would record it again
 		f.hold(k, row, phones.RowGone)
 		return nil
 	}
@@ -275,16 +297,8 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 	_, err = f.o.Slips.Remove(at, f.one.User, ref, old.Seen)
 	if err == nil {
 		f.t.Removed++
-		return f.release(g.Ref)
 	}
 	return f.holdIfRejected(k, row, err)
-}
-
-// release removes a slip row from the list of rows that await the officer's decision.
-func (f *slipMerge) release(ref string) error {
-	f.late = slices.DeleteFunc(f.late, func(l phones.PendingRow) bool { return l.Row.Ref == ref })
-	_, err := f.o.Phones.Update(f.one.ID(), func(file *phones.Phone) error { file.RemovePending(ref); return nil })
-	return err
 }
 
 // handIn submits the slip for approval if the phone has marked it done. A slip that the officer sent
@@ -296,6 +310,9 @@ func (f *slipMerge) handIn(k slip.Key, u phonemsg.FromPhone) error {
 	now, err := f.o.Slips.Await(k)
 	if err != nil {
 		return nil // notePlaced marks the message as unapplied
+	}
+	if closed, err := f.checkClosed(f.ctx, now); err != nil || closed {
+		return err
 	}
 	changed := !f.was.Done || f.was.Unapplied || u.Note != f.was.Note ||
 		slices.ContainsFunc(u.Rows, func(r phonemsg.Row) bool { return r.N > f.was.Last }) ||

@@ -1,11 +1,12 @@
 package phonesync
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
@@ -24,74 +25,87 @@ func CanMoveRow(l phones.PendingRow) bool {
 
 // ResolveRow returns a phone's unaccepted row as a slip would store it, with abbreviated dates completed.
 func (p *Syncer) ResolveRow(v *register.View, l phones.PendingRow) slip.Row {
-	k := slip.Key{Area: l.Area, Month: l.Month}
+	k := l.Key()
 	if this := population.PeriodOf(p.o.Today()); l.Month > this { // the phone's clock was wrong
 		k.Month = this
 	}
-	return slipentry.Book{V: v, Today: p.o.Today()}.Resolve(k, slip.Row{Table: l.Row.Table, Values: l.Row.Values})
+	return slipentry.Book{V: v, Today: p.o.Today()}.Resolve(k, slipRow(phones.Phone{}, l.Row))
 }
 
-// MovePendingRow moves a row that its own slip did not accept to the current month's slip. It is idempotent.
+// MovePendingRow moves a row that its own slip did not accept to the first open slip from the current month on. It is idempotent.
 func (p *Syncer) MovePendingRow(ctx context.Context, id phonemsg.MailboxID, ref string) (slip.Key, error) {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
 	phone, l, err := p.findPending(id, ref)
-	if err != nil {
-		return slip.Key{}, err
-	}
-	to := slip.Key{Area: l.Area, Month: population.PeriodOf(p.o.Today())}
-	if !CanMoveRow(l) {
-		return to, ErrNotPending
+	if err != nil || !CanMoveRow(l) {
+		return slip.Key{}, cmp.Or(err, ErrNotPending)
 	}
 	var row slip.Row
-	err = p.view(ctx, func(v *register.View) error { row = p.ResolveRow(v, l); return nil })
-	if err != nil {
-		return to, err
-	}
-	now, err := p.o.Slips.Get(to)
-	if err != nil {
-		return to, err
+	if err := p.view(ctx, func(v *register.View) error { row = p.ResolveRow(v, l); return nil }); err != nil {
+		return slip.Key{}, err
 	}
 	row.Ref = slipentry.PhoneRef(phone.User, ref)
-	if old, there := now.Row(row.Ref); there {
-		row.Seen = old.Seen
+	to, now, _ := p.locate(phone, phone.Slip(l.Key()), ref, p.o.Slips.Await) // an unreadable slip is a reason to move the row
+	old, there := now.Row(row.Ref)
+	if !there {
+		to, err = p.nextOpen(ctx, slip.Key{Area: l.Area, Month: population.PeriodOf(p.o.Today())})
 	}
-	from, err := p.o.Slips.Get(slip.Key{Area: l.Area, Month: l.Month})
-	if old, there := from.Row(row.Ref); err == nil && there && slipentry.ChangeNumber(old) >= l.Row.N {
-		to = from.Key // a later pairing has delivered the row
-	} else if _, err := p.o.Slips.Put(to, phone.User, slipentry.MarkFromPhone(row, l.Row.N)); err != nil {
+	if row.Seen = old.Seen; err == nil && slipentry.ChangeNumber(old) < l.Row.N { // or else a later pairing has delivered the row
+		_, err = p.o.Slips.Put(to, phone.User, slipentry.MarkDevice(old, slipentry.MarkFromPhone(row, l.Row.N), phone.Number))
+	}
+	if err != nil {
 		return to, err
 	}
-	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error {
-		f.RemovePending(ref)
-		s := f.Slip(slip.Key{Area: l.Area, Month: l.Month})
-		if s.Key() != to {
-			s.Moved = append(slices.DeleteFunc(slices.Clone(s.Moved), func(m phones.Moved) bool { return m.Ref == ref }), phones.Moved{Ref: ref, Month: to.Month})
-		}
-		if s.Placed = maps.Clone(s.Placed); s.Placed != nil {
-			s.Placed[ref] = l.Row.N
-		}
-		f.SetSlip(s)
-		return nil
-	})
-	return to, err
+	return to, p.markStored(id, l, to, row)
 }
 
-// DropPendingRow discards a phone's row that its slip did not accept.
-func (p *Syncer) DropPendingRow(id phonemsg.MailboxID, ref string) error {
+// markStored records that the slip at has the pending row l as row.
+func (p *Syncer) markStored(id phonemsg.MailboxID, l phones.PendingRow, at slip.Key, row slip.Row) error {
+	return p.updateSlip(id, l.Key(), func(f *phones.Phone, s *phones.Slip) {
+		if f.RemovePending(l.Row.Ref); l.IsRemoval() {
+			return
+		}
+		s.SetHome(l.Row.Ref, at.Month)
+		if s.Versions[l.Row.Ref] = slipentry.Version(row); s.Placed != nil {
+			s.Placed[l.Row.Ref] = l.Row.N
+		}
+	})
+}
+
+// DropPendingRow discards a phone's row that its slip did not accept. The phone learns of a refused correction, with note.
+// Unless n is 0, it must be the row's change number, or else the error is slip.ErrChanged.
+func (p *Syncer) DropPendingRow(by access.Caller, id phonemsg.MailboxID, ref string, n uint64, note string) error {
+	const maxNote = 1000 // bytes
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
-	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
-		l, ok := f.RemovePending(ref)
-		if !ok {
-			return ErrNotPending
+	_, l, err := p.findPending(id, ref)
+	switch err = cmp.Or(by.Require(access.Write), err); {
+	case err != nil:
+		return err
+	case n != 0 && n != l.Row.N:
+		return slip.ErrChanged
+	case len(note) > maxNote:
+		return slip.ErrInvalid
+	}
+	return p.updateSlip(id, l.Key(), func(f *phones.Phone, s *phones.Slip) {
+		switch f.RemovePending(ref); {
+		case l.IsRemoval(): // the row returns to the phone as a later change
+			s.Refused[ref] = phones.Refusal{N: l.Row.N + 1, Note: note}
+		case l.IsCorrection():
+			s.Refused[ref] = phones.Refusal{N: l.Row.N, Note: note}
 		}
-		s := f.Slip(slip.Key{Area: l.Area, Month: l.Month})
 		if s.Placed == nil {
-			s.Placed = placedBefore(*f, s)
+			s.Placed = placedBefore(*f, *s)
 		}
-		s.Placed = maps.Clone(s.Placed)
 		delete(s.Placed, ref) // its absence from the slip is no loss
+	})
+}
+
+// updateSlip calls fn with a phone and its state of the slip k, and saves both.
+func (p *Syncer) updateSlip(id phonemsg.MailboxID, k slip.Key, fn func(*phones.Phone, *phones.Slip)) error {
+	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
+		s := f.Slip(k).Clone()
+		fn(f, &s)
 		f.SetSlip(s)
 		return nil
 	})
@@ -103,12 +117,11 @@ func (p *Syncer) findPending(id phonemsg.MailboxID, ref string) (phones.Phone, p
 	if !ok {
 		return phone, phones.PendingRow{}, phones.ErrNotFound
 	}
-	for _, l := range phone.Late {
-		if l.Row.Ref == ref {
-			return phone, l, nil
-		}
+	l, ok := phone.Pending(ref)
+	if !ok {
+		return phone, l, ErrNotPending
 	}
-	return phone, phones.PendingRow{}, ErrNotPending
+	return phone, l, nil
 }
 
 // Phones returns the store of the station's phones.

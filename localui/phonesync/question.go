@@ -25,6 +25,13 @@ func QuestionText(w localui.Localizer, month population.Period, a visits.Questio
 		return w.Text("round.due", "date", a.Date.Vi())
 	case visits.Overdue:
 		return w.Text("round.overdue", "date", w.Date(a.Date))
+	case visits.Prenatal:
+		if a.Week != 0 {
+			return w.Text("round.prenatal_week", "week", a.Week)
+		}
+		return w.Text("round.prenatal")
+	case visits.Newborn:
+		return w.Text("round.newborn", "date", a.Person.Born.Vi())
 	case visits.Renew:
 		return w.Text("round.renew", "method", w.Code("contraception", a.Method), "date", w.Date(a.Date))
 	case visits.Mother:
@@ -46,6 +53,7 @@ func QuestionText(w localui.Localizer, month population.Period, a visits.Questio
 
 func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Visit {
 	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: QuestionText(p.o.Words, month, ask), Topic: string(ask.Topic)}
+	out.Key, out.Urgent = ask.Key(), ask.Urgent
 	if ask.Topic == visits.Unchecked {
 		out.Why = p.o.Words.Text("phone.unchecked")
 	}

@@ -2,7 +2,9 @@ package phonesync
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance/fieldwork/phonemsg"
@@ -25,7 +27,7 @@ func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg
 	var keys []slip.Key
 	err := p.view(ctx, func(v *register.View) error {
 		for _, a := range DeviceAreas(v, phone) {
-			for month := out.From; month <= this; month++ {
+			for month := out.From; month <= this+1; month++ {
 				keys = append(keys, slip.Key{Area: a.ID, Month: month})
 			}
 		}
@@ -52,7 +54,7 @@ func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg
 	return out, nil
 }
 
-// slipStatus returns the status of one slip, and whether the user has sent anything for it.
+// slipStatus returns the status of one slip, and whether the phone needs it.
 // Rows from the user's other phones are included only if the user still serves the area.
 func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key, served bool) (f phonemsg.SlipStatus, any bool, err error) {
 	sent := phone.Slip(k)
@@ -61,91 +63,143 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 		// Acknowledge nothing, so that the phone keeps its rows and sends them again.
 		return phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: phonemsg.Received, Resend: lost.resend}, sent.Letter > 0, nil
 	}
-	annulled, err := p.annulledRows(ctx, now)
-	if err != nil {
-		return f, false, err
-	}
-	hers := func(r slip.Row) bool { user, _, ok := slipentry.FromPhone(r); return ok && user == phone.User }
-	f = phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: stateOf(now), Last: sent.Last, Letter: sent.Letter}
-	if f.State == phonemsg.Returned && (len(now.Rows) == 0 || slices.ContainsFunc(now.Rows, hers)) {
-		f.Note = now.Steps[len(now.Steps)-1].Note
-	}
-	seen := make(map[string]bool)
-	for _, r := range now.Rows {
-		user, ref, ok := slipentry.FromPhone(r)
-		if !ok || user != phone.User || slices.ContainsFunc(phone.Slips, func(s phones.Slip) bool { return s.Key() != k && moved(s, ref) }) {
-			continue
-		}
-		seen[ref] = true
-		row := phonemsg.RowStatus{Ref: ref, State: phonemsg.Received}
-		switch back := slipentry.ReturnReason(r); {
-		case annulled[r.Ref]:
-			row.Note = p.o.Words.Text("phone.row_annulled") // not Returned, because the collaborator cannot correct it
-		case now.Taken[r.Ref]:
-			row.State = phonemsg.InBook
-		case back != "" && back != slipentry.RemovedOnPhone:
-			row.State, row.Note = phonemsg.Returned, back
-		}
-		foreign := !slices.Contains(sent.Refs, ref)
-		if foreign && !served {
-			continue
-		}
-		if foreign {
-			row.N, row.Table, row.Values = slipentry.ChangeNumber(r), r.Table, slipentry.UserValues(r)
-		}
-		if foreign || row.Note != "" || row.State == phonemsg.InBook && f.State != phonemsg.Approved {
-			f.Rows = append(f.Rows, row)
+	f = phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: phonemsg.Received, Last: sent.Last, Letter: sent.Letter}
+	if now.State() == slip.Returned {
+		hers := func(r slip.Row) bool { user, _, ok := slipentry.FromPhone(r); return ok && user == phone.User }
+		if f.State = phonemsg.Returned; len(now.Rows) == 0 || slices.ContainsFunc(now.Rows, hers) {
+			f.Note = now.Steps[len(now.Steps)-1].Note
 		}
 	}
-	for _, ref := range sent.Refs {
-		if seen[ref] {
-			continue
+	offered := make(map[string]string)
+	err = p.view(ctx, func(v *register.View) error {
+		implied := phonemsg.Received // what the app assumes of a row without a status
+		if isClosed(v, now) {
+			f.State, implied = phonemsg.Approved, phonemsg.InBook
 		}
-		f.Rows = append(f.Rows, p.missingRowStatus(phone, sent, ref))
-	}
-	return f, sent.Letter > 0 || len(f.Rows) > 0, nil
-}
-
-// annulledRows returns the refs of the approved rows whose entries have all been annulled.
-func (p *Syncer) annulledRows(ctx context.Context, s slip.Slip) (map[string]bool, error) {
-	refs := make(map[string]bool)
-	err := p.view(ctx, func(v *register.View) error {
-		for _, r := range s.Rows {
-			if s.Taken[r.Ref] {
-				live, annulled := slipentry.EntriesOfRow(v, s, r)
-				refs[r.Ref] = len(live) == 0 && annulled > 0
+		for _, ref := range refsOf(phone, sent, now, served) {
+			home := now
+			r, there := now.Row(slipentry.PhoneRef(phone.User, ref))
+			if !there {
+				var err error
+				if _, home, err = p.locate(phone, sent, ref, p.o.Slips.Get); err != nil {
+					f.Rows = append(f.Rows, phonemsg.RowStatus{Ref: ref, State: phonemsg.Received})
+					continue
+				}
+				r, there = home.Row(slipentry.PhoneRef(phone.User, ref))
+			}
+			row := p.rowStatus(v, phone, sent, home, ref)
+			if _, pending := phone.Pending(ref); there && served && !pending && !slices.Contains(sent.Refs, ref) {
+				row.N, row.Table, row.Values = max(slipentry.ChangeNumber(r), sent.Refused[ref].N), r.Table, slipentry.UserValues(r)
+				if sent.Versions[ref] == "" {
+					offered[ref] = slipentry.Version(r)
+				}
+			}
+			if row.State != implied || row.Note != "" || row.Table != 0 || r.IsReport() {
+				f.Rows = append(f.Rows, row)
 			}
 		}
 		return nil
 	})
-	return refs, err
+	if err == nil && len(offered) > 0 {
+		// The app keeps the first version that it gets, and sends it back only with its own next change.
+		err = p.updateSlip(phone.ID(), k, func(_ *phones.Phone, s *phones.Slip) { maps.Copy(offered, s.Versions); s.Versions = offered })
+	}
+	return f, sent.Letter > 0 || len(f.Rows) > 0 || f.State == phonemsg.Approved, err
 }
 
-func moved(s phones.Slip, ref string) bool {
-	return slices.ContainsFunc(s.Moved, func(m phones.Moved) bool { return m.Ref == ref })
-}
-
-func (p *Syncer) missingRowStatus(phone phones.Phone, sent phones.Slip, ref string) phonemsg.RowStatus {
-	out := phonemsg.RowStatus{Ref: ref, State: phonemsg.Returned, Note: p.o.Words.Text("phone.row_out")}
+// refsOf lists the rows that the phone has on a slip or has asked to remove and, if it serves the area, those of the user's other devices.
+func refsOf(phone phones.Phone, sent phones.Slip, now slip.Slip, served bool) []string {
+	refs := slices.Concat(sent.Refs, slices.Collect(maps.Keys(sent.Versions)), slices.Collect(maps.Keys(sent.Refused)))
 	for _, l := range phone.Late {
-		if l.Row.Ref == ref {
-			out.State, out.Note = phonemsg.Received, p.o.Words.Text("phone.row_late")
+		if l.Key() == sent.Key() {
+			refs = append(refs, l.Row.Ref)
 		}
 	}
-	for _, m := range sent.Moved {
-		if m.Ref == ref {
-			out.State, out.Note = phonemsg.Received, p.o.Words.Text("phone.row_moved", "month", p.o.Words.Period(m.Month))
+	for _, r := range now.Rows {
+		user, ref, ok := slipentry.FromPhone(r)
+		elsewhere := func(s phones.Slip) bool {
+			return s.Area == now.Area && s.Month != now.Month && (s.Home(ref) == now.Key || s.Versions[ref] != "")
 		}
+		if served && ok && user == phone.User && !slices.ContainsFunc(phone.Slips, elsewhere) {
+			refs = append(refs, ref)
+		}
+	}
+	slices.Sort(refs)
+	return slices.Compact(refs)
+}
+
+// rowStatus returns the status of the phone's version of a row, which the slip home has or had.
+func (p *Syncer) rowStatus(v *register.View, phone phones.Phone, sent phones.Slip, home slip.Slip, ref string) phonemsg.RowStatus {
+	r, there := home.Row(slipentry.PhoneRef(phone.User, ref))
+	out, text := phonemsg.RowStatus{Ref: ref, State: phonemsg.Received, Settled: home.Taken[r.Ref]}, p.o.Words.Text
+	l, pending := phone.Pending(ref)
+	refusal, refused := sent.Refused[ref]
+	switch back := slipentry.ReturnReason(r); {
+	case pending && l.IsCorrection():
+		out.Note = text("phone.row_correcting")
+	case pending:
+		out.Note = text("phone.row_late")
+	case refused && there:
+		out.State, out.Note = phonemsg.Returned, strings.TrimSpace(text("phone.row_refused", "why", refusal.Note))
+	case !there:
+		out.State, out.Note = phonemsg.Returned, text("phone.row_out")
+		for _, d := range slices.Backward(home.Dropped) {
+			if d.Ref == slipentry.PhoneRef(phone.User, ref) {
+				return p.duplicateStatus(v, home, d, out)
+			}
+		}
+	case home.Taken[r.Ref] && hasVersion(sent, ref, r) && p.o.InRegister(v, home, r):
+		out.State, out.Settled = phonemsg.InBook, false
+	case home.Taken[r.Ref]:
+		switch live, annulled := slipentry.EntriesOfRow(v, home, r); {
+		case len(live) > 0:
+			out.Note = text("phone.row_differs")
+		case annulled > 0:
+			out.Note = text("phone.row_annulled") // not Returned, because the officer wants no correction
+			return p.duplicateStatus(v, home, r, out)
+		default:
+			out.Note, out.Settled = text("phone.row_missing"), false
+		}
+	case back != "" && back != slipentry.RemovedOnPhone:
+		out.State, out.Note = phonemsg.Returned, back
+	case r.IsReport():
+		switch state := slipentry.StateOfReport(v, home, r); {
+		case state == slipentry.ReportDismissed:
+			out.State, out.Note = phonemsg.Returned, text("phone.report_dismissed", "why", slipentry.DismissReason(r))
+		case state == slipentry.ReportRead:
+			out.State, out.Note = phonemsg.InBook, text("phone.report_read")
+		case state == slipentry.ReportRecorded && hasVersion(sent, ref, r):
+			out.State = phonemsg.InBook
+		case state == slipentry.ReportRecorded:
+			out.Note, out.Settled = text("phone.row_differs"), true
+		}
+	case home.Month != sent.Month:
+		out.Note = text("phone.row_moved", "month", p.o.Words.Period(home.Month))
 	}
 	return out
 }
 
-func stateOf(now slip.Slip) phonemsg.State {
-	switch now.State() {
-	case slip.Returned:
-		return phonemsg.Returned
-	case slip.Approved:
-		return phonemsg.Approved
+// hasVersion reports whether the phone has the version r of its row ref.
+func hasVersion(sent phones.Slip, ref string, r slip.Row) bool {
+	if version := sent.Versions[ref]; version != "" {
+		return version == slipentry.Version(r)
 	}
-	return phonemsg.Received
+	if !slices.Contains(sent.Refs, ref) { // the status carries r
+		return true
+	}
+	// An earlier release has received the row. It removed the row from Placed when the officer dropped a correction.
+	return !slipentry.EditedAtStation(r) && (sent.Placed == nil || sent.Placed[ref] == slipentry.ChangeNumber(r))
+}
+
+// duplicateStatus returns the status of the removed or annulled row r if another writer's row has its event, and otherwise out.
+// Nothing is stored, so r returns to its writer if the other row is later removed too.
+func (p *Syncer) duplicateStatus(v *register.View, home slip.Slip, r slip.Row, out phonemsg.RowStatus) phonemsg.RowStatus {
+	switch o, ok := p.o.OriginalOf(v, p.o.Neighbors(home), r); {
+	case !ok:
+	case p.o.InRegister(v, o.Slip, o.Row):
+		out.State, out.Note, out.Settled = phonemsg.Received, p.o.Words.Text("phone.row_duplicate_recorded"), true
+	default:
+		out.State, out.Note, out.Settled = phonemsg.Received, p.o.Words.Text("phone.row_duplicate"), o.Slip.Taken[o.Row.Ref]
+	}
+	return out
 }

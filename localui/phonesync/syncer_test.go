@@ -265,7 +265,7 @@ func TestPhoneLearnsOfAnAnnulledRow(t *testing.T) {
 	o.View(func(v *register.View) { seqs, _ = v.LookupKey(key.Device, key.Seq) })
 	o.MustConfirm(officer, "ghi nhầm người", population.Annulment{First: seqs[0], Last: seqs[len(seqs)-1]})
 	o.tell(p)
-	want := []phonemsg.RowStatus{{Ref: "chet", State: phonemsg.Received, Note: "Trạm đã hủy việc này trong sổ"}}
+	want := []phonemsg.RowStatus{{Ref: "chet", State: phonemsg.Received, Note: "Trạm đã hủy việc này trong sổ", Settled: true}}
 	if got := p.Status(o.area, o.slip.Month); got.State != phonemsg.Approved || !reflect.DeepEqual(got.Rows, want) {
 		t.Errorf("got %+v, want an approved slip with the rows %+v", got, want)
 	}
@@ -377,11 +377,11 @@ func TestLateRowsAreHeld(t *testing.T) {
 	for _, l := range phone.Late {
 		why[l.Row.Ref] = l.Why
 	}
-	if len(why) != 4 || why["a"] != phones.RowInBook || why["b"] != phones.SlipClosed || why["x"] != phones.TooOld || why["y"] != phones.TooSoon {
+	if len(why) != 3 || why["a"] != phones.RowInBook || why["x"] != phones.TooOld || why["y"] != phones.TooSoon {
 		t.Fatalf("%v", why)
 	}
 	o.tell(p)
-	if f := fateOf(t, p, o.slip, "b"); f.State != phonemsg.Received || !strings.Contains(f.Note, "sẽ xem") {
+	if f := fateOf(t, p, o.slip, "b"); f.State != phonemsg.Received || f.Note != "Trạm ghi vào phiếu tháng 01/2027" {
 		t.Errorf("%+v", f)
 	}
 	if f := fateOf(t, p, slip.Key{Area: o.area, Month: old.Month}, "x"); !strings.Contains(f.Note, "sẽ xem") {

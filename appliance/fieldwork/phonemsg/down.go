@@ -130,6 +130,9 @@ type RowStatus struct {
 	State State  `json:"state"`
 	Note  string `json:"note,omitempty"`
 
+	// Settled means that the register has another version of the row, or has annulled it. The app must not apply the row to its extract.
+	Settled bool `json:"settled,omitempty"`
+
 	// N, Table and Values hold the row's content if it was sent from the collaborator's previous phone.
 	N      uint64              `json:"n,omitempty"`
 	Table  int                 `json:"table,omitempty"`

@@ -1,6 +1,7 @@
 package phones
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -70,6 +71,12 @@ type Slip struct {
 	Note   string            `json:"note,omitempty"`
 	Refs   []string          `json:"refs,omitempty"` // rows that are on the phone
 	Moved  []Moved           `json:"moved,omitempty"`
+	Asked  []string          `json:"asked,omitempty"` // see phonemsg.Slip
+
+	// Versions has the slipentry.Version of each row on the phone, by ref. Change numbers cannot tell whether the
+	// register has that version, because the office and the user's other devices also edit the row.
+	Versions map[string]string  `json:"versions,omitempty"`
+	Refused  map[string]Refusal `json:"refused,omitempty"` // by ref
 
 	// The following fields detect a slip that was lost or replaced by an older copy.
 	Placed    map[string]uint64 `json:"placed,omitzero"`     // change number of each row that the station's slip should have, by ref
@@ -78,7 +85,30 @@ type Slip struct {
 	Unapplied bool              `json:"unapplied,omitempty"` // the message arrived while the slip was unreadable
 }
 
-// Home returns the key of the slip that holds row ref: s.Key(), unless the officer moved the row.
+// Refusal records that the officer has refused the correction or removal of a row.
+type Refusal struct {
+	N    uint64 `json:"n"` // a later change of the row ends the refusal
+	Note string `json:"note,omitempty"`
+}
+
+// Clone returns a copy of s whose maps may be modified. Only Placed may be nil.
+func (s Slip) Clone() Slip {
+	versions, refused := make(map[string]string), make(map[string]Refusal)
+	maps.Copy(versions, s.Versions)
+	maps.Copy(refused, s.Refused)
+	s.Versions, s.Refused, s.Placed = versions, refused, maps.Clone(s.Placed)
+	return s
+}
+
+// SetHome records that the slip of month holds row ref.
+func (s *Slip) SetHome(ref string, month population.Period) {
+	s.Moved = slices.DeleteFunc(slices.Clone(s.Moved), func(m Moved) bool { return m.Ref == ref })
+	if month != s.Month {
+		s.Moved = append(s.Moved, Moved{Ref: ref, Month: month})
+	}
+}
+
+// Home returns the key of the slip that holds row ref: s.Key(), unless the row was moved.
 func (s Slip) Home(ref string) slip.Key {
 	k := s.Key()
 	for _, m := range s.Moved {
@@ -103,11 +133,11 @@ type Reason string
 
 // Reasons why a row from a phone could not be added to its slip.
 const (
-	SlipClosed  Reason = "closed"  // the slip is already approved
+	SlipClosed  Reason = "closed"  // the slip and all later ones are approved
 	RowInBook   Reason = "in_book" // an earlier version of the row is already in the register
 	RowGone     Reason = "gone"    // the row was deleted but is already in the register
 	TooOld      Reason = "old"     // the slip's month is too far in the past
-	TooSoon     Reason = "soon"    // the slip's month is in the future
+	TooSoon     Reason = "soon"    // the slip's month is after the next
 	NoArea      Reason = "area"    // the area does not exist
 	NotAssigned Reason = "others"  // the area is another collaborator's
 	SlipFull    Reason = "room"    // the slip is full
@@ -128,6 +158,17 @@ type PendingRow struct {
 	At    time.Time         `json:"at"`
 }
 
+// Key returns the slip on which the phone has sent the row.
+func (l PendingRow) Key() slip.Key { return slip.Key{Area: l.Area, Month: l.Month} }
+
+// IsCorrection reports whether l changes or removes a row that a slip has.
+func (l PendingRow) IsCorrection() bool {
+	return l.Why == RowInBook || l.Why == ClosedEdit || l.IsRemoval()
+}
+
+// IsRemoval reports whether l removes a row that a slip has.
+func (l PendingRow) IsRemoval() bool { return l.Why == RowGone || l.Why == ClosedGone }
+
 // ID returns the ID of the phone's mailbox.
 func (p Phone) ID() (id phonemsg.MailboxID) {
 	copy(id[:], p.Box)
@@ -147,11 +188,18 @@ func (p Phone) Slip(k slip.Key) Slip {
 // maxSlips limits the slips tracked per phone. It allows for five areas over two years.
 const maxSlips = 120
 
-// SetSlip adds or replaces the state of a slip. Above maxSlips, it drops the oldest month.
+// minMonths is the number of months whose slips are tracked even above maxSlips, because a post has many areas.
+const minMonths = 8
+
+// SetSlip adds or replaces the state of a slip. Above maxSlips and minMonths, it drops the oldest slip.
 func (p *Phone) SetSlip(s Slip) {
 	p.Slips = slices.DeleteFunc(slices.Clone(p.Slips), func(old Slip) bool { return old.Key() == s.Key() })
 	p.Slips = append(p.Slips, s)
-	if len(p.Slips) > maxSlips {
+	months := make(map[population.Period]bool)
+	for _, s := range p.Slips {
+		months[s.Month] = true
+	}
+	if len(p.Slips) > maxSlips && len(months) > minMonths {
 		smallsort.StableFunc(p.Slips, func(a, b Slip) int { return int(a.Month) - int(b.Month) })
 		p.Slips = p.Slips[1:]
 	}
@@ -162,17 +210,23 @@ func (p *Phone) SetPending(l PendingRow) {
 	p.Late = append(p.without(l.Row.Ref), l)
 }
 
+// Pending returns the PendingRow with the given Ref, and reports whether it exists.
+func (p Phone) Pending(ref string) (PendingRow, bool) {
+	for _, l := range p.Late {
+		if l.Row.Ref == ref {
+			return l, true
+		}
+	}
+	return PendingRow{}, false
+}
+
 // RemovePending removes and returns the PendingRow with the given Ref, and reports whether it existed.
 func (p *Phone) RemovePending(ref string) (PendingRow, bool) {
-	i := slices.IndexFunc(p.Late, func(l PendingRow) bool { return l.Row.Ref == ref })
-	if i < 0 {
-		return PendingRow{}, false
-	}
-	l := p.Late[i]
+	l, ok := p.Pending(ref)
 	if p.Late = p.without(ref); len(p.Late) == 0 {
 		p.Late = nil
 	}
-	return l, true
+	return l, ok
 }
 
 func (p *Phone) without(ref string) []PendingRow {

@@ -75,3 +75,29 @@ func (s *Store) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error)
 		})
 	})
 }
+
+// Correct calls write, which corrects the recorded row ref in the register, while other changes wait. It then
+// stores the row that write returns, or removes the row if that is nil.
+func (s *Store) Correct(k Key, by uint32, ref string, write func(Slip) (*Row, error)) (Slip, error) {
+	return s.edit(k, func(f *file) error {
+		return s.add(f, by, func(now Slip) (*line, error) {
+			if !now.Taken[ref] || now.State() == Approving {
+				return nil, ErrState
+			}
+			l := new(line)
+			err := f.allowReads(func(now Slip) (err error) { l.Row, err = write(now); return err })
+			if l.Row == nil {
+				l.Gone = ref
+			}
+			return l, err
+		})
+	})
+}
+
+// Check returns ErrInvalid if a slip cannot store the row.
+func (r Row) Check() error {
+	if (line{Row: &r}).check() != nil {
+		return ErrInvalid
+	}
+	return nil
+}

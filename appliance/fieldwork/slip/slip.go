@@ -89,6 +89,7 @@ type Slip struct {
 	Lost  int             // number of damaged changes that could not be recovered
 
 	Removed map[string]int // the line that last removed a row, by Ref
+	Dropped []Row          // the removed rows, oldest first; By is the user who removed the row
 
 	begun int // rows created so far, including removed ones
 }
@@ -232,6 +233,12 @@ func (s Slip) with(l line) Slip {
 	case l.Gone == lostRef:
 		s.Lost++
 	case l.Gone != "":
+		if r, ok := s.Row(l.Gone); ok {
+			r.By = l.By
+			s.Dropped = append(slices.Clip(s.Dropped), r)
+		}
+		s.Taken = maps.Clone(s.Taken)
+		delete(s.Taken, l.Gone)
 		s.Rows = slices.DeleteFunc(slices.Clone(s.Rows), func(r Row) bool { return r.Ref == l.Gone })
 		removed := map[string]int{}
 		maps.Copy(removed, s.Removed)

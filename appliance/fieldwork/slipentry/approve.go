@@ -143,6 +143,10 @@ func beginning(now slip.Slip) population.OperationBegun {
 func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun uint64, confirm func(slip.Row) registrar.Command) (_ uint64, taken []string, err error) {
 	rows := slices.DeleteFunc(slices.SortedStableFunc(slices.Values(now.Events()), inOrder), func(r slip.Row) bool { return now.Taken[r.Ref] })
 	op, today, accepted := journal.Seq(begun), d.Today(), make([]bool, len(rows))
+	var duplicates map[string]Original
+	if err := d.View(ctx, func(v *register.View) error { duplicates = d.Duplicates(v, now); return v.Err() }); err != nil {
+		return 0, nil, err
+	}
 	// The first step begins the operation, the last one ends it, and each of the others is a row.
 	err = d.Registrar.RunSteps(ctx, actor, len(rows)+2, func(batch registrar.Batch, step int) (err error) {
 		i := step - 1
@@ -158,6 +162,9 @@ func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, begun 
 				return nil // it was written before a power cut
 			}
 			if accepted[i] = leftOut(batch.View(), now, rows[i]) != nil; accepted[i] {
+				return nil
+			}
+			if _, ok := duplicates[rows[i].Ref]; ok {
 				return nil
 			}
 			b := Book{V: batch.View(), Today: today, Rows: now.Rows, refused: refused(rows, accepted[:i])}

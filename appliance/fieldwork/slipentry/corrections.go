@@ -4,7 +4,9 @@ package slipentry
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"slices"
 
 	"tramxa/appliance/fieldwork/slip"
@@ -30,7 +32,7 @@ func Corrections(v *register.View, op uint64) (list []uint64, err error) {
 		if err != nil {
 			return nil, err
 		}
-		act := registrar.CurrentAct(v, v.CommandSeqs(seq))
+		act := currentAct(v, v.CommandSeqs(seq))
 		lead, _ := v.MainEntry(act)
 		if _, live := v.Entry(lead); live && (isUserAmendment(v, h.AmendedBy) || !slices.Contains(act, seq)) {
 			list = append(list, lead)
@@ -45,14 +47,20 @@ func isUserAmendment(v *register.View, seq uint64) bool {
 }
 
 // CorrectionOfRow returns the current main entry of an approved row if a user has amended, replaced or annulled
-// any of its entries, and otherwise 0.
+// any of its entries, so that the register differs from the row. Otherwise it returns 0.
 func CorrectionOfRow(v *register.View, now slip.Slip, r slip.Row) (lead uint64) {
 	seqs := approvedSeqs(v, now, r)
+	if mark := cell(r, colCorrected); mark != "" {
+		if act := currentAct(v, seqs); mark != fingerprint(v, act) {
+			lead, _ = v.MainEntry(act)
+		}
+		return lead
+	}
 	if slices.ContainsFunc(seqs, func(seq uint64) bool {
 		h, err := v.HistoryEntry(seq)
 		return err == nil && (!h.Live() || isUserAmendment(v, h.AmendedBy))
 	}) {
-		lead, _ = v.MainEntry(registrar.CurrentAct(v, seqs))
+		lead, _ = v.MainEntry(currentAct(v, seqs))
 	}
 	return lead
 }
@@ -76,14 +84,14 @@ func seqsOfRow(v *register.View, op uint64, r slip.Row) []uint64 {
 // them before the undo or restored them after it. Otherwise it returns nil, and approval records r.
 func leftOut(v *register.View, now slip.Slip, r slip.Row) []uint64 {
 	for _, st := range slices.Backward(now.Steps) {
-		if st.Line < r.Seen || st.Op == 0 || st.Op == now.Op() {
+		if st.Line < r.Seen && cell(r, colCorrected) == "" || st.Op == 0 || st.Op == now.Op() {
 			continue
 		}
 		seqs := seqsOfRow(v, st.Op, r)
 		if len(seqs) == 0 {
 			continue
 		}
-		lead, _ := v.MainEntry(seqs)
+		lead, _ := v.MainEntry(currentAct(v, seqs))
 		for _, undo := range v.OperationsFrom("undo", now.Source()) {
 			begun, _ := v.OriginalEntry(undo.ID).(population.OperationBegun)
 			_, was := v.EntryAsOf(lead, undo.ID)
@@ -98,11 +106,61 @@ func leftOut(v *register.View, now slip.Slip, r slip.Row) []uint64 {
 
 // EntriesOfRow returns the live entries of an approved row as corrected, and the number of its annulled ones.
 func EntriesOfRow(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry, annulled int) {
-	seqs := registrar.CurrentAct(v, approvedSeqs(v, now, r))
+	seqs := currentAct(v, approvedSeqs(v, now, r))
 	for _, seq := range seqs {
 		if e, live := v.Entry(seq); live {
 			entries = append(entries, e)
 		}
 	}
 	return entries, len(seqs) - len(entries)
+}
+
+// InRegister reports whether the register has the event of r as r states it.
+func (d Approver) InRegister(v *register.View, now slip.Slip, r slip.Row) bool {
+	if !now.Taken[r.Ref] {
+		return false
+	}
+	if o := v.Operation(now.Op()); o == nil || o.Source != now.Source() { // the register was restored from an older backup
+		return false
+	}
+	if live, _ := EntriesOfRow(v, now, r); len(live) == 0 {
+		return Book{V: v, Today: d.Today()}.Parse(now.Key, r).Recorded
+	}
+	return CorrectionOfRow(v, now, r) == 0
+}
+
+// successorKey returns the key of the command that records a corrected row in place of act. Its number is above every row's.
+func successorKey(act []uint64) registrar.Key {
+	return registrar.OperationKey(journal.Seq(act[0]), 1<<32)
+}
+
+// currentAct is like registrar.CurrentAct, but also follows the corrections that took two commands.
+func currentAct(v *register.View, act []uint64) []uint64 {
+	act = registrar.CurrentAct(v, act)
+	if len(act) == 0 || len(liveSeqs(v, act)) > 0 {
+		return act
+	}
+	key := successorKey(act)
+	if next, ok := v.LookupKey(key.Device, key.Seq); ok {
+		return currentAct(v, v.CommandSeqs(next[len(next)-1]))
+	}
+	return act
+}
+
+func liveSeqs(v *register.View, seqs []uint64) []uint64 {
+	return slices.DeleteFunc(slices.Clone(seqs), func(seq uint64) bool { _, live := v.Entry(seq); return !live })
+}
+
+// fingerprint identifies the live entries of an act, as amended. It returns "" if there are none.
+func fingerprint(v *register.View, act []uint64) string {
+	var text []byte
+	for _, seq := range liveSeqs(v, act) {
+		e, _ := v.Entry(seq)
+		b, _ := population.MarshalEntry(e) // a stored entry is valid
+		text = append(text, b...)
+	}
+	if text == nil {
+		return ""
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256(text))
 }

@@ -433,6 +433,9 @@ func (o *ParsedRow) Table() Table { return o.table }
 
 // ColumnOf returns the column next to which a finding about field is shown, or "" for the whole row.
 func (o *ParsedRow) ColumnOf(field string) string {
+	if o.rd == nil { // the finding is about the annulment of a row
+		return ""
+	}
 	return o.fault(o.rd.InputOf(field, len(o.Entries)), "").Column
 }
 

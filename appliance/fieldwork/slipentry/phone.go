@@ -3,6 +3,7 @@
 package slipentry
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -22,7 +23,8 @@ const (
 	// after the office had edited it.
 	RemovedOnPhone = "-"
 
-	colNewer = "phone.newer:" // prefix for the phone's newer values of a row that the office has edited
+	colDevice = "phone.device" // the number of the device that first sent the row
+	colNewer  = "phone.newer:" // prefix for the phone's newer values of a row that the office has edited
 )
 
 // PhoneRef returns the slip.Row.Ref under which a row from a collaborator's phone is stored. It depends
@@ -40,8 +42,15 @@ func FromPhone(r slip.Row) (user uint32, ref string, ok bool) {
 
 // MarkFromPhone returns r marked as received from a phone; n is the phone's counter at the row's last edit.
 func MarkFromPhone(r slip.Row, n uint64) slip.Row {
-	r.Values = UserValues(r)
+	r.Values = KeepPhoneMark(r, slip.Row{Values: UserValues(r)}).Values
 	r.Values[ColMark] = []string{strconv.FormatUint(n, 10), sum(r)}
+	return r
+}
+
+// MarkDevice returns r, a new version of the row old, marked with old's device or else with the given one.
+func MarkDevice(old, r slip.Row, device uint32) slip.Row {
+	r.Values = maps.Clone(r.Values)
+	r.Values[colDevice] = []string{cmp.Or(cell(old, colDevice), strconv.FormatUint(uint64(device), 10))}
 	return r
 }
 
@@ -81,15 +90,25 @@ func sum(r slip.Row) string {
 	return hex.EncodeToString(h[:6])
 }
 
+// Version identifies what a row reports. It ignores the officer's choice of the spouse or returning resident whom the row names.
+func Version(r slip.Row) string {
+	r.Values = UserValues(r)
+	delete(r.Values, ColSpouse)
+	delete(r.Values, ColReturns)
+	return sum(r)
+}
+
 // EqualRows reports whether two slip rows have the same table and values, ignoring phone metadata.
 func EqualRows(a, b slip.Row) bool { return sum(a) == sum(b) }
 
 // KeepPhoneMark returns now, the officer's edit of the row old, with old's phone metadata. The row
 // stays linked to the phone and is no longer marked as returned to the collaborator.
 func KeepPhoneMark(old, now slip.Row) slip.Row {
-	if mark, ok := old.Values[ColMark]; ok {
-		now.Values = maps.Clone(now.Values)
-		now.Values[ColMark] = mark
+	now.Values = maps.Clone(now.Values)
+	for _, column := range []string{ColMark, colDevice} {
+		if mark, ok := old.Values[column]; ok {
+			now.Values[column] = mark
+		}
 	}
 	return now
 }
@@ -140,7 +159,7 @@ func ResolveConflict(r slip.Row, phone bool) slip.Row {
 		return r
 	case phone:
 		newer.Seen = r.Seen
-		return MarkFromPhone(newer, ChangeNumber(r))
+		return MarkFromPhone(KeepPhoneMark(r, newer), ChangeNumber(r))
 	}
 	return KeepPhoneMark(r, slip.Row{Ref: r.Ref, Table: r.Table, Values: UserValues(r), Seen: r.Seen})
 }
@@ -155,7 +174,7 @@ func held(r slip.Row) bool {
 // CountHeldRows returns the number of unrecorded rows that were returned or have an unresolved conflict.
 func CountHeldRows(now slip.Slip) (n int) {
 	for _, r := range now.Rows {
-		if !now.Taken[r.Ref] && held(r) {
+		if !now.Taken[r.Ref] && !r.IsReport() && held(r) {
 			n++
 		}
 	}

@@ -1,6 +1,8 @@
 package visits
 
 import (
+	"fmt"
+	"hash/crc32"
 	"slices"
 	"strconv"
 
@@ -26,6 +28,8 @@ const (
 	Husband   Topic = "husband"   // a woman's husband is uncertain
 	Listed    Topic = "listed"    // another office lists an event, and it is unclear whose it is
 	Unchecked Topic = "unchecked" // an older person, not examined this year
+	Prenatal  Topic = "prenatal"  // a pregnant woman's screening is due
+	Newborn   Topic = "newborn"   // a newborn has no recorded screening
 )
 
 // Question is one thing to ask about a person during a home visit.
@@ -35,11 +39,25 @@ type Question struct {
 	Person    *population.Person
 	Date      population.Date // Expected: due date, if known; Overdue: date noticed; Renew: start of use
 	Method    population.Code
+	Week      int      // Prenatal: the week of pregnancy around which the screening is done; 0 outside its window
+	Urgent    bool     // the question cannot wait for next month's round
 	Names     []string // Mother, Husband: the candidates
 	Columns   []string // Missing: locale keys of the fields
 
 	Row    eventlist.Line   // Listed
 	Source eventlist.Source // Listed
+}
+
+// Key identifies the question. It depends neither on the month nor on the other questions.
+func (q Question) Key() string {
+	key := string(q.Topic)
+	if q.Person != nil {
+		key += ":" + q.Person.ID.String()
+	}
+	if q.Topic == Listed { // several rows may mean one person
+		key += fmt.Sprintf(":%08x", crc32.ChecksumIEEE(fmt.Append(nil, q.Source, q.Row.Kind, q.Row.Name, q.Row.Date)))
+	}
+	return key
 }
 
 // Questions returns the questions for an area in a month. It includes those based on health
@@ -127,29 +145,32 @@ func (r *round) relatives(doubts []kin.Question) {
 func (r *round) health() {
 	p := r.about.Person
 	if p.Born.Year != 0 && r.month.Year()-int(p.Born.Year) >= r.limits.OldAge {
-		if !r.examined(p.ID) {
+		if !r.checked(r.limits.Old, func(d population.Date) bool { return int(d.Year) == r.month.Year() }) {
 			r.add(Question{Topic: Unchecked})
 		}
 		return
 	}
+	r.newborn()
 	if p.Sex == population.Male || !slices.ContainsFunc(timeline.MergedIDs(r.v, p.ID), func(id population.ID) bool { return r.v.Health(id) != nil }) {
 		return
 	}
 	t := timeline.ForPerson(r.v, p.ID)
 	switch g, m := t.OpenPregnancy(), t.OpenMethod(); {
 	case g != nil && g.LapsedBy(r.month.First()):
-		r.add(Question{Topic: Overdue, Date: g.From})
+		r.add(Question{Topic: Overdue, Date: g.From, Urgent: true})
 	case g != nil:
-		r.add(Question{Topic: Expected, Date: g.Due})
+		r.add(Question{Topic: Expected, Date: g.Due, Urgent: !g.Due.IsZero() && population.PeriodOf(g.Due.First()) <= r.month})
+		r.prenatal(*g)
 	case m != nil && r.runsOut(*m):
 		r.add(Question{Topic: Renew, Date: m.From, Method: m.Method})
 	}
 }
 
-func (r *round) examined(id population.ID) bool {
-	return slices.ContainsFunc(timeline.LiveEntries(r.v, population.TypeHealth, id), func(l population.LiveEntry) bool {
+// checked reports whether the person has a health check of the given type on a date that counts.
+func (r *round) checked(what population.Code, counts func(population.Date) bool) bool {
+	return slices.ContainsFunc(timeline.LiveEntries(r.v, population.TypeHealth, r.about.Person.ID), func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.HealthChecked)
-		return ok && e.What == r.limits.Old && int(e.Date.Year) == r.month.Year()
+		return ok && e.What == what && counts(e.Date)
 	})
 }
 

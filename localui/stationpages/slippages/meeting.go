@@ -41,10 +41,11 @@ type meetingSheet struct {
 
 // meetingLine is a line on the handout for the collaborators' monthly meeting: a question or a recorded entry.
 type meetingLine struct {
-	Home string
-	Who  string
-	Born uint16
-	Text string
+	Home  string
+	Who   string
+	Born  uint16
+	Text  string
+	Asked string // who has asked the question, and when
 
 	order population.HouseholdNumber
 }
@@ -52,7 +53,7 @@ type meetingLine struct {
 // meetingPage shows a month's meeting sheets, for all areas or the one in the parameter diaban.
 func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var month population.Period
-	if month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || month == 0 || month > population.PeriodOf(s.Today()) {
+	if month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || month == 0 || month > s.ThisMonth()+1 {
 		return localui.ErrNotFound
 	}
 	only, err := population.ParseID(r.URL.Query().Get("diaban"))
@@ -92,8 +93,10 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			if err != nil {
 				return err
 			}
+			asked := s.askedQuestions(v.Localizer, book, a.ID, month)
 			for _, ask := range asks {
 				line := meetingLine{Home: "?", Who: ask.Row.Name, Born: ask.Row.Born.Year, Text: phonesync.QuestionText(v.Localizer, month.Next(), ask)}
+				line.Asked = asked[ask.Key()]
 				if ask.Household != nil {
 					line.Home, line.Who, line.Born = ask.Household.Number.String(), ask.Person.Name, ask.Person.Born.Year
 				}
@@ -114,6 +117,19 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
+}
+
+// askedQuestions says who has last asked each question in month or the next, by visits.Question.Key.
+func (s *Pages) askedQuestions(w localui.Localizer, book *register.View, area population.ID, month population.Period) map[string]string {
+	asked := make(map[string]string)
+	for _, month := range []population.Period{month, month.Next()} {
+		for _, one := range s.devices() {
+			for _, key := range one.Slip(slip.Key{Area: area, Month: month}).Asked {
+				asked[key] = w.Text("round.asked", "who", writerName(book, one), "month", w.Period(month))
+			}
+		}
+	}
+	return asked
 }
 
 // entriesAbout returns the events that count in a month and concern the households or anybody who has lived in them,

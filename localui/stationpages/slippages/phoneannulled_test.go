@@ -18,12 +18,17 @@ func TestPhoneEditsALateOrApprovedRow(t *testing.T) {
 		steps string
 		dead  []int
 	}{
-		"annulled":              {"report approve annul edit pending resend pending", nil},
-		"dropped":               {"report approve edit drop resend settled", []int{3}},
-		"changed back":          {"method approve other-method pending method settled", nil},
-		"deleted":               {"report approve annul edit delete gone drop settled", nil},
-		"deleted after an undo": {"report approve edit undo delete settled", nil},
-		"edited after a move":   {"other approve report move edit settled approve-march", []int{2, 3}},
+		"annulled":                 {"report approve annul edit pending resend pending", nil},
+		"accepted twice":           {"report approve edit accept accept resend settled", []int{2}},
+		"accepted after annulment": {"report approve annul edit accept settled", []int{2}},
+		"accepted after an undo":   {"report approve edit undo accept settled approve", []int{2}},
+		"dropped before an undo":   {"report approve edit drop undo resend approve", []int{3}},
+		"removal accepted":         {"report approve delete accept settled undo approve", nil},
+		"dropped":                  {"report approve edit drop resend settled", []int{3}},
+		"changed back":             {"method approve other-method pending method settled", nil},
+		"deleted":                  {"report approve annul edit delete gone drop settled", nil},
+		"deleted after an undo":    {"report approve edit undo delete settled", nil},
+		"edited after a move":      {"other approve report edit settled approve-march", []int{2, 3}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
@@ -58,14 +63,16 @@ func TestPhoneEditsALateOrApprovedRow(t *testing.T) {
 				"annul": func() {
 					w.SubmitForm(b, "/huy/"+pagetest.FormatSeq(uint64(w.LastSeq())-1), url.Values{"reason": {"ghi nhầm"}}).Is(200)
 				},
-				"move":          func() { b.Post(phone, url.Values{"viec": {"chuyen"}, "ten": {"k"}}).Is(200) },
+				"accept": func() {
+					b.Post(phone, url.Values{"viec": {"dinh-chinh"}, "ten": {"k"}, "thay": {pagetest.FormatSeq(p.Count)}}).Is(200)
+				},
 				"drop":          func() { b.Post(phone, url.Values{"viec": {"xong"}, "ten": {"k"}}).Is(200) },
 				"undo":          func() { b.Post(at, url.Values{"viec": {"go"}}).Is(200) },
 				"approve":       func() { approve(at) },
 				"approve-march": func() { approve(strings.Replace(at, "2027-02", "2027-03", 1)) },
-				"pending":       func() { b.Get("/dien-thoai").MustContain("nếu dòng đã bị hủy thì ghi lại") },
-				"gone":          func() { b.Get("/dien-thoai").MustContain("cộng tác viên xóa trên điện thoại") },
-				"settled":       func() { count(t, b.Get("/dien-thoai"), "dòng tới muộn", 0) },
+				"pending":       func() { b.Get("/dien-thoai").MustContain("sau đó người ghi sửa lại") },
+				"gone":          func() { b.Get("/dien-thoai").MustContain("sau đó người ghi xóa đi") },
+				"settled":       func() { count(t, b.Get("/dien-thoai"), "late-row", 0) },
 			}
 			for step := range strings.FieldsSeq(c.steps) {
 				steps[step]()

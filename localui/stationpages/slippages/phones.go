@@ -66,6 +66,8 @@ func (s *Pages) phoneRoutes() {
 type phonesBody struct {
 	status int // of the response, if a write has failed
 
+	Corrections []phoneCorrection
+
 	People  []phonePerson
 	Closed  []phoneLine
 	Late    []phoneLate
@@ -144,7 +146,9 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 				b.Closed = append(b.Closed, s.phoneLine(v, book, one))
 			}
 			for _, l := range one.Late {
-				b.Late = append(b.Late, s.phoneLate(v.Localizer, book, one, l))
+				if !l.IsCorrection() {
+					b.Late = append(b.Late, s.phoneLate(v.Localizer, book, one, l))
+				}
 			}
 		}
 		for _, a := range book.Territory().Areas(territory.Now) {
@@ -155,6 +159,9 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return nil
 	})
 	if err != nil {
+		return err
+	}
+	if b.Corrections, err = s.phoneCorrections(r.Context(), v, list); err != nil {
 		return err
 	}
 	for _, o := range slices.Backward(s.Phones.Post.Phones().Mailbox().Odd) {
@@ -263,7 +270,7 @@ func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
 	return one, nil
 }
 
-// phonePost revokes a phone, withdraws an invitation, or moves or drops a slip row that arrived too late.
+// phonePost revokes a phone, withdraws an invitation, or decides on a correction or a row that arrived too late.
 func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	one, err := s.phoneOf(r)
 	if err != nil {
@@ -280,7 +287,9 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	case "chuyen":
 		_, err = s.Phones.Post.MovePendingRow(r.Context(), one.ID(), ref)
 	case "xong":
-		err = s.Phones.Post.DropPendingRow(one.ID(), ref)
+		err = s.decidePending(r, v, one, false)
+	case "dinh-chinh":
+		err = s.decidePending(r, v, one, true)
 	default:
 		err = localui.ErrBadInput
 	}
@@ -294,19 +303,25 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return localui.Redirect(w, r, pagekit.PhonesPath)
 }
 
-// PhoneTodos returns the home page's to-do line for rows that arrived too late for their slips.
-func (s *Pages) PhoneTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	if s.Phones == nil {
-		return nil, nil
+// PhoneTodos returns the home page's to-do lines for corrections, and for rows that arrived too late for their slips.
+func (s *Pages) PhoneTodos(v *localui.Visit, _ *register.View) (lines []pagekit.Todo, err error) {
+	var corrections, late int
+	for _, one := range s.devices() {
+		for _, l := range one.Late {
+			if l.IsCorrection() {
+				corrections++
+			} else {
+				late++
+			}
+		}
 	}
-	n := 0
-	for _, one := range s.Phones.Post.Phones().List() {
-		n += len(one.Late)
+	if corrections > 0 {
+		lines = append(lines, pagekit.Todo{Text: v.Text("correction.title", "n", v.Num(corrections)), Href: pagekit.PhonesPath})
 	}
-	if n == 0 {
-		return nil, nil
+	if late > 0 {
+		lines = append(lines, pagekit.Todo{Text: v.Text("phone.todo", "n", v.Num(late)), Href: pagekit.PhonesPath})
 	}
-	return []pagekit.Todo{{Text: v.Text("phone.todo", "n", v.Num(n)), Href: pagekit.PhonesPath}}, nil
+	return lines, nil
 }
 
 type phoneBody struct {

@@ -122,10 +122,13 @@ func TestConflictingAndLatePhoneRows(t *testing.T) {
 	b.Post(at, url.Values{"viec": {"chon"}, "ban": {"dien-thoai"}, "bang": {"6"}, "ten": {"5.k1"}, "thay": {fix()[2]}}).Is(200)
 	b.Post(at, url.Values{"viec": {"duyet"}}).Is(200).MustContain("Đã duyệt")
 	p.Put(s, "k2", 6, name("Nguyễn Văn An"))
-	b.PostPhoneMessage(p.Send(s)).MustContain("1 dòng tới muộn", "Phiếu tháng 02/2027 đã duyệt trước khi dòng này tới")
+	b.PostPhoneMessage(p.Send(s)).MustContain("1 dòng mới")
+	old := p.Slip(area, population.MonthPeriod(2026, 10))
+	p.Put(old, "k3", 6, name("Nguyễn Văn Án"))
+	b.PostPhoneMessage(p.Send(old)).MustContain("1 dòng tới muộn", "Phiếu tháng 10/2026 quá cũ")
 	b.Get("/").Is(200).MustContain("1 dòng từ điện thoại tới muộn")
 	home := "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:])
-	b.Post(home, url.Values{"viec": {"chuyen"}, "ten": {"k2"}}).Is(200)
-	b.Get(strings.Replace(at, "2027-02", "2027-03", 1)).Is(200).MustContain("từ điện thoại", "06/02/2027")
-	b.Post(home, url.Values{"viec": {"chuyen"}, "ten": {"k2"}}).Is(200) // the page was sent twice
+	b.Post(home, url.Values{"viec": {"chuyen"}, "ten": {"k3"}}).Is(200)
+	b.Get(strings.Replace(at, "2027-02", "2027-03", 1)).Is(200).MustContain("từ điện thoại", "06/02/2027", "06/10/2026")
+	b.Post(home, url.Values{"viec": {"chuyen"}, "ten": {"k3"}}).Is(200) // the page was sent twice
 }

@@ -77,18 +77,29 @@ func (p *slipSessions) markPresent(k slip.Key, user uint32, now time.Time) (othe
 }
 
 // slipKey parses the slip's key from the path. The area must exist and the month must not be in
-// the future.
+// the future, unless a device has begun the slip.
 func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 	if k.Month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || k.Area.UnmarshalText([]byte(r.PathValue("id"))) != nil || k.Month == 0 || k.Area == 0 {
 		return k, localui.ErrNotFound
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		if a := book.Area(k.Area); a == nil || k.Month > population.PeriodOf(s.Today()) {
+		if a := book.Area(k.Area); a == nil || k.Month > s.ThisMonth() && k.Month > s.lastMonth(a) {
 			return localui.ErrNotFound
 		}
 		return nil
 	})
 	return k, err
+}
+
+// lastMonth returns the next month if one of the areas has begun its slip, and otherwise the current one.
+func (s *Pages) lastMonth(areas ...*population.Area) population.Period {
+	next := s.ThisMonth() + 1
+	for _, a := range areas {
+		if now, _ := s.Slips.Get(slip.Key{Area: a.ID, Month: next}); now.Lines > 0 { // a damaged slip is reported in its month
+			return next
+		}
+	}
+	return next - 1
 }
 
 // requestedSlip returns the slip that the path names, and its key.
@@ -141,16 +152,20 @@ const monthsBack = 12
 func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := s.ThisMonth()
 	var month population.Period
-	if ky := r.URL.Query().Get("ky"); ky != "" && (month.UnmarshalText([]byte(ky)) != nil || month > now) {
+	if ky := r.URL.Query().Get("ky"); ky != "" && month.UnmarshalText([]byte(ky)) != nil {
 		return localui.ErrNotFound
 	}
 	var b slipListBody
 	err := s.View(r.Context(), func(book *register.View) error {
-		working := min(s.WorkingMonth(book).Month, now) // a future month has no slips
+		last := s.lastMonth(book.Areas()...)
+		if month > last {
+			return localui.ErrNotFound
+		}
+		working := min(s.WorkingMonth(book).Month, now)
 		month = cmp.Or(month, working)
 		at := pagekit.SlipPath + "/" + month.String()
 		b = slipListBody{Month: v.Period(month), Deadline: s.DeadlineOf(book, month), Round: at + "/giao-ban", Blank: at + "/in"}
-		for p := now; p > 0 && (p > now-monthsBack || p >= working); p-- {
+		for p := last; p > 0 && (p > now-monthsBack || p >= working); p-- {
 			b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
 		}
 		b.Areas, b.Approved = s.slipLines(v.Localizer, book, month), s.justApproved(r, v.Localizer, book, month)
@@ -181,6 +196,9 @@ func (s *Pages) slipLines(w localui.Localizer, book *register.View, month popula
 			l.State = slipState{"bad", w.Text("slip.unreadable")}
 		}
 		l.Reports = len(openReports(book, now))
+		if text := s.awaitedWriters(w, book, now); text != "" {
+			l.State = slipState{"warn", l.State.Text + " · " + text}
+		}
 		l.Collaborator = pagekit.CollaboratorName(book, a.ID, month.Last())
 		lines = append(lines, l)
 	}

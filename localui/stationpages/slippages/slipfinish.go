@@ -35,6 +35,9 @@ func (b *slipBody) addWarnings(w localui.Localizer, held int) {
 			if row.Changed {
 				soft = append(soft, slipWarning{false, place, w.Text("slip.just_changed")})
 			}
+			if row.Duplicate != nil {
+				hard = append(hard, slipWarning{true, place, w.Text("slip.duplicate_short")})
+			}
 			for _, note := range row.Doubts {
 				switch note.Class {
 				case "hard":
@@ -58,7 +61,7 @@ func (b *slipBody) addWarnings(w localui.Localizer, held int) {
 	if open := slices.DeleteFunc(slices.Clone(b.Reports), func(r reportView) bool { return r.State != slipentry.ReportOpen }); len(open) > 0 && b.Approve {
 		soft = append(soft, slipWarning{Text: w.Text("slip.report.left", "n", len(open))})
 	}
-	b.Warnings = append(hard, soft...)
+	b.Warnings = slices.Concat(hard, b.Warnings, soft)
 }
 
 // digest identifies a slip's version and its warnings, which also depend on the register.

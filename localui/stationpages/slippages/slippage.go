@@ -113,11 +113,13 @@ type slipRow struct {
 	Gone  bool   // removed on the phone after the office edited it
 	Newer string // the phone's version, if it conflicts with the office's
 
+	Duplicate *rowDuplicate
+
 	period, december population.Period // as in registrar.Result
 }
 
 func (r slipRow) hasError() bool {
-	return slices.ContainsFunc(r.Doubts, func(n rowNote) bool { return n.Class == "hard" })
+	return r.Duplicate != nil || slices.ContainsFunc(r.Doubts, func(n rowNote) bool { return n.Class == "hard" })
 }
 
 // Refused reports whether the row cannot enter the book as it is.
@@ -199,6 +201,9 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			b.Outlook = pagekit.NewOutlook(v.Localizer, book, open, r.PostForm)
 		}
 		b.steps(v.Localizer, book, now)
+		if text := s.awaitedWriters(v.Localizer, book, now); text != "" {
+			b.Warnings = append(b.Warnings, slipWarning{Text: text})
+		}
 		sv := sv.in(book)
 		for _, t := range slipentry.Tables() {
 			if s.OffersForm(s.Forms[t.Form]) {

@@ -23,7 +23,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		return nil, nil
 	}
 	closes := pagekit.ClosesMonth(book, m)
-	for _, k := range s.Slips.Unapproved(book.Areas(), min(m.From, m.To-monthsBack), s.ThisMonth()) {
+	for _, k := range s.Slips.Unapproved(book.Areas(), min(m.From, m.To-monthsBack), s.ThisMonth()+1) {
 		now, err := s.Slips.Get(k)
 		if err != nil {
 			s.Log.Error("localui: cannot read a slip", "error", err)
@@ -35,7 +35,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		}
 		rows, reader := make(map[population.Period]int), s.slipBook(book, now)
 		for _, r := range now.Rows {
-			if !now.Taken[r.Ref] {
+			if !now.Taken[r.Ref] && !r.IsReport() {
 				rows[s.rowMonth(book, reader, k, r)]++
 			}
 		}

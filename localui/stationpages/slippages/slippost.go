@@ -43,6 +43,8 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row {
 			return slipentry.ResolveConflict(row, r.PostForm.Get("ban") == "dien-thoai")
 		})
+	case "khac":
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.MarkDistinct(row, r.PostForm.Get("dong-kia")) })
 	case "xoa":
 		seen, _ := strconv.Atoi(r.PostForm.Get("thay"))
 		_, err = s.Slips.Remove(k, user, r.PostForm.Get("ten"), seen)
@@ -109,6 +111,8 @@ func slipProblem(err error) (key string, status int) {
 		return "slip.relied", http.StatusConflict
 	case errors.Is(err, errNoReason):
 		return "slip.report.no_reason", http.StatusUnprocessableEntity
+	case errors.Is(err, slipentry.ErrCannotCorrect):
+		return "correction.impossible", http.StatusConflict
 	case errors.Is(err, slip.ErrFull):
 		return "slip.full", http.StatusUnprocessableEntity
 	case errors.Is(err, slip.ErrInvalid):

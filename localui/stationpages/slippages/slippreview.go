@@ -66,6 +66,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 				is.restored = slipentry.UntrackedOp(v, now)
 			}
 		}
+		duplicates := p.Duplicates(v, now) // not cached, because they depend on other slips
 		for _, r := range now.Rows {
 			row, ok := was.rows[versionOf(now, r)]
 			if !ok {
@@ -73,6 +74,11 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 					row.links = sv.book.Links(now.Key, r)
 				}
 				row.digest = rowDigest(versionOf(now, r), row.Doubts)
+			}
+			row.Duplicate = nil
+			if o, ok := duplicates[r.Ref]; ok {
+				row.Duplicate, row.Doubts, row.group, row.period, row.december = sv.duplicate(o), nil, nil, 0, 0
+				row.digest = rowDigest(versionOf(now, r), []rowNote{{"hard", pagekit.Finding{Text: row.Duplicate.Text}}})
 			}
 			is.rows[versionOf(now, r)] = row
 		}
@@ -82,6 +88,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 		return is, err
 	}
 	open := slices.DeleteFunc(now.Events(), func(r slip.Row) bool { return now.Taken[r.Ref] })
+	open = slices.DeleteFunc(open, func(r slip.Row) bool { return is.rows[versionOf(now, r)].Duplicate != nil })
 	for _, rows := range slipentry.Groups(open, func(r slip.Row) []string { return is.rows[versionOf(now, r)].links }) {
 		var group []rowVersion
 		for _, r := range rows {

@@ -1,0 +1,99 @@
+//go:build !js
+
+package slipentry
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+)
+
+// sameEventDays is how far two writers' dates of one event may differ. It allows for a wrong
+// month, and separates the two screenings of a pregnancy.
+const sameEventDays = 31
+
+// eventSimilarity returns 0 unless b may report all that a reports. A higher result means a better match.
+// The rows must be resolved and of one table.
+func eventSimilarity(a, b slip.Row) int {
+	same := func(column string) bool { return cell(a, column) == cell(b, column) }
+	person := func(x, y string) bool {
+		if strings.ContainsAny(x+y, "0123456789") { // an ID or a line number
+			return x == y && (same(ColHome) || strings.Contains(x, "-"))
+		}
+		return same(ColHome) && similarGivenNames(x, y)
+	}
+	t, _ := TableByNumber(a.Table)
+	var match bool
+	switch {
+	case t.Form != "chet" && !nearDates(a, b, "date", sameEventDays):
+	case newcomer(a) != "":
+		return newcomerSimilarity(a, b)
+	case cell(a, colWho) != "":
+		others := strings.Fields(cell(b, colWho))
+		more := slices.ContainsFunc(strings.Fields(cell(a, colWho)), func(p string) bool { return !slices.Contains(others, p) })
+		match = same(ColHome) && (cell(b, colWho) == All || !more)
+	default:
+		match = person(cell(a, ColPerson), cell(b, ColPerson)) && same(colWhat) && (same("method") || same("date")) &&
+			(cell(a, colEvent) == pregnant) == (cell(b, colEvent) == pregnant)
+	}
+	if !match {
+		return 0
+	}
+	return 1
+}
+
+// newcomer returns the prefix of the columns about the person whom r adds to the register, or "".
+func newcomer(r slip.Row) string {
+	switch t, _ := TableByNumber(r.Table); t.Form {
+	case "sinh":
+		return "child."
+	case "chuyen-den":
+		return "member."
+	}
+	return ""
+}
+
+// newcomerSimilarity is eventSimilarity for births and arrivals. Only the name, sex or personal number tells twins apart.
+// The birth order does not, because a device proposes the next one once its extract has the child.
+func newcomerSimilarity(a, b slip.Row) (n int) {
+	same := func(column string) bool { return cell(a, column) != "" && cell(a, column) == cell(b, column) }
+	of := newcomer(a)
+	x, y := population.PlainNameKey(cell(a, of+"name")), population.PlainNameKey(cell(b, of+"name"))
+	unnamed := func(name string) bool { return name == "" || name == "trai" || name == "gai" }
+	match := x == y || same(of+"sex") && (similarGivenNames(x, y) || unnamed(x) || unnamed(y))
+	if of == "child." {
+		match = match && (same(ColHome) || same(ColPerson)) && nearDates(a, b, "child.born", sameEventDays)
+	} else { // each writer gives a new household a number
+		match = same("member.number") || match && (same(ColHome) || x == y || same("member.born")) && nearDates(a, b, "member.born", 366)
+	}
+	for _, agrees := range []bool{true, x == y, same(of + "name"), same(of + "sex"), unnamed(x) && same("order")} {
+		if match && agrees {
+			n++
+		}
+	}
+	return n
+}
+
+// nearDates reports whether the dates in a column may be at most days apart. A missing date may be any.
+func nearDates(a, b slip.Row, column string, days int) bool {
+	x, errX := population.ParseViDate(cell(a, column))
+	y, errY := population.ParseViDate(cell(b, column))
+	return errX != nil || errY != nil || x.IsZero() || y.IsZero() ||
+		x.First().Days()-y.Last().Days() <= days && y.First().Days()-x.Last().Days() <= days
+}
+
+// similarGivenNames reports whether the last words of two names differ in at most one letter, apart from diacritics.
+func similarGivenNames(a, b string) bool {
+	a, b = population.PlainNameKey(a), population.PlainNameKey(b)
+	a, b = a[strings.LastIndexByte(a, ' ')+1:], b[strings.LastIndexByte(b, ' ')+1:]
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	i := 0
+	for i < len(a) && a[i] == b[i] {
+		i++
+	}
+	return a != "" && (a == b || a[i:] == b[i+1:] || i < len(a) && a[i+1:] == b[i+1:])
+}
