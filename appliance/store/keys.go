@@ -25,6 +25,9 @@ type Keys struct {
 	Data    journal.Key        // encrypts segments, checkpoints and the view
 	Secret  journal.Secret     // derives the hash chain's salts; shared with the hub
 	Signer  ed25519.PrivateKey // signs segments, the genesis and batches
+
+	Generation  uint32 // of the AccessKeys
+	AccessSeeds []byte // 32 bytes for each retained generation above 0, newest first
 }
 
 // Errors about keys.
@@ -41,7 +44,7 @@ func (k Keys) String() string {
 // GoString hides the keys, like String.
 func (k Keys) GoString() string { return k.String() }
 
-// keyFile is the JSON form of a station's key file, version 1, frozen.
+// keyFile is the JSON form of a station's key file. Version 1 is frozen; version 2 adds the access keys.
 type keyFile struct {
 	Format  string          `json:"format"`
 	Version int             `json:"version"`
@@ -51,12 +54,15 @@ type keyFile struct {
 	Data    []byte          `json:"data_key"`     // 32 bytes, base64
 	Secret  []byte          `json:"epoch_secret"` // 32 bytes, base64
 	Seed    []byte          `json:"signing_seed"` // 32 bytes, base64, Ed25519
+
+	Generation  uint32 `json:"generation,omitempty"`
+	AccessSeeds []byte `json:"access_seeds,omitempty"`
 }
 
-const (
-	keyFormat  = "tramxa station keys"
-	keyVersion = 1
-)
+const keyFormat = "tramxa station keys"
+
+// keyVersion returns the lowest version of a key file that holds the generation, so that earlier releases read generation 0.
+func keyVersion(generation uint32) int { return 1 + int(min(generation, 1)) }
 
 // NewKeys generates keys from rand, which should be crypto/rand.Reader.
 func NewKeys(station journal.Station, epoch journal.Epoch, rand io.Reader) (Keys, error) {
@@ -74,8 +80,9 @@ func NewKeys(station journal.Station, epoch journal.Epoch, rand io.Reader) (Keys
 // Marshal returns the content of a key file.
 func (k Keys) Marshal() ([]byte, error) {
 	return encodeJSON(keyFile{
-		Format: keyFormat, Version: keyVersion, Station: k.Station, Epoch: k.Epoch,
+		Format: keyFormat, Version: keyVersion(k.Generation), Station: k.Station, Epoch: k.Epoch,
 		KeyID: k.Data.ID, Data: k.Data.Bytes[:], Secret: k.Secret[:], Seed: k.Signer.Seed(),
+		Generation: k.Generation, AccessSeeds: k.AccessSeeds,
 	})
 }
 
@@ -86,14 +93,15 @@ func ParseKeys(b []byte) (Keys, error) {
 		return Keys{}, fmt.Errorf("%w: %w", ErrBadKeys, err)
 	}
 	switch {
-	case f.Format != keyFormat || f.Version != keyVersion:
+	case f.Format != keyFormat || f.Version != keyVersion(f.Generation):
 		return Keys{}, fmt.Errorf("%w: %.40q version %d", ErrBadKeys, f.Format, f.Version)
-	case len(f.Data) != 32 || len(f.Secret) != 32 || len(f.Seed) != ed25519.SeedSize:
+	case len(f.Data) != 32 || len(f.Secret) != 32 || len(f.Seed) != ed25519.SeedSize || !ValidAccessSeeds(f.Generation, len(f.AccessSeeds)):
 		return Keys{}, fmt.Errorf("%w: a key has the wrong length", ErrBadKeys)
 	case f.Epoch == 0 || f.KeyID == 0:
 		return Keys{}, fmt.Errorf("%w: epoch or key id is 0", ErrBadKeys)
 	}
 	k := Keys{Station: f.Station, Epoch: f.Epoch, Data: journal.Key{ID: f.KeyID}}
+	k.Generation, k.AccessSeeds = f.Generation, f.AccessSeeds
 	copy(k.Data.Bytes[:], f.Data)
 	copy(k.Secret[:], f.Secret)
 	k.Signer = ed25519.NewKeyFromSeed(f.Seed)

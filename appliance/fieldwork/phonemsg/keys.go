@@ -30,15 +30,21 @@ type Station struct {
 	sign   *ecdsa.PrivateKey
 	sealed [PublicSize]byte // public half of open
 	signed [PublicSize]byte // public half of sign
+	former *Station         // the keys that these have replaced, or nil
 }
 
-// NewStation derives the message keys from the station's signing key.
-func NewStation(signer ed25519.PrivateKey) (*Station, error) {
+// NewStation derives the message keys from the station's access key. The former keys, newest first, only decrypt.
+func NewStation(signer ed25519.PrivateKey, former ...ed25519.PrivateKey) (*Station, error) {
 	if len(signer) != ed25519.PrivateKeySize {
 		return nil, errors.New("phone messages require the station's signing key")
 	}
 	s := &Station{seed: signer.Seed(), signer: signer}
 	var err error
+	if len(former) > 0 {
+		if s.former, err = NewStation(former[0], former[1:]...); err != nil {
+			return nil, err
+		}
+	}
 	if s.open, err = s.derive("tramxa mailbox v1"); err != nil {
 		return nil, err
 	}

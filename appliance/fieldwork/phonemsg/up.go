@@ -165,7 +165,7 @@ func (s Slip) valid() bool {
 
 // Open decrypts, verifies and parses a message from a paired phone.
 func (s *Station) Open(msg []byte, from Phone) (FromPhone, error) {
-	o, err := Unseal(msg, s.open)
+	o, err := Unseal(msg, s.inviter(from.Box).open)
 	if err != nil {
 		return FromPhone{}, err
 	}
@@ -181,6 +181,8 @@ func (s *Station) Open(msg []byte, from Phone) (FromPhone, error) {
 // OpenHello decrypts and verifies the first message of an invited phone. It checks the
 // invitation secret and returns the phone's keys.
 func (s *Station) OpenHello(msg []byte) (FromPhone, Phone, error) {
+	h, _ := ParseHeader(msg) // Unseal reports an error
+	s = s.inviter(h.Box)
 	o, err := Unseal(msg, s.open)
 	if err != nil {
 		return FromPhone{}, Phone{}, err

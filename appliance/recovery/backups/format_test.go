@@ -113,10 +113,10 @@ func FuzzReadSealed(f *testing.F) {
 	}
 	f.Add(b)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if info, err := backups.ParseKeysInfo(b); err == nil && (info.Station == 0 || len(b) != backups.KeysFileSize) {
+		if info, err := backups.ParseKeysInfo(b); err == nil && (info.Station == 0 || len(b) > backups.KeysFileSize || (info.Generation == 0) != (len(b) == 176)) {
 			t.Errorf("read %+v", info)
 		}
-		if len(b) == backups.KeysFileSize {
+		if len(b) >= 4 {
 			_, _ = backups.ParseKeysInfo(summed(b))
 		}
 	})

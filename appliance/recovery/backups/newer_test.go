@@ -121,7 +121,7 @@ func TestNewerInfoAndKeysAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealed[4] = 2
+	sealed[4] = 3
 	if _, err := backups.ParseKeysInfo(summed(sealed)); !errors.Is(err, journal.ErrNewer) {
 		t.Errorf("keys: %v", err)
 	}

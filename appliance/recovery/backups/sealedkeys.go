@@ -17,17 +17,19 @@ import (
 // recovery code. It is stored in the station's directory and in every backup target.
 const KeysFileName = "keys.sealed"
 
-// KeysFileSize is the fixed size of the encrypted keys file in bytes.
-const KeysFileSize = sealedHeader + sealedPlain + 16 + 4
+// KeysFileSize is the largest size of the encrypted keys file in bytes.
+const KeysFileSize = sealedSize + 4 + store.MaxAccessSeeds*ed25519.SeedSize
 
-// Layout of keys.sealed, version 1, frozen; numbers are big-endian. See FORMAT.md.
+// Layout of keys.sealed, version 1, frozen; numbers are big-endian. Version 2 appends the generation of the
+// access keys to the header, and their seeds to the plaintext. See FORMAT.md.
 const (
 	sealedMagic   = "TXKS"
-	sealedVersion = 1
+	sealedVersion = 2 // the newest
 	kdfArgon2id   = 1
 	cipherAESGCM  = 1
 	sealedHeader  = 56
 	sealedPlain   = 4 + 3*32
+	sealedSize    = sealedHeader + sealedPlain + 16 + 4
 )
 
 // Errors returned by OpenKeys.
@@ -39,8 +41,9 @@ var (
 // KeysInfo is the unencrypted part of the encrypted keys file. It is authenticated only once
 // OpenKeys succeeds.
 type KeysInfo struct {
-	Station journal.Station
-	Epoch   journal.Epoch
+	Station    journal.Station
+	Epoch      journal.Epoch
+	Generation uint32 // of the access keys
 }
 
 // sealedHead is the unencrypted header of the encrypted keys file.
@@ -51,30 +54,34 @@ type sealedHead struct {
 
 func (h sealedHead) append(b []byte) []byte {
 	b = append(b, sealedMagic...)
-	b = append(b, sealedVersion, kdfArgon2id, cipherAESGCM, 0)
+	b = append(b, 1+byte(min(h.Generation, 1)), kdfArgon2id, cipherAESGCM, 0)
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Station))
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Epoch))
 	b = binary.BigEndian.AppendUint32(b, h.wrap.Time)
 	b = binary.BigEndian.AppendUint32(b, h.wrap.Memory)
 	b = append(b, 1, 0, 0, 0) // threads
 	b = append(b, h.wrap.Salt[:]...)
-	return append(b, h.wrap.Nonce[:]...)
+	b = append(b, h.wrap.Nonce[:]...)
+	if h.Generation > 0 {
+		b = binary.BigEndian.AppendUint32(b, h.Generation)
+	}
+	return b
 }
 
 // parseSealed checks the size and checksum of an encrypted keys file and decodes its header.
 func parseSealed(b []byte) (sealedHead, error) {
 	bad := func(what string) (sealedHead, error) { return sealedHead{}, fmt.Errorf("%w: %s", ErrBadKeysFile, what) }
-	if len(b) != KeysFileSize {
-		return bad(fmt.Sprintf("%d bytes instead of %d", len(b), KeysFileSize))
+	if len(b) < sealedSize || len(b) > KeysFileSize {
+		return bad(fmt.Sprintf("%d bytes instead of %d to %d", len(b), sealedSize, KeysFileSize))
 	}
-	body, sum := b[:KeysFileSize-4], binary.BigEndian.Uint32(b[KeysFileSize-4:])
+	body, sum := b[:len(b)-4], binary.BigEndian.Uint32(b[len(b)-4:])
 	if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != sum {
 		return bad("checksum mismatch")
 	}
 	if string(b[:4]) == sealedMagic && b[4] > sealedVersion {
 		return sealedHead{}, fmt.Errorf("%w: %w: version %d", ErrBadKeysFile, journal.ErrNewer, b[4])
 	}
-	if string(b[:4]) != sealedMagic || b[4] != sealedVersion {
+	if string(b[:4]) != sealedMagic || b[4] == 0 {
 		return bad("unknown format or version")
 	}
 	if b[5] != kdfArgon2id || b[6] != cipherAESGCM || b[7] != 0 || b[24] != 1 || b[25]|b[26]|b[27] != 0 {
@@ -85,7 +92,11 @@ func parseSealed(b []byte) (sealedHead, error) {
 		wrap: aesgcm.KeyWrap{Salt: [16]byte(b[28:44]), Nonce: [12]byte(b[44:56]),
 			Cost: aesgcm.Cost{Time: binary.BigEndian.Uint32(b[16:]), Memory: binary.BigEndian.Uint32(b[20:])}},
 	}
-	if h.Station == 0 || h.Epoch == 0 || !h.wrap.Valid() {
+	seeds := len(b) - sealedSize
+	if b[4] > 1 {
+		h.Generation, seeds = binary.BigEndian.Uint32(b[sealedHeader:]), seeds-4
+	}
+	if h.Station == 0 || h.Epoch == 0 || !h.wrap.Valid() || !store.ValidAccessSeeds(h.Generation, seeds) || b[4] > 1 && h.Generation == 0 {
 		return bad("a number is out of range")
 	}
 	return h, nil
@@ -116,7 +127,8 @@ func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, cost aesgcm.Cost)
 	plain = append(plain, k.Data.Bytes[:]...)
 	plain = append(plain, k.Secret[:]...)
 	plain = append(plain, k.Signer.Seed()...)
-	b := sealedHead{KeysInfo{k.Station, k.Epoch}, wrap}.append(nil)
+	plain = append(plain, k.AccessSeeds...)
+	b := sealedHead{KeysInfo{k.Station, k.Epoch, k.Generation}, wrap}.append(nil)
 	box, err := wrap.Seal(code.text, plain, b)
 	if err != nil {
 		return nil, fmt.Errorf("encrypt keys: %w", err)
@@ -131,7 +143,8 @@ func OpenKeys(b []byte, code RecoveryCode) (store.Keys, error) {
 	if err != nil {
 		return store.Keys{}, err
 	}
-	plain, err := h.wrap.Open(code.text, b[sealedHeader:KeysFileSize-4], b[:sealedHeader])
+	header := len(h.append(nil))
+	plain, err := h.wrap.Open(code.text, b[header:len(b)-4], b[:header])
 	if err != nil {
 		return store.Keys{}, ErrWrongCode
 	}
@@ -139,6 +152,7 @@ func OpenKeys(b []byte, code RecoveryCode) (store.Keys, error) {
 	copy(k.Data.Bytes[:], plain[4:])
 	copy(k.Secret[:], plain[36:])
 	k.Signer = ed25519.NewKeyFromSeed(plain[68:100])
+	k.Generation, k.AccessSeeds = h.Generation, append([]byte(nil), plain[sealedPlain:]...)
 	if k.Data.ID == 0 {
 		return store.Keys{}, fmt.Errorf("%w: key id is 0", ErrBadKeysFile)
 	}
