@@ -66,7 +66,8 @@ type Report struct {
 	Serial int64 `json:"serial,omitempty"` // of the last Reply
 	Roster ID    `json:"roster,omitzero"`  // Roster.Version of the roster that it has
 	Marks  ID    `json:"marks,omitzero"`   // ID of the last Reply.Marks
-	PCs    bool  `json:"pcs,omitempty"`    // it knows Member.PC and the fields after it
+	PCs    bool  `json:"pcs,omitempty"`    // it knows Member.PC and the two fields after it
+	Access bool  `json:"access,omitempty"` // it knows Member.Access and Member.Revoked
 }
 
 // ProblemDiskFull in a Report means that the district refuses files for lack of disk space.

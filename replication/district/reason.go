@@ -15,6 +15,7 @@ const (
 	Gap         Reason = "gap"          // the hub lacks the records before it
 	Mismatch    Reason = "mismatch"     // the hub has other records in its place
 	Fenced      Reason = "fenced"       // the station is closed, or bound to another PC
+	Revoked     Reason = "revoked"      // it arrived after the hub had revoked its keys
 	Replaced    Reason = "replaced"     // it is from a replaced PC and has records that the hub lacks
 	Unknown     Reason = "unregistered" // the hub does not know the station
 	NotMember   Reason = "not_member"   // the station is not one of the district's
@@ -50,6 +51,8 @@ var reasonErrors = map[Reason]*i18n.Error{
 	Gap: i18n.NewError("Tỉnh còn thiếu các bản ghi trước tệp này. Trạm sẽ tự gửi lại.", "the province lacks the records before this file; the station will send them again"),
 	Mismatch: i18n.NewError("Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục sẽ tự nhận lại sổ: hãy để máy trạm bật. Trạm chạy bản cũ thì phải nối thẳng tới tỉnh một lần.",
 		"the station's records differ from the province's; a restored station fetches them while it runs, but one of an earlier version must connect to the province once"),
+	Revoked: i18n.NewError("Tệp đến sau khi tỉnh thu hồi khóa của trạm. Hỏi trưởng trạm: không phải trạm gửi thì bỏ tệp.",
+		"the file arrived after the province had revoked the station's keys; ask the station's head, and discard it unless the station sent it"),
 	Fenced: i18n.NewError("Tỉnh đã đóng trạm này, hoặc chưa cho phép máy mới của trạm. Hãy gọi cho tỉnh.",
 		"the province has closed this station, or has not admitted its new PC; call the province"),
 	Replaced: i18n.NewError("Tệp của máy cũ đã bị thay, có bản ghi tỉnh chưa có. Hãy lưu tệp ra USB và nhập vào máy mới của trạm, rồi xóa tệp ở đây.",

@@ -43,9 +43,11 @@ func (s *Server) authenticate(r *http.Request) (v visitor, ok bool) {
 	_ = unhex(v.install[:], r.URL.Query().Get("pc")) // the handlers of Handle do not need it
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if m, ok := s.roster.Member(station); ok && m.Key.Equal(key) {
+	if m, ok := s.roster.Member(station); ok && m.AccessKey().Equal(key) {
 		v.Member, v.listed = m, true
 		return v, true
+	} else if m.Revoked || m.Access != nil { // a stolen PC may not even read its responses
+		return v, false
 	}
 	q := s.spool.find(station, v.install)
 	v.Station = station
@@ -277,8 +279,8 @@ func (s *Server) receive(v visitor, u Upload, body io.Reader) (err error) {
 			q.Refused = slices.DeleteFunc(q.Refused, func(r Refusal) bool { return r == Refusal{later.id, Gap} })
 		}
 	}
-	if !q.Key.Equal(v.Key) || len(q.Refused) < refused {
-		q.Key = v.Key
+	if !q.Key.Equal(v.AccessKey()) || len(q.Refused) < refused {
+		q.Key = v.AccessKey()
 		s.spool.save(q)
 	}
 	return nil

@@ -133,7 +133,7 @@ func (s *Server) relayClient(ctx context.Context, c *tls.Conn) (journal.Station,
 	station, key, err := identity.PeerStation(c.ConnectionState())
 	listed := func() bool {
 		m, ok := s.Roster().Member(station)
-		return err == nil && ok && m.Key.Equal(key)
+		return err == nil && ok && m.AccessKey().Equal(key)
 	}
 	if !listed() {
 		if s.RefreshRoster(ctx); !listed() {

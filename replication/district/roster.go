@@ -54,6 +54,20 @@ type Member struct {
 
 	Commune    string `json:"commune,omitempty"`     // the code of the commune in which it works today, unless that is Unit
 	BackupDays string `json:"backup_days,omitempty"` // the province's default for orders.BackupDays
+
+	Access  ed25519.PublicKey `json:"access,omitempty"`  // replaces Key in TLS; Key still signs summaries and names the backups
+	Revoked bool              `json:"revoked,omitempty"` // the station has no valid access key
+}
+
+// AccessKey returns the key with which the station may connect, or nil.
+func (m Member) AccessKey() ed25519.PublicKey {
+	switch {
+	case m.Revoked:
+		return nil
+	case m.Access != nil:
+		return m.Access
+	}
+	return m.Key
 }
 
 // A Commune is a commune in which a district has a station.

@@ -214,7 +214,7 @@ func (s *Server) retryAdmission() {
 	defer s.mu.Unlock()
 	for _, q := range slices.Clone(s.spool.queues) {
 		if len(q.Refused) > 0 {
-			q.Refused = slices.DeleteFunc(q.Refused, func(r Refusal) bool { return r.Reason == Fenced || r.Reason == Unknown || r.Reason == NotMember })
+			q.Refused = slices.DeleteFunc(q.Refused, func(r Refusal) bool { return slices.Contains([]Reason{Fenced, Unknown, NotMember, Revoked}, r.Reason) })
 			s.spool.save(q)
 		}
 	}
@@ -222,7 +222,7 @@ func (s *Server) retryAdmission() {
 
 // report returns the current Report. It lists the stations of the files in skip, but does not count them.
 func (s *Server) report(skip map[ID]bool) Report {
-	r := Report{At: s.now(), App: s.o.App}
+	r := Report{At: s.now(), App: s.o.App, Access: true}
 	if s.o.Problems != nil {
 		r.Problems = slices.Clone(s.o.Problems())
 	}

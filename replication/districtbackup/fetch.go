@@ -31,6 +31,9 @@ type Download struct {
 	Dir      string                // receives the backup; an interrupted download continues in it
 	ProxyDir string                // see district.ClientOptions.Dir
 	Progress func(done, total int64)
+
+	// Rekey, if not nil, replaces the keys, which the district would refuse, and their encrypted form.
+	Rekey func(store.Keys) (store.Keys, []byte, error)
 }
 
 // Fetched is the result of a Download.
@@ -49,12 +52,17 @@ func (d Download) Run(ctx context.Context) (f Fetched, err error) {
 	if err := d.fetchKeys(ctx, &f); err != nil {
 		return f, err
 	}
+	if d.Rekey != nil {
+		if f.Keys, f.EncryptedKeys, err = d.Rekey(f.Keys); err != nil {
+			return f, err
+		}
+	}
 	pin, err := identity.ParsePin(f.Info.HubPin)
 	if err != nil {
 		return f, err
 	}
 	c := Client{Keys: f.Keys, Install: d.Install}
-	if c.Client, err = district.NewClient(district.ClientOptions{Address: d.Address, Pin: pin, Station: d.Station, Key: f.Keys.Signer, Dir: d.ProxyDir}); err != nil {
+	if c.Client, err = district.NewClient(district.ClientOptions{Address: d.Address, Pin: pin, Station: d.Station, Key: f.Keys.Access().Key, Dir: d.ProxyDir}); err != nil {
 		return f, err
 	}
 	defer c.Close()
@@ -174,7 +182,7 @@ func (c Client) decryptFile(folder backups.Folder, f store.ManifestFile) (store.
 func recordsAfter(m store.Manifest, keys store.Keys, files [][]byte) (records []journal.Record) {
 	head, hash := m.Seq, journal.Hash(m.Chain)
 	for _, file := range files {
-		chunks, _ := courier.Read(file, keys.Secret) // a damaged file has no records
+		chunks, _ := courier.Read(file, keys.Access().Secret) // only the hub can judge a file with former keys
 		for _, chunk := range chunks {
 			if chunk.Kind != courier.Batch {
 				continue

@@ -195,7 +195,7 @@ func byHash(files []store.ManifestFile) map[string]store.ManifestFile {
 func (s *Server) serveOffer(w http.ResponseWriter, r *http.Request, m district.Member) error {
 	if !s.mayUpload(m, pcOf(r)) {
 		s.d.RefreshRoster(r.Context())
-		if fresh, ok := s.d.Roster().Member(m.Station); ok && fresh.Key.Equal(m.Key) {
+		if fresh, ok := s.d.Roster().Member(m.Station); ok && fresh.AccessKey().Equal(m.AccessKey()) {
 			m = fresh
 		}
 	}
@@ -386,7 +386,7 @@ func (s *Server) serveKeys(w http.ResponseWriter, r *http.Request) error {
 	var sets []keySet
 	for _, b := range list {
 		set := keySet{b.File(backups.KeysFileName), b.File(settingsName)}
-		if len(set.Keys) == backups.KeysFileSize && set.Settings != nil && len(set.Settings) < 64<<10 && len(sets) < maxKeySets &&
+		if set.Keys != nil && len(set.Keys) <= backups.KeysFileSize && set.Settings != nil && len(set.Settings) < 64<<10 && len(sets) < maxKeySets &&
 			!slices.ContainsFunc(sets, func(old keySet) bool { return slices.Equal(old.Keys, set.Keys) }) {
 			sets = append(sets, set)
 		}

@@ -36,7 +36,7 @@ func (i Invitation) JoinDistrict(ctx context.Context, key ed25519.PublicKey) (St
 }
 
 func (i Invitation) request(ctx context.Context, e Op, payload []byte) (StationInfo, error) {
-	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station, Tunnel: i.Tunnel, district: i.District}
+	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station, Install: i.install, Tunnel: i.Tunnel, district: i.District}
 	return pc.request(ctx, e, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.SharedSecret(pin) })
 }
 
@@ -58,7 +58,7 @@ func (pc Client) StoreKeys(ctx context.Context, secret journal.Secret, sealed []
 }
 
 // Recover downloads the station's encrypted keys and passes them to open, which must decrypt them and
-// return the journal's secret. An error from open is wrapped in ErrProof.
+// return the secret of the access keys. An error from open is wrapped in ErrProof.
 func (pc Client) Recover(ctx context.Context, open func(sealed []byte) (journal.Secret, error)) (StationInfo, error) {
 	return pc.request(ctx, OpRecover, nil, func(_ identity.Pin, sealed []byte) ([]byte, error) {
 		secret, err := open(sealed)

@@ -12,7 +12,7 @@
 //	response  the hub sends the StationInfo
 //
 // The shared secret is derived from the invitation code, or is the secret of the station's
-// epoch, which the encrypted keys contain. A proof is HMAC-SHA256(secret, side ‖ 0 ‖ pin ‖ TLS
+// access keys, which the encrypted keys contain. A proof is HMAC-SHA256(secret, side ‖ 0 ‖ pin ‖ TLS
 // exporter), so it cannot be replayed on another connection. The client sends no secret before
 // it has verified the hub's proof. Unknown JSON fields are ignored.
 //

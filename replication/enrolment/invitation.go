@@ -42,6 +42,7 @@ type Invitation struct {
 	Pin      string         // "": learned from the hub and authenticated by its proof
 	Tunnel   *tunnel.Dialer // for the requests; not part of the text. If nil, the system's proxy is used.
 	secret   string
+	install  []byte // for the requests about access keys
 }
 
 // NewInvitation returns an invitation with a random secret.

@@ -91,6 +91,9 @@ type StationInfo struct {
 	Genesis []byte          `json:"genesis,omitempty"` // for OpRecover
 	Chain   [][]byte        `json:"chain,omitempty"`   // for OpJoinDistrict; see identity.Node.CertifyDistrict
 
+	Generation uint32   `json:"generation,omitempty"` // for OpLookupKeys: of the hub's access keys
+	Sealed     [][]byte `json:"sealed,omitempty"`     // for OpLookupKeys: the encrypted keys, newest first
+
 	Level    uint8           `json:"level,omitempty"`    // the hub's data level; 0 from earlier versions
 	District json.RawMessage `json:"district,omitempty"` // the station's link.DistrictDocument, if it has one
 	Via      string          `json:"-"`                  // the address of the district server that passed the request on

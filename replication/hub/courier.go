@@ -64,13 +64,25 @@ func (h *Hub) importCourier(ctx context.Context, file []byte, answer io.Writer) 
 	if err != nil {
 		return c, err
 	}
-	pieces, err := courier.Read(file, epoch.Secret)
+	access, err := h.access(head.Station)
+	if err != nil {
+		return c, err
+	}
+	if !access.Found() { // the file may be of an earlier epoch
+		access.Value.Key, access.Value.Secret = epoch.Key, epoch.Secret[:]
+	}
+	pieces, keys, err := access.Value.readCourier(file)
 	if err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	hello, batches, err := parseCourierChunks(pieces, head, epoch.Key)
-	if err != nil {
+	hello, batches, err := parseCourierChunks(pieces, head, keys.Key)
+	switch {
+	case err != nil:
 		return c, err
+	case !keys.Key.Equal(access.Value.Key) && !access.Value.IsRevoked() && bytes.Equal(hello.Install[:], access.Value.Install):
+		return c, errOutdatedFile
+	case keys.IsRevoked():
+		return h.importRevoked(ctx, keys.Revoked, hello, batches, pieces)
 	}
 	query, requests, err := courier.ParseQuery(pieces)
 	if err != nil {
@@ -132,7 +144,7 @@ func (h *Hub) importCourier(ctx context.Context, file []byte, answer io.Writer) 
 		}
 		files = slices.Concat(files, documents, reply)
 	}
-	return c, writeCourierResponse(answer, head, epoch.Secret, w, c.Again, files)
+	return c, writeCourierResponse(answer, head, journal.Secret(keys.Secret), w, c.Again, files)
 }
 
 func (h *Hub) epoch(s journal.Station, e journal.Epoch) (row fsm.EpochRow, err error) {
@@ -177,7 +189,7 @@ func parseCourierChunks(pieces []courier.Chunk, head courier.Header, key ed25519
 	if hello, err = link.ParseHello(pieces[0].Bytes); err != nil || hello.Station != head.Station || hello.Epoch != head.Epoch {
 		return hello, nil, fmt.Errorf("%w: the courier file has an invalid hello: %w", ErrRefused, err)
 	}
-	hello.PeerKey = key // knowing the epoch's secret authenticates the station
+	hello.PeerKey = key // knowing the secret authenticates the station
 	for _, p := range pieces[1:] {
 		switch {
 		case p.Kind == courier.Batch:

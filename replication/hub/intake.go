@@ -20,14 +20,20 @@ const (
 
 var (
 	_ link.Intake  = (*Hub)(nil)
+	_ link.Revoker = (*Hub)(nil)
 	_ link.Archive = (*Hub)(nil)
 )
 
-// IsStationKey implements identity.KeyChecker. It accepts the key of the station's current epoch, and
+// IsStationKey implements identity.KeyChecker. It accepts the station's access key, and revoked ones and
 // those of earlier epochs so that their users learn that they are fenced. It does not block.
 func (h *Hub) IsStationKey(station journal.Station, key ed25519.PublicKey) bool {
 	known := false
 	err := h.fsm.View(func(v *fsm.View) error {
+		access, err := AccessOf(v, station)
+		if err != nil {
+			return err
+		}
+		known = access.Value.knows(key)
 		st, ok, err := v.Station(station)
 		for e := st.Epoch; ok && err == nil && e > 0 && !known; e-- {
 			var ep fsm.EpochRow
@@ -59,7 +65,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	if err == nil && w.Status == link.StatusWelcome {
 		h.setWelcomeTime(&w, hello)
 	}
-	if err == nil {
+	if err == nil && !slices.Contains(w.Capabilities, link.CapRevoked) {
 		h.noteHealth(ctx, hello, w)
 	}
 	if w.Status == link.StatusRewound || w.Status == link.StatusForked {
@@ -112,13 +118,19 @@ func (h *Hub) fillWelcome(ctx context.Context, w *link.Welcome, hello link.Hello
 		if err != nil {
 			return err
 		}
+		access, err := AccessOf(v, hello.Station)
+		if err != nil {
+			return err
+		}
 		w.Epoch = st.Epoch
 		none := [16]byte{}
 		switch {
-		case !ok || !known || !ep.Key.Equal(hello.PeerKey):
+		case !ok || !known || !ep.Key.Equal(hello.PeerKey) && !(access.Found() && access.Value.knows(hello.PeerKey)):
 			w.Status = link.StatusUnregistered
 		case hello.Epoch != st.Epoch || st.Fenced:
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapClosed}
+		case !access.Value.accepts(hello.PeerKey):
+			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapRevoked}
 		case replaced.Value.has(hello.Install), h.isFormer(ctx, hello, replaced.Value, st.Install):
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapReplaced}
 		case st.Install != none && hello.Install != none && hello.Install != st.Install:

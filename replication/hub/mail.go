@@ -58,9 +58,9 @@ func (m *Mail) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.Box
 		if err := checkMailEnabled(v); err != nil {
 			return err
 		}
-		st, _, err1 := v.Station(journal.Station(t.Station))
-		ep, known, err2 := v.Epoch(journal.Station(t.Station), journal.Epoch(t.Epoch))
-		good = known && journal.Epoch(t.Epoch) == st.Epoch && !st.Fenced && t.SignedBy(ep.Key)
+		st, known, err1 := v.Station(journal.Station(t.Station))
+		access, err2 := AccessOf(v, journal.Station(t.Station))
+		good = known && journal.Epoch(t.Epoch) == st.Epoch && !st.Fenced && !access.Value.IsRevoked() && t.SignedBy(access.Value.Key)
 		b, _, err = v.Box(fsm.BoxID(t.Box))
 		return errors.Join(err1, err2, err)
 	}

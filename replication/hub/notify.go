@@ -60,11 +60,14 @@ func (h *Hub) NotifyStations(ctx context.Context, letter []byte, to ...journal.S
 }
 
 func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, letter []byte) error {
-	epoch, err := h.epoch(s, e)
+	if _, err := h.epoch(s, e); err != nil {
+		return err
+	}
+	access, err := h.access(s)
 	if err != nil {
 		return err
 	}
-	sealed, err := identity.Seal(epoch.Key, letter)
+	sealed, err := identity.Seal(access.Value.Key, letter) // even if it is revoked: only the new PC can fetch the message
 	if err != nil {
 		return err
 	}

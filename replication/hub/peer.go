@@ -23,11 +23,11 @@ func activeStation(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
 	if err != nil {
 		return st, err
 	}
-	ep, known, err := v.Epoch(p.Station, st.Epoch)
+	access, err := AccessOf(v, p.Station)
 	if err != nil {
 		return st, err
 	}
-	if !ok || !known || st.Fenced || !ep.Key.Equal(p.Key) {
+	if !ok || st.Fenced || !access.Value.accepts(p.Key) {
 		return st, link.ErrFenced
 	}
 	return st, nil

@@ -18,6 +18,7 @@ type Handover struct {
 	// Received equals At if the district's clock was compared with the hub's, and is zero otherwise.
 	// ImportRelayed may raise At, but not Received.
 	Received time.Time `json:",omitzero"`
+	Original time.Time `json:",omitzero"` // At, before ImportRelayed has raised it
 }
 
 type handoverKey struct{}
@@ -25,6 +26,7 @@ type handoverKey struct{}
 // ImportRelayed is like ImportCourier for a file that waited at a district server. The station's last
 // contact and the arrival of its records are dated by the handover, so an old file is not a new contact.
 func (h *Hub) ImportRelayed(ctx context.Context, file []byte, from Handover, answer io.Writer) (CourierResult, error) {
+	from.Original = from.At
 	head, _ := courier.ReadHeader(file) // ImportCourier reports an invalid header
 	err := h.fsm.View(func(v *fsm.View) error {
 		row, _, err := v.Station(head.Station)

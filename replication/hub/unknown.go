@@ -99,12 +99,13 @@ func (h *Hub) UnknownStations() (list []UnknownStation, err error) {
 	h.unknown.mu.Unlock()
 	err = h.fsm.View(func(v *fsm.View) error {
 		for _, s := range heard {
-			st, taken, err1 := v.Station(s.Station)
-			epoch, _, err2 := v.Epoch(s.Station, st.Epoch)
+			_, taken, err1 := v.Station(s.Station)
+			access, err2 := AccessOf(v, s.Station)
 			if err := cmp.Or(err1, err2); err != nil {
 				return err
 			}
-			registered := taken && (s.key == nil || s.key.Equal(epoch.Key))
+			// A station that replaces its keys may call with ones that the hub lacks; its own state tells the operator.
+			registered := taken && (s.key == nil || s.key.Equal(access.Value.Key) || access.Found())
 			if s.Taken = taken; !registered && h.o.Now().Sub(s.Last) < unknownFor {
 				list = append(list, s)
 			}

@@ -21,6 +21,9 @@ const CapClosed = "closed"
 // CapReplaced is in the welcome of a fenced installation that another has replaced.
 const CapReplaced = "replaced"
 
+// CapRevoked is in the welcome of a fenced installation whose access key is revoked.
+const CapRevoked = "revoked"
+
 // addEnrollment adds the enrollment endpoint to srv and returns the TLS configuration for its
 // listener. shut cancels the enrollments in progress and waits for them.
 func (h *Hub) addEnrollment(ctx context.Context, srv *http.Server) (settings *tls.Config, shut func()) {

@@ -158,6 +158,9 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 	defer stop()
 	ws.SetReadLimit(maxMessage)
 	alive := func() error {
+		if l.isRevoked() { // answering pings would keep the new PC out
+			return ErrFenced
+		}
 		l.session.markAlive()
 		return ws.SetReadDeadline(time.Now().Add(readTimeout))
 	}
@@ -180,12 +183,20 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 		if kind != websocket.BinaryMessage {
 			return fmt.Errorf("%w: unexpected text message", ErrProtocol)
 		}
+		if l.isRevoked() {
+			return ErrFenced
+		}
 		now := time.Now()
 		l.session.lastMessage.Store(&now)
 		if err := on(b); err != nil {
 			return err
 		}
 	}
+}
+
+func (l *hubLink) isRevoked() bool {
+	r, ok := l.hub.o.Intake.(Revoker)
+	return ok && r.IsKeyRevoked(l.hello.Station, l.hello.PeerKey)
 }
 
 // runEffects performs effects. An error from the Intake closes the link: the outcome is

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"crypto/ed25519"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -18,6 +19,12 @@ type Intake interface {
 	// Submit may retain it. An error means that the outcome is unknown: the link is closed and
 	// the station sends the batch again.
 	Submit(ctx context.Context, batch []byte) (Result, error)
+}
+
+// A Revoker is an Intake that can revoke a station's key while its link is open.
+type Revoker interface {
+	// IsKeyRevoked is called for every message and must not block.
+	IsKeyRevoked(journal.Station, ed25519.PublicKey) bool
 }
 
 // ResultKind is the outcome of submitting a batch.

@@ -3,6 +3,7 @@ package link
 import (
 	"context"
 	"net/http"
+	"slices"
 )
 
 // serveFetch serves a read-only link. Such a link never becomes the station's active session,
@@ -10,6 +11,10 @@ import (
 // because its disk may have been stolen.
 func (h *Hub) serveFetch(w http.ResponseWriter, r *http.Request, hello Hello, welcome Welcome, session *session) {
 	log := h.o.Log.With("station", uint32(hello.Station), "epoch", uint32(hello.Epoch))
+	if slices.Contains(welcome.Capabilities, CapRevoked) {
+		refuse(w, welcome)
+		return
+	}
 	welcome.Capabilities = nil // these apply only to sending links
 	if welcome.Status == StatusWelcome || welcome.Status == StatusRewound || welcome.Status == StatusForked {
 		if h.o.Archive == nil {

@@ -63,7 +63,7 @@ func (c *Courier) Write(ctx context.Context, to io.Writer) (records uint64, err 
 // begin writes the header and the hello of a file.
 func (c *Courier) begin(to io.Writer) (*courier.Writer, error) {
 	o := c.s.o
-	w, err := courier.NewWriter(to, courier.Header{Direction: courier.ToHub, Station: o.Origin.Station, Epoch: o.Origin.Epoch}, o.Secret)
+	w, err := courier.NewWriter(to, courier.Header{Direction: courier.ToHub, Station: o.Origin.Station, Epoch: o.Origin.Epoch}, o.CourierSecrets[0])
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	if head.Direction != courier.ToStation {
 		return link.Welcome{}, ErrNotResponse
 	}
-	pieces, err := courier.Read(file, c.s.o.Secret)
+	pieces, err := courier.Read(file, c.s.o.CourierSecrets[0])
 	if err != nil {
 		return link.Welcome{}, err
 	}

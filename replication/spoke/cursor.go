@@ -35,6 +35,9 @@ func welcomeError(w link.Welcome) error {
 		if slices.Contains(w.Capabilities, link.CapReplaced) {
 			return ErrReplaced
 		}
+		if slices.Contains(w.Capabilities, link.CapRevoked) {
+			return ErrRevoked
+		}
 		return ErrFenced
 	case link.StatusRewound:
 		return ErrRewound

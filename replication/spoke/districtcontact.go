@@ -124,7 +124,7 @@ func (d *DistrictLink) findLost(ctx context.Context, st district.State) (found b
 		if err != nil {
 			return false, err
 		}
-		more, _ := courier.Read(file, d.s.o.Secret) // a file that is gone or damaged has no records
+		more, _ := courier.Read(file, d.s.o.CourierSecrets[0]) // a file that is gone or damaged has no records
 		pieces = append(pieces, more...)
 	}
 	records, _ := d.c.missingIn(pieces, nil) // use those before a gap

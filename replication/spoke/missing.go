@@ -24,7 +24,10 @@ var ErrGap = errors.New("this file follows records that this PC lacks; sync, imp
 // installation, and ErrGap if the file continues neither this journal nor earlier.
 func (c *Courier) MissingRecords(file []byte, earlier []journal.Record) ([]journal.Record, error) {
 	o := c.s.o
-	pieces, err := courier.Read(file, o.Secret)
+	pieces, err := courier.Read(file, o.CourierSecrets[0])
+	for i := 1; i < len(o.CourierSecrets) && errors.Is(err, courier.ErrAltered); i++ { // the other PC may have been stolen since
+		pieces, err = courier.Read(file, o.CourierSecrets[i])
+	}
 	if err != nil {
 		return nil, err
 	}

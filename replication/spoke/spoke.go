@@ -49,6 +49,9 @@ var ErrClosed = error(fencedError("the station is closed for good: ask the provi
 // ErrReplaced wraps ErrFenced and means that another installation has replaced this one.
 var ErrReplaced = error(fencedError("another installation has replaced it; export a courier file here and import it on the new PC"))
 
+// ErrRevoked wraps ErrFenced and means that the hub has revoked the station's access keys.
+var ErrRevoked = error(fencedError("its keys are revoked: ask the province for an invitation, and run 'tramxa station rekey'"))
+
 // A fencedError is an ErrFenced whose reason is known.
 type fencedError string
 
@@ -60,26 +63,27 @@ func (fencedError) Unwrap() error { return ErrFenced }
 
 // Options configure a Spoke or a Courier.
 type Options struct {
-	Outbox    Outbox                   // required: the register's lane
-	Access    Outbox                   // the access log's lane; nil: not sent
-	Origin    journal.Origin           // required; the lane is set by the outbox
-	Secret    journal.Secret           // of the epoch
-	Signer    ed25519.PrivateKey       // required: the station's key
-	Dialer    *link.Dialer             // required
-	Addresses []string                 // required: "host:port" of the hub's nodes
-	Install   [16]byte                 // installation ID of the data directory
-	Boot      [8]byte                  // random, of this process
-	App       string                   // program version
-	Metered   bool                     // the connection is billed by volume: close the link when nothing is due
-	Schedule  Schedule                 // when to send and poll
-	Limits    batch.Limits             // zero: the format's bounds
-	Log       *slog.Logger             // nil: discarded
-	Clock     func() (time.Time, bool) // the station's clock and whether it can be trusted; nil: time.Now, true
-	Problems  func() link.Problems     // returns the faults to report to the hub; may be nil
-	Health    func() health.Record     // returns the station's condition; may be nil
-	OnChange  func()                   // called after the status changed; must not block
-	OnLevel   func(level uint8)        // called at each welcome with the hub's data level; may be nil
-	OnWelcome func(link.Welcome)       // called after OnLevel, also for a courier response; may be nil
+	Outbox         Outbox                   // required: the register's lane
+	Access         Outbox                   // the access log's lane; nil: not sent
+	Origin         journal.Origin           // required; the lane is set by the outbox
+	Secret         journal.Secret           // of the epoch
+	CourierSecrets []journal.Secret         // the current one, then former ones; nil: Secret
+	Signer         ed25519.PrivateKey       // required: the station's key
+	Dialer         *link.Dialer             // required
+	Addresses      []string                 // required: "host:port" of the hub's nodes
+	Install        [16]byte                 // installation ID of the data directory
+	Boot           [8]byte                  // random, of this process
+	App            string                   // program version
+	Metered        bool                     // the connection is billed by volume: close the link when nothing is due
+	Schedule       Schedule                 // when to send and poll
+	Limits         batch.Limits             // zero: the format's bounds
+	Log            *slog.Logger             // nil: discarded
+	Clock          func() (time.Time, bool) // the station's clock and whether it can be trusted; nil: time.Now, true
+	Problems       func() link.Problems     // returns the faults to report to the hub; may be nil
+	Health         func() health.Record     // returns the station's condition; may be nil
+	OnChange       func()                   // called after the status changed; must not block
+	OnLevel        func(level uint8)        // called at each welcome with the hub's data level; may be nil
+	OnWelcome      func(link.Welcome)       // called after OnLevel, also for a courier response; may be nil
 	// Document, if not nil, stores one of the province's documents from a courier response written at asOf.
 	Document func(d link.Document, content []byte, asOf time.Time) error
 	// MintRequest, if not nil, returns the name of this copy of the station and whether it
@@ -206,6 +210,9 @@ func prepare(o Options) (*Spoke, error) {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.Clock == nil {
 		o.Clock = func() (time.Time, bool) { return time.Now(), true }
+	}
+	if o.CourierSecrets == nil {
+		o.CourierSecrets = []journal.Secret{o.Secret}
 	}
 	if o.State == nil {
 		o.State = new(State)

@@ -20,6 +20,9 @@ func (s Status) Checks() (list check.List) {
 	case s.Stopped == StoppedReplaced:
 		c.Text = i18n.Text{Vi: "Tỉnh đã thay máy này.", En: "The province has replaced this PC."}
 		c.Remedy = i18n.Text{Vi: "Hãy ghi và ký ở máy mới.", En: "Record and sign on the new one."}
+	case s.Stopped == StoppedRevoked:
+		c.Text = i18n.Text{Vi: "Tỉnh không nhận khóa của máy này.", En: "The province refuses this PC's keys."}
+		c.Remedy = i18n.Text{Vi: "Gọi tỉnh xin giấy mời thay khóa.", En: "Ask the province for an invitation for new keys."}
 	case s.UnknownToHub():
 		c.Text = i18n.Text{Vi: "Tỉnh không nhận ra trạm này.", En: "The province does not know this station."}
 		c.Remedy = i18n.Text{Vi: "Gọi tỉnh xin giấy mời.", En: "Ask the province for an invitation."}

@@ -107,6 +107,7 @@ const (
 	StoppedUnknown = "unknown" // the hub does not know the station
 
 	StoppedForgotten = "forgotten" // the hub had records and no longer knows the station; also with LineNone
+	StoppedRevoked   = "revoked"   // the station needs new access keys
 	StoppedReplaced  = "replaced"  // an operator has replaced this PC
 )
 

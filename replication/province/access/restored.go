@@ -67,8 +67,8 @@ func (o *Service) RecloseMailboxes(ctx context.Context) error {
 // findReopened adds to reopened the mailboxes of a station's unpaired phones that are open, or unknown
 // to the hub, in which case an old pairing invitation could open them.
 func findReopened(v *fsm.View, s fsm.StationRow, reopened map[link.BoxID]link.Peer) error {
-	epoch, _, err := v.Epoch(s.Station, s.Epoch)
-	if err != nil {
+	access, err := hub.AccessOf(v, s.Station)
+	if err != nil || access.Value.IsRevoked() { // the new PC closes all mailboxes
 		return err
 	}
 	book := v.Register(s.Station)
@@ -85,7 +85,7 @@ func findReopened(v *fsm.View, s fsm.StationRow, reopened map[link.BoxID]link.Pe
 			return err
 		}
 		if !known || box.Closed == 0 && box.Station == s.Station {
-			reopened[link.BoxID(keys.Box)] = link.Peer{Station: s.Station, Key: epoch.Key}
+			reopened[link.BoxID(keys.Box)] = link.Peer{Station: s.Station, Key: access.Value.Key}
 		}
 	}
 	return book.Err()

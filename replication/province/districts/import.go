@@ -72,6 +72,8 @@ func (o *Service) importFile(ctx context.Context, d District, s journal.Station,
 		return district.Unknown, nil
 	case errors.Is(err, hub.ErrHistoryMismatch):
 		return district.Mismatch, nil
+	case errors.Is(err, hub.ErrRevokedFile) && !f.IsExtras(): // kept, because the district's clock may be wrong
+		return district.Revoked, nil
 	case errors.Is(err, hub.ErrRefused):
 		return district.Invalid, nil
 	case err != nil:

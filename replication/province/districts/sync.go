@@ -39,6 +39,10 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 		m := &roster.Stations[i]
 		m.PC, m.Commune, m.BackupDays = district.ID{}, "", ""
 	}
+	for i := 0; !got.Access && i < len(roster.Stations); i++ { // an older district knows only one key
+		m := &roster.Stations[i]
+		m.Key, m.Access, m.Revoked = m.AccessKey(), nil, false
+	}
 	if roster.Version() == got.Roster {
 		outlines = nil
 	} else if reply.Roster, err = roster.Sign(o.Node); err != nil {
@@ -58,11 +62,12 @@ func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte,
 		for _, s := range d.Stations {
 			row, known, err1 := v.Station(s)
 			epoch, _, err2 := v.Epoch(s, row.Epoch)
-			if err := cmp.Or(err1, err2); err != nil {
+			access, err3 := hub.AccessOf(v, s)
+			if err := cmp.Or(err1, err2, err3); err != nil {
 				return err
 			}
 			if known {
-				r.Stations = append(r.Stations, member(row, epoch, books))
+				r.Stations = append(r.Stations, member(row, epoch, access.Value, books))
 				mark := row.Lane[journal.LaneRegister]
 				marks = district.AppendMark(marks, s, district.Mark{Seq: mark.Seq, Hash: mark.Hash})
 			}
@@ -77,9 +82,12 @@ func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte,
 	return r, marks, outlines, err
 }
 
-func member(row fsm.StationRow, epoch fsm.EpochRow, books []hub.Book) district.Member {
+func member(row fsm.StationRow, epoch fsm.EpochRow, access hub.Access, books []hub.Book) district.Member {
 	joined := population.PeriodOf(population.DateOf(time.Unix(epoch.At, 0).In(clock.Country)))
 	m := district.Member{Station: row.Station, Epoch: row.Epoch, Key: epoch.Key, Unit: row.Unit, Name: row.Name, Joined: uint16(joined), Fenced: row.Fenced, Pending: true}
+	if m.Revoked = access.IsRevoked(); access.Generation > 0 {
+		m.Access = access.Key
+	}
 	if row.Install != [16]byte{} {
 		m.PC = district.IDOf(row.Install[:])
 	}

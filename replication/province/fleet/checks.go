@@ -26,7 +26,7 @@ func (s *Station) assess(now time.Time) {
 	s.Assessment = Assessment{Checks: check.List{}, Findings: []Finding{}}
 	var found problemSet
 	switch {
-	case s.State == stations.Succeeded:
+	case s.State == stations.Succeeded, s.State == stations.Revoked:
 		found = problemSet{Problem(s.State)}
 	case slices.Contains(s.Known, Former):
 		found = s.Known

@@ -89,10 +89,13 @@ var kinds = []kind{
 	{DiskFull, Bad, diskTopic, i18n.Text{Vi: "Ổ đĩa đầy", En: "Disk is full"}, i18n.Text{
 		Vi: "Máy không ghi được nữa. Nhờ xóa phim, ảnh và các tệp không phải của tramxa.",
 		En: "The PC cannot write. Ask its users to remove films, pictures and other unrelated files."}},
+	{Problem(stations.Revoked), Bad, stateTopic, i18n.Text{Vi: "Khóa đã bị thu hồi", En: "Keys revoked"}, i18n.Text{
+		Vi: "Tỉnh từ chối khóa cũ vì máy bị mất cắp, hoặc vì máy chủ tỉnh được khôi phục. Gọi trưởng trạm và cấp giấy mời thay khóa, nếu trạm chưa có.",
+		En: "The old keys are refused because the PC was stolen or the hub was restored. Call the head, who needs an invitation for new keys."}},
 	{Twin, Bad, stateTopic, i18n.Text{Vi: "Hai máy cùng là một trạm", En: "Two PCs send as one station"}, i18n.Text{}},
 	{Problem(stations.OtherMachine), Bad, stateTopic, i18n.Text{Vi: "Máy khác xin thay", En: "Replacement requested"}, i18n.Text{
-		Vi: "Một máy khác có khóa của trạm này và đang bị từ chối. Cán bộ tỉnh gọi trưởng trạm: đúng là máy mới của trạm thì cho thay máy; nếu là máy cũ thì tắt hẳn đi; không ai biết máy ấy thì lập trạm kế nhiệm. Vừa cho thay mà máy mới vẫn bị từ chối: tệp của một máy đã mất vào trước, hãy cho thay lần nữa.",
-		En: "Another PC has this station's keys and is being refused. Call the head of the station. If it is the station's new PC, let it replace the old one. If it is the old PC, have it switched off. If nobody knows the PC, set up a successor. If a new PC is still refused after you allowed it, a lost PC's file came first: allow it again."}},
+		Vi: "Một máy khác có khóa của trạm này và đang bị từ chối. Cán bộ tỉnh gọi trưởng trạm: đúng là máy mới của trạm thì cho thay máy; nếu là máy cũ thì tắt hẳn đi; không ai biết máy ấy thì bấm “Máy bị mất cắp”. Vừa cho thay mà máy mới vẫn bị từ chối: tệp của một máy đã mất vào trước, hãy cho thay lần nữa.",
+		En: "Another PC has this station's keys and is being refused. Call the head of the station. If it is the station's new PC, let it replace the old one. If it is the old PC, have it switched off. If nobody knows the PC, press “The PC was stolen”. If a new PC is still refused after you allowed it, a lost PC's file came first: allow it again."}},
 	{Problem(stations.Rejected), Bad, stateTopic, i18n.Text{Vi: "Dữ liệu bị từ chối", En: "Records rejected"}, i18n.Text{
 		Vi: "Tỉnh không nhận được những gì trạm gửi. Kỹ thuật viên cập nhật chương trình ở tỉnh và ở trạm, rồi chạy “tramxa doctor” ở trạm. Sổ ở trạm không mất gì.",
 		En: "The province cannot accept the station's records. A technician must update the program at both ends and run “tramxa doctor” at the station. Nothing is lost at the station."}},
@@ -120,6 +123,9 @@ var kinds = []kind{
 	{Problem(stations.Unbound), Warn, stateTopic, i18n.Text{Vi: "Chờ máy mới", En: "Waiting for the new PC"}, i18n.Text{
 		Vi: "Tỉnh đã cho thay máy. Máy đã khôi phục từ USB hoặc từ khu vực sẽ tự nối lại, không cần làm gì. Chỉ khi máy mới còn trống: trưởng trạm chọn “Lấy lại trạm từ tỉnh” và gõ mã trên phiếu khôi phục.",
 		En: "The replacement is allowed. A PC restored from a USB drive or from the district connects automatically. Only if the new PC is empty, the head chooses “Restore the station from the province” and types the code from the recovery sheet."}},
+	{Problem(stations.OldKeys), Warn, stateTopic, i18n.Text{Vi: "Chưa thay khóa", En: "Keys not replaced yet"}, i18n.Text{
+		Vi: "Nhờ trưởng trạm mở trang “Thay khóa của trạm” và gõ mã mời. Giấy mời hết hạn thì cấp lại.",
+		En: "Ask the head to open “Replace the station's keys” and type the invitation's code. If it has expired, issue another."}},
 	{Problem(stations.Behind), Warn, stateTopic, i18n.Text{Vi: "Đang nhận lại sổ", En: "Fetching its book"}, i18n.Text{
 		Vi: "Máy trạm thiếu những bản ghi mà tỉnh có và tự nhận lại. Trạm cứ để máy bật và nối mạng. Sau một ngày vẫn thế thì kỹ thuật viên chạy “tramxa doctor --rejoin” ở trạm.",
 		En: "The PC lacks records that the province has, and is fetching them automatically. The station must leave it on and connected. If this lasts more than a day, a technician must run “tramxa doctor --rejoin” there."}},

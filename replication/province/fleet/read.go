@@ -133,6 +133,9 @@ func AtDistrict(roster district.Roster, held []district.StationStatus, stored []
 		if _, listed := roster.Member(m.Station); !listed || m.Fenced {
 			s.Known = append(s.Known, Former)
 		}
+		if m.Revoked {
+			s.State = stations.Revoked
+		}
 		if m.Refused != "" {
 			s.Known = append(s.Known, Refused)
 		}

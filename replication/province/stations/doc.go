@@ -2,8 +2,8 @@
 // another PC, replacing it with a successor, and closing it. It also serves the enrollment
 // endpoint (package enrolment). Every operation works on any node.
 //
-// It owns the collections "invitations" and "sealed-keys", both keyed by station number. The
-// hub never stores an invitation code or a recovery code.
+// It owns the collections "invitations", "key-invitations", "sealed-keys" and "thefts", keyed by station
+// number. The hub never stores an invitation code or a recovery code.
 //
 // The hub releases a station's encrypted keys only to the PC bound to the station, or while no
 // PC is bound. So a stolen recovery sheet is useless until an operator admits a new PC.

@@ -46,12 +46,16 @@ func (o *Service) admit(ctx context.Context, k enrolment.Hello) (a enrolment.Adm
 			a, err = o.admitInvited(ctx, v, k)
 		case enrolment.OpStoreKeys, enrolment.OpRecover:
 			a, err = o.admitStation(ctx, v, k)
+		case enrolment.OpLookupKeys, enrolment.OpRegisterKeys:
+			a, err = o.admitNewKeys(ctx, v, k)
+		case enrolment.OpReportKeys:
+			a, err = o.admitKeysReport(ctx, v, k)
 		default:
 			err = enrolment.ErrUnsupported
 		}
 		return err
 	})
-	if do := a.Do; do != nil && k.Op != enrolment.OpStoreKeys {
+	if do := a.Do; do != nil && k.Op != enrolment.OpStoreKeys && k.Op != enrolment.OpReportKeys {
 		a.Do = func(load []byte) (enrolment.StationInfo, error) { return o.settle(ctx, k, do, load) }
 	}
 	return a, err
@@ -68,7 +72,7 @@ func (o *Service) settle(ctx context.Context, k enrolment.Hello, do func([]byte)
 	if info, err = do(load); err != nil {
 		return info, err
 	}
-	if k.Via != 0 && !assigned.Found() && k.Op != enrolment.OpLookup && o.AssignDistrict != nil {
+	if k.Via != 0 && !assigned.Found() && k.Op != enrolment.OpLookup && k.Op != enrolment.OpLookupKeys && o.AssignDistrict != nil {
 		by := staff.Actor{Login: o.entry(k.Station, "").Who, Role: staff.Operator}
 		if err := o.AssignDistrict(ctx, by, k.Via, k.Station); err != nil && !errors.Is(err, hub.ErrRefused) { // the district reports a refusal
 			return info, err
@@ -92,6 +96,9 @@ func (o *Service) addressesFor(v *fsm.View, s journal.Station) []string {
 }
 
 func (o *Service) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Hello) (enrolment.Admission, error) {
+	if other, err := keyInvitations.Get(v, keyOf(k.Station)); err != nil || other.Found() {
+		return enrolment.Admission{}, cmp.Or[error](err, enrolment.ErrForNewKeys)
+	}
 	doc, err := invitations.Get(v, keyOf(k.Station))
 	i := doc.Value
 	if err != nil || i.Key == nil {
@@ -166,20 +173,23 @@ func (o *Service) admitStation(ctx context.Context, v *fsm.View, k enrolment.Hel
 	row, known, err1 := v.Station(k.Station)
 	epoch, _, err2 := v.Epoch(k.Station, row.Epoch)
 	kept, err3 := sealedKeys.Get(v, keyOf(k.Station))
+	access, err4 := hub.AccessOf(v, k.Station)
 	returns, free := k.Op == enrolment.OpRecover, row.Install == [16]byte{}
-	switch err := cmp.Or(err1, err2, err3); {
+	switch err := cmp.Or(err1, err2, err3, err4); {
 	case err != nil:
 		return a, err
 	case !known:
 		return a, enrolment.ErrUnknown
 	case row.Fenced:
 		return a, enrolment.ErrClosed
+	case access.Value.IsRevoked():
+		return a, enrolment.ErrRevoked
 	case returns && !kept.Found():
 		return a, enrolment.ErrNoKeys
 	case free && !returns, !free && !k.From(row.Install): // only the bound PC may replace the keys
 		return a, enrolment.ErrBound
 	}
-	a.Secret = epoch.Secret[:]
+	a.Secret = access.Value.Secret
 	if !returns {
 		a.Do = func(load []byte) (enrolment.StationInfo, error) {
 			return enrolment.StationInfo{}, o.storeKeys(ctx, row, kept.Value, load)
@@ -204,12 +214,18 @@ func (o *Service) entry(s journal.Station, what string) staff.Entry {
 }
 
 func (o *Service) storeKeys(ctx context.Context, row fsm.StationRow, was deposit, sealed []byte) error {
-	if of, err := backups.ParseKeysInfo(sealed); err != nil || of.Station != row.Station || of.Epoch != row.Epoch {
+	of, err := backups.ParseKeysInfo(sealed)
+	if err != nil || of.Station != row.Station || of.Epoch != row.Epoch {
 		return enrolment.ErrMismatch
 	}
 	if bytes.Equal(was.Sealed, sealed) {
 		return nil
 	}
-	return docstore.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}),
-		o.entry(row.Station, "station.keys").Edit())
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+		access, err := hub.AccessOf(v, row.Station)
+		if err == nil && (access.Value.IsRevoked() || access.Value.Generation != of.Generation) { // the sheet would recover keys that the hub refuses
+			err = enrolment.ErrMismatch
+		}
+		return []docstore.Edit{sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.now()}), o.entry(row.Station, "station.keys").Edit()}, err
+	})
 }

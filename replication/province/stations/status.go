@@ -26,6 +26,8 @@ const (
 	Healthy          State = "works"
 	Succeeded        State = "succeeded"   // replaced by a successor
 	Closed           State = "closed"      // permanently closed, without a successor
+	Revoked          State = "revoked"     // its access keys are revoked, and no PC has registered new ones
+	OldKeys          State = "old_keys"    // working, but it has not used its invitation for new keys
 	Unbound          State = "free"        // an operator has allowed a new PC, and none has connected
 	OtherMachine     State = "other"       // another PC is trying to connect as this station
 	Behind           State = "behind"      // restoring its own records from the hub
@@ -45,6 +47,11 @@ type Status struct {
 	KeysAt      time.Time      `json:"keys_at,omitzero"`     // when it deposited its encrypted keys
 	Successor   hub.Succession `json:"successor,omitzero"`   // the newest in which it is the old station
 	Predecessor hub.Succession `json:"predecessor,omitzero"` // in which it is the new one
+
+	Generation uint32 `json:"key_generation,omitempty"` // of its access keys
+	Theft      Theft  `json:"theft,omitzero"`           // the latest
+
+	revoked, invited bool
 }
 
 // Statuses returns the status of every station, ordered by number.
@@ -87,7 +94,11 @@ func (o *Service) standing(v *fsm.View, line hub.StationStatus, heard hub.Health
 	row, err1 := rowOf(v, line.Station)
 	keys, err2 := sealedKeys.Get(v, keyOf(line.Station))
 	word, err3 := submissions.CurrentHealth(v, line.Station, heard, o.Now()) // a stale OtherMachine would advise replacing the new PC
-	s := Status{StationStatus: line, KeysAt: keys.Value.At}
+	access, err4 := hub.AccessOf(v, line.Station)
+	invitation, err5 := keyInvitations.Get(v, keyOf(line.Station))
+	theft, err6 := thefts.Get(v, keyOf(line.Station))
+	s := Status{StationStatus: line, KeysAt: keys.Value.At, Generation: access.Value.Generation, Theft: theft.Value,
+		revoked: access.Value.IsRevoked(), invited: invitation.Found() && invitation.Value.Used == nil}
 	for _, x := range all {
 		switch s.Station {
 		case x.Old:
@@ -100,7 +111,7 @@ func (o *Service) standing(v *fsm.View, line hub.StationStatus, heard hub.Health
 	if s.State == NoKeys && o.Practice != nil && o.Practice() { // the station omits this check too
 		s.State = Healthy
 	}
-	return s, cmp.Or(err1, err2, err3)
+	return s, cmp.Or(err1, err2, err3, err4, err5, err6)
 }
 
 func (s Status) state(row fsm.StationRow, word hub.Health, stuck bool, now time.Time) State {
@@ -109,6 +120,8 @@ func (s Status) state(row fsm.StationRow, word hub.Health, stuck bool, now time.
 		return Succeeded
 	case s.Fenced:
 		return Closed
+	case s.revoked:
+		return Revoked
 	case s.LastContact.IsZero():
 		return NeverSeen
 	case row.Install == [16]byte{}:
@@ -127,6 +140,8 @@ func (s Status) state(row fsm.StationRow, word hub.Health, stuck bool, now time.
 		return PendingSuccessor
 	case now.Sub(s.LastContact) > SilentAfter:
 		return Silent
+	case s.invited:
+		return OldKeys
 	case s.KeysAt.IsZero():
 		return NoKeys
 	}

@@ -43,7 +43,7 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	p, err := enrolment.Client{Hub: hub, Station: s.Station, Install: install, Tunnel: &tunnel.Dialer{Dir: t.Dir}}.Recover(ctx, func(b []byte) (_ journal.Secret, err error) {
 		sealed = b
 		keys, err = backups.OpenKeys(b, code)
-		return keys.Secret, err
+		return keys.Access().Secret, err
 	})
 	if err != nil {
 		return none, err

@@ -34,7 +34,7 @@ func HubRecords(dir string, c config.Station, keys store.Keys, install []byte, l
 		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.FileName, err), "'tramxa hub init' prints it")
 	}
 	now := clock.New(clock.Options{})
-	tls, err := identity.ClientTLS(identity.ClientOptions{Station: keys.Station, Key: keys.Signer, Pin: pin, Metered: c.Metered,
+	tls, err := identity.ClientTLS(identity.ClientOptions{Station: keys.Station, Key: keys.Access().Key, Pin: pin, Metered: c.Metered,
 		Clock: identity.Clock{Now: now.Now, Floor: now.Floor}})
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func HubRecords(dir string, c config.Station, keys store.Keys, install []byte, l
 		App: cliout.ReadVersion().Version, Metered: c.Metered, Log: log, Clock: now.Now,
 		MaxBackoff: 3 * time.Second} // a user is waiting
 	if c.District != "" {
-		client, err := district.NewClient(district.ClientOptions{Address: c.District, Pin: pin, Station: keys.Station, Key: keys.Signer, Metered: c.Metered, Dir: dir,
+		client, err := district.NewClient(district.ClientOptions{Address: c.District, Pin: pin, Station: keys.Station, Key: keys.Access().Key, Metered: c.Metered, Dir: dir,
 			Clock: identity.Clock{Now: now.Now, Floor: now.Floor}})
 		if err != nil {
 			return nil, err
@@ -92,6 +92,8 @@ func isDistrict(ctx context.Context, dir, addr string) bool {
 // ExplainRepairError adds a hint to errors from a repair or a fetch from the hub.
 func ExplainRepairError(err error) error {
 	switch {
+	case errors.Is(err, spoke.ErrRevoked):
+		return hint.Wrap(err, "a new PC gives the invitation with --invitation")
 	case errors.Is(err, spoke.ErrFenced):
 		return hint.Wrap(err, "if the other copy is off for good, 'tramxa hub station replace N' at the province lets this one take its place; then run it again")
 	case errors.Is(err, spoke.ErrUnregistered), errors.Is(err, spoke.ErrRejected):

@@ -32,6 +32,8 @@ type connectionCache struct {
 	Leader   string                `json:"leader,omitempty"`
 	Asked    map[string]pollResult `json:"asked,omitempty"`
 	Sessions json.RawMessage       `json:"sessions,omitempty"`
+
+	Generation uint32 `json:"generation,omitempty"` // of the access key
 }
 
 func (u *Uplink) connectionFiles() (*cryptfile.Dir, error) {
@@ -46,6 +48,9 @@ func (u *Uplink) loadConnectionCache() {
 		if !errors.Is(err, cryptfile.ErrNotFound) {
 			u.log.Info("cannot read the connection cache", "error", err)
 		}
+		return
+	}
+	if m.Generation != u.Store().Keys().Generation { // a resumed session would present the former key
 		return
 	}
 	if err := u.conn.sessions.Load(m.Sessions); err != nil {
@@ -106,7 +111,8 @@ func (u *Uplink) saveConnectionCache() {
 	}
 	s := &u.conn.news
 	s.mu.Lock()
-	m := connectionCache{Version: lineVersion, At: s.contact.At, Leader: s.contact.Leader, Asked: maps.Clone(s.asked), Sessions: sessions}
+	m := connectionCache{Version: lineVersion, At: s.contact.At, Leader: s.contact.Leader, Asked: maps.Clone(s.asked), Sessions: sessions,
+		Generation: u.Store().Keys().Generation}
 	s.mu.Unlock()
 	u.conn.saveMu.Lock()
 	defer u.conn.saveMu.Unlock()

@@ -152,7 +152,7 @@ func (u *Uplink) districtClient(install [16]byte) (*district.Client, error) {
 	if err != nil {
 		return nil, errNoPin
 	}
-	return district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: u.Store().Origin().Station, Key: u.Store().Keys().Signer, Install: install,
+	return district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: u.Store().Origin().Station, Key: u.Store().Keys().Access().Key, Install: install,
 		Clock: identity.Clock{Now: u.Clock().Now, Floor: u.Clock().Floor}, Metered: u.Metered(), Dir: u.Dir, NetDial: u.Wire.Dial(nil)})
 }
 

@@ -148,7 +148,7 @@ func (u *Uplink) deposit(ctx context.Context) {
 	install, err := os.ReadFile(filepath.Join(u.Dir, config.InstallFile))
 	if err == nil {
 		pc := enrolment.Client{Hub: u.HubAddresses(), Pin: u.Config.HubPin, Station: keys.Station, Install: install, Tunnel: u.Tunnel}
-		err = pc.StoreKeys(ctx, keys.Secret, sealed)
+		err = pc.StoreKeys(ctx, keys.Access().Secret, sealed)
 	}
 	if sum := sha256.Sum256(sealed); err == nil {
 		err = vfs.WriteFileAtomic(vfs.OS, filepath.Join(u.Dir, depositFile), append(sum[:], hub[:]...), 0o600)

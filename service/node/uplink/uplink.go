@@ -174,7 +174,7 @@ func (u *Uplink) Dialer() (*link.Dialer, error) {
 	if err != nil {
 		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.FileName, err), "'tramxa hub init' prints it")
 	}
-	tls, err := identity.ClientTLS(identity.ClientOptions{Station: u.Store().Origin().Station, Key: u.Store().Keys().Signer, Pin: pin, Metered: u.conn.metered,
+	tls, err := identity.ClientTLS(identity.ClientOptions{Station: u.Store().Origin().Station, Key: u.Store().Keys().Access().Key, Pin: pin, Metered: u.conn.metered,
 		Clock: identity.Clock{Now: u.Clock().Now, Floor: u.Clock().Floor}, Sessions: &u.conn.sessions})
 	if err != nil {
 		return nil, err
@@ -221,6 +221,9 @@ func (u *Uplink) spokeOptions() (spoke.Options, error) {
 	keys := u.Store().Keys()
 	o := spoke.Options{Outbox: u.Outbox(), Origin: u.Store().Origin(), Secret: keys.Secret, Signer: keys.Signer,
 		App: cliout.ReadVersion().Version, Log: u.log.For("spoke", u.Dir), Clock: u.Clock().Now}
+	for _, a := range keys.AllAccess() {
+		o.CourierSecrets = append(o.CourierSecrets, a.Secret)
+	}
 	o.OnLevel = func(hub uint8) {
 		if err := u.raiseLevel(hub); err != nil {
 			o.Log.Error("cannot raise the data level", "err", err)
