@@ -97,6 +97,17 @@ func readPair(_ *names, l line) (population.Entry, error) {
 	return population.PhonePaired{Number: uintOf(l.words[1]), User: uintOf(l.words[2]), Keys: []byte{4}, Date: d}, err
 }
 
+func readPost(n *names, l line) (population.Entry, error) {
+	e := population.PostDefined{Number: uintOf(l.words[1]), Name: "Trà Vi", User: uintOf(l.words[2])}
+	if a := l.keys["area"]; a != "" {
+		e.Areas = []population.ID{n.id(a)}
+	}
+	if d := l.keys["device"]; d != "" {
+		e.Device = uintOf(d)
+	}
+	return e, nil
+}
+
 func readUnpair(_ *names, l line) (population.Entry, error) {
 	d, err := date(l.words[2])
 	return population.PhoneClosed{Number: uintOf(l.words[1]), Date: d}, err

@@ -28,6 +28,7 @@ func entryParsers() map[string]struct {
 		"method": {4, readMethod}, "stop": {4, readStop}, "pregnant": {3, readPregnant}, "lost": {4, readLost}, "check": {4, readCheck},
 		"children": {4, readChildren},
 		"begin":    {2, readBegin}, "verify": {4, readVerify}, "unit": {3, readUnit}, "figures": {2, readFigures}, "sign": {5, readSign},
+		"post": {3, readPost},
 		"pair": {4, readPair}, "unpair": {3, readUnpair}, "give": {4, readGive}, "take": {4, readTake}, "notice": {3, readNotice},
 		"incident": {3, readCase}, "adopt": {3, readAdopt}, "keep": {3, readKeep},
 	}

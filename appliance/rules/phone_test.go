@@ -49,7 +49,7 @@ func TestTablesOnAPhone(t *testing.T) {
 func reachesAPhone(e population.Entry) bool {
 	switch e.(type) {
 	case population.Amendment, population.Annulment, population.UserCreated, population.UserChanged,
-		population.PeriodClosed, population.PhonePaired, population.FiguresGiven:
+		population.PeriodClosed, population.PhonePaired, population.PostDefined, population.FiguresGiven:
 		return false
 	}
 	typed, err := population.MarshalEntry(e)

@@ -23,7 +23,7 @@
 //     unknown platforms, kinds of file and encodings.
 //   - No decision depends on the clock: an expired manifest only causes a warning.
 //
-// There are six data levels. Levels 2, 5 and 6 added kinds of entries, level 3 the hub's
+// There are seven data levels. Levels 2 and 5 to 7 added kinds of entries, level 3 the hub's
 // mailboxes and level 4 its document store. A release needs a new level n if it changes what
 // the journal stores (a layout, a kind, the fold) or adds a command that older hub nodes do not
 // know. The level rises in three steps:
