@@ -25,7 +25,8 @@ const (
 )
 
 // A MailQueue stores a station's mail requests for courier files until the hub has answered them.
-// It holds at most one message for each mailbox, so that reordered files cannot reorder messages.
+// For each mailbox it holds one run of consecutive numbers, such as the parts of a book. Every file has
+// all unanswered requests in order, so reordered files cannot reorder messages.
 // All fields are required. It is safe for concurrent use.
 type MailQueue struct {
 	Save func([]byte) error // stores the encoded queue durably
@@ -101,7 +102,7 @@ func (q *MailQueue) CloseBox(_ context.Context, id link.BoxID) error {
 }
 
 // Put is like MailClient.Put, but only queues the message. It returns link.ErrMailFull if the
-// queue is full or already has a message for the mailbox.
+// queue is full or number does not continue the mailbox's queued messages.
 func (q *MailQueue) Put(_ context.Context, to link.BoxID, number uint64, sealed []byte) error {
 	return q.add(courier.Request{Op: courier.PutMessage, Box: to, Number: number, Data: sealed})
 }
@@ -110,7 +111,7 @@ func (q *MailQueue) add(r courier.Request) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	var list []queuedRequest
-	size := len(r.Data)
+	size, next := len(r.Data), r.Number
 	for _, e := range q.list {
 		switch old := e.request(); {
 		case !e.Rejected.IsZero() && q.Now().Sub(e.Rejected).Abs() > undeliverableFor:
@@ -123,12 +124,14 @@ func (q *MailQueue) add(r courier.Request) error {
 			return nil
 		case old.Number == r.Number && e.Rejected.IsZero():
 			return &link.NumberError{Last: r.Number}
+		case e.Rejected.IsZero():
+			next = old.Number + 1
 		default:
 			return link.ErrMailFull
 		}
 		list, size = append(list, e), size+len(e.Request)
 	}
-	if r.Op != courier.CloseBox && (size > maxQueuedBytes || len(list) >= maxQueued) {
+	if r.Op != courier.CloseBox && (r.Number != next || size > maxQueuedBytes || len(list) >= maxQueued) {
 		return link.ErrMailFull
 	}
 	return q.replace(append(list, queuedRequest{Request: r.Marshal()}))

@@ -39,7 +39,7 @@ func TestMailQueue(t *testing.T) {
 		}
 	}
 	put(1, nil)
-	put(2, link.ErrMailFull) // it could overtake the first
+	put(3, link.ErrMailFull) // it does not continue the run
 	answer(courier.Done, 0)
 	put(2, nil)
 	answer(courier.NumberUsed, 9)
@@ -96,6 +96,18 @@ func TestCarriedOfferExpires(t *testing.T) {
 		}
 		if offer, err := u.Check(t.Context(), link.UpdateQuery{Sequence: step.running}); err != nil || offer != nil != step.want {
 			t.Errorf("step %d: offer %+v, %v", i, offer, err)
+		}
+	}
+}
+
+func TestMailQueueHoldsTheRunOfABook(t *testing.T) {
+	q := &spoke.MailQueue{Save: func([]byte) error { return nil }, Now: func() time.Time { return time.Time{} }}
+	for n := range uint64(30) {
+		if err := q.Put(t.Context(), link.BoxID{1}, 100+n, make([]byte, 20<<10)); err != nil {
+			t.Fatalf("part %d: got %v, want it queued", n, err)
+		}
+		if got := q.Requests()[n].Number; got != 100+n {
+			t.Errorf("request %d: got number %d, want %d", n, got, 100+n)
 		}
 	}
 }
