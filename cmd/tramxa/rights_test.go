@@ -23,6 +23,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -148,6 +149,27 @@ var actionPairs = []actionPair{
 		id := s.find(`"id":"(\w+)"[^}]*"invited"`, "phone list --json")
 		return postPage(id, "/dien-thoai/"+id, "viec=dong&ly-do=1")
 	}},
+	{command: "phone book", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) {
+		id := s.pairedPhone()
+		return getPage(id, "/dien-thoai/"+id+"/tep")(s)
+	}},
+	{command: "post list", allowed: rightsHead, try: getPage("", "/diem-tram")},
+	{command: "post add", allowed: rightsHead, try: func(s *rightsStation) (string, pageFunc) {
+		name := fmt.Sprint("Điểm", s.next())
+		return postPage(name+" --user nam --areas 1", "/diem-tram", "viec=luu&so=0&nguoi=2&areas="+s.areas[0].String()+"&ten="+name)
+	}},
+	{command: "post set", allowed: rightsHead, try: func(s *rightsStation) (string, pageFunc) {
+		n := s.healthPost()
+		return postPage(n+" --areas 2", "/diem-tram", "viec=luu&nguoi=2&areas="+s.areas[1].String()+"&so="+n+"&ten=P"+n)
+	}},
+	{command: "post invite", allowed: rightsHead, try: func(s *rightsStation) (string, pageFunc) {
+		n := s.healthPost()
+		return postPage(n, "/diem-tram", "viec=moi&so="+n)
+	}},
+	{command: "post close", allowed: rightsHead, try: func(s *rightsStation) (string, pageFunc) {
+		n := s.healthPost()
+		return postPage(n, "/diem-tram", "viec=dong&so="+n)
+	}},
 	{command: "phone take", allowed: rightsWriters, pageLogs: access.List("phones"), try: func(s *rightsStation) (string, pageFunc) {
 		text := phonemsg.EncodeText("Phiếu", bytes.Repeat([]byte{1}, 100))
 		return postPage(s.file("thu.txt", text), "/dien-thoai/thu", "thu="+url.QueryEscape(text))
@@ -255,6 +277,7 @@ type rightsStation struct {
 	today    population.Date
 	province ed25519.PrivateKey
 	browsers map[string]*rightsBrowser
+	areas    []population.ID
 	persons  []population.ID // and 0
 	accesses int             // entries that newAccesses has returned
 	serial   int
@@ -281,6 +304,7 @@ func newRightsStation(t *testing.T) *rightsStation {
 	for i := range uint32(2) {
 		areas = append(areas, s.record(population.AreaDefined{Number: i + 1, Unit: 23764, Hamlet: fmt.Sprint("Thôn ", i+1), Date: s.today})[0])
 	}
+	s.areas = areas
 	for i, name := range []string{"Lê Thị Mai", "Vũ Thị Đào", "Vũ Thị Đào"} {
 		m := appliancetest.Member(name, population.RelHead, population.Female, population.Date{Year: 1990, Month: 3, Day: uint8(min(i, 1) + 1)}, population.Married)
 		if i == 0 {
@@ -438,4 +462,26 @@ func (b *rightsBrowser) dropUploads() {
 		b.post(path+"/bo", "")
 	}
 	b.uploaded = ""
+}
+
+// healthPost adds a post and returns its number.
+func (s *rightsStation) healthPost() string {
+	return s.find(`"number":(\d+)`, fmt.Sprintf("post add Điểm%d --user nam --areas 1 --as lan --json", s.next()))
+}
+
+// pairedPhone pairs a phone for the collaborator and returns its id.
+func (s *rightsStation) pairedPhone() string {
+	keys, err := phonemsg.NewStation(s.Store().Keys().Signer)
+	noError(s.t, err)
+	number := s.next()
+	box := phonemsg.MailboxID{1, byte(number), byte(number >> 8)}
+	phone, err := phonetest.New(phonemsg.Invitation{Token: phonemsg.Token{Box: box}, Station: keys.PublicKey()})
+	noError(s.t, err)
+	public, err := phone.Public()
+	noError(s.t, err)
+	s.record(population.PhonePaired{Number: uint32(number), User: 4, Keys: public.Marshal(), Date: s.today})
+	request, err := phone.RequestBook()
+	noError(s.t, err)
+	s.command("phone take " + s.file("thu.txt", phonemsg.EncodeText("", request)))
+	return fmt.Sprintf("%x", box)
 }

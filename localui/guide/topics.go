@@ -56,6 +56,7 @@ var topics = map[string]topic{
 	"/hoi/da-luu":     {"hoi-so-lieu", "Lưu câu hỏi để dùng lại"},
 	"/thon":           {"viec-khac", "Đổi tên, sáp nhập, chia tách thôn"},
 	"/xa-cu":          {"viec-khac", "Ghi xã cũ của địa bàn"},
+	"/diem-tram":      {"viec-khac", "Lập điểm trạm"},
 	"/dien-thoai":     {"viec-khac", "Mời cộng tác viên dùng điện thoại"},
 	"/nhap/co-quan":   {"viec-khac", "Lập danh sách cho cơ quan khác"},
 	"/so-danh-sach":   {"viec-khac", "Đối chiếu biến động với công an, tư pháp, biên phòng"},

@@ -54,7 +54,7 @@ func (w *fixture) giveFile(h *thumb) {
 		w.t.Fatal(err)
 	}
 	book := filepath.Join(w.t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(phonemsg.EncodeText("Sổ của trạm", sealed)), 0o600); err != nil {
+	if err := os.WriteFile(book, []byte(phonemsg.EncodeText("Sổ của trạm", sealed...)), 0o600); err != nil {
 		w.t.Fatal(err)
 	}
 	h.ChooseFile("#letterfile", book)

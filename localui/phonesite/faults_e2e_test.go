@@ -164,7 +164,7 @@ func TestAReassignedPhoneErasesTheArea(t *testing.T) {
 		t.Fatal(err)
 	}
 	book := filepath.Join(t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(phonemsg.EncodeText("", sealed)), 0o600); err != nil {
+	if err := os.WriteFile(book, []byte(phonemsg.EncodeText("", sealed...)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	h.ChooseFile("#letterfile", book)

@@ -3,6 +3,7 @@
 package phonesite_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,25 +36,26 @@ import (
 
 // fixture is a real station with a synthetic area, mailboxes and the phone site.
 type fixture struct {
-	t       *testing.T
-	url     string
-	dir     string // of the station
-	station *appliance.Station
-	hub     phonesite.Mailboxes // the phones' side of the mailboxes
-	mail    phonesync.Mail      // the station's
-	keys    *phonemsg.Station   // that the hub knows
-	desk    slipentry.Approver
-	post    *phonesync.Syncer
-	number  uint32 // of the station at the hub
-	user    uint32 // the collaborator
-	area    population.ID
-	wire    atomic.Int64 // bytes both ways, as the phone pays them
-	noRules atomic.Bool  // the rules do not come through
-	rules   atomic.Int32 // how often they were sent
-	lock    sync.Mutex
-	site    http.Handler
-	empty   bool  // no network
-	paid    int64 // wire, when the network went
+	t           *testing.T
+	url         string
+	dir         string // of the station
+	station     *appliance.Station
+	hub         phonesite.Mailboxes // the phones' side of the mailboxes
+	mail        phonesync.Mail      // the station's
+	keys        *phonemsg.Station   // that the hub knows
+	desk        slipentry.Approver
+	post        *phonesync.Syncer
+	number      uint32 // of the station at the hub
+	user        uint32 // the collaborator
+	area        population.ID
+	postPersons int          // if not 0, the size of a register whose areas all belong to post 1
+	wire        atomic.Int64 // bytes both ways, as the phone pays them
+	noRules     atomic.Bool  // the rules do not come through
+	rules       atomic.Int32 // how often they were sent
+	lock        sync.Mutex
+	site        http.Handler
+	empty       bool  // no network
+	paid        int64 // wire, when the network went
 }
 
 const officer = 2
@@ -61,8 +63,14 @@ const officer = 2
 // newFixture returns a fixture whose mailboxes are on a three-node hub.
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
+	return newPostFixture(t, 0)
+}
+
+// newPostFixture is like newFixture, but its invitations are for a post with about that many persons.
+func newPostFixture(t *testing.T, persons int) *fixture {
+	t.Helper()
 	p := newProvince(t)
-	return (&fixture{t: t, hub: p.Follower().Hub().Mail, mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
+	return (&fixture{t: t, postPersons: persons, hub: p.Follower().Hub().Mail, mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
 }
 
 // linked is the station's connection to the hub's mailboxes.
@@ -105,7 +113,7 @@ func (w *fixture) open() {
 	now := time.Now()
 	s := appliancetest.New(w.t, appliancetest.Options{Level: 2, Now: time.Now, Built: now.Add(-time.Hour)})
 	start := population.Date{Year: uint16(now.Year() - 1), Month: 1, Day: 1}
-	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 500, Mint: 12, Start: start, Unit: 23764})
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: cmp.Or(w.postPersons, 500), Mint: 12, Start: start, Unit: 23764})
 	record := func(actor uint32, es ...population.Entry) { s.MustConfirm(actor, "đã hỏi", es...) }
 	for i, e := range c.SetupEntries() {
 		record(uint32(min(i, 1)), e)
@@ -121,6 +129,19 @@ func (w *fixture) open() {
 		record(officer, list...)
 	}
 	w.user, w.area, w.dir, w.station = c.Areas[0].Collaborator, population.NewID(12, 1), s.Options.Dir, s.App
+	if w.postPersons != 0 {
+		if err := s.App.Store().RaiseLevel(register.FoldVersion); err != nil {
+			w.t.Fatal(err)
+		}
+		post := population.PostDefined{Number: 1, Name: "Điểm trạm Ia Bă", User: officer}
+		s.View(func(v *register.View) {
+			for _, a := range v.Areas() {
+				post.Areas = append(post.Areas, a.ID)
+			}
+		})
+		record(1, post)
+		w.user = officer
+	}
 	w.restart()
 }
 
@@ -189,7 +210,11 @@ func (w *fixture) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 // invite creates an invitation.
 func (w *fixture) invite() phonesync.Invitation {
 	w.t.Helper()
-	one, err := w.post.Invite(context.Background(), access.As(population.User{Number: officer, Role: population.RoleOfficer}), w.user, true)
+	invite, whom := w.post.Invite, w.user
+	if w.postPersons != 0 {
+		invite, whom = w.post.InvitePost, 1
+	}
+	one, err := invite(context.Background(), access.As(population.User{Number: 1, Role: population.RoleHead}), whom, true)
 	if err != nil {
 		w.t.Fatal(err)
 	}

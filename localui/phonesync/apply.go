@@ -115,6 +115,9 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 	}
 	_, err = p.o.Phones.Update(h.Box, func(f *phones.Phone) error {
 		f.Wants = f.Wants || t.Outcome == BookRequested && u.Want == phonemsg.WantBook
+		if t.Outcome == BookRequested {
+			f.Book.Parts = u.Held
+		}
 		if u.Kind == phonemsg.KindHello && h.Number > f.Up && f.Got == 0 { // a repeated hello means that the register never arrived
 			f.Wants = true
 		}
@@ -127,7 +130,8 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 func (p *Syncer) noteContact(f *phones.Phone, u phonemsg.FromPhone, number uint64) {
 	f.Heard, f.Got = p.o.Now().UTC().Truncate(time.Second), max(f.Got, u.Got)
 	if number > f.Up {
-		f.Up, f.App = number, u.App
+		f.Up, f.App, f.Parts = number, u.App, u.Parts
+		f.Wants = f.Wants || f.Parts && f.Book.Incomplete
 	}
 }
 
@@ -181,6 +185,6 @@ func (p *Syncer) recreatePhone(ctx context.Context, id phonemsg.MailboxID) (phon
 	if err != nil || f.Number == 0 {
 		return phone, false, err
 	}
-	phone = phones.Phone{Box: id[:], Number: f.Number, User: f.User, Health: f.Health, Closed: f.Closed, Invited: p.o.Now().UTC().Truncate(time.Second)}
+	phone = phones.Phone{Box: id[:], Number: f.Number, User: f.User, Post: f.Post, Health: f.Health, Closed: f.Closed, Invited: p.o.Now().UTC().Truncate(time.Second)}
 	return phone, true, p.o.Phones.Add(phone)
 }

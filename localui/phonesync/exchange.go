@@ -6,10 +6,13 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/population"
 )
 
 // Mail is a client of the hub's mailboxes. The station implements it with spoke.MailClient.
@@ -56,6 +59,7 @@ func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err er
 		if err != nil {
 			return err
 		}
+		delete(p.noMailbox, t.Box)
 		x.Received = append(x.Received, t)
 		return p.o.Phones.MarkProcessed(number)
 	})
@@ -73,14 +77,14 @@ func (p *Syncer) Deliver(ctx context.Context, m Mail) (put int, err error) {
 	p.exchangeMu.Lock()
 	defer p.exchangeMu.Unlock()
 	errs := []error{p.RevokeFormerCollaborators(ctx)}
-	for _, phone := range p.o.Phones.List() {
-		did, err := false, p.syncMailbox(ctx, m, phone)
+	devices := p.o.Phones.List()
+	slices.SortStableFunc(devices, func(a, b phones.Phone) int { return cmp.Compare(a.Post, b.Post) }) // a post can fill a courier file
+	for _, phone := range devices {
+		n, err := 0, p.syncMailbox(ctx, m, phone)
 		if err == nil {
-			did, err = p.deliver(ctx, m, phone)
+			n, err = p.deliver(ctx, m, phone)
 		}
-		if did {
-			put++
-		}
+		put += n
 		if errs = append(errs, err); err != nil && !errors.Is(err, errPrepare) {
 			break // the hub is unreachable, or the disk fails
 		}
@@ -132,35 +136,47 @@ func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) er
 	return err
 }
 
-func (p *Syncer) deliver(ctx context.Context, m Mail, phone phones.Phone) (put bool, err error) {
+// deliver sends a device's pending messages under consecutive numbers, and returns how many were accepted.
+func (p *Syncer) deliver(ctx context.Context, mail Mail, phone phones.Phone) (put int, err error) {
+	if day, ok := p.noMailbox[phone.ID()]; ok && day == p.o.Today() {
+		return 0, nil
+	}
 	out, err := p.pending(ctx, phone)
 	if err != nil {
-		return false, fmt.Errorf("%w: %w", errPrepare, err)
+		return 0, fmt.Errorf("%w: %w", errPrepare, err)
 	}
 	if out == nil {
-		return false, nil
+		return 0, nil
 	}
-	for above := uint64(0); ; {
-		sealed, number, err := p.seal(ctx, phone, out, above)
+	out.messages = slices.DeleteFunc(out.messages, func(m phonemsg.ToPhone) bool { return m.Part != nil && slices.Contains(phone.Book.Parts, m.Part.Sum) })
+	for number := p.nextNumber(phone); put < len(out.messages); number++ {
+		if now, _ := p.o.Phones.Get(phone.ID()); now.Closed { // revoked during a slow delivery
+			break
+		}
+		sealed, err := p.seal(ctx, phone, out, out.messages[put], number)
 		if err != nil {
-			return false, fmt.Errorf("%w: %w", errPrepare, err)
+			return put, fmt.Errorf("%w: %w", errPrepare, err)
 		}
-		if sealed == nil {
-			return false, nil
-		}
-		err = m.Put(ctx, phone.ID(), number, sealed)
+		err = mail.Put(ctx, phone.ID(), number, sealed)
 		var given *NumberError
 		switch {
 		case err == nil:
-			return true, p.markSent(phone.ID(), out, number)
+			if err := p.markSent(phone.ID(), out, out.messages[put], number); err != nil {
+				return put + 1, err
+			}
+			put++
 		case errors.As(err, &given) && given.Last >= number:
-			above = given.Last
+			number = given.Last
+		case errors.Is(err, ErrNoBox) && phone.Post != 0:
+			p.noMailbox[phone.ID()] = p.o.Today()
+			return put, nil
 		case errors.Is(err, ErrBoxFull), errors.Is(err, ErrBoxClosed), errors.Is(err, ErrNoBox):
-			return false, nil // the phone is long offline, or uses files
+			return put, nil // the phone is long offline, or uses files
 		default:
-			return false, err
+			return put, err
 		}
 	}
+	return put, nil
 }
 
 // Undelivered records that a message that Mail.Put had accepted did not reach the phone's mailbox,
@@ -176,44 +192,81 @@ func (p *Syncer) Undelivered(id phonemsg.MailboxID, last uint64) error {
 	return err
 }
 
-// ExportBook returns a message with a phone's register extract and slip statuses, for transfer as a
-// file. The data is not marked as sent, so the mailbox still gets it. The error is phones.ErrNotFound
-// unless the phone is paired and not revoked.
-func (p *Syncer) ExportBook(ctx context.Context, id phonemsg.MailboxID) ([]byte, error) {
+// ExportBook returns the messages with a device's register extract and slip statuses, for transfer as
+// one file. The data is not marked as sent, so the mailbox still gets it. A post's revoked browser gets
+// an empty extract, which erases its own. For any other device that is revoked or not paired, the
+// error is phones.ErrNotFound.
+func (p *Syncer) ExportBook(ctx context.Context, id phonemsg.MailboxID) ([][]byte, error) {
 	return p.export(ctx, id, true)
+}
+
+// DownloadBook is like ExportBook for a user, whose download it adds to the access log.
+func (p *Syncer) DownloadBook(ctx context.Context, station access.Station, by access.Caller, id phonemsg.MailboxID) ([][]byte, error) {
+	if err := by.Require(access.Write); err != nil {
+		return nil, err
+	}
+	if err := station.Log(ctx, by.Number, access.KindExport, 0); err != nil {
+		return nil, err
+	}
+	return p.ExportBook(ctx, id)
 }
 
 // ExportStatus is like ExportBook without the register, so that the message fits in QR codes.
 func (p *Syncer) ExportStatus(ctx context.Context, id phonemsg.MailboxID) ([]byte, error) {
-	return p.export(ctx, id, false)
+	messages, err := p.export(ctx, id, false)
+	if err != nil {
+		return nil, err
+	}
+	return messages[0], nil
 }
 
-func (p *Syncer) export(ctx context.Context, id phonemsg.MailboxID, book bool) ([]byte, error) {
+func (p *Syncer) export(ctx context.Context, id phonemsg.MailboxID, book bool) (messages [][]byte, err error) {
 	phone, ok := p.o.Phones.Get(id)
-	if !ok || phone.Number == 0 || phone.Closed {
+	if !ok || phone.Number == 0 {
 		return nil, phones.ErrNotFound
 	}
-	if closed, err := p.closeIfRetired(ctx, phone); err != nil || closed {
+	if phone.Closed, err = p.closeIfRetired(ctx, phone); err != nil {
+		return nil, err
+	}
+	out, err := p.statuses(ctx, phone)
+	switch {
+	case phone.Closed && phone.Post != 0:
+		out, err = p.emptyBook(ctx, phone)
+	case out != nil && book:
+		err = p.addBook(ctx, phone, out)
+	}
+	if err != nil || out == nil {
 		return nil, cmp.Or(err, phones.ErrNotFound)
 	}
-	fates, err := p.slipStatuses(ctx, phone)
+	var first uint64
+	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error {
+		first = p.nextNumber(*f)
+		f.Down = first + uint64(len(out.messages)) - 1
+		if out.book != nil {
+			f.Book.Incomplete = out.sent.Incomplete
+		}
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	out := &Outgoing{ToPhone: fates}
-	if book {
-		out.Kind = phonemsg.KindBook
-		if out.Book, err = p.extractBook(ctx, phone); err != nil {
+	for i, m := range out.messages {
+		sealed, err := p.seal(ctx, phone, out, m, first+uint64(i))
+		if err != nil {
 			return nil, err
 		}
+		messages = append(messages, sealed)
 	}
-	sealed, number, err := p.seal(ctx, phone, out, 0)
-	if err != nil {
+	return messages, nil
+}
+
+// emptyBook returns an extract without areas, or nil if the register lacks the device's keys.
+func (p *Syncer) emptyBook(ctx context.Context, phone phones.Phone) (*outgoing, error) {
+	paired, keys, err := p.paired(ctx, phone.ID())
+	if err != nil || paired.Number == 0 {
 		return nil, err
 	}
-	if sealed == nil {
-		return nil, phones.ErrNotFound
-	}
-	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error { f.Down = max(f.Down, number); return nil })
-	return sealed, err
+	today := p.o.Today()
+	book := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Areas: []phonemsg.Area{}}
+	return &outgoing{keys: keys, messages: []phonemsg.ToPhone{{Kind: phonemsg.KindBook, Book: book}}}, nil
 }

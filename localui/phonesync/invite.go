@@ -29,15 +29,11 @@ func (p *Syncer) Invite(ctx context.Context, by access.Caller, user uint32, heal
 	if err := cmp.Or(by.Require(access.Write), p.o.Registrar.RequireLevel(population.KindPhonePaired)); err != nil {
 		return phones.Phone{}, err
 	}
-	gone, err := p.isFormerCollaborator(ctx, user)
-	if err == nil && gone {
-		err = ErrNotCollaborator
-	}
-	if err != nil {
-		return phones.Phone{}, err
-	}
 	var seq uint64
-	err = p.view(ctx, func(v *register.View) error {
+	err := p.view(ctx, func(v *register.View) error {
+		if !authorized(v, user, 0) {
+			return ErrNotCollaborator
+		}
 		seq = userSeq(v, user)
 		if len(AssignedAreas(v, user)) == 0 {
 			return ErrNoAreas
@@ -47,6 +43,11 @@ func (p *Syncer) Invite(ctx context.Context, by access.Caller, user uint32, heal
 	if err != nil {
 		return phones.Phone{}, err
 	}
+	return p.addInvitation(phones.Phone{User: user, Health: health, By: by.Number, UserSeq: seq})
+}
+
+// addInvitation stores phone with a new mailbox and pairing code.
+func (p *Syncer) addInvitation(phone phones.Phone) (phones.Phone, error) {
 	waiting := 0
 	for _, phone := range p.o.Phones.List() {
 		if phone.Number == 0 && !phone.Closed {
@@ -63,7 +64,8 @@ func (p *Syncer) Invite(ctx context.Context, by access.Caller, user uint32, heal
 		return phones.Phone{}, err
 	}
 	now := p.o.Now().UTC().Truncate(time.Second)
-	phone := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by.Number, Invited: now, Until: phonemsg.UnixDay(now) + InvitationDays, Code: code.String(), UserSeq: seq}
+	phone.Box, phone.Code, phone.Health = box, code.String(), phone.Health && p.o.Health()
+	phone.Invited, phone.Until = now, phonemsg.UnixDay(now)+InvitationDays
 	return phone, p.o.Phones.Add(phone)
 }
 
@@ -87,7 +89,7 @@ func (p *Syncer) Invitation(ctx context.Context, id phonemsg.MailboxID) (i Invit
 	}
 	var areas []uint16
 	err = p.view(ctx, func(v *register.View) error {
-		for _, a := range AssignedAreas(v, phone.User) {
+		for _, a := range DeviceAreas(v, phone) {
 			if a.Number <= 0xffff && len(areas) < phonemsg.MaxAreas {
 				areas = append(areas, uint16(a.Number))
 			}
@@ -132,10 +134,13 @@ func (p *Syncer) revoke(ctx context.Context, by uint32, id phonemsg.MailboxID, r
 	return err
 }
 
-func (p *Syncer) record(ctx context.Context, by uint32, e population.Entry) error {
-	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Normalize(e)}, ConfirmAll: "phone"})
+func (p *Syncer) record(ctx context.Context, by uint32, entries ...population.Entry) error {
+	for i, e := range entries {
+		entries[i] = population.Normalize(e)
+	}
+	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: entries, ConfirmAll: "phone"})
 	if err == nil && a.Status != registrar.StatusRecorded {
-		err = fmt.Errorf("%w: %s: %+v", errRefused, e.Kind(), a.Findings)
+		err = fmt.Errorf("%w: %s: %+v", errRefused, entries[0].Kind(), a.Findings)
 	}
 	return err
 }
@@ -145,6 +150,7 @@ var errRefused = errors.New("the registrar rejected the entry")
 // pair records a phone's pairing in the register and returns its number. It is idempotent.
 func (p *Syncer) pair(ctx context.Context, phone phones.Phone, keys phonemsg.Phone, device string) (number uint32, err error) {
 	var by uint32
+	var entries []population.Entry
 	err = p.view(ctx, func(v *register.View) error {
 		next := uint32(1)
 		for _, f := range v.Phones() {
@@ -157,19 +163,23 @@ func (p *Syncer) pair(ctx context.Context, phone phones.Phone, keys phonemsg.Pho
 			return nil
 		}
 		number = next
-		by = writer(v, phone.By)
+		by = writer(v, phone.By, access.Write)
+		if phone.Post != 0 {
+			by, entries = writer(v, phone.By, access.Head), []population.Entry{p.postEntry(v.Post(phone.Post), number)}
+		}
 		return nil
 	})
 	if err != nil || by == 0 {
 		return number, err
 	}
-	return number, p.record(ctx, by, population.PhonePaired{Number: number, User: phone.User, Name: device, Keys: keys.Marshal(), Health: phone.Health, Date: p.o.Today()})
+	entries = append(entries, population.PhonePaired{Number: number, User: phone.User, Name: device, Keys: keys.Marshal(), Health: phone.Health, Date: p.o.Today()})
+	return number, p.record(ctx, by, entries...)
 }
 
-// writer returns the user number by if that user may still write, otherwise any active station head or officer.
-func writer(v *register.View, by uint32) uint32 {
+// writer returns the user number by if that user still has one of the roles, otherwise any enabled user who does.
+func writer(v *register.View, by uint32, roles []population.Role) uint32 {
 	may := func(u *population.User) bool {
-		return u != nil && !u.Disabled && (u.Role == population.RoleHead || u.Role == population.RoleOfficer)
+		return u != nil && access.As(*u).May(roles)
 	}
 	if may(v.User(by)) {
 		return by

@@ -4,20 +4,29 @@ import (
 	"context"
 	"errors"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
 
-// reasonRetired is "no longer a collaborator" in codelist.PhoneClosed.
-const reasonRetired population.Code = 3
+// Codes of codelist.PhoneClosed.
+const (
+	reasonRetired population.Code = 3 // no longer a collaborator
+	reasonOther   population.Code = 4
+)
 
 // RevokeFormerCollaborators revokes the phones and invitations of users who were disabled or given
 // another role, even if that change has since been reverted. The next exchange notifies the hub.
 func (p *Syncer) RevokeFormerCollaborators(ctx context.Context) error {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
+	return p.revokeRetired(ctx)
+}
+
+// revokeRetired revokes the devices that are not authorized. The caller holds applyMu.
+func (p *Syncer) revokeRetired(ctx context.Context) error {
 	var boxes []phonemsg.MailboxID // of phones in the register that are to be revoked, and of revoked ones
 	err := p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
@@ -25,7 +34,7 @@ func (p *Syncer) RevokeFormerCollaborators(ctx context.Context) error {
 			if err != nil {
 				continue
 			}
-			if phone, ok := p.o.Phones.Get(keys.Box); ok && f.Closed && !phone.Closed || !ok && !f.Closed && !collaborates(v.User(f.User)) {
+			if phone, ok := p.o.Phones.Get(keys.Box); ok && f.Closed && !phone.Closed || !ok && !f.Closed && !authorized(v, f.User, f.Post) {
 				boxes = append(boxes, keys.Box)
 			}
 		}
@@ -51,7 +60,7 @@ func (p *Syncer) closeRegistered(ctx context.Context, id phonemsg.MailboxID) err
 	return p.revoke(ctx, 0, id, reasonRetired) // records nothing: the register has it revoked
 }
 
-// closeIfRetired revokes a phone if its user is no longer a collaborator, and reports whether it is revoked.
+// closeIfRetired revokes a device if its user is no longer authorized, and reports whether it is revoked.
 func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed bool, err error) {
 	if phone.Closed {
 		return true, nil
@@ -59,10 +68,10 @@ func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed
 	var by uint32
 	var newest uint64
 	err = p.view(ctx, func(v *register.View) error {
-		closed, by = !collaborates(v.User(phone.User)), writer(v, phone.By)
+		closed, by = !authorized(v, phone.User, phone.Post), writer(v, phone.By, access.Write)
 		for _, l := range userEntries(v, phone.User) {
 			if e, ok := l.Entry.(population.UserChanged); ok && phone.UserSeq != 0 && l.Seq > phone.UserSeq {
-				closed = closed || e.Disabled || e.Role != population.RoleCollaborator
+				closed = closed || !roleFits(&population.User{Role: e.Role, Disabled: e.Disabled}, phone.Post)
 			}
 		}
 		newest = userSeq(v, phone.User)
@@ -71,6 +80,8 @@ func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed
 	switch {
 	case err != nil:
 		return false, err
+	case closed && phone.Post != 0:
+		return true, p.revoke(ctx, by, phone.ID(), reasonOther)
 	case closed:
 		return true, p.revoke(ctx, by, phone.ID(), reasonRetired)
 	case phone.UserSeq == 0: // a file of an earlier release
@@ -79,7 +90,20 @@ func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed
 	return false, err
 }
 
-func collaborates(u *population.User) bool {
+// authorized reports whether user may work on a post's browser or, if post is 0, on a phone.
+func authorized(v *register.View, user, post uint32) bool {
+	if post != 0 {
+		if now := v.Post(post); now.Closed || now.User != user {
+			return false
+		}
+	}
+	return roleFits(v.User(user), post)
+}
+
+func roleFits(u *population.User, post uint32) bool {
+	if post != 0 {
+		return u.MayRunPost()
+	}
 	return u != nil && !u.Disabled && u.Role == population.RoleCollaborator
 }
 

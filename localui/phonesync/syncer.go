@@ -26,7 +26,7 @@ type Options struct {
 	Now     func() time.Time  // the station's clock
 	Words   localui.Localizer // in the collaborators' language
 	Health  func() bool       // whether health tables are enabled; nil means no
-	Metered func() bool       // whether the connection is metered, which limits register updates to one a month; nil means no
+	Metered func() bool       // whether the connection is metered, which makes extracts rarer; nil means no
 	// LogAccess, if not nil, is called before an area's register is sent to a phone, to write
 	// the access log.
 	LogAccess func(ctx context.Context, user uint32, area population.ID) error
@@ -40,6 +40,10 @@ type Syncer struct {
 	applyMu    sync.Mutex // one message at a time
 	exchangeMu sync.Mutex // one exchange at a time
 	closeMu    sync.Mutex // one RevokePhone at a time
+
+	// noMailbox holds the day on which the hub had no mailbox for a post. Such a post works by file, and
+	// its large extract is not rebuilt at every exchange. exchangeMu guards the map.
+	noMailbox map[phonemsg.MailboxID]population.Date
 }
 
 // New returns a Syncer.
@@ -53,7 +57,7 @@ func New(o Options) (*Syncer, error) {
 	if o.Metered == nil {
 		o.Metered = func() bool { return false }
 	}
-	return &Syncer{o: o}, nil
+	return &Syncer{o: o, noMailbox: make(map[phonemsg.MailboxID]population.Date)}, nil
 }
 
 // Errors of Invite and Invitation that are shown to the user.

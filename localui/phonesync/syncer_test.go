@@ -140,7 +140,7 @@ func (o *office) tell(p *phonetest.Phone) {
 	o.T.Helper()
 	b, err := o.post.ExportBook(context.Background(), p.Invitation.Token.Box)
 	if err == nil {
-		err = p.Read(b)
+		err = p.ReadAll(b)
 	}
 	if err != nil {
 		o.T.Fatal(err)

@@ -91,6 +91,7 @@ func (s *station) settingPages(v *localui.Visit) []page {
 		under("index.commune",
 			page{href: pagekit.CollaboratorsPath, label: "collaborators.title"},
 			page{href: pagekit.HamletsPath, label: "hamlets.title"},
+			page{href: pagekit.PostsPath, label: "posts.title"},
 			page{href: "/xa-cu", label: "origins.title"},
 			page{href: localui.CommunesPath, label: "communes.title"}),
 		under("menu.month",

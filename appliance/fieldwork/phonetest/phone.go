@@ -13,6 +13,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"tramxa/appliance/fieldwork/phonemsg"
@@ -24,6 +25,7 @@ type Phone struct {
 	Invitation phonemsg.Invitation
 	Access     [32]byte // secret for its mailbox at the hub
 	Clock      string   // the time reported in its messages
+	OldApp     bool     // like the app of 0.4.0, it reads no parts
 
 	Last  uint64 // number of its latest message
 	Count uint64 // number of its latest change
@@ -35,7 +37,8 @@ type Phone struct {
 
 	open    *ecdh.PrivateKey
 	sign    *ecdsa.PrivateKey
-	station []byte // the station's public signing key
+	station []byte            // the station's public signing key
+	parts   map[string]string // by sum
 }
 
 // Slip is the slip of an area and a month on the phone.
@@ -81,6 +84,7 @@ func (p *Phone) Public() (phonemsg.Phone, error) {
 // Write encodes u as the phone's next message.
 func (p *Phone) Write(u phonemsg.FromPhone) ([]byte, error) {
 	u.V, u.App, u.Clock, u.Got = 1, "lettertest", p.Clock, p.Got
+	u.Parts = !p.OldApp
 	b, err := json.Marshal(u)
 	if err != nil {
 		return nil, err
@@ -105,7 +109,7 @@ func (p *Phone) Hello(device string) ([]byte, error) {
 
 // RequestBook returns a message that asks the station for a fresh extract of the register.
 func (p *Phone) RequestBook() ([]byte, error) {
-	return p.Write(phonemsg.FromPhone{Kind: phonemsg.KindRequest, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
+	return p.Write(phonemsg.FromPhone{Kind: phonemsg.KindRequest, Asks: &phonemsg.Asks{Want: phonemsg.WantBook, Held: slices.Sorted(maps.Keys(p.parts))}})
 }
 
 // Slip returns the slip for an area and month, creating an empty one if needed.
@@ -184,12 +188,59 @@ func (p *Phone) Read(b []byte) error {
 	if err := o.Verify(station); err != nil {
 		return err
 	}
+	if (d.Part != nil || d.Index != nil) && (p.OldApp || !p.assemble(&d)) {
+		return nil
+	}
 	p.station, p.Got = station, o.Header.Number
 	if d.Book != nil {
 		p.Book = d.Book
 	}
 	p.Statuses = d.Slips
 	return nil
+}
+
+// ReadAll reads the messages of a file.
+func (p *Phone) ReadAll(messages [][]byte) error {
+	for _, m := range messages {
+		if err := p.Read(m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// assemble stores a part, or completes an index from the stored parts. It reports whether d has become a whole book.
+func (p *Phone) assemble(d *phonemsg.ToPhone) bool {
+	if d.Part != nil {
+		if p.parts == nil {
+			p.parts = make(map[string]string)
+		}
+		p.parts[d.Part.Sum] = d.Part.Text
+		return false
+	}
+	used, whole := make(map[string]string), true
+	decode := func(sums []string, v any) {
+		var text []byte
+		for _, sum := range sums {
+			used[sum] = p.parts[sum]
+			text, whole = append(text, used[sum]...), whole && used[sum] != ""
+		}
+		whole = whole && json.Unmarshal(text, v) == nil
+	}
+	for _, sums := range d.Index.Areas {
+		var a phonemsg.Area
+		decode(sums, &a)
+		d.Areas, d.Visits = append(d.Areas, a), append(d.Visits, a.Visits...)
+	}
+	for _, sums := range d.Index.Slips {
+		var list []phonemsg.SlipStatus
+		decode(sums, &list)
+		d.Slips = append(d.Slips, list...)
+	}
+	if whole {
+		p.parts = used
+	}
+	return whole
 }
 
 // Status returns the last status that the phone received for a slip, or nil.

@@ -6,17 +6,23 @@ import {slipID} from './work.js';
 /** @typedef {{title: string, facts: string}} Label a row in words, for use without the book */
 /** @typedef {{areas: {id: string, households: {id: string}[]}[]}} Book */
 
+// After a forgotten PIN the whole outbox becomes one file. MAX_SETTLED limits the messages of approved
+// slips in it, so that the station accepts the file of a post that has worked for years.
+const MAX_SETTLED = 200;
+
 /** @param {Book | null} book */
 const householdsOf = (book) => new Set(book?.areas.flatMap((area) => area.households.map((home) => home.id)));
 
 /**
  * servesForm reports whether a form is about a household or row that the phone still serves.
  * @param {any} work the phone, or a view of it with another book
- * @param {{ho?: string, ref?: string}} query the query of the form's address
+ * @param {{ho?: string, ref?: string, area?: string}} query the query of the form's address
  */
 export function servesForm(work, query) {
   if (!work.book?.areas.length) return false;
   if (query.ref) return work.book.areas.some((/** @type {{id: string}} */ area) => area.id === work.row(query.ref)?.slip.area);
+  const id = query.area || (query.ho?.includes('~') && query.ho.split('~')[0]); // a waiting household is AREA~NUMBER
+  if (id) return work.book.areas.some((/** @type {{id: string}} */ area) => area.id === id);
   return !query.ho || householdsOf(work.book).has(query.ho);
 }
 
@@ -49,7 +55,9 @@ export function erasure(phone, book, fates) {
   const unanswered = new Set(next.unanswered().map((/** @type {[string]} */ [id]) => id));
   /** @param {string} id a slip's id, or the name of another letter */
   const wanted = (id) => !id.includes(' ') || areas.has(id.split(' ')[0]) || pending.has(id) || unanswered.has(id);
-  for (const id of Object.keys(phone.outbox)) if (!wanted(id)) deleted.push(['outbox', id]);
+  const settled = Object.keys(phone.outbox).filter((id) => fates[id]?.state === 'approved' && !unanswered.has(id));
+  const surplus = new Set(settled.sort((a, b) => phone.outbox[b].number - phone.outbox[a].number).slice(MAX_SETTLED));
+  for (const id of Object.keys(phone.outbox)) if (!wanted(id) || surplus.has(id)) deleted.push(['outbox', id]);
   for (const draft of phone.drafts.values()) if (!servesForm(next, draft.q)) deleted.push(['draft', draft.name]);
 
   // The officer's notes and the questions of the visiting list may name persons.
@@ -57,6 +65,7 @@ export function erasure(phone, book, fates) {
     .map(([id, fate]) => [id, areas.has(fate.area) ? fate : {area: fate.area, month: fate.month, last: fate.last, letter: fate.letter}]);
   const marks = {
     done: Object.fromEntries(Object.entries(phone.marks.done).filter(([id]) => wanted(id))),
+    answered: Object.fromEntries(Object.entries(phone.marks.answered || {}).filter(([id]) => areas.has(id.split(' ')[0]))),
     asked: Object.fromEntries(Object.entries(phone.marks.asked).map(([month, keys]) => [month, keys.filter((/** @type {string} */ key) => homes.has(key.split(' ')[0]))])),
   };
   return {deleted, fates: Object.fromEntries(kept), marks, labels};

@@ -1,7 +1,7 @@
 // The station's own rules, compiled, in a worker of their own: they come after the first
 // screen, and until then entries are "chưa kiểm tra".
 import {unb64} from './bytes.js';
-import {told} from './work.js';
+import {slipID, told} from './work.js';
 
 // PATIENCE is how long a save waits for the rules. AGAIN is the rest after a download
 // that broke off: she pays for each try.
@@ -36,6 +36,7 @@ export class Judge {
     this.phone = phone;
     this.turn = Promise.resolve();
     this.failed = -Infinity;
+    this.checked = new Map(); // the last input of the rules, by slip
     addEventListener('online', () => { this.failed = -Infinity; });
   }
 
@@ -43,32 +44,39 @@ export class Judge {
   // have not read stays "chưa kiểm tra".
   all() {
     this.turn = this.turn.then(async () => {
-      if (!this.phone.book?.entries || performance.now() - this.failed < AGAIN) return;
-      await this.load(this.phone.book.entries);
-      for (const slip of this.phone.slips.values()) if (this.phone.fate(slip.area, slip.month).state !== 'approved' && this.phone.book.areas.some((a) => a.id === slip.area)) await this.read(slip);
+      const areas = this.phone.book?.areas || [], first = this.entriesOf(areas[0]?.id);
+      if (!first || performance.now() - this.failed < AGAIN) return;
+      if (!areas.some((a) => this.entriesOf(a.id) === this.entries)) await this.load(first);
+      this.ready = true;
+      for (const slip of this.phone.slips.values()) if (this.isOpen(slip) && this.entriesOf(slip.area)) await this.read(slip);
     }).catch(() => {
       this.rules?.end();
-      Object.assign(this, {rules: null, entries: null, failed: performance.now()});
+      Object.assign(this, {rules: null, entries: null, ready: false, failed: performance.now()});
     });
     return this.turn;
   }
   // forget ends the worker when the phone has no entries that would replace those in it.
   forget() {
-    if (!this.rules || this.phone.book?.entries) return;
+    if (!this.rules || this.entriesOf(this.phone.book?.areas[0]?.id)) return;
     this.rules.end();
-    Object.assign(this, {rules: null, entries: null});
+    Object.assign(this, {rules: null, entries: null, ready: false, checked: new Map()});
   }
+  // entriesOf returns the entries that the rules need for an area. A book that came in parts has them by area.
+  entriesOf(id) {
+    const area = this.phone.book?.areas.find((a) => a.id === id);
+    return area && (area.entries || this.phone.book.entries);
+  }
+  isOpen(slip) { return this.phone.fate(slip.area, slip.month).state !== 'approved'; }
   async load(entries) {
     if (entries === this.entries) return;
-    this.entries = null;
-    this.rules = this.rules || new Rules();
-    await this.rules.ask('load', unb64(entries));
     this.entries = entries;
+    this.rules = this.rules || new Rules();
+    await this.rules.ask('load', unb64(entries)).catch((e) => { this.entries = null; throw e; });
   }
 
   // change is what the rules find in a row before it is saved; nothing while they are not there.
   async change(c) {
-    if (!this.entries) return [];
+    if (!this.ready || !this.entriesOf(c.area)) return [];
     const late = new Promise((ok) => setTimeout(ok, PATIENCE));
     await Promise.race([this.read(this.phone.slip(c.area, c.month), c).catch(() => {}), late]);
     return this.phone.found.get(told(c)) || [];
@@ -79,7 +87,16 @@ export class Judge {
     const rows = [...slip.rows.values()].filter((r) => r.ref !== change?.ref);
     const taken = rows.filter((r) => this.phone.stand(slip, r).is === 'booked').map((r) => r.ref);
     if (change) rows.push(change);
-    const said = JSON.parse(await this.rules.ask('judge', JSON.stringify({today: iso(this.phone.today()), area: slip.area, month: slip.month, rows, taken})));
+    // A row may name a person who waits on an earlier slip.
+    const earlier = [...this.phone.slips.values()].filter((s) => s.area === slip.area && s.month < slip.month && this.isOpen(s))
+      .flatMap((s) => [...s.rows.values()].filter((r) => r.ref !== change?.ref && this.phone.stand(s, r).is !== 'booked'));
+    taken.push(...earlier.map((r) => r.ref));
+    const request = JSON.stringify({today: iso(this.phone.today()), area: slip.area, month: slip.month, rows: [...earlier, ...rows], taken});
+    const entries = this.entriesOf(slip.area), id = slipID(slip.area, slip.month), last = this.checked.get(id);
+    if (last?.request === request && last.entries === entries) return; // otherwise each save would load all areas of a post
+    // Both calls are queued at once, so that no other area is loaded between them.
+    const [, answer] = await Promise.all([this.load(entries), this.rules.ask('judge', request)]), said = JSON.parse(answer);
+    this.checked.set(id, {request, entries});
     for (const r of rows) if (said.rows[r.ref]) this.phone.found.set(told(r), said.rows[r.ref]);
   }
 }

@@ -5,6 +5,7 @@ import {b64, random} from './bytes.js';
 import {asDate, showDate} from './dom.js';
 import {erasure, servesForm} from './erase.js';
 import {newKeys, Pen} from './letter.js';
+import {collect, dropParts, PART} from './parts.js';
 import {after, slipID, told, Work} from './work.js';
 import * as store from './store.js';
 
@@ -13,6 +14,8 @@ const alone = (fn) => (navigator.locks ? navigator.locks.request('tramxa', fn) :
 const others = 'BroadcastChannel' in self ? new BroadcastChannel('tramxa') : null;
 // SILENCE is how long a letter may stay without an answer before it counts as lost.
 const SILENCE = 7 * 864e5;
+// HAVE limits the slips that a message lists, because a post adds hundreds each year.
+const HAVE = 100;
 
 export class Phone extends Work {
   // pair makes the phone's own keys behind a PIN, for an invitation.
@@ -27,15 +30,23 @@ export class Phone extends Work {
   static async open(db, key, forms) {
     const p = new Phone(forms);
     Object.assign(p, {db, key});
-    await p.load();
+    await alone(() => p.load());
     if (others) others.onmessage = () => alone(() => p.load()).then(() => p.changed && p.changed());
     return p;
   }
 
   // load reads everything. It skips damaged records and lists them in this.damaged.
   async load() {
-    const damaged = [], decrypted = async (name) => (await Promise.all((await store.readAll(this.db, name)).map(async ([key, box]) => {
-      try { return [[key, await store.bring(this.key, box)]]; } catch { damaged.push([name, key]); return []; }
+    const damaged = [], cache = new Map(), names = await store.keys(this.db, 'book'), isPart = (name) => String(name).startsWith(PART);
+    const records = (name) => (name !== 'book' ? store.readAll(this.db, name)
+      : Promise.all(names.filter((key) => !isPart(key)).map(async (key) => [key, await store.read(this.db, name, key).catch(() => null)])));
+    const decrypted = async (name) => (await Promise.all((await records(name)).map(async ([key, box]) => {
+      try {
+        // Each write has a new IV, so an unchanged book or change need not be decrypted again.
+        const iv = String(box.iv), value = this.cache?.get(iv) || await store.bring(this.key, box);
+        if (name === 'changes' || key === 'book') cache.set(iv, value);
+        return [[key, value]];
+      } catch { damaged.push([name, key]); return []; }
     }))).flat();
     const [named, changes, drafts, outbox, meta] = await Promise.all([decrypted('book').then(Object.fromEntries), decrypted('changes'), decrypted('draft'),
       store.readAll(this.db, 'outbox'), store.readAll(this.db, 'meta').then(Object.fromEntries)]);
@@ -46,7 +57,12 @@ export class Phone extends Work {
     this.drafts = new Map(drafts.map(([name, draft]) => [name, {name, ...draft}]));
     this.slips = new Map();
     for (const {n, change: c} of this.changes) this.slips.set(slipID(c.area, c.month), after(this.slip(c.area, c.month), n, c));
-    this.setBook(named.book ? {...named.book, areas: named.book.areas || []} : null);
+    if (named.book) named.book.areas ||= [];
+    if (named.book !== this.book) this.setBook(named.book || null);
+    this.cache = cache;
+    this.held = names.filter(isPart).map((name) => name.slice(PART.length));
+    this.index = named.index;
+    this.incomplete = !this.id.closed && meta.after?.part > (meta.after?.book || 0); // some parts of a newer book have arrived
     this.fates = named.fates || {};
     this.marks = named.marks || {done: {}, asked: {}};
     this.labels = named.labels || {};
@@ -63,9 +79,11 @@ export class Phone extends Work {
   // change is still in the last letter of its slip, or at the station. That letter is kept
   // beside the next one, and the station returns the row that the next one lacks.
   async repair() {
+    // An older app may have skipped the parts of the book.
+    if (!this.damaged.length && !this.book && !this.id.closed && this.id.stationSign && !this.outbox.asks) await this.ask();
     if (!this.damaged.length) return 0;
     const has = (name, key) => this.damaged.some((d) => d[0] === name && d[1] === key), keys = (name) => this.damaged.filter((d) => d[0] === name).map((d) => d[1]);
-    const lost = keys('changes'), noBook = has('book', 'book'), first = Math.min(...lost.map((key) => Number(key) || 0));
+    const lost = keys('changes'), noBook = has('book', 'book') || has('book', 'index'), first = Math.min(...lost.map((key) => Number(key) || 0));
     const letters = Object.entries(this.outbox).filter(([, out]) => !out.slip && out.last >= first);
     const again = [...letters.map(([id]) => id), ...keys('outbox').filter((id) => this.slips.has(id))];
     await alone(async () => {
@@ -98,7 +116,7 @@ export class Phone extends Work {
       kind: 'slip', ...clock(), got: got || undefined, area: slip.area, month: slip.month, rows,
       gone: [...slip.gone].map(([ref, n]) => ({ref, n})), last: Math.max(slip.last, this.n), done: Boolean(marks.done[id]) || undefined,
       asked: marks.answered?.[id]?.slice(-2000), // the station refuses a longer list
-      have: [...new Map([...this.slips, [id, slip]]).values()].map(({area, month, last}) => ({area, month, last})),
+      have: [...new Map([...this.slips, [id, slip]]).values()].sort((a, b) => a.last - b.last).slice(-HAVE).map(({area, month, last}) => ({area, month, last})),
     });
     const was = this.outbox[id] || {};
     return [id, {number, letter, last: slip.last, posted: was.posted || 0, sent: false}];
@@ -143,7 +161,7 @@ export class Phone extends Work {
   ask() {
     return alone(async () => {
       const numbers = await store.read(this.db, 'meta', 'numbers'), number = numbers.letter + 1;
-      const out = {number, letter: await this.pen.write(number, asks()), sent: false};
+      const out = {number, letter: await this.pen.write(number, asks(this.id, this.held)), sent: false};
       await store.write(this.db, [['outbox', 'asks', out], ['meta', 'numbers', {...numbers, letter: number}]]);
       this.outbox.asks = out;
       this.tell();
@@ -198,7 +216,7 @@ export class Phone extends Work {
     for (const id of new Set(ids)) {
       const say = {hello, asks}[id];
       number++;
-      const out = say ? {number, letter: await this.pen.write(number, say(this.id)), sent: false} : (await this.letter(this.slip(...id.split(' ')), number))[1];
+      const out = say ? {number, letter: await this.pen.write(number, say(this.id, this.held)), sent: false} : (await this.letter(this.slip(...id.split(' ')), number))[1];
       puts.push(['outbox', id, out]);
     }
     await store.write(this.db, [...puts, ['meta', 'numbers', {...numbers, letter: number}]]);
@@ -213,30 +231,39 @@ export class Phone extends Work {
       if (this.id.closed) throw new Error('the phone is closed');
       const was = await store.read(this.db, 'meta', 'after'), now = {...was, hub: Math.max(was.hub, at)}, puts = [], again = [];
       // In the mailbox, a letter that cannot be read must not hold up those behind it.
-      const {said, key, number} = await this.pen.read(letter, this.id.stationSign).catch((e) => { if (at) return {}; throw e; });
-      let book = this.book, fates = this.fates;
+      const read = await this.pen.read(letter, this.id.stationSign).catch((e) => { if (at) return {}; throw e; });
+      let {said, number} = read, book = this.book, fates = this.fates;
       if (!said && !(Math.abs(Date.now() - was.asked) < 864e5)) { // it may have been the book; ask at most once a day
         again.push('asks');
         now.asked = Date.now();
       }
+      if (said?.kind === 'part' || said?.kind === 'index') { // nothing else changes until the book is complete
+        const got = number > (was.book || 0) ? await collect(this, {said, number}) : {puts: []};
+        puts.push(...got.puts);
+        if (got.ask) again.push('asks');
+        now.part = Math.max(was.part || 0, number);
+        ({said, number} = got.whole || {});
+      }
       if (said?.kind === 'book' && number > (was.book || 0)) { // QR codes may have overtaken it
-        const {v, kind, key: _, proof, slips, from, ...fresh} = said;
+        const {v, kind, key: _, proof, slips, from, index, ...fresh} = said;
         book = {...fresh, areas: fresh.areas || []}; // an older station sends null for none
-        puts.push(['book', 'book', await store.lockUp(this.key, book)], ['outbox', 'asks', undefined]);
+        book.context = this.bookContext?.(book.areas, slips);
+        puts.push(['book', 'book', await store.lockUp(this.key, book)]);
+        if (!(this.index?.number > number)) puts.push(...dropParts(this, index), ['outbox', 'asks', undefined]);
         now.book = number;
       }
       if (number > was.got) {
         fates = this.fatesAfter(said);
-        puts.push(['book', 'id', await store.lockUp(this.key, {...this.id, stationSign: key})], ...await this.takeOver((said.slips || []).filter((f) => !book || book.areas.some((a) => a.id === f.area))));
+        puts.push(['book', 'id', await store.lockUp(this.key, {...this.id, stationSign: read.key})], ...await this.takeOver((said.slips || []).filter((f) => !book || book.areas.some((a) => a.id === f.area))));
         now.got = number;
         // A slip goes again at once if the station asks for it or no longer acknowledges it.
         again.push(...Object.entries(this.outbox).filter(([id, out]) => fates[id]?.resend || this.fates[id]?.letter >= out.number && !(fates[id]?.letter >= out.number)).map(([id]) => id));
       }
-      if (puts.length) puts.push(...book ? await this.erase(book, fates) : [['book', 'fates', await store.lockUp(this.key, fates)]]);
+      if (said && puts.length) puts.push(...book ? await this.erase(book, fates) : [['book', 'fates', await store.lockUp(this.key, fates)]]);
       await store.write(this.db, [...puts, ['meta', 'after', now]]);
       if (puts.length) await this.load();
       if (again.length) await this.rewrite(again);
-      this.tell();
+      this.tell(said ? undefined : 'part');
       return puts.length > 0;
     });
   }
@@ -249,7 +276,8 @@ export class Phone extends Work {
   close() {
     return alone(async () => {
       await this.load();
-      await store.write(this.db, [['book', 'book', undefined], ['book', 'id', await store.lockUp(this.key, {...this.id, closed: true})], ...await this.erase(null, this.fates)]);
+      await store.write(this.db, [['book', 'book', undefined], ...dropParts(this),
+        ['book', 'id', await store.lockUp(this.key, {...this.id, closed: true})], ...await this.erase(null, this.fates)]);
       this.found.clear();
       await this.load();
       this.tell();
@@ -306,9 +334,9 @@ const identity = async (invitation) => ({
   commune: invitation.commune, health: invitation.health, ...await newKeys(),
 });
 const firstLetter = async (id) => ['outbox', 'hello', {number: 1, letter: await (await Pen.of(id)).write(1, hello(id)), sent: false}];
-const clock = () => ({app: release, clock: new Date().toISOString()});
+const clock = () => ({app: release, parts: true, clock: new Date().toISOString()});
 const hello = (id) => ({kind: 'hello', secret: id.secret, sign: id.sign.own, seal: id.seal.own, device: device(), ...clock()});
-const asks = () => ({kind: 'asks', want: 'book', ...clock()});
+const asks = (id, held) => ({kind: 'asks', want: 'book', held: held.slice(0, 2000), ...clock()});
 function device() {
   const m = /\(([^)]*)\)/.exec(navigator.userAgent);
   return (m ? m[1] : 'điện thoại').slice(0, 60) + ', ' + showDate(asDate(new Date()));

@@ -14,7 +14,8 @@ const says = {
   taken: () => 'Giấy mời này đã dùng cho máy khác. Xin cán bộ giấy mời mới.', over: () => 'Giấy mời đã hết hạn. Đưa tệp việc đã lưu cho cán bộ và xin giấy mời mới.',
   fault: () => 'Gửi bị lỗi. Bấm lại; nếu vẫn vậy thì đưa tệp ở dưới.',
 };
-export const sayOf = (hop) => says[hop.state.is]();
+const INCOMPLETE = '⚠ Sổ mới chưa về đủ các phần. Gửi nhận lại sau, hoặc xin trạm tệp sổ.';
+export const sayOf = (hop) => (hop.phone.incomplete && ['idle', 'done'].includes(hop.state.is) ? INCOMPLETE : says[hop.state.is]());
 
 export function postPage(app) {
   const {phone, hop} = app, waits = phone.waiting(), used = usage();
@@ -48,7 +49,8 @@ export async function hand(app, letters = carried(app.phone)) {
   if (!letters.length) return app.say('Trạm đã nhận hết, không còn gì để đưa.');
   const day = new Date().toISOString().slice(0, 10), name = `phieu-thu-tin-${day}.txt`;
   const text = asText('Phiếu thu tin từ điện thoại của cộng tác viên. Chỉ trạm mở được: ở trang Điện thoại, chọn tệp này.', letters), file = new File([text], name, {type: 'text/plain'});
-  if (navigator.canShare && navigator.canShare({files: [file]})) {
+  // The share sheet of a PC cannot save to a USB drive.
+  if (/Android|iPhone|iPad|Macintosh/.test(navigator.userAgent) && navigator.canShare && navigator.canShare({files: [file]})) {
     try { await navigator.share({files: [file], title: name}); return app.say('Đã chuyển tệp cho ứng dụng vừa chọn. Xem ở đó tệp đã đi chưa.'); } catch (e) { if (e.name === 'AbortError') return app.say('Chưa đưa tệp.'); }
   }
   const a = h('a', {href: URL.createObjectURL(file), download: name});
@@ -65,7 +67,7 @@ export function fileButton(app, words) {
     try {
       let n = 0;
       for (const letter of fromText(await input.files[0].text())) n += await app.phone.take(letter, 0);
-      app.tell(n ? '✓ Đã nhận sổ từ tệp.' : 'Máy đã có những gì trong tệp này.');
+      app.tell(app.phone.incomplete ? INCOMPLETE : n ? '✓ Đã nhận sổ từ tệp.' : 'Máy đã có những gì trong tệp này.');
     } catch (e) { app.tell(e.name === 'QuotaExceededError' ? 'Máy hết chỗ. Xóa bớt ảnh hoặc video rồi mở lại tệp.' : 'Không mở được tệp này. Có phải tệp trạm đưa cho đúng máy này không?'); }
     app.show();
   });

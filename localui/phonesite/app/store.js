@@ -34,11 +34,12 @@ export const write = (db, puts) => commit(db, [...new Set(puts.map((p) => p[0]))
   }
 });
 export const read = (db, store, key) => db.use((conn) => ask(conn.transaction(store).objectStore(store).get(key)));
+export const keys = (db, store) => db.use((conn) => ask(conn.transaction(store).objectStore(store).getAllKeys()));
 // readAll returns [key, value] pairs. The value of a record that the browser cannot read is null.
 export async function readAll(db, store) {
   const all = (what) => db.use((conn) => { const s = conn.transaction(store).objectStore(store); return Promise.all(what.map((name) => ask(s[name]()))); });
-  const [keys, values] = await all(['getAllKeys', 'getAll']).catch(() => all(['getAllKeys']));
-  return Promise.all(keys.map(async (k, i) => [k, values ? values[i] : await read(db, store, k).catch(() => null)]));
+  const [names, values] = await all(['getAllKeys', 'getAll']).catch(() => all(['getAllKeys']));
+  return Promise.all(names.map(async (k, i) => [k, values ? values[i] : await read(db, store, k).catch(() => null)]));
 }
 // wipe deletes all: the phone is as on the first day.
 export const wipe = (db) => commit(db, STORES, (tx) => { for (const s of STORES) tx.objectStore(s).clear(); });

@@ -142,6 +142,9 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 	case population.HamletDefined:
 		add(e.Name)
 		describeAreas(w, v, e.Areas, add)
+	case population.PostDefined:
+		add(e.Name)
+		describeAreas(w, v, e.Areas, add)
 	case population.CollaboratorDefined:
 		add(e.Name)
 	case population.AreasAssigned:

@@ -28,6 +28,7 @@ const (
 	OverduePath       = "/thai-qua-han"   // overdue pregnancies
 	PasswordPath      = "/tai-khoan"      // changing the user's own password
 	PhonesPath        = "/dien-thoai"     // the collaborators' phones
+	PostsPath         = "/diem-tram"      // the health posts
 	PointsPath        = "/ban-do/thon"    // placing hamlets on the map
 	PrintPath         = "/in-so"          // printing the A0 book
 	QualityPath       = "/chat-luong"     // error rates and the sample check

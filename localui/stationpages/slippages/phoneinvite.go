@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/localui"
 	"tramxa/localui/phonesync"
 	"tramxa/localui/printout"
 )
@@ -22,9 +24,13 @@ type phoneInvitation struct {
 	Host  string // address to type if the QR code cannot be scanned
 }
 
-// phoneInvitation builds the printout. It returns nil if the invitation is used or expired, or
-// if site is "".
-func (s *Pages) phoneInvitation(ctx context.Context, one phones.Phone, site string) (*phoneInvitation, error) {
+// phoneInvitation builds the printout. It returns nil if the invitation is used or expired, if
+// the site is unknown, or if it is a post's and the user is not the head.
+func (s *Pages) phoneInvitation(ctx context.Context, v *localui.Visit, one phones.Phone) (*phoneInvitation, error) {
+	if one.Post != 0 && !v.Caller().May(access.Head) {
+		return nil, nil
+	}
+	site := s.Phones.Site()
 	i, err := s.Phones.Post.Invitation(ctx, one.ID())
 	if errors.Is(err, phonesync.ErrInvitationExpired) || err == nil && site == "" {
 		return nil, nil

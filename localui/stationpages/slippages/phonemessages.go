@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
@@ -125,16 +124,22 @@ func (s *Pages) describeMessage(ctx context.Context, w localui.Localizer, t phon
 	return said, err
 }
 
-// phoneFile serves a collaborator's part of the book as a file for her phone.
+// phoneFile serves a device's part of the book as a file or, for a post's unpaired browser, its invitation.
 func (s *Pages) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	one, err := s.phoneOf(r)
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
+	invitation, err := s.phoneInvitation(r.Context(), v, one)
+	if err != nil {
 		return err
 	}
-	b, err := s.Phones.Post.ExportBook(r.Context(), one.ID())
+	if invitation != nil && one.Post != 0 {
+		localui.SetAttachment(w, "text/plain; charset=utf-8", "giay-moi.txt")
+		_, _ = io.WriteString(w, v.Text("posts.invitation_says")+"\r\n\r\n"+invitation.Link+"\r\n")
+		return nil
+	}
+	b, err := s.Phones.Post.DownloadBook(r.Context(), s.Actions(v), v.Caller(), one.ID())
 	if errors.Is(err, phones.ErrNotFound) {
 		return localui.ErrNotFound
 	}
@@ -142,7 +147,7 @@ func (s *Pages) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return err
 	}
 	localui.SetAttachment(w, "text/plain; charset=utf-8", "so-tramxa-"+s.Today().String()+".txt")
-	_, _ = io.WriteString(w, phonemsg.EncodeText(v.Text("phone.file_says"), b))
+	_, _ = io.WriteString(w, phonemsg.EncodeText(v.Text("phone.file_says"), b...))
 	return nil
 }
 
@@ -168,10 +173,10 @@ func (s *Pages) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *localu
 	if errors.Is(err, phones.ErrNotFound) {
 		return localui.ErrNotFound
 	}
-	if err != nil {
-		return err
+	var texts []string
+	if err == nil {
+		texts, err = phonemsg.EncodeQR(sealed)
 	}
-	texts, err := phonemsg.EncodeQR(sealed)
 	if errors.Is(err, phonemsg.ErrTooLarge) {
 		return s.phoneShow(w, r, v, v.Text("phone.codes_large"))
 	}

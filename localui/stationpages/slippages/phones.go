@@ -61,6 +61,10 @@ func (s *Pages) phoneRoutes() {
 	s.Handle("GET "+pagekit.PhonesPath+"/{id}/tep", access.Write, s.phoneFile)
 	s.Handle("GET "+pagekit.PhonesPath+"/{id}/ma", access.Write, s.phoneCodesPage)
 	s.Handle("POST "+pagekit.PhonesPath+"/{id}", access.Write, s.phonePost)
+	s.Handle("GET "+pagekit.PostsPath, access.Head, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return s.showPosts(w, r, v, population.Post{}, "")
+	})
+	s.Handle("POST "+pagekit.PostsPath, access.Head, s.changePost)
 }
 
 type phonesBody struct {
@@ -69,6 +73,7 @@ type phonesBody struct {
 	Corrections []phoneCorrection
 
 	People  []phonePerson
+	Posts   []phoneLine // the browsers of health posts
 	Closed  []phoneLine
 	Late    []phoneLate
 	Odd     []string
@@ -135,13 +140,16 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			}
 			p.Areas = strings.Join(areas, ", ")
 			for _, one := range list {
-				if one.User == u.Number && !one.Closed {
+				if one.User == u.Number && one.Post == 0 && !one.Closed {
 					p.Phones = append(p.Phones, s.phoneLine(v, book, one))
 				}
 			}
 			b.People = append(b.People, p)
 		}
 		for _, one := range list {
+			if one.Post != 0 && !one.Closed {
+				b.Posts = append(b.Posts, s.phoneLine(v, book, one))
+			}
 			if one.Closed && one.Number != 0 {
 				b.Closed = append(b.Closed, s.phoneLine(v, book, one))
 			}
@@ -176,6 +184,9 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 	if u := book.User(one.User); u != nil {
 		l.Who = u.Name
 	}
+	if one.Post != 0 {
+		l.Who = book.Post(one.Post).Name + " · " + l.Who
+	}
 	for _, f := range book.Phones() {
 		if f.Number == one.Number && one.Number != 0 {
 			l.Name = cmp.Or(f.Name, v.Text("phone.one"))
@@ -198,6 +209,10 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 	switch missing := phoneMissing(v.Localizer, one); {
 	case len(missing) > 0:
 		l.Waits = v.Text("phone.missing", "months", strings.Join(missing, ", "))
+	case one.Book.Incomplete && !one.Closed:
+		l.Waits = v.Text("posts.old_app")
+	case one.Post != 0 && one.Down > one.Got && !one.Closed:
+		l.Waits = v.Text("posts.not_read")
 	case one.Number != 0 && one.Down > one.Got && !one.Closed:
 		l.Waits = v.Text("phone.not_read")
 	}
@@ -207,7 +222,7 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 // phoneMissing returns the months of the slips for which the phone has changes that have not arrived.
 func phoneMissing(w localui.Localizer, one phones.Phone) (months []string) {
 	for _, s := range one.Slips {
-		if s.Known > s.Last {
+		if s.Known > s.Last && !slices.Contains(months, w.Period(s.Month)) {
 			months = append(months, w.Period(s.Month))
 		}
 	}
@@ -235,6 +250,11 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 	case err != nil:
 		return err
 	}
+	return s.openInvitation(w, r, one)
+}
+
+// openInvitation redirects to the page of a new invitation.
+func (s *Pages) openInvitation(w http.ResponseWriter, r *http.Request, one phones.Phone) error {
 	if s.Phones.Fetch != nil { // get the site's address, and register the code with the hub
 		ctx, cancel := context.WithTimeout(r.Context(), inviteTimeout)
 		defer cancel()
@@ -336,6 +356,7 @@ type phoneBody struct {
 	Reasons []localui.OptionView
 	Slips   []phoneSlip
 	Open    bool
+	AtPost  bool // the device is a health post's browser
 	Paired  bool // the phone has contacted the station
 	Wrong   string
 }
@@ -356,7 +377,7 @@ func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.phoneLine = s.phoneLine(v, book, one)
 		var areas []string
-		for _, a := range phonesync.AssignedAreas(book, one.User) {
+		for _, a := range phonesync.DeviceAreas(book, one) {
 			areas = append(areas, v.AreaName(a))
 		}
 		b.Areas = strings.Join(areas, ", ")
@@ -371,10 +392,14 @@ func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return err
 	}
 	b.Since = one.Invited.In(clock.Country).Format("02/01/2006")
-	if b.Invite, err = s.phoneInvitation(r.Context(), one, b.Site); err != nil {
+	title := v.Text("phone.of", "who", b.Who)
+	if b.AtPost = one.Post != 0; b.AtPost {
+		title = b.Who
+	}
+	if b.Invite, err = s.phoneInvitation(r.Context(), v, one); err != nil {
 		return err
 	}
-	return s.Show(w, v, http.StatusOK, "phone", v.Text("phone.of", "who", b.Who), b)
+	return s.Show(w, v, http.StatusOK, "phone", title, b)
 }
 
 // AlteredAppTodos returns a warning if the hub serves an altered phone app, which could read

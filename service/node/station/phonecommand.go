@@ -37,6 +37,9 @@ var phoneCommand = op.Op{Use: "phone", Short: "Manage the collaborators' phones"
 }, {
 	Use: "take FILE", Short: "Import the slips that a phone saved to a file", Example: "FILE --dir station",
 	Route: "POST /v1/phones/letters", Action: op.Do((*Node).takePhoneFile, nil),
+}, {
+	Use: "book ID", Short: "Print the encrypted book for a phone or post that works by file", Example: "ID --dir station",
+	Route: "POST /v1/phones/book", Action: op.Do((*Node).phoneBook, showBookFile),
 }}}
 
 // PhoneInfo describes a collaborator's phone in the output of 'station phone list'.
@@ -50,6 +53,7 @@ type PhoneInfo struct {
 	Late    int       `json:"late,omitempty"`    // rows that wait for the officer
 	Missing int       `json:"missing,omitempty"` // slips with rows that have not arrived yet
 	Unread  bool      `json:"unread,omitempty"`  // a message is waiting for the phone
+	Post    string    `json:"post,omitempty"`    // the health post whose browser this is
 }
 
 // PhoneInvitation is the output of 'station phone invite'.
@@ -82,6 +86,7 @@ func (n *Node) listPhones(ctx context.Context, q asOfficer) ([]PhoneInfo, error)
 		known := v.Phones()
 		for _, one := range all {
 			l := PhoneInfo{ID: hex.EncodeToString(one.Box), State: phoneState(one, n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
+			l.Post = v.Post(one.Post).Name
 			if u := v.User(one.User); u != nil {
 				l.User, l.Name = u.Login, u.Name
 			}
@@ -103,7 +108,7 @@ func (n *Node) listPhones(ctx context.Context, q asOfficer) ([]PhoneInfo, error)
 func showPhones(w io.Writer, list []PhoneInfo) {
 	fmt.Fprintln(w, "id\tcollaborator\tphone\tstate\tlast letter\trows that came late")
 	for _, p := range list {
-		fmt.Fprintf(w, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, p.Device, p.State, cliout.ShortTime(p.Heard), p.Late)
+		fmt.Fprintf(w, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, cmp.Or(p.Post, p.Device), p.State, cliout.ShortTime(p.Heard), p.Late)
 	}
 }
 
@@ -118,6 +123,9 @@ func phoneState(one phones.Phone, now time.Time) string {
 	}
 	return "invited"
 }
+
+const finalizeFirst = "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); " +
+	"a new station needs only 'tramxa station sync'"
 
 type inviteRequest struct {
 	User string `name:"user" arg:""`
@@ -136,7 +144,7 @@ func (n *Node) invitePhone(ctx context.Context, q inviteRequest) (*PhoneInvitati
 	one, err := m.Post.Invite(ctx, by, user, q.Health)
 	switch {
 	case errors.As(err, new(*registrar.LevelError)):
-		return nil, hint.Wrap(cliout.Refusedf("this station writes no entries about phones yet"), "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); a new station needs only 'tramxa station sync'")
+		return nil, hint.Wrap(cliout.Refusedf("this station writes no entries about phones yet"), finalizeFirst)
 	case errors.Is(err, phonesync.ErrNotCollaborator):
 		return nil, hint.Wrap(cliout.Refusedf("%q is not a collaborator of this station", q.User), "'tramxa station user list' names them")
 	case errors.Is(err, phonesync.ErrNoAreas):
@@ -144,35 +152,76 @@ func (n *Node) invitePhone(ctx context.Context, q inviteRequest) (*PhoneInvitati
 	case err != nil:
 		return nil, refusal(err)
 	}
-	i, err := m.Post.Invitation(ctx, one.ID())
+	return describeInvitation(ctx, m.Post, one)
+}
+
+func describeInvitation(ctx context.Context, syncer *phonesync.Syncer, one phones.Phone) (*PhoneInvitation, error) {
+	i, err := syncer.Invitation(ctx, one.ID())
 	if err != nil {
 		return nil, err
 	}
 	out := &PhoneInvitation{ID: hex.EncodeToString(one.Box), Code: i.Code.String(), Until: time.Unix(int64(one.Until)*24*60*60, 0).UTC().Format(time.DateOnly)}
-	if site := m.Post.Phones().Mailbox().Site; site != "" {
+	if site := syncer.Phones().Mailbox().Site; site != "" {
 		out.Link = i.Link(site)
 	}
 	return out, nil
 }
 
-type closeRequest struct {
+type phoneRequest struct {
 	ID string `name:"id" arg:""`
 	asOfficer
 }
 
-func (n *Node) closePhone(ctx context.Context, q closeRequest) (map[string]string, error) {
+func (n *Node) closePhone(ctx context.Context, q phoneRequest) (map[string]string, error) {
 	m, err1 := n.phones()
 	by, err2 := n.writer(ctx, q.As)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	for _, one := range m.Post.Phones().List() {
-		if full := hex.EncodeToString(one.Box); len(q.ID) >= 8 && strings.HasPrefix(full, q.ID) {
-			const lost population.Code = 1
-			return map[string]string{"closed": full}, refusal(m.Post.RevokePhone(ctx, by, one.ID(), lost))
+	id, err := findPhone(m.Post, q.ID)
+	if err != nil {
+		return nil, err
+	}
+	const lost population.Code = 1
+	return map[string]string{"closed": hex.EncodeToString(id[:])}, refusal(m.Post.RevokePhone(ctx, by, id, lost))
+}
+
+func findPhone(syncer *phonesync.Syncer, prefix string) (phonemsg.MailboxID, error) {
+	for _, one := range syncer.Phones().List() {
+		if len(prefix) >= 8 && strings.HasPrefix(hex.EncodeToString(one.Box), prefix) {
+			return one.ID(), nil
 		}
 	}
-	return nil, hint.Wrap(cliout.Refusedf("there is no phone %q", q.ID), "'tramxa station phone list' names them; eight digits are enough")
+	return phonemsg.MailboxID{}, hint.Wrap(cliout.Refusedf("there is no phone %q", prefix), "'tramxa station phone list' names them; eight digits are enough")
+}
+
+type bookFile struct {
+	Text string `json:"text"`
+}
+
+func (n *Node) phoneBook(ctx context.Context, q phoneRequest) (*bookFile, error) {
+	m, err1 := n.phones()
+	by, err2 := n.reader(ctx, q.As)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	id, err := findPhone(m.Post, q.ID)
+	if err != nil {
+		return nil, err
+	}
+	messages, err := m.Post.DownloadBook(ctx, n.actions(), by, id)
+	if errors.Is(err, phones.ErrNotFound) {
+		return nil, hint.Wrap(cliout.Refusedf("phone %s is closed or not paired yet", q.ID), "import its first file with 'tramxa station phone take'")
+	}
+	if err != nil {
+		return nil, refusal(err)
+	}
+	return &bookFile{phonemsg.EncodeText("Sổ do trạm gửi. Trong ứng dụng, chọn Mở tệp sổ từ trạm.", messages...)}, nil
+}
+
+func showBookFile(w io.Writer, f *bookFile) error {
+	_, err := io.WriteString(w, f.Text)
+	return err
 }
 
 type fileRequest struct {
