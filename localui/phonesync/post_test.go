@@ -139,7 +139,7 @@ func TestTheBookFollowsApprovalAndUndo(t *testing.T) {
 			sync(c.later, 2)
 			var death uint64
 			o.View(func(v *register.View) { death = v.Person(o.members[2]).Last })
-			o.MustConfirm(officer, "đã hỏi", population.Annulment{First: death, Last: death, Reason: "nhầm người"})
+			o.MustConfirm(officer, "đã hỏi", population.Annulment{First: death, Last: death, Common: population.Common{Note: "nhầm người"}})
 			sync(c.later, 3)
 		})
 	}
