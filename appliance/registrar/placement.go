@@ -140,6 +140,9 @@ func firstClosedMonth(v *register.View, seq uint64, e population.Entry, at uint6
 // isConsequence reports whether e only follows from another of the entries es.
 func isConsequence(e population.Entry, es []population.Entry) bool {
 	e = bodyOf(e)
+	if e.Kind() == population.KindPregnancyNoticed { // one that is handed over is no late event of its year
+		return slices.ContainsFunc(es, func(o population.Entry) bool { return o.Kind() == population.KindHandoverTaken })
+	}
 	return register.IsSecondary(e) && slices.ContainsFunc(es, func(o population.Entry) bool {
 		o = bodyOf(o)
 		return o.When() == e.When() && !register.IsSecondary(o) && population.GroupOf(o) != population.Office

@@ -2,16 +2,21 @@ package registrar
 
 import (
 	"fmt"
+	"slices"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/rules"
 )
 
 // authorize checks that actor may write all entries of cmd. Actor 0 may only create the first
-// user of a station.
+// user of a station, and record what the hub says about the commune's stations.
 func authorize(v rules.View, actor uint32, cmd Command) error {
 	if actor == 0 {
 		if _, first := cmd.Entries[0].(population.UserCreated); first && len(cmd.Entries) == 1 && v.User(1) == nil {
+			return nil
+		}
+		if !slices.ContainsFunc(cmd.Entries, func(e population.Entry) bool { return !communepart.IsSetting(e) }) {
 			return nil
 		}
 		return fmt.Errorf("%w: not logged in", ErrForbidden)

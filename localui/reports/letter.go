@@ -78,7 +78,11 @@ func people(now *report.Report) Section {
 		}
 		change = fmt.Sprintf("%s %s người so với đầu kỳ", word, report.FormatNumber(max(end-start, start-end)))
 	}
-	s.Text = fmt.Sprintf("Đến cuối kỳ, toàn xã có %s hộ, %s người, %s.", report.FormatNumber(now.Households), report.FormatNumber(end), change)
+	place := "toàn xã"
+	if now.PartOfCommune {
+		place = "các thôn do trạm quản lý"
+	}
+	s.Text = fmt.Sprintf("Đến cuối kỳ, %s có %s hộ, %s người, %s.", place, report.FormatNumber(now.Households), report.FormatNumber(end), change)
 	if len(changes) == 0 {
 		return s
 	}

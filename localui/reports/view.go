@@ -12,24 +12,25 @@ import (
 
 // View is the template data of a report for a commune or a province.
 type View struct {
-	Ky, Period  string // the period as a URL parameter and as text
-	Prev, Next  string
-	CSV         string
-	FormName    string // such as 01-DSX; "" if the report is no official form
-	Title       string
-	Provisional bool
-	Rows        []monthRow
-	Balance     []BalanceLine
-	Hamlets     []report.Hamlet
-	Ages        []ageRow
-	Households  int
-	Families    int
-	Opens       bool // the numbers link to lists of persons
-	Health      bool // health rows link to lists too
-	Changed     bool // the current counts differ from the signed ones
-	Compared    bool // the same months of the previous year are shown too
-	NoData      bool // the months are before the book opened
-	Caveats     []string
+	Ky, Period    string // the period as a URL parameter and as text
+	Prev, Next    string
+	CSV           string
+	FormName      string // such as 01-DSX; "" if the report is no official form
+	Title         string
+	Provisional   bool
+	Rows          []monthRow
+	Balance       []BalanceLine
+	Hamlets       []report.Hamlet
+	Ages          []ageRow
+	Households    int
+	Families      int
+	Opens         bool // the numbers link to lists of persons
+	Health        bool // health rows link to lists too
+	Changed       bool // the current counts differ from the signed ones
+	Compared      bool // the same months of the previous year are shown too
+	NoData        bool // the months are before the book opened
+	PartOfCommune bool
+	Caveats       []string
 }
 
 type monthRow struct {
@@ -77,7 +78,7 @@ func IsHealthRow(r report.Row) bool {
 // Fill fills the view from a report. href is the page's own URL, or "" if the numbers should
 // not link to lists of persons.
 func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
-	b.Opens = href != ""
+	b.Opens, b.PartOfCommune = href != "", rep.PartOfCommune
 	b.Title, b.Provisional = rep.Title().In(w.Lang), rep.Provisional
 	if report.IsForm(rep.Form) {
 		b.FormName = rep.Form

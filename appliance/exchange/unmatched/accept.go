@@ -73,7 +73,9 @@ func (it Item) arrive(book *register.View, w AcceptOptions, came []Person) (list
 		}
 		list = append(list, population.Arrival{Household: taken.Household, Member: m, FromUnit: it.Unit, From: it.Place, Reason: it.Why, Date: w.Date})
 		taken.Persons = append(taken.Persons, p.ID)
-		after = append(after, handover.MethodEntriesForForeignID(book, p.ID, match.FindLocalID(book, m), p.Method, p.Since, w.Date)...)
+		known := match.FindLocalID(book, m)
+		after = append(after, handover.MethodEntriesForForeignID(book, p.ID, known, p.Method, p.Since, w.Date)...)
+		after = append(after, p.Pregnancy.entries(book, p.ID, known, w.Date)...)
 		// Her former commune has not recorded the wedding, and this one could record it only for her spouse.
 		// Her entry has the date of her arrival, because the rules refuse an event before it.
 		if spouse, e := timeline.WeddingByName(book, w.Household, p.Name, w.Date); spouse != nil && p.Marital != population.Married {

@@ -3,10 +3,11 @@
 //
 // It defines the message in which the hub sends these items, the list that the station stores,
 // and the entries with which the officer accepts arrivals or answers an item. Only the
-// officer's actions change the register. Answers reach the hub as ordinary journal records.
+// officer's actions change persons. Answers reach the hub as ordinary journal records.
 //
 // A handover carries each person's ID, personal data (mục I) and current contraceptive method.
-// The format has no fields for pregnancies, abortions or health checks. A handover from another
+// Between the stations of one commune it also carries a pregnancy that is under way.
+// The format has no fields for abortions or health checks. A handover from another
 // province has no method, ethnic group or insurance number either.
 //
 // # Message format, version 1

@@ -6,6 +6,7 @@ import (
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/register/timeline"
 )
 
@@ -30,17 +31,29 @@ const (
 	// is 0, the wedding is to be recorded for her. Otherwise that arrival has the status from after the event; but see Item.Unwed.
 	EventMissed Kind = "event_missed"
 
+	// Inside and HealthMissed are about a matched move between two stations of one commune.
+	Inside       Kind = "inside"        // Entry does not name the commune, so it counts as migration
+	HealthMissed Kind = "health_missed" // the arrival Entry came without the person's pregnancy or method
+
+	// Part asks nothing. It reports that the station shares its commune, and has the number PartNumber.
+	Part Kind = "part"
+
 	// SlipMet asks nothing. It reports that the issuer's record of an accepted moving slip was found.
 	SlipMet Kind = "slip"
 )
 
+// PartNumber is the number of the item of kind Part.
+const PartNumber = 1
+
 // Kinds returns the kinds of questions, starting with those that need action from this station.
 func Kinds() []Kind {
-	return []Kind{Coming, Claimed, Doubt, Died, DiedTwice, Lost, EventTwice, EventMissed, Left, Came}
+	return []Kind{Coming, Claimed, Doubt, Died, DiedTwice, Lost, EventTwice, EventMissed, HealthMissed, Inside, Left, Came}
 }
 
 // AboutEvent reports whether the kind is about an event of a person whom the registers count once.
-func (k Kind) AboutEvent() bool { return k == EventTwice || k == EventMissed }
+func (k Kind) AboutEvent() bool {
+	return k == EventTwice || k == EventMissed || k == Inside || k == HealthMissed
+}
 
 // The officer's possible answers to an unmatched move or possible duplicate.
 const (
@@ -96,6 +109,8 @@ type Item struct {
 	Theirs  []Person        `json:"theirs,omitempty"` // the persons in the other register
 	Reasons []match.Reason  `json:"reasons,omitempty"`
 
+	Names communepart.Names `json:"names,omitempty"` // for Part
+
 	// The remaining fields are set only for Coming and SlipMet.
 	To   string          `json:"to,omitempty"`   // the destination as it was written
 	Why  population.Code `json:"why,omitempty"`  // reason of the move
@@ -109,7 +124,7 @@ type Item struct {
 }
 
 // Person is a person in another commune's register. Only items of kind Coming fill all fields. Other
-// items have name, sex, date of birth, hamlet and the last digits of the personal number.
+// items have name, sex, date of birth, hamlet and the last digits of the personal number; HealthMissed adds the health data.
 type Person struct {
 	Name   string          `json:"name"`
 	Sex    population.Sex  `json:"sex,omitempty"`
@@ -127,7 +142,8 @@ type Person struct {
 	Father    population.ID   `json:"father,omitempty"`
 	Spouse    population.ID   `json:"spouse,omitempty"`
 	Method    population.Code `json:"method,omitempty"`
-	Since     population.Date `json:"since,omitzero"` // of the method
+	Since     population.Date `json:"since,omitzero"`     // of the method
+	Pregnancy Pregnancy       `json:"pregnancy,omitzero"` // only within a commune
 }
 
 // Answer returns the entry that records the officer's answer. It names no person of the other commune.
@@ -180,6 +196,12 @@ func (it Item) Remaining(book *register.View) (Item, bool) {
 			return it, !p.Active() && !p.Dead
 		}
 		return it, p.Active() || p.Dead
+	case HealthMissed:
+		return it, it.HealthEntries(book) != nil
+	case Inside:
+		if e, live := book.Entry(it.Entry); !live || communepart.Read(book, 0).Within(e) {
+			return it, false
+		}
 	case EventMissed:
 		p := book.Person(it.Ours[0])
 		return it, p != nil && slices.ContainsFunc(p.Stays, func(s population.Stay) bool {

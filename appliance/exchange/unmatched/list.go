@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/smallsort"
+	"tramxa/appliance/register/communepart"
 )
 
 // The list is stored in the station's directory as one encrypted message. Backups omit it,
@@ -89,7 +90,7 @@ func (l *List) Apply(msg []byte) error {
 func (l *List) Items() (items []Item, more bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	items = slices.DeleteFunc(l.all(), func(it Item) bool { return it.Kind == SlipMet })
+	items = slices.DeleteFunc(l.all(), func(it Item) bool { return it.Kind == SlipMet || it.Kind == Part })
 	smallsort.Func(items, func(a, b Item) int {
 		return cmp.Or(cmp.Compare(b.Date.String(), a.Date.String()), slices.Compare(a.Ours, b.Ours), cmp.Compare(a.Number, b.Number))
 	})
@@ -103,6 +104,17 @@ func (l *List) Slips() []Item {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.DeleteFunc(l.all(), func(it Item) bool { return it.Kind != SlipMet })
+}
+
+// PartNames returns the names of the commune if the station shares it. known is false until the hub has sent their page.
+func (l *List) PartNames() (names communepart.Names, known bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	page, known := l.kept.Pages[PartNumber%Pages]
+	if i := slices.IndexFunc(page, func(it Item) bool { return it.Kind == Part }); i >= 0 {
+		names = page[i].Names
+	}
+	return names, known
 }
 
 func (l *List) all() []Item { return slices.Concat(slices.Collect(maps.Values(l.kept.Pages))...) }

@@ -55,7 +55,7 @@ func Parse(b []byte) (l Message, err error) {
 		return Message{}, ErrFormat
 	}
 	for page, items := range l.Pages {
-		items = slices.DeleteFunc(items, func(it Item) bool { return it.Kind != SlipMet && !slices.Contains(Kinds(), it.Kind) })
+		items = slices.DeleteFunc(items, func(it Item) bool { return it.Kind != SlipMet && it.Kind != Part && !slices.Contains(Kinds(), it.Kind) })
 		if page < 0 || page >= Pages || len(items) > MaxItems || slices.ContainsFunc(items, func(it Item) bool { return !it.fits(page) }) {
 			return Message{}, fmt.Errorf("%w: page %d", ErrFormat, page)
 		}
@@ -77,10 +77,12 @@ func (it Item) fits(page int) bool {
 		return theirs == 1 && ours <= 1
 	case Doubt, DiedTwice, Lost:
 		return theirs == 1 && ours == 1
-	case Died:
+	case Died, HealthMissed:
 		return theirs == 1 && ours == 1 && it.Entry != 0
 	case EventMissed:
 		return ours == 1
+	case Part:
+		return it.Number == PartNumber && len(it.Names) <= MaxItems
 	case SlipMet:
 		return it.Slip != 0
 	}

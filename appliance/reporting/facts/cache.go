@@ -163,7 +163,7 @@ func (c *Cache) rewind(v *register.View, latest *Facts) (*Facts, error) {
 		if u.to > seq {
 			maps.Copy(t.persons, u.persons)
 			maps.Copy(t.households, u.households)
-			t.places, t.reopens = t.places || u.places, t.reopens || u.reopens
+			t.places, t.everyone = t.places || u.places, t.everyone || u.everyone
 		}
 	}
 	return follow(v, latest, t)

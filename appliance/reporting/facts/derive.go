@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/register/timeline"
 )
 
@@ -37,7 +38,7 @@ func derive(v *register.View, was *Facts, ids, men []population.ID) (*Facts, err
 		v: v, timelines: timeline.NewReaderAmong(v, men), homes: make(map[population.ID]*home),
 		rows: Facts{Seq: v.NewestSeq(), Level: v.Level(), Opening: v.Opening()},
 	}
-	d.byDate = d.timelines.ByDate()
+	d.byDate, d.part = d.timelines.ByDate(), communepart.Read(v, 0)
 	d.rows.Residents, d.rows.Events = make(Spells, 0, len(ids)), make([]Event, 0, len(ids))
 	for _, id := range ids {
 		if d.person(id); v.Err() != nil {
@@ -60,6 +61,7 @@ type deriver struct {
 	v         *register.View
 	timelines *timeline.Reader
 	byDate    *timeline.Reader
+	part      communepart.Names
 	homes     map[population.ID]*home // a bounded cache
 
 	rows                       Facts
@@ -114,6 +116,7 @@ func (d *deriver) record(id population.ID) *record {
 	dropRepeats(d.v, &counted, 0)
 	r.stated = transitionsOf(&counted, func(id population.ID) []population.AreaStay { return d.home(id).areas })
 	r.history = asResident(r.stated, p, r.live)
+	r.history.markInnerMoves(d.v, d.part)
 	return r
 }
 
@@ -132,7 +135,7 @@ func (r *record) stateIn(per population.Period, month func(population.Entry) pop
 func (d *deriver) person(id population.ID) {
 	r := d.record(id)
 	d.revisions(id, r)
-	d.noteRecorded(id)
+	d.noteRecorded(id, r)
 	if r == nil {
 		// The entries that remain can still influence others.
 		d.addLinks(id, d.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}))
@@ -144,8 +147,8 @@ func (d *deriver) person(id population.ID) {
 	d.events(r)
 }
 
-// noteRecorded notes which kinds of health data a person's own entries hold.
-func (d *deriver) noteRecorded(id population.ID) {
+// noteRecorded notes which kinds of health data a person's own entries hold. r may be nil.
+func (d *deriver) noteRecorded(id population.ID, r *record) {
 	var set Recorded
 	if h := d.v.Health(id); h != nil {
 		for _, m := range h.Methods {
@@ -153,6 +156,10 @@ func (d *deriver) noteRecorded(id population.ID) {
 		}
 		for _, g := range h.Pregnancies {
 			set |= RecordedPregnancy | when(d.rows.Opening.IsAfter(g.From), RecordedPregnancyAtOpening)
+		}
+		// Data from another station of the commune does not show that this one entered its own at the opening.
+		if r != nil && len(r.history) > 0 && r.history[0].Cause == population.CauseMoved {
+			set &^= RecordedMethodAtOpening | RecordedPregnancyAtOpening
 		}
 		set |= when(timeline.HasManMethod(d.v, id), recordedManMethod)
 	}

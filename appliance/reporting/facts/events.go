@@ -67,7 +67,7 @@ func (d *deriver) transition(r *record, t Transition) {
 	}
 	var detail Detail
 	if entry, _ := d.v.Entry(t.Seq); entry != nil {
-		e.Date, detail = entry.When(), detailOf(entry)
+		e.Date, detail = entry.When(), d.detailOf(entry)
 	}
 	if kind == Birth || kind == Arrival || kind == Death || kind == Departure {
 		e.Marks |= when(coverage.IsBacklog(d.v, d.rows.Opening, cmp.Or(t.To, t.From).Household, e.Date), Backlog)
@@ -111,7 +111,7 @@ func (d *deriver) entry(r, of *record, l population.LiveEntry, transitions []Eve
 	if e, ok := l.Entry.(population.HeadChanged); ok && e.Head != of.ID || timeline.CountedBeforeArrival(d.v, l.Entry, of.ID) {
 		return
 	}
-	e, detail := d.event(r, per, l.Seq, at), detailOf(l.Entry)
+	e, detail := d.event(r, per, l.Seq, at), d.detailOf(l.Entry)
 	e.Kind, e.Marks, e.Date = cmp.Or(eventKinds[l.Entry.Kind()], Other), OfEntry, l.Entry.When()
 	// A repeated check remains an event, because it may add results to its screening.
 	if e.Kind != Check && timeline.IsRepeatedEvent(d.v, l, of.ID) {
@@ -197,8 +197,16 @@ var eventKinds = map[population.Kind]Kind{
 	population.KindHealthChecked:        Check,
 }
 
-// detailOf returns the codes of an entry.
-func detailOf(entry population.Entry) Detail {
+// detailOf returns the codes of an entry as formulas see them.
+func (d *deriver) detailOf(entry population.Entry) Detail {
+	if d.part.Within(entry) {
+		return Detail{Entry: population.KindMoveInside}
+	}
+	return codesOf(entry)
+}
+
+// codesOf returns the codes of an entry.
+func codesOf(entry population.Entry) Detail {
 	d := Detail{Entry: entry.Kind()}
 	member := func(relation population.Code, f population.Facts) {
 		d.Member = [...]population.Code{relation, f.Ethnicity, f.Education, f.Marital, f.Residence}

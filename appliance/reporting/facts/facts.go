@@ -199,7 +199,7 @@ const (
 	Departure      // to another commune
 	Duplicate      // removed or merged as a duplicate
 	OutOfScope     // removed by a review, or became a visitor
-	Moved          // to another household, or with the household to another area
+	Moved          // to another household, or with the household to another area; with Enters or Leaves, between a commune's registers
 	Marriage       // one event for each resident partner
 	Divorce        // likewise
 	MethodStarted  // as package timeline derives it; Detail.How tells new users from others

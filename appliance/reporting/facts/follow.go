@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/register/timeline"
 )
 
@@ -93,7 +94,7 @@ func (d *deriver) addLinks(id population.ID, live []population.LiveEntry) {
 type touched struct {
 	persons, households map[population.ID]bool
 	places              bool // they also refer to areas, hamlets or collaborators
-	reopens             bool // they annul or restore the closing of a month, which limits the months of entries dated by year
+	everyone            bool // they change the commune's parts, or a month's closing, which limits the months of entries dated by year
 }
 
 func newTouched() touched {
@@ -105,11 +106,12 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 	t := newTouched()
 	err := v.ChangesSince(seq, func(c register.Change) bool {
 		if k := c.Entry.Kind(); k == population.KindAnnulment || k == population.KindAmendment {
-			t.reopens = t.reopens || slices.ContainsFunc(c.Affected, func(seq uint64) bool {
+			t.everyone = t.everyone || slices.ContainsFunc(c.Affected, func(seq uint64) bool {
 				_, closes := v.OriginalEntry(seq).(population.PeriodClosed)
 				return closes
 			})
 		}
+		t.everyone = t.everyone || communepart.IsSetting(c.Entry)
 		for _, r := range c.Refs {
 			switch r.Type {
 			case population.TypePerson, population.TypeHealth, population.TypeChildren:
@@ -134,7 +136,7 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 // step further, because a vasectomy may be recorded for a former wife, who is matched with him by her
 // households.
 func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
-	if v.Opening() != was.Opening || t.reopens {
+	if v.Opening() != was.Opening || t.everyone {
 		return Derive(v)
 	}
 	if len(t.persons)+len(t.households) == 0 {

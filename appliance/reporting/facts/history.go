@@ -5,6 +5,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/register/timeline"
 )
 
@@ -41,7 +42,27 @@ func (p position) before(o position) bool { return p.per < o.per || p.per == o.p
 func HistoryOf(v *register.View, p *population.Person, known uint64) History {
 	clampPeriods(p)
 	dropRepeats(v, p, known)
-	return residentHistory(v, p, known)
+	h := residentHistory(v, p, known)
+	if slices.ContainsFunc(h, Transition.isMigration) { // most persons need no settings
+		h.markInnerMoves(v, communepart.Read(v, known))
+	}
+	return h
+}
+
+func (t Transition) isMigration() bool {
+	return t.Cause == population.CauseArrival || t.Cause == population.CauseDeparture
+}
+
+// markInnerMoves turns the arrivals and departures between the registers of one commune into moves. Each
+// still enters or leaves this register, so its balance holds whether or not the other has its half.
+func (h History) markInnerMoves(v *register.View, names communepart.Names) {
+	for i, t := range h {
+		if len(names) > 0 && t.isMigration() {
+			if e, _ := v.Entry(t.Seq); names.Within(e) {
+				h[i].Cause = population.CauseMoved
+			}
+		}
+	}
 }
 
 // IsResident is a faster form of HistoryOf(v, p, known).At(per).Present.

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/reporting/facts"
 )
 
@@ -26,9 +27,9 @@ func ChangedPersons(v *register.View, k *population.StoredReport) (list []Change
 		return nil, 0, err
 	}
 	s := newSpan(k.From, k.To)
-	if isLegacy(k) {
+	if isLegacy(k) || !slices.Equal(communepart.Read(v, k.AsOf), communepart.Read(v, 0)) { // unchanged persons may count differently
 		err = v.Persons(func(p *population.Person) bool {
-			if _, known := touched[p.ID]; !known && !slices.Equal(facts.StatedHistory(p), facts.HistoryOf(v, p, 0)) {
+			if _, known := touched[p.ID]; !known && !slices.Equal(historyAsSigned(v, k, p), facts.HistoryOf(v, p, 0)) {
 				touched[p.ID] = nil
 			}
 			return true

@@ -56,6 +56,9 @@ func (r *Report) markUnreported(v *register.View) error {
 var unreportedNote = Note{"unreported", "Kỳ này chưa chốt và chưa ghi sinh, chết, đến, đi: số 0 nghĩa là chưa ghi.",
 	"The period is open and has no births, deaths or moves: a 0 means that nothing is recorded yet."}
 
+var partNote = Note{"part_of_commune", "Xã có nhiều trạm. Số liệu này chỉ gồm các thôn do trạm quản lý.",
+	"The commune has several stations. These figures cover only this station's hamlets."}
+
 // Caveats returns the notes that explain the report's missing data and row remarks.
 func (r *Report) Caveats() []Note {
 	var notes []Note
@@ -71,6 +74,9 @@ func (r *Report) Caveats() []Note {
 			"The book opened on " + r.Opened.String() + " and has no data for this period."})
 	case !r.Opened.IsZero():
 		notes = append(notes, Note{"opened", "Sổ mở ngày " + r.Opened.Vi() + ".", "The book opened on " + r.Opened.String() + "."})
+	}
+	if r.PartOfCommune {
+		notes = append(notes, partNote)
 	}
 	if r.Unreported {
 		notes = append(notes, unreportedNote)

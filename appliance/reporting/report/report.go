@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 )
 
 // ErrOptions indicates invalid report options.
@@ -117,29 +118,30 @@ type Hamlet struct {
 
 // Report is the result of counting a register for a range of months.
 type Report struct {
-	Form        string            `json:"form"`
-	Layout      string            `json:"layout"`
-	TitleVi     string            `json:"title_vi"`
-	TitleEn     string            `json:"title_en"`
-	Provisional bool              `json:"provisional"`
-	Station     journal.Station   `json:"station"` // 0 in a roll-up
-	Unit        string            `json:"unit"`    // commune code, five digits; "" unknown or several
-	From        population.Period `json:"from"`
-	To          population.Period `json:"to"`
-	Scope       Scope             `json:"scope"`
-	AsOf        journal.Seq       `json:"as_of"`                // newest record counted; 0 in a roll-up
-	Opened      population.Date   `json:"opened,omitzero"`      // the opening date, if the months begin before it
-	NoData      bool              `json:"no_data,omitempty"`    // the months end before the opening: only carried and manual rows have values
-	Unreported  bool              `json:"unreported,omitempty"` // no month is closed or has a birth, death, move or carried total; set by Read
-	Rows        []Row             `json:"rows"`
-	Balance     []Line            `json:"balance"`
-	Ages        []AgeBalance      `json:"ages"`
-	Households  int               `json:"households"` // with at least one resident at the end
-	Families    int               `json:"families"`   // family households (hộ gia đình) among them
-	Hamlets     []Hamlet          `json:"hamlets,omitempty"`
-	Parts       []StationSummary  `json:"parts,omitempty"`  // the stations of a roll-up
-	Signed      *Signature        `json:"signed,omitempty"` // nil unless read from a signed report
-	Cover       *Cover            `json:"cover,omitempty"`  // nil unless the caller sets it; see CoverOf
+	Form          string            `json:"form"`
+	Layout        string            `json:"layout"`
+	TitleVi       string            `json:"title_vi"`
+	TitleEn       string            `json:"title_en"`
+	Provisional   bool              `json:"provisional"`
+	Station       journal.Station   `json:"station"` // 0 in a roll-up
+	Unit          string            `json:"unit"`    // commune code, five digits; "" unknown or several
+	From          population.Period `json:"from"`
+	To            population.Period `json:"to"`
+	Scope         Scope             `json:"scope"`
+	AsOf          journal.Seq       `json:"as_of"`                     // newest record counted; 0 in a roll-up
+	Opened        population.Date   `json:"opened,omitzero"`           // the opening date, if the months begin before it
+	NoData        bool              `json:"no_data,omitempty"`         // the months end before the opening: only carried and manual rows have values
+	Unreported    bool              `json:"unreported,omitempty"`      // no month is closed or has a birth, death, move or carried total; set by Read
+	PartOfCommune bool              `json:"part_of_commune,omitempty"` // other stations hold the rest of the commune
+	Rows          []Row             `json:"rows"`
+	Balance       []Line            `json:"balance"`
+	Ages          []AgeBalance      `json:"ages"`
+	Households    int               `json:"households"` // with at least one resident at the end
+	Families      int               `json:"families"`   // family households (hộ gia đình) among them
+	Hamlets       []Hamlet          `json:"hamlets,omitempty"`
+	Parts         []StationSummary  `json:"parts,omitempty"`  // the stations of a roll-up
+	Signed        *Signature        `json:"signed,omitempty"` // nil unless read from a signed report
+	Cover         *Cover            `json:"cover,omitempty"`  // nil unless the caller sets it; see CoverOf
 }
 
 // OpensBook reports whether the book opened in r's period. The population at the start is then unknown,
@@ -198,6 +200,7 @@ func (t *tally) report(v *register.View, o Options, layout Layout, p Subset) *Re
 	if p.Contains != nil {
 		r.Hamlets = nil
 	}
+	r.PartOfCommune = communepart.Read(v, 0).On(o.To.Last())
 	r.finishRows(v, t.f.Opening, layout, p)
 	return r
 }

@@ -41,7 +41,7 @@ func rollUp(list []*Report, ofCommunes bool) (*Report, error) {
 	sum := *list[0]
 	sum.Rows, sum.Balance, sum.Ages = slices.Clone(sum.Rows), slices.Clone(sum.Balance), slices.Clone(sum.Ages)
 	sum.Parts, sum.Hamlets, sum.Signed, sum.Cover = nil, nil, nil, nil
-	sum.Station, sum.AsOf, sum.Unreported = 0, 0, false // the Cover of a sum says who has reported
+	sum.Station, sum.AsOf, sum.Unreported, sum.PartOfCommune = 0, 0, false, false // the Cover of a sum says who has reported
 	for i, r := range list {
 		if i > 0 {
 			if err := sum.add(r, list[i-1]); err != nil {

@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/reporting/facts"
 )
 
@@ -24,6 +25,7 @@ type Sheet struct {
 	layout  Layout
 	hamlets []sheetPlace
 	commune sheetPlace
+	part    bool  // see Report.PartOfCommune
 	signed  []Row // of the month's 01-DSX
 	// The signed monthly reports less their recounts, by formula, for the month and for the year.
 	excess [2]map[string]int
@@ -42,7 +44,7 @@ func ComputeSheet(v *register.View, month population.Period) (s *Sheet, err erro
 	if err := (&Options{From: month}).check(); err != nil {
 		return nil, err
 	}
-	s = &Sheet{Month: month, excess: [2]map[string]int{nil, {}}}
+	s = &Sheet{Month: month, excess: [2]map[string]int{nil, {}}, part: communepart.Read(v, 0).On(month.Last())}
 	if s.layout, err = sheetLayout(v, month); err != nil {
 		return nil, err
 	}

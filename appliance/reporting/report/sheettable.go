@@ -112,8 +112,12 @@ func (s *Sheet) table(lang string, first, end int) SheetTable {
 	add(hasRest, rest, "hộ chưa có thôn, số ghi chung cho cả xã, hoặc trừ đi người được tính ở hai thôn.",
 		"households without a hamlet and figures entered for the whole commune, less persons counted in two hamlets.")
 	add(hasCarried, carried, "số xã đã báo cáo trước ngày mở sổ, không chia theo thôn.", "totals that the commune reported before the book opened; they have no hamlet.")
-	t.Lines = append(t.Lines, SheetLine{Name: in("Toàn xã", "Commune"), Total: true, Cells: lines[len(s.hamlets)].Cells})
-	add(hasSigned, signed, "sổ đã sửa sau khi ký, nên các số này khác dòng Toàn xã.", "the book was corrected after signing, so these differ from the commune's line.")
+	total := in("Toàn xã", "Commune")
+	if s.part {
+		total, t.Notes = in("Toàn trạm", "Station"), append(t.Notes, in(partNote.Vi, partNote.En))
+	}
+	t.Lines = append(t.Lines, SheetLine{Name: total, Total: true, Cells: lines[len(s.hamlets)].Cells})
+	add(hasSigned, signed, "sổ đã sửa sau khi ký, nên các số này khác dòng "+total+".", "the book was corrected after signing, so these differ from the commune's line.")
 	if hasStar {
 		t.Notes = append(t.Notes, in("Dấu *: số chưa chắc, vì thiếu một phần kỳ hoặc có người chưa rõ thông tin. “Chưa dùng” có dấu * gồm cả người mà sổ chưa ghi biện pháp.",
 			"An asterisk means that part of the period has no data, or some persons are unclassified. A starred “No method” includes women without a record."))

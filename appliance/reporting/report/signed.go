@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 )
 
 // A signed report stores each row of its layout as a population.SignedRow with the row's code.
@@ -154,6 +155,7 @@ func fromSigned(v *register.View, k *population.StoredReport, layout Layout, uni
 	r := &Report{Form: k.Form, Layout: k.Layout, TitleVi: layout.TitleVi, TitleEn: layout.TitleEn, Provisional: layout.Provisional,
 		Station: v.Station(), Unit: unit, From: k.From, To: k.To, AsOf: journal.Seq(k.AsOf),
 		Signed: &Signature{Issue: int(k.Issue), Record: k.Seq, Date: k.Date, Legacy: isLegacy(k)}}
+	r.PartOfCommune = communepart.Read(v, k.Seq).On(k.To.Last()) // as of signing, because a signed PDF is compared with a new print
 	for _, by := range k.Signers {
 		r.Signed.Signers = append(r.Signed.Signers, Signer{by.As, by.Name})
 	}

@@ -90,3 +90,23 @@ func TestDocumentsHaveEveryRow(t *testing.T) {
 		}
 	}
 }
+
+func TestPartIsNotTheWholeCommune(t *testing.T) {
+	if _, err := exec.LookPath("pdftotext"); err != nil {
+		t.Skip("skipped: no pdftotext here")
+	}
+	for _, part := range []bool{false, true} {
+		month, file := population.MonthPeriod(2026, 1), new(bytes.Buffer)
+		p := paper(t, "01-DSX", month, month)
+		p.Report.PartOfCommune = part
+		if err := p.Write(file); err != nil {
+			t.Fatal(err)
+		}
+		read := exec.Command("pdftotext", "-", "-")
+		read.Stdin = file
+		text, err := read.Output()
+		if err != nil || bytes.Contains(text, []byte("toàn xã")) == part || bytes.Contains(text, []byte("Xã có nhiều trạm")) != part {
+			t.Errorf("part %t: got %s (%v), want “toàn xã” only for a whole commune, and a note only for a part", part, text, err)
+		}
+	}
+}

@@ -56,7 +56,7 @@ func (p *Document) table(c *pdf.Canvas, y float64, lines []line) float64 {
 	from := y
 	x := float64(left)
 	for i, col := range columns {
-		if p.Report.Cover != nil { // the notes name the scope instead
+		if p.Report.Cover != nil || p.Report.PartOfCommune { // the notes name the scope instead
 			col.head = strings.TrimSuffix(col.head, " (toàn xã)")
 		}
 		head := pdf.Wrap(pdf.Bold, 11, col.width-2, col.head)

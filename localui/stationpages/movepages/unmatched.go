@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/register/timeline"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
@@ -47,6 +48,7 @@ type unmatchedTab struct {
 type unmatchedCard struct {
 	unmatched.Item
 	Day, Key     string
+	Within       bool // the move is between two stations of this commune
 	People       []unmatchedPerson
 	For, Against []string
 	Answer       population.Code
@@ -191,6 +193,10 @@ func (b *unmatchedBody) tabs() {
 
 func (c *unmatchedCard) describe(w localui.Localizer, book *register.View) {
 	c.Day = w.Date(c.Date)
+	switch c.Kind {
+	case unmatched.Coming, unmatched.Claimed, unmatched.Left, unmatched.Came:
+		c.Within = communepart.Read(book, 0).Within(population.Arrival{FromUnit: c.Unit, Date: c.Date})
+	}
 	c.For, c.Against = w.MatchReasons(c.Reasons)
 	for _, id := range c.Ours {
 		p := book.Person(id)

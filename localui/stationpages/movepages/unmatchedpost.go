@@ -155,7 +155,7 @@ func (s *Pages) unmatchedPost(w http.ResponseWriter, r *http.Request, v *localui
 		return s.unmatchedShow(w, r, v, card.Kind, problem)
 	case done == nil:
 		http.Redirect(w, r, pagekit.UnmatchedPath+"?het", http.StatusSeeOther)
-	case f.Get("la") == "nhan" && arrivals(cmd.Entries) == len(card.Theirs):
+	case f.Get("la") == "nhan" && (card.Kind == unmatched.HealthMissed || arrivals(cmd.Entries) == len(card.Theirs)):
 		http.Redirect(w, r, fmt.Sprint("/da-luu/", done[0]), http.StatusSeeOther)
 	default:
 		http.Redirect(w, r, fmt.Sprintf("%s?loai=%s&ghi=%d", pagekit.UnmatchedPath, card.Kind, done[0]), http.StatusSeeOther)
@@ -175,6 +175,9 @@ func arrivals(list []population.Entry) (n int) {
 func (s *Pages) unmatchedEntries(w localui.Localizer, book *register.View, it unmatched.Item, f url.Values) (list []population.Entry, faults []string, err error) {
 	if s.Status().Level < levelOfSlips {
 		return nil, []string{w.Text("suspense.bad_level") + " " + s.DataLevelMessage(w)}, nil
+	}
+	if f.Get("la") == "nhan" && it.Kind == unmatched.HealthMissed {
+		return it.HealthEntries(book), nil, nil
 	}
 	if f.Get("la") == "nhan" && it.Kind == unmatched.Coming {
 		welcome, fault := parseAcceptForm(book, it, f, s.Today())

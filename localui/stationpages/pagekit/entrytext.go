@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/localui"
 	"tramxa/localui/printout/dsx"
 )
@@ -174,6 +175,8 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 	case population.SettingChanged:
 		if e.Name == SignerSetting {
 			add(w.Text("signer.title") + ": " + cmp.Or(e.Value, dsx.DefaultTitle))
+		} else if communepart.IsSetting(e) {
+			add(w.Text("place.parts"))
 		} else if name := strings.TrimPrefix(e.Name, StepSetting); StepMarks[name] != "" {
 			add(w.Text("step."+name) + ": " + w.Text("step.is."+StepMarks[name]))
 		}

@@ -13,6 +13,6 @@
 // created later follows its hamlet. Moving, renaming or renumbering them never changes an earlier month.
 //
 // No record is rewritten, so removing a change restores all figures. Events keep their original
-// meaning: a move between two registers remains a departure and an arrival after a merger, and
+// meaning: a move between two registers before their merger remains migration, and
 // a move within one register remains internal after a split.
 package borders

@@ -143,6 +143,8 @@ func (c countryScope) books() map[journal.Station]*book {
 			l.until = stillHere
 		} else if n > 0 && p.Stays[n-1].Out == population.CauseOut && !l.dead() {
 			l.until = 0
+		} else if n > 0 && p.Stays[n-1].Out == population.CauseMoved { // to another station of the commune, which is no event
+			l.until = dayOf(p.Stays[n-1].To)
 		}
 		b.lines = append(b.lines, l)
 	}

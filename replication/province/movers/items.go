@@ -100,7 +100,7 @@ func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 		if it.Far {
 			return handOverFromAbroad(it, m.cases)
 		}
-		return handOver(regs, it, m.cases)
+		return r.handOver(regs, it, m.cases)
 	case unmatched.Left:
 		it.Entry = c.seq
 		for _, c := range m.cases {
@@ -124,7 +124,7 @@ func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 }
 
 // handOver adds the departed persons' details to a question, as a moving slip would carry them.
-func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item, error) {
+func (r *Result) handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item, error) {
 	book, seq := regs.of(cases[0].From.Station), cases[0].seq
 	e, _ := book.Entry(seq)
 	d, _ := e.(population.Departure)
@@ -140,6 +140,12 @@ func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item,
 	}
 	slip, err := handover.New(handover.Slip{}, people, timeline.NewReader(book).MethodLookup(d.Date))
 	it.Theirs = unmatched.PersonsFromSlip(slip)
+	// Every other station of the commune gets this item. If there are several, the pregnancy follows the arrival; see innerMoveItems.
+	if c := cases[0]; c.From.Commune == c.To.Commune && len(r.stations(c.To)) == 2 {
+		for i, p := range it.Theirs {
+			it.Theirs[i].Pregnancy = unmatched.PregnancyOn(book, p.ID, d.Date)
+		}
+	}
 	return it, err
 }
 

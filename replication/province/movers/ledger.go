@@ -34,6 +34,7 @@ type Matcher struct {
 	pairs   map[pair]match.PairEvidence
 	places  *gazetteer
 	inbox   inboxCache
+	parts   partsCache
 	slips   map[journal.Station]slipBook // cache for metSlips
 	settled bool                         // result is up to date with books and pairs
 	posted  map[journal.Station]posted   // state at which each station last needed no message

@@ -99,6 +99,9 @@ func (l *Matcher) drafts(ctx context.Context) (list []draft, err error) {
 		if err == nil {
 			err = l.addMiscounted(registersOf(v), others)
 		}
+		if err == nil {
+			err = l.addPartItems(registersOf(v), others)
+		}
 		if err != nil {
 			return err
 		}
@@ -176,7 +179,7 @@ func (l *Matcher) sum(matters []*itemCases, others []unmatched.Item) uint64 {
 		}
 	}
 	for _, it := range others {
-		fmt.Fprint(h, it.Number, it.Altered, it.Date)
+		fmt.Fprint(h, it.Number, it.Altered, it.Date, it.Names, it.Theirs)
 	}
 	return h.Sum64()
 }

@@ -29,7 +29,8 @@ func placeOf(e population.Entry) place {
 
 // gazetteer resolves places, which forms accept as free text, to communes of the province.
 type gazetteer struct {
-	codes     map[string]string // current code by current or former code
+	codes     map[string]string         // current code by current or former code
+	units     map[string][]borders.Unit // current and former units by current code
 	names     map[string][]borders.Unit
 	provinces map[string]bool // current and former names by Key2; true if now part of this province
 	read      map[unique.Handle[place]]string
@@ -39,7 +40,11 @@ type gazetteer struct {
 func newGazetteer(m *borders.Map, changes []borders.Change) *gazetteer {
 	g := &gazetteer{codes: map[string]string{}, names: map[string][]borders.Unit{}, provinces: map[string]bool{}, read: map[unique.Handle[place]]string{}}
 	g.unnamed = !slices.ContainsFunc(codelist.Provinces(), func(p codelist.Province) bool { return p.Code == m.Province.Code })
+	g.units = make(map[string][]borders.Unit)
 	add := func(u borders.Unit, now string) {
+		if !slices.Contains(g.units[now], u) {
+			g.units[now] = append(g.units[now], u)
+		}
 		key := population.PlainNameKey(u.Name)
 		g.codes[u.Code], u.Code = now, now
 		if key != "" && !slices.ContainsFunc(g.names[key], func(o borders.Unit) bool { return o.Code == now }) {

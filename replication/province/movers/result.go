@@ -196,7 +196,7 @@ type Flow struct {
 func (r *Result) Flows(year int) []Flow {
 	sums := make(map[route]int)
 	for k, n := range r.flows {
-		if year == 0 || k.year == year {
+		if (year == 0 || k.year == year) && k.from != k.to {
 			sums[route{from: k.from, to: k.to}] += n
 		}
 	}

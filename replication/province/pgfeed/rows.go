@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/indicator"
@@ -117,6 +118,9 @@ func (p *update) narrow(book *register.View, after uint64) error {
 	p.sheets[areas].only, p.sheets[households].only = ids[population.TypeArea], ids[population.TypeHousehold]
 	p.sheets[persons].only, p.sheets[stays].only, p.sheets[events].only = ids[population.TypePerson], ids[population.TypePerson], seqs
 	return book.ChangesSince(after, func(c register.Change) bool {
+		if communepart.IsSetting(c.Entry) { // it decides which arrivals and departures are moves within the commune
+			p.sheets[stays].only, p.sheets[events].only = nil, nil
+		}
 		for _, r := range c.Refs {
 			if r == population.TerritoryRef || r.Type == population.TypeArea { // either can rename the hamlet of other areas
 				p.sheets[areas].only = nil

@@ -60,6 +60,7 @@ func (m *Mail) Export(ctx context.Context, q *courier.Query) []courier.Request {
 func (m *Mail) Import(ctx context.Context, a *courier.Reply, current bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	defer m.recordPart(ctx)
 	if err := m.queue.Apply(a); err != nil {
 		return err
 	}

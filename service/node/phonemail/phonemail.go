@@ -136,6 +136,7 @@ func (m *Mail) exchange(ctx context.Context, asked bool) (err error) {
 	if err := m.queue.Flush(ctx, client); err != nil {
 		return err
 	}
+	defer m.recordPart(ctx)
 	mail := m.over(client)
 	var x phonesync.ExchangeResult
 	if asked || m.newest.Load() > m.Post.Phones().Mailbox().After {
