@@ -88,5 +88,7 @@
 // backup drive, and only stations have wrong clocks or full disks. After a signed month of a
 // divided book has been corrected, the levels are compared only by the population at the end of open periods.
 //
+// After a merger, the moves between its stations are counted with migration; only a lower bound of them is checked.
+//
 // Nothing else happens in a household while the clerk has one of its events wrong. She uses no lists or phones.
 package sim

@@ -100,13 +100,21 @@ func (w *world) checkSums(until time.Time) {
 func (w *world) compareProvince(until time.Time) string {
 	for _, months := range []int{1, 3, 12} {
 		periods := slices.DeleteFunc(w.periods(), func(p model.Period) bool { return p.Months() != months || p.From.After(until) })
+		want := model.Events(months, w.model.Books...)
 		for _, c := range w.stations {
-			if problem := compareSums(periods, c.report, model.Events(months, c.Book), c.spousesOut, c.spousesIn); problem != "" {
+			read := func(p model.Period) report {
+				r := c.report(p)
+				for inner, term := range innerTerms {
+					want[term] -= r.figures()[inner]
+				}
+				return w.asMigration(r)
+			}
+			if problem := compareSums(periods, read, model.Events(months, c.Book), c.spousesOut, c.spousesIn); problem != "" {
 				violate(ruleWorld, "%s, %s", c, problem)
 			}
 		}
 		atHub := func(p model.Period) report { return decode[report](w.atHub(reportRoute(p), nil)) }
-		if problem := compareSums(periods, atHub, model.Events(months, w.model.Books...), 0, 0); problem != "" {
+		if problem := compareSums(periods, atHub, want, 0, 0); problem != "" {
 			return "the province, " + problem
 		}
 	}

@@ -62,6 +62,7 @@ func (w *world) heal() {
 		}
 		c.deliver()
 	}
+	w.announceMergers()
 }
 
 // deliver is like reachHub, and then waits for the pages.

@@ -304,7 +304,11 @@ func (t *turn) border() string {
 
 // mergeCommunes merges the commune and the next one into a new commune. Both keep their stations.
 func (t *turn) mergeCommunes() string {
-	return t.changeBorder("merge", fmt.Sprint(24000+t.number, " Xã Ia Hợp ", t.number), "", t.Code, t.w.stations[t.number%3].Code)
+	result := t.changeBorder("merge", fmt.Sprint(24000+t.number, " Xã Ia Hợp ", t.number), "", t.Code, t.w.stations[t.number%3].Code)
+	if result != "" && !strings.HasPrefix(result, refusal) {
+		t.merged = t.w.today
+	}
+	return result
 }
 
 // splitCommune makes the second area a commune of its own, which stays in the station's book.

@@ -76,7 +76,8 @@ func (t *turn) fetchAndAnswer() string {
 func (t *turn) answer() string {
 	s := t.clerk()
 	open := slices.DeleteFunc(t.questions(s), func(q question) bool {
-		return t.Record(q.person).Hidden || strings.HasPrefix(q.kind, "event_") || len(browser.FindAll(q.card, browser.Attr("class", "acts"))) == 0
+		aboutEvent := strings.HasPrefix(q.kind, "event_") || q.kind == "inside" || q.kind == "health_missed"
+		return t.Record(q.person).Hidden || aboutEvent || len(browser.FindAll(q.card, browser.Attr("class", "acts"))) == 0
 	})
 	q := choose(t, open, func(q question) string { return q.person.Name + q.kind })
 	if q.card == nil {
@@ -90,6 +91,9 @@ func (t *turn) answer() string {
 		case n.Data == "button" || strings.HasPrefix(link, "/huy/") || strings.Contains(link, "?nguoi="):
 			options = append(options, n, n, n)
 		}
+	}
+	if len(options) == 0 { // a move within a commune can only be amended
+		return ""
 	}
 	option := options[t.roll("option", len(options))]
 	return t.follow(s, q, option) + " (" + q.kind + ": " + browser.TextOf(option) + ")"

@@ -1,0 +1,59 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+
+	"tramxa/cmd/fieldsim/sim/model"
+)
+
+// innerTerms maps the balance terms of a move between two stations of a commune to those of migration.
+var innerTerms = map[string]string{"moved_in": string(model.Arrival), "moved_out": string(model.Departure)}
+
+func (w *world) hasMerger() bool {
+	return slices.ContainsFunc(w.stations, func(c *commune) bool { return !c.merged.IsZero() })
+}
+
+// asMigration adds a station's moves within its commune to its arrivals and departures, because the model
+// cannot tell when a station hears of a merger.
+func (w *world) asMigration(r report) report {
+	figures := r.figures()
+	r.Balance = slices.Clone(r.Balance)
+	for inner, term := range innerTerms {
+		for i := range r.Balance {
+			if r.Balance[i].Term == term && w.hasMerger() {
+				r.Balance[i].Total += figures[inner]
+			}
+		}
+	}
+	return r
+}
+
+// announceMergers lets the stations hear of the mergers, and checks that their departures to the other
+// station then count within the commune.
+func (w *world) announceMergers() {
+	if !w.hasMerger() {
+		return
+	}
+	w.await(ruleTally, func() string {
+		w.notify()
+		for _, c := range slices.Concat(w.stations, w.stations) { // the second round sends what the first has recorded
+			c.deliver()
+		}
+		for _, c := range w.stations {
+			if c.merged.IsZero() || c.divided || w.hub.era > 0 || c.status().Level < 5 { // a restored hub may lack the merger
+				continue
+			}
+			p, want := model.PeriodOf(w.today, 1), 0
+			for _, e := range c.Live() {
+				if at := c.Dated(e); e.Kind == model.Departure && e.Value == w.stations[c.number%3].Name && !at.Day.Before(c.merged) && at.Month.Equal(p.From) {
+					want++
+				}
+			}
+			if got := c.report(p).figures()["moved_out"]; got < want {
+				return fmt.Sprintf("%s, %s: got %d departures within the commune, want at least %d", c, p, got, want)
+			}
+		}
+		return ""
+	})
+}
