@@ -5,7 +5,7 @@ import {h} from './dom.js';
 /** @typedef {Record<string, string>} Query */
 
 /** @param {Area} area */
-export const areaTitle = (area) => `Địa bàn ${area.number} · ${area.name}`;
+export const areaTitle = (area) => (area.name.startsWith('Địa bàn') ? area.name : `Địa bàn ${area.number} · ${area.name}`);
 
 /** @type {(path: string, query: Query) => string} */
 export const route = (path, query) => `#/${path}?${new URLSearchParams(Object.entries(query).filter(([, value]) => value))}`;

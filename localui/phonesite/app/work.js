@@ -52,7 +52,7 @@ export class Work {
   setBook(book) {
     if (book === this.book) return;
     this.book = book;
-    this.cache = {overlay: new Overlay(book?.areas || []), inputs: []};
+    this.view = {overlay: new Overlay(book?.areas || []), inputs: []};
   }
   // bookContext is stored with a new book: the statuses that say which rows it has, and the
   // names in her rows, because the book omits the dead and the departed.
@@ -74,12 +74,12 @@ export class Work {
   }
 
   get overlay() {
-    const {cache} = this, inputs = [this.n, this.slips, this.fates];
-    if (this.book && inputs.some((input, i) => input !== cache.inputs[i])) {
-      cache.inputs = inputs;
-      cache.overlay.apply(this.missingRows());
+    const {view} = this, inputs = [this.n, this.slips, this.fates];
+    if (this.book && inputs.some((input, i) => input !== view.inputs[i])) {
+      view.inputs = inputs;
+      view.overlay.apply(this.missingRows());
     }
-    return cache.overlay;
+    return view.overlay;
   }
   get homes() { return this.overlay.homes; }
   get people() { return this.overlay.people; }
