@@ -115,15 +115,14 @@ func (b Book) Parse(k slip.Key, typed slip.Row) *ParsedRow {
 	if r.about(); len(out.Faults) > 0 {
 		return out
 	}
-	switch t.No {
-	case Arrivals:
-		r.joinFamily(typed)
-		r.read()
-	case Missed, Duplicate, MovedAway, MovedHere, Split, Note:
+	if t.IsReport() {
 		r.checkReport()
-	default:
-		r.read()
+		return out
 	}
+	if t.No == Arrivals {
+		r.joinFamily(typed)
+	}
+	r.read()
 	return out
 }
 

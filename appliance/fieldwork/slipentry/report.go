@@ -144,7 +144,7 @@ func entryOfNewcomer(v *register.View, k slip.Key, r slip.Row) uint64 {
 	home, day, born := idIn(r, ColHome), dateIn(r, "date"), dateIn(r, colBorn)
 	for _, id := range v.PersonsByName(population.PlainNameKey(cell(r, colName))) {
 		p := v.Person(id)
-		if p == nil || !sameName(p.Name, cell(r, colName)) || !mayEqual(p.Born, born) {
+		if p == nil || !typedAs(p.Name, cell(r, colName)) || !mayEqual(p.Born, born) {
 			continue
 		}
 		for _, stay := range p.Stays {
@@ -227,6 +227,11 @@ func (b Book) leavers(r slip.Row) (ids []population.ID) {
 		ids = append(ids, id)
 	}
 	return ids
+}
+
+// typedAs reports whether typed is the name, with all of its diacritics or with none.
+func typedAs(name, typed string) bool {
+	return sameName(name, typed) || sameName(population.PlainNameKey(name), typed)
 }
 
 func sameMove(a, b population.Date) bool {

@@ -31,7 +31,7 @@ func ReportForms(v *register.View, today population.Date, now slip.Slip, r slip.
 	if faults = b.Parse(now.Key, r).Faults; len(faults) > 0 {
 		return nil, faults
 	}
-	f := reportFiller{Book: b, area: now.Area, row: b.Resolve(now.Key, r)}
+	f := reportFiller{Book: b, area: now.Area, month: now.Month, row: b.Resolve(now.Key, r)}
 	f.family = []slip.Row{f.row}
 	for _, o := range b.newcomers(cell(f.row, ColHome)) {
 		if o.Ref != r.Ref && o.Table == r.Table && cell(o, "date") == cell(r, "date") && StateOfReport(v, now, o) == ReportOpen &&
@@ -59,6 +59,7 @@ func ReportForms(v *register.View, today population.Date, now slip.Slip, r slip.
 type reportFiller struct {
 	Book
 	area   population.ID
+	month  population.Period
 	row    slip.Row   // resolved
 	family []slip.Row // row, and the open reports of the other newcomers to its household
 }
@@ -66,9 +67,25 @@ type reportFiller struct {
 func (f reportFiller) form(slug, subject string, id population.ID) ReportForm {
 	day := dateIn(f.row, "date")
 	if day.IsZero() {
-		day = f.Today
+		day = f.foundOn()
 	}
 	return ReportForm{Slug: slug, Subject: url.Values{subject: {id.String()}}, Values: url.Values{"date": {day.Vi()}}}
+}
+
+// foundOn proposes the date of a correction. A missed person enters as early in the slip's month as possible and
+// a duplicate leaves at its end, so that the month's population is right and its rows about the person are valid.
+func (f reportFiller) foundOn() population.Date {
+	day := f.month.Last().Days()
+	if f.row.Table == Missed {
+		day = f.month.First().Days()
+		if h := f.V.Household(idIn(f.row, ColHome)); h != nil {
+			day = max(day, h.Opened.Days())
+		}
+		for _, r := range f.family {
+			day = max(day, dateIn(r, colBorn).Days())
+		}
+	}
+	return population.DateOfDays(min(day, f.Today.Days()))
 }
 
 // newHousehold fills in the household that the report opens.
@@ -150,7 +167,7 @@ func (f reportFiller) movedHere(p *population.Person) ReportForm {
 	for _, r := range f.family[1:] {
 		found := slices.DeleteFunc(slices.Clone(f.V.Members(p.Household())), func(id population.ID) bool {
 			m := f.V.Person(id)
-			return m == nil || id == p.ID || !sameName(m.Name, cell(r, colName)) || !mayEqual(m.Born, dateIn(r, colBorn))
+			return m == nil || id == p.ID || !typedAs(m.Name, cell(r, colName)) || !mayEqual(m.Born, dateIn(r, colBorn))
 		})
 		if len(found) == 1 {
 			persons, relations = append(persons, found[0]), append(relations, cell(r, colRelation))

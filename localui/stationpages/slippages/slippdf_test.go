@@ -53,6 +53,9 @@ func TestSlipsOnPaper(t *testing.T) {
 			t.Errorf("a blank slip lacks %q", title)
 		}
 	}
+	if want := "kết thúc"; !strings.Contains(blank, want) {
+		t.Errorf("got %s, want table 9 to ask for the end of a pregnancy (%q)", blank, want)
+	}
 	if strings.Contains(blank, "Nguyễn") {
 		t.Error("a blank slip is not blank")
 	}
