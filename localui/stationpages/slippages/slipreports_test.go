@@ -1,6 +1,7 @@
 package slippages_test
 
 import (
+	"encoding/hex"
 	"html"
 	"math/rand/v2"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -142,6 +144,19 @@ func (w *twoAreas) wantHousehold(number uint32, want string) {
 	}
 }
 
+// stateOnPhone returns what the station's file tells the phone about its first row of area 1.
+func (w *twoAreas) stateOnPhone() phonemsg.State {
+	w.T.Helper()
+	file, err := phonemsg.ParseText([]byte(w.b.Get("/dien-thoai/" + hex.EncodeToString(w.phone.Invitation.Token.Box[:]) + "/tep").Is(200).Body))
+	if err == nil {
+		err = w.phone.Read(file[0])
+	}
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	return w.phone.Status(w.AreaID(1), population.MonthPeriod(2027, 2)).Rows[0].State
+}
+
 func (w *twoAreas) annul(seq uint64) {
 	w.T.Helper()
 	w.SubmitForm(w.b, "/huy/"+pagetest.FormatSeq(seq), url.Values{"reason": {"ghi nhầm"}}).Is(200)
@@ -235,6 +250,9 @@ func TestReportIsOpenUntilRecorded(t *testing.T) {
 		w.wantEntries(population.KindScopeCorrection, recorded)
 		w.wantOpen(1 - recorded)
 		count(t, w.b.Get(w.slip(1)), "✓ đã vào sổ", recorded)
+		if got, want := w.stateOnPhone(), []phonemsg.State{phonemsg.Received, phonemsg.InBook}[recorded]; got != want {
+			t.Fatalf("got the state %q on the phone, want %q", got, want)
+		}
 	}
 }
 
@@ -309,10 +327,10 @@ func TestWeddingBetweenAreasCountsOnce(t *testing.T) {
 				if step == 'm' {
 					values := w.form("chuyen-trong-xa")
 					// Before the wedding is recorded, the rules ask why the head's wife is unmarried.
-					if m := regexp.MustCompile(`name="(reason\.\w+)"`).FindStringSubmatch(w.b.Post("/ghi/chuyen-trong-xa", values).Body); m != nil {
+					for _, m := range regexp.MustCompile(`name="(reason\.\w+)"`).FindAllStringSubmatch(w.b.Post("/ghi/chuyen-trong-xa", values).Body, -1) {
 						values.Set(m[1], "mới cưới")
-						w.b.Post("/ghi/chuyen-trong-xa", values).Is(200)
 					}
+					w.b.Post("/ghi/chuyen-trong-xa", values).Is(200)
 					w.wantOpen(0)
 				} else {
 					w.b.ApproveSlip(w.slip(uint32(step - '0'))).MustContain(`class="tag good" id="s-state"`)
