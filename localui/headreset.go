@@ -2,6 +2,7 @@ package localui
 
 import (
 	"errors"
+	"html/template"
 	"net/http"
 
 	"tramxa/appliance/auth"
@@ -20,19 +21,22 @@ func (s *Site) ServeHeadReset(sheet *headreset.Resetter) {
 }
 
 func (s *Site) offersSheet(r *http.Request) bool {
-	return s.sheet != nil && IsDirectLoopback(r) && s.sheet.Available()
+	return IsDirectLoopback(r) && (s.unlocker != nil || s.sheet != nil && s.sheet.Available())
 }
 
 type sheetBody struct {
 	Login, Error string
 	Min          int
-	Offered      bool
+	Offered      bool // the form sets a password
+	Locked       bool // the code unlocks the station
+	Request      string
+	QR           template.HTML
 }
 
 func (s *Site) sheetPage(w http.ResponseWriter, r *http.Request) {
 	lang := Language(w, r)
 	l := Localizer{s.Locales[lang], lang}
-	status, body := http.StatusOK, sheetBody{Min: auth.MinPassword, Offered: s.offersSheet(r)}
+	status, body := http.StatusOK, sheetBody{Min: auth.MinPassword, Offered: s.offersSheet(r), Locked: s.unlocker != nil}
 	err := ParseForm(r)
 	if composeForm(r.PostForm); err == nil && r.Method == http.MethodPost {
 		f := r.PostForm
@@ -40,7 +44,11 @@ func (s *Site) sheetPage(w http.ResponseWriter, r *http.Request) {
 		if f.Get("password") != f.Get("again") {
 			body.Error = l.Text("first.differ")
 		}
-		if body.Error == "" {
+		if body.Locked && (body.Error == "" || f.Get("password") == "") {
+			if err = s.unlockWithCode(w, r); err == errServed {
+				return
+			}
+		} else if body.Error == "" {
 			q := headreset.Request{Login: body.Login, Code: f.Get("code"), Password: f.Get("password"), Local: IsDirectLoopback(r)}
 			if err = s.sheet.Reset(r.Context(), q); err == nil {
 				f.Set("_login", body.Login)
@@ -58,7 +66,7 @@ func (s *Site) sheetPage(w http.ResponseWriter, r *http.Request) {
 	} else if errors.Is(err, auth.ErrCommonPassword) {
 		body.Error, err = l.Text("password.common"), nil
 	}
-	if !body.Offered {
+	if body.Request, body.QR = s.provinceRequest(); !body.Offered && !body.Locked {
 		status = http.StatusForbidden
 	}
 	if err == nil {

@@ -117,6 +117,7 @@ type loginBody struct {
 	Ended    bool
 	Hub      bool // also ask for the second factor
 	Sheet    bool // offer the reset with the recovery sheet
+	Locked   bool // the login unlocks the station
 	Repaired bool // a repair of the journal ended the session
 }
 
@@ -133,7 +134,7 @@ func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: knownLogin(r), Next: SafeRedirectPath(r.URL.Query().Get("next"))}
-	body.Repaired = s.justRepaired()
+	body.Repaired, body.Locked = s.justRepaired(), s.unlocker != nil
 	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.writeError(w, r, nil, lang, err)
 	}
@@ -164,7 +165,7 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 	l := Localizer{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
 	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: SafeRedirectPath(r.PostForm.Get("next"))}
-	body.Repaired = s.justRepaired()
+	body.Repaired, body.Locked = s.justRepaired(), s.unlocker != nil
 	if kept != nil && isReplayable(r.URL.Path) {
 		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
 		body.Kept = hiddenFields(kept)
@@ -176,6 +177,8 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 		body.Error = l.Text("login.locked", "minutes", l.Num(int(locked.Wait.Minutes())+1))
 	case errors.Is(cause, auth.ErrSuspended):
 		status, body.Error = http.StatusForbidden, l.Text("login.suspended")
+	case errors.Is(cause, auth.ErrNoSlot):
+		status, body.Error = http.StatusForbidden, l.Text("unlock.no_slot")
 	case errors.Is(cause, auth.ErrBadCredentials):
 		body.Error = l.Text(s.key("login.wrong"))
 	case cause != nil:

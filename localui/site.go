@@ -3,6 +3,7 @@ package localui
 import (
 	"context"
 	"errors"
+	"html/template"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -48,6 +49,8 @@ type Site struct {
 	roles          map[string][]population.Role // by pattern
 	hasGuide       bool
 	sheet          *headreset.Resetter // may be nil
+	unlocker       Unlocker            // nil unless the station is locked
+	opened         http.Handler        // see LockedHandler
 	firstAccountMu sync.Mutex          // serializes the creation of the first account
 
 	User               func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
@@ -55,6 +58,8 @@ type Site struct {
 	HasUsers           func(ctx context.Context) bool                                                  // reports whether the book has users; nil on a hub
 	Frame              func(v *Visit) Frame                                                            // returns the menu and status for a page
 	AfterLogin         func(next string) string                                                        // returns the page to open instead of next; may be nil
+
+	QRCode func(text string) (template.HTML, error) // draws the request for the province's code; set at a station
 
 	RepairedAt time.Time // when a repair of the journal ended all sessions; zero if none did
 

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
+	"strings"
 	"syscall"
 	"time"
 	"unsafe"
@@ -13,6 +15,8 @@ import (
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/svc"
 	"golang.org/x/sys/windows/svc/mgr"
+
+	"tramxa/appliance/lib/volatile"
 )
 
 func (m *Manager) settings() (*kardianos.Config, error) {
@@ -45,6 +49,11 @@ func (m *Manager) install(context.Context) (Change, error) {
 	if err := m.makeDirectories(); err != nil {
 		return "", err
 	}
+	if !m.config.Hub {
+		if err := volatile.Prepare(strings.ReplaceAll(Windows(m.config).Access, "OICI;FA", "CI;KA")); err != nil {
+			fmt.Fprintln(os.Stderr, "tramxa: a station with a lock will also lock when its service stops:", err)
+		}
+	}
 	if err := m.setPath(true); err != nil { // the service works without it
 		fmt.Fprintln(os.Stderr, "tramxa: cannot add the program to PATH:", err)
 	}
@@ -60,6 +69,11 @@ func (m *Manager) install(context.Context) (Change, error) {
 }
 
 func (m *Manager) installNew(c *mgr.Mgr) error {
+	if !m.config.Hub && volatile.Hibernates() { // the setup recommends the lock, and lacks the right to do this
+		if err := exec.Command("powercfg", "/hibernate", "off").Run(); err != nil {
+			fmt.Fprintln(os.Stderr, "tramxa: cannot turn hibernation off:", err)
+		}
+	}
 	if err := m.sys.Install(); err != nil {
 		return m.explain(err)
 	}

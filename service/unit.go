@@ -25,6 +25,10 @@ func Unit(c Config) (string, error) {
 	if c.Hub {
 		memory = hubMemory
 	}
+	state := c.state()
+	if !c.Hub {
+		state += unlockedKeys
+	}
 	return strings.NewReplacer(
 		"@MARK@", unitMark,
 		"@TITLE@", c.title(),
@@ -33,7 +37,7 @@ func Unit(c Config) (string, error) {
 		"@KEYS@", quoteUnit(c.Base.Keys()),
 		"@USER@", User,
 		"@NAME@", c.Name(),
-		"@STATE@", c.state(),
+		"@STATE@", state,
 		"@MEMORY@", memory,
 	).Replace(unitText), nil
 }
@@ -44,6 +48,13 @@ const (
 	stationMemory = "MemoryHigh=40%\nMemoryMax=50%"
 	hubMemory     = "MemoryHigh=70%\nMemoryMax=80%"
 )
+
+// unlockedKeys provides the directory of package volatile.
+const unlockedKeys = `
+# The key of an unlocked station outlives the service, but not a reboot.
+RuntimeDirectory=tramxa-keys
+RuntimeDirectoryMode=0700
+RuntimeDirectoryPreserve=yes`
 
 // state returns the unit settings that make the base and key directories writable. Under
 // /var/lib systemd creates and owns them; elsewhere Install creates them.

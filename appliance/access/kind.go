@@ -23,6 +23,8 @@ const (
 	KindShrinkConfirmed  = "shrink:confirmed"  // the user has confirmed that the book became much smaller
 	KindSheetReset       = "password:sheet"    // the head's password was reset with the recovery sheet
 	KindSheetRefused     = "password:refused"  // a wrong recovery code was given for that
+	KindLockOn           = "lock:on"           // the station's lock was switched on
+	KindLockOff          = "lock:off"          // and off
 )
 
 // List returns the kind of entry for viewing the named list of persons.

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/text/unicode/norm"
@@ -69,6 +70,16 @@ type Account struct {
 	Secret Secret `json:"secret"`
 	// Suspended marks an account of a restored hub node until it is confirmed or gets a new password.
 	Suspended bool `json:"suspended,omitempty"`
+	// Slot is nil unless the password unlocks the station.
+	Slot *Slot `json:"slot,omitempty"`
+}
+
+// secrets returns the hash of acc, or nothing for the zero Account.
+func (acc Account) secrets() []Secret {
+	if acc.User == 0 {
+		return nil
+	}
+	return []Secret{acc.Secret}
 }
 
 type file struct {
@@ -86,6 +97,7 @@ type Auth struct {
 	now    func() time.Time
 	hasher hasher
 	cost   cost
+	lock   atomic.Pointer[Lock]
 
 	mu       sync.Mutex
 	file     file
@@ -199,21 +211,50 @@ func (a *Auth) HasNoAccounts() bool {
 
 // AddAccount creates an account for a user who is recorded in the register.
 func (a *Auth) AddAccount(ctx context.Context, user uint32, login, password string) error {
+	return a.setPassword(ctx, user, login, password, false)
+}
+
+func (a *Auth) setPassword(ctx context.Context, user uint32, login, password string, replace bool) error {
 	login = NormalizeLogin(login)
 	if user == 0 || login == "" || len(login) > 64 {
 		return errors.New("login must have 1 to 64 characters")
 	}
-	s, err := a.hasher.newSecret(ctx, password, a.cost)
+	if err := CheckPasswordLength(password); err != nil {
+		return err
+	}
+	done, err := a.hasher.acquire(ctx)
 	if err != nil {
+		return err
+	}
+	defer done()
+	_, exists := a.Account(login)
+	if exists && !replace {
+		return ErrLoginExists
+	}
+	acc, err := a.withPassword(Account{User: user, Login: login}, password)
+	if err == nil {
+		err = a.put(acc)
+	}
+	if err != nil || !exists {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.file.find(login) >= 0 {
-		return ErrLoginExists
-	}
+	maps.DeleteFunc(a.sessions, func(_ sessionKey, s *Session) bool { return s.Login == login }) // not by user number
+	return nil
+}
+
+// put adds or replaces an account. The caller must have acquired the hasher, so that no password changes meanwhile.
+func (a *Auth) put(acc Account) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	f := a.file
-	f.Accounts = append(append([]Account(nil), f.Accounts...), Account{User: user, Login: login, Secret: s})
+	f.Accounts = slices.Clone(f.Accounts)
+	if i := f.find(acc.Login); i >= 0 {
+		f.Accounts[i] = acc
+	} else {
+		f.Accounts = append(f.Accounts, acc)
+	}
 	return a.save(f)
 }
 
@@ -231,29 +272,7 @@ func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from st
 // SetPassword sets a user's password, creating the account if necessary, and ends the login's sessions.
 // If the login belongs to another user number, as can happen after a restore, it is reassigned to user.
 func (a *Auth) SetPassword(ctx context.Context, user uint32, login, password string) error {
-	err := a.AddAccount(ctx, user, login, password)
-	if !errors.Is(err, ErrLoginExists) {
-		return err
-	}
-	s, err := a.hasher.newSecret(ctx, password, a.cost)
-	if err != nil {
-		return err
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	i := a.file.find(NormalizeLogin(login))
-	if i < 0 {
-		return ErrUnknownLogin
-	}
-	f := a.file
-	f.Accounts = append([]Account(nil), f.Accounts...)
-	f.Accounts[i] = Account{User: user, Login: f.Accounts[i].Login, Secret: s}
-	if err := a.save(f); err != nil {
-		return err
-	}
-	// Match by login, not by user number.
-	maps.DeleteFunc(a.sessions, func(_ sessionKey, s *Session) bool { return s.Login == f.Accounts[i].Login })
-	return nil
+	return a.setPassword(ctx, user, login, password, true)
 }
 
 // Logins returns a map from login name to user number.

@@ -22,7 +22,7 @@ type PasswordMatcher func(password string, secrets []Secret) bool
 
 func (a *Auth) matches(password string, secrets []Secret) bool {
 	if len(secrets) == 0 {
-		Secret{Cost: a.cost, Salt: make([]byte, 16), Hash: make([]byte, 32)}.matches(password)
+		Secret{Cost: a.currentCost(), Salt: make([]byte, 16), Hash: make([]byte, 32)}.matches(password)
 	}
 	return slices.ContainsFunc(secrets, func(s Secret) bool { return s.valid() && s.matches(password) })
 }

@@ -52,7 +52,12 @@ func (h hasher) acquire(ctx context.Context) (done func(), err error) {
 }
 
 func hash(password string, salt []byte, c cost) []byte {
-	return argon2.IDKey([]byte(norm.NFC.String(password)), salt, c.Time, c.Memory, c.Threads, 32)
+	return c.hash([]byte(norm.NFC.String(password)), salt)
+}
+
+func (c cost) hash(input, salt []byte) []byte {
+	defer freeMemory(c.Memory)()
+	return argon2.IDKey(input, salt, c.Time, c.Memory, c.Threads, 32)
 }
 
 // A Secret is a salted password hash with its argon2id parameters.
@@ -60,13 +65,16 @@ type Secret struct {
 	Cost cost   `json:"cost"`
 	Salt []byte `json:"salt"`
 	Hash []byte `json:"hash"`
+	// Outer, if not nil, is the cost of a second hash. Hash is then its result, and the first one opens the account's slot.
+	Outer *cost `json:"outer,omitempty"`
 }
 
 func (s Secret) valid() bool {
-	return len(s.Salt) == 16 && len(s.Hash) == 32 &&
-		s.Cost.Time >= 1 && s.Cost.Time <= 16 &&
-		s.Cost.Memory >= 8 && s.Cost.Memory <= 1<<20 &&
-		s.Cost.Threads >= 1 && s.Cost.Threads <= 16
+	return len(s.Salt) == 16 && len(s.Hash) == 32 && s.Cost.valid() && (s.Outer == nil || s.Outer.valid())
+}
+
+func (c cost) valid() bool {
+	return c.Time >= 1 && c.Time <= 16 && c.Memory >= 8 && c.Memory <= 1<<20 && c.Threads >= 1 && c.Threads <= 16
 }
 
 // CheckPasswordLength returns ErrPasswordLength if password is too short or too long. Use
@@ -82,19 +90,28 @@ func (h hasher) newSecret(ctx context.Context, password string, c cost) (Secret,
 	if err := CheckPasswordLength(password); err != nil {
 		return Secret{}, err
 	}
-	salt := make([]byte, 16)
-	if _, err := rand.Read(salt); err != nil {
-		return Secret{}, err
-	}
 	done, err := h.acquire(ctx)
 	if err != nil {
 		return Secret{}, err
 	}
 	defer done()
-	return Secret{Cost: c, Salt: salt, Hash: hash(password, salt, c)}, nil
+	return newSecret(password, c), nil
+}
+
+func newSecret(password string, c cost) Secret {
+	salt := make([]byte, 16)
+	rand.Read(salt)
+	return Secret{Cost: c, Salt: salt, Hash: hash(password, salt, c)}
 }
 
 // matches reports whether s is the hash of password. The caller must have acquired the hasher.
 func (s Secret) matches(password string) bool {
-	return utf8.RuneCountInString(password) <= 4*MaxPassword && subtle.ConstantTimeCompare(hash(password, s.Salt, s.Cost), s.Hash) == 1
+	if utf8.RuneCountInString(password) > 4*MaxPassword {
+		return false
+	}
+	sum := hash(password, s.Salt, s.Cost)
+	if s.Outer != nil {
+		sum = s.Outer.hash(sum, s.Salt)
+	}
+	return subtle.ConstantTimeCompare(sum, s.Hash) == 1
 }

@@ -50,14 +50,11 @@ type failure struct {
 // her own PC.
 func (a *Auth) Login(ctx context.Context, login, password, from string) (token string, s Session, err error) {
 	return a.LoginWith(ctx, login, from, func(matches PasswordMatcher) (uint32, Grant, error) {
-		var secrets []Secret
-		acc, ok := a.Account(login)
-		if ok {
-			secrets = append(secrets, acc.Secret)
-		}
-		if !matches(password, secrets) {
+		acc, _ := a.Account(login)
+		if !matches(password, acc.secrets()) {
 			return 0, Grant{}, ErrBadCredentials
 		}
+		_ = a.renewSlot(acc, password) // the login needs no slot, and the next one tries again
 		return acc.User, Grant{}, nil
 	})
 }
@@ -66,28 +63,42 @@ func (a *Auth) Login(ctx context.Context, login, password, from string) (token s
 // returns the user. Checks run one at a time. If check returns ErrBadCredentials, the attempt
 // counts toward the lockout.
 func (a *Auth) LoginWith(ctx context.Context, login, from string, check func(PasswordMatcher) (uint32, Grant, error)) (token string, s Session, err error) {
-	login = NormalizeLogin(login)
-	key := login + "\x00" + from
-	// Hold the hasher from the lockout check until this attempt is counted, so that concurrent
-	// guesses are counted like sequential ones.
+	err = a.Attempt(ctx, login, from, func() error {
+		user, grant, err := check(a.matches)
+		if err == nil {
+			token, s, err = a.startSession(user, NormalizeLogin(login), grant)
+		}
+		return err
+	})
+	return token, s, err
+}
+
+// Attempt calls try unless login is locked out for the client address from. If try returns ErrBadCredentials, the attempt
+// counts toward the lockout. Attempts run one at a time, so that concurrent guesses count like sequential ones.
+func (a *Auth) Attempt(ctx context.Context, login, from string, try func() error) error {
+	key := NormalizeLogin(login) + "\x00" + from
 	done, err := a.hasher.acquire(ctx)
 	if err != nil {
-		return "", Session{}, err
+		return err
 	}
 	defer done()
 	if err := a.locked(key); err != nil {
-		return "", Session{}, err
+		return err
 	}
-	user, grant, err := check(a.matches)
+	err = try()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if errors.Is(err, ErrBadCredentials) {
 		a.failed(key)
+	} else if err == nil {
+		delete(a.failures, key)
 	}
-	if err != nil {
-		return "", Session{}, err
-	}
-	delete(a.failures, key)
+	return err
+}
+
+func (a *Auth) startSession(user uint32, login string, grant Grant) (token string, s Session, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	dev, err := a.nextDevice()
 	if err != nil {
 		return "", Session{}, err

@@ -26,6 +26,7 @@ type InitOptions struct {
 	Unit    string        // administrative unit code, five digits
 	Now     time.Time     // informational only
 	Rand    io.Reader     // nil: crypto/rand
+	Locked  bool          // see Keys.Locked
 }
 
 // Init creates a station's directory with empty journals, and its key file. It returns
@@ -69,6 +70,7 @@ func (o InitOptions) keys() (Keys, error) {
 	if k, err = NewKeys(o.Station, o.Epoch, o.Rand); err != nil {
 		return Keys{}, err
 	}
+	k.Locked = o.Locked
 	return k, writeKeys(o.FS, o.KeyFile, k)
 }
 

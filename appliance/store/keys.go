@@ -13,10 +13,11 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/volatile"
 )
 
 // Keys are the secrets of one epoch of a station. They are stored in a file outside the data
-// directory, without a passphrase, because the machine must start unattended after a power cut.
+// directory, in clear unless the station has a lock; see LockKeys.
 // The keys and the data together give access to the register; without the keys, the data and
 // all backups are unreadable.
 type Keys struct {
@@ -28,6 +29,8 @@ type Keys struct {
 
 	Generation  uint32 // of the AccessKeys
 	AccessSeeds []byte // 32 bytes for each retained generation above 0, newest first
+
+	Locked bool // the key file is encrypted; Marshal ignores it
 }
 
 // Errors about keys.
@@ -108,17 +111,17 @@ func ParseKeys(b []byte) (Keys, error) {
 	return k, nil
 }
 
-// ReadKeys reads a key file. The error wraps ErrNoKeys if it is missing, or ErrBadKeys if it is
-// invalid.
+// ReadKeys reads a key file. The error wraps ErrNoKeys if it is missing, ErrBadKeys if it is
+// invalid, and ErrKeysLocked if it is locked and its key is not in the machine's memory.
 func ReadKeys(fsys vfs.FS, name string) (Keys, error) {
-	b, err := vfs.ReadFile(fsys, name, 64<<10)
+	b, err := vfs.ReadFile(fsys, name, maxKeyFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Keys{}, hint.Wrap(fmt.Errorf("%w: %s", ErrNoKeys, name), "plug in the drive that holds it, or specify its path")
 	}
 	if err != nil {
 		return Keys{}, fmt.Errorf("read key file: %w", err)
 	}
-	return ParseKeys(b)
+	return OpenKeyFile(b, volatile.Get(name))
 }
 
 // writeKeys creates a key file readable only by its owner. It never overwrites one, since that
@@ -127,7 +130,7 @@ func writeKeys(fsys vfs.FS, name string, k Keys) error {
 	if _, err := fsys.Stat(name); err == nil {
 		return hint.Wrap(fmt.Errorf("key file %s: %w", name, fs.ErrExist), "it may be another station's, move it away only if you are sure")
 	}
-	b, err := k.Marshal()
+	b, err := k.FileContent()
 	if err != nil {
 		return err
 	}
@@ -137,15 +140,22 @@ func writeKeys(fsys vfs.FS, name string, k Keys) error {
 	if err := vfs.WriteFileAtomic(fsys, name, b, os.FileMode(0o600)); err != nil {
 		return fmt.Errorf("create key file: %w", err)
 	}
+	if k.Locked {
+		volatile.Hold(name, k.LockKey())
+	}
 	return nil
 }
 
 // PutKeys writes the key file of a restored or moved station. It succeeds if the file already
-// holds the same keys, and returns fs.ErrExist if it holds others.
+// holds the same keys, and returns fs.ErrExist if it holds others. Only this process can read a new locked file.
 func PutKeys(fsys vfs.FS, name string, k Keys) error {
 	fsys = cmp.Or(fsys, vfs.OS)
-	old, err := ReadKeys(fsys, name)
+	b, _ := vfs.ReadFile(fsys, name, maxKeyFile) // writeKeys refuses an unreadable file
+	old, err := OpenKeyFile(b, k.LockKey())
 	if err == nil && old.Station == k.Station && old.Epoch == k.Epoch && old.Signer.Equal(k.Signer) && old.Data == k.Data {
+		if k.Locked && !old.Locked {
+			return LockKeys(fsys, name, k)
+		}
 		return nil
 	}
 	return writeKeys(fsys, name, k)

@@ -27,6 +27,7 @@ import (
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/localui"
+	"tramxa/localui/printout"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
 	"tramxa/localui/stationpages/bookpages"
@@ -115,6 +116,7 @@ func New(o Options) (http.Handler, error) {
 	site.RepairedAt = o.RepairedAt
 	s.practiceRoutes()
 	if o.HeadReset != nil {
+		site.QRCode = printout.QRSVG
 		site.ServeHeadReset(o.HeadReset)
 	}
 	return site.Handler(), nil

@@ -167,3 +167,13 @@ func Verdict(list check.List) (sum uint32) {
 	}
 	return sum
 }
+
+// LockCheck is the name of the check that is good at a station with a lock. It is bad or missing at any other.
+const LockCheck = "lock"
+
+// HasLock reports whether the station has a lock. If known is false, the record does not tell.
+func (r Record) HasLock() (has, known bool) {
+	c, found := r.Checks.Find(LockCheck)
+	_, cut := r.Checks.Find(More)
+	return c.Result == check.Good, found || !cut && len(r.Checks) != 1 // a station with an unusable disk sends one check
+}

@@ -18,13 +18,14 @@ const (
 	Metered    = "metered"     // "yes" or "no"
 	Send       = "send"        // a delay such as "2h", or times of day such as "11:00,16:00"
 	BackupDays = "backup_days" // the age of a backup that raises a warning
+	Lock       = "lock"        // "yes" if the province asks for a lock; only the head switches it on
 )
 
 // DefaultBackupDays is the value of BackupDays if none is set, at station, district and hub.
 const DefaultBackupDays = 3
 
 // Names lists the settings. Health records name them by position, so add a new one at the end; see docs/extending.md.
-var Names = []string{Metered, Send, BackupDays}
+var Names = []string{Metered, Send, BackupDays, Lock}
 
 // builtIn has the values that apply if nobody has chosen. The readers of the others have their own.
 var builtIn = Settings{Metered: "no"}
@@ -34,11 +35,11 @@ func Parse(name, text string) (string, error) {
 	switch text = strings.ToLower(strings.TrimSpace(text)); {
 	case text == "" && slices.Contains(Names, name):
 		return "", nil
-	case name == Metered:
+	case name == Metered, name == Lock:
 		if v := map[string]string{"yes": "yes", "true": "yes", "no": "no", "false": "no"}[text]; v != "" {
 			return v, nil
 		}
-		return "", i18n.NewError("Hãy chọn có hoặc không.", "metered must be yes or no")
+		return "", i18n.NewError("Hãy chọn có hoặc không.", name+" must be yes or no")
 	case name == Send:
 		if times := Times(text); times != nil {
 			var list []string

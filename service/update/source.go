@@ -171,6 +171,9 @@ func (s *Store) ConfirmNow() error {
 // read the data.
 func (s *Store) Rollback() error { return s.do(Rollback{}) }
 
+// SetWaiting records whether the version on trial waits for a login; see Waiting.
+func (s *Store) SetWaiting(waits bool) error { return s.do(Waiting{Over: !waits}) }
+
 // Reports returns the update events that the hub has not acknowledged, oldest first.
 func (s *Store) Reports() ([]Report, error) {
 	st, err := s.State()

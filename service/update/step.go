@@ -37,6 +37,9 @@ type (
 		Reason i18n.Text
 		Late   bool
 	}
+	// Waiting reports that the version on trial has begun, or with Over has ceased, to wait for a locked station's
+	// first login. A start that ends meanwhile says nothing about the version, and is not counted.
+	Waiting struct{ Over bool }
 	// Rollback is a user's request to return to the previous version.
 	Rollback struct{}
 	// Finalized is an operator's request to raise the data level and give up rollback to
@@ -62,6 +65,7 @@ func (Staged) event()           {}
 func (Start) event()            {}
 func (Confirmed) event()        {}
 func (Failed) event()           {}
+func (Waiting) event()          {}
 func (Rollback) event()         {}
 func (Finalized) event()        {}
 func (SnapshotRestored) event() {}
@@ -126,6 +130,8 @@ func Step(s State, at time.Time, e Event) (State, []Effect) {
 		t.confirmed(e.SHA256)
 	case Failed:
 		t.failed(e)
+	case Waiting:
+		t.waiting(e.Over)
 	case Rollback:
 		effects = t.rollback()
 	case Finalized:
@@ -321,6 +327,16 @@ func (t *stepper) failed(e Failed) {
 	trial.Last = truncate(e.Reason)
 	if trial.Failures >= maxFailures || e.Late {
 		t.abandonTrial(MarkFailed, e.Reason)
+	}
+}
+
+func (t *stepper) waiting(over bool) {
+	switch trial := t.s.Trial; {
+	case trial == nil || trial.Tries == 0:
+	case over:
+		trial.Tries = min(trial.Tries+1, MaxTries)
+	default:
+		trial.Tries = max(trial.Tries-1, 1) // 0 would mean that the trial has not begun
 	}
 }
 

@@ -29,6 +29,7 @@ type Info struct {
 	Hub      []string `json:"hub,omitempty"`     // host:port
 	HubPin   string   `json:"hub_pin,omitempty"` // public key of the hub
 	Metered  bool     `json:"metered,omitempty"`
+	Locked   bool     `json:"locked,omitempty"`  // a restore must not write the keys in clear
 	Program  string   `json:"program,omitempty"` // version that wrote the file; informational only
 	Genesis  []byte   `json:"genesis,omitempty"` // signed; with the keys, it allows rebuilding the station from the hub's records
 }

@@ -38,11 +38,21 @@ const shownFor = 7 * 24 * time.Hour
 
 // A Resetter resets the passwords of one station's heads. It is safe for concurrent use.
 type Resetter struct {
-	Station *appliance.Station
-	Auth    *auth.Auth
-	Dir     string // the station's directory
+	Station  *appliance.Station
+	Auth     *auth.Auth
+	Dir      string       // the station's directory
+	Province ProvinceCode // may be nil
 
 	mu sync.Mutex // serializes attempts
+}
+
+// A ProvinceCode is the second recovery code of a station with a lock. It serves once, in place of the sheet.
+type ProvinceCode interface {
+	// Request returns the text from which the province gets the code, or "" if there is none.
+	Request() string
+	Accepts(backups.RecoveryCode) bool
+	// Spend ends the validity of the code that was last accepted.
+	Spend()
 }
 
 // A Request asks for a new password.
@@ -65,10 +75,10 @@ type state struct {
 	Events   []Event   `json:"events"`
 }
 
-// Available reports whether the station has a recovery sheet.
+// Available reports whether the station has a recovery sheet or a code for the province.
 func (r *Resetter) Available() bool {
 	_, err := SealedKeys(r.Dir)
-	return err == nil
+	return err == nil || r.Province != nil && r.Province.Request() != ""
 }
 
 // SealedKeys returns the encrypted keys of the station in dir. It fails if no recovery code can decrypt them.
@@ -87,8 +97,7 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 	if !q.Local {
 		return ErrRemote
 	}
-	sealed, err := SealedKeys(r.Dir)
-	if err != nil {
+	if !r.Available() {
 		return ErrNoSheet
 	}
 	code, err := backups.ParseRecoveryCode(q.Code)
@@ -101,7 +110,7 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 	if err := r.countAttempt(&st, now); err != nil {
 		return err
 	}
-	if keys, err := backups.OpenKeys(sealed, code); err != nil || !keys.Signer.Equal(r.Station.Store().Keys().Signer) {
+	if !r.accepts(code) {
 		return cmp.Or[error](r.Station.LogAccess(ctx, 0, appliance.AccessEvent{What: access.KindSheetRefused}), ErrWrongCode)
 	}
 	st.Attempts = 0
@@ -121,8 +130,20 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 	if err := r.Auth.SetPassword(ctx, head.Number, head.Login, q.Password); err != nil {
 		return err
 	}
+	if r.Province != nil {
+		r.Province.Spend()
+	}
 	r.Auth.Unlock(head.Login)
 	return nil
+}
+
+func (r *Resetter) accepts(code backups.RecoveryCode) bool {
+	if r.Province != nil && r.Province.Accepts(code) {
+		return true
+	}
+	sealed, _ := SealedKeys(r.Dir) // OpenKeys meets the same error
+	keys, err := backups.OpenKeys(sealed, code)
+	return err == nil && keys.Signer.Equal(r.Station.Store().Keys().Signer)
 }
 
 // countAttempt durably counts an attempt before its code is tried, unless attempts are locked.

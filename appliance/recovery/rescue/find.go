@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
 )
 
 // Kind says whether a result of Find is a station's data directory or a backup.
@@ -45,6 +46,16 @@ type Found struct {
 	// superseded by backups of a newer version. A caller that chooses such a backup
 	// deliberately clears Err.
 	Err error
+}
+
+// Locked reports whether the station has a lock, so that its keys must not be written in clear.
+func (f Found) Locked() bool {
+	if f.Backup.Folder != "" {
+		info, _ := f.Backup.Info() // the oldest backups have none
+		return info.Locked
+	}
+	_, err := os.Stat(filepath.Join(f.Path, inventory.LockName))
+	return f.Kind == Station && err == nil
 }
 
 // NewerVersionErr returns f.Err if a newer program version wrote the station or backup, and otherwise nil.

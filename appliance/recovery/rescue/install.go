@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
@@ -178,6 +179,8 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	if err := checkSpace(vfs.OS, t.Dir, 3*f.Bytes); err != nil {
 		return s, err
 	}
+	old, err := t.existingKeys(keys)
+	keys.Locked = keys.Locked || f.Locked() || err == nil && old.Locked
 	temp, tempKey := t.Dir+unfinished, t.KeyFile+unfinished
 	if err := errors.Join(os.RemoveAll(temp), os.RemoveAll(tempKey)); err != nil { // left by an interrupted attempt
 		return s, err
@@ -213,6 +216,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	if err := t.keepNetworkFiles(temp); err != nil {
 		return s, err
 	}
+	if err := markLock(temp, keys); err != nil {
+		return s, err
+	}
 	if t.Finish != nil {
 		if err := t.Finish(temp); err != nil {
 			return s, err
@@ -223,6 +229,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	}
 	if err := store.PutKeys(vfs.OS, t.KeyFile, keys); err != nil {
 		return s, err
+	}
+	if keys.Locked {
+		_ = volatile.Put(t.KeyFile, keys.LockKey()) // otherwise the login page asks for the recovery code
 	}
 	if err := vfs.OS.Rename(temp, t.Dir); err != nil {
 		return s, err
@@ -291,10 +300,28 @@ func (t Target) checkDestination(keys store.Keys) error {
 	return nil
 }
 
+// markLock creates the lock's file in dir if keys are locked. The station fills it when it opens.
+func markLock(dir string, keys store.Keys) error {
+	name := filepath.Join(dir, inventory.LockName)
+	if _, err := os.Stat(name); err == nil || !keys.Locked {
+		return nil
+	}
+	return vfs.WriteFileAtomic(vfs.OS, name, nil, 0o600)
+}
+
+// existingKeys reads t.KeyFile, which may be a locked file with the given keys.
+func (t Target) existingKeys(keys store.Keys) (store.Keys, error) {
+	b, err := vfs.ReadFile(vfs.OS, t.KeyFile, 64<<10)
+	if err != nil {
+		return store.Keys{}, err
+	}
+	return store.OpenKeyFile(b, keys.LockKey())
+}
+
 // foreignKey reports whether t.KeyFile exists and is unreadable or holds keys other than the given ones.
 func (t Target) foreignKey(keys store.Keys) bool {
-	old, err := store.ReadKeys(vfs.OS, t.KeyFile)
-	if errors.Is(err, store.ErrNoKeys) {
+	old, err := t.existingKeys(keys)
+	if errors.Is(err, os.ErrNotExist) {
 		return false
 	}
 	return err != nil || !old.Signer.Equal(keys.Signer)

@@ -65,6 +65,7 @@ const (
 	RequestsName    = "requests.json"
 	BranchesName    = "branches.json"
 	LostName        = "lost.json"
+	LockName        = "lock.json" // exists while the station has a lock; see package keylock
 	HealedName      = "healed.log"
 )
 
@@ -121,6 +122,7 @@ var Kinds = []*Kind{
 		ResetsName + spare.Suffix, HealedName}},
 
 	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
+	{ID: "key-lock", Class: Derived, Patterns: []string{LockName}},
 	{ID: "password-resets", Class: Derived, Patterns: []string{ResetsName}},
 	{ID: "lan-certificate", Class: Derived, Patterns: []string{"lan.pem"}},
 	{ID: "replication-state", Class: Derived, Patterns: []string{"mirror.state"}, format: opaqueFile, Backup: true},

@@ -50,6 +50,9 @@ func (v View) Text() string {
 		v.where(line)
 		line("")
 		line("Mã thiết lập / setup code:    %s", v.Station.Code)
+	case v.Station.Stage == "locked":
+		line("SỔ ĐANG KHÓA: HÃY ĐĂNG NHẬP / THE STATION IS LOCKED: LOG IN")
+		v.where(line)
 	case v.Station.Stage != "":
 		line("TRẠM ĐANG CHẠY / THE STATION IS RUNNING")
 		v.where(line)
