@@ -87,6 +87,23 @@ func KeySpare(fsys vfs.FS, name string) spare.File {
 	}}
 }
 
+// ReplaceKeys atomically stores k in the named key file, which has the same data key. A locked file stays locked, and its slots valid.
+func ReplaceKeys(fsys vfs.FS, name string, k Keys) error {
+	b, err := vfs.ReadFile(fsys, name, maxKeyFile)
+	if err != nil {
+		return err
+	}
+	old, err := OpenKeyFile(b, k.LockKey())
+	if err != nil || old.Data != k.Data {
+		return errors.Join(fmt.Errorf("%s has other keys", name), err)
+	}
+	k.Locked = old.Locked
+	if b, err = k.FileContent(); err != nil {
+		return err
+	}
+	return KeySpare(fsys, name).Write(b)
+}
+
 // LockKeys replaces the named key file and its second copy with locked ones, and overwrites their bytes. One of
 // the two is intact at all times, so spare.File.Heal completes an interrupted call.
 func LockKeys(fsys vfs.FS, name string, k Keys) error {

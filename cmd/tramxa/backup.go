@@ -26,6 +26,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/keylock"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/stationbackup"
 )
@@ -93,6 +94,9 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 // earlier backups, but not later ones.
 func newCode(dir string) (code backups.RecoveryCode, err error) {
 	c, err := config.ReadStation(dir)
+	if err == nil {
+		err = keylock.Admit(dir, c.Key)
+	}
 	if err != nil {
 		return code, err
 	}

@@ -76,6 +76,9 @@ func checkJournal(ctx context.Context, dir string) error {
 		return nil
 	}
 	_, err := store.VerifyLane(ctx, store.Options{Dir: base.Station(), KeyFile: base.StationKey()}, journal.LaneRegister, nil)
+	if errors.Is(err, store.ErrKeysLocked) { // the move still verifies that its copy has the same bytes
+		return nil
+	}
 	return err
 }
 

@@ -40,6 +40,7 @@ type FleetView struct {
 	Chips               []fleetChip
 	Lines, Districts    []FleetLine
 	Total, Matching     int
+	NoLock              int          // stations that have reported no lock
 	Manages             bool         // the user may enter contacts
 	Params              template.URL // the filter as a query string
 }
@@ -132,6 +133,7 @@ func healthFacts(w localui.Localizer, s fleet.Station) []Fact {
 		{w.Text("board.version"), s.Version},
 		{w.Text("fleet.update"), updateText(w, s)},
 		{w.Text("fleet.received"), day(r.At, full)},
+		{w.Text("lock.title"), codeText(w, "fleet.lock.", s.Lock)},
 	}
 }
 
@@ -155,7 +157,10 @@ func NewFleetView(r *http.Request, v *localui.Visit, pagePath string, list []fle
 			continue
 		}
 		counts[s.Level]++
-		if f.Filter == "" || f.Filter == string(s.Level) || s.Has(fleet.Problem(f.Filter)) {
+		if s.Lock == fleet.LockOff {
+			f.NoLock++
+		}
+		if f.Filter == "" || f.Filter == string(s.Level) || s.Has(fleet.Problem(f.Filter)) || f.Filter == "no_lock" && s.Lock == fleet.LockOff {
 			f.Lines = append(f.Lines, l)
 		}
 	}

@@ -83,7 +83,7 @@ func (s *setup) answers() Answers {
 	return Answers{Language: st.Language, Unit: st.Unit, UnitName: st.UnitName, Province: st.Province, Place: st.Place,
 		Clock:   ClockAnswer{Confirmed: s.now(), Off: time.Duration(st.Clock.Off) * time.Second, Battery: st.Clock.Battery},
 		Station: st.Station, Mint: st.Mint, Hub: st.Hub, HubPin: st.HubPin, Metered: st.Metered,
-		HeadName: st.Name, HeadLogin: st.Login, HeadPassword: s.password, Data: st.Data}
+		HeadName: st.Name, HeadLogin: st.Login, HeadPassword: s.password, Lock: s.locks(), Data: st.Data}
 }
 
 type doneView struct {

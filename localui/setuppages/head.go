@@ -1,6 +1,7 @@
 package setuppages
 
 import (
+	"net/http"
 	"strings"
 
 	"tramxa/appliance/auth"
@@ -11,12 +12,21 @@ import (
 type headView struct {
 	Name, Login string
 	Min         int
-	Again       bool // only the password is missing, after a restart
+	Again       bool   // only the password is missing, after a restart
+	Passphrase  string // a suggestion; "" if no lock is offered
+	Lock        bool
 }
 
 func viewHead(s *setup, v *setupVisit) (any, error) {
-	return headView{Name: v.fieldValue("name", s.state.Name), Login: v.fieldValue("login", s.state.Login), Min: auth.MinPassword,
-		Again: s.state.Login != "" && s.password == ""}, nil
+	b := headView{Name: v.fieldValue("name", s.state.Name), Login: v.fieldValue("login", s.state.Login), Min: auth.MinPassword,
+		Again: s.state.Login != "" && s.password == "", Lock: s.state.Lock || s.state.Login == ""}
+	if v.r.Method == http.MethodPost {
+		b.Lock = v.sent("lock") != ""
+	}
+	if s.o.LockedRecovery != nil {
+		b.Passphrase = auth.NewPassphrase()
+	}
+	return b, nil
 }
 
 func postHead(s *setup, v *setupVisit) error {
@@ -49,6 +59,7 @@ func postHead(s *setup, v *setupVisit) error {
 	}
 	if len(v.faults) == 0 {
 		s.state.Name, s.state.Login, s.password = name, login, password
+		s.state.Lock = v.sent("lock") != ""
 	}
 	return nil
 }

@@ -26,6 +26,8 @@ type Options struct {
 	// Recovery returns the content of the recovery sheet. It must return the same value until
 	// Finish succeeds, even across restarts. Required.
 	Recovery func(ctx context.Context) (Recovery, error)
+	// LockedRecovery replaces Recovery for a station with a lock. Its value may change at a reboot. If it is nil, no lock is offered.
+	LockedRecovery func(ctx context.Context) (Recovery, error)
 
 	Prefill     Prefill
 	SeedProblem string          // why the seed file was ignored, or ""
@@ -112,6 +114,8 @@ type Answers struct {
 	Metered  bool     // the connection to the hub is metered
 
 	HeadName, HeadLogin, HeadPassword string
+
+	Lock bool // lock the station at power-off
 
 	Data string // one of the Data… constants
 }

@@ -15,6 +15,7 @@ type sheetView struct {
 	Second int
 	Length int // characters of a group
 	Proved bool
+	Lock   bool // a sheet from before a reboot is void
 }
 
 type groupView struct {
@@ -35,20 +36,29 @@ func askedGroups(code string) (a, b int) {
 	return min(a, b), max(a, b)
 }
 
+func (s *setup) locks() bool { return s.state.Lock && s.o.LockedRecovery != nil }
+
+func (s *setup) recovery(ctx context.Context) (Recovery, error) {
+	if s.locks() {
+		return s.o.LockedRecovery(ctx)
+	}
+	return s.o.Recovery(ctx)
+}
+
 func sheetDone(s *setup, ctx context.Context) bool {
 	if s.state.Sheet == "" {
 		return false
 	}
-	r, err := s.o.Recovery(ctx)
+	r, err := s.recovery(ctx)
 	return err == nil && s.state.Sheet == codeHash(r.Code)
 }
 
 func viewSheet(s *setup, v *setupVisit) (any, error) {
-	r, err := s.o.Recovery(v.r.Context())
+	r, err := s.recovery(v.r.Context())
 	if err != nil {
 		return nil, err
 	}
-	b := sheetView{Proved: sheetDone(s, v.r.Context())}
+	b := sheetView{Proved: sheetDone(s, v.r.Context()), Lock: s.locks()}
 	one, two := askedGroups(r.Code)
 	for i, g := range printout.CodeGroups(r.Code) {
 		b.Length = max(b.Length, len(g))
@@ -60,7 +70,7 @@ func viewSheet(s *setup, v *setupVisit) (any, error) {
 
 // postSheet verifies that the recovery sheet was printed, by checking two retyped parts of its code.
 func postSheet(s *setup, v *setupVisit) error {
-	r, err := s.o.Recovery(v.r.Context())
+	r, err := s.recovery(v.r.Context())
 	if err != nil {
 		return err
 	}
@@ -91,7 +101,7 @@ func sameGroup(a, b string) bool {
 
 // sheetPDF serves the recovery sheet, the only place where the code appears.
 func (s *setup) sheetPDF(v *setupVisit) error {
-	r, err := s.o.Recovery(v.r.Context())
+	r, err := s.recovery(v.r.Context())
 	if err != nil {
 		return err
 	}

@@ -40,6 +40,7 @@ type setupState struct {
 	KeyFile  bool       `json:"key_file,omitempty"`
 	Name     string     `json:"name,omitempty"` // of the head
 	Login    string     `json:"login,omitempty"`
+	Lock     bool       `json:"lock,omitempty"`
 	Sheet    string     `json:"sheet,omitempty"` // codeHash of the verified recovery code
 	Data     string     `json:"data,omitempty"`
 }

@@ -86,6 +86,7 @@ type Options struct {
 
 	Checker   adminpages.Checker  // if nil, the pages show only the problems of the sync
 	Losses    adminpages.Losses   // may be nil
+	Lock      adminpages.Lock     // may be nil
 	HeadReset *headreset.Resetter // if nil, the login page offers no reset
 
 	RepairedAt time.Time // see localui.Site

@@ -8,6 +8,7 @@ import (
 	"tramxa/localui/netview"
 	"tramxa/localui/pcpages"
 	"tramxa/localui/querypages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
 	"tramxa/localui/stationpages/homepages"
 	"tramxa/localui/stationpages/pagekit"
@@ -103,6 +104,7 @@ func (s *station) settingPages(v *localui.Visit) []page {
 		under("index.accounts",
 			page{href: pagekit.PasswordPath, label: "account.password", off: s.InPractice},
 			page{href: "/nguoi-dung", label: "menu.users"},
+			page{href: adminpages.LockPath, label: "lock.title", off: s.o.Lock == nil},
 			page{href: askpages.LogPath, label: "asklog.title"},
 			page{href: pagekit.CasesPath, label: "menu.cases"}),
 		under("index.station",

@@ -94,7 +94,7 @@ type StationInfo struct {
 	Generation uint32   `json:"generation,omitempty"` // for OpLookupKeys: of the hub's access keys
 	Sealed     [][]byte `json:"sealed,omitempty"`     // for OpLookupKeys: the encrypted keys, newest first
 
-	Locked   bool            `json:"locked,omitempty"`   // for OpRecover: the station last reported a lock
+	Locked   bool            `json:"locked,omitempty"`   // for a new PC: the station last reported a lock
 	Level    uint8           `json:"level,omitempty"`    // the hub's data level; 0 from earlier versions
 	District json.RawMessage `json:"district,omitempty"` // the station's link.DistrictDocument, if it has one
 	Via      string          `json:"-"`                  // the address of the district server that passed the request on

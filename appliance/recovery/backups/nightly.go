@@ -147,3 +147,6 @@ func merge(old, looked []TargetStatus) []TargetStatus {
 	}
 	return list
 }
+
+// HasTargets reports whether a target is available.
+func (n *Scheduler) HasTargets() bool { return len(n.o.Targets()) > 0 }

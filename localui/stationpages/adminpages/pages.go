@@ -29,6 +29,7 @@ type Pages struct {
 	Courier        Courier
 	Leftovers      Leftovers
 	Losses         Losses
+	Lock           Lock
 	Uplink         Uplink
 	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil
 	Changed        func() <-chan struct{}
@@ -44,6 +45,8 @@ func (s *Pages) Routes() {
 	s.Handle("POST /nguoi-dung/{so}/mat-khau", access.Head, s.userPassword)
 	s.Handle("GET "+pagekit.PasswordPath, nil, s.passwordPage)
 	s.Handle("POST "+pagekit.PasswordPath, nil, s.passwordPost)
+	s.Handle("GET "+LockPath, access.Head, s.lockPage)
+	s.Handle("POST "+LockPath, access.Head, s.lockPage)
 	s.Mux.HandleFunc("GET /live", s.live)
 	s.Handle("GET /trang-thai", nil, s.syncPage)
 	s.Handle("GET /trang-thai/dia-chi", nil, s.addressPage)

@@ -11,6 +11,7 @@ import (
 type passwordBody struct {
 	Login, Error string
 	Min          int
+	Passphrase   string
 }
 
 func (s *Pages) passwordPage(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
@@ -18,7 +19,7 @@ func (s *Pages) passwordPage(w http.ResponseWriter, _ *http.Request, v *localui.
 }
 
 func (s *Pages) passwordShow(w http.ResponseWriter, v *localui.Visit, status int, fault string) error {
-	return s.Show(w, v, status, "password", v.Text("account.password"), passwordBody{v.User.Login, fault, auth.MinPassword})
+	return s.Show(w, v, status, "password", v.Text("account.password"), passwordBody{v.User.Login, fault, auth.MinPassword, s.passphrase()})
 }
 
 func (s *Pages) passwordPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -164,6 +164,9 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if uint32(number) != v.User.Number {
 		s.Auth.EndSessions(uint32(number))
 	}
+	if err := s.Auth.PruneSlots(); err != nil {
+		s.Log.Error("localui: the user's password unlocks the station until the next check", "error", err)
+	}
 	if s.PhonePost != nil {
 		if err := s.PhonePost.RevokeFormerCollaborators(r.Context()); err != nil {
 			s.Log.Error("localui: the user's phones will be closed at the next exchange", "error", err)

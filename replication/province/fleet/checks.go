@@ -66,6 +66,11 @@ func (s *Station) backupLimit() time.Duration {
 // measure sets the figures in s.Assessment.
 func (s *Station) measure(now time.Time) {
 	r := s.Health
+	if has, known := r.HasLock(); has {
+		s.Lock = LockOn
+	} else if known && !r.At.IsZero() && s.Station != 0 {
+		s.Lock = LockOff
+	}
 	s.Unsent = r.Head - min(r.Head, uint64(s.Watermark))
 	if !r.At.IsZero() && !r.Backup.IsZero() && r.Backup.Sub(r.At) <= 24*time.Hour {
 		s.BackupAgeHours, s.BackupOverdue = new(int(max(now.Sub(r.Backup), 0).Hours())), now.Sub(r.Backup) > s.backupLimit()

@@ -53,7 +53,14 @@ type Assessment struct {
 	BackupAgeHours *int   `json:"backup_age_hours"` // by the server's clock; null if no backup is known
 	BackupOverdue  bool   `json:"backup_overdue,omitempty"`
 	Unsent         uint64 `json:"unsent,omitempty"` // records that the hub lacks, if some have waited for a day
+	Lock           string `json:"lock,omitempty"`   // as last reported; "" if unknown
 }
+
+// The values of Assessment.Lock.
+const (
+	LockOn  = "on"
+	LockOff = "off"
+)
 
 // A Finding stands for the checks of a station that have one Problem.
 type Finding struct {

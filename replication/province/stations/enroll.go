@@ -78,6 +78,10 @@ func (o *Service) settle(ctx context.Context, k enrolment.Hello, do func([]byte)
 			return info, err
 		}
 	}
+	if k.Op == enrolment.OpRecover || k.Op == enrolment.OpLookupKeys || k.Op == enrolment.OpRegisterKeys {
+		last, _ := hub.HealthRecords.Read(o.Hub, key) // a restore must not depend on it
+		info.Locked, _ = last.Value.HasLock()
+	}
 	assigned, err1 := assignments.Read(o.Hub, key)
 	levels, err2 := o.Hub.Levels()
 	if info.Level = levels.InForce; assigned.Found() {

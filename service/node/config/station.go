@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 )
@@ -60,19 +61,43 @@ func WriteStationFiles(dir string, c Station, g journal.Genesis, keys store.Keys
 	if err != nil {
 		return identity.Registration{}, err
 	}
-	b, err := reg.Marshal()
-	if err != nil {
-		return identity.Registration{}, err
-	}
 	if c.District != "" {
 		if err := DistrictChoice(dir).Write([]byte(c.District + "\n")); err != nil {
 			return identity.Registration{}, err
 		}
 	}
-	return reg, errors.Join(
-		NewInstallID(dir),
-		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, RegistrationFile), b, 0o600),
-		Write(dir, File{Station: &c}))
+	if !HasLock(dir) { // the registration has the epoch's secret
+		err = WriteRegistration(vfs.OS, dir, keys)
+	}
+	return reg, errors.Join(err, NewInstallID(dir), Write(dir, File{Station: &c}))
+}
+
+// HasLock reports whether the station in dir has a lock, even if its key file is lost.
+func HasLock(dir string) bool {
+	_, err := vfs.OS.Stat(filepath.Join(dir, inventory.LockName))
+	return err == nil
+}
+
+// Registration returns the content of the registration file of the station in dir.
+func Registration(fsys vfs.FS, dir string, keys store.Keys) ([]byte, error) {
+	g, err := store.ReadGenesis(fsys, dir, keys.Epoch)
+	if err != nil {
+		return nil, err
+	}
+	reg, err := identity.NewRegistration(g, keys.Secret)
+	if err != nil {
+		return nil, err
+	}
+	return reg.Marshal()
+}
+
+// WriteRegistration writes the registration file of the station in dir.
+func WriteRegistration(fsys vfs.FS, dir string, keys store.Keys) error {
+	b, err := Registration(fsys, dir, keys)
+	if err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(fsys, filepath.Join(dir, RegistrationFile), b, 0o600)
 }
 
 // The practice commune is a separate station with its own directory, journal, keys and

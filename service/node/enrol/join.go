@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/store"
 	"tramxa/localui"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
@@ -74,12 +75,12 @@ func RemoveInvitation(dir string) error {
 
 // RedeemInvitation registers the station in dir with the hub, using the stored invitation, and passes the
 // hub's response to keep. It reports whether the station was registered.
-func RedeemInvitation(ctx context.Context, dir string, keep func(enrolment.StationInfo) error) (bool, error) {
+func RedeemInvitation(ctx context.Context, dir string, keys store.Keys, keep func(enrolment.StationInfo) error) (bool, error) {
 	i, err := PendingInvitation(dir)
 	if err != nil || i.Station == 0 {
 		return false, err
 	}
-	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, config.RegistrationFile), maxFile)
+	b, err := config.Registration(vfs.OS, dir, keys)
 	if err != nil {
 		return false, err
 	}

@@ -49,6 +49,7 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 		return none, err
 	}
 	c.Key, c.Name, c.Hub, c.HubPin, c.District = t.KeyFile, p.Name, p.Hub, p.Pin, p.Via
+	keys.Locked = p.Locked
 	g, err1 := journal.ParseGenesis(p.Genesis)
 	records, err2 := restoresource.HubRecords(t.Dir, c, keys, install, log)
 	if err := cmp.Or(err1, err2); err != nil {

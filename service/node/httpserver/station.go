@@ -31,6 +31,9 @@ func (d *StationServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	(*d.handler.Load()).ServeHTTP(w, r)
 }
 
+// Handler returns the argument of the last SetHandler.
+func (d *StationServer) Handler() http.Handler { return *d.handler.Load() }
+
 // SetHandler replaces the handler of the local and LAN listeners.
 func (d *StationServer) SetHandler(h http.Handler) { d.handler.Store(&h) }
 

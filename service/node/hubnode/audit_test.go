@@ -143,6 +143,7 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Command("POST /v1/addresses?address=hub.example:443", "", "addresses.set")
 	w.Command("DELETE /v1/addresses", "", "addresses.set")
 	w.Page("POST /trang-thai/dia-chi", "dia-chi=hub.example:443,[2001:db8::7]:8492", "addresses.set")
+	w.Command("POST /v1/station/unlock?station=1", "", "station.unlock")
 	w.Command("POST /v1/numbers", "", "station.number")
 	w.Command("POST /v1/invitations?unit=23767&station=20", "", "station.invite")
 	w.Page("POST /tram/moi", "unit=23767 Xã Ia Hrung&station=21&sure=1", "station.invite")

@@ -94,10 +94,11 @@ func (n *Node) setDefaults(ctx context.Context, q struct {
 	Metered  string            `name:"metered" changes:"" help:"whether the connection is charged by volume: yes or no; yes stops backups to the district"`
 	Send     string            `name:"send" changes:"" help:"times of day at which records are sent, such as 11:00,16:00, or a delay such as 2h"`
 	Days     string            `name:"backup_days" flag:"backup-days" changes:"" help:"age of a backup in days that raises a warning"`
+	Lock     string            `name:"lock" changes:"" help:"whether stations are asked to lock at power-off: yes or no"`
 	Stations []journal.Station `name:"stations" help:"set the defaults of these {stations} only (default: all, also future ones)"`
 }) (stations.Defaults, error) {
 	change := make(orders.Settings)
-	for name, value := range (orders.Settings{orders.Metered: q.Metered, orders.Send: q.Send, orders.BackupDays: q.Days}) {
+	for name, value := range (orders.Settings{orders.Metered: q.Metered, orders.Send: q.Send, orders.BackupDays: q.Days, orders.Lock: q.Lock}) {
 		if value != "" {
 			change[name] = strings.TrimPrefix(value, "none")
 		}

@@ -22,7 +22,7 @@ func TestEverySettingOnEveryPath(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	samples := orders.Settings{orders.Metered: "yes", orders.Send: "11:00,16:00", orders.BackupDays: "5"}
+	samples := orders.Settings{orders.Metered: "yes", orders.Send: "11:00,16:00", orders.BackupDays: "5", orders.Lock: "yes"}
 	for _, name := range orders.Names {
 		if samples[name] == "" {
 			t.Errorf("%s: got no sample, want a valid value in this test", name)

@@ -137,6 +137,7 @@ var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and 
 		{Use: "readmit N", Short: "Admit a replaced PC again", Example: "7 --dir hub", Route: "POST /v1/station?do=readmit", Action: op.Do((*Node).readmit, showStation)},
 		{Use: "dismiss-twin N", Short: "Confirm that only one PC still sends as the station", Example: "7 --dir hub",
 			Route: "POST /v1/station?do=dismiss-twin", Action: op.Do((*Node).dismissTwin, showStation)},
+		unlockCommand,
 		{Use: "close N", Short: "Close a station permanently", Example: "7 --dir hub", Route: "POST /v1/station?do=close", Action: op.Do((*Node).closeStation, showStation)},
 		{Use: "succeed N NEW", Short: "Count station NEW in place of station N", Example: "7 8 --from 2026-03 --dir hub",
 			Route: "POST /v1/station?do=succeed", Action: op.Do((*Node).succeed, showStation)},

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/store"
@@ -181,6 +182,9 @@ func (o Options) restoreKeys(_ context.Context, code string) error {
 	}
 	if err := vfs.OS.Rename(c.Key, aside); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
+	}
+	if keys.Locked = config.HasLock(o.Dir); keys.Locked {
+		defer volatile.Put(c.Key, keys.LockKey()) // if it fails, the next start asks for a login
 	}
 	return store.PutKeys(vfs.OS, c.Key, keys)
 }

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/district"
@@ -40,9 +41,7 @@ func smallFiles(dir string) []spare.File {
 }
 
 // keyFile returns the key file name. Its copy is next to it, and so outside the station's directory.
-func keyFile(name string) spare.File {
-	return spare.File{Name: name, Verify: func(b []byte) error { _, err := store.ParseKeys(b); return err }}
-}
+func keyFile(name string) spare.File { return store.KeySpare(nil, name) }
 
 // mintFile returns the station's mint file. Its copy may be outdated, and only shows that the file has existed.
 func mintFile(dir string) spare.File {
@@ -74,11 +73,13 @@ func Heal(dir string, log *slog.Logger) {
 		key := keyFile(c.Key)
 		keys, err := store.ReadKeys(vfs.OS, c.Key)
 		if err != nil {
-			keys, _ = store.ParseKeys(key.Copy())
+			keys, err = store.OpenKeyFile(key.Copy(), volatile.Get(c.Key))
 		}
 		if g, ok := genesisOf(dir, keys); ok { // else the keys are lost, or another station's
 			files = append(files, key)
 			healGenesis(dir, g, note)
+		} else if errors.Is(err, store.ErrKeysLocked) && config.HasLock(dir) {
+			files = append(files, key)
 		}
 		if mint := mintFile(dir); missing(mint.Name) && !missing(mint.Name+spare.Suffix) { // or ids would be issued twice
 			note(mint.Name, store.ResetCopyID(vfs.OS, dir))

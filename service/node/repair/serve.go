@@ -179,7 +179,8 @@ func (o Options) wait(ctx context.Context, pages *httpserver.StationServer, caus
 				o.Log.Warn("a repair was run from the page", "repair", r.Action, "error", failed)
 			}
 			err := o.Try(ctx)
-			if err == nil || errors.Is(err, store.ErrLostTail) && !errors.Is(cause, journal.ErrDamaged) { // Serve repairs a lost tail
+			// Serve waits for a login, and repairs a lost tail.
+			if err == nil || errors.Is(err, store.ErrKeysLocked) || errors.Is(err, store.ErrLostTail) && !errors.Is(cause, journal.ErrDamaged) {
 				return nil
 			}
 			cause, f = err, o.diagnose(err, failed)

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/keylock"
 )
 
 // FindBackup returns the backup with the given number in the folder from, or the newest if number is
@@ -99,6 +100,9 @@ func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 			cause, _ := hint.Split(err) // its advice to create a station is wrong here
 			return store.Keys{}, hint.New(cause, "give the station's --dir, its --key FILE, or --code and the code from the recovery sheet")
 		}
+		if err := keylock.Admit(k.Dir, c.Key); err != nil {
+			return store.Keys{}, err
+		}
 		k.File = c.Key
 	}
 	return store.ReadKeys(vfs.OS, k.File)
@@ -126,5 +130,6 @@ func DecryptKeys(f rescue.Found, typed string) (store.Keys, error) {
 	if len(f.Genesis.Key) > 0 && !f.Genesis.Key.Equal(keys.Signer.Public()) {
 		return store.Keys{}, journal.ErrWrongKey
 	}
+	keys.Locked = f.Locked()
 	return keys, nil
 }

@@ -6,16 +6,17 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 
 	"tramxa/appliance"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
@@ -29,7 +30,11 @@ import (
 // called again. If the configuration was already written, CompleteInterrupted finishes at the
 // next start, and the head sets a password on the first page.
 func (f *Wizard) Finish(ctx context.Context, a setuppages.Answers) error {
-	s, err := f.Secret()
+	secret := f.Secret
+	if a.Lock {
+		secret = f.lockedSecret
+	}
+	s, err := secret()
 	if err != nil {
 		return err
 	}
@@ -52,21 +57,8 @@ func (f *Wizard) Finish(ctx context.Context, a setuppages.Answers) error {
 // removeSetupFiles removes the setup's temporary files. The [Secret] file is removed last, because
 // CompleteInterrupted retries while that file exists.
 func removeSetupFiles(r *station.Process) error {
-	return errors.Join(removeIfExists(r.Base.Setup()), erase(ImportedKeyFile(r)), erase(secretFile(r)))
-}
-
-// erase overwrites a file, if it exists, and removes it. Removing alone leaves its bytes on the disk.
-func erase(name string) error {
-	if f, err := os.OpenFile(name, os.O_WRONLY, 0); err == nil {
-		size, err := f.Seek(0, io.SeekEnd)
-		if err == nil {
-			_, err = f.WriteAt(make([]byte, size), 0)
-		}
-		if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-			return err
-		}
-	}
-	return removeIfExists(name)
+	volatile.Delete(secretFile(r))
+	return errors.Join(removeIfExists(r.Base.Setup()), store.Erase(vfs.OS, ImportedKeyFile(r)), store.Erase(vfs.OS, secretFile(r)))
 }
 
 func removeIfExists(name string) error {
@@ -121,10 +113,16 @@ func (f *Wizard) CreateStation(a setuppages.Answers, s Secret) error {
 	}
 	mint := cmp.Or(a.Mint, a.Station)
 	o := store.InitOptions{Dir: f.Dir, KeyFile: f.Key, Station: journal.Station(a.Station), Mint: mint, Unit: a.Unit, Now: a.Clock.Confirmed, Rand: s.Source()}
-	if err := f.removePartial(o, s); err != nil {
+	err := f.setAsideLocked()
+	if o.Locked = a.Lock; err == nil && a.Lock {
+		err = f.prepareLock()
+	} else if err == nil {
+		err = f.removePartial(o, s)
+	}
+	if err != nil {
 		return err
 	}
-	_, err := appliance.Init(o)
+	_, err = appliance.Init(o)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
@@ -138,6 +136,12 @@ func (f *Wizard) CreateStation(a setuppages.Answers, s Secret) error {
 	}
 	if g.Origin.Station != o.Station || g.Unit != o.Unit {
 		return occupiedError(g)
+	}
+	if a.Lock { // the sheet must open the station as soon as it exists
+		_ = volatile.Put(f.Key, keys.LockKey()) // otherwise a restart asks for a login
+		if err := sealKeys(f.Process, s); err != nil {
+			return err
+		}
 	}
 	c := config.Station{Key: f.Key, Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Name: a.Place, Hub: a.Hub, HubPin: a.HubPin, Metered: a.Metered}
 	_, err = config.WriteStationFiles(f.Dir, c, g, keys)
@@ -189,6 +193,7 @@ func sealKeys(r *station.Process, s Secret) error {
 	if err != nil {
 		return err
 	}
+	defer debug.FreeOSMemory() // the next hash must not add to this one
 	b, err := backups.SealKeys(keys, code, rand.Reader)
 	if err != nil {
 		return err
@@ -196,7 +201,7 @@ func sealKeys(r *station.Process, s Secret) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(r.Dir, backups.KeysFileName), b, 0o600)
 }
 
-// createHead records the head of the station as user 1 and sets the password.
+// createHead records the head of the station as user 1 and sets the password. A station with a lock also gets its first backup.
 func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
 	n, err := station.Open(ctx, f.Dir, f.Log, f.Tune)
 	if err != nil {
@@ -219,6 +224,9 @@ func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
 	}
 	if err := n.Auth.AddAccount(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrLoginExists) {
 		return err
+	}
+	if a.Lock {
+		return n.BackUpForLock(ctx)
 	}
 	return nil
 }

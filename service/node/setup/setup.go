@@ -174,8 +174,8 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		Load:     func() ([]byte, error) { return config.ReadIfExists(state, 64<<10) },
 		Save:     func(b []byte) error { return vfs.WriteFileAtomic(vfs.OS, state, b, 0o600) },
 		Finish:   f.Finish,
-		Recovery: f.recovery,
-		Prefill:  prefillOf(s), SeedProblem: problem, Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
+		Recovery: f.recovery, LockedRecovery: f.lockedRecovery(),
+		Prefill: prefillOf(s), SeedProblem: problem, Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
 		Machine: func() []localui.Section { return f.PC.SetupSections(context.Background()) }, DiskTest: f.PC.DiskTest,
 		PC: pcctl.Open(func(_ context.Context, _ uint32, kind string) error {
 			f.Log.Info("setup: changed the PC", "request", kind) // there is no access log yet
@@ -245,17 +245,23 @@ func (f *Wizard) Secret() (Secret, error) {
 	if s, err := readSecret(secretFile(f.Process)); s != nil || err != nil {
 		return *cmp.Or(s, &Secret{}), err
 	}
-	code, err := backups.NewRecoveryCode(rand.Reader)
-	if err != nil {
-		return Secret{}, err
-	}
-	s := Secret{Version: 1, Code: code.Reveal()}
-	rand.Read(s.Seed[:])
-	b, err := store.EncodeJSON(s)
+	s, b, err := newSecret()
 	if err != nil {
 		return s, err
 	}
 	return s, vfs.WriteFileAtomic(vfs.OS, secretFile(f.Process), b, 0o600)
+}
+
+// newSecret returns a random Secret and its encoding.
+func newSecret() (Secret, []byte, error) {
+	code, err := backups.NewRecoveryCode(rand.Reader)
+	if err != nil {
+		return Secret{}, nil, err
+	}
+	s := Secret{Version: 1, Code: code.Reveal()}
+	rand.Read(s.Seed[:])
+	b, err := store.EncodeJSON(s)
+	return s, b, err
 }
 
 // readSecret reads a setup's secret. It returns nil if the file is missing or damaged.
@@ -275,7 +281,10 @@ func readSecret(name string) (*Secret, error) {
 func (s Secret) Source() io.Reader { return mathrand.NewChaCha8(s.Seed) }
 
 func (f *Wizard) recovery(context.Context) (setuppages.Recovery, error) {
-	s, err := f.Secret()
+	return recoveryOf(f.Secret())
+}
+
+func recoveryOf(s Secret, err error) (setuppages.Recovery, error) {
 	if err != nil {
 		return setuppages.Recovery{}, err
 	}

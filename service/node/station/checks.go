@@ -54,6 +54,7 @@ func (n *Node) collectChecks() check.List {
 		writeChecks(write, st),
 		pc.Checks(n.machineHistory(), st.Free, st.Reserve, st.Now),
 		n.fileChecks(false),
+		n.lockChecks(st.Now),
 		n.safetyChecks(),
 		check.List{clockCheck(n.Clock().Status())},
 		n.sizeChecks(),
@@ -93,6 +94,7 @@ func (n *Node) watchChecks(ctx context.Context) error {
 	var before []string
 	for ctxtime.Sleep(ctx, fileInterval) {
 		n.storeLeftovers()
+		n.keepLock()
 		var names []string
 		for _, c := range n.Checks().Problems() {
 			names = append(names, c.Name)

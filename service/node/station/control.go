@@ -32,8 +32,8 @@ import (
 
 // Commands are the subcommands of 'tramxa station' that have one request and one response. The list
 // builds both their routes and the command line.
-var Commands = []op.Op{statusCommand, checkCommand, userCommand, phoneCommand, postCommand, backupCommand, clockctl.Command(""), districtCommand,
-	settingCommand, netctl.ConnectionCommand, netctl.ProxyCommand, downloadCommand, adoptCommand, overwrittenCommand, certificatesCommand}
+var Commands = []op.Op{statusCommand, checkCommand, userCommand, lockCommand, unlockCommand, phoneCommand, postCommand, backupCommand, clockctl.Command(""), districtCommand,
+	settingCommand, netctl.ConnectionCommand, netctl.ProxyCommand, downloadCommand, adoptCommand, overwrittenCommand, certificatesCommand, registrationCommand}
 
 // partCommands are the parts of commands that are otherwise written by hand, because they stream or send several requests.
 var partCommands = []op.Op{ListComparisons, CheckSheet, Finalize,
@@ -46,6 +46,7 @@ func Handler(n *Node) http.Handler {
 		mux.Handle(pattern, control.HandlerFunc(func(w http.ResponseWriter, r *http.Request) error {
 			if r.Method == http.MethodPost {
 				defer n.measureAfterCommand(r.Context())
+				defer n.keepLock()
 			}
 			err := fn(w, r)
 			if errors.Is(err, access.ErrForbidden) {
@@ -104,7 +105,8 @@ type Status struct {
 	Heals    int            `json:"heals"` // times the view was rebuilt since startup
 	Failed   string         `json:"failed,omitempty"`
 	Accounts int            `json:"accounts"`
-	Keys     string         `json:"sealed_keys"` // no_code, here, at_hub
+	Keys     string         `json:"sealed_keys"`    // no_code, here, at_hub
+	Lock     bool           `json:"lock,omitempty"` // the station locks at power-off
 
 	AtDistrict uint64                  `json:"at_district,omitempty"` // how many of the waiting records the district holds
 	District   *stationstatus.District `json:"district,omitempty"`
@@ -141,6 +143,7 @@ func (n *Node) Summary() Status {
 		s.DeniedDrives = append(s.DeniedDrives, text.En)
 	}
 	s.Settings, s.Requests, s.Checks = n.Settings(), n.ProvinceRequests(), n.Checks()
+	s.Lock = n.lock.on.Load()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizer.State())
 	if r, ok := stationbackup.ReadRebuilt(n.Dir); ok {
 		s.Rebuilt = r.Text().En

@@ -115,7 +115,7 @@ var errOtherKeys = errors.New("the key file is another station's; move it away, 
 func (n *Node) keyCheck(name string, now time.Time) check.Check {
 	own, _ := n.Store().Keys().Marshal() // they were parsed from this form
 	file := spare.File{Name: name, Verify: func(b []byte) error {
-		keys, err := store.ParseKeys(b)
+		keys, err := store.OpenKeyFile(b, n.lock.accounts.Key)
 		if err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func (n *Node) keyCheck(name string, now time.Time) check.Check {
 	err := read()
 	lost := errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrBadKeys)
 	if lost && name == n.Config.Key && (n.files.sameKeyDir() || file.Copy() != nil) {
-		if failed := rewriteKeys(file, own); failed != nil {
+		if failed := rewriteKeys(file, n.keys()); failed != nil {
 			err = errors.Join(err, failed)
 		} else {
 			n.log.Warn("the key file was written again; if this recurs, check the disk", "cause", err)
@@ -161,7 +161,7 @@ func (n *Node) keyCheck(name string, now time.Time) check.Check {
 
 // rewriteKeys writes own to f and its copy, unless either has other keys. It keeps content that it cannot
 // parse, which may be another station's keys with one wrong byte or in a newer format.
-func rewriteKeys(f spare.File, own []byte) error {
+func rewriteKeys(f spare.File, own store.Keys) error {
 	for _, name := range []string{f.Name + spare.Suffix, f.Name} {
 		b, err := vfs.ReadFile(vfs.OS, name, 64<<10)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -177,7 +177,11 @@ func rewriteKeys(f spare.File, own []byte) error {
 			return fmt.Errorf("%s: %w", filepath.Base(name), err)
 		}
 	}
-	return f.Write(own)
+	b, err := own.FileContent()
+	if err != nil {
+		return err
+	}
+	return f.Write(b)
 }
 
 // bookChecks reports records that the register leaves out, and counts that were wrong.

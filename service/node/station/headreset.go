@@ -8,6 +8,8 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/keylock"
 	"tramxa/service/node/op"
 )
 
@@ -29,8 +31,14 @@ func (q *recoverRequest) Prepare(c op.Client) (err error) {
 		}
 		q.Code += string(b[:])
 	}
-	q.Password, err = cliout.ReadSecret(c.In)
-	return err
+	if q.Password, err = cliout.ReadSecret(c.In); err != nil || !config.HasLock(c.Dir) {
+		return err
+	}
+	l, err := healedLock(c)
+	if err != nil || keylock.Admit(l.Dir, l.KeyFile) == nil {
+		return err
+	}
+	return unlockAndWait(l, "", q.Code)
 }
 
 func (n *Node) recoverPassword(ctx context.Context, q recoverRequest) (map[string]string, error) {

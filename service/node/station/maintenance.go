@@ -78,7 +78,8 @@ func (c *Maintenance) recordMachine() {
 func (n *Node) BackupInfo() backups.Info {
 	metered := n.Settings()[orders.Metered] // a restore must not turn a default into the station's choice
 	return backups.Info{Station: uint32(n.Store().Origin().Station), Unit: n.Store().Genesis().Unit, Name: n.Config.Name,
-		Hub: n.HubAddresses(), HubPin: n.HubPin(), Metered: metered.Source == orders.FromStation && metered.Value == "yes", Program: cliout.ReadVersion().Version}
+		Locked: n.lock.on.Load() || n.lock.pending.Load(),
+		Hub:    n.HubAddresses(), HubPin: n.HubPin(), Metered: metered.Source == orders.FromStation && metered.Value == "yes", Program: cliout.ReadVersion().Version}
 }
 
 func (c *Maintenance) targets() []backups.Target {

@@ -28,6 +28,7 @@ import (
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/finalize"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/keylock"
 	"tramxa/service/node/pc"
 	"tramxa/service/node/practice"
 	"tramxa/service/node/repair"
@@ -69,6 +70,7 @@ type Node struct {
 	finalizer *finalize.Finalizer
 	headReset *headreset.Resetter
 	safety    safetyState
+	lock      lockState
 
 	canRejoin   bool      // the caller of Serve handles *behindError
 	rejoinAfter time.Time // earliest time of the next rejoin
@@ -81,6 +83,9 @@ var CheapPasswords bool
 func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*appliance.Options)) (*Node, error) {
 	repair.Heal(dir, log.For("station", dir))
 	c, err := config.ReadStation(dir)
+	if err == nil {
+		err = keylock.Admit(dir, c.Key)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -134,6 +139,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 			log.Error("cannot raise the data level", "error", err)
 		}
 	}
+	n.openLock()
 	n.safety.Monitor = n.newSafety()
 	n.finalizer = &finalize.Finalizer{Uplink: n.Uplink, Tasks: &n.Tasks, BackupInfo: n.BackupInfo, Log: log}
 	return n, nil
@@ -148,6 +154,7 @@ func (n *Node) Close() error {
 		n.log.Warn("the work lists will be computed again after the next start", "error", err)
 	}
 	n.storeLeftovers()
+	n.keepLock()
 	n.safety.Close()
 	err := n.Station.Close()
 	if patch := n.safety.patch.Swap(nil); patch != nil {

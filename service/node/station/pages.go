@@ -58,6 +58,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	o.Clock, o.Checker, o.RepairedAt = n.Station, n, n.safety.repairedAt
 	if !n.Practice {
 		o.Courier, o.Losses, o.HeadReset = n.Courier(), n.Station, n.headReset
+		o.Lock = n
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
 		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {

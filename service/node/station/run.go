@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"os"
 	"runtime/debug"
@@ -102,6 +103,10 @@ func (r *Process) Run(ctx context.Context, d *httpserver.StationServer) error {
 // openAndServe opens the station and serves it until it stops. It returns a *behindError or a *damagedError
 // if the station must reopen. d is nil or an open server.
 func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer) error {
+	d, err := r.awaitUnlock(ctx, d)
+	if err != nil || ctx.Err() != nil {
+		return errors.Join(err, d.Close())
+	}
 	debug.FreeOSMemory() // encrypting the keys used more memory than the station needs
 	opened := r.keepAlive(ctx, d)
 	n, d, err := r.open(ctx, d)
@@ -146,7 +151,8 @@ func (r *Process) keepAlive(ctx context.Context, d *httpserver.StationServer) (o
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		r.Report.Health(ctx, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(d.Page)}}, service.HealthOptions{Log: r.Log.For("health", r.Dir)})
+		o := service.HealthOptions{Rounds: math.MaxInt, Log: r.Log.For("health", r.Dir)} // only an open station passes a trial
+		r.Report.Health(ctx, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(d.Page)}}, o)
 	}()
 	return func() { stop(); <-done }
 }

@@ -45,6 +45,17 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 	}
 }
 
+// ConfirmRootWhileLocked is like confirmRoot for a station that waits for its first login, whose page healthy tries.
+// Otherwise three boots without a login would roll back a root that works.
+func ConfirmRootWhileLocked(ctx context.Context, store *update.Store, healthy func(context.Context) error) {
+	if thisImage().platform == "" || !ctxtime.Sleep(ctx, rootTrial) || healthy(ctx) != nil {
+		return
+	}
+	if store.RequestRootConfirm() == nil && ctxtime.Sleep(ctx, time.Minute) { // the open station repeats both steps
+		store.WithdrawRootConfirm()
+	}
+}
+
 // checkRootReady returns an error until the installer has said what it can reuse and takes another root.
 func (u *Updater) checkRootReady() error {
 	if !u.rootConfirmed.Load() {

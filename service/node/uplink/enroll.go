@@ -78,7 +78,7 @@ func (u *Uplink) redeem(ctx context.Context) {
 	if u.enrollment.refused.Load() != nil {
 		return
 	}
-	switch done, err := enrol.RedeemInvitation(ctx, u.Dir, u.joined); {
+	switch done, err := enrol.RedeemInvitation(ctx, u.Dir, u.Store().Keys(), u.joined); {
 	case done:
 		u.SyncNow()
 	case err != nil && !enrol.IsTemporary(err):
@@ -90,7 +90,7 @@ func (u *Uplink) redeem(ctx context.Context) {
 // Redeem uses the pending invitation of a station that is not running, and reports whether it is registered.
 // A hub of an earlier version names its data level only in a welcome, so Redeem then waits briefly for one.
 func (u *Uplink) Redeem(ctx context.Context) (bool, error) {
-	done, err := enrol.RedeemInvitation(ctx, u.Dir, u.joined)
+	done, err := enrol.RedeemInvitation(ctx, u.Dir, u.Store().Keys(), u.joined)
 	if hub, _ := u.HubLevel(); done && hub.Level == 0 {
 		ctx, cancel := context.WithTimeout(ctx, welcomeTimeout)
 		defer cancel()

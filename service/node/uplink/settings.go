@@ -96,6 +96,9 @@ func (u *Uplink) Choose(by access.Caller, name, text string) error {
 	if err := cmp.Or(by.Require(access.Operate), err); err != nil {
 		return err
 	}
+	if name == orders.Lock {
+		return i18n.NewError("Trưởng trạm bật khóa ở trang “Khóa sổ khi tắt máy”.", "Only the province sets this. Use 'tramxa station lock on' or 'off'.")
+	}
 	if env := map[string]string{orders.Metered: "TRAMXA_METERED", orders.Send: "TRAMXA_GATHER"}[name]; os.Getenv(env) != "" {
 		return i18n.NewError("Kỹ thuật viên đã đặt sẵn điều này cho máy ("+env+"). Hãy hỏi kỹ thuật viên.",
 			"The technician has set this for the machine ("+env+"). Ask the technician.")

@@ -1,0 +1,73 @@
+package adminpages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/auth"
+	"tramxa/localui"
+)
+
+// LockPath is the page on which the head switches the station's lock.
+const LockPath = "/khoa-may"
+
+// A Lock encrypts a station's keys while its PC is off.
+type Lock interface {
+	LockStatus() LockStatus
+	SwitchLockOn(ctx context.Context, by access.Caller, recoveryCode string) error
+	SwitchLockOff(ctx context.Context, by access.Caller) error
+}
+
+// LockStatus describes a Lock.
+type LockStatus struct {
+	On       bool     `json:"on"`
+	Asked    bool     `json:"asked"`             // by the province
+	Province bool     `json:"province_code"`     // the province can give a code
+	Logins   []string `json:"logins,omitempty"`  // whose passwords unlock the station
+	Waiting  []string `json:"waiting,omitempty"` // the other heads and officers with a password
+}
+
+func (s *Pages) lockPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Lock == nil {
+		return localui.ErrNotFound
+	}
+	var refused string
+	if r.Method == http.MethodPost {
+		err := s.switchLock(r, v)
+		switch locked, _ := errors.AsType[*auth.LockedError](err); {
+		case err == nil:
+			return localui.Redirect(w, r, LockPath)
+		case locked != nil:
+			refused = v.Text("login.locked", "minutes", int(locked.Wait.Minutes())+1)
+		case errors.Is(err, auth.ErrBadCredentials):
+			refused = v.Text("staff.no.password")
+		default:
+			s.Log.Warn("localui: switch the lock", "error", err)
+			refused = userMessage(v.Localizer, err)
+		}
+	}
+	return s.Show(w, v, localui.FormStatus(refused), "lock", v.Text("lock.title"), map[string]any{"Lock": s.Lock.LockStatus(), "Refused": refused})
+}
+
+func (s *Pages) switchLock(r *http.Request, v *localui.Visit) error {
+	if r.PostForm.Get("do") != "off" {
+		return s.Lock.SwitchLockOn(r.Context(), v.Caller(), r.PostForm.Get("code"))
+	}
+	// A browser that was left open must not suffice.
+	token, _, err := s.Auth.Login(r.Context(), v.Session.Login, r.PostForm.Get("password"), localui.ClientIP(r))
+	if err != nil {
+		return err
+	}
+	s.Auth.Logout(token)
+	return s.Lock.SwitchLockOff(r.Context(), v.Caller())
+}
+
+// passphrase returns a suggestion for a new password at a station with a lock, and otherwise "".
+func (s *Pages) passphrase() string {
+	if s.Lock == nil || !s.Lock.LockStatus().On {
+		return ""
+	}
+	return auth.NewPassphrase()
+}

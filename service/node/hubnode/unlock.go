@@ -1,0 +1,56 @@
+package hubnode
+
+import (
+	"context"
+	"strings"
+
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/op"
+)
+
+var unlockCommand = op.Op{Use: "unlock N REQUEST...", Short: "Read a locked station's one-time code from the request on its login page",
+	Long:    "A thief can send the request too. Call the head back on a number that you already have, and read the code only to her.",
+	Example: "7 REQUEST --ca authority.key --dir hub", Route: "POST /v1/station/unlock", Action: op.Do((*Node).approveUnlock, nil)}
+
+// An unlockRequest is decrypted by the command, so that no node sees the authority's key or the code.
+type unlockRequest struct {
+	stationArg
+	Request    []string `arg:""`
+	CA         string   `flag:"ca" saves:"" help:"the {file} with the hub's authority key"`
+	Generation uint32   `name:"generation"`
+
+	code string
+}
+
+func (q *unlockRequest) Prepare(op.Client) error {
+	if q.CA == "" {
+		return cliout.Usagef("--ca must name the file with the hub's authority key")
+	}
+	ca, err := identity.LoadCA(q.CA)
+	if err != nil {
+		return err
+	}
+	r, err := ca.OpenUnlockRequest(strings.Join(q.Request, ""))
+	if err != nil {
+		return cliout.Refusedf("%w", err)
+	}
+	if r.Station != q.Station {
+		return cliout.Refusedf("the request comes from the PC of station %d, not %d; call that station's head", r.Station, q.Station)
+	}
+	q.Generation, q.code = r.Generation, r.Code
+	return nil
+}
+
+// Save prints the code once the audit log has the request.
+func (q *unlockRequest) Save(c op.Client, send func() ([]byte, error)) error {
+	if _, err := send(); err != nil {
+		return err
+	}
+	return c.Print(map[string]any{"station": q.Station, "code": q.code},
+		"code: %s\nhint: call the head back on a number that you already have, and read it only to her; it works once\n", q.code)
+}
+
+func (n *Node) approveUnlock(ctx context.Context, q unlockRequest) (struct{}, error) {
+	return struct{}{}, n.StationService().ApproveUnlock(ctx, n.console(), q.Station, q.Generation)
+}
