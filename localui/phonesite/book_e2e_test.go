@@ -194,3 +194,93 @@ func TestHerMonth(t *testing.T) {
 	h.wantTexts(".row .tag", "✓✓ trạm đã nhận", "✓✓ đã vào sổ")
 	h.looked("74-corrected")
 }
+
+// TestANewFamily enters a family from citizen cards, locks the app in between, and corrects the date once for all.
+//
+//ci:browsers
+func TestANewFamily(t *testing.T) {
+	w := newPostFixture(t, 500)
+	h, this := w.withFamily(), w.slip().Month
+	h.tap("+ Hộ mới đến")
+	h.tap("Hôm nay")
+	h.fill("Địa chỉ", "cuối dốc")
+	h.looked("75-family")
+	h.tap("Quét thẻ căn cước")
+	h.Eval(`codes.push("064090000123||Đỗ Văn Tới|12031990|Nam|Pleiku|01012022"), ""`)
+	h.shows("Đã đọc thẻ của Đỗ Văn Tới")
+	h.tap("Lưu và thêm người")
+	h.shows("Người tiếp theo")
+	h.fill("Họ và tên", "064192000456|230111222|Hà Thị Theo|02041992|Nu|Pleiku|01012022")
+	h.Press("Enter")
+	h.shows("Đã đọc thẻ của Hà Thị Theo")
+	h.tap("Vợ/Chồng")
+	h.tap("Khóa")
+	h.fill("Mã PIN 6 số", pin)
+	h.shows("Đã lấy lại phần đang ghi dở")
+	h.looked("76-next-member")
+	h.save()
+	h.title("Hộ 9003")
+	h.tap("Ghi việc mới")
+	h.tap("Vợ chồng mới sử dụng")
+	h.tap("Hôm nay")
+	h.tap("Bao cao su")
+	h.save()
+	h.tap("Chuyển đến từ xã khác: Đỗ Văn Tới")
+	h.fill("Số hộ mới", "9004")
+	h.fill("Ngày đến", this.First().Vi())
+	h.save()
+	h.wantTexts(".person .tag", "● chờ vào sổ", "● chờ vào sổ")
+	h.route("#/so-lieu")
+	h.shows("Chuyển đến từ xã khác\t0\t2")
+	h.looked("77-figures")
+	h.handIn(this)
+	w.byHub(h)
+	w.wantRows(this, "ho date address member.name member.sex member.born member.number nguoi",
+		"4 9004 "+this.First().Vi()+" cuối dốc Đỗ Văn Tới male 12/03/1990 064090000123",
+		"4 9004 "+this.First().Vi()+" Hà Thị Theo female 02/04/1992 064192000456",
+		"7 9004 "+w.desk.Today().Vi()+" Hà Thị Theo")
+	w.approve(w.slip().Key)
+	w.byHub(h)
+	h.route(fmt.Sprintf("#/ho/%s~9004", w.area))
+	h.wantTexts(".person .who b, .person .tag", "Đỗ Văn Tới", "Hà Thị Theo")
+	h.route("#/so-lieu")
+	h.shows("Chuyển đến từ xã khác\t2\t0")
+}
+
+// TestReportsReachTheStation writes each kind of report. The forms for migration lead to the moves.
+//
+//ci:browsers
+func TestReportsReachTheStation(t *testing.T) {
+	w := newPostFixture(t, 500)
+	h := w.withFamily()
+	h.about(w, grandmother, "Chuyển đi khỏi xã")
+	h.looked("78-steer")
+	h.tap("Chuyển đi nơi khác trong xã")
+	h.fill("Đến thôn nào", "Làng Kép")
+	h.tap("Hôm nay")
+	h.save()
+	h.about(w, grandfather, "Bị ghi trùng")
+	h.save()
+	h.about(w, youngWife, "Tách hộ")
+	h.ClickOn(`[...document.querySelectorAll("label.tile")].findLast((e) => e.textContent.includes(` + quote(youngWife) + `))`)
+	h.tap("Hôm nay")
+	h.save()
+	h.write(entry{"9002", "Chuyển đến từ xã khác", []string{"Đến từ nơi khác trong xã", "Từ thôn nào=Làng Kép", "Họ và tên=Lê Văn Sang", "Cháu", "Hôm nay"}})
+	h.save()
+	h.write(entry{"9002", "Người bị bỏ sót", []string{"Họ và tên=Lê Thị Sót", "Cháu"}})
+	h.save()
+	h.wantTexts(".person .who b", "Lê Văn An", youngWife, grandfather, "Lê Văn Sang", "Lê Thị Sót")
+	h.route("#/bang")
+	h.tap("Lời nhắn")
+	h.fill("Lời nhắn", "Cầu hỏng")
+	h.save()
+	h.route("#/hoi")
+	h.tap("Đã hỏi")
+	h.shows("Đã hỏi (1)")
+	w.byHub(h)
+	w.wantRows(w.slip().Month, "persons nguoi newhead member.name note",
+		"23 "+grandmother, "22 "+grandfather, "25 "+youngWife+" "+youngWife, "24 Lê Văn Sang", "21 Lê Thị Sót", "26 Cầu hỏng")
+	if got := w.post.Phones().List()[0].Slip(w.slip().Key).Asked; len(got) != 1 {
+		t.Errorf("asked questions: got %q, want one", got)
+	}
+}
