@@ -17,7 +17,8 @@
 //   - Forms: birth, death, departure, arrival, move, split, marriage, divorce, correction, amend, undo, redo.
 //   - Health: method, stop-method, pregnancy, miscarriage, checkup.
 //   - Second records: double and merge within a book; duplicate, duplicate-death and answer between books.
-//   - Other input: slip, phone, list, undo-list, planning-list, stale-list, death-list.
+//   - Phones and posts: phone, post, last-slip, two-writers, correct-row, field-report.
+//   - Other input: slip, list, undo-list, planning-list, stale-list, death-list.
 //   - Territory: reassign, transfer, hamlet, merge-hamlets, split-hamlet, border, merge-communes, split-commune.
 //   - Time: wait, month-end, sign, sign-quarter, sign-year, reissue.
 //   - Reading: browse, ask.
@@ -88,6 +89,7 @@
 // backup drive, and only stations have wrong clocks or full disks. After a signed month of a
 // divided book has been corrected, the levels are compared only by the population at the end of open periods.
 //
+// A phone or post lasts for one step, and reports only missed persons and moves by name.
 // After a merger, the moves between its stations are counted with migration; only a lower bound of them is checked.
 //
 // Nothing else happens in a household while the clerk has one of its events wrong. She uses no lists or phones.

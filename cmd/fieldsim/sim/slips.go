@@ -1,26 +1,21 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
-	"tramxa/appliance/fieldwork/phonemsg"
-	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/cmd/fieldsim/sim/model"
 	"tramxa/cmd/internal/browser"
-	"tramxa/localui/phonesite"
-	"tramxa/service/node/control"
-	"tramxa/service/node/station"
 )
 
 // A slipRow is an event as a collaborator writes it on a slip.
 type slipRow struct {
 	model.Entry
 	slip   string // the address
+	area   int
 	table  int
 	values url.Values
 }
@@ -64,7 +59,7 @@ func (t *turn) slipRow() *slipRow {
 	if s.fetch("/phieu-thu-tin?ky=" + t.w.today.Format("2006-01")); s.Status == http.StatusNotFound && t.skew != 0 {
 		return nil // a station that distrusts its clock does not know that the month has begun
 	}
-	r.slip = slipLink(s, home.area)
+	r.slip, r.area, r.Day = slipLink(s, home.area), t.AreaOf(t.Record(about).Home), t.w.today
 	if t.slips[r.slip] {
 		return nil
 	}
@@ -106,64 +101,5 @@ func (t *turn) slip() string {
 	if s.Load(s.Client.PostForm(s.Site+r.slip, r.values)); s.Status != http.StatusOK {
 		return complaint(s)
 	}
-	return t.approve(r)
-}
-
-// phone pairs a new phone, and sends a slip from it through the hub's mailbox.
-func (t *turn) phone() string {
-	if !t.reachable() {
-		return ""
-	}
-	r := t.slipRow()
-	if r == nil {
-		return ""
-	}
-	w, area := t.w, t.AreaOf(cmp.Or(r.Home, t.Record(r.Person).Home))
-	t.deliver()
-	invitation := decode[station.PhoneInvitation](t.command("POST /v1/phones?as=lan&user="+t.Collaborator(area), nil))
-	handler := must(phonesite.New(phonesite.Options{Mailboxes: w.leader().node.Mail}))
-	site := phonetest.Site{Client: &http.Client{Transport: control.HandlerTransport{H: handler}}, URL: "https://phones.invalid"}
-	var phone *phonetest.Phone
-	w.await(ruleStuck, func() string {
-		t.sync()
-		i, err := site.FetchInvitation(w.ctx, invitation.Code)
-		if err == nil {
-			phone = must(phonetest.New(i))
-			err = site.Join(w.ctx, phone)
-		}
-		return errText(err)
-	})
-	exchange := func(message []byte, missing func() string) {
-		w.await(ruleStuck, func() string { return errText(site.Post(w.ctx, phone, message)) })
-		w.await(ruleStuck, func() string {
-			t.sync()
-			if _, err := site.Fetch(w.ctx, phone); err != nil {
-				return err.Error()
-			}
-			return missing()
-		})
-	}
-	exchange(must(phone.Hello("Nokia")), func() string { return map[bool]string{true: "the phone has got no book"}[phone.Book == nil] })
-	for _, a := range phone.Book.Areas {
-		for _, h := range a.Households {
-			for _, m := range h.Members {
-				if q := w.model.Named(m.Name); q != nil && !t.MaySee(t.Collaborator(area), q) {
-					violate(ruleScope, "%s: got %s on the phone of %s, want only her areas", t.commune, m.Name, t.Collaborator(area))
-				}
-			}
-		}
-	}
-	i := slices.IndexFunc(phone.Book.Areas, func(a phonemsg.Area) bool { return int(a.Number) == area })
-	if i < 0 {
-		violate(ruleSaved, "%s: got a phone without area %d, want its collaborator's areas", t.commune, area)
-	}
-	month := phone.Book.Month
-	check(month.UnmarshalText([]byte(w.today.Format("2006-01"))))
-	filled := phone.Slip(phone.Book.Areas[i].ID, month)
-	phone.Put(filled, "r1", r.table, r.values)
-	exchange(must(phone.Send(filled)), func() string {
-		return map[bool]string{true: "the phone's slip has got no response"}[phone.Status(phone.Book.Areas[i].ID, month) == nil]
-	})
-	t.command(fmt.Sprint("POST /v1/phones/close?as=lan&id=", invitation.ID), nil)
 	return t.approve(r)
 }
