@@ -335,7 +335,7 @@ func TestKindsWithoutEventsAreBlank(t *testing.T) {
 		population.Death{Person: id(1), Date: day("2026-03-09"), Period: month("2026-03")})
 	b.view(func(v *register.View) {
 		for _, f := range formulas {
-			l := must(report.ParseLayout([]byte(`{"form":"x","id":"x","from":"2020-01","level":6,"rows":[{"code":"1","formula":"` + f + `"}]}`)))
+			l := must(report.ParseLayout([]byte(`{"form":"x","id":"x","from":"2020-01","level":7,"rows":[{"code":"1","formula":"` + f + `"}]}`)))
 			for name, r := range map[string]*report.Report{
 				"month":                  must(report.ComputeSubset(v, report.Options{From: month("2026-03")}, l, report.Subset{})),
 				"quarter of the opening": must(report.ComputeSubset(v, report.Options{From: month("2026-01"), To: month("2026-03")}, l, report.Subset{})),
