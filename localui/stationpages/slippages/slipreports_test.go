@@ -386,3 +386,15 @@ func TestLaterSlipNamesAWaitingNewborn(t *testing.T) {
 	w.b.ApproveSlip(strings.Replace(w.slip(1), "2027-02", "2027-03", 1))
 	w.wantHousehold(12, "Xóm trên: An Bình Chi")
 }
+
+func TestMoveRecordedFromTheSideThatLeft(t *testing.T) {
+	w := newTwoAreas(t)
+	w.send(2, "a", 23, "ho=5&persons=2&date=8&destination=nhà ông An")
+	values := w.form("chuyen-trong-xa")
+	values.Set("into", "1-12")
+	values.Set("persons.rel."+w.away[2].String(), "7")
+	w.b.Post("/ghi/chuyen-trong-xa", values).Is(200)
+	w.send(1, "b", 24, "ho=12"+hoa+"7")
+	w.wantOpen(0)
+	w.wantEntries(population.KindMoveInside, 1)
+}
