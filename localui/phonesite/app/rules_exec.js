@@ -604,4 +604,4 @@ OF THIS SOFTWARE, EVEN IF ADVISED OF THE POSSIBILITY OF SUCH DAMAGE.
 	}
 })();
 
-const RULES_SUM = 'sha256-mwxmtbZ9bIPd1tLZbyIh7p1IP6+rLSTufz8GwFLdaOA=';
+const RULES_SUM = 'sha256-owcp3FfVv31F1/+L+luh1ptjOpUdUJ5mX9+owTnbohI=';
