@@ -101,7 +101,7 @@ func TestCarriedOfferExpires(t *testing.T) {
 }
 
 func TestMailQueueHoldsTheRunOfABook(t *testing.T) {
-	q := &spoke.MailQueue{Save: func([]byte) error { return nil }, Now: func() time.Time { return time.Time{} }}
+	q := &MailQueue{Save: func([]byte) error { return nil }, Now: func() time.Time { return time.Time{} }}
 	for n := range uint64(30) {
 		if err := q.Put(t.Context(), link.BoxID{1}, 100+n, make([]byte, 20<<10)); err != nil {
 			t.Fatalf("part %d: got %v, want it queued", n, err)

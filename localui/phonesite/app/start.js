@@ -78,7 +78,7 @@ export function pair(app, invitation) {
   });
   return {
     title: invitation.commune || 'Giấy mời của trạm',
-    body: [h('p', {}, `Trạm mời ghi sổ dân số trên máy này, địa bàn ${invitation.areas.join(', ')}.`),
+    body: [h('p', {}, `Trạm mời ghi sổ dân số trên máy này, địa bàn ${invitation.areas.join(', ')}${invitation.areas.length < 20 ? '.' : ' …'}`),
       invitation.until * 864e5 < Date.now() && h('p.note.warn', {}, 'Giấy mời có vẻ đã hết hạn. Nếu ngày giờ của máy đúng thì xin giấy mời mới.'), form, limits(true),
       h('button.link', {type: 'button', onclick: () => app.invited(undefined)}, 'Dùng giấy mời khác')],
   };
