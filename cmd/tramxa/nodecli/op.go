@@ -25,13 +25,14 @@ func Command(o op.Op, std cliout.Stdio, of string, open func(dir string) control
 	cmd, f := cli.New(o.Use, o.Short, o.Example)
 	cmd.Long = o.Long
 	c := NewCall(f, std, of, open)
-	if o.Route != "" {
+	runs := o.Route != "" || o.Local != nil
+	if runs {
 		cli.Run(cmd, c.action(f, o, o.Sub != nil))
 	}
-	if asJSON := f.Lookup("json"); o.Sub == nil && o.Show == nil {
+	if asJSON := f.Lookup("json"); o.Sub == nil && o.Show == nil && o.Local == nil {
 		asJSON.Usage, asJSON.DefValue = "the output is always JSON", "true"
 	}
-	if c.AddOps(cmd, o.Sub...); o.Route == "" && !o.NoDefault {
+	if c.AddOps(cmd, o.Sub...); !runs && !o.NoDefault {
 		cli.SetDefault(cmd.Commands()[0])
 	}
 	return cmd
