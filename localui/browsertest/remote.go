@@ -97,6 +97,22 @@ func (r *Remote) Write(s string) {
 	}
 }
 
+// Press presses each key in turn. A name is a character, "Enter", "Escape" or "ArrowUp", with an
+// optional "Ctrl+" prefix.
+func (r *Remote) Press(names ...string) {
+	r.t.Helper()
+	codes := strings.NewReplacer("Ctrl+", "\ue009", "Enter", "\ue006", "Escape", "\ue00c", "ArrowUp", "\ue013") // WebDriver's
+	var actions []object
+	for _, name := range names {
+		for _, motion := range []string{"keyDown", "keyUp"} {
+			for _, key := range codes.Replace(name) {
+				actions = append(actions, object{"type": motion, "value": string(key)})
+			}
+		}
+	}
+	r.check(r.p.perform([]any{object{"type": "key", "id": "keyboard", "actions": actions}}))
+}
+
 // Screenshot saves the viewport as a PNG file.
 func (r *Remote) Screenshot(file string) {
 	r.t.Helper()

@@ -175,7 +175,7 @@ func (h *Tab) Steps() []Step { return h.steps }
 var keyCodes = map[string]struct {
 	vk   int64
 	text string
-}{"Enter": {13, "\r"}, "Tab": {9, ""}, "Space": {32, " "}, "ArrowDown": {40, ""}, "ArrowUp": {38, ""}, "Escape": {27, ""}, "/": {191, "/"}, "+": {107, "+"}, "F8": {119, ""}}
+}{"Enter": {13, "\r"}, "Tab": {9, ""}, "Space": {32, " "}, "ArrowDown": {40, ""}, "ArrowUp": {38, ""}, "Escape": {27, ""}, "/": {191, "/"}, "+": {107, "+"}, "F2": {113, ""}, "F4": {115, ""}, "F8": {119, ""}}
 
 // Press presses and releases each key in turn. A name is a digit, an upper-case letter
 // or a key such as "Enter", with an optional "Ctrl+" or "Shift+" prefix.

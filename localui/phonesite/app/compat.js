@@ -127,7 +127,7 @@
     return {
       title: 'Trình duyệt này quá cũ',
       body: [paragraph(ios ? 'Sổ cần iOS 16.4 trở lên. Vào Cài đặt › Cài đặt chung › Cập nhật phần mềm, rồi quét lại giấy mời.' :
-        'Sổ cần Chrome 109 hoặc Firefox 115 trở lên. Mở CH Play, cập nhật hoặc cài Chrome, rồi mở lại giấy mời bằng Chrome.'),
+        'Sổ cần Chrome 109 hoặc Firefox 115 trở lên. ' + (android ? 'Mở CH Play, cập nhật' : 'Cập nhật') + ' hoặc cài Chrome, rồi mở lại giấy mời bằng Chrome.'),
       paragraph('Không cập nhật được thì dùng máy khác hoặc ghi phiếu giấy, và báo cho trạm.'), copyButton('ô địa chỉ của trình duyệt mới')],
     };
   }

@@ -8,7 +8,7 @@ const tabs = 'BroadcastChannel' in self ? new BroadcastChannel('tramxa-lock') : 
  * @param {any} app
  * @param {boolean} force
  */
-async function lock(app, force) {
+export async function lock(app, force) {
   if (await app.page.leave?.() === false && !force) {
     app.say('Máy đầy: khóa bây giờ thì mất phần đang ghi dở.', ['Vẫn khóa', () => lock(app, true)]);
     return;
