@@ -37,7 +37,7 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 	t.Slip, t.Outcome = k, Applied
 	was := phone.Slip(k)
 	lost := p.lossOf(phone, was)
-	if number < was.Letter || number == was.Letter && !lost.resend {
+	if number < was.Letter || number == was.Letter && !lost.resend && !lacksVersions(was) {
 		t.Outcome = Duplicate
 		return t, nil
 	}

@@ -64,6 +64,7 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 		return phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: phonemsg.Received, Resend: lost.resend}, sent.Letter > 0, nil
 	}
 	f = phonemsg.SlipStatus{Area: k.Area, Month: k.Month, State: phonemsg.Received, Last: sent.Last, Letter: sent.Letter}
+	f.Resend = lacksVersions(sent)
 	if now.State() == slip.Returned {
 		hers := func(r slip.Row) bool { user, _, ok := slipentry.FromPhone(r); return ok && user == phone.User }
 		if f.State = phonemsg.Returned; len(now.Rows) == 0 || slices.ContainsFunc(now.Rows, hers) {
@@ -152,6 +153,7 @@ func (p *Syncer) rowStatus(v *register.View, phone phones.Phone, sent phones.Sli
 		out.State, out.Settled = phonemsg.InBook, false
 	case home.Taken[r.Ref]:
 		switch live, annulled := slipentry.EntriesOfRow(v, home, r); {
+		case len(live) > 0 && lacksVersions(sent): // unknown until the phone sends the slip again
 		case len(live) > 0:
 			out.Note = text("phone.row_differs")
 		case annulled > 0:
@@ -179,16 +181,15 @@ func (p *Syncer) rowStatus(v *register.View, phone phones.Phone, sent phones.Sli
 	return out
 }
 
+// lacksVersions reports whether an earlier release has received the slip. It kept no trace of a correction that the officer dropped.
+func lacksVersions(sent phones.Slip) bool {
+	return slices.ContainsFunc(sent.Refs, func(ref string) bool { return sent.Versions[ref] == "" })
+}
+
 // hasVersion reports whether the phone has the version r of its row ref.
 func hasVersion(sent phones.Slip, ref string, r slip.Row) bool {
-	if version := sent.Versions[ref]; version != "" {
-		return version == slipentry.Version(r)
-	}
-	if !slices.Contains(sent.Refs, ref) { // the status carries r
-		return true
-	}
-	// An earlier release has received the row. It removed the row from Placed when the officer dropped a correction.
-	return !slipentry.EditedAtStation(r) && (sent.Placed == nil || sent.Placed[ref] == slipentry.ChangeNumber(r))
+	version := sent.Versions[ref]
+	return version == slipentry.Version(r) || version == "" && !slices.Contains(sent.Refs, ref) // in the latter case the status carries r
 }
 
 // duplicateStatus returns the status of the removed or annulled row r if another writer's row has its event, and otherwise out.

@@ -183,12 +183,16 @@ func (w corrector) amend(before, after []population.Entry) error {
 	cmd.Key.Seq += w.batch.View().NewestSeq() // an act can be amended many times
 	for i, seq := range w.act {
 		current, _ := w.batch.View().Entry(seq)
-		stated := current
-		if len(before) == len(after) {
-			stated = before[i]
+		stated := after[i]
+		if j := slices.IndexFunc(before, func(e population.Entry) bool { return e.Kind() == current.Kind() }); j >= 0 {
+			stated = before[j]
 		}
 		var trees [3]map[string]any
 		for j, e := range []population.Entry{after[i], stated, current} {
+			if a, ok := e.(population.Arrival); ok && a.Household == population.PlaceholderID(1) {
+				a.Household = 0 // the household that the row has opened keeps its ID
+				e = a
+			}
 			b, err := population.MarshalEntry(e)
 			if err = cmp.Or(err, json.Unmarshal(b, &trees[j])); err != nil {
 				return err
@@ -203,7 +207,7 @@ func (w corrector) amend(before, after []population.Entry) error {
 		}
 		by, err := population.UnmarshalEntry(b)
 		if err != nil {
-			return err
+			return errors.Join(ErrCannotCorrect, err)
 		}
 		cmd.Entries = append(cmd.Entries, population.Amendment{Target: seq, By: by})
 	}
@@ -217,10 +221,6 @@ func keepUnstated(after, before, current map[string]any) {
 		switch is := after[name].(type) {
 		case nil:
 			if before[name] == nil {
-				after[name] = value
-			}
-		case string:
-			if is == population.PlaceholderID(1).String() { // the household that the row opens
 				after[name] = value
 			}
 		case map[string]any:

@@ -118,7 +118,7 @@ func (m matcher) similarity(a, b Original) int {
 		}
 		return m.resolved[key]
 	}
-	return eventSimilarity(resolve(a), resolve(b))
+	return eventSimilarity(m.v, resolve(a), resolve(b))
 }
 
 // sameWriter reports whether two rows came from one device, or were both typed at the station.

@@ -3,11 +3,13 @@
 package slipentry
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 )
 
 // sameEventDays is how far two writers' dates of one event may differ. It allows for a wrong
@@ -16,14 +18,8 @@ const sameEventDays = 31
 
 // eventSimilarity returns 0 unless b may report all that a reports. A higher result means a better match.
 // The rows must be resolved and of one table.
-func eventSimilarity(a, b slip.Row) int {
+func eventSimilarity(v *register.View, a, b slip.Row) int {
 	same := func(column string) bool { return cell(a, column) == cell(b, column) }
-	person := func(x, y string) bool {
-		if strings.ContainsAny(x+y, "0123456789") { // an ID or a line number
-			return x == y && (same(ColHome) || strings.Contains(x, "-"))
-		}
-		return same(ColHome) && similarGivenNames(x, y)
-	}
 	t, _ := TableByNumber(a.Table)
 	var match bool
 	switch {
@@ -34,14 +30,31 @@ func eventSimilarity(a, b slip.Row) int {
 		others := strings.Fields(cell(b, colWho))
 		more := slices.ContainsFunc(strings.Fields(cell(a, colWho)), func(p string) bool { return !slices.Contains(others, p) })
 		match = same(ColHome) && (cell(b, colWho) == All || !more)
+	case cell(a, colWhat) == divorce && same(ColHome): // each writer may name another spouse
+		match = same(colWhat)
 	default:
-		match = person(cell(a, ColPerson), cell(b, ColPerson)) && same(colWhat) && (same("method") || same("date")) &&
+		match = samePerson(v, a, b) && same(colWhat) && (same("method") || same("date")) &&
 			(cell(a, colEvent) == pregnant) == (cell(b, colEvent) == pregnant)
 	}
 	if !match {
 		return 0
 	}
 	return 1
+}
+
+// samePerson reports whether two rows may be about one person. A row names a newcomer whose ID its writer lacks.
+func samePerson(v *register.View, a, b slip.Row) bool {
+	x, y := cell(a, ColPerson), cell(b, ColPerson)
+	switch p, q := v.Person(idIn(a, ColPerson)), v.Person(idIn(b, ColPerson)); {
+	case p != nil && q != nil:
+		return cmp.Or(p.Same, p.ID) == cmp.Or(q.Same, q.ID)
+	case p != nil:
+		x = p.Name
+	case q != nil:
+		y = q.Name
+	}
+	_, _, numbered := onSheet(x)
+	return cell(a, ColHome) == cell(b, ColHome) && (x == y || !numbered && similarGivenNames(x, y))
 }
 
 // newcomer returns the prefix of the columns about the person whom r adds to the register, or "".
