@@ -46,7 +46,7 @@ export function slipPage(app, q) {
       !done && fate.state !== 'approved' && h(month < work.thisMonth() ? 'p.note.warn' : 'p.soft', {}, `Hạn nộp: ngày ${dueDay(month)}.`),
       fate.state === 'returned' && fate.note && h('p.note.bad', {}, h('b', {}, 'Cán bộ trả lại phiếu: '), fate.note),
       fate.state === 'approved' && h('p.note.good', {}, rows.every((row) => ['booked', 'read'].includes(work.stand(slip, row).is))
-        ? '✓✓ Phiếu này đã duyệt và vào sổ.' : 'Phiếu này đã duyệt, nhưng còn dòng chưa vào sổ.'),
+        ? '✓✓ Phiếu này đã duyệt và vào sổ.' : 'Phiếu này đã duyệt. Xem tình trạng từng dòng bên dưới.'),
       rows.length ? rows.map((row) => link(slip, row, facts(slip, row))) : h('p.empty', {}, 'Chưa ghi việc nào trong tháng.'),
       removals.map((r) => h('p.note.warn', {}, `Dòng đã bỏ (${rowTitle(work, slip.earlier[r.ref].at(-1))}). ${r.note}`)),
       fate.state !== 'approved' && (done
