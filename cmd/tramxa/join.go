@@ -125,6 +125,7 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 	cmd.Long = `The recovery code is read from standard input.`
 	g := newEnrollFlags(f, std)
 	number := f.Uint("station", 0, "station number from the recovery sheet")
+	rekey := newRekeyFlag(f, std)
 	aside := f.Bool("set-aside", false, "rename the station that is already in --dir; nothing is deleted")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *number == 0 || *number > uint(fsm.MaxStation) || g.hub == "" {
@@ -135,8 +136,12 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
+		invited, err := rekey.lookup(ctx, dir, g.hub)
+		if err != nil {
+			return err
+		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := enrol.RecoverySheet{Station: journal.Station(*number), Code: readLine(std), Addresses: g.hub}
+		sheet := enrol.RecoverySheet{Station: journal.Station(*number), Code: readLine(std), Addresses: g.hub, Rekey: invited}
 		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 		s, err := sheet.Restore(ctx, withLAN(g.config, dir), t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 		if err != nil {
@@ -144,13 +149,14 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 		}
 		files := station.FetchFiles(ctx, dir, cliout.NewLogger(std.Err, slog.LevelWarn))
 		if g.asJSON {
-			return cliout.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
-				"state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "from_hub": files})
+			return cliout.WriteJSON(std.Out, rekey.withCode(map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
+				"state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "from_hub": files}))
 		}
 		for _, a := range s.Aside {
 			fmt.Fprintf(std.Out, "set aside: %s\n", a)
 		}
 		files.Show(std.Out)
+		rekey.show()
 		_, err = fmt.Fprintf(std.Out, "station %d is back in %s with the %d records that the province had\n"+
 			"hint: write again from paper what the lost PC had not sent; give passwords with 'tramxa station user reset LOGIN --dir %[2]s'\n", *number, *g.dir, s.Seq)
 		return err

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
+	"tramxa/replication/district"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/enrol"
@@ -26,6 +27,7 @@ func stationRebuildCommand(std cliout.Stdio) *cobra.Command {
 	address := f.String("district", "", "address of the district server, as HOST:PORT")
 	f.StringVar(&c.Key, "key", "", "file for the station's keys, outside the directory (default: next to it)")
 	f.StringVar(&c.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
+	rekey := newRekeyFlag(f, std)
 	aside := f.Bool("set-aside", false, "rename the station that is already in --dir; nothing is deleted")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *number == 0 || *address == "" {
@@ -36,16 +38,21 @@ func stationRebuildCommand(std cliout.Stdio) *cobra.Command {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
+		at, _ := district.ParseAssignment(*address) // adds the default port; both of its uses check the address
+		invited, err := rekey.lookup(ctx, dir, at.Address)
+		if err != nil {
+			return err
+		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := enrol.RecoverySheet{Station: journal.Station(*number), Code: readLine(std), Addresses: *address}
+		sheet := enrol.RecoverySheet{Station: journal.Station(*number), Code: readLine(std), Addresses: *address, Rekey: invited}
 		s, err := sheet.Rebuild(ctx, withLAN(c, dir), rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})})
 		if err != nil {
 			return err
 		}
 		incomplete := itemsError("the station is restored and can be used, but it is not whole", s.Items, "the station asks the province for the rest")
 		if *asJSON {
-			return cmp.Or(cliout.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
-				"state": fmt.Sprintf("%x", s.State.Hash[:]), "differs": s.Differs != nil, "aside": s.Aside, "taken": s.Fetched, "later": s.Later, "damaged_items": s.Items}), incomplete)
+			return cmp.Or(cliout.WriteJSON(std.Out, rekey.withCode(map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
+				"state": fmt.Sprintf("%x", s.State.Hash[:]), "differs": s.Differs != nil, "aside": s.Aside, "taken": s.Fetched, "later": s.Later, "damaged_items": s.Items})), incomplete)
 		}
 		for _, a := range s.Aside {
 			fmt.Fprintf(std.Out, "set aside: %s\n", a)
@@ -57,7 +64,11 @@ func stationRebuildCommand(std cliout.Stdio) *cobra.Command {
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
 		}
-		_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'; the station sends after 'tramxa hub station replace %d' at the province\n", *shown, *number)
+		next := fmt.Sprintf("; the station sends after 'tramxa hub station replace %d' at the province", *number)
+		if rekey.show(); invited != nil {
+			next = ""
+		}
+		_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'%s\n", *shown, next)
 		return cmp.Or(err, incomplete)
 	})
 }

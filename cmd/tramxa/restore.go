@@ -38,25 +38,29 @@ type restoreOptions struct {
 	pin     string
 	aside   bool
 	keys    restoresource.KeySource
+	rekey   *rekeyFlag
 }
 
 func restoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
 	cmd.Long = `Backups hold no passwords. Set them again with 'tramxa station user reset'.`
 	dir := nodecli.DirFlag(f, "new station")
-	r := restoreOptions{keys: restoresource.KeySource{In: std.In}}
+	r := restoreOptions{keys: restoresource.KeySource{In: std.In}, rekey: newRekeyFlag(f, std)}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")
 	f.BoolVar(&r.keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
 	f.IntVar(&r.copy, "copy", 0, "number of the backup (default: the newest)")
 	f.BoolVar(&r.aside, "set-aside", false, "rename the station that is already in --dir; nothing is deleted")
 	f.BoolVar(&r.fromHub, "from-hub", false, "fetch the records from the hub; FROM is a backup or the station's registration.json")
-	f.StringVar(&r.hub, "hub", "", "with --from-hub: comma-separated hub addresses (default: those in the backup)")
+	f.StringVar(&r.hub, "hub", "", "with --from-hub or --invitation: comma-separated hub addresses (default: those in the backup)")
 	f.StringVar(&r.pin, "hub-pin", "", "with --from-hub: public key of the hub (default: the one in the backup)")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		r.from, r.dir, r.shown = args[0], *dir, *dir
 		if r.keys.File == "" && !r.keys.Code {
 			return cliout.Usagef("give --key with the station's key file, or --code to enter the code from the recovery sheet")
+		}
+		if r.fromHub && r.rekey.invitation != "" {
+			return cliout.Usagef("omit --from-hub: with new keys, the running station fetches the hub's later records itself")
 		}
 		s, files, err := r.run(ctx, std)
 		if err != nil {
@@ -78,7 +82,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 			if incomplete != nil {
 				out["damaged_items"] = s.Items
 			}
-			return cmp.Or(cliout.WriteJSON(std.Out, out), incomplete)
+			return cmp.Or(cliout.WriteJSON(std.Out, r.rekey.withCode(out)), incomplete)
 		}
 		for _, a := range s.Aside {
 			fmt.Fprintf(std.Out, "set aside: %s\n", a)
@@ -90,6 +94,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 			fmt.Fprintf(std.Out, "restored %d files into %s\n", files, r.shown)
 		}
 		fmt.Fprintf(std.Out, "%d records, %d rows, state %x%s\n", s.Seq, s.State.Rows, s.State.Hash[:8], compared(s.Matches))
+		r.rekey.show()
 		showLosses(std.Out, s.Lost)
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
@@ -121,8 +126,15 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Re
 		s, err = r.restoreFromHub(ctx, src, c, keys, t, std)
 		return s, 0, restoresource.ExplainRepairError(err)
 	}
+	invited, err := r.rekey.lookup(ctx, r.dir, cmp.Or(r.hub, strings.Join(c.Hub, ",")))
+	if err != nil {
+		return s, 0, err
+	}
 	t.Finish = config.StationFilesWriter(c, keys, nil)
 	s, err = stationbackup.Restore(ctx, src.found, keys, t)
+	if err == nil && invited != nil {
+		err = invited.ReplaceRestored(ctx, r.dir, r.keys.File)
+	}
 	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainNewerBackup(err, src.found.Backup)
 }
 

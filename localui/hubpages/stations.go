@@ -46,6 +46,7 @@ func (h *hubPages) addStations() {
 		return h.standingShow(w, r, v, nil)
 	})
 	h.handle("POST /tram/{n}", manage, h.standingPost)
+	h.handle("POST /tram/{n}/khoa", manage, h.keysPost)
 	h.handle("POST /tram/{n}/so.xlsx", seePersons, h.bookForSuccessor)
 }
 

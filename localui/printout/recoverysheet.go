@@ -1,6 +1,7 @@
 package printout
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,6 +21,12 @@ type RecoveryData struct {
 	Code                            string // hyphen-separated groups; required
 	Asked                           []int  // zero-based indexes of the groups marked ▢
 	Fingerprint                     string // of the station's key
+}
+
+// KeyFingerprint returns the first 8 bytes of the hash of a station's public key, formatted for comparison by eye.
+func KeyFingerprint(key []byte) string {
+	sum := sha256.Sum256(key)
+	return fmt.Sprintf("%X %X %X %X", sum[:2], sum[2:4], sum[4:6], sum[6:8])
 }
 
 // RecoverySheet returns an A4 PDF with the recovery code, which decrypts a station's backups

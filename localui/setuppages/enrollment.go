@@ -53,6 +53,8 @@ func (s *setup) enrollmentRoutes() {
 	if s.o.RestoreFromHub != nil {
 		s.handle("GET /cai-dat/tu-tinh", open(s.returnPage))
 		s.handle("POST /cai-dat/tu-tinh", open(s.returnPost))
+		s.handle("GET "+theftPath, open(s.theftPage))
+		s.handle("POST "+theftPath, open(s.theftPage))
 		s.handle("GET "+rebuildPath, open(s.returnPage))
 		s.handle("POST "+rebuildPath, open(s.returnPost))
 	}

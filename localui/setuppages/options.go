@@ -9,6 +9,8 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/pcpages"
+	"tramxa/localui/rekeyform"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/netcheck"
 )
 
@@ -72,6 +74,11 @@ type Options struct {
 	// disables its page.
 	LookupInvitation func(ctx context.Context, text, addresses string) (Prefill, error)
 	RestoreFromHub   func(ctx context.Context, s RecoveryInput, say localui.Progress) error
+
+	// LookupRekey checks an invitation for new access keys. After UseRekey, both kinds of restore register such keys.
+	// RestoreFromHub requires both.
+	LookupRekey func(ctx context.Context, text, addresses string) (enrolment.StationInfo, error)
+	UseRekey    func(rekeyform.Form)
 
 	// Proxy and SetProxy read and store the proxy setting of those requests. If nil, the pages have none.
 	Proxy    func() netcheck.ProxySetting

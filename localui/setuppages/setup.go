@@ -36,6 +36,7 @@ type setup struct {
 	returned bool          // it was restored from the hub
 	rebuilt  bool          // it was restored from a backup at the district
 	sheet    RecoveryInput // last input of the restore from the hub; never saved
+	stolen   bool          // the restore registers new keys; never saved
 	differs  bool          // see ErrRegisterMismatch
 	district string        // name of the district server that was created instead of a station
 	left     bool          // the user has left the last page
@@ -253,6 +254,7 @@ func (s *setup) today() population.Date { return population.DateOf(s.now()) }
 
 func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	b.Faults, b.FirstFault = v.faults, v.firstFault
+	b.Stolen = s.stolen
 	b.Invites, b.Returns = s.o.LookupInvitation != nil, s.o.RestoreFromHub != nil
 	b.Districts, b.BadSeed = s.o.CreateDistrict != nil, s.o.SeedProblem
 	b.PC, b.Tethered = s.o.PC != nil, s.tethered()

@@ -132,6 +132,7 @@ type setupBody struct {
 	Back       string
 	Finished   bool
 	Invites    bool   // there is a page for an invitation
+	Stolen     bool   // the restore registers new keys
 	Returns    bool   // there is a page to restore from the hub
 	Districts  bool   // there is a page for a district server
 	PC         bool   // there is a page for the PC

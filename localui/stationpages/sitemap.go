@@ -111,6 +111,7 @@ func (s *station) settingPages(v *localui.Visit) []page {
 			page{href: "/trang-thai", label: "menu.sync"},
 			page{href: pagekit.CourierPath, label: "courier.title"},
 			page{href: "/trang-thai" + netview.Path, label: "net.test", off: !s.admin.ManagesUplink()},
+			page{href: "/trang-thai/thay-khoa", label: "rekey.title", off: !s.admin.ManagesUplink()},
 			page{href: "/trang-thai/dia-chi", label: "address.title"},
 			page{href: "/ky-thuat", label: "menu.care"},
 			page{href: pagekit.FinalizePath, label: "finalize.title", off: !pagekit.MayWrite(v.User)},

@@ -76,9 +76,12 @@ var (
 	ErrRevokedFile = &i18n.Error{Err: ErrRefused, Text: i18n.Text{
 		Vi: "Tệp này dùng khóa đã bị thu hồi. Nếu chắc tệp được lưu trước khi mất máy, hãy nhập nó ở máy mới của trạm.",
 		En: "the file's keys are revoked; if it was certainly written before the theft, import it on the station's new PC"}}
-	errOutdatedFile = &i18n.Error{Err: ErrRefused, Text: i18n.Text{
+	ErrOutdatedFile = &i18n.Error{Err: ErrRefused, Text: i18n.Text{
 		Vi: "Trạm đã thay khóa sau khi lưu tệp này. Nhờ trạm lưu tệp mới.",
 		En: "the station has replaced its keys since it wrote this file; ask it for a new one"}}
+	ErrUnknownKeys = &i18n.Error{Err: ErrRefused, Text: i18n.Text{
+		Vi: "Tệp bị hỏng, hoặc trạm đã thay khóa sau bản sao lưu mà tỉnh khôi phục. Nếu trạm đã thay khóa, bấm lại “Máy bị mất cắp”.",
+		En: "if the station has replaced its keys since the restored backup, run 'tramxa hub station stolen' again"}}
 )
 
 // readCourier decrypts a station's file, and returns the keys that it was written with.

@@ -72,6 +72,9 @@ func (h *Hub) importCourier(ctx context.Context, file []byte, answer io.Writer) 
 		access.Value.Key, access.Value.Secret = epoch.Key, epoch.Secret[:]
 	}
 	pieces, keys, err := access.Value.readCourier(file)
+	if errors.Is(err, courier.ErrAltered) && h.Restored() {
+		return c, fmt.Errorf("%w: %w", err, ErrUnknownKeys)
+	}
 	if err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
@@ -80,7 +83,7 @@ func (h *Hub) importCourier(ctx context.Context, file []byte, answer io.Writer) 
 	case err != nil:
 		return c, err
 	case !keys.Key.Equal(access.Value.Key) && !access.Value.IsRevoked() && bytes.Equal(hello.Install[:], access.Value.Install):
-		return c, errOutdatedFile
+		return c, ErrOutdatedFile
 	case keys.IsRevoked():
 		return h.importRevoked(ctx, keys.Revoked, hello, batches, pieces)
 	}

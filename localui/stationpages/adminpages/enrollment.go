@@ -21,6 +21,7 @@ func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 	if !s.ManagesUplink() {
 		return
 	}
+	b.MayRekey = slices.Contains(access.Head, v.User.Role)
 	b.Joined = r.Form.Has("nhan")
 	if b.Line != stationstatus.LineNone && b.Stopped != stationstatus.StoppedUnknown && b.Stopped != stationstatus.StoppedForgotten || !slices.Contains(s.Uplink.JoinRoles(), v.User.Role) {
 		return

@@ -51,6 +51,8 @@ func (s *Pages) Routes() {
 	s.Handle("GET /trang-thai", nil, s.syncPage)
 	s.Handle("GET /trang-thai/dia-chi", nil, s.addressPage)
 	s.Handle("POST /trang-thai/giay-moi", access.Operate, s.joinPost)
+	s.Handle("GET "+RekeyPath, access.Head, s.rekeyPage)
+	s.Handle("POST "+RekeyPath, access.Head, s.rekeyPage)
 	s.Handle("POST "+filesPath, access.Operate, s.filesPost)
 	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
 	s.Handle("POST /trang-thai/duong-truyen", access.Operate, s.meteredPost)

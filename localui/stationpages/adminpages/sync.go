@@ -28,7 +28,8 @@ type syncBody struct {
 	CanTest   bool
 	Asked     bool
 	Technical bool
-	Join      *joinView  // nil if no invitation is needed
+	Join      *joinView // nil if no invitation is needed
+	MayRekey  bool
 	Joined    bool       // an invitation was just accepted
 	Files     *filesView // nil if no files are replicated
 	Carries   bool       // records can be sent by courier file

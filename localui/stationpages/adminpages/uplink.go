@@ -5,6 +5,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/population"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/netcheck"
 	"tramxa/replication/orders"
 	"tramxa/replication/stationstatus"
@@ -31,6 +32,8 @@ type Uplink interface {
 	JoinRoles() []population.Role
 	// Join enrolls the station. restart is true if it must restart to begin sending.
 	Join(ctx context.Context, by access.Caller, text, addresses string) (restart bool, err error)
+	// Rekey replaces the access keys and the recovery code. If newCode is empty, it only checks the invitation.
+	Rekey(ctx context.Context, by access.Caller, invitation, newCode string) (enrolment.StationInfo, error)
 
 	FileStatus(context.Context) (stationstatus.Files, error)
 	// ResolveFile is mirror.Mirror.ResolveConflict.

@@ -5,7 +5,9 @@ import (
 	"context"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/replication/docstore"
@@ -89,4 +91,44 @@ func exposure(book *register.View) *Exposure {
 		return nil
 	}
 	return &e
+}
+
+// A Fact is one line of a breach notice.
+type Fact struct{ Label, Value i18n.Text }
+
+// Facts returns the theft as text for the page and the command.
+func (t Theft) Facts() (list []Fact) {
+	add := func(vi, en string, known bool, value i18n.Text) {
+		if !known {
+			value = i18n.Text{Vi: "không rõ", En: "unknown"}
+		}
+		list = append(list, Fact{i18n.Text{Vi: vi, En: en}, value})
+	}
+	when := func(at time.Time) i18n.Text {
+		return i18n.Text{Vi: at.In(clock.Country).Format("15:04 02/01/2006"), En: at.In(clock.Country).Format("2006-01-02 15:04")}
+	}
+	add("Báo mất và thu hồi khóa", "Reported and keys revoked", true, i18n.Sprintf("%s (%s)", "%s (%s)", when(t.Reported), t.By))
+	add("Hạn thông báo", "Notice due", true, i18n.Sprintf("72 giờ từ lúc phát hiện, tức là trước %s", "72 hours after the discovery, so before %s",
+		when(t.Reported.Add(72*time.Hour))))
+	add("Máy liên lạc lần cuối", "Last contact", !t.LastContact.IsZero(), when(t.LastContact))
+	lock := i18n.Text{Vi: "không: coi như sổ đã lộ", En: "none: treat the book as disclosed"}
+	if t.Locked != nil && *t.Locked {
+		lock = i18n.Text{Vi: "có; không bảo vệ nếu máy bị lấy lúc đang bật, hoặc mất cùng phiếu hay mật khẩu",
+			En: "yes; it does not protect a PC that was taken while on, or with the sheet or a password"}
+	}
+	add("Khóa bằng mật khẩu", "Lock", t.Locked != nil, lock)
+	count := func(vi, en string, n int) { add(vi, en, t.Exposed != nil, i18n.Sprintf("%d", "%d", n)) }
+	e := cmp.Or(t.Exposed, &Exposure{})
+	count("Số người trong sổ, kể cả đã đi, đã chết", "Persons, including former residents", e.Persons)
+	count("Đang ở xã", "Residents", e.Residents)
+	count("Có số định danh", "With a personal number", e.PersonalNumbers)
+	count("Có dữ liệu sức khỏe", "With health data", e.Health)
+	count("Tài khoản cần mật khẩu mới", "Accounts that need a new password", e.Accounts)
+	count("Điện thoại cần ghép lại", "Phones to pair again", e.Phones)
+	add("Loại dữ liệu", "Kinds of data", true, i18n.Text{
+		Vi: "họ tên, ngày sinh, nơi ở, quan hệ, học vấn, hôn nhân, số định danh, số BHYT; nhạy cảm: dân tộc, sức khỏe sinh sản",
+		En: "name, birth date, address, kin, schooling, marital status, personal and insurance numbers; sensitive: ethnicity, reproductive health"})
+	add("Chưa tính", "Not counted", true, i18n.Text{Vi: "bản ghi tỉnh chưa nhận, mục đã hủy, phiếu thu tin, tệp đã tải về máy",
+		En: "records that the hub lacked, annulled entries, slips and downloaded files"})
+	return list
 }

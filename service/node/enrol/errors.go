@@ -43,6 +43,11 @@ var messages = map[enrolment.Error]i18n.Text{
 	enrolment.ErrBound: {Vi: "Tỉnh chưa cho thay máy. Trưởng trạm gọi tỉnh, đề nghị bấm “Cho máy mới thay máy cũ” ở trang của trạm; xong thì thử lại ở đây.",
 		En: "The province has not let a new PC in yet. The head calls the province to have “Let a new PC replace the old” pressed on the station's page " +
 			"('tramxa hub station replace N'); then try again here."},
+	enrolment.ErrRevoked: {Vi: "Tỉnh đã thu hồi khóa của trạm. Xin tỉnh giấy mời thay khóa, rồi chọn “Máy cũ bị mất cắp”.",
+		En: "The station's keys are revoked. Ask the province for an invitation for new keys, then choose “The old PC was stolen” (--invitation)."},
+	enrolment.ErrForNewKeys: {Vi: "Trạm này đã có sổ; giấy mời dùng để thay khóa. Máy mới: chọn “Máy cũ bị mất cắp”. Máy đã có sổ: mở “Thay khóa của trạm”.",
+		En: "This station exists, and its invitation is for new keys. On a new PC, choose “The old PC was stolen” ('tramxa station return --invitation'); " +
+			"on one that has the book, “Replace the station's keys” ('tramxa station rekey')."},
 	enrolment.ErrNoKeys: {Vi: "Máy cũ chưa kịp gửi khóa lên tỉnh. Hãy khôi phục từ USB sao lưu; không có USB thì xin tỉnh lập trạm kế nhiệm.",
 		En: "The old PC never stored its keys with the province. Restore from a USB backup; without one, ask the province for a successor."},
 	enrolment.ErrBusy: {Vi: "Máy chủ tỉnh chưa trả lời được lúc này. Vài phút nữa thử lại; vẫn thế thì gọi tỉnh.",
@@ -67,6 +72,8 @@ func ExplainError(err error) error {
 	case errors.Is(err, backups.ErrWrongCode):
 		text = i18n.Text{Vi: "Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
 			En: backups.ErrWrongCode.Error()}
+	case errors.Is(err, spoke.ErrRevoked):
+		text = messages[enrolment.ErrRevoked]
 	case errors.Is(err, spoke.ErrFenced):
 		text = messages[enrolment.ErrBound]
 	case errors.As(err, &why) && messages[why].Vi != "":

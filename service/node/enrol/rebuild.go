@@ -39,6 +39,9 @@ func (s RecoverySheet) Rebuild(ctx context.Context, c config.Station, t rescue.T
 	}
 	d := districtbackup.Download{Address: a.Address, Station: s.Station, Code: code, Install: district.Installation(install),
 		Dir: t.Dir + ".download", ProxyDir: t.Dir, Progress: func(done, total int64) { t.Progress(store.Progress{Stage: rescue.StageCopy, Done: done, Total: total}) }}
+	if s.Rekey != nil {
+		d.Rekey = func(old store.Keys) (store.Keys, []byte, error) { return s.Rekey.forDownload(ctx, old) }
+	}
 	f, err := d.Run(ctx)
 	if err != nil {
 		return r, explainRebuild(err)

@@ -23,6 +23,7 @@ type RecoverySheet struct {
 	Station   journal.Station
 	Code      string
 	Addresses string // of the hub or the district
+	Rekey     *Rekey // nil unless the station needs new access keys
 }
 
 // Restore rebuilds the station that the recovery sheet names, at t, from the keys and records on the
@@ -40,11 +41,22 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	}
 	var keys store.Keys
 	var sealed []byte
-	p, err := enrolment.Client{Hub: hub, Station: s.Station, Install: install, Tunnel: &tunnel.Dialer{Dir: t.Dir}}.Recover(ctx, func(b []byte) (_ journal.Secret, err error) {
-		sealed = b
-		keys, err = backups.OpenKeys(b, code)
-		return keys.Access().Secret, err
-	})
+	var p enrolment.StationInfo
+	if s.Rekey != nil {
+		p = s.Rekey.StationInfo
+		if keys, err = s.Rekey.openDeposit(code); p.Station != s.Station {
+			err = enrolment.ErrMismatch
+		} else if err == nil {
+			keys, sealed, err = s.Rekey.forDownload(ctx, keys)
+		}
+	} else {
+		pc := enrolment.Client{Hub: hub, Station: s.Station, Install: install, Tunnel: &tunnel.Dialer{Dir: t.Dir}}
+		p, err = pc.Recover(ctx, func(b []byte) (_ journal.Secret, err error) {
+			sealed = b
+			keys, err = backups.OpenKeys(b, code)
+			return keys.Access().Secret, err
+		})
+	}
 	if err != nil {
 		return none, err
 	}

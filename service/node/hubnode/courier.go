@@ -50,6 +50,7 @@ func explainCourierError(err error) error {
 		{courier.ErrNotCourier, "Đây không phải tệp mà trạm lưu để gửi tỉnh."},
 		{courier.ErrNewer, "Tệp do bản tramxa mới hơn ghi. Hãy cập nhật máy chủ trước."},
 		{courier.ErrTruncated, "Tệp thiếu một phần: hãy chép lại."},
+		{hub.ErrRevokedFile, hub.ErrRevokedFile.Vi}, {hub.ErrOutdatedFile, hub.ErrOutdatedFile.Vi}, {hub.ErrUnknownKeys, hub.ErrUnknownKeys.Vi},
 		{courier.ErrAltered, "Tệp bị hỏng trên đường, hoặc là của tỉnh khác. Hãy xin trạm gửi lại."},
 		{hub.ErrNotForHub, "Đây là tệp tỉnh trả lời: hãy đưa lại cho trạm."},
 		{hub.ErrHistoryMismatch, "Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối mạng một lần."},

@@ -134,6 +134,7 @@ var StationCommand = op.Op{Use: "station N", Short: "Show a station's state and 
 	Long: "The number may come before or after a subcommand.", Route: "POST /v1/station", Action: op.Do((*Node).readStation, showStation), Sub: []op.Op{
 		{Use: "replace N", Short: "Admit a new PC in place of the station's current one", Example: "7 --dir hub",
 			Route: "POST /v1/station?do=replace", Action: op.Do((*Node).replacePC, showStation)},
+		stolenCommand, rekeyCommand,
 		{Use: "readmit N", Short: "Admit a replaced PC again", Example: "7 --dir hub", Route: "POST /v1/station?do=readmit", Action: op.Do((*Node).readmit, showStation)},
 		{Use: "dismiss-twin N", Short: "Confirm that only one PC still sends as the station", Example: "7 --dir hub",
 			Route: "POST /v1/station?do=dismiss-twin", Action: op.Do((*Node).dismissTwin, showStation)},

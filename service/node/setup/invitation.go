@@ -72,7 +72,11 @@ func (f *Wizard) fromSheet(ctx context.Context, s setuppages.RecoveryInput, say 
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.copyLANCert, Progress: func(p store.Progress) {
 		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Restoring the book from the province"}, p.Done, p.Total)
 	}}
-	sheet := enrol.RecoverySheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
+	rekey, err := f.rekey(ctx)
+	if err != nil {
+		return err
+	}
+	sheet := enrol.RecoverySheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub, Rekey: rekey}
 	if s.District {
 		t.Progress = func(p store.Progress) {
 			say(i18n.Text{Vi: "Đang nhận lại sổ từ khu vực", En: "Restoring the book from the district"}, p.Done, p.Total)

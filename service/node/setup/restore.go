@@ -147,7 +147,14 @@ func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say 
 	if o.Kind == rescue.Station {
 		bring = rescue.MoveStation
 	}
+	rekey, err := f.rekey(ctx)
+	if err != nil {
+		return err
+	}
 	s, err := bring(ctx, o, *keys, t)
+	if err == nil && rekey != nil {
+		err = rekey.ReplaceRestored(ctx, f.Dir, f.Key)
+	}
 	if err != nil {
 		return restoresource.LocalizeNewerBackup(err, o.Backup)
 	}

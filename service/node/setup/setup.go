@@ -7,8 +7,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +18,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
@@ -30,6 +29,8 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/localui"
+	"tramxa/localui/printout"
+	"tramxa/localui/rekeyform"
 	"tramxa/localui/setuppages"
 	"tramxa/replication/identity"
 	"tramxa/replication/netcheck"
@@ -81,6 +82,7 @@ type Wizard struct {
 	*station.Process
 	server *httpserver.StationServer
 	opened chan struct{}
+	theft  atomic.Pointer[rekeyform.Form] // see useRekey
 }
 
 // Names of the setup's files.
@@ -183,7 +185,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		}),
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
 		Backups:  f.RestoreChoices, Restore: f.RestoreByID,
-		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet,
+		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet, LookupRekey: f.lookupRekey, UseRekey: f.useRekey,
 		Proxy: func() netcheck.ProxySetting { return netcheck.LoadProxy(f.Dir) }, SetProxy: func(s netcheck.ProxySetting) error { return s.Save(f.Dir) },
 		CreateDistrict: f.createDistrict, IsDistrictInvitation: isDistrictInvitation,
 		Drives: f.driveChoices, UseDrive: f.useDrive,
@@ -292,15 +294,7 @@ func recoveryOf(s Secret, err error) (setuppages.Recovery, error) {
 	if err != nil {
 		return setuppages.Recovery{}, err
 	}
-	return setuppages.Recovery{Code: s.Code, Fingerprint: keyFingerprint(k)}, nil
-}
-
-// keyFingerprint returns the first 8 bytes of the hash of a station's public key, formatted for
-// comparison by eye.
-func keyFingerprint(k store.Keys) string {
-	sum := sha256.Sum256(k.Signer.Public().(ed25519.PublicKey))
-	h := strings.ToUpper(hex.EncodeToString(sum[:8]))
-	return h[:4] + " " + h[4:8] + " " + h[8:12] + " " + h[12:16]
+	return setuppages.Recovery{Code: s.Code, Fingerprint: printout.KeyFingerprint(k.Signer.Public().(ed25519.PublicKey))}, nil
 }
 
 // seedField tells a seed file with an error from an unrelated file.

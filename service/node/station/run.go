@@ -90,6 +90,10 @@ func (r *Process) Run(ctx context.Context, d *httpserver.StationServer) error {
 			d = r.applyPatch(ctx, damaged)
 			continue
 		}
+		if errors.Is(err, errNewKeys) && ctx.Err() == nil {
+			d = nil
+			continue
+		}
 		var b *behindError
 		if !errors.As(err, &b) || ctx.Err() != nil {
 			return err
@@ -234,7 +238,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		parts = append(parts, n.Maintenance.Run)
 	}
 	if n.canRejoin {
-		parts = append(parts, n.watchBehind, n.watchDamage, n.Replayer.Run, n.Replayer.Watch)
+		parts = append(parts, n.watchBehind, n.watchKeys, n.watchDamage, n.Replayer.Run, n.Replayer.Watch)
 	}
 	var running sync.WaitGroup
 	for _, part := range parts {

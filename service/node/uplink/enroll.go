@@ -55,9 +55,10 @@ func (e *enrollState) welcomed(w link.Welcome) {
 // runEnrollment redeems the invitation and uploads the keys after each welcome, and checks
 // every minute for a new recovery code.
 func (u *Uplink) runEnrollment(ctx context.Context) error {
-	for ctx.Err() == nil && len(u.Config.Hub) > 0 {
+	for ctx.Err() == nil {
 		heard := u.enrollment.hub.Load()
-		if !u.hubRefuses() {
+		u.reportUnknownKeys(ctx)
+		if len(u.Config.Hub) > 0 && !u.hubRefuses() {
 			u.redeem(ctx)
 			u.deposit(ctx)
 		}

@@ -43,6 +43,9 @@ func (u *Uplink) ShowConnection(s *stationstatus.Status) {
 			s.Line = stationstatus.LineStopped
 		}
 	}
+	if u.rekey.refused.Load() {
+		s.Line, s.Stopped = stationstatus.LineStopped, stationstatus.StoppedRevoked
+	}
 }
 
 // lineOf returns the connection state for the pages. A transfer counts as sending even if it is
@@ -75,6 +78,8 @@ func stopReason(err error) string {
 		return stationstatus.StoppedUnknown
 	case errors.Is(err, spoke.ErrClosed):
 		return stationstatus.StoppedClosed
+	case errors.Is(err, spoke.ErrRevoked):
+		return stationstatus.StoppedRevoked
 	case errors.Is(err, spoke.ErrReplaced):
 		return stationstatus.StoppedReplaced
 	case errors.Is(err, spoke.ErrFenced):

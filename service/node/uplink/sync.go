@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/spoke"
 	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
@@ -35,6 +36,19 @@ const rejectedTimeout = 5 * time.Second
 
 // Sync exchanges everything with the hub or the district, and waits until that is done.
 func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
+	result, err := u.sync(ctx)
+	if err == nil {
+		return result, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, rejectedTimeout)
+	defer cancel()
+	if errors.Is(u.reportKeys(ctx), enrolment.ErrRevoked) {
+		return nil, refusal(spoke.ErrRevoked, false)
+	}
+	return result, err
+}
+
+func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 	before := u.Status().Acked.Seq
 	u.redeem(ctx)
 	u.refreshLink(ctx)

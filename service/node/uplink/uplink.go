@@ -61,6 +61,7 @@ type Uplink struct {
 	log           cliout.Logger
 	conn          connection
 	enrollment    enrollState
+	rekey         rekeyState
 	heardLevel    hubLevelCache
 	documentCache documentCache
 	counted       countedCache
@@ -233,6 +234,7 @@ func (u *Uplink) spokeOptions() (spoke.Options, error) {
 		u.setHubLevel(HubLevel{w.Level(), w.FinalizeLevel()})
 		u.noteDocuments(w)
 		u.storeRefusal(storedRefusal{})
+		u.rekey.refused.Store(false)
 		stationbackup.ClearRebuilt(u.Dir)
 	}
 	o.Document, o.Extras, o.Health = u.storeDocument, extras{u}, u.healthRecord

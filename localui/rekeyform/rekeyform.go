@@ -1,0 +1,60 @@
+// Package rekeyform handles the form with which the setup and a working station prepare new access keys. The user
+// gives an invitation, prints the new recovery sheet and types its code back. Its templates are in _rekeyform.html.
+package rekeyform
+
+import (
+	"crypto/rand"
+	"net/http"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui"
+	"tramxa/localui/printout"
+	"tramxa/replication/enrolment"
+)
+
+// A Form is the template's data. The browser carries it between the steps, so that the code is never stored.
+type Form struct {
+	Action, Invitation, Hub string
+	NewCode                 string // "" until the hub has confirmed the invitation
+	Failed                  string
+	AskHub                  bool
+	Printed                 bool // the response was the sheet
+	Confirmed               bool // the user has typed NewCode
+}
+
+var errTyped = i18n.NewError("Mã chưa đúng. Gõ lại đủ năm nhóm trên phiếu vừa in.", "That is not the code. Type all five groups from the new sheet.")
+
+// Read returns the form of a parsed request.
+func Read(r *http.Request) Form {
+	return Form{Action: r.URL.Path, Invitation: r.PostForm.Get("invitation"), Hub: r.PostForm.Get("hub"), NewCode: r.PostForm.Get("new_code")}
+}
+
+// Step performs the next step, once the hub has answered the invitation with info.
+func (f *Form) Step(w http.ResponseWriter, r *http.Request, info enrolment.StationInfo, today population.Date) error {
+	code, err := backups.ParseRecoveryCode(f.NewCode)
+	if err != nil {
+		code, err = backups.NewRecoveryCode(rand.Reader)
+		f.NewCode = code.Reveal()
+		return err
+	}
+	if !r.PostForm.Has("print") {
+		typed, _ := backups.ParseRecoveryCode(r.PostForm.Get("typed")) // an invalid one differs
+		if f.Confirmed = typed == code; !f.Confirmed {
+			return errTyped
+		}
+		return nil
+	}
+	g, err := journal.ParseGenesis(info.Genesis)
+	if err != nil {
+		return err
+	}
+	sheet, err := printout.RecoverySheet(printout.RecoveryData{Place: info.Name, Unit: info.Commune, UnitCode: info.Unit, Station: uint32(info.Station),
+		Hub: info.Hub, District: info.Via, Date: today, Code: code.Reveal(), Fingerprint: printout.KeyFingerprint(g.Key)})
+	if f.Printed = err == nil; f.Printed {
+		localui.ServePDF(w, "phieu-khoi-phuc.pdf", sheet)
+	}
+	return err
+}

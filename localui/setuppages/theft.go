@@ -1,0 +1,37 @@
+package setuppages
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+
+	"tramxa/localui/rekeyform"
+)
+
+// theftPath is the page that prepares new keys before a stolen station is restored.
+const theftPath = "/cai-dat/mat-cap"
+
+func (s *setup) theftPage(v *setupVisit) error {
+	f := rekeyform.Read(v.r)
+	if f.AskHub = true; v.r.Method == http.MethodPost && (f.NewCode != "" || s.saveProxy(v)) {
+		if err := s.theftStep(v, &f); err != nil {
+			f.Failed = v.DetailedErrorMessage(err)
+		}
+	}
+	if f.Printed {
+		return nil
+	}
+	return s.show(v, "setup-theft", v.Text("setup.theft"), setupBody{Data: f})
+}
+
+func (s *setup) theftStep(v *setupVisit, f *rekeyform.Form) error {
+	info, err := s.o.LookupRekey(v.r.Context(), f.Invitation, f.Hub)
+	if err == nil {
+		err = f.Step(v.w, v.r, info, s.today())
+	}
+	if f.Confirmed {
+		s.o.UseRekey(*f)
+		s.stolen, s.sheet = true, RecoveryInput{Station: uint32(info.Station), Hub: cmp.Or(info.Via, strings.Join(info.Hub, ", "))}
+	}
+	return err
+}

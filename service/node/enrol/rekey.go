@@ -1,0 +1,158 @@
+package enrol
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/tunnel"
+	"tramxa/service/node/config"
+)
+
+// A Rekey is an invitation for new access keys that the hub has confirmed.
+type Rekey struct {
+	enrolment.StationInfo
+	// NewCode returns the code of the new recovery sheet, which the user must have by then. It is called before the first change.
+	NewCode func() (backups.RecoveryCode, error)
+
+	invitation enrolment.Invitation
+	install    []byte
+}
+
+var errNotFinalized = i18n.NewError("Hãy hoàn tất cập nhật ở trạm rồi mới thay khóa.",
+	"the previous version could not read the new keys; run 'tramxa update finalize' first")
+
+// LookupRekey checks an invitation for the station that will be restored to dir.
+func LookupRekey(ctx context.Context, dir, text, addresses string) (*Rekey, error) {
+	i, err := ParseInvitation(text, addresses)
+	if err != nil {
+		return nil, err
+	}
+	install, err := config.PendingInstallID(dir + ".install")
+	if err != nil {
+		return nil, err
+	}
+	return lookupRekey(ctx, dir, i, install)
+}
+
+// LookupOwnRekey checks an invitation for the station in dir, whose hub has the given addresses and pin.
+func LookupOwnRekey(ctx context.Context, dir, text string, addresses []string, pin string) (*Rekey, error) {
+	i, err1 := enrolment.ParseInvitation(text)
+	install, err2 := os.ReadFile(filepath.Join(dir, config.InstallFile))
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	i.Hub, i.Pin = slices.Concat(addresses, i.Hub), cmp.Or(pin, i.Pin)
+	return lookupRekey(ctx, dir, i, install)
+}
+
+func lookupRekey(ctx context.Context, dir string, i enrolment.Invitation, install []byte) (*Rekey, error) {
+	if config.MaxDataLevel(dir) < store.AccessLevel {
+		return nil, errNotFinalized
+	}
+	i.Tunnel = &tunnel.Dialer{Dir: dir}
+	info, err := i.LookupKeys(ctx, install)
+	if err != nil {
+		return nil, err
+	}
+	i.Pin = info.Pin
+	return &Rekey{StationInfo: info, invitation: i, install: install}, nil
+}
+
+// Check returns enrolment.ErrMismatch unless the invitation is for the station with these keys.
+func (r *Rekey) Check(keys store.Keys) error {
+	if g, err := journal.ParseGenesis(r.Genesis); err != nil || !g.Key.Equal(keys.Signer.Public()) {
+		return enrolment.ErrMismatch
+	}
+	return nil
+}
+
+// generate returns old with new access keys, and the same encrypted with the new code.
+func (r *Rekey) generate(old store.Keys) (keys store.Keys, sealed []byte, err error) {
+	if err := r.Check(old); err != nil {
+		return keys, nil, err
+	}
+	code, err := r.NewCode()
+	if err != nil {
+		return keys, nil, err
+	}
+	keys = old.WithNewAccess(r.Generation)
+	sealed, err = backups.SealKeys(keys, code, rand.Reader)
+	return keys, sealed, err
+}
+
+func (r *Rekey) register(ctx context.Context, keys store.Keys, sealed []byte) error {
+	a := keys.Access()
+	n := enrolment.NewKeys{Generation: keys.Generation, Key: a.Key.Public().(ed25519.PublicKey), Secret: a.Secret[:], Sealed: sealed, Install: r.install}
+	return r.invitation.RegisterKeys(ctx, n, keys.Signer)
+}
+
+// forDownload registers new keys for a PC that needs them to download its station. Until it has, the hub's deposit,
+// which is committed with them, is their durable copy.
+func (r *Rekey) forDownload(ctx context.Context, old store.Keys) (store.Keys, []byte, error) {
+	keys, sealed, err := r.generate(old)
+	if err == nil {
+		err = r.register(ctx, keys, sealed)
+	}
+	return keys, sealed, err
+}
+
+// openDeposit decrypts the keys that the hub stores.
+func (r *Rekey) openDeposit(code backups.RecoveryCode) (keys store.Keys, err error) {
+	err = enrolment.ErrNoKeys
+	for i := 0; i < len(r.Sealed) && err != nil; i++ {
+		keys, err = backups.OpenKeys(r.Sealed[i], code)
+	}
+	return keys, err
+}
+
+// Replace saves new access keys for the station in dir, and then registers them. After an interruption the old or the
+// new sheet opens the station, and the invitation can be used again.
+func (r *Rekey) Replace(ctx context.Context, fsys vfs.FS, dir, keyFile string) error {
+	old, err := store.ReadKeys(fsys, keyFile)
+	if err != nil {
+		return err
+	}
+	keys, sealed, err := r.generate(old)
+	if err != nil {
+		return ExplainError(err)
+	}
+	err = store.ReplaceKeys(fsys, keyFile, keys)
+	if err == nil {
+		err = vfs.WriteFileAtomic(fsys, filepath.Join(dir, backups.KeysFileName), sealed, 0o600)
+	}
+	if err == nil {
+		err = ExplainError(r.register(ctx, keys, sealed))
+	}
+	if err == nil {
+		return nil
+	}
+	cause := i18n.Text{Vi: err.Error(), En: err.Error()}
+	if known, ok := errors.AsType[*i18n.Error](err); ok {
+		cause = known.Text
+	}
+	return &i18n.Error{Err: err, Text: i18n.Sprintf("Chưa thay xong khóa: giữ cả phiếu cũ lẫn phiếu mới, rồi làm lại. %s",
+		"The keys are not fully replaced: keep both the old and the new sheet, and try again. %s", cause)}
+}
+
+// ReplaceRestored is like Replace for a station that was restored from a backup after LookupRekey.
+func (r *Rekey) ReplaceRestored(ctx context.Context, dir, keyFile string) error {
+	if err := config.InstallID(dir).Write(r.install); err != nil {
+		return err
+	}
+	if err := r.Replace(ctx, vfs.OS, dir, keyFile); err != nil {
+		return err
+	}
+	return os.Remove(dir + ".install")
+}

@@ -1,0 +1,34 @@
+package setup
+
+import (
+	"context"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui/rekeyform"
+	"tramxa/replication/enrolment"
+	"tramxa/service/node/enrol"
+)
+
+func (f *Wizard) lookupRekey(ctx context.Context, text, addresses string) (enrolment.StationInfo, error) {
+	r, err := enrol.LookupRekey(ctx, f.Dir, text, addresses)
+	if err != nil {
+		return enrolment.StationInfo{}, enrol.ExplainError(err)
+	}
+	return r.StationInfo, nil
+}
+
+func (f *Wizard) useRekey(form rekeyform.Form) { f.theft.Store(&form) }
+
+// rekey returns nil unless the user has prepared new keys. It asks the hub again, because a failed restore may have registered some.
+func (f *Wizard) rekey(ctx context.Context) (*enrol.Rekey, error) {
+	form := f.theft.Load()
+	if form == nil {
+		return nil, nil
+	}
+	r, err := enrol.LookupRekey(ctx, f.Dir, form.Invitation, form.Hub)
+	if err != nil {
+		return nil, enrol.ExplainError(err)
+	}
+	r.NewCode = func() (backups.RecoveryCode, error) { return backups.ParseRecoveryCode(form.NewCode) }
+	return r, nil
+}

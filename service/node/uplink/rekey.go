@@ -1,0 +1,83 @@
+package uplink
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/spoke"
+	"tramxa/replication/stationstatus"
+	"tramxa/service/node/enrol"
+)
+
+// rekeyState tracks the replacement of the station's access keys.
+type rekeyState struct {
+	mu       sync.Mutex  // serializes replacements
+	replaced atomic.Bool // the open store has outdated keys
+	refused  atomic.Bool // the hub has said that it lacks this PC's keys
+	reported time.Time   // used only by runEnrollment
+}
+
+// enrollAddresses returns the addresses of the hub and the district.
+func (u *Uplink) enrollAddresses() []string {
+	a, _ := u.assignedDistrict()
+	return enrolment.MergeAddresses(u.HubAddresses(), []string{a.Address})
+}
+
+// Rekey replaces the station's access keys and its recovery code. The user must already have newCode on paper.
+// If newCode is empty, Rekey only checks the invitation.
+func (u *Uplink) Rekey(ctx context.Context, by access.Caller, invitation, newCode string) (enrolment.StationInfo, error) {
+	if err := by.Require(access.Head); err != nil { // the sheet resets the head's password
+		return enrolment.StationInfo{}, err
+	}
+	u.rekey.mu.Lock()
+	defer u.rekey.mu.Unlock()
+	r, err := enrol.LookupOwnRekey(ctx, u.Dir, invitation, u.enrollAddresses(), u.HubPin())
+	if err == nil {
+		err = r.Check(u.Store().Keys())
+	}
+	if err != nil {
+		return enrolment.StationInfo{}, enrol.ExplainError(err)
+	}
+	if newCode != "" {
+		r.NewCode = func() (backups.RecoveryCode, error) { return backups.ParseRecoveryCode(newCode) }
+		if err = r.Replace(context.WithoutCancel(ctx), vfs.OS, u.Dir, u.Config.Key); err == nil {
+			u.rekey.replaced.Store(true)
+			u.storeRefusal(storedRefusal{})
+			u.Store().Notify()
+		}
+	}
+	return r.StationInfo, err
+}
+
+// KeysReplaced reports whether the station must reopen to use its new access keys.
+func (u *Uplink) KeysReplaced() bool { return u.rekey.replaced.Load() }
+
+// reportKeys tells a hub that does not know the station's access keys that it has replaced them. A restored hub
+// would otherwise accept the stolen PC.
+func (u *Uplink) reportKeys(ctx context.Context) error {
+	keys := u.Store().Keys()
+	if keys.Generation == 0 {
+		return nil
+	}
+	pc := enrolment.Client{Hub: u.enrollAddresses(), Pin: u.HubPin(), Station: keys.Station, Tunnel: u.Tunnel}
+	err := pc.ReportKeys(ctx, keys.Generation, keys.Secret, keys.Signer)
+	if !enrol.IsTemporary(err) {
+		u.rekey.refused.Store(errors.Is(err, enrolment.ErrRevoked))
+	}
+	return err
+}
+
+// reportUnknownKeys calls reportKeys every hour while the hub or the district does not know the station.
+func (u *Uplink) reportUnknownKeys(ctx context.Context) {
+	unknown := errors.Is(u.DirectStatus().LastError, spoke.ErrUnregistered) || u.District().Problem == stationstatus.DistrictNotMember
+	if unknown && time.Since(u.rekey.reported) > time.Hour && (!enrol.IsTemporary(u.reportKeys(ctx)) || u.Metered()) {
+		u.rekey.reported = time.Now()
+	}
+}
