@@ -65,7 +65,9 @@ func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err er
 	})
 	p.exchangeMu.Unlock()
 	if err == nil {
+		failed := p.revokeOutdated(ctx)
 		x.Put, err = p.Deliver(ctx, m)
+		err = cmp.Or(err, failed)
 	}
 	return x, err
 }
@@ -80,6 +82,9 @@ func (p *Syncer) Deliver(ctx context.Context, m Mail) (put int, err error) {
 	devices := p.o.Phones.List()
 	slices.SortStableFunc(devices, func(a, b phones.Phone) int { return cmp.Compare(a.Post, b.Post) }) // a post can fill a courier file
 	for _, phone := range devices {
+		if !phone.Closed && p.o.Keys.IsOutdated(phone.ID()) { // see revokeOutdated
+			continue
+		}
 		n, err := 0, p.syncMailbox(ctx, m, phone)
 		if err == nil {
 			n, err = p.deliver(ctx, m, phone)
@@ -221,6 +226,9 @@ func (p *Syncer) ExportStatus(ctx context.Context, id phonemsg.MailboxID) ([]byt
 }
 
 func (p *Syncer) export(ctx context.Context, id phonemsg.MailboxID, book bool) (messages [][]byte, err error) {
+	if p.o.Keys.IsOutdated(id) {
+		return nil, phones.ErrNotFound
+	}
 	phone, ok := p.o.Phones.Get(id)
 	if !ok || phone.Number == 0 {
 		return nil, phones.ErrNotFound

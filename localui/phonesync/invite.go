@@ -3,7 +3,6 @@ package phonesync
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"time"
@@ -57,14 +56,13 @@ func (p *Syncer) addInvitation(phone phones.Phone) (phones.Phone, error) {
 	if waiting >= maxWaiting {
 		return phones.Phone{}, ErrTooManyInvitations
 	}
-	box := make([]byte, len(phonemsg.MailboxID{}))
-	rand.Read(box)
+	box := p.o.Keys.NewBox()
 	code, err := phonemsg.NewCode()
 	if err != nil {
 		return phones.Phone{}, err
 	}
 	now := p.o.Now().UTC().Truncate(time.Second)
-	phone.Box, phone.Code, phone.Health = box, code.String(), phone.Health && p.o.Health()
+	phone.Box, phone.Code, phone.Health = box[:], code.String(), phone.Health && p.o.Health()
 	phone.Invited, phone.Until = now, phonemsg.UnixDay(now)+InvitationDays
 	return phone, p.o.Phones.Add(phone)
 }

@@ -38,7 +38,7 @@ func (m *Mail) openQueue() {
 }
 
 func (m *Mail) over(client mailClient) provinceMail {
-	return provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.notices, suspense: m.suspense, documentsChanged: m.n.DocumentsChanged,
+	return provinceMail{client: client, keys: accessKeys(m.n), notices: m.notices, suspense: m.suspense, documentsChanged: m.n.DocumentsChanged,
 		passed: m.Post.Phones().MarkProcessed}
 }
 
@@ -79,7 +79,7 @@ func (m *Mail) Import(ctx context.Context, a *courier.Reply, current bool) error
 // provinceMail gives package phonesync access to the hub's mailboxes.
 type provinceMail struct {
 	client           mailClient
-	key              ed25519.PrivateKey // of the station
+	keys             []ed25519.PrivateKey // of the station
 	notices          *notice.Board
 	suspense         *unmatched.List
 	documentsChanged func()
@@ -103,7 +103,10 @@ func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uin
 		if l.From != link.HubBox {
 			return fn(l.Number, l.Ciphertext)
 		}
-		plain, err := identity.Unseal(p.key, l.Ciphertext)
+		plain, err := identity.Unseal(p.keys[0], l.Ciphertext)
+		for i := 1; i < len(p.keys) && err != nil; i++ {
+			plain, err = identity.Unseal(p.keys[i], l.Ciphertext)
+		}
 		if err != nil { // probably from a newer version; do not block later messages
 			return p.passed(l.Number)
 		}

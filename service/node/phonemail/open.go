@@ -3,6 +3,7 @@ package phonemail
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"log/slog"
 	"time"
 
@@ -33,6 +34,14 @@ func Open(n *uplink.Uplink, slips *slip.Store, notices *notice.Board, suspense *
 	return m, nil
 }
 
+// accessKeys returns the station's access keys, newest first. Waiting messages may be for any of them.
+func accessKeys(n *uplink.Uplink) (list []ed25519.PrivateKey) {
+	for _, a := range n.Store().Keys().AllAccess() {
+		list = append(list, a.Key)
+	}
+	return list
+}
+
 func openSyncer(n *uplink.Uplink, slips *slip.Store, log *slog.Logger) (*phonesync.Syncer, error) {
 	keys := n.Store().Keys()
 	known, err := phones.Open(n.Dir, keys.Data.Bytes[:])
@@ -49,7 +58,8 @@ func openSyncer(n *uplink.Uplink, slips *slip.Store, log *slog.Logger) (*phonesy
 			log.Error("a restored phone is used after the next start", "error", err)
 		}
 	})
-	seal, err := phonemsg.NewStation(keys.Signer)
+	all := accessKeys(n)
+	seal, err := phonemsg.NewStation(all[0], all[1:]...)
 	if err != nil {
 		return nil, err
 	}
