@@ -110,6 +110,7 @@ var faults = judged([]action{
 	{"lose-key", 2, (*turn).loseKey},
 	{"damage-drive", 2, (*turn).damageDrive},
 	{"pull-disk", 2, (*turn).pullDisk},
+	{"theft", 3, (*turn).theft},
 })
 
 // action returns the action of a name, or nil if the story cannot have it.

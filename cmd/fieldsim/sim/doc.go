@@ -26,7 +26,7 @@
 //
 // The faults:
 //
-//   - Station: kill, power-cut, cut-after-save, damage, lose-tail, low-disk, wrong-clock, restore.
+//   - Station: kill, power-cut, cut-after-save, damage, lose-tail, low-disk, wrong-clock, theft, restore.
 //   - A running station, within one step: bad-sector, lose-key, damage-drive, pull-disk.
 //   - Network: partition, one-node, isolate-node.
 //   - District: kill-district, damage-district, restore-district.

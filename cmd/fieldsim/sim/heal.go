@@ -70,6 +70,7 @@ func (c *commune) deliver() {
 	c.reachHub()
 	c.era = c.w.hub.era
 	c.awaitPages()
+	c.renewBackups()
 }
 
 // reachHub syncs until the hub has all of the station's records. It admits the PC if the hub says that another one calls,
@@ -78,6 +79,11 @@ func (c *commune) reachHub() (inherited uint64) {
 	c.w.await(ruleStuck, func() string {
 		problem := c.sync()
 		here, there := c.status(), c.atHub()
+		if there.State == "revoked" {
+			inherited = uint64(there.Watermark)
+			c.replaceKeys()
+			return fmt.Sprint(c, ": its keys are revoked")
+		}
 		if there.State == "other" {
 			inherited = uint64(there.Watermark)
 			_, err := command(c.w.ctx, c.w.leader().dir, fmt.Sprint("POST /v1/station?do=replace&station=", c.number), nil)
@@ -108,7 +114,8 @@ func (c *commune) admit() {
 	kept = max(kept, c.reachHub()) // a restored hub may admit the lost PC first, by a file at the district
 	branch := slices.Clone(c.Entries[old.entries:])
 	c.Entries = append(slices.DeleteFunc(c.Entries[:old.entries], func(e *model.Entry) bool { return e.Saved > kept }), branch...)
-	c.replaced = nil
+	newSheet := c.newSheet
+	c.replaced, c.newSheet = nil, false // a backup during the replay would hold an unknown part of it
 	listed := make(map[*model.Person]bool)
 	for _, e := range c.Entries {
 		e.Hidden, listed[e.Person] = false, listed[e.Person] || e.Kind == model.Listed
@@ -128,6 +135,7 @@ func (c *commune) admit() {
 		}
 		return c.compareBook()
 	})
+	c.newSheet = c.newSheet || newSheet
 	saved := c.status().Saved
 	for _, e := range branch {
 		e.Page, e.Saved = "", saved

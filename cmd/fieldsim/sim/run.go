@@ -37,6 +37,7 @@ const (
 	ruleStuck   = "no station is stuck"
 	ruleGreen   = "a green station restarts, saves and can be restored"
 	ruleAlarm   = "a station without a fault is green"
+	ruleStolen  = "a stolen PC is refused"
 	ruleMend    = "a station repairs its journal"
 	ruleStatus  = "no page answers 5xx"
 	ruleLink    = "no link leads to 404"

@@ -67,6 +67,7 @@ type commune struct {
 	spousesIn, spousesOut int              // persons who have moved on their wedding day
 
 	code       backups.RecoveryCode
+	newSheet   bool      // the backups are from before code
 	driveDay   time.Time // of the last backup to the drive
 	driveSaved uint64
 
