@@ -236,7 +236,7 @@ func liveBehindDistrict(t *testing.T, r *releases) {
 }
 
 // sendSlip pairs a phone with the running station in dir and sends a slip from it.
-func (w *remoteProvince) sendSlip(dir string) {
+func (w *remoteProvince) sendSlip(dir string) (phonetest.Site, *phonetest.Phone) {
 	t := w.t
 	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("tcp", w.phones) }
 	site := phonetest.Site{URL: "https://" + publicName,
@@ -269,6 +269,7 @@ func (w *remoteProvince) sendSlip(dir string) {
 	if status := phone.Status(slip.Area, slip.Month); status == nil || status.Last != 1 {
 		t.Errorf("the slip's status: got %+v, want one row received", status)
 	}
+	return site, phone
 }
 
 // update runs the station under its launcher and installs release 2, which crosses the uplink once.

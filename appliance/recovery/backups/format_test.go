@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/ed25519"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"flag"
 	"hash/crc32"
@@ -64,6 +65,28 @@ func TestSealedKeysOfVersion1StillOpen(t *testing.T) {
 	}
 }
 
+func TestAccessKeysOfVersion2(t *testing.T) {
+	keys, code := fixedKeys(t), fixedCode(t)
+	keys.Generation, keys.AccessSeeds = 3, append(bytes.Repeat([]byte{3}, 32), bytes.Repeat([]byte{1}, 32)...)
+	if got, want := hex.EncodeToString(new(keys.Access().Secret)[:]), "1258f19795d4e9d6ee7de2ffecc61f48fe2fd129d595fd74124e6de241acacbe"; got != want {
+		t.Errorf("the courier secret: got %s, want %s", got, want)
+	}
+	for i := range store.MaxAccessSeeds + 1 {
+		sealed, err1 := backups.SealCheaply(keys, code, bytes.NewReader(make([]byte, 28)))
+		file, err2 := keys.Marshal()
+		if i == 0 {
+			golden(t, "keys2.sealed", sealed)
+			golden(t, "keys2.json", file)
+		}
+		opened, err3 := backups.OpenKeys(sealed, code)
+		parsed, err4 := store.ParseKeys(file)
+		if err := errors.Join(err1, err2, err3, err4); err != nil || !reflect.DeepEqual(opened, keys) || !reflect.DeepEqual(parsed, keys) {
+			t.Fatalf("generation %d: got other keys and %v, want the same", keys.Generation, err)
+		}
+		keys = keys.WithNewAccess(0)
+	}
+}
+
 func TestSealedKeysOpenWithTheirCodeOnly(t *testing.T) {
 	keys, code := fixedKeys(t), fixedCode(t)
 	b, err := backups.SealCheaply(keys, code, bytes.NewReader(make([]byte, 28)))
@@ -107,11 +130,13 @@ func summed(b []byte) []byte {
 }
 
 func FuzzReadSealed(f *testing.F) {
-	b, err := os.ReadFile("testdata/keys1.sealed")
-	if err != nil {
-		f.Fatal(err)
+	for _, name := range []string{"testdata/keys1.sealed", "testdata/keys2.sealed"} {
+		b, err := os.ReadFile(name)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(b)
 	}
-	f.Add(b)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if info, err := backups.ParseKeysInfo(b); err == nil && (info.Station == 0 || len(b) > backups.KeysFileSize || (info.Generation == 0) != (len(b) == 176)) {
 			t.Errorf("read %+v", info)
