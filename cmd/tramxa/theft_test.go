@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/station"
@@ -110,7 +111,7 @@ func TestTheftsBehindDistrict(t *testing.T) {
 		_, err := site.Fetch(t.Context(), phone)
 		return err != nil
 	})
-	page := browser.get(fmt.Sprintf("/phieu/%s/%s", area, slip.Month))
+	page := browser.get(fmt.Sprintf("%s/%s/%s", pagekit.SlipPath, slip.Month, area))
 	if !strings.Contains(page, "Siu Blơm") || !strings.Contains(page, "Ksor Phước") {
 		t.Errorf("the slip: got %s, want the stored row and the waiting one", page)
 	}

@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
-	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
-
-// reasonOther is "other" in codelist.PhoneClosed.
-const reasonOther population.Code = 4
 
 // revokeOutdated revokes the devices and invitations from before the station replaced its keys. They trust the
 // former keys, and a thief may have paired one. Call it after reading their waiting messages.
@@ -22,7 +19,7 @@ func (p *Syncer) revokeOutdated(ctx context.Context) error {
 	errs := []error{p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
 			if keys, err := phonemsg.ParsePhone(f.Keys); err == nil && !f.Closed && p.o.Keys.IsOutdated(keys.Box) {
-				boxes, by = append(boxes, keys.Box), writer(v, by)
+				boxes, by = append(boxes, keys.Box), writer(v, by, access.Write)
 			}
 		}
 		return nil
