@@ -56,7 +56,7 @@ func TestTheftInBrowser(t *testing.T) {
 	addr, status := nodes[0].Config.Link, func() stations.Status { return must(nodes[0].StationService().Status(1)) }
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password).get("/tram")
 	old, first, _ := emptyPC(t)
-	old.post("/cai-dat/giay-moi", "code", office.post("/tram/moi", "unit", "23764", "name", "Ia Grai").sees(`id="code">(.*?)<`), "hub", addr)
+	old.post("/cai-dat/giay-moi", "code", office.post("/tram/moi", "unit", "23764", "name", "Trạm y tế xã Ia Grai").sees(`id="code">(.*?)<`), "hub", addr)
 	sheet := old.setUp(first)
 	old.awaits("/trang-thai", "Tỉnh đang giữ")
 	await(t, "the head at the hub", func() bool { return status().Watermark > 0 })

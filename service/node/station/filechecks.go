@@ -113,7 +113,7 @@ var errOtherKeys = errors.New("the key file is another station's; move it away, 
 // last copy of them, so it rewrites a missing or damaged file. It never overwrites other keys, and never
 // writes below the mount point of a key drive that was removed.
 func (n *Node) keyCheck(name string, now time.Time) check.Check {
-	own, _ := n.Store().Keys().Marshal() // they were parsed from this form
+	own, _ := n.keys().Marshal() // they were parsed from this form
 	file := spare.File{Name: name, Verify: func(b []byte) error {
 		keys, err := store.OpenKeyFile(b, n.lock.accounts.Key)
 		if err != nil {

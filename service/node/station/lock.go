@@ -59,9 +59,12 @@ func (n *Node) openLock() {
 	n.tidyLock()
 }
 
-// keys returns the station's keys, with the lock as it is now.
+// keys returns the station's keys, with the lock and the access keys as they are now.
 func (n *Node) keys() store.Keys {
 	keys := n.Store().Keys()
+	if saved, err := store.ReadKeys(vfs.OS, n.Config.Key); err == nil && saved.Data == keys.Data && saved.Generation > keys.Generation {
+		keys = saved // Rekey has saved them, and the station has not reopened yet
+	}
 	keys.Locked = n.lock.on.Load()
 	return keys
 }
