@@ -114,7 +114,7 @@ func (s *Pages) reportTodos(v *localui.Visit, book *register.View) []pagekit.Tod
 // maxReportsShown bounds the work for the list, because each report may search the register.
 const maxReportsShown = 50
 
-// reportList shows the open reports of all slips, the oldest first.
+// reportList shows the oldest open reports of all slips.
 func (s *Pages) reportList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var b struct {
 		Reports    []reportView
@@ -158,6 +158,9 @@ func (s *Pages) reportList(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
+	// The other side's report of a move names the household and the relation, and recording it closes both.
+	rank := map[int]int{slipentry.MovedAway: 1}
+	slices.SortStableFunc(b.Reports, func(x, y reportView) int { return rank[x.Table] - rank[y.Table] })
 	return s.Show(w, v, http.StatusOK, "slipreports", v.Text("slip.report.title"), b)
 }
 

@@ -398,3 +398,11 @@ func TestMoveRecordedFromTheSideThatLeft(t *testing.T) {
 	w.wantOpen(0)
 	w.wantEntries(population.KindMoveInside, 1)
 }
+
+func TestCompleteSideOfAMoveIsListedFirst(t *testing.T) {
+	w := newTwoAreas(t)
+	w.send(1, "a", 23, "ho=12&persons=3&date=8&destination=Làng Xa")
+	w.send(2, "b", 24, "ho=5&member.name=Nguyễn Thị Chi&date=8&member.relation=7")
+	w.save("chuyen-trong-xa")
+	w.wantOpen(0)
+}
