@@ -56,7 +56,7 @@ func hash(password string, salt []byte, c cost) []byte {
 }
 
 func (c cost) hash(input, salt []byte) []byte {
-	defer freeMemory(c.Memory)()
+	defer ReserveMemory(c.Memory)()
 	return argon2.IDKey(input, salt, c.Time, c.Memory, c.Threads, 32)
 }
 

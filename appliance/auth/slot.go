@@ -7,6 +7,7 @@ import (
 	"errors"
 	"runtime/debug"
 	"slices"
+	"sync"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -32,7 +33,7 @@ type Slot struct {
 
 // NewSlot encrypts key with secret.
 func NewSlot(secret string, key []byte, c aesgcm.Cost) (*Slot, error) {
-	defer freeMemory(c.Memory)()
+	defer ReserveMemory(c.Memory)()
 	w, err := aesgcm.NewKeyWrap(c, rand.Reader)
 	if err == nil {
 		key, err = w.Seal(secret, key, nil)
@@ -45,7 +46,7 @@ func (s *Slot) Open(secret string) []byte {
 	if s == nil {
 		return nil
 	}
-	defer freeMemory(s.Memory)()
+	defer ReserveMemory(s.Memory)()
 	w := aesgcm.KeyWrap{Cost: aesgcm.Cost{Time: s.Time, Memory: s.Memory}}
 	copy(w.Salt[:], s.Salt)
 	copy(w.Nonce[:], s.Nonce)
@@ -53,14 +54,21 @@ func (s *Slot) Open(secret string) []byte {
 	return key
 }
 
-// freeMemory returns unused memory to the system before a hash of the given KiB, and again when after is
-// called. Otherwise the buffers of consecutive hashes add up.
-func freeMemory(size uint32) (after func()) {
+// largeHash is shared by all values of Auth, because a station has two while it unlocks.
+var largeHash sync.Mutex
+
+// ReserveMemory waits until the process can afford a hash of the given KiB. The caller must call release,
+// which returns the memory to the system. Otherwise the buffers of consecutive hashes add up.
+func ReserveMemory(size uint32) (release func()) {
 	if size < lockCost.Memory {
 		return func() {}
 	}
+	largeHash.Lock()
 	debug.FreeOSMemory()
-	return debug.FreeOSMemory
+	return func() {
+		debug.FreeOSMemory()
+		largeHash.Unlock()
+	}
 }
 
 // A Lock makes an Auth keep a slot for each account that may unlock the station.

@@ -147,14 +147,20 @@ func writeKeys(fsys vfs.FS, name string, k Keys) error {
 }
 
 // PutKeys writes the key file of a restored or moved station. It succeeds if the file already
-// holds the same keys, and returns fs.ErrExist if it holds others. Only this process can read a new locked file.
+// holds the same keys, and then keeps the newer access keys. It returns fs.ErrExist if it holds others.
+// Only this process can read a new locked file.
 func PutKeys(fsys vfs.FS, name string, k Keys) error {
 	fsys = cmp.Or(fsys, vfs.OS)
 	b, _ := vfs.ReadFile(fsys, name, maxKeyFile) // writeKeys refuses an unreadable file
 	old, err := OpenKeyFile(b, k.LockKey())
 	if err == nil && old.Station == k.Station && old.Epoch == k.Epoch && old.Signer.Equal(k.Signer) && old.Data == k.Data {
-		if k.Locked && !old.Locked {
+		switch newer := k.Generation > old.Generation; {
+		case k.Locked && !old.Locked && newer:
 			return LockKeys(fsys, name, k)
+		case k.Locked && !old.Locked:
+			return LockKeys(fsys, name, old)
+		case newer:
+			return ReplaceKeys(fsys, name, k)
 		}
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/spare"
@@ -141,6 +142,7 @@ func (r *Resetter) accepts(code backups.RecoveryCode) bool {
 	if r.Province != nil && r.Province.Accepts(code) {
 		return true
 	}
+	defer auth.ReserveMemory(aesgcm.DefaultCost.Memory)()
 	sealed, _ := SealedKeys(r.Dir) // OpenKeys meets the same error
 	keys, err := backups.OpenKeys(sealed, code)
 	return err == nil && keys.Signer.Equal(r.Station.Store().Keys().Signer)

@@ -80,7 +80,7 @@ func (o *Service) settle(ctx context.Context, k enrolment.Hello, do func([]byte)
 	}
 	if k.Op == enrolment.OpRecover || k.Op == enrolment.OpLookupKeys || k.Op == enrolment.OpRegisterKeys {
 		last, _ := hub.HealthRecords.Read(o.Hub, key) // a restore must not depend on it
-		info.Locked, _ = last.Value.HasLock()
+		info.Locked, _ = last.Value.Decoded().HasLock()
 	}
 	assigned, err1 := assignments.Read(o.Hub, key)
 	levels, err2 := o.Hub.Levels()

@@ -15,12 +15,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/volatile"
@@ -148,7 +148,7 @@ func (l *Lock) CheckSheet(ctx context.Context, typed string, keys store.Keys) er
 	})
 }
 
-// attempt tries a code like a password, so that only one hash at a time takes memory.
+// attempt tries a code in the passwords' queue, which a canceled request leaves.
 func (l *Lock) attempt(ctx context.Context, typed, from string, try func(backups.RecoveryCode) bool) error {
 	code, err := backups.ParseRecoveryCode(typed)
 	if err != nil {
@@ -163,7 +163,7 @@ func (l *Lock) attempt(ctx context.Context, typed, from string, try func(backups
 }
 
 func (l *Lock) openSheet(code backups.RecoveryCode) (store.Keys, error) {
-	defer debug.FreeOSMemory()
+	defer auth.ReserveMemory(aesgcm.DefaultCost.Memory)()
 	return backups.OpenKeys(l.read(filepath.Join(l.Dir, backups.KeysFileName)), code)
 }
 

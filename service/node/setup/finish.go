@@ -12,6 +12,7 @@ import (
 	"runtime/debug"
 
 	"tramxa/appliance"
+	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
@@ -47,7 +48,7 @@ func (f *Wizard) Finish(ctx context.Context, a setuppages.Answers) error {
 	if err := sealKeys(f.Process, s); err != nil {
 		return err
 	}
-	if err := f.createHead(ctx, a); err != nil {
+	if err := f.createHead(ctx, a, s.Code); err != nil {
 		return err
 	}
 	f.redeem(ctx)
@@ -202,7 +203,7 @@ func sealKeys(r *station.Process, s Secret) error {
 }
 
 // createHead records the head of the station as user 1 and sets the password. A station with a lock also gets its first backup.
-func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
+func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers, code string) error {
 	n, err := station.Open(ctx, f.Dir, f.Log, f.Tune)
 	if err != nil {
 		return err
@@ -225,10 +226,13 @@ func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
 	if err := n.Auth.AddAccount(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrLoginExists) {
 		return err
 	}
-	if a.Lock {
-		return n.BackUpForLock(ctx)
+	switch { // after a failed attempt, the user may have changed her choice
+	case !a.Lock:
+		return n.SwitchLockOff(ctx, access.Console)
+	case !n.LockStatus().On:
+		return n.SwitchLockOn(ctx, access.Console, code)
 	}
-	return nil
+	return n.BackUpForLock(ctx)
 }
 
 // headLogin returns the login of user 1, the station's first head, or "" if the register is empty.

@@ -144,7 +144,7 @@ func (n *Node) SwitchLockOff(ctx context.Context, by access.Caller) error {
 func (n *Node) switchLock(ctx context.Context, by access.Caller, on bool, change func() error) error {
 	n.lock.switching.Lock()
 	defer n.lock.switching.Unlock()
-	if err := errors.Join(by.Require(access.Head), ctx.Err()); err != nil || n.lock.on.Load() == on {
+	if err := by.Require(access.Head); err != nil || n.lock.on.Load() == on {
 		return err
 	}
 	end, err := n.Tasks.Begin("backup")
@@ -207,7 +207,7 @@ func (n *Node) lockChecks(now time.Time) check.List {
 		if n.Settings()[orders.Lock].Value != "yes" {
 			return nil
 		}
-		c.Remedy = i18n.Text{Vi: "Trưởng trạm bật trong Thiết lập.", En: "The head switches it on in the settings, or with 'tramxa station lock on'."}
+		c.Remedy = i18n.Text{Vi: "Trưởng trạm bật trong Cài đặt.", En: "The head switches it on in the settings, or with 'tramxa station lock on'."}
 		return check.List{c.Failed(now, i18n.Text{Vi: "Tỉnh yêu cầu mà trạm chưa bật.", En: "The province asks for a lock, and the station has none."})}
 	}
 	list := check.List{c.Passed(now, checkLife, i18n.Text{Vi: "Đang bật.", En: "The station locks at power-off."})}
