@@ -82,6 +82,7 @@ var work = []action{
 	{"backup-district", 2, func(t *turn) string { t.w.backUpDistrict(); return "done" }},
 	{"feed", 3, (*turn).feed},
 	{"backup-nation", 3, func(t *turn) string { return t.w.backUpNation() }},
+	{"lock", 2, (*turn).switchLock},
 	{"finalize", 14, anywhere((*turn).finalize)},
 	{"check", 2, func(t *turn) string { t.w.heal(); t.w.checkAll(); return "done" }},
 }
@@ -90,6 +91,8 @@ var faults = judged([]action{
 	{"kill", 2, func(t *turn) string { t.kill(); t.start(); return "done" }},
 	{"power-cut", 2, (*turn).powerCut},
 	{"cut-after-save", 2, (*turn).cutAfterSave},
+	{"reboot", 2, preparedBy((*turn).switchLock, (*turn).reboot)},
+	{"forget-password", 2, preparedBy((*turn).switchLock, (*turn).forgetPassword)},
 	{"damage", 2, (*turn).damage},
 	{"lose-tail", 2, anywhere((*turn).loseTail)},
 	{"low-disk", 2, (*turn).lowDisk},

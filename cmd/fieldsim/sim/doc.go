@@ -22,11 +22,12 @@
 //   - Territory: reassign, transfer, hamlet, merge-hamlets, split-hamlet, border, merge-communes, split-commune.
 //   - Time: wait, month-end, sign, sign-quarter, sign-year, reissue.
 //   - Reading: browse, ask.
-//   - Operation: sync, courier, feed, backup, backup-district, backup-hub, backup-nation, finalize, check.
+//   - Operation: sync, courier, feed, backup, backup-district, backup-hub, backup-nation, finalize, lock, check.
 //
 // The faults:
 //
 //   - Station: kill, power-cut, cut-after-save, damage, lose-tail, low-disk, wrong-clock, theft, restore.
+//   - A station with a lock: reboot, forget-password. Other faults leave it unlocked.
 //   - A running station, within one step: bad-sector, lose-key, damage-drive, pull-disk.
 //   - Network: partition, one-node, isolate-node.
 //   - District: kill-district, damage-district, restore-district.

@@ -177,6 +177,9 @@ func (c *commune) restoreFromDrive(dir string) error {
 func (c *commune) tryCopy(dir string, d *disk, want uint64) (err error) {
 	ctx, cancel := context.WithTimeout(c.w.ctx, c.w.Timeout)
 	defer cancel()
+	if err := c.unlockCopy(dir); err != nil {
+		return err
+	}
 	n, err := station.Open(ctx, dir, c.w.log, c.adjust(d))
 	if err != nil {
 		return err
