@@ -179,7 +179,7 @@ func (w *walk) file(dir, base string) {
 			}
 		}
 	case filepath.Ext(strings.TrimSuffix(base, spare.Suffix)) == ".key":
-		if k, err := store.ReadKeys(vfs.OS, name); err == nil {
+		if k, err := store.ReadKeys(vfs.OS, name); err == nil && !k.Locked { // an unlocked station must not open its copies
 			w.keys = append(w.keys, keyAt{name, k})
 		}
 	}

@@ -183,6 +183,9 @@ func (c *Command) rebuild(ctx context.Context, f rescue.Found) error {
 		return cliout.Usagef("only a station has a register to rebuild")
 	}
 	key := cmp.Or(c.Keys.File, f.KeyFile)
+	if key == "" && f.Locked() {
+		return hint.Wrap(store.ErrKeysLocked, "run 'tramxa station unlock', then give its --key FILE")
+	}
 	state, err := rescue.Rebuild(ctx, f, key, cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err}), c.Log)
 	if err != nil {
 		return restoresource.ExplainRepairError(err)
