@@ -55,9 +55,11 @@ func TestTheftsBehindDistrict(t *testing.T) {
 	w.importMen("one", "Lò Văn An", "Vi Văn Bình")
 	w.do(relayPassword, "station user add blin --name Blin --role collaborator --dir one")
 	area := w.addArea("one", `,"collaborator":2`)
-	w.do(fmt.Sprintf(`{"entry":{"kind":"household_opened","area":%q,"number":"9","type":"family","date":"2026-04-01","members":[{"relation":1,`+
-		`"name":"Vi Thị Nghiệm","sex":"female","born":"1995-03-17","number":"052195000777","ethnicity":10,"marital":1,"residence":1}]}}`, area),
+	saved := w.do(fmt.Sprintf(`{"entry":{"kind":"household_opened","area":%q,"number":"9","type":"family","date":"2026-04-01","members":[{"relation":1,`+
+		`"name":"Vi Thị Nghiệm","sex":"female","born":"1995-03-17","number":"052195000777","ethnicity":10,"marital":2,"residence":1}]}}`, area),
 		"station record --as lan --dir one")
+	w.do(fmt.Sprintf(`{"entry":{"kind":"contraception_started","person":%q,"date":"2026-04-02","method":6,"how":1,"place":1},`+
+		`"confirm":[{"rule":"D04","reason":"sổ cũ"}]}`, regexp.MustCompile(`"ids":\[".*?","(.*?)"`).FindStringSubmatch(saved)[1]), "station record --as lan --dir one")
 	w.settle("one")
 	_, kill := w.serve("one")
 	site, phone := w.sendSlip("one")
@@ -72,14 +74,14 @@ func TestTheftsBehindDistrict(t *testing.T) {
 	w.district.kill()
 	w.startHub()
 	got := w.reportTheft()
-	if e, want := got.Theft.Exposed, (stations.Exposure{Persons: 3, Residents: 3, PersonalNumbers: 1, Accounts: 2, Phones: 1}); e == nil || *e != want {
+	if e, want := got.Theft.Exposed, (stations.Exposure{Persons: 3, Residents: 3, PersonalNumbers: 1, Health: 1, Accounts: 2, Phones: 1}); e == nil || *e != want {
 		t.Errorf("the facts: got %+v, want %+v", e, want)
 	}
 	slip := phone.Slip(phone.Book.Areas[0].ID, phone.Book.Month)
 	phone.Put(slip, "b", 4, map[string][]string{"ho": {"2"}, "member.name": {"Ksor Phước"}, "member.relation": {"1"}, "member.sex": {"male"}, "member.born": {"1991"}})
 	message, err := phone.Send(slip)
 	noError(t, err)
-	noError(t, site.Post(t.Context(), phone, message))
+	waitUntil(t, "the phones' site", func() bool { return site.Post(t.Context(), phone, message) == nil })
 	w.district.start()
 	w.do("", "district sync --dir district")
 	w.addMan("one", area, 7, "Kẻ Văn Trộm")

@@ -48,8 +48,8 @@ func (t *turn) saveAtDistrict() string {
 	result := t.arrival()
 	t.w.await(ruleStuck, func() string {
 		t.commune.sync()
-		if s := t.status(); s.Waiting > 0 && (s.District == nil || s.District.Held < s.Saved) {
-			return fmt.Sprintf("%s: got %+v, want %d records at the district", t.commune, s.District, s.Saved)
+		if s := t.status(); s.AtDistrict < s.Waiting {
+			return fmt.Sprintf("%s: got %d records at the district, want %d", t.commune, s.AtDistrict, s.Waiting)
 		}
 		return ""
 	})
