@@ -87,7 +87,7 @@ func TestTheftsBehindDistrict(t *testing.T) {
 	w.addMan("one", area, 7, "Kẻ Văn Trộm")
 	refused := func(dir string) {
 		t.Helper()
-		w.refuses("", "station sync --dir "+dir, "district")
+		w.refuses("", "station sync --dir "+dir, "keys are revoked")
 		w.try("station backup now --dir " + dir)
 		w.refusesCourier(dir)
 	}

@@ -177,10 +177,10 @@ func (o *Service) admitKeysReport(ctx context.Context, v *fsm.View, k enrolment.
 	return enrolment.Admission{Secret: s.epoch.Secret[:], Do: func(load []byte) (none enrolment.StationInfo, _ error) {
 		n, err := enrolment.ParseNewKeys(load, s.epoch.Key)
 		a := &s.access.Value
-		if err != nil || n.Generation <= a.Generation {
+		if err != nil || n.Generation == a.Generation && !a.IsRevoked() {
 			return none, err
 		}
-		if !a.IsRevoked() && s.lineage != s.invitation.Value.Lineage {
+		if n.Generation > a.Generation && !a.IsRevoked() && s.lineage != s.invitation.Value.Lineage {
 			a.Revoked = o.now()
 			err = docstore.Write(ctx, o.Hub, hub.AccessRecords.Put(s.access), o.entry(k.Station, "station.old_keys").Edit())
 		}

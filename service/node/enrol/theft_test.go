@@ -48,7 +48,7 @@ func (b *browser) confirmNewSheet(path, invitation, hub string) string {
 	return code
 }
 
-// TestTheftInBrowser steals a PC whose link is open, returns the station, and replaces its keys once more.
+// TestTheftInBrowser steals a locked PC whose link is open, returns the station, and replaces its keys once more.
 func TestTheftInBrowser(t *testing.T) {
 	nodes, dirs := openHub(t, 1)
 	pages := must(hubnode.ServePages(dirs[0], nodes[0], false, io.Discard, quiet))
@@ -61,8 +61,12 @@ func TestTheftInBrowser(t *testing.T) {
 	old.awaits("/trang-thai", "Tỉnh đang giữ")
 	await(t, "the head at the hub", func() bool { return status().Watermark > 0 })
 
+	await(t, "the lock at the hub", func() bool {
+		has, _ := must(hub.HealthRecords.Read(nodes[0].Hub, hub.StationKey(1))).Value.HasLock()
+		return has
+	})
 	office.get("/tram/1").post("/tram/1/khoa", "do", "stolen").sees("Chưa làm gì")
-	invitation := office.post("/tram/1/khoa", "do", "stolen", "sure", "1").sees(`(?s)id="code">(.*?)<.*72 giờ.*mật khẩu mới</dt><dd>1<`)
+	invitation := office.post("/tram/1/khoa", "do", "stolen", "sure", "1").sees(`(?s)id="code">(.*?)<.*72 giờ.*<dd>có; .*mật khẩu mới</dt><dd>1<`)
 	office.get("/tram/1").sees("(?s)Khóa đã bị thu hồi.*72 giờ")
 	had := status().Watermark
 	addUser := func(r *station.Process, login string) {
@@ -92,6 +96,9 @@ func TestTheftInBrowser(t *testing.T) {
 	had = status().Watermark
 	addUser(second, "kiem")
 	await(t, "a record with the third keys", func() bool { pc.post("/trang-thai/gui"); return status().Watermark > had })
+	if _, err := store.OpenKeyFile(must(vfs.ReadFile(vfs.OS, second.Key, 1<<20)), nil); !errors.Is(err, store.ErrKeysLocked) {
+		t.Errorf("the new PC's key file: got %v, want it locked", err)
+	}
 	sealed := must(vfs.ReadFile(vfs.OS, filepath.Join(second.Dir, backups.KeysFileName), backups.KeysFileSize))
 	if keys, err := backups.OpenKeys(sealed, must(backups.ParseRecoveryCode(sheet))); err != nil || keys.Generation != 2 || status().State != stations.Healthy {
 		t.Errorf("got generation %d, %v and the state %q; want 2 and a working station", keys.Generation, err, status().State)

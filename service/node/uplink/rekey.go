@@ -20,7 +20,7 @@ import (
 type rekeyState struct {
 	mu       sync.Mutex  // serializes replacements
 	replaced atomic.Bool // the open store has outdated keys
-	refused  atomic.Bool // the hub has said that it lacks this PC's keys
+	refused  atomic.Bool // the hub has said that it refuses this PC's keys
 	reported time.Time   // used only by runEnrollment
 }
 
@@ -60,10 +60,10 @@ func (u *Uplink) Rekey(ctx context.Context, by access.Caller, invitation, newCod
 func (u *Uplink) KeysReplaced() bool { return u.rekey.replaced.Load() }
 
 // reportKeys tells a hub that does not know the station's access keys that it has replaced them. A restored hub
-// would otherwise accept the stolen PC.
-func (u *Uplink) reportKeys(ctx context.Context) error {
+// would otherwise accept the stolen PC. unlisted is set if the district has refused the station, which does not say why.
+func (u *Uplink) reportKeys(ctx context.Context, unlisted bool) error {
 	keys := u.Store().Keys()
-	if keys.Generation == 0 {
+	if keys.Generation == 0 && !unlisted {
 		return nil
 	}
 	pc := enrolment.Client{Hub: u.enrollAddresses(), Pin: u.HubPin(), Station: keys.Station, Tunnel: u.Tunnel}
@@ -76,8 +76,9 @@ func (u *Uplink) reportKeys(ctx context.Context) error {
 
 // reportUnknownKeys calls reportKeys every hour while the hub or the district does not know the station.
 func (u *Uplink) reportUnknownKeys(ctx context.Context) {
-	unknown := errors.Is(u.DirectStatus().LastError, spoke.ErrUnregistered) || u.District().Problem == stationstatus.DistrictNotMember
-	if unknown && time.Since(u.rekey.reported) > time.Hour && (!enrol.IsTemporary(u.reportKeys(ctx)) || u.Metered()) {
+	unlisted := u.District().Problem == stationstatus.DistrictNotMember
+	unknown := unlisted || errors.Is(u.DirectStatus().LastError, spoke.ErrUnregistered)
+	if unknown && time.Since(u.rekey.reported) > time.Hour && (!enrol.IsTemporary(u.reportKeys(ctx, unlisted)) || u.Metered()) {
 		u.rekey.reported = time.Now()
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/spoke"
 	"tramxa/replication/stationstatus"
@@ -42,7 +43,7 @@ func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, rejectedTimeout)
 	defer cancel()
-	if errors.Is(u.reportKeys(ctx), enrolment.ErrRevoked) {
+	if errors.Is(u.reportKeys(ctx, errors.Is(err, district.ErrNotMember)), enrolment.ErrRevoked) {
 		return nil, refusal(spoke.ErrRevoked, false)
 	}
 	return result, err
