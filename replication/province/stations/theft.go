@@ -54,7 +54,7 @@ func (o *Service) ReportTheft(ctx context.Context, by staff.Actor, s journal.Sta
 		if theft = last.Value; !last.Found() || theft.Generation != a.Generation {
 			theft = Theft{Reported: o.now(), By: by.Login, LastContact: status.LastContact, Generation: a.Generation, Exposed: exposure(v.Register(s))}
 			health, _ := hub.HealthRecords.Get(v, hub.StationKey(s)) // without it the lock is unknown
-			if has, known := health.Value.HasLock(); known && !health.Value.At.IsZero() && !health.Value.Stale {
+			if has, known := health.Value.Decoded().HasLock(); known && !health.Value.At.IsZero() && !health.Value.Stale {
 				theft.Locked = &has
 			}
 		}

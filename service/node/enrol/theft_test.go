@@ -61,8 +61,10 @@ func TestTheftInBrowser(t *testing.T) {
 	old.awaits("/trang-thai", "Tỉnh đang giữ")
 	await(t, "the head at the hub", func() bool { return status().Watermark > 0 })
 
+	old.get("/khoa-may").post("/khoa-may", "code", sheet)
 	await(t, "the lock at the hub", func() bool {
-		has, _ := must(hub.HealthRecords.Read(nodes[0].Hub, hub.StationKey(1))).Value.HasLock()
+		old.post("/trang-thai/gui")
+		has, _ := must(hub.HealthRecords.Read(nodes[0].Hub, hub.StationKey(1))).Value.Decoded().HasLock()
 		return has
 	})
 	office.get("/tram/1").post("/tram/1/khoa", "do", "stolen").sees("Chưa làm gì")
