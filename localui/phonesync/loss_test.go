@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/phonetest"
@@ -109,6 +110,42 @@ func TestALostSlipIsRefilled(t *testing.T) {
 				t.Errorf("afterwards the phone is told %+v", f)
 			}
 		})
+	}
+}
+
+// After a restore, either the slip or the register may be the older one.
+func TestStatusAfterARestore(t *testing.T) {
+	o := newOffice(t)
+	p := o.phone(blin, false)
+	s, november := p.Slip(o.area, o.slip.Month), p.Slip(o.area, o.slip.Month-1)
+	s.Done, november.Done = true, true
+	p.Put(s, "a", 6, rename("1", "An Cũ"))
+	o.take(p.Send(s))
+	o.approve()
+	older := o.readSlipFile()
+	p.Put(s, "a", 6, rename("1", "An Mới"))
+	for range 2 {
+		o.replaceSlipFile(older)
+		o.take(p.Send(s))
+		if o.tell(p); fateOf(t, p, o.slip, "a").State != phonemsg.Received {
+			t.Errorf("got %+v, want a pending correction", p.Statuses)
+		}
+		by := access.As(population.User{Number: officer, Role: population.RoleOfficer})
+		o.check(o.post.AcceptCorrection(t.Context(), by, o.desk, o.file(p).ID(), "a", p.Count))
+		o.tell(p)
+		if f := p.Status(o.area, s.Month); f.State != phonemsg.Approved || len(f.Rows) != 0 {
+			t.Errorf("got %+v, want an approved slip without exceptions", f)
+		}
+	}
+
+	p.Put(november, "n", 6, rename("2", "Bình Mới"))
+	k := o.take(p.Send(november)).Slip
+	_, err := o.desk.Slips.Approve(k, officer, false, func(slip.Slip) error { return nil }, func(slip.Slip) (uint64, []string, error) {
+		return 1000, []string{slipentry.PhoneRef(blin, "n")}, nil // an operation that the register has lost
+	})
+	o.check(err)
+	if o.tell(p); fateOf(t, p, k, "n").State != phonemsg.Received {
+		t.Errorf("got %+v, want a row that is only received", p.Statuses)
 	}
 }
 

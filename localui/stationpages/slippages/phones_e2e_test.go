@@ -51,6 +51,13 @@ func TestScreenshotsOfPhones(t *testing.T) {
 			break
 		}
 	}
+	january := p.Slip(area, population.MonthPeriod(2027, 1))
+	for _, day := range []string{"20", "21"} { // the second version is a correction
+		p.Put(january, "c", 7, map[string][]string{"ho": {"12"}, "nguoi": {"2"}, "method": {"1"}, "date": {day}})
+		b.PostPhoneMessage(p.Send(january))
+		b.ApproveSlip("/phieu-thu-tin/2027-01/" + area.String())
+	}
+	b.Post(at, pagetest.SlipRow("6", "duplicate", "ho", "12", "nguoi", "1", "what", "name", "value", "Nguyễn Văn Ân", "date", "7"))
 	invited := b.Post("/dien-thoai", url.Values{"viec": {"moi"}, "nguoi": {"6"}}).Is(200)
 	w.AddAccount("nam")
 	token, _, err := w.Auth.Login(context.Background(), "nam", pagetest.Password, "127.0.0.1")
