@@ -72,6 +72,10 @@ func runScripts(t *testing.T, files []string, setup func(*testscript.Env) error)
 			"sign":     cmdSign,
 			"code":     cmdCode,
 			"grepcode": cmdGrepCode,
+			"reboot":   cmdReboot,
+			"copydir":  cmdCopyDir,
+			"secrets":  cmdSecrets,
+			"leaks":    cmdLeaks,
 			"unzip":    cmdUnzip,
 		},
 	})

@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
@@ -40,6 +41,7 @@ type firstStart struct {
 	page string
 
 	setupCode string // for other machines
+	lock      string // the value of the lock's checkbox
 }
 
 func startFirst(t *testing.T, base installdir.Base) *firstStart {
@@ -133,7 +135,9 @@ func (f *firstStart) end() {
 func (f *firstStart) code() string {
 	f.t.Helper()
 	b, err := os.ReadFile(filepath.Join(f.base.Keys(), setup.SecretFileName))
-	if err != nil {
+	if f.lock != "" {
+		b = volatile.Get(filepath.Join(f.base.Keys(), setup.SecretFileName))
+	} else if err != nil {
 		f.t.Fatal(err)
 	}
 	var s setup.Secret
@@ -169,7 +173,11 @@ func (f *firstStart) untilData(c *clerkAtPC) (code string) {
 	c.post("/cai-dat/dong-ho", form)
 	c.post("/cai-dat/may", nil)
 	c.post("/cai-dat/noi-tinh", url.Values{"station": {"135"}, "later": {"1"}})
-	c.post("/cai-dat/truong-tram", url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {"con mèo ăn khế"}, "again": {"con mèo ăn khế"}})
+	if f.lock != "" {
+		wantOnPage(f.t, c.get("/cai-dat/truong-tram"), `name="lock" value="1" checked`)
+	}
+	c.post("/cai-dat/truong-tram", url.Values{"lock": {f.lock},
+		"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {"con mèo ăn khế"}, "again": {"con mèo ăn khế"}})
 	code = f.code()
 	groups := strings.Split(code, "-")
 	form = url.Values{}

@@ -180,6 +180,7 @@ func stationFromTheStick(t *testing.T, pc PC, cuts int) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	c.lock = "1"
 	if err := c.SetUp(t.Context(), v, m[3]); err != nil {
 		t.Fatal(err)
 	}
@@ -195,11 +196,14 @@ func stationFromTheStick(t *testing.T, pc PC, cuts int) {
 			t.Fatalf("cut %d: the root was changed", i)
 		}
 		v = start(t, pc)
+		unlockFromLAN(t, v)
 		if _, err := v.Await(`tramxa: stage=running`, bootTimeout); err != nil {
 			t.Fatal(err)
 		}
 		book.compare(t, v)
 	}
+	v.PowerOff()
+	wantNoSecrets(t, pc.Disks[0], c.secret)
 	t.Logf("%d power cuts, %d answered entries, none lost", cuts, len(book.answered))
 }
 

@@ -18,6 +18,9 @@ import (
 type Clerk struct {
 	base string
 	http *http.Client
+
+	lock   string // the value of the setup's checkbox
+	secret []byte // the setup's, once SetUp has read it
 }
 
 // NewClerk returns a Clerk for the station at host:port.
@@ -26,7 +29,7 @@ func NewClerk(at string) (*Clerk, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Clerk{"https://" + at, &http.Client{Jar: jar, Timeout: 3 * time.Minute,
+	return &Clerk{base: "https://" + at, http: &http.Client{Jar: jar, Timeout: 3 * time.Minute,
 		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}}, nil
 }
 
@@ -58,6 +61,9 @@ var (
 	secretCode = regexp.MustCompile(`"code":\s*"([A-Z0-9-]+)"`)
 )
 
+// readSecret prints the setup's secret, which is only in memory if the station gets a lock.
+const readSecret = "cat /var/lib/tramxa-keys/setup.secret 2>/dev/null || cat /run/tramxa-keys/*"
+
 // plain returns a page's text without markup, truncated.
 func plain(b []byte) string {
 	s := []rune(strings.Join(strings.Fields(markup.ReplaceAllString(string(b), " ")), " "))
@@ -80,7 +86,7 @@ func (c *Clerk) SetUp(ctx context.Context, v *VM, code string) error {
 		c.clock,
 		post("may", nil),
 		post("noi-tinh", url.Values{"station": {"135"}, "later": {"1"}}),
-		post("truong-tram", url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {Password}, "again": {Password}}),
+		post("truong-tram", url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {Password}, "again": {Password}, "lock": {c.lock}}),
 		func() error { return c.sheet(ctx, v) },
 		post("du-lieu", url.Values{"data": {"empty"}}),
 		post("mo", nil),
@@ -110,10 +116,11 @@ func (c *Clerk) sheet(ctx context.Context, v *VM) error {
 	if err != nil {
 		return err
 	}
-	secret, err := v.Shell(ctx, "", "cat /var/lib/tramxa-keys/setup.secret").Output()
+	secret, err := v.Shell(ctx, "", readSecret).Output()
 	if err != nil {
 		return fmt.Errorf("read the recovery code: %w", err)
 	}
+	c.secret = secret
 	m := secretCode.FindSubmatch(secret)
 	if m == nil {
 		return fmt.Errorf("no recovery code in %d bytes", len(secret))

@@ -77,7 +77,7 @@ func putSeed(t *testing.T, stick string) {
 // of the printout.
 func groupsOnPaper(t *testing.T, v *VM, first, second int) [2]string {
 	t.Helper()
-	m := secretCode.FindStringSubmatch(inside(t, v, "cat /var/lib/tramxa-keys/setup.secret"))
+	m := secretCode.FindStringSubmatch(inside(t, v, readSecret))
 	if m == nil {
 		t.Fatal("no recovery code in the machine")
 	}

@@ -43,11 +43,12 @@ func TestDocumentVersion1(t *testing.T) {
 	const times = "08:00,10:00,14:00,16:00"
 	a := o.Apply(orders.Settings{"metered": "no"})
 	want := orders.Applied{"metered": {Value: "no", Source: "station", Province: "yes"}, "send": {Value: times, Source: "province", Province: times}, "backup_days": {Source: "program"}}
+	codes := a.Codes()
 	maps.DeleteFunc(a, func(name string, _ orders.Setting) bool { return want[name].Source == "" }) // settings added since version 1
 	if !maps.Equal(a, want) || a.BackupAge() != 72*time.Hour {
 		t.Errorf("got %v and the age %v, want %v and 72h", a, a.BackupAge(), want)
 	}
-	r, err := health.Parse(health.Record{Settings: a.Codes()}.Marshal())
+	r, err := health.Parse(health.Record{Settings: codes}.Marshal())
 	own, defaults := orders.ParseCodes(r.Settings)
 	if err != nil || !maps.Equal(own, orders.Settings{"metered": "no"}) || !maps.Equal(defaults, orders.Settings{"send": times}) {
 		t.Errorf("health record: got %v and %v (%v), want the same settings", own, defaults, err)

@@ -33,7 +33,8 @@ func TestLifecycleUnderSystemd(t *testing.T) {
 		name string
 		do   func(*testing.T, *container)
 	}{
-		{"install", install}, {"start", start}, {"commands", commands}, {"drives", drives}, {"security", security}, {"killed program", killedProgram}, {"killed launcher", killedLauncher},
+		{"install", install}, {"start", start}, {"commands", commands}, {"lock", locked},
+		{"drives", drives}, {"security", security}, {"killed program", killedProgram}, {"killed launcher", killedLauncher},
 		{"hanging program", hangingProgram}, {"hanging launcher", hangingLauncher}, {"stop", stop}, {"with the machine", withTheMachine},
 		{"uninstall", uninstall}, {"foreign unit", foreignUnit}, {"package", packaged}, {"own directory", ownDirectory}, {"hub", hubUnit},
 	}

@@ -28,6 +28,7 @@ type windows struct {
 	root   string
 	shared string // seen inside as /mnt
 	page   string
+	input  string // the standard input of commands
 }
 
 const (
@@ -132,7 +133,9 @@ func (w *windows) wine(args ...string) (int, string) {
 	}
 	defer out.Close()
 	cmd := w.command("wine", args...)
-	cmd.Stdout, cmd.Stderr = out, out
+	if cmd.Stdout, cmd.Stderr = out, out; w.input != "" {
+		cmd.Stdin = strings.NewReader(w.input + "\n")
+	}
 	err = cmd.Run()
 	if cmd.ProcessState == nil {
 		w.t.Fatal(err)
@@ -215,7 +218,7 @@ func TestLifecycleUnderWine(t *testing.T) {
 		name string
 		do   func(*testing.T, *windows)
 	}{
-		{"install", wineInstall}, {"start", wineStart}, {"killed program", wineKilled},
+		{"install", wineInstall}, {"start", wineStart}, {"lock", wineLocked}, {"killed program", wineKilled},
 		{"hanging program", wineHanging}, {"stop", wineStop}, {"killed launcher", wineKilledLauncher}, {"uninstall", wineUninstall},
 	}
 	for _, s := range steps {

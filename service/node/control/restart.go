@@ -61,7 +61,7 @@ type RestartWaiting struct {
 
 // ConsoleStatus is the status that the console of the bootable image shows.
 type ConsoleStatus struct {
-	Stage     string   `json:"stage"` // setup, running
+	Stage     string   `json:"stage"` // setup, locked, running
 	Code      string   `json:"code,omitempty"`
 	Addresses []string `json:"addresses"`
 	Mark      string   `json:"fingerprint,omitempty"`
