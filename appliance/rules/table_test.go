@@ -39,7 +39,7 @@ func runTables(t *testing.T, ask question) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no tables", err)
 	}
-	defer register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
+	defer register.SetLevelsForTest(register.FoldVersion, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	db := newDB(t)
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {

@@ -150,3 +150,22 @@ func TestBytesOfAPostsMonth(t *testing.T) {
 		t.Errorf("got %d bytes in a month, want at most 2 MiB", got)
 	}
 }
+
+func TestAnOldAppGetsALargeBook(t *testing.T) {
+	w := newPostFixture(t, 4500)
+	p, err := phonetest.New(w.invite().Invitation)
+	w.succeed(err)
+	for _, p.OldApp = range []bool{true, false} {
+		hello, err := p.Hello("Windows")
+		w.receive([][]byte{hello}, err)
+		_, err = w.post.Deliver(t.Context(), &directMail{device: p})
+		w.succeed(err)
+		if p.Book == nil {
+			t.Fatalf("old app %v: got no book, want one", p.OldApp)
+		}
+		dropped, reported := p.Book.Entries == nil && p.Book.Areas[0].Entries == nil, w.post.Phones().List()[0].Book.Incomplete
+		if dropped != p.OldApp || reported != p.OldApp {
+			t.Errorf("got entries dropped %v and reported %v, want both %v", dropped, reported, p.OldApp)
+		}
+	}
+}

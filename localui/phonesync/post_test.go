@@ -115,11 +115,11 @@ func TestTheBookFollowsApprovalAndUndo(t *testing.T) {
 	for _, c := range []struct {
 		device       string
 		first, later int // messages
-	}{{"phone", 1, 1}, {"post", 26, 2}, {"post with an old app", 1, 1}} {
+	}{{"phone", 1, 1}, {"metered", 1, 1}, {"post", 26, 2}, {"post with an old app", 1, 1}} {
 		t.Run(c.device, func(t *testing.T) {
 			o := newOffice(t)
 			var p *phonetest.Phone
-			if c.device == "phone" {
+			if o.metered = c.device == "metered"; o.metered || c.device == "phone" {
 				p = o.phone(blin, true)
 			} else {
 				_, p = o.healthPost(c.device != "post")

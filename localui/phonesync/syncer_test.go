@@ -28,6 +28,7 @@ import (
 type office struct {
 	*appliancetest.Station
 	now     time.Time
+	metered bool
 	desk    slipentry.Approver
 	phones  *phones.Store
 	post    *phonesync.Syncer
@@ -89,7 +90,7 @@ func (o *office) open() {
 	}
 	o.desk = slipentry.Approver{View: o.App.View, Registrar: o.App.Registrar(), Slips: slips, Today: func() population.Date { return o.App.Status().Today }}
 	o.post, err = phonesync.New(phonesync.Options{Approver: o.desk, Phones: o.phones, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Now: clock,
-		Words: localui.Localizer{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true }})
+		Words: localui.Localizer{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true }, Metered: func() bool { return o.metered }})
 	if err != nil {
 		o.T.Fatal(err)
 	}
