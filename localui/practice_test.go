@@ -15,7 +15,7 @@ func TestEveryFormHasPracticeField(t *testing.T) {
 		"{{.At}}/tep": true, "{{.At}}/cot": true, "{{.At}}/bo": true, "{{$b.At}}/cot": true, "{{$b.At}}/xong": true, "{{$b.At}}/vao": true, "{{$b.At}}/lay-lai": true, // the practice commune has no list import
 		"{{$b.At}}/quyet-dinh": true, "{{$b.At}}/ngay": true, "{{$b.At}}/tiep": true,
 		"{{.At}}/loai": true, "{{.At}}/nguon": true, "{{.At}}/ghi": true, "{{.At}}/luu": true, "{{$at}}/luu": true, "{{.At}}/lay-lai": true, "{{$at}}/lay-lai": true, "{{.At}}/so-sanh": true,
-		"/mau-moi": true, "/mau-moi/ap-dung": true, "/mang-di/tra-loi": true, "/trang-thai/giay-moi": true, // nor a hub
+		"/mau-moi": true, "/mau-moi/ap-dung": true, "/mang-di/tra-loi": true, "/trang-thai/giay-moi": true, "{{.RekeyPath}}": true, // nor a hub
 		"/so-lieu-truoc/tep": true,                       // not offered there
 		"/giay-to":           true, "/giay-to/tep": true, // nor certificates
 		"/thang/ban-ky?ky={{$.Body.Ky}}&amp;key={{.}}": true} // nor signed reports

@@ -17,19 +17,19 @@ import (
 
 // A Form is the template's data. The browser carries it between the steps, so that the code is never stored.
 type Form struct {
-	Action, Invitation, Hub string
-	NewCode                 string // "" until the hub has confirmed the invitation
-	Failed                  string
-	AskHub                  bool
-	Printed                 bool // the response was the sheet
-	Confirmed               bool // the user has typed NewCode
+	RekeyPath, Invitation, Hub string
+	NewCode                    string // "" until the hub has confirmed the invitation
+	Failed                     string
+	AskHub                     bool
+	Printed                    bool // the response was the sheet
+	Confirmed                  bool // the user has typed NewCode
 }
 
 var errTyped = i18n.NewError("Mã chưa đúng. Gõ lại đủ năm nhóm trên phiếu vừa in.", "That is not the code. Type all five groups from the new sheet.")
 
 // Read returns the form of a parsed request.
 func Read(r *http.Request) Form {
-	return Form{Action: r.URL.Path, Invitation: r.PostForm.Get("invitation"), Hub: r.PostForm.Get("hub"), NewCode: r.PostForm.Get("new_code")}
+	return Form{RekeyPath: r.URL.Path, Invitation: r.PostForm.Get("invitation"), Hub: r.PostForm.Get("hub"), NewCode: r.PostForm.Get("new_code")}
 }
 
 // Step performs the next step, once the hub has answered the invitation with info.

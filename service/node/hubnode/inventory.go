@@ -46,11 +46,11 @@ var RowKinds = []*inventory.Kind{
 	rows("audit-log", durable, "shelf/staff-trail"),
 	rows("restore", durable, "shelf/restore"),
 	rows("token", durable, "shelf/agency-token", "shelf/agency-token-exact"),
-	rows("invitation", durable, "shelf/invitations"),
+	rows("invitation", durable, "shelf/invitations", "shelf/key-invitations"),
 	rows("district", durable, "shelf/districts", "shelf/district"),
 	rows("district-report", derived, "shelf/district-reports"), // districts report again
-	rows("station-keys", durable, "shelf/sealed-keys"),
-	rows("station-change", durable, "shelf/successions", "shelf/replaced-installations"),
+	rows("station-keys", durable, "shelf/sealed-keys", "shelf/access-keys"),
+	rows("station-change", durable, "shelf/successions", "shelf/replaced-installations", "shelf/thefts"),
 	rows("station-health", derived, "shelf/word", "shelf/health"), // stations report again
 	rows("public-address", durable, "shelf/addresses"),
 	rows("station-order", durable, "shelf/orders"),
