@@ -6,7 +6,7 @@ import (
 	"io/fs"
 )
 
-//go:embed vi/vien-chuc.md vi/vien-chuc vi/cach-tinh.md vi/cong-tac-vien.md vi/ky-thuat.md vi/ky-thuat vi/tinh/thong-ke.md vi/tinh/di-den.md
+//go:embed vi/vien-chuc.md vi/vien-chuc vi/cach-tinh.md vi/cong-tac-vien.md vi/diem-tram.md vi/ky-thuat.md vi/ky-thuat vi/tinh/thong-ke.md vi/tinh/di-den.md
 var files embed.FS
 
 // Guide holds the officer's guide, its screenshots and the documents that it links to.

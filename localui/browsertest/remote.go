@@ -97,11 +97,11 @@ func (r *Remote) Write(s string) {
 	}
 }
 
-// Press presses each key in turn. A name is a character, "Enter", "Escape" or "ArrowUp", with an
-// optional "Ctrl+" prefix.
+// Press presses each key in turn. A name is a character, "Enter", "Tab" or "ArrowUp", with an
+// optional "Ctrl+" or "Shift+" prefix.
 func (r *Remote) Press(names ...string) {
 	r.t.Helper()
-	codes := strings.NewReplacer("Ctrl+", "\ue009", "Enter", "\ue006", "Escape", "\ue00c", "ArrowUp", "\ue013") // WebDriver's
+	codes := strings.NewReplacer("Ctrl+", "\ue009", "Enter", "\ue006", "Shift+", "\ue008", "Tab", "\ue004", "ArrowUp", "\ue013") // WebDriver's
 	var actions []object
 	for _, name := range names {
 		for _, motion := range []string{"keyDown", "keyUp"} {

@@ -186,7 +186,8 @@ func (d *device) openPaper(area, month int) {
 
 // openTable chooses a table of the open paper slip.
 func (d *device) openTable(table int) {
-	d.Eval(fmt.Sprintf(`Object.assign(document.getElementById("table"), {value: %d}).dispatchEvent(new Event("change"))`, table))
+	d.keys.Press("Shift+Tab")
+	d.keys.Press(strings.Split(fmt.Sprint(table), "")...)
 	d.keys.Press("Enter")
 }
 

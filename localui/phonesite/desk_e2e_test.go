@@ -134,6 +134,7 @@ func TestAPostTypesLikeTheStation(t *testing.T) {
 	}
 	d.checked()
 	h.shows("1 · Rơ Mah Hyuk · 32 tuổi | 10/02/2027")
+	h.shows("cả hộ, 1 · Rơ Mah Krăk · 30 tuổi, 2 · Ksor H'Krăk · 28 tuổi")
 	if got := h.text(); strings.Contains(got, "✕") {
 		t.Errorf("got %s, want no refused row", got)
 	}
@@ -189,6 +190,8 @@ func TestAPostCorrectsItsSlip(t *testing.T) {
 	h.Press("Ctrl+Enter")
 	h.shows("Đã lưu trên máy: Chuyển đi khỏi xã: 1 · Rơ Mah Đơm · 35 tuổi, 2 · Ksor H'Đơm · 33 tuổi")
 
+	d.openTable(22)
+	h.Until(`document.getElementById("table").value`, "22")
 	d.openTable(4)
 	h.Press("2", "3", "Enter")
 	h.Write("Lê Thị Đào")

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -69,8 +68,10 @@ func TestTwoMonthsInOneBook(t *testing.T) {
 		}
 		for _, month := range []int{5, 6} {
 			d.showSlip(month)
-			if got := d.text(); strings.Contains(got, "chờ gửi") || strings.Contains(got, "cần sửa") || strings.Contains(got, "Hạn nộp") {
-				t.Errorf("got %s, want a finished slip", got)
+			d.shows("Phiếu này đã duyệt")
+			open := d.Eval(`[...document.querySelectorAll("a[href*=ref]")].map((e) => e.innerText).filter((row) => !/✓✓ đã vào sổ|trùng/i.test(row)).join()`)
+			if open != "" {
+				t.Errorf("got %q, want each row in the book or marked as a duplicate", open)
 			}
 		}
 	}
@@ -287,12 +288,12 @@ func (s *story) press(path string, buttons ...string) {
 	for _, text := range buttons {
 		h.WaitLoaded()
 		h.Eval(`window.pressed = true`)
-		h.ClickOn(`[...document.querySelectorAll("main a, main button")].findLast((e) => e.offsetParent && e.textContent.trim().startsWith(` + quote(text) + `))`)
+		h.ClickOn(`[...document.querySelectorAll("main a, main button")].find((e) => e.offsetParent && e.textContent.trim().startsWith(` + quote(text) + `))`)
 		h.Until(`window.pressed ? "" : document.readyState`, "complete")
 	}
 }
 
-// recordMove saves the form that the last report of a move opens. That must settle the other too.
+// recordMove saves the form that the first report of a move opens. That must settle the other too.
 func (s *story) recordMove() {
 	s.t.Helper()
 	s.press("/phieu-thu-tin/tin-bao", "Chuyển vào hộ đã có", "Lưu")

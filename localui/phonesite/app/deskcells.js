@@ -1,7 +1,7 @@
 // Converts between the cells of a paper slip (household numbers, line numbers, codes and short
 // dates) and a row's values. The notation is that of the station's slip page.
 import {age, ageText, fold, parseDate, readDate, showDate} from './dom.js';
-import {cellOf, everyone, joins, MARRIED, memberOf, splitPersons, T} from './overlay.js';
+import {cellOf, everyone, isID, joins, MARRIED, memberOf, splitPersons, T} from './overlay.js';
 import {valueText} from './rows.js';
 
 /** @typedef {{name: string, kind: string, label: string, must?: boolean, choices?: string, by?: Record<string, object>, labels?: any}} Column */
@@ -14,7 +14,17 @@ import {valueText} from './rows.js';
  * @param {any} work
  * @param {any} person
  */
-export const personText = (work, person) => [person.order, person.name, ageText(person.born, work.today())].filter(Boolean).join(' · ');
+const personText = (work, person) => [person.order, person.name, ageText(person.born, work.today())].filter(Boolean).join(' · ');
+
+/**
+ * memberTexts lists a household's members. A dormitory's would fill the screen.
+ * @param {any} work
+ * @param {any} home
+ */
+export function memberTexts(work, home) {
+  const all = everyone(home), texts = all.slice(0, 20).map((p) => personText(work, p));
+  return all.length > texts.length ? [...texts, `và ${all.length - texts.length} người nữa`] : texts;
+}
 
 /** @param {string} text a cell's text, in which "·" separates the input from its explanation */
 const inputOf = (text) => text.split('·')[0].trim();
@@ -159,13 +169,15 @@ export class Reading {
   describe(column, value) {
     const {work} = this;
     switch (column.kind) {
-      case 'home': return {text: valueText(work, column, value), problem: this.home || joins.includes(this.table.no) ? '' : 'địa bàn không có hộ này'};
+      case 'home':
+        return {text: valueText(work, column, value), problem: this.home || isID(value) || joins.includes(this.table.no) ? '' : 'địa bàn không có hộ này'};
       case 'person': case 'persons': {
-        if (value === '*') return {text: '* · cả hộ'};
+        if (value === '*') return {text: ['* · cả hộ', ...memberTexts(work, this.home)].join(', ')};
         const found = splitPersons(value).map((one) => this.person(one));
         if (!found.includes(undefined)) return {text: found.map((p) => personText(work, p)).join(', ')};
-        const outsideMother = this.table.no === T.birth && !/\d/.test(value);
-        return {text: valueText(work, column, value), problem: outsideMother ? '' : 'không rõ là ai trong hộ'};
+        // The book omits a person whose death is recorded, and a mother may live elsewhere.
+        const absent = splitPersons(value).every(isID) || this.table.no === T.birth && !/\d/.test(value);
+        return {text: valueText(work, column, value), problem: absent ? '' : 'không rõ là ai trong hộ'};
       }
       case 'spouse': {
         const p = work.people.get(value);

@@ -1,6 +1,7 @@
 // A household's sheet on paper. Like the screen, it masks personal numbers. It omits health data,
 // because the paper leaves the post.
 import {dateText, h} from './dom.js';
+import {areaTitle} from './lists.js';
 import {everyone} from './overlay.js';
 
 const headings = ['TT', 'Họ và tên', 'Quan hệ', 'Giới tính', 'Ngày sinh', 'Dân tộc', 'Học vấn', 'Hôn nhân', 'Số định danh', 'Ghi chú'];
@@ -22,7 +23,7 @@ export function printedSheet(work, home) {
   return h('section.printed', {},
     h('p', {}, `${book.commune} · ${book.post}`),
     h('h2', {}, `Hộ số ${home.no}`),
-    h('p', {}, [`Địa bàn ${home.area.number}`, home.area.name, home.address, `${home.members.length} người`].filter(Boolean).join(' · ')),
+    h('p', {}, [areaTitle(home.area), home.address, `${home.members.length} người`].filter(Boolean).join(' · ')),
     h('table', {},
       h('thead', {}, h('tr', {}, headings.map((text) => h('th', {}, text)))),
       h('tbody', {}, persons.map((p) => h('tr', {}, cells(p).map((text) => h('td', {}, text)))))),

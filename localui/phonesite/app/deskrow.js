@@ -1,5 +1,5 @@
 // The input row of a paper slip: one text field for each column, and the keys that move between them.
-import {codes, personText, Reading} from './deskcells.js';
+import {codes, memberTexts, Reading} from './deskcells.js';
 import {h} from './dom.js';
 
 /** @typedef {{ref: string, no: number, typed: import('./deskcells.js').Texts}} Input a row as typed; no is its table */
@@ -78,7 +78,7 @@ export class InputRow {
     }
     const number = reading.cell('ho').text;
     const title = home ? [`Hộ ${home.no}`, home.address].filter(Boolean).join(' · ') : number && `Địa bàn này chưa có hộ ${number}.`;
-    const lines = [h('b', {}, title), ...(home?.members || []).map((/** @type {any} */ p) => h('span', {}, personText(work, p)))];
+    const lines = [h('b', {}, title), ...memberTexts(work, home).map((text) => h('span', {}, text))];
     // A screen reader would repeat the household after each key.
     if (this.members.textContent !== lines.map((el) => el.textContent).join('')) this.members.replaceChildren(...lines);
   }

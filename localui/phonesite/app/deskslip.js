@@ -1,5 +1,6 @@
 // The page on which a post types a paper slip. Its keys are those of the station's slip page, and
 // as there a row is saved first and warned about afterwards, because the typist looks at the paper.
+// Rows leave with the app's exchange each minute; one for each row would exceed the hub's rate limit.
 import {readSaved, review, rowList, rowText} from './desklist.js';
 import {atRisk, change, dropDraft, enqueue, idle, keepDraft, saveRow, unsaved} from './deskqueue.js';
 import {InputRow} from './deskrow.js';
@@ -10,7 +11,7 @@ import {newRef} from './work.js';
 
 const DRAFT_DELAY = 400;
 const NOT_SAVED = 'CHƯA LƯU. Xem ổ đĩa còn chỗ không, rồi làm lại. Đừng đóng trang này.';
-const KEYS = 'Enter: ô sau · Ctrl+Enter: lưu dòng · Esc: bỏ phần đang gõ. Ở dòng trống: Enter sang bảng sau, ↑ sửa dòng cuối, Ctrl+Enter tới nút nộp.';
+const KEYS = 'Enter: ô sau · Ctrl+Enter: lưu dòng · Esc: bỏ phần đang gõ. Ở dòng trống: Enter sang bảng sau, ↑\u00a0sửa dòng cuối, Ctrl+Enter tới nút nộp.';
 
 export class PaperSlip {
   /**
@@ -31,6 +32,8 @@ export class PaperSlip {
     this.confirmed = ''; // the warnings that the user saw at the last attempt to hand in
     this.chooser = h('select', {id: 'table'}, this.tables.map((t) => h('option', {value: t.no}, `${t.no}. ${t.label}`)));
     this.chooser.onchange = () => this.open(Number(this.chooser.value), this.chooser);
+    this.digits = ''; // typed into the chooser
+    this.chooser.onblur = () => { this.digits = ''; };
     this.total = h('input', {id: 'total', type: 'text', inputMode: 'numeric', autocomplete: 'off'});
     this.total.oninput = () => { this.totals[this.row.input.no] = this.total.value.trim(); };
     this.finish = h('button.button', {id: 'finish', type: 'button', onclick: () => this.handIn()}, 'Nộp phiếu');
@@ -129,6 +132,7 @@ export class PaperSlip {
     const {row} = this, {no, ref} = row.input, empty = !row.hasInput() && !row.saved, atStart = empty && target === row.fields[0];
     if (key === 'Escape') this.act({action: 'discard', ref});
     else if (key === 'ArrowUp' && atStart) this.act({action: 'edit', ref: this.saved(no).pop()?.ref});
+    else if (target === this.chooser && /^\d$/.test(key) && !ctrlKey) this.choose(key);
     else if (key !== 'Enter') return false;
     else if (repeat) return true; // a held key must not run through the tables and hand in
     else if (ctrlKey && empty) this.finish.focus();
@@ -144,6 +148,15 @@ export class PaperSlip {
     return true;
   }
 
+  /**
+   * choose opens a table by its number. The browser's own search reads "22" as the second item that starts with 2.
+   * @param {string} digit
+   */
+  choose(digit) {
+    this.digits = [this.digits + digit, digit].find((no) => this.tables.some((t) => t.no === Number(no))) || digit;
+    if (this.tables.some((t) => t.no === Number(this.digits))) this.open(Number(this.digits), this.chooser);
+  }
+
   async save() {
     const {input} = this.row;
     if (!this.row.hasInput() && !this.row.saved) return;
@@ -157,7 +170,6 @@ export class PaperSlip {
     }
     const reading = readSaved(this, this.work.row(input.ref).row);
     this.say('good', `✓ Đã lưu trên máy: ${reading.table.label}: ${rowText(reading)}`);
-    this.app.saved();
   }
 
   /** @param {{action?: string, ref?: string}} button */
@@ -185,7 +197,6 @@ export class PaperSlip {
     const store = async (version, ...content) => {
       if (await enqueue(() => change(this, version))) this.say('good', content);
       else this.say('bad', NOT_SAVED);
-      this.app.saved();
     };
     const undo = () => {
       this.row.fields[0].focus();
