@@ -21,9 +21,11 @@ func Unit(c Config) (string, error) {
 	for i, word := range exec {
 		exec[i] = quoteUnit(word)
 	}
-	memory := stationMemory
+	memory, mounts := stationMemory, ""
 	if c.Hub {
 		memory = hubMemory
+		// Clevis opens a hub's volume over the network, later than local-fs.target.
+		mounts = "\nRequiresMountsFor=" + quoteUnit(string(c.Base))
 	}
 	state := c.state()
 	if !c.Hub {
@@ -39,6 +41,7 @@ func Unit(c Config) (string, error) {
 		"@NAME@", c.Name(),
 		"@STATE@", state,
 		"@MEMORY@", memory,
+		"@MOUNTS@", mounts,
 	).Replace(unitText), nil
 }
 
@@ -82,7 +85,7 @@ const unitText = `@MARK@
 
 [Unit]
 Description=@TITLE@
-After=network.target local-fs.target
+After=network.target local-fs.target@MOUNTS@
 Wants=tramxa-smart.timer
 # A station has nobody beside it: starting again is never given up.
 StartLimitIntervalSec=0
