@@ -83,7 +83,7 @@ func (s *Pages) casesOfTheYear(w localui.Localizer, book *register.View) string 
 			continue
 		}
 		switch c.What {
-		case caseRequest:
+		case caseRequest, caseSee, caseCorrect, caseErase:
 			requests++
 		case caseIncident:
 			incidents++

@@ -24,6 +24,7 @@ func (s *Pages) caseRoutes() {
 	})
 	s.Handle("POST "+pagekit.CasesPath, access.Write, s.caseNote)
 	s.Handle("GET "+pagekit.CasesPath+"/kiem-tra", access.Write, s.assessment)
+	s.Handle("GET "+pagekit.CasesPath+"/tu-choi", access.Write, s.caseRefusal)
 }
 
 // Codes of the kinds of case (codelist.Case) and of the steps that open and close a case
@@ -31,26 +32,48 @@ func (s *Pages) caseRoutes() {
 const (
 	caseRequest  population.Code = 1
 	caseIncident population.Code = 2
+	caseSee      population.Code = 4
+	caseCorrect  population.Code = 5
+	caseErase    population.Code = 6
 
-	stepReceived population.Code = 1
-	stepRefused  population.Code = 3
-	stepClosed   population.Code = 5
+	stepReceived     population.Code = 1
+	stepDone         population.Code = 2
+	stepRefused      population.Code = 3
+	stepClosed       population.Code = 5
+	stepAcknowledged population.Code = 6
 )
 
-// dueAfter returns the deadline for the next step of a case, or the zero date if there is none.
+// requestLevel is the first data level whose releases know stepAcknowledged and the kinds in daysToFulfill.
+const requestLevel = 7
+
+// daysToFulfill counts from a request's receipt (Decree 356/2025, Article 5).
+var daysToFulfill = map[population.Code]int{caseSee: 10, caseCorrect: 10, caseErase: 20}
+
+func isRequest(what population.Code) bool { return what == caseRequest || daysToFulfill[what] > 0 }
+
+// dueAfter returns the deadline of case c after step e, or the zero date if there is none.
 // A request must be answered within two working days, and an incident reported to the ministry
 // within 72 hours.
-func dueAfter(what, step population.Code, date population.Date, province calendar.Calendar) population.Date {
-	if step != stepReceived {
+func dueAfter(c caseLine, e population.CaseNoted, province calendar.Calendar) population.Date {
+	days := daysToFulfill[e.What]
+	switch {
+	case e.Step == stepReceived && isRequest(e.What):
+		return province.After(e.Date, 2)
+	case e.Step == stepReceived && e.What == caseIncident:
+		return e.Date.AddDays(3)
+	case days == 0, e.Step == stepDone, e.Step == stepClosed, e.Step == stepRefused:
 		return population.Date{}
+	case e.Step == stepAcknowledged:
+		return c.Received.AddDays(days)
 	}
-	switch what {
-	case caseRequest:
-		return province.After(date, 2)
-	case caseIncident:
-		return date.AddDays(3)
-	}
-	return population.Date{}
+	return c.Due
+}
+
+func withoutCodes(options []localui.OptionView, codes ...population.Code) []localui.OptionView {
+	return slices.DeleteFunc(options, func(o localui.OptionView) bool {
+		n, _ := strconv.Atoi(o.Value)
+		return slices.Contains(codes, population.Code(n))
+	})
 }
 
 // casesBody is the data of the page that lists data requests and incidents, as the personal
@@ -58,7 +81,6 @@ func dueAfter(what, step population.Code, date population.Date, province calenda
 type casesBody struct {
 	Cases  []caseLine
 	Whats  []localui.OptionView
-	Steps  []localui.OptionView
 	Today  string
 	Key    string
 	Person population.ID // subject of a new case; 0 if not in the book
@@ -76,7 +98,14 @@ type caseLine struct {
 	Late   bool
 	Open   bool
 	Steps  []caseStep
+
+	Received population.Date
+	Refusal  *caseStep // set if a request's last step refuses it
+	Next     []localui.OptionView
 }
+
+// IsErasure reports whether the case is a request to erase data.
+func (l caseLine) IsErasure() bool { return l.What == caseErase }
 
 type caseStep struct {
 	Date population.Date
@@ -91,10 +120,17 @@ func (s *Pages) casesShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b.Today = s.Today().Vi()
 	b.Whats = pagekit.CodeOptions(v.Localizer, codelist.Case)
-	b.Steps = pagekit.CodeOptions(v.Localizer, codelist.CaseStep)[1:] // omit "received", which opens a case
+	if s.Status().Level < requestLevel {
+		b.Whats = withoutCodes(b.Whats, caseSee, caseCorrect, caseErase)
+	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		for _, c := range book.PrivacyCases() {
-			b.Cases = append(b.Cases, s.caseLine(book, c))
+			l := s.caseLine(book, c)
+			l.Next = withoutCodes(pagekit.CodeOptions(v.Localizer, codelist.CaseStep), stepReceived)
+			if daysToFulfill[c.What] == 0 {
+				l.Next = withoutCodes(l.Next, stepAcknowledged)
+			}
+			b.Cases = append(b.Cases, l)
 		}
 		if p := book.Person(b.Person); b.Person != 0 && p != nil {
 			b.Name = p.Name
@@ -122,6 +158,12 @@ func (s *Pages) caseLine(book *register.View, c population.PrivacyCase) caseLine
 		e := at.Entry.(population.CaseNoted)
 		l.Steps = append(l.Steps, caseStep{e.Date, e.Step, e.Text})
 		l.Open = e.Step != stepClosed && e.Step != stepRefused
+		if e.Step == stepReceived || l.Received.IsZero() {
+			l.Received = e.Date
+		}
+	}
+	if n := len(l.Steps); n > 0 && l.Steps[n-1].Step == stepRefused && isRequest(c.What) {
+		l.Refusal = &l.Steps[n-1]
 	}
 	l.Late = l.Open && !c.Due.IsZero() && c.Due.Days() < s.Today().Days()
 	if p := book.Person(c.Person); c.Person != 0 && p != nil {
@@ -149,6 +191,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return s.casesShow(w, r, v, b)
 	}
 	number, _ := strconv.ParseUint(r.PostForm.Get("so"), 10, 32)
+	var before caseLine
 	written := false // set if the form was submitted twice
 	err = s.View(r.Context(), func(book *register.View) error {
 		if _, written = book.LookupKey(key.Device, key.Seq); written {
@@ -167,6 +210,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			return localui.ErrNotFound
 		}
 		e.Number, e.What = cases[at].Number, cases[at].What
+		before = s.caseLine(book, cases[at])
 		return nil
 	})
 	if err != nil {
@@ -175,7 +219,13 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if written {
 		return localui.Redirect(w, r, pagekit.CasesPath)
 	}
-	e.Due = dueAfter(e.What, e.Step, e.Date, s.Province.ProvinceCalendar())
+	if level := s.Status().Level; daysToFulfill[e.What] > 0 && level < requestLevel {
+		return &registrar.LevelError{Kind: e.Kind(), Needs: requestLevel, InForce: level}
+	}
+	if e.Step == stepAcknowledged && daysToFulfill[e.What] == 0 {
+		return localui.ErrBadInput
+	}
+	e.Due = dueAfter(before, e, s.Province.ProvinceCalendar())
 	a, err := s.Record(r, v, e)
 	if err != nil {
 		return err
@@ -184,6 +234,27 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return localui.ErrBadInput // the form lacks a required choice
 	}
 	return localui.Redirect(w, r, pagekit.CasesPath)
+}
+
+// caseRefusal shows the printable notice that the law requires when a request is refused.
+func (s *Pages) caseRefusal(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	number, _ := strconv.ParseUint(r.URL.Query().Get("so"), 10, 32)
+	var l caseLine
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, c := range book.PrivacyCases() {
+			if uint64(c.Number) == number {
+				l = s.caseLine(book, c)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if l.Refusal == nil {
+		return localui.ErrNotFound
+	}
+	return s.Show(w, v, http.StatusOK, "refusal", v.Text("cases.refusal"), l)
 }
 
 func codeIn(r *http.Request, name string) population.Code {

@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -50,4 +51,42 @@ func TestDataRequestCase(t *testing.T) {
 		t.Error("a case that is closed still waits")
 	}
 	b.Get("/ho-so-du-lieu/kiem-tra").Is(http.StatusOK).MustContain("1 yêu cầu, 0 sự cố, 0 việc quá hạn", "Viên chức dân số: 1", "Người đã nghỉ việc")
+}
+
+func TestRequestDeadlinesAndRefusal(t *testing.T) {
+	const path = "/ho-so-du-lieu"
+	for kind, due := range map[string]string{"4": "29/03/2027", "5": "29/03/2027", "6": "08/04/2027"} {
+		w := pagetest.New(t).WithUsers()
+		b := w.Login("nam")
+		note := func(number, step, date string) {
+			key := b.Get(path).HiddenFields()["key"]
+			b.Post(path, url.Values{"key": key, "viec": {kind}, "so": {number}, "buoc": {step}, "ngay": {date}, "noi-dung": {"Lý do <b>"}})
+		}
+		note("", "", "19/03/2027")
+		if page := b.Get(path).Body; strings.Contains(page, "Số 1:") || strings.Contains(page, "Yêu cầu xóa") {
+			t.Fatalf("got kind %s at data level %d, want it only from level 7", kind, w.App.Store().Level())
+		}
+		if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
+			t.Fatal(err)
+		}
+		note("", "", "19/03/2027") // a Friday
+		b.Get(path).MustContain("hết ngày 23/03/2027")
+		for _, step := range []string{"6", "6", "4"} {
+			note("1", step, "20/03/2027")
+			b.Get(path).MustContain("hết ngày " + due)
+		}
+		note("1", "2", "20/03/2027")
+		if strings.Contains(b.Get(path).Body, due) {
+			t.Errorf("kind %s: got deadline %s for a fulfilled request, want none", kind, due)
+		}
+		b.Get(path + "/tu-choi?so=1").Is(http.StatusNotFound)
+		note("1", "3", "20/03/2027")
+		b.Get(path).MustContain("/tu-choi?so=1")
+		notice := b.Get(path+"/tu-choi?so=1").Is(http.StatusOK).MustContain("Lý do &lt;b&gt;", "19/03/2027")
+		if got, want := strings.Contains(notice.Body, "91/2025"), kind == "6"; got != want {
+			t.Errorf("kind %s: got the ground against erasure %t, want %t", kind, got, want)
+		}
+		w.Login("kiem").Get(path + "/tu-choi?so=1").Is(http.StatusForbidden)
+		b.Get(path + "/kiem-tra").MustContain("1 yêu cầu")
+	}
 }
