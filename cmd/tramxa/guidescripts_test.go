@@ -15,12 +15,12 @@ import (
 func TestGuidesAreScripted(t *testing.T) {
 	t.Parallel()
 	pages := manual.Pages(t, moduleRoot(t))
-	placeholder := regexp.MustCompile(`MÃ-MỜI|TÊN|TỆP|THƯ-MỤC|10\\\.52\S+|/media/usb|[EF]:\S+`)
+	placeholder := regexp.MustCompile(`MÃ-MỜI|\b7\b|DÃY-CHỮ|KHÓA-GỐC|TÊN|TỆP|THƯ-MỤC|10\\\.52\S+|/media/usb|[EF]:\S+`)
 	for _, c := range []struct {
 		guides, scripts string
 		inline          bool
 	}{
-		{"ky-thuat/*", "technician", true},
+		{"ky-thuat/*", "technician lock lock_province", true},
 		{"khu-vuc", "district district_backup", false},
 		{"tinh/may-chu-khu-vuc", "district hubdistricts", false},
 		{"tinh/thong-ke", "province", false},

@@ -132,7 +132,7 @@ func TestMessageTimeIsMonotonic(t *testing.T) {
 		t.Fatal(err)
 	}
 	enough := errors.New("enough")
-	l := &hubLink{hello: Hello{Metered: true}, session: o}
+	l := &hubLink{hub: new(Hub), hello: Hello{Metered: true}, session: o}
 	if err := l.run(t.Context(), func([]byte) error { return enough }); !errors.Is(err, enough) {
 		t.Fatal(err)
 	}
