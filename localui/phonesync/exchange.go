@@ -59,7 +59,7 @@ func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err er
 		if err != nil {
 			return err
 		}
-		delete(p.noMailbox, t.Box)
+		delete(p.retryAt, t.Box)
 		x.Received = append(x.Received, t)
 		return p.o.Phones.MarkProcessed(number)
 	})
@@ -143,7 +143,8 @@ func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) er
 
 // deliver sends a device's pending messages under consecutive numbers, and returns how many were accepted.
 func (p *Syncer) deliver(ctx context.Context, mail Mail, phone phones.Phone) (put int, err error) {
-	if day, ok := p.noMailbox[phone.ID()]; ok && day == p.o.Today() {
+	const noBoxDelay, fullBoxDelay = 12 * time.Hour, time.Hour
+	if wait := p.retryAt[phone.ID()].Sub(p.o.Now()); wait > 0 && wait <= noBoxDelay { // a longer wait means that the clock was set back
 		return 0, nil
 	}
 	out, err := p.pending(ctx, phone)
@@ -173,7 +174,10 @@ func (p *Syncer) deliver(ctx context.Context, mail Mail, phone phones.Phone) (pu
 		case errors.As(err, &given) && given.Last >= number:
 			number = given.Last
 		case errors.Is(err, ErrNoBox) && phone.Post != 0:
-			p.noMailbox[phone.ID()] = p.o.Today()
+			p.retryAt[phone.ID()] = p.o.Now().Add(noBoxDelay)
+			return put, nil
+		case errors.Is(err, ErrBoxFull) && phone.Post != 0:
+			p.retryAt[phone.ID()] = p.o.Now().Add(fullBoxDelay)
 			return put, nil
 		case errors.Is(err, ErrBoxFull), errors.Is(err, ErrBoxClosed), errors.Is(err, ErrNoBox):
 			return put, nil // the phone is long offline, or uses files
@@ -182,6 +186,13 @@ func (p *Syncer) deliver(ctx context.Context, mail Mail, phone phones.Phone) (pu
 		}
 	}
 	return put, nil
+}
+
+// Resume makes the next Deliver try the posts whose mailboxes were missing or full.
+func (p *Syncer) Resume() {
+	p.exchangeMu.Lock()
+	defer p.exchangeMu.Unlock()
+	clear(p.retryAt)
 }
 
 // Undelivered records that a message that Mail.Put had accepted did not reach the phone's mailbox,

@@ -111,6 +111,25 @@ func TestOnlyMissingPartsAreSent(t *testing.T) {
 	})
 }
 
+func TestDeliveryPausesAtAFullMailbox(t *testing.T) {
+	o := newOffice(t)
+	_, p := o.healthPost(false)
+	for _, resume := range []func(){
+		func() { o.now = o.now.Add(time.Hour) },
+		func() { o.now = o.now.Add(-24 * time.Hour) },
+		o.post.Resume,
+	} {
+		o.succeed(p.ReadAll(o.mailed(5, 5)))
+		o.now = o.now.Add(10 * time.Minute)
+		o.mailed(99, 0)
+		resume()
+	}
+	o.succeed(p.ReadAll(o.mailed(99, 10+1)))
+	if p.Book == nil {
+		t.Error("got no book, want one")
+	}
+}
+
 func TestTheBookFollowsApprovalAndUndo(t *testing.T) {
 	for _, c := range []struct {
 		device       string

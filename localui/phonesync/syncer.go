@@ -41,9 +41,9 @@ type Syncer struct {
 	exchangeMu sync.Mutex // one exchange at a time
 	closeMu    sync.Mutex // one RevokePhone at a time
 
-	// noMailbox holds the day on which the hub had no mailbox for a post. Such a post works by file, and
-	// its large extract is not rebuilt at every exchange. exchangeMu guards the map.
-	noMailbox map[phonemsg.MailboxID]population.Date
+	// retryAt holds when to try again for a post whose mailbox is missing or full, because each attempt
+	// rebuilds a large extract and adds to the access log. exchangeMu guards it.
+	retryAt map[phonemsg.MailboxID]time.Time
 }
 
 // New returns a Syncer.
@@ -57,7 +57,7 @@ func New(o Options) (*Syncer, error) {
 	if o.Metered == nil {
 		o.Metered = func() bool { return false }
 	}
-	return &Syncer{o: o, noMailbox: make(map[phonemsg.MailboxID]population.Date)}, nil
+	return &Syncer{o: o, retryAt: make(map[phonemsg.MailboxID]time.Time)}, nil
 }
 
 // Errors of Invite and Invitation that are shown to the user.

@@ -64,6 +64,7 @@ func (m *Mail) Import(ctx context.Context, a *courier.Reply, current bool) error
 	if err := m.queue.Apply(a); err != nil {
 		return err
 	}
+	m.Post.Resume() // a full queue looks like a full mailbox
 	if a.Site != "" && current {
 		if err := m.Post.Phones().SetSite(a.Site); err != nil {
 			return err

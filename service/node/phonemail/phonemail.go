@@ -99,6 +99,7 @@ func (m *Mail) Run(ctx context.Context) error {
 func (m *Mail) ExchangeNow(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, mailTimeout)
 	defer cancel()
+	m.Post.Resume()
 	if used, err := m.n.SyncDistrictIfHubDown(ctx); used {
 		return err
 	}
