@@ -151,6 +151,17 @@ func TestASecondPhoneKeepsATrueStatus(t *testing.T) {
 	a.phone.wantShown("k", phonemsg.Received, "khác dòng này")
 }
 
+func TestSigningWarnsOfAPendingCorrection(t *testing.T) {
+	const signing, warning = "/thang/khoa?ky=2027-02", "1 đề nghị đính chính chờ duyệt"
+	a := newSharedArea(t)
+	a.phone.write(lastMonth, "k", 1, babyGirl)
+	a.approve(lastMonth)
+	a.phone.write(lastMonth, "k", 1, babyGirl+"&child.sex=male")
+	a.officer.Get(signing).MustContain(warning)
+	a.press(phonesPath, acceptLabel)
+	count(t, a.officer.Get(signing).Is(200), warning, 0)
+}
+
 func TestACorrectionKeepsWhatTheOfficerAdded(t *testing.T) {
 	a := newSharedArea(t)
 	a.phone.write(lastMonth, "k", 1, babyGirl)
