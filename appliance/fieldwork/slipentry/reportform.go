@@ -22,6 +22,9 @@ type ReportForm struct {
 	Subject url.Values // for forms.LoadSubject
 	Values  url.Values
 	Match   population.ID // the person whom the form takes a reported name to mean, or 0
+
+	// Preliminary means that the report stays open after this form, and then offers the one that records it.
+	Preliminary bool
 }
 
 // ReportForms returns the forms among which the officer chooses to record r, or the faults that prevent it.
@@ -175,9 +178,14 @@ func (f reportFiller) movedHere(p *population.Person) ReportForm {
 	}
 	opens := idIn(f.row, ColHome) == 0
 	out := f.moving(p.Household(), persons, opens)
+	field := colWho
+	if head := f.V.Household(p.Household()).Head; out.Slug == "sua-ho" && head != 0 && head != p.ID { // a relocation keeps the head
+		out.Slug, out.Preliminary, field = "doi-chu-ho", true, "relations"
+		out.Values.Set("head", p.ID.String())
+	}
 	out.Match = p.ID
 	for i, id := range persons {
-		out.Values.Set(colWho+".rel."+id.String(), relations[i])
+		out.Values.Set(field+".rel."+id.String(), relations[i])
 	}
 	if opens {
 		f.newHousehold(out.Values)

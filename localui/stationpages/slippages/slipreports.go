@@ -215,9 +215,11 @@ func (s *Pages) FillForm(ctx context.Context, book *register.View, slug string, 
 		return false
 	}
 	access.MarkRead(ctx, 0)
-	key, _ := slipentry.ReportKey(book, now.Key, r)
 	maps.Copy(values, list[i].Values)
-	values.Set("key", key.String())
+	if !list[i].Preliminary {
+		key, _ := slipentry.ReportKey(book, now.Key, r)
+		values.Set("key", key.String())
+	}
 	values.Set(ReportField, query.Get(ReportField))
 	return true
 }

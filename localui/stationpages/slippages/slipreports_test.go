@@ -211,6 +211,35 @@ func TestReportsOpenFilledForms(t *testing.T) {
 	}
 }
 
+func TestRelocatedHouseholdGetsItsReportedHead(t *testing.T) {
+	w := newTwoAreas(t)
+	w.send(1, "a", 24, "ho=30"+hoa+"1")
+	w.send(1, "b", 24, "ho=30"+em+"7")
+	w.send(1, "c", 24, "ho=30"+dung+"7")
+	w.save("doi-chu-ho")
+	w.wantOpen(3)
+	w.save("sua-ho")
+	w.wantOpen(0)
+	w.wantHousehold(30, "Dốc Đá: Dũng Em Hoa")
+	w.View(func(v *register.View) {
+		for i, want := range []population.Code{7, population.RelHead, 7} {
+			if p := v.Person(w.away[1+i]); p.Relation != want {
+				t.Errorf("%s: got the relation %d, want %d", p.Name, p.Relation, want)
+			}
+		}
+	})
+}
+
+// The pages about a report name candidates from the whole commune.
+func TestCollaboratorCannotOpenReports(t *testing.T) {
+	w := newTwoAreas(t)
+	w.send(1, "a", 24, "ho=12"+hoa+"7")
+	b := w.Login("blin")
+	for _, path := range []string{reportsPage, w.slip(1), w.links("chuyen-trong-xa")[0], phonesPath} {
+		count(t, b.Get(path).Is(403), "Lê Thị Hoa", 0)
+	}
+}
+
 func TestReportedDuplicate(t *testing.T) {
 	w := newTwoAreas(t)
 	w.open(1, 20, single("Mai Văn Lộc", population.RelHead, population.Male, 1960), single("Lê Thị Hoa", population.RelChild, population.Female, 2000))
