@@ -3,6 +3,7 @@
 package phonesite_test
 
 import (
+	"crypto/ed25519"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -146,6 +148,42 @@ func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 	w.both(h, func() bool { return strings.Contains(h.text(), "Hộ dân") })
 	if got := w.children(); !slices.Equal(got, []string{"Bé Hai", "Bé Một"}) {
 		t.Errorf("the station has %q", got)
+	}
+}
+
+// TestUnsentRowsSurviveNewKeys invites a closed phone to another station, and then to its own, which has replaced its keys.
+//
+//ci:browsers
+func TestUnsentRowsSurviveNewKeys(t *testing.T) {
+	w, h := withRows(t)
+	head := access.As(population.User{Number: 1, Role: population.RoleHead})
+	if err := w.post.RevokePhone(t.Context(), head, w.post.Phones().List()[0].ID(), 4); err != nil {
+		t.Fatal(err)
+	}
+	w.exchange()
+	w.network(true)
+	w.both(h, func() bool {
+		return h.Eval(`dispatchEvent(new Event("online")), document.title`) == "Trạm đã đóng máy này"
+	})
+	registered := w.keys // the fixture's hub admits only their tokens
+	var err error
+	if w.keys, err = phonemsg.NewStation(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))); err != nil {
+		t.Fatal(err)
+	}
+	w.restart()
+	invite := func(station uint32, want string) {
+		i := w.invite()
+		i.Token.Station = station
+		i.Token = registered.SignToken(i.Token)
+		h.fill("Mã 16 chữ", i.Link(w.url))
+		h.tap("Mở giấy mời")
+		h.shows(want)
+	}
+	invite(w.number+1, "Máy này đang có sổ")
+	invite(w.number, "Máy đã ghép với trạm")
+	w.both(h, func() bool { return strings.Contains(h.text(), "Hộ dân") })
+	if got, want := w.children(), []string{"Bé Hai", "Bé Một"}; !slices.Equal(got, want) {
+		t.Errorf("got the rows %q, want %q", got, want)
 	}
 }
 
