@@ -73,13 +73,13 @@ type Invitation struct {
 	Code phonemsg.PairingCode
 }
 
-// Invitation returns a phone's invitation, or ErrInvitationExpired if it is used, withdrawn or expired.
+// Invitation returns a phone's invitation, or ErrInvitationExpired if it is used, withdrawn, expired or older than the keys.
 func (p *Syncer) Invitation(ctx context.Context, id phonemsg.MailboxID) (i Invitation, err error) {
 	phone, ok := p.o.Phones.Get(id)
 	switch {
 	case !ok:
 		return i, phones.ErrNotFound
-	case phone.Number != 0 || phone.Closed || phonemsg.UnixDay(p.o.Now()) > phone.Until || phone.InvitedInFuture(p.o.Now()):
+	case phone.Number != 0 || phone.Closed || phonemsg.UnixDay(p.o.Now()) > phone.Until || phone.InvitedInFuture(p.o.Now()) || p.o.Keys.IsOutdated(id):
 		return i, ErrInvitationExpired
 	}
 	if i.Code, err = phonemsg.ParseCode(phone.Code); err != nil {

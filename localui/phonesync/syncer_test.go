@@ -2,6 +2,7 @@ package phonesync_test
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"reflect"
 	"slices"
@@ -29,6 +30,7 @@ type office struct {
 	*appliancetest.Station
 	now     time.Time
 	metered bool
+	rekeyed bool
 	desk    slipentry.Approver
 	phones  *phones.Store
 	post    *phonesync.Syncer
@@ -81,6 +83,9 @@ func (o *office) open() {
 		o.T.Fatal(err)
 	}
 	seal, err := phonemsg.NewStation(keys.Signer)
+	if o.rekeyed {
+		seal, err = phonemsg.NewStation(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), keys.Signer)
+	}
 	if err != nil {
 		o.T.Fatal(err)
 	}
