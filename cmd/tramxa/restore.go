@@ -127,6 +127,9 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Re
 		return s, 0, restoresource.ExplainRepairError(err)
 	}
 	invited, err := r.rekey.lookup(ctx, r.dir, cmp.Or(r.hub, strings.Join(c.Hub, ",")))
+	if err == nil && invited != nil {
+		err = invited.Check(keys)
+	}
 	if err != nil {
 		return s, 0, err
 	}

@@ -184,6 +184,24 @@ func TestRekeyWithFilesAtDistrict(t *testing.T) {
 	w.checkAgreement("xa", 3)
 }
 
+// TestTheftReportedByMistake lets the station work on until it replaces its keys.
+func TestTheftReportedByMistake(t *testing.T) {
+	t.Parallel()
+	w := newRemoteProvince(t, "")
+	w.join("xa")
+	area := w.addArea("xa", "")
+	w.settle("xa")
+	invitation := w.reportTheft()
+	w.addMan("xa", area, 1, "Lò Văn An")
+	w.try("station sync --dir xa") // the district may not know of the report yet
+	w.try("district sync --dir district")
+	w.addMan("xa", area, 2, "Vi Văn Bình")
+	w.refusesCourier("xa")
+	w.do("", "station rekey "+invitation.Code+" --dir xa")
+	w.settle("xa")
+	w.checkAgreement("xa", 2)
+}
+
 // TestRestoredHubRevokesStolenKeys restores a hub from before a theft.
 func TestRestoredHubRevokesStolenKeys(t *testing.T) {
 	t.Parallel()

@@ -124,7 +124,7 @@ func (s *setup) returnPage(v *setupVisit) error {
 		k.Hub, title = nil, v.Text("gate.rebuild")
 	}
 	if was.District != atDistrict {
-		was = RecoveryInput{}
+		k.Station, was = cmp.Or(was.Station, k.Station), RecoveryInput{}
 	}
 	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
 		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || s.metered(v), Test: s.restore.View(v.Localizer)}

@@ -123,6 +123,11 @@ func (b *browser) sees(pattern string) string {
 
 func (b *browser) awaits(path, text string) {
 	b.t.Helper()
+	defer func() {
+		if !strings.Contains(b.page, text) {
+			b.t.Logf("got the page:\n%s", b.page)
+		}
+	}()
 	await(b.t, text, func() bool { return strings.Contains(b.get(path).page, text) })
 }
 

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/tunnel"
+	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
 
@@ -70,10 +71,14 @@ func lookupRekey(ctx context.Context, dir string, i enrolment.Invitation, instal
 	return &Rekey{StationInfo: info, invitation: i, install: install}, nil
 }
 
-// Check returns enrolment.ErrMismatch unless the invitation is for the station with these keys.
+var errOtherStation = &cliout.ExitError{Code: cliout.ExitRefused, Err: i18n.NewError(
+	"Giấy mời và sổ này thuộc hai trạm khác nhau. Xem lại số trạm ở đầu mã mời.",
+	"the invitation and this book belong to different stations; check the station number at the start of the code")}
+
+// Check returns an error unless the invitation is for the station with these keys.
 func (r *Rekey) Check(keys store.Keys) error {
 	if g, err := journal.ParseGenesis(r.Genesis); err != nil || !g.Key.Equal(keys.Signer.Public()) {
-		return enrolment.ErrMismatch
+		return errOtherStation
 	}
 	return nil
 }

@@ -6,18 +6,23 @@ import (
 	"bytes"
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	mathrand "math/rand/v2"
+	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/recovery/backups"
@@ -30,6 +35,7 @@ import (
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/districtnode"
 	"tramxa/service/node/enrol"
 	"tramxa/service/node/hubnode"
 	"tramxa/service/node/station"
@@ -107,10 +113,74 @@ func TestTheftInBrowser(t *testing.T) {
 	}
 }
 
-// registeredStation creates station 1, and returns its directory and keys.
-func registeredStation(t *testing.T, n *hubnode.Node) (string, store.Keys) {
+// TestTheftWithBackupsInBrowser returns a locked station from the district, and after a second theft from a drive.
+func TestTheftWithBackupsInBrowser(t *testing.T) {
+	nodes, _ := openHub(t, 1)
+	ctx, province, office, dir := t.Context(), nodes[0], nodes[0].StationService(), t.TempDir()
+	pc, process, off := emptyPC(t)
+	letter := must(office.Invite(ctx, staff.AtConsole, stations.InviteRequest{Unit: "23764", Name: "Trạm y tế xã Ia Grai"}))
+	sheet := pc.post("/cai-dat/giay-moi", "code", letter.Code, "hub", province.Config.Link).setUp(process)
+	pc.awaits("/trang-thai", "Tỉnh đang giữ")
+	pc.get("/khoa-may").post("/khoa-may", "code", sheet)
+
+	invitation := must(province.Districts.Invite(ctx, staff.AtConsole, "Ia Grai", "127.0.0.1:1"))
+	t.Setenv("TRAMXA_LISTEN", "127.0.0.1:0")
+	must(districtnode.Init(ctx, dir, districtnode.Invitation{Code: invitation.Text}, config.District{Stations: "127.0.0.1:0", Listen: "127.0.0.1:0"}))
+	must(0, province.Districts.Assign(ctx, staff.AtConsole, invitation.District, 1))
+	server := must(districtnode.Open(dir, districtnode.Options{}))
+	defer server.Close()
+	must(0, server.Start(ctx, nil, io.Discard))
+	must(0, server.Sync(ctx))
+	pc.get("/trang-thai").post("/trang-thai/khu-vuc", "address", server.StationsAddr)
+	pc.post("/ky-thuat/sao-luu", "khu-vuc", "off").post("/ky-thuat/sao-luu", "khu-vuc", "on").awaits("/ky-thuat", "khu vực đã đọc lại")
+
+	steal := func(s journal.Station) (newSheet string) {
+		letter, _, err := office.ReportTheft(ctx, staff.AtConsole, s)
+		must(0, errors.Join(err, server.Sync(ctx)))
+		return pc.confirmNewSheet("/cai-dat/mat-cap", letter.Code, province.Config.Link)
+	}
+	works := func(generation uint32) {
+		t.Helper()
+		pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
+		pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Lê Thị Hoa")
+		await(t, "the new PC at the hub", func() bool { pc.post("/trang-thai/gui"); return must(office.Status(1)).State == stations.Healthy })
+		if keys := must(store.ReadKeys(vfs.OS, process.Key)); keys.Generation != generation || !keys.Locked {
+			t.Errorf("got generation %d and locked %t, want %d and a lock", keys.Generation, keys.Locked, generation)
+		}
+	}
+	off()
+	pc, process, off = emptyPC(t)
+	second := steal(1)
+	operator := browse(t, server.PageAddr).get("/").post("/bat-dau", "name", "Lan", "login", "lan", "password", password, "again", password)
+	operator.get("/sao-luu").post("/sao-luu", "viec", "cho", "tram", "1", "ban", "0").sees("lấy được đến")
+	pc.get("/cai-dat/tu-khu-vuc").post("/cai-dat/tu-khu-vuc", "code", sheet, "hub", server.StationsAddr).awaits("/cai-dat/tu-khu-vuc", "Đã thay khóa")
+	works(1)
+
+	drive := filepath.Join(t.TempDir(), "usb")
+	must(0, must(control.Dial(ctx, process.Dir)).Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {drive}}, nil, io.Discard))
+	off()
+	pc, process, _ = emptyPC(t)
+	must(0, os.CopyFS(filepath.Join(process.Base.Backups(), "usb"), os.DirFS(drive)))
+	restore := func(want string) {
+		t.Helper()
+		id := pc.get("/cai-dat/khoi-phuc").sees(`name="id" value="(.*?)"`)
+		pc.post("/cai-dat/khoi-phuc", "id", id, "code", second).awaits("/cai-dat/khoi-phuc", want)
+	}
+	registeredStation(t, province, 2)
+	steal(2)
+	restore("hai trạm khác nhau")
+	if _, err := os.Stat(process.Key); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the key file after another station's invitation: got %v, want none", err)
+	}
+	steal(1)
+	restore("Đã thay khóa")
+	works(2)
+}
+
+// registeredStation creates a station, and returns its directory and keys.
+func registeredStation(t *testing.T, n *hubnode.Node, s uint32) (string, store.Keys) {
 	dir := filepath.Join(t.TempDir(), "station")
-	must(config.InitStation(dir, config.Station{Key: dir + ".key", Listen: "127.0.0.1:0"}, 1, 1, "23764"))
+	must(config.InitStation(dir, config.Station{Key: dir + ".key", Listen: "127.0.0.1:0"}, s, s, "23764"))
 	keys := must(store.ReadKeys(vfs.OS, dir+".key"))
 	must(0, n.RegisterStation(t.Context(), must(identity.NewRegistration(must(store.ReadGenesis(vfs.OS, dir, 1)), keys.Secret)), ""))
 	return dir, keys
@@ -119,7 +189,7 @@ func registeredStation(t *testing.T, n *hubnode.Node) (string, store.Keys) {
 func TestRevokedKeysAreRefused(t *testing.T) {
 	nodes, _ := openHub(t, 1)
 	n, ctx := nodes[0], t.Context()
-	dir, keys := registeredStation(t, n)
+	dir, keys := registeredStation(t, n, 1)
 	pc := must(station.Open(ctx, dir, quiet, nil))
 	defer pc.Close()
 	var file bytes.Buffer
@@ -160,11 +230,30 @@ func TestRevokedKeysAreRefused(t *testing.T) {
 	want("an invitation without the sheet", must(enrolment.ParseInvitation(letter.Text)).RegisterKeys(ctx, request, other.Signer), enrolment.ErrMismatch)
 }
 
+func TestRevokedKeyOnResumedSession(t *testing.T) {
+	nodes, _ := openHub(t, 1)
+	office := nodes[0].StationService()
+	_, keys := registeredStation(t, nodes[0], 1)
+	d := link.Dialer{TLS: must(identity.ClientTLS(identity.ClientOptions{Station: 1, Key: keys.Signer, Pin: office.Pin})), HandshakeTimeout: time.Minute}
+	resumed, verify := false, d.TLS.VerifyConnection
+	d.TLS.VerifyConnection = func(cs tls.ConnectionState) error { resumed = cs.DidResume; return verify(cs) }
+	hello := link.Hello{ProtocolMin: link.ProtocolMin, ProtocolMax: link.ProtocolMax, Station: 1, Epoch: 1, Capabilities: []string{link.CapFetch}}
+	must(d.Dial(t.Context(), nodes[0].Config.Link, hello)).Close()
+	_, _, err := office.ReportTheft(t.Context(), staff.AtConsole, 1)
+	must(0, err)
+	for _, hello.Capabilities = range [][]string{{link.CapFetch}, nil} {
+		_, err := d.Dial(t.Context(), nodes[0].Config.Link, hello)
+		if r, ok := errors.AsType[*link.RefusedError](err); !resumed || !ok || !slices.Contains(r.Welcome.Capabilities, link.CapRevoked) {
+			t.Errorf("%v: got %v and resumed %t, want a revoked key on a resumed session", hello.Capabilities, err, resumed)
+		}
+	}
+}
+
 // TestPowerCutWhileReplacingKeys cuts the power at every write. The key that the password slots hold must still open the
 // key file, and one of the sheets the station. The hub must accept no keys that the disk lacks, and a retry must succeed.
 func TestPowerCutWhileReplacingKeys(t *testing.T) {
 	nodes, _ := openHub(t, 1)
-	dir, keys := registeredStation(t, nodes[0])
+	dir, keys := registeredStation(t, nodes[0], 1)
 	letter := must(nodes[0].StationService().InviteNewKeys(t.Context(), staff.AtConsole, 1))
 	oldCode, newCode := must(backups.NewRecoveryCode(rand.Reader)), must(backups.NewRecoveryCode(rand.Reader))
 	oldSealed, sheetFile, keyFile := must(backups.SealKeys(keys, oldCode, rand.Reader)), filepath.Join(dir, backups.KeysFileName), dir+".key"

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
+	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
 	"tramxa/service/node/config"
 	"tramxa/service/node/enrol"
@@ -72,7 +73,11 @@ func (f *Wizard) fromSheet(ctx context.Context, s setuppages.RecoveryInput, say 
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.copyLANCert, Progress: func(p store.Progress) {
 		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Restoring the book from the province"}, p.Done, p.Total)
 	}}
-	rekey, err := f.rekey(ctx)
+	var via district.Assignment
+	if s.District { // a district that relays the new keys accepts them at once; otherwise a metered one may take an hour
+		via, _ = district.ParseAssignment(s.Hub) // Rebuild reports an invalid address
+	}
+	rekey, err := f.rekey(ctx, via.Address)
 	if err != nil {
 		return err
 	}

@@ -147,7 +147,10 @@ func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say 
 	if o.Kind == rescue.Station {
 		bring = rescue.MoveStation
 	}
-	rekey, err := f.rekey(ctx)
+	rekey, err := f.rekey(ctx, "")
+	if err == nil && rekey != nil {
+		err = rekey.Check(*keys) // a drive may hold the backups of several stations
+	}
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 
 	"tramxa/appliance/recovery/backups"
@@ -20,12 +21,13 @@ func (f *Wizard) lookupRekey(ctx context.Context, text, addresses string) (enrol
 func (f *Wizard) useRekey(form rekeyform.Form) { f.theft.Store(&form) }
 
 // rekey returns nil unless the user has prepared new keys. It asks the hub again, because a failed restore may have registered some.
-func (f *Wizard) rekey(ctx context.Context) (*enrol.Rekey, error) {
+// via, if not empty, replaces the address that the user gave with the invitation.
+func (f *Wizard) rekey(ctx context.Context, via string) (*enrol.Rekey, error) {
 	form := f.theft.Load()
 	if form == nil {
 		return nil, nil
 	}
-	r, err := enrol.LookupRekey(ctx, f.Dir, form.Invitation, form.Hub)
+	r, err := enrol.LookupRekey(ctx, f.Dir, form.Invitation, cmp.Or(via, form.Hub))
 	if err != nil {
 		return nil, enrol.ExplainError(err)
 	}
