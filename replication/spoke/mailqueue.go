@@ -96,7 +96,7 @@ func (q *MailQueue) OpenBox(_ context.Context, b link.Box) error {
 }
 
 // CloseBox is like MailClient.CloseBox, but only queues the request. It drops the mailbox's
-// queued message.
+// queued messages.
 func (q *MailQueue) CloseBox(_ context.Context, id link.BoxID) error {
 	return q.add(courier.Request{Op: courier.CloseBox, Box: id})
 }
@@ -172,7 +172,9 @@ func (q *MailQueue) Apply(a *courier.Reply) error {
 		if err := q.Undelivered(r.Box, a.Results[i].Last); err != nil {
 			return err
 		}
-		if a.Results[i].Outcome != courier.NumberUsed && !heard {
+		// One entry blocks a mailbox. One for each part of a book could fill the queue for all phones.
+		blocked := slices.ContainsFunc(list, func(o queuedRequest) bool { return !o.Rejected.IsZero() && o.request().Box == r.Box })
+		if a.Results[i].Outcome != courier.NumberUsed && !heard && !blocked {
 			r.Data = nil
 			list = append(list, queuedRequest{Request: r.Marshal(), Rejected: q.Now()})
 		}

@@ -111,3 +111,25 @@ func TestMailQueueHoldsTheRunOfABook(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectedRunBlocksOnlyItsMailbox(t *testing.T) {
+	q := &MailQueue{Save: func([]byte) error { return nil }, Now: func() time.Time { return time.Unix(1, 0) },
+		Undelivered: func(link.BoxID, uint64) error { return nil }}
+	put := func(box byte, number uint64, want error) {
+		t.Helper()
+		if err := q.Put(t.Context(), link.BoxID{box}, number, []byte("part")); !errors.Is(err, want) {
+			t.Fatalf("mailbox %d, message %d: got %v, want %v", box, number, err, want)
+		}
+	}
+	for box := range byte(11) { // together, their parts exceed maxQueued
+		var reply courier.Reply
+		for n := range uint64(50) {
+			put(box, 1+n, nil)
+			reply.Results = append(reply.Results, courier.Result{ID: q.Requests()[n].ID(), Outcome: courier.NoBox})
+		}
+		if err := q.Apply(&reply); err != nil {
+			t.Fatal(err)
+		}
+		put(box, 51, link.ErrMailFull)
+	}
+}
