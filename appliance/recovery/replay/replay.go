@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/appliance/store"
@@ -347,6 +348,9 @@ func (l *Replayer) replayBranch(ctx context.Context, o store.Options, b store.Br
 		old.Envelope = env
 		if old.Entry, err = population.DecodeBody(mint, population.Kind(env.Kind), env.Version, r.Body); err != nil {
 			return err
+		}
+		if communepart.IsSetting(old.Entry) { // no user can enter it; the station copies it from the hub again
+			return nil
 		}
 		if len(cmd) > 0 && (env.DeviceSeq == 0 || env.Device != cmd[0].Envelope.Device || env.DeviceSeq != cmd[0].Envelope.DeviceSeq) {
 			if err := record(); err != nil {

@@ -83,6 +83,8 @@ func TestLostPCFilesInAnyOrder(t *testing.T) {
 		must(nil, lost.Outbox().SetAckedByCourier(ctx, head, hash, time.Now()))
 		typed(1+i, population.Birth{Household: home, Child: person(name, day, population.RelChild), MotherName: "Mẹ của " + name, Order: 1})
 		must(nil, lost.RecordConfirmed(ctx, population.UserCreated{Number: uint32(2 + i), Login: fmt.Sprint("kiem", i), Name: "Phạm Thị Hoa", Role: population.RoleOfficer}))
+		// What the station has recorded by itself must not become a leftover.
+		must(lost.Registrar().Record(ctx, 0, registrar.Command{Entries: []population.Entry{population.SettingChanged{Name: "commune_part.0"}}}))
 		if i == 2 {
 			typed(9, population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: uint64(backedUp) + 1, Last: uint64(backedUp) + 1})
 		}
