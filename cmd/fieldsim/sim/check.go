@@ -158,7 +158,7 @@ func (c *commune) checkTally(p model.Period) report {
 // checkReport checks that a report has the wanted figures, continues the one before it and adds up. It returns the report.
 func (c *commune) checkReport(p model.Period, want map[string]int) report {
 	r := c.report(p)
-	got := c.w.asMigration(r).figures()
+	got := c.asMigration(r).figures()
 	if merged := want["end"] - got["end"]; 0 < merged && merged <= c.EarlyMerges(p.To) {
 		want["end"] -= merged
 	}

@@ -19,7 +19,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// postLevel is the data level of health posts and of reports on slips.
+// postLevel is the data level of health posts, reports on slips, and moves between a commune's stations.
 const postLevel = 7
 
 // A device is a phone or a post that writes one slip through the hub's mailbox. It lasts for one step.

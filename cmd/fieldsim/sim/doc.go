@@ -91,7 +91,7 @@
 // divided book has been corrected, the levels are compared only by the population at the end of open periods.
 //
 // A phone or post lasts for one step, and reports only missed persons and moves by name.
-// After a merger, the moves between its stations are counted with migration; only a lower bound of them is checked.
+// After a merger, the moves between its stations are counted with migration; their own number is checked only against bounds.
 //
 // Nothing else happens in a household while the clerk has one of its events wrong. She uses no lists or phones.
 package sim

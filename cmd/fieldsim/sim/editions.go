@@ -107,7 +107,7 @@ func (w *world) compareProvince(until time.Time) string {
 				for inner, term := range innerTerms {
 					want[term] -= r.figures()[inner]
 				}
-				return w.asMigration(r)
+				return c.asMigration(r)
 			}
 			if problem := compareSums(periods, read, model.Events(months, c.Book), c.spousesOut, c.spousesIn); problem != "" {
 				violate(ruleWorld, "%s, %s", c, problem)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -10,19 +11,29 @@ import (
 // innerTerms maps the balance terms of a move between two stations of a commune to those of migration.
 var innerTerms = map[string]string{"moved_in": string(model.Arrival), "moved_out": string(model.Departure)}
 
-func (w *world) hasMerger() bool {
-	return slices.ContainsFunc(w.stations, func(c *commune) bool { return !c.merged.IsZero() })
+// maxInnerMoves returns how many of the station's arrivals or departures may count within the commune. It includes
+// annulled entries and former dates, which a signed report may hold.
+func (c *commune) maxInnerMoves(kind model.Kind) (n int) {
+	for _, version := range c.Entries {
+		e := cmp.Or(version.Amends, version)
+		elsewhere := func(o *commune) bool { return o.Name == e.Value && o.shared.IsZero() }
+		leaves := kind == model.Departure && (e.Value == "" || slices.ContainsFunc(c.w.stations, elsewhere))
+		if e.Kind == kind && !leaves && !c.shared.IsZero() && !version.Day.Before(c.shared) {
+			n++
+		}
+	}
+	return n
 }
 
 // asMigration adds a station's moves within its commune to its arrivals and departures, because the model
 // cannot tell when a station hears of a merger.
-func (w *world) asMigration(r report) report {
+func (c *commune) asMigration(r report) report {
 	figures := r.figures()
 	r.Balance = slices.Clone(r.Balance)
 	for inner, term := range innerTerms {
 		for i := range r.Balance {
-			if r.Balance[i].Term == term && w.hasMerger() {
-				r.Balance[i].Total += figures[inner]
+			if r.Balance[i].Term == term {
+				r.Balance[i].Total += min(figures[inner], c.maxInnerMoves(model.Kind(term)))
 			}
 		}
 	}
@@ -32,7 +43,7 @@ func (w *world) asMigration(r report) report {
 // announceMergers lets the stations hear of the mergers, and checks that their departures to the other
 // station then count within the commune.
 func (w *world) announceMergers() {
-	if !w.hasMerger() {
+	if !slices.ContainsFunc(w.stations, func(c *commune) bool { return !c.merged.IsZero() }) {
 		return
 	}
 	w.await(ruleTally, func() string {
@@ -41,7 +52,7 @@ func (w *world) announceMergers() {
 			c.deliver()
 		}
 		for _, c := range w.stations {
-			if c.merged.IsZero() || c.divided || w.hub.era > 0 || c.status().Level < 5 { // a restored hub may lack the merger
+			if c.merged.IsZero() || c.divided || w.hub.era > 0 || c.status().Level < postLevel { // a restored hub may lack the merger
 				continue
 			}
 			p, want := model.PeriodOf(w.today, 1), 0

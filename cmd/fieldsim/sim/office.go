@@ -307,6 +307,11 @@ func (t *turn) mergeCommunes() string {
 	result := t.changeBorder("merge", fmt.Sprint(24000+t.number, " Xã Ia Hợp ", t.number), "", t.Code, t.w.stations[t.number%3].Code)
 	if result != "" && !strings.HasPrefix(result, refusal) {
 		t.merged = t.w.today
+		for _, c := range []*commune{t.commune, t.w.stations[t.number%3]} {
+			if c.shared.IsZero() {
+				c.shared = t.merged
+			}
+		}
 	}
 	return result
 }

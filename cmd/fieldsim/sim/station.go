@@ -49,6 +49,7 @@ type commune struct {
 	era       int           // of the hub when the station last delivered
 	ward      bool          // the commune has been renamed
 	merged    time.Time     // the day on which the commune merged with the next one
+	shared    time.Time     // the day of its first merger with any commune
 	divided   bool          // the book spans two communes
 	staleRows int           // the number of rows that stale lists have had
 	faulty    bool          // the disk is low or about to stop
