@@ -10,6 +10,8 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
+	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
@@ -106,5 +108,20 @@ func TestPregnancyReachesOnlyTheReceivingStation(t *testing.T) {
 				t.Errorf("got %+v and %d items elsewhere, want the pregnancy and a question about the origin (%t), and none elsewhere", items, others, c.after)
 			}
 		})
+	}
+}
+
+func TestSuccessorDoesNotShareItsCommune(t *testing.T) {
+	s := newScenario(t)
+	s.merge("99003")
+	for _, c := range []struct {
+		from    population.Period
+		counted journal.Station
+	}{{0, 3}, {s.Last + 1, 2}} {
+		must(0, docstore.Write(t.Context(), s.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 3, New: 2, From: c.from}})))
+		s.recordParts()
+		if names, _ := s.lists[c.counted].PartNames(); names != nil {
+			t.Errorf("station %d: got %v, want no names for the commune's only counted book", c.counted, names)
+		}
 	}
 }
