@@ -96,11 +96,6 @@ export function deskPage(app, name) {
 export const deskTabs = (app, tabs) => (app.work.book?.post ? [tabs[0], ['nhap', '#/nhap', 'slip', 'Gõ phiếu'], ...tabs.slice(1)] : tabs);
 
 for (const type of ['keydown', 'input', 'pointerdown', 'wheel']) addEventListener(type, () => { lastInput = Date.now(); }, {passive: true});
-addEventListener('beforeunload', (e) => {
-  if (!atRisk()) return;
-  e.preventDefault();
-  e.returnValue = true; // Chrome before 119 ignores preventDefault here
-});
 // The tabs come last in the document, hundreds of links away.
 addEventListener('keydown', (e) => {
   const hash = {F2: '#/', F4: '#/nhap'}[e.key];

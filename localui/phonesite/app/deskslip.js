@@ -2,7 +2,7 @@
 // as there a row is saved first and warned about afterwards, because the typist looks at the paper.
 // Rows leave with the app's exchange each minute; one for each row would exceed the hub's rate limit.
 import {readSaved, review, rowList, rowText} from './desklist.js';
-import {atRisk, change, dropDraft, enqueue, idle, keepDraft, saveRow, unsaved} from './deskqueue.js';
+import {change, dropDraft, enqueue, idle, keepDraft, saveRow, unsaved} from './deskqueue.js';
 import {InputRow} from './deskrow.js';
 import {h, monthText} from './dom.js';
 import {areaTitle} from './lists.js';
@@ -54,10 +54,7 @@ export class PaperSlip {
       body: [h('div.paper', {}, this.state, this.editor, this.status, this.list)],
       served: () => this.work.book.areas.some((/** @type {any} */ area) => area.id === this.area.id),
       refresh: () => this.draw(),
-      leave: () => {
-        this.flush();
-        return idle().then(() => !atRisk());
-      },
+      leave: () => this.flush(),
     };
   }
 

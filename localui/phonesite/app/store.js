@@ -18,6 +18,9 @@ export async function openDB() {
   return db;
 }
 
+// durable reports whether the browser can flush a commit to disk. Firefox before 126 cannot.
+export const durable = () => 'durability' in IDBTransaction.prototype;
+
 // commit runs a transaction and resolves when it is complete, not when its requests are:
 // only then do they survive.
 const commit = (db, stores, fill) => db.use((conn) => new Promise((ok, no) => {
