@@ -195,6 +195,75 @@ func TestHerMonth(t *testing.T) {
 	h.looked("74-corrected")
 }
 
+// TestFiguresOfTheArea counts the office's entries too, no visitor, and a row by its corrected date.
+//
+//ci:browsers
+func TestFiguresOfTheArea(t *testing.T) {
+	w := newFixture(t)
+	h, today, this := w.withFamily(), w.desk.Today(), w.slip().Month
+	residents := func() string {
+		h.route("#/so-lieu")
+		return h.Eval(`document.querySelector(".figures").rows[2].cells[1].textContent`)
+	}
+	before := residents()
+	var home population.ID
+	if err := w.desk.View(t.Context(), func(v *register.View) error {
+		home = v.HouseholdAt(w.area, population.HouseholdNumber{Number: 9002})
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for i, residence := range []population.Code{population.ResPresent, population.ResVisitor} {
+		born := population.Date{Year: today.Year - 70, Month: 1, Day: 1}
+		facts := population.Facts{Name: []string{"Hà Văn Ở", "Đỗ Văn Khách"}[i], Sex: population.Male, Born: born, Residence: residence}
+		w.record(officer, population.Arrival{Household: home, Date: today, Member: population.Member{Relation: population.RelParent, Facts: facts}})
+	}
+	h.about(w, grandfather, "Qua đời")
+	h.fill("Ngày chết", (this - 1).Last().Vi())
+	h.save()
+	h.tap("Người chết: " + grandfather)
+	h.tap("Hôm nay")
+	h.save()
+	h.handIn(this - 1)
+	w.byHub(h)
+	w.approve(w.slipOf(this - 1).Key)
+	w.byHub(h)
+
+	if got := residents(); got != before {
+		t.Errorf("residents after a death, an arrival and a visit: got %s, want %s", got, before)
+	}
+	h.wantTexts(".figures:nth-of-type(2) td", "0", "1", "1", "0")
+	h.route("#/so-lieu?thang=" + (this - 1).String())
+	h.wantTexts(".figures:nth-of-type(2) td", "0", "0", "0", "0")
+}
+
+// TestLockReachesEveryTab also checks that the lock warns about a row that could not be stored, on any page.
+//
+//ci:browsers
+func TestLockReachesEveryTab(t *testing.T) {
+	w := newPostFixture(t, 500)
+	first := w.withFamily()
+	first.Eval(`delete IDBTransaction.prototype.durability, ""`) // as in Firefox 115
+	first.about(w, grandfather, "Qua đời")
+	first.shows("cúp điện có thể làm mất")
+	first.tap("Hôm nay")
+
+	second := newThumb(t, first.browser)
+	second.open(w)
+	second.route("#/nhap/" + w.area.String())
+	second.Eval(`IDBObjectStore.prototype.put = () => { throw new DOMException("full", "QuotaExceededError"); };
+		document.activeElement.value = "9002"; document.activeElement.dispatchEvent(new Event("input", {bubbles: true})); ""`)
+	second.shows("CHƯA LƯU")
+	second.route("#/so-lieu")
+	second.tap("Khóa")
+	second.tap("Vẫn khóa")
+	second.shows("Mã PIN 6 số")
+	first.shows("Mã PIN 6 số")
+	second.fill("Mã PIN 6 số", pin)
+	second.tap("Hộ dân")
+	second.shows("Đang ghi dở: Người chết: " + grandfather)
+}
+
 // TestANewFamily enters a family from citizen cards, locks the app in between, and corrects the date once for all.
 //
 //ci:browsers
@@ -247,7 +316,7 @@ func TestANewFamily(t *testing.T) {
 	h.shows("Chuyển đến từ xã khác\t2\t0")
 }
 
-// TestReportsReachTheStation writes each kind of report. The forms for migration lead to the moves.
+// TestReportsReachTheStation writes each kind of report, and the rules accept them. The forms for migration lead to the moves.
 //
 //ci:browsers
 func TestReportsReachTheStation(t *testing.T) {
@@ -274,6 +343,11 @@ func TestReportsReachTheStation(t *testing.T) {
 	h.tap("Lời nhắn")
 	h.fill("Lời nhắn", "Cầu hỏng")
 	h.save()
+	w.noRules.Store(false)
+	h.open(w)
+	h.openSlip(w.slip().Month)
+	h.shows("Cầu hỏng")
+	h.wantTexts(".unchecked, .finding")
 	h.route("#/hoi")
 	h.tap("Đã hỏi")
 	h.shows("Đã hỏi (1)")

@@ -2,6 +2,7 @@ package phonesync
 
 import (
 	"context"
+	"slices"
 
 	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/fieldwork/phonemsg"
@@ -10,6 +11,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/reporting/facts"
 	"tramxa/localui"
 )
 
@@ -25,11 +27,16 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone, byArea boo
 			b.Who = u.Name
 		}
 		b.Post = v.Post(phone.Post).Name
+		known, err := facts.Of(v)
+		if err != nil {
+			return err
+		}
 		var ids []population.ID
 		timelines := timeline.NewReader(v)
 		for _, a := range DeviceAreas(v, phone) {
 			ids = append(ids, a.ID)
 			area := phonemsg.Area{ID: a.ID, Number: a.Number, Name: p.o.Words.AreaName(a), Households: []phonemsg.Household{}}
+			area.Events = countEvents(known, a.ID, b.Month)
 			for _, h := range v.HouseholdsOf(a.ID) {
 				area.Households = append(area.Households, household(v, timelines, h, b.Health, today))
 			}
@@ -63,6 +70,25 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone, byArea boo
 	return b, err
 }
 
+// countEvents returns the value of [phonemsg.Area.Events]. A device cannot count them, because it has only its own rows.
+func countEvents(f *facts.Facts, area population.ID, this population.Period) map[population.Period][4]int {
+	kinds := []facts.Kind{facts.Birth, facts.Death, facts.Arrival, facts.Departure}
+	months := make(map[population.Period][4]int)
+	for month := this - 1; month <= this; month++ {
+		if f.Opening.Period == 0 || f.Opening.IsAfter(month.First()) {
+			continue
+		}
+		var counts [4]int
+		for _, e := range f.During(month, month) {
+			if i := slices.Index(kinds, e.Kind); i >= 0 && f.Areas[e.Area] == area {
+				counts[i]++
+			}
+		}
+		months[month] = counts
+	}
+	return months
+}
+
 func household(v *register.View, timelines *timeline.Reader, h *population.Household, health bool, today population.Date) phonemsg.Household {
 	out := phonemsg.Household{ID: h.ID, No: h.Number.String(), Address: h.Address, Kind: population.Code(h.Type), Head: h.Head, Members: []phonemsg.Member{}}
 	for i, id := range v.SheetLines(h.ID) {
@@ -71,7 +97,7 @@ func household(v *register.View, timelines *timeline.Reader, h *population.House
 			continue
 		}
 		m := phonemsg.Member{ID: id, Order: i + 1, Name: p.Name, Sex: p.Sex, Born: p.Born.Vi(), Relation: p.Relation, Marital: p.Marital, Ethnicity: p.Ethnicity,
-			Education: p.Education, Number: localui.Mask(p.Number), Mother: p.Mother, Father: p.Father, Spouse: p.Spouse}
+			Education: p.Education, Number: localui.Mask(p.Number), Mother: p.Mother, Father: p.Father, Spouse: p.Spouse, Visitor: p.IsVisitor()}
 		if health {
 			status := timelines.StatusOn(p, today)
 			if status.Method != nil {

@@ -54,6 +54,10 @@ type Area struct {
 	Name       string        `json:"name"`
 	Households []Household   `json:"households"`
 
+	// Events holds the births, deaths, arrivals and departures of the book's month and the one before, as
+	// reports count them. It omits a month that the register does not cover from its first day.
+	Events map[population.Period][4]int `json:"events,omitempty"`
+
 	// In a book that is sent in parts, these replace the fields of Book.
 	Entries Bytes   `json:"entries,omitempty"`
 	Visits  []Visit `json:"visits,omitempty"`
@@ -87,7 +91,8 @@ type Member struct {
 	Method    population.Code `json:"method,omitempty"`   // with Book.Health only
 	Pregnant  bool            `json:"pregnant,omitempty"` // with Book.Health only
 
-	NextOrder int `json:"next_order,omitempty"` // birth order of her next child; 0 if unknown
+	Visitor   bool `json:"visitor,omitempty"`    // reports do not count the person
+	NextOrder int  `json:"next_order,omitempty"` // birth order of her next child; 0 if unknown
 }
 
 // Visit is a household or person that the collaborator should visit next, with the reason.

@@ -1,4 +1,4 @@
-// The page "Số liệu": the residents of her areas, and the events that she wrote for a month.
+// The page "Số liệu": the residents of her areas, their recorded events of a month, and the rows that she wrote.
 import {age, dateText, h, monthOf, monthText, previousMonth} from './dom.js';
 import {areaFilter, areaTitle, chosenAreas, route} from './lists.js';
 import {cell, eventDate, MARRIED, splitPersons, T} from './overlay.js';
@@ -8,6 +8,11 @@ import {cell, eventDate, MARRIED, splitPersons, T} from './overlay.js';
 /** @typedef {import('./overlay.js').Row} Row */
 
 const numbers = new Intl.NumberFormat('vi');
+/** The tables of the counts in Area.events, in order. */
+const counted = [T.birth, T.death, T.arrival, T.departure];
+
+/** @param {Home} home */
+const residentsOf = (home) => home.members.filter((p) => !p.visitor);
 
 /**
  * @param {string} caption
@@ -22,16 +27,16 @@ function table(caption, heads, lines) {
 }
 
 /**
- * residents counts the members of households. Ages are today's.
+ * residents omits visitors, as the station's reports do. Ages are today's.
  * @param {any} work
  * @param {Home[]} homes
  * @returns {Record<string, number>}
  */
 function residents(work, homes) {
-  const today = work.today(), all = homes.flatMap((home) => home.members).map((p) => ({p, years: age(p.born, today) ?? NaN}));
+  const today = work.today(), all = homes.flatMap(residentsOf).map((p) => ({p, years: age(p.born, today) ?? NaN}));
   const women = all.filter(({p, years}) => p.sex === 'female' && years >= 15 && years <= 49), wives = women.filter(({p}) => p.marital === MARRIED);
   return {
-    'Số hộ': homes.filter((home) => home.members.length).length,
+    'Số hộ': homes.filter((home) => residentsOf(home).length).length,
     'Số người': all.length,
     'Nữ 15–49 tuổi': women.length,
     'Nữ 15–49 có chồng': wives.length,
@@ -41,7 +46,21 @@ function residents(work, homes) {
     },
     'Từ 60 tuổi': all.filter(({years}) => years >= 60).length,
     'Chưa rõ tuổi hoặc giới tính': all.filter(({p, years}) => !p.sex || Number.isNaN(years)).length,
+    ...work.book.level && {'Tạm trú, không tính ở trên': homes.flatMap((home) => home.members).length - all.length},
   };
+}
+
+/**
+ * recordedEvents shows the station's counts, which include the rows of other users.
+ * @param {any} work
+ * @param {Area[]} areas
+ * @param {string} month
+ */
+function recordedEvents(work, areas, month) {
+  const counts = areas.flatMap(({events}) => (events?.[month] ? [events[month]] : []));
+  if (counts.length < areas.length) return h('p.note', {}, `Sổ trên máy chưa có số sinh, chết, đến, đi của cả địa bàn trong ${monthText(month)}. Hỏi trạm.`);
+  return table(`Cả địa bàn, ${monthText(month)}`, ['Việc', `Vào sổ đến ${dateText(work.book.made)}`],
+    counted.map((no, i) => [work.table(no).label, counts.reduce((sum, list) => sum + list[i], 0)]));
 }
 
 /**
@@ -88,13 +107,13 @@ export function figuresPage(app, query) {
   const unsure = written.filter((event) => event.state === 'unsure').length;
   const eventLine = (/** @type {{no: number, label: string}} */ {no, label}) => {
     const list = written.filter(({row}) => row.table === no);
-    if (!list.length && ![T.birth, T.death, T.arrival, T.departure].includes(no)) return [];
+    if (!list.length && !counted.includes(no)) return [];
     return [[label, ...['booked', 'waiting'].map((state) => persons(list.filter((event) => event.state === state)))]];
   };
   const areaLine = (/** @type {Area} */ area) => {
-    const own = homes.filter((home) => home.area === area && home.members.length);
+    const own = homes.filter((home) => home.area === area && residentsOf(home).length);
     const link = h('a', {href: route('so-lieu', {...query, diaban: area.id})}, areaTitle(area));
-    return [link, own.length, own.reduce((sum, home) => sum + home.members.length, 0)];
+    return [link, own.length, own.reduce((sum, home) => sum + residentsOf(home).length, 0)];
   };
   return {
     tab: 'so-lieu', title: 'Số liệu', live: true,
@@ -102,11 +121,11 @@ export function figuresPage(app, query) {
       areaFilter(work, 'so-lieu', query),
       table(`Theo sổ ngày ${dateText(work.book.made)}`, ['Mục', 'Trong sổ', 'Kể cả dòng chờ'],
         Object.keys(recorded).map((label) => [label, recorded[label], current[label]])),
-      h('p.soft', {}, 'Tính cả người tạm trú, nên có thể khác báo cáo của trạm.'),
-      table(`Việc trong ${monthText(month)}`, ['Việc', 'Đã vào sổ', 'Đang chờ'],
+      !work.book.level && h('p.soft', {}, 'Tính cả người tạm trú, nên có thể khác báo cáo của trạm.'),
+      recordedEvents(work, areas, month),
+      table(`Riêng máy này ghi, ${monthText(month)}`, ['Việc', 'Đã vào sổ', 'Đang chờ'],
         work.tables().filter((/** @type {{no: number}} */ {no}) => no !== T.note).flatMap(eventLine)),
       unsure > 0 && h('p.note.warn', {}, `Chưa tính ${unsure} dòng bị trả lại, bị trùng hoặc có sửa đổi: xem ở Phiếu.`),
-      h('p.soft', {}, 'Chỉ tính các dòng ghi trên máy này. Việc do người khác ghi thì hỏi trạm.'),
       h('a.button.wide', {href: route('so-lieu', {...query, thang: other})}, `Xem ${monthText(other)}`),
       areas.length > 1 && table('Từng địa bàn, kể cả dòng chờ', ['Địa bàn', 'Hộ', 'Người'],
         [...areas.map(areaLine), ['Cộng', current['Số hộ'], current['Số người']]]),

@@ -4,7 +4,7 @@
 import {fold, parseDate} from './dom.js';
 
 /** @typedef {{ref: string, n: number, table: number, values: Record<string, string[]>}} Row */
-/** @typedef {{id: string, number: number, name: string, households: Home[]}} Area */
+/** @typedef {{id: string, number: number, name: string, households: Home[], events?: Record<string, number[]>}} Area */
 /**
  * @typedef {object} Pending what waiting rows add to a person
  * @property {boolean} [added] the station's book lacks the person
@@ -40,6 +40,8 @@ export const joins = [T.arrival, T.missed, T.movedHere];
 export const leaves = {[T.death]: 'đã chết', [T.departure]: 'đã chuyển đi khỏi xã', [T.movedAway]: 'đã chuyển đi nơi khác trong xã'};
 export const HEAD = 1, MARRIED = 2;
 const DIVORCED = 3, WIDOWED = 4;
+/** The residence codes of population.Facts.IsVisitor. */
+const VISITORS = [3, 5];
 
 /** @type {(row: {values: Row['values']}, column: string) => string} */
 export const cell = (row, column) => row.values[column]?.[0] ?? '';
@@ -91,6 +93,7 @@ function setFact(person, fact, value) {
   if (!value) return;
   if (['name', 'sex', 'born'].includes(fact)) person[fact] = value;
   if (['relation', 'marital', 'ethnicity', 'education'].includes(fact)) person[fact] = Number(value);
+  if (fact === 'residence') person.visitor = VISITORS.includes(Number(value));
   if (fact === 'number') person.number = `•••${value.slice(-3)}`;
 }
 
@@ -214,7 +217,9 @@ export class Overlay {
       this.people.set(person.id, person);
     }
     person.since = eventDay(row);
-    for (const fact of ['name', 'sex', 'born', 'number', 'relation', 'marital', 'ethnicity', 'education']) setFact(person, fact, newcomerFact(row, fact));
+    for (const fact of ['name', 'sex', 'born', 'number', 'relation', 'marital', 'ethnicity', 'education', 'residence']) {
+      setFact(person, fact, newcomerFact(row, fact));
+    }
     if (person.relation === HEAD) home.head ??= person.id;
     home.address ||= cell(row, 'address');
     return person;
@@ -231,7 +236,7 @@ export class Overlay {
     const former = found.length === 1 ? this.edit(found[0].home).members.filter(same) : [];
     for (const p of former) {
       p.left = leaves[T.movedAway];
-      for (const fact of ['sex', 'marital', 'method', 'pregnant']) mover[fact] ??= p[fact];
+      for (const fact of ['sex', 'marital', 'method', 'pregnant', 'visitor']) mover[fact] ??= p[fact];
     }
     return former;
   }

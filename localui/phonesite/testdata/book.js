@@ -63,8 +63,17 @@
   check('members after a waiting child left', names(), 'Cội');
   const [residents, events] = figuresPage({work}, {thang: month}).body.filter((/** @type {any} */ el) => el.tBodies)
     .map((/** @type {HTMLElement} */ el) => [...el.querySelectorAll('td')].map((td) => td.textContent).join(''));
-  check('residents, in the book and with waiting rows', residents, ['11', '21', '10', '10', '10', '00', '11', '00'].join(''));
+  check('residents, in the book and with waiting rows', residents, ['11', '21', '10', '10', '10', '00', '11', '00', '00'].join(''));
   check('births, screenings, deaths, arrivals, departures, checks', events, ['01', '01', '00', '00', '02', '01'].join(''));
+
+  begin();
+  deliver([wife, {...old, visitor: true}], 7);
+  const figures = () => figuresPage({work}, {thang: month}).body.map((/** @type {any} */ el) => el.textContent).join();
+  write('v', 4, {'member.name': 'Khách', 'member.residence': '5', date});
+  check('residents and visitors', figures().match(/(Số người|ở trên)\d+/g), 'Số người11,ở trên12');
+  write('r', 6, {nguoi: old.id, what: 'residence', value: '4', date});
+  check('residents after a visitor settled', figures().match(/Số người\d+/), 'Số người12');
+  check('a month without counts is unknown', figures().includes('chưa có số sinh'), true);
 
   begin(0);
   write('b', 1, birth);
