@@ -120,7 +120,7 @@ func SaveProxy(dir, setting string) error {
 	if _, err := ParseProxy(setting); err != nil {
 		return err
 	}
-	return ProxySpare(dir).Write([]byte(strings.TrimSpace(setting) + "\n"))
+	return ProxySpare(dir).Write([]byte(LockProxy(strings.TrimSpace(setting), proxyKey(dir)) + "\n"))
 }
 
 // LoadProxy returns the setting that SaveProxy stored, or "". It may contain a password.
@@ -136,7 +136,7 @@ func LoadProxy(dir string) (string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
-	return strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")), err
+	return UnlockProxy(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")), proxyKey(dir)), err
 }
 
 // ProxyFor returns the proxy for addr: that of the setting, else of the environment, else of Windows.

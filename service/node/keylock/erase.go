@@ -34,6 +34,7 @@ func (l *Lock) eraseSecrets(keys store.Keys) error {
 	base := filepath.Dir(dir)
 	for _, old := range slices.Concat(l.withPrefix(installdir.Base(base).App(), "before-"),
 		l.withPrefix(base, filepath.Base(dir)+".aside-"), l.withPrefix(base, filepath.Base(dir)+".unfinished")) {
+		err = errors.Join(err, l.convertProxy(old, keys))
 		if names := l.withPrefix(old, config.RegistrationFile); slices.ContainsFunc(names, hasSecret) {
 			doomed = slices.Concat(doomed, l.withPrefix(old, config.AccountsFile), names)
 		}

@@ -28,6 +28,7 @@ import (
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 )
 
@@ -90,6 +91,7 @@ func Admit(dir, keyFile string) error {
 	this, _ := os.Stat(dir)
 	for name := range strings.SplitSeq(string(dirs), "\x00") {
 		if other, err := os.Stat(name); err == nil && os.SameFile(this, other) {
+			tunnel.SetProxyKey(dir, keys.LockKey()) // a station that does not open may need the hub for its repair
 			return nil
 		}
 	}
@@ -191,9 +193,14 @@ func (l *Lock) SwitchOff(keys store.Keys) error {
 func (l *Lock) Tidy(keys store.Keys, accounts *auth.Lock) error {
 	if keys.Locked {
 		l.Auth.SetLock(accounts)
-		return errors.Join(l.eraseSecrets(keys), l.KeepProvinceSlot(keys), l.Auth.PruneSlots())
+		tunnel.SetProxyKey(l.Dir, keys.LockKey())
+		return errors.Join(l.convertProxy(l.Dir, keys), l.eraseSecrets(keys), l.KeepProvinceSlot(keys), l.Auth.PruneSlots())
 	}
 	l.Auth.SetLock(nil)
+	if err := l.convertProxy(l.Dir, keys); err != nil {
+		return err
+	}
+	tunnel.SetProxyKey(l.Dir, nil)
 	if _, err := l.FS.Stat(l.stateFile()); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/store"
 	"tramxa/replication/identity"
+	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 )
 
@@ -177,6 +178,21 @@ func TestLockingErasesOldCopies(t *testing.T) {
 	}
 }
 
+func TestProxyPassword(t *testing.T) {
+	const setting = "http://tram:mat%20khau@127.0.0.1:3128"
+	dir, golden := t.TempDir(), "testdata/proxy.txt.golden"
+	if *update {
+		must(0, os.WriteFile(golden, []byte(tunnel.LockProxy(setting, keys.LockKey())+"\n"), 0o644))
+	}
+	must(0, tunnel.SaveProxy(dir, string(must(os.ReadFile(golden)))))
+	for want, key := range map[string][]byte{setting: keys.LockKey(), "http://tram:@127.0.0.1:3128": nil} {
+		tunnel.SetProxyKey(dir, key)
+		if got := must(tunnel.LoadProxy(dir)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func FuzzFiles(f *testing.F) {
 	for _, name := range must(filepath.Glob("testdata/*.golden")) {
 		f.Add(must(os.ReadFile(name)))
@@ -186,6 +202,7 @@ func FuzzFiles(f *testing.F) {
 			t.Errorf("got %v, want an error", got)
 		}
 		parseState(b)
+		tunnel.UnlockProxy("tram:tramxa-locked-1-"+string(b)+"@127.0.0.1", keys.LockKey())
 		_, _ = authority.OpenUnlockRequest(string(b))
 	})
 }
