@@ -37,12 +37,10 @@ func TestSetupToFirstBirthByKeyboard(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) { (*serving.Load().(*http.Handler)).ServeHTTP(rw, r) }))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL)
-	groups := strings.Split(recoveryCode, "-")
+	groups := strings.Split(strings.ToLower(recoveryCode), "-")
 	h.SetUpAndRecordBirth(browsertest.Walkthrough{
-		Groups: func(first, second int) [2]string {
-			return [2]string{strings.ToLower(groups[first-1]), groups[second-1]}
-		},
-		Born: "5/3/2027", Shots: os.Getenv("TRAMXA_SHOTS"),
+		Groups: func() []string { return groups },
+		Born:   "5/3/2027", Shots: os.Getenv("TRAMXA_SHOTS"),
 	})
 	h.LogSteps()
 	if sum := h.TotalInput(); sum.Keys+sum.Clicks > browsertest.MaxInputs {

@@ -155,6 +155,7 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 		for _, a := range s.Aside {
 			fmt.Fprintf(std.Out, "set aside: %s\n", a)
 		}
+		warnWithoutLock(std, dir)
 		files.Show(std.Out)
 		rekey.show()
 		_, err = fmt.Fprintf(std.Out, "station %d is back in %s with the %d records that the province had\n"+

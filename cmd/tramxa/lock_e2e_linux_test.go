@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"os"
@@ -11,13 +12,17 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
+	"tramxa/service/machine"
 	"tramxa/service/node/config"
 	"tramxa/service/node/keylock"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/update"
 )
 
@@ -25,6 +30,19 @@ func TestSetupWithLock(t *testing.T) {
 	root := t.TempDir()
 	base := installdir.Base(filepath.Join(root, "tramxa"))
 	t.Cleanup(func() { keylock.Forget(base.StationKey()) })
+	var plugged atomic.Bool
+	usb := filepath.Join(root, "usb")
+	noError(t, os.MkdirAll(filepath.Join(usb, backups.USBFolder), 0o700))
+	t.Cleanup(func() {
+		stationbackup.Volumes, stationbackup.CompareDisks = machine.RemovableVolumes, machine.CompareDisks
+	})
+	stationbackup.CompareDisks = func(_, _ string) machine.Placement { return machine.OtherDisk }
+	stationbackup.Volumes = func(context.Context) (list []machine.Volume, _ error) {
+		if plugged.Load() {
+			list = append(list, machine.Volume{Dir: usb, Free: 8 << 30})
+		}
+		return list, nil
+	}
 	f := startFirst(t, base)
 	c := newClerkAtPC(t, f.page)
 	c.waitFor("/cai-dat/ngon-ngu")
@@ -79,6 +97,8 @@ func TestSetupWithLock(t *testing.T) {
 	wantOnPage(t, c.post("/dang-nhap/quen", url.Values{"code": {code}, "login": {"huong"}, "password": {password}, "again": {password}}), head)
 	wantOnPage(t, c.try("/khoa-may", url.Values{"do": {"off"}, "password": {"con mèo ăn khế"}}), "Đang bật")
 	wantOnPage(t, c.post("/khoa-may", url.Values{"do": {"off"}, "password": {password}}), "Chưa bật")
+	wantOnPage(t, c.try("/khoa-may", url.Values{"do": {"on"}, "code": {code}}), "ngoài ổ đĩa của sổ")
+	plugged.Store(true)
 	wantOnPage(t, c.post("/khoa-may", url.Values{"do": {"on"}, "code": {code}}), "Mật khẩu của huong")
 
 	// Removing the accounts must not lead to the page that sets the first password.
@@ -96,6 +116,26 @@ func TestSetupWithLock(t *testing.T) {
 	f.end()
 }
 
+func TestSetupWithoutBackupLeavesNoLock(t *testing.T) {
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
+	t.Cleanup(func() { keylock.Forget(base.StationKey()) })
+	f := startFirst(t, base)
+	c := newClerkAtPC(t, f.page)
+	c.waitFor("/cai-dat/ngon-ngu")
+	f.lock = "1"
+	f.untilData(c)
+	for _, name := range []string{base.Backups(), filepath.Join(base.Station(), "backups")} {
+		noError(t, os.RemoveAll(name))
+		noError(t, os.MkdirAll(filepath.Dir(name), 0o700))
+		noError(t, os.WriteFile(name, nil, 0o600))
+	}
+	c.try("/cai-dat/du-lieu", url.Values{"data": {"empty"}})
+	f.end()
+	if keys, err := store.ReadKeys(vfs.OS, base.StationKey()); err != nil || keys.Locked {
+		t.Errorf("got locked %t, %v; want a station without a lock", keys.Locked, err)
+	}
+}
+
 // TestLockedStationIsUpdated reboots more often than a trial allows, and then logs in from many browsers at once.
 //
 //ci:updates
@@ -108,7 +148,7 @@ func TestLockedStationIsUpdated(t *testing.T) {
 	t.Cleanup(func() { keylock.Forget(settings.Key) })
 	s.start()
 	s.write(s.runs(testTimeout, "one").Client, 5)
-	lock := exec.Command(s.program, "station", "lock", "on", "--dir", s.dir)
+	lock := exec.Command(s.program, "station", "lock", "on", "--same-disk", "--dir", s.dir)
 	lock.Stdin = strings.NewReader(strings.Fields(string(s.do("backup", "code", "--dir", s.dir)))[2])
 	if out, err := lock.CombinedOutput(); err != nil {
 		t.Fatalf("got %v: %s, want a lock", err, out)

@@ -64,6 +64,7 @@ func stationRebuildCommand(std cliout.Stdio) *cobra.Command {
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
 		}
+		warnWithoutLock(std, dir)
 		next := fmt.Sprintf("; the station sends after 'tramxa hub station replace %d' at the province", *number)
 		if rekey.show(); invited != nil {
 			next = ""

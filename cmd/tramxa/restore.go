@@ -76,6 +76,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		if *asJSON {
 			out := map[string]any{"files": files, "sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]),
 				"compared": s.Matches, "differs": s.Differs != nil, "taken": s.Fetched, "aside": s.Aside, "key": r.keys.File, "from_hub": fetched}
+			out["lock"] = config.HasLock(r.dir)
 			if len(s.Lost) > 0 {
 				out["lost_records"] = s.Lost
 			}
@@ -99,6 +100,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
 		}
+		warnWithoutLock(std, r.dir)
 		_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'\n", r.shown)
 		return cmp.Or(err, incomplete)
 	})
@@ -181,6 +183,13 @@ func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, 
 		return rescue.Result{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
 	}
 	return restoresource.RestoreFromHub(ctx, src.g, c, keys, t, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
+}
+
+// warnWithoutLock warns if the restored station in dir has no lock, because its source may be older than the lock.
+func warnWithoutLock(std cliout.Stdio, dir string) {
+	if !config.HasLock(dir) {
+		fmt.Fprintln(std.Out, "lock: off; if the old PC had a lock, run 'tramxa station lock on' again")
+	}
 }
 
 // compared returns the text to append to the output if the restored register matches the original.

@@ -184,6 +184,11 @@ func (f *firstStart) untilData(c *clerkAtPC) (code string) {
 	for i, m := range askedGroup.FindAllStringSubmatch(c.get("/cai-dat/phieu"), -1) {
 		form.Set(fmt.Sprintf("group%d", i+1), groups[m[1][0]-'1'])
 	}
+	if f.lock != "" {
+		form.Set("group5", "00000")
+		wantOnPage(f.t, c.try("/cai-dat/phieu", form), "Không giống trên phiếu")
+		form.Set("group5", groups[4])
+	}
 	c.post("/cai-dat/phieu", form)
 	return code
 }

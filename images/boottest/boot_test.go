@@ -202,6 +202,7 @@ func stationFromTheStick(t *testing.T, pc PC, cuts int) {
 		}
 		book.compare(t, v)
 	}
+	restoreInside(t, v, c.secret)
 	v.PowerOff()
 	wantNoSecrets(t, pc.Disks[0], c.secret)
 	t.Logf("%d power cuts, %d answered entries, none lost", cuts, len(book.answered))

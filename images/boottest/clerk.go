@@ -62,7 +62,7 @@ var (
 )
 
 // readSecret prints the setup's secret, which is only in memory if the station gets a lock.
-const readSecret = "cat /var/lib/tramxa-keys/setup.secret 2>/dev/null || cat /run/tramxa-keys/*"
+const readSecret = "cat /run/tramxa-keys/* 2>/dev/null || cat /var/lib/tramxa-keys/setup.secret"
 
 // plain returns a page's text without markup, truncated.
 func plain(b []byte) string {

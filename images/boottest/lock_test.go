@@ -4,6 +4,7 @@ package boottest
 
 import (
 	"bytes"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"math/rand/v2"
@@ -28,6 +29,19 @@ func unlockFromLAN(t *testing.T, v *VM) {
 	}
 	if page, err := c.Post("/dang-nhap", url.Values{"_login": {"huong"}, "_password": {Password}}); !strings.Contains(page, "Nguyễn Thị Hương") {
 		t.Fatalf("got %s, %v; want the home page", plain([]byte(page)), err)
+	}
+}
+
+// restoreInside restores a backup to a new directory and key file on the data partition, for wantNoSecrets to search.
+func restoreInside(t *testing.T, v *VM, setupSecret []byte) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), bootTimeout)
+	defer cancel()
+	const script = "cd /var/lib/tramxa && tramxa backup copy --dir station </dev/null && systemctl stop tramxa && " +
+		"tramxa restore copy --code --dir restored && tramxa station lock --dir restored && sync"
+	out, err := v.Shell(ctx, string(secretCode.FindSubmatch(setupSecret)[1])+"\n", "exec 2>&1; "+script).Output()
+	if err != nil || !bytes.Contains(out, []byte("lock: on")) {
+		t.Fatalf("got %s, %v; want a restored station with a lock", out, err)
 	}
 }
 

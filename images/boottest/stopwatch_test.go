@@ -45,7 +45,7 @@ func TestStopwatchFromUSB(t *testing.T) {
 	h.AddManualStep("Cảnh báo chứng chỉ", "Nâng cao, Tiếp tục", 0, 2) // this browser was told to take it
 	now := time.Now().In(clock.Country)
 	h.SetUpAndRecordBirth(browsertest.Walkthrough{
-		Code: m[1], Groups: func(first, second int) [2]string { return groupsOnPaper(t, v, first, second) },
+		Code: m[1], Groups: func() []string { return groupsOnPaper(t, v) },
 		Born: now.Format("02/01/2006"), Shots: os.Getenv("TRAMXA_SHOTS"),
 	})
 	t.Logf("the setup asks %.0f s after the power came; from there to the first birth %.0f s with a machine's fingers", up.Seconds(), (v.Age() - up).Seconds())
@@ -73,16 +73,15 @@ func putSeed(t *testing.T, stick string) {
 	mtool(t, nil, "mcopy", "-o", "-i", boot(stick), file, "::tramxa/seed.toml")
 }
 
-// groupsOnPaper returns two groups of the recovery code. It reads them from the machine instead
+// groupsOnPaper returns the groups of the recovery code. It reads them from the machine instead
 // of the printout.
-func groupsOnPaper(t *testing.T, v *VM, first, second int) [2]string {
+func groupsOnPaper(t *testing.T, v *VM) []string {
 	t.Helper()
 	m := secretCode.FindStringSubmatch(inside(t, v, readSecret))
 	if m == nil {
 		t.Fatal("no recovery code in the machine")
 	}
-	groups := strings.Split(m[1], "-")
-	return [2]string{groups[first-1], groups[second-1]}
+	return strings.Split(m[1], "-")
 }
 
 // birthsOf returns the number of births that the station reports for a month.

@@ -18,10 +18,10 @@ const MaxInputs = 40
 // Walkthrough configures [Tab.SetUpAndRecordBirth]. The setup's preset answers must already name the
 // station, unit, place and hub.
 type Walkthrough struct {
-	Code   string                            // setup code on the station's screen; "" if the browser runs on the station
-	Groups func(first, second int) [2]string // returns two groups of the recovery code, given their numbers
-	Born   string                            // the child's date of birth, dd/mm/yyyy
-	Shots  string                            // directory for a screenshot of every page; "" for none
+	Code   string          // setup code on the station's screen; "" if the browser runs on the station
+	Groups func() []string // returns the groups of the recovery code
+	Born   string          // the child's date of birth, dd/mm/yyyy
+	Shots  string          // directory for a screenshot of every page; "" for none
 	shot   int
 }
 
@@ -97,29 +97,28 @@ func (h *Tab) setUp(w *Walkthrough) {
 	h.Press("Enter")
 }
 
-// confirmRecoverySheet opens the recovery sheet and types the two requested parts of the recovery code.
+// confirmRecoverySheet opens the recovery sheet and types the requested parts of the recovery code.
 func (h *Tab) confirmRecoverySheet(w *Walkthrough) {
 	h.t.Helper()
 	h.BeginStep("7 Phiếu khôi phục: mở")
 	h.expectPage(w, "/cai-dat/phieu", "form", "a.btn")
-	var asked [2]int
-	for i := range asked {
-		label := h.Eval(fmt.Sprintf(`document.querySelector("label[for=group%d]").innerText.replace(/\D/g, "")`, i+1))
+	var asked []string
+	groups := w.Groups()
+	for label := range strings.FieldsSeq(h.Eval(`[...document.querySelectorAll("#proof label")].map((l) => l.innerText.replace(/\D/g, "")).join(" ")`)) {
 		n, err := strconv.Atoi(label)
 		if err != nil {
 			h.t.Fatalf("no group number in label %q", label)
 		}
-		asked[i] = n
+		asked = append(asked, groups[n-1])
 	}
-	groups := w.Groups(asked[0], asked[1])
 	h.Press("Enter")
 	// A headless browser has no PDF viewer and no print dialog.
 	h.AddManualStep("7 Phiếu khôi phục: in", "Ctrl+P Enter Ctrl+W", 3, 0)
 	h.BeginStep("7 Phiếu khôi phục: đối chiếu")
-	h.WaitFocus("[name=group1]")
-	h.WriteSecret(groups[0])
-	h.WaitFocus("[name=group2]")
-	h.WriteSecret(groups[1])
+	for i, group := range asked {
+		h.WaitFocus(fmt.Sprintf("[name=group%d]", i+1))
+		h.WriteSecret(group)
+	}
 	h.Press("Enter")
 }
 

@@ -96,6 +96,7 @@ type doneView struct {
 	Restored    bool
 	Returned    bool // restored from the hub
 	Rebuilt     bool
+	NoLock      bool // a backup may be older than the lock
 	Differs     bool // see ErrRegisterMismatch
 }
 
@@ -106,6 +107,7 @@ type addressView struct {
 
 func viewDone(s *setup, v *setupVisit) (any, error) {
 	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Returned: s.returned, Rebuilt: s.rebuilt, Differs: s.differs, District: s.district != ""}
+	b.NoLock = s.restored && !b.District && s.o.HasLock != nil && !s.o.HasLock()
 	b.Addresses = addressesOf(s.o.Addresses, 2)
 	if s.o.Fingerprint != nil && len(b.Addresses) > 0 {
 		b.Fingerprint = s.o.Fingerprint()

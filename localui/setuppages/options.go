@@ -30,6 +30,8 @@ type Options struct {
 	Recovery func(ctx context.Context) (Recovery, error)
 	// LockedRecovery replaces Recovery for a station with a lock. Its value may change at a reboot. If it is nil, no lock is offered.
 	LockedRecovery func(ctx context.Context) (Recovery, error)
+	// HasLock, if not nil, reports whether the finished station has a lock.
+	HasLock func() bool
 
 	Prefill     Prefill
 	SeedProblem string          // why the seed file was ignored, or ""

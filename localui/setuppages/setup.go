@@ -84,7 +84,7 @@ func (v *setupVisit) sent(field string) string { return strings.TrimSpace(v.r.Po
 //	may          POST; /cai-dat/may/thu POST starts the disk test
 //	noi-tinh     POST station, mint, hub (comma-separated), pin, later; /cai-dat/noi-tinh/tep POST file (multipart), /cai-dat/noi-tinh/usb POST id
 //	truong-tram  POST name, login, password, again
-//	phieu        POST group1, group2; the sheet is /cai-dat/phieu.pdf
+//	phieu        POST group1, group2, with a lock up to group5; the sheet is /cai-dat/phieu.pdf
 //	du-lieu      POST data (empty, practice, import), drive (optional): calls Finish
 //	xong         POST /cai-dat/mo opens the station's home page
 //	khoi-phuc    POST id, code: restores a backup

@@ -3,6 +3,7 @@ package setuppages
 import (
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"strings"
 
 	"tramxa/localui"
@@ -11,30 +12,33 @@ import (
 
 type sheetView struct {
 	Groups []groupView
-	First  int // numbers of the two groups to retype
-	Second int
 	Length int // characters of a group
 	Proved bool
 	Lock   bool // a sheet from before a reboot is void
 }
 
 type groupView struct {
-	Number int
-	Asked  bool
+	Number int // on the sheet
+	Field  string
 }
 
-// askedGroups picks the two character groups of a recovery code that the user must retype. The choice
-// depends only on the code, so the printed sheet and the page agree without stored state.
-func askedGroups(code string) (a, b int) {
+// askedGroups picks the character groups of a recovery code that the user must retype: two, or with a lock all, because one
+// miscopied group could then cost the register. The choice depends only on the code, so the sheet and the page agree.
+func (s *setup) askedGroups(code string) (asked []int) {
 	n := len(printout.CodeGroups(code))
-	if n < 2 {
-		return 0, 0
+	if n < 2 || s.locks() {
+		for i := range n {
+			asked = append(asked, i)
+		}
+		return asked
 	}
 	sum := sha256.Sum256([]byte("tramxa groups\x00" + code))
-	a = int(sum[0]) % n
-	b = (a + 1 + int(sum[1])%(n-1)) % n
-	return min(a, b), max(a, b)
+	a := int(sum[0]) % n
+	b := (a + 1 + int(sum[1])%(n-1)) % n
+	return []int{min(a, b), max(a, b)}
 }
+
+func groupField(i int) string { return fmt.Sprint("group", i+1) }
 
 func (s *setup) locks() bool { return s.state.Lock && s.o.LockedRecovery != nil }
 
@@ -59,32 +63,30 @@ func viewSheet(s *setup, v *setupVisit) (any, error) {
 		return nil, err
 	}
 	b := sheetView{Proved: sheetDone(s, v.r.Context()), Lock: s.locks()}
-	one, two := askedGroups(r.Code)
-	for i, g := range printout.CodeGroups(r.Code) {
-		b.Length = max(b.Length, len(g))
-		b.Groups = append(b.Groups, groupView{i + 1, i == one || i == two})
+	groups := printout.CodeGroups(r.Code)
+	for i, g := range s.askedGroups(r.Code) {
+		b.Length = max(b.Length, len(groups[g]))
+		b.Groups = append(b.Groups, groupView{g + 1, groupField(i)})
 	}
-	b.First, b.Second = one+1, two+1
 	return b, nil
 }
 
-// postSheet verifies that the recovery sheet was printed, by checking two retyped parts of its code.
+// postSheet verifies that the recovery sheet was printed, by checking the retyped parts of its code.
 func postSheet(s *setup, v *setupVisit) error {
 	r, err := s.recovery(v.r.Context())
 	if err != nil {
 		return err
 	}
 	groups := printout.CodeGroups(r.Code)
-	one, two := askedGroups(r.Code)
 	if v.sent("group1") == "" && v.sent("group2") == "" && sheetDone(s, v.r.Context()) {
 		return nil // verified earlier
 	}
-	for _, g := range []struct{ field, want string }{{"group1", groups[one]}, {"group2", groups[two]}} {
-		switch got := v.sent(g.field); {
+	for i, g := range s.askedGroups(r.Code) {
+		switch got := v.sent(groupField(i)); {
 		case got == "":
-			v.fieldError(g.field, "setup.sheet.missing")
-		case !sameGroup(got, g.want):
-			v.fieldError(g.field, "setup.sheet.wrong")
+			v.fieldError(groupField(i), "setup.sheet.missing")
+		case !sameGroup(got, groups[g]):
+			v.fieldError(groupField(i), "setup.sheet.wrong")
 		}
 	}
 	if len(v.faults) == 0 {
@@ -105,9 +107,8 @@ func (s *setup) sheetPDF(v *setupVisit) error {
 	if err != nil {
 		return err
 	}
-	one, two := askedGroups(r.Code)
 	b, err := printout.RecoverySheet(printout.RecoveryData{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
-		Hub: s.state.Hub, District: s.state.Known.District, Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
+		Hub: s.state.Hub, District: s.state.Known.District, Date: s.today(), Code: r.Code, Asked: s.askedGroups(r.Code), Fingerprint: r.Fingerprint})
 	if err != nil {
 		return err
 	}

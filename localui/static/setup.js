@@ -40,6 +40,7 @@ if (proof && sheet) {
         next.value = all.slice(size);
       }
       if (box.selectionStart === box.value.length) next.focus();
+      if (signs(next.value).length > size) next.dispatchEvent(new Event("input"));
     });
   }
 }

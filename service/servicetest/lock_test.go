@@ -24,7 +24,7 @@ func lockSteps(t *testing.T, tramxa func(in, line string) (int, string), reboot 
 		return out
 	}
 	want(0, "", headPassword, "station user add truong --name Mai --role head")
-	want(0, "lock: on", recoveryCode.FindString(want(0, "", "", "backup code")), "station lock on")
+	want(0, "lock: on", recoveryCode.FindString(want(0, "", "", "backup code")), "station lock on --same-disk")
 	want(0, "", "", "service restart")
 	want(0, "lock: on", "", "station lock")
 
@@ -56,7 +56,7 @@ func wineLocked(t *testing.T, w *windows) {
 		typing.input = in
 		code, out := typing.tramxa(strings.Fields(line)...)
 		if strings.HasSuffix(line, "start") {
-			eventually(t, "the page answers", w.answers)
+			eventually(t, "the station is ready", func() bool { return w.answers() && strings.HasPrefix(w.status().Text, "running ") })
 		}
 		return code, out
 	}, func() {

@@ -238,6 +238,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	}
 	s.Dir = t.Dir
 	t.Log.addf(sayInPlace, g.Origin.Station, t.Dir)
+	if !keys.Locked && f.Kind != Station { // a backup may be older than the lock
+		t.Log.addf(sayNoLock)
+	}
 	t.Log.addf(sayNextHub)
 	return s, vfs.OS.SyncDir(filepath.Dir(t.Dir))
 }

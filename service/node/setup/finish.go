@@ -230,9 +230,14 @@ func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers, code stri
 	case !a.Lock:
 		return n.SwitchLockOff(ctx, access.Console)
 	case !n.LockStatus().On:
-		return n.SwitchLockOn(ctx, access.Console, code)
+		return n.LockAfterBackup(ctx, access.Console, station.LockRequest{Code: code, SameDisk: true})
 	}
-	return n.BackUpForLock(ctx)
+	// The key file was created encrypted, because flash may retain a clear one. It stays so only with a verified
+	// backup. The register has no resident yet, so the user may add a drive later.
+	if err := n.BackUpForLock(ctx, true); err != nil {
+		return errors.Join(err, n.SwitchLockOff(ctx, access.Console))
+	}
+	return nil
 }
 
 // headLogin returns the login of user 1, the station's first head, or "" if the register is empty.

@@ -176,7 +176,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		Load:     func() ([]byte, error) { return config.ReadIfExists(state, 64<<10) },
 		Save:     func(b []byte) error { return vfs.WriteFileAtomic(vfs.OS, state, b, 0o600) },
 		Finish:   f.Finish,
-		Recovery: f.recovery, LockedRecovery: f.lockedRecovery(),
+		Recovery: f.recovery, LockedRecovery: f.lockedRecovery(), HasLock: func() bool { return config.HasLock(f.Dir) },
 		Prefill: prefillOf(s), SeedProblem: problem, Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
 		Machine: func() []localui.Section { return f.PC.SetupSections(context.Background()) }, DiskTest: f.PC.DiskTest,
 		PC: pcctl.Open(func(_ context.Context, _ uint32, kind string) error {

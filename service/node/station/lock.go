@@ -24,8 +24,10 @@ import (
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/health"
 	"tramxa/replication/orders"
+	"tramxa/service/machine"
 	"tramxa/service/node/finalize"
 	"tramxa/service/node/keylock"
+	"tramxa/service/node/stationbackup"
 )
 
 // lockState holds the lock of an open station.
@@ -45,6 +47,8 @@ var (
 		"Finalize first, with 'tramxa update finalize': the previous version cannot open a locked station.")
 	errLockSheet = i18n.NewError("Trạm chưa có phiếu khôi phục. Nhờ kỹ thuật viên chạy “tramxa backup code”.",
 		"The station has no recovery code. Run 'tramxa backup code' first.")
+	errLockDrive = i18n.NewError("Cần một bản sao lưu ngoài ổ đĩa của sổ. Cắm USB, chọn làm ổ sao lưu rồi thử lại.",
+		"The lock needs a backup that is not on the register's disk. Plug in a drive, choose it for backups, and try again.")
 	errLockUsers = i18n.NewError("Trưởng trạm chưa có mật khẩu trên máy này.",
 		"No head or officer has a password on this PC. Set one with 'tramxa station user add' or 'reset'.")
 )
@@ -110,9 +114,14 @@ func (n *Node) LockStatus() adminpages.LockStatus {
 	return s
 }
 
-// SwitchLockOn locks the station from the next power-off. Losing the register is worse than leaking it,
-// so it first checks code against the recovery sheet, and makes and verifies a backup.
+// SwitchLockOn implements adminpages.Lock.
 func (n *Node) SwitchLockOn(ctx context.Context, by access.Caller, code string) error {
+	return n.LockAfterBackup(ctx, by, LockRequest{Code: code})
+}
+
+// LockAfterBackup locks the station from the next power-off. Losing the register is worse than leaking it,
+// so it first checks the code against the recovery sheet, and makes and verifies a backup.
+func (n *Node) LockAfterBackup(ctx context.Context, by access.Caller, q LockRequest) error {
 	return n.switchLock(ctx, by, true, func() error {
 		switch _, noSheet := headreset.SealedKeys(n.Dir); {
 		case n.Store().Level() < keylock.Level:
@@ -122,12 +131,12 @@ func (n *Node) SwitchLockOn(ctx context.Context, by access.Caller, code string) 
 		case len(n.LockStatus().Waiting) == 0:
 			return errLockUsers
 		}
-		if err := n.lock.CheckSheet(ctx, code, n.keys()); err != nil {
+		if err := n.lock.CheckSheet(ctx, q.Code, n.keys()); err != nil {
 			return err
 		}
 		n.lock.pending.Store(true)
 		defer n.lock.pending.Store(false)
-		if err := n.BackUpForLock(ctx); err != nil {
+		if err := n.BackUpForLock(ctx, q.SameDisk); err != nil {
 			return err
 		}
 		return n.changeKeyFile(ctx, by, access.KindLockOn, func() error { return n.lock.SwitchOn(ctx, n.keys(), n.lock.accounts) })
@@ -178,7 +187,14 @@ func (n *Node) changeKeyFile(ctx context.Context, by access.Caller, kind string,
 }
 
 // BackUpForLock makes and verifies a backup on every attached drive, or else in the station's directory.
-func (n *Node) BackUpForLock(ctx context.Context) error {
+// A backup on the register's own disk counts only if sameDisk is set.
+func (n *Node) BackUpForLock(ctx context.Context, sameDisk bool) error {
+	counts := func(t backups.Target) bool {
+		return sameDisk || t.Kind == backups.District || t.Kind != backups.Local && stationbackup.CompareDisks(n.Dir, t.Dir) != machine.SameDisk
+	}
+	if !sameDisk && !n.BacksUpToDistrict() && !slices.ContainsFunc(stationbackup.Targets(n.Config, "", n.log), counts) {
+		return errLockDrive // before any backup claims that the station has a lock
+	}
 	s, err := n.backups()
 	if err == nil && !s.HasTargets() {
 		home := filepath.Join(n.Dir, "backups", "before-lock")
@@ -192,10 +208,13 @@ func (n *Node) BackUpForLock(ctx context.Context) error {
 	head, _ := n.Store().Head()
 	st, err := s.RunOnce(ctx)
 	if ctx.Err() == nil && slices.ContainsFunc(st.Places, func(p backups.TargetStatus) bool {
-		return p.There && p.Problem == backups.NoProblem && p.HasKeys && p.Sequence >= uint64(head) &&
+		return counts(backups.Target{Dir: p.Dir, Kind: p.Kind}) && p.There && p.Problem == backups.NoProblem && p.HasKeys && p.Sequence >= uint64(head) &&
 			(p.Verified == backups.VerifiedByRead || p.Verified == backups.VerifiedByRestore)
 	}) {
 		return nil // the checks report the other targets
+	}
+	if err == nil && !sameDisk {
+		return errLockDrive
 	}
 	return errors.Join(finalize.ErrNoBackup, err)
 }
@@ -222,6 +241,10 @@ func (n *Node) lockChecks(now time.Time) check.List {
 	if volatile.Hibernates() {
 		fail("hibernation", i18n.Text{Vi: "Windows lưu khóa ra ổ đĩa khi tắt máy.", En: "Windows saves the keys to the disk when it shuts down."},
 			i18n.Text{Vi: "Nhờ kỹ thuật viên chạy “powercfg /hibernate off”.", En: "Have an administrator run 'powercfg /hibernate off'."})
+	}
+	if n.Launcher != nil && keylock.OldService() {
+		fail("service", i18n.Text{Vi: "Sổ cũng khóa lại mỗi khi dịch vụ dừng.", En: "The station also locks whenever its service stops."},
+			i18n.Text{Vi: "Nhờ kỹ thuật viên cài đè bộ cài mới, hoặc cập nhật hệ điều hành của trạm.", En: "Run the current installer, or update the image's system."})
 	}
 	if n.lock.untidy.Load() {
 		fail("files", i18n.Text{Vi: "Chưa xóa hết khóa cũ, hoặc chưa lưu được mã của tỉnh.", En: "Old keys remain, or the province's code is not stored."}, callTechnician)

@@ -47,17 +47,22 @@ var registrationCommand = op.Op{Use: "registration", Short: "Print the registrat
 		return config.Registration(vfs.OS, n.Dir, n.keys())
 	}, nil)}
 
-type lockRequest struct{ Code string }
+// A LockRequest asks to switch the lock on.
+type LockRequest struct {
+	Code     string // of the recovery sheet
+	SameDisk bool   `flag:"same-disk" help:"accept a backup on the register's own disk, if other software copies that disk"`
+}
 
-func (q *lockRequest) Prepare(c op.Client) (err error) {
+// Prepare reads the code.
+func (q *LockRequest) Prepare(c op.Client) (err error) {
 	if q.Code, err = cliout.ReadSecret(c.In); err != nil {
 		return cliout.Usagef("expected the recovery code on standard input")
 	}
 	return nil
 }
 
-func (n *Node) lockOn(ctx context.Context, q lockRequest) (adminpages.LockStatus, error) {
-	err := n.SwitchLockOn(ctx, access.Console, q.Code)
+func (n *Node) lockOn(ctx context.Context, q LockRequest) (adminpages.LockStatus, error) {
+	err := n.LockAfterBackup(ctx, access.Console, q)
 	if errors.As(err, new(*i18n.Error)) {
 		err = cliout.Refusedf("%w", err)
 	}
