@@ -43,9 +43,6 @@ const (
 	stepAcknowledged population.Code = 6
 )
 
-// requestLevel is the first data level whose releases know stepAcknowledged and the kinds in daysToFulfill.
-const requestLevel = 7
-
 // daysToFulfill counts from a request's receipt (Decree 356/2025, Article 5).
 var daysToFulfill = map[population.Code]int{caseSee: 10, caseCorrect: 10, caseErase: 20}
 
@@ -120,7 +117,7 @@ func (s *Pages) casesShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b.Today = s.Today().Vi()
 	b.Whats = pagekit.CodeOptions(v.Localizer, codelist.Case)
-	if s.Status().Level < requestLevel {
+	if s.Status().Level < registrar.RequestLevel {
 		b.Whats = withoutCodes(b.Whats, caseSee, caseCorrect, caseErase)
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
@@ -219,9 +216,6 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if written {
 		return localui.Redirect(w, r, pagekit.CasesPath)
 	}
-	if level := s.Status().Level; daysToFulfill[e.What] > 0 && level < requestLevel {
-		return &registrar.LevelError{Kind: e.Kind(), Needs: requestLevel, InForce: level}
-	}
 	if e.Step == stepAcknowledged && daysToFulfill[e.What] == 0 {
 		return localui.ErrBadInput
 	}
@@ -240,10 +234,11 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 func (s *Pages) caseRefusal(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	number, _ := strconv.ParseUint(r.URL.Query().Get("so"), 10, 32)
 	var l caseLine
+	var person population.ID
 	err := s.View(r.Context(), func(book *register.View) error {
 		for _, c := range book.PrivacyCases() {
 			if uint64(c.Number) == number {
-				l = s.caseLine(book, c)
+				l, person = s.caseLine(book, c), c.Person
 			}
 		}
 		return nil
@@ -253,6 +248,11 @@ func (s *Pages) caseRefusal(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	if l.Refusal == nil {
 		return localui.ErrNotFound
+	}
+	if l.Person != nil { // an entry for the page would not appear in the resident's extract
+		if err := s.LogAccess(r.Context(), v, access.KindPerson, person); err != nil {
+			return err
+		}
 	}
 	return s.Show(w, v, http.StatusOK, "refusal", v.Text("cases.refusal"), l)
 }

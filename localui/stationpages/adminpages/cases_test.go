@@ -2,14 +2,17 @@ package adminpages_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"tramxa/appliance"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -88,5 +91,28 @@ func TestRequestDeadlinesAndRefusal(t *testing.T) {
 		}
 		w.Login("kiem").Get(path + "/tu-choi?so=1").Is(http.StatusForbidden)
 		b.Get(path + "/kiem-tra").MustContain("1 yêu cầu")
+	}
+}
+
+func TestRequestCodesWaitForLevel(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	day := pagetest.Day(2027, 3, 19)
+	for _, e := range []population.CaseNoted{{Number: 1, What: 4, Step: 1, Date: day}, {Number: 1, What: 1, Step: 6, Date: day}} {
+		_, err := w.App.Registrar().Record(t.Context(), 2, registrar.Command{Entries: []population.Entry{e}})
+		if !errors.As(err, new(*registrar.LevelError)) {
+			t.Errorf("kind %d, step %d: got %v, want a LevelError", e.What, e.Step, err)
+		}
+	}
+}
+
+func TestRefusalIsInAccessLog(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	person := w.AddFamily()[2]
+	for _, step := range []population.Code{1, 3} {
+		w.MustRecord(2, population.CaseNoted{Number: 1, What: 1, Step: step, Person: person, Date: pagetest.Day(2027, 3, 19), Text: "Lý do"})
+	}
+	w.Login("nam").Get("/ho-so-du-lieu/tu-choi?so=1").Is(http.StatusOK).MustContain("Trần Thị Bình")
+	if want := "person " + person.String(); !slices.Contains(w.AccessLog, want) {
+		t.Errorf("got the access log %q, want %q in it", w.AccessLog, want)
 	}
 }
