@@ -26,8 +26,8 @@ func (all *samples) addHubChecks(s Snapshot) {
 		all.add(hubCheck, 1, c.Name, c.Subject, c.Result.String())
 		// Without a quorum, many jobs fail for that one reason.
 		if s.hasQuorum() && !slices.Contains(ownRule, c.Name) {
-			// One address may be a load balancer's, which is no reason for a daily message.
-			failing := c.Result == check.Bad || c.Result == check.Unknown && c.Name != "addresses"
+			// One address may be a load balancer's, and a host may encrypt a guest's disk. Neither deserves a daily message.
+			failing := c.Result == check.Bad || c.Result == check.Unknown && c.Name != "addresses" && c.Name != "volume"
 			all.add(hubCheckFailing, number(failing), c.Name, c.Subject).detail = oneLine(c.Title.Vi + ": " + c.Text.Vi + " " + c.Remedy.Vi)
 		}
 	}

@@ -109,10 +109,16 @@ func (m Machine) checks(at time.Time) (list check.List) {
 	add(check.Check{Name: "space", Urgent: true, Title: i18n.Text{Vi: "Chỗ trống", En: "Disk space"},
 		Remedy: i18n.Text{Vi: "Xóa tệp không phải của tramxa, hoặc mở rộng ổ.", En: "Remove unrelated files, or enlarge the disk."}},
 		m.LowDisk(), i18n.Text{Vi: "Còn đủ chỗ.", En: "There is enough."}, i18n.Text{Vi: "Ổ dữ liệu sắp đầy.", En: "The data disk is nearly full."})
-	if m.Volume == "clear" || m.Volume == "encrypted" {
-		add(check.Check{Name: "volume", Title: i18n.Text{Vi: "Mã hóa ổ đĩa", En: "Disk encryption"},
-			Remedy: i18n.Text{Vi: "Chuyển dữ liệu sang ổ mã hóa.", En: "Move the data to an encrypted volume."}},
-			m.Volume == "clear", i18n.Text{Vi: "Đã mã hóa.", En: "The disk is encrypted."}, i18n.Text{Vi: "Ai lấy được ổ là đọc được cả sổ.", En: "Whoever takes the disk can read the registers."})
+	volume := check.Check{Name: "volume", Title: i18n.Text{Vi: "Mã hóa ổ đĩa", En: "Disk encryption"}}
+	switch m.Volume {
+	case "unknown":
+		volume.Text = i18n.Text{Vi: "Không biết ổ có được mã hóa không.", En: "The node cannot tell whether its disk is encrypted."}
+		volume.Remedy = i18n.Text{Vi: "Nhờ kỹ thuật viên kiểm tra.", En: "Ask the technician to check."}
+		list = append(list, volume)
+	case "clear", "encrypted":
+		volume.Remedy = i18n.Text{Vi: "Chuyển dữ liệu sang ổ mã hóa.", En: "Move the data to an encrypted volume."}
+		add(volume, m.Volume == "clear", i18n.Text{Vi: "Đã mã hóa.", En: "The disk is encrypted."},
+			i18n.Text{Vi: "Ai lấy được ổ là đọc được cả sổ.", En: "Whoever takes the disk can read the registers."})
 	}
 	for i, b := range m.Backups {
 		c := backupCheck
