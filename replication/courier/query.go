@@ -62,6 +62,8 @@ const (
 	StoreKeys    Op = 4 // Data is the station's keys, encrypted with its recovery code
 	ReportUpdate Op = 5 // Data is a link.UpdateReport as JSON, Number the station's number for it
 	StoreResult  Op = 6 // Data is an orders.Report as JSON
+
+	StoreRevocations Op = 7 // Data is the content of link.RevocationsDocument
 )
 
 // A Request asks the hub to store something. A station repeats it in each file until it reads

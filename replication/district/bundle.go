@@ -226,7 +226,7 @@ func (s *Server) ImportBundle(from io.Reader) (confirmed int, err error) {
 			var reply Reply
 			err = Unpack(bytes.NewReader(b), &reply)
 			s.mu.Lock()
-			if current = err == nil && !reply.At.Before(s.state.HubTime); current {
+			if current = err == nil && s.isCurrent(reply); current {
 				s.state.LastSync = s.now()
 			}
 			s.mu.Unlock()

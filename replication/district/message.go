@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
+	"tramxa/replication/identity"
 	"tramxa/replication/link"
 )
 
@@ -67,7 +68,9 @@ type Report struct {
 	Roster ID    `json:"roster,omitzero"`  // Roster.Version of the roster that it has
 	Marks  ID    `json:"marks,omitzero"`   // ID of the last Reply.Marks
 	PCs    bool  `json:"pcs,omitempty"`    // it knows Member.PC and the two fields after it
-	Access bool  `json:"access,omitempty"` // it knows Member.Access and Member.Revoked
+	Access bool  `json:"access,omitempty"` // it knows Member.Access, Member.Revoked and Roster.Revoked
+
+	Revoked identity.Revocations `json:"revoked,omitempty"` // those that its roster lacks, for a restored hub
 }
 
 // ProblemDiskFull in a Report means that the district refuses files for lack of disk space.

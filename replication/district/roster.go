@@ -33,6 +33,8 @@ type Roster struct {
 
 	Calendar json.RawMessage `json:"calendar,omitempty"` // a calendar.Calendar with a rule for every month
 	Outlines ID              `json:"outlines,omitzero"`  // of the result of Server.Outlines
+
+	Revoked identity.Revocations `json:"revoked,omitempty"`
 }
 
 // A Member is a station of a district.

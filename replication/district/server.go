@@ -74,6 +74,7 @@ type Server struct {
 	state   serverState
 	roster  Roster // state.Roster, decoded
 	failure error  // of the last exchange
+	revoked identity.Revocations
 }
 
 // serverState is the content of stateFile. The hub sends it again if it is lost.
@@ -117,6 +118,7 @@ func Open(o Options) (*Server, error) {
 	if s.spool, err = openSpool(o.FS, filepath.Join(o.Dir, spoolDir), o.Log); err != nil {
 		return nil, err
 	}
+	s.loadRevocations()
 	s.loadState()
 	s.route("GET "+statePath, true, s.serveState)
 	s.route("DELETE "+responsePath, true, s.serveAcknowledge)
@@ -149,6 +151,7 @@ func (s *Server) loadState() {
 	for _, signed := range [][]byte{s.id.credentials.Roster, stored} {
 		if r, err := parseRoster(signed, s.id); err == nil && !r.Issued.Before(s.roster.Issued) {
 			s.state.Roster, s.roster = signed, r
+			s.addRevocations(r)
 		}
 	}
 }

@@ -232,6 +232,7 @@ func (s *Server) report(skip map[ID]bool) Report {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r.Serial, r.Roster, r.Marks, r.PCs = s.state.Serial, s.roster.Version(), IDOf(s.state.Marks), true
+	r.Revoked = s.revoked.Without(s.roster.Revoked)
 	if !s.hasRoom(0, 0) && !slices.Contains(r.Problems, ProblemDiskFull) {
 		r.Problems = append(r.Problems, ProblemDiskFull)
 	}
@@ -288,6 +289,7 @@ func (s *Server) apply(reply Reply) error {
 	}
 	if changed {
 		s.saveState()
+		s.addRevocations(roster) // last, because they may invalidate the former roster
 	}
 	s.mu.Unlock()
 	if retry {

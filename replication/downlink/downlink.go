@@ -21,6 +21,7 @@ import (
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/orders"
 )
@@ -34,6 +35,8 @@ var (
 	Communes  = define[*communes.List](link.CommunesDocument)
 	Addresses = define[PublicAddresses](link.AddressesDocument)
 	Orders    = define[orders.Orders](link.OrdersDocument)
+
+	Revocations = define[identity.Revocations](link.RevocationsDocument)
 )
 
 // A Document is a link.Document whose content is a T. If T has a method Check() error, hub and

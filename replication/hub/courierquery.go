@@ -120,6 +120,8 @@ func (h *Hub) courierRequests(ctx context.Context, p link.Peer, seen int64, requ
 			err = h.keysRequest(ctx, station, r.Data, seen)
 		case courier.StoreResult:
 			err = h.StoreResult(ctx, p, r.Data)
+		case courier.StoreRevocations:
+			err = h.StoreRevocations(ctx, p, r.Data)
 		case courier.ReportUpdate:
 			if outdated {
 				continue

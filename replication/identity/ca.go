@@ -40,7 +40,10 @@ func ParsePin(s string) (Pin, error) {
 
 // CA is the certificate authority of one hub. It signs node certificates, and documents that
 // stations verify with the pin.
-type CA struct{ key ed25519.PrivateKey }
+type CA struct {
+	key     ed25519.PrivateKey
+	revoked Revocations
+}
 
 // CreateCA generates a CA and saves its key in a new file.
 func CreateCA(path string) (*CA, error) {
@@ -48,20 +51,24 @@ func CreateCA(path string) (*CA, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &CA{key}, nil
+	return NewCA(key), nil
 }
 
-// LoadCA loads a CA from a file written by CreateCA.
+// LoadCA loads a CA from a file written by CreateCA, and the revocations next to it.
 func LoadCA(path string) (*CA, error) {
 	key, err := LoadKey(path)
 	if err != nil {
 		return nil, err
 	}
-	return &CA{key}, nil
+	c := NewCA(key)
+	if c.revoked, err = c.Pin().ReadRevocations(vfs.OS, path+RevokedSuffix); err != nil {
+		return nil, fmt.Errorf("%w; replace the file with a node's %s, or remove it", err, RevokedFile)
+	}
+	return c, nil
 }
 
 // NewCA returns the CA with the given key, for example one from a backup.
-func NewCA(key ed25519.PrivateKey) *CA { return &CA{key} }
+func NewCA(key ed25519.PrivateKey) *CA { return &CA{key: key} }
 
 // Pin returns the CA's public key.
 func (c *CA) Pin() Pin { return Pin(c.key.Public().(ed25519.PublicKey)) }
@@ -90,8 +97,8 @@ func validNodeID(id string) bool { return nodeIDs.MatchString(id) }
 // CreateNode writes the key and certificate of node id, the CA's public key and the PageKey to dir,
 // which must exist. now is the certificate's NotBefore.
 func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
-	if !validNodeID(id) {
-		return nil, fmt.Errorf("node id %q must consist of at most 32 lower-case letters, digits, dots and hyphens", id)
+	if err := c.CheckNodeID(id); err != nil {
+		return nil, err
 	}
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -110,6 +117,11 @@ func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
 	}
 	if err := writeNew(filepath.Join(dir, pinFile), []byte(c.Pin().String()+"\n"), 0o644); err != nil {
 		return nil, err
+	}
+	if len(c.revoked) > 0 {
+		if err := c.revoked.Write(vfs.OS, filepath.Join(dir, RevokedFile)); err != nil {
+			return nil, err
+		}
 	}
 	if err := c.SavePageKey(dir); err != nil {
 		return nil, err
@@ -139,7 +151,7 @@ func LoadNode(dir string) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	id, err := pin.node(cert.Leaf)
+	id, err := pin.issued(cert.Leaf)
 	if err != nil {
 		return nil, err
 	}
@@ -149,8 +161,17 @@ func LoadNode(dir string) (*Node, error) {
 	return &Node{ID: id, Pin: pin, Cert: cert}, nil
 }
 
-// node checks that leaf is signed by the CA and returns the node's ID.
+// node checks that leaf is signed by the CA and not revoked, and returns the node's ID.
 func (p Pin) node(leaf *x509.Certificate) (string, error) {
+	id, err := p.issued(leaf)
+	if err == nil && p.refuses(id, nil) {
+		return "", ErrRevoked
+	}
+	return id, err
+}
+
+// issued is like node, but ignores revocations.
+func (p Pin) issued(leaf *x509.Certificate) (string, error) {
 	if leaf.SignatureAlgorithm != x509.PureEd25519 || !ed25519.Verify(p[:], leaf.RawTBSCertificate, leaf.Signature) {
 		return "", ErrUntrustedHub
 	}

@@ -63,12 +63,13 @@ func (p Pin) PeerDistrict(cs tls.ConnectionState) (District, ed25519.PublicKey, 
 	}
 	leaf, node := cs.PeerCertificates[0], cs.PeerCertificates[1]
 	signer, ok := node.PublicKey.(ed25519.PublicKey)
-	if _, err := p.node(node); err != nil || !ok || !ed25519.Verify(signer, leaf.RawTBSCertificate, leaf.Signature) {
+	name, err := p.issued(node)
+	if err != nil || !ok || !ed25519.Verify(signer, leaf.RawTBSCertificate, leaf.Signature) {
 		return 0, nil, ErrUntrustedDistrict
 	}
 	key, ok := leaf.PublicKey.(ed25519.PublicKey)
 	id := ClaimedDistrict(cs)
-	if !ok || id == 0 {
+	if !ok || id == 0 || p.refuses(name, key) {
 		return 0, nil, ErrUntrustedDistrict
 	}
 	return id, key, nil

@@ -3,7 +3,7 @@
 // certificates, and the TLS configurations.
 //
 // Trust is based on pinned keys. A station stores the public key of its hub's CA (a Pin) and
-// accepts any node certificate that it has signed. The hub stores the public key of every
+// accepts any node certificate that it has signed and not revoked. The hub stores the public key of every
 // station. Only TLS 1.3 is used. Certificates are checked in VerifyConnection, which also runs
 // for resumed sessions, so revoking a key ends resumption too.
 //

@@ -18,7 +18,7 @@ import (
 // Certificates contain only a common name, which keeps them to about 240 bytes in every full handshake.
 
 // certLifetime is the nominal validity of certificates. The hub revokes a station's or district's
-// key in its state. Stations trust a node's certificate for this long, even after the node is removed.
+// key in its state. Stations trust a node's certificate for this long, unless the CA revokes the node.
 const certLifetime = 20 * 365 * 24 * time.Hour
 
 // nodePrefix starts the common name in a hub node's certificate. A station's common name is its number.

@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"tramxa/appliance/lib/vfs"
 )
@@ -22,9 +24,12 @@ const pageKeyFile = "pages.key"
 // PageKey returns the key of the root certificate for the hub's web pages. It is P-256, because
 // browsers reject Ed25519. It is derived one-way from the CA key, so every node of a hub has
 // the same one, even if created or restored years later.
-func (c *CA) PageKey() (*ecdsa.PrivateKey, error) {
+//
+// Each sorted list of revoked nodes has its own generation of the key. A counter could repeat after a restore.
+func (c *CA) PageKey(revoked ...string) (*ecdsa.PrivateKey, error) {
 	for try := 0; ; try++ {
-		b, err := hkdf.Key(sha256.New, c.key.Seed(), nil, fmt.Sprintf("tramxa pages v1 %d", try), 32)
+		info := append([]string{fmt.Sprintf("tramxa pages v1 %d", try)}, revoked...)
+		b, err := hkdf.Key(sha256.New, c.key.Seed(), nil, strings.Join(info, " "), 32)
 		if err != nil {
 			return nil, err
 		}
@@ -35,17 +40,21 @@ func (c *CA) PageKey() (*ecdsa.PrivateKey, error) {
 	}
 }
 
-// SavePageKey writes the result of PageKey to a node's directory. It replaces a damaged file, but not
-// another hub's key.
+// SavePageKey writes the result of PageKey to a node's directory. It replaces a damaged file or an
+// earlier generation, but not another hub's key.
 func (c *CA) SavePageKey(dir string) error {
-	key, err := c.PageKey()
-	if err != nil {
+	known, err1 := c.Pin().ReadRevocations(vfs.OS, filepath.Join(dir, RevokedFile))
+	revoked := known.Union(c.revoked).Nodes()
+	key, err2 := c.PageKey(revoked...)
+	earlier, err3 := c.PageKey(pageKeyGeneration(dir)...)
+	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
 	there, err := LoadPageKey(dir)
 	switch {
-	case err == nil && there.Equal(key):
+	case err == nil && there.Equal(key) && key.Equal(earlier):
 		return nil
+	case err == nil && (there.Equal(earlier) || there.Equal(key)):
 	case err == nil:
 		return fmt.Errorf("%w: %s belongs to another hub", ErrExists, filepath.Join(dir, pageKeyFile))
 	case !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, ErrFormat):
@@ -55,7 +64,28 @@ func (c *CA) SavePageKey(dir string) error {
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, pageKeyFile), pem.EncodeToMemory(&pem.Block{Type: pemKey, Bytes: der}), 0o600)
+	block := &pem.Block{Type: pemKey, Bytes: der}
+	if len(revoked) > 0 {
+		block.Headers = map[string]string{generationHeader: strings.Join(revoked, " ")}
+	}
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, pageKeyFile), pem.EncodeToMemory(block), 0o600)
+}
+
+// generationHeader is the PEM header of pageKeyFile that has the arguments of PageKey.
+const generationHeader = "Revoked"
+
+func pageKeyGeneration(dir string) []string {
+	b, _ := vfs.ReadFile(vfs.OS, filepath.Join(dir, pageKeyFile), maxFile) // LoadPageKey reports the error
+	if block, _ := pem.Decode(b); block != nil {
+		return strings.Fields(block.Headers[generationHeader])
+	}
+	return nil
+}
+
+// IsPageKeyCurrent reports whether the page key in dir was derived after all the given revocations.
+func IsPageKeyCurrent(dir string, revoked Revocations) bool {
+	generation := pageKeyGeneration(dir)
+	return !slices.ContainsFunc(revoked, func(r Revocation) bool { return !slices.Contains(generation, r.Node) })
 }
 
 // LoadPageKey loads the key written by CA.SavePageKey.

@@ -38,7 +38,11 @@ var (
 	AddressesDocument = Document{Name: "addresses", CourierKind: 30, capability: "adr-"}                  // the hub's public addresses
 	OrdersDocument    = Document{Name: "orders", CourierKind: 31, PerStation: true, capability: "ord-"}   // requests and default settings
 
-	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument, AddressesDocument, OrdersDocument}
+	// RevocationsDocument lists the revoked nodes. It precedes the documents that nodes sign.
+	RevocationsDocument = Document{Name: "revocations", CourierKind: 34, capability: "rev-"}
+
+	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument,
+		RevocationsDocument, AddressesDocument, OrdersDocument}
 )
 
 // CapSamples in a hello means that the station reads SamplesDocument.

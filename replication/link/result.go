@@ -24,12 +24,17 @@ func (h *Hub) result(w http.ResponseWriter, r *http.Request, p Peer) error {
 	if !ok {
 		return ErrNoPart
 	}
+	return storeBody(w, r, p, store.StoreResult)
+}
+
+// storeBody passes a request's body to store, and responds with 204.
+func storeBody(w http.ResponseWriter, r *http.Request, p Peer, store func(context.Context, Peer, []byte) error) error {
 	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(resultTimeout)); err != nil {
 		return err
 	}
 	b, err := io.ReadAll(io.LimitReader(r.Body, MaxMailMessage))
 	if err == nil {
-		err = store.StoreResult(r.Context(), p, b)
+		err = store(r.Context(), p, b)
 	}
 	if err == nil {
 		w.WriteHeader(http.StatusNoContent)

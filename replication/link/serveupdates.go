@@ -99,6 +99,8 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 		err = h.document(w, r, peer)
 	case r.URL.Path == ResultPath && r.Method == http.MethodPost:
 		err = h.result(w, r, peer)
+	case r.URL.Path == RevocationsDocument.Path() && r.Method == http.MethodPost:
+		err = h.revocations(w, r, peer)
 	case r.URL.Path == CountedPath && r.Method == http.MethodPost:
 		err = h.counted(w, r, peer)
 	case r.URL.Path == SignersPath && r.Method == http.MethodGet:

@@ -38,8 +38,17 @@ func (u *UpdateClient) Document(ctx context.Context, d link.Document, have strin
 
 // Result sends the hub an encoded orders.Report.
 func (u *UpdateClient) Result(ctx context.Context, report json.RawMessage) error {
+	return u.postJSON(ctx, link.ResultPath, report)
+}
+
+// Revocations sends the hub the station's content of link.RevocationsDocument.
+func (u *UpdateClient) Revocations(ctx context.Context, content json.RawMessage) error {
+	return u.postJSON(ctx, link.RevocationsDocument.Path(), content)
+}
+
+func (u *UpdateClient) postJSON(ctx context.Context, path string, body json.RawMessage) error {
 	return u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
-		resp, err := u.do(ctx, c, http.MethodPost, addr, link.ResultPath, report, "")
+		resp, err := u.do(ctx, c, http.MethodPost, addr, path, body, "")
 		if err != nil {
 			return err
 		}

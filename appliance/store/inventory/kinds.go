@@ -134,6 +134,7 @@ var Kinds = []*Kind{
 	{ID: "communes", Class: Derived, Patterns: []string{"communes.json", CommunesName}, format: checksummedFile, Backup: true},
 	{ID: "line-cache", Class: Derived, Patterns: []string{"line/", "routes.json"}},
 	{ID: "hub-addresses", Class: Derived, Patterns: []string{"addresses.json"}, format: checksummedFile, Backup: true},
+	{ID: "revoked-nodes", Class: Derived, Patterns: []string{"revocations.json"}, format: checksummedFile, Backup: true},
 	{ID: "suspense-list", Class: Derived, Patterns: []string{"suspense/list"}}, // the hub sends it again
 	{ID: "circular", Class: Derived, Patterns: []string{"circulars/"}},         // likewise; adopted ones are in the journal
 	{ID: "signer-roots", Class: Derived, Patterns: []string{SignerRootsName}},  // likewise

@@ -25,7 +25,7 @@ func Pages(std cliout.Stdio) *cobra.Command {
 	dir := nodecli.DirFlag(f, "hub node")
 	office := nodecli.NewSiteFlags(f, "office", "the office's pages")
 	phones := nodecli.NewSiteFlags(f, "phones", "the public site for collaborators' phones")
-	ca := f.String("ca", "", "key file of the hub's certificate authority; a node set up by an earlier version needs it once to issue certificates")
+	ca := f.String("ca", "", "key file of the hub's certificate authority; needed once after 'hub member revoke', and on a node set up by an earlier version")
 	root := f.Bool("root", false, "print the hub's root certificate, which users install on their devices")
 	asJSON := nodecli.JSONFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {

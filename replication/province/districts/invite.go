@@ -161,6 +161,20 @@ func (o *Service) Credentials(ctx context.Context, id ID) ([]byte, error) {
 	return c.Marshal()
 }
 
+// Keys returns the keys of all district servers, for identity.CA.Revoke.
+func (o *Service) Keys(ctx context.Context) (keys []ed25519.PublicKey, _ error) {
+	if err := o.Hub.SyncWithLeader(ctx); err != nil {
+		return nil, err
+	}
+	list, err := All(o.Hub)
+	for _, d := range list {
+		if d.record.Key != nil {
+			keys = append(keys, d.record.Key)
+		}
+	}
+	return keys, err
+}
+
 // Admit is the enrolment.Authorizer for enrolment.OpJoinDistrict.
 func (o *Service) Admit(ctx context.Context, k enrolment.Hello) (enrolment.Admission, error) {
 	doc, err := records.Read(o.Hub, keyOf(k.District))

@@ -24,6 +24,9 @@ const reportEvery = 10 * time.Minute
 
 // sync stores a district's report and returns the reply. It also returns the outlines if the reply has a roster.
 func (o *Service) sync(ctx context.Context, d District, got report) (reply district.Reply, outlines []byte, err error) {
+	if err := o.Hub.AddRevocations(ctx, got.Revoked); err != nil && o.OnError != nil {
+		o.OnError(d.ID, err) // the district repeats them, and its files must not wait
+	}
 	roster, marks, outlines, err := o.roster(d)
 	if err != nil {
 		return reply, nil, err
@@ -43,6 +46,9 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 		m := &roster.Stations[i]
 		m.Key, m.Access, m.Revoked = m.AccessKey(), nil, false
 	}
+	if !got.Access {
+		roster.Revoked = nil
+	}
 	if roster.Version() == got.Roster {
 		outlines = nil
 	} else if reply.Roster, err = roster.Sign(o.Node); err != nil {
@@ -54,6 +60,9 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 // roster returns a district's roster, the marks of its stations and the outlines of its communes.
 func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte, err error) {
 	r = district.Roster{District: d.ID, Name: d.Name, Issued: o.now(), Hub: o.addresses(), Stations: []district.Member{}, Communes: []district.Commune{}}
+	if r.Revoked, err = o.Hub.Revocations(); err != nil {
+		return r, nil, nil, err
+	}
 	err = o.Hub.View(func(v *fsm.View) error {
 		books, err := hub.AllBooks(v)
 		if err != nil {
@@ -104,7 +113,7 @@ var word = regexp.MustCompile(`^[A-Za-z0-9_.+-]{1,40}$`)
 
 // storeReport stores a report, and ends the right to forward for former stations that have no files left.
 func (o *Service) storeReport(ctx context.Context, id ID, got report) error {
-	got.Roster, got.Marks = district.ID{}, district.ID{}
+	got.Roster, got.Marks, got.Revoked = district.ID{}, district.ID{}, nil
 	if _, err := health.Parse(got.Health); err != nil {
 		got.Health = nil
 	}

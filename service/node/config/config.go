@@ -225,6 +225,7 @@ func ReadStation(dir string) (Station, error) {
 	if c.Station == nil {
 		return Station{}, c.wrongKind(dir, "a station")
 	}
+	enforceRevocations(dir)
 	return *c.Station, nil
 }
 

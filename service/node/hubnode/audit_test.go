@@ -280,6 +280,7 @@ func walkChanges(t *testing.T, n, leader *Node) {
 		"POST /v1/members": members, "POST /trang-thai/may": members,
 		"POST /v1/releases": releases, "POST /v1/releases/ring": releases, "POST /phat-hanh": releases,
 		"POST /v1/backup": restored, "POST /v1/access/confirm": restored, "POST /v1/access/revoke": restored, "POST /sau-khoi-phuc": restored,
+		"POST /v1/members/revoke":   "needs the authority's key; checked in cmd/tramxa/revoke_test.go",
 		"POST /v1/circulars":        "needs a signed circular; checked in cmd/tramxa/testdata/script/circular.txtar",
 		"POST /v1/districts/import": "needs a district server; its action is checked in package districtnode",
 	})

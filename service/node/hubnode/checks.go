@@ -31,7 +31,7 @@ func (n *Node) Checks() check.List {
 		list = slices.DeleteFunc(list, func(c check.Check) bool { return c.Name == "backup" || c.Name == "volume" })
 	}
 	var failed error
-	for _, read := range []func(time.Time) (check.List, error){n.serviceChecks, n.invitationChecks, n.signerChecks, n.sharing().TokenChecks} {
+	for _, read := range []func(time.Time) (check.List, error){n.serviceChecks, n.invitationChecks, n.signerChecks, n.revocationChecks, n.sharing().TokenChecks} {
 		more, err := read(now)
 		list, failed = append(list, more...), cmp.Or(failed, err)
 	}

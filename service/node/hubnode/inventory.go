@@ -53,6 +53,7 @@ var RowKinds = []*inventory.Kind{
 	rows("station-change", durable, "shelf/successions", "shelf/replaced-installations", "shelf/thefts"),
 	rows("station-health", derived, "shelf/word", "shelf/health"), // stations report again
 	rows("public-address", durable, "shelf/addresses"),
+	rows("revocation", durable, "shelf/revocations"),
 	rows("station-order", durable, "shelf/orders"),
 	rows("request-result", derived, "shelf/request-results", "shelf/request-bundles"), // an operator can ask again
 	rows("finalize-order", durable, "shelf/finalize"),
@@ -94,6 +95,7 @@ var FileKinds = []*inventory.Kind{
 	{ID: "possible-matches", Class: derived, Patterns: []string{"data/derived/movers"}},
 
 	{ID: "lineage", Class: derived, Patterns: []string{"data/LINEAGE"}},
+	{ID: "revoked-nodes", Class: derived, Patterns: []string{identity.RevokedFile}},
 	{ID: "nodes-heard", Class: derived, Patterns: []string{"data/HEARD"}},
 	{ID: "release-file", Class: durable, Patterns: []string{"data/releases/*"}, Replicated: true, Remedy: "publish the bundle again with 'tramxa hub release publish'"},
 

@@ -14,7 +14,7 @@ import (
 )
 
 // MemberCommand is 'hub member'.
-var MemberCommand = op.Op{Use: "member", Short: "Add, remove and replace the hub's nodes", Sub: []op.Op{
+var MemberCommand = op.Op{Use: "member", Short: "Add, remove, replace and revoke the hub's nodes", Sub: []op.Op{
 	{Use: "list", Short: "List the nodes and their state", Example: "--dir hub", Route: "GET /v1/members",
 		Action: op.Do(func(n *Node, ctx context.Context, _ struct{}) ([]hub.MemberStatus, error) { return n.Members(ctx), nil }, showMembers)},
 	{Use: "add ID=RAFT,LINK", Short: "Add a running node with an empty disk; it receives the state, then votes", Example: "n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub",
@@ -23,6 +23,7 @@ var MemberCommand = op.Op{Use: "member", Short: "Add, remove and replace the hub
 		Route: "POST /v1/members", Action: op.Send[oldMember](showMemberDone)},
 	{Use: "replace OLD ID=RAFT,LINK", Short: "Replace a node whose disk is lost", Example: "n3 n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub",
 		Route: "POST /v1/members", Action: op.Do((*Node).changeMembers, showMemberDone)},
+	revokeCommand,
 }}
 
 type oldMember struct {
@@ -83,6 +84,7 @@ func showMemberDone(w io.Writer, d MemberResponse) error {
 	}
 	if d.Removed != "" {
 		fmt.Fprintf(w, "node %s is out of the hub; do not start it again, and never give its name to another\n", d.Removed)
+		fmt.Fprintf(w, "hint: stations trust its key until 'tramxa hub member revoke %s --ca FILE'\n", d.Removed)
 	}
 	return showMembers(w, d.Members)
 }

@@ -41,6 +41,9 @@ func Init(dir, caFile string, c config.Hub) (identity.Pin, error) {
 	if err != nil {
 		return identity.Pin{}, fmt.Errorf("hub CA: %w", err)
 	}
+	if err := ca.CheckNodeID(c.ID); err != nil {
+		return identity.Pin{}, fmt.Errorf("node certificate: %w", err)
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return identity.Pin{}, err
 	}

@@ -59,7 +59,7 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 
 // localChecks returns the checks that only this node can make.
 func (n *Node) localChecks() check.List {
-	list := n.Hub.Checks()
+	list := append(n.Hub.Checks(), n.pageKeyChecks()...)
 	if jobs := n.Backups.jobs.Load(); jobs != nil {
 		// A folder's own check has the failure, but forgets it at a restart.
 		list = append(list, slices.DeleteFunc(jobs.Checks(), func(c check.Check) bool { return c.Name == "job.backup" && n.Backups.failure() != nil })...)

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/replication/downlink"
 	"tramxa/replication/enrolment"
+	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -36,6 +37,7 @@ type documentFile struct {
 	Of      string          `json:"of"`    // link.DocumentVersion of the hub's document
 	AsOf    time.Time       `json:"as_of"` // when the hub had it
 	Content json.RawMessage `json:"content,omitempty"`
+	Unsent  bool            `json:"unsent,omitempty"` // the hub lacks some of these revocations
 
 	value any // Content, decoded
 }
@@ -69,6 +71,8 @@ func (u *Uplink) documents() *documentCache {
 				c.files[d] = f
 			}
 		}
+		revoked, _ := c.files[link.RevocationsDocument].value.(identity.Revocations)
+		c.enforce(revoked)
 		if public, _ := c.files[link.AddressesDocument].value.(downlink.PublicAddresses); len(public.List) > 0 && len(u.Config.Hub) > 0 {
 			c.addresses = enrolment.MergeAddresses(u.Config.Hub, public.List) // the configuration may have been edited
 		}
@@ -109,6 +113,9 @@ func (u *Uplink) storeDocument(d link.Document, content []byte, asOf time.Time) 
 	if err != nil {
 		return fmt.Errorf("decode the province's %s: %w", d.Name, err)
 	}
+	if revoked, ok := value.(identity.Revocations); ok {
+		return u.storeRevocations(revoked)
+	}
 	f := documentFile{Version: documentFileVersion, Of: link.DocumentVersion(content), AsOf: asOf.UTC(), Content: content, value: value}
 	c, inUse := u.documents(), u.addressInUse()
 	if d == link.OrdersDocument && c.get(d).Of != f.Of {
@@ -122,17 +129,21 @@ func (u *Uplink) storeDocument(d link.Document, content []byte, asOf time.Time) 
 	} else if stored := c.files[d].AsOf; carried && f.AsOf.Before(stored) && !stored.After(now) {
 		return nil
 	}
-	b, err := crcjson.Encode(f)
-	if err == nil {
-		err = vfs.WriteFileAtomic(vfs.OS, u.documentPath(d), b, 0o600)
-	}
-	if err == nil {
+	if err = u.writeDocument(d, f); err == nil {
 		if d == link.DistrictDocument && c.files[d].Of != f.Of {
 			u.conn.district.reconnect()
 		}
 		c.files[d] = f
 	}
 	return err
+}
+
+func (u *Uplink) writeDocument(d link.Document, f documentFile) error {
+	b, err := crcjson.Encode(f)
+	if err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(vfs.OS, u.documentPath(d), b, 0o600)
 }
 
 // noteDocuments wakes watchDocuments if the hub's welcome announces another version of a document.
@@ -154,6 +165,9 @@ func (c *documentCache) lacks(d link.Document, metered bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	version := c.announced.DocumentVersion(d)
+	if d == link.RevocationsDocument { // a restored hub may announce none
+		return version != c.files[d].Of
+	}
 	return version != "" && version != c.files[d].Of && !(d.Large && metered && time.Since(c.largeAt) < largeRetry)
 }
 
@@ -235,5 +249,5 @@ func (u *Uplink) FetchDocuments(ctx context.Context) {
 			failed = cmp.Or(failed, fmt.Errorf("%s: %w", d.Name, err))
 		}
 	}
-	u.ReportRequest(DocumentsLoop, failed)
+	u.ReportRequest(DocumentsLoop, cmp.Or(failed, u.sendRevocations(ctx)))
 }

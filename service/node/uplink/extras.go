@@ -7,6 +7,7 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/courier"
@@ -32,7 +33,7 @@ func (u extras) Export(ctx context.Context) (q courier.Query, requests []courier
 	if !u.Serving() {
 		u.runRequests(ctx)
 	}
-	requests = slices.Concat(requests, u.updateRequests(&q), u.resultRequests())
+	requests = slices.Concat(requests, u.updateRequests(&q), u.resultRequests(), u.revocationRequests())
 	if m, err := u.Mail(); err == nil && u.HasProvince() {
 		requests = append(requests, m.Export(ctx, &q)...)
 	}
@@ -47,6 +48,11 @@ func (u extras) Import(ctx context.Context, w link.Welcome, a *courier.Reply, cu
 	}
 	if u.HubPin() == "" { // nothing can be verified
 		return errors.Join(errs...)
+	}
+	for _, r := range u.revocationRequests() {
+		if current && slices.Contains(a.Results, courier.Result{ID: r.ID()}) {
+			errs = append(errs, u.storeDocument(link.RevocationsDocument, r.Data, time.Time{}))
+		}
 	}
 	if a.NewSignerRoots && current {
 		errs = append(errs, u.storeSignerRoots(a.SignerRoots))
