@@ -73,6 +73,7 @@ func (d Approver) TryCorrection(batch registrar.Batch, near []slip.Slip, c Corre
 	err = batch.DryRun(func() error {
 		err := registrar.Trial{Batch: batch}.Annul(w.act)
 		b := Book{V: batch.View(), Today: d.Today()}
+		b.family = Book{V: b.V, Today: b.Today, Rows: now.Rows}.forRow(now.Key, old).family
 		row = b.Resolve(slip.Key{Area: now.Area, Month: c.Month}, row)
 		before, out.ParsedRow = b.Parse(now.Key, old), b.Parse(now.Key, row)
 		return err
@@ -186,6 +187,10 @@ func (w corrector) amend(before, after []population.Entry) error {
 		stated := after[i]
 		if j := slices.IndexFunc(before, func(e population.Entry) bool { return e.Kind() == current.Kind() }); j >= 0 {
 			stated = before[j]
+		}
+		if opened, ok := after[i].(population.HouseholdOpened); ok && opened.Number == stated.(population.HouseholdOpened).Number {
+			opened.Number = current.(population.HouseholdOpened).Number // the household may have got another than it requested
+			after[i] = opened
 		}
 		var trees [3]map[string]any
 		for j, e := range []population.Entry{after[i], stated, current} {

@@ -22,7 +22,9 @@ func isHead(r slip.Row) bool { return cell(r, colRelation) == forms.FormatCode(p
 func (b Book) rowsOf(home string, tables ...int) (rows []slip.Row) {
 	number := home // the rows of a new household keep its number after it is opened
 	if id, err := population.ParseID(home); err == nil && len(b.Rows) > 0 {
-		if h := b.V.Household(id); h != nil {
+		if id == b.family.id {
+			number = b.family.number
+		} else if h := b.V.Household(id); h != nil {
 			number = h.Number.String()
 		}
 	}
@@ -57,6 +59,16 @@ func (b Book) adds(home, name string) bool {
 
 // sameName reports whether two names are equal but for case and spacing. Tones matter, since they tell siblings apart.
 func sameName(a, b string) bool { return population.StrictNameKey(a) == population.StrictNameKey(b) }
+
+// typedAs reports whether typed is the name, with all of its diacritics or with none.
+func typedAs(name, typed string) bool {
+	return sameName(name, typed) || sameName(population.PlainNameKey(name), typed)
+}
+
+// mayEqual reports whether two dates, which may be partial or unknown, can be the same day.
+func mayEqual(a, b population.Date) bool {
+	return a.IsZero() || b.IsZero() || a.Before(b) != population.Yes && b.Before(a) != population.Yes
+}
 
 // firstCell returns the first value that one of the rows has in a column.
 func firstCell(rows []slip.Row, column string) string {

@@ -77,6 +77,12 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 	if err != nil || n.IsZero() {
 		return nil, false
 	}
+	if f := b.family; f.area == k.Area && f.number == raw {
+		if f.id == 0 {
+			return nil, false
+		}
+		return []population.ID{f.id}, true
+	}
 	has := func(h population.Household) bool { return h.Area == k.Area && h.Number == n && !h.Closed }
 	live := func(id population.ID) []population.LiveEntry {
 		return slices.Clone(population.InFoldOrder(b.V.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id})))

@@ -29,12 +29,13 @@ type Fault struct {
 
 // ParsedRow is the result of converting a row to entries.
 type ParsedRow struct {
-	Household *population.Household
-	Person    *population.Person
-	Entries   []population.Entry // empty if there are faults
-	Faults    []Fault
-	Spouse    *population.Person // the person matched to a spouse's name
-	Recorded  bool               // the register already has the event, so the row needs no entries
+	Household   *population.Household
+	Person      *population.Person
+	Entries     []population.Entry // empty if there are faults
+	Faults      []Fault
+	Spouse      *population.Person // the person matched to a spouse's name
+	Recorded    bool               // the register already has the event, so the row needs no entries
+	NumberTaken bool               // the row opens a household under a free number, because another has the requested one
 
 	table Table
 	form  *forms.Form
@@ -108,6 +109,7 @@ func (b Book) Parse(k slip.Key, typed slip.Row) *ParsedRow {
 		out.Faults = []Fault{{Key: "p0.no_table"}}
 		return out
 	}
+	b = b.forRow(k, typed)
 	s := resolver{Book: b, keyed: len(typed.Values[colKeyed]) > 0}
 	r := &row{Book: b, key: k, typed: s.resolve(k, typed).Values, values: url.Values{}, out: out}
 	r.stale = s.stale
@@ -133,7 +135,7 @@ func (r *row) joinFamily(typed slip.Row) {
 	if i < 0 {
 		return
 	}
-	if !isHead(typed) && slices.ContainsFunc(Book{V: r.V, Rows: r.refused}.arrivals(r.get(ColHome)), isHead) {
+	if !isHead(typed) && r.family.id == 0 && slices.ContainsFunc(Book{V: r.V, Rows: r.refused}.arrivals(r.get(ColHome)), isHead) {
 		r.waits(ColHome, "p0.after_head") // another family may have taken the number
 	}
 	if r.get("date") == "" {
@@ -193,6 +195,8 @@ func (r *row) about() {
 		r.waits(ColHome, "p0.after_head")
 	case r.arrives(home):
 		r.waits(ColHome, afterReport)
+	case home == r.family.number: // the head is on another slip
+		r.fail(ColHome, "p0.after_head")
 	case len(had) > 0:
 		r.ask(ColHome, "p0.ask_home", ColHome, had)
 		return
@@ -226,7 +230,8 @@ func (r *row) opens(number string) {
 	r.out.form = forms.BySlug()["ho-den"]
 	r.values.Set("diaban", r.key.Area.String())
 	r.values.Set("area", r.key.Area.String())
-	r.values.Set("number", number)
+	r.values.Set("number", r.freeNumber(r.key.Area, number))
+	r.out.NumberTaken = r.values.Get("number") != number
 	r.values.Set("_rows", "1")
 	r.values.Set("members[0].residence", forms.FormatCode(population.ResPresent))
 }

@@ -154,6 +154,9 @@ func (b Book) Links(k slip.Key, r slip.Row) []string {
 			add("born", population.PlainNameKey(name)+" "+cell(r, of+"born"))
 		}
 	}
+	if who := founderOf(r, nil); who.name != "" {
+		add("born", population.PlainNameKey(who.name)+" "+who.born)
+	}
 	givenName(cell(r, "member.name"))
 	switch value := cell(r, colValue); cell(r, colWhat) {
 	case "insurance":

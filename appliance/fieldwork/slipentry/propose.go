@@ -105,6 +105,9 @@ func (b Book) ApplyEdit(old, typed slip.Row) slip.Row {
 	same := func(name string) bool { return slices.Equal(typed.Values[name], []string{shown[name]}) }
 	if same(ColHome) {
 		typed.Values[ColHome] = old.Values[ColHome]
+		if who, ok := old.Values[colFounder]; ok {
+			typed.Values[colFounder] = who
+		}
 	}
 	if same(colValue) {
 		typed.Values[colValue] = old.Values[colValue]

@@ -142,6 +142,7 @@ func equivalentEntry(v *register.View, k slip.Key, r slip.Row) uint64 {
 // entryOfNewcomer returns the entry that brought the person whom r names into r's household, or 0.
 func entryOfNewcomer(v *register.View, k slip.Key, r slip.Row) uint64 {
 	home, day, born := idIn(r, ColHome), dateIn(r, "date"), dateIn(r, colBorn)
+	founded := Book{V: v, Today: k.Month.Last()}.forRow(k, r).family.id
 	for _, id := range v.PersonsByName(population.PlainNameKey(cell(r, colName))) {
 		p := v.Person(id)
 		if p == nil || !typedAs(p.Name, cell(r, colName)) || !mayEqual(p.Born, born) {
@@ -153,7 +154,7 @@ func entryOfNewcomer(v *register.View, k slip.Key, r slip.Row) uint64 {
 			opened := home == 0 && h != nil && (h.Number.String() == cell(r, ColHome) || !born.IsZero() && p.Born == born) &&
 				slices.ContainsFunc(h.Moves, func(m population.AreaStay) bool { return m.Area == k.Area })
 			switch {
-			case stay.Household != home && !opened:
+			case stay.Household != home && stay.Household != founded && !opened:
 			case r.Table == Missed:
 				if stay.In == population.CauseMissed && (stay.Out == population.CauseNone || stay.ToPer >= k.Month) {
 					return stay.FromSeq
@@ -229,18 +230,8 @@ func (b Book) leavers(r slip.Row) (ids []population.ID) {
 	return ids
 }
 
-// typedAs reports whether typed is the name, with all of its diacritics or with none.
-func typedAs(name, typed string) bool {
-	return sameName(name, typed) || sameName(population.PlainNameKey(name), typed)
-}
-
 func sameMove(a, b population.Date) bool {
 	return !a.IsZero() && !b.IsZero() && max(a.Days()-b.Days(), b.Days()-a.Days()) <= sameMoveDays
-}
-
-// mayEqual reports whether two dates, which may be partial or unknown, can be the same day.
-func mayEqual(a, b population.Date) bool {
-	return a.IsZero() || b.IsZero() || a.Before(b) != population.Yes && b.Before(a) != population.Yes
 }
 
 // idIn returns the ID in a column, or 0.

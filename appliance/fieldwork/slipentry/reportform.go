@@ -30,7 +30,7 @@ type ReportForm struct {
 // ReportForms returns the forms among which the officer chooses to record r, or the faults that prevent it.
 // A name yields a form for each resident whom it may mean. A form includes the relatives' open reports.
 func ReportForms(v *register.View, today population.Date, now slip.Slip, r slip.Row) (list []ReportForm, faults []Fault) {
-	b := Book{V: v, Today: today, Rows: now.Rows}
+	b := Book{V: v, Today: today, Rows: now.Rows}.forRow(now.Key, r)
 	if faults = b.Parse(now.Key, r).Faults; len(faults) > 0 {
 		return nil, faults
 	}
@@ -57,6 +57,14 @@ func ReportForms(v *register.View, today population.Date, now slip.Slip, r slip.
 		}
 	}
 	return list, nil
+}
+
+// AwaitsMarriage reports whether r is a move whose household has an unrecorded marriage on the slip.
+// If the move is recorded first, the rules warn about an unmarried spouse.
+func AwaitsMarriage(now slip.Slip, r slip.Row) bool {
+	return slices.Contains([]int{MovedAway, MovedHere, Split}, r.Table) && slices.ContainsFunc(now.Rows, func(o slip.Row) bool {
+		return !now.Taken[o.Ref] && cell(o, colWhat) == marriage && idIn(o, ColHome) != 0 && cell(o, ColHome) == cell(r, ColHome)
+	})
 }
 
 type reportFiller struct {
@@ -94,7 +102,7 @@ func (f reportFiller) foundOn() population.Date {
 // newHousehold fills in the household that the report opens.
 func (f reportFiller) newHousehold(values url.Values) {
 	values.Set("area", f.area.String())
-	values.Set("number", cell(f.row, ColHome))
+	values.Set("number", f.freeNumber(f.area, cell(f.row, ColHome)))
 	values.Set(colAddress, firstCell(f.family, colAddress))
 }
 

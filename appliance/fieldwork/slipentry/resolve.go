@@ -18,13 +18,14 @@ type Book struct {
 	Rows  []slip.Row // the slip's rows; their newborns and arrivals are not in V yet
 
 	refused []slip.Row // earlier rows that an approval leaves out
+	family  family     // see forRow
 }
 
 // Resolve returns r with household and line numbers replaced by IDs, since the numbers may
 // change before approval, and with partial dates completed. A value that cannot be resolved
 // yet, such as a newborn of the same slip, stays as typed. Resolve is idempotent.
 func (b Book) Resolve(k slip.Key, r slip.Row) slip.Row {
-	s := resolver{Book: b, keyed: len(r.Values[colKeyed]) > 0}
+	s := resolver{Book: b.forRow(k, r), keyed: len(r.Values[colKeyed]) > 0}
 	return s.resolve(k, r)
 }
 
@@ -58,6 +59,7 @@ func (s *resolver) resolve(k slip.Key, r slip.Row) slip.Row {
 		case Home:
 			if home != 0 {
 				raw = home.String()
+				set(colFounder, "")
 			}
 		case Person:
 			if id := s.person(home, raw); id != 0 {

@@ -51,6 +51,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				proposed[path] = value != "" && path != "type" && f.Kind != population.KindInformationChanged // that form shows current values, not proposals
 			})
 		}
+		s.SlipPages.SkipWaitingNumbers(book, values)
 		if day := previousDate(book, v.User.Number, f, r.URL.Query().Get("nguoi")); !day.IsZero() {
 			values.Set("date", day.Vi())
 		}
@@ -424,6 +425,7 @@ func (s *Pages) ShowArrivalForm(w http.ResponseWriter, v *localui.Visit, book *r
 	}
 	values, proposed := url.Values{}, make(map[string]bool)
 	f.Fill(sub, values.Set)
+	s.SlipPages.SkipWaitingNumbers(book, values)
 	forms.FillFromSlip(of, func(path, value string) {
 		values.Set(path, value)
 		proposed[path] = !strings.HasSuffix(path, "id") && path != "_rows"

@@ -2,6 +2,7 @@ package slippages
 
 import (
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -67,4 +68,19 @@ func (s *Pages) rowMonth(book *register.View, reader slipentry.Book, k slip.Key,
 		month = population.PeriodOf(d)
 	}
 	return max(month, registrar.FirstOpenPeriod(book))
+}
+
+// SkipWaitingNumbers raises the household number that a new form proposes, if a family on a slip has requested it.
+func (s *Pages) SkipWaitingNumbers(book *register.View, values url.Values) {
+	area, _ := population.ParseID(values.Get("area")) // 0 if absent
+	n, err := population.ParseHouseholdNumber(values.Get("number"))
+	if s.Slips == nil || area == 0 || err != nil || n.IsZero() || book.HouseholdAt(area, n) != 0 {
+		return
+	}
+	waiting := slipentry.Book{V: book}
+	for month := s.ThisMonth() - monthsBack; month <= s.ThisMonth()+1; month++ {
+		now, _ := s.Slips.Get(slip.Key{Area: area, Month: month}) // an unreadable slip has no rows
+		waiting.Rows = append(waiting.Rows, now.Rows...)
+	}
+	values.Set("number", waiting.SkipWaiting(n).String())
 }

@@ -68,12 +68,18 @@ func (s *Pages) report(sv slipView, r slip.Row) reportView {
 	case byName && len(list) > 1:
 		out.Problems = append(out.Problems, sv.Text("slip.report.namesakes"))
 	}
+	if len(list) > 0 && slipentry.AwaitsMarriage(sv.now, r) {
+		out.Problems = append(out.Problems, sv.Text("slip.report.marriage"))
+	}
 	for _, f := range list {
 		label := sv.Text(s.Forms[f.Slug].Label)
 		if r.Table == slipentry.MovedAway || r.Table == slipentry.MovedHere {
 			label = sv.Text("slip.report.form." + f.Slug)
 		}
 		if f.Match != 0 {
+			if r.Table == slipentry.Duplicate {
+				label = sv.Text("slip.report.keep")
+			}
 			label += ": " + sv.candidate(f.Match)
 			f.Subject.Set(matchField, f.Match.String())
 		}

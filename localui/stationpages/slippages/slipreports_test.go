@@ -244,6 +244,7 @@ func TestReportedDuplicate(t *testing.T) {
 	w := newTwoAreas(t)
 	w.open(1, 20, single("Mai Văn Lộc", population.RelHead, population.Male, 1960), single("Lê Thị Hoa", population.RelChild, population.Female, 2000))
 	w.send(1, "a", 22, "ho=20&nguoi=2&note=ở Làng Xa")
+	w.b.Get(reportsPage).MustContain("ở hộ này, giữ lại: Lê Thị Hoa", "2-5")
 	w.save("ghi-trung")
 	w.wantOpen(0)
 	if got := w.wantEntries(population.KindScopeCorrection, 1)[0].(population.ScopeCorrection).Canonical; got != w.away[2] {
@@ -352,8 +353,9 @@ func TestWeddingBetweenAreasCountsOnce(t *testing.T) {
 			w.send(1, "a", 6, "ho=20&nguoi=1&what=ket-hon&value=Lê Thị Hoa&date=9")
 			w.send(1, "b", 24, "ho=20"+hoa+"2")
 			w.send(2, "c", 6, "ho=5&nguoi=2&what=ket-hon&value=Mai Văn Lộc&date=9")
-			for _, step := range steps {
+			for i, step := range steps {
 				if step == 'm' {
+					count(t, w.b.Get(reportsPage), "duyệt phiếu trước", 1-strings.Count(steps[:i], "1"))
 					values := w.form("chuyen-trong-xa")
 					// Before the wedding is recorded, the rules ask why the head's wife is unmarried.
 					for _, m := range regexp.MustCompile(`name="(reason\.\w+)"`).FindAllStringSubmatch(w.b.Post("/ghi/chuyen-trong-xa", values).Body, -1) {

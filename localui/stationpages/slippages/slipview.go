@@ -73,6 +73,9 @@ func (sv slipView) row(r slip.Row) slipRow {
 	t, _ := slipentry.TableByNumber(r.Table)
 	row := slipRow{ID: "d" + strconv.Itoa(r.No), Taken: sv.now.Taken[r.Ref], Ref: r.Ref, Seen: r.Seen, By: slipUsers(sv.book.V, []uint32{r.By})}
 	shown := sv.book.Display(r)
+	if row.Taken && slices.Contains(r.Values[slipentry.ColHome], shown[slipentry.ColHome]) { // a new household may have got another number
+		shown[slipentry.ColHome] = sv.book.Display(sv.book.Resolve(sv.now.Key, r))[slipentry.ColHome]
+	}
 	for _, c := range t.AtLevel(sv.level).Columns {
 		value, options := shown[c.Name], sv.options(c)
 		if i := slices.IndexFunc(options, func(o localui.OptionView) bool { return o.Value == value }); i >= 0 && value != "" {
@@ -190,6 +193,9 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 	home := population.ID(0)
 	if j.Household != nil {
 		home = j.Household.ID
+	}
+	if j.NumberTaken {
+		add("soft", sv.Text("slip.number_taken"))
 	}
 	if j.Children != 0 {
 		add("soft", sv.Text("slip.more_children", "n", j.Children))
