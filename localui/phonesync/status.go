@@ -75,7 +75,7 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 	err = p.view(ctx, func(v *register.View) error {
 		implied := phonemsg.Received // what the app assumes of a row without a status
 		if isClosed(v, now) {
-			f.State, implied = phonemsg.Approved, phonemsg.InBook
+			f.State, f.Absent, implied = phonemsg.Approved, now.Lines == 0, phonemsg.InBook
 		}
 		for _, ref := range refsOf(phone, sent, now, served) {
 			home := now
@@ -89,6 +89,9 @@ func (p *Syncer) slipStatus(ctx context.Context, phone phones.Phone, k slip.Key,
 				r, there = home.Row(slipentry.PhoneRef(phone.User, ref))
 			}
 			row := p.rowStatus(v, phone, sent, home, ref)
+			if _, refused := sent.Refused[ref]; refused && there && served {
+				row.Kept = slipentry.UserValues(r)
+			}
 			if _, pending := phone.Pending(ref); there && served && !pending && !slices.Contains(sent.Refs, ref) {
 				row.N, row.Table, row.Values = max(slipentry.ChangeNumber(r), sent.Refused[ref].N), r.Table, slipentry.UserValues(r)
 				if sent.Versions[ref] == "" {

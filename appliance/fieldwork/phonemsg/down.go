@@ -127,6 +127,9 @@ type SlipStatus struct {
 	Letter uint64            `json:"letter,omitempty"` // number of the latest message received about the slip
 	Rows   []RowStatus       `json:"rows,omitempty"`   // rows that need their own status
 	Resend bool              `json:"resend,omitempty"` // the station lost part of the slip and requests it again
+
+	// Absent qualifies the state Approved: the month was signed without this slip, or precedes the register.
+	Absent bool `json:"absent,omitempty"`
 }
 
 // RowStatus is the status of one row, identified by Ref.
@@ -137,6 +140,9 @@ type RowStatus struct {
 
 	// Settled means that the register has another version of the row, or has annulled it. The app must not apply the row to its extract.
 	Settled bool `json:"settled,omitempty"`
+
+	// Kept holds the station's values of a row whose correction was refused. Sending them accepts the refusal.
+	Kept map[string][]string `json:"kept,omitempty"`
 
 	// N, Table and Values hold the row's content if it was sent from the collaborator's previous phone.
 	N      uint64              `json:"n,omitempty"`

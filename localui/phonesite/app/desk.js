@@ -25,12 +25,12 @@ function paperSlips(app, query, id) {
   const href = (area, month) => `#/nhap/${area.id}?thang=${month}`;
   /** @param {any} area */
   const line = (area) => {
-    const {state} = work.fate(area.id, month), done = work.done(area.id, month) ? 'đã nộp' : 'máy này chưa nộp';
+    const {state, absent} = work.fate(area.id, month), done = work.done(area.id, month) ? 'đã nộp' : 'máy này chưa nộp';
     const drafts = new Set(unsaved(work).filter((row) => row.q.area === area.id).map((row) => row.month));
     return h('tr', {},
       h('td', {}, h('a', {href: href(area, month)}, areaTitle(area))),
       h('td', {}, work.slip(area.id, month).rows.size),
-      h('td', {}, state === 'approved' && 'đã duyệt' || state === 'returned' && 'bị trả lại' || done,
+      h('td', {}, absent && 'đã chốt' || state === 'approved' && 'đã duyệt' || state === 'returned' && 'bị trả lại' || done,
         [...drafts].map((m) => [' ', h('a.tag.wait', {href: href(area, m)}, `còn dòng chưa lưu, ${monthText(m)}`)])));
   };
   const lines = () => h('tbody', {}, areas.map(line)), list = lines();
@@ -49,7 +49,7 @@ function paperSlips(app, query, id) {
     update: () => { if (work.book.areas.map(areaTitle).join() !== areas.map(areaTitle).join()) app.show(); },
     body: [h('div.paper', {},
       h('form.bar', {onsubmit}, h('label', {htmlFor: 'area'}, 'Địa bàn số'), number, h('button.button.main', {}, 'Mở phiếu'),
-        months.filter((m) => m !== month).slice(0, 4).map((m) => h('a.button', {href: `#/nhap?thang=${m}`}, monthText(m)))),
+        months.filter((m) => m !== month).slice(0, 4).map((m) => h('a.button', {href: `#/nhap?thang=${m}`}, `Sang ${monthText(m)}`))),
       h('table.grid', {}, h('thead', {}, h('tr', {}, ['Địa bàn', 'Số dòng đã gõ', 'Tình trạng'].map((text) => h('th', {}, text)))), list))],
   };
 }

@@ -1,6 +1,7 @@
 // Converts between the cells of a paper slip (household numbers, line numbers, codes and short
 // dates) and a row's values. The notation is that of the station's slip page.
 import {age, ageText, fold, parseDate, readDate, showDate} from './dom.js';
+import {withFounder} from './family.js';
 import {cellOf, everyone, isID, joins, MARRIED, memberOf, splitPersons, T} from './overlay.js';
 import {valueText} from './rows.js';
 
@@ -72,7 +73,10 @@ export class Reading {
     this.typed = typed;
     this.saved = saved;
     const number = (typed.ho ?? saved?.ho?.[0] ?? '').trim();
-    this.home = this.work.homes.get(number) || this.work.home(`${paper.area.id}~${number.replace(new RegExp(`^(${paper.area.number}-)?0*`), '')}`);
+    const key = `${paper.area.id}~${number.replace(new RegExp(`^(${paper.area.number}-)?0*`), '')}`;
+    // A new book may give a waiting family's number to another household while its members are being typed.
+    this.home = number === saved?.ho?.[0] ? this.work.homeOf(paper.area.id, {table: table.no, values: saved})
+      : joins.includes(table.no) && this.work.overlay.waitingHomes(key).pop() || this.work.home(key);
   }
 
   /** @returns {Column[]} */
@@ -113,7 +117,8 @@ export class Reading {
       if (value) values[name] = [value];
       else delete values[name];
     }
-    return values;
+    if (values.ho?.[0] !== this.saved?.ho?.[0]) delete values.founder;
+    return withFounder(this.table.no, values, this.home);
   }
 
   /**

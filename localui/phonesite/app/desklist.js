@@ -1,6 +1,7 @@
 // The typed rows of a paper slip, newest first, with their warnings.
 import {Reading} from './deskcells.js';
 import {h} from './dom.js';
+import {ACCEPT} from './refusal.js';
 import {findingText, stateTag} from './rows.js';
 import {told} from './work.js';
 
@@ -31,7 +32,7 @@ export function review(paper, row) {
   /** @type {{waits?: boolean, column?: string}[] | undefined} */
   const found = work.found.get(told(row));
   warnings.push(...(found || []).filter((f) => !f.waits && !unreadable.some((column) => column.name === f.column)).map(findingText));
-  return {warnings, unchecked: !found};
+  return {warnings, unchecked: !found && !work.recorded(work.slip(area.id, month), row.ref)};
 }
 
 /**
@@ -47,9 +48,9 @@ export function rowList(paper, unsaved) {
     h('td', {}, Object.entries(actions).map(([action, text]) => h('button.link', {type: 'button', 'data-action': action, 'data-ref': ref}, text))));
 
   const saved = [...slip.rows.values()].map((row) => {
-    const {warnings, unchecked} = review(paper, row);
+    const {warnings, unchecked} = review(paper, row), stand = work.stand(slip, row);
     const notes = [warnings.map((text) => h('small.finding', {}, text)), unchecked && h('small.unchecked', {}, 'chưa kiểm tra')];
-    return line(row.ref, readSaved(paper, row), notes, stateTag(work.stand(slip, row)), {edit: 'Sửa', remove: 'Bỏ'});
+    return line(row.ref, readSaved(paper, row), notes, stateTag(stand), {...stand.kept && {accept: ACCEPT}, edit: 'Sửa', remove: 'Bỏ'});
   });
   const open = unsaved.map(({ref, no, typed, state}) => {
     const reading = new Reading(paper, work.table(no), typed, slip.rows.get(ref)?.values);

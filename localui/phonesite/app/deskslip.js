@@ -74,7 +74,7 @@ export class PaperSlip {
   draw() {
     const {app, work, area, month} = this, fate = work.fate(area.id, month), approved = fate.state === 'approved', next = work.month(area.id);
     app.renew(this.state, h('div', {},
-      approved && h('p.note.warn', {}, 'Trạm đã duyệt phiếu này. Dòng gõ thêm sẽ được trạm chuyển sang ',
+      approved && h('p.note.warn', {}, fate.absent ? 'Tháng này đã chốt.' : 'Trạm đã duyệt phiếu này.', ' Dòng gõ thêm sẽ được trạm chuyển sang ',
         h('a', {href: `#/nhap/${area.id}?thang=${next}`}, `phiếu ${monthText(next)}`), '.'),
       fate.state === 'returned' && h('p.note.bad', {}, 'Cán bộ trả lại phiếu. ', fate.note),
       !approved && work.done(area.id, month) && h('p.note', {}, 'Phiếu đã nộp. Còn gõ thêm được cho tới khi trạm duyệt.')));
@@ -183,23 +183,31 @@ export class PaperSlip {
     if (current) this.open(this.row.input.no);
     else this.row.fields[0].focus();
     if (action === 'remove' && row) await this.remove(row);
+    else if (action === 'accept' && row) await this.acceptRefusal(row);
     else if (await dropped) this.draw();
     else this.say('bad', NOT_SAVED);
+  }
+
+  /** @type {(version: Parameters<typeof change>[1], ...content: unknown[]) => Promise<void>} */
+  async store(version, ...content) {
+    if (await enqueue(() => change(this, version))) this.say('good', content);
+    else this.say('bad', NOT_SAVED);
+  }
+
+  /** @param {any} row */
+  async acceptRefusal(row) {
+    const {kept} = this.work.stand(this.work.slip(this.area.id, this.month), row);
+    if (kept) await this.store({ref: row.ref, table: row.table, values: kept}, '✓ Đã giữ như sổ.');
   }
 
   /** @param {any} row */
   async remove(row) {
     const {ref, table, values} = row, text = rowText(readSaved(this, row));
-    /** @type {(version: Parameters<typeof change>[1], ...content: unknown[]) => Promise<void>} */
-    const store = async (version, ...content) => {
-      if (await enqueue(() => change(this, version))) this.say('good', content);
-      else this.say('bad', NOT_SAVED);
-    };
     const undo = () => {
       this.row.fields[0].focus();
-      store({ref, table, values}, `Đã lấy lại: ${text}`);
+      this.store({ref, table, values}, `Đã lấy lại: ${text}`);
     };
-    await store({ref, gone: true}, `Đã bỏ: ${text}`, h('button.link', {type: 'button', onclick: undo}, 'Lấy lại'));
+    await this.store({ref, gone: true}, `Đã bỏ: ${text}`, h('button.link', {type: 'button', onclick: undo}, 'Lấy lại'));
   }
 
   /** handIn asks once more if there is a doubt, so that one Enter too many cannot confirm it unseen. */

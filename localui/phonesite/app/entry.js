@@ -1,14 +1,15 @@
 // The form of one row of the slip. What is typed is kept at once as a draft; it is "đã
 // lưu" when the phone has it for good.
 import {cardReader} from './card.js';
-import {ageText, h, monthText, parseDate, when} from './dom.js';
+import {ageText, h, monthText, when} from './dom.js';
 import {draftFor, draftRoute} from './drafts.js';
 import {servesForm} from './erase.js';
-import {dependents, familyColumns, nextNumber, opensHome} from './family.js';
+import {dependents, familyColumns, nextNumber, withFounder} from './family.js';
 import {field} from './fields.js';
 import {headOf} from './home.js';
 import {areaTitle, route} from './lists.js';
-import {cellOf, everyone, HEAD, isID, joins, leaves, memberOf, subjectsOf, T} from './overlay.js';
+import {cellOf, eventDate, everyone, HEAD, isID, joins, leaves, memberOf, opensHome, subjectsOf, T} from './overlay.js';
+import {acceptButton} from './refusal.js';
 import {findingText, rowTitle, subject} from './rows.js';
 import {newRef} from './work.js';
 
@@ -38,8 +39,7 @@ class Entry {
   // month is the slip that the row goes to: by the day it happened on.
   month() {
     if (this.had) return this.had.slip.month;
-    const f = this.fields.get('date') || this.fields.get('child.born');
-    return this.work.monthFor(this.area, f ? parseDate(f.get()) : null);
+    return this.work.monthFor(this.area, eventDate({values: this.values()})); // a relative's date has no field
   }
 
   body() {
@@ -75,6 +75,7 @@ class Entry {
       this.relative ? h('p', {}, `Người tiếp theo, cùng với ${subject(work, this.relative)}`, this.relative.values.date && `, đến ngày ${this.relative.values.date}`) : this.steer(),
       this.had && work.stand(this.had.slip, this.had.row).is === 'booked' && h('p.note', {}, 'Dòng này đã vào sổ. Sửa hay bỏ thì cán bộ phải duyệt lại.'),
       this.had && work.stand(this.had.slip, this.had.row).is === 'returned' && h('p.note.bad', {}, 'Cán bộ trả lại: ', work.stand(this.had.slip, this.had.row).note || 'xem lại dòng này'),
+      this.had && acceptButton(this.app, this.had.slip, this.had.row, this.name),
       !home && !this.had && work.book.areas.length > 1 && this.areas(), parts, this.errors, this.button, this.another, this.into, this.kept,
       this.had && h('button.button.wide', {type: 'button', onclick: () => this.remove()}, 'Bỏ dòng này'));
     if (this.card) for (const kind of ['keydown', 'input', 'change']) this.el.addEventListener(kind, this.card.listen);
@@ -150,7 +151,7 @@ class Entry {
       const v = f.el.hidden ? '' : f.get();
       if (v) out[name] = [v];
     }
-    return out;
+    return withFounder(this.table.no, out, this.had ? this.work.homeOf(this.area, this.had.row) : this.home);
   }
 
   // shape shows only what can be said: a new head where the head goes, a due date of who

@@ -21,7 +21,7 @@ const householdsOf = (book) => new Set(book?.areas.flatMap((area) => area.househ
 export function servesForm(work, query) {
   if (!work.book?.areas.length) return false;
   if (query.ref) return work.book.areas.some((/** @type {{id: string}} */ area) => area.id === work.row(query.ref)?.slip.area);
-  const id = query.area || (query.ho?.includes('~') && query.ho.split('~')[0]); // a waiting household is AREA~NUMBER
+  const id = query.area || (query.ho?.includes('~') && query.ho.split('~')[0]); // a waiting household is AREA~NUMBER~REF
   if (id) return work.book.areas.some((/** @type {{id: string}} */ area) => area.id === id);
   return !query.ho || householdsOf(work.book).has(query.ho);
 }

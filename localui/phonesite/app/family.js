@@ -1,13 +1,23 @@
 // Rows that belong together: the members of a family that arrives, and rows about a waiting person.
-import {cell, HEAD, isID, joins, newcomerFact, splitPersons} from './overlay.js';
+import {cell, founderOf, isID, newcomerFact, opensHome, splitPersons} from './overlay.js';
 
 /** @typedef {import('./overlay.js').Row} Row */
 
 /** The columns that a family is asked only once. */
 export const familyColumns = ['date', 'from', 'origin'];
 
-/** @param {Row} row */
-export const opensHome = (row) => joins.includes(row.table) && !isID(cell(row, 'ho')) && Number(cell(row, 'member.relation')) === HEAD;
+/**
+ * withFounder returns a row's values, with the founder if its household is waiting.
+ * @param {number} table
+ * @param {Row['values']} values
+ * @param {import('./overlay.js').Home} [home]
+ * @returns {Row['values']}
+ */
+export function withFounder(table, values, home) {
+  const {founder: saved, ...rest} = values, row = {ref: '', n: 0, table, values: rest};
+  const founder = home && !home.added ? saved : founderOf(row) ?? home?.founder ?? saved;
+  return founder && !isID(cell(row, 'ho')) ? {...rest, founder} : rest;
+}
 
 /**
  * nextNumber proposes the number of a new household.
@@ -40,6 +50,7 @@ export function dependents(work, area, old, edited) {
     for (const column of opensHome(old) ? ['ho', ...row.table === old.table ? familyColumns : []] : []) {
       if (cell(row, column) === cell(old, column) && cell(edited, column)) values[column] = edited.values[column];
     }
+    if (opensHome(old) && values.founder && edited.values.founder) values.founder = edited.values.founder;
     if (JSON.stringify(values) !== JSON.stringify(row.values)) changes.push({ref: row.ref, area, month: slip.month, table: row.table, values, at: row.at});
   }
   return changes;

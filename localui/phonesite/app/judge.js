@@ -76,22 +76,30 @@ export class Judge {
 
   // change is what the rules find in a row before it is saved; nothing while they are not there.
   async change(c) {
-    if (!this.ready || !this.entriesOf(c.area)) return [];
+    if (!this.ready || !this.entriesOf(c.area) || this.phone.recorded(this.phone.slip(c.area, c.month), c.ref)) return [];
     const late = new Promise((ok) => setTimeout(ok, PATIENCE));
     await Promise.race([this.read(this.phone.slip(c.area, c.month), c).catch(() => {}), late]);
     return this.phone.found.get(told(c)) || [];
   }
 
+  // withinArea presents a spouse whom the area's entries lack as an outsider. Only the station checks that side.
+  withinArea(area, row) {
+    const spouse = this.phone.people.get(row.values.value?.[0]);
+    if (!spouse || this.entriesOf(spouse.home.area.id) === this.entriesOf(area)) return row;
+    return {...row, values: {...row.values, value: [spouse.name], spouse: ['-']}};
+  }
+
   // read notes what is to be said of each row of a slip, with a change that is not in it yet.
   async read(slip, change) {
     const rows = [...slip.rows.values()].filter((r) => r.ref !== change?.ref);
-    const taken = rows.filter((r) => this.phone.stand(slip, r).is === 'booked').map((r) => r.ref);
+    const taken = rows.filter((r) => this.phone.recorded(slip, r.ref)).map((r) => r.ref); // they would conflict with their own entries
     if (change) rows.push(change);
     // A row may name a person who waits on an earlier slip.
     const earlier = [...this.phone.slips.values()].filter((s) => s.area === slip.area && s.month < slip.month && this.isOpen(s))
       .flatMap((s) => [...s.rows.values()].filter((r) => r.ref !== change?.ref && this.phone.stand(s, r).is !== 'booked'));
     taken.push(...earlier.map((r) => r.ref));
-    const request = JSON.stringify({today: iso(this.phone.today()), area: slip.area, month: slip.month, rows: [...earlier, ...rows], taken});
+    const input = [...earlier, ...rows].map((r) => this.withinArea(slip.area, r));
+    const request = JSON.stringify({today: iso(this.phone.today()), area: slip.area, month: slip.month, rows: input, taken});
     const entries = this.entriesOf(slip.area), id = slipID(slip.area, slip.month), last = this.checked.get(id);
     if (last?.request === request && last.entries === entries) return; // otherwise each save would load all areas of a post
     // Both calls are queued at once, so that no other area is loaded between them.

@@ -27,6 +27,7 @@ import {fold, parseDate} from './dom.js';
  * @property {string} [key] the text that a search matches
  * @property {boolean} [added] the station's book lacks the household
  * @property {string} [cell] the number by which rows refer to an added household
+ * @property {string[]} [founder] see founderOf
  */
 
 /** The numbers of the tables in forms.json. */
@@ -57,6 +58,17 @@ export const everyone = (home) => [...home?.members ?? [], ...home?.left ?? []];
 export const newcomerFact = (row, fact) => cell(row, `child.${fact}`) || cell(row, `member.${fact}`);
 /** @param {Row} row */
 export const eventDate = (row) => parseDate(cell(row, 'date') || cell(row, 'child.born'));
+
+/** @param {Row} row */
+export const opensHome = (row) => joins.includes(row.table) && !isID(cell(row, 'ho')) && Number(cell(row, 'member.relation')) === HEAD;
+
+/**
+ * founderOf returns the name, date of birth and date of arrival of a new household's head. They identify
+ * the household, because another may take its number while it waits.
+ * @param {Row} row
+ * @returns {string[] | undefined}
+ */
+export const founderOf = (row) => row.values.founder ?? (opensHome(row) ? ['member.name', 'member.born', 'date'].map((name) => cell(row, name)) : undefined);
 
 /** @param {Row} row */
 function eventDay(row) {
@@ -132,9 +144,14 @@ export class Overlay {
     for (const p of home.members) this.people.set(p.id, p);
   }
 
-  /** @param {string} id a household's id, or "area~number", which stays valid when the station adds the household */
+  /** @param {string} id a household's id, or "area~number" */
   home(id) {
-    return this.homes.get(this.numbers.get(id) ?? id);
+    return this.homes.get(this.numbers.get(id) ?? id) ?? this.waitingHomes(id).pop();
+  }
+
+  /** @param {string} number "area~number" */
+  waitingHomes(number) {
+    return [...this.copies.keys()].filter((home) => home.added && `${home.area.id}~${home.no}` === number);
   }
 
   /**
@@ -142,7 +159,18 @@ export class Overlay {
    * @param {Row} row
    */
   homeOf(area, row) {
-    return this.homes.get(cell(row, 'ho')) ?? this.home(`${area}~${cell(row, 'ho')}`);
+    const no = cell(row, 'ho'), [name, born] = founderOf(row) ?? [];
+    if (this.homes.has(no)) return this.homes.get(no);
+    const waiting = this.waitingHomes(`${area}~${no}`).find((home) => !name || !home.founder || home.founder[0] === name);
+    if (waiting || !name) return waiting ?? this.home(`${area}~${no}`);
+
+    // The station gives a family a higher number if its own is taken. The founder may have left or been renamed since.
+    const homes = this.areas.get(area)?.households ?? [];
+    /** @type {(home: Home, who: string, day: string) => boolean} */
+    const has = (home, who, day) => home.members.some((p) => fold(p.name) === fold(who) && (p.born ?? '').endsWith(day));
+    const recorded = homes.find((home) => parseInt(home.no, 10) >= parseInt(no, 10) && has(home, name, born))
+      ?? homes.find((home) => home.no === no && has(home, newcomerFact(row, 'name') || cell(row, 'nguoi'), newcomerFact(row, 'born')));
+    return recorded && this.homes.get(recorded.id);
   }
 
   /**
@@ -205,7 +233,8 @@ export class Overlay {
   admit(areaID, row, earlier) {
     const name = newcomerFact(row, 'name'), no = cell(row, 'ho'), area = this.areas.get(areaID), found = this.homeOf(areaID, row);
     if (!name || !area || !found && (!no || isID(no))) return undefined;
-    const home = this.edit(found ?? {id: `${areaID}~${no}`, no, cell: no, area, added: true, members: []});
+    const home = this.edit(found ?? {id: `${areaID}~${no}~${row.ref}`, no, cell: no, area, added: true, members: []});
+    if (home.added) home.founder ??= founderOf(row);
 
     // The book has the person already if this row corrects a recorded one, or if another user reported the same event.
     const same = (/** @type {Person} */ p, /** @type {Row} */ version) =>

@@ -37,6 +37,6 @@ const tags = {
   waits: ['wait', '● chờ gửi'], sent: ['sent', '✓ đã gửi'], got: ['sent', '✓✓ trạm đã nhận'], booked: ['good', '✓✓ đã vào sổ'], returned: ['bad', '✕ cần sửa'],
 };
 export function stateTag(stand) {
-  const [kind, words] = tags[stand.is];
+  const [kind, words] = stand.kept ? ['bad', '✕ trạm không nhận'] : tags[stand.is];
   return h('span.tag.' + kind, {}, words);
 }

@@ -4,6 +4,7 @@ import {dueBanner, dueDay, monthInHand} from './due.js';
 import {leftoverRows} from './leftover.js';
 import {areaFilter, areaTitle, chosenAreas, route} from './lists.js';
 import {cell} from './overlay.js';
+import {acceptButton} from './refusal.js';
 import {findingText, rowFacts, rowTitle, stateTag, valueText} from './rows.js';
 import {slipID, told} from './work.js';
 
@@ -24,7 +25,7 @@ export function slipPage(app, q) {
   const back = work.returned(), findings = (row) => work.found.get(told(row));
   const facts = (slip, row) => {
     const home = valueText(work, {kind: 'home'}, cell(row, 'ho')), stand = work.stand(slip, row);
-    const settled = stand.is === 'booked' || work.fate(slip.area, slip.month).state === 'approved' && stand.is !== 'waits';
+    const settled = work.recorded(slip, row.ref) || work.fate(slip.area, slip.month).state === 'approved' && stand.is !== 'waits';
     const found = settled ? [] : findings(row);
     return [h('small', {}, [home && `hộ ${home}`, rowFacts(work, row)].filter(Boolean).join(' · ')), stand.is === 'got' && h('small', {}, stand.note),
       found === undefined ? h('small.unchecked', {}, 'chưa kiểm tra') : found.map((f) => h(f.waits ? 'small' : 'small.finding', {}, findingText(f)))];
@@ -37,7 +38,7 @@ export function slipPage(app, q) {
       return handIn(app, area.id, month, yes);
     };
     if (areas.length > 3) {
-      const state = {approved: 'đã duyệt', returned: 'bị trả lại'}[fate.state] || (done ? 'đã nộp' : 'chưa nộp');
+      const state = {approved: fate.absent ? 'đã chốt' : 'đã duyệt', returned: 'bị trả lại'}[fate.state] || (done ? 'đã nộp' : 'chưa nộp');
       return h('a.row', {href: route('phieu', {thang: month, diaban: area.id})}, h('span', {}, h('b', {}, areaTitle(area))), `${rows.length} dòng · ${state}`);
     }
     const removals = (fate.rows || []).filter((r) => r.note && slip.gone.get(r.ref) <= fate.last && slip.earlier[r.ref]);
@@ -45,7 +46,8 @@ export function slipPage(app, q) {
       areas.length > 1 && h('h2', {}, areaTitle(area)),
       !done && fate.state !== 'approved' && h(month < work.thisMonth() ? 'p.note.warn' : 'p.soft', {}, `Hạn nộp: ngày ${dueDay(month)}.`),
       fate.state === 'returned' && fate.note && h('p.note.bad', {}, h('b', {}, 'Cán bộ trả lại phiếu: '), fate.note),
-      fate.state === 'approved' && h('p.note.good', {}, rows.every((row) => ['booked', 'read'].includes(work.stand(slip, row).is))
+      fate.absent && h('p.note', {}, 'Tháng này đã chốt, không có phiếu.'),
+      fate.state === 'approved' && !fate.absent && h('p.note.good', {}, rows.every((row) => ['booked', 'read'].includes(work.stand(slip, row).is))
         ? '✓✓ Phiếu này đã duyệt và vào sổ.' : 'Phiếu này đã duyệt. Xem tình trạng từng dòng bên dưới.'),
       rows.length ? rows.map((row) => link(slip, row, facts(slip, row))) : h('p.empty', {}, 'Chưa ghi việc nào trong tháng.'),
       removals.map((r) => h('p.note.warn', {}, `Dòng đã bỏ (${rowTitle(work, slip.earlier[r.ref].at(-1))}). ${r.note}`)),
@@ -60,10 +62,11 @@ export function slipPage(app, q) {
     tab: 'phieu', title: `Phiếu ${monthText(month)}`, live: true,
     body: [
       !app.practice && dueBanner(work, month),
-      back.length > 0 && h('section.returned', {}, h('h2', {}, `Cán bộ trả lại ${back.length} dòng`), back.map(({slip, row, note}) => link(slip, row, h('small.finding', {}, '✕ ' + (note || 'xem lại'))))),
+      back.length > 0 && h('section.returned', {}, h('h2', {}, `Cán bộ trả lại ${back.length} dòng`),
+        back.map(({slip, row, note}) => [link(slip, row, h('small.finding', {}, '✕ ' + (note || 'xem lại'))), acceptButton(app, slip, row)])),
       h('a.button.main.wide', {href: '#/bang'}, '+ Ghi việc mới'),
       areaFilter(work, 'phieu', q), areas.map(slipOf), leftoverRows(app),
-      months.length > 1 && h('nav.months.quick', {'aria-label': 'Tháng khác'}, months.filter((m) => m !== month).map((m) => h('a.button', {href: route('phieu', {...q, thang: m})}, monthText(m)))),
+      months.length > 1 && h('nav.months.quick', {'aria-label': 'Tháng khác'}, months.filter((m) => m !== month).map((m) => h('a.button', {href: route('phieu', {...q, thang: m})}, `Sang ${monthText(m)}`))),
     ],
   };
 }

@@ -83,7 +83,11 @@ export class Work {
   }
   get homes() { return this.overlay.homes; }
   get people() { return this.overlay.people; }
-  home(id) { return this.overlay.home(id); }
+  // A waiting household's id ends with the ref of a row, which still finds it under another number.
+  home(id) {
+    const first = this.row(id?.split('~')[2]);
+    return first ? this.homeOf(first.slip.area, first.row) : this.overlay.home(id);
+  }
   homeOf(area, row) { return this.overlay.homeOf(area, row); }
   // missingRows are the rows that the book does not have and the station has not refused.
   missingRows() {
@@ -143,7 +147,8 @@ export class Work {
     all.add(this.thisMonth()).add(previousMonth(this.thisMonth()));
     for (const a of this.book.areas) all.add(this.month(a.id));
     for (const id of Object.keys({...this.fates, ...this.marks.done})) all.add(id.split(' ')[1]);
-    return [...all].sort().reverse();
+    const exists = (m) => m >= this.thisMonth() || this.book.areas.some((a) => !this.fate(a.id, m).absent || this.slip(a.id, m).last);
+    return [...all].filter(exists).sort().reverse();
   }
 
   // stand is how far a row has come: waits, sent, got, returned, annulled, booked; a note is read.
@@ -157,7 +162,13 @@ export class Work {
       return unsure ? {is: 'got', note: 'Dòng đã sửa: hỏi cán bộ xem sổ đã sửa theo chưa'} : {is: said?.note && this.table(row.table)?.report ? 'read' : 'booked'};
     }
     if (said?.note === ANNULLED) return {is: 'annulled'};
-    return said?.state === 'returned' ? {is: 'returned', note: said.note || fate.note} : {is: 'got', note: said?.note, settled: said?.settled};
+    if (said?.state === 'returned') return {is: 'returned', note: said.note || fate.note, settled: said.settled, kept: said.kept};
+    return {is: 'got', note: said?.note, settled: said?.settled};
+  }
+  // recorded reports whether the register has any version of a row.
+  recorded(slip, ref) {
+    const versions = [slip.rows.get(ref), ...slip.earlier[ref] || []].filter(Boolean);
+    return versions.map((row) => this.stand(slip, row)).some(({is, settled}) => is === 'booked' || settled);
   }
   // away is the newest change of a slip that is not only here: at the province's mailbox,
   // or at the station, for letters can be carried.

@@ -1,7 +1,7 @@
 // Checks of the app's logic, run in a browser by TestBookLogic. The result is "passed" or the failures.
 (async () => {
-  const modules = await Promise.all(['work', 'dom', 'tasks', 'drafts', 'card', 'due', 'rows', 'figures'].map((name) => import(`/${name}.js`)));
-  const {Work, parseDate, tasksOf, draftFor, parseCard, dueBanner, rowTitle, figuresPage} = Object.assign({}, ...modules);
+  const modules = await Promise.all(['work', 'dom', 'tasks', 'drafts', 'card', 'due', 'rows', 'figures', 'entry', 'deskcells'].map((name) => import(`/${name}.js`)));
+  const {Work, parseDate, tasksOf, draftFor, parseCard, dueBanner, rowTitle, figuresPage, entry, Reading} = Object.assign({}, ...modules);
   const forms = await (await fetch('/forms.json')).json();
   /** @type {string[]} */
   const failures = [];
@@ -119,6 +119,26 @@
   begin();
   work.drafts.set(`3 ${ho}`, {table: 3, q: {ho, nguoi: old.id}, values: {nguoi: [wife.id]}});
   check('owner of a draft of 0.4.0', [wife, old].map((p) => Boolean(draftFor(work, 3, {ho, nguoi: p.id}))), 'true,false');
+
+  for (const [today, typed, want] of [
+    ['31/12/2030', '5/11', '05/11/2030,2030-11'], ['31/12/2030', '5', '05/12/2030,2030-12'], ['02/01/2031', '28', '28/12/2030,2030-12'],
+    ['02/01/2031', '2812', '28/12/2030,2030-12'], ['02/01/2031', '5.11.30', '05/11/2030,2030-12'], ['02/01/2031', '1/1', '01/01/2031,2031-01'],
+  ]) {
+    begin(7, today);
+    const [day, into] = want.split(','), note = `phiếu tháng ${Number(into.slice(5))}/${into.slice(0, 4)}`;
+    check(`${typed} on the paper of ${into}`, new Reading({work, area: {id: area}, month: into}, work.table(3), {date: typed}).values().date, day);
+    write('h', 4, {'member.name': 'Tới', date: day});
+    for (const table of work.tables()) {
+      const column = table.columns.find((/** @type {any} */ c) => ['date', 'child.born'].includes(c.name));
+      if (!column) continue;
+      work.drafts.set('d', {q: {}, values: {[column.name]: [typed]}, at: 0});
+      for (const query of [{ho, nhap: 'd'}, ...[4, 24].includes(table.no) ? [{ho, cung: 'h'}] : []]) {
+        const page = entry({work}, query, table.no);
+        page.ready();
+        check(`${typed} on ${today}, table ${table.no}, ${Object.keys(query)}`, page.body[0].textContent.match(/phiếu tháng \d+\/\d{4}/), note);
+      }
+    }
+  }
 
   check('card with only a year', Object.values(parseCard('064150000123|Hà Thị Mơ|00001950|N?|x')), '064150000123,Hà Thị Mơ,1950,female');
   for (const text of ['', '064150000123|', '123||An|01011990|Nam', '064090000123||An|31021990|Nam', '064090000123|||01011990|Nam']) {
