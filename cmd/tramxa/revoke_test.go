@@ -112,6 +112,7 @@ func TestRevokedNode(t *testing.T) {
 
 	// A hub from the earlier backup gets the list from the authority's drive, or else from any other machine.
 	w.refuses(backup.Code, restore("n1", "again"), "is revoked")
+	w.refuses(backup.Code, restore("m2", "again")+" --peer n1=127.0.0.1:1,127.0.0.1:2", "n1 is revoked")
 	for i, contact := range []func(){
 		func() { noError(t, os.Remove(w.path("ca.key.revoked"))) },
 		func() { w.settle("direct") },
@@ -126,6 +127,14 @@ func TestRevokedNode(t *testing.T) {
 		contact()
 		awaitRevocation(t, w.path("hub"), "n1")
 	}
+
+	// Without the authority's file, only the hub's state knows the name.
+	w.refuses("", "hub member add n1="+replicationtest.FreeAddress(t)+","+w.link+" --dir hub", "names cannot be reused")
+	w.ask(&backup, "hub backup code --dir hub")
+	noError(t, os.RemoveAll(w.path("backup")))
+	w.do("", "hub backup --to "+w.path("backup")+" --dir hub")
+	w.refuses(backup.Code, restore("n1", "again"), "n1 is revoked")
+	w.do(backup.Code, restore("m2", "again"))
 }
 
 func TestRevokeOnFollower(t *testing.T) {

@@ -152,7 +152,11 @@ func (h *Hub) checkAdd(ctx context.Context, p Peer) error {
 // checkNewNode checks that p is running, has an empty disk and a name that was never used, and has
 // not joined another hub.
 func (h *Hub) checkNewNode(ctx context.Context, p Peer) error {
-	if h.seen.knows(p.ID) {
+	revoked, err := h.Revocations() // a restored hub has not seen the former nodes
+	if err != nil {
+		return err
+	}
+	if h.seen.knows(p.ID) || revoked.Has(p.ID) {
 		return refuseChange(ReasonNameUsed, "this hub once had a node %s, and names cannot be reused; create the new node under another name", p.ID)
 	}
 	for id, err := range second(h.queryNodes(ctx, h.others())) {

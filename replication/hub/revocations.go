@@ -41,6 +41,20 @@ func (h *Hub) IsMember(id string) bool {
 // HasSeen reports whether this node has ever exchanged raft traffic with the named one.
 func (h *Hub) HasSeen(id string) bool { return h.seen.knows(id) }
 
+// checkRevokedPeers returns an error if d, a document of a backup, revokes one of peers. Stations would refuse that node.
+func checkRevokedPeers(d fsm.Document, peers []Peer) error {
+	var revoked identity.Revocations
+	if d.Name == link.RevocationsDocument.Name+"/"+StationDocumentKey {
+		_ = json.Unmarshal(d.Body, &revoked) // a damaged list must not prevent restoring the records
+	}
+	for _, p := range peers {
+		if revoked.Has(p.ID) {
+			return fmt.Errorf("the name %s is revoked; choose one that no node has had", p.ID)
+		}
+	}
+	return nil
+}
+
 // AddRevocations stores those of list that the hub's CA has signed. If any is new, it commits also with them.
 func (h *Hub) AddRevocations(ctx context.Context, list identity.Revocations, also ...docstore.Edit) error {
 	have, err := h.Revocations()

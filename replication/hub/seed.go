@@ -79,6 +79,13 @@ func seedSnapshot(o SeedOptions, from io.Reader) (r fsm.RewriteResult, err error
 	if err != nil {
 		return r, err
 	}
+	edit := changes.Edit
+	changes.Edit = func(d fsm.Document) ([]byte, error) {
+		if err := checkRevokedPeers(d, o.Peers); err != nil {
+			return nil, err
+		}
+		return edit(d)
+	}
 	snaps, err := raft.NewFileSnapshotStoreWithLogger(o.Dir, 2, raftLog(o.Log).Named("snapshot"))
 	if err != nil {
 		return r, fmt.Errorf("snapshots: %w", err)

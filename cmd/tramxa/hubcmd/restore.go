@@ -171,6 +171,7 @@ func (r hubRestoreOptions) authority(c *hubbackup.Backup) (*identity.CA, error) 
 		if err := identity.SaveKey(r.ca, c.CA); err != nil {
 			return nil, err
 		}
+		return identity.LoadCA(r.ca) // its revocations may have survived
 	}
 	return identity.NewCA(c.CA), nil
 }
@@ -180,6 +181,9 @@ func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.C
 	for _, p := range r.config.Peers {
 		if slices.ContainsFunc(peers, func(q hub.Peer) bool { return q.ID == p.ID || q.Raft == p.Raft }) {
 			return a, cliout.Usagef("peer %s has the same id or raft address as another peer", p.ID)
+		}
+		if err := ca.CheckNodeID(p.ID); err != nil { // another peer later would mean restoring every node again
+			return a, err
 		}
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}
