@@ -227,6 +227,9 @@ func TestRestoredHubRevokesStolenKeys(t *testing.T) {
 		noError(t, err)
 		noError(t, os.WriteFile(w.path(name), []byte(strings.ReplaceAll(string(b), n.Config.Link, m.Config.Link)), 0o600))
 	}
+	// With nothing to send, a sync ends after one failed connection, before the hub can refuse it.
+	w.addArea("old", "")
+	w.addArea("new", "")
 	m.says("hub station stolen", "access")
 	w.refuses("", "station rekey "+unused.Code+" --dir old", "suspended")
 	w.refuses("", "station sync --dir new", "keys are revoked")
@@ -236,5 +239,5 @@ func TestRestoredHubRevokesStolenKeys(t *testing.T) {
 	w.do("", "station rekey "+invitation.Code+" --dir new")
 	w.settle("new")
 	w.refuses("", "station sync --dir old", "keys are revoked")
-	m.says("works; 2 records", "station", "1")
+	m.says("works; 3 records", "station", "1")
 }

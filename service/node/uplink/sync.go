@@ -113,6 +113,9 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 			if err != nil {
 				return nil, err
 			}
+			if u.Status().Acked.Seq < st.Acked.Seq { // a later attempt has found that the hub lost records
+				continue
+			}
 			via.visit(ctx)
 			return &SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && u.hubLacksFiles(), Behind: isBehind(line.LastError)}, nil
 		}
