@@ -228,8 +228,9 @@ func TestRestoredHubRevokesStolenKeys(t *testing.T) {
 		noError(t, os.WriteFile(w.path(name), []byte(strings.ReplaceAll(string(b), n.Config.Link, m.Config.Link)), 0o600))
 	}
 	// With nothing to send, a sync ends after one failed connection, before the hub can refuse it.
-	w.addArea("old", "")
-	w.addArea("new", "")
+	for _, dir := range []string{"old", "new"} {
+		w.do(relayPassword, "station user add hoa --name Hoa --role officer --dir "+dir)
+	}
 	m.says("hub station stolen", "access")
 	w.refuses("", "station rekey "+unused.Code+" --dir old", "suspended")
 	w.refuses("", "station sync --dir new", "keys are revoked")
