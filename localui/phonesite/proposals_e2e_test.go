@@ -80,6 +80,7 @@ func TestPhoneProposes(t *testing.T) {
 	h.tap("Phiếu")
 	h.tap("Xong phiếu")
 	h.tap("Đúng, nộp phiếu")
+	h.shows("Đã báo xong")
 	w.byHub(h)
 	w.approve(w.slip().Key)
 
