@@ -137,3 +137,17 @@ func TestHeadResetIsLimitedAcrossRestarts(t *testing.T) {
 		t.Errorf("resets after eight days: got %v, want none", got)
 	}
 }
+
+// anyProvinceCode accepts every code as the province's.
+type anyProvinceCode struct{}
+
+func (anyProvinceCode) Request() string                   { return "" }
+func (anyProvinceCode) Accepts(backups.RecoveryCode) bool { return true }
+func (anyProvinceCode) Spend()                            {}
+func (anyProvinceCode) Authorized(headreset.Event) bool   { return true }
+
+func TestHeadResetNamesTheProvinceCode(t *testing.T) {
+	w, r, code, _ := withSheets(t)
+	r.Province = anyProvinceCode{}
+	w.NewBrowser().Post(resetPath, resetForm("huong", code, newPassword)).MustContain("được đặt lại bằng mã của tỉnh")
+}

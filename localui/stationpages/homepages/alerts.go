@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/recovery/headreset"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
 )
@@ -23,8 +24,13 @@ type alerts struct {
 func (s *Pages) alerts(r *http.Request, v *localui.Visit) (a alerts) {
 	now := s.Status().Now
 	if s.HeadReset != nil {
+		province, _ := s.HeadReset.Province.(interface{ Authorized(headreset.Event) bool })
 		for _, e := range s.HeadReset.Recent() {
-			a.Reset = append(a.Reset, v.Text("headreset.notice", "login", e.Login, "time", v.Clock(e.At, now)))
+			key := "headreset.notice"
+			if province != nil && province.Authorized(e) {
+				key = "headreset.notice_province"
+			}
+			a.Reset = append(a.Reset, v.Text(key, "login", e.Login, "time", v.Clock(e.At, now)))
 		}
 	}
 	a.Lost = s.AdminPages.LossLines(v.Localizer)

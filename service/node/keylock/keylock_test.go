@@ -131,6 +131,26 @@ func TestEachSlotAlone(t *testing.T) {
 	}
 }
 
+func TestProvinceCodeMarksTheSheetLost(t *testing.T) {
+	disk, l := newStation(t)
+	must(0, l.lock(t))
+	for i, code := range []string{sheet.Reveal(), l.provinceCode()} {
+		e := headreset.Event{Login: "lan", At: time.Unix(int64(i), 0)}
+		r := &ResetRecorder{Lock: l, Recent: func() []headreset.Event { return []headreset.Event{e} }}
+		r.Accepts(must(backups.ParseRecoveryCode(code)))
+		r.Spend()
+		r.Lock = boot(disk, l.Dir, 2026)
+		if want := i == 1; r.SheetLost() != want || r.Authorized(e) != want {
+			t.Errorf("code %d: got lost %t and authorized %t, want %t", i, r.SheetLost(), r.Authorized(e), want)
+		}
+	}
+	renewed := must(backups.SealKeys(keys, must(backups.NewRecoveryCode(rand.Reader)), rand.Reader))
+	must(0, vfs.WriteFileAtomic(disk, filepath.Join(l.Dir, backups.KeysFileName), renewed, 0o600))
+	if l.SheetLost() {
+		t.Error("a new sheet: got lost, want not lost")
+	}
+}
+
 func TestSlotsFollowTheRoles(t *testing.T) {
 	disk, l := newStation(t)
 	must(0, l.lock(t))

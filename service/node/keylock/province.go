@@ -3,6 +3,7 @@ package keylock
 import (
 	"crypto/rand"
 	"crypto/subtle"
+	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/aesgcm"
@@ -20,6 +21,9 @@ type state struct {
 	Generation uint32     `json:"generation,omitempty"`
 	Request    string     `json:"request,omitempty"` // see identity.UnlockRequest
 	Slot       *auth.Slot `json:"slot,omitempty"`    // opens with the code in Request
+
+	LostSheet string      `json:"lost_sheet,omitempty"` // sheetDigest when a code was last redeemed
+	Resets    []time.Time `json:"resets,omitempty"`     // of the headreset.Events that used a code
 }
 
 // provinceCost is low because the code has 100 random bits, and because a running station makes the slot in the background.
@@ -45,11 +49,11 @@ func (l *Lock) KeepProvinceSlot(keys store.Keys) error {
 	if s := l.state(); s.Version != 0 && s.Pin == l.HubPin() && s.Generation == keys.Generation {
 		return nil
 	}
-	return l.newProvinceSlot(keys)
+	return l.newProvinceSlot(keys, l.state().LostSheet)
 }
 
-func (l *Lock) newProvinceSlot(keys store.Keys) error {
-	s := state{Version: 1, Pin: l.HubPin(), Generation: keys.Generation}
+func (l *Lock) newProvinceSlot(keys store.Keys, lostSheet string) error {
+	s := state{Version: 1, Pin: l.HubPin(), Generation: keys.Generation, LostSheet: lostSheet, Resets: l.state().Resets}
 	if pin, err := identity.ParsePin(s.Pin); err == nil {
 		code, err := backups.NewRecoveryCode(rand.Reader)
 		if err == nil {
@@ -62,6 +66,10 @@ func (l *Lock) newProvinceSlot(keys store.Keys) error {
 			return err
 		}
 	}
+	return l.saveState(s)
+}
+
+func (l *Lock) saveState(s state) error {
 	b, err := store.EncodeJSON(s)
 	if err != nil {
 		return err
@@ -79,7 +87,7 @@ func (l *Lock) redeem(code backups.RecoveryCode) bool {
 		return false
 	}
 	_ = volatile.Put(l.KeyFile+codeSuffix, []byte(code.Reveal())) // this process has it in any case
-	_ = l.newProvinceSlot(keys)                                   // a full disk must leave a way in
+	_ = l.newProvinceSlot(keys, l.sheetDigest())                  // a full disk must leave a way in
 	return true
 }
 

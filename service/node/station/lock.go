@@ -58,7 +58,7 @@ func (n *Node) openLock() {
 	keys := n.Store().Keys()
 	n.lock.Lock = &keylock.Lock{FS: vfs.OS, Dir: n.Dir, KeyFile: n.Config.Key, Auth: n.Auth, HubPin: n.HubPin}
 	n.lock.accounts = &auth.Lock{Key: keys.LockKey(), Unlocks: n.mayUnlock}
-	n.headReset.Province = n.lock.Lock
+	n.headReset.Province = &keylock.ResetRecorder{Lock: n.lock.Lock, Recent: n.headReset.Recent}
 	n.lock.on.Store(keys.Locked)
 	n.tidyLock()
 }
@@ -237,6 +237,10 @@ func (n *Node) lockChecks(now time.Time) check.List {
 	if len(n.LockStatus().Logins) == 0 {
 		fail("passwords", i18n.Text{Vi: "Chưa mật khẩu nào mở được sổ.", En: "No password unlocks the station."},
 			i18n.Text{Vi: "Trưởng trạm đặt mật khẩu và đăng nhập trước khi tắt máy.", En: "The head must set a password and log in before the PC is switched off."})
+	}
+	if n.lock.SheetLost() {
+		fail("sheet", i18n.Text{Vi: "Bản sao lưu vẫn cần phiếu khôi phục đã mất.", En: "The backups still need the lost recovery sheet."},
+			i18n.Text{Vi: "Nhờ kỹ thuật viên làm phiếu mới bằng “tramxa backup code”, rồi sao lưu.", En: "Make a new sheet with 'tramxa backup code', then back up."})
 	}
 	if volatile.Hibernates() {
 		fail("hibernation", i18n.Text{Vi: "Windows lưu khóa ra ổ đĩa khi tắt máy.", En: "Windows saves the keys to the disk when it shuts down."},
