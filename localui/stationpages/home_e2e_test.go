@@ -75,6 +75,7 @@ func TestHomeFitsOneScreen(t *testing.T) {
 	head := w.Login("huong")
 	w.AddAccount("nam")
 	w.AddAccount("kiem")
+	w.AddAccount("tho")
 	check(w, "empty", "huong")
 
 	var file strings.Builder

@@ -75,3 +75,18 @@ func TestCollaboratorsHomeNamesHerMenu(t *testing.T) {
 	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: []population.ID{w.AreaID(1)}})
 	w.Login("blin").Get("/").MustContain("mở trang Hộ dân", ">Hộ dân</a>")
 }
+
+func TestHomeListsMissingPasswords(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	const task = "tài khoản cần mật khẩu"
+	head := w.Login("huong")
+	if strings.Contains(w.Login("nam").Get("/").Body, task) {
+		t.Error("the officer: got the task, want none")
+	}
+	head.Get("/").MustContain("2 " + task)
+	w.AddAccount("kiem")
+	w.AddAccount("tho")
+	if strings.Contains(head.Get("/").Body, task) {
+		t.Error("with all passwords set: got the task, want none")
+	}
+}

@@ -98,6 +98,7 @@ type caseLine struct {
 
 	Received population.Date
 	Refusal  *caseStep // set if a request's last step refuses it
+	Signer   string    // of the printed refusal
 	Next     []localui.OptionView
 }
 
@@ -241,6 +242,7 @@ func (s *Pages) caseRefusal(w http.ResponseWriter, r *http.Request, v *localui.V
 				l, person = s.caseLine(book, c), c.Person
 			}
 		}
+		l.Signer = refusalSigner(book, v.User)
 		return nil
 	})
 	if err != nil {
@@ -255,6 +257,23 @@ func (s *Pages) caseRefusal(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 	}
 	return s.Show(w, v, http.StatusOK, "refusal", v.Text("cases.refusal"), l)
+}
+
+// refusalSigner returns the name of the head who prints the notice, or of the only head, or "".
+func refusalSigner(book *register.View, user population.User) string {
+	if user.Role == population.RoleHead {
+		return user.Name
+	}
+	var heads []string
+	for _, u := range book.Users() {
+		if u.Role == population.RoleHead && !u.Disabled {
+			heads = append(heads, u.Name)
+		}
+	}
+	if len(heads) != 1 {
+		return ""
+	}
+	return heads[0]
 }
 
 func codeIn(r *http.Request, name string) population.Code {

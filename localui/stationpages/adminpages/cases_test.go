@@ -86,6 +86,7 @@ func TestRequestDeadlinesAndRefusal(t *testing.T) {
 		note("1", "3", "20/03/2027")
 		b.Get(path).MustContain("/tu-choi?so=1")
 		notice := b.Get(path+"/tu-choi?so=1").Is(http.StatusOK).MustContain("Lý do &lt;b&gt;", "19/03/2027")
+		notice.MustContain("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM", "khiếu nại", "<br>Nguyễn Thị Hương")
 		if got, want := strings.Contains(notice.Body, "91/2025"), kind == "6"; got != want {
 			t.Errorf("kind %s: got the ground against erasure %t, want %t", kind, got, want)
 		}

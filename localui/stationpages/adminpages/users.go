@@ -213,3 +213,20 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	return localui.Redirect(w, r, "/nguoi-dung?xong=1")
 }
+
+// PasswordTodos returns the head's to-do line for users who cannot log in, as after a restore.
+func (s *Pages) PasswordTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	if s.InPractice || !access.As(v.User).May(access.Head) {
+		return nil, nil
+	}
+	n, accounts := 0, s.Auth.Logins()
+	for _, u := range book.Users() {
+		if !u.Disabled && accounts[auth.NormalizeLogin(u.Login)] == 0 {
+			n++
+		}
+	}
+	if n == 0 {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("users.todo", "n", v.Num(n)), Href: "/nguoi-dung"}}, nil
+}
