@@ -33,8 +33,8 @@ type Exposure struct {
 	Persons         int `json:"persons"` // including those who have left or died
 	Residents       int `json:"residents"`
 	PersonalNumbers int `json:"personal_numbers"`
-	Health          int `json:"health"` // persons with health entries
-	Accounts        int `json:"accounts"`
+	Health          int `json:"health"`   // persons with health entries
+	Accounts        int `json:"accounts"` // excluding disabled ones
 	Phones          int `json:"phones"`
 }
 
@@ -66,7 +66,12 @@ func (o *Service) ReportTheft(ctx context.Context, by staff.Actor, s journal.Sta
 
 // exposure returns no error, because an unreadable register must not delay the revocation.
 func exposure(book *register.View) *Exposure {
-	e := Exposure{Accounts: len(book.Users())}
+	var e Exposure
+	for _, u := range book.Users() {
+		if !u.Disabled {
+			e.Accounts++
+		}
+	}
 	err1 := book.Persons(func(p *population.Person) bool {
 		if p.Same != 0 {
 			return true
@@ -112,8 +117,8 @@ func (t Theft) Facts() (list []Fact) {
 		return i18n.Text{Vi: at.In(clock.Country).Format("15:04 02/01/2006"), En: at.In(clock.Country).Format("2006-01-02 15:04")}
 	}
 	add("Báo mất và thu hồi khóa", "Reported and keys revoked", true, i18n.Sprintf("%s (%s)", "%s (%s)", when(t.Reported), t.By))
-	add("Hạn thông báo", "Notice due", true, i18n.Sprintf("72 giờ từ lúc phát hiện, tức là trước %s", "72 hours after the discovery, so before %s",
-		when(t.Reported.Add(72*time.Hour))))
+	add("Hạn thông báo", "Notice due", true, i18n.Sprintf("72 giờ từ lúc phát hiện, muộn nhất là %s; phát hiện trước lúc báo thì hạn sớm hơn",
+		"72 hours after the discovery: %s at the latest, earlier if the discovery preceded this report", when(t.Reported.Add(72*time.Hour))))
 	add("Máy liên lạc lần cuối", "Last contact", !t.LastContact.IsZero(), when(t.LastContact))
 	lock := i18n.Text{Vi: "không: coi như sổ đã lộ", En: "none: treat the book as disclosed"}
 	if t.Locked != nil && *t.Locked {

@@ -75,7 +75,7 @@ func TestTheftInBrowser(t *testing.T) {
 	})
 	office.get("/tram/1").post("/tram/1/khoa", "do", "stolen").sees("Chưa làm gì")
 	invitation := office.post("/tram/1/khoa", "do", "stolen", "sure", "1").sees(`(?s)id="code">(.*?)<.*72 giờ.*<dd>có; .*mật khẩu mới</dt><dd>1<`)
-	office.get("/tram/1").sees("(?s)Khóa đã bị thu hồi.*72 giờ")
+	office.get("/tram/1").sees("(?s)Khóa đã bị thu hồi.*72 giờ từ lúc phát hiện, muộn nhất")
 	had := status().Watermark
 	addUser := func(r *station.Process, login string) {
 		c := must(control.Dial(t.Context(), r.Dir))
