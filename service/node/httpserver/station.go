@@ -48,14 +48,19 @@ func (d *StationServer) Close() error {
 // StartingRetry is the Retry-After header of a station that is starting.
 const StartingRetry = "2"
 
+func serveStarting(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Retry-After", StartingRetry)
+	if r.Method == http.MethodGet { // a refresh would drop a posted form and hide that it was not saved
+		w.Header().Set("Refresh", StartingRetry)
+	}
+	http.Error(w, "trạm đang mở / the station is starting", http.StatusServiceUnavailable)
+}
+
 // Open listens on the addresses in c and prints them to out. Until SetHandler is called,
 // requests get a 503 response saying that the station is starting.
 func Open(c config.Station, dir, place string, log cliout.Logger, out io.Writer) (*StationServer, error) {
 	d := &StationServer{Server: NewServer()}
-	d.SetHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Retry-After", StartingRetry)
-		http.Error(w, "trạm đang mở / the station is starting", http.StatusServiceUnavailable)
-	}))
+	d.SetHandler(http.HandlerFunc(serveStarting))
 	var err error
 	if d.Page, err = d.Serve(c.Listen, nil, d); err == nil {
 		fmt.Fprintf(out, "pages: http://%s\n", d.Page)
