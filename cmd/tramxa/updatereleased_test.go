@@ -176,8 +176,10 @@ func (p releasedProvince) useNewFeatures(s *installed) {
 	}
 
 	wantText(t, string(s.active("station", "sync", "--dir", s.dir)), "pending: 0")
-	report := s.active("station", "report", "--period", "2026-03", "--dir", s.dir, "--csv")
 	node.until(testTimeout, func(now *serving) bool { // the node may be a follower
+		// Two stations share the commune. This one records that whenever the hub's message arrives, which changes its report.
+		s.active("station", "sync", "--dir", s.dir)
+		report := s.active("station", "report", "--period", "2026-03", "--dir", s.dir, "--csv")
 		var st hubnode.StatusResponse
 		return now.Get(t.Context(), "/v1/status", nil, &st) == nil && st.Mail.Letters > 0 && // the invitation
 			bytes.Equal(report, node.active("hub", "report", "--station", "2", "--period", "2026-03", "--dir", node.dir, "--csv"))
