@@ -97,9 +97,13 @@ func month(w *fixture) (list []entry) {
 		no, name := f.who(f.grown)
 		add(no, "Thay đổi thông tin cơ bản", append([]string{name, steps[0]}, append(steps[1:], "Hôm nay")...)...)
 	}
+	started := "Hôm qua"
+	if w.desk.Today().Day == 1 { // yesterday belongs to last month's slip
+		started = "Hôm nay"
+	}
 	for i := range 3 {
 		no, name := f.who(f.wife)
-		add(no, "Vợ chồng mới sử dụng", name, "Hôm qua", "Bao cao su", "Cộng tác viên cấp")
+		add(no, "Vợ chồng mới sử dụng", name, started, "Bao cao su", "Cộng tác viên cấp")
 		if i < 2 {
 			add(no, "Vợ chồng thôi sử dụng", name, "Hôm nay", "Bao cao su", "Muốn có con")
 		}

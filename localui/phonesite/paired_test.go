@@ -72,7 +72,7 @@ func TestFromInvitationToTheStation(t *testing.T) {
 	h.tap("Hôm qua")
 	h.save()
 	w.byHub(h)
-	r := w.slip().Rows[0]
+	r := w.slipOf(population.PeriodOf(w.desk.Today().AddDays(-1))).Rows[0]
 	if n := w.wire.Load(); n > 400_000 {
 		t.Errorf("%d bytes until the first entry is at the station", n)
 	} else {
