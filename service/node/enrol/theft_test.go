@@ -67,7 +67,7 @@ func TestTheftInBrowser(t *testing.T) {
 	old.awaits("/trang-thai", "Tỉnh đang giữ")
 	await(t, "the head at the hub", func() bool { return status().Watermark > 0 })
 
-	old.get("/khoa-may").post("/khoa-may", "code", sheet)
+	must(0, must(control.Dial(t.Context(), first.Dir)).Post(t.Context(), "/v1/lock/on", station.LockRequest{Code: sheet, SameDisk: true}, new(any)))
 	await(t, "the lock at the hub", func() bool {
 		old.post("/trang-thai/gui")
 		has, _ := must(hub.HealthRecords.Read(nodes[0].Hub, hub.StationKey(1))).Value.Decoded().HasLock()
