@@ -121,7 +121,7 @@ func TestTheftWithBackupsInBrowser(t *testing.T) {
 	letter := must(office.Invite(ctx, staff.AtConsole, stations.InviteRequest{Unit: "23764", Name: "Trạm y tế xã Ia Grai"}))
 	sheet := pc.post("/cai-dat/giay-moi", "code", letter.Code, "hub", province.Config.Link).setUp(process)
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
-	pc.get("/khoa-may").post("/khoa-may", "code", sheet)
+	must(0, must(control.Dial(ctx, process.Dir)).Post(ctx, "/v1/lock/on", station.LockRequest{Code: sheet, SameDisk: true}, new(any)))
 
 	invitation := must(province.Districts.Invite(ctx, staff.AtConsole, "Ia Grai", "127.0.0.1:1"))
 	t.Setenv("TRAMXA_LISTEN", "127.0.0.1:0")
