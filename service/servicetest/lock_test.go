@@ -60,10 +60,10 @@ func wineLocked(t *testing.T, w *windows) {
 		}
 		return code, out
 	}, func() {
-		if code, _ := w.wine("reg", "add", key+`\stored`, "/f"); code == 0 { // a volatile key refuses a stored subkey
+		if code, _ := w.wine("reg", "add", key+`\stored`, "/f", "/reg:64"); code == 0 { // a volatile key refuses a stored subkey
 			t.Error("got a key that Windows stores, want a volatile one")
 		}
-		if code, out := w.wine("reg", "delete", key, "/f"); code != 0 {
+		if code, out := w.wine("reg", "delete", key, "/f", "/reg:64"); code != 0 {
 			t.Fatalf("got %d: %s, want the key deleted", code, out)
 		}
 	})
