@@ -49,21 +49,6 @@ func (c *clerkAtPC) waitForText(path, words string) string {
 	}
 }
 
-// try is like post but accepts any status.
-func (c *clerkAtPC) try(path string, form url.Values) string {
-	c.t.Helper()
-	resp, err := c.http.PostForm(c.base+path, form)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(resp.Body)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return string(b)
-}
-
 // TestPracticeLeavesRegisterUnchanged enters the practice commune, writes, resets and leaves it.
 func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	t.Parallel()

@@ -61,3 +61,18 @@ func (c *clerkAtPC) read(resp *http.Response, err error) string {
 	}
 	return string(b)
 }
+
+// try is like post but accepts any status.
+func (c *clerkAtPC) try(path string, form url.Values) string {
+	c.t.Helper()
+	resp, err := c.http.PostForm(c.base+path, form)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(resp.Body)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return string(b)
+}
