@@ -84,7 +84,7 @@ func (s *site) handleFHIR(pattern string, serve func(*http.Request) (object, err
 
 // fhirBase returns the base URL as the client sees it.
 func fhirBase(r *http.Request) string {
-	if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" {
+	if r.TLS != nil {
 		return "https://" + r.Host + FHIRPath
 	}
 	return "http://" + r.Host + FHIRPath

@@ -74,7 +74,9 @@ func initCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&c.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
 	f.StringVar(&c.LAN, "lan", "", "address of the pages for the LAN, with TLS, such as :8443 (default: this machine only)")
 	f.BoolVar(&c.Metered, "metered", false, "the connection to the province is paid by volume")
+	proxy := nodecli.NewProxyFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, args []string) (err error) {
+		c.TrustedProxy = proxy.List
 		if (len(args) == 0) == (*file == "") {
 			return cliout.Usagef("give either the invitation's code or --file")
 		}

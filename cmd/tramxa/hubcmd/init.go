@@ -42,6 +42,7 @@ func Init(std cliout.Stdio) *cobra.Command {
 	backup := f.String("backup", "", "folder on another disk for the nightly backups")
 	office := nodecli.NewSiteFlags(f, "office", "the office's pages")
 	phones := nodecli.NewSiteFlags(f, "phones", "the public site for collaborators' phones")
+	proxy := nodecli.NewProxyFlag(f)
 	asJSON := nodecli.JSONFlag(f)
 	var peers peerList
 	f.Func("peer", "a `node` as ID=RAFTHOST:PORT,LINKHOST:PORT; repeat for every node of the hub", peers.Set)
@@ -49,7 +50,7 @@ func Init(std cliout.Stdio) *cobra.Command {
 		if *ca == "" {
 			return cliout.Usagef("--ca names the file of the hub's authority")
 		}
-		c := config.Hub{ID: *id, Page: *page, Peers: peers}
+		c := config.Hub{ID: *id, Page: *page, Peers: peers, TrustedProxy: proxy.List}
 		for _, p := range peers {
 			if p.ID == *id {
 				c.Raft, c.Link = p.Raft, p.Link

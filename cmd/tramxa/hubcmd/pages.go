@@ -25,6 +25,7 @@ func Pages(std cliout.Stdio) *cobra.Command {
 	dir := nodecli.DirFlag(f, "hub node")
 	office := nodecli.NewSiteFlags(f, "office", "the office's pages")
 	phones := nodecli.NewSiteFlags(f, "phones", "the public site for collaborators' phones")
+	proxy := nodecli.NewProxyFlag(f)
 	ca := f.String("ca", "", "key file of the hub's certificate authority; needed once after 'hub member revoke', and on a node set up by an earlier version")
 	root := f.Bool("root", false, "print the hub's root certificate, which users install on their devices")
 	asJSON := nodecli.JSONFlag(f)
@@ -40,12 +41,15 @@ func Pages(std cliout.Stdio) *cobra.Command {
 		if want.Phones, err = phones.Apply(c.Phones, nil); err != nil {
 			return err
 		}
+		if proxy.Given {
+			want.TrustedProxy = new(append([]string{}, proxy.List...)) // JSON's null would keep the setting
+		}
 		if err := installPageKey(*dir, *ca); err != nil {
 			return err
 		}
 		var sites []tlssite.Status
 		err = nodecli.WithControl(ctx, *dir, hubnode.OfflinePagesOpener(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
-			if !office.Given() && !phones.Given() && *ca == "" {
+			if !office.Given() && !phones.Given() && !proxy.Given && *ca == "" {
 				return c.Get(ctx, "/v1/pages", nil, &sites)
 			}
 			return c.Post(ctx, "/v1/pages", want, &sites)

@@ -165,6 +165,7 @@ type settingFlags struct {
 	f             *pflag.FlagSet
 	page, metrics *string
 	office        *nodecli.SiteFlags
+	proxy         *nodecli.ProxyFlag
 }
 
 func newSettingFlags(f *pflag.FlagSet) settingFlags {
@@ -173,6 +174,7 @@ func newSettingFlags(f *pflag.FlagSet) settingFlags {
 		page:    f.String("page", "", "address of the pages on this machine (default: "+config.DefaultNationPage+")"),
 		metrics: f.String("metrics", "", "serve Prometheus metrics and /readyz at this internal address; none turns them off"),
 		office:  nodecli.NewSiteFlags(f, "office", "the pages"),
+		proxy:   nodecli.NewProxyFlag(f),
 	}
 }
 
@@ -180,6 +182,9 @@ func (s settingFlags) apply(c *config.Nation) (err error) {
 	c.Page, c.Metrics = cmp.Or(*s.page, c.Page), cmp.Or(*s.metrics, c.Metrics)
 	if c.Metrics == "none" {
 		c.Metrics = ""
+	}
+	if s.proxy.Given {
+		c.TrustedProxy = s.proxy.List
 	}
 	c.Office, err = s.office.Apply(c.Office, nil)
 	return err

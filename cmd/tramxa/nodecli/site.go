@@ -77,3 +77,24 @@ func hostsOf(peers []config.Peer) (hosts []string) {
 	}
 	return hosts
 }
+
+// A ProxyFlag is the flag --trusted-proxy.
+type ProxyFlag struct {
+	Given bool
+	List  config.Proxies
+}
+
+func NewProxyFlag(f *pflag.FlagSet) *ProxyFlag {
+	p := new(ProxyFlag)
+	f.Var(p, "trusted-proxy", "comma-separated addresses or networks of the reverse proxy that has the public certificate; none turns it off")
+	return p
+}
+
+func (p *ProxyFlag) Set(text string) (err error) {
+	p.Given = true
+	p.List, err = config.ParseProxies(text)
+	return err
+}
+
+func (p *ProxyFlag) String() string { return strings.Join(p.List, ",") }
+func (p *ProxyFlag) Type() string   { return "addresses" }

@@ -64,6 +64,8 @@ type Station struct {
 
 	// District is the address of the station's district server. Read does not set it; see WithDistrict.
 	District string `toml:"-"`
+	// TrustedProxy is set only for a district server; see District.Pages.
+	TrustedProxy Proxies `toml:"-"`
 }
 
 // Hub is the configuration of a hub node.
@@ -77,6 +79,8 @@ type Hub struct {
 	Backup []string `toml:"backup,omitempty" comment:"folders on other disks that get a copy of the hub each night"`
 
 	Metrics string `toml:"metrics,omitempty" comment:"address of the Prometheus metrics, on the internal network; empty: off"`
+
+	TrustedProxy Proxies `toml:"trusted_proxy,omitempty" comment:"addresses or networks of the reverse proxy, whose X-Forwarded headers count; empty: none"`
 
 	Office *Site `toml:"office,omitempty" comment:"the office's pages for other machines, by https; none: this machine only"`
 	Phones *Site `toml:"phones,omitempty" comment:"the site of the collaborators' phones, which everybody may reach; none: there is none"`
@@ -171,6 +175,9 @@ func (c *File) ApplyEnv(getenv func(string) string) error {
 		set("RAFT", &h.Raft)
 		set("LINK", &h.Link)
 		set("PAGE", &h.Page)
+	}
+	if v := getenv("TRAMXA_TRUSTED_PROXY"); v != "" {
+		return c.proxies().UnmarshalText([]byte(v))
 	}
 	return nil
 }

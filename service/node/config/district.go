@@ -14,6 +14,8 @@ type District struct {
 	Metered  bool     `toml:"metered,omitempty" comment:"the connection to the province is paid by volume"`
 	Every    string   `toml:"every,omitempty" comment:"interval between contacts with the province, e.g. 30m; empty: automatic"`
 	Reserve  uint64   `toml:"reserve_mb,omitempty" comment:"MB of the disk that stay free; 0: automatic"`
+
+	TrustedProxy Proxies `toml:"trusted_proxy,omitempty" comment:"addresses or networks of the reverse proxy, whose X-Forwarded headers count; empty: none"`
 }
 
 // DefaultStations is the address at which a district server accepts stations.
@@ -21,7 +23,7 @@ const DefaultStations = ":7445"
 
 // Pages returns the settings of the pages, which a district server serves as a station does.
 func (c District) Pages() Station {
-	return Station{Listen: c.Listen, LAN: c.LAN, LANHelp: c.LANHelp, Names: c.Names}
+	return Station{Listen: c.Listen, LAN: c.LAN, LANHelp: c.LANHelp, Names: c.Names, TrustedProxy: c.TrustedProxy}
 }
 
 // ReadDistrict reads the configuration in dir and returns its district section. It fails if dir holds another kind of node.

@@ -19,6 +19,8 @@ type Nation struct {
 	Page     string `toml:"page" comment:"address of the pages on this machine"`
 	Metrics  string `toml:"metrics,omitempty" comment:"address of the Prometheus metrics, on the internal network; empty: off"`
 
+	TrustedProxy Proxies `toml:"trusted_proxy,omitempty" comment:"addresses or networks of the reverse proxy, whose X-Forwarded headers count; empty: none"`
+
 	Office *Site `toml:"office,omitempty" comment:"the pages for other machines, by https; none: this machine only"`
 }
 

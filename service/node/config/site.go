@@ -17,6 +17,8 @@ type Site struct {
 	Cert   string   `toml:"cert,omitempty" comment:"PEM file with the certificate and those of its issuers; acme: from 'hub acme' only; empty: the hub's own authority signs"`
 	Key    string   `toml:"key,omitempty" comment:"PEM file with its key"`
 	Plain  string   `toml:"plain,omitempty" comment:"plain-http address that leads to https; empty: none"`
+
+	Proxies Proxies `toml:"-" json:"-"` // the server's trusted_proxy; see Behind
 }
 
 // ACME as Site.Cert means that the site has no certificate files and relies on 'hub acme'.

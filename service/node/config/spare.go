@@ -64,7 +64,9 @@ func parse(name string, text []byte) (c File, err error) {
 	case sections != 1:
 		bad.Err = errors.New("it must have a [station] or a [hub] part, and only one, or else [district] or [nation]")
 	default:
-		return c, nil
+		if bad.Err = c.proxies().Check(); bad.Err == nil {
+			return c, nil
+		}
 	}
 	return File{}, bad
 }

@@ -11,11 +11,11 @@ import (
 
 // tlsConfig serves the site's certificate, and answers tls-alpn-01 validations.
 func (o SiteOptions) tlsConfig() *tls.Config {
-	config := &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: o.Certificate.GetCertificate}
+	config := &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: o.Certificate.GetCertificate, NextProtos: []string{"h2", "http/1.1"}}
 	if o.ACME == nil {
 		return config
 	}
-	config.NextProtos = []string{"h2", "http/1.1", acmecert.ALPNProto}
+	config.NextProtos = append(config.NextProtos, acmecert.ALPNProto)
 	config.GetCertificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 		if slices.Equal(hello.SupportedProtos, []string{acmecert.ALPNProto}) {
 			return o.ACME.ChallengeCertificate(hello.ServerName)

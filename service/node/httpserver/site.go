@@ -66,7 +66,7 @@ func OpenSite(o SiteOptions) *Site {
 // toHTTPS redirects to the same page over HTTPS, and only to one of the site's own hosts.
 func (s *Site) toHTTPS(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
-		http.Error(w, "chỉ qua https / over https only", http.StatusForbidden)
+		http.Error(w, httpsOnly, http.StatusForbidden)
 		return
 	}
 	to := s.Addresses()[0]
@@ -207,6 +207,10 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 	if l = c; s.o.Tunnel != nil {
 		l, h = s.o.Tunnel.Share(c), s.o.Tunnel.Handler(h) // for any Host, which a reverse proxy may have replaced
 	}
+	proxied := secure != nil && len(s.o.Proxies) > 0
+	if proxied {
+		l, h = newProxyListener(l, secure.Clone(), s.o.Proxies), WithForwarded(s.o.Site, requireForwarded(h))
+	}
 	srv := &http.Server{Handler: h, TLSConfig: secure, ReadHeaderTimeout: siteHeaderTimeout, ReadTimeout: siteReadTimeout, WriteTimeout: siteWriteTimeout, IdleTimeout: siteIdleTimeout,
 		MaxHeaderBytes: maxHeader, BaseContext: func(net.Listener) context.Context { return s.ctx },
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread},
@@ -223,7 +227,7 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 		}
 	}()
 	var err error
-	if secure != nil {
+	if secure != nil && !proxied {
 		err = srv.ServeTLS(l, "", "")
 	} else {
 		err = srv.Serve(l)

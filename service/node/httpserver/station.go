@@ -61,10 +61,11 @@ func serveStarting(w http.ResponseWriter, r *http.Request) {
 func Open(c config.Station, dir, place string, log cliout.Logger, out io.Writer) (*StationServer, error) {
 	d := &StationServer{Server: NewServer()}
 	d.SetHandler(http.HandlerFunc(serveStarting))
+	h := WithForwarded(config.Site{Names: c.Names, Proxies: c.TrustedProxy}, d)
 	var err error
-	if d.Page, err = d.Serve(c.Listen, nil, d); err == nil {
+	if d.Page, err = d.Serve(c.Listen, nil, h); err == nil {
 		fmt.Fprintf(out, "pages: http://%s\n", d.Page)
-		err = d.openLAN(c, dir, place, log, out)
+		err = d.openLAN(c, h, dir, place, log, out)
 	}
 	if err != nil {
 		d.Server.Close()
@@ -74,7 +75,7 @@ func Open(c config.Station, dir, place string, log cliout.Logger, out io.Writer)
 }
 
 // openLAN opens the LAN's TLS listener and the plain-HTTP help page, if they are configured.
-func (d *StationServer) openLAN(c config.Station, dir, place string, log cliout.Logger, out io.Writer) error {
+func (d *StationServer) openLAN(c config.Station, h http.Handler, dir, place string, log cliout.Logger, out io.Writer) error {
 	if c.LAN == "" {
 		return nil
 	}
@@ -82,7 +83,7 @@ func (d *StationServer) openLAN(c config.Station, dir, place string, log cliout.
 	if err != nil {
 		return err
 	}
-	at, err := d.Serve(c.LAN, cert.Config(), d)
+	at, err := d.Serve(c.LAN, cert.Config(), h)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/report"
@@ -87,9 +88,10 @@ func (p *Pages) Configure(c config.Hub) error {
 	p.opening.Lock()
 	defer p.opening.Unlock()
 	sites, o := sitesOf(p.dir, c, p.acme, p.log), p.options
+	office := config.Site{Proxies: c.TrustedProxy}
 	for _, s := range sites {
 		if s.Kind == tlssite.Office {
-			o.Hosts = s.Hosts()
+			office, o.Hosts = s.Site, s.Hosts()
 		}
 		if t := s.Trust(o.Place, o.Log); t != nil {
 			o.Trust = t
@@ -118,7 +120,8 @@ func (p *Pages) Configure(c config.Hub) error {
 			return err
 		}
 	}
-	p.handler.Store(&h)
+	// A proxy on this machine may use the local listener. Its clients must not count as local.
+	p.handler.Store(new(httpserver.WithForwarded(office, h)))
 	p.replace(sites)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -208,6 +211,9 @@ func (b Board) Status() hubpages.Status {
 		out.Peers = append(out.Peers, p.ID)
 	}
 	for _, site := range b.N.pages.Load().Sites() {
+		if site.Internal {
+			site.Until = time.Time{} // no browser sees that certificate
+		}
 		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil})
 	}
 	out.Checks = b.N.Checks()

@@ -49,7 +49,7 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 	if pages := n.pages.Load(); pages != nil { // Volume is set before the pages are served
 		m.Volume = string(n.Volume)
 		for _, site := range pages.Sites() {
-			m.Certificates = append(m.Certificates, servers.Certificate{Kind: site.Kind, Until: site.Until, Renews: site.Root != nil, Bad: len(site.Problems) > 0, Fault: cmp.Or(site.Faults...)})
+			m.Certificates = append(m.Certificates, servers.Certificate{Kind: site.Kind, Until: site.Until, Renews: site.Root != nil || site.Internal, Bad: len(site.Problems) > 0, Fault: cmp.Or(site.Faults...)})
 		}
 	} else {
 		m.Starting = true

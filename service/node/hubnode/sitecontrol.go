@@ -1,6 +1,7 @@
 package hubnode
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,7 +17,16 @@ import (
 )
 
 // SitesRequest is the new site configuration sent by 'hub pages'. A nil site is turned off.
-type SitesRequest struct{ Office, Phones *config.Site }
+type SitesRequest struct {
+	Office, Phones *config.Site
+	TrustedProxy   *[]string `json:",omitempty"` // nil keeps the setting
+}
+
+func (q SitesRequest) apply(c *config.Hub) {
+	if c.Office, c.Phones = q.Office, q.Phones; q.TrustedProxy != nil {
+		c.TrustedProxy = *q.TrustedProxy
+	}
+}
 
 // siteControl serves 'hub pages'.
 type siteControl struct {
@@ -47,8 +57,8 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	c.Office, c.Phones = want.Office, want.Phones
-	if err := c.CheckMetrics(); err != nil {
+	want.apply(&c)
+	if err := cmp.Or(c.CheckMetrics(), c.TrustedProxy.Check()); err != nil {
 		return err
 	}
 	for _, site := range sitesOf(s.dir, c, nil, s.log) {
@@ -57,7 +67,7 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 			return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(a.Problems[0]), "nothing was changed")}
 		}
 	}
-	if err := config.UpdateHub(s.dir, func(c *config.Hub) { c.Office, c.Phones = want.Office, want.Phones }); err != nil {
+	if err := config.UpdateHub(s.dir, want.apply); err != nil {
 		return err
 	}
 	var about string
@@ -65,6 +75,9 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 		if site != nil {
 			about += site.Listen + " " + strings.Join(site.Names, ",") + " "
 		}
+	}
+	if len(c.TrustedProxy) > 0 {
+		about += "trusted_proxy " + strings.Join(c.TrustedProxy, ",")
 	}
 	err = QueueAudit(s.dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "pages.set", About: about, From: c.ID})
 	if p := s.pages(); p != nil {

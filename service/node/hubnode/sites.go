@@ -17,10 +17,10 @@ import (
 // the node still serves stations.
 func sitesOf(dir string, c config.Hub, acme *acmecert.Manager, log cliout.Logger) (all []*tlssite.Site) {
 	if c.Office != nil {
-		all = append(all, tlssite.New(dir, tlssite.Office, *c.Office, acme, log))
+		all = append(all, tlssite.New(dir, tlssite.Office, c.Office.Behind(c.TrustedProxy), acme, log))
 	}
 	if c.Phones != nil {
-		all = append(all, tlssite.New(dir, tlssite.Phones, *c.Phones, acme, log))
+		all = append(all, tlssite.New(dir, tlssite.Phones, c.Phones.Behind(c.TrustedProxy), acme, log))
 	}
 	return all
 }

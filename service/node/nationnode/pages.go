@@ -1,6 +1,7 @@
 package nationnode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,8 @@ import (
 	"tramxa/localui/nationpages"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/submissions"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
 	"tramxa/service/node/tlssite"
 )
 
@@ -48,11 +51,16 @@ func (n *Node) servePages() error {
 			site.ServeHTTP(w, withPeriod(r, m))
 		}
 	})
-	if n.Addr, err = n.local.Serve(n.config.Page, nil, h); err != nil || n.config.Office == nil {
+	if n.Addr, err = n.local.Serve(n.config.Page, nil, httpserver.WithForwarded(n.officeSite(), h)); err != nil || n.config.Office == nil {
 		return err
 	}
-	n.office = tlssite.New(n.dir, tlssite.Office, *n.config.Office, nil, n.log)
+	n.office = tlssite.New(n.dir, tlssite.Office, n.officeSite(), nil, n.log)
 	return n.office.OpenOffice(h, n.office.Trust(place, tier.Log), n.log)
+}
+
+// officeSite returns the settings of the HTTPS site. Without such a site, it has only the proxies.
+func (n *Node) officeSite() config.Site {
+	return cmp.Or(n.config.Office, new(config.Site)).Behind(n.config.TrustedProxy)
 }
 
 type dayKey struct{}
@@ -83,7 +91,7 @@ func (n *Node) sites() []tlssite.Status {
 	case n.office != nil:
 		return []tlssite.Status{n.office.Status()}
 	case n.config.Office != nil:
-		return []tlssite.Status{tlssite.New(n.dir, tlssite.Office, *n.config.Office, nil, n.log).Status()}
+		return []tlssite.Status{tlssite.New(n.dir, tlssite.Office, n.officeSite(), nil, n.log).Status()}
 	}
 	return []tlssite.Status{}
 }

@@ -1,16 +1,21 @@
 // Package tlssite serves the pages of a hub, district or nation to other machines over HTTPS. The
-// certificate comes from files, from ACME, or from the server's own CA.
+// certificate comes from files, from ACME, or from the server's own CA; or a trusted proxy has it.
 package tlssite
 
 import (
+	"crypto/ecdsa"
 	"crypto/ed25519"
+	"crypto/elliptic"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
+	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,6 +49,8 @@ type Site struct {
 	fault  i18n.Text              // why it cannot be served
 	server *httpserver.Site       // nil while not served
 	acme   *acmecert.Manager      // nil if the node is stopped
+
+	internal bool // cert only encrypts the connection from the proxy, which has the public certificate
 }
 
 // New prepares a site without serving it. dir holds the key of the own CA. An error is stored in the site,
@@ -60,18 +67,21 @@ func New(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout.Log
 			cert.Source = acme.Certificate
 		}
 		if c.Cert != config.ACME {
-			cert.Files = pagecert.Open(pagecert.Options{Cert: c.Cert, Key: c.Key, Hosts: c.Hosts(), Public: kind == Phones, Log: log.For("certificate", kind)})
+			cert.Files = pagecert.Open(pagecert.Options{Cert: c.Cert, Key: c.Key, Hosts: c.Hosts(), Public: kind == Phones && len(c.Proxies) == 0, Log: log.For("certificate", kind)})
 		}
 		s.cert = cert
 		return s
 	}
-	if kind == Phones {
-		s.fault = i18n.Text{Vi: "Trang cho điện thoại cần chứng thư của một nơi cấp công khai: --phones-cert acme, hoặc --phones-cert và --phones-key.",
-			En: "The phones' site needs a certificate of a public authority: --phones-cert acme, or --phones-cert and --phones-key."}
-		return s
-	}
 	key, err := identity.LoadPageKey(dir)
-	if errors.Is(err, fs.ErrNotExist) {
+	switch missing := errors.Is(err, fs.ErrNotExist); {
+	case len(c.Proxies) > 0 && (kind == Phones || missing):
+		s.internal, s.Names = true, withPublicPort(c.Names)
+		key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	case kind == Phones:
+		s.fault = i18n.Text{Vi: "Trang cho điện thoại cần chứng thư của một nơi cấp công khai: --phones-cert acme, hoặc --phones-cert và --phones-key. Nếu proxy giữ chứng thư: --trusted-proxy.",
+			En: "The phones' site needs a certificate of a public authority: --phones-cert acme, or --phones-cert and --phones-key. If a proxy has it: --trusted-proxy."}
+		return s
+	case missing:
 		s.fault = i18n.Text{Vi: "Máy này chưa có khóa để tự cấp chứng thư. Gõ một lần: tramxa hub pages --ca TỆP-KHÓA-GỐC",
 			En: "This node has no key yet to issue certificates with. Run once: tramxa hub pages --ca FILE"}
 		return s
@@ -84,8 +94,21 @@ func New(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout.Log
 		s.fault = i18n.Text{Vi: fmt.Sprintf("Không cấp được chứng thư: %v", err), En: fmt.Sprintf("No certificate can be issued: %v", err)}
 		return s
 	}
-	s.cert, s.root = a, a.Root()
+	if s.cert = a; !s.internal {
+		s.root = a.Root()
+	}
 	return s
+}
+
+// withPublicPort adds 443 to names without a port, because browsers reach the proxy and not the node's port.
+func withPublicPort(names []string) []string {
+	names = slices.Clone(names)
+	for i, name := range names {
+		if _, _, err := net.SplitHostPort(name); err != nil {
+			names[i] = net.JoinHostPort(config.HostOf(name), "443")
+		}
+	}
+	return names
 }
 
 // OpenOffice serves the office's pages. The plain-HTTP address shows how to trust the hub's CA,
@@ -145,12 +168,15 @@ type Status struct {
 	Root        []byte    `json:"root,omitempty"`        // the CA certificate to install
 	Problems    []string  `json:"problems,omitempty"`
 
+	TrustedProxy []string `json:"trusted_proxy,omitempty"`
+	Internal     bool     `json:"internal_certificate,omitempty"` // the proxy has the public certificate; the node's renews itself
+
 	Faults []i18n.Text `json:"-"`
 }
 
 // Status returns the site's status, whether or not it is being served.
 func (s *Site) Status() Status {
-	a := Status{Kind: s.Kind, Addresses: s.Addresses(s.Listen)}
+	a := Status{Kind: s.Kind, Addresses: s.Addresses(s.Listen), TrustedProxy: s.Proxies, Internal: s.internal}
 	switch {
 	case s.server != nil:
 		st := s.server.Status()
@@ -181,7 +207,12 @@ func Show(w io.Writer, list []Status) error {
 	}
 	for _, s := range list {
 		fmt.Fprintf(&b, "pages of the %s: %s\n", s.Kind, strings.Join(s.Addresses, " "))
+		if len(s.TrustedProxy) > 0 {
+			fmt.Fprintf(&b, "  trusted proxy: %s\n", strings.Join(s.TrustedProxy, " "))
+		}
 		switch {
+		case s.Internal:
+			b.WriteString("  the proxy has the certificate\n")
 		case s.Thumbprint != "":
 			fmt.Fprintf(&b, "  certificate by the server's own authority, to be installed once on each device\n  for Windows: %s\n  SHA-256: %s\n", s.Thumbprint, s.Fingerprint)
 		case !s.Until.IsZero():
