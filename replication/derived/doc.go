@@ -1,5 +1,5 @@
 // Package derived stores what a hub node computes from its registers, so that a restart need not
-// compute it again.
+// compute it again, and indexes the persons by number in memory.
 //
 // The files are local to the node. They are not part of the replicated state, of snapshots or of
 // backups, and any of them can be deleted at any time. Each is checksummed and names the program, the

@@ -17,3 +17,6 @@ func (f *Facts) Saved(s journal.Station) uint64 {
 	_, _, saved := f.book(s).latest()
 	return saved
 }
+
+// SetMaxWait replaces maxWaitRecords.
+func (f *Facts) SetMaxWait(records journal.Seq) { f.maxWait = records }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -30,10 +31,13 @@ type State interface {
 // Facts keeps the facts of every register in memory, and in one file for each. It is safe for
 // concurrent use.
 type Facts struct {
-	dir Dir
-	log *slog.Logger
+	dir     Dir
+	log     *slog.Logger
+	maxWait journal.Seq // maxWaitRecords, except in tests
 
 	writing sync.Mutex // serializes changes to the files
+
+	built atomic.Uint32 // the fold version at which Run has last visited every register
 
 	mu      sync.Mutex
 	books   map[journal.Station]*book
@@ -50,7 +54,7 @@ type book struct {
 
 // NewFacts returns a Facts whose files are in dir.
 func NewFacts(dir Dir, log *slog.Logger) *Facts {
-	return &Facts{dir: dir, log: log, books: make(map[journal.Station]*book)}
+	return &Facts{dir: dir, log: log, maxWait: maxWaitRecords, books: make(map[journal.Station]*book)}
 }
 
 const factsSuffix = ".facts"
@@ -160,12 +164,15 @@ func (f *Facts) Run(ctx context.Context, state State, report func(error)) {
 }
 
 // update brings the facts up to date for the registers whose watermarks still equal previous, or for all
-// if previous is nil. It returns the current watermarks.
+// if previous is nil or the fold version has changed. It returns the current watermarks.
 func (f *Facts) update(ctx context.Context, state State, previous map[journal.Station]journal.Seq) (map[journal.Station]journal.Seq, error) {
 	marks := make(map[journal.Station]journal.Seq)
 	var stale []journal.Station
-	err := state.View(func(v *fsm.View) error {
-		fold, err := v.FoldVersion()
+	var fold uint32
+	err := state.View(func(v *fsm.View) (err error) {
+		if fold, err = v.FoldVersion(); fold != f.built.Load() {
+			previous = nil
+		}
 		return cmp.Or(err, v.Stations(func(s fsm.StationRow) error {
 			seq := s.Lane[journal.LaneRegister].Seq
 			marks[s.Station] = seq
@@ -194,7 +201,34 @@ func (f *Facts) update(ctx context.Context, state State, previous map[journal.St
 		}
 		err = cmp.Or(err, failed)
 	}
+	f.built.Store(fold) // also after an error, which pages must show
 	return marks, err
+}
+
+// maxWaitRecords is the number of records whose facts take about three seconds to derive.
+const maxWaitRecords = 20_000
+
+// Rebuilding reports whether a reader of all registers would wait long because Run is deriving their facts again,
+// as after an update. percent is the share of the records that are done.
+func (f *Facts) Rebuilding(state State) (percent int, rebuilding bool) {
+	var all, missing journal.Seq
+	err := state.View(func(v *fsm.View) error {
+		if fold, err := v.FoldVersion(); err != nil || fold == f.built.Load() {
+			return err
+		}
+		return v.Stations(func(s fsm.StationRow) error {
+			records := s.Lane[journal.LaneRegister].Seq
+			cache, err := f.cacheOf(v, s)
+			if all += records; err == nil && cache.Latest() == nil {
+				missing += records
+			}
+			return err
+		})
+	})
+	if err != nil || missing <= f.maxWait {
+		return 0, false
+	}
+	return int(100 * (all - missing) / all), true
 }
 
 // worthSaving reports whether facts at record seq should replace a file at record saved. Updating a

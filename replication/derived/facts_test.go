@@ -213,3 +213,27 @@ func TestVerifyRepairsAndReportsADifference(t *testing.T) {
 		t.Error("the file was not repaired")
 	}
 }
+
+func TestRebuildingLastsUntilTheFactsAreDerived(t *testing.T) {
+	dir := derived.Dir{Path: t.TempDir(), Program: "1"}
+	n := newNode(t, 1, dir)
+	check := func(when string, want bool) {
+		t.Helper()
+		if _, got := n.Rebuilding(n.FSM); got != want {
+			t.Errorf("%s: got rebuilding %t, want %t", when, got, want)
+		}
+	}
+	check("a small register", false)
+	n.update()
+	for _, program := range []string{"1", "2"} {
+		n.restart(derived.Dir{Path: dir.Path, Program: program})
+		n.SetMaxWait(0)
+		check("a start of program "+program, program == "2")
+	}
+	n.update()
+	check("after the first pass", false)
+	n.apply(fsm.RaiseFoldVersion{To: 2})
+	check("after a raise", true)
+	n.update()
+	check("after the next pass", false)
+}

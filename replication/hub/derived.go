@@ -21,6 +21,20 @@ func (h *Hub) VerifyFacts(ctx context.Context) ([]journal.Station, error) {
 	return h.facts.Verify(ctx, h.fsm)
 }
 
+// Rebuilding reports whether figures would take long because this node is deriving its facts again, as after an
+// update, and how many percent are done.
+func (h *Hub) Rebuilding() (percent int, rebuilding bool) { return h.facts.Rebuilding(h.fsm) }
+
+// Numbers returns the index of the persons by personal and insurance number.
+func (h *Hub) Numbers() *derived.Numbers { return &h.numbers }
+
+// maintainNumbers updates the index of numbers until ctx is done.
+func (h *Hub) maintainNumbers(ctx context.Context) {
+	h.numbers.Run(ctx, h.fsm, func(err error) {
+		h.NoteJob("numbers", i18n.Text{Vi: "Lập chỉ mục số định danh", En: "Indexing personal numbers"}, err)
+	})
+}
+
 // maintainFacts updates the facts until ctx is done.
 func (h *Hub) maintainFacts(ctx context.Context) {
 	h.facts.Run(ctx, h.fsm, func(err error) {

@@ -47,14 +47,15 @@ type Hub struct {
 	Mail     *Mail
 	Releases *Releases
 
-	o     Options
-	fsm   *fsm.FSM
-	facts *derived.Facts
-	logs  *raftStore
-	snaps *raft.FileSnapshotStore
-	seen  *seenNodes
-	raft  *raft.Raft
-	trans *raft.NetworkTransport
+	o       Options
+	fsm     *fsm.FSM
+	facts   *derived.Facts
+	numbers derived.Numbers
+	logs    *raftStore
+	snaps   *raft.FileSnapshotStore
+	seen    *seenNodes
+	raft    *raft.Raft
+	trans   *raft.NetworkTransport
 
 	disk       diskspace.Guard
 	stream     *stream
@@ -142,6 +143,7 @@ func (h *Hub) start(take func() error) {
 	h.work.Go(func() { h.Releases.parts.run(ctx, h.o.PartsSyncEvery, h.NoteJob) })
 	h.work.Go(func() { h.Mail.maintain(ctx) })
 	h.work.Go(func() { h.maintainFacts(ctx) })
+	h.work.Go(func() { h.maintainNumbers(ctx) })
 }
 
 // open opens the state, log and snapshots, then the raft port, over which a damaged state may

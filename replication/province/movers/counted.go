@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
+	"tramxa/replication/derived"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -42,7 +43,6 @@ const questionCounts docstore.Collection[questionCount] = "counted-questions"
 //
 // Counted answers only after the audit log has the question. The log gets one entry per station and
 // day with the number of questions, and one for each person who was found. It never stores q.
-// It does not wait for a running pass, and knows the persons that the last pass has read.
 func (l *Matcher) Counted(ctx context.Context, station journal.Station, q link.CountedQuery) (a link.CountedAnswer, err error) {
 	h, start := l.hub, time.Now()
 	number, valid := population.NormalizePersonalNumber(q.Number)
@@ -52,9 +52,6 @@ func (l *Matcher) Counted(ctx context.Context, station journal.Station, q link.C
 	}
 	if !h.HasDocuments() { // no audit log
 		return a, link.ErrNoPart
-	}
-	if l.index.Load() == nil {
-		return a, link.ErrUnavailable
 	}
 	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		now := h.Now()
@@ -66,7 +63,7 @@ func (l *Matcher) Counted(ctx context.Context, station journal.Station, q link.C
 		if a = (link.CountedAnswer{Limited: count.Asked >= MaxQuestions}); err != nil || a.Limited {
 			return nil, err
 		}
-		resident, known, err := l.findResident(v, station, population.Facts{Number: number, Name: q.Name, Born: born})
+		resident, known, err := findResident(h, v, station, population.Facts{Number: number, Name: q.Name, Born: born})
 		if err != nil {
 			return nil, err
 		}
@@ -98,38 +95,25 @@ func dateOf(t time.Time) population.Date {
 	return population.Date{Year: uint16(year), Month: uint8(month), Day: uint8(day)}
 }
 
-// publishIndex makes the books' current lines available to Counted. A pass never modifies a slice of lines.
-func (l *Matcher) publishIndex() {
-	index := make(map[journal.Station][]line, len(l.books))
-	for station, b := range l.books {
-		index[station] = b.lines
-	}
-	l.index.Store(&index)
-}
-
 // findResident searches the other stations' registers for a current resident who agrees with asked.
-// known reports whether any resident has the number. It always scans the whole index.
-func (l *Matcher) findResident(v *fsm.View, asker journal.Station, asked population.Facts) (found PersonRef, known bool, err error) {
-	key := match.FingerprintsOf(match.Person{Number: asked.Number}).Narrow[0]
-	var candidates []PersonRef
-	for station, lines := range *l.index.Load() {
-		for i := range lines {
-			if lines[i].keys[0] == key && lines[i].until == stillHere && station != asker && key != 0 && len(candidates) < maxPerKey {
-				candidates = append(candidates, PersonRef{station, lines[i].id})
+// known reports whether any resident has the number. It always searches all registers.
+func findResident(h *hub.Hub, v *fsm.View, asker journal.Station, asked population.Facts) (found PersonRef, known bool, err error) {
+	books, err := hub.Books(v)
+	for _, s := range books {
+		if s.Station == asker {
+			continue
+		}
+		persons, err := h.Numbers().Find(v, s, derived.Number{Text: asked.Number})
+		if err != nil {
+			return found, false, err
+		}
+		for _, p := range persons {
+			if known = known || p.Active(); p.Active() && agrees(asked, p.Facts) {
+				found = PersonRef{s.Station, p.ID}
 			}
 		}
 	}
-	regs := registersOf(v)
-	for _, c := range candidates {
-		p := regs.of(c.Station).Person(c.Person)
-		if p == nil || !p.Active() || p.Number != asked.Number {
-			continue
-		}
-		if known = true; agrees(asked, p.Facts) && c.compare(found) > 0 { // the same one of several, whatever their order
-			found = c
-		}
-	}
-	return found, known, regs.err()
+	return found, known, err
 }
 
 // agrees reports whether the name and date of birth in a question agree with a resident's, apart from

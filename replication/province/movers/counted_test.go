@@ -31,11 +31,7 @@ func TestCountedIsAuditedAndLimited(t *testing.T) {
 	ask := func(from journal.Station, number, name, born string) (link.CountedAnswer, error) {
 		return s.l.Counted(t.Context(), from, link.CountedQuery{Number: number, Name: name, Born: born, User: 2})
 	}
-	if _, err := ask(1, number, "Đặng Thị Mơ", "1995-03-17"); !errors.Is(err, link.ErrUnavailable) {
-		t.Errorf("before the first pass: %v", err)
-	}
-	must(s.l.Update(t.Context()))
-	s.l.mu.Lock() // as during a pass
+	s.l.mu.Lock() // as during the first pass
 	defer s.l.mu.Unlock()
 	if a := must(ask(1, number, "dang thi mo", "1995-03-17")); a.Unit != 99002 || a.Place != s.Places[1].Title() {
 		t.Fatalf("%+v", a)
@@ -105,7 +101,6 @@ func TestCountedAccuracy(t *testing.T) {
 	}
 	w := provincetest.New(t, pt.ProvinceOptions{Communes: 3, Persons: persons, Months: 1, Signed: -1, Clean: true})
 	l := New(w.Hub, w.Now)
-	must(l.Update(t.Context()))
 	var residents []population.Facts
 	var asked, missed, strangers, wrong int
 	must(0, w.Hub.View(func(v *fsm.View) error {
@@ -118,7 +113,7 @@ func TestCountedAccuracy(t *testing.T) {
 			}))
 		}
 		finds := func(f population.Facts) bool {
-			ref, _, err := l.findResident(v, 4, f)
+			ref, _, err := findResident(w.Hub, v, 4, f)
 			return must(ref, err).Person != 0
 		}
 		random := rand.New(rand.NewPCG(1, 2))

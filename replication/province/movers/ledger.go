@@ -25,8 +25,7 @@ type Matcher struct {
 	hub     *hub.Hub
 	now     func() time.Time
 	result  atomic.Pointer[Result]
-	index   atomic.Pointer[map[journal.Station][]line] // the books' lines after the last pass, for Counted
-	posting sync.Mutex                                 // keeps messages in the order in which they were drafted
+	posting sync.Mutex // keeps messages in the order in which they were drafted
 
 	mu      sync.Mutex // one pass at a time
 	fold    uint32
@@ -111,7 +110,6 @@ func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 	if err := l.readBooks(ctx, v); err != nil {
 		return err
 	}
-	l.publishIndex()
 	m, err := borders.MapOn(l.hub, v, dateOf(l.now()))
 	if err != nil {
 		return err
