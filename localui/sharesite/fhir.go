@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"net/url"
-	"strconv"
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
@@ -16,11 +14,6 @@ import (
 
 // FHIRPath is the base path of the FHIR R4 server.
 const FHIRPath = Path + "fhir"
-
-const (
-	defaultPatients, maxPatients = 200, 1000 // per page
-	maxSearchBody                = 4 << 10
-)
 
 var (
 	errNoPatient = i18n.Errorf("Các xã của mã truy cập không có người này.", "the token's communes have no such person")
@@ -90,18 +83,17 @@ func fhirBase(r *http.Request) string {
 	return "http://" + r.Host + FHIRPath
 }
 
-// findPatients runs a query and writes it to the audit log, with the persons returned. A number that was searched for
+// findPatients runs a query and writes it to the audit log, with the persons disclosed. A number that was searched for
 // is not logged.
 func (s *site) findPatients(r *http.Request, c *call, q agency.PatientQuery) (agency.PatientPage, error) {
-	about := "fhir " + cmp.Or(q.Commune, "search")
+	about := "fhir " + cmp.Or(strings.Join(q.Communes, ","), "search")
+	if q.Limit == 0 {
+		about += " count"
+	}
 	return auditedRead(r.Context(), s, c, about, func() (agency.PatientPage, error) {
 		page, err := s.office.FindPatients(c.Token, q)
-		var shown []population.ID
-		for _, p := range page.Patients {
-			shown = append(shown, p.ID)
-		}
-		if err == nil {
-			c.showed(shown)
+		if err == nil && (q.Limit > 0 || q.NamesPersons()) {
+			c.showed(page.Disclosed)
 		}
 		return page, err
 	})
@@ -122,7 +114,7 @@ func (s *site) readPatient(r *http.Request) (object, error) {
 	if err != nil {
 		return nil, err
 	}
-	page, err := s.findPatients(r, c, agency.PatientQuery{ID: patientID(r.PathValue("id")), Limit: 1})
+	page, err := s.findPatients(r, c, agency.PatientQuery{IDs: []population.ID{patientID(r.PathValue("id"))}, Limit: 1})
 	switch {
 	case err != nil:
 		return nil, err
@@ -132,87 +124,4 @@ func (s *site) readPatient(r *http.Request) (object, error) {
 		return nil, errNoPatient
 	}
 	return patientResource(page.Patients[0]), nil
-}
-
-func (s *site) searchPatients(r *http.Request) (object, error) {
-	c, err := s.admit(r.Header.Get, r.RemoteAddr)
-	if err != nil {
-		return nil, err
-	}
-	if r.ParseForm() != nil {
-		return nil, i18n.Errorf("Không đọc được các tham số.", "the parameters are malformed or too long")
-	}
-	params := r.Form
-	if params.Has("commune") && !params.Has("active") {
-		params.Set("active", "true")
-	}
-	q, err := parseSearch(params)
-	if err != nil {
-		return nil, err
-	}
-	page, err := s.findPatients(r, c, q)
-	if err != nil {
-		return nil, err
-	}
-	base, bundle := fhirBase(r)+"/Patient", object{"resourceType": "Bundle", "type": "searchset", "total": page.Total}
-	params.Set("_count", strconv.Itoa(q.Limit))
-	bundle.add("link", object{"relation": "self", "url": base + "?" + params.Encode()})
-	for _, p := range page.Patients {
-		bundle.add("entry", object{"fullUrl": base + "/" + p.ID.String(), "resource": patientResource(p), "search": object{"mode": "match"}})
-		params.Set("_cursor", p.ID.String())
-	}
-	if page.More {
-		bundle.add("link", object{"relation": "next", "url": base + "?" + params.Encode()})
-	}
-	return bundle, nil
-}
-
-// parseSearch refuses the parameters that it does not know. FHIR also allows ignoring them, but a search by name
-// would then return a whole commune.
-func parseSearch(params url.Values) (q agency.PatientQuery, err error) {
-	q.Limit = defaultPatients
-	for name, values := range params {
-		value, ok := values[0], true
-		switch name {
-		case "_id":
-			q.ID = patientID(value)
-		case "identifier":
-			ok = parseIdentifier(&q, value)
-		case "commune":
-			q.Commune, ok = value, len(value) == 5 && strings.Trim(value, "0123456789") == ""
-		case "active":
-			q.Active, ok = new(value == "true"), value == "true" || value == "false"
-		case "_count":
-			n, err := strconv.Atoi(value)
-			q.Limit, ok = min(n, maxPatients), err == nil && n >= 0
-		case "_cursor":
-			q.After = patientID(value)
-			ok = q.After != noPerson
-		case "_format", "_pretty", "_total":
-		default:
-			return q, i18n.Errorf("Không tìm được theo %.40q. Hãy tìm theo identifier, _id hoặc commune.", "the parameter %.40q is not supported: search by identifier, _id or commune", name)
-		}
-		if !ok || len(values) > 1 || strings.Contains(value, ",") {
-			return q, i18n.Errorf("Tham số %s cần đúng một giá trị hợp lệ; xem metadata.", "the parameter %s needs exactly one valid value; see metadata", name)
-		}
-	}
-	return q, nil
-}
-
-// parseIdentifier sets q's numbers from "value" or "system|value", and reports whether there is a value.
-func parseIdentifier(q *agency.PatientQuery, token string) bool {
-	system, value, hasSystem := strings.Cut(token, "|")
-	if !hasSystem {
-		value = token
-	}
-	if number, ok := population.NormalizePersonalNumber(value); ok && (!hasSystem || system == systemOf(number)) {
-		q.Number = number
-	}
-	if number, ok := population.NormalizeInsurance(value); ok && (!hasSystem || system == insuranceIDs) {
-		q.Insurance = population.InsuranceCore(number)
-	}
-	if q.Number+q.Insurance == "" {
-		q.Number = "none" // a valid search, which matches no person
-	}
-	return value != ""
 }

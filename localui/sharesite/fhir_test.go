@@ -43,7 +43,7 @@ func (r resource) ids() (ids []string) {
 }
 
 // fhir sends a request such as "GET Patient" and checks the status. A POST sends the query as its body.
-func (w *fixture) fhir(t *testing.T, status int, request, secret string) (r resource, body []byte) {
+func (w *fixture) fhir(t *testing.T, status int, request, secret string, prefer ...string) (r resource, body []byte) {
 	t.Helper()
 	method, path, _ := strings.Cut(request, " ")
 	form := ""
@@ -52,6 +52,7 @@ func (w *fixture) fhir(t *testing.T, status int, request, secret string) (r reso
 	}
 	req, answer := httptest.NewRequest(method, sharesite.FHIRPath+"/"+path, strings.NewReader(form)), httptest.NewRecorder()
 	req.Header.Set("Authorization", "Bearer "+secret)
+	req.Header["Prefer"] = prefer
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	w.site.ServeHTTP(answer, req)
 	body = answer.Body.Bytes()
@@ -115,6 +116,9 @@ func TestFHIR(t *testing.T) {
 	ids := w.addCases(t)
 	t.Run("resources", func(t *testing.T) { w.fhirResources(t, ids[:]) })
 	t.Run("search", func(t *testing.T) { w.fhirSearch(t, ids[:]) })
+	t.Run("counts", func(t *testing.T) { w.fhirCounts(t, ids[dead]) })
+	t.Run("lenient", w.fhirLenient)
+	t.Run("a corrected number", func(t *testing.T) { w.fhirCorrected(t, ids[dead]) })
 	t.Run("tokens", func(t *testing.T) { w.fhirTokens(t, ids[living]) })
 	t.Run("paging while the book changes", w.fhirPaging)
 	t.Run("a divided book", w.fhirDivided)
@@ -142,21 +146,30 @@ func (w *fixture) fhirResources(t *testing.T, ids []population.ID) {
 }
 
 func (w *fixture) fhirSearch(t *testing.T, ids []population.ID) {
-	const sid = "identifier=http://fhir.ehealth.gov.vn/core/sid/"
+	const sid, hl7 = "identifier=http://fhir.ehealth.gov.vn/core/sid/", "http://fhir.hl7.org.vn/core/sid/"
 	token := w.issue(t, healthRecords)
 	for query, kinds := range map[string][]int{
-		sid + "national_id|064190000001":             {living, duplicate},
-		sid + "national_id|064190000001&active=true": {living},
-		sid + "citizen_id|064190000001":              nil,
-		sid + "citizen_id|230000001":                 {dead},
-		sid + "insurance_number|6420000001":          {living},
-		"identifier=DT2646420000001":                 {living},
-		"identifier=230000001":                       {dead},
-		"identifier=|230000001":                      nil,
-		"identifier=064190000002":                    nil,
-		"identifier=Siu":                             nil,
-		"_id=" + ids[departed].String():              {departed},
-		"_id=x":                                      nil,
+		sid + "national_id|064190000001":                                                      {living, duplicate},
+		sid + "national_id|064190000001&active=true":                                          {living},
+		sid + "citizen_id|064190000001":                                                       nil,
+		sid + "citizen_id|230000001":                                                          {dead},
+		sid + "insurance_number|6420000001":                                                   {living},
+		"identifier=DT2646420000001":                                                          {living},
+		"identifier=230000001":                                                                {dead},
+		"identifier=|230000001":                                                               nil,
+		"identifier=064190000002":                                                             nil,
+		"identifier=Siu":                                                                      nil,
+		"_id=" + ids[departed].String():                                                       {departed},
+		"identifier=" + hl7 + "cccd|064190000001":                                             {living, duplicate},
+		"identifier=" + hl7 + "cmnd|230000001":                                                {dead},
+		"identifier=" + hl7 + "bhyt|6420000001":                                               {living},
+		"identifier=" + hl7 + "bhyt|064190000001":                                             nil,
+		"identifier=230000001," + hl7 + "bhyt|6420000001,064190000001,1":                      {living, duplicate, dead},
+		"identifier=230000001%5C,6420000001":                                                  nil,
+		"identifier=064190000001&active=true,false&_summary=false":                            {living, duplicate},
+		"identifier=064190000001&_id=" + ids[duplicate].String():                              {duplicate},
+		"_id=" + ids[dead].String() + ",x," + ids[living].String() + "," + ids[dead].String(): {living, dead},
+		"_id=x": nil,
 	} {
 		var want []string
 		for _, kind := range kinds {
@@ -180,10 +193,12 @@ func (w *fixture) fhirSearch(t *testing.T, ids []population.ID) {
 	}
 	for status, requests := range map[int][]string{
 		http.StatusBadRequest: {"GET Patient", "GET Patient?active=true", "GET Patient?name=Siu", "GET Patient?commune=99001&family=Siu", "GET Patient?commune=",
-			"GET Patient?identifier=", "GET Patient?" + sid + "national_id|", "GET Patient?identifier=1,2", "GET Patient?commune=99001&commune=99002",
+			"GET Patient?identifier=", "GET Patient?" + sid + "national_id|", "GET Patient?identifier=1,", "GET Patient?commune=99001&commune=99002",
 			"GET Patient?commune=99001&_count=-1", "GET Patient?commune=99001&_cursor=x", "GET Patient?commune=99001&active=1", "GET Patient?commune=%zz",
+			"GET Patient?identifier=urn:other|064190000001", "GET Patient?identifier=064190000001," + hl7 + "passport|B1", "GET Patient?commune=99001&_count=1,2",
+			"GET Patient?commune=99001&_summary=text", "GET Patient?identifier=1" + strings.Repeat(",1", 200), "POST Patient/_search?_id=" + strings.Repeat("1", 40000),
 			"POST Patient/_search?identifier=" + strings.Repeat("1", 5000)},
-		http.StatusForbidden:        {"GET Patient?commune=99002"},
+		http.StatusForbidden:        {"GET Patient?commune=99002", "GET Patient?commune=99001,99002&_summary=count"},
 		http.StatusNotFound:         {"GET Observation", "GET Patient/x", "GET Patient/1", "GET Patient/" + w.residents(t, 2)[0].ID.String(), "GET Patient/x/_history"},
 		http.StatusMethodNotAllowed: {"POST Patient", "POST ", "PUT Patient/" + ids[living].String(), "DELETE Patient/" + ids[living].String()},
 		http.StatusNotAcceptable:    {"GET metadata?_format=xml"},
@@ -192,6 +207,57 @@ func (w *fixture) fhirSearch(t *testing.T, ids []population.ID) {
 			w.fhir(t, status, request, token.Secret)
 		}
 	}
+}
+
+func (w *fixture) fhirCounts(t *testing.T, dead population.ID) {
+	token := w.issue(t, agency.Grant{Communes: []string{"99001", "99003"}, FHIR: true})
+	first, third := len(w.residents(t, 1)), len(w.residents(t, 3))
+	other := w.residents(t, 2)[slices.IndexFunc(w.residents(t, 2), func(p *population.Person) bool { return p.Number != "" })]
+	counts := map[string]int{"": first + third, "&commune=99003&_count=5": third, "&commune=99003,99001,99003": first + third,
+		"&identifier=230000001": 1, "&identifier=" + other.Number: 0, "&_id=" + other.ID.String(): 0}
+	for query, want := range counts {
+		if got, _ := w.fhir(t, http.StatusOK, "GET Patient?_summary=count"+query, token.Secret); got.Total != want || got.Entry != nil || len(got.Link) != 1 {
+			t.Errorf("%s: got %+v, want only the total %d", query, got, want)
+		}
+	}
+	if all, named := w.trail(t, token, " count"), w.trail(t, token, dead.String()); len(all) != len(counts) || len(named) != 1 {
+		t.Errorf("got %d audit entries, and %d for the person whom a count confirmed; want %d and 1", len(all), len(named), len(counts))
+	}
+	if got := w.pageThrough(t, "99001,99003", token.Secret, func() {}); len(got) != first+third {
+		t.Errorf("got %d persons on the pages of two communes, want %d", len(got), first+third)
+	}
+}
+
+func (w *fixture) fhirLenient(t *testing.T) {
+	const query = "GET Patient?identifier=230000001&name:exact=Siu&_sort=name&_summary=text&commune="
+	secret := w.issue(t, healthRecords).Secret
+	for _, prefer := range []string{"handling=lenient", `return=minimal, Handling="lenient"`} {
+		got, _ := w.fhir(t, http.StatusOK, query, secret, prefer)
+		if want := "?_count=200&identifier=230000001"; got.Total != 1 || !strings.HasSuffix(got.Link[0].URL, want) {
+			t.Errorf("%s: got %+v, want one person and a self link that ends with %s", prefer, got, want)
+		}
+	}
+	w.fhir(t, http.StatusBadRequest, query, secret, "handling=strict")
+	for _, query := range []string{"name=Siu", "commune=99001&identifier:not=230000001", "commune=99001&_query=x", "commune=99001&identifier=urn:other|1"} {
+		w.fhir(t, http.StatusBadRequest, "GET Patient?"+query, secret, "handling=lenient")
+	}
+}
+
+func (w *fixture) fhirCorrected(t *testing.T, id population.ID) {
+	secret := w.issue(t, healthRecords).Secret
+	check := func(has, lacks string) {
+		t.Helper()
+		for number, want := range map[string][]string{has: {id.String()}, lacks: nil} {
+			if got, _ := w.fhir(t, http.StatusOK, "GET Patient?identifier="+number, secret); !slices.Equal(got.ids(), want) {
+				t.Errorf("%s: got %v, want %v", number, got.ids(), want)
+			}
+		}
+	}
+	w.Write(1, population.InformationChanged{Person: id, Changed: []population.Field{population.FieldNumber}, To: population.Facts{Number: "052068007741"}, Date: w.Today, Period: w.Last + 1})
+	check("http://fhir.hl7.org.vn/core/sid/cccd|052068007741", "230000001")
+	head, _ := w.Stations[0].Head(journal.LaneRegister)
+	w.Write(1, population.Annulment{First: uint64(head), Last: uint64(head)})
+	check("230000001", "052068007741")
 }
 
 func (w *fixture) fhirTokens(t *testing.T, id population.ID) {

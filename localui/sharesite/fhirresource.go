@@ -1,6 +1,7 @@
 package sharesite
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,6 +18,16 @@ const (
 	insuranceIDs    = vnCore + "sid/insurance_number"
 	citizenIDLength = 9
 )
+
+// identifierSystems maps the systems that a search may name to those that resources have. HL7 Vietnam's guide is
+// also called VN Core, and has other names for the same numbers.
+var identifierSystems = map[string]string{
+	nationalIDs: nationalIDs, "http://fhir.hl7.org.vn/core/sid/cccd": nationalIDs,
+	citizenIDs: citizenIDs, "http://fhir.hl7.org.vn/core/sid/cmnd": citizenIDs,
+	insuranceIDs: insuranceIDs, "http://fhir.hl7.org.vn/core/sid/bhyt": insuranceIDs,
+}
+
+func systemNames() string { return strings.Join(slices.Sorted(maps.Keys(identifierSystems)), ", ") }
 
 // An object is a FHIR resource or element in JSON.
 type object map[string]any
@@ -104,16 +115,13 @@ func addressOf(p agency.Patient) object {
 
 // capabilities returns the CapabilityStatement of the server at base.
 func (s *site) capabilities(base string) object {
-	patient := object{"type": "Patient", "supportedProfile": []string{patientProfile}, "versioning": "no-version",
+	patient := object{"type": "Patient", "supportedProfile": []string{patientProfile}, "versioning": "no-version", "documentation": s.both("fhir.search"),
 		"interaction": []object{{"code": "read"}, {"code": "search-type"}}}
-	for _, name := range []string{"_id", "identifier", "active", "commune"} {
-		param := object{"name": name, "type": "token"}
-		if name == "commune" {
-			param["documentation"] = s.both("fhir.commune")
-		}
-		patient.add("searchParam", param)
+	docs := map[string]string{"identifier": s.both("fhir.identifier") + "\n\n" + systemNames(), "commune": s.both("fhir.commune"), "_summary": s.both("fhir.summary")}
+	for _, name := range []string{"_id", "identifier", "active", "commune", "_summary"} {
+		patient.add("searchParam", object{"name": name, "type": "token"}.set("documentation", docs[name]))
 	}
-	return object{"resourceType": "CapabilityStatement", "status": "active", "date": "2026-12-27", "kind": "instance", "fhirVersion": "4.0.1",
+	return object{"resourceType": "CapabilityStatement", "status": "active", "date": "2026-12-31", "kind": "instance", "fhirVersion": "4.0.1",
 		"format": []string{"json"}, "software": object{"name": "tramxa"}, "implementation": object{"description": s.both("fhir.about"), "url": base},
 		"rest": []object{{"mode": "server", "security": object{"description": "Authorization: Bearer TOKEN"}, "resource": []object{patient}}}}
 }

@@ -3,12 +3,14 @@ package agency
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/replication/derived"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
@@ -34,16 +36,20 @@ type Patient struct {
 	Province borders.Province
 }
 
-// A PatientQuery selects the patients that match all of its nonzero fields. It needs an ID, a number or a commune.
+// A PatientQuery selects the patients that match all of its nonzero fields. Any element of a list may match.
+// Unless it only counts, it needs IDs, numbers or communes.
 type PatientQuery struct {
-	ID                population.ID
-	Number, Insurance string // if both are set, either may match
-	Commune           string
-	Active            *bool
+	IDs      []population.ID
+	Numbers  []derived.Number
+	Communes []string
+	Active   *bool
 
 	After population.ID // the last patient of the previous page
-	Limit int
+	Limit int           // 0 only counts
 }
+
+// NamesPersons reports whether q asks for particular persons.
+func (q PatientQuery) NamesPersons() bool { return len(q.IDs)+len(q.Numbers) > 0 }
 
 // A PatientPage is a page of patients in order of ID. An ID never changes, so changes to a register between two
 // pages neither repeat nor skip a patient who matches throughout.
@@ -51,26 +57,42 @@ type PatientPage struct {
 	Patients []Patient
 	Total    int  // of all pages
 	More     bool // there is another page
-	Annulled bool // the queried ID existed, but all its entries were annulled
+	Annulled bool // the only queried ID existed, but all its entries were annulled
+
+	// Disclosed lists the persons for the audit log: the Patients, or those whom a count by ID or number confirms.
+	Disclosed []population.ID
 }
 
 // ErrPatientQuery means that a PatientQuery would select all persons.
 var ErrPatientQuery = i18n.Errorf("Hãy tìm theo identifier, _id hoặc commune.", "search by identifier, _id or commune")
 
-// A candidate is a person's entry in the index of a register.
-type candidate struct {
-	member
+// A patientGroup is the commune and state that some persons of a register share.
+type patientGroup struct {
 	commune string
 	active  bool
 }
 
+// A candidate is a person who may be on a page.
+type candidate struct {
+	member
+	patientGroup
+}
+
+// rank puts the current record first, because a person who moved with a handover has one id in both registers.
+func (c candidate) rank() int {
+	if c.active {
+		return 0
+	}
+	return 1
+}
+
 // FindPatients returns the matching persons of the token's communes. It returns ErrScope if the token is not for FHIR
-// or does not cover q.Commune. The caller must call RecordAccess before disclosing the result.
+// or does not cover all q.Communes. The caller must call RecordAccess before disclosing the result.
 func (o Service) FindPatients(t Token, q PatientQuery) (page PatientPage, err error) {
-	if !t.FHIR || q.Commune != "" && !t.Covers(q.Commune) {
+	if !t.FHIR || slices.ContainsFunc(q.Communes, func(code string) bool { return !t.Covers(code) }) {
 		return page, ErrScope
 	}
-	if q.ID == 0 && q.Number+q.Insurance+q.Commune == "" {
+	if !q.NamesPersons() && len(q.Communes) == 0 && q.Limit > 0 {
 		return page, ErrPatientQuery
 	}
 	err = o.Hub.View(func(v *fsm.View) error {
@@ -81,30 +103,39 @@ func (o Service) FindPatients(t Token, q PatientQuery) (page PatientPage, err er
 		if now, err := t.bordersStamp(v, land.Day); err != nil || now != t.Borders {
 			return cmp.Or[error](err, ErrBordersChanged)
 		}
-		if _, ok := land.Commune(q.Commune); q.Commune != "" && !ok { // an empty page would say that all have left
-			return ErrBordersChanged
+		for _, code := range q.Communes {
+			if _, ok := land.Commune(code); !ok { // an empty page would say that all have left
+				return ErrBordersChanged
+			}
 		}
 		var all []candidate
 		for _, commune := range land.Communes {
-			if !t.Covers(commune.Code) || q.Commune != "" && q.Commune != commune.Code {
+			if !t.Covers(commune.Code) || len(q.Communes) > 0 && !slices.Contains(q.Communes, commune.Code) {
 				continue
 			}
 			for _, s := range commune.Stations {
-				found, err := o.candidates(v, s, land.Of(s), q)
+				groups, err := o.patientGroups(v, s, land.Of(s), q)
 				if err != nil {
 					return err
 				}
-				for _, c := range found {
-					if c.commune == commune.Code && (q.Active == nil || *q.Active == c.active) {
-						all = append(all, c)
+				for g, ids := range groups {
+					if g.commune != commune.Code || q.Active != nil && *q.Active != g.active {
+						continue
+					}
+					if page.Total += len(ids); q.Limit == 0 && q.NamesPersons() {
+						page.Disclosed = append(page.Disclosed, ids...)
+					}
+					ids = ids[sort.Search(len(ids), func(i int) bool { return ids[i] > q.After }):]
+					for _, id := range ids[:min(len(ids), q.Limit+1)] {
+						all = append(all, candidate{member{s, id}, g})
 					}
 				}
-				page.Annulled = page.Annulled || q.ID != 0 && land.Of(s).Commune == commune.Code && isAnnulled(v.Register(s), q.ID)
+				page.Annulled = page.Annulled || len(q.IDs) == 1 && land.Of(s).Commune == commune.Code && isAnnulled(v.Register(s), q.IDs[0])
 			}
 		}
-		page.Total = len(all)
-		all = slices.DeleteFunc(all, func(c candidate) bool { return c.id <= q.After })
-		slices.SortFunc(all, func(a, b candidate) int { return cmp.Compare(a.id, b.id) })
+		slices.SortFunc(all, func(a, b candidate) int {
+			return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.station, b.station))
+		})
 		page.More = 0 < q.Limit && q.Limit < len(all)
 		books := make(map[journal.Station]*register.View)
 		for _, c := range all[:min(q.Limit, len(all))] {
@@ -115,7 +146,7 @@ func (o Service) FindPatients(t Token, q PatientQuery) (page PatientPage, err er
 			if err != nil {
 				return err
 			}
-			page.Patients = append(page.Patients, p)
+			page.Patients, page.Disclosed = append(page.Patients, p), append(page.Disclosed, p.ID)
 		}
 		return nil
 	})
@@ -127,43 +158,40 @@ func isAnnulled(book *register.View, id population.ID) bool {
 	return (p == nil || !p.Exists()) && len(book.Revisions(population.Ref{Type: population.TypePerson, ID: id})) > 0
 }
 
-type candidatesKey struct{ share string }
+type patientGroupsKey struct{ share string }
 
-// candidates returns the persons of a register that have q's ID and numbers. The result must not be modified.
-func (o Service) candidates(v *fsm.View, s journal.Station, share borders.Assignment, q PatientQuery) ([]candidate, error) {
-	var list []candidate
+// patientGroups returns the sorted ids of a register's persons who have q's IDs and numbers. The result must not
+// be modified.
+func (o Service) patientGroups(v *fsm.View, s journal.Station, share borders.Assignment, q PatientQuery) (map[patientGroup][]population.ID, error) {
+	groups := make(map[patientGroup][]population.ID)
 	add := func(p *population.Person) bool {
-		if p != nil && p.Exists() && !p.IsVisitor() && (q.ID == 0 || q.ID == p.ID) {
-			list = append(list, candidate{member{s, p.ID}, share.Household(p.LastStay().Household), p.Active()})
+		if p != nil && p.Exists() && !p.IsVisitor() && (len(q.IDs) == 0 || slices.Contains(q.IDs, p.ID)) {
+			g := patientGroup{share.Household(p.LastStay().Household), p.Active()}
+			groups[g] = append(groups[g], p.ID)
 		}
 		return true
 	}
-	book := v.Register(s)
-	switch {
-	case q.Number+q.Insurance != "":
-		var ids []population.ID
-		if q.Number != "" {
-			ids = book.ByPersonalNumber(q.Number)
-		}
-		if q.Insurance != "" {
-			ids = slices.Concat(ids, book.ByInsurance(q.Insurance))
-		}
-		for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
+	if len(q.IDs) > 0 && len(q.Numbers) == 0 {
+		book := v.Register(s)
+		for _, id := range slices.Compact(slices.Sorted(slices.Values(q.IDs))) {
 			add(book.Person(id))
 		}
-	case q.ID != 0:
-		add(book.Person(q.ID))
-	default:
-		row, _, err := v.Station(s)
-		if err != nil {
-			return nil, err
-		}
-		return hub.CachedResult(o.Hub, v, row, candidatesKey{share.Stamp}, func(book *register.View) ([]candidate, error) {
-			err := book.PersonSummaries(add)
-			return list, err
-		})
+		return groups, book.Err()
 	}
-	return list, book.Err()
+	row, _, err := v.Station(s)
+	if err != nil {
+		return nil, err
+	}
+	if len(q.Numbers) > 0 {
+		found, err := o.Hub.Numbers().Find(v, row, q.Numbers...)
+		for _, p := range found {
+			add(p)
+		}
+		return groups, err
+	}
+	return hub.CachedResult(o.Hub, v, row, patientGroupsKey{share.Stamp}, func(book *register.View) (map[patientGroup][]population.ID, error) {
+		return groups, book.PersonSummaries(add)
+	})
 }
 
 func (g Grant) patientOf(book *register.View, c candidate, land *borders.Map) (Patient, error) {
