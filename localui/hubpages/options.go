@@ -27,6 +27,8 @@ type Options struct {
 	Now       func() time.Time // defaults to time.Now
 	Log       *slog.Logger
 
+	Rebuilding func() (percent int, rebuilding bool) // see hub.Hub.Rebuilding; may be nil
+
 	Hub      *hub.Hub         // nil disables the pages that use the replicated state
 	Monitor  *monitor.Monitor // if nil, the servers page lists no alerts
 	Staff    StaffOptions

@@ -66,7 +66,7 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 		}
 		if err == nil {
 			a, _ := h.o.Staff.Office.SessionAccount(v.Session) // without an account, the role has no rights
-			err = h.callPage(&pageCall{ResponseWriter: w, right: need, role: a.Role, log: h.log}, r, v, page)
+			err = h.callPage(&pageCall{ResponseWriter: w, right: need, role: a.Role, log: h.log}, r, v, h.unlessRebuilding(page))
 		}
 		if status, key := hubErrorText(err); key != "" {
 			w.Header().Del("Content-Disposition")

@@ -30,6 +30,7 @@ type MeasuresResponse struct {
 func (n *Node) today() population.Date { return submissions.VietnamDate(n.Hub.Now()) }
 
 func (n *Node) openFigures(w *components) {
+	w.pages.Rebuilding = n.Hub.Rebuilding
 	n.serve(nil, MeasuresCommand)
 	w.handle("POST /v1/outlines", control.JSONHandler(n.importOutlines))
 	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
