@@ -1,6 +1,6 @@
 // Command fieldsim measures tramxa with synthetic communes: sync traffic compared with plain
 // HTTPS (wire), hub load from collaborators' phones (phones), hub load from a whole province
-// (size), a district server's traffic and memory (district), a station's CPU time and memory (cost),
+// (size), a district server's traffic and memory (district), the CPU time and memory of a station (cost) and a hub (hub-cost),
 // the national store (country), and the share of register errors that a station detects (quality).
 // It also looks for faults in a province with random work (province).
 package main
@@ -27,6 +27,6 @@ func main() {
 
 func run(ctx context.Context, args []string, stdout io.Writer) error {
 	root := cli.Group("fieldsim", "Measure tramxa with synthetic communes", wireCommand(stdout), phonesCommand(stdout),
-		sizeCommand(stdout), costCommand(stdout), countryCommand(stdout), qualityCommand(stdout), bookCommand(stdout), districtCommand(stdout), provinceCommand(stdout), dictionaryCommand(), phonesNodeCommand(stdout))
+		sizeCommand(stdout), costCommand(stdout), hubCostCommand(stdout), countryCommand(stdout), qualityCommand(stdout), bookCommand(stdout), districtCommand(stdout), provinceCommand(stdout), dictionaryCommand(), phonesNodeCommand(stdout))
 	return cli.Execute(ctx, cli.Setup(root, stdout, os.Stderr), args)
 }

@@ -15,8 +15,6 @@ import (
 	"syscall"
 	"time"
 
-	"tramxa/appliance/lib/crcjson"
-	"tramxa/appliance/lib/schedule"
 	"tramxa/cmd/fieldsim/size"
 )
 
@@ -135,12 +133,9 @@ func (r *run) tramxa(args ...string) {
 	r.addExited(cmd)
 }
 
-// start starts the station in dir and waits for its login page. It first marks the nightly jobs as done, or they
-// would run five minutes later, during another step.
+// start starts the station in dir, without overdue nightly jobs, and waits for its login page.
 func (r *run) start(dir string) {
-	done := map[string]any{"began": time.Now().Add(-time.Minute).UTC(), "done": true}
-	b, err := crcjson.Encode(map[string]any{"version": 1, "runs": map[string]any{"check": done, "backup": done, "machine": done}})
-	if r.err = cmp.Or(r.err, err, writeFile(filepath.Join(r.dir, dir, schedule.FileName), string(b))); r.err != nil {
+	if r.err = cmp.Or(r.err, size.MarkNightlyDone(filepath.Join(r.dir, dir), time.Now().Add(-time.Minute))); r.err != nil {
 		return
 	}
 	var log bytes.Buffer

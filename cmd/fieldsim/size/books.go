@@ -63,9 +63,14 @@ func (b Books) Generate(ctx context.Context, stations int) error {
 	return ctx.Err()
 }
 
-func (b Books) write(n int) error {
+// commune returns station n with an empty journal, and its commune before any event.
+func (b Books) commune(n int) (*replicationtest.Station, *synthetic.Commune) {
 	s := sender(n)
-	c := synthetic.New(synthetic.Options{Seed: int64(n), Persons: b.Persons, Mint: population.Mint(s.Origin.Mint), Unit: unitOf(n)})
+	return s, synthetic.New(synthetic.Options{Seed: int64(n), Persons: b.Persons, Mint: population.Mint(s.Origin.Mint), Unit: unitOf(n)})
+}
+
+func (b Books) write(n int) error {
+	s, c := b.commune(n)
 	var made book
 	var sent journal.Seq
 	for _, entries := range contacts(c, b.Months) {

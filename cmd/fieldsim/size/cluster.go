@@ -7,6 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -22,7 +24,7 @@ type node struct {
 	dir   string
 	cmd   *exec.Cmd
 	ended chan struct{}
-	pid   atomic.Int64 // 0 while deliberately killed
+	pid   atomic.Int64 // 0 while deliberately stopped
 	spent float64      // CPU seconds of its earlier processes
 }
 
@@ -37,6 +39,8 @@ type cluster struct {
 
 func (o Options) nodeDir(i int) string { return filepath.Join(o.Dir, fmt.Sprintf("n%d", i+1)) }
 
+func (o Options) caFile() string { return filepath.Join(o.Dir, "ca.key") }
+
 func (o Options) command(ctx context.Context, args ...string) ([]byte, error) {
 	out, err := exec.CommandContext(ctx, o.Program, args...).Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
@@ -45,25 +49,27 @@ func (o Options) command(ctx context.Context, args ...string) ([]byte, error) {
 	return out, err
 }
 
+// hub runs a subcommand of 'tramxa hub' on the first node.
+func (c *cluster) hub(ctx context.Context, args ...string) error {
+	_, err := c.command(ctx, slices.Concat([]string{"hub"}, args, []string{"--dir", c.nodes[0].dir})...)
+	return err
+}
+
 func (o Options) initNodes(ctx context.Context) error {
 	if _, err := os.Stat(o.nodeDir(0)); err == nil {
 		return nil
 	}
-	var at, peers []string
-	for range 3 * o.Nodes {
-		l, err := replicationtest.Listen()
-		if err != nil {
-			return err
-		}
-		defer l.Close()
-		at = append(at, l.Addr().String())
+	at, err := freeAddresses(3 * o.Nodes)
+	if err != nil {
+		return err
 	}
+	var peers []string
 	for i := range o.Nodes {
 		peers = append(peers, "--peer", fmt.Sprintf("n%d=%s,%s", i+1, at[3*i], at[3*i+1]))
 	}
 	for i := range o.Nodes {
 		dir := o.nodeDir(i)
-		args := []string{"hub", "init", "--dir", dir, "--id", filepath.Base(dir), "--ca", filepath.Join(o.Dir, "ca.key"), "--page", at[3*i+2]}
+		args := []string{"hub", "init", "--dir", dir, "--id", filepath.Base(dir), "--ca", o.caFile(), "--page", at[3*i+2]}
 		if _, err := o.command(ctx, append(args, peers...)...); err != nil {
 			return err
 		}
@@ -83,6 +89,9 @@ func (c *cluster) start() error {
 	c.pin = cert.Pin
 	for i := range first.Peers {
 		n := &node{dir: c.nodeDir(i)}
+		if err := MarkNightlyDone(n.dir, time.Now()); err != nil {
+			return err
+		}
 		if err := c.run(n); err != nil {
 			return err
 		}
@@ -127,18 +136,24 @@ func (c *cluster) restart(n *node) error {
 }
 
 func (c *cluster) stop() {
+	var all sync.WaitGroup
 	for _, n := range c.nodes {
-		if n.cmd.Process.Signal(os.Interrupt) != nil {
-			_ = n.cmd.Process.Kill() // already exited, or the signal is unsupported
-		}
+		all.Go(n.stop)
 	}
-	for _, n := range c.nodes {
-		select {
-		case <-n.ended:
-		case <-time.After(replicationtest.Timeout):
-			_ = n.cmd.Process.Kill() // it may have ended just now
-			<-n.ended
-		}
+	all.Wait()
+}
+
+func (n *node) stop() {
+	n.spent = n.CPU()
+	n.pid.Store(0)
+	if n.cmd.Process.Signal(os.Interrupt) != nil {
+		_ = n.cmd.Process.Kill() // already exited, or the signal is unsupported
+	}
+	select {
+	case <-n.ended:
+	case <-time.After(replicationtest.Timeout):
+		_ = n.cmd.Process.Kill() // it may have ended just now
+		<-n.ended
 	}
 }
 

@@ -3,5 +3,6 @@
 //
 // A run consists of steps, and its directory is kept, so that a later run loads only the
 // missing books or only runs queries. Each step emits rows with the elapsed time and, on Linux,
-// each node's CPU time and memory. [Compare] measures two programs in one run.
+// each node's CPU time and memory. [Compare] measures two programs in one run, and [Cost] checks
+// one node against its targets.
 package size

@@ -2,18 +2,22 @@ package size
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/replicationtest"
 	"tramxa/service/node/control"
 )
 
@@ -91,22 +95,57 @@ func (l *loading) station(ctx context.Context, n int) error {
 	if err != nil {
 		return err
 	}
-	s := sender(n)
-	tls, err := identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: l.pin})
+	l.mu.Lock()
+	l.row.Persons += b.Persons
+	l.mu.Unlock()
+	return l.connect(ctx, sender(n), func(conn *link.Conn) error { return l.send(ctx, conn, b) })
+}
+
+// record measures pages directly after station 1 has sent one more record.
+func (c *cluster) record(ctx context.Context) error {
+	b, err := c.signIn(ctx)
+	s, commune := c.Books.commune(1)
+	if err = cmp.Or(err, s.Write(slices.Concat(contacts(commune, c.Books.Months)...)...)); err != nil {
+		return err
+	}
+	l := &loading{cluster: c, row: new(Row)}
+	send := func(conn *link.Conn) error {
+		has := conn.Welcome().Watermark(journal.LaneRegister).Seq
+		for head, _ := s.Head(journal.LaneRegister); head <= has; head++ { // includes the records of earlier runs
+			m := population.Member{ID: population.NewID(population.Mint(s.Origin.Mint), 5_000_000+uint32(head)), Facts: population.Facts{Name: "Lò Văn Khiêm", Sex: population.Male}}
+			last := population.MonthPeriod(2026, 1) + population.Period(c.Books.Months-1)
+			if err := s.Write(population.PersonRegistered{Household: commune.Households[0].ID, Member: m, Date: last.First(), Period: last}); err != nil {
+				return err
+			}
+		}
+		raw, _, err := s.Batch(journal.LaneRegister, has+1, 1)
+		if err != nil {
+			return err
+		}
+		return l.send(ctx, conn, book{Batches: [][]byte{raw}})
+	}
+	var actions []action
+	for _, page := range []string{"/", "/tong-hop", "/thong-ke", "/hoi?subject=persons&rows=ethnicity&columns=age"} {
+		open := func() error { return b.open(ctx, page) }
+		actions = append(actions, action{"before: " + page, open}, action{"and " + page, func() error { return cmp.Or(c.connect(ctx, s, send), open()) }})
+	}
+	return c.measureEach("record", append(actions, action{"until idle", func() error { return c.waitIdle(ctx) }})...)
+}
+
+// connect calls use with a connection from s to the leader, until it succeeds.
+func (c *cluster) connect(ctx context.Context, s *replicationtest.Station, use func(*link.Conn) error) error {
+	tls, err := identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: c.pin})
 	if err != nil {
 		return err
 	}
 	d := &link.Dialer{TLS: tls}
 	hello := link.Hello{ProtocolMin: link.ProtocolMin, ProtocolMax: link.ProtocolMax, Station: s.Origin.Station, Epoch: s.Origin.Epoch, Install: [16]byte{1}}
-	l.mu.Lock()
-	l.row.Persons += b.Persons
-	l.mu.Unlock()
 	return retry(ctx, func() (err error) {
-		for _, node := range l.nodes {
+		for _, node := range c.nodes {
 			var conn *link.Conn
 			if conn, err = d.Dial(ctx, node.Link, hello); err == nil {
 				defer conn.Close()
-				return l.send(ctx, conn, b)
+				return use(conn)
 			}
 		}
 		return err

@@ -1,10 +1,13 @@
 package size
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
+	"strings"
 
 	"tramxa/replication/province/pgfeed"
 )
@@ -20,7 +23,7 @@ type Options struct {
 	Stations    int
 	Nodes       int      // size of a new hub; ignored if Dir already has one
 	Concurrency int      // stations that send concurrently
-	Steps       []string // any of load, rest, roll-up, ask and feed
+	Steps       []string // keys of steps
 	Kills       int      // times to kill the leader during the first feed pass
 	Emit        func(Row) error
 }
@@ -56,6 +59,14 @@ var steps = map[string]func(*cluster, context.Context) error{
 		return c.measure("load", func(r *Row) error { return c.load(ctx, r) })
 	},
 	"rest": (*cluster).rest, "roll-up": (*cluster).rollUp, "ask": (*cluster).ask, "feed": (*cluster).feed,
+	"pages": (*cluster).crawl, "api": (*cluster).api, "record": (*cluster).record, "idle": (*cluster).idle,
+	"update": (*cluster).update, "nightly": (*cluster).nightly, "backup": (*cluster).backup, "join": (*cluster).join,
+	"restart": func(c *cluster, ctx context.Context) error {
+		if err := cmp.Or(c.hub(ctx, "movers"), c.waitIdle(ctx)); err != nil { // or the derived files would be missing
+			return err
+		}
+		return c.reboot(ctx, "restart", func(string) error { return nil })
+	},
 }
 
 // Measure starts the hub, runs the steps in o.Steps and stops the hub.
@@ -85,7 +96,7 @@ func Measure(ctx context.Context, o Options) error {
 func (o Options) prepare(ctx context.Context) error {
 	for _, s := range o.Steps {
 		if steps[s] == nil {
-			return fmt.Errorf("unknown step %q: there are load, rest, roll-up, ask and feed", s)
+			return fmt.Errorf("unknown step %q: there are %s", s, strings.Join(slices.Sorted(maps.Keys(steps)), ", "))
 		}
 	}
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {

@@ -64,6 +64,21 @@ func (c *cluster) measure(name string, step func(*Row) error) error {
 	return c.Emit(r)
 }
 
+// An action is one measured part of a step.
+type action struct {
+	what string
+	do   func() error
+}
+
+func (c *cluster) measureEach(step string, actions ...action) error {
+	for _, a := range actions {
+		if err := c.measure(step, func(r *Row) error { r.What = a.what; return a.do() }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (c *cluster) watch(name string, step func(*Row) error) (Row, error) {
 	used := make([]Usage, len(c.nodes))
 	for i, n := range c.nodes {

@@ -1,0 +1,149 @@
+package size
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/replicationtest"
+)
+
+// MarkNightlyDone records in a stopped node's directory that its nightly jobs ran at the given time. Overdue jobs
+// would run five minutes after the start, during some other step.
+func MarkNightlyDone(dir string, at time.Time) error {
+	done := map[string]any{"began": at.UTC(), "done": true}
+	b, err := crcjson.Encode(map[string]any{"version": 1, "runs": map[string]any{"check": done, "backup": done, "machine": done}})
+	if err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, schedule.FileName), b, 0o600)
+}
+
+// reboot stops the first node, calls prepare with its directory, and measures the start and the first pages.
+func (c *cluster) reboot(ctx context.Context, step string, prepare func(dir string) error) error {
+	n := c.nodes[0]
+	n.stop()
+	if err := prepare(n.dir); err != nil {
+		return err
+	}
+	var b browser
+	return c.measureEach(step,
+		action{"until logged in", func() (err error) {
+			if err = c.run(n); err != nil {
+				return err
+			}
+			return retry(ctx, func() (err error) { b, err = c.signIn(ctx); return err })
+		}},
+		action{"/", func() error { return b.open(ctx, "/") }},
+		action{"/thong-ke", func() error { return b.open(ctx, "/thong-ke") }},
+		action{"until idle", func() error { return cmp.Or(c.hub(ctx, "movers"), c.waitIdle(ctx)) }})
+}
+
+// update restarts the first node with derived files that it reads and then rejects, like those of another version.
+func (c *cluster) update(ctx context.Context) error {
+	return c.reboot(ctx, "update", func(dir string) error {
+		names, err := filepath.Glob(filepath.Join(dir, "data", "derived", "*"))
+		for _, name := range names {
+			if info, failed := os.Stat(name); failed == nil {
+				err = cmp.Or(err, os.Truncate(name, info.Size()-1))
+			}
+		}
+		return err
+	})
+}
+
+// nightly restarts the first node with overdue jobs, and waits for its check and snapshot.
+func (c *cluster) nightly(ctx context.Context) error {
+	began := time.Now()
+	if err := c.reboot(ctx, "restart", func(dir string) error { return MarkNightlyDone(dir, began.AddDate(0, 0, -2)) }); err != nil {
+		return err
+	}
+	return c.measure("nightly", func(*Row) error {
+		return retry(ctx, func() error {
+			var state struct {
+				Version int
+				Runs    map[string]struct {
+					Began time.Time
+					Done  bool
+				}
+			}
+			b, err := os.ReadFile(filepath.Join(c.nodes[0].dir, schedule.FileName))
+			if err == nil {
+				err = json.NewDecoder(bytes.NewReader(b)).Decode(&state) // the checksum follows
+			}
+			if run := state.Runs["check"]; !run.Done || run.Began.Before(began) {
+				return cmp.Or(err, errors.New("the nightly check has not ended"))
+			}
+			return nil
+		})
+	})
+}
+
+func (c *cluster) idle(ctx context.Context) error {
+	return c.measureEach("idle", action{"a minute", func() error { ctxtime.Sleep(ctx, time.Minute); return ctx.Err() }})
+}
+
+func (c *cluster) backup(ctx context.Context) error {
+	to, err := os.MkdirTemp(c.Dir, "backup")
+	if err == nil {
+		to, err = filepath.Abs(to)
+	}
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(to)
+	_ = c.hub(ctx, "backup", "code", "--ca", c.caFile()) // fails if an earlier run has made the code
+	return c.measureEach("backup", action{"with its test restore", func() error { return c.hub(ctx, "backup", "--to", to) }})
+}
+
+// join adds a temporary node to the hub, and measures that node until it has derived everything.
+func (c *cluster) join(ctx context.Context) error {
+	id := fmt.Sprint("n", time.Now().Unix()) // a removed node's id cannot be used again
+	n := &node{dir: filepath.Join(c.Dir, id)}
+	defer os.RemoveAll(n.dir)
+	at, err := freeAddresses(3)
+	if err != nil {
+		return err
+	}
+	peer := fmt.Sprintf("%s=%s,%s", id, at[0], at[1])
+	args := []string{"hub", "init", "--dir", n.dir, "--id", id, "--ca", c.caFile(), "--page", at[2], "--peer", peer}
+	for _, p := range c.nodes[0].Peers {
+		args = append(args, "--peer", fmt.Sprintf("%s=%s,%s", p.ID, p.Raft, p.Link))
+	}
+	if _, err := c.command(ctx, args...); err != nil {
+		return err
+	}
+	if err := c.run(n); err != nil {
+		return err
+	}
+	defer n.stop()
+	joined := &cluster{Options: c.Options, nodes: []*node{n}}
+	err = joined.measureEach("join",
+		action{"the new node, until it votes", func() error { return retry(ctx, func() error { return c.hub(ctx, "member", "add", peer) }) }},
+		action{"the new node, until idle", func() error { return cmp.Or(joined.hub(ctx, "movers"), joined.waitIdle(ctx)) }})
+	n.pid.Store(0) // a removed node may exit
+	return errors.Join(err, c.hub(context.WithoutCancel(ctx), "member", "remove", id))
+}
+
+// freeAddresses returns n loopback addresses that are not in use.
+func freeAddresses(n int) (at []string, err error) {
+	for range n {
+		l, err := replicationtest.Listen()
+		if err != nil {
+			return nil, err
+		}
+		defer l.Close()
+		at = append(at, l.Addr().String())
+	}
+	return at, nil
+}
