@@ -29,17 +29,14 @@ func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Mo
 	if !c.now.Known && !c.now.Hidden {
 		return comparison{}
 	}
-	switch c.then = v.of(i, then, other); {
-	case !c.then.Known && !c.then.Hidden:
+	if c.then = v.of(i, then, other); !c.then.Known && !c.then.Hidden {
 		return comparison{}
-	case !c.now.Known || !c.then.Known:
-		return comparison{now: indicator.Figure{Hidden: true}, then: indicator.Figure{Hidden: true}}
 	}
-	all, allThen := v.of(i, p, v.months), v.of(i, p, wholeOther)
-	differ := func(a, b indicator.Figure) bool {
-		return a.Count != b.Count || a.Of != b.Of || a.Hidden && a.Value != b.Value
+	differ := func(a, b *indicator.Sum) bool {
+		x, y := i.Of(a), i.Of(b)
+		return x.Count != y.Count || x.Of != y.Of
 	}
-	c.narrowed = differ(c.now, all) || differ(c.then, allThen)
+	c.narrowed = differ(v.sum(now, selected), v.sum(p, v.months)) || differ(v.sum(then, other), v.sum(p, wholeOther))
 	return c
 }
 

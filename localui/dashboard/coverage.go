@@ -156,19 +156,15 @@ func (v *view) extentNotes(e indicator.Extent) (notes []string) {
 		if e.Late > 0 {
 			notes = append(notes, v.Text("atlas.late_books", "n", e.Late))
 		}
-		if e.Silent > 0 && v.rule != nil { // their persons may be few, or reveal a hidden population
-			notes = append(notes, v.Text("atlas.silent_books_uncounted", "n", e.Silent, "of", e.Books))
-		} else if e.Silent > 0 {
-			notes = append(notes, v.Text("atlas.silent_books", "n", e.Silent, "of", e.Books, "persons", v.Num(e.SilentPersons)))
+		if e.Silent > 0 {
+			notes = append(notes, v.Text("atlas.silent_books", "n", e.Silent, "of", e.Books, "persons", v.disclosed("population", e.SilentPersons).Text))
 		}
 		if e.WithGaps > 0 {
 			notes = append(notes, v.Text("atlas.gap_books", "n", e.WithGaps, "of", e.Books))
 		}
 	}
-	if e.Backlog > 0 && v.rule != nil {
-		notes = append(notes, v.Text("atlas.backlog_uncounted"))
-	} else if e.Backlog > 0 {
-		notes = append(notes, v.Text("atlas.backlog", "n", v.Num(e.Backlog)))
+	if e.Backlog > 0 {
+		notes = append(notes, v.Text("atlas.backlog", "n", v.disclosed("", e.Backlog).Text))
 	}
 	return notes
 }

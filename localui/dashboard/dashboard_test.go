@@ -188,11 +188,8 @@ func (o fixture) yearbook(t *testing.T) {
 	}
 	o.get(t, "/nien-giam?so-nho=1", append(said, "Triệt sản", "sàng lọc sơ sinh là", "Lưu hành nội bộ")...)
 	said = append(said, "Chi cục Dân số", "Bảng 1. ", "Hình 1. ")
-	o.get(t, "/nien-giam", append(said, "Mục lục", "được ẩn bằng dấu ×")...)
+	o.get(t, "/nien-giam", append(said, "Mục lục", "làm tròn đến 5")...)
 	o.get(t, "/nien-giam?co-quan=Sở+Y+tế", "Sở Y tế", "co-quan=S")
-	if small := o.get(t, "/nien-giam?noi=99003"); strings.Contains(small, "Triệt sản") || strings.Contains(small, "sàng lọc sơ sinh là") {
-		t.Error("the yearbook of a small commune tells of the health of a handful")
-	}
 	holds(t, workbook(t, o.get(t, "/nien-giam?tep=xlsx")), append(said, "<lineChart>", "<v>"+o.counted(t, "births")+"</v>")...)
 	reader := exec.Command("pdftotext", "-layout", "-", "-")
 	if reader.Err != nil {
@@ -215,7 +212,7 @@ func (o fixture) yearbook(t *testing.T) {
 
 var (
 	tableRow  = regexp.MustCompile(`(?s)<tr>.*?</tr>`)
-	smallCell = regexp.MustCompile(`<td[^>]*>[1-4](</td>| / )`)
+	smallCell = regexp.MustCompile(`<td[^>]*>[1-7](</td>| / )`)
 )
 
 // smallCounts checks the yearbook against the open data of the same year.
@@ -230,11 +227,6 @@ func (o fixture) smallCounts(t *testing.T) {
 			if says := i.Name.Vi + " là "; strings.Contains(o.get(t, page), says) || !strings.Contains(o.get(t, page+"&so-nho=1"), says) {
 				t.Errorf("only the exact yearbook must give %v", row)
 			}
-		}
-	}
-	for _, page := range []string{"/nien-giam?noi=99003", "/nien-giam?noi=99003&so-nho=1"} {
-		if shown := strings.Contains(o.get(t, page, "Nhu cầu từng năm"), "Chỗ học lớp 1"); shown != strings.HasSuffix(page, "so-nho=1") {
-			t.Errorf("%s forecasts first-grade places from hidden ages: %t", page, shown)
 		}
 	}
 	if hidden == 0 {

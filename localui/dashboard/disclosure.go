@@ -1,12 +1,9 @@
 package dashboard
 
 import (
-	"math"
-	"slices"
-
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/disclosure"
-	"tramxa/appliance/reporting/forecast"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/chart"
@@ -18,20 +15,31 @@ const exactParam = "so-nho"
 // hiddenMark replaces a figure that the disclosure rule hides.
 const hiddenMark = "×"
 
-// applyDisclosure sets v.rule if the document leaves the office: for users of other agencies, and for
+// applyDisclosure sets the public rule if the document leaves the office: for users of other agencies, and for
 // a yearbook unless the exact edition is requested.
 func (v *view) applyDisclosure() {
-	if !v.external && (v.path != YearbookPath || v.param(exactParam) != "") {
-		return
+	if v.external || v.path == YearbookPath && v.param(exactParam) == "" {
+		v.rule = disclosure.Public
 	}
-	if v.rule = v.land.Disclosure; v.rule == nil {
-		v.rule = v.land.DisclosureCache.NewFilter(v.land.Region)
+}
+
+// exact reports whether the document has all counts as they are in the registers.
+func (v *view) exact() bool { return v.rule == disclosure.None }
+
+// levelOf returns the level of the subdivision code, or of the whole region.
+func (v *view) levelOf(code string) disclosure.Level {
+	switch {
+	case v.hamlets && (code != "" || v.land.PartOfCommune):
+		return disclosure.BelowCommune
+	case !v.hamlets && (v.land.Level.OfProvinces() || v.land.Level == coverage.Province && code == ""):
+		return disclosure.Province
 	}
+	return disclosure.Commune
 }
 
 // legend explains the marks that a table can have.
 func (v *view) legend() string {
-	if v.rule == nil {
+	if v.exact() {
 		return v.Text("atlas.star")
 	}
 	return v.Text("atlas.star") + " " + v.Text("atlas.cross")
@@ -39,29 +47,27 @@ func (v *view) legend() string {
 
 // of returns indicator i for place p and months m, as far as it may be disclosed.
 func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
-	f := i.Of(v.sum(p, m))
-	if v.rule == nil || p.Subset == "" || !f.Known {
-		return v.rule.Figure(i, f, m, p.Code)
-	}
-	// A comparison covers some books and months. It is shown if it equals a sum of whole places.
-	if whole, _ := v.land.Find(p.Code); v.countOf(i, whole, m) == f.Count && i.Of(v.sum(whole, m)).Of == f.Of {
-		return v.rule.Figure(i, f, m, p.Code)
-	}
-	if !slices.ContainsFunc(v.land.Parts, func(part indicator.Place) bool { return len(part.Months) > 0 && !part.SharesBook(p) }) {
-		return indicator.Figure{Hidden: true} // all parts add up to the whole, which differs
-	}
-	var codes []string
-	count := 0
-	for _, part := range v.land.Parts {
-		if part.SharesBook(p) {
-			codes, count = append(codes, part.Code), count+v.rule.PartCount(i, part, m)
+	s, level := v.sum(p, m), v.levelOf(p.Code)
+	if !v.exact() && p.Subset != "" && level == disclosure.Province {
+		// A comparison that leaves out some books is not a province's total.
+		if whole, _ := v.land.Find(p.Code); i.Of(v.sum(whole, m)).Count != i.Of(s).Count {
+			level = disclosure.Commune
 		}
 	}
-	if codes == nil || count != f.Count {
-		return indicator.Figure{Hidden: true}
-	}
-	return v.rule.Figure(i, f, m, codes...)
+	return v.rule.Figure(i, s, level)
 }
+
+// disclosed returns the cell for a count of the selected place. measure is as for disclosure.Rule.Total.
+func (v *view) disclosed(measure string, n int) cell {
+	c := v.rule.Total(measure, v.levelOf(v.place.Code), n)
+	if c.Status == disclosure.Hidden {
+		return cell{Text: hiddenMark}
+	}
+	return v.count(c.N)
+}
+
+// plotted returns the value of c in a chart.
+func (c cell) plotted() float64 { return plottable(c.number, c.value) }
 
 // explainHidden adds a sentence to a line chart that lacks hidden values. If only zeros remain, the sentence replaces the chart.
 func (v *view) explainHidden(p *panel) {
@@ -86,45 +92,15 @@ func (v *view) explainHidden(p *panel) {
 func (v *view) disclosedAges(end population.Period) chart.Ages {
 	persons := &v.place.At(end).Persons
 	a := agesOf(end, persons[population.Male][:], persons[population.Female][:])
-	if v.rule == nil {
+	if v.exact() {
 		return a
 	}
-	const oldest = disclosure.AgeGroups - 2
-	for i, sex := range []int{disclosure.Male, disclosure.Female} {
-		a.Sexes[i] = append(a.Sexes[i][:oldest], a.Sexes[i][oldest]+a.Sexes[i][oldest+1])
-		for group := range a.Sexes[i] {
-			if v.rule.HidesAgeGroup(end, sex, group, v.place.Code) {
-				a.Sexes[i][group] = math.NaN()
-			}
+	const oldest = 80 / 5
+	for sex, groups := range a.Sexes {
+		a.Sexes[sex] = append(groups[:oldest], groups[oldest]+groups[oldest+1])
+		for group, n := range a.Sexes[sex] {
+			a.Sexes[sex][group] = v.disclosed("", int(n)).plotted()
 		}
 	}
 	return a
-}
-
-// hidesPopulation reports whether the population of the selected place at the end of a month is hidden.
-func (v *view) hidesPopulation(end population.Period) bool {
-	return v.rule != nil && v.of(named("population"), v.place, report.Months{From: end, To: end}).Hidden
-}
-
-// disclosedSeries returns those of the series whose forecast reveals no hidden count. The first years of
-// a forecast are close to today's persons of the matching ages.
-func (v *view) disclosedSeries(f forecast.Forecast, list ...series) []series {
-	if v.rule == nil {
-		return list
-	}
-	const schoolAge = 6
-	start := f.Years[0].End
-	if v.hidesPopulation(start) {
-		return nil
-	}
-	young := v.of(named("births"), v.place, report.YearOf(start)).Hidden
-	for age := range schoolAge {
-		young = young || v.rule.HidesAge(start, population.Male, age, v.place.Code) || v.rule.HidesAge(start, population.Female, age, v.place.Code)
-	}
-	hidesOld := func(sex int) bool { return v.rule.HidesAgeGroup(start, sex, disclosure.AgeGroups-2, v.place.Code) }
-	old := hidesOld(disclosure.AllSexes) || hidesOld(disclosure.UnknownSex) // a forecast has only males and females
-	return slices.DeleteFunc(slices.Clone(list), func(n series) bool {
-		return n.key == firstGrade.key && young || n.key == oldest.key && old ||
-			n.key != screening.key && slices.ContainsFunc(f.Years, func(y forecast.Year) bool { return disclosure.Small(n.of(y)) })
-	})
 }

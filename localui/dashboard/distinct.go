@@ -1,7 +1,5 @@
 package dashboard
 
-import "tramxa/appliance/reporting/disclosure"
-
 // distinct returns the population at the end of the period without known duplicates. ok is false if the
 // page has no such figure: only the whole of a province or of the nation has one.
 func (v *view) distinct() (c cell, ok bool) {
@@ -13,14 +11,11 @@ func (v *view) distinct() (c cell, ok bool) {
 	if !f.Known {
 		return v.figure(i, f), true
 	}
-	switch surplus, known := v.land.Surplus(v.end()); {
-	case !known:
+	surplus, known := v.land.Surplus(v.end())
+	if !known {
 		return cell{Text: dash}, true
-	case v.rule != nil && (disclosure.Small(surplus) || disclosure.Small(int(f.Value)-surplus)): // the sum of the books is shown too
-		return cell{Text: hiddenMark}, true
-	default:
-		return v.count(int(f.Value) - surplus), true
 	}
+	return v.disclosed(i.Code, f.Count-surplus), true
 }
 
 // distinctText returns the text of a locale key with that population as "n", or "" if there is none.

@@ -30,14 +30,27 @@ func isNumber(c cell) bool { return c.number }
 func isHidden(c cell) bool { return c.Text == hiddenMark }
 
 // trim removes the rows and columns of p that have no data. It reports whether enough is left to print.
-// A chart keeps its rows. It would mislead unless three quarters of them are drawn and one is not zero.
+// A chart keeps its rows. It would mislead unless three quarters of them are drawn and one is not zero. If it lacks
+// rows because of hidden counts, a table shows the others.
 func (v *view) trim(p *panel) bool {
 	if p.Rows == nil {
 		return p.Drawing != nil || p.Sentences != nil
 	}
 	if p.Drawing != nil {
-		rows := slices.DeleteFunc(slices.Clone(p.Rows), func(row []cell) bool { return !row[1].number || slices.ContainsFunc(row[1:1+p.plotted], isHidden) })
-		return len(rows) >= 2 && 4*len(rows) >= 3*len(p.Rows) && slices.ContainsFunc(rows, func(row []cell) bool { return row[1].value != 0 })
+		drawn, hidden, nonzero := 0, false, false
+		for _, row := range p.Rows {
+			cells := row[1 : 1+p.plotted]
+			if slices.ContainsFunc(cells, isHidden) {
+				hidden = true
+			} else if row[1].number {
+				drawn++
+			}
+			nonzero = nonzero || row[1].value != 0 || hidden && slices.ContainsFunc(cells, func(c cell) bool { return c.value != 0 })
+		}
+		if enough := drawn >= 2 && 4*drawn >= 3*len(p.Rows); enough || !hidden || !nonzero {
+			return enough && nonzero
+		}
+		p.Drawing, p.plotted = nil, 0
 	}
 	rows := slices.DeleteFunc(slices.Clone(p.Rows), func(row []cell) bool {
 		return !slices.ContainsFunc(row, isNumber) && !slices.ContainsFunc(row, isHidden)

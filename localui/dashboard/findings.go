@@ -13,7 +13,7 @@ import (
 
 // solid reports whether a finding may quote f: it has enough cases, and at most 5% of them are unknown.
 func solid(i indicator.Indicator, f indicator.Figure) bool {
-	return f.Known && !f.Hidden && !f.Small && !fewCases(i, f) && f.Unrecorded == 0 && 20*float64(f.Unknown) <= f.Of
+	return f.Known && !f.Small && !fewCases(i, f) && f.Unrecorded == 0 && 20*float64(f.Unknown) <= f.Of
 }
 
 // beyondChance reports whether two values differ by more than chance can explain.

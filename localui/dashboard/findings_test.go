@@ -10,7 +10,6 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
-	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -135,22 +134,6 @@ func TestChangeNeedsComparablePeriods(t *testing.T) {
 		if got := strings.Contains(d.Compared, "cùng sổ"); c.want != "" && got != c.sameBooks {
 			t.Errorf("%s: got the caption %q, want one about the same books: %t", c.name, d.Compared, c.sameBooks)
 		}
-	}
-}
-
-// Without the whole count, the share of it that two periods have in common is unknown.
-func TestHiddenFigureHasNoChange(t *testing.T) {
-	d := show(t, Path, "", func(v *view) *document {
-		v.rule = disclosure.NewFilter(v.land.Region, func(year int) (map[disclosure.Key]bool, error) {
-			if year < 2026 {
-				return nil, nil
-			}
-			return map[disclosure.Key]bool{{Measure: "births"}: true, {Place: "B", Measure: "births"}: true}, nil
-		})
-		return v.dashboard()
-	}, testBook{before: 20, now: 30}, testBook{now: 300, opened: january})
-	if got := d.Tiles[1]; got.Value != hiddenMark || got.Change.Text != "" {
-		t.Errorf("got %q with the change %q, want %q with none", got.Value, got.Change.Text, hiddenMark)
 	}
 }
 

@@ -25,6 +25,19 @@ var (
 	oldest     = series{"atlas.oldest", func(y forecast.Year) int { return y.Oldest }}
 )
 
+// forecastCell returns the value of n in a year. The first years are close to today's persons, so the disclosure rule applies.
+func (v *view) forecastCell(n series, y forecast.Year) cell {
+	switch n.key {
+	case screening.key: // a cost
+		return v.count(n.of(y))
+	case everybody.key:
+		return v.persons(n.of(y))
+	}
+	return v.disclosed("", n.of(y))
+}
+
+func (v *view) persons(n int) cell { return v.disclosed("population", n) }
+
 func (v *view) forecastPage() *document {
 	start := v.months.To
 	d := &document{Title: v.Text("atlas.forecast_title"), Period: v.period(report.Months{From: start, To: start + 12*forecast.Years})}
@@ -32,15 +45,15 @@ func (v *view) forecastPage() *document {
 	if f.Years == nil {
 		return d
 	}
-	if len(v.disclosedSeries(f, everybody)) == 0 {
+	if v.rule.Hides(f.Years[0].Persons) {
 		d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: v.texts("atlas.forecast_hidden")}}
 		return d
 	}
 	d.Panels = []panel{{Title: v.Text("atlas.in_short"), Sentences: append(v.outlook(f), v.explainStart(start))}, v.fan(f)}
-	for _, n := range v.disclosedSeries(f, firstGrade, oldest, screening, elderly) {
+	for _, n := range []series{firstGrade, oldest, screening, elderly} {
 		d.Panels = append(d.Panels, v.seriesPanel(f, n))
 	}
-	if v.rule != nil { // the pyramid and the backtest hold exact counts
+	if !v.exact() { // the pyramid and the backtest hold exact counts
 		d.Panels = append(d.Panels, v.years(f))
 		return d
 	}
@@ -62,11 +75,8 @@ func (v *view) explainStart(start population.Period) string {
 func (v *view) outlook(f forecast.Forecast) []string {
 	now, then := f.Years[0], f.Years[5]
 	said := []string{
-		v.Text("atlas.say_outlook", "month", then.End.Vi(), "n", v.Num(then.Persons), "low", v.Num(then.Low), "high", v.Num(then.High), "now", v.Num(now.Persons), "start", now.End.Vi()),
-		v.Text("atlas.say_needs", "grade", v.Num(then.FirstGrade), "money", v.Num(screening.of(then)), "old", v.Num(then.Oldest), "now", v.Num(now.Oldest)),
-	}
-	if len(v.disclosedSeries(f, firstGrade, oldest)) < 2 {
-		said = said[:1]
+		v.Text("atlas.say_outlook", "month", then.End.Vi(), "n", v.persons(then.Persons).Text, "low", v.persons(then.Low).Text, "high", v.persons(then.High).Text, "now", v.persons(now.Persons).Text, "start", now.End.Vi()),
+		v.Text("atlas.say_needs", "grade", v.disclosed("", then.FirstGrade).Text, "money", v.Num(screening.of(then)), "old", v.disclosed("", then.Oldest).Text, "now", v.disclosed("", now.Oldest).Text),
 	}
 	if f.MostlyNational() {
 		said = append(said, v.Text("atlas.say_national"))
@@ -81,18 +91,18 @@ func (v *view) fan(f forecast.Forecast) panel {
 		Lines: []chart.Line{{Name: v.Text("atlas.counted"), Colour: chart.Ink}, {Name: v.Text("atlas.forecast"), Colour: chart.Blue, Dashed: true}}}
 	add := func(end population.Period, y forecast.Year) {
 		ahead := y.End != 0
-		c.Lines[0].Values = append(c.Lines[0].Values, plottable(end <= f.Years[0].End, float64(v.place.At(end).Total())))
-		c.Lines[1].Values = append(c.Lines[1].Values, plottable(ahead, float64(y.Persons)))
-		c.Times, c.Low, c.High = append(c.Times, end.Vi()), append(c.Low, plottable(ahead, float64(y.Low))), append(c.High, plottable(ahead, float64(y.High)))
+		c.Lines[0].Values = append(c.Lines[0].Values, plottable(end <= f.Years[0].End, v.persons(v.place.At(end).Total()).plotted()))
+		c.Lines[1].Values = append(c.Lines[1].Values, plottable(ahead, v.persons(y.Persons).plotted()))
+		c.Times, c.Low, c.High = append(c.Times, end.Vi()), append(c.Low, plottable(ahead, v.persons(y.Low).plotted())), append(c.High, plottable(ahead, v.persons(y.High).plotted()))
 	}
 	for end := f.Years[0].End - 12*forecast.RateYears; end < f.Years[0].End; end += 12 {
-		if v.sameBooksSince(end, f.Years[0].End) && !v.hidesPopulation(end) {
+		if v.sameBooksSince(end, f.Years[0].End) {
 			add(end, forecast.Year{})
 		}
 	}
 	for _, y := range f.Years {
 		add(y.End, y)
-		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.count(y.Persons), v.count(y.Low), v.count(y.High)})
+		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.persons(y.Persons), v.persons(y.Low), v.persons(y.High)})
 	}
 	p.Drawing = c.Drawing(v.Decimal)
 	return p
@@ -102,8 +112,8 @@ func (v *view) seriesPanel(f forecast.Forecast, n series) panel {
 	p := panel{Title: v.Text(n.key), Heads: v.texts("atlas.end_of", n.key), plotted: 1}
 	c := chart.Lines{Title: p.Title, Whole: true, FromZero: true, Lines: []chart.Line{{Colour: chart.Blue}}}
 	for _, y := range f.Years[1:] {
-		c.Times, c.Lines[0].Values = append(c.Times, y.End.Vi()), append(c.Lines[0].Values, float64(n.of(y)))
-		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.count(n.of(y))})
+		c.Times, c.Lines[0].Values = append(c.Times, y.End.Vi()), append(c.Lines[0].Values, v.forecastCell(n, y).plotted())
+		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.forecastCell(n, y)})
 	}
 	p.Drawing = c.Drawing(v.Decimal)
 	return p
@@ -125,10 +135,10 @@ func (v *view) years(f forecast.Forecast) panel {
 	for i, y := range f.Years[1:] {
 		p.Rows[i] = []cell{{Text: y.End.Vi()}}
 	}
-	for _, n := range v.disclosedSeries(f, everybody, born, firstGrade, screening, elderly, oldest) {
+	for _, n := range []series{everybody, born, firstGrade, screening, elderly, oldest} {
 		p.Heads = append(p.Heads, v.Text(n.key))
 		for i, y := range f.Years[1:] {
-			p.Rows[i] = append(p.Rows[i], v.count(n.of(y)))
+			p.Rows[i] = append(p.Rows[i], v.forecastCell(n, y))
 		}
 	}
 	return p

@@ -96,7 +96,7 @@ func (v *view) filter() filter {
 	}
 	f := filter{Action: v.path, Brief: v.path == Path, Range: v.path != ForecastPath && v.path != YearbookPath, Dated: v.datedBorders(), From: v.param("tu"), To: v.param("den"), Borders: v.param("dia-gioi")}
 	if f.Edition = v.path == YearbookPath; f.Edition {
-		f.MayBeExact, f.Exact, f.Publisher, f.UsualPublisher = !v.external, v.rule == nil, v.param(publisherParam), v.land.Publisher
+		f.MayBeExact, f.Exact, f.Publisher, f.UsualPublisher = !v.external, v.exact(), v.param(publisherParam), v.land.Publisher
 	}
 	add := func(name, key string, options []localui.OptionView) {
 		f.Choices = append(f.Choices, choice{name, v.Text(key), options})

@@ -148,9 +148,7 @@ func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, s
 	a := chart.Area{Code: p.Code, Name: shortName(p.Name), Text: v.figure(i, f).Text, Href: v.href(Path, "noi", p.Code),
 		Value: plottable(f.Known, f.Value), Small: f.Known && f.Small, Absent: state == coverage.NotJoined, Marked: p.Code == v.place.Code,
 		Point: v.land.Points[p.Code], Rings: shape.Polygons(), Merged: shape.Merged, Stale: shape.Stale}
-	if v.rule == nil { // a circle's size would reveal a hidden population
-		a.Size = float64(v.sum(p, m).End.Total())
-	}
+	a.Size = float64(v.rule.Total("population", v.levelOf(p.Code), v.sum(p, m).End.Total()).N)
 	if a.Tip = p.Name + ": " + a.Text; state != "" && state != coverage.Closed {
 		a.Tip += " (" + v.land.Level.Label(state).In(v.Lang) + ")"
 	}

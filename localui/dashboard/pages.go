@@ -23,7 +23,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/demography"
-	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
@@ -65,12 +64,9 @@ type Data struct {
 	Registers func(code string) ([]demography.Book, error)
 	// Surplus, if set, returns the number of known duplicates in the whole region's population at the end of a month.
 	Surplus func(month population.Period) (n int, known bool)
-	// Disclosure hides small counts in what leaves the office. It is nil at a station or district, which does not
-	// know what the province hides. Their yearbook hides the small counts of Region, but is for internal use.
-	Disclosure *disclosure.Filter
-	// DisclosureCache, if set, is the cache of the filter of Region.
-	DisclosureCache *disclosure.Cache
-	Publisher       string // of the yearbook, unless the user names another
+	// PartOfCommune is set at a station that shares its commune with others.
+	PartOfCommune bool
+	Publisher     string // of the yearbook, unless the user names another
 	// ScopeOf, if set, returns the code of the localui.Scope that shows the parts of a subdivision, or "".
 	ScopeOf func(code string) string
 	Level   coverage.Level
@@ -93,7 +89,7 @@ type Options struct {
 	PlacesPath    string
 	CanEditPlaces func(*localui.Visit) bool
 	// IsExternal reports whether the user belongs to another agency and must not see health
-	// indicators. If it is nil, no user is external. Such a user needs Data.Disclosure.
+	// indicators. If it is nil, no user is external. Such a user gets counts as the public does.
 	IsExternal func(*localui.Visit) bool
 }
 
@@ -205,7 +201,7 @@ type Edition struct {
 	Code   string // of a commune or hamlet; "" for the whole region
 	Year   string // "" for the last complete one
 	Format string // "pdf" or "xlsx"
-	Exact  bool   // for use inside the office: no count is hidden
+	Exact  bool   // for use inside the office: no count is hidden or rounded
 }
 
 // WriteYearbook writes a statistical yearbook in Vietnamese. The error is localui.ErrBadInput if the

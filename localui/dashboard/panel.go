@@ -22,7 +22,6 @@ type document struct {
 	Source                        string
 	Concerns                      []Concern // on the page only
 	Publisher, Internal, Contents string    // of a yearbook; the last two are headings
-	Restriction                   string    // says that a station or district has no public yearbook
 	Tiles                         []tile
 	Panels                        []panel
 }
@@ -116,7 +115,7 @@ func (v *view) count(n int) cell { return v.cell(float64(n), 0) }
 
 // figure formats a value, with an asterisk if it is based on few cases.
 func (v *view) figure(i indicator.Indicator, f indicator.Figure) cell {
-	if f.Hidden && !f.Known {
+	if f.Hidden {
 		return cell{Text: hiddenMark}
 	}
 	if !f.Known {

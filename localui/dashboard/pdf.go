@@ -141,8 +141,7 @@ func (d *document) titlePage() block {
 	line := func(f pdf.Face, size float64, text string) block { return textBlock(f, size, textWidth, .5, text) }
 	return stack(space(10), line(pdf.Bold, 14, strings.ToUpper(d.Publisher)), space(50), line(pdf.Bold, 28, strings.ToUpper(d.Title)), space(6),
 		line(pdf.Bold, 18, d.Place), space(4), line(pdf.Regular, 18, d.Period), space(10), line(pdf.Bold, 12, strings.ToUpper(d.Internal)),
-		line(pdf.Regular, 11, d.Restriction), space(40),
-		line(pdf.Regular, 11, strings.Join(d.Notes, " ")), space(4), line(pdf.Regular, 10, d.Source))
+		space(40), line(pdf.Regular, 11, strings.Join(d.Notes, " ")), space(4), line(pdf.Regular, 10, d.Source))
 }
 
 func (p panel) heading(size, width float64) block {

@@ -3,9 +3,9 @@ package dashboard
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/localui/chart"
 )
@@ -27,11 +27,13 @@ func (v *view) pyramid() panel {
 	if years < 10 {
 		p.Note = v.Text("atlas.no_decade") + " "
 	}
-	if n := end.Total() - end.Of(population.Male, 0, indicator.OldestAge) - end.Of(population.Female, 0, indicator.OldestAge); n > 0 && v.rule == nil {
-		p.Note += v.Text("atlas.unknown_ages", "n", v.Num(n))
-	} else if v.rule != nil {
-		p.Note += v.Text("atlas.hidden_ages")
+	if n := end.Total() - end.Of(population.Male, 0, indicator.OldestAge) - end.Of(population.Female, 0, indicator.OldestAge); n > 0 {
+		p.Note += v.Text("atlas.unknown_ages", "n", v.disclosed("", n).Text) + " "
 	}
+	if !v.exact() {
+		p.Note += v.Text("atlas.cross")
+	}
+	p.Note = strings.TrimSpace(p.Note)
 	p.Finding, p.Links = v.levelFinding("atlas.find_elderly", named("elderly_share")), v.viewLinks("population")
 	return p
 }
@@ -74,8 +76,9 @@ func (v *view) ages(title string, ages []chart.Ages) panel {
 
 // methods charts the contraceptive methods in use at the end of the period.
 func (v *view) methods() panel {
-	couples := v.current(named("any_method")).Of
-	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", v.Decimal(couples, 0)), Links: v.viewLinks("modern_method"),
+	s := v.sum(v.place, v.months)
+	couples := v.disclosed("", int(named("any_method").Of(s).Of))
+	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", couples.Text), Links: v.viewLinks("modern_method"),
 		Heads: append(v.texts("atlas.methods", "atlas.couples"), "%"), plotted: 1, bars: true}
 	switch f := v.current(named("any_method")); {
 	case !f.Known && f.Unrecorded > 0:
@@ -89,13 +92,13 @@ func (v *view) methods() panel {
 		if method != 0 {
 			name = v.Code("contraception", population.Code(method))
 		}
-		if v.rule.HidesMethod(v.end(), method, v.place.Code) {
+		users := v.disclosed("", int(s.Couples[method]))
+		if isHidden(users) {
 			bars, p.Rows = append(bars, chart.Bar{Name: name, Text: hiddenMark}), append(p.Rows, []cell{{Text: name}, {Text: hiddenMark}, {Text: hiddenMark}})
 			continue
 		}
-		users := int(v.sum(v.place, v.months).Couples[method])
-		share := v.cell(100*float64(users)/max(couples, 1), 1)
-		bars, p.Rows = append(bars, chart.Bar{Name: name, Text: share.Text + "%", Value: share.value}), append(p.Rows, []cell{{Text: name}, v.count(users), share})
+		share := v.cell(100*users.value/max(couples.value, 1), 1)
+		bars, p.Rows = append(bars, chart.Bar{Name: name, Text: share.Text + "%", Value: share.value}), append(p.Rows, []cell{{Text: name}, users, share})
 	}
 	p.Drawing, p.Finding = chart.Bars(p.Title, "", 100, bars), v.levelFinding("atlas.find_methods", named("modern_method"))
 	return p
@@ -119,7 +122,8 @@ func (v *view) checks() panel {
 		add(i.Name.In(v.Lang), row[0], i.Goal, row[1])
 	}
 	for check := range checkCodes {
-		if t := v.progress(v.place, check); t.target > 0 && (v.rule == nil || !disclosure.Small(t.reached)) {
+		if t := v.progress(v.place, check); t.target > 0 && !v.rule.Hides(t.reached) {
+			t.reached = v.rule.Count(t.reached).N
 			add(v.targetName(check), v.cell(t.percent(), 1), 100, cell{Text: v.Num(t.reached) + " / " + v.Num(t.target)})
 			p.Note = v.Text("atlas.targets_note", "month", v.end().Vi())
 		}

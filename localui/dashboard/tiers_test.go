@@ -26,7 +26,6 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/geo"
-	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/synthetic"
@@ -171,22 +170,21 @@ func TestTiers(t *testing.T) {
 		}
 		answered(t, must(o.client.Get(o.url+"/tong-hop?tu=2/2026&den=3/2026")), http.StatusNotFound, "hãy hỏi tỉnh")
 		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf?"+month)), append(said, "KHU VỰC IA GRAI")...)
-		const internal = "Không đăng hay gửi bản này ra ngoài"
-		for _, page := range []string{"/nien-giam?ky=2025", "/nien-giam?noi=99002", "/nien-giam?so-nho=1"} {
-			o.get(t, page, "Lưu hành nội bộ", internal)
-			holds(t, workbook(t, o.get(t, page+"&tep=xlsx")), "Lưu hành nội bộ", internal)
+		if got := o.get(t, "/nien-giam?ky=2025", "làm tròn đến 5"); strings.Contains(got, "Lưu hành nội bộ") {
+			t.Error("got an internal yearbook by default, want a public one")
+		}
+		for _, page := range []string{"/nien-giam?noi=99002&so-nho=1", "/nien-giam?so-nho=1"} {
+			o.get(t, page, "Lưu hành nội bộ")
+			holds(t, workbook(t, o.get(t, page+"&tep=xlsx")), "Lưu hành nội bộ")
 			file := must(o.client.Get(o.url + page + "&tep=pdf"))
-			holds(t, pdfText(t, answered(t, file, http.StatusOK)), "LƯU HÀNH NỘI BỘ", internal)
+			holds(t, pdfText(t, answered(t, file, http.StatusOK)), "LƯU HÀNH NỘI BỘ")
 			holds(t, file.Header.Get("Content-Disposition"), "_noi-bo.pdf")
 		}
 
-		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})),
-			http.StatusOK, "Cơ quan khác cần tài khoản ở máy chủ tỉnh")
+		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})), http.StatusOK)
 		o.logIn(t, "hoa")
 		for _, page := range []string{"/", "/thong-ke", "/thong-ke/bang", "/thong-ke/bieu-do", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"} {
-			if text := o.get(t, page, "xin tỉnh một tài khoản"); strings.Contains(text, first.Places[0].Name) {
-				t.Errorf("%s: got a commune's figures for another agency, want none", page)
-			}
+			o.get(t, page, "làm tròn đến 5")
 		}
 		answered(t, must(o.client.Get(o.url+"/nien-giam?tep=xlsx")), http.StatusForbidden, "xin tỉnh một tài khoản")
 	})
@@ -250,17 +248,14 @@ func TestTiers(t *testing.T) {
 		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf")), absent, "CỤC DÂN SỐ", "TỔNG HỢP BÁO CÁO DÂN SỐ Tháng", "2/3 tỉnh, thành phố")
 		holds(t, pdfText(t, o.get(t, "/nien-giam?tep=pdf")), absent)
 	})
-	t.Run("yearbooks hide what a province hides", func(t *testing.T) { o.hiddenTotals(t, second) })
-	t.Run("in every period and indicator", func(t *testing.T) { nationHidesLikeHub(t, second, "66", archive.Scopes(provinces, regions)) })
 	t.Run("open data", func(t *testing.T) {
 		o.nationalOpenData(t, map[string]*provincetest.Fixture{"52": first, "66": second})
-		o.hiddenTotals(t, second)
 	})
 	t.Run("browser", func(t *testing.T) { o.fits(t) })
 	t.Run("another office", func(t *testing.T) {
 		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})), http.StatusOK)
 		o.logIn(t, "hoa")
-		if page := o.get(t, "/thong-ke?noi=52", "được ẩn bằng dấu ×") + o.get(t, "/pham-vi"); strings.Contains(page, "don-vi") {
+		if page := o.get(t, "/thong-ke?noi=52", "làm tròn đến 5") + o.get(t, "/pham-vi"); strings.Contains(page, "don-vi") {
 			t.Error("another office is offered other scopes")
 		}
 		for _, page := range []string{"/thong-ke?don-vi=52", "/thong-ke?don-vi=vung-tn", "/tong-hop", "/co-quan/du-lieu-mo"} {
@@ -328,7 +323,7 @@ func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fi
 		return cells
 	}
 	got := read([]byte(answered(t, must(http.Get(o.url+public+"/2025.csv")), http.StatusOK)), "")
-	sums, hidden := make(map[string]int), make(map[string]bool)
+	sums := make(map[string][2]int) // the least and the most that the hubs' files allow
 	for code, w := range hubs {
 		_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, opendata.Year(2025))
 		must(0, err)
@@ -337,50 +332,33 @@ func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fi
 				t.Errorf("province %s, %s: %v, but its hub has %v", code, c.what, have, want)
 			}
 			n, _ := strconv.Atoi(want[0])
-			sums[c.what], hidden[c.what] = sums[c.what]+n, hidden[c.what] || want[1] == "hidden"
+			slack := map[string][2]int{"rounded": {-2, 2}, "hidden": {1, 7}}[want[1]]
+			sums[c.what] = [2]int{sums[c.what][0] + n + slack[0], sums[c.what][1] + n + slack[1]}
 		}
 	}
 	statuses := make(map[string]int)
 	for c, have := range got {
-		want := [2]string{strconv.Itoa(sums[c.what]), "exact"}
-		switch {
+		n, _ := strconv.Atoi(have[0])
+		least, most := sums[c.what][0], sums[c.what][1]
+		var ok bool
+		switch statuses[have[1]]++; {
 		case hubs[c.unit] != nil:
 			continue
 		case c.unit == "01" || c.unit == "bac":
-			want = [2]string{"", "missing"}
-		case hidden[c.what]:
-			want = [2]string{"", "hidden"}
+			ok = have == [2]string{"", "missing"}
+		case have[1] == "hidden":
+			ok = have[0] == "" && least < 8 && most > 0
+		case have[1] == "rounded":
+			ok = n%5 == 0 && n >= 10 && least-2 <= n && n <= most+2
+		default:
+			ok = have[1] == "exact" && least <= n && n <= most
 		}
-		if statuses[want[1]]++; have != want {
-			t.Errorf("%v: %v, want %v", c, have, want)
+		if !ok {
+			t.Errorf("%v: got %v, want the hubs' sum of %d to %d", c, have, least, most)
 		}
 	}
-	if len(statuses) != 3 {
+	if len(statuses) != 4 {
 		t.Errorf("cells by status: %v; want some of each", statuses)
-	}
-}
-
-// hiddenTotals checks that the larger scopes' yearbooks do not give a total that the province w hides.
-func (o fixture) hiddenTotals(t *testing.T, w *provincetest.Fixture) {
-	_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, opendata.Year(2025))
-	must(0, err)
-	var sentences []string
-	for _, row := range must(csv.NewReader(bytes.NewReader(file)).ReadAll()) {
-		if i, ok := indicator.ByCode(row[5]); ok && row[1] == "province" && row[6] == "all" && row[7] == "all" && row[9] == "hidden" {
-			sentences = append(sentences, i.Name.Vi+" là ")
-		}
-	}
-	if sentences == nil {
-		t.Fatal("the province hides no total")
-	}
-	o.get(t, "/nien-giam?ky=2025&so-nho=1", sentences...)
-	for _, query := range []string{"", "noi=66", "don-vi=vung&noi=tn", "don-vi=vung-tn", "don-vi=66"} {
-		page := o.get(t, "/nien-giam?ky=2025&"+query)
-		for _, s := range sentences {
-			if strings.Contains(page, s) {
-				t.Errorf("the yearbook of %q says %q", query, s)
-			}
-		}
 	}
 }
 

@@ -38,8 +38,8 @@ type view struct {
 	cover    report.Cover  // of the whole region in these months
 	selected indicator.Indicator
 	sums     map[sumKey]*indicator.Sum
-	rule     *disclosure.Filter // nil if the figures are exact
-	err      error              // of reading more data for a page
+	rule     disclosure.Rule
+	err      error // of reading more data for a page
 }
 
 type sumKey struct {
@@ -117,11 +117,11 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 		return nil, err
 	}
 	d := build(v)
-	if err := cmp.Or(v.err, v.rule.Err()); err != nil {
-		return nil, err
+	if v.err != nil {
+		return nil, v.err
 	}
-	if v.rule != nil {
-		notes = append(notes, v.Text("atlas.hidden_note"))
+	if !v.exact() {
+		notes = append(notes, v.rule.Description().In(v.Lang))
 	}
 	d.Place, d.Period = v.place.Name, cmp.Or(d.Period, v.period(v.months))
 	d.Notes, d.Partial, d.Source = notes, v.partial, v.Text("atlas.source", "day", v.Date(land.Today))
@@ -153,7 +153,9 @@ func (v *view) readPeriods() {
 	}
 }
 
-func (v *view) hidden(i indicator.Indicator) bool { return i.Health && v.external }
+func (v *view) hidden(i indicator.Indicator) bool {
+	return i.Health && (v.external || !v.rule.AllowsSensitive(v.levelOf(v.place.Code)))
+}
 
 func (v *view) shown() []indicator.Indicator {
 	return slices.DeleteFunc(slices.Clone(indicator.All), v.hidden)
@@ -222,13 +224,4 @@ func (v *view) sum(p indicator.Place, m report.Months) *indicator.Sum {
 		v.sums[key] = p.Sum(m.From, m.To)
 	}
 	return v.sums[key]
-}
-
-// countOf returns the numerator of i for the whole place p. It is cheaper than i.Of(v.sum(p, m)).
-func (v *view) countOf(i indicator.Indicator, p indicator.Place, m report.Months) int {
-	key := sumKey{p.Code, "counts", m}
-	if v.sums[key] == nil {
-		v.sums[key] = p.Counts(m.From, m.To)
-	}
-	return i.Of(v.sums[key]).Count
 }

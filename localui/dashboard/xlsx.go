@@ -13,7 +13,7 @@ func (d *document) writeXLSX(w io.Writer) error {
 	about := strings.TrimSuffix(d.Place+" · "+d.Period+" · "+d.Internal, " · ")
 	tables := []tablewriter.Table{{Title: d.Title, Notes: slices.Concat([]string{about}, d.Notes, []string{d.Source})}}
 	if d.Contents != "" {
-		tables[0].Notes = slices.Concat([]string{d.Publisher}, tables[0].Notes, []string{d.Restriction, d.Contents})
+		tables[0].Notes = slices.Concat([]string{d.Publisher}, tables[0].Notes, []string{d.Contents})
 		for _, p := range d.Panels {
 			if p.Rows != nil {
 				tables[0].Notes = append(tables[0].Notes, p.Title)

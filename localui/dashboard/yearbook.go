@@ -4,17 +4,15 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/forecast"
 	"tramxa/appliance/reporting/indicator"
 )
 
 func (v *view) yearbook() *document {
 	d := &document{Title: v.Text("atlas.yearbook_title"), Publisher: v.publisher()}
-	if v.rule == nil || v.land.Disclosure == nil {
+	if v.exact() {
 		d.Internal = v.Text("atlas.internal")
-	}
-	if v.land.Disclosure == nil {
-		d.Restriction = v.Text("atlas.local_edition")
 	}
 	if v.empty() {
 		return d
@@ -43,20 +41,15 @@ func (v *view) yearbook() *document {
 
 func (v *view) forecastChapter() []panel {
 	f := forecast.Project(v.land.Region, v.place, min(v.end(), forecast.StartMonth(v.place)))
-	if f.Years == nil || len(v.disclosedSeries(f, everybody)) == 0 {
+	if f.Years == nil || v.rule.Hides(f.Years[0].Persons) {
 		return nil
 	}
-	panels := []panel{{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f)}
-	for _, n := range v.disclosedSeries(f, firstGrade) {
-		panels = append(panels, v.seriesPanel(f, n))
-	}
-	return append(panels, v.years(f))
+	return []panel{{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.seriesPanel(f, firstGrade), v.years(f)}
 }
 
-// health returns the contraception and screening panels. It leaves out the methods if the share of
-// users is unknown or hidden, or if there are so few couples that they could be identified.
+// health returns the contraception and screening panels. It leaves out the methods if the share of users is unknown.
 func (v *view) health() []panel {
-	if couples := v.current(named("any_method")); !couples.Known || couples.Small && v.rule != nil {
+	if f := v.current(named("any_method")); !f.Known && !f.Hidden {
 		return []panel{v.checks()}
 	}
 	return []panel{v.methods(), v.checks()}
@@ -98,7 +91,7 @@ func (v *view) chapter(key string, places []cell, codes []string, drawings ...pa
 		text.Sentences = append(text.Sentences, v.Text("atlas.say_hidden", "names", strings.Join(hidden, ", ")))
 	}
 	panels := append([]panel{text}, drawings...)
-	if v.place.Code != "" {
+	if v.place.Code != "" || named(codes[0]).Health && v.hamlets && !v.rule.AllowsSensitive(disclosure.BelowCommune) {
 		return panels
 	}
 	for i, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
@@ -115,7 +108,7 @@ func (v *view) chapter(key string, places []cell, codes []string, drawings ...pa
 func (v *view) describe(i indicator.Indicator) string {
 	f := v.current(i)
 	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
-	if c := v.compare(i, v.place, v.yearBefore()); c.narrowed {
+	if c := v.compare(i, v.place, v.yearBefore()); c.narrowed && c.now.Known {
 		said = append(said, v.Text("atlas.say_same_books", "value", v.amount(i, c.now.Value))+v.change(i, c.now, c.then)+".")
 	}
 	if f.Unknown > 0 && i.Health {
@@ -140,7 +133,7 @@ func (v *view) describe(i indicator.Indicator) string {
 // extremes returns a sentence that names the communes or hamlets with the highest and lowest value. It
 // returns "" if the data are incomplete, or either value is tied or based on few cases.
 func (v *view) extremes(i indicator.Indicator) string {
-	hidden := func(p indicator.Place) bool { f := v.of(i, p, v.months); return f.Hidden && !f.Known }
+	hidden := func(p indicator.Place) bool { return v.of(i, p, v.months).Hidden }
 	if v.place.Code != "" || v.partial || slices.ContainsFunc(v.land.Parts, hidden) {
 		return ""
 	}
@@ -158,7 +151,7 @@ func (v *view) extremes(i indicator.Indicator) string {
 func (v *view) change(i indicator.Indicator, now, before indicator.Figure) string {
 	key := "atlas.say_more"
 	switch {
-	case !before.Known, now.Hidden, before.Hidden: // a hidden figure has no interval to tell a change from chance
+	case !before.Known:
 		return ""
 	case v.Decimal(now.Value, i.Decimals) == v.Decimal(before.Value, i.Decimals):
 		key = "atlas.say_same"

@@ -2,22 +2,19 @@ package hubpages
 
 import (
 	"context"
-	"net/http"
 	"strings"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
-	"tramxa/replication/province/agency"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/movers"
-	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/submissions"
 )
 
 // DashboardData returns what the statistics pages and the yearbook show of a province.
-func DashboardData(ctx context.Context, o agency.Service, l *movers.Matcher, s figures.Snapshot) dashboard.Data {
+func DashboardData(l *movers.Matcher, s figures.Snapshot) dashboard.Data {
 	data := snapshotData(s)
 	if l != nil {
 		r := l.Result()
@@ -28,7 +25,7 @@ func DashboardData(ctx context.Context, o agency.Service, l *movers.Matcher, s f
 			return r.Surplus.At(month), true
 		}
 	}
-	data.Disclosure, data.Publisher = opendata.NewFilter(ctx, o, s.Region, s.Borders), strings.TrimSpace(submissions.SenderName+" "+s.Name)
+	data.Publisher = strings.TrimSpace(submissions.SenderName + " " + s.Name)
 	return data
 }
 
@@ -47,14 +44,11 @@ func (t *Tier) DashboardData(ctx context.Context, scope submissions.Scope, s fig
 
 func (h *hubPages) dashboardData(ctx context.Context, scope selection, s figures.Snapshot) (data dashboard.Data, err error) {
 	if h.tier == nil {
-		return DashboardData(ctx, agency.Service{Hub: h.o.Hub, Now: h.o.Now}, h.o.Movers.Ledger, s), nil
+		return DashboardData(h.o.Movers.Ledger, s), nil
 	}
 	data = snapshotData(s)
 	data.Level, data.ScopeOf, data.Publisher = scope.Level, scope.partScope, h.o.Place
 	data.Wordings = append([]string{"tier", string(h.tier.Level)}, scopeWordings(scope.Level)...)
-	if h.tier.Level == coverage.Nation {
-		data.Disclosure = h.nation.NewFilter(ctx, scope.Scope, s.Region)
-	}
 	if h.matcher != nil && (scope.Level == coverage.Nation || scope.Level == coverage.Regions) {
 		data.Surplus = h.nationalSurplus(ctx, scope, s)
 	}
@@ -81,28 +75,10 @@ func (h *hubPages) addFigures() {
 		CanEditPlaces: func(v *localui.Visit) bool { return h.may(v, manage) },
 		IsExternal:    func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {
-		if h.tier != nil && h.tier.Level == coverage.District {
-			page = h.referAgencies(page)
-		}
 		h.handleScoped(pattern, seeFigures, page)
 	}
 	h.handleScoped("GET "+dashboard.CoveragePath, seeFigures, h.coveragePage)
 	h.handle("GET "+localui.OutlinesPath, manage, h.outlines)
 	h.handle("POST "+localui.OutlinesPath, manage, h.outlines)
 	h.addToMenu(dashboard.Path, "menu.atlas", seeFigures)
-}
-
-// referAgencies refers the users of other agencies to the province. A district does not know which counts the
-// province hides, so any count that it showed could reveal one of them.
-func (h *hubPages) referAgencies(page localui.Handler) localui.Handler {
-	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		if h.may(v, seeWork) {
-			return page(w, r, v)
-		}
-		status := http.StatusOK
-		if r.FormValue("tep") != "" {
-			status = http.StatusForbidden
-		}
-		return h.Show(w, v, status, "ask-province", v.Text("menu.atlas"), nil)
-	}
 }

@@ -36,9 +36,8 @@ type moveMatrix struct {
 }
 
 type matrixCell struct {
-	N      int
-	Class  string
-	hidden bool
+	N     int
+	Class string
 }
 
 const maxMatrixPlaces = 12
@@ -104,34 +103,16 @@ func (a moveFlows) matrix(w localui.Localizer, every bool) (t moveMatrix) {
 	return t
 }
 
-// suppress hides the cells that the disclosure rule does not allow to be published.
-func (t moveMatrix) suppress() {
-	n := len(t.Heads)
-	table := disclosure.NewTable(n, n)
-	cell := func(from, to int) disclosure.Cell { return disclosure.Cell{(from + 1) % n, (to + 1) % n} } // index 0 is the total
-	for from, row := range t.Rows[:n-1] {
-		for to, c := range row[:n-1] {
-			table.Add(cell(from, to), c.N)
-		}
-	}
-	table.Suppress()
-	for from, row := range t.Rows {
-		for to := range row {
-			row[to].hidden = table.Hidden(cell(from, to))
-		}
-	}
-}
-
-// download sends the whole table as a file. If publish is set, small counts are hidden.
+// download sends the whole table as a file. If publish is set, it follows the public rule.
 func (a moveFlows) download(w http.ResponseWriter, r *http.Request, v *localui.Visit, publish bool, notes ...string) error {
 	var b bytes.Buffer
 	format, t, period, name := r.PathValue("format"), a.matrix(v.Localizer, true), v.Text("movers.all_years"), "moi-nam"
 	if a.year != 0 {
 		period, name = strconv.Itoa(a.year), strconv.Itoa(a.year)
 	}
+	rule := disclosure.None
 	if publish {
-		t.suppress()
-		name, notes = name+"_cong-bo", append(notes, v.Text("migration.hidden"))
+		rule, name, notes = disclosure.Public, name+"_cong-bo", append(notes, v.Text("migration.hidden"))
 	}
 	out, err := tablewriter.New(format, &b, v.Text("movers.ways"))
 	if err != nil {
@@ -147,11 +128,15 @@ func (a moveFlows) download(w http.ResponseWriter, r *http.Request, v *localui.V
 	err = out.Row(append([]string{v.Text("movers.corner") + " (" + period + ")"}, t.Heads...)...)
 	for i, row := range t.Rows {
 		cells := []string{t.Heads[i]}
-		for _, c := range row {
-			if c.hidden {
+		for j, c := range row {
+			count := rule.Count(c.N)
+			if total := len(row) - 1; i == total && j == total {
+				count = rule.Total("arrivals", disclosure.Province, c.N)
+			}
+			if count.Status == disclosure.Hidden {
 				cells = append(cells, "*")
 			} else {
-				cells = append(cells, strconv.Itoa(c.N))
+				cells = append(cells, strconv.Itoa(count.N))
 			}
 		}
 		err = errors.Join(err, out.Row(cells...))

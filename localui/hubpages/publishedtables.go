@@ -34,23 +34,28 @@ func (q *questionPages) addPublishing() {
 // tableBody is the data of the template "published-table": a published table or its preview.
 type tableBody struct {
 	*questions.Published
-	Grid          *querypages.Grid
-	Name, When    string // the preview's question and period
-	Fixed         string // the months of When
-	Seen          string // a digest of the preview
-	Wrong         string
-	Done, Manages bool
+	Grid            *querypages.Grid
+	Name, When      string // the preview's question and period
+	Fixed           string // the months of When
+	Seen            string // a digest of the preview
+	Coverage, Wrong string
+	Done, Manages   bool
 }
 
-// show sets the table as a token without the right to exact counts sees it.
-func (b *tableBody) show(w localui.Localizer, p *questions.Published) {
-	t := *p.Table
-	if b.Published = p; p.HidesRows() {
-		t.Rows = nil
-	}
-	b.Grid = querypages.NewGrid(w, &t, "", func(row, column int, c *querypages.GridCell) {
-		if p.Table.At(row, column) != query.NoData && p.IsHidden(row, column) {
+// grantOf returns the grant by which a user sees published tables. The office sees what an unrounded token gets. The
+// reads of other agencies' users are not audited, so they get what the public gets.
+func (q *questionPages) grantOf(v *localui.Visit) agency.Grant {
+	return agency.Grant{Rounded: !q.may(v, seeWork)}
+}
+
+// show sets the table as the grant g gets it.
+func (b *tableBody) show(w localui.Localizer, p *questions.Published, g agency.Grant) {
+	b.Published, b.Coverage = p, p.Info(g.Rule()).Coverage.In(w.Lang)
+	b.Grid = querypages.NewGrid(w, p.Table, "", func(row, column int, c *querypages.GridCell) {
+		if n := p.Count(g.Rule(), row, column); n.Hidden {
 			*c = querypages.GridCell{Text: sharesite.HiddenMark, Pale: true}
+		} else if n.Rounded {
+			*c = querypages.GridCell{Text: w.Num(*n.Count)}
 		}
 	})
 }
@@ -72,11 +77,11 @@ func (q *questionPages) publish(w http.ResponseWriter, r *http.Request, v *local
 		p, err = questions.Prepare(r.Context(), agency.Service{Hub: q.o.Hub, Now: q.o.Now}, s.Name, question)
 	}
 	if err == nil {
-		b.show(v.Localizer, p)
+		b.show(v.Localizer, p, q.grantOf(v))
 		if b.Fixed, b.When = string(p.Table.Question.When), p.Table.To.Vi(); p.Table.From != p.Table.To {
 			b.When = p.Table.From.Vi() + ".." + b.When
 		}
-		b.Seen = fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.Hidden, p.Table.Total, p.Table.Rows, p.Table.Columns)))
+		b.Seen = fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.Table.Total, p.Table.Rows, p.Table.Columns)))
 		if seen := r.PostFormValue("da-xem"); r.Method != http.MethodPost {
 			err = q.logAnswer(r, v, p.Table.Question, false)
 		} else if seen != "" && seen != b.Seen {
@@ -107,27 +112,27 @@ func (q *questionPages) publishedList(w http.ResponseWriter, r *http.Request, v 
 		return err
 	}
 	b := publishedBody{Staff: q.may(v, seeWork), Done: r.URL.Query().Has("xong")}
-	b.Tables = slices.DeleteFunc(list, func(p *questions.Published) bool { return p.Suspended && !b.Staff })
+	b.Tables = slices.DeleteFunc(list, func(p *questions.Published) bool { return !b.Staff && !p.VisibleTo(q.grantOf(v)) })
 	return q.Show(w, v, http.StatusOK, "published-tables", v.Text("ask.published"), b)
 }
 
 func (q *questionPages) publishedTable(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	p, err := questions.Table(q.o.Hub, r.PathValue("id"))
-	if errors.Is(err, questions.ErrUnpublished) || err == nil && p.Suspended && !q.may(v, seeWork) {
+	if errors.Is(err, questions.ErrUnpublished) || err == nil && !q.may(v, seeWork) && !p.VisibleTo(q.grantOf(v)) {
 		return localui.ErrNotFound
 	}
 	if err != nil {
 		return err
 	}
 	if format := r.URL.Query().Get("tep"); format != "" && !p.Suspended {
-		shared, err := p.For(agency.Grant{})
+		shared, err := p.For(q.grantOf(v))
 		if err != nil {
 			return err
 		}
 		return sharesite.TableFile(v.Localizer, shared).Send(w, format)
 	}
 	b := tableBody{Done: r.URL.Query().Has("xong"), Manages: q.may(v, manage)}
-	b.show(v.Localizer, p)
+	b.show(v.Localizer, p, q.grantOf(v))
 	return q.Show(w, v, http.StatusOK, "published-table", p.Title, b)
 }
 

@@ -33,7 +33,7 @@ func (h *hubPages) addSharing() {
 	h.handle("POST "+tokensPath+"/cap", manage, h.tokenIssue)
 	h.handle("POST "+tokensPath+"/thu-hoi", manage, h.tokenRevoke)
 	h.handle("POST "+tokensPath+"/gia-han", manage, h.tokenExtend)
-	h.handle("POST "+tokensPath+"/so-nho", manage, h.tokenSetExact)
+	h.handle("POST "+tokensPath+"/so-nho", manage, h.tokenSetRule)
 	h.handle("GET "+openDataPath, seeWork, h.openDataPage)
 	h.handle("POST "+openDataPath, manage, h.openDataPost)
 	h.handle("GET "+dhis2Path, seeWork, h.dhis2Page)

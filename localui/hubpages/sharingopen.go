@@ -3,12 +3,10 @@ package hubpages
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"strconv"
 
-	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -21,7 +19,7 @@ import (
 type openDataBody struct {
 	Editions   []opendata.Edition
 	Year       string               // the chosen period
-	Periods    []localui.OptionView // those that have ended and may still be published; nil at the nation
+	Periods    []localui.OptionView // those that have ended and are not published; nil at the nation
 	Incomplete bool
 }
 
@@ -65,9 +63,7 @@ func (h *hubPages) openDataShow(w http.ResponseWriter, r *http.Request, v *local
 		b.Year = cmp.Or(b.Year, strconv.Itoa(int(today.Year)-1))
 	} else {
 		b.Periods = slices.DeleteFunc(sharesite.Periods(v.Localizer, today), func(o localui.OptionView) bool {
-			m, _ := opendata.ParsePeriod(o.Value)
-			return slices.ContainsFunc(list, func(e opendata.Edition) bool { return e.Key() == o.Value }) ||
-				errors.As(opendata.CheckPeriod(h.store, m), new(*i18n.Error))
+			return slices.ContainsFunc(list, func(e opendata.Edition) bool { return e.Key() == o.Value })
 		})
 	}
 	return h.showSharing(w, r, v, "sharing-open", "open.title", b, cmp.Or(err, wrong))

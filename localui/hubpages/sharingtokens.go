@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 	"tramxa/localui/sharesite"
@@ -98,7 +99,8 @@ func grantOf(f url.Values, words localui.Localizer) (g agency.Grant, wrong error
 		return d
 	}
 	g = agency.Grant{Agency: f.Get("agency"), Purpose: f.Get("purpose"), Until: day("until"), Communes: f["commune"], Lists: f["list"],
-		Day: day("day"), Persons: f.Has("persons"), Ground: f.Get("ground"), Ethnicity: f.Has("ethnicity"), Exact: f.Has("exact"), FHIR: f.Has("fhir")}
+		Day: day("day"), Persons: f.Has("persons"), Ground: f.Get("ground"), Ethnicity: f.Has("ethnicity"), FHIR: f.Has("fhir"),
+		Exact: ruleOf(f) == disclosure.None, Rounded: ruleOf(f) == disclosure.Public}
 	return g, wrong
 }
 
@@ -139,8 +141,19 @@ func (h *hubPages) tokenRevoke(w http.ResponseWriter, r *http.Request, v *localu
 	return localui.Redirect(w, r, tokensPath+"?xong=1")
 }
 
-func (h *hubPages) tokenSetExact(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if _, err := h.o.Sharing.Office.SetExact(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id"), r.PostForm.Has("exact")); err != nil {
+// ruleOf returns the rule that a form has chosen. A form of an earlier release has only the checkbox "exact".
+func ruleOf(f url.Values) disclosure.Rule {
+	switch counts := f.Get("counts"); {
+	case counts == "exact" || counts == "" && f.Has("exact"):
+		return disclosure.None
+	case counts == "unrounded" || counts == "":
+		return disclosure.Agency
+	}
+	return disclosure.Public
+}
+
+func (h *hubPages) tokenSetRule(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if _, err := h.o.Sharing.Office.SetRule(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id"), ruleOf(r.PostForm)); err != nil {
 		return h.tokensShow(w, r, v, err)
 	}
 	return localui.Redirect(w, r, tokensPath+"?xong=1")

@@ -10,7 +10,6 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
-	"tramxa/replication/province/opendata"
 )
 
 const apiPath = Path + "api/v1"
@@ -34,6 +33,7 @@ func (s *site) addAPI() {
 	})
 	get(s, "figures", "/figures", counts(s, "figures", agency.FiguresOf))
 	get(s, "population", "/population", counts(s, "population", agency.AgesOf))
+	get(s, "list_everywhere", "/lists/{list}", s.listEverywhere)
 	get(s, "list", "/lists/{list}/{commune}", s.list)
 	get(s, "persons", "/lists/{list}/{commune}/persons", s.persons)
 	s.addTables()
@@ -82,7 +82,7 @@ type countsQuery struct {
 func counts[T agency.Figures | agency.Ages](s *site, what string, of func(agency.Selection) T) func(context.Context, *call, *countsQuery) (agency.Counts[T], error) {
 	return func(ctx context.Context, c *call, q *countsQuery) (agency.Counts[T], error) {
 		return auditedRead(ctx, s, c, what+" "+q.Period+" "+q.Commune, func() (agency.Counts[T], error) {
-			return agency.Count(ctx, s.office, c.Grant, agency.Query(*q), opendata.NewFilter, of)
+			return agency.Count(ctx, s.office, c.Grant, agency.Query(*q), of)
 		})
 	}
 }
@@ -98,6 +98,16 @@ func (listName) Schema(huma.Registry) *huma.Schema {
 	return s
 }
 
+type everywhereQuery struct {
+	List listName `path:"list"`
+}
+
+func (s *site) listEverywhere(ctx context.Context, c *call, q *everywhereQuery) (agency.ListCounts, error) {
+	return auditedRead(ctx, s, c, string(q.List), func() (agency.ListCounts, error) {
+		return s.office.CountListEverywhere(ctx, c.Grant, string(q.List))
+	})
+}
+
 type listQuery struct {
 	List    listName `path:"list"`
 	Commune string   `path:"commune" pattern:"^[0-9]{5}$"`
@@ -105,7 +115,7 @@ type listQuery struct {
 
 func (s *site) list(ctx context.Context, c *call, q *listQuery) (agency.ListCount, error) {
 	return auditedRead(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListCount, error) {
-		return s.office.CountList(ctx, c.Grant, string(q.List), q.Commune, opendata.NewFilter)
+		return s.office.CountList(c.Grant, string(q.List), q.Commune)
 	})
 }
 

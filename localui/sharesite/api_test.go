@@ -39,14 +39,11 @@ func TestAPI(t *testing.T) {
 	t.Run("limit", w.limit)
 	t.Run("description", w.description)
 	t.Run("published tables", w.publishedTables)
-	t.Run("published tables hide what the open data hide", w.tablesLikeOpenData)
-	t.Run("published tables hide the ages that the API hides", w.tablesLikePopulation)
-	t.Run("published tables hide the events that the API hides", w.tablesLikeFigures)
-	t.Run("published tables do not differ from public counts by a small count", w.tablesMinusPublicCounts)
-	t.Run("tables of release 0.3.0", w.oldTables)
+	t.Run("tables of earlier releases", w.earlierTables)
+	t.Run("a list in all communes", w.listEverywhere)
 	t.Run("open data", w.openData)
 	t.Run("months and quarters", w.periods)
-	t.Run("small counts", w.smallCounts)
+	t.Run("a month with a late commune", w.lateCommune)
 	t.Run("tokens of an earlier release", w.earlierTokens)
 	t.Run("a list changes between two pages", w.changing)
 	t.Run("a divided book", w.divided)
@@ -238,7 +235,8 @@ func (w *fixture) openData(t *testing.T) {
 	must(t, err)
 	file := w.get("du-lieu-mo/2025.csv", "").Body.Bytes()
 	for cell, n := range map[string]int{"population,all,all": december.Line("end").Total, "population,female,Y5-9": december.Ages[1].End.Female, "households,all,all": december.Households} {
-		if !bytes.Contains(file, fmt.Appendf(nil, "2025,province,99,%s,false,%s,%d,exact", e.Place, cell, n)) {
+		value, status := public(n, cell == "population,all,all")
+		if !bytes.Contains(file, fmt.Appendf(nil, "2025,province,99,%s,false,%s,%s,%s", e.Place, cell, value, status)) {
 			t.Errorf("%s is not %d:\n%.3000s", cell, n, file)
 		}
 	}

@@ -20,7 +20,6 @@ type fixture struct {
 	*provincetest.Fixture
 	office agency.Service
 	site   http.Handler
-	old    bool // prepare audits a table of release 0.3.0
 }
 
 func newFixture(t *testing.T) *fixture {

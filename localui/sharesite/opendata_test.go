@@ -2,24 +2,18 @@ package sharesite_test
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/synthetic"
-	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
-	"tramxa/replication/province/provincetest"
 )
 
 func period(t *testing.T, text string) report.Months {
@@ -38,10 +32,9 @@ func (w *fixture) periods(t *testing.T) {
 		}
 	}
 	refused("2026-Q3", "not over")
-	refused(w.Last.String(), "1 communes have not closed")
 	refused("2020-01", "no commune has figures")
 
-	token, hidden := w.issue(t, agency.Grant{}), 0
+	token, hidden := w.issue(t, agency.Grant{Rounded: true}), 0
 	published := []string{"2026-Q1", "2026-01", "2026-02", "2026-03", "2025-Q4", "2025-12"}
 	for _, text := range published {
 		m := period(t, text)
@@ -58,10 +51,10 @@ func (w *fixture) periods(t *testing.T) {
 		for i, term := range []string{"births", "deaths", "end"} {
 			row, n := rows[1+i], sum.Line(term).Total
 			if row[7] == "hidden" && term != "end" {
-				if hidden++; row[6] != "" || !api[term].Hidden {
+				if hidden++; row[6] != "" || n > 7 || !api[term].Hidden {
 					t.Errorf("%s: got %q and %+v from the API, want both hidden", text, row, api[term])
 				}
-			} else if row[0] != text || row[6] != strconv.Itoa(n) || 0 < n && n < 5 {
+			} else if row[0] != text || row[6] != strconv.Itoa(n) || 0 < n && n < 8 {
 				t.Errorf("%s: got %q, want %d, hidden if small", text, row, n)
 			}
 		}
@@ -86,58 +79,29 @@ func (w *fixture) periods(t *testing.T) {
 			t.Errorf("%s: got status %d, want 404", path, got)
 		}
 	}
-
-	// An earlier release published years without regard to their months.
-	const editions docstore.Collection[opendata.Edition] = "open-data"
-	must(t, docstore.Write(t.Context(), w.Hub, editions.Set("2020", opendata.Edition{Year: 2020}), docstore.Collection[[]byte]("open-data-gzip").Set("2020", nil)))
-	refused("2020-01", "without regard to its months")
-	must(t, docstore.Write(t.Context(), w.Hub, docstore.Collection[map[string]bool]("open-data-shown").Set("2020", map[string]bool{"2020-01": true})))
-	refused("2020-02", "without regard to its months") // an older node published the year after January
-	must(t, opendata.Withdraw(t.Context(), w.office, "lan", opendata.Year(2020)))
 }
 
-// The months minus a year that lacks one commune's December would be that commune's births and deaths.
-func TestIncompleteYearAcceptsNoDecember(t *testing.T) {
-	p := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 100, Months: 3, Signed: -1, Today: population.Date{Year: 2026, Month: 1, Day: 10}})
-	office := agency.Service{Hub: p.Hub, Now: p.Now}
-	year, err := opendata.Publish(t.Context(), office, "lan", opendata.Year(2025), true)
-	if must(t, err); year.Open != 1 {
-		t.Fatalf("got %d open communes, want 1", year.Open)
+// The fourth commune has not closed last month.
+func (w *fixture) lateCommune(t *testing.T) {
+	m, late := period(t, w.Last.String()), w.Places[3]
+	if _, err := opendata.Publish(t.Context(), w.office, "lan", m, false); err == nil {
+		t.Error("got no error without the operator's consent, want one")
 	}
-	for _, text := range []string{"2025-12", "2025-Q4"} {
-		if _, _, err := opendata.Preview(t.Context(), office, period(t, text)); err == nil || !strings.Contains(err.Error(), "cannot be added") {
-			t.Errorf("%s: got %v, want a refusal that closing the month does not end", text, err)
-		}
-	}
-	_, err = opendata.Publish(t.Context(), office, "lan", period(t, "2025-11"), true)
+	_, err := opendata.Publish(t.Context(), w.office, "lan", m, true)
 	must(t, err)
-}
-
-// This year's population less its events would be the population that last year's file hides.
-func TestYearHidesTheEventsOfLastYearsCover(t *testing.T) {
-	p := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 2, Persons: 3000, Months: 12, Today: population.Date{Year: 2026, Month: 1, Day: 10}})
-	office := agency.Service{Hub: p.Hub, Now: p.Now}
-	births := func() (code, status string) {
-		_, file, err := opendata.Preview(t.Context(), office, opendata.Year(2025))
-		must(t, err)
-		rows, err := csv.NewReader(bytes.NewReader(file)).ReadAll()
-		must(t, err)
-		at := slices.IndexFunc(rows, func(row []string) bool { return row[1] == "commune" && row[5] == "births" })
-		if at < 0 {
-			t.Fatal("got no births of a commune, want some")
+	rows, err := csv.NewReader(w.get("du-lieu-mo/"+m.String()+".csv", "").Body).ReadAll()
+	if must(t, err); len(rows) != 7 || rows[3][4] != "false" || rows[3][7] != "exact" {
+		t.Fatalf("got %q, want the incomplete totals and three rows of the late commune", rows)
+	}
+	for _, row := range rows[4:] {
+		if row[2] != "99004" || !strings.Contains(row[3], late.Name) || row[6] != "" || row[7] != "missing" {
+			t.Errorf("got %q, want %s as missing", row, late.Name)
 		}
-		return rows[at][2], rows[at][9]
 	}
-	code, status := births()
-	if status != "exact" {
-		t.Fatalf("got the status %q before 2024 is published, want exact", status)
+	for path, want := range map[string]string{"du-lieu-mo": late.Name, "du-lieu-mo/datapackage.json": "Counts from 1 to 7 are hidden"} {
+		if got := w.get(path, "").Body.String(); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %q", path, got, want)
+		}
 	}
-	var last bytes.Buffer
-	z := gzip.NewWriter(&last)
-	fmt.Fprintf(z, "2024,commune,%s,Xã,true,population,all,all,,hidden\n", code)
-	must(t, z.Close())
-	must(t, docstore.Write(t.Context(), p.Hub, docstore.Collection[[]byte]("open-data-gzip").Set("2024", last.Bytes())))
-	if _, status := births(); status != "hidden" {
-		t.Errorf("got the status %q, want hidden", status)
-	}
+	must(t, opendata.Withdraw(t.Context(), w.office, "lan", m))
 }

@@ -46,7 +46,7 @@ func (s *site) tables(ctx context.Context, c *call, _ *struct{}) ([]questions.Ta
 		list := []questions.TableInfo{}
 		for _, p := range all {
 			if p.VisibleTo(c.Grant) {
-				list = append(list, p.Info())
+				list = append(list, p.Info(c.Rule()))
 			}
 		}
 		return list, err

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"tramxa/localui/browsertest"
-	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
@@ -104,10 +103,6 @@ func TestQuestionsAtHub(t *testing.T) {
 	preview := "/hoi/xem-truoc?ten=" + url.QueryEscape(name)
 	analyst.get(forbidden, preview)
 	operator.get(refused, preview+"&ky=this-month")
-	operator.post(ok, "/hoi/da-luu", "viec", "luu", "ten", "Ít", "cau-hoi", "subject=events&event=birth&commune=99001&when=2025")
-	if useless := "Mọi ô đều bị ẩn"; !strings.Contains(operator.get(ok, "/hoi/xem-truoc?ten=%C3%8Dt"), useless) || strings.Contains(operator.get(ok, preview), useless) {
-		t.Errorf("got the warning %q on the wrong preview, want it only if all cells are hidden", useless)
-	}
 	operator.post(refused, "/hoi/xem-truoc", "ten", name, "da-xem", "another preview")
 	_, seen, _ := strings.Cut(operator.get(ok, preview), `name="da-xem" value="`)
 	operator.post(ok, "/hoi/xem-truoc", "ten", name, "da-xem", seen[:strings.Index(seen, `"`)])
@@ -118,31 +113,8 @@ func TestQuestionsAtHub(t *testing.T) {
 		t.Error("another office does not see the table with its small counts hidden")
 	}
 	outsider.get(ok, table+"?tep=pdf")
-	for _, audited := range []bool{true, false} { // release 0.3.0 did not store the field
-		tables[0].Audited = tables[0].Audited && audited
-		must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(tables[0].ID, tables[0])))
-		if list, page := strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Tạm ẩn mọi số"), strings.Contains(operator.get(ok, table), "bản cũ"); list == audited || page == audited {
-			t.Errorf("got warnings %t in the list and %t on the page, want %t", list, page, !audited)
-		}
-	}
-	sparse := w.storeOld(t, "subject=events&event=birth&when=2025&rows=commune,month", nil)
-	must(t, questions.Confirm(t.Context(), w.Hub, staff.Entry{Who: "lan"}, sparse.ID))
-	if page := outsider.get(ok, "/hoi/cong-bo/"+sparse.ID); strings.Contains(page, sparse.Table.Rows[0].Values[0].Label.Vi) {
-		t.Error("got the rows that have births before the audit, want no rows")
-	}
-	outsider.get(ok, "/hoi/cong-bo/"+sparse.ID+"?tep=pdf")
-	few := w.storeOld(t, "subject=events&event=death&when=2025&rows=sex&commune=99001", nil)
-	must(t, questions.AuditOldTables(t.Context(), w.office))
-	if !strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Mọi ô đều ẩn") {
-		t.Error("got no tag on a table whose counts are all hidden, want one")
-	}
-	operator.post(ok, "/hoi/cong-bo/"+few.ID, "viec", "go")
-	operator.post(ok, "/hoi/cong-bo/"+sparse.ID, "viec", "go")
-	tables[0].Table.Total++
-	must(t, docstore.Write(t.Context(), w.Hub, storedTables.Set(tables[0].ID, tables[0])))
-	must(t, questions.AuditOldTables(t.Context(), w.office))
-	if !strings.Contains(operator.get(ok, "/hoi/cong-bo"), "Sổ đã thay đổi") || !strings.Contains(operator.get(ok, table), "Muốn có số mới") {
-		t.Error("got no advice on a table whose total has changed, want a tag and the next step")
+	if !strings.Contains(outsider.get(ok, table), "làm tròn đến 5") || strings.Contains(operator.get(ok, table), "làm tròn") {
+		t.Error("got the same rule for both, want rounded counts only for the other office")
 	}
 	outsider.post(forbidden, table, "viec", "go")
 

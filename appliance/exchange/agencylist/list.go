@@ -77,11 +77,13 @@ func (l List) Notes(v *register.View) []i18n.Text {
 	return l.notes(newQuery(v, population.Date{}))
 }
 
-// Row returns the cells for a person returned by Find. n is the row number, starting at 1.
-func (l List) Row(v *register.View, day population.Date, id population.ID, n int) ([]string, error) {
-	r := row{query: newQuery(v, day), n: n - 1}
-	cells := r.of(id, l)
-	return cells, v.Err()
+// Rows returns the cells for persons returned by Find. first is the number of the first row, starting at 1.
+func (l List) Rows(v *register.View, day population.Date, persons []population.ID, first int) (rows [][]string, err error) {
+	r := row{query: newQuery(v, day), n: first - 1}
+	for _, id := range persons {
+		rows = append(rows, r.of(id, l))
+	}
+	return rows, v.Err()
 }
 
 // Selection holds the persons selected for a list, in register order.

@@ -20,7 +20,8 @@ type Figure struct {
 	Unrecorded int  `json:"books_not_recording,omitempty"` // books left out because they have never recorded this
 	Open       bool `json:"open,omitempty"`                // includes months that are not closed
 	Partial    bool `json:"partial,omitempty"`             // a book has not reported a part of the period
-	Hidden     bool `json:"hidden,omitempty"`              // the counts are withheld by package disclosure; a known value is rounded
+	Hidden     bool `json:"hidden,omitempty"`              // package disclosure withholds the figure, which is then not known
+	Rounded    bool `json:"rounded,omitempty"`             // package disclosure has rounded a count, and the value comes from the result
 }
 
 // HasWideInterval reports whether the confidence interval is wide enough to be worth displaying.
@@ -132,8 +133,9 @@ func (s *Sum) BirthsByGroup() (births [Groups]float64) {
 // number of births. Women of unknown age are distributed over the ages of the others.
 func fertility(s *Sum) Figure {
 	scale := s.WomenScale()
-	f := Rate(int(s.Events[Births]), scale*s.PersonYearsBySex(population.Female, 15, 49), 35)
-	f.Unknown = f.Count - total(s.Mothers[firstMothers:lastMothers+1])
+	womenYears := scale * s.PersonYearsBySex(population.Female, 15, 49)
+	f := Rate(s.events(Births), s.roundYears("", s.End.Of(population.Female, 15, 49), womenYears), 35)
+	f.Unknown = s.n(Births) - total(s.Mothers[firstMothers:lastMothers+1])
 	children := 0.0
 	for g, births := range s.BirthsByGroup() {
 		if years := s.PersonYearsBySex(population.Female, g*5, g*5+4); years > 0 {
@@ -143,9 +145,10 @@ func fertility(s *Sum) Figure {
 	if f.Count == 0 {
 		return f
 	}
-	if children == 0 {
+	if children == 0 || !f.Known {
 		return Figure{Count: f.Count, Unknown: f.Unknown}
 	}
+	children *= float64(f.Count) / float64(s.n(Births)) * (womenYears / f.Of) // 1 unless they are rounded
 	f.Low, f.High, f.Value = f.Low/f.Value*children, f.High/f.Value*children, children
 	return f
 }

@@ -30,10 +30,21 @@ func (i Indicator) Of(s *Sum) Figure {
 	return f
 }
 
+// A Rounding returns the count that a figure uses in place of n. If n is the value of an indicator, such as
+// births, measure is its code; otherwise it is empty.
+type Rounding func(measure string, n int) int
+
+// OfRounded is like Of, but passes each count that enters the value through round.
+func (i Indicator) OfRounded(s *Sum, round Rounding) Figure {
+	rounded := *s
+	rounded.rounding = &round
+	return i.Of(&rounded)
+}
+
 // Comparable reports whether f, a value of i, can be ranked with other places. A number of events
 // cannot if it covers only a part of the period.
 func (i Indicator) Comparable(f Figure) bool {
-	return f.Known && (!f.Partial || f.Of > 0 || f.Hidden || i.Code == "population") // only a rate is both known and hidden
+	return f.Known && (!f.Partial || f.Of > 0 || i.Code == "population")
 }
 
 // ByCode returns the indicator with the given code.
@@ -44,50 +55,80 @@ func ByCode(code string) (Indicator, bool) {
 
 func (s *Sum) n(e Event) int { return int(s.Events[e]) }
 
+func (s *Sum) round(measure string, n int) int {
+	if s.rounding == nil {
+		return n
+	}
+	return (*s.rounding)(measure, n)
+}
+
+var eventMeasures = map[Event]string{Births: "births", Deaths: "deaths", Arrivals: "arrivals", Departures: "departures", Married: "married", Divorced: "divorced"}
+
+func (s *Sum) events(e Event) int { return s.round(eventMeasures[e], s.n(e)) }
+
+// roundYears scales person-years by the rounding of the persons at the end, whose number they would otherwise give.
+func (s *Sum) roundYears(measure string, persons int, years float64) float64 {
+	if persons == 0 {
+		return years
+	}
+	return years * (float64(s.round(measure, persons)) / float64(persons))
+}
+
+// allYears returns the denominator of a crude rate.
+func (s *Sum) allYears() float64 {
+	return s.roundYears("population", s.End.Total(), s.PersonYears(0, UnknownAge))
+}
+
+func (s *Sum) share(n, of int) Figure { return Share(s.round("", n), s.round("", of)) }
+
+func (s *Sum) odds(n, others int) Figure { return odds(s.round("", n), s.round("", others)) }
+
 // counted returns the number of events, which is unknown if no book has reported any of the months.
 func counted(e Event) func(*Sum) Figure {
 	return func(s *Sum) Figure {
 		if s.Extent.Reporting == 0 {
 			return Figure{}
 		}
-		return count(s.n(e))
+		return count(s.events(e))
 	}
 }
 
 func crude(e Event) func(*Sum) Figure {
-	return func(s *Sum) Figure { return Rate(s.n(e), s.PersonYears(0, UnknownAge), 1000) }
+	return func(s *Sum) Figure { return Rate(s.events(e), s.allYears(), 1000) }
 }
 
 func net(more, fewer Event) func(*Sum) Figure {
-	return func(s *Sum) Figure { return NetRate(s.n(more), s.n(fewer), s.PersonYears(0, UnknownAge)) }
+	return func(s *Sum) Figure { return NetRate(s.events(more), s.events(fewer), s.allYears()) }
 }
 
 // among returns the share of part in the events of whole that are not unknown.
 func among(part, whole, unknown Event) func(*Sum) Figure {
-	return func(s *Sum) Figure { return Share(s.n(part), s.n(whole)-s.n(unknown)).without(s.n(unknown)) }
+	return func(s *Sum) Figure { return s.share(s.n(part), s.n(whole)-s.n(unknown)).without(s.n(unknown)) }
 }
 
-func (f fraction) figure() Figure {
-	figure := Share(f.count, f.of).without(f.unknown)
+func (f fraction) figure(s *Sum) Figure {
+	figure := s.share(f.count, f.of).without(f.unknown)
 	figure.Unrecorded = f.unrecorded
 	return figure
 }
 
-func checked(t topic) func(*Sum) Figure { return func(s *Sum) Figure { return s.health[t].figure() } }
+func checked(t topic) func(*Sum) Figure { return func(s *Sum) Figure { return s.health[t].figure(s) } }
 
 func using(lastMethod int) func(*Sum) Figure {
 	return func(s *Sum) Figure {
 		f := s.health[contraception]
 		f.count = total(s.Couples[1 : lastMethod+1])
-		return f.figure()
+		return f.figure(s)
 	}
 }
 
-func percentOf(n, of int) Figure { return quotient(n, float64(of), 100) }
+func (s *Sum) percentOf(n, of int) Figure {
+	return quotient(s.round("", n), float64(s.round("", of)), 100)
+}
 
 // byAge is percentOf for two counts of persons of known age.
 func (s *Sum) byAge(n, of int) Figure {
-	return percentOf(n, of).without(s.End.CountByAge(UnknownAge, UnknownAge))
+	return s.percentOf(n, of).without(s.End.CountByAge(UnknownAge, UnknownAge))
 }
 
 var (
@@ -104,11 +145,11 @@ func yearly(vi, en string) i18n.Text {
 var All = []Indicator{
 	{Code: "population", Name: i18n.Text{Vi: "Dân số", En: "Population"}, Unit: persons,
 		Formula: i18n.Text{Vi: "Số người có trong sổ vào cuối kỳ", En: "Persons in the book at the end"},
-		of:      func(s *Sum) Figure { return count(s.End.Total()) }},
+		of:      func(s *Sum) Figure { return count(s.round("population", s.End.Total())) }},
 	{Code: "sex_ratio", Name: i18n.Text{Vi: "Tỷ số giới tính", En: "Sex ratio"}, Unit: i18n.Text{Vi: "nam/100 nữ", En: "men/100 women"}, Decimals: 1,
 		Formula: i18n.Text{Vi: "Số nam ÷ số nữ × 100, cuối kỳ", En: "Men ÷ women × 100, at the end"},
 		of: func(s *Sum) Figure {
-			return percentOf(s.End.Of(population.Male, 0, UnknownAge), s.End.Of(population.Female, 0, UnknownAge)).without(s.End.Of(population.SexUnknown, 0, UnknownAge))
+			return s.percentOf(s.End.Of(population.Male, 0, UnknownAge), s.End.Of(population.Female, 0, UnknownAge)).without(s.End.Of(population.SexUnknown, 0, UnknownAge))
 		}},
 	{Code: "ageing_index", Name: i18n.Text{Vi: "Chỉ số già hóa", En: "Ageing index"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Người từ 60 tuổi ÷ trẻ dưới 15 tuổi × 100", En: "Persons of 60 and over ÷ children under 15 × 100"},
@@ -130,18 +171,20 @@ var All = []Indicator{
 		Formula: i18n.Text{Vi: "5 × tổng của (số sinh ÷ số phụ nữ) ở bảy nhóm tuổi 15–49", En: "5 × the sum of births ÷ women over the seven groups of 15–49"}, of: fertility},
 	{Code: "sex_ratio_at_birth", Name: i18n.Text{Vi: "Tỷ số giới tính khi sinh", En: "Sex ratio at birth"}, Unit: i18n.Text{Vi: "trai/100 gái", En: "boys/100 girls"}, Decimals: 1, Goal: 109,
 		Formula: i18n.Text{Vi: "Số bé trai ÷ số bé gái × 100", En: "Boys ÷ girls × 100"},
-		of:      func(s *Sum) Figure { return odds(s.n(Boys), s.n(Girls)).without(s.n(Births) - s.n(Boys) - s.n(Girls)) }},
+		of: func(s *Sum) Figure {
+			return s.odds(s.n(Boys), s.n(Girls)).without(s.n(Births) - s.n(Boys) - s.n(Girls))
+		}},
 	{Code: "sex_ratio_at_birth_fall", Name: i18n.Text{Vi: "Mức giảm tỷ số giới tính khi sinh", En: "Fall in the sex ratio at birth"}, Unit: i18n.Text{Vi: "điểm", En: "points"}, Decimals: 1,
 		Formula: i18n.Text{Vi: "Tỷ số cùng kỳ năm trước − tỷ số kỳ này; số âm là tăng", En: "The ratio of a year earlier − that of the period; negative if it rose"},
 		of: func(s *Sum) Figure {
-			f := fall(odds(s.baseBoys, s.baseGirls), odds(s.n(Boys), s.n(Girls)))
+			f := fall(s.odds(s.baseBoys, s.baseGirls), s.odds(s.n(Boys), s.n(Girls)))
 			f.Partial = f.Known && s.base.Partial()
 			return f
 		}},
 	{Code: "second_births", Name: i18n.Text{Vi: "Tỷ lệ sinh con thứ hai", En: "Second births"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Phụ nữ sinh con thứ hai ÷ phụ nữ sinh con rõ con thứ mấy × 100", En: "Women who had a second child ÷ women who had a child of known order × 100"},
 		of: func(s *Sum) Figure {
-			return Share(s.n(SecondDeliveries), s.n(Deliveries)).without(s.n(Births) - s.n(LaterTwins) - s.n(Deliveries))
+			return s.share(s.n(SecondDeliveries), s.n(Deliveries)).without(s.n(Births) - s.n(LaterTwins) - s.n(Deliveries))
 		}},
 	{Code: "third_births", Name: i18n.Text{Vi: "Tỷ lệ con thứ ba trở lên", En: "Third and later children"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Trẻ là con thứ ba trở lên ÷ số trẻ sinh rõ con thứ mấy × 100", En: "Third and later children ÷ births of known order × 100"}, of: among(ThirdBirths, Births, OrderUnknown)},
@@ -182,7 +225,7 @@ var All = []Indicator{
 	{Code: "premarital_couples", Name: i18n.Text{Vi: "Tỷ lệ cặp khám trước kết hôn", En: "Couples checked before marriage"}, Unit: percent, Decimals: 1, Health: true,
 		Formula: i18n.Text{Vi: "Cặp đã được tư vấn, khám sức khỏe ÷ số cặp kết hôn × 100; cặp ở hai xã tính ở mỗi xã", En: "Couples counseled and examined ÷ couples who married × 100; a couple from two communes counts in each"},
 		of: func(s *Sum) Figure {
-			return Share(s.n(CounselledWeddings), s.n(Weddings)).without(s.n(Married) - s.n(SecondPartners) - s.n(Weddings))
+			return s.share(s.n(CounselledWeddings), s.n(Weddings)).without(s.n(Married) - s.n(SecondPartners) - s.n(Weddings))
 		}},
 	{Code: "elderly_check", Name: i18n.Text{Vi: "Tỷ lệ người cao tuổi được khám", En: "Checks of the elderly"}, Unit: percent, Decimals: 1, Health: true,
 		Formula: i18n.Text{Vi: "Người đã khám định kỳ trong kỳ (nhiều nhất 12 tháng cuối) ÷ người từ 60 tuổi × 100, cuối kỳ", En: "Persons checked in the period (its last 12 months at most) ÷ persons of 60 and over × 100, at the end"},

@@ -1,7 +1,6 @@
 package indicator
 
 import (
-	"reflect"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -67,41 +66,6 @@ func (p Place) NumBooks() (n int) {
 		n += p.Books[i].size()
 	}
 	return n
-}
-
-// SharesBook reports whether p and o have a book in common.
-func (p Place) SharesBook(o Place) bool {
-	for i := range p.Books {
-		for j := range o.Books {
-			if a, b := p.Books[i].Months, o.Books[j].Months; len(a) > 0 && len(b) > 0 && &a[0] == &b[0] {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// FirstDifference returns a month before which p and o have the same sums. It is the highest Period if all their
-// sums are the same, and 0 if they differ in more than their monthly totals and names.
-func (p Place) FirstDifference(o Place) population.Period {
-	first, mine, theirs := ^population.Period(0), p.books(), o.books()
-	if p.Code != o.Code || p.Today != o.Today || len(mine) != len(theirs) {
-		return 0
-	}
-	for i, a := range mine {
-		b := theirs[i]
-		x, y := a.Months, b.Months
-		if a.Months, b.Months = nil, nil; len(x) != len(y) || !reflect.DeepEqual(a, b) {
-			return 0
-		}
-		for j := 0; j < len(x) && &x[0] != &y[0]; j++ {
-			if x[j] != y[j] {
-				first = min(first, a.First+population.Period(j))
-				break
-			}
-		}
-	}
-	return first
 }
 
 // Region is a province with its communes, or a commune with its hamlets.

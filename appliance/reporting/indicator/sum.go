@@ -20,10 +20,11 @@ type Sum struct {
 	Couples [Methods]int32
 
 	health              [healthTopics]fraction
-	registeredLate      int    // persons first registered after their book's opening month
-	baseBoys, baseGirls int    // born in the same months a year earlier; 0 if the range exceeds a year
-	base                Extent // of those months; a book that opened after them is late
-	countsOnly          bool   // see Place.Counts
+	registeredLate      int       // persons first registered after their book's opening month
+	baseBoys, baseGirls int       // born in the same months a year earlier; 0 if the range exceeds a year
+	base                Extent    // of those months; a book that opened after them is late
+	countsOnly          bool      // see Place.Counts
+	rounding            *Rounding // see Indicator.OfRounded; a pointer keeps Sum comparable
 }
 
 // Extent says which books a Sum covers.

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/reporting/coverage"
 )
 
-// table returns the Table for the counts of a finished scan. See RunKeeping for keep, which may be nil.
-func (s *scanner) table(keep func(row []Value) bool) (*Table, error) {
+// table returns the Table for the counts of a finished scan.
+func (s *scanner) table() (*Table, error) {
 	t := &Table{Question: s.q, From: s.from, To: s.to, Rows: []Row{}, Columns: []Heading{}, Undecided: s.undecided, Basis: coverage.AsKnownNow}
 	for i, filter := range s.q.Filters {
 		if n := s.undecidedBy[i]; n > 0 {
@@ -45,8 +45,7 @@ func (s *scanner) table(keep func(row []Value) bool) (*Table, error) {
 			sum += Count(n)
 		}
 		// With several row groups, most combinations are empty and are left out.
-		optional := sum == 0 && len(rowAxes) > 1
-		if optional && keep == nil {
+		if sum == 0 && len(rowAxes) > 1 {
 			continue
 		}
 		row, isObserved := Row{Total: NoData}, observedRows[s.placeAndTime(start)/width]
@@ -55,7 +54,7 @@ func (s *scanner) table(keep func(row []Value) bool) (*Table, error) {
 				row.Values = append(row.Values, a.values[a.indexAt(start)])
 			}
 		}
-		if len(row.Values) < len(rowAxes) || optional && !(isObserved && keep(row.Values)) {
+		if len(row.Values) < len(rowAxes) {
 			continue
 		}
 		if len(columns) > MaxColumns || (len(t.Rows)+1)*max(len(columns), 1) > MaxCells {

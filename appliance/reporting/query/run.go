@@ -8,12 +8,6 @@ import (
 
 // Run answers a question.
 func Run(ctx context.Context, src Source, q Question) (*Table, error) {
-	return RunKeeping(ctx, src, q, nil)
-}
-
-// RunKeeping is like [Run], but a table with several row groups also has the empty rows for which keep returns true.
-// Only rows that a book covers are offered to keep, and only values that a table with one group would have.
-func RunKeeping(ctx context.Context, src Source, q Question, keep func(row []Value) bool) (*Table, error) {
 	p, err := newPlan(ctx, src, q, false)
 	if err != nil {
 		return nil, err
@@ -22,7 +16,7 @@ func RunKeeping(ctx context.Context, src Source, q Question, keep func(row []Val
 	if err := s.run(ctx); err != nil {
 		return nil, err
 	}
-	return s.table(keep)
+	return s.table()
 }
 
 // Describe returns the Sentence that the table for q would have, without counting. Like [Run], it fails if

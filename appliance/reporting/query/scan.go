@@ -30,7 +30,6 @@ type scanner struct {
 	month             population.Period
 	person, household uint32
 	event             *facts.Event
-	eventIndex        uint32 // in Facts.Events
 }
 
 // A home sums up the usual residents of a household at the end of a month.
@@ -180,7 +179,7 @@ func (s *scanner) scanEvents() {
 	}
 	for _, i := range list.indexes[start:end] {
 		e := &s.facts.Events[i]
-		s.event, s.eventIndex, s.month, s.person, s.household = e, i, e.Period, e.Person, e.Household
+		s.event, s.month, s.person, s.household = e, e.Period, e.Person, e.Household
 		if s.count(&e.Traits, e.Area) && e.Marks.Has(facts.Backlog) {
 			s.backlog++
 		}

@@ -107,11 +107,7 @@ func showForecast(w io.Writer, a officeapi.ForecastResponse) error {
 func (o Office) Yearbook(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("yearbook", "Write a year's tables, charts and summary to a file", "--out nien-giam.pdf --dir "+o.Level)
 	c, q := o.call(f, std, figureFlags(f, "out", "year", "commune", "borders", "publisher"))
-	usage := "write the edition for use inside the office; by default, counts from 1 to 4 are hidden as in open data"
-	if o.Level == "district" {
-		usage = "do not hide counts from 1 to 4; either edition is only for use inside the office"
-	}
-	exact := f.Bool("exact", false, usage)
+	exact := f.Bool("exact", false, "write the edition for use inside the office; by default, counts are rounded and hidden as in open data")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		q.Set("exact", strconv.FormatBool(*exact))
 		name := q.Get("out")

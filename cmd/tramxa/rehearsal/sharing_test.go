@@ -4,6 +4,7 @@ package rehearsal_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"math"
@@ -16,21 +17,68 @@ import (
 	"tramxa/cmd/internal/families"
 )
 
-// small reports whether a count must not leave the office.
-func small(n int) bool { return 1 <= n && n <= 4 }
-
-// revealsSmall reports whether an indicator's value would reveal a small count. The numerator of
-// a net rate is a difference, which may be small.
-func revealsSmall(code string, f families.Figure) bool {
-	return small(f.Count) && code != "natural_increase" && code != "net_migration"
+// A rule says how a reader gets counts.
+type rule struct {
+	least   int // the smallest nonzero count that is shown
+	rounded bool
 }
 
-// checkSubtraction checks that the total minus the shown parts does not give away a hidden part.
-func checkSubtraction(t *testing.T, what string, totalHidden bool, hiddenParts int) {
-	t.Helper()
-	if !totalHidden && hiddenParts == 1 {
-		t.Errorf("%s: the only hidden commune follows from the total", what)
+var (
+	officeRule = rule{}
+	agencyRule = rule{least: 5}
+	publicRule = rule{least: 8, rounded: true}
+)
+
+// count returns a place's count n as the reader gets it, or -1 if it is hidden. measure is empty unless n is its total.
+func (r rule) count(place families.Place, measure string, n int) int {
+	switch {
+	case 0 < n && n < r.least:
+		return -1
+	case !r.rounded, measure == "population", place.Code == "" && slices.Contains([]string{"births", "deaths", "arrivals", "departures"}, measure):
+		return n
 	}
+	return 5 * int(math.Round(float64(n)/5))
+}
+
+// rateTerms lists the events in the numerator of each rate. The second is subtracted.
+var rateTerms = map[string][]string{"birth_rate": {"births"}, "fertility": {"births"}, "death_rate": {"deaths"}, "marriage_rate": {"married"},
+	"natural_increase": {"births", "deaths"}, "net_migration": {"arrivals", "departures"}}
+
+// indicators returns the model's indicators as the reader gets them.
+func (r rule) indicators(place families.Place, in period) map[string]figure {
+	exact, all := place.Indicators(in.Period), make(map[string]figure)
+	for code, f := range exact {
+		hidden := false
+		count := func(measure string, n int) int {
+			n = r.count(place, measure, n)
+			hidden = hidden || n < 0
+			return n
+		}
+		switch terms := rateTerms[code]; {
+		case !f.Known:
+			count("", f.Count)
+		case code == "fertility":
+			women := place.Population(in.To, families.Women(15, 49))
+			births, scale := count("births", f.Count), float64(count("", women))/float64(women)
+			f.Value, f.Count, f.Of = f.Value*float64(births)/float64(max(f.Count, 1))/scale, births, f.Of*scale
+		case terms != nil:
+			count("population", exact["population"].Count)
+			if f.Count = count(terms[0], exact[terms[0]].Count); len(terms) > 1 {
+				f.Count -= count(terms[1], exact[terms[1]].Count)
+			}
+			f.Value = 1000 * float64(f.Count) / f.Of
+		case f.Of > 0:
+			f.Count, f.Of = count("", f.Count), float64(count("", int(f.Of)))
+			f.Value = 100 * float64(f.Count) / f.Of
+		default:
+			f.Count = count(code, f.Count)
+			f.Value = float64(f.Count)
+		}
+		if all[code] = (figure{Figure: f}); hidden {
+			all[code] = figure{Hidden: true}
+		}
+	}
+	return all
 }
 
 type apiCounts[T any] struct {
@@ -51,82 +99,42 @@ func (c apiCounts[T]) byPlace() map[string]T {
 	return all
 }
 
-func (p *province) issueToken(t *testing.T, exact bool) string {
-	return decode[struct{ Token string }](p.post(t, "/v1/token/issue", map[string]any{"agency": "Sở Giáo dục", "purpose": "lập kế hoạch", "exact_counts": exact})).Token
+func (p *province) issueToken(t *testing.T, r rule) string {
+	grant := map[string]any{"agency": "Sở Giáo dục", "purpose": "lập kế hoạch", "exact_counts": r == officeRule, "rounded_counts": r.rounded}
+	return decode[struct{ Token string }](p.post(t, "/v1/token/issue", grant)).Token
 }
 
-// compareExactAPI checks the agencies' API with a token that was issued with exact counts.
-func (p *province) compareExactAPI(t *testing.T) {
-	b, token := p.analyst.in(t), p.issueToken(t, true)
+func (p *province) compareExactAPI(t *testing.T) { p.compareAPIUnder(t, officeRule) }
+
+func (p *province) compareAPI(t *testing.T) {
+	p.compareAPIUnder(t, agencyRule)
+	p.compareAPIUnder(t, publicRule)
+}
+
+// compareAPIUnder checks every count of the agencies' API with a token that has the rule r.
+func (p *province) compareAPIUnder(t *testing.T, r rule) {
+	b, token := p.analyst.in(t), p.issueToken(t, r)
 	indicators := slices.DeleteFunc(p.indicators(t), func(i figure) bool { return i.Health })
 	for _, in := range somePeriods {
 		counts := decode[apiCounts[map[string]figure]](b.download("/chia-se/api/v1/figures?period="+in.name, token))
 		checkCover(t, counts.Cover, p.communes(), p.model.Whole(), in)
 		ages := decode[apiCounts[struct{ Male, Female []int }]](b.download("/chia-se/api/v1/population?period="+in.name, token)).byPlace()
 		for _, place := range p.allPlaces() {
-			got, want := counts.byPlace()[place.Code], place.Indicators(in.Period)
+			got, want := counts.byPlace()[place.Code], r.indicators(place, in)
 			if len(got) != len(indicators) {
 				t.Errorf("%s: got %d indicators, want the %d that are not about health", describe(place, in), len(got), len(indicators))
 			}
 			for _, i := range indicators {
-				if !equalFigures(got[i.Code].Figure, want[i.Code]) {
-					t.Errorf("%s: %s = %+v, want %+v", describe(place, in), i.Code, got[i.Code].Figure, want[i.Code])
+				if got, want := got[i.Code], want[i.Code]; got.Hidden != want.Hidden || !equalFigures(got.Figure, want.Figure) {
+					t.Errorf("%s, %+v: got %s = %+v, want %+v", describe(place, in), r, i.Code, got, want)
 				}
 			}
 			for age := range 100 {
 				women, all := place.Population(in.To, families.Women(age, age)), place.Population(in.To, families.Aged(age, age))
-				if a := ages[place.Code]; a.Female[age] != women || a.Male[age] != all-women {
-					t.Errorf("%s: %d men and %d women of age %d, want %d and %d", describe(place, in), a.Male[age], a.Female[age], age, all-women, women)
+				men, women := r.count(place, "", all-women), r.count(place, "", women)
+				if a := ages[place.Code]; a.Female[age] != women || a.Male[age] != men {
+					t.Errorf("%s, %+v: got %d men and %d women of age %d, want %d and %d", describe(place, in), r, a.Male[age], a.Female[age], age, men, women)
 				}
-			}
-		}
-	}
-}
-
-// compareAPI checks that an ordinary token gets no small count, and that what it gets is right.
-func (p *province) compareAPI(t *testing.T) {
-	b, token := p.analyst.in(t), p.issueToken(t, false)
-	shown := make(map[string]int)
-	for _, in := range somePeriods {
-		all := decode[apiCounts[map[string]figure]](b.download("/chia-se/api/v1/figures?period="+in.name, token)).byPlace()
-		hidden := make(map[string]int)
-		for _, place := range p.allPlaces() {
-			indicators := place.Indicators(in.Period)
-			for code, got := range all[place.Code] {
-				want := indicators[code]
-				if code == "fertility" { // all its digits would reveal the births by the mothers' age
-					want.Value = math.Round(want.Value*100) / 100
-				}
-				ok := equalFigures(got.Figure, want) && !revealsSmall(code, want)
-				if got.Hidden { // a ratio of large counts may keep its rounded value
-					ok = got.Count == 0 && got.Of == 0 && (!got.Known || roundsTo(want.Value, got.Value, 1) && !small(want.Count))
-					if place.Code != "" {
-						hidden[code]++
-					}
-				}
-				// In every month some late or silent book hides a group of women, so fertility has only its value.
-				if got.Count > 0 || code == "fertility" && got.Known {
-					shown[code]++
-				}
-				if !ok {
-					t.Errorf("%s: %s = %+v, hidden %t; the model has %+v", describe(place, in), code, got.Figure, got.Hidden, want)
-				}
-			}
-		}
-		for _, code := range []string{"population", "births", "deaths", "arrivals", "departures", "married", "divorced"} {
-			checkSubtraction(t, code+" in "+in.name, all[""][code].Hidden, hidden[code])
-		}
-	}
-	for _, code := range []string{"population", "births", "birth_rate", "fertility", "death_rate"} {
-		if shown[code] == 0 {
-			t.Errorf("%s is hidden everywhere", code)
-		}
-	}
-	ages := decode[apiCounts[struct{ Female []int }]](b.download("/chia-se/api/v1/population?period="+wholeYear.name, token)).byPlace()
-	for _, place := range p.allPlaces() {
-		for age, got := range ages[place.Code].Female[:100] {
-			if want := place.Population(time.December, families.Women(age, age)); got != -1 && (got != want || small(want)) {
-				t.Errorf("%s: %d women of age %d; the model has %d", describe(place, wholeYear), got, age, want)
 			}
 		}
 	}
@@ -141,7 +149,7 @@ func (p *province) compareOpenData(t *testing.T) {
 	for _, place := range p.allPlaces() {
 		places[place.Code] = place
 	}
-	totalHidden, hiddenParts, shown := make(map[string]bool), make(map[string]int), 0
+	shown := 0
 	for _, row := range rows[1:] {
 		cell := func(column string) string { return row[slices.Index(rows[0], column)] }
 		place, ok := places[cell("unit_code")]
@@ -150,21 +158,17 @@ func (p *province) compareOpenData(t *testing.T) {
 		} else if !ok || cell("complete") != strconv.FormatBool(place.State(wholeYear.Period) == "closed") {
 			t.Fatalf("wrong commune or coverage: %q", row)
 		}
-		want, what := openDataCount(place, cell("measure"), cell("sex"), cell("age")), cell("measure")+" "+cell("sex")+" "+cell("age")
-		hidden := cell("status") == "hidden"
-		switch {
-		case hidden && cell("value") != "", !hidden && (cell("value") != strconv.Itoa(want) || small(want)):
-			t.Errorf("%q: the model has %d", row, want)
-		case place.Code == "":
-			totalHidden[what] = hidden
-		case hidden:
-			hiddenParts[what]++
-		case want > 0:
+		total := ""
+		if cell("sex") == "all" && cell("age") == "all" {
+			total = cell("measure")
+		}
+		want := publicRule.count(place, total, openDataCount(place, cell("measure"), cell("sex"), cell("age")))
+		if got := cmp.Or(cell("value"), "-1"); got != strconv.Itoa(want) || (cell("status") == "hidden") != (want < 0) {
+			t.Errorf("got %q, want %d", row, want)
+		}
+		if place.Code != "" && want > 0 {
 			shown++
 		}
-	}
-	for what, hidden := range totalHidden {
-		checkSubtraction(t, what, hidden, hiddenParts[what])
 	}
 	if shown < 100 {
 		t.Errorf("only %d counts of communes are shown", shown)

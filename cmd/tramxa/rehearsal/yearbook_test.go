@@ -23,7 +23,7 @@ type yearbookRow struct {
 	label      string
 	cells      []string
 	indicators []figure
-	want       []families.Figure
+	want       []figure
 }
 
 // compareYearbooks checks the public yearbook and the office's exact one, as workbook and as PDF.
@@ -39,9 +39,12 @@ func (p *province) compareYearbooks(t *testing.T) {
 			text := string(must(cmd.Output()))
 			p.checkBanner(t, text, place, wholeYear)
 
-			shown := 0
-			for _, row := range p.yearbookRows(t, readWorkbook(p.get(t, path+"xlsx")), place) {
-				shown += row.checkCells(t, path, exact)
+			shown, r := 0, publicRule
+			if exact {
+				r = officeRule
+			}
+			for _, row := range p.yearbookRows(t, readWorkbook(p.get(t, path+"xlsx")), place, r) {
+				shown += row.checkCells(t, path)
 				if !slices.ContainsFunc(strings.Split(text, "\n"), row.printedOn) {
 					t.Errorf("%spdf: no line has %s %q", path, row.label, row.cells)
 				}
@@ -54,16 +57,16 @@ func (p *province) compareYearbooks(t *testing.T) {
 }
 
 // yearbookRows returns the rows of the table of all indicators of place, and of the tables by commune.
-func (p *province) yearbookRows(t *testing.T, sheets [][][]string, place families.Place) (rows []yearbookRow) {
+func (p *province) yearbookRows(t *testing.T, sheets [][][]string, place families.Place, r rule) (rows []yearbookRow) {
 	indicators := p.indicators(t)
 	named := func(heading string) int {
 		return slices.IndexFunc(indicators, func(i figure) bool { return strings.HasPrefix(heading, i.Name.Vi+" (") })
 	}
-	want := make(map[string]map[string]families.Figure)
+	want := make(map[string]map[string]figure)
 	for _, c := range p.communes() {
-		want[c.Title()] = c.Indicators(wholeYear.Period)
+		want[c.Title()] = r.indicators(c, wholeYear)
 	}
-	own := place.Indicators(wholeYear.Period)
+	own := r.indicators(place, wholeYear)
 	for _, sheet := range sheets {
 		var heads []string
 		for _, cells := range sheet {
@@ -73,7 +76,7 @@ func (p *province) yearbookRows(t *testing.T, sheets [][][]string, place familie
 				heads = cells
 			case named(cells[0]) >= 0:
 				i := indicators[named(cells[0])]
-				rows = append(rows, yearbookRow{i.Name.Vi, cells[1:2], []figure{i}, []families.Figure{own[i.Code]}})
+				rows = append(rows, yearbookRow{i.Name.Vi, cells[1:2], []figure{i}, []figure{own[i.Code]}})
 			case want[cells[0]] != nil:
 				row := yearbookRow{label: cells[0]}
 				for column, head := range heads {
@@ -90,13 +93,13 @@ func (p *province) yearbookRows(t *testing.T, sheets [][][]string, place familie
 }
 
 // checkCells checks the row's cells in the workbook and returns how many have a number.
-func (r yearbookRow) checkCells(t *testing.T, path string, exact bool) (shown int) {
+func (r yearbookRow) checkCells(t *testing.T, path string) (shown int) {
 	for n, i := range r.indicators {
 		got, err := strconv.ParseFloat(r.cells[n], 64)
-		ok := err != nil && !r.want[n].Known || r.cells[n] == hiddenMark && !exact
+		ok := !r.want[n].Known && r.want[n].Hidden == (r.cells[n] == hiddenMark)
 		if err == nil {
 			shown++
-			ok = r.want[n].Known && roundsTo(r.want[n].Value, got, i.Decimals) && (exact || !revealsSmall(i.Code, r.want[n]))
+			ok = r.want[n].Known && roundsTo(r.want[n].Value, got, i.Decimals)
 		}
 		if !ok {
 			t.Errorf("%sxlsx: %s: %s = %q; the model has %+v", path, r.label, i.Code, r.cells[n], r.want[n])
@@ -115,7 +118,7 @@ func (r yearbookRow) printedOn(line string) bool {
 		return false
 	}
 	for n, text := range columns[1 : 1+len(r.cells)] {
-		if hidden := r.cells[n] == hiddenMark; hidden != (text == hiddenMark) || !hidden && !shows(text, r.want[n], r.indicators[n].Decimals) {
+		if hidden := r.cells[n] == hiddenMark; hidden != (text == hiddenMark) || !hidden && !shows(text, r.want[n].Figure, r.indicators[n].Decimals) {
 			return false
 		}
 	}

@@ -11,9 +11,9 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/demography"
-	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
@@ -27,7 +27,6 @@ type regionCache struct {
 	mu     sync.Mutex
 	at     journal.Seq
 	region *indicator.Region
-	hidden *disclosure.Cache
 	firsts map[*indicator.Month]population.Period // the results of firstMonth, by a series' memory
 }
 
@@ -36,7 +35,7 @@ func (s *Pages) dashboardRoutes() {
 	read := func(ctx context.Context, v *localui.Visit, _ population.Date, show func(dashboard.Data) error) error {
 		today, points := s.Today(), s.points()
 		return s.View(ctx, func(book *register.View) error {
-			region, hidden, err := kept.of(book, s.Place, today)
+			region, err := kept.of(book, s.Place, today)
 			if err != nil {
 				return err
 			}
@@ -47,7 +46,7 @@ func (s *Pages) dashboardRoutes() {
 				f, err := facts.Of(book)
 				return []demography.Book{{Facts: f, Span: region.Books[0].Span}}, err
 			}
-			return show(dashboard.Data{Region: region, DisclosureCache: hidden, Registers: registers, Publisher: s.Place, Concerns: concerns, Remedies: remediesFor(v),
+			return show(dashboard.Data{Region: region, PartOfCommune: communepart.Read(book, 0).On(today), Registers: registers, Publisher: s.Place, Concerns: concerns, Remedies: remediesFor(v),
 				Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Coverage: func(m report.Months, _ string) (report.Cover, error) {
 					return *report.CoverOf(book, &report.Report{From: m.From, To: m.To}, s.Place, today), nil
 				}})
@@ -63,17 +62,17 @@ func (s *Pages) dashboardRoutes() {
 	}
 }
 
-func (k *regionCache) of(book *register.View, name string, today population.Date) (*indicator.Region, *disclosure.Cache, error) {
+func (k *regionCache) of(book *register.View, name string, today population.Date) (*indicator.Region, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.region != nil && k.at == book.Applied() && k.region.Today == today {
-		return k.region, k.hidden, nil
+		return k.region, nil
 	}
 	whole, hamlets, err := report.HamletSeries(book, population.PeriodOf(today))
 	span, err2 := coverage.SpanOf(book, today)
 	f, err3 := facts.Of(book)
 	if err := cmp.Or(err, err2, err3); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	firsts := make(map[*indicator.Month]population.Period)
 	methods := f.Recorded.Has(facts.RecordedMethodAtOpening)
@@ -91,10 +90,10 @@ func (k *regionCache) of(book *register.View, name string, today population.Date
 		}
 	}
 	if err := book.Err(); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	k.at, k.region, k.hidden, k.firsts = book.Applied(), region, disclosure.NewCache(region, k.hidden), firsts
-	return region, k.hidden, nil
+	k.at, k.region, k.firsts = book.Applied(), region, firsts
+	return region, nil
 }
 
 // firstMonth returns the first month in which a hamlet had a twentieth of its largest population.

@@ -29,7 +29,7 @@ func TestDashboardAndHamletPoints(t *testing.T) {
 	for _, page := range []string{"/thong-ke", "/du-bao", "/nien-giam?so-nho=1"} {
 		b.Get(page).Is(http.StatusOK).MustContain("Tháp dân số", "chưa chốt sổ")
 	}
-	b.Get("/nien-giam").Is(http.StatusOK).MustContain("Lưu hành nội bộ", "Bản công khai do tỉnh lập")
+	b.Get("/nien-giam").Is(http.StatusOK).MustContain("làm tròn đến 5")
 	var hamlet string
 	w.View(func(v *register.View) { hamlet = v.Areas()[0].Hamlet })
 	b.Get("/ban-do").MustContain(hamlet, "Thôn chưa đặt vị trí")
@@ -58,7 +58,7 @@ func TestDashboardCoversTheReportedMonths(t *testing.T) {
 	b.Get("/thang?ky=2027-02").MustContain("Số liệu theo sổ hiện nay")
 }
 
-// TestYearbookEqualsThatOfNewPages compares pages that have kept their hamlets and hidden counts with pages that have
+// TestYearbookEqualsThatOfNewPages compares pages that have kept their hamlets with pages that have
 // kept nothing, after saves, changes of the territory and new days.
 func TestYearbookEqualsThatOfNewPages(t *testing.T) {
 	var options *stationpages.Options

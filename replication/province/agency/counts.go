@@ -45,20 +45,18 @@ func Indicators() []indicator.Indicator {
 // Figures maps indicator codes to their values.
 type Figures map[string]indicator.Figure
 
-// A Selection is the totals of some communes in a period, with the filter that decides which of them an
-// agency may see.
+// A Selection is the totals of some communes in a period, with the rule for an agency.
 type Selection struct {
 	*indicator.Sum
-	filter   *disclosure.Filter
-	months   report.Months
-	communes []string
+	rule  disclosure.Rule
+	level disclosure.Level
 }
 
 // FiguresOf computes every indicator available to agencies.
 func FiguresOf(s Selection) Figures {
 	all := make(Figures)
 	for _, i := range Indicators() {
-		all[i.Code] = s.filter.Figure(i, i.Of(s.Sum), s.months, s.communes...)
+		all[i.Code] = s.rule.Figure(i, s.Sum, s.level)
 	}
 	return all
 }
@@ -70,6 +68,7 @@ type Ages struct {
 	Female  []int32 `json:"female"`
 	Unknown []int32 `json:"unknown_sex"`
 	Hidden  int     `json:"hidden,omitempty" doc:"Số ô bị ẩn, ghi là -1 / how many counts are hidden, each given as -1"`
+	Rounded bool    `json:"rounded,omitempty" doc:"Các số đã làm tròn đến 5 / the counts are rounded to 5"`
 }
 
 // HiddenCount replaces a count that the disclosure rule hides.
@@ -80,13 +79,14 @@ func AgesOf(s Selection) Ages {
 	p, hidden := s.End.Persons, 0
 	for sex := range p {
 		for age := range p[sex] {
-			if s.filter.HidesAge(s.months.To, population.Sex(sex), age, s.communes...) {
+			c := s.rule.Count(int(p[sex][age]))
+			if p[sex][age] = int32(c.N); c.Status == disclosure.Hidden {
 				p[sex][age] = HiddenCount
 				hidden++
 			}
 		}
 	}
-	return Ages{p[population.Male][:], p[population.Female][:], p[population.SexUnknown][:], hidden}
+	return Ages{p[population.Male][:], p[population.Female][:], p[population.SexUnknown][:], hidden, s.rule == disclosure.Public}
 }
 
 // Query selects the counts of a period for up to Limit communes whose codes follow After.
@@ -112,13 +112,9 @@ type Counted[T any] struct {
 	Values   T              `json:"values"`
 }
 
-// A FilterFunc returns the disclosure filter for a province's totals within the borders of a day.
-type FilterFunc func(context.Context, Service, *indicator.Region, population.Date) *disclosure.Filter
-
 // Count returns one page of results per commune, each computed by the function of (FiguresOf or
-// AgesOf). It returns ErrScope for a commune outside the grant. Unless the grant is for exact counts,
-// the results pass through the filter that newFilter returns.
-func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, newFilter FilterFunc, of func(Selection) T) (c Counts[T], err error) {
+// AgesOf). It returns ErrScope for a commune outside the grant.
+func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, of func(Selection) T) (c Counts[T], err error) {
 	m, err := o.ParsePeriod(q.Period)
 	if err != nil {
 		return c, err
@@ -132,30 +128,26 @@ func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, n
 		return c, err
 	}
 	c = Counts[T]{Period: m.String(), Cover: cover, Communes: []Counted[T]{}}
-	var filter *disclosure.Filter
-	if !g.Exact {
-		filter = newFilter(ctx, o, region, cover.Borders)
-	}
 	var all []indicator.Place
-	var codes []string
 	for _, commune := range communes {
 		place, ok := region.Find(commune.Code)
 		if !ok {
 			place = indicator.Place{}
 		}
-		switch all, codes = append(all, place), append(codes, commune.Code); {
+		switch all = append(all, place); {
 		case commune.Code <= q.After:
 		case len(c.Communes) < max(1, q.Limit):
-			values := of(Selection{place.Sum(m.From, m.To), filter, m, []string{commune.Code}})
+			values := of(Selection{place.Sum(m.From, m.To), g.Rule(), disclosure.Commune})
 			c.Communes = append(c.Communes, Counted[T]{commune, !slices.Contains(cover.Missing, commune), cover.ByCommune[commune.Code], values})
 		default:
 			c.Next = c.Communes[len(c.Communes)-1].Code
 		}
 	}
-	c.Total = of(Selection{indicator.Merge(all...).Sum(m.From, m.To), filter, m, codes})
-	if err := filter.Err(); err != nil {
-		return Counts[T]{}, err
+	level := disclosure.Commune
+	if len(g.Communes) == 0 && q.Commune == "" {
+		level = disclosure.Province
 	}
+	c.Total = of(Selection{indicator.Merge(all...).Sum(m.From, m.To), g.Rule(), level})
 	return c, nil
 }
 

@@ -6,8 +6,7 @@
 // with a legal basis. The province fixes the reference date for ages; an agency that could vary
 // it could enumerate the whole population through a list of one age group.
 //
-// Counts follow the rule of package disclosure, unless the token was issued with exact counts.
-// The count of a list is also hidden if it may equal a hidden sum of the population by sex and age.
+// A token's counts are exact, hidden from 1 to 4, or rounded like public ones; see [Grant.Rule].
 //
 // A FHIR token gives a health record system the persons of its communes (see [Patient]), and nothing else.
 //

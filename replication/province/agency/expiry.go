@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,9 +21,15 @@ import (
 const TokenCheck = "token"
 
 // TokenChecks returns a check for each token that ends within check.MaxNotice of now, and for each that has
-// ended that recently while it was in use. A revoked token has none.
+// ended that recently while it was in use. A revoked token has none. One more check fails while tokens await review.
 func (o Service) TokenChecks(now time.Time) (list check.List, _ error) {
 	all, err := o.Tokens()
+	if n := len(slices.DeleteFunc(slices.Clone(all), func(t Token) bool { return !t.Review })); n > 0 {
+		c := check.Check{Name: TokenCheck, Subject: "review", Title: i18n.Text{Vi: "Xem lại mã truy cập", En: "Review of tokens"}, Link: "/co-quan",
+			Remedy: i18n.Text{Vi: "Chọn làm tròn hoặc giữ nguyên cho từng mã.", En: "Run 'tramxa hub token list', and round or keep each one."}}
+		list = append(list, c.Failed(now, i18n.Sprintf("%d mã nhận số chưa làm tròn, nên có thể trừ ra số nhỏ.",
+			"Tokens whose holders can derive small counts by subtraction: %d.", n)))
+	}
 	for _, t := range all {
 		end := time.Date(int(t.Until.Year), time.Month(t.Until.Month), int(t.Until.Day)+1, 0, 0, 0, 0, clock.Country)
 		c := check.Check{Name: TokenCheck, Subject: t.ID, Title: i18n.Sprintf("Mã truy cập %s", "Token %s", t.ID), Link: "/co-quan",
@@ -70,7 +77,7 @@ func (o Service) Extend(ctx context.Context, by, id string, until population.Dat
 			return nil, i18n.Errorf("Mã đã dùng được đến %[1]s. Hãy ghi một ngày muộn hơn.", "the token is already valid through %[2]s; give a later day", before.Vi(), before)
 		}
 		t = d.Value.on(land.Day)
-		if err := t.readExactness(v); err != nil || until == before { // a repeated request changes nothing
+		if err := t.readRule(v); err != nil || until == before { // a repeated request changes nothing
 			return nil, err
 		}
 		line := staff.Entry{At: o.Now().UTC(), Who: by, What: "token.extend", About: fmt.Sprintf("%s %s: %s → %s", t.ID, t.Agency, before, until), Why: t.Purpose}

@@ -18,15 +18,16 @@ import (
 type Grant struct {
 	Agency    string          `json:"agency"`
 	Purpose   string          `json:"purpose"`
-	Until     population.Date `json:"until"`               // last valid day; if zero when issued, 90 days later
-	Communes  []string        `json:"communes,omitempty"`  // commune codes, resolved with the borders at request time; empty for all
-	Lists     []string        `json:"lists,omitempty"`     // names from agencylist.Lists
-	Day       population.Date `json:"list_day,omitzero"`   // reference date for ages in the lists; zero for the day of the request
-	Persons   bool            `json:"persons"`             // allows reading the rows of the lists, not only their counts
-	Ground    string          `json:"ground,omitempty"`    // the legal basis for Persons
-	Ethnicity bool            `json:"ethnicity,omitempty"` // allows the columns that reveal ethnicity
-	Exact     bool            `json:"exact_counts"`        // exempt from package disclosure
-	FHIR      bool            `json:"fhir,omitempty"`      // allows reading all persons of Communes as FHIR patients, and nothing else; implies Persons
+	Until     population.Date `json:"until"`                    // last valid day; if zero when issued, 90 days later
+	Communes  []string        `json:"communes,omitempty"`       // commune codes, resolved with the borders at request time; empty for all
+	Lists     []string        `json:"lists,omitempty"`          // names from agencylist.Lists
+	Day       population.Date `json:"list_day,omitzero"`        // reference date for ages in the lists; zero for the day of the request
+	Persons   bool            `json:"persons"`                  // allows reading the rows of the lists, not only their counts
+	Ground    string          `json:"ground,omitempty"`         // the legal basis for Persons
+	Ethnicity bool            `json:"ethnicity,omitempty"`      // allows the columns that reveal ethnicity
+	Exact     bool            `json:"exact_counts"`             // also gets the counts from 1 to 4
+	Rounded   bool            `json:"rounded_counts,omitempty"` // gets counts as the public does
+	FHIR      bool            `json:"fhir,omitempty"`           // allows reading all persons of Communes as FHIR patients, and nothing else; implies Persons
 }
 
 const (
@@ -61,7 +62,7 @@ func (g Grant) normalize(today population.Date) Grant {
 	for _, l := range []*[]string{&g.Communes, &g.Lists} {
 		*l = slices.Compact(slices.Sorted(slices.Values(*l)))
 	}
-	g.Persons = g.Persons || g.FHIR
+	g.Persons, g.Rounded = g.Persons || g.FHIR, g.Rounded && !g.FHIR // a FHIR token gets no counts
 	if g.Until.IsZero() {
 		g.Until = today.AddDays(defaultDays)
 	}
@@ -83,6 +84,8 @@ func (g Grant) check(land *borders.Map) error {
 		return i18n.Errorf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last valid day must be between today and %[2]s", last.Vi(), last)
 	case !g.Day.IsZero() && !g.Day.Exact():
 		return i18n.Errorf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the reference date for ages needs a day, month and year")
+	case g.Exact && g.Rounded:
+		return i18n.Errorf("Hãy chọn một trong hai: số làm tròn hoặc số đầy đủ.", "a token has either exact or rounded counts: choose one")
 	case g.FHIR && (g.Ground == "" || len(g.Communes) == 0):
 		return i18n.Errorf("Mã cho hồ sơ sức khỏe cần chọn xã và ghi căn cứ pháp lý.", "a FHIR token needs its communes and a legal ground")
 	case g.FHIR && (len(g.Lists) > 0 || g.Ethnicity || g.Exact):

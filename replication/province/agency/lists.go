@@ -14,11 +14,11 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 )
 
@@ -28,9 +28,39 @@ type ListCount struct {
 	Commune  Commune         `json:"commune"`
 	Day      population.Date `json:"day" doc:"Ngày tính tuổi / the day on which ages count"`
 	Complete bool            `json:"complete" doc:"Xã đã khóa sổ tháng trước / the commune has closed last month"`
-	Total    int             `json:"total"`
-	Unsure   int             `json:"unsure" doc:"Có thể thuộc danh sách, sổ còn thiếu thông tin / may belong too, but the book lacks a fact"`
-	Hidden   bool            `json:"hidden,omitempty" doc:"total hoặc unsure bị ẩn, ghi là -1: số từ 1 đến 4, hoặc số giúp suy ra một ô dân số đã ẩn / total or unsure is hidden and given as -1: it is from 1 to 4, or could reveal a hidden population count"`
+	ListTotals
+}
+
+// ListTotals holds the counts of a list.
+type ListTotals struct {
+	Total   int  `json:"total"`
+	Unsure  int  `json:"unsure" doc:"Có thể thuộc danh sách, sổ còn thiếu thông tin / may belong too, but the book lacks a fact"`
+	Hidden  bool `json:"hidden,omitempty" doc:"total hoặc unsure là số nhỏ bị ẩn, ghi là -1 / total or unsure is a hidden small count, given as -1"`
+	Rounded bool `json:"rounded,omitempty" doc:"Các số đã làm tròn đến 5 / the counts are rounded to 5"`
+}
+
+// disclosed returns t as g gets it. A token that may read the persons could count them, so it gets exact counts.
+func (t ListTotals) disclosed(g Grant) ListTotals {
+	if g.Persons {
+		return t
+	}
+	for _, n := range []*int{&t.Total, &t.Unsure} {
+		c := g.Rule().Count(*n)
+		if *n, t.Rounded = c.N, t.Rounded || c.Status == disclosure.Rounded; c.Status == disclosure.Hidden {
+			*n, t.Hidden = HiddenCount, true
+		}
+	}
+	return t
+}
+
+// ListCounts holds the counts of a list in all communes of a token, and their sum.
+type ListCounts struct {
+	List string          `json:"list"`
+	Day  population.Date `json:"day" doc:"Ngày tính tuổi / the day on which ages count"`
+	ListTotals
+	Complete bool        `json:"complete" doc:"Mọi xã đã khóa sổ tháng trước / all communes have closed last month"`
+	Communes []ListCount `json:"communes" doc:"Các xã đã có sổ ở tỉnh / the communes that have sent a book"`
+	Missing  []Commune   `json:"missing" doc:"Các xã chưa có sổ ở tỉnh, không tính vào tổng / the communes without a book, which the totals lack"`
 }
 
 // A ListPage is one page of a list of persons for an agency, in register order.
@@ -56,33 +86,53 @@ type member struct {
 }
 
 // CountList counts the persons on a list in one commune. It returns ErrScope if g does not
-// cover the list or the commune. Unless g gives exact counts or the persons, a count is hidden if it is
-// small or may reveal population counts that the filter from newFilter hides.
-func (o Service) CountList(ctx context.Context, g Grant, name, commune string, newFilter FilterFunc) (c ListCount, err error) {
+// cover the list or the commune.
+func (o Service) CountList(g Grant, name, commune string) (c ListCount, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
-		c, _, err = o.find(v, g, name, commune)
+		land, err := borders.MapOn(o.Hub, v, o.Today())
+		if err == nil {
+			c, _, err = o.find(v, land, g, name, commune)
+		}
 		return err
 	})
-	if err != nil || g.Exact || g.Persons {
-		return c, err
-	}
-	today := o.Today()
-	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), today, today)
-	if err != nil {
-		return ListCount{}, err
-	}
-	filter := newFilter(ctx, o, region, today)
-	total, unsure := revealing(filter, region, c)
-	if err := filter.Err(); err != nil {
-		return ListCount{}, err
-	}
-	if total || disclosure.Small(c.Total) {
-		c.Total, c.Hidden = HiddenCount, true
-	}
-	if unsure || disclosure.Small(c.Unsure) {
-		c.Unsure, c.Hidden = HiddenCount, true
-	}
-	return c, nil
+	c.ListTotals = c.disclosed(g)
+	return c, err
+}
+
+// CountListEverywhere is like CountList for all communes of g.
+func (o Service) CountListEverywhere(ctx context.Context, g Grant, name string) (all ListCounts, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		land, err := borders.MapOn(o.Hub, v, o.Today())
+		if err != nil {
+			return err
+		}
+		communes := g.within(land)
+		if !slices.Contains(g.Lists, name) || len(communes) == 0 && len(g.Communes) > 0 {
+			return ErrScope
+		}
+		last, _ := o.ParsePeriod("")
+		now, err := submissions.Coverage(submissions.HubView(o.Hub, v), land, last.Step(1))
+		if err != nil {
+			return err
+		}
+		all = ListCounts{List: name, Day: cmp.Or(g.Day, land.Day), Complete: len(communes) > 0, Communes: []ListCount{}, Missing: []Commune{}}
+		for _, commune := range communes {
+			c, _, err := o.find(v, land, g, name, commune.Code)
+			if err := cmp.Or(err, ctx.Err()); err != nil {
+				return err
+			}
+			if all.Complete = all.Complete && c.Complete; now.ByCommune[commune.Code] == coverage.NotJoined && c.Total+c.Unsure == 0 {
+				all.Missing = append(all.Missing, commune)
+				continue
+			}
+			all.Total, all.Unsure = all.Total+c.Total, all.Unsure+c.Unsure
+			c.ListTotals = c.disclosed(g)
+			all.Communes = append(all.Communes, c)
+		}
+		return nil
+	})
+	all.ListTotals = all.disclosed(g)
+	return all, err
 }
 
 // ReadList returns up to limit rows following the cursor after, which is "" or the Next of the
@@ -99,7 +149,11 @@ func (o Service) ReadList(t Token, name, commune, after string, limit int) (p Li
 		if now, err := t.bordersStamp(v, o.Today()); err != nil || now != t.Borders {
 			return cmp.Or[error](err, ErrBordersChanged)
 		}
-		count, all, err := o.find(v, t.Grant, name, commune)
+		land, err := borders.MapOn(o.Hub, v, o.Today())
+		if err != nil {
+			return err
+		}
+		count, all, err := o.find(v, land, t.Grant, name, commune)
 		if err != nil {
 			return err
 		}
@@ -112,12 +166,17 @@ func (o Service) ReadList(t Token, name, commune, after string, limit int) (p Li
 		if to < len(all) {
 			p.Next = cursor(all[:to])
 		}
-		for i, m := range all[from:to] {
-			row, err := list.Row(v.Register(m.station), count.Day, m.id, from+i+1)
+		for from < to { // each station's rows share a view, which computes its areas once
+			station, first := all[from].station, len(p.Shown)
+			for ; from < to && all[from].station == station; from++ {
+				p.Shown = append(p.Shown, all[from].id)
+			}
+			persons := p.Shown[first:]
+			rows, err := list.Rows(v.Register(station), count.Day, persons, 1+from-len(persons))
 			if err != nil {
 				return err
 			}
-			p.Rows, p.Shown = append(p.Rows, row), append(p.Shown, m.id)
+			p.Rows = append(p.Rows, rows...)
 		}
 		return nil
 	})
@@ -149,11 +208,7 @@ func parseCursor(after string, all []member) (int, error) {
 	return n, nil
 }
 
-func (o Service) find(v *fsm.View, g Grant, name, code string) (c ListCount, all []member, err error) {
-	land, err := borders.MapOn(o.Hub, v, o.Today())
-	if err != nil {
-		return c, nil, err
-	}
+func (o Service) find(v *fsm.View, land *borders.Map, g Grant, name, code string) (c ListCount, all []member, err error) {
 	commune, there := land.Commune(code)
 	list, known := agencylist.Lookup(name)
 	if !there || !known || !g.Covers(code) || !slices.Contains(g.Lists, name) {

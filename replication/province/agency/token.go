@@ -33,7 +33,7 @@ type Token struct {
 	Requests int       `json:"requests"`
 	Borders  string    `json:"borders,omitempty"`      // hash of the border changes that affected its communes before it was issued
 	State    string    `json:"state,omitempty"`        // computed on read: Valid, Suspended, "expired" or "revoked"
-	Review   bool      `json:"needs_review,omitempty"` // computed on read: it has exact counts only because it predates the disclosure rule
+	Review   bool      `json:"needs_review,omitempty"` // computed on read: it is from an earlier release, and no operator has confirmed its rule
 }
 
 // States of a token.
@@ -68,10 +68,7 @@ var (
 	ErrScope      = i18n.Errorf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not grant access to this data: ask the province's population office")
 )
 
-var (
-	errNoToken  = i18n.Errorf("Không có mã này. Số hiệu của mã có 8 ký tự.", "there is no such token; its id has 8 characters")
-	errNotExact = i18n.Errorf("Mã này ẩn số nhỏ. Muốn cho xem số nhỏ, hãy cấp mã mới.", "this token hides small counts; issue a new one with --exact")
-)
+var errNoToken = i18n.Errorf("Không có mã này. Số hiệu của mã có 8 ký tự.", "there is no such token; its id has 8 characters")
 
 func (k storedToken) on(day population.Date) Token {
 	switch k.State = Valid; {
@@ -127,7 +124,7 @@ func (o Service) Issue(ctx context.Context, by, id string, g Grant) (Issued, err
 			k.Borders, err = g.bordersStamp(v, land.Day)
 		}
 		d.Value = k
-		return []docstore.Edit{tokens.Put(d), exactness.Set(id, g.Exact), line.Edit()}, err
+		return append(k.ruleEdits(), tokens.Put(d), line.Edit()), err
 	})
 	if err != nil {
 		return Issued{}, err
@@ -149,7 +146,7 @@ func (o Service) Revoke(ctx context.Context, by, id string) (t Token, err error)
 			d.Value.Revoked = o.Now().UTC()
 		}
 		t = d.Value.on(o.Today())
-		if err = cmp.Or(err, t.readExactness(v)); revoked {
+		if err = cmp.Or(err, t.readRule(v)); revoked {
 			return nil, err
 		}
 		return []docstore.Edit{tokens.Put(d), staff.Entry{At: t.Revoked, Who: by, What: "token.revoke", About: t.ID + " " + t.Agency}.Edit()}, err
@@ -164,7 +161,7 @@ func (o Service) Tokens() ([]Token, error) {
 		docs, err := tokens.List(v, docstore.Range{})
 		for _, d := range docs {
 			t := d.Value.on(o.Today())
-			err = cmp.Or(err, t.readExactness(v))
+			err = cmp.Or(err, t.readRule(v))
 			list = append(list, t)
 		}
 		return err
@@ -186,7 +183,7 @@ func (o Service) Authenticate(secret, from string) (Token, error) {
 		if t := d.Value.on(o.Today()); subtle.ConstantTimeCompare(d.Value.Hash, hash(secret)) == 1 {
 			switch t.State {
 			case Valid:
-				if err := o.Hub.View(t.readExactness); err != nil {
+				if err := o.Hub.View(t.readRule); err != nil {
 					return Token{}, err
 				}
 				return t, nil

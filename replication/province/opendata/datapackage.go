@@ -1,6 +1,7 @@
 package opendata
 
 import (
+	"slices"
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
@@ -12,14 +13,14 @@ func DataPackage(list []Edition, title string, describe func(column string) i18n
 	type object = map[string]any
 	var resources []object
 	for _, e := range list {
-		columns, measures := header, append(flows[1:len(flows):len(flows)], "population", "households", "married", "divorced")
+		columns, measures := header, slices.Concat(flows, []string{"population"}, otherMeasures[:])
 		key := []string{"level", "unit_code", "measure", "sex", "age"}
 		if e.Period != "" {
-			columns, measures, key = periodHeader, periodMeasures[:], key[:3]
+			columns, measures, key = periodHeader, periodMeasures, key[:3]
 		}
 		types := map[string]string{"year": "year", "complete": "boolean", "value": "integer"}
 		constraints := map[string]object{"measure": {"enum": measures}, "sex": {"enum": sexes}, "age": {"enum": ages},
-			"value": {"minimum": 0}, "status": {"enum": []string{"exact", "hidden", "missing"}}}
+			"value": {"minimum": 0}, "status": {"enum": []string{"exact", "rounded", "hidden", "missing"}}}
 		var fields []object
 		for _, name := range columns {
 			about := describe(name)
@@ -32,7 +33,9 @@ func DataPackage(list []Edition, title string, describe func(column string) i18n
 			}
 			fields = append(fields, f)
 		}
-		resources = append(resources, object{"name": "dan-so-" + strings.ToLower(e.Key()), "title": e.Place + " " + e.Key(), "path": e.Key() + ".csv",
+		rule := e.Rule()
+		resources = append(resources, object{"description": rule.Vi + " / " + rule.En,
+			"name": "dan-so-" + strings.ToLower(e.Key()), "title": e.Place + " " + e.Key(), "path": e.Key() + ".csv",
 			"profile": "tabular-data-resource", "format": "csv", "mediatype": "text/csv", "encoding": "utf-8", "hash": "sha256:" + e.SHA256,
 			"dialect": object{"delimiter": ","}, "schema": object{"fields": fields, "primaryKey": key}})
 	}

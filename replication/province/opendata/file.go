@@ -2,6 +2,7 @@ package opendata
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,10 +13,10 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// The labels along each axis of the published tables, the total first.
+// The labels of the published cells.
 var (
 	sexes = []string{"all", "male", "female", "unknown"}
-	flows = []string{"", "births", "deaths", "arrivals", "departures"}
+	flows = []string{"births", "deaths", "arrivals", "departures"}
 	ages  = ageLabels()
 )
 
@@ -30,146 +31,153 @@ func ageLabels() []string {
 	return append(list, "Y80+", "unknown")
 }
 
-// A unit is the commune or province that a row of the CSV file describes.
+// A unit is the place that a row of the CSV file describes.
 type unit struct {
-	code, name string
-	complete   bool
+	level, code, name string
+	complete          bool
 }
 
-// commune holds a commune's counts for one year, by sex in the order of sexes.
+// counts holds a place's counts for one year, by sex in the order of sexes.
+type counts struct {
+	stock  [ageGroups][3]int
+	flows  [4][3]int
+	others [len(otherMeasures)]int
+}
+
+var otherMeasures = [...]string{"households", "married", "divorced"}
+
+func (c *counts) add(o counts) {
+	for sex := range 3 {
+		for i := range c.stock {
+			c.stock[i][sex] += o.stock[i][sex]
+		}
+		for i := range c.flows {
+			c.flows[i][sex] += o.flows[i][sex]
+		}
+	}
+	for i, n := range o.others {
+		c.others[i] += n
+	}
+}
+
 type commune struct {
 	unit
-	stock                         [ageGroups][3]int
-	flows                         [4][3]int
-	households, married, divorced int
+	counts
 }
 
-// A measure is a table of one statistic, such as population, with the CSV labels for its last axis.
-type measure struct {
-	*disclosure.Table
-	label func(int) (measure, age string)
+// A cell is one count of a year's file.
+type cell struct {
+	measure, sex, age string
+	n                 int
 }
 
-// measures returns the tables of a year, with their cells suppressed.
-func measures(y provinceYear) []measure {
-	units := 1 + len(y.communes)
-	stock, flow := disclosure.NewTable(units, len(sexes), len(ages)), disclosure.NewTable(units, len(sexes), len(flows))
-	flow.SetBalance([]int{0, 1, -1, 1, -1})
-	all := []measure{
-		{stock, func(i int) (string, string) { return "population", ages[i] }},
-		{flow, func(i int) (string, string) { return flows[i], "all" }},
-	}
-	for _, name := range []string{"households", "married", "divorced"} {
-		all = append(all, measure{disclosure.NewTable(units), func(int) (string, string) { return name, "all" }})
-	}
-	for u, c := range y.communes {
-		for sex := range 3 {
-			for i, n := range c.stock {
-				stock.Add(disclosure.Cell{u + 1, sex + 1, i + 1}, n[sex])
-			}
-			for i, n := range c.flows {
-				flow.Add(disclosure.Cell{u + 1, sex + 1, i + 1}, n[sex])
-			}
+// tables returns the cells of the population, of the flows, and of each of the otherMeasures.
+func (c *counts) tables() [][]cell {
+	var stock, flow []cell
+	for i, sex := range sexes {
+		of := func(n [3]int) int { return [...]int{n[0] + n[1] + n[2], n[0], n[1], n[2]}[i] }
+		all := len(stock)
+		stock = append(stock, cell{"population", sex, "all", 0})
+		for group, n := range c.stock {
+			stock[all].n += of(n)
+			stock = append(stock, cell{"population", sex, ages[1+group], of(n)})
 		}
-		for i, n := range []int{c.households, c.married, c.divorced} {
-			all[2+i].Add(disclosure.Cell{u + 1}, n)
+		for term, n := range c.flows {
+			flow = append(flow, cell{flows[term], sex, "all", of(n)})
 		}
 	}
-	if !disclosure.Small(stock.Count(disclosure.Cell{})) { // December's edition shows it
-		stock.SetKnown(disclosure.Cell{})
+	tables := [][]cell{stock, flow}
+	for i, n := range c.others {
+		tables = append(tables, []cell{{otherMeasures[i], "all", "all", n}})
 	}
-	for row := range units {
-		if slices.Contains(y.withheld, y.codeOf(row)) {
-			stock.HideRow(row)
-		}
-	}
-	stock.HideUnknownSex()
-	stock.Suppress()
-	flow.HideUnknownSex()
-	flow.HideEvents(func(row, sex int) bool {
-		return stock.Hidden(disclosure.Cell{row, sex}) || y.hiddenTotals[disclosure.Key{Place: y.codeOf(row), Sex: sex}]
-	})
-	y.editions.Restrict(flow, y.months, 0)
-	for _, m := range all[1:] {
-		m.Suppress()
-	}
-	return all
+	return tables
 }
 
-// A file is one period's open data as CSV, with the number of its cells and of the suppressed ones.
-type file struct {
-	csv           []byte
-	cells, hidden int
+// missing is the status of a count that the registers do not give.
+const missing disclosure.Status = "missing"
+
+// columnsOf returns the columns "value" and "status".
+func columnsOf(c disclosure.Count) []string {
+	if c.Status == disclosure.Hidden || c.Status == missing {
+		return []string{"", string(c.Status)}
+	}
+	return []string{strconv.Itoa(c.N), string(c.Status)}
+}
+
+// row returns the row of a count of u in the period m, with the given labels.
+func (u unit) row(m report.Months, c disclosure.Count, labels ...string) []string {
+	return slices.Concat([]string{m.String(), u.level, u.code, u.name, strconv.FormatBool(u.complete)}, labels, columnsOf(c))
 }
 
 var header = []string{"year", "level", "unit_code", "unit_name", "complete", "measure", "sex", "age", "value", "status"}
 
-const statusColumn = 9
-
-// A value is one cell of a file.
-type value struct {
-	count  int
-	hidden bool
-}
-
-func (v value) text() (count, status string) {
-	if v.hidden {
-		return "", "hidden"
+// rows returns the rows of a year's cells, which are missing unless known is set. It omits zero counts of unknown sex or age.
+func (u unit) rows(year report.Months, cells []cell, known bool) (rows [][]string) {
+	level := disclosure.Province
+	if u.level == "commune" {
+		level = disclosure.Commune
 	}
-	return strconv.Itoa(v.count), "exact"
+	for _, c := range cells {
+		count := disclosure.Public.Count(c.n)
+		switch {
+		case c.n == 0 && (c.sex == "unknown" || c.age == "unknown"):
+			continue
+		case !known:
+			count.Status = missing
+		case c.sex == "all" && c.age == "all":
+			count = disclosure.Public.Total(c.measure, level, c.n)
+		}
+		rows = append(rows, u.row(year, count, c.measure, c.sex, c.age))
+	}
+	return rows
 }
 
-func unknown(sex, age string) bool { return sex == "unknown" || age == "unknown" }
-
-// write builds the CSV file for one or more communes. It omits zero counts of unknown sex or age.
-func write(province unit, y provinceYear) (f file, err error) {
-	rows := [][]string{header}
-	for _, m := range measures(y) {
-		for p := range m.Cells() {
-			u, level := province, "province"
-			if p[0] > 0 {
-				u, level = y.communes[p[0]-1].unit, "commune"
-			}
-			what, age := m.label(p[2])
-			count, status := value{m.Count(p), m.Hidden(p)}.text()
-			if m.Hidden(p) {
-				f.hidden++
-			}
-			if count != "0" || !unknown(sexes[p[1]], age) {
-				rows = append(rows, []string{y.months.String(), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, count, status})
-			}
+// yearRows returns the rows of a year's file, table by table.
+func yearRows(province unit, p provincePeriod) [][]string {
+	var tables [2 + len(otherMeasures)][][]string
+	for _, c := range append([]commune{{province, p.sum}}, p.communes...) {
+		for i, cells := range c.tables() {
+			tables[i] = append(tables[i], c.rows(p.months, cells, true)...)
 		}
 	}
-	f.cells = len(rows) - 1
-	f.csv, err = asCSV(rows)
-	return f, err
+	return append([][]string{header}, slices.Concat(tables[:]...)...)
 }
 
 // periodHeader names the columns of a month's or quarter's file.
 var periodHeader = []string{"period", "level", "unit_code", "unit_name", "complete", "measure", "value", "status"}
 
-// writePeriod builds the CSV file of a month or quarter from the province's totals.
-func writePeriod(province unit, m report.Months, s *indicator.Sum, shown bool) (f file, err error) {
+var periodMeasures = []string{"births", "deaths", "population"}
+
+// periodRows returns the rows of a month's or quarter's file: the province's totals, and a missing count of
+// each for the late communes.
+func periodRows(province unit, p provincePeriod) [][]string {
 	rows := [][]string{periodHeader}
-	for i, n := range periodCounts(s) {
-		v := value{n, i < 2 && !shown}
-		if f.cells++; v.hidden {
-			f.hidden++
-		} else if disclosure.Small(n) {
-			return f, errSmall
+	for _, measure := range periodMeasures {
+		i, _ := indicator.ByCode(measure)
+		count := disclosure.Count{Status: missing}
+		if f := i.Of(p.total); f.Known {
+			count = disclosure.Public.Total(measure, disclosure.Province, f.Count)
 		}
-		count, status := v.text()
-		rows = append(rows, []string{m.String(), "province", province.code, province.name, strconv.FormatBool(province.complete), periodMeasures[i], count, status})
+		rows = append(rows, province.row(p.months, count, measure))
 	}
-	f.csv, err = asCSV(rows)
-	return f, err
+	for _, c := range p.late {
+		for _, measure := range periodMeasures {
+			rows = append(rows, unit{level: "commune", code: c.Code, name: c.Name}.row(p.months, disclosure.Count{Status: missing}, measure))
+		}
+	}
+	return rows
 }
 
-var periodMeasures = [...]string{"births", "deaths", "population"}
-
-func periodCounts(s *indicator.Sum) [len(periodMeasures)]int {
-	persons, _ := indicator.ByCode("population")
-	return [...]int{int(s.Events[indicator.Births]), int(s.Events[indicator.Deaths]), persons.Of(s).Count}
+// encode returns the CSV file of rows, which start with the header, and describes it in e.
+func (e *Edition) encode(rows [][]string) ([]byte, error) {
+	for _, row := range rows[1:] {
+		if e.Cells++; row[len(row)-1] == string(disclosure.Hidden) {
+			e.Hidden++
+		}
+	}
+	csv, err := asCSV(rows)
+	e.Rounded, e.SHA256 = true, fmt.Sprintf("%x", sha256.Sum256(csv))
+	return csv, err
 }
 
 func asCSV(rows [][]string) ([]byte, error) {

@@ -3,11 +3,9 @@ package opendata
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"strconv"
-	"sync"
+	"slices"
 	"time"
 
 	"tramxa/appliance/lib/i18n"
@@ -20,16 +18,11 @@ import (
 
 // Nation publishes the open data of the nation, its regions and its provinces. It is safe for concurrent use.
 //
-// A province's rows are those that its hub would publish from the same data. A total of a region or of the
-// nation is hidden if one of its provinces hides that cell. Every shown total is therefore a sum of shown
-// cells, and reveals nothing that they do not.
+// A province's rows are those that its hub would publish from the same data.
 type Nation struct {
 	Store  docstore.Store
 	Scopes func(context.Context) ([]submissions.Scope, error) // see submissions.Archive.Scopes
 	Now    func() time.Time
-
-	drafts   sync.Map   // a draft for each province's code
-	building sync.Mutex // held while a draft is built
 }
 
 // Preview builds the open data file of a past year without publishing it.
@@ -53,18 +46,18 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 	if err := checkYear(year, today); err != nil {
 		return Edition{}, nil, explain(err)
 	}
-	values, states := make(map[string][]value), make(map[string]coverage.Counts)
+	values, states := make(map[string]counts), make(map[string]coverage.Counts)
 	for _, s := range all {
 		if s.Level != coverage.Province {
 			continue
 		}
-		y, err := read(ctx, s.Source, today, m, nil)
+		p, err := read(ctx, s.Source, today, m)
 		if errors.As(err, new(*i18n.Error)) { // no commune has figures
 			continue
 		} else if err != nil {
 			return Edition{}, nil, fmt.Errorf("province %s: %w", s.Code, err)
 		}
-		values[s.Code], states[s.Code] = totalValues(y), y.cover.States
+		values[s.Code], states[s.Code] = p.sum, p.cover.States
 	}
 	if len(values) == 0 {
 		return Edition{}, nil, explain(i18n.Errorf("Chưa tỉnh nào có số liệu năm %d.", "no province has figures of %d", year))
@@ -76,22 +69,23 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 			continue
 		}
 		c := statesOf(s, states)
-		u := unit{s.Unit, withoutComma(c.Title(s.Name).Vi), c.Total() > 0 && c.Closed == c.Total()}
+		u := unit{cmp.Or(string(s.Level), "province"), s.Unit, withoutComma(c.Title(s.Name).Vi), c.Total() > 0 && c.Closed == c.Total()}
 		if c.Joined() == 0 {
 			u.name = s.Name
 		}
 		if s.Level == coverage.Nation {
 			e.Place, e.Communes, e.Complete = u.name, c.Total(), c.Closed
 		}
-		rows = appendTotal(rows, year, cmp.Or(string(s.Level), "province"), u, sumValues(s.Provinces, values))
-	}
-	for _, row := range rows[1:] {
-		if e.Cells++; row[statusColumn] == "hidden" {
-			e.Hidden++
+		var sum counts
+		known := false
+		for _, code := range s.Provinces {
+			c, ok := values[code]
+			sum.add(c)
+			known = known || ok
 		}
+		rows = append(rows, u.rows(m, slices.Concat(sum.tables()...), known)...)
 	}
-	csv, err := asCSV(rows)
-	e.SHA256 = fmt.Sprintf("%x", sha256.Sum256(csv))
+	csv, err := e.encode(rows)
 	return e, csv, err
 }
 
@@ -106,50 +100,6 @@ func statesOf(s submissions.Scope, communes map[string]coverage.Counts) coverage
 		c.Communes, c.CommunesJoined = c.Communes+communes[code].Total(), c.CommunesJoined+communes[code].Joined()
 	}
 	return c
-}
-
-// totalValues returns the cells of a province's total, in the order of the file.
-func totalValues(y provinceYear) (values []value) {
-	for _, m := range measures(y) {
-		for p := range m.Cells() {
-			if p[0] > 0 {
-				break
-			}
-			values = append(values, value{m.Count(p), m.Hidden(p)})
-		}
-	}
-	return values
-}
-
-// sumValues adds up the provinces that have figures. It returns nil if none has.
-func sumValues(provinces []string, of map[string][]value) (sum []value) {
-	for _, code := range provinces {
-		for i, v := range of[code] {
-			if i == len(sum) {
-				sum = append(sum, value{})
-			}
-			sum[i] = value{sum[i].count + v.count, sum[i].hidden || v.hidden}
-		}
-	}
-	return sum
-}
-
-// appendTotal appends the rows of one unit. If values is nil, they have the status "missing".
-func appendTotal(rows [][]string, year int, level string, u unit, values []value) [][]string {
-	i := 0
-	for _, m := range measures(provinceYear{}) {
-		for p := range m.Cells() {
-			text, status := "", "missing"
-			if values != nil {
-				text, status = values[i].text()
-			}
-			what, age := m.label(p[2])
-			if i++; text != "0" && values != nil || !unknown(sexes[p[1]], age) {
-				rows = append(rows, []string{strconv.Itoa(year), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, text, status})
-			}
-		}
-	}
-	return rows
 }
 
 // Publish builds and publishes a year's file. It fails if the year is already published or, unless

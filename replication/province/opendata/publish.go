@@ -5,9 +5,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"context"
-	"crypto/sha256"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,11 +37,22 @@ type Edition struct {
 	Hidden   int             `json:"hidden"`
 	SHA256   string          `json:"sha256"`
 
+	Missing []report.Commune `json:"missing,omitempty"` // the Open communes; the totals have only what they had sent
+	Rounded bool             `json:"rounded,omitempty"` // false for the file of a release before disclosure.Public
+
 	Suspended bool `json:"suspended,omitempty"` // by a restore of the hub, until it is confirmed
 }
 
 // Key returns the period of e as text, such as 2026, 2026-Q1 or 2026-03.
 func (e Edition) Key() string { return cmp.Or(e.Period, strconv.Itoa(e.Year)) }
+
+// Rule states the rule by which the file of e hides and rounds counts.
+func (e Edition) Rule() i18n.Text {
+	if e.Rounded {
+		return disclosure.Public.Description()
+	}
+	return i18n.Text{Vi: "Không làm tròn. Số từ 1 đến 4 được ẩn, cùng một số ô lớn hơn.", En: "No count is rounded. Counts from 1 to 4 are hidden, along with some larger ones."}
+}
 
 // Months returns the period of e.
 func (e Edition) Months() report.Months {
@@ -54,16 +63,10 @@ func (e Edition) Months() report.Months {
 const (
 	editions docstore.Collection[Edition] = hub.OpenDataCollection
 	files    docstore.Collection[[]byte]  = "open-data-gzip"
-
-	// decisions holds, by year, what the published files assumed. Withdrawing a file keeps it, because
-	// readers keep their copies.
-	decisions docstore.Collection[disclosure.Editions] = "open-data-shown"
 )
 
 // ErrUnpublished means that the period has not been published.
 var ErrUnpublished = i18n.Errorf("Kỳ này chưa công bố.", "this period is not published")
-
-var errSmall = i18n.Errorf("Kỳ này có số từ 1 đến 4 không ẩn được, nên không công bố được.", "this period has a count from 1 to 4 that cannot be hidden, so it cannot be published")
 
 // Year returns the months of a year.
 func Year(year int) report.Months { return report.YearOf(population.MonthPeriod(year, 1)) }
@@ -79,66 +82,26 @@ func ParsePeriod(text string) (report.Months, error) {
 
 // Preview builds the open data file of a past period, within the borders of its last day, without publishing.
 func Preview(ctx context.Context, o agency.Service, m report.Months) (Edition, []byte, error) {
-	e, csv, _, err := build(ctx, o, m)
-	return e, csv, err
-}
-
-// build is like Preview, and also returns the edit that stores the decisions on which the file rests.
-func build(ctx context.Context, o agency.Service, m report.Months) (e Edition, csv []byte, decided docstore.Edit, err error) {
-	e = Edition{Year: m.From.Year(), Counted: o.Today()}
-	stored, err1 := decisions.Read(o.Hub, e.Key())
-	land, err2 := o.Map(m.To.Last())
-	if err := cmp.Or(err1, err2); err != nil {
-		return e, nil, decided, err
+	e := Edition{Year: m.From.Year(), Counted: o.Today()}
+	land, err := o.Map(m.To.Last())
+	if err != nil {
+		return e, nil, err
 	}
 	src, isYear := submissions.FromHub(o.Hub), m == Year(e.Year)
-	y, err := read(ctx, src, e.Counted, m, stored.Value)
-	barred := CheckPeriod(o.Hub, m)
-	switch {
-	case err != nil && isYear:
-		err = explainYear(ctx, src, e.Counted, err)
-	case barred != nil:
-		err = barred
-	case !isYear && y.open > 0: // the next edition would reveal their late entries
-		err = i18n.Errorf("Còn %d xã chưa chốt kỳ này. Hãy nhắc các xã đó, rồi công bố.", "%d communes have not closed this period: remind them, then publish", y.open)
-	}
+	p, err := read(ctx, src, e.Counted, m)
 	if err != nil {
-		return e, nil, decided, err
-	}
-	e.Place, e.Communes, e.Complete, e.Open = withoutComma(y.cover.Place), y.cover.Communes, y.cover.Complete, y.open
-	province := unit{land.Province.Code, e.Place, e.Complete == e.Communes}
-	var f file
-	if isYear {
-		if err := y.hideLikeLastYear(o); err != nil {
-			return e, nil, decided, err
+		if isYear {
+			err = explainYear(ctx, src, e.Counted, err)
 		}
-		f, err = write(province, y)
-	} else {
-		e.Period = m.String()
-		f, err = writePeriod(province, m, y.total, y.editions[e.Period])
+		return e, nil, err
 	}
-	e.Cells, e.Hidden, e.SHA256, stored.Value = f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), y.editions
-	return e, f.csv, decisions.Put(stored), err
-}
-
-// CheckPeriod returns an *i18n.Error if the published file of m's year rules out a file for the month or quarter m.
-func CheckPeriod(h docstore.Store, m report.Months) error {
-	year := m.From.Year()
-	key := strconv.Itoa(year)
-	stored, err1 := decisions.Read(h, key)
-	yearly, err2 := editions.Read(h, key)
-	if err := cmp.Or(err1, err2); err != nil || m == Year(year) || !yearly.Found() {
-		return err
+	e.Place, e.Communes, e.Complete, e.Open, e.Missing = withoutComma(p.cover.Place), p.cover.Communes, p.cover.Complete, len(p.late), p.late
+	rows := yearRows
+	if !isYear {
+		e.Period, rows = m.String(), periodRows
 	}
-	if _, decided := stored.Value[key]; !decided {
-		return i18n.Errorf("Năm %d đã công bố bằng phiên bản cũ: thêm tháng, quý có thể làm lộ số đã ẩn. Hãy chọn một kỳ của năm khác.",
-			"an earlier release published %d without regard to its months, so a month or quarter could reveal hidden counts: choose a period of another year", year)
-	}
-	if m.To.Month() == 12 && yearly.Value.Open > 0 {
-		return i18n.Errorf("Năm %d đã công bố khi còn xã chưa chốt: thêm tháng 12 hay quý 4 sẽ làm lộ số của xã đó. Hãy chọn kỳ khác.",
-			"the file of %d was published before all communes had closed it, so December and the fourth quarter cannot be added without revealing their counts: choose another period", year)
-	}
-	return nil
+	csv, err := e.encode(rows(unit{"province", land.Province.Code, e.Place, e.Complete == e.Communes}, p))
+	return e, csv, err
 }
 
 // withoutComma rewrites a total's title for readers that split lines at commas.
@@ -172,50 +135,36 @@ func hasFigures(l submissions.Line) bool {
 	return l.Report != nil && l.Report.Line("start").Total+l.Report.Line("end").Total != 0
 }
 
-// provinceYear holds a period's counts of those communes of a province that have any.
-type provinceYear struct {
+// provincePeriod holds a period's counts of those communes of a province that have any.
+type provincePeriod struct {
 	months   report.Months
 	communes []commune
+	sum      counts // of communes
 	total    *indicator.Sum
-	editions disclosure.Editions // up to the end of months
 	cover    *report.Cover
-	open     int // communes that have a book and have not closed the period
-
-	hiddenTotals map[disclosure.Key]bool // the populations by place and sex that are hidden at other dates
-	withheld     []string                // see disclosure.Filter.Withheld
-}
-
-// codeOf returns the code of a row of the year's tables, which is empty for the province.
-func (y provinceYear) codeOf(row int) string {
-	if row == 0 {
-		return ""
-	}
-	return y.communes[row-1].code
+	late     []report.Commune // those that have a book and have not closed the period
 }
 
 // read returns an *i18n.Error if the period is not over, or if no commune has figures.
-func read(ctx context.Context, src submissions.Source, today population.Date, m report.Months, stored disclosure.Editions) (y provinceYear, err error) {
+func read(ctx context.Context, src submissions.Source, today population.Date, m report.Months) (p provincePeriod, err error) {
 	if year := m.From.Year(); m == Year(year) {
 		err = checkYear(year, today)
 	} else if m.To >= population.PeriodOf(today) {
 		err = i18n.Errorf("Kỳ %s chưa hết.", "the period %s is not over", m)
 	}
 	if err != nil {
-		return y, err
+		return p, err
 	}
 	sum, err := submissions.Aggregate(ctx, src, submissions.Query{Form: report.Overview, Months: m})
 	if err != nil {
-		return y, err
+		return p, err
 	}
-	y.months, y.cover = m, sum.Cover
+	p.months, p.cover = m, sum.Cover
 	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
-		y.total, y.editions = s.Sum(m.From, m.To), stored.Decide(s.Place, m.To)
-		if m == report.YearOf(m.From) {
-			y.hideLikeAPI(s.Region)
-		}
+		p.total = s.Sum(m.From, m.To)
 		for _, l := range sum.Lines {
 			if l.First != 0 && !l.Closed {
-				y.open++
+				p.late = append(p.late, report.Commune{Code: l.Code, Name: l.Title()})
 			}
 			if !hasFigures(l) {
 				continue
@@ -224,19 +173,21 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 			if place, ok := s.Find(l.Code); ok {
 				c.setEvents(place.Sum(m.From, m.To))
 			}
-			y.communes = append(y.communes, c)
+			p.communes = append(p.communes, c)
+			p.sum.add(c.counts)
 		}
 		return nil
 	})
-	if err == nil && len(y.communes) == 0 {
+	if err == nil && len(p.communes) == 0 {
 		err = i18n.Errorf("Chưa xã nào có số liệu của kỳ %s.", "no commune has figures of %s", m)
 	}
-	return y, err
+	return p, err
 }
 
 func communeOf(l submissions.Line) commune {
 	bySex := func(c report.Count) [3]int { return [3]int{c.Male, c.Female, c.Unknown} }
-	c := commune{unit: unit{l.Code, l.Title(), l.Complete}, households: l.Report.Households}
+	c := commune{unit: unit{"commune", l.Code, l.Title(), l.Complete}}
+	c.others[0] = l.Report.Households
 	for i, a := range l.Report.Ages {
 		c.stock[i] = bySex(a.End)
 	}
@@ -250,14 +201,14 @@ func (c *commune) setEvents(s *indicator.Sum) {
 		n := s.BySex(event)
 		c.flows[i] = [3]int{n[population.Male], n[population.Female], n[population.SexUnknown]}
 	}
-	c.married, c.divorced = int(s.Events[indicator.Married]), int(s.Events[indicator.Divorced])
+	c.others[1], c.others[2] = int(s.Events[indicator.Married]), int(s.Events[indicator.Divorced])
 }
 
 // Publish builds and publishes a period's open data file. It fails if the period is already published or,
-// unless incomplete is set, if a commune is not complete. A month or quarter must be closed in every book.
+// unless incomplete is set, if a commune is not complete.
 func Publish(ctx context.Context, o agency.Service, by string, m report.Months, incomplete bool) (Edition, error) {
 	o.Hub.CatchUp(ctx)
-	e, csv, decided, err := build(ctx, o, m)
+	e, csv, err := Preview(ctx, o, m)
 	if err != nil {
 		return e, err
 	}
@@ -265,18 +216,16 @@ func Publish(ctx context.Context, o agency.Service, by string, m report.Months, 
 		return e, i18n.Errorf("Mới có %d trong %d xã đủ số liệu cả kỳ. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
 			"only %d of %d communes have closed the whole period: wait, or publish it as incomplete", e.Complete, e.Communes)
 	}
-	return e, store(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, e, csv, decided)
+	return e, store(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, e, csv)
 }
 
 // store writes a new edition together with its audit log entry, of which by has the time and the user.
-func store(ctx context.Context, h docstore.Store, by staff.Entry, e Edition, csv []byte, more ...docstore.Edit) error {
+func store(ctx context.Context, h docstore.Store, by staff.Entry, e Edition, csv []byte) error {
 	key := e.Key()
 	by.What, by.About = "open.publish", key+" "+e.SHA256
-	err := docstore.Write(ctx, h, append(more, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())...)
+	err := docstore.Write(ctx, h, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())
 	if errors.Is(err, docstore.ErrStale) {
-		if d, _ := editions.Read(h, key); !d.Found() {
-			return i18n.Errorf("Một kỳ khác vừa được công bố. Hãy bấm lại.", "another period was published at the same time: try again")
-		} else if d.Value.Suspended {
+		if d, _ := editions.Read(h, key); d.Value.Suspended {
 			return i18n.Errorf("Kỳ %s đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
 				"%s is published and suspended since the restore; see 'tramxa hub access'", key)
 		}

@@ -7,12 +7,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"iter"
 	"slices"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/replication/docstore"
@@ -34,12 +34,14 @@ const (
 var (
 	ErrUnpublished = i18n.NewError("Bảng này không được công bố, hoặc đã gỡ.", "this table is not published, or has been withdrawn")
 	ErrHealth      = i18n.NewError("Bảng có thông tin sức khỏe không công bố cho cơ quan khác được.", "a table with health data cannot be published")
-	ErrNotOver     = i18n.NewError("Chỉ công bố được số liệu của kỳ đã hết. Hãy chọn tháng trước hoặc một kỳ sớm hơn.",
+	ErrSensitive   = i18n.NewError("Số liệu dân tộc và dữ liệu nhạy cảm khác chỉ công bố đến cấp xã. Hãy bỏ thôn, địa bàn hoặc xã cũ khỏi câu hỏi.",
+		"ethnicity and other sensitive data are published for nothing smaller than a commune; remove hamlets, areas and former communes from the question")
+	ErrNotOver = i18n.NewError("Chỉ công bố được số liệu của kỳ đã hết. Hãy chọn tháng trước hoặc một kỳ sớm hơn.",
 		"only a period that is over can be published; choose last month or an earlier period")
 	ErrNoData  = i18n.NewError("Kỳ này chưa xã nào có số liệu.", "no commune has data for this period")
 	ErrLarge   = i18n.NewError("Bảng lớn quá. Hãy bớt hàng hoặc cột.", "the table is too large; use fewer rows or columns")
-	ErrChanged = i18n.NewError("Chưa công bố, vì sổ vừa thay đổi hoặc vừa có bảng khác được công bố. Hãy xem lại bảng này rồi công bố.",
-		"the registers have just changed, or another table has been published; review this table and publish it again")
+	ErrChanged = i18n.NewError("Chưa công bố, vì sổ vừa thay đổi. Hãy xem lại bảng này rồi công bố.",
+		"the registers have just changed; review this table and publish it again")
 	ErrExists = i18n.NewError("Bảng này đã công bố cho kỳ này rồi. Chỉ gỡ và công bố lại khi số liệu sai.",
 		"this table is already published for this period; withdraw and publish it again only if it is wrong")
 )
@@ -49,65 +51,29 @@ type Published struct {
 	ID    string          `json:"id"`
 	Title string          `json:"title"`
 	Day   population.Date `json:"day"`   // when it was counted
-	Table *query.Table    `json:"table"` // with exact counts; see IsHidden
-	// Hidden lists the row and column of each count that package disclosure hides, in ascending order.
+	Table *query.Table    `json:"table"` // with exact counts; see Count
+	// Hidden lists the row and column of each count from 1 to 4, in ascending order. Only the nodes of earlier
+	// releases read it, and release 0.3.0 hides nothing else.
 	Hidden [][2]int `json:"hidden"`
-	// Audited is false for a table that release 0.3.0 published, until AuditOldTables has compared it with all
-	// other counts. Until then, all its counts are hidden.
-	Audited bool `json:"audited,omitempty"`
-	// Changed is set if AuditOldTables has hidden counts because the registers no longer give them.
-	Changed bool `json:"changed,omitempty"`
 
 	// Incarnation is that of the hub that published the table. A restored hub cannot know whether the table was
 	// withdrawn after the backup, so it is Suspended until an operator confirms it.
 	Incarnation string `json:"incarnation"`
 	Suspended   bool   `json:"-"`
-
-	compared []string // the IDs of the tables that the audit has seen
 }
 
-func compareCells(a, b [2]int) int { return slices.Compare(a[:], b[:]) }
-
-// IsHidden reports whether the count in a row and column, either of which may be query.All, is shown only to a
-// token that has the right to exact counts.
-func (p *Published) IsHidden(row, column int) bool {
-	_, found := slices.BinarySearchFunc(p.Hidden, [2]int{row, column}, compareCells)
-	return found || !p.Audited
+// belowCommune reports whether q selects or groups by places that are smaller than a commune.
+func belowCommune(q query.Question) bool {
+	return slices.ContainsFunc(q.Fields(), func(f *query.Field) bool { return f.Kind == query.Place && f.Code != "commune" })
 }
 
-// HidesAll reports whether every count of p is hidden.
-func (p *Published) HidesAll() bool {
-	for c := range cellsOf(p.Table) {
-		if p.Table.At(c[0], c[1]) != query.NoData && !p.IsHidden(c[0], c[1]) {
-			return false
-		}
-	}
-	return true
-}
-
-// cellsOf returns the row and column of each count of t, totals included.
-func cellsOf(t *query.Table) iter.Seq[[2]int] {
-	return func(yield func([2]int) bool) {
-		for row := query.All; row < len(t.Rows); row++ {
-			for column := query.All; column < len(t.Columns); column++ {
-				if !yield([2]int{row, column}) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// HidesRows reports whether the rows of p are shown only to a token that has the right to exact counts. Before its
-// audit, a table with several row groups lacks its empty rows, so the others tell where the events or persons are.
-func (p *Published) HidesRows() bool { return !p.Audited && len(p.Table.Question.Rows) > 1 }
-
-// Prepare counts the table for q, over a period that is over, and hides its small counts, those that
-// the open data or the API hide with their parts, and those that would reveal a small count together
-// with public counts and the tables published before.
+// Prepare counts the table for q, over a period that is over.
 func Prepare(ctx context.Context, o agency.Service, title string, q query.Question) (*Published, error) {
 	if q.Health() {
 		return nil, ErrHealth
+	}
+	if q.Sensitive() && belowCommune(q) {
+		return nil, ErrSensitive
 	}
 	src := querysource.New(o.Hub, o.Today())
 	q, err := q.Fixed(src.Today)
@@ -122,15 +88,10 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 		return nil, ErrNotOver
 	case t.Total == query.NoData:
 		return nil, ErrNoData
+	case (1+len(t.Rows))*(1+len(t.Columns)) > maxCells:
+		return nil, ErrLarge
 	}
-	h, err := newHider(ctx, o, src, t)
-	if err != nil {
-		return nil, err
-	}
-	if t, err = h.withEmptyRows(ctx, t); err != nil {
-		return nil, err
-	}
-	// These have counts outside the table, which are not protected.
+	// These have counts outside the table, to which no rule is applied.
 	t.Answer, t.Undecided, t.UndecidedBy, t.Notes = i18n.Text{}, 0, nil, t.Notes[:1]
 	if t.AtLeast {
 		t.Notes[0] = i18n.Sprintf("%s Sổ còn thiếu nhiều thông tin để xét: mỗi số trong bảng chỉ là số ít nhất.",
@@ -138,8 +99,12 @@ func Prepare(ctx context.Context, o agency.Service, title string, q query.Questi
 	}
 	id := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Question.Encode())))
 	p := &Published{ID: id, Title: title, Day: src.Today, Table: t}
-	if err := h.hide(ctx, p); err != nil {
-		return nil, err
+	for row := query.All; row < len(t.Rows); row++ {
+		for column := query.All; column < len(t.Columns); column++ {
+			if disclosure.Agency.Hides(int(t.At(row, column))) {
+				p.Hidden = append(p.Hidden, [2]int{row, column})
+			}
+		}
 	}
 	return p, nil
 }
@@ -161,23 +126,12 @@ func Publish(ctx context.Context, h docstore.Hub, by staff.Entry, p Published) e
 		case len(docs) >= maxTables:
 			return nil, savedquery.ErrTooMany
 		}
-		if err := p.checkStorable(docs); err != nil {
-			return nil, err
+		if b, err := json.Marshal(p); err != nil || len(b) > fsm.MaxDocument-4<<10 { // leave space for the audit log entry
+			return nil, cmp.Or[error](err, ErrLarge)
 		}
 		p.Incarnation, err = incarnationOf(v)
 		return []docstore.Edit{published.Put(docstore.Doc[Published]{Key: p.ID, Value: p}), audited(by, "table.publish", p.describe())}, err
 	})
-}
-
-// checkStorable returns an error if p is too large for a document, or if docs show counts that its audit has not seen.
-func (p *Published) checkStorable(docs []docstore.Doc[Published]) error {
-	if b, err := json.Marshal(p); err != nil || len(b) > fsm.MaxDocument-4<<10 { // leave space for the audit log entry
-		return cmp.Or[error](err, ErrLarge)
-	}
-	if slices.ContainsFunc(docs, func(d docstore.Doc[Published]) bool { return d.Value.Audited && !slices.Contains(p.compared, d.Key) }) {
-		return ErrChanged
-	}
-	return nil
 }
 
 func (p *Published) describe() string { return p.ID + " " + p.Title + " " + p.Table.Question.Encode() }

@@ -5,6 +5,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/query"
 	"tramxa/replication/province/agency"
 )
@@ -45,20 +46,16 @@ type SharedRow struct {
 
 // SharedCount is a count in a SharedTable.
 type SharedCount struct {
-	Count  *int `json:"count" doc:"null: bị ẩn hoặc chưa có số liệu / hidden, or no data"`
-	Hidden bool `json:"hidden,omitempty"`
+	Count   *int `json:"count" doc:"null: bị ẩn hoặc chưa có số liệu / hidden, or no data"`
+	Hidden  bool `json:"hidden,omitempty"`
+	Rounded bool `json:"rounded,omitempty"`
 }
 
-// Info returns the description of p.
-func (p *Published) Info() TableInfo {
+// Info returns the description of p for a reader with the given rule.
+func (p *Published) Info(rule disclosure.Rule) TableInfo {
 	note := p.Table.Notes[0]
-	switch {
-	case !p.Audited:
-		note = i18n.Sprintf("Mọi số tạm ẩn đến khi tỉnh kiểm tra lại bảng, trừ với mã được xem số nhỏ. %s",
-			"Except for tokens that see small counts, all counts are hidden until the province has checked the table. %s", note)
-	case p.Changed:
-		note = i18n.Sprintf("%s Sổ đã thay đổi sau khi công bố; ô không còn khớp với sổ được ẩn như số nhỏ.",
-			"%s The registers have changed since the table was published; the counts that differ are hidden like small ones.", note)
+	if rule != disclosure.None {
+		note = i18n.Sprintf("%s %s", "%s %s", note, rule.Description())
 	}
 	return TableInfo{p.ID, p.Title, p.Table.Sentence, p.Table.From, p.Table.To, p.Day, note}
 }
@@ -81,13 +78,13 @@ func (p *Published) rowsFor(g agency.Grant) (rows []int, whole bool) {
 // VisibleTo reports whether a grant covers any part of p.
 func (p *Published) VisibleTo(g agency.Grant) bool {
 	rows, whole := p.rowsFor(g)
-	if p.HidesRows() && !g.Exact { // the answer must not tell whether the grant's communes have rows
-		return !p.Suspended && (whole || slices.Contains(p.Table.Question.Rows, "commune"))
+	if q := p.Table.Question; q.Sensitive() && belowCommune(q) && !g.Rule().AllowsSensitive(disclosure.BelowCommune) {
+		return false // an earlier release published the table
 	}
 	return !p.Suspended && (whole || rows != nil)
 }
 
-// For returns the part of p that a grant covers. Small counts are hidden unless the grant is for exact counts.
+// For returns the part of p that a grant covers, under its rule.
 func (p *Published) For(g agency.Grant) (SharedTable, error) {
 	switch {
 	case p.Suspended:
@@ -96,7 +93,7 @@ func (p *Published) For(g agency.Grant) (SharedTable, error) {
 		return SharedTable{}, agency.ErrScope
 	}
 	t := p.Table
-	s := SharedTable{TableInfo: p.Info(), RowFields: []Label{}, Columns: []Label{}, Rows: []SharedRow{}}
+	s := SharedTable{TableInfo: p.Info(g.Rule()), RowFields: []Label{}, Columns: []Label{}, Rows: []SharedRow{}}
 	for _, group := range t.Question.Rows {
 		s.RowFields = append(s.RowFields, p.fieldLabel(group))
 	}
@@ -107,18 +104,15 @@ func (p *Published) For(g agency.Grant) (SharedTable, error) {
 		s.Columns = append(s.Columns, Label{c.Key, c.Title()})
 	}
 	rows, whole := p.rowsFor(g)
-	if p.HidesRows() && !g.Exact {
-		rows = nil
-	}
 	for _, i := range rows {
-		row := p.sharedRow(i, g.Exact)
+		row := p.sharedRow(i, g.Rule())
 		for _, v := range t.Rows[i].Values {
 			row.Values = append(row.Values, Label{v.Key, v.Title()})
 		}
 		s.Rows = append(s.Rows, row)
 	}
 	if whole {
-		s.Total = new(p.sharedRow(query.All, g.Exact))
+		s.Total = new(p.sharedRow(query.All, g.Rule()))
 	}
 	return s, nil
 }
@@ -131,19 +125,59 @@ func (p *Published) fieldLabel(g query.Group) Label {
 	return Label{code, i18n.Text{Vi: code, En: code}} // a later version published the table
 }
 
-func (p *Published) sharedRow(row int, exact bool) SharedRow {
-	count := func(column int) SharedCount {
-		switch n := p.Table.At(row, column); {
-		case n == query.NoData:
-			return SharedCount{}
-		case exact || !p.IsHidden(row, column):
-			return SharedCount{Count: new(int(n))}
+// eventMeasures maps the events whose totals may stay exact to their measures.
+var eventMeasures = map[string]string{"birth": "births", "death": "deaths", "arrival": "arrivals", "departure": "departures"}
+
+// measureOf returns the measure whose total a cell is, and the level of its place. The measure is empty if the cell
+// counts only a part, such as one sex.
+func (p *Published) measureOf(row, column int) (measure string, level disclosure.Level) {
+	q, c := p.Table.Question, p.Table.Cell(row, column)
+	selected := make(map[string][]string) // by field
+	for _, f := range q.Filters {
+		selected[f.Field] = f.Values
+	}
+	for i, key := range c.Row {
+		selected[q.Rows[i].Field()] = []string{key}
+	}
+	if column != query.All {
+		selected[q.Column.Field()] = []string{c.Column}
+	}
+	if q.Subject == query.Persons {
+		measure = "population"
+	} else if events := selected["event"]; len(events) == 1 {
+		measure = eventMeasures[events[0]]
+	}
+	level = disclosure.Province
+	for field := range selected {
+		switch field {
+		case "event", "month", "quarter", "year":
+		case "commune":
+			level = disclosure.Commune
+		default:
+			measure = ""
 		}
+	}
+	return measure, level
+}
+
+// Count returns the count in a row and column, either of which may be query.All, for a reader with the given rule.
+func (p *Published) Count(rule disclosure.Rule, row, column int) SharedCount {
+	n := p.Table.At(row, column)
+	if n == query.NoData {
+		return SharedCount{}
+	}
+	measure, level := p.measureOf(row, column)
+	c := rule.Total(measure, level, int(n))
+	if c.Status == disclosure.Hidden {
 		return SharedCount{Hidden: true}
 	}
-	r := SharedRow{Values: []Label{}, Cells: []SharedCount{}, Total: count(query.All)}
+	return SharedCount{Count: &c.N, Rounded: c.Status == disclosure.Rounded}
+}
+
+func (p *Published) sharedRow(row int, rule disclosure.Rule) SharedRow {
+	r := SharedRow{Values: []Label{}, Cells: []SharedCount{}, Total: p.Count(rule, row, query.All)}
 	for column := range p.Table.Columns {
-		r.Cells = append(r.Cells, count(column))
+		r.Cells = append(r.Cells, p.Count(rule, row, column))
 	}
 	return r
 }

@@ -45,7 +45,7 @@ var RowKinds = []*inventory.Kind{
 	rows("account", durable, "shelf/staff-account", "shelf/staff-code", "shelf/staff-roster"),
 	rows("audit-log", durable, "shelf/staff-trail"),
 	rows("restore", durable, "shelf/restore"),
-	rows("token", durable, "shelf/agency-token", "shelf/agency-token-exact"),
+	rows("token", durable, "shelf/agency-token", "shelf/agency-token-exact", "shelf/agency-token-rounded"),
 	rows("invitation", durable, "shelf/invitations", "shelf/key-invitations"),
 	rows("district", durable, "shelf/districts", "shelf/district"),
 	rows("district-report", derived, "shelf/district-reports"), // districts report again
@@ -67,8 +67,8 @@ var RowKinds = []*inventory.Kind{
 	rows("sent-message", derived, "shelf/reminder", "shelf/movers-sent"), // a loss repeats a message
 	rows("national-inbox", derived, "shelf/inbox", "shelf/inbox-state"),  // the feed fetches it again
 	rows("national-list", durable, "shelf/communes"),
-	rows("question-count", derived, "shelf/counted-questions"), // a loss resets the day's limit
-	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip", "shelf/open-data-shown"),
+	rows("question-count", derived, "shelf/counted-questions"),                                     // a loss resets the day's limit
+	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip", "shelf/open-data-shown"), // only release 0.4.0 uses the last
 	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address", "shelf/dhis2-failure"),
 	rows("feed", durable, "shelf/feed", "shelf/feed-key"),
 	rows("signer-root", durable, "shelf/signer-roots"),

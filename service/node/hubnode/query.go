@@ -5,18 +5,14 @@ import (
 
 	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/savedquery"
-	"tramxa/replication/province/agency"
 	"tramxa/replication/province/querysource"
 	"tramxa/replication/province/questions"
 	"tramxa/service/node/control"
 	"tramxa/service/node/op"
 )
 
-// openQueries serves 'hub query', and audits the tables of earlier versions.
-func (n *Node) openQueries(w *components) {
-	w.run(func(ctx context.Context) {
-		questions.Run(ctx, agency.Service{Hub: n.Hub, Now: n.Hub.Now}, w.log.For("tables", n.Config.ID))
-	})
+// openQueries serves 'hub query'.
+func (n *Node) openQueries(*components) {
 	n.serve(nil, op.Op{Route: "GET /v1/query", Action: op.Do((*Node).query, nil)},
 		op.Op{Route: "GET /v1/questions", Action: op.Do(func(n *Node, _ context.Context, _ struct{}) (savedquery.List, error) { return questions.List(n.Hub) }, nil)})
 }

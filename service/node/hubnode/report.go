@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/hubpages"
-	"tramxa/replication/province/agency"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
@@ -22,8 +21,8 @@ import (
 func (n *Node) office() officeapi.Office {
 	return officeapi.Office{Level: "hub", Sender: submissions.SenderName, Now: n.Hub.Now, StationReport: n.stationReport,
 		Source: func(*http.Request) (submissions.Source, error) { return submissions.FromHub(n.Hub), nil },
-		Dashboard: func(r *http.Request, land figures.Snapshot) (dashboard.Data, error) {
-			return hubpages.DashboardData(r.Context(), agency.Service{Hub: n.Hub, Now: n.Hub.Now}, n.Movers(), land), nil
+		Dashboard: func(_ *http.Request, land figures.Snapshot) (dashboard.Data, error) {
+			return hubpages.DashboardData(n.Movers(), land), nil
 		}}
 }
 

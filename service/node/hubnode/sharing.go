@@ -39,7 +39,7 @@ func sharingError(err error) error {
 }
 
 // OpenDataCommand is 'hub opendata'.
-var OpenDataCommand = op.Op{Use: "opendata", Short: "Publish years, quarters and months as open data in CSV, with small cells suppressed", Sub: []op.Op{
+var OpenDataCommand = op.Op{Use: "opendata", Short: "Publish years, quarters and months as open data in CSV, with rounded counts", Sub: []op.Op{
 	{Use: "list", Short: "List the published periods", Example: "--dir hub", Route: "POST /v1/opendata/list", JSONBody: true,
 		Action: op.Do(func(n *Node, _ context.Context, _ struct{}) ([]opendata.Edition, error) {
 			return opendata.Editions(n.Hub)
@@ -90,7 +90,7 @@ func (n *Node) draftPeriod(ctx context.Context, q periodArg) (openDataDraft, err
 
 func (n *Node) publishPeriod(ctx context.Context, q struct {
 	periodArg
-	Incomplete bool `json:"incomplete" flag:"incomplete" help:"publish even if some communes have not closed the whole year; for a month or quarter, if some have no book"`
+	Incomplete bool `json:"incomplete" flag:"incomplete" help:"publish even if some communes have not closed the whole period; late ones are named as missing"`
 }) ([]opendata.Edition, error) {
 	m, err := q.months()
 	if err != nil {
@@ -116,6 +116,9 @@ func showEditions(w io.Writer, list []opendata.Edition) error {
 	for _, e := range list {
 		fmt.Fprintf(&b, "%s: published %s; %d of %d communes complete; %d of %d cells hidden; borders as of %s\n",
 			e.Key(), e.Counted, e.Complete, e.Communes, e.Hidden, e.Cells, e.Months().To.Last())
+		for _, c := range e.Missing {
+			fmt.Fprintf(&b, "  missing: %s %s\n", c.Code, c.Name)
+		}
 	}
 	_, err := io.WriteString(w, cmp.Or(b.String(), "no year is published: the open-data page is off\n"))
 	return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/staff"
@@ -24,21 +25,24 @@ var TokenCommand = op.Op{Use: "token", Short: "Manage the tokens with which othe
 	{Use: "extend ID", Short: "Give a token a later last day, without changing it", Example: "ID --until 2027-06-30 --dir hub", Route: "POST /v1/token/extend", JSONBody: true,
 		Action: op.Do((*Node).extendToken, showToken)},
 	changeToken("revoke", "Revoke a token on all nodes", agency.Service.Revoke),
-	changeToken("hide-small", "Hide small counts from a token that gets exact ones",
-		func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error) {
-			return o.SetExact(ctx, by, id, false)
-		}),
-	changeToken("keep-exact", "Confirm that a token from an earlier release keeps exact counts",
-		func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error) {
-			return o.SetExact(ctx, by, id, true)
-		}),
+	changeToken("round", "Give a token rounded counts, as in open data", setRule(disclosure.Public)),
+	changeToken("hide-small", "Hide counts from 1 to 4 from a token, or confirm that they stay hidden", setRule(disclosure.Agency)),
+	changeToken("keep-exact", "Confirm that a token from an earlier release keeps exact counts", setRule(disclosure.None)),
 	{Use: "confirm ID", Short: "Reactivate a token that a restore suspended", Example: "ID --dir hub", Route: "POST /v1/access/confirm",
 		Action: op.Do(func(n *Node, ctx context.Context, q confirmTokenRequest) (*access.Status, error) {
 			return staffctl.ConfirmAccess(n, ctx, q.Body)
 		}, staffctl.ShowAccess("hub"))},
 }}
 
-func changeToken(name, short string, do func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error)) op.Op {
+type tokenChange func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error)
+
+func setRule(rule disclosure.Rule) tokenChange {
+	return func(o agency.Service, ctx context.Context, by, id string) (agency.Token, error) {
+		return o.SetRule(ctx, by, id, rule)
+	}
+}
+
+func changeToken(name, short string, do tokenChange) op.Op {
 	type request struct {
 		ID string `arg:"" body:""`
 	}
@@ -78,14 +82,15 @@ type issueRequest struct {
 	Persons   bool            `flag:"persons" help:"also give access to the persons on its lists"`
 	Ground    string          `flag:"ground" help:"legal ground for --persons or --fhir"`
 	Ethnicity bool            `flag:"ethnicity" help:"include the ethnic group, where the list has it"`
-	Exact     bool            `flag:"exact" help:"give exact counts; by default, counts from 1 to 4 are hidden as in open data"`
+	Exact     bool            `flag:"exact" help:"give exact counts; by default, counts from 1 to 4 are hidden"`
+	Rounded   bool            `flag:"rounded" help:"give rounded counts, as in open data; a holder of unrounded ones can derive small counts by subtraction"`
 	FHIR      bool            `flag:"fhir" help:"for a health record system: read the persons of --commune as FHIR patients, and nothing else; needs --ground"`
 	Body      agency.Grant    `body:""`
 }
 
 func (q *issueRequest) Prepare(op.Client) error {
 	q.Body = agency.Grant{Agency: q.Agency, Purpose: q.Purpose, Until: q.Until, Communes: q.Communes, Lists: q.Lists,
-		Day: q.Day, Persons: q.Persons, Ground: q.Ground, Ethnicity: q.Ethnicity, Exact: q.Exact, FHIR: q.FHIR}
+		Day: q.Day, Persons: q.Persons, Ground: q.Ground, Ethnicity: q.Ethnicity, Exact: q.Exact, Rounded: q.Rounded, FHIR: q.FHIR}
 	if q.FHIR { // An older node ignores FHIR. It refuses Persons without a list, and so issues no other token.
 		q.Body.Persons = true
 	}
@@ -104,17 +109,20 @@ func showIssued(w io.Writer, t agency.Issued) error {
 
 func showTokenList(w io.Writer, list []agency.Token) error {
 	for _, t := range list {
-		if t.Review {
-			fmt.Fprintf(op.Stderr(w), "review: %s (%s) gets exact small counts; run 'tramxa hub token keep-exact %[1]s' or 'tramxa hub token hide-small %[1]s'\n", t.ID, t.Agency)
+		switch {
+		case t.Review && t.Exact:
+			fmt.Fprintf(op.Stderr(w), "review: %s (%s) gets exact small counts; run 'tramxa hub token keep-exact %[1]s', 'tramxa hub token hide-small %[1]s' or 'tramxa hub token round %[1]s'\n", t.ID, t.Agency)
+		case t.Review:
+			fmt.Fprintf(op.Stderr(w), "review: %s (%s) can derive small counts by subtraction; run 'tramxa hub token round %[1]s', or keep it with 'tramxa hub token hide-small %[1]s'\n", t.ID, t.Agency)
 		}
 	}
 	return showTokens(w, list)
 }
 
 var showTokens = op.Table(func(w io.Writer, list []agency.Token) {
-	fmt.Fprintln(w, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact\tfhir")
+	fmt.Fprintln(w, "id\tstate\tuntil\trequests\tagency\tpurpose\tpersons\tlists\tcommunes\texact\tfhir\trounded")
 	for _, k := range list {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
-			cmp.Or(strings.Join(k.Lists, ","), "none"), cmp.Or(strings.Join(k.Communes, ","), "all"), k.Exact, k.FHIR)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%t\t%s\t%s\t%t\t%t\t%t\n", k.ID, k.State, k.Until, k.Requests, k.Agency, k.Purpose, k.Persons,
+			cmp.Or(strings.Join(k.Lists, ","), "none"), cmp.Or(strings.Join(k.Communes, ","), "all"), k.Exact, k.FHIR, k.Rounded)
 	}
 })

@@ -123,7 +123,7 @@ func (n *Node) Start(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	ctx, n.stopJobs = context.WithCancel(context.WithoutCancel(ctx))
-	for _, job := range []func(context.Context){n.watch, n.preload, n.maintainStaff, n.warmPages, n.matchOnRequest, n.matchNightly} {
+	for _, job := range []func(context.Context){n.watch, n.preload, n.maintainStaff, n.matchOnRequest, n.matchNightly} {
 		n.jobs.Go(func() { job(ctx) })
 	}
 	fmt.Fprintf(out, "national server: database %s, pages at http://%s\n", n.Store.Location, n.Addr)
