@@ -1,4 +1,4 @@
-// Package docs embeds the documents that a station serves as its guide.
+// Package docs embeds the documents that stations and servers serve as their guides.
 package docs
 
 import (
@@ -6,9 +6,10 @@ import (
 	"io/fs"
 )
 
-//go:embed vi/vien-chuc.md vi/vien-chuc vi/cach-tinh.md vi/cong-tac-vien.md vi/diem-tram.md vi/ky-thuat.md vi/ky-thuat vi/tinh/thong-ke.md vi/tinh/di-den.md
+//go:embed vi/vien-chuc.md vi/vien-chuc vi/cach-tinh.md vi/cong-tac-vien.md vi/diem-tram.md vi/ky-thuat.md vi/ky-thuat
+//go:embed vi/tinh.md vi/tinh vi/khu-vuc.md vi/trung-uong.md
 var files embed.FS
 
-// Guide holds the officer's guide, its screenshots and the documents that it links to.
-// Its paths are relative to the folder vi, and are part of the URLs that a station serves.
+// Guide holds the Vietnamese guides and their screenshots.
+// Its paths are relative to the folder vi, and are part of the URLs that a site serves.
 var Guide, _ = fs.Sub(files, "vi") // Sub fails only for an invalid name

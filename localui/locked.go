@@ -22,7 +22,7 @@ type Unlocker interface {
 // the request that unlocks the station to opened, so that the same form also logs in, and saves what it had kept.
 func (s *Site) LockedHandler(u Unlocker, opened http.Handler) http.Handler {
 	s.unlocker, s.opened = u, opened
-	s.ServeGuide()
+	s.ServeGuide(guide.Station)
 	mux := http.NewServeMux()
 	for _, path := range []string{"/static/", "/healthz", "/dang-nhap", guide.Prefix} {
 		mux.Handle("GET "+path, s.Mux)

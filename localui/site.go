@@ -47,11 +47,11 @@ type Site struct {
 	Mux            *http.ServeMux
 	routes         []string                     // the patterns passed to Handle
 	roles          map[string][]population.Role // by pattern
-	hasGuide       bool
-	sheet          *headreset.Resetter // may be nil
-	unlocker       Unlocker            // nil unless the station is locked
-	opened         http.Handler        // see LockedHandler
-	firstAccountMu sync.Mutex          // serializes the creation of the first account
+	guide          *guide.Book                  // may be nil
+	sheet          *headreset.Resetter          // may be nil
+	unlocker       Unlocker                     // nil unless the station is locked
+	opened         http.Handler                 // see LockedHandler
+	firstAccountMu sync.Mutex                   // serializes the creation of the first account
 
 	User               func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
 	CreateFirstAccount func(ctx context.Context, f FirstAccount) error                                 // creates the first user and account
@@ -143,10 +143,10 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	return s, nil
 }
 
-// ServeGuide adds the officer's guide to the site, and a link to it to every page.
-func (s *Site) ServeGuide() {
-	s.hasGuide = true
-	s.Mux.Handle("GET "+guide.Prefix, guide.Handler(s.Assets.url))
+// ServeGuide adds a guide to the site, and a link to it to every page.
+func (s *Site) ServeGuide(b *guide.Book) {
+	s.guide = b
+	s.Mux.Handle("GET "+guide.Prefix, b.Handler(s.Assets.url))
 }
 
 // Handler returns the site's handler, wrapped in WithRequestChecks. Until an account exists it
@@ -304,8 +304,8 @@ func (s *Site) anonymousPage(r *http.Request, lang, title string, body any) Page
 		href = "/?lang=" + other
 	}
 	p := Page{Lang: lang, OtherLang: other, LangHref: href, Title: title, Place: s.place, Practice: s.Practice, Entered: s.InPractice, Body: body}
-	if s.hasGuide {
-		p.Guide = guide.URL(r.URL.Path)
+	if s.guide != nil {
+		p.Guide = s.guide.URL(r.URL.Path)
 	}
 	return p
 }

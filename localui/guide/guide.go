@@ -1,5 +1,5 @@
-// Package guide serves the officer's guide, which it renders from the Markdown in package docs.
-// The guide contains no personal data and needs no login, script or network.
+// Package guide serves the guides of a station, hub, district and nation, which it renders from the Markdown in package docs.
+// A guide contains no personal data and needs no login, script or network.
 package guide
 
 import (
@@ -26,7 +26,16 @@ var layout = template.Must(template.ParseFS(files, "page.html"))
 
 type link struct{ Href, Text string }
 
-// parts are the pages in the guide's menu.
+// A Book is the guide of one kind of site. Every Book serves all documents, because they link to each other.
+type Book struct {
+	parts  []link           // the menu, beginning with the first page
+	topics map[string]topic // by the URL path of a page, in which * stands for a number
+}
+
+// Station is the officer's guide.
+var Station = &Book{parts, topics}
+
+// parts are the pages in the menu of the officer's guide.
 var parts = []link{
 	{Prefix + index, "Mục lục"},
 	{Prefix + index + "/ngay-dau", "Ngày đầu tiên"},
@@ -42,32 +51,32 @@ var parts = []link{
 }
 
 // Handler serves the paths below Prefix. asset returns the URL of one of the site's static files.
-func Handler(asset func(name string) string) http.Handler {
+func (b *Book) Handler(asset func(name string) string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := strings.TrimPrefix(r.URL.Path, Prefix)
 		switch {
 		case name == "":
-			http.Redirect(w, r, Prefix+index, http.StatusSeeOther)
+			http.Redirect(w, r, b.parts[0].Href, http.StatusSeeOther)
 		case name == "guide.css":
 			http.ServeFileFS(w, r, files, name)
 		case path.Ext(name) == ".png":
 			http.ServeFileFS(w, r, docs.Guide, name)
 		default:
-			servePage(w, name, asset)
+			b.servePage(w, name, asset)
 		}
 	})
 }
 
-func servePage(w http.ResponseWriter, name string, asset func(string) string) {
+func (b *Book) servePage(w http.ResponseWriter, name string, asset func(string) string) {
 	status := http.StatusOK
 	source, err := fs.ReadFile(docs.Guide, name+".md")
 	if err != nil {
-		status, source = http.StatusNotFound, []byte("# Không có trang này\n\nHãy tìm trong [mục lục]("+Prefix+index+").\n")
+		status, source = http.StatusNotFound, []byte("# Không có trang này\n\nHãy tìm trong [mục lục]("+b.parts[0].Href+").\n")
 	}
-	var b bytes.Buffer
+	var page bytes.Buffer
 	doc, err := render(source, path.Dir(name))
 	if err == nil {
-		err = layout.Execute(&b, map[string]any{"Doc": doc, "Parts": parts, "Path": Prefix + name, "Prefix": Prefix, "Style": asset("style.css"), "Icon": asset("icon.svg")})
+		err = layout.Execute(&page, map[string]any{"Doc": doc, "Parts": b.parts, "Path": Prefix + name, "Prefix": Prefix, "Style": asset("style.css"), "Icon": asset("icon.svg")})
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -75,5 +84,5 @@ func servePage(w http.ResponseWriter, name string, asset func(string) string) {
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
-	_, _ = b.WriteTo(w)
+	_, _ = page.WriteTo(w)
 }

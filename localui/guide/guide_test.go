@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"io/fs"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -19,8 +20,8 @@ import (
 	"tramxa/docs"
 )
 
-func serve(t *testing.T) *httptest.Server {
-	s := httptest.NewServer(Handler(func(name string) string { return "/static/" + name }))
+func serve(t *testing.T, b *Book) *httptest.Server {
+	s := httptest.NewServer(b.Handler(func(name string) string { return "/static/" + name }))
 	t.Cleanup(s.Close)
 	return s
 }
@@ -39,13 +40,31 @@ func get(t *testing.T, url string) (*http.Response, []byte) {
 	return res, body
 }
 
-// TestLinks crawls the guide from its first page and from every topic.
+// TestLinks crawls each guide from its first page and from every topic.
 func TestLinks(t *testing.T) {
-	s := serve(t)
+	fetched := make(map[string][]string)
+	for _, b := range []*Book{Station, Hub, District, Nation} {
+		maps.Copy(fetched, crawl(t, b))
+	}
+	size := 0
+	for name, b := range readFiles(t, docs.Guide, regexp.MustCompile(``)) {
+		if _, ok := fetched[Prefix+strings.TrimSuffix(name, ".md")]; !ok {
+			t.Errorf("nothing links to %s", name)
+		}
+		size += len(b)
+	}
+	if size > 1_200_000 {
+		t.Errorf("the guides add %d bytes to the binary, want at most 1200000", size)
+	}
+}
+
+// crawl checks the links of a guide, and returns the IDs in each file that it fetched.
+func crawl(t *testing.T, b *Book) map[string][]string {
+	s := serve(t, b)
 	type ref struct{ from, to string }
-	queue := []ref{{Prefix, URL("/")}}
-	for p := range topics {
-		queue = append(queue, ref{p, URL(p)})
+	queue := []ref{{Prefix, b.parts[0].Href}}
+	for p := range b.topics {
+		queue = append(queue, ref{p, b.URL(p)})
 	}
 	ids := make(map[string][]string) // by path, for every file fetched
 	for i := 0; i < len(queue); i++ {
@@ -91,22 +110,12 @@ func TestLinks(t *testing.T) {
 			t.Errorf("%s links to %s#%s, which does not exist", r.from, u.Path, u.Fragment)
 		}
 	}
-
-	size := 0
-	for name, b := range readFiles(t, docs.Guide, regexp.MustCompile(``)) {
-		if _, fetched := ids[Prefix+strings.TrimSuffix(name, ".md")]; !fetched {
-			t.Errorf("nothing links to %s", name)
-		}
-		size += len(b)
-	}
-	if size > 900_000 {
-		t.Errorf("the guide adds %d bytes to the binary, want at most 900000", size)
-	}
+	return ids
 }
 
 // TestReleasedPages requests the pages that release 0.3.0 served, which users may have bookmarked.
 func TestReleasedPages(t *testing.T) {
-	s := serve(t)
+	s := serve(t, Station)
 	for name := range strings.FieldsSeq(`vien-chuc cach-tinh cong-tac-vien ky-thuat tinh/thong-ke tinh/di-den vien-chuc/anh/ho.png
 		vien-chuc/cuoi-nam vien-chuc/hang-ngay vien-chuc/hang-thang vien-chuc/hoi-so-lieu vien-chuc/ngay-dau vien-chuc/su-co vien-chuc/tra-cuu vien-chuc/viec-khac`) {
 		if res, _ := get(t, s.URL+"/tro-giup/"+name); res.StatusCode != http.StatusOK {
@@ -125,7 +134,7 @@ func TestMenu(t *testing.T) {
 }
 
 func TestNotFound(t *testing.T) {
-	s := serve(t)
+	s := serve(t, Station)
 	for _, name := range []string{"khong-co", "testing", "vien-chuc/anh/", "vien-chuc/anh/khong-co.png", "page.html", "%3Cb%3E", "%ff"} {
 		if res, body := get(t, s.URL+Prefix+name); res.StatusCode != http.StatusNotFound || bytes.Contains(body, []byte(name)) {
 			t.Errorf("GET %s: %s: %s", name, res.Status, body)
@@ -141,9 +150,30 @@ func TestURL(t *testing.T) {
 		"/phieu-thu-tin/2026-11/1": "/tro-giup/vien-chuc/hang-thang#gõ-phiếu-thu-tin",
 		"/thang/khoa":              "/tro-giup/vien-chuc/hang-thang#chốt-và-ký-báo-cáo-tháng",
 	} {
-		if got, err := url.PathUnescape(URL(page)); got != want || err != nil {
+		if got, err := url.PathUnescape(Station.URL(page)); got != want || err != nil {
 			t.Errorf("URL(%q) = %q, %v; want %q", page, got, err, want)
 		}
+	}
+}
+
+func TestHubURL(t *testing.T) {
+	for page, want := range map[string]string{
+		"/":                "/tro-giup/tinh/bao-cao#bảng-theo-dõi",
+		"/khong-co":        "/tro-giup/tinh",
+		"/tram/12":         "/tro-giup/tinh/tram",
+		"/tram/12/yeu-cau": "/tro-giup/tinh/tu-xa#yêu-cầu-trạm-làm-một-việc",
+	} {
+		if got, err := url.PathUnescape(Hub.URL(page)); got != want || err != nil {
+			t.Errorf("URL(%q): got %q, %v, want %q", page, got, err, want)
+		}
+	}
+}
+
+func TestLinksOutOfTheGuide(t *testing.T) {
+	doc, err := render([]byte("Xem [cli.md](../../cli.md), [các *số* đo](../../figures.md#a) và [trạm](tram.md#b)."), "tinh")
+	want := `<p>Xem docs/cli.md trong mã nguồn, các <em>số</em> đo (docs/figures.md trong mã nguồn) và <a href="tram#b">trạm</a>.</p>`
+	if got := strings.TrimSpace(string(doc.Body)); got != want || err != nil {
+		t.Errorf("got %s, %v, want %s", got, err, want)
 	}
 }
 

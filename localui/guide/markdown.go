@@ -22,6 +22,7 @@ import (
 // A document is a rendered Markdown file.
 type document struct {
 	Title    string
+	ID       string // of the title
 	Sections []link // the second-level headings
 	Body     template.HTML
 }
@@ -34,8 +35,10 @@ func render(source []byte, dir string) (document, error) {
 	root := md.Parser().Parse(text.NewReader(source))
 	if h, ok := root.FirstChild().(*ast.Heading); ok {
 		doc.Title = string(h.Lines().Value(source))
+		doc.ID = anchor(doc.Title)
 		root.RemoveChild(root, h)
 	}
+	var outside []*ast.Link
 	err := ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
@@ -48,7 +51,11 @@ func render(source []byte, dir string) (document, error) {
 				doc.Sections = append(doc.Sections, link{"#" + anchor(title), title})
 			}
 		case *ast.Link:
-			if !bytes.Contains(n.Destination, []byte("://")) {
+			switch to := string(n.Destination); {
+			case strings.Contains(to, "://"):
+			case strings.HasPrefix(path.Join(dir, to), "../"):
+				outside = append(outside, n)
+			default:
 				n.Destination = bytes.Replace(n.Destination, []byte(".md"), nil, 1)
 			}
 		case *ast.Image:
@@ -59,10 +66,27 @@ func render(source []byte, dir string) (document, error) {
 	if err != nil {
 		return doc, err
 	}
+	for _, n := range outside {
+		unlink(n, source, dir)
+	}
 	var b strings.Builder
 	err = md.Renderer().Render(&b, source, root)
 	doc.Body = template.HTML(b.String()) // goldmark escapes text and omits raw HTML
 	return doc, err
+}
+
+// unlink replaces a link to a file that is not embedded with its text, and says where the file is in the repository.
+func unlink(n *ast.Link, source []byte, dir string) {
+	file, _, _ := strings.Cut(path.Join("docs/vi", dir, string(n.Destination)), "#")
+	parent, note := n.Parent(), " ("+file+" trong mã nguồn)"
+	if t, ok := n.FirstChild().(*ast.Text); ok && n.ChildCount() == 1 && strings.HasSuffix(file, string(t.Value(source))) {
+		n.RemoveChildren(n)
+		note = file + " trong mã nguồn"
+	}
+	for n.HasChildren() {
+		parent.InsertBefore(parent, n, n.FirstChild())
+	}
+	parent.ReplaceChild(parent, n, ast.NewString([]byte(note)))
 }
 
 // setSize sets an image's width and height, so that loading it does not move the section that a link scrolled to.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/localui"
+	"tramxa/localui/guide"
 	"tramxa/replication/docstore"
 	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/opendata"
@@ -51,6 +52,7 @@ func New(o Options) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
+	base.ServeGuide(guide.Hub)
 	h := &hubPages{Site: base, o: o}
 	if o.Hub != nil {
 		whole := []submissions.Scope{{Source: submissions.FromHub(o.Hub)}}

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
+	"tramxa/localui/guide"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/staff"
@@ -77,6 +78,9 @@ func NewTier(o TierOptions) (*Tier, error) {
 	h.addFigures()
 	if o.Level == coverage.Nation {
 		h.addNationalOpenData()
+		site.ServeGuide(guide.Nation)
+	} else {
+		site.ServeGuide(guide.District)
 	}
 	t := &Tier{site, h}
 	t.Add(o.Pages...)

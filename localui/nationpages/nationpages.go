@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
+	"tramxa/localui/guide"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/nation"
 	"tramxa/replication/province/staff"
@@ -63,7 +64,7 @@ func Add(t *hubpages.Tier, o Options) http.Handler {
 func (p *pages) unlessDown(next http.Handler) http.Handler {
 	down := p.Unavailable("nation.down", "nation.down.hint")
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/healthz" || strings.HasPrefix(r.URL.Path, "/static/") || p.o.Figures.Available(r.Context()) {
+		if r.URL.Path == "/healthz" || strings.HasPrefix(r.URL.Path, "/static/") || strings.HasPrefix(r.URL.Path, guide.Prefix) || p.o.Figures.Available(r.Context()) {
 			next.ServeHTTP(w, r)
 		} else {
 			down.ServeHTTP(w, r)

@@ -62,7 +62,7 @@ func (s *station) findPages(v *localui.Visit, text string) []pagesearch.Match {
 		pages = append(pages, pagesearch.Page{Href: q.Href, Label: q.Label, Section: v.Text("ask.title"), Keywords: words.Keywords["question"], Series: q.Href})
 	}
 	pages = slices.DeleteFunc(pages, func(p pagesearch.Page) bool { return !s.MayOpen(v, p.Href) })
-	add(guide.URL("/"), "guide", "")
+	add(guide.Station.URL("/"), "guide", "")
 	for _, section := range guide.Sections() {
 		pages = append(pages, pagesearch.Page{Href: section.Href, Label: section.Heading, Section: v.Text("guide"), Minor: true})
 	}

@@ -27,6 +27,7 @@ import (
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/localui"
+	"tramxa/localui/guide"
 	"tramxa/localui/printout"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/askpages"
@@ -66,7 +67,7 @@ func New(o Options) (http.Handler, error) {
 		return nil, err
 	}
 	site.InPractice = o.Practice && o.PracticeOf != nil
-	site.ServeGuide()
+	site.ServeGuide(guide.Station)
 	if o.Worklists == nil {
 		o.Worklists = worklist.NewKeeper(o.Book, nil, o.Log)
 	}

@@ -169,7 +169,7 @@ func (w *Walk) AddRoles() {
 }
 
 // Browse logs in as each user of AddRoles, and gets the given paths and every page, with 1 for a wildcard. It
-// fails for a server error. It returns the responses.
+// fails for a server error, or a page without a link to the guide. It returns the responses.
 func (w *Walk) Browse(paths ...string) (pages Pages) {
 	w.T.Helper()
 	for _, pattern := range w.Routes {
@@ -193,9 +193,12 @@ func (w *Walk) Browse(paths ...string) (pages Pages) {
 		}
 		read(client.PostForm("http://"+w.Site+"/dang-nhap", url.Values{"_login": {string(role)}, "_password": {Password}}))
 		for _, path := range paths {
-			pages = append(pages, page{role, path, read(client.Get("http://" + w.Site + path))})
+			response, err := client.Get("http://" + w.Site + path)
+			body := read(response, err)
+			pages = append(pages, page{role, path, body, response.StatusCode == http.StatusOK})
 		}
 	}
+	w.checkGuide(pages)
 	return pages
 }
 
@@ -203,9 +206,10 @@ func (w *Walk) Browse(paths ...string) (pages Pages) {
 type Pages []page
 
 type page struct {
-	role staff.Role
-	path string
-	body []byte
+	role  staff.Role
+	path  string
+	body  []byte
+	found bool
 }
 
 // Find returns the roles that were shown the text, and the paths.

@@ -81,6 +81,9 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Command("POST /v1/access/revoke", `{"kind":"opendata","keys":["2025"]}`, "open.withdraw")
 	w.Page("POST /sau-khoi-phuc", "do=confirm&kind=account&item=mai", "access.confirm")
 
+	w.AddRoles()
+	w.Browse()
+
 	const figures = "needs a province's figures; "
 	w.Finish(map[string]string{
 		"POST /v1/access/list":     "only reads",
