@@ -17,7 +17,7 @@ func (v *view) dashboard() *document {
 	d.Tiles[0].Distinct = v.distinctText("atlas.distinct")
 	vital := v.events("atlas.vital", "births", "deaths", leadHeight)
 	d.Panels, d.Leading = []panel{v.pyramid(), vital}, 2
-	if m, ok := v.overviewMap(); ok {
+	if m, ok := v.overviewMap(); ok && !v.mapIsEmpty() {
 		d.Panels = []panel{m, vital, d.Panels[0]}
 	}
 	if !v.external {

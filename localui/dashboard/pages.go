@@ -88,6 +88,8 @@ type Options struct {
 	// CanEditPlaces returns true.
 	PlacesPath    string
 	CanEditPlaces func(*localui.Visit) bool
+	// Rollout, if set, returns how far the province's communes are.
+	Rollout func(*localui.Visit) (Rollout, error)
 	// IsExternal reports whether the user belongs to another agency and must not see health
 	// indicators. If it is nil, no user is external. Such a user gets counts as the public does.
 	IsExternal func(*localui.Visit) bool
@@ -120,6 +122,7 @@ type body struct {
 	Coverage    link
 	Definitions link
 	Inside      link // to the parts of the selected place
+	Rollout     *rolloutView
 	Wrong       []string
 	Overview    bool // the page is the dashboard
 	Steps       bool // concerns spell out their next step
@@ -158,6 +161,9 @@ func (o Options) serve(build func(*view) *document) localui.Handler {
 		b.Map = len(d.Panels) > 0 && d.Panels[0].Wide != nil
 		if v.path == MapPath && o.CanEditPlaces(visit) {
 			b.Places = link{Label: v.either("atlas.outlines", "atlas.points"), Href: o.PlacesPath}
+		}
+		if b.Rollout, err = o.rollout(v, visit, d); err != nil {
+			return err
 		}
 		b.Filter.Scope = visit.Scope
 		page := o.Site.Page(visit, d.Title, b)

@@ -71,7 +71,11 @@ func (h *hubPages) addFigures() {
 			return show(data)
 		})
 	}
-	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Summaries: h.tier != nil, Read: read, PlacesPath: localui.OutlinesPath,
+	var progress func(*localui.Visit) (dashboard.Rollout, error)
+	if h.o.Stations.Office != nil {
+		progress = h.progress
+	}
+	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Summaries: h.tier != nil, Read: read, Rollout: progress, PlacesPath: localui.OutlinesPath,
 		CanEditPlaces: func(v *localui.Visit) bool { return h.may(v, manage) },
 		IsExternal:    func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {

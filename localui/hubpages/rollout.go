@@ -19,10 +19,10 @@ import (
 )
 
 func (h *hubPages) addRollout() {
-	h.handle("GET /tram/trien-khai", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	h.handle("GET "+rolloutPath, seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.rolloutShow(w, r, v, rolloutBody{}, nil)
 	})
-	h.handle("POST /tram/trien-khai", manage, h.inviteAllPost)
+	h.handle("POST "+rolloutPath, manage, h.inviteAllPost)
 }
 
 type rolloutBody struct {

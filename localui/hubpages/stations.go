@@ -54,6 +54,7 @@ func (h *hubPages) addStations() {
 type invitingBody struct {
 	Fleet               *FleetView // nil after an error in the form
 	Waiting             []invitedView
+	NotJoined           notJoined
 	Unknown             []unknownView
 	Units               []string
 	Unit, Name, Station string // as submitted
@@ -68,12 +69,12 @@ type unknownView struct {
 
 type invitedView struct {
 	stations.PendingInvitation
-	Ends    string
-	Expired bool
+	Ends             string
+	Expired, Manages bool
 }
 
 func (h *hubPages) viewOfInvited(i stations.PendingInvitation) invitedView {
-	return invitedView{i, i.Until.In(clock.Country).Format("15:04 02/01/2006"), i.Expired(h.o.Stations.Office.Now())}
+	return invitedView{PendingInvitation: i, Ends: i.Until.In(clock.Country).Format("15:04 02/01/2006"), Expired: i.Expired(h.o.Stations.Office.Now())}
 }
 
 // stationFault returns the localized text and HTTP status for an *i18n.Error. It returns other
@@ -110,7 +111,12 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 		b.Unknown = append(b.Unknown, unknownView{u, ago(v.Localizer, u.Last, h.o.Now())})
 	}
 	for _, i := range waiting {
-		b.Waiting = append(b.Waiting, h.viewOfInvited(i))
+		view := h.viewOfInvited(i)
+		view.Manages = b.Manages
+		b.Waiting = append(b.Waiting, view)
+	}
+	if err := h.foldNotJoined(&b, r.URL.Query().Get("q")); err != nil {
+		return err
 	}
 	return h.Show(w, v, status, "stations", v.Text("tram.title"), b)
 }
