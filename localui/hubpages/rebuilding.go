@@ -13,7 +13,7 @@ import (
 
 // figurePages lists the paths whose pages, and those below them, count the facts of all registers.
 var figurePages = []string{"/", "/tong-hop", dashboard.Path, dashboard.MapPath, dashboard.ForecastPath, dashboard.YearbookPath, dashboard.CoveragePath,
-	querypages.Path, qualityPath, openDataPath, dhis2Path}
+	querypages.Path, qualityPath, contactsPath, openDataPath, dhis2Path}
 
 // unlessRebuilding shows a notice in place of a page with figures while the node rebuilds them, which takes
 // minutes in a large province. Downloads wait instead, so that no program saves the notice as its file.
