@@ -8,7 +8,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -78,14 +77,6 @@ type Node struct {
 	accounts func() (*staff.Service, error) // opened on first use
 }
 
-// TuneGC lowers the garbage collector's target for a hub node. The live heap is mostly database
-// tables, up to 300 MB, and the default target would double it. GOGC takes precedence if it is set.
-func TuneGC() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(40)
-	}
-}
-
 // Tuning overrides a node's defaults, for the demo and tests. The zero value suits a server.
 type Tuning struct {
 	Times                   hub.Timeouts
@@ -138,7 +129,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	version := cliout.ReadVersion()
 	h, err := hub.Open(hub.Options{
 		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Dial: tune.Dial, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
-		Timeouts: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
+		Timeouts: tune.Times, BlockCache: cmp.Or(tune.BlockCache, blockCache), IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
 		Disk: tune.Disk, WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, PartsSyncEvery: tune.PartsSyncEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Program:   version.Version + " " + version.Commit,
 		Invited:   stations.CreatedByInvitation,
