@@ -6,7 +6,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
 	"testing"
 
 	"tramxa/cmd/fieldsim/size"
@@ -46,5 +50,23 @@ func TestSizeOfASmallProvince(t *testing.T) {
 	}
 	if rows["sql count"].Persons != rows["load"].Persons || rows["feed"].Kills != 1 || !rows["feed check"].Checked.Equal || len(rows["sql indicators"].Indicators) == 0 {
 		t.Errorf("%+v", rows)
+	}
+}
+
+// TestHubCostReusesItsHub checks the steps, not the targets, which a small hub's noise can miss.
+//
+//ci:campaigns
+func TestHubCostReusesItsHub(t *testing.T) {
+	if os.Getenv("TRAMXA_LONG") != "1" || runtime.GOOS != "linux" {
+		t.Skip("skipped: it builds the program and waits for an idle node; TRAMXA_LONG=1 runs it on Linux")
+	}
+	dir := t.TempDir()
+	if err := run(t.Context(), []string{"size", "--dir", dir, "--nodes", "1", "--stations", "3", "--persons", "400", "--steps", "load"}, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	err := run(t.Context(), []string{"hub-cost", "--work", dir, "--communes", "3", "--persons", "1200", filepath.Join(dir, "tramxa.exe")}, &out)
+	if got := strings.Count(out.String(), "want at most"); got != 3 {
+		t.Errorf("got %d targets and the error %v, want 3\n%s", got, err, &out)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/sharesite"
+	"tramxa/replication/derived"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/staff"
@@ -117,6 +118,7 @@ func TestFHIR(t *testing.T) {
 	t.Run("resources", func(t *testing.T) { w.fhirResources(t, ids[:]) })
 	t.Run("search", func(t *testing.T) { w.fhirSearch(t, ids[:]) })
 	t.Run("counts", func(t *testing.T) { w.fhirCounts(t, ids[dead]) })
+	t.Run("cost", func(t *testing.T) { w.fhirCost(t, ids[dead]) })
 	t.Run("lenient", w.fhirLenient)
 	t.Run("a corrected number", func(t *testing.T) { w.fhirCorrected(t, ids[dead]) })
 	t.Run("tokens", func(t *testing.T) { w.fhirTokens(t, ids[living]) })
@@ -225,6 +227,27 @@ func (w *fixture) fhirCounts(t *testing.T, dead population.ID) {
 	}
 	if got := w.pageThrough(t, "99001,99003", token.Secret, func() {}); len(got) != first+third {
 		t.Errorf("got %d persons on the pages of two communes, want %d", len(got), first+third)
+	}
+}
+
+// fhirCost counts allocations, which grow with the persons read and do not depend on the machine's load.
+func (w *fixture) fhirCost(t *testing.T, id population.ID) {
+	token, err := w.office.Authenticate(w.issue(t, healthRecords).Secret, "")
+	must(t, err)
+	cost := func(q agency.PatientQuery) float64 {
+		var runs []float64
+		for range 20 { // background jobs allocate too
+			runs = append(runs, testing.AllocsPerRun(1, func() {
+				if page, err := w.office.FindPatients(token, q); err != nil || page.Total != 1 {
+					t.Fatalf("got %d patients, %v; want 1", page.Total, err)
+				}
+			}))
+		}
+		return slices.Min(runs)
+	}
+	byID := cost(agency.PatientQuery{IDs: []population.ID{id}, Limit: 1})
+	if got := cost(agency.PatientQuery{Numbers: []derived.Number{{Text: "230000001"}}, Limit: 1}); got > 4*byID {
+		t.Errorf("got %.0f allocations for a search by number, want at most 4 times the %.0f of a read by id", got, byID)
 	}
 }
 
