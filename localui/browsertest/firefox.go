@@ -36,7 +36,7 @@ func StartFirefox(t testing.TB, width, height int) *Remote {
 	t.Helper()
 	requireProgram(t, "firefox-esr")
 	profile, b := NewProfileDir(t), &bidi{}
-	r := &Remote{t: t, p: b}
+	r := &Remote{Profile: profile, t: t, p: b}
 	r.check(os.WriteFile(filepath.Join(profile, "user.js"), fmt.Appendf(nil, firefoxPrefs, deadProxy(t).Port), 0o600))
 	cmd := exec.Command("firefox-esr", "--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", "0", "about:blank")
 	cmd.Env = append(os.Environ(), timeZone, "HOME="+profile, "TMPDIR="+profile, "MOZ_CRASHREPORTER_DISABLE=1")
@@ -66,7 +66,9 @@ func StartFirefox(t testing.TB, width, height int) *Remote {
 	var tab struct{ Context string }
 	r.check(b.call("browsingContext.create", object{"type": "tab"}, &tab))
 	r.Version, b.context = session.Capabilities.BrowserVersion, tab.Context
-	r.check(b.call("browsingContext.setViewport", object{"context": b.context, "viewport": object{"width": width, "height": height}}, new(any)))
+	if !strings.HasPrefix(r.Version, "115.") { // the oldest supported version lacks the command
+		r.check(b.call("browsingContext.setViewport", object{"context": b.context, "viewport": object{"width": width, "height": height}}, new(any)))
+	}
 	return r
 }
 

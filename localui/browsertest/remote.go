@@ -27,6 +27,7 @@ type protocol interface {
 // Remote drives one tab of Firefox or WebKitGTK. Its methods behave like those of [Tab].
 type Remote struct {
 	Version string // browser version
+	Profile string // Firefox's directory
 
 	t testing.TB
 	p protocol

@@ -245,7 +245,6 @@ func TestLockReachesEveryTab(t *testing.T) {
 	first := w.withFamily()
 	first.Eval(`delete IDBTransaction.prototype.durability, ""`) // as in Firefox 115
 	first.about(w, grandfather, "Qua đời")
-	first.shows("cúp điện có thể làm mất")
 	first.tap("Hôm nay")
 
 	second := newThumb(t, first.browser)

@@ -337,28 +337,3 @@ func TestStorageOfTheReleasedAppOpens(t *testing.T) {
 		t.Errorf("the station has %q", got)
 	}
 }
-
-// TestALostCommitHidesNoLaterRow undoes a row that was already sent, as a power cut can in Firefox 115.
-//
-//ci:browsers
-func TestALostCommitHidesNoLaterRow(t *testing.T) {
-	w, h := pairedPhone(t)
-	h.AddInitScript(`delete IDBTransaction.prototype.durability`)
-	numbers := "{n: " + h.kept("numbers", "n") + ", letter: " + h.kept("numbers", "letter") + "}"
-	h.birth(1, "Bé Một")
-	h.save()
-	w.byHub(h)
-	h.Eval(`import("/store.js").then(async (s) => {
-		const db = await s.openDB(), changes = (await s.keys(db, "changes")).map((key) => ["changes", key, undefined]);
-		await s.write(db, [...changes, ["meta", "numbers", ` + numbers + `]]);
-		return "";
-	})`)
-	h.Reload()
-	h.fill("Mã PIN 6 số", pin)
-	h.birth(2, "Bé Hai")
-	h.save()
-	w.byHub(h)
-	if got, want := w.children(), []string{"Bé Hai", "Bé Một"}; !slices.Equal(got, want) {
-		t.Errorf("got %q at the station, want %q", got, want)
-	}
-}

@@ -230,8 +230,6 @@ const app = {
       this.practice && h('aside.practice', {'aria-label': 'Tập ghi'}, h('p', {}, h('b', {}, 'TẬP GHI. '), this.practice.says()), h('button.link', {type: 'button', onclick: () => { this.practice = null; this.go('#/'); }}, 'Thôi tập')),
       h('header', {}, this.phone && lockButton(this), page.back && h('a.back', {href: page.back}, icon('back'), 'Về'), title),
       h('main', {}, bar, ['ho', 'phieu'].includes(page.tab) && !page.form && !page.back && unfinished(this),
-        ['nhap', 'phieu'].includes(page.tab) && open?.post && !store.durable()
-          && h('p.note.warn', {}, 'Trình duyệt cũ: cúp điện có thể làm mất các dòng vừa lưu. Có điện lại thì so với phiếu giấy.'),
         open && this.work.clockWrong && h('p.note.warn', {}, 'Ngày giờ của máy bị sai: chỉnh lại trong Cài đặt. Việc đã lưu không bị ảnh hưởng.'), page.body),
       nav]);
     if (again && !renew(root, frame)) return;

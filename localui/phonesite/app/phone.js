@@ -30,17 +30,9 @@ export class Phone extends Work {
   static async open(db, key, forms) {
     const p = new Phone(forms);
     Object.assign(p, {db, key});
-    if (!store.durable()) await alone(() => p.skipNumbers()).catch(() => {}); // a full device must still open
     await alone(() => p.load());
     if (others) others.onmessage = () => alone(() => p.load()).then(() => p.changed && p.changed());
     return p;
-  }
-
-  // skipNumbers advances the counters to the clock. A power cut may have undone changes that the station
-  // has received, and the station would ignore a new change with one of their numbers.
-  async skipNumbers() {
-    const {n, letter} = await store.read(this.db, 'meta', 'numbers'), now = Date.now();
-    await store.write(this.db, [['meta', 'numbers', {n: Math.max(n, now), letter: Math.max(letter, now)}]]);
   }
 
   // load reads everything. It skips damaged records and lists them in this.damaged.

@@ -14,24 +14,12 @@ const ask = (r) => new Promise((ok, no) => { r.onsuccess = () => ok(r.result); r
 const STORES = ['meta', 'book', 'changes', 'draft', 'outbox'];
 export async function openDB() {
   const db = new Connection('tramxa', STORES);
-  await db.open();
+  await db.use(async () => {});
   return db;
 }
 
-// durable reports whether the browser can flush a commit to disk. Firefox before 126 cannot.
-export const durable = () => 'durability' in IDBTransaction.prototype;
-
-// commit runs a transaction and resolves when it is complete, not when its requests are:
-// only then do they survive.
-const commit = (db, stores, fill) => db.use((conn) => new Promise((ok, no) => {
-  const tx = conn.transaction(stores, 'readwrite', {durability: 'strict'});
-  tx.oncomplete = () => ok();
-  tx.onabort = () => no(tx.error || new Error('aborted')); // a full phone: QuotaExceededError
-  try { fill(tx); } catch (e) { no(e); tx.abort(); }
-}));
-
 // write puts [store, key, value]. All go in or none; undefined deletes.
-export const write = (db, puts) => commit(db, [...new Set(puts.map((p) => p[0]))], (tx) => {
+export const write = (db, puts) => db.commit((tx) => {
   for (const [store, key, value] of puts) {
     if (value === undefined) tx.objectStore(store).delete(key); else tx.objectStore(store).put(value, key);
   }
@@ -45,7 +33,7 @@ export async function readAll(db, store) {
   return Promise.all(names.map(async (k, i) => [k, values ? values[i] : await read(db, store, k).catch(() => null)]));
 }
 // wipe deletes all: the phone is as on the first day.
-export const wipe = (db) => commit(db, STORES, (tx) => { for (const s of STORES) tx.objectStore(s).clear(); });
+export const wipe = (db) => db.commit((tx) => { for (const s of STORES) tx.objectStore(s).clear(); });
 
 async function wrapping({device, salt, rounds}, pin) {
   const k = await S.importKey('raw', utf8(pin), 'PBKDF2', false, ['deriveBits']);
