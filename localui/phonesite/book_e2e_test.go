@@ -237,7 +237,7 @@ func TestFiguresOfTheArea(t *testing.T) {
 	h.wantTexts(".figures:nth-of-type(2) td", "0", "0", "0", "0")
 }
 
-// TestLockReachesEveryTab also checks that the lock warns about a row that could not be stored, on any page.
+// TestLockReachesEveryTab also checks that the lock keeps a row that could not be stored, on any page.
 //
 //ci:browsers
 func TestLockReachesEveryTab(t *testing.T) {
@@ -250,17 +250,24 @@ func TestLockReachesEveryTab(t *testing.T) {
 	second := newThumb(t, first.browser)
 	second.open(w)
 	second.route("#/nhap/" + w.area.String())
-	second.Eval(`IDBObjectStore.prototype.put = () => { throw new DOMException("full", "QuotaExceededError"); };
+	second.Eval(`window.put = IDBObjectStore.prototype.put; IDBObjectStore.prototype.put = () => { throw new DOMException("full", "QuotaExceededError"); };
 		document.activeElement.value = "9002"; document.activeElement.dispatchEvent(new Event("input", {bubbles: true})); ""`)
 	second.shows("CHƯA LƯU")
 	second.route("#/so-lieu")
-	second.tap("Khóa")
-	second.tap("Vẫn khóa")
-	second.shows("Mã PIN 6 số")
+	first.tap("Khóa")
 	first.shows("Mã PIN 6 số")
+	second.shows("Còn dòng CHƯA LƯU")
+	second.route("#/")
+	if got := second.Eval(`document.title + document.body.textContent`); strings.Contains(got, "Hộ dân") {
+		t.Errorf("got the locked page %q, want only the PIN page", got)
+	}
+	second.fill("Mã PIN 6 số", "135790")
+	second.shows("Mã chưa đúng")
+	second.Eval(`IDBObjectStore.prototype.put = put, ""`)
 	second.fill("Mã PIN 6 số", pin)
-	second.tap("Hộ dân")
 	second.shows("Đang ghi dở: Người chết: " + grandfather)
+	second.route("#/nhap/" + w.area.String())
+	second.shows("9002")
 }
 
 // TestANewFamily enters a family from citizen cards, locks the app in between, and corrects the date once for all.

@@ -1,6 +1,6 @@
 // The pages and tabs that a health post has in addition to a phone's.
 import {printedSheet} from './deskprint.js';
-import {atRisk, unsaved} from './deskqueue.js';
+import {unsaved} from './deskqueue.js';
 import {PaperSlip} from './deskslip.js';
 import {h, monthText} from './dom.js';
 import {homes, sheet} from './home.js';
@@ -84,7 +84,7 @@ const pages = {'': search, ho: printableSheet, nhap: paperSlips};
 export function deskPage(app, name) {
   if (!app.work.book.post) return undefined;
   // A phone locks when its screen has been off, but a PC's page stays visible.
-  watchdog ||= setInterval(() => { if (Date.now() - lastInput > IDLE && !atRisk()) lock(app, false); }, 5000);
+  watchdog ||= setInterval(() => { if (Date.now() - lastInput > IDLE && !app.covered) lock(app); }, 5000);
   return pages[name];
 }
 

@@ -259,6 +259,7 @@ class Entry {
       location.replace(!home ? `#/phieu?thang=${change.month}` : continues ? route(`ghi/${change.table}`, {ho: home.id, cung: change.ref}) : `#/ho/${home.id}`);
     } catch (e) {
       this.button.textContent = 'Lưu lại';
+      this.keep(); // the last draft may lack the latest input
       const full = e.name === 'QuotaExceededError';
       this.errors.replaceChildren(h('p.note.bad', {}, h('b', {}, 'CHƯA LƯU. '), full ? 'Máy hết chỗ. Xóa bớt ảnh hoặc video rồi bấm Lưu lại; phần đã gõ vẫn còn ở đây.' : 'Bấm Lưu lại. Nếu vẫn vậy, chụp màn hình này đưa cho cán bộ.'));
       if (!full) throw e;

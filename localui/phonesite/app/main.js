@@ -9,7 +9,7 @@ import {Hop, keepGoing} from './hop.js';
 import {Judge} from './judge.js';
 import {closedPage, leftoverRows, noAreasPage} from './leftover.js';
 import {readInvitation} from './letter.js';
-import {lockButton} from './lock.js';
+import {lock as lockUp, lockButton} from './lock.js';
 import {codes, fileButton, hand, postPage, sayOf} from './post.js';
 import {entry} from './entry.js';
 import {Phone} from './phone.js';
@@ -140,8 +140,10 @@ const app = {
     if (document.visibilityState === 'hidden') {
       this.away = Date.now();
       if (this.page && this.page.leave) this.page.leave();
-    } else if (this.phone && Math.abs(Date.now() - (this.away || Date.now())) > IDLE) location.reload();
-    else if (this.worker) this.worker.update().catch(() => {}); // without network it stays as it is
+    } else if (this.phone && Math.abs(Date.now() - (this.away || Date.now())) > IDLE) {
+      root.hidden = true; // locking may wait for a write
+      lockUp(this).finally(() => { root.hidden = false; });
+    } else if (this.worker) this.worker.update().catch(() => {}); // without network it stays as it is
   },
 
   // say says something on this page; tell on the one that comes next.
@@ -235,7 +237,7 @@ const app = {
     if (again && !renew(root, frame)) return;
     if (!again) root.replaceChildren(...frame.childNodes);
     Object.assign(this, {bar, nav});
-    document.title = page.title;
+    if (!this.covered) document.title = page.title;
     if (!again) {
       scrollTo(0, page.tab === 'ho' && !page.back ? this.scrolled.get(page.hash) || 0 : 0);
       (page.focus || title).focus({preventScroll: true});
