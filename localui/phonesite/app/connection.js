@@ -68,7 +68,7 @@ export class Connection {
    * @param {(db: IDBDatabase) => Promise<T>} operation
    * @returns {Promise<T>}
    */
-  use(operation) {
+  async use(operation) {
     return hasDurability() ? this.attempt(operation) : navigator.locks.request(FLUSH, {mode: 'shared'}, () => this.attempt(operation));
   }
 
@@ -77,7 +77,7 @@ export class Connection {
    * @param {(tx: IDBTransaction) => void} fill
    * @returns {Promise<void>}
    */
-  commit(fill) {
+  async commit(fill) {
     /** @type {(db: IDBDatabase) => Promise<void>} */
     const write = (db) => complete(db.transaction(this.stores, 'readwrite', {durability: 'strict'}), fill);
     if (hasDurability()) return this.attempt(write);
