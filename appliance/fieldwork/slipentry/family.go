@@ -42,11 +42,29 @@ func (b Book) forRow(k slip.Key, r slip.Row) Book {
 	heads := slices.DeleteFunc(b.newcomers(number), func(o slip.Row) bool { return !isHead(o) })
 	who := founderOf(r, heads)
 	if who.name == "" {
+		if writer(r) != "" && r.Table == Arrivals && b.isRecent(k, holder, n) {
+			b.doubted = number // a device refers to the households of its extract by ID, so it may mean a new family
+		}
 		return b
 	}
 	b.family = family{k.Area, number, b.foundedBy(k, who, holder)}
 	b.Rows = slices.DeleteFunc(slices.Clone(b.Rows), func(o slip.Row) bool { return cell(o, ColHome) == number && founderOf(o, heads) != who })
 	return b
+}
+
+// familyMonths is how long a slip accepts a device's rows.
+const familyMonths = 3
+
+// isRecent reports whether the household got the number n so recently that a device's extract may lack it.
+func (b Book) isRecent(k slip.Key, id population.ID, n population.HouseholdNumber) bool {
+	if id == 0 {
+		return false
+	}
+	entries := slices.Clone(population.InFoldOrder(b.V.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id})))
+	h := population.FoldHousehold(id, slices.DeleteFunc(entries, func(l population.LiveEntry) bool {
+		return population.EffectivePeriod(l.Entry) >= k.Month-familyMonths
+	}))
+	return h.Area != k.Area || h.Number != n
 }
 
 // writer returns the user in a row's PhoneRef, or "" for a row that was typed at the station.
@@ -65,7 +83,7 @@ func founderOf(r slip.Row, heads []slip.Row) founder {
 			r = heads[i]
 		case len(stated) == 3:
 			return founder{stated[0], stated[1], stated[2]}
-		case len(heads) > 0 && r.Seen != 0: // no household had the number when r was saved
+		case len(heads) > 0 && r.Seen != 0 && (writer(r) == "" || r.Table != Arrivals): // no household had the number when r was saved
 			r = heads[0]
 		default:
 			return founder{}
@@ -78,7 +96,6 @@ func founderOf(r slip.Row, heads []slip.Row) founder {
 func (b Book) foundedBy(k slip.Key, who founder, holder population.ID) population.ID {
 	born, _ := forms.ParseDate(who.born, colBorn, k.Month, b.Today) // the head's row reports an invalid date
 	arrived, _ := forms.ParseDate(who.arrived, "date", k.Month, b.Today)
-	const months = 3 // as long as a slip accepts a device's rows
 	for _, id := range b.V.PersonsByName(population.PlainNameKey(who.name)) {
 		p := b.V.Person(id)
 		if p == nil || !typedAs(p.Name, who.name) || !mayEqual(p.Born, born) {
@@ -86,7 +103,7 @@ func (b Book) foundedBy(k slip.Key, who founder, holder population.ID) populatio
 		}
 		for _, stay := range slices.Backward(p.Stays) {
 			h := b.V.Household(stay.Household)
-			if h == nil || h.Area != k.Area || len(h.Moves) == 0 || h.Moves[len(h.Moves)-1].FromPer < k.Month-months {
+			if h == nil || h.Area != k.Area || len(h.Moves) == 0 || h.Moves[len(h.Moves)-1].FromPer < k.Month-familyMonths {
 				continue
 			}
 			opened := stay.From == h.Opened && (stay.In == population.CauseMissed || stay.In != population.CauseRegistered && stay.From == arrived)

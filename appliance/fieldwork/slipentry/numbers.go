@@ -94,7 +94,7 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 	}
 	a, ok := b.V.(archive)
 	if !ok || b.arrives(raw) || now != 0 && has(population.FoldHousehold(now, slices.DeleteFunc(live(now), since))) {
-		return list, now != 0
+		return list, now != 0 && raw != b.doubted
 	}
 	visit := func(l population.LiveEntry) bool {
 		id := numberLost(l.Entry)
@@ -113,7 +113,7 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 			return list, false
 		}
 	}
-	return list, now != 0 && len(list) == 1
+	return list, now != 0 && len(list) == 1 && raw != b.doubted
 }
 
 // numberLost returns the household that may have given up its number with e, or 0.

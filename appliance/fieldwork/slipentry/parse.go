@@ -191,6 +191,9 @@ func (r *row) about() {
 		r.fail(ColHome, "fault.must")
 	case adds && r.get(colRelation) == forms.FormatCode(population.RelHead) && free:
 		r.opens(home)
+	case home == r.doubted:
+		r.ask(ColHome, "p0.ask_home", ColHome, had)
+		return
 	case slices.ContainsFunc(r.arrivals(home), isHead):
 		r.waits(ColHome, "p0.after_head")
 	case r.arrives(home):

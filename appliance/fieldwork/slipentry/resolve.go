@@ -19,6 +19,7 @@ type Book struct {
 
 	refused []slip.Row // earlier rows that an approval leaves out
 	family  family     // see forRow
+	doubted string     // a number that may not mean its holder; see forRow
 }
 
 // Resolve returns r with household and line numbers replaced by IDs, since the numbers may

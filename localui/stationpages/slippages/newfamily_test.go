@@ -79,3 +79,26 @@ func TestTwoWritersRequestOneNumber(t *testing.T) {
 	book.wantHousehold(5, ": Lộc Phúc")
 	book.wantHousehold(6, ": Khải Sang Út")
 }
+
+// TestOldAppsRelativeJoinsNoStranger sends a relative without a founder, and before her head.
+func TestOldAppsRelativeJoinsNoStranger(t *testing.T) {
+	for _, takenFirst := range []bool{true, false} {
+		w := newTwoAreas(t)
+		take := func() { w.open(1, 13, single("Mai Văn Lộc", population.RelHead, population.Male, 1960)) }
+		if takenFirst {
+			take()
+		}
+		w.send(1, "a", 4, "ho=13&date=3"+giang)
+		if !takenFirst {
+			take()
+		}
+		w.b.Get(w.slip(1)).MustContain("Dòng này là của hộ nào?", "Mai Văn Lộc")
+		w.b.Post(w.slip(1), url.Values{"viec": {"xong"}, "da-xem": w.b.Get(w.slip(1)).HiddenFields()["da-xem"]})
+		w.wantHousehold(13, ": Lộc")
+
+		w.send(1, "b", 4, "ho=13&date=3"+khoa)
+		w.b.ApproveSlip(w.slip(1))
+		w.wantHousehold(13, ": Lộc")
+		w.wantHousehold(14, "Dốc Đá: Giang Khoa")
+	}
+}
