@@ -13,7 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -151,13 +150,20 @@ func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 	}
 }
 
-// TestUnsentRowsSurviveNewKeys invites a closed phone to another station, and then to its own, which has replaced its keys.
+// TestUnsentRowsSurviveNewKeys invites a closed phone to another station, and then to its own, which has replaced its keys
+// and has lost the row that it had acknowledged.
 //
 //ci:browsers
 func TestUnsentRowsSurviveNewKeys(t *testing.T) {
 	w, h := withRows(t)
-	head := access.As(population.User{Number: 1, Role: population.RoleHead})
-	if err := w.post.RevokePhone(t.Context(), head, w.post.Phones().List()[0].ID(), 4); err != nil {
+	registered, after := w.keys, w.post.Phones().Mailbox().After // the fixture's hub admits only their tokens
+	var err error
+	if w.keys, err = phonemsg.NewStation(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), w.signer); err != nil {
+		t.Fatal(err)
+	}
+	w.dir = t.TempDir() // without slips and phones
+	w.restart()
+	if err := w.post.Phones().MarkProcessed(after); err != nil {
 		t.Fatal(err)
 	}
 	w.exchange()
@@ -165,12 +171,7 @@ func TestUnsentRowsSurviveNewKeys(t *testing.T) {
 	w.both(h, func() bool {
 		return h.Eval(`dispatchEvent(new Event("online")), document.title`) == "Trạm đã đóng máy này"
 	})
-	registered := w.keys // the fixture's hub admits only their tokens
-	var err error
-	if w.keys, err = phonemsg.NewStation(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))); err != nil {
-		t.Fatal(err)
-	}
-	w.restart()
+	w.checkErased(h, "Bé Hai")
 	invite := func(station uint32, want string) {
 		i := w.invite()
 		i.Token.Station = station
@@ -184,6 +185,11 @@ func TestUnsentRowsSurviveNewKeys(t *testing.T) {
 	w.both(h, func() bool { return strings.Contains(h.text(), "Hộ dân") })
 	if got, want := w.children(), []string{"Bé Hai", "Bé Một"}; !slices.Equal(got, want) {
 		t.Errorf("got the rows %q, want %q", got, want)
+	}
+	h.tap("Phiếu")
+	h.shows("Bé Một")
+	if got := h.Eval(`import("/store.js").then(async (s) => (await s.keys(await s.openDB(), "outbox")).join())`); strings.Contains(got, "former") {
+		t.Errorf("got the outbox %s, want no message of the former pairing", got)
 	}
 }
 

@@ -5,6 +5,7 @@ package phonesite_test
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"net/http"
@@ -43,6 +44,7 @@ type fixture struct {
 	hub         phonesite.Mailboxes // the phones' side of the mailboxes
 	mail        phonesync.Mail      // the station's
 	keys        *phonemsg.Station   // that the hub knows
+	signer      ed25519.PrivateKey  // of keys
 	desk        slipentry.Approver
 	post        *phonesync.Syncer
 	number      uint32 // of the station at the hub
@@ -70,7 +72,8 @@ func newFixture(t *testing.T) *fixture {
 func newPostFixture(t *testing.T, persons int) *fixture {
 	t.Helper()
 	p := newProvince(t)
-	return (&fixture{t: t, postPersons: persons, hub: p.Follower().Hub().Mail, mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
+	return (&fixture{t: t, postPersons: persons, hub: p.Follower().Hub().Mail, mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys,
+		signer: p.Stations[0].Key, number: uint32(p.Stations[0].Origin.Station)}).begin()
 }
 
 // linked is the station's connection to the hub's mailboxes.

@@ -101,6 +101,8 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 	switch u.Kind {
 	case phonemsg.KindSlip:
 		t, err = p.fill(ctx, t, phone, u, h.Number)
+	case phonemsg.KindFormer:
+		t, err = p.applyFormer(ctx, t, phone, *u.Former)
 	case phonemsg.KindRequest:
 		if t.Outcome = BookRequested; h.Number <= phone.Up {
 			t.Outcome = Duplicate

@@ -3,9 +3,11 @@ package phonesync
 import (
 	"context"
 	"errors"
+	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/register"
 )
 
@@ -36,4 +38,38 @@ func (p *Syncer) revokeOutdated(ctx context.Context) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// applyFormer merges a slip that phone had sent before the station replaced its keys. A stolen PC may have
+// acknowledged it without passing it on. The new pairing vouches for the message, so it counts as that of an open device.
+func (p *Syncer) applyFormer(ctx context.Context, t Result, phone phones.Phone, m phonemsg.Former) (Result, error) {
+	t.Outcome = Invalid
+	h, err := phonemsg.ParseHeader(m.Message)
+	if err != nil || !p.o.Keys.IsOutdated(h.Box) {
+		return t, nil
+	}
+	paired, keys, err := p.paired(ctx, h.Box)
+	if err != nil {
+		return t, err
+	}
+	if paired.Number == 0 { // the pairing was lost with the PC too
+		keys.Box, paired.User, paired.Post = h.Box, phone.User, phone.Post
+		copy(keys.Sign[:], m.Signer)
+	}
+	u, err := p.o.Keys.Open(m.Message, keys)
+	if err != nil || u.Kind != phonemsg.KindSlip {
+		return t, nil
+	}
+	old, ok := p.o.Phones.Get(h.Box)
+	if !ok {
+		old = phones.Phone{Box: h.Box[:], Number: paired.Number, User: paired.User, Post: paired.Post, Invited: p.o.Now().UTC().Truncate(time.Second),
+			Closed: paired.Number == 0 || paired.Closed}
+		if err := p.o.Phones.Add(old); err != nil {
+			return t, err
+		}
+	}
+	if old.Closed = old.User != phone.User; !old.Closed { // the officer decides about another user's rows
+		old.Number, old.Post = phone.Number, phone.Post
+	}
+	return p.fill(ctx, t, old, u, h.Number)
 }

@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/localui/phonesync"
 )
 
@@ -43,4 +44,64 @@ func TestNewKeysRevokePostsAndInvitations(t *testing.T) {
 		t.Fatalf("got %v, %d closed mailboxes and %d messages; want 2 and the new phone's extract", err, m.shut, x.Put)
 	}
 	o.succeed(phone.ReadAll(m.messages))
+}
+
+// TestAcknowledgedRowsReturnAfterATheft forwards a message that only the stolen PC may have read.
+func TestAcknowledgedRowsReturnAfterATheft(t *testing.T) {
+	for _, c := range []struct {
+		name             string
+		paired, received bool // what the new PC knows
+		user             uint32
+		rows, held       int
+	}{
+		{"lost row", true, false, blin, 1, 0},
+		{"lost pairing", false, false, blin, 1, 0},
+		{"nothing lost", true, true, blin, 1, 0},
+		{"another user", true, false, officer, 0, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := newOffice(t)
+			old := o.invited(blin, true)
+			if c.paired {
+				o.take(old.Hello("Nokia"))
+			}
+			s := old.Slip(o.area, o.slip.Month)
+			old.Put(s, "d", 3, values("ho", "12", "nguoi", "3", "date", "7", "place", "2"))
+			message, err := old.Send(s)
+			if c.received {
+				o.take(message, err)
+			}
+			keys, err := old.Public()
+			o.succeed(err)
+
+			o.rekeyed = true
+			o.open()
+			_, err = o.post.Exchange(t.Context(), &emptyInbox{})
+			o.succeed(err)
+			var phone *phonetest.Phone
+			if c.user == blin {
+				phone = o.phone(blin, true)
+			} else {
+				_, phone = o.healthPost(false)
+			}
+			forward := func(message []byte) phonesync.Result {
+				return o.take(phone.Write(phonemsg.FromPhone{Kind: phonemsg.KindFormer, Former: &phonemsg.Former{Message: message, Signer: keys.Sign[:]}}))
+			}
+			if got := forward(message[:len(message)-1]).Outcome; got != phonesync.Invalid {
+				t.Errorf("a truncated message: got %q, want %q", got, phonesync.Invalid)
+			}
+			if got := forward(message); got.Rejected() || got.Pending != c.held {
+				t.Errorf("got %+v, want it accepted with %d held rows", got, c.held)
+			}
+			if got := forward(message).Outcome; got != phonesync.Duplicate {
+				t.Errorf("the second time: got %q, want %q", got, phonesync.Duplicate)
+			}
+			if got := len(o.now1().Rows); got != c.rows {
+				t.Fatalf("got %d rows on the slip, want %d", got, c.rows)
+			}
+			if o.tell(phone); c.rows > 0 && fateOf(t, phone, o.slip, "d").Table != 3 {
+				t.Errorf("got the statuses %+v, want the row back on the phone", phone.Statuses)
+			}
+		})
+	}
 }

@@ -15,9 +15,10 @@ type Kind string
 
 // The kinds of messages from a phone.
 const (
-	KindHello   Kind = "hello" // the first message, with the phone's keys
-	KindSlip    Kind = "slip"  // the current state of one slip
-	KindRequest Kind = "asks"  // a request for data
+	KindHello   Kind = "hello"  // the first message, with the phone's keys
+	KindSlip    Kind = "slip"   // the current state of one slip
+	KindRequest Kind = "asks"   // a request for data
+	KindFormer  Kind = "former" // a message that the phone wrote before the station replaced its keys
 )
 
 // Bytes is a byte slice that is encoded in JSON as base64url.
@@ -43,6 +44,7 @@ type FromPhone struct {
 	*Hello
 	*Slip
 	*Asks
+	*Former
 }
 
 // Hello is a phone's first message. It carries the invitation's secret and the phone's public keys.
@@ -95,6 +97,12 @@ type Asks struct {
 	Held []string `json:"held,omitempty"` // Part.Sum of each part that the device has
 }
 
+// Former is a message of kind KindSlip from the phone's previous pairing. The phone cannot read it.
+type Former struct {
+	Message Bytes `json:"message"`
+	Signer  Bytes `json:"signer"` // that pairing's public key, P-256
+}
+
 // WantBook is the value of Asks.Want with which a phone requests fresh register data.
 const WantBook = "book"
 
@@ -127,6 +135,8 @@ func (u FromPhone) valid() bool {
 		return u.Slip != nil && u.Slip.valid()
 	case KindRequest:
 		return u.Asks != nil && len(u.Want) <= maxWord && validKeys(u.Held)
+	case KindFormer:
+		return u.Former != nil && len(u.Signer) == len(Phone{}.Sign)
 	}
 	return true // a kind from a newer app; the caller reports it
 }

@@ -1,5 +1,7 @@
 // Decides what a phone erases when it is closed or loses an area or a household. Of an area
 // that it no longer serves, it keeps only the changes that the station has not acknowledged.
+// A closed phone also keeps its recent messages, which it cannot read, in case the station's PC was stolen.
+import {previousMonth} from './dom.js';
 import {rowFacts, rowTitle} from './rows.js';
 import {slipID} from './work.js';
 
@@ -53,8 +55,11 @@ export function erasure(phone, book, fates) {
     if (keep && row) labels[row.ref] = phone.labels[row.ref] || labelOf(phone, row);
   }
   const unanswered = new Set(next.unanswered().map((/** @type {[string]} */ [id]) => id));
+  const oldest = phone.book ? previousMonth(phone.book.month, 3) : ''; // the station takes no older slip
+  /** @param {string} id */
+  const recent = (id) => !book && id in phone.outbox && id.split(' ')[1] >= oldest;
   /** @param {string} id a slip's id, or the name of another letter */
-  const wanted = (id) => !id.includes(' ') || areas.has(id.split(' ')[0]) || pending.has(id) || unanswered.has(id);
+  const wanted = (id) => unanswered.has(id) || (id.includes(' ') ? areas.has(id.split(' ')[0]) || pending.has(id) || recent(id) : !phone.outbox[id].former);
   const settled = Object.keys(phone.outbox).filter((id) => fates[id]?.state === 'approved' && !unanswered.has(id));
   const surplus = new Set(settled.sort((a, b) => phone.outbox[b].number - phone.outbox[a].number).slice(MAX_SETTLED));
   for (const id of Object.keys(phone.outbox)) if (!wanted(id) || surplus.has(id)) deleted.push(['outbox', id]);

@@ -25,13 +25,17 @@ export function leftoverRows(app) {
 
 /** @param {any} app */
 export function closedPage(app) {
-  const rows = leftoverRows(app);
+  const rows = leftoverRows(app), outbox = Object.entries(app.phone.outbox).sort((a, b) => a[1].number - b[1].number);
+  const handAll = () => hand(app, outbox.map(([, out]) => out.letter));
   return {
     title: 'Trạm đã đóng máy này',
     body: [
       h('p', {}, 'Sổ các hộ đã được xóa khỏi máy. ', rows ? 'Những dòng dưới đây vẫn còn: đưa cho cán bộ bằng tệp hoặc mã QR.' : 'Không còn dòng nào chờ gửi.'), rows,
       app.phone.unanswered().some((/** @type {[string]} */ [id]) => id.includes(' ')) && h('div.acts', {},
-        h('button.button.main', {type: 'button', onclick: () => hand(app)}, 'Đưa tệp'), h('a.button', {href: '#/ma'}, 'Hiện mã QR')),
+        h('button.button.main', {type: 'button', onclick: handAll}, 'Đưa tệp'), h('a.button', {href: '#/ma'}, 'Hiện mã QR'))
+        || outbox.some(([id]) => id.includes(' ')) && h('details', {}, h('summary.plain', {}, 'Trạm mất máy tính?'),
+          h('p', {}, 'Đừng xóa sổ. Ghép lại thì các phiếu gần đây tự gửi lại. Không ghép lại thì đưa tệp.'),
+          h('button.button.wide', {type: 'button', onclick: handAll}, 'Đưa tệp')),
       h('h2', {}, 'Dùng tiếp máy này'), h('p', {}, 'Xin trạm giấy mời mới, rồi quét hoặc gõ mã. ', rows && 'Các dòng còn lại sẽ tự gửi.'), invitationForm(app),
       h('a.button.wide', {href: '#/may'}, 'Máy này và mã PIN'),
     ],

@@ -1,5 +1,5 @@
 // The frame of the app: which page is shown, what is said on it, what runs beside.
-import {b64, unb64} from './bytes.js';
+import {b64} from './bytes.js';
 import {deskPage, deskTabs} from './desk.js';
 import {h, icon} from './dom.js';
 import {unfinished} from './drafts.js';
@@ -12,7 +12,7 @@ import {readInvitation} from './letter.js';
 import {lock as lockUp, lockButton} from './lock.js';
 import {codes, fileButton, hand, postPage, sayOf} from './post.js';
 import {entry} from './entry.js';
-import {Phone} from './phone.js';
+import {issuer, Phone} from './phone.js';
 import {Practice} from './practice.js';
 import {device, lock, pair, welcome} from './start.js';
 import {canScan, scan} from './scan.js';
@@ -107,8 +107,7 @@ const app = {
     const {invitation, phone, hop} = this;
     if (b64(invitation.box) !== phone.id.box) {
       await hop.now(); // the phone may not know yet that it is closed
-      const issuer = (token) => b64(token.slice(1, 9)); // the station's number and epoch, because its keys change after a theft
-      if (hop.ended() && (issuer(invitation.token) === issuer(unb64(phone.id.token)) || !phone.slips.size)) {
+      if (hop.ended() && (issuer(b64(invitation.token)) === issuer(phone.id.token) || !phone.slips.size)) {
         await phone.close();
         await phone.pairAgain(invitation);
         this.go('#/');

@@ -1,7 +1,7 @@
 // Phone is the work that is kept: each change is on the phone before anybody is told that
 // it is saved, and lies there sealed for the station too, so that a forgotten PIN loses
 // nothing.
-import {b64, random} from './bytes.js';
+import {b64, random, unb64} from './bytes.js';
 import {asDate, showDate} from './dom.js';
 import {erasure, servesForm} from './erase.js';
 import {newKeys, Pen} from './letter.js';
@@ -16,6 +16,8 @@ const others = 'BroadcastChannel' in self ? new BroadcastChannel('tramxa') : nul
 const SILENCE = 7 * 864e5;
 // HAVE limits the slips that a message lists, because a post adds hundreds each year.
 const HAVE = 100;
+// MAX_FORMER is the size of the largest message that fits into another. A slip of 30 rows has 3 kB.
+const MAX_FORMER = 60 << 10;
 
 export class Phone extends Work {
   // pair makes the phone's own keys behind a PIN, for an invitation.
@@ -193,7 +195,8 @@ export class Phone extends Work {
   // unanswered are the letters that the station has not said it has, as [id, letter], in
   // the order in which a mailbox takes them. The book answers hello.
   unanswered() {
-    const answered = (id, out) => (id === 'hello' ? this.book && (out.sent || out.number === 1) : this.fates[out.slip || id]?.letter >= out.number);
+    const answered = (id, out) => (id === 'hello' ? this.book && (out.sent || out.number === 1)
+      : out.former ? Object.values(this.fates).some((f) => f.letter > out.number) : this.fates[out.slip || id]?.letter >= out.number);
     return Object.entries(this.outbox).filter(([id, out]) => !answered(id, out)).sort((a, b) => a[1].number - b[1].number);
   }
   unsent() { return this.unanswered().filter(([, out]) => !out.sent); }
@@ -216,7 +219,8 @@ export class Phone extends Work {
     for (const id of new Set(ids)) {
       const say = {hello, asks}[id];
       number++;
-      const out = say ? {number, letter: await this.pen.write(number, say(this.id, this.held)), sent: false} : (await this.letter(this.slip(...id.split(' ')), number))[1];
+      const out = this.outbox[id]?.former ? await forward(this.pen, number, this.outbox[id].former)
+        : say ? {number, letter: await this.pen.write(number, say(this.id, this.held)), sent: false} : (await this.letter(this.slip(...id.split(' ')), number))[1];
       puts.push(['outbox', id, out]);
     }
     await store.write(this.db, [...puts, ['meta', 'numbers', {...numbers, letter: number}]]);
@@ -290,6 +294,12 @@ export class Phone extends Work {
       const id = await identity(invitation), next = Object.assign(Object.create(this), {pen: await Pen.of(id), outbox: {}});
       const puts = [...Object.keys(this.outbox).map((name) => ['outbox', name, undefined]), await firstLetter(id)];
       let number = 1;
+      // New keys mean that the PC may have been stolen with rows that only it had.
+      const sameStation = issuer(id.token) === issuer(this.id.token), rekeyed = id.station !== this.id.station;
+      for (const [name, out] of Object.entries(this.outbox).sort((a, b) => a[1].number - b[1].number)) {
+        const former = out.former || (rekeyed && name.includes(' ') && out.letter.length < MAX_FORMER && {message: b64(out.letter), signer: this.id.sign.own});
+        if (former && sameStation) puts.push(['outbox', `former-${++number}`, await forward(next.pen, number, former)]);
+      }
       for (const slip of this.slips.values()) puts.push(['outbox', ...await next.letter(slip, ++number, this.marks, 0)]);
       await store.write(this.db, [...puts, ['meta', 'numbers', {n: this.n, letter: number}], ['meta', 'after', {hub: 0, got: 0}], ['meta', 'invitation', undefined],
         ['book', 'id', await store.lockUp(this.key, id)], ['book', 'fates', undefined]]);
@@ -334,6 +344,9 @@ const identity = async (invitation) => ({
   commune: invitation.commune, health: invitation.health, ...await newKeys(),
 });
 const firstLetter = async (id) => ['outbox', 'hello', {number: 1, letter: await (await Pen.of(id)).write(1, hello(id)), sent: false}];
+const forward = async (pen, number, former) => ({number, letter: await pen.write(number, {kind: 'former', ...former, ...clock()}), former, sent: false});
+// issuer returns the number and epoch of a token's station, whose keys change after a theft.
+export const issuer = (token) => b64(unb64(token).slice(1, 9));
 const clock = () => ({app: release, parts: true, clock: new Date().toISOString()});
 const hello = (id) => ({kind: 'hello', secret: id.secret, sign: id.sign.own, seal: id.seal.own, device: device(), ...clock()});
 const asks = (id, held) => ({kind: 'asks', want: 'book', held: held.slice(0, 2000), ...clock()});
