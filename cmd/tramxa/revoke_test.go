@@ -103,8 +103,12 @@ func TestRevokedNode(t *testing.T) {
 	w.do(sheets["direct"], "restore usb --code --dir restored")
 	var syncs sync.WaitGroup // each retries until its timeout
 	for _, dir := range []string{"direct", "carried", "restored"} {
-		w.addArea(dir, "") // a sync with nothing to send does not fail
-		syncs.Go(func() { w.refuses("", "station sync --dir "+dir, "1 records have not reached the hub") })
+		want := "nothing is pending, but the province has revoked"
+		if dir == "carried" {
+			w.addArea(dir, "")
+			want = "1 records have not reached the hub"
+		}
+		syncs.Go(func() { w.refuses("", "station sync --dir "+dir, want) })
 	}
 	syncs.Wait()
 	w.addArea("unaware", "")

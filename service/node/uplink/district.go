@@ -279,7 +279,7 @@ func (u *Uplink) SyncDistrictIfHubDown(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	_, before := u.HubLevel()
-	result, err := (&districtSync{u: u}).run(ctx, 0)
+	result, err := (&districtSync{u: u}).run(ctx, 0, nil)
 	if _, welcomes := u.HubLevel(); result != nil && welcomes == before {
 		err = errors.New("the province has not responded through the district yet")
 	}

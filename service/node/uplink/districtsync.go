@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/district"
+	"tramxa/replication/identity"
 	"tramxa/replication/spoke"
 	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
@@ -82,8 +83,8 @@ func (s *districtSync) visit(ctx context.Context) {
 }
 
 // run syncs through the district, and waits for the hub's response unless the district is cut off.
-// It returns nil, nil if the hub can be reached directly again.
-func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, error) {
+// It returns nil, nil if the hub can be reached directly again. revoked, if not nil, is why the station has refused the hub's node.
+func (s *districtSync) run(ctx context.Context, before uint64, revoked error) (*SyncResult, error) {
 	asked, goal := time.Now(), uint64(s.u.Status().Head)
 	l, err := s.link(ctx)
 	if err != nil {
@@ -91,6 +92,7 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 	}
 	l.SyncNow()
 	var progress uint64
+	rounds := 0
 	for since := asked; ctxtime.Sleep(ctx, 20*time.Millisecond); {
 		if next := s.u.conn.district.current(); next != nil && next != l { // a response has brought a new assignment
 			l = next
@@ -112,6 +114,13 @@ func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, err
 			return nil, cliout.UnreachableError(errForgotten, s.u.rejoinHint())
 		case checked && link.Refused != nil && (!link.Expects || timeout):
 			return nil, refusal(link.Refused, d.Problem == stationstatus.DistrictBehind && d.CutOff.IsZero())
+		case checked && st.Unsent() == 0 && errors.Is(link.Err, identity.ErrRevoked):
+			return nil, revokedNodeError(link.Err)
+		case checked && st.Unsent() == 0 && link.Err != nil && revoked != nil:
+			return nil, revokedNodeError(revoked)
+		case handedOver && st.Head > goal && rounds < maxRounds: // the hub's response has led to a record
+			rounds, goal, since = rounds+1, st.Head, time.Now()
+			l.SyncNow()
 		case handedOver && (!link.Expects || timeout), checked && link.Err != nil && st.Unsent() == 0 && s.u.FilesWaiting() == 0:
 			return &SyncResult{Moved: st.Acked - before, Waiting: st.Unsent(), FilesWaiting: s.u.FilesWaiting(), AtDistrict: st.AtDistrict(), District: &d}, nil
 		case timeout, checked && (errors.Is(link.Err, district.ErrFull) || errors.Is(link.Err, district.ErrNotMember) || errors.Is(link.Err, district.ErrUntrusted)):

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
+	"tramxa/replication/identity"
 	"tramxa/replication/spoke"
 	"tramxa/replication/stationstatus"
 	"tramxa/service/node/cliout"
@@ -31,9 +32,12 @@ type SyncResult struct {
 // syncTimeout is how long 'station sync' waits without progress. It is longer than a leader election.
 const syncTimeout = 30 * time.Second
 
-// rejectedTimeout is how long 'station sync' retries a rejected key when nothing is pending.
-// A hub node may not have applied a new registration yet.
+// rejectedTimeout is how long 'station sync' retries a rejected key or a revoked node when nothing is pending.
+// A hub node may not have applied a new registration yet, and the hub may have other nodes.
 const rejectedTimeout = 5 * time.Second
+
+// maxRounds limits how often 'station sync' also sends what was recorded meanwhile, so that it ends at a busy station.
+const maxRounds = 2
 
 // Sync exchanges everything with the hub or the district, and waits until that is done.
 func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
@@ -57,7 +61,7 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 	via := &districtSync{u: u, hubDown: func() bool { return sp == nil || sp.Status().Failing() }}
 	defer via.close()
 	if len(u.Config.Hub) == 0 && via.assigned() {
-		return via.run(ctx, uint64(before))
+		return via.run(ctx, uint64(before), nil)
 	}
 	if sp == nil {
 		if len(u.Config.Hub) == 0 {
@@ -77,7 +81,8 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 	flushed := u.flushFiles()
 	sp.SyncNow()
 	moved, since := u.Status().Acked.Seq, asked
-	for {
+	var revoked error // the station has refused a node, and has not reached another since
+	for rounds := 0; ; {
 		line, st := sp.Status(), u.Status()
 		before = min(before, st.Acked.Seq)
 		// The cursor is not reliable until the hub confirms it: the hub may have been restored.
@@ -86,8 +91,13 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 			return nil, cliout.UnreachableError(errForgotten, u.rejoinHint())
 		}
 		rejected := checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered)
+		if !line.Failing() {
+			revoked = nil
+		} else if checked && errors.Is(line.LastError, identity.ErrRevoked) {
+			revoked = line.LastError
+		}
 		if checked && !rejected && line.Failing() && via.assigned() {
-			if result, err := via.run(ctx, uint64(before)); result != nil || err != nil {
+			if result, err := via.run(ctx, uint64(before), revoked); result != nil || err != nil {
 				return result, err
 			}
 			since, checked = time.Now(), false // the direct link is back
@@ -95,11 +105,14 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
 			return nil, cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
 		}
+		if st.Waiting == 0 && revoked != nil && time.Since(asked) > rejectedTimeout {
+			return nil, revokedNodeError(revoked)
+		}
 		// A station that is only behind the hub catches up while it runs, and need not fail with nothing to send.
 		if checked && !line.Connected && (isRefusal(line.LastError) || line.Stage == spoke.StageStopped && st.Waiting > 0) {
 			return nil, refusal(line.LastError, isBehind(line.LastError))
 		}
-		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
+		if st.Waiting == 0 && !rejected && revoked == nil && (checked || time.Since(asked) > syncTimeout) {
 			extras, stop := context.WithTimeout(ctx, syncExtrasTimeout)
 			u.FetchCirculars(extras)
 			u.syncDocuments(extras)
@@ -114,6 +127,11 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 				return nil, err
 			}
 			if u.Status().Acked.Seq < st.Acked.Seq { // a later attempt has found that the hub lost records
+				continue
+			}
+			if u.Status().Waiting > 0 && rounds < maxRounds { // a message from the hub has led to a record
+				rounds, since = rounds+1, time.Now()
+				sp.SyncNow()
 				continue
 			}
 			via.visit(ctx)
@@ -142,6 +160,10 @@ func refusal(err error, behind bool) error {
 		err = hint.Wrap(err, BehindHint)
 	}
 	return &cliout.ExitError{Err: err, Code: cliout.ExitFailed}
+}
+
+func revokedNodeError(err error) error {
+	return cliout.UnreachableError(err, "nothing is pending, but the province has revoked the server at this address; call the province")
 }
 
 // isRefusal reports whether the hub takes no records from this copy of the station.

@@ -1,0 +1,32 @@
+//go:build e2e && linux
+
+package main
+
+import (
+	"fmt"
+	"testing"
+
+	"tramxa/replication/province/stations"
+	"tramxa/service/node/station"
+)
+
+// TestSyncSendsWhatItRecords syncs until a station has recorded that it shares its commune.
+func TestSyncSendsWhatItRecords(t *testing.T) {
+	t.Parallel()
+	w := newRemoteProvince(t, "")
+	for _, dir := range []string{"first", "second"} {
+		var invitation stations.NewInvitation
+		w.ask(&invitation, "hub invite --dir hub --unit 23767")
+		w.do("", fmt.Sprintf("station join %s --hub %s --listen 127.0.0.1:0 --dir %s", invitation.Code, w.link, dir))
+		w.do(relayPassword, "station user add lan --name Lan --role head --dir "+dir)
+		w.settle(dir)
+	}
+	waitUntil(t, "the record of the shared commune", func() bool {
+		var st station.Status
+		w.settle("first")
+		if w.ask(&st, "station status --dir first"); st.Acked != st.Saved {
+			t.Fatalf("after a sync: got %d of %d records at the hub, want all", st.Acked, st.Saved)
+		}
+		return st.Saved > 1
+	})
+}
