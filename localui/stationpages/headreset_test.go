@@ -150,4 +150,14 @@ func TestHeadResetNamesTheProvinceCode(t *testing.T) {
 	w, r, code, _ := withSheets(t)
 	r.Province = anyProvinceCode{}
 	w.NewBrowser().Post(resetPath, resetForm("huong", code, newPassword)).MustContain("được đặt lại bằng mã của tỉnh")
+	history, err := w.App.AccessHistory(t.Context(), 0)
+	var got []string
+	for _, e := range history {
+		if strings.HasPrefix(e.What, "password:") {
+			got = append(got, e.What)
+		}
+	}
+	if want := []string{"password:province"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("access log: got %q, %v, want %q", got, err, want)
+	}
 }

@@ -34,6 +34,9 @@ var (
 	ErrNotHead   = i18n.NewError("Tên đăng nhập này không phải của trưởng trạm.", "This is not the login of the station's head.")
 )
 
+// kindProvinceReset is like access.KindSheetReset for the province's code.
+const kindProvinceReset = "password:province"
+
 // shownFor is how long Recent lists a reset. It cannot be dismissed, or a thief of the sheet would.
 const shownFor = 7 * 24 * time.Hour
 
@@ -111,7 +114,8 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 	if err := r.countAttempt(&st, now); err != nil {
 		return err
 	}
-	if !r.accepts(code) {
+	kind := r.kindOf(code)
+	if kind == "" {
 		return cmp.Or[error](r.Station.LogAccess(ctx, 0, appliance.AccessEvent{What: access.KindSheetRefused}), ErrWrongCode)
 	}
 	st.Attempts = 0
@@ -120,7 +124,7 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 		err = auth.CheckNewPassword(q.Password, head.Login, head.Name)
 	}
 	if err == nil { // first, so that no reset goes unrecorded
-		err = r.Station.LogAccess(ctx, head.Number, appliance.AccessEvent{What: access.KindSheetReset})
+		err = r.Station.LogAccess(ctx, head.Number, appliance.AccessEvent{What: kind})
 	}
 	if err == nil {
 		st.Events = append(slices.DeleteFunc(recent(st.Events, now), func(e Event) bool { return e.Login == head.Login }), Event{head.Login, now})
@@ -138,14 +142,17 @@ func (r *Resetter) Reset(ctx context.Context, q Request) error {
 	return nil
 }
 
-func (r *Resetter) accepts(code backups.RecoveryCode) bool {
+// kindOf returns the access log's entry for a reset with code, or "" if the code is wrong.
+func (r *Resetter) kindOf(code backups.RecoveryCode) string {
 	if r.Province != nil && r.Province.Accepts(code) {
-		return true
+		return kindProvinceReset
 	}
 	defer auth.ReserveMemory(aesgcm.DefaultCost.Memory)()
 	sealed, _ := SealedKeys(r.Dir) // OpenKeys meets the same error
-	keys, err := backups.OpenKeys(sealed, code)
-	return err == nil && keys.Signer.Equal(r.Station.Store().Keys().Signer)
+	if keys, err := backups.OpenKeys(sealed, code); err != nil || !keys.Signer.Equal(r.Station.Store().Keys().Signer) {
+		return ""
+	}
+	return access.KindSheetReset
 }
 
 // countAttempt durably counts an attempt before its code is tried, unless attempts are locked.
