@@ -10,6 +10,8 @@ import (
 
 	"tramxa/localui"
 	"tramxa/localui/printout"
+	"tramxa/localui/rekeyform"
+	"tramxa/replication/enrolment"
 )
 
 // RecoveryInput is the input of the form that restores a station from the hub with its recovery sheet.
@@ -24,6 +26,7 @@ type RecoveryInput struct {
 type enrollmentView struct {
 	Station, Code, Hub string
 	Metered, District  bool
+	Known              bool        // the invitation for new keys has given Station and Hub
 	Taken              *setupKnown // the values from the invitation
 	Seeded             string      // the station whose invitation the seed file has filled in
 	Failed             string
@@ -96,6 +99,9 @@ func (s *setup) invitationPost(v *setupVisit) error {
 		return s.districtPage(v)
 	}
 	p, err := s.o.LookupInvitation(v.r.Context(), text, v.sent("hub"))
+	if errors.Is(err, enrolment.ErrForNewKeys) && s.o.LookupRekey != nil {
+		return s.showTheft(v, rekeyform.Form{RekeyPath: theftPath, Invitation: text, Hub: v.sent("hub")}, true)
+	}
 	if err != nil {
 		v.r.PostForm.Set("code", text) // it may come from the picture
 		v.failed("code", err)
@@ -128,6 +134,7 @@ func (s *setup) returnPage(v *setupVisit) error {
 	}
 	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
 		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || s.metered(v), Test: s.restore.View(v.Localizer)}
+	b.Known = s.stolen && b.Station != "" && b.Hub != "" && b.Test.Failed == "" && len(v.faults) == 0
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url="+v.r.URL.Path)
 	}

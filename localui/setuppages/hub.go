@@ -21,6 +21,7 @@ type hubView struct {
 	Station, Mint, Hub, Pin string
 	PinShort                string // abbreviated Pin
 	Later, Metered          bool
+	Invited                 bool // the values are an invitation's
 	KeyFile                 bool
 	CanBack                 bool
 	CanUpload               bool
@@ -39,6 +40,7 @@ func viewHub(s *setup, v *setupVisit) (any, error) {
 	}
 	b.Station, b.Mint = v.fieldValue("station", number(station)), v.fieldValue("mint", number(mint))
 	b.Hub, b.Pin = v.fieldValue("hub", strings.Join(hub, ", ")), v.fieldValue("pin", pin)
+	b.Invited = k.UnitName != "" && station == k.Station && pin == k.HubPin && pin != "" && len(v.faults) == 0
 	b.PinShort = shortPin(b.Pin)
 	b.Later = v.fieldValue("later", map[bool]string{true: "1"}[st.Station != 0 && len(st.Hub) == 0]) != ""
 	b.Metered = v.fieldValue("metered", map[bool]string{true: "1"}[st.Metered]) != "" || st.Station == 0 && s.metered(v)

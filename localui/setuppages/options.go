@@ -149,6 +149,7 @@ type Prefill struct {
 	Station  uint32
 	Mint     uint32
 	Unit     string
+	UnitName string // set only by an invitation
 	Place    string
 	Hub      []string
 	HubPin   string

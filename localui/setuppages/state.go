@@ -51,6 +51,7 @@ type setupKnown struct {
 	Station  uint32   `json:"station,omitempty"`
 	Mint     uint32   `json:"mint,omitempty"`
 	Unit     string   `json:"unit,omitempty"`
+	UnitName string   `json:"unit_name,omitempty"`
 	Place    string   `json:"place,omitempty"`
 	Hub      []string `json:"hub,omitempty"`
 	HubPin   string   `json:"hub_pin,omitempty"`
@@ -120,7 +121,9 @@ func (st *setupState) check() error {
 
 func (k *setupKnown) merge(p Prefill) {
 	k.Language = cmp.Or(localui.SupportedLanguage(p.Language), k.Language)
-	k.Unit = cmp.Or(p.Unit, k.Unit)
+	if p.Unit != "" {
+		k.Unit, k.UnitName = p.Unit, p.UnitName
+	}
 	k.Place = cmp.Or(p.Place, k.Place)
 	k.HubPin = cmp.Or(p.HubPin, k.HubPin)
 	if p.Station != 0 {

@@ -13,7 +13,12 @@ const theftPath = "/cai-dat/mat-cap"
 
 func (s *setup) theftPage(v *setupVisit) error {
 	f := rekeyform.Read(v.r)
-	if f.AskHub = true; v.r.Method == http.MethodPost && (f.NewCode != "" || s.saveProxy(v)) {
+	return s.showTheft(v, f, v.r.Method == http.MethodPost && (f.NewCode != "" || s.saveProxy(v)))
+}
+
+// showTheft shows the form, after its next step if advance is set.
+func (s *setup) showTheft(v *setupVisit, f rekeyform.Form, advance bool) error {
+	if f.AskHub = true; advance {
 		if err := s.theftStep(v, &f); err != nil {
 			f.Failed = v.DetailedErrorMessage(err)
 		}

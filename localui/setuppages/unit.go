@@ -26,6 +26,7 @@ type unitView struct {
 	Found     []unitLine
 	More      bool // more were found than shown
 	Chosen    *unitLine
+	Invited   bool // Chosen is the invitation's commune
 	Manual    bool // code and name are typed
 	Code      string
 	Name      string
@@ -78,6 +79,10 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 			b.Manual = true // from a seed file that is newer than the list
 		}
 	}
+	if k := s.state.Known; k.UnitName != "" && code == k.Unit && !q.Has("tay") && !v.r.PostForm.Has("unit_name") {
+		b.Chosen, b.Invited, b.Manual = cmp.Or(b.Chosen, &unitLine{Code: code, Name: k.UnitName}), true, false
+		b.Name = b.Chosen.Name
+	}
 	b.Manual = b.Manual || b.Chosen == nil && len(v.faults) > 0 // show the fields that have errors
 	if b.Manual && b.Name == "" && code == s.state.Unit {
 		b.Name = s.state.UnitName
@@ -105,6 +110,9 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 func postUnit(s *setup, v *setupVisit) error {
 	code, place := v.sent("unit"), localui.CleanLine(v.sent("place"))
 	line := unitLine{Code: code, Name: localui.CleanLine(v.sent("unit_name"))}
+	if line.Name == "" && code == s.state.Known.Unit {
+		line.Name = s.state.Known.UnitName
+	}
 	if s.o.Units != nil {
 		if u, ok := s.o.Units.ByCode(code, population.Date{}); ok {
 			line = lineOfUnit(u)

@@ -115,7 +115,7 @@ func (b *browser) scan(text string) *browser {
 
 // setUp accepts the defaults of each setup step, logs in, and returns the recovery code.
 func (b *browser) setUp(r *station.Process) string {
-	b.get("/cai-dat/").post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").post("/cai-dat/noi-tinh")
+	b.get("/cai-dat/don-vi").post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").post("/cai-dat/noi-tinh")
 	b.post("/cai-dat/truong-tram", "name", "Lê Thị Hoa", "login", "hoa", "password", password, "again", password)
 	code := must((&setup.Wizard{Process: r}).Secret()).Code
 	secret := must(os.Open(filepath.Join(filepath.Dir(r.Key), setup.SecretFileName))) // its blocks stay readable after removal

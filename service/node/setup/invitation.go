@@ -1,7 +1,9 @@
 package setup
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"time"
@@ -30,7 +32,11 @@ func (f *Wizard) acceptInvitation(ctx context.Context, text, addresses string) (
 		return setuppages.Prefill{}, enrol.ExplainError(err)
 	}
 	p, err := enrol.AcceptInvitation(ctx, f.Dir, i)
-	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin, District: p.Via}, enrol.ExplainError(err)
+	if errors.Is(err, enrolment.ErrForNewKeys) { // the page continues with the steps after a theft
+		return setuppages.Prefill{}, err
+	}
+	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, UnitName: cmp.Or(p.Commune, localui.UnitName(p.Name)), Place: p.Name,
+		Hub: p.Hub, HubPin: p.Pin, District: p.Via}, enrol.ExplainError(err)
 }
 
 // checkInvitation returns an error if the hub would reject the station, whose number and
