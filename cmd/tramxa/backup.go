@@ -44,7 +44,7 @@ func backupCommand(std cliout.Stdio) *cobra.Command {
 		"/media/usb/backup --dir station", func(ctx context.Context, args []string) error {
 			return verifyBackup(ctx, args[0], *number, restoresource.KeySource{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
 		})
-	cli.AddSubcommand(cmd, "code", "Create a new recovery code for the station's keys and print it once",
+	cli.AddSubcommand(cmd, "code", "Create a new recovery code for the station's keys and print it once; a station with a lock needs it typed back",
 		"--dir station", func(_ context.Context, _ []string) error {
 			return runNewCode(*dir, *asJSON, std)
 		})
@@ -91,8 +91,8 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 }
 
 // newCode encrypts the station's keys with a new recovery code. The previous code still opens
-// earlier backups, but not later ones.
-func newCode(dir string) (code backups.RecoveryCode, err error) {
+// earlier backups, but not later ones. At a station with a lock the user must first type the code back.
+func newCode(dir string, std cliout.Stdio) (code backups.RecoveryCode, err error) {
 	c, err := config.ReadStation(dir)
 	if err == nil {
 		err = keylock.Admit(dir, c.Key)
@@ -107,6 +107,13 @@ func newCode(dir string) (code backups.RecoveryCode, err error) {
 	if code, err = backups.NewRecoveryCode(rand.Reader); err != nil {
 		return code, err
 	}
+	if keys.Locked {
+		fmt.Fprintf(std.Err, "new recovery code: %s\n%s\n", code.Reveal(), typeBackPrompt)
+		line, _ := cliout.ReadSecret(std.In) // no input is no confirmation
+		if typed, _ := backups.ParseRecoveryCode(line); typed != code {
+			return code, cliout.Refusedf("the new code was not typed back, so the old sheet stays valid; discard the new code and try again")
+		}
+	}
 	b, err := backups.SealKeys(keys, code, rand.Reader)
 	if err != nil {
 		return code, err
@@ -115,7 +122,7 @@ func newCode(dir string) (code backups.RecoveryCode, err error) {
 }
 
 func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
-	code, err := newCode(dir)
+	code, err := newCode(dir, std)
 	if err != nil {
 		return err
 	}

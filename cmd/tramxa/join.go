@@ -108,7 +108,7 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinR
 	if j.Registered, err = station.RedeemInvitation(ctx, *f.dir, cliout.NewLogger(f.std.Err, slog.LevelWarn), nil); err != nil && !enrol.IsTemporary(err) {
 		return j, err
 	}
-	code, err := newCode(*f.dir) // last, so that an earlier failure cannot leave keys under an unseen code
+	code, err := newCode(*f.dir, f.std) // last, so that an earlier failure cannot leave keys under an unseen code
 	j.RecoveryCode = code.Reveal()
 	return j, err
 }

@@ -46,6 +46,8 @@ func (k *rekeyFlag) lookup(ctx context.Context, dir, addresses string) (*enrol.R
 	return r, nil
 }
 
+const typeBackPrompt = "gõ lại mã mới từ giấy / type the new code from the paper:"
+
 // newCode prints the code before it is used, so that a failure cannot leave keys under an unseen code. On a terminal
 // the user must also type it back, because a power cut clears the screen.
 func (k *rekeyFlag) newCode() (backups.RecoveryCode, error) {
@@ -58,7 +60,7 @@ func (k *rekeyFlag) newCode() (backups.RecoveryCode, error) {
 	if err != nil || !isCharDevice(k.std.In) {
 		return code, err
 	}
-	fmt.Fprintln(k.std.Err, "gõ lại mã mới từ giấy / type the new code from the paper:")
+	fmt.Fprintln(k.std.Err, typeBackPrompt)
 	line := bufio.NewScanner(k.std.In)
 	if !line.Scan() { // the null device of a script
 		return code, nil

@@ -34,6 +34,16 @@ func Read(r *http.Request) Form {
 
 // Step performs the next step, once the hub has answered the invitation with info.
 func (f *Form) Step(w http.ResponseWriter, r *http.Request, info enrolment.StationInfo, today population.Date) error {
+	g, err := journal.ParseGenesis(info.Genesis)
+	if err != nil {
+		return err
+	}
+	return f.SheetStep(w, r, printout.RecoveryData{Place: info.Name, Unit: info.Commune, UnitCode: info.Unit, Station: uint32(info.Station),
+		Hub: info.Hub, District: info.Via, Date: today, Fingerprint: printout.KeyFingerprint(g.Key)})
+}
+
+// SheetStep makes a code, prints its sheet with the given facts, or checks the typed code.
+func (f *Form) SheetStep(w http.ResponseWriter, r *http.Request, facts printout.RecoveryData) error {
 	code, err := backups.ParseRecoveryCode(f.NewCode)
 	if err != nil {
 		code, err = backups.NewRecoveryCode(rand.Reader)
@@ -47,12 +57,8 @@ func (f *Form) Step(w http.ResponseWriter, r *http.Request, info enrolment.Stati
 		}
 		return nil
 	}
-	g, err := journal.ParseGenesis(info.Genesis)
-	if err != nil {
-		return err
-	}
-	sheet, err := printout.RecoverySheet(printout.RecoveryData{Place: info.Name, Unit: info.Commune, UnitCode: info.Unit, Station: uint32(info.Station),
-		Hub: info.Hub, District: info.Via, Date: today, Code: code.Reveal(), Fingerprint: printout.KeyFingerprint(g.Key)})
+	facts.Code = code.Reveal()
+	sheet, err := printout.RecoverySheet(facts)
 	if f.Printed = err == nil; f.Printed {
 		localui.ServePDF(w, "phieu-khoi-phuc.pdf", sheet)
 	}

@@ -7,7 +7,9 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 // Drives describes the station's disk and backup drives. Its actions check the caller's role and write the access log.
@@ -17,6 +19,8 @@ type Drives interface {
 	UseDrive(ctx context.Context, by access.Caller, id string) error
 	// HasDrive reports whether a backup drive is plugged in.
 	HasDrive() bool
+	// LacksDrive reports whether the station was restored and has since backed up only to its own disk.
+	LacksDrive() bool
 	// Flaw returns the flaw of the backup in the target dir, or "".
 	Flaw(dir string) Flaw
 
@@ -76,6 +80,18 @@ func (s *Pages) FirstDriveOffers(r *http.Request, v *localui.Visit) (list []Driv
 		}
 	}
 	return list
+}
+
+// DriveTodos asks for a backup drive after a restore. No check does, because the hub has a copy.
+func (s *Pages) DriveTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	if d := s.Maintenance.Backups; d == nil || !d.LacksDrive() {
+		return nil, nil
+	}
+	todo := pagekit.Todo{Text: v.Text("drive.missing"), Href: "/trang-thai"}
+	if v.Caller().May(access.Maintain) {
+		todo.Href = "/ky-thuat"
+	}
+	return []pagekit.Todo{todo}, nil
 }
 
 func (s *Pages) useDrive(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

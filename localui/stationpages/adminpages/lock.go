@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
 	"tramxa/localui"
+	"tramxa/localui/printout"
 )
 
 // LockPath is the page on which the head switches the station's lock.
@@ -18,6 +19,11 @@ type Lock interface {
 	LockStatus() LockStatus
 	SwitchLockOn(ctx context.Context, by access.Caller, recoveryCode string) error
 	SwitchLockOff(ctx context.Context, by access.Caller) error
+
+	// SheetFacts returns the recovery sheet's content, without a code.
+	SheetFacts() printout.RecoveryData
+	// ReplaceSheet makes code the recovery code. The user must already have it on paper.
+	ReplaceSheet(ctx context.Context, by access.Caller, code string) error
 }
 
 // LockStatus describes a Lock.
@@ -36,17 +42,10 @@ func (s *Pages) lockPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	var refused string
 	if r.Method == http.MethodPost {
 		err := s.switchLock(r, v)
-		switch locked, _ := errors.AsType[*auth.LockedError](err); {
-		case err == nil:
+		if err == nil {
 			return localui.Redirect(w, r, LockPath)
-		case locked != nil:
-			refused = v.Text("login.locked", "minutes", int(locked.Wait.Minutes())+1)
-		case errors.Is(err, auth.ErrBadCredentials):
-			refused = v.Text("staff.no.password")
-		default:
-			s.Log.Warn("localui: switch the lock", "error", err)
-			refused = userMessage(v.Localizer, err)
 		}
+		refused = s.refusalText(v, err)
 	}
 	return s.Show(w, v, localui.FormStatus(refused), "lock", v.Text("lock.title"), map[string]any{"Lock": s.Lock.LockStatus(), "Refused": refused})
 }
@@ -55,13 +54,31 @@ func (s *Pages) switchLock(r *http.Request, v *localui.Visit) error {
 	if r.PostForm.Get("do") != "off" {
 		return s.Lock.SwitchLockOn(r.Context(), v.Caller(), r.PostForm.Get("code"))
 	}
-	// A browser that was left open must not suffice.
-	token, _, err := s.Auth.Login(r.Context(), v.Session.Login, r.PostForm.Get("password"), localui.ClientIP(r))
-	if err != nil {
+	if err := s.checkPassword(r, v); err != nil {
 		return err
 	}
-	s.Auth.Logout(token)
 	return s.Lock.SwitchLockOff(r.Context(), v.Caller())
+}
+
+// checkPassword checks the form's password, because a browser that was left open must not suffice.
+func (s *Pages) checkPassword(r *http.Request, v *localui.Visit) error {
+	token, _, err := s.Auth.Login(r.Context(), v.Session.Login, r.PostForm.Get("password"), localui.ClientIP(r))
+	if err == nil {
+		s.Auth.Logout(token)
+	}
+	return err
+}
+
+// refusalText explains why the lock or the recovery sheet was not changed.
+func (s *Pages) refusalText(v *localui.Visit, err error) string {
+	if locked, ok := errors.AsType[*auth.LockedError](err); ok {
+		return v.Text("login.locked", "minutes", int(locked.Wait.Minutes())+1)
+	}
+	if errors.Is(err, auth.ErrBadCredentials) {
+		return v.Text("staff.no.password")
+	}
+	s.Log.Warn("localui: change the lock or the recovery sheet", "error", err)
+	return userMessage(v.Localizer, err)
 }
 
 // passphrase returns a suggestion for a new password at a station with a lock, and otherwise "".

@@ -47,6 +47,8 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.PasswordPath, nil, s.passwordPost)
 	s.Handle("GET "+LockPath, access.Head, s.lockPage)
 	s.Handle("POST "+LockPath, access.Head, s.lockPage)
+	s.Handle("GET "+NewSheetPath, access.Head, s.newSheetPage)
+	s.Handle("POST "+NewSheetPath, access.Head, s.newSheetPage)
 	s.Mux.HandleFunc("GET /live", s.live)
 	s.Handle("GET /trang-thai", nil, s.syncPage)
 	s.Handle("GET /trang-thai/dia-chi", nil, s.addressPage)

@@ -152,7 +152,7 @@ func splitTodo(all []pagekit.Todo) (shown, more []pagekit.Todo) {
 // each must return in milliseconds, from cached counts, and must name no person.
 func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	return pagekit.CollectTodos(v, book,
-		s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.CaseTodos,
+		s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.DriveTodos, s.AdminPages.CaseTodos,
 		s.ReportPages.DoubleCountTodos, s.ReportPages.CircularTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.SampleTodos,
 		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos,
 		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.ReportPages.FigureTodos, s.listTodos,

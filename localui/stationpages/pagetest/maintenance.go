@@ -67,6 +67,7 @@ func (b FakeBackups) BackupNow()                                 { *b.asked = ap
 func (FakeBackups) Inventory() *inventory.Inventory              { return nil }
 func (FakeBackups) NewDrives(context.Context) []adminpages.Drive { return nil }
 func (FakeBackups) HasDrive() bool                               { return false }
+func (FakeBackups) LacksDrive() bool                             { return false }
 func (FakeBackups) Flaw(string) adminpages.Flaw                  { return "" }
 func (FakeBackups) Repaired() bool                               { return false }
 

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
@@ -16,6 +17,7 @@ import (
 	"tramxa/replication/tunnel"
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
+	"tramxa/service/node/stationbackup"
 )
 
 // RecoverySheet holds the values that the user enters from a printed recovery sheet.
@@ -67,7 +69,10 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	if err := cmp.Or(err1, err2); err != nil {
 		return none, err
 	}
-	t.Finish = finish(t.Finish, sealed, config.StationFilesWriter(c, keys, install))
+	furnish := config.StationFilesWriter(c, keys, install)
+	t.Finish = finish(t.Finish, sealed, func(dir string) error {
+		return cmp.Or(stationbackup.WriteOrigin(dir, backups.Local, time.Time{}), furnish(dir)) // restored, but no backup is known
+	})
 	settled, err := rescue.RestoreFromHub(ctx, g, keys, records, t)
 	if err != nil {
 		return none, err

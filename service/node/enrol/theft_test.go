@@ -63,6 +63,8 @@ func TestTheftInBrowser(t *testing.T) {
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password).get("/tram")
 	old, first, _ := emptyPC(t)
 	old.post("/cai-dat/giay-moi", "code", office.post("/tram/moi", "unit", "23764", "name", "Trạm y tế xã Ia Grai").sees(`id="code">(.*?)<`), "hub", addr)
+	old.get("/cai-dat/").sees(`type="hidden" name="unit" value="23764"`)
+	old.post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").sees("Trạm số 1, theo giấy mời")
 	sheet := old.setUp(first)
 	old.awaits("/trang-thai", "Tỉnh đang giữ")
 	await(t, "the head at the hub", func() bool { return status().Watermark > 0 })
@@ -88,13 +90,15 @@ func TestTheftInBrowser(t *testing.T) {
 	}
 
 	pc, second, _ := emptyPC(t)
-	pc.post("/cai-dat/giay-moi", "code", invitation, "hub", addr).sees(`(?s)dùng để thay khóa.*href="/cai-dat/mat-cap"`)
+	pc.post("/cai-dat/giay-moi", "code", invitation, "hub", addr).sees(`(?s)action="/cai-dat/mat-cap".*In phiếu khôi phục mới`)
 	pc.confirmNewSheet("/cai-dat/mat-cap", invitation, addr)
 	pc.sees("Chọn nơi lấy lại sổ")
-	pc.get("/cai-dat/tu-tinh").post("/cai-dat/tu-tinh", "code", sheet).awaits("/cai-dat/tu-tinh", "Đã thay khóa")
+	pc.get("/cai-dat/tu-tinh").sees(`type="hidden" name="station" value="1"><input type="hidden" name="hub"`)
+	pc.post("/cai-dat/tu-tinh", "code", sheet).awaits("/cai-dat/tu-tinh", "Đã thay khóa")
 	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
 	pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Lê Thị Hoa")
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
+	pc.get("/").sees("chưa có USB sao lưu")
 
 	invitation = office.post("/tram/1/khoa", "do", "rekey").sees(`id="code">(.*?)<`)
 	sheet = pc.confirmNewSheet("/trang-thai/thay-khoa", invitation, "")

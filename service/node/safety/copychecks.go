@@ -191,7 +191,7 @@ func (m *Monitor) copyCheck(r results) check.List {
 		return check.List{c}
 	case locked:
 		text = i18n.Text{Vi: "Bản sao chưa mở được nếu mất máy này.", En: "The copy cannot be opened without this PC."}
-		c.Remedy = i18n.Text{Vi: "Chưa có phiếu khôi phục thì nhờ kỹ thuật viên lập (tramxa backup code). Rồi sao lưu hoặc gửi tỉnh lại.",
+		c.Remedy = i18n.Text{Vi: "Chưa có phiếu khôi phục thì trưởng trạm lập ở trang “Phiếu khôi phục mới”. Rồi sao lưu hoặc gửi tỉnh lại.",
 			En: "If there is no recovery sheet, run 'tramxa backup code'. Then back up or sync again."}
 	case partial:
 		text = i18n.Text{Vi: "Phần lớn sổ chưa có bản sao.", En: "Most of the book has no copy."}

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/stationstatus"
 	"tramxa/service/node/pc"
@@ -155,7 +156,8 @@ func (n *Node) recoveryChecks(now time.Time) check.List {
 	case stationstatus.KeysAtHub:
 		c = c.Passed(now, checkLife, i18n.Text{Vi: "Tỉnh đang giữ.", En: "The province has them."})
 	case stationstatus.KeysNoCode:
-		c.Remedy = i18n.Text{Vi: "Nhờ kỹ thuật viên chạy “tramxa backup code”.", En: "Have the technician run 'tramxa backup code'."}
+		c.Link = adminpages.NewSheetPath
+		c.Remedy = i18n.Text{Vi: "Trưởng trạm lập phiếu khôi phục.", En: "The head makes a recovery sheet on its page, or with 'tramxa backup code'."}
 		c = c.Failed(now, i18n.Text{Vi: "Trạm chưa có mã khôi phục.", En: "The station has no recovery code."})
 	default:
 		c.Text = i18n.Text{Vi: "Tỉnh chưa báo là đã giữ.", En: "The province has not confirmed that it has them."}

@@ -93,6 +93,11 @@ func (p backupPages) HasBackupDrive() bool {
 	return len(stationbackup.Own(p.c.n.Store().Genesis(), drives, p.c.n.log)) > 0
 }
 
+func (p backupPages) LacksDrive() bool {
+	return stationbackup.Origin(p.c.n.Dir).Kind != "" && !p.HasDrive() && !p.DistrictBackup() &&
+		!slices.ContainsFunc(p.Status().Places, func(t backups.TargetStatus) bool { return t.Kind != backups.Local })
+}
+
 func (p backupPages) NewDrives(ctx context.Context) (list []adminpages.Drive) {
 	for _, d := range p.c.n.newDrives(ctx) {
 		list = append(list, adminpages.Drive(d))

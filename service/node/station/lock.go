@@ -45,7 +45,7 @@ type lockState struct {
 var (
 	errLockLevel = i18n.NewError("Hãy hoàn tất cập nhật trước: bản cũ không mở được sổ có khóa.",
 		"Finalize first, with 'tramxa update finalize': the previous version cannot open a locked station.")
-	errLockSheet = i18n.NewError("Trạm chưa có phiếu khôi phục. Nhờ kỹ thuật viên chạy “tramxa backup code”.",
+	errLockSheet = i18n.NewError("Trạm chưa có phiếu khôi phục. Trưởng trạm lập ở trang “Phiếu khôi phục mới”.",
 		"The station has no recovery code. Run 'tramxa backup code' first.")
 	errLockDrive = i18n.NewError("Cần một bản sao lưu ngoài ổ đĩa của sổ. Cắm USB, chọn làm ổ sao lưu rồi thử lại.",
 		"The lock needs a backup that is not on the register's disk. Plug in a drive, choose it for backups, and try again.")
@@ -240,7 +240,8 @@ func (n *Node) lockChecks(now time.Time) check.List {
 	}
 	if n.lock.SheetLost() {
 		fail("sheet", i18n.Text{Vi: "Bản sao lưu vẫn cần phiếu khôi phục đã mất.", En: "The backups still need the lost recovery sheet."},
-			i18n.Text{Vi: "Nhờ kỹ thuật viên làm phiếu mới bằng “tramxa backup code”, rồi sao lưu.", En: "Make a new sheet with 'tramxa backup code', then back up."})
+			i18n.Text{Vi: "Trưởng trạm làm phiếu mới, rồi sao lưu.", En: "The head makes a new sheet on its page, or with 'tramxa backup code'. Then back up."})
+		list[len(list)-1].Link = adminpages.NewSheetPath
 	}
 	if volatile.Hibernates() {
 		fail("hibernation", i18n.Text{Vi: "Windows lưu khóa ra ổ đĩa khi tắt máy.", En: "Windows saves the keys to the disk when it shuts down."},

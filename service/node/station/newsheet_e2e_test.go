@@ -4,12 +4,18 @@ package station
 
 import (
 	"crypto/rand"
+	"net/url"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/node/config"
 )
 
@@ -29,4 +35,41 @@ func TestRunningStationNoticesANewSheet(t *testing.T) {
 	keys, err := backups.SealKeys(s.Store().Keys(), code, rand.Reader)
 	noError(t, err, vfs.WriteFileAtomic(vfs.OS, filepath.Join(s.Dir, backups.KeysFileName), keys, 0o600))
 	eventually(t, "a bad backup", backupIs(check.Bad))
+}
+
+func TestHeadReplacesALostSheet(t *testing.T) {
+	t.Parallel()
+	s := newCheckedStation(t, config.Station{Backup: []string{t.TempDir()}})
+	old, err := backups.NewRecoveryCode(rand.Reader)
+	noError(t, err, s.ReplaceSheet(t.Context(), access.Console, old.Reveal()))
+	open := logIn(t, s.serve(), "lan")
+	noError(t, s.LockAfterBackup(t.Context(), access.Console, LockRequest{Code: old.Reveal(), SameDisk: true}))
+	opens := func(code string) bool { return s.lock.CheckSheet(t.Context(), code, s.keys()) == nil }
+
+	code := regexp.MustCompile(`name="new_code" value="(.*?)"`).FindStringSubmatch(open(adminpages.NewSheetPath))[1]
+	for _, c := range []struct{ field, typed, password, want string }{
+		{"print", "", "", "%PDF"},
+		{"typed", old.Reveal(), testPassword, "Mã chưa đúng"},
+		{"typed", code, "sai mật khẩu", `role="alert"`},
+		{"typed", strings.ToLower(code), testPassword, "Đã dùng phiếu mới"},
+	} {
+		if !opens(old.Reveal()) {
+			t.Fatalf("before %+v: got the old sheet refused, want it valid", c)
+		}
+		if got := open(adminpages.NewSheetPath, url.Values{"new_code": {code}, c.field: {c.typed}, "password": {c.password}}); !strings.Contains(got, c.want) {
+			t.Fatalf("got the page %.3000s, want %q", got, c.want)
+		}
+	}
+	if old, now := opens(old.Reveal()), opens(code); old || !now {
+		t.Errorf("got the old sheet valid = %t and the new = %t, want only the new", old, now)
+	}
+	officer := access.As(population.User{Number: 2, Role: population.RoleOfficer})
+	if err := s.ReplaceSheet(t.Context(), officer, old.Reveal()); err == nil {
+		t.Error("an officer: got a new sheet, want a refusal")
+	}
+	eventually(t, "a backup that the new sheet opens", func() bool {
+		s.safety.ReadCopies(t.Context())
+		c, _ := s.Checks().Find("backup")
+		return c.Result == check.Good
+	})
 }
