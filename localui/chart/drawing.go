@@ -108,6 +108,8 @@ func (d *Drawing) legend(keys ...key) {
 		if k.paint == hatchPaint {
 			d.box(pdf.Paint{Fill: white, Stroke: Grey, Width: .4}, x, y-9, 16, 10)
 			d.hatch(d.shapes[len(d.shapes)-1].paths)
+		} else if k.paint == hollowPaint {
+			d.path(k.paint, circle(orb.Point{x + 10, y - 4}, 3)...)
 		} else if k.paint.Fill != 0 {
 			d.box(k.paint, x, y-9, 16, 10)
 		} else {

@@ -31,6 +31,11 @@ type Lines struct {
 	FromZero  bool
 	Whole     bool    // the values are counts, so ticks are integers
 	Height    float64 // of the plot area; 0 for the default
+
+	// Partial marks the times whose values cover only a part of the whole. They are drawn as hollow
+	// points, with the legend text PartialName.
+	Partial     []bool
+	PartialName string
 }
 
 // axis is a value axis whose limits and step are round numbers.
@@ -116,8 +121,26 @@ func (c Lines) Drawing(number NumberFormatter) *Drawing {
 	if lows != nil {
 		keys = append(keys, key{c.Band, band})
 	}
+	if d.markPartial(p, c) {
+		keys = append(keys, key{c.PartialName, hollowPaint})
+	}
 	d.legend(keys...)
 	return d
+}
+
+var hollowPaint = pdf.Paint{Fill: white, Stroke: Ink, Width: 1.1}
+
+// markPartial draws a hollow point on each partial value, and reports whether there is any.
+func (d *Drawing) markPartial(p plot, c Lines) (found bool) {
+	for _, l := range c.Lines {
+		for i, v := range l.Values {
+			if i < len(c.Partial) && c.Partial[i] && !math.IsNaN(v) {
+				d.path(hollowPaint, circle(p.at(i, v), 3)...)
+				found = true
+			}
+		}
+	}
+	return found
 }
 
 func (d *Drawing) grid(p plot, times []string, number NumberFormatter) {
