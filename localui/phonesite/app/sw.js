@@ -25,7 +25,7 @@ self.addEventListener('install', (e) => e.waitUntil((async () => {
   }
 })()));
 self.addEventListener('activate', (e) => e.waitUntil((async () => {
-  for (const name of await caches.keys()) if (name !== RELEASE) await caches.delete(name);
+  for (const name of await caches.keys()) if (name !== RELEASE && name !== 'chia-se') await caches.delete(name);
   await self.clients.claim();
 })()));
 self.addEventListener('message', (e) => e.waitUntil((async () => { // alone, or another tab may have a form open
