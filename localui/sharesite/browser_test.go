@@ -117,18 +117,12 @@ func TestSharingInBrowser(t *testing.T) {
 	if left := phone.Eval("document.documentElement.outerHTML + JSON.stringify([localStorage, sessionStorage])"); strings.Contains(left, list[1][1]) || strings.Contains(left, "txa1") {
 		t.Errorf("left on the phone: %s", left)
 	}
-	phone.Eval(`caches.keys().then((names) => Promise.all(names.map(async (n) => (await caches.open(n)).keys())))
-		.then((all) => { window.kept = 'cached ' + all.flat().filter((r) => r.url.includes('chia-se')).length; })`)
-	phone.Until("window.kept", "cached 0")
 
 	phone.Go(public.URL + "/chia-se/so-lieu/")
 	phone.fill("#door:not([hidden]) #secret", " "+strings.ToLower(strings.ReplaceAll(w.issue(t, voters).Secret, "O", "0")))
 	phone.Press("Enter")
 	phone.reads("Tỷ suất sinh thô")
 	phone.checkLayout("figures")
-	public.Close()
-	phone.Reload()
-	phone.reads("Không có mạng")
 }
 
 // issueToken issues a token, omitting the legal ground on the first attempt, and returns the

@@ -1,9 +1,11 @@
 package sharesite
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
+	"maps"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -12,6 +14,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/sharesite/portal"
 	"tramxa/replication/province/opendata"
 )
 
@@ -30,24 +33,54 @@ func Apps() []App {
 	return all
 }
 
+// shortNames maps a list to the locale key of its name below a phone's icon, and audiences to that of its usual readers.
+var (
+	shortNames = map[string]string{"": "agency.short_figures", "first-grade": "agency.short_school", "elderly": "agency.short_elderly"}
+	audiences  = map[string]string{"": "agency.for_leaders", "first-grade": "agency.for_schools", "elderly": "agency.for_care"}
+)
+
+// Audience returns the locale key that names the usual readers of a, or "".
+func (a App) Audience() string { return audiences[a.List] }
+
 // page is the template data of all pages; each uses some of the fields.
 type page struct {
 	Lang, Title string
-	App         App
-	Periods     []localui.OptionView
-	Apps        []App
-	Operations  []operation
-	Editions    []opendata.Edition
+	Name        string     // of the province
+	Query       url.Values // the parameters that the link to the other language keeps
+	Manifest    string     // URL; "" unless the page can be installed
+	Offline     string     // keepPage, dropPage or ""
+	HasAgencies bool       // false at the nation
+
+	App        App
+	Periods    []localui.OptionView
+	Apps       []App
+	Operations []operation
+	Editions   []opendata.Edition
+	Portal     *portal.Page
+}
+
+// Asset returns the URL of a file in the directory app.
+func (page) Asset(name string) string { return assetsPath() + name }
+
+// InLanguage returns the relative URL of the same page in another language.
+func (p page) InLanguage(lang string) string {
+	query := url.Values{}
+	maps.Copy(query, p.Query)
+	query.Set("lang", lang)
+	return "?" + query.Encode()
 }
 
 func (s *site) addPages() {
 	s.handle(Path+"{$}", s.index)
-	s.addOpenData()
 	for _, a := range Apps() {
+		manifest := a.Path + "manifest.webmanifest"
 		s.handle(a.Path+"{$}", func(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
-			return s.show(w, "agency-app", page{Lang: words.Lang, Title: a.Title.In(words.Lang), App: a, Periods: Periods(words, s.office.Today())})
+			return s.show(w, "agency-app", page{Lang: words.Lang, Title: a.Title.In(words.Lang), Manifest: manifest, Offline: keepPage,
+				App: a, Periods: Periods(words, s.office.Today())})
 		})
-		s.handle(a.Path+"manifest.webmanifest", a.manifest)
+		s.handle(manifest, func(w http.ResponseWriter, _ *http.Request, _ localui.Localizer) error {
+			return writeManifest(w, a.Path, a.Title.Vi, cmp.Or(s.pages.Locales["vi"][shortNames[a.List]], a.Title.Vi))
+		})
 		s.mux.Handle("GET "+strings.TrimSuffix(a.Path, "/"), http.RedirectHandler(a.Path, http.StatusMovedPermanently))
 	}
 }
@@ -66,7 +99,12 @@ func (s *site) handle(path string, serve func(http.ResponseWriter, *http.Request
 }
 
 func (s *site) show(w http.ResponseWriter, name string, p page) error {
-	return s.pages.WritePart(w, http.StatusOK, name, "agency", p.Lang, p)
+	return s.write(w, http.StatusOK, name, p)
+}
+
+func (s *site) write(w http.ResponseWriter, status int, name string, p page) error {
+	p.Name, p.HasAgencies = cmp.Or(p.Name, s.portal.Name()), s.api != nil
+	return s.pages.WritePart(w, status, name, "agency", p.Lang, p)
 }
 
 // Periods returns options for the recently ended months, quarters and years, starting with last month.
@@ -85,20 +123,10 @@ func Periods(words localui.Localizer, today population.Date) (list []localui.Opt
 	return list
 }
 
-func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Localizer) error {
-	var icons []map[string]string
-	for _, size := range []string{"192", "512"} {
-		icons = append(icons, map[string]string{"src": Path + "icon-" + size + ".png", "sizes": size + "x" + size, "type": "image/png", "purpose": "any maskable"})
-	}
-	w.Header().Set("Content-Type", "application/manifest+json")
-	return json.NewEncoder(w).Encode(map[string]any{"id": a.Path, "start_url": a.Path, "scope": a.Path, "name": a.Title.Vi, "lang": "vi",
-		"display": "standalone", "background_color": "#f5f4ef", "theme_color": "#0b5f53", "icons": icons})
-}
-
 func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
 	editions, err := opendata.Editions(s.store)
 	if err != nil {
 		return err
 	}
-	return s.show(w, "agency-first", page{Lang: words.Lang, Title: words.Text("agency.title"), Apps: Apps(), Operations: s.operations, Editions: editions})
+	return s.show(w, "agency-first", page{Lang: words.Lang, Title: words.Text("agency.title"), Offline: keepPage, Apps: Apps(), Operations: s.operations, Editions: editions})
 }

@@ -1,31 +1,35 @@
 package sharesite
 
 import (
-	"embed"
 	"encoding/json"
 	"log/slog"
 	"net/http"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/geo"
 	"tramxa/localui"
+	"tramxa/localui/sharesite/portal"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/submissions"
 )
 
 // Path is the URL path prefix of the site.
 const Path = "/chia-se/"
-
-//go:embed app
-var app embed.FS
 
 type site struct {
 	office     agency.Service
 	store      docstore.Store
 	log        *slog.Logger
 	pages      *localui.Renderer
+	portal     *portal.Portal
 	mux        *http.ServeMux
 	api        huma.API
 	operations []operation
@@ -45,22 +49,38 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 	s.addAPI()
 	s.addFHIR()
 	s.addPages()
+	s.addOpenData(portal.Options{
+		Now:      o.Now,
+		Outlines: func(day population.Date) ([]geo.Shape, error) { return figures.Outlines(o.Hub, day) },
+		Name: func() (string, error) {
+			land, err := o.Map(o.Today())
+			if err != nil {
+				return "", err
+			}
+			return land.Province.Name, nil
+		},
+	})
 	description, err := json.MarshalIndent(s.api.OpenAPI(), "", " ")
 	s.mux.HandleFunc("GET "+apiPath+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(description)
 	})
-	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), pages.Assets))
-	s.mux.HandleFunc("GET "+Path+"{file}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, app, "app/"+r.PathValue("file")) })
+	s.addAssets()
 	return s, err
 }
 
-// NewOpenData returns a site that has only the open data in store, for the nation's server.
+// NewOpenData returns a site that has only the portal and the open data in store, for the nation's server.
 func NewOpenData(store docstore.Store, pages *localui.Renderer, log *slog.Logger) http.Handler {
 	s := &site{store: store, log: log, pages: pages, mux: http.NewServeMux()}
-	s.addOpenData()
+	s.addOpenData(portal.Options{
+		Now:  time.Now,
+		Name: func() (string, error) { return "Việt Nam", nil },
+		Outlines: func(population.Date) ([]geo.Shape, error) {
+			return figures.ScopeOutlines(store, nil, submissions.Scope{Level: coverage.Nation})
+		},
+	})
 	s.mux.Handle("GET "+Path+"{$}", http.RedirectHandler(OpenDataPath, http.StatusSeeOther))
-	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), pages.Assets))
+	s.addAssets()
 	return s
 }
 

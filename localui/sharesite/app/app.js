@@ -1,170 +1,257 @@
-// A list or the figures on an agency's phone. Only the token is stored; persons live in `list`.
-const CHECK = 30e3, LOCK = 600e3, STEP = 100;
-const $ = (id) => document.getElementById(id);
-const words = $('app').dataset, lang = document.documentElement.lang, KEY = 'chia-se:' + words.list;
-let token = '', scope = null, list = null, drawn = STEP;
-let asking = new AbortController(), confirmed = 0, touched = Date.now();
+// The page of an agency: the figures, or one list. Totals are stored for use offline; persons exist only in
+// the variable persons and in the open page.
 
-const say = (text, values) => text.replace(/\{(\w+)\}/g, (_, name) => values[name]);
-const number = (n, digits = 0) => n.toLocaleString(lang, {minimumFractionDigits: digits, maximumFractionDigits: digits});
-const date = (iso) => iso.split('-').reverse().join('/');
-const fold = (s) => s.toLowerCase().normalize('NFD').replace(/\p{M}/gu, '').replace(/đ/g, 'd');
-function element(tag, className, ...children) {
-  const e = Object.assign(document.createElement(tag), {className});
-  e.append(...children);
-  return e;
-}
-const pair = (name, ...value) => element('div', '', element('dt', '', name), element('dd', '', ...value));
+import { byId, element, fill, fold, formatDate, formatNumber, formatTime, inVietnam, lang } from "./dom.js";
+import * as storage from "./storage.js";
+import { drawTotals, fetchTotals } from "./totals.js";
+
+const CHECK_EVERY = 30e3, CLOSE_AFTER = 600e3, ROWS_AT_ONCE = 100;
+
+const texts = /** @type {Record<string, string>} */ (byId("app").dataset);
+const input = (/** @type {string} */ id) => /** @type {HTMLInputElement} */ (byId(id));
+const list = texts.list;
+
+let token = "";
+/** @type {storage.Account | undefined} */
+let account;
+/** @type {{columns: string[], rows: {cells: string[], text: string}[], shown: number} | undefined} */
+let persons;
+let requests = new AbortController();
+let lastResponse = 0, lastInput = Date.now();
+let stale = false; // the hub could not be reached for the totals of the current choice
+
+/** An error whose message is for the user. */
+class UserError extends Error {}
+
+/**
+ * @param {string} id
+ * @param {string} text "" hides the element
+ */
 function tell(id, text) {
-  $(id).textContent = text;
-  $(id).hidden = !text;
-}
-function stored(use) {
-  try { return use(localStorage); } catch { return null; } // a private window asks each time
+  byId(id).textContent = text;
+  byId(id).hidden = !text;
 }
 
-async function ask(path, signal = asking.signal) {
-  const res = await fetch('/chia-se/api/v1/' + path, {signal, cache: 'no-store', credentials: 'omit', headers: {Authorization: 'Bearer ' + token, 'Accept-Language': lang}});
-  const body = await res.json();
-  if (signal.aborted) throw new DOMException('', 'AbortError');
-  if (res.status === 401) leave();
-  if (!res.ok) throw Object.assign(new Error(body.detail), {status: res.status});
-  confirmed = Date.now();
+/** @type {import("./totals.js").Get} */
+async function get(path) {
+  const { signal } = requests;
+  const response = await fetch("/chia-se/api/v1/" + path, { signal, cache: "no-store", credentials: "omit", headers: { Authorization: "Bearer " + token, "Accept-Language": lang } });
+  const body = await response.json();
+  if (signal.aborted) throw new DOMException("", "AbortError");
+  if (storage.refusesToken(response)) signOut();
+  if (!response.ok) throw typeof body.detail === "string" ? new UserError(body.detail) : new Error(response.statusText);
+  lastResponse = Date.now();
   return body;
 }
 
-// act runs what the user asked for, and says what went wrong.
-const act = (step) => async (event) => {
-  event?.preventDefault();
-  tell('fault', '');
+/**
+ * Returns an event handler that runs action and shows its error.
+ * @param {() => unknown} action
+ */
+const handler = (action) => async (/** @type {Event | void} */ event) => {
+  if (event) event.preventDefault();
+  tell("fault", "");
   try {
-    await step();
-  } catch (e) {
-    if (e.name === 'AbortError') return;
-    tell('found', '');
-    tell('fault', e.status ? e.message : words.offline);
+    await action();
+  } catch (error) {
+    if (error instanceof DOMException && error.name === "AbortError") return;
+    tell("found", "");
+    tell("fault", error instanceof UserError ? error.message : texts.offline);
+    if (stale && !findStored()) tell("dated", texts.notStored);
   }
-  $('again').hidden = !token || $('fault').hidden;
+  byId("again").hidden = !token || byId("fault").hidden;
 };
 
-// forget drops the persons, also those that are on their way.
-function forget() {
-  asking.abort();
-  asking = new AbortController();
-  list = null;
-  $('rows').replaceChildren();
-  $('search').value = '';
-  $('finder').hidden = $('more').hidden = $('names').hidden = true;
-  for (const id of ['count', 'lacks', 'found']) tell(id, '');
+/** Discards the persons, and cancels all requests so that none arrives later. */
+function closeList() {
+  requests.abort();
+  requests = new AbortController();
+  persons = undefined;
+  byId("rows").replaceChildren();
+  input("search").value = "";
+  byId("finder").hidden = byId("more").hidden = byId("names").hidden = true;
+  tell("found", "");
 }
 
-function leave() {
-  forget();
-  stored((s) => s.getItem(KEY) === token && s.removeItem(KEY));
-  token = '';
-  scope = null;
-  $('inside').hidden = $('again').hidden = true;
-  $('door').hidden = false;
+/** Empties the page and shows the form for a token. */
+function closeAccount() {
+  closeList();
+  account = undefined;
+  stale = false;
+  for (const id of ["totals", "dated", "holder", "commune"]) byId(id).replaceChildren();
+  byId("inside").hidden = true;
+  byId("door").hidden = false;
 }
 
-async function enter(text) {
-  forget();
-  const typed = text.replace(/\s/g, '').toUpperCase().match(/TXA1-(\w{8}-\w{26})/)?.[1] ?? '';
-  token = 'txa1-' + typed.replace(/[018]/g, (digit) => ({0: 'O', 1: 'I', 8: 'B'})[digit]); // read from paper
-  scope = await ask('token');
-  if (words.list && !scope.grant.lists?.includes(words.list)) {
-    leave();
-    return tell('fault', words.other);
+function signOut() {
+  storage.removeToken(token);
+  token = "";
+  closeAccount();
+}
+
+/** @returns {storage.Choice} */
+const choice = () => ({ list, commune: input("commune").value, period: list ? "" : input("period").value });
+
+const findStored = () => account?.stored.find((s) => storage.sameChoice(s, choice()));
+
+/**
+ * Shows an account, and selects the commune that the page showed last.
+ * @param {storage.Account} a
+ */
+function openAccount(a) {
+  account = a;
+  byId("door").hidden = true;
+  byId("inside").hidden = false;
+  tell("holder", fill(texts.holder, { ...a.grant, until: formatDate(a.grant.until) }));
+  const last = byId("commune").hasChildNodes() ? input("commune").value : a.stored.find((s) => s.list === list)?.commune;
+  const options = [...(a.communes.length === 1 ? [] : [{ code: "", name: texts.all }]), ...a.communes];
+  byId("commune").replaceChildren(...options.map((c) => new Option(c.name, c.code, false, c.code === last)));
+}
+
+/** Shows the stored totals of the current choice, if any, with their time. */
+function showStored() {
+  const stored = findStored();
+  byId("totals").replaceChildren(...(stored ? drawTotals(stored.totals) : []));
+  byId("dated").className = stale && stored ? "note warn" : "soft small";
+  tell("dated", stored ? fill(stale ? texts.stored : texts.fresh, { time: formatTime(stored.time) }) : texts.wait);
+}
+
+/** Removes the totals of a token whose last day has passed, and reports whether it did. The token stays, because the province may renew it. */
+function expire() {
+  if (!account || account.grant.until >= inVietnam(Date.now()).slice(0, 10)) return false;
+  storage.setAccount(token, undefined);
+  closeAccount();
+  return true;
+}
+
+/** Opens the page with the current token: first from the phone, then from the hub. */
+async function open() {
+  closeList();
+  account = storage.account(token);
+  const expired = expire();
+  if (account && (!list || account.grant.lists.includes(list))) {
+    openAccount(account);
+    stale = true;
+    showStored();
   }
-  stored((s) => s.setItem(KEY, token));
-  $('secret').value = '';
-  $('door').hidden = true;
-  $('inside').hidden = false;
-  tell('holder', say(words.holder, {...scope.grant, until: date(scope.grant.until)}));
-  const options = scope.communes.map((c) => new Option(c.name, c.code));
-  $('commune').replaceChildren(...options.length === 1 ? [] : [new Option(words.list ? words.choose : words.all, '')], ...options);
-  return show();
+  try {
+    await fetchAccount();
+  } catch (error) {
+    if (expired && !(error instanceof UserError)) throw new UserError(texts.expired);
+    const last = account?.stored.find((s) => s.list === list);
+    if (!list && last && !findStored()) { // a new month has begun since the phone was last online
+      input("period").value = last.period;
+      showStored();
+    }
+    throw error;
+  }
+  await refresh();
 }
 
-async function show() {
-  forget();
-  if (words.list && !$('commune').value) return;
-  tell('found', words.wait);
-  await (words.list ? count() : figures());
-  tell('found', '');
+async function fetchAccount() {
+  const { grant: { agency, purpose, until, lists = [], persons }, communes } = await get("token");
+  const known = communes.map((/** @type {{code: string, name: string}} */ { code, name }) => ({ code, name }));
+  if (list && !lists.includes(list)) {
+    token = "";
+    closeAccount();
+    throw new UserError(texts.other);
+  }
+  storage.setToken(list, token);
+  input("secret").value = "";
+  openAccount({ grant: { agency, purpose, until, lists, persons }, communes: known, stored: storage.account(token)?.stored ?? [] });
+  storage.setAccount(token, account);
 }
 
-async function figures() {
-  const [all, page] = await Promise.all([ask('indicators'), ask(`figures?limit=1&period=${$('period').value}&commune=${$('commune').value}`)]);
-  tell('count', say(words.cover, {...page.cover.states, communes: page.cover.communes}));
-  if (Object.values(page.total).some((f) => f.hidden && !f.known)) tell('lacks', words.hidden);
-  $('rows').append(element('dl', 'card shared-figures', ...all.map((i) => {
-    const f = page.total[i.code], n = (v = 0) => number(v, i.decimals);
-    const doubt = f.small && f.high ? say(words.small, {low: n(f.low), high: n(f.high)}) : '';
-    return pair(i.name[lang], f.known ? `${n(f.value)} ${i.unit[lang]}` : f.hidden ? '×' : '–', element('small', 'soft', doubt));
-  })));
+/** Fetches, stores and shows the totals of the current choice. */
+async function refresh() {
+  closeList();
+  stale = true;
+  showStored();
+  const chosen = choice(), totals = await fetchTotals(get, chosen);
+  if (!account) return;
+  const others = (storage.account(token) ?? account).stored.filter((s) => !storage.sameChoice(s, chosen));
+  account.stored = [{ ...chosen, time: Date.now(), totals }, ...others];
+  storage.setAccount(token, account);
+  stale = false;
+  showStored();
+  byId("names").hidden = !account.grant.persons || !chosen.commune || !("total" in totals) || totals.total.value === 0;
 }
 
-async function count() {
-  const c = await ask(`lists/${words.list}/${$('commune').value}`);
-  tell('count', say(words.count, {n: c.total < 0 ? '×' : number(c.total), day: date(c.day)}));
-  const unsure = c.unsure ? say(words.unsure, {n: c.unsure < 0 ? '×' : number(c.unsure)}) : '';
-  tell('lacks', [c.complete ? '' : words.behind, unsure, c.hidden ? words.withheld : ''].join(' ').trim());
-  $('names').hidden = !scope.grant.persons || !c.total;
-}
-
-async function names() {
-  $('names').hidden = true;
-  let page = {next: ''};
+async function openList() {
+  byId("names").hidden = true;
+  let page = { next: "", columns: [], rows: /** @type {string[][]} */ ([]) };
   const rows = [];
   do {
-    tell('found', words.wait + (rows.length ? ' ' + number(rows.length) : ''));
-    page = await ask(`lists/${words.list}/${$('commune').value}/persons?limit=1000&after=${page.next}`);
-    rows.push(...page.rows.map((cells) => ({cells, text: fold(cells.join(' '))})));
+    tell("found", texts.wait + (rows.length ? " " + formatNumber(rows.length) : ""));
+    page = await get(`lists/${list}/${choice().commune}/persons?limit=1000&after=${page.next}`);
+    rows.push(...page.rows.map((cells) => ({ cells, text: fold(cells.join(" ")) })));
   } while (page.next);
-  list = {columns: page.columns, rows};
-  $('finder').hidden = false;
-  draw(STEP);
+  persons = { columns: page.columns, rows, shown: 0 };
+  byId("finder").hidden = false;
+  drawList(ROWS_AT_ONCE);
 }
 
-// draw shows the first rows that fit the search. Every list has the name in its second column.
-function draw(most) {
-  const wanted = fold($('search').value).split(/\s+/), rows = list.rows.filter((r) => wanted.every((w) => r.text.includes(w)));
-  drawn = most;
-  $('rows').replaceChildren(...rows.slice(0, most).map(({cells}) => element('article', 'card', element('h2', '', cells[1]),
-    element('dl', '', ...cells.flatMap((cell, i) => cell && i !== 1 ? pair(list.columns[i], cell) : [])))));
-  $('more').hidden = rows.length <= most;
-  tell('found', say(words.found, {n: number(Math.min(most, rows.length)), all: number(rows.length)}));
+/**
+ * Shows the first persons who match the search. Every list has the name in its second column.
+ * @param {number} most
+ */
+function drawList(most) {
+  if (!persons) return;
+  const { columns } = persons, words = fold(input("search").value).split(/\s+/);
+  const rows = persons.rows.filter((r) => words.every((w) => r.text.includes(w)));
+  persons.shown = most;
+  /** @type {(cell: string, i: number) => HTMLElement | []} */
+  const pair = (cell, i) => (cell && i !== 1 ? element("div", "", element("dt", "", columns[i]), element("dd", "", cell)) : []);
+  byId("rows").replaceChildren(...rows.slice(0, most).map(({ cells }) => element("article", "card", element("h2", "", cells[1]), element("dl", "", ...cells.flatMap(pair)))));
+  byId("more").hidden = rows.length <= most;
+  tell("found", fill(texts.found, { n: formatNumber(Math.min(most, rows.length)), all: formatNumber(rows.length) }));
 }
 
-function check() {
-  if (list && Date.now() - Math.min(confirmed, touched) > LOCK) act(() => { forget(); tell('fault', words.locked); })();
-  if (scope && (list || !document.hidden)) ask('token').catch((e) => e.status === 401 && tell('fault', e.message));
+/** @param {string} text */
+const fail = (text) => handler(() => { throw new UserError(text); })();
+
+/** Closes an idle list, and notices a revoked or expired token. */
+async function check() {
+  if (persons && Date.now() - Math.min(lastResponse, lastInput) > CLOSE_AFTER) {
+    closeList();
+    fail(texts.locked);
+  }
+  if (!account || (document.hidden && !persons)) return;
+  try {
+    await get("token");
+  } catch (error) {
+    if (!token && error instanceof UserError) fail(error.message);
+    else if (expire()) fail(texts.expired);
+  }
 }
 
 function start() {
-  const given = location.hash.includes('txa1-') ? location.hash : stored((s) => s.getItem(KEY));
-  history.replaceState(null, '', location.pathname);
-  return given ? enter(given) : leave();
+  const given = location.hash.includes("txa1-") ? storage.parseToken(location.hash) : storage.tokenFor(list);
+  history.replaceState(null, "", location.pathname);
+  return signIn(given);
 }
 
-const again = act(() => scope ? show() : token && enter(token));
-$('door').onsubmit = act(() => enter($('secret').value));
-$('choice').onchange = act(show);
-$('again').onclick = again;
-$('names').onclick = act(names);
-$('leave').onclick = act(leave);
-$('search').oninput = () => draw(STEP);
-$('more').onclick = () => draw(drawn + STEP);
-for (const name of ['pointerdown', 'keydown', 'wheel']) addEventListener(name, () => { touched = Date.now(); }, {passive: true});
-for (const name of ['visibilitychange', 'online']) addEventListener(name, check);
-addEventListener('pagehide', forget);
-addEventListener('pageshow', (e) => e.persisted && again());
-addEventListener('hashchange', act(start));
-addEventListener('beforeinstallprompt', (e) => {
-  $('install').hidden = false;
-  $('install').onclick = () => { $('install').hidden = true; e.prompt(); };
-});
-setInterval(check, CHECK);
-navigator.serviceWorker?.register('/chia-se/sw.js').catch(() => {}); // without a trusted certificate it is a plain page
-act(start)();
+/** @param {string} given a token, or "" */
+async function signIn(given) {
+  closeAccount();
+  token = given;
+  if (token) await open();
+}
+
+const reopen = handler(() => token && open());
+byId("door").onsubmit = handler(() => signIn(storage.parseToken(input("secret").value)));
+byId("choice").onchange = handler(refresh);
+byId("again").onclick = reopen;
+byId("names").onclick = handler(openList);
+byId("leave").onclick = handler(signOut);
+byId("search").oninput = () => drawList(ROWS_AT_ONCE);
+byId("more").onclick = () => drawList((persons?.shown ?? 0) + ROWS_AT_ONCE);
+for (const name of ["pointerdown", "keydown", "wheel"]) addEventListener(name, () => { lastInput = Date.now(); }, { passive: true });
+addEventListener("visibilitychange", check);
+addEventListener("online", () => (stale ? reopen() : check()));
+addEventListener("storage", () => account && !storage.hasToken(token) && handler(signOut)()); // in another tab
+addEventListener("pagehide", closeList);
+addEventListener("pageshow", (event) => event.persisted && reopen());
+addEventListener("hashchange", () => location.hash.includes("txa1-") && handler(start)());
+setInterval(check, CHECK_EVERY);
+handler(start)();

@@ -1,12 +1,12 @@
 // Shows the tables that the province has published. It shares the stored token with the page of figures.
 
+import * as storage from "./storage.js";
+
 /** @typedef {{key: string, name: Record<string, string>}} Label */
 /** @typedef {{count: number | null, hidden?: boolean}} Count */
 /** @typedef {{values: Label[], cells: Count[], total: Count}} Row */
 /** @typedef {{id: string, title: string, from: string, to: string, published: string, question: Record<string, string>, coverage: Record<string, string>}} Info */
 /** @typedef {Info & {row_fields: Label[], column_field?: Label, columns: Label[], rows: Row[], total?: Row}} Table */
-
-const STORAGE_KEY = "chia-se:";
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -22,19 +22,10 @@ class ServerError extends Error {}
 /** @param {string} iso a day or month */
 const formatDate = (iso) => iso.split("-").reverse().join("/");
 
-/** @param {(storage: Storage) => string | null | void} use */
-function withStorage(use) {
-  try {
-    return use(localStorage);
-  } catch {
-    return null; // storage is blocked, so the user enters the token each time
-  }
-}
-
 /** @param {string} path */
 async function get(path) {
   const response = await fetch("/chia-se/api/v1/" + path, { cache: "no-store", credentials: "omit", headers: { Authorization: "Bearer " + token, "Accept-Language": lang } });
-  if (response.status === 401) logOut();
+  if (storage.refusesToken(response)) logOut();
   if (!response.ok) throw new ServerError((await response.json()).detail);
   return response;
 }
@@ -55,7 +46,7 @@ const handler = (action) => async (/** @type {Event | undefined} */ event) => {
 };
 
 function logOut() {
-  withStorage((s) => { if (s.getItem(STORAGE_KEY) === token) s.removeItem(STORAGE_KEY); });
+  storage.removeToken(token);
   token = "";
   byId("inside").hidden = true;
   byId("door").hidden = false;
@@ -63,11 +54,10 @@ function logOut() {
 
 /** @param {string} text a token, or a link that contains one */
 async function logIn(text) {
-  const typed = text.replace(/\s/g, "").toUpperCase().match(/TXA1-(\w{8}-\w{26})/)?.[1] ?? "";
-  token = "txa1-" + typed.replaceAll("0", "O").replaceAll("1", "I").replaceAll("8", "B"); // base32 has no such digits
+  token = storage.parseToken(text);
   /** @type {Info[]} */
   const list = await (await get("tables")).json();
-  withStorage((s) => s.setItem(STORAGE_KEY, token));
+  storage.setToken("", token);
   secret.value = "";
   byId("door").hidden = true;
   byId("inside").hidden = false;
@@ -131,7 +121,7 @@ async function download() {
 }
 
 function start() {
-  const given = location.hash.includes("txa1-") ? location.hash : withStorage((s) => s.getItem(STORAGE_KEY));
+  const given = location.hash.includes("txa1-") ? location.hash : storage.tokenFor("");
   history.replaceState(null, "", location.pathname);
   return given ? logIn(given) : logOut();
 }

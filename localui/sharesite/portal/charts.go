@@ -1,0 +1,255 @@
+package portal
+
+import (
+	"cmp"
+	"html/template"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/chart"
+)
+
+// trends returns the charts over time: by month or else by quarter, and by year. Only years have figures of the parts.
+func (b *builder) trends() (panels []Panel) {
+	if b.code == "" {
+		if panels = b.trend(month, "portal.by_month"); panels == nil {
+			panels = b.trend(quarter, "portal.by_quarter")
+		}
+	}
+	return append(panels, b.trend(year, "portal.by_year")...)
+}
+
+// trend returns a chart of the population and one of births and deaths, or nil if fewer than two periods
+// are published. A period without a file is a gap.
+func (b *builder) trend(s span, titleKey string) []Panel {
+	files := b.filesOf(s)
+	if len(files) == 0 {
+		return nil
+	}
+	last := files[0].Months()
+	first := last.Step(1 - s.limit())
+	if files = slices.DeleteFunc(files, func(f *file) bool { return f.Months().From < first.From }); len(files) < 2 {
+		return nil
+	}
+	var periods []report.Months
+	var places []*place
+	for m := files[len(files)-1].Months(); m.From <= last.From; m = m.Step(1) {
+		here := new(place)
+		if i := slices.IndexFunc(files, func(f *file) bool { return f.Months() == m }); i >= 0 {
+			here, _ = files[i].find(b.code)
+		}
+		periods, places = append(periods, m), append(places, here)
+	}
+	panels := []Panel{
+		b.lines(b.Text(titleKey, "what", b.Text(persons.name)), periods, places, persons),
+		b.lines(b.Text(titleKey, "what", b.Text("portal.births_deaths")), periods, places, births, deaths),
+	}
+	if b.code != "" {
+		panels[0].Note = b.Text("portal.borders")
+	}
+	return panels
+}
+
+// lines returns a line chart of one or two measures. places has an element for each period.
+func (b *builder) lines(title string, periods []report.Months, places []*place, measures ...measure) Panel {
+	p := Panel{Title: title, Heads: []string{b.Text("portal.period")}}
+	c := chart.Lines{Title: title, Whole: true, FromZero: len(measures) > 1, PartialName: b.Text("portal.partial_key")}
+	for i, m := range measures {
+		p.Heads = append(p.Heads, b.Text(m.name))
+		c.Lines = append(c.Lines, chart.Line{Colour: chart.Blue})
+		if i > 0 {
+			c.Lines[0].Name, c.Lines[i] = b.Text(measures[0].name), chart.Line{Name: b.Text(m.name), Colour: chart.Vermilion, Dashed: true}
+		}
+	}
+	for t, here := range places {
+		r, partial := Row{Name: b.period(periods[t])}, !here.complete && persons.of(here).status != missing
+		if partial {
+			r.Tag = b.Text("portal.partial_tag")
+		}
+		for i, m := range measures {
+			c.Lines[i].Values, r.Cells = append(c.Lines[i].Values, m.of(here).plot()), append(r.Cells, b.format(m.of(here), 0))
+		}
+		c.Times, c.Partial, p.Rows = append(c.Times, b.tick(periods[t])), append(c.Partial, partial), append(p.Rows, r)
+	}
+	slices.Reverse(p.Rows)
+	p.Chart = c.Drawing(b.Decimal).SVG()
+	return p
+}
+
+// tick returns a period's label on a time axis.
+func (b *builder) tick(m report.Months) string {
+	switch spanOf(m) {
+	case month:
+		return b.Period(m.To)
+	case quarter:
+		return "Q" + strconv.Itoa(m.To.Month()/3) + "/" + strconv.Itoa(m.To.Year())
+	}
+	return m.String()
+}
+
+// pyramid returns the population pyramid of the selected year, or nil if no age group is known.
+func (b *builder) pyramid() *Panel {
+	here, _ := b.year.find(b.code)
+	if !slices.ContainsFunc(slices.Concat(here.persons[male][:ageGroups], here.persons[female][:ageGroups]), func(f figure) bool { return f.plot() > 0 }) {
+		return nil
+	}
+	sexes := [2]string{b.Text("portal.male"), b.Text("portal.female")}
+	p := &Panel{Title: b.Text("portal.pyramid", "year", b.year.Key()), Heads: []string{b.Text("portal.age"), sexes[0], sexes[1], b.Text("portal.both")}}
+	var groups []string
+	var ages chart.Ages
+	for g := range ageGroups {
+		groups = append(groups, strings.NewReplacer("Y", "", "-", "–").Replace(ageLabels[g]))
+		r := Row{Name: groups[g]}
+		for i, sex := range []int{male, female} {
+			ages.Sexes[i], r.Cells = append(ages.Sexes[i], here.persons[sex][g].plot()), append(r.Cells, b.format(here.persons[sex][g], 0))
+		}
+		r.Cells = append(r.Cells, b.format(here.persons[bothSexes][g], 0))
+		p.Rows = append(p.Rows, r)
+	}
+	if unknown := here.persons[bothSexes][unknownAge]; !unknown.known() || unknown.value > 0 {
+		p.Note = b.Text("portal.unknown_age")
+	}
+	p.Chart = chart.Pyramid(p.Title, sexes, groups, []chart.Ages{ages}, b.Decimal).SVG()
+	return p
+}
+
+// stages returns a bar chart of the shares of broad age groups in the selected year.
+func (b *builder) stages() *Panel {
+	here, _ := b.year.find(b.code)
+	p, ages := &Panel{Title: b.Text("portal.stages", "year", b.year.Key())}, []int{0, 5, 15, 25, 45, 60, 80, 5 * ageGroups}
+	var bars []chart.Bar
+	for i, from := range ages[:len(ages)-1] {
+		to := ages[i+1]
+		share, name := here.ageShare(from/5, to/5), b.Text("portal.ages_between", "from", from, "to", to-1)
+		if to == 5*ageGroups {
+			name = b.Text("portal.ages_from", "from", from)
+		}
+		bar := chart.Bar{Name: name, Text: b.format(share, 1)}
+		p.Rows = append(p.Rows, Row{Name: name, Cells: []string{b.format(sum(here.persons[bothSexes][from/5:to/5]), 0), bar.Text}})
+		if share.known() {
+			bar.Value, bar.Text = share.value, bar.Text+"%"
+		}
+		bars = append(bars, bar)
+	}
+	p.Heads, p.Chart = []string{b.Text("portal.age"), b.Text("portal.both"), "%"}, chart.Bars(p.Title, "", 0, bars).SVG()
+	return p
+}
+
+// ranking returns a bar chart of the places with the highest values, or nil if no value is known.
+func (b *builder) ranking(places []*place, m measure) *Panel {
+	const most = 16
+	known := slices.DeleteFunc(slices.Clone(places), func(p *place) bool { return !m.of(p).known() })
+	if len(known) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(known, func(x, y *place) int { return cmp.Compare(m.of(y).value, m.of(x).value) })
+	p := &Panel{Title: b.Text("portal.highest", "what", b.heading(m))}
+	if n := len(places) - len(known); n > 0 {
+		p.Note = b.Text("portal.unranked", "n", n)
+	}
+	var bars []chart.Bar
+	for _, here := range known[:min(most, len(known))] {
+		bar := chart.Bar{Name: cmp.Or(here.shortName(), here.name), Text: b.format(m.of(here), m.decimals), Value: m.of(here).value}
+		if !here.complete {
+			bar.Name += " (" + b.Text("portal.partial_tag") + ")"
+		}
+		bars = append(bars, bar)
+	}
+	p.Chart = chart.Bars(p.Title, "", 0, bars).SVG()
+	return p
+}
+
+// A mapKey holds all that a map depends on, except the outlines.
+type mapKey struct {
+	file                      *file
+	home, code, measure, lang string
+}
+
+// A drawnMap is a map for a phone and for a large screen. It is empty if no place has an outline.
+type drawnMap struct {
+	narrow, wide template.HTML
+	undrawn      int // places without an outline
+}
+
+// mapPanel returns the map of m, or nil if no place has an outline. On a place's page it marks that place.
+func (b *builder) mapPanel(places []*place, m measure) (*Panel, error) {
+	if b.code != "" && !slices.ContainsFunc(places, func(p *place) bool { return p.code == b.code }) {
+		return nil, nil
+	}
+	p := &Panel{Title: b.heading(m) + ", " + b.year.Key()}
+	for _, here := range places { // a cached map does not call format
+		b.shown[m.of(here).status] = true
+	}
+	drawn, err := b.portal.maps.get(mapKey{b.year, b.href("", b.year, ""), b.code, m.id, b.Lang}, b.portal.o.Now(), func() (drawnMap, error) {
+		shapes, err := b.portal.o.Outlines(b.year.Months().To.Last())
+		return b.drawMap(p.Title, places, shapes, m), err
+	})
+	if drawn.narrow == "" || err != nil {
+		return nil, err
+	}
+	if p.Chart, p.Wide = drawn.narrow, drawn.wide; drawn.undrawn > 0 {
+		p.Note = b.Text("portal.undrawn", "n", drawn.undrawn)
+	}
+	return p, nil
+}
+
+func (b *builder) drawMap(title string, places []*place, shapes []geo.Shape, m measure) (d drawnMap) {
+	c := chart.Map{Title: title, None: b.Text("portal.key_hidden"), Absent: b.Text("portal.missing"), Small: b.Text("portal.partial_key"), Stale: b.Text("portal.key_stale")}
+	var values []float64
+	d.undrawn = len(places)
+	for _, s := range shapes {
+		a := chart.Area{Code: s.Code, Value: figure{}.plot(), Absent: true, Rings: s.Polygons(), Merged: s.Merged, Stale: s.Stale}
+		if i := slices.IndexFunc(places, func(p *place) bool { return p.code == s.Code }); i >= 0 {
+			here := places[i]
+			f := m.of(here)
+			a.Name, a.Text, a.Value, a.Size = withoutKind(here.shortName()), b.format(f, m.decimals), f.plot(), persons.of(here).value
+			a.Tip, a.Href = here.shortName()+": "+a.Text, b.href(here.code, b.year, "")
+			a.Absent, a.Small, a.Marked = f.status == missing, f.known() && !here.complete, here.code == b.code
+			d.undrawn--
+		}
+		c.Areas, values = append(c.Areas, a), append(values, a.Value)
+	}
+	if d.undrawn == len(places) {
+		return drawnMap{}
+	}
+	c.Classes = chart.NewColorScale(values, m.decimals)
+	if b.code == "" {
+		wide := c
+		wide.Width, wide.Height, wide.Areas = 680, 560, fewLabels(c.Areas, 40, 12)
+		d.wide = wide.Drawing(b.Decimal).SVG()
+	}
+	room := 16
+	if b.code != "" {
+		room = 0
+	}
+	c.Areas = fewLabels(c.Areas, room, 0)
+	d.narrow = c.Drawing(b.Decimal).SVG()
+	return d
+}
+
+// fewLabels returns areas unchanged if there are at most room. Otherwise their labels would cover the map,
+// so it keeps only those of the marked area and of the top highest values.
+func fewLabels(areas []chart.Area, room, top int) []chart.Area {
+	if len(areas) <= room {
+		return areas
+	}
+	areas = slices.Clone(areas)
+	slices.SortStableFunc(areas, func(x, y chart.Area) int { return cmp.Compare(y.Value, x.Value) })
+	for i, a := range areas {
+		if i >= top && !a.Marked {
+			areas[i].Name, areas[i].Text = "", ""
+		}
+	}
+	return areas
+}
+
+// withoutKind returns the name of a commune or province without a prefix such as "Xã".
+func withoutKind(name string) string {
+	for _, kind := range []string{"Xã ", "Phường ", "Đặc khu ", "Tỉnh ", "Thành phố "} {
+		name = strings.TrimPrefix(name, kind)
+	}
+	return name
+}
