@@ -174,7 +174,7 @@ async function refresh() {
   storage.setAccount(token, account);
   stale = false;
   showStored();
-  byId("names").hidden = !account.grant.persons || !chosen.commune || !("total" in totals) || totals.total.value === 0;
+  byId("names").hidden = !account.grant.persons || !chosen.commune || !("total" in totals) || !totals.total.value;
 }
 
 async function openList() {

@@ -14,9 +14,7 @@ if (button && help) {
   });
 }
 
-// A page that the worker has not served, such as the first one, is not stored yet.
-const workers = navigator.serviceWorker, served = workers?.controller?.scriptURL.endsWith("/chia-se/sw.js");
-workers?.register("/chia-se/sw.js").then((registration) => {
-  const worker = registration.installing ?? registration.waiting ?? (served ? null : registration.active);
-  worker?.postMessage(location.pathname + location.search);
-}, () => {}); // without a trusted certificate the page works only online
+// A worker that takes over an open page, as on the first visit, has not stored it yet.
+const workers = navigator.serviceWorker;
+workers?.addEventListener("controllerchange", () => workers.controller?.postMessage(location.pathname + location.search));
+workers?.register("/chia-se/sw.js").catch(() => {}); // without a trusted certificate the page works only online

@@ -47,8 +47,8 @@ function count(n, rounded) {
 async function fetchCounts(get, { list, commune }) {
   const c = await get(commune ? `lists/${list}/${commune}` : `lists/${list}`);
   const counts = { day: c.day, complete: c.complete, total: count(c.total, c.rounded), unsure: count(c.unsure, c.rounded) };
-  if (commune) return counts;
   const unknown = { value: null, hidden: false, rounded: false };
+  if (commune) return c.complete || c.total !== 0 ? counts : { ...counts, total: unknown }; // the commune may have no book
   const communes = [
     ...c.communes.map((/** @type {any} */ row) => ({ name: row.commune.name, complete: row.complete, total: count(row.total, row.rounded) })),
     ...c.missing.map((/** @type {any} */ { name }) => ({ name, complete: false, total: unknown })),
@@ -79,7 +79,7 @@ function drawFigures({ cover, indicators }) {
     return element("div", "", element("dt", "", i.name[lang]), element("dd", "", ...value));
   };
   return [
-    element("dl", "headlines", ...indicators.filter((i) => HEADLINES.includes(i.code)).map(pair)),
+    element("dl", "headlines", ...HEADLINES.flatMap((code) => indicators.filter((i) => i.code === code)).map(pair)),
     cover.closed < cover.communes ? element("p", "note warn", fill(texts.notClosed, cover)) : "",
     marks(indicators, texts.hidden),
     element("dl", "card indicators", ...indicators.filter((i) => !HEADLINES.includes(i.code)).map(pair)),

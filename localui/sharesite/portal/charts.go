@@ -134,7 +134,7 @@ func (b *builder) stages() *Panel {
 		}
 		bars = append(bars, bar)
 	}
-	p.Heads, p.Chart = []string{b.Text("portal.age"), b.Text("portal.both"), "%"}, chart.Bars(p.Title, "", 0, bars).SVG()
+	p.Heads, p.Chart = []string{b.Text("portal.age"), b.Text("portal.both"), "%"}, chart.Bars(p.Title, "", 50, bars).SVG()
 	return p
 }
 
