@@ -3,11 +3,13 @@ package httpserver
 import (
 	"crypto/tls"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
 
@@ -59,5 +61,25 @@ func TestWithForwarded(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s from %s with %q: got %s, want %s", c.url, c.peer, c.headers, got, c.want)
 		}
+	}
+}
+
+func TestDistrictBehindProxy(t *testing.T) {
+	c := config.District{Listen: "127.0.0.1:0", Names: []string{"khuvuc.example"}, TrustedProxy: config.Proxies{"127.0.0.1"}}
+	s, err := Open(c.Pages(), t.TempDir(), "", cliout.NewLogger(nil, 0), io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	s.SetHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Seen", r.RemoteAddr+" "+r.Host) }))
+	r := httptest.NewRequest(http.MethodGet, "http://"+s.Page, nil)
+	r.Header = http.Header{"X-Forwarded-For": {"203.0.113.7"}, "X-Forwarded-Proto": {"https"}, "X-Forwarded-Host": {"khuvuc.example:9443"}}
+	resp, err := pageProbe.Transport.RoundTrip(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if got, want := resp.Header.Get("Seen"), "203.0.113.7:0 khuvuc.example:9443"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
