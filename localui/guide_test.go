@@ -22,5 +22,5 @@ func TestGuide(t *testing.T) {
 	}
 	visitor.Get("/tro-giup/../dia-ban").MustContain(`name="_password"`)
 
-	w.Login("nam").Get("/bien-dong").MustContain(`href="` + guide.URL("/bien-dong") + `"`)
+	w.Login("nam").Get("/bien-dong").MustContain(`href="` + guide.Station.URL("/bien-dong") + `"`)
 }

@@ -65,7 +65,7 @@ func newProxiedHub(t *testing.T, edits []string) *proxiedHub {
 	text := manual.Pages(t, "../..")["docs/vi/tinh/mang.md"]
 	local := strings.NewReplacer("10.52.0.10", proxyIP, "danso.tinh.example", "dan.example", "vanphong.tinh.example", "tinh.example", ":443", port(p.front),
 		":8444", p.phonesAt, ":8443", p.officeAt, " --dir D", "")
-	p.eventually(func() bool { return strings.Contains(p.said.String(), "no account yet") })
+	p.eventually(func() bool { return strings.Contains(p.said.String(), "pages at http") })
 	for _, c := range manual.Commands(local.Replace(text), "tramxa") {
 		if !c.Inline && c.Args[1] == "pages" {
 			p.command(c.Args...)
@@ -207,9 +207,10 @@ func (p *proxiedHub) station() {
 			`{"relation":1,"name":%q,"born":"1990-03-17","sex":"male","ethnicity":10,"marital":1,"residence":1}]}`, area, i+1, name)
 	}
 	run("", "station", "sync")
-	log, err := os.ReadFile(filepath.Join(p.dir, "access.log"))
-	noError(p.t, err)
-	p.want("nginx's log", string(log), `"GET /v1/tunnel HTTP/1.1" 101`)
+	p.eventually(func() bool { // nginx logs a WebSocket when it ends
+		log, err := os.ReadFile(filepath.Join(p.dir, "access.log"))
+		return err == nil && strings.Contains(string(log), `"GET /v1/tunnel HTTP/1.1" 101`)
+	})
 }
 
 func (p *proxiedHub) agency() {
