@@ -31,6 +31,7 @@ func (n *Node) today() population.Date { return submissions.VietnamDate(n.Hub.No
 
 func (n *Node) openFigures(w *components) {
 	w.pages.Rebuilding = n.Hub.Rebuilding
+	w.run(func(context.Context) { n.Hub.Rebuilding() }) // so that the first page need not read all outdated files
 	n.serve(nil, MeasuresCommand)
 	w.handle("POST /v1/outlines", control.JSONHandler(n.importOutlines))
 	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
