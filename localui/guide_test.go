@@ -12,7 +12,7 @@ import (
 func TestGuide(t *testing.T) {
 	w := pagetest.New(t)
 	visitor := w.NewBrowser()
-	visitor.Get(guide.Prefix).Is(http.StatusOK).MustContain("<h1>Dành cho viên chức dân số xã</h1>") // before the first account exists
+	visitor.Get(guide.Prefix).Is(http.StatusOK).MustContain(">Dành cho viên chức dân số xã</h1>") // before the first account exists
 
 	w.WithUsers()
 	visitor.Get("/dang-nhap").MustContain(`href="/tro-giup/vien-chuc"`)
