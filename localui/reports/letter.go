@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"tramxa/appliance/reporting/report"
+	"tramxa/localui/printout/document"
 )
 
 // Section is a section of a report's cover letter. It is drafted in Vietnamese, and the officer
@@ -16,6 +18,9 @@ type Section struct {
 	Title   string   // "" if it is the only section of its part
 	Text    string   // one paragraph per line; "" omits the section
 	Figures []Figure // numbers in Text that link to lists of persons
+
+	Prompt string          // marks a place for the office's own text, after Text
+	Table  *document.Table // follows the text; may be nil
 }
 
 // Figure is a number quoted in a draft letter.
@@ -31,11 +36,60 @@ const (
 	partView = "Đánh giá"
 )
 
-// DraftLetter returns a deterministic draft of a report's cover letter. The arguments are that report,
-// the previous period's, and that of the same period a year earlier; the last two may be nil.
-func DraftLetter(now, before, year *report.Report) []Section {
-	return []Section{people(now), rows(now, before, year), {Name: "duoc", Part: partView, Title: "Ưu điểm"}, shortcomings(now),
-		{Name: "nguyen-nhan", Part: partView, Title: "Nguyên nhân"}, nextTasks(now), {Name: "kien-nghi", Part: "Kiến nghị, đề xuất"}}
+// LetterData holds the figures of a cover letter.
+type LetterData struct {
+	Now          *report.Report
+	Before, Year *report.Report // of the previous period and of a year earlier; nil if they cannot be compared with Now
+	Unfinished   bool           // Now's period has not ended, or has months that were not reported
+	Targets      []Target
+}
+
+// DraftLetter returns a deterministic draft of a report's cover letter.
+func DraftLetter(d LetterData) []Section {
+	own := Assessment()
+	for i, s := range own {
+		switch s.Name {
+		case "chua-duoc":
+			own[i].Text = shortcomings(d.Now)
+		case "toi":
+			own[i].Text = nextTasks(d.Now)
+		}
+	}
+	return append([]Section{people(d.Now), rows(d.Now, d.Before, d.Year), lastYear(d), targets(d)}, own...)
+}
+
+// lastYear drafts the comparison with the same months of the year before.
+func lastYear(d LetterData) Section {
+	s, then := Section{Name: "cung-ky", Part: partDone, Title: "So với cùng kỳ năm trước"}, d.Year
+	if d.Unfinished {
+		then = nil
+	}
+	sentences, table := Compare(report.Months{From: d.Now.From, To: d.Now.To}, func(id string) report.Row {
+		row := RowOf(d.Now, id)
+		row.Incomplete = row.Incomplete || d.Now.Unreported && id != "end" && id != "households"
+		return row
+	}, func(id string) report.Row { return RowOf(then, id) })
+	switch s.Table = table; {
+	case d.Unfinished && d.Year != nil:
+		s.Text, s.Table = "Kỳ này chưa có số liệu của đủ các tháng nên chưa so sánh với cùng kỳ năm trước.", nil
+	case len(sentences) == 0:
+		s.Text = "Chưa có đủ số liệu cùng phạm vi của cả hai kỳ nên chưa so sánh với cùng kỳ năm trước."
+	default:
+		s.Text = strings.Join(sentences, " ")
+	}
+	return s
+}
+
+// targets drafts the section on the yearly targets.
+func targets(d LetterData) Section {
+	s := Section{Name: "chi-tieu-nam", Part: partDone, Title: fmt.Sprintf("Thực hiện chỉ tiêu năm %d", d.Now.To.Year()), Text: "Chưa có chỉ tiêu năm để so sánh."}
+	if len(d.Targets) > 0 {
+		s.Text = "Lũy kế từ đầu năm đến tháng " + d.Now.To.Vi() + ", theo sổ hiện nay:"
+	}
+	for _, t := range d.Targets {
+		s.Text += "\n- " + t.Sentence()
+	}
+	return s
 }
 
 // termPhrases replaces the balance labels that do not fit into a sentence.
@@ -64,7 +118,7 @@ func people(now *report.Report) Section {
 		case l.Term == "end":
 			end = l.Total
 		case l.Total > 0:
-			changes = append(changes, cmp.Or(termPhrases[l.Term], lower(l.Vi))+" "+report.FormatNumber(l.Total)+" người")
+			changes = append(changes, cmp.Or(termPhrases[l.Term], Lower(l.Vi))+" "+report.FormatNumber(l.Total)+" người")
 			s.Figures = append(s.Figures, Figure{l.Vi, l.Total, "balance." + l.Term})
 		}
 	}
@@ -111,16 +165,16 @@ func rows(now, before, year *report.Report) Section {
 			r    *report.Report
 		}{{"kỳ trước", before}, {"cùng kỳ năm trước", year}} {
 			if other.r != nil && other.r.Layout == now.Layout && other.r.Rows[i].Cell() != "" && !other.r.Rows[i].Incomplete {
-				beside = append(beside, other.name+" "+amount(other.r.Rows[i]))
+				beside = append(beside, other.name+" "+Amount(other.r.Rows[i]))
 				most = max(most, other.r.Rows[i].Value)
 			}
 		}
 		if most == 0 {
 			continue
 		}
-		line := fmt.Sprintf("- %s: %s %s", row.Vi, amount(row), row.UnitVi)
-		if row.Blank || row.Unknown || row.Value == 0 && row.Incomplete {
-			line = "- " + row.Vi + ": chưa có số liệu"
+		line := fmt.Sprintf("- %s: %s %s", row.Vi, Amount(row), row.UnitVi)
+		if !IsKnown(row) {
+			line = "- " + row.Vi + ": " + Unknown
 		}
 		if remark := row.Remark(); remark != "" {
 			beside = append(beside, remark)
@@ -146,17 +200,8 @@ func rows(now, before, year *report.Report) Section {
 	return s
 }
 
-// amount formats a report row's value, prefixed with "at least" in Vietnamese if its data is incomplete.
-func amount(row report.Row) string {
-	if row.Incomplete || row.Unclassified > 0 {
-		return "ít nhất " + report.FormatNumber(row.Value)
-	}
-	return report.FormatNumber(row.Value)
-}
-
 // shortcomings drafts the section on the corrections made during the period.
-func shortcomings(now *report.Report) Section {
-	s := Section{Name: "chua-duoc", Part: partView, Title: "Tồn tại, hạn chế"}
+func shortcomings(now *report.Report) string {
 	late := 0
 	for _, l := range now.Balance {
 		switch l.Term {
@@ -164,26 +209,30 @@ func shortcomings(now *report.Report) Section {
 			late += l.Total
 		}
 	}
-	if late > 0 {
-		s.Text = fmt.Sprintf("Còn %s trường hợp ghi sót, ghi trùng hoặc ghi muộn, đã điều chỉnh trong kỳ.", report.FormatNumber(late))
+	if late == 0 {
+		return ""
 	}
-	return s
+	return fmt.Sprintf("Còn %s trường hợp ghi sót, ghi trùng hoặc ghi muộn, đã điều chỉnh trong kỳ.", report.FormatNumber(late))
 }
 
 // nextTasks drafts the section on the tasks of the next period.
-func nextTasks(now *report.Report) Section {
-	s := Section{Name: "toi", Part: "Nhiệm vụ kỳ tới"}
+func nextTasks(now *report.Report) string {
 	lines := []string{"- Thu phiếu của cộng tác viên, cập nhật sổ A0 và gửi báo cáo đúng hạn."}
 	for _, row := range now.Rows {
 		if row.Formula == "stock(women, pregnant)" && row.Value > 0 {
-			lines = append(lines, fmt.Sprintf("- Theo dõi %s phụ nữ đang mang thai, tư vấn sàng lọc trước sinh và sơ sinh.", amount(row)))
+			lines = append(lines, fmt.Sprintf("- Theo dõi %s phụ nữ đang mang thai, tư vấn sàng lọc trước sinh và sơ sinh.", Amount(row)))
 		}
 	}
-	s.Text = strings.Join(lines, "\n")
-	return s
+	return strings.Join(lines, "\n")
 }
 
-func lower(s string) string {
-	first := []rune(s)[:1]
-	return strings.ToLower(string(first)) + s[len(string(first)):]
+// Lower returns s with its first letter in lower case.
+func Lower(s string) string { return mapFirst(strings.ToLower, s) }
+
+// Upper returns s with its first letter in upper case.
+func Upper(s string) string { return mapFirst(strings.ToUpper, s) }
+
+func mapFirst(f func(string) string, s string) string {
+	_, n := utf8.DecodeRuneInString(s)
+	return f(s[:n]) + s[n:]
 }

@@ -101,9 +101,12 @@ func (p *Document) pages(lines []line) (pages [][]line) {
 	return append(pages, lines[from:])
 }
 
-// months returns the report's period in official Vietnamese wording.
 func (p *Document) months() string {
-	m := report.Months{From: p.Report.From, To: p.Report.To}
+	return PeriodTitle(report.Months{From: p.Report.From, To: p.Report.To})
+}
+
+// PeriodTitle returns a period in official Vietnamese wording, such as "Quý II năm 2026".
+func PeriodTitle(m report.Months) string {
 	switch m.Form() {
 	case report.Form01DSX:
 		return fmt.Sprintf("Tháng %d năm %d", m.From.Month(), m.From.Year())

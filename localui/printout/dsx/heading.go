@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"tramxa/localui/printout/document"
 	"tramxa/localui/printout/pdf"
 )
 
@@ -16,7 +17,8 @@ func (p *Document) heading(c *pdf.Canvas) float64 {
 	if c != nil {
 		p.office(c)
 		nationalHeading(c)
-		c.TextSlanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, p.day())/2, top+17, p.day())
+		day := document.PlaceAndDate(p.Town, p.Date)
+		c.TextSlanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, day)/2, top+17, day)
 	}
 	for i, line := range title {
 		if c != nil {
@@ -97,22 +99,6 @@ func nationalHeading(c *pdf.Canvas) {
 	c.TextCentered(pdf.Bold, 13, rightMiddle, top+5.5, motto)
 	half := pdf.Bold.Width(13, motto) / 2
 	c.Line(rightMiddle-half, top+7.3, rightMiddle+half, top+7.3, thin)
-}
-
-// day returns the place and date of signing, with blanks for unknown parts.
-func (p *Document) day() string {
-	day := "ngày ..... tháng ..... năm ........."
-	if p.Date.Exact() {
-		month := fmt.Sprintf("%d", p.Date.Month)
-		if p.Date.Month < 3 { // so that it cannot be altered to 11 or 12
-			month = "0" + month
-		}
-		day = fmt.Sprintf("ngày %02d tháng %s năm %d", p.Date.Day, month, p.Date.Year)
-	}
-	if p.Town == "" {
-		return "........., " + day
-	}
-	return p.Town + ", " + day
 }
 
 // signatures draws the signature blocks and recipients and returns their height. If c is nil it

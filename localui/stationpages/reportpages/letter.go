@@ -2,7 +2,6 @@ package reportpages
 
 import (
 	"bytes"
-	"errors"
 	"net/http"
 	"net/url"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
+	"tramxa/localui/printout/document"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
@@ -44,23 +44,6 @@ func (s *Pages) letterOf(book *register.View, q url.Values) (*report.Report, err
 	return report.Read(book, o)
 }
 
-// draftOf drafts the letter for a report, comparing it with the previous period and the previous year.
-func draftOf(book *register.View, now *report.Report) ([]reports.Section, error) {
-	m := report.Months{From: now.From, To: now.To}.Step(-1)
-	before, err := report.Read(book, report.Options{From: m.From, To: m.To, Layout: now.Form})
-	if errors.Is(err, report.ErrLayout) { // the previous period had no such form
-		before, err = nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	year, err := report.PreviousYear(book, now)
-	if err != nil {
-		return nil, err
-	}
-	return reports.DraftLetter(now, before, year), nil
-}
-
 func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var b letterBody
 	err := s.View(r.Context(), func(book *register.View) error {
@@ -68,7 +51,7 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if err != nil {
 			return err
 		}
-		draft, err := draftOf(book, now)
+		draft, err := s.draftOf(book, now)
 		if err != nil {
 			return err
 		}
@@ -80,7 +63,7 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		for _, section := range draft {
 			line := letterSection{Section: section, Base: textDigest(section.Text)}
 			if e, ok := edited[section.Name]; ok {
-				if line.Text = e.Text; e.Base != line.Base && section.Text != "" {
+				if line.Text = e.Text; e.isOutdated(section) {
 					line.Outdated = strings.Split(section.Text, "\n")
 				}
 			}
@@ -98,46 +81,88 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "letter", v.Text("letter.title"), b)
 }
 
-// letterPDF saves the edited letter and serves it as a PDF, unless the user chose only to save
+// letterPost saves the edited letter and serves it as a PDF or for Word, unless the user chose only to save
 // or discard.
-func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	var out bytes.Buffer
-	var m report.Months
-	var draft []reports.Section
-	saveOnly := s.Documents != nil && (r.PostForm.Get("viec") == "luu" || r.PostForm.Get("viec") == "bo")
-	err := s.View(r.Context(), func(book *register.View) error {
-		now, err := s.letterOf(book, r.PostForm)
-		if err != nil {
-			return err
-		}
-		m = report.Months{From: now.From, To: now.To}
-		if draft, err = draftOf(book, now); err != nil || saveOnly {
-			return err
-		}
-		p, err := printoutOf(book, now, PDFOptions{Place: s.Place, HeadCode: s.HeadCode})
-		if err != nil {
-			return err
-		}
-		letter := dsx.Letter{Document: *p}
-		for _, section := range draft { // use the submitted text
-			letter.Sections = append(letter.Sections, dsx.Section{Part: section.Part, Title: section.Title, Text: r.PostForm.Get(section.Name)})
-		}
-		return letter.Write(&out)
-	})
+func (s *Pages) letterPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	form, draft, err := s.readLetter(r, r.PostForm)
 	if err != nil {
 		return s.noForm(w, v, v.Text("letter.title"), err)
 	}
+	m, action := report.Months{From: form.Report.From, To: form.Report.To}, r.PostForm.Get("viec")
 	if s.Documents != nil {
 		if err := s.saveLetter(m, draft, r.PostForm); err != nil {
 			return err
 		}
+		if action == "luu" || action == "bo" {
+			return localui.Redirect(w, r, pagekit.LetterURL(m)+"&xong=1")
+		}
 	}
-	if saveOnly {
-		return localui.Redirect(w, r, pagekit.LetterURL(m)+"&xong=1")
+	return s.serveLetter(w, r, v, form, draft, action == "word")
+}
+
+// letterDOCX serves the saved letter for Word.
+func (s *Pages) letterDOCX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	form, draft, err := s.readLetter(r, r.URL.Query())
+	if err != nil {
+		return s.noForm(w, v, v.Text("letter.title"), err)
+	}
+	return s.serveLetter(w, r, v, form, draft, true)
+}
+
+// readLetter returns the printable report that q selects, and the draft of its letter.
+func (s *Pages) readLetter(r *http.Request, q url.Values) (form *dsx.Document, draft []reports.Section, err error) {
+	err = s.View(r.Context(), func(book *register.View) error {
+		now, err := s.letterOf(book, q)
+		if err == nil {
+			draft, err = s.draftOf(book, now)
+		}
+		if err == nil {
+			form, err = printoutOf(book, now, PDFOptions{Place: s.Place, HeadCode: s.HeadCode})
+		}
+		return err
+	})
+	return form, draft, err
+}
+
+// serveLetter serves a letter with each section's submitted text, or else the saved one, or else the draft.
+// Only the Word file has prompts.
+func (s *Pages) serveLetter(w http.ResponseWriter, r *http.Request, v *localui.Visit, form *dsx.Document, draft []reports.Section, word bool) error {
+	m := report.Months{From: form.Report.From, To: form.Report.To}
+	edited := s.editedSections(m)
+	for i, d := range draft {
+		section := &draft[i]
+		e, saved := edited[d.Name]
+		if r.PostForm.Has(d.Name) {
+			section.Text = normalText(r.PostForm.Get(d.Name))
+		} else if saved {
+			section.Text = e.Text
+		}
+		switch {
+		case !word:
+			section.Prompt = ""
+		case saved && e.Text != "" && e.isOutdated(d):
+			section.Prompt = "Số liệu đã thay đổi sau khi sửa đoạn này. Theo số liệu hiện nay: " + d.Text
+		case section.Text != "" && section.Text != d.Text:
+			section.Prompt = ""
+		}
+	}
+	var out bytes.Buffer
+	letter := reports.Letter(form, draft)
+	write := letter.WritePDF
+	if word {
+		write = letter.WriteDOCX
+	}
+	if err := write(&out); err != nil {
+		return err
 	}
 	if err := s.LogAccess(r.Context(), v, access.KindExport, 0); err != nil {
 		return err
 	}
-	localui.ServePDF(w, "cong-van-"+m.String()+".pdf", out.Bytes())
+	if name := "cong-van-" + m.String(); word {
+		localui.SetAttachment(w, document.DOCXType, name+".docx")
+		_, _ = w.Write(out.Bytes())
+	} else {
+		localui.ServePDF(w, name+".pdf", out.Bytes())
+	}
 	return nil
 }

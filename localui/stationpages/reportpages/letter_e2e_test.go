@@ -4,9 +4,14 @@ package reportpages_test
 
 import (
 	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"tramxa/localui/browsertest"
+	"tramxa/localui/printout/document/documenttest"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -31,5 +36,20 @@ func TestLetterDraftSurvivesNavigation(t *testing.T) {
 	h.Until(`document.querySelector("#duoc").value`, "Phiếu nộp đúng hạn")
 	if lines := h.ConsoleMessages(); len(lines) > 0 {
 		t.Error(lines)
+	}
+}
+
+// The Word file, as LibreOffice shows it, and the PDF say the same, apart from the prompts.
+func TestLetterInLibreOffice(t *testing.T) {
+	_, b, _ := twoFebruaries(t)
+	paper := b.Post("/thang/cong-van", url.Values{"ky": {"2027-02"}, "duoc": {"Phiếu nộp đúng hạn."}}).Body
+	if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
+		if err := os.WriteFile(filepath.Join(dir, "letter-printed.pdf"), []byte(paper), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	word := documenttest.Open(t, map[string]string{"letter": b.Get(wordLetter).Body})["letter"]
+	for prompt, pages := range map[string][]string{"[Đơn vị ghi": word, "![Đơn vị ghi": documenttest.Pages(t, paper)} {
+		documenttest.Holds(t, strings.Join(pages, " "), prompt, "toàn xã có 1 hộ, 4 người", "Số trẻ sinh 2 0 tăng 2 trẻ", "1/4 người", "Phiếu nộp đúng hạn.", "TRƯỞNG TRẠM Y TẾ")
 	}
 }

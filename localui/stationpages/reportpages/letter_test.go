@@ -66,7 +66,7 @@ func TestLetterWithTheReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := strings.Join(strings.Fields(norm.NFC.String(string(out))), " ")
-	for _, want := range []string{"Kết quả công tác dân số tháng 3 năm 2027", "sinh 1 người", "<b>Rơ Châm H'Blơ̆", "III. NHIỆM VỤ KỲ TỚI", "Nơi nhận:", "Trang 2/2"} {
+	for _, want := range []string{"Kết quả công tác dân số tháng 3 năm 2027", "sinh 1 người", "<b>Rơ Châm H'Blơ̆", "III. NHIỆM VỤ KỲ TỚI", "Nơi nhận:", "Kính gửi: Chi cục Dân số tỉnh."} {
 		if !strings.Contains(text, norm.NFC.String(want)) {
 			t.Errorf("%q is not on the paper:\n%s", want, text)
 		}

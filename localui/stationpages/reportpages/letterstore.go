@@ -29,6 +29,11 @@ type editedSection struct {
 	Base string `json:"base"` // textDigest of the draft that was edited
 }
 
+// isOutdated reports whether the draft has changed since e was edited.
+func (e editedSection) isOutdated(draft reports.Section) bool {
+	return draft.Text != "" && e.Base != textDigest(draft.Text)
+}
+
 func letterName(m report.Months) string {
 	return inventory.LetterPrefix + m.From.String() + "_" + m.To.String()
 }

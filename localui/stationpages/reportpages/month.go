@@ -28,6 +28,7 @@ type monthBody struct {
 	XLSX     string
 	PDF      string         // "" for an area, which has no PDF
 	Letter   string         // "" for read-only users
+	Word     string         // the letter as a DOCX file
 	Figures  *localui.Link  // link to the manual figures
 	Opening  []localui.Link // links to the opening date and the earlier totals
 	Targets  string         // URL of the year's targets
@@ -83,7 +84,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if o.Scope.Area == 0 && o.Layout != report.Overview {
 			b.PDF = "/thang.pdf?" + base.Encode()
 			if pagekit.MayWrite(v.User) && o.Scope.Whole() && b.Form == "" && o.Issue == 0 {
-				b.Letter = pagekit.LetterPath + "?" + base.Encode()
+				b.Letter, b.Word = pagekit.LetterPath+"?"+base.Encode(), pagekit.LetterPath+".docx?"+base.Encode()
 			}
 		}
 		b.Fill(v.Localizer, rep, "/thang?"+base.Encode())

@@ -1,0 +1,35 @@
+package reports
+
+import (
+	"testing"
+
+	"tramxa/appliance/reporting/report"
+)
+
+func TestWording(t *testing.T) {
+	target := func(r report.Row, goal int) string {
+		r.UnitVi = "người"
+		return Target{"Khám", r, goal}.Sentence()
+	}
+	carried := &report.Report{Rows: []report.Row{{ID: "births", Value: 9, Carried: 7}}, Balance: []report.Line{{Term: "deaths", Count: report.Count{Total: 2}}}}
+	for _, c := range [][2]string{
+		{Decimal(1234.56), "1.234,6"},
+		{Decimal(-0.04), "0,0"},
+		{Decimal(-2.96), "−3,0"},
+		{Change(3, 0, "trẻ"), "tăng 3 trẻ"},
+		{Change(0, 0, "trẻ"), "không đổi"},
+		{Change(6000, 8000, "người"), "giảm 2.000 người (25,0%)"},
+		{Amount(report.Row{}), "0"},
+		{Amount(report.Row{Incomplete: true}), Unknown},
+		{Amount(report.Row{Value: 4, Unclassified: 1}), "ít nhất 4"},
+		{Amount(RowOf(nil, "deaths")), Unknown},
+		{Amount(RowOf(carried, "deaths")), "ít nhất 2"},
+		{target(report.Row{Value: 1}, 3), "Khám: 1/3 người, đạt 33,3% chỉ tiêu năm."},
+		{target(report.Row{Value: 1}, 0), "Khám: 1 người; chỉ tiêu năm là 0."},
+		{target(report.Row{Blank: true}, 3), "Khám: chưa có số liệu; chỉ tiêu năm là 3 người."},
+	} {
+		if c[0] != c[1] {
+			t.Errorf("got %q, want %q", c[0], c[1])
+		}
+	}
+}
