@@ -34,4 +34,5 @@ func (h *hubPages) addReports() {
 	for _, ending := range []string{"csv", "xlsx", "pdf"} {
 		h.handleScoped("GET /tong-hop."+ending, seeWork, h.sumFile)
 	}
+	h.handleScoped("GET /tong-hop.docx", seeWork, h.sumDOCX)
 }

@@ -9,6 +9,8 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
+	"tramxa/localui/narrative"
+	"tramxa/localui/printout/document"
 	"tramxa/localui/qualityview"
 	"tramxa/replication/province/quality"
 	"tramxa/replication/province/submissions"
@@ -101,6 +103,19 @@ func (h *hubPages) programmeFile(w http.ResponseWriter, r *http.Request, v *loca
 		return err
 	}
 	return serveWorkbook(w, "bao-cao-chuong-trinh-"+strconv.Itoa(p.Year), ProgrammeTables(v.Localizer, p))
+}
+
+func (h *hubPages) programmeDOCX(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	p, err := h.readProgramme(r)
+	if err != nil {
+		return err
+	}
+	d, err := narrative.Programme(r.Context(), h.o.Hub, p)
+	if err != nil {
+		return err
+	}
+	localui.SetAttachment(w, document.DOCXType, "bao-cao-chuong-trinh-"+strconv.Itoa(p.Year)+".docx")
+	return d.WriteDOCX(w)
 }
 
 // ProgrammeTables returns the programme's yearly report as the sheets of a workbook.

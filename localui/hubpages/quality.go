@@ -36,6 +36,7 @@ func (h *hubPages) addQuality() {
 	h.handle("POST "+qualityPath+"/chon-mau", manage, h.orderPost)
 	h.handle("GET "+programmePath, seeWork, h.programmePage)
 	h.handle("GET "+programmePath+".xlsx", seeWork, h.programmeFile)
+	h.handle("GET "+programmePath+".docx", seeWork, h.programmeDOCX)
 }
 
 type qualityBody struct {

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
@@ -19,6 +20,8 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/narrative"
+	"tramxa/localui/printout/document"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/borders"
@@ -163,11 +166,20 @@ func periodsOffered(w localui.Localizer, asked report.Months, now population.Per
 			list = append(list, newest.Step(-back))
 		}
 	}
+	labels := make(map[report.Months]string)
+	for back := range 2 {
+		for _, n := range []population.Period{9, 6} {
+			from := report.YearOf(now).Step(-back).From
+			if m := (report.Months{From: from, To: from + n - 1}); m.To <= now {
+				list, labels[m] = append(list, m), w.Text("sum.first_months", "n", int(n), "year", strconv.Itoa(from.Year()))
+			}
+		}
+	}
 	if !slices.Contains(list, asked) {
 		list = slices.Insert(list, 0, asked)
 	}
 	for _, m := range list {
-		out = append(out, localui.OptionView{Value: m.String(), Label: reports.PeriodName(w, m), On: m == asked})
+		out = append(out, localui.OptionView{Value: m.String(), Label: cmp.Or(labels[m], reports.PeriodName(w, m)), On: m == asked})
 	}
 	return out
 }
@@ -221,6 +233,42 @@ func fileWords(s submissions.Scope) (whole, part string) {
 	return strings.TrimSuffix("tinh-"+s.Code, "-"), "xa"
 }
 
+// fileName returns the period, the place and the completeness of a sum, for the name of a file.
+func fileName(r *http.Request, a submissions.Query, sum *submissions.Sum) string {
+	place, part := fileWords(selectionOf(r.Context()).Scope)
+	if n := len(a.Communes); n == 1 {
+		place = a.Communes[0]
+	} else if n > 1 {
+		place = fmt.Sprintf("%d-%s", len(sum.Lines), part)
+	}
+	return fmt.Sprintf("%s-%s-du-%d-tren-%d", a.Months, place, sum.Cover.Complete, sum.Cover.Communes)
+}
+
+// sender returns the name of the office that issues the server's reports.
+func (h *hubPages) sender() string {
+	if h.tier != nil {
+		return h.o.Place
+	}
+	return submissions.SenderName
+}
+
+// sumDOCX serves the narrative report on the sum that the request asks for.
+func (h *hubPages) sumDOCX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if r.URL.Query().Get("tram") != "" && h.tier == nil {
+		return localui.ErrNotFound
+	}
+	a, sum, err := h.sumOf(r)
+	if err != nil {
+		return h.sumPage(w, r, v) // the page shows the error
+	}
+	d, err := narrative.Period(r.Context(), selectionOf(r.Context()).Source, a, h.sender(), submissions.VietnamDate(h.o.Now()))
+	if err != nil {
+		return err
+	}
+	localui.SetAttachment(w, document.DOCXType, "bao-cao-"+fileName(r, a, sum)+".docx")
+	return d.WriteDOCX(w)
+}
+
 func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	ending := strings.TrimPrefix(path.Ext(r.URL.Path), ".")
 	if r.URL.Query().Get("tram") != "" && h.tier == nil {
@@ -233,14 +281,7 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return h.sumPage(w, r, v) // the page shows the error
 	}
-	scope := selectionOf(r.Context())
-	place, part := fileWords(scope.Scope)
-	if n := len(a.Communes); n == 1 {
-		place = a.Communes[0]
-	} else if n > 1 {
-		place = fmt.Sprintf("%d-%s", len(sum.Lines), part)
-	}
-	name := fmt.Sprintf("%s-%s-%s-du-%d-tren-%d.%s", sum.Form, a.Months, place, sum.Cover.Complete, sum.Cover.Communes, ending)
+	name := fmt.Sprintf("%s-%s.%s", sum.Form, fileName(r, a, sum), ending)
 	switch ending {
 	case "csv":
 		return reports.SendCSV(w, sum.Report, name)
@@ -248,12 +289,8 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		localui.SetAttachment(w, tablewriter.ContentType(ending), name)
 		return sum.WriteXLSX(w)
 	}
-	sender := submissions.SenderName
-	if h.tier != nil {
-		sender = h.o.Place
-	}
 	var out bytes.Buffer
-	if err := dsx.ProvinceDocument(sum.Report, sender, sum.Columns()).Write(&out); err != nil {
+	if err := dsx.ProvinceDocument(sum.Report, h.sender(), sum.Columns()).Write(&out); err != nil {
 		return err
 	}
 	localui.ServePDF(w, name, out.Bytes())

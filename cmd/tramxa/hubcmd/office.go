@@ -42,7 +42,8 @@ func (o Office) Report(std cliout.Stdio) *cobra.Command {
 	if o.Level == Hub.Level {
 		short = "Print a report form for a station, or for one, some or all communes"
 	}
-	cmd, f := cli.New("report", short, "--period 2026-03 --commune 23764 --dir "+o.Level)
+	cmd, f := cli.New("report", short, "--period 2026-03 --commune 23764 --dir "+o.Level,
+		"--period 2026-01..2026-06 --format docx --dir "+o.Level+" > bao-cao.docx")
 	r := nodecli.NewReportFlags(f, o.Node)
 	if o.Flags != nil {
 		o.Flags(f, r.Place)

@@ -36,7 +36,11 @@ func NewReportFlags(f *pflag.FlagSet, what string) *ReportFlags {
 		f.StringVar(&r.station, "station", "", "at the hub: number of one station (default: all)")
 	}
 	r.lang = f.String("lang", "vi", "language of the text format: vi or en")
-	r.format = f.String("format", "text", "text, json, csv, xlsx or pdf")
+	formats := "text, json, csv, xlsx or pdf"
+	if what != "station" {
+		formats += "; docx is the narrative report for Word"
+	}
+	r.format = f.String("format", "text", formats)
 	r.json = f.Bool("json", false, "same as --format json")
 	r.csv = f.Bool("csv", false, "same as --format csv")
 	if r.Place = (url.Values{}); what != "station" {

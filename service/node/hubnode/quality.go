@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/reporting/completeness"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
+	"tramxa/localui/narrative"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/quality"
 	"tramxa/service/node/cliout"
@@ -94,10 +95,36 @@ func (n *Node) readQuality(ctx context.Context, q struct {
 
 func (n *Node) readProgramme(ctx context.Context, q struct {
 	Year op.Joined `name:"year" help:"the {year} (default: this year)"`
-	workbookFlag
+	programmeFlag
 }) (any, error) {
 	p, err := quality.ReadProgramme(ctx, n.Hub, numberOr(string(q.Year), int(n.today().Year)))
-	return withWorkbook(q.workbookFlag, p, err, hubpages.ProgrammeTables)
+	if err != nil || q.Format != "docx" {
+		return withWorkbook(workbookFlag(q.programmeFlag), p, err, hubpages.ProgrammeTables)
+	}
+	d, err := narrative.Programme(ctx, n.Hub, p)
+	if err != nil {
+		return nil, err
+	}
+	var file bytes.Buffer
+	err = d.WriteDOCX(&file)
+	return op.Raw(file.Bytes()), err
+}
+
+// programmeFlag is a workbookFlag that also accepts a Word file.
+type programmeFlag struct {
+	Out    string `flag:"out" saves:"" help:"write the tables to this .xlsx {file}, or the narrative report to a .docx file"`
+	Format string `name:"format"`
+}
+
+func (q *programmeFlag) Prepare(op.Client) error {
+	if q.Format = strings.ToLower(strings.TrimPrefix(filepath.Ext(q.Out), ".")); q.Out != "" && q.Format != "xlsx" && q.Format != "docx" {
+		return cliout.Usagef("--out must name a file that ends in .xlsx or .docx")
+	}
+	return nil
+}
+
+func (q *programmeFlag) Save(c op.Client, send func() ([]byte, error)) error {
+	return (*workbookFlag)(q).Save(c, send)
 }
 
 type workbookFlag struct {
@@ -123,7 +150,11 @@ func (q *workbookFlag) Save(c op.Client, send func() ([]byte, error)) error {
 	if err != nil {
 		return err
 	}
-	return c.Print(map[string]any{"file": q.Out, "bytes": len(file)}, "the tables are in %s\n", q.Out)
+	text := "the tables are in %s\n"
+	if q.Format == "docx" {
+		text = "the report is in %s\n"
+	}
+	return c.Print(map[string]any{"file": q.Out, "bytes": len(file)}, text, q.Out)
 }
 
 // withWorkbook returns value, or its Vietnamese workbook if q asks for that, unless reading the value failed.

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/dashboard"
+	"tramxa/localui/narrative"
 	"tramxa/localui/printout/dsx"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
@@ -94,6 +95,9 @@ func (o Office) serveReport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if q.Get("format") == "docx" {
+		return o.serveNarrative(w, r, options)
+	}
 	sum := new(submissions.Sum)
 	if q.Get("station") == "" || o.StationReport == nil {
 		sum, err = o.sumOf(r, options)
@@ -112,23 +116,41 @@ func (o Office) serveReport(w http.ResponseWriter, r *http.Request) error {
 	return control.WriteReport(w, sum.Report, q.Get("format"))
 }
 
-func (o Office) sumOf(r *http.Request, options report.Options) (*submissions.Sum, error) {
-	if !options.Scope.Whole() {
-		return nil, cliout.Usagef("--area, --hamlet and --collaborator need --station")
+// serveNarrative serves the narrative report on some or all communes.
+func (o Office) serveNarrative(w http.ResponseWriter, r *http.Request, options report.Options) error {
+	if r.URL.Query().Get("station") != "" {
+		return cliout.Usagef("--format docx cannot be combined with --station; use --commune")
 	}
-	source, err := o.Source(r)
+	source, a, err := o.queryOf(r, options)
+	if err != nil {
+		return err
+	}
+	d, err := narrative.Period(r.Context(), source, a, o.Sender, o.today())
+	if err != nil {
+		return err
+	}
+	return d.WriteDOCX(w)
+}
+
+func (o Office) sumOf(r *http.Request, options report.Options) (*submissions.Sum, error) {
+	source, a, err := o.queryOf(r, options)
 	if err != nil {
 		return nil, err
 	}
-	q := r.URL.Query()
-	a := submissions.Query{Form: options.Layout, Months: report.Months{From: options.From, To: options.To}, Communes: q["commune"]}
-	if options.Layout == "" { // a range of months, even one that equals a quarter
+	if a.Form == "" { // a range of months, even one that equals a quarter
 		a.Form = report.Form01DSX
 	}
-	if day := q.Get("borders"); day != "" {
-		if a.Borders, err = borders.ParseDay(day); err != nil {
-			return nil, err
-		}
-	}
 	return submissions.Aggregate(r.Context(), source, a)
+}
+
+func (o Office) queryOf(r *http.Request, options report.Options) (source submissions.Source, a submissions.Query, err error) {
+	if !options.Scope.Whole() {
+		return nil, a, cliout.Usagef("--area, --hamlet and --collaborator need --station")
+	}
+	q := r.URL.Query()
+	a = submissions.Query{Form: options.Layout, Months: report.Months{From: options.From, To: options.To}, Communes: q["commune"]}
+	if source, err = o.Source(r); err == nil && q.Get("borders") != "" {
+		a.Borders, err = borders.ParseDay(q.Get("borders"))
+	}
+	return source, a, err
 }
