@@ -220,8 +220,10 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 	if h.fresh, err = h.freshNode(); err != nil {
 		return err
 	}
-	h.seen, err = openSeenNodes(o.Dir, h.fresh, o.Peers)
-	return err
+	if h.seen, err = openSeenNodes(o.Dir, h.fresh, o.Peers); err != nil {
+		return err
+	}
+	return h.undoPartialBootstrap()
 }
 
 func (h *Hub) openPort() error {

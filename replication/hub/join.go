@@ -45,6 +45,22 @@ func (h *Hub) freshNode() (bool, error) {
 	return term == 0 && last == 0, nil
 }
 
+// undoPartialBootstrap makes a node fresh again that stopped between storing its first term and its first log
+// entry. It would wait forever without a configuration. It has never opened its raft port, so it has not voted.
+func (h *Hub) undoPartialBootstrap() error {
+	if h.fresh || h.seen.knows(h.o.Node.ID) {
+		return nil
+	}
+	term, _ := h.logs.GetUint64([]byte("CurrentTerm")) // freshNode has checked it
+	last, err1 := h.logs.LastIndex()
+	list, err2 := h.snaps.List()
+	if err := errors.Join(err1, err2); err != nil || term != 1 || last != 0 || len(list) > 0 {
+		return err
+	}
+	h.fresh = true
+	return h.logs.SetUint64([]byte("CurrentTerm"), 0)
+}
+
 // witnesses returns how many other nodes must confirm that a node with an empty disk is new, not wiped.
 func witnesses(nodes int) int {
 	majority := nodes/2 + 1
