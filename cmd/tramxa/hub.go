@@ -6,6 +6,7 @@ import (
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/hubcmd"
 	"tramxa/cmd/tramxa/nodecli"
+	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 	"tramxa/service/node/op"
@@ -13,10 +14,12 @@ import (
 
 func hubCommand(std cliout.Stdio) *cobra.Command {
 	of := func(o op.Op) *cobra.Command { return nodecli.Command(o, std, "hub node", nodecli.HubOpener) }
+	machine := hubcmd.Machine{Base: func() installdir.Base { return installedBase(true) }, HasStation: func() bool { return roleOf(installedBase(false).Station()) != "" },
+		Explain: func(err error) error { return explainService(err, true) }}
 	station := of(hubnode.StationCommand)
 	cli.AllowArgFirst(station)
 	hub := cli.Group("hub", "The province's servers, which collect the registers")
-	cli.AddSection(hub, "Set up the servers", hubcmd.Init(std), hubcmd.Run(std), of(hubnode.MemberCommand), of(hubnode.AddressesCommand),
+	cli.AddSection(hub, "Set up the servers", hubcmd.Setup(std, machine), hubcmd.Join(std, machine), hubcmd.Init(std), hubcmd.Run(std), of(hubnode.MemberCommand), of(hubnode.AddressesCommand),
 		hubcmd.Pages(std), nodecli.Strict(of(hubnode.ACMECommand)), nodecli.Operator(std, "hub", nodecli.HubOpener))
 	cli.AddSection(hub, "Watch the servers", of(hubnode.StatusCommand), nodecli.Strict(of(hubnode.AlertsCommand)), of(hubnode.MetricsCommand),
 		of(hubnode.ClockCommand), nodecli.Audit(std, "hub", nodecli.HubOpener))

@@ -54,6 +54,9 @@ func TestProvinceGuide(t *testing.T) {
 	for _, p := range c.servers {
 		hubFiles(t, p.dir)
 	}
+	for _, begin := range []string{"hub setup", "hub join", "hub member code"} {
+		c.line(begin) // TestHubSetupAndJoinResume runs it
+	}
 	for line, done := range c.typed {
 		if !done {
 			t.Errorf("not tried: %s", line)

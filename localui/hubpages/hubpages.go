@@ -78,5 +78,6 @@ func New(o Options) (http.Handler, error) {
 		}
 		h.Mux.Handle("GET "+TrustPath, http.StripPrefix(strings.TrimSuffix(TrustPath, "/"), trust))
 	}
-	return Handler{base.Handler(), h.patterns}, nil
+	site := h.withSetup()
+	return Handler{site, h.patterns}, nil
 }

@@ -37,6 +37,7 @@ type memberBody struct {
 	Removing bool
 	Left     int    // number of servers after a removal
 	Command  string // initializes the new server; "" until the form is filled in
+	Codes    bool   // the node makes join codes
 	Error    string
 }
 
@@ -90,7 +91,7 @@ func (h *hubPages) memberForm(w http.ResponseWriter, r *http.Request, v *localui
 func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Values, refused string) error {
 	c, fault := parseChange(f)
 	members := h.o.Hub.Peers()
-	b := memberBody{Form: f, Old: c.Remove, Removing: f.Get("bo") != "", Left: len(members) - 1}
+	b := memberBody{Form: f, Old: c.Remove, Removing: f.Get("bo") != "", Left: len(members) - 1, Codes: h.o.Staff.Setup != nil}
 	old := slices.IndexFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove })
 	switch {
 	case f.Has("ten") && fault == "":

@@ -10,6 +10,7 @@ import (
 	"tramxa/localui"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/servers"
+	"tramxa/replication/province/setup"
 	"tramxa/replication/province/staff"
 )
 
@@ -17,6 +18,7 @@ import (
 type StaffOptions struct {
 	Office  *staff.Service   // if nil, built from Options.Hub and Options.Auth, without background work
 	Servers *servers.Watcher // if nil, the servers page shows only this node
+	Setup   *setup.Service   // nil disables the setup's pages and join codes
 	Access  *access.Service  // nil disables the page that confirms access after a restore
 
 	// Log records a change that was made, even if the hub cannot write. If it is nil or fails, such entries wait in memory.

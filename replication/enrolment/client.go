@@ -49,6 +49,14 @@ type Client struct {
 	Tunnel  *tunnel.Dialer // nil: the system's proxy is used
 
 	district identity.District
+	node     string
+}
+
+// JoinServer sends a request of the new hub node with the given name, and returns the response. secret must
+// fail for the pin of another hub.
+func JoinServer(ctx context.Context, addr, node string, payload []byte, secret func(identity.Pin) ([]byte, error)) ([]byte, error) {
+	info, err := Client{Hub: []string{addr}, node: node}.request(ctx, OpJoinServer, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return secret(pin) })
+	return info.Server, err
 }
 
 // StoreKeys uploads the station's encrypted keys, replacing any earlier ones.
@@ -102,7 +110,7 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 	defer c.Close()
 	raw, outer := c.NetConn(), c.ConnectionState()
 	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
-	k := Hello{Op: e, Station: pc.Station, District: pc.district, Via: identity.ClaimedDistrict(outer)}
+	k := Hello{Op: e, Station: pc.Station, District: pc.district, Node: pc.node, Via: identity.ClaimedDistrict(outer)}
 	if k.Via != 0 {
 		if c, err = enrollThrough(ctx, c, e); err != nil {
 			return none, err

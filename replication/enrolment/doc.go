@@ -1,7 +1,7 @@
 // Package enrolment implements the hub's enrollment endpoint and its client. It serves PCs that
 // have no station key: a new station with an invitation, or a station that is being recovered
 // with only its recovery sheet. Stations also use it to store their encrypted keys at the hub,
-// and district servers to join.
+// and district servers and hub nodes to join.
 //
 // The endpoint shares the link port and uses the ALPN protocol "tramxa-gate/1". A request
 // consists of four messages, each a be16 length and JSON:

@@ -58,6 +58,7 @@ const (
 	OpRecover   Op = "return"  // downloads the station's encrypted keys
 
 	OpJoinDistrict Op = "district" // uses an invitation to register a district server's key
+	OpJoinServer   Op = "server"   // uses a join code to add a node to the hub
 )
 
 // Hello is the enrollment client's first message. It is not authenticated.
@@ -68,7 +69,7 @@ type Hello struct {
 
 	District identity.District `json:"district,omitempty"` // for OpJoinDistrict
 	Via      identity.District `json:"via,omitempty"`      // the district server that passes the request on
-	Node     string            `json:"node,omitempty"`     // for OpRelay
+	Node     string            `json:"node,omitempty"`     // for OpRelay and OpJoinServer
 }
 
 // From reports whether the hello carries the hash of the given installation ID.
@@ -90,6 +91,8 @@ type StationInfo struct {
 	Pin     string          `json:"pin"`
 	Genesis []byte          `json:"genesis,omitempty"` // for OpRecover
 	Chain   [][]byte        `json:"chain,omitempty"`   // for OpJoinDistrict; see identity.Node.CertifyDistrict
+
+	Server json.RawMessage `json:"server,omitempty"` // the response to OpJoinServer
 
 	Generation uint32   `json:"generation,omitempty"` // for OpLookupKeys: of the hub's access keys
 	Sealed     [][]byte `json:"sealed,omitempty"`     // for OpLookupKeys: the encrypted keys, newest first

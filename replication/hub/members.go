@@ -73,6 +73,15 @@ func (m *members) at(address string) (Peer, bool) {
 // Peers returns the nodes of the hub as this node knows them.
 func (h *Hub) Peers() []Peer { return h.members.all() }
 
+// HasKnown reports whether the named node is or was a member, as far as this node knows.
+func (h *Hub) HasKnown(id string) bool { return h.IsMember(id) || h.seen.knows(id) }
+
+// IsVoter reports whether the named node is a member that votes.
+func (h *Hub) IsVoter(id string) bool {
+	s, err := h.server(id)
+	return err == nil && s.Suffrage == raft.Voter
+}
+
 // SetMachineInfo sets the information about this machine that other nodes see in MemberStatus.About.
 // It must be valid JSON of at most a few kB.
 func (h *Hub) SetMachineInfo(about json.RawMessage) { h.members.about.Store(&about) }

@@ -60,15 +60,25 @@ func (c *CA) SavePageKey(dir string) error {
 	case !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, ErrFormat):
 		return err
 	}
-	der, err := x509.MarshalPKCS8PrivateKey(key)
+	text, err := c.encodePageKey(revoked)
 	if err != nil {
 		return err
 	}
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, pageKeyFile), text, 0o600)
+}
+
+// encodePageKey returns the contents of pageKeyFile.
+func (c *CA) encodePageKey(revoked []string) ([]byte, error) {
+	key, err := c.PageKey(revoked...)
+	if err != nil {
+		return nil, err
+	}
+	der, err := x509.MarshalPKCS8PrivateKey(key)
 	block := &pem.Block{Type: pemKey, Bytes: der}
 	if len(revoked) > 0 {
 		block.Headers = map[string]string{generationHeader: strings.Join(revoked, " ")}
 	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, pageKeyFile), pem.EncodeToMemory(block), 0o600)
+	return pem.EncodeToMemory(block), err
 }
 
 // generationHeader is the PEM header of pageKeyFile that has the arguments of PageKey.

@@ -34,36 +34,39 @@ import (
 func Run(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("run", "Serve stations and pages until stopped", "--dir hub")
 	dir := nodecli.DirFlag(f, "hub node")
-	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		hubnode.TuneGC()
-		log := cliout.NewLogger(std.Err, slog.LevelInfo)
-		warnLeftover(*dir, "remove it", log)
-		life, out := hubnode.Supervision{Report: service.Supervised()}, std.Out
-		if life.Report != nil {
-			out = std.Err // the launcher reads standard output
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return serve(ctx, *dir, std) })
+}
+
+// serve runs the node in dir until it is stopped.
+func serve(ctx context.Context, dir string, std cliout.Stdio) error {
+	hubnode.TuneGC()
+	log := cliout.NewLogger(std.Err, slog.LevelInfo)
+	warnLeftover(dir, "remove it", log)
+	life, out := hubnode.Supervision{Report: service.Supervised()}, std.Out
+	if life.Report != nil {
+		out = std.Err // the launcher reads standard output
+	}
+	ctx, stop := control.UntilStopped(ctx, life.Report)
+	defer stop()
+	for {
+		err := runNode(ctx, dir, life, out, log)
+		wait := repairDelay
+		switch {
+		case errors.Is(err, diskspace.ErrFull):
+			log.Error("the hub node is waiting for disk space", "error", err)
+			wait = diskFullDelay
+		case errors.Is(err, fsm.ErrDamaged):
+			log.Error("the state of this node is damaged: it serves no requests until it has fetched the state from another node", "error", err)
+		default:
+			return err
 		}
-		ctx, stop := control.UntilStopped(ctx, life.Report)
-		defer stop()
-		for {
-			err := runNode(ctx, *dir, life, out, log)
-			wait := repairDelay
-			switch {
-			case errors.Is(err, diskspace.ErrFull):
-				log.Error("the hub node is waiting for disk space", "error", err)
-				wait = diskFullDelay
-			case errors.Is(err, fsm.ErrDamaged):
-				log.Error("the state of this node is damaged: it serves no requests until it has fetched the state from another node", "error", err)
-			default:
-				return err
-			}
-			waited := life.ReportStartup(ctx)
-			slept := ctxtime.Sleep(ctx, wait)
-			waited()
-			if !slept {
-				return err
-			}
+		waited := life.ReportStartup(ctx)
+		slept := ctxtime.Sleep(ctx, wait)
+		waited()
+		if !slept {
+			return err
 		}
-	})
+	}
 }
 
 // Delays before a node is opened again: after its state was found damaged, so that it fetches the

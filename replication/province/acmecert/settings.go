@@ -73,6 +73,12 @@ func (s Settings) normalize() (Settings, error) {
 	return s, nil
 }
 
+// Check returns the error with which Manager.Start would refuse s.
+func (s Settings) Check() error {
+	_, err := s.normalize()
+	return err
+}
+
 // Start turns ACME on for all nodes and accepts the CA's terms of service. It keeps a current
 // certificate for the same names from the same CA.
 func (m *Manager) Start(ctx context.Context, who string, s Settings) error {

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -125,14 +126,22 @@ type unitHistory struct {
 	changes  []Change
 	stations []fsm.StationRow
 	follows  []hub.Succession
+	home     string // see Home
 }
+
+// Home holds, under HomeKey, the code of the province for which the hub was set up. It counts until the hub has stations.
+const Home docstore.Collection[string] = "province"
+
+// HomeKey is the key of the only document in Home.
+const HomeKey = "own"
 
 func readUnitHistory(v *fsm.View) (l unitHistory, err error) {
 	l.table = make(map[string][]fsm.UnitRow)
 	follows, unread := hub.Successions.Get(v, hub.SuccessionsKey)
-	l.follows = follows.Value
+	home, homeErr := Home.Get(v, HomeKey)
+	l.follows, l.home = follows.Value, home.Value
 	l.changes, err = Changes(v)
-	err = cmp.Or(err, unread, v.Units(func(u fsm.UnitRow) error {
+	err = cmp.Or(err, unread, homeErr, v.Units(func(u fsm.UnitRow) error {
 		l.table[u.Code] = append(l.table[u.Code], u)
 		return nil
 	}), v.Stations(func(s fsm.StationRow) error {
@@ -160,6 +169,7 @@ func (l unitHistory) province() (p Province) {
 		if len(votes) > 1 {
 			p.Code = ""
 		}
+		p.Code = cmp.Or(l.home, p.Code)
 	}
 	return ProvinceOf(p.Code)
 }

@@ -51,6 +51,8 @@ func (all List) quorum() check.Check {
 	case !slices.ContainsFunc(all, func(s Server) bool { return s.Leader }):
 		c.Text = i18n.Text{Vi: "Chưa có máy dẫn nên cụm chưa nhận.", En: "The hub takes nothing until it has a leader."}
 		c.Remedy = i18n.Text{Vi: "Sau một phút vẫn thế thì kiểm tra mạng giữa các máy.", En: "If this lasts a minute, check the network between the servers."}
+	case !Risk(voters).IsZero():
+		return c.Passed(all[0].asked, pollLife, i18n.Sprintf("%d/%d máy đang chạy. %s", "%d of %d servers are up. %s", working, voters, Risk(voters)))
 	case spare == 0:
 		return c.Passed(all[0].asked, pollLife, i18n.Sprintf("%d/%d máy đang chạy. Mất một máy là ngừng nhận; nên có ba máy chạy.",
 			"%d of %d servers are up. The hub stops if one fails; three should run.", working, voters))
@@ -59,6 +61,19 @@ func (all List) quorum() check.Check {
 			"%d of %d servers are up. The hub tolerates the loss of %d more.", working, voters, spare))
 	}
 	return c
+}
+
+// Risk says what a hub of one or two servers does not survive. It is zero for a larger one.
+func Risk(voters int) i18n.Text {
+	switch voters {
+	case 1:
+		return i18n.Text{Vi: "Chỉ có một máy: máy tắt là cụm ngừng nhận, hỏng ổ đĩa là phải khôi phục từ bản sao. Hãy thêm hai máy.",
+			En: "With one server, the hub stops while it is down, and must be restored from a backup if its disk is lost. Add two more."}
+	case 2:
+		return i18n.Text{Vi: "Hai máy chưa an toàn hơn một: máy nào tắt cụm cũng ngừng nhận, máy nào hỏng ổ đĩa cũng phải khôi phục từ bản sao. Hãy thêm máy thứ ba.",
+			En: "With two servers, the hub stops while either is down, and must be restored from a backup if either disk is lost. Add a third."}
+	}
+	return i18n.Text{}
 }
 
 func (s Server) check() check.Check {

@@ -32,6 +32,8 @@ type Service struct {
 	Practice func() bool
 	// AdmitDistrict handles a district server's enrollment.
 	AdmitDistrict enrolment.Authorizer
+	// AdmitServer handles the requests of a new hub node.
+	AdmitServer enrolment.Authorizer
 	// AssignDistrict assigns a station that joins or recovers through a district server to it.
 	AssignDistrict func(context.Context, staff.Actor, identity.District, ...journal.Station) error
 	// Log is the staff.Actor.Log of a station that recovers.

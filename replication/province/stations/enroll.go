@@ -40,6 +40,9 @@ func (o *Service) admit(ctx context.Context, k enrolment.Hello) (a enrolment.Adm
 	if k.Op == enrolment.OpJoinDistrict && o.AdmitDistrict != nil {
 		return o.AdmitDistrict(ctx, k)
 	}
+	if k.Op == enrolment.OpJoinServer && o.AdmitServer != nil {
+		return o.AdmitServer(ctx, k)
+	}
 	err = o.Hub.View(func(v *fsm.View) error {
 		switch k.Op {
 		case enrolment.OpLookup, enrolment.OpJoin:

@@ -267,6 +267,7 @@ func walkChanges(t *testing.T, n, leader *Node) {
 		courier  = "needs a station's file; its action is checked in cmd/tramxa/testdata/script/courier.txtar"
 		feed     = "needs PostgreSQL; its action is checked in package pgfeed"
 		members  = "needs a second node; checked in cmd/tramxa/provinceguide_test.go"
+		guided   = "needs the authority's key; its action is checked by TestHubSetupToPairedPhone"
 		releases = "needs a signed release; its action is checked by TestHubReleaseCommands"
 		restored = "needs a backup or a restored hub; its action is checked in cmd/tramxa/hubaccess_test.go"
 	)
@@ -279,6 +280,7 @@ func walkChanges(t *testing.T, n, leader *Node) {
 		"POST /chat-luong/chon-mau": book + "sample.txtar",
 		"POST /v1/courier":          courier, "POST /mang-den": courier,
 		"POST /v1/feed/start": feed, "POST /v1/feed/stop": feed, "POST /v1/feed/run": feed,
+		"POST /v1/setup": guided, "POST /v1/members/code": guided, "POST /trang-thai/may/ma": guided,
 		"POST /v1/members": members, "POST /trang-thai/may": members,
 		"POST /v1/releases": releases, "POST /v1/releases/ring": releases, "POST /phat-hanh": releases,
 		"POST /v1/backup": restored, "POST /v1/access/confirm": restored, "POST /v1/access/revoke": restored, "POST /sau-khoi-phuc": restored,

@@ -42,8 +42,9 @@ type backupRunner struct {
 
 	SameDisk func(a, b string) bool // if nil, sameDevice is used
 
-	onlyDataDisk atomic.Bool                        // every nightly folder is on the disk of the data
-	jobs         atomic.Pointer[schedule.Scheduler] // nil until RunJobs
+	changedFolders atomic.Pointer[[]string]           // nil until setFolders
+	onlyDataDisk   atomic.Bool                        // every nightly folder is on the disk of the data
+	jobs           atomic.Pointer[schedule.Scheduler] // nil until RunJobs
 
 	running      sync.Mutex
 	mu           sync.Mutex
@@ -117,20 +118,37 @@ func (a BackupResponse) Show(w io.Writer) error {
 
 // onDataDisk reports whether a folder is on the same disk as the node's data, so that both
 // would be lost together.
-func (h *backupRunner) onDataDisk(place string) bool {
+func (h *backupRunner) onDataDisk(place string) bool { return h.sameDisk(place, h.dir) }
+
+func (h *backupRunner) sameDisk(a, b string) bool {
 	if h.SameDisk != nil {
-		return h.SameDisk(place, h.dir)
+		return h.SameDisk(a, b)
 	}
-	return sameDevice(place, h.dir)
+	return sameDevice(a, b)
+}
+
+// folders returns the folders of the nightly backups.
+func (h *backupRunner) folders() []string {
+	if changed := h.changedFolders.Load(); changed != nil {
+		return *changed
+	}
+	return h.Config.Backup
+}
+
+// setFolders replaces the configured folders of a running node.
+func (h *backupRunner) setFolders(list []string) {
+	h.changedFolders.Store(&list)
+	h.compareDisks()
+	h.refresh()
 }
 
 func (h *backupRunner) isNightly(place string) bool {
-	return slices.ContainsFunc(h.Config.Backup, func(p string) bool { return filepath.Clean(p) == filepath.Clean(place) })
+	return slices.ContainsFunc(h.folders(), func(p string) bool { return filepath.Clean(p) == filepath.Clean(place) })
 }
 
 // compareDisks sets onlyDataDisk. The checks cannot look themselves, because a network folder may hang.
 func (h *backupRunner) compareDisks() {
-	h.onlyDataDisk.Store(len(h.Config.Backup) > 0 && !slices.ContainsFunc(h.Config.Backup, func(place string) bool { return !h.onDataDisk(place) }))
+	h.onlyDataDisk.Store(len(h.folders()) > 0 && !slices.ContainsFunc(h.folders(), func(place string) bool { return !h.onDataDisk(place) }))
 }
 
 func (h *backupRunner) backup(ctx context.Context, place string) (*hubbackup.Backup, error) {
@@ -252,7 +270,7 @@ func (n *Node) RunJobs(ctx context.Context) {
 	h := n.Backups
 	s := schedule.Scheduler{Dir: h.dir, Now: func() (time.Time, bool) { return n.Hub.Now(), true }, Log: h.log.For("schedule", h.Config.ID),
 		Jobs: []schedule.Job{n.Hub.NightlyJob()}}
-	if len(h.Config.Backup) > 0 {
+	if len(h.folders()) > 0 || n.setup.Guided() { // the setup may add a folder
 		s.Jobs = append(s.Jobs, h.Job())
 	}
 	go h.compareDisks()

@@ -41,7 +41,7 @@ func (h *backupRunner) Status() []folderStatus {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	list := []folderStatus{}
-	for _, place := range h.Config.Backup {
+	for _, place := range h.folders() {
 		key := filepath.Clean(place)
 		p, ok := h.seen[key]
 		p.Place, p.Unread = place, !ok
@@ -58,7 +58,7 @@ func (h *backupRunner) Status() []folderStatus {
 }
 
 func (h *backupRunner) refresh() {
-	for _, place := range h.Config.Backup {
+	for _, place := range h.folders() {
 		h.read(place)
 	}
 }

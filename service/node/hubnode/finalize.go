@@ -100,7 +100,7 @@ func (n *Node) finalize(ctx context.Context, by staff.Actor, to string, stations
 // if one is mounted. Nightly backups do not prune it.
 func (n *Node) finalizeFolder() string {
 	parent := filepath.Join(n.Backups.dir, "backups")
-	for _, place := range n.Config.Backup {
+	for _, place := range n.Backups.folders() {
 		if n.Backups.checkMounted(place) == nil {
 			parent = place
 			break

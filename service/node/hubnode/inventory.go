@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/setup"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 )
@@ -74,6 +75,7 @@ var RowKinds = []*inventory.Kind{
 	rows("signer-root", durable, "shelf/signer-roots"),
 	rows("alert-receiver", durable, "shelf/alert-receivers"),
 	rows("acme", durable, "shelf/acme"),
+	rows("setup", durable, "shelf/setup", "shelf/join-codes", "shelf/province"),
 }
 
 func rows(id string, class inventory.Class, patterns ...string) *inventory.Kind {
@@ -104,6 +106,9 @@ var FileKinds = []*inventory.Kind{
 	{ID: "pages-key", Class: durable, Patterns: []string{"pages.key"}, Remedy: "run 'tramxa hub pages --ca FILE'"},
 	{ID: "backup-key", Class: durable, Patterns: []string{hubbackup.KeyName}, Remedy: "run 'tramxa hub backup code --ca FILE'; earlier backups open with the earlier code"},
 	{ID: "settings", Class: durable, Patterns: []string{config.FileName}, Remedy: "correct the file; 'tramxa hub pages' sets the sites again"},
+	{ID: "setup", Class: durable, Patterns: []string{setup.StateFile}, Remedy: "remove the file and restart; the node keeps its settings, which 'tramxa hub pages' and 'tramxa hub backup code' then change"},
+	{ID: "authority-key", Class: durable, Patterns: []string{setup.AuthorityFile, setup.AuthorityFile + identity.RevokedSuffix}, // until the setup moves it
+		Remedy: "recover it from this node's backup with 'tramxa hub restore --code --ca FILE' and another --dir"},
 	{ID: "node-accounts", Class: durable, Patterns: []string{config.AccountsFile}, Backup: true, // holds no account from data level 4 on
 		Remedy: "remove the file and restart; below data level 4, add this node's operators again with 'tramxa hub operator add'"},
 	{ID: "audit-queue", Class: durable, Patterns: []string{auditQueue + "/"}, Remedy: "none; the audit log says that an entry was damaged"},
@@ -154,6 +159,10 @@ func damagedFiles(dir string) (list []DamagedFile) {
 	optional("pages.key", err)
 	_, err = hubbackup.LoadKeys(filepath.Join(dir, hubbackup.KeyName))
 	optional(hubbackup.KeyName, err)
+	_, _, err = setup.ReadState(dir)
+	check(setup.StateFile, err)
+	_, err = identity.LoadKey(filepath.Join(dir, setup.AuthorityFile))
+	optional(setup.AuthorityFile, err)
 	_, err = readAccounts(dir)
 	check(config.AccountsFile, err)
 	return list

@@ -23,6 +23,7 @@ var MemberCommand = op.Op{Use: "member", Short: "Add, remove, replace and revoke
 		Route: "POST /v1/members", Action: op.Send[oldMember](showMemberDone)},
 	{Use: "replace OLD ID=RAFT,LINK", Short: "Replace a node whose disk is lost", Example: "n3 n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub",
 		Route: "POST /v1/members", Action: op.Do((*Node).changeMembers, showMemberDone)},
+	codeCommand,
 	revokeCommand,
 }}
 

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/batch"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubclock"
 	"tramxa/replication/identity"
@@ -23,6 +24,7 @@ import (
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/movers"
+	"tramxa/replication/province/setup"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/tunnel"
@@ -71,6 +73,7 @@ type Node struct {
 
 	ready   *readiness
 	acme    *acmecert.Manager
+	setup   *setup.Service
 	monitor *monitor.Monitor
 	metrics *metricsServer
 
@@ -148,6 +151,9 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }, func() *movers.Matcher { return n.Movers() }}
 	office, relay := officeOf(h, node.Pin), newDistricts(h, node, log)
 	office.AdmitDistrict, office.AssignDistrict = relay.Admit, relay.Assign
+	office.AdmitServer = func(ctx context.Context, k enrolment.Hello) (enrolment.Admission, error) {
+		return n.setup.Admit(ctx, k)
+	}
 	office.Log = func(ctx context.Context, e staff.Entry) error { return n.logEntry(ctx, e) }
 	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h.Releases, Province: h, Mailboxes: h.Mail,
 		Enroll: audited.gate(office), Districts: relay, Log: log.For("link", c.ID)})

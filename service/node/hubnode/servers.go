@@ -59,7 +59,7 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 
 // localChecks returns the checks that only this node can make.
 func (n *Node) localChecks() check.List {
-	list := append(n.Hub.Checks(), n.pageKeyChecks()...)
+	list := slices.Concat(n.Hub.Checks(), n.pageKeyChecks(), n.setup.Checks())
 	if jobs := n.Backups.jobs.Load(); jobs != nil {
 		// A folder's own check has the failure, but forgets it at a restart.
 		list = append(list, slices.DeleteFunc(jobs.Checks(), func(c check.Check) bool { return c.Name == "job.backup" && n.Backups.failure() != nil })...)
@@ -90,6 +90,9 @@ func showServers(w io.Writer, all servers.List) error {
 		} else {
 			fmt.Fprintf(&b, "server %s is %s since %s, %d commands behind, %.1f GB free\n", s.ID, s.State, cliout.ShortTime(s.Since), s.Behind, float64(s.Machine.Free)/(1<<30))
 		}
+	}
+	if _, voters := all.CountVoters(); !servers.Risk(voters).IsZero() {
+		fmt.Fprintln(&b, "note:", servers.Risk(voters).En)
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 	"tramxa/service/node/op"
 )
 
@@ -38,15 +39,19 @@ func showUnits(w io.Writer, list []fsm.UnitRow) error {
 }
 
 func (n *Node) importUnits(r *http.Request) (any, error) {
-	taken, bad, err := n.ImportUnits(r.Context(), r.Body)
+	return n.addUnits(r.Context(), n.console(), r.Body)
+}
+
+func (n *Node) addUnits(ctx context.Context, by staff.Actor, list io.Reader) (any, error) {
+	taken, bad, err := n.ImportUnits(ctx, list)
 	if err != nil {
 		return nil, err
 	}
 	if len(bad) > 0 {
 		return nil, hint.Wrap(fmt.Errorf("%d lines are invalid, the first: %w", len(bad), bad[0]), "nothing was imported; correct the file and import it again")
 	}
-	logged := n.audit(r.Context(), n.console(), "units.import", fmt.Sprint(taken))
-	national, err := n.PublishCommunes(r.Context(), nil)
+	logged := n.audit(ctx, by, "units.import", fmt.Sprint(taken))
+	national, err := n.PublishCommunes(ctx, nil)
 	if errors.Is(err, hub.ErrOldNodes) { // the table does not need the document store
 		national, err = communes.Size{}, nil
 	}

@@ -1,0 +1,123 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/pagecache"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/identity"
+	"tramxa/replication/province/staff"
+)
+
+// HasAuthority reports whether the authority key may still be in this node's directory.
+func (s *Service) HasAuthority() bool {
+	_, err := os.Lstat(filepath.Join(s.Dir, AuthorityFile))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// KeyFile returns the path at which the authority key was last seen on a drive, or "".
+func (s *Service) KeyFile() string {
+	set, _ := s.settings() // the path is only a suggestion
+	return set.KeyCopy
+}
+
+var errOtherAuthority = i18n.NewError("Đây là khóa gốc của một máy chủ tỉnh khác.", "This is the authority key of another hub.")
+
+// LoadAuthority reads the authority key from the named file or folder or, if name is empty, from this node's directory.
+func (s *Service) LoadAuthority(name string) (ed25519.PrivateKey, error) {
+	if name == "" && !s.HasAuthority() {
+		return nil, i18n.NewError("Việc này cần khóa gốc. Hãy cắm USB khóa gốc vào máy chủ này, rồi gõ đường dẫn của tệp khóa.",
+			"This needs the authority key. Mount its USB drive on this server, and name the key's file.")
+	}
+	name = cmp.Or(name, s.Dir)
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		name = filepath.Join(name, AuthorityFile)
+	}
+	key, err := identity.LoadKey(name)
+	if err != nil {
+		return nil, &i18n.Error{Err: err, Text: i18n.Sprintf("Không đọc được khóa gốc ở %s. USB đã gắn vào máy chủ %s cho người dùng tramxa chưa?",
+			"Cannot read the authority key at %s. Is the USB drive mounted on server %s for the user tramxa?", name, s.ID)}
+	}
+	if identity.NewCA(key).Pin() != s.Pin {
+		return nil, errOtherAuthority
+	}
+	return key, nil
+}
+
+// ErrNotDrive means that a folder seems to be on one of the server's own disks.
+var ErrNotDrive = i18n.NewError("Thư mục này có vẻ nằm trên chính máy chủ. USB đã được gắn vào đó chưa?", "This folder seems to be on the server itself. Is the USB drive mounted there?")
+
+// MoveAuthority copies the authority key to folder, reads it back, and only then removes it from this node.
+// It returns ErrNotDrive for a doubtful folder unless sure is set. An interrupted call can be repeated.
+func (s *Service) MoveAuthority(ctx context.Context, by staff.Actor, folder string, sure bool) error {
+	if err := by.MayManage(); err != nil {
+		return err
+	}
+	key, err1 := s.LoadAuthority("")
+	set, err2 := s.settings()
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	if err := s.checkDrive(folder, set, sure); err != nil {
+		return err
+	}
+	name := filepath.Join(folder, AuthorityFile)
+	if err := s.copyAuthority(name, key); err != nil {
+		return err
+	}
+	if err := s.change(ctx, by, "setup.authority", name, func(set *settings) { set.KeyCopy = name }); err != nil {
+		return err
+	}
+	own := filepath.Join(s.Dir, AuthorityFile)
+	_ = os.Remove(own + identity.RevokedSuffix) // only 'hub member revoke' writes it
+	return cmp.Or(os.Remove(own), vfs.OS.SyncDir(s.Dir))
+}
+
+func (s *Service) checkDrive(folder string, set settings, sure bool) error {
+	target, err := filepath.EvalSymlinks(folder)
+	dir, _ := filepath.Abs(s.Dir) // the node has opened it
+	dir, _ = filepath.EvalSymlinks(dir)
+	below, _ := filepath.Rel(dir, target)
+	switch state := s.current(); {
+	case !s.usesSheet(state, set) || !state.ownsSheet(set): // the backups have the only other copy
+		return i18n.NewError("Hãy làm phiếu khôi phục trên máy này trước: mất USB thì chỉ nhờ phiếu mới lấy lại được khóa.",
+			"Make the recovery sheet on this server first: if the drive is lost, only the sheet recovers the key.")
+	case !filepath.IsAbs(folder) || err != nil:
+		return i18n.Errorf("Máy chủ không thấy thư mục “%s”. Hãy gắn USB, rồi gõ đường dẫn đầy đủ.", "The server has no folder %q. Mount the drive, and give its absolute path.", folder)
+	case filepath.IsLocal(below):
+		return i18n.NewError("Đây là thư mục dữ liệu của máy chủ. Hãy chọn thư mục của USB.", "This is the server's data directory. Choose the USB drive's folder.")
+	case !sure && (s.Node.SameDisk(target, dir) || s.Node.SameDisk(target, "/") || s.Node.SameDisk(target, set.Backup) || isTemporary(target)):
+		return ErrNotDrive
+	}
+	return nil
+}
+
+func (s *Service) copyAuthority(name string, key ed25519.PrivateKey) error {
+	revoked, err := s.Hub.Revocations()
+	if err != nil {
+		return err
+	}
+	if err := identity.SaveKey(name, key); err != nil && !errors.Is(err, identity.ErrExists) {
+		return &i18n.Error{Err: err, Text: i18n.Sprintf("Không ghi được vào %s. USB phải gắn dưới /media, cho người dùng tramxa ghi.",
+			"Cannot write to %s. The drive must be mounted below /media, writable for the user tramxa.", filepath.Dir(name))}
+	}
+	if f, err := os.Open(name); err == nil { // otherwise LoadKey fails too
+		pagecache.Drop(f) // so that the drive is read
+		_ = f.Close()
+	}
+	if read, err := identity.LoadKey(name); err != nil || !read.Equal(key) {
+		return &i18n.Error{Err: err, Text: i18n.Sprintf("Tệp %s đọc lại không phải khóa của máy chủ này. Khóa vẫn còn trên máy. Hãy dùng USB khác.",
+			"%s does not read back as this hub's key. The key is still on the server. Use another drive.", name)}
+	}
+	if len(revoked) > 0 {
+		return revoked.Write(vfs.OS, name+identity.RevokedSuffix)
+	}
+	return nil
+}

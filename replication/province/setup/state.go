@@ -1,0 +1,122 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/acmecert"
+)
+
+// Names in a node's directory.
+const (
+	StateFile     = "setup.json"
+	AuthorityFile = "authority.key"
+)
+
+// The values of Shared.Phones. It is empty until the operator has chosen.
+const (
+	ACME  = "acme"
+	Proxy = "proxy"
+)
+
+// Shared holds the choices that every node applies to its configuration.
+type Shared struct {
+	Name   string   `json:"name"`             // the hub's public name, with a port unless that is 443
+	Backup string   `json:"backup,omitempty"` // the folder
+	Phones string   `json:"phones,omitempty"` // where the phones' site gets its certificate
+	Proxy  []string `json:"proxy,omitempty"`
+}
+
+type settings struct {
+	Shared
+	Serial    uint64    `json:"serial"`               // counts the changes
+	BackupKey []byte    `json:"backup_key,omitempty"` // hubbackup.Keys without the authority key
+	SheetAt   time.Time `json:"sheet_at,omitzero"`
+	KeyNode   string    `json:"key_node,omitempty"` // the node that created the authority key
+	KeyCopy   string    `json:"key_copy,omitempty"` // the path at which that node has read it back
+}
+
+const (
+	settingsDocs docstore.Collection[settings] = "setup"
+	settingsKey                                = "settings"
+)
+
+// Applied is what a node has taken from the settings.
+type Applied struct {
+	Shared
+	Serial    uint64   `json:"serial"`
+	Hosts     []string `json:"hosts,omitempty"`      // of all nodes, sorted
+	BackupKey []byte   `json:"backup_key,omitempty"` // SHA-256
+}
+
+// Inherited is the part of State that a new server gets from the hub.
+type Inherited struct {
+	Guided  bool    `json:"guided,omitempty"` // 'hub setup' created the hub, and this node applies its settings
+	Applied Applied `json:"applied"`
+
+	// The addresses on which the phones' site listens once it is turned on.
+	Phones      string `json:"phones,omitempty"`
+	PhonesPlain string `json:"phones_plain,omitempty"`
+}
+
+// State is a node's own progress. The commands write it before the node first runs, and then only the node does.
+type State struct {
+	Inherited
+	BackupDue bool `json:"backup_due,omitempty"` // the folder or the key has changed since the last attempt
+
+	Code  []byte `json:"code,omitempty"` // Code.ID of the code with which this server joins
+	Claim []byte `json:"claim,omitempty"`
+
+	Link      []byte    `json:"link,omitempty"` // SHA-256 of the one-time link's token
+	LinkUntil time.Time `json:"link_until,omitzero"`
+
+	// OwnKey includes the authority key. This node uses it instead of the shared backup key whose SHA-256 is OwnKeyFor.
+	OwnKey    []byte `json:"own_key,omitempty"`
+	OwnKeyFor []byte `json:"own_key_for,omitempty"`
+
+	ACME   *acmecert.Settings `json:"acme,omitempty"` // to be started once the site listens
+	ACMEBy string             `json:"acme_by,omitempty"`
+}
+
+// stateFile is the format of StateFile.
+type stateFile struct {
+	Version int   `json:"version"`
+	State   State `json:"state"`
+}
+
+const stateVersion = 1
+
+// ReadState reads the state in dir. It reports false if there is none.
+func ReadState(dir string) (_ State, found bool, _ error) {
+	var f stateFile
+	name := filepath.Join(dir, StateFile)
+	b, err := vfs.ReadFile(vfs.OS, name, 256<<10)
+	if errors.Is(err, fs.ErrNotExist) {
+		return State{}, false, nil
+	}
+	if err == nil {
+		err = crcjson.Decode(b, &f)
+	}
+	if err == nil && f.Version != stateVersion {
+		err = fmt.Errorf("unknown version %d", f.Version)
+	}
+	if err != nil {
+		return State{}, true, fmt.Errorf("%s: %w", name, err)
+	}
+	return f.State, true, nil
+}
+
+// Write stores s in dir.
+func (s State) Write(dir string) error {
+	b, err := crcjson.Encode(stateFile{stateVersion, s})
+	if err != nil {
+		return err
+	}
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, StateFile), b, 0o600)
+}
