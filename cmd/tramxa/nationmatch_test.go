@@ -236,11 +236,11 @@ func (m *nationMatch) nationalPages(double plantedWoman) {
 	// The guide moves one of this region's three provinces to another on a fixed day.
 	m.find(`Đông Nam Bộ <span class="tag warn">thiếu [12] tỉnh`, m.user.page(http.StatusOK, "/di-cu?theo=vung&nam="+year))
 	m.find(`\nHà Nội,0,(0,)?1,0,1\r?\n`, m.user.page(http.StatusOK, "/di-cu/bang/csv"))
-	if published := m.user.page(http.StatusOK, "/di-cu/bang/csv?cong-bo&nam="+year); regexp.MustCompile(`,[1-4][,\r\n]`).MatchString(published) || !strings.Contains(published, ",*") {
+	if published := m.user.page(http.StatusOK, "/di-cu/bang/csv?cong-bo&nam="+year); regexp.MustCompile(`,[1-7][,\r\n]`).MatchString(published) || !strings.Contains(published, ",*") {
 		m.t.Errorf("the table for publication is\n%s", published)
 	}
 	m.user.page(http.StatusOK, "/di-cu/bang/xlsx?cong-bo&nam="+year)
-	for _, path := range []string{"/di-cu?nam=1999", "/di-cu/danh-sach?tinh=x", "/di-cu/bang/csv?cong-bo"} {
+	for _, path := range []string{"/di-cu?nam=1999", "/di-cu/danh-sach?tinh=x"} {
 		m.user.page(http.StatusNotFound, path)
 	}
 	if page := m.user.page(http.StatusOK, "/di-cu/danh-sach?tinh=52"); !strings.Contains(page, double.name) || strings.Contains(page, double.number) || strings.Contains(page, "Phan Thị Hai") {

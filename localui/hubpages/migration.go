@@ -146,12 +146,11 @@ func (p migrationPages) start(w http.ResponseWriter, r *http.Request, v *localui
 	return localui.Redirect(w, r, migrationPath)
 }
 
-// download sends the matrix. Only the table of one year by provinces can be published, because a second
-// table with sums of its cells could reveal the hidden ones.
+// download sends the matrix, rounded if it is for publication.
 func (p migrationPages) download(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b, flows, err := p.read(r, v)
 	publish := r.URL.Query().Has("cong-bo")
-	if err != nil || b.Result == nil || publish && (b.ByRegion || flows.year == 0) {
+	if err != nil || b.Result == nil {
 		return cmp.Or(err, localui.ErrNotFound)
 	}
 	return flows.download(w, r, v, publish, append(b.Notes, v.Text("migration.ways_about"), v.Text("migration.as_of", "time", b.When))...)

@@ -175,14 +175,14 @@ func TestBoardLeadsToQuartersAndEditions(t *testing.T) {
 	o.open("/?ky=2026-Q2", nil, 200, "Lần 2: 10/07/2026")
 }
 
-func TestOpenDataOffersNoBarredPeriod(t *testing.T) {
+func TestOpenDataOffersUnpublishedPeriods(t *testing.T) {
 	o := officerOf(t, synthetic.ProvinceOptions{Communes: 2, Persons: 50, Months: 12, Signed: -1})
 	const page = "/co-quan/du-lieu-mo"
 	o.open(page, nil, 200, `<option value="2025-09"`, `<option value="2025-Q3"`)
-	// An earlier release stored no decisions with a year.
+	// An earlier release published the year.
 	o.must(docstore.Write(t.Context(), o.Hub, docstore.Collection[opendata.Edition]("open-data").Set("2025", opendata.Edition{Year: 2025})))
-	o.open(page, nil, 200, `!<option value="2025`, `<option value="2026-01"`, `<option value="2026-Q1"`)
-	o.open(page, url.Values{"year": {"2025-09"}, "do": {"publish"}}, 422, "lộ số đã ẩn", "Hãy chọn một kỳ của năm khác")
+	o.open(page, url.Values{"year": {"2025-09"}, "do": {"publish"}, "incomplete": {"1"}}, 200, "làm tròn đến 5", "Tệp này không làm tròn")
+	o.open(page, nil, 200, `!<option value="2025"`, `!<option value="2025-09"`, `<option value="2025-Q3"`)
 }
 
 func (o *monthOfficer) chasesTheLate() {

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -228,7 +229,11 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Command("POST /v1/token/extend", fmt.Sprintf(`{"id":%q,"until":"%s"}`, made.ID, later), "token.extend")
 	w.Command("POST /v1/token/revoke", `"`+made.ID+`"`, "token.revoke")
 	field := regexp.MustCompile(`name="id" value="(\w+)"`)
-	id := "id=" + string(field.FindSubmatch(w.Get("/co-quan/cap"))[1])
+	page := string(w.Get("/co-quan/cap"))
+	if !strings.Contains(page, `value="rounded" checked`) {
+		t.Errorf("got the form %s, want rounded counts preselected", page)
+	}
+	id := "id=" + field.FindStringSubmatch(page)[1]
 	w.Page("POST /co-quan/cap", id+"&agency=Sở Nội vụ&purpose=Bầu cử&exact=1", "token.issue")
 	w.Page("POST /co-quan/so-nho", id, "token.hide_small")
 	w.Page("POST /co-quan/so-nho", id+"&counts=rounded", "token.round")
