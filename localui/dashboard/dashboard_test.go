@@ -74,6 +74,9 @@ func (o fixture) logIn(t *testing.T, login string) {
 
 var unfinished = regexp.MustCompile(`NaN|Inf\b|\{[a-z]+\}|[> ]atlas\.\w+|%!`)
 
+// scriptTexts matches the attributes whose placeholders a script fills in.
+var scriptTexts = regexp.MustCompile(` data-[a-z-]+="[^"]*"`)
+
 func answered(t *testing.T, r *http.Response, status int, parts ...string) string {
 	t.Helper()
 	defer r.Body.Close()
@@ -81,8 +84,8 @@ func answered(t *testing.T, r *http.Response, status int, parts ...string) strin
 	if r.StatusCode != status {
 		t.Fatalf("%s: status %d, want %d", r.Request.URL, r.StatusCode, status)
 	}
-	if strings.HasPrefix(body, "<!doctype") && unfinished.MatchString(body) {
-		t.Errorf("%s shows %q", r.Request.URL, unfinished.FindString(body))
+	if shown := scriptTexts.ReplaceAllString(body, ""); strings.HasPrefix(body, "<!doctype") && unfinished.MatchString(shown) {
+		t.Errorf("%s shows %q", r.Request.URL, unfinished.FindString(shown))
 	}
 	holds(t, html.UnescapeString(body), parts...)
 	return body
@@ -281,8 +284,14 @@ func (o fixture) outsider(t *testing.T) {
 	}
 	answered(t, o.upload(nil), http.StatusForbidden)
 	answered(t, must(o.client.Get(o.url+"/thong-ke/chuyen-sau")), http.StatusForbidden)
-	if text := o.get(t, "/du-bao?noi=99003", "Nhu cầu từng năm"); smallCell.MatchString(text) || strings.Contains(text, "Tháp dân số") {
-		t.Error("the forecast gives another office small counts")
+	forecast := o.get(t, "/du-bao?noi=99003", "Nhu cầu từng năm")
+	for at, text := range pageCells(forecast) {
+		if len(text) == 1 && "1" <= text && text <= "7" && !strings.Contains(at[1], "triệu đồng") {
+			t.Errorf("%q: got %s in another office's forecast, want a hidden count", at, text)
+		}
+	}
+	if strings.Contains(forecast, "Tháp dân số") {
+		t.Error("got the exact pyramid in another office's forecast, want none")
 	}
 	for _, page := range []string{"/thong-ke/bang?chi-so=deaths&ky=2026-03", "/nien-giam?so-nho=1"} {
 		if text := o.get(t, page, ">×<"); smallCell.MatchString(text) && page != "/nien-giam?so-nho=1" || strings.Contains(text, "Lưu hành nội bộ") {

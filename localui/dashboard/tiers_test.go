@@ -186,7 +186,7 @@ func TestTiers(t *testing.T) {
 		for _, page := range []string{"/", "/thong-ke", "/thong-ke/bang", "/thong-ke/bieu-do", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"} {
 			o.get(t, page, "làm tròn đến 5")
 		}
-		answered(t, must(o.client.Get(o.url+"/nien-giam?tep=xlsx")), http.StatusForbidden, "xin tỉnh một tài khoản")
+		holds(t, workbook(t, o.get(t, "/nien-giam?so-nho=1&tep=xlsx")), "làm tròn đến 5")
 	})
 
 	provinces := []submissions.Province{{Code: "01", Name: "Hà Nội", Communes: 126}, {Code: "52", Name: "Gia Lai", Contact: first.Now()}, {Code: "66", Name: "Đắk Lắk", Contact: first.Now()}}

@@ -30,7 +30,7 @@ func TestRolloutProgress(t *testing.T) {
 		"geometry":{"type":"Polygon","coordinates":[[[108,14],[108.1,14],[108.1,14.1],[108,14.1],[108,14]]]}}]}`
 	_, err := figures.ImportOutlines(t.Context(), o.Hub, strings.NewReader(outline), population.DateOf(o.Now()))
 	o.must(err)
-	const partial, onMap = "chưa phải của toàn tỉnh", "Hoàng Sa"
+	const partial, onMap = "chỉ của các xã đã có sổ", "Hoàng Sa"
 	o.open("/thong-ke", nil, http.StatusOK, "!<progress", "!"+partial, onMap)
 	o.open("/tram", nil, http.StatusOK, "!Xã chưa tham gia")
 

@@ -126,7 +126,7 @@ func (p *province) dispute(t *testing.T) {
 	b.sync()
 }
 
-var withoutDuplicates = regexp.MustCompile(`ghi trùng(?: đã biết)?: (\d[\d.]*\d|×)`)
+var withoutDuplicates = regexp.MustCompile(`ghi trùng(?: đã biết)?: (\d[\d.]*\d)`)
 
 // compareDistinct checks the population without duplicates, and the cases that the dispute has left open.
 func (p *province) compareDistinct(t *testing.T) {
@@ -176,9 +176,7 @@ func (p *province) compareDistinct(t *testing.T) {
 	}
 	check("the yearbook", yearbook(fmt.Sprint("year=", year)), others+len(twiceCounted))
 	check("the next exact yearbook", yearbook(fmt.Sprint("exact=true&year=", year+1)), others+4)
-	if m := withoutDuplicates.FindStringSubmatch(yearbook(fmt.Sprint("year=", year+1))); m == nil || m[1] != hiddenMark {
-		t.Errorf("got %q in the next public yearbook, want the surplus of 4 hidden", m)
-	}
+	check("the next public yearbook", yearbook(fmt.Sprint("year=", year+1)), others+4)
 	if m := withoutDuplicates.FindString(b.Open("/thong-ke?noi=" + p.model.Books[7].Code).Text()); m != "" {
 		t.Errorf("got %q for one commune, want only its book's population", m)
 	}

@@ -56,7 +56,6 @@ func (r rule) indicators(place families.Place, in period) map[string]figure {
 		}
 		switch terms := rateTerms[code]; {
 		case !f.Known:
-			count("", f.Count)
 		case code == "fertility":
 			women := place.Population(in.To, families.Women(15, 49))
 			births, scale := count("births", f.Count), float64(count("", women))/float64(women)
