@@ -5,6 +5,7 @@ package hubpages_test
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -150,4 +151,16 @@ func TestWordReportComparesTheSamePlaces(t *testing.T) {
 	o.Write(1, home)
 	documenttest.Holds(t, documenttest.Text(t, o.open("/tong-hop.docx?ky=2026-Q2", nil, 200)), "chỉ tính 2/3 xã, phường", "không tính: "+o.Places[0].Title(),
 		birthsCompared(monthsOf(t, "2026-Q2"), o.Places[1:]...))
+}
+
+// Books that opened after the start of last year's period must not look like growth.
+func TestWordReportDuringRollOut(t *testing.T) {
+	o := officerOf(t, synthetic.ProvinceOptions{Communes: 5, Persons: 120, Months: 19, Signed: -1, Punctual: true, Clean: true, RollOut: true})
+	m := monthsOf(t, "2026-Q1")
+	text := documenttest.Text(t, o.open("/tong-hop.docx?ky=2026-Q1", nil, 200))
+	early := slices.DeleteFunc(slices.Clone(o.Places), func(p *synthetic.ProvinceCommune) bool { return p.Since > m.From-12 })
+	if len(early) == 0 || len(early) == len(o.Places) {
+		t.Fatalf("got %d early books of %d, want some", len(early), len(o.Places))
+	}
+	documenttest.Holds(t, text, birthsCompared(m, early...), fmt.Sprintf("Mục này chỉ tính %d/%d", len(early), len(o.Places)))
 }
