@@ -158,8 +158,8 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	if !s.CanRecord(population.KindFiguresGiven) {
-		return localui.ErrNotFound
+	if err := s.RequireDataLevel(population.KindFiguresGiven); err != nil {
+		return err
 	}
 	if b.Key == "" {
 		if b.Key, err = s.NewFormKey(v); err != nil {

@@ -39,8 +39,8 @@ type targetRow struct {
 }
 
 func (s *Pages) targetsScope(q url.Values) (year report.Months, hamlet string, err error) {
-	if !s.CanRecord(population.KindFiguresGiven) {
-		return year, "", localui.ErrNotFound
+	if err := s.RequireDataLevel(population.KindFiguresGiven); err != nil {
+		return year, "", err
 	}
 	year = report.YearOf(s.ThisMonth())
 	if at := q.Get("nam"); at != "" {
