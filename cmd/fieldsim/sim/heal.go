@@ -159,11 +159,21 @@ func isLeftover(e *model.Entry, title string, item *node, listed bool) bool {
 	case healthTitles[e.Kind] != "" || slices.Contains(slices.Collect(maps.Values(healthTitles)), title):
 		// A person's health entries are replayed one by one. A list gives its entries its own date.
 		return healthTitles[e.Kind] == title && (e.Kind == model.InUse || browser.Says(title+" "+e.Day.Format(dayLayout))(item))
+	case title == "Hủy việc đã ghi": // the item names the annulled entry's kind
+		if e.Kind != model.Undo {
+			return false
+		}
+		for target, kind := range changeKinds {
+			if browser.Says(target)(item) {
+				return e.Undoes.Kind == kind
+			}
+		}
+		return !browser.Says("Bổ sung người bỏ sót")(item) || e.Undoes.Kind == model.Missed
 	case changeKinds[title] != "":
 		return e.Kind == changeKinds[title]
 	case listed && title == "Bổ sung người bỏ sót": // a second record; the entries of the first are replayed
 		return e.Kind == model.Missed
 	}
 	// Deaths and annulments may be replayed without the person's other entries, and those without them.
-	return (e.Kind == model.Death) == (title == "Chết") && (e.Kind == model.Undo) == (title == "Hủy việc đã ghi")
+	return (e.Kind == model.Death) == (title == "Chết") && e.Kind != model.Undo
 }
