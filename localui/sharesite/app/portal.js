@@ -1,10 +1,10 @@
 // Dates a stored copy of the portal, and shortens and filters its table of places.
 
-import { byId, fill, fold, formatTime } from "./dom.js";
+import { byId, fold, formatTime } from "./dom.js";
 
 const stored = Number(document.querySelector("meta[name=tramxa-offline]")?.getAttribute("content"));
 if (stored) {
-  byId("stored").textContent = fill(byId("stored").dataset.text ?? "", { time: formatTime(stored) });
+  byId("stored").textContent = (byId("stored").dataset.text ?? "").replace("%s", formatTime(stored));
   byId("stored").hidden = false;
 }
 
