@@ -3,11 +3,15 @@ package phonesync_test
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/phonetest"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/localui/phonesync"
 )
 
@@ -101,6 +105,47 @@ func TestAcknowledgedRowsReturnAfterATheft(t *testing.T) {
 			}
 			if o.tell(phone); c.rows > 0 && fateOf(t, phone, o.slip, "d").Table != 3 {
 				t.Errorf("got the statuses %+v, want the row back on the phone", phone.Statuses)
+			}
+		})
+	}
+}
+
+// TestFormerMessageRecordsNothingTwice forwards an approved birth to a PC whose files are older than its register.
+func TestFormerMessageRecordsNothingTwice(t *testing.T) {
+	for _, lost := range [][]string{{phones.Dir}, {slip.Dir}, {phones.Dir, slip.Dir}} {
+		t.Run(strings.Join(lost, " and "), func(t *testing.T) {
+			o := newOffice(t)
+			old := o.phone(blin, true)
+			s := old.Slip(o.area, o.slip.Month)
+			old.Put(s, "b", 1, values("ho", "12", "child.name", "Nguyễn Văn Dũng", "child.sex", "male", "child.born", "5", "child.ethnicity", "1", "nguoi", "2", "place", "1"))
+			s.Done = true
+			message, err := old.Send(s)
+			o.take(message, err)
+			if got := o.approve().State(); got != slip.Approved {
+				t.Fatalf("got the slip's state %v, want it approved", got)
+			}
+			for _, dir := range lost {
+				o.succeed(os.RemoveAll(filepath.Join(o.Options.Dir, dir)))
+			}
+			o.rekeyed = true
+			o.open()
+			_, err = o.post.Exchange(t.Context(), &emptyInbox{})
+			o.succeed(err)
+			keys, err := old.Public()
+			o.succeed(err)
+			former := phonemsg.FromPhone{Kind: phonemsg.KindFormer, Former: &phonemsg.Former{Message: message, Signer: keys.Sign[:]}}
+			if got := o.take(o.phone(blin, true).Write(former)); got.Rejected() {
+				t.Fatalf("got %+v, want the message accepted", got)
+			}
+
+			before, _ := o.App.Store().Head()
+			_, err = o.desk.Approve(t.Context(), officer, o.slip, "đã hỏi")
+			if after, _ := o.App.Store().Head(); after != before {
+				t.Errorf("a second approval: got %d new records and the error %v, want no record", after-before, err)
+			}
+			next, err := o.desk.Slips.Get(slip.Key{Area: o.area, Month: o.slip.Month + 1})
+			if err != nil || len(next.Rows) > 0 {
+				t.Errorf("next month's slip: got %+v, %v, want no row", next.Rows, err)
 			}
 		})
 	}
