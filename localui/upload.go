@@ -31,6 +31,8 @@ var uploads = map[string]upload{
 	"/nhap/tep":             tableUpload,
 	"/so-lieu-truoc/tep":    tableUpload,
 	"/so-danh-sach/tep":     tableUpload,
+	"/dot/mau":              tableUpload,
+	"/dot/nhap":             tableUpload,
 	StaffListPath:           tableUpload,
 	CommunesPath:            {file: 16 << 20, advice: "file.split"},
 	SignedReportPath:        {file: inventory.MaxSignedPDF, advice: "file.rescan"},

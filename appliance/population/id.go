@@ -141,6 +141,10 @@ const (
 
 	// Types added in data level 6.
 	TypeComparisons EntityType = 18 // ID is 1: all comparisons with lists of events
+
+	// Types added in data level 7.
+	TypeRounds  EntityType = 19 // ID is 1: the openings and closings of all rounds
+	TypeAnswers EntityType = 20 // ID is the person's or household's: its answers in all rounds
 )
 
 // Ref identifies an entity whose state an entry changes.

@@ -38,7 +38,7 @@ func TestKinds(t *testing.T) {
 		if int(k) != i+1 || !ok || back != k || kinds[k].blank.Kind() != k {
 			t.Errorf("kind %d is %q, %v", k, k, back)
 		}
-		if sensitive := k.Group() == Health || k == KindCaseNoted; sensitive != (SensitivityClass(kinds[k].blank) == 1) ||
+		if sensitive := k.Group() == Health || k == KindCaseNoted || k == KindRoundAnswered; sensitive != (SensitivityClass(kinds[k].blank) == 1) ||
 			sensitive != (SensitivityClass(Amendment{By: kinds[k].blank}) == 1) {
 			t.Errorf("%s: class %d", k, SensitivityClass(kinds[k].blank))
 		}

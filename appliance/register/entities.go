@@ -124,6 +124,10 @@ func (v *View) AdoptedCirculars() []population.LiveEntry {
 	return v.LiveEntries(population.Ref{Type: population.TypeLayouts, ID: 1})
 }
 
+// IDsWithEntries returns the sorted ids of type t that any entry, live or annulled, refers to. It
+// ignores the limits of v.
+func (v *View) IDsWithEntries(t population.EntityType) []population.ID { return v.entities(t) }
+
 // entities returns the ids of type t that any entry, live or annulled, refers to.
 func (v *View) entities(t population.EntityType) (ids []population.ID) {
 	prefix := v.book.refsOfType(t)

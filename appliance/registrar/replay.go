@@ -286,7 +286,8 @@ func isReplayable(e population.Entry) bool {
 	switch e.(type) {
 	case nil, population.Unknown:
 		return false
-	case population.AreaDefined, population.AreaOriginSet, population.HouseholdVerified, population.HandoverGiven, population.ListCompared:
+	case population.AreaDefined, population.AreaOriginSet, population.HouseholdVerified, population.HandoverGiven, population.ListCompared,
+		population.RoundChanged, population.RoundAnswered:
 		return true
 	}
 	return population.GroupOf(e) != population.Office

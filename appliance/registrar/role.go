@@ -10,13 +10,15 @@ import (
 )
 
 // authorize checks that actor may write all entries of cmd. Actor 0 may only create the first
-// user of a station, and record what the hub says about the commune's stations.
+// user of a station, and record what the hub says about the commune's stations and the province's rounds.
 func authorize(v rules.View, actor uint32, cmd Command) error {
 	if actor == 0 {
 		if _, first := cmd.Entries[0].(population.UserCreated); first && len(cmd.Entries) == 1 && v.User(1) == nil {
 			return nil
 		}
-		if !slices.ContainsFunc(cmd.Entries, func(e population.Entry) bool { return !communepart.IsSetting(e) }) {
+		if !slices.ContainsFunc(cmd.Entries, func(e population.Entry) bool {
+			return !communepart.IsSetting(e) && e.Kind() != population.KindRoundChanged
+		}) {
 			return nil
 		}
 		return fmt.Errorf("%w: not logged in", ErrForbidden)

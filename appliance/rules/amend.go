@@ -151,7 +151,7 @@ func amendable(e population.Entry) bool {
 func annullable(e population.Entry) bool {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone, population.NoticeAnswered, population.DocumentKept,
-		population.AreaOriginSet, population.ListCompared:
+		population.AreaOriginSet, population.ListCompared, population.RoundAnswered:
 		return true
 	}
 	return amendable(e)

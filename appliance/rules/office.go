@@ -7,7 +7,7 @@ import (
 )
 
 // officeRules check entries of the group population.Office.
-var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, rulePost, ruleHandoverOnce, ruleNotice, ruleCase, ruleCompared}
+var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, rulePost, ruleHandoverOnce, ruleNotice, ruleCase, ruleCompared, ruleRound}
 
 func ruleOffice(x *Validation) {
 	for _, r := range officeRules {
@@ -243,4 +243,18 @@ func ruleCompared(x *Validation) {
 	x.need(!e.From.IsZero(), "from")
 	x.need(!e.To.IsZero() && !surelyBefore(e.To, e.From), "to")
 	x.need(e.Both >= e.Differ, "both")
+}
+
+// ruleRound (G01) checks that an entry of a round has the round's id and a day. Package round checks
+// the rest, because only it can read a definition.
+func ruleRound(x *Validation) {
+	switch e := x.e.(type) {
+	case population.RoundChanged:
+		x.need(e.Round != "", "round")
+		x.need(e.Step != 0, "step")
+		x.need(e.Date.Exact(), "date")
+	case population.RoundAnswered:
+		x.need(e.Round != "", "round")
+		x.need(e.Date.Exact(), "date")
+	}
 }
