@@ -1,0 +1,289 @@
+package questionnaire
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/lib/i18n"
+)
+
+// maxReasons bounds Form.FileOnly.
+const maxReasons = 40
+
+type compiler struct {
+	Form
+	choices map[string][]Row // by list
+	groups  []int            // the open groups, as in Item.Parent
+}
+
+// Compile returns the form that the rows of the sheets survey and choices define. Its errors are of type
+// *i18n.Error.
+func Compile(survey, choices []Row) (*Form, error) {
+	c := &compiler{Form: Form{Lists: make(map[string][]Choice)}, choices: make(map[string][]Row)}
+	for _, r := range choices {
+		if list := r.Cells["list_name"]; list != "" && r.Cells["name"] != "" {
+			c.choices[list] = append(c.choices[list], r)
+		}
+	}
+	for _, r := range survey {
+		if r.Cells["type"] != "" && constants[r.Cells["disabled"]] != "true" {
+			c.row(r)
+		} else if r.Cells["type"] == "" && r.Cells["name"] != "" {
+			c.unsupported(r.Line, "thiếu loại câu hỏi (type)", "the type is missing")
+		}
+	}
+	for _, g := range c.groups {
+		c.unsupported(c.Items[g-1].Row, "nhóm không có dòng kết thúc", "the group has no end")
+	}
+	c.checkReferences()
+	switch q := c.Questions(); {
+	case len(q) > MaxQuestions:
+		c.unsupported(q[MaxQuestions].Row, "bảng hỏi quá %d câu", "the questionnaire has more than %d questions", MaxQuestions)
+	case len(q) > ManyQuestions:
+		c.Warnings = append(c.Warnings, Reason{Text: i18n.Sprintf("Bảng hỏi có %d câu. Quá %d câu thì khó hỏi hết.", "The questionnaire has %d questions. More than %d are hard to ask.", len(q), ManyQuestions)})
+	}
+	if !c.Runs() {
+		c.keepQuestions()
+	}
+	if err := c.Validate(); err != nil {
+		return nil, err
+	}
+	return &c.Form, nil
+}
+
+func (c *compiler) unsupported(row int, vi, en string, args ...any) {
+	if r := (Reason{row, i18n.Sprintf(vi, en, args...)}); !slices.Contains(c.FileOnly, r) {
+		c.FileOnly = append(c.FileOnly, r)
+	}
+}
+
+// keepQuestions reduces a file-only form to what importing and counting need.
+func (c *compiler) keepQuestions() {
+	var items []Item
+	for _, it := range c.Questions() {
+		items = append(items, Item{Type: it.Type, Name: it.Name, Row: it.Row, Label: it.Label, List: it.List})
+	}
+	for _, list := range c.Lists {
+		for i := range list {
+			list[i].Columns = nil
+		}
+	}
+	slices.SortStableFunc(c.FileOnly, func(a, b Reason) int { return a.Row - b.Row })
+	if more := len(c.FileOnly) - maxReasons; more > 0 {
+		c.FileOnly = append(c.FileOnly[:maxReasons], Reason{Text: i18n.Sprintf("và %d lý do khác", "and %d more reasons", more)})
+	}
+	c.Items, c.Warnings = items, nil
+}
+
+var (
+	groupPattern  = regexp.MustCompile(`^(begin|end)[ _](group|repeat|lgroup|looped group|loop)\b`)
+	selectPattern = regexp.MustCompile(`^(select[ _]?(?:one|1)|select[ _]multiple|select all that apply)(?: from)? (\S+)( or[ _]other| or specify other)?$`)
+	// A default with a reference, a call or an operator is computed.
+	dynamicDefault = regexp.MustCompile(`\$\{|[\w-]\(| ([-+*|]|div|mod) |\d[+*]\d`)
+	externalSource = regexp.MustCompile(`\bex:|search\(`)
+
+	simpleTypes = map[string]Type{"text": Text, "string": Text, "integer": Integer, "int": Integer, "decimal": Decimal, "date": Date, "note": Note, "calculate": Calculate}
+	metadata    = strings.Fields("start end start_time end_time deviceid device_id imei subscriberid subscriber_id simserial sim_id phonenumber username email audit")
+	// A table of answers has no column for these types, or only a file's name or a position.
+	withoutText = strings.Fields("image photo audio video file background-audio geopoint gps geotrace geoshape start-geopoint xml-external csv-external")
+
+	// constants lists the words that pyxform accepts for true() and false().
+	constants = map[string]string{"yes": "true", "Yes": "true", "YES": "true", "true": "true", "True": "true", "TRUE": "true", "true()": "true",
+		"no": "false", "No": "false", "NO": "false", "false": "false", "False": "false", "FALSE": "false", "false()": "false"}
+)
+
+func (c *compiler) row(r Row) {
+	kind := strings.Join(strings.Fields(r.Cells["type"]), " ")
+	it := Item{Type: simpleTypes[kind], Name: r.Cells["name"], Row: r.Line, Label: truncate(r.Cells["label"], maxText),
+		Hint: truncate(r.Cells["hint"], maxText), Message: truncate(r.Cells["constraint_message"], maxText)}
+	if len(c.groups) > 0 {
+		it.Parent = c.groups[len(c.groups)-1]
+	}
+	if externalSource.MatchString(r.Cells["appearance"]) || r.Cells["intent"] != "" {
+		c.unsupported(r.Line, "không hỗ trợ dữ liệu hoặc ứng dụng bên ngoài", "external data and apps are not supported")
+	}
+	if r.Cells["trigger"] != "" {
+		c.unsupported(r.Line, "không hỗ trợ cột trigger", "the column trigger is not supported")
+	}
+	group, sel := groupPattern.FindStringSubmatch(kind), selectPattern.FindStringSubmatch(kind)
+	switch {
+	case group != nil:
+		c.group(r, it, group[1] == "begin", group[2])
+		return
+	case slices.Contains(metadata, strings.ReplaceAll(kind, " ", "_")):
+		return
+	case kind == "today":
+		it.Type, it.Calculate = Calculate, &Expr{Op: "today"}
+	case sel != nil:
+		if it.Type, it.List = SelectOne, sel[2]; strings.Contains(sel[1], "multiple") || strings.Contains(sel[1], "all") {
+			it.Type = SelectMultiple
+		}
+	case it.Type == "":
+		c.unsupported(r.Line, "không hỗ trợ loại câu hỏi “%s”", "the type “%s” is not supported", shorten(kind))
+		if it.Type = Text; slices.Contains(withoutText, kind) {
+			it.Type = Note
+		}
+	}
+	if it.Name == "" && it.Type == Note {
+		it.Name = "generated_note_name_" + strconv.Itoa(r.Line)
+	}
+	c.conditions(r, &it)
+	c.value(r, &it)
+	if it.Type.IsSelect() {
+		c.list(&it)
+	}
+	if c.add(it) && sel != nil && sel[3] != "" && it.List != "" {
+		c.other(it)
+	}
+}
+
+func (c *compiler) add(it Item) bool {
+	switch {
+	case !validName(it.Name):
+		c.unsupported(it.Row, "tên “%s” không hợp lệ, nên câu này bị bỏ", "the name “%s” is invalid, so this question is left out", shorten(it.Name))
+	case c.Item(it.Name) != nil:
+		c.unsupported(it.Row, "tên “%s” đã có ở trên, nên câu này bị bỏ", "the name “%s” is used above, so this question is left out", it.Name)
+	default:
+		c.Items = append(c.Items, it)
+		return true
+	}
+	return false
+}
+
+func (c *compiler) group(r Row, it Item, begins bool, kind string) {
+	switch {
+	case begins:
+		if kind != "group" {
+			c.unsupported(r.Line, "không hỗ trợ nhóm lặp (repeat)", "repeats are not supported")
+		}
+		if r.Cells["read_only"] != "" && constants[r.Cells["read_only"]] != "false" {
+			c.unsupported(r.Line, "không hỗ trợ nhóm chỉ đọc", "read-only groups are not supported")
+		}
+		c.Items = append(c.Items, Item{Type: Group, Row: it.Row, Parent: it.Parent, Label: it.Label, Relevant: c.expr(r, "relevant", "")})
+		c.groups = append(c.groups, len(c.Items))
+	case len(c.groups) == 0:
+		c.unsupported(r.Line, "nhóm không có dòng bắt đầu", "the group has no beginning")
+	default:
+		c.groups = c.groups[:len(c.groups)-1]
+	}
+}
+
+// expr compiles a cell. It returns nil if the cell is empty or unsupported.
+func (c *compiler) expr(r Row, column, self string) *Expr {
+	source := r.Cells[column]
+	if source == "" {
+		return nil
+	} else if op := constants[source]; op != "" && column != "choice_filter" {
+		return &Expr{Op: op}
+	}
+	e, why := parseExpr(source, self, column == "choice_filter")
+	if e == nil {
+		c.unsupported(r.Line, "cột %s: %s", "column %s: %s", column, why)
+	}
+	return e
+}
+
+func (c *compiler) conditions(r Row, it *Item) {
+	it.Relevant, it.Constraint = c.expr(r, "relevant", it.Name), c.expr(r, "constraint", it.Name)
+	if constants[r.Cells["required"]] != "false" {
+		it.Required = c.expr(r, "required", it.Name)
+	}
+	if it.Type.IsSelect() {
+		it.Filter = c.expr(r, "choice_filter", it.Name)
+	}
+}
+
+// value compiles the columns that give an item a value, or keep users from changing it.
+func (c *compiler) value(r Row, it *Item) {
+	locked := constants[r.Cells["read_only"]] == "true" || !it.IsQuestion()
+	if s := r.Cells["read_only"]; s != "" && constants[s] == "" {
+		c.unsupported(r.Line, "cột read_only chỉ nhận yes hoặc no", "the column read_only takes only yes or no")
+	}
+	if it.Default = r.Cells["default"]; it.Type == Date {
+		it.Default = strings.TrimSuffix(it.Default, " 00:00:00")
+	}
+	if dynamicDefault.MatchString(it.Default) || len(it.Default) > maxText {
+		c.unsupported(r.Line, "giá trị mặc định phải là hằng số", "the default must be a constant")
+	}
+	switch calculated := r.Cells["calculation"] != ""; {
+	case calculated:
+		hidden := it.Label == "" && it.Hint == ""
+		if it.Calculate, it.Default = c.expr(r, "calculation", it.Name), ""; it.IsQuestion() && (it.Type != Text || !locked && !hidden) {
+			c.unsupported(r.Line, "không hỗ trợ phép tính trong câu hỏi; hãy dùng loại calculate", "a calculation in a question is not supported; use the type calculate")
+		} else if hidden {
+			it.Type = Calculate
+		}
+	case locked && it.Default != "":
+		it.Calculate, it.Default = &Expr{Op: opString, Text: it.Default}, ""
+	case locked && it.IsQuestion(): // another program fills it in ODK
+		c.Warnings = append(c.Warnings, Reason{r.Line, i18n.Text{Vi: "câu chỉ đọc không có giá trị sẵn, nên người hỏi sẽ nhập", En: "a read-only question has no value, so the interviewer enters it"}})
+	}
+}
+
+// list adds the choices of a select question, with the columns that its filter reads.
+func (c *compiler) list(it *Item) {
+	rows := c.choices[it.List]
+	if len(rows) == 0 {
+		c.unsupported(it.Row, "trang choices không có danh sách “%s”", "the sheet choices has no list “%s”", shorten(it.List))
+		it.Type, it.List = Text, ""
+		return
+	}
+	if c.Lists[it.List] == nil {
+		for _, r := range rows {
+			c.Lists[it.List] = append(c.Lists[it.List], Choice{Name: r.Cells["name"], Label: truncate(cmp.Or(r.Cells["label"], r.Cells["name"]), maxText)})
+		}
+	}
+	if it.Type == SelectMultiple && slices.ContainsFunc(rows, func(r Row) bool { return len(strings.Fields(r.Cells["name"])) > 1 }) {
+		c.unsupported(it.Row, "mã đáp án của câu chọn nhiều có dấu cách", "a choice of a select_multiple has a space in its name")
+	}
+	seen := make(map[string]bool)
+	it.Filter.walk(func(e *Expr) {
+		if e.Op != opColumn || seen[e.Text] {
+			return
+		}
+		seen[e.Text] = true
+		for i, r := range rows {
+			if text, choice := r.Cells[exactColumn+e.Text], &c.Lists[it.List][i]; text != "" {
+				if choice.Columns == nil {
+					choice.Columns = make(map[string]string)
+				}
+				choice.Columns[e.Text] = text
+			}
+		}
+	})
+}
+
+// other adds the choice and the question that or_other stands for. As in pyxform, every question with the same
+// list gets the choice.
+func (c *compiler) other(it Item) {
+	if it.Filter != nil {
+		c.unsupported(it.Row, "or_other không dùng được với choice_filter", "or_other cannot be used with choice_filter")
+	}
+	if !slices.ContainsFunc(c.Lists[it.List], func(c Choice) bool { return c.Name == "other" }) {
+		c.Lists[it.List] = append(c.Lists[it.List], Choice{Name: "other", Label: "Khác"})
+	}
+	c.add(Item{Type: Text, Name: it.Name + "_other", Row: it.Row, Parent: it.Parent, Label: "Khác, ghi rõ",
+		Relevant: &Expr{Op: "selected", Args: []*Expr{{Op: opRef, Text: it.Name}, {Op: opString, Text: "other"}}}})
+}
+
+// checkReferences reports the expressions that refer to a group, to a device's data or to nothing.
+func (c *compiler) checkReferences() {
+	known := map[string]bool{AgeName: true, SexName: true}
+	for _, it := range c.Items {
+		known[it.Name] = it.Name != ""
+	}
+	for _, it := range c.Items {
+		for _, e := range it.expressions() {
+			reported := false
+			e.walk(func(e *Expr) {
+				if e.Op == opRef && !known[e.Text] && !reported {
+					reported = true
+					c.unsupported(it.Row, "${%s} không phải là một câu hỏi của bảng", "${%s} is not a question of the form", shorten(e.Text))
+				}
+			})
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package questionnaire
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/lib/testfiles"
+	"tramxa/appliance/population"
+)
+
+var facts = Facts{Today: population.Date{Year: 2026, Month: 12, Day: 30}, Born: population.Date{Year: 1960, Month: 12, Day: 31}, Sex: population.Female}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// readShared reads a public form, and returns it as a station or phone would decode it.
+func readShared(t *testing.T, name string) *Form {
+	t.Helper()
+	f, err := Read(must(tablereader.Read(bytes.NewReader(must(os.ReadFile(filepath.Join(testfiles.SharedDataPath(t, "xlsforms"), name+".xlsx")))))))
+	if err != nil {
+		t.Fatalf("%s: %v", name, err)
+	}
+	decoded := new(Form)
+	if err := json.Unmarshal(must(json.Marshal(f)), decoded); err != nil || decoded.Validate() != nil {
+		t.Fatalf("%s: got %v and %v after decoding, want no error", name, err, decoded.Validate())
+	}
+	return decoded
+}
+
+func TestPublicForms(t *testing.T) {
+	// The numbers include the questions that or_other adds.
+	for name, want := range map[string]int{"ramOP": 89, "s3_anthropometry": 14, "s4_missing_houses": 6, "s5_swab": 14,
+		"health_care_worker_generic_updated": 77, "household_ext": 7, "death_ext": 6} {
+		if f := readShared(t, name); !f.Runs() || len(f.Questions()) != want {
+			t.Errorf("%s: got %d questions and the reasons %v, want %d and none", name, len(f.Questions()), f.FileOnly, want)
+		}
+	}
+	for name, want := range map[string]string{"s1_household": "format-date()", "exitinterview_generic_updated": "repeats", "inventory_generic_updated": "geopoint",
+		"liberiaStdForm": "position()", "liberiaCoverage": "repeats", "liberiaCoverageVillageForm": "pulldata()", "FQ": "image", "eREC_Examination_Form": "external"} {
+		f := readShared(t, name)
+		if !slices.ContainsFunc(f.FileOnly, func(r Reason) bool { return r.Row > 1 && strings.Contains(r.Text.En, want) }) {
+			t.Errorf("%s: got the reasons %v, want a row with %q", name, f.FileOnly, want)
+		}
+	}
+}
+
+func TestInterviewsAgreeWithODK(t *testing.T) {
+	n := 0
+	for _, file := range must(filepath.Glob(filepath.Join(testfiles.SharedDataPath(t, "interviews"), "*.jsonl"))) {
+		f := readShared(t, strings.TrimSuffix(filepath.Base(file), ".jsonl"))
+		for line := range bytes.Lines(must(os.ReadFile(file))) {
+			var want struct {
+				Today                       population.Date
+				Answers                     map[string]string
+				Shown, Constraint, Required []string
+			}
+			if err := json.Unmarshal(line, &want); err != nil {
+				t.Fatal(err)
+			}
+			n++
+			answers := f.Defaults()
+			maps.Copy(answers, want.Answers)
+			v, got := f.Evaluate(answers, Facts{Today: want.Today}), map[Rule][]string{}
+			for i := range f.Items {
+				if f.Items[i].IsQuestion() && v.Shown(i) {
+					got["shown"] = append(got["shown"], f.Items[i].Name)
+				}
+			}
+			for _, p := range v.Problems() {
+				got[p.Rule] = append(got[p.Rule], p.Question)
+			}
+			for rule, want := range map[Rule][]string{"shown": want.Shown, Constraint: want.Constraint, Required: want.Required} {
+				if !slices.Equal(got[rule], want) {
+					t.Errorf("%s, interview %d, %s: got %v, want %v", filepath.Base(file), n, rule, got[rule], want)
+				}
+			}
+		}
+	}
+	if n != 60 {
+		t.Errorf("got %d interviews, want 60", n)
+	}
+}
+
+// sheet returns the rows of a table whose cells are separated by "|".
+func sheet(text string) []Row {
+	return readSheet(must(tablereader.Read(strings.NewReader(strings.ReplaceAll(text, "|", "\t")))).Sheets[0], "English", maxItems)
+}
+
+const testChoices = "list name|name|label|Zone\nyn|1|Có|a\nyn|0|Không|b\nyn|9|Không rõ, không nhớ|\n"
+
+func TestExpressions(t *testing.T) {
+	answers := map[string]string{"n": "07", "d": "2", "day": "2026-12-01", "many": "0 1", "skipped": "5"}
+	for source, want := range map[string]string{
+		"1 + 2 * 3 - -1": "8", "7 div 2": "3.5", "-7 mod 2": "-1", "1 div 0": "Infinity", "0 div 0": "", ".5+1.": "1.5",
+		"${empty} + 1": "", "${empty} = 0": "false", "${empty} != 0": "true", "${empty} < 1": "false", "${empty} = ''": "true",
+		"${skipped} = ''": "true", "${n} = 7": "true", "${n} = '7'": "true", "${d} = '2'": "false", "${d} = 2": "true", "${n}-1": "6",
+		"'10' > '9'": "true", "'b' > 'a'": "false", "'1.0' = '1'": "false", "'1.0' = 1": "true", "1 < 2 = true()": "true",
+		"not(${empty})": "false", "not('')": "true", "1 = 1 or 1 = 2 and 1 = 3": "true", "0 or 'x'": "x",
+		"today()": "2026-12-30", "today() - ${day}": "29", "${day} <= today()": "true", "${day} > '2026-11-30'": "true", "'2026-12-30' = today()": "true",
+		"${many}": "1 0", "selected(${many}, 0)": "true", "selected(${many}, ‘9’)": "false", "count-selected(${empty})": "0",
+		"string-length('Trạm')": "4", "if(${n} > 5, concat('a', ${n}, 1.50), 'b')": "a71.5", "${tuoi}": "65", "${gioi_tinh} = 2": "true",
+	} {
+		f := must(Compile(append(sheet("type|name|relevance\nint|n|\ndecimal|d|\ndate|day|\ntext|empty|\nselect all that apply yn|many|\n"+
+			"begin group|g|${n} = 1\ninteger|skipped|\nend_group||\n"), Row{10, map[string]string{"type": "calculate", "name": "x", "calculation": source}}), sheet(testChoices)))
+		if !f.Runs() {
+			t.Errorf("%s: got %v, want a form that runs", source, f.FileOnly)
+		} else if got := f.Evaluate(answers, facts).Value(f.index("x")); got != want {
+			t.Errorf("%s: got %q, want %q", source, got, want)
+		}
+	}
+}
+
+func TestFiltersOtherAndLanguages(t *testing.T) {
+	f := must(Compile(sheet("type|name|label::French|label::English|label::Tiếng Việt (vi)|choice_filter|required\n"+
+		"text|zone|Zone|Area|Vùng||yes\nselect_one yn|a|Un|In ${zone}||Zone != ${zone}|\nselect_one yn or_other|b|Deux||||\n"), sheet(testChoices)))
+	v := f.Evaluate(map[string]string{"zone": "a", "a": "9", "b": "other", "b_other": "x"}, facts)
+	if got, want := fmt.Sprint(f.Items[0].Label, "/", v.Expand(f.Items[1].Label), "/", f.Items[2].Label), "Vùng/In a/Deux"; got != want {
+		t.Errorf("got the labels %s, want %s", got, want)
+	}
+	if got, want := fmt.Sprint(v.Offered(1), v.Values()), "[{0 Không map[Zone:b]}] [{zone a} {b other} {b_other x}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got := v.Problems(); len(got) != 1 || got[0].Question != "a" || got[0].Rule != Invalid {
+		t.Errorf("got %v, want an invalid answer to a", got)
+	}
+}
+
+func TestMessagesNameTheRow(t *testing.T) {
+	var long strings.Builder
+	for i := range 401 {
+		fmt.Fprintf(&long, "text|q%d|\n", i)
+	}
+	for rows, want := range map[string]string{
+		"text|a|${b} = 1\ntext|b|${a} = 1\n":             "error: Row 2: a condition or calculation depends",
+		"begin group|g|${a} = 1\ntext|a|\nend group||\n": "error: Row 2: a condition",
+		long.String(): "error: Row 402: the questionnaire has more than 400",
+		long.String()[:strings.Index(long.String(), "text|q101|")]: "Row 102: the questionnaire has more than 100",
+		"text|a|\ntext|b|regex(${a}, 'x')\n":                       "Row 3: column relevant: the function regex()",
+		"text|a|../b = 1\n":                                        "Row 2: column relevant: XPath paths",
+		"text|a|${b} = 1\n":                                        "Row 2: ${b} is not a question",
+		"text|a|\ntext|a|\n":                                       "Row 3: the name “a” is used above",
+		"select_one none|a|\n":                                     "Row 2: the sheet choices has no list",
+		"text|a|" + strings.Repeat("(", 900) + "\n":                "Row 2: column relevant: the expression is too long",
+	} {
+		var got string
+		if f, err := Compile(sheet("type|name|relevant\n"+rows), nil); err != nil {
+			got = "error: " + err.(*i18n.Error).En
+		} else if !f.Runs() {
+			got = f.FileOnly[0].Message().En
+		}
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("%.60q: got %q, want %q", rows, got, want)
+		}
+	}
+}
+
+func TestParse(t *testing.T) {
+	f := must(Compile(sheet("type|name\nselect_one yn|one\nselect_multiple yn|many\ninteger|n\ndecimal|d\ndate|day\n"), sheet(testChoices)))
+	for _, c := range [][3]string{{"one", "khong", "0"}, {"one", "x", "x"}, {"many", "1,0", "1 0"}, {"many", "Có; Không rõ, không nhớ", "1 9"},
+		{"n", "1.500", "1500"}, {"n", "1,500", "1,500"}, {"d", "1.500", "1.500"}, {"d", "1.500,5", "1500.5"}, {"day", "5/3/26", "2026-03-05"}, {"day", "2026-03-05T10:00:00Z", "2026-03-05"}} {
+		if got := f.Parse(f.Item(c[0]), c[1], facts.Today); got != c[2] {
+			t.Errorf("%s %q: got %q, want %q", c[0], c[1], got, c[2])
+		}
+	}
+}
+
+func FuzzExpression(f *testing.F) {
+	for _, s := range []string{"if(${a} > -1.5, concat('x', .), today() - 1)", "not(selected(${a}, \"1\")) or Zone != 2", "((((", "${", "string-length()"} {
+		f.Add(s, "1")
+	}
+	f.Fuzz(func(t *testing.T, source, answer string) {
+		form, err := Compile([]Row{{2, map[string]string{"type": "text", "name": "a", "constraint": source}},
+			{3, map[string]string{"type": "select_one l", "name": "b", "choice_filter": source, "relevant": source}}},
+			[]Row{{2, map[string]string{"list_name": "l", "name": "1"}}})
+		if err == nil {
+			form.Evaluate(map[string]string{"a": answer, "b": answer}, facts).Problems()
+		} else if !strings.Contains(err.(*i18n.Error).En, "cycle") {
+			t.Errorf("got %v, want a form or a cycle", err)
+		}
+	})
+}
