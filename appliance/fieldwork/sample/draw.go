@@ -64,8 +64,8 @@ func (o *Order) DrawFrom(areas []Segment, residents map[population.ID]int, house
 		return ErrEmpty
 	}
 	o.Frame.Households, o.Frame.Segments = len(homes), len(all)
-	o.Households = pick(homes, households, func(id population.ID) string { return o.Seed + "/household/" + id.String() })
-	o.Segments = pick(all, segments, func(s Segment) string { return o.Seed + "/segment/" + s.Households[0].String() })
+	o.Households = Pick(homes, households, func(id population.ID) string { return o.Seed + "/household/" + id.String() })
+	o.Segments = Pick(all, segments, func(s Segment) string { return o.Seed + "/segment/" + s.Households[0].String() })
 	return nil
 }
 
@@ -84,9 +84,9 @@ func (a Segment) split() (list []Segment) {
 	return list
 }
 
-// pick returns the n units whose keys have the smallest SHA-256, in their original order. That is a
+// Pick returns the n units whose keys have the smallest SHA-256, in their original order. That is a
 // simple random sample without replacement, which anyone can verify with sha256sum.
-func pick[T any](units []T, n int, key func(T) string) (picked []T) {
+func Pick[T any](units []T, n int, key func(T) string) (picked []T) {
 	type ranked struct {
 		sum   [sha256.Size]byte
 		index int

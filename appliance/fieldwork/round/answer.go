@@ -1,0 +1,131 @@
+package round
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// State is the state of a subject of a roll.
+type State = population.RoundState
+
+// The states of a subject.
+const (
+	Open     = population.StateOpen
+	Answered = population.StateAnswered
+	Absent   = population.StateAbsent
+	Refused  = population.StateRefused
+	Gone     = population.StateGone
+)
+
+// StateNames holds the name of each State in commands and locale keys.
+var StateNames = [...]string{"open", "answered", "absent", "refused", "gone"}
+
+// The questions of a health check that a HealthChecked entry answers.
+const (
+	Examined   = "da_kham" // 1 or 0
+	ExaminedOn = "ngay_kham"
+	ExaminedAt = "noi_kham" // a code of the list service_place
+)
+
+// The codes of the list health_check for a yearly check.
+const (
+	olderCheck   population.Code = 4
+	generalCheck population.Code = 5
+)
+
+// CheckCode returns the code of a yearly check on day. Reports count an older person's under its own code.
+func CheckCode(born, day population.Date) population.Code {
+	if born.Year != 0 && int(day.Year)-int(born.Year) >= olderAge {
+		return olderCheck
+	}
+	return generalCheck
+}
+
+// An Answer is the outcome of one visit to a subject.
+type Answer struct {
+	Subject population.ID     `json:"subject"`
+	State   State             `json:"state"`
+	Day     population.Date   `json:"day"`              // zero means today
+	Values  map[string]string `json:"values,omitempty"` // as questionnaire.Form.Evaluate takes them
+}
+
+// history holds the live entries about a subject and its merged duplicates in one round.
+type history struct {
+	answers []population.LiveEntry // by day, then as written
+	check   population.LiveEntry   // the year's last written health check; Seq is 0 if there is none
+}
+
+func (r *Round) history(v *register.View, id population.ID) (h history) {
+	for _, record := range timeline.MergedIDs(v, id) {
+		for _, l := range v.LiveEntries(population.Ref{Type: population.TypeAnswers, ID: record}) {
+			if e, ok := l.Entry.(population.RoundAnswered); ok && e.Round == r.ID {
+				h.answers = append(h.answers, l)
+			}
+		}
+		if r.CheckYear == 0 {
+			continue
+		}
+		for _, l := range v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: record}) {
+			e, _ := l.Entry.(population.HealthChecked)
+			if (e.What == olderCheck || e.What == generalCheck) && int(e.Date.Year) == r.CheckYear && l.Seq > h.check.Seq {
+				h.check = l
+			}
+		}
+	}
+	slices.SortFunc(h.answers, func(a, b population.LiveEntry) int {
+		return cmp.Or(a.Entry.When().Days()-b.Entry.When().Days(), cmp.Compare(a.Seq, b.Seq))
+	})
+	return h
+}
+
+// newest returns the answer that counts, or the zero entry.
+func (h history) newest() (e population.RoundAnswered) {
+	if len(h.answers) > 0 {
+		e = h.answers[len(h.answers)-1].Entry.(population.RoundAnswered)
+	}
+	return e
+}
+
+// state returns the state that the entries give. In a health check, only a HealthChecked entry proves an
+// examination, so annulling it reopens the task.
+func (r *Round) state(h history) State {
+	switch e := h.newest(); {
+	case h.check.Seq != 0:
+		return Answered
+	case r.CheckYear != 0 && slices.Contains(e.Values, population.RoundValue{Question: Examined, Value: "1"}):
+		return Open
+	default:
+		return e.State
+	}
+}
+
+// AnswerOf returns the answer that counts for a subject. Its State ignores deaths and departures; see
+// [Subject]. The caller must check that the user may read answers, and write the access log.
+func (r *Round) AnswerOf(v *register.View, id population.ID) Answer {
+	h := r.history(v.Whole(), id)
+	e := h.newest()
+	a := Answer{Subject: id, State: r.state(h), Day: e.Date, Values: make(map[string]string, len(e.Values))}
+	if a.State != Answered {
+		return a
+	}
+	for _, x := range e.Values {
+		a.Values[x.Question] = x.Value
+	}
+	if check, ok := h.check.Entry.(population.HealthChecked); ok {
+		for _, it := range r.Form.Questions() {
+			if it.Relevant != nil && a.Values[Examined] != "1" { // it followed from "not examined"
+				delete(a.Values, it.Name)
+			}
+		}
+		a.Day, a.Values[Examined], a.Values[ExaminedOn] = cmp.Or(a.Day, check.Date), "1", check.Date.String()
+		if delete(a.Values, ExaminedAt); check.Place != 0 {
+			a.Values[ExaminedAt] = strconv.Itoa(int(check.Place))
+		}
+	}
+	return a
+}

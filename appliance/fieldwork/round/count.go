@@ -1,0 +1,264 @@
+package round
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/questionnaire"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// A Result holds the counts of a round. Its JSON has no names and no answers in words. The results of
+// different stations can be added; the groups of one result cannot, because they share a sample.
+type Result struct {
+	Frame   int               `json:"frame"`   // the subjects from which the samples were drawn; for a full roll, its size
+	Covered int               `json:"covered"` // the part of Frame at stations with a respondent, for which the estimates hold
+	Total   Tally             `json:"total"`
+	BySex   map[string]*Tally `json:"by_sex,omitempty"` // by SexGroups
+	ByAge   map[string]*Tally `json:"by_age,omitempty"` // by AgeGroups
+
+	ByHamlet map[string]*Tally `json:"-"` // Add ignores it
+}
+
+// The keys of a Result's groups, in order. "" is unknown.
+var (
+	SexGroups = []string{"male", "female", ""}
+	AgeGroups = []string{"0-5", "6-17", "18-59", "60-69", "70-79", "80+", ""}
+)
+
+// SexGroup returns the key of s in Result.BySex.
+func (s Subject) SexGroup() string {
+	if s.Sex == population.Male || s.Sex == population.Female {
+		return SexGroups[s.Sex-1]
+	}
+	return ""
+}
+
+// AgeGroup returns the key of s in Result.ByAge. It uses the age that s reaches in the year of the closing
+// day, so that nobody changes groups during a round.
+func (d *Definition) AgeGroup(s Subject) string {
+	if s.Born.Year == 0 {
+		return ""
+	}
+	i := 0
+	for _, from := range [...]int{6, 18, 60, 70, 80} {
+		if int(d.Closes.Year)-int(s.Born.Year) >= from {
+			i++
+		}
+	}
+	return AgeGroups[i]
+}
+
+// A Tally holds the counts of one group of subjects.
+type Tally struct {
+	States    States              `json:"states"`
+	Questions map[string]*Figures `json:"questions,omitempty"` // by name; only those that somebody answered
+}
+
+// ResponseRate returns the share of the subjects who answered, among those who are not gone.
+func (s States) ResponseRate() float64 {
+	return float64(s[Answered]) / float64(max(1, s.Total()-s[Gone]))
+}
+
+// Figures holds the counts of one question. The weighted sums are those of a ratio estimator in a sample that
+// is stratified by station; DESIGN.md has the formulas.
+type Figures struct {
+	N       int             `json:"n"`                 // subjects who answered the question
+	X       float64         `json:"x"`                 // N, weighted
+	XX      float64         `json:"xx,omitempty"`      // the variance of X
+	Kish    float64         `json:"kish,omitempty"`    // the sum of squared weights, with the finite population correction
+	Choices map[string]*Sum `json:"choices,omitempty"` // by name; under "" the sum of a number
+}
+
+// A Sum is the number of subjects who gave a choice, or the sum of their numbers.
+type Sum struct {
+	Sum float64 `json:"sum"`
+	Y   float64 `json:"y"`            // Sum, weighted
+	YY  float64 `json:"yy,omitempty"` // the variance of Y
+	XY  float64 `json:"xy,omitempty"` // the covariance of Y and Figures.X
+}
+
+func entry[T any](m *map[string]*T, key string) *T {
+	if *m == nil {
+		*m = make(map[string]*T)
+	}
+	if (*m)[key] == nil {
+		(*m)[key] = new(T)
+	}
+	return (*m)[key]
+}
+
+// Count counts the states and answers of a roll. v must be the view that the roll came from.
+func Count(v *register.View, r *Roll) (*Result, error) {
+	res, questions := new(Result), r.Form.Questions()
+	for _, a := range r.Areas {
+		var hamlet string
+		if area := v.Area(a.ID); area != nil {
+			hamlet = area.Hamlet
+		}
+		for _, s := range a.Subjects {
+			tallies := []*Tally{&res.Total, entry(&res.ByHamlet, hamlet)}
+			if !r.Households {
+				tallies = append(tallies, entry(&res.BySex, s.SexGroup()), entry(&res.ByAge, r.AgeGroup(s)))
+			}
+			var values map[string]string
+			if s.State == Answered {
+				values = r.AnswerOf(v, s.ID).Values
+			}
+			for _, t := range tallies {
+				t.count(s.State, questions, values)
+			}
+		}
+	}
+	if res.Frame = r.Frame; r.Sample == 0 {
+		res.Frame = res.Total.States.Total()
+	}
+	res.weigh(r.respondents, r.Sample > 0)
+	return res, v.Err()
+}
+
+// count adds one subject. Until weigh, Sum.YY holds the sum of squares.
+func (t *Tally) count(state State, questions []*questionnaire.Item, values map[string]string) {
+	t.States[state]++
+	for _, it := range questions {
+		value := values[it.Name]
+		if value == "" {
+			continue
+		}
+		f := entry(&t.Questions, it.Name)
+		add := func(key string, y float64) {
+			s := entry(&f.Choices, key)
+			s.Sum, s.YY = s.Sum+y, s.YY+y*y
+		}
+		switch f.N++; it.Type {
+		case questionnaire.SelectOne:
+			add(value, 1)
+		case questionnaire.SelectMultiple:
+			for name := range strings.FieldsSeq(value) {
+				add(name, 1)
+			}
+		case questionnaire.Integer, questionnaire.Decimal:
+			if y, err := strconv.ParseFloat(value, 64); err == nil && math.Abs(y) < 1e15 {
+				add("", y)
+			}
+		}
+	}
+}
+
+// weigh computes the weighted sums of one station's result.
+func (res *Result) weigh(respondents int, sampled bool) {
+	if respondents == 0 {
+		return
+	}
+	res.Covered = res.Frame
+	n, w := float64(respondents), 1.0
+	if sampled {
+		w = max(1, float64(res.Frame)/n)
+	}
+	kish := w * (w - 1) // w²(1 − n/Frame)
+	covariance := func(products, a, b float64) float64 {
+		if respondents == 1 { // one answer shows no spread, so assume the widest
+			return kish * products
+		}
+		return kish * n / (n - 1) * (products - a*b/n)
+	}
+	tallies := []*Tally{&res.Total}
+	for _, groups := range []map[string]*Tally{res.BySex, res.ByAge, res.ByHamlet} {
+		for _, t := range groups {
+			tallies = append(tallies, t)
+		}
+	}
+	for _, t := range tallies {
+		for _, f := range t.Questions {
+			x := float64(f.N)
+			f.X, f.XX, f.Kish = w*x, covariance(x, x, x), kish*x
+			for _, s := range f.Choices {
+				s.Y, s.YY, s.XY = w*s.Sum, covariance(s.YY, s.Sum, s.Sum), covariance(s.Sum, x, s.Sum)
+			}
+		}
+	}
+}
+
+// Add adds the result of other stations in the same round to res.
+func (res *Result) Add(o *Result) {
+	res.Frame, res.Covered = res.Frame+o.Frame, res.Covered+o.Covered
+	res.Total.Add(&o.Total)
+	for key, t := range o.BySex {
+		entry(&res.BySex, key).Add(t)
+	}
+	for key, t := range o.ByAge {
+		entry(&res.ByAge, key).Add(t)
+	}
+}
+
+// Add adds the tally of the same group at other stations to t. It skips the nulls of a decoded tally.
+func (t *Tally) Add(o *Tally) {
+	if o == nil {
+		return
+	}
+	t.States.Add(o.States)
+	for name, g := range o.Questions {
+		if g == nil {
+			continue
+		}
+		f := entry(&t.Questions, name)
+		f.N, f.X, f.XX, f.Kish = f.N+g.N, f.X+g.X, f.XX+g.XX, f.Kish+g.Kish
+		for key, u := range g.Choices {
+			if s := entry(&f.Choices, key); u != nil {
+				s.Sum, s.Y, s.YY, s.XY = s.Sum+u.Sum, s.Y+u.Y, s.YY+u.YY, s.XY+u.XY
+			}
+		}
+	}
+}
+
+// An Estimate is a weighted share or mean with its 95 % confidence interval. For a full roll, Low and High
+// equal Value. The interval covers the error of sampling, not that of non-response.
+type Estimate struct {
+	Sum              float64 // unweighted: the subjects who gave the choice, or the sum of their numbers
+	Value, Low, High float64
+}
+
+const z95 = 1.959964
+
+// ratio returns an estimate without its interval, and its variance. f may be nil.
+func (f *Figures) ratio(key string) (e Estimate, variance float64) {
+	if f == nil || f.X == 0 {
+		return e, 0
+	}
+	if s := f.Choices[key]; s != nil {
+		e.Sum, e.Value = s.Sum, s.Y/f.X
+		variance = max(0, s.YY-2*e.Value*s.XY+e.Value*e.Value*f.XX) / (f.X * f.X)
+	}
+	e.Low, e.High = e.Value, e.Value
+	return e, variance
+}
+
+// Share returns the share of a choice among those who answered the question, with Wilson's interval for the
+// effective sample size. f may be nil.
+func (f *Figures) Share(choice string) Estimate {
+	e, variance := f.ratio(choice)
+	if f == nil || f.Kish == 0 || f.X == 0 {
+		return e
+	}
+	p, n := min(e.Value, 1), f.X*f.X/f.Kish
+	if variance > 1e-12 {
+		n = p * (1 - p) / variance
+	}
+	k := z95 * z95 / n
+	center, half := (p+k/2)/(1+k), math.Sqrt(k*p*(1-p)+k*k/4)/(1+k)
+	e.Low, e.High = max(0, center-half), min(1, center+half)
+	return e
+}
+
+// Mean returns the mean of a number, with Student's interval for the effective sample size. f may be nil.
+func (f *Figures) Mean() Estimate {
+	e, variance := f.ratio("")
+	if variance > 0 && f.Kish > 0 {
+		df := max(1, min(float64(f.N), f.X*f.X/f.Kish)-1)
+		half := (z95 + 2.372/df + 2.823/(df*df) + 2.556/(df*df*df)) * math.Sqrt(variance) // the series for Student's quantile
+		e.Low, e.High = e.Value-half, e.Value+half
+	}
+	return e
+}
