@@ -1,10 +1,12 @@
 package round
 
 import (
+	"context"
 	"math"
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/questionnaire"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -117,6 +119,19 @@ func Count(v *register.View, r *Roll) (*Result, error) {
 	}
 	res.weigh(r.respondents, r.Sample > 0)
 	return res, v.Err()
+}
+
+// Result counts a round for a user who may read answers.
+func (a Actions) Result(ctx context.Context, by access.Caller, id string) (d *Definition, res *Result, err error) {
+	err = a.Read(ctx, by, access.Write, func(v *register.View) error {
+		roll, err := a.Rolls.Of(ctx, v, id, a.Today)
+		if err == nil {
+			d = roll.Definition
+			res, err = Count(v, roll)
+		}
+		return err
+	})
+	return d, res, err
 }
 
 // count adds one subject. Until weigh, Sum.YY holds the sum of squares.

@@ -64,6 +64,9 @@ func (s States) Total() (n int) {
 	return n
 }
 
+// Pending returns the number of subjects who are still to be visited.
+func (s States) Pending() int { return s[Open] + s[Absent] }
+
 // Add adds o to s.
 func (s *States) Add(o States) {
 	for i, count := range o {

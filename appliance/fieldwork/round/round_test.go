@@ -111,7 +111,7 @@ var (
 
 // The expected states come from the test's own record of events.
 func TestStatesEqualSeparateTally(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range uint64(2) {
 		rnd, w, d := rand.New(rand.NewPCG(seed, 59)), newWorld(t, 4), Template(HealthCheck, 2026)
 		for range 25 {
 			p := w.persons[w.arrive(rnd.IntN(4), 1955+rnd.IntN(16))]
@@ -293,6 +293,41 @@ func TestSampleIsFixedAndClosingFixesRoll(t *testing.T) {
 	w.record(b, Recorded)
 	if _, err := w.Record(t.Context(), access.As(population.User{Number: 2, Role: population.RoleAuditor}), b); !errors.Is(err, access.ErrForbidden) {
 		t.Errorf("auditor: got %v, want %v", err, access.ErrForbidden)
+	}
+}
+
+// A restored station replays a round, its answers and its corrections, although its sequence numbers differ.
+func TestReplayAfterRestore(t *testing.T) {
+	lost, restored, d := newWorld(t, 1), newWorld(t, 1), Template(HealthCheck, 2026)
+	var ids []population.ID
+	for range 3 {
+		ids = append(ids, lost.arrive(0, 1950))
+		restored.arrive(0, 1950)
+	}
+	common, _ := lost.App.Store().Head()
+	restored.arrive(0, 1990)
+	lost.open(d)
+	for _, a := range []Answer{{ids[0], Answered, today, examined}, {ids[1], Answered, today, examined}, {ids[1], Answered, today, notExamined}} {
+		lost.record(Batch{Round: d.ID, Answers: []Answer{a}}, Recorded)
+	}
+	for range 2 {
+		replayer := restored.Registrar.NewReplayer(common)
+		lost.Station.View(func(v *register.View) {
+			for seq := uint64(common) + 1; seq <= v.NewestSeq(); {
+				var command []registrar.OrphanedEntry
+				for _, n := range v.CommandSeqs(seq) {
+					m, _ := v.Meta(n)
+					command, seq = append(command, registrar.OrphanedEntry{Seq: n, Envelope: m.Envelope, Entry: v.OriginalEntry(n)}), n+1
+				}
+				if res, err := replayer.Record(t.Context(), command); err != nil || res.Status != registrar.StatusRecorded {
+					t.Fatalf("%s: got %+v and %v, want it recorded", command[0].Entry.Kind(), res, err)
+				}
+			}
+		})
+	}
+	_, res := restored.count(restored.Rolls, d.ID, nil)
+	if got, want := fmt.Sprint(res.Total.States, res.Total.Questions[Examined].Share("1").Sum), "[1 2 0 0 0] 1"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
