@@ -78,8 +78,16 @@ func (c Column) marksMethod() bool { return c == ColSterilized || slices.Contain
 // CheckColumns returns the date columns of the health checks, ordered by code.
 func CheckColumns() []Column { return slices.Clone(checks) }
 
-// CheckColumn returns the date column of the health check with the given code.
-func CheckColumn(what population.Code) Column { return checks[what-1] }
+// GeneralCheck is the code of the yearly check of a person under 60. It shares ColElderly.
+const GeneralCheck population.Code = 5
+
+// CheckColumn returns the date column of the health check with the given code, or "".
+func CheckColumn(what population.Code) Column {
+	if what == 0 || what > GeneralCheck {
+		return ""
+	}
+	return checks[min(int(what), len(checks))-1]
+}
 
 // Codes of the contraceptive methods.
 const (

@@ -66,10 +66,10 @@ func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today 
 	if g := status.Pregnancy; g != nil {
 		copy(cells[8:], []string{g.From.Vi(), g.Due.Vi(), count(int(g.Order))})
 	}
-	for i := range columnmap.CheckColumns() {
+	for _, column := range columnmap.CheckColumns() {
 		var dates, results, followUps []string
 		for _, l := range population.InFoldOrder(entries) {
-			if e, ok := l.Entry.(population.HealthChecked); ok && int(e.What) == i+1 {
+			if e, ok := l.Entry.(population.HealthChecked); ok && columnmap.CheckColumn(e.What) == column {
 				dates, results = append(dates, e.Date.Vi()), append(results, columnmap.FormatResults(e.Results))
 				followUps = append(followUps, map[bool]string{true: "x"}[e.FollowUp])
 			}

@@ -107,7 +107,9 @@ func (c *chart) propose(kind Kind, row healthRow, change Change, entries ...popu
 	// A resumed import plans fewer facts, so the key must not depend on how many came before.
 	slot := uint64(e.Kind()) << 9
 	if k, ok := e.(population.HealthChecked); ok {
-		slot += uint64(slices.IndexFunc(row.Checks, func(o columnmap.HealthCheck) bool { return o.What == k.What && (o.Date == k.Date || o.Date.IsZero()) }))
+		slot += uint64(slices.IndexFunc(row.Checks, func(o columnmap.HealthCheck) bool {
+			return columnmap.CheckColumn(o.What) == columnmap.CheckColumn(k.What) && (o.Date == k.Date || o.Date.IsZero())
+		}))
 	}
 	c.steps = append(c.steps, &step{phase: phaseHealth, key: firstFact + uint64(row.line)<<16 + slot&0xffff, build: fixed(entries...),
 		done: func([]rules.Finding) {
@@ -422,12 +424,15 @@ func (c *chart) checks(row healthRow) {
 			e.Date = cmp.Or(e.Date, c.born)
 		}
 		e.Date = cmp.Or(e.Date, c.run.opened.AddDays(-1))
+		if column == columnmap.ColElderly && c.born.Year != 0 && int(e.Date.Year)-int(c.born.Year) < rules.RuleSetOn(e.Date).Limits.Health.OldAge {
+			e.What = columnmap.GeneralCheck
+		}
 		switch {
 		case c.sex == population.Male && column == columnmap.ColPrenatal:
 			c.lose(row, column, k.Date.Vi(), NotForMen)
 		case slices.ContainsFunc(c.entries, func(l population.LiveEntry) bool {
 			was, ok := l.Entry.(population.HealthChecked)
-			return ok && was.What == k.What && (k.Date.IsZero() || overlap(was.Date, k.Date))
+			return ok && columnmap.CheckColumn(was.What) == column && (k.Date.IsZero() || overlap(was.Date, k.Date))
 		}):
 			c.known()
 		default:
