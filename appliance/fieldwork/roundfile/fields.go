@@ -1,0 +1,87 @@
+package roundfile
+
+import (
+	"strings"
+
+	"tramxa/appliance/fieldwork/questionnaire"
+)
+
+// The fields of a table that are not questions. No question's name starts with a colon.
+const (
+	stateField  = ":state"
+	reviewField = ":review" // ODK Central's verdict on a submission
+)
+
+// dayFields lists the headings that give the day of a visit, the best first.
+var dayFields = []string{":" + questionnaire.Fold(dayHeading), ":today", ":end", ":submissiondate", ":_submission_time"}
+
+// fields maps the headings that name a question, or one choice of a question, to the question's name or to
+// choiceField. An ambiguous heading maps to "".
+type fields map[string]string
+
+func choiceField(question, choice string) string { return question + " " + choice }
+
+func newFields(form *questionnaire.Form) fields {
+	f := make(fields)
+	add := func(heading, field string) {
+		key := questionnaire.Fold(heading)
+		if other, ok := f[key]; ok && other != field {
+			field = ""
+		}
+		f[key] = field
+	}
+	for _, it := range form.Questions() {
+		add(it.PlainLabel(), it.Name)
+		if it.Type != questionnaire.SelectMultiple {
+			continue
+		}
+		for _, c := range form.Choices(it) {
+			for _, separator := range []string{"/", "-", "_", ": "} {
+				add(it.Name+separator+c.Name, choiceField(it.Name, c.Name))
+				add(it.PlainLabel()+separator+c.Label, choiceField(it.Name, c.Name))
+			}
+		}
+	}
+	for _, field := range dayFields {
+		f[field[1:]] = field
+	}
+	f[questionnaire.Fold(stateHeading)], f["reviewstate"] = stateField, reviewField
+	for _, heading := range subjectHeadings { // an export has them besides the questions
+		delete(f, questionnaire.Fold(heading))
+	}
+	for _, it := range form.Questions() {
+		f[questionnaire.Fold(it.Name)] = it.Name
+	}
+	for _, it := range form.Questions() { // names may differ only in case
+		f[it.Name] = it.Name
+	}
+	return f
+}
+
+// of returns the field that a heading names, or "". It ignores the groups that ODK and Kobo put before a name.
+func (f fields) of(heading string) string {
+	for rest := strings.TrimSpace(heading); rest != ""; {
+		if field, ok := f[rest]; ok {
+			return field
+		} else if field, ok := f[questionnaire.Fold(rest)]; ok {
+			return field
+		}
+		i := strings.IndexAny(rest, "/-")
+		if i < 0 {
+			break
+		}
+		rest = rest[i+1:]
+	}
+	return ""
+}
+
+// isTicked reads the cell of one choice. ok is false if it says neither yes nor no.
+func isTicked(s string) (ticked, ok bool) {
+	switch questionnaire.Fold(s) {
+	case "1", "x", "co", "true", "yes", "✓":
+		return true, true
+	case "", "0", "khong", "false", "no":
+		return false, true
+	}
+	return false, false
+}

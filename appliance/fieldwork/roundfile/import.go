@@ -1,0 +1,185 @@
+package roundfile
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
+	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
+)
+
+// Operation is the name of an import of answers in the journal. Its source is the round's id, a slash and the
+// file's name.
+const Operation = "round"
+
+// batchSize bounds the answers that are in memory as maps.
+const batchSize = 2000
+
+// A Report says what became of each row of a table.
+type Report struct {
+	Op         uint64                  `json:"op,omitempty"` // 0 if nothing was recorded
+	Recorded   int                     `json:"recorded"`
+	Superseded int                     `json:"superseded"` // recorded too, but a later answer or a health check counts
+	Unchanged  int                     `json:"unchanged"`
+	Blank      int                     `json:"blank"`
+	Rejected   []Rejection             `json:"rejected,omitempty"`
+	Table      tablereader.ListSummary `json:"table"`
+}
+
+// A Rejection is a row that was not recorded.
+type Rejection struct {
+	Sheet string    `json:"sheet,omitempty"`
+	Line  int       `json:"line"`
+	Name  string    `json:"name,omitempty"`
+	Why   i18n.Text `json:"why"`
+}
+
+// Import records the answers in a table as one operation, which [Undo] takes back. It skips answers that their
+// subject has given before, so importing a file again, or a longer version of it, adds only what is new.
+func Import(ctx context.Context, a round.Actions, by access.Caller, id, file string, t *tablereader.Table) (report Report, err error) {
+	var roll *round.Roll
+	var rows []row
+	err = a.Read(ctx, by, access.Write, func(v *register.View) error {
+		if roll, err = a.Rolls.Of(ctx, v, id, a.Today); err != nil {
+			return err
+		} else if !roll.IsOpen() {
+			return round.ErrClosed
+		}
+		rows, err = readRows(ctx, v, roll, t, a.Today, &report)
+		rows = slices.DeleteFunc(rows, func(r row) bool {
+			if !r.fault.IsZero() {
+				report.Rejected = append(report.Rejected, Rejection{r.sheet, r.line, r.name, r.fault})
+				return true
+			} else if isCurrent(v, roll, r) {
+				report.Unchanged++
+				return true
+			}
+			return false
+		})
+		return err
+	})
+	if err == nil { // the report names persons
+		err = a.Log(ctx, by.Number, access.List(LogName), 0)
+	}
+	if err != nil {
+		return Report{}, err
+	}
+	ctx = context.WithoutCancel(ctx) // a closed tab must not leave half a file
+	for part := range slices.Chunk(rows, batchSize) {
+		b := round.Batch{Round: id, Resent: true, DryRun: report.Op == 0, Op: journal.Seq(report.Op)}
+		for _, r := range part {
+			b.Answers = append(b.Answers, r.answer())
+		}
+		var outcomes []round.Outcome
+		outcomes, err = a.Record(ctx, by, b)
+		if b.DryRun && slices.ContainsFunc(outcomes, func(o round.Outcome) bool { return o.Status == round.Recorded || o.Status == round.Superseded }) {
+			begun := population.OperationBegun{What: Operation, Source: id + "/" + cellvalue.Truncate(cellvalue.Text(file), 50), Digest: t.Digest[:], Rows: uint32(len(rows))}
+			if b.Op, err = a.Registrar.BeginOperation(ctx, by.Number, begun); err == nil {
+				report.Op, b.DryRun = uint64(b.Op), false
+				outcomes, err = a.Record(ctx, by, b)
+			}
+		}
+		if err != nil {
+			break
+		}
+		report.add(roll, part, outcomes)
+	}
+	if report.Op != 0 {
+		ended := population.OperationEnded{Operation: report.Op, Taken: uint32(report.Recorded + report.Superseded), Refused: uint32(len(report.Rejected))}
+		err = errors.Join(err, a.Registrar.EndOperation(ctx, by.Number, ended))
+	}
+	slices.SortStableFunc(report.Rejected, func(a, b Rejection) int { return cmp.Or(cmp.Compare(a.Sheet, b.Sheet), a.Line-b.Line) })
+	return report, err
+}
+
+func (r row) answer() round.Answer {
+	a := round.Answer{Subject: r.subject, State: r.state, Day: r.day, Values: make(map[string]string, len(r.values))}
+	for _, x := range r.values {
+		a.Values[x.Question] = x.Value
+	}
+	return a
+}
+
+// isCurrent reports whether a row only repeats what an export shows. That includes states and answers that
+// follow from the register, which no entry of the round holds.
+func isCurrent(v *register.View, roll *round.Roll, r row) bool {
+	s, ok := roll.Find(r.subject)
+	if !ok || s.State != r.state || s.State != round.Answered {
+		return ok && s.State == round.Gone && r.state == round.Gone && len(r.values) == 0
+	}
+	current := roll.AnswerOf(v, s.ID).Values
+	return len(current) == len(r.values) && !slices.ContainsFunc(r.values, func(x population.RoundValue) bool { return current[x.Question] != x.Value })
+}
+
+func (report *Report) add(roll *round.Roll, rows []row, outcomes []round.Outcome) {
+	for i, o := range outcomes {
+		switch r := rows[i]; o.Status {
+		case round.Recorded:
+			report.Recorded++
+		case round.Superseded:
+			report.Superseded++
+		case round.Unchanged:
+			report.Unchanged++
+		default:
+			why := o.Problems[0].Text
+			if it := roll.Form.Item(o.Problems[0].Question); it != nil {
+				why = i18n.Sprintf("“%.80s”: %s", "“%.80s”: %s", it.PlainLabel(), why)
+			}
+			report.Rejected = append(report.Rejected, Rejection{r.sheet, r.line, cmp.Or(r.name, r.subject.String()), why})
+		}
+	}
+}
+
+// An Imported is an import that has not been undone.
+type Imported struct {
+	Op      uint64 `json:"op"`
+	File    string `json:"file"`
+	Answers int    `json:"answers"`
+	Ended   bool   `json:"ended"` // false after a power cut
+}
+
+// Imports returns the imports into a round, oldest first.
+func Imports(v *register.View, id string) (list []Imported) {
+	for _, op := range v.OperationsOf(Operation) {
+		if file, ok := strings.CutPrefix(op.Source, id+"/"); ok && !v.IsOperationUndone(op.ID) {
+			list = append(list, Imported{op.ID, file, int(op.Taken), op.Ended})
+		}
+	}
+	return list
+}
+
+// Undo annuls an import into an open round, with the health checks that it recorded.
+func Undo(ctx context.Context, a round.Actions, by access.Caller, id string, op uint64) error {
+	err := a.Read(ctx, by, access.Write, func(v *register.View) error {
+		switch r, err := round.Find(v, id); {
+		case err != nil:
+			return err
+		case !r.IsOpen():
+			return round.ErrClosed
+		case !slices.ContainsFunc(Imports(v, id), func(i Imported) bool { return i.Op == op }):
+			return i18n.NewError("Không có lần nhập này, hoặc đã hủy rồi.", "There is no such import, or it is undone already.")
+		}
+		return nil
+	})
+	if err == nil {
+		err = a.Registrar.EndOperation(ctx, by.Number, population.OperationEnded{Operation: op})
+	}
+	if err != nil {
+		return err
+	}
+	res, err := a.Registrar.UndoOperation(context.WithoutCancel(ctx), by.Number, journal.Seq(op), nil)
+	if err == nil && len(res.Findings) > 0 {
+		return i18n.Errorf("Chưa hủy được: %[1]s.", "The import cannot be undone: %[2]s.", rules.FindingText(res.Findings[0], "vi"), rules.FindingText(res.Findings[0], "en"))
+	}
+	return err
+}

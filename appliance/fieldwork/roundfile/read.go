@@ -1,0 +1,242 @@
+package roundfile
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/fieldwork/questionnaire"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
+	"tramxa/appliance/register"
+)
+
+// A row is a row of a table that has an answer or a state.
+type row struct {
+	place
+	subject population.ID
+	state   round.State
+	day     population.Date
+	values  []population.RoundValue
+	name    string    // as written, if the row has no id
+	fault   i18n.Text // why the row cannot be recorded
+}
+
+type place struct {
+	sheet string
+	line  int
+}
+
+type reader struct {
+	roll      *round.Roll
+	questions []*questionnaire.Item
+	today     population.Date
+	dates     map[string]*cellvalue.DateVotes // by field
+}
+
+// readRows returns the rows of t with their subjects, and describes the rest of t in report.
+func readRows(ctx context.Context, v *register.View, roll *round.Roll, t *tablereader.Table, today population.Date, report *Report) (rows []row, err error) {
+	rd := reader{roll: roll, questions: roll.Form.Questions(), today: today, dates: make(map[string]*cellvalue.DateVotes)}
+	fields, own := newFields(roll.Form), idHeadings(t)
+	layout := tablereader.Layout{
+		Field: func(heading string) string {
+			if field := fields.of(heading); field != "" || !own[heading] {
+				return field
+			}
+			return ":subject " + heading
+		},
+		Complete: func(c tablereader.Columns) bool {
+			for field := range c {
+				if field[0] != ':' || field == stateField {
+					return true
+				}
+			}
+			return false
+		},
+	}
+	for _, it := range rd.questions {
+		if it.Type == questionnaire.Date {
+			rd.dates[it.Name] = new(cellvalue.DateVotes)
+		}
+	}
+	rd.dates[dayFields[0]] = new(cellvalue.DateVotes)
+	needNames := false
+	t.VisitRecords(layout, func(r tablereader.Record) {
+		needNames = needNames || idIn(r.Row) == 0
+		for field, votes := range rd.dates {
+			votes.Add(r.Get(field))
+		}
+	})
+	var persons map[place]*rowmatch.Row
+	if needNames {
+		persons = readPersons(t, today, own)
+	}
+	var named []int // indexes of rows
+	report.Table = t.VisitRecords(layout, func(r tablereader.Record) {
+		one := rd.row(r)
+		switch p := persons[one.place]; {
+		case one.state == round.Open && one.fault.IsZero():
+			report.Blank++
+			return
+		case one.subject != 0:
+		case p != nil:
+			one.name, named = p.Name, append(named, len(rows))
+		default:
+			one.fault = i18n.Text{Vi: "Dòng không có mã đúng hay họ tên.", En: "The row has neither a valid id nor a name."}
+		}
+		rows = append(rows, one)
+	})
+	if report.Table.Records == 0 {
+		return nil, i18n.NewError("Không thấy bảng trả lời. Tên cột phải là tên hoặc nội dung câu hỏi, như trong tệp tải về từ đợt này.",
+			"No table of answers was found. Its headings must be the questions' names or texts, as in this round's download.")
+	}
+	if len(named) == 0 {
+		return rows, nil
+	}
+	matches, err := rowmatch.Match(ctx, v, len(named), func(i int) rowmatch.Row { return *persons[rows[named[i]].place] }, rowmatch.Options{Repeats: true, Present: true})
+	for i, m := range matches {
+		switch one := &rows[named[i]]; {
+		case m.Verdict != rowmatch.Sure:
+			one.fault = i18n.Text{Vi: "Không chắc là ai trong sổ. Hãy thêm ngày sinh hoặc số định danh, hoặc gõ tay.",
+				En: "It is unclear who this is. Add the date of birth or the personal number, or type the answer."}
+		case roll.Households && v.Person(m.Person) != nil:
+			one.subject = v.Person(m.Person).LastStay().Household
+		default:
+			one.subject = m.Person
+		}
+	}
+	return rows, err
+}
+
+// idIn returns the first of our ids in a row, or 0. In ODK, the column has whatever name the form gave it.
+func idIn(r tablereader.Row) population.ID {
+	for _, c := range r.Cells {
+		if id, err := population.ParseID(strings.TrimSpace(c.Text)); err == nil {
+			return id
+		}
+	}
+	return 0
+}
+
+// idHeadings returns the headings of an exported roll that describe its subjects, and those above our ids.
+func idHeadings(t *tablereader.Table) map[string]bool {
+	headings := make(map[string]bool)
+	for _, h := range subjectHeadings {
+		headings[h] = true
+	}
+	for _, s := range t.Sheets {
+		if top := s.Top(2); len(top) == 2 {
+			for i, c := range top[0].Cells[:min(len(top[0].Cells), len(top[1].Cells))] {
+				if _, err := population.ParseID(top[1].Cells[i].Text); err == nil {
+					headings[c.Text] = true
+				}
+			}
+		}
+	}
+	return headings
+}
+
+// readPersons returns the person that each row of t names, and adds the headings that it used to headings.
+func readPersons(t *tablereader.Table, today population.Date, headings map[string]bool) map[place]*rowmatch.Row {
+	persons := make(map[place]*rowmatch.Row)
+	for _, g := range columnmap.Grids(t, tablereader.MaxRows, today) {
+		g.Identify(columnmap.Mapping{}, "")
+		for _, c := range g.Columns() {
+			switch c.Means {
+			case columnmap.ColName, columnmap.ColSurname, columnmap.ColGiven, columnmap.ColSex, columnmap.ColMale, columnmap.ColFemale,
+				columnmap.ColBorn, columnmap.ColYear, columnmap.ColID, columnmap.ColInsurance, columnmap.ColHamlet:
+				headings[c.Header] = true
+			}
+		}
+		var sheet string // as tablereader.Record names it
+		if len(t.Sheets) > 1 {
+			sheet = cmp.Or(g.Sheet, strconv.Itoa(g.Extent.Sheet+1))
+		}
+		for i, p := range g.Persons(columnmap.Self) {
+			if m := p.Member; m.Name != "" {
+				persons[place{sheet, g.Rows[i].Line}] = &rowmatch.Row{Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
+					Head: p.Head, Hamlet: p.Hamlet, Area: p.Area, House: p.Number}
+			}
+		}
+	}
+	return persons
+}
+
+func (rd *reader) row(r tablereader.Record) row {
+	one := row{place: place{r.Sheet, r.Line}, subject: idIn(r.Row)}
+	for _, it := range rd.questions {
+		if value := rd.value(r, it); value != "" {
+			one.values = append(one.values, population.RoundValue{Question: it.Name, Value: value})
+		}
+	}
+	if rd.roll.CheckYear != 0 && r.Get(round.ExaminedOn).Text != "" && r.Get(round.Examined).Text == "" { // a clinic lists only the examined
+		one.values = append(one.values, population.RoundValue{Question: round.Examined, Value: "1"})
+	}
+	var ok bool
+	if one.state, ok = ParseState(r.Get(stateField).Text); !ok {
+		one.fault = i18n.Sprintf("Không hiểu trạng thái “%.40s”.", "The state “%.40s” is unknown.", r.Get(stateField).Text)
+	}
+	if len(one.values) > 0 && (one.state == round.Open || one.state == round.Absent) { // whoever fills in an exported roll leaves this cell
+		one.state = round.Answered
+	}
+	for _, field := range dayFields {
+		if text := rd.date(r, field); text != "" {
+			var err error
+			if one.day, err = population.ParseDate(text); err != nil {
+				one.fault = i18n.Sprintf("Không hiểu ngày hỏi “%.40s”.", "The day “%.40s” is not a date.", text)
+			}
+			break
+		}
+	}
+	if r.Get(reviewField).Text == "rejected" {
+		one.fault = i18n.Text{Vi: "Phiếu đã bị loại trong ODK.", En: "The submission was rejected in ODK."}
+	}
+	return one
+}
+
+func (rd *reader) value(r tablereader.Record, it *questionnaire.Item) string {
+	cell := r.Get(it.Name)
+	switch {
+	case it.Type == questionnaire.Date:
+		return rd.date(r, it.Name)
+	case it.Type.IsNumber() && cell.Kind == tablereader.KindNumber:
+		return cell.Text
+	}
+	value := rd.roll.Form.Parse(it, tablewriter.UnescapeFormula(cell.Text), rd.today)
+	if it.Type != questionnaire.SelectMultiple {
+		return value
+	}
+	var ticks []string
+	split := false
+	for _, c := range rd.roll.Form.Lists[it.List] {
+		text := r.Get(choiceField(it.Name, c.Name)).Text
+		if ticked, ok := isTicked(text); !ok {
+			return "?" + text // no such choice, so the row is rejected
+		} else if split = split || text != ""; ticked {
+			ticks = append(ticks, c.Name)
+		}
+	}
+	if split { // Kobo's combined column separates labels by spaces, so it cannot be read
+		return strings.Join(ticks, " ")
+	}
+	return value
+}
+
+// date returns a cell as an ISO date, or else its text. The other dates of its column show the order of day and month.
+func (rd *reader) date(r tablereader.Record, field string) string {
+	cell := r.Get(field)
+	if votes := rd.dates[field]; votes != nil && cell.Text != "" {
+		how, _ := votes.Decide("")
+		if d, twoDigits, err := how.Parse(cell, rd.today); err == nil && d.Exact() && (!twoDigits || how.MonthFirst) {
+			return d.String()
+		}
+	}
+	return rd.roll.Form.Parse(&questionnaire.Item{Type: questionnaire.Date}, cell.Text, rd.today)
+}
