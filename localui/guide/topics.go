@@ -20,6 +20,7 @@ var topics = map[string]topic{
 	"/tam-tru":        {"vien-chuc/ngay-dau", "Phân loại người tạm trú"},
 	"/ghi-de":         {"vien-chuc/su-co", "Một người bị ghi đè khi nhập tệp"},
 	"/in-so":          {"vien-chuc/ngay-dau", "In sổ A0 cho cộng tác viên"},
+	"/dot":            {"vien-chuc/dot-ra-soat", ""},
 	"/tim":            {"vien-chuc/hang-ngay", "Tìm một hộ, một người"},
 	"/ho":             {"vien-chuc/hang-ngay", ""},
 	"/nguoi":          {"vien-chuc/hang-ngay", ""},

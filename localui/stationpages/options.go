@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/lib/cryptfile"
@@ -73,6 +74,7 @@ type Options struct {
 	// SignSlip signs the moving slips that families take to another commune. If nil, moving
 	// slips are disabled, as they must be for a synthetic book.
 	SignSlip  func(handover.Slip) ([]byte, error)
+	Rolls     *round.Rolls      // if nil, the pages keep their own
 	Questions *savedquery.Store // if nil, questions cannot be saved
 	Notices   *notice.Board     // the province's notices for the home page; may be nil
 	Unmatched *unmatched.List   // unmatched moves and duplicates between communes; nil without a hub

@@ -54,6 +54,7 @@ func (s *station) siteMap(v *localui.Visit) []page {
 		{href: querypages.Path, label: "ask.title", children: []page{
 			{href: querypages.SavedPath, label: "ask.library"},
 		}},
+		{href: pagekit.RoundsPath, label: "rounds.title", off: s.MayOpen(v, checksPath)}, // it is among the checks
 		{href: checksPath, label: "menu.checks", children: checkPages()},
 		{href: pagekit.PhonesPath, label: "menu.phones"},
 		{href: pagekit.SheetPath, label: "hamletsheet.title"},
@@ -82,6 +83,7 @@ func checkPages() []page {
 			page{href: pagekit.VisitorsPath, label: "menu.visitors"},
 			page{href: pagekit.DoubleCountsPath, label: "menu.twice"}),
 		under("index.reviews",
+			page{href: pagekit.RoundsPath, label: "rounds.title"},
 			page{href: pagekit.ComparePath, label: "menu.compare"},
 			page{href: pagekit.ReviewPath, label: "review.title"},
 			page{href: pagekit.QualityPath, label: "quality.title"}))

@@ -8,6 +8,7 @@
 //	movepages       moving slips and unmatched moves
 //	importpages     importing and comparing lists
 //	checkpages      duplicates, kin, temporary residents, reviews
+//	roundpages      rounds: rolls, answers, results
 //	territorypages  hamlets, areas, collaborators
 //	reportpages     reports, signing, figures, dashboard, circulars
 //	askpages        free questions and their lists
@@ -25,7 +26,9 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/worklist"
+	"tramxa/appliance/reporting/query"
 	"tramxa/localui"
 	"tramxa/localui/guide"
 	"tramxa/localui/printout"
@@ -39,6 +42,7 @@ import (
 	"tramxa/localui/stationpages/movepages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/reportpages"
+	"tramxa/localui/stationpages/roundpages"
 	"tramxa/localui/stationpages/slippages"
 	"tramxa/localui/stationpages/territorypages"
 )
@@ -72,6 +76,7 @@ func New(o Options) (http.Handler, error) {
 		o.Worklists = worklist.NewKeeper(o.Book, nil, o.Log)
 	}
 	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Worklists: o.Worklists, Forms: forms.BySlug(), Place: o.Place,
+		Rolls:  cmp.Or(o.Rolls, &round.Rolls{Ask: query.SubjectIDs}),
 		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode, Communes: o.Communes,
 		Province: cmp.Or[pagekit.Province](o.Province, pagekit.NoProvince{}), FinalizeState: func() pagekit.FinalizeState { return pagekit.FinalizeDone }}
 	if i := o.Maintenance.Installation; i != nil {
@@ -90,7 +95,8 @@ func New(o Options) (http.Handler, error) {
 	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
 		Documents: o.Documents, Circulars: o.Circulars}
 	ask := &askpages.Pages{Station: kit, Questions: o.Questions, QueryLog: o.QueryLog, HamletPoints: reports.HamletPoints}
-	home := &homepages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, MovePages: moves,
+	rounds := &roundpages.Pages{Station: kit}
+	home := &homepages.Pages{Station: kit, RoundPages: rounds, AdminPages: admin, CheckPages: checks, ImportPages: imports, MovePages: moves,
 		ReportPages: reports, SlipPages: slips, Notices: o.Notices, HeadReset: o.HeadReset, HasPractice: o.PracticeOf != nil}
 	if o.QueryLog != nil {
 		book.Accesses = o.QueryLog.AccessHistory
@@ -104,7 +110,7 @@ func New(o Options) (http.Handler, error) {
 	// These two callbacks avoid import cycles.
 	kit.LevelErrorPage, kit.DamagedSlipPage, moves.ShowArrivalForm = admin.ShowFinalizeRequired, admin.ShowDamagedSlip, entry.ShowArrivalForm
 	book.SlipNote = moves.HouseholdSlipNote
-	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, ask, home} {
+	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, ask, rounds, home} {
 		pages.Routes()
 	}
 

@@ -175,6 +175,7 @@ type listBody struct {
 	Download                    string // URL of the form
 	Purposes                    []localui.OptionView
 	Tap                         bool
+	Round                       string // URL that opens a round on the list, or ""
 }
 
 func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -186,6 +187,9 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	l, err := s.listing(r.Context(), v, params, Access{}, func(l *listing) error {
 		b.List = l.View(v.Localizer, querypages.ListPath, kept, params, "")
+		if l.cell == "" && !l.undecided && pagekit.MayWrite(v.User) && s.CanRecord(population.KindRoundChanged) {
+			b.Round = pagekit.RoundsPath + "/moi?ai=" + url.QueryEscape(l.question.Encode())
+		}
 		return nil
 	})
 	if err != nil {

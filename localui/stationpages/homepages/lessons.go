@@ -31,6 +31,7 @@ var lessons = []lesson{
 	{name: "amend", href: "/bien-dong", kind: population.KindAmendment},
 	{name: "annul", href: "/bien-dong", kind: population.KindAnnulment},
 	{name: "slip", href: pagekit.SlipPath, kind: population.KindOperationBegun, what: slipentry.Operation},
+	{name: "round", href: pagekit.RoundsPath, kind: population.KindRoundAnswered},
 	{name: "close", kind: population.KindPeriodClosed, next: population.KindReportSigned},
 }
 

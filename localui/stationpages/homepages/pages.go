@@ -15,6 +15,7 @@ import (
 	"tramxa/localui/stationpages/movepages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/reportpages"
+	"tramxa/localui/stationpages/roundpages"
 	"tramxa/localui/stationpages/slippages"
 )
 
@@ -31,6 +32,7 @@ type Pages struct {
 	ImportPages *importpages.Pages
 	MovePages   *movepages.Pages
 	ReportPages *reportpages.Pages
+	RoundPages  *roundpages.Pages
 	SlipPages   *slippages.Pages
 	Notices     *notice.Board
 	HeadReset   *headreset.Resetter

@@ -146,6 +146,10 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 	case population.PostDefined:
 		add(e.Name)
 		describeAreas(w, v, e.Areas, add)
+	case population.RoundChanged:
+		add(e.Round)
+	case population.RoundAnswered: // only the round's pages show answers
+		add(e.Round)
 	case population.CollaboratorDefined:
 		add(e.Name)
 	case population.AreasAssigned:

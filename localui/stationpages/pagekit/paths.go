@@ -34,6 +34,7 @@ const (
 	QualityPath       = "/chat-luong"     // error rates and the sample check
 	ReturnPath        = "/nguoi-tro-lai"  // finding a former resident who returns
 	ReviewPath        = "/ra-soat"        // reviewing the book
+	RoundsPath        = "/dot"            // rounds
 	SignerPath        = "/nguoi-ky"       // the job title of the reports' signer
 	SlipPath          = "/phieu-thu-tin"  // the collaborators' monthly slips
 	UnmatchedPath     = "/di-den"         // moves that no other commune has matched

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -33,6 +34,7 @@ type Station struct {
 	Book          Book
 	Registrar     *registrar.Registrar
 	Worklists     *worklist.Keeper
+	Rolls         *round.Rolls
 	Forms         map[string]*forms.Form // by slug
 	Place         string
 	Status        func() stationstatus.Status

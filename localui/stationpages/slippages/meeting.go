@@ -5,10 +5,13 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/fieldwork/roundfile"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/visits"
 	"tramxa/appliance/lib/smallsort"
@@ -35,8 +38,14 @@ type meetingSheet struct {
 	Note     string    // reason for returning the slip
 	Taken    []meetingLine
 	Asks     []meetingLine
-	Old      []meetingLine // not examined this year
+	Rounds   []meetingRound
 	Doubles  []string
+}
+
+// meetingRound lists the subjects of an area who are left in an open round.
+type meetingRound struct {
+	Title string
+	Left  []meetingLine
 }
 
 // meetingLine is a line on the handout for the collaborators' monthly meeting: a question or a recorded entry.
@@ -77,6 +86,18 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 		taken := entriesByArea(v.Localizer, book, entries)
+		var rolls []*round.Roll
+		rounds, _ := round.List(book)
+		for _, one := range rounds {
+			if !one.IsOpen() || !one.Form.Runs() {
+				continue
+			}
+			roll, err := s.Rolls.Of(r.Context(), book, one.ID, s.Today())
+			if err != nil {
+				return err
+			}
+			rolls = append(rolls, roll)
+		}
 		for _, a := range book.Areas() {
 			if a.Closed || b.One && a.ID != only {
 				continue
@@ -100,12 +121,9 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 				if ask.Household != nil {
 					line.Home, line.Who, line.Born = ask.Household.Number.String(), ask.Person.Name, ask.Person.Born.Year
 				}
-				if ask.Topic == visits.Unchecked {
-					sh.Old = append(sh.Old, line)
-				} else {
-					sh.Asks = append(sh.Asks, line)
-				}
+				sh.Asks = append(sh.Asks, line)
 			}
+			sh.Rounds = meetingRounds(book, rolls, a.ID)
 			b.Sheets = append(b.Sheets, sh)
 		}
 		if len(b.Sheets) == 0 {
@@ -117,6 +135,27 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
+}
+
+// maxMeetingNames is the number of subjects above which a round is left to its own printed roll.
+const maxMeetingNames = 120
+
+func meetingRounds(book *register.View, rolls []*round.Roll, area population.ID) (list []meetingRound) {
+	for _, roll := range rolls {
+		i := slices.IndexFunc(roll.Areas, func(a round.Area) bool { return a.ID == area })
+		if i < 0 || roll.Areas[i].States.Pending() == 0 {
+			continue
+		}
+		one := meetingRound{Title: roll.Title + " (" + strconv.Itoa(roll.Areas[i].States.Pending()) + ")"}
+		for _, s := range roll.Areas[i].Subjects {
+			if s.IsPending() && roll.Areas[i].States.Pending() <= maxMeetingNames {
+				name, number := roundfile.Describe(book, s)
+				one.Left = append(one.Left, meetingLine{Home: number, Who: name, Born: s.Born.Year})
+			}
+		}
+		list = append(list, one)
+	}
+	return list
 }
 
 // askedQuestions says who has last asked each question in month or the next, by visits.Question.Key.

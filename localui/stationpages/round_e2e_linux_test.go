@@ -1,0 +1,71 @@
+//go:build e2e
+
+package stationpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"runtime"
+	"testing"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// BenchmarkRoll reports the median CPU time of a round's page and of a page of its roll, as a multiple of a
+// household's page: unchanged, after an answer, and after a person has changed. Everybody is on the roll, and
+// half have answered. It also reports what the round adds to the live heap.
+func BenchmarkRoll(tb *testing.B) {
+	b, _, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1))
+	b.catchUp()
+	browser, day := b.loginHead(), pagetest.Day(2027, 2, 28)
+	answer := func(id population.ID) population.Entry {
+		return population.RoundAnswered{Round: "kham-2027-b", Person: id, State: population.StateAnswered, Date: day, Values: []population.RoundValue{{Question: "da_kham", Value: "0"}}}
+	}
+	heap := func() float64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc) / 1e6
+	}
+	var answers []population.Entry
+	for _, h := range homes[:len(homes)/2] {
+		for _, m := range h.Members {
+			answers = append(answers, answer(m.ID))
+		}
+	}
+	b.WriteUnchecked(0, answers...)
+	b.catchUp()
+	browser.Get("/hoi?subject=persons").Is(http.StatusOK) // the facts are there without a round
+	before, start := heap(), cpuTime()
+	browser.Post("/dot/moi", url.Values{"mau": {"kham"}, "ai": {"subject=persons"}}).Is(http.StatusOK)
+	cost, added := map[string]time.Duration{"opening": cpuTime() - start}, heap()-before
+	runtime.KeepAlive(answers)
+	for tb.Loop() {
+		for _, change := range []string{"", "-after-answer", "-after-change"} {
+			for _, page := range [][2]string{{"household", "/ho/" + b.home.String()}, {"round", "/dot/kham-2027-b"}, {"roll", "/dot/kham-2027-b/ds?trang=7"}} {
+				var times []time.Duration
+				for range 9 {
+					b.saves++
+					switch id := homes[b.saves*37%len(homes)].Members[0].ID; change {
+					case "-after-answer":
+						b.WriteUnchecked(0, answer(id))
+					case "-after-change":
+						b.WriteUnchecked(0, population.InformationChanged{Person: id, Changed: []population.Field{population.FieldName},
+							To: population.Facts{Name: "Lê Văn Mới"}, Date: day, Period: population.PeriodOf(day)})
+					}
+					b.catchUp()
+					before := cpuTime()
+					browser.Get(page[1]).Is(http.StatusOK)
+					times = append(times, cpuTime()-before)
+				}
+				if cost[page[0]+change] = median(times); page[0] != "household" {
+					tb.ReportMetric(float64(median(times))/float64(cost["household"+change]), page[0]+change+"/household")
+				}
+			}
+		}
+	}
+	tb.ReportMetric(added, "heap-MB")
+	tb.Log(cost)
+}

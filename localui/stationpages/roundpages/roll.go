@@ -1,0 +1,314 @@
+package roundpages
+
+import (
+	"bytes"
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/questionnaire"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/fieldwork/roundfile"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/query"
+	"tramxa/localui"
+	"tramxa/localui/roundview"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+type roundBody struct {
+	*round.Round
+	Href, Who, Progress string
+	States              round.States
+	StateNames          []string
+	Areas               *pagekit.ListView
+	Legend              *roundview.Legend
+	CanWrite, Overdue   bool
+	Imports             []roundfile.Imported
+	Download            *pagekit.DownloadButton
+
+	Wrong  string
+	Report *roundfile.Report
+	Notes  []string // on the imported table
+	Search string
+	Found  []localui.PersonLine
+}
+
+// maxRejections bounds the rejected rows that a page lists.
+const maxRejections = 2000
+
+func (s *Pages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
+	b := roundBody{Search: localui.CleanLine(r.URL.Query().Get("q"))}
+	if pagekit.MayWrite(v.User) {
+		if b.Found, _, err = s.SearchPersons(r, v, b.Search, 0, 10, true); err != nil {
+			return err
+		}
+	}
+	return s.showRound(w, r, v, r.PathValue("round"), b, nil)
+}
+
+// showRound shows a round's counts by area, with the outcome of an action.
+func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Visit, id string, b roundBody, failure error) (err error) {
+	if b.Wrong, err = fault(v.Localizer, failure); err != nil {
+		return err
+	}
+	b.Href, b.CanWrite, b.StateNames = roundURL(id), pagekit.MayWrite(v.User), round.StateNames[:]
+	err = s.viewRoll(r.Context(), id, func(book *register.View, roll *round.Roll) error {
+		b.Round, b.States, b.Who, b.Legend = roll.Round, roll.States(), roundview.Who(v.Localizer, roll.Definition), roundview.NewLegend(v.Localizer, roll.Form)
+		b.Progress, b.Overdue = progress(v.Localizer, b.States), roll.IsOpen() && s.Today().Days() > roll.Closes.Days()
+		b.Areas = areaList(v.Localizer, book, roll, b.CanWrite && roll.IsOpen() && roll.Form.Runs()).View(v.Localizer, b.Href, nil, r.URL.Query(), "")
+		if b.CanWrite {
+			b.Imports, b.Download = roundfile.Imports(book, id), s.DownloadButton(v.Localizer, "", nil)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, localui.FormStatus(b.Wrong), "round", b.Title, b)
+}
+
+func areaList(w localui.Localizer, book *register.View, roll *round.Roll, typing bool) *pagekit.List {
+	l := &pagekit.List{Count: len(roll.Areas), Columns: []pagekit.Column{{Label: "f.area", Class: "lead"}}}
+	for _, name := range round.StateNames {
+		l.Columns = append(l.Columns, pagekit.Column{Label: "rounds.state." + name, Class: "num"})
+	}
+	if typing {
+		l.Columns = append(l.Columns, pagekit.Column{}, pagekit.Column{})
+	}
+	at, print, enter := roundURL(roll.ID), w.Text("rounds.print_short"), w.Text("rounds.type_short")
+	l.Row = func(i int) []pagekit.Cell {
+		a := &roll.Areas[i]
+		of := "?" + areaParam + "=" + a.ID.String()
+		cells := append(make([]pagekit.Cell, 0, len(l.Columns)), pagekit.Cell{Text: areaName(w, book, a.ID), Href: at + "/ds" + of})
+		for state, n := range a.States {
+			if cells = append(cells, pagekit.Cell{Text: w.Num(n)}); n > 0 {
+				cells[state+1].Href = cells[0].Href + "&" + roundview.StateParam + "=" + round.StateNames[state]
+			}
+		}
+		if typing && a.States.Pending() > 0 {
+			return append(cells, pagekit.Cell{Text: print, Href: at + "/in" + of}, pagekit.Cell{Text: enter, Href: at + "/go" + of})
+		}
+		return cells[:len(l.Columns)]
+	}
+	return l
+}
+
+func areaName(w localui.Localizer, book *register.View, id population.ID) string {
+	if a := book.Area(id); a != nil {
+		return w.AreaName(a)
+	}
+	return id.String()
+}
+
+func hamletOf(book *register.View, area population.ID) string {
+	if a := book.Area(area); a != nil {
+		return a.Hamlet
+	}
+	return ""
+}
+
+// roundPost closes or reopens a round, undoes an import, or adds a person.
+func (s *Pages) roundPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
+	ctx, a, by, id := r.Context(), s.actions(v), v.Caller(), r.PathValue("round")
+	next := roundURL(id)
+	switch form := r.PostForm; {
+	case form.Has("ket-thuc"):
+		err = a.Close(ctx, by, id)
+	case form.Has("mo-lai"):
+		err = a.Reopen(ctx, by, id)
+	case form.Has("huy"):
+		op, _ := strconv.ParseUint(form.Get("huy"), 10, 64)
+		err = roundfile.Undo(ctx, a, by, id, op)
+	default:
+		next, err = s.addSubject(r, v, id)
+	}
+	if err != nil {
+		return s.showRound(w, r, v, id, roundBody{}, err)
+	}
+	return localui.Redirect(w, r, next)
+}
+
+// addSubject puts the posted person, or her household, on the roll. It returns the URL of the subject's row.
+func (s *Pages) addSubject(r *http.Request, v *localui.Visit, id string) (next string, err error) {
+	subject, _ := population.ParseID(r.PostForm.Get("them"))
+	var listed bool
+	err = s.viewRoll(r.Context(), id, func(book *register.View, roll *round.Roll) error {
+		p := book.Person(subject)
+		if p == nil {
+			return localui.ErrNotFound
+		} else if roll.Households {
+			subject = p.Household()
+		}
+		found, ok := roll.Find(subject)
+		listed = ok && found.State != round.Gone
+		if next = roundURL(id) + "/ds?"; roll.Form.Runs() {
+			next = roundURL(id) + "/go?"
+		}
+		next += subjectParam + "=" + subject.String()
+		return nil
+	})
+	if err != nil || listed {
+		return next, err
+	}
+	outcomes, err := s.actions(v).Record(r.Context(), v.Caller(), round.Batch{Round: id, Answers: []round.Answer{{Subject: subject}}})
+	if err == nil && outcomes[0].Status == round.Rejected {
+		err = &i18n.Error{Text: outcomes[0].Problems[0].Text}
+	}
+	return next, err
+}
+
+func (s *Pages) importPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	name, file, err := localui.ReadUpload(r)
+	if err != nil {
+		return err
+	}
+	id, b := r.URL.Query().Get("dot"), roundBody{}
+	table, err := tablereader.Read(bytes.NewReader(file))
+	if e, ok := err.(*tablereader.Error); ok {
+		err = i18n.NewError(e.Text("vi"), e.Text("en"))
+	} else if err == nil {
+		var report roundfile.Report
+		if report, err = roundfile.Import(r.Context(), s.actions(v), v.Caller(), id, name, table); err == nil {
+			b.Report, b.Notes = &report, report.Table.Notes(v.Lang)
+		}
+	}
+	return s.showRound(w, r, v, id, b, err)
+}
+
+// Rejections returns the first rejected rows of the report.
+func (b roundBody) Rejections() []roundfile.Rejection {
+	return b.Report.Rejected[:min(len(b.Report.Rejected), maxRejections)]
+}
+
+func (s *Pages) download(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id := r.PathValue("round")
+	err := pagekit.SendTable(w, r, v.Text("rounds.roll"), func(purpose string, out tablewriter.Writer) (string, error) {
+		return "dot-" + id, roundfile.Export(r.Context(), s.actions(v), v.Caller(), id, purpose, r.PostForm.Get("kieu") == "csv", out)
+	})
+	if err == round.ErrNotFound {
+		return localui.ErrNotFound
+	}
+	return err
+}
+
+// subjectParam selects one subject.
+const subjectParam = "ai"
+
+// selectSubjects returns the subjects that the parameters of a count select.
+func selectSubjects(book *register.View, roll *round.Roll, q url.Values) (list []*round.Subject) {
+	state, question, choice := slices.Index(round.StateNames[:], q.Get(roundview.StateParam)), roll.Form.Item(q.Get(roundview.QuestionParam)), q.Get(roundview.ChoiceParam)
+	area, _ := population.ParseID(q.Get(areaParam))
+	only, _ := population.ParseID(q.Get(subjectParam))
+	sex, age := q[roundview.SexParam], q[roundview.AgeParam]
+	for _, a := range roll.Areas {
+		if area != 0 && a.ID != area || q.Has(roundview.HamletParam) && hamletOf(book, a.ID) != q.Get(roundview.HamletParam) {
+			continue
+		}
+		for i := range a.Subjects {
+			s := &a.Subjects[i]
+			if state >= 0 && int(s.State) != state || only != 0 && s.ID != only || sex != nil && s.SexGroup() != sex[0] || age != nil && roll.AgeGroup(*s) != age[0] ||
+				question != nil && s.State != round.Answered {
+				continue
+			}
+			if question != nil {
+				value := roll.AnswerOf(book, s.ID).Values[question.Name]
+				among := question.Type == questionnaire.SelectMultiple && slices.Contains(strings.Fields(value), choice)
+				if value == "" || choice != "" && value != choice && !among {
+					continue
+				}
+			}
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// isPrivate reports whether being on a roll says something about a person's health.
+func isPrivate(d *round.Definition) bool {
+	q, err := query.ParseQuery(d.Question)
+	return err != nil || q.Health()
+}
+
+// subjectsPage lists the persons or households behind a count.
+func (s *Pages) subjectsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q, answers := r.URL.Query(), pagekit.MayWrite(v.User)
+	b := pagekit.ListBody{Empty: v.Text("rounds.nobody")}
+	err := s.viewRoll(r.Context(), r.PathValue("round"), func(book *register.View, roll *round.Roll) error {
+		if !answers && (q.Has(roundview.QuestionParam) || isPrivate(roll.Definition)) {
+			return localui.ErrForbidden
+		}
+		subjects, at := selectSubjects(book, roll, q), roundURL(roll.ID)
+		b.Up, b.Title = localui.Link{Href: at, Label: roll.Title}, v.Text("rounds.subjects", "n", v.Num(len(subjects)))
+		b.About = describeFilter(v.Localizer, book, roll, q)
+		l := &pagekit.List{Count: len(subjects), People: true, Columns: []pagekit.Column{
+			{Label: "f.name", Class: "lead"}, {Label: "f.born", Class: "mono"}, {Label: "f.area"}, {Label: "f.household_number", Class: "mono"}, {Label: "col.state"}}}
+		if answers {
+			l.Columns = append(l.Columns, pagekit.Column{Label: "rounds.answers"}, pagekit.Column{})
+		}
+		areas := make(map[population.ID]string)
+		l.Row = func(i int) []pagekit.Cell {
+			one := subjects[i]
+			name, number := roundfile.Describe(book, *one)
+			if areas[one.Area] == "" {
+				areas[one.Area] = areaName(v.Localizer, book, one.Area)
+			}
+			cells := append(make([]pagekit.Cell, 0, len(l.Columns)), pagekit.Cell{Text: cmp.Or(name, "–")}, pagekit.Cell{Text: one.Born.Vi()}, pagekit.Cell{Text: areas[one.Area]},
+				pagekit.Cell{Text: number, Href: "/ho/" + one.Household.String()}, pagekit.Cell{Text: v.Text("rounds.state." + round.StateNames[one.State])})[:len(l.Columns)]
+			if !roll.Households {
+				cells[0].Href = "/nguoi/" + one.ID.String()
+			}
+			if answers && one.State == round.Answered {
+				cells[5].Text = answerText(roll, roll.AnswerOf(book, one.ID))
+			}
+			if answers && roll.IsOpen() && roll.Form.Runs() {
+				cells[6] = pagekit.Cell{Text: v.Text("rounds.type_short"), Href: at + "/go?" + subjectParam + "=" + one.ID.String()}
+			}
+			return cells
+		}
+		if kept := r.URL.Query(); len(subjects) > 0 {
+			kept.Del(pagekit.PageParam)
+			b.List = l.View(v.Localizer, at+"/ds", kept, q, "")
+		}
+		return nil
+	})
+	if err == nil && answers {
+		err = s.logAnswers(r.Context(), v, 0)
+	} else if err == nil {
+		err = s.LogAccess(r.Context(), v, access.List(roundfile.LogName), 0)
+	}
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "list", b.Title, b)
+}
+
+// answerText returns the first few answers of a subject.
+func answerText(roll *round.Roll, a round.Answer) string {
+	var parts []string
+	for _, it := range roll.Form.Questions() {
+		if value := a.Values[it.Name]; value != "" && len(parts) < 10 {
+			parts = append(parts, roll.Form.Format(it, value))
+		}
+	}
+	return strings.Join(parts, " · ")
+}
+
+func describeFilter(w localui.Localizer, book *register.View, roll *round.Roll, q url.Values) string {
+	parts := []string{q.Get(roundview.HamletParam), w.Locale["rounds.sex."+q.Get(roundview.SexParam)], q.Get(roundview.AgeParam), w.Locale["rounds.state."+q.Get(roundview.StateParam)]}
+	if area, err := population.ParseID(q.Get(areaParam)); err == nil {
+		parts[0] = areaName(w, book, area)
+	}
+	if it := roll.Form.Item(q.Get(roundview.QuestionParam)); it != nil {
+		parts = append(parts, it.PlainLabel(), roll.Form.Format(it, q.Get(roundview.ChoiceParam)))
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
+}
