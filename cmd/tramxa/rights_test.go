@@ -87,6 +87,23 @@ var actionPairs = []actionPair{
 	{command: "query", allowed: rightsReaders, try: downloadPage("--show name,number,ethnicity", "subject=persons&cot=number&cot=ethnicity", "office")},
 	{command: "query", allowed: rightsWriters, try: downloadPage("--show name,METHOD", "subject=persons&cot=method", "work")},
 	{command: "query", allowed: "", try: downloadPage("--show name,method", "subject=persons&cot=method", "office")},
+	{command: "round list", allowed: rightsReaders, try: getPage("", "/dot")},
+	{command: "round open", allowed: rightsWriters, try: func(*rightsStation) (string, pageFunc) { return postPage("kham", "/dot/moi", "mau=kham") }},
+	{command: "round show", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) { return getPage(s.round(), "/dot/"+s.round()+"/ket-qua")(s) }},
+	{command: "round export", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) {
+		return postPage(s.round()+" --out "+s.file("dot.xlsx", ""), "/dot/"+s.round()+"/tai-ve", "kieu=xlsx&muc-dich=work")
+	}},
+	{command: "round import", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) {
+		const table = "name,da_kham\nx,0\n"
+		return s.round() + " " + s.file("dot.csv", table), func(b *rightsBrowser) int { return b.upload("/dot/nhap?dot="+s.round(), "dot.csv", table) }
+	}},
+	{command: "round undo", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) {
+		op, err := s.Registrar().BeginOperation(s.t.Context(), 1, population.OperationBegun{What: "round", Source: s.round() + "/dot.csv"})
+		noError(s.t, err)
+		return postPage(fmt.Sprint(s.round(), " ", uint64(op)), "/dot/"+s.round(), fmt.Sprint("huy=", uint64(op)))
+	}},
+	{command: "round close", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) { return postPage(s.round(), "/dot/"+s.round(), "ket-thuc=1") }},
+	{command: "round reopen", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) { return postPage(s.round(), "/dot/"+s.round(), "mo-lai=1") }},
 	{command: "overwritten", allowed: rightsWriters, try: getPage("", "/ghi-de")},
 	{command: "record", allowed: rightsWriters, try: func(s *rightsStation) (string, pageFunc) {
 		n := s.next()
@@ -342,6 +359,9 @@ func (s *rightsStation) record(e population.Entry) []population.ID {
 	}
 	return r.IDs
 }
+
+// round returns the id of the health check that the pair for 'round open' opens.
+func (s *rightsStation) round() string { return fmt.Sprint("kham-", s.today.Year) }
 
 func (s *rightsStation) next() int { s.serial++; return s.serial }
 

@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/summary"
@@ -109,6 +110,12 @@ func (c *Commune) write(ctx context.Context) error {
 			err = c.Node.RecordConfirmed(ctx, a.Entries...)
 		}
 		if err != nil {
+			return err
+		}
+	}
+	if c.Station == 1 {
+		rounds := c.Node.Rounds()
+		if _, err := rounds.Open(ctx, access.Console, round.Template(round.HealthCheck, int(rounds.Today.Year))); err != nil {
 			return err
 		}
 	}

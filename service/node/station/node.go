@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
@@ -19,6 +20,7 @@ import (
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/factstore"
+	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/store"
 	"tramxa/service"
 	"tramxa/service/machine"
@@ -49,6 +51,7 @@ type Node struct {
 	PracticeCommune *practice.Commune // the practice commune of a real station; may be nil
 	PageAddr        string            // local address of the pages, once they are served
 	Notices         *notice.Board     // notices from the province
+	Rolls           round.Rolls       // shared by pages and commands
 	log             cliout.Logger
 	lazy            lazyStores
 	facts           *factstore.Store
@@ -130,6 +133,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	work := worklist.NewKeeper(s, stored, log.For("facts", dir))
 	s.OnNight(func(ctx context.Context) error { return errors.Join(stored.Verify(ctx), work.Verify(ctx)) })
 	n := &Node{Station: s, facts: stored, worklists: work, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
+	n.Rolls.Ask = query.SubjectIDs
 	n.probe, n.files.sameKeyDir = pc.NewWriteProbe(o.FS, dir, "lock", "journal"), pc.Unreplaced(filepath.Dir(c.Key))
 	n.loadCheckState()
 	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Execute: n.execute, Health: n.healthRecord, OnResult: n.report,

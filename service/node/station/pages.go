@@ -44,7 +44,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		return err
 	}
 	o := stationpages.Options{
-		Book: pageBook{n.Station}, Worklists: n.worklists, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
+		Book: pageBook{n.Station}, Worklists: n.worklists, Rolls: &n.Rolls, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
 		Province: n.Uplink, Uplink: n.Uplink, Access: n.logAccess, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
 	}
