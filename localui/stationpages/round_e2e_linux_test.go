@@ -14,7 +14,8 @@ import (
 )
 
 // BenchmarkRoll reports the median CPU time of a round's page and of a page of its roll, as a multiple of a
-// household's page: unchanged, after an answer, and after a person has changed. Everybody is on the roll, and
+// household's page: unchanged, after an answer, and after a name or a birth date has changed.
+// Everybody is on the roll, and
 // half have answered. It also reports what the round adds to the live heap.
 func BenchmarkRoll(tb *testing.B) {
 	b, _, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1))
@@ -43,7 +44,7 @@ func BenchmarkRoll(tb *testing.B) {
 	cost, added := map[string]time.Duration{"opening": cpuTime() - start}, heap()-before
 	runtime.KeepAlive(answers)
 	for tb.Loop() {
-		for _, change := range []string{"", "-after-answer", "-after-change"} {
+		for _, change := range []string{"", "-after-answer", "-after-name", "-after-born"} {
 			for _, page := range [][2]string{{"household", "/ho/" + b.home.String()}, {"round", "/dot/kham-2027-b"}, {"roll", "/dot/kham-2027-b/ds?trang=7"}} {
 				var times []time.Duration
 				for range 9 {
@@ -51,7 +52,10 @@ func BenchmarkRoll(tb *testing.B) {
 					switch id := homes[b.saves*37%len(homes)].Members[0].ID; change {
 					case "-after-answer":
 						b.WriteUnchecked(0, answer(id))
-					case "-after-change":
+					case "-after-born":
+						b.WriteUnchecked(0, population.InformationChanged{Person: id, Changed: []population.Field{population.FieldBorn},
+							To: population.Facts{Born: pagetest.Day(1960, 1, 1)}, Date: day, Period: population.PeriodOf(day)})
+					case "-after-name":
 						b.WriteUnchecked(0, population.InformationChanged{Person: id, Changed: []population.Field{population.FieldName},
 							To: population.Facts{Name: "Lê Văn Mới"}, Date: day, Period: population.PeriodOf(day)})
 					}

@@ -3,6 +3,7 @@ package round
 import (
 	"cmp"
 	"context"
+	"net/url"
 	"slices"
 	"sync"
 
@@ -99,12 +100,16 @@ func (c *Rolls) Of(ctx context.Context, v *register.View, id string, today popul
 // follow brings a cached roll up to date. After answers alone, it reads only their subjects.
 func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, today population.Date) (*Roll, error) {
 	changed, rebuild := make(map[population.ID]bool), old.day != today
+	plain := old.isPlain()
 	err := v.ChangesSince(old.seq, func(ch register.Change) bool {
+		if plain && keepsPlainRolls(ch.Entry) {
+			return true
+		}
 		for _, ref := range ch.Refs {
 			switch ref.Type {
 			case population.TypeAnswers, population.TypeHealth, population.TypePerson:
 				changed[ref.ID], changed[canonical(v, ref.ID)] = true, true
-				rebuild = rebuild || ref.Type == population.TypePerson || ref.Type == population.TypeHealth && old.CheckYear == 0
+				rebuild = rebuild || ref.Type == population.TypePerson || ref.Type == population.TypeHealth && !plain
 			case population.TypeOperation, population.TypeMonth, population.TypeUser, population.TypePhone:
 			default:
 				rebuild = true
@@ -133,6 +138,31 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 		}
 	}
 	return c.build(ctx, v, old.ID, today, old.Roll, changed)
+}
+
+// isPlain reports whether only the sex, age and residence of persons decide who is on the roll.
+func (r *Round) isPlain() bool {
+	params, err := url.ParseQuery(r.Question)
+	for _, name := range []string{"birth-year", "age", "sex"} {
+		params.Del(name)
+	}
+	if params.Get("subject") == "persons" {
+		params.Del("subject")
+	}
+	return r.Sample > 0 || !r.IsOpen() || r.List == "" && err == nil && len(params) == 0
+}
+
+// keepsPlainRolls reports whether e changes nothing that a plain roll depends on.
+func keepsPlainRolls(e population.Entry) bool {
+	switch e := e.(type) {
+	case population.Marriage, population.Divorce, population.HeadChanged, population.HouseholdVerified:
+		return true
+	case population.InformationChanged:
+		return !slices.ContainsFunc(e.Changed, func(f population.Field) bool {
+			return f == population.FieldSex || f == population.FieldBorn || f == population.FieldResidence
+		})
+	}
+	return false
 }
 
 // readEntries sets the fields of s that come from its answers and health checks.

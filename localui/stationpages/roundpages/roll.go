@@ -209,6 +209,9 @@ func selectSubjects(book *register.View, roll *round.Roll, q url.Values) (list [
 	area, _ := population.ParseID(q.Get(areaParam))
 	only, _ := population.ParseID(q.Get(subjectParam))
 	sex, age := q[roundview.SexParam], q[roundview.AgeParam]
+	if area == 0 && only == 0 {
+		list = make([]*round.Subject, 0, roll.States().Total())
+	}
 	for _, a := range roll.Areas {
 		if area != 0 && a.ID != area || q.Has(roundview.HamletParam) && hamletOf(book, a.ID) != q.Get(roundview.HamletParam) {
 			continue
