@@ -7,7 +7,8 @@ var RoundsRef = Ref{TypeRounds, 1}
 const (
 	MaxRoundID         = 40      // bytes
 	MaxRoundDefinition = maxFile // bytes
-	MaxRoundSubjects   = 16_000  // in one entry
+	MaxRoundParts      = 4       // in one entry
+	MaxRoundSubjects   = 4000    // in one part; a list of the encoding holds 4,096 values
 	MaxRoundValues     = 400     // in one answer
 	MaxRoundName       = 64      // bytes of a question's name
 	MaxRoundValue      = 1000    // bytes
@@ -33,9 +34,14 @@ type RoundChanged struct {
 	Round      string
 	Step       RoundStep
 	Date       Date
-	Definition []byte // RoundOpened: see package round
-	Frame      uint32 // RoundOpened: the number of subjects from which a sample was drawn
-	Subjects   []ID   // RoundListed: ascending
+	Definition []byte     // RoundOpened: see package round
+	Frame      uint32     // RoundOpened: the number of subjects from which a sample was drawn
+	Parts      []RollPart // RoundListed
+}
+
+// A RollPart is a part of a roll.
+type RollPart struct {
+	Subjects []ID // ascending
 }
 
 func (e *RoundChanged) visit(v visitor) {
@@ -44,12 +50,20 @@ func (e *RoundChanged) visit(v visitor) {
 	e.Date = v.date("date", e.Date)
 	e.Definition = v.bytes("definition", e.Definition, MaxRoundDefinition)
 	e.Frame = visitUint32(v, "frame", e.Frame)
-	e.Subjects = sized(e.Subjects, v.list("subjects", len(e.Subjects), MaxRoundSubjects))
-	var prev ID
-	for i := range e.Subjects {
+	e.Parts = sized(e.Parts, v.list("parts", len(e.Parts), MaxRoundParts))
+	for i := range e.Parts {
 		v.item(i)
-		e.Subjects[i] = v.idNear("", TypeAnswers, e.Subjects[i], prev)
-		prev = e.Subjects[i]
+		v.object("")
+		ids := sized(e.Parts[i].Subjects, v.list("subjects", len(e.Parts[i].Subjects), MaxRoundSubjects))
+		var prev ID
+		for n := range ids {
+			v.item(n)
+			ids[n] = v.idNear("", TypeAnswers, ids[n], prev)
+			prev = ids[n]
+		}
+		e.Parts[i].Subjects = ids
+		v.end()
+		v.end()
 	}
 	v.end()
 	e.Common.visit(v)

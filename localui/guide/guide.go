@@ -44,6 +44,7 @@ var parts = []link{
 	{Prefix + index + "/hang-ngay", "Hằng ngày"},
 	{Prefix + index + "/hang-thang", "Hằng tháng"},
 	{Prefix + index + "/cuoi-nam", "Cuối quý, cuối năm"},
+	{Prefix + index + "/dot-ra-soat", "Đợt rà soát"},
 	{Prefix + index + "/hoi-so-lieu", "Hỏi số liệu"},
 	{Prefix + index + "/viec-khac", "Việc khác"},
 	{Prefix + index + "/su-co", "Khi có trục trặc"},

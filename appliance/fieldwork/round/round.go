@@ -164,8 +164,12 @@ func (a Actions) change(ctx context.Context, by access.Caller, e population.Roun
 		return false, err
 	}
 	cmd := registrar.Command{Key: newKey(), Entries: []population.Entry{e}, ConfirmAll: confirmation}
-	for part := range slices.Chunk(roll, population.MaxRoundSubjects) {
-		cmd.Entries = append(cmd.Entries, population.RoundChanged{Round: e.Round, Step: population.RoundListed, Date: e.Date, Subjects: part})
+	var parts []population.RollPart
+	for ids := range slices.Chunk(roll, population.MaxRoundSubjects) {
+		parts = append(parts, population.RollPart{Subjects: ids})
+	}
+	for some := range slices.Chunk(parts, population.MaxRoundParts) {
+		cmd.Entries = append(cmd.Entries, population.RoundChanged{Round: e.Round, Step: population.RoundListed, Date: e.Date, Parts: some})
 	}
 	err = a.Registrar.RunSteps(ctx, by.Number, 1, func(b registrar.Batch, _ int) error {
 		r, _ := status(b.View(), e.Round)
@@ -195,9 +199,11 @@ func refusal(res registrar.Result) i18n.Text {
 
 // listed returns the roll that was stored with the opening or closing entry seq.
 func listed(v *register.View, seq uint64) (ids []population.ID) {
-	for _, part := range v.CommandSeqs(seq) {
-		e, _ := v.OriginalEntry(part).(population.RoundChanged)
-		ids = append(ids, e.Subjects...)
+	for _, n := range v.CommandSeqs(seq) {
+		e, _ := v.OriginalEntry(n).(population.RoundChanged)
+		for _, part := range e.Parts {
+			ids = append(ids, part.Subjects...)
+		}
 	}
 	return ids
 }

@@ -296,6 +296,22 @@ func TestSampleIsFixedAndClosingFixesRoll(t *testing.T) {
 	}
 }
 
+func TestLongRollIsStored(t *testing.T) {
+	w, want := newWorld(t, 1), make([]population.ID, 150_000)
+	for i := range want {
+		want[i] = population.NewID(12, uint32(100+2*i))
+	}
+	w.Rolls.Ask = func(context.Context, *register.View, string, population.Date) ([]population.ID, bool, error) {
+		return want, false, nil
+	}
+	w.open(Template(HealthCheck, 2026))
+	w.Station.View(func(v *register.View) {
+		if got := listed(v, must(Find(v, "kham-2026")).openSeq); !slices.Equal(got, want) {
+			t.Errorf("got %d subjects, want the %d that were selected", len(got), len(want))
+		}
+	})
+}
+
 // A restored station replays a round, its answers and its corrections, although its sequence numbers differ.
 func TestReplayAfterRestore(t *testing.T) {
 	lost, restored, d := newWorld(t, 1), newWorld(t, 1), Template(HealthCheck, 2026)
