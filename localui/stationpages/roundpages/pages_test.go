@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
+	"tramxa/localui/printout/document/documenttest"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -70,6 +71,7 @@ func TestHealthCheckOnPaper(t *testing.T) {
 	page.Is(http.StatusUnprocessableEntity).MustContain("2 dòng khác đã lưu", "Câu 2: Câu này không hỏi", "Vũ Thị Đào")
 	typeRows(nam, page, map[population.ID]string{ids[1]: "|0|||3|"}).Is(http.StatusOK).MustContain("Đã lưu 1 dòng", "Ngô Thị Na")
 	nam.Get(check+"/ket-qua").MustContain("Đã khám: 1 trong 4 người (25,0%)", "Khó đi lại")
+	documenttest.Holds(t, documenttest.Text(t, nam.Get(check+"/ket-qua?tep=docx").Is(http.StatusOK).Body), "Đã khám: 1 trong 4 người", "Thôn Hai", "Khó đi lại")
 	page = nam.Get(check+"/ds?cau=uu_tien&dap-an=5").MustContain("Lê Thị Mận", "05/02/2027 · Bệnh viện")
 	lacks(t, page, "Vũ Thị Đào")
 	page = nam.Get(check+"/giay-moi?luc=7+giờ&thon="+url.QueryEscape(regexp.MustCompile(`<option value="([^"]*)"`).FindStringSubmatch(nam.Get(check + "/giay-moi").Body)[1])).
