@@ -102,18 +102,11 @@ func (s *site) admit(header func(string) string, remoteAddr string) (c *call, er
 	return c, s.allow(c.requests)
 }
 
-var errRebuilding = i18n.Errorf("Máy chủ tỉnh đang tính lại số liệu. Hãy thử lại sau ít phút.", "the figures are being rebuilt; try again in a few minutes")
-
 // authenticate rejects requests without a valid token for the API, before any parameter is parsed.
 func (s *site) authenticate(ctx huma.Context, next func(huma.Context)) {
 	c, err := s.admit(ctx.Header, ctx.RemoteAddr())
 	if err == nil && c.FHIR {
 		_, err = auditedRead(ctx.Context(), s, c, ctx.Operation().OperationID, func() (any, error) { return nil, agency.ErrScope })
-	}
-	if id := ctx.Operation().OperationID; err == nil && (id == "figures" || id == "population") {
-		if _, rebuilding := s.office.Hub.Rebuilding(); rebuilding {
-			err = errRebuilding
-		}
 	}
 	if err != nil {
 		status, words, header := s.errorResponse(err, c.lang)
@@ -168,8 +161,6 @@ func (s *site) errorResponse(err error, lang string) (status int, words string, 
 		return http.StatusServiceUnavailable, text("agency.busy"), http.Header{"Retry-After": {"30"}}
 	case agency.ErrToken, agency.ErrSuspended:
 		return http.StatusUnauthorized, f.In(lang), http.Header{"Www-Authenticate": {"Bearer"}}
-	case errRebuilding:
-		return http.StatusServiceUnavailable, f.In(lang), http.Header{"Retry-After": {"30"}}
 	case agency.ErrDailyLimit:
 		return http.StatusTooManyRequests, f.In(lang), http.Header{"Retry-After": {"3600"}}
 	case agency.ErrScope, agency.ErrBordersChanged:

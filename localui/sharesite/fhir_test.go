@@ -172,6 +172,7 @@ func (w *fixture) fhirSearch(t *testing.T, ids []population.ID) {
 		"identifier=064190000001&_id=" + ids[duplicate].String():                              {duplicate},
 		"_id=" + ids[dead].String() + ",x," + ids[living].String() + "," + ids[dead].String(): {living, dead},
 		"_id=x": nil,
+		"_id=":  nil,
 	} {
 		var want []string
 		for _, kind := range kinds {

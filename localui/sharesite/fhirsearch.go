@@ -80,7 +80,7 @@ func ignorable(name string, values []string) bool {
 // maskEscapes replaces the escaped separators of a value. No number, id or code contains one.
 var maskEscapes = strings.NewReplacer(`\\`, "?", `\,`, "?", `\|`, "?")
 
-// parseSearch refuses unknown and empty parameters. FHIR also allows ignoring them, but a search by name would
+// parseSearch refuses unknown and invalid parameters. FHIR also allows ignoring them, but a search by name would
 // then return a whole commune.
 func parseSearch(params url.Values) (q agency.PatientQuery, err error) {
 	q.Limit = defaultPatients
@@ -93,7 +93,7 @@ func parseSearch(params url.Values) (q agency.PatientQuery, err error) {
 			ok := len(list) == 1
 			switch name {
 			case "_id":
-				q.IDs, ok = append(q.IDs, patientID(value)), value != ""
+				q.IDs, ok = append(q.IDs, patientID(value)), true // an empty or malformed id matches no person
 			case "identifier":
 				if ok, err = addIdentifier(&q, value); err != nil {
 					return q, err
