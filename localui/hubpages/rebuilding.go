@@ -20,7 +20,7 @@ var figurePages = []string{"/", "/tong-hop", dashboard.Path, dashboard.MapPath, 
 func (h *hubPages) unlessRebuilding(page localui.Handler) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		at := r.URL.Path
-		download := path.Ext(at) != "" || path.Base(at) == "tep" || r.URL.Query().Get("tep") != ""
+		download := path.Ext(at) != "" || path.Base(at) == "tep" || r.URL.Query().Get("tep") != "" || at == localui.DHIS2MappingPath
 		counts := slices.ContainsFunc(figurePages, func(p string) bool { return at == p || strings.HasPrefix(at, p+"/") })
 		if h.o.Rebuilding != nil && r.Method == http.MethodGet && counts && !download {
 			if percent, ok := h.o.Rebuilding(); ok {

@@ -23,7 +23,8 @@ func TestPagesAnswerWhileFiguresAreRebuilt(t *testing.T) {
 		o.open(path, nil, 200, "!"+notice)
 	}
 	rebuilding.Store(true)
-	for _, path := range []string{"/co-quan", "/dia-gioi", "/han-nop", "/tong-hop.csv", "/hoi?subject=persons&tep=xlsx"} {
+	for _, path := range []string{"/co-quan", "/dia-gioi", "/han-nop", "/tong-hop.csv", "/tong-hop.docx?ky=2026-Q1", "/chat-luong/chuong-trinh.docx",
+		"/co-quan/dhis2/bang-ma", "/hoi?subject=persons&tep=xlsx"} {
 		o.open(path, nil, 200, "!"+notice)
 	}
 }
