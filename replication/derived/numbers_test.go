@@ -88,3 +88,21 @@ func TestNumbersEqualTheRegister(t *testing.T) {
 		t.Errorf("got %d persons in all searches, want at least 200", found)
 	}
 }
+
+// TestNumbersTellHistoriesOfOneLengthApart gives one number to different persons in records with the same sequence
+// number, as when a restored hub receives the other branch of a station's journal.
+func TestNumbersTellHistoriesOfOneLengthApart(t *testing.T) {
+	var x derived.Numbers
+	for branch := range 2 {
+		n := newNode(t, 1, derived.Dir{})
+		person := n.commune.Households[branch].Members[0].ID
+		n.send([]population.Entry{population.InformationChanged{Person: person, Changed: []population.Field{population.FieldNumber},
+			To: population.Facts{Number: poolNumber(0)}, Date: n.month.First(), Period: n.month}})
+		n.check(n.View(func(v *fsm.View) error {
+			if found := n.checkNumbers(&x, v, fmt.Sprint("branch ", branch)); found != 1 {
+				t.Errorf("branch %d: got %d persons, want 1", branch, found)
+			}
+			return nil
+		}))
+	}
+}
