@@ -115,7 +115,8 @@ func TestWordReports(t *testing.T) {
 		"Sàng lọc sơ sinh (3/4 xã, phường): "+newbornTarget(monthsOf(t, "2026-01..2026-06"), o.Places), "Số người kết hôn trong kỳ |", "!trong quý")
 
 	text := func(query string) string { return documenttest.Text(t, o.open("/tong-hop.docx?"+query, nil, 200)) }
-	documenttest.Holds(t, text("ky=2026"), "số liệu đã nhận đến ngày 10/07/2026", "chỉ so sánh 6 tháng đầu năm 2026", birthsCompared(monthsOf(t, "2026-01..2026-06"), o.Places...))
+	documenttest.Holds(t, text("ky=2026"), "số liệu đã nhận đến ngày 10/07/2026", "chỉ so sánh 6 tháng đầu năm 2026", "Lũy kế từ đầu năm đến tháng 07/2026",
+		birthsCompared(monthsOf(t, "2026-01..2026-06"), o.Places...))
 	documenttest.Holds(t, text("ky=2026-Q1&xa=99002"), "Phạm vi: "+o.Places[1].Title(), birthsCompared(monthsOf(t, "2026-Q1"), o.Places[1]), "!"+absent, "!tạm tính")
 	documenttest.Holds(t, text("ky=2024"), "chưa so sánh được với cùng kỳ năm trước")
 	for _, query := range []string{"ky=2026-Q1&xa=99100", "ky=2022", "ky=2030-Q1"} {

@@ -94,7 +94,7 @@ func (p *period) scope() {
 	p.add(document.Part("Phạm vi số liệu"))
 	p.say(fmt.Sprintf("Báo cáo tổng hợp số liệu từ ngày %s đến ngày %s, %s. Phạm vi: %s, theo địa giới ngày %s. Có %d/%d %s đủ số liệu và đã chốt sổ.",
 		m.From.First().Vi(), m.To.Last().Vi(), c.Basis.Label().Vi, c.Place, c.Borders.Vi(), c.Complete, c.Communes, p.parts))
-	if p.today.Days() < m.To.Last().Days() {
+	if p.today.Days() <= m.To.Last().Days() {
 		p.say("Kỳ báo cáo chưa kết thúc; đây là số liệu đã nhận đến ngày " + p.today.Vi() + ".")
 	}
 	var open, partial, absent []string

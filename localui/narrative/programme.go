@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/reports"
@@ -28,7 +27,7 @@ func Programme(ctx context.Context, h *hub.Hub, p *quality.Programme) (*document
 		return nil, err
 	}
 	d := newDraft(submissions.SenderName, p.Province, fmt.Sprintf("Kết quả thực hiện chương trình thông tin chuyên ngành dân số năm %d", p.Year))
-	finished := p.AsOf == population.MonthPeriod(p.Year, 12).Last()
+	finished := p.Year < int(submissions.VietnamDate(h.Now()).Year)
 	if !finished {
 		d.Remark = reports.Provisional
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document"
@@ -81,6 +82,9 @@ func goalSentence(i indicator.Indicator, f indicator.Figure) string {
 	case !isCeiling(i) && gap < 0:
 		verdict = "còn " + reports.Decimal(-gap) + " điểm phần trăm nữa mới đạt " + goal
 	}
+	if f.Partial {
+		verdict += ", theo số liệu chưa đủ kỳ"
+	}
 	if f.Unrecorded > 0 {
 		verdict += " (chỉ tính những nơi có ghi mục này)"
 	}
@@ -127,7 +131,7 @@ func (p *period) targets() {
 	p.add(document.Section(fmt.Sprintf("Thực hiện chỉ tiêu năm %d", last.Year())))
 	var lacking []string
 	if places != [len(places)]int{} {
-		p.say("Lũy kế từ đầu năm đến tháng " + last.Vi() + ", chỉ tính những xã, phường đã nhập chỉ tiêu:")
+		p.say("Lũy kế từ đầu năm đến tháng " + min(last, population.PeriodOf(p.today)).Vi() + ", chỉ tính những xã, phường đã nhập chỉ tiêu:")
 	}
 	for i, t := range targets {
 		if t.Goal == 0 {

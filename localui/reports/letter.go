@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document"
 )
@@ -42,6 +43,7 @@ type LetterData struct {
 	Before, Year *report.Report // of the previous period and of a year earlier; nil if they cannot be compared with Now
 	Unfinished   bool           // Now's period has not ended, or has months that were not reported
 	Targets      []Target
+	TargetsTo    population.Period // the last month that counts toward Targets
 }
 
 // DraftLetter returns a deterministic draft of a report's cover letter.
@@ -84,7 +86,7 @@ func lastYear(d LetterData) Section {
 func targets(d LetterData) Section {
 	s := Section{Name: "chi-tieu-nam", Part: partDone, Title: fmt.Sprintf("Thực hiện chỉ tiêu năm %d", d.Now.To.Year()), Text: "Chưa có chỉ tiêu năm để so sánh."}
 	if len(d.Targets) > 0 {
-		s.Text = "Lũy kế từ đầu năm đến tháng " + d.Now.To.Vi() + ", theo sổ hiện nay:"
+		s.Text = "Lũy kế từ đầu năm đến tháng " + d.TargetsTo.Vi() + ", theo sổ hiện nay:"
 	}
 	for _, t := range d.Targets {
 		s.Text += "\n- " + t.Sentence()

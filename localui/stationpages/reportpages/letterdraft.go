@@ -3,6 +3,7 @@ package reportpages
 import (
 	"cmp"
 	"errors"
+	"strings"
 
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
@@ -44,12 +45,17 @@ func (s *Pages) draftOf(book *register.View, now *report.Report) ([]reports.Sect
 	if err != nil || len(goals) == 0 {
 		return reports.DraftLetter(d), err
 	}
-	reached, err := report.Compute(book, report.Options{From: report.YearOf(m.To).From, To: m.To, Layout: report.Targets})
+	january := report.YearOf(m.To).From
+	d.TargetsTo = max(january, min(m.To, s.ThisMonth()))
+	reached, err := report.Compute(book, report.Options{From: january, To: d.TargetsTo, Layout: report.Targets})
 	if err != nil {
 		return nil, err
 	}
+	lacksMonths := skipped(reached) || january > s.ThisMonth()
 	for _, row := range reached.Rows {
 		if goal, ok := goals[row.Code]; ok {
+			// A stock is no lower bound, because a missing month may reduce it.
+			row.Incomplete = row.Incomplete || lacksMonths && !strings.HasPrefix(row.Formula, "stock(")
 			d.Targets = append(d.Targets, reports.Target{Name: row.Vi, Reached: row, Goal: int(goal)})
 		}
 	}
