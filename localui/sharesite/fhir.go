@@ -75,9 +75,10 @@ func (s *site) handleFHIR(pattern string, serve func(*http.Request) (object, err
 	})
 }
 
-// fhirBase returns the base URL as the client sees it.
+// fhirBase returns the base URL as the client sees it. X-Forwarded-Proto counts even without a trusted
+// proxy, because it changes only the links that its sender gets.
 func fhirBase(r *http.Request) string {
-	if r.TLS != nil {
+	if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" {
 		return "https://" + r.Host + FHIRPath
 	}
 	return "http://" + r.Host + FHIRPath

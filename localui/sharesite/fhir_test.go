@@ -67,6 +67,18 @@ func (w *fixture) fhir(t *testing.T, status int, request, secret string, prefer 
 	return r, body
 }
 
+func TestFHIRLinksFollowForwardedProto(t *testing.T) {
+	w := newFixture(t)
+	for proto, scheme := range map[string]string{"": "http", "https": "https"} {
+		r, answer := httptest.NewRequest(http.MethodGet, sharesite.FHIRPath+"/metadata", nil), httptest.NewRecorder()
+		r.Header.Set("X-Forwarded-Proto", proto)
+		w.site.ServeHTTP(answer, r)
+		if got, want := answer.Body.String(), scheme+"://example.com"+sharesite.FHIRPath; !strings.Contains(got, want) {
+			t.Errorf("proto %q: got %s, want %s in it", proto, got, want)
+		}
+	}
+}
+
 // residents returns the usual residents in a station's register.
 func (w *fixture) residents(t *testing.T, s journal.Station) (list []*population.Person) {
 	must(t, w.Hub.Register(s, func(v *register.View) error {

@@ -16,7 +16,7 @@ import (
 )
 
 // WithForwarded makes a request from one of the site's trusted proxies look as the client sent it: with the
-// client's address, the public host and TLS. So next reads no forwarding header, and other peers' have no effect.
+// client's address, the public host and TLS. It leaves other peers' requests unchanged.
 //
 // It reads X-Forwarded-For, -Proto and -Host, which Caddy sets by default and nginx as the manual shows. Both
 // pass on a client's Forwarded and X-Real-IP unchanged, so it ignores those.
