@@ -251,7 +251,7 @@ func (s *Site) firstShow(w http.ResponseWriter, r *http.Request, body firstBody)
 		return
 	}
 	body.Key, body.Restored = s.key, s.HasUsers != nil && s.HasUsers(r.Context())
-	body.Far, body.Min, body.Password = !IsLoopback(r), auth.MinPassword, ""
+	body.Far, body.Min, body.Password = !isLocal(r), auth.MinPassword, ""
 	status := http.StatusOK
 	switch {
 	case body.Far && s.code == "":
@@ -321,9 +321,14 @@ func (s *Site) createFirstAccountOnce(ctx context.Context, f FirstAccount) error
 	return s.CreateFirstAccount(ctx, f)
 }
 
-// mayCreateFirstAccount reports whether the request is from loopback or has the setup code shown on this PC.
+// isLocal reports whether the request is from loopback and not forwarded. A proxy on this PC can make any
+// client look local: if it is not trusted, if it passes on a forged address, or if a tunnel precedes it.
+// Unlike IsDirectLoopback, isLocal accepts all of the site's names.
+func isLocal(r *http.Request) bool { return IsLoopback(r) && r.Header["X-Forwarded-For"] == nil }
+
+// mayCreateFirstAccount reports whether the request is local or has the setup code shown on this PC.
 func (s *Site) mayCreateFirstAccount(r *http.Request) bool {
-	if IsLoopback(r) {
+	if isLocal(r) {
 		return true
 	}
 	given := strings.TrimSpace(r.PostForm.Get("code"))

@@ -32,6 +32,21 @@ func TestFirstAccountIsCreatedOnce(t *testing.T) {
 	}
 }
 
+func TestFirstAccountThroughLocalProxyNeedsCode(t *testing.T) {
+	w := pagetest.New(t)
+	form := url.Values{"name": {"Lan"}, "login": {"lan"}, "password": {pagetest.Password}, "again": {pagetest.Password}}
+	for _, client := range []string{"192.0.2.7", "127.0.0.1", ""} {
+		request(w, http.MethodPost, "/bat-dau", form.Encode(), func(r *http.Request) {
+			if client != "" {
+				r.Header.Set("X-Forwarded-For", client)
+			}
+		})
+		if got, want := len(w.Auth.Logins()) > 0, client == ""; got != want {
+			t.Fatalf("forwarded for %q: got an account %v, want %v", client, got, want)
+		}
+	}
+}
+
 // TestPrefilledLoginIsClearedAfterUse checks that the login from the setup is prefilled until
 // the first successful login.
 func TestPrefilledLoginIsClearedAfterUse(t *testing.T) {

@@ -166,8 +166,10 @@ var proxiedLogin = url.Values{"_login": {"lan"}, "_password": {browsertest.Passw
 
 func (p *proxiedHub) office() {
 	c := p.from(readerIP)
-	resp, _ := p.send(c, http.StatusSeeOther, p.url("tinh", "/bat-dau"),
-		url.Values{"name": {"Lan"}, "login": {"lan"}, "password": {browsertest.Password}, "again": {browsertest.Password}})
+	first := url.Values{"name": {"Lan"}, "login": {"lan"}, "password": {browsertest.Password}, "again": {browsertest.Password}}
+	p.send(c, http.StatusUnprocessableEntity, p.url("tinh", "/bat-dau"), first) // a forwarded loopback address has no rights
+	first.Set("code", regexp.MustCompile(`code on another: (\S+)`).FindStringSubmatch(p.said.String())[1])
+	resp, _ := p.send(c, http.StatusSeeOther, p.url("tinh", "/bat-dau"), first)
 	if k := resp.Cookies(); len(k) != 1 || k[0].Name != "__Host-tramxa" || !k[0].Secure {
 		p.t.Errorf("got cookies %v, want a secure one", k)
 	}
