@@ -141,6 +141,9 @@ func (p *period) targets() {
 		t.Name, t.Reached.UnitVi = fmt.Sprintf("%s (%d/%d %s)", checkNames[i], places[i], len(p.sum.Lines), p.parts), "người"
 		p.say("- " + t.Sentence())
 	}
+	if places[0]+places[1] > 0 {
+		p.say("Số sàng lọc trong mục này gồm cả người chưa làm đủ các bệnh.")
+	}
 	p.say(sentence("chưa có chỉ tiêu năm để so sánh về ", lacking))
 	p.add(document.Prompt("Đơn vị bổ sung các chỉ tiêu khác được giao và nhận xét tiến độ"))
 }

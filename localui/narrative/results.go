@@ -4,9 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/reports"
+	"tramxa/replication/province/submissions"
 )
 
 // A quote is a row in a sentence, with the words that follow its number.
@@ -65,8 +67,11 @@ func (p *period) results() {
 
 func (p *period) quote(para paragraph) string {
 	var known, unknown []string
+	// Unreported months lower the counts of events. They only age those at the period's end.
+	partial := para.start != atEnd && slices.ContainsFunc(p.known, func(l submissions.Line) bool { return p.sum.Cover.ByCommune[l.Code] == coverage.Partial })
 	for i, q := range para.quotes {
-		switch row := p.known.row(q.id); {
+		row := p.known.row(q.id)
+		switch row.Incomplete = row.Incomplete || partial; {
 		case reports.IsKnown(row):
 			known = append(known, reports.Amount(row)+" "+q.noun)
 		case p.hasRow(q.id):
