@@ -359,8 +359,9 @@ func TestIntervalsCoverTruth(t *testing.T) {
 		}
 		communes, all = append(communes, persons), all+float64(size)
 	}
+	const samples = 4000 // with 1,000, chance alone moves the rate by up to 1.5 points
 	var shares, means int
-	for range 1000 {
+	for range samples {
 		sum := new(Result)
 		for _, persons := range communes {
 			res, n := &Result{Frame: len(persons)}, 35+rnd.IntN(15)
@@ -380,9 +381,9 @@ func TestIntervalsCoverTruth(t *testing.T) {
 			means++
 		}
 	}
-	t.Logf("of 1000 intervals, %d of shares and %d of means cover the truth", shares, means)
-	if shares < 930 || shares > 970 || means < 910 || means > 970 { // a mean's symmetric interval is a little short for skewed numbers
-		t.Errorf("got %d and %d, want 930 to 970 and 910 to 970", shares, means)
+	t.Logf("of %d intervals, %d of shares and %d of means cover the truth", samples, shares, means)
+	if low, high := samples*93/100, samples*97/100; min(shares, means) < low || max(shares, means) > high {
+		t.Errorf("got %d for shares and %d for means, want %d to %d", shares, means, low, high)
 	}
 }
 
