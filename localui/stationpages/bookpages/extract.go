@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/questionnaire"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
@@ -21,6 +23,7 @@ import (
 type extractBody struct {
 	personBody
 	OfHealth []healthLine
+	Answers  []healthLine // in rounds
 	Seen     []accessLine
 	Printed  string
 }
@@ -48,12 +51,12 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 			return err
 		}
 		for _, l := range append(timeline.LiveEntries(book, population.TypeHealth, id), timeline.LiveEntries(book, population.TypeChildren, id)...) {
-			if len(b.OfHealth) == 0 {
-				if err := s.LogAccess(r.Context(), v, access.KindHealth, id); err != nil {
-					return err
-				}
-			}
 			b.OfHealth = append(b.OfHealth, healthLine{v.Date(l.Entry.When()), pagekit.KindName(v.Localizer, l.Entry), pagekit.EntryDetails(v.Localizer, book, l.Entry)})
+		}
+		if b.Answers = answerLines(v.Localizer, book, id); len(b.OfHealth)+len(b.Answers) > 0 {
+			if err := s.LogAccess(r.Context(), v, access.KindHealth, id); err != nil {
+				return err
+			}
 		}
 		for _, stay := range p.Stays {
 			of = append(of, stay.Household)
@@ -70,6 +73,31 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "extract", v.Text("extract.title"), b)
+}
+
+// answerLines lists a person's answers in rounds, including the superseded ones, which the book also keeps.
+// It omits a household's answers, because they may be about other members.
+func answerLines(w localui.Localizer, book *register.View, id population.ID) (lines []healthLine) {
+	rounds, _ := round.List(book)
+	for _, l := range timeline.LiveEntries(book, population.TypeAnswers, id) {
+		e, ok := l.Entry.(population.RoundAnswered)
+		if !ok || int(e.State) >= len(round.StateNames) {
+			continue
+		}
+		title, form := e.Round, new(questionnaire.Form) // an unreadable round shows its stored names
+		if i := slices.IndexFunc(rounds, func(r *round.Round) bool { return r.ID == e.Round }); i >= 0 {
+			title, form = rounds[i].Title, rounds[i].Form
+		}
+		parts := []string{w.Text("rounds.state." + round.StateNames[e.State])}
+		for _, x := range e.Values {
+			if it := form.Item(x.Question); it != nil {
+				x.Question, x.Value = it.PlainLabel(), cmp.Or(form.Format(it, x.Value), x.Value)
+			}
+			parts = append(parts, x.Question+" – "+x.Value)
+		}
+		lines = append(lines, healthLine{w.Date(e.Date), title, strings.Join(parts, " · ")})
+	}
+	return lines
 }
 
 // accessLines lists the accesses to the given persons and households, newest first.
