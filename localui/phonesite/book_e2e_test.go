@@ -150,7 +150,7 @@ func TestHerMonth(t *testing.T) {
 	h.tap("Mang thai")
 	h.fill("Ngày biết có thai", earlier)
 	h.save()
-	h.wantTexts(".ask", youngWife+" đang mang thai: đã sàng lọc trước sinh chưa?")
+	h.wantTexts(".ask", youngWife+" đang mang thai: đã sàng lọc trước sinh chưa?", grandmother+" Năm nay chưa khám sức khỏe người cao tuổi")
 	h.looked("72-waiting")
 	h.route("#/hoi")
 	h.looked("73-tasks")

@@ -54,6 +54,9 @@ func QuestionText(w localui.Localizer, month population.Period, a visits.Questio
 func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Visit {
 	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: QuestionText(p.o.Words, month, ask), Topic: string(ask.Topic)}
 	out.Key, out.Urgent = ask.Key(), ask.Urgent
+	if ask.Topic == visits.Unchecked {
+		out.Why = p.o.Words.Text("phone.unchecked")
+	}
 	if ask.Topic == visits.Expected && !ask.Date.IsZero() {
 		out.Due = ask.Date.String()
 	}

@@ -19,16 +19,17 @@ type Topic string
 
 // The topics of questions.
 const (
-	Unnamed  Topic = "unnamed"  // a child is still registered as "Trai" or "Gái" (boy, girl)
-	Expected Topic = "expected" // a pregnancy is in progress
-	Overdue  Topic = "overdue"  // a pregnancy is past its term, with no recorded outcome
-	Renew    Topic = "renew"    // a contraceptive method is due for renewal
-	Missing  Topic = "missing"  // fields that the reports need are empty
-	Mother   Topic = "mother"   // a child's mother is uncertain
-	Husband  Topic = "husband"  // a woman's husband is uncertain
-	Listed   Topic = "listed"   // another office lists an event, and it is unclear whose it is
-	Prenatal Topic = "prenatal" // a pregnant woman's screening is due
-	Newborn  Topic = "newborn"  // a newborn has no recorded screening
+	Unnamed   Topic = "unnamed"   // a child is still registered as "Trai" or "Gái" (boy, girl)
+	Expected  Topic = "expected"  // a pregnancy is in progress
+	Overdue   Topic = "overdue"   // a pregnancy is past its term, with no recorded outcome
+	Renew     Topic = "renew"     // a contraceptive method is due for renewal
+	Missing   Topic = "missing"   // fields that the reports need are empty
+	Mother    Topic = "mother"    // a child's mother is uncertain
+	Husband   Topic = "husband"   // a woman's husband is uncertain
+	Listed    Topic = "listed"    // another office lists an event, and it is unclear whose it is
+	Unchecked Topic = "unchecked" // an older person, not examined this year
+	Prenatal  Topic = "prenatal"  // a pregnant woman's screening is due
+	Newborn   Topic = "newborn"   // a newborn has no recorded screening
 )
 
 // Question is one thing to ask about a person during a home visit.
@@ -141,10 +142,17 @@ func (r *round) relatives(doubts []kin.Question) {
 	}
 }
 
+// generalCheck is the code of a yearly check at any age, in the list health_check.
+const generalCheck population.Code = 5
+
 func (r *round) health() {
 	p := r.about.Person
 	if p.Born.Year != 0 && r.month.Year()-int(p.Born.Year) >= r.limits.OldAge {
-		return // her yearly check is a round
+		thisYear := func(d population.Date) bool { return int(d.Year) == r.month.Year() }
+		if !r.checked(r.limits.Old, thisYear) && !r.checked(generalCheck, thisYear) {
+			r.add(Question{Topic: Unchecked})
+		}
+		return
 	}
 	r.newborn()
 	if p.Sex == population.Male || !slices.ContainsFunc(timeline.MergedIDs(r.v, p.ID), func(id population.ID) bool { return r.v.Health(id) != nil }) {

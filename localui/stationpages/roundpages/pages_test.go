@@ -21,7 +21,7 @@ const check = "/dot/kham-2027"
 
 // newStation returns a station with three older persons in area 1 and one in area 2, and its officer's browser.
 func newStation(t *testing.T) (w *pagetest.Station, nam *pagetest.Browser, ids []population.ID) {
-	w = pagetest.New(t).WithUsers().Finalize()
+	w = pagetest.New(t, pagetest.WithSlips).WithUsers().Finalize()
 	areas := []population.ID{w.AreaID(1), w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn Hai", Date: pagetest.Day(2027, 1, 1)}).IDs[0]}
 	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: areas[1:]})
 	for i, name := range []string{"Lê Thị Mận", "Vũ Thị Đào", "Hồ Thị Lựu", "Ngô Thị Na"} {
@@ -78,6 +78,8 @@ func TestHealthCheckOnPaper(t *testing.T) {
 		MustContain("2 giấy mời", "Vũ Thị Đào", "Hồ Thị Lựu")
 	lacks(t, page, "Lê Thị Mận", "Ngô Thị Na")
 
+	lacks(t, nam.Get("/nguoi/"+ids[1].String()+"/trich-luc").MustContain("Khám sức khỏe định kỳ năm 2027", "Khó đi lại"), "Bệnh viện")
+
 	seq := w.LastSeq()
 	if typeRows(nam, nam.Get(check+"/go?ai="+ids[0].String()), nil).Is(http.StatusOK); w.LastSeq() != seq {
 		t.Errorf("got %d entries from an unchanged row, want none", w.LastSeq()-seq)
@@ -104,6 +106,15 @@ func TestHealthCheckOnPaper(t *testing.T) {
 			lacks(t, b.Get(fmt.Sprint("/da-luu/", n+1)), "ly_do", "Khó đi lại")
 		}
 	}
+}
+
+func TestMeetingSheetListsEachPersonOnce(t *testing.T) {
+	const sheet = "/phieu-thu-tin/2027-02/giao-ban"
+	w, nam, ids := newStation(t)
+	nam.Get(sheet).MustContain("Người cao tuổi chưa khám trong năm (3)")
+	w.RecordConfirmed(population.HealthChecked{Person: ids[0], Date: pagetest.Day(2027, 3, 1), What: 5})
+	nam.Post("/dot/moi", url.Values{"mau": {"kham"}, "ai": {"subject=persons"}}).Is(http.StatusOK)
+	nam.Get(sheet).MustContain("Người cao tuổi chưa khám trong năm (2)", "năm 2027 (3)", "Phan Văn Mận · 1983")
 }
 
 func TestEditorAndFiles(t *testing.T) {

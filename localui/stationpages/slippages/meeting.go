@@ -38,6 +38,7 @@ type meetingSheet struct {
 	Note     string    // reason for returning the slip
 	Taken    []meetingLine
 	Asks     []meetingLine
+	Old      []meetingLine
 	Rounds   []meetingRound
 	Doubles  []string
 }
@@ -115,15 +116,20 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 				return err
 			}
 			asked := s.askedQuestions(v.Localizer, book, a.ID, month)
+			unchecked := make(map[population.ID]bool)
 			for _, ask := range asks {
 				line := meetingLine{Home: "?", Who: ask.Row.Name, Born: ask.Row.Born.Year, Text: phonesync.QuestionText(v.Localizer, month.Next(), ask)}
 				line.Asked = asked[ask.Key()]
 				if ask.Household != nil {
 					line.Home, line.Who, line.Born = ask.Household.Number.String(), ask.Person.Name, ask.Person.Born.Year
 				}
-				sh.Asks = append(sh.Asks, line)
+				if ask.Topic == visits.Unchecked {
+					sh.Old, unchecked[ask.Person.ID] = append(sh.Old, line), true
+				} else {
+					sh.Asks = append(sh.Asks, line)
+				}
 			}
-			sh.Rounds = meetingRounds(book, rolls, a.ID)
+			sh.Rounds = meetingRounds(book, rolls, a.ID, unchecked)
 			b.Sheets = append(b.Sheets, sh)
 		}
 		if len(b.Sheets) == 0 {
@@ -140,15 +146,23 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 // maxMeetingNames is the number of subjects above which a round is left to its own printed roll.
 const maxMeetingNames = 120
 
-func meetingRounds(book *register.View, rolls []*round.Roll, area population.ID) (list []meetingRound) {
+// meetingRounds returns an area's part of the rolls. A health check omits the unchecked older persons,
+// because the sheet lists them already.
+func meetingRounds(book *register.View, rolls []*round.Roll, area population.ID, unchecked map[population.ID]bool) (list []meetingRound) {
 	for _, roll := range rolls {
 		i := slices.IndexFunc(roll.Areas, func(a round.Area) bool { return a.ID == area })
-		if i < 0 || roll.Areas[i].States.Pending() == 0 {
+		if i < 0 {
 			continue
 		}
-		one := meetingRound{Title: roll.Title + " (" + strconv.Itoa(roll.Areas[i].States.Pending()) + ")"}
-		for _, s := range roll.Areas[i].Subjects {
-			if s.IsPending() && roll.Areas[i].States.Pending() <= maxMeetingNames {
+		left := slices.DeleteFunc(slices.Clone(roll.Areas[i].Subjects), func(s round.Subject) bool {
+			return !s.IsPending() || roll.CheckYear != 0 && unchecked[s.ID]
+		})
+		if len(left) == 0 {
+			continue
+		}
+		one := meetingRound{Title: roll.Title + " (" + strconv.Itoa(len(left)) + ")"}
+		if len(left) <= maxMeetingNames {
+			for _, s := range left {
 				name, number := roundfile.Describe(book, s)
 				one.Left = append(one.Left, meetingLine{Home: number, Who: name, Born: s.Born.Year})
 			}

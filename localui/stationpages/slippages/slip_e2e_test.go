@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -83,9 +82,8 @@ func TestMeetingSheet(t *testing.T) {
 	w.MustRecord(2, population.PregnancyNoticed{Person: wife(20), Date: pagetest.Day(2027, 2, 3), Due: pagetest.Day(2027, 8, 20), Order: 1})
 	w.MustRecord(2, population.ContraceptionStarted{Person: wife(21), Date: pagetest.Day(2026, 12, 10), Method: 6, How: 1}, population.ContraceptionStarted{Person: wife(22), Date: pagetest.Day(2027, 1, 10), Method: 6, How: 1})
 	w.MustRecord(2, population.ContraceptionStarted{Person: wife(23), Date: population.Date{Year: 2016}, Method: 1, How: 3}, population.ContraceptionStarted{Person: wife(24), Date: pagetest.Day(2025, 1, 5), Method: 7, How: 3})
-	w.Finalize().Login("nam").Post("/dot/moi", url.Values{"mau": {"kham"}}).Is(200)
 	page := w.Login("nam").Get("/phieu-thu-tin/2027-02/giao-ban").Is(200).
-		MustContain("Tờ giao ban 03/2027", "Gái: Sinh 05/02/2027", "sinh 05/02/2027, đã đặt tên gì?", "dự sinh 20/08/2027: có gì thay đổi?", "Thuốc tiêm tránh thai từ 10/12/2026", "Vòng tránh thai từ 2016", "Khám sức khỏe định kỳ năm 2027 (1)", "Rơ Mah Blin · 1950")
+		MustContain("Tờ giao ban 03/2027", "Gái: Sinh 05/02/2027", "sinh 05/02/2027, đã đặt tên gì?", "dự sinh 20/08/2027: có gì thay đổi?", "Thuốc tiêm tránh thai từ 10/12/2026", "Vòng tránh thai từ 2016", "Người cao tuổi chưa khám trong năm (1)", "Rơ Mah Blin · 1950")
 	for _, not := range []string{"10/01/2027", "Thuốc cấy"} {
 		if strings.Contains(page.Body, not) {
 			t.Errorf("it asks about %s", not)
@@ -98,7 +96,7 @@ func TestMeetingSheet(t *testing.T) {
 		t.Errorf("kept in the access log: %s", last)
 	}
 	w.MustRecord(2, population.HealthChecked{Person: member(50, 0), Date: pagetest.Day(2027, 3, 1), What: 4})
-	if strings.Contains(w.Login("nam").Get("/phieu-thu-tin/2027-02/giao-ban").Is(200).Body, "Còn phải hỏi") {
+	if strings.Contains(w.Login("nam").Get("/phieu-thu-tin/2027-02/giao-ban").Is(200).Body, "Người cao tuổi") {
 		t.Error("it asks for a check that was done")
 	}
 	w.Login("kiem").Get("/phieu-thu-tin/2027-02/giao-ban").Is(403)
