@@ -82,21 +82,32 @@ func (s *Service) MoveAuthority(ctx context.Context, by staff.Actor, folder stri
 
 func (s *Service) checkDrive(folder string, set settings, sure bool) error {
 	target, err := filepath.EvalSymlinks(folder)
-	dir, _ := filepath.Abs(s.Dir) // the node has opened it
-	dir, _ = filepath.EvalSymlinks(dir)
-	below, _ := filepath.Rel(dir, target)
 	switch state := s.current(); {
 	case !s.usesSheet(state, set) || !state.ownsSheet(set): // the backups have the only other copy
 		return i18n.NewError("Hãy làm phiếu khôi phục trên máy này trước: mất USB thì chỉ nhờ phiếu mới lấy lại được khóa.",
 			"Make the recovery sheet on this server first: if the drive is lost, only the sheet recovers the key.")
 	case !filepath.IsAbs(folder) || err != nil:
 		return i18n.Errorf("Máy chủ không thấy thư mục “%s”. Hãy gắn USB, rồi gõ đường dẫn đầy đủ.", "The server has no folder %q. Mount the drive, and give its absolute path.", folder)
-	case filepath.IsLocal(below):
+	case contains(s.Dir, target) || sameFile(filepath.Join(target, AuthorityFile), filepath.Join(s.Dir, AuthorityFile)): // a link would read back well
 		return i18n.NewError("Đây là thư mục dữ liệu của máy chủ. Hãy chọn thư mục của USB.", "This is the server's data directory. Choose the USB drive's folder.")
-	case !sure && (s.Node.SameDisk(target, dir) || s.Node.SameDisk(target, "/") || s.Node.SameDisk(target, set.Backup) || isTemporary(target)):
+	case contains(set.Backup, target): // backups are handed around because they are encrypted, and the key is not
+		return i18n.NewError("Đây là thư mục sao lưu. Hãy chọn thư mục của USB.", "This is the backup folder. Choose the USB drive's folder.")
+	case !sure && (s.Node.SameDisk(target, s.Dir) || s.Node.SameDisk(target, "/") || s.Node.SameDisk(target, set.Backup) || isTemporary(target)):
 		return ErrNotDrive
 	}
 	return nil
+}
+
+// contains reports whether the absolute path target, which has no links, is folder or is below it.
+func contains(folder, target string) bool {
+	parent := filepath.Dir(target)
+	return sameFile(folder, target) || parent != target && contains(folder, parent)
+}
+
+func sameFile(a, b string) bool {
+	x, err1 := os.Stat(a)
+	y, err2 := os.Stat(b)
+	return err1 == nil && err2 == nil && os.SameFile(x, y)
 }
 
 func (s *Service) copyAuthority(name string, key ed25519.PrivateKey) error {
@@ -109,6 +120,8 @@ func (s *Service) copyAuthority(name string, key ed25519.PrivateKey) error {
 			"Cannot write to %s. The drive must be mounted below /media, writable for the user tramxa.", filepath.Dir(name))}
 	}
 	if f, err := os.Open(name); err == nil { // otherwise LoadKey fails too
+		// A copy that was already there may be only in the cache. Windows cannot sync a file that is open for reading.
+		_, _ = f.Sync(), vfs.OS.SyncDir(filepath.Dir(name))
 		pagecache.Drop(f) // so that the drive is read
 		_ = f.Close()
 	}

@@ -117,21 +117,26 @@ func backupStep(set settings, all servers.List) Step {
 	case set.BackupKey == nil:
 		return step.is(Waiting, "Đã chọn %s. Có phiếu khôi phục rồi máy mới sao lưu.", "%s is chosen. Backups begin once there is a recovery sheet.", set.Backup)
 	}
+	var places []string // a server may have a folder of its own
 	for _, s := range all {
 		var made []servers.Backup
 		if s.Machine != nil {
 			made = s.Machine.Backups
 		}
 		// An older backup needs an older sheet. Its time has whole seconds.
-		if !slices.ContainsFunc(made, func(b servers.Backup) bool { return !b.Bad && !b.Made.Before(set.SheetAt.Truncate(time.Second)) }) {
+		i := slices.IndexFunc(made, func(b servers.Backup) bool { return !b.Bad && !b.Made.Before(set.SheetAt.Truncate(time.Second)) })
+		if i < 0 {
 			for _, b := range made {
 				step.Detail += b.Problem
 			}
 			return step.is(Waiting, "Máy %s chưa có bản sao mới. Máy đó phải ghi được vào %s, trên một ổ riêng.",
 				"Server %s has no recent backup. It must be able to write to %s, on a disk of its own.", s.ID, set.Backup)
 		}
+		if !slices.Contains(places, made[i].Place) {
+			places = append(places, made[i].Place)
+		}
 	}
-	return step.is(Done, "Mỗi máy đã có bản sao ở %s và đã thử khôi phục.", "Each server has a verified backup in %s.", set.Backup)
+	return step.is(Done, "Mỗi máy đã có bản sao ở %s và đã thử khôi phục.", "Each server has a verified backup in %s.", strings.Join(places, ", "))
 }
 
 func (s *Service) sheetStep(set settings) Step {

@@ -158,6 +158,10 @@ func TestAuthorityStaysUntilItIsSafe(t *testing.T) {
 	stays("a missing folder", filepath.Join(usb, "x"), true)
 	stays("the data directory", g.dir, true)
 	copied := filepath.Join(usb, setup.AuthorityFile)
+	if os.Symlink(filepath.Join(g.dir, setup.AuthorityFile), copied) == nil { // Windows may not allow it
+		stays("a link to the server's key", usb, true)
+		must(0, os.Remove(copied))
+	}
 	must(identity.CreateCA(copied))
 	stays("a drive with another hub's key", usb, true)
 	must(0, vfs.WriteFileAtomic(vfs.OS, copied, key[:len(key)/2], 0o600))
