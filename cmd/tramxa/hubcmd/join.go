@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -107,6 +108,11 @@ func (s *server) createJoiner(ctx context.Context, code setup.Code, state setup.
 	c.ID, c.Raft, c.Link, c.Page, c.Peers = own.ID, own.Raft, own.Link, own.Page, nil
 	state.Inherited, state.BackupDue = r.Inherited, true
 	s.inherit(&c, &state.Inherited, r)
+	if c.Office != nil { // a station on this machine has the same ports, and --port has no effect once the node exists
+		if err := s.prepare(ctx, slices.DeleteFunc([]string{c.Office.Listen, c.Office.Plain}, func(a string) bool { return a == "" })...); err != nil {
+			return err
+		}
+	}
 	return s.write(files, r.Pin, state, c)
 }
 
