@@ -157,7 +157,7 @@ func (v *view) extentNotes(e indicator.Extent) (notes []string) {
 			notes = append(notes, v.Text("atlas.late_books", "n", e.Late))
 		}
 		if e.Silent > 0 {
-			notes = append(notes, v.Text("atlas.silent_books", "n", e.Silent, "of", e.Books, "persons", v.disclosed("population", e.SilentPersons).Text))
+			notes = append(notes, v.Text("atlas.silent_books", "n", e.Silent, "of", e.Books, "persons", v.disclosed("", e.SilentPersons).Text))
 		}
 		if e.WithGaps > 0 {
 			notes = append(notes, v.Text("atlas.gap_books", "n", e.WithGaps, "of", e.Books))

@@ -48,10 +48,13 @@ func (v *view) legend() string {
 // of returns indicator i for place p and months m, as far as it may be disclosed.
 func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
 	s, level := v.sum(p, m), v.levelOf(p.Code)
-	if !v.exact() && p.Subset != "" && level == disclosure.Province {
-		// A comparison that leaves out some books is not a province's total.
-		if whole, _ := v.land.Find(p.Code); i.Of(v.sum(whole, m)).Count != i.Of(s).Count {
+	if !v.exact() && p.Subset != "" {
+		// A comparison that leaves out some books describes less than its province or commune.
+		switch whole, _ := v.land.Find(p.Code); {
+		case level == disclosure.Province && i.Of(v.sum(whole, m)).Count != i.Of(s).Count:
 			level = disclosure.Commune
+		case level == disclosure.Commune && p.Code != "" && v.sum(whole, m).End.Total() != s.End.Total():
+			level = disclosure.BelowCommune
 		}
 	}
 	return v.rule.Figure(i, s, level)

@@ -208,7 +208,8 @@ func (c *census) readYearbook(o fixture, tier, place string) {
 	path, counts := "/nien-giam?ky=2025&noi="+place, 0
 	public := pageCells(o.get(c.t, path))
 	for at, text := range pageCells(o.get(c.t, path+"&so-nho=1")) {
-		if !wholeNumber.MatchString(text) || at[0] == "80–84" || at[0] == "85+" { // the public has one group from 80
+		// The public has one group from 80, and a cost is not a count.
+		if !wholeNumber.MatchString(text) || at[0] == "80–84" || at[0] == "85+" || strings.Contains(at[1], "triệu đồng") {
 			continue
 		}
 		n := must(strconv.Atoi(strings.ReplaceAll(text, ".", "")))

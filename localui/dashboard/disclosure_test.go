@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/forecast"
 	"tramxa/appliance/reporting/indicator"
 )
 
@@ -90,4 +91,52 @@ func TestForecastSaysThatItIsHidden(t *testing.T) {
 	if got := fmt.Sprint(d.Panels); !strings.Contains(got, want) {
 		t.Errorf("got %s, want %q", got, want)
 	}
+}
+
+func TestScreeningCostComesFromDisclosedBirths(t *testing.T) {
+	showTo(t, true, ForecastPath, "", func(v *view) *document {
+		for births, want := range map[int]string{0: "0", 3: hiddenMark, 92: "81", 93: "86"} {
+			y := forecast.Year{Births: births, Screening: int64(births) * 900_000}
+			if got := v.forecastCell(screening, y).Text; got != want {
+				t.Errorf("%d births: got %s million đồng, want %s", births, got, want)
+			}
+		}
+		return &document{}
+	}, testBook{})
+}
+
+func TestTargetWithFewChecksIsListed(t *testing.T) {
+	book := testBook{change: func(per population.Period, m *indicator.Month) {
+		if m.Targets[0] = 40; per == december {
+			m.WithTarget[0] = 3
+		}
+	}}
+	show(t, YearbookPath, "", func(v *view) *document {
+		d := &document{Panels: []panel{v.checks()}}
+		if got, want := strings.Join(rowOf(d, "", v.targetName(0)), "|"), "×|100|× / 40"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		return d
+	}, book)
+}
+
+func TestComparisonOfOneStationIsBelowACommune(t *testing.T) {
+	old := testBook{persons: 12004, change: func(_ population.Period, m *indicator.Month) { m.Couples[0], m.Couples[1] = 101, 302 }}
+	late := old
+	late.opened = january + 2
+	show(t, YearbookPath, "", func(v *view) *document {
+		commune := indicator.NewPlace("Z", "Xã Z", testToday, old.book(), late.book())
+		v.land.Parts = append(v.land.Parts, commune)
+		station, _ := commune.Matched(january, december, january-12, december-12)
+		if f := v.of(named("any_method"), commune, v.months); !f.Known {
+			t.Errorf("the commune: got %+v, want a share of contraception", f)
+		}
+		if f := v.of(named("any_method"), station, v.months); f.Known {
+			t.Errorf("one station: got %+v, want no share of contraception", f)
+		}
+		if got := v.of(named("population"), station, v.months).Count; got != 12005 {
+			t.Errorf("one station: got %d persons, want 12005", got)
+		}
+		return &document{}
+	}, old)
 }

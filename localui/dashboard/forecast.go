@@ -28,7 +28,12 @@ var (
 // forecastCell returns the value of n in a year. The first years are close to today's persons, so the disclosure rule applies.
 func (v *view) forecastCell(n series, y forecast.Year) cell {
 	switch n.key {
-	case screening.key: // a cost
+	case screening.key: // the cost divided by the price gives the births
+		births := v.disclosed("", y.Births)
+		if isHidden(births) {
+			return births
+		}
+		y.Screening = int64(births.value) * forecast.ScreeningPrice
 		return v.count(n.of(y))
 	case everybody.key:
 		return v.persons(n.of(y))
@@ -76,7 +81,7 @@ func (v *view) outlook(f forecast.Forecast) []string {
 	now, then := f.Years[0], f.Years[5]
 	said := []string{
 		v.Text("atlas.say_outlook", "month", then.End.Vi(), "n", v.persons(then.Persons).Text, "low", v.persons(then.Low).Text, "high", v.persons(then.High).Text, "now", v.persons(now.Persons).Text, "start", now.End.Vi()),
-		v.Text("atlas.say_needs", "grade", v.disclosed("", then.FirstGrade).Text, "money", v.Num(screening.of(then)), "old", v.disclosed("", then.Oldest).Text, "now", v.disclosed("", now.Oldest).Text),
+		v.Text("atlas.say_needs", "grade", v.disclosed("", then.FirstGrade).Text, "money", v.forecastCell(screening, then).Text, "old", v.disclosed("", then.Oldest).Text, "now", v.disclosed("", now.Oldest).Text),
 	}
 	if f.MostlyNational() {
 		said = append(said, v.Text("atlas.say_national"))

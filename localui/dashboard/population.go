@@ -122,11 +122,17 @@ func (v *view) checks() panel {
 		add(i.Name.In(v.Lang), row[0], i.Goal, row[1])
 	}
 	for check := range checkCodes {
-		if t := v.progress(v.place, check); t.target > 0 && !v.rule.Hides(t.reached) {
-			t.reached = v.rule.Count(t.reached).N
-			add(v.targetName(check), v.cell(t.percent(), 1), 100, cell{Text: v.Num(t.reached) + " / " + v.Num(t.target)})
-			p.Note = v.Text("atlas.targets_note", "month", v.end().Vi())
+		t := v.progress(v.place, check)
+		if t.target <= 0 {
+			continue
 		}
+		reached := v.disclosed("", t.reached)
+		share := reached
+		if t.reached = int(reached.value); !isHidden(reached) {
+			share = v.cell(t.percent(), 1)
+		}
+		add(v.targetName(check), share, 100, cell{Text: reached.Text + " / " + v.Num(t.target)})
+		p.Note = v.Text("atlas.targets_note", "month", v.end().Vi())
 	}
 	p.Drawing = chart.Bars(p.Title, v.Text("atlas.goal_or_target"), 100, bars)
 	p.Finding = v.goalsFinding("prenatal_screening", "newborn_screening", "premarital_check")
