@@ -424,7 +424,9 @@ func (c *chart) checks(row healthRow) {
 			e.Date = cmp.Or(e.Date, c.born)
 		}
 		e.Date = cmp.Or(e.Date, c.run.opened.AddDays(-1))
-		if column == columnmap.ColElderly && c.born.Year != 0 && int(e.Date.Year)-int(c.born.Year) < rules.RuleSetOn(e.Date).Limits.Health.OldAge {
+		// GeneralCheck has the data level of rounds: the releases to which a lower level can roll back do not know it.
+		if column == columnmap.ColElderly && int(c.o.Store.Level()) >= population.KindRoundAnswered.Level() &&
+			c.born.Year != 0 && int(e.Date.Year)-int(c.born.Year) < rules.RuleSetOn(e.Date).Limits.Health.OldAge {
 			e.What = columnmap.GeneralCheck
 		}
 		switch {

@@ -327,3 +327,22 @@ func TestIDsFollowTheFile(t *testing.T) {
 		}
 	})
 }
+
+func TestGeneralCheckNeedsItsDataLevel(t *testing.T) {
+	for level, want := range map[uint8]population.Code{6: 4, 7: columnmap.GeneralCheck} {
+		s := newStation(t)
+		if err := s.App.Store().RaiseLevel(level); err != nil {
+			t.Fatal(err)
+		}
+		s.take(bookWith("Khám NCT", "20/9/2026")) // of a man born in 1984
+		var got population.Code
+		s.View(func(v *register.View) {
+			for _, id := range v.IDsWithEntries(population.TypeHealth) {
+				got = v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id})[0].Entry.(population.HealthChecked).What
+			}
+		})
+		if got != want {
+			t.Errorf("level %d: got code %d, want %d", level, got, want)
+		}
+	}
+}
