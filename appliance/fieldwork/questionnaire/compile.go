@@ -10,13 +10,16 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// maxReasons bounds Form.FileOnly.
-const maxReasons = 40
+const (
+	maxReasons = 40      // in Form.FileOnly
+	maxSteps   = 200_000 // nodes that one interview evaluates; a filter's count once for each choice
+)
 
 type compiler struct {
 	Form
 	choices map[string][]Row // by list
 	groups  []int            // the open groups, as in Item.Parent
+	steps   int
 }
 
 // Compile returns the form that the rows of the sheets survey and choices define. Its errors are of type
@@ -24,14 +27,14 @@ type compiler struct {
 func Compile(survey, choices []Row) (*Form, error) {
 	c := &compiler{Form: Form{Lists: make(map[string][]Choice)}, choices: make(map[string][]Row)}
 	for _, r := range choices {
-		if list := r.Cells["list_name"]; list != "" && r.Cells["name"] != "" {
+		if list := r.Cells["list_name"]; list != "" && (r.Cells["name"] != "" || r.Cells["label"] != "") {
 			c.choices[list] = append(c.choices[list], r)
 		}
 	}
 	for _, r := range survey {
 		if r.Cells["type"] != "" && constants[r.Cells["disabled"]] != "true" {
 			c.row(r)
-		} else if r.Cells["type"] == "" && r.Cells["name"] != "" {
+		} else if r.Cells["type"] == "" && (r.Cells["name"] != "" || r.Cells["label"] != "") {
 			c.unsupported(r.Line, "thiếu loại câu hỏi (type)", "the type is missing")
 		}
 	}
@@ -174,7 +177,7 @@ func (c *compiler) group(r Row, it Item, begins bool, kind string) {
 // expr compiles a cell. It returns nil if the cell is empty or unsupported.
 func (c *compiler) expr(r Row, column, self string) *Expr {
 	source := r.Cells[column]
-	if source == "" {
+	if source == "" || c.steps > maxSteps {
 		return nil
 	} else if op := constants[source]; op != "" && column != "choice_filter" {
 		return &Expr{Op: op}
@@ -183,7 +186,16 @@ func (c *compiler) expr(r Row, column, self string) *Expr {
 	if e == nil {
 		c.unsupported(r.Line, "cột %s: %s", "column %s: %s", column, why)
 	}
-	return e
+	return c.charge(r.Line, e, 1)
+}
+
+// charge counts the steps of n evaluations of e. It returns e, or nil if the form then has too many.
+func (c *compiler) charge(row int, e *Expr, n int) *Expr {
+	if e.walk(func(*Expr) { c.steps += n }); e == nil || c.steps <= maxSteps {
+		return e
+	}
+	c.unsupported(row, "từ dòng này, bảng hỏi có quá nhiều điều kiện và phép tính", "from this row on, the questionnaire has too many conditions and calculations")
+	return nil
 }
 
 func (c *compiler) conditions(r Row, it *Item) {
@@ -226,6 +238,12 @@ func (c *compiler) value(r Row, it *Item) {
 // list adds the choices of a select question, with the columns that its filter reads.
 func (c *compiler) list(it *Item) {
 	rows := c.choices[it.List]
+	nameless := func(r Row) bool { return r.Cells["name"] == "" }
+	if i := slices.IndexFunc(rows, nameless); i >= 0 {
+		c.unsupported(it.Row, "đáp án ở dòng %d của trang choices thiếu mã (name), nên bị bỏ", "the choice in row %d of the sheet choices has no name, so it is left out", rows[i].Line)
+		rows = slices.DeleteFunc(rows, nameless)
+		c.choices[it.List] = rows
+	}
 	if len(rows) == 0 {
 		c.unsupported(it.Row, "trang choices không có danh sách “%s”", "the sheet choices has no list “%s”", shorten(it.List))
 		it.Type, it.List = Text, ""
@@ -239,6 +257,7 @@ func (c *compiler) list(it *Item) {
 	if it.Type == SelectMultiple && slices.ContainsFunc(rows, func(r Row) bool { return len(strings.Fields(r.Cells["name"])) > 1 }) {
 		c.unsupported(it.Row, "mã đáp án của câu chọn nhiều có dấu cách", "a choice of a select_multiple has a space in its name")
 	}
+	it.Filter = c.charge(it.Row, it.Filter, len(rows))
 	seen := make(map[string]bool)
 	it.Filter.walk(func(e *Expr) {
 		if e.Op != opColumn || seen[e.Text] {

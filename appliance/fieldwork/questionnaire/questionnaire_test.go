@@ -167,6 +167,21 @@ func TestMessagesNameTheRow(t *testing.T) {
 	}
 }
 
+func TestCostlyAndIncompleteRowsAreNamed(t *testing.T) {
+	sum := strings.Repeat("1+", 150) + "1" // 301 nodes
+	for _, c := range []struct{ survey, choices, want string }{
+		{"text|a|||\n" + strings.Repeat("note||x|"+sum+"|\n", 1000), testChoices, "Row 667: from this row on"},
+		{"select_one l|a|||" + sum + "\n", "list_name|name\n" + strings.Repeat("l|1\n", 1000), "Row 2: from this row on"},
+		{"select_one yn|a|||\n", testChoices + "yn||Khác|\n", "Row 2: the choice in row 5"},
+		{"text|a|||\n||Mấy con?||\n", testChoices, "Row 3: the type is missing"},
+	} {
+		f := must(Compile(sheet("type|name|label|relevant|choice_filter\n"+c.survey), sheet(c.choices)))
+		if len(f.FileOnly) != 1 || !strings.HasPrefix(f.FileOnly[0].Message().En, c.want) {
+			t.Errorf("got %v, want %q", f.FileOnly, c.want)
+		}
+	}
+}
+
 func TestParse(t *testing.T) {
 	f := must(Compile(sheet("type|name\nselect_one yn|one\nselect_multiple yn|many\ninteger|n\ndecimal|d\ndate|day\n"), sheet(testChoices)))
 	for _, c := range [][3]string{{"one", "khong", "0"}, {"one", "x", "x"}, {"many", "1,0", "1 0"}, {"many", "Có; Không rõ, không nhớ", "1 9"},
