@@ -145,7 +145,7 @@ func (d *Draft) Definition() (def *round.Definition, err error) {
 
 var comparison = regexp.MustCompile(`^(<=|>=|<|>|=|) *(-?\d+(?:[.,]\d+)?)$`)
 
-// compile turns the rows into the sheets of an XLSForm. Questions are named c1, c2 and so on, and choices 1, 2.
+// compile turns the rows into the sheets of an XLSForm. Questions are named c1, c2 and so on.
 func (d *Draft) compile() (*questionnaire.Form, error) {
 	var survey, choices []questionnaire.Row
 	for i, r := range d.Rows {
@@ -165,9 +165,9 @@ func (d *Draft) compile() (*questionnaire.Form, error) {
 		if !r.Optional {
 			cells["required"] = "yes"
 		}
-		for n, label := range labels {
+		for n, code := range choiceCodes(labels) {
 			cells["type"] = r.Type + " " + name
-			choices = append(choices, questionnaire.Row{Cells: map[string]string{"list_name": name, "name": strconv.Itoa(n + 1), "label": label}})
+			choices = append(choices, questionnaire.Row{Cells: map[string]string{"list_name": name, "name": code, "label": labels[n]}})
 		}
 		if r.If != "" || r.Is != "" {
 			n, _ := strconv.Atoi(r.If)
@@ -192,6 +192,26 @@ func (r DraftRow) choices() (labels []string) {
 	return labels
 }
 
+// choiceCodes numbers the choices from 1. A label that is a number is its own code, because a typed 2 would
+// otherwise mean the second of "0", "1" and "2".
+func choiceCodes(labels []string) []string {
+	codes, taken := make([]string, len(labels)), make(map[string]bool)
+	for i, label := range labels {
+		if _, err := strconv.Atoi(label); err == nil {
+			codes[i], taken[label] = label, true
+		}
+	}
+	n := 0
+	for i := range codes {
+		for n = max(n, i); codes[i] == ""; {
+			if n++; !taken[strconv.Itoa(n)] {
+				codes[i] = strconv.Itoa(n)
+			}
+		}
+	}
+	return codes
+}
+
 // condition returns the expression that says that the answer to r is as a user typed it, or "".
 func (r DraftRow) condition(is string) string {
 	ref, labels := "${c"+strconv.Itoa(r.Number)+"}", r.choices()
@@ -199,15 +219,16 @@ func (r DraftRow) condition(is string) string {
 		return ref + " " + cmp.Or(m[1], "=") + " " + strings.Replace(m[2], ",", ".", 1)
 	}
 	var terms []string
+	codes := choiceCodes(labels)
 	for part := range strings.SplitSeq(is, ",") {
-		n, err := strconv.Atoi(strings.TrimSpace(part))
-		if err != nil {
-			n = 1 + slices.IndexFunc(labels, func(l string) bool { return strings.EqualFold(l, strings.TrimSpace(part)) })
+		n := slices.Index(codes, strings.TrimSpace(part))
+		if n < 0 {
+			n = slices.IndexFunc(labels, func(l string) bool { return strings.EqualFold(l, strings.TrimSpace(part)) })
 		}
-		if n < 1 || n > len(labels) {
+		if n < 0 {
 			return ""
 		}
-		terms = append(terms, "selected("+ref+", '"+strconv.Itoa(n)+"')")
+		terms = append(terms, "selected("+ref+", '"+codes[n]+"')")
 	}
 	return strings.Join(terms, " or ")
 }

@@ -37,7 +37,7 @@ func NewLegend(w localui.Localizer, f *questionnaire.Form) *Legend {
 		l.Warnings = append(l.Warnings, r.Message().In(w.Lang))
 	}
 	var notes []string
-	d := describer{w: w, form: f, numbers: make(map[string]int), budget: 20_000}
+	d := describer{w: w, form: f, numbers: make(map[string]int), budget: 300_000}
 	for _, it := range f.Questions() {
 		if it.Calculate == nil {
 			d.numbers[it.Name] = len(d.numbers) + 1
@@ -77,7 +77,7 @@ type describer struct {
 	w       localui.Localizer
 	form    *questionnaire.Form
 	numbers map[string]int // of the questions, by name
-	budget  int            // nodes left to describe; calculations that use each other can grow exponentially
+	budget  int            // roughly, the bytes left to write; calculations that use each other can grow exponentially
 }
 
 // when returns the condition of an item and its groups, or "".
@@ -104,7 +104,7 @@ var symbols = map[string]string{"!=": "≠", "<=": "≤", ">=": "≥", "*": "×"
 
 // text describes e, which is an operand of the operator outer.
 func (d *describer) text(e *questionnaire.Expr, outer string) string {
-	if d.budget--; d.budget < 0 {
+	if d.budget -= 10 + len(e.Text); d.budget < 0 {
 		return "…"
 	}
 	var args []string

@@ -48,6 +48,7 @@ func newFields(form *questionnaire.Form) fields {
 	f[questionnaire.Fold(stateHeading)], f["reviewstate"] = stateField, reviewField
 	for _, heading := range subjectHeadings { // an export has them besides the questions
 		delete(f, questionnaire.Fold(heading))
+		f[heading] = "" // "Thôn" is not the question named thon
 	}
 	for _, it := range form.Questions() {
 		f[questionnaire.Fold(it.Name)] = it.Name

@@ -56,11 +56,17 @@ func Import(ctx context.Context, a round.Actions, by access.Caller, id, file str
 			return round.ErrClosed
 		}
 		rows, err = readRows(ctx, v, roll, t, a.Today, &report)
+		// Of two answers on one day the later entry counts, and a file may list the newest first.
+		slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.sent, b.sent) })
+		count := make(map[population.ID]int)
+		for _, r := range rows {
+			count[r.subject]++
+		}
 		rows = slices.DeleteFunc(rows, func(r row) bool {
 			if !r.fault.IsZero() {
 				report.Rejected = append(report.Rejected, Rejection{r.sheet, r.line, r.name, r.fault})
 				return true
-			} else if isCurrent(v, roll, r) {
+			} else if count[r.subject] == 1 && isCurrent(v, roll, r) { // another row may replace the current answer
 				report.Unchanged++
 				return true
 			}

@@ -24,6 +24,7 @@ type row struct {
 	subject population.ID
 	state   round.State
 	day     population.Date
+	sent    string // when ODK or Kobo received it, in ISO 8601
 	values  []population.RoundValue
 	name    string    // as written, if the row has no id
 	fault   i18n.Text // why the row cannot be recorded
@@ -194,6 +195,9 @@ func (rd *reader) row(r tablereader.Record) row {
 			}
 			break
 		}
+	}
+	if sent := cmp.Or(r.Get(":submissiondate").Text, r.Get(":_submission_time").Text); len(sent) > 10 && sent[4] == '-' {
+		one.sent = sent
 	}
 	if r.Get(reviewField).Text == "rejected" {
 		one.fault = i18n.Text{Vi: "Phiếu đã bị loại trong ODK.", En: "The submission was rejected in ODK."}

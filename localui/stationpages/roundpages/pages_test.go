@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
 	"tramxa/localui/printout/document/documenttest"
@@ -151,6 +152,40 @@ func TestEditorAndFiles(t *testing.T) {
 	nam.PostFile("/dot/nhap?dot=thu", "dot.xlsx", workbook).MustContain("Đã lưu 1 dòng; 2 dòng đã có")
 	nam.Get(at + "/ds").MustContain("Không · Giếng; Nước mưa · 1,5 · =1+1")
 	nam.PostFile("/dot/nhap?dot=thu", "x.csv", "a,b\n1,2\n").Is(http.StatusUnprocessableEntity).MustContain("Không thấy bảng trả lời")
+}
+
+func TestMeetingSheetNamesARollThatFails(t *testing.T) {
+	w, nam, _ := newStation(t)
+	d := round.Template(round.HealthCheck, 2027)
+	d.Question = "subject=households"
+	data, err := d.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.RecordConfirmed(population.RoundChanged{Round: d.ID, Step: population.RoundOpened, Date: pagetest.Day(2027, 3, 1), Definition: data})
+	nam.Get("/phieu-thu-tin/2027-02/giao-ban").Is(http.StatusOK).MustContain("Chưa lập được danh sách", d.Title, "chưa khám trong năm (3)")
+}
+
+func TestNumbersAsChoicesAndRepeatedRows(t *testing.T) {
+	_, nam, ids := newStation(t)
+	nam.Post("/dot/moi", url.Values{"ma": {"con"}, "ten": {"Con"}, "ai": {"subject=persons"}, "cau": {"Mấy con?", "Tên con"}, "loai": {"select_one", "text"},
+		"dap-an": {"Không rõ\n0\n1\n2", ""}, "neu": {"", "1"}, "la": {"", "1, 2"}}).Is(http.StatusOK).MustContain("3 = Không rõ; 0 = 0; 1 = 1; 2 = 2")
+	const head = "SubmissionDate,nguoi,c1,c2\n"
+	row := func(time, name string) string { return fmt.Sprintf("2027-03-%s:00:00Z,%s,2,%s\n", time, ids[0], name) }
+	nam.PostFile("/dot/nhap?dot=con", "a.csv", head+row("01T02", "Cúc")).MustContain("Đã lưu 1 dòng")
+	longer := head + row("02T04", "Cúc") + row("02T03", "Huệ") + row("01T02", "Cúc")
+	nam.PostFile("/dot/nhap?dot=con", "b.csv", longer).MustContain("Đã lưu 2 dòng")
+	nam.PostFile("/dot/nhap?dot=con", "b.csv", longer).MustContain("Đã lưu 0 dòng")
+	nam.Get("/dot/con/ds").MustContain("2 · Cúc")
+}
+
+func TestExportsHamletIsNoAnswer(t *testing.T) {
+	_, nam, _ := newStation(t)
+	form := nam.PostFile("/dot/mau", "f.csv", "type,name,label\ntext,thon,Quê ở đâu?\n").Is(http.StatusOK).HiddenFields()
+	form["ma"], form["ten"], form["ai"] = []string{"que"}, []string{"Quê"}, []string{"subject=persons"}
+	nam.Post("/dot/moi", form).Is(http.StatusOK)
+	workbook := nam.Post("/dot/que/tai-ve", url.Values{"kieu": {"xlsx"}, "muc-dich": {"work"}}).Body
+	nam.PostFile("/dot/nhap?dot=que", "que.xlsx", workbook).MustContain("Đã lưu 0 dòng", "8 dòng trống")
 }
 
 func TestClinicsList(t *testing.T) {

@@ -28,6 +28,7 @@ import (
 type meetingBody struct {
 	Taken, Next string // months
 	Sheets      []meetingSheet
+	Unlisted    []string // the rounds whose rolls cannot be computed
 	One         bool
 	Health      bool
 }
@@ -88,16 +89,19 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 		taken := entriesByArea(v.Localizer, book, entries)
 		var rolls []*round.Roll
-		rounds, _ := round.List(book)
+		rounds, unreadable := round.List(book)
+		b.Unlisted = unreadable
 		for _, one := range rounds {
 			if !one.IsOpen() || !one.Form.Runs() {
 				continue
 			}
-			roll, err := s.Rolls.Of(r.Context(), book, one.ID, s.Today())
-			if err != nil {
+			if roll, err := s.Rolls.Of(r.Context(), book, one.ID, s.Today()); err == nil {
+				rolls = append(rolls, roll)
+			} else if err := cmp.Or(r.Context().Err(), book.Err()); err != nil {
 				return err
+			} else {
+				b.Unlisted = append(b.Unlisted, one.Title)
 			}
-			rolls = append(rolls, roll)
 		}
 		for _, a := range book.Areas() {
 			if a.Closed || b.One && a.ID != only {

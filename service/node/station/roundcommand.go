@@ -66,6 +66,7 @@ type RoundInfo struct {
 	Closed  bool                 `json:"closed"`
 	States  map[string]int       `json:"states"`
 	Imports []roundfile.Imported `json:"imports,omitempty"`
+	Error   string               `json:"error,omitempty"` // why States is unknown
 }
 
 // RoundResult is the output of 'station round show'.
@@ -149,25 +150,30 @@ func roundRefusal(err error) error {
 func (n *Node) roundInfos(ctx context.Context, by access.Caller, id string) ([]RoundInfo, error) {
 	a, infos := n.Rounds(), []RoundInfo{}
 	err := a.Read(ctx, by, access.Read, func(v *register.View) error {
-		list, _ := round.List(v)
+		list, unreadable := round.List(v)
 		for _, r := range list {
 			if id != "" && r.ID != id {
 				continue
 			}
-			roll, err := a.Rolls.Of(ctx, v, r.ID, a.Today)
-			if err != nil {
-				return err
-			}
 			info := RoundInfo{ID: r.ID, Title: r.Title, Closes: r.Closes, Closed: !r.IsOpen(), States: make(map[string]int)}
-			for state, count := range roll.States() {
-				info.States[round.StateNames[state]] = count
+			if roll, err := a.Rolls.Of(ctx, v, r.ID, a.Today); err != nil {
+				info.Error = err.Error()
+			} else {
+				for state, count := range roll.States() {
+					info.States[round.StateNames[state]] = count
+				}
 			}
 			if by.May(access.Write) {
 				info.Imports = roundfile.Imports(v, r.ID)
 			}
 			infos = append(infos, info)
 		}
-		return nil
+		for _, other := range unreadable {
+			if _, err := round.Find(v, other); err != nil && id == "" {
+				infos = append(infos, RoundInfo{ID: other, Error: err.Error()})
+			}
+		}
+		return ctx.Err()
 	})
 	return infos, roundRefusal(err)
 }
@@ -282,9 +288,13 @@ func showRounds(w io.Writer, list []RoundInfo) {
 		}
 		fmt.Fprintf(w, "%s\t%s\t", r.ID, closes)
 		for _, name := range round.StateNames {
-			fmt.Fprintf(w, "%d\t", r.States[name])
+			if r.Error != "" {
+				fmt.Fprint(w, "?\t")
+			} else {
+				fmt.Fprintf(w, "%d\t", r.States[name])
+			}
 		}
-		fmt.Fprintln(w, localui.CleanLine(r.Title))
+		fmt.Fprintln(w, localui.CleanLine(r.Title+" "+r.Error))
 	}
 }
 
@@ -297,8 +307,10 @@ func showRoundResult(w io.Writer, r RoundResult) error {
 	r.Result.ByHamlet = r.ByHamlet
 	return op.Table(func(w io.Writer, tables []roundview.Table) {
 		for _, t := range tables {
-			fmt.Fprintf(w, "%s\n%s\n", localui.CleanLine(t.Title), strings.Join(t.Heads, "\t"))
-			for _, row := range t.Texts() {
+			for _, row := range append([][]string{{t.Title}, t.Heads}, t.Texts()...) {
+				for i := range row { // a label may have tabs and line breaks
+					row[i] = localui.CleanLine(row[i])
+				}
 				fmt.Fprintln(w, strings.Join(row, "\t"))
 			}
 			fmt.Fprintln(w)
