@@ -37,14 +37,15 @@ var plainWrites = map[string]string{
 	"images/rootfs.go":            "intermediate files of a build",
 	"images/pack/authenticode.go": "intermediate files of a build",
 
-	"cmd/fieldsim/phones":                 "simulation in a scratch directory",
-	"cmd/fieldsim/quickclock":             "simulation in a scratch directory",
-	"cmd/fieldsim/sim":                    "simulates faults of a disk",
-	"cmd/fieldsim/size/operate.go:update": "damages derived files in a scratch directory",
-	"cmd/fieldsim/testbed_linux.go":       "simulation in a scratch directory",
-	"images/boottest":                     "test support",
-	"localui/browsertest":                 "test support",
-	"replication/postgres/pgtemp":         "settings of a temporary server",
+	"cmd/fieldsim/phones":                    "simulation in a scratch directory",
+	"cmd/fieldsim/quickclock":                "simulation in a scratch directory",
+	"cmd/fieldsim/sim":                       "simulates faults of a disk",
+	"cmd/fieldsim/size/operate.go:update":    "damages derived files in a scratch directory",
+	"cmd/fieldsim/testbed_linux.go":          "simulation in a scratch directory",
+	"images/boottest":                        "test support",
+	"localui/printout/document/documenttest": "test support",
+	"localui/browsertest":                    "test support",
+	"replication/postgres/pgtemp":            "settings of a temporary server",
 }
 
 // unsafeWrites returns the uses in file of the parts of package os that truncate a file
