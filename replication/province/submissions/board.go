@@ -101,7 +101,8 @@ type Station struct {
 	EditionDue     bool            `json:"edition_due,omitempty"`     // see report.DueEditions
 	EditionUnknown bool            `json:"edition_unknown,omitempty"` // the sender is too old to say, or the hub is still counting
 
-	// Exempt is set if the quarter or year ended by the day on which the register opened.
+	// Exempt is set if the quarter or year ended by the day on which the register opened, or if the
+	// period ended before the station joined and the register does not cover it.
 	Exempt bool `json:"exempt,omitempty"`
 
 	outstanding []Outstanding
@@ -124,6 +125,11 @@ func (r Row) NeedsCall() bool { return r.Running() && (r.Late || r.HasProblems()
 // Running reports whether the commune has a station, or the province or region a hub that has been in contact.
 func (r Row) Running() bool {
 	return len(r.Stations) > 0 || r.Communes.Joined() > 0 || !r.Heard.IsZero()
+}
+
+// Exempt reports whether the commune has stations, and none of them owes the report.
+func (r Row) Exempt() bool {
+	return len(r.Stations) > 0 && !slices.ContainsFunc(r.Stations, func(s Station) bool { return !s.Exempt })
 }
 
 // backlog returns the most months that a station of the commune has left open, not counting the latest.

@@ -85,8 +85,11 @@ func (v communeView) endedPeriods(today population.Date) (list []endedPeriod, _ 
 }
 
 // exempt reports whether m is a quarter or year that the commune reported before this register opened, or
-// before it replaced another.
+// before it replaced another, or any period that ended before the station joined and that its register does not cover.
 func (k source) exempt(m report.Months) bool {
+	if k.joined > m.To && !k.Begun(m.To) {
+		return true
+	}
 	return m.From != m.To && report.ReportedBeforeOpening(register.Opening{Date: k.Span.Opened, Period: k.Span.First()}, m)
 }
 

@@ -291,3 +291,24 @@ func TestQuarterThatEndsOnOpeningDayIsNotOwed(t *testing.T) {
 		}
 	}
 }
+
+func TestMonthBeforeJoiningIsNotOwed(t *testing.T) {
+	november := report.Months{From: december - 1, To: december - 1}
+	for _, c := range []struct {
+		name   string
+		joined population.Period
+		book   summary.Range
+		exempt bool
+	}{
+		{"joined later, no book", december, summary.Range{}, true},
+		{"joined later, book opens later", december, summary.Range{Peopled: true, First: december}, true},
+		{"joined later, book covers the month", december, summary.Range{Peopled: true, First: december - 1}, false},
+		{"joined in the month, no book", december - 1, summary.Range{}, false},
+		{"silent since joining", december - 6, summary.Range{}, false},
+	} {
+		k := source{Book: summary.Book{Range: c.book}, joined: c.joined}
+		if got := k.exempt(november); got != c.exempt {
+			t.Errorf("%s: got exempt = %v, want %v", c.name, got, c.exempt)
+		}
+	}
+}
