@@ -108,7 +108,7 @@ func (s *server) createJoiner(ctx context.Context, code setup.Code, state setup.
 	c.ID, c.Raft, c.Link, c.Page, c.Peers = own.ID, own.Raft, own.Link, own.Page, nil
 	state.Inherited, state.BackupDue = r.Inherited, true
 	s.inherit(&c, &state.Inherited, r)
-	if c.Office != nil { // a station on this machine has the same ports, and --port has no effect once the node exists
+	if c.Office != nil { // a station on this machine has the same ports, and --port is refused once the node exists
 		if err := s.prepare(ctx, slices.DeleteFunc([]string{c.Office.Listen, c.Office.Plain}, func(a string) bool { return a == "" })...); err != nil {
 			return err
 		}
@@ -168,6 +168,7 @@ const joinRetry = 2 * time.Minute
 // two cannot answer until the second has started.
 func (s *server) becomeMember(ctx context.Context, node *control.Client, code setup.Code, claim []byte) (status hubnode.SetupStatus, _ error) {
 	for progress := time.Now(); ; {
+		status = hubnode.SetupStatus{} // a response omits an empty Risk, so decoding would keep the previous one
 		if err := node.Get(ctx, hubnode.SetupPath, nil, &status); err != nil || status.Member {
 			return status, err
 		}

@@ -93,8 +93,26 @@ func (s *server) open(ctx context.Context) (state setup.State, c *config.Hub, er
 		err = refuse(dir+" already holds node "+existing.ID, "nothing was changed; 'tramxa hub status' shows its state")
 	case *s.address != "" && *s.address != config.HostOf(existing.Raft):
 		err = refuse(fmt.Sprintf("node %s was created with the address %s", existing.ID, config.HostOf(existing.Raft)), s.startOver())
+	default:
+		err = s.checkPorts(existing, state.Inherited)
 	}
 	return state, &existing, err
+}
+
+// checkPorts refuses a --port that differs from the existing node's, because the flag would have no effect.
+func (s *server) checkPorts(c config.Hub, later setup.Inherited) error {
+	used := map[string]string{"nodes": c.Raft, "stations": c.Link, "page": c.Page, "phones": later.Phones, "phones-plain": later.PhonesPlain}
+	for name, site := range map[string]*config.Site{"office": c.Office, "phones": c.Phones} {
+		if site != nil {
+			used[name], used[name+"-plain"] = site.Listen, site.Plain
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(*s.ports)) {
+		if _, port, err := net.SplitHostPort(used[name]); err == nil && port != strconv.Itoa((*s.ports)[name]) {
+			return refuse(fmt.Sprintf("node %s already has the port %s=%s", c.ID, name, port), "nothing was changed; --port applies only to a new node, so leave it out")
+		}
+	}
+	return nil
 }
 
 func refuse(text, advice string) error {
