@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
+	"errors"
 	"os"
 	"path/filepath"
 	"time"
@@ -140,9 +141,12 @@ func (s *Service) ConfirmSheet(ctx context.Context, by staff.Actor, typed string
 	s.mu.Lock()
 	sheet := s.sheet
 	s.mu.Unlock()
+	var typo *backups.CodeError
 	switch code, err := backups.ParseRecoveryCode(typed); {
 	case sheet == nil:
 		return i18n.NewError("Không có phiếu nào đang chờ. Hãy bỏ phiếu vừa in và tạo phiếu mới.", "No sheet is waiting. Discard the one that you printed, and make a new one.")
+	case errors.As(err, &typo) && typo.Group > 0:
+		return i18n.Errorf("Nhóm thứ %d gõ chưa đúng. Hãy so lại với phiếu.", "Group %d is mistyped. Compare it with the sheet.", typo.Group)
 	case err != nil:
 		return i18n.NewError("Mã gõ chưa đúng. Mã có năm nhóm, mỗi nhóm năm ký tự.", "The code is mistyped. It has five groups of five characters.")
 	case !hmac.Equal(digest([]byte(code.Reveal())), sheet.code):
@@ -151,7 +155,7 @@ func (s *Service) ConfirmSheet(ctx context.Context, by staff.Actor, typed string
 	if err := s.update(func(st *State) { st.OwnKey, st.OwnKeyFor = sheet.own, digest(sheet.shared) }); err != nil {
 		return err
 	}
-	if err := s.change(ctx, by, "hub.backup.code", "", func(set *settings) { set.BackupKey, set.SheetAt = sheet.shared, s.Hub.Now() }); err != nil {
+	if err := s.change(ctx, by, "hub.backup.code", "", func(set *settings) { set.BackupKey, set.SheetAt, set.SheetNode = sheet.shared, s.Hub.Now(), s.ID }); err != nil {
 		return err
 	}
 	s.mu.Lock()

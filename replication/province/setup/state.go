@@ -38,8 +38,9 @@ type settings struct {
 	Serial    uint64    `json:"serial"`               // counts the changes
 	BackupKey []byte    `json:"backup_key,omitempty"` // hubbackup.Keys without the authority key
 	SheetAt   time.Time `json:"sheet_at,omitzero"`
-	KeyNode   string    `json:"key_node,omitempty"` // the node that created the authority key
-	KeyCopy   string    `json:"key_copy,omitempty"` // the path at which that node has read it back
+	SheetNode string    `json:"sheet_node,omitempty"` // the node whose backups have the authority key
+	KeyNode   string    `json:"key_node,omitempty"`   // the node that created the authority key
+	KeyCopy   string    `json:"key_copy,omitempty"`   // the path at which that node has read it back
 }
 
 const (

@@ -65,7 +65,7 @@ func (s *Service) Progress(ctx context.Context) (Progress, error) {
 	operator, err1 := s.operatorStep()
 	phones, err2 := s.phonesStep(set, all)
 	communes, invitations := s.communeSteps()
-	return Progress{set.Shared, []Step{operator, communes, backupStep(set, all), s.sheetStep(set), s.authorityStep(set, all), phones, serversStep(all), invitations}}, cmp.Or(err1, err2)
+	return Progress{set.Shared, []Step{operator, communes, backupStep(set, all), s.sheetStep(set, all), s.authorityStep(set, all), phones, serversStep(all), invitations}}, cmp.Or(err1, err2)
 }
 
 func formatDay(t time.Time) string { return t.In(clock.Country).Format("02/01/2006") }
@@ -139,11 +139,14 @@ func backupStep(set settings, all servers.List) Step {
 	return step.is(Done, "Mỗi máy đã có bản sao ở %s và đã thử khôi phục.", "Each server has a verified backup in %s.", strings.Join(places, ", "))
 }
 
-func (s *Service) sheetStep(set settings) Step {
+func (s *Service) sheetStep(set settings, all servers.List) Step {
 	step := Step{Name: "sheet", Title: i18n.Text{Vi: "Phiếu khôi phục", En: "Recovery sheet"}}
 	switch state := s.current(); {
 	case set.BackupKey == nil:
 		return step.is(Todo, "Chưa có. Không có phiếu thì không mở được bản sao.", "There is none. Only the sheet opens the backups.")
+	case set.SheetNode != "" && len(all) > 0 && !slices.ContainsFunc(all, func(s servers.Server) bool { return s.ID == set.SheetNode }):
+		return step.is(Todo, "Máy %s đã rời cụm, nên các bản sao mới không có khóa gốc. Hãy tạo phiếu mới.",
+			"Server %s has left the hub, so new backups lack the authority key. Make a new sheet.", set.SheetNode)
 	case !s.usesSheet(state, set):
 		return step.is(Waiting, "Máy này đang dùng mã khác với phiếu ngày %s.", "This server uses another code than the sheet of %s.", formatDay(set.SheetAt))
 	}
@@ -164,6 +167,10 @@ func (s *Service) authorityStep(set settings, all servers.List) Step {
 	if _, err := os.Stat(set.KeyCopy); !errors.Is(err, fs.ErrNotExist) {
 		return step.is(Waiting, "Đã chép sang %s và đọc lại đúng. Thêm máy chủ xong thì rút USB, cất vào két.",
 			"It was copied to %s and read back. After adding the servers, remove the drive and lock it away.", set.KeyCopy)
+	}
+	if s.ID != set.KeyNode { // only that node can see the drive
+		return step.is(Done, "Máy %s đã chuyển khóa sang USB. Máy này không biết USB đã được rút ra chưa.",
+			"Server %s has moved it to a drive. This server cannot tell whether the drive was removed.", set.KeyNode)
 	}
 	return step.is(Done, "Đã chép sang USB, đọc lại đúng, và xóa khỏi máy chủ.", "It was copied to the drive, read back, and removed from the server.")
 }
