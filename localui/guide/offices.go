@@ -54,6 +54,7 @@ var Hub = &Book{
 		"/phat-hanh":       {"tinh/van-hanh", "Phát hành bản mới cho các trạm"},
 
 		"/bat-dau":            {"tinh/cai-dat", ""},
+		"/thiet-lap":          {"tinh/cai-dat", ""},
 		"/trang-thai":         {"tinh/van-hanh", "Trông coi, thêm, thay, bỏ máy chủ"},
 		"/trang-thai/dia-chi": {"tinh/mang", "Báo địa chỉ cho các trạm"},
 		"/hoan-tat":           {"tinh/van-hanh", "Cập nhật và hoàn tất"},

@@ -54,7 +54,8 @@ func (p *period) rates() {
 		}
 		t.Add(i.Name.Vi, i.Unit.Vi, value, goal, remarks(f))
 	}
-	p.add(t, document.Note("Các chỉ số tính theo sổ hiện nay, trên những tháng đã có số liệu; tỷ suất đã quy ra một năm."))
+	p.add(t, document.Note("Các chỉ số tính theo sổ hiện nay, trên những tháng đã có số liệu; tỷ suất đã quy ra một năm. "+
+		"Tỷ lệ sàng lọc tính trên trẻ sinh trong kỳ, kể cả khi mẹ hoặc trẻ được sàng lọc ở kỳ khác; số người được sàng lọc chỉ tính trong kỳ."))
 }
 
 // isCeiling reports whether the indicator should stay below its goal.
