@@ -154,8 +154,9 @@ func TestWordReportComparesTheSamePlaces(t *testing.T) {
 		birthsCompared(monthsOf(t, "2026-Q2"), o.Places[1:]...))
 }
 
+// The fifth commune has been silent for two months.
 func TestWordReportMarksUnreportedMonths(t *testing.T) {
-	o := officerOf(t, synthetic.ProvinceOptions{Communes: 2, Persons: 500, Months: 19, Signed: -1, Punctual: true, Clean: true})
+	o := officerOf(t, synthetic.ProvinceOptions{Communes: 5, Persons: 200, Months: 19, Signed: -1, Clean: true})
 	births, _ := recorded(monthsOf(t, "2026"), o.Places...)
 	documenttest.Holds(t, documenttest.Text(t, o.open("/tong-hop.docx?ky=2026", nil, 200)), fmt.Sprintf("Trong kỳ có ít nhất %d trẻ sinh ra", births))
 }
