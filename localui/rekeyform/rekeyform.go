@@ -25,7 +25,8 @@ type Form struct {
 	Confirmed                  bool // the user has typed NewCode
 }
 
-var errTyped = i18n.NewError("Mã chưa đúng. Gõ lại đủ năm nhóm trên phiếu vừa in.", "That is not the code. Type all five groups from the new sheet.")
+var errTyped = i18n.NewError("Mã chưa đúng. Gõ lại đủ năm nhóm trên phiếu vừa in. Phiếu in ở lần mở trang trước không dùng được, phải in lại.",
+	"That is not the code. Type all five groups from the new sheet. A sheet from an earlier visit to this page does not work; print it again.")
 
 // Read returns the form of a parsed request.
 func Read(r *http.Request) Form {

@@ -250,7 +250,7 @@ func (d *Draft) Rolls() (options []localui.OptionView) {
 		}
 	}
 	if q, err := query.ParseQuery(d.Who); err == nil && d.Who != "" && !slices.ContainsFunc(options, func(o localui.OptionView) bool { return o.On }) {
-		add(d.Who, q.Sentence(d.today).In(d.w.Lang))
+		add(d.Who, describeRoll(d.w, q, d.today))
 	}
 	return options
 }
@@ -266,7 +266,7 @@ func Who(w localui.Localizer, d *round.Definition) (text string) {
 	if l, ok := agencylist.Lookup(d.List); ok {
 		text = i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang)
 	} else if q, err := query.ParseQuery(d.Question); err == nil {
-		text = q.Sentence(d.Closes).In(w.Lang)
+		text = describeRoll(w, q, d.Closes)
 	}
 	if d.Sample > 0 {
 		return w.Text("rounds.who.sample", "who", text, "n", w.Num(d.Sample))

@@ -102,6 +102,12 @@ func (d *describer) when(it *questionnaire.Item) string {
 
 var symbols = map[string]string{"!=": "≠", "<=": "≤", ">=": "≥", "*": "×", "div": "÷"}
 
+// comparesChoice reports whether the operands of e are a single-choice question and a code.
+func (d *describer) comparesChoice(e *questionnaire.Expr) bool {
+	it, code := d.form.Item(e.Args[0].Text), e.Args[1]
+	return e.Args[0].Op == "ref" && it != nil && it.Type == questionnaire.SelectOne && (code.Op == "string" || code.Op == "number") && code.Text != ""
+}
+
 // text describes e, which is an operand of the operator outer.
 func (d *describer) text(e *questionnaire.Expr, outer string) string {
 	if d.budget -= 10 + len(e.Text); d.budget < 0 {
@@ -129,6 +135,8 @@ func (d *describer) text(e *questionnaire.Expr, outer string) string {
 		return "-" + args[0]
 	case e.Op == "selected":
 		return args[0] + " " + word + " " + args[1]
+	case e.Op == "=" && d.comparesChoice(e): // an XLSForm may write the same condition either way
+		return args[0] + " " + d.w.Text("rounds.op.selected") + " " + args[1]
 	case len(args) == 2 && e.Op != "concat":
 		text, logical := args[0]+" "+cmp.Or(word, symbols[e.Op], e.Op)+" "+args[1], []string{"and", "or"}
 		if outer == "" || outer == "not" || slices.Contains(logical, outer) && (outer == e.Op || !slices.Contains(logical, e.Op)) {

@@ -14,6 +14,14 @@ import (
 // groupedDigits matches a number with Vietnamese thousands separators, such as 1.500.000.
 var groupedDigits = regexp.MustCompile(`^-?[1-9]\d{0,2}(\.\d{3})+(,\d+)?$`)
 
+var dateShape = regexp.MustCompile(`^\d\d?[/. -]\d\d?[/. -](\d\d){1,2}$`)
+
+// IsImpossibleDate reports whether s is written as day/month/year but is not in the calendar, like 31/02/2026.
+func IsImpossibleDate(s string, today population.Date) bool {
+	_, err := population.ParseViDateNear(s, today)
+	return err != nil && dateShape.MatchString(strings.TrimSpace(s))
+}
+
 // Parse converts an answer that a user typed, or a cell of a table, to the form that Evaluate takes. It
 // accepts choices by name or label, Vietnamese dates and a decimal comma. It returns anything else unchanged.
 func (f *Form) Parse(it *Item, s string, today population.Date) string {

@@ -236,7 +236,9 @@ func (v *Interview) Problems() (list []Problem) {
 			}
 			continue
 		}
-		if s.invalid {
+		if s.invalid && it.Type == Date && IsImpossibleDate(v.answers[it.Name], v.facts.Today) {
+			add(Invalid, i18n.Text{Vi: "Lịch không có ngày này. Hãy xem lại ngày và tháng.", En: "There is no such date. Check the day and the month."})
+		} else if s.invalid {
 			add(Invalid, invalidTexts[it.Type])
 		}
 		switch {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablereader"
 )
 
@@ -43,6 +44,11 @@ func Read(t *tablereader.Table) (*Form, error) {
 		return nil, err
 	}
 	f.Title = settings.Cells["form_title"]
+	for _, r := range survey {
+		if r.Cells[bindType] != "" {
+			f.Warnings = append(f.Warnings, Reason{r.Line, i18n.Text{Vi: "trạm bỏ qua cột bind::type, chỉ theo cột type", En: "the column bind::type is ignored; only the column type counts"}})
+		}
+	}
 	for _, w := range t.Warnings {
 		if name := strings.ToLower(w.Sheet); name == "survey" || name == "choices" || len(t.Sheets) == 1 {
 			r := Reason{}
@@ -60,6 +66,9 @@ var columnAliases = map[string]string{
 	"count": "repeat_count", "title": "form_title", "image": "media", "audio": "media", "video": "media",
 }
 
+// bindType keeps its prefix in Row.Cells, so that it cannot replace the column type.
+const bindType = "bind::type"
+
 var vietnamese = regexp.MustCompile(`viet|\(vi\b|^vi$|^vn$`)
 
 // parseHeading returns a column's usual name, and how much its language is preferred.
@@ -69,7 +78,9 @@ func parseHeading(heading, defaultLanguage string) (name string, rank int) {
 		name, language, _ = strings.Cut(heading, ":")
 	}
 	name, language = strings.Join(strings.Fields(strings.ToLower(name)), "_"), Fold(language)
-	if name == "bind" || name == "body" || name == "control" {
+	if name == "bind" && language == "type" {
+		return bindType, 1
+	} else if name == "bind" || name == "body" || name == "control" {
 		name, language, _ = strings.Cut(language, "::")
 	}
 	switch name = cmp.Or(columnAliases[name], name); {

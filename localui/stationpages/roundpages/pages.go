@@ -145,7 +145,11 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 }
 
 func progress(w localui.Localizer, s round.States) string {
-	return w.Text("rounds.left", "n", w.Num(s.Pending()), "of", w.Num(s.Total()))
+	text := w.Text("rounds.left", "n", w.Num(s.Pending()), "of", w.Num(s.Total()))
+	if n := s[round.Absent]; n > 0 {
+		text += ", " + w.Text("rounds.left_absent", "n", w.Num(n))
+	}
+	return text
 }
 
 type editorBody struct {

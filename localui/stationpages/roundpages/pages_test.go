@@ -64,7 +64,7 @@ func TestHealthCheckOnPaper(t *testing.T) {
 	nam.Get("/").MustContain(`href="` + check + `"`)
 	sheet := nam.Get(check + "/in")
 	sheet.MustBePDF()
-	if got := pagetest.PDFText(t, []byte(sheet.Body)); !strings.Contains(got, "Ngô Thị Na") || !strings.Contains(got, "Chỉ hỏi khi câu 1 = 1") {
+	if got := pagetest.PDFText(t, []byte(sheet.Body)); !strings.Contains(got, "Ngô Thị Na") || !strings.Contains(got, "Chỉ hỏi khi câu 1 chọn 1") {
 		t.Errorf("got %q, want the names and the conditions", got)
 	}
 
@@ -72,7 +72,7 @@ func TestHealthCheckOnPaper(t *testing.T) {
 	page.Is(http.StatusUnprocessableEntity).MustContain("2 dòng khác đã lưu", "Câu 2: Câu này không hỏi", "Vũ Thị Đào")
 	typeRows(nam, page, map[population.ID]string{ids[1]: "|0|||3|"}).Is(http.StatusOK).MustContain("Đã lưu 1 dòng", "Ngô Thị Na")
 	nam.Get(check+"/ket-qua").MustContain("Đã khám: 1 trong 4 người (25,0%)", "Khó đi lại")
-	documenttest.Holds(t, documenttest.Text(t, nam.Get(check+"/ket-qua?tep=docx").Is(http.StatusOK).Body), "Đã khám: 1 trong 4 người", "Thôn Hai", "Khó đi lại")
+	documenttest.Holds(t, documenttest.Text(t, nam.Get(check+"/ket-qua?tep=docx").Is(http.StatusOK).Body), "Danh sách: Người sinh năm 1967 trở về trước.", "Đã khám: 1 trong 4 người", "Thôn Hai", "Khó đi lại")
 	page = nam.Get(check+"/ds?cau=uu_tien&dap-an=5").MustContain("Lê Thị Mận", "05/02/2027 · Bệnh viện")
 	lacks(t, page, "Vũ Thị Đào")
 	page = nam.Get(check+"/giay-moi?luc=7+giờ&thon="+url.QueryEscape(regexp.MustCompile(`<option value="([^"]*)"`).FindStringSubmatch(nam.Get(check + "/giay-moi").Body)[1])).
@@ -109,6 +109,16 @@ func TestHealthCheckOnPaper(t *testing.T) {
 	}
 }
 
+func TestTypingShortcuts(t *testing.T) {
+	_, nam, ids := newStation(t)
+	nam.Post("/dot/moi", url.Values{"mau": {"kham"}}).Is(http.StatusOK)
+	page := typeRows(nam, nam.Get(check+"/go"), map[population.ID]string{ids[0]: "|1|31/02/2027|2||1,5", ids[1]: "|v||||", ids[2]: "|T||||"})
+	page.Is(http.StatusUnprocessableEntity).MustContain("2 dòng khác đã lưu", "Lịch không có ngày này")
+	typeRows(nam, page, map[population.ID]string{ids[0]: "|1|5/2|2||1,5"}).Is(http.StatusOK)
+	nam.Get(check).MustContain("Còn phải hỏi 2 trong 4, kể cả 1 vắng")
+	nam.Get(check + "/ds").MustContain("05/02/2027")
+}
+
 func TestMeetingSheetListsEachPersonOnce(t *testing.T) {
 	const sheet = "/phieu-thu-tin/2027-02/giao-ban"
 	w, nam, ids := newStation(t)
@@ -134,7 +144,7 @@ func TestEditorAndFiles(t *testing.T) {
 		t.Errorf("got the log %v, want the download", w.AccessLog)
 	}
 	odk := fmt.Sprintf("SubmissionDate,g-nguoi,g-c1,g/c2/1,g/c2/2,g/c2/3,c3,c4\n2027-03-01T02:00:00Z,%s,2,1,0,1,1.5,=1+1\n2027-03-01T02:00:00Z,%s,1,,,,,\n2027-03-01T02:00:00Z,%s,7,,,,,\n", ids[0], ids[1], ids[2])
-	nam.PostFile("/dot/nhap?dot=thu", "odk.csv", odk).Is(http.StatusOK).MustContain("Đã lưu 2 dòng", "Dòng 4", "Hãy chọn một")
+	lacks(t, nam.PostFile("/dot/nhap?dot=thu", "odk.csv", odk).Is(http.StatusOK).MustContain("Đã lưu 2 dòng", "Dòng 4", "Hãy chọn một"), "dòng tên cột")
 	named := "Danh sách\nSTT;Họ và tên;Ngày sinh;Có nước máy?;Dùng nguồn nào?\n1;Ngô Thị Na;04/03/1953;không;Suối, nước mưa\n2;Đinh Văn Lạ;01/01/1940;Có;\n3;Hồ Thị Lựu;04/03/1952;;\n"
 	nam.PostFile("/dot/nhap?dot=thu", "ten.csv", named).MustContain("Đã lưu 1 dòng; 0 dòng đã có, 1 dòng trống", "Đinh Văn Lạ: Không chắc là ai")
 	lacks(t, nam.Get(at+"/ds").MustContain("Không · Giếng; Nước mưa · 1,5 · =1+1", "Không · Suối; Nước mưa"), markup)
@@ -147,7 +157,7 @@ func TestEditorAndFiles(t *testing.T) {
 		t.Errorf("got %d entries from known answers, want none", w.LastSeq()-seq)
 	}
 	undo := url.Values{"huy": {regexp.MustCompile(`name="huy" value="(\d+)"`).FindStringSubmatch(page.Body)[1]}}
-	nam.Post(at, undo).Is(http.StatusOK).MustContain("Còn phải hỏi 2 trong 4")
+	nam.Post(at, undo).Is(http.StatusOK).MustContain("Đã hủy lần nhập", "Còn phải hỏi 2 trong 4")
 	nam.Post(at, undo).Is(http.StatusUnprocessableEntity)
 	nam.PostFile("/dot/nhap?dot=thu", "dot.xlsx", workbook).MustContain("Đã lưu 1 dòng; 2 dòng đã có")
 	nam.Get(at + "/ds").MustContain("Không · Giếng; Nước mưa · 1,5 · =1+1")

@@ -36,6 +36,7 @@ type roundBody struct {
 	Download            *pagekit.DownloadButton
 
 	Wrong  string
+	Undone bool // an import
 	Report *roundfile.Report
 	Notes  []string // on the imported table
 	Search string
@@ -46,7 +47,7 @@ type roundBody struct {
 const maxRejections = 2000
 
 func (s *Pages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
-	b := roundBody{Search: localui.CleanLine(r.URL.Query().Get("q"))}
+	b := roundBody{Search: localui.CleanLine(r.URL.Query().Get("q")), Undone: r.URL.Query().Has("da-huy")}
 	if pagekit.MayWrite(v.User) {
 		if b.Found, _, err = s.SearchPersons(r, v, b.Search, 0, 10, true); err != nil {
 			return err
@@ -127,7 +128,7 @@ func (s *Pages) roundPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		err = a.Reopen(ctx, by, id)
 	case form.Has("huy"):
 		op, _ := strconv.ParseUint(form.Get("huy"), 10, 64)
-		err = roundfile.Undo(ctx, a, by, id, op)
+		next, err = next+"?da-huy=1", roundfile.Undo(ctx, a, by, id, op)
 	default:
 		next, err = s.addSubject(r, v, id)
 	}
@@ -178,6 +179,8 @@ func (s *Pages) importPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	} else if err == nil {
 		var report roundfile.Report
 		if report, err = roundfile.Import(r.Context(), s.actions(v), v.Caller(), id, name, table); err == nil {
+			// The heading row is no loss, and a note on it reads like an error.
+			report.Table.Skipped = slices.DeleteFunc(report.Table.Skipped, func(s tablereader.SkippedRows) bool { return s.Reason == tablereader.HeadingRow })
 			b.Report, b.Notes = &report, report.Table.Notes(v.Lang)
 		}
 	}

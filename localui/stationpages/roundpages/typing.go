@@ -6,10 +6,12 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/questionnaire"
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/roundfile"
@@ -160,7 +162,8 @@ func (s *Pages) typingPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	batch := round.Batch{Round: r.PathValue("round")}
 	var b *typingBody
 	var sent []*typedRow
-	day, badDay := population.ParseViDateNear(form.Get("ngay"), today)
+	dayText := withYear(form.Get("ngay"), today)
+	day, badDay := population.ParseViDateNear(dayText, today)
 	err := s.viewRoll(r.Context(), batch.Round, func(book *register.View, roll *round.Roll) (err error) {
 		if b, err = newTypingBody(v.Localizer, roll, r); err != nil {
 			return err
@@ -186,7 +189,9 @@ func (s *Pages) typingPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	b.Day, b.Last = form.Get("ngay"), form.Get(afterParam)
 	var outcomes []round.Outcome
-	if badDay != nil {
+	if questionnaire.IsImpossibleDate(dayText, today) {
+		b.Wrong = v.Text("rounds.no_such_day")
+	} else if badDay != nil {
 		b.Wrong = v.Text("rounds.bad_day")
 	} else if outcomes, err = s.actions(v).Record(r.Context(), v.Caller(), batch); err != nil {
 		if b.Wrong, err = fault(v.Localizer, err); err != nil {
@@ -230,18 +235,50 @@ func readRow(w localui.Localizer, row *typedRow, f *questionnaire.Form, form url
 	for i, text := range form["o-"+row.ID.String()] {
 		c := &row.Cells[i]
 		if c.Value = strings.TrimSpace(text); c.Question != nil && c.Value != "" {
-			a.Values[c.Question.Name] = f.Parse(c.Question.Item, c.Value, today)
+			if c.Question.Type == questionnaire.Date {
+				text = withYear(text, today)
+			}
+			a.Values[c.Question.Name] = f.Parse(c.Question.Item, text, today)
 		}
 	}
 	var ok bool
 	if a.State, ok = roundfile.ParseState(row.Cells[0].Value); !ok {
 		row.Cells[0].Wrong, row.Wrong = true, []string{w.Text("rounds.letters")}
 	}
+	if state, ok := row.letterInFirstAnswer(f); ok && len(a.Values) == 1 && (a.State == round.Open || a.State == row.State) {
+		a.State, a.Values = state, nil
+	}
 	if len(a.Values) > 0 && (a.State == round.Open || a.State == round.Absent && row.State == round.Absent) { // the letter is from an earlier visit
 		a.State = round.Answered
 	}
 	row.Was = form.Get("cu-" + row.ID.String())
 	return a, row.checksum() != row.Was
+}
+
+// letterInFirstAnswer returns the state for a V or T in the first question's cell, unless it names a choice.
+// K does not count there, because clerks also write it for "không".
+func (t *typedRow) letterInFirstAnswer(f *questionnaire.Form) (round.State, bool) {
+	if len(t.Cells) < 2 {
+		return round.Open, false
+	}
+	c := t.Cells[1]
+	state := round.State(max(0, slices.Index(roundfile.StateLetters[:], strings.ToUpper(c.Value))))
+	_, isChoice := f.FindChoice(c.Question.Item, c.Value)
+	return state, !isChoice && (state == round.Absent || state == round.Refused)
+}
+
+var dayAndMonth = regexp.MustCompile(`^\d\d?([/. -])\d\d?$`)
+
+// withYear completes a day and a month, such as 15/12, as other pages do. It leaves other input as it is.
+func withYear(s string, today population.Date) string {
+	s = strings.TrimSpace(s)
+	m := dayAndMonth.FindStringSubmatch(s)
+	if m == nil {
+		return s
+	} else if d, err := forms.ParseDate(s, "", 0, today); err == nil {
+		return d.Vi()
+	}
+	return s + m[1] + strconv.Itoa(int(today.Year)) // so that 31/02 is refused as impossible
 }
 
 func (t *typedRow) reject(w localui.Localizer, problems []questionnaire.Problem) {
