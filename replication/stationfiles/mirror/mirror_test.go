@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -405,7 +406,9 @@ func testMany(t *testing.T, p *pc) {
 func testAbandoned(t *testing.T, p *pc) {
 	u := p.usage()
 	part := func(id byte, size uint32) stationfiles.Status {
-		v := p.hub.apply(t, fsm.PutFiles{Station: p.station, Epoch: 1, Install: p.install, Puts: []stationfiles.Put{{ID: stationfiles.ID{id}, Version: 1, Total: size, Data: make([]byte, 100_000)}}})
+		data := make([]byte, 100_000)
+		rand.NewChaCha8([32]byte{id}).Read(data) // the snapshot is compressed
+		v := p.hub.apply(t, fsm.PutFiles{Station: p.station, Epoch: 1, Install: p.install, Puts: []stationfiles.Put{{ID: stationfiles.ID{id}, Version: 1, Total: size, Data: data}}})
 		return (*v.Files)[0].Status
 	}
 	before, _ := p.hub.backup(t)
@@ -415,8 +418,8 @@ func testAbandoned(t *testing.T, p *pc) {
 		}
 	}
 	part(9, 100_000)
-	if after, _ := p.hub.backup(t); p.usage().Bytes-u.Bytes != 100_128 || len(after) > len(before)+2000 {
-		t.Errorf("abandoned uploads remain: %d bytes in use, snapshot grew by %d", p.usage().Bytes, len(after)-len(before))
+	if after, _ := p.hub.backup(t); p.usage().Bytes-u.Bytes != 100_128 || len(after) > len(before)+150_000 {
+		t.Errorf("got %d bytes in use and %d more in the snapshot, want the one finished upload", p.usage().Bytes, len(after)-len(before))
 	}
 }
 
