@@ -23,7 +23,9 @@ import (
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/province/setup"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/replication/stationfiles"
@@ -291,8 +293,15 @@ func (h *hubState) flipEachFile() {
 			continue
 		}
 		n.shut()
-		if k.ID == "audit-queue" {
+		switch k.ID {
+		case "audit-queue":
 			noError(t, hubnode.QueueAudit(n.dir, staff.Entry{At: time.Now(), What: "hub.backup"}))
+		case "setup":
+			noError(t, setup.State{}.Write(n.dir))
+		case "authority-key":
+			key, err := identity.LoadKey(filepath.Join(n.dir, "..", "ca.key"))
+			noError(t, err)
+			noError(t, identity.SaveKey(filepath.Join(n.dir, setup.AuthorityFile), key))
 		}
 		files := hubFiles(t, n.dir)[k.ID]
 		if len(files) == 0 {

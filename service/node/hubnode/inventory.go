@@ -151,7 +151,7 @@ func damagedFiles(dir string) (list []DamagedFile) {
 			check(name, err)
 		}
 	}
-	_, err := identity.LoadNode(dir)
+	node, err := identity.LoadNode(dir)
 	check("node.key", err)
 	_, err = config.ReadHub(dir)
 	check(config.FileName, err)
@@ -161,7 +161,10 @@ func damagedFiles(dir string) (list []DamagedFile) {
 	optional(hubbackup.KeyName, err)
 	_, _, err = setup.ReadState(dir)
 	check(setup.StateFile, err)
-	_, err = identity.LoadKey(filepath.Join(dir, setup.AuthorityFile))
+	ca, err := identity.LoadCA(filepath.Join(dir, setup.AuthorityFile))
+	if err == nil && node != nil && ca.Pin() != node.Pin { // any 32 bytes are a valid key
+		err = errors.New(setup.AuthorityFile + " is not the key of this hub")
+	}
 	optional(setup.AuthorityFile, err)
 	_, err = readAccounts(dir)
 	check(config.AccountsFile, err)
