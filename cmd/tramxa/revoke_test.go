@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/province/stations"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 	"tramxa/service/node/station"
 )
 
@@ -101,10 +102,15 @@ func TestRevokedNode(t *testing.T) {
 	w.district.kill()
 	w.do("", "backup usb --dir direct")
 	w.do(sheets["direct"], "restore usb --code --dir restored")
+	// With nothing to send, a sync tries only one address.
+	direct, err := config.ReadStation(w.path("direct"))
+	noError(t, err)
+	noError(t, config.SetHub(w.path("direct"), []string{w.link}, direct.HubPin))
+	noError(t, os.Remove(w.path("direct/addresses.json")))
 	var syncs sync.WaitGroup // each retries until its timeout
 	for _, dir := range []string{"direct", "carried", "restored"} {
 		want := "nothing is pending, but the province has revoked"
-		if dir == "carried" {
+		if dir != "direct" {
 			w.addArea(dir, "")
 			want = "1 records have not reached the hub"
 		}
