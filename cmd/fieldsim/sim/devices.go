@@ -136,6 +136,10 @@ func withRow(level int, do func(*turn, *slipRow) string) func(*turn) string {
 	return anywhere(func(t *turn) string {
 		if t.servesDevices(level) {
 			if r := t.slipRow(); r != nil {
+				if r.Kind == model.Arrival && r.values.Get("ho") == r.about.household { // from a device, a number can mean a new family
+					link := t.as(head).visit("/nguoi/" + r.about.id).Find(browser.Attr("href", "/ho/"))
+					r.values.Set("ho", must(url.Parse(browser.Get(link, "href"))).Path[len("/ho/"):])
+				}
 				return do(t, r)
 			}
 		}

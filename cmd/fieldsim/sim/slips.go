@@ -18,6 +18,7 @@ type slipRow struct {
 	area   int
 	table  int
 	values url.Values
+	about  row // a member of the household
 }
 
 // slipRow chooses an event for an area whose slip of this month is empty, or nil.
@@ -64,7 +65,7 @@ func (t *turn) slipRow() *slipRow {
 		return nil
 	}
 	t.slips[r.slip] = true
-	r.values = url.Values{"ho": {home.household}, "date": {t.day()}}
+	r.about, r.values = home, url.Values{"ho": {home.household}, "date": {t.day()}}
 	for pair := range slices.Chunk(typed, 2) {
 		r.values.Set(pair[0], pair[1])
 	}

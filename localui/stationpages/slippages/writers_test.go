@@ -85,7 +85,7 @@ func (a *sharedArea) addCouple(number uint32, year int, husband, wife string) {
 		Date: pagetest.Day(2027, 1, 1), Members: []population.Member{
 			appliancetest.Member("Lê Văn "+husband, population.RelHead, population.Male, pagetest.Day(year, 2, 3), population.Married),
 			appliancetest.Member("Phan Thị "+wife, population.RelSpouse, population.Female, pagetest.Day(year+2, 9, 14), population.Married)}}).IDs
-	a.ids[husband], a.ids[wife] = ids[1], ids[2]
+	a.ids["hộ "+husband], a.ids[husband], a.ids[wife] = ids[0], ids[1], ids[2]
 }
 
 func (a *sharedArea) slipURL(month population.Period) string {
