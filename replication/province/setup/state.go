@@ -43,10 +43,9 @@ type settings struct {
 	KeyCopy   string    `json:"key_copy,omitempty"`   // the path at which that node has read it back
 }
 
-const (
-	settingsDocs docstore.Collection[settings] = "setup"
-	settingsKey                                = "settings"
-)
+const settingsDocs docstore.Collection[settings] = "setup"
+
+const settingsKey = "settings"
 
 // Applied is what a node has taken from the settings.
 type Applied struct {
