@@ -19,6 +19,7 @@ type Outcome string
 const (
 	Paired         Outcome = "met"     // an invited phone was paired
 	Applied        Outcome = "filled"  // the message was merged into the slip
+	AnswersHeld    Outcome = "answers" // answers to a round wait for the officer
 	BookRequested  Outcome = "asked"   // the phone will be sent its register again
 	Duplicate      Outcome = "known"   // this or a newer message of the same slip was already applied
 	Unknown        Outcome = "unknown" // the phone was not invited by this station
@@ -27,6 +28,7 @@ const (
 	Invalid        Outcome = "strange" // not encrypted for this station, or not signed by the phone
 	Unsupported    Outcome = "newer"   // an unknown message kind, from a newer app
 	WrongDirection Outcome = "not_up"  // a message to a phone, not from one
+	Full           Outcome = "full"    // too many answers wait; the device sends these again later
 )
 
 // Result describes the effects of one message from a phone.
@@ -39,12 +41,13 @@ type Result struct {
 	Removed   int  // rows
 	Conflicts int  // rows that the office also edited; both versions are kept
 	Pending   int  // rows held for the officer
+	Answers   int  // new answers to a round
 	Done      bool // the message submitted the slip
 }
 
 // Rejected reports whether the message was not applied normally and the officer should be notified.
 func (t Result) Rejected() bool {
-	return t.Outcome != Paired && t.Outcome != Applied && t.Outcome != BookRequested && t.Outcome != Duplicate
+	return t.Outcome != Paired && t.Outcome != Applied && t.Outcome != AnswersHeld && t.Outcome != BookRequested && t.Outcome != Duplicate
 }
 
 // Apply decrypts and applies a phone's message. If the error is nil, the effects are durable or the
@@ -86,6 +89,8 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 		if paired.Number != 0 {
 			if u, bad := p.o.Keys.Open(sealed, keys); bad == nil && u.Kind == phonemsg.KindSlip {
 				t, err = p.fill(ctx, t, phone, u, h.Number)
+			} else if bad == nil && u.Kind == phonemsg.KindAnswers {
+				t, err = p.holdAnswers(ctx, t, phone, u.Answers)
 			}
 		}
 		t.Outcome = Closed
@@ -101,6 +106,8 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 	switch u.Kind {
 	case phonemsg.KindSlip:
 		t, err = p.fill(ctx, t, phone, u, h.Number)
+	case phonemsg.KindAnswers:
+		t, err = p.holdAnswers(ctx, t, phone, u.Answers)
 	case phonemsg.KindFormer:
 		t, err = p.applyFormer(ctx, t, phone, *u.Former)
 	case phonemsg.KindRequest:

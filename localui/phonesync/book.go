@@ -31,12 +31,17 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone, byArea boo
 		if err != nil {
 			return err
 		}
+		open, err := p.roundsOf(ctx, v, phone)
+		if err != nil {
+			return err
+		}
+		b.Rounds = open.rounds
 		var ids []population.ID
 		timelines := timeline.NewReader(v)
 		for _, a := range DeviceAreas(v, phone) {
 			ids = append(ids, a.ID)
 			area := phonemsg.Area{ID: a.ID, Number: a.Number, Name: p.o.Words.AreaName(a), Households: []phonemsg.Household{}}
-			area.Events = countEvents(known, a.ID, b.Month)
+			area.Events, area.Rolls = countEvents(known, a.ID, b.Month), open.rolls[a.ID]
 			for _, h := range v.HouseholdsOf(a.ID) {
 				area.Households = append(area.Households, household(v, timelines, h, b.Health, today))
 			}
@@ -45,7 +50,8 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone, byArea boo
 				return err
 			}
 			for _, ask := range asks {
-				if ask.Household != nil { // the app lists questions by household
+				replaced := ask.Topic == visits.Unchecked && open.checked[ask.Person.ID]
+				if ask.Household != nil && !replaced { // the app lists questions by household
 					b.Visits = append(b.Visits, p.visit(b.Month, ask))
 				}
 			}

@@ -287,5 +287,6 @@ func (p *Syncer) emptyBook(ctx context.Context, phone phones.Phone) (*outgoing, 
 	}
 	today := p.o.Today()
 	book := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Areas: []phonemsg.Area{}}
-	return &outgoing{keys: keys, messages: []phonemsg.ToPhone{{Kind: phonemsg.KindBook, Book: book}}}, nil
+	receipts, err := p.receipts(ctx, phone) // the device erases only acknowledged answers
+	return &outgoing{keys: keys, messages: []phonemsg.ToPhone{{Kind: phonemsg.KindBook, Book: book, Receipts: receipts}}}, err
 }

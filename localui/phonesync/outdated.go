@@ -45,7 +45,7 @@ func (p *Syncer) revokeOutdated(ctx context.Context) error {
 func (p *Syncer) applyFormer(ctx context.Context, t Result, phone phones.Phone, m phonemsg.Former) (Result, error) {
 	t.Outcome = Invalid
 	h, err := phonemsg.ParseHeader(m.Message)
-	if err != nil || !p.o.Keys.IsOutdated(h.Box) {
+	if err != nil {
 		return t, nil
 	}
 	paired, keys, err := p.paired(ctx, h.Box)
@@ -57,7 +57,11 @@ func (p *Syncer) applyFormer(ctx context.Context, t Result, phone phones.Phone, 
 		copy(keys.Sign[:], m.Signer)
 	}
 	u, err := p.o.Keys.Open(m.Message, keys)
-	if err != nil || u.Kind != phonemsg.KindSlip {
+	if err == nil && u.Kind == phonemsg.KindAnswers { // under any keys, because a device forwards each part that it can no longer read
+		phone.Closed = paired.User != phone.User
+		return p.holdAnswers(ctx, t, phone, u.Answers)
+	}
+	if err != nil || u.Kind != phonemsg.KindSlip || !p.o.Keys.IsOutdated(h.Box) {
 		return t, nil
 	}
 	old, ok := p.o.Phones.Get(h.Box)

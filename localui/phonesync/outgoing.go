@@ -56,7 +56,13 @@ func (p *Syncer) statuses(ctx context.Context, phone phones.Phone) (*outgoing, e
 	if err != nil {
 		return nil, err
 	}
-	return &outgoing{keys: keys, messages: []phonemsg.ToPhone{status}, told: sumOf(status.Slips) + p.o.CopyID}, nil
+	told := sumOf(status.Slips) + p.o.CopyID
+	if status.Receipts, err = p.receipts(ctx, phone); err != nil {
+		return nil, err
+	} else if len(status.Receipts) > 0 {
+		told += sumOf(status.Receipts)
+	}
+	return &outgoing{keys: keys, messages: []phonemsg.ToPhone{status}, told: told}, nil
 }
 
 // pending returns the next messages to send to a device, or nil.
@@ -66,7 +72,7 @@ func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*outgoing, er
 		return nil, err
 	}
 	status := out.messages[0]
-	news := out.told != phone.Told && (len(status.Slips) > 0 || phone.Told != "")
+	news := out.told != phone.Told && (len(status.Slips)+len(status.Receipts) > 0 || phone.Told != "")
 	needed := phone.Wants || news && status.LargeStatus() // only a book can be split
 	due, err := p.bookDue(ctx, phone, &out.sent)
 	if err != nil {
@@ -137,6 +143,13 @@ func (p *Syncer) recordedSum(ctx context.Context, phone phones.Phone, areas []po
 	fmt.Fprintln(h, p.o.Registrar.Level())
 	err := p.view(ctx, func(v *register.View) error {
 		fmt.Fprintln(h, v.Post(phone.Post).Name)
+		open, err := p.roundsOf(ctx, v, phone)
+		if err != nil {
+			return err
+		}
+		if fmt.Fprintln(h, sumOf(open.rounds)); !metered {
+			fmt.Fprintln(h, sumOf(open.rolls))
+		}
 		for _, s := range slips {
 			for _, r := range s.Rows {
 				if s.Taken[r.Ref] {

@@ -8,9 +8,11 @@ import (
 
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/query"
 	"tramxa/localui"
 )
 
@@ -18,6 +20,7 @@ import (
 type Options struct {
 	slipentry.Approver
 	Phones  *phones.Store
+	Rolls   *round.Rolls // if nil, the Syncer keeps its own
 	Keys    *phonemsg.Station
 	Station uint32
 	Epoch   uint32
@@ -50,6 +53,9 @@ type Syncer struct {
 func New(o Options) (*Syncer, error) {
 	if o.Phones == nil || o.Keys == nil || o.Now == nil || o.Station == 0 || o.Slips == nil {
 		return nil, errors.New("phonesync: Phones, Keys, Slips, Now and Station are required")
+	}
+	if o.Rolls == nil {
+		o.Rolls = &round.Rolls{Ask: query.SubjectIDs}
 	}
 	if o.Health == nil {
 		o.Health = func() bool { return false }

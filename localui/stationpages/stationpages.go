@@ -105,7 +105,7 @@ func New(o Options) (http.Handler, error) {
 		entry.Uploads = o.Lists.Uploads
 	}
 	if o.Phones != nil {
-		admin.PhonePost = o.Phones.Post
+		admin.PhonePost, rounds.Phones = o.Phones.Post, o.Phones.Post
 	}
 	// These two callbacks avoid import cycles.
 	kit.LevelErrorPage, kit.DamagedSlipPage, moves.ShowArrivalForm = admin.ShowFinalizeRequired, admin.ShowDamagedSlip, entry.ShowArrivalForm

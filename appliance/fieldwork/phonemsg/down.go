@@ -23,6 +23,8 @@ type ToPhone struct {
 	Slips []SlipStatus `json:"slips"`
 	// From is the month from which Slips lists all of the collaborator's slips at the station.
 	From population.Period `json:"from,omitempty"`
+	// Receipts has all of the device's answers that the station knows, by Answers.Part.
+	Receipts map[string]Receipt `json:"receipts,omitempty"`
 
 	Part  *Part  `json:"part,omitempty"`
 	Index *Index `json:"index,omitempty"`
@@ -40,6 +42,7 @@ type Book struct {
 	Areas   []Area            `json:"areas"`
 	Entries Bytes             `json:"entries,omitempty"` // the encoded offline book, for the rules
 	Visits  []Visit           `json:"visits,omitempty"`
+	Rounds  []Round           `json:"rounds,omitempty"`
 
 	// The hub serves the app, so the app may be newer than the station and must ask what it accepts.
 	Level int    `json:"level,omitempty"` // the station's data level; 0 from a station of 0.4.0 or older
@@ -57,6 +60,8 @@ type Area struct {
 	// Events holds the births, deaths, arrivals and departures of the book's month and the one before, as
 	// reports count them. It omits a month that the register does not cover from its first day.
 	Events map[population.Period][4]int `json:"events,omitempty"`
+
+	Rolls map[string]Roll `json:"rolls,omitempty"` // by Round.ID
 
 	// In a book that is sent in parts, these replace the fields of Book.
 	Entries Bytes   `json:"entries,omitempty"`

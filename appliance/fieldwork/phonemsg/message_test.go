@@ -375,6 +375,7 @@ func FuzzPayload(f *testing.F) {
 	p := must[*phonetest.Phone](f)(phonetest.New(invite(f, s, 1)))
 	keys := must[phonemsg.Phone](f)(p.Public())
 	f.Add([]byte(`{"v":1,"kind":"slip","area":"7-3","month":"2026-12","rows":[{"ref":"a","n":1,"table":1,"values":{"ho":["1"]}}],"last":1}`))
+	f.Add(must[[]byte](f)(os.ReadFile("testdata/answers_v1.json")))
 	f.Add([]byte(`{"v":2,"kind":"photo","more":[]}`))
 	f.Fuzz(func(t *testing.T, payload []byte) {
 		b, err := p.Seal(payload)

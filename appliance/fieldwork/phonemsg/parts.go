@@ -25,8 +25,9 @@ type Part struct {
 
 // Index lists the documents of a book, each as the Sum of its parts in order.
 type Index struct {
-	Areas [][]string `json:"areas"`           // each document is an Area
-	Slips [][]string `json:"slips,omitempty"` // each is a list of SlipStatus; they replace ToPhone.Slips
+	Areas  [][]string `json:"areas"`            // each document is an Area
+	Slips  [][]string `json:"slips,omitempty"`  // each is a list of SlipStatus; they replace ToPhone.Slips
+	Rounds [][]string `json:"rounds,omitempty"` // each is a Round
 }
 
 // LargeStatus reports whether the slips' statuses may not fit in one message. A post's new browser
@@ -61,6 +62,11 @@ func (d ToPhone) Split() ([]ToPhone, error) {
 			return nil, err
 		}
 	}
+	for _, r := range d.Rounds {
+		if err := add(&index.Rounds, r); err != nil {
+			return nil, err
+		}
+	}
 	if d.LargeStatus() {
 		byArea := make(map[population.ID][]SlipStatus)
 		for _, s := range d.Slips {
@@ -77,7 +83,7 @@ func (d ToPhone) Split() ([]ToPhone, error) {
 		m.Part.Of = len(messages)
 	}
 	header := *d.Book
-	header.Areas = nil
+	header.Areas, header.Rounds = nil, nil
 	d.Kind, d.Book, d.Index = KindIndex, &header, index
 	return append(messages, d), nil
 }

@@ -15,10 +15,11 @@ type Kind string
 
 // The kinds of messages from a phone.
 const (
-	KindHello   Kind = "hello"  // the first message, with the phone's keys
-	KindSlip    Kind = "slip"   // the current state of one slip
-	KindRequest Kind = "asks"   // a request for data
-	KindFormer  Kind = "former" // a message that the phone wrote before the station replaced its keys
+	KindHello   Kind = "hello"   // the first message, with the phone's keys
+	KindSlip    Kind = "slip"    // the current state of one slip
+	KindRequest Kind = "asks"    // a request for data
+	KindFormer  Kind = "former"  // a message that the phone wrote before the station replaced its keys
+	KindAnswers Kind = "answers" // one part of the answers to a round
 )
 
 // Bytes is a byte slice that is encoded in JSON as base64url.
@@ -39,7 +40,9 @@ type FromPhone struct {
 	App   string `json:"app,omitempty"`   // the app's version
 	Clock string `json:"clock,omitempty"` // of the phone, RFC 3339; it may be wrong
 	Got   uint64 `json:"got,omitempty"`   // number of the latest message that the phone has stored
-	Parts bool   `json:"parts,omitempty"` // the app reads KindPart and KindIndex
+	Parts bool   `json:"parts,omitempty"` // the app reads KindPart, KindIndex and rounds
+
+	Answers *Answers `json:"answers,omitempty"`
 
 	*Hello
 	*Slip
@@ -97,7 +100,7 @@ type Asks struct {
 	Held []string `json:"held,omitempty"` // Part.Sum of each part that the device has
 }
 
-// Former is a message of kind KindSlip from the phone's previous pairing. The phone cannot read it.
+// Former is a message of kind KindSlip or KindAnswers from the phone's previous pairing. The phone cannot read it.
 type Former struct {
 	Message Bytes `json:"message"`
 	Signer  Bytes `json:"signer"` // that pairing's public key, P-256
@@ -133,6 +136,8 @@ func (u FromPhone) valid() bool {
 		return u.Hello != nil && len(u.Device) <= maxWord
 	case KindSlip:
 		return u.Slip != nil && u.Slip.valid()
+	case KindAnswers:
+		return u.Answers.valid()
 	case KindRequest:
 		return u.Asks != nil && len(u.Want) <= maxWord && validKeys(u.Held)
 	case KindFormer:

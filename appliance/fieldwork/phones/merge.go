@@ -7,7 +7,7 @@ import (
 )
 
 // Merge merges two versions of one phone's file. It adds to current, which was rebuilt from the
-// register, the slips and pending rows that only earlier, a backup, has.
+// register, the slips, answers and pending rows that only earlier, a backup, has.
 func Merge(current, earlier []byte) ([]byte, error) {
 	var now, old Phone
 	if err := errors.Join(json.Unmarshal(current, &now), json.Unmarshal(earlier, &old)); err != nil {
@@ -21,6 +21,11 @@ func Merge(current, earlier []byte) ([]byte, error) {
 	for _, s := range old.Slips {
 		if now.Slip(s.Key()).Letter == 0 {
 			now.SetSlip(s)
+		}
+	}
+	for _, part := range old.Answers {
+		if !slices.ContainsFunc(now.Answers, func(n AnswerPart) bool { return n.ID == part.ID && n.Last >= part.Last }) {
+			now.SetAnswers(part)
 		}
 	}
 	return json.Marshal(now)

@@ -44,6 +44,8 @@ type Phone struct {
 
 	Slips []Slip       `json:"slips,omitempty"`
 	Late  []PendingRow `json:"late,omitempty"`
+
+	Answers []AnswerPart `json:"answers,omitempty"`
 }
 
 // SentBook describes the extract of the register that was last sent to a phone.

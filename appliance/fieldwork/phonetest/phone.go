@@ -31,6 +31,9 @@ type Phone struct {
 	Count uint64 // number of its latest change
 	Slips []*Slip
 
+	Answers  []*phonemsg.Answers
+	Receipts map[string]phonemsg.Receipt
+
 	Got      uint64 // number of the latest message from the station
 	Book     *phonemsg.Book
 	Statuses []phonemsg.SlipStatus
@@ -195,7 +198,7 @@ func (p *Phone) Read(b []byte) error {
 	if d.Book != nil {
 		p.Book = d.Book
 	}
-	p.Statuses = d.Slips
+	p.Statuses, p.Receipts = d.Slips, d.Receipts
 	return nil
 }
 
@@ -236,6 +239,11 @@ func (p *Phone) assemble(d *phonemsg.ToPhone) bool {
 		var list []phonemsg.SlipStatus
 		decode(sums, &list)
 		d.Slips = append(d.Slips, list...)
+	}
+	for _, sums := range d.Index.Rounds {
+		var r phonemsg.Round
+		decode(sums, &r)
+		d.Rounds = append(d.Rounds, r)
 	}
 	if whole {
 		p.parts = used

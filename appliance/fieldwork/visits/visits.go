@@ -27,7 +27,7 @@ const (
 	Mother    Topic = "mother"    // a child's mother is uncertain
 	Husband   Topic = "husband"   // a woman's husband is uncertain
 	Listed    Topic = "listed"    // another office lists an event, and it is unclear whose it is
-	Unchecked Topic = "unchecked" // an older person, not examined this year
+	Unchecked Topic = "unchecked" // an older person, not examined this year; a health-check round replaces it on phones
 	Prenatal  Topic = "prenatal"  // a pregnant woman's screening is due
 	Newborn   Topic = "newborn"   // a newborn has no recorded screening
 )

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/phonesync"
 	"tramxa/localui/roundview"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -28,6 +29,7 @@ func init() { localui.RegisterTemplates(files) }
 // Pages holds the dependencies of the handlers.
 type Pages struct {
 	*pagekit.Station
+	Phones *phonesync.Syncer // may be nil
 }
 
 const (
@@ -39,6 +41,8 @@ const (
 func (s *Pages) Routes() {
 	const one = root + "/{round}"
 	s.Handle("GET "+root, access.Read, s.listPage)
+	s.Handle("GET "+heldPath, access.Write, s.heldPage)
+	s.Handle("POST "+heldPath, access.Write, s.heldPage)
 	s.Handle("GET "+root+"/moi", access.Write, s.editorPage)
 	s.Handle("POST "+root+"/moi", access.Write, s.editorPost)
 	s.Handle("POST "+root+"/mau", access.Write, s.formUpload)
@@ -97,12 +101,14 @@ func (s *Pages) Todos(v *localui.Visit, book *register.View) (todos []pagekit.To
 			todos = append(todos, pagekit.Todo{Text: v.Text("rounds.todo", "title", r.Title, "date", v.Date(r.Closes)), Href: roundURL(r.ID)})
 		}
 	}
-	return todos, nil
+	return append(s.heldTodos(v, ""), todos...), nil
 }
 
 type listBody struct {
 	Rounds     []roundLine
 	Unreadable int
+	Held       []pagekit.Todo
+	OldApps    []string
 	CanWrite   bool
 	Waiting    string           // why the station cannot open a round yet
 	Check      *roundview.Draft // nil if this year's health check exists
@@ -122,6 +128,9 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	err := s.View(r.Context(), func(book *register.View) error {
 		list, unreadable := round.List(book)
 		b.Unreadable = len(unreadable)
+		if b.Held = s.heldTodos(v, ""); b.CanWrite && len(list) > 0 {
+			b.OldApps = s.oldApps(book)
+		}
 		for _, one := range list {
 			line := roundLine{Round: one, Href: roundURL(one.ID)}
 			if one.IsOpen() {

@@ -19,6 +19,7 @@ import (
 type resultBody struct {
 	Back            localui.Link
 	Verdict, Method string
+	Held            []pagekit.Todo
 	By              string
 	Groupings       []string
 	Tables          []roundview.Table
@@ -40,6 +41,7 @@ func (s *Pages) resultPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return s.sendReport(w, r, v, def, res, b.By)
 	}
 	b.Verdict, b.Method = roundview.Summary(v.Localizer, def, res)
+	b.Held = s.heldTodos(v, def.ID)
 	b.Tables = roundview.Tables(v.Localizer, def, roundview.Groups(v.Localizer, res, b.By), b.Back.Href+"/ds")
 	return s.Show(w, v, http.StatusOK, "round-result", v.Text("rounds.result"), b)
 }

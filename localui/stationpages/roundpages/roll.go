@@ -18,14 +18,15 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/reporting/query"
 	"tramxa/localui"
+	"tramxa/localui/phonesync"
 	"tramxa/localui/roundview"
 	"tramxa/localui/stationpages/pagekit"
 )
 
 type roundBody struct {
 	*round.Round
+	Held                []pagekit.Todo
 	Href, Who, Progress string
 	States              round.States
 	StateNames          []string
@@ -62,6 +63,7 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return err
 	}
 	b.Href, b.CanWrite, b.StateNames = roundURL(id), pagekit.MayWrite(v.User), round.StateNames[:]
+	b.Held = s.heldTodos(v, id)
 	err = s.viewRoll(r.Context(), id, func(book *register.View, roll *round.Roll) error {
 		b.Round, b.States, b.Who, b.Legend = roll.Round, roll.States(), roundview.Who(v.Localizer, roll.Definition), roundview.NewLegend(v.Localizer, roll.Form)
 		b.Progress, b.Overdue = progress(v.Localizer, b.States), roll.IsOpen() && s.Today().Days() > roll.Closes.Days()
@@ -238,18 +240,12 @@ func selectSubjects(book *register.View, roll *round.Roll, q url.Values) (list [
 	return list
 }
 
-// isPrivate reports whether being on a roll says something about a person's health.
-func isPrivate(d *round.Definition) bool {
-	q, err := query.ParseQuery(d.Question)
-	return err != nil || q.Health()
-}
-
 // subjectsPage lists the persons or households behind a count.
 func (s *Pages) subjectsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q, answers := r.URL.Query(), pagekit.MayWrite(v.User)
 	b := pagekit.ListBody{Empty: v.Text("rounds.nobody")}
 	err := s.viewRoll(r.Context(), r.PathValue("round"), func(book *register.View, roll *round.Roll) error {
-		if !answers && (q.Has(roundview.QuestionParam) || isPrivate(roll.Definition)) {
+		if !answers && (q.Has(roundview.QuestionParam) || phonesync.IsPrivate(roll.Definition)) {
 			return localui.ErrForbidden
 		}
 		subjects, at := selectSubjects(book, roll, q), roundURL(roll.ID)

@@ -116,7 +116,7 @@ func (s *Pages) describeMessage(ctx context.Context, w localui.Localizer, t phon
 	for _, part := range []struct {
 		n   int
 		key string
-	}{{t.New, "phone.new_rows"}, {t.Removed, "phone.removed_rows"}, {t.Conflicts, "phone.differ_rows"}, {t.Pending, "phone.late_rows"}} {
+	}{{t.New, "phone.new_rows"}, {t.Removed, "phone.removed_rows"}, {t.Conflicts, "phone.differ_rows"}, {t.Pending, "phone.late_rows"}, {t.Answers, "phone.new_answers"}} {
 		if part.n > 0 {
 			said += " · " + w.Text(part.key, "n", part.n)
 		}

@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
@@ -24,8 +25,8 @@ import (
 )
 
 // Open loads a station's phones and their queued messages. The hub's own messages go to notices and suspense.
-func Open(n *uplink.Uplink, slips *slip.Store, notices *notice.Board, suspense *unmatched.List, log *slog.Logger) (*Mail, error) {
-	post, err := openSyncer(n, slips, log)
+func Open(n *uplink.Uplink, slips *slip.Store, rolls *round.Rolls, notices *notice.Board, suspense *unmatched.List, log *slog.Logger) (*Mail, error) {
+	post, err := openSyncer(n, slips, rolls, log)
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +43,7 @@ func accessKeys(n *uplink.Uplink) (list []ed25519.PrivateKey) {
 	return list
 }
 
-func openSyncer(n *uplink.Uplink, slips *slip.Store, log *slog.Logger) (*phonesync.Syncer, error) {
+func openSyncer(n *uplink.Uplink, slips *slip.Store, rolls *round.Rolls, log *slog.Logger) (*phonesync.Syncer, error) {
 	keys := n.Store().Keys()
 	known, err := phones.Open(n.Dir, keys.Data.Bytes[:])
 	if known == nil {
@@ -77,6 +78,7 @@ func openSyncer(n *uplink.Uplink, slips *slip.Store, log *slog.Logger) (*phonesy
 		Words:   localui.Localizer{Locale: locales[lang], Lang: lang},
 		Health:  func() bool { return int(n.Store().Level()) >= population.KindContraceptionStarted.Level() },
 		Metered: n.Metered,
+		Rolls:   rolls,
 		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
 			return offlinebook.Extract(v, offlinebook.Options{IDs: areas, Health: health, Today: n.Status().Today})
 		},

@@ -54,7 +54,7 @@ func (n *Node) phones() (*phonemail.Mail, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := phonemail.Open(n.Uplink, slips, n.Notices, suspense, n.log.For("phones", n.Dir))
+	m, err := phonemail.Open(n.Uplink, slips, &n.Rolls, n.Notices, suspense, n.log.For("phones", n.Dir))
 	n.lazy.mail.Store(m)
 	return m, err
 }

@@ -1,0 +1,60 @@
+package phonemsg
+
+import (
+	"encoding/json"
+
+	"tramxa/appliance/population"
+)
+
+// Round is an open round. Its subjects are in [Area.Rolls].
+type Round struct {
+	ID         string          `json:"id"`
+	Title      string          `json:"title"`
+	Closes     population.Date `json:"closes"`
+	Households bool            `json:"households,omitempty"`
+	Form       json.RawMessage `json:"form,omitempty"` // a questionnaire.Form; absent if the device cannot get the roll
+}
+
+// Roll holds the state of each subject who lives in an area. Answers never go to a device.
+type Roll map[population.ID]population.RoundState
+
+// MaxAnswers is the number of subjects in a full part.
+const MaxAnswers = 50
+
+// Answers is one part of a device's answers to a round. A subject stays in its part, and a part always travels
+// whole, so parts may be repeated or arrive in any order.
+type Answers struct {
+	Part  string   `json:"part"` // random; it outlives the pairing
+	Round string   `json:"round"`
+	List  []Answer `json:"list"`
+}
+
+// Answer is the latest outcome of the visits to a subject.
+type Answer struct {
+	N       uint64                `json:"n"` // number of its last change within the part
+	Subject population.ID         `json:"subject"`
+	State   population.RoundState `json:"state"` // StateOpen withdraws the device's answer
+	Day     population.Date       `json:"day"`
+	Values  map[string]string     `json:"values,omitempty"`
+}
+
+// Receipt acknowledges a part up to the change Last. The answers that it does not list are accepted.
+type Receipt struct {
+	Last     uint64                     `json:"last"`
+	Waiting  []population.ID            `json:"waiting,omitempty"`
+	Rejected map[string][]population.ID `json:"rejected,omitempty"` // by reason
+}
+
+func (a *Answers) valid() bool {
+	if a == nil || !refs.MatchString(a.Part) || a.Round == "" || len(a.Round) > population.MaxRoundID || len(a.List) > MaxAnswers {
+		return false
+	}
+	seen := make(map[population.ID]bool)
+	for _, one := range a.List {
+		if one.N == 0 || one.Subject == 0 || seen[one.Subject] || one.State > population.StateRefused || !one.Day.Exact() || len(one.Values) > population.MaxRoundValues {
+			return false
+		}
+		seen[one.Subject] = true
+	}
+	return len(a.List) > 0
+}

@@ -1,0 +1,211 @@
+package phonesync_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/phonetest"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/query"
+	"tramxa/localui/phonesync"
+)
+
+const checkID = "kham-2026"
+
+var clerk = access.As(population.User{Number: officer, Role: population.RoleOfficer})
+
+func (o *office) rounds() round.Actions {
+	return round.Actions{Station: access.Station{View: o.App.View, Today: o.desk.Today()}, Registrar: o.App.Registrar(), Rolls: &round.Rolls{Ask: query.SubjectIDs}}
+}
+
+// openCheck opens a health check of everybody.
+func (o *office) openCheck() *office {
+	o.succeed(o.App.Store().RaiseLevel(register.FoldVersion))
+	d := round.Template(round.HealthCheck, 2026)
+	d.Question = "subject=persons"
+	_, err := o.rounds().Open(o.T.Context(), clerk, d)
+	o.succeed(err)
+	return o
+}
+
+func (o *office) notExamined(id population.ID, why int) phonemsg.Answer {
+	return phonemsg.Answer{Subject: id, State: round.Answered, Day: o.desk.Today(), Values: map[string]string{round.Examined: "0", "ly_do": fmt.Sprint(why)}}
+}
+
+func (o *office) sendAnswers(p *phonetest.Phone) [][]byte {
+	messages, err := p.SendAnswers()
+	for _, m := range messages {
+		o.take(m, nil)
+	}
+	o.succeed(err)
+	return messages
+}
+
+func (o *office) heldAnswers() []*phonesync.AnswerGroup {
+	groups, err := o.post.HeldAnswers(clerk)
+	o.succeed(err)
+	return groups
+}
+
+func (o *office) acceptAnswers() {
+	for _, g := range o.heldAnswers() {
+		_, err := o.post.AcceptAnswers(o.T.Context(), o.rounds(), clerk, g.Key())
+		o.succeed(err)
+	}
+}
+
+func (o *office) wantAnswer(want phonemsg.Answer) {
+	o.T.Helper()
+	o.View(func(v *register.View) {
+		r, err := round.Find(v, checkID)
+		o.succeed(err)
+		if got := r.AnswerOf(v, want.Subject); fmt.Sprint(got.State, got.Values) != fmt.Sprint(want.State, want.Values) {
+			o.T.Errorf("got %+v, want %+v", got, want)
+		}
+	})
+}
+
+// TestLastAnswerCounts loses, repeats and reorders messages between corrections, acceptances and restarts.
+func TestLastAnswerCounts(t *testing.T) {
+	o, random := newOffice(t).openCheck(), rand.New(rand.NewPCG(5, 9))
+	p, want := o.phone(blin, true), make(map[population.ID]phonemsg.Answer)
+	var sent [][]byte
+	for step := 1; step <= 120; step++ {
+		a := o.notExamined(o.members[random.IntN(3)], 1+random.IntN(2))
+		if state := round.State(random.IntN(8)); state != round.Answered && state <= round.Refused {
+			a.State, a.Values = state, nil
+		}
+		p.Answer(checkID, a)
+		messages, err := p.SendAnswers()
+		want[a.Subject], sent = a, append(sent, messages...)
+		if o.take(sent[max(0, len(sent)-1-random.IntN(5))], err); random.IntN(3) == 0 {
+			o.acceptAnswers()
+		}
+		if step%10 == 0 {
+			o.sendAnswers(p)
+			o.open()
+			o.acceptAnswers()
+			for _, a := range want {
+				o.wantAnswer(a)
+			}
+			if o.tell(p); len(o.sendAnswers(p))+len(o.heldAnswers()) > 0 {
+				t.Fatalf("step %d: got the receipts %+v, want everything accepted", step, p.Receipts)
+			}
+		}
+	}
+}
+
+func TestLostAnswersReturn(t *testing.T) {
+	for _, loss := range []string{"file", "entry", "theft"} {
+		t.Run(loss, func(t *testing.T) {
+			o := newOffice(t).openCheck()
+			p, a := o.phone(blin, true), o.notExamined(o.members[0], 3)
+			p.Answer(checkID, a)
+			message := o.sendAnswers(p)[0]
+			if o.tell(p); loss == "entry" {
+				o.acceptAnswers()
+				seq, _ := o.App.Store().Head()
+				o.WriteUnchecked(0, population.Annulment{First: uint64(seq), Last: uint64(seq)})
+			} else {
+				o.succeed(os.RemoveAll(filepath.Join(o.Options.Dir, phones.Dir)))
+			}
+			o.rekeyed, o.now = loss == "theft", o.now.Add(time.Second) // without its file, the station numbers messages by the clock
+			o.open()
+			o.wantAnswer(phonemsg.Answer{Subject: a.Subject})
+			if keys, _ := p.Public(); o.rekeyed {
+				p = o.phone(blin, true)
+				o.take(p.Write(phonemsg.FromPhone{Kind: phonemsg.KindFormer, Former: &phonemsg.Former{Message: message, Signer: keys.Sign[:]}}))
+			} else {
+				o.take(p.RequestBook())
+				o.tell(p)
+				o.sendAnswers(p)
+			}
+			o.acceptAnswers()
+			o.wantAnswer(a)
+			if o.tell(p); len(p.Receipts) != 1 {
+				t.Errorf("got the receipts %+v, want one", p.Receipts)
+			}
+		})
+	}
+}
+
+func TestAnswersAfterADeathAndAMerge(t *testing.T) {
+	o := newOffice(t).openCheck()
+	p := o.phone(blin, true)
+	p.Answer(checkID, o.notExamined(o.members[0], 1))
+	p.Answer(checkID, o.notExamined(o.members[2], 2))
+	o.WriteUnchecked(0, population.SamePerson{Canonical: o.members[1], Other: o.members[2], Date: o.desk.Today(), Period: o.slip.Month},
+		population.Death{Person: o.members[0], Date: o.desk.Today(), Period: o.slip.Month})
+	o.sendAnswers(p)
+	o.acceptAnswers()
+	o.wantAnswer(o.notExamined(o.members[0], 1))
+	o.wantAnswer(o.notExamined(o.members[1], 2))
+	if o.tell(p); len(p.Book.Areas[0].Rolls[checkID]) != 2 {
+		t.Errorf("got the rolls %v, want the two living persons", p.Book.Areas[0].Rolls)
+	}
+}
+
+func TestClosedPhoneReplacesNoAnswer(t *testing.T) {
+	o := newOffice(t).openCheck()
+	p, genuine := o.phone(blin, true), o.notExamined(o.members[0], 1)
+	p.Answer(checkID, genuine)
+	o.sendAnswers(p)
+	o.succeed(o.post.RevokePhone(t.Context(), clerk, p.Invitation.Token.Box, 1))
+	p.Answer(checkID, o.notExamined(o.members[0], 2))
+	o.sendAnswers(p)
+	groups := o.heldAnswers()
+	if len(groups) != 2 || groups[1].Doubt != phones.ClosedNew {
+		t.Fatalf("got %d groups, want a separate one for the closed phone", len(groups))
+	}
+	auditor := access.As(population.User{Number: 9, Role: population.RoleAuditor})
+	if err := o.post.DiscardAnswers(auditor, groups[1].Key(), 1); !errors.Is(err, access.ErrForbidden) {
+		t.Errorf("an auditor discards: got %v, want ErrForbidden", err)
+	}
+	o.succeed(o.post.DiscardAnswers(clerk, groups[1].Key(), 1))
+	o.acceptAnswers()
+	o.wantAnswer(genuine)
+}
+
+func TestFullFileRefusesAnswers(t *testing.T) {
+	o := newOffice(t).openCheck()
+	p, a := o.phone(blin, true), o.notExamined(o.members[0], 1)
+	a.Values["ly_do"] = strings.Repeat("x", 900<<10)
+	for i := range 3 {
+		p.Answer(fmt.Sprint("dot-", i), a)
+	}
+	o.sendAnswers(p)
+	o.tell(p)
+	if again := o.sendAnswers(p); len(again) != 1 || o.take(again[0], nil).Outcome != phonesync.Full || o.reportDeath(p).New != 1 {
+		t.Errorf("got %d unacknowledged parts, want one that is refused while slips still arrive", len(again))
+	}
+}
+
+func TestRoundReplacesUnchecked(t *testing.T) {
+	o := newOffice(t)
+	p, old := o.phone(blin, true), o.invited(blin, true)
+	old.OldApp = true
+	o.take(old.Hello("Nokia"))
+	check := func(p *phonetest.Phone, rounds int) {
+		t.Helper()
+		if o.tell(p); len(p.Book.Rounds) != rounds || strings.Contains(fmt.Sprint(p.Book.Visits), "unchecked") != (rounds == 0) {
+			t.Errorf("got %d rounds and the visits %v, want %d rounds, or else the visit", len(p.Book.Rounds), p.Book.Visits, rounds)
+		}
+	}
+	check(p, 0)
+	o.openCheck()
+	check(p, 1)
+	check(old, 0)
+	o.succeed(o.rounds().Close(t.Context(), clerk, checkID))
+	check(p, 0)
+}

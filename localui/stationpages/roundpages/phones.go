@@ -1,0 +1,130 @@
+package roundpages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/fieldwork/roundfile"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// heldPath is the page of the answers from phones and posts.
+const heldPath = root + "/cho-nhan"
+
+type heldBody struct {
+	Groups                         []heldGroup
+	Accepted, Superseded, Rejected int
+	Wrong                          string
+}
+
+type heldGroup struct {
+	*phonesync.AnswerGroup
+	Title, Href, AreaName, Sender string
+	Open                          bool       // the round takes answers
+	Lines                         []heldLine // only of the chosen group, and of rejected answers
+}
+
+type heldLine struct{ Home, Name, Day, Answer, Why string }
+
+// heldTodos returns the to-do lines for the waiting and rejected answers to a round, or to all rounds if id is "".
+func (s *Pages) heldTodos(v *localui.Visit, id string) (todos []pagekit.Todo) {
+	if s.Phones == nil {
+		return nil
+	}
+	var waiting, rejected int
+	groups, _ := s.Phones.HeldAnswers(v.Caller()) // other roles have nothing to accept
+	for _, g := range groups {
+		switch {
+		case id != "" && g.Round != id:
+		case g.Rejected:
+			rejected += len(g.Answers)
+		default:
+			waiting += len(g.Answers)
+		}
+	}
+	if waiting > 0 {
+		todos = append(todos, pagekit.Todo{Text: v.Text("rounds.held.todo", "n", v.Num(waiting)), Href: heldPath})
+	}
+	if rejected > 0 {
+		todos = append(todos, pagekit.Todo{Text: v.Text("rounds.held.rejected", "n", v.Num(rejected)), Href: heldPath})
+	}
+	return todos
+}
+
+// oldApps returns the names of the users whose apps show no rounds.
+func (s *Pages) oldApps(book *register.View) (names []string) {
+	if s.Phones == nil {
+		return nil
+	}
+	for _, device := range s.Phones.Phones().List() {
+		if u := book.User(device.User); u != nil && device.Number != 0 && !device.Closed && !device.Parts {
+			names = append(names, u.Name)
+		}
+	}
+	return names
+}
+
+// heldPage lists the held answers. A POST first accepts or discards a group.
+func (s *Pages) heldPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
+	if s.Phones == nil {
+		return localui.ErrNotFound
+	}
+	var b heldBody
+	if key := r.PostForm.Get("nhom"); r.PostForm.Has("bo") {
+		n, _ := strconv.Atoi(r.PostForm.Get("bo")) // no group has 0 answers
+		err = s.Phones.DiscardAnswers(v.Caller(), key, n)
+	} else if key != "" {
+		var n map[round.Status]int
+		n, err = s.Phones.AcceptAnswers(r.Context(), s.actions(v), v.Caller(), key)
+		b.Accepted, b.Superseded, b.Rejected = n[round.Recorded]+n[round.Unchanged]+n[round.Superseded], n[round.Superseded], n[round.Rejected]
+	}
+	if b.Wrong, err = fault(v.Localizer, err); err != nil {
+		return err
+	}
+	groups, err := s.Phones.HeldAnswers(v.Caller())
+	if err != nil {
+		return err
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
+		rounds, _ := round.List(book)
+		for _, g := range groups {
+			b.Groups = append(b.Groups, describeHeld(v.Localizer, book, rounds, g, g.Rejected || g.Key() == r.URL.Query().Get("xem")))
+		}
+		return nil
+	})
+	if err == nil && slices.ContainsFunc(b.Groups, func(g heldGroup) bool { return g.Lines != nil }) {
+		err = s.logAnswers(r.Context(), v, 0)
+	}
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, localui.FormStatus(b.Wrong), "round-held", v.Text("rounds.held.title"), b)
+}
+
+func describeHeld(w localui.Localizer, book *register.View, rounds []*round.Round, g *phonesync.AnswerGroup, lines bool) heldGroup {
+	out := heldGroup{AnswerGroup: g, Title: g.Round, Href: root, AreaName: areaName(w, book, g.Area)}
+	if u := book.User(g.User); u != nil {
+		out.Sender = u.Name
+	}
+	i := slices.IndexFunc(rounds, func(r *round.Round) bool { return r.ID == g.Round })
+	if i >= 0 { // a restore may have lost the round
+		out.Title, out.Href, out.Open = rounds[i].Title, roundURL(g.Round), rounds[i].IsOpen()
+	}
+	if !lines {
+		return out
+	}
+	for _, h := range g.Answers {
+		line := heldLine{Day: w.Date(h.Day), Answer: w.Text("rounds.state." + round.StateNames[h.State]), Why: h.Rejection.In(w.Lang)}
+		if line.Name, line.Home = roundfile.Describe(book, round.Locate(book, h.Subject)); i >= 0 {
+			line.Answer = cmp.Or(answerText(&round.Roll{Round: rounds[i]}, round.Answer{State: h.State, Values: h.Values}), line.Answer)
+		}
+		out.Lines = append(out.Lines, line)
+	}
+	return out
+}
