@@ -27,7 +27,8 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	cli.AddSection(hub, "Describe the communes", hubcmd.Units(std), hubcmd.Borders(std), hubcmd.Outlines(std))
 	cli.AddSection(hub, "Connect stations", of(hubnode.InviteCommand), hubcmd.Stations(std), station, of(hubnode.DistrictsCommand))
 	cli.AddSection(hub, "Send to stations", of(hubnode.NoticeCommand), of(hubnode.RequestCommand), of(hubnode.DefaultsCommand), hubCircularCommand(std), of(hubnode.SignersCommand))
-	cli.AddSection(hub, "Collect reports", hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand), hubcmd.Hub.Report(std))
+	cli.AddSection(hub, "Collect reports", hubcmd.Hub.Board(std), of(hubnode.RemindCommand), of(hubnode.DeadlineCommand), of(hubnode.SignedCommand), hubcmd.Hub.Report(std),
+		of(hubnode.RoundCommand))
 	cli.AddSection(hub, "Read figures", hubcmd.Hub.Figures(std), hubQueryCommand(std), of(hubnode.MeasuresCommand), of(hubnode.MovesCommand), of(hubnode.MoversCommand),
 		hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std))
 	cli.AddSection(hub, "Check quality", of(hubnode.SampleCommand), of(hubnode.QualityCommand), of(hubnode.ProgrammeCommand))

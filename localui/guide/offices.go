@@ -7,6 +7,7 @@ var Hub = &Book{
 	parts: []link{
 		{Prefix + "tinh", "Mục lục"},
 		{Prefix + "tinh/bao-cao", "Báo cáo"},
+		{Prefix + "tinh/dot-ra-soat", "Đợt rà soát"},
 		{Prefix + "tinh/thong-ke", "Thống kê"},
 		{Prefix + "tinh/hoi-so-lieu", "Hỏi số liệu"},
 		{Prefix + "tinh/chia-se", "Chia sẻ"},
@@ -26,6 +27,8 @@ var Hub = &Book{
 		"/da-ky":     {"tinh/bao-cao", "Bảng theo dõi"},
 		"/dia-gioi":  {"tinh/bao-cao", "Địa giới"},
 		"/goc-ky-so": {"tinh/bao-cao", "Chứng thư gốc để kiểm chữ ký số"},
+
+		"/dot": {"tinh/dot-ra-soat", ""},
 
 		"/hoi":           {"tinh/hoi-so-lieu", ""},
 		"/hoi/xem-truoc": {"tinh/hoi-so-lieu", "Công bố một bảng cho cơ quan khác"},
@@ -70,6 +73,7 @@ var District = &Book{
 		"/khu-vuc":         {"khu-vuc", "Mỗi ngày"},
 		"/tram":            {"khu-vuc", "Mỗi ngày"},
 		"/ky-thuat":        {"khu-vuc", "Mỗi ngày"},
+		"/dot":             {"khu-vuc", "Đợt rà soát"},
 		"/sao-luu":         {"khu-vuc", "Bản sao lưu của các trạm"},
 		"/mang-den":        {"khu-vuc", "Mất đường lên tỉnh lâu ngày"},
 		"/khu-vuc/ket-noi": {"khu-vuc", "Khi có sự cố"},
@@ -83,6 +87,7 @@ var Nation = &Book{
 		"/bat-dau":       {"trung-uong", "Cài đặt"},
 		"/trang-thai":    {"trung-uong", "Sự cố"},
 		"/co-quan":       {"trung-uong", "Xem và công bố số liệu"},
+		"/dot":           {"trung-uong", "Đợt rà soát"},
 		"/vung":          {"trung-uong", "Các vùng"},
 		"/di-cu":         {"trung-uong", "Một người tính một lần"},
 		"/sau-khoi-phuc": {"trung-uong", "Máy dự phòng và sao lưu"},

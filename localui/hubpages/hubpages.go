@@ -58,7 +58,7 @@ func New(o Options) (http.Handler, error) {
 		whole := []submissions.Scope{{Source: submissions.FromHub(o.Hub)}}
 		h.store, h.scopes = o.Hub, func(context.Context) ([]submissions.Scope, error) { return whole, nil }
 	}
-	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addQuestions, h.addMovers, h.addStations, h.addSharing, h.addSigners, h.addQuality} {
+	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addQuestions, h.addMovers, h.addStations, h.addSharing, h.addSigners, h.addRounds, h.addQuality} {
 		add()
 	}
 	if o.Courier != nil {

@@ -23,14 +23,14 @@ var menuGroups = []struct {
 	key   string
 	pages []string
 }{
-	{"menu.reporting", []string{"/", "/tong-hop", querypages.Path, publishedPath, tokensPath, openDataPath}},
+	{"menu.reporting", []string{"/", "/tong-hop", roundsPath, querypages.Path, publishedPath, tokensPath, openDataPath}},
 	{"menu.atlas", []string{dashboard.Path}},
 	{"menu.checking", []string{moversPath, migrationPath, "/chuyen-ho", qualityPath}},
 	{"tram.menu", []string{"/tram", localui.CourierUploadPath, "/phat-hanh"}},
 }
 
 // scopedPages lists the menu items that keep the selected scope.
-var scopedPages = []string{"/", "/tong-hop", dashboard.Path}
+var scopedPages = []string{"/", "/tong-hop", roundsPath, dashboard.Path}
 
 // addToMenu adds a page to the menu. key is the message key of its label.
 func (h *hubPages) addToMenu(href, key string, r right) {

@@ -76,6 +76,7 @@ func NewTier(o TierOptions) (*Tier, error) {
 	h.addRestored()
 	h.addReports()
 	h.addFigures()
+	h.addRounds()
 	if o.Level == coverage.Nation {
 		h.addNationalOpenData()
 		site.ServeGuide(guide.Nation)

@@ -2,9 +2,12 @@ package roundview
 
 import (
 	"cmp"
+	"fmt"
+	"io"
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/fieldwork/questionnaire"
 	"tramxa/appliance/fieldwork/round"
@@ -84,6 +87,19 @@ func (t Table) Texts() [][]string {
 		}
 	}
 	return rows
+}
+
+// WriteTables writes tables as lines of tab-separated cells.
+func WriteTables(w io.Writer, tables []Table) {
+	for _, t := range tables {
+		for _, row := range append([][]string{{t.Title}, t.Heads}, t.Texts()...) {
+			for i := range row { // a label may have tabs and line breaks
+				row[i] = localui.CleanLine(row[i])
+			}
+			fmt.Fprintln(w, strings.Join(row, "\t"))
+		}
+		fmt.Fprintln(w)
+	}
 }
 
 // maxColumns is the number of choices above which a table has a row for each, for the first group only.

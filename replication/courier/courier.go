@@ -60,7 +60,7 @@ const (
 	FileRequest Kind = 6 // stationfiles.Request
 	FileList    Kind = 7 // stationfiles.Reply: a page of the list of the station's files
 
-	// Kinds 9 to 11, 24, 26, 30, 31 and 34 hold link.Documents.
+	// Kinds 9 to 11, 24, 26, 30, 31, 34 and 35 hold link.Documents.
 
 	kindQuery   Kind = 12 // Query
 	kindRequest Kind = 13 // Request

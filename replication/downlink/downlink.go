@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/exchange/communes"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/calendar"
@@ -35,6 +36,7 @@ var (
 	Communes  = define[*communes.List](link.CommunesDocument)
 	Addresses = define[PublicAddresses](link.AddressesDocument)
 	Orders    = define[orders.Orders](link.OrdersDocument)
+	Rounds    = define[[]round.Order](link.RoundsDocument)
 
 	Revocations = define[identity.Revocations](link.RevocationsDocument)
 )

@@ -21,7 +21,7 @@ func TestHandshakeFitsReleasedLimits(t *testing.T) {
 	// Only a courier's welcome repeats the request, and only a link's has the heartbeat.
 	w := link.Welcome{Status: link.StatusWelcome, Protocol: 1, Epoch: most, HubTime: math.MaxInt64, Window: 1 << 16, RetryAfter: time.Minute,
 		Leader: strings.Repeat("h", 255), Have: &link.PartialBatch{Offset: 1 << 16},
-		Capabilities: slices.Concat(link.LevelCapabilities(255), link.FinalizeCapabilities(255), []string{link.DownloadsCapability(most),
+		Capabilities: slices.Concat(link.LevelCapabilities(255), link.FinalizeCapabilities(255), []string{link.DownloadsCapability(most) + link.RoundsSuffix([]byte("{}")),
 			link.MailCapability(math.MaxUint64), link.CapNoTime, link.MintGrantCapability(most), link.CapFiles + "-1z141z3", request})}
 	for _, d := range link.Documents {
 		w.Capabilities = append(w.Capabilities, d.Capabilities([]byte("{}"))...)

@@ -25,6 +25,10 @@ func newsCapability(v *fsm.View, s journal.Station) (string, error) {
 	if roots.Version != 0 {
 		what = binary.BigEndian.AppendUint64(what, roots.Version)
 	}
+	rounds, err := v.Document(link.RoundsDocument.Name + "/" + StationDocumentKey)
+	if err != nil {
+		return "", err
+	}
 	err = v.Releases(func(r fsm.ReleaseRow) error {
 		if r.Open(s) {
 			what = binary.BigEndian.AppendUint64(what, r.Sequence)
@@ -32,5 +36,5 @@ func newsCapability(v *fsm.View, s journal.Station) (string, error) {
 		}
 		return nil
 	})
-	return link.DownloadsCapability(crc32.ChecksumIEEE(what)), err
+	return link.DownloadsCapability(crc32.ChecksumIEEE(what)) + link.RoundsSuffix(rounds.Body), err
 }

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"tramxa/appliance/lib/bounded"
 )
@@ -41,8 +42,12 @@ var (
 	// RevocationsDocument lists the revoked nodes. It precedes the documents that nodes sign.
 	RevocationsDocument = Document{Name: "revocations", CourierKind: 34, capability: "rev-"}
 
+	// RoundsDocument has the province's rounds. Released stations accept no further capability, so its version
+	// is the end of another; see RoundsSuffix.
+	RoundsDocument = Document{Name: "rounds", CourierKind: 35}
+
 	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument,
-		RevocationsDocument, AddressesDocument, OrdersDocument}
+		RevocationsDocument, AddressesDocument, OrdersDocument, RoundsDocument}
 )
 
 // CapSamples in a hello means that the station reads SamplesDocument.
@@ -69,7 +74,7 @@ func (d Document) Path() string { return UpdatePath + "/" + d.Name }
 
 // Capabilities returns the welcome capabilities that announce the version of d's content.
 func (d Document) Capabilities(content []byte) []string {
-	if len(content) == 0 {
+	if len(content) == 0 || d == RoundsDocument {
 		return nil
 	}
 	return []string{d.capability + DocumentVersion(content)}
@@ -84,7 +89,22 @@ func DocumentVersion(content []byte) string {
 }
 
 // DocumentVersion returns the version of d at the hub, or "" if the welcome names none.
-func (w Welcome) DocumentVersion(d Document) string { return w.value(d.capability) }
+func (w Welcome) DocumentVersion(d Document) string {
+	if d == RoundsDocument {
+		_, version, _ := strings.Cut(w.DownloadsChecksum(), "-")
+		return version
+	}
+	return w.value(d.capability)
+}
+
+// RoundsSuffix returns the end of the DownloadsCapability that announces the content of RoundsDocument.
+// Stations only compare the whole checksum, so a change costs an older one a poll for downloads.
+func RoundsSuffix(content []byte) string {
+	if len(content) == 0 {
+		return ""
+	}
+	return "-" + DocumentVersion(content)
+}
 
 // PackDocument compresses a document with DEFLATE.
 func PackDocument(content []byte) []byte {

@@ -76,7 +76,11 @@ func (o *Outbox) Close() ([]Signed, error) {
 // and counts a month again only if its inputs have changed. The zero value is ready to use. It is not safe
 // for concurrent use.
 type Sender struct {
-	state  string // of the register and the options at the last count
+	// Rounds, if not nil, returns Body.Rounds.
+	Rounds func(*register.View) ([]byte, error)
+
+	rolled population.Date // the day of the last count, if it had rounds, whose rolls may depend on ages
+	state  string          // of the register and the options at the last count
 	first  population.Period
 	months []counted
 }
@@ -106,7 +110,7 @@ func (s *Sender) Changed(v *register.View, hash journal.Hash, now time.Time, key
 func (s *Sender) Fill(out *Outbox, v *register.View, hash journal.Hash, o Options) error {
 	options := fmt.Sprint(v.Level(), o.From, o.To, o.EndedOnly, o.Stamp, o.Layouts)
 	state := fmt.Sprint(v.Applied(), hash, population.PeriodOf(o.Today), options)
-	current := state == s.state
+	current := state == s.state && (s.rolled.IsZero() || s.rolled == o.Today)
 	for i := 0; current && i < len(s.months); i++ {
 		current = out.Has(Key{v.Station(), s.first + population.Period(i)}, s.months[i].digest)
 	}
@@ -121,9 +125,17 @@ func (s *Sender) Fill(out *Outbox, v *register.View, hash journal.Hash, o Option
 	if err != nil {
 		return err
 	}
+	var rolled population.Date
 	months := make([]counted, len(inputs))
 	for i := len(months) - 1; i >= 0; i-- {
 		next := c.start(c.first + population.Period(i))
+		if s.Rounds != nil && next.Month == c.last {
+			if next.Rounds, err = s.Rounds(v); err != nil {
+				return err
+			} else if next.Rounds != nil {
+				rolled = o.Today
+			}
+		}
 		partial, err := next.Draft()
 		if err != nil {
 			return err
@@ -141,7 +153,7 @@ func (s *Sender) Fill(out *Outbox, v *register.View, hash journal.Hash, o Option
 			return err
 		}
 	}
-	s.state, s.first, s.months = state, c.first, months
+	s.state, s.first, s.months, s.rolled = state, c.first, months, rolled
 	return nil
 }
 

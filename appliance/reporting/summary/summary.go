@@ -69,6 +69,9 @@ type Body struct {
 	QuarterFilings []Filing `json:"quarter_filings,omitempty"`
 	YearFilings    []Filing `json:"year_filings,omitempty"`
 
+	// Rounds is the result of round.Reports.Pack, in the newest month of a station or of a province's total.
+	Rounds []byte `json:"rounds,omitempty"`
+
 	// Only the newest month has these fields, and only that of a province has more than Layouts.
 	Layouts  []report.Layout      `json:"layouts,omitempty"` // of adopted circulars
 	Stations []Station            `json:"stations,omitempty"`

@@ -133,6 +133,7 @@ var Kinds = []*Kind{
 	{ID: "orders", Class: Derived, Patterns: []string{"orders.json", RequestsName, ChoicesName}, format: checksummedFile, Backup: true}, // without them, the province's defaults apply
 	{ID: "communes", Class: Derived, Patterns: []string{"communes.json", CommunesName}, format: checksummedFile, Backup: true},
 	{ID: "line-cache", Class: Derived, Patterns: []string{"line/", "routes.json"}},
+	{ID: "round-order", Class: Derived, Patterns: []string{"rounds.json"}, format: checksummedFile, Backup: true},
 	{ID: "hub-addresses", Class: Derived, Patterns: []string{"addresses.json"}, format: checksummedFile, Backup: true},
 	{ID: "revoked-nodes", Class: Derived, Patterns: []string{"revocations.json"}, format: checksummedFile, Backup: true},
 	{ID: "suspense-list", Class: Derived, Patterns: []string{"suspense/list"}}, // the hub sends it again

@@ -146,6 +146,9 @@ func (p *publication) addTotals(ctx context.Context) error {
 		}
 	}
 	head.Pooling = pooling
+	if head.Rounds, err = p.r.packRounds(ctx); err != nil {
+		return err
+	}
 	if err := p.describe(head); err != nil {
 		return err
 	}

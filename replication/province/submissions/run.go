@@ -43,7 +43,7 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 }
 
 // A precomputer caches what the month board shows for the month that is due: each register's report,
-// its editions, and the filings that end then. Other periods are counted on request.
+// its editions, and the filings that end then. Other periods are counted on request. It also counts the rounds.
 type precomputer struct {
 	h     *hub.Hub
 	marks map[journal.Station]journal.Seq // watermarks at the previous step
@@ -53,12 +53,13 @@ type precomputer struct {
 type position struct {
 	index uint64
 	month population.Period
+	day   population.Date
 }
 
 // step skips the stations whose watermarks have moved since the previous step, because they are still sending.
 func (a *precomputer) step(ctx context.Context, month population.Period) error {
 	return a.h.View(func(v *fsm.View) error {
-		at := position{v.Applied().Index, month}
+		at := position{v.Applied().Index, month, VietnamDate(a.h.Now())}
 		if at == a.done {
 			return nil
 		}
@@ -87,6 +88,19 @@ func (a *precomputer) step(ctx context.Context, month population.Period) error {
 						return err
 					}
 				}
+			}
+		}
+		stations, err1 := r.stations(at.day)
+		land, err2 := r.Map(at.day)
+		if err := cmp.Or(err1, err2); err != nil {
+			return err
+		}
+		for i, k := range stations {
+			if a.marks[k.Station] != before[k.Station] {
+				continue
+			}
+			if err := r.precountRounds(ctx, &stations[i], land); err != nil {
+				return err
 			}
 		}
 		if maps.Equal(before, a.marks) {

@@ -35,6 +35,8 @@ type View interface {
 	// coverage returns the states of the parts of land in the months m.
 	coverage(land *borders.Map, m report.Months) ([]CommuneCoverage, error)
 	level() coverage.Level
+	// rounds lists the province's rounds, and counts those that count selects.
+	rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error)
 }
 
 // ReadParts returns the parts of a territory on a day, and the changes of their borders.
@@ -57,6 +59,7 @@ type bookReader interface {
 	Changes() ([]borders.Change, error)
 	level() coverage.Level
 	today() population.Date
+	rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error)
 
 	// stations returns the stations that count in any month, by number. Their spans are limited to those
 	// months. The Areas, Methods, Editions and Status may be unset.

@@ -52,6 +52,7 @@ func (a *Archive) newReader(ctx context.Context, province, version string) store
 func (r *storedReader) today() population.Date                    { return VietnamDate(r.now) }
 func (r *storedReader) areas(k source) (summary.Areas, error)     { return k.Areas, nil }
 func (r *storedReader) contact(string, []source) (Contact, error) { return Contact{}, nil }
+func (r *storedReader) readCalendar() (calendar.Calendar, error)  { return r.calendar, nil }
 func (r *storedReader) layouts() ([]report.Layout, error)         { return r.adopted, nil }
 
 func (r *storedReader) editions(k source) (*summary.Editions, error) { return k.Editions, nil }

@@ -249,6 +249,13 @@ func walkChanges(t *testing.T, n, leader *Node) {
 
 	w.Page("POST /hoi/xem-truoc", "ten=A", "table.publish")
 	w.Page("POST /hoi/cong-bo/"+must(questions.Tables(n.Hub))[0].ID, "viec=go", "table.withdraw")
+	const xlsform = "type,name,label\ninteger,n,N\n"
+	w.Command("POST /v1/rounds?name=kham", "", "round.publish")
+	w.Command("POST /v1/rounds/form?name=a&title=A&question=sex%3Dmale", xlsform, "round.publish")
+	w.Command("POST /v1/rounds/end?id=tinh-a", "", "round.end")
+	w.Upload("POST /dot/mau", []byte(xlsform)) // a draft
+	w.Page("POST /dot/moi", "ma=b&ten=B&ai=sex%3Dmale&cau=N&loai=integer", "round.publish")
+	w.Page("POST /dot/tinh-b", "", "round.end")
 	w.Command("POST /v1/samples", "", "sample.order")
 	year := fmt.Sprint(n.today().Year - 1)
 	w.Command("POST /v1/opendata/publish", `{"year":`+year+`,"incomplete":true}`, "open.publish")

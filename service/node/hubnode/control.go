@@ -41,6 +41,7 @@ func (n *Node) openBasics(w *components) {
 	w.handle("POST /v1/courier", control.JSONHandler(n.importCourier))
 	w.handle("POST /v1/units", control.JSONHandler(n.importUnits))
 	n.serve(nil, StatusCommand, MemberCommand, ListUnitsCommand, formerUnits, PublishCircularCommand, NoticeCommand, MovesCommand, AddressesCommand)
+	n.serve(invalidAsUsage, RoundCommand)
 	n.serve(signersError, SignersCommand)
 	n.serve(releaseError, ReleaseCommand)
 }

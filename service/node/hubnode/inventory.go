@@ -61,6 +61,7 @@ var RowKinds = []*inventory.Kind{
 	rows("calendar", durable, "shelf/calendar"),
 	rows("contact", durable, "shelf/contact"),
 	rows("question", durable, "shelf/saved-question", "shelf/questions", "shelf/published-table"),
+	rows("round-order", durable, "shelf/round-order", "shelf/rounds"),
 	rows("sample-order", durable, "shelf/sample-order", "shelf/samples"),
 	rows("sample-support", derived, "shelf/sample-support"), // stations report again
 	rows("border", durable, "shelf/border", "shelf/border-number"),

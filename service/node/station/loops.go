@@ -47,6 +47,7 @@ func (n *Node) loops() []loop {
 		}},
 		{uplink.CircularsLoop, "Nhận biểu mẫu của tỉnh", "Fetching circulars", n.FetchCirculars},
 		{uplink.DocumentsLoop, "Nhận lịch và yêu cầu của tỉnh", "Fetching the province's documents", n.FetchDocuments},
+		{uplink.RoundsLoop, "Mở đợt rà soát của tỉnh", "Opening the province's rounds", n.FollowRounds},
 		{uplink.FilesLoop, "Gửi bản sao phiếu lên tỉnh", "Copying files to the province", sync},
 		{uplink.SummariesLoop, "Gửi số liệu cho khu vực", "Summaries for the district", sync},
 		{uplink.DistrictLoop, "Nối với khu vực", "Link to the district", nil},
@@ -84,6 +85,8 @@ func (n *Node) loopChecks() (list check.List) {
 		if c, failed := n.loopFailure(l.name); failed {
 			if l.retry == nil {
 				c.Remedy = i18n.Text{Vi: "Khởi động lại máy. Nếu vẫn còn, báo kỹ thuật viên.", En: "Restart the computer. If this remains, call the technician."}
+			} else if l.name == uplink.RoundsLoop {
+				c.Remedy = i18n.Text{Vi: "Cập nhật phần mềm và hoàn tất cập nhật. Nếu vẫn còn, báo tỉnh.", En: "Update the program and finalize the update. If this remains, tell the province."}
 			}
 			list = append(list, c)
 		}

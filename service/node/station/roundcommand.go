@@ -305,17 +305,7 @@ func showRoundResult(w io.Writer, r RoundResult) error {
 	}
 	en := localui.Localizer{Locale: locales["en"], Lang: "en"}
 	r.Result.ByHamlet = r.ByHamlet
-	return op.Table(func(w io.Writer, tables []roundview.Table) {
-		for _, t := range tables {
-			for _, row := range append([][]string{{t.Title}, t.Heads}, t.Texts()...) {
-				for i := range row { // a label may have tabs and line breaks
-					row[i] = localui.CleanLine(row[i])
-				}
-				fmt.Fprintln(w, strings.Join(row, "\t"))
-			}
-			fmt.Fprintln(w)
-		}
-	})(w, roundview.Tables(en, r.Definition, roundview.Groups(en, r.Result, roundview.HamletParam), ""))
+	return op.Table(roundview.WriteTables)(w, roundview.Tables(en, r.Definition, roundview.Groups(en, r.Result, roundview.HamletParam), ""))
 }
 
 func showRoundImport(w io.Writer, r roundfile.Report) {

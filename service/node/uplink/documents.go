@@ -214,13 +214,17 @@ func (u *Uplink) syncDocuments(ctx context.Context) {
 
 // watchDocuments keeps the documents current until ctx ends.
 func (u *Uplink) watchDocuments(ctx context.Context) error {
-	poll := time.NewTicker(documentPoll)
+	poll, rounds := time.NewTicker(documentPoll), time.NewTicker(time.Minute)
+	defer rounds.Stop()
 	defer poll.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-u.documents().outdated:
+		case <-rounds.C: // an order may have waited for an import or for finalizing
+			u.FollowRounds(ctx)
+			continue
 		case <-poll.C:
 			if sp := u.Spoke.Load(); u.Metered() || sp == nil || !sp.Status().Connected {
 				continue
@@ -229,6 +233,7 @@ func (u *Uplink) watchDocuments(ctx context.Context) error {
 		fetch, cancel := context.WithTimeout(ctx, 2*time.Minute)
 		u.FetchDocuments(fetch)
 		cancel()
+		u.FollowRounds(ctx)
 		u.wakeRequests()
 	}
 }

@@ -46,6 +46,7 @@ func (u extras) Import(ctx context.Context, w link.Welcome, a *courier.Reply, cu
 	if m, err := u.Mail(); err == nil && u.HasProvince() {
 		errs = append(errs, m.Import(ctx, a, current))
 	}
+	u.FollowRounds(ctx)
 	if u.HubPin() == "" { // nothing can be verified
 		return errors.Join(errs...)
 	}

@@ -23,6 +23,10 @@ func (u *Uplink) summarySender() func(context.Context, *district.Client, distric
 		if err != nil {
 			return err
 		}
+		sender.Rounds = func(v *register.View) ([]byte, error) {
+			a := u.RoundActions()
+			return a.Rolls.Summarize(ctx, v, a.Registrar.Level(), a.Today)
+		}
 		var changed []summary.Signed
 		err = u.View(ctx, func(v *register.View) error {
 			hash, err := u.Store().Journal(journal.LaneRegister).HashAt(v.Applied())

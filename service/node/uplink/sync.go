@@ -118,6 +118,9 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 			u.syncDocuments(extras)
 			stop()
 			u.syncMail(ctx)
+			if !isBehind(line.LastError) {
+				u.FollowRounds(ctx)
+			}
 			if !u.Serving() {
 				u.answerRequests(ctx)
 			}

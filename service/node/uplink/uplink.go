@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
@@ -42,6 +43,9 @@ type Options struct {
 	OnMail   func(newest uint64)          // called when the hub announces a message; must not block
 	OnResult func(loop string, err error) // called after each attempt of background work
 	Health   func() health.Record         // returns the condition of the PC, the register and the backups
+
+	RoundActions func() round.Actions
+	Busy         func() bool // reports whether an import or another long task is running
 }
 
 // Mail is the station's exchange of messages with phones.

@@ -1,0 +1,114 @@
+package round
+
+import (
+	"bytes"
+	"cmp"
+	"compress/flate"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// Reports is what a summary says about the province's rounds.
+type Reports struct {
+	Version int      `json:"version"`
+	Unable  bool     `json:"unable,omitempty"` // the station's data level has no rounds
+	List    []Report `json:"list,omitempty"`   // newest first
+}
+
+// A Report holds the counts of one station, or of one province, in a round.
+type Report struct {
+	Key        string      `json:"-"` // Definition.Key
+	Definition *Definition `json:"definition"`
+	Result     *Result     `json:"result,omitempty"` // nil if unknown
+	Open       bool        `json:"open,omitempty"`   // some station still takes answers
+
+	Communes int `json:"communes,omitempty"` // of a province
+	Complete int `json:"complete,omitempty"` // those whose figures are whole and current
+}
+
+// Limits on packed Reports. They leave most of a summary to the month's figures.
+const (
+	maxReports      = 64
+	maxPacked       = 192 << 10
+	maxPackedJSON   = 2 << 20
+	maxPackedValues = 1 << 17
+)
+
+// Key identifies the rounds whose results can be added. Provinces may give one shipped round different
+// titles, closing days and sample sizes.
+func (d *Definition) Key() string {
+	text, _ := json.Marshal([]any{d.Question, d.List, d.Sample > 0, d.CheckYear, d.Closes.Year, d.Form}) // d was encoded or decoded before
+	return fmt.Sprintf("%s_%.4x", d.ID, sha256.Sum256(text))
+}
+
+// IsReported reports whether summaries carry d: until the end of the year after its closing day.
+func (d *Definition) IsReported(today population.Date) bool {
+	return d.Province && d.Closes.Year+1 >= today.Year
+}
+
+// Summarize returns the packed Reports of a station at the given data level.
+func (c *Rolls) Summarize(ctx context.Context, v *register.View, level int, today population.Date) ([]byte, error) {
+	all := Reports{Unable: level < population.KindRoundChanged.Level()}
+	list, _ := List(v)
+	for _, r := range list {
+		if !r.IsReported(today) {
+			continue
+		}
+		one := Report{Definition: r.Definition, Open: r.IsOpen()}
+		if roll, err := c.Of(ctx, v, r.ID, today); err == nil { // a faulty round must not hold back the month's figures
+			one.Result, _ = Count(v, roll) // its error is that of v
+		}
+		all.List = append(all.List, one)
+	}
+	return all.Pack(), cmp.Or(v.Err(), ctx.Err())
+}
+
+// Pack returns r as deflated JSON, or nil if r is empty. It leaves out the oldest rounds that do not fit,
+// which the receiver then shows as missing.
+func (r Reports) Pack() []byte {
+	r.Version, r.List = Version, r.List[:min(len(r.List), maxReports)]
+	for ; len(r.List) > 0 || r.Unable; r.List = r.List[:len(r.List)-1] {
+		text, err := json.Marshal(r)
+		var b bytes.Buffer
+		w, _ := flate.NewWriter(&b, flate.DefaultCompression) // the level is valid, and a Buffer does not fail
+		w.Write(text)
+		w.Close()
+		if err == nil && fitsSummary(b.Bytes(), text) {
+			return b.Bytes()
+		}
+	}
+	return nil
+}
+
+func fitsSummary(packed, text []byte) bool {
+	return len(packed) <= maxPacked && len(text) <= maxPackedJSON && bytes.Count(text, []byte(",")) <= maxPackedValues
+}
+
+// UnpackReports is the inverse of Pack. It leaves out what it cannot read, so that one sender cannot hide
+// the figures of the others.
+func UnpackReports(data []byte) (r Reports) {
+	text, err := bounded.ReadAll(flate.NewReader(bytes.NewReader(data)), maxPackedJSON, errTooLarge)
+	if err != nil || !fitsSummary(data, text) || json.Unmarshal(text, &r) != nil || r.Version != Version || len(r.List) > maxReports {
+		return Reports{}
+	}
+	r.List = slices.DeleteFunc(r.List, func(one Report) bool { return one.Definition == nil || one.Definition.Validate() != nil })
+	for i := range r.List {
+		r.List[i].Key = r.List[i].Definition.Key()
+	}
+	return r
+}
+
+// Find returns the report with the given key, or the zero Report.
+func (r Reports) Find(key string) Report {
+	if i := slices.IndexFunc(r.List, func(one Report) bool { return one.Key == key }); i >= 0 {
+		return r.List[i]
+	}
+	return Report{}
+}

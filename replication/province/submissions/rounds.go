@@ -1,0 +1,231 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/staff"
+)
+
+// A Round is a round of the province, as a hub, a district or the nation knows it.
+type Round struct {
+	Key        string            `json:"key"` // see round.Definition.Key
+	Definition *round.Definition `json:"definition"`
+	Ended      population.Date   `json:"ended,omitzero"`      // only a hub knows it
+	Provinces  []string          `json:"provinces,omitempty"` // at the nation, the names of those that run the round
+
+	// Only ReadRound sets the other fields.
+	Result        *round.Result `json:"result,omitempty"` // nil if no part has figures
+	Parts         []RoundPart   `json:"parts,omitempty"`  // communes; at the nation, provinces
+	Communes      int           `json:"communes,omitempty"`
+	Complete      int           `json:"complete,omitempty"` // the communes whose state IsComplete
+	Open          bool          `json:"open,omitempty"`     // some station still takes answers
+	AnswersHidden bool          `json:"answers_hidden,omitempty"`
+}
+
+// A RoundPart is the share of a commune or province in a Round.
+type RoundPart struct {
+	borders.Unit
+	State RoundState   `json:"state"`
+	Tally *round.Tally `json:"tally"` // nil if it is missing
+}
+
+// RoundState says how far a part's figures can be relied on.
+type RoundState string
+
+// The values of RoundState.
+const (
+	RoundUnable    RoundState = "unable"     // a station is too old, is not finalized, or has failed to open the round
+	RoundStopped   RoundState = "stopped"    // a station was closed before it finished
+	RoundWaiting   RoundState = "waiting"    // nothing has arrived from a station or province
+	RoundSilent    RoundState = "silent"     // the figures are those of a contact long ago
+	RoundPartial   RoundState = "partial"    // a province lacks communes
+	RoundOpen      RoundState = "open"       // the figures are whole, and may still change
+	RoundClosed    RoundState = "closed"     // every station has closed the round
+	RoundNotJoined RoundState = "not_joined" // the commune has no station
+)
+
+// RoundStates lists the states. A commune has the first that one of its stations has.
+var RoundStates = []RoundState{RoundUnable, RoundStopped, RoundWaiting, RoundSilent, RoundPartial, RoundOpen, RoundClosed, RoundNotJoined}
+
+// IsComplete reports whether a part's figures are whole and current.
+func (s RoundState) IsComplete() bool { return s == RoundOpen || s == RoundClosed }
+
+// ListRounds returns the rounds of a territory, the latest closing day first. It counts no roll.
+func ListRounds(ctx context.Context, s Source) (list []*Round, _ error) {
+	err := s.View(ctx, func(v View) (err error) {
+		list, err = v.rounds(ctx, countNone)
+		return err
+	})
+	return list, err
+}
+
+// ReadRound counts the round with the given id or key, or returns round.ErrNotFound. A user without the
+// permission staff.Analyze gets only the states.
+func ReadRound(ctx context.Context, s Source, by staff.Actor, id string) (r *Round, _ error) {
+	err := s.View(ctx, func(v View) error {
+		list, err := v.rounds(ctx, func(r *Round) bool { return r.isNamed(id) })
+		r = findRound(list, id)
+		return err
+	})
+	if err != nil || r == nil {
+		return nil, cmp.Or[error](err, round.ErrNotFound)
+	}
+	if r.AnswersHidden = by.Login != staff.Console && !by.Role.May(staff.Analyze); r.AnswersHidden && r.Result != nil {
+		r.Result = &round.Result{Frame: r.Result.Frame, Covered: r.Result.Covered, Total: round.Tally{States: r.Result.Total.States}}
+		for _, p := range r.Parts {
+			if p.Tally != nil {
+				p.Tally.Questions = nil
+			}
+		}
+	}
+	return r, nil
+}
+
+func countNone(*Round) bool { return false }
+
+func (r *Round) isNamed(id string) bool { return r.Key == id || r.Definition.ID == id }
+
+func findRound(list []*Round, id string) *Round {
+	if i := slices.IndexFunc(list, func(r *Round) bool { return r.isNamed(id) }); i >= 0 {
+		return list[i]
+	}
+	return nil
+}
+
+// withReported adds the rounds that only the senders know to list, and sorts it.
+func withReported(list []*Round, sent []round.Reports) []*Round {
+	for _, reports := range sent {
+		for _, one := range reports.List {
+			if findRound(list, one.Key) == nil {
+				list = append(list, &Round{Key: one.Key, Definition: one.Definition})
+			}
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *Round) int { return b.Definition.Closes.Days() - a.Definition.Closes.Days() })
+	return list
+}
+
+// add adds a sender's report to the total, and returns the sender's state.
+func (r *Round) add(one round.Report, silent bool) RoundState {
+	if one.Result == nil {
+		return RoundWaiting
+	}
+	r.Result, r.Open = cmp.Or(r.Result, new(round.Result)), r.Open || one.Open
+	switch r.Result.Add(one.Result); {
+	case one.Open && silent:
+		return RoundSilent
+	case one.Complete < one.Communes:
+		return RoundPartial
+	case one.Open:
+		return RoundOpen
+	}
+	return RoundClosed
+}
+
+// add adds a sender's state and tally, which may be nil, to p.
+func (p *RoundPart) add(state RoundState, t *round.Tally) {
+	if slices.Index(RoundStates, state) < slices.Index(RoundStates, p.State) {
+		p.State = state
+	}
+	if t != nil {
+		p.Tally = cmp.Or(p.Tally, new(round.Tally))
+		p.Tally.Add(t)
+	}
+}
+
+// A roundReader is a bookReader that has each station's rounds.
+type roundReader interface {
+	bookReader
+	readCalendar() (calendar.Calendar, error)
+	// roundsOf returns a station's rounds. Their results may be unset.
+	roundsOf(k *summary.Station) (round.Reports, error)
+	countRound(ctx context.Context, k *summary.Station, one round.Report, share borders.Assignment) (roundCount, error)
+}
+
+// A roundCount is a station's result with its tallies by commune code. It is zero if the result is unknown.
+type roundCount struct {
+	whole    *round.Result
+	communes map[string]*round.Tally
+}
+
+// communeRounds implements View.rounds for a hub or district. list holds the rounds that are known to be ordered.
+func communeRounds(ctx context.Context, v roundReader, now time.Time, list []*Round, count func(*Round) bool) ([]*Round, error) {
+	stations, err := v.stations(v.today())
+	sent := make([]round.Reports, len(stations))
+	for i := 0; err == nil && i < len(stations); i++ {
+		sent[i], err = v.roundsOf(&stations[i])
+	}
+	list = withReported(list, sent)
+	for _, r := range list {
+		if err == nil && count(r) {
+			err = r.addCommunes(ctx, v, now, stations, sent)
+		}
+	}
+	return list, err
+}
+
+func (r *Round) addCommunes(ctx context.Context, v roundReader, now time.Time, stations []summary.Station, sent []round.Reports) error {
+	land, err1 := v.Map(v.today())
+	days, err2 := v.readCalendar()
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	for _, c := range land.Communes {
+		r.Parts = append(r.Parts, RoundPart{Unit: c.Unit, State: RoundNotJoined})
+	}
+	for i := range stations {
+		if !takesPart(land, stations, i, func(j int) bool { return sent[j].Find(r.Key).Definition != nil }) {
+			continue
+		}
+		k, one := &stations[i], sent[i].Find(r.Key)
+		var counted roundCount
+		status, err := v.status(source{Book: k.Book, station: k}, now)
+		if err == nil && one.Definition != nil {
+			counted, err = v.countRound(ctx, k, one, land.Of(k.Station))
+		}
+		if err != nil {
+			return err
+		}
+		one.Result = counted.whole
+		state := r.add(one, isSilent(status.Contact, days, now))
+		if state != RoundClosed && (k.Fenced || k.To != 0) {
+			state = RoundStopped
+		} else if state == RoundWaiting && sent[i].Unable {
+			state = RoundUnable
+		}
+		for j, p := range r.Parts {
+			if slices.Contains(land.Of(k.Station).Communes, p.Code) {
+				r.Parts[j].add(state, counted.communes[p.Code])
+			}
+		}
+	}
+	for _, p := range r.Parts {
+		if r.Communes++; p.State.IsComplete() {
+			r.Complete++
+		}
+	}
+	return nil
+}
+
+// takesPart reports whether stations[i] counts in a round. A station and its successor have the same persons,
+// so only the newest that has the round counts, or else the current one.
+func takesPart(land *borders.Map, stations []summary.Station, i int, has func(int) bool) bool {
+	replaces := func(next, old *summary.Station) bool {
+		return old.To != 0 && next.From > old.To &&
+			slices.ContainsFunc(land.Of(old.Station).Communes, func(code string) bool { return slices.Contains(land.Of(next.Station).Communes, code) })
+	}
+	for j := range stations {
+		if (replaces(&stations[j], &stations[i]) || replaces(&stations[i], &stations[j]) && !has(i)) && has(j) {
+			return false
+		}
+	}
+	return has(i) || stations[i].To == 0
+}

@@ -1,0 +1,183 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
+	"tramxa/replication/link"
+	"tramxa/replication/province/borders"
+)
+
+// This file reads rounds: a hub from its registers, a district and the nation from summaries.
+
+// Keys of hub.CachedResult.
+type (
+	roundsKey struct{}
+	roundKey  struct {
+		id, share string
+		day       int
+	}
+)
+
+func (r *hubReader) rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error) {
+	orders, err := roundOrders.List(r.v, docstore.Range{})
+	if err != nil {
+		return nil, err
+	}
+	list := []*Round{}
+	for _, o := range orders {
+		d, err := round.Decode(o.Value.Definition)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, &Round{Key: d.Key(), Definition: d, Ended: o.Value.Ended})
+	}
+	return communeRounds(ctx, r, r.h.Now(), list, count)
+}
+
+func (r *hubReader) roundsOf(k *summary.Station) (all round.Reports, err error) {
+	row := r.rows[k.Station]
+	all.List, err = hub.CachedResult(r.h, r.v, row, roundsKey{}, func(book *register.View) (list []round.Report, _ error) {
+		opened, _ := round.List(book)
+		for _, one := range opened {
+			if one.Province {
+				list = append(list, round.Report{Key: one.Key(), Definition: one.Definition, Open: one.IsOpen()})
+			}
+		}
+		return list, nil
+	})
+	record, err2 := hub.HealthRecords.Get(r.v, hub.StationKey(k.Station))
+	health := record.Value.Decoded()
+	_, failed := health.Checks.Find(schedule.CheckPrefix + link.RoundsDocument.Name)
+	all.Unable = failed || row.Contact != 0 && len(health.Checks) == 0 && !health.Stale // releases up to 0.4.0 send no checks
+	return all, cmp.Or(err, err2)
+}
+
+func (r *hubReader) countRound(ctx context.Context, k *summary.Station, one round.Report, share borders.Assignment) (roundCount, error) {
+	d, today := one.Definition, r.today()
+	key := roundKey{d.ID, share.Stamp, min(today.Days(), d.Closes.Days()+1)} // later days do not change a roll
+	return hub.CachedResult(r.h, r.v, r.rows[k.Station], key, func(book *register.View) (c roundCount, _ error) {
+		roll, err := (&round.Rolls{Ask: query.SubjectIDs}).Of(ctx, book, d.ID, today)
+		if err != nil {
+			return c, ctx.Err() // a faulty roll is missing; it must not hide the others
+		}
+		if c.whole, err = round.Count(book, roll); err != nil {
+			return c, err
+		}
+		c.whole.ByHamlet, c.communes = nil, map[string]*round.Tally{share.Commune: &c.whole.Total}
+		if share.Commune != "" {
+			return c, nil
+		}
+		for _, code := range share.Communes {
+			part := *roll // keeps the weight of the whole sample
+			elsewhere := func(s round.Subject) bool { return share.Household(s.Household) != code }
+			part.Areas = []round.Area{{Subjects: slices.DeleteFunc(slices.Collect(roll.Subjects()), elsewhere)}}
+			res, err := round.Count(book, &part)
+			if err != nil {
+				return c, err
+			}
+			c.communes[code] = new(res.Total)
+		}
+		return c, nil
+	})
+}
+
+// precountRounds caches the results of a station's recent rounds.
+func (r *hubReader) precountRounds(ctx context.Context, k *summary.Station, land *borders.Map) error {
+	all, err := r.roundsOf(k)
+	for _, one := range all.List {
+		if err == nil && one.Definition.IsReported(r.today()) {
+			_, err = r.countRound(ctx, k, one, land.Of(k.Station))
+		}
+	}
+	return err
+}
+
+// packRounds returns the province's totals for the nation. It leaves out the communes' counts, because the
+// nation also has their persons, and could match a change in a small count with one of them.
+func (r *hubReader) packRounds(ctx context.Context) ([]byte, error) {
+	reported := func(one *Round) bool { return one.Definition.IsReported(r.today()) }
+	list, err := r.rounds(ctx, reported)
+	var all round.Reports
+	for _, one := range list {
+		if reported(one) {
+			all.List = append(all.List, round.Report{Definition: one.Definition, Result: one.Result, Open: one.Open, Communes: one.Communes, Complete: one.Complete})
+		}
+	}
+	return all.Pack(), err
+}
+
+func (r *districtReader) rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error) {
+	return communeRounds(ctx, r, r.now, nil, count)
+}
+
+func (r *districtReader) roundsOf(k *summary.Station) (round.Reports, error) {
+	s, err := r.summaryOf(k.Station, population.PeriodOf(r.today())+1) // as in read
+	if s == nil {
+		return round.Reports{}, err
+	}
+	all := round.UnpackReports(s.Rounds)
+	all.Unable = all.Unable || k.Editions == nil // releases up to 0.4.0 send no editions
+	return all, err
+}
+
+func (r *districtReader) countRound(_ context.Context, k *summary.Station, one round.Report, _ borders.Assignment) (roundCount, error) {
+	if one.Result == nil {
+		return roundCount{}, nil
+	}
+	return roundCount{one.Result, map[string]*round.Tally{k.Unit: &one.Result.Total}}, nil
+}
+
+func (r *provinceReader) rounds(_ context.Context, count func(*Round) bool) ([]*Round, error) {
+	return provinceRounds([]*provinceReader{r}, count), nil
+}
+
+func (v *provincesView) rounds(_ context.Context, count func(*Round) bool) ([]*Round, error) {
+	var all []*provinceReader
+	for _, part := range v.parts {
+		all = append(all, part.provinces...)
+	}
+	return provinceRounds(all, count), nil
+}
+
+// provinceRounds implements View.rounds for the nation. A province that does not report a round is missing,
+// because the nation cannot tell whether it runs one.
+func provinceRounds(provinces []*provinceReader, count func(*Round) bool) []*Round {
+	sent := make([]round.Reports, len(provinces))
+	for i, p := range provinces {
+		if p.head != nil {
+			sent[i] = round.UnpackReports(p.head.Rounds)
+		}
+	}
+	list := withReported(nil, sent)
+	for _, r := range list {
+		for i, p := range provinces {
+			one := sent[i].Find(r.Key)
+			if one.Definition != nil {
+				r.Provinces = append(r.Provinces, p.Name)
+			}
+			if !count(r) {
+				continue
+			}
+			silent := !p.Contact.IsZero() && isSilent(p.Contact.Unix(), p.calendar, p.now)
+			part := RoundPart{Unit: borders.Unit{Code: p.Code, Name: p.Name}, State: r.add(one, silent)}
+			if one.Result != nil {
+				part.add(part.State, &one.Result.Total)
+			}
+			if part.State != RoundSilent {
+				r.Complete += one.Complete
+			}
+			r.Parts, r.Communes = append(r.Parts, part), r.Communes+cmp.Or(one.Communes, p.Communes, 1)
+		}
+	}
+	return list
+}
