@@ -49,7 +49,7 @@ func Commands(text, program string, groups ...string) []Command {
 	var commands []Command
 	add := func(line string, inline bool) {
 		args := word.FindAllString(line, -1)
-		if end := slices.IndexFunc(args, func(arg string) bool { return slices.Contains([]string{"#", "<", ">", "|"}, arg) }); end >= 0 {
+		if end := slices.IndexFunc(args, func(arg string) bool { return slices.Contains([]string{"#", "<", "<<EOF", ">", "|"}, arg) }); end >= 0 {
 			args = args[:end]
 		}
 		for i := range args {

@@ -21,7 +21,7 @@ import (
 
 func Pages(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("pages", "Show or change how other machines reach the pages over HTTPS", "--office :8443 --office-name hub.example --dir hub")
-	cmd.Long = "Changes take effect immediately. docs/vi/tinh/cai-dat.md explains the setup."
+	cmd.Long = "Changes take effect immediately. docs/operations.md explains certificates and proxies."
 	dir := nodecli.DirFlag(f, "hub node")
 	office := nodecli.NewSiteFlags(f, "office", "the office's pages")
 	phones := nodecli.NewSiteFlags(f, "phones", "the public site for collaborators' phones")

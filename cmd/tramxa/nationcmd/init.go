@@ -73,7 +73,7 @@ func initCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("init", "Create or upgrade the national database, with one role for each province",
 		"--to @main.url --dir nation", "--to @main.url --worker @worker1.url=01,04,08 --worker @worker2.url=79,92 --dir nation")
 	cmd.Long = "It is safe to repeat, and must be repeated after an update. Each new province's feed URL is written once, to DIR/feed-urls.\n" +
-		"docs/vi/trung-uong.md explains the setup."
+		"docs/install.md explains the setup."
 	c := newCall(f, std)
 	to := f.String("to", "", "URL of the main database for a PostgreSQL superuser"+urlForms)
 	provinces := f.String("provinces", "", "codes of the provinces to place on the main server (default: on the first run, all that no worker has)")
