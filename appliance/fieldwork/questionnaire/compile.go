@@ -85,7 +85,7 @@ var (
 	groupPattern  = regexp.MustCompile(`^(begin|end)[ _](group|repeat|lgroup|looped group|loop)\b`)
 	selectPattern = regexp.MustCompile(`^(select[ _]?(?:one|1)|select[ _]multiple|select all that apply)(?: from)? (\S+)( or[ _]other| or specify other)?$`)
 	// A default with a reference, a call or an operator is computed.
-	dynamicDefault = regexp.MustCompile(`\$\{|[\w-]\(| ([-+*|]|div|mod) |\d[+*]\d`)
+	dynamicDefault = regexp.MustCompile(`\$\{|[\pL\pN_-]\(|[+*|]| (div|mod) |(^| )[\d.]*-([^\d.]|$)`)
 	externalSource = regexp.MustCompile(`\bex:|search\(`)
 
 	simpleTypes = map[string]Type{"text": Text, "string": Text, "integer": Integer, "int": Integer, "decimal": Decimal, "date": Date, "note": Note, "calculate": Calculate}
@@ -132,6 +132,9 @@ func (c *compiler) row(r Row) {
 	}
 	if it.Name == "" && it.Type == Note {
 		it.Name = "generated_note_name_" + strconv.Itoa(r.Line)
+	}
+	if as := simpleTypes[r.Cells[bindType]]; r.Cells[bindType] != "" && as != it.Type && (as != Text || it.Type.IsNumber() || it.Type == Date) {
+		c.unsupported(r.Line, "không hỗ trợ đổi loại bằng cột bind::type", "changing a type with the column bind::type is not supported")
 	}
 	c.conditions(r, &it)
 	c.value(r, &it)
@@ -214,7 +217,7 @@ func (c *compiler) value(r Row, it *Item) {
 	if s := r.Cells["read_only"]; s != "" && constants[s] == "" {
 		c.unsupported(r.Line, "cột read_only chỉ nhận yes hoặc no", "the column read_only takes only yes or no")
 	}
-	if it.Default = r.Cells["default"]; it.Type == Date {
+	if it.Default = plainQuotes.Replace(r.Cells["default"]); it.Type == Date {
 		it.Default = strings.TrimSuffix(it.Default, " 00:00:00")
 	}
 	if dynamicDefault.MatchString(it.Default) || len(it.Default) > maxText {
@@ -229,6 +232,9 @@ func (c *compiler) value(r Row, it *Item) {
 			it.Type = Calculate
 		}
 	case locked && it.Default != "":
+		if s, ok := normalize(it.Type, it.Default, nil); ok {
+			it.Default = s
+		}
 		it.Calculate, it.Default = &Expr{Op: opString, Text: it.Default}, ""
 	case locked && it.IsQuestion(): // another program fills it in ODK
 		c.Warnings = append(c.Warnings, Reason{r.Line, i18n.Text{Vi: "câu chỉ đọc không có giá trị sẵn, nên người hỏi sẽ nhập", En: "a read-only question has no value, so the interviewer enters it"}})
@@ -251,13 +257,16 @@ func (c *compiler) list(it *Item) {
 	}
 	if c.Lists[it.List] == nil {
 		for _, r := range rows {
-			c.Lists[it.List] = append(c.Lists[it.List], Choice{Name: r.Cells["name"], Label: truncate(cmp.Or(r.Cells["label"], r.Cells["name"]), maxText)})
+			c.Lists[it.List] = append(c.Lists[it.List], Choice{Name: plainQuotes.Replace(r.Cells["name"]), Label: truncate(cmp.Or(r.Cells["label"], r.Cells["name"]), maxText)})
 		}
 	}
 	if it.Type == SelectMultiple && slices.ContainsFunc(rows, func(r Row) bool { return len(strings.Fields(r.Cells["name"])) > 1 }) {
 		c.unsupported(it.Row, "mã đáp án của câu chọn nhiều có dấu cách", "a choice of a select_multiple has a space in its name")
 	}
 	it.Filter = c.charge(it.Row, it.Filter, len(rows))
+	if it.Filter != nil && it.Filter.mayBeNumber() { // ODK takes a number for the position of a choice
+		c.unsupported(it.Row, "cột choice_filter phải là điều kiện, không phải một số", "the column choice_filter must be a condition, not a number")
+	}
 	seen := make(map[string]bool)
 	it.Filter.walk(func(e *Expr) {
 		if e.Op != opColumn || seen[e.Text] {
@@ -265,7 +274,11 @@ func (c *compiler) list(it *Item) {
 		}
 		seen[e.Text] = true
 		for i, r := range rows {
-			if text, choice := r.Cells[exactColumn+e.Text], &c.Lists[it.List][i]; text != "" {
+			text, choice := plainQuotes.Replace(r.Cells[exactColumn+e.Text]), &c.Lists[it.List][i]
+			if e.Text == "name" { // whatever its heading
+				text = choice.Name
+			}
+			if text != "" {
 				if choice.Columns == nil {
 					choice.Columns = make(map[string]string)
 				}
@@ -295,6 +308,18 @@ func (c *compiler) checkReferences() {
 		known[it.Name] = it.Name != ""
 	}
 	for _, it := range c.Items {
+		if slices.ContainsFunc(c.Lists[it.List], func(choice Choice) bool {
+			m := refPattern.FindStringSubmatch(choice.Label)
+			return m != nil && known[m[1]]
+		}) {
+			c.unsupported(it.Row, "không hỗ trợ ${…} trong đáp án", "${…} in the label of a choice is not supported")
+		}
+		for _, m := range refPattern.FindAllStringSubmatch(it.Label+it.Hint+it.Message, -1) {
+			if !known[m[1]] {
+				c.Warnings = append(c.Warnings, Reason{it.Row, i18n.Sprintf("${%s} không phải là một câu hỏi, nên sẽ để trống", "${%s} is not a question, so it is left blank", shorten(m[1]))})
+				break
+			}
+		}
 		for _, e := range it.expressions() {
 			reported := false
 			e.walk(func(e *Expr) {

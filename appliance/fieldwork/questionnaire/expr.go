@@ -54,6 +54,17 @@ func (e *Expr) valid(depth int) bool {
 	return len(e.Args) == 2 && slices.ContainsFunc(operators, func(level []string) bool { return slices.Contains(level, e.Op) })
 }
 
+// mayBeNumber reports whether e can evaluate to a number.
+func (e *Expr) mayBeNumber() bool {
+	switch e.Op {
+	case "if", "and", "or":
+		return slices.ContainsFunc(e.Args[len(e.Args)-2:], (*Expr).mayBeNumber)
+	case opNumber, opNegate, "+", "-", "*", "div", "mod", "today", "count-selected", "string-length":
+		return true
+	}
+	return false
+}
+
 // walk calls fn for each node of e, which may be nil.
 func (e *Expr) walk(fn func(*Expr)) {
 	if e != nil {
@@ -66,6 +77,8 @@ func (e *Expr) walk(fn func(*Expr)) {
 
 var (
 	tokenPattern = regexp.MustCompile(`\$\{[^}]*\}|'[^']*'|"[^"]*"|\d+\.?\d*|\.\d+|[\pL_][\pL\pN_.:-]*|!=|<=|>=|\.\.|\S`)
+	spaces       = regexp.MustCompile(`  +`) // pyxform collapses them even in strings
+	dateTime     = regexp.MustCompile(`^['"]\d{4}-\d\d-\d\dT\d`)
 	plainQuotes  = strings.NewReplacer("‘", "'", "’", "'", "“", `"`, "”", `"`, "\u00a0", " ")
 )
 
@@ -83,7 +96,7 @@ func parseExpr(source, self string, filter bool) (*Expr, i18n.Text) {
 	if len(source) > maxText {
 		return nil, tooLong
 	}
-	p := parser{tokens: tokenPattern.FindAllString(plainQuotes.Replace(source), -1), self: self, filter: filter}
+	p := parser{tokens: tokenPattern.FindAllString(spaces.ReplaceAllString(plainQuotes.Replace(source), " "), -1), self: self, filter: filter}
 	e := p.binary(0)
 	if len(p.tokens) > 0 {
 		p.unexpected(p.next())
@@ -164,9 +177,11 @@ func (p *parser) primary(t string) *Expr {
 		return &Expr{Op: opRef, Text: p.self}
 	case len(t) > 3 && t[0] == '$':
 		return &Expr{Op: opRef, Text: strings.TrimSpace(t[2 : len(t)-1])}
+	case dateTime.MatchString(t):
+		return p.fail("không hỗ trợ ngày có giờ", "dates with a time are not supported")
 	case len(t) > 1 && (t[0] == '\'' || t[0] == '"') && !strings.Contains(t, "${"): // ODK would put a path in the string
 		return &Expr{Op: opString, Text: t[1 : len(t)-1]}
-	case numberPattern.MatchString(t):
+	case numberPattern.MatchString(t) && t != "Infinity":
 		return &Expr{Op: opNumber, Text: t}
 	case p.accept("("):
 		return p.call(t)

@@ -182,6 +182,28 @@ func TestCostlyAndIncompleteRowsAreNamed(t *testing.T) {
 	}
 }
 
+// The expected results follow from the sources of pyxform 4.5.0 and ODK's engine.
+func TestPyxformConventions(t *testing.T) {
+	choices := sheet("list_name|tag|Name|label|zone|Zone\nl|x|1|Một|a|H’Leo\nl|y|2|Hai|b|Ia Grai\nref||1|Nhà ${tuoi}||\n")
+	for row, want := range map[string]string{
+		"select_one l|name = 2||": "2", "select_one l|tag = 'x'||": "1", "select_one l|Zone = 'Ia  Grai'||": "2", "select_one l|Zone = “H’Leo”||": "1",
+		"select_one l|if(zone = 'b', 1, 0)||": "file only", "select_one l|today() > '2026-01-01T00:00:00'||": "file only", "select_one ref|||": "file only",
+		"integer||2 +3|": "file only", "integer||5- 3|": "file only", "integer||-3|": "", "date||2026-01-05|": "", "text||Gia-rai|": "",
+		"text|||int": "file only", "integer|||int": "", "select_one l|||string": "12",
+	} {
+		f, got := must(Compile(sheet("name|type|choice_filter|default|bind::type\na|"+row+"\n"), choices)), ""
+		for _, c := range f.Evaluate(nil, facts).Offered(0) {
+			got += c.Name
+		}
+		if !f.Runs() {
+			got = "file only"
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", row, got, want)
+		}
+	}
+}
+
 func TestParse(t *testing.T) {
 	f := must(Compile(sheet("type|name\nselect_one yn|one\nselect_multiple yn|many\ninteger|n\ndecimal|d\ndate|day\n"), sheet(testChoices)))
 	for _, c := range [][3]string{{"one", "khong", "0"}, {"one", "x", "x"}, {"many", "1,0", "1 0"}, {"many", "Có; Không rõ, không nhớ", "1 9"},

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablereader"
 )
 
@@ -44,11 +43,6 @@ func Read(t *tablereader.Table) (*Form, error) {
 		return nil, err
 	}
 	f.Title = settings.Cells["form_title"]
-	for _, r := range survey {
-		if r.Cells[bindType] != "" {
-			f.Warnings = append(f.Warnings, Reason{r.Line, i18n.Text{Vi: "trạm bỏ qua cột bind::type, chỉ theo cột type", En: "the column bind::type is ignored; only the column type counts"}})
-		}
-	}
 	for _, w := range t.Warnings {
 		if name := strings.ToLower(w.Sheet); name == "survey" || name == "choices" || len(t.Sheets) == 1 {
 			r := Reason{}
@@ -83,12 +77,13 @@ func parseHeading(heading, defaultLanguage string) (name string, rank int) {
 	} else if name == "bind" || name == "body" || name == "control" {
 		name, language, _ = strings.Cut(language, "::")
 	}
+	alias := columnAliases[name] != "" // in the sheet choices, a column "tag" must not replace "name"
 	switch name = cmp.Or(columnAliases[name], name); {
 	case vietnamese.MatchString(language):
 		return name, 4
 	case language != "" && language == Fold(defaultLanguage):
 		return name, 3
-	case language == "":
+	case language == "" && (!alias || name != "name"):
 		return name, 2
 	}
 	return name, 1
@@ -107,9 +102,10 @@ func readSheet(s *tablereader.Sheet, language string, most int) (rows []Row) {
 	for _, r := range top[1:] {
 		row, best := Row{r.Line, make(map[string]string)}, make(map[string]int)
 		for i, c := range r.Cells[:min(len(r.Cells), len(names))] {
-			if text := strings.TrimSpace(c.Text); text != "" && !c.Merged && ranks[i] > best[names[i]] {
-				row.Cells[names[i]], best[names[i]] = text, ranks[i]
-				row.Cells[exactColumn+strings.TrimSpace(top[0].Cells[i].Text)] = text
+			if text := strings.TrimSpace(c.Text); text != "" && !c.Merged {
+				if row.Cells[exactColumn+strings.TrimSpace(top[0].Cells[i].Text)] = text; ranks[i] > best[names[i]] {
+					row.Cells[names[i]], best[names[i]] = text, ranks[i]
+				}
 			}
 		}
 		rows = append(rows, row)
