@@ -22,6 +22,7 @@ func costCommand(stdout io.Writer) *cobra.Command {
 	f.DurationVar(&o.Settle, "settle", 8*time.Second, "longest pause after which background work counts as finished")
 	f.BoolVar(&o.XLSX, "xlsx", false, "also import the exported workbook")
 	f.BoolVar(&o.OnlyImport, "only-import", false, "measure only the import page: an import, decisions and the undo")
+	f.BoolVar(&o.OnlyRound, "only-round", false, "measure only a round with everybody on its roll")
 	f.BoolVar(&o.OwnMemory, "own-memory", false, "use the settings for this machine's memory, not those for 2 GB")
 	f.StringVar(&o.Dir, "keep", "", "work in this new directory and keep it")
 	return cli.Run(cmd, func(ctx context.Context, programs []string) (err error) {

@@ -22,7 +22,11 @@ func TestCostOfATinyBook(t *testing.T) {
 	if err := run(t.Context(), []string{"cost", "--persons", "1500", "--idle", "0", "--settle", "400ms", "--xlsx", program}, &out); err != nil {
 		t.Fatal(err)
 	}
+	if err := run(t.Context(), []string{"cost", "--persons", "500", "--settle", "100ms", "--only-round", program}, &out); err != nil {
+		t.Fatal(err)
+	}
 	for _, want := range []string{
+		`(?m)^ *close the round +1 +\S+ +\d`,
 		`(?m)^ *import XLSX +1 +\S+ +\d`, `(?m)^ *second daily backup +1 +\S+ +\d`,
 		`import page until idle ÷ that of 1 +≤ 0.5 +1.00\n`, `a decision ÷ that of 1 +≤ 0.1 +1.00\n`, `undo until idle ÷ that of 1 +≤ 0.5 +1.00\n`,
 		`slip row ÷ that of 1 +≤ 0.167 +1.00\n`, `peak memory of all steps, MB +≤ 220 +\d`,

@@ -14,9 +14,8 @@ import (
 )
 
 // BenchmarkRoll reports the median CPU time of a round's page and of a page of its roll, as a multiple of a
-// household's page: unchanged, after an answer, and after a name or a birth date has changed.
-// Everybody is on the roll, and
-// half have answered. It also reports what the round adds to the live heap.
+// household's page: unchanged, and after an answer, a corrected birth date, a birth, a death and a move.
+// Everybody is on the roll, and half have answered. It also reports what the round adds to the live heap.
 func BenchmarkRoll(tb *testing.B) {
 	b, _, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1))
 	b.catchUp()
@@ -44,20 +43,26 @@ func BenchmarkRoll(tb *testing.B) {
 	cost, added := map[string]time.Duration{"opening": cpuTime() - start}, heap()-before
 	runtime.KeepAlive(answers)
 	for tb.Loop() {
-		for _, change := range []string{"", "-after-answer", "-after-name", "-after-born"} {
+		for _, change := range []string{"", "-after-answer", "-after-born", "-after-birth", "-after-death", "-after-move"} {
 			for _, page := range [][2]string{{"household", "/ho/" + b.home.String()}, {"round", "/dot/kham-2027-b"}, {"roll", "/dot/kham-2027-b/ds?trang=7"}} {
 				var times []time.Duration
 				for range 9 {
 					b.saves++
-					switch id := homes[b.saves*37%len(homes)].Members[0].ID; change {
+					home, period := homes[b.saves*37%len(homes)], population.PeriodOf(day)
+					switch id := home.Members[len(home.Members)-1].ID; change {
 					case "-after-answer":
 						b.WriteUnchecked(0, answer(id))
 					case "-after-born":
 						b.WriteUnchecked(0, population.InformationChanged{Person: id, Changed: []population.Field{population.FieldBorn},
-							To: population.Facts{Born: pagetest.Day(1960, 1, 1)}, Date: day, Period: population.PeriodOf(day)})
-					case "-after-name":
-						b.WriteUnchecked(0, population.InformationChanged{Person: id, Changed: []population.Field{population.FieldName},
-							To: population.Facts{Name: "Lê Văn Mới"}, Date: day, Period: population.PeriodOf(day)})
+							To: population.Facts{Born: pagetest.Day(1960, 1, 1)}, Date: day, Period: period})
+					case "-after-birth":
+						child := pagetest.Member("Lê Thị Nụ", population.RelChild, population.Female, day)
+						child.ID = population.NewID(99, uint32(b.saves))
+						b.WriteUnchecked(0, population.Birth{Household: home.ID, Child: child, Period: period})
+					case "-after-death":
+						b.WriteUnchecked(0, population.Death{Person: id, Date: day, Period: period})
+					case "-after-move":
+						b.WriteUnchecked(0, population.MoveInside{From: home.ID, Into: homes[(b.saves*37+500)%len(homes)].ID, Persons: []population.MemberRelation{{Person: id, Relation: 7}}, Date: day, Period: period})
 					}
 					b.catchUp()
 					before := cpuTime()

@@ -77,9 +77,10 @@ type Figures struct {
 // A Sum is the number of subjects who gave a choice, or the sum of their numbers.
 type Sum struct {
 	Sum float64 `json:"sum"`
-	Y   float64 `json:"y"`            // Sum, weighted
-	YY  float64 `json:"yy,omitempty"` // the variance of Y
-	XY  float64 `json:"xy,omitempty"` // the covariance of Y and Figures.X
+	Y   float64 `json:"y"`             // Sum, weighted
+	YY  float64 `json:"yy,omitempty"`  // the variance of Y
+	XY  float64 `json:"xy,omitempty"`  // the covariance of Y and Figures.X
+	YYY float64 `json:"yyy,omitempty"` // of a number: the third central moment of Y
 }
 
 func entry[T any](m *map[string]*T, key string) *T {
@@ -134,7 +135,7 @@ func (a Actions) Result(ctx context.Context, by access.Caller, id string) (d *De
 	return d, res, err
 }
 
-// count adds one subject. Until weigh, Sum.YY holds the sum of squares.
+// count adds one subject. Until weigh, Sum.YY and Sum.YYY hold the sums of squares and cubes.
 func (t *Tally) count(state State, questions []*questionnaire.Item, values map[string]string) {
 	t.States[state]++
 	for _, it := range questions {
@@ -157,6 +158,7 @@ func (t *Tally) count(state State, questions []*questionnaire.Item, values map[s
 		case questionnaire.Integer, questionnaire.Decimal:
 			if y, err := strconv.ParseFloat(value, 64); err == nil && math.Abs(y) < 1e15 {
 				add("", y)
+				f.Choices[""].YYY += y * y * y
 			}
 		}
 	}
@@ -189,6 +191,10 @@ func (res *Result) weigh(respondents int, sampled bool) {
 		for _, f := range t.Questions {
 			x := float64(f.N)
 			f.X, f.XX, f.Kish = w*x, covariance(x, x, x), kish*x
+			if s := f.Choices[""]; s != nil {
+				mean := s.Sum / x
+				s.YYY = kish * (w - 1) * (s.YYY - 3*mean*s.YY + 2*mean*mean*s.Sum)
+			}
 			for _, s := range f.Choices {
 				s.Y, s.YY, s.XY = w*s.Sum, covariance(s.YY, s.Sum, s.Sum), covariance(s.Sum, x, s.Sum)
 			}
@@ -222,7 +228,7 @@ func (t *Tally) Add(o *Tally) {
 		f.N, f.X, f.XX, f.Kish = f.N+g.N, f.X+g.X, f.XX+g.XX, f.Kish+g.Kish
 		for key, u := range g.Choices {
 			if s := entry(&f.Choices, key); u != nil {
-				s.Sum, s.Y, s.YY, s.XY = s.Sum+u.Sum, s.Y+u.Y, s.YY+u.YY, s.XY+u.XY
+				s.Sum, s.Y, s.YY, s.XY, s.YYY = s.Sum+u.Sum, s.Y+u.Y, s.YY+u.YY, s.XY+u.XY, s.YYY+u.YYY
 			}
 		}
 	}
@@ -267,13 +273,18 @@ func (f *Figures) Share(choice string) Estimate {
 	return e
 }
 
-// Mean returns the mean of a number, with Student's interval for the effective sample size. f may be nil.
+// Mean returns the mean of a number, with Student's interval for the effective sample size, extended on the
+// side of the longer tail. f may be nil.
 func (f *Figures) Mean() Estimate {
 	e, variance := f.ratio("")
 	if variance > 0 && f.Kish > 0 {
 		df := max(1, min(float64(f.N), f.X*f.X/f.Kish)-1)
-		half := (z95 + 2.372/df + 2.823/(df*df) + 2.556/(df*df*df)) * math.Sqrt(variance) // the series for Student's quantile
-		e.Low, e.High = e.Value-half, e.Value+half
+		t, se := z95+2.372/df+2.823/(df*df)+2.556/(df*df*df), math.Sqrt(variance) // the series for Student's quantile
+		// A sample that misses the long tail has both a wrong mean and a small variance. Only rounding takes the
+		// skewness beyond ±1.
+		skew := max(-1, min(1, f.Choices[""].YYY/math.Pow(f.X*se, 3)))
+		shift := skew * (2*z95*z95 + 1) / 6
+		e.Low, e.High = e.Value-(t-min(0, shift))*se, e.Value+(t+max(0, shift))*se
 	}
 	return e
 }

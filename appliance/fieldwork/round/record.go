@@ -174,7 +174,7 @@ func (r *Round) record(tx registrar.Batch, e population.RoundAnswered, b Batch, 
 	case err != nil:
 		return Outcome{}, err
 	case res.Status != registrar.StatusRecorded:
-		return reject(refusal(res)), nil
+		return reject(Refusal(res)), nil
 	case !counts:
 		return Outcome{Status: Superseded}, nil
 	}

@@ -20,9 +20,8 @@ type Subject struct {
 	State     State
 	Examined  bool // in a health check
 
-	recorded State // as the entries give it
-	flags    flags
-	place    int32 // of Household in the order of visits
+	flags  flags
+	number population.HouseholdNumber
 }
 
 type flags uint8
@@ -44,14 +43,6 @@ func (s Subject) IsPending() bool { return s.State == Open || s.State == Absent 
 
 // HasLeft reports whether s has died or left the commune, even after answering.
 func (s Subject) HasLeft() bool { return s.flags&hasLeft != 0 }
-
-// setState derives State. An answer outlives its subject's death or departure; nothing else does.
-func (s *Subject) setState() {
-	s.State = s.recorded
-	if s.State != Answered && (s.flags&hasLeft != 0 || s.flags&(isSelected|hasAnswers) == 0) {
-		s.State = Gone
-	}
-}
 
 // States holds the number of subjects in each State.
 type States [len(StateNames)]int
@@ -79,6 +70,21 @@ type Area struct {
 	ID       population.ID
 	Subjects []Subject // by household number; must not be modified
 	States   States
+
+	byID []int32 // indexes of Subjects
+}
+
+// set sorts list and makes it the subjects of a.
+func (a *Area) set(list []Subject) {
+	slices.SortFunc(list, func(a, b Subject) int {
+		return cmp.Or(cmp.Compare(a.number.Number, b.number.Number), cmp.Compare(a.number.Sheet, b.number.Sheet), cmp.Compare(a.Household, b.Household), cmp.Compare(a.ID, b.ID))
+	})
+	*a = Area{ID: a.ID, Subjects: list, byID: make([]int32, len(list))}
+	for i := range list {
+		a.byID[i] = int32(i)
+		a.States[list[i].State]++
+	}
+	slices.SortFunc(a.byID, func(i, j int32) int { return cmp.Compare(list[i].ID, list[j].ID) })
 }
 
 // A Roll is a round with its subjects, as of one view of the register. It does not change.
@@ -86,9 +92,11 @@ type Roll struct {
 	*Round
 	Areas []Area // by number; only those with subjects that the view shows
 
-	all         []Subject // of all areas
-	byID        []int32   // indexes of all
-	respondents int       // in all areas
+	all               []Area          // with the empty and hidden ones
+	opening, selected []population.ID // sorted; they may hold merged duplicates
+	hints             []uint16        // for each id of opening: the index in all at which find starts
+	ended             bool            // see hasEnded
+	size, respondents int             // in all areas
 }
 
 // States returns the counts of the roll's areas together.
@@ -114,30 +122,39 @@ func (r *Roll) Subjects() iter.Seq[Subject] {
 
 // Find returns the subject with the given id, if it is in one of the roll's areas.
 func (r *Roll) Find(id population.ID) (Subject, bool) {
-	if i := r.index(id); i >= 0 && slices.ContainsFunc(r.Areas, func(a Area) bool { return a.ID == r.all[i].Area }) {
-		return r.all[i], true
+	if s := r.find(id); s != nil && slices.ContainsFunc(r.Areas, func(a Area) bool { return a.ID == s.Area }) {
+		return *s, true
 	}
 	return Subject{}, false
 }
 
-func (r *Roll) index(id population.ID) int {
-	if i, ok := slices.BinarySearchFunc(r.byID, id, func(i int32, id population.ID) int { return cmp.Compare(r.all[i].ID, id) }); ok {
-		return int(r.byID[i])
+func (r *Roll) find(id population.ID) *Subject {
+	first := 0
+	if i, ok := slices.BinarySearch(r.opening, id); ok {
+		first = int(r.hints[i])
 	}
-	return -1
+	for n := range r.all {
+		a := &r.all[(first+n)%len(r.all)]
+		if i, ok := slices.BinarySearchFunc(a.byID, id, func(i int32, id population.ID) int { return cmp.Compare(a.Subjects[i].ID, id) }); ok {
+			return &a.Subjects[a.byID[i]]
+		}
+	}
+	return nil
 }
 
-// countAreas sets Areas and respondents from all.
-func (r *Roll) countAreas() {
-	r.Areas, r.respondents = nil, 0
-	for first, i := 0, 0; i < len(r.all); first = i {
-		a := Area{ID: r.all[i].Area}
-		for ; i < len(r.all) && r.all[i].Area == a.ID; i++ {
-			a.States[r.all[i].State]++
-		}
-		a.Subjects = r.all[first:i:i]
-		r.Areas, r.respondents = append(r.Areas, a), r.respondents+a.States[Answered]
+// area returns an element of r.all. It adds one for an area that the register lacks, so that no subject is lost.
+func (r *Roll) area(id population.ID) *Area {
+	i := slices.IndexFunc(r.all, func(a Area) bool { return a.ID == id })
+	if i < 0 {
+		i, r.all = len(r.all), append(r.all, Area{ID: id})
 	}
+	return &r.all[i]
+}
+
+// listAreas sets Areas, size and respondents from all.
+func (r *Roll) listAreas() {
+	r.Areas = slices.DeleteFunc(slices.Clone(r.all), func(a Area) bool { return len(a.Subjects) == 0 })
+	r.size, r.respondents = r.States().Total(), r.States()[Answered]
 }
 
 // within returns the part of r that v shows.

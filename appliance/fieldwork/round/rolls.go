@@ -3,7 +3,8 @@ package round
 import (
 	"cmp"
 	"context"
-	"net/url"
+	"errors"
+	"maps"
 	"slices"
 	"sync"
 
@@ -11,6 +12,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 )
 
 // Rolls computes the rolls of rounds, and caches the latest. It is safe for concurrent use.
@@ -33,8 +35,8 @@ type cachedRoll struct {
 
 const (
 	maxCachedRolls    = 32
-	maxCachedSubjects = 400_000 // of 44 bytes each
-	maxFollowed       = 5000    // more changed entries than this rebuild a roll
+	maxCachedSubjects = 320_000 // of 62 bytes each
+	maxFollowed       = 5000    // more changed entries or subjects than this rebuild a roll
 )
 
 // Select returns the sorted ids of the subjects that meet the condition of d's roll today, or on its closing
@@ -53,9 +55,20 @@ func (c *Rolls) Select(ctx context.Context, v *register.View, d *Definition, tod
 			err = i18n.NewError("Điều kiện chọn không khớp với đối tượng của đợt.", "The roll's question is not about the round's kind of subject.")
 		}
 	}
+	if _, ok := errors.AsType[*i18n.Error](err); ok {
+		return nil, conditionError{err}
+	}
 	slices.Sort(ids)
 	return slices.Compact(ids), err
 }
+
+type conditionError struct{ error }
+
+func (e conditionError) Unwrap() error { return e.error }
+
+// IsBadCondition reports whether err says that a roll's condition cannot be evaluated, for instance because it names a
+// hamlet that no longer exists. Such an error wraps an *i18n.Error.
+func IsBadCondition(err error) bool { return errors.As(err, new(conditionError)) }
 
 func earlier(a, b population.Date) population.Date {
 	if b.IsZero() || a.Days() < b.Days() {
@@ -78,8 +91,9 @@ func (c *Rolls) Of(ctx context.Context, v *register.View, id string, today popul
 	var err error
 	if old.Roll != nil && old.level == now.level && old.seq <= now.seq && !whole.ChangesExceed(old.seq, maxFollowed) {
 		now.Roll, err = c.follow(ctx, whole, old, today)
-	} else {
-		now.Roll, err = c.build(ctx, whole, id, today, nil, nil)
+	}
+	if now.Roll == nil && err == nil {
+		now.Roll, err = c.build(ctx, whole, id, today)
 	}
 	if err = cmp.Or(err, whole.Err()); err != nil {
 		return nil, err
@@ -88,8 +102,8 @@ func (c *Rolls) Of(ctx context.Context, v *register.View, id string, today popul
 		c.cache = slices.Delete(c.cache, i, i+1)
 	}
 	c.cache = append(c.cache, now)
-	for i, size := len(c.cache)-2, len(now.all); i >= 0; i-- {
-		if size += len(c.cache[i].all); size > maxCachedSubjects || len(c.cache)-i > maxCachedRolls {
+	for i, size := len(c.cache)-2, now.size; i >= 0; i-- {
+		if size += c.cache[i].size; size > maxCachedSubjects || len(c.cache)-i > maxCachedRolls {
 			c.cache = slices.Delete(c.cache, 0, i+1)
 			break
 		}
@@ -97,210 +111,126 @@ func (c *Rolls) Of(ctx context.Context, v *register.View, id string, today popul
 	return now.within(v), nil
 }
 
-// follow brings a cached roll up to date. After answers alone, it reads only their subjects.
-func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, today population.Date) (*Roll, error) {
-	changed, rebuild := make(map[population.ID]bool), old.day != today
-	plain := old.isPlain()
-	err := v.ChangesSince(old.seq, func(ch register.Change) bool {
-		if plain && keepsPlainRolls(ch.Entry) {
-			return true
-		}
-		for _, ref := range ch.Refs {
-			switch ref.Type {
-			case population.TypeAnswers, population.TypeHealth, population.TypePerson:
-				changed[ref.ID], changed[canonical(v, ref.ID)] = true, true
-				rebuild = rebuild || ref.Type == population.TypePerson || ref.Type == population.TypeHealth && !plain
-			case population.TypeOperation, population.TypeMonth, population.TypeUser, population.TypePhone:
-			default:
-				rebuild = true
-			}
-		}
-		return true
-	})
-	if err != nil || !rebuild && len(changed) == 0 {
-		return old.Roll, err
-	}
-	if !rebuild {
-		next := *old.Roll
-		next.all = slices.Clone(next.all)
-		for id := range changed {
-			if i := next.index(id); i >= 0 {
-				next.readEntries(v, &next.all[i])
-				next.all[i].setState()
-				rebuild = rebuild || next.all[i].flags&(wasListed|isSelected|hasAnswers) == 0
-			} else {
-				rebuild = rebuild || len(next.history(v, id).answers) > 0
-			}
-		}
-		if !rebuild {
-			next.countAreas()
-			return &next, nil
-		}
-	}
-	return c.build(ctx, v, old.ID, today, old.Roll, changed)
+// hasEnded reports whether the round's last day has passed, after which arrivals, deaths and departures do not change the roll.
+func (r *Round) hasEnded(today population.Date) bool {
+	return !r.IsOpen() || today.Days() > r.Closes.Days()
 }
 
-// isPlain reports whether only the sex, age and residence of persons decide who is on the roll.
-func (r *Round) isPlain() bool {
-	params, err := url.ParseQuery(r.Question)
-	for _, name := range []string{"birth-year", "age", "sex"} {
-		params.Del(name)
-	}
-	if params.Get("subject") == "persons" {
-		params.Del("subject")
-	}
-	return r.Sample > 0 || !r.IsOpen() || r.List == "" && err == nil && len(params) == 0
-}
-
-// keepsPlainRolls reports whether e changes nothing that a plain roll depends on.
-func keepsPlainRolls(e population.Entry) bool {
-	switch e := e.(type) {
-	case population.Marriage, population.Divorce, population.HeadChanged, population.HouseholdVerified:
-		return true
-	case population.InformationChanged:
-		return !slices.ContainsFunc(e.Changed, func(f population.Field) bool {
-			return f == population.FieldSex || f == population.FieldBorn || f == population.FieldResidence
-		})
-	}
-	return false
-}
-
-// readEntries sets the fields of s that come from its answers and health checks.
-func (r *Round) readEntries(v *register.View, s *Subject) {
-	h := r.history(v, s.ID)
-	s.recorded, s.Examined = r.state(h), h.check.Seq != 0
-	if s.flags &^= hasAnswers; len(h.answers) > 0 {
-		s.flags |= hasAnswers
-	}
-}
-
-// build computes a roll. It copies from old, if there is one, what the entries say of unchanged subjects.
-func (c *Rolls) build(ctx context.Context, v *register.View, id string, today population.Date, old *Roll, changed map[population.ID]bool) (*Roll, error) {
+// build computes a roll.
+func (c *Rolls) build(ctx context.Context, v *register.View, id string, today population.Date) (*Roll, error) {
 	round, err := Find(v, id)
 	if err != nil {
 		return nil, err
 	}
-	opening := listed(v, round.openSeq)
-	selected := opening
+	r := &Roll{Round: round, opening: listed(v, round.openSeq), ended: round.hasEnded(today)}
 	switch {
 	case round.Sample > 0:
+		r.selected = r.opening
 	case !round.IsOpen():
-		selected = listed(v, round.closeSeq)
+		r.selected = listed(v, round.closeSeq)
 	default:
-		if selected, err = c.Select(ctx, v, round.Definition, today); err != nil {
+		if r.selected, err = c.Select(ctx, v, round.Definition, today); err != nil {
 			return nil, err
 		}
 	}
-	withAnswers := canonicalSet(v, v.IDsWithEntries(population.TypeAnswers))
-	var withChecks []population.ID
-	if round.CheckYear != 0 {
-		withChecks = canonicalSet(v, v.IDsWithEntries(population.TypeHealth))
+	byArea, err := r.readAll(ctx, v)
+	for _, a := range v.Areas() {
+		r.all = append(r.all, Area{ID: a.ID})
 	}
-	opening, selected = canonicalSet(v, opening), canonicalSet(v, selected)
-	has := func(set []population.ID, id population.ID) bool {
-		_, ok := slices.BinarySearch(set, id)
-		return ok
+	for _, id := range slices.Sorted(maps.Keys(byArea)) {
+		r.area(id).set(slices.Clone(byArea[id])) // without the spare capacity
+		delete(byArea, id)
 	}
-
-	r := &Roll{Round: round, all: make([]Subject, 0, max(len(opening), len(selected)))}
-	// After the last day, neither arrivals nor deaths and departures change the roll.
-	last := earlier(round.Closes, round.Closed)
-	ended := today.Days() > last.Days() || !round.IsOpen()
-	afterEnd := func(d population.Date) bool { return ended && d.After(last) == population.Yes }
-	add := func(s Subject, arrived population.Date, left bool, leftOn population.Date) {
-		if has(opening, s.ID) {
-			s.flags |= wasListed
-		}
-		if has(selected, s.ID) && (s.flags&wasListed != 0 || !afterEnd(arrived)) || s.flags&wasListed != 0 && left {
-			s.flags |= isSelected
-		}
-		if left && !afterEnd(leftOn) {
-			s.flags |= hasLeft
-		}
-		if i := old.indexUnlessChanged(s.ID, changed); i >= 0 {
-			s.recorded, s.Examined, s.flags = old.all[i].recorded, old.all[i].Examined, s.flags|old.all[i].flags&hasAnswers
-		} else if has(withAnswers, s.ID) || s.flags&(wasListed|isSelected) != 0 && has(withChecks, s.ID) {
-			round.readEntries(v, &s)
-		}
-		if s.setState(); s.flags&(wasListed|isSelected|hasAnswers) != 0 {
-			r.all = append(r.all, s)
-		}
-	}
-	homes, err := readHomes(v)
-	if err != nil {
-		return nil, err
-	}
-	if round.Households {
-		for _, h := range homes {
-			add(Subject{ID: h.id, Household: h.id, Area: h.area, place: h.place}, h.opened, h.closed, population.Date{})
-		}
-	} else {
-		err = v.PersonSummaries(func(p *population.Person) bool {
-			stay := p.LastStay()
-			i, ok := slices.BinarySearchFunc(homes, stay.Household, func(h home, id population.ID) int { return cmp.Compare(h.id, id) })
-			if ok && v.MergedInto(p.ID) == 0 {
-				s := Subject{ID: p.ID, Household: stay.Household, Area: homes[i].area, Born: p.Born, Sex: p.Sex, place: homes[i].place}
-				add(s, p.Stays[0].From, !p.Active(), stay.To)
+	r.hints = make([]uint16, len(r.opening))
+	for n, a := range r.all {
+		for _, s := range a.Subjects {
+			if i, ok := slices.BinarySearch(r.opening, s.ID); ok {
+				r.hints[i] = uint16(n)
 			}
-			return ctx.Err() == nil
-		})
+		}
 	}
-	r.sort()
-	r.countAreas()
+	r.listAreas()
 	return r, cmp.Or(err, ctx.Err())
 }
 
-func (r *Roll) indexUnlessChanged(id population.ID, changed map[population.ID]bool) int {
-	if r == nil || changed[id] {
-		return -1
+// readAll returns the subjects of r by area.
+func (r *Roll) readAll(ctx context.Context, v *register.View) (map[population.ID][]Subject, error) {
+	byArea, withAnswers := make(map[population.ID][]Subject), v.IDsWithEntries(population.TypeAnswers)
+	var withChecks []population.ID
+	if r.CheckYear != 0 {
+		withChecks = v.IDsWithEntries(population.TypeHealth)
 	}
-	return r.index(id)
+	add := func(id population.ID, p *population.Person, h home) {
+		if s, ok := r.subject(v, p, h, has(v, withAnswers, id), has(v, withChecks, id)); ok {
+			byArea[s.Area] = append(byArea[s.Area], s)
+		}
+	}
+	var homes []home // in id order
+	err := v.Households(func(h *population.Household) bool {
+		homes = append(homes, homeOf(h))
+		return true
+	})
+	if err != nil || r.Households {
+		for _, h := range homes {
+			add(h.id, nil, h)
+		}
+		return byArea, err
+	}
+	return byArea, v.PersonSummaries(func(p *population.Person) bool {
+		if i, ok := slices.BinarySearchFunc(homes, p.LastStay().Household, func(h home, id population.ID) int { return cmp.Compare(h.id, id) }); ok {
+			add(p.ID, p, homes[i])
+		}
+		return ctx.Err() == nil
+	})
 }
 
-// sort puts the subjects in the order of visits.
-func (r *Roll) sort() {
-	slices.SortFunc(r.all, func(a, b Subject) int { return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.ID, b.ID)) })
-	r.byID = make([]int32, len(r.all))
-	for i := range r.byID {
-		r.byID[i] = int32(i)
+// subject returns the subject for a member of h, or for h if p is nil, and reports whether it is on the roll. answers
+// and checks say whether it may have such entries.
+func (r *Roll) subject(v *register.View, p *population.Person, h home, answers, checks bool) (Subject, bool) {
+	s := Subject{ID: h.id, Household: h.id, Area: h.area, number: h.number}
+	arrived, left, leftOn := h.opened, h.closed, population.Date{}
+	if p != nil {
+		s.ID, s.Born, s.Sex = p.ID, p.Born, p.Sex
+		arrived, left, leftOn = p.Stays[0].From, !p.Active(), p.LastStay().To
 	}
-	slices.SortFunc(r.byID, func(a, b int32) int { return cmp.Compare(r.all[a].ID, r.all[b].ID) })
+	afterEnd := func(d population.Date) bool { return r.ended && d.After(earlier(r.Closes, r.Closed)) == population.Yes }
+	if has(v, r.opening, s.ID) {
+		s.flags |= wasListed
+	}
+	if has(v, r.selected, s.ID) && (s.flags&wasListed != 0 || !afterEnd(arrived)) || s.flags&wasListed != 0 && left {
+		s.flags |= isSelected
+	}
+	if left && !afterEnd(leftOn) {
+		s.flags |= hasLeft
+	}
+	if answers || checks && s.flags&(wasListed|isSelected) != 0 {
+		h := r.history(v, s.ID)
+		if s.State, s.Examined = r.state(h), h.check.Seq != 0; len(h.answers) > 0 {
+			s.flags |= hasAnswers
+		}
+	}
+	// An answer outlives its subject's death or departure; nothing else does.
+	if s.State != Answered && (s.HasLeft() || s.flags&(isSelected|hasAnswers) == 0) {
+		s.State = Gone
+	}
+	return s, s.flags&(wasListed|isSelected|hasAnswers) != 0 && v.MergedInto(s.ID) == 0
 }
 
-// canonicalSet replaces the merged duplicates in ids, and sorts them.
-func canonicalSet(v *register.View, ids []population.ID) []population.ID {
-	for i, id := range ids {
-		ids[i] = canonical(v, id)
+// has reports whether a sorted set holds id or a duplicate that was merged into it.
+func has(v *register.View, set []population.ID, id population.ID) bool {
+	in := func(id population.ID) bool {
+		_, ok := slices.BinarySearch(set, id)
+		return ok
 	}
-	slices.Sort(ids)
-	return ids
+	return in(id) || len(v.Duplicates(id)) > 0 && slices.ContainsFunc(timeline.MergedIDs(v, id), in)
 }
 
+// home holds the fields of a household that a roll needs.
 type home struct {
 	id, area population.ID
 	number   population.HouseholdNumber
 	opened   population.Date
 	closed   bool
-	place    int32
 }
 
-// readHomes returns all households in id order, with their places in the order of visits.
-func readHomes(v *register.View) (homes []home, err error) {
-	areas := make(map[population.ID]int)
-	for i, a := range v.Areas() {
-		areas[a.ID] = i
-	}
-	err = v.Households(func(h *population.Household) bool {
-		homes = append(homes, home{id: h.ID, area: h.Area, number: h.Number, opened: h.Opened, closed: h.Closed, place: int32(areas[h.Area])})
-		return true
-	})
-	slices.SortFunc(homes, func(a, b home) int {
-		return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.area, b.area), cmp.Compare(a.number.Number, b.number.Number),
-			cmp.Compare(a.number.Sheet, b.number.Sheet), cmp.Compare(a.id, b.id))
-	})
-	for i := range homes {
-		homes[i].place = int32(i)
-	}
-	slices.SortFunc(homes, func(a, b home) int { return cmp.Compare(a.id, b.id) })
-	return homes, err
-}
+func homeOf(h *population.Household) home { return home{h.ID, h.Area, h.Number, h.Opened, h.Closed} }

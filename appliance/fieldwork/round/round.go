@@ -130,13 +130,16 @@ func (a Actions) Open(ctx context.Context, by access.Caller, d *Definition) (ope
 	return a.change(ctx, by, e, ids, func(r *Round) bool { return r == nil })
 }
 
-// Close ends a round and fixes its roll. Closing a closed round does nothing.
+// Close ends a round and fixes its roll: that of the opening, if its condition cannot be evaluated.
+// Closing a closed round does nothing.
 func (a Actions) Close(ctx context.Context, by access.Caller, id string) error {
 	var ids []population.ID
 	err := a.Read(ctx, by, access.Write, func(v *register.View) error {
 		r, err := Find(v, id)
 		if err == nil && r.Sample == 0 {
-			ids, err = a.Rolls.Select(ctx, v, r.Definition, a.Today)
+			if ids, err = a.Rolls.Select(ctx, v, r.Definition, a.Today); IsBadCondition(err) {
+				ids, err = listed(v, r.openSeq), v.Err()
+			}
 		}
 		return err
 	})
@@ -178,7 +181,7 @@ func (a Actions) change(ctx context.Context, by access.Caller, e population.Roun
 		}
 		res, err := b.Record(cmd)
 		if err == nil && res.Status != registrar.StatusRecorded {
-			err = &i18n.Error{Text: refusal(res)}
+			err = &i18n.Error{Text: Refusal(res)}
 		}
 		return err
 	})
@@ -192,12 +195,13 @@ const confirmation = "đợt rà soát"
 // recognized by their content instead.
 func newKey() registrar.Key { return registrar.OperationKey(0, 1+rand.Uint64N(1<<55)) }
 
-func refusal(res registrar.Result) i18n.Text {
+// Refusal says why the rules refused a command.
+func Refusal(res registrar.Result) i18n.Text {
 	f := res.Findings[max(0, slices.IndexFunc(res.Findings, func(f rules.Finding) bool { return f.Hard }))]
 	return i18n.Text{Vi: rules.FindingText(f, "vi"), En: rules.FindingText(f, "en")}
 }
 
-// listed returns the roll that was stored with the opening or closing entry seq.
+// listed returns the sorted roll that was stored with the opening or closing entry seq.
 func listed(v *register.View, seq uint64) (ids []population.ID) {
 	for _, n := range v.CommandSeqs(seq) {
 		e, _ := v.OriginalEntry(n).(population.RoundChanged)
@@ -205,5 +209,6 @@ func listed(v *register.View, seq uint64) (ids []population.ID) {
 			ids = append(ids, part.Subjects...)
 		}
 	}
+	slices.Sort(ids)
 	return ids
 }

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -296,6 +297,22 @@ func TestSampleIsFixedAndClosingFixesRoll(t *testing.T) {
 	}
 }
 
+func TestClosingWithoutCondition(t *testing.T) {
+	w, d := newWorld(t, 1), Template(HealthCheck, 2026)
+	w.arrive(0, 1950)
+	w.open(d)
+	w.record(Batch{Round: d.ID, Answers: []Answer{{Subject: w.arrive(0, 1951), State: Refused}}}, Recorded)
+	w.Rolls.Ask = func(ctx context.Context, v *register.View, _ string, day population.Date) ([]population.ID, bool, error) {
+		return query.SubjectIDs(ctx, v, "hamlet=Mất", day)
+	}
+	if err := w.Close(t.Context(), w.officer, d.ID); err != nil {
+		t.Fatal(err)
+	}
+	if roll, _ := w.count(w.Rolls, d.ID, nil); roll.IsOpen() || roll.States() != (States{Open: 1, Refused: 1}) {
+		t.Errorf("got %v, want a closed roll with one open and one refused", roll.States())
+	}
+}
+
 func TestLongRollIsStored(t *testing.T) {
 	w, want := newWorld(t, 1), make([]population.ID, 150_000)
 	for i := range want {
@@ -348,14 +365,21 @@ func TestReplayAfterRestore(t *testing.T) {
 }
 
 func TestIntervalsCoverTruth(t *testing.T) {
+	t.Run("binary", func(t *testing.T) { testCoverage(t, func(*rand.Rand) int { return 1 }) })
+	t.Run("skewed", func(t *testing.T) { testCoverage(t, func(rnd *rand.Rand) int { return 1 + int(20*rnd.ExpFloat64()) }) })
+}
+
+// testCoverage samples communes in which some persons have a positive amount and the others 0.
+func testCoverage(t *testing.T, amount func(*rand.Rand) int) {
 	rnd := rand.New(rand.NewPCG(5, 9))
 	questions := []*questionnaire.Item{{Name: "a", Type: questionnaire.SelectOne}, {Name: "n", Type: questionnaire.Integer}}
-	var communes [][]int // 1 or 0 for each person
-	var yes, all float64
+	var communes [][]int // the amount of each person
+	var yes, total, all float64
 	for _, size := range []int{90, 150, 400, 700, 1200, 2500, 5000, 9000} {
 		persons, share := make([]int, size), 0.1+0.5*rnd.Float64()
 		for i := range int(share * float64(size)) {
-			persons[i], yes = 1, yes+1
+			persons[i], yes = amount(rnd), yes+1
+			total += float64(persons[i])
 		}
 		communes, all = append(communes, persons), all+float64(size)
 	}
@@ -368,8 +392,7 @@ func TestIntervalsCoverTruth(t *testing.T) {
 			for i := range n {
 				j := i + rnd.IntN(len(persons)-i)
 				persons[i], persons[j] = persons[j], persons[i]
-				value := []string{"0", "1"}[persons[i]]
-				res.Total.count(Answered, questions, map[string]string{"a": value, "n": value})
+				res.Total.count(Answered, questions, map[string]string{"a": strconv.Itoa(min(1, persons[i])), "n": strconv.Itoa(persons[i])})
 			}
 			res.weigh(n, true)
 			sum.Add(res)
@@ -377,7 +400,7 @@ func TestIntervalsCoverTruth(t *testing.T) {
 		if e := sum.Total.Questions["a"].Share("1"); e.Low <= yes/all && yes/all <= e.High {
 			shares++
 		}
-		if e := sum.Total.Questions["n"].Mean(); e.Low <= yes/all && yes/all <= e.High {
+		if e := sum.Total.Questions["n"].Mean(); e.Low <= total/all && total/all <= e.High {
 			means++
 		}
 	}

@@ -5,26 +5,39 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
 )
 
-// SubjectIDs returns the persons or households of a register that an encoded question counts, if day is today.
-// For a question about events, it returns their persons, each once per event.
+// SubjectIDs returns the sorted persons or households of a register that an encoded question counts, if day is today.
+// For a question about events, it returns their persons.
 func SubjectIDs(ctx context.Context, v *register.View, question string, day population.Date) (ids []population.ID, households bool, err error) {
 	q, err := ParseQuery(question)
 	if err != nil {
 		return nil, false, err
 	}
 	q.Rows, q.Column = nil, ""
-	s, err := Select(ctx, StationSource(v, day, "", ""), q, Cell{})
+	p, err := newPlan(ctx, StationSource(v, day, "", ""), q, false)
 	if err != nil {
 		return nil, false, err
 	}
-	ids = make([]population.ID, s.Len())
-	for i := range ids {
-		item := s.At(i)
-		if ids[i] = item.Person; q.Subject == Households {
-			ids[i] = item.Household
+	// A roll asks again after each change, so this marks indexes instead of building and sorting a Selection.
+	s, f := &scanner{plan: p}, p.region.Books[0].Facts
+	all, current := f.Persons, &s.person
+	if households = q.Subject == Households; households {
+		all, current = f.Households, &s.household
+	}
+	counted, n := make([]bool, len(all)), 0
+	s.visit = func(_ *facts.Traits, _ *slot, _ int, undecided bool) {
+		if !undecided {
+			counted[*current], n = true, n+1
 		}
 	}
-	return ids, q.Subject == Households, nil
+	err = s.run(ctx)
+	ids = make([]population.ID, 0, n)
+	for i, id := range all {
+		if counted[i] {
+			ids = append(ids, id)
+		}
+	}
+	return ids, households, err
 }

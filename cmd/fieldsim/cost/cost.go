@@ -16,6 +16,7 @@ type Options struct {
 	Settle     time.Duration // limits the pause after which background work counts as finished
 	XLSX       bool          // also import the exported workbook
 	OnlyImport bool          // measure only the import page
+	OnlyRound  bool          // measure a round, which released binaries lack, instead of most other steps
 	OwnMemory  bool          // do not simulate a PC with 2 GB
 	Log        io.Writer     // receives each step's CPU time as it ends
 }

@@ -47,7 +47,10 @@ func (s *setup) aged(from, to int, keep func(row []string) bool) (rows [][]strin
 func (r *run) measure() error {
 	r.err = os.MkdirAll(filepath.Join(r.dir, "daily"), 0o700)
 	r.client.Jar, _ = cookiejar.New(nil) // never fails
-	if r.importPage(); r.OnlyImport {
+	if !r.OnlyRound {
+		r.importPage()
+	}
+	if r.OnlyImport {
 		return r.err
 	}
 	defer r.stop(syscall.SIGKILL)
@@ -79,6 +82,10 @@ func (r *run) measure() error {
 	var found [40]string
 	r.step("search by number", "page number", len(found), func(i int) { found[i] = r.open("/tim?q="+adults[i][colNumber], nil) })
 	r.step("household page", "page household", len(found), func(i int) { r.open("/ho/"+r.linkedID(found[i], "/ho/"), nil) })
+	if r.OnlyRound {
+		r.round(found[:5])
+		return r.err
+	}
 	get("report page, month", "page count", 10, "/thang?ky="+month)
 	get("report page, year", "page count", 10, "/thang?ky="+month[:4])
 	get("page before signing", "page", 3, "/thang/khoa?ky="+opened.Format("2006-01"))

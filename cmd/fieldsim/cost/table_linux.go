@@ -31,7 +31,7 @@ func writeTable(out io.Writer, runs []*run, floor map[string]float64) error {
 	fmt.Fprintln(w)
 	line("CPU time", "target", func(i int, _ *run) string { return strconv.Itoa(i) })
 	target := func(name, limit string, value func(*run) float64) {
-		if runs[0].OnlyImport && !(value(runs[0]) > 0) {
+		if (runs[0].OnlyImport || runs[0].OnlyRound) && !(value(runs[0]) > 0) {
 			return
 		}
 		line(name, limit, func(_ int, r *run) string { return number(value(r)) })

@@ -1,0 +1,133 @@
+package round
+
+import (
+	"context"
+	"net/url"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// follow brings a cached roll up to date by reading only the subjects that have changed. It returns nil if the roll
+// must be rebuilt.
+func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, today population.Date) (*Roll, error) {
+	changed, homes := make(map[population.ID]bool), make(map[population.ID]*population.Household)
+	rebuild, reselect, plain := old.ended != old.hasEnded(today), old.day != today, old.isPlain()
+	err := v.ChangesSince(old.seq, func(ch register.Change) bool {
+		for _, seq := range ch.Affected { // such a merge does not refer to the record that remains
+			e, _ := v.OriginalEntry(seq).(population.ScopeCorrection)
+			rebuild = rebuild || e.Canonical != 0 && seq != ch.Seq
+		}
+		for _, ref := range ch.Refs {
+			switch ref.Type {
+			case population.TypeAnswers, population.TypeHealth, population.TypePerson:
+				changed[ref.ID], changed[canonical(v, ref.ID)] = true, true
+				reselect = reselect || ref.Type == population.TypePerson || ref.Type == population.TypeHealth && !plain
+			case population.TypeHousehold:
+				changed[ref.ID], homes[ref.ID], reselect = true, v.Household(ref.ID), true
+			case population.TypeRounds:
+				r, _ := status(v, old.ID)
+				rebuild = rebuild || r == nil || r.openSeq != old.openSeq || r.closeSeq != old.closeSeq
+			case population.TypeArea:
+				rebuild = true
+			case population.TypeOperation, population.TypeMonth, population.TypeUser, population.TypePhone:
+			default:
+				reselect = true
+			}
+		}
+		return !rebuild
+	})
+	if err != nil || rebuild {
+		return nil, err
+	}
+	next := *old.Roll
+	if reselect && next.Sample == 0 && next.IsOpen() {
+		if next.selected, err = c.Select(ctx, v, next.Definition, today); err != nil {
+			return nil, err
+		}
+		diff(old.selected, next.selected, func(id population.ID) { changed[canonical(v, id)] = true })
+	}
+	if next.markMoved(homes, changed); len(changed) > maxFollowed {
+		return nil, nil
+	} else if len(changed) > 0 {
+		next.reread(v, changed)
+	}
+	return &next, nil
+}
+
+// isPlain reports whether only the sex, age and residence of persons decide who is on the roll.
+func (r *Round) isPlain() bool {
+	params, err := url.ParseQuery(r.Question)
+	for _, name := range []string{"birth-year", "age", "sex"} {
+		params.Del(name)
+	}
+	if params.Get("subject") == "persons" {
+		params.Del("subject")
+	}
+	return r.List == "" && err == nil && len(params) == 0
+}
+
+// diff calls fn for each id that is in only one of two sorted sets.
+func diff(a, b []population.ID, fn func(population.ID)) {
+	for len(a) > 0 || len(b) > 0 {
+		if len(a) == 0 || len(b) > 0 && b[0] < a[0] {
+			a, b = b, a
+		}
+		if len(b) > 0 && a[0] == b[0] {
+			b = b[1:]
+		} else {
+			fn(a[0])
+		}
+		a = a[1:]
+	}
+}
+
+// markMoved adds to changed the subjects whose household is in homes and has another area or number.
+func (r *Roll) markMoved(homes map[population.ID]*population.Household, changed map[population.ID]bool) {
+	if len(homes) == 0 {
+		return
+	}
+	var maybe [1 << 12]bool // by the end of the id; it spares most subjects the lookup
+	for id := range homes {
+		maybe[id%(1<<12)] = true
+	}
+	for _, a := range r.all {
+		for i := range a.Subjects {
+			if s := &a.Subjects[i]; maybe[s.Household%(1<<12)] {
+				if h, ok := homes[s.Household]; ok && (h == nil || h.Area != s.Area || h.Number != s.number) {
+					changed[s.ID] = true
+				}
+			}
+		}
+	}
+}
+
+// reread replaces the changed subjects. It copies only their areas, and shares the others with the roll that r is a copy of.
+func (r *Roll) reread(v *register.View, changed map[population.ID]bool) {
+	fresh := make(map[population.ID][]Subject) // by area
+	for id := range changed {
+		if s := r.find(id); s != nil {
+			fresh[s.Area] = nil
+		}
+	}
+	for id := range changed {
+		p, household := v.Person(id), id
+		if (p == nil) != r.Households {
+			continue
+		} else if p != nil {
+			household = p.LastStay().Household
+		}
+		if h := v.Household(household); h != nil {
+			if s, ok := r.subject(v, p, homeOf(h), true, true); ok {
+				fresh[s.Area] = append(fresh[s.Area], s)
+			}
+		}
+	}
+	r.all = slices.Clone(r.all)
+	for id, list := range fresh {
+		a := r.area(id)
+		a.set(append(slices.DeleteFunc(slices.Clone(a.Subjects), func(s Subject) bool { return changed[s.ID] }), list...))
+	}
+	r.listAreas()
+}
