@@ -15,33 +15,36 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Certificate holds the fields of a birth or death certificate that the register needs.
+// Certificate holds the fields of a birth or death certificate, or of a health check, that the register needs.
 type Certificate struct {
-	Kind      string          `json:"kind"` // Birth or Death
+	Kind      string          `json:"kind"` // Birth, Death or Check
 	Number    string          `json:"number,omitempty"`
 	Date      population.Date `json:"date,omitzero"`
 	Time      string          `json:"time,omitempty"`  // HHmm; it tells twins apart
 	Place     population.Code `json:"place,omitempty"` // code of the place of birth or death; 0 if unknown
-	Person    Person          `json:"person"`          // the mother or the deceased
+	Person    Person          `json:"person"`
 	Child     Child           `json:"child,omitzero"`
 	Signature Signature       `json:"signature"`
 	Unread    []string        `json:"unread,omitempty"` // fields that are invalid, or required and missing
 
-	OldTag bool `json:"old_tag,omitempty"` // Person.Number is from SO_CMND_NND, which Mark omits
+	Facility string `json:"facility,omitempty"` // of a Check: the clinic's code
+	OldTag   bool   `json:"old_tag,omitempty"`  // Person.Number is from SO_CMND_NND, which Mark omits
 }
 
 // Values of Certificate.Kind.
 const (
 	Birth = "birth"
 	Death = "death"
+	Check = "health_check"
 )
 
-// Person identifies the mother or the deceased on a certificate.
+// Person identifies the mother, the deceased or the examined person.
 type Person struct {
 	Name      string          `json:"name"`
 	Born      population.Date `json:"born,omitzero"`
 	Number    string          `json:"number,omitempty"`
 	Insurance string          `json:"insurance,omitempty"` // see population.InsuranceCore
+	Sex       string          `json:"sex,omitempty"`       // of a Check: male, female
 }
 
 // Child describes the newborn on a birth certificate.
@@ -109,11 +112,13 @@ func (l layout) read(el *etree.Element) Certificate {
 	return p
 }
 
+var sexes = map[string]string{"1": "male", "2": "female"}
+
 // unnamed matches the placeholders, without diacritics, that hospitals write for an unnamed child.
 var unnamed = regexp.MustCompile(`^((chua|khong) (dat|co)( ten)?$|(con (ba|cua|me|san phu)|cb) |(be )?(trai|gai)$|$)`)
 
 func (f *fields) child(name string) Child {
-	c := Child{Sex: map[string]string{"1": "male", "2": "female"}[f.text("GIOI_TINH_CON")], Father: f.name("HO_TEN_CHA"), Weight: f.count("CAN_NANG_CON"),
+	c := Child{Sex: sexes[f.text("GIOI_TINH_CON")], Father: f.name("HO_TEN_CHA"), Weight: f.count("CAN_NANG_CON"),
 		Together: max(1, f.count("SO_CON")), NoneLives: f.text("SO_CON_SONG") == "0", Surrogate: f.text("HOTEN_MTH") != ""}
 	f.want("GIOI_TINH_CON", c.Sex != "")
 	if !unnamed.MatchString(population.PlainNameKey(f.text(name))) {

@@ -21,6 +21,7 @@ import (
 const (
 	MaxFile         = 16 << 20 // bytes of a file, and of a ZIP's uncompressed contents
 	MaxCertificates = 500
+	MaxChecks       = 10_000
 	maxNodes        = 50_000 // approximate limit on the elements of one XML document
 	maxDepth        = 16
 )
@@ -57,7 +58,7 @@ func Read(r io.Reader) (certs []Certificate, err error) {
 		return nil, err
 	case len(certs) == 0:
 		return nil, ErrNoCertificate
-	case len(certs) > MaxCertificates:
+	case tooMany(certs):
 		return nil, ErrTooLarge
 	}
 	return certs, nil
@@ -74,7 +75,7 @@ func readZIP(b []byte) (certs []Certificate, _ error) {
 		if !strings.EqualFold(path.Ext(name), ".xml") || strings.HasPrefix(name, "._") { // the latter are macOS metadata
 			continue
 		}
-		if f.UncompressedSize64 > left || len(certs) > MaxCertificates { // package zip reads no more than is stated
+		if f.UncompressedSize64 > left || len(certs) > MaxCertificates+MaxChecks { // package zip reads no more than is stated
 			return nil, ErrTooLarge
 		}
 		left -= f.UncompressedSize64
@@ -107,6 +108,9 @@ func readXML(b []byte, outer bool) (certs []Certificate, _ error) {
 		return nil, err
 	}
 	seals := signaturesOf(doc)
+	if outer && doc.Root().Tag == "KHAMSUCKHOE" {
+		return readChecks(doc.Root(), seals), nil
+	}
 	for _, el := range descend(&doc.Element, func(el *etree.Element) bool { return el.Tag != "Signature" }) {
 		var found []Certificate
 		if l, ok := layouts[el.Tag]; ok {
@@ -219,7 +223,7 @@ func Merge(list, more []Certificate) ([]Certificate, error) {
 			all[i] = p
 		}
 	}
-	if len(all) > MaxCertificates {
+	if tooMany(all) {
 		return list, ErrTooLarge
 	}
 	return all, nil

@@ -156,8 +156,13 @@ type Imported struct {
 
 // Imports returns the imports into a round, oldest first.
 func Imports(v *register.View, id string) (list []Imported) {
+	r, err := round.Find(v, id)
 	for _, op := range v.OperationsOf(Operation) {
-		if file, ok := strings.CutPrefix(op.Source, id+"/"); ok && !v.IsOperationUndone(op.ID) {
+		file, ok := strings.CutPrefix(op.Source, id+"/")
+		if !ok && err == nil {
+			file, ok = strings.CutPrefix(op.Source, checkSource(r.CheckYear))
+		}
+		if ok && !v.IsOperationUndone(op.ID) {
 			list = append(list, Imported{op.ID, file, int(op.Taken), op.Ended})
 		}
 	}

@@ -25,9 +25,12 @@ import (
 	"tramxa/localui/vitalforms"
 )
 
-// vitalFile names the encrypted file in Uploads that caches parsed birth and death certificates for a
-// day. The uploaded files are not stored.
-const vitalFile = "certificates-1"
+// These encrypted files in Uploads cache the parsed certificates and health checks for a day. The uploaded
+// files are not stored.
+const (
+	vitalFile  = "certificates-1"
+	checksFile = "checks-1"
+)
 
 func (s *Pages) acceptsCertificates() bool { return s.Uploads != nil && !s.InPractice }
 
@@ -47,8 +50,8 @@ func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
 
 // storedCertificates returns the uploaded certificates. If they cannot be read, it returns nil
 // and the user must upload them again.
-func (s *Pages) storedCertificates() (papers []vitalcert.Certificate) {
-	f, err := s.Uploads.Get(vitalFile)
+func (s *Pages) storedCertificates(name string) (papers []vitalcert.Certificate) {
+	f, err := s.Uploads.Get(name)
 	if err == nil {
 		defer f.Close()
 		err = json.NewDecoder(f).Decode(&papers)
@@ -67,7 +70,7 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	papers, wrong := s.storedCertificates(), []string(nil)
+	papers, wrong := append(s.storedCertificates(vitalFile), s.storedCertificates(checksFile)...), []string(nil)
 	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
 		if err != nil {
 			return localui.BodyError(err)
@@ -84,12 +87,15 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName(), err))
 		}
 	}
-	b, err := json.Marshal(papers)
-	if err != nil {
-		return err
-	}
-	if err := s.Uploads.Put(vitalFile, bytes.NewReader(b), vitalcert.MaxFile); err != nil {
-		return err
+	papers, checks := vitalcert.Split(papers)
+	for name, list := range map[string][]vitalcert.Certificate{vitalFile: papers, checksFile: checks} {
+		b, err := json.Marshal(list)
+		if err != nil {
+			return err
+		}
+		if err := s.Uploads.Put(name, bytes.NewReader(b), vitalcert.MaxFile); err != nil {
+			return err
+		}
 	}
 	if wrong != nil {
 		return s.vitalShow(w, r, v, wrong)
@@ -99,6 +105,7 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 
 type vitalBody struct {
 	Lines        []vitalLine
+	Checks       *checksBody
 	Wrong        []string
 	Ready, Saved int
 	Outlook      pagekit.Outlook // of the ready certificates
@@ -113,7 +120,10 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b, status, written := vitalBody{Wrong: wrong}, http.StatusOK, 0
 	clerk := s.vitalClerk(v)
 	clerk.OwnYear = true // the preselected choice
-	list, err := clerk.Review(r.Context(), s.storedCertificates(), nil, "")
+	list, err := clerk.Review(r.Context(), s.storedCertificates(vitalFile), nil, "")
+	if err == nil {
+		b.Checks, err = s.reviewChecks(r, v)
+	}
 	if err != nil {
 		return err
 	}
@@ -149,11 +159,14 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "vital", v.Text("vital.title"), b)
 }
 
-// vitalConfirm records the selected birth and death certificates that need no review.
+// vitalConfirm records the selected birth and death certificates that need no review, or else the health checks.
 func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if r.PostForm.Has("kham") {
+		return s.vitalShow(w, r, v, nil)
+	}
 	saved, clerk := 0, s.vitalClerk(v)
 	clerk.OwnYear = pagekit.OwnYear(r.PostForm)
-	for _, p := range s.storedCertificates() {
+	for _, p := range s.storedCertificates(vitalFile) {
 		if !slices.Contains(r.PostForm[vitalField], p.ID()) {
 			continue
 		}
@@ -169,7 +182,7 @@ func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (s *Pages) vitalDrop(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if err := s.Uploads.Remove(vitalFile); err != nil {
+	if err := errors.Join(s.Uploads.Remove(vitalFile), s.Uploads.Remove(checksFile)); err != nil {
 		return err
 	}
 	return localui.Redirect(w, r, pagekit.VitalPath)
@@ -180,7 +193,7 @@ func (s *Pages) fillFromVital(book *register.View, v *localui.Visit, q url.Value
 	if !q.Has(vitalField) || !s.acceptsCertificates() {
 		return
 	}
-	for _, p := range s.storedCertificates() {
+	for _, p := range s.storedCertificates(vitalFile) {
 		if p.ID() != q.Get(vitalField) {
 			continue
 		}

@@ -22,7 +22,7 @@ const check = "/dot/kham-2027"
 
 // newStation returns a station with three older persons in area 1 and one in area 2, and its officer's browser.
 func newStation(t *testing.T) (w *pagetest.Station, nam *pagetest.Browser, ids []population.ID) {
-	w = pagetest.New(t, pagetest.WithSlips).WithUsers().Finalize()
+	w = pagetest.New(t, pagetest.WithSlips, pagetest.WithLists).WithUsers().Finalize()
 	areas := []population.ID{w.AreaID(1), w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn Hai", Date: pagetest.Day(2027, 1, 1)}).IDs[0]}
 	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: areas[1:]})
 	for i, name := range []string{"Lê Thị Mận", "Vũ Thị Đào", "Hồ Thị Lựu", "Ngô Thị Na"} {
@@ -164,7 +164,7 @@ func TestEditorAndFiles(t *testing.T) {
 	nam.PostFile("/dot/nhap?dot=thu", "x.csv", "a,b\n1,2\n").Is(http.StatusUnprocessableEntity).MustContain("Không thấy bảng trả lời")
 }
 
-func TestMeetingSheetNamesARollThatFails(t *testing.T) {
+func TestRollThatFails(t *testing.T) {
 	w, nam, _ := newStation(t)
 	d := round.Template(round.HealthCheck, 2027)
 	d.Question = "subject=households"
@@ -174,6 +174,9 @@ func TestMeetingSheetNamesARollThatFails(t *testing.T) {
 	}
 	w.RecordConfirmed(population.RoundChanged{Round: d.ID, Step: population.RoundOpened, Date: pagetest.Day(2027, 3, 1), Definition: data})
 	nam.Get("/phieu-thu-tin/2027-02/giao-ban").Is(http.StatusOK).MustContain("Chưa lập được danh sách", d.Title, "chưa khám trong năm (3)")
+	pagetest.CheckPage(t, nam.Get(check).Is(http.StatusOK).MustContain("Chưa lập được danh sách", `name="ket-thuc"`), "vi")
+	lacks(t, w.Login("kiem").Get(check).Is(http.StatusOK), `name="ket-thuc"`)
+	nam.Post(check, url.Values{"ket-thuc": {"1"}}).Is(http.StatusOK).MustContain("Đã kết thúc")
 }
 
 func TestNumbersAsChoicesAndRepeatedRows(t *testing.T) {

@@ -33,6 +33,7 @@ type roundBody struct {
 	Areas               *pagekit.ListView
 	Legend              *roundview.Legend
 	CanWrite, Overdue   bool
+	TakesChecks         bool // from clinics' files
 	Imports             []roundfile.Imported
 	Download            *pagekit.DownloadButton
 
@@ -70,13 +71,23 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.Areas = areaList(v.Localizer, book, roll, b.CanWrite && roll.IsOpen() && roll.Form.Runs()).View(v.Localizer, b.Href, nil, r.URL.Query(), "")
 		if b.CanWrite {
 			b.Imports, b.Download = roundfile.Imports(book, id), s.DownloadButton(v.Localizer, "", nil)
+			b.TakesChecks = roll.CheckYear != 0 && roll.IsOpen() && !s.InPractice
 		}
 		return nil
 	})
+	page, status := "round", localui.FormStatus(b.Wrong)
+	if round.IsBadCondition(err) {
+		why, _ := fault(v.Localizer, err)
+		page, b.Wrong = "round-failed", cmp.Or(b.Wrong, why)
+		err = s.View(r.Context(), func(book *register.View) (err error) {
+			b.Round, err = round.Find(book, id)
+			return err
+		})
+	}
 	if err != nil {
 		return err
 	}
-	return s.Show(w, v, localui.FormStatus(b.Wrong), "round", b.Title, b)
+	return s.Show(w, v, status, page, b.Title, b)
 }
 
 func areaList(w localui.Localizer, book *register.View, roll *round.Roll, typing bool) *pagekit.List {

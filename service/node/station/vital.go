@@ -12,7 +12,10 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/fieldwork/roundfile"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/vitalforms"
 	"tramxa/service/node/cliout"
@@ -20,16 +23,18 @@ import (
 	"tramxa/service/node/op"
 )
 
-var certificatesCommand = op.Op{Use: "certificates FILE...", Short: "Compare birth and death certificates (XML, ZIP) with the register and record them",
+var certificatesCommand = op.Op{Use: "certificates FILE...", Short: "Compare birth and death certificates and health checks (XML, ZIP) with the register and record them",
 	Example: "gbt.xml --confirm ready --dir station", Route: "POST /v1/certificates", JSONBody: true, Action: op.Do((*Node).reviewCertificates, showCertificates)}
 
 type certificatesRequest struct {
 	Papers  []vitalcert.Certificate
-	Confirm []string // certificate IDs
-	As      string   `flag:"as" help:"login of the user who confirms (default: the only user who may write)"`
-	Reason  string   `flag:"reason" help:"with IDs: why the certificates that need review are correct"`
-	Lang    string   `flag:"lang" default:"vi" help:"language of the messages: vi or en"`
-	OwnYear bool     `json:",omitempty" flag:"own-year" help:"count a late event in the December of its year, unless that year is signed"`
+	Checks  []vitalcert.Certificate `json:",omitempty"`
+	Place   int                     `json:",omitempty" flag:"place" help:"where the health checks took place: 1 station, 2 hospital, 3 private, 5 mobile team, 6 other (default: unknown)"`
+	Confirm []string                // certificate IDs
+	As      string                  `flag:"as" help:"login of the user who confirms (default: the only user who may write)"`
+	Reason  string                  `flag:"reason" help:"with IDs: why the certificates that need review are correct"`
+	Lang    string                  `flag:"lang" default:"vi" help:"language of the messages: vi or en"`
+	OwnYear bool                    `json:",omitempty" flag:"own-year" help:"count a late event in the December of its year, unless that year is signed"`
 
 	Files  []string `json:"-" arg:""`
 	Chosen string   `json:"-" flag:"confirm" help:"certificates to record: ready for all that are ready, or comma-separated IDs (default: none)"`
@@ -45,10 +50,14 @@ func (q *certificatesRequest) Prepare(op.Client) error {
 	if locales[q.Lang] == nil || q.Reason != "" && (q.Chosen == "" || q.Chosen == vitalforms.Ready) {
 		return cliout.Usagef("station certificates takes XML or ZIP files; --lang must be vi or en; --reason requires --confirm ID")
 	}
+	if q.Place < 0 || q.Place > 6 {
+		return cliout.Usagef("--place must be a code from 1 to 6")
+	}
 	q.words = localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}
 	if q.Papers, err = readCertificates(q.words, q.Files); err == nil {
 		q.Confirm, err = chosenCertificates(q.Papers, q.Chosen)
 	}
+	q.Papers, q.Checks = vitalcert.Split(q.Papers)
 	return err
 }
 
@@ -60,8 +69,33 @@ func (n *Node) reviewCertificates(ctx context.Context, q certificatesRequest) ([
 	}
 	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, Station: n.actions(), Registrar: n.Registrar(), By: by, Roots: n.SignerRoots(), OwnYear: q.OwnYear}
 	acts, err := c.Review(ctx, q.Papers, q.Confirm, q.Reason)
+	if err == nil {
+		acts, err = n.appendChecks(ctx, by, q, acts)
+	}
 	if err != nil && !errors.Is(err, access.ErrForbidden) {
 		err = hint.Wrap(err, "it can be run again: nothing is written twice")
+	}
+	return acts, err
+}
+
+// appendChecks reviews the health checks of q, records the confirmed ones, and appends their outcomes to acts.
+func (n *Node) appendChecks(ctx context.Context, by access.Caller, q certificatesRequest, acts []vitalforms.Proposal) ([]vitalforms.Proposal, error) {
+	confirm := make(map[string]population.Code)
+	for _, id := range q.Confirm {
+		confirm[id] = population.Code(q.Place)
+	}
+	checks, err := roundfile.ImportChecks(ctx, n.Rounds(), by, q.Checks, confirm, q.OwnYear)
+	for _, c := range checks {
+		a := vitalforms.Proposal{ID: c.Paper.ID(), State: vitalforms.Ready, Paper: *c.Paper, Person: c.Person}
+		switch {
+		case c.Recorded:
+			a.State = vitalforms.Recorded
+		case c.Known:
+			a.State = vitalforms.AlreadyRecorded
+		case !c.IsReady():
+			a.State, a.Doubts = string(round.Rejected), []string{c.Why.In(q.Lang)}
+		}
+		acts = append(acts, a)
 	}
 	return acts, err
 }

@@ -1,0 +1,90 @@
+package vitalcert
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/beevik/etree"
+)
+
+// checkFields lists the fields that are read from each part of a health check. The other parts hold findings, and
+// are not decoded.
+var checkFields = map[string][]string{"XML1": {"HO_TEN", "GIOI_TINH", "NGAY_SINH", "SO_CCCD"}, "XML2": {"MA_LK", "NGAY_VAO"}}
+
+var checkLayout = layout{kind: Check, code: "MA_LK", date: "NGAY_VAO", name: "HO_TEN", born: "NGAY_SINH", number: "SO_CCCD"}
+
+// Vendors write dates in several ways. ddMMyyyy cannot be mistaken for yyyyMMdd, because 19 and 20 are not months.
+var (
+	dayFirst = regexp.MustCompile(`^(\d\d)[/-]?(\d\d)[/-]?((?:19|20)\d\d)(?:\d{4}|\d{6}| .*)?$`)
+	isoDate  = regexp.MustCompile(`^(\d{4})-(\d\d)-(\d\d)(?:[T ].*)?$`)
+)
+
+// readChecks returns the health checks of a KHAMSUCKHOE document.
+func readChecks(root *etree.Element, seals coverages) (list []Certificate) {
+	var facility string
+	if el := root.SelectElement("THONGTINDONVI"); el != nil {
+		facility = short(textOf(el, "MACSKCB"), 20)
+	}
+	for i, record := range root.FindElements("THONGTINHOSO/DANHSACHHOSO/HOSO") {
+		kept := etree.NewElement("HOSO")
+		for _, part := range record.SelectElements("FILEHOSO") {
+			copyFields(kept, part)
+		}
+		p := checkLayout.read(kept)
+		if p.Number == "" && p.Unread != nil { // Merge must not take damaged records for copies
+			p.Number = "#" + strconv.Itoa(i+1)
+		}
+		p.Facility, p.Person.Sex, p.Signature = facility, sexes[textOf(kept, "GIOI_TINH")], seals.of(record)
+		p.Signature.Chain = "" // too large to keep for each of thousands
+		list = append(list, p)
+	}
+	return list
+}
+
+// copyFields copies the checkFields of a part, which holds XML or its base64, to dst. It copies nothing from a damaged
+// part, whose required fields then show in Certificate.Unread.
+func copyFields(dst, part *etree.Element) {
+	tags := checkFields[strings.Replace(strings.ToUpper(textOf(part, "LOAIHOSO")), "XML0", "XML", 1)]
+	if tags == nil {
+		return
+	}
+	if b, err := decodeBase64(textOf(part, "NOIDUNGFILE")); err == nil {
+		if doc, err := parse(b); err == nil {
+			part = &doc.Element
+		}
+	}
+	for _, el := range descend(part, func(*etree.Element) bool { return true }) {
+		if text := strings.TrimSpace(el.Text()); slices.Contains(tags, el.Tag) {
+			if strings.HasPrefix(el.Tag, "NGAY_") {
+				text = isoDate.ReplaceAllString(dayFirst.ReplaceAllString(text, "$3$2$1"), "$1$2$3")
+			}
+			dst.CreateElement(el.Tag).SetText(text)
+		}
+	}
+}
+
+// Split separates birth and death certificates from health checks. The two must be stored and sent apart, because
+// older versions take any kind but Birth for a death.
+func Split(list []Certificate) (vital, checks []Certificate) {
+	for _, p := range list {
+		if p.Kind == Check {
+			checks = append(checks, p)
+		} else {
+			vital = append(vital, p)
+		}
+	}
+	return vital, checks
+}
+
+// tooMany reports whether list exceeds MaxCertificates or MaxChecks.
+func tooMany(list []Certificate) bool {
+	checks := 0
+	for i := range list {
+		if list[i].Kind == Check {
+			checks++
+		}
+	}
+	return checks > MaxChecks || len(list)-checks > MaxCertificates
+}

@@ -1,0 +1,159 @@
+package roundfile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/access"
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+)
+
+// A Check is a record of a clinic's health-check file, compared with the rolls.
+type Check struct {
+	Paper    *vitalcert.Certificate
+	Person   population.ID // 0 if unknown
+	Round    *round.Round  // an open round that has the person, or nil
+	Known    bool          // the register or an earlier record has the person's check of that year
+	Recorded bool
+	Why      i18n.Text // why it cannot be recorded
+
+	entry population.HealthChecked
+}
+
+// IsReady reports whether c can be recorded.
+func (c *Check) IsReady() bool { return c.Why.IsZero() && !c.Known && !c.Recorded }
+
+// checkSource begins the source of an import of a year's checks, which belongs to all of the year's health-check rounds.
+func checkSource(year int) string { return fmt.Sprintf("khám %d/", year) }
+
+// ImportChecks compares health checks with the rolls of the open health-check rounds. It records those whose ID is in
+// confirm, with the code of the list service_place that it maps to, as one operation for each year and facility. It
+// writes no answer, so a person's other answers remain. For ownYear, see [registrar.Command].
+func ImportChecks(ctx context.Context, a round.Actions, by access.Caller, papers []vitalcert.Certificate, confirm map[string]population.Code, ownYear bool) (list []Check, err error) {
+	if len(papers) == 0 {
+		return nil, nil
+	}
+	err = a.Read(ctx, by, access.Write, func(v *register.View) error {
+		list, err = matchChecks(ctx, a, v, papers)
+		return err
+	})
+	if err == nil {
+		err = a.Log(ctx, by.Number, access.List(LogName), 0)
+	}
+	if err != nil {
+		return nil, err
+	}
+	sources := make(map[string][]*Check)
+	for i := range list {
+		c := &list[i]
+		if place, ok := confirm[c.Paper.ID()]; ok && c.IsReady() {
+			source := checkSource(c.Round.CheckYear) + "Cơ sở " + cmp.Or(c.Paper.Facility, "?")
+			c.entry.Place, sources[source] = place, append(sources[source], c)
+		}
+	}
+	ctx = context.WithoutCancel(ctx) // a closed tab must not leave half a file
+	for _, source := range slices.Sorted(maps.Keys(sources)) {
+		if err := recordChecks(ctx, a.Registrar, by, source, sources[source], ownYear); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func matchChecks(ctx context.Context, a round.Actions, v *register.View, papers []vitalcert.Certificate) ([]Check, error) {
+	rolls := make(map[uint16][]*round.Roll)
+	rounds, _ := round.List(v)
+	for _, r := range rounds {
+		if r.CheckYear == 0 || !r.IsOpen() {
+			continue
+		}
+		if roll, err := a.Rolls.Of(ctx, v, r.ID, a.Today); err == nil {
+			rolls[uint16(r.CheckYear)] = append(rolls[uint16(r.CheckYear)], roll)
+		} else if !round.IsBadCondition(err) {
+			return nil, err
+		}
+	}
+	sexes := map[string]population.Sex{"male": population.Male, "female": population.Female}
+	matches, err := rowmatch.Match(ctx, v, len(papers), func(i int) rowmatch.Row {
+		p := papers[i].Person
+		return rowmatch.Row{Name: p.Name, Sex: sexes[p.Sex], Born: p.Born, Number: p.Number}
+	}, rowmatch.Options{Repeats: true, Present: true})
+	list, seen := make([]Check, len(papers)), make(map[[2]uint64]bool)
+	for i, m := range matches {
+		c, year := &list[i], papers[i].Date.Year
+		c.Paper = &papers[i]
+		if c.Why = c.match(v, m, rolls[year], a.Today); c.IsReady() {
+			key := [2]uint64{uint64(c.Person), uint64(year)}
+			c.Known, seen[key] = seen[key], true
+		}
+	}
+	return list, err
+}
+
+// match finds c on one of its year's rolls, or says why it cannot be recorded.
+func (c *Check) match(v *register.View, m rowmatch.Result, rolls []*round.Roll, today population.Date) i18n.Text {
+	p, who := c.Paper, v.Person(m.Person)
+	switch {
+	case p.Signature.State == vitalcert.Altered:
+		return i18n.Text{Vi: "Nội dung không khớp với chữ ký số. Hãy xin lại tệp gốc.", En: "The content does not match its signature. Ask for the original file."}
+	case len(p.Unread) > 0:
+		return i18n.Sprintf("Tệp thiếu hoặc ghi sai mục %s.", "The field %s is missing or invalid.", strings.Join(p.Unread, ", "))
+	case !p.Date.Exact() || p.Date.Days() > today.Days():
+		return i18n.Text{Vi: "Ngày khám phải đủ ngày/tháng/năm và không sau hôm nay.", En: "The day of the check must be a full date, not after today."}
+	case len(rolls) == 0:
+		return i18n.Sprintf("Hãy mở đợt khám năm %d trước.", "Open the health-check round of %d first.", p.Date.Year)
+	case m.Verdict != rowmatch.Sure || who == nil || m.Alone && !p.Person.Born.Exact(): // a clinic also sees namesakes from other communes
+		return i18n.Text{Vi: "Không thấy, hoặc không chắc là ai trong sổ.", En: "Not found in the register, or not with certainty."}
+	}
+	if c.Person = who.ID; who.Dead && p.Date.After(who.Died) == population.Yes {
+		return i18n.Text{Vi: "Sổ ghi người này đã chết trước ngày khám.", En: "The register says that this person died before the check."}
+	}
+	for _, roll := range rolls {
+		if s, ok := roll.Find(who.ID); ok {
+			c.Round, c.Known = roll.Round, s.Examined
+			c.entry = population.HealthChecked{Person: s.ID, Date: p.Date, What: round.CheckCode(s.Born, p.Date)}
+			return i18n.Text{}
+		}
+	}
+	return i18n.Text{Vi: "Không có trong danh sách của đợt.", En: "Not on the round's roll."}
+}
+
+// recordChecks records checks as one operation. It tries them first, so that a file of refused checks writes nothing.
+func recordChecks(ctx context.Context, r *registrar.Registrar, by access.Caller, source string, list []*Check, ownYear bool) error {
+	var op journal.Seq
+	record := func(tx registrar.Batch, i int) error {
+		c := list[i]
+		c.Known = c.Round.AnswerOf(tx.View(), c.Person).Values[round.Examined] == "1" // another user may have been faster
+		if c.Recorded = false; c.Known {
+			return nil
+		}
+		res, err := tx.Record(registrar.Command{Key: registrar.OperationKey(op, uint64(i+1)), Entries: []population.Entry{c.entry}, ConfirmAll: "hồ sơ khám điện tử", Op: op, OwnYear: ownYear})
+		if c.Recorded = res.Status == registrar.StatusRecorded; err == nil && !c.Recorded {
+			c.Why = round.Refusal(res)
+		}
+		return err
+	}
+	err := r.RunSteps(ctx, by.Number, len(list), func(tx registrar.Batch, i int) error { return tx.DryRun(func() error { return record(tx, i) }) })
+	skipped := func(c *Check) bool { return !c.Recorded }
+	if list = slices.DeleteFunc(list, skipped); err != nil || len(list) == 0 {
+		return err
+	}
+	if op, err = r.BeginOperation(ctx, by.Number, population.OperationBegun{What: Operation, Source: source, Rows: uint32(len(list))}); err != nil {
+		return err
+	}
+	if err := r.RunSteps(ctx, by.Number, len(list), record); err != nil {
+		return err // the round's page shows the import as unfinished
+	}
+	return r.EndOperation(ctx, by.Number, population.OperationEnded{Operation: uint64(op), Taken: uint32(len(slices.DeleteFunc(list, skipped)))})
+}

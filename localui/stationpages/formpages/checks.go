@@ -1,0 +1,57 @@
+package formpages
+
+import (
+	"net/http"
+	"strconv"
+
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/questionnaire"
+	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/fieldwork/roundfile"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/vitalforms"
+)
+
+// checksBody describes the uploaded health checks, which are too many to list those that match.
+type checksBody struct {
+	Ready, Known, Saved int
+	Facilities          map[string]string // of the ready checks: a description of the signature, by code
+	Places              []questionnaire.Choice
+	Rounds              map[string]string // titles by id
+	Rejected            []roundfile.Check
+}
+
+// reviewChecks compares the uploaded health checks with the rolls, and records those of the facilities whose kind of
+// place r posts. It returns nil if there are none.
+func (s *Pages) reviewChecks(r *http.Request, v *localui.Visit) (*checksBody, error) {
+	papers, confirm := s.storedCertificates(checksFile), make(map[string]population.Code)
+	for _, p := range papers {
+		if place, err := strconv.ParseUint(r.PostForm.Get("noi-"+p.Facility), 10, 8); err == nil {
+			confirm[p.ID()] = population.Code(place)
+		}
+	}
+	list, err := roundfile.ImportChecks(r.Context(), round.Actions{Station: s.Actions(v), Registrar: s.Registrar, Rolls: s.Rolls}, v.Caller(), papers, confirm, false)
+	if len(list) == 0 {
+		return nil, err
+	}
+	b := &checksBody{Facilities: make(map[string]string), Rounds: make(map[string]string)}
+	for _, c := range list {
+		if c.Round != nil {
+			b.Rounds[c.Round.ID], b.Places = c.Round.Title, c.Round.Form.Lists[round.ExaminedAt]
+		}
+		switch p := c.Paper; {
+		case c.Recorded:
+			b.Saved++
+		case c.Known:
+			b.Known++
+		case !c.IsReady():
+			b.Rejected = append(b.Rejected, c)
+		default:
+			if b.Ready++; b.Facilities[p.Facility] == "" || p.Signature.State != vitalcert.Intact {
+				b.Facilities[p.Facility] = vitalforms.SignatureText(v.Localizer, p.Signature)
+			}
+		}
+	}
+	return b, nil
+}
