@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/shortfall"
 	"tramxa/localui"
 	"tramxa/localui/qualityview"
 	"tramxa/replication/province/quality"
@@ -48,6 +49,7 @@ type qualityBody struct {
 	Rates, Shares  []qualityview.Figure
 	Lines          []qualityLine
 	Lists          []qualityview.Lists
+	Areas          qualityview.Shortfall
 	OldPrograms    int
 }
 
@@ -103,7 +105,21 @@ func (h *hubPages) qualityPage(w http.ResponseWriter, r *http.Request, v *localu
 		}
 		b.Lines = append(b.Lines, l)
 	}
+	ranking := o.Shortfall
+	ranking.Areas = ranking.Areas[:min(len(ranking.Areas), maxShortfallLines)]
+	b.Areas = qualityview.NewShortfall(v.Localizer, ranking, func(l *qualityview.ShortfallLine, a shortfall.Area) {
+		l.Name += ", " + areaCommune(v.Localizer, o, a)
+	})
 	return h.Show(w, v, http.StatusOK, "quality-board", v.Text("quality.title"), b)
+}
+
+// maxShortfallLines limits the areas on the page. The workbook has the rest.
+const maxShortfallLines = 100
+
+// areaCommune names an area's commune, and its station if the commune has several.
+func areaCommune(w localui.Localizer, o *quality.Overview, a shortfall.Area) string {
+	c, whole := o.CommuneOf(a)
+	return listsTitle(w, c, quality.BookLists{Station: a.Station, Whole: whole})
 }
 
 // listsOf returns c.Lists, or one item without comparisons if the commune has none.

@@ -4,6 +4,7 @@ import (
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/reporting/completeness"
+	"tramxa/appliance/reporting/shortfall"
 	"tramxa/localui"
 	"tramxa/localui/qualityview"
 	"tramxa/replication/province/quality"
@@ -46,7 +47,19 @@ func QualityTables(w localui.Localizer, o *quality.Overview) []tablewriter.Table
 	}
 	rates.Rows = append(rates.Rows, append(textCells(total(len(o.Total.Covers)), "", "", "", note), rateCells(w, o.Total.Sample)...))
 	shares.Rows = append(shares.Rows, append(textCells(total(o.Total.Joined), ""), shareCells(w, o.Total.Completeness)...))
-	return []tablewriter.Table{rates, fieldwork, shares, listsTable(w, o)}
+	return []tablewriter.Table{rates, fieldwork, shares, listsTable(w, o), shortfallTable(w, o)}
+}
+
+// shortfallTable has a row for each area that reports unusually few births and deaths.
+func shortfallTable(w localui.Localizer, o *quality.Overview) tablewriter.Table {
+	t := tablewriter.Table{Title: w.Text("shortfall.sheet"), Heads: texts(w, "quality.commune", "quality.code", "shortfall.area", "quality.sheet.span",
+		"shortfall.result", "shortfall.chance", "shortfall.sheet.births", "shortfall.sheet.births_expected", "shortfall.sheet.deaths", "shortfall.sheet.deaths_expected")}
+	s := qualityview.NewShortfall(w, o.Shortfall, func(l *qualityview.ShortfallLine, a shortfall.Area) {
+		t.Rows = append(t.Rows, append(textCells(areaCommune(w, o, a), a.Commune, l.Name, l.Months, l.Verdict, l.Chance),
+			countCell(a.Births.Reported), percentCell(a.Births.Expected), countCell(a.Deaths.Reported), percentCell(a.Deaths.Expected)))
+	})
+	t.Notes = append([]string{s.Summary}, texts(w, "shortfall.about", "shortfall.omitted")...)
+	return t
 }
 
 // listsTable has a row for each comparison with another office's list, and for each commune without one.

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/completeness"
+	"tramxa/appliance/reporting/shortfall"
 	"tramxa/localui"
 	"tramxa/localui/qualityview"
 	"tramxa/localui/stationpages/pagekit"
@@ -103,10 +104,11 @@ func summarize(w localui.Localizer, one *sample.Sample, sum *sample.Summary) sam
 }
 
 type qualityBody struct {
-	Samples  []sampleSummary
-	Shares   []qualityview.Figure
-	Lists    []qualityview.Lists
-	CanWrite bool
+	Samples   []sampleSummary
+	Shares    []qualityview.Figure
+	Lists     []qualityview.Lists
+	Shortfall qualityview.Shortfall
+	CanWrite  bool
 }
 
 // qualityPage shows the station's own error rates, missing values, late events and completeness.
@@ -127,6 +129,15 @@ func (s *Pages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			b.Samples = append(b.Samples, line)
 		}
 		b.Lists = []qualityview.Lists{qualityview.NewLists(v.Localizer, "", completeness.Comparisons(book))}
+		areas, err := shortfall.Read(book, s.Today())
+		if err != nil {
+			return err
+		}
+		b.Shortfall = qualityview.NewShortfall(v.Localizer, shortfall.Rank(areas), func(l *qualityview.ShortfallLine, a shortfall.Area) {
+			if b.CanWrite && a.Unusual() {
+				l.RoundURL = pagekit.RoundsPath + "/moi?" + qualityview.RoundDraft(v.Localizer, a).Encode()
+			}
+		})
 		from, to := completeness.Months(s.Today())
 		counts, err := completeness.Count(book, from, to, nil)
 		b.Shares = qualityview.Shares(v.Localizer, &counts)

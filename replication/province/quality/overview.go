@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/completeness"
+	"tramxa/appliance/reporting/shortfall"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -46,6 +47,8 @@ type Overview struct {
 	To       population.Period `json:"to"`
 	Total    Total             `json:"total"`
 	Communes []Commune         `json:"communes"` // ordered by code
+
+	Shortfall shortfall.Ranking `json:"shortfall"` // counts all areas, but lists only the unusual ones
 }
 
 // A Round is a request that the province has placed.
@@ -115,6 +118,7 @@ func (o *Overview) read(ctx context.Context, h *hub.Hub, v *fsm.View) error {
 	for _, c := range land.Communes {
 		o.Communes = append(o.Communes, Commune{Unit: c.Unit, State: NotJoined})
 	}
+	areas := []shortfall.Area{}
 	for _, s := range books {
 		where := land.Of(s.Station)
 		compared, err := hub.CachedResult(h, v, s, comparisonsKey{}, func(book *register.View) ([]completeness.Comparison, error) {
@@ -143,8 +147,28 @@ func (o *Overview) read(ctx context.Context, h *hub.Hub, v *fsm.View) error {
 		if err := o.readSamples(h, v, s, where, old[s.Station]); err != nil {
 			return err
 		}
+		own, err := hub.CachedResult(h, v, s, shortfallKey(o.To), func(book *register.View) ([]shortfall.Area, error) { return shortfall.Read(book, o.Today) })
+		if err != nil {
+			return err
+		}
+		for _, a := range own {
+			if a.Station, a.Commune = s.Station, where.At(0, a.ID); o.commune(a.Commune) != nil {
+				areas = append(areas, a)
+			}
+		}
 	}
+	o.Shortfall = shortfall.Rank(areas)
+	o.Shortfall.Areas = slices.DeleteFunc(areas, func(a shortfall.Area) bool { return !a.Unusual() })
 	return nil
+}
+
+// shortfallKey is the key of a register's areas in hub.CachedResult: the current month.
+type shortfallKey population.Period
+
+// CommuneOf returns the commune of an area in o.Shortfall, and whether it has only that area's register.
+func (o *Overview) CommuneOf(a shortfall.Area) (c Commune, whole bool) {
+	c = *o.commune(a.Commune)
+	return c, c.books <= 1
 }
 
 // commune returns the row of a commune, or nil if the commune no longer exists.

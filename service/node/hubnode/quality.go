@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/completeness"
+	"tramxa/appliance/reporting/shortfall"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/narrative"
@@ -214,6 +215,9 @@ func showQuality(w io.Writer, o quality.Overview) {
 	fmt.Fprintf(w, "total\t\t%d of %d communes%s\n", len(t.Covers), t.Communes, figures(t.Sample, t.Completeness))
 	fmt.Fprintf(w, "Figures are percentages, with 95%% intervals. Missing values and late events cover the %d communes that have joined.\n", t.Joined)
 	showComparisons(w, o.Communes)
+	if n := o.Shortfall.Verdicts[shortfall.Low]; n > 0 {
+		fmt.Fprintf(w, "\nAreas with improbably few births and deaths, by a statistical model: %d. --out and --json list them.\n", n)
+	}
 }
 
 // showComparisons prints the communes' completeness by other offices' lists, if there are any.
