@@ -38,6 +38,9 @@ type Dialer struct {
 	Dir string
 	// Proxy, if not empty, overrides the setting in ProxyFile. See ParseProxy.
 	Proxy string
+	// Sessions holds the sessions of the outer TLS. If nil, the process's cache is used. It must not be
+	// the cache of the inner TLS, because the outer server is not authenticated.
+	Sessions tls.ClientSessionCache
 
 	mu     sync.Mutex
 	routes map[string]history
@@ -295,7 +298,7 @@ func (s search) open(ctx context.Context, route Route, connected func()) (net.Co
 	host, _, _ := net.SplitHostPort(s.addr)
 	// The outer TLS only has to look like a browser's. An inspecting proxy presents its own certificate.
 	conf := &tls.Config{ServerName: host, InsecureSkipVerify: true, NextProtos: []string{"http/1.1"},
-		CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384}, ClientSessionCache: outerSessions}
+		CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384}, ClientSessionCache: cmp.Or(s.d.Sessions, outerSessions)}
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		raw, err := s.connect(ctx, route.Proxy, connected)
 		if err != nil {

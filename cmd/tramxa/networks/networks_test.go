@@ -27,8 +27,8 @@ func TestNetworks(t *testing.T) {
 	for name, row := range map[string]func(*world){
 		"follower": follower, "only-443": only443, "proxy": proxy, "inspection": inspection, "interception": interception,
 		"nginx": func(w *world) { reverseProxy(w, true, "") }, "nginx-no-upgrade": func(w *world) { reverseProxy(w, false, "") },
-		"modsecurity": modSecurity,
-		"ipv6":        ipv6, "forgetful-nat": forgetfulNAT, "portal": portal, "dead-dns": deadDNS, "new-address": newAddress,
+		"modsecurity": modSecurity, "traffic": traffic,
+		"ipv6": ipv6, "forgetful-nat": forgetfulNAT, "portal": portal, "dead-dns": deadDNS, "new-address": newAddress,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -32,6 +32,7 @@ type connectionCache struct {
 	Leader   string                `json:"leader,omitempty"`
 	Asked    map[string]pollResult `json:"asked,omitempty"`
 	Sessions json.RawMessage       `json:"sessions,omitempty"`
+	Outer    json.RawMessage       `json:"outer_sessions,omitempty"`
 
 	Generation uint32 `json:"generation,omitempty"` // of the access key
 }
@@ -53,7 +54,11 @@ func (u *Uplink) loadConnectionCache() {
 	if m.Generation != u.Store().Keys().Generation { // a resumed session would present the former key
 		return
 	}
-	if err := u.conn.sessions.Load(m.Sessions); err != nil {
+	err = u.conn.sessions.Load(m.Sessions)
+	if m.Outer != nil {
+		err = errors.Join(err, u.conn.outer.Load(m.Outer))
+	}
+	if err != nil {
 		u.log.Info("cannot load the TLS sessions", "error", err)
 	}
 	s := &u.conn.news
@@ -105,14 +110,15 @@ func (u *Uplink) contacted(c spoke.Contact) {
 
 // saveConnectionCache writes the connection cache to disk. A failure is harmless and only logged.
 func (u *Uplink) saveConnectionCache() {
-	sessions, err := u.conn.sessions.Marshal()
-	if err != nil {
+	sessions, err1 := u.conn.sessions.Marshal()
+	outer, err2 := u.conn.outer.Marshal()
+	if err := errors.Join(err1, err2); err != nil {
 		u.log.Info("cannot save the TLS sessions", "error", err)
 	}
 	s := &u.conn.news
 	s.mu.Lock()
 	m := connectionCache{Version: lineVersion, At: s.contact.At, Leader: s.contact.Leader, Asked: maps.Clone(s.asked), Sessions: sessions,
-		Generation: u.Store().Keys().Generation}
+		Outer: outer, Generation: u.Store().Keys().Generation}
 	s.mu.Unlock()
 	u.conn.saveMu.Lock()
 	defer u.conn.saveMu.Unlock()

@@ -78,6 +78,7 @@ type Uplink struct {
 func New(o Options, log cliout.Logger) *Uplink {
 	wire := new(link.Meter)
 	u := &Uplink{Options: o, Wire: wire, Tunnel: &tunnel.Dialer{NetDial: wire.Dial(nil), Dir: o.Dir}, log: log, conn: connection{metered: o.Config.Metered}}
+	u.Tunnel.Sessions = &u.conn.outer
 	u.loadOrders()
 	return u
 }
@@ -99,6 +100,7 @@ type connection struct {
 	reconnecting chan struct{} // closed by reconnect; nil if no exchange is waiting
 	dialer       *link.Dialer  // cached for the current settings; nil until first use
 	sessions     identity.SessionCache
+	outer        identity.SessionCache // of the HTTPS that wraps a tunnel
 	news         news
 	saveMu       sync.Mutex // serializes writes of the cache file
 
