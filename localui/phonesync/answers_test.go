@@ -191,6 +191,33 @@ func TestFullFileRefusesAnswers(t *testing.T) {
 	}
 }
 
+func TestAnswerAfterAMove(t *testing.T) {
+	o := newOffice(t).openCheck()
+	area := o.MustRecord(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)}).IDs[0]
+	p, next, a := o.phone(blin, true), o.phone(hnhan, true), o.notExamined(o.members[0], 1)
+	p.Answer(checkID, a)
+	o.WriteUnchecked(0, population.HouseholdChanged{Household: o.home, Area: area, Date: o.desk.Today(), Period: o.slip.Month})
+	o.sendAnswers(p)
+	o.acceptAnswers()
+	o.tell(p)
+	o.tell(next)
+	if from, to := p.Book.Areas[0].Rolls[checkID], next.Book.Areas[0].Rolls[checkID]; len(from) != 1 || len(to) != 3 || to[a.Subject] != round.Answered {
+		t.Errorf("got the rolls %v and %v, want the household and its answer in the second", from, to)
+	}
+}
+
+func TestPrivateRollNeedsHealthAccess(t *testing.T) {
+	o := newOffice(t).openCheck()
+	d := round.Template(round.OlderNeeds, 2026)
+	d.Question = "pregnant=no"
+	_, err := o.rounds().Open(t.Context(), clerk, d)
+	o.succeed(err)
+	p := o.phone(blin, false)
+	if o.tell(p); p.Book.Rounds[0].ID != d.ID || p.Book.Rounds[0].Form != nil || p.Book.Areas[0].Rolls[d.ID] != nil {
+		t.Errorf("got the round %s and the rolls %v, want only the title of %s", p.Book.Rounds[0].ID, p.Book.Areas[0].Rolls, d.ID)
+	}
+}
+
 func TestRoundReplacesUnchecked(t *testing.T) {
 	o := newOffice(t)
 	p, old := o.phone(blin, true), o.invited(blin, true)

@@ -5,7 +5,7 @@ import {route} from './lists.js';
 import {memberOf, subjectsOf} from './overlay.js';
 import {rowTitle} from './rows.js';
 
-/** @typedef {{name: string, table: number, q: Record<string, string>, values: Record<string, string[]>, at: number}} Draft */
+/** @typedef {{name: string, table: number, q: Record<string, string>, values: Record<string, string[]>, at: number, title?: string, href?: string}} Draft */
 
 /**
  * draftFor returns the draft that a form continues, if any.
@@ -34,8 +34,8 @@ export const draftRoute = (draft) => route(`ghi/${draft.table}`, {...draft.q, nh
  */
 export function unfinished(app) {
   const {work} = app;
-  return [...work.drafts.values()].filter((draft) => work.table(draft.table)).map((/** @type {Draft} */ draft) =>
-    h('p.note.warn', {}, `Đang ghi dở: ${rowTitle(work, draft)}, lúc ${when(draft.at)} `,
-      h('a.button', {href: draftRoute(draft)}, 'Ghi tiếp'), ' ',
+  return [...work.drafts.values()].filter((draft) => draft.href || work.table(draft.table)).map((/** @type {Draft} */ draft) =>
+    h('p.note.warn', {}, `Đang ghi dở: ${draft.title ?? rowTitle(work, draft)}, lúc ${when(draft.at)} `,
+      h('a.button', {href: draft.href ?? draftRoute(draft)}, 'Ghi tiếp'), ' ',
       h('button.link', {type: 'button', onclick: () => work.dropDraft(draft.name).then(() => app.show())}, 'Bỏ')));
 }

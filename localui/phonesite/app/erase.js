@@ -1,6 +1,7 @@
 // Decides what a phone erases when it is closed or loses an area or a household. Of an area
 // that it no longer serves, it keeps only the changes that the station has not acknowledged.
 // A closed phone also keeps its recent messages, which it cannot read, in case the station's PC was stolen.
+import {erasedAnswers} from './answers.js';
 import {previousMonth} from './dom.js';
 import {rowFacts, rowTitle} from './rows.js';
 import {slipID} from './work.js';
@@ -33,13 +34,14 @@ export function servesForm(work, query) {
  * @param {any} phone
  * @param {Book | null} book null for a closed phone
  * @param {Record<string, any>} fates
+ * @param {Record<string, import('./answers.js').Receipt>} receipts
  * @returns {{deleted: [string, IDBValidKey][], fates: Record<string, any>, marks: any, labels: Record<string, Label>}}
  */
-export function erasure(phone, book, fates) {
-  const next = Object.assign(Object.create(phone), {book, fates});
+export function erasure(phone, book, fates, receipts) {
+  const next = Object.assign(Object.create(phone), {book, fates, receipts});
   const areas = new Set(book?.areas.map((area) => area.id)), homes = householdsOf(book);
   /** @type {[string, IDBValidKey][]} */
-  const deleted = [];
+  const deleted = erasedAnswers(next);
   /** @type {Record<string, Label>} */
   const labels = {};
   const pending = new Set(); // slips of other areas that still have changes here
@@ -62,7 +64,7 @@ export function erasure(phone, book, fates) {
   const wanted = (id) => unanswered.has(id) || (id.includes(' ') ? areas.has(id.split(' ')[0]) || pending.has(id) || recent(id) : !phone.outbox[id].former);
   const settled = Object.keys(phone.outbox).filter((id) => fates[id]?.state === 'approved' && !unanswered.has(id));
   const surplus = new Set(settled.sort((a, b) => phone.outbox[b].number - phone.outbox[a].number).slice(MAX_SETTLED));
-  for (const id of Object.keys(phone.outbox)) if (!wanted(id) || surplus.has(id)) deleted.push(['outbox', id]);
+  for (const id of Object.keys(phone.outbox)) if (!phone.outbox[id].part && (!wanted(id) || surplus.has(id))) deleted.push(['outbox', id]);
   for (const draft of phone.drafts.values()) if (!servesForm(next, draft.q)) deleted.push(['draft', draft.name]);
 
   // The officer's notes and the questions of the visiting list may name persons.

@@ -53,7 +53,7 @@ function day(col, ctx) {
 }
 
 // tiles are choices as large buttons; many selects several.
-function tiles(col, choices, {many, less = [], aside, unlisted} = {}) {
+export function tiles(col, choices, {many, less = [], aside, unlisted} = {}) {
   const name = `r${++made}`, box = h('div.tiles', {});
   const tile = ([value, words, small]) => h('label.tile', {}, h('input', {type: many ? 'checkbox' : 'radio', name, value}), h('span', {}, words, small && h('small', {}, small)));
   box.append(...choices.map(tile));

@@ -3,6 +3,7 @@ import {age, ageText, fold, h, icon, monthText} from './dom.js';
 import {dueBanner} from './due.js';
 import {areaFilter, areaTitle, capped, chosenAreas} from './lists.js';
 import {everyone, HEAD, joins, T} from './overlay.js';
+import {roundLinks} from './rounds.js';
 import {stateTag, rowTitle} from './rows.js';
 import {tasksOf} from './tasks.js';
 
@@ -104,6 +105,7 @@ export function sheet(app, q, id) {
       rows.length > 0 && h('section', {}, h('h2', {}, 'Đã ghi cho hộ này'), rows.map(({slip, row}) => h('a.row', {href: `#/ghi/${row.table}?ref=${row.ref}`},
         h('span', {}, h('b', {}, rowTitle(work, row)), h('small', {}, `phiếu ${monthText(slip.month)}`)), stateTag(work.stand(slip, row))))),
       asks.length > 0 && h('section', {}, h('h2', {}, 'Cần hỏi'), asks.map((t) => h('p.ask', {}, t.person?.name, ' ', t.visit.why))),
+      roundLinks(work, home),
       h('h2', {}, `${home.members.length} người trong hộ`),
       home.members.map((p, i) => member(app, home, p, i)),
       home.left?.map((p) => h('div.row.left', {}, h('span', {}, h('s', {}, p.name), h('small', {}, p.left)), waitingTag(p.waiting))),

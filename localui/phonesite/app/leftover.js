@@ -1,5 +1,6 @@
 // Pages for a phone that is closed or has lost areas: the rows that it still holds, and how
 // to get them to the station.
+import {ANSWERS, countAnswers} from './answers.js';
 import {h, monthText} from './dom.js';
 import {labelOf} from './erase.js';
 import {hand} from './post.js';
@@ -20,20 +21,23 @@ export function leftoverRows(app) {
       rows.push(h('div.row', {}, h('span', {}, h('b', {}, label.title), h('small', {}, `${label.facts} · phiếu ${monthText(slip.month)}`)), stateTag(work.stand(slip, row))));
     }
   }
-  return rows.length > 0 && h('section.leftover', {}, h('h2', {}, `${rows.length} dòng trạm chưa báo nhận`), rows);
+  const answers = work.book?.areas.length ? 0 : countAnswers(work, 'waits', 'sent'); // otherwise "Cần hỏi" lists them
+  return rows.length + answers > 0 && h('section.leftover', {}, h('h2', {}, `${rows.length + answers} dòng trạm chưa báo nhận`), rows,
+    answers > 0 && h('p', {}, `${answers} câu trả lời của đợt rà soát`));
 }
 
 /** @param {any} app */
 export function closedPage(app) {
   const rows = leftoverRows(app), outbox = Object.entries(app.phone.outbox).sort((a, b) => a[1].number - b[1].number);
+  const hasWork = (/** @type {[string, unknown]} */ [id]) => id.includes(' ') || id.startsWith(ANSWERS);
   const handAll = () => hand(app, outbox.map(([, out]) => out.letter));
   return {
     title: 'Trạm đã đóng máy này',
     body: [
       h('p', {}, 'Sổ các hộ đã được xóa khỏi máy. ', rows ? 'Những dòng dưới đây vẫn còn: đưa cho cán bộ bằng tệp hoặc mã QR.' : 'Không còn dòng nào chờ gửi.'), rows,
-      app.phone.unanswered().some((/** @type {[string]} */ [id]) => id.includes(' ')) && h('div.acts', {},
+      app.phone.unanswered().some(hasWork) && h('div.acts', {},
         h('button.button.main', {type: 'button', onclick: handAll}, 'Đưa tệp'), h('a.button', {href: '#/ma'}, 'Hiện mã QR'))
-        || outbox.some(([id]) => id.includes(' ')) && h('details', {}, h('summary.plain', {}, 'Trạm mất máy tính?'),
+        || outbox.some(hasWork) && h('details', {}, h('summary.plain', {}, 'Trạm mất máy tính?'),
           h('p', {}, 'Đừng xóa sổ. Ghép lại thì các phiếu gần đây tự gửi lại. Không ghép lại thì đưa tệp.'),
           h('button.button.wide', {type: 'button', onclick: handAll}, 'Đưa tệp')),
       h('h2', {}, 'Dùng tiếp máy này'), h('p', {}, 'Xin trạm giấy mời mới, rồi quét hoặc gõ mã. ', rows && 'Các dòng còn lại sẽ tự gửi.'), invitationForm(app),

@@ -1,4 +1,5 @@
 // The frame of the app: which page is shown, what is said on it, what runs beside.
+import {countAnswers} from './answers.js';
 import {b64} from './bytes.js';
 import {deskPage, deskTabs} from './desk.js';
 import {h, icon} from './dom.js';
@@ -14,18 +15,20 @@ import {codes, fileButton, hand, postPage, sayOf} from './post.js';
 import {entry} from './entry.js';
 import {issuer, Phone} from './phone.js';
 import {Practice} from './practice.js';
+import {rollPage} from './rounds.js';
 import {device, lock, pair, welcome} from './start.js';
 import {canScan, scan} from './scan.js';
 import {slipPage} from './slip.js';
 import * as store from './store.js';
 import {tasksPage} from './tasks.js';
 import {adopt, install} from './update.js';
+import {visitPage} from './visit.js';
 
 const root = document.getElementById('app'), IDLE = 15 * 60000;
 const tabs = [['ho', '#/', 'home', 'Hộ dân'], ['hoi', '#/hoi', 'ask', 'Cần hỏi'], ['phieu', '#/phieu', 'slip', 'Phiếu'],
   ['so-lieu', '#/so-lieu', 'figures', 'Số liệu'], ['gui', '#/gui', 'send', 'Gửi']];
 const pages = {'': homes, ho: sheet, bang: choose, ghi: entry, hoi: tasksPage, phieu: slipPage, 'so-lieu': figuresPage,
-  gui: postPage, ma: codes, quet: scan, may: device};
+  gui: postPage, ma: codes, quet: scan, may: device, dot: rollPage, 'tra-loi': visitPage};
 
 // renew puts new content in the place of old, where it differs; what was unfolded stays so,
 // and the focus where it was.
@@ -107,7 +110,7 @@ const app = {
     const {invitation, phone, hop} = this;
     if (b64(invitation.box) !== phone.id.box) {
       await hop.now(); // the phone may not know yet that it is closed
-      if (hop.ended() && (issuer(b64(invitation.token)) === issuer(phone.id.token) || !phone.slips.size)) {
+      if (hop.ended() && (issuer(b64(invitation.token)) === issuer(phone.id.token) || !(phone.slips.size || countAnswers(phone, 'waits', 'sent')))) {
         await phone.close();
         await phone.pairAgain(invitation);
         this.go('#/');
@@ -230,7 +233,7 @@ const app = {
     const frame = h('div', {}, [
       this.practice && h('aside.practice', {'aria-label': 'Tập ghi'}, h('p', {}, h('b', {}, 'TẬP GHI. '), this.practice.says()), h('button.link', {type: 'button', onclick: () => { this.practice = null; this.go('#/'); }}, 'Thôi tập')),
       h('header', {}, this.phone && lockButton(this), page.back && h('a.back', {href: page.back}, icon('back'), 'Về'), title),
-      h('main', {}, bar, ['ho', 'phieu'].includes(page.tab) && !page.form && !page.back && unfinished(this),
+      h('main', {}, bar, ['ho', 'hoi', 'phieu'].includes(page.tab) && !page.form && !page.back && unfinished(this),
         open && this.work.clockWrong && h('p.note.warn', {}, 'Ngày giờ của máy bị sai: chỉnh lại trong Cài đặt. Việc đã lưu không bị ảnh hưởng.'), page.body),
       nav]);
     if (again && !renew(root, frame)) return;

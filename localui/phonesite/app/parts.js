@@ -2,7 +2,7 @@
 // device, because the station sends only those that have changed.
 import * as store from './store.js';
 
-/** @typedef {{areas: string[][], slips?: string[][]}} Index the sums of each document's parts */
+/** @typedef {{areas: string[][], slips?: string[][], rounds?: string[][]}} Index the sums of each document's parts */
 /** @typedef {{number: number, said: any}} Message */
 /** @typedef {[string, string, unknown]} Put */
 /** @typedef {{db: any, key: CryptoKey, held: string[], index?: Message}} Device held lists its parts; index waits for more */
@@ -11,7 +11,7 @@ import * as store from './store.js';
 export const PART = 'part ';
 
 /** @param {Index} [index] */
-const sumsOf = (index) => [...index?.areas || [], ...index?.slips || []].flat();
+const sumsOf = (index) => [...index?.areas || [], ...index?.slips || [], ...index?.rounds || []].flat();
 
 /**
  * dropParts returns the writes that delete the waiting index and the parts that keep does not list.
@@ -64,5 +64,5 @@ function assemble(said, texts) {
   const parse = (sums) => JSON.parse(sums.map((sum) => texts.get(sum)).join(''));
   const areas = said.index.areas.map(parse), visits = areas.flatMap((area) => area.visits || []);
   for (const area of areas) delete area.visits;
-  return {...said, kind: 'book', areas, visits, slips: said.index.slips?.flatMap(parse) || said.slips};
+  return {...said, kind: 'book', areas, visits, rounds: said.index.rounds?.map(parse), slips: said.index.slips?.flatMap(parse) || said.slips};
 }

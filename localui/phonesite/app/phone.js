@@ -1,6 +1,7 @@
 // Phone is the work that is kept: each change is on the phone before anybody is told that
 // it is saved, and lies there sealed for the station too, so that a forgotten PIN loses
 // nothing.
+import {acknowledged, ANSWERS, changedParts, countAnswers} from './answers.js';
 import {b64, random, unb64} from './bytes.js';
 import {asDate, showDate} from './dom.js';
 import {erasure, servesForm} from './erase.js';
@@ -46,7 +47,7 @@ export class Phone extends Work {
       try {
         // Each write has a new IV, so an unchanged book or change need not be decrypted again.
         const iv = String(box.iv), value = this.cache?.get(iv) || await store.bring(this.key, box);
-        if (name === 'changes' || key === 'book') cache.set(iv, value);
+        if (name === 'changes' || key === 'book' || String(key).startsWith(ANSWERS)) cache.set(iv, value);
         return [[key, value]];
       } catch { damaged.push([name, key]); return []; }
     }))).flat();
@@ -66,6 +67,8 @@ export class Phone extends Work {
     this.index = named.index;
     this.incomplete = !this.id.closed && meta.after?.part > (meta.after?.book || 0); // some parts of a newer book have arrived
     this.fates = named.fates || {};
+    this.receipts = named.receipts || {};
+    this.answers = Object.keys(named).filter((name) => name.startsWith(ANSWERS)).map((name) => named[name]);
     this.marks = named.marks || {done: {}, asked: {}};
     this.labels = named.labels || {};
     this.outbox = Object.fromEntries(outbox.filter(([, out]) => isLetter(out)));
@@ -83,11 +86,13 @@ export class Phone extends Work {
   async repair() {
     // An older app may have skipped the parts of the book.
     if (!this.damaged.length && !this.book && !this.id.closed && this.id.stationSign && !this.outbox.asks) await this.ask();
+    const overwritten = this.answers.map((p) => ANSWERS + p.part).filter((id) => !this.outbox[id]?.part); // by an older app, after a rollback
+    if (!this.damaged.length && overwritten.length) await alone(() => this.rewrite(overwritten));
     if (!this.damaged.length) return 0;
     const has = (name, key) => this.damaged.some((d) => d[0] === name && d[1] === key), keys = (name) => this.damaged.filter((d) => d[0] === name).map((d) => d[1]);
     const lost = keys('changes'), noBook = has('book', 'book') || has('book', 'index'), first = Math.min(...lost.map((key) => Number(key) || 0));
-    const letters = Object.entries(this.outbox).filter(([, out]) => !out.slip && out.last >= first);
-    const again = [...letters.map(([id]) => id), ...keys('outbox').filter((id) => this.slips.has(id))];
+    const letters = Object.entries(this.outbox).filter(([, out]) => !out.slip && !out.part && out.last >= first);
+    const again = [...letters.map(([id]) => id), ...keys('outbox').filter((id) => this.slips.has(id) || this.partOf(id))];
     await alone(async () => {
       // A change is never deleted: the read error may be temporary.
       const puts = this.damaged.filter(([name]) => name !== 'changes').map(([name, key]) => [name, key, undefined]), outs = Object.values(this.outbox);
@@ -141,6 +146,31 @@ export class Phone extends Work {
       return n;
     });
   }
+
+  // saveAnswers stores answers to a round with their messages, and deletes their draft, in one transaction.
+  saveAnswers(round, area, inputs, draft) {
+    return alone(async () => {
+      await this.load(); // another tab may have written
+      const numbers = await store.read(this.db, 'meta', 'numbers'), puts = [['draft', draft, undefined]];
+      for (const part of changedParts(this.answers, round, area, inputs)) {
+        const id = ANSWERS + part.part, out = {...await this.answersLetter(id, ++numbers.letter, this.pen, part), posted: this.outbox[id]?.posted};
+        puts.push(['book', id, await store.lockUp(this.key, part)], ['outbox', id, out]);
+      }
+      await store.write(this.db, [...puts, ['meta', 'numbers', numbers]]);
+      await this.load();
+      this.tell('answers');
+    });
+  }
+  partOf(id) { return this.answers.find((p) => ANSWERS + p.part === id); }
+  // answersLetter returns a part's outbox entry. If the part is erased or damaged, it forwards the last message.
+  async answersLetter(id, number, pen = this.pen, answers = this.partOf(id)) {
+    const old = this.outbox[id];
+    if (!answers) return {...old, ...await forward(pen, number, old.former || {message: b64(old.letter), signer: this.id.sign.own})};
+    const {part, round, list, last, at} = answers, letter = await pen.write(number, {kind: 'answers', answers: {part, round, list}, ...clock()});
+    if (letter.length >= MAX_FORMER) throw new Error('the part is too large to forward');
+    return {number, letter, part, round, last, saved: at, sent: false};
+  }
+  waiting() { return super.waiting() + countAnswers(this, 'waits'); }
 
   // mark changes what she ticked off; a slip that is handed in goes anew.
   mark(change, slip) {
@@ -196,7 +226,7 @@ export class Phone extends Work {
   // the order in which a mailbox takes them. The book answers hello.
   unanswered() {
     const answered = (id, out) => (id === 'hello' ? this.book && (out.sent || out.number === 1)
-      : out.former ? Object.values(this.fates).some((f) => f.letter > out.number) : this.fates[out.slip || id]?.letter >= out.number);
+      : out.part ? acknowledged(this.receipts, out) : out.former ? Object.values(this.fates).some((f) => f.letter > out.number) : this.fates[out.slip || id]?.letter >= out.number);
     return Object.entries(this.outbox).filter(([id, out]) => !answered(id, out)).sort((a, b) => a[1].number - b[1].number);
   }
   unsent() { return this.unanswered().filter(([, out]) => !out.sent); }
@@ -219,7 +249,8 @@ export class Phone extends Work {
     for (const id of new Set(ids)) {
       const say = {hello, asks}[id];
       number++;
-      const out = this.outbox[id]?.former ? await forward(this.pen, number, this.outbox[id].former)
+      const out = id.startsWith(ANSWERS) ? await this.answersLetter(id, number)
+        : this.outbox[id]?.former ? await forward(this.pen, number, this.outbox[id].former)
         : say ? {number, letter: await this.pen.write(number, say(this.id, this.held)), sent: false} : (await this.letter(this.slip(...id.split(' ')), number))[1];
       puts.push(['outbox', id, out]);
     }
@@ -236,7 +267,7 @@ export class Phone extends Work {
       const was = await store.read(this.db, 'meta', 'after'), now = {...was, hub: Math.max(was.hub, at)}, puts = [], again = [];
       // In the mailbox, a letter that cannot be read must not hold up those behind it.
       const read = await this.pen.read(letter, this.id.stationSign).catch((e) => { if (at) return {}; throw e; });
-      let {said, number} = read, book = this.book, fates = this.fates;
+      let {said, number} = read, book = this.book, fates = this.fates, receipts = this.receipts;
       if (!said && !(Math.abs(Date.now() - was.asked) < 864e5)) { // it may have been the book; ask at most once a day
         again.push('asks');
         now.asked = Date.now();
@@ -260,10 +291,13 @@ export class Phone extends Work {
         fates = this.fatesAfter(said);
         puts.push(['book', 'id', await store.lockUp(this.key, {...this.id, stationSign: read.key})], ...await this.takeOver((said.slips || []).filter((f) => !book || book.areas.some((a) => a.id === f.area))));
         now.got = number;
+        receipts = said.receipts || {};
+        puts.push(['book', 'receipts', await store.lockUp(this.key, receipts)]);
+        again.push(...Object.keys(this.receipts).filter((part) => !(receipts[part]?.last >= this.receipts[part].last)).map((part) => ANSWERS + part).filter((id) => this.outbox[id]));
         // A slip goes again at once if the station asks for it or no longer acknowledges it.
         again.push(...Object.entries(this.outbox).filter(([id, out]) => fates[id]?.resend || this.fates[id]?.letter >= out.number && !(fates[id]?.letter >= out.number)).map(([id]) => id));
       }
-      if (said && puts.length) puts.push(...book ? await this.erase(book, fates) : [['book', 'fates', await store.lockUp(this.key, fates)]]);
+      if (said && puts.length) puts.push(...book ? await this.erase(book, fates, receipts) : [['book', 'fates', await store.lockUp(this.key, fates)]]);
       await store.write(this.db, [...puts, ['meta', 'after', now]]);
       if (puts.length) await this.load();
       if (again.length) await this.rewrite(again);
@@ -272,8 +306,8 @@ export class Phone extends Work {
     });
   }
   // erase returns the writes that store the fates and remove what the book no longer covers.
-  async erase(book, fates) {
-    const {deleted, ...kept} = erasure(this, book, fates);
+  async erase(book, fates, receipts = this.receipts) {
+    const {deleted, ...kept} = erasure(this, book, fates, receipts);
     return [...deleted.map((d) => [...d, undefined]), ...await Promise.all(Object.entries(kept).map(async ([name, value]) => ['book', name, await store.lockUp(this.key, value)]))];
   }
   // close erases the book, once the phone has learned that it is closed.
@@ -298,11 +332,12 @@ export class Phone extends Work {
       const sameStation = issuer(id.token) === issuer(this.id.token), rekeyed = id.station !== this.id.station;
       for (const [name, out] of Object.entries(this.outbox).sort((a, b) => a[1].number - b[1].number)) {
         const former = out.former || (rekeyed && name.includes(' ') && out.letter.length < MAX_FORMER && {message: b64(out.letter), signer: this.id.sign.own});
-        if (former && sameStation) puts.push(['outbox', `former-${++number}`, await forward(next.pen, number, former)]);
+        if (out.part && sameStation) puts.push(['outbox', name, await this.answersLetter(name, ++number, next.pen)]);
+        else if (former && sameStation) puts.push(['outbox', `former-${++number}`, await forward(next.pen, number, former)]);
       }
       for (const slip of this.slips.values()) puts.push(['outbox', ...await next.letter(slip, ++number, this.marks, 0)]);
       await store.write(this.db, [...puts, ['meta', 'numbers', {n: this.n, letter: number}], ['meta', 'after', {hub: 0, got: 0}], ['meta', 'invitation', undefined],
-        ['book', 'id', await store.lockUp(this.key, id)], ['book', 'fates', undefined]]);
+        ['book', 'id', await store.lockUp(this.key, id)], ['book', 'fates', undefined], ['book', 'receipts', undefined]]);
       await this.load();
       this.tell();
     });

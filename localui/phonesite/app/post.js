@@ -1,4 +1,5 @@
 // Where what she wrote is now, and the ways to the station: the line, a file, QR codes.
+import {countAnswers} from './answers.js';
 import {bytesText, h, when} from './dom.js';
 import {usage} from './hop.js';
 import {asText, bundle, fromText} from './letter.js';
@@ -19,7 +20,7 @@ export const sayOf = (hop) => (hop.phone.incomplete && ['idle', 'done'].includes
 
 export function postPage(app) {
   const {phone, hop} = app, waits = phone.waiting(), used = usage();
-  let rows = 0, got = 0;
+  let got = countAnswers(phone, 'got', 'returned', 'booked'), rows = got + countAnswers(phone, 'waits', 'sent');
   for (const slip of phone.slips.values()) for (const row of slip.rows.values()) { rows++; got += !['waits', 'sent'].includes(phone.stand(slip, row).is); }
   const line = (mark, words, n) => h('li', {}, h('span', {}, mark), h('span', {}, words), h('b', {}, n));
   const bad = ['closed', 'taken', 'over', 'fault', 'full'].includes(hop.state.is);

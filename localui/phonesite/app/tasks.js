@@ -3,6 +3,7 @@
 import {dateText, h} from './dom.js';
 import {areaFilter, capped, chosenAreas, route} from './lists.js';
 import {cell, eventDate, T} from './overlay.js';
+import {roundLines, strayAnswers} from './rounds.js';
 import {slipID} from './work.js';
 
 /** @typedef {import('./overlay.js').Person} Person */
@@ -147,15 +148,16 @@ export function tasksPage(app, query) {
   const group = (name, tasks, unfolded) => h('details.group', {open: unfolded, hidden: !tasks.length}, // a redraw matches groups by position
     h('summary.plain', {}, `${name} (${tasks.length})`),
     capped({name, step: 10, redraw: () => app.show(true)}, tasks, (task) => card(app, task)));
+  const rounds = roundLines(work, query), [urgent, ...others] = [URGENT, SCREENING, PREGNANCY, METHODS, GAPS, ELDERLY]
+    .map((name) => group(name, open.filter((task) => (task.visit.urgent ? URGENT : task.topic.group) === name), true));
   return {
     tab: 'hoi', title: 'Cần hỏi', live: true,
     body: [
       areaFilter(work, 'hoi', query),
       open.length
         ? h('p', {}, `Còn ${open.length} việc. Hỏi rồi mà không có gì mới thì bấm Đã hỏi.`)
-        : h('p.empty', {}, work.book.visits?.length ? 'Đã hỏi hết. Sổ mới về sẽ có việc mới.' : 'Sổ này không kèm việc cần hỏi.'),
-      [URGENT, SCREENING, PREGNANCY, METHODS, GAPS, ELDERLY]
-        .map((name) => group(name, open.filter((task) => (task.visit.urgent ? URGENT : task.topic.group) === name), true)),
+        : !rounds.length && h('p.empty', {}, work.book.visits?.length ? 'Đã hỏi hết. Sổ mới về sẽ có việc mới.' : 'Sổ này không kèm việc cần hỏi.'),
+      urgent, rounds, others, strayAnswers(app),
       group('Đã hỏi', all.filter((task) => task.asked), false),
       h('p.soft', {}, `Theo sổ ngày ${dateText(work.book.made)} và các dòng đã ghi trên máy này.`),
     ],

@@ -39,6 +39,8 @@ export class Work {
     this.outbox = {}; // by slipID: {last, posted}
     this.drafts = new Map(); // unfinished forms, by name
     this.labels = {}; // rows of areas that are no longer in the book, by ref
+    this.answers = []; // parts; see answers.js
+    this.receipts = {}; // by part
     this.n = 0;
     this.setBook(null);
   }
