@@ -135,6 +135,9 @@ func (r RoundView) Document(by, office string, today population.Date) *document.
 	return doc
 }
 
+// maxZeroChoices is the number of choices above which a sheet omits those that nobody in a group gave.
+const maxZeroChoices = 20
+
 // Workbook returns a sheet of states and one for each question, with all groupings and numbers as numbers.
 // Under a rule other than disclosure.None it has only counts, because a share or a sum would undo their rounding.
 func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
@@ -215,8 +218,9 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 				return append(rows, first)
 			}
 			for _, c := range choices {
-				e := f.Share(c.Name)
-				rows = append(rows, slices.Concat(first, []tablewriter.Cell{{Text: c.Label}, count(int(e.Sum))}, estimate(e, 100)))
+				if e := f.Share(c.Name); e.Sum > 0 || len(choices) <= maxZeroChoices {
+					rows = append(rows, slices.Concat(first, []tablewriter.Cell{{Text: c.Label}, count(int(e.Sum))}, estimate(e, 100)))
+				}
 			}
 			return rows
 		}))

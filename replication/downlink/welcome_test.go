@@ -25,6 +25,9 @@ func TestHandshakeFitsReleasedLimits(t *testing.T) {
 			link.MailCapability(math.MaxUint64), link.CapNoTime, link.MintGrantCapability(most), link.CapFiles + "-1z141z3", request})}
 	for _, d := range link.Documents {
 		w.Capabilities = append(w.Capabilities, d.Capabilities([]byte("{}"))...)
+		if got, want := w.DocumentVersion(d), link.DocumentVersion([]byte("{}")); got != want {
+			t.Errorf("%s: got version %q, want %q", d.Name, got, want)
+		}
 	}
 	for lane := range journal.Lane(4) {
 		h.Heads = append(h.Heads, link.Head{Lane: lane, Seq: math.MaxInt64})

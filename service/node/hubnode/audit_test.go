@@ -289,6 +289,7 @@ func walkChanges(t *testing.T, n, leader *Node) {
 		"POST /v1/opendata/draft": reads, "POST /v1/opendata/list": reads, "POST /v1/token/list": reads,
 
 		"POST /v1/dhis2/push": book + "sharing.txtar", "POST /co-quan/dhis2": book + "sharing.txtar",
+		"POST /dot/mau":             reads,
 		"POST /chat-luong/chon-mau": book + "sample.txtar",
 		"POST /v1/courier":          courier, "POST /mang-den": courier,
 		"POST /v1/feed/start": feed, "POST /v1/feed/stop": feed, "POST /v1/feed/run": feed,

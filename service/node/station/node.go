@@ -137,7 +137,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	n.probe, n.files.sameKeyDir = pc.NewWriteProbe(o.FS, dir, "lock", "journal"), pc.Unreplaced(filepath.Dir(c.Key))
 	n.loadCheckState()
 	n.Uplink = uplink.New(uplink.Options{Station: s, Dir: dir, Config: &n.Config, Replayer: n.newReplayer(), OnMail: n.onMail, Execute: n.execute, Health: n.healthRecord, OnResult: n.report,
-		RoundActions: n.Rounds, Busy: n.Tasks.Busy,
+		RoundActions: n.Rounds, Importing: n.Tasks.Importing,
 		Mail: func() (uplink.Mail, error) { return n.phones() }, Practice: func() bool { return n.Practice }, Serving: func() bool { return n.Restart != nil }}, log)
 	if r, ok := stationbackup.ReadRebuilt(dir); ok { // the hub may be unreachable for weeks
 		if err := s.Store().RaiseLevel(min(r.Level, config.MaxDataLevel(dir))); err != nil {

@@ -84,6 +84,13 @@ func (l *LongTasks) Busy() bool {
 	return len(l.names(func(w *longTask) bool { return time.Since(w.began) < TaskTimeout })) > 0
 }
 
+// Importing reports whether an import or its undo is running.
+func (l *LongTasks) Importing() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.names(func(w *longTask) bool { return w.name == "import" || w.name == "undo" })) > 0
+}
+
 // RestartPending reports whether a restart is pending.
 func (l *LongTasks) RestartPending() bool {
 	l.mu.Lock()

@@ -23,7 +23,7 @@ func (u *Uplink) FollowRounds(ctx context.Context) {
 		u.OnResult(RoundsLoop, nil)
 		return
 	}
-	if s, sp := u.Status(), u.Spoke.Load(); !s.Trusted || s.Rebuilding || u.Busy() || sp != nil && isBehind(sp.Status().LastError) {
+	if s, sp := u.Status(), u.Spoke.Load(); !s.Trusted || s.Rebuilding || u.Importing() || sp != nil && isBehind(sp.Status().LastError) {
 		return
 	}
 	u.OnResult(RoundsLoop, u.RoundActions().Follow(ctx, orders, func(v *register.View, d *round.Definition) (bool, error) {

@@ -45,7 +45,7 @@ type Options struct {
 	Health   func() health.Record         // returns the condition of the PC, the register and the backups
 
 	RoundActions func() round.Actions
-	Busy         func() bool // reports whether an import or another long task is running
+	Importing    func() bool // reports whether an import or its undo is running
 }
 
 // Mail is the station's exchange of messages with phones.
