@@ -86,7 +86,8 @@ func TestStepsOfAMonth(t *testing.T) {
 	b.SignReport("2027-02").Is(http.StatusOK)
 	hasSteps(b, "slips=done", "checks=done", "sign=done", "send=open next")
 	acked.Store(w.LastSeq())
-	hasSteps(b, "slips=open next", "sign=open").MustContain("Tỉnh đã nhận 01-DSX tháng 02/2027", "Ký được từ ngày 01/04/2027")
+	hasSteps(b, "slips=open next", "sign=open").MustContain("Tỉnh đã nhận 01-DSX tháng 02/2027", "Ký được từ ngày 01/04/2027",
+		"<b>2</b> <span>người, 02/2027", "<b>1</b> <span>hộ", "<b>0</b> <span>sinh", "<b>1</b> <span>chết")
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
 	hasSteps(b, "slips=open next").MustContain("Tháng 03/2027 chưa chốt")
 }

@@ -17,10 +17,11 @@ import (
 
 // taskList is a numbered list of steps on the home page.
 type taskList struct {
-	Title string
-	Due   pagekit.Deadline // zero unless the list is about an unsigned report
-	Note  *pagekit.Todo
-	Steps []taskStep
+	Title  string
+	Due    pagekit.Deadline // zero unless the list is about an unsigned report
+	Note   *pagekit.Todo
+	Steps  []taskStep
+	Signed *report.Report // the last month, whose main figures are shown; may be nil
 }
 
 type taskStep struct {
@@ -159,6 +160,10 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 		seq := st.Head
 		if k := report.SignedReport(book, signed.Form(), signed); k != nil {
 			seq = k.Seq
+			// The report's own page explains an error, or a month that began before the book.
+			if r, err := report.FromSigned(book, k); err == nil && r.Opened.IsZero() && len(editions.Due) == 0 {
+				list.Signed = r
+			}
 		}
 		unsent := v.Text("steps.unsent", "period", v.Period(last))
 		if st.Acked+st.AtDistrict() >= seq {
