@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,7 +14,7 @@ import (
 func demoCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("demo", "Run a commune and its province with made-up people, on this machine only", "--persons 500", "--communes 12",
 		"--communes 4 --districts 2", "--communes 2 --provinces 3", "--once --json")
-	o := demo.Options{Pace: time.Minute, Unit: demo.Unit}
+	o := demo.Options{Unit: demo.Unit}
 	f.StringVar(&o.Dir, "dir", "", "directory in which to keep the data (default: a temporary one)")
 	f.IntVar(&o.Persons, "persons", 3000, "persons in the commune, 50 to 300,000; with --communes, their average, 1,500 unless set")
 	f.IntVar(&o.Communes, "communes", 0, "run a province with this many communes, 2 to 40, each with a station")
@@ -23,7 +22,7 @@ func demoCommand(std cliout.Stdio) *cobra.Command {
 	f.IntVar(&o.Provinces, "provinces", 0, "with --communes: provinces under a nation, 2 to 6; needs PostgreSQL's server programs")
 	f.IntVar(&o.Months, "months", 36, "with --communes: months of events, 3 to 180")
 	f.Int64Var(&o.Seed, "seed", 1, "seed of the synthetic data")
-	f.BoolVar(&o.Once, "once", false, "play the month without pauses, compare station and hub, and exit")
+	f.BoolVar(&o.Once, "once", false, "record the events, compare station and hub, and exit")
 	f.StringVar(&o.Page, "page", "127.0.0.1:0", "address of the station's pages")
 	f.StringVar(&o.HubPage, "hub-page", "127.0.0.1:0", "address of the hub's pages")
 	asJSON := jsonFlag(f)

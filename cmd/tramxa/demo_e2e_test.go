@@ -13,10 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
@@ -58,7 +55,8 @@ func TestDemoStopsOnInterrupt(t *testing.T) {
 	for name, at := range map[string]string{
 		"while the hub is made":     "making a hub",
 		"while the station is made": "making a station",
-		"while the month happens":   "happens within a minute",
+		"while months are recorded": "recording and signing",
+		"while the hub catches up":  "Ctrl-C",
 	} {
 		t.Run(name, func(t *testing.T) {
 			usePrivateTempDir(t)
@@ -72,20 +70,21 @@ func TestDemoStopsOnInterrupt(t *testing.T) {
 			if code != cliout.ExitOK {
 				t.Errorf("exit code %d: whoever ends the demo has not failed\n%s", code, says)
 			}
-			if name == "while the month happens" && !strings.Contains(says.String(), "http://127.0.0.1:") {
+			if at == "Ctrl-C" && !strings.Contains(says.String(), "http://127.0.0.1:") {
 				t.Errorf("it never said where the pages are\n%s", says)
 			}
 		})
 	}
 }
 
-// TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints.
+// TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints,
+// and checks that the first screen shows a commune at work and that the portal has figures.
 func TestDemoPrintsWorkingLogins(t *testing.T) {
 	usePrivateTempDir(t)
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	printed := make(chan struct{})
-	says := &watcher{at: "happens within a minute", then: func() { close(printed) }}
+	says := &watcher{at: "has published", then: func() { close(printed) }}
 	ended := make(chan int)
 	go func() {
 		ended <- run(ctx, []string{"demo", "--persons", "50"}, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says})
@@ -100,7 +99,7 @@ func TestDemoPrintsWorkingLogins(t *testing.T) {
 	if len(ways) != 2 {
 		t.Fatalf("not a way to the station and one to the hub: %s", says)
 	}
-	for _, w := range ways {
+	for i, w := range ways {
 		c := newClerkAtPC(t, w[1])
 		resp, err := c.http.PostForm(c.base+"/dang-nhap", url.Values{"_login": {w[2]}, "_password": {w[3]}})
 		if err != nil {
@@ -110,50 +109,22 @@ func TestDemoPrintsWorkingLogins(t *testing.T) {
 		if resp.StatusCode != http.StatusOK || resp.Request.URL.Path == "/dang-nhap" {
 			t.Errorf("%s: %s at %s", w[0], resp.Status, resp.Request.URL.Path)
 		}
-	}
-}
-
-// TestDemoToleratesConcurrentEdits opens a household during the simulated month, which uses up
-// IDs that the month's births and arrivals expected.
-func TestDemoToleratesConcurrentEdits(t *testing.T) {
-	usePrivateTempDir(t)
-	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
-	defer cancel()
-	const persons = 500
-	seed := seedWhere(t, persons, func(list [][]population.Entry) bool {
-		return slices.ContainsFunc(list[len(list)/2:], func(act []population.Entry) bool { return act[0].Kind() == population.KindBirth })
-	})
-	var d *demo.Demo
-	var visit error
-	says := &watcher{at: "happens within a minute", then: func() {
-		var area population.ID
-		if visit = d.Station.View(ctx, func(v *register.View) error { area = v.AreaByNumber(1); return v.Err() }); visit != nil {
-			return
+		path, wanted := "/", []string{"1 phiếu thu tin chờ duyệt", "Tỉnh đã nhận 01-DSX", `id="so-chinh"`}
+		if i == 1 {
+			path, wanted = "/chia-se/du-lieu-mo", []string{"Dân số theo tháng", "Số hộ"}
 		}
-		visit = d.Station.RecordConfirmed(ctx, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 9000}, Date: d.Month.First(),
-			Members: []population.Member{{Relation: population.RelHead, Facts: population.Facts{Name: "Lê Thị Na", Sex: population.Female, Born: population.Date{Year: 1980}}}}})
-	}}
-	d, err := demo.Start(ctx, demo.Options{Dir: t.TempDir(), Persons: persons, Seed: seed, Unit: demo.Unit, Pace: time.Second, Page: "127.0.0.1:0", HubPage: "127.0.0.1:0"}, says)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := d.Close(); err != nil {
-			t.Error(err)
+		resp, err = c.http.Get(c.base + path)
+		noError(t, err)
+		page, err := io.ReadAll(resp.Body)
+		noError(t, errors.Join(err, resp.Body.Close()))
+		for _, want := range wanted {
+			if !strings.Contains(string(page), want) {
+				t.Errorf("%s: got %s, want %q in it", path, page, want)
+			}
 		}
-	}()
-	ended := make(chan error, 1)
-	go func() { ended <- d.PlayMonth(ctx) }()
-	for !strings.Contains(says.String(), "the month is over") {
-		select {
-		case err := <-ended:
-			t.Fatalf("it ended: %v\n%s", err, says)
-		case <-time.After(20 * time.Millisecond):
+		if got := regexp.MustCompile(`Quá hạn|chưa ký|buoc-opening|buoc-reissue`).Find(page); got != nil {
+			t.Errorf("%s: got %q, want no overdue report or setup step", path, got)
 		}
-	}
-	cancel()
-	if err := errors.Join(visit, <-ended); err != nil {
-		t.Error(err)
 	}
 }
 

@@ -38,16 +38,10 @@ func usePrivateTempDir(t *testing.T) {
 // month in twelve has none.
 func seedWithEvents(t *testing.T, persons int) (seed int64) {
 	t.Helper()
-	return seedWhere(t, persons, func(list [][]population.Entry) bool { return len(list) > 0 })
-}
-
-// seedWhere returns the first such seed whose month satisfies wanted.
-func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool) (seed int64) {
-	t.Helper()
 	now := time.Now().In(clock.Country)
 	this := population.MonthPeriod(now.Year(), int(now.Month()))
 	happens := func(p population.Period) bool {
-		return wanted(demo.GroupByCommand(demo.NewCommune(seed, persons, p).GenerateMonth(p)))
+		return len(demo.NewCommune(seed, persons, p).GenerateMonth(p)) > 0
 	}
 	for seed = 1; !happens(this-1) || !happens(this); seed++ {
 		if seed == 100 {

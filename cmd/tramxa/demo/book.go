@@ -25,17 +25,16 @@ import (
 // formerCommunes are two of the communes that became Ia Grai in 2025.
 var formerCommunes = [2]string{"Ia Kha", "Ia Bă"}
 
-// NewCommune returns the synthetic commune of a demo that plays the given month. It has at least two
+// NewCommune returns the synthetic commune of a demo whose book opens in the given month. It has at least two
 // hamlets, one for each former commune.
 func NewCommune(seed int64, persons int, month population.Period) *synthetic.Commune {
 	return synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Hamlet: min(950, persons/2), Start: month.First(), Mint: StationNumber, Unit: 23764})
 }
 
-// importBook creates the commune's users and imports its register as of the first of last month, from
+// importBook creates the commune's users and imports its register as of the first of a month, from
 // the files of two former communes that both number their areas from 1.
-func (d *Demo) importBook(ctx context.Context) error {
-	d.Month = population.PeriodOf(population.DateOf(time.Now().In(clock.Country))).Prev()
-	d.commune, d.ids = NewCommune(d.Options.Seed, d.Options.Persons, d.Month), make(map[population.ID]population.ID)
+func (d *Demo) importBook(ctx context.Context, month population.Period) error {
+	d.commune, d.ids = NewCommune(d.Options.Seed, d.Options.Persons, month), make(map[population.ID]population.ID)
 	staff, collaborators := d.commune.Users[:2], d.commune.Users[2:]
 	for _, u := range staff {
 		if err := d.Station.RecordConfirmed(ctx, u); err != nil {
@@ -85,7 +84,7 @@ func (d *Demo) importFormer(ctx context.Context, n int, areas []population.AreaD
 	if err := csv.NewWriter(&file).WriteAll(own); err != nil {
 		return err
 	}
-	book, err := importer.Read(&file, importer.ReadOptions{Today: population.DateOf(time.Now().In(clock.Country)), Date: d.Month.First(),
+	book, err := importer.Read(&file, importer.ReadOptions{Today: population.DateOf(time.Now().In(clock.Country)), Date: d.commune.Options().Start,
 		Mapping: columnmap.Mapping{Answers: map[string]string{columnmap.AskFormer: formerCommunes[n]}}})
 	if err != nil {
 		return err
@@ -103,7 +102,7 @@ func (d *Demo) importFormer(ctx context.Context, n int, areas []population.AreaD
 		areas[p.Number-1].Number, areas[p.Number-1].Hamlet = p.To, p.Name
 	}
 	fmt.Fprintf(d.out, "imported the book of the former commune %s as of %s: %d persons in %d households, %d users of contraception\n",
-		formerCommunes[n], d.Month.First(), res.Taken, res.Households, res.Health.Methods)
+		formerCommunes[n], d.commune.Options().Start, res.Taken, res.Households, res.Health.Methods)
 	return nil
 }
 
@@ -166,9 +165,9 @@ func bookRows(c *synthetic.Commune) ([][]string, error) {
 	return rows, nil
 }
 
-// monthCommands returns the commands of the demo's month: vital events first, then health entries.
-func (d *Demo) monthCommands() [][]population.Entry {
-	list := append(GroupByCommand(d.commune.GenerateMonth(d.Month)), GroupByCommand(d.commune.HealthEvents(d.Month))...)
+// monthCommands returns the commands of a month: vital events first, then health entries.
+func (d *Demo) monthCommands(month population.Period) [][]population.Entry {
+	list := append(GroupByCommand(d.commune.GenerateMonth(month)), GroupByCommand(d.commune.HealthEvents(month))...)
 	for _, entries := range list {
 		d.withBookIDs(entries)
 	}

@@ -13,7 +13,6 @@ import (
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
 	"tramxa/service/node/config"
@@ -97,16 +96,8 @@ func (c *Commune) write(ctx context.Context) error {
 	for _, a := range c.Commands {
 		var err error
 		if a.Sign != 0 {
-			err = c.Node.View(ctx, func(book *register.View) (err error) {
-				a.Entries, err = a.SignReport(book)
-				for _, m := range summary.Ending(a.Sign)[1:] {
-					e, failed := synthetic.NextEdition(book, m, a.Day)
-					a.Entries, err = append(a.Entries, e), errors.Join(err, failed)
-				}
-				return err
-			})
-		}
-		if err == nil && len(a.Entries) > 0 {
+			err = signReports(ctx, c.Node, a)
+		} else if len(a.Entries) > 0 {
 			err = c.Node.RecordConfirmed(ctx, a.Entries...)
 		}
 		if err != nil {

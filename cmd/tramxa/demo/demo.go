@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
@@ -46,14 +47,13 @@ var UnitRow = fsm.UnitRow{Code: Unit, Kind: "xa", Name: "Ia Grai", Province: "52
 type Options struct {
 	Dir       string
 	Persons   int
-	Communes  int // number of communes; 0 runs one station for one month
+	Communes  int // number of communes; 0 runs one station
 	Districts int // district servers in each province
 	Provinces int // provinces under a nation; 0 runs one without a nation
 	Months    int // months of events, if Communes > 0
 	Seed      int64
 	Unit      string // commune code of the station
 	Once      bool
-	Pace      time.Duration // duration of the second half of the month
 	Page      string
 	HubPage   string
 }
@@ -72,18 +72,15 @@ func Run(ctx context.Context, o Options, asJSON bool, std cliout.Stdio) (err err
 	if o.Communes > 0 {
 		return runProvince(ctx, o, std, asJSON)
 	}
-	out := std.Err
-	d, err := Start(ctx, o, out)
-	if err != nil && !o.Once {
-		return ignoreCancel(ctx, err)
+	if !o.Once {
+		d := New(o, std.Err)
+		return errors.Join(ignoreCancel(ctx, d.serve(ctx)), d.Close())
 	}
+	d, err := Start(ctx, o, std.Err)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
-	if !o.Once {
-		return ignoreCancel(ctx, d.PlayMonth(ctx))
-	}
 	res, err := d.once(ctx)
 	if err != nil {
 		return err
@@ -117,7 +114,7 @@ type Demo struct {
 	served  chan error
 	commune *synthetic.Commune
 	ids     map[population.ID]population.ID // the register's ID for each of the generator's on the opening date
-	Month   population.Period
+	Month   population.Period               // last month
 	log     cliout.Logger
 
 	hubSize     int // nodes
@@ -128,7 +125,8 @@ type Demo struct {
 
 // New returns a demo that has not started. It writes progress to out.
 func New(o Options, out io.Writer) *Demo {
-	return &Demo{Options: o, out: out, started: time.Now(), served: make(chan error, 1), hubSize: 3}
+	month := population.PeriodOf(population.DateOf(time.Now().In(clock.Country))).Prev()
+	return &Demo{Options: o, Month: month, out: out, started: time.Now(), served: make(chan error, 1), hubSize: 3}
 }
 
 // Start creates and starts a hub and a station in o.Dir, which must not hold a demo. On error it
@@ -140,12 +138,11 @@ func Start(ctx context.Context, o Options, out io.Writer) (_ *Demo, err error) {
 			err = errors.Join(err, d.Close())
 		}
 	}()
-	pin, err := d.createHub(ctx, UnitRow)
-	if err != nil {
+	if err := d.create(ctx); err != nil {
 		return nil, err
 	}
-	fmt.Fprintln(out, "making a station …")
-	return d, d.startStation(ctx, pin, d.log)
+	_, err = d.startStation(ctx)
+	return d, err
 }
 
 func (d *Demo) createHub(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
@@ -242,7 +239,13 @@ func (d *Demo) WithLeader(ctx context.Context, fn func(ctx context.Context, lead
 	}
 }
 
-func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Logger) error {
+// create starts the hub, and opens a station that is registered with it.
+func (d *Demo) create(ctx context.Context) error {
+	pin, err := d.createHub(ctx, UnitRow)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(d.out, "making a station …")
 	dir := filepath.Join(d.Options.Dir, "station")
 	c := config.Station{Listen: d.Options.Page, Name: "Trạm y tế xã Ia Grai (dữ liệu giả)", HubPin: pin.String(), Key: filepath.Join(d.Options.Dir, "station.key"), Reserve: 64,
 		Gather: "1s"} // so that records reach the hub while the user watches
@@ -257,22 +260,24 @@ func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Lo
 	if err != nil {
 		return fmt.Errorf("register the station: %w", err)
 	}
-	d.Station, err = station.Open(ctx, dir, log, func(o *appliance.Options) { o.Ballast, o.Level = -1, register.MaxLevel() })
+	d.Station, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) { o.Ballast, o.Level = -1, register.MaxLevel() })
 	if err != nil {
-		return err
-	}
-	if err := d.Station.Auth.AddAccount(ctx, 1, Login, Password); err != nil {
 		return err
 	}
 	d.Station.Practice = true
-	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
-	d.stop = stop
-	doors, err := httpserver.Open(d.Station.Config, dir, d.Station.Config.Name, log, d.out)
+	return d.Station.Auth.AddAccount(ctx, 1, Login, Password)
+}
+
+// startStation starts the station's pages and background work, and returns the pages' address.
+func (d *Demo) startStation(ctx context.Context) (string, error) {
+	n := d.Station
+	server, err := httpserver.Open(n.Config, n.Dir, n.Config.Name, d.log, d.out)
 	if err != nil {
-		return err
+		return "", err
 	}
-	go func() { d.served <- station.Serve(serve, d.Station, doors, d.out) }()
-	return nil
+	ctx, d.stop = context.WithCancel(context.WithoutCancel(ctx))
+	go func() { d.served <- station.Serve(ctx, n, server, d.out) }()
+	return server.Page, nil
 }
 
 // Close stops the station and the hub.

@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -39,12 +40,12 @@ func (r Result) show(w io.Writer) error {
 	return err
 }
 
-// once records the month without pauses and compares the station with the hub.
+// once records last month and compares the station with the hub.
 func (d *Demo) once(ctx context.Context) (Result, error) {
-	if err := d.importBook(ctx); err != nil {
+	if err := d.importBook(ctx, d.Month); err != nil {
 		return Result{}, err
 	}
-	list := d.monthCommands()
+	list := d.monthCommands(d.Month)
 	for _, act := range list {
 		if err := d.Station.RecordConfirmed(ctx, act...); err != nil {
 			return Result{}, err
@@ -150,4 +151,15 @@ func (d *Demo) compare(ctx context.Context, res *Result, list [][]population.Ent
 		}
 	}
 	return nil
+}
+
+func sameReport(a, b *report.Report) (bool, error) {
+	var x, y bytes.Buffer
+	if err := a.WriteJSON(&x); err != nil {
+		return false, err
+	}
+	if err := b.WriteJSON(&y); err != nil {
+		return false, err
+	}
+	return bytes.Equal(x.Bytes(), y.Bytes()), nil
 }

@@ -56,7 +56,11 @@ func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) 
 	case o.Once:
 		return err
 	case err == nil:
-		if err = d.Serve(ctx); err == nil {
+		first := d.Stations[0].Node
+		if err = errors.Join(setPasswords(ctx, first), handInSlips(ctx, first)); err == nil {
+			err = d.Serve(ctx)
+		}
+		if err == nil {
 			showLogin(d.out, false)
 			<-ctx.Done()
 		}
@@ -230,6 +234,11 @@ func (d *Province) Serve(ctx context.Context) error {
 			_, _ = n.Movers().NotifyStations(ctx) // the next pass retries failures
 		}
 	}
+	if !d.Options.Once {
+		if err := d.publish(ctx, d.Data.First, d.Data.Last); err != nil {
+			return err
+		}
+	}
 	dir := filepath.Join(d.Options.Dir, "hub", d.Nodes[0].Config.ID)
 	stop, err := control.Serve(dir, hubnode.Handler(d.Nodes[0]))
 	if err != nil {
@@ -238,7 +247,7 @@ func (d *Province) Serve(ctx context.Context) error {
 	d.stopControl = stop
 	t := tabwriter.NewWriter(d.out, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", d.name(), time.Since(d.started).Seconds())
-	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
+	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}, {"portal", portalPath}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
 	fmt.Fprintf(t, "  commands\ttramxa hub … --dir %s\n", dir)
@@ -268,11 +277,10 @@ func (d *Province) Serve(ctx context.Context) error {
 }
 
 func showLogin(w io.Writer, once bool) {
-	end := "; Ctrl-C ends"
-	if once {
-		end = ""
+	fmt.Fprintf(w, "\neverywhere: login %s, password %s\n", Login, Password)
+	if !once {
+		fmt.Fprint(w, thingsToTryInProvince, languageHint)
 	}
-	fmt.Fprintf(w, "\neverywhere: login %s, password %s%s\n", Login, Password, end)
 }
 
 // provinceResult is the output of 'demo --communes N --once'.

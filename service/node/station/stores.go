@@ -31,6 +31,12 @@ func (n *Node) slips() (*slip.Store, error) {
 	return n.openSlips()
 }
 
+// Approver returns an Approver for the station's slips.
+func (n *Node) Approver() (slipentry.Approver, error) {
+	slips, err := n.slips()
+	return slipentry.Approver{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }}, err
+}
+
 func (n *Node) openSlips() (*slip.Store, error) {
 	if n.lazy.slips != nil {
 		return n.lazy.slips, nil
