@@ -20,7 +20,7 @@ func TestGuidesAreScripted(t *testing.T) {
 		guides, scripts string
 		inline          bool
 	}{
-		{"ky-thuat/*", "technician lock lock_province", true},
+		{"ky-thuat/*", "technician exercises lock lock_province", true},
 		{"khu-vuc", "district district_backup", false},
 		{"tinh/may-chu-khu-vuc", "district hubdistricts", false},
 		{"tinh/thong-ke", "province", false},
@@ -46,7 +46,7 @@ func TestGuidesAreScripted(t *testing.T) {
 				found++
 				line := strings.Join(command.Args, " ")
 				pattern := placeholder.ReplaceAllLiteralString(regexp.QuoteMeta(line), `\S+`)
-				if !regexp.MustCompile(`(?m)^(exec|exits 3) tramxa ` + pattern + `( |$)`).MatchString(script) {
+				if !regexp.MustCompile(`(?m)^(exec|exits [34]) tramxa ` + pattern + `( |$)`).MatchString(script) {
 					t.Errorf("%s: got no line 'tramxa %s' in the scripts %q, want one", name, line, c.scripts)
 				}
 			}

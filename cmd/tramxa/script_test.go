@@ -39,7 +39,7 @@ func scripts(t *testing.T, withHub bool) []string {
 	t.Helper()
 	all, err := filepath.Glob("testdata/script/*.txtar")
 	noError(t, err)
-	startsHub := regexp.MustCompile(`(?m)^exec \S+ hub run .*&$`)
+	startsHub := regexp.MustCompile(`(?m)^exec \S+ (hub run .*&|demo --once .*)$`)
 	return slices.DeleteFunc(all, func(name string) bool {
 		b, err := os.ReadFile(name)
 		noError(t, err)

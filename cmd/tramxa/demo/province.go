@@ -234,10 +234,8 @@ func (d *Province) Serve(ctx context.Context) error {
 			_, _ = n.Movers().NotifyStations(ctx) // the next pass retries failures
 		}
 	}
-	if !d.Options.Once {
-		if err := d.publish(ctx, d.Data.First, d.Data.Last); err != nil {
-			return err
-		}
+	if err := d.publish(ctx, d.Data.First, d.Data.Last); err != nil {
+		return err
 	}
 	dir := filepath.Join(d.Options.Dir, "hub", d.Nodes[0].Config.ID)
 	stop, err := control.Serve(dir, hubnode.Handler(d.Nodes[0]))
