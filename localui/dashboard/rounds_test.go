@@ -20,9 +20,12 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/synthetic"
+	"tramxa/localui"
+	"tramxa/localui/hubpages"
 	"tramxa/localui/printout/document/documenttest"
 	"tramxa/replication/docstore"
 	"tramxa/replication/downlink"
@@ -73,6 +76,22 @@ func answerSample(w *provincetest.Fixture, station journal.Station, o round.Orde
 	w.Write(station, answers...)
 }
 
+func TestRoundOfUnlikeProvinces(t *testing.T) {
+	var w *provincetest.Fixture
+	sent, provinces := summaries{}, []submissions.Province{{Code: "52", Name: "Gia Lai"}, {Code: "66", Name: "Đắk Lắk"}}
+	for i, p := range provinces {
+		w = provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 1, Persons: 30, Months: 1, Signed: -1, Punctual: true})
+		d := round.Template(round.OlderNeeds, 2026)
+		d.Title, d.Sample, d.Closes.Day = "Đợt "+p.Code, 50+i, uint8(20+i)
+		must(submissions.PublishRound(t.Context(), w.Hub, staff.AtConsole, *d))
+		sent[p.Code] = summariesOf(t, w, p.Code)
+	}
+	archive := submissions.NewArchive(sent, w.Now)
+	nation := newTier(t, w, coverage.Nation, "Cục Dân số", func() []submissions.Scope { return archive.Scopes(provinces, nil) })
+	nation.says(t, "/dot", "Gia Lai Đắk Lắk tùy tỉnh")
+	nation.says(t, "/dot/tinh-nhu-cau-2026", "trở về trước · Hạn chót tùy tỉnh", "Gia Lai: Đợt 52;", "50); hạn chót 20/12/2026", "Đắk Lắk: Đợt 66;", "51); hạn chót 21/12/2026")
+}
+
 func TestRoundAtEveryTier(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 3, Persons: 100, Months: 3, Signed: -1, Punctual: true})
 	o := newFixture(t, w)
@@ -101,6 +120,12 @@ func TestRoundAtEveryTier(t *testing.T) {
 		if got := plainText(workbook(t, o.get(t, at+"?tep="+file))); !strings.Contains(got, second+want) {
 			t.Errorf("%s: got %s, want %q in it", file, got, second+want)
 		}
+	}
+	// In a small group, whether anybody was asked "Vì sao?" reveals the first answer.
+	small := hubpages.RoundView{Round: &submissions.Round{Definition: must(round.Decode(orders()[0].Definition)),
+		Result: &round.Result{Total: round.Tally{States: round.States{round.Answered: 1}}}}, Words: localui.Localizer{Locale: must(localui.LoadLocales())["vi"], Lang: "vi"}}
+	if got := small.Workbook(disclosure.Public)[2].Rows[0][1]; got.Text != "ẩn" {
+		t.Errorf("got %+v for a question that the only respondent skipped, want it hidden", got)
 	}
 	if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
 		tab := o.openTab(t)

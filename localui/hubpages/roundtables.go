@@ -25,7 +25,24 @@ type RoundView struct {
 }
 
 // Who describes the roll.
-func (r RoundView) Who() string { return roundview.Who(r.Words, r.Definition) }
+func (r RoundView) Who() string { return roundview.Who(r.Words, r.shared()) }
+
+// shared returns the definition without a sample size that may be only one province's.
+func (r RoundView) shared() *round.Definition {
+	d := *r.Definition
+	if r.Variants != nil {
+		d.Sample = 0
+	}
+	return &d
+}
+
+// Terms returns each province's title, roll and closing day, if they differ.
+func (r RoundView) Terms() (list []string) {
+	for i, d := range r.Variants {
+		list = append(list, r.Words.Text("hubrounds.terms", "province", r.Provinces[i], "title", d.Title, "who", roundview.Who(r.Words, d), "date", d.Closes.Vi()))
+	}
+	return list
+}
 
 // Legend returns the wording of the questions.
 func (r RoundView) Legend() *roundview.Legend { return roundview.NewLegend(r.Words, r.Definition.Form) }
@@ -123,11 +140,11 @@ func (r RoundView) Tables(by string) []roundview.Table {
 
 // Document returns the Tables as the report of an office.
 func (r RoundView) Document(by, office string, today population.Date) *document.Document {
-	findings := []string{r.Verdict()}
+	findings := append([]string{r.Verdict()}, r.Terms()...)
 	for _, g := range r.Gaps() {
 		findings = append(findings, g.Reason+": "+g.Names+".")
 	}
-	doc := roundview.ReportOf(r.Words, r.Definition, findings, r.Tables(by), r.Method())
+	doc := roundview.ReportOf(r.Words, r.shared(), findings, r.Tables(by), r.Method())
 	doc.Office, doc.Symbol, doc.Date, doc.SignerTitle = office, "BC-.....", today, "Thủ trưởng đơn vị"
 	if r.Open || r.Complete < r.Communes {
 		doc.Remark = r.Words.Text("hubrounds.provisional")
@@ -194,6 +211,7 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 		}
 		return [][]tablewriter.Cell{row}
 	})}
+	book[0].Notes = append(book[0].Notes, r.Terms()...)
 	for _, g := range r.Gaps() {
 		book[0].Notes = append(book[0].Notes, g.Reason+": "+g.Names)
 	}
@@ -209,6 +227,9 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 			heads = append(heads, texts(w, "hubrounds.choice", "hubrounds.count", "hubrounds.share", "hubrounds.low", "hubrounds.high")[:2+interval]...)
 		}
 		book = append(book, sheet(it.PlainLabel(), heads, func(t *round.Tally) (rows [][]tablewriter.Cell) {
+			if n := t.States[round.Answered]; rule.Hides(n) { // a skipped question would reveal the answer that skips it
+				return append(rows, []tablewriter.Cell{count(n)})
+			}
 			f := cmp.Or(t.Questions[it.Name], new(round.Figures))
 			first := []tablewriter.Cell{count(f.N)}
 			if f.N > 0 && isNumber {

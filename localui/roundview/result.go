@@ -219,5 +219,8 @@ func Summary(w localui.Localizer, d *round.Definition, res *round.Result) (verdi
 	if examined := res.Total.Questions[round.Examined].Share("1").Sum; d.CheckYear != 0 && present > 0 {
 		verdict = w.Text("rounds.verdict_check", "n", w.Num(int(examined)), "of", w.Num(present), "share", w.Decimal(100*examined/float64(present), 1))
 	}
+	if res.BadFrame {
+		verdict += " " + w.Text("rounds.bad_frame")
+	}
 	return verdict, method
 }

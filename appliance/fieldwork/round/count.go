@@ -1,6 +1,7 @@
 package round
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"strconv"
@@ -20,6 +21,8 @@ type Result struct {
 	Total   Tally             `json:"total"`
 	BySex   map[string]*Tally `json:"by_sex,omitempty"` // by SexGroups
 	ByAge   map[string]*Tally `json:"by_age,omitempty"` // by AgeGroups
+
+	BadFrame bool `json:"bad_frame,omitempty"` // a sample was drawn from an unfinished register
 
 	ByHamlet map[string]*Tally `json:"-"` // Add ignores it
 }
@@ -119,7 +122,34 @@ func Count(v *register.View, r *Roll) (*Result, error) {
 		res.Frame = res.Total.States.Total()
 	}
 	res.weigh(r.respondents, r.Sample > 0)
-	return res, v.Err()
+	var err error
+	if r.Sample > 0 {
+		res.BadFrame, err = r.hasBadFrame(v.Whole())
+	}
+	return res, cmp.Or(err, v.Err())
+}
+
+// hasBadFrame reports whether more than a tenth of the persons were first registered after the sample was drawn, or
+// more than a tenth of the sample was annulled. A station cannot know at the draw that more hamlets will be entered.
+func (r *Roll) hasBadFrame(v *register.View) (bool, error) {
+	var before, after, sampled int
+	err := v.PersonSummaries(func(p *population.Person) bool {
+		if len(p.Stays) == 0 {
+			return true
+		}
+		if first := p.Stays[0]; first.FromSeq < r.openSeq {
+			before++
+		} else if first.In == population.CauseRegistered && first.From.After(r.Closes) != population.Yes {
+			after++
+		}
+		return true
+	})
+	for _, id := range r.opening {
+		if r.find(canonical(v, id)) != nil {
+			sampled++
+		}
+	}
+	return 10*after > before+after || 10*sampled < 9*len(r.opening), err
 }
 
 // Result counts a round for a user who may read answers.
@@ -205,6 +235,7 @@ func (res *Result) weigh(respondents int, sampled bool) {
 // Add adds the result of other stations in the same round to res.
 func (res *Result) Add(o *Result) {
 	res.Frame, res.Covered = res.Frame+o.Frame, res.Covered+o.Covered
+	res.BadFrame = res.BadFrame || o.BadFrame
 	res.Total.Add(&o.Total)
 	for key, t := range o.BySex {
 		entry(&res.BySex, key).Add(t)

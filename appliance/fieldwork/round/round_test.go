@@ -297,6 +297,58 @@ func TestSampleIsFixedAndClosingFixesRoll(t *testing.T) {
 	}
 }
 
+func TestBadFrame(t *testing.T) {
+	w := newWorld(t, 2)
+	draw := func(id string) {
+		w.open(&Definition{Version: Version, ID: id, Title: id, Closes: today, Question: "subject=persons", Sample: 10, Form: Template(BirthSupport, 2026).Form})
+	}
+	check := func(event, id string, want bool) {
+		t.Helper()
+		if _, res := w.count(w.Rolls, id, nil); res.BadFrame != want {
+			t.Errorf("%s sample after %s: got BadFrame %t, want %t", id, event, res.BadFrame, want)
+		}
+	}
+	old := w.arrive(0, 1950)
+	draw("early")
+	w.arrive(0, 1951)
+	w.write(population.Death{Person: old, Date: today})
+	check("an arrival and a death", "early", false)
+
+	head := appliancetest.Member("Võ Văn Sau", population.RelHead, population.Male, population.Date{Year: 1970, Month: 1, Day: 1}, 1)
+	seqs := w.write(population.HouseholdOpened{Type: population.KindFamily, Area: w.areas[1], Number: population.HouseholdNumber{Number: 9},
+		Date: today, Members: []population.Member{head}}).Seqs
+	draw("late")
+	check("a registration", "early", true)
+	check("a registration", "late", false)
+
+	w.write(population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: seqs[0], Last: seqs[len(seqs)-1]})
+	check("its annulment", "early", false)
+	check("its annulment", "late", true)
+}
+
+// After the closing day, answers still count, but arrivals and deaths do not change the roll.
+func TestAnswerAfterClosingDay(t *testing.T) {
+	w, d := newWorld(t, 1), Template(HealthCheck, 2026)
+	d.Province, d.Closes = true, today.AddDays(-5)
+	asked, dead := w.arrive(0, 1950), w.arrive(0, 1951)
+	w.Actions.Today = today.AddDays(-10)
+	w.open(d)
+	w.Actions.Today = today
+	w.write(population.Death{Person: dead, Date: today})
+	w.write(population.Arrival{Household: w.homes[0], Date: today,
+		Member: appliancetest.Member("Võ Thị Sau", 7, population.Female, population.Date{Year: 1940, Month: 1, Day: 1}, 1)})
+	w.record(Batch{Round: d.ID, Answers: []Answer{{asked, Answered, today, notExamined}}}, Recorded)
+	for _, open := range []bool{true, false} {
+		w.Station.View(func(v *register.View) {
+			got := UnpackReports(must(w.Rolls.Summarize(t.Context(), v, 7, today))).Find(d.Key())
+			if want := (States{Open: 1, Answered: 1}); got.Result.Total.States != want || got.Open != open {
+				t.Errorf("got %v and open %t, want %v and %t", got.Result.Total.States, got.Open, want, open)
+			}
+		})
+		must(0, w.Follow(t.Context(), []Order{{ID: d.ID, Ended: today}}, nil))
+	}
+}
+
 func TestClosingWithoutCondition(t *testing.T) {
 	w, d := newWorld(t, 1), Template(HealthCheck, 2026)
 	w.arrive(0, 1950)

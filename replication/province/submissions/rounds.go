@@ -21,6 +21,9 @@ type Round struct {
 	Ended      population.Date   `json:"ended,omitzero"`      // only a hub knows it
 	Provinces  []string          `json:"provinces,omitempty"` // at the nation, the names of those that run the round
 
+	// Variants has the definition of each of Provinces, if their titles, closing days or sample sizes differ.
+	Variants []*round.Definition `json:"-"`
+
 	// Only ReadRound sets the other fields.
 	Result        *round.Result `json:"result,omitempty"` // nil if no part has figures
 	Parts         []RoundPart   `json:"parts,omitempty"`  // communes; at the nation, provinces
@@ -46,6 +49,7 @@ const (
 	RoundStopped   RoundState = "stopped"    // a station was closed before it finished
 	RoundWaiting   RoundState = "waiting"    // nothing has arrived from a station or province
 	RoundSilent    RoundState = "silent"     // the figures are those of a contact long ago
+	RoundBadFrame  RoundState = "bad_frame"  // see round.Result.BadFrame
 	RoundPartial   RoundState = "partial"    // a province lacks communes
 	RoundOpen      RoundState = "open"       // the figures are whole, and may still change
 	RoundClosed    RoundState = "closed"     // every station has closed the round
@@ -53,7 +57,7 @@ const (
 )
 
 // RoundStates lists the states. A commune has the first that one of its stations has.
-var RoundStates = []RoundState{RoundUnable, RoundStopped, RoundWaiting, RoundSilent, RoundPartial, RoundOpen, RoundClosed, RoundNotJoined}
+var RoundStates = []RoundState{RoundUnable, RoundStopped, RoundWaiting, RoundSilent, RoundBadFrame, RoundPartial, RoundOpen, RoundClosed, RoundNotJoined}
 
 // IsComplete reports whether a part's figures are whole and current.
 func (s RoundState) IsComplete() bool { return s == RoundOpen || s == RoundClosed }
@@ -79,7 +83,7 @@ func ReadRound(ctx context.Context, s Source, by staff.Actor, id string) (r *Rou
 		return nil, cmp.Or[error](err, round.ErrNotFound)
 	}
 	if r.AnswersHidden = by.Login != staff.Console && !by.Role.May(staff.Analyze); r.AnswersHidden && r.Result != nil {
-		r.Result = &round.Result{Frame: r.Result.Frame, Covered: r.Result.Covered, Total: round.Tally{States: r.Result.Total.States}}
+		r.Result = &round.Result{Frame: r.Result.Frame, Covered: r.Result.Covered, BadFrame: r.Result.BadFrame, Total: round.Tally{States: r.Result.Total.States}}
 		for _, p := range r.Parts {
 			if p.Tally != nil {
 				p.Tally.Questions = nil
@@ -124,6 +128,8 @@ func (r *Round) add(one round.Report, silent bool) RoundState {
 		return RoundSilent
 	case one.Complete < one.Communes:
 		return RoundPartial
+	case one.Result.BadFrame:
+		return RoundBadFrame
 	case one.Open:
 		return RoundOpen
 	}

@@ -163,7 +163,7 @@ func provinceRounds(provinces []*provinceReader, count func(*Round) bool) []*Rou
 		for i, p := range provinces {
 			one := sent[i].Find(r.Key)
 			if one.Definition != nil {
-				r.Provinces = append(r.Provinces, p.Name)
+				r.Provinces, r.Variants = append(r.Provinces, p.Name), append(r.Variants, one.Definition)
 			}
 			if !count(r) {
 				continue
@@ -177,6 +177,11 @@ func provinceRounds(provinces []*provinceReader, count func(*Round) bool) []*Rou
 				r.Complete += one.Complete
 			}
 			r.Parts, r.Communes = append(r.Parts, part), r.Communes+cmp.Or(one.Communes, p.Communes, 1)
+		}
+		if !slices.ContainsFunc(r.Variants, func(d *round.Definition) bool {
+			return d.Title != r.Definition.Title || d.Closes != r.Definition.Closes || d.Sample != r.Definition.Sample
+		}) {
+			r.Variants = nil
 		}
 	}
 	return list
