@@ -44,6 +44,22 @@ func TestEnglishManual(t *testing.T) {
 	})
 }
 
+// TestSyncReportsUploadedKeys syncs a restored station that is not running, and so makes no later contact.
+func TestSyncReportsUploadedKeys(t *testing.T) {
+	t.Parallel()
+	r := &manualReader{chapter: readChapterOf(t), servers: map[string]*chapterPC{}}
+	r.follow("tutorial.md", nil)
+	r.stop("station")
+	r.run("tramxa backup usb --dir station", "")
+	r.run("tramxa restore usb --code --dir new-pc", "")
+	r.run("tramxa hub station replace 1", "")
+	r.run("tramxa station sync --dir new-pc", "pending: 0")
+	r.until("the hub lists the station without backup_local", func() bool {
+		_, out := r.servers["hub"].try("hub stations list", "")
+		return strings.Contains(out, "Ia Grai") && !strings.Contains(out, "backup_local")
+	})
+}
+
 // A manualReader types the blocks of the English manual into bash, with all machines in one directory.
 type manualReader struct {
 	*chapter

@@ -41,7 +41,16 @@ const maxRounds = 2
 
 // Sync exchanges everything with the hub or the district, and waits until that is done.
 func (u *Uplink) Sync(ctx context.Context) (*SyncResult, error) {
+	hadKeys := u.HubHasKeys()
 	result, err := u.sync(ctx)
+	if err == nil && !u.Serving() && !hadKeys && u.HubHasKeys() {
+		// The hub got the checks before the keys, so they say that its copy cannot be opened.
+		// Only a running station corrects that by itself.
+		if again, err := u.sync(ctx); err == nil {
+			again.Moved += result.Moved
+			result = again
+		}
+	}
 	if err == nil {
 		return result, nil
 	}
