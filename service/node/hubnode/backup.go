@@ -96,9 +96,6 @@ func (h *backupRunner) backUpAtConsole(ctx context.Context, q struct {
 	if err != nil {
 		return a, err
 	}
-	if jobs := h.jobs.Load(); jobs != nil && h.isNightly(q.To) && h.failure() == nil {
-		jobs.Succeeded("backup")
-	}
 	a = DescribeBackup(c)
 	a.Verified, a.SameDisk = true, h.onDataDisk(q.To)
 	return a, nil
@@ -155,7 +152,11 @@ func (h *backupRunner) backup(ctx context.Context, place string) (*hubbackup.Bac
 	if h.isNightly(place) {
 		defer h.compareDisks() // the first backup creates the folder
 	}
-	return h.track(place, func() (*hubbackup.Backup, error) { return h.create(ctx, place) })
+	c, err := h.track(place, func() (*hubbackup.Backup, error) { return h.create(ctx, place) })
+	if jobs := h.jobs.Load(); err == nil && jobs != nil && h.isNightly(place) && h.failure() == nil {
+		jobs.Succeeded("backup")
+	}
+	return c, err
 }
 
 // track calls do and records its result in the audit log and the folder's status. It fails if

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/replication/enrolment"
@@ -58,6 +59,28 @@ func (g *guidedNode) wantStep(name string, want setup.Status) {
 
 func (g *guidedNode) newCode() setup.Code {
 	return must(setup.ParseCode(must(g.newJoinCode(g.t.Context(), codeRequest{})).Code))
+}
+
+// TestSetupBackupClearsFailedJob runs the nightly job before there is a recovery sheet, as a node does
+// five minutes after its first start.
+func TestSetupBackupClearsFailedJob(t *testing.T) {
+	t.Parallel()
+	g, ctx, folder := openGuided(t), t.Context(), t.TempDir()
+	g.Backups.setFolders([]string{folder})
+	jobs := &schedule.Scheduler{Dir: g.dir, Now: func() (time.Time, bool) { return g.Hub.Now(), true }, Log: g.Backups.log.For("schedule", "n1"),
+		Jobs: []schedule.Job{g.Backups.Job()}}
+	g.Backups.jobs.Store(jobs)
+	jobs.RunNow(ctx)
+	if got := jobs.Checks().Problems(); len(got) != 1 {
+		t.Fatalf("without a sheet: got the problems %v, want one", got)
+	}
+	by := staff.Actor{Login: "lan", Role: staff.Operator}
+	sheet := must(g.setup.NewSheet(ctx, by, ""))
+	must(0, g.setup.ConfirmSheet(ctx, by, sheet.Code.Reveal()))
+	must(0, setupNode{n: g.Node}.BackUp(ctx, folder))
+	if got := jobs.Checks().Problems(); len(got) != 0 {
+		t.Errorf("after the setup's backup: got the problems %v, want none", got)
+	}
 }
 
 func TestSetupLinkExpires(t *testing.T) {
