@@ -35,7 +35,7 @@ func stationQueryCommand(std cliout.Stdio) *cobra.Command {
 		`--sex female --age 15-49 --daughters 2 --hamlet "Thôn 3" --dir station`,
 		"events --event birth --when 2026 --rows month --columns sex --dir station",
 		"older-people-alone --list --show name,age,address --as lan --dir station")
-	cmd.Long = queryHelp
+	cmd.Long = queryHelp + "\n\nA list of households shows their heads: the column id is the head's id, and household is the household's number."
 	c := newQueryCommand(f, std, "station")
 	as := f.String("as", "", "login of the user who asks; a collaborator gets only her areas, and an auditor no health data")
 	list := f.Bool("list", false, "list the persons instead of counting them")
