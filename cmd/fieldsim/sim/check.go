@@ -22,6 +22,7 @@ func (w *world) checkAll() {
 		(&turn{commune: c}).ask()
 	}
 	w.checkQuestions()
+	w.checkRounds()
 	w.checkFigures()
 	w.browseSums()
 }

@@ -19,6 +19,7 @@
 //   - Second records: double and merge within a book; duplicate, duplicate-death and answer between books.
 //   - Phones and posts: phone, post, last-slip, two-writers, correct-row, field-report.
 //   - Other input: slip, list, undo-list, planning-list, stale-list, death-list.
+//   - Rounds: open-round, publish-round, round-paper, round-file, round-phone, close-round.
 //   - Territory: reassign, transfer, hamlet, merge-hamlets, split-hamlet, border, merge-communes, split-commune.
 //   - Time: wait, month-end, sign, sign-quarter, sign-year, reissue.
 //   - Reading: browse, ask.
@@ -75,6 +76,8 @@
 //  7. After each fault and one round of checks, before any healing: if a station is green at home, or at a hub that it
 //     can reach, a copy of its disk opens and takes a save, and so does a restore from its drive with its recovery
 //     code. Every station is green in both places before the first step, and at the end of a story without faults.
+//  8. A round has the model's states and sum of answers at each station. Every station opens the province's rounds,
+//     and district, hub and nation show the sums of their stations.
 //
 // The model has no rule for the month in which a late or corrected event counts. Rule 3 takes it from the event's row
 // on the station's page, and rule 6 needs none.
@@ -92,6 +95,9 @@
 //
 // A phone or post lasts for one step, and reports only missed persons and moves by name.
 // After a merger, the moves between its stations are counted with migration; their own number is checked only against bounds.
+//
+// A story's rounds ask all persons for one number; TestHealthCheckAtFourLevels has a health check. States are checked
+// only against bounds where a station opened the round unobserved, and for some persons with two records.
 //
 // Nothing else happens in a household while the clerk has one of its events wrong. She uses no lists or phones.
 package sim

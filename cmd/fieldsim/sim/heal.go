@@ -154,6 +154,8 @@ var changeKinds = map[string]model.Kind{"Chuyển đi": model.Departure, "Chuy�
 // if a list has given e's person a record.
 func isLeftover(e *model.Entry, title string, item *node, listed bool) bool {
 	switch {
+	case title == "Trả lời trong đợt rà soát":
+		return e.Kind == model.Visit && browser.Says(e.Round.ID)(item) && browser.Says(e.Visits.Person.Name)(item)
 	case e.Person == nil || !browser.Says(e.Person.Name)(item):
 		return false
 	case healthTitles[e.Kind] != "" || slices.Contains(slices.Collect(maps.Values(healthTitles)), title):

@@ -31,6 +31,7 @@ const (
 	ruleOnce    = "a person counts once or is asked about"
 	ruleEnds    = "a question ends when the books agree"
 	ruleTally   = "a report equals the tally"
+	ruleRound   = "a round equals the tally"
 	ruleWorld   = "the signed reports hold each real event once"
 	ruleSigned  = "a signed report does not change"
 	ruleLevels  = "the levels add up"
@@ -77,9 +78,15 @@ func must[T any](v T, err error) T {
 func Run(ctx context.Context, story Story, o Options) (played Story, err error) {
 	played = story
 	played.Steps = nil
-	w := &world{Options: o, ctx: ctx, clerk: story.Clerk}
+	w := &world{Options: o, ctx: ctx, clerk: story.Clerk, model: story.province()}
+	err = w.run(story, func() { w.play(story, &played) })
+	return played, err
+}
+
+// run builds a story's province, calls work, and removes the province.
+func (w *world) run(story Story, work func()) (err error) {
 	if w.dir, err = os.MkdirTemp("", "fieldsim-"); err != nil {
-		return played, err
+		return err
 	}
 	defer func() {
 		r := recover()
@@ -89,11 +96,17 @@ func Run(ctx context.Context, story Story, o Options) (played Story, err error) 
 		} else if r != nil {
 			panic(r)
 		}
-		if err = errors.Join(err, os.RemoveAll(w.dir)); ctx.Err() != nil {
-			err = ctx.Err()
+		if err = errors.Join(err, os.RemoveAll(w.dir)); w.ctx.Err() != nil {
+			err = w.ctx.Err()
 		}
 	}()
 	w.build(story)
+	work()
+	return nil
+}
+
+func (w *world) play(story Story, played *Story) {
+	o := w.Options
 	start := w.today
 	for i, step := range story.Steps {
 		step.Result = ""
@@ -138,7 +151,6 @@ func Run(ctx context.Context, story Story, o Options) (played Story, err error) 
 		o.Counts.Runs++
 		o.Counts.StationYears += float64(len(w.stations)) * years
 	}
-	return played, nil
 }
 
 // Minimize shrinks a story that has violated a rule, until ctx is done. It returns the shortest story that

@@ -47,6 +47,7 @@ type world struct {
 	started   time.Time    // when a station last started, by the machine's clock
 	addresses map[string]bool
 	files     int // names the folders of backups
+	visits    int // numbers the answers in rounds
 	cleanup   []func()
 
 	hub      hubCluster
@@ -59,7 +60,6 @@ type world struct {
 func (w *world) build(story Story) {
 	w.log, w.addresses = cliout.NewLogger(w.Log, slog.LevelDebug), make(map[string]bool)
 	station.CheapPasswords, stationbackup.CompareDisks = true, compareDisks
-	w.model = story.province()
 	w.travel(opened.AddDate(0, 1, 2))
 	w.createHub(story.Upgrade)
 	for i, b := range w.model.Books {

@@ -39,6 +39,11 @@ const (
 	Sign     Kind = "sign"     // of Period; Value has the signed figures
 	Amend    Kind = "amend"    // gives the entry Amends the date Day
 	Undo     Kind = "undo"
+
+	Opening   Kind = "opening" // of Round, with Roll
+	Closing   Kind = "closing" // likewise
+	Reopening Kind = "reopening"
+	Visit     Kind = "visit" // to the person of Visits; Value is a number, Absent or Refused
 )
 
 // change is the effect of a kind on the population.
@@ -54,6 +59,9 @@ type Entry struct {
 	Value  string
 	Undoes *Entry
 	Amends *Entry
+	Round  *Round
+	Roll   *Roll
+	Visits *Entry // a Registration
 	Period Period
 	Day    time.Time
 	Month  time.Time // the first day of the month in which it counts; for a late event, as the station's page says

@@ -29,6 +29,7 @@ type Person struct {
 type Province struct {
 	Books     []*Book
 	Persons   []*Person // in any book, at any time
+	Rounds    []*Round
 	strangers []*Person
 }
 
