@@ -12,6 +12,10 @@ import (
 // maxFlagged is the number of flagged areas that a page shows before the user asks for more.
 const maxFlagged = 10
 
+var verdictKeys = map[shortfall.Verdict]string{
+	shortfall.Low: "shortfall.verdict.low", shortfall.Unknown: "shortfall.verdict.unknown", shortfall.NoSign: "shortfall.verdict.no_sign",
+}
+
 // Shortfall is the data of the template "quality-shortfall".
 type Shortfall struct {
 	Summary       string
@@ -47,7 +51,7 @@ func NewShortfall(w localui.Localizer, r shortfall.Ranking, finish func(*Shortfa
 func shortfallLine(w localui.Localizer, a shortfall.Area) ShortfallLine {
 	unknown := w.Text("quality.unknown")
 	l := ShortfallLine{Name: w.AreaName(&population.Area{Number: a.Number, Hamlet: a.Hamlet}), Births: unknown, Deaths: unknown, Chance: unknown,
-		Verdict: w.Text("shortfall.verdict." + string(a.Verdict)), Low: a.Verdict == shortfall.Low}
+		Verdict: w.Text(verdictKeys[a.Verdict]), Low: a.Verdict == shortfall.Low}
 	if a.Months > 0 {
 		count := func(c shortfall.Count) string { return w.Num(c.Reported) + " / " + decimal(w, c.Expected) }
 		l.Months, l.Births, l.Deaths = w.Text("shortfall.months", "n", a.Months, "to", a.Through.Vi()), count(a.Births), count(a.Deaths)

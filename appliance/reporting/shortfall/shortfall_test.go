@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/facts"
@@ -115,7 +116,7 @@ func TestSilentAreasAreFlagged(t *testing.T) {
 	}
 	seeds := 100
 	if os.Getenv("TRAMXA_LONG") == "" {
-		tests, seeds = tests[:3], 3
+		tests, seeds = tests[:3], testsize.Pick(1, 10)
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
