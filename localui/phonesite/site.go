@@ -16,6 +16,7 @@ import (
 	"mime"
 	"net/http"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -79,6 +80,9 @@ func NewSite(app fs.FS) (*Site, error) {
 	}
 	raw[index] = bytes.Replace(raw[index], []byte("%RELEASE%"), []byte(s.release), 1)
 	for name, b := range raw {
+		if path.Ext(name) == ".js" && !strings.HasPrefix(name, rulesPrefix) { // rules_exec.js has Go's copyright notice
+			b = stripComments(b)
+		}
 		if name != worker {
 			s.add(name, b)
 		}
@@ -87,6 +91,14 @@ func NewSite(app fs.FS) (*Site, error) {
 	delete(s.files, "/"+index)
 	s.add(worker, s.fill(raw[worker]))
 	return s, s.compress()
+}
+
+var commentLines = regexp.MustCompile(`(?m)^ *(//.*|/\*\*([^*]|\*+[^*/])*\*+/)$`)
+
+// stripComments empties a script's comment lines, because collaborators pay for each byte. Line numbers
+// stay. The script must have no string that spans lines.
+func stripComments(script []byte) []byte {
+	return commentLines.ReplaceAllFunc(script, func(c []byte) []byte { return bytes.Repeat([]byte("\n"), bytes.Count(c, []byte("\n"))) })
 }
 
 // Release returns the SHA-256 of the app's files in hex.

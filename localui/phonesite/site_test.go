@@ -52,7 +52,7 @@ func TestSiteServesTheApp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want, err := os.ReadFile("app/main.js"); err != nil || string(got) != string(want) {
+	if want, err := os.ReadFile("app/main.js"); err != nil || string(got) != regexp.MustCompile(`(?m)^ *//.*`).ReplaceAllString(string(want), "") {
 		t.Errorf("main.js came as %d bytes: %v", len(got), err)
 	}
 	if res := get(site, "/main.js", "If-None-Match", res.Header.Get("ETag")); res.StatusCode != http.StatusNotModified {
