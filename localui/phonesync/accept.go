@@ -113,8 +113,8 @@ type acceptance struct {
 	counts map[round.Status]int
 }
 
-// classify separates first answers from corrections. It omits a visit without an answer that would erase what another
-// source has recorded, because the device was offline and did not know of that.
+// classify separates corrections of the part's own answers from the rest. It rejects a visit without an answer that
+// would erase what another source may have recorded, because the device was offline and did not know of that.
 func (a acceptance) classify(ctx context.Context, list []phones.HeldAnswer) (first, corrections []phones.HeldAnswer, err error) {
 	err = a.view(ctx, func(v *register.View) error {
 		*a.part = verified(v, *a.part)
@@ -123,14 +123,16 @@ func (a acceptance) classify(ctx context.Context, list []phones.HeldAnswer) (fir
 			if traces := round.Traces(v, a.part.Round, h.Subject); len(traces) > 0 {
 				current = traces[len(traces)-1]
 			}
-			sum, corrects := a.part.Recorded[h.Subject]
-			switch own := corrects && sum == current.Sum; {
-			case !own && h.State == round.Open: // no answer of the device counts
-				a.counts[round.Unchanged]++
-			case !own && h.State != round.Answered && current.State == round.Answered:
-				a.reject(h, i18n.Text{Vi: "Sổ đã có câu trả lời khác và giữ nguyên.", En: "The register has another answer, and keeps it."})
-			case corrects:
+			switch sum, ok := a.part.Recorded[h.Subject]; {
+			case ok && sum == current.Sum:
+				if h.Day.Days() < current.Day.Days() { // the device's clock was set back
+					h.Day = current.Day
+				}
 				corrections = append(corrections, h)
+			case h.State == round.Open && (current.State == round.Open || h.AfterConflict):
+				a.counts[round.Unchanged]++
+			case h.State == round.Open, h.State != round.Answered && current.State == round.Answered:
+				a.reject(h, answerConflict)
 			default:
 				first = append(first, h)
 			}
@@ -138,6 +140,11 @@ func (a acceptance) classify(ctx context.Context, list []phones.HeldAnswer) (fir
 		return nil
 	})
 	return first, corrections, err
+}
+
+var answerConflict = i18n.Text{
+	Vi: "Sổ đã có câu trả lời khác và giữ nguyên. Nếu sổ sai, cán bộ sửa ở trạm.",
+	En: "The register has another answer, and keeps it. If it is wrong, the officer corrects it at the station.",
 }
 
 func (a acceptance) reject(h phones.HeldAnswer, why i18n.Text) {
@@ -158,6 +165,14 @@ func (a acceptance) record(ctx context.Context, list []phones.HeldAnswer, resent
 	if err != nil {
 		return err
 	}
+	// A repeat of a replaced answer may be an old message or a deliberate return to it. Only the users can tell.
+	ifNew := outcomes
+	if resent && slices.ContainsFunc(outcomes, func(o round.Outcome) bool { return o.Status == round.Unchanged }) {
+		batch.Resent, batch.DryRun = false, true
+		if ifNew, err = a.rounds.Record(ctx, a.by, batch); err != nil {
+			return err
+		}
+	}
 	return a.view(ctx, func(v *register.View) error {
 		r, err := round.Find(v, a.part.Round)
 		if err != nil {
@@ -167,7 +182,14 @@ func (a acceptance) record(ctx context.Context, list []phones.HeldAnswer, resent
 		maps.Copy(recorded, a.part.Recorded)
 		for i, h := range list {
 			out := outcomes[i]
-			if out.Status == round.Rejected {
+			switch repeat := out.Status == round.Unchanged; {
+			case repeat && ifNew[i].Status == round.Superseded:
+				a.counts[round.Superseded]++
+				continue
+			case repeat && ifNew[i].Status != round.Unchanged:
+				a.reject(h, answerConflict)
+				continue
+			case out.Status == round.Rejected:
 				label := ""
 				if it := r.Form.Item(out.Problems[0].Question); it != nil {
 					label = fmt.Sprintf("“%.60s”: ", it.PlainLabel())

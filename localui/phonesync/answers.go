@@ -38,6 +38,9 @@ func (p *Syncer) holdAnswers(ctx context.Context, t Result, phone phones.Phone, 
 				continue
 			}
 			held := phones.HeldAnswer{Answer: a, Area: round.Locate(v, a.Subject).Area}
+			held.AfterConflict = slices.ContainsFunc(part.Held, func(h phones.HeldAnswer) bool {
+				return h.Subject == a.Subject && h.N < a.N && h.Rejection == answerConflict
+			})
 			if a.Day.Days() > today.Days() { // the device's clock is ahead
 				held.Day = today
 			}
@@ -67,7 +70,6 @@ func (p *Syncer) holdAnswers(ctx context.Context, t Result, phone phones.Phone, 
 			return part.Came.Sub(old.Came) > partRetention && !slices.ContainsFunc(old.Held, func(h phones.HeldAnswer) bool { return !h.Discarded }) &&
 				!slices.ContainsFunc(rounds, func(r *round.Round) bool { return r.ID == old.Round && r.IsOpen() })
 		})
-		f.Told = "" // a repeated part means that its receipt was lost
 		return f.CheckAnswerSize()
 	})
 	if errors.Is(err, phones.ErrFull) { // an error would block the other devices' messages

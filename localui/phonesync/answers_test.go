@@ -18,6 +18,8 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui/phonesync"
 )
 
@@ -62,6 +64,16 @@ func (o *office) acceptAnswers() {
 	for _, g := range o.heldAnswers() {
 		_, err := o.post.AcceptAnswers(o.T.Context(), o.rounds(), clerk, g.Key())
 		o.succeed(err)
+	}
+}
+
+// recordAnswers sends and accepts one answer after another.
+func (o *office) recordAnswers(p *phonetest.Phone, list ...phonemsg.Answer) {
+	for _, a := range list {
+		p.Answer(checkID, a)
+		o.sendAnswers(p)
+		o.acceptAnswers()
+		o.tell(p)
 	}
 }
 
@@ -138,6 +150,81 @@ func TestLostAnswersReturn(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnswersAfterARestore(t *testing.T) {
+	o, backup := newOffice(t).openCheck(), filepath.Join(t.TempDir(), "backup")
+	p, waiting := o.phone(blin, true), o.notExamined(o.members[1], 2)
+	o.recordAnswers(p, o.notExamined(o.members[0], 1))
+	p.Answer(checkID, waiting)
+	o.sendAnswers(p)
+	_, err := o.App.Store().Backup(t.Context(), backup)
+	o.succeed(err)
+	later := []phonemsg.Answer{{Subject: o.members[0], Day: o.desk.Today()}, o.notExamined(o.members[2], 3)}
+	o.recordAnswers(p, later...)
+
+	to := o.Options
+	to.Dir, o.now = filepath.Join(t.TempDir(), "station"), o.now.Add(time.Minute)
+	_, err = store.Restore(t.Context(), backup, store.Options{Dir: to.Dir, KeyFile: to.KeyFile, Reserve: 1, Ballast: -1, Now: to.Now})
+	o.succeed(err)
+	o.Station = appliancetest.Open(t, to)
+	o.open()
+	o.acceptAnswers()
+	o.wantAnswer(waiting)
+	o.tell(p)
+	o.sendAnswers(p)
+	o.acceptAnswers()
+	for _, a := range append(later, waiting) {
+		o.wantAnswer(a)
+	}
+}
+
+// TestIgnoredCorrectionIsReported corrects answers that the station cannot attribute to the device.
+func TestIgnoredCorrectionIsReported(t *testing.T) {
+	for _, cause := range []string{"new device", "lost file"} {
+		t.Run(cause, func(t *testing.T) {
+			o := newOffice(t).openCheck()
+			p, first, second := o.phone(blin, true), o.notExamined(o.members[0], 1), o.notExamined(o.members[0], 2)
+			withdrawal := func(i int) phonemsg.Answer { return phonemsg.Answer{Subject: o.members[i], Day: o.desk.Today()} }
+			o.recordAnswers(p, first, second, o.notExamined(o.members[1], 1), o.notExamined(o.members[2], 1))
+			if o.now = o.now.Add(time.Minute); cause == "new device" {
+				p = o.phone(blin, true)
+			} else {
+				o.succeed(os.RemoveAll(filepath.Join(o.Options.Dir, phones.Dir)))
+				o.open()
+			}
+			p.Answer(checkID, first)
+			o.recordAnswers(p, withdrawal(1))
+			if got := o.heldAnswers(); len(got) != 1 || !got[0].Rejected || len(got[0].Answers) != 2 || !strings.Contains(fmt.Sprint(p.Receipts), "câu trả lời khác") {
+				t.Fatalf("got the receipts %v, want two rejected answers at the station and on the device", p.Receipts)
+			}
+			if o.recordAnswers(p, withdrawal(0), withdrawal(1)); len(o.heldAnswers()) > 0 {
+				t.Errorf("got the receipts %v, want the rejections cleared", p.Receipts)
+			}
+			o.wantAnswer(second)
+		})
+	}
+}
+
+func TestLostRepeatIsNoticed(t *testing.T) {
+	o := newOffice(t).openCheck()
+	p, a := o.phone(blin, true), o.notExamined(o.members[0], 1)
+	o.recordAnswers(p, a, o.notExamined(a.Subject, 2), a)
+	seq, _ := o.App.Store().Head()
+	o.WriteUnchecked(0, population.Annulment{First: uint64(seq), Last: uint64(seq)})
+	o.tell(p)
+	o.sendAnswers(p)
+	if o.acceptAnswers(); len(o.heldAnswers()) != 1 {
+		t.Errorf("got %d groups, want one that shows the lost answer to the officer", len(o.heldAnswers()))
+	}
+}
+
+func TestCorrectionAfterTheClockIsSetBack(t *testing.T) {
+	o := newOffice(t).openCheck()
+	a := o.notExamined(o.members[0], 2)
+	a.Day = a.Day.AddDays(-1)
+	o.recordAnswers(o.phone(blin, true), o.notExamined(a.Subject, 1), a)
+	o.wantAnswer(a)
 }
 
 func TestAnswersAfterADeathAndAMerge(t *testing.T) {

@@ -93,7 +93,9 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 				t, err = p.holdAnswers(ctx, t, phone, u.Answers)
 			}
 		}
-		t.Outcome = Closed
+		if t.Outcome != Full { // Closed would tell the officer that the answers are held
+			t.Outcome = Closed
+		}
 		return t, err
 	case phone.Number == 0 || paired.Number == 0: // the latter if a restore lost the pairing
 		return p.applyHello(ctx, t, phone, sealed)
@@ -129,6 +131,9 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 		}
 		if u.Kind == phonemsg.KindHello && h.Number > f.Up && f.Got == 0 { // a repeated hello means that the register never arrived
 			f.Wants = true
+		}
+		if u.Kind == phonemsg.KindAnswers || u.Kind == phonemsg.KindFormer { // a repeated part means that its receipt was lost
+			f.Told = ""
 		}
 		p.noteContact(f, u, h.Number)
 		return nil

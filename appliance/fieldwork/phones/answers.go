@@ -33,6 +33,9 @@ type HeldAnswer struct {
 	Doubt     Reason        `json:"doubt,omitempty"`     // ClosedNew or NotAssigned
 	Rejection i18n.Text     `json:"rejection,omitzero"`  // zero while the answer waits
 	Discarded bool          `json:"discarded,omitempty"` // only the device still shows it
+
+	// AfterConflict is set if the previous answer was rejected in favor of the register's. A withdrawal then accepts that.
+	AfterConflict bool `json:"after_conflict,omitempty"`
 }
 
 // IsRejected reports whether the station has refused the answer.
@@ -41,9 +44,14 @@ func (a HeldAnswer) IsRejected() bool { return a.Rejection.Vi != "" }
 // ErrFull means that a device's file takes no more answers until the officer accepts some.
 var ErrFull = errors.New("too many answers of the device are waiting")
 
-// SetAnswers adds or replaces a part.
+// SetAnswers adds or replaces a part. Parts keep their order, because the later of two answers on one day counts.
 func (p *Phone) SetAnswers(part AnswerPart) {
-	p.Answers = append(slices.DeleteFunc(slices.Clone(p.Answers), func(old AnswerPart) bool { return old.ID == part.ID }), part)
+	p.Answers = slices.Clone(p.Answers)
+	if i := slices.IndexFunc(p.Answers, func(old AnswerPart) bool { return old.ID == part.ID }); i >= 0 {
+		p.Answers[i] = part
+	} else {
+		p.Answers = append(p.Answers, part)
+	}
 }
 
 // CheckAnswerSize returns [ErrFull] if the answers leave too little of the file for slips and rejections.

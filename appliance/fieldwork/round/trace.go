@@ -18,9 +18,12 @@ type Trace struct {
 // Traces returns the traces of a subject's entries in the round with the given id. The last one counts.
 func Traces(v *register.View, id string, subject population.ID) (list []Trace) {
 	r := Round{Definition: &Definition{ID: id}}
+	repeats := make(map[uint32]uint32) // a return to an earlier answer needs its own sum, or its loss would go unnoticed
 	for _, l := range r.history(v, canonical(v, subject)).answers {
 		e := l.Entry.(population.RoundAnswered)
-		list = append(list, Trace{e.State, e.Date, fmt.Sprintf("%08x", crc32.ChecksumIEEE(fmt.Appendf(nil, "%d %s %q", e.State, e.Date, e.Values)))})
+		sum := crc32.ChecksumIEEE(fmt.Appendf(nil, "%d %s %q", e.State, e.Date, e.Values))
+		list = append(list, Trace{e.State, e.Date, fmt.Sprintf("%08x", sum+repeats[sum])})
+		repeats[sum]++
 	}
 	return list
 }

@@ -30,7 +30,7 @@ type heldGroup struct {
 	Lines                         []heldLine // only of the chosen group, and of rejected answers
 }
 
-type heldLine struct{ Home, Name, Day, Answer, Why string }
+type heldLine struct{ ID, Home, Name, Day, Answer, Why string }
 
 // heldTodos returns the to-do lines for the waiting and rejected answers to a round, or to all rounds if id is "".
 func (s *Pages) heldTodos(v *localui.Visit, id string) (todos []pagekit.Todo) {
@@ -120,8 +120,9 @@ func describeHeld(w localui.Localizer, book *register.View, rounds []*round.Roun
 		return out
 	}
 	for _, h := range g.Answers {
-		line := heldLine{Day: w.Date(h.Day), Answer: w.Text("rounds.state." + round.StateNames[h.State]), Why: h.Rejection.In(w.Lang)}
-		if line.Name, line.Home = roundfile.Describe(book, round.Locate(book, h.Subject)); i >= 0 {
+		subject := round.Locate(book, h.Subject)
+		line := heldLine{ID: subject.ID.String(), Day: w.Date(h.Day), Answer: w.Text("rounds.state." + round.StateNames[h.State]), Why: h.Rejection.In(w.Lang)}
+		if line.Name, line.Home = roundfile.Describe(book, subject); i >= 0 {
 			line.Answer = cmp.Or(answerText(&round.Roll{Round: rounds[i]}, round.Answer{State: h.State, Values: h.Values}), line.Answer)
 		}
 		out.Lines = append(out.Lines, line)

@@ -80,7 +80,7 @@ func TestAnswersFromAPhone(t *testing.T) {
 	nam.Post(held, hers).Is(http.StatusUnprocessableEntity).MustContain("Đợt đã kết thúc")
 	nam.Post(check, url.Values{"mo-lai": {"1"}})
 	lacks(t, nam.Post(held, hers).MustContain("Đã lưu 1 câu trả lời", "Vũ Thị Đào", "“Ngày khám”: Hãy nhập", "&lt;i&gt;x", "Sổ đã có câu trả lời khác"), "<i>x")
-	nam.Get(held + "?xem=" + foreign[0]).MustContain("Ngô Thị Na")
+	nam.Get(held+"?xem="+foreign[0]).MustContain("Ngô Thị Na", check+"/go?ai="+ids[2].String())
 	nam.Post(held, url.Values{"nhom": foreign, "bo": {"2"}}).MustContain("vừa thay đổi")
 	lacks(t, nam.Post(held, url.Values{"nhom": foreign, "bo": {"1"}}), "không thuộc địa bàn")
 	exchange(nil, nil)
