@@ -48,7 +48,7 @@ type Rejection struct {
 // subject has given before, so importing a file again, or a longer version of it, adds only what is new.
 func Import(ctx context.Context, a round.Actions, by access.Caller, id, file string, t *tablereader.Table) (report Report, err error) {
 	var roll *round.Roll
-	var rows []row
+	var rows []*row
 	err = a.Read(ctx, by, access.Write, func(v *register.View) error {
 		if roll, err = a.Rolls.Of(ctx, v, id, a.Today); err != nil {
 			return err
@@ -57,12 +57,12 @@ func Import(ctx context.Context, a round.Actions, by access.Caller, id, file str
 		}
 		rows, err = readRows(ctx, v, roll, t, a.Today, &report)
 		// Of two answers on one day the later entry counts, and a file may list the newest first.
-		slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.sent, b.sent) })
+		slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.sent, b.sent) })
 		count := make(map[population.ID]int)
 		for _, r := range rows {
 			count[r.subject]++
 		}
-		rows = slices.DeleteFunc(rows, func(r row) bool {
+		rows = slices.DeleteFunc(rows, func(r *row) bool {
 			if !r.fault.IsZero() {
 				report.Rejected = append(report.Rejected, Rejection{r.sheet, r.line, r.name, r.fault})
 				return true
@@ -99,6 +99,7 @@ func Import(ctx context.Context, a round.Actions, by access.Caller, id, file str
 			break
 		}
 		report.add(roll, part, outcomes)
+		clear(part) // the database needs the memory as it grows
 	}
 	if report.Op != 0 {
 		ended := population.OperationEnded{Operation: report.Op, Taken: uint32(report.Recorded + report.Superseded), Refused: uint32(len(report.Rejected))}
@@ -108,7 +109,7 @@ func Import(ctx context.Context, a round.Actions, by access.Caller, id, file str
 	return report, err
 }
 
-func (r row) answer() round.Answer {
+func (r *row) answer() round.Answer {
 	a := round.Answer{Subject: r.subject, State: r.state, Day: r.day, Values: make(map[string]string, len(r.values))}
 	for _, x := range r.values {
 		a.Values[x.Question] = x.Value
@@ -118,7 +119,7 @@ func (r row) answer() round.Answer {
 
 // isCurrent reports whether a row only repeats what an export shows. That includes states and answers that
 // follow from the register, which no entry of the round holds.
-func isCurrent(v *register.View, roll *round.Roll, r row) bool {
+func isCurrent(v *register.View, roll *round.Roll, r *row) bool {
 	s, ok := roll.Find(r.subject)
 	if !ok || s.State != r.state || s.State != round.Answered {
 		return ok && s.State == round.Gone && r.state == round.Gone && len(r.values) == 0
@@ -127,7 +128,7 @@ func isCurrent(v *register.View, roll *round.Roll, r row) bool {
 	return len(current) == len(r.values) && !slices.ContainsFunc(r.values, func(x population.RoundValue) bool { return current[x.Question] != x.Value })
 }
 
-func (report *Report) add(roll *round.Roll, rows []row, outcomes []round.Outcome) {
+func (report *Report) add(roll *round.Roll, rows []*row, outcomes []round.Outcome) {
 	for i, o := range outcomes {
 		switch r := rows[i]; o.Status {
 		case round.Recorded:

@@ -43,7 +43,7 @@ type reader struct {
 }
 
 // readRows returns the rows of t with their subjects, and describes the rest of t in report.
-func readRows(ctx context.Context, v *register.View, roll *round.Roll, t *tablereader.Table, today population.Date, report *Report) (rows []row, err error) {
+func readRows(ctx context.Context, v *register.View, roll *round.Roll, t *tablereader.Table, today population.Date, report *Report) (rows []*row, err error) {
 	rd := reader{roll: roll, questions: roll.Form.Questions(), today: today, dates: make(map[string]*cellvalue.DateVotes)}
 	fields, own := newFields(roll.Form), idHeadings(t)
 	layout := tablereader.Layout{
@@ -92,7 +92,7 @@ func readRows(ctx context.Context, v *register.View, roll *round.Roll, t *tabler
 		default:
 			one.fault = i18n.Text{Vi: "Dòng không có mã đúng hay họ tên.", En: "The row has neither a valid id nor a name."}
 		}
-		rows = append(rows, one)
+		rows = append(rows, &one)
 	})
 	if report.Table.Records == 0 {
 		return nil, i18n.NewError("Không thấy bảng trả lời. Tên cột phải là tên hoặc nội dung câu hỏi, như trong tệp tải về từ đợt này.",
@@ -103,7 +103,7 @@ func readRows(ctx context.Context, v *register.View, roll *round.Roll, t *tabler
 	}
 	matches, err := rowmatch.Match(ctx, v, len(named), func(i int) rowmatch.Row { return *persons[rows[named[i]].place] }, rowmatch.Options{Repeats: true, Present: true})
 	for i, m := range matches {
-		switch one := &rows[named[i]]; {
+		switch one := rows[named[i]]; {
 		case m.Verdict != rowmatch.Sure:
 			one.fault = i18n.Text{Vi: "Không chắc là ai trong sổ. Hãy thêm ngày sinh hoặc số định danh, hoặc gõ tay.",
 				En: "It is unclear who this is. Add the date of birth or the personal number, or type the answer."}
