@@ -1,9 +1,10 @@
 package vitalcert
 
 import (
+	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/beevik/etree"
@@ -21,34 +22,40 @@ var (
 	isoDate  = regexp.MustCompile(`^(\d{4})-(\d\d)-(\d\d)(?:[T ].*)?$`)
 )
 
-// readChecks returns the health checks of a KHAMSUCKHOE document.
-func readChecks(root *etree.Element, seals coverages) (list []Certificate) {
+// readChecks returns the health checks of a KHAMSUCKHOE document whose checksum is sum.
+func readChecks(root *etree.Element, sum uint32, seals coverages) (list []Certificate, _ error) {
 	var facility string
 	if el := root.SelectElement("THONGTINDONVI"); el != nil {
 		facility = short(textOf(el, "MACSKCB"), 20)
 	}
 	for i, record := range root.FindElements("THONGTINHOSO/DANHSACHHOSO/HOSO") {
-		kept := etree.NewElement("HOSO")
+		if i == MaxChecks {
+			return nil, ErrTooLarge
+		}
+		kept, repeated := etree.NewElement("HOSO"), ""
 		for _, part := range record.SelectElements("FILEHOSO") {
-			copyFields(kept, part)
+			repeated = cmp.Or(repeated, copyFields(kept, part))
 		}
 		p := checkLayout.read(kept)
+		if repeated != "" { // the fields may be of two persons or visits
+			p.Unread = append(p.Unread, repeated)
+		}
 		if p.Number == "" && p.Unread != nil { // Merge must not take damaged records for copies
-			p.Number = "#" + strconv.Itoa(i+1)
+			p.Number = fmt.Sprintf("#%d (%08x)", i+1, sum)
 		}
 		p.Facility, p.Person.Sex, p.Signature = facility, sexes[textOf(kept, "GIOI_TINH")], seals.of(record)
 		p.Signature.Chain = "" // too large to keep for each of thousands
 		list = append(list, p)
 	}
-	return list
+	return list, nil
 }
 
 // copyFields copies the checkFields of a part, which holds XML or its base64, to dst. It copies nothing from a damaged
-// part, whose required fields then show in Certificate.Unread.
-func copyFields(dst, part *etree.Element) {
+// part, whose required fields then show in Certificate.Unread. It returns a field that dst has with another value, if any.
+func copyFields(dst, part *etree.Element) (repeated string) {
 	tags := checkFields[strings.Replace(strings.ToUpper(textOf(part, "LOAIHOSO")), "XML0", "XML", 1)]
 	if tags == nil {
-		return
+		return ""
 	}
 	if b, err := decodeBase64(textOf(part, "NOIDUNGFILE")); err == nil {
 		if doc, err := parse(b); err == nil {
@@ -56,13 +63,18 @@ func copyFields(dst, part *etree.Element) {
 		}
 	}
 	for _, el := range descend(part, func(*etree.Element) bool { return true }) {
-		if text := strings.TrimSpace(el.Text()); slices.Contains(tags, el.Tag) {
+		if text := strings.TrimSpace(el.Text()); text != "" && slices.Contains(tags, el.Tag) {
 			if strings.HasPrefix(el.Tag, "NGAY_") {
 				text = isoDate.ReplaceAllString(dayFirst.ReplaceAllString(text, "$3$2$1"), "$1$2$3")
 			}
-			dst.CreateElement(el.Tag).SetText(text)
+			if old := dst.SelectElement(el.Tag); old == nil {
+				dst.CreateElement(el.Tag).SetText(text)
+			} else if old.Text() != text {
+				repeated = el.Tag
+			}
 		}
 	}
+	return repeated
 }
 
 // Split separates birth and death certificates from health checks. The two must be stored and sent apart, because

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/xml"
 	"errors"
+	"hash/crc32"
 	"io"
 	"path"
 	"slices"
@@ -109,7 +110,7 @@ func readXML(b []byte, outer bool) (certs []Certificate, _ error) {
 	}
 	seals := signaturesOf(doc)
 	if outer && doc.Root().Tag == "KHAMSUCKHOE" {
-		return readChecks(doc.Root(), seals), nil
+		return readChecks(doc.Root(), crc32.ChecksumIEEE(b), seals)
 	}
 	for _, el := range descend(&doc.Element, func(el *etree.Element) bool { return el.Tag != "Signature" }) {
 		var found []Certificate

@@ -157,7 +157,7 @@ func TestInvalidFieldsAreReported(t *testing.T) {
 func TestHealthChecks(t *testing.T) {
 	const want = `[{"kind":"health_check","number":"7","date":"2026-11-20","person":{"name":"Siu Blin","born":"1950-12-03","number":"064050000001","sex":"male"},` +
 		`"signature":{"state":"unsigned"},"facility":"64999"},` +
-		`{"kind":"health_check","number":"#2","person":{"name":""},"signature":{"state":"unsigned"},"unread":["NGAY_VAO","HO_TEN"],"facility":"64999"}]`
+		`{"kind":"health_check","number":"#2 (b65e3cbb)","person":{"name":""},"signature":{"state":"unsigned"},"unread":["NGAY_VAO","HO_TEN"],"facility":"64999"}]`
 	if got, _ := json.Marshal(read(sample("check"))); string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -71,6 +71,7 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 		return localui.ErrBadInput
 	}
 	papers, wrong := append(s.storedCertificates(vitalFile), s.storedCertificates(checksFile)...), []string(nil)
+	uploaded := make(map[bool]bool) // by whether the kind is Check
 	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
 		if err != nil {
 			return localui.BodyError(err)
@@ -85,10 +86,17 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 		if err != nil {
 			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName(), err))
+			continue
+		}
+		for _, p := range more {
+			uploaded[p.Kind == vitalcert.Check] = true
 		}
 	}
 	papers, checks := vitalcert.Split(papers)
 	for name, list := range map[string][]vitalcert.Certificate{vitalFile: papers, checksFile: checks} {
+		if !uploaded[name == checksFile] { // writing the list would keep its names for another day
+			continue
+		}
 		b, err := json.Marshal(list)
 		if err != nil {
 			return err

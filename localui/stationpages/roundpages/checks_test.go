@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/beevik/etree"
+	dsig "github.com/russellhaering/goxmldsig"
+
 	"tramxa/appliance/population"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -61,4 +64,38 @@ func TestClinicsFiles(t *testing.T) {
 	nam.Get(check+"/ds").MustContain("Chưa khám · Khó đi lại · Người có công", "Đã khám · 07/02/2027")
 	nam.Post("/giay-to", confirm).MustContain("Đã lưu 1 lần khám")
 	lacks(t, nam.Post("/giay-to/bo", nil), "Đinh Văn Lạ")
+}
+
+func TestDoubtfulChecksAreNotRecorded(t *testing.T) {
+	w, nam, ids := newStation(t)
+	for i, born := range []population.Date{{Year: 1951}, pagetest.Day(1952, 1, 1)} {
+		w.RecordConfirmed(population.InformationChanged{Person: ids[i+1], Changed: []population.Field{population.FieldBorn}, To: population.Facts{Born: born}, Date: pagetest.Day(2027, 2, 1)})
+	}
+	nam.Post("/dot/moi", url.Values{"mau": {"kham"}})
+	const man = "LÊ THỊ MẬN|2|19500304|20270205"
+	doc := etree.NewDocument()
+	doc.ReadFromString(clinicFile("64001", man))
+	root, err := dsig.NewDefaultSigningContext(dsig.RandomKeyStoreForTest()).SignEnveloped(doc.Root())
+	if err != nil {
+		t.Fatal(err)
+	}
+	doc.SetRoot(root)
+	signed, _ := doc.WriteToString()
+
+	confirm, seq := url.Values{"kham": {"1"}, "noi-64001": {"2"}, "noi-64002": {"2"}}, w.LastSeq()
+	for i, c := range []struct{ file, want string }{
+		{strings.Replace(signed, "64001", "64002", 1), "không khớp với chữ ký số"},
+		{clinicFile("64001", "VŨ THỊ ĐÀO|2|19510809|20270205"), "Đào (09/08/1951): Không thấy"},
+		{clinicFile("64001", "HỒ THỊ LỰU|2|19520101|20270205"), "Lựu (01/01/1952): Không thấy"},
+		{strings.Replace(clinicFile("64001", "NGÔ THỊ NA|2|19530304|20270205", man), "</HOSO><HOSO>", "", 1), "mục NGAY_SINH"},
+		{clinicFile("64001", "|||"), "HO_TEN"},
+		{clinicFile("64002", "|||"), "HO_TEN"},
+	} {
+		nam.PostFile("/giay-to/tep", "kham.xml", c.file).MustContain(c.want, fmt.Sprint(i+1, " chưa ghi được"))
+		if nam.Post("/giay-to", confirm); w.LastSeq() != seq {
+			t.Fatalf("file %d: got %d entries, want none", i, w.LastSeq()-seq)
+		}
+	}
+	nam.PostFile("/giay-to/tep", "kham.xml", signed)
+	nam.Post("/giay-to", confirm).MustContain("Đã lưu 1 lần khám")
 }

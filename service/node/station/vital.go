@@ -50,8 +50,8 @@ func (q *certificatesRequest) Prepare(op.Client) error {
 	if locales[q.Lang] == nil || q.Reason != "" && (q.Chosen == "" || q.Chosen == vitalforms.Ready) {
 		return cliout.Usagef("station certificates takes XML or ZIP files; --lang must be vi or en; --reason requires --confirm ID")
 	}
-	if q.Place < 0 || q.Place > 6 {
-		return cliout.Usagef("--place must be a code from 1 to 6")
+	if q.Place < 0 || q.Place == 4 || q.Place > 6 {
+		return cliout.Usagef("--place must be 1, 2, 3, 5 or 6")
 	}
 	q.words = localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}
 	if q.Papers, err = readCertificates(q.words, q.Files); err == nil {
