@@ -23,7 +23,9 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/memlimit"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
@@ -187,6 +189,15 @@ func (s *Store) Update(ctx context.Context) error {
 		return err
 	}
 	return s.write(f, staleShare)
+}
+
+// IndexMonths makes the register index the entries of its open months, so that the first question after an
+// import does not wait for that.
+func (s *Store) IndexMonths(ctx context.Context, today population.Date) error {
+	return s.view(ctx, func(v *register.View, _ *facts.Cache) error {
+		_, err := coverage.SpanOf(v, today)
+		return err
+	})
 }
 
 // settleTime is how long the register must stay unchanged before Run updates the facts, so that an import

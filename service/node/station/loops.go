@@ -122,6 +122,7 @@ func (n *Node) runFacts(ctx context.Context) error {
 			updateLists = n.worklists.Load
 		}
 		n.updateFacts(ctx, updateLists)
-		return nil
+		today, _ := n.Clock().Today()
+		return n.facts.IndexMonths(ctx, today)
 	})
 }
