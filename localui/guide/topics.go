@@ -69,6 +69,7 @@ var topics = map[string]topic{
 	"/trang-thai/dia-chi": {"vien-chuc/viec-khac", "Mở trạm từ máy khác"},
 	"/trang-thai/ket-noi": {"vien-chuc/su-co", "Không gửi được lên tỉnh"},
 
+	"/khoa-may": {"ky-thuat/khoa-so", ""},
 	"/mang-di":  {"vien-chuc/su-co", "Mất mạng lâu ngày"},
 	"/ngay-gio": {"vien-chuc/su-co", "Ngày giờ của máy sai"},
 	"/tep-hong": {"vien-chuc/su-co", "Phiếu hoặc tệp bị hỏng"},

@@ -137,7 +137,7 @@ func (h *hubPages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.
 	case q.Get("tep") == "docx":
 		vi := RoundView{one, localui.Localizer{Locale: h.Locales["vi"], Lang: "vi"}}
 		localui.SetAttachment(w, document.DOCXType, name+".docx")
-		return vi.Document(b.By, h.sender(), submissions.VietnamDate(h.o.Now())).WriteDOCX(w)
+		return vi.Document(b.By, h.sender(), h.provinceName(), submissions.VietnamDate(h.o.Now())).WriteDOCX(w)
 	}
 	return h.Show(w, v, http.StatusOK, "round-sum", one.Definition.Title, b)
 }

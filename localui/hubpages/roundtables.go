@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/localui"
+	"tramxa/localui/narrative"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/roundview"
 	"tramxa/replication/province/submissions"
@@ -139,13 +140,14 @@ func (r RoundView) Tables(by string) []roundview.Table {
 }
 
 // Document returns the Tables as the report of an office.
-func (r RoundView) Document(by, office string, today population.Date) *document.Document {
+func (r RoundView) Document(by, office, province string, today population.Date) *document.Document {
 	findings := append([]string{r.Verdict()}, r.Terms()...)
 	for _, g := range r.Gaps() {
 		findings = append(findings, g.Reason+": "+g.Names+".")
 	}
 	doc := roundview.ReportOf(r.Words, r.shared(), findings, r.Tables(by), r.Method())
-	doc.Office, doc.Symbol, doc.Date, doc.SignerTitle = office, "BC-.....", today, "Thủ trưởng đơn vị"
+	narrative.SetLetterhead(doc, office, province)
+	doc.Date = today
 	if r.Open || r.Complete < r.Communes {
 		doc.Remark = r.Words.Text("hubrounds.provisional")
 	}
@@ -220,8 +222,9 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 	}
 	interval := len(estimate(round.Estimate{}, 0))
 	for _, it := range r.Definition.Form.Questions() {
-		choices, isNumber := r.Definition.Form.Choices(it), it.Type.IsNumber() && exact
-		if heads = texts(w, "rounds.state.answered"); isNumber {
+		base, choices := roundview.Columns(w, r.Definition, it)
+		isNumber := it.Type.IsNumber() && exact
+		if heads = []string{base}; isNumber {
 			heads = append(heads, texts(w, "rounds.sum", "rounds.mean", "hubrounds.low", "hubrounds.high")[:1+interval]...)
 		} else if len(choices) > 0 {
 			heads = append(heads, texts(w, "hubrounds.choice", "hubrounds.count", "hubrounds.share", "hubrounds.low", "hubrounds.high")[:2+interval]...)
@@ -230,7 +233,7 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 			if n := t.States[round.Answered]; rule.Hides(n) { // a skipped question would reveal the answer that skips it
 				return append(rows, []tablewriter.Cell{count(n)})
 			}
-			f := cmp.Or(t.Questions[it.Name], new(round.Figures))
+			f := roundview.Figures(r.Definition, it, t)
 			first := []tablewriter.Cell{count(f.N)}
 			if f.N > 0 && isNumber {
 				first = append(append(first, tablewriter.Cell{Number: true, Value: f.Mean().Sum, Decimals: 2}), estimate(f.Mean(), 1)...)
@@ -240,7 +243,11 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 			}
 			for _, c := range choices {
 				if e := f.Share(c.Name); e.Sum > 0 || len(choices) <= maxZeroChoices {
-					rows = append(rows, slices.Concat(first, []tablewriter.Cell{{Text: c.Label}, count(int(e.Sum))}, estimate(e, 100)))
+					share := estimate(e, 100)
+					if exact && roundview.IsCoverage(r.Definition, it) { // it has no interval
+						share = share[:1]
+					}
+					rows = append(rows, slices.Concat(first, []tablewriter.Cell{{Text: c.Label}, count(int(e.Sum))}, share))
 				}
 			}
 			return rows

@@ -31,6 +31,6 @@ func TestSilentAreasDifferFromUnreceivedOnes(t *testing.T) {
 		}
 	}
 	o.open("/dang-nhap", map[string][]string{"_login": {"lan"}, "_password": {monthPassword}}, 200)
-	o.open("/chat-luong", nil, 200, "mô hình thống kê", "⚠ Ít bất thường", r.Areas[0].Hamlet)
+	o.open("/chat-luong", nil, 200, "mô hình thống kê", "⚠ Thấp bất thường", r.Areas[0].Hamlet)
 	o.open("/chat-luong.xlsx", nil, 200)
 }

@@ -20,15 +20,21 @@ func num(n int) string { return report.FormatNumber(n) }
 // A draft is a report whose body is being written.
 type draft struct{ *document.Document }
 
-// newDraft starts a report of an office. Only the province's office has a known superior and symbol.
+// newDraft starts a report of an office.
 func newDraft(office, province, subject string) draft {
-	d := &document.Document{Office: office, Symbol: "BC-.....", Kind: "Báo cáo", Subject: subject,
-		Addressee: blank + blank + blank, Recipients: []string{"Lưu: VT"}, SignerTitle: "Thủ trưởng đơn vị"}
+	d := &document.Document{Kind: "Báo cáo", Subject: subject}
+	SetLetterhead(d, office, province)
+	return draft{d}
+}
+
+// SetLetterhead makes d a report of an office. Only the province's office has a known superior and symbol.
+func SetLetterhead(d *document.Document, office, province string) {
+	d.Office, d.Symbol, d.SignerTitle = office, "BC-.....", "Thủ trưởng đơn vị"
+	d.Addressee, d.Recipients = blank+blank+blank, []string{"Lưu: VT"}
 	if office == submissions.SenderName {
 		d.Parent, d.Symbol, d.Town, d.SignerTitle = "Sở Y tế "+cmp.Or(province, blank), "BC-CCDS", province, "Chi cục trưởng"
 		d.Addressee, d.Recipients = "Sở Y tế", []string{"Cục Dân số", "Lưu: VT"}
 	}
-	return draft{d}
 }
 
 func (d draft) add(blocks ...document.Block) { d.Body = append(d.Body, blocks...) }

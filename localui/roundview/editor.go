@@ -143,6 +143,32 @@ func (d *Draft) Definition() (def *round.Definition, err error) {
 	return def, err
 }
 
+// A rowType is a type of question in the editor: an XLSForm type with a constraint.
+type rowType struct {
+	name                string
+	base                questionnaire.Type
+	constraint, message string
+}
+
+var rowTypes = []rowType{
+	{name: "select_one", base: questionnaire.SelectOne},
+	{name: "select_multiple", base: questionnaire.SelectMultiple},
+	{name: "text", base: questionnaire.Text},
+	{"integer", questionnaire.Integer, ". >= 0", "Hãy ghi số từ 0 trở lên."},
+	{"decimal", questionnaire.Decimal, ". >= 0", "Hãy ghi số từ 0 trở lên."},
+	{name: "signed", base: questionnaire.Decimal},
+	{"past_date", questionnaire.Date, ". <= today()", "Ngày này không được sau ngày hỏi."},
+	{name: "date", base: questionnaire.Date},
+}
+
+// rowType returns the type of r, or the zero value if it is unknown.
+func (r DraftRow) rowType() rowType {
+	if i := slices.IndexFunc(rowTypes, func(t rowType) bool { return t.name == r.Type }); i >= 0 {
+		return rowTypes[i]
+	}
+	return rowType{}
+}
+
 var comparison = regexp.MustCompile(`^(<=|>=|<|>|=|) *(-?\d+(?:[.,]\d+)?)$`)
 
 // compile turns the rows into the sheets of an XLSForm. Questions are named c1, c2 and so on.
@@ -150,18 +176,18 @@ func (d *Draft) compile() (*questionnaire.Form, error) {
 	var survey, choices []questionnaire.Row
 	for i, r := range d.Rows {
 		fail := func(vi, en string) error { return i18n.Errorf("Câu %d: "+vi, "Question %d: "+en, r.Number) }
-		name, kind, labels := "c"+strconv.Itoa(r.Number), questionnaire.Type(r.Type), r.choices()
+		name, kind, labels := "c"+strconv.Itoa(r.Number), r.rowType(), r.choices()
 		switch {
 		case r.Label == "" && r.Choices == "":
 			continue
-		case r.Label == "" || !slices.Contains(questionnaire.QuestionTypes, kind):
+		case r.Label == "" || kind.base == "":
 			return nil, fail("hãy gõ câu hỏi và chọn loại.", "type the question and choose its kind.")
-		case kind.IsSelect() && len(labels) < 2:
+		case kind.base.IsSelect() && len(labels) < 2:
 			return nil, fail("hãy gõ ít nhất hai đáp án, mỗi dòng một đáp án.", "type at least two choices, one on each line.")
-		case !kind.IsSelect() && len(labels) > 0:
+		case !kind.base.IsSelect() && len(labels) > 0:
 			return nil, fail("loại này không có đáp án sẵn. Hãy đổi loại hoặc xóa đáp án.", "this kind has no choices. Change the kind or remove them.")
 		}
-		cells := map[string]string{"type": r.Type, "name": name, "label": r.Label}
+		cells := map[string]string{"type": string(kind.base), "name": name, "label": r.Label, "constraint": kind.constraint, "constraint_message": kind.message}
 		if !r.Optional {
 			cells["required"] = "yes"
 		}
@@ -184,7 +210,11 @@ func (d *Draft) compile() (*questionnaire.Form, error) {
 }
 
 func (r DraftRow) choices() (labels []string) {
-	for line := range strings.Lines(r.Choices) {
+	separator := "\n"
+	if !strings.Contains(r.Choices, separator) { // a question needs two choices, so a single line is a list
+		separator = ";"
+	}
+	for line := range strings.SplitSeq(r.Choices, separator) {
 		if label := localui.CleanLine(line); label != "" {
 			labels = append(labels, label)
 		}
@@ -215,7 +245,7 @@ func choiceCodes(labels []string) []string {
 // condition returns the expression that says that the answer to r is as a user typed it, or "".
 func (r DraftRow) condition(is string) string {
 	ref, labels := "${c"+strconv.Itoa(r.Number)+"}", r.choices()
-	if m := comparison.FindStringSubmatch(is); m != nil && questionnaire.Type(r.Type).IsNumber() {
+	if m := comparison.FindStringSubmatch(is); m != nil && r.rowType().base.IsNumber() {
 		return ref + " " + cmp.Or(m[1], "=") + " " + strings.Replace(m[2], ",", ".", 1)
 	}
 	var terms []string
@@ -256,7 +286,12 @@ func (d *Draft) Rolls() (options []localui.OptionView) {
 }
 
 // Types returns the options for the kind of a question.
-func (d *Draft) Types() []questionnaire.Type { return questionnaire.QuestionTypes }
+func (d *Draft) Types() (names []string) {
+	for _, t := range rowTypes {
+		names = append(names, t.name)
+	}
+	return names
+}
 
 // Legend returns the wording of Form.
 func (d *Draft) Legend() *Legend { return NewLegend(d.w, d.Form) }

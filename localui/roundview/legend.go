@@ -3,7 +3,6 @@ package roundview
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"tramxa/appliance/fieldwork/questionnaire"
@@ -67,9 +66,9 @@ func NewLegend(w localui.Localizer, f *questionnaire.Form) *Legend {
 	return l
 }
 
-// String returns the question on one line, for paper.
+// String returns the question on one line, for a printed table, which numbers its rows.
 func (q Question) String() string {
-	return strings.TrimSpace(strings.Join(q.Notes, " ") + " " + strconv.Itoa(q.Number) + ". " + q.Text + " [" + q.Answers + "] " + q.If)
+	return strings.TrimSpace(strings.Join(q.Notes, " ") + " " + q.Text + " [" + q.Answers + "] " + q.If)
 }
 
 // A describer puts conditions in words.

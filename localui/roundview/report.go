@@ -24,6 +24,10 @@ func ReportOf(w localui.Localizer, d *round.Definition, findings []string, table
 		doc.Body = append(doc.Body, document.Paragraph(text))
 	}
 	for _, t := range tables {
+		if t.Note != "" {
+			doc.Body = append(doc.Body, document.Section(t.Title), document.Paragraph(t.Note))
+			continue
+		}
 		table := new(document.Table)
 		for _, head := range t.Heads {
 			table.Columns = append(table.Columns, document.Column{Head: head, Width: 1, Align: document.Right})

@@ -68,6 +68,7 @@ type Table struct {
 	Title string
 	Heads []string
 	Rows  [][]Cell // the first cell names the group
+	Note  string   // replaces Heads and Rows
 }
 
 // A Cell is a count or an estimate.
@@ -92,6 +93,9 @@ func (t Table) Texts() [][]string {
 // WriteTables writes tables as lines of tab-separated cells.
 func WriteTables(w io.Writer, tables []Table) {
 	for _, t := range tables {
+		if t.Note != "" {
+			t.Heads = []string{t.Note}
+		}
 		for _, row := range append([][]string{{t.Title}, t.Heads}, t.Texts()...) {
 			for i := range row { // a label may have tabs and line breaks
 				row[i] = localui.CleanLine(row[i])
@@ -100,6 +104,38 @@ func WriteTables(w io.Writer, tables []Table) {
 		}
 		fmt.Fprintln(w)
 	}
+}
+
+// unknownChoice counts the subjects of a health check who have neither a check nor an answer.
+const unknownChoice = "?"
+
+// IsCoverage reports whether a question's shares are of the whole roll. Clinics report only the examined, so a
+// share of the answers would be near 100%.
+func IsCoverage(d *round.Definition, it *questionnaire.Item) bool {
+	return d.CheckYear != 0 && it.Name == round.Examined
+}
+
+// Columns returns the heading of a question's denominator, and the choices that its table counts.
+func Columns(w localui.Localizer, d *round.Definition, it *questionnaire.Item) (base string, _ []questionnaire.Choice) {
+	if IsCoverage(d, it) {
+		return w.Text("rounds.check.due"), append(slices.Clone(d.Form.Choices(it)), questionnaire.Choice{Name: unknownChoice, Label: w.Text("rounds.check.unknown")})
+	}
+	return w.Text("rounds.state.answered"), d.Form.Choices(it)
+}
+
+// Figures returns a group's figures for the Columns of a question. The result is never nil.
+func Figures(d *round.Definition, it *questionnaire.Item, t *round.Tally) *round.Figures {
+	f := cmp.Or(t.Questions[it.Name], new(round.Figures))
+	if !IsCoverage(d, it) {
+		return f
+	}
+	n := t.States.Total() - t.States[round.Gone]
+	unweighted := func(sum float64) *round.Sum { return &round.Sum{Sum: sum, Y: sum} } // a sample's weights hold only for respondents
+	choices := map[string]*round.Sum{unknownChoice: unweighted(float64(n - f.N))}
+	for name := range f.Choices {
+		choices[name] = unweighted(f.Share(name).Sum)
+	}
+	return &round.Figures{N: n, X: float64(n), Choices: choices}
 }
 
 // maxColumns is the number of choices above which a table has a row for each, for the first group only.
@@ -148,19 +184,29 @@ func Tables(w localui.Localizer, d *round.Definition, groups []Group, list strin
 	})}
 
 	for _, it := range d.Form.Questions() {
-		choices := d.Form.Choices(it)
+		if total := groups[0].Tally; total != nil && Figures(d, it, total).N == 0 {
+			tables = append(tables, Table{Title: it.PlainLabel(), Note: w.Text("rounds.unanswered")})
+			continue
+		}
+		base, choices := Columns(w, d, it)
 		share := func(g Group, choice questionnaire.Choice) Cell {
-			f := g.Tally.Questions[it.Name]
+			f := Figures(d, it, g.Tally)
+			if f.N == 0 {
+				return Cell{Text: "–"}
+			}
 			e := f.Share(choice.Name)
 			c := count(int(e.Sum), g, QuestionParam, it.Name, ChoiceParam, choice.Name)
-			if f != nil && e.Low != e.High {
+			if choice.Name == unknownChoice { // no filter selects these subjects
+				c.Href = ""
+			}
+			if e.Low != e.High {
 				c.Detail = percent(e.Value) + "%; " + percent(e.Low) + "–" + percent(e.High)
-			} else if f != nil {
+			} else {
 				c.Detail = percent(e.Value) + "%"
 			}
 			return c
 		}
-		t := Table{Title: it.PlainLabel(), Heads: []string{"", w.Text("rounds.state.answered")}}
+		t := Table{Title: it.PlainLabel(), Heads: []string{"", base}}
 		if len(choices) > maxColumns && groups[0].Tally != nil {
 			for _, choice := range choices {
 				if c := share(groups[0], choice); c.Text != "0" {
@@ -178,8 +224,11 @@ func Tables(w localui.Localizer, d *round.Definition, groups []Group, list strin
 			t.Heads = append(t.Heads, w.Text("rounds.sum"), w.Text("rounds.mean"))
 		}
 		tables = append(tables, fill(t, func(g Group) []Cell {
-			f := cmp.Or(g.Tally.Questions[it.Name], new(round.Figures))
+			f := Figures(d, it, g.Tally)
 			row := []Cell{count(f.N, g, QuestionParam, it.Name)}
+			if IsCoverage(d, it) {
+				row[0].Href = ""
+			}
 			for _, c := range choices {
 				row = append(row, share(g, c))
 			}
@@ -215,6 +264,9 @@ func Summary(w localui.Localizer, d *round.Definition, res *round.Result) (verdi
 	verdict, method = w.Text("rounds.verdict", "n", w.Num(s[round.Answered]), "of", w.Num(present)), w.Text("rounds.method")
 	if d.Sample > 0 {
 		method = w.Text("rounds.method_sample", "frame", w.Num(res.Frame))
+	}
+	if d.CheckYear != 0 {
+		method += " " + w.Text("rounds.check.method")
 	}
 	if examined := res.Total.Questions[round.Examined].Share("1").Sum; d.CheckYear != 0 && present > 0 {
 		verdict = w.Text("rounds.verdict_check", "n", w.Num(int(examined)), "of", w.Num(present), "share", w.Decimal(100*examined/float64(present), 1))

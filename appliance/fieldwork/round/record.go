@@ -43,10 +43,11 @@ const (
 type Outcome struct {
 	Status   Status                  `json:"status"`
 	Problems []questionnaire.Problem `json:"problems,omitempty"` // why it was rejected
+	Warning  Warning                 `json:"-"`                  // only if Status is Recorded
 }
 
 func reject(text i18n.Text) Outcome {
-	return Outcome{Rejected, []questionnaire.Problem{{Rule: questionnaire.Invalid, Text: text}}}
+	return Outcome{Status: Rejected, Problems: []questionnaire.Problem{{Rule: questionnaire.Invalid, Text: text}}}
 }
 
 // Record checks each answer against the roll and the questionnaire, and durably records those that pass. It
@@ -121,7 +122,7 @@ func (r *Roll) check(v *register.View, a Answer, areas []population.ID, today po
 	}
 	interview := r.Form.Evaluate(a.Values, s.Facts(day))
 	if problems := interview.Problems(); len(problems) > 0 {
-		return none, Outcome{Rejected, problems}
+		return none, Outcome{Status: Rejected, Problems: problems}
 	}
 	size := 0
 	e.Values = interview.Values()
@@ -163,13 +164,9 @@ func (r *Round) record(tx registrar.Batch, e population.RoundAnswered, b Batch, 
 			return Outcome{Status: Unchanged}, nil
 		}
 	}
-	counts := len(h.answers) == 0 || h.newest().Date.Days() <= e.Date.Days()
-	cmd := registrar.Command{Key: newKey(), Entries: []population.Entry{e}, ConfirmAll: confirmation, Op: b.Op}
-	if r.CheckYear != 0 {
-		var more []population.Entry
-		more, counts = r.checkEntries(v, h, e, counts)
-		cmd.Entries = append(cmd.Entries, more...)
-	}
+	more, counts := r.effects(v, h, e)
+	warning := r.warning(v, h, e)
+	cmd := registrar.Command{Key: newKey(), Entries: append([]population.Entry{e}, more...), ConfirmAll: confirmation, Op: b.Op}
 	switch res, err := tx.Record(cmd); {
 	case err != nil:
 		return Outcome{}, err
@@ -178,7 +175,16 @@ func (r *Round) record(tx registrar.Batch, e population.RoundAnswered, b Batch, 
 	case !counts:
 		return Outcome{Status: Superseded}, nil
 	}
-	return Outcome{Status: Recorded}, nil
+	return Outcome{Status: Recorded, Warning: warning}, nil
+}
+
+// effects returns the entries that must accompany e, and reports whether e will be the answer that counts.
+func (r *Round) effects(v *register.View, h history, e population.RoundAnswered) (more []population.Entry, counts bool) {
+	counts = len(h.answers) == 0 || h.newest().Date.Days() <= e.Date.Days()
+	if r.CheckYear != 0 {
+		return r.checkEntries(v, h, e, counts)
+	}
+	return nil, counts
 }
 
 // checkEntries returns the entries that make the person's health record agree with the answer e, and reports

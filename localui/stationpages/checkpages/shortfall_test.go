@@ -25,7 +25,7 @@ func TestSilentAreaLeadsToRound(t *testing.T) {
 	for month := range population.Period(13) {
 		w.MustRecord(1, population.PeriodClosed{Period: population.PeriodOf(opened) + month})
 	}
-	page := b.Get("/chat-luong").MustContain("mô hình thống kê", "ít bất thường: 1. Chưa đủ căn cứ: 1.", "12 tháng, đến 01/2027")
+	page := b.Get("/chat-luong").MustContain("mô hình thống kê", "thấp bất thường: 1. Chưa đủ căn cứ: 1.", "12 tháng, đến 01/2027")
 	pagetest.CheckPage(t, page, "vi")
 
 	link := regexp.MustCompile(`/dot/moi[^"]*`)
@@ -43,5 +43,5 @@ func TestSilentAreaLeadsToRound(t *testing.T) {
 	for _, id := range persons[:9] {
 		w.RecordConfirmed(population.Death{Person: id, Date: pagetest.Day(2026, 9, 1)})
 	}
-	b.Get("/chat-luong").MustContain("ít bất thường: 0. Chưa đủ căn cứ: 1. Chưa thấy bất thường: 1.")
+	b.Get("/chat-luong").MustContain("thấp bất thường: 0. Chưa đủ căn cứ: 1. Chưa thấy bất thường: 1.")
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strings"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/population"
@@ -16,6 +15,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 // PDFOptions holds the parts of a printed report other than its numbers.
@@ -39,15 +39,13 @@ func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PDFOpti
 // circular in force.
 func printoutOf(book *register.View, rep *report.Report, o PDFOptions) (*dsx.Document, error) {
 	out := circular.ReportSettingsOf(book, rep.To)
-	p := &dsx.Document{Report: rep, Office: o.Place, Author: o.Author, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
+	p := &dsx.Document{Report: rep, Author: o.Author, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
 	p.Title = signerTitle(book, book.NewestSeq())
 	if s := rep.Signed; s != nil {
 		p.Title = signerTitle(book, s.Record)
 		p.Date, p.Issue, p.Author, p.Head, p.Draft = s.Date, s.Issue, signerOf(s, signerMaker), signerOf(s, signerHead), false
 	}
-	if unit := localui.UnitName(o.Place); unit != "" {
-		p.Parent, p.Office, p.Town = out.ParentOffice(unit), localui.StationName(unit), townOf(unit)
-	}
+	p.Parent, p.Office, p.Town = pagekit.Letterhead(out, o.Place)
 	if o.HeadCode != nil {
 		code, err := o.HeadCode(uint64(rep.AsOf))
 		if err != nil {
@@ -65,14 +63,6 @@ func signerOf(s *report.Signature, as population.Code) string {
 		}
 	}
 	return ""
-}
-
-// townOf returns a unit's name without its type, for example "Ia Grai".
-func townOf(unit string) string {
-	for _, kind := range [...]string{"Xã ", "Phường ", "Đặc khu "} {
-		unit = strings.TrimPrefix(unit, kind)
-	}
-	return unit
 }
 
 func headName(book *register.View) string {

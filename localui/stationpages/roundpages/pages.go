@@ -136,7 +136,7 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			if one.IsOpen() {
 				roll, err := s.Rolls.Of(r.Context(), book, one.ID, today)
 				if err == nil {
-					line.Progress = progress(v.Localizer, roll.States())
+					line.Progress = progress(v.Localizer, roll)
 				} else if line.Progress, err = fault(v.Localizer, err); err != nil {
 					return err
 				}
@@ -153,8 +153,13 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.Show(w, v, http.StatusOK, "rounds", v.Text("rounds.title"), b)
 }
 
-func progress(w localui.Localizer, s round.States) string {
-	text := w.Text("rounds.left", "n", w.Num(s.Pending()), "of", w.Num(s.Total()))
+func progress(w localui.Localizer, roll *round.Roll) string {
+	s := roll.States()
+	present := w.Num(s.Total() - s[round.Gone]) // as in the result
+	if !roll.IsOpen() {
+		return w.Text("rounds.done", "n", w.Num(s[round.Answered]), "of", present)
+	}
+	text := w.Text("rounds.left", "n", w.Num(s.Pending()), "of", present)
 	if n := s[round.Absent]; n > 0 {
 		text += ", " + w.Text("rounds.left_absent", "n", w.Num(n))
 	}

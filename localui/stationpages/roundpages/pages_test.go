@@ -91,11 +91,11 @@ func TestHealthCheckOnPaper(t *testing.T) {
 		pagetest.CheckPage(t, nam.Get(path).Is(http.StatusOK), "vi")
 	}
 	page = nam.Get(check + "/go")
-	nam.Post(check, url.Values{"ket-thuc": {"1"}}).MustContain("Đã kết thúc", "Còn phải hỏi 3 trong 5")
+	nam.Post(check, url.Values{"ket-thuc": {"1"}}).MustContain("Đã kết thúc", "Đã trả lời 2 trong 5")
 	typeRows(nam, page, map[population.ID]string{ids[2]: "t|||||"}).Is(http.StatusUnprocessableEntity).MustContain("Hãy mở lại đợt", `value="t"`)
 
 	collaborator, auditor := w.Login("blin"), w.Login("kiem")
-	collaborator.Get(check).MustContain("Còn phải hỏi 2 trong 2")
+	collaborator.Get(check).MustContain("Đã trả lời 0 trong 2")
 	lacks(t, collaborator.Get(check+"/ds").MustContain("Ngô Thị Na"), "Lê Thị Mận")
 	lacks(t, auditor.Get(check+"/ds").MustContain("Lê Thị Mận"), "Bệnh viện", "Khó đi lại")
 	for _, b := range []*pagetest.Browser{collaborator, auditor} {
@@ -207,6 +207,22 @@ func TestClinicsList(t *testing.T) {
 	nam.PostFile("/dot/nhap?dot=kham-2027-b", "kham.csv", "Họ tên,Năm sinh,Giới tính,Ngày sinh,Ngày khám,Nơi khám\n"+
 		"Lê Thị Mận,1950,Nữ,04/03/1950,2/13/2027,Bệnh viện\nPhan Văn Na,1983,Nam,09/05/1983,2/3/2027,\n").MustContain("Đã lưu 2 dòng")
 	nam.Get(check+"-b/ds?trang-thai=answered").MustContain("13/02/2027", "03/02/2027")
+	lacks(t, nam.Get(check+"-b/ket-qua").MustContain("2 trong 8 người (25,0%)", "Chưa có câu trả lời nào"), "Người khuyết tật")
+	documenttest.Holds(t, documenttest.Text(t, nam.Get(check+"-b/ket-qua?tep=docx").Body), "UBND XÃ IA GRAI", "8 | 2 (25,0%) | 0 (0,0%) | 6 (75,0%)", "Chưa có câu trả lời nào")
+}
+
+func TestEditorLimits(t *testing.T) {
+	_, nam, ids := newStation(t)
+	nam.Post("/dot/moi", url.Values{"ma": {"thu"}, "ten": {"Thử"}, "ai": {"subject=persons"}, "cau": {"Có thẻ?", "Mấy lần?", "Mấy lít?", "Tăng cân?", "Lần cuối?", "Lần tới?"},
+		"loai": {"select_one", "integer", "decimal", "signed", "past_date", "date"}, "dap-an": {"Có; Không"}}).MustContain("1 = Có; 2 = Không")
+	for row, want := range map[string]string{
+		"1,-3,0,0,2027-01-15,2030-01-15": "từ 0 trở lên",
+		"1,0,-1,0,2027-01-15,2030-01-15": "từ 0 trở lên",
+		"1,0,0,0,2030-01-15,2030-01-15":  "không được sau ngày hỏi",
+		"2,0,0,-3,2027-01-15,2030-01-15": "Đã lưu 1 dòng",
+	} {
+		nam.PostFile("/dot/nhap?dot=thu", "a.csv", fmt.Sprintf("nguoi,c1,c2,c3,c4,c5,c6\n%s,%s\n", ids[0], row)).MustContain(want)
+	}
 }
 
 func TestXLSForms(t *testing.T) {

@@ -8,7 +8,9 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/round"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/circular"
 	"tramxa/localui"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/printout/dsx"
@@ -50,8 +52,9 @@ func (s *Pages) resultPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 func (s *Pages) sendReport(w http.ResponseWriter, r *http.Request, v *localui.Visit, def *round.Definition, res *round.Result, by string) error {
 	vi := s.vietnamese()
 	doc := roundview.Report(vi, def, res, roundview.Groups(vi, res, by))
-	doc.Office, doc.Symbol, doc.Date = s.Place, "BC-TYT", s.Today()
+	doc.Symbol, doc.Date = "BC-TYT", s.Today()
 	err := s.View(r.Context(), func(book *register.View) error {
+		doc.Parent, doc.Office, doc.Town = pagekit.Letterhead(circular.ReportSettingsOf(book, population.PeriodOf(doc.Date)), s.Place)
 		doc.SignerTitle = cmp.Or(book.Settings(book.NewestSeq())[pagekit.SignerSetting], dsx.DefaultTitle)
 		one, err := round.Find(book, def.ID)
 		if err == nil && one.IsOpen() {

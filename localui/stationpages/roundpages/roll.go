@@ -67,7 +67,7 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b.Held = s.heldTodos(v, id)
 	err = s.viewRoll(r.Context(), id, func(book *register.View, roll *round.Roll) error {
 		b.Round, b.States, b.Who, b.Legend = roll.Round, roll.States(), roundview.Who(v.Localizer, roll.Definition), roundview.NewLegend(v.Localizer, roll.Form)
-		b.Progress, b.Overdue = progress(v.Localizer, b.States), roll.IsOpen() && s.Today().Days() > roll.Closes.Days()
+		b.Progress, b.Overdue = progress(v.Localizer, roll), roll.IsOpen() && s.Today().Days() > roll.Closes.Days()
 		b.Areas = areaList(v.Localizer, book, roll, b.CanWrite && roll.IsOpen() && roll.Form.Runs()).View(v.Localizer, b.Href, nil, r.URL.Query(), "")
 		if b.CanWrite {
 			b.Imports, b.Download = roundfile.Imports(book, id), s.DownloadButton(v.Localizer, "", nil)

@@ -122,12 +122,16 @@ func (n *Node) readRound(ctx context.Context, q readRoundRequest) (any, error) {
 	if err != nil || q.Format == "" {
 		return r, err
 	}
+	land, _, err := submissions.ReadParts(ctx, submissions.FromHub(n.Hub), n.today())
+	if err != nil {
+		return nil, err
+	}
 	var file bytes.Buffer
 	switch view, failed := roundView(r, "vi"); {
 	case failed != nil:
 		return nil, failed
 	case q.Format == "docx":
-		err = view.Document(by, submissions.SenderName, n.today()).WriteDOCX(&file)
+		err = view.Document(by, submissions.SenderName, land.Province.Name, n.today()).WriteDOCX(&file)
 	case q.Public:
 		err = tablewriter.WriteWorkbook(&file, view.Workbook(disclosure.Public))
 	default:
