@@ -92,7 +92,7 @@ func (p *Syncer) AcceptAnswers(ctx context.Context, rounds round.Actions, by acc
 	defer p.applyMu.Unlock()
 	counts := make(map[round.Status]int)
 	return counts, p.updateGroup(key, func(part *phones.AnswerPart, list []phones.HeldAnswer) error {
-		a := acceptance{p, rounds, by, part, counts}
+		a, superseded := acceptance{p, rounds, by, part, counts}, counts[round.Superseded]
 		first, corrections, err := a.classify(ctx, list)
 		if err == nil {
 			err = a.record(ctx, first, true)
@@ -100,8 +100,22 @@ func (p *Syncer) AcceptAnswers(ctx context.Context, rounds round.Actions, by acc
 		if err == nil {
 			err = a.record(ctx, corrections, false) // a correction may return to an earlier answer
 		}
+		if err == nil && counts[round.Superseded] > superseded { // a device shows its own answer until its next extract
+			err = p.queueBook(part.Device)
+		}
 		return err
 	})
+}
+
+// queueBook makes the next exchange with a device include a register extract.
+func (p *Syncer) queueBook(device uint32) error {
+	for _, phone := range p.o.Phones.List() {
+		if phone.Number == device && !phone.Closed {
+			_, err := p.o.Phones.Update(phone.ID(), func(f *phones.Phone) error { f.Wants = true; return nil })
+			return err
+		}
+	}
+	return nil
 }
 
 // An acceptance records answers of one part.
@@ -113,8 +127,8 @@ type acceptance struct {
 	counts map[round.Status]int
 }
 
-// classify separates corrections of the part's own answers from the rest. It rejects a visit without an answer that
-// would erase what another source may have recorded, because the device was offline and did not know of that.
+// classify separates corrections of the part's own answers from the rest. A visit without an answer must not erase what
+// another source may have recorded, because the device was offline. An absence contradicts nothing, so it is not rejected.
 func (a acceptance) classify(ctx context.Context, list []phones.HeldAnswer) (first, corrections []phones.HeldAnswer, err error) {
 	err = a.view(ctx, func(v *register.View) error {
 		*a.part = verified(v, *a.part)
@@ -131,6 +145,8 @@ func (a acceptance) classify(ctx context.Context, list []phones.HeldAnswer) (fir
 				corrections = append(corrections, h)
 			case h.State == round.Open && (current.State == round.Open || h.AfterConflict):
 				a.counts[round.Unchanged]++
+			case h.State == round.Absent && current.State == round.Answered:
+				a.counts[round.Superseded]++
 			case h.State == round.Open, h.State != round.Answered && current.State == round.Answered:
 				a.reject(h, answerConflict)
 			default:

@@ -323,3 +323,17 @@ func TestRoundReplacesUnchecked(t *testing.T) {
 	o.succeed(o.rounds().Close(t.Context(), clerk, checkID))
 	check(p, 0)
 }
+
+func TestAbsenceAfterAPaperAnswer(t *testing.T) {
+	o := newOffice(t).openCheck()
+	p, a := o.phone(blin, true), o.notExamined(o.members[0], 1)
+	_, err := o.rounds().Record(t.Context(), clerk, round.Batch{Round: checkID, Answers: []round.Answer{{Subject: a.Subject, State: a.State, Values: a.Values}}})
+	o.succeed(err)
+	p.Answer(checkID, phonemsg.Answer{Subject: a.Subject, State: round.Absent, Day: a.Day})
+	o.sendAnswers(p)
+	o.acceptAnswers()
+	o.wantAnswer(a)
+	if held, due := len(o.heldAnswers()), o.post.Phones().List()[0].Wants; held != 0 || !due {
+		t.Errorf("got %d held groups and a due extract: %t, want 0 and true", held, due)
+	}
+}

@@ -33,6 +33,8 @@ type Report struct {
 	Unchanged  int                     `json:"unchanged"`
 	Blank      int                     `json:"blank"`
 	Rejected   []Rejection             `json:"rejected,omitempty"`
+	Replacing  []Notice                `json:"replacing,omitempty"`   // recorded over a different answer
+	AfterDeath []Notice                `json:"after_death,omitempty"` // recorded, but dated after the subject's death
 	Table      tablereader.ListSummary `json:"table"`
 }
 
@@ -42,6 +44,13 @@ type Rejection struct {
 	Line  int       `json:"line"`
 	Name  string    `json:"name,omitempty"`
 	Why   i18n.Text `json:"why"`
+}
+
+// A Notice is a recorded row that the officer should review.
+type Notice struct {
+	Sheet   string        `json:"sheet,omitempty"`
+	Line    int           `json:"line"`
+	Subject population.ID `json:"subject"`
 }
 
 // Import records the answers in a table as one operation, which [Undo] takes back. It skips answers that their
@@ -133,6 +142,12 @@ func (report *Report) add(roll *round.Roll, rows []*row, outcomes []round.Outcom
 		switch r := rows[i]; o.Status {
 		case round.Recorded:
 			report.Recorded++
+			if o.Warning.Replaces {
+				report.Replacing = append(report.Replacing, Notice{r.sheet, r.line, r.subject})
+			}
+			if !o.Warning.Died.IsZero() {
+				report.AfterDeath = append(report.AfterDeath, Notice{r.sheet, r.line, r.subject})
+			}
 		case round.Superseded:
 			report.Superseded++
 		case round.Unchanged:

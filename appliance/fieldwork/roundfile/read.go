@@ -104,6 +104,9 @@ func readRows(ctx context.Context, v *register.View, roll *round.Roll, t *tabler
 	matches, err := rowmatch.Match(ctx, v, len(named), func(i int) rowmatch.Row { return *persons[rows[named[i]].place] }, rowmatch.Options{Repeats: true, Present: true})
 	for i, m := range matches {
 		switch one := rows[named[i]]; {
+		case m.Verdict != rowmatch.Sure && persons[one.place].Born.Exact():
+			one.fault = i18n.Text{Vi: "Không chắc là ai trong sổ. Hãy so họ tên và ngày sinh với sổ, hoặc gõ tay.",
+				En: "It is unclear who this is. Compare the name and date of birth with the register, or type the answer."}
 		case m.Verdict != rowmatch.Sure:
 			one.fault = i18n.Text{Vi: "Không chắc là ai trong sổ. Hãy thêm ngày sinh hoặc số định danh, hoặc gõ tay.",
 				En: "It is unclear who this is. Add the date of birth or the personal number, or type the answer."}

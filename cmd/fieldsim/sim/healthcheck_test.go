@@ -192,12 +192,14 @@ func (v *village) tally() map[cell]int {
 			count(0, "Danh sách", p.state)
 		}
 		if p.place != 0 {
-			count(1, model.Answered, "Đã khám")
+			count(1, "Thuộc diện khám", "Đã khám")
 			count(2, model.Answered)
 			count(3, model.Answered, places[p.place])
 		} else if p.reason != 0 {
-			count(1, model.Answered, "Chưa khám")
+			count(1, "Thuộc diện khám", "Chưa khám")
 			count(4, model.Answered, reasons[p.reason])
+		} else if !p.left && p.state != model.Gone {
+			count(1, "Thuộc diện khám", "Chưa rõ")
 		}
 	}
 	return n

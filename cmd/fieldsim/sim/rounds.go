@@ -247,6 +247,9 @@ func (s *session) roundResult(title, page string) map[cell]int {
 	path, scope, _ := strings.Cut(browser.Get(links[0], "href"), "?")
 	for i, table := range browser.FindAll(s.visit(path+page+"?theo=gioi&"+scope).Page, browser.Attr("class", "round-result")) {
 		rows := browser.FindAll(table, browser.Tag("tr"))
+		if len(rows) == 0 { // nobody answered the question
+			continue
+		}
 		heads := browser.FindAll(rows[0], browser.Tag("th"))
 		for _, row := range rows[1:] {
 			label := strings.TrimSuffix(browser.TextOf(s.FindIn(row, browser.Tag("th"))), " *")

@@ -246,3 +246,18 @@ func TestXLSForms(t *testing.T) {
 		}
 	}
 }
+
+func TestImportWarns(t *testing.T) {
+	w, nam, ids := newStation(t)
+	nam.Post("/dot/moi", url.Values{"mau": {"kham"}})
+	typeRows(nam, nam.Get(check+"/go"), map[population.ID]string{ids[0]: "|0|||3|"}).Is(http.StatusOK)
+	for _, id := range ids[1:] {
+		for _, member := range []population.ID{id + 1, id} { // the son first, or the household would need a new head
+			w.RecordConfirmed(population.Death{Person: member, Date: pagetest.Day(2027, 2, 20)})
+		}
+	}
+	file := fmt.Sprintf("nguoi,da_kham,ly_do,ngay_kham\n%s,0,1,\n%s,0,1,\n%s,1,,2027-02-05\n", ids[0], ids[1], ids[2])
+	page := nam.PostFile("/dot/nhap?dot=kham-2027", "a.csv", file)
+	lacks(t, page.MustContain("Đã lưu 3 dòng", "thay 1 câu trả lời", "Lê Thị Mận", "1 câu trả lời đề ngày sau ngày chết", "Vũ Thị Đào", "Còn phải hỏi 0 trong 3"), "Hồ Thị Lựu")
+	lacks(t, nam.PostFile("/dot/nhap?dot=kham-2027", "a.csv", file), "Tệp đã thay", "sau ngày chết")
+}

@@ -2,6 +2,7 @@ package roundpages
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
@@ -27,10 +28,12 @@ type heldGroup struct {
 	*phonesync.AnswerGroup
 	Title, Href, AreaName, Sender string
 	Open                          bool       // the round takes answers
-	Lines                         []heldLine // only of the chosen group, and of rejected answers
+	Lines                         []heldLine // without Whole, only those with a warning
+	Whole                         bool       // the user chose the group, or it is rejected
+	Replacing, AfterDeath         int
 }
 
-type heldLine struct{ ID, Home, Name, Day, Answer, Why string }
+type heldLine struct{ ID, Home, Name, Day, Answer, Why, Old, Died string }
 
 // heldTodos returns the to-do lines for the waiting and rejected answers to a round, or to all rounds if id is "".
 func (s *Pages) heldTodos(v *localui.Visit, id string) (todos []pagekit.Todo) {
@@ -79,6 +82,8 @@ func (s *Pages) heldPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if key := r.PostForm.Get("nhom"); r.PostForm.Has("bo") {
 		n, _ := strconv.Atoi(r.PostForm.Get("bo")) // no group has 0 answers
 		err = s.Phones.DiscardAnswers(v.Caller(), key, n)
+	} else if id := r.PostForm.Get("mo-lai"); id != "" {
+		err = s.actions(v).Reopen(r.Context(), v.Caller(), id)
 	} else if key != "" {
 		var n map[round.Status]int
 		n, err = s.Phones.AcceptAnswers(r.Context(), s.actions(v), v.Caller(), key)
@@ -94,7 +99,7 @@ func (s *Pages) heldPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	err = s.View(r.Context(), func(book *register.View) error {
 		rounds, _ := round.List(book)
 		for _, g := range groups {
-			b.Groups = append(b.Groups, describeHeld(v.Localizer, book, rounds, g, g.Rejected || g.Key() == r.URL.Query().Get("xem")))
+			b.Groups = append(b.Groups, s.describeHeld(r.Context(), v.Localizer, book, rounds, g, g.Rejected || g.Key() == r.URL.Query().Get("xem")))
 		}
 		return nil
 	})
@@ -107,8 +112,8 @@ func (s *Pages) heldPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.Show(w, v, localui.FormStatus(b.Wrong), "round-held", v.Text("rounds.held.title"), b)
 }
 
-func describeHeld(w localui.Localizer, book *register.View, rounds []*round.Round, g *phonesync.AnswerGroup, lines bool) heldGroup {
-	out := heldGroup{AnswerGroup: g, Title: g.Round, Href: root, AreaName: areaName(w, book, g.Area)}
+func (s *Pages) describeHeld(ctx context.Context, w localui.Localizer, book *register.View, rounds []*round.Round, g *phonesync.AnswerGroup, whole bool) heldGroup {
+	out := heldGroup{AnswerGroup: g, Whole: whole, Title: g.Round, Href: root, AreaName: areaName(w, book, g.Area)}
 	if u := book.User(g.User); u != nil {
 		out.Sender = u.Name
 	}
@@ -116,14 +121,27 @@ func describeHeld(w localui.Localizer, book *register.View, rounds []*round.Roun
 	if i >= 0 { // a restore may have lost the round
 		out.Title, out.Href, out.Open = rounds[i].Title, roundURL(g.Round), rounds[i].IsOpen()
 	}
-	if !lines {
-		return out
-	}
+	roll, err := s.Rolls.Of(ctx, book, g.Round, s.Today())
 	for _, h := range g.Answers {
+		var warning round.Warning
+		if err == nil && !g.Rejected { // without a roll, accepting fails and says why
+			warning = roll.Preview(book, round.Answer{Subject: h.Subject, State: h.State, Day: h.Day, Values: h.Values}, s.Today())
+		}
+		if !whole && warning == (round.Warning{}) {
+			continue
+		}
 		subject := round.Locate(book, h.Subject)
 		line := heldLine{ID: subject.ID.String(), Day: w.Date(h.Day), Answer: w.Text("rounds.state." + round.StateNames[h.State]), Why: h.Rejection.In(w.Lang)}
 		if line.Name, line.Home = roundfile.Describe(book, subject); i >= 0 {
 			line.Answer = cmp.Or(answerText(&round.Roll{Round: rounds[i]}, round.Answer{State: h.State, Values: h.Values}), line.Answer)
+		}
+		if warning.Replaces {
+			line.Old = answerText(roll, roll.AnswerOf(book, subject.ID))
+			out.Replacing++
+		}
+		if !warning.Died.IsZero() {
+			line.Died = w.Date(warning.Died)
+			out.AfterDeath++
 		}
 		out.Lines = append(out.Lines, line)
 	}

@@ -67,7 +67,7 @@ func TestAnswersFromAPhone(t *testing.T) {
 	}
 	answer(0, round.Answered, map[string]string{"da_kham": "1", "ngay_kham": "2027-02-05"})
 	answer(1, round.Answered, map[string]string{"da_kham": "1", "ngay_kham": "<i>x"})
-	answer(2, round.Absent, nil)
+	answer(2, round.Refused, nil)
 	answer(3, round.Refused, nil)
 	typeRows(nam, nam.Get(check+"/go?ai="+ids[2].String()), map[population.ID]string{ids[2]: "|0|||3|"}).Is(http.StatusOK)
 	nam.Post(check, url.Values{"ket-thuc": {"1"}})
@@ -78,7 +78,7 @@ func TestAnswersFromAPhone(t *testing.T) {
 	keys := regexp.MustCompile(`name="nhom" value="([^"]+)"`).FindAllStringSubmatch(nam.Get(held).MustContain("không thuộc địa bàn", "Hãy mở lại đợt").Body, -1)
 	foreign, hers := keys[0][1:], url.Values{"nhom": keys[1][1:]}
 	nam.Post(held, hers).Is(http.StatusUnprocessableEntity).MustContain("Đợt đã kết thúc")
-	nam.Post(check, url.Values{"mo-lai": {"1"}})
+	nam.Post(held, url.Values{"mo-lai": {id}, "nhom": hers["nhom"]}).MustContain("Nhận 3 câu trả lời")
 	lacks(t, nam.Post(held, hers).MustContain("Đã lưu 1 câu trả lời", "Vũ Thị Đào", "“Ngày khám”: Hãy nhập", "&lt;i&gt;x", "Sổ đã có câu trả lời khác"), "<i>x")
 	nam.Get(held+"?xem="+foreign[0]).MustContain("Ngô Thị Na", check+"/go?ai="+ids[2].String())
 	nam.Post(held, url.Values{"nhom": foreign, "bo": {"2"}}).MustContain("vừa thay đổi")
@@ -95,6 +95,13 @@ func TestAnswersFromAPhone(t *testing.T) {
 	lacks(t, nam.Post(held, hers), "Vũ Thị Đào")
 	nam.Get(check + "/ket-qua").MustContain("Đã khám: 2 trong 4 người")
 	nam.Get(check + "/ds?cau=ly_do&dap-an=3").MustContain("Hồ Thị Lựu")
+
+	w.RecordConfirmed(population.Death{Person: ids[2], Date: pagetest.Day(2027, 2, 20)})
+	answer(2, round.Answered, map[string]string{"da_kham": "0", "ly_do": "1"})
+	answer(1, round.Answered, map[string]string{"da_kham": "1", "ngay_kham": "2027-02-06"})
+	exchange(phone.SendAnswers())
+	lacks(t, nam.Get(held).MustContain("thay 1 câu trả lời", "Hồ Thị Lựu", "Sổ đang ghi: Chưa khám · Khó đi lại", "Đã chết ngày 20/02/2027"), "Vũ Thị Đào")
+	nam.Post(held, hers).MustContain("Đã lưu 2 câu trả lời")
 	for _, login := range []string{"blin", "kiem"} {
 		w.Login(login).Get(held).Is(http.StatusForbidden)
 	}

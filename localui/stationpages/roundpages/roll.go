@@ -40,7 +40,8 @@ type roundBody struct {
 	Wrong  string
 	Undone bool // an import
 	Report *roundfile.Report
-	Notes  []string // on the imported table
+	Notes  []string                 // on the imported table
+	Names  map[population.ID]string // of the subjects of Report's notices
 	Search string
 	Found  []localui.PersonLine
 }
@@ -69,6 +70,12 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.Round, b.States, b.Who, b.Legend = roll.Round, roll.States(), roundview.Who(v.Localizer, roll.Definition), roundview.NewLegend(v.Localizer, roll.Form)
 		b.Progress, b.Overdue = progress(v.Localizer, roll), roll.IsOpen() && s.Today().Days() > roll.Closes.Days()
 		b.Areas = areaList(v.Localizer, book, roll, b.CanWrite && roll.IsOpen() && roll.Form.Runs()).View(v.Localizer, b.Href, nil, r.URL.Query(), "")
+		if b.Report != nil {
+			b.Names = make(map[population.ID]string)
+			for _, n := range slices.Concat(b.First(b.Report.Replacing), b.First(b.Report.AfterDeath)) {
+				b.Names[n.Subject], _ = roundfile.Describe(book, round.Locate(book, n.Subject))
+			}
+		}
 		if b.CanWrite {
 			b.Imports, b.Download = roundfile.Imports(book, id), s.DownloadButton(v.Localizer, "", nil)
 			b.TakesChecks = roll.CheckYear != 0 && roll.IsOpen() && !s.InPractice
@@ -203,6 +210,11 @@ func (s *Pages) importPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 // Rejections returns the first rejected rows of the report.
 func (b roundBody) Rejections() []roundfile.Rejection {
 	return b.Report.Rejected[:min(len(b.Report.Rejected), maxRejections)]
+}
+
+// First returns the notices that the page has space for.
+func (roundBody) First(list []roundfile.Notice) []roundfile.Notice {
+	return list[:min(len(list), maxRejections)]
 }
 
 func (s *Pages) download(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

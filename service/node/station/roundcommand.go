@@ -313,6 +313,13 @@ func showRoundImport(w io.Writer, r roundfile.Report) {
 	for _, row := range r.Rejected {
 		fmt.Fprintln(w, strings.TrimSpace(fmt.Sprintf("%s row %d: %s", row.Sheet, row.Line, row.Why.En)))
 	}
+	warn := func(rows []roundfile.Notice, why string) {
+		for _, row := range rows {
+			fmt.Fprintln(w, strings.TrimSpace(fmt.Sprintf("%s row %d: recorded %s", row.Sheet, row.Line, why)))
+		}
+	}
+	warn(r.Replacing, "over a different answer")
+	warn(r.AfterDeath, "with a day after the person's death")
 	for _, note := range r.Table.Notes("en") {
 		fmt.Fprintln(w, note)
 	}
