@@ -62,6 +62,7 @@ func (w *world) heal() {
 		}
 		c.deliver()
 	}
+	w.repeatBorders()
 	w.announceMergers()
 }
 

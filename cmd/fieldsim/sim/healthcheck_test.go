@@ -206,6 +206,8 @@ func (v *village) tally() map[cell]int {
 }
 
 // Station 1 has only a courier, station 2 is restored, and station 3 reaches only its district.
+//
+//ci:slow
 func TestHealthCheckAtFourLevels(t *testing.T) {
 	areas, size, timeout := []int{3, 3, 3}, 16, 2*time.Minute
 	if os.Getenv("TRAMXA_LONG") == "1" {

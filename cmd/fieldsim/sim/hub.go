@@ -31,6 +31,9 @@ type hubCluster struct {
 	keys   hubbackup.Keys
 	backup string // the folder of the last one
 	era    int    // counts the restores
+
+	borders           []map[string]any // the border changes, as requests
+	entered, backedUp int              // how many of them the hub and its backup have
 }
 
 type hubNode struct {
@@ -165,7 +168,7 @@ func (w *world) atHub(route string, body any) []byte {
 }
 
 func (w *world) backUpHub() {
-	w.hub.backup = w.newPath("hub-backup")
+	w.hub.backup, w.hub.backedUp = w.newPath("hub-backup"), w.hub.entered
 	w.atHub("POST /v1/backup?to="+w.hub.backup, nil)
 }
 
@@ -187,6 +190,7 @@ func (w *world) restoreHub() {
 		}
 	}
 	h.era++
+	h.entered = h.backedUp
 	w.startHub()
 	w.atHub("POST /v1/access/confirm", staffctl.AccessRequest{Kind: "account", Keys: []string{head}})
 	w.atHub("POST /v1/access/confirm", staffctl.AccessRequest{Kind: "districts"})

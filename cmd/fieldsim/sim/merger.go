@@ -52,7 +52,7 @@ func (w *world) announceMergers() {
 			c.deliver()
 		}
 		for _, c := range w.stations {
-			if c.merged.IsZero() || c.divided || w.hub.era > 0 || c.status().Level < postLevel { // a restored hub may lack the merger
+			if c.merged.IsZero() || c.divided || c.status().Level < postLevel {
 				continue
 			}
 			p, want := model.PeriodOf(w.today, 1), 0

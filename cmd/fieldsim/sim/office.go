@@ -286,14 +286,25 @@ func (t *turn) splitHamlet() string {
 
 // changeBorder enters a change of today at the hub, which refuses one that conflicts with earlier changes.
 func (t *turn) changeBorder(kind, to, list string, from ...string) string {
-	if t.w.hubRuns() < 2 {
+	h := &t.w.hub
+	if t.w.hubRuns() < 2 || h.entered < len(h.borders) { // a new change could conflict with a lost one
 		return ""
 	}
-	_, err := command(t.w.ctx, t.w.leader().dir, "POST /v1/borders", map[string]any{"kind": kind, "from": from, "to": to, "list": list, "day": t.day()})
-	if err != nil {
+	change := map[string]any{"kind": kind, "from": from, "to": to, "list": list, "day": t.day()}
+	if _, err := command(t.w.ctx, t.w.leader().dir, "POST /v1/borders", change); err != nil {
 		return refusal + err.Error()
 	}
+	h.borders = append(h.borders, change)
+	h.entered++
 	return fmt.Sprint(from, " to ", to)
+}
+
+// repeatBorders enters the changes that a restored hub has lost, as the manual advises. Until then, the hub takes
+// a new commune for a place outside the province.
+func (w *world) repeatBorders() {
+	for h := &w.hub; h.entered < len(h.borders); h.entered++ {
+		w.atHub("POST /v1/borders", h.borders[h.entered])
+	}
 }
 
 // border makes the commune a ward, or the ward a commune.
