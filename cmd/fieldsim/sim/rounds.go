@@ -125,7 +125,7 @@ type visit struct {
 // withVisit returns an action that chooses a visit. record reports whether it has saved it.
 func withVisit(record func(*turn, visit) bool) func(*turn) string {
 	return preparedBy((*turn).openRound, func(t *turn) string {
-		r, p := t.round(t.isOpen), t.person(func(_ *model.Person, r model.Record) bool { return r.Count == 1 && !r.Doubled })
+		r, p := t.round(t.isOpen), t.person(func(p *model.Person, r model.Record) bool { return r.Count == 1 && r.Entered == t.Registration(p) })
 		if r == nil || p == nil {
 			return ""
 		}
@@ -282,7 +282,8 @@ func (w *world) checkRounds() {
 			least, slack := c.RoundTally(r)
 			for column, table := range map[string]int{model.Unasked: 0, model.Answered: 0, model.Absent: 0, model.Refused: 0, model.Gone: 0, model.Sum: 1} {
 				if got := results[i][cell{table, totalRow, column}]; got < least[column] || got > least[column]+slack[column] {
-					violate(ruleRound, "%s, %s, %s: got %d, want %d to %d", c, r.ID, column, got, least[column], least[column]+slack[column])
+					violate(ruleRound, "%s, %s, %s: got %d, want %d to %d; the tally is %v, and the roll %.3000q",
+						c, r.ID, column, got, least[column], least[column]+slack[column], least, c.as(head).visit("/dot/"+r.ID+"/ds").Text())
 				}
 			}
 		}

@@ -72,7 +72,8 @@ func (b *Book) RoundTally(r *Round) (least, slack map[string]int) {
 			state = Answered
 			least[Sum] += n
 		}
-		unsure := record.Doubled && (record.Exit != nil || closing.Kind == Closing)
+		// A person who left and was typed in again also has two records.
+		unsure := record.Entered != e && (record.Exit != nil || closing.Kind == Closing)
 		if unsure {
 			slack[Unasked] += 2
 			slack[Gone] += 2
