@@ -70,6 +70,8 @@ func runScripts(t *testing.T, files []string, setup func(*testscript.Env) error)
 			"fillid":   cmdFillID,
 			"recent":   cmdRecent,
 			"sign":     cmdSign,
+			"pages":    cmdPages,
+			"kinds":    cmdKinds,
 			"code":     cmdCode,
 			"grepcode": cmdGrepCode,
 			"reboot":   cmdReboot,
@@ -294,32 +296,61 @@ func cmdSign(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 4 {
 		ts.Fatalf("usage: sign ADDRESS LOGIN PASSWORD-FILE PERIOD")
 	}
+	browser, site := scriptLogin(ts, args[0], args[1], args[2]), "http://"+args[0]
+	form := url.Values{}
+	for _, m := range hiddenField.FindAllStringSubmatch(browser.read(browser.Get(site+"/thang/khoa?ky="+args[3])), -1) {
+		form.Add(m[1], html.UnescapeString(m[2]))
+	}
+	browser.read(browser.PostForm(site+"/thang/khoa", form))
+}
+
+var markup = regexp.MustCompile(`(<[^>]*>|\s)+`)
+
+// cmdPages prints the text of each page on one line: pages ADDRESS LOGIN PASSWORD-FILE PATH...
+func cmdPages(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 4 {
+		ts.Fatalf("usage: pages ADDRESS LOGIN PASSWORD-FILE PATH...")
+	}
+	browser := scriptLogin(ts, args[0], args[1], args[2])
+	for _, path := range args[3:] {
+		page := browser.read(browser.Get("http://" + args[0] + path))
+		_, err := io.WriteString(ts.Stdout(), html.UnescapeString(markup.ReplaceAllString(page, " "))+"\n")
+		ts.Check(err)
+	}
+}
+
+// A scriptBrowser holds a user's session.
+type scriptBrowser struct {
+	*http.Client
+	ts *testscript.TestScript
+}
+
+// scriptLogin waits for the site at address and logs in.
+func scriptLogin(ts *testscript.TestScript, address, login, passwordFile string) scriptBrowser {
 	jar, err := cookiejar.New(nil)
 	ts.Check(err)
-	browser := &http.Client{Jar: jar, Timeout: testTimeout}
-	read := func(resp *http.Response, err error) string {
-		ts.Check(err)
-		defer resp.Body.Close()
-		page, err := io.ReadAll(resp.Body)
-		ts.Check(err)
-		if resp.StatusCode != http.StatusOK {
-			ts.Fatalf("%s: %s\n%s", resp.Request.URL, resp.Status, page)
-		}
-		return string(page)
-	}
-	site := "http://" + args[0]
+	browser := scriptBrowser{&http.Client{Jar: jar, Timeout: testTimeout}, ts}
+	page := "http://" + address + "/dang-nhap"
 	poll(ts, func() (bool, string) {
-		resp, err := browser.Get(site + "/dang-nhap")
+		resp, err := browser.Get(page)
 		if err != nil {
 			return false, err.Error()
 		}
 		defer resp.Body.Close()
 		return resp.StatusCode == http.StatusOK, resp.Status
 	})
-	read(browser.PostForm(site+"/dang-nhap", url.Values{"_login": {args[1]}, "_password": {strings.TrimSpace(ts.ReadFile(args[2]))}}))
-	form := url.Values{}
-	for _, m := range hiddenField.FindAllStringSubmatch(read(browser.Get(site+"/thang/khoa?ky="+args[3])), -1) {
-		form.Add(m[1], html.UnescapeString(m[2]))
+	browser.read(browser.PostForm(page, url.Values{"_login": {login}, "_password": {strings.TrimSpace(ts.ReadFile(passwordFile))}}))
+	return browser
+}
+
+// read returns the body of a response, which must have status 200.
+func (b scriptBrowser) read(resp *http.Response, err error) string {
+	b.ts.Check(err)
+	defer resp.Body.Close()
+	page, err := io.ReadAll(resp.Body)
+	b.ts.Check(err)
+	if resp.StatusCode != http.StatusOK {
+		b.ts.Fatalf("%s: got %s, want 200 OK\n%s", resp.Request.URL, resp.Status, page)
 	}
-	read(browser.PostForm(site+"/thang/khoa", form))
+	return string(page)
 }
