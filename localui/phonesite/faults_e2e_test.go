@@ -302,13 +302,19 @@ func TestThePhoneResendsALostSlip(t *testing.T) {
 	w.both(h, func() bool { return len(w.children()) == 1 })
 }
 
-// TestStorageOfTheReleasedAppOpens saves a row and a draft with the app of 97433b6, then updates the app.
+// TestStorageOfTheReleasedAppOpens saves a row and a draft with a released app, then updates the app.
 //
 //ci:browsers
 //ci:history
 func TestStorageOfTheReleasedAppOpens(t *testing.T) {
+	for _, commit := range []string{"97433b6", "4ee154b"} {
+		t.Run(commit, func(t *testing.T) { testReleasedStorage(t, commit) })
+	}
+}
+
+func testReleasedStorage(t *testing.T, commit string) {
 	dir := t.TempDir()
-	extract := exec.Command("sh", "-c", `git -C ../.. archive 97433b6:localui/phonesite/app | tar -x -C "$0"`, dir)
+	extract := exec.Command("sh", "-c", `git -C ../.. archive "$1":localui/phonesite/app | tar -x -C "$0"`, dir, commit)
 	if out, err := extract.CombinedOutput(); err != nil {
 		t.Skipf("skipped: the released commit is not in this clone: %s", out)
 	}
