@@ -228,24 +228,13 @@ type releasedProvince struct {
 // station joins by invitation.
 func installProvince(t *testing.T, r *releases, program string, level uint8) (p releasedProvince) {
 	p.authority = filepath.Join(t.TempDir(), "authority.key")
-	machine := func(hub bool) *installed {
-		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
-		noError(t, os.MkdirAll(string(base), 0o755))
-		s := &installed{releases: r, base: base, hub: hub, log: &lockedBuffer{},
-			killing: &killing{t: t, dir: base.Station(), program: program, random: rand.New(rand.NewPCG(1, 2))}}
-		if hub {
-			s.dir = base.Hub()
-		}
-		t.Cleanup(s.cleanUp)
-		return s
-	}
 	var peers, links []string
 	for i := range 3 {
 		links = append(links, replicationtest.FreeAddress(t))
 		peers = append(peers, "--peer", fmt.Sprintf("n%d=%s,%s", i+1, replicationtest.FreeAddress(t), links[i]))
 	}
 	for i := range 3 {
-		n := machine(true)
+		n := r.machine(t, program, true)
 		n.do(append([]string{"hub", "init", "--dir", n.dir, "--id", fmt.Sprint("n", i+1), "--ca", p.authority, "--page", "127.0.0.1:0"}, peers...)...)
 		n.start()
 		p.nodes = append(p.nodes, n)
@@ -253,7 +242,7 @@ func installProvince(t *testing.T, r *releases, program string, level uint8) (p 
 	pin, err := os.ReadFile(filepath.Join(p.nodes[0].dir, "hub.pin"))
 	noError(t, err)
 	for i := range 3 {
-		s := machine(false)
+		s := r.machine(t, program, false)
 		words := []string{"station", "init", "--dir", s.dir, "--station", fmt.Sprint(i + 1), "--unit", "23764", "--listen", "127.0.0.1:0"}
 		if i == 1 && level > 1 {
 			p.awaitLevel(level)
@@ -274,6 +263,19 @@ func installProvince(t *testing.T, r *releases, program string, level uint8) (p 
 		p.stations = append(p.stations, s)
 	}
 	return p
+}
+
+// machine returns an empty installation of program.
+func (r *releases) machine(t *testing.T, program string, hub bool) *installed {
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
+	noError(t, os.MkdirAll(string(base), 0o755))
+	s := &installed{releases: r, base: base, hub: hub, log: &lockedBuffer{},
+		killing: &killing{t: t, dir: base.Station(), program: program, random: rand.New(rand.NewPCG(1, 2))}}
+	if hub {
+		s.dir = base.Hub()
+	}
+	t.Cleanup(s.cleanUp)
+	return s
 }
 
 // register adds the station on whichever node leads.

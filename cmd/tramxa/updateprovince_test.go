@@ -1,0 +1,475 @@
+//go:build e2e && linux
+
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"html"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phonetest"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/browsertest"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/node/config"
+	"tramxa/service/node/keylock"
+	"tramxa/service/node/station"
+	"tramxa/service/node/uplink"
+)
+
+// TestUpdateOfWorkingProvince updates a province of release 0.4.0 by the steps in CHANGELOG.md.
+// Its signed reports and published files must not change, and a phone's unsent rows must arrive once.
+// The province then uses a health post, the lock and a round.
+//
+//ci:versions
+//ci:history
+func TestUpdateOfWorkingProvince(t *testing.T) {
+	longOnly(t)
+	r := newReleases(t)
+	old := r.earlier(t, "4ee154b")
+	r.tramxa(t, "two", 2)
+	bundle := r.bundle(t, 2, filepath.Join(r.dir, "two"))
+
+	p := installWorkingProvince(t, r, old)
+	for _, c := range p.communes {
+		c.recordAndSign()
+	}
+	for _, period := range publishedPeriods {
+		p.nodes[0].enter("", "hub opendata publish --incomplete "+period)
+	}
+	remote := p.communes[1]
+	phone := p.pair(remote, "station phone invite blin", true)
+	slip := phone.Slip(phone.Book.Areas[0].ID, phone.Book.Month)
+	arrivals := []string{"Lò Văn Khoa", "Vi Đức Toàn", "Hà Minh Quang", "Cầm Bá Thước"}
+	addArrival(phone.Phone, slip, 0, arrivals[0])
+	phone.sendSlip(slip)
+	addArrival(phone.Phone, slip, 1, arrivals[1])
+	addArrival(phone.Phone, slip, 2, arrivals[2])
+	before := p.documents()
+
+	p.update(bundle)
+	p.checkDocuments("after the update", before)
+
+	// The app sends the whole slip again if it misses the receipt.
+	slip.Done = true
+	phone.sendSlip(slip)
+	phone.sendSlip(slip)
+
+	remote.enter("", "station post add Kép --user lan --areas 1")
+	post := p.pair(remote, "station post invite 1", false)
+	postSlip := post.Slip(slip.Area, slip.Month)
+	addArrival(post.Phone, postSlip, 3, arrivals[3])
+	postSlip.Done = true
+	post.sendSlip(postSlip)
+	wantText(t, remote.page().post(fmt.Sprintf("/phieu-thu-tin/%s/%s", slip.Month, slip.Area), url.Values{"viec": {"duyet"}}), "Đã duyệt")
+	phone.await("the approval", func() bool { return phone.Status(slip.Area, slip.Month).State == phonemsg.Approved })
+	phone.sendSlip(slip)
+
+	for _, c := range p.communes {
+		c.lockAndReboot()
+	}
+	file := filepath.Join(t.TempDir(), "book.csv")
+	remote.enter("", "station export --out", file)
+	book, err := os.ReadFile(file)
+	noError(t, err)
+	for _, name := range arrivals {
+		if got := strings.Count(string(book), name); got != 1 {
+			t.Errorf("got %s %d times in the book, want once", name, got)
+		}
+	}
+
+	p.runRound(post, 2*2*len(givenNames)+len(arrivals)) // births and deaths cancel out
+	p.checkDocuments("after using the new features", before)
+}
+
+var (
+	signedPeriods    = []string{"2025-12", "2026-03", "2026-Q1"} // the layout changes in 2026
+	publishedPeriods = []string{"2025", "2026-03", "2026-Q1"}
+	givenNames       = strings.Fields("An Bình Châu Dương Giang Hải Khánh Linh Minh Ngọc Phương Thanh")
+)
+
+// A workingProvince has three hub nodes, a district and two communes, each under its own launcher.
+// The second commune reaches only the district.
+type workingProvince struct {
+	t        *testing.T
+	nodes    []*installed
+	pages    []string // the nodes' addresses
+	district *installed
+	communes []*workingCommune
+	site     phonetest.Site
+}
+
+// A workingCommune is a station of a workingProvince.
+type workingCommune struct {
+	*installed
+	province           *workingProvince
+	number             int
+	unit, recoveryCode string
+}
+
+func installWorkingProvince(t *testing.T, r *releases, program string) *workingProvince {
+	free := func() string { return replicationtest.FreeAddress(t) }
+	p := &workingProvince{t: t, pages: []string{free(), free(), free()}}
+	authority, links, phones, port := filepath.Join(t.TempDir(), "authority.key"), []string{free(), free(), free()}, free(), free()
+	var peers string
+	for i, link := range links {
+		peers += fmt.Sprintf(" --peer n%d=%s,%s", i+1, free(), link)
+	}
+	cert, key := browsertest.IssueCertificate(t, 90, publicName)
+	for i, site := range []string{phones, free(), free()} {
+		n := r.machine(t, program, true)
+		pem := n.file("site.pem", string(cert)+string(key))
+		n.enter("", fmt.Sprintf("hub init --id n%d --page %s --phones %s --phones-name %s:443 %s", i+1, p.pages[i], site, publicName, peers),
+			"--ca", authority, "--phones-cert", pem, "--phones-key", pem)
+		n.start()
+		p.nodes = append(p.nodes, n)
+	}
+	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("tcp", phones) }
+	p.site = phonetest.Site{URL: "https://" + publicName,
+		Client: &http.Client{Transport: &http.Transport{DialContext: dial, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}}
+	releasedProvince{nodes: p.nodes}.awaitLevel(6)
+	hub := p.nodes[0]
+	hub.enter("", "hub backup code --ca", authority)
+
+	// Nothing listens at the public address, so a station reaches only the servers through which it joined.
+	hub.enter("", "hub addresses set "+free())
+	var invitation struct{ Code string }
+	hub.decode(&invitation, "hub districts invite --name Pleiku --address "+port)
+	p.district = r.machine(t, program, false)
+	p.district.enter("", fmt.Sprintf("district init %s --hub %s --stations %s --listen 127.0.0.1:0", invitation.Code, strings.Join(links, ","), port))
+	p.district.enter(relayPassword, "district operator add lan --name Lan --factor=false")
+	p.district.start()
+	p.district.until(testTimeout, anyone)
+
+	for i, through := range []string{strings.Join(links, ","), port} {
+		c := &workingCommune{installed: r.machine(t, program, false), province: p, number: i + 1, unit: []string{"23764", "23767"}[i]}
+		hub.decode(&invitation, "hub invite --unit "+c.unit)
+		var joined station.JoinResponse
+		c.decode(&joined, fmt.Sprintf("station join %s --hub %s --listen 127.0.0.1:0", invitation.Code, through))
+		c.recoveryCode = joined.RecoveryCode
+		c.enter(relayPassword, "station user add lan --name Lan --role head")
+		c.enter(relayPassword, "station user add blin --name Blin --role collaborator")
+		c.start()
+		c.until(testTimeout, anyone)
+		p.communes = append(p.communes, c)
+	}
+	return p
+}
+
+// enter runs a command line on the machine's directory. Like an administrator, it starts the package's
+// program, which passes the command on to a confirmed update. Only args may contain spaces.
+func (s *installed) enter(input, line string, args ...string) string {
+	s.t.Helper()
+	return s.enterWith(s.program, input, line, args...)
+}
+
+// query runs a command line in the service's own program. That is faster than enter, where the
+// package's program hashes the update each time.
+func (s *installed) query(line string) string {
+	s.t.Helper()
+	return s.enterWith(s.until(testTimeout, anyone).file, "", line)
+}
+
+func (s *installed) enterWith(program, input, line string, args ...string) string {
+	s.t.Helper()
+	cmd := exec.Command(program, slices.Concat(strings.Fields(line), args, []string{"--dir", s.dir})...)
+	var stderr strings.Builder
+	cmd.Stdin, cmd.Stderr = strings.NewReader(input+"\n"), &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		s.t.Fatalf("%s: got %v, want success\n%s%s", line, err, out, &stderr)
+	}
+	return string(out)
+}
+
+// decode runs a command line and decodes its JSON output into v.
+func (s *installed) decode(v any, line string) {
+	s.t.Helper()
+	noError(s.t, json.Unmarshal([]byte(s.enter("", line+" --json")), v))
+}
+
+// awaitOutput waits until the output of a command line matches the pattern.
+func (s *installed) awaitOutput(line, pattern string) {
+	s.t.Helper()
+	re := regexp.MustCompile(pattern)
+	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
+		got := s.query(line)
+		if re.MatchString(got) {
+			return
+		}
+		if time.Now().After(end) {
+			s.t.Fatalf("%s: got\n%s\nwant a match for %s", line, got, pattern)
+		}
+	}
+}
+
+// sync waits until the hub has the station's records, and checks which way they went.
+func (c *workingCommune) sync() {
+	c.t.Helper()
+	var result uplink.SyncResult
+	waitUntil(c.t, "a sync", func() bool {
+		out, err := c.try("station", "sync", "--json", "--dir", c.dir)
+		return err == nil && json.Unmarshal(out, &result) == nil
+	})
+	if got, want := result.District != nil, c.number == 2; got != want {
+		c.t.Fatalf("station %d: got a sync through the district %t, want %t", c.number, got, want)
+	}
+}
+
+// recordAndSign opens a book with a woman and her father in each household, records three births and three
+// deaths, and signs a quarter. Release 0.4.0 publishes the province's six of each, which later releases would hide.
+func (c *workingCommune) recordAndSign() {
+	record := func(format string, args ...any) []population.ID {
+		var result station.RecordResult
+		line := `{"entry":{` + fmt.Sprintf(format, args...) + `},"confirm":[{"rule":"D04","reason":"sổ cũ"}]}`
+		noError(c.t, json.Unmarshal([]byte(c.enter(line, "station record --as lan")), &result))
+		return result.IDs
+	}
+	area := record(`"kind":"area_defined","number":1,"unit":%s,"hamlet":"Làng Kép","collaborator":2,"date":"2025-12-01"`, c.unit)[0]
+	family := []string{"Trần", "Đỗ"}[c.number-1]
+	var households [][]population.ID
+	for i, name := range givenNames {
+		households = append(households, record(`"kind":"household_opened","area":"%s","number":"%d","type":"family","date":"2025-12-01","members":[`+
+			`{"relation":1,"name":"%s Thị %s","sex":"female","born":"%d-04-02","ethnicity":1,"marital":4,"residence":1},`+
+			`{"relation":4,"name":"%[3]s Văn %s","sex":"male","born":"%[6]d-06-09","ethnicity":1,"marital":4,"residence":1}]`, area, i+1, family, name, 1990+i, 1955+i))
+	}
+	for i, ids := range households[:3] {
+		record(`"kind":"birth","household":"%s","order":1,"place":1,"weight":3100,`+
+			`"child":{"relation":3,"name":"%s Gia %s","sex":"male","born":"2026-03-1%d","ethnicity":1,"residence":1,"mother":"%s"}`, ids[0], family, givenNames[i], i, ids[1])
+		record(`"kind":"death","person":"%s","date":"2026-03-20","place":1`, ids[2])
+	}
+	head := c.page()
+	for _, period := range []string{"2025-12", "2026-01", "2026-02", "2026-03", "2026-Q1"} {
+		form := url.Values{}
+		for _, m := range hiddenField.FindAllStringSubmatch(head.get("/thang/khoa?ky="+period), -1) {
+			form.Add(m[1], html.UnescapeString(m[2]))
+		}
+		head.post("/thang/khoa", form)
+		wantText(c.t, c.enter("", "station report --period "+period), "Đã ký, lần 1")
+	}
+	c.sync()
+	for _, n := range c.province.nodes { // a follower may lag
+		n.awaitOutput(fmt.Sprint("hub report --period 2026-Q1 --station ", c.number), "Đã ký, lần 1")
+	}
+}
+
+// documents returns the signed reports and published files of every station and node, by name.
+func (p *workingProvince) documents() map[string]string {
+	all := make(map[string]string)
+	for _, period := range signedPeriods {
+		for _, c := range p.communes {
+			for _, format := range []string{"--csv", "--json"} {
+				report := fmt.Sprintf("report --period %s %s", period, format)
+				all[fmt.Sprintf("station %d: %s", c.number, report)] = c.query("station " + report)
+				report += fmt.Sprint(" --station ", c.number)
+				for i, n := range p.nodes {
+					all[fmt.Sprintf("node %d: %s", i+1, report)] = n.query("hub " + report)
+				}
+			}
+		}
+	}
+	for _, period := range publishedPeriods {
+		for i, address := range p.pages {
+			public, path := newClerkAtPC(p.t, address), "/chia-se/du-lieu-mo/"+period+".csv"
+			public.waitFor(path)
+			all[fmt.Sprintf("node %d: %s", i+1, path)] = public.get(path)
+		}
+	}
+	wantText(p.t, all["node 1: /chia-se/du-lieu-mo/2026-03.csv"], ",births,6,exact")
+	return all
+}
+
+func (p *workingProvince) checkDocuments(when string, want map[string]string) {
+	got := p.documents()
+	for _, name := range slices.Sorted(maps.Keys(want)) {
+		if got[name] != want[name] {
+			p.t.Errorf("%s, %s: got\n%s\nwant\n%s", when, name, got[name], want[name])
+		}
+	}
+}
+
+// update follows CHANGELOG.md and docs/releasing.md, but confirms each trial instead of waiting three minutes.
+func (p *workingProvince) update(bundle string) {
+	hub := p.nodes[0]
+	hub.enter("", "hub backup --to", p.t.TempDir())
+	hub.enter("", "hub token list")
+	hub.do("update", "check", "--from", bundle, "--base", string(hub.base))
+	for _, n := range p.nodes {
+		n.update(bundle)
+		releasedProvince{nodes: p.nodes}.awaitLevel(6)
+	}
+	hub.enter("", "hub finalize")
+	releasedProvince{nodes: p.nodes}.awaitLevel(register.MaxLevel())
+
+	for _, c := range p.communes {
+		c.enter("", "station backup now")
+		c.sync()
+	}
+	staff, heads := p.district.page(), []*clerkAtPC{p.communes[0].page(), p.communes[1].page()}
+	hub.enter("", "hub release publish", bundle)
+	hub.enter("", "hub release ring 2 3")
+	p.district.updateOnPage(staff)
+	p.district.enter("", "district sync")
+	for i, c := range p.communes {
+		c.updateOnPage(heads[i])
+		c.sync()
+		c.waitForLevel(6, "ready")
+	}
+	hub.enter("", "hub finalize --stations")
+	p.district.enter("", "district sync")
+	for _, c := range p.communes {
+		c.sync()
+		c.waitForLevel(register.MaxLevel(), "")
+		wantText(p.t, c.page().get("/tinh-hai-lan"), "Các báo cáo đã ký khớp với sổ")
+	}
+}
+
+// updateOnPage presses the two update buttons until the hub's release runs, and confirms it. It ignores the
+// responses, because at night the machine may install the release and restart by itself.
+func (s *installed) updateOnPage(c *clerkAtPC) {
+	s.t.Helper()
+	s.until(testTimeout, func(now *serving) bool {
+		if strings.HasPrefix(now.file, s.base.App()) {
+			return true
+		}
+		_ = now.Call(s.t.Context(), http.MethodPost, "/v1/sync", nil, nil, io.Discard) // a district passes on the offer in a sync
+		for _, button := range []string{"kiem-tra", "ap-dung"} {
+			if resp, err := c.http.PostForm(c.base+"/ky-thuat/cap-nhat", url.Values{"viec": {button}}); err == nil {
+				resp.Body.Close()
+			}
+		}
+		time.Sleep(time.Second)
+		return false
+	})
+	s.runs(testTimeout, "two")
+	s.do("update", "confirm", "--base", string(s.base))
+}
+
+// A pairedDevice is a collaborator's phone or a post's browser. It uses the hub's mailboxes.
+type pairedDevice struct {
+	*phonetest.Phone
+	commune *workingCommune
+}
+
+// pair pairs a device by the code that the invite command prints, and downloads its book.
+func (p *workingProvince) pair(c *workingCommune, invite string, oldApp bool) pairedDevice {
+	var invited station.PhoneInvitation
+	c.decode(&invited, invite)
+	var invitation phonemsg.Invitation
+	waitUntil(p.t, "the invitation at the hub", func() bool {
+		c.sync()
+		var err error
+		invitation, err = p.site.FetchInvitation(p.t.Context(), invited.Code)
+		return err == nil
+	})
+	phone, err := phonetest.New(invitation)
+	noError(p.t, err)
+	phone.OldApp = oldApp
+	noError(p.t, p.site.Join(p.t.Context(), phone))
+	d := pairedDevice{phone, c}
+	d.send(d.Hello("Nokia"))
+	d.await("the book", func() bool { return d.Book != nil })
+	return d
+}
+
+func (d pairedDevice) send(message []byte, err error) {
+	c := d.commune
+	noError(c.t, err)
+	noError(c.t, c.province.site.Post(c.t.Context(), d.Phone, message))
+}
+
+// await reads the station's messages until ok returns true.
+func (d pairedDevice) await(what string, ok func() bool) {
+	c := d.commune
+	c.t.Helper()
+	waitUntil(c.t, what, func() bool {
+		c.sync()
+		_, err := c.province.site.Fetch(c.t.Context(), d.Phone)
+		noError(c.t, err)
+		return ok()
+	})
+}
+
+// sendSlip sends s and waits until the station acknowledges that message.
+func (d pairedDevice) sendSlip(s *phonetest.Slip) {
+	d.commune.t.Helper()
+	d.send(d.Send(s))
+	d.await("the slip's receipt", func() bool {
+		status := d.Status(s.Area, s.Month)
+		return status != nil && status.Last == s.Last && status.Letter == d.Last
+	})
+}
+
+// addArrival adds a row for a man who joins the household with index i.
+func addArrival(p *phonetest.Phone, s *phonetest.Slip, i int, name string) {
+	p.Put(s, fmt.Sprint("row", i), 4, url.Values{"ho": {fmt.Sprint(i + 1)}, "date": {"1"}, "member.name": {name}, "member.relation": {"8"},
+		"member.sex": {"male"}, "member.born": {fmt.Sprint("15/03/", 1980+3*i)}, "member.ethnicity": {"1"}, "member.marital": {"1"}})
+}
+
+// lockAndReboot locks the register with the recovery code from 0.4.0. After a power cut, the password
+// from 0.4.0 must open it.
+func (c *workingCommune) lockAndReboot() {
+	settings, err := config.ReadStation(c.dir)
+	noError(c.t, err)
+	c.t.Cleanup(func() { keylock.Forget(settings.Key) })
+	c.enter(c.recoveryCode, "station lock on --same-disk")
+	c.powerCut()
+	keylock.Forget(settings.Key)
+	c.start()
+	c.runs(testTimeout, "two")
+	wantText(c.t, c.browser("/dang-nhap").get("/"), "sổ đang khóa")
+	_, err = c.try("station", "export", "--out", filepath.Join(c.t.TempDir(), "book.csv"), "--dir", c.dir)
+	wantText(c.t, fmt.Sprint(err), "the station is locked")
+	c.page()
+	c.sync()
+	c.province.nodes[0].awaitOutput(fmt.Sprint("hub station --json ", c.number), `"lock":"on"`)
+}
+
+// runRound asks all residents one question. Two answer in a file at the first commune, and one at the post.
+func (p *workingProvince) runRound(post pairedDevice, residents int) {
+	const id = "tinh-nuoc"
+	hub, direct := p.nodes[0], p.communes[0]
+	hub.enter("", "hub round publish-form --title Nước --question subject=persons --closes 31/12/2099 nuoc",
+		hub.file("form.csv", "type,name,label\ninteger,lit,Mỗi ngày dùng mấy lít?\n"))
+	direct.sync()
+	direct.awaitOutput("station round list", id)
+	direct.enter("", "station round import "+id,
+		direct.file("answers.csv", "Họ và tên,Giới tính,Ngày sinh,lit\nTrần Thị An,Nữ,02/04/1990,10\nTrần Thị Bình,Nữ,02/04/1991,20\n"))
+	direct.sync()
+
+	p.district.enter("", "district sync")
+	post.await("the roll", func() bool { return len(post.Book.Areas[0].Rolls[id]) > 0 })
+	today, err := population.ParseDate(post.Book.Made)
+	noError(p.t, err)
+	post.Answer(id, phonemsg.Answer{Subject: post.Book.Areas[0].Households[0].Head, State: population.StateAnswered, Day: today, Values: map[string]string{"lit": "60"}})
+	messages, err := post.SendAnswers()
+	noError(p.t, err)
+	post.send(messages[0], nil)
+	post.await("the answer's receipt", func() bool { return len(post.Receipts) > 0 })
+	head, held := post.commune.page(), url.Values{}
+	for _, m := range regexp.MustCompile(`name="nhom" value="([^"]+)"`).FindAllStringSubmatch(head.get("/dot/cho-nhan"), -1) {
+		held.Set("nhom", html.UnescapeString(m[1]))
+	}
+	head.post("/dot/cho-nhan", held)
+	post.commune.sync()
+	for _, n := range p.nodes {
+		n.awaitOutput("hub round show "+id, fmt.Sprintf(`(?ms)^Total +3 +90 +30\.00$.*^Total +%d +%d +3 `, residents, residents-3))
+	}
+}
