@@ -24,6 +24,10 @@ const tombstone = 1
 // has room for much more.
 const maxUnlogged = 64 << 10
 
+// bulkRows is the number of rows after which write calls releaseTables. During bulk writes, compactions and
+// checkpoints read whole tables much faster than a memtable fills.
+const bulkRows = 4000
+
 // write stores rows at timestamp at. It must not run concurrently with another write or with close.
 //
 // Most rows go directly into badger's memtable. Badger's write-ahead log, which no option disables, sets up
@@ -31,14 +35,15 @@ const maxUnlogged = 64 << 10
 // no transaction, because readers see no row before commit. This saves a quarter of an import's CPU time.
 func (v *view) write(rows []rowChange, at uint64) error {
 	defer v.freeIdleBuffers()
+	if v.written += len(rows); v.written > bulkRows {
+		v.written = 0
+		v.releaseTables()
+	}
 	full := kv.Badger(v.db).Opts().MemTableSize
 	var mem *skl.Skiplist
 	var key []byte
 	for _, r := range rows {
 		if mem == nil || mem.MemSize() >= full || len(r.val) > maxUnlogged {
-			if mem != nil { // bulk writes make badger write and read whole tables
-				v.releaseTables()
-			}
 			if err := v.writeLogged(r, at); err != nil {
 				return err
 			}

@@ -28,6 +28,7 @@ type view struct {
 	applied       atomic.Uint64        // sequence of the last committed record
 	sum           rowsum.Sum           // checksum of the committed rows; used by the writer
 	lookups       register.LookupCache // used by the writer during an import
+	written       int                  // rows since write last called releaseTables
 	badBlocksSeen atomic.Uint64        // value of badblocks.Count when the rows were last known to be intact
 
 	// The readers share these caches. A rebuilt view starts with empty ones.
@@ -48,7 +49,7 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 	o := badger.DefaultOptions(dir).
 		WithSyncWrites(false). // durability comes from the journal
 		WithMemTableSize(size.MemTable).WithNumMemtables(2).
-		WithBaseTableSize(512 << 10). // a compaction holds up to 18 builders, each several times this size
+		WithBaseTableSize(256 << 10). // a compaction holds up to 18 builders, each several times this size
 		WithNumLevelZeroTables(6).WithNumLevelZeroTablesStall(10).WithNumCompactors(2).
 		WithValueThreshold(1 << 20).WithValueLogFileSize(16 << 20).
 		WithBlockCacheSize(size.BlockCache).WithIndexCacheSize(size.IndexCache).
