@@ -13,7 +13,8 @@ import (
 // must be rebuilt.
 func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, today population.Date) (*Roll, error) {
 	changed, homes := make(map[population.ID]bool), make(map[population.ID]*population.Household)
-	rebuild, reselect, plain := old.ended != old.hasEnded(today), old.day != today, old.isPlain()
+	rebuild, reselect, plain := old.ended != old.hasEnded(today), old.day != today || old.opened != v.Opening(), old.isPlain()
+	var persons []population.ID // whose own entries have changed
 	err := v.ChangesSince(old.seq, func(ch register.Change) bool {
 		for _, seq := range ch.Affected { // such a merge does not refer to the record that remains
 			e, _ := v.OriginalEntry(seq).(population.ScopeCorrection)
@@ -21,11 +22,14 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 		}
 		for _, ref := range ch.Refs {
 			switch ref.Type {
-			case population.TypeAnswers, population.TypeHealth, population.TypePerson:
+			case population.TypeAnswers, population.TypeHealth, population.TypeChildren, population.TypePerson:
 				changed[ref.ID], changed[canonical(v, ref.ID)] = true, true
-				reselect = reselect || ref.Type == population.TypePerson || ref.Type == population.TypeHealth && !plain
+				reselect = reselect || !plain && ref.Type != population.TypeAnswers
+				if ref.Type == population.TypePerson {
+					persons = append(persons, ref.ID)
+				}
 			case population.TypeHousehold:
-				changed[ref.ID], homes[ref.ID], reselect = true, v.Household(ref.ID), true
+				changed[ref.ID], homes[ref.ID], reselect = true, v.Household(ref.ID), reselect || !plain
 			case population.TypeRounds:
 				r, _ := status(v, old.ID)
 				rebuild = rebuild || r == nil || r.openSeq != old.openSeq || r.closeSeq != old.closeSeq
@@ -42,8 +46,13 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 		return nil, err
 	}
 	next := *old.Roll
-	if reselect && next.Sample == 0 && next.IsOpen() {
-		if next.selected, err = c.Select(ctx, v, next.Definition, today); err != nil {
+	if (reselect || len(persons) > 0) && next.Sample == 0 && next.IsOpen() {
+		if reselect || len(persons) > maxAsked {
+			next.selected, err = c.Select(ctx, v, next.Definition, today)
+		} else {
+			next.selected, err = c.selectAgain(ctx, v, old.Roll, persons, today)
+		}
+		if err != nil {
 			return nil, err
 		}
 		diff(old.selected, next.selected, func(id population.ID) { changed[canonical(v, id)] = true })
@@ -54,6 +63,27 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 		next.reread(v, changed)
 	}
 	return &next, nil
+}
+
+// maxAsked is the number of persons above which selectAgain is slower than Select.
+const maxAsked = 100
+
+// selectAgain returns the selection of a plain roll in which only the given persons may have changed. Directly after
+// a save, Select would have to update the facts of the whole register.
+func (c *Rolls) selectAgain(ctx context.Context, v *register.View, r *Roll, persons []population.ID, today population.Date) ([]population.ID, error) {
+	slices.Sort(persons)
+	persons = slices.Compact(persons)
+	found, _, err := c.Ask(ctx, v, r.Question, earlier(today, r.Closes), persons...)
+	selected := slices.Clone(r.selected)
+	for _, id := range persons {
+		i, was := slices.BinarySearch(selected, id)
+		if is := slices.Contains(found, id); is && !was {
+			selected = slices.Insert(selected, i, id)
+		} else if was && !is {
+			selected = slices.Delete(selected, i, i+1)
+		}
+	}
+	return selected, err
 }
 
 // isPlain reports whether only the sex, age and residence of persons decide who is on the roll.

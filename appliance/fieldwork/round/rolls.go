@@ -19,7 +19,7 @@ import (
 type Rolls struct {
 	// Ask returns the persons or households that an encoded question selects on day. It is query.SubjectIDs,
 	// which this package may not import.
-	Ask func(ctx context.Context, v *register.View, question string, day population.Date) (ids []population.ID, households bool, err error)
+	Ask func(ctx context.Context, v *register.View, question string, day population.Date, among ...population.ID) (ids []population.ID, households bool, err error)
 
 	mu    sync.Mutex
 	cache []cachedRoll // least recently used first
@@ -27,10 +27,11 @@ type Rolls struct {
 
 type cachedRoll struct {
 	*Roll
-	slot  *register.Slot // identifies the journal
-	level uint8
-	seq   uint64
-	day   population.Date
+	slot   *register.Slot // identifies the journal
+	level  uint8
+	seq    uint64
+	day    population.Date
+	opened register.Opening
 }
 
 const (
@@ -82,7 +83,7 @@ func (c *Rolls) Of(ctx context.Context, v *register.View, id string, today popul
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	whole := v.Whole()
-	now := cachedRoll{slot: whole.Slot(), level: whole.Level(), seq: whole.NewestSeq(), day: today}
+	now := cachedRoll{slot: whole.Slot(), level: whole.Level(), seq: whole.NewestSeq(), day: today, opened: whole.Opening()}
 	var old cachedRoll
 	i := slices.IndexFunc(c.cache, func(o cachedRoll) bool { return o.ID == id && o.slot == now.slot && o.slot != nil })
 	if i >= 0 {

@@ -354,7 +354,7 @@ func TestClosingWithoutCondition(t *testing.T) {
 	w.arrive(0, 1950)
 	w.open(d)
 	w.record(Batch{Round: d.ID, Answers: []Answer{{Subject: w.arrive(0, 1951), State: Refused}}}, Recorded)
-	w.Rolls.Ask = func(ctx context.Context, v *register.View, _ string, day population.Date) ([]population.ID, bool, error) {
+	w.Rolls.Ask = func(ctx context.Context, v *register.View, _ string, day population.Date, _ ...population.ID) ([]population.ID, bool, error) {
 		return query.SubjectIDs(ctx, v, "hamlet=Mất", day)
 	}
 	if err := w.Close(t.Context(), w.officer, d.ID); err != nil {
@@ -370,7 +370,7 @@ func TestLongRollIsStored(t *testing.T) {
 	for i := range want {
 		want[i] = population.NewID(12, uint32(100+2*i))
 	}
-	w.Rolls.Ask = func(context.Context, *register.View, string, population.Date) ([]population.ID, bool, error) {
+	w.Rolls.Ask = func(context.Context, *register.View, string, population.Date, ...population.ID) ([]population.ID, bool, error) {
 		return want, false, nil
 	}
 	w.open(Template(HealthCheck, 2026))

@@ -26,6 +26,12 @@ func Derive(v *register.View) (*Facts, error) {
 	return derive(v, empty(), ids, men)
 }
 
+// DeriveOnly returns facts that have the rows of the given persons alone, which must be sorted and distinct. Their methods
+// may be wrong, because those depend on other persons.
+func DeriveOnly(v *register.View, ids []population.ID) (*Facts, error) {
+	return intact(func() (*Facts, error) { return derive(v, empty(), ids, nil) })
+}
+
 // empty returns the facts of an empty register.
 func empty() *Facts {
 	return &Facts{Persons: []population.ID{0}, Households: []population.ID{0}, Areas: []population.ID{0}, Details: []Detail{{}}}

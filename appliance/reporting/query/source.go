@@ -68,8 +68,12 @@ func (b *Book) months(from, to population.Period) (first, last population.Period
 // StationSource returns the Source for a station's register. It has the limits of v, and is valid as long as v is. code
 // is the commune's code and name is the name of the station.
 func StationSource(v *register.View, today population.Date, code, name string) Source {
+	return stationSource(v, today, code, name, facts.Of)
+}
+
+func stationSource(v *register.View, today population.Date, code, name string, factsOf func(*register.View) (*facts.Facts, error)) Source {
 	return Source{Today: today, register: v, Load: func(_ context.Context, from, to population.Period) (*Region, error) {
-		f, err := facts.Of(v)
+		f, err := factsOf(v)
 		if err != nil {
 			return nil, err
 		}

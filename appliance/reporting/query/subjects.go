@@ -10,13 +10,20 @@ import (
 
 // SubjectIDs returns the sorted persons or households of a register that an encoded question counts, if day is today.
 // For a question about events, it returns their persons.
-func SubjectIDs(ctx context.Context, v *register.View, question string, day population.Date) (ids []population.ID, households bool, err error) {
+//
+// If among has sorted, distinct ids, SubjectIDs reads only those persons, and not the register's facts. The question
+// must then be about sex and age alone.
+func SubjectIDs(ctx context.Context, v *register.View, question string, day population.Date, among ...population.ID) (ids []population.ID, households bool, err error) {
 	q, err := ParseQuery(question)
 	if err != nil {
 		return nil, false, err
 	}
 	q.Rows, q.Column = nil, ""
-	p, err := newPlan(ctx, StationSource(v, day, "", ""), q, false)
+	factsOf := facts.Of
+	if len(among) > 0 {
+		factsOf = func(v *register.View) (*facts.Facts, error) { return facts.DeriveOnly(v, among) }
+	}
+	p, err := newPlan(ctx, stationSource(v, day, "", "", factsOf), q, false)
 	if err != nil {
 		return nil, false, err
 	}
