@@ -6,6 +6,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/population"
 )
 
 // round measures a health check of all residents, half of whom answer. found holds pages that each link to an adult.
@@ -19,7 +23,11 @@ func (r *run) round(found []string) {
 	at := "/dot/" + id
 	open("export the roll for ODK", "", 1, at+"/tai-ve", url.Values{"kieu": {"csv"}, "muc-dich": {"work"}})
 	ids := regexp.MustCompile(`(?m)^\d+-\d+-\w`).FindAllString(page, len(r.rows)/2)
-	r.err = cmp.Or(r.err, writeFile(filepath.Join(r.dir, "dot.csv"), "name,da_kham\n"+strings.Join(ids, ",0\n")+",0\n"))
+	answers := []string{",0,", ",1," + population.DateOf(time.Now().In(clock.Country)).String()} // the second also records a health check
+	for i := range ids {
+		ids[i] += answers[i%2]
+	}
+	r.err = cmp.Or(r.err, writeFile(filepath.Join(r.dir, "dot.csv"), "name,da_kham,ngay_kham\n"+strings.Join(ids, "\n")))
 	r.step("import the answers of half", "", 1, func(int) { r.tramxa("station", "round", "import", id, "dot.csv", "--dir", "xa") })
 	r.step("+ after the answers", "", 1, func(int) { r.settle(background) })
 	open("round's page", "page", 10, at, nil)
