@@ -130,7 +130,7 @@ func emptyDir(fsys vfs.FS, dir string) error {
 		return err
 	}
 	if len(names) > 0 {
-		return fmt.Errorf("%s is not empty; hint: give a folder of its own", dir)
+		return fmt.Errorf("%s is not empty; hint: name an empty directory", dir)
 	}
 	return nil
 }

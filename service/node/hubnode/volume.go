@@ -17,12 +17,12 @@ const (
 
 // Show prints the encryption state for 'hub status'.
 func (v VolumeEncryption) Show(w io.Writer) error {
-	text := "data: cannot tell whether their disk is encrypted; see to it yourself (docs/vi/tinh/cai-dat.md)"
+	text := "data: cannot tell whether their disk is encrypted; see to it yourself (SECURITY.md)"
 	switch v {
 	case VolumeEncrypted:
 		text = "data: on a disk that the system encrypts"
 	case VolumeClear:
-		text = "data: they lie in clear on their disk: whoever takes it can read the whole register; put them on an encrypted volume (docs/vi/tinh/cai-dat.md)"
+		text = "data: they lie in clear on their disk: whoever takes it can read the whole register; put them on an encrypted volume (SECURITY.md)"
 	}
 	_, err := fmt.Fprintln(w, text)
 	return err
