@@ -24,10 +24,6 @@ const tombstone = 1
 // has room for much more.
 const maxUnlogged = 64 << 10
 
-// bulkRows is the number of rows after which write calls releaseTables. During bulk writes, compactions and
-// checkpoints read whole tables much faster than a memtable fills.
-const bulkRows = 4000
-
 // write stores rows at timestamp at. It must not run concurrently with another write or with close.
 //
 // Most rows go directly into badger's memtable. Badger's write-ahead log, which no option disables, sets up
@@ -35,10 +31,6 @@ const bulkRows = 4000
 // no transaction, because readers see no row before commit. This saves a quarter of an import's CPU time.
 func (v *view) write(rows []rowChange, at uint64) error {
 	defer v.freeIdleBuffers()
-	if v.written += len(rows); v.written > bulkRows {
-		v.written = 0
-		v.releaseTables()
-	}
 	full := kv.Badger(v.db).Opts().MemTableSize
 	var mem *skl.Skiplist
 	var key []byte
@@ -85,11 +77,8 @@ func (v *view) freeIdleBuffers() {
 	}
 }
 
-// scanRows is the number of rows after which a scan calls releaseTables.
-const scanRows = 100_000
-
 // releaseTables takes the pages of badger's tables out of the process's resident memory. Badger maps its
-// tables but works on decrypted copies of their blocks, so after a scan the mappings keep the whole view
+// tables but works on decrypted copies of their blocks, so a scan or a compaction makes the whole view
 // resident. The pages stay in the page cache until the system needs the memory.
 func (v *view) releaseTables() {
 	levels := reflect.ValueOf(v.db).Elem().FieldByName("lc").Elem().FieldByName("levels")

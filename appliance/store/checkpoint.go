@@ -243,7 +243,6 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 
 // loader streams sorted rows directly into the tables of an empty view.
 type loader struct {
-	v        *view
 	sw       *badger.StreamWriter
 	buf      *z.Buffer
 	seq      journal.Seq
@@ -256,7 +255,7 @@ type loader struct {
 const loadBuffer = 1 << 20
 
 func newLoader(v *view, seq journal.Seq, progress func(int64)) *loader {
-	l := &loader{v: v, sw: kv.Badger(v.db).NewStreamWriter(), buf: z.NewBuffer(loadBuffer+maxRowValue, "checkpoint"), seq: seq, progress: progress}
+	l := &loader{sw: kv.Badger(v.db).NewStreamWriter(), buf: z.NewBuffer(loadBuffer+maxRowValue, "checkpoint"), seq: seq, progress: progress}
 	l.err = l.sw.Prepare()
 	return l
 }
@@ -281,7 +280,6 @@ func (l *loader) put(key, value []byte) error {
 func (l *loader) flush() error {
 	if l.err = l.sw.Write(l.buf); l.err == nil {
 		l.buf.Reset()
-		l.v.releaseTables()
 	}
 	return l.err
 }

@@ -263,9 +263,6 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 	err := fn(view)
 	returned = true
 	s.rowsRead.Add(int64(view.RowsRead()))
-	if view.RowsRead() > scanRows {
-		v.releaseTables()
-	}
 	if bad := view.Err(); bad != nil {
 		err = fmt.Errorf("%w: %w", errBadView, errors.Join(bad, err))
 	} else if errors.Is(err, register.ErrRow) {

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/kv"
+	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
 )
@@ -28,7 +29,7 @@ type view struct {
 	applied       atomic.Uint64        // sequence of the last committed record
 	sum           rowsum.Sum           // checksum of the committed rows; used by the writer
 	lookups       register.LookupCache // used by the writer during an import
-	written       int                  // rows since write last called releaseTables
+	stopReleasing func()               // ends the calls of releaseTables
 	badBlocksSeen atomic.Uint64        // value of badblocks.Count when the rows were last known to be intact
 
 	// The readers share these caches. A rebuilt view starts with empty ones.
@@ -89,6 +90,7 @@ func openDB(o badger.Options) (v *view, err error) {
 	if v.db, err = badger.OpenManaged(o); err != nil {
 		return nil, fmt.Errorf("open the view: %w", err)
 	}
+	v.stopReleasing = pagecache.Watch(v.releaseTables)
 	return v, nil
 }
 
@@ -105,6 +107,7 @@ func (v *view) close() error {
 				done <- fmt.Errorf("close the view: %v", p)
 			}
 		}()
+		v.stopReleasing() // Close unmaps the tables, and their addresses may be reused
 		done <- v.db.Close()
 	}()
 	limit := time.NewTimer(closeTimeout)

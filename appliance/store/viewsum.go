@@ -67,12 +67,9 @@ func (v *view) rows(txn kv.Txn, seq journal.Seq, station journal.Station, fn fun
 	if err != nil {
 		return err
 	}
-	defer v.releaseTables()
 	var got rowsum.Sum
 	err = register.EachRow(txn, station, func(key, val []byte) error {
-		if got.Add(key, val); got.Rows%scanRows == 0 {
-			v.releaseTables()
-		}
+		got.Add(key, val)
 		return fn(key, val)
 	})
 	if err != nil {
