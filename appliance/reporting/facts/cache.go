@@ -126,6 +126,7 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 	case was != nil && was.Seq > seq:
 		return intact(func() (*Facts, error) { return c.rewind(v, was) })
 	case was == nil || refolded || v.ChangesExceed(was.Seq, 100+len(was.Persons)/10):
+		c.set(nil) // a ward's station has no memory for both the old facts and the new
 		f, err := intact(func() (*Facts, error) { return Derive(v) })
 		if err == nil {
 			c.set(f)

@@ -23,13 +23,14 @@ func Derive(v *register.View) (*Facts, error) {
 	}
 	ids := v.PersonIDs()
 	men := slices.DeleteFunc(slices.Clone(ids), func(id population.ID) bool { return !timeline.HasManMethod(v, id) })
-	return derive(v, empty(), ids, men)
+	// Growing the rows of a ward would hold them twice. A health check adds a spell and an event.
+	return derive(v, empty(), ids, men, len(ids)+len(ids)/64+len(v.IDsWithEntries(population.TypeHealth)))
 }
 
 // DeriveOnly returns facts that have the rows of the given persons alone, which must be sorted and distinct. Their methods
 // may be wrong, because those depend on other persons.
 func DeriveOnly(v *register.View, ids []population.ID) (*Facts, error) {
-	return intact(func() (*Facts, error) { return derive(v, empty(), ids, nil) })
+	return intact(func() (*Facts, error) { return derive(v, empty(), ids, nil, len(ids)) })
 }
 
 // empty returns the facts of an empty register.
@@ -38,14 +39,14 @@ func empty() *Facts {
 }
 
 // derive returns was with the rows of the given persons derived again from v. See
-// timeline.NewReaderAmong for men. Both lists are sorted.
-func derive(v *register.View, was *Facts, ids, men []population.ID) (*Facts, error) {
+// timeline.NewReaderAmong for men. Both lists are sorted. rows estimates the number of their spells, and of their events.
+func derive(v *register.View, was *Facts, ids, men []population.ID, rows int) (*Facts, error) {
 	d := &deriver{
 		v: v, timelines: timeline.NewReaderAmong(v, men), homes: make(map[population.ID]*home),
 		rows: Facts{Seq: v.NewestSeq(), Level: v.Level(), Opening: v.Opening()},
 	}
 	d.byDate, d.part = d.timelines.ByDate(), communepart.Read(v, 0)
-	d.rows.Residents, d.rows.Events = make(Spells, 0, len(ids)), make([]Event, 0, len(ids))
+	d.rows.Residents, d.rows.Events = make(Spells, 0, rows), make([]Event, 0, rows)
 	for _, id := range ids {
 		if d.person(id); v.Err() != nil {
 			break

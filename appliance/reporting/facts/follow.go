@@ -182,7 +182,7 @@ func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
 			return nil, err
 		}
 	}
-	f, err := derive(v, was, ids, slices.DeleteFunc(g.persons.ids(men), func(id population.ID) bool { return !timeline.HasManMethod(v, id) }))
+	f, err := derive(v, was, ids, slices.DeleteFunc(g.persons.ids(men), func(id population.ID) bool { return !timeline.HasManMethod(v, id) }), len(ids))
 	if err == nil && !t.places {
 		f.places = was.places
 	}

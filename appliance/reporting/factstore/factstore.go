@@ -252,9 +252,10 @@ func (s *Store) Save() error {
 func (s *Store) Verify(ctx context.Context) error {
 	var f *facts.Facts
 	var equal bool
+	var seq uint64
 	err := s.view(ctx, func(v *register.View, c *facts.Cache) (err error) {
 		equal, err = c.Verify(v)
-		f = c.Latest()
+		f, seq = c.Latest(), v.NewestSeq()
 		return err
 	})
 	if err != nil {
@@ -264,7 +265,7 @@ func (s *Store) Verify(ctx context.Context) error {
 	s.repaired = !equal
 	s.mu.Unlock()
 	if !equal {
-		s.log.Error("the facts differed from the register and were derived again; reports since the last check may have been wrong", "sequence", f.Seq)
+		s.log.Error("the facts differed from the register and were derived again; reports since the last check may have been wrong", "sequence", seq)
 		s.writing.Lock()
 		s.setSaved(0, 0)
 		_ = os.Remove(filepath.Join(s.dir, fileName)) // in case the new file cannot be written
