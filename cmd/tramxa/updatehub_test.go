@@ -160,18 +160,26 @@ func (p *province) told(sequence uint64, outcome string) hub.StationStatus {
 func (s *installed) take(want string) {
 	s.t.Helper()
 	page := s.page()
-	page.post("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}})
+	page.pressUpdate("kiem-tra")
 	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
 		got := page.get("/ky-thuat")
 		switch {
 		case strings.Contains(got, "Đang tải bản mới"):
 			return
 		case strings.Contains(got, want):
-			page.post("/ky-thuat/cap-nhat", url.Values{"viec": {"ap-dung"}})
+			page.pressUpdate("ap-dung")
 			return
 		case time.Now().After(end):
 			s.t.Fatalf("%s is not offered:\n%s", want, got)
 		}
+	}
+}
+
+// pressUpdate presses a button of the update page. It ignores the response, because at night the machine may
+// install the release and restart by itself.
+func (c *clerkAtPC) pressUpdate(button string) {
+	if resp, err := c.http.PostForm(c.base+"/ky-thuat/cap-nhat", url.Values{"viec": {button}}); err == nil {
+		resp.Body.Close()
 	}
 }
 

@@ -341,8 +341,7 @@ func (p *workingProvince) update(bundle string) {
 	}
 }
 
-// updateOnPage presses the two update buttons until the hub's release runs, and confirms it. It ignores the
-// responses, because at night the machine may install the release and restart by itself.
+// updateOnPage presses the two update buttons until the hub's release runs, and confirms it.
 func (s *installed) updateOnPage(c *clerkAtPC) {
 	s.t.Helper()
 	s.until(testTimeout, func(now *serving) bool {
@@ -350,11 +349,8 @@ func (s *installed) updateOnPage(c *clerkAtPC) {
 			return true
 		}
 		_ = now.Call(s.t.Context(), http.MethodPost, "/v1/sync", nil, nil, io.Discard) // a district passes on the offer in a sync
-		for _, button := range []string{"kiem-tra", "ap-dung"} {
-			if resp, err := c.http.PostForm(c.base+"/ky-thuat/cap-nhat", url.Values{"viec": {button}}); err == nil {
-				resp.Body.Close()
-			}
-		}
+		c.pressUpdate("kiem-tra")
+		c.pressUpdate("ap-dung")
 		time.Sleep(time.Second)
 		return false
 	})
