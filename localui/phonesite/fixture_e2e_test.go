@@ -18,6 +18,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/access"
+	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
@@ -113,7 +114,7 @@ func (w *fixture) begin() *fixture {
 
 // open creates the station, a register of about 500 persons, and the phone sync.
 func (w *fixture) open() {
-	now := time.Now()
+	now := time.Now().In(clock.Country)
 	s := appliancetest.New(w.t, appliancetest.Options{Level: 2, Now: time.Now, Built: now.Add(-time.Hour)})
 	start := population.Date{Year: uint16(now.Year() - 1), Month: 1, Day: 1}
 	c := synthetic.New(synthetic.Options{Seed: 4, Persons: cmp.Or(w.postPersons, 500), Mint: 12, Start: start, Unit: 23764})
