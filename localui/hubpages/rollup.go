@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/reports"
+	"tramxa/replication/province/submissions"
 )
 
 // rollBody is the template data of the report of one station, or of all stations added up.
@@ -32,7 +33,7 @@ type partLine struct {
 }
 
 func (h *hubPages) options(q url.Values) (uint32, report.Options, error) {
-	o := report.Options{From: population.PeriodOf(population.DateOf(h.o.Now()))}
+	o := report.Options{From: population.PeriodOf(submissions.VietnamDate(h.o.Now()))}
 	if ky := q.Get("ky"); ky != "" {
 		p, err := population.ParsePeriod(ky)
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
@@ -214,7 +215,7 @@ func (p *Commune) start(ctx context.Context, dir string) (*book, error) {
 
 // fill writes the synthetic commune and then the ReadyFile marker.
 func (p *Commune) fill(ctx context.Context, n *Station, dir string) error {
-	now := time.Now()
+	now := time.Now().In(clock.Country)
 	unit, err := strconv.Atoi(p.Unit)
 	if err != nil {
 		return err
