@@ -10,7 +10,7 @@
 //
 // A step is an action, a station and a number that decides its choices. It takes its subject from the model's
 // present state. If there is none, it creates one or is skipped. So steps can be removed, and a failure prints its story
-// shrunk. Keep that story in testdata, where TestStories replays it; a clerk's only with TRAMXA_LONG=1.
+// shrunk. Keep that story in testdata, where TestOtherStories replays it; a clerk's only with TRAMXA_LONG=1.
 //
 // The work:
 //

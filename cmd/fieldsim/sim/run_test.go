@@ -4,8 +4,10 @@ package sim
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -35,18 +37,28 @@ func TestSeeds(t *testing.T) {
 
 func TestClerk(t *testing.T) { play(t, GenerateClerk(1, 120)) }
 
-// TestStories replays the stories of known faults. Each of their steps must be done.
-func TestStories(t *testing.T) {
-	names, _ := filepath.Glob("testdata/*.txt") // the pattern is valid
+// mainStories guard against a lost book and a stolen one, so every change replays them.
+var mainStories = []string{"verdicts.txt", "restore.txt", "leftovers.txt", "theft.txt"}
+
+func TestStories(t *testing.T) { replayStories(t, mainStories) }
+
+//ci:slow
+func TestOtherStories(t *testing.T) {
+	names, _ := fs.Glob(os.DirFS("testdata"), "*.txt") // the pattern is valid
+	replayStories(t, slices.DeleteFunc(names, func(name string) bool {
+		// A clerk's story signs a year, and TestClerk makes such mistakes too.
+		return slices.Contains(mainStories, name) || strings.HasPrefix(name, "clerk-") && os.Getenv("TRAMXA_LONG") != "1"
+	}))
+}
+
+// replayStories replays stories of known faults from testdata. Each of their steps must be done.
+func replayStories(t *testing.T, names []string) {
 	if len(names) == 0 {
 		t.Fatal("got no stories, want some")
 	}
 	for _, name := range names {
-		if strings.Contains(name, "clerk-") && os.Getenv("TRAMXA_LONG") != "1" { // each signs a year, and TestClerk makes such mistakes too
-			continue
-		}
-		t.Run(filepath.Base(name), func(t *testing.T) {
-			file, err := os.Open(name)
+		t.Run(name, func(t *testing.T) {
+			file, err := os.Open(filepath.Join("testdata", name))
 			if err != nil {
 				t.Fatal(err)
 			}
