@@ -104,7 +104,7 @@ func (c *deployment) initDirs(ctx context.Context, seed int64, persons int) erro
 	if err := n.Populate(ctx, commune, &cliout.ProgressPrinter{W: os.Stderr}); err != nil {
 		return err
 	}
-	for p := population.PeriodOf(first); p < population.PeriodOf(population.DateOf(time.Now())); p = p.Next() {
+	for p := population.PeriodOf(first); p < population.PeriodOf(population.DateOf(time.Now().In(clock.Country))); p = p.Next() {
 		c.acts = append(c.acts, acts(commune.GenerateMonth(p))...)
 	}
 	return nil
