@@ -76,19 +76,23 @@ func (p *slipSessions) markPresent(k slip.Key, user uint32, now time.Time) (othe
 	return others, !was
 }
 
-// slipKey parses the slip's key from the path. The area must exist and the month must not be in
-// the future, unless a device has begun the slip.
+// slipKey parses the slip's key from the path. The slip must have a page.
 func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 	if k.Month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || k.Area.UnmarshalText([]byte(r.PathValue("id"))) != nil || k.Month == 0 || k.Area == 0 {
 		return k, localui.ErrNotFound
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		if a := book.Area(k.Area); a == nil || k.Month > s.ThisMonth() && k.Month > s.lastMonth(a) {
+		if a := book.Area(k.Area); a == nil || !s.canOpen(a, k.Month) {
 			return localui.ErrNotFound
 		}
 		return nil
 	})
 	return k, err
+}
+
+// canOpen reports whether an area's slip has a page. That of a future month has none until a device begins it.
+func (s *Pages) canOpen(a *population.Area, month population.Period) bool {
+	return month <= s.ThisMonth() || month <= s.lastMonth(a)
 }
 
 // lastMonth returns the next month if one of the areas has begun its slip, and otherwise the current one.
@@ -187,7 +191,7 @@ func (s *Pages) slipLines(w localui.Localizer, book *register.View, month popula
 	for _, a := range book.Areas() {
 		k := slip.Key{Area: a.ID, Month: month}
 		now, err := s.Slips.Get(k)
-		if err == nil && len(now.Rows) == 0 && !expectsSlip(book, k) {
+		if err == nil && len(now.Rows) == 0 && !expectsSlip(book, k) || !s.canOpen(a, month) {
 			continue
 		}
 		l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(w, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(w, now)}
