@@ -193,13 +193,23 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 	sign := taskStep{Name: "sign", Href: checks.Href, State: pagekit.StepOpen}
 	// These lines can make a month's report wrong and need no scan of the book.
 	doubts, err := pagekit.CollectTodos(v, book, s.IncompleteTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.UnnamedTodos,
-		s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.VisitorTodos, s.listTodos)
+		s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.VisitorTodos, s.listTodos,
+		s.AdminPages.LossTodos, s.AdminPages.ClockTodos, s.ReportPages.DoubleCountTodos, s.SlipPages.PhoneTodos)
 	if err != nil {
 		return nil, err
 	}
-	switch n := len(doubts) + min(len(editions.Due), 1); {
+	var pending []pagekit.Todo
+	if slips.State == pagekit.StepDone { // a row that arrives after its slip's approval waits on a later slip
+		if pending, err = s.SlipPages.PendingRowTodos(v, book, report.Months{From: month, To: month}); err != nil {
+			return nil, err
+		}
+	}
+	switch n := len(doubts) + len(pending) + min(len(editions.Due), 1); {
 	case n > 0:
 		checks.Details = []pagekit.Todo{{Text: v.Text("steps.doubts", "n", n)}}
+		if len(pending) > 0 { // the signing page lists them all, but only once the month is over
+			checks.Details = append(checks.Details, pending[0])
+		}
 	case slips.State != pagekit.StepDone:
 	case current["duplicates"] && current["visitors"] && editions.Known:
 		checks.State = pagekit.StepDone

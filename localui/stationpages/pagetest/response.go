@@ -46,7 +46,8 @@ var savedRE = regexp.MustCompile(`class="pill good"|class="(?:pill|note good)[^>
 // checkRefusal checks that a page that refuses something has no green pill, and that neither its pill nor a green note says "saved".
 func (a Response) checkRefusal() {
 	a.T.Helper()
-	if a.Status >= http.StatusBadRequest || strings.Contains(a.Body, `class="note bad" role="alert"`) {
+	const alert = `class="note bad" role="alert"` // a hidden one is a script's placeholder
+	if a.Status >= http.StatusBadRequest || strings.Count(a.Body, alert) > strings.Count(a.Body, alert+" hidden") {
 		if got := savedRE.FindString(a.Body); got != "" {
 			a.T.Errorf("%s (%d): got %q beside a refusal, want no sign of success", a.Path, a.Status, got)
 		}

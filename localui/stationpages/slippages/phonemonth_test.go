@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/store"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -46,6 +47,55 @@ func TestRowsGoToTheFirstOpenSlip(t *testing.T) {
 	a.approve(lastMonth + 2).MustContain("Đã duyệt")
 	a.wantEvents("Cội 06/02/2027 2027-02", "Lan 19/03/2027 2027-03")
 	a.phone.wantShown("late", phonemsg.InBook, "")
+}
+
+// approveAll approves every area's slip of a month.
+func (a *sharedArea) approveAll(month population.Period) {
+	for _, href := range a.listedSlips(month) {
+		a.officer.ApproveSlip(href).Is(200)
+	}
+}
+
+func (a *sharedArea) listedSlips(month population.Period) []string {
+	link := regexp.MustCompile("/phieu-thu-tin/" + month.String() + `/\d[^"]*`)
+	return link.FindAllString(a.officer.Get("/phieu-thu-tin?ky="+month.String()).Is(200).Body, -1)
+}
+
+func TestHomeShowsARowThatCameAfterTheApproval(t *testing.T) {
+	for _, month := range []population.Period{lastMonth, lastMonth + 1} {
+		t.Run(month.String(), func(t *testing.T) {
+			a := newSharedArea(t)
+			a.RecordConfirmed(population.AreaDefined{Number: 9, Unit: 23764, Date: pagetest.Day(2027, 1, 1), Hamlet: "Làng Kép"})
+			for p := lastMonth - 1; p < month; p++ {
+				a.officer.SignReport(p.String()).Is(200)
+			}
+			seq, hash := a.App.Store().Head() // Home turns to a running month once the province has the last report
+			a.check(a.App.Store().SetAcked(store.Cursor{Seq: seq, Hash: hash}))
+			a.approveAll(month)
+			count(t, a.officer.Get("/"), "nên xem trước khi ký", 0)
+
+			day := "06/" + month.Vi()
+			a.phone.write(month, "late", 3, grandfather+"&date="+day)
+			a.officer.Get("/").MustContain("1 việc nên xem trước khi ký", "có 1 dòng tính vào tháng "+month.Vi(), a.slipURL(month+1))
+			for _, href := range a.listedSlips(month + 1) {
+				a.officer.Get(href).Is(200)
+			}
+			a.approve(month + 1).Is(200).MustContain("Đã duyệt")
+			a.wantEvents("Cội " + day + " " + month.String())
+			count(t, a.officer.Get("/"), "nên xem trước khi ký", 0)
+
+			a.phone.write(month, "later", 3, grandmother+"&date="+day)
+			a.officer.Get("/").MustContain("1 việc nên xem trước khi ký") // on a third slip, or on the phones' page
+		})
+	}
+}
+
+func TestHomeIgnoresTheRowsOfALaterMonth(t *testing.T) {
+	a := newSharedArea(t)
+	a.officer.SignReport("2027-01").Is(200)
+	a.approveAll(lastMonth)
+	a.phone.write(lastMonth+1, "march", 3, grandfather+"&date=06/03/2027")
+	count(t, a.officer.Get("/").MustContain("Tháng 02/2027 chưa chốt"), "nên xem trước khi ký", 0)
 }
 
 func TestASignedMonthWithoutASlipTakesNoRows(t *testing.T) {

@@ -1,6 +1,7 @@
 package slippages
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"slices"
@@ -36,7 +37,8 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		}
 		rows, reader := make(map[population.Period]int), s.slipBook(book, now)
 		for _, r := range now.Rows {
-			if !now.Taken[r.Ref] && !r.IsReport() {
+			// Reading a row is slow, and no row counts before its date.
+			if !now.Taken[r.Ref] && !r.IsReport() && writtenMonth(r) <= m.To {
 				rows[s.rowMonth(book, reader, k, r)]++
 			}
 		}
@@ -63,11 +65,15 @@ func (s *Pages) rowMonth(book *register.View, reader slipentry.Book, k slip.Key,
 		month, _ := s.Registrar.Place(book, registrar.Command{Entries: read.Entries, OwnYear: true})
 		return month
 	}
-	month := k.Month
+	return max(cmp.Or(writtenMonth(r), k.Month), registrar.FirstOpenPeriod(book))
+}
+
+// writtenMonth returns the month of a row's date, or 0 if the date lacks its month or year.
+func writtenMonth(r slip.Row) population.Period {
 	if d, err := population.ParseViDate(strings.Join(slices.Concat(r.Values["date"], r.Values["child.born"]), "")); err == nil && d.Month != 0 {
-		month = population.PeriodOf(d)
+		return population.PeriodOf(d)
 	}
-	return max(month, registrar.FirstOpenPeriod(book))
+	return 0
 }
 
 // SkipWaitingNumbers raises the household number that a new form proposes, if a family on a slip has requested it.
