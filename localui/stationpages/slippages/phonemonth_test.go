@@ -76,7 +76,11 @@ func TestHomeShowsARowThatCameAfterTheApproval(t *testing.T) {
 
 			day := "06/" + month.Vi()
 			a.phone.write(month, "late", 3, grandfather+"&date="+day)
+			a.AccessLog = nil
 			a.officer.Get("/").MustContain("1 việc nên xem trước khi ký", "có 1 dòng tính vào tháng "+month.Vi(), a.slipURL(month+1))
+			if len(a.AccessLog) > 0 {
+				t.Errorf("got %q in the access log, want nothing for a page that names nobody", a.AccessLog)
+			}
 			for _, href := range a.listedSlips(month + 1) {
 				a.officer.Get(href).Is(200)
 			}

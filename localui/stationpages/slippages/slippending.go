@@ -25,6 +25,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		return nil, nil
 	}
 	closes := pagekit.ClosesMonth(book, m)
+	whole := book.Whole() // the lines name nobody, so there is no access to log
 	for _, k := range s.Slips.Unapproved(book.Areas(), min(m.From, m.To-monthsBack), s.ThisMonth()+1) {
 		now, err := s.Slips.Get(k)
 		if err != nil {
@@ -35,11 +36,11 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		if now.State() == slip.Approved || closes && k.Month == m.To && now.State() == slip.Draft {
 			continue
 		}
-		rows, reader := make(map[population.Period]int), s.slipBook(book, now)
+		rows, reader := make(map[population.Period]int), s.slipBook(whole, now)
 		for _, r := range now.Rows {
 			// Reading a row is slow, and no row counts before its date.
 			if !now.Taken[r.Ref] && !r.IsReport() && writtenMonth(r) <= m.To {
-				rows[s.rowMonth(book, reader, k, r)]++
+				rows[s.rowMonth(whole, reader, k, r)]++
 			}
 		}
 		for _, month := range slices.Sorted(maps.Keys(rows)) {
