@@ -87,7 +87,7 @@ func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 		for _, row := range rep.Rows {
-			line := targetRow{No: len(b.Rows) + 1, Code: row.Code, Label: row.Vi, Unit: row.UnitVi, Reached: row.Value, Incomplete: row.Incomplete || row.Blank, Unknown: row.Unknown}
+			line := targetRow{No: len(b.Rows) + 1, Code: row.Code, Label: row.Vi, Unit: row.UnitVi, Reached: row.Value, Incomplete: row.Incomplete, Unknown: row.Unknown || row.Blank}
 			if v.Lang == "en" {
 				line.Label, line.Unit = row.En, row.UnitEn
 			}

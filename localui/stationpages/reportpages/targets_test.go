@@ -41,3 +41,14 @@ func TestTargetsOfTheYear(t *testing.T) {
 	b.Get("/thang?ky=2027").Is(http.StatusOK) // targets are no figures of the report
 	w.Login("kiem").Get("/chi-tieu").Is(http.StatusForbidden)
 }
+
+func TestTargetsBeforeTheOpeningAreUnknown(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2027, 1, 1))
+	b := w.Login("nam")
+	form := b.Get("/chi-tieu?nam=2026").HiddenFields()
+	form.Set("ct.102", "4")
+	page := b.Post("/chi-tieu", form).Is(http.StatusOK).MustContain(`value="4"`).Body
+	if got, want := strings.Count(page, `<td class="num">–</td><td class="num">–</td>`), strings.Count(page, `name="ct.`); got != want {
+		t.Errorf("got %d rows without a count or a percentage, want %d", got, want)
+	}
+}
