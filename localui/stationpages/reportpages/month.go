@@ -1,6 +1,7 @@
 package reportpages
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -63,12 +64,17 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	m := report.Months{From: o.From, To: o.To}
 	b := monthBody{View: reports.View{Health: pagekit.MayWrite(v.User), Ky: m.String(), Period: reports.PeriodName(v.Localizer, m)}, Code: r.URL.Query().Get("so"), Area: scopeName(o.Scope)}
 	b.Form, b.Forms = otherForm(o), report.Forms()
-	b.Periods = periodsOffered(v.Localizer, m, s.ThisMonth())
-	b.Prev, b.Next = pagekit.ReportURL(m.Step(-1), b.Area), pagekit.ReportURL(m.Step(1), b.Area)
+	b.Next = pagekit.ReportURL(m.Step(1), b.Area)
 	err = s.View(r.Context(), func(book *register.View) error {
 		rep, err := report.Read(book, o)
 		if err != nil {
 			return err
+		}
+		// The months of the opening year stay reachable, because they may have totals carried in.
+		first := report.YearOf(cmp.Or(book.Opening().Period, s.ThisMonth())).From
+		b.Periods = periodsOffered(v.Localizer, m, first, s.ThisMonth())
+		if prev := m.Step(-1); prev.To >= first {
+			b.Prev = pagekit.ReportURL(prev, b.Area)
 		}
 		base := url.Values{"ky": {b.Ky}}
 		if b.Area != "" {

@@ -40,7 +40,8 @@ type periodGroup struct {
 
 // periodsOffered lists recent months, quarters and years, newest first, and the year up to the
 // end of m. It always includes m, and the month, quarter and year that m ends in.
-func periodsOffered(w localui.Localizer, m report.Months, now population.Period) (groups []periodGroup) {
+// It omits other periods that end before the month first.
+func periodsOffered(w localui.Localizer, m report.Months, first, now population.Period) (groups []periodGroup) {
 	add := func(key string, list []report.Months) {
 		smallsort.Func(list, func(a, b report.Months) int { return cmp.Or(cmp.Compare(b.To, a.To), cmp.Compare(b.From, a.From)) })
 		g := periodGroup{Label: w.Text(key)}
@@ -57,7 +58,9 @@ func periodsOffered(w localui.Localizer, m report.Months, now population.Period)
 			n = max(n/4, 2)
 		}
 		for i := range n {
-			list = append(list, of(now).Step(-i))
+			if p := of(now).Step(-i); p.To >= first {
+				list = append(list, p)
+			}
 		}
 		return list
 	}

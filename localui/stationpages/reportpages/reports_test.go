@@ -116,3 +116,15 @@ func TestReportShowsPreviousYear(t *testing.T) {
 		t.Error("the book began in January 2027, and a year before that stands beside")
 	}
 }
+
+func TestReportOffersNoYearBeforeTheOpening(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 5, 1))
+	b := w.Login("nam")
+	earlier := regexp.MustCompile(`(ky=|<option value=")202[0-5]`)
+	for _, ky := range []string{"2026", "2026-Q1", "2026-01"} {
+		if got := earlier.FindAllString(b.Get("/thang?ky="+ky).Is(http.StatusOK).Body, -1); got != nil {
+			t.Errorf("%s: got %q, want no period before 2026", ky, got)
+		}
+	}
+	b.Get("/thang?ky=2026-Q2").MustContain(`href="/thang?ky=2026-Q1"`, `<option value="2026-Q1"`)
+}
