@@ -128,7 +128,10 @@ func (v *view) filter() filter {
 func (v *view) periods(chosen report.Months) (options []localui.OptionView) {
 	list, kinds := []report.Months{chosen}, []report.Months{report.YearOf(v.now())}
 	if v.path != YearbookPath {
-		list, kinds = append(list, v.defaultMonths(), v.yearBefore()), append(kinds, report.QuarterOf(v.now()), report.Months{From: v.now(), To: v.now()})
+		list, kinds = append(list, v.defaultMonths()), append(kinds, report.QuarterOf(v.now()), report.Months{From: v.now(), To: v.now()})
+		if before := v.yearBefore(); before.To >= v.land.First {
+			list = append(list, before)
+		}
 	}
 	for _, m := range kinds {
 		for ; len(v.land.Months) > 0 && m.To >= v.land.First; m = m.Step(-1) {

@@ -36,11 +36,18 @@ func (v *view) addTiles(d *document) {
 	for _, code := range []string{"population", "births", "deaths", "fertility", "sex_ratio_at_birth", "ageing_index"} {
 		i := named(code)
 		f := v.current(i)
+		// A headline has no interval to show that one day's two births do not stand for 730 a year.
+		tooShort := code == "fertility" && v.sum(v.place, v.months).TooShort()
+		if tooShort {
+			f = indicator.Figure{}
+		}
 		t := tile{link: link{Label: v.shortLabel(i), Href: v.href(chartPath, "chi-so", code)}, Value: v.figure(i, f).Text, Hint: v.heading(i), Trend: v.sparkline(i)}
 		if f.Known && (code == "fertility" || code == "ageing_index") {
 			t.Unit = i.Unit.In(v.Lang)
 		}
-		if c, ok := v.yearChange(i); ok {
+		if tooShort {
+			t.Note = v.Text("atlas.key_too_short", "n", indicator.MinDays)
+		} else if c, ok := v.yearChange(i); ok {
 			t.Change, narrowed = v.delta(i, c), narrowed || c.narrowed
 			d.Compared = v.Text("atlas.compared")
 		} else if t.Value == hiddenMark {

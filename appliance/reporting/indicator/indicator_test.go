@@ -49,6 +49,33 @@ func TestARateIsTheSameForAnyPeriod(t *testing.T) {
 	}
 }
 
+func TestAFewDaysAreTooShort(t *testing.T) {
+	year := population.MonthPeriod(2026, 1)
+	onDay := func(n int) Place { return steady(year.First().AddDays(n - 1)) }
+	late, whole := constant(year+11, year+11, 2), constant(year+11, year+11, 2)
+	late.Span.Opened.Day = 12
+	members, months := Pool([]Book{late, late}, year, year+12)
+	for name, c := range map[string]struct {
+		place  Place
+		enough bool
+	}{
+		"1 January":                    {onDay(1), false},
+		"27 January":                   {onDay(27), false},
+		"28 January":                   {onDay(28), true},
+		"two books of 20 days":         {NewPlace("", "", today, late, late), false},
+		"a pool of those books":        {NewPlace("", "", today, PooledBook(members, year, months, today)), false},
+		"a new book and a whole month": {NewPlace("", "", today, whole, late), true},
+	} {
+		s := c.place.Sum(year, year+11)
+		if got := s.TooShort(); got == c.enough {
+			t.Errorf("%s: got TooShort %v, want %v", name, got, !c.enough)
+		}
+		if i, _ := ByCode("birth_rate"); !i.Of(s).Known { // the API has always given it
+			t.Errorf("%s: got no birth rate, want one", name)
+		}
+	}
+}
+
 func TestFigureUnknownWithoutData(t *testing.T) {
 	p := steady(population.Date{Year: 2025, Month: 3, Day: 1})
 	for _, i := range All {

@@ -278,6 +278,7 @@ func (s *Sum) addMember(m *Member, from, to, recordedBy population.Period, repor
 	for per := first; per <= last; per++ {
 		reported[per-from] = reported[per-from] || m.Span.Contains(per)
 	}
+	s.observe(&m.Span, max(first, m.First), last)
 	reporting := max(first, m.First) <= last
 	s.Extent.Open = s.Extent.Open || reporting && last > m.Span.Closed
 	s.Extent.add(&m.Span, m.Successor, from, end, reporting)

@@ -20,6 +20,7 @@ type Sum struct {
 	Couples [Methods]int32
 
 	health              [healthTopics]fraction
+	days                int       // the most that one book has observed, up to MinDays
 	registeredLate      int       // persons first registered after their book's opening month
 	baseBoys, baseGirls int       // born in the same months a year earlier; 0 if the range exceeds a year
 	base                Extent    // of those months; a book that opened after them is late
@@ -117,6 +118,7 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 			b.addYears(&s.Years, per)
 		}
 	}
+	s.observe(&b.Span, max(from, b.First), min(to, b.end()-1))
 	end := &b.At(to).Stock
 	s.Flows.Add(&flows)
 	s.End.Add(end)
@@ -125,6 +127,21 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 	}
 	s.addHealth(b, &flows, from, to, reporting)
 }
+
+// MinDays is the shortest observation whose rates can stand for a year. It is the length of February,
+// so that every whole month has enough days.
+const MinDays = 28
+
+// observe updates s.days with the days of span in the months [from, to].
+func (s *Sum) observe(span *coverage.Span, from, to population.Period) {
+	for per, days := from, 0; per <= to && s.days < MinDays; per++ {
+		days += span.Days(per)
+		s.days = max(s.days, min(days, MinDays))
+	}
+}
+
+// TooShort reports whether s has observed days, but fewer than MinDays in every book.
+func (s *Sum) TooShort() bool { return 0 < s.days && s.days < MinDays }
 
 // addBase adds the boys and girls that b has reported a year before the months [from, to].
 func (s *Sum) addBase(b *Book, from, to population.Period) {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -89,5 +90,26 @@ func TestYearbookEqualsThatOfNewPages(t *testing.T) {
 		if w.Server = kept; got != want {
 			t.Fatalf("step %d: got the yearbook\n%s\nwant\n%s", step, got, want)
 		}
+	}
+}
+
+func TestDashboardHasNoHeadlineRateForAFewDays(t *testing.T) {
+	w, ids := pagetest.NewOpenedOn(t, pagetest.Day(2027, 2, 27))
+	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 2, 28)})
+	page := w.Login("nam").Get("/thong-ke?ky=2027").Is(http.StatusOK).MustContain("tỷ suất chưa đáng tin")
+	if got, want := page.Text(), "Mức sinh – Chưa đủ 28 ngày"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+}
+
+func TestDashboardOffersItsYearsNewestFirst(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 1, 1))
+	page := w.Login("nam").Get("/thong-ke?ky=2026").Is(http.StatusOK).Body
+	var years []string
+	for _, m := range regexp.MustCompile(`<option value="(20\d\d)"`).FindAllStringSubmatch(page, -1) {
+		years = append(years, m[1])
+	}
+	if got, want := strings.Join(years, " "), "2027 2026"; got != want {
+		t.Errorf("got the years %s, want %s", got, want)
 	}
 }
