@@ -94,6 +94,15 @@ func TestHomeShowsARowThatCameAfterTheApproval(t *testing.T) {
 	}
 }
 
+func TestARowWaitsWhileNoSlipIsOpen(t *testing.T) {
+	a := newSharedArea(t)
+	a.approve(lastMonth + 1)
+	a.phone.write(lastMonth+2, "first", 3, grandfather+"&date=06/03/2027")
+	a.approve(lastMonth + 2)
+	a.phone.write(lastMonth+2, "second", 3, grandmother+"&date=07/03/2027")
+	a.button(phonesPath, "Đưa vào phiếu tháng này")().MustContain("từ ngày 01/04/2027, hãy bấm lại", "Phan Thị Dậu")
+}
+
 func TestHomeIgnoresTheRowsOfALaterMonth(t *testing.T) {
 	a := newSharedArea(t)
 	a.officer.SignReport("2027-01").Is(200)

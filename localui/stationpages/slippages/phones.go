@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -305,7 +306,11 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		err = s.Phones.Post.RevokePhone(r.Context(), v.Caller(), one.ID(), population.Code(reason))
 	case "chuyen":
-		_, err = s.Phones.Post.MovePendingRow(r.Context(), one.ID(), ref)
+		var to slip.Key
+		to, err = s.Phones.Post.MovePendingRow(r.Context(), one.ID(), ref)
+		if errors.Is(err, slip.ErrClosed) && to.Month > s.ThisMonth()+1 {
+			return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_open_slip", "date", s.ThisMonth().Next().First().Vi())})
+		}
 	case "xong":
 		err = s.decidePending(r, v, one, false)
 	case "dinh-chinh":
