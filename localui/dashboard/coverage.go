@@ -85,9 +85,6 @@ func (v *view) notes() (notes []string, err error) {
 	notes = append(notes, merged...)
 	s := v.sum(v.place, v.months)
 	notes = append(notes, v.extentNotes(s.Extent)...)
-	if s.TooShort() {
-		notes = append(notes, v.Text("atlas.too_short", "n", indicator.MinDays))
-	}
 	if s.HasLateRegistration() {
 		notes = append(notes, v.Text("atlas.growing"))
 	}

@@ -16,6 +16,7 @@ type document struct {
 	Notes                         []string // on the completeness of the data
 	PageNotes                     []string // Notes, with long lists of places shortened
 	Partial                       bool
+	Warning                       string // a note that must not stay folded; the overview has it in a tile
 	CoverLabel                    string // stands for the notes until the user opens them
 	Compared                      string // says what the changes of Tiles compare with
 	Leading                       int    // the number of Panels on the first screen

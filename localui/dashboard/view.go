@@ -128,6 +128,10 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	for _, note := range notes {
 		d.PageNotes = append(d.PageNotes, cmp.Or(v.shortNotes[note], note))
 	}
+	if v.path != ForecastPath && v.sum(v.place, v.months).TooShort() { // a forecast has a period of its own
+		d.Warning = v.Text("atlas.too_short", "n", indicator.MinDays)
+		d.Notes = append(d.Notes, d.Warning)
+	}
 	if d.Leading > 0 && d.Panels[1].Note != "" { // the first screen has no room for the note on its trends
 		d.PageNotes = append(d.PageNotes, v.Text("atlas.trends_note", "note", d.Panels[1].Note))
 	}

@@ -56,21 +56,21 @@ func TestAFewDaysAreTooShort(t *testing.T) {
 	late.Span.Opened.Day = 12
 	members, months := Pool([]Book{late, late}, year, year+12)
 	for name, c := range map[string]struct {
-		place  Place
-		enough bool
+		place Place
+		want  bool
 	}{
-		"1 January":                    {onDay(1), false},
-		"27 January":                   {onDay(27), false},
-		"28 January":                   {onDay(28), true},
-		"two books of 20 days":         {NewPlace("", "", today, late, late), false},
-		"a pool of those books":        {NewPlace("", "", today, PooledBook(members, year, months, today)), false},
-		"a new book and a whole month": {NewPlace("", "", today, whole, late), true},
+		"1 January":                    {onDay(1), true},
+		"27 January":                   {onDay(27), true},
+		"28 January":                   {onDay(28), false},
+		"two books of 20 days":         {NewPlace("", "", today, late, late), true},
+		"a pool of those books":        {NewPlace("", "", today, PooledBook(members, year, months, today)), true},
+		"a new book and a whole month": {NewPlace("", "", today, whole, late), false},
 	} {
 		s := c.place.Sum(year, year+11)
-		if got := s.TooShort(); got == c.enough {
-			t.Errorf("%s: got TooShort %v, want %v", name, got, !c.enough)
+		if got := s.TooShort(); got != c.want {
+			t.Errorf("%s: got TooShort %v, want %v", name, got, c.want)
 		}
-		if i, _ := ByCode("birth_rate"); !i.Of(s).Known { // the API has always given it
+		if i, _ := ByCode("birth_rate"); !i.Of(s).Known { // programs read it from the API
 			t.Errorf("%s: got no birth rate, want one", name)
 		}
 	}
