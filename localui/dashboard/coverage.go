@@ -177,6 +177,12 @@ func (v *view) coverageLink() link {
 	return v.link("atlas.coverage_list", CoveragePath, "ky", v.months.String(), "noi", "", "chi-so", "")
 }
 
+// tooNew reports whether p has only a few days of the selected months, while the region has enough.
+// The page then has no warning that covers p.
+func (v *view) tooNew(p indicator.Place) bool {
+	return v.sum(p, v.months).TooShort() && !v.sum(v.land.Place, v.months).TooShort()
+}
+
 // stateOf returns the label of p's coverage state, or "" if p has closed the selected months. At a district
 // it also says whether the province has yet to confirm them.
 func (v *view) stateOf(p indicator.Place) string {
@@ -187,6 +193,9 @@ func (v *view) stateOf(p indicator.Place) string {
 	var labels []string
 	if state != coverage.Closed {
 		labels = append(labels, v.land.Level.Label(state).In(v.Lang))
+	}
+	if state != coverage.Partial && v.tooNew(p) {
+		labels = append(labels, strings.ToLower(v.Text("atlas.key_too_short", "n", indicator.MinDays)))
 	}
 	if v.cover.IsUnconfirmed(p.Code) {
 		labels = append(labels, v.Text("atlas.unconfirmed"))

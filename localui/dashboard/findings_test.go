@@ -27,6 +27,7 @@ type testBook struct {
 	before, now         int32 // births in each month before 2026, and of 2026
 	deaths              int32 // in each month
 	opened, last        population.Period
+	lateDays            int // days of the first month before the opening
 	gaps                []population.Period
 	open                bool                                            // the last month is not closed
 	change              func(per population.Period, m *indicator.Month) // if set, edits each month
@@ -42,7 +43,7 @@ func (b testBook) book() indicator.Book {
 	if b.last == 0 {
 		b.last = december
 	}
-	span := coverage.Span{Opened: b.opened.First(), Last: b.last, Closed: b.last, Gaps: b.gaps, Today: testToday}
+	span := coverage.Span{Opened: b.opened.First().AddDays(b.lateDays), Last: b.last, Closed: b.last, Gaps: b.gaps, Today: testToday}
 	if b.gaps != nil {
 		span.Closed = b.gaps[0] - 1
 	} else if b.open {
@@ -261,5 +262,28 @@ func TestGoalMark(t *testing.T) {
 	}
 	if got := goalMark(named("sex_ratio_at_birth"), indicator.Figure{Known: true, Count: 5000, Low: 112, High: 120}); got != "missed" {
 		t.Errorf("116 boys per 100 girls: got %q, want missed", got)
+	}
+}
+
+// Twenty births in the last week of December would be the highest rate of the month.
+func TestABookOfAFewDaysIsNotRanked(t *testing.T) {
+	d := show(t, rankingPath, "ky=2026-12&chi-so=birth_rate", (*view).scorecardPage,
+		testBook{now: 20, opened: december, lateDays: 24}, testBook{now: 30}, testBook{now: 25, opened: december})
+	var got []string
+	for _, row := range d.Panels[0].Rows[1:] {
+		got = append(got, strings.TrimSpace(row[0].Text+" "+row[1].Text+" "+row[0].Below))
+	}
+	if want := []string{"Xã B 1", "Xã C 2", "Xã A – chưa đủ 28 ngày"}; !slices.Equal(got, want) {
+		t.Errorf("got the rows %q, want %q", got, want)
+	}
+}
+
+func TestASecondPeriodOfAFewDaysHasAWarning(t *testing.T) {
+	book := testBook{now: 20, opened: december - 2, lateDays: 24}
+	for month, want := range map[string]bool{"2026-10": true, "2026-11": false} {
+		d := show(t, MapPath, "ky=2026-12&so-voi="+month, (*view).mapPage, book)
+		if got := d.Warning != ""; got != want {
+			t.Errorf("beside %s: got a warning %v, want %v", month, got, want)
+		}
 	}
 }

@@ -13,6 +13,9 @@ var scorecardCodes = []string{"population", "birth_rate", "sex_ratio_at_birth", 
 // rankable reports whether f, the figure of p for indicator i, may be ranked. A commune must have reported
 // all selected months. Some of a province's books are always late, so it may lack a tenth of them.
 func (v *view) rankable(i indicator.Indicator, p indicator.Place, f indicator.Figure) bool {
+	if v.tooNew(p) {
+		return false
+	}
 	if !v.land.Level.OfProvinces() {
 		return f.Known && !f.Partial && v.cover.ByCommune[p.Code] != coverage.Partial
 	}

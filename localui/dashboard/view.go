@@ -120,6 +120,11 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	if v.err != nil {
 		return nil, v.err
 	}
+	tooShort := v.sum(v.place, v.months).TooShort() || v.compared.From != 0 && v.sum(v.place, v.compared).TooShort()
+	if tooShort && v.path != ForecastPath { // a forecast has a period of its own
+		d.Warning = v.Text("atlas.too_short", "n", indicator.MinDays)
+		notes = append(notes, d.Warning)
+	}
 	if !v.exact() {
 		notes = append(notes, v.rule.Description().In(v.Lang))
 	}
@@ -127,10 +132,6 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	d.Notes, d.Partial, d.Source = notes, v.partial, v.Text("atlas.source", "day", v.Date(land.Today))
 	for _, note := range notes {
 		d.PageNotes = append(d.PageNotes, cmp.Or(v.shortNotes[note], note))
-	}
-	if v.path != ForecastPath && v.sum(v.place, v.months).TooShort() { // a forecast has a period of its own
-		d.Warning = v.Text("atlas.too_short", "n", indicator.MinDays)
-		d.Notes = append(d.Notes, d.Warning)
 	}
 	if d.Leading > 0 && d.Panels[1].Note != "" { // the first screen has no room for the note on its trends
 		d.PageNotes = append(d.PageNotes, v.Text("atlas.trends_note", "note", d.Panels[1].Note))
