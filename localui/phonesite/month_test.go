@@ -10,17 +10,20 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/codelist"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/localui/browsertest"
 )
 
 // told picks a different household for each entry of a month.
 type told struct {
-	w    *fixture
-	seen map[population.ID]bool
+	w      *fixture
+	seen   map[population.ID]bool
+	method *timeline.MethodUse // of the person found last, or nil
 }
 
 // who finds a person that fits and returns the household number and name.
@@ -35,6 +38,8 @@ func (f *told) who(fits func(p *population.Person, all []*population.Person) boo
 			if i := slices.IndexFunc(all, func(p *population.Person) bool { return fits(p, all) }); i >= 0 && !f.seen[h.ID] {
 				f.seen[h.ID] = true
 				no, name = h.Number.String(), all[i].Name
+				health := timeline.ForPerson(v, all[i].ID)
+				f.method = health.OpenMethod()
 				return nil
 			}
 		}
@@ -105,7 +110,11 @@ func month(w *fixture) (list []entry) {
 		no, name := f.who(f.wife)
 		add(no, "Vợ chồng mới sử dụng", name, started, "Bao cao su", "Cộng tác viên cấp")
 		if i < 2 {
-			add(no, "Vợ chồng thôi sử dụng", name, "Hôm nay", "Bao cao su", "Muốn có con")
+			stopped := "Bao cao su"
+			if started == "Hôm nay" && f.method != nil { // a stop and a start on one day are a change of method
+				stopped = codelist.Label(codelist.Contraception, f.method.Method, "vi")
+			}
+			add(no, "Vợ chồng thôi sử dụng", name, "Hôm nay", stopped, "Muốn có con")
 		}
 	}
 	for range 2 {
