@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/localui/guide"
 )
@@ -23,11 +24,12 @@ type Unlocker interface {
 func (s *Site) LockedHandler(u Unlocker, opened http.Handler) http.Handler {
 	s.unlocker, s.opened = u, opened
 	s.ServeGuide(guide.Station)
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	for _, path := range []string{"/static/", "/healthz", "/dang-nhap", guide.Prefix} {
 		mux.Handle("GET "+path, s.Mux)
 	}
 	mux.HandleFunc(sheetPath, s.sheetPage)
+	mux.HandleFunc("POST /dang-nhap", s.unlockPage)
 	mux.HandleFunc("/", s.unlockPage)
 	return WithRequestChecks(s.hosts, mux)
 }

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/registrar"
@@ -44,7 +45,7 @@ type Site struct {
 	Practice       bool
 	InPractice     bool // a station's practice commune, entered from the real register
 	Log            *slog.Logger
-	Mux            *http.ServeMux
+	Mux            *evidence.Mux
 	routes         []string                     // the patterns passed to Handle
 	roles          map[string][]population.Role // by pattern
 	guide          *guide.Book                  // may be nil
@@ -126,7 +127,7 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	s := &Site{Renderer: r, Auth: a, place: norm.NFC.String(place), code: code, Practice: practice, Log: log, Mux: http.NewServeMux(),
+	s := &Site{Renderer: r, Auth: a, place: norm.NFC.String(place), code: code, Practice: practice, Log: log, Mux: new(evidence.Mux),
 		roles: make(map[string][]population.Role)}
 	for _, h := range hosts {
 		s.hosts = append(s.hosts, strings.ToLower(h))
@@ -242,6 +243,7 @@ func (s *Site) authenticate(w http.ResponseWriter, r *http.Request, lang string)
 	v := &Visit{Localizer: Localizer{l, lang}, r: r}
 	token, sess, err := s.session(r)
 	if err != nil && s.InPractice { // the practice commune has no login page
+		evidence.Refused(w)
 		SetSessionCookie(w, r, true, "")
 		http.Redirect(w, r, "/", http.StatusSeeOther)
 		return nil, nil

@@ -29,7 +29,7 @@ func main() {
 }
 
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	err := cli.Execute(ctx, cli.Setup(rootCommand(stdout), stdout, stderr), args)
+	err := cli.Execute(ctx, cli.Setup(cli.Record(rootCommand(stdout)), stdout, stderr), args)
 	if err == nil {
 		return cliout.ExitOK
 	}

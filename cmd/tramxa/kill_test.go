@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -74,7 +75,7 @@ func needsGo(t *testing.T) {
 // goBuild builds a command with the given linker variables. It omits the release flags, which
 // would recompile everything.
 func goBuild(file, command string, set map[string]string, flags ...string) error {
-	link := "-s -w"
+	link := "-s -w " + evidence.LinkerFlag() // -ldflags replaces that of GOFLAGS
 	for name, value := range set {
 		link += " -X " + name + "=" + value
 	}

@@ -38,7 +38,7 @@ func main() {
 func run(ctx context.Context, args []string, std cliout.Stdio) int {
 	root, in := rootCommand(std), installation{stderr: std.Err}
 	root.PersistentPreRunE = in.prepare
-	err := in.finish(cli.Execute(ctx, root, expandVersion(args)))
+	err := in.finish(cli.Execute(ctx, cli.Record(root), expandVersion(args)))
 	if isBrokenPipe(ctx) {
 		return cliout.ExitBrokenPipe
 	}

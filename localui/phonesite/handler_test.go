@@ -40,7 +40,7 @@ func newProvince(t *testing.T) *province {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &province{t: t, Cluster: w, site: site, keys: keys}
+	p := &province{t: t, Cluster: w, site: withEvidence(t, site), keys: keys}
 	p.until(func() bool { return p.join(0, 0, p.token(0, time.Hour)).StatusCode == http.StatusCreated }) // the hub has mailboxes
 	return p
 }

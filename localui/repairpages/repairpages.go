@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/localui"
 )
 
@@ -53,7 +54,7 @@ func New(hosts []string) (*Site, error) {
 		return nil, err
 	}
 	s := &Site{renderer: r, Visited: make(chan struct{}, 1), Requests: make(chan Request, 1)}
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	mux.Handle("GET /static/", r.Assets)
 	// The process is healthy while it reopens the node.
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {

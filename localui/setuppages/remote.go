@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/localui"
 )
 
@@ -111,6 +112,9 @@ func clientKey(r *http.Request) string {
 	return host
 }
 
+// codeRoute names the form of codePage, which is served before the mux, for package evidence.
+const codeRoute = "localui/setuppages/remote.go POST /cai-dat/ma"
+
 // codePage asks a remote client that is not yet authorized for the setup code.
 func (s *setup) codePage(v *setupVisit) error {
 	if s.o.SetupCode == "" {
@@ -125,6 +129,7 @@ func (s *setup) codePage(v *setupVisit) error {
 		switch {
 		case token != "":
 			http.SetCookie(v.w, &http.Cookie{Name: accessCookie, Value: token, Path: "/", HttpOnly: true, Secure: true, SameSite: http.SameSiteStrictMode})
+			evidence.Succeeded(codeRoute)
 			return localui.Redirect(v.w, v.r, "/cai-dat/")
 		case wait > 0:
 			v.status = http.StatusTooManyRequests

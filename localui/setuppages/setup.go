@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/netview"
@@ -22,7 +23,7 @@ import (
 type setup struct {
 	*localui.Renderer
 	o       Options
-	mux     *http.ServeMux
+	mux     *evidence.Mux
 	access  remoteAccess
 	test    localui.Task // of the disk
 	restore localui.Task // restore of a backup
@@ -110,7 +111,7 @@ func New(o Options) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &setup{Renderer: r, o: o, mux: http.NewServeMux(), access: remoteAccess{code: o.SetupCode}}
+	s := &setup{Renderer: r, o: o, mux: new(evidence.Mux), access: remoteAccess{code: o.SetupCode}}
 	if err := s.load(); err != nil {
 		return nil, err
 	}
@@ -143,6 +144,7 @@ func (s *setup) save() error {
 }
 
 func (s *setup) routes() {
+	evidence.Declare(codeRoute)
 	s.mux.Handle("GET /static/", s.Assets)
 	s.mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("setup\n")) })
 	s.handle("GET /{$}", s.toOpenStep)

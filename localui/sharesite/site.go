@@ -10,6 +10,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/geo"
@@ -30,7 +31,7 @@ type site struct {
 	log        *slog.Logger
 	pages      *localui.Renderer
 	portal     *portal.Portal
-	mux        *http.ServeMux
+	mux        *evidence.Mux
 	api        huma.API
 	operations []operation
 
@@ -45,7 +46,7 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &site{office: o, store: o.Hub, log: log, pages: pages, mux: http.NewServeMux(), limits: make(map[string]*tokenLimits)}
+	s := &site{office: o, store: o.Hub, log: log, pages: pages, mux: new(evidence.Mux), limits: make(map[string]*tokenLimits)}
 	s.addAPI()
 	s.addFHIR()
 	s.addPages()
@@ -71,7 +72,7 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 
 // NewOpenData returns a site that has only the portal and the open data in store, for the nation's server.
 func NewOpenData(store docstore.Store, pages *localui.Renderer, log *slog.Logger) http.Handler {
-	s := &site{store: store, log: log, pages: pages, mux: http.NewServeMux()}
+	s := &site{store: store, log: log, pages: pages, mux: new(evidence.Mux)}
 	s.addOpenData(portal.Options{
 		Now:  time.Now,
 		Name: func() (string, error) { return "Việt Nam", nil },

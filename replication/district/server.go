@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/health"
@@ -60,7 +61,7 @@ type Server struct {
 
 	o       Options
 	id      Identity
-	mux     http.ServeMux
+	mux     evidence.Mux
 	turns   Turns
 	relays  relayState
 	uplink  *Uplink

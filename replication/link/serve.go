@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"tramxa/appliance/lib/evidence"
 )
 
 // DistrictPath is the prefix of the requests of district servers; see package district.
@@ -67,6 +69,9 @@ func NewHub(o HubOptions) (*Hub, error) {
 	}
 	if o.Window <= 0 || o.Window > maxWindow {
 		o.Window = maxWindow
+	}
+	for path := range posts {
+		evidence.Declare(postName(path))
 	}
 	h := &Hub{
 		o: o, partials: newPartials(o.PartialBytes, o.PartialTTL),

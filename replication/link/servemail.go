@@ -38,8 +38,8 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 	switch box, named := strings.CutPrefix(r.URL.Path, BoxPath+"/"); {
 	case r.URL.Path == MailPath && r.Method == http.MethodGet:
 		err = h.listMessages(w, r, peer)
-	case r.URL.Path == MessagePath && r.Method == http.MethodPost:
-		err = h.putMessage(w, r, peer)
+	case posts[r.URL.Path] != nil && r.Method == http.MethodPost:
+		err = h.servePost(w, r, peer)
 	case r.URL.Path == BoxPath && r.Method == http.MethodPut:
 		err = h.openBox(w, r, peer)
 	case named && r.Method == http.MethodDelete:

@@ -91,18 +91,12 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 		err = h.part(w, r, peer, hash)
 	case r.URL.Path == UpdatePath && r.Method == http.MethodGet:
 		err = h.offer(w, r, peer)
-	case r.URL.Path == ReportPath && r.Method == http.MethodPost:
-		err = h.report(w, r, peer)
+	case posts[r.URL.Path] != nil && r.Method == http.MethodPost:
+		err = h.servePost(w, r, peer)
 	case r.URL.Path == CircularPath && r.Method == http.MethodGet:
 		err = h.circular(w, r, peer)
 	case documentAt(r.URL.Path) >= 0 && r.Method == http.MethodGet:
 		err = h.document(w, r, peer)
-	case r.URL.Path == ResultPath && r.Method == http.MethodPost:
-		err = h.result(w, r, peer)
-	case r.URL.Path == RevocationsDocument.Path() && r.Method == http.MethodPost:
-		err = h.revocations(w, r, peer)
-	case r.URL.Path == CountedPath && r.Method == http.MethodPost:
-		err = h.counted(w, r, peer)
 	case r.URL.Path == SignersPath && r.Method == http.MethodGet:
 		err = h.signers(w, r, peer)
 	default:

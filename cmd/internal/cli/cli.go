@@ -57,9 +57,12 @@ func AddSubcommand(parent *cobra.Command, use, short, example string, action Act
 	return cmd
 }
 
+// defaultSuffix ends the description of a default subcommand.
+const defaultSuffix = " (default)"
+
 // SetDefault makes sub's parent run sub when no subcommand, or an empty one, is given.
 func SetDefault(sub *cobra.Command) {
-	sub.Short += " (default)"
+	sub.Short += defaultSuffix
 	sub.Parent().RunE = sub.RunE
 	sub.Parent().Args = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 1 && args[0] == "" {

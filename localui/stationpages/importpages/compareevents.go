@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -91,6 +92,7 @@ func (s *Pages) setListSource(w http.ResponseWriter, r *http.Request, _ *localui
 		return err
 	}
 	if !valid || !known {
+		evidence.Refused(w)
 		return localui.Redirect(w, r, pagekit.ComparePath+"?sai=1")
 	}
 	return localui.Redirect(w, r, pagekit.ComparePath)

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 )
@@ -24,6 +25,7 @@ func (s *Pages) intakeRoutes(in *intake) {
 			return localui.ErrTooLarge
 		}
 		if name == "" && err == nil {
+			evidence.Refused(w)
 			return localui.Redirect(w, r, at+"?thieu=1")
 		}
 		if err != nil && !errors.Is(err, errBusy) { // the page shows the running task
@@ -90,8 +92,10 @@ func (s *Pages) handleForm(in *intake, action string, change changeFunc) {
 		}()
 		switch {
 		case errors.Is(err, errOccupied):
+			evidence.Refused(w)
 			next = at + "?" + occupiedParam + "=1"
 		case errors.Is(err, errStale), errors.Is(err, errBusy):
+			evidence.Refused(w)
 			next = at + "?" + staleParam + "=1"
 		case err != nil:
 			return err

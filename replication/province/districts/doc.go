@@ -7,9 +7,9 @@ package districts
 
 import (
 	"fmt"
-	"net/http"
 	"sync"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/district"
 	"tramxa/replication/hub"
@@ -30,7 +30,7 @@ type Service struct {
 	OnError func(ID, error)
 
 	once     sync.Once
-	mux      http.ServeMux
+	mux      evidence.Mux
 	turns    district.Turns
 	partials partials
 }

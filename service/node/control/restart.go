@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/hint"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
@@ -13,7 +14,7 @@ import (
 // signals the channel again without blocking. It fails if report is nil, because no launcher would
 // restart the process.
 func WithRestart(report *service.Reporter, h http.Handler, again chan<- struct{}) http.Handler {
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	mux.Handle("/", h)
 	mux.HandleFunc("POST /v1/restart", func(w http.ResponseWriter, r *http.Request) {
 		if report == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/staff"
@@ -16,7 +17,7 @@ import (
 
 // handler returns the handler of the control port.
 func (n *Node) handler() http.Handler {
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	n.routes(func(pattern string, h control.HandlerFunc) { mux.Handle(pattern, h) })
 	return mux
 }

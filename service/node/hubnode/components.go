@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/localui/hubpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -41,7 +42,10 @@ func (n *Node) serve(explain func(error) error, ops ...op.Op) {
 	}}.Register(ops...)
 }
 
-func (w *components) handle(pattern string, r control.HandlerFunc) { w.requests[pattern] = r }
+func (w *components) handle(pattern string, r control.HandlerFunc) {
+	evidence.Registered(pattern)
+	w.requests[pattern] = r
+}
 
 // run registers a job that starts once all features are open. The job must return soon after
 // its context is canceled.

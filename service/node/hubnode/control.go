@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/replication/hub"
@@ -16,7 +17,7 @@ import (
 
 // Handler returns the node's control port handler, which serves the 'tramxa hub' commands.
 func Handler(n *Node) http.Handler {
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	for pattern, fn := range n.components.requests {
 		maxBody := int64(control.MaxUpload)
 		if pattern == publishRoute {

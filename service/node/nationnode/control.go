@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/control"
@@ -14,7 +15,7 @@ import (
 
 // Handler returns the handler of the control port.
 func (n *Node) Handler() http.Handler {
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	n.routes(func(pattern string, h control.HandlerFunc) {
 		mux.Handle(pattern, control.HandlerFunc(func(w http.ResponseWriter, r *http.Request) error { return Explain(h(w, r)) }))
 	})

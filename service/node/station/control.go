@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/check"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
@@ -41,7 +42,7 @@ var partCommands = []op.Op{ListComparisons, CheckSheet, Finalize,
 
 // Handler returns the station's control port handler, which serves the 'tramxa station' commands.
 func Handler(n *Node) http.Handler {
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	handle := func(pattern string, fn control.HandlerFunc) {
 		mux.Handle(pattern, control.HandlerFunc(func(w http.ResponseWriter, r *http.Request) error {
 			if r.Method == http.MethodPost {

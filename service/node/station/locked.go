@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/store"
 	"tramxa/localui"
@@ -160,7 +161,7 @@ func (p *lockedPages) forward(w http.ResponseWriter, r *http.Request) {
 
 // control serves the commands. 'station unlock' sends its key, because it may not share the service's memory.
 func (p *lockedPages) control(l *keylock.Lock, place string) http.Handler {
-	mux := http.NewServeMux()
+	mux := new(evidence.Mux)
 	mux.Handle("GET /v1/screen", control.JSONHandler(func(*http.Request) (any, error) {
 		return control.ConsoleStatus{Stage: stageLocked, Place: place, Addresses: p.server.Addresses(), Mark: p.server.Fingerprint()}, nil
 	}))

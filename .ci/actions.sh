@@ -1,0 +1,56 @@
+# The steps of .ci/run that tell what the tests did not run. docs/testing.md describes them.
+# shellcheck shell=bash disable=SC2154
+
+evidence=${TRAMXA_EVIDENCE:-$work/evidence}
+
+# with_evidence COMMAND... runs a command whose Go programs record their routes and commands.
+# The log's name is new and linked into them, so go test cannot use their cached results.
+with_evidence() {
+	local log
+	mkdir -p "$evidence"
+	log=$(mktemp "$(realpath "$evidence")/XXXXXXXX.log")
+	GOFLAGS="$GOFLAGS -ldflags=-X=tramxa/appliance/lib/evidence.file=$log" "$@"
+}
+
+# evidence_of KIND prints the records of one kind.
+evidence_of() { sed -n "s/^$1\t//p" "$evidence"/*.log | sort -u; }
+
+# none TITLE fails, and prints its input under the title, unless the input is empty.
+none() { awk -v title="$1" 'NR == 1 { print title } { print "  " $0 } END { exit NR > 0 }' >&2; }
+
+step_actions() {
+	local -x LC_ALL=C
+	local status=0
+	compgen -G "$evidence/*.log" >/dev/null || fail "no test has run: use '.ci/run test e2e actions', or set TRAMXA_EVIDENCE"
+	comm -23 <(evidence_of declared) <(evidence_of succeeded) >"$work/untested"
+	sed -nE 's/^([^#]*[^# ]) +# .+/\1/p' .ci/untested | sort >"$work/excepted"
+	echo "$(evidence_of declared | wc -l) POST routes and commands, $(wc -l <"$work/untested") without a success"
+	comm -23 "$work/untested" "$work/excepted" | none "no test completed these; write one that checks the effect:" || status=1
+	comm -13 "$work/untested" "$work/excepted" | none "remove these from .ci/untested; they have a test or do not exist:" || status=1
+	# A route is not declared if no test meets its condition, or if its mux does not record.
+	grep -rnE --include='*.go' --exclude='*_test.go' --exclude-dir=testdata '^[^/]*[hH]andle\w*\(("POST |http\.MethodPost)' cmd/tramxa localui replication service |
+		cut -d: -f1,2 | sort | comm -23 - <(evidence_of line) | none "no test registered these routes with an evidence.Mux:" || status=1
+	return "$status"
+}
+
+# Measures statement coverage. The race step is left out, because it repeats tests of the default tier.
+step_coverage() {
+	local out step failed=()
+	out=$(realpath -m "${TRAMXA_COVERAGE:-$(mktemp -d -p /var/tmp tramxa-coverage.XXXX)}")
+	mkdir -p "$out"
+	mkdir "$out/counters" || fail "TRAMXA_COVERAGE must not hold an earlier run"
+	echo "the results go to $out"
+	local evidence=$out/evidence
+	for step in test e2e screenshots demo actions; do
+		printf '\n-- %s (at %ss)\n' "$step" "$SECONDS"
+		# In a condition, the step would run without set -e.
+		COUNTERS=$out/counters GOFLAGS="$GOFLAGS -cover -coverpkg=${TRAMXA_COVERPKG:-tramxa/...} -exec=$PWD/.ci/covered" "step_$step" 2>&1 | tee "$out/$step.out" &
+		wait $! || failed+=("$step")
+		[ ! -e "$work/test.log" ] || mv "$work/test.log" "$out/$step.log"
+	done
+	go tool covdata textfmt -i "$out/counters" -o "$out/profile.txt"
+	go tool covdata percent -i "$out/counters" >"$out/packages.txt"
+	go tool covdata func -i "$out/counters" >"$out/functions.txt"
+	tail -1 "$out/functions.txt"
+	[ "${#failed[@]}" = 0 ] || fail "these steps failed: ${failed[*]}"
+}

@@ -1,0 +1,57 @@
+package evidence
+
+import (
+	"bytes"
+	"net/http"
+)
+
+// Handler declares the named route, and returns a handler that records it when h completes a POST
+// request: the status is 2xx or 303, the body reports no error, and h did not call Refused.
+func Handler(name string, h http.Handler) http.Handler {
+	if !Enabled() {
+		return h
+	}
+	Declare(name)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		response := &observer{ResponseWriter: w}
+		h.ServeHTTP(response, r)
+		if r.Method == http.MethodPost && !response.failed && w.Header().Get(refusedHeader) == "" {
+			Succeeded(name)
+		}
+	})
+}
+
+// refusedHeader carries the mark of Refused through any wrappers of the ResponseWriter.
+const refusedHeader = "Tx-Refused"
+
+// Refused marks a response that looks like a success, such as a redirect, as a refusal.
+func Refused(w http.ResponseWriter) {
+	if Enabled() {
+		w.Header().Set(refusedHeader, "1")
+	}
+}
+
+// errorMarks start an error message in a page, and in a control port's stream of JSON lines.
+var errorMarks = []string{`role="alert">✕`, `class="note bad" role="alert"`, `"problem":{`}
+
+// An observer notes whether a response reports a failure.
+type observer struct {
+	http.ResponseWriter
+	failed bool
+}
+
+func (o *observer) WriteHeader(status int) {
+	o.failed = o.failed || status >= http.StatusMultipleChoices && status != http.StatusSeeOther
+	o.ResponseWriter.WriteHeader(status)
+}
+
+// Write need not join its arguments, because pages and JSON lines are written whole.
+func (o *observer) Write(b []byte) (int, error) {
+	for _, mark := range errorMarks {
+		o.failed = o.failed || bytes.Contains(b, []byte(mark))
+	}
+	return o.ResponseWriter.Write(b)
+}
+
+// Unwrap is for http.ResponseController.
+func (o *observer) Unwrap() http.ResponseWriter { return o.ResponseWriter }
