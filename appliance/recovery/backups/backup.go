@@ -87,10 +87,19 @@ func (c Backup) FS() (vfs.FS, string) {
 	return newBackupFS(c), c.Folder
 }
 
+// readFile reads a file in c.Folder. The zero Backup, which a search reports for a station's own directory
+// and for an unreadable backup, has no files.
+func (c Backup) readFile(name string, limit int64) ([]byte, error) {
+	if c.fs == nil {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	return vfs.ReadFile(c.fs, filepath.Join(c.Folder, name), limit)
+}
+
 // Info returns the station information stored with the backup. The error may wrap
 // fs.ErrNotExist or ErrBadInfo.
 func (c Backup) Info() (Info, error) {
-	b, err := vfs.ReadFile(c.fs, filepath.Join(c.Folder, InfoName), maxInfo)
+	b, err := c.readFile(InfoName, maxInfo)
 	if err != nil {
 		return Info{}, err
 	}
@@ -100,7 +109,7 @@ func (c Backup) Info() (Info, error) {
 // EncryptedKeys returns the contents of the keys.sealed file stored with the backup. The error
 // may wrap fs.ErrNotExist or ErrBadKeysFile.
 func (c Backup) EncryptedKeys() ([]byte, error) {
-	b, err := vfs.ReadFile(c.fs, filepath.Join(c.Folder, KeysFileName), KeysFileSize)
+	b, err := c.readFile(KeysFileName, KeysFileSize)
 	if err != nil {
 		return nil, err
 	}

@@ -313,7 +313,7 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := m.configOf(f)
+	c := restoresource.Config(f, m.Base.StationKey(), true)
 	if n == 2 {
 		if err := m.askHub(&c); err != nil {
 			return err
@@ -353,21 +353,6 @@ func (m *Menu) CheckVersion(f rescue.Found, copy bool) (rescue.Found, error) {
 	m.say(rtOlder, restoresource.ExplainNewerBackup(err, f.Backup), f.Backup.Manifest.Seq)
 	f.Err = nil
 	return f, m.confirm("BAN CU")
-}
-
-// configOf returns the restored station's configuration, based on the backup's metadata or the
-// old station's file.
-func (m *Menu) configOf(f rescue.Found) config.Station {
-	c := config.Station{}
-	if f.Kind == rescue.Backup {
-		if info, err := f.Backup.Info(); err == nil {
-			c = config.FromBackup(info, "")
-		}
-	} else if old, err := config.Read(f.Path); err == nil && old.Station != nil {
-		c = *old.Station
-	}
-	c.Key, c.Listen, c.LAN, c.LANHelp, c.Backup = m.Base.StationKey(), config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp, nil
-	return c
 }
 
 func (m *Menu) askHub(c *config.Station) error {

@@ -243,17 +243,8 @@ func (c *Command) keysOf(f rescue.Found) (store.Keys, error) {
 // moveHere moves a station and keeps its configuration, except for the key file and backup
 // folders. If installed is true, it becomes this PC's installed station.
 func moveHere(ctx context.Context, f rescue.Found, keys store.Keys, t rescue.Target, installed bool) (rescue.Result, error) {
-	c := config.Station{Listen: config.DefaultPage}
-	if old, err := config.Read(f.Path); err == nil && old.Station != nil {
-		c = *old.Station
-	}
-	c.Key, c.Backup = t.KeyFile, nil // folders of another PC
-	if installed {
-		c.Listen, c.LAN, c.LANHelp = config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp
-	}
-	t.Omit = append(t.Omit, config.FileName, config.InstallFile, config.RegistrationFile, config.PracticeDir)
-	t.Finish = config.StationFilesWriter(c, keys, nil)
-	return rescue.MoveStation(ctx, f, keys, t)
+	t.Finish = config.StationFilesWriter(restoresource.Config(f, t.KeyFile, installed), keys, nil)
+	return restoresource.Move(ctx, f, keys, t)
 }
 
 // Menu runs the interactive menu until the user leaves or the input ends.

@@ -117,7 +117,7 @@ func DecryptKeys(f rescue.Found, typed string) (store.Keys, error) {
 	var b []byte
 	if f.EncryptedKeys != "" {
 		b, err = vfs.ReadFile(vfs.OS, f.EncryptedKeys, backups.KeysFileSize)
-	} else if b, err = nil, os.ErrNotExist; f.Backup.Folder != "" {
+	} else {
 		b, err = f.Backup.EncryptedKeys()
 	}
 	if err != nil {

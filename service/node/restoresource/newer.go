@@ -47,9 +47,6 @@ func LocalizeNewerBackup(err error, c backups.Backup) error {
 }
 
 func writerVersion(c backups.Backup) string {
-	if c.Folder == "" {
-		return ""
-	}
 	info, err := c.Info()
 	if err != nil {
 		return ""

@@ -131,21 +131,14 @@ func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say 
 		}
 		keys = &k
 	}
-	c, err := firstConfig(f.Process)
-	if err != nil {
-		return err
-	}
-	c.Listen, c.LAN, c.LANHelp = config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp
-	if info, err := o.Backup.Info(); o.Kind == rescue.Backup && err == nil {
-		c.Name, c.Hub, c.HubPin, c.Metered = info.Name, info.Hub, info.HubPin, info.Metered
-	}
+	c := restoresource.Config(o, f.Key, true)
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.finishRestore(c, *keys), Progress: func(p store.Progress) {
 		stage := i18n.Text{Vi: "Đang khôi phục", En: "Restoring"}
 		say(stage, p.Done, p.Total)
 	}}
 	bring := stationbackup.Restore
 	if o.Kind == rescue.Station {
-		bring = rescue.MoveStation
+		bring = restoresource.Move
 	}
 	rekey, err := f.rekey(ctx, "")
 	if err == nil && rekey != nil {

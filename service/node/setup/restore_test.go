@@ -148,3 +148,19 @@ func TestRescueDialogConfirmsOlderBackup(t *testing.T) {
 		t.Errorf("newer ones alone: %v; hint: %s", err, hint.Advice(err))
 	}
 }
+
+// TestSetupRefusesUnreadableBackup restores what a search reports for a folder whose only index is damaged.
+func TestSetupRefusesUnreadableBackup(t *testing.T) {
+	t.Parallel()
+	found := rescue.Found{Kind: rescue.Backup, Path: t.TempDir(), Problem: "damaged index"}
+	if _, err := found.Backup.Info(); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("Info: got %v, want %v", err, os.ErrNotExist)
+	}
+	code, err := backups.NewRecoveryCode(strings.NewReader("tramxa recovery code"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := emptyPC(t).Restore(t.Context(), found, code.Reveal(), noProgress); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("Restore: got %v, want %v", err, os.ErrNotExist)
+	}
+}
