@@ -75,6 +75,8 @@ const (
 
 	Health        Kind = 32 // link.Hello.Health
 	HealthReceipt Kind = 33 // link.Welcome.Health
+
+	kindExtended Kind = 36 // link.MarshalExtended of the Hello or Welcome
 )
 
 // Errors returned by Read, ReadHeader and ReadNotice.

@@ -29,14 +29,23 @@ func TestHandshakeFitsReleasedLimits(t *testing.T) {
 			t.Errorf("%s: got version %q, want %q", d.Name, got, want)
 		}
 	}
+	const next = link.Extended + "next"
+	h.Capabilities, w.Capabilities = append(h.Capabilities, next), append(w.Capabilities, next)
 	for lane := range journal.Lane(4) {
 		h.Heads = append(h.Heads, link.Head{Lane: lane, Seq: math.MaxInt64})
 		w.Marks = append(w.Marks, link.Watermark{Lane: lane, Seq: math.MaxInt64})
 	}
-	if _, err := link.ParseHello(h.Marshal()); err != nil || len(h.Capabilities) > 16 || len(h.Marshal()) > 512 {
-		t.Errorf("got a hello with %d capabilities and %d bytes (%v), want at most 16 and 512", len(h.Capabilities), len(h.Marshal()), err)
+	// The messages are parsed without their extended capabilities, as a released program parses them.
+	const advice = "a new capability must begin with link.Extended"
+	if got, err := link.ParseHello(h.Marshal()); err != nil || len(got.Capabilities) > 16 || len(h.Marshal()) > 512 {
+		t.Errorf("got a hello with %d capabilities and %d bytes (%v), want at most 16 and 512; %s", len(h.Capabilities), len(h.Marshal()), err, advice)
 	}
-	if _, err := link.ParseWelcome(w.Marshal()); err != nil || len(w.Capabilities) > 16 || len(w.Marshal()) > 1024 {
-		t.Errorf("got a welcome with %d capabilities and %d bytes (%v), want at most 16 and 1024", len(w.Capabilities), len(w.Marshal()), err)
+	if got, err := link.ParseWelcome(w.Marshal()); err != nil || len(got.Capabilities) > 16 || len(w.Marshal()) > 1024 {
+		t.Errorf("got a welcome with %d capabilities and %d bytes (%v), want at most 16 and 1024; %s", len(w.Capabilities), len(w.Marshal()), err, advice)
+	}
+	for _, names := range [][]string{h.Capabilities, w.Capabilities} {
+		if got := link.ParseExtended(link.MarshalExtended(names)); !slices.Contains(got, next) {
+			t.Errorf("got the extended capabilities %q, want %s among them; one of %q may be too long", got, next, names)
+		}
 	}
 }

@@ -186,10 +186,7 @@ func (h *Hub) courierInstall(hello link.Hello) (install [16]byte, err error) {
 type courierBatch struct{ raw, suffixes []byte }
 
 func parseCourierChunks(pieces []courier.Chunk, head courier.Header, key ed25519.PublicKey) (hello link.Hello, batches []courierBatch, err error) {
-	if len(pieces) == 0 || pieces[0].Kind != courier.Hello {
-		return hello, nil, fmt.Errorf("%w: the courier file has no hello", ErrRefused)
-	}
-	if hello, err = link.ParseHello(pieces[0].Bytes); err != nil || hello.Station != head.Station || hello.Epoch != head.Epoch {
+	if hello, err = courier.ParseHello(pieces); err != nil || hello.Station != head.Station || hello.Epoch != head.Epoch {
 		return hello, nil, fmt.Errorf("%w: the courier file has an invalid hello: %w", ErrRefused, err)
 	}
 	hello.PeerKey = key // knowing the secret authenticates the station
@@ -278,10 +275,7 @@ func writeCourierResponse(to io.Writer, head courier.Header, secret journal.Secr
 	var b bytes.Buffer
 	f, err := courier.NewWriter(&b, head, secret)
 	if err == nil {
-		err = f.Put(courier.Welcome, w.Marshal())
-		if w.Health != nil {
-			err = errors.Join(err, f.Put(courier.HealthReceipt, w.Health))
-		}
+		err = f.PutWelcome(w)
 		if again {
 			err = errors.Join(err, f.Put(courier.Resend, nil))
 		}

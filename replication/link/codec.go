@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -21,7 +22,9 @@ func (w *writer) str(s string) {
 	w.b = append(w.b, s...)
 }
 
+// names writes the capabilities that are part of a message; see Extended.
 func (w *writer) names(names []string) {
+	names = slices.DeleteFunc(slices.Clone(names), isExtended)
 	w.uvarint(uint64(len(names)))
 	for _, n := range names {
 		w.str(n)
@@ -80,6 +83,7 @@ func (r *reader) names() (names []string) {
 	for range r.uvarint(maxNames) {
 		names = append(names, r.str(maxName))
 	}
+	r.must(!slices.ContainsFunc(names, isExtended))
 	return names
 }
 

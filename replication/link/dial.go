@@ -122,6 +122,7 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	// the host name is not needed.
 	headers := http.Header{"Host": {"h"}, "User-Agent": {""}, helloHeader: {header(h.Marshal())}}
 	setHealth(headers, h.Health)
+	setExtended(headers, h.Capabilities)
 	conn, resp, err := ws.DialContext(ctx, "wss://"+addr+path, headers)
 	if err != nil && resp == nil {
 		if !errors.Is(err, ErrUnreachable) && time.Since(began) >= limit {
@@ -135,6 +136,7 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	if herr == nil {
 		w, herr = ParseWelcome(raw)
 		w.Health = getHealth(resp.Header)
+		w.Capabilities = append(w.Capabilities, getExtended(resp.Header)...)
 	}
 	reading = reading && slices.Contains(w.Capabilities, CapFetch)
 	if herr == nil && err == nil && (w.Status == StatusWelcome || reading) {

@@ -42,8 +42,8 @@ var (
 	// RevocationsDocument lists the revoked nodes. It precedes the documents that nodes sign.
 	RevocationsDocument = Document{Name: "revocations", CourierKind: 34, capability: "rev-"}
 
-	// RoundsDocument has the province's rounds. Released stations accept no further capability, so its version
-	// is the end of another; see RoundsSuffix.
+	// RoundsDocument has the province's rounds. It predates the Extended capabilities, so its version
+	// is the end of another capability; see RoundsSuffix.
 	RoundsDocument = Document{Name: "rounds", CourierKind: 35}
 
 	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -68,7 +69,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if kept.Size > 0 {
 		welcome.Have = &PartialBatch{ID: kept.ID, Offset: uint32(len(kept.Data))}
 	}
-	headers := http.Header{welcomeHeader: {header(welcome.Marshal())}}
+	headers := welcome.headers()
 	setHealth(headers, welcome.Health)
 	ws, err := h.upgrader.Upgrade(w, r, headers)
 	if err != nil {
@@ -90,7 +91,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func refuse(w http.ResponseWriter, answer Welcome) {
-	w.Header()[welcomeHeader] = []string{header(answer.Marshal())}
+	maps.Copy(w.Header(), answer.headers())
 	w.Header()["Date"] = nil
 	w.WriteHeader(http.StatusForbidden)
 }
@@ -116,6 +117,7 @@ func (h *Hub) hello(r *http.Request) (Hello, error) {
 		return Hello{}, fmt.Errorf("%w: station %d sent a hello for station %d", ErrProtocol, station, hello.Station)
 	}
 	hello.PeerKey, hello.Health = key, getHealth(r.Header)
+	hello.Capabilities = append(hello.Capabilities, getExtended(r.Header)...)
 	return hello, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -21,7 +22,7 @@ const (
 	maxHello   = 512 // bytes before base64
 	maxWelcome = 1024
 	maxLanes   = 4
-	maxNames   = 16 // capabilities per message
+	maxNames   = 16 // capabilities per message, besides the Extended ones
 	maxName    = 32 // bytes of a capability, an app version
 	maxAddress = 255
 )
@@ -107,7 +108,7 @@ const (
 	helloTrusted = 1 << 1
 )
 
-// Marshal encodes h.
+// Marshal encodes h without its Extended capabilities.
 func (h Hello) Marshal() []byte {
 	var w writer
 	w.u8(h.ProtocolMin)
@@ -157,7 +158,7 @@ func ParseHello(b []byte) (Hello, error) {
 	return h, r.end("hello")
 }
 
-// Marshal encodes w.
+// Marshal encodes w without its Extended capabilities.
 func (w Welcome) Marshal() []byte {
 	var o writer
 	o.u8(uint8(w.Status))
@@ -216,6 +217,13 @@ func ParseWelcome(b []byte) (Welcome, error) {
 	w.Capabilities = r.names()
 	r.must(w.Status != 0)
 	return w, r.end("welcome")
+}
+
+// headers returns the HTTP headers that carry w.
+func (w Welcome) headers() http.Header {
+	h := http.Header{welcomeHeader: {header(w.Marshal())}}
+	setExtended(h, w.Capabilities)
+	return h
 }
 
 func header(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }

@@ -28,7 +28,7 @@ func (h *Hub) serveFetch(w http.ResponseWriter, r *http.Request, hello Hello, we
 		refuse(w, welcome)
 		return
 	}
-	ws, err := h.upgrader.Upgrade(w, r, http.Header{welcomeHeader: {header(welcome.Marshal())}})
+	ws, err := h.upgrader.Upgrade(w, r, welcome.headers())
 	if err != nil {
 		log.Info("upgrade failed", "error", err)
 		return

@@ -72,10 +72,7 @@ func (c *Courier) begin(to io.Writer) (*courier.Writer, error) {
 		return nil, err
 	}
 	hello.Heads = nil // the heads may be outdated when the file arrives
-	if err = w.Put(courier.Hello, hello.Marshal()); err == nil && hello.Health != nil {
-		err = w.Put(courier.Health, hello.Health)
-	}
-	return w, err
+	return w, w.PutHello(hello)
 }
 
 // maxSuffixes limits the 64-byte signatures in a courier file that let the hub accept part of a batch.
@@ -147,10 +144,7 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	if err != nil {
 		return link.Welcome{}, err
 	}
-	if len(pieces) == 0 || pieces[0].Kind != courier.Welcome {
-		return link.Welcome{}, courier.ErrAltered
-	}
-	w, err := link.ParseWelcome(pieces[0].Bytes)
+	w, err := courier.ParseWelcome(pieces)
 	if err != nil {
 		return w, err
 	}

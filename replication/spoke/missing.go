@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/batch"
 	"tramxa/replication/courier"
-	"tramxa/replication/link"
 )
 
 // ErrGap means that a file of another installation follows records that this one does not have. Its entries cannot
@@ -31,10 +30,7 @@ func (c *Courier) MissingRecords(file []byte, earlier []journal.Record) ([]journ
 	if err != nil {
 		return nil, err
 	}
-	if len(pieces) == 0 || pieces[0].Kind != courier.Hello {
-		return nil, courier.ErrAltered
-	}
-	hello, err := link.ParseHello(pieces[0].Bytes)
+	hello, err := courier.ParseHello(pieces)
 	if err != nil {
 		return nil, err
 	}
