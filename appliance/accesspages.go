@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/runner"
 )
 
 // Events of the kind access.Page are summarized and written in the background, so that a search waits for
@@ -81,7 +82,7 @@ func (s *Station) schedulePages(at time.Time) {
 	if l.timer != nil {
 		l.timer.Stop()
 	}
-	l.next, l.timer = at, time.AfterFunc(time.Until(at), func() {
+	l.next, l.timer = at, runner.AfterFunc(time.Until(at), func() {
 		if err := s.writePages(context.Background(), false); err != nil {
 			s.log.Error("appliance: cannot write the access log", "error", err)
 		}

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 )
 
 // Task runs one long job in the background and tracks its progress for a page. The zero value
 // is ready to use.
 type Task struct {
-	Mu      sync.Mutex
+	mu      sync.Mutex
 	running bool
 	ended   bool
 	began   time.Time
@@ -32,43 +33,43 @@ type TaskView struct {
 }
 
 // Start runs work in the background, independent of any request, and then calls after if it is
-// not nil. It returns false if the task is already running.
+// not nil. It returns false if the task is already running. A panic in either function fails the task.
 func (t *Task) Start(work func(ctx context.Context, progress Progress) error, after func(error)) bool {
-	t.Mu.Lock()
-	defer t.Mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	if t.running {
 		return false
 	}
 	t.running, t.ended, t.began, t.stage, t.done, t.total, t.err = true, false, time.Now(), i18n.Text{}, 0, 0, nil
-	go func() {
-		err := work(context.Background(), t.setProgress)
+	runner.Go(func() {
+		err := runner.Do(func() error { return work(context.Background(), t.setProgress) })
 		if after != nil {
-			after(err)
+			err = runner.Do(func() error { after(err); return err })
 		}
-		t.Mu.Lock()
-		defer t.Mu.Unlock()
+		t.mu.Lock()
+		defer t.mu.Unlock()
 		t.running, t.ended, t.err = false, true, err
-	}()
+	})
 	return true
 }
 
 func (t *Task) setProgress(stage i18n.Text, done, total int64) {
-	t.Mu.Lock()
-	defer t.Mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.stage, t.done, t.total = stage, done, total
 }
 
 // State reports whether the task is running, and the error of its last run.
 func (t *Task) State() (running bool, err error) {
-	t.Mu.Lock()
-	defer t.Mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	return t.running, t.err
 }
 
 // View returns the task's progress in the language of w.
 func (t *Task) View(w Localizer) TaskView {
-	t.Mu.Lock()
-	defer t.Mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	v := TaskView{Running: t.running, Ended: t.ended, Stage: t.stage.In(w.Lang), Percent: -1, Left: -1}
 	if t.running || t.ended {
 		v.Seconds = int(time.Since(t.began).Seconds())

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -30,7 +31,7 @@ const keyColumns = keyKinds + looseKeys
 
 // NewFinder searches the whole register. If ctx ends first, the search finishes in the background without v.
 func NewFinder(ctx context.Context, v *register.View) (*Finder, error) {
-	f, done, b := new(Finder), make(chan struct{}), newBuilder(len(v.PersonIDs()))
+	f, done, b := new(Finder), make(chan error, 1), newBuilder(len(v.PersonIDs()))
 	err := eachPerson(v, true, func(p *Person, home population.ID) {
 		f.IDs, f.Homes, f.Sums = append(f.IDs, population.ID(p.Ref)), append(f.Homes, home), append(f.Sums, p.sum())
 		b.add(p)
@@ -38,8 +39,7 @@ func NewFinder(ctx context.Context, v *register.View) (*Finder, error) {
 	if err != nil {
 		return nil, err
 	}
-	go func() {
-		defer close(done)
+	find := func() error {
 		x := b.index(nil)
 		b = nil // free the memory
 		s := newSearch(x, nil)
@@ -50,9 +50,14 @@ func NewFinder(ctx context.Context, v *register.View) (*Finder, error) {
 		for i := range s.list {
 			f.setKeys(i, &s.list[i])
 		}
-	}()
+		return nil
+	}
+	runner.Go(func() { done <- runner.Do(find) })
 	select {
-	case <-done:
+	case err := <-done:
+		if err != nil {
+			return nil, err
+		}
 		return f, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()

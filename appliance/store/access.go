@@ -63,6 +63,12 @@ func (l AccessLog) append(ctx context.Context, group []journal.Draft) error {
 	if err := cmp.Or(ctx.Err(), l.CheckSpace()); err != nil {
 		return err
 	}
-	_, err := l.s.append(journal.LaneAccess, group)
-	return wrapFull(err)
+	// A panic may leave the journal between a write and its bookkeeping, so it must end the process.
+	// In the caller's goroutine, a job or a page would recover it.
+	done := make(chan error)
+	go func() {
+		_, err := l.s.append(journal.LaneAccess, group)
+		done <- err
+	}()
+	return wrapFull(<-done)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/cmd/internal/cli"
@@ -96,7 +97,7 @@ func (p *printA0) run(ctx context.Context, c *control.Client) error {
 // fetchA0 copies the document to w.
 func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, progress *cliout.ProgressPrinter) (last station.A0Line, err error) {
 	pr, pw := io.Pipe()
-	go func() { pw.CloseWithError(c.Call(ctx, http.MethodGet, "/v1/print/a0", q, nil, pw)) }()
+	runner.Go(func() { pw.CloseWithError(c.Call(ctx, http.MethodGet, "/v1/print/a0", q, nil, pw)) })
 	defer func() { _ = pr.Close() }()
 	in := bufio.NewReader(pr)
 	for last.Bytes == 0 {

@@ -41,6 +41,7 @@ TRAMXA_LAN_HELP override them.`
 			return err
 		}
 		r.Log = cliout.NewLogger(io.MultiWriter(std.Err, r.Recent), slog.LevelInfo)
+		defer r.Log.RecordPanics(r.Dir)()
 		if err := r.InspectMachine(ctx); err != nil {
 			return err
 		}

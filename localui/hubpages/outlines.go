@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/localui"
@@ -54,7 +55,7 @@ func (p *pendingUpload) put(files []heldFile) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.key, p.files = key, files
-	time.AfterFunc(pendingTimeout, func() { p.take(key) })
+	runner.AfterFunc(pendingTimeout, func() { p.take(key) })
 	return key
 }
 

@@ -53,7 +53,19 @@ type ExchangeResult struct {
 // Exchange applies the phones' messages and then sends the pending ones. It is safe to retry
 // after an error.
 func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err error) {
+	x, err = p.receiveAll(ctx, m)
+	if err == nil {
+		failed := p.revokeOutdated(ctx)
+		x.Put, err = p.Deliver(ctx, m)
+		err = cmp.Or(err, failed)
+	}
+	return x, err
+}
+
+// receiveAll processes the new messages in m.
+func (p *Syncer) receiveAll(ctx context.Context, m Mail) (x ExchangeResult, err error) {
 	p.exchangeMu.Lock()
+	defer p.exchangeMu.Unlock()
 	err = m.Take(ctx, p.o.Phones.Mailbox().After, func(number uint64, sealed []byte) error {
 		t, err := p.Receive(ctx, sealed)
 		if err != nil {
@@ -63,12 +75,6 @@ func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err er
 		x.Received = append(x.Received, t)
 		return p.o.Phones.MarkProcessed(number)
 	})
-	p.exchangeMu.Unlock()
-	if err == nil {
-		failed := p.revokeOutdated(ctx)
-		x.Put, err = p.Deliver(ctx, m)
-		err = cmp.Or(err, failed)
-	}
 	return x, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 )
@@ -155,13 +156,13 @@ const openAfter = 10 * time.Minute
 // end marks the setup as done and opens the station after wait. The caller holds s.mu.
 func (s *setup) end(wait time.Duration) {
 	s.done = true
-	time.AfterFunc(wait, s.openOnce)
+	runner.AfterFunc(wait, s.openOnce)
 }
 
 func (s *setup) openOnce() {
 	s.opened.Do(func() {
 		if s.o.Opened != nil {
-			go s.o.Opened()
+			runner.Go(s.o.Opened)
 		}
 	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
@@ -147,8 +148,8 @@ func (s *Server) relayClient(ctx context.Context, c *tls.Conn) (journal.Station,
 func (s *Server) serveRelay(ctx context.Context, c *tls.Conn) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	context.AfterFunc(ctx, func() { c.NetConn().Close() })
-	timeout := time.AfterFunc(relayTimeout, cancel)
+	runner.OnDone(ctx, func() { c.NetConn().Close() })
+	timeout := runner.AfterFunc(relayTimeout, cancel)
 	defer timeout.Stop()
 	client, refused := s.relayClient(ctx, c)
 	var hub net.Conn
@@ -243,7 +244,7 @@ func (c *Client) relay(ctx context.Context, node string) (net.Conn, error) {
 	if err != nil { // not wrapped, so that the district's TLS alert is not taken for the hub's
 		return nil, fmt.Errorf("%w (%s: %v)", ErrUnreachable, c.o.Address, err)
 	}
-	defer context.AfterFunc(ctx, func() { conn.NetConn().Close() })()
+	defer runner.OnDone(ctx, func() { conn.NetConn().Close() })()
 	if err = enrolment.RequestRelay(conn, node); err == nil {
 		return conn, nil
 	}

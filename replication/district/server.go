@@ -17,6 +17,8 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/evidence"
+	"tramxa/appliance/lib/httpguard"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/health"
@@ -196,6 +198,7 @@ func (s *Server) signal(c chan struct{}) {
 // Serve serves stations on ln until ctx is done. It then closes their connections and waits for the handlers.
 func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
 	var handlers sync.RWMutex
+	guarded := httpguard.Handler(&s.mux, nil)
 	srv := &http.Server{
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			handlers.RLock()
@@ -203,7 +206,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
 			if ctx.Err() != nil {
 				panic(http.ErrAbortHandler)
 			}
-			s.mux.ServeHTTP(w, r)
+			guarded.ServeHTTP(w, r)
 		}),
 		TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){link.EnrollProtocol: func(_ *http.Server, c *tls.Conn, _ http.Handler) {
 			handlers.RLock()
@@ -216,7 +219,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
 		ErrorLog:    slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug),
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
-	defer context.AfterFunc(ctx, func() { srv.Close() })()
+	defer runner.OnDone(ctx, func() { srv.Close() })()
 	err := srv.Serve(tls.NewListener(ln, s.stationTLS()))
 	srv.Close()
 	handlers.Lock()

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -277,6 +278,8 @@ func (s *Server) apply(reply Reply) error {
 	inUse := s.uplink.last
 	s.uplink.mu.Unlock()
 	s.mu.Lock()
+	unlock := sync.OnceFunc(s.mu.Unlock)
+	defer unlock() // in case of a panic
 	retry, changed := s.state.Serial != reply.Serial, reply.Roster != nil || reply.Marks != nil
 	s.state.Serial, s.state.HubTime = reply.Serial, reply.At
 	if reply.Roster != nil {
@@ -291,7 +294,7 @@ func (s *Server) apply(reply Reply) error {
 		s.saveState()
 		s.addRevocations(roster) // last, because they may invalidate the former roster
 	}
-	s.mu.Unlock()
+	unlock()
 	if retry {
 		s.retryRefused(true)
 	} else if reply.Roster != nil {

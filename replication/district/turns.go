@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"tramxa/appliance/lib/runner"
 )
 
 // Turns lets a server handle one request at a time for each peer. A new request interrupts the
@@ -37,7 +39,7 @@ func (t *Turns) Take(peer uint32, w http.ResponseWriter, r *http.Request) (body 
 		<-previous.done
 	}
 	reader := &deadlineReader{ctx: ctx, body: r.Body, conn: http.NewResponseController(w)}
-	stop := context.AfterFunc(ctx, reader.setDeadline)
+	stop := runner.OnDone(ctx, reader.setDeadline)
 	return reader, func() {
 		stop()
 		reader.mu.Lock()

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/tunnel"
@@ -109,7 +110,7 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 	}
 	defer c.Close()
 	raw, outer := c.NetConn(), c.ConnectionState()
-	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
+	defer runner.OnDone(ctx, func() { _ = raw.Close() })()
 	k := Hello{Op: e, Station: pc.Station, District: pc.district, Node: pc.node, Via: identity.ClaimedDistrict(outer)}
 	if k.Via != 0 {
 		if c, err = enrollThrough(ctx, c, e); err != nil {

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/identity"
 )
 
@@ -26,7 +27,7 @@ func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Authorizer) 
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = c.NetConn().Close() })()
+	defer runner.OnDone(ctx, func() { _ = c.NetConn().Close() })()
 	p, err := admit(ctx, c, pin, keep)
 	if err == nil {
 		return write(c, message{Info: p})

@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/diskspace"
-	"tramxa/appliance/lib/recurring"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/derived"
 	"tramxa/replication/fsm"
@@ -69,7 +69,7 @@ type Hub struct {
 	unknown    unknownStations
 	links      atomic.Pointer[linkListener] // nil until LinkListener
 
-	jobs   recurring.Failures
+	jobs   runner.Failures
 	probed atomic.Pointer[check.Check] // the result of the last disk probe
 
 	allowing sync.Mutex    // held by AllowLevel
@@ -131,7 +131,6 @@ func (h *Hub) start(take func() error) {
 	if h.fresh {
 		h.work.Go(h.joinOrBootstrap)
 	}
-	h.work.Go(h.rollout)
 	ctx, cancel := context.WithCancel(context.Background()) // so that Close does not wait for an unresponsive node
 	h.work.Go(func() {
 		defer cancel()
@@ -140,10 +139,14 @@ func (h *Hub) start(take func() error) {
 		case <-h.down:
 		}
 	})
-	h.work.Go(func() { h.Releases.parts.run(ctx, h.o.PartsSyncEvery, h.NoteJob) })
-	h.work.Go(func() { h.Mail.maintain(ctx) })
-	h.work.Go(func() { h.maintainFacts(ctx) })
-	h.work.Go(func() { h.maintainNumbers(ctx) })
+	// The goroutines above keep raft correct, so their panics end the process. Other work belongs in this list.
+	for _, job := range []func(context.Context){
+		func(context.Context) { h.rollout() },
+		func(ctx context.Context) { h.Releases.parts.run(ctx, h.o.PartsSyncEvery, h.NoteJob) },
+		h.Mail.maintain, h.maintainFacts, h.maintainNumbers,
+	} {
+		h.work.Go(func() { runner.Loop(ctx, job) })
+	}
 }
 
 // open opens the state, log and snapshots, then the raft port, over which a damaged state may

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/identity"
 )
 
@@ -109,7 +110,9 @@ func (s *stream) admit(c *inbound) {
 		end()
 		_ = c.Close() // the peer retries
 	case purpose == purposeRPC, member && (purpose == purposeParts || purpose == purposeForward):
-		s.serve(purpose, c)
+		if runner.Do(func() error { s.serve(purpose, c); return nil }) != nil { // another node's page may have sent the request
+			_ = c.Close()
+		}
 		end()
 	case !member:
 		end()

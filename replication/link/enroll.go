@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/tunnel"
 )
 
@@ -46,7 +47,7 @@ func (h *Hub) addEnrollment(ctx context.Context, srv *http.Server) (settings *tl
 		if ctx.Err() != nil {
 			return
 		}
-		if err := h.o.Enroll(ctx, c); err != nil {
+		if err := runner.Do(func() error { return h.o.Enroll(ctx, c) }); err != nil {
 			h.o.Log.Info("enrollment request failed", "error", err)
 		}
 	}

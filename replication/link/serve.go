@@ -14,6 +14,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"tramxa/appliance/lib/evidence"
+	"tramxa/appliance/lib/httpguard"
 )
 
 // DistrictPath is the prefix of the requests of district servers; see package district.
@@ -90,7 +91,7 @@ func NewHub(o HubOptions) (*Hub, error) {
 // handlers.
 func (h *Hub) Serve(ctx context.Context, ln net.Listener) error {
 	srv := &http.Server{
-		Handler: h, TLSConfig: h.o.TLS, MaxHeaderBytes: 8 << 10,
+		Handler: httpguard.Handler(h, nil), TLSConfig: h.o.TLS, MaxHeaderBytes: 8 << 10,
 		ReadHeaderTimeout: 20 * time.Second, IdleTimeout: 20 * time.Second,
 		ErrorLog:     log.New(debugLogWriter{h.o.Log}, "", 0),
 		BaseContext:  func(net.Listener) context.Context { return ctx },

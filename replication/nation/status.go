@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/docstore"
 	"tramxa/replication/postgres"
 	"tramxa/replication/province/staff"
@@ -98,7 +98,7 @@ func (s *Store) Status(ctx context.Context, now time.Time) (Status, error) {
 		return Status{[]ServerStatus{{Location: s.Location, Provinces: []string{}, Error: err.Error()}}, []ProvinceStatus{}}, err
 	}
 	st := Status{make([]ServerStatus, len(rows)), make([]ProvinceStatus, len(provinces))}
-	var all sync.WaitGroup
+	var all runner.Group
 	for i, r := range rows {
 		server := &st.Servers[i]
 		*server = ServerStatus{Location: cmp.Or(r[0], s.Location), Worker: r[0] != "", Up: true, Outdated: r[1] != schemaHash(), Provinces: []string{}}

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/link"
 )
 
@@ -97,7 +98,7 @@ func (m *MailClient) receiveOnce(ctx context.Context, after uint64, fn func(link
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	timeout := orDefault(m.Dialer.ResponseTimeout, 90*time.Second)
-	stalled := time.AfterFunc(mailTimeout, func() { stop(link.ErrStalled) })
+	stalled := runner.AfterFunc(mailTimeout, func() { stop(link.ErrStalled) })
 	defer stalled.Stop()
 	resp, err := m.do(ctx, http.MethodGet, link.MailPath+"?after="+strconv.FormatUint(after, 10), nil)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/batch"
 	"tramxa/replication/link"
 )
@@ -112,21 +113,21 @@ func (s *Spoke) pause(ctx context.Context, cut <-chan struct{}, d time.Duration)
 func (s *Spoke) watchChanges(ctx context.Context) <-chan struct{} {
 	some := make(chan struct{}, len(s.lanes)+1)
 	if s.o.Files != nil {
-		go func() {
+		runner.Go(func() {
 			s.o.Files.Wait(ctx)
 			some <- struct{}{}
-		}()
+		})
 	}
 	for _, l := range s.lanes {
 		after := l.done
 		if head, _ := l.Head(); head > l.done {
 			after += journal.Seq(s.o.Schedule.Threshold) - 1
 		}
-		go func() {
+		runner.Go(func() {
 			if l.Wait(ctx, after) == nil {
 				some <- struct{}{}
 			}
-		}()
+		})
 	}
 	return some
 }

@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/link"
 )
 
@@ -139,7 +140,7 @@ func (u *UpdateClient) Fetch(ctx context.Context, p link.OfferedPart, to Downloa
 func (u *UpdateClient) fetchOnce(ctx context.Context, c *http.Client, p link.OfferedPart, to DownloadFile, have int64) (int64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	stalled := time.AfterFunc(u.responseTimeout(), func() { stop(link.ErrStalled) })
+	stalled := runner.AfterFunc(u.responseTimeout(), func() { stop(link.ErrStalled) })
 	defer stalled.Stop()
 	resp, err := u.do(ctx, c, http.MethodGet, u.address(), link.PartPath+p.SHA256.String(), nil, fmt.Sprintf("bytes=%d-", have))
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -311,23 +312,27 @@ func inParallel[T any](ctx context.Context, items iter.Seq[T], do func(context.C
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	work := make(chan T)
-	var wg sync.WaitGroup
+	var wg runner.Group
 	for range inFlight {
 		wg.Go(func() {
 			for item := range work {
-				if err := do(ctx, item); err != nil {
+				if err := runner.Do(func() error { return do(ctx, item) }); err != nil {
 					cancel(err)
 				}
 			}
 		})
 	}
+	finish := sync.OnceFunc(func() {
+		close(work)
+		wg.Wait()
+	})
+	defer finish() // items may panic
 	for item := range items {
 		if ctx.Err() != nil {
 			break
 		}
 		work <- item
 	}
-	close(work)
-	wg.Wait()
+	finish()
 	return context.Cause(ctx)
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/match"
 	"tramxa/appliance/register"
 )
@@ -24,7 +25,7 @@ type Keeper struct {
 
 	ctx        context.Context // ends at Close
 	cancel     context.CancelFunc
-	background sync.WaitGroup
+	background runner.Group
 
 	latest   atomic.Pointer[Lists]
 	slow     atomic.Bool // a long computation is running or about to
@@ -74,7 +75,7 @@ func (k *Keeper) peek(v *register.View, start bool) (*Lists, error) {
 		return k.update(k.ctx, v)
 	}
 	if start && k.ctx.Err() == nil && !k.slow.Swap(true) {
-		k.background.Go(func() {
+		k.background.Background(func() {
 			defer k.slow.Store(false)
 			if err := k.Update(k.ctx); err != nil && k.ctx.Err() == nil {
 				k.log.Warn("cannot compute the work lists; the next page will retry", "error", err)
@@ -177,18 +178,14 @@ func checkRead(v *register.View, bad uint64) error {
 	return v.Err()
 }
 
-// locked calls fn with a view and k.mu held. It turns a panic, which badger may raise on a corrupt block,
-// into an error, because background work must not stop the station.
-func (k *Keeper) locked(ctx context.Context, fn func(*register.View) error) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("panic while computing the work lists: %v", p)
-		}
-	}()
-	return k.book.View(ctx, func(v *register.View) error {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		return fn(v)
+// locked calls fn with a view and k.mu held. A panic, which badger may raise on a corrupt block, fails only this call.
+func (k *Keeper) locked(ctx context.Context, fn func(*register.View) error) error {
+	return runner.Do(func() error {
+		return k.book.View(ctx, func(v *register.View) error {
+			k.mu.Lock()
+			defer k.mu.Unlock()
+			return fn(v)
+		})
 	})
 }
 

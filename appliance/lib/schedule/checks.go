@@ -8,10 +8,8 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 )
-
-// CheckPrefix and a job's name form the name of the job's check.
-const CheckPrefix = "job."
 
 // maxRun is the time after which a running job counts as hung. It blocks all other jobs.
 const maxRun = 12 * time.Hour
@@ -41,7 +39,7 @@ func StoredChecks(dir string) check.List {
 }
 
 func (j *state) check() (_ check.Check, ok bool) {
-	c := check.Check{Name: CheckPrefix + j.Name, At: j.last.Began, Title: cmp.Or(j.Title, i18n.Sprintf("Việc định kỳ “%s”", "Recurring job %q", j.Name)),
+	c := check.Check{Name: runner.CheckPrefix + j.Name, At: j.last.Began, Title: cmp.Or(j.Title, i18n.Sprintf("Việc định kỳ “%s”", "Recurring job %q", j.Name)),
 		Remedy: i18n.Text{Vi: "Để máy bật, máy sẽ tự làm lại. Nếu mai vẫn còn, báo kỹ thuật viên.",
 			En: "Leave the computer on; it tries again. If this remains tomorrow, call the technician."}}
 	running := !j.started.IsZero()

@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -193,7 +194,7 @@ func (s *Scheduler) run(ctx context.Context, j *state) {
 		previous, j.ran, j.idle, j.started = j.last, true, 0, time.Now()
 		j.last.Began, j.last.Done, j.last.Postponed = now.UTC(), false, false
 	})
-	err := j.Run(ctx)
+	err := runner.Do(func() error { return j.Run(ctx) })
 	s.update(j, func() {
 		j.started = time.Time{}
 		switch {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -181,16 +182,33 @@ func TestCrashDuringJob(t *testing.T) {
 	var runs []string
 	crash := Job{Name: "check", Run: func(context.Context) error {
 		runs = append(runs, p.now.Format("15:04"))
-		panic("out of memory")
+		runtime.Goexit() // like the end of the process, it lets the scheduler store nothing more
+		return nil
 	}}
 	for range 3 {
-		func() {
-			defer func() { _ = recover() }()
+		ended := make(chan struct{})
+		go func() {
+			defer close(ended)
 			p.on(2*time.Hour, crash)
 		}()
+		<-ended
 	}
 	if want := []string{"08:05", "09:05", "10:05"}; !slices.Equal(runs, want) {
 		t.Errorf("got runs at %v, want %v", runs, want)
+	}
+}
+
+func TestPanicFailsOnlyItsJob(t *testing.T) {
+	p := newPC()
+	var runs, others []string
+	p.on(3*time.Hour, Job{Name: "check", Run: func(context.Context) error {
+		if runs = append(runs, p.now.Format("15:04")); len(runs) == 1 {
+			panic("a bug")
+		}
+		return nil
+	}}, p.logged(Job{Name: "backup"}, &others, nil))
+	if want := []string{"08:05", "09:05"}; !slices.Equal(runs, want) || len(others) != 1 {
+		t.Errorf("got runs at %v and %d of the other job, want %v and 1", runs, len(others), want)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
@@ -83,7 +84,7 @@ func (r *run) visit(ctx context.Context, t Target) {
 	st := r.n.lastStatus(t)
 	p, err := r.n.open(t)
 	if err == nil {
-		err = r.backUpAndVerify(ctx, p, &st)
+		err = runner.Do(func() error { return r.backUpAndVerify(ctx, p, &st) })
 	}
 	if err != nil && ctx.Err() != nil {
 		return // canceled; the target is unchanged

@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
@@ -198,9 +199,12 @@ const retryInterval = time.Minute
 // Run replays all unfinished branches, retrying until it succeeds or ctx is done.
 func (l *Replayer) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		l.replaying.Lock()
-		_, err := l.replayAll(ctx)
-		l.replaying.Unlock()
+		err := runner.Do(func() error {
+			l.replaying.Lock()
+			defer l.replaying.Unlock()
+			_, err := l.replayAll(ctx)
+			return err
+		})
 		if l.OnResult != nil {
 			l.OnResult(err)
 		}

@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/memlimit"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
@@ -147,7 +148,7 @@ func (s *Store) write(f *facts.Facts, share float64) error {
 	}
 	r, w := io.Pipe()
 	defer r.Close()
-	go func() { w.CloseWithError(facts.Write(w, f, stamp)) }()
+	runner.Go(func() { w.CloseWithError(runner.Do(func() error { return facts.Write(w, f, stamp) })) })
 	if err := dir.Put(fileName, r, f.Size()); err != nil {
 		return fmt.Errorf("save the facts: %w", err)
 	}
@@ -167,15 +168,12 @@ const (
 	minRecords = 6400
 )
 
-// view calls fn with a view of the station and its cache. It turns a panic, which badger may raise on a
-// corrupt block, into an error, because background work must not stop the station.
-func (s *Store) view(ctx context.Context, fn func(*register.View, *facts.Cache) error) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("panic while deriving the facts: %v", p)
-		}
-	}()
-	return s.station.View(ctx, func(v *register.View) error { return fn(v, facts.CacheOf(v)) })
+// view calls fn with a view of the station and its cache. A panic, which badger may raise on a corrupt
+// block, fails only this call.
+func (s *Store) view(ctx context.Context, fn func(*register.View, *facts.Cache) error) error {
+	return runner.Do(func() error {
+		return s.station.View(ctx, func(v *register.View) error { return fn(v, facts.CacheOf(v)) })
+	})
 }
 
 // Update brings the facts up to date, and writes them if the file is missing or much older.
@@ -227,7 +225,7 @@ func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) 
 		}
 		endRaise := memlimit.Raise()
 		for _, update := range append([]func(context.Context) error{s.Update}, others...) {
-			if err := update(ctx); err != nil && ctx.Err() == nil {
+			if err := runner.Do(func() error { return update(ctx) }); err != nil && ctx.Err() == nil {
 				s.log.Warn("cannot update the facts; will retry after the next change", "error", err)
 			}
 		}

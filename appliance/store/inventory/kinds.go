@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/savedquery"
@@ -141,7 +142,7 @@ var Kinds = []*Kind{
 	{ID: "signer-roots", Class: Derived, Patterns: []string{SignerRootsName}},  // likewise
 	{ID: "upload", Class: Derived, Patterns: []string{"lists/"}},               // lists under review, removed after a day
 	{ID: "practice", Class: Derived, Patterns: []string{"practice/"}},
-	{ID: "machine-history", Class: Derived, Patterns: []string{"machine.json*", "takeoff.json"}},
+	{ID: "machine-history", Class: Derived, Patterns: []string{"machine.json*", "takeoff.json", runner.FileName}},
 	{ID: "local-backups", Class: Derived, Scratch: true, Patterns: []string{"backups/"}},
 	{ID: "ledger", Class: Derived, Patterns: []string{LedgerName}},
 	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/", "tramxa.toml.old", "accounts.json.damaged"}},

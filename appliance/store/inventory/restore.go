@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -159,7 +160,7 @@ func (inv *Inventory) rewrite(name string, fn func(*Kind) error) error {
 	}
 	inv.mu.Lock()
 	before, reload := inv.changed, inv.reload
-	err = fn(k)
+	err = runner.Do(func() error { return fn(k) }) // a panic must not leave inv.mu locked
 	written := inv.changed != before
 	inv.mu.Unlock()
 	for _, fn := range reload {

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
@@ -123,7 +124,7 @@ func (c *Commune) serve(ctx context.Context) error {
 	}
 	ctx, c.stop = context.WithCancel(context.WithoutCancel(ctx))
 	c.page, c.served = open.Page, make(chan error, 1)
-	go func() { c.served <- station.Serve(ctx, n, open, io.Discard) }()
+	runner.Go(func() { c.served <- station.Serve(ctx, n, open, io.Discard) })
 	return nil
 }
 

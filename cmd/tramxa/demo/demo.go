@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/synthetic"
@@ -276,7 +277,7 @@ func (d *Demo) startStation(ctx context.Context) (string, error) {
 		return "", err
 	}
 	ctx, d.stop = context.WithCancel(context.WithoutCancel(ctx))
-	go func() { d.served <- station.Serve(ctx, n, server, d.out) }()
+	runner.Go(func() { d.served <- station.Serve(ctx, n, server, d.out) })
 	return server.Page, nil
 }
 

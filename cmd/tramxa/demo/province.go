@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/appliance/synthetic"
@@ -183,7 +184,7 @@ func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 func (d *Province) run(ctx context.Context, silent bool) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	var all sync.WaitGroup
+	var all runner.Group
 	var saying sync.Mutex
 	turns := make(chan struct{}, 2*runtime.GOMAXPROCS(0))
 	for _, c := range d.Stations {
@@ -209,7 +210,7 @@ func (d *Province) run(ctx context.Context, silent bool) error {
 // Close stops the stations, the districts and the hub.
 func (d *Province) Close() error {
 	errs := make([]error, len(d.Stations))
-	var all sync.WaitGroup
+	var all runner.Group
 	for i, c := range d.Stations {
 		all.Go(func() { errs[i] = c.close() })
 	}

@@ -114,6 +114,7 @@ An installed district server is run by the service, like a station.`
 	dir := nodecli.DirFlag(f, node)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) (err error) {
 		o := districtnode.Options{Log: cliout.NewLogger(std.Err, slog.LevelInfo)}
+		defer o.Log.RecordPanics(*dir)()
 		if o.PC, err = pc.Open(*dir, machine.Inspect(ctx, *dir), o.Log); err != nil {
 			return err
 		}

@@ -8,7 +8,6 @@ import (
 	"io"
 	"log/slog"
 	"strings"
-	"sync"
 	"text/tabwriter"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
@@ -39,8 +39,9 @@ func Run(std cliout.Stdio) *cobra.Command {
 
 // serve runs the node in dir until it is stopped.
 func serve(ctx context.Context, dir string, std cliout.Stdio) error {
-	hubnode.TuneGC()
 	log := cliout.NewLogger(std.Err, slog.LevelInfo)
+	defer log.RecordPanics(dir)()
+	hubnode.TuneGC()
 	warnLeftover(dir, "remove it", log)
 	life, out := hubnode.Supervision{Report: service.Supervised()}, std.Out
 	if life.Report != nil {
@@ -102,9 +103,9 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 		return err
 	}
 	defer pages.Close()
-	var background sync.WaitGroup
-	background.Go(func() { life.Serve(ctx, n, pages.Addr, log) })
-	background.Go(func() { n.RunJobs(ctx) })
+	var background runner.Group
+	background.Loop(ctx, func(ctx context.Context) { life.Serve(ctx, n, pages.Addr, log) })
+	background.Loop(ctx, n.RunJobs)
 	defer func() { // stop the probes and backups before the node closes
 		stop()
 		background.Wait()

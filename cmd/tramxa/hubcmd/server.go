@@ -19,6 +19,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/setup"
 	"tramxa/service/installdir"
@@ -182,10 +183,10 @@ func (s *server) run(ctx context.Context, finish func(context.Context, *control.
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	served := make(chan error, 1)
-	go func() {
+	runner.Go(func() {
 		defer stop()
-		served <- serve(ctx, *s.dir, cliout.Stdio{Out: io.Discard, Err: s.std.Err})
-	}()
+		served <- runner.Do(func() error { return serve(ctx, *s.dir, cliout.Stdio{Out: io.Discard, Err: s.std.Err}) })
+	})
 	if err := s.withNode(ctx, finish); err != nil {
 		stop()
 		return cmp.Or(<-served, err)

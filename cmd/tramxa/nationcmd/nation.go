@@ -52,7 +52,9 @@ func runCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("run", "Serve the national pages until stopped; waits for PostgreSQL if it is down", "--dir nation")
 	dir := nodecli.DirFlag(f, "nation")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		n, err := nationnode.Open(*dir, nationnode.Options{Log: cliout.NewLogger(std.Err, slog.LevelInfo)})
+		log := cliout.NewLogger(std.Err, slog.LevelInfo)
+		defer log.RecordPanics(*dir)()
+		n, err := nationnode.Open(*dir, nationnode.Options{Log: log})
 		if err != nil {
 			return err
 		}

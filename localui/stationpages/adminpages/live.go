@@ -6,6 +6,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/localui"
 )
 
@@ -33,14 +34,14 @@ func (s *Pages) live(w http.ResponseWriter, r *http.Request) {
 	defer conn.Close()
 	conn.SetReadLimit(512)
 	gone := make(chan struct{})
-	go func() { // the browser sends nothing; reading detects a closed connection
+	runner.Go(func() { // the browser sends nothing; reading detects a closed connection
 		defer close(gone)
 		for {
 			if _, _, err := conn.ReadMessage(); err != nil {
 				return
 			}
 		}
-	}()
+	})
 	s.push(conn, localui.Localizer{Locale: s.Locales[lang], Lang: lang}, c.Value, gone, r.Context().Done())
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -54,15 +55,17 @@ func (p *printJob) start(by uint32, work func(context.Context, localui.Progress)
 	end := make(chan struct{})
 	p.running, p.task = true, new(localui.Task)
 	p.hold(by, printResult{})
+	var made printResult
 	return end, p.task.Start(func(ctx context.Context, say localui.Progress) error {
+		made = work(ctx, say)
+		return made.err
+	}, func(err error) {
 		defer close(end)
-		made := work(ctx, say)
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.running = false
+		p.running, made.err = false, err
 		p.hold(by, made)
-		return made.err
-	}, nil)
+	})
 }
 
 // hold stores a result and discards it after printRetention. The caller must hold p.mu.
@@ -76,7 +79,7 @@ func (p *printJob) hold(by uint32, made printResult) {
 		return
 	}
 	var drop *time.Timer
-	drop = time.AfterFunc(printRetention, func() {
+	drop = runner.AfterFunc(printRetention, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.drop == drop { // otherwise a newer result has replaced this one

@@ -6,10 +6,10 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"sync"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/worklist"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -132,7 +132,7 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	saved := 0
 	for batch := range slices.Chunk(list, 32) { // concurrent commands share one fsync
 		answers, errs := make([]registrar.Result, len(batch)), make([]error, len(batch))
-		var wg sync.WaitGroup
+		var wg runner.Group
 		for i, p := range batch {
 			wg.Go(func() {
 				answers[i], errs[i] = s.RecordConfirmed(r.Context(), v, "xác định thời gian tạm trú", s.residenceAnswer(p, code))

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/localui"
@@ -246,7 +247,7 @@ func (in *intake) cache(v intakeView) {
 	defer in.mu.Unlock()
 	if in.state.stamp() == v.stamp() { // otherwise the next snapshot starts again
 		in.plan, in.found, in.seen = v.Plan, v.Found, time.Now()
-		time.AfterFunc(idleIntake, in.evictIdle)
+		runner.AfterFunc(idleIntake, in.evictIdle)
 	}
 }
 
@@ -300,7 +301,7 @@ func (in *intake) wait(ctx context.Context) {
 func (in *intake) work(fn func(ctx context.Context, progress localui.Progress) error) bool {
 	return in.task.Start(func(_ context.Context, progress localui.Progress) error {
 		ended := make(chan error, 1)
-		err := in.o.Work(in.kind, func(ctx context.Context) { ended <- fn(ctx, progress) })
+		err := in.o.Work(in.kind, func(ctx context.Context) { ended <- runner.Do(func() error { return fn(ctx, progress) }) })
 		if err == nil {
 			err = <-ended
 		}
@@ -318,7 +319,7 @@ func (in *intake) evictIdle() {
 	switch left := idleIntake - time.Since(in.seen); {
 	case in.plan == nil && in.found == nil:
 	case running || left > 0:
-		time.AfterFunc(max(left, time.Minute), in.evictIdle)
+		runner.AfterFunc(max(left, time.Minute), in.evictIdle)
 	default:
 		in.plan, in.found = nil, nil
 	}

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/population"
 	"tramxa/replication/nation"
@@ -105,10 +106,15 @@ func (m *Matcher) Match(ctx context.Context) (*Result, error) {
 	}
 	// An invalid value may turn up at any step, so the pass starts again without that province.
 	invalid := make(map[int]error)
-	r, err := m.match(ctx, invalid)
+	var r *Result
+	attempt := func() (err error) {
+		r, err = m.match(ctx, invalid)
+		return err
+	}
+	err := runner.Do(attempt)
 	for known := 0; len(invalid) > known; {
 		known = len(invalid)
-		r, err = m.match(ctx, invalid)
+		err = runner.Do(attempt)
 	}
 	if err != nil && !errors.Is(err, ErrBusy) && ctx.Err() == nil {
 		_, _ = m.query(ctx, 0, "UPDATE tramxa_nation.matching SET failed_at = to_timestamp($1), error = $2", m.now().Unix(), fmt.Sprintf("%.500s", err)) // the server may be down

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 )
 
 // Values of Email.TLS.
@@ -144,7 +145,7 @@ func (e *Email) submit(ctx context.Context, m message) (rejected []string, err e
 		return nil, err
 	}
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	defer runner.OnDone(ctx, func() { _ = conn.Close() })()
 	c, err := e.login(conn, domain(from))
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/staff"
@@ -172,14 +173,18 @@ func (f Feed) Run(ctx context.Context, log *slog.Logger) {
 // runPass runs one sync, cancels it if the schedule changes, and stores the resulting state.
 func (f Feed) runPass(ctx context.Context, d docstore.Doc[schedule]) error {
 	stands, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var fed SyncResult
 	var err error
 	done := make(chan struct{})
-	go func() {
+	runner.Go(func() {
 		defer close(done)
 		defer cancel()
-		fed, err = f.Sync(stands, d.Value.Target, false)
-	}()
+		err = runner.Do(func() (err error) {
+			fed, err = f.Sync(stands, d.Value.Target, false)
+			return err
+		})
+	})
 	for ctxtime.Sleep(stands, time.Second) {
 		if now, _, _ := f.readSchedule(); now.Version != d.Version {
 			cancel()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/hub"
 )
 
@@ -53,11 +54,11 @@ func (w *Watcher) StartChange(c hub.Change) (<-chan struct{}, error) {
 func (w *Watcher) runChange(ctx context.Context, o changeRequest) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go func() {
+	runner.Go(func() {
 		w.untilLost(ctx, o.Add.ID)
 		cancel()
-	}()
-	err := w.hub.ChangeMembers(ctx, o.Change)
+	})
+	err := runner.Do(func() error { return w.hub.ChangeMembers(ctx, o.Change) })
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.Ended, w.job.Err = time.Now(), err

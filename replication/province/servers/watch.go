@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/replication/hub"
 )
@@ -48,15 +49,15 @@ func New(h *hub.Hub, machine func() Machine) *Watcher {
 
 // Run polls the nodes and executes membership changes until ctx is canceled.
 func (w *Watcher) Run(ctx context.Context) {
-	var changes sync.WaitGroup
+	var changes runner.Group
 	defer changes.Wait()
 	for {
-		w.Poll(ctx)
+		_ = runner.Do(func() error { w.Poll(ctx); return nil }) // a panic has its own check, and must not wait for a change to end
 		select {
 		case <-ctx.Done():
 			return
 		case o := <-w.orders:
-			changes.Go(func() { w.runChange(ctx, o) })
+			changes.Background(func() { w.runChange(ctx, o) })
 		case <-time.After(pollInterval):
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"sync"
 	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
@@ -24,10 +24,9 @@ const every = 2 * time.Second
 // Run replicates the stations' health and precomputes the month board until ctx is canceled. Every
 // node runs it.
 func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger) {
-	var jobs sync.WaitGroup
-	repeat := func(name string, title i18n.Text, job func() error) {
+	repeat := func(ctx context.Context, name string, title i18n.Text, job func() error) {
 		for said := ""; ctxtime.Sleep(ctx, every); {
-			err := job()
+			err := runner.Do(job)
 			if h.NoteJob(name, title, err); err != nil && ctx.Err() == nil && !errors.Is(err, hub.ErrOldNodes) && err.Error() != said {
 				said = err.Error()
 				log.Warn("a background job failed; retrying", "job", name, "err", err)
@@ -35,11 +34,11 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 		}
 	}
 	a := precomputer{h: h}
-	jobs.Go(func() {
-		repeat("health", i18n.Text{Vi: "Lưu tình trạng các trạm", En: "Storing station health"}, func() error { return ReplicateHealth(ctx, h, now()) })
+	stop := runner.Start(ctx, func(ctx context.Context) {
+		repeat(ctx, "health", i18n.Text{Vi: "Lưu tình trạng các trạm", En: "Storing station health"}, func() error { return ReplicateHealth(ctx, h, now()) })
 	})
-	repeat("months", i18n.Text{Vi: "Tính bảng báo cáo tháng", En: "Computing the month board"}, func() error { return a.step(ctx, DueMonth(now())) })
-	jobs.Wait()
+	defer stop()
+	repeat(ctx, "months", i18n.Text{Vi: "Tính bảng báo cáo tháng", En: "Computing the month board"}, func() error { return a.step(ctx, DueMonth(now())) })
 }
 
 // A precomputer caches what the month board shows for the month that is due: each register's report,

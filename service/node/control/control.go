@@ -22,6 +22,8 @@ import (
 
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/httpguard"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
@@ -54,8 +56,8 @@ func Serve(dir string, h http.Handler) (stop func(), err error) {
 	if err := vfs.WriteFileAtomic(vfs.OS, name, b, 0o600); err != nil {
 		return nil, err
 	}
-	srv := &http.Server{Handler: withToken(point.Token, h), ReadHeaderTimeout: 5 * time.Second, MaxHeaderBytes: 16 << 10}
-	go func() { _ = srv.Serve(l) }()
+	srv := &http.Server{Handler: withToken(point.Token, httpguard.Handler(h, WriteProblem)), ReadHeaderTimeout: 5 * time.Second, MaxHeaderBytes: 16 << 10}
+	runner.Go(func() { _ = srv.Serve(l) })
 	return func() {
 		_ = os.Remove(name)
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -296,11 +298,15 @@ func (t HandlerTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	pr, pw := io.Pipe()
 	w := &pipeWriter{pw: pw, header: make(http.Header), ready: make(chan struct{})}
-	go func() {
-		t.H.ServeHTTP(w, req)
+	runner.Go(func() {
+		err := runner.Do(func() error { t.H.ServeHTTP(w, req); return nil })
+		if err != nil && w.code == 0 {
+			WriteProblem(w, err)
+			err = nil
+		}
 		w.WriteHeader(http.StatusOK)
-		_ = pw.Close()
-	}()
+		_ = pw.CloseWithError(err) // a part of the output must not look complete
+	})
 	select {
 	case <-w.ready:
 	case <-req.Context().Done():

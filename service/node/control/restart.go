@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 )
@@ -37,14 +38,14 @@ func WithRestart(report *service.Reporter, h http.Handler, again chan<- struct{}
 func UntilStopped(ctx context.Context, report *service.Reporter) (context.Context, context.CancelFunc) {
 	ctx, stop := context.WithCancel(ctx)
 	if report != nil {
-		go func() {
+		runner.Go(func() {
 			select {
 			case <-report.Stopped():
 				report.Stopping()
 				stop()
 			case <-ctx.Done():
 			}
-		}()
+		})
 	}
 	return ctx, stop
 }

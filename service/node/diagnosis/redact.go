@@ -41,7 +41,7 @@ var (
 	// plainKey and plainField match the log attributes and JSON fields whose values no user has typed.
 	plainKey   = regexp.MustCompile(`^(time|level|part|page|version|sequence|bytes|size|free|reserve|records|offset)$`)
 	plainField = regexp.MustCompile(`^(unit|line|cause|sealed_keys|finalize|proven|kind|value|source|province|address|version|commit|build|go|system|` +
-		`os|arch|virtual|vendor|product|board|bios|model|firmware|device|bus|cache|file_system|verdict|key|what)$`)
+		`os|arch|virtual|vendor|product|board|bios|model|firmware|device|bus|cache|file_system|verdict|key|what|stack)$`)
 )
 
 // A Redactor removes personal data from texts.

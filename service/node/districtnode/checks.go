@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/localui/districtpages"
 	"tramxa/replication/district"
 	"tramxa/service/node/pc"
@@ -37,7 +38,7 @@ func (n *Node) Checks() check.List {
 				En: "The disk is full. No more files are accepted, and the stations keep their records."})
 		}
 	}
-	return slices.Concat(list, n.backupChecks(now), hardware, refusalChecks(st, now), n.jobs.Checks(), n.updates.Checks()).AsOf(now)
+	return slices.Concat(list, n.backupChecks(now), hardware, refusalChecks(st, now), n.jobs.Checks(), n.updates.Checks(), runner.Checks(n.Dir)).AsOf(now)
 }
 
 // refusalCheck is the name of the checks that repeat what the hub has said. They are not sent back to it.

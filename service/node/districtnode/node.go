@@ -9,12 +9,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/district"
@@ -81,7 +81,7 @@ type Node struct {
 	restarting atomic.Bool
 	stop       context.CancelCauseFunc
 	stopped    context.Context
-	running    sync.WaitGroup
+	running    runner.Group
 }
 
 // Open opens the district server in dir without serving it.

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
@@ -91,8 +92,8 @@ func (n *Node) Start(ctx context.Context, pages *httpserver.StationServer, out i
 		return hint.Wrap(fmt.Errorf("listen for stations: %w", err), "another program is using this address: stop it, or change the address in "+config.FileName)
 	}
 	n.StationsAddr = stations.Addr().String()
-	n.running.Go(func() {
-		if err := n.Serve(ctx, stations); err != nil {
+	n.running.Background(func() {
+		if err := runner.Do(func() error { return n.Serve(ctx, stations) }); err != nil {
 			n.stop(err)
 		}
 	})
@@ -113,13 +114,13 @@ func (n *Node) Start(ctx context.Context, pages *httpserver.StationServer, out i
 	}
 	n.o.Launcher.Ready()
 	for _, job := range []func(context.Context){n.Server.Run, n.releases.Run, n.maintainStaff, n.watchMachine, n.reportHealth, n.runUpdates} {
-		n.running.Go(func() { job(ctx) })
+		n.running.Loop(ctx, job)
 	}
 	return nil
 }
 
 func (n *Node) onStop(fn func()) {
-	n.running.Go(func() {
+	n.running.Background(func() {
 		<-n.stopped.Done()
 		fn()
 	})
@@ -150,7 +151,7 @@ func (n *Node) watchMachine(ctx context.Context) {
 	if n.o.PC == nil {
 		return
 	}
-	n.running.Go(func() { _ = n.probe.Run(ctx) })
+	defer runner.Start(ctx, func(ctx context.Context) { _ = n.probe.Run(ctx) })()
 	n.o.PC.RecordStart(n.newClock().Floor())
 	if c, ok := n.Checks().Find("backup"); ok && c.Result == check.Unknown {
 		n.jobs.RunNow(ctx, verifyJob)
@@ -161,7 +162,8 @@ func (n *Node) watchMachine(ctx context.Context) {
 // reportHealth tells the launcher that the server responds. A broken uplink counts as healthy, because a
 // restart would not help.
 func (n *Node) reportHealth(ctx context.Context) {
-	probes := []service.Probe{{Name: "page", Check: httpserver.HealthCheck(n.PageAddr)}, {Name: "district", Check: n.checkHealth}}
+	probes := []service.Probe{{Name: "page", Check: httpserver.HealthCheck(n.PageAddr)}, {Name: "district", Check: n.checkHealth},
+		{Name: "jobs", Check: runner.TrialProbe(n.o.Launcher.Trial)}}
 	n.o.Launcher.Health(ctx, probes, service.HealthOptions{Log: n.o.Log.For("health", n.Dir)})
 }
 

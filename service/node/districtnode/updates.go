@@ -38,7 +38,7 @@ func (n *Node) runUpdates(ctx context.Context) {
 	if n.updates == nil {
 		return
 	}
-	n.running.Go(func() { // fails while a version is on trial
+	n.running.Loop(ctx, func(ctx context.Context) { // fails while a version is on trial
 		for n.slots.Finalize(firstLevel) != nil && ctxtime.Sleep(ctx, time.Minute) {
 		}
 	})

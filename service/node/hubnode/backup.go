@@ -16,6 +16,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
@@ -166,7 +167,11 @@ func (h *backupRunner) track(place string, do func() (*hubbackup.Backup, error))
 		return nil, hint.New("a backup is already running", "wait until it is finished")
 	}
 	defer h.running.Unlock()
-	c, err := do()
+	var c *hubbackup.Backup
+	err := runner.Do(func() (err error) {
+		c, err = do()
+		return err
+	})
 	h.audit(place, c, err)
 	h.mu.Lock()
 	if h.failed == nil {
@@ -274,7 +279,7 @@ func (n *Node) RunJobs(ctx context.Context) {
 	if len(h.folders()) > 0 || n.setup.Guided() { // the setup may add a folder
 		s.Jobs = append(s.Jobs, h.Job())
 	}
-	go h.compareDisks()
+	runner.Go(h.compareDisks)
 	h.jobs.Store(&s)
 	h.refresh()
 	_ = s.Run(ctx) // only returns ctx's error

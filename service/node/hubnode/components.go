@@ -2,9 +2,9 @@ package hubnode
 
 import (
 	"context"
-	"sync"
 
 	"tramxa/appliance/lib/evidence"
+	"tramxa/appliance/lib/runner"
 	"tramxa/localui/hubpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -19,7 +19,7 @@ type components struct {
 	pages    hubpages.Options
 	requests map[string]control.HandlerFunc
 	jobs     []func(context.Context)
-	running  sync.WaitGroup
+	running  runner.Group
 }
 
 // startComponents opens all features and runs their jobs until ctx is done.
@@ -31,7 +31,7 @@ func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logge
 		open(w)
 	}
 	for _, job := range w.jobs {
-		w.running.Go(func() { job(ctx) })
+		w.running.Loop(ctx, job)
 	}
 }
 

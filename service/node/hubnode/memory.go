@@ -5,6 +5,8 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
+
+	"tramxa/appliance/lib/runner"
 )
 
 // blockCache is the size of the state's cache of decompressed blocks. Scans fill a cache of any size, and the
@@ -23,7 +25,7 @@ func TuneGC() {
 	}
 	percent := gcPercent(0)
 	debug.SetGCPercent(percent)
-	go func() {
+	runner.Go(func() {
 		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 		for range time.Tick(time.Second) {
 			metrics.Read(live)
@@ -32,7 +34,7 @@ func TuneGC() {
 				debug.SetGCPercent(p)
 			}
 		}
-	}()
+	})
 }
 
 // gcPercent returns GOGC for a live heap of the given size. The lower limit bounds the collector's CPU time.

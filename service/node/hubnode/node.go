@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/batch"
 	"tramxa/replication/enrolment"
@@ -117,7 +118,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	for _, p := range c.Peers {
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}
-	go batch.TrainModel() // so that the first station does not wait for it
+	runner.Go(batch.TrainModel) // so that the first station does not wait for it
 	pages := new(atomic.Pointer[Pages])
 	var slots hub.Slots
 	if s, err := config.OpenSlots(dir); err != nil {
@@ -172,8 +173,8 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 		diverged: h.Diverged, StateProblem: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Error) }}
 	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, Districts: relay, links: links, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
 	n.startComponents(serve, dir, log)
-	n.components.running.Go(func() { n.watchLevels(serve, lh) })
-	go func() { n.served <- lh.Serve(serve, h.LinkListener(links)) }()
+	n.components.running.Loop(serve, func(ctx context.Context) { n.watchLevels(ctx, lh) })
+	runner.Go(func() { n.served <- runner.Do(func() error { return lh.Serve(serve, h.LinkListener(links)) }) })
 	return n, nil
 }
 

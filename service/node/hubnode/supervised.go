@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/httpserver"
@@ -24,12 +25,12 @@ const openTimeout = 30 * time.Minute
 func (l Supervision) ReportStartup(ctx context.Context) (opened func()) {
 	ctx, opened = context.WithTimeout(ctx, openTimeout)
 	began := time.Now()
-	go func() {
+	runner.Go(func() {
 		for ctx.Err() == nil {
 			l.Report.Starting(fmt.Sprintf("opening the hub node for %s", time.Since(began).Round(time.Second)))
 			ctxtime.Sleep(ctx, 15*time.Second)
 		}
-	}()
+	})
 	return opened
 }
 
@@ -40,6 +41,7 @@ func (l Supervision) Serve(ctx context.Context, n *Node, page string, log cliout
 	probes := []service.Probe{
 		{Name: "page", Check: httpserver.HealthCheck(page)},
 		{Name: "state", Check: func(context.Context) error { _, err := n.Stations(); return err }},
+		{Name: "jobs", Check: runner.TrialProbe(l.Report.Trial)},
 	}
 	l.Report.Health(ctx, probes, service.HealthOptions{Log: log.For("health", n.Config.ID)})
 }

@@ -3,10 +3,12 @@ package nationnode
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/control"
 	"tramxa/service/node/op"
@@ -34,7 +36,7 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 
 // Checks returns the server's failed jobs and the problems of its certificate.
 func (n *Node) Checks() check.List {
-	list := append(n.scheduler.Checks(), n.failures.Checks()...)
+	list := slices.Concat(n.scheduler.Checks(), n.failures.Checks(), runner.Checks(n.dir))
 	for _, site := range n.sites() {
 		if len(site.Faults) > 0 {
 			c := check.Check{Name: "certificate", Subject: site.Kind, Title: i18n.Text{Vi: "Chứng thư", En: "Certificate"}}

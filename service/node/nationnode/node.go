@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/recurring"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/nation"
@@ -58,9 +58,9 @@ type Node struct {
 	office      *tlssite.Site // nil if the pages are served on this machine only
 	stopJobs    context.CancelFunc
 	stopControl func()
-	jobs        sync.WaitGroup
+	jobs        runner.Group
 	scheduler   *schedule.Scheduler
-	failures    recurring.Failures
+	failures    runner.Failures
 }
 
 // Open opens the server in dir without connecting to PostgreSQL or serving anything.
@@ -124,7 +124,7 @@ func (n *Node) Start(ctx context.Context, out io.Writer) (err error) {
 	}
 	ctx, n.stopJobs = context.WithCancel(context.WithoutCancel(ctx))
 	for _, job := range []func(context.Context){n.watch, n.preload, n.maintainStaff, n.matchOnRequest, n.matchNightly} {
-		n.jobs.Go(func() { job(ctx) })
+		n.jobs.Loop(ctx, job)
 	}
 	fmt.Fprintf(out, "national server: database %s, pages at http://%s\n", n.Store.Location, n.Addr)
 	if down != nil || n.Staff.Empty() { // the code is useless once an account exists

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/spare"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/config"
@@ -92,13 +93,13 @@ func (p *WriteProbe) test(ctx context.Context, write bool) (started bool) {
 	p.mu.Lock()
 	if started = p.running == nil; started {
 		p.running, p.started = make(chan struct{}), time.Now()
-		go func() {
-			err := p.try(write)
+		runner.Go(func() {
+			err := runner.Do(func() error { return p.try(write) })
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			close(p.running)
 			p.running, p.ended, p.err, p.failing = nil, time.Now(), err, err != nil
-		}()
+		})
 	}
 	done, left := p.running, probeTimeout-time.Since(p.started)
 	p.mu.Unlock()

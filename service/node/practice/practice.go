@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -58,10 +59,10 @@ type Commune struct {
 
 	mu      sync.Mutex
 	Current *book
-	closing chan struct{}  // closed once the previous commune is closed; nil if none is closing
-	Resets  sync.WaitGroup // old communes that are being closed
-	leaving []string       // their directories
-	stopped bool           // the station is stopping, so the commune must not be opened
+	closing chan struct{} // closed once the previous commune is closed; nil if none is closing
+	Resets  runner.Group  // old communes that are being closed
+	leaving []string      // their directories
+	stopped bool          // the station is stopping, so the commune must not be opened
 }
 
 // book is one instance of the practice commune. Reset replaces it.
@@ -94,7 +95,7 @@ func (b *book) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/live" { // a websocket, while the tab is open
 		ctx, cancel := context.WithCancel(r.Context())
 		defer cancel()
-		defer context.AfterFunc(b.closing, cancel)()
+		defer runner.OnDone(b.closing, cancel)()
 		b.live(w, r.WithContext(ctx))
 		return
 	}
@@ -311,7 +312,7 @@ func (p *Commune) Reset(ctx context.Context) error {
 	p.Current = b
 	if old != nil {
 		p.leaving = append(p.leaving, old.Dir)
-		p.Resets.Go(func() { // waits for running requests, which may include this one
+		p.Resets.Background(func() { // waits for running requests, which may include this one
 			if err := errors.Join(old.close(), os.RemoveAll(old.Dir)); err != nil {
 				p.Log.For("practice", old.Dir).Warn("cannot remove the old practice commune", "error", err)
 			}

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/store"
 	"tramxa/localui/repairpages"
 	"tramxa/replication/docstore"
@@ -158,7 +159,7 @@ func (o Options) wait(ctx context.Context, pages *httpserver.StationServer, caus
 	fmt.Fprintf(o.Out, "pages: http://%s\ncannot open: the page on this machine says what to do\n", pages.Page)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	go o.reportFailing(ctx, cause)
+	runner.Go(func() { o.reportFailing(ctx, cause) })
 	idle := time.NewTimer(Unattended)
 	defer idle.Stop()
 	for {
@@ -175,10 +176,10 @@ func (o Options) wait(ctx context.Context, pages *httpserver.StationServer, caus
 		case r := <-site.Requests:
 			var failed error
 			if do := f.repairs[r.Action]; do != nil {
-				failed = do(ctx, r.Input)
+				failed = runner.Do(func() error { return do(ctx, r.Input) })
 				o.Log.Warn("a repair was run from the page", "repair", r.Action, "error", failed)
 			}
-			err := o.Try(ctx)
+			err := runner.Do(func() error { return o.Try(ctx) })
 			// Serve waits for a login, and repairs a lost tail.
 			if err == nil || errors.Is(err, store.ErrKeysLocked) || errors.Is(err, store.ErrLostTail) && !errors.Is(cause, journal.ErrDamaged) {
 				return nil

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/runner"
 )
 
 // A backup is verified by restoring it, unencrypted, into a temporary folder. A killed process
@@ -26,7 +28,7 @@ func NewVerifyDir(temp string) (work string, done func(), err error) {
 		sweepVerify(temp, info.ModTime())
 	}
 	over := make(chan struct{})
-	go func() {
+	runner.Go(func() {
 		tick := time.NewTicker(verifyTouchInterval)
 		defer tick.Stop()
 		for {
@@ -37,7 +39,7 @@ func NewVerifyDir(temp string) (work string, done func(), err error) {
 				_ = os.Chtimes(work, now, now) // keep it from looking abandoned
 			}
 		}
-	}()
+	})
 	return work, func() {
 		close(over)
 		_ = os.RemoveAll(work) // on failure, a later sweep removes it

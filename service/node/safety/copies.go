@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -92,12 +93,12 @@ func (m *Monitor) readCopies(ctx context.Context, all bool) {
 		return
 	}
 	done := make(chan struct{})
-	go func() {
+	runner.Go(func() {
 		defer func() { <-m.probing; close(done) }()
 		if list := m.findCopies(ctx, all); ctx.Err() == nil {
 			m.update(func(r *results) { r.Copies = list })
 		}
-	}()
+	})
 	select {
 	case <-done:
 	case <-ctx.Done():

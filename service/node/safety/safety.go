@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -162,9 +163,7 @@ func (m *Monitor) Refresh(ctx context.Context) {
 // Watch keeps the results current until ctx is done. It reads the book first, which may have been damaged while
 // the station was stopped. It calls recovered whenever a damaged book is intact again.
 func (m *Monitor) Watch(ctx context.Context, recovered func()) {
-	var copies sync.WaitGroup
-	defer copies.Wait()
-	copies.Go(func() { m.watchCopies(ctx) })
+	defer runner.Start(ctx, m.watchCopies)()
 	damaged := func() bool { r := m.get(); return r.JournalError != "" || r.FilesDamaged }
 	for first, was := true, damaged(); first || ctxtime.Sleep(ctx, pollEvery); first = false {
 		if first || m.stale(m.get().JournalAt) {

@@ -24,6 +24,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
@@ -143,7 +144,9 @@ func (f *Wizard) serve(ctx context.Context) error {
 	f.Report.Ready()
 	healthy, unwell := context.WithCancel(ctx)
 	defer unwell()
-	go f.Report.Health(healthy, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(f.server.Page)}}, service.HealthOptions{Log: f.Log.For("health", f.Dir)})
+	runner.Go(func() {
+		f.Report.Health(healthy, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(f.server.Page)}}, service.HealthOptions{Log: f.Log.For("health", f.Dir)})
+	})
 	select {
 	case <-ctx.Done():
 	case <-again:

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/lib/runner"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/stationstatus"
@@ -34,7 +34,11 @@ func (n *Node) Checks() check.List {
 		return n.collectChecks()
 	}
 	done := make(chan check.List, 1)
-	go func() { done <- n.collectChecks() }()
+	runner.Go(func() {
+		if runner.Do(func() error { done <- n.collectChecks(); return nil }) != nil {
+			done <- runner.Checks(n.Dir)
+		}
+	})
 	select {
 	case list := <-done:
 		return list
@@ -65,6 +69,7 @@ func (n *Node) collectChecks() check.List {
 		n.UpdateChecks(),
 		n.jobs().Checks(),
 		n.loopChecks(),
+		runner.Checks(n.Dir),
 	).AsOf(n.now())
 }
 
@@ -82,7 +87,7 @@ func (n *Node) RunChecks(ctx context.Context) {
 	n.runSafetyChecks(ctx)
 	n.report(sizeLoop, n.measureSize(ctx))
 	for _, c := range n.jobs().Checks() {
-		n.jobs().RunNow(ctx, strings.TrimPrefix(c.Name, schedule.CheckPrefix))
+		n.jobs().RunNow(ctx, strings.TrimPrefix(c.Name, runner.CheckPrefix))
 	}
 	n.retryLoops(ctx)
 	brief, cancel := context.WithTimeout(ctx, checkTimeout) // a dead connection must not hold up the results

@@ -10,7 +10,7 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/crcjson"
-	"tramxa/appliance/lib/recurring"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -22,8 +22,8 @@ type checkState struct {
 	mu      sync.Mutex // orders the updates
 	current atomic.Pointer[storedChecks]
 
-	failures recurring.Failures // of the loops
-	replayed atomic.Bool        // the Replayer's list is complete
+	failures runner.Failures // of the loops
+	replayed atomic.Bool     // the Replayer's list is complete
 }
 
 // storedChecks is the format of a checkState's files.

@@ -56,6 +56,7 @@ func (n *Node) fileChecks(force bool) check.List {
 		s.mu.Lock()
 	}
 	if force || time.Since(last.read) >= fileInterval && s.mu.TryLock() { // the key's drive may hang
+		defer s.mu.Unlock()
 		if last == nil {
 			if s.rollback = n.rollbackChecks(now); !n.Serving() {
 				n.report(sizeLoop, n.measureSize(context.Background()))
@@ -63,7 +64,6 @@ func (n *Node) fileChecks(force bool) check.List {
 		}
 		last = &fileResults{slices.Concat(n.startChecks(now), n.bookChecks(now), n.certificateChecks(), s.rollback), time.Now()}
 		s.last.Store(last)
-		s.mu.Unlock()
 	}
 	list := slices.Clone(last.list)
 	for i, c := range list {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/replicationtest"
@@ -68,7 +68,7 @@ func TestEachFailedJobReachesTheFleetPage(t *testing.T) {
 		}
 		failing = j.Name
 		jobs.RunNow(ctx, j.Name)
-		if got := badOnPage(head("/")); !slices.Contains(got, schedule.CheckPrefix+j.Name) {
+		if got := badOnPage(head("/")); !slices.Contains(got, runner.CheckPrefix+j.Name) {
 			t.Errorf("got %q at home, want job %s", got, j.Name)
 		}
 		eventually(t, "job "+j.Name+" on the fleet page", shown)

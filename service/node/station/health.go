@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync/atomic"
 
+	"tramxa/appliance/lib/runner"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/httpserver"
@@ -18,7 +19,7 @@ func (n *Node) health(ctx context.Context) error {
 		{Name: "station", Check: n.CheckHealth},
 	}
 	if n.Launcher.Trial() {
-		probes = append(probes, service.Probe{Name: "trial", Check: n.trial()})
+		probes = append(probes, service.Probe{Name: "trial", Check: n.trial()}, service.Probe{Name: "jobs", Check: runner.TrialProbe(n.Launcher.Trial)})
 	}
 	n.Launcher.Health(ctx, probes, service.HealthOptions{Log: n.log.For("health", n.Dir)})
 	return ctx.Err()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 )
 
@@ -34,7 +35,7 @@ func (n *Node) scheduler() *schedule.Scheduler {
 			Run: func(ctx context.Context) error { n.retryLoops(ctx); return nil }})
 	} else {
 		for _, c := range schedule.StoredChecks(n.Dir) { // keep the failures of the jobs that only a running station has
-			name := strings.TrimPrefix(c.Name, schedule.CheckPrefix)
+			name := strings.TrimPrefix(c.Name, runner.CheckPrefix)
 			if !slices.ContainsFunc(jobs, func(j schedule.Job) bool { return j.Name == name }) {
 				jobs = append(jobs, schedule.Job{Name: name, Title: c.Title, Run: func(context.Context) error { return schedule.ErrPostponed }})
 			}

@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/evidence"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/volatile"
 	"tramxa/appliance/store"
 	"tramxa/localui"
@@ -101,7 +102,7 @@ func (r *Process) serveLocked(ctx context.Context, l *keylock.Lock, d *httpserve
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if slots, _ := config.OpenSlots(r.Dir); slots != nil {
-		go updater.ConfirmRootWhileLocked(ctx, slots, httpserver.HealthCheck(d.Page))
+		runner.Go(func() { updater.ConfirmRootWhileLocked(ctx, slots, httpserver.HealthCheck(d.Page)) })
 	}
 	for keylock.Admit(r.Dir, c.Key) != nil {
 		if r.Report.Trial() {

@@ -6,7 +6,7 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/store"
 	"tramxa/service/node/finalize"
 	"tramxa/service/node/phonemail"
@@ -57,7 +57,7 @@ func (n *Node) loops() []loop {
 
 // loopFailure returns the check of the named loop, if its last attempt has failed.
 func (n *Node) loopFailure(name string) (_ check.Check, failed bool) {
-	return n.checked.failures.Checks().Find(schedule.CheckPrefix + name)
+	return n.checked.failures.Checks().Find(runner.CheckPrefix + name)
 }
 
 // report records the result of a loop's attempt. Stopping and rebuilding change nothing.

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"io"
 	"math"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -89,10 +89,8 @@ func (c *Maintenance) targets() []backups.Target {
 // Run installs updates and makes the requested backups until ctx is done. It waits for a running
 // backup, so that the store is not closed during one.
 func (c *Maintenance) Run(ctx context.Context) error {
-	var updating sync.WaitGroup
-	defer updating.Wait()
 	if c.updates != nil {
-		updating.Go(func() { _ = c.updates.Run(ctx) }) // only returns ctx's error
+		defer runner.Start(ctx, func(ctx context.Context) { _ = c.updates.Run(ctx) })() // only returns ctx's error
 	}
 	for {
 		select {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
@@ -122,5 +123,6 @@ func (n *Node) writeBundle(ctx context.Context, w io.Writer, limit int) error {
 	}
 	status.Checks, status.Requests = nil, nil // requests name operators
 	return n.redactor(ctx).WriteBundle(w, limit, n.Config, n.recent, diagnosis.Part{Name: "status.json", Value: status},
-		diagnosis.Part{Name: "checks.json", Value: checks}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()})
+		diagnosis.Part{Name: "checks.json", Value: checks}, diagnosis.Part{Name: "care.json", Value: n.Maintenance.report()},
+		diagnosis.Part{Name: runner.FileName, Value: runner.Panics(n.Dir)})
 }

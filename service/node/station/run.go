@@ -10,11 +10,11 @@ import (
 	"net/http"
 	"os"
 	"runtime/debug"
-	"sync"
 	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/store"
 	"tramxa/service"
 	"tramxa/service/installdir"
@@ -153,11 +153,11 @@ func (r *Process) keepAlive(ctx context.Context, d *httpserver.StationServer) (o
 	}
 	ctx, stop := context.WithTimeout(ctx, openTimeout)
 	done := make(chan struct{})
-	go func() {
+	runner.Go(func() {
 		defer close(done)
 		o := service.HealthOptions{Rounds: math.MaxInt, Log: r.Log.For("health", r.Dir)} // only an open station passes a trial
 		r.Report.Health(ctx, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(d.Page)}}, o)
-	}()
+	})
 	return func() { stop(); <-done }
 }
 
@@ -240,9 +240,9 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	if n.canRejoin {
 		parts = append(parts, n.watchBehind, n.watchKeys, n.watchDamage, n.Replayer.Run, n.Replayer.Watch)
 	}
-	var running sync.WaitGroup
+	var running runner.Group
 	for _, part := range parts {
-		running.Go(func() {
+		running.Loop(ctx, func(ctx context.Context) {
 			if err := part(ctx); err != nil && ctx.Err() == nil {
 				stop(err)
 			}

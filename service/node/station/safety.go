@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -92,7 +93,7 @@ func (n *Node) watchSafety(ctx context.Context) error {
 		}
 	}
 	n.safety.Watch(ctx, func() {
-		if name := n.NightlyJob().Name; slices.ContainsFunc(n.jobs().Checks(), func(c check.Check) bool { return c.Name == schedule.CheckPrefix+name }) {
+		if name := n.NightlyJob().Name; slices.ContainsFunc(n.jobs().Checks(), func(c check.Check) bool { return c.Name == runner.CheckPrefix+name }) {
 			n.jobs().RunNow(ctx, name)
 		}
 		if n.Maintenance != nil && slices.ContainsFunc(n.backupStatus().Places, func(p backups.TargetStatus) bool { return p.Problem == backups.SourceDamaged }) {

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/replay"
@@ -98,13 +99,13 @@ var listTimeout = 30 * time.Second
 func Own(g journal.Genesis, places []backups.Target, log cliout.Logger) (list []backups.Backup) {
 	for _, t := range places {
 		listed := make(chan []backups.Backup, 1)
-		go func() {
+		runner.Go(func() {
 			found, _, err := backups.List(nil, filepath.Join(t.Dir, backups.FolderName(g.Origin.Station, g.Key)))
 			if err != nil {
 				log.Warn("cannot read a backup folder", "place", t.Dir, "error", err)
 			}
 			listed <- found
-		}()
+		})
 		select {
 		case found := <-listed:
 			list = append(list, found...)

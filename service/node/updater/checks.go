@@ -10,7 +10,7 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/district"
 	"tramxa/replication/link"
 	"tramxa/service/update"
@@ -46,7 +46,7 @@ func (u *Updater) Checks() (list check.List) {
 	}
 	for _, step := range []string{stepInstall, stepConfirm, stepQuery, stepReport, stepUSB} {
 		if f, ok := s.Failures[step]; ok {
-			c := check.Check{Name: schedule.CheckPrefix + "update", Link: "/ky-thuat", Title: i18n.Text{Vi: "Tự cập nhật", En: "Automatic updates"},
+			c := check.Check{Name: runner.CheckPrefix + "update", Link: "/ky-thuat", Title: i18n.Text{Vi: "Tự cập nhật", En: "Automatic updates"},
 				Detail: i18n.Text{Vi: f.Error, En: f.Error},
 				Remedy: i18n.Text{Vi: "Bấm Tìm bản mới. Nếu mai vẫn còn, báo kỹ thuật viên.", En: "Check for a new version. If this remains tomorrow, call the technician."}}
 			return append(list, c.Failed(f.At, i18n.Text{Vi: "Lần chạy gần nhất bị lỗi.", En: "The last run failed."}))

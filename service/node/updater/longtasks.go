@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 )
 
 // TaskTimeout limits how long a long-running task can delay a restart, counted from the task's start,
@@ -120,7 +121,7 @@ func (l *LongTasks) due() (restart func(left []string), left []string) {
 		wait = max(wait, l.remaining(w))
 	}
 	if wait > 0 {
-		l.wake = time.AfterFunc(wait, l.restartIfDue)
+		l.wake = runner.AfterFunc(wait, l.restartIfDue)
 		return nil, nil
 	}
 	restart, l.restart, l.going = l.restart, nil, true

@@ -3,7 +3,8 @@ package updater
 import (
 	"context"
 	"errors"
-	"sync"
+
+	"tramxa/appliance/lib/runner"
 )
 
 // A Runner runs the pages' background jobs while the station is serving.
@@ -35,13 +36,13 @@ func (e *Runner) Begin(name string, fn func(context.Context)) error {
 
 // Run runs jobs until ctx is done, and then waits for those in progress.
 func (e *Runner) Run(ctx context.Context) error {
-	var under sync.WaitGroup
+	var under runner.Group
 	defer under.Wait()
 	defer close(e.over)
 	for {
 		select {
 		case fn := <-e.jobs:
-			under.Go(func() { fn(ctx) })
+			under.Background(func() { fn(ctx) })
 		case <-ctx.Done():
 			return ctx.Err()
 		}

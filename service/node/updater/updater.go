@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 	"tramxa/service"
@@ -101,9 +102,7 @@ func (u *Updater) request() {
 
 // Run checks for and installs updates until ctx is done. Failures appear in Checks and are retried later.
 func (u *Updater) Run(ctx context.Context) error {
-	var root sync.WaitGroup
-	defer root.Wait()
-	root.Go(func() { u.confirmRoot(ctx) })
+	defer runner.Start(ctx, u.confirmRoot)()
 	tick := time.NewTicker(updateFirst)
 	defer tick.Stop()
 	var asked time.Time

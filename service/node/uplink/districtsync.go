@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/district"
 	"tramxa/replication/identity"
 	"tramxa/replication/spoke"
@@ -21,7 +21,7 @@ type districtSync struct {
 	u       *Uplink
 	hubDown func() bool // for a station that is not running
 	stop    context.CancelFunc
-	running sync.WaitGroup
+	running runner.Group
 }
 
 func (s *districtSync) assigned() bool {
@@ -53,7 +53,7 @@ func (s *districtSync) link(ctx context.Context) (*spoke.DistrictLink, error) {
 	ctx, s.stop = context.WithCancel(ctx)
 	d.set(l, nil)
 	l.SyncNow()
-	s.running.Go(func() { l.Run(ctx) })
+	s.running.Loop(ctx, l.Run)
 	return l, nil
 }
 

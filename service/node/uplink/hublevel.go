@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/config"
 )
@@ -98,9 +99,7 @@ func (u *Uplink) AskHub(ctx context.Context) {
 			u.log.Warn("cannot query the hub's data level", "error", err)
 			return
 		}
-		ended := make(chan struct{})
-		go func() { defer close(ended); _ = sp.Run(ctx) }()
-		defer func() { cancel(); <-ended }()
+		defer runner.Start(ctx, func(ctx context.Context) { _ = sp.Run(ctx) })()
 		current = func() *spoke.Spoke { return sp }
 	}
 	via := &districtSync{u: u, hubDown: func() bool { return current() == nil || current().Status().Failing() }}

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
@@ -76,15 +77,11 @@ func (u *Uplink) sync(ctx context.Context) (*SyncResult, error) {
 		if len(u.Config.Hub) == 0 {
 			return nil, cliout.Usagef("this station has no hub: put it into %s", config.FileName)
 		}
-		ctx, stop := context.WithCancel(ctx)
-		defer stop()
 		var err error
 		if sp, err = u.newSpoke(); err != nil {
 			return nil, err
 		}
-		ended := make(chan struct{})
-		go func() { defer close(ended); _ = sp.Run(ctx) }()
-		defer func() { stop(); <-ended }() // let it save its state before the station closes
+		defer runner.Start(ctx, func(ctx context.Context) { _ = sp.Run(ctx) })() // let it save its state before the station closes
 	}
 	asked := time.Now()
 	flushed := u.flushFiles()

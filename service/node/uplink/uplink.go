@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/recovery/replay"
 	"tramxa/replication/courier"
 	"tramxa/replication/health"
@@ -137,13 +138,13 @@ func (u *Uplink) exchange(ctx context.Context) error {
 	u.conn.mu.Lock()
 	u.conn.reconnecting = turned
 	u.conn.mu.Unlock()
-	go func() {
+	runner.Go(func() {
 		select {
 		case <-turned:
 			stop()
 		case <-ctx.Done():
 		}
-	}()
+	})
 	sp, err := u.newSpoke()
 	if err != nil {
 		return err

@@ -1,6 +1,4 @@
-// Package recurring turns the errors of background loops into checks. It stores nothing: a process
-// whose loops do not run right after a start stores the checks itself, and restores them.
-package recurring
+package runner
 
 import (
 	"context"
@@ -13,10 +11,13 @@ import (
 
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/schedule"
 )
 
-// Failures holds the last error of each failing job. The zero value is ready, and safe for concurrent use.
+// CheckPrefix and a job's name form the name of the job's check.
+const CheckPrefix = "job."
+
+// Failures holds the last error of each failing job. It stores nothing: a process whose loops do not run right
+// after a start stores the checks itself, and restores them. The zero value is ready, and safe for concurrent use.
 type Failures struct {
 	mu   sync.Mutex
 	jobs map[string]check.Check
@@ -32,7 +33,7 @@ func (f *Failures) Note(name string, title i18n.Text, err error) {
 	if err == nil {
 		delete(f.jobs, name)
 	} else if !errors.Is(err, context.Canceled) {
-		c := check.Check{Name: schedule.CheckPrefix + name, Title: title, Detail: i18n.Sprintf("%.400s", "%.400s", err.Error()),
+		c := check.Check{Name: CheckPrefix + name, Title: title, Detail: i18n.Sprintf("%.400s", "%.400s", err.Error()),
 			Remedy: i18n.Text{Vi: "Máy sẽ tự làm lại. Nếu vẫn còn, báo kỹ thuật viên.", En: "The program tries again. If this remains, call the technician."}}
 		f.jobs[name] = c.Failed(time.Now(), i18n.Text{Vi: "Lần chạy gần nhất bị lỗi.", En: "The last run failed."})
 	}
@@ -44,7 +45,7 @@ func (f *Failures) Restore(list check.List) {
 	defer f.mu.Unlock()
 	f.jobs = map[string]check.Check{}
 	for _, c := range list {
-		f.jobs[strings.TrimPrefix(c.Name, schedule.CheckPrefix)] = c
+		f.jobs[strings.TrimPrefix(c.Name, CheckPrefix)] = c
 	}
 }
 
