@@ -54,8 +54,6 @@ type Options struct {
 	Now  func() time.Time // nil: time.Now; used only to measure durations
 	// Spare keeps the second copy of the file up to date; see the function Spare.
 	Spare bool
-	// Cheap selects fast, insecure password hashing, for tests only.
-	Cheap bool
 }
 
 const fileVersion = 1
@@ -114,9 +112,6 @@ func Open(o Options) (*Auth, error) {
 	a := &Auth{fs: o.FS, name: o.File, spare: o.Spare, now: o.Now, hasher: newHasher(), cost: defaultCost,
 		file:     file{Version: fileVersion},
 		sessions: make(map[sessionKey]*Session), failures: make(map[string]failure)}
-	if o.Cheap {
-		a.cost = cheapCost
-	}
 	b, err := vfs.ReadFile(o.FS, o.File, maxFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return a, a.skip(newDevices)

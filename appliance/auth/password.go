@@ -9,6 +9,8 @@ import (
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
+
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // The minimum and maximum length of a password, in runes after NFC normalization.
@@ -35,6 +37,13 @@ var defaultCost = cost{Time: 3, Memory: 32 << 10, Threads: 1}
 
 // cheapCost is the minimum that argon2id accepts.
 var cheapCost = cost{Time: 1, Memory: 8, Threads: 1}
+
+// UseCheapHashes makes the hashes of new passwords and recovery codes fast and weak in the whole process.
+// Only tests and the simulator call it, before they start a node. Stored hashes keep their cost.
+func UseCheapHashes() {
+	defaultCost = cheapCost
+	aesgcm.DefaultCost = aesgcm.Cost{Time: cheapCost.Time, Memory: cheapCost.Memory}
+}
 
 // hasher computes one hash at a time, so that concurrent logins cannot exhaust a small PC's memory.
 type hasher struct{ turn chan struct{} }

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // childDir names the environment variable that makes the test binary append to that journal
@@ -48,7 +49,7 @@ func TestKilledProcessKeepsAcknowledgedGroups(t *testing.T) {
 	} else {
 		t.Logf("%d kills; TRAMXA_LONG=1 makes 100", kills)
 	}
-	o := options(nil, filepath.Join(t.TempDir(), "j"))
+	o := options(nil, filepath.Join(testenv.DiskDir(t), "j"))
 	create(t, o)
 	for i := range kills {
 		said := killAfter(t, o.Dir, 20+i*13%50)

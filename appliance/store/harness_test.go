@@ -26,7 +26,12 @@ func fixedNow() time.Time { return epochStart }
 // onDisk makes a station in a temporary directory of the real file system.
 func onDisk(t testing.TB) store.Options {
 	t.Helper()
-	root := t.TempDir()
+	return inDir(t, t.TempDir())
+}
+
+// inDir makes a station below root.
+func inDir(t testing.TB, root string) store.Options {
+	t.Helper()
 	o := store.Options{
 		Dir: filepath.Join(root, "station"), KeyFile: filepath.Join(root, "keys", "station.key"),
 		Reserve: 1, Ballast: -1, Now: fixedNow,

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // TestKillKeepsAcknowledgedCommands kills a real process under load at random moments,
@@ -24,7 +25,7 @@ func TestKillKeepsAcknowledgedCommands(t *testing.T) {
 	} else {
 		t.Logf("%d kills; TRAMXA_LONG=1 makes 200", kills)
 	}
-	o := onDisk(t)
+	o := inDir(t, testenv.DiskDir(t))
 	rng := rand.New(rand.NewPCG(3, 4))
 	last := make(map[uint32]uint64)
 	early := 0

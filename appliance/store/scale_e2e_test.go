@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // TestACommuneStartsQuickly prints how long a station of 30,000 persons (3,000 in a short run)
@@ -23,7 +24,7 @@ func TestACommuneStartsQuickly(t *testing.T) {
 	if long() {
 		persons = 30_000
 	}
-	o := onDisk(t)
+	o := inDir(t, testenv.DiskDir(t))
 	o.Log = nil
 	s := open(t, o)
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 12})

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // wardMemory is what a station of the largest ward may have resident, file pages
@@ -29,7 +30,7 @@ func TestAWardWorksInHalfAGigabyte(t *testing.T) {
 	if long() {
 		persons = 150_000
 	}
-	o := onDisk(t)
+	o := inDir(t, testenv.DiskDir(t))
 	makeWard(t, o, persons)
 	cmd := exec.Command(os.Args[0], "-test.run=^$")
 	cmd.Env = append(os.Environ(), childWard+"="+o.Dir, childKeys+"="+o.KeyFile, "GOMEMLIMIT=128MiB", "GOGC=50")

@@ -185,7 +185,7 @@ func (n *damagedNode) createFirstAccount(password string) {
 // setCheapPassword sets the password of a stopped station's first user, with a hash that is fast to check.
 func setCheapPassword(t *testing.T, dir, password string, withCopy bool) {
 	t.Helper()
-	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile), Cheap: true, Spare: withCopy})
+	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile), Spare: withCopy})
 	noError(t, err)
 	noError(t, a.SetPassword(t.Context(), 1, "lan", password))
 }

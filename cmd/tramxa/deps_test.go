@@ -162,7 +162,7 @@ func importRules() []importRule {
 		reason: "a hub node and a station communicate only over the network",
 	}, {
 		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "localui/stationpages/pagetest", "github.com/chromedp", "appliance/lib/testfiles",
-			"appliance/synthetic/appliancetest", "service/node/audittest"},
+			"appliance/synthetic/appliancetest", "appliance/synthetic/testenv", "service/node/audittest"},
 		reason: "the product links no test support",
 	}, {
 		from: []string{"cmd/internal/families", "cmd/fieldsim/sim/model"}, deny: layers, allow: []string{"cmd/internal/families"},

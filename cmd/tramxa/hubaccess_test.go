@@ -322,7 +322,7 @@ func TestRestoreSuspendsANodesOwnAccounts(t *testing.T) {
 	n := nodes[0]
 	n.create("", append([]string{"init"}, peers...)...)
 	startNodes(t, n).shut()
-	a, err := auth.Open(auth.Options{File: filepath.Join(n.dir, config.AccountsFile), Cheap: true})
+	a, err := auth.Open(auth.Options{File: filepath.Join(n.dir, config.AccountsFile)})
 	noError(t, err)
 	noError(t, a.AddAccount(t.Context(), 1, "lan", "matkhau123"))
 

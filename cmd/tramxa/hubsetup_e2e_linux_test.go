@@ -24,6 +24,7 @@ import (
 
 	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
@@ -186,7 +187,7 @@ func TestHubSetupToPairedPhone(t *testing.T) {
 	noError(t, err)
 	pem, err := os.ReadFile(filepath.Join(n1.dir, "authority.key"))
 	noError(t, err)
-	usb := t.TempDir()
+	usb := testenv.DiskDir(t)
 	recovery := h.find(`recovery-code">([^<]+)`, lan.page(http.StatusOK, "/thiet-lap/phieu", "key", ""))
 	h.reaches("sheet todo")
 	lan.page(http.StatusOK, "/thiet-lap/phieu/ma", "code", strings.ToLower(recovery))

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/evidence"
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -38,7 +39,7 @@ func TestKilledStationKeepsAcknowledgedWrites(t *testing.T) {
 	} else {
 		t.Log("10 kills; TRAMXA_LONG=1 makes it 200")
 	}
-	k := &killing{t: t, program: buildProgram(t), dir: filepath.Join(t.TempDir(), "xa"), random: rand.New(rand.NewPCG(20260315, 1))}
+	k := &killing{t: t, program: buildProgram(t), dir: filepath.Join(testenv.DiskDir(t), "xa"), random: rand.New(rand.NewPCG(20260315, 1))}
 	k.settle()
 	for range kills {
 		k.round()

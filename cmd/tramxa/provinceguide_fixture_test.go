@@ -23,6 +23,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
 )
@@ -58,7 +59,7 @@ func readChapter(t *testing.T) *chapter { return readChapterOf(t, provinceGuide.
 
 // readChapterOf reads pages of docs/vi.
 func readChapterOf(t *testing.T, names ...string) *chapter {
-	c := &chapter{t: t, root: t.TempDir(), typed: map[string]bool{}, ports: map[string]string{}}
+	c := &chapter{t: t, root: testenv.DiskDir(t), typed: map[string]bool{}, ports: map[string]string{}}
 	for _, name := range names {
 		b, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "vi", name))
 		c.check(err)

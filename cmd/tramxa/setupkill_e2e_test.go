@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/localui/setuppages"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -77,7 +78,7 @@ func TestKilledDuringSetup(t *testing.T) {
 	}
 	resumed, opened := 0, 0
 	for i := range kills {
-		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
+		base := installdir.Base(filepath.Join(testenv.DiskDir(t), "tramxa"))
 		r := startReal(t, program, base)
 		c := newClerkAtPC(t, r.page)
 		c.waitFor("/cai-dat/ngon-ngu")
@@ -119,7 +120,7 @@ func TestKilledDuringSetup(t *testing.T) {
 // founder returns a setup over an empty base, without its pages.
 func founder(t *testing.T) *setup.Wizard {
 	t.Helper()
-	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
+	r := &station.Process{Base: installdir.Base(filepath.Join(testenv.DiskDir(t), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: diagnosis.NewRecentLog()}
 	r.UseInstalledPaths(false)
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -250,7 +251,7 @@ func TestKilledDuringSetupRestore(t *testing.T) {
 		kills = 60
 	}
 	for i := range kills {
-		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
+		base := installdir.Base(filepath.Join(testenv.DiskDir(t), "tramxa"))
 		if err := os.CopyFS(base.Backups(), os.DirFS(lost.Base.Backups())); err != nil {
 			t.Fatal(err)
 		}

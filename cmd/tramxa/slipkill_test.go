@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // TestKilledStationKeepsSlipRows kills the station while two users edit the same slip. Each
@@ -33,7 +34,7 @@ func TestKilledStationKeepsSlipRows(t *testing.T) {
 	if long() {
 		kills = 30
 	}
-	k := &killing{t: t, program: buildProgram(t), dir: filepath.Join(t.TempDir(), "xa")}
+	k := &killing{t: t, program: buildProgram(t), dir: filepath.Join(testenv.DiskDir(t), "xa")}
 	k.settle()
 	random := rand.New(rand.NewPCG(20261223, 1))
 	at := "/phieu-thu-tin/" + population.PeriodOf(population.DateOf(time.Now())).Prev().String() + "/" + k.area

@@ -56,7 +56,7 @@ func newMonthOfficer(t *testing.T) *monthOfficer {
 
 func officerOf(t *testing.T, province synthetic.ProvinceOptions, configure ...func(*hubpages.Options)) *monthOfficer {
 	o := &monthOfficer{Fixture: provincetest.New(t, province), t: t}
-	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
+	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now})
 	o.must(err)
 	o.must(a.AddAccount(t.Context(), 1, "lan", monthPassword))
 	options := hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh",

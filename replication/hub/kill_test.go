@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -36,7 +37,7 @@ func TestKilledHubKeepsWhatItAcknowledged(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") == "1" {
 		lives = 60
 	}
-	dir := t.TempDir()
+	dir := testenv.DiskDir(t)
 	ca, err := identity.CreateCA(filepath.Join(dir, "ca.key"))
 	if err != nil {
 		t.Fatal(err)

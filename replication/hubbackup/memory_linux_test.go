@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/replication/fsm"
 	"tramxa/replication/replicationtest"
 )
@@ -32,10 +33,10 @@ func TestBackupMemoryIsBounded(t *testing.T) {
 	if long {
 		stations, records, heap = 30, 10_000, 1024
 	}
-	dir := filepath.Join(t.TempDir(), "state")
+	dir := filepath.Join(testenv.DiskDir(t), "state")
 	makeState(t, dir, stations, records)
 	cmd := exec.Command(os.Args[0], "-test.run=^TestBackupMemoryIsBounded$", "-test.v")
-	cmd.Env = append(os.Environ(), childState+"="+dir, "GOGC=")
+	cmd.Env = append(os.Environ(), childState+"="+dir, "GOGC=", "GOMEMLIMIT=", "TMPDIR="+testenv.DiskDir(t))
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, out)

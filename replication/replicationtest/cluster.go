@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	_ "tramxa/appliance/synthetic/testenv" // speeds up the importing tests
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"

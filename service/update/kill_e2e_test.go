@@ -12,13 +12,14 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/synthetic/testenv"
 	"tramxa/service/update"
 )
 
 // TestKilledAnywhere kills a process that stages, confirms and rolls back, and checks each time
 // that an intact binary starts. With TRAMXA_LONG=1 it does so 200 times.
 func TestKilledAnywhere(t *testing.T) {
-	dir := t.TempDir()
+	dir := testenv.DiskDir(t)
 	kills, releases := 10, 80
 	if os.Getenv("TRAMXA_LONG") != "" {
 		kills, releases = 200, 1500
@@ -83,7 +84,7 @@ func killSetup(t *testing.T, dir string, releases int) map[update.Hash]string {
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(dir, "keys.json"), set.Bytes(), 0o644))
 	known := map[update.Hash]string{}
-	now, parts := time.Now(), t.TempDir()
+	now, parts := time.Now(), testenv.DiskDir(t)
 	for n := 1; n <= releases; n++ {
 		name := filepath.Join(dir, "factory")
 		if n > 1 {

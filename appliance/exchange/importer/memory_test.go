@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // childFile names the file a child process of TestMemory imports.
@@ -39,7 +40,7 @@ func TestMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestMemory$", "-test.v")
-	cmd.Env = append(os.Environ(), childFile+"="+name, "GOGC=")
+	cmd.Env = append(os.Environ(), childFile+"="+name, "GOGC=", "GOMEMLIMIT=", "TMPDIR="+testenv.DiskDir(t))
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s", out)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // TestNightlyBackupAtScale runs two nightly backups of a station with 1,500 persons (30,000
@@ -26,7 +27,7 @@ func TestNightlyBackupAtScale(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") == "1" {
 		persons = 30_000
 	}
-	w := newFixtureIn(t, t.TempDir(), 0, nil) // on a real disk, segments of real size
+	w := newFixtureIn(t, testenv.DiskDir(t), 0, nil) // on a real disk, segments of real size
 	w.commune(t, persons)
 	defer debug.SetGCPercent(debug.SetGCPercent(50)) // as the station runs
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))

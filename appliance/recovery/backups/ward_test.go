@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 // TestWardAfterTwentyYears backs up and restores a slip for every area and month of twenty
@@ -26,7 +27,7 @@ func TestWardAfterTwentyYears(t *testing.T) {
 	areas, nights := 116, 0
 	w := newFixtureIn(t, tempDir(t), 0, nil)
 	if os.Getenv("TRAMXA_LONG") == "1" {
-		areas, nights, w = 250, 3, newFixtureIn(t, t.TempDir(), 0, nil)
+		areas, nights, w = 250, 3, newFixtureIn(t, testenv.DiskDir(t), 0, nil)
 		w.commune(t, 30_000)
 	}
 	w.record(t, 1)

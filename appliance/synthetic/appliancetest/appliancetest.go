@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/store"
+	_ "tramxa/appliance/synthetic/testenv" // speeds up the importing tests
 )
 
 // Options configure a test station. Now is required.

@@ -10,32 +10,33 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
-func play(t *testing.T, story Story) Story {
-	var counts Counts
-	played, err := Run(t.Context(), story, Options{Timeout: 2 * time.Minute, Counts: &counts})
+func play(t *testing.T, story Story, o Options) Story {
+	played, err := Run(t.Context(), story, o)
 	if err != nil {
 		t.Fatalf("got %v, want no violation in\n%s", err, played)
 	}
-	if counts.Steps[withNation][skipped] > 0 {
+	if o.Counts.Steps[withNation][skipped] > 0 {
 		t.Skip("skipped: PostgreSQL is not installed")
 	}
 	return played
 }
 
 func TestSeeds(t *testing.T) {
+	t.Parallel()
 	for _, seed := range []uint64{3, 4} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			story := Generate(seed, 30)
 			story.Nation = seed%2 == 0
-			play(t, story)
+			inChild(t, func(o Options) { play(t, story, o) })
 		})
 	}
 }
 
-func TestClerk(t *testing.T) { play(t, GenerateClerk(1, 120)) }
+func TestClerk(t *testing.T) {
+	inChild(t, func(o Options) { play(t, GenerateClerk(1, 120), o) })
+}
 
 // mainStories guard against a lost book and a stolen one, so every change replays them.
 var mainStories = []string{"verdicts.txt", "restore.txt", "leftovers.txt", "theft.txt"}
@@ -53,6 +54,7 @@ func TestOtherStories(t *testing.T) {
 
 // replayStories replays stories of known faults from testdata. Each of their steps must be done.
 func replayStories(t *testing.T, names []string) {
+	t.Parallel()
 	if len(names) == 0 {
 		t.Fatal("got no stories, want some")
 	}
@@ -67,11 +69,13 @@ func replayStories(t *testing.T, names []string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, step := range play(t, story).Steps {
-				if step.Result == "skipped" || strings.HasPrefix(step.Result, refusal) {
-					t.Errorf("got %v, want it done", step)
+			inChild(t, func(o Options) {
+				for _, step := range play(t, story, o).Steps {
+					if step.Result == "skipped" || strings.HasPrefix(step.Result, refusal) {
+						t.Errorf("got %v, want it done", step)
+					}
 				}
-			}
+			})
 		})
 	}
 }

@@ -5,7 +5,6 @@ package sim
 import (
 	"strings"
 	"testing"
-	"time"
 )
 
 // TestHarmlessFaultIsGreen keeps rule 7 from being met by stations that are always red.
@@ -14,13 +13,14 @@ func TestHarmlessFaultIsGreen(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var counts Counts
-	if played, err := Run(t.Context(), story, Options{Timeout: 2 * time.Minute, Counts: &counts}); err != nil {
-		t.Fatalf("got %v, want no violation in\n%s", err, played)
-	}
-	for _, verdict := range []string{"green after a fault", "red after a fault"} {
-		if counts.Steps[verdict][done] == 0 {
-			t.Errorf("got no station %s, want one", verdict)
+	inChild(t, func(o Options) {
+		if played, err := Run(t.Context(), story, o); err != nil {
+			t.Fatalf("got %v, want no violation in\n%s", err, played)
 		}
-	}
+		for _, verdict := range []string{"green after a fault", "red after a fault"} {
+			if o.Counts.Steps[verdict][done] == 0 {
+				t.Errorf("got no station %s, want one", verdict)
+			}
+		}
+	})
 }

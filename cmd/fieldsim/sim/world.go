@@ -16,11 +16,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tramxa/appliance/auth"
 	"tramxa/cmd/fieldsim/sim/model"
 	"tramxa/cmd/internal/browser"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/station"
 	"tramxa/service/node/stationbackup"
 )
 
@@ -59,7 +59,8 @@ type world struct {
 // build starts the province. The first station reaches the hub, the third the district, and the second both.
 func (w *world) build(story Story) {
 	w.log, w.addresses = cliout.NewLogger(w.Log, slog.LevelDebug), make(map[string]bool)
-	station.CheapPasswords, stationbackup.CompareDisks = true, compareDisks
+	auth.UseCheapHashes()
+	stationbackup.CompareDisks = compareDisks
 	w.travel(opened.AddDate(0, 1, 2))
 	w.createHub(story.Upgrade)
 	for i, b := range w.model.Books {

@@ -46,7 +46,7 @@ func TestSampleCheck(t *testing.T) {
 	w.importList("so.xlsx", rows)
 	w.sync()
 
-	accounts := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: w.now, Cheap: true}))
+	accounts := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: w.now}))
 	must(0, accounts.AddAccount(t.Context(), 1, "lan", password))
 	site := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: w.hub.Hub, Auth: accounts, Now: w.now, Place: "Máy chủ tỉnh"})))
 	defer site.Close()

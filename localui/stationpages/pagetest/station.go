@@ -54,7 +54,7 @@ func NewNumbered(t testing.TB, number journal.Station, mint population.Mint, tun
 	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: 2, Free: w.DiskFree.Load,
 		Now: func() time.Time { return Start.Add(time.Duration(w.ClockOffset.Load())) }, Built: Start.Add(-time.Hour)})
 	var err error
-	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: func() time.Time { return w.Now }, Cheap: true}); err != nil {
+	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: func() time.Time { return w.Now }}); err != nil {
 		t.Fatal(err)
 	}
 	o := stationpages.Options{Book: w.App, Registrar: w.App.Registrar(), Auth: w.Auth, Status: w.Status,

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
+	_ "tramxa/appliance/synthetic/testenv" // speeds up the importing tests
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"

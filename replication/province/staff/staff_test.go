@@ -46,7 +46,7 @@ func (p *province) open(level uint8) {
 	p.at = nil
 	for i, n := range p.Nodes {
 		if i == len(p.files) {
-			a, err := auth.Open(auth.Options{File: filepath.Join(p.t.TempDir(), "accounts.json"), Cheap: true})
+			a, err := auth.Open(auth.Options{File: filepath.Join(p.t.TempDir(), "accounts.json")})
 			p.want(err, nil)
 			p.files = append(p.files, a)
 		}

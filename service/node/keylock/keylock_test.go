@@ -52,7 +52,7 @@ func boot(fsys vfs.FS, dir string, year int) *Lock {
 	Forget(l.KeyFile)
 	must(store.KeySpare(fsys, l.KeyFile).Heal())
 	now := func() time.Time { return time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC) }
-	l.Auth = must(auth.Open(auth.Options{FS: fsys, File: filepath.Join(dir, config.AccountsFile), Spare: true, Cheap: true, Now: now}))
+	l.Auth = must(auth.Open(auth.Options{FS: fsys, File: filepath.Join(dir, config.AccountsFile), Spare: true, Now: now}))
 	return l
 }
 

@@ -48,8 +48,6 @@ const testPassword = "con meo den ngu say"
 
 var errUnforeseen = errors.New("unforeseen")
 
-func init() { CheapPasswords = true }
-
 func noError(t *testing.T, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {

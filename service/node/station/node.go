@@ -79,9 +79,6 @@ type Node struct {
 	rejoinAfter time.Time // earliest time of the next rejoin
 }
 
-// CheapPasswords makes password hashes fast and weak. Only the simulator sets it.
-var CheapPasswords bool
-
 // Open opens the station in dir. If tune is not nil, it may modify the options first.
 func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*appliance.Options)) (*Node, error) {
 	repair.Heal(dir, log.For("station", dir))
@@ -103,7 +100,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	if err != nil {
 		return nil, explainOpen(err, dir)
 	}
-	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile), Spare: true, Cheap: CheapPasswords})
+	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile), Spare: true})
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

@@ -1,0 +1,3 @@
+package agencylist_test
+
+import _ "tramxa/appliance/synthetic/testenv"

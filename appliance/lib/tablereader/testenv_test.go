@@ -1,0 +1,3 @@
+package tablereader_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package match_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package population
+
+import _ "tramxa/appliance/synthetic/testenv"

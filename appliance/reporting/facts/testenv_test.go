@@ -1,0 +1,3 @@
+package facts_test
+
+import _ "tramxa/appliance/synthetic/testenv"

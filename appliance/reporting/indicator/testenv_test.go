@@ -1,0 +1,3 @@
+package indicator
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package query_test
+
+import _ "tramxa/appliance/synthetic/testenv"

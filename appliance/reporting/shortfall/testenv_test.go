@@ -1,0 +1,3 @@
+package shortfall
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package summary
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package store_test
+
+import _ "tramxa/appliance/synthetic/testenv"

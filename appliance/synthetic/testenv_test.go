@@ -1,0 +1,3 @@
+package synthetic_test
+
+import _ "tramxa/appliance/synthetic/testenv"

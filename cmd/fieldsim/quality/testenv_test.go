@@ -1,0 +1,3 @@
+package quality
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package dashboard_test
+
+import _ "tramxa/appliance/synthetic/testenv"

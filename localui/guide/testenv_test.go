@@ -1,0 +1,3 @@
+package guide_test
+
+import _ "tramxa/appliance/synthetic/testenv"

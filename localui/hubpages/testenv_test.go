@@ -1,0 +1,3 @@
+package hubpages_test
+
+import _ "tramxa/appliance/synthetic/testenv"

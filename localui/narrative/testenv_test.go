@@ -1,0 +1,3 @@
+package narrative
+
+import _ "tramxa/appliance/synthetic/testenv"

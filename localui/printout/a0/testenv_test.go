@@ -1,0 +1,3 @@
+package a0_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package dsx_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package p0form_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package printout
+
+import _ "tramxa/appliance/synthetic/testenv"

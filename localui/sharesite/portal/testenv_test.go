@@ -1,0 +1,3 @@
+package portal
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package districtbackup
+
+import _ "tramxa/appliance/synthetic/testenv"

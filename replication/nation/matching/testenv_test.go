@@ -1,0 +1,3 @@
+package matching_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package opendata
+
+import _ "tramxa/appliance/synthetic/testenv"

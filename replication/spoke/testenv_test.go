@@ -1,0 +1,3 @@
+package spoke
+
+import _ "tramxa/appliance/synthetic/testenv"

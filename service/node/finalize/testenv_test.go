@@ -1,0 +1,3 @@
+package finalize
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package keylock
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package nationnode
+
+import _ "tramxa/appliance/synthetic/testenv"

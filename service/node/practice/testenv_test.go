@@ -1,0 +1,3 @@
+package practice_test
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package restoresource
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package setup
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package updater
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package uplink
+
+import _ "tramxa/appliance/synthetic/testenv"

@@ -1,0 +1,3 @@
+package update
+
+import _ "tramxa/appliance/synthetic/testenv"
