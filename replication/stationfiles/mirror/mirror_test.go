@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -407,19 +406,28 @@ func testAbandoned(t *testing.T, p *pc) {
 	u := p.usage()
 	part := func(id byte, size uint32) stationfiles.Status {
 		data := make([]byte, 100_000)
-		rand.NewChaCha8([32]byte{id}).Read(data) // the snapshot is compressed
 		v := p.hub.apply(t, fsm.PutFiles{Station: p.station, Epoch: 1, Install: p.install, Puts: []stationfiles.Put{{ID: stationfiles.ID{id}, Version: 1, Total: size, Data: data}}})
 		return (*v.Files)[0].Status
 	}
-	before, _ := p.hub.backup(t)
+	// A snapshot's size would not do: how well it compresses depends on the order of the other subtests.
+	stored := func() (size int) {
+		check(t, p.hub.View(func(v *fsm.View) error {
+			return v.Rows(func(_ string, key, value []byte) error {
+				size += len(key) + len(value)
+				return nil
+			})
+		}))
+		return size
+	}
+	before := stored()
 	for id := range byte(5) {
 		if status := part(id, stationfiles.MaxSize); status != stationfiles.Partial {
 			t.Fatal(status)
 		}
 	}
 	part(9, 100_000)
-	if after, _ := p.hub.backup(t); p.usage().Bytes-u.Bytes != 100_128 || len(after) > len(before)+150_000 {
-		t.Errorf("got %d bytes in use and %d more in the snapshot, want the one finished upload", p.usage().Bytes, len(after)-len(before))
+	if used, added := p.usage().Bytes-u.Bytes, stored()-before; used != 100_128 || added > 102_000 {
+		t.Errorf("got %d more bytes in use and %d more in the hub's rows, want 100128 and at most 102000", used, added)
 	}
 }
 
