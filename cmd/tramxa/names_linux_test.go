@@ -1,0 +1,61 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"os"
+	"os/exec"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"tramxa/cmd/internal/apinames"
+	"tramxa/service/node/cliout"
+)
+
+// freeze is not part of -update, because only a release may add names.
+var freeze = flag.Bool("freeze", false, "add the current names to testdata/released/names.txt")
+
+// TestReleasedNamesRemain checks that the program has every command, flag, route and JSON field of the last release.
+func TestReleasedNamesRemain(t *testing.T) {
+	t.Parallel()
+	const file = "testdata/released/names.txt"
+	names, err := apinames.Read(".")
+	if errors.Is(err, exec.ErrNotFound) {
+		t.Skip("skipped: the go command is not on the path, it lists the packages")
+	}
+	noError(t, err)
+	addCommands(names)
+	released, err := os.ReadFile(file)
+	noError(t, err)
+	if missing := names.Missing(apinames.Parse(string(released))); len(missing) > 0 {
+		t.Fatalf("got a program without these names, want every released one; if only the code moved, move their lines in %s:\n%s", file, missing)
+	}
+	if *freeze {
+		header := "# The names of release " + cliout.SourceVersion + ". docs/testing.md says when this file may change.\n"
+		noError(t, os.WriteFile(file, []byte(header+names.String()), 0o644))
+	}
+}
+
+// addCommands adds each command, its aliases and the flags that it accepts.
+func addCommands(names apinames.Names) {
+	for _, cmd := range allCommands(rootCommand(cliout.Stdio{})) {
+		path := cmd.CommandPath()
+		names.Add("commands", path)
+		for _, alias := range cmd.Aliases {
+			names.Add("commands", cmd.Parent().CommandPath()+" "+alias)
+		}
+		add := func(f *pflag.Flag) {
+			value := " VALUE"
+			if f.NoOptDefVal != "" {
+				value = ""
+			}
+			names.Add("flags "+path, "--"+f.Name+value)
+			if f.Shorthand != "" {
+				names.Add("flags "+path, "-"+f.Shorthand+value)
+			}
+		}
+		cmd.LocalFlags().VisitAll(add)
+		cmd.InheritedFlags().VisitAll(add)
+	}
+}
