@@ -4,6 +4,8 @@ package main
 
 import (
 	"crypto/rand"
+	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -11,13 +13,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
 // deployedCommits are the versions that stations and hubs may still run.
-var deployedCommits = []string{"529ec1a", "97433b6", "4f50703", "4ee154b"}
+var deployedCommits = []string{"529ec1a", "97433b6", "4f50703", "4ee154b", "cf1fd5e5"}
 
 // TestEarlierVersionsInteroperate runs testdata/earlier with each deployed version as $OLD.
 //
@@ -30,6 +33,7 @@ func TestEarlierVersionsInteroperate(t *testing.T) {
 	for _, commit := range deployedCommits {
 		t.Run(commit, func(t *testing.T) {
 			old := buildEarlier(t, commit)
+			t.Parallel() // after the builds, which would slow the hubs' elections
 			runScripts(t, scriptsIn(t, "testdata/earlier"), func(env *testscript.Env) error {
 				env.Setenv("OLD", old)
 				env.Setenv("OLD_LACKS_NOTICES", strconv.FormatBool(commit == "529ec1a"))
@@ -39,22 +43,59 @@ func TestEarlierVersionsInteroperate(t *testing.T) {
 	}
 }
 
-// buildEarlier builds tramxa at a commit, with extra go build flags.
+// buildEarlier returns a copy of tramxa as built at a commit, with extra go build flags.
 func buildEarlier(t *testing.T, commit string, flags ...string) string {
 	needsGo(t)
 	root, dir := moduleRoot(t), t.TempDir()
-	source, program := filepath.Join(dir, "source.tar"), filepath.Join(dir, "earlier.exe")
-	if out, err := exec.Command("git", "-C", root, "archive", "-o", source, commit).CombinedOutput(); err != nil {
-		t.Skipf("skipped: git has not commit %s here: %v %s", commit, err, out)
+	if out, err := exec.Command("git", "-C", root, "cat-file", "-e", commit).CombinedOutput(); err != nil {
+		t.Skipf("skipped: commit %s is not in this clone: %v %s", commit, err, out)
 	}
-	for _, words := range [][]string{{"tar", "-xf", source}, slices.Concat([]string{"go", "build", "-buildvcs=false", "-o", program}, flags, []string{"./cmd/tramxa"})} {
-		cmd := exec.Command(words[0], words[1:]...)
-		cmd.Dir = dir
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", cmd, err, out)
+	settings, err := exec.Command("go", "env", "GOVERSION", "GOOS", "GOARCH", "CGO_ENABLED", "GOFLAGS").Output()
+	noError(t, err)
+	name := fmt.Sprintf("%s-%.8x", commit, sha256.Sum256(fmt.Appendf(settings, "%q", flags)))
+	binary := cachedFile(t, name, func(file string) {
+		source := filepath.Join(dir, "source.tar")
+		for _, args := range [][]string{
+			{"git", "-C", root, "archive", "-o", source, commit},
+			{"tar", "-xf", source},
+			// With -trimpath, a build with other linker flags compiles nothing again.
+			slices.Concat([]string{"go", "build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", file}, flags, []string{"./cmd/tramxa"}),
+		} {
+			cmd := exec.Command(args[0], args[1:]...)
+			cmd.Dir = dir
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Fatalf("%s: %v\n%s", cmd, err, out)
+			}
+		}
+	})
+	// A child that another test forks during the write would hold the file open, so that it could not be run.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	program := filepath.Join(dir, "earlier.exe")
+	noError(t, os.WriteFile(program, binary, 0o755))
+	return program
+}
+
+// cachedFile returns the content of a file that is kept between test runs. It calls create if the file is missing.
+func cachedFile(t *testing.T, name string, create func(file string)) []byte {
+	t.Helper()
+	cache, err := os.UserCacheDir()
+	noError(t, err)
+	cache = filepath.Join(cache, "tramxa-ci", "released")
+	file := filepath.Join(cache, name)
+	if _, err := os.Stat(file); err != nil {
+		noError(t, os.MkdirAll(cache, 0o755))
+		temp := file + "." + rand.Text()
+		defer os.Remove(temp)
+		create(temp)
+		// Unlike a rename, a link does not replace the file of a concurrent run.
+		if err := os.Link(temp, file); !errors.Is(err, os.ErrExist) {
+			noError(t, err)
 		}
 	}
-	return program
+	content, err := os.ReadFile(file)
+	noError(t, err)
+	return content
 }
 
 // writeAreas writes 1.jsonl to 4.jsonl with 200 commands each. Their notes are incompressible,

@@ -31,14 +31,23 @@ type releases struct {
 	chain update.Chain
 }
 
-// newReleases makes the three keys that the binaries trust, of which two sign.
+// newReleases loads the three keys that the binaries trust, of which two sign. The keys are kept
+// between runs, because the cached binaries of released commits embed them.
 func newReleases(t *testing.T) *releases {
 	t.Helper()
 	needsGo(t)
 	r := &releases{dir: t.TempDir()}
 	var public []update.PublicKey
-	for range 3 {
-		k, err := update.NewPrivateKey()
+	for i := range 3 {
+		const passphrase = "only for tests"
+		file := cachedFile(t, fmt.Sprintf("test-%d.key", i), func(file string) {
+			k, err := update.NewPrivateKey()
+			noError(t, err)
+			encrypted, err := k.SealForTest(passphrase)
+			noError(t, err)
+			noError(t, os.WriteFile(file, encrypted, 0o600))
+		})
+		k, err := update.OpenPrivateKey(file, passphrase)
 		noError(t, err)
 		r.keys, public = append(r.keys, k), append(public, k.Public())
 	}

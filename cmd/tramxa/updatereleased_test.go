@@ -34,7 +34,8 @@ import (
 //ci:history
 func TestUpdateOfReleasedPrograms(t *testing.T) {
 	longOnly(t)
-	r := buildReleases(t)
+	r := newReleases(t)
+	r.tramxa(t, "two", 2)
 	bundle := r.bundle(t, 2, filepath.Join(r.dir, "two"))
 	for commit, level := range map[string]uint8{"529ec1a": 1, "97433b6": 4, "4f50703": 5} {
 		t.Run(commit, func(t *testing.T) {

@@ -1,0 +1,84 @@
+//go:build e2e
+
+package main
+
+import (
+	"compress/gzip"
+	"errors"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"tramxa/replication/postgres"
+	"tramxa/replication/postgres/pgtemp"
+)
+
+// TestReleasedNationOpens upgrades a national database of release 0.5.0, and expects the output of that release.
+//
+// The database is that of 'demo --communes 2 --provinces 2 --persons 50 --months 4', after a change of region V4.
+// The file has its roles, without passwords, and the output of 'pg_dump --inserts'. Never regenerate it.
+func TestReleasedNationOpens(t *testing.T) {
+	t.Parallel()
+	server, err := pgtemp.Start(t.Context(), pgtemp.Options{Passwords: true, Settings: []string{"fsync=off"}})
+	if errors.Is(err, pgtemp.ErrNotInstalled) {
+		t.Skip("skipped:", err)
+	}
+	noError(t, err)
+	t.Cleanup(func() { noError(t, server.Stop()) })
+	c, url := &nationRun{chapter: readChapterOf(t)}, server.URL("postgres")
+	loadDump(t, url, "testdata/released/0.5.0-nation.sql.gz")
+	columns := func(url string) []string {
+		return strings.Fields(c.sql(url, `SELECT concat_ws('.', table_schema, table_name, column_name, udt_name)
+			FROM information_schema.columns WHERE table_schema LIKE 'tramxa%'`))
+	}
+	released := columns(url)
+
+	node := c.pc("nation")
+	node.expect(0, `"issued":\[\]`, "nation init --to - --json", url) // the hubs keep their URLs
+	for _, step := range []struct{ command, want string }{
+		{"report --period 2026-11 --csv", `(?s)pregnant women,người,3,.*at the end,người,246,122,124,0.*Complete: 2 of 2 provinces`},
+		{"report --period 2026-10 --region V4 --csv", `at the end,người,246,122,124,0`},
+		{"report --period 2026-11 --region V4 --csv", `at the end,người,114,57,57,0`},
+		{"board --period 2026-11", `Đắk Lắk +signed`},
+		{"operator list", `truongtram +Người dùng thử +operator +password alone`},
+		{"migration --year 2027 --json", `"total":243.*"moves":\{"number":2\}`},
+		{"migration --list --province 52 --why test", `double +Nguyễn Thị Phương Hiền +2006-05-23`},
+	} {
+		node.expect(0, step.want, "nation "+step.command, "")
+	}
+	if got := c.sql(url, "SELECT count(*) FROM tramxa.person"); got != "251" {
+		t.Errorf("got %s persons, want 251", got)
+	}
+
+	// Released hubs write these columns, and analysts read them.
+	c.sql(url, "CREATE DATABASE fresh")
+	c.pc("fresh").expect(0, "", "nation init --to - --provinces 52,66", server.URL("fresh"))
+	for _, database := range []string{"postgres", "fresh"} {
+		got := columns(server.URL(database))
+		for _, column := range released {
+			if !slices.Contains(got, column) {
+				t.Errorf("database %s: got no column %s, want every released one", database, column)
+			}
+		}
+	}
+}
+
+// loadDump runs a compressed SQL script.
+func loadDump(t *testing.T, url, name string) {
+	t.Helper()
+	file, err := os.Open(name)
+	noError(t, err)
+	defer file.Close()
+	r, err := gzip.NewReader(file)
+	noError(t, err)
+	script, err := io.ReadAll(r)
+	noError(t, err)
+	config, err := postgres.Config(url, "test")
+	noError(t, err)
+	conn, err := postgres.Connect(t.Context(), config)
+	noError(t, err)
+	defer conn.Close()
+	noError(t, conn.Run(t.Context(), string(script)))
+}
