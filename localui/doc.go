@@ -13,5 +13,5 @@
 //   - Personal data is served over plain HTTP only to loopback clients.
 //   - Names and identity numbers never appear in logs or URLs, except for the user's own search query.
 //     Lists mask the numbers.
-//   - Form drafts are stored only in the browser tab.
+//   - Form drafts are stored only in the browser tab. Package formguard keeps the input of every form.
 package localui

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"tramxa/localui/formguard"
 )
 
 // MaxBody is the default size limit of a request body in bytes. The form of a household of
@@ -13,13 +15,13 @@ const MaxBody = 64 << 10
 
 // WithRequestChecks wraps next with the checks common to all pages. It rejects unknown Host names (against
 // DNS rebinding), cross-origin writes, and plain HTTP from other machines. It also limits the
-// body size and sets the security headers.
+// body size, sets the security headers, and protects the forms with package formguard.
 func WithRequestChecks(hosts []string, next http.Handler) http.Handler {
 	protection := http.NewCrossOriginProtection()
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "phiếu gửi từ trang khác, không được nhận / cross-origin request refused", http.StatusForbidden)
 	}))
-	checked := protection.Handler(next)
+	checked := protection.Handler(formguard.Handler{Next: next, Limit: bodyLimit, Notice: unsavedNotice})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		setHeaders(w.Header())
 		w.Header().Set("Server", "tramxa") // see tunnel.ErrWebPage
@@ -31,7 +33,6 @@ func WithRequestChecks(hosts []string, next http.Handler) http.Handler {
 			http.Error(w, "địa chỉ này không phải của trạm / this address is not the station's", http.StatusMisdirectedRequest)
 			return
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, bodyLimit(r))
 		checked.ServeHTTP(w, r)
 	})
 }

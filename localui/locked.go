@@ -46,7 +46,7 @@ func (s *Site) unlockPage(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	if err := s.writeLoginPage(w, r, lang, err, r.PostForm); err != nil {
+	if err := s.writeLoginPage(w, r, lang, err); err != nil {
 		s.writeError(w, r, nil, lang, err)
 	}
 }

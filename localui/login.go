@@ -1,6 +1,7 @@
 package localui
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"errors"
@@ -11,7 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/lib/smallsort"
+	"tramxa/localui/formguard"
 )
 
 // CookieName returns the name of the session cookie. Over TLS it has the __Host- prefix. Over
@@ -106,15 +107,15 @@ func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, s
 	return token, sess, nil
 }
 
-// loginBody is the data of the login page. Kept holds the fields of a form posted after its
-// session expired; they are posted again with the login.
+// loginBody is the data of the login page. Kept holds the input of a form posted after its
+// session ended; it is posted again with the login.
 type loginBody struct {
 	Action   string
 	Login    string
 	Error    string
 	Next     string
-	Kept     []HiddenField
-	Ended    bool
+	Kept     *formguard.Kept
+	Covers   bool // the script shows the login in place of a page with input
 	Hub      bool // also ask for the second factor
 	Sheet    bool // offer the reset with the recovery sheet
 	Locked   bool // the login unlocks the station
@@ -125,15 +126,19 @@ type loginBody struct {
 func (s *Site) justRepaired() bool { return time.Since(s.RepairedAt) < auth.IdleTimeout }
 
 // HiddenField is a form field that a page posts again unchanged.
-type HiddenField struct{ Name, Value string }
+type HiddenField = formguard.Field
+
+// coverParam names the user whose page waits behind the login; see session.js.
+const coverParam = "giu"
 
 func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 	lang := Language(w, r)
-	if _, _, err := s.session(r); err == nil {
+	owner := r.URL.Query().Get(coverParam)
+	if _, _, err := s.session(r); err == nil && owner == "" {
 		http.Redirect(w, r, SafeRedirectPath(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
 	}
-	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: knownLogin(r), Next: SafeRedirectPath(r.URL.Query().Get("next"))}
+	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: cmp.Or(owner, knownLogin(r)), Covers: owner != "", Next: SafeRedirectPath(r.URL.Query().Get("next"))}
 	body.Repaired, body.Locked = s.justRepaired(), s.unlocker != nil
 	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.writeError(w, r, nil, lang, err)
@@ -147,7 +152,7 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if _, _, err := s.tryLogin(w, r); err != nil {
-		if err := s.writeLoginPage(w, r, lang, err, nil); err != nil {
+		if err := s.writeLoginPage(w, r, lang, err); err != nil {
 			s.writeError(w, r, nil, lang, err)
 		}
 		return
@@ -159,16 +164,18 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, next, http.StatusSeeOther)
 }
 
-// writeLoginPage writes the login page after a failed login or a post without a session. kept
-// holds the posted fields.
-func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
+// writeLoginPage writes the login page after a failed login or a post without a session.
+func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang string, cause error) error {
 	l := Localizer{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
 	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: SafeRedirectPath(r.PostForm.Get("next"))}
 	body.Repaired, body.Locked = s.justRepaired(), s.unlocker != nil
-	if kept != nil && isReplayable(r.URL.Path) {
-		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
-		body.Kept = hiddenFields(kept)
+	body.Covers = r.URL.Query().Has(coverParam)
+	if form := formguard.Of(r); !strings.HasPrefix(r.URL.Path, "/dang-") { // a login or logout has nothing to keep
+		body.Kept, body.Login = form.Kept(), cmp.Or(body.Login, form.Owner())
+	}
+	if body.Kept != nil {
+		body.Action, body.Next = body.Kept.Action(), ""
 	}
 	var locked *auth.LockedError
 	switch {
@@ -185,27 +192,6 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 		return cause
 	}
 	return s.Write(w, status, "login", s.anonymousPage(r, lang, l.Text("login.title"), body))
-}
-
-// isReplayable reports whether a form posted to path with an expired session is posted again after
-// login. That holds for forms that write to the register or hold a review's choices, and never for forms with passwords.
-func isReplayable(path string) bool {
-	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/") ||
-		path == ImportPath+"/cot" || path == ImportPath+"/quyet-dinh"
-}
-
-func hiddenFields(form url.Values) []HiddenField {
-	var out []HiddenField
-	for name, values := range form {
-		if name == "_login" || name == "_password" || name == "_code" {
-			continue
-		}
-		for _, value := range values {
-			out = append(out, HiddenField{name, value})
-		}
-	}
-	smallsort.StableFunc(out, func(a, b HiddenField) int { return strings.Compare(a.Name, b.Name) })
-	return out
 }
 
 func (s *Site) logout(w http.ResponseWriter, r *http.Request) {

@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"path"
 	"sync"
+
+	"tramxa/localui/formguard"
 )
 
 //go:embed templates/*.html locale
@@ -65,9 +67,10 @@ type Page struct {
 }
 
 type userView struct {
-	Number uint32
-	Login  string
-	Name   string
+	Number  uint32
+	Login   string
+	Name    string
+	Session string // the login as the session spells it
 }
 
 // Renderer renders the registered templates in each language.
@@ -131,16 +134,37 @@ func (r *Renderer) Write(w http.ResponseWriter, status int, name string, p Page)
 
 // WritePart is like Write but renders only the template named part.
 func (r *Renderer) WritePart(w http.ResponseWriter, status int, name, part, lang string, data any) error {
-	var b bytes.Buffer
-	t, err := r.template(templateKey{lang, name, part})
-	if err == nil {
-		err = t.ExecuteTemplate(&b, part, data)
-	}
+	b, err := r.render(templateKey{lang, name, part}, data)
 	if err != nil {
-		return fmt.Errorf("page %s: %w", name, err)
+		return err
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = b.WriteTo(w)
 	return nil
+}
+
+func (r *Renderer) render(k templateKey, data any) (*bytes.Buffer, error) {
+	var b bytes.Buffer
+	t, err := r.template(k)
+	if err == nil {
+		err = t.ExecuteTemplate(&b, k.part, data)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("page %s: %w", k.page, err)
+	}
+	return &b, nil
+}
+
+// unsavedNotice renders the notice above a page that holds unsaved input.
+func unsavedNotice(lang string, n formguard.Notice) (string, error) {
+	r, err := SharedRenderer()
+	if err != nil {
+		return "", err
+	}
+	b, err := r.render(templateKey{cmp.Or(SupportedLanguage(lang), Languages[0]), "unsaved", "unsaved"}, n)
+	if err != nil {
+		return "", err
+	}
+	return b.String(), nil
 }

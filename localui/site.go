@@ -21,6 +21,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/headreset"
 	"tramxa/appliance/registrar"
+	"tramxa/localui/formguard"
 	"tramxa/localui/guide"
 )
 
@@ -52,6 +53,7 @@ type Site struct {
 	sheet          *headreset.Resetter          // may be nil
 	unlocker       Unlocker                     // nil unless the station is locked
 	opened         http.Handler                 // see LockedHandler
+	presses        formguard.Presses            // of logged-in users
 	firstAccountMu sync.Mutex                   // serializes the creation of the first account
 
 	User               func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
@@ -136,6 +138,8 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	s.Mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("ok\n")) })
 	s.Mux.HandleFunc("GET /dang-nhap", s.loginPage)
 	s.Mux.HandleFunc("POST /dang-nhap", s.loginPost)
+	s.Mux.HandleFunc("GET "+sessionPath, s.serveSession)
+	s.Mux.HandleFunc("POST "+sessionPath, s.serveSession)
 	s.Mux.HandleFunc("POST /dang-xuat", s.logout)
 	s.Mux.HandleFunc("GET /bat-dau", s.firstPage)
 	s.Mux.HandleFunc("POST /bat-dau", s.firstPost)
@@ -205,12 +209,17 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 				err = ErrTooLarge // before the upload is read
 			}
 		}
-		if err == nil {
-			err = h(w, r, v)
-		}
 		if err != nil {
 			s.writeError(w, r, v, lang, err)
+			return
 		}
+		page := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			v.r = r
+			if err := h(w, r, v); err != nil {
+				s.writeError(w, r, v, lang, err)
+			}
+		})
+		formguard.Of(r).Serve(w, r, &s.presses, page, s.Mux)
 	})
 }
 
@@ -235,48 +244,6 @@ func composeForm(form url.Values) {
 	}
 }
 
-// authenticate returns the Visit for a request. Without a session it responds itself and
-// returns nil: a GET is redirected to the login, and a POST gets a login page that preserves
-// its fields.
-func (s *Site) authenticate(w http.ResponseWriter, r *http.Request, lang string) (*Visit, error) {
-	l := s.Locales[lang]
-	v := &Visit{Localizer: Localizer{l, lang}, r: r}
-	token, sess, err := s.session(r)
-	if err != nil && s.InPractice { // the practice commune has no login page
-		evidence.Refused(w)
-		SetSessionCookie(w, r, true, "")
-		http.Redirect(w, r, "/", http.StatusSeeOther)
-		return nil, nil
-	}
-	if err != nil && r.Method == http.MethodPost && r.PostForm.Has("_login") {
-		token, sess, err = s.tryLogin(w, r)
-		if err != nil {
-			return nil, s.writeLoginPage(w, r, lang, err, r.PostForm)
-		}
-	}
-	if err != nil {
-		if r.Method == http.MethodPost {
-			return nil, s.writeLoginPage(w, r, lang, nil, r.PostForm)
-		}
-		http.Redirect(w, r, "/dang-nhap?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
-		return nil, nil
-	}
-	v.Token, v.Session = token, sess
-	if s.Accounts != nil {
-		v.User, err = s.Accounts.User(sess)
-	} else {
-		v.User, err = s.User(r.Context(), sess.User, sess.Login)
-	}
-	if errors.Is(err, ErrForbidden) || errors.Is(err, auth.ErrSessionEnded) {
-		s.Auth.Logout(token)
-		return nil, s.writeLoginPage(w, r, lang, auth.ErrBadCredentials, nil)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return v, nil
-}
-
 // Show renders the template name in the site's layout and sends it.
 func (s *Site) Show(w http.ResponseWriter, v *Visit, status int, name, title string, body any) error {
 	return s.Write(w, status, name, s.Page(v, title, body))
@@ -285,7 +252,7 @@ func (s *Site) Show(w http.ResponseWriter, v *Visit, status int, name, title str
 // Page returns the template data for a logged-in user, including the site's Frame.
 func (s *Site) Page(v *Visit, title string, body any) Page {
 	p := s.anonymousPage(v.r, v.Lang, title, body)
-	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name}
+	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name, Session: v.Session.Login}
 	p.renderer, p.Scope = v.renderer, v.Scope
 	f := s.Frame(v)
 	p.Office, p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Office, f.Menu, f.Search, f.Pill, f.Live, f.Alert
@@ -321,7 +288,7 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 		status, key = http.StatusForbidden, "forbidden"
 	case BodyError(err) == ErrTooLarge:
 		status = http.StatusRequestEntityTooLarge
-	case errors.Is(err, ErrOtherUser):
+	case errors.Is(err, errOtherUser):
 		status, key = http.StatusConflict, "other_user"
 	case errors.Is(err, errOtherBook):
 		status, key = http.StatusConflict, "other_book"
@@ -358,9 +325,6 @@ type ErrorPageData struct {
 	Title, Hint string
 	AtHome      bool // the home page itself failed
 }
-
-// ErrOtherUser means that a form opened by one user was posted by another.
-var ErrOtherUser = errors.New("the form was opened by another user")
 
 // errOtherBook means that a form of the practice register was posted to the real one, or the reverse.
 var errOtherBook = errors.New("the form was opened before a switch between the real and the practice register")

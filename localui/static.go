@@ -7,6 +7,7 @@ import (
 	"mime"
 	"net/http"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -20,6 +21,10 @@ type assets struct {
 	byName map[string]string // file name → URL
 }
 
+// cssPadding matches the comments and spaces that a browser does not need. Its groups are the text to keep:
+// strings and punctuation.
+var cssPadding = regexp.MustCompile(`("[^"\n]*"|'[^'\n]*')|/\*(?s:.*?)\*/\s*|;?\s*([{}])\s*|([;:,]) +`)
+
 func loadAssets() (*assets, error) {
 	a := &assets{byURL: make(map[string][]byte), byName: make(map[string]string)}
 	entries, err := staticFiles.ReadDir("static")
@@ -31,8 +36,11 @@ func loadAssets() (*assets, error) {
 		if err != nil {
 			return nil, err
 		}
-		sum := sha256.Sum256(b)
 		ext := path.Ext(e.Name())
+		if ext == ".css" {
+			b = cssPadding.ReplaceAll(b, []byte("$1$2$3"))
+		}
+		sum := sha256.Sum256(b)
 		url := "/static/" + strings.TrimSuffix(e.Name(), ext) + "." + hex.EncodeToString(sum[:5]) + ext
 		a.byURL[url] = b
 		a.byName[e.Name()] = url

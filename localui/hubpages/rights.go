@@ -6,8 +6,8 @@ import (
 	"net/http"
 
 	"tramxa/appliance/lib/diskspace"
-	"tramxa/appliance/lib/evidence"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 	"tramxa/replication/nation"
@@ -63,7 +63,7 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		elsewhere, err := h.authorize(r, v, need)
 		if elsewhere != "" {
-			evidence.Refused(w)
+			formguard.Of(r).Refuse()
 			return localui.Redirect(w, r, elsewhere)
 		}
 		if err == nil {

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/printout"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/province/borders"
@@ -74,7 +75,8 @@ func (h *hubPages) inviteAllPost(w http.ResponseWriter, r *http.Request, v *loca
 	var done stations.Invited
 	if err == nil {
 		done, err = h.o.Stations.Office.InviteAll(r.Context(), actorOf(r, v),
-			stations.InviteAllRequest{Province: f.Get("tinh"), Only: f["only"], Days: days, Again: f.Get("again") != "" || f.Has("only"), Ask: f.Get("sure") == ""})
+			stations.InviteAllRequest{Province: f.Get("tinh"), Only: f["only"], Days: days, Again: f.Get("again") != "" || f.Has("only"), Ask: f.Get("sure") == "",
+				Progress: formguard.Of(r).SetProgress})
 	}
 	if warnings, ok := errors.AsType[stations.Warnings](err); ok {
 		return h.confirmInvitation(w, r, v, warnings)

@@ -1,6 +1,7 @@
 package setuppages
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -13,6 +14,7 @@ import (
 
 	"tramxa/appliance/lib/evidence"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 )
 
 // remoteAccess admits other machines to the setup, first by the code on this machine's screen
@@ -121,15 +123,21 @@ func (s *setup) codePage(v *setupVisit) error {
 		v.status = http.StatusForbidden
 		return s.show(v, "setup-code", v.Text("setup.code.title"), setupBody{Data: codeView{HereOnly: true}})
 	}
+	var view codeView
 	if v.r.Method == http.MethodPost && v.r.URL.Path == "/cai-dat/ma" {
+		view.Next = v.r.URL.Query().Get("next")
 		if err := localui.ParseForm(v.r); err != nil {
 			return err
 		}
-		token, wait := s.access.try(v.sent("code"), clientKey(v.r), time.Now())
+		token, wait := s.access.try(cmp.Or(v.sent("_code"), v.sent("code")), clientKey(v.r), time.Now())
 		switch {
 		case token != "":
 			http.SetCookie(v.w, &http.Cookie{Name: accessCookie, Value: token, Path: "/", HttpOnly: true, Secure: true, SameSite: http.SameSiteStrictMode})
 			evidence.Succeeded(codeRoute)
+			if view.Next != "" { // the browser posts the kept input again
+				http.Redirect(v.w, v.r, localui.SafeRedirectPath(view.Next), http.StatusTemporaryRedirect)
+				return nil
+			}
 			return localui.Redirect(v.w, v.r, "/cai-dat/")
 		case wait > 0:
 			v.status = http.StatusTooManyRequests
@@ -140,7 +148,14 @@ func (s *setup) codePage(v *setupVisit) error {
 	} else {
 		v.status = http.StatusUnauthorized
 	}
-	return s.show(v, "setup-code", v.Text("setup.code.title"), setupBody{Data: codeView{}})
+	if kept := formguard.Of(v.r).Kept(); kept != nil && (view.Next != "" || v.r.URL.Path != "/cai-dat/ma") {
+		view.Kept, view.Next = kept.Fields, cmp.Or(view.Next, kept.Action())
+	}
+	return s.show(v, "setup-code", v.Text("setup.code.title"), setupBody{Data: view})
 }
 
-type codeView struct{ HereOnly bool }
+type codeView struct {
+	HereOnly bool
+	Kept     []localui.HiddenField // the input of a form that was posted after a restart
+	Next     string                // where Kept goes after the code
+}

@@ -6,7 +6,7 @@ const user = document.body.dataset.user;
 const form = $("#form");
 
 {
-  const quiet = new Set(["key", "base", "_by", "_tap", "_rows"]);
+  const quiet = new Set(["key", "base", "_stamp", "_tap", "_rows"]);
   const about = ["ho", "nguoi", "diaban"].map((n) => form.elements[n] ? form.elements[n].value : "").join(",");
   const report = form.elements.tin ? form.elements.key.value : ""; // a draft must not carry one report's key into another form
   const slot = ["nhap", user, form.dataset.form, form.dataset.target || (form.elements.giay ? form.elements.giay.value : report), about].join("|");

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -33,7 +34,6 @@ type duplicatesBody struct {
 	Next     string
 	Unknown  bool // the search has not finished
 	CanWrite bool
-	By       uint32
 	Said     *answeredLine // the last decision, which can be undone
 	Refused  string
 }
@@ -75,7 +75,7 @@ type relatedPair struct {
 
 func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
-	b := duplicatesBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number, Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
+	b := duplicatesBody{CanWrite: pagekit.MayWrite(v.User), Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
 	page, _ := strconv.Atoi(q.Get("trang"))
 	err := match.Review(r.Context(), s.Actions(v), v.Caller(), func(book *register.View) (bool, error) {
 		lists, err := s.Worklists.Peek(book)
@@ -231,9 +231,6 @@ func similarityKey(p float64) string {
 // duplicatesPost records whether two possible duplicates are one person or two.
 func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
-	if err := pagekit.CheckFormUser(v, f); err != nil {
-		return err
-	}
 	if title := map[string]string{"mot": "doubles.same", "rut": "doubles.take_back"}[f.Get("la")]; title != "" {
 		if asked, err := s.AskAboutChanges(w, r, v, v.Text(title), tryDuplicate(f, s.Today())); asked || err != nil {
 			return err
@@ -253,6 +250,7 @@ func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localu
 	case err != nil:
 		return err
 	case ans.Status != registrar.StatusRecorded:
+		formguard.Of(r).Refuse()
 		q.Set("loi", pagekit.FindingsText(ans.Findings, v.Lang))
 	case f.Get("la") != "rut":
 		q.Set("ghi", strconv.FormatUint(ans.Seqs[len(ans.Seqs)-1], 10))

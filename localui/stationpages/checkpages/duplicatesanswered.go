@@ -17,7 +17,6 @@ const answeredMonths = 24
 type answeredBody struct {
 	Answers  []answeredLine
 	CanWrite bool
-	By       uint32
 }
 
 // answeredLine is a decision on whether two persons are duplicates, which the user can undo.
@@ -32,7 +31,7 @@ type answeredLine struct {
 
 // answeredPage lists the decisions on possible duplicates, newest first.
 func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := answeredBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number}
+	b := answeredBody{CanWrite: pagekit.MayWrite(v.User)}
 	err := s.View(r.Context(), func(book *register.View) error {
 		p := population.PeriodOf(s.Status().Today)
 		seen := make(map[uint64]bool)

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -31,7 +32,6 @@ type kinBody struct {
 	Person     string // set if the page is about one person
 	Page       int
 	Prev, Next string
-	By         uint32
 	Saved      string // URL of the last saved answer
 	Refused    string
 }
@@ -54,7 +54,7 @@ func (s *Pages) KinTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo,
 
 func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
-	b := kinBody{By: v.User.Number, Person: q.Get("nguoi"), Refused: q.Get("loi")}
+	b := kinBody{Person: q.Get("nguoi"), Refused: q.Get("loi")}
 	if seq, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
 		b.Saved = "/da-luu/" + strconv.FormatUint(seq, 10)
 	}
@@ -160,9 +160,6 @@ func endText(w localui.Localizer, book *register.View, end kin.MarriageEnd) stri
 
 func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
-	if err := pagekit.CheckFormUser(v, f); err != nil {
-		return err
-	}
 	cmd, ans, err := s.kinCommand(r.Context(), f)
 	if err == nil && !ans.Repeat {
 		if asked, err := s.AskAboutChanges(w, r, v, v.Text("form.save"), pagekit.TryCommands(cmd.Entries)); asked || err != nil {
@@ -175,10 +172,12 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	case errors.Is(err, registrar.ErrForbidden):
 		return localui.ErrForbidden
 	case errors.Is(err, errKinSettled):
+		formguard.Of(r).Refuse()
 		q.Set("loi", v.Text("kin.settled"))
 	case err != nil:
 		return err
 	case ans.Status != registrar.StatusRecorded:
+		formguard.Of(r).Refuse()
 		q.Set("loi", pagekit.FindingsText(ans.Findings, v.Lang))
 	default:
 		q.Set("ghi", strconv.FormatUint(ans.Seqs[0], 10))

@@ -40,7 +40,7 @@ func unlinked(w *pagetest.Station, couples int) []population.ID {
 func answerKin(b *pagetest.Browser, path, field string, who population.ID, with string) pagetest.Response {
 	b.Station.T.Helper()
 	hidden := b.Get(path).HiddenFields()
-	form := url.Values{"key": {hidden.Get("key")}, "_by": {hidden.Get("_by")}, "ai": {who.String()}, "hoi": {field}, "la": {with}}
+	form := url.Values{"key": {hidden.Get("key")}, "ai": {who.String()}, "hoi": {field}, "la": {with}}
 	return b.Post("/quan-he", form).MustContain("Đã lưu")
 }
 

@@ -95,7 +95,6 @@ type annulBody struct {
 	Restore   bool // the target is an annulment
 	Entry     pagekit.EntryLine
 	Key       string
-	By        uint32 // user who opened the form
 	Reason    string
 	Reasons   []localui.OptionView // fixed choices, where free text is not allowed
 	Findings  []pagekit.Finding
@@ -115,7 +114,6 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 	}
-	body.By = v.User.Number
 	if seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64); err == nil && findings == nil {
 		body.Changes, err = s.SignedChanges(r.Context(), v, func(t registrar.Trial) error { return t.Annul(t.View().CommandSeqs(seq)) })
 		body.Unchecked = err != nil // as on a full disk, where saving says what to do
@@ -187,9 +185,6 @@ func (s *Pages) reasonFor(ctx context.Context, seq uint64, given string) (reason
 }
 
 func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
-		return err
-	}
 	body := annulBody{Key: r.PostForm.Get("key"), Reason: strings.TrimSpace(r.PostForm.Get("reason"))}
 	key, err := registrar.ParseKey(body.Key)
 	seq, err2 := strconv.ParseUint(r.PathValue("so"), 10, 64)

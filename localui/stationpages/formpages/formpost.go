@@ -150,7 +150,6 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 		}
 	}
 	hide("key", key)
-	hide("_by", strconv.FormatUint(uint64(v.User.Number), 10))
 	if sh.amends { // the subject is read as of an earlier record
 		hide("base", sh.values.Get("base"))
 	} else {
@@ -214,9 +213,6 @@ func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 // submit parses and records a posted form. target is the entry to amend, or 0.
 func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64) error {
 	values := r.PostForm
-	if err := pagekit.CheckFormUser(v, values); err != nil {
-		return err
-	}
 	values.Del("_form") // only a check may omit required fields
 	if target == 0 {
 		if scanned, ok := fillFromCards(f, values); !ok {

@@ -104,7 +104,8 @@ func TestForms(t *testing.T) {
 		w := pagetest.New(t).WithUsers()
 		ids := w.AddFamily()
 		b := w.Login("nam")
-		_, f := pagetest.OpenForm(b, "/ghi/sinh?ho="+ids[0].String(), birth())
+		form, f := pagetest.OpenForm(b, "/ghi/sinh?ho="+ids[0].String(), birth())
+		f["_stamp"] = form.StampedFields()["_stamp"]
 		f.Set("child.mother", ids[2].String())
 		w.Now = w.Now.Add(16 * time.Minute)
 		head := w.LastSeq()
@@ -112,11 +113,11 @@ func TestForms(t *testing.T) {
 		if w.LastSeq() != head {
 			t.Fatal("recorded without a login")
 		}
-		kept := page.HiddenFields()
+		kept := page.StampedFields()
 		kept.Set("_login", "nam")
 		kept.Set("_password", "khong dung")
 		page = b.Post("/ghi/sinh", kept).Is(http.StatusUnauthorized).MustContain("không đúng", "Nguyễn Văn Dũng")
-		kept = page.HiddenFields()
+		kept = page.StampedFields()
 		kept.Set("_login", "huong")
 		kept.Set("_password", pagetest.Password)
 		b.Post("/ghi/sinh", kept).Is(http.StatusConflict).MustContain("người khác")

@@ -18,9 +18,10 @@ func TestAnnulmentFormIsBoundToUser(t *testing.T) {
 	seq := w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: pagetest.Day(2027, 3, 1)}).Seqs[0]
 	path := "/huy/" + pagetest.FormatSeq(seq)
 	b := w.Login("huong")
-	f := b.Get(path).Is(http.StatusOK).HiddenFields()
+	f := b.Get(path).Is(http.StatusOK).StampedFields()
 	f.Set("reason", "nhập nhầm")
 	w.Login("nam").Post(path, f).Is(http.StatusConflict).MustContain("Phiếu này do người khác mở")
+	f.Del("_stamp") // the register's key must hold by itself, as after a restart
 	b.Post(path, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	b.Post(path, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm") // resubmitted unchanged
 	f.Set("reason", "lý do khác")

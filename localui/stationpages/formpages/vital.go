@@ -21,6 +21,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/vitalforms"
 )
@@ -75,6 +76,9 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
 		if err != nil {
 			return localui.BodyError(err)
+		}
+		if part.FormName() == formguard.StampField {
+			continue
 		}
 		if len(wrong) > vitalcert.MaxCertificates {
 			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName()+" …", vitalcert.ErrTooLarge))

@@ -16,10 +16,10 @@ import (
 	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/fieldwork/listcheck"
-	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/printout"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -92,7 +92,7 @@ func (s *Pages) setListSource(w http.ResponseWriter, r *http.Request, _ *localui
 		return err
 	}
 	if !valid || !known {
-		evidence.Refused(w)
+		formguard.Of(r).Refuse()
 		return localui.Redirect(w, r, pagekit.ComparePath+"?sai=1")
 	}
 	return localui.Redirect(w, r, pagekit.ComparePath)

@@ -67,7 +67,7 @@ func TestChoicesSurviveALogin(t *testing.T) {
 	overview := o.Get("/nhap").HiddenFields()
 	o.restart()
 	b := o.w.NewBrowser()
-	b.Post("/nhap/vao", overview).Is(401).MustContain(`name="next" value="/nhap"`)
+	b.Post("/nhap/vao", overview).Is(401).MustContain(`action="/nhap/vao"`)
 	kept := b.Post("/nhap/quyet-dinh", form).Is(401).MustContain("Đăng nhập và lưu tiếp").HiddenFields()
 	kept.Set("_login", "nam")
 	kept.Set("_password", pagetest.Password)

@@ -12,9 +12,9 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/cryptfile"
-	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 )
 
 func (s *Pages) intakeRoutes(in *intake) {
@@ -25,10 +25,12 @@ func (s *Pages) intakeRoutes(in *intake) {
 			return localui.ErrTooLarge
 		}
 		if name == "" && err == nil {
-			evidence.Refused(w)
+			formguard.Of(r).Refuse()
 			return localui.Redirect(w, r, at+"?thieu=1")
 		}
-		if err != nil && !errors.Is(err, errBusy) { // the page shows the running task
+		if errors.Is(err, errBusy) { // the page shows the running task
+			formguard.Of(r).Refuse()
+		} else if err != nil {
 			return err
 		}
 		return localui.Redirect(w, r, at)
@@ -92,10 +94,10 @@ func (s *Pages) handleForm(in *intake, action string, change changeFunc) {
 		}()
 		switch {
 		case errors.Is(err, errOccupied):
-			evidence.Refused(w)
+			formguard.Of(r).Refuse()
 			next = at + "?" + occupiedParam + "=1"
 		case errors.Is(err, errStale), errors.Is(err, errBusy):
-			evidence.Refused(w)
+			formguard.Of(r).Refuse()
 			next = at + "?" + staleParam + "=1"
 		case err != nil:
 			return err

@@ -32,7 +32,6 @@ type unmatchedBody struct {
 	Kind  unmatched.Kind
 	Tabs  []unmatchedTab
 	Cards []unmatchedCard
-	By    uint32
 	More  bool
 	Gone  bool   // the posted item is no longer in the list
 	Saved uint64 // the entry of the answer just recorded
@@ -128,7 +127,7 @@ func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui
 	if kind != "" && !slices.Contains(unmatched.Kinds(), kind) {
 		return localui.ErrNotFound
 	}
-	b, status := unmatchedBody{Kind: kind, By: v.User.Number, Gone: r.URL.Query().Has("het")}, http.StatusOK
+	b, status := unmatchedBody{Kind: kind, Gone: r.URL.Query().Has("het")}, http.StatusOK
 	err := s.View(r.Context(), func(book *register.View) (err error) {
 		b.Cards, b.More = s.unmatchedCards(book)
 		b.tabs()

@@ -121,9 +121,6 @@ func parseAcceptForm(book *register.View, it unmatched.Item, f url.Values, today
 // unmatchedPost accepts arriving persons or records an answer.
 func (s *Pages) unmatchedPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
-	if err := pagekit.CheckFormUser(v, f); err != nil {
-		return err
-	}
 	key, err := registrar.ParseKey(f.Get("key"))
 	if err != nil || len(f["luat"]) > registrar.MaxConfirm {
 		return localui.ErrBadInput

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
-	"strconv"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -17,15 +15,6 @@ import (
 func (s *Station) NewFormKey(v *localui.Visit) (string, error) {
 	device, seq, err := s.Auth.NextCommandKey(v.Token)
 	return registrar.Key{Device: device, Seq: seq}.String(), err
-}
-
-// CheckFormUser returns localui.ErrOtherUser if another user opened the form. The login page resubmits a
-// pending form for whoever logs in.
-func CheckFormUser(v *localui.Visit, values url.Values) error {
-	if by := values.Get("_by"); by != "" && by != strconv.FormatUint(uint64(v.User.Number), 10) {
-		return localui.ErrOtherUser
-	}
-	return nil
 }
 
 // SeqForKey returns the sequence number of the last record written under an idempotency key, or 0 if none.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/localui/formguard"
+
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -74,8 +76,16 @@ func (a Response) Text() string {
 	return spaces.ReplaceAllString(Tags.ReplaceAllString(a.Body, " "), " ")
 }
 
-// HiddenFields returns the hidden fields of the page's forms.
+// HiddenFields returns the hidden fields of the page's forms, without their stamps. Each post of them reaches
+// the page's handler, as a second press does after a restart.
 func (a Response) HiddenFields() url.Values {
+	f := a.StampedFields()
+	f.Del(formguard.StampField)
+	return f
+}
+
+// StampedFields returns all hidden fields of the page's forms.
+func (a Response) StampedFields() url.Values {
 	f := url.Values{}
 	for _, m := range hidden.FindAllStringSubmatch(a.Body, -1) {
 		f.Add(m[1], strings.NewReplacer("&#43;", "+", "&amp;", "&", "&#34;", `"`, "&#39;", "'").Replace(m[2]))

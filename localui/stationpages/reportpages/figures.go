@@ -106,7 +106,6 @@ type figuresBody struct {
 	Parts      []figuresTable
 	Proposes   bool
 	Key        string
-	By         uint32
 	Saved      uint64 // the entry just saved
 	Again      bool   // the page redisplays a submitted form
 	Message    string
@@ -166,7 +165,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 	}
-	b.Ky, b.Name, b.By = quarter.String(), reports.PeriodName(v.Localizer, quarter), v.User.Number
+	b.Ky, b.Name = quarter.String(), reports.PeriodName(v.Localizer, quarter)
 	b.Prev, b.Next, b.Back = pagekit.FiguresURL(quarter.Step(-1)), pagekit.FiguresURL(quarter.Step(1)), pagekit.ReportURL(quarter, "")
 	err = s.View(r.Context(), func(book *register.View) error {
 		if e, _ := book.Entry(b.Saved); e == nil || e.Kind() != population.KindFiguresGiven {

@@ -20,9 +20,6 @@ const maxTyped = 1_000_000_000_000
 
 // figuresPost records all changed hand-entered report figures in one entry.
 func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
-		return err
-	}
 	quarter, err := s.requestedQuarter(r)
 	if err != nil {
 		return err

@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/printout/pdf"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -111,6 +112,7 @@ func (s *Pages) documentPost(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	to := pagekit.ReportURL(m, "")
 	if fault != "" {
+		formguard.Of(r).Refuse()
 		to += "&" + url.Values{"loi": {fault}}.Encode()
 	}
 	return localui.Redirect(w, r, to+"#ban-ky")

@@ -94,7 +94,7 @@ var (
 // whose values fill the empty fields of the request.
 func (o *Service) Invite(ctx context.Context, by staff.Actor, wish InviteRequest) (l NewInvitation, err error) {
 	var warnings Warnings
-	list, err := o.issue(ctx, by, "station.invite", func(v *fsm.View, about *string) ([]InviteRequest, error) {
+	list, err := o.issue(ctx, by, "station.invite", nil, func(v *fsm.View, about *string) ([]InviteRequest, error) {
 		doc, err := o.resolveRequest(v, wish)
 		w := doc.Value.InviteRequest
 		if *about = keyOf(w.Station); err == nil && w.Succeeds == 0 {
@@ -113,7 +113,7 @@ func (o *Service) Invite(ctx context.Context, by staff.Actor, wish InviteRequest
 }
 
 // issue creates the invitations that choose returns, all or none. Each must have a station number.
-func (o *Service) issue(ctx context.Context, by staff.Actor, what string, choose func(v *fsm.View, about *string) ([]InviteRequest, error)) (list []NewInvitation, _ error) {
+func (o *Service) issue(ctx context.Context, by staff.Actor, what string, progress func(done, total int), choose func(v *fsm.View, about *string) ([]InviteRequest, error)) (list []NewInvitation, _ error) {
 	o.Hub.CatchUp(ctx)
 	var mints []uint32
 	err := by.Change(ctx, o.Hub, what, func(v *fsm.View, about *string) (edits []docstore.Edit, _ error) {
@@ -122,7 +122,10 @@ func (o *Service) issue(ctx context.Context, by staff.Actor, what string, choose
 		if err != nil {
 			return nil, err
 		}
-		for _, wish := range wishes {
+		for i, wish := range wishes {
+			if progress != nil { // deriving the keys takes most of the time
+				progress(i, len(wishes))
+			}
 			doc, err := o.resolveRequest(v, wish)
 			if err != nil {
 				return nil, err

@@ -252,6 +252,8 @@ type InviteAllRequest struct {
 	Days     int      // of validity; 0: DefaultDays
 	Again    bool     // also replace the invitations that are still valid
 	Ask      bool     // see InviteRequest
+
+	Progress func(done, total int) `json:"-"` // may be nil
 }
 
 // DefaultDays is the validity of the invitations of InviteAll, which travel on paper.
@@ -268,7 +270,7 @@ type Invited struct {
 // InviteAll invites the communes that have no station, in one write. A commune that was invited before keeps its
 // station number, so at most one of its sheets works.
 func (o *Service) InviteAll(ctx context.Context, by staff.Actor, q InviteAllRequest) (done Invited, err error) {
-	list, err := o.issue(ctx, by, "station.invite_all", func(v *fsm.View, about *string) (wishes []InviteRequest, _ error) {
+	list, err := o.issue(ctx, by, "station.invite_all", q.Progress, func(v *fsm.View, about *string) (wishes []InviteRequest, _ error) {
 		r, warnings, err := o.rollout(v, q.Province)
 		if err != nil {
 			return nil, err
