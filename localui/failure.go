@@ -3,6 +3,7 @@ package localui
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"net"
 	"net/http"
@@ -52,4 +53,16 @@ func (w Localizer) DetailedErrorMessage(err error) string {
 		return w.ErrorMessage(err)
 	}
 	return w.ErrorMessage(err) + " " + w.Text("failure.detail", "error", err.Error())
+}
+
+// PanicPage is the response of a handler that has panicked. It uses no template, which may be the cause, and
+// omits the error, because the client may not be logged in. It is HTML, so that it can keep a form's input.
+func PanicPage(w http.ResponseWriter, _ error) {
+	setHeaders(w.Header())
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(http.StatusInternalServerError)
+	_, _ = io.WriteString(w, `<!doctype html><html lang="vi"><title>tramxa</title><main>
+<p>Phần mềm gặp lỗi. Hãy xem việc vừa làm đã lưu chưa, rồi báo kỹ thuật viên.</p>
+<p lang="en">The program failed. Check whether your work was saved, and tell the technician.</p>
+</main></html>`)
 }

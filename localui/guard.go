@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/httpguard"
 	"tramxa/localui/formguard"
 )
 
@@ -21,7 +22,7 @@ func WithRequestChecks(hosts []string, next http.Handler) http.Handler {
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "phiếu gửi từ trang khác, không được nhận / cross-origin request refused", http.StatusForbidden)
 	}))
-	checked := protection.Handler(formguard.Handler{Next: next, Limit: bodyLimit, Notice: unsavedNotice})
+	checked := protection.Handler(formguard.Handler{Next: httpguard.Handler(next, PanicPage), Limit: bodyLimit, Notice: unsavedNotice})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		setHeaders(w.Header())
 		w.Header().Set("Server", "tramxa") // see tunnel.ErrWebPage

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"tramxa/localui/formguard"
@@ -126,6 +127,13 @@ func TestInputStaysOutOfAChangedForm(t *testing.T) {
 	notice := form.press().want(http.StatusUnprocessableEntity, `<input name="name" value="stored">`)
 	notice.action = notice.other
 	notice.press().want(http.StatusOK, "<li>Hồ Thị Mơ</li>").want(http.StatusOK, `<input name="name" value="stored">`)
+}
+
+func TestInputSurvivesAPanic(t *testing.T) {
+	var bug sync.Once
+	s := newSite(t, func(*http.Request) { bug.Do(func() { panic("a planted bug") }) })
+	s.open("/plain").fill(name).press().want(http.StatusInternalServerError, "Gửi lại").press()
+	wantInput(t, s.wantSaves(1)[0], name)
 }
 
 func TestUpload(t *testing.T) {

@@ -22,6 +22,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
+	_ "tramxa/appliance/synthetic/testenv"
 	"tramxa/localui"
 )
 
@@ -91,7 +92,7 @@ func newSite(t *testing.T, work func(*http.Request)) *site {
 
 func (s *site) restart() *auth.Auth {
 	now := func() time.Time { return time.Unix(1_800_000_000+60*s.minutes.Load(), 0) }
-	a := must(auth.Open(auth.Options{File: s.accounts, Now: now, Cheap: true}))
+	a := must(auth.Open(auth.Options{File: s.accounts, Now: now}))
 	pages := must(localui.NewSite(a, nil, "Ia Grai", "", false, nil))
 	pages.Frame = func(*localui.Visit) localui.Frame { return localui.Frame{} }
 	pages.User = func(_ context.Context, n uint32, login string) (population.User, error) {

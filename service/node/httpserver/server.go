@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/httpguard"
+	"tramxa/localui"
 	"tramxa/service/node/config"
 )
 
@@ -39,7 +40,7 @@ func (p *Server) Serve(addr string, secure *tls.Config, h http.Handler) (string,
 	if l = c; secure != nil {
 		l = tls.NewListener(l, secure)
 	}
-	srv := &http.Server{Handler: httpguard.Handler(h, panicPage), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
+	srv := &http.Server{Handler: httpguard.Handler(h, localui.PanicPage), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
 		MaxHeaderBytes: 16 << 10, BaseContext: func(net.Listener) context.Context { return p.ctx }}
 	c.serve(srv)
 	p.servers = append(p.servers, srv)
@@ -70,11 +71,4 @@ func NewSetupCode() string {
 		b[i] = letters[int(b[i])%len(letters)]
 	}
 	return string(b[:5]) + "-" + string(b[5:])
-}
-
-// panicPage is the response of a handler that has panicked. It uses no template, which may be the cause,
-// and omits the error, because the client may not be logged in.
-func panicPage(w http.ResponseWriter, _ error) {
-	http.Error(w, "Phần mềm gặp lỗi. Hãy quay lại, xem việc vừa làm đã lưu chưa, rồi báo kỹ thuật viên.\n"+
-		"The program failed. Go back, check whether your work was saved, and tell the technician.", http.StatusInternalServerError)
 }

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/httpguard"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/localui"
 	"tramxa/localui/pagecert"
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/tunnel"
@@ -212,7 +213,7 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 	if proxied {
 		l, h = newProxyListener(l, secure.Clone(), s.o.Proxies), WithForwarded(s.o.Site, requireForwarded(h))
 	}
-	srv := &http.Server{Handler: httpguard.Handler(h, panicPage), TLSConfig: secure, ReadHeaderTimeout: siteHeaderTimeout, ReadTimeout: siteReadTimeout, WriteTimeout: siteWriteTimeout, IdleTimeout: siteIdleTimeout,
+	srv := &http.Server{Handler: httpguard.Handler(h, localui.PanicPage), TLSConfig: secure, ReadHeaderTimeout: siteHeaderTimeout, ReadTimeout: siteReadTimeout, WriteTimeout: siteWriteTimeout, IdleTimeout: siteIdleTimeout,
 		MaxHeaderBytes: maxHeader, BaseContext: func(net.Listener) context.Context { return s.ctx },
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread},
 		ErrorLog: slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug)} // keep client addresses out of the log
