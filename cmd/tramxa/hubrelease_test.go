@@ -6,9 +6,6 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
-	"io"
-	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,14 +13,13 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/hubtest"
 	"tramxa/service/update"
 )
 
@@ -70,32 +66,10 @@ func signedRelease(t *testing.T, sequence uint64) (bundle string, trust update.T
 // loneHub starts a one-node hub with a control port and one registered station.
 func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, client *spoke.UpdateClient) {
 	t.Helper()
-	dir = t.TempDir()
-	listen := func() net.Listener {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		return l
-	}
-	raft, links := listen(), listen()
-	c := config.Hub{ID: "n1", Raft: raft.Addr().String(), Link: links.Addr().String(), Page: "127.0.0.1:0"}
-	c.Peers = []config.Peer{{ID: c.ID, Raft: c.Raft, Link: c.Link}}
-	pin, err := hubnode.Init(dir, filepath.Join(t.TempDir(), "authority.key"), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	quick := hub.Timeouts{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 250 * time.Millisecond, Commit: 10 * time.Millisecond}
-	n, err = hubnode.Open(t.Context(), dir, c, hubnode.Tuning{Times: quick, BlockCache: 4 << 20, IndexCache: 4 << 20, LogSegment: 4 << 20, WatchDisk: -1, OpenBundle: hubnode.BundleVerifier(trust), Raft: raft, Links: links},
-		cliout.NewLogger(io.Discard, slog.LevelError))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := n.Shutdown(); err != nil {
-			t.Error(err)
-		}
-	})
+	h := hubtest.Start(t, hubtest.Options{Tune: func(o *hubnode.Tuning) {
+		o.LogSegment, o.WatchDisk, o.OpenBundle = 4<<20, -1, hubnode.BundleVerifier(trust)
+	}})
+	dir, n = h.Dirs[0], h.Nodes[0]
 	stop, err := control.Serve(dir, hubnode.Handler(n))
 	if err != nil {
 		t.Fatal(err)
@@ -119,11 +93,11 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 	if err := n.RegisterStation(ctx, reg, "Trạm mẫu"); err != nil {
 		t.Fatal(err)
 	}
-	conf, err := identity.ClientTLS(identity.ClientOptions{Station: 7, Key: key, Pin: pin, Metered: true})
+	conf, err := identity.ClientTLS(identity.ClientOptions{Station: 7, Key: key, Pin: h.Pin, Metered: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return dir, n, &spoke.UpdateClient{Dialer: &link.Dialer{TLS: conf}, Addresses: []string{c.Link}, MinBackoff: 10 * time.Millisecond, MaxBackoff: 100 * time.Millisecond}
+	return dir, n, &spoke.UpdateClient{Dialer: &link.Dialer{TLS: conf}, Addresses: []string{n.Config.Link}, MinBackoff: 10 * time.Millisecond, MaxBackoff: 100 * time.Millisecond}
 }
 
 // typed runs a command, checks its exit code and returns its output.

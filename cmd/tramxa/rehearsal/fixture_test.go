@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"net"
 	"net/http"
 	"path/filepath"
 	"strconv"
@@ -26,6 +25,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/hubtest"
 	"tramxa/service/node/station"
 )
 
@@ -75,17 +75,10 @@ func newFixture(t *testing.T, day time.Time) *fixture {
 }
 
 func newHub(t *testing.T, day time.Time) *hubFixture {
-	w := &hubFixture{hubDir: t.TempDir()}
+	w := new(hubFixture)
 	w.travel(day)
-
-	raft, links := must(net.Listen("tcp", "127.0.0.1:0")), must(net.Listen("tcp", "127.0.0.1:0"))
-	peer := config.Peer{ID: "n1", Raft: raft.Addr().String(), Link: links.Addr().String()}
-	hubConfig := config.Hub{ID: peer.ID, Raft: peer.Raft, Link: peer.Link, Page: "127.0.0.1:0", Peers: []config.Peer{peer}}
-	w.pin = must(hubnode.Init(w.hubDir, filepath.Join(t.TempDir(), "authority.key"), hubConfig)).String()
-	tuning := hubnode.Tuning{Raft: raft, Links: links, Now: w.now, BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 8 << 20, WatchDisk: -1}
-	w.hub = must(hubnode.Open(t.Context(), w.hubDir, hubConfig, tuning, cliout.NewLogger(nil, 0)))
-	t.Cleanup(func() { must(0, w.hub.Shutdown()) })
-	await(t, "the hub", w.hub.HasDocuments)
+	h := hubtest.Start(t, hubtest.Options{Tune: func(o *hubnode.Tuning) { o.Now, o.LogSegment, o.WatchDisk = w.now, 8<<20, -1 }})
+	w.hub, w.hubDir, w.pin = h.Nodes[0], h.Dirs[0], h.Pin.String()
 	return w
 }
 

@@ -5,7 +5,6 @@ import (
 	"io"
 	"maps"
 	"net/url"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -14,14 +13,13 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/docstore"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/audittest"
-	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/hubtest"
 )
 
 func ok[T any](v T, err error) T {
@@ -32,14 +30,7 @@ func ok[T any](v T, err error) T {
 }
 
 func openHub(t *testing.T) *hubnode.Node {
-	const quick = 200 * time.Millisecond // a single node never loses leadership
-	tune := hubnode.Tuning{Raft: ok(replicationtest.Listen()), Links: ok(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
-		Times: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond}}
-	p, dir := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}, t.TempDir()
-	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
-	ok(hubnode.Init(dir, filepath.Join(t.TempDir(), "ca"), c))
-	n := ok(hubnode.Open(t.Context(), dir, c, tune, cliout.NewLogger(nil, 0)))
-	t.Cleanup(func() { _ = n.Shutdown() })
+	n := hubtest.Start(t, hubtest.Options{}).Nodes[0]
 	for end := time.Now().Add(2 * time.Minute); !n.IsLeader() || n.Status().Fold < uint32(register.MaxLevel()); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("got the status %+v, want a leader at the newest data level", n.Status())

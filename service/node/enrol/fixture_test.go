@@ -18,14 +18,12 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/auth"
-	"tramxa/replication/hub"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/config"
 	"tramxa/service/node/diagnosis"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/hubtest"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
@@ -52,26 +50,8 @@ func await(t *testing.T, what string, is func() bool) {
 
 // openHub runs a hub as the program does, and returns its nodes with their directories.
 func openHub(t *testing.T, size int) (nodes []*hubnode.Node, dirs []string) {
-	var peers []config.Peer
-	var tunes []hubnode.Tuning
-	for i := range size {
-		tune := hubnode.Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
-			Times: hub.Timeouts{Heartbeat: time.Second, Election: time.Second, Lease: time.Second, Commit: 10 * time.Millisecond}}
-		tunes, peers = append(tunes, tune), append(peers, config.Peer{ID: fmt.Sprint("n", i), Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()})
-	}
-	ca := filepath.Join(t.TempDir(), "ca")
-	for i, p := range peers {
-		dir, c := t.TempDir(), config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: peers}
-		must(hubnode.Init(dir, ca, c))
-		must(0, must(auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})).AddAccount(t.Context(), 1, "tinh", password))
-		n := must(hubnode.Open(t.Context(), dir, c, tunes[i], quiet))
-		t.Cleanup(func() { _ = n.Shutdown() })
-		nodes, dirs = append(nodes, n), append(dirs, dir)
-	}
-	for _, n := range nodes {
-		await(t, "the desk", n.HasDocuments)
-	}
-	return nodes, dirs
+	h := hubtest.Start(t, hubtest.Options{Nodes: size, Password: password})
+	return h.Nodes, h.Dirs
 }
 
 // browser keeps cookies, follows redirects and remembers the last page.

@@ -13,14 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/runner"
-	"tramxa/replication/hub"
 	"tramxa/replication/identity"
-	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/hubtest"
 )
 
 func must[T any](v T, err error) T {
@@ -31,21 +29,14 @@ func must[T any](v T, err error) T {
 }
 
 func TestEachFailedJobReachesTheFleetPage(t *testing.T) {
-	ctx, dir, log := t.Context(), t.TempDir(), cliout.NewLogger(nil, 0)
-	tune := hubnode.Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
-		Times: hub.Timeouts{Heartbeat: time.Second, Election: time.Second, Lease: time.Second, Commit: 10 * time.Millisecond}}
-	p := config.Peer{ID: "n1", Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()}
-	c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: []config.Peer{p}}
-	pin := must(hubnode.Init(dir, filepath.Join(t.TempDir(), "ca"), c))
-	noError(t, must(auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})).AddAccount(ctx, 1, "tinh", testPassword))
-	province := must(hubnode.Open(ctx, dir, c, tune, log))
-	defer province.Shutdown()
-	eventually(t, "a working hub", province.HasDocuments)
-	pages := must(hubnode.ServePages(dir, province, false, io.Discard, log))
+	ctx, log := t.Context(), cliout.NewLogger(nil, 0)
+	h := hubtest.Start(t, hubtest.Options{Password: testPassword})
+	province := h.Nodes[0]
+	pages := must(hubnode.ServePages(h.Dirs[0], province, false, io.Discard, log))
 	defer pages.Close()
 	operator := logIn(t, pages.Addr, "tinh")
 
-	s := newCheckedStation(t, config.Station{Hub: []string{p.Link}, HubPin: pin.String(), Backup: []string{t.TempDir()}})
+	s := newCheckedStation(t, config.Station{Hub: []string{province.Config.Link}, HubPin: h.Pin.String(), Backup: []string{t.TempDir()}})
 	noError(t, province.RegisterStation(ctx, must(identity.ParseRegistration(must(os.ReadFile(filepath.Join(s.Dir, config.RegistrationFile))))), "Ia Grai"))
 	head := logIn(t, s.serve(), "lan")
 
