@@ -25,10 +25,14 @@ type PairingCode struct {
 // crockford is Crockford's base32 encoding, which avoids easily confused characters.
 var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPadding(base32.NoPadding)
 
-const (
-	codeBytes  = 10
-	codeRounds = 200_000 // slows down guessing; takes under a second on an old phone
-)
+const codeBytes = 10
+
+// codeRounds slows down guessing. The rounds take under a second on an old phone.
+var codeRounds = 200_000
+
+// UseCheapCodes makes pairing codes fast and weak in the whole process. The phones' app cannot pair with such
+// a code, so only tests that simulate their phones call it.
+func UseCheapCodes() { codeRounds = 1 }
 
 // NewCode returns a random pairing code.
 func NewCode() (PairingCode, error) {

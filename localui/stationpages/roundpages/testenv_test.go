@@ -1,0 +1,5 @@
+package roundpages_test
+
+import "tramxa/appliance/fieldwork/phonemsg"
+
+func init() { phonemsg.UseCheapCodes() }

@@ -1,0 +1,5 @@
+package slippages_test
+
+import "tramxa/appliance/fieldwork/phonemsg"
+
+func init() { phonemsg.UseCheapCodes() }
