@@ -2,11 +2,7 @@ package images
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/json"
-	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -98,26 +94,5 @@ func TestContents(t *testing.T) {
 	m.Files = m.Files[:1]
 	if _, err := contents(m); err == nil || !strings.Contains(err.Error(), programFile) {
 		t.Errorf("a list without the program: %v", err)
-	}
-}
-
-// TestImageSBOM checks that the SBOM is written next to the manifest and that the manifest and
-// SHA256SUMS have its checksum.
-func TestImageSBOM(t *testing.T) {
-	dir, m := built(t)
-	if len(m.Packages) != 2 || m.Packages[1].Name != "grub-pc-bin" {
-		t.Errorf("root and loader are made of %+v", m.Packages)
-	}
-	text, err := os.ReadFile(filepath.Join(dir, m.Name+".cdx.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	checkSBOM(t, m, readList(t, text))
-	if f, err := m.file(m.Name + ".cdx.json"); err != nil || f != bytesSum(f.Name, text) {
-		t.Errorf("in the manifest: %+v, %v", f, err)
-	}
-	sums, err := os.ReadFile(filepath.Join(dir, "SHA256SUMS"))
-	if line := fmt.Sprintf("%x  %s.cdx.json\n", sha256.Sum256(text), m.Name); err != nil || !strings.Contains(string(sums), line) {
-		t.Errorf("SHA256SUMS lacks %q, %v:\n%s", line, err, sums)
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -30,22 +29,17 @@ import (
 // machine.
 const testTimeout = 2 * time.Minute
 
-// TestScript runs the scripts in testdata/script that start no hub. A script holds
-// the commands that a technician types and their expected output.
-func TestScript(t *testing.T) { runScripts(t, scripts(t, false), nil) }
-
-// scripts returns the scripts that start a hub process, or those that do not.
-func scripts(t *testing.T, withHub bool) []string {
-	t.Helper()
-	all, err := filepath.Glob("testdata/script/*.txtar")
-	noError(t, err)
-	startsHub := regexp.MustCompile(`(?m)^exec \S+ (hub run .*&|demo --once .*)$`)
-	return slices.DeleteFunc(all, func(name string) bool {
-		b, err := os.ReadFile(name)
-		noError(t, err)
-		return startsHub.Match(b) != withHub
-	})
+// quickScripts take a book from its import to reports and a backup, and open the data of a release. Each
+// command of a script starts a process, so the other scripts are in the e2e tier.
+var quickScripts = []string{
+	filepath.FromSlash("testdata/script/backup.txtar"),
+	filepath.FromSlash("testdata/script/import.txtar"),
+	filepath.FromSlash("testdata/script/released.txtar"),
+	filepath.FromSlash("testdata/script/reports.txtar"),
 }
+
+// TestScript runs quickScripts. A script holds the commands that a technician types and their expected output.
+func TestScript(t *testing.T) { runScripts(t, quickScripts, nil) }
 
 // runScripts runs the script files. setup may be nil.
 func runScripts(t *testing.T, files []string, setup func(*testscript.Env) error) {

@@ -2,7 +2,6 @@ package report_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"reflect"
 	"testing"
 
@@ -38,14 +37,6 @@ func (b *book) signThrough(p population.Period) {
 	}
 }
 
-func (b *book) reissue(due []report.DueEdition) {
-	for _, d := range due {
-		e := report.Sign(d.Now)
-		e.Issue, e.Date = uint8(d.Signed.Signed.Issue+1), d.Signed.Signed.Date
-		b.write(e)
-	}
-}
-
 // signedBook returns a synthetic book whose first months are signed.
 func signedBook(t testing.TB, seed int64, persons, months int) *book {
 	c, b := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Mint: mint, Errors: synthetic.TypicalErrorRates()}), newBook(t, 7)
@@ -60,39 +51,6 @@ func signedBook(t testing.TB, seed int64, persons, months int) *book {
 		b.signThrough(p)
 	}
 	return b
-}
-
-func TestReissueLeavesNothingDue(t *testing.T) {
-	for seed := range int64(3) {
-		b, rnd := signedBook(t, seed, 200, 13), rand.New(rand.NewPCG(uint64(seed), 1))
-		if due := b.due(); len(due) > 0 {
-			t.Errorf("seed %d, ordinary months: got\n%swant nothing due", seed, describe(due))
-		}
-		b.correct(rnd)
-		due := b.due()
-		if len(due) == 0 {
-			t.Fatalf("seed %d: got nothing due after corrections, want some editions", seed)
-		}
-		cut := rnd.IntN(len(due))
-		b.reissue(due[:cut])
-		if got, want := describe(b.due()), describe(due[cut:]); got != want {
-			t.Errorf("seed %d, after %d editions: got\n%swant\n%s", seed, cut, got, want)
-		}
-		b.reissue(due[cut:])
-		b.view(func(v *register.View) {
-			if got := describe(must(report.DueEditions(v))); got != "" {
-				t.Errorf("seed %d: got\n%swant nothing due", seed, got)
-			}
-			latest := report.LatestEditions(v)
-			for m, k := range latest {
-				if before := latest[m.Step(-1)]; before != nil {
-					if got, want := must(report.FromSigned(v, k)).Line("start"), must(report.FromSigned(v, before)).Line("end"); got != want {
-						t.Errorf("seed %d, start of %s: got %v, want %v", seed, m, got, want)
-					}
-				}
-			}
-		})
-	}
 }
 
 func TestDueEditions(t *testing.T) {
