@@ -129,7 +129,7 @@ var kindPaths = []struct {
 // TestEveryKindOnEveryPath records one entry of each kind about a person, and follows it wherever entries go.
 // A new kind fails until it has a sample and each path carries it or omittedKinds lists it. See docs/extending.md.
 func TestEveryKindOnEveryPath(t *testing.T) {
-	w := pagetest.New(t).Finalize().WithUsers()
+	w := pagetest.New(t).WithUsers()
 	b := w.Login("nam")
 	w.AddFamily()
 	checkUnrecordedKinds(t, w)

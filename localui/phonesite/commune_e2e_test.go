@@ -54,7 +54,7 @@ func newCommune(t *testing.T) *commune {
 			}})
 		c.check(err)
 		o.Phones = &slippages.Phones{Post: c.syncer, Site: func() string { return "https://phieu.example" }}
-	}).WithUsers().Finalize()
+	}).WithUsers()
 	return c
 }
 

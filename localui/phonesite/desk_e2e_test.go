@@ -107,7 +107,7 @@ func approvedEntries(w *pagetest.Station) (entries []string) {
 //
 //ci:browsers
 func TestAPostTypesLikeTheStation(t *testing.T) {
-	h, c, twin := newDesk(t), newCommune(t), pagetest.New(t, pagetest.WithSlips).WithUsers().Finalize()
+	h, c, twin := newDesk(t), newCommune(t), pagetest.New(t, pagetest.WithSlips).WithUsers()
 	addCouples(c.Station)
 	addCouples(twin)
 	twin.AddAccount("nam")

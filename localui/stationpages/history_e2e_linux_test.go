@@ -35,7 +35,7 @@ func openSynthetic(tb *testing.B, start population.Date) (*growingBook, *synthet
 	b.Station = pagetest.New(tb, pagetest.WithLists, func(w *pagetest.Station, o *stationpages.Options) {
 		b.work = worklist.NewKeeper(w.App, nil, nil)
 		o.Worklists, o.Clock = b.work, w.App
-	}).Finalize()
+	})
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: *historyPersons, Mint: 12, Start: start})
 	b.WriteUnchecked(0, c.SetupEntries()...)
 	homes := slices.Clone(c.Households)

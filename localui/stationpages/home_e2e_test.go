@@ -71,7 +71,7 @@ func TestHomeFitsOneScreen(t *testing.T) {
 			}
 			return st
 		}
-	}).WithUsers().Finalize()
+	}).WithUsers()
 	head := w.Login("huong")
 	w.AddAccount("nam")
 	w.AddAccount("kiem")

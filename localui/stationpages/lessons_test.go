@@ -19,7 +19,7 @@ type stubPractice struct{ stationpages.Practice }
 // In the practice commune, the home page shows the next lesson and detects completed lessons
 // from the book.
 func TestLessonsOfTheFirstMonth(t *testing.T) {
-	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, stubPractice{} }).WithUsers()
+	w := pagetest.NewAtLevel(t, 2, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, stubPractice{} }).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
 	b.Get("/").Is(http.StatusOK).MustContain("đã làm 0 trong 9 việc", "<b>Ghi một trẻ mới sinh</b>", `href="/ghi/sinh">Làm việc này`)

@@ -148,7 +148,7 @@ func TestNoPageReadsTheWholeBook(t *testing.T) {
 		func(w *pagetest.Station, o *stationpages.Options) {
 			b.work = worklist.NewKeeper(w.App, nil, nil)
 			o.Worklists, o.Clock = b.work, w.App
-		}).WithUsers().Finalize()
+		}).WithUsers()
 	b.area = b.AreaID(1)
 	other := b.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Date: pagetest.Day(2027, 1, 1)}).IDs[0]
 	b.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: []population.ID{b.area}})

@@ -48,7 +48,7 @@ func TestSortKeysAreNeverStale(t *testing.T) {
 	}
 	var seen uint64 // the newest record that the caches have seen
 	for seed, steps := range []int{36, 6} {
-		w, m, rng := pagetest.New(t).Finalize(), muddletest.New(uint64(seed), 12, 12), rand.New(rand.NewPCG(uint64(seed), 55))
+		w, m, rng := pagetest.New(t), muddletest.New(uint64(seed), 12, 12), rand.New(rand.NewPCG(uint64(seed), 55))
 		w.WriteUnchecked(0, m.Opening()...)
 		// The second book catches up with the first, so that only its identity tells them apart.
 		w.WriteUnchecked(0, m.Month(muddletest.Start, max(int(seen)-int(w.LastSeq()), 0))...)

@@ -39,7 +39,7 @@ func hasSteps(b *pagetest.Browser, want ...string) pagetest.Response {
 }
 
 func TestStepsToGoLive(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers()
 	b := w.Login("nam")
 	hasSteps(b, "import=open next", "health=open", "duplicates=open", "visitors=open", "sheets=open", "slips=")
 	ids := w.AddFamily()
@@ -93,7 +93,7 @@ func TestStepsOfAMonth(t *testing.T) {
 }
 
 func TestSlipDoesNotFinishTheHealthStep(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers()
 	w.OpenHousehold(1, pagetest.Resident("Lê Văn An", population.RelHead, population.Male, 1990), pagetest.Resident("Võ Thị Lan", population.RelSpouse, population.Female, 1992))
 	b, at := w.Login("nam"), w.SlipURL()
 	b.Post(at, pagetest.SlipRow("7", "a", "ho", "1", "nguoi", "2", "method", "1", "date", "6", "du", "1")).Is(http.StatusOK)

@@ -34,7 +34,7 @@ var foreignWords = strings.Fields(`tramxa english excel word kobo enter ctrl spa
 // TestPagesHaveNoEnglish follows every kind of link of a book that has an import with soft
 // findings, an undone import and a slip, and finds no English word, kind name or locale key.
 func TestPagesHaveNoEnglish(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, pagetest.WithPhones).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, pagetest.WithPhones).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("huong")
 	b.UploadList("/nhap", "sổ.csv", pagetest.BookCSV+"Làng Kép;2;Nguyễn Thị Xa;Vợ;Nữ;2015;Kinh\n").Is(http.StatusOK)

@@ -52,7 +52,7 @@ func newYearEnd(t *testing.T) *yearEnd {
 	y := &yearEnd{t: t, moves: unmatched.Open(t.TempDir(), []byte("key"))}
 	w := pagetest.New(t, pagetest.WithSlips, pagetest.WithLists, func(_ *pagetest.Station, o *stationpages.Options) {
 		y.slips, y.uploads, o.Unmatched = o.Slips, o.Lists.Uploads, y.moves
-	}).WithUsers().Finalize()
+	}).WithUsers()
 	y.Browser, y.slip = w.Login("huong"), "/phieu-thu-tin/2026-11/"+w.AreaID(1).String()
 	y.UploadList("/nhap", "so.csv", yearEndBook)
 	y.WaitForTask(y.Post("/nhap/vao", url.Values{"ngay": {"1/1/2026"}})).MustContain("Đã nhập vào sổ")

@@ -59,7 +59,7 @@ func TestDataRequestCase(t *testing.T) {
 func TestRequestDeadlinesAndRefusal(t *testing.T) {
 	const path = "/ho-so-du-lieu"
 	for kind, due := range map[string]string{"4": "29/03/2027", "5": "29/03/2027", "6": "08/04/2027"} {
-		w := pagetest.New(t).WithUsers()
+		w := pagetest.NewAtLevel(t, 2).WithUsers()
 		b := w.Login("nam")
 		note := func(number, step, date string) {
 			key := b.Get(path).HiddenFields()["key"]
@@ -96,7 +96,7 @@ func TestRequestDeadlinesAndRefusal(t *testing.T) {
 }
 
 func TestRequestCodesWaitForLevel(t *testing.T) {
-	w := pagetest.New(t).WithUsers()
+	w := pagetest.NewAtLevel(t, 2).WithUsers()
 	day := pagetest.Day(2027, 3, 19)
 	for _, e := range []population.CaseNoted{{Number: 1, What: 4, Step: 1, Date: day}, {Number: 1, What: 1, Step: 6, Date: day}} {
 		_, err := w.App.Registrar().Record(t.Context(), 2, registrar.Command{Entries: []population.Entry{e}})

@@ -37,7 +37,7 @@ func (f finalizer) Finalize(context.Context, access.Caller) error {
 
 func TestFinalizePage(t *testing.T) {
 	state := pagekit.FinalizeHub
-	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+	w := pagetest.NewAtLevel(t, 2, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Maintenance.Installation = finalizer{w: w, state: &state}
 	}).WithUsers()
 	officer, head := w.Login("nam"), w.Login("huong")

@@ -33,7 +33,7 @@ func newStation(t *testing.T) *pagetest.Station {
 		o.Questions = savedquery.NewStore(dir, func() savedquery.List {
 			return savedquery.List{{Name: "Tỉnh hỏi nam giới", Query: "sex=male"}, {Name: "Câu của bản sau", Query: "version=99"}}
 		})
-	}).WithUsers().Finalize()
+	}).WithUsers()
 	opened := pagetest.Day(2027, 1, 1)
 	for _, n := range []uint32{2, 3} {
 		w.MustRecord(1, population.AreaDefined{Number: n, Unit: 23764, Hamlet: fmt.Sprint("Thôn ", n), Date: opened})

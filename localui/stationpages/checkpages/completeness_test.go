@@ -9,7 +9,7 @@ import (
 )
 
 func TestQualityPageShowsCompleteness(t *testing.T) {
-	w := pagetest.New(t).WithUsers().Finalize()
+	w := pagetest.New(t).WithUsers()
 	b := w.Login("nam")
 	b.Get("/chat-luong").Is(http.StatusOK).MustContain("Chưa đối chiếu")
 	for month, onlyList := range []uint32{9, 3} {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestSilentAreaLeadsToRound(t *testing.T) {
-	w := pagetest.New(t).WithUsers().Finalize()
+	w := pagetest.New(t).WithUsers()
 	opened := pagetest.Day(2026, 1, 1)
 	w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn Hai", Date: opened})
 	var persons []population.ID

@@ -25,7 +25,7 @@ func formAt(t *testing.T, page pagetest.Response, action string) url.Values {
 }
 
 func TestCompareAListOfDeaths(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers()
 	ids := w.AddVillage()
 	w.MustRecord(2, population.Death{Person: ids["Phạm Thị Mai"], Date: pagetest.Day(2027, 1, 13)})
 	w.MustRecord(2, population.Death{Person: ids["Lê Văn Hùng"], Date: pagetest.Day(2027, 2, 13)})
@@ -92,7 +92,7 @@ func TestSavedFormReturnsToTheComparison(t *testing.T) {
 }
 
 func TestAmendADateFromTheComparison(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithLists).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	w.MustRecord(2, population.Death{Person: w.AddVillage()["Phạm Thị Mai"], Date: pagetest.Day(2027, 1, 13)})
 	b := w.Login("nam")
 	const counts = "sổ tự ghi được 1 trong 3"

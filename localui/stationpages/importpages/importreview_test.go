@@ -39,7 +39,7 @@ type officer struct {
 func newOfficer(t *testing.T, book string) *officer {
 	t.Helper()
 	o := &officer{t: t}
-	o.w = pagetest.New(t, pagetest.WithLists, func(_ *pagetest.Station, made *stationpages.Options) { o.options = *made }).WithUsers().Finalize()
+	o.w = pagetest.New(t, pagetest.WithLists, func(_ *pagetest.Station, made *stationpages.Options) { o.options = *made }).WithUsers()
 	o.Browser = o.w.Login("nam")
 	o.submit(o.UploadList("/nhap", "so.csv", book), "vao", "ngay", "1/1/2026").MustContain("Đã nhập vào sổ")
 	return o

@@ -100,7 +100,7 @@ func TestLaterFileShowsWhatIsWritten(t *testing.T) {
 
 func TestLowDataLevelSaysWhatItCannotStore(t *testing.T) {
 	const origins, health = "chưa lưu được tên xã cũ", "1 giá trị của mục II chỉ ghi được sau"
-	o := &officer{t: t, w: pagetest.New(t, pagetest.WithLists).WithUsers()}
+	o := &officer{t: t, w: pagetest.NewAtLevel(t, 2, pagetest.WithLists).WithUsers()}
 	o.Browser = o.w.Login("nam")
 	page := o.preview(firstList)
 	o.wantNone(page, origins)

@@ -45,7 +45,7 @@ func TestArrivalFromAnotherStationOfTheCommune(t *testing.T) {
 		for _, byHand := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", by hand ", byHand), func(t *testing.T) {
 				list := unmatched.Open(t.TempDir(), []byte("key"))
-				w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers().Finalize()
+				w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers()
 				home, b := w.AddFamily()[0], w.Login("nam")
 				shareCommune(w)
 				her.ID, her.Name, her.Sex, her.Born = population.NewID(99, 5), "Võ Thị Hoa", population.Female, pagetest.Day(2002, 3, 15)
@@ -95,7 +95,7 @@ func TestArrivalFromAnotherStationOfTheCommune(t *testing.T) {
 }
 
 func TestReportsOfAPart(t *testing.T) {
-	w := pagetest.New(t).WithUsers().Finalize()
+	w := pagetest.New(t).WithUsers()
 	ids, b, day := w.AddFamily(), w.Login("nam"), pagetest.Day(2027, 2, 12)
 	o := report.Options{From: population.PeriodOf(day)}
 	w.MustRecord(2, population.Departure{Household: ids[0], Persons: ids[3:4], To: "xã Ia Grai", Date: day})

@@ -30,7 +30,7 @@ func TestBrideArrivesAfterTheWedding(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			list := unmatched.Open(t.TempDir(), []byte("key"))
-			w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers().Finalize()
+			w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers()
 			ids, b, day := w.AddSiblings(), w.Login("nam"), pagetest.Day(2027, 3, 12)
 			bride := unmatched.Person{ID: population.NewID(99, 5), Name: "Võ Thị Hoa", Sex: population.Female, Born: pagetest.Day(2002, 3, 15), Marital: population.NeverMarried}
 			wedding := population.Marriage{A: ids[5], OtherName: bride.Name, Date: day.AddDays(-c.days)}

@@ -127,7 +127,7 @@ func (w *Station) Members(id population.ID) (ids []population.ID) {
 // are those of the household, a husband, his wife and his mother.
 func NewOpenedOn(t *testing.T, date population.Date, options ...func(*Station, *stationpages.Options)) (*Station, []population.ID) {
 	t.Helper()
-	w := New(t, options...).WithUsers().Finalize()
+	w := New(t, options...).WithUsers()
 	return w, w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: 1}, Date: date,
 		Members: []population.Member{
 			appliancetest.Member("Nguyễn Văn An", population.RelHead, population.Male, Day(1990, 5, 2), population.Married),

@@ -40,7 +40,7 @@ type Station struct {
 	StopWork    func() // cancels background tasks, as a shutdown does
 }
 
-// New starts station 7. Each tune function may change the options first.
+// New starts station 7 at the newest data level. Each tune function may change the options first.
 func New(t testing.TB, tune ...func(*Station, *stationpages.Options)) *Station {
 	t.Helper()
 	return NewNumbered(t, 7, 12, tune...)
@@ -49,9 +49,20 @@ func New(t testing.TB, tune ...func(*Station, *stationpages.Options)) *Station {
 // NewNumbered is like New, for tests that need a second station.
 func NewNumbered(t testing.TB, number journal.Station, mint population.Mint, tune ...func(*Station, *stationpages.Options)) *Station {
 	t.Helper()
+	return start(t, number, mint, register.MaxLevel(), tune)
+}
+
+// NewAtLevel is like New, for tests of a station whose update is not finalized.
+func NewAtLevel(t testing.TB, level uint8, tune ...func(*Station, *stationpages.Options)) *Station {
+	t.Helper()
+	return start(t, 7, 12, level, tune)
+}
+
+func start(t testing.TB, number journal.Station, mint population.Mint, level uint8, tune []func(*Station, *stationpages.Options)) *Station {
+	t.Helper()
 	w := &Station{Now: Start}
 	w.DiskFree.Store(10 << 30)
-	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: 2, Free: w.DiskFree.Load,
+	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: level, Free: w.DiskFree.Load,
 		Now: func() time.Time { return Start.Add(time.Duration(w.ClockOffset.Load())) }, Built: Start.Add(-time.Hour)})
 	var err error
 	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: func() time.Time { return w.Now }}); err != nil {

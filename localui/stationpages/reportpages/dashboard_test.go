@@ -63,7 +63,7 @@ func TestDashboardCoversTheReportedMonths(t *testing.T) {
 // kept nothing, after saves, changes of the territory and new days.
 func TestYearbookEqualsThatOfNewPages(t *testing.T) {
 	var options *stationpages.Options
-	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { options = o }).Finalize()
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { options = o })
 	m := muddletest.New(1, 12, 40)
 	opening := m.Opening()
 	w.WriteUnchecked(0, opening...)

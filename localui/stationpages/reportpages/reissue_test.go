@@ -32,7 +32,7 @@ func newCommune(t *testing.T, opened population.Date) *commune {
 	c := new(commune)
 	c.Station = pagetest.New(t, pagetest.WithLists, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Status = func() stationstatus.Status { st := w.Status(); st.Acked = c.acked.Load(); return st }
-	}).WithUsers().Finalize()
+	}).WithUsers()
 	c.ids = c.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: c.AreaID(1), Number: population.HouseholdNumber{Number: 1}, Date: opened,
 		Members: []population.Member{
 			pagetest.Resident("Lê Văn An", population.RelHead, population.Male, 1970),

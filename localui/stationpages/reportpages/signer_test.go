@@ -12,7 +12,7 @@ import (
 )
 
 func TestSignerTitle(t *testing.T) {
-	w := pagetest.New(t).WithUsers()
+	w := pagetest.NewAtLevel(t, 2).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
 	set := func(title string) pagetest.Response { return b.Post("/nguoi-ky", url.Values{"chuc-danh": {title}}) }

@@ -23,7 +23,7 @@ func TestWorkingMonth(t *testing.T) {
 			st.Today, st.Trusted = today, trusted
 			return st
 		}
-	}).WithUsers().Finalize()
+	}).WithUsers()
 	today, trusted = day(2027, 3, 20), true
 	b := w.Login("nam")
 	heading, tags := regexp.MustCompile(`(?s)<h1>(.*)</h1>`), regexp.MustCompile(`<[^>]*>`)

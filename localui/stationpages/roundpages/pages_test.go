@@ -22,7 +22,7 @@ const check = "/dot/kham-2027"
 
 // newStation returns a station with three older persons in area 1 and one in area 2, and its officer's browser.
 func newStation(t *testing.T) (w *pagetest.Station, nam *pagetest.Browser, ids []population.ID) {
-	w = pagetest.New(t, pagetest.WithSlips, pagetest.WithLists).WithUsers().Finalize()
+	w = pagetest.New(t, pagetest.WithSlips, pagetest.WithLists).WithUsers()
 	areas := []population.ID{w.AreaID(1), w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn Hai", Date: pagetest.Day(2027, 1, 1)}).IDs[0]}
 	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: areas[1:]})
 	for i, name := range []string{"Lê Thị Mận", "Vũ Thị Đào", "Hồ Thị Lựu", "Ngô Thị Na"} {

@@ -28,7 +28,7 @@ func TestAnswersFromAPhone(t *testing.T) {
 		}
 	}
 	var syncer *phonesync.Syncer
-	w := pagetest.New(t, pagetest.WithPhones, func(_ *pagetest.Station, o *stationpages.Options) { syncer = o.Phones.Post }).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithPhones, func(_ *pagetest.Station, o *stationpages.Options) { syncer = o.Phones.Post }).WithUsers()
 	areas := []population.ID{w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn Hai", Date: pagetest.Day(2027, 1, 1)}).IDs[0], w.AreaID(1)}
 	w.MustRecord(1, population.UserCreated{Login: "blin", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: areas[:1]})
 	var ids []population.ID

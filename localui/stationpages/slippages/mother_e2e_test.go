@@ -13,7 +13,7 @@ import (
 
 func TestProposalsFollowTheMother(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
-	w := pagetest.New(t, pagetest.WithSlips).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddFamily() // the daughter is 14, so the forms do not propose her
 	w.RecordConfirmed(population.ChildrenReported{Person: ids[2], Date: pagetest.Day(2027, 1, 1), Total: 2, Sons: 1, Daughters: 1})
 	token, _, err := w.Auth.Login(t.Context(), "huong", pagetest.Password, "127.0.0.1")

@@ -17,7 +17,7 @@ func TestAPostWorksByFile(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w := pagetest.New(t, pagetest.WithPhones).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithPhones).WithUsers()
 	w.AddFamily()
 	head, officer := w.Login("huong"), w.Login("nam")
 	form := url.Values{"viec": {"luu"}, "so": {"0"}, "ten": {"Trà <Vi>"}, "nguoi": {"2"}}

@@ -42,7 +42,7 @@ func openAsOfficer(t *testing.T, w *pagetest.Station, path string) (h *browserte
 // the signed report. The typist does not wait for a row to be saved.
 func TestEightSlipsToASignedMonth(t *testing.T) {
 	const mostKeys, mostClicks, mostWords, mostControls = 274, 1, 110, 30
-	w := pagetest.New(t, pagetest.WithSlips).WithUsers().Finalize()
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	names, opened := strings.Fields("An Bình Cúc Dũng Đào Giang Hà Khoa"), pagetest.Day(2027, 2, 1)
 	for i, name := range names {
 		if i > 0 {

@@ -19,7 +19,7 @@ func TestSlipsOnPaper(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")
 	}
-	w := pagetest.New(t, pagetest.WithSlips).Finalize().WithUsers()
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
 	b, at := w.Login("nam"), w.SlipURL()
 	b.Post(at, pagetest.SlipRow("1", "a", "ho", "12", "child.name", "Nguyễn Văn Dũng", "child.sex", "male", "child.born", "5", "nguoi", "2", "order", "2")).Is(200)
