@@ -12,5 +12,8 @@ func SealCheaply(k store.Keys, c RecoveryCode, rand io.Reader) ([]byte, error) {
 	return sealKeys(k, c, rand, aesgcm.Cost{Time: 1, Memory: 8})
 }
 
+// SealKeysAtCost is SealKeys with the given cost.
+var SealKeysAtCost = sealKeys
+
 // ParseStatus is parseStatus.
 var ParseStatus = parseStatus

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files; only for a format that no release has written")
@@ -50,7 +51,7 @@ func fixedKeys(t testing.TB) store.Keys {
 
 func TestSealedKeysOfVersion1StillOpen(t *testing.T) {
 	keys, code := fixedKeys(t), fixedCode(t)
-	b, err := backups.SealKeys(keys, code, bytes.NewReader(bytes.Repeat([]byte{0xa5}, 28)))
+	b, err := backups.SealKeysAtCost(keys, code, bytes.NewReader(bytes.Repeat([]byte{0xa5}, 28)), testenv.ProductCost)
 	if err != nil {
 		t.Fatal(err)
 	}

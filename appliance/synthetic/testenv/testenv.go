@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/aesgcm"
 )
 
 const (
@@ -25,6 +26,9 @@ const (
 
 // diskDir is the temporary directory that the process started with.
 var diskDir = os.TempDir()
+
+// ProductCost is the value that aesgcm.DefaultCost has in the product, for tests of golden files.
+var ProductCost = aesgcm.DefaultCost
 
 func init() {
 	benchmarks := slices.ContainsFunc(os.Args, func(arg string) bool { return strings.HasPrefix(arg, "-test.bench") })
