@@ -218,9 +218,23 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 			if err := h(w, r, v); err != nil {
 				s.writeError(w, r, v, lang, err)
 			}
+			if r.Method == http.MethodPost && !s.Auth.SessionValid(v.Token) {
+				formguard.Of(r).EndsLogin()
+			}
 		})
 		formguard.Of(r).Serve(w, r, &s.presses, page, s.Mux)
 	})
+}
+
+// ShowRefusal answers a refused form with the page at target, which says why. Unlike a redirect, that keeps the input.
+func (s *Site) ShowRefusal(w http.ResponseWriter, r *http.Request, target string) error {
+	at, err := url.Parse(target)
+	if err != nil {
+		return err
+	}
+	formguard.Of(r).Refuse()
+	s.Mux.ServeHTTP(w, formguard.AsGet(r, at))
+	return nil
 }
 
 // MayOpen reports whether Handle has registered a page at href that admits the user's role.

@@ -33,6 +33,8 @@ type Request struct {
 	served    bool // by Serve
 	foreign   bool
 	refused   bool
+	endsLogin bool
+	response  *response // nil unless Serve has remembered one
 	out       *pageWriter
 	progress  atomic.Pointer[progress]
 }
@@ -74,9 +76,12 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			defer working.Delete(q.stamp.id)
 		}
 	}
-	if q.stamp.owner == "" {
+	switch {
+	case q.stamp.owner == "":
 		q.Serve(q.out, r, &anonymous, h.Next, h.Next)
-	} else {
+	case len(q.stamp.secrets) > 0:
+		anonymous.serveAcrossLogout(q.out, r, q, h.Next)
+	default:
 		h.Next.ServeHTTP(q.out, r) // the site checks the login, and then calls Serve
 	}
 	if q.out.isPage {
@@ -123,6 +128,10 @@ func (q *Request) Refuse() {
 	}
 }
 
+// EndsLogin notes that the posted form ends its user's login, as a new password does. If the form has a secret,
+// its second press still gets the first response.
+func (q *Request) EndsLogin() { q.endsLogin = true }
+
 // Serve runs action, unless the request is a second press or asks for its form again. site serves the form's page.
 // A site with logins calls Serve after SetUser and after checking the user's rights.
 func (q *Request) Serve(w http.ResponseWriter, r *http.Request, presses *Presses, action, site http.Handler) {
@@ -148,16 +157,21 @@ func (q *Request) reopen(r *http.Request, site http.Handler) {
 		*q.out = pageWriter{ResponseWriter: q.out.ResponseWriter}
 		q.out.Header().Del("Location")
 		q.out.Header().Del("Content-Type")
-		get := r.Clone(r.Context())
-		get.Method, get.URL, get.RequestURI = http.MethodGet, at, at.RequestURI()
-		get.Body, get.ContentLength, get.Form, get.PostForm = http.NoBody, 0, nil, nil
-		get.Header.Del("Content-Type")
-		site.ServeHTTP(q.out, get)
+		site.ServeHTTP(q.out, AsGet(r, at))
 		if !q.out.isPage {
 			return
 		}
 		at = localURL(q.out.Header().Get("Location"))
 	}
+}
+
+// AsGet returns the request with which the browser that posted r would ask for a page.
+func AsGet(r *http.Request, at *url.URL) *http.Request {
+	get := r.Clone(r.Context())
+	get.Method, get.URL, get.RequestURI = http.MethodGet, at, at.RequestURI()
+	get.Body, get.ContentLength, get.Form, get.PostForm = http.NoBody, 0, nil, nil
+	get.Header.Del("Content-Type")
+	return get
 }
 
 // sendPage completes the buffered page and sends it.
@@ -178,6 +192,9 @@ func (h Handler) sendPage(w http.ResponseWriter, r *http.Request, q *Request) {
 		p.insert(end, `<span id="posted" hidden></span>`) // tells the script that no URL shows this page again
 	}
 	p.addStamps(q.user, cmp.Or(q.stamp.page, q.action.RequestURI()))
+	if q.refused && !q.reopening && q.stamp.id != "" && q.out.status == http.StatusOK {
+		q.out.status = http.StatusUnprocessableEntity // the page was rendered as for a GET
+	}
 	w.WriteHeader(q.out.status)
 	_, _ = w.Write(p.edited()) // the browser may have left
 }

@@ -18,6 +18,7 @@ const (
 	pageAge      = time.Hour
 	// A download leaves its form on the screen, and a later press asks for a current file.
 	downloadAge = time.Minute
+	logoutAge   = 5 * time.Minute // see serveAcrossLogout
 )
 
 // Presses remembers the last successful post of each rendered form. An earlier post with other content is
@@ -47,10 +48,7 @@ func (p *Presses) serve(w http.ResponseWriter, r *http.Request, q *Request, key 
 		return
 	}
 	defer func() { p.end(key, last) }()
-	if last != nil && last.content == q.body.digest() && q.body.err == nil {
-		maps.Copy(w.Header(), last.header.Clone())
-		w.WriteHeader(last.status)
-		_, _ = w.Write(last.body) // the browser may have left
+	if last.replay(w, q) {
 		return
 	}
 
@@ -70,7 +68,37 @@ func (p *Presses) serve(w http.ResponseWriter, r *http.Request, q *Request, key 
 	if result.header.Get("Content-Disposition") != "" {
 		result.expires = time.Now().Add(downloadAge)
 	}
-	last = &result
+	last, q.response = &result, &result
+}
+
+// replay writes r, which may be nil, if q has the content that r answered. It reports whether it did.
+func (r *response) replay(w http.ResponseWriter, q *Request) bool {
+	if r == nil || r.content != q.body.digest() || q.body.err != nil {
+		return false
+	}
+	maps.Copy(w.Header(), r.header.Clone())
+	w.WriteHeader(r.status)
+	_, _ = w.Write(r.body) // the browser may have left
+	return true
+}
+
+// serveAcrossLogout passes a form with a secret to its site, unless the same press has just ended the user's login.
+// The site would then say that nothing is saved. The secret stands in for the login.
+func (p *Presses) serveAcrossLogout(w http.ResponseWriter, r *http.Request, q *Request, site http.Handler) {
+	key := pressKey{q.stamp.id, q.stamp.owner, q.action.RequestURI()}
+	last, ok := p.begin(r.Context(), key)
+	if !ok {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	defer func() { p.end(key, last) }()
+	if last.replay(w, q) {
+		return
+	}
+	if site.ServeHTTP(w, r); q.endsLogin && q.response != nil {
+		last = new(*q.response)
+		last.expires = time.Now().Add(logoutAge)
+	}
 }
 
 // begin waits for the form's running press, and takes out the last response. It fails if ctx ends first.

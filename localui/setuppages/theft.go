@@ -20,7 +20,7 @@ func (s *setup) theftPage(v *setupVisit) error {
 func (s *setup) showTheft(v *setupVisit, f rekeyform.Form, advance bool) error {
 	if f.AskHub = true; advance {
 		if err := s.theftStep(v, &f); err != nil {
-			f.Failed = v.DetailedErrorMessage(err)
+			f.Failed, v.status = v.DetailedErrorMessage(err), http.StatusUnprocessableEntity
 		}
 	}
 	if f.Printed {

@@ -26,7 +26,7 @@ func WithPractice(book http.Handler, practice func() http.Handler) http.Handler 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := r.Cookie(localui.CookieName(r, true)); err == nil {
 			if h := practice(); h != nil {
-				h.ServeHTTP(w, r)
+				serveUnlessSwitched(w, r, h, "/tap-lam")
 				return
 			}
 			localui.SetSessionCookie(w, r, true, "")
@@ -35,8 +35,18 @@ func WithPractice(book http.Handler, practice func() http.Handler) http.Handler 
 				return
 			}
 		}
-		book.ServeHTTP(w, r)
+		serveUnlessSwitched(w, r, book, "/tap-lam/ra")
 	})
+}
+
+// serveUnlessSwitched passes r to a register's site. entry is the route that switches to that register; its
+// second press arrives there, and leads to the home page like the first.
+func serveUnlessSwitched(w http.ResponseWriter, r *http.Request, site http.Handler, entry string) {
+	if r.Method == http.MethodPost && r.URL.Path == entry {
+		http.Redirect(w, r, "/", http.StatusSeeOther)
+		return
+	}
+	site.ServeHTTP(w, r)
 }
 
 func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/rekeyform"
 )
 
@@ -39,6 +40,7 @@ func (s *Pages) rekeyStep(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	if f.Confirmed {
 		_, err = s.Uplink.Rekey(r.Context(), v.Caller(), invitation, f.NewCode)
+		formguard.Of(r).EndsLogin() // the station reopens with the new keys
 	}
 	return err
 }

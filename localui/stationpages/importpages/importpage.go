@@ -243,6 +243,8 @@ func sample(w localui.Localizer, f *preview) []sampleHome {
 // badDateURL is the import page with a notice that the date is invalid.
 const badDateURL = localui.ImportPath + "?ngay=sai"
 
+var errBadDate = errors.New("invalid date of the file")
+
 // formDate returns the file's date in a submitted form, or the zero date if the field is empty.
 func (s *Pages) formDate(r *http.Request) (date population.Date, ok bool) {
 	text := strings.TrimSpace(r.PostForm.Get("ngay"))
@@ -256,7 +258,7 @@ func (s *Pages) formDate(r *http.Request) (date population.Date, ok bool) {
 func (s *Pages) importPost(r *http.Request, v *localui.Visit, now intakeView) (string, error) {
 	date, ok := s.formDate(r)
 	if !ok {
-		return badDateURL, nil
+		return "", errBadDate
 	}
 	f, _ := now.Found.(*preview)
 	if f == nil || !f.canImport(now.Begun) {
@@ -272,7 +274,7 @@ func (s *Pages) importPost(r *http.Request, v *localui.Visit, now intakeView) (s
 func (s *Pages) datePost(r *http.Request, _ *localui.Visit, now intakeView) (string, error) {
 	date, ok := s.formDate(r)
 	if !ok || date.IsZero() {
-		return badDateURL, nil
+		return "", errBadDate
 	}
 	if now.Plan == nil || now.Begun {
 		return "", nil

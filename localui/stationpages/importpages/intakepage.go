@@ -93,6 +93,8 @@ func (s *Pages) handleForm(in *intake, action string, change changeFunc) {
 			return change(r, v, now)
 		}()
 		switch {
+		case errors.Is(err, errBadDate):
+			return s.ShowRefusal(w, r, badDateURL)
 		case errors.Is(err, errOccupied):
 			formguard.Of(r).Refuse()
 			next = at + "?" + occupiedParam + "=1"
