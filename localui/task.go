@@ -12,7 +12,7 @@ import (
 // Task runs one long job in the background and tracks its progress for a page. The zero value
 // is ready to use.
 type Task struct {
-	mu      sync.Mutex
+	Mu      sync.Mutex
 	running bool
 	ended   bool
 	began   time.Time
@@ -35,8 +35,8 @@ type TaskView struct {
 // Start runs work in the background, independent of any request, and then calls after if it is
 // not nil. It returns false if the task is already running. A panic in either function fails the task.
 func (t *Task) Start(work func(ctx context.Context, progress Progress) error, after func(error)) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.Mu.Lock()
+	defer t.Mu.Unlock()
 	if t.running {
 		return false
 	}
@@ -46,30 +46,30 @@ func (t *Task) Start(work func(ctx context.Context, progress Progress) error, af
 		if after != nil {
 			err = runner.Do(func() error { after(err); return err })
 		}
-		t.mu.Lock()
-		defer t.mu.Unlock()
+		t.Mu.Lock()
+		defer t.Mu.Unlock()
 		t.running, t.ended, t.err = false, true, err
 	})
 	return true
 }
 
 func (t *Task) setProgress(stage i18n.Text, done, total int64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.Mu.Lock()
+	defer t.Mu.Unlock()
 	t.stage, t.done, t.total = stage, done, total
 }
 
 // State reports whether the task is running, and the error of its last run.
 func (t *Task) State() (running bool, err error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.Mu.Lock()
+	defer t.Mu.Unlock()
 	return t.running, t.err
 }
 
 // View returns the task's progress in the language of w.
 func (t *Task) View(w Localizer) TaskView {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.Mu.Lock()
+	defer t.Mu.Unlock()
 	v := TaskView{Running: t.running, Ended: t.ended, Stage: t.stage.In(w.Lang), Percent: -1, Left: -1}
 	if t.running || t.ended {
 		v.Seconds = int(time.Since(t.began).Seconds())
