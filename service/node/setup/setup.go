@@ -37,13 +37,13 @@ import (
 	"tramxa/replication/netcheck"
 	"tramxa/service"
 	"tramxa/service/boot/pcctl"
-	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/repair"
 	"tramxa/service/node/station"
+	"tramxa/service/node/stationbackup"
 	"tramxa/service/seed"
 )
 
@@ -329,20 +329,19 @@ func (f *Wizard) importFile(_ context.Context, b []byte) (setuppages.ImportedFil
 // usbFiles lists the seed and key files in the root and the tramxa folder of each USB drive.
 func (f *Wizard) usbFiles(ctx context.Context) []setuppages.USBFile {
 	var list []setuppages.USBFile
-	sticks, err := machine.RemovableVolumes(ctx)
+	sticks, err := stationbackup.Volumes(ctx)
 	if err != nil {
 		f.Log.Warn("cannot list USB drives", "error", err)
 	}
 	for _, v := range sticks {
 		for _, pattern := range []string{"*.toml", "*.toml.txt", "*.key", "tramxa/*.toml", "tramxa/*.toml.txt", "tramxa/*.key"} {
-			names, err := filepath.Glob(filepath.Join(v.Dir, pattern))
+			names, err := fs.Glob(os.DirFS(v.Dir), pattern) // the drive's name is no pattern
 			if err != nil {
 				continue
 			}
 			for _, name := range names {
-				rel, _ := filepath.Rel(v.Dir, name)
-				label := rel + " (" + v.Label + ")"
-				list = append(list, setuppages.USBFile{ID: name, Label: i18n.Text{Vi: label, En: label}})
+				label := filepath.FromSlash(name) + " (" + v.Label + ")"
+				list = append(list, setuppages.USBFile{ID: filepath.Join(v.Dir, name), Label: i18n.Text{Vi: label, En: label}})
 			}
 		}
 	}
