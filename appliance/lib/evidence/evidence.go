@@ -1,12 +1,12 @@
 // Package evidence records which POST routes and commands exist, and which of them succeed, so that
-// CI can fail for one that no test completes. The script .ci/actions reads the records.
+// CI can fail for one that no test completes. .ci/actions.sh reads the records.
 //
 // A program records only if it was linked with
 //
 //	-X tramxa/appliance/lib/evidence.file=FILE
 //
-// Unlike an environment variable, this setting reaches every child process of a test, invalidates
-// cached test results, and cannot be turned on in a release.
+// Unlike an environment variable, this setting reaches every child process of a test,
+// and cannot be turned on in a release.
 package evidence
 
 import (
@@ -31,6 +31,9 @@ func LinkerFlag() string { return "-X 'tramxa/appliance/lib/evidence.file=" + fi
 
 // Declare records that the named action exists.
 func Declare(name string) { record("declared", name) }
+
+// Listed records that the source has a route with this pattern, so some program must declare one.
+func Listed(pattern string) { record("listed", pattern) }
 
 // Succeeded records that the named action was completed.
 func Succeeded(name string) { record("succeeded", name) }

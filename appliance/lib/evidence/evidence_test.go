@@ -57,10 +57,10 @@ func TestHandlerRecordsOnlySuccess(t *testing.T) {
 	}
 }
 
-func TestRegisteredNamesPostRoutes(t *testing.T) {
+func TestOnlyPostRoutesHaveSource(t *testing.T) {
 	recordTo(t, filepath.Join(t.TempDir(), "log"))
 	for pattern, want := range map[string]bool{"POST /a": true, "/a": true, "GET /a": false, "/": false} {
-		if got := strings.HasSuffix(Registered(pattern), "/evidence_test.go"); got != want {
+		if got := strings.HasSuffix(sourceOf(pattern), "/evidence_test.go"); got != want {
 			t.Errorf("%s belongs to this file: got %t, want %t", pattern, got, want)
 		}
 	}

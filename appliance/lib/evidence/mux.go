@@ -1,7 +1,6 @@
 package evidence
 
 import (
-	"fmt"
 	"net/http"
 	"runtime"
 	"slices"
@@ -16,7 +15,7 @@ type Mux struct{ http.ServeMux }
 
 // Handle registers h for pattern.
 func (m *Mux) Handle(pattern string, h http.Handler) {
-	if source := Registered(pattern); source != "" && !strings.HasSuffix(source, "_test.go") {
+	if source := sourceOf(pattern); source != "" && !strings.HasSuffix(source, "_test.go") {
 		h = Handler(source+" "+pattern, h)
 	}
 	m.ServeMux.Handle(pattern, h)
@@ -27,25 +26,18 @@ func (m *Mux) HandleFunc(pattern string, h func(http.ResponseWriter, *http.Reque
 	m.Handle(pattern, http.HandlerFunc(h))
 }
 
-// Registered records the source lines that are registering pattern, so that CI notices a line that
-// no test reaches. Only code that collects routes for a later Mux needs to call it.
-//
-// It returns the file of the first caller that does not just pass the pattern on, or "" if the
-// route is not recorded.
-func Registered(pattern string) (source string) {
+// sourceOf returns the file that is registering pattern, or "" if the route is not recorded.
+func sourceOf(pattern string) string {
 	if !Enabled() || !takesPost(pattern) {
 		return ""
 	}
-	var callers [10]uintptr
+	var callers [16]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
-	for frame, _ := frames.Next(); frame.PC != 0; frame, _ = frames.Next() {
-		name := strings.TrimPrefix(frame.File, "tramxa/") // CI builds with -trimpath
-		record("line", fmt.Sprint(name, ":", frame.Line))
-		if source == "" && !passesOn(frame.Function) {
-			source = name
+	for {
+		if frame, _ := frames.Next(); !passesOn(frame.Function) {
+			return strings.TrimPrefix(frame.File, "tramxa/") // CI builds with -trimpath
 		}
 	}
-	return source
 }
 
 // takesPost reports whether pattern matches POST requests and is not a site's fallback.

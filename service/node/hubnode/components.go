@@ -3,7 +3,6 @@ package hubnode
 import (
 	"context"
 
-	"tramxa/appliance/lib/evidence"
 	"tramxa/appliance/lib/runner"
 	"tramxa/localui/hubpages"
 	"tramxa/service/node/cliout"
@@ -42,10 +41,7 @@ func (n *Node) serve(explain func(error) error, ops ...op.Op) {
 	}}.Register(ops...)
 }
 
-func (w *components) handle(pattern string, r control.HandlerFunc) {
-	evidence.Registered(pattern)
-	w.requests[pattern] = r
-}
+func (w *components) handle(pattern string, r control.HandlerFunc) { w.requests[pattern] = r }
 
 // run registers a job that starts once all features are open. The job must return soon after
 // its context is canceled.
