@@ -131,6 +131,7 @@ func (r request) send(b *pagetest.Browser) pagetest.Response {
 	if r.form == nil {
 		return b.Get(r.path)
 	}
+	b.Sweeps = true
 	return b.Post(r.path, r.form)
 }
 

@@ -19,10 +19,10 @@ func recordTo(t *testing.T, name string) {
 
 func TestHandlerRecordsOnlySuccess(t *testing.T) {
 	for _, tt := range []struct {
-		name, method     string
-		status           int
-		body             string
-		refused, success bool
+		name, method              string
+		status                    int
+		body, location            string
+		refused, ignored, success bool
 	}{
 		{name: "page", method: "POST", status: 200, body: "Đã lưu", success: true},
 		{name: "redirect", method: "POST", status: 303, success: true},
@@ -31,20 +31,28 @@ func TestHandlerRecordsOnlySuccess(t *testing.T) {
 		{name: "login", method: "POST", status: 401},
 		{name: "invalid", method: "POST", status: 422},
 		{name: "refusing redirect", method: "POST", status: 303, refused: true},
+		{name: "error in redirect", method: "POST", status: 303, location: "/thang?ky=2026&loi=tep"},
+		{name: "no errors in redirect", method: "POST", status: 303, location: "/?nhac=2&loi=0", success: true},
+		{name: "sweep", method: "POST", status: 200, ignored: true},
 		{name: "error in page", method: "POST", status: 200, body: `<p class="note bad" role="alert">✕ Sai</p>`},
 		{name: "error in stream", method: "POST", status: 200, body: `{"problem":{"error":"no"}}`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			recordTo(t, filepath.Join(t.TempDir(), "log"))
+			r := httptest.NewRequest(tt.method, "/", nil)
+			if tt.ignored {
+				Ignore(r)
+			}
 			for range 2 {
 				written = nil // as in a new process
 				Handler("route", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 					if tt.refused {
 						Refused(w)
 					}
+					w.Header().Set("Location", tt.location)
 					w.WriteHeader(tt.status)
 					_, _ = io.WriteString(w, tt.body)
-				})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(tt.method, "/", nil))
+				})).ServeHTTP(httptest.NewRecorder(), r)
 			}
 			want := "declared\troute\n"
 			if tt.success {

@@ -3,10 +3,11 @@ package evidence
 import (
 	"bytes"
 	"net/http"
+	"regexp"
 )
 
 // Handler declares the named route, and returns a handler that records it when h completes a POST
-// request: the status is 2xx or 303, the body reports no error, and h did not call Refused.
+// request: the status is 2xx or 303, neither body nor redirect reports an error, and h did not call Refused.
 func Handler(name string, h http.Handler) http.Handler {
 	if !Enabled() {
 		return h
@@ -15,21 +16,28 @@ func Handler(name string, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		response := &observer{ResponseWriter: w}
 		h.ServeHTTP(response, r)
-		if r.Method == http.MethodPost && !response.failed && w.Header().Get(refusedHeader) == "" {
+		failed := response.failed || errorQuery.MatchString(w.Header().Get("Location")) || w.Header().Get(ignoreHeader) != ""
+		if r.Method == http.MethodPost && !failed && r.Header.Get(ignoreHeader) == "" {
 			Succeeded(name)
 		}
 	})
 }
 
-// refusedHeader carries the mark of Refused through any wrappers of the ResponseWriter.
-const refusedHeader = "Tx-Refused"
+// ignoreHeader marks a request or response that does not count. A header passes through any wrapper.
+const ignoreHeader = "Tx-No-Evidence"
 
 // Refused marks a response that looks like a success, such as a redirect, as a refusal.
 func Refused(w http.ResponseWriter) {
 	if Enabled() {
-		w.Header().Set(refusedHeader, "1")
+		w.Header().Set(ignoreHeader, "1")
 	}
 }
+
+// Ignore marks the request of a test that posts to every route without checking the effect.
+func Ignore(r *http.Request) { r.Header.Set(ignoreHeader, "1") }
+
+// errorQuery matches the parameters with which a redirect tells a page to show an error.
+var errorQuery = regexp.MustCompile(`[?&]loi=[^0]|=sai\b|\?(sai|thieu|cu|do-dang)=1$`)
 
 // errorMarks start an error message in a page, and in a control port's stream of JSON lines.
 var errorMarks = []string{`role="alert">✕`, `class="note bad" role="alert"`, `"problem":{`}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/lib/evidence"
 	"tramxa/localui"
 )
 
@@ -20,6 +21,7 @@ import (
 type Browser struct {
 	Station *Station
 	Client  *http.Client
+	Sweeps  bool // its requests do not count as tests of their routes
 }
 
 // NewBrowser returns a browser that is not logged in.
@@ -43,6 +45,9 @@ func (w *Station) Login(login string) *Browser {
 // Do sends a request and follows redirects.
 func (b *Browser) Do(req *http.Request) Response {
 	b.Station.T.Helper()
+	if b.Sweeps {
+		evidence.Ignore(req)
+	}
 	res, err := b.Client.Do(req)
 	b.Station.check(err)
 	defer res.Body.Close()
