@@ -78,6 +78,18 @@ func TestConnectionTest(t *testing.T) {
 		x.hub.do("", "stations", "fence", "2", "1")
 		x.sync(cliout.ExitFailed, "closed for good") // the link was open and idle
 	})
+	t.Run("joined on the page", func(t *testing.T) {
+		x := &relayStation{relayScene: s, t: t, dir: s.path("late")}
+		x.do(nil, "", "station", "init", "--station", "9", "--unit", "23767", "--listen", "127.0.0.1:0")
+		x.do(nil, relayPassword+"\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head")
+		var invitation struct{ Code string }
+		s.hub.json(&invitation, "invite", "--station", "9", "--unit", "23767")
+		b, stop := x.serve()
+		b.post("/trang-thai/giay-moi", url.Values{"code": {invitation.Code}, "hub": {s.hub.Config.Link}})
+		stop()
+		x.sync(cliout.ExitOK)
+		s.hub.says("; 1 records", "station", "9")
+	})
 	t.Run("replaced and forked", func(t *testing.T) {
 		x := s.addStation(t, 4)
 		x.do(nil, "", "station", "district", "none")

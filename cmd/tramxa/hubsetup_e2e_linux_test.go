@@ -159,6 +159,23 @@ func (h *guidedHub) holdsNone(dir string, secrets map[string]string) {
 	}))
 }
 
+// TestHubSetupStepsInBrowser is the short form of TestHubSetupToPairedPhone, with two servers behind a proxy.
+func TestHubSetupStepsInBrowser(t *testing.T) {
+	t.Parallel()
+	h := newGuidedHub(t)
+	n1, n2, usb := h.pc("n1"), h.pc("n2"), testenv.DiskDir(t)
+	h.useLink(n1, h.finish(n1, h.line("hub setup"), linkPattern))
+	h.importCommunes(hubUnits, http.StatusOK)
+	recovery := h.find(`recovery-code">([^<]+)`, h.lan.page(http.StatusOK, "/thiet-lap/phieu", "key", ""))
+	h.lan.page(http.StatusOK, "/thiet-lap/phieu/ma", "code", recovery)
+	h.lan.page(http.StatusOK, "/thiet-lap/khoa", "drive", usb, "sure", "1")
+	h.lan.page(http.StatusOK, "/thiet-lap/dien-thoai", "proxy", "127.0.0.2")
+	h.reaches("communes done", "sheet done", "authority waiting", "phones waiting")
+	h.finish(n2, h.joinCommand("key", filepath.Join(usb, "authority.key")), "has joined a hub of 2")
+	n2.stop()
+	n1.stop()
+}
+
 // TestHubSetupToPairedPhone takes three empty servers to a synced station and a paired phone, with one command
 // on each. The second server joins before the settings are made, and the third after.
 //

@@ -24,8 +24,8 @@ func TestEnglishManual(t *testing.T) {
 		r.follow("tutorial.md", nil)
 		r.follow("integrations.md", nil)
 		r.follow("operations.md", map[string]func(){
-			"doctor --heal": func() { r.stop("station") },
-			"hub restore":   func() { r.stop("hub") },
+			"doctor --heal": func() { r.servers["station"].stop() },
+			"hub restore":   func() { r.servers["hub"].stop() },
 			"hub pages":     func() { r.waitForNodes("new-hub", 1) },
 		})
 	})
@@ -49,7 +49,7 @@ func TestSyncReportsUploadedKeys(t *testing.T) {
 	t.Parallel()
 	r := &manualReader{chapter: readChapterOf(t), servers: map[string]*chapterPC{}}
 	r.follow("tutorial.md", nil)
-	r.stop("station")
+	r.servers["station"].stop()
 	r.run("tramxa backup usb --dir station", "")
 	r.run("tramxa restore usb --code --dir new-pc", "")
 	r.run("tramxa hub station replace 1", "")
@@ -175,14 +175,6 @@ func (r *manualReader) last(pattern string) (group string) {
 		group = m[1]
 	}
 	return group
-}
-
-// stop presses Ctrl+C in a server's terminal.
-func (r *manualReader) stop(dir string) {
-	p := r.servers[dir]
-	r.check(p.process.Process.Signal(os.Interrupt))
-	r.check(p.process.Wait())
-	p.process = nil
 }
 
 // waitForNodes waits until a hub has a leader and n nodes that are up. A person types too slowly to need that.

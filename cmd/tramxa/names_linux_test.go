@@ -5,10 +5,12 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 
+	"tramxa/appliance/lib/evidence"
 	"tramxa/cmd/internal/apinames"
 	"tramxa/service/node/cliout"
 )
@@ -26,6 +28,7 @@ func TestReleasedNamesRemain(t *testing.T) {
 	}
 	noError(t, err)
 	addCommands(names)
+	listPostRoutes(names)
 	released, err := os.ReadFile(file)
 	noError(t, err)
 	if missing := names.Missing(apinames.Parse(string(released))); len(missing) > 0 {
@@ -34,6 +37,17 @@ func TestReleasedNamesRemain(t *testing.T) {
 	if *freeze {
 		header := "# The names of release " + cliout.SourceVersion + ". docs/testing.md says when this file may change.\n"
 		noError(t, os.WriteFile(file, []byte(header+names.String()), 0o644))
+	}
+}
+
+// listPostRoutes tells CI of the source's POST routes, so that it notices one that no test even registers.
+func listPostRoutes(names apinames.Names) {
+	for owner, routes := range names {
+		for route := range routes {
+			if pattern, _, _ := strings.Cut(route, "?"); strings.HasPrefix(owner, "routes ") && strings.HasPrefix(route, "POST /") {
+				evidence.Listed(pattern)
+			}
+		}
 	}
 }
 

@@ -43,6 +43,8 @@ func TestNationGuide(t *testing.T) {
 	c.step("the main server is down", c.mainIsDown)
 	c.step("damaged summaries and another key", c.summariesAreVerified)
 	c.step("a new password", c.passwordIsReset)
+	c.step("accounts", c.accountsChange)
+	c.step("the feed is checked and stopped", c.feedIsCheckedAndStopped)
 	c.killProcesses()
 	c.restoreHub()
 	c.step("the backup is restored", c.restoreDocuments)
@@ -50,6 +52,7 @@ func TestNationGuide(t *testing.T) {
 		c.releasedHub()
 	}
 	c.matchProvinces()
+	c.nation.stop()
 	for line, done := range c.typed {
 		if !done && !t.Failed() {
 			t.Errorf("not tried: %s", line)
@@ -313,6 +316,32 @@ func (c *nationRun) passwordIsReset() {
 	c.connect(p)
 }
 
+func (c *nationRun) accountsChange() {
+	n, nam := c.nation, &chapterUser{chapter: c.chapter, login: "nam", password: "con mèo ăn khế"}
+	refused := func(password string) {
+		c.t.Helper()
+		nam.visit(c.user.site).page(http.StatusUnauthorized, "/dang-nhap", "_login", "nam", "_password", password)
+	}
+	n.expect(0, "", "nation operator add nam --factor=false", nationPassword)
+	n.expect(0, "", "nation operator reset nam", nam.password)
+	refused(nationPassword)
+	n.expect(0, "", "nation operator disable nam", "")
+	refused(nam.password)
+	n.expect(0, "", "nation operator enable nam", "")
+	nam.logInAt(c.user.site).page(http.StatusOK, "/nguoi-dung")
+	n.expect(0, "", "nation operator role nam analyst", "")
+	nam.logInAt(c.user.site).page(http.StatusForbidden, "/nguoi-dung")
+}
+
+func (c *nationRun) feedIsCheckedAndStopped() {
+	p := c.provinces[0]
+	p.hub.expect(0, "the counts are equal", "hub feed check", "")
+	p.hub.expect(0, `CREATE TABLE[^\n]*person`, "hub feed schema", "")
+	p.hub.expect(0, "", "hub feed stop", "")
+	p.hub.expect(0, "off|stopped", "hub feed status", "")
+	c.connect(p)
+}
+
 // killProcesses kills a hub during a pass of its feed, and at times the nation. It runs outside a
 // subtest, because the processes outlive it.
 func (c *nationRun) killProcesses() {
@@ -384,6 +413,8 @@ func (c *nationRun) restoreDocuments() {
 	c.shell("psql --file [^`]*")
 	c.find(`suspended: account\s+lan`, n.do("nation access --dir"))
 	n.do("nation access confirm")
+	n.expect(0, "", "nation access revoke account nam", "")
+	n.expect(0, "nam .*disabled", "nation operator list", "")
 	n.expect(0, "lan .*password and second factor", "nation operator list", "")
 	n.expect(0, "V7", "nation regions", "")
 	n.expect(0, "province.password", "nation audit", "")

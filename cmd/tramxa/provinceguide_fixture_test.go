@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -189,6 +190,17 @@ func (p *chapterPC) serve(line string) {
 		resp, err := http.Get("http://" + p.port(p.id) + "/healthz")
 		return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 	})
+}
+
+// stop presses Ctrl+C in the server's terminal, and requires a clean exit.
+func (p *chapterPC) stop() {
+	if runtime.GOOS == "windows" { // it cannot send the signal
+		p.kill()
+		return
+	}
+	p.check(p.process.Process.Signal(os.Interrupt))
+	p.check(p.process.Wait())
+	p.process = nil
 }
 
 func (p *chapterPC) kill() {

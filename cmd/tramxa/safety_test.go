@@ -157,6 +157,9 @@ func TestNewDriveIsOffered(t *testing.T) {
 	}
 	s.wantResults("check", "backup=bad copy=bad")
 	noError(t, os.RemoveAll(filepath.Join(usb, "tramxa-backup")))
+	if got := s.do("", "station", "backup", "drives"); !strings.Contains(got, usb) {
+		t.Errorf("got the drives %s, want %s", got, usb)
+	}
 	s.do("", "station", "backup", "use", usb)
 	s.wantResults("status", "backup=good copy=good")
 	noError(t, os.RemoveAll(filepath.Join(usb, "tramxa-backup")))

@@ -3,10 +3,14 @@
 package main
 
 import (
+	"net/http"
+	"net/url"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"tramxa/service/installdir"
 )
 
 // TestUpdateFlow runs real binaries under the real launcher, confirming by command instead of
@@ -28,7 +32,11 @@ func TestUpdateFlow(t *testing.T) {
 		t.Fatalf("%+v", st)
 	}
 
-	s.apply(r.bundle(t, 3, r.dir+"/two"))
+	good := r.bundle(t, 3, r.dir+"/two")
+	if got := string(s.do("update", "check", "--from", good, "--base", string(s.base))); !strings.Contains(got, "3.0.0 may be installed") || s.slots().Trial != nil {
+		t.Errorf("got %s and %+v, want an offer of 3.0.0 and no trial", got, s.slots())
+	}
+	s.apply(good)
 	c = s.runs(testTimeout, "two")
 	s.write(c.Client, 5)
 	s.do("update", "confirm", "--base", string(s.base))
@@ -38,6 +46,42 @@ func TestUpdateFlow(t *testing.T) {
 		cuts = 30
 	}
 	s.repeatedPowerCuts(cuts)
+	s.do("update", "rollback", "--base", string(s.base))
+	s.verifyWrites(s.runs(testTimeout, "one").Client)
+	s.end()
+	updateOtherRoles(t, r, good)
+}
+
+// updateOtherRoles updates a PC that is not set up yet, and a district server, which then rolls back.
+func updateOtherRoles(t *testing.T, r *releases, bundle string) {
+	empty := func() *installed {
+		base := installdir.Base(t.TempDir())
+		s := &installed{releases: r, base: base, log: &lockedBuffer{}, killing: &killing{t: t, dir: base.Station(), program: r.dir + "/one"},
+			env: []string{"TRAMXA_LISTEN=127.0.0.1:0", "TRAMXA_LAN=127.0.0.1:0", "TRAMXA_LAN_HELP=127.0.0.1:0"}}
+		t.Cleanup(s.cleanUp)
+		return s
+	}
+	nodes, peers := newTestNodes(t, t.TempDir(), "n1")
+	nodes[0].create("", append([]string{"init"}, peers...)...)
+	var invitation struct{ Text string }
+	startNodes(t, nodes...).json(&invitation, "districts", "invite", "--name", "Pleiku", "--address", "127.0.0.1:1")
+	district := empty()
+	district.command("", "district", "init", invitation.Text, "--stations", "127.0.0.1:0", "--listen", "127.0.0.1:0", "--dir", district.dir)
+	district.command(hubPassword+"\n", "district", "operator", "add", "lan", "--name", "Lan", "--factor=false", "--dir", district.dir)
+	for _, s := range []*installed{empty(), district} {
+		s.start()
+		s.runs(testTimeout, "one")
+		s.apply(bundle)
+		s.runs(testTimeout, "two")
+	}
+	page := district.page()
+	page.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse } // the server restarts
+	resp, err := page.http.PostForm(page.base+"/ky-thuat/cap-nhat", url.Values{"viec": {"quay-lai"}})
+	noError(t, err)
+	if resp.Body.Close(); resp.StatusCode != http.StatusSeeOther {
+		t.Fatalf("rolling back: got %s, want a redirect", resp.Status)
+	}
+	district.runs(testTimeout, "one")
 }
 
 // antivirus deletes and kills the running binary. The launcher must start the spare copy.

@@ -40,6 +40,19 @@ func TestImportAsksTheDate(t *testing.T) {
 	})
 }
 
+func TestPreviewWithAnotherDate(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	b := w.Login("nam")
+	b.UploadList("/nhap", "so.csv", twoNamesakes).Is(200)
+	b.WaitForTask(b.Post("/nhap/vao", url.Values{"ngay": {"1/3/2025"}})).Is(200)
+	b.UploadList("/nhap", "so.csv", twoNamesakes+"Làng Kép;3;Siu Blin;Chủ hộ;Nữ;14/02/1980;Có chồng\n").Is(200)
+	b.WaitForTask(b.Post("/nhap/ngay", url.Values{"ngay": {"1/1/2090"}})).MustContain("không sau hôm nay")
+	b.WaitForTask(b.Post("/nhap/ngay", url.Values{"ngay": {"15/6/2025"}})).Is(200).MustContain(`name="ngay" value="15/06/2025"`)
+	if got := people(w); got != 2 {
+		t.Errorf("got %d persons after a preview, want 2", got)
+	}
+}
+
 func TestImportAsksAboutAmbiguousRows(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")

@@ -91,6 +91,9 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	if got := w.Command("POST /v1/connection", ""); !bytes.Contains(got, []byte(`"ok":true`)) {
 		t.Errorf("got the connection test %s, want it to pass", got)
 	}
+	if got := w.Page("POST /khu-vuc/ket-noi", ""); !bytes.Contains(got, []byte("Kết nối với tỉnh tốt")) {
+		t.Errorf("got the page %s, want a connection test that passes", got)
+	}
 	w.Command("GET /v1/district/credentials", "", "district.key")
 	w.Page("POST /khu-vuc/khoa", "", "district.key")
 	invitation = ok(province.Districts.Replace(ctx, staff.AtConsole, invitation.District))

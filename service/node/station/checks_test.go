@@ -199,7 +199,8 @@ func TestSurfacesShowTheSameFaults(t *testing.T) {
 				want = append(want, name)
 			}
 		}
-		technical, home, record := open("/ky-thuat/kiem-tra", nil), open("/"), s.healthRecord()
+		open([]string{"/ky-thuat", "/trang-thai"}[round%2]+"/kiem-tra", nil) // both pages have the button
+		technical, home, record := open("/ky-thuat"), open("/"), s.healthRecord()
 		for surface, got := range map[string][]string{"home": badOnPage(home), "technical": badOnPage(technical), "sync": badOnPage(open("/trang-thai")),
 			"sheet": badOnPage(open("/ky-thuat/may")), "assessment": badOnPage(open("/ho-so-du-lieu/kiem-tra")), "bundle": badInBundle(t, open("/ky-thuat/chan-doan.zip")),
 			"status": badInList(s.Summary().Checks), "record": badInList(record.Checks), "warnings": record.Warnings} {
