@@ -21,7 +21,7 @@ func TestHandlerRecordsOnlySuccess(t *testing.T) {
 	for _, tt := range []struct {
 		name, method              string
 		status                    int
-		body, location            string
+		body                      string
 		refused, ignored, success bool
 	}{
 		{name: "page", method: "POST", status: 200, body: "Đã lưu", success: true},
@@ -31,8 +31,6 @@ func TestHandlerRecordsOnlySuccess(t *testing.T) {
 		{name: "login", method: "POST", status: 401},
 		{name: "invalid", method: "POST", status: 422},
 		{name: "refusing redirect", method: "POST", status: 303, refused: true},
-		{name: "error in redirect", method: "POST", status: 303, location: "/thang?ky=2026&loi=tep"},
-		{name: "no errors in redirect", method: "POST", status: 303, location: "/?nhac=2&loi=0", success: true},
 		{name: "sweep", method: "POST", status: 200, ignored: true},
 		{name: "error in page", method: "POST", status: 200, body: `<p class="note bad" role="alert">✕ Sai</p>`},
 		{name: "error in stream", method: "POST", status: 200, body: `{"problem":{"error":"no"}}`},
@@ -49,7 +47,6 @@ func TestHandlerRecordsOnlySuccess(t *testing.T) {
 					if tt.refused {
 						Refused(w)
 					}
-					w.Header().Set("Location", tt.location)
 					w.WriteHeader(tt.status)
 					_, _ = io.WriteString(w, tt.body)
 				})).ServeHTTP(httptest.NewRecorder(), r)

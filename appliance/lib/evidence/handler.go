@@ -3,11 +3,10 @@ package evidence
 import (
 	"bytes"
 	"net/http"
-	"regexp"
 )
 
 // Handler declares the named route, and returns a handler that records it when h completes a POST
-// request: the status is 2xx or 303, neither body nor redirect reports an error, and h did not call Refused.
+// request: the status is 2xx or 303, the body reports no error, and h did not call Refused.
 func Handler(name string, h http.Handler) http.Handler {
 	if !Enabled() {
 		return h
@@ -16,7 +15,7 @@ func Handler(name string, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		response := &observer{ResponseWriter: w}
 		h.ServeHTTP(response, r)
-		failed := response.failed || errorQuery.MatchString(w.Header().Get("Location")) || w.Header().Get(ignoreHeader) != ""
+		failed := response.failed || w.Header().Get(ignoreHeader) != ""
 		if r.Method == http.MethodPost && !failed && r.Header.Get(ignoreHeader) == "" {
 			Succeeded(name)
 		}
@@ -35,9 +34,6 @@ func Refused(w http.ResponseWriter) {
 
 // Ignore marks the request of a test that posts to every route without checking the effect.
 func Ignore(r *http.Request) { r.Header.Set(ignoreHeader, "1") }
-
-// errorQuery matches the parameters with which a redirect tells a page to show an error.
-var errorQuery = regexp.MustCompile(`[?&]loi=[^0]|=sai\b|\?(sai|thieu|cu|do-dang)=1$`)
 
 // errorMarks start an error message in a page, and in a control port's stream of JSON lines.
 var errorMarks = []string{`role="alert">✕`, `class="note bad" role="alert"`, `"problem":{`}
