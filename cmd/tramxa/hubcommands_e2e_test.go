@@ -31,7 +31,7 @@ func TestHubCommandsTakeEffect(t *testing.T) {
 	nodes[0].create("", append([]string{"init"}, peers...)...)
 	n := startNodes(t, nodes...)
 	n.do("", "units", "import", n.inputFile(hubUnits+"52,Gia Lai,23767,Xã,Ia Hrung\n"))
-	pc := n.addClosedMonth()
+	pc := n.addClosedMonth(1)
 	n.changeOperator()
 	n.changeToken()
 	n.changeAlerts()
@@ -56,19 +56,20 @@ func (n *testNode) omits(text string, args ...string) {
 	}
 }
 
-// addClosedMonth adds station 1, with one person and a closed February 2025, and returns the hello of its PC.
-func (n *testNode) addClosedMonth() link.Hello {
-	ctx, s, day := n.t.Context(), replicationtest.NewStation(1, 1), population.Date{Year: 2025, Month: 2, Day: 1}
-	s.SetGenesis(1, "23764", time.Now())
-	area := population.NewID(1, 1)
-	head := population.Member{ID: population.NewID(1, 3), Relation: population.RelHead,
+// addClosedMonth adds a station with one person and a closed February 2025, and returns the hello of its PC.
+func (n *testNode) addClosedMonth(number journal.Station) link.Hello {
+	ctx, s, day := n.t.Context(), replicationtest.NewStation(number, 1), population.Date{Year: 2025, Month: 2, Day: 1}
+	s.SetGenesis(uint32(number), "23764", time.Now())
+	mint := population.Mint(number)
+	area := population.NewID(mint, 1)
+	head := population.Member{ID: population.NewID(mint, 3), Relation: population.RelHead,
 		Facts: population.Facts{Name: "Siu Blin", Sex: population.Female, Born: population.Date{Year: 1990, Month: 3, Day: 1}}}
 	noError(n.t, s.Write(population.AreaDefined{ID: area, Number: 1, Unit: 23764, Hamlet: "Làng Mẫu", Date: day},
-		population.HouseholdOpened{ID: population.NewID(1, 2), Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 1},
+		population.HouseholdOpened{ID: population.NewID(mint, 2), Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 1},
 			Date: day, Period: population.PeriodOf(day), Members: []population.Member{head}},
 		population.PeriodClosed{Period: population.PeriodOf(day)}))
 	noError(n.t, n.RegisterStation(ctx, s.Registration(), "Ia Grai"))
-	pc := link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: 1, Epoch: 1, Install: [16]byte{1}, PeerKey: s.Registration().PublicKey}
+	pc := link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: number, Epoch: 1, Install: [16]byte{1}, PeerKey: s.Registration().PublicKey}
 	batch, _, err1 := s.Batch(journal.LaneRegister, 1, 3)
 	_, err2 := n.Submit(ctx, batch)
 	_, err3 := n.Hello(ctx, pc)
@@ -176,11 +177,8 @@ func (n *testNode) changeStation(pc link.Hello) {
 	n.do("", "station", "close", "1")
 	admits(false)
 
-	next := replicationtest.NewStation(9, 1)
-	next.SetGenesis(9, "23764", time.Now())
-	noError(n.t, n.RegisterStation(ctx, next.Registration(), "Ia Grai"))
-	n.refuses("", "--anyway", "station", "succeed", "1", "9") // its book lacks the person
-	n.do("", "station", "succeed", "1", "9", "--anyway")
+	n.addClosedMonth(9)
+	n.do("", "station", "succeed", "1", "9")
 	n.says(`station 9`, "station", "1")
 }
 

@@ -336,7 +336,7 @@ func (c *nationRun) accountsChange() {
 func (c *nationRun) feedIsCheckedAndStopped() {
 	p := c.provinces[0]
 	p.hub.expect(0, "the counts are equal", "hub feed check", "")
-	p.hub.expect(0, `CREATE TABLE[^\n]*person`, "hub feed schema", "")
+	p.hub.expect(0, `CREATE TABLE[^\n]*person`, "hub feed schema --province 01", "")
 	p.hub.expect(0, "", "hub feed stop", "")
 	p.hub.expect(0, "off|stopped", "hub feed status", "")
 	c.connect(p)
