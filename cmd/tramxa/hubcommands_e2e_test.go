@@ -178,7 +178,7 @@ func (n *testNode) changeStation(pc link.Hello) {
 	admits(false)
 
 	n.addClosedMonth(9)
-	n.do("", "station", "succeed", "1", "9")
+	n.do("", "station", "succeed", "1", "9", "--from", "2025-02")
 	n.says(`station 9`, "station", "1")
 }
 

@@ -91,7 +91,7 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	if got := w.Command("POST /v1/connection", ""); !bytes.Contains(got, []byte(`"ok":true`)) {
 		t.Errorf("got the connection test %s, want it to pass", got)
 	}
-	if got := w.Page("POST /khu-vuc/ket-noi", ""); !bytes.Contains(got, []byte("Kết nối với tỉnh tốt")) {
+	if got := w.Page("POST /khu-vuc/ket-noi", "", "page"); !bytes.Contains(got, []byte("Kết nối với tỉnh tốt")) {
 		t.Errorf("got the page %s, want a connection test that passes", got)
 	}
 	w.Command("GET /v1/district/credentials", "", "district.key")
@@ -100,7 +100,6 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Page("POST /khu-vuc/giay-moi", url.Values{"code": {invitation.Text}}.Encode(), "district.return")
 	w.Finish(map[string]string{
 		"POST /v1/connection":               "changes no data",
-		"POST /khu-vuc/ket-noi":             "changes no data",
 		"POST /v1/district/backups/verify":  "changes no intact file",
 		"POST /v1/district/backups/release": "needs a backup; checked in district_backup.txtar",
 		"POST /v1/district/backups/delete":  "needs a backup; checked in district_backup.txtar",
