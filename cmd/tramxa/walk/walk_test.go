@@ -43,7 +43,8 @@ func TestEveryForm(t *testing.T) {
 	}
 	program := filepath.Join(t.TempDir(), "tramxa")
 	// Under this name the test binary is the program, with cheap hashes for the hundreds of logins.
-	if out, err := exec.Command("go", "test", "-c", "-o", program, "tramxa/cmd/tramxa").CombinedOutput(); err != nil {
+	// It records no evidence for CI, because the walk does not check each form's effect.
+	if out, err := exec.Command("go", "test", "-c", "-ldflags=", "-o", program, "tramxa/cmd/tramxa").CombinedOutput(); err != nil {
 		t.Fatalf("building tramxa: got %v, want a program\n%s", err, out)
 	}
 	for _, s := range scenes {

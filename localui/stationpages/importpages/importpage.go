@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -262,6 +263,7 @@ func (s *Pages) importPost(r *http.Request, v *localui.Visit, now intakeView) (s
 	}
 	f, _ := now.Found.(*preview)
 	if f == nil || !f.canImport(now.Begun) {
+		formguard.Of(r).Refuse()
 		return localui.ImportPath + "?" + confirmedParam + "=1", nil
 	}
 	if _, sum, ok := strings.Cut(r.PostForm.Get(stampField), "."); ok && sum != f.result.Fingerprint() {
