@@ -15,6 +15,19 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
+func TestReviewExplainsRefusal(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	// The clock was ahead when the household was opened.
+	home := population.NewID(12, 900)
+	head := pagetest.Resident("Lò Văn An", population.RelHead, population.Male, 1980)
+	head.ID = population.NewID(12, 901)
+	w.WriteUnchecked(0, population.HouseholdOpened{ID: home, Type: population.KindFamily, Area: w.AreaID(1),
+		Number: population.HouseholdNumber{Number: 1}, Date: pagetest.Day(2027, 11, 1), Members: []population.Member{head}})
+	nam := w.Login("nam")
+	nam.Post("/ra-soat", url.Values{"viec": {"doi-so"}}).Is(http.StatusOK)
+	nam.Post("/ra-soat/ho/"+home.String(), nil).Is(http.StatusUnprocessableEntity).MustContain("Chưa lưu", "01/11/2027")
+}
+
 // A review for a new paper book runs from start to renumbering, with confirmations and corrections.
 func TestReviewAndRenumber(t *testing.T) {
 	w := pagetest.New(t).WithUsers()

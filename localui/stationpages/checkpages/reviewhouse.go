@@ -1,7 +1,6 @@
 package checkpages
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -155,8 +154,9 @@ func (s *Pages) reviewConfirm(w http.ResponseWriter, r *http.Request, v *localui
 		if err != nil {
 			return err
 		}
-		if a.Status != registrar.StatusRecorded {
-			return fmt.Errorf("review: confirmation of a household was rejected: %v", a.Findings)
+		if a.Status != registrar.StatusRecorded { // as after the clock was set back
+			body := localui.ErrorPageData{Title: v.Text("form.refused"), Hint: pagekit.FindingsText(a.Findings, v.Lang)}
+			return s.Show(w, v, http.StatusUnprocessableEntity, "problem", body.Title, body)
 		}
 	}
 	s.reviewing.Delete(v.User.Number)
