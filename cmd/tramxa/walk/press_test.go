@@ -109,6 +109,9 @@ func (w *walker) explore(t target, result *page) {
 
 // refuses reports whether p, the result of pressing b, is a refusal.
 func refuses(b *button, p *page) bool {
+	if strings.Contains(b.action.Path, "/ket-noi") { // the connection test reports on the network, not on the form
+		return p.status >= http.StatusBadRequest
+	}
 	return p.status >= http.StatusBadRequest || slices.ContainsFunc(p.complaints(), func(s string) bool { return !slices.Contains(b.page.complaints(), s) })
 }
 
