@@ -226,17 +226,6 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 	})
 }
 
-// ShowRefusal answers a refused form with the page at target, which says why. Unlike a redirect, that keeps the input.
-func (s *Site) ShowRefusal(w http.ResponseWriter, r *http.Request, target string) error {
-	at, err := url.Parse(target)
-	if err != nil {
-		return err
-	}
-	formguard.Of(r).Refuse()
-	s.Mux.ServeHTTP(w, formguard.AsGet(r, at))
-	return nil
-}
-
 // MayOpen reports whether Handle has registered a page at href that admits the user's role.
 func (s *Site) MayOpen(v *Visit, href string) bool {
 	path, _, _ := strings.Cut(href, "?")

@@ -49,7 +49,7 @@ func TestInputIsSavedOnce(t *testing.T) {
 			s.wantSaves(seed)
 			s.refusal.Store(0)
 			login := url.Values{"_login": {"lan"}, "_password": {password}}
-			switch mishap := r.IntN(6); {
+			switch mishap := r.IntN(7); {
 			case mishaps <= 0:
 			case mishap == 0:
 				s.minutes.Add(16)
@@ -61,6 +61,8 @@ func TestInputIsSavedOnce(t *testing.T) {
 				s.refusal.Store(http.StatusServiceUnavailable)
 			case mishap == 4:
 				login.Set("_password", "mistyped")
+			case mishap == 5:
+				s.refusal.Store(http.StatusSeeOther)
 			case b.other != "":
 				b.action = b.other
 			}

@@ -121,10 +121,12 @@ func (q *Request) SetUser(login string) bool {
 }
 
 // Refuse marks a response as a refusal although its status is below 400, so that a second press is judged again.
+// If the response is a redirect, a form with input gets the target page directly.
 func (q *Request) Refuse() {
 	q.refused = true
 	if q.out != nil {
 		evidence.Refused(q.out)
+		q.out.holdsRedirect = q.stamp.page != "" && !q.script && q.body.files == nil
 	}
 }
 
@@ -140,24 +142,27 @@ func (q *Request) Serve(w http.ResponseWriter, r *http.Request, presses *Presses
 	switch {
 	case first && q.reopening:
 		q.Refuse() // nothing is saved
-		q.reopen(r, site)
+		q.show(r, site, cmp.Or(q.stamp.page, "/"))
 	case first && q.stamp.id != "" && !q.script:
 		client, _, _ := net.SplitHostPort(r.RemoteAddr)
 		presses.serve(w, r, q, pressKey{q.stamp.id, cmp.Or(q.user, client), q.action.RequestURI()}, action)
+		if q.out.holdsRedirect && q.out.status == http.StatusSeeOther {
+			q.show(r, site, w.Header().Get("Location"))
+		}
 	default:
 		action.ServeHTTP(w, r)
 	}
 }
 
-// reopen serves the form's page. It follows redirects itself, because the browser would drop the input.
-func (q *Request) reopen(r *http.Request, site http.Handler) {
+// show serves the page at target. It follows redirects itself, because the browser would drop the input.
+func (q *Request) show(r *http.Request, site http.Handler, target string) {
 	const maxRedirects = 5
-	at := localURL(cmp.Or(q.stamp.page, "/"))
+	at := localURL(target)
 	for i := 0; at != nil && i <= maxRedirects; i++ {
 		*q.out = pageWriter{ResponseWriter: q.out.ResponseWriter}
 		q.out.Header().Del("Location")
 		q.out.Header().Del("Content-Type")
-		site.ServeHTTP(q.out, AsGet(r, at))
+		site.ServeHTTP(q.out, asGet(r, at))
 		if !q.out.isPage {
 			return
 		}
@@ -165,8 +170,8 @@ func (q *Request) reopen(r *http.Request, site http.Handler) {
 	}
 }
 
-// AsGet returns the request with which the browser that posted r would ask for a page.
-func AsGet(r *http.Request, at *url.URL) *http.Request {
+// asGet returns the request with which the browser that posted r would ask for a page.
+func asGet(r *http.Request, at *url.URL) *http.Request {
 	get := r.Clone(r.Context())
 	get.Method, get.URL, get.RequestURI = http.MethodGet, at, at.RequestURI()
 	get.Body, get.ContentLength, get.Form, get.PostForm = http.NoBody, 0, nil, nil
@@ -205,6 +210,8 @@ type pageWriter struct {
 	status int
 	isPage bool
 	page   bytes.Buffer
+
+	holdsRedirect bool // a redirect is buffered too, so that its target can replace it
 }
 
 func (w *pageWriter) WriteHeader(status int) {
@@ -213,7 +220,8 @@ func (w *pageWriter) WriteHeader(status int) {
 	}
 	h := w.Header()
 	isFile := h.Get("Content-Disposition") != "" || h.Get("Content-Length") != "" || h.Get("Content-Encoding") != ""
-	w.status, w.isPage = status, !isFile && strings.HasPrefix(h.Get("Content-Type"), "text/html")
+	w.status = status
+	w.isPage = !isFile && strings.HasPrefix(h.Get("Content-Type"), "text/html") || w.holdsRedirect && status == http.StatusSeeOther
 	if !w.isPage {
 		w.ResponseWriter.WriteHeader(status)
 	}

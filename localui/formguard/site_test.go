@@ -24,6 +24,7 @@ import (
 	"tramxa/appliance/population"
 	_ "tramxa/appliance/synthetic/testenv"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 )
 
 const password = "gạo trắng nước trong"
@@ -54,7 +55,7 @@ type site struct {
 	handler  atomic.Pointer[http.Handler]
 	minutes  atomic.Int64 // added to the clock
 	version  atomic.Int64 // of the record that the form edits
-	refusal  atomic.Int64 // 422 shows the form as stored, 503 an error page
+	refusal  atomic.Int64 // 303 and 422 show the form as stored, 503 an error page
 	renewals atomic.Int64
 	work     func(*http.Request) // runs before saving; may be nil
 
@@ -109,6 +110,9 @@ func (s *site) restart() *auth.Auth {
 			switch s.refusal.Load() {
 			case http.StatusUnprocessableEntity:
 				return show(w, r, v, http.StatusUnprocessableEntity)
+			case http.StatusSeeOther:
+				formguard.Of(r).Refuse()
+				return localui.Redirect(w, r, r.URL.Path+"?wrong=1")
 			case http.StatusServiceUnavailable:
 				return localui.ErrBusy
 			}

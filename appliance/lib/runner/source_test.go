@@ -49,6 +49,8 @@ func unguarded(t *testing.T, name string, source []byte) (found []string) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		var used string
 		switch n := n.(type) {
+		case *ast.TypeAssertExpr: // it names a type, but starts nothing
+			n.Type = nil
 		case *ast.GoStmt:
 			used = "go"
 		case *ast.SelectorExpr:

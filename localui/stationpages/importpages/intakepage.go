@@ -94,7 +94,8 @@ func (s *Pages) handleForm(in *intake, action string, change changeFunc) {
 		}()
 		switch {
 		case errors.Is(err, errBadDate):
-			return s.ShowRefusal(w, r, badDateURL)
+			formguard.Of(r).Refuse()
+			next = badDateURL
 		case errors.Is(err, errOccupied):
 			formguard.Of(r).Refuse()
 			next = at + "?" + occupiedParam + "=1"
