@@ -3,6 +3,7 @@ package setuppages
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 
 	"tramxa/localui"
@@ -53,6 +54,7 @@ func (s *setup) restorePost(v *setupVisit) error {
 	}
 	list, err := s.o.Backups(v.r.Context())
 	if err != nil {
+		v.status = http.StatusUnprocessableEntity
 		return s.restorePage(v)
 	}
 	id, code := v.r.PostForm.Get("id"), v.sent("code")

@@ -18,3 +18,4 @@ addEventListener("keydown", (event) => { if (event.key === "Enter" || event.key 
 addEventListener("input", (event) => { if (event instanceof InputEvent && event.inputType === "insertFromPaste") postIfCard(event); });
 addEventListener("change", postIfCard);
 addEventListener("pageshow", () => { posted = false; });
+addEventListener("form-unsent", () => { posted = false; });

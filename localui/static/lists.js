@@ -11,6 +11,7 @@ if (form) {
     form.requestSubmit();
   };
   input.addEventListener("change", send);
+  addEventListener("form-unsent", () => form.classList.remove("sending", "quick")); // shows the file with its button
   addEventListener("dragover", (e) => { e.preventDefault(); form.classList.add("over"); });
   addEventListener("dragleave", () => form.classList.remove("over"));
   addEventListener("drop", (e) => {

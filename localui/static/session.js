@@ -35,6 +35,9 @@ if (owner) setInterval(async () => {
   else location.replace("/dang-nhap?next=" + encodeURIComponent(location.pathname + location.search));
 }, 15000);
 
+// A script that posts by itself reports an ended login so.
+addEventListener("login-ended", () => covered || cover());
+
 const title = document.title;
 /**
  * Replaces the page by the login. The page waits in memory for its owner.
@@ -48,7 +51,7 @@ async function cover(login) {
     body.replaceChildren(note);
   }
   const response = await fetch("/dang-nhap?giu=" + encodeURIComponent(owner ?? ""), { method: login ? "POST" : "GET", body: login }).catch(() => null);
-  if (login && response?.ok) {
+  if (login && response?.redirected) {
     const user = (await session("POST")).login;
     if (user === owner && covered) {
       body.replaceChildren(...covered);
@@ -58,6 +61,7 @@ async function cover(login) {
     if (user) return user === owner || location.replace("/");
   }
   const frame = new DOMParser().parseFromString(await response?.text() ?? "", "text/html").querySelector(".frame");
+  if (!covered) return; // an earlier press has logged in
   if (!frame?.querySelector("[name=_password]")) return say(words.offline ?? "");
   say();
   body.replaceChildren(frame, note);
@@ -79,11 +83,13 @@ addEventListener("submit", async (event) => {
   setBusy(button);
   if (typed) { // the browser's error page, or another user's login, would drop the input
     event.preventDefault();
-    const response = await fetch(owner ? "/dang-nhap/phien" : "/dang-lam", { method: owner ? "POST" : "GET" }).catch(() => null);
+    const signal = AbortSignal.timeout(minute / 2);
+    const response = await fetch(owner ? "/dang-nhap/phien" : "/dang-lam", { method: owner ? "POST" : "GET", signal }).catch(() => null);
     const user = (await response?.json().catch(() => null))?.login;
     const offline = !response || response.status >= 500;
     if (offline || user && user !== owner) {
       setBusy(null);
+      dispatchEvent(new Event("form-unsent"));
       return offline ? say(words.offline ?? "") : cover();
     }
     if (busy !== button) return;

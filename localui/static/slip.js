@@ -76,7 +76,8 @@ async function post(form, data, tr) {
   last.replaceChildren("✕ " + (why || slip.dataset.lost) + " ", button(slip.dataset.again, () => enqueue(() => post(form, data, tr))), " ",
     button(slip.dataset.fix, () => { for (const f of [...form.elements]) if (data.has(f.name)) f.value = data.get(f.name); tr.remove(); form.elements.ho.focus(); }));
   tr.className = "lost";
-  $("#s-approved").replaceChildren();
+  $("#s-approved")?.replaceChildren();
+  if (res?.status === 401) dispatchEvent(new Event("login-ended"));
 }
 
 // --- what others typed, and what was saved -----------------------------------
@@ -199,7 +200,8 @@ document.addEventListener("keydown", (e) => {
     if (e.ctrlKey) focusEnd(); else nextTable();
     enqueue(async () => {
       const res = await fetch(at, { method: "POST", body: new URLSearchParams(data) }).catch(() => null);
-      if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"), true);
+      if (res?.status === 401) dispatchEvent(new Event("login-ended"));
+      else if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"), true);
     });
   }
 });

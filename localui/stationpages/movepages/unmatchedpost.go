@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
+	"tramxa/localui/formguard"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -151,6 +152,7 @@ func (s *Pages) unmatchedPost(w http.ResponseWriter, r *http.Request, v *localui
 	case problem.Texts != nil:
 		return s.unmatchedShow(w, r, v, card.Kind, problem)
 	case done == nil:
+		formguard.Of(r).Refuse()
 		http.Redirect(w, r, pagekit.UnmatchedPath+"?het", http.StatusSeeOther)
 	case f.Get("la") == "nhan" && (card.Kind == unmatched.HealthMissed || arrivals(cmd.Entries) == len(card.Theirs)):
 		http.Redirect(w, r, fmt.Sprint("/da-luu/", done[0]), http.StatusSeeOther)
