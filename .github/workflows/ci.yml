@@ -23,7 +23,7 @@ jobs:
     container:
       image: golang:1.26-trixie
       # Tests use mounts, network namespaces and loop devices, and wait until killed processes are reaped.
-      options: --privileged --init --shm-size 4g
+      options: --privileged --init --tmpfs /dev/shm:exec,size=8g
     env:
       GOTOOLCHAIN: auto # releases are built with a pinned version
     steps:
