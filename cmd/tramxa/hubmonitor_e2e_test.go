@@ -183,6 +183,8 @@ func TestACMEWithOneNodeDown(t *testing.T) {
 
 	b.want(cliout.ExitOK, "hub", "acme", "stop")
 	waitUntil(t, "the manual certificate is back", func() bool { return a.chain()[0].Equal(manual) })
+	a.want(cliout.ExitOK, "hub", "acme", "start", "--directory", ca.directory, "--roots", ca.httpsRoots, "--agree-tos")
+	serves(b, "a certificate after the second start", first.Serial)
 	a.kill()
 	b.kill()
 	down.awaitReadyz(http.StatusServiceUnavailable, "no_quorum")
