@@ -171,6 +171,12 @@ func TestHubSetupStepsInBrowser(t *testing.T) {
 	h.lan.page(http.StatusOK, "/thiet-lap/khoa", "drive", usb, "sure", "1")
 	h.lan.page(http.StatusOK, "/thiet-lap/dien-thoai", "proxy", "127.0.0.2")
 	h.reaches("communes done", "sheet done", "authority waiting", "phones waiting")
+	folder := filepath.Join(h.backups, "other") // it must not be on the disk of the data
+	h.lan.page(http.StatusOK, "/thiet-lap/sao-luu", "folder", folder)
+	h.until("a backup in the chosen folder", func() bool {
+		found, _ := filepath.Glob(filepath.Join(folder, "*", "*.tramhub"))
+		return len(found) > 0
+	})
 	h.finish(n2, h.joinCommand("key", filepath.Join(usb, "authority.key")), "has joined a hub of 2")
 	n2.stop()
 	n1.stop()
