@@ -17,8 +17,14 @@ var (
 	formValue   = regexp.MustCompile(`<select[^>]* name="([^"]*)".*value="([^"]*)" selected|type="(?:text|hidden)" name="([^"]*)" value="([^"]*)"`)
 )
 
-// answer submits the page's first form as a browser does, with the given fields changed.
+// answer is like sendReading, but the form must be accepted.
 func (o *officer) answer(page pagetest.Response, fields ...string) pagetest.Response {
+	o.t.Helper()
+	return o.sendReading(page, fields...).Is(200)
+}
+
+// sendReading sends the page's first form as a browser does, with the given fields changed.
+func (o *officer) sendReading(page pagetest.Response, fields ...string) pagetest.Response {
 	o.t.Helper()
 	found, form := readingForm.FindStringSubmatch(page.MustContain(`class="reading"`).Body), url.Values{}
 	for _, m := range formValue.FindAllStringSubmatch(found[0], -1) {
@@ -28,7 +34,7 @@ func (o *officer) answer(page pagetest.Response, fields ...string) pagetest.Resp
 		page.MustContain(`name="` + pair[0] + `"`)
 		form.Set(pair[0], pair[1])
 	}
-	return o.WaitForTask(o.Post(found[1], form)).Is(200)
+	return o.WaitForTask(o.Post(found[1], form))
 }
 
 func (o *officer) compare(list string) pagetest.Response {
@@ -49,7 +55,7 @@ func TestUnknownLayoutIsPointedOutOnce(t *testing.T) {
 	first := page
 	page = o.answer(page, "cot.Họ và tên", "name", "cua.Họ và tên", "other", "cot.Đương sự", "name", "cua.Đương sự", "", "cot.Mốc 1", "born", "cot.Mốc 2", "event_date")
 	o.wantNone(page.MustContain("Trần Thị Bình, 38 tuổi, chết ngày 15/02/2027", "Ngăn kéo</a>: <b>không đọc"), verdicts...)
-	o.wantNone(o.answer(first).MustContain("trang đã cũ"), verdicts...)
+	o.wantNone(o.sendReading(first).Is(422).MustContain("trang đã cũ"), verdicts...)
 	page = o.answer(page, "doc-lai", "1")
 	o.wantNone(page, verdicts...)
 	o.w.Login("kiem").Post("/so-danh-sach/cot", url.Values{"dong-y": {"1"}}).Is(403)
