@@ -52,8 +52,9 @@ func (d *DistrictLink) contact(ctx context.Context, v visit) error {
 			v.Asked = time.Time{}
 		}
 	})
-	behind := st.Committed > l.Acked() && !bytes.Equal(shortHash(l, st.Committed), st.CommittedHash[:])
-	if behind && v.inUse {
+	// Status reports only what is stored, so that a warning that the user has seen survives a power cut.
+	behind := v.inUse && st.Committed > l.Acked() && !bytes.Equal(shortHash(l, st.Committed), st.CommittedHash[:])
+	if behind {
 		d.s.noteHubRecord(st.Committed, st.CommittedHash, d.s.now())
 	}
 	d.set(func(s *DistrictStatus) {
