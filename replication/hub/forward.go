@@ -251,6 +251,7 @@ func (h *Hub) waitApplied(ctx context.Context, index uint64) {
 // SyncWithLeader is like CatchUp, but returns an error unless this node has applied everything
 // that the leader has. Use it where a stale read is not acceptable.
 func (h *Hub) SyncWithLeader(ctx context.Context) error {
+	h.awaitReady(ctx)
 	if h.verifyLeader(ctx) {
 		return nil
 	}

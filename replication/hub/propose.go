@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/fsm"
 )
 
@@ -73,6 +74,18 @@ func (h *Hub) await(ctx context.Context, f raft.Future) error {
 	case <-h.down:
 	}
 	return fmt.Errorf("%w: the node is stopping", ErrUnknownOutcome)
+}
+
+// awaitReady waits up to executeTimeout while this node is elected, but has not applied the entries of earlier terms.
+// No other node can serve a request meanwhile.
+func (h *Hub) awaitReady(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, executeTimeout)
+	defer cancel()
+	for h.raft.State() == raft.Leader && !h.IsLeader() {
+		if !ctxtime.Sleep(ctx, 5*time.Millisecond) {
+			return
+		}
+	}
 }
 
 // verifyLeader confirms with a majority that this node is still the leader.
