@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,7 +70,8 @@ func (h tab) reads(text string) {
 var expected = regexp.MustCompile(`status of (401|422)|"source":"recommendation"|Banner not shown: beforeinstallpromptevent`)
 
 // checkLayout checks that the page fits a PC and a phone. TRAMXA_SHOTS names a folder for screenshots.
-func (h tab) checkLayout(name string) {
+// The console may report failed requests for the paths in unreachable.
+func (h tab) checkLayout(name string, unreachable ...string) {
 	h.WaitLoaded()
 	for _, s := range []struct {
 		name          string
@@ -85,7 +87,7 @@ func (h tab) checkLayout(name string) {
 	}
 	h.CheckAccessibility(name)
 	for _, line := range h.ConsoleMessages() {
-		if !expected.MatchString(line) {
+		if !expected.MatchString(line) && !slices.ContainsFunc(unreachable, func(path string) bool { return strings.Contains(line, path) }) {
 			h.t.Errorf("%s: %s", name, line)
 		}
 	}

@@ -185,7 +185,8 @@ func TestInstalledPagesWorkOffline(t *testing.T) {
 		h.Go(voters)
 		h.reads("Không liên lạc được")
 		h.ConsoleMessages() // the faults
-		h.checkLayout("offline")
+		// Chromium fetches the manifest at a time of its own choosing.
+		h.checkLayout("offline", "/manifest.webmanifest")
 		h.choose("commune", "99002")
 		h.reads("Máy chưa lưu số")
 		h.choose("commune", "")
