@@ -228,19 +228,30 @@ func (s *Store) file(k Key) (*file, error) {
 
 // lock loads f and, unless that fails, leaves f.mu locked.
 func (s *Store) lock(f *file) error {
-	f.mu.Lock()
-	if f.frozen {
-		return nil
-	}
-	path, err := f.slip.Path(), s.load(f)
+	path, err := s.lockAndLoad(f)
 	if err != nil {
-		f.mu.Unlock()
 		s.o.Ledger.Recheck(path)
 		if !errors.Is(err, ErrDamaged) {
 			err = fmt.Errorf("%w: %w", ErrDamaged, err)
 		}
 	}
 	return err
+}
+
+// lockAndLoad also unlocks f.mu after a panic, which fails only the caller's job.
+func (s *Store) lockAndLoad(f *file) (path string, err error) {
+	loaded := false
+	f.mu.Lock()
+	defer func() {
+		if !loaded {
+			f.mu.Unlock()
+		}
+	}()
+	if !f.frozen {
+		path, err = f.slip.Path(), s.load(f)
+	}
+	loaded = err == nil
+	return path, err
 }
 
 // edit calls fn with the slip k loaded and locked, and returns the slip that results.
