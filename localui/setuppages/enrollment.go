@@ -26,6 +26,7 @@ type RecoveryInput struct {
 type enrollmentView struct {
 	Station, Code, Hub string
 	Metered, District  bool
+	HasCode            bool        // the setup remembers the last recovery code, which no page shows
 	Known              bool        // the invitation for new keys has given Station and Hub
 	Taken              *setupKnown // the values from the invitation
 	Seeded             string      // the station whose invitation the seed file has filled in
@@ -132,7 +133,7 @@ func (s *setup) returnPage(v *setupVisit) error {
 	if was.District != atDistrict {
 		k.Station, was = cmp.Or(was.Station, k.Station), RecoveryInput{}
 	}
-	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
+	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), HasCode: was.Code != "",
 		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || s.metered(v), Test: s.restore.View(v.Localizer)}
 	b.Known = s.stolen && b.Station != "" && b.Hub != "" && b.Test.Failed == "" && len(v.faults) == 0
 	if b.Test.Running {
@@ -155,6 +156,9 @@ func (s *setup) returnPost(v *setupVisit) error {
 		return s.returnPage(v)
 	}
 	sheet := RecoveryInput{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != "", District: v.r.URL.Path == rebuildPath}
+	if sheet.Code == "" { // the head presses again once the province has admitted her PC
+		sheet.Code = s.sheet.Code
+	}
 	s.sheet = sheet
 	s.restore.Start(func(ctx context.Context, progress localui.Progress) error {
 		return s.o.RestoreFromHub(ctx, sheet, progress)

@@ -17,7 +17,6 @@ type restoreView struct {
 	Can    bool
 	List   []restoreLine
 	Failed string // error from listing the backups
-	Code   string
 	ID     string
 	Test   localui.TaskView
 }
@@ -32,7 +31,7 @@ func (s *setup) restorePage(v *setupVisit) error {
 		v.redirect("xong")
 		return nil
 	}
-	b := restoreView{Can: s.o.Restore != nil && s.o.Backups != nil, Code: v.fieldValue("code", ""), ID: v.fieldValue("id", ""), Test: s.restore.View(v.Localizer)}
+	b := restoreView{Can: s.o.Restore != nil && s.o.Backups != nil, ID: v.fieldValue("id", ""), Test: s.restore.View(v.Localizer)}
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url=/cai-dat/khoi-phuc")
 	}

@@ -70,7 +70,7 @@ func (w *walker) fill(b *button, how style) request {
 		}
 		switch {
 		case value == "":
-		case secret && (kind == "password" || !awaitsApproval.MatchString(b.action.Path)):
+		case secret:
 			r.secrets = append(r.secrets, value)
 		case browser.Has(n, "data-secret") || browser.Get(n, "autocomplete") == "one-time-code":
 			r.codes = append(r.codes, value)
@@ -82,10 +82,6 @@ func (w *walker) fill(b *button, how style) request {
 	}
 	return r
 }
-
-// awaitsApproval matches the forms that keep their recovery code on purpose: the head presses again when the
-// province or the district has admitted her new PC.
-var awaitsApproval = regexp.MustCompile(`^/cai-dat/tu-(tinh|khu-vuc)$`)
 
 // laterRow matches the fields of a household's further members.
 var laterRow = regexp.MustCompile(`^members\W?[1-9]`)

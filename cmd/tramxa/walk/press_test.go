@@ -130,7 +130,7 @@ func (w *walker) sendTwice(b *button, how string, r, entered request) *page {
 	w.readSheet(result)
 	if refuses(b, result) {
 		if result.posted && result.status < http.StatusBadRequest {
-			w.Errorf("%s: got %v, want a status of 400 or more, so that a second press is judged anew", what, result)
+			w.Errorf("%s: got %v, want a status of 400 or more, so that a second press is judged again", what, result)
 		}
 		w.checkKept(what, result, entered)
 		return result
