@@ -1,6 +1,7 @@
 package formpages_test
 
 import (
+	"maps"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -98,6 +99,15 @@ func TestForms(t *testing.T) {
 		page := b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity).MustContain("Xem lại")
 		checkFieldText(t, page, "weight", `name="reason.B10"`)
 		f.Set("reason.B10", "sinh đôi, thiếu tháng")
+
+		// An error hides the question. When it returns, it has the reason, and nothing is saved unseen.
+		wrong := maps.Clone(f)
+		wrong.Set("child.born", "31/02/2027")
+		corrected := maps.Clone(f)
+		corrected.Del("reason.B10")
+		maps.Copy(corrected, b.Post("/ghi/sinh", wrong).Is(http.StatusUnprocessableEntity).HiddenFields())
+		b.Post("/ghi/sinh", corrected).Is(http.StatusUnprocessableEntity).MustContain(`name="reason.B10" value="sinh đôi, thiếu tháng"`)
+
 		b.Post("/ghi/sinh", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "cân nặng khác thường – vẫn đúng, vì: sinh đôi, thiếu tháng")
 	})
 	t.Run("an ended login keeps the draft", func(t *testing.T) {
