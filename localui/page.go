@@ -63,7 +63,8 @@ type Page struct {
 	Scope                     Scope
 	Body                      any
 
-	renderer *Renderer // set by Visit.Reword
+	draftSecret []byte    // see DraftKey
+	renderer    *Renderer // set by Visit.Reword
 }
 
 type userView struct {

@@ -4,7 +4,9 @@ package localui_test
 
 import (
 	"context"
+	"html"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -41,9 +43,18 @@ func TestScriptInABrowser(t *testing.T) {
 	type1("child.name", "Nguyễn Văn Dũng")
 	type1("child.born", "05/04/2027")
 	h.Until(`document.querySelector("[data-field='child.born']").textContent`, "sau hôm nay")
-	kept := `document.querySelector("#draft").textContent + Object.values(sessionStorage).join()`
+	kept := `Promise.all(Object.keys(sessionStorage).map(drafts.read)).then((all) => document.querySelector("#draft").textContent + JSON.stringify(all))`
 	h.Until(kept, "05/04/2027")
 	h.Until(kept, "bản nháp đã tự lưu")
+	if got := h.Eval(`Object.values(sessionStorage).map(atob).join()`); strings.Contains(got, "05/04/2027") {
+		t.Errorf("got %q in the tab's storage, want no input in clear", got)
+	}
+	draftKey := h.Eval(`document.getElementById("drafts").dataset.key`)
+	for login, want := range map[string]bool{"huong": true, "nam": false} {
+		if got := strings.Contains(html.UnescapeString(w.Login(login).Get("/ghi/mo-ho").Body), draftKey); got != want {
+			t.Errorf("a new login of %s has the draft's key: got %t, want %t", login, got, want)
+		}
+	}
 	h.Reload()
 	h.Until(`document.querySelector("#draft") ? document.querySelector("#draft").textContent : ""`, "đã lấy lại bản nháp")
 	h.Until(`document.querySelector("[name='child.name']").value`, "Nguyễn Văn Dũng")

@@ -66,6 +66,8 @@ type Site struct {
 
 	RepairedAt time.Time // when a repair of the journal ended all sessions; zero if none did
 
+	DraftSecret []byte // the keys of the users' drafts derive from it; set at a station
+
 	Accounts Accounts // set on a hub; if nil, Auth and User are used
 }
 
@@ -256,7 +258,7 @@ func (s *Site) Show(w http.ResponseWriter, v *Visit, status int, name, title str
 func (s *Site) Page(v *Visit, title string, body any) Page {
 	p := s.anonymousPage(v.r, v.Lang, title, body)
 	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name, Session: v.Session.Login}
-	p.renderer, p.Scope = v.renderer, v.Scope
+	p.renderer, p.Scope, p.draftSecret = v.renderer, v.Scope, s.DraftSecret
 	f := s.Frame(v)
 	p.Office, p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Office, f.Menu, f.Search, f.Pill, f.Live, f.Alert
 	p.MarkMenu(v.r.URL.Path)

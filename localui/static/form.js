@@ -18,21 +18,20 @@ const form = $("#form");
   // login and a lost line, and goes with the tab. It is read before the first
   // write, so an empty form never replaces it. A page that answers a form sent
   // shows all that was sent, which is newer than any draft.
-  const read = () => { try { return JSON.parse(sessionStorage.getItem(slot)); } catch { return null; } };
   const values = () => [...new FormData(form)].filter(([n, v]) => !quiet.has(n) && typeof v === "string" && n !== "then" && n !== "_more");
   const control = (n) => form.elements.namedItem(n);
   const rows = () => Number(control("_rows") ? control("_rows").value : 0);
   const empty = JSON.stringify(values());
-  const draft = read(), asked = new URLSearchParams(location.search);
-  const again = form.dataset.again !== undefined;
-  if (draft && !again && draft.rows > rows() && !asked.has("_rows")) {
+  const again = form.dataset.again !== undefined, asked = new URLSearchParams(location.search);
+  const draft = !again && drafts.has(slot) && await drafts.read(slot);
+  if (draft && draft.rows > rows() && !asked.has("_rows")) {
     asked.set("_rows", draft.rows); // as many lines as there were
     location.replace(location.pathname + "?" + asked);
-  } else if (draft && !again && JSON.stringify(draft.v) !== empty) {
+  } else if (draft && JSON.stringify(draft.v) !== empty) {
     restore(draft);
     note.textContent = note.dataset.restored.replace("{at}", draft.at) + " ";
     const drop = Object.assign(document.createElement("button"), { type: "button", className: "linkish", textContent: note.dataset.drop });
-    drop.onclick = () => { sessionStorage.removeItem(slot); location.reload(); };
+    drop.onclick = () => { drafts.remove(slot); location.reload(); };
     note.append(drop);
   }
   function restore(old) {
@@ -51,10 +50,10 @@ const form = $("#form");
     form.dispatchEvent(new Event("restored"));
   }
   let timer;
-  function write() {
+  async function write() {
     clearTimeout(timer);
     const at = new Date().toTimeString().slice(0, 5), of = (n) => control(n) ? control(n).value : "";
-    try { sessionStorage.setItem(slot, JSON.stringify({ at, v: values(), rows: rows(), key: of("key"), base: of("base") })); } catch { return; }
+    if (!await drafts.write(slot, { at, v: values(), rows: rows(), key: of("key"), base: of("base") })) return;
     note.textContent = note.dataset.saved.replace("{at}", at);
   }
   if (again) write();

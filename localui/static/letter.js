@@ -3,15 +3,14 @@
 // and Firefox 115.
 const form = document.querySelector("form.letter");
 const slot = ["cong-van", document.body.dataset.user, form.elements.ky.value].join("|");
-let typed = {};
-try { typed = JSON.parse(sessionStorage.getItem(slot)) || {}; } catch { /* no storage: as without script */ }
+const typed = drafts.has(slot) && await drafts.read(slot) || {};
 for (const box of form.querySelectorAll("textarea")) {
   if (box.name in typed) box.value = typed[box.name];
   box.addEventListener("input", () => {
     if (box.value === box.defaultValue) delete typed[box.name]; else typed[box.name] = box.value;
-    try { sessionStorage.setItem(slot, JSON.stringify(typed)); } catch { /* full */ }
+    drafts.write(slot, typed);
   });
 }
 form.querySelector("button[value=bo]")?.addEventListener("click", () => {
-  try { sessionStorage.removeItem(slot); } catch { /* no storage */ }
+  drafts.remove(slot);
 });

@@ -65,6 +65,8 @@ type Options struct {
 	Maintenance adminpages.Maintenance
 	// Lists enables importing and comparing lists. It may be nil.
 	Lists *importpages.ListOptions
+	// DraftSecret protects the drafts that browsers store. If it is nil, drafts do not outlive the process.
+	DraftSecret []byte
 	// Documents stores signed documents that are too large for an entry; its files never
 	// expire. If nil, signed documents cannot be uploaded.
 	Documents *cryptfile.Dir

@@ -20,6 +20,7 @@ package stationpages
 
 import (
 	"cmp"
+	"crypto/rand"
 	"embed"
 	"errors"
 	"net/http"
@@ -120,7 +121,10 @@ func New(o Options) (http.Handler, error) {
 	s.Handle("GET "+settingsPath, access.Read, s.indexPage)
 	site.User, site.HasUsers, site.CreateFirstAccount, site.Frame = s.currentUser, s.hasUsers, s.createFirstAccount, s.frameOf
 	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
-	site.RepairedAt = o.RepairedAt
+	site.RepairedAt, site.DraftSecret = o.RepairedAt, o.DraftSecret
+	if site.DraftSecret == nil {
+		site.DraftSecret = []byte(rand.Text())
+	}
 	s.practiceRoutes()
 	if o.HeadReset != nil {
 		site.QRCode = printout.QRSVG

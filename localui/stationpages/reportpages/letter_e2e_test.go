@@ -29,8 +29,10 @@ func TestLetterDraftSurvivesNavigation(t *testing.T) {
 	defer srv.Close()
 	at := srv.URL + "/thang/cong-van?ky=2027-02"
 	h.Go(at)
+	h.WaitLoaded()
 	h.Click("#duoc")
 	h.Write("Phiếu nộp đúng hạn")
+	h.Until(`String(sessionStorage.length)`, "1")
 	h.Go(srv.URL + "/thang?ky=2027-02")
 	h.Go(at)
 	h.Until(`document.querySelector("#duoc").value`, "Phiếu nộp đúng hạn")

@@ -61,6 +61,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		o.Lock = n
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
+		o.DraftSecret = key[:]
 		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {
 			return err
 		}
