@@ -1,6 +1,7 @@
 package hub_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -12,9 +13,12 @@ import (
 func TestNewLeaderServesOnceReady(t *testing.T) {
 	t.Parallel()
 	const slow = 10 * time.Minute // the first leader stays
-	h := replicationtest.New(t, replicationtest.Options{Timeouts: hub.Timeouts{Heartbeat: slow, Commit: 10 * time.Millisecond}}).Leader().Hub()
-	time.AfterFunc(100*time.Millisecond, h.PretendJustElected())
-	if err := h.SyncWithLeader(t.Context()); err != nil {
-		t.Errorf("got %v, want no error", err)
-	}
+	w := replicationtest.New(t, replicationtest.Options{Timeouts: hub.Timeouts{Heartbeat: slow, Commit: 10 * time.Millisecond}})
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
+		time.AfterFunc(100*time.Millisecond, h.PretendJustElected())
+		if err := h.SyncWithLeader(ctx); err != nil {
+			t.Errorf("got %v, want no error", err)
+		}
+		return nil
+	})
 }
