@@ -59,6 +59,8 @@ func Start(t testing.TB, o Options) *Browser {
 		chromedp.WindowSize(1366, 768), chromedp.UserDataDir(profile), chromedp.Env("TMPDIR="+profile, timeZone)}
 	flags := append([]string{"--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic", "--disable-dev-shm-usage"}, o.Flags...)
 	flags = append(flags, "--allow-pre-commit-input") // otherwise Chromium drops input that arrives before a page's first frame
+	// Even without a screen, Chromium renders its own address bar as web pages, which costs seconds at each start.
+	flags = append(flags, "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI")
 	if o.TrustHubRoot {
 		flags = append(flags, "--host-resolver-rules=MAP *.example 127.0.0.1")
 		options = append(options, chromedp.Env("HOME="+profile))
