@@ -133,7 +133,7 @@ func (s *setup) returnPage(v *setupVisit) error {
 	if was.District != atDistrict {
 		k.Station, was = cmp.Or(was.Station, k.Station), RecoveryInput{}
 	}
-	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), HasCode: was.Code != "",
+	b := enrollmentView{District: atDistrict, Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), HasCode: s.sheet.Code != "",
 		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || s.metered(v), Test: s.restore.View(v.Localizer)}
 	b.Known = s.stolen && b.Station != "" && b.Hub != "" && b.Test.Failed == "" && len(v.faults) == 0
 	if b.Test.Running {
@@ -147,6 +147,7 @@ func (s *setup) returnPage(v *setupVisit) error {
 
 // returnPost starts to restore keys and records from the hub or the district.
 func (s *setup) returnPost(v *setupVisit) error {
+	s.sheet.Code = cmp.Or(v.sent("code"), s.sheet.Code) // the head presses again once the province has admitted her PC
 	n, ok := readNumber(v.sent("station"))
 	if !ok || n == 0 {
 		v.fieldError("station", "gate.station_wrong")
@@ -155,10 +156,7 @@ func (s *setup) returnPost(v *setupVisit) error {
 	if !s.saveProxy(v) {
 		return s.returnPage(v)
 	}
-	sheet := RecoveryInput{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != "", District: v.r.URL.Path == rebuildPath}
-	if sheet.Code == "" { // the head presses again once the province has admitted her PC
-		sheet.Code = s.sheet.Code
-	}
+	sheet := RecoveryInput{Station: n, Code: s.sheet.Code, Hub: v.sent("hub"), Metered: v.sent("metered") != "", District: v.r.URL.Path == rebuildPath}
 	s.sheet = sheet
 	s.restore.Start(func(ctx context.Context, progress localui.Progress) error {
 		return s.o.RestoreFromHub(ctx, sheet, progress)
