@@ -1,7 +1,6 @@
 package formpages
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -49,7 +48,10 @@ func (sh *formRenderer) placeFindings(book *register.View, rd *forms.Parser, lis
 		if !f.Hard && !asked[f.Rule] {
 			asked[f.Rule], fv.Asks = true, true
 			fv.Tick = sh.form.Kind.Group() == population.Health
-			fv.Reason = cmp.Or(sh.values.Get("reason."+f.Rule), sh.values.Get(unaskedPrefix+"reason."+f.Rule))
+			fv.Reason = sh.values.Get("reason." + f.Rule)
+			if fv.Reason == "" && !fv.Tick { // a tick was given for the earlier value
+				fv.Reason = sh.values.Get(unaskedPrefix + "reason." + f.Rule)
+			}
 		}
 		sh.findings = append(sh.findings, fv)
 	}
