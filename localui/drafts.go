@@ -3,7 +3,7 @@ package localui
 import (
 	"crypto/hkdf"
 	"crypto/sha256"
-	"encoding/base64"
+	"encoding/hex"
 	"fmt"
 )
 
@@ -11,5 +11,5 @@ import (
 // because colleagues share a browser.
 func (p Page) DraftKey() (string, error) {
 	key, err := hkdf.Key(sha256.New, p.draftSecret, nil, fmt.Sprint("tramxa draft key v1 ", p.User.Number), 32)
-	return base64.StdEncoding.EncodeToString(key), err
+	return hex.EncodeToString(key), err
 }

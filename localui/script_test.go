@@ -4,7 +4,6 @@ package localui_test
 
 import (
 	"context"
-	"html"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -51,7 +50,7 @@ func TestScriptInABrowser(t *testing.T) {
 	}
 	draftKey := h.Eval(`document.getElementById("drafts").dataset.key`)
 	for login, want := range map[string]bool{"huong": true, "nam": false} {
-		if got := strings.Contains(html.UnescapeString(w.Login(login).Get("/ghi/mo-ho").Body), draftKey); got != want {
+		if got := strings.Contains(w.Login(login).Get("/ghi/mo-ho").Body, draftKey); got != want {
 			t.Errorf("a new login of %s has the draft's key: got %t, want %t", login, got, want)
 		}
 	}

@@ -46,3 +46,4 @@ form?.addEventListener("input", (event) => {
   if (input instanceof HTMLInputElement && input.name.endsWith(".number") && input.value.replace(/\D/g, "").length === 12) void ask();
 });
 void ask();
+form?.addEventListener("restored", ask);

@@ -2,9 +2,9 @@
 // with a key that only the pages of their logged-in user have.
 const nonceSize = 12;
 
-/** @param {string} text */
-const fromBase64 = (text) => Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
-const key = crypto.subtle.importKey("raw", fromBase64(document.getElementById("drafts")?.dataset.key ?? ""), "AES-GCM", false, ["encrypt", "decrypt"]);
+const keyBytes = Uint8Array.from(document.getElementById("drafts")?.dataset.key?.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+// Over plain HTTP, a browser has no crypto.subtle unless the host is localhost. No draft is kept then.
+const key = crypto.subtle?.importKey("raw", keyBytes, "AES-GCM", false, ["encrypt", "decrypt"]);
 
 /** @type {Map<string, object>} The newest write to each slot. An older one must not finish after it. */
 const newest = new Map();
@@ -27,8 +27,12 @@ const drafts = {
   async read(slot) {
     try {
       const stored = sessionStorage.getItem(slot) ?? "";
-      if (stored.startsWith("{")) return JSON.parse(stored); // from a release up to 0.5.0
-      const bytes = fromBase64(stored);
+      if (stored.startsWith("{")) { // releases up to 0.5.0 stored it in clear
+        const draft = JSON.parse(stored);
+        await drafts.write(slot, draft);
+        return draft;
+      }
+      const bytes = Uint8Array.from(atob(stored), (c) => c.charCodeAt(0));
       const text = await crypto.subtle.decrypt({ name: "AES-GCM", iv: bytes.slice(0, nonceSize) }, await key, bytes.slice(nonceSize));
       return JSON.parse(new TextDecoder().decode(text));
     } catch {
