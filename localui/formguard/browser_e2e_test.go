@@ -70,6 +70,8 @@ func TestFormInABrowser(t *testing.T) {
 	wait()
 	h.Until(`document.body.innerText`, "nhưng chưa lưu")
 	h.Until(`String(document.querySelector("#plain"))`, "null")
+	const leavingLinks = `"got " + document.querySelectorAll("a[href^='/']:not([target])").length`
+	h.Until(leavingLinks, "got 0")
 	login("mistyped")
 	h.Until(`document.body.innerText`, "không đúng")
 	login(password)
@@ -83,10 +85,31 @@ func TestFormInABrowser(t *testing.T) {
 	s.restart()
 	h.Click("#save")
 	h.WaitPage("/plain", "#posted")
+	h.Until(leavingLinks, "got 0")
+
+	// Nothing was typed on this page, but it holds the input.
+	handler := s.handler.Swap(nil)
+	h.Eval(`document.getElementById("password").value = "remembered"`)
+	h.Click(".door button")
+	h.Until(`document.body.innerText`, "Máy không trả lời")
+	h.Eval(`document.getElementById("password").value = ""`)
+	h.Click("#password")
+	s.handler.Store(handler)
+
 	renews("progress", func() { login(password) })
 	release()
 	h.WaitPage("/", "#plain")
 	if got := s.wantSaves(1)[0]; got.Get("cell") != "Hồ Thị Mơ" || got.Get("pin") != "" {
 		t.Errorf("got %v, want the name without the secret", got)
+	}
+
+	// Whoever goes back does not see the input.
+	h.Click("[name=cell]")
+	h.Write("Siu Blơm")
+	h.Go(s.URL + "/plain")
+	h.Eval(`document.cookie = "login=changed"; history.back()`) // a new cookie ends the browser's cache of the page
+	h.WaitPage("/", "#plain")
+	if got := h.Eval(`new Promise((done) => setTimeout(() => done(document.querySelector("[name=cell]").value)))`); got != "" {
+		t.Errorf("after Back: got %q, want an empty field", got)
 	}
 }

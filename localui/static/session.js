@@ -2,7 +2,9 @@
 const body = document.body, owner = body.dataset.login;
 const note = /** @type {HTMLElement} */ (document.getElementById("working")), words = note.dataset;
 const minute = 60000;
-let active = Date.now(), renewed = active, typed = false;
+let active = Date.now(), renewed = active;
+/** Whether the page may hold unsaved input. The response to a form can hold it from the start. */
+let typed = document.getElementById("posted") !== null;
 /** @type {Node[] | null} The page, while the login replaces it. */
 let covered = null;
 /** @type {Element | null} The button whose form is being sent. */
@@ -27,11 +29,23 @@ for (const type of ["keydown", "input", "pointerdown", "wheel"]) addEventListene
   session("POST");
 }, { capture: true, passive: true });
 
+addEventListener("restored", () => { typed = true; }, true); // from a draft
+
+// The browser would store the input on its disk, and show it to the next user as a suggestion or after Back.
+for (const form of document.querySelectorAll("form[method=post]")) form.setAttribute("autocomplete", "off");
+
+/** Keeps the links of a login page from leaving the input that waits in this tab. */
+function protectLinks() {
+  body.querySelector(".foot")?.remove();
+  for (const link of body.querySelectorAll(".door a, a.brand")) link.setAttribute("target", "_blank");
+}
+if (!owner && body.querySelector(".door [name=_password]") && body.querySelector(".door [name=_stamp]")) protectLinks();
+
 if (owner) setInterval(async () => {
   if (covered ? body.querySelector("form") : busy || Date.now() - active < 15 * minute) return;
   if (!covered && (await session("GET")).active) return; // another tab is in use
   if (body.dataset.user?.startsWith("tap-")) location.replace("/"); // the practice commune has no login
-  else if (typed || document.getElementById("posted")) cover();
+  else if (typed) cover();
   else location.replace("/dang-nhap?next=" + encodeURIComponent(location.pathname + location.search));
 }, 15000);
 
@@ -65,6 +79,7 @@ async function cover(login) {
   if (!frame?.querySelector("[name=_password]")) return say(words.offline ?? "");
   say();
   body.replaceChildren(frame, note);
+  protectLinks();
   document.getElementById("password")?.focus();
 }
 
