@@ -103,11 +103,16 @@ func TestFormInABrowser(t *testing.T) {
 		t.Errorf("got %v, want the name without the secret", got)
 	}
 
-	// Whoever goes back does not see the input.
+	// After another login, Back does not show the input. Under the same login, the browser may keep the whole page.
 	h.Click("[name=cell]")
 	h.Write("Siu Blơm")
-	h.Go(s.URL + "/plain")
-	h.Eval(`document.cookie = "login=changed"; history.back()`) // a new cookie ends the browser's cache of the page
+	h.Click("button.out")
+	h.WaitPage("/dang-nhap", "#login")
+	h.Eval(`document.getElementById("login").value = "lan"; document.querySelector("[name=next]").value = "/plain"`)
+	h.Click("#password")
+	login(password)
+	h.WaitPage("/plain", "#plain")
+	h.Eval(`history.go(-2)`)
 	h.WaitPage("/", "#plain")
 	if got := h.Eval(`new Promise((done) => setTimeout(() => done(document.querySelector("[name=cell]").value)))`); got != "" {
 		t.Errorf("after Back: got %q, want an empty field", got)
