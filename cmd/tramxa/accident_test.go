@@ -30,7 +30,8 @@ var accidentSeeds = flag.String("accidents", "", "the seeds of TestDrawnAccident
 //
 //ci:long
 func TestDrawnAccidents(t *testing.T) {
-	seeds := "1-16,18,36,89,227" // 18 is a self-repair, 36 and 227 have a gap, and 89 moves a damaged disk after a theft
+	// 18 is a self-repair, and 36 and 227 have a gap. After a theft, 89 moves a damaged disk, and in 237 the district has the most.
+	seeds := "1-16,18,36,89,227,237"
 	if long() {
 		seeds = "1-300"
 	}
@@ -67,6 +68,9 @@ func playMishap(t *testing.T, site *accidentSite, seed uint64) {
 	if !d.recoverable() {
 		d.wantNothingRestored()
 		return
+	}
+	if d.has(atDistrict) && seed%2 == 1 { // the district may then know the new keys, but not yet the new PC
+		d.do("", "district", "sync")
 	}
 	d.resumeWork()
 	d.wantSaves(false)

@@ -26,32 +26,42 @@ type Listed struct {
 	Number int `json:"number"` // 0 at a district that shows only the journal of this PC's newest backup
 }
 
+// A Listing has the backups that a PC may compare with its book, oldest first.
+type Listing struct {
+	Backups []Listed `json:"backups"`
+	Hidden  int      `json:"hidden"` // other PCs' backups, which appear once the district's roster names this PC
+}
+
 // visible returns the backups that the sender of r may read without a release: its own, or all if the hub has
-// bound it. Such a PC can fetch the station's records and files from the hub anyway.
-func (s *Server) visible(r *http.Request, m district.Member) ([]backups.Backup, error) {
+// bound it. Such a PC can fetch the station's records and files from the hub anyway. hidden counts the others.
+func (s *Server) visible(r *http.Request, m district.Member) (list []backups.Backup, hidden int, err error) {
 	pc := pcOf(r)
 	if !s.mayUpload(m, pc) {
-		return nil, ErrOtherPC
+		return nil, 0, ErrOtherPC
 	}
-	list, _, _ := backups.List(s.o.FS, s.folder(m).Dir) // the readable ones are still useful
-	return slices.DeleteFunc(list, func(b backups.Backup) bool { return m.PC != pc && find(b, pcName) != describe(pcName, pc[:]) }), nil
+	all, _, _ := backups.List(s.o.FS, s.folder(m).Dir) // the readable ones are still useful
+	list = slices.DeleteFunc(all, func(b backups.Backup) bool { return m.PC != pc && find(b, pcName) != describe(pcName, pc[:]) })
+	return list, len(all) - len(list), nil
 }
 
 func (s *Server) serveList(w http.ResponseWriter, r *http.Request, m district.Member) error {
-	list, err := s.visible(r, m)
+	list, hidden, err := s.visible(r, m)
+	if err != nil || hidden > 0 {
+		list, hidden, err = s.visible(r, s.refreshed(r.Context(), m))
+	}
 	if err != nil {
 		return err
 	}
-	reply := []Listed{}
+	reply := Listing{Hidden: hidden}
 	for _, b := range list {
-		reply = append(reply, Listed{b.Mark(), b.Number})
+		reply.Backups = append(reply.Backups, Listed{b.Mark(), b.Number})
 	}
 	district.Respond(w, reply)
 	return nil
 }
 
 func (s *Server) serveListed(w http.ResponseWriter, r *http.Request, m district.Member) error {
-	list, err := s.visible(r, m)
+	list, _, err := s.visible(r, m)
 	if err != nil {
 		return err
 	}
@@ -68,19 +78,19 @@ func isCompared(name string) bool {
 	return isEncrypted(name) && !strings.HasPrefix(name, "checkpoints/")
 }
 
-// List returns the backups that this PC may compare with its book, oldest first.
-func (c Client) List(ctx context.Context) (list []Listed, err error) {
+// List asks the district for the station's backups.
+func (c Client) List(ctx context.Context) (list Listing, err error) {
 	if err = c.call(ctx, http.MethodGet, listPath, "", nil, &list); !errors.Is(err, ErrUnsupported) {
 		return list, err
 	}
 	b, err := c.index(ctx, 0)
 	if errors.Is(err, ErrUnsupported) || errors.Is(err, ErrNotReleased) {
-		return nil, nil
+		return Listing{}, nil
 	}
 	if err != nil {
-		return nil, err
+		return Listing{}, err
 	}
-	return []Listed{{Mark: b.Mark()}}, nil
+	return Listing{Backups: []Listed{{Mark: b.Mark()}}}, nil
 }
 
 // index returns the index of the backup with the given Listed.Number.
@@ -125,13 +135,13 @@ func (c Client) pruneQuery(ctx context.Context) (string, error) {
 	if c.MayPrune == nil {
 		return "", nil
 	}
-	var list []Listed
+	var list Listing
 	err := c.call(ctx, http.MethodGet, listPath, "", nil, &list)
 	if errors.Is(err, district.ErrUnreachable) { // the offer meets any refusal again
 		return "", err
 	}
 	var numbers []string
-	for _, l := range list {
+	for _, l := range list.Backups {
 		if c.MayPrune(l.Mark) {
 			numbers = append(numbers, strconv.Itoa(l.Number))
 		}

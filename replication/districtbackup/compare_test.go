@@ -39,3 +39,25 @@ func TestOnlyTheBoundPCReadsItsPredecessorsBackup(t *testing.T) {
 		t.Errorf("got the files %v, want papers/a and no keys", b.Manifest.Files)
 	}
 }
+
+// A district can learn a station's new keys before the hub binds the new PC. That PC must not conclude that there is no backup.
+func TestListCountsHiddenBackups(t *testing.T) {
+	s := newScene(t)
+	must(0, s.send(oldPC, "papers/a", "a"))
+	for _, tt := range []struct {
+		bound         district.ID
+		shown, hidden int
+	}{
+		{district.ID{}, 0, 1},
+		{district.IDOf(newPC[:]), 1, 0},
+	} {
+		s.member.PC = tt.bound
+		s.restart()
+		c := s.client(newPC, frozenKeys().Signer)
+		got := must(c.List(t.Context()))
+		c.Close()
+		if len(got.Backups) != tt.shown || got.Hidden != tt.hidden {
+			t.Errorf("bound to %x: got %d backups and %d hidden, want %d and %d", tt.bound, len(got.Backups), got.Hidden, tt.shown, tt.hidden)
+		}
+	}
+}

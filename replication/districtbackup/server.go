@@ -2,6 +2,7 @@ package districtbackup
 
 import (
 	"cmp"
+	"context"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -185,6 +186,15 @@ func (s *Server) mayUpload(m district.Member, pc district.ID) bool {
 	return !m.Fenced && (m.PC == district.ID{} || m.PC == pc || slices.Contains(s.state.Rebuilt[m.Station], rebuilt{pc, m.PC}))
 }
 
+// refreshed returns m as the hub's newest roster has it, because the province may just have bound another PC.
+func (s *Server) refreshed(ctx context.Context, m district.Member) district.Member {
+	s.d.RefreshRoster(ctx)
+	if fresh, ok := s.d.Roster().Member(m.Station); ok && fresh.AccessKey().Equal(m.AccessKey()) {
+		return fresh
+	}
+	return m
+}
+
 func byHash(files []store.ManifestFile) map[string]store.ManifestFile {
 	m := make(map[string]store.ManifestFile, len(files))
 	for _, f := range files {
@@ -196,10 +206,7 @@ func byHash(files []store.ManifestFile) map[string]store.ManifestFile {
 // serveOffer stores the offered backup if the district has all its files, and otherwise asks for the others.
 func (s *Server) serveOffer(w http.ResponseWriter, r *http.Request, m district.Member) error {
 	if !s.mayUpload(m, pcOf(r)) {
-		s.d.RefreshRoster(r.Context())
-		if fresh, ok := s.d.Roster().Member(m.Station); ok && fresh.AccessKey().Equal(m.AccessKey()) {
-			m = fresh
-		}
+		m = s.refreshed(r.Context(), m)
 	}
 	if !s.mayUpload(m, pcOf(r)) {
 		_, _ = io.CopyN(io.Discard, r.Body, maxIndex) // a client that is still sending would miss the response

@@ -2,6 +2,7 @@ package newer
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -86,6 +87,7 @@ func standalone(root string, g journal.Genesis) (list []backups.Backup) {
 }
 
 // ScanDistrict is like Scan, but first downloads what the district's backups have that differs from the book.
+// It fails unless it has seen them all.
 func (j *Judge) ScanDistrict(ctx context.Context) error {
 	c, err := j.District()
 	if err != nil {
@@ -113,7 +115,7 @@ func (j *Judge) ScanDistrict(ctx context.Context) error {
 	for _, f := range j.Findings() {
 		have[f.ID] = f.Attached && !f.Unreadable
 	}
-	for _, l := range slices.Backward(listed) {
+	for _, l := range slices.Backward(listed.Backups) {
 		if have[l.ID] || j.MayPrune(l.Mark) {
 			continue
 		}
@@ -129,10 +131,14 @@ func (j *Judge) ScanDistrict(ctx context.Context) error {
 		}
 		have[l.ID] = true
 	}
-	return j.inTurn(ctx, func() error {
+	err = j.inTurn(ctx, func() error {
 		if err := j.scan(ctx); err != nil || len(j.Findings()) > 0 || len(j.tails) > 0 {
 			return err
 		}
 		return os.RemoveAll(j.downloadDir())
 	})
+	if err == nil && listed.Hidden > 0 {
+		return errors.New("the district does not show the former PC's backups yet")
+	}
+	return err
 }

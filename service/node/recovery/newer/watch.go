@@ -64,7 +64,8 @@ func (j *Judge) watchDistrict(ctx context.Context) {
 		pause := districtEvery
 		if err := j.ScanDistrict(ctx); err != nil { // being offline is no fault
 			pause, retry = retry, min(2*retry, time.Hour)
-		} else if len(j.Findings()) > 0 {
+		}
+		if len(j.Findings()) > 0 {
 			j.Wake()
 		}
 		if !ctxtime.Sleep(ctx, pause) {
