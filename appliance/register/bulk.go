@@ -35,21 +35,49 @@ func (v *View) Slot() *Slot {
 }
 
 // BeginBulk prepares v for reading many persons and their relatives, until EndBulk. No record may be
-// applied meanwhile. If all is true, it loads the encoded rows of all persons, households and entries, which
-// takes a few hundred bytes per person and is much faster than looking each row up.
+// applied meanwhile. If all is true, it loads the encoded rows of all persons and households and a bounded part of the
+// entries, which takes a few hundred bytes per person and is much faster than looking each row up.
 func (v *View) BeginBulk(all bool) error {
 	b := v.book
 	if err := b.ready(nil); err != nil {
 		return err
 	}
 	b.kinLinks = make(map[population.ID][]kin.DatedLink)
+	if b.inForce == 0 {
+		b.cache.vals, b.cache.recycles = make(map[string][]byte), true
+		b.liveLists = make(map[population.Ref][]population.LiveEntry)
+	}
 	if !all {
-		if b.inForce == 0 {
-			b.cache.vals = make(map[string][]byte)
-		}
 		return nil
 	}
-	return b.load(b.of(tabBody, 0), b.refsOfType(population.TypePerson), b.refsOfType(population.TypeHousehold))
+	if err := b.load(b.refsOfType(population.TypePerson), b.refsOfType(population.TypeHousehold)); err != nil {
+		return err
+	}
+	return b.loadRecords()
+}
+
+// maxLoadedRecords bounds the bytes that loadRecords loads. The households of the largest ward fit.
+const maxLoadedRecords = 16 << 20
+
+// loadRecords loads the oldest records, except those that a round adds for everybody each year. No bulk reader needs
+// an answer, and a check is read only with its person.
+func (b *book) loadRecords() error {
+	t, size := &loadedTable{partial: true}, 0
+	err := b.scan(b.of(tabBody, 0), true, func(r row) (bool, error) {
+		if len(r.key) != 13 {
+			return false, ErrRow
+		}
+		rec, err := parseRecord(binary.BigEndian.Uint64(r.key[5:]), r.val)
+		switch population.Kind(rec.Envelope.Kind) {
+		case population.KindRoundAnswered, population.KindRoundChanged, population.KindHealthChecked:
+		default:
+			t.add(rec.Seq, r.val)
+			size += len(r.key) + len(r.val)
+		}
+		return size < maxLoadedRecords, err
+	})
+	b.cache.loaded[tabBody] = t
+	return err
 }
 
 // BeginBulkStates is like BeginBulk(true), but loads no entries and so takes about half the memory.
@@ -91,7 +119,7 @@ func (b *book) load(prefixes ...[]byte) error {
 // EndBulk releases the memory of BeginBulk.
 func (v *View) EndBulk() {
 	b := v.book
-	b.kinLinks, b.cache.loaded = nil, nil
+	b.kinLinks, b.liveLists, b.cache.loaded = nil, nil, nil
 	if b.inForce == 0 {
 		b.cache = readCache{}
 	}
@@ -101,12 +129,13 @@ func (v *View) EndBulk() {
 // table, or the entity type in tabRefs. The two ranges do not overlap.
 type loadedTables [256]*loadedTable
 
-// A loadedTable holds all rows of a table, sorted by the number in their keys.
+// A loadedTable holds the rows of a table, sorted by the number in their keys.
 type loadedTable struct {
 	numbers []uint64
 	rows    []loadedRow
 	chunks  [][]byte
-	last    int // index of the last lookup; the next one is usually near it
+	last    int  // index of the last lookup; the next one is usually near it
+	partial bool // the database may have other rows
 }
 
 // A loadedRow begins where the previous row of its chunk ends.
@@ -121,7 +150,7 @@ func (t *loadedTable) add(n uint64, val []byte) {
 	t.numbers, t.rows = append(t.numbers, n), append(t.rows, loadedRow{uint32(last), uint32(len(t.chunks[last]))})
 }
 
-// get returns the value of a row, or nil if it does not exist. ok is false if its table is not loaded.
+// get returns the value of a row, or nil if it does not exist. ok is false if l cannot tell.
 func (l *loadedTables) get(key []byte) (val []byte, ok bool) {
 	if l == nil || len(key) != 13 && (len(key) != 14 || table(key[4]) != tabRefs) {
 		return nil, false
@@ -136,7 +165,7 @@ func (l *loadedTables) get(key []byte) (val []byte, ok bool) {
 	}
 	i, found := slices.BinarySearch(t.numbers[from:to], n)
 	if t.last = from + i; !found {
-		return nil, true
+		return nil, !t.partial
 	}
 	return t.value(t.last), true
 }

@@ -61,3 +61,26 @@ func (v *View) ChangesExceed(seq uint64, n int) bool {
 	}
 	return n < 0
 }
+
+// answersPerEntry is the number of answers that a cache can skip in the time that it takes to follow one entry.
+const answersPerEntry = 20
+
+// EventsExceed is like ChangesExceed for a cache that does not depend on the answers of rounds.
+func (v *View) EventsExceed(seq uint64, n int) bool {
+	if !v.ChangesExceed(seq, n) {
+		return false
+	}
+	last := v.NewestSeq()
+	if last-seq > uint64(n*answersPerEntry) {
+		return true
+	}
+	answers, others := 0, 0
+	for ; last > seq && others <= n; last-- {
+		if m, _ := v.Meta(last); population.Kind(m.Envelope.Kind) == population.KindRoundAnswered {
+			answers++
+		} else {
+			others++
+		}
+	}
+	return v.ChangesExceed(seq, n+answers)
+}

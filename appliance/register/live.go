@@ -27,7 +27,8 @@ type book struct {
 	duplicates  duplicates
 	territories *TerritoryCache // may be nil
 	slot        *Slot
-	kinLinks    map[population.ID][]kin.DatedLink // by household; nil except after BeginBulk
+	kinLinks    map[population.ID][]kin.DatedLink         // by household; nil except after BeginBulk
+	liveLists   map[population.Ref][]population.LiveEntry // likewise, and nil in a Tx
 }
 
 // written returns entry seq as originally written. It returns nil if the record is missing or
@@ -138,6 +139,9 @@ func refsOf(seq uint64, e population.Entry) []population.Ref {
 
 // liveEntries returns the live entries about an entity as of sequence number known, in journal order.
 func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveEntry, error) {
+	if list, ok := b.liveLists[ref]; ok && known == latest {
+		return slices.Clone(list), nil
+	}
 	seqs, err := b.list(b.refs(ref))
 	if err != nil {
 		return nil, err
@@ -151,6 +155,13 @@ func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveE
 		if s.live() && concerns(seq, s.entry, ref) {
 			out = append(out, population.LiveEntry{Seq: seq, Entry: s.entry})
 		}
+	}
+	// A bulk reader asks for a person's entries again for each month of the history.
+	if b.liveLists != nil && known == latest && len(seqs) > 1 {
+		if len(b.liveLists) == maxDecoded {
+			clear(b.liveLists)
+		}
+		b.liveLists[ref] = slices.Clone(out)
 	}
 	return out, nil
 }

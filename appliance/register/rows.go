@@ -154,8 +154,9 @@ func (r *rows) ready(prefix []byte) error {
 // readCache caches the rows read from the transaction, so that validation, the fold and the
 // checksum read each row only once.
 type readCache struct {
-	vals  map[string][]byte // nil disables the cache; a nil value is a missing row
-	bytes int
+	vals     map[string][]byte // nil disables the cache; a nil value is a missing row
+	bytes    int
+	recycles bool // a full cache is emptied, because a bulk reader moves on to other rows
 
 	loaded *loadedTables // see View.BeginBulk
 
@@ -168,6 +169,9 @@ type readCache struct {
 const maxRead = 2 << 20
 
 func (r *readCache) put(key, val []byte) {
+	if r.recycles && r.bytes > maxRead {
+		r.reset()
+	}
 	if r.vals == nil || r.bytes > maxRead {
 		return
 	}

@@ -138,18 +138,20 @@ func (v *View) EntriesAfter(p population.Period, fn func(population.LiveEntry) b
 }
 
 func (v *View) entriesIn(t table, p population.Period, fn func(population.LiveEntry) bool, kinds []population.Kind) error {
-	if shared := v.book.duplicates.shared; shared != nil && v.book.inForce == 0 && len(kinds) > 0 && p != 0 {
-		seqs, err := shared.kinds.candidates(v, indexedMonth{t, p}, kinds)
-		for _, seq := range seqs {
-			s, err := v.book.resolve(seq, latest)
-			if err != nil {
+	if x := v.kindIndex(); x != nil && len(kinds) > 0 && p != 0 {
+		for after := uint64(0); ; {
+			seqs, err := x.next(v, indexedMonth{t, p}, kinds, after)
+			if err != nil || len(seqs) == 0 {
 				return err
 			}
-			if s.live() && (indexedMonth{t, p}).has(s.entry) && slices.Contains(kinds, s.entry.Kind()) && !fn(population.LiveEntry{Seq: seq, Entry: s.entry}) {
-				break
+			for _, seq := range seqs {
+				s, err := v.book.resolve(seq, latest)
+				if err != nil || s.live() && !fn(population.LiveEntry{Seq: seq, Entry: s.entry}) {
+					return err
+				}
+				after = seq
 			}
 		}
-		return err
 	}
 	prefix := binary.BigEndian.AppendUint16(v.book.of(t, 2), uint16(p))
 	return v.book.scan(prefix, true, func(r row) (bool, error) {

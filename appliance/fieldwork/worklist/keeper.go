@@ -114,7 +114,7 @@ var errBadBlock = errors.New("the database has a corrupt block; try again after 
 // follows reports whether updating the lists to v is cheaper than computing them from scratch.
 func (k *Keeper) follows(v *register.View) bool {
 	seq := k.current(v)
-	return seq != 0 && !v.ChangesExceed(seq, quickRecords+len(k.latest.Load().t.Homes)/20)
+	return seq != 0 && !v.EventsExceed(seq, quickRecords+len(k.latest.Load().t.Homes)/20)
 }
 
 func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {

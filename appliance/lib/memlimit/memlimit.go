@@ -6,7 +6,9 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 	"sync"
+	"unsafe"
 )
 
 const (
@@ -65,6 +67,23 @@ func liveHeap() int64 {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
+}
+
+// minLarge is the size in bytes from which one array can take the process well above its limit.
+const minLarge = 8 << 20
+
+// MakeRoom collects the garbage if a large array of n elements would not fit within the limit. The runtime
+// would allocate the array first.
+func MakeRoom[T any](n int) {
+	size := int64(n) * int64(unsafe.Sizeof(*new(T)))
+	if size < minLarge {
+		return
+	}
+	heap := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
+	metrics.Read(heap)
+	if int64(heap[0].Value.Uint64())+size > debug.SetMemoryLimit(-1) {
+		debug.FreeOSMemory()
+	}
 }
 
 // Reserve adds n bytes to the configured limit. A negative n releases them.

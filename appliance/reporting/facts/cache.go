@@ -125,13 +125,8 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 		return was, v.Err()
 	case was != nil && was.Seq > seq:
 		return intact(func() (*Facts, error) { return c.rewind(v, was) })
-	case was == nil || refolded || v.ChangesExceed(was.Seq, 100+len(was.Persons)/10):
-		c.set(nil) // a ward's station has no memory for both the old facts and the new
-		f, err := intact(func() (*Facts, error) { return Derive(v) })
-		if err == nil {
-			c.set(f)
-		}
-		return f, err
+	case was == nil || refolded || v.EventsExceed(was.Seq, 100+len(was.Persons)/10):
+		return c.rebuild(v)
 	}
 	u := update{from: was.Seq, to: seq}
 	f, err := intact(func() (f *Facts, err error) {
@@ -140,9 +135,22 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 		}
 		return follow(v, was, u.touched)
 	})
+	if errors.Is(err, errTooManyChanges) {
+		return c.rebuild(v)
+	}
 	if err == nil {
 		c.updates = append(c.updates[max(len(c.updates)+1-maxUpdates, 0):], u)
 		c.latest.Store(f)
+	}
+	return f, err
+}
+
+// rebuild derives the facts of v from scratch. c.mu must be held.
+func (c *Cache) rebuild(v *register.View) (*Facts, error) {
+	c.set(nil) // a ward's station has no memory for both the old facts and the new
+	f, err := intact(func() (*Facts, error) { return Derive(v) })
+	if err == nil {
+		c.set(f)
 	}
 	return f, err
 }
@@ -163,11 +171,16 @@ func (c *Cache) rewind(v *register.View, latest *Facts) (*Facts, error) {
 	for _, u := range c.updates {
 		if u.to > seq {
 			maps.Copy(t.persons, u.persons)
+			maps.Copy(t.checked, u.checked)
 			maps.Copy(t.households, u.households)
 			t.places, t.everyone = t.places || u.places, t.everyone || u.everyone
 		}
 	}
-	return follow(v, latest, t)
+	f, err := follow(v, latest, t)
+	if errors.Is(err, errTooManyChanges) {
+		return Derive(v)
+	}
+	return f, err
 }
 
 // Verify derives the facts of v from scratch and reports whether the cached ones are equal. If they are
@@ -177,29 +190,34 @@ func (c *Cache) Verify(v *register.View) (equal bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	fresh, err := intact(func() (*Facts, error) { return Derive(v) })
-	if err != nil {
+	if equal, err = intact(func() (bool, error) { return cached.matches(v) }); err != nil {
 		return false, err
 	}
-	if equal = fresh.Equal(cached); !equal {
-		c.Set(fresh)
-	} else if cached.places != nil {
-		cached.places.Store(fresh.Places(v))
-	}
 	if cached.memos != nil {
-		cached.memos.Clear() // Equal does not compare them
+		cached.memos.Clear() // matches does not compare them
 	}
-	return equal, nil
+	if !equal {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		_, err = c.rebuild(v)
+		return false, err
+	}
+	if cached.places != nil {
+		cached.places.Store(nil)
+		cached.Places(v)
+	}
+	return true, nil
 }
 
 // intact calls derive, and fails if badger skipped a corrupt block meanwhile. It tries twice, because the
 // block may belong to another database of the process.
-func intact(derive func() (*Facts, error)) (*Facts, error) {
+func intact[T any](derive func() (T, error)) (T, error) {
 	for range 2 {
 		before := badblocks.Count()
 		if f, err := derive(); err != nil || badblocks.Count() == before {
 			return f, err
 		}
 	}
-	return nil, errBadBlock
+	var zero T
+	return zero, errBadBlock
 }

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"tramxa/appliance/lib/memlimit"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/communepart"
@@ -18,19 +19,31 @@ var errTooLarge = errors.New("the register has too many areas or records to be c
 // Derive computes the facts of v from scratch. Most callers want [Of].
 func Derive(v *register.View) (*Facts, error) {
 	defer v.EndBulk()
-	if err := v.BeginBulk(true); err != nil {
+	ids, men, err := loadAll(v)
+	if err != nil {
 		return nil, err
 	}
-	ids := v.PersonIDs()
-	men := slices.DeleteFunc(slices.Clone(ids), func(id population.ID) bool { return !timeline.HasManMethod(v, id) })
-	// Growing the rows of a ward would hold them twice. A health check adds a spell and an event.
-	return derive(v, empty(), ids, men, len(ids)+len(ids)/64+len(v.IDsWithEntries(population.TypeHealth)))
+	return derive(v, empty(), ids, men)
+}
+
+// loadAll begins a bulk read of v, and returns the arguments of derive for the whole register.
+func loadAll(v *register.View) (ids, men []population.ID, err error) {
+	if err := v.BeginBulk(true); err != nil {
+		return nil, nil, err
+	}
+	ids = slices.Clone(v.PersonIDs()) // without spare capacity
+	for _, id := range ids {
+		if timeline.HasManMethod(v, id) {
+			men = append(men, id)
+		}
+	}
+	return ids, men, v.Err()
 }
 
 // DeriveOnly returns facts that have the rows of the given persons alone, which must be sorted and distinct. Their methods
 // may be wrong, because those depend on other persons.
 func DeriveOnly(v *register.View, ids []population.ID) (*Facts, error) {
-	return intact(func() (*Facts, error) { return derive(v, empty(), ids, nil, len(ids)) })
+	return intact(func() (*Facts, error) { return derive(v, empty(), ids, nil) })
 }
 
 // empty returns the facts of an empty register.
@@ -39,28 +52,71 @@ func empty() *Facts {
 }
 
 // derive returns was with the rows of the given persons derived again from v. See
-// timeline.NewReaderAmong for men. Both lists are sorted. rows estimates the number of their spells, and of their events.
-func derive(v *register.View, was *Facts, ids, men []population.ID, rows int) (*Facts, error) {
+// timeline.NewReaderAmong for men. Both lists are sorted.
+func derive(v *register.View, was *Facts, ids, men []population.ID) (*Facts, error) {
+	d := newDeriver(v, men)
+	if err := d.addPersons(ids); err != nil {
+		return nil, err
+	}
+	v.EndBulk() // the merge needs the memory
+	rows := d.takeRows()
+	if len(was.Areas)+len(rows.Areas) > math.MaxUint16 || rows.Seq > math.MaxUint32 {
+		return nil, errTooLarge
+	}
+	return merge(was, rows, ids), nil
+}
+
+func newDeriver(v *register.View, men []population.ID) *deriver {
 	d := &deriver{
 		v: v, timelines: timeline.NewReaderAmong(v, men), homes: make(map[population.ID]*home),
 		rows: Facts{Seq: v.NewestSeq(), Level: v.Level(), Opening: v.Opening()},
 	}
 	d.byDate, d.part = d.timelines.ByDate(), communepart.Read(v, 0)
-	d.rows.Residents, d.rows.Events = make(Spells, 0, rows), make([]Event, 0, rows)
+	return d
+}
+
+// blockRows is the number of spells and events that a deriver sets aside at a time. Growing one array for
+// a ward would hold its rows twice while the register is loaded.
+const blockRows = 1 << 13
+
+// addPersons appends the rows of the given persons.
+func (d *deriver) addPersons(ids []population.ID) error {
 	for _, id := range ids {
-		if d.person(id); v.Err() != nil {
+		if d.person(id); d.v.Err() != nil {
 			break
 		}
+		if len(d.rows.Residents)+len(d.rows.Events) >= blockRows {
+			d.spellBlocks = append(d.spellBlocks, slices.Clone(d.rows.Residents))
+			d.eventBlocks = append(d.eventBlocks, slices.Clone(d.rows.Events))
+			d.rows.Residents, d.rows.Events = d.rows.Residents[:0], d.rows.Events[:0]
+		}
 	}
-	if err := cmp.Or(d.timelines.Err(), d.byDate.Err()); err != nil {
-		return nil, err
+	return cmp.Or(d.timelines.Err(), d.byDate.Err())
+}
+
+// takeRows removes the rows and their tables from d, and returns them.
+func (d *deriver) takeRows() *Facts {
+	f := d.rows
+	f.Persons, f.Households, f.Areas, f.Details = d.persons.take(), d.households.take(), d.areas.take(), d.details.take()
+	d.rows = Facts{Seq: f.Seq, Level: f.Level, Opening: f.Opening}
+	clear(d.homes)
+	f.Residents, d.spellBlocks = joinBlocks(append(d.spellBlocks, f.Residents)), nil
+	f.Events, d.eventBlocks = joinBlocks(append(d.eventBlocks, f.Events)), nil
+	return &f
+}
+
+// joinBlocks returns the rows of all blocks, with spare capacity.
+func joinBlocks[S ~[]T, T any](blocks []S) S {
+	size := 0
+	for _, b := range blocks {
+		size += len(b)
 	}
-	v.EndBulk() // the merge needs the memory
-	d.rows.Persons, d.rows.Households, d.rows.Areas, d.rows.Details = d.persons.all(), d.households.all(), d.areas.all(), d.details.all()
-	if len(was.Areas)+len(d.rows.Areas) > math.MaxUint16 || d.rows.Seq > math.MaxUint32 {
-		return nil, errTooLarge
+	memlimit.MakeRoom[T](size)
+	rows := make(S, 0, size+size/spareShare)
+	for _, b := range blocks {
+		rows = append(rows, b...)
 	}
-	return merge(was, &d.rows, ids), nil
+	return rows
 }
 
 // A deriver appends the rows of one person at a time. Its tables and rows are not sorted.
@@ -72,6 +128,8 @@ type deriver struct {
 	homes     map[population.ID]*home // a bounded cache
 
 	rows                       Facts
+	spellBlocks                []Spells  // these precede rows.Residents
+	eventBlocks                [][]Event // these precede rows.Events
 	persons, households, areas interner[population.ID]
 	details                    interner[Detail]
 
@@ -91,6 +149,13 @@ func (t *interner[T]) all() []T {
 		t.values, t.numbers = []T{zero}, map[T]uint32{zero: 0}
 	}
 	return t.values
+}
+
+// take returns all values and empties t.
+func (t *interner[T]) take() []T {
+	values := t.all()
+	*t = interner[T]{}
+	return values
 }
 
 func (t *interner[T]) number(value T) uint32 {

@@ -3,6 +3,7 @@ package facts
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"iter"
 	"maps"
 	"slices"
@@ -93,18 +94,23 @@ func (d *deriver) addLinks(id population.ID, live []population.LiveEntry) {
 // touched holds the persons and households that some records refer to.
 type touched struct {
 	persons, households map[population.ID]bool
-	places              bool // they also refer to areas, hamlets or collaborators
-	everyone            bool // they change the commune's parts, or a month's closing, which limits the months of entries dated by year
+	checked             map[population.ID]bool // persons with a new yearly check, which tells nothing about their relatives
+	places              bool                   // they also refer to areas, hamlets or collaborators
+	everyone            bool                   // they change the commune's parts, or a month's closing, which limits the months of entries dated by year
 }
 
 func newTouched() touched {
-	return touched{persons: make(map[population.ID]bool), households: make(map[population.ID]bool)}
+	return touched{persons: make(map[population.ID]bool), households: make(map[population.ID]bool), checked: make(map[population.ID]bool)}
 }
 
 // touchedSince returns what the records of v after seq refer to.
 func touchedSince(v *register.View, seq uint64) (touched, error) {
 	t := newTouched()
 	err := v.ChangesSince(seq, func(c register.Change) bool {
+		if e, ok := c.Entry.(population.HealthChecked); ok && e.What >= CheckElderly && e.Person != 0 {
+			t.checked[e.Person] = true
+			return true
+		}
 		if k := c.Entry.Kind(); k == population.KindAnnulment || k == population.KindAmendment {
 			t.everyone = t.everyone || slices.ContainsFunc(c.Affected, func(seq uint64) bool {
 				_, closes := v.OriginalEntry(seq).(population.PeriodClosed)
@@ -127,6 +133,9 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 	return t, err
 }
 
+// errTooManyChanges means that the facts must be derived from scratch.
+var errTooManyChanges = errors.New("too many persons have changed")
+
 // follow returns the facts of v, given the facts was of an earlier or later record of the same journal,
 // and everything that the records between the two refer to.
 //
@@ -137,9 +146,9 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 // households.
 func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
 	if v.Opening() != was.Opening || t.everyone {
-		return Derive(v)
+		return nil, errTooManyChanges
 	}
-	if len(t.persons)+len(t.households) == 0 {
+	if len(t.persons)+len(t.households)+len(t.checked) == 0 {
 		f := *was
 		if f.Seq, f.Level = v.NewestSeq(), v.Level(); t.places {
 			f.places = new(placesCache)
@@ -161,28 +170,35 @@ func follow(v *register.View, was *Facts, t touched) (*Facts, error) {
 	}
 	near := g.step(start, homes)
 	stale := g.step(near, nil)
+	if len(t.checked) > 0 {
+		checked := g.persons.set(t.checked)
+		g.addDuplicates(checked)
+		addAll(stale, checked)
+		addAll(near, g.step(checked, nil)) // a man's check may date his method
+	}
 	for i := range members(near) {
 		near[i] = men[i]
 	}
 	if slices.Contains(near, true) {
-		for i := range members(g.step(g.step(near, nil), nil)) {
-			stale[i] = true
-		}
+		addAll(stale, g.step(g.step(near, nil), nil))
 	}
 	ids := g.persons.ids(stale)
+	if len(ids) > 5000+len(was.Persons)/16 { // a merge holds their rows four times
+		return nil, errTooManyChanges
+	}
 	if slices.Contains(men, true) {
 		within := g.step(g.step(stale, nil), nil)
 		for i := range members(men) {
 			men[i] = within[i]
 		}
 	}
-	// Looking up the rows of one person costs about as much as loading those of ten.
-	if len(ids) > 100+len(was.Persons)/10 {
+	// Looking up the rows of one person costs about as much as loading ten persons or records.
+	if len(ids) > 100+max(len(was.Persons), int(was.Seq))/10 {
 		if err := v.BeginBulk(true); err != nil {
 			return nil, err
 		}
 	}
-	f, err := derive(v, was, ids, slices.DeleteFunc(g.persons.ids(men), func(id population.ID) bool { return !timeline.HasManMethod(v, id) }), len(ids))
+	f, err := derive(v, was, ids, slices.DeleteFunc(g.persons.ids(men), func(id population.ID) bool { return !timeline.HasManMethod(v, id) }))
 	if err == nil && !t.places {
 		f.places = was.places
 	}
@@ -253,6 +269,9 @@ func newGraph(v *register.View, was *Facts, t touched) (g *graph, persons, house
 	for _, links := range g.links[1] {
 		slices.SortFunc(links, func(a, b link) int { return cmp.Compare(a.Person, b.Person) })
 	}
+	for id := range t.checked {
+		g.persons.index(id)
+	}
 	for id := range t.households {
 		g.households.index(id)
 	}
@@ -296,6 +315,12 @@ func addLinked(set []bool, links []link, others []bool) {
 		if others[l.Other] {
 			set[l.Person] = true
 		}
+	}
+}
+
+func addAll(set, others []bool) {
+	for i := range members(others) {
+		set[i] = true
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
+	"tramxa/appliance/lib/memlimit"
 	"tramxa/appliance/population"
 )
 
@@ -43,9 +44,6 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 	m := rowMerger{old: o, fresh: n, oldIDs: old.Persons, newIDs: f.Persons}
 	m.same = isIdentity(o.persons) && isIdentity(o.households) && isIdentity(o.areas)
 	f.Residents = mergeRows(m, old.Residents, fresh.Residents, gone.residents)
-	if old.memos == nil {
-		fresh.Residents = nil // free the memory; there are no tallies to update
-	}
 	f.Visitors = mergeRows(m, old.Visitors, fresh.Visitors, gone.visitors)
 	f.recorded = mergeRows(m, old.recorded, fresh.recorded, gone.recorded)
 	f.revisions = mergeRows(m, old.revisions, fresh.revisions, gone.revisions)
@@ -273,6 +271,13 @@ func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone [
 		P(&fresh[i]).renumber(m.fresh)
 	}
 	order := sortedKeys[S, T, P](fresh)
+	if len(old) == 0 && len(fresh) > 0 { // a ward has no memory for a sorted copy
+		if m.spare != nil {
+			m.spare.renew(len(fresh))
+		}
+		permute(fresh, order)
+		return fresh
+	}
 	for m.same && len(gone) > 0 && len(order) > 0 && old[gone[0]] == fresh[order[0].at] {
 		gone, order = gone[1:], order[1:]
 	}
@@ -300,6 +305,7 @@ func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone [
 			capacity += size / spareShare
 			m.spare.renew(size)
 		}
+		memlimit.MakeRoom[T](capacity)
 		// In this form, the compiler does not first clear the part that it copies.
 		kept := old[:next]
 		copied := make(S, capacity)
@@ -335,6 +341,7 @@ type sortKey struct {
 
 // sortedKeys returns the keys of rows in stable order.
 func sortedKeys[S ~[]T, T any, P row[T]](rows S) []sortKey {
+	memlimit.MakeRoom[sortKey](len(rows))
 	order := make([]sortKey, len(rows))
 	for i := range rows {
 		major, person := P(&rows[i]).key()
@@ -344,6 +351,18 @@ func sortedKeys[S ~[]T, T any, P row[T]](rows S) []sortKey {
 		return cmp.Or(cmp.Compare(a.major, b.major), cmp.Compare(a.person, b.person), cmp.Compare(a.at, b.at))
 	})
 	return order
+}
+
+// permute puts rows into the given order, which it overwrites.
+func permute[T any](rows []T, order []sortKey) {
+	for start := range uint32(len(rows)) {
+		first, to := rows[start], start
+		for from := order[to].at; from != start; from = order[to].at {
+			rows[to], order[to].at = rows[from], to
+			to = from
+		}
+		rows[to], order[to].at = first, to
+	}
 }
 
 // sortedRows returns a copy of rows in canonical order.

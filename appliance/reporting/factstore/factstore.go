@@ -202,10 +202,15 @@ func (s *Store) IndexMonths(ctx context.Context, today population.Date) error {
 // is derived once and not after every group of rows.
 const settleTime = 3 * time.Second
 
+// largeFacts is the size in bytes from which the facts nearly fill the heap even between updates.
+const largeFacts = 32 << 20
+
 // Run calls Update whenever the register has changed and settled, so that pages rarely wait for the facts.
 // It then calls the given updates of other derived data. It returns ctx's error.
 func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) error {
 	var updated journal.Seq
+	endRaise := func() {}
+	defer func() { endRaise() }()
 	for {
 		changed := s.station.Changed()
 		head, _ := s.station.Head()
@@ -223,26 +228,32 @@ func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) 
 		if now, _ := s.station.Head(); now != head {
 			continue
 		}
-		endRaise := memlimit.Raise()
+		endPrevious := endRaise
+		endRaise = sync.OnceFunc(memlimit.Raise())
+		endPrevious()
 		for _, update := range append([]func(context.Context) error{s.Update}, others...) {
 			if err := runner.Do(func() error { return update(ctx) }); err != nil && ctx.Err() == nil {
 				s.log.Warn("cannot update the facts; will retry after the next change", "error", err)
 			}
 		}
-		endRaise()
+		if f := s.latest(); f == nil || f.Size() < largeFacts {
+			endRaise()
+		}
 		updated = head
 	}
 }
 
 // Save writes the facts in memory if the file is missing or much older. It derives nothing. Call it before
 // closing the station.
-func (s *Store) Save() error {
-	var f *facts.Facts
+func (s *Store) Save() error { return s.write(s.latest(), staleShare) }
+
+// latest returns the facts in memory, or nil.
+func (s *Store) latest() (f *facts.Facts) {
 	_ = s.view(context.Background(), func(_ *register.View, c *facts.Cache) error { // without a view there are no facts
 		f = c.Latest()
 		return nil
 	})
-	return s.write(f, staleShare)
+	return f
 }
 
 // Verify derives the facts from scratch and compares them with those in use. If they differ, it logs that

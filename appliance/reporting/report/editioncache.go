@@ -53,7 +53,8 @@ func (c *EditionCache) Get(v *register.View) (Editions, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e, seq := c.editions, v.NewestSeq()
-	if c.slot != v.Slot() || c.level != v.Level() || seq < c.seq || seq > c.seq+quickRecords || officeChanged(v, c.seq) {
+	followed := uint64(quickRecords * (1 + len(e.Latest)/4)) // the alternative is to recount every signed report
+	if c.slot != v.Slot() || c.level != v.Level() || seq < c.seq || seq > c.seq+followed || officeChanged(v, c.seq) {
 		e = Editions{Latest: LatestEditions(v)}
 	} else if seq == c.seq {
 		return e, v.Err()
@@ -96,7 +97,7 @@ func officeChanged(v *register.View, seq uint64) (changed bool) {
 	err := v.ChangesSince(seq, func(c register.Change) bool {
 		changed = slices.ContainsFunc(c.Affected, func(seq uint64) bool {
 			switch e := v.OriginalEntry(seq).(type) {
-			case population.OperationBegun, population.OperationEnded, population.HouseholdVerified: // frequent, and in no report
+			case population.OperationBegun, population.OperationEnded, population.HouseholdVerified, population.RoundAnswered: // frequent, and in no report
 				return false
 			default:
 				return population.GroupOf(e) == population.Office
