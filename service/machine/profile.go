@@ -51,7 +51,7 @@ const slowFlush = 60 * time.Millisecond
 
 // NewProfile chooses the settings for a machine. For unknown facts it assumes the weakest
 // supported machine: 2 GB, two cores and a hard disk. The settings keep a station under 256 MB
-// on any machine.
+// on such a machine. With more memory, a large ward spends less time collecting garbage.
 func NewProfile(f Facts) Profile {
 	p := Profile{}
 	p.memory(f)
@@ -77,10 +77,10 @@ func (p *Profile) memory(f Facts) {
 		p.set(96*mib, 40, 320*mib, 4*mib, 4*mib)
 	case total < mediumMemory:
 		why = "why.memory.medium"
-		p.set(144*mib, 75, 512*mib, 16*mib, 8*mib)
+		p.set(384*mib, 75, 768*mib, 16*mib, 8*mib)
 	default:
 		why = "why.memory.large"
-		p.set(160*mib, 100, 768*mib, 24*mib, 16*mib)
+		p.set(768*mib, 100, 1536*mib, 24*mib, 16*mib)
 	}
 	p.MemTable = 8 * mib
 	p.NightlyHalves = f.Memory.Total < mediumMemory

@@ -33,9 +33,9 @@ func TestProfile(t *testing.T) {
 			BlockCache: 8 * mib, IndexCache: 8 * mib, MemTable: 8 * mib, Zstd: 1, NightlyHalves: true}},
 		"2 GB, disk of 90 ms": {slow, machine.Profile{MemoryLimit: 128 * mib, GCPercent: 50, MaxProcs: 2, ServiceMemory: 384 * mib,
 			BlockCache: 8 * mib, IndexCache: 8 * mib, MemTable: 8 * mib, CheckpointEvery: 10_000, Zstd: 2, NightlyHalves: true}},
-		"4 GB, live from a stick": {stick, machine.Profile{MemoryLimit: 144 * mib, GCPercent: 75, MaxProcs: 4, ServiceMemory: 512 * mib,
+		"4 GB, live from a stick": {stick, machine.Profile{MemoryLimit: 384 * mib, GCPercent: 75, MaxProcs: 4, ServiceMemory: 768 * mib,
 			BlockCache: 16 * mib, IndexCache: 8 * mib, MemTable: 8 * mib, CheckpointEvery: 20_000, Zstd: 3, NightlyHalves: true}},
-		"8 GB, eight cores": {pc(8*gib, 8, 3, machine.KindSolid), machine.Profile{MemoryLimit: 160 * mib, GCPercent: 100, MaxProcs: 4, ServiceMemory: 768 * mib,
+		"8 GB, eight cores": {pc(8*gib, 8, 3, machine.KindSolid), machine.Profile{MemoryLimit: 768 * mib, GCPercent: 100, MaxProcs: 4, ServiceMemory: 1536 * mib,
 			BlockCache: 24 * mib, IndexCache: 16 * mib, MemTable: 8 * mib, Zstd: 3}},
 	} {
 		got := machine.NewProfile(c.facts)
@@ -52,7 +52,7 @@ func TestProfile(t *testing.T) {
 }
 
 // TestProfileKeepsTheBudget checks, for machines of all sizes, that GOMEMLIMIT leaves room
-// under 256 MB for memory outside the heap, that the store accepts the sizes, and that more RAM
+// for memory outside the heap (under 256 MB on a 2 GB PC), that the store accepts the sizes, and that more RAM
 // never lowers a setting.
 func TestProfileKeepsTheBudget(t *testing.T) {
 	const mib = 1 << 20
@@ -60,7 +60,10 @@ func TestProfileKeepsTheBudget(t *testing.T) {
 	for ram := uint64(256 * mib); ram < 64<<30; ram += ram / 4 {
 		for cores := 1; cores < 40; cores += 3 {
 			p := machine.NewProfile(pc(ram, cores, 1+cores%4, machine.KindSolid))
-			if p.MemoryLimit+2*p.MemTable+p.MemTable > 192*mib {
+			if ram >= 3<<30 && uint64(p.MemoryLimit) > ram/8 {
+				t.Errorf("%d MiB of memory: got the limit %d, want at most an eighth", ram/mib, p.MemoryLimit)
+			}
+			if ram < 3<<30 && p.MemoryLimit+2*p.MemTable+p.MemTable > 192*mib {
 				t.Errorf("%d MiB of memory: limit %d and memtables leave too little below 256 MB", ram/mib, p.MemoryLimit)
 			}
 			if p.BlockCache+p.IndexCache > p.MemoryLimit/3 {
