@@ -20,30 +20,28 @@ type StoredRepeat struct {
 // StoredRepeats returns the repeats that no user has declared to be two events, the newest first. It reads all the
 // register's events, except the kinds that the rules or the reports never count twice.
 func StoredRepeats(v *register.View) (list []StoredRepeat, err error) {
-	var events []population.LiveEntry
-	type personEvent struct {
-		kind   population.Kind
-		person population.ID
-	}
-	dates := make(map[personEvent][]population.Date)
-	err = v.EntriesAfter(0, func(l population.LiveEntry) bool {
-		events = append(events, l)
-		for _, id := range population.Subjects(l.Entry) {
-			k := personEvent{l.Entry.Kind(), id}
-			dates[k] = append(dates[k], l.Entry.When())
-		}
-		return true
-	}, population.KindBirth, population.KindArrival, population.KindMarriage, population.KindDivorce,
-		population.KindContraceptionStarted, population.KindPregnancyEnded, population.KindHealthChecked)
-	for _, l := range events {
-		if k := l.Entry.Kind(); k.Group() == population.Health { // spares reading the history of everybody who has a yearly check
-			days := slices.Clone(dates[personEvent{k, l.Entry.Refs()[0].ID}])
-			if len(slices.DeleteFunc(days, func(d population.Date) bool { return !timeline.Near(k, d, l.Entry.When()) })) < 2 {
-				continue
-			}
-		}
+	add := func(l population.LiveEntry) {
 		if repeat, ok := StoredRepeatOf(v, l); ok {
 			list = append(list, repeat)
+		}
+	}
+	err = v.EntriesAfter(0, func(l population.LiveEntry) bool {
+		add(l)
+		return true
+	}, population.KindBirth, population.KindArrival, population.KindMarriage, population.KindDivorce)
+	// Health entries are read person by person, because a ward has no memory for all its yearly checks.
+	for _, id := range v.IDsWithEntries(population.TypeHealth) {
+		live := v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id})
+		for _, l := range live {
+			switch k := l.Entry.Kind(); k {
+			case population.KindContraceptionStarted, population.KindPregnancyEnded, population.KindHealthChecked:
+				near := func(o population.LiveEntry) bool {
+					return o.Seq != l.Seq && o.Entry.Kind() == k && timeline.Near(k, o.Entry.When(), l.Entry.When())
+				}
+				if l.Entry.Counted() != 0 && slices.ContainsFunc(live, near) {
+					add(l)
+				}
+			}
 		}
 	}
 	slices.SortFunc(list, func(a, b StoredRepeat) int { return cmp.Compare(b.Second.Seq, a.Second.Seq) })

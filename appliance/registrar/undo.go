@@ -28,7 +28,7 @@ type UndoResult struct {
 // name that work. If such work is recorded during the undo, the undo stops and remains open. progress
 // may be nil. The operation's entries in keep stay live, and count as later work.
 func (r *Registrar) UndoOperation(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int), keep ...uint64) (res UndoResult, err error) {
-	err = r.RunUndo(ctx, actor, func(ctx context.Context) (err error) {
+	err = r.RunUndo(ctx, actor, uint64(op), func(ctx context.Context) (err error) {
 		res, err = r.undoOperation(ctx, actor, op, progress, keep)
 		return err
 	})

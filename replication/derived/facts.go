@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
@@ -46,6 +47,8 @@ type Facts struct {
 
 // book holds the facts of one register.
 type book struct {
+	indexes atomic.Pointer[indexes]
+
 	mu    sync.Mutex
 	fold  uint32       // of cache
 	cache *facts.Cache // nil until first used
@@ -61,8 +64,35 @@ const factsSuffix = ".facts"
 
 func factsFile(s journal.Station) string { return fmt.Sprint(uint32(s), factsSuffix) }
 
-// Attach makes facts.Of(r) use f. r is a register in v. It suits fsm.Options.OnRegister.
-func (f *Facts) Attach(v *fsm.View, r *register.View) { facts.Attach(r, source{f, v}) }
+// Attach makes facts.Of(r) use f, and lets r share its indexes with other views. r is a register in v. It suits
+// fsm.Options.OnRegister.
+func (f *Facts) Attach(v *fsm.View, r *register.View) {
+	facts.Attach(r, source{f, v})
+	fold, err := v.FoldVersion()
+	if err != nil || r.NewestSeq() == 0 {
+		return
+	}
+	b, version := f.book(r.Station()), indexVersion{fold, r.Level(), badblocks.Count()}
+	x := b.indexes.Load()
+	if x == nil || x.version != version {
+		x = &indexes{version: version}
+		b.indexes.Store(x)
+	}
+	r.UseDuplicateCache(&x.cache)
+}
+
+// indexes holds what each view of a register would otherwise find by scanning all its entries.
+type indexes struct {
+	version indexVersion
+	cache   register.DuplicateCache
+}
+
+// An indexVersion changes when a register may read differently without a new record.
+type indexVersion struct {
+	fold      uint32
+	level     uint8
+	badBlocks uint64
+}
 
 // source is the facts.Source of the registers in one view of the state.
 type source struct {
@@ -346,6 +376,7 @@ func (f *Facts) Verify(ctx context.Context, state State) (differing []journal.St
 		if ctx.Err() != nil {
 			break
 		}
+		f.book(s).indexes.Store(nil) // the comparison must not rely on them
 		same := true
 		failed := f.withCache(state, s, func(c *facts.Cache, r *register.View) (err error) {
 			same, err = c.Verify(r)

@@ -121,6 +121,10 @@ func (x *Numbers) entriesAt(v *fsm.View, s fsm.StationRow) ([]numberEntry, error
 			}
 			return true
 		})
+		if len(changed) == 0 && err == nil && badblocks.Count() == bad { // as after a round's answers
+			b.mark = mark
+			return b.entries, nil
+		}
 		entries = slices.DeleteFunc(slices.Clone(b.entries), func(e numberEntry) bool { return changed[e.id()] })
 		for id := range changed {
 			add(book.Person(id))

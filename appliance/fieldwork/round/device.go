@@ -64,7 +64,7 @@ func (m *combined) fromDevices() []*claim {
 // UndoDevices withdraws the answers from a user's devices in an area, or with redo lets them count again. Other
 // sources' answers remain. It does not annul the entries, because a device sends again what the register lacks.
 func (a Actions) UndoDevices(ctx context.Context, by access.Caller, id string, area population.ID, user uint32, redo bool) error {
-	return a.Registrar.RunUndo(ctx, by.Number, func(ctx context.Context) error { return a.undoDevices(ctx, by, id, area, user, redo) })
+	return a.Registrar.RunUndo(ctx, by.Number, 0, func(ctx context.Context) error { return a.undoDevices(ctx, by, id, area, user, redo) })
 }
 
 func (a Actions) undoDevices(ctx context.Context, by access.Caller, id string, area population.ID, user uint32, redo bool) error {

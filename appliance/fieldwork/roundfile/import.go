@@ -303,7 +303,7 @@ func Undo(ctx context.Context, a round.Actions, by access.Caller, id string, op 
 		return err
 	}
 	var res registrar.UndoResult
-	err = a.Registrar.RunUndo(ctx, by.Number, func(ctx context.Context) error {
+	err = a.Registrar.RunUndo(ctx, by.Number, op, func(ctx context.Context) error {
 		return a.KeepExaminations(ctx, by, id, func() (err error) {
 			res, err = a.Registrar.UndoOperation(context.WithoutCancel(ctx), by.Number, journal.Seq(op), nil)
 			return err

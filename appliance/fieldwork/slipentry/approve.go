@@ -302,7 +302,8 @@ var ErrCannotUndo = errors.New("the slip's approval cannot be undone")
 
 // Undo reverts the entries that a fully or partly approved slip wrote, except the [Approver.Shared] ones.
 func (d Approver) Undo(ctx context.Context, actor uint32, k slip.Key) (now slip.Slip, err error) {
-	err = d.Registrar.RunUndo(ctx, actor, func(ctx context.Context) (err error) {
+	before, _ := d.Slips.Get(k) // undo reports the error
+	err = d.Registrar.RunUndo(ctx, actor, before.Op(), func(ctx context.Context) (err error) {
 		now, err = d.undo(ctx, actor, k)
 		return err
 	})

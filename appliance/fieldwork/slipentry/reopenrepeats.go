@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
 
@@ -19,8 +20,8 @@ type repeatRow struct {
 
 // ReopenRepeats is the station's registrar.UndoHook. It lets the rows be approved again that only repeated an event
 // which undo removes. It compares the register before and after, so that an event which a user annulled stays out.
-func (d Approver) ReopenRepeats(ctx context.Context, actor uint32, undo func() error) error {
-	rows, err := d.repeatRows(ctx)
+func (d Approver) ReopenRepeats(ctx context.Context, actor uint32, op uint64, undo func() error) error {
+	rows, err := d.repeatRows(ctx, op)
 	if err != nil {
 		return err
 	}
@@ -38,14 +39,21 @@ func (d Approver) ReopenRepeats(ctx context.Context, actor uint32, undo func() e
 	return cmp.Or(undoErr, err)
 }
 
-// repeatRows returns the repeats of all slips whose events are in the register.
-func (d Approver) repeatRows(ctx context.Context) (rows []repeatRow, err error) {
+// repeatRows returns the repeats whose events are in the register and may be those of the operation op.
+func (d Approver) repeatRows(ctx context.Context, op uint64) (rows []repeatRow, err error) {
 	keys, err := d.Slips.List()
 	if err != nil {
 		return nil, err
 	}
 	err = d.View(ctx, func(v *register.View) error {
+		first, err := firstRepeatMonth(v, op)
+		if err != nil {
+			return err
+		}
 		for _, k := range keys {
+			if k.Month < first {
+				continue
+			}
 			now, err := d.Slips.Get(k)
 			if err != nil { // the list of slips reports the damage, which must not block every undo
 				continue
@@ -64,4 +72,25 @@ func (d Approver) repeatRows(ctx context.Context) (rows []repeatRow, err error) 
 
 func (d Approver) hasEvent(v *register.View, r repeatRow) bool {
 	return Book{V: v, Today: d.Today(), Rows: r.slip.Rows}.Parse(r.slip.Key, r.row).Recorded
+}
+
+// repeatMonths is how many months a slip may precede an event that it repeats: the two dates may be almost a year
+// apart, and either may be only a year.
+const repeatMonths = 24
+
+// firstRepeatMonth returns the month of the oldest slip that may rely on the operation op, or 0 if any may.
+// A ward has thousands of slips for each year.
+func firstRepeatMonth(v *register.View, op uint64) (population.Period, error) {
+	first := v.LastClosedBefore(op)
+	err := v.OperationSeqs(op, func(seq uint64) bool {
+		switch e, _ := v.Entry(seq); e.(type) {
+		case nil, population.OperationEnded:
+		case population.Annulment, population.Amendment, population.SamePerson, population.ScopeCorrection: // these concern older events
+			first = 0
+		default:
+			first = min(first, population.PeriodOf(e.When().First()))
+		}
+		return first != 0
+	})
+	return first - min(first, repeatMonths), err
 }

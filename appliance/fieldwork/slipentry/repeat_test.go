@@ -232,3 +232,18 @@ func TestRowsDatedByDayAreSorted(t *testing.T) {
 		}
 	}
 }
+
+func TestUndoReopensRepeatsOfAnOldSlip(t *testing.T) {
+	o := newOffice(t)
+	o.MustConfirm(1, "khóa sổ", population.PeriodClosed{Period: o.key.Month})
+	death := row("a", 3, "ho=12|nguoi=Nguyễn Thị Chi|date=5/2/2026")
+	op := o.recordAsList(death)
+	old := slip.Key{Area: o.key.Area, Month: population.MonthPeriod(2026, 2)}
+	o.approveRows(old, death)
+	if res, err := o.desk.Registrar.UndoOperation(t.Context(), 2, op, nil); err != nil || len(res.Findings) > 0 {
+		t.Fatalf("got the findings %v and the error %v, want an undo", res.Findings, err)
+	}
+	if now, err := o.desk.Slips.Get(old); err != nil || len(now.Unrecorded()) != 1 {
+		t.Errorf("got the unbooked rows %v and the error %v, want 1", now.Unrecorded(), err)
+	}
+}

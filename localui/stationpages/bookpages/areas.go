@@ -15,13 +15,16 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 	b := areasBody{CanWrite: pagekit.MayWrite(v.User)}
 	opened := r.URL.Query().Get("mo")
 	err := s.View(r.Context(), func(book *register.View) error {
-		count := s.HouseholdCounter(book)
+		counts, err := s.HouseholdCounts(book)
+		if err != nil {
+			return err
+		}
 		for _, a := range book.Territory().Areas(territory.Now) { // the Territory is cached, whereas book.Areas reads a row for each area
 			if book.HidesArea(a.ID) {
 				continue
 			}
 			name := pagekit.AreaNameOn(v.Localizer, book, a.ID, territory.Now)
-			l := areaLine{ID: a.ID.String(), Name: name, Collaborator: a.Collaborator.Name, Homes: count(a.ID), Closed: a.Closed}
+			l := areaLine{ID: a.ID.String(), Name: name, Collaborator: a.Collaborator.Name, Homes: counts[a.ID], Counting: counts == nil, Closed: a.Closed}
 			l.Former, b.HasFormer = a.Former, b.HasFormer || a.Former != ""
 			b.Areas = append(b.Areas, l)
 			if l.ID != opened {
@@ -31,7 +34,8 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 				return err
 			}
 			b.Open = &l
-			if homes := book.HouseholdsOf(a.ID); len(homes) > 0 {
+			homes := book.HouseholdsOf(a.ID)
+			if l.Homes = len(homes); len(homes) > 0 {
 				b.Homes = homesList(v.Localizer, book, homes).View(v.Localizer, "/dia-ban", url.Values{"mo": {opened}}, r.URL.Query(), "#ho")
 			}
 		}

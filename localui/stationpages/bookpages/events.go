@@ -50,6 +50,17 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	page = min(max(page, 0), 10000)
 	counts := make(map[population.Kind]int)
 	err = s.View(r.Context(), func(book *register.View) error {
+		kinds := pagekit.EventKinds()
+		if only != population.KindHealthChecked { // a round adds a check for everybody, and the page shows only their number
+			kinds = slices.DeleteFunc(slices.Clone(kinds), func(k population.Kind) bool { return k == population.KindHealthChecked })
+			n, err := book.CountOfPeriod(o.From, population.KindHealthChecked)
+			if err != nil {
+				return err
+			}
+			if n > 0 && pagekit.MayWrite(v.User) {
+				counts[population.KindHealthChecked] = n
+			}
+		}
 		var list []population.LiveEntry
 		err := book.EntriesOfPeriod(o.From, func(l population.LiveEntry) bool {
 			if review.IsReviewEntry(book, l) || pagekit.MarksDistinct(book, l.Seq, l.Entry) {
@@ -64,7 +75,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 				list = append(list, l)
 			}
 			return true
-		}, pagekit.EventKinds()...)
+		}, kinds...)
 		if err != nil {
 			return err
 		}
@@ -123,6 +134,7 @@ type areasBody struct {
 type areaLine struct {
 	ID, Name, Collaborator, Former string
 	Homes                          int
+	Counting                       bool // Homes is not known yet
 	Closed                         bool
 }
 

@@ -107,7 +107,7 @@ func buildUpdate(book *register.View, province int, to cursor, after uint64, mon
 	}
 	p.addHandovers()
 	p.addAnswers()
-	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book), book.Err())
+	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event, eventKinds...), p.tally(book), book.Err())
 }
 
 // narrow restricts the update to the changed rows. Health entries do not mark a person as changed, so
@@ -171,6 +171,11 @@ func (p *update) person(x *population.Person) bool {
 	return true
 }
 
+// eventKinds lists the entries of the table of events.
+var eventKinds = []population.Kind{
+	population.KindBirth, population.KindArrival, population.KindDeparture, population.KindDeath, population.KindMarriage, population.KindDivorce,
+}
+
 func (p *update) event(l population.LiveEntry) bool {
 	var order, mother code
 	var other uint32
@@ -181,9 +186,6 @@ func (p *update) event(l population.LiveEntry) bool {
 		other = e.FromUnit
 	case population.Departure:
 		other = e.ToUnit
-	case population.Death, population.Marriage, population.Divorce:
-	default:
-		return true
 	}
 	e, about := l.Entry, population.Subjects(l.Entry)
 	slices.Sort(about)

@@ -46,12 +46,12 @@ func (n *Node) Approver() (slipentry.Approver, error) {
 }
 
 // reopenRepeats opens the slips on first use, because commands undo without the pages.
-func (n *Node) reopenRepeats(ctx context.Context, actor uint32, undo func() error) error {
+func (n *Node) reopenRepeats(ctx context.Context, actor uint32, op uint64, undo func() error) error {
 	approver, err := n.Approver()
 	if err != nil {
 		return err
 	}
-	return approver.ReopenRepeats(ctx, actor, undo)
+	return approver.ReopenRepeats(ctx, actor, op, undo)
 }
 
 func (n *Node) openSlips() (*slip.Store, error) {
