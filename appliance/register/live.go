@@ -146,6 +146,11 @@ func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveE
 	if err != nil {
 		return nil, err
 	}
+	return b.liveAmong(seqs, ref, known)
+}
+
+// liveAmong is like liveEntries for some of the entity's entries.
+func (b *book) liveAmong(seqs []uint64, ref population.Ref, known uint64) ([]population.LiveEntry, error) {
 	out := make([]population.LiveEntry, 0, len(seqs))
 	for _, seq := range seqs {
 		s, err := b.resolve(seq, known)

@@ -65,3 +65,12 @@ func (v *View) OperationsOf(kinds ...string) (list []*population.Operation) {
 	}
 	return list
 }
+
+// SeqsOfOperation returns what OperationSeqs visits. It saves its error for Err.
+func (v *View) SeqsOfOperation(op uint64) (seqs []uint64) {
+	v.setErr(v.OperationSeqs(op, func(seq uint64) bool {
+		seqs = append(seqs, seq)
+		return true
+	}))
+	return seqs
+}

@@ -296,9 +296,9 @@ func (v *View) OriginalEntry(seq uint64) population.Entry {
 // IsOperationUndone reports whether an operation is currently undone, that is, undone and not redone. In
 // contrast, population.Operation.Undone stays true after a redo.
 func (v *View) IsOperationUndone(op uint64) bool {
-	for _, o := range v.OperationsOf("undo") {
-		b, ok := v.OriginalEntry(o.ID).(population.OperationBegun)
-		if ok && b.Undoes == op && o.ID > op && !v.IsOperationUndone(o.ID) {
+	for _, l := range v.LiveEntries(population.Ref{Type: population.TypeOperation, ID: population.ID(op)}) {
+		b, ok := l.Entry.(population.OperationBegun)
+		if ok && b.What == "undo" && b.Undoes == op && l.Seq > op && !v.IsOperationUndone(l.Seq) {
 			return true
 		}
 	}
