@@ -2,6 +2,7 @@ package round
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -76,8 +77,12 @@ type history struct {
 }
 
 func (r *Round) history(v *register.View, id population.ID) (h history) {
+	answers, checks := register.SeqRange{Last: math.MaxUint64}, register.SeqRange{Last: math.MaxUint64}
+	if r.only != nil {
+		answers, checks = r.only.Answers, r.only.Checks
+	}
 	for _, record := range r.records(v, id) {
-		for _, l := range v.LiveEntries(population.Ref{Type: population.TypeAnswers, ID: record}) {
+		for _, l := range v.LiveEntriesIn(population.Ref{Type: population.TypeAnswers, ID: record}, answers) {
 			if e, ok := l.Entry.(population.RoundAnswered); ok && e.Round == r.ID {
 				h.answers = append(h.answers, l)
 			}
@@ -85,7 +90,7 @@ func (r *Round) history(v *register.View, id population.ID) (h history) {
 		if r.CheckYear == 0 {
 			continue
 		}
-		for _, l := range v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: record}) {
+		for _, l := range v.LiveEntriesIn(population.Ref{Type: population.TypeHealth, ID: record}, checks) {
 			e, _ := l.Entry.(population.HealthChecked)
 			if (e.What == olderCheck || e.What == generalCheck) && int(e.Date.Year) == r.CheckYear {
 				h.checks = append(h.checks, l)
@@ -106,6 +111,19 @@ func (r *Round) history(v *register.View, id population.ID) (h history) {
 // [Subject]. The caller must check that the user may read answers, and write the access log.
 func (r *Round) AnswerOf(v *register.View, id population.ID) Answer {
 	return r.read(v.Whole(), id).answer()
+}
+
+// AnswerOf is like [Round.AnswerOf], but faster if v is the view that the roll came from.
+func (r *Roll) AnswerOf(v *register.View, id population.ID) Answer { return r.in(v).AnswerOf(v, id) }
+
+// in returns the round for reading v. If the roll is as new as v, that round skips the entries of other years.
+func (r *Roll) in(v *register.View) *Round {
+	if v.NewestSeq() != r.span.Scanned {
+		return r.Round
+	}
+	limited := *r.Round
+	limited.only = &r.span
+	return &limited
 }
 
 // Draft is like AnswerOf, for a user who may correct the answer. It has all values that a correction replaces,

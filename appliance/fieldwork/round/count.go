@@ -1,14 +1,10 @@
 package round
 
 import (
-	"cmp"
 	"context"
 	"math"
-	"strconv"
-	"strings"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/fieldwork/questionnaire"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -102,60 +98,42 @@ func entry[T any](m *map[string]*T, key string) *T {
 
 // Count counts the states and answers of a roll. v must be the view that the roll came from.
 func Count(v *register.View, r *Roll) (*Result, error) {
-	res, questions, valuesOf := new(Result), r.Form.Questions(), r.CountedValues(v)
+	res := r.counter.count(v, r)
 	res.Conflicts, _ = r.Conflicts()
-	for _, a := range r.Areas {
-		var hamlet string
-		if area := v.Area(a.ID); area != nil {
-			hamlet = area.Hamlet
-		}
-		for _, s := range a.Subjects {
-			tallies := []*Tally{&res.Total, entry(&res.ByHamlet, hamlet)}
-			if !r.Households {
-				tallies = append(tallies, entry(&res.BySex, s.SexGroup()), entry(&res.ByAge, r.AgeGroup(s)))
-			}
-			var values map[string]string
-			if s.State == Answered {
-				values = valuesOf(s)
-			}
-			for _, t := range tallies {
-				t.count(s.State, questions, values)
-			}
-		}
-	}
 	if res.Frame = r.Frame; r.Sample == 0 {
 		res.Frame = res.Total.States.Total()
 	}
 	res.weigh(r.respondents, r.Sample > 0)
 	res.markOverstated(r.Form, true)
-	var err error
-	if r.Sample > 0 {
-		res.BadFrame, err = r.hasBadFrame(v.Whole())
+	res.BadFrame = r.Sample > 0 && r.hasBadFrame(v.Whole())
+	return res, v.Err()
+}
+
+// registrations counts the persons who were first registered before and after a sample was drawn.
+type registrations struct{ Before, After int }
+
+// countRegistration adds p, who may be nil, n times to r.registered.
+func (r *Roll) countRegistration(p *population.Person, n int) {
+	if p == nil || len(p.Stays) == 0 {
+		return
 	}
-	return res, cmp.Or(err, v.Err())
+	if first := p.Stays[0]; first.FromSeq < r.openSeq {
+		r.registered.Before += n
+	} else if first.In == population.CauseRegistered && first.From.After(r.Closes) != population.Yes {
+		r.registered.After += n
+	}
 }
 
 // hasBadFrame reports whether more than a tenth of the persons were first registered after the sample was drawn, or
 // more than a tenth of the sample was annulled. A station cannot know at the draw that more hamlets will be entered.
-func (r *Roll) hasBadFrame(v *register.View) (bool, error) {
-	var before, after, sampled int
-	err := v.PersonSummaries(func(p *population.Person) bool {
-		if len(p.Stays) == 0 {
-			return true
-		}
-		if first := p.Stays[0]; first.FromSeq < r.openSeq {
-			before++
-		} else if first.In == population.CauseRegistered && first.From.After(r.Closes) != population.Yes {
-			after++
-		}
-		return true
-	})
+func (r *Roll) hasBadFrame(v *register.View) bool {
+	before, after, sampled := r.registered.Before, r.registered.After, 0
 	for _, id := range r.opening {
-		if r.find(canonical(v, id)) != nil {
+		if r.find(id) != nil || r.find(canonical(v, id)) != nil {
 			sampled++
 		}
 	}
-	return 10*after > before+after || 10*sampled < 9*len(r.opening), err
+	return 10*after > before+after || 10*sampled < 9*len(r.opening)
 }
 
 // Result counts a round for a user who may read answers.
@@ -169,35 +147,6 @@ func (a Actions) Result(ctx context.Context, by access.Caller, id string) (d *De
 		return err
 	})
 	return d, res, err
-}
-
-// count adds one subject. Until weigh, Sum.YY and Sum.YYY hold the sums of squares and cubes.
-func (t *Tally) count(state State, questions []*questionnaire.Item, values map[string]string) {
-	t.States[state]++
-	for _, it := range questions {
-		value, ok := values[it.Name]
-		if !ok {
-			continue
-		}
-		f := entry(&t.Questions, it.Name)
-		add := func(key string, y float64) {
-			s := entry(&f.Choices, key)
-			s.Sum, s.YY = s.Sum+y, s.YY+y*y
-		}
-		switch f.N++; it.Type {
-		case questionnaire.SelectOne:
-			add(value, 1)
-		case questionnaire.SelectMultiple:
-			for name := range strings.FieldsSeq(value) {
-				add(name, 1)
-			}
-		case questionnaire.Integer, questionnaire.Decimal:
-			if y, err := strconv.ParseFloat(value, 64); err == nil && math.Abs(y) < 1e15 {
-				add("", y)
-				f.Choices[""].YYY += y * y * y
-			}
-		}
-	}
 }
 
 // weigh computes the weighted sums of one station's result.

@@ -1,7 +1,9 @@
 package round
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"net/url"
 	"slices"
 
@@ -13,18 +15,27 @@ import (
 // must be rebuilt.
 func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, today population.Date) (*Roll, error) {
 	changed, homes := make(map[population.ID]bool), make(map[population.ID]*population.Household)
-	rebuild, reselect, plain := old.ended != old.hasEnded(today), old.day != today || old.opened != v.Opening(), old.isPlain()
+	rebuild, reselect, plain := old.ended != old.hasEnded(today), earlier(old.day, old.Closes) != earlier(today, old.Closes) || old.opened != v.Opening(), old.isPlain()
 	var persons []population.ID // whose own entries have changed
+	var reorder bool
 	err := v.ChangesSince(old.seq, func(ch register.Change) bool {
 		rebuild = rebuild || old.Households && mayMergeHouseholds(v, ch)
-		for _, seq := range ch.Affected { // such a merge does not refer to the record that remains
+		var inRound bool
+		for _, seq := range ch.Affected {
+			// Such a merge does not refer to the record that remains.
 			e, _ := v.OriginalEntry(seq).(population.ScopeCorrection)
 			rebuild = rebuild || e.Canonical != 0 && seq != ch.Seq
+			if old.isAffectedBy(v, ch, seq) {
+				inRound = true
+				rebuild = rebuild || old.columns.mayChange(v, ch, seq)
+			}
 		}
 		for _, ref := range ch.Refs {
 			switch ref.Type {
 			case population.TypeAnswers, population.TypeHealth, population.TypeChildren, population.TypePerson:
-				changed[ref.ID], changed[canonical(v, ref.ID)] = true, true
+				if inRound || ref.Type == population.TypePerson {
+					changed[ref.ID], changed[canonical(v, ref.ID)] = true, true
+				}
 				reselect = reselect || !plain && ref.Type != population.TypeAnswers
 				if ref.Type == population.TypePerson {
 					persons = append(persons, ref.ID)
@@ -33,21 +44,37 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 				changed[ref.ID], homes[ref.ID], reselect = true, v.Household(ref.ID), reselect || !plain
 			case population.TypeRounds:
 				r, _ := status(v, old.ID)
-				rebuild = rebuild || r == nil || r.openSeq != old.openSeq || r.closeSeq != old.closeSeq || r.correctionSeq != old.correctionSeq
+				rebuild = rebuild || r == nil || r.steps() != old.steps()
 			case population.TypeArea:
-				rebuild = true
+				reorder, reselect = true, true
 			case population.TypeOperation, population.TypeMonth, population.TypeUser, population.TypePhone:
 			default:
 				reselect = true
 			}
 		}
-		return !rebuild
+		rebuild = rebuild || len(changed) > maxFollowed
+		return !rebuild && ctx.Err() == nil
 	})
-	if err != nil || rebuild {
+	if err = cmp.Or(err, ctx.Err()); err != nil || rebuild {
 		return nil, err
 	}
 	next := *old.Roll
-	if (reselect || len(persons) > 0) && next.Sample == 0 && next.IsOpen() {
+	if err := v.ExtendSpan(&next.span); err != nil {
+		return nil, err
+	}
+	slices.Sort(persons)
+	persons = slices.Compact(persons)
+	if next.Sample > 0 {
+		for _, id := range persons {
+			was, err := v.PersonAsOf(id, population.Date{}, old.seq)
+			if err != nil {
+				return nil, err
+			}
+			next.countRegistration(was, -1)
+			next.countRegistration(v.Person(id), 1)
+		}
+	}
+	if (reselect || len(persons) > 0) && next.selects() {
 		if reselect || len(persons) > maxAsked {
 			next.selected, err = c.Select(ctx, v, next.Definition, today)
 		} else {
@@ -63,17 +90,28 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 	} else if len(changed) > 0 {
 		next.reread(v, changed)
 	}
+	if reorder {
+		next.orderAreas(v)
+	}
 	return &next, nil
+}
+
+// isAffectedBy reports whether the entry seq, which ch affects, is or was one of the round's answers or health checks.
+func (r cachedRoll) isAffectedBy(v *register.View, ch register.Change, seq uint64) bool {
+	if seq == ch.Seq {
+		return r.span.Matches(ch.Entry)
+	}
+	was, _ := v.EntryAsOf(seq, r.seq)
+	is, _ := v.Entry(seq)
+	return r.span.Matches(was) || r.span.Matches(is)
 }
 
 // maxAsked is the number of persons above which selectAgain is slower than Select.
 const maxAsked = 100
 
-// selectAgain returns the selection of a plain roll in which only the given persons may have changed. Directly after
+// selectAgain returns the selection of a plain roll in which only the given sorted persons may have changed. Directly after
 // a save, Select would have to update the facts of the whole register.
 func (c *Rolls) selectAgain(ctx context.Context, v *register.View, r *Roll, persons []population.ID, today population.Date) ([]population.ID, error) {
-	slices.Sort(persons)
-	persons = slices.Compact(persons)
 	found, _, err := c.Ask(ctx, v, r.Question, earlier(today, r.Closes), persons...)
 	selected := slices.Clone(r.selected)
 	for _, id := range persons {
@@ -136,6 +174,9 @@ func (r *Roll) markMoved(homes map[population.ID]*population.Household, changed 
 
 // reread replaces the changed subjects. It copies only their areas, and shares the others with the roll that r is a copy of.
 func (r *Roll) reread(v *register.View, changed map[population.ID]bool) {
+	reader, shared := r.in(v), r.columns
+	r.columns = make(columns, len(shared))
+	maps.Copy(r.columns, shared)
 	fresh := make(map[population.ID][]Subject) // by area
 	for id := range changed {
 		if s := r.find(id); s != nil {
@@ -150,7 +191,7 @@ func (r *Roll) reread(v *register.View, changed map[population.ID]bool) {
 			household = p.LastStay().Household
 		}
 		if h := v.Household(household); h != nil {
-			if s, ok := r.subject(v, r.records(v, id), p, homeOf(h), true, true); ok {
+			if s, ok := r.subject(v, reader, r.records(v, id), p, homeOf(h), true, true); ok {
 				fresh[s.Area] = append(fresh[s.Area], s)
 			}
 		}

@@ -22,6 +22,7 @@ type Subject struct {
 
 	flags  flags
 	number population.HouseholdNumber
+	answer packedAnswer // empty unless State is Answered
 }
 
 type flags uint8
@@ -80,15 +81,26 @@ type Area struct {
 
 	byID              []int32 // indexes of Subjects
 	disputed, blanked int     // see Roll.Conflicts
+	bytes             int     // an estimate of the memory
 }
+
+// subjectBytes is the memory of a subject and its indexes, without its answer.
+const subjectBytes = 78
 
 // set sorts list and makes it the subjects of a.
 func (a *Area) set(list []Subject) {
 	slices.SortFunc(list, func(a, b Subject) int {
 		return cmp.Or(cmp.Compare(a.number.Number, b.number.Number), cmp.Compare(a.number.Sheet, b.number.Sheet), cmp.Compare(a.Household, b.Household), cmp.Compare(a.ID, b.ID))
 	})
-	*a = Area{ID: a.ID, Subjects: list, byID: make([]int32, len(list))}
+	*a = Area{ID: a.ID, Subjects: list, byID: make([]int32, len(list)), bytes: len(list) * subjectBytes}
+	answers := make(map[packedAnswer]packedAnswer) // equal answers share their memory
 	for i := range list {
+		if shared, ok := answers[list[i].answer]; ok {
+			list[i].answer = shared
+		} else {
+			answers[list[i].answer] = list[i].answer
+			a.bytes += len(list[i].answer)
+		}
 		a.byID[i] = int32(i)
 		a.States[list[i].State]++
 		if list[i].flags&isDisputed != 0 {
@@ -105,11 +117,16 @@ type Roll struct {
 	*Round
 	Areas []Area // by number; only those with subjects that the view shows
 
-	all               []Area          // with the empty and hidden ones
-	opening, selected []population.ID // sorted; they may hold merged duplicates
-	hints             []uint16        // for each id of opening: the index in all at which find starts
-	ended             bool            // see hasEnded
-	size, respondents int             // in all areas
+	all                []Area          // with the empty and hidden ones
+	opening, selected  []population.ID // sorted; they may hold merged duplicates
+	hints              []uint16        // for each id of opening: the index in all at which find starts
+	ended              bool            // see hasEnded
+	bytes, respondents int             // in all areas
+
+	span       register.RoundSpan
+	columns    columns
+	registered registrations // only in a sample
+	counter    *counter
 }
 
 // States returns the counts of the roll's areas together.
@@ -164,10 +181,40 @@ func (r *Roll) area(id population.ID) *Area {
 	return &r.all[i]
 }
 
-// listAreas sets Areas, size and respondents from all.
+// orderAreas gives r.all the areas of v in their order, followed by any others that have subjects.
+func (r *Roll) orderAreas(v *register.View) {
+	old := slices.SortedFunc(slices.Values(r.all), func(a, b Area) int { return cmp.Compare(a.ID, b.ID) })
+	r.all = nil
+	for _, a := range v.Areas() {
+		r.all = append(r.all, Area{ID: a.ID})
+	}
+	for _, a := range old {
+		if len(a.Subjects) > 0 {
+			*r.area(a.ID) = a
+		}
+	}
+	r.setHints()
+	r.listAreas()
+}
+
+func (r *Roll) setHints() {
+	r.hints = make([]uint16, len(r.opening))
+	for n, a := range r.all {
+		for _, s := range a.Subjects {
+			if i, ok := slices.BinarySearch(r.opening, s.ID); ok {
+				r.hints[i] = uint16(n)
+			}
+		}
+	}
+}
+
+// listAreas sets Areas, bytes and respondents from all.
 func (r *Roll) listAreas() {
 	r.Areas = slices.DeleteFunc(slices.Clone(r.all), func(a Area) bool { return len(a.Subjects) == 0 })
-	r.size, r.respondents = r.States().Total(), r.States()[Answered]
+	r.bytes, r.respondents = 0, r.States()[Answered]
+	for _, a := range r.Areas {
+		r.bytes += a.bytes
+	}
 }
 
 // within returns the part of r that v shows.
@@ -176,6 +223,17 @@ func (r *Roll) within(v *register.View) *Roll {
 		return r
 	}
 	part := *r
+	part.counter = new(counter)
 	part.Areas = slices.DeleteFunc(slices.Clone(r.Areas), func(a Area) bool { return v.HidesArea(a.ID) })
+	return &part
+}
+
+// Part returns some subjects of r, for [Count]. They keep the weight of the whole sample.
+func (r *Roll) Part(keep func(Subject) bool) *Roll {
+	part := *r
+	part.counter, part.Areas = new(counter), slices.Clone(r.Areas)
+	for i, a := range r.Areas {
+		part.Areas[i].set(slices.DeleteFunc(slices.Clone(a.Subjects), func(s Subject) bool { return !keep(s) }))
+	}
 	return &part
 }

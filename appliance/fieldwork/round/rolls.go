@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"sync"
 
 	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -20,6 +20,11 @@ type Rolls struct {
 	// which this package may not import.
 	Ask func(ctx context.Context, v *register.View, question string, day population.Date, among ...population.ID) (ids []population.ID, households bool, err error)
 
+	// Files, if not nil, keeps the rolls between runs. They hold each subject's choices and numbers.
+	Files Files
+	// OneJournal says that all views are of one growing journal, although they share no register.Slot.
+	OneJournal bool
+
 	mu    sync.Mutex
 	cache []cachedRoll // least recently used first
 }
@@ -29,14 +34,16 @@ type cachedRoll struct {
 	slot   *register.Slot // identifies the journal
 	level  uint8
 	seq    uint64
+	saved  uint64 // seq of the roll in the file
 	day    population.Date
 	opened register.Opening
 }
 
 const (
-	maxCachedRolls    = 32
-	maxCachedSubjects = 320_000 // of 62 bytes each
-	maxFollowed       = 5000    // more changed entries or subjects than this rebuild a roll
+	maxCachedRolls = 32
+	maxCachedBytes = 20 << 20
+	maxFollowed    = 5000 // more changed subjects than this rebuild a roll
+	maxUnsaved     = 100  // a file that lacks more records than this is worth replacing
 )
 
 // Select returns the sorted ids of the subjects that meet the condition of d's roll today, or on its closing
@@ -79,50 +86,115 @@ func earlier(a, b population.Date) population.Date {
 
 // Of returns the roll of the round with the given id, limited to the areas that v shows.
 func (c *Rolls) Of(ctx context.Context, v *register.View, id string, today population.Date) (*Roll, error) {
+	return c.get(ctx, v, id, today, true)
+}
+
+// Peek is like Of, but returns nil if it would have to read the whole register.
+func (c *Rolls) Peek(ctx context.Context, v *register.View, id string, today population.Date) (*Roll, error) {
+	return c.get(ctx, v, id, today, false)
+}
+
+// errBadBlock means that rows may have been missed.
+var errBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
+
+func (c *Rolls) get(ctx context.Context, v *register.View, id string, today population.Date, wait bool) (_ *Roll, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	whole := v.Whole()
+	whole, bad := v.Whole(), badblocks.Count()
 	now := cachedRoll{slot: whole.Slot(), level: whole.Level(), seq: whole.NewestSeq(), day: today, opened: whole.Opening()}
-	var old cachedRoll
-	i := slices.IndexFunc(c.cache, func(o cachedRoll) bool { return o.ID == id && o.slot == now.slot && o.slot != nil })
-	if i >= 0 {
-		old = c.cache[i]
+	old, loaded := c.lookup(whole, id)
+	var span register.RoundSpan
+	if old.Roll != nil && old.level == now.level {
+		span, now.saved = old.span, old.saved
+		if old.seq <= now.seq && (wait || old.List == "" || !old.selects()) { // an agency's list reads everybody
+			now.Roll, err = c.follow(ctx, whole, old, today)
+		}
 	}
-	var err error
-	if old.Roll != nil && old.level == now.level && old.seq <= now.seq && !whole.ChangesExceed(old.seq, maxFollowed) {
-		now.Roll, err = c.follow(ctx, whole, old, today)
+	rebuild := now.Roll == nil && err == nil
+	if rebuild && wait {
+		now.Roll, err = c.build(ctx, whole, id, today, span)
 	}
-	if now.Roll == nil && err == nil {
-		now.Roll, err = c.build(ctx, whole, id, today)
-	}
-	if err = cmp.Or(err, whole.Err()); err != nil {
+	if err = cmp.Or(err, whole.Err()); err != nil || now.Roll == nil {
 		return nil, err
 	}
-	if i >= 0 {
-		c.cache = slices.Delete(c.cache, i, i+1)
+	if badblocks.Count() != bad {
+		return nil, errBadBlock
 	}
-	c.cache = append(c.cache, now)
-	for i, size := len(c.cache)-2, now.size; i >= 0; i-- {
-		if size += c.cache[i].size; size > maxCachedSubjects || len(c.cache)-i > maxCachedRolls {
+	if now.slot != nil && now.seq >= old.seq { // neither a transaction nor an older view may replace the roll
+		if rebuild || loaded && now.seq > now.saved+maxUnsaved {
+			c.save(&now)
+		}
+		c.remember(now)
+	}
+	return now.within(v), nil
+}
+
+// lookup returns the latest roll of a round in v's journal, if any, and reports whether it had to try the file.
+func (c *Rolls) lookup(v *register.View, id string) (r cachedRoll, loaded bool) {
+	for _, r := range c.cache {
+		if r.ID == id && (c.OneJournal || r.slot == v.Slot()) {
+			return r, false
+		}
+	}
+	return c.load(v, id), true
+}
+
+// remember caches r, and evicts the rolls that no longer fit.
+func (c *Rolls) remember(r cachedRoll) {
+	c.cache = append(slices.DeleteFunc(c.cache, func(o cachedRoll) bool { return o.ID == r.ID }), r)
+	for i, size := len(c.cache)-2, r.bytes; i >= 0; i-- {
+		if size += c.cache[i].bytes; size > maxCachedBytes || len(c.cache)-i > maxCachedRolls {
 			c.cache = slices.Delete(c.cache, 0, i+1)
 			break
 		}
 	}
-	return now.within(v), nil
 }
+
+// Save writes the cached rolls whose files are much older. They must all be of the journal of c.Files.
+func (c *Rolls) Save() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i, r := range c.cache {
+		if r.seq > r.saved+maxUnsaved {
+			c.save(&c.cache[i])
+		}
+	}
+}
+
+// Update brings the cached rolls that are far behind v up to date and saves them, so that the first page after an
+// import or a start has little to read.
+func (c *Rolls) Update(ctx context.Context, v *register.View, today population.Date) {
+	c.mu.Lock()
+	c.cache = slices.DeleteFunc(c.cache, func(r cachedRoll) bool { return !c.OneJournal && r.slot != v.Slot() })
+	cached := slices.Clone(c.cache)
+	c.mu.Unlock()
+	for _, r := range cached {
+		if seq := v.NewestSeq(); seq > r.seq && seq > r.saved+maxUnsaved {
+			_, _ = c.Of(ctx, v, r.ID, today) // the round's page reports a fault
+		}
+	}
+	c.Save()
+}
+
+// selects reports whether the roll's condition still decides who is on it.
+func (r *Round) selects() bool { return r.Sample == 0 && r.IsOpen() }
 
 // hasEnded reports whether the round's last day has passed, after which arrivals, deaths and departures do not change the roll.
 func (r *Round) hasEnded(today population.Date) bool {
 	return !r.IsOpen() || today.Days() > r.Closes.Days()
 }
 
-// build computes a roll.
-func (c *Rolls) build(ctx context.Context, v *register.View, id string, today population.Date) (*Roll, error) {
+// build computes a roll. span is that of another version of the roll, or zero.
+func (c *Rolls) build(ctx context.Context, v *register.View, id string, today population.Date, span register.RoundSpan) (*Roll, error) {
 	round, err := Find(v, id)
 	if err != nil {
 		return nil, err
 	}
-	r := &Roll{Round: round, opening: listed(v, round.openSeq), ended: round.hasEnded(today)}
+	if span.Round != round.ID || span.CheckYear != round.CheckYear {
+		span = register.RoundSpan{Round: round.ID, CheckYear: round.CheckYear}
+	}
+	span.Scanned = min(span.Scanned, v.NewestSeq())
+	r := &Roll{Round: round, opening: listed(v, round.openSeq), ended: round.hasEnded(today), span: span, columns: make(columns), counter: new(counter)}
 	switch {
 	case round.Sample > 0:
 		r.selected = r.opening
@@ -133,23 +205,21 @@ func (c *Rolls) build(ctx context.Context, v *register.View, id string, today po
 			return nil, err
 		}
 	}
-	byArea, err := r.readAll(ctx, v)
-	for _, a := range v.Areas() {
-		r.all = append(r.all, Area{ID: a.ID})
+	if err := v.ExtendSpan(&r.span); err != nil {
+		return nil, err
 	}
-	for _, id := range slices.Sorted(maps.Keys(byArea)) {
-		r.area(id).set(slices.Clone(byArea[id])) // without the spare capacity
+	byArea, err := r.readAll(ctx, v)
+	for id, list := range byArea {
+		r.area(id).set(slices.Clone(list)) // without the spare capacity
 		delete(byArea, id)
 	}
-	r.hints = make([]uint16, len(r.opening))
-	for n, a := range r.all {
-		for _, s := range a.Subjects {
-			if i, ok := slices.BinarySearch(r.opening, s.ID); ok {
-				r.hints[i] = uint16(n)
-			}
-		}
+	r.orderAreas(v)
+	if err == nil && r.Sample > 0 {
+		err = v.PersonSummaries(func(p *population.Person) bool {
+			r.countRegistration(p, 1)
+			return true
+		})
 	}
-	r.listAreas()
 	return r, cmp.Or(err, ctx.Err())
 }
 
@@ -160,9 +230,10 @@ func (r *Roll) readAll(ctx context.Context, v *register.View) (map[population.ID
 	if r.CheckYear != 0 {
 		withChecks = v.IDsWithEntries(population.TypeHealth)
 	}
+	reader := r.in(v)
 	add := func(id population.ID, p *population.Person, h home) {
 		records := r.records(v, id)
-		if s, ok := r.subject(v, records, p, h, has(withAnswers, records), has(withChecks, records)); ok {
+		if s, ok := r.subject(v, reader, records, p, h, has(withAnswers, records), has(withChecks, records)); ok {
 			byArea[s.Area] = append(byArea[s.Area], s)
 		}
 	}
@@ -186,8 +257,8 @@ func (r *Roll) readAll(ctx context.Context, v *register.View) (map[population.ID
 }
 
 // subject returns the subject for a member of h, or for h if p is nil, and reports whether it is on the roll. answers
-// and checks say whether its records may have such entries.
-func (r *Roll) subject(v *register.View, records []population.ID, p *population.Person, h home, answers, checks bool) (Subject, bool) {
+// and checks say whether its records may have such entries. reader is r.in(v).
+func (r *Roll) subject(v *register.View, reader *Round, records []population.ID, p *population.Person, h home, answers, checks bool) (Subject, bool) {
 	s := Subject{ID: h.id, Household: h.id, Area: h.area, number: h.number}
 	arrived, left, leftOn := h.opened, h.closed, population.Date{}
 	if p != nil {
@@ -205,9 +276,12 @@ func (r *Roll) subject(v *register.View, records []population.ID, p *population.
 		s.flags |= hasLeft
 	}
 	if answers || checks && s.flags&(wasListed|isSelected) != 0 {
-		m := r.read(v, s.ID)
+		m := reader.read(v, s.ID)
 		s.State, s.Examined = m.state, m.check.Seq != 0
 		s.flags |= m.flags()
+		if s.State == Answered {
+			s.answer = pack(r.Form.Questions(), m.countedValues(s, r.columns))
+		}
 	}
 	// An answer outlives its subject's death or departure; nothing else does.
 	if s.State != Answered && (s.HasLeft() || s.flags&(isSelected|hasAnswers) == 0) {

@@ -27,7 +27,12 @@ type Round struct {
 	openSeq, closeSeq uint64
 	corrections       [][]byte // encoded, in the order of the journal
 	correctionSeq     uint64   // of the last one
+
+	only *register.RoundSpan // if not nil, the entries outside it are not read; see Roll.in
 }
+
+// steps identifies the entries that have opened, closed and corrected the round.
+func (r *Round) steps() [3]uint64 { return [3]uint64{r.openSeq, r.closeSeq, r.correctionSeq} }
 
 // IsOpen reports whether the round takes answers.
 func (r *Round) IsOpen() bool { return r.closeSeq == 0 }

@@ -2,7 +2,6 @@ package round
 
 import (
 	"slices"
-	"sync"
 
 	"tramxa/appliance/fieldwork/questionnaire"
 	"tramxa/appliance/journal"
@@ -14,65 +13,78 @@ import (
 
 // CountedValues returns a function that returns the values of [Round.AnswerOf], and "" for each tick list in which
 // the subject was asked and ticked nothing. A question's shares are of the subjects who have its key.
-func (r *Round) CountedValues(v *register.View) func(Subject) map[string]string {
-	v = v.Whole()
-	columns := sync.OnceValue(func() map[column]bool { return r.filledColumns(v) })
-	return func(s Subject) map[string]string {
-		m := r.read(v, s.ID)
-		if m.state != Answered {
-			return nil
+func (r *Roll) CountedValues(v *register.View) func(Subject) map[string]string {
+	reader, filled := r.in(v), make(columns)
+	return func(s Subject) map[string]string { return reader.read(v.Whole(), s.ID).countedValues(s, filled) }
+}
+
+// countedValues implements [Roll.CountedValues]. It modifies m.
+func (m *combined) countedValues(s Subject, filled columns) values {
+	if m.state != Answered {
+		return nil
+	}
+	for _, c := range m.all {
+		if m.round.CheckYear != 0 && c.legacy && c.isExamination() {
+			c.Asked = m.legacyAsked(c, filled)
 		}
-		for _, c := range m.all {
-			if r.CheckYear != 0 && c.legacy && c.isExamination() {
-				c.Asked = m.legacyAsked(c, columns)
-			}
-		}
-		a := m.answer()
-		for _, name := range r.Form.Evaluate(a.Values, s.Facts(a.Day)).Unticked() {
-			if a.Asked == nil || slices.Contains(a.Asked, name) { // a clinic asks nothing but the check
+	}
+	a := m.answer()
+	mayBeUnticked := func(it *questionnaire.Item) bool {
+		// A clinic asks nothing but the check.
+		return it.Type == questionnaire.SelectMultiple && (a.Asked == nil || slices.Contains(a.Asked, it.Name))
+	}
+	if form := m.round.Form; slices.ContainsFunc(form.Questions(), mayBeUnticked) { // evaluating is slow
+		for _, name := range form.Evaluate(a.Values, s.Facts(a.Day)).Unticked() {
+			if mayBeUnticked(form.Item(name)) {
 				a.Values[name] = ""
 			}
 		}
-		return a.Values
 	}
+	return a.Values
 }
 
-// A column is a question in one imported table.
-type column struct {
-	op       journal.Seq
-	question string
-}
+// columns caches, by the operation of an imported table, the questions for which some row has a value.
+type columns map[journal.Seq][]string
 
-// filledColumns returns the columns in which some row has a value.
-func (r *Round) filledColumns(v *register.View) map[column]bool {
-	filled := make(map[column]bool)
-	for _, id := range v.IDsWithEntries(population.TypeAnswers) {
-		for _, l := range v.LiveEntries(population.Ref{Type: population.TypeAnswers, ID: id}) {
-			if e, ok := l.Entry.(population.RoundAnswered); ok && e.Round == r.ID {
-				meta, _ := v.Meta(l.Seq)
-				for _, x := range e.Values {
-					filled[column{meta.Envelope.Op, x.Question}] = true
+func (c columns) of(v *register.View, round string, op journal.Seq) []string {
+	names, ok := c[op]
+	if ok {
+		return names
+	}
+	for _, seq := range v.SeqsOfOperation(uint64(op)) {
+		entry, live := v.Entry(seq)
+		if e, ok := entry.(population.RoundAnswered); ok && live && e.Round == round {
+			for _, x := range e.Values {
+				if !slices.Contains(names, x.Question) {
+					names = append(names, x.Question)
 				}
 			}
 		}
 	}
-	return filled
+	c[op] = names
+	return names
+}
+
+// mayChange reports whether ch may change the columns of a table through its row seq, and so the counts of the other rows.
+func (c columns) mayChange(v *register.View, ch register.Change, seq uint64) bool {
+	e, ok := v.OriginalEntry(seq).(population.RoundAnswered)
+	if !ok || len(c) == 0 {
+		return false
+	}
+	meta, _ := v.Meta(seq)
+	names, used := c[meta.Envelope.Op]
+	isNew := func(x population.RoundValue) bool { return !slices.Contains(names, x.Question) }
+	return used && (seq != ch.Seq || slices.ContainsFunc(e.Values, isNew))
 }
 
 // legacyAsked returns origin.Asked for an examination that release 0.5.0 recorded. That release did not store a
 // table's columns, so only the filled ones tell a clinic's list from a collaborator's.
-func (m *combined) legacyAsked(c *claim, filled func() map[column]bool) []byte {
+func (m *combined) legacyAsked(c *claim, filled columns) []byte {
 	meta, _ := m.view.Meta(c.seq)
 	if meta.Envelope.Op == 0 { // typed, or from a phone
 		return nil
 	}
-	var names []string
-	for _, it := range m.round.Form.Questions() {
-		if filled()[column{meta.Envelope.Op, it.Name}] {
-			names = append(names, it.Name)
-		}
-	}
-	return m.round.askedBits(names)
+	return m.round.askedBits(filled.of(m.view, m.round.ID, meta.Envelope.Op))
 }
 
 // markOverstated sets Figures.Overstated in the total. unticked says whether res counts empty tick lists, which

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/register"
 	"tramxa/service/node/station/checks"
 	"tramxa/service/node/station/finalize"
 	"tramxa/service/node/station/phonemail"
@@ -57,6 +58,10 @@ func (n *Node) runFacts(ctx context.Context) error {
 		}
 		n.updateFacts(ctx, updateLists)
 		today, _ := n.Clock().Today()
-		return n.facts.IndexMonths(ctx, today)
+		err := n.View(ctx, func(v *register.View) error {
+			n.Rolls.Update(ctx, v, today)
+			return nil
+		})
+		return errors.Join(err, n.facts.IndexMonths(ctx, today))
 	})
 }

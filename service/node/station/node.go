@@ -139,7 +139,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	n := &Node{Station: s, facts: stored, worklists: work, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
 	n.pause = make(chan struct{}, 1)
 	s.Registrar().OnUndo(n.reopenRepeats)
-	n.Rolls.Ask = query.SubjectIDs
+	n.Rolls.Ask, n.Rolls.Files = query.SubjectIDs, stored
 	n.probe = pc.NewWriteProbe(o.FS, dir, "lock", "journal")
 	replayer := n.newReplayer()
 	isPractice := func() bool { return n.Practice }

@@ -1,0 +1,102 @@
+package round
+
+import (
+	"bytes"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"tramxa/appliance/fieldwork/questionnaire"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/factstore"
+	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/store/inventory"
+)
+
+// restart forgets the rolls in memory.
+func (w *world) restart() {
+	files := factstore.Open(w.T.Context(), w.App.Store(), w.Options.Dir, "test", slog.New(slog.DiscardHandler))
+	w.Rolls = &Rolls{Ask: query.SubjectIDs, Files: files}
+}
+
+func weightRound(id string) *Definition {
+	form := must(questionnaire.Compile([]questionnaire.Row{
+		{Line: 2, Cells: values{"type": "decimal", "name": "kg", "label": "Cân nặng"}},
+		{Line: 3, Cells: values{"type": "text", "name": "note", "label": "Ghi chú"}},
+	}, nil))
+	return &Definition{Version: Version, ID: id, Title: "Thử", Closes: today.AddDays(60), Question: "subject=persons", Form: form}
+}
+
+// weighedWorld returns a world with the stored roll of the closed round "a", in which one person has answered.
+func weighedWorld(t *testing.T, kg string) (w *world, file string) {
+	w = newWorld(t, 1)
+	w.restart()
+	w.open(weightRound("a"))
+	w.record(Batch{Round: "a", Answers: []Answer{visit(w.homes[0]+1, values{"kg": kg, "note": "private"})}}, Recorded)
+	must(0, w.Actions.Close(t.Context(), w.officer, "a"))
+	w.count(w.Rolls, "a", nil)
+	return w, filepath.Join(w.Options.Dir, inventory.FactsDir, fileName("a"))
+}
+
+func TestUnrelatedRecordsKeepStoredRoll(t *testing.T) {
+	w, _ := weighedWorld(t, "61.25")
+	w.open(weightRound("b"))
+	w.write(population.AreaDefined{Number: 3, Unit: 23764, Hamlet: "Thôn Ba"})
+	answer := population.RoundAnswered{Round: "b", Person: w.arrive(0, 1950), State: Absent, Date: today}
+	w.WriteUnchecked(0, slices.Repeat([]population.Entry{answer}, maxFollowed+1)...)
+	w.restart()
+	w.Station.View(func(v *register.View) {
+		roll := must(w.Rolls.Peek(t.Context(), v, "a", today.AddDays(400)))
+		if roll == nil {
+			t.Fatal("got no roll, want the stored one")
+		}
+		if got := must(Count(v, roll)).Total.Questions["kg"].Mean().Value; got != 61.25 {
+			t.Errorf("got %v kg, want 61.25", got)
+		}
+	})
+}
+
+func TestStoredRollIsPrivate(t *testing.T) {
+	w, file := weighedWorld(t, "61.25")
+	if data := must(os.ReadFile(file)); bytes.Contains(data, []byte("61.25")) {
+		t.Errorf("got %q, want an encrypted file", data)
+	}
+	must(0, w.Rolls.Files.Get(fileName("a"), func(r io.Reader) error {
+		if data := must(io.ReadAll(r)); !bytes.Contains(data, []byte("61.25")) || bytes.Contains(data, []byte("private")) {
+			t.Errorf("got %q, want the number without the text", data)
+		}
+		return nil
+	}))
+}
+
+func TestUnusableRollIsRebuilt(t *testing.T) {
+	w, file := weighedWorld(t, "50")
+	_, other := weighedWorld(t, "70")
+	own := must(os.ReadFile(file))
+	for name, data := range map[string][]byte{"another history": must(os.ReadFile(other)), "truncated": own[:len(own)-1], "empty": nil} {
+		must(0, os.WriteFile(file, data, 0o600))
+		w.restart()
+		_, res := w.count(w.Rolls, "a", nil)
+		if got := res.Total.Questions["kg"].Mean().Value; got != 50 {
+			t.Errorf("%s: got %v kg, want 50", name, got)
+		}
+	}
+}
+
+func TestCorrectedNumberLeavesNoTrace(t *testing.T) {
+	w := newWorld(t, 2)
+	w.open(weightRound("a"))
+	w.record(Batch{Round: "a", Answers: []Answer{visit(w.homes[0]+1, values{"kg": "0.1"})}}, Recorded)
+	var res *Result
+	for _, kg := range []string{"99999999.7", "0.1"} {
+		w.record(Batch{Round: "a", Answers: []Answer{visit(w.homes[1]+1, values{"kg": kg})}}, Recorded)
+		_, res = w.count(w.Rolls, "a", nil)
+	}
+	if got := res.Total.Questions["kg"].Mean().Value; got != 0.1 {
+		t.Errorf("got %v kg, want 0.1", got)
+	}
+}
