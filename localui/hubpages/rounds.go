@@ -161,7 +161,11 @@ type roundBody struct {
 // roundPage shows a round's result, or sends it as the file that the parameter "tep" names.
 func (h *hubPages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q, scope := r.URL.Query(), selectionOf(r.Context())
-	one, err := submissions.ReadRound(r.Context(), scope.Source, actorOf(r, v), r.PathValue("round"))
+	read := submissions.PeekRound
+	if q.Get("tep") != "" { // a file is passed on, so it must be current
+		read = submissions.ReadRound
+	}
+	one, err := read(r.Context(), scope.Source, actorOf(r, v), r.PathValue("round"))
 	if errors.Is(err, round.ErrNotFound) {
 		return localui.ErrNotFound
 	} else if err != nil {

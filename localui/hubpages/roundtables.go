@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -56,6 +57,9 @@ func (r RoundView) Legend() *roundview.Legend { return roundview.NewLegend(r.Wor
 
 // Verdict states the result, and how many communes it covers.
 func (r RoundView) Verdict() string {
+	if r.Result == nil && r.Counting {
+		return r.Words.Text("hubrounds.counting")
+	}
 	if r.Result == nil {
 		return r.Words.Text("hubrounds.nothing")
 	}
@@ -65,6 +69,14 @@ func (r RoundView) Verdict() string {
 	}
 	verdict, _ := roundview.Summary(r.Words, &d, r.Result)
 	return verdict + " " + r.covers()
+}
+
+// LastCount says when figures that the hub is counting again were counted, or returns "".
+func (r RoundView) LastCount() string {
+	if r.CountedAt.IsZero() {
+		return ""
+	}
+	return r.Words.Text("hubrounds.counted_at", "time", r.CountedAt.In(clock.Country).Format("15:04 02/01/2006"))
 }
 
 func (r RoundView) covers() string {

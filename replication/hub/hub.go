@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/register"
 	"tramxa/replication/derived"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub/hubapp"
@@ -48,6 +49,8 @@ var (
 type Hub struct {
 	Mail     *mailbox.Mail
 	Releases *rollout.Releases
+
+	RoundCache register.Slot // for package submissions
 
 	o       Options
 	fsm     *fsm.FSM

@@ -53,6 +53,9 @@ type hubReader struct {
 	// background lifts recountBudget, for work that no user waits for.
 	background bool
 	recounted  uint64 // in the unit of recountBudget
+	// noWait accepts a round's last count if a new one would exceed pageBudget.
+	noWait bool
+	spent  journal.Seq // of pageBudget
 
 	rows      map[journal.Station]fsm.StationRow // set by stations
 	list      []summary.Station

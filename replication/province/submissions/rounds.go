@@ -31,6 +31,10 @@ type Round struct {
 	Complete      int           `json:"complete,omitempty"` // the communes whose state IsComplete
 	Open          bool          `json:"open,omitempty"`     // some station still takes answers
 	AnswersHidden bool          `json:"answers_hidden,omitempty"`
+
+	// Only PeekRound sets these.
+	Counting  bool      `json:"-"` // some station's figures are old or missing, because the hub is still counting them
+	CountedAt time.Time `json:"-"` // the time of the oldest such figures; zero if all are missing
 }
 
 // A RoundPart is the share of a commune or province in a Round.
@@ -47,6 +51,7 @@ type RoundState string
 const (
 	RoundUnable    RoundState = "unable"     // a station is too old, is not finalized, or has failed to open the round
 	RoundStopped   RoundState = "stopped"    // a station was closed before it finished
+	RoundCounting  RoundState = "counting"   // see Round.Counting
 	RoundWaiting   RoundState = "waiting"    // nothing has arrived from a station or province
 	RoundSilent    RoundState = "silent"     // the figures are those of a contact long ago
 	RoundBadFrame  RoundState = "bad_frame"  // see round.Result.BadFrame
@@ -58,7 +63,7 @@ const (
 )
 
 // RoundStates lists the states. A commune has the first that one of its stations has.
-var RoundStates = []RoundState{RoundUnable, RoundStopped, RoundWaiting, RoundSilent, RoundBadFrame, RoundPartial, RoundHeld, RoundOpen, RoundClosed, RoundNotJoined}
+var RoundStates = []RoundState{RoundUnable, RoundStopped, RoundCounting, RoundWaiting, RoundSilent, RoundBadFrame, RoundPartial, RoundHeld, RoundOpen, RoundClosed, RoundNotJoined}
 
 // IsComplete reports whether a part's figures are whole and current.
 func (s RoundState) IsComplete() bool { return s == RoundOpen || s == RoundClosed }
@@ -84,8 +89,21 @@ func FindRound(ctx context.Context, s Source, id string) (*Round, error) {
 
 // ReadRound counts the round with the given id or key, or returns round.ErrNotFound. A user without the
 // permission staff.Analyze gets only the states.
-func ReadRound(ctx context.Context, s Source, by staff.Actor, id string) (r *Round, _ error) {
+func ReadRound(ctx context.Context, s Source, by staff.Actor, id string) (*Round, error) {
+	return readRound(ctx, s, by, id, false)
+}
+
+// PeekRound is like ReadRound, but leaves a hub's long counts to [Run] and uses the last ones meanwhile. The caller
+// must show Round.Counting and Round.CountedAt.
+func PeekRound(ctx context.Context, s Source, by staff.Actor, id string) (*Round, error) {
+	return readRound(ctx, s, by, id, true)
+}
+
+func readRound(ctx context.Context, s Source, by staff.Actor, id string, noWait bool) (r *Round, _ error) {
 	err := s.View(ctx, func(v View) error {
+		if h, state := HubOf(v); h != nil && noWait {
+			v = communeView{&hubReader{h: h, v: state, noWait: true}}
+		}
 		list, err := v.rounds(ctx, func(r *Round) bool { return r.isNamed(id) })
 		r = findRound(list, id)
 		return err
@@ -175,6 +193,8 @@ type roundReader interface {
 type roundCount struct {
 	whole    *round.Result
 	communes map[string]*round.Tally
+	stale    bool      // the hub has yet to count the latest changes
+	at       time.Time // of a stale result
 }
 
 // communeRounds implements View.rounds for a hub or district. list holds the rounds that are known to be ordered.
@@ -217,7 +237,12 @@ func (r *Round) addCommunes(ctx context.Context, v roundReader, now time.Time, s
 		}
 		one.Result = counted.whole
 		state := r.add(one, isSilent(status.Contact, days, now))
-		if state != RoundClosed && (k.Fenced || k.To != 0) {
+		if counted.stale {
+			state, r.Counting = RoundCounting, true
+			if counted.whole != nil && (r.CountedAt.IsZero() || counted.at.Before(r.CountedAt)) {
+				r.CountedAt = counted.at
+			}
+		} else if state != RoundClosed && (k.Fenced || k.To != 0) {
 			state = RoundStopped
 		} else if state == RoundWaiting && sent[i].Unable {
 			state = RoundUnable

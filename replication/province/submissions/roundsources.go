@@ -9,8 +9,6 @@ import (
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
-	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
@@ -20,14 +18,8 @@ import (
 
 // This file reads rounds: a hub from its registers, a district and the nation from summaries.
 
-// Keys of hub.CachedResult.
-type (
-	roundsKey struct{}
-	roundKey  struct {
-		id, share string
-		day       int
-	}
-)
+// roundsKey is a key of hub.CachedResult.
+type roundsKey struct{}
 
 func (r *hubReader) rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error) {
 	orders, err := roundOrders.List(r.v, docstore.Range{})
@@ -50,61 +42,16 @@ func (r *hubReader) rounds(ctx context.Context, count func(*Round) bool) ([]*Rou
 
 func (r *hubReader) roundsOf(k *summary.Station) (all round.Reports, err error) {
 	row := r.rows[k.Station]
-	all.List, err = hub.CachedResult(r.h, r.v, row, roundsKey{}, func(book *register.View) (list []round.Report, _ error) {
-		opened, _ := round.List(book)
-		for _, one := range opened {
-			if one.Province {
-				list = append(list, round.Report{Key: one.Key(), Definition: one.Definition, Open: one.IsOpen()})
-			}
-		}
-		return list, nil
-	})
+	b, err := roundCacheOf(r.h).book(r.v, row)
+	if err == nil {
+		all.List, err = hub.CachedResult(r.h, r.v, row, roundsKey{}, b.list)
+	}
 	record, err2 := hub.HealthRecords.Get(r.v, hub.StationKey(k.Station))
 	health := record.Value.Decoded()
 	all.Held = health.Held
 	_, failed := health.Checks.Find(runner.CheckPrefix + link.RoundsDocument.Name)
 	all.Unable = failed || row.Contact != 0 && len(health.Checks) == 0 && !health.Stale // releases up to 0.4.0 send no checks
 	return all, cmp.Or(err, err2)
-}
-
-func (r *hubReader) countRound(ctx context.Context, k *summary.Station, one round.Report, share borders.Assignment) (roundCount, error) {
-	d, today := one.Definition, r.today()
-	key := roundKey{d.ID, share.Stamp, min(today.Days(), d.Closes.Days()+1)} // later days do not change a roll
-	return hub.CachedResult(r.h, r.v, r.rows[k.Station], key, func(book *register.View) (c roundCount, _ error) {
-		roll, err := (&round.Rolls{Ask: query.SubjectIDs}).Of(ctx, book, d.ID, today)
-		if err != nil {
-			return c, ctx.Err() // a faulty roll is missing; it must not hide the others
-		}
-		if c.whole, err = round.Count(book, roll); err != nil {
-			return c, err
-		}
-		c.whole.ByHamlet, c.communes = nil, map[string]*round.Tally{share.Commune: &c.whole.Total}
-		if share.Commune != "" {
-			return c, nil
-		}
-		for _, code := range share.Communes {
-			part := *roll // keeps the weight of the whole sample
-			elsewhere := func(s round.Subject) bool { return share.Household(s.Household) != code }
-			part.Areas = []round.Area{{Subjects: slices.DeleteFunc(slices.Collect(roll.Subjects()), elsewhere)}}
-			res, err := round.Count(book, &part)
-			if err != nil {
-				return c, err
-			}
-			c.communes[code] = new(res.Total)
-		}
-		return c, nil
-	})
-}
-
-// precountRounds caches the results of a station's recent rounds.
-func (r *hubReader) precountRounds(ctx context.Context, k *summary.Station, land *borders.Map) error {
-	all, err := r.roundsOf(k)
-	for _, one := range all.List {
-		if err == nil && one.Definition.IsReported(r.today()) {
-			_, err = r.countRound(ctx, k, one, land.Of(k.Station))
-		}
-	}
-	return err
 }
 
 // packRounds returns the province's totals for the nation. It leaves out the communes' counts, because the
@@ -139,7 +86,7 @@ func (r *districtReader) countRound(_ context.Context, k *summary.Station, one r
 	if one.Result == nil {
 		return roundCount{}, nil
 	}
-	return roundCount{one.Result, map[string]*round.Tally{k.Unit: &one.Result.Total}}, nil
+	return roundCount{whole: one.Result, communes: map[string]*round.Tally{k.Unit: &one.Result.Total}}, nil
 }
 
 func (r *provinceReader) rounds(_ context.Context, count func(*Round) bool) ([]*Round, error) {

@@ -21,7 +21,7 @@ import (
 
 const every = 2 * time.Second
 
-// Run replicates the stations' health and precomputes the month board until ctx is canceled. Every
+// Run replicates the stations' health, counts the rounds and precomputes the month board until ctx is canceled. Every
 // node runs it.
 func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger) {
 	repeat := func(ctx context.Context, name string, title i18n.Text, job func() error) {
@@ -38,11 +38,16 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 		repeat(ctx, "health", i18n.Text{Vi: "Lưu tình trạng các trạm", En: "Storing station health"}, func() error { return ReplicateHealth(ctx, h, now()) })
 	})
 	defer stop()
+	rounds := roundUpdater{h: h}
+	stopRounds := runner.Start(ctx, func(ctx context.Context) {
+		repeat(ctx, "counts", i18n.Text{Vi: "Đếm kết quả các đợt", En: "Counting the rounds"}, func() error { return rounds.step(ctx) })
+	})
+	defer stopRounds()
 	repeat(ctx, "months", i18n.Text{Vi: "Tính bảng báo cáo tháng", En: "Computing the month board"}, func() error { return a.step(ctx, DueMonth(now())) })
 }
 
 // A precomputer caches what the month board shows for the month that is due: each register's report,
-// its editions, and the filings that end then. Other periods are counted on request. It also counts the rounds.
+// its editions, and the filings that end then. Other periods are counted on request.
 type precomputer struct {
 	h     *hub.Hub
 	marks map[journal.Station]journal.Seq // watermarks at the previous step
@@ -87,19 +92,6 @@ func (a *precomputer) step(ctx context.Context, month population.Period) error {
 						return err
 					}
 				}
-			}
-		}
-		stations, err1 := r.stations(at.day)
-		land, err2 := r.Map(at.day)
-		if err := cmp.Or(err1, err2); err != nil {
-			return err
-		}
-		for i, k := range stations {
-			if a.marks[k.Station] != before[k.Station] {
-				continue
-			}
-			if err := r.precountRounds(ctx, &stations[i], land); err != nil {
-				return err
 			}
 		}
 		if maps.Equal(before, a.marks) {
