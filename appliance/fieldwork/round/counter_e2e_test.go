@@ -155,7 +155,7 @@ func pick[T any](rnd *rand.Rand, list []T) T { return list[rnd.IntN(len(list))] 
 
 // recount counts a roll subject by subject, from all their entries.
 func recount(v *register.View, r *Roll) *Result {
-	valuesOf := func(s Subject) values { return r.Round.read(v, s.ID).countedValues(s, make(columns)) }
+	valuesOf := r.Round.CountedValues(v)
 	res, questions := new(Result), r.Form.Questions()
 	res.Conflicts, _ = r.Conflicts()
 	for _, a := range r.Areas {

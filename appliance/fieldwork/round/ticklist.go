@@ -13,12 +13,17 @@ import (
 
 // CountedValues returns a function that returns the values of [Round.AnswerOf], and "" for each tick list in which
 // the subject was asked and ticked nothing. A question's shares are of the subjects who have its key.
-func (r *Roll) CountedValues(v *register.View) func(Subject) map[string]string {
-	reader, filled := r.in(v), make(columns)
-	return func(s Subject) map[string]string { return reader.read(v.Whole(), s.ID).countedValues(s, filled) }
+func (r *Round) CountedValues(v *register.View) func(Subject) map[string]string {
+	filled := make(columns)
+	return func(s Subject) map[string]string { return r.read(v.Whole(), s.ID).countedValues(s, filled) }
 }
 
-// countedValues implements [Roll.CountedValues]. It modifies m.
+// CountedValues is like [Round.CountedValues], but faster if v is the view that the roll came from.
+func (r *Roll) CountedValues(v *register.View) func(Subject) map[string]string {
+	return r.in(v).CountedValues(v)
+}
+
+// countedValues implements [Round.CountedValues]. It modifies m.
 func (m *combined) countedValues(s Subject, filled columns) values {
 	if m.state != Answered {
 		return nil
