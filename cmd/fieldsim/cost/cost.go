@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// DefaultSettle is the value of Options.Settle that misses no background work.
+const DefaultSettle = 8 * time.Second
+
 // Options configures Measure.
 type Options struct {
 	Dir        string // an empty directory
@@ -17,6 +20,12 @@ type Options struct {
 	XLSX       bool          // also import the exported workbook
 	OnlyImport bool          // measure only the import page
 	OnlyRound  bool          // measure a round, which released binaries lack, instead of most other steps
+	OnlyBackup bool          // measure several daily backups instead of most other steps
 	OwnMemory  bool          // do not simulate a PC with 2 GB
 	Log        io.Writer     // receives each step's CPU time as it ends
+
+	Years        int      // if not 0, measure books with one and with this many years of history, not an imported one
+	OnlyLastYear bool     // with Years: leave out the book of one year
+	Work         string   // with Years: the directory that keeps the books; "" means Dir
+	Steps        []string // with Years: the steps to run
 }

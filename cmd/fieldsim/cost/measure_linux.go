@@ -2,6 +2,7 @@ package cost
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/csv"
@@ -9,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http/cookiejar"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +19,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
+	"tramxa/replication/replicationtest"
 )
 
 //go:embed sqlite.py
@@ -31,27 +34,50 @@ type setup struct {
 	wrapper []string   // the command that runs a binary with the settings for 2 GB
 }
 
-// Measure runs each program in turn and writes one table to w. The first program is the baseline.
-func Measure(ctx context.Context, o Options, programs []string, w io.Writer) (err error) {
+func newSetup(o Options) (_ *setup, err error) {
 	if o.Dir, err = filepath.Abs(o.Dir); err != nil {
-		return err
+		return nil, err
 	}
 	if o.Port == 0 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return err
+		if o.Port, err = freePort(); err != nil {
+			return nil, err
 		}
-		o.Port = l.Addr().(*net.TCPAddr).Port
-		l.Close()
 	}
+	o.Work, err = filepath.Abs(cmp.Or(o.Work, o.Dir))
 	now := time.Now()
-	s := &setup{Options: o, book: filepath.Join(o.Dir, "book.csv"), month: time.Date(now.Year(), now.Month()-1, 1, 0, 0, 0, 0, time.Local)}
+	return &setup{Options: o, book: filepath.Join(o.Dir, "book.csv"), month: time.Date(now.Year(), now.Month()-1, 1, 0, 0, 0, 0, time.Local)}, err
+}
+
+func freePort() (int, error) {
+	l, err := replicationtest.Listen()
+	if err != nil {
+		return 0, err
+	}
+	defer l.Close()
+	return l.Addr().(*net.TCPAddr).Port, nil
+}
+
+func (s *setup) newRun(ctx context.Context, program, label string) (r *run, err error) {
+	r = &run{setup: s, ctx: ctx, label: label, dir: filepath.Join(s.Dir, label)}
+	r.client.Jar, _ = cookiejar.New(nil) // never fails
+	if r.program, err = exec.LookPath(program); err == nil {
+		r.program, err = filepath.Abs(r.program)
+	}
+	return r, err
+}
+
+// Measure runs each program and writes one table to w. The first program is the baseline.
+func Measure(ctx context.Context, o Options, programs []string, w io.Writer) error {
+	s, err := newSetup(o)
+	if err != nil {
+		return err
+	}
+	if o.Years > 0 {
+		return s.measureYears(ctx, programs, w)
+	}
 	var runs []*run
 	for i, name := range programs {
-		r := &run{setup: s, ctx: ctx, dir: filepath.Join(o.Dir, fmt.Sprint(i+1))}
-		if r.program, err = exec.LookPath(name); err == nil {
-			r.program, err = filepath.Abs(r.program)
-		}
+		r, err := s.newRun(ctx, name, fmt.Sprint(i+1))
 		if err != nil {
 			return err
 		}

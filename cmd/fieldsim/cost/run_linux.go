@@ -23,6 +23,8 @@ type run struct {
 	*setup
 	ctx          context.Context
 	program, dir string
+	label        string // names the run in the output
+	sample       sample // of a kept book
 	client       http.Client
 	station      *exec.Cmd // nil while it is stopped
 	exited       usage     // of all processes that have exited
@@ -70,6 +72,11 @@ func (r *run) addExited(cmd *exec.Cmd) {
 
 // step calls op n times and records the result.
 func (r *run) step(name, kind string, n int, op func(i int)) {
+	r.stepAfter(name, kind, n, nil, op)
+}
+
+// stepAfter is like step, but calls prepare, if not nil, before each op. The result leaves out its usage.
+func (r *run) stepAfter(name, kind string, n int, prepare, op func(i int)) {
 	if r.station != nil { // reset VmHWM; if that fails, the peak includes earlier steps
 		if f, err := os.OpenFile(fmt.Sprintf("/proc/%d/clear_refs", r.station.Process.Pid), os.O_WRONLY, 0); err == nil {
 			_, _ = f.WriteString("5")
@@ -78,6 +85,12 @@ func (r *run) step(name, kind string, n int, op func(i int)) {
 	}
 	before := r.used()
 	for i := 0; i < n && r.err == nil; i++ {
+		if prepare != nil {
+			from := r.used()
+			prepare(i)
+			to := r.used()
+			before = usage{before.cpu + to.cpu - from.cpu, before.written + to.written - from.written}
+		}
 		if op(i); r.err != nil {
 			r.err = fmt.Errorf("%s: %w", name, r.err)
 		}
@@ -85,7 +98,7 @@ func (r *run) step(name, kind string, n int, op func(i int)) {
 	if after := r.used(); r.err == nil && n > 0 {
 		mean := usage{(after.cpu - before.cpu) / float64(n), (after.written - before.written) / float64(n)}
 		r.results = append(r.results, result{name, kind, n, mean, r.proc("status", "VmHWM") / 1024})
-		fmt.Fprintf(r.Log, "  %s: %.1f ms\n", name, mean.cpu)
+		fmt.Fprintf(r.Log, "  %s: %s: %.1f ms\n", r.label, name, mean.cpu)
 	}
 }
 
@@ -120,22 +133,31 @@ func (r *run) runnable() bool {
 	return false
 }
 
-// tramxa runs a command of the binary. Its standard input is the user's password.
-func (r *run) tramxa(args ...string) {
+// tramxa runs a command of the binary and returns its output. Its standard input is the user's password.
+func (r *run) tramxa(args ...string) []byte {
 	if r.err != nil {
-		return
+		return nil
 	}
+	var log bytes.Buffer
 	cmd := r.command(r.ctx, r.program, args...)
-	cmd.Dir, cmd.Stdin = r.dir, strings.NewReader(password+"\n")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		r.fail("tramxa %s: %w\n%s", strings.Join(args, " "), err, out[max(0, len(out)-400):])
+	cmd.Dir, cmd.Stdin, cmd.Stderr = r.dir, strings.NewReader(password+"\n"), &log
+	out, err := cmd.Output()
+	if err != nil {
+		r.fail("tramxa %s: %w\n%s%s", strings.Join(args, " "), err, out[max(0, len(out)-400):], &log)
 	}
 	r.addExited(cmd)
+	return out
 }
 
-// start starts the station in dir, without overdue nightly jobs, and waits for its login page.
-func (r *run) start(dir string) {
-	if r.err = cmp.Or(r.err, size.MarkNightlyDone(filepath.Join(r.dir, dir), time.Now().Add(-time.Minute))); r.err != nil {
+// start is like launch, without overdue nightly jobs. It marks the named jobs as failed.
+func (r *run) start(dir string, failed ...string) {
+	r.err = cmp.Or(r.err, size.MarkNightlyDone(filepath.Join(r.dir, dir), time.Now().Add(-time.Minute), failed...))
+	r.launch(dir)
+}
+
+// launch starts the station in dir, and waits for its login page.
+func (r *run) launch(dir string) {
+	if r.err != nil {
 		return
 	}
 	var log bytes.Buffer
@@ -195,14 +217,17 @@ func (r *run) send(method, path, contentType, content string) (page, error) {
 	return page{resp.Request.URL.Path, string(body), resp.StatusCode, resp.Header.Get("Refresh") != ""}, err
 }
 
-// open is like fetch, but returns only the body and fails the run unless the status is 200.
-func (r *run) open(path string, form url.Values) string {
+// open is like load, but returns only the body.
+func (r *run) open(path string, form url.Values) string { return r.load(path, form).body }
+
+// load is like fetch, but fails the run unless the status is 200.
+func (r *run) load(path string, form url.Values) page {
 	if r.err != nil {
-		return ""
+		return page{}
 	}
 	p, err := r.fetch(path, form)
 	if r.err = err; p.status != http.StatusOK {
 		r.fail("%s: got status %d, want 200", path, p.status)
 	}
-	return p.body
+	return p
 }

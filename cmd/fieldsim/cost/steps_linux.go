@@ -1,10 +1,8 @@
 package cost
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
-	"net/http/cookiejar"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -46,8 +44,7 @@ func (s *setup) aged(from, to int, keep func(row []string) bool) (rows [][]strin
 // measure runs all steps. A name that starts with "+" is background work that the previous step caused.
 func (r *run) measure() error {
 	r.err = os.MkdirAll(filepath.Join(r.dir, "daily"), 0o700)
-	r.client.Jar, _ = cookiejar.New(nil) // never fails
-	if !r.OnlyRound {
+	if !r.OnlyRound && !r.OnlyBackup {
 		r.importPage()
 	}
 	if r.OnlyImport {
@@ -81,9 +78,13 @@ func (r *run) measure() error {
 	rand.New(rand.NewPCG(1, 2)).Shuffle(len(adults), func(i, j int) { adults[i], adults[j] = adults[j], adults[i] })
 	var found [40]string
 	r.step("search by number", "page number", len(found), func(i int) { found[i] = r.open("/tim?q="+adults[i][colNumber], nil) })
-	r.step("household page", "page household", len(found), func(i int) { r.open("/ho/"+r.linkedID(found[i], "/ho/"), nil) })
+	r.step(householdPage, "page household", len(found), func(i int) { r.open("/ho/"+r.linkedID(found[i], "/ho/"), nil) })
 	if r.OnlyRound {
 		r.round(found[:5])
+		return r.err
+	}
+	if r.OnlyBackup {
+		r.backups(found[:3])
 		return r.err
 	}
 	get("report page, month", "page count", 10, "/thang?ky="+month)
@@ -117,23 +118,17 @@ func (r *run) measure() error {
 	r.settle(0.6)
 	r.stop(syscall.SIGKILL)
 
-	file := filepath.Join(r.dir, "xa", "tramxa.toml")
-	config, err := os.ReadFile(file)
-	r.err = cmp.Or(r.err, err, writeFile(file, fmt.Sprintf("%sbackup = [%q]\n", config, filepath.Join(r.dir, "daily"))))
+	r.addBackupFolder()
 	once("start after kill -9", "", func() { r.start("xa") })
 	r.login()
 	get("first report after that", "", 1, "/thang?ky="+month)
 	r.settle(4)
-	r.step("an idle second", "", int(r.Idle.Seconds()), func(int) { time.Sleep(time.Second) })
+	r.step(idleSecond, "", int(r.Idle.Seconds()), func(int) { time.Sleep(time.Second) })
 	command("backup by command", "backup", "backup", filepath.Join(r.dir, "backup"), "--dir", "xa")
-	daily := func() { r.open("/ky-thuat/sao-luu", url.Values{"go": {"1"}}); r.settle(3) }
-	once("first daily backup", "backup", daily)
+	once(firstBackup, "backup", r.dailyBackup)
 	r.save(forms[33], 33)
 	r.settle(4)
-	once("second daily backup", "backup", daily)
-	if files, _ := os.ReadDir(filepath.Join(r.dir, "daily")); len(files) == 0 {
-		r.fail("the daily backup wrote nothing")
-	}
+	once("second daily backup", "backup", r.dailyBackup)
 	once("stop", "", func() { r.stop(syscall.SIGTERM) })
 	command("restore", "backup", "restore", "backup", "--dir", "restored", "--key", "xa.key")
 	if r.XLSX {
@@ -144,9 +139,13 @@ func (r *run) measure() error {
 
 // create starts a new station with one user in dir.
 func (r *run) create(dir string) {
+	r.initStation(dir)
+	r.start(dir)
+}
+
+func (r *run) initStation(dir string) {
 	r.tramxa("station", "init", "--dir", dir, "--station", "1", "--unit", "23764", "--listen", fmt.Sprint("127.0.0.1:", r.Port))
 	r.tramxa("station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", dir)
-	r.start(dir)
 }
 
 func (r *run) login() {

@@ -31,7 +31,7 @@ func writeTable(out io.Writer, runs []*run, floor map[string]float64) error {
 	fmt.Fprintln(w)
 	line("CPU time", "target", func(i int, _ *run) string { return strconv.Itoa(i) })
 	target := func(name, limit string, value func(*run) float64) {
-		if (runs[0].OnlyImport || runs[0].OnlyRound) && !(value(runs[0]) > 0) {
+		if (runs[0].OnlyImport || runs[0].OnlyRound || runs[0].OnlyBackup) && !(value(runs[0]) > 0) {
 			return
 		}
 		line(name, limit, func(_ int, r *run) string { return number(value(r)) })
@@ -39,7 +39,7 @@ func writeTable(out io.Writer, runs []*run, floor map[string]float64) error {
 	relative := func(name, limit, step string) {
 		target(name+" ÷ that of 1", limit, func(r *run) float64 { return r.cpu(step) / runs[0].cpu(step) })
 	}
-	target("slowest page ÷ household page", "≤ 8", func(r *run) float64 { return r.slowestPage().cpu / r.cpu("household page") })
+	target("slowest page ÷ household page", "≤ 8", func(r *run) float64 { return r.slowestPage().cpu / r.cpu(householdPage) })
 	relative("start and first home page", "≤ 0.033", "start")
 	relative("slip row", "≤ 0.167", "slip row")
 	target("slip rows 38–40 ÷ rows 1–3", "≤ 1.5", func(r *run) float64 { return r.cpu("slip rows 38–40") / r.cpu("slip rows 1–3") })
@@ -51,12 +51,13 @@ func writeTable(out io.Writer, runs []*run, floor map[string]float64) error {
 	relative("undo until idle", "≤ 0.5", "undo")
 	target("export XLSX ÷ SQLite", "≤ 3", func(r *run) float64 { return r.cpu("export XLSX") / floor["export"] })
 	relative("second daily backup", "≤ 0.1", "second daily backup")
-	target("peak memory of all steps, MB", "≤ 220", func(r *run) (peak float64) {
-		for _, x := range r.results {
-			peak = max(peak, x.peak)
+	if runs[0].OnlyBackup {
+		for _, step := range []string{firstBackup, laterBackup} {
+			target(step+" ÷ SQLite", "", func(r *run) float64 { return r.cpu(step) / floor["backup"] })
+			relative(step, "", step)
 		}
-		return peak
-	})
+	}
+	target("peak memory of all steps, MB", "≤ 220", (*run).peak)
 	fmt.Fprintln(w)
 	for i, r := range runs {
 		if !r.OnlyImport {
@@ -74,6 +75,13 @@ func (r *run) cpu(step string) (ms float64) {
 		}
 	}
 	return ms
+}
+
+func (r *run) peak() (mb float64) {
+	for _, x := range r.results {
+		mb = max(mb, x.peak)
+	}
+	return mb
 }
 
 func (r *run) slowestPage() (slowest result) {

@@ -1,29 +1,17 @@
 package size
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/ctxtime"
-	"tramxa/appliance/lib/schedule"
-	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/replicationtest"
 )
-
-// MarkNightlyDone records in a stopped node's directory that its nightly jobs ran at the given time. Overdue jobs
-// would run five minutes after the start, during some other step.
-func MarkNightlyDone(dir string, at time.Time) error {
-	done := map[string]any{"began": at.UTC(), "done": true}
-	return crcjson.WriteFile(vfs.OS, filepath.Join(dir, schedule.FileName), map[string]any{"version": 1, "runs": map[string]any{"check": done, "backup": done, "machine": done}}, 0o600)
-}
 
 // reboot stops the first node, calls prepare with its directory, and measures the start and the first pages.
 func (c *cluster) reboot(ctx context.Context, step string, prepare func(dir string) error) error {
@@ -61,26 +49,21 @@ func (c *cluster) update(ctx context.Context) error {
 // nightly restarts the first node with overdue jobs, and waits for its check and snapshot.
 func (c *cluster) nightly(ctx context.Context) error {
 	began := time.Now()
-	if err := c.reboot(ctx, "restart", func(dir string) error { return MarkNightlyDone(dir, began.AddDate(0, 0, -2)) }); err != nil {
+	if err := c.reboot(ctx, "nightly", func(dir string) error { return MarkNightlyDone(dir, began.AddDate(0, 0, -2)) }); err != nil {
 		return err
 	}
-	return c.measure("nightly", func(*Row) error {
+	return c.measure("nightly", func(r *Row) error {
+		r.What = "check and snapshot"
 		return retry(ctx, func() error {
-			var state struct {
-				Version int
-				Runs    map[string]struct {
-					Began time.Time
-					Done  bool
-				}
-			}
-			b, err := os.ReadFile(filepath.Join(c.nodes[0].dir, schedule.FileName))
-			if err == nil {
-				err = json.NewDecoder(bytes.NewReader(b)).Decode(&state) // the checksum follows
-			}
-			if run := state.Runs["check"]; !run.Done || run.Began.Before(began) {
+			runs, err := ReadJobRuns(c.nodes[0].dir)
+			if run := runs["check"]; !run.Done || run.Began.Before(began) {
 				return cmp.Or(err, errors.New("the nightly check has not ended"))
 			}
-			return nil
+			snapshots, err := filepath.Glob(filepath.Join(c.nodes[0].dir, "data", "snapshots", "*"))
+			for _, dir := range snapshots {
+				r.Bytes = max(r.Bytes, diskBytes(dir))
+			}
+			return err
 		})
 	})
 }
@@ -99,7 +82,11 @@ func (c *cluster) backup(ctx context.Context) error {
 	}
 	defer os.RemoveAll(to)
 	_ = c.hub(ctx, "backup", "code", "--ca", c.caFile()) // fails if an earlier run has made the code
-	return c.measureEach("backup", action{"with its test restore", func() error { return c.hub(ctx, "backup", "--to", to) }})
+	return c.measure("backup", func(r *Row) error {
+		err := c.hub(ctx, "backup", "--to", to)
+		r.What, r.Bytes = "with its test restore", diskBytes(to)
+		return err
+	})
 }
 
 // join adds a temporary node to the hub, and measures that node until it has derived everything.

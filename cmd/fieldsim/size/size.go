@@ -34,6 +34,7 @@ type Row struct {
 	What    string  `json:"what,omitempty"` // the command or page that was requested
 	Seconds float64 `json:"seconds"`
 	Persons int     `json:"persons,omitempty"` // final population, as this step counts it
+	Bytes   int64   `json:"bytes,omitempty"`   // of the backup or snapshot
 
 	Records   int     `json:"records,omitempty"`        // acknowledged in this run
 	Elections *uint64 `json:"elections,omitempty"`      // leader elections during the load
@@ -56,11 +57,15 @@ type Row struct {
 
 var steps = map[string]func(*cluster, context.Context) error{
 	"load": func(c *cluster, ctx context.Context) error {
-		return c.measure("load", func(r *Row) error { return c.load(ctx, r) })
+		if err := c.measure("load", func(r *Row) error { return c.load(ctx, r) }); err != nil {
+			return err
+		}
+		return c.endRounds(ctx)
 	},
 	"rest": (*cluster).rest, "roll-up": (*cluster).rollUp, "ask": (*cluster).ask, "feed": (*cluster).feed,
 	"pages": (*cluster).crawl, "api": (*cluster).api, "record": (*cluster).record, "idle": (*cluster).idle,
 	"update": (*cluster).update, "nightly": (*cluster).nightly, "backup": (*cluster).backup, "join": (*cluster).join,
+	"migrate": (*cluster).migrate, "round": (*cluster).answerRound,
 	"restart": func(c *cluster, ctx context.Context) error {
 		if err := cmp.Or(c.hub(ctx, "movers"), c.waitIdle(ctx)); err != nil { // or the derived files would be missing
 			return err

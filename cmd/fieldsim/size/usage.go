@@ -44,8 +44,8 @@ func (u *Usage) sample(pid int) {
 	}
 }
 
-// megabytes returns a directory's disk usage. It ignores files that disappear meanwhile.
-func megabytes(dir string) int64 {
+// diskBytes returns a directory's disk usage. It ignores files that disappear meanwhile.
+func diskBytes(dir string) int64 {
 	var sum int64
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err == nil {
@@ -53,7 +53,7 @@ func megabytes(dir string) int64 {
 		}
 		return nil
 	})
-	return sum / 1e6
+	return sum
 }
 
 func (c *cluster) measure(name string, step func(*Row) error) error {
@@ -104,7 +104,7 @@ func (c *cluster) watch(name string, step func(*Row) error) (Row, error) {
 		}
 	}
 	for i, n := range c.nodes {
-		used[i].CPU, used[i].Disk = round(n.CPU()-used[i].CPU), megabytes(n.dir)
+		used[i].CPU, used[i].Disk = round(n.CPU()-used[i].CPU), diskBytes(n.dir)/1e6
 	}
 	r.Nodes = used
 	return r, nil
