@@ -42,12 +42,11 @@ type bookID struct {
 
 // bookRounds is the part of a roundCache for one register.
 type bookRounds struct {
-	counting   sync.Mutex   // held while counting; pages read the other fields without it
-	rolls      *round.Rolls // guarded by roundCache.mu
-	duplicates register.DuplicateCache
-	listed     atomic.Pointer[roundList]
-	counts     sync.Map // *storedCount by the round's id
-	requested  sync.Map // the ids of the rounds that a page has left to the background
+	counting  sync.Mutex   // held while counting; pages read the other fields without it
+	rolls     *round.Rolls // guarded by roundCache.mu
+	listed    atomic.Pointer[roundList]
+	counts    sync.Map // *storedCount by the round's id
+	requested sync.Map // the ids of the rounds that a page has left to the background
 }
 
 // A roundList holds the province's rounds in a register, without their results.
@@ -200,7 +199,6 @@ func (r *hubReader) updateCount(ctx context.Context, b *bookRounds, row fsm.Stat
 		return last, nil
 	}
 	book, rolls := r.v.Register(row.Station), roundCacheOf(r.h).rollsOf(b)
-	book.UseDuplicateCache(&b.duplicates)
 	rolls.Files = files
 	defer func() { rolls.Files = nil }() // files is valid only as long as the view
 	roll, err := read(rolls, ctx, book, id, r.today())
