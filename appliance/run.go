@@ -5,9 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"tramxa/appliance/journal"
-	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/store"
 )
 
 const watchEvery = time.Minute
@@ -39,29 +37,38 @@ func (s *Station) watchDisk(was bool) (full bool) {
 	return st.Full
 }
 
-// OnNight makes RunNightly call check after the view has been verified. It must be called before the first run.
+// OnNight makes VerifyDerived call check after the view has been verified. It must be called before the first run.
 func (s *Station) OnNight(check func(context.Context) error) { s.nightly = check }
 
-// NightlyJob returns the job that calls RunNightly.
-func (s *Station) NightlyJob() schedule.Job {
-	return schedule.Job{Name: "check", Title: i18n.Text{Vi: "Kiểm tra sổ hằng đêm", En: "Nightly check of the book"}, At: 2 * time.Hour, Run: s.RunNightly}
-}
-
-// RunNightly verifies that the journal, checkpoints and view are intact and consistent, and
-// then writes a checkpoint, which also replaces a damaged one.
-func (s *Station) RunNightly(ctx context.Context) error {
-	begin := time.Now()
-	r, err := s.store.Verify(ctx, nil)
+// VerifyFiles verifies what a backup copies: the journal, the newest checkpoint and the inventory's items.
+// It replaces a damaged checkpoint.
+func (s *Station) VerifyFiles(ctx context.Context) error {
+	r, err := s.store.VerifyFiles(ctx)
 	if len(r.Bad) > 0 {
 		err = errors.Join(err, s.store.RepairCheckpoints(ctx))
 	}
-	if err := errors.Join(err, s.store.Checkpoint(ctx)); err != nil {
+	return err
+}
+
+// VerifyDerived verifies the checkpoints, the view's checksum and what is computed from the view. It also writes a checkpoint.
+func (s *Station) VerifyDerived(ctx context.Context) error {
+	if _, _, err := s.store.State(ctx); err != nil {
 		return err
 	}
-	s.log.Info("appliance: journal, checkpoints and view are intact", "sequence", uint64(r.Seq), "rows", r.Rows,
-		"records", r.Lanes[journal.LaneRegister].Records, "took", time.Since(begin).Round(time.Millisecond))
-	if s.nightly != nil {
-		return s.nightly(ctx)
+	if err := errors.Join(s.store.RepairCheckpoints(ctx), s.store.Checkpoint(ctx)); err != nil || s.nightly == nil {
+		return err
 	}
+	return s.nightly(ctx)
+}
+
+// Refold rebuilds the register from the whole journal, and replaces the view if it differs. It calls
+// yield between steps of the work.
+func (s *Station) Refold(ctx context.Context, yield func()) error {
+	begin := time.Now()
+	r, err := s.store.VerifyFold(ctx, func(store.Progress) { yield() })
+	if err := errors.Join(err, s.store.Checkpoint(ctx)); err != nil { // replacing the view removes the checkpoints
+		return err
+	}
+	s.log.Info("appliance: the view matches the journal", "sequence", uint64(r.Seq), "rows", r.Rows, "took", time.Since(begin).Round(time.Millisecond))
 	return nil
 }

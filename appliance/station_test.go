@@ -161,7 +161,7 @@ func TestNightlyVerification(t *testing.T) {
 	o := options(t, at(begun))
 	s := open(t, o)
 	firstUser(t, s, 0)
-	if err := s.RunNightly(context.Background()); err != nil {
+	if err := s.VerifyDerived(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if st := s.Status(); st.Checkpoint != 1 {
@@ -180,10 +180,10 @@ func TestNightlyVerification(t *testing.T) {
 	if err := os.WriteFile(names[0], b, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.RunNightly(context.Background()); !errors.Is(err, store.ErrBadCheckpoint) {
+	if err := s.VerifyFiles(context.Background()); !errors.Is(err, store.ErrBadCheckpoint) {
 		t.Errorf("the night says %v", err)
 	}
-	if err := s.RunNightly(context.Background()); err != nil {
+	if err := s.VerifyFiles(context.Background()); err != nil {
 		t.Errorf("the night after: %v", err)
 	}
 }
@@ -209,7 +209,7 @@ func TestLogContainsNoNames(t *testing.T) {
 	o.Log = textLog(&log)
 	s := open(t, o)
 	firstUser(t, s, 0)
-	if err := s.RunNightly(context.Background()); err != nil {
+	if err := s.Refold(context.Background(), func() {}); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Close(); err != nil {

@@ -182,6 +182,19 @@ func (a *Auth) Session(token string) (Session, error) {
 	return *s, nil
 }
 
+// ActiveWithin reports whether a user who is logged in has made a request in the last d.
+func (a *Auth) ActiveWithin(d time.Duration) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := a.now()
+	for _, s := range a.sessions {
+		if now.Sub(s.seen).Abs() < d {
+			return true
+		}
+	}
+	return false
+}
+
 // SessionValid reports whether token's session is still valid. It does not reset the idle timeout, so
 // that a page's background requests do not keep a session open.
 func (a *Auth) SessionValid(token string) bool {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"tramxa/appliance/lib/verifycache"
 )
 
 // A survey scans a journal's segments in order, checks that each starts where the previous one ended,
@@ -80,12 +82,39 @@ func (s *survey) segment(ctx context.Context, name string, newest bool) error {
 	if s.buf, err = s.o.readRange(name, 0, -1, s.buf); err != nil {
 		return s.unreadable(name, err)
 	}
-	in, err := inspect(ctx, s.buf, h, fc, s.o.Secret)
+	in, err := s.inspect(ctx, h, fc)
 	if err != nil {
 		return err
 	}
 	s.addInspection(in)
 	return nil
+}
+
+// intactSegments saves Verify from decrypting and hashing the same bytes for each check and each backup.
+var intactSegments verifycache.Cache[inspection]
+
+// inspect inspects the segment in s.buf. The result of a full survey has no marks, which only Open needs.
+func (s *survey) inspect(ctx context.Context, h header, fc *frameCipher) (*inspection, error) {
+	if !s.full {
+		return inspect(ctx, s.buf, h, fc, s.o.Secret)
+	}
+	type inputs struct {
+		header header
+		key    Key
+		secret Secret
+	}
+	id := verifycache.KeyOf(s.buf, inputs{h, s.o.Key, s.o.Secret})
+	if in, ok := intactSegments.Get(id); ok {
+		return &in, nil
+	}
+	in, err := inspect(ctx, s.buf, h, fc, s.o.Secret)
+	if err != nil {
+		return nil, err
+	}
+	if in.marks = nil; len(in.damage) == 0 {
+		intactSegments.Put(id, *in)
+	}
+	return in, nil
 }
 
 // link records damage unless the segment with header h starts where the previous segment ended.

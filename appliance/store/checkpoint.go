@@ -216,6 +216,8 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 	if err != nil {
 		return nil, err
 	}
+	v.upkeep.BeginWrite()
+	defer v.upkeep.EndWrite()
 	l := newLoader(v, seq, func(rows int64) { s.o.Progress(Progress{Stage: StageCheckpoint, Done: rows}) })
 	_, rows, err := readCheckpoint(ctx, f, s.keys.Data, func(info CheckpointInfo) error { return s.checkCheckpointInfo(info, seq) }, l.row)
 	if err == nil {

@@ -83,6 +83,8 @@ func (s *Store) Compact() {
 	s.viewMu.RLock()
 	defer s.viewMu.RUnlock()
 	if s.view != nil {
+		s.view.upkeep.BeginWrite()
+		defer s.view.upkeep.EndWrite()
 		_ = kv.Badger(s.view.db).Flatten(1)
 	}
 }

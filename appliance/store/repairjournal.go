@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -197,7 +198,7 @@ func (h *repairer) repair(ctx context.Context) error {
 		return errors.Join(err, removeFolder(h.o.FS, temp))
 	}
 	written := h.options(temp)
-	written.FS = uncachedFS{written.FS}
+	written.FS = pagecache.UncachedFS{FS: written.FS}
 	r, err := journal.Verify(ctx, written, nil)
 	if err == nil && (r.Head != head || r.Hash != hash) {
 		err = fmt.Errorf("%w: the rebuilt journal fails verification", journal.ErrDamaged)

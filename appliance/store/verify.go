@@ -5,10 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"math"
 	"os"
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/pagecache"
+	"tramxa/appliance/lib/verifycache"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 )
@@ -36,6 +40,21 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 	if progress == nil {
 		progress = func(Progress) {}
 	}
+	return s.verify(ctx, progress, true)
+}
+
+// VerifyFiles is like Verify, but leaves out the view and all checkpoints but the newest.
+func (s *Store) VerifyFiles(ctx context.Context) (Verification, error) {
+	return s.verify(ctx, func(Progress) {}, false)
+}
+
+// VerifyFold is the part of Verify that compares the view with the journal.
+func (s *Store) VerifyFold(ctx context.Context, progress func(Progress)) (r Verification, err error) {
+	err = s.compareFold(ctx, &r, progress)
+	return r, err
+}
+
+func (s *Store) verify(ctx context.Context, progress func(Progress), all bool) (Verification, error) {
 	var r Verification
 	var first error
 	note := func(err error) error {
@@ -47,7 +66,7 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 	if err := note(s.verifyLanes(ctx, &r, progress)); err != nil {
 		return r, err
 	}
-	if err := s.verifyCheckpoints(ctx, &r, note); err != nil {
+	if err := s.verifyCheckpoints(ctx, &r, all, note); err != nil {
 		return r, err
 	}
 	var err error
@@ -56,8 +75,8 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 			return r, err
 		}
 	}
-	if err := s.compareFold(ctx, &r, progress); err != nil {
-		if err := note(err); err != nil {
+	if all {
+		if err := note(s.compareFold(ctx, &r, progress)); err != nil {
 			return r, err
 		}
 	}
@@ -101,7 +120,7 @@ func (s *Store) verifyLanes(ctx context.Context, r *Verification, progress func(
 // RepairCheckpoints verifies the checkpoints, and replaces damaged ones with a new one.
 func (s *Store) RepairCheckpoints(ctx context.Context) error {
 	var r Verification
-	err := s.verifyCheckpoints(ctx, &r, func(cause error) error {
+	err := s.verifyCheckpoints(ctx, &r, true, func(cause error) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -114,16 +133,19 @@ func (s *Store) RepairCheckpoints(ctx context.Context) error {
 	return s.Checkpoint(ctx)
 }
 
-func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, note func(error) error) error {
+func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, all bool, note func(error) error) error {
 	s.checkpointing.Lock() // prevents pruning
 	defer s.checkpointing.Unlock()
 	seqs, err := checkpoints(s.fs, s.dir)
 	if err != nil {
 		return err
 	}
+	if !all {
+		seqs = seqs[:min(1, len(seqs))]
+	}
 	for _, seq := range seqs {
 		r.Checkpoints = append(r.Checkpoints, seq)
-		if err := verifyCheckpoint(ctx, uncachedFS{s.fs}, ckptPath(s.dir, seq), s.keys.Data); err != nil {
+		if err := verifyCheckpoint(ctx, pagecache.UncachedFS{FS: s.fs}, ckptPath(s.dir, seq), s.keys.Data); err != nil {
 			r.Bad = append(r.Bad, seq)
 			s.forgetCheckpoint()
 			if err := note(fmt.Errorf("checkpoint %d: %w", seq, err)); err != nil {
@@ -153,7 +175,7 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 
 // verifyLane is like VerifyLane. The journal must reach record head, even if its witnesses are lost.
 func verifyLane(ctx context.Context, o Options, keys Keys, lane journal.Lane, head journal.Seq, progress func(Progress)) (journal.VerifyReport, error) {
-	jo := journal.Options{FS: uncachedFS{o.FS}, Dir: laneDir(o.Dir, keys.Epoch, lane), Lane: lane, Key: keys.Data, Secret: keys.Secret, Log: o.Log}
+	jo := journal.Options{FS: pagecache.UncachedFS{FS: o.FS}, Dir: laneDir(o.Dir, keys.Epoch, lane), Lane: lane, Key: keys.Data, Secret: keys.Secret, Log: o.Log}
 	g, err := journal.ReadGenesis(o.FS, jo.Dir)
 	if err != nil {
 		return journal.VerifyReport{}, err
@@ -263,6 +285,9 @@ func (s *Store) foldInto(ctx context.Context, dir string, seq journal.Seq, progr
 	return state.Hash, err
 }
 
+// intactCheckpoints saves decoding a checkpoint again for each backup of it.
+var intactCheckpoints verifycache.Cache[struct{}]
+
 // verifyCheckpoint decrypts and verifies a checkpoint file without loading its rows.
 func verifyCheckpoint(ctx context.Context, fsys vfs.FS, name string, key journal.Key) error {
 	f, err := fsys.OpenFile(name, os.O_RDONLY, 0)
@@ -270,6 +295,14 @@ func verifyCheckpoint(ctx context.Context, fsys vfs.FS, name string, key journal
 		return err
 	}
 	defer f.Close()
+	id, err := verifycache.ReadKey(contextReader{ctx, io.NewSectionReader(f, 0, math.MaxInt64)}, key)
+	if _, ok := intactCheckpoints.Get(id); ok && err == nil {
+		return nil
+	}
+	complete := err == nil
 	_, _, err = readCheckpoint(ctx, f, key, func(CheckpointInfo) error { return nil }, func(_, _ []byte) error { return nil })
+	if err == nil && complete {
+		intactCheckpoints.Put(id, struct{}{})
+	}
 	return err
 }

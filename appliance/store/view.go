@@ -15,7 +15,6 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/kv"
-	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/badgerext"
@@ -30,7 +29,7 @@ type view struct {
 	applied       atomic.Uint64        // sequence of the last committed record
 	sum           rowsum.Sum           // checksum of the committed rows; used by the writer
 	lookups       register.LookupCache // used by the writer during an import
-	stopReleasing func()               // ends the calls of ReleaseTables
+	upkeep        *badgerext.Upkeep    // must be told of reads and writes
 	badBlocksSeen atomic.Uint64        // value of badblocks.Count when the rows were last known to be intact
 
 	// The readers share these caches. A rebuilt view starts with empty ones.
@@ -91,7 +90,7 @@ func openDB(o badger.Options) (v *view, err error) {
 	if v.db, err = badger.OpenManaged(o); err != nil {
 		return nil, fmt.Errorf("open the view: %w", err)
 	}
-	v.stopReleasing = pagecache.Watch(func() { badgerext.ReleaseTables(v.db) })
+	v.upkeep = badgerext.StartUpkeep(v.db)
 	return v, nil
 }
 
@@ -108,7 +107,7 @@ func (v *view) close() error {
 				done <- fmt.Errorf("close the view: %v", p)
 			}
 		}()
-		v.stopReleasing() // Close unmaps the tables, and their addresses may be reused
+		v.upkeep.Stop()
 		done <- v.db.Close()
 	}()
 	limit := time.NewTimer(closeTimeout)
@@ -130,9 +129,11 @@ func (v *view) read() (txn kv.Txn, seq journal.Seq, done func()) {
 	seq = v.seq()
 	at := stamp(seq)
 	v.readers[at]++
+	v.upkeep.BeginRead()
 	txn = kv.Begin(v.db, at, false)
 	return txn, seq, func() {
 		txn.Discard()
+		v.upkeep.EndRead()
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		if v.readers[at]--; v.readers[at] == 0 {

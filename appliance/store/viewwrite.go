@@ -24,6 +24,8 @@ const maxUnlogged = 64 << 10
 // a cipher for each row, and is of no use: a view that was not closed cleanly is discarded. The rows need
 // no transaction, because readers see no row before commit. This saves a quarter of an import's CPU time.
 func (v *view) write(rows []rowChange, at uint64) error {
+	v.upkeep.BeginWrite()
+	defer v.upkeep.EndWrite()
 	defer badgerext.FreeIdleBuffers(v.db)
 	full := kv.Badger(v.db).Opts().MemTableSize
 	var mem *skl.Skiplist

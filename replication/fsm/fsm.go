@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/kv"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
@@ -42,7 +43,9 @@ type Options struct {
 	CheckSpace func() error
 	// OnRegister, if not nil, is called with each register that a reader's View returns.
 	OnRegister func(*View, *register.View)
-	Log        *slog.Logger // nil: discarded
+	// Progress, if not nil, advances while the whole state is read or restored.
+	Progress *stall.Meter
+	Log      *slog.Logger // nil: discarded
 
 	lean bool  // no transaction will be written
 	part int64 // register rows after which a transaction counts as full; 0: half of badger's limit
@@ -150,7 +153,7 @@ func (f *FSM) load(name string) error {
 	if err != nil {
 		return err
 	}
-	applied, tip, err := loadPosition(db)
+	applied, tip, err := loadPosition(db, f.o.Progress)
 	if err != nil {
 		db.close()
 		return err
@@ -234,7 +237,7 @@ func (f *FSM) pin() (*pinned, error) {
 	if f.closed || !f.db.pin(f.applied.at) {
 		return nil, fmt.Errorf("%w: closed", ErrStopped)
 	}
-	return &pinned{View{kv.Begin(f.db.DB, f.applied.at, false), f.applied, f.batchCache, f.o.OnRegister}, f, f.db}, nil
+	return &pinned{View{kv.Begin(f.db.DB, f.applied.at, false), f.applied, f.batchCache, f.o.OnRegister, f.o.Progress}, f, f.db}, nil
 }
 
 func (p *pinned) release() {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
@@ -34,7 +35,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	if err != nil {
 		return err
 	}
-	applied, tip, err := loadPosition(db)
+	applied, tip, err := loadPosition(db, f.o.Progress)
 	if err == nil {
 		err = setCurrent(f.o.Dir, name)
 	}
@@ -68,7 +69,7 @@ func TrialRestore(o Options, from io.Reader, fn func(*View) error) error {
 		return err
 	}
 	defer db.close()
-	applied, _, err := loadPosition(db)
+	applied, _, err := loadPosition(db, o.Progress)
 	if err != nil {
 		return err
 	}
@@ -84,7 +85,7 @@ func build(dir string, o Options, from io.Reader) error {
 	if err != nil {
 		return err
 	}
-	err = fillDatabase(kv.Badger(db.DB), from)
+	err = fillDatabase(kv.Badger(db.DB), stall.Reader(from, o.Progress.Step))
 	if cerr := db.Close(); err == nil {
 		err = cerr
 	}

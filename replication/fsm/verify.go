@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/lib/stall"
 )
 
 // Badger treats an unreadable block as the end of its table. Rows then go missing without an
@@ -36,6 +37,7 @@ func (v *View) count(fn func(key, value []byte) error) (got rowsum.Sum, err erro
 	for _, space := range []byte{spaceRegister, spaceState} {
 		err = v.each([]byte{space}, true, func(key, value []byte) error {
 			got.Add(key, value)
+			v.progress.Step()
 			return fn(key, value)
 		})
 		if err != nil {
@@ -66,14 +68,14 @@ func compareSums(got, want rowsum.Sum) error {
 
 // loadPosition reads a database's last applied command and last transaction, and verifies that no
 // transaction or row is missing.
-func loadPosition(db *database) (a AppliedPosition, t tip, err error) {
+func loadPosition(db *database, progress *stall.Meter) (a AppliedPosition, t tip, err error) {
 	defer recoverDamage(&err)
 	txn := kv.Begin(db.DB, math.MaxUint64, false)
 	defer txn.Discard()
 	if t.ledger, err = readTxnHistory(txn); err != nil {
 		return a, t, err
 	}
-	v := &View{txn: txn}
+	v := &View{txn: txn, progress: progress}
 	a, _, err = row(v, nodeKey(nodeApplied), decodeApplied)
 	if err == nil && t.ledger.at < a.at {
 		err = fmt.Errorf("%w: the last applied command does not match the transaction history", ErrDamaged)
@@ -86,15 +88,15 @@ func loadPosition(db *database) (a AppliedPosition, t tip, err error) {
 	}
 	a.rows = t.rows
 	if t.ledger.at != a.at { // a command is partly applied, and readers must not see it yet
-		a.rows, err = countAt(db, a.at)
+		a.rows, err = countAt(db, a.at, progress)
 	}
 	return a, t, err
 }
 
-func countAt(db *database, at uint64) (rowsum.Sum, error) {
+func countAt(db *database, at uint64, progress *stall.Meter) (rowsum.Sum, error) {
 	txn := kv.Begin(db.DB, at, false)
 	defer txn.Discard()
-	return (&View{txn: txn}).count(skipRow)
+	return (&View{txn: txn, progress: progress}).count(skipRow)
 }
 
 // verifyRows compares the checksum of all rows with the one stored by the newest transaction. Older

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/kv"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/register"
 	"tramxa/replication/batch"
 )
@@ -22,6 +23,7 @@ type View struct {
 	at         AppliedPosition
 	batchCache *batchCache
 	onRegister func(*View, *register.View) // see Options.OnRegister
+	progress   *stall.Meter                // see Options.Progress
 }
 
 // Applied returns the position of the last raft command that the view reflects.

@@ -48,7 +48,7 @@ func (h *Hub) AddUnits(ctx context.Context, rows []fsm.UnitRow) error {
 // Snapshot takes a raft snapshot of this node's state, which lets raft compact its log. It
 // returns nil if nothing has changed since the last one.
 func (h *Hub) Snapshot(ctx context.Context) error {
-	err := h.await(ctx, h.raft.Snapshot())
+	err := h.untilStalled(ctx, func(ctx context.Context) error { return h.await(ctx, h.raft.Snapshot()) })
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return nil
 	}
@@ -60,7 +60,15 @@ func (h *Hub) Snapshot(ctx context.Context) error {
 // called on the leader, and returns the command's raft index and the hash.
 //
 // A diverged leader transfers leadership instead, because its hash would mark the healthy nodes.
-func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
+func (h *Hub) CompareStates(ctx context.Context) (index uint64, hash journal.Hash, err error) {
+	err = h.untilStalled(ctx, func(ctx context.Context) (err error) {
+		index, hash, err = h.compareStates(ctx)
+		return err
+	})
+	return index, hash, err
+}
+
+func (h *Hub) compareStates(ctx context.Context) (uint64, journal.Hash, error) {
 	if err := h.Diverged(); err != nil {
 		return 0, journal.Hash{}, errors.Join(err, h.transferToNext(ctx))
 	}

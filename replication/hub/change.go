@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/stall"
 )
 
 // ErrMajority means that a membership change would leave the hub without a majority of running nodes.
@@ -232,12 +233,22 @@ func (h *Hub) addNonvoter(ctx context.Context, p Peer) error {
 	} else if s.Suffrage == raft.Voter {
 		return nil
 	}
+	var progress stall.Meter
+	return stall.Do(ctx, StallTimeout, progress.Probe, func(ctx context.Context) error { return h.awaitCatchUp(ctx, p, &progress) })
+}
+
+// awaitCatchUp waits until p has applied all that this node has applied so far.
+func (h *Hub) awaitCatchUp(ctx context.Context, p Peer, progress *stall.Meter) error {
+	var last uint64
 	goal := h.fsm.Applied().Index
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
 	for {
 		if n, err := h.queryNode(ctx, p); err == nil && n.Applied >= goal {
 			return nil
+		} else if err == nil && (n.Applied+n.Progress != last || n.Progress == 0) { // an older version cannot tell
+			last = n.Applied + n.Progress
+			progress.Step()
 		}
 		select {
 		case <-ctx.Done():

@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"github.com/hashicorp/raft"
+
+	"tramxa/appliance/lib/stall"
 )
 
 // Raft 1.8 assumes that a follower's log reaches back to its snapshot, and that the log ends
@@ -19,6 +21,9 @@ func (h *Hub) deliver(call raft.RPC) {
 	defer h.delivering.Unlock()
 	if req, ok := call.Command.(*raft.AppendEntriesRequest); ok {
 		skipSnapshotted(req, h.lastSnapshot())
+	}
+	if call.Reader != nil {
+		call.Reader = stall.Reader(call.Reader, h.o.Progress.Step)
 	}
 	response := make(chan raft.RPCResponse, 1)
 	select {

@@ -3,11 +3,12 @@ package hub
 import (
 	"context"
 	"path/filepath"
-	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/stall"
 	"tramxa/replication/derived"
+	"tramxa/replication/fsm"
 )
 
 // Derived returns the directory for results that this node computes from its registers.
@@ -17,8 +18,24 @@ func (h *Hub) Derived() derived.Dir {
 
 // VerifyFacts compares the facts of every register with a fresh derivation. It repairs those that differ
 // and returns their stations, which Status also reports. A node calls it every night.
-func (h *Hub) VerifyFacts(ctx context.Context) ([]journal.Station, error) {
-	return h.facts.Verify(ctx, h.fsm)
+func (h *Hub) VerifyFacts(ctx context.Context) (differing []journal.Station, err error) {
+	state := &meteredState{FSM: h.fsm}
+	err = stall.Do(ctx, StallTimeout, state.views.Probe, func(ctx context.Context) (err error) {
+		differing, err = h.facts.Verify(ctx, state)
+		return err
+	})
+	return differing, err
+}
+
+// A meteredState counts its views, which shows the progress of work that takes one for each register.
+type meteredState struct {
+	*fsm.FSM
+	views stall.Meter
+}
+
+func (s *meteredState) View(fn func(*fsm.View) error) error {
+	s.views.Step()
+	return s.FSM.View(fn)
 }
 
 // Rebuilding reports whether figures would take long because this node is deriving its facts again, as after an
@@ -44,8 +61,6 @@ func (h *Hub) maintainFacts(ctx context.Context) {
 
 // verifyFactsNightly calls VerifyFacts and logs the differences.
 func (h *Hub) verifyFactsNightly(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 4*time.Hour)
-	defer cancel()
 	differing, err := h.VerifyFacts(ctx)
 	if len(differing) > 0 {
 		h.o.Log.Error("facts differed from their registers and were rebuilt", "stations", differing)

@@ -177,10 +177,7 @@ func (h *Hub) open() error {
 	}
 	conf.NoSnapshotRestoreOnStart = !restore
 	conf.NotifyCh = h.leads
-	h.trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: h.stream, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: max(30*time.Second, h.o.Timeouts.Heartbeat), Logger: conf.Logger.Named("net"),
-		ServerAddressProvider: nil, MsgpackUseNewTimeFormat: true,
-	})
+	h.trans = raft.NewNetworkTransportWithConfig(new(h.transportConfig(conf)))
 	h.calls = make(chan raft.RPC)
 	if h.raft, err = h.newRaft(conf); err != nil {
 		return err
@@ -212,7 +209,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 		return err
 	}
 	h.fsm, err = fsm.Open(fsm.Options{Dir: filepath.Join(o.Dir, "state"), BlockCache: o.BlockCache, IndexCache: o.IndexCache,
-		ValueLogFile: o.ValueLogFile, LogType: h.logType, CheckSpace: h.mayApply, OnRegister: h.facts.Attach, Log: o.Log})
+		ValueLogFile: o.ValueLogFile, LogType: h.logType, CheckSpace: h.mayApply, OnRegister: h.facts.Attach, Progress: o.Progress, Log: o.Log})
 	if err != nil {
 		return err
 	}

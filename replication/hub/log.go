@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 
 	"tramxa/replication/fsm"
+	"tramxa/replication/snapsend"
 )
 
 // walStore is a *wal.WAL. Naming that type in a field would compile its generic map in every
@@ -114,7 +115,8 @@ func (h *Hub) newRaft(conf *raft.Config) (r *raft.Raft, err error) {
 			err = fmt.Errorf("%w: a raft log entry is damaged: %v", ErrLogLost, p)
 		}
 	}()
-	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, throttledTransport{h.trans, h.calls})
+	snapshots := snapsend.Sender{Config: h.transportConfig(conf), MaxTimeout: StallTimeout, Progress: h.progressOf}
+	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, throttledTransport{h.trans, h.calls, snapshots})
 }
 
 // openLog opens or creates the store in dir. It blocks if another process has the store open,

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
@@ -101,6 +102,9 @@ type Options struct {
 	Keeper *hubclock.Clock  // nil: Now is always trusted
 	Log    *slog.Logger     // nil: discarded
 
+	// Progress advances while the node reads, receives or restores its whole state, also during Open. It may be nil.
+	Progress *stall.Meter
+
 	brake func() // lets tests slow down the state machine
 }
 
@@ -142,6 +146,7 @@ func (o Options) withDefaults() (Options, error) {
 	o.WatchDisk = or(o.WatchDisk, 2*time.Second)
 	o.ContactEvery = or(o.ContactEvery, 5*time.Minute)
 	o.MaxInFlight = or(o.MaxInFlight, 32)
+	o.Progress = or(o.Progress, new(stall.Meter))
 	o.ProposeTimeout = or(o.ProposeTimeout, 5*time.Second)
 	o.PartsReserve = or(o.PartsReserve, 1<<30)
 	o.PartsSyncEvery = or(o.PartsSyncEvery, 15*time.Second)

@@ -59,6 +59,8 @@ type nodeInfo struct {
 	Members []Peer   `json:"members"`          // with the addresses for stations
 	Voters  []string `json:"voters"`           // IDs, from raft's configuration
 
+	Progress uint64 `json:"progress,omitempty"` // Options.Progress plus 1; older versions omit it
+
 	Clock hubclock.Sample `json:"clock,omitzero"`
 	About json.RawMessage `json:"about,omitempty"` // see SetMachineInfo
 }
@@ -118,6 +120,7 @@ func (h *Hub) nodeInfoFor(id string) nodeInfo {
 	joined := h.stream.admits.Load() // before the lineage, which join sets first
 	n := nodeInfo{ID: h.o.Node.ID, Joined: joined, Heard: h.seen.knows(id), Begun: h.hasHistory(), Waits: h.WaitReason(), Applied: h.fsm.Applied().Index, Level: h.AllowedLevel(),
 		Newest: register.MaxLevel(), Trial: h.onTrial(), Lineage: h.stream.getLineage(), Members: h.members.all(), Voters: []string{}, Clock: h.clockSample()}
+	n.Progress = h.o.Progress.Steps() + 1
 	if about := h.members.about.Load(); about != nil {
 		n.About = *about
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tramxa/appliance/lib/stall"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub/hubapp"
 )
@@ -27,16 +28,8 @@ type snapshotMeta struct {
 	ConfiguredAt  uint64 `json:"configured_at"`
 }
 
-// snapshotTimeout is how long the other node may take to create a snapshot.
-const snapshotTimeout = 20 * time.Minute
-
 func (h *Hub) sendSnapshot(c net.Conn) error {
-	if err := c.SetDeadline(time.Now().Add(snapshotTimeout)); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), snapshotTimeout)
-	defer cancel()
-	if err := h.Snapshot(ctx); err != nil { // fails if this node is damaged too
+	if err := h.Snapshot(context.Background()); err != nil { // fails if this node is damaged too
 		return err
 	}
 	list, err := h.snaps.List()
@@ -49,7 +42,7 @@ func (h *Hub) sendSnapshot(c net.Conn) error {
 	}
 	defer r.Close()
 	l := snapshotMeta{meta.Index, meta.Term, meta.Size, raft.EncodeConfiguration(meta.Configuration), meta.ConfigurationIndex}
-	if err := writeFrame(c, l); err != nil {
+	if err := writeFrame(hubapp.DeadlineWriter{Conn: c}, l); err != nil {
 		return err
 	}
 	_, err = io.Copy(hubapp.DeadlineWriter{Conn: c}, r)
@@ -80,17 +73,34 @@ func (h *Hub) fetchSnapshotFrom(p Peer) (uint64, error) {
 		return 0, err
 	}
 	defer c.Close()
-	if err := c.SetDeadline(time.Now().Add(snapshotTimeout)); err != nil {
-		return 0, err
-	}
-	var l snapshotMeta
-	if err := readFrame(c, &l); err != nil {
+	l, err := h.awaitSnapshot(c, p)
+	if err != nil {
 		return 0, err
 	}
 	if l.Index == 0 || l.Term == 0 || l.Size <= 0 {
 		return 0, errors.New("the snapshot is from a hub that never ran")
 	}
-	return l.Index, h.storeSnapshot(l, io.LimitReader(deadlineReader{c}, l.Size))
+	return l.Index, h.storeSnapshot(l, stall.Reader(io.LimitReader(deadlineReader{c}, l.Size), h.o.Progress.Step))
+}
+
+// awaitSnapshot reads a snapshotMeta from c. It waits as long as p makes progress with the snapshot.
+func (h *Hub) awaitSnapshot(c net.Conn, p Peer) (l snapshotMeta, err error) {
+	if err := c.SetDeadline(time.Time{}); err != nil {
+		return l, err
+	}
+	var last uint64
+	probe := func(ctx context.Context) uint64 {
+		if n, err := h.queryNode(ctx, p); err == nil && n.Progress != last {
+			last = n.Progress
+			h.o.Progress.Step() // so that the launcher waits too
+		}
+		return last
+	}
+	err = stall.Do(context.Background(), StallTimeout, probe, func(ctx context.Context) error {
+		defer context.AfterFunc(ctx, func() { _ = c.Close() })()
+		return readFrame(c, &l)
+	})
+	return l, err
 }
 
 // storeSnapshot verifies a snapshot and adds it to raft's snapshot store.

@@ -1,10 +1,13 @@
 package hub
 
 import (
+	"io"
 	"strconv"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tramxa/replication/snapsend"
 )
 
 // A follower acknowledges entries when it has stored them, and raft queues up to 128 groups of
@@ -20,10 +23,20 @@ const (
 // throttledTransport is a raft transport whose incoming RPCs pass through Hub.throttle.
 type throttledTransport struct {
 	*raft.NetworkTransport
-	calls chan raft.RPC
+	calls     chan raft.RPC
+	snapshots snapsend.Sender
 }
 
 func (p throttledTransport) Consumer() <-chan raft.RPC { return p.calls }
+
+func (p throttledTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	return p.snapshots.InstallSnapshot(id, to, req, resp, data)
+}
+
+func (h *Hub) transportConfig(conf *raft.Config) raft.NetworkTransportConfig {
+	return raft.NetworkTransportConfig{Stream: h.stream, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: max(30*time.Second, h.o.Timeouts.Heartbeat),
+		Logger: conf.Logger.Named("net"), MsgpackUseNewTimeFormat: true}
+}
 
 // throttle passes incoming RPCs to raft, delaying only those that append entries. A connection
 // has one RPC at a time, so their order is preserved.

@@ -125,8 +125,6 @@ func (h *Hub) NightlyJob() schedule.Job {
 }
 
 func (h *Hub) runNightly(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Hour)
-	defer cancel()
 	if err := h.Verify(); err != nil {
 		return fmt.Errorf("verify the state: %w", err) // watch stops this node
 	}

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
@@ -32,13 +33,14 @@ func (c *Backup) Verify(ctx context.Context, work string, log *slog.Logger) erro
 
 // ReadBack reads and authenticates the whole file. Unlike Verify it needs no disk space, and it suffices
 // for a backup that Create has verified. Errors include ErrDamaged.
-func (c *Backup) ReadBack() error {
+// It calls progress after each piece.
+func (c *Backup) ReadBack(progress func()) error {
 	from, err := c.snapshot()
 	if err != nil {
 		return err
 	}
 	defer from.Close()
-	_, err = io.Copy(io.Discard, from)
+	_, err = io.Copy(io.Discard, stall.Reader(from, progress))
 	return err
 }
 

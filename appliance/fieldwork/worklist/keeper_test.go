@@ -109,7 +109,7 @@ func TestNightlyCheckRepairsTheLists(t *testing.T) {
 	if got := s.countHouseholds(); got != households-1 {
 		t.Fatalf("got %d households, want the file's %d", got, households-1)
 	}
-	must(0, s.App.RunNightly(t.Context()))
+	must(0, s.App.VerifyDerived(t.Context()))
 	if got := s.countHouseholds(); got != households || !s.keeper.Repaired() || !strings.Contains(s.log.String(), "level=ERROR") {
 		t.Errorf("got %d households, Repaired %v and the log %q; want %d, true and an error", got, s.keeper.Repaired(), &s.log, households)
 	}

@@ -13,21 +13,29 @@ const (
 	watchInterval = 100 * time.Millisecond // a scan maps about maxGrowth bytes in this time
 )
 
-// Watch calls release whenever the process's mapped files have gained some megabytes of resident memory. release
-// does not run once stop has returned. Watch does nothing except on Linux.
-func Watch(release func()) (stop func()) {
+// Watch calls release whenever the process's mapped files have gained some megabytes of resident memory. Once
+// busy returns false, Watch sleeps until wake is called. release does not run once stop has returned.
+// Watch does nothing except on Linux.
+func Watch(release func(), busy func() bool) (wake, stop func()) {
 	least, ok := mapped()
 	if !ok {
-		return func() {}
+		return func() {}, func() {}
 	}
-	done := make(chan struct{})
+	done, woken := make(chan struct{}), make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		for tick := time.Tick(watchInterval); ; {
+		for {
+			if !busy() {
+				select {
+				case <-done:
+					return
+				case <-woken:
+				}
+			}
 			select {
 			case <-done:
 				return
-			case <-tick:
+			case <-time.After(watchInterval):
 			}
 			size, _ := mapped()
 			if least = min(least, size); size > least+maxGrowth {
@@ -36,7 +44,13 @@ func Watch(release func()) (stop func()) {
 			}
 		}
 	})
-	return sync.OnceFunc(func() {
+	wake = func() {
+		select {
+		case woken <- struct{}{}:
+		default:
+		}
+	}
+	return wake, sync.OnceFunc(func() {
 		close(done)
 		wg.Wait()
 	})

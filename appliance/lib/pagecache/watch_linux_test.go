@@ -27,12 +27,14 @@ func TestWatchReleasesWhatWasRead(t *testing.T) {
 	defer unix.Munmap(b)
 	before, _ := mapped()
 	read := make(chan struct{})
-	defer Watch(func() { <-read; Release(b) })()
+	wake, stop := Watch(func() { <-read; Release(b) }, func() bool { return false })
+	defer stop()
 	got := bytes.Count(b, []byte{1})
 	peak, _ := mapped()
 	if close(read); got != size || peak <= before+size/2 {
 		t.Fatalf("got %d intact bytes and %d resident ones, want about %d of each", got, peak-before, size)
 	}
+	wake()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(watchInterval) {
 		got, ok := mapped()
 		if want := before + size/2; ok && got <= want {

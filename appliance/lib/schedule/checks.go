@@ -53,7 +53,7 @@ func (j *state) check() (_ check.Check, ok bool) {
 	case j.interrupted:
 		c.Text = i18n.Text{Vi: "Máy tắt khi đang làm dở.", En: "The last run was interrupted."}
 		return c, true
-	case j.idle > cmp.Or(j.Every, day)+day:
+	case j.idle > j.period()+day:
 		c.Text = i18n.Text{Vi: "Quá hạn mà chưa chạy.", En: "The job is overdue."}
 		return c, true
 	}

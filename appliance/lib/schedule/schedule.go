@@ -3,6 +3,7 @@
 //
 // A nightly job is due if it has not run since its time of day last came, or if its last run is dated
 // in the future. Jobs run one at a time, and not in the first minutes after a start or a wake-up.
+// They wait for a pause in the user's work, but only for a limited running time, which adds up across restarts.
 // A job that fails, for any reason, has a bad check until it succeeds.
 package schedule
 
@@ -12,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -36,6 +38,10 @@ const (
 	tick       = time.Minute     // between checks, and so between two jobs
 	tolerance  = time.Hour       // a run that is dated less far in the future is attributed to a clock correction
 
+	heavyDelay    = 15 * time.Minute // a heavy job that is due leaves this time to the first work of the day
+	maxYield      = 10 * time.Minute // a job waits this long for the user; a missed backup is a fault after 30 minutes
+	maxHeavyYield = 2 * time.Hour    // the same for a heavy job
+
 	fileVersion = 1
 	maxFile     = 64 << 10
 )
@@ -44,11 +50,14 @@ const (
 // is offline. The job is repeated like a failed one, and its check does not change.
 var ErrPostponed = errors.New("postponed")
 
-// A Job is work that recurs every night, or at a shorter interval.
+// A Job is work that recurs every night, every week, or at a shorter interval.
 type Job struct {
 	Name  string        // is stored, so it must not change
 	Title i18n.Text     // the title of its check
 	At    time.Duration // time of day in Vietnam
+
+	Weekly bool // the job is planned for Mondays only
+	Heavy  bool // the job slows the computer down and is not urgent
 
 	// Every, if not zero, makes the job recur at this interval. Only its failures are stored, so it
 	// also runs after each start.
@@ -62,11 +71,12 @@ type Job struct {
 // A Scheduler runs the jobs of one process. Dir, Now and Log are required. The fields must not
 // change after the first call of a method.
 type Scheduler struct {
-	Dir  string // holds FileName
-	Now  func() (now time.Time, trusted bool)
-	Log  *slog.Logger
-	Jobs []Job       // if several are due, the first runs first
-	Busy func() bool // no job starts while it returns true; may be nil
+	Dir   string // holds FileName
+	Now   func() (now time.Time, trusted bool)
+	Log   *slog.Logger
+	Jobs  []Job       // if several are due, the first runs first
+	Busy  func() bool // no job starts while it returns true; may be nil
+	InUse func() bool // reports whether a user is at work; may be nil
 
 	FS    vfs.FS                                    // nil: vfs.OS
 	Sleep func(context.Context, time.Duration) bool // nil: ctxtime.Sleep
@@ -92,6 +102,8 @@ type run struct {
 	Postponed bool      `json:"postponed,omitempty"`
 	Error     string    `json:"error,omitempty"` // of the last failure since the last success
 	Title     i18n.Text `json:"title,omitzero"`  // the job's, if there is an error
+
+	Waited time.Duration `json:"waited,omitempty"` // running time for which the next run has been put off
 }
 
 // state is what a running Scheduler knows about a job.
@@ -113,18 +125,35 @@ func missed(at, period time.Duration, last, now time.Time) bool {
 	return last.Before(planned) || last.Sub(now) > min(tolerance, period)
 }
 
+func (j *Job) period() time.Duration {
+	if j.Weekly {
+		return 7 * day
+	}
+	return cmp.Or(j.Every, day)
+}
+
+// yields reports whether a job that is due should wait.
+func (j *state) yields(inUse bool) bool {
+	if j.Heavy {
+		return j.last.Waited < heavyDelay || inUse && j.last.Waited < maxHeavyYield
+	}
+	return inUse && j.Every == 0 && j.last.Waited < maxYield
+}
+
 func (j *state) due(now time.Time, trusted bool) bool {
-	period, age := cmp.Or(j.Every, day), now.Sub(j.last.Began)
+	period, age := j.period(), now.Sub(j.last.Began)
 	switch {
 	case !j.ran && j.idle < j.Delay:
 		return false
 	case missed(j.At, period, j.last.Began, now), j.idle >= period: // the latter if the clock has stopped
 		return true
+	case j.last.Waited > 0: // it was due before a restart or a change of the clock
+		return true
 	case !j.last.Done:
 		return max(age, j.idle) >= cmp.Or(j.Retry, time.Hour)
 	}
 	// An untrusted clock does not count the time for which the computer was off. Assume that a
-	// night has passed before this start if the last run was most of a working day ago.
+	// night has passed before this start if the last run was most of a working day ago; likewise for a week.
 	return !trusted && !j.ran && (age <= 0 || age >= period/4)
 }
 
@@ -142,18 +171,34 @@ func (s *Scheduler) Run(ctx context.Context) error {
 		for _, j := range s.states {
 			j.idle += wait
 		}
-		i := slices.IndexFunc(s.states, func(j *state) bool { return j.started.IsZero() && j.due(now, trusted) })
 		s.mu.Unlock()
 		if wait == tick && now.Sub(before).Abs() > 3*tick {
 			wait = settleTime
 			continue
 		}
 		wait = tick
-		if i >= 0 && (s.Busy == nil || !s.Busy()) {
-			s.run(ctx, s.states[i])
+		if j := s.next(now, trusted); j != nil && (s.Busy == nil || !s.Busy()) {
+			s.run(ctx, j)
 		}
 	}
 	return ctx.Err()
+}
+
+// next returns the job to run now, or nil. It adds a tick to the wait of the jobs that yield.
+func (s *Scheduler) next(now time.Time, trusted bool) (first *state) {
+	inUse := s.InUse != nil && s.InUse()
+	s.update(func() {
+		for _, j := range s.states {
+			switch {
+			case !j.started.IsZero() || !j.due(now, trusted):
+			case j.yields(inUse):
+				j.last.Waited += tick
+			case first == nil:
+				first = j
+			}
+		}
+	})
+	return first
 }
 
 // RunNow runs the named jobs, or all if none is named, whether or not they are due. Checks has the results.
@@ -171,7 +216,7 @@ func (s *Scheduler) Succeeded(name string) {
 	s.load()
 	for _, j := range s.states {
 		if j.Name == name {
-			s.update(j, func() {
+			s.update(func() {
 				j.last, j.interrupted = run{Began: j.last.Began, Done: !j.last.Began.IsZero()}, false
 			})
 		}
@@ -190,12 +235,12 @@ func (s *Scheduler) run(ctx context.Context, j *state) {
 	defer s.turn.Unlock()
 	now, _ := s.now()
 	var previous run
-	s.update(j, func() {
+	s.update(func() {
 		previous, j.ran, j.idle, j.started = j.last, true, 0, time.Now()
-		j.last.Began, j.last.Done, j.last.Postponed = now.UTC(), false, false
+		j.last.Began, j.last.Done, j.last.Postponed, j.last.Waited = now.UTC(), false, false, 0
 	})
 	err := runner.Do(func() error { return j.Run(ctx) })
-	s.update(j, func() {
+	s.update(func() {
 		j.started = time.Time{}
 		switch {
 		case ctx.Err() != nil: // the job stays due
@@ -242,21 +287,27 @@ func (j *state) stored() run {
 	return j.last
 }
 
-// update calls change with s.mu held, and writes the file if j's entry has changed.
-func (s *Scheduler) update(j *state, change func()) {
+// runs returns the entries of the file. s.mu must be held.
+func (s *Scheduler) runs() map[string]run {
+	runs := make(map[string]run)
+	for _, j := range s.states {
+		if r := j.stored(); r != (run{}) {
+			runs[j.Name] = r
+		}
+	}
+	return runs
+}
+
+// update calls change with s.mu held, and writes the file if an entry has changed.
+func (s *Scheduler) update(change func()) {
 	s.saving.Lock()
 	defer s.saving.Unlock()
 	s.mu.Lock()
-	before := j.stored()
+	before := s.runs()
 	change()
-	f := file{Version: fileVersion, Runs: make(map[string]run)}
-	for _, j := range s.states {
-		if r := j.stored(); r != (run{}) {
-			f.Runs[j.Name] = r
-		}
-	}
+	f := file{Version: fileVersion, Runs: s.runs()}
 	s.mu.Unlock()
-	if f.Runs[j.Name] == before {
+	if maps.Equal(f.Runs, before) {
 		return
 	}
 	if err := crcjson.WriteFile(cmp.Or(s.FS, vfs.OS), filepath.Join(s.Dir, FileName), f, 0o600); err != nil {

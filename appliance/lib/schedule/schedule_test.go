@@ -28,6 +28,7 @@ type pc struct {
 	uptime    time.Duration
 	onSleep   func(d time.Duration) // called after the clock has advanced; may be nil
 	busy      func() bool
+inUse func() bool
 }
 
 func newPC() *pc {
@@ -37,7 +38,7 @@ func newPC() *pc {
 // on switches the computer on for d.
 func (p *pc) on(d time.Duration, jobs ...Job) {
 	p.uptime = 0
-	s := Scheduler{Dir: "/", FS: p.disk, Log: slog.New(slog.DiscardHandler), Jobs: jobs, Busy: p.busy, Now: func() (time.Time, bool) { return p.now, !p.untrusted }}
+	s := Scheduler{Dir: "/", FS: p.disk, Log: slog.New(slog.DiscardHandler), Jobs: jobs, Busy: p.busy, InUse: p.inUse, Now: func() (time.Time, bool) { return p.now, !p.untrusted }}
 	s.Sleep = func(ctx context.Context, wait time.Duration) bool {
 		step := min(wait, d-p.uptime)
 		p.now, p.uptime = p.now.Add(step), p.uptime+step

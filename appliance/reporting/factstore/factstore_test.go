@@ -134,14 +134,14 @@ func TestNightlyCheckRepairsTheFacts(t *testing.T) {
 	if s.right() {
 		t.Fatal("the station did not start from its file")
 	}
-	must(0, s.App.RunNightly(context.Background()))
+	must(0, s.App.VerifyDerived(context.Background()))
 	if !s.right() || !s.facts.Repaired() || !strings.Contains(s.log.String(), "level=ERROR") {
 		t.Errorf("the difference was not repaired, shown and logged: %s", &s.log)
 	}
 	must(0, s.App.Close())
 
 	s = open(t, o, "1")
-	if must(0, s.App.RunNightly(context.Background())); s.facts.Repaired() {
+	if must(0, s.App.VerifyDerived(context.Background())); s.facts.Repaired() {
 		t.Error("the file was not repaired")
 	}
 }

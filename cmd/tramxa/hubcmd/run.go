@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/runner"
+	"tramxa/appliance/lib/stall"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
@@ -62,7 +63,7 @@ func serve(ctx context.Context, dir string, std cliout.Stdio) error {
 		default:
 			return err
 		}
-		waited := life.ReportStartup(ctx)
+		waited := life.ReportStartup(ctx, dir, new(stall.Meter))
 		slept := ctxtime.Sleep(ctx, wait)
 		waited()
 		if !slept {
@@ -85,8 +86,9 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	opened := life.ReportStartup(ctx)
-	n, err := hubnode.Open(ctx, dir, c, hubnode.Tuning{}, log)
+	progress := new(stall.Meter)
+	opened := life.ReportStartup(ctx, dir, progress)
+	n, err := hubnode.Open(ctx, dir, c, hubnode.Tuning{Progress: progress}, log)
 	opened()
 	if err != nil {
 		return explainLost(c.ID, err)

@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/runner"
+	"tramxa/appliance/lib/stall"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/setup"
 	"tramxa/service/installdir"
@@ -163,9 +164,6 @@ func (s *server) prepare(ctx context.Context, addresses ...string) error {
 	return os.MkdirAll(*s.dir, 0o700)
 }
 
-// startTimeout bounds the wait for a node that was started.
-const startTimeout = 30 * time.Minute
-
 // run starts the node unless it is running, and calls finish. In the foreground it then keeps serving.
 func (s *server) run(ctx context.Context, finish func(context.Context, *control.Client) error) error {
 	running, err := control.Dial(ctx, *s.dir)
@@ -197,20 +195,26 @@ func (s *server) run(ctx context.Context, finish func(context.Context, *control.
 
 // withNode calls finish once the node serves its pages.
 func (s *server) withNode(ctx context.Context, finish func(context.Context, *control.Client) error) error {
-	for end := time.Now().Add(startTimeout); time.Now().Before(end); {
-		c, err := control.Dial(ctx, *s.dir)
-		if err != nil {
-			return err
+	var c *control.Client
+	err := stall.Do(ctx, hubnode.OpenTimeout, hubnode.StartupProbe(*s.dir), func(ctx context.Context) (err error) {
+		for ok := true; ok; ok = ctxtime.Sleep(ctx, 200*time.Millisecond) {
+			if c, err = control.Dial(ctx, *s.dir); err != nil {
+				return err
+			}
+			var status hubnode.SetupStatus
+			if c != nil && c.Get(ctx, hubnode.SetupPath, nil, &status) == nil && status.Serving {
+				return nil
+			}
 		}
-		var status hubnode.SetupStatus
-		if c != nil && c.Get(ctx, hubnode.SetupPath, nil, &status) == nil && status.Serving {
-			return finish(ctx, c)
-		}
-		if !ctxtime.Sleep(ctx, 200*time.Millisecond) {
-			return ctx.Err()
-		}
+		return ctx.Err()
+	})
+	if errors.Is(err, stall.ErrStalled) {
+		return cliout.UnreachableError(errors.New("the node has not started"), "see 'tramxa service status --hub', and run this command again")
 	}
-	return cliout.UnreachableError(errors.New("the node has not started"), "see 'tramxa service status --hub', and run this command again")
+	if err != nil {
+		return err
+	}
+	return finish(ctx, c)
 }
 
 // prepareFolder creates a backup folder for the service, which cannot write to the root of a new disk. It leaves

@@ -19,7 +19,6 @@ import (
 const (
 	folderInterval = 10 * time.Second // between two looks into a folder
 	briefTimeout   = 2 * time.Second  // for which a command waits for a folder
-	readTimeout    = time.Hour        // enough to read a province's backup over a slow network
 	rereadAfter    = 10 * time.Minute // a failed reading may have been the network's fault
 )
 
@@ -117,10 +116,11 @@ func (h *backupRunner) readNewest(place string, last folderStatus) folderStatus 
 	}
 	b, err := hubbackup.Open(name, keys)
 	if err == nil {
-		h.mu.Lock()
-		h.readingSince[place] = now.Add(readTimeout) // the folder answers, so it must not count as hung
-		h.mu.Unlock()
-		err = b.ReadBack()
+		err = b.ReadBack(func() {
+			h.mu.Lock()
+			defer h.mu.Unlock()
+			h.readingSince[place] = time.Now() // the folder answers, so it must not count as hung
+		})
 	}
 	if err != nil {
 		return p.withError(err)

@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/runner"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/batch"
 	"tramxa/replication/enrolment"
@@ -87,6 +88,8 @@ type Node struct {
 
 // Tuning overrides a node's defaults, for the demo and tests. The zero value suits a server.
 type Tuning struct {
+	Progress *stall.Meter // see hub.Options
+
 	Times                   hub.Timeouts
 	BlockCache, IndexCache  int64
 	LogSegment              int
@@ -137,7 +140,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	version := cliout.ReadVersion()
 	h, err := hub.Open(hub.Options{
 		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Dial: tune.Dial, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
-		Timeouts: tune.Times, BlockCache: cmp.Or(tune.BlockCache, blockCache), IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
+		Progress: tune.Progress, Timeouts: tune.Times, BlockCache: cmp.Or(tune.BlockCache, blockCache), IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
 		Disk: tune.Disk, WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, PartsSyncEvery: tune.PartsSyncEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Program:   version.Version + " " + version.Commit,
 		Invited:   stations.CreatedByInvitation,

@@ -3,10 +3,15 @@ package hubnode
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/runner"
+	"tramxa/appliance/lib/stall"
+	"tramxa/replication/hub"
 	"tramxa/service"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/httpserver"
@@ -16,22 +21,40 @@ import (
 // foreground, nothing is reported.
 type Supervision struct{ Report *service.Reporter }
 
-// openTimeout is how long a node may take to open before the launcher considers it hung. Raft
-// reports no progress while it loads a snapshot, which takes minutes for a large province on a
-// slow disk.
-const openTimeout = 30 * time.Minute
+// OpenTimeout is how long a node that is opening may show no progress. It leaves time to try
+// a second source of the state after the first has stalled.
+const OpenTimeout = hub.StallTimeout * 3 / 2
 
-// ReportStartup reports startup progress to the launcher until opened is called or openTimeout elapses.
-func (l Supervision) ReportStartup(ctx context.Context) (opened func()) {
-	ctx, opened = context.WithTimeout(ctx, openTimeout)
-	began := time.Now()
-	runner.Go(func() {
-		for ctx.Err() == nil {
+// progressName is the file in which a node that is slow to open shows its progress, since it has no control port yet.
+const progressName = "opening.tmp"
+
+// ReportStartup tells the launcher and StartupProbe that the node in dir is starting, until opened is called or progress stalls.
+func (l Supervision) ReportStartup(ctx context.Context, dir string, progress *stall.Meter) (opened func()) {
+	began, name := time.Now(), filepath.Join(dir, progressName)
+	report := func(ctx context.Context) error {
+		defer os.Remove(name)
+		for {
 			l.Report.Starting(fmt.Sprintf("opening the hub node for %s", time.Since(began).Round(time.Second)))
-			ctxtime.Sleep(ctx, 15*time.Second)
+			if !ctxtime.Sleep(ctx, 15*time.Second) {
+				return nil
+			}
+			_ = os.WriteFile(name, fmt.Append(nil, progress.Steps()), 0o600) // at worst, a command stops waiting
 		}
-	})
-	return opened
+	}
+	return runner.Start(ctx, func(ctx context.Context) { _ = stall.Do(ctx, OpenTimeout, progress.Probe, report) })
+}
+
+// StartupProbe returns a probe of the node in dir, which another process may be opening. It yields
+// the furthest progress so far, so that a node that keeps restarting counts as stalled.
+func StartupProbe(dir string) stall.Probe {
+	var furthest uint64
+	return func(context.Context) uint64 {
+		b, _ := os.ReadFile(filepath.Join(dir, progressName))
+		if n, err := strconv.ParseUint(string(b), 10, 64); err == nil {
+			furthest = max(furthest, n)
+		}
+		return furthest
+	}
 }
 
 // Serve reports to the launcher that the node is ready, and then sends health reports until ctx

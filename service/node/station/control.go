@@ -57,7 +57,7 @@ func (n *Node) commands() commands.Server {
 		},
 		Health: commands.Health{
 			Checker: n, Summary: n.Summary, DismissRepairs: n.safety.DismissRepairs,
-			Store: n.Store(), OnIntact: func() { n.jobs().Succeeded(n.NightlyJob().Name) },
+			Store: n.Store(), OnIntact: n.onIntact,
 		},
 		Finalizer: n.finalizer,
 		Tasks:     &n.Tasks,

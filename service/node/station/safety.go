@@ -98,8 +98,10 @@ func (n *Node) watchSafety(ctx context.Context) error {
 		}
 	}
 	n.safety.Watch(ctx, func(repaired bool) {
-		if name := n.NightlyJob().Name; repaired && slices.ContainsFunc(n.jobs().Checks(), func(c check.Check) bool { return c.Name == runner.CheckPrefix+name }) {
-			n.jobs().RunNow(ctx, name)
+		for _, j := range n.checkJobs() {
+			if repaired && slices.ContainsFunc(n.jobs().Checks(), func(c check.Check) bool { return c.Name == runner.CheckPrefix+j.Name }) {
+				n.jobs().RunNow(ctx, j.Name)
+			}
 		}
 		// A command may have repaired the book while the station was stopped.
 		if n.Maintenance != nil && slices.ContainsFunc(n.backupStatus().Places, func(p backups.TargetStatus) bool { return p.Problem == backups.SourceDamaged }) {

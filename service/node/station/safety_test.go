@@ -68,7 +68,7 @@ func TestBackupAgesOnlyWithUse(t *testing.T) {
 	must(slips.Put(k, 1, slip.Row{Ref: "a", Table: 1}))
 	must(n.backUpNow(ctx))
 	expect("after a backup", check.Good)
-	for _, round := range []func(){func() { n.runSafetyChecks(ctx) }, func() { must(nil, n.checkAndRestoreJob().Run(ctx)) }} {
+	for _, round := range []func(){func() { n.runSafetyChecks(ctx) }, func() { must(nil, n.verifyAndRestoreFiles(ctx)) }} {
 		must(nil, os.Remove(filepath.Join(dir, k.Path())))
 		round()
 		must(os.Stat(filepath.Join(dir, k.Path())))

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
-	"tramxa/appliance/lib/schedule"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
@@ -111,14 +110,10 @@ func (n *Node) restoreFiles() (restored bool) {
 	return restored
 }
 
-// checkAndRestoreJob is like NightlyJob, and also calls restoreFiles.
-func (n *Node) checkAndRestoreJob() schedule.Job {
-	j := n.NightlyJob()
-	j.Run = func(ctx context.Context) error {
-		if err := n.RunNightly(ctx); ctx.Err() != nil || !n.restoreFiles() {
-			return err
-		}
-		return n.RunNightly(ctx)
+// verifyAndRestoreFiles is like VerifyFiles, and also calls restoreFiles.
+func (n *Node) verifyAndRestoreFiles(ctx context.Context) error {
+	if err := n.VerifyFiles(ctx); ctx.Err() != nil || !n.restoreFiles() {
+		return err
 	}
-	return j
+	return n.VerifyFiles(ctx)
 }

@@ -1,18 +1,17 @@
-package store
+package pagecache
 
 import (
 	"io/fs"
 	"os"
 	"runtime"
 
-	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/vfs"
 )
 
-// uncachedFS reads from the disk where the system allows. The page cache would hide a bad sector until the next boot.
-type uncachedFS struct{ vfs.FS }
+// UncachedFS reads from the disk where the system allows. The page cache would hide a bad sector until the next boot.
+type UncachedFS struct{ vfs.FS }
 
-func (u uncachedFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
+func (u UncachedFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	if runtime.GOOS == "windows" {
 		const noBuffering = 0x20000000 // FILE_FLAG_NO_BUFFERING purges the cache of a file that is not otherwise open
 		if f, err := os.OpenFile(name, os.O_RDONLY|noBuffering, 0); err == nil {
@@ -21,7 +20,7 @@ func (u uncachedFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File,
 	}
 	f, err := u.FS.OpenFile(name, flag, perm)
 	if err == nil {
-		pagecache.Drop(f)
+		Drop(f)
 	}
 	return f, err
 }
