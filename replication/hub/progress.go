@@ -14,6 +14,9 @@ import (
 // raft and badger report none, such as checksumming a snapshot's file.
 const StallTimeout = 20 * time.Minute
 
+// Progress returns a number that changes while this node receives, loads or applies data.
+func (h *Hub) Progress() uint64 { return h.o.Progress.Steps() + h.fsm.Applied().Index }
+
 // untilStalled calls work, and cancels it if this node makes no progress.
 func (h *Hub) untilStalled(ctx context.Context, work func(context.Context) error) error {
 	return stall.Do(ctx, StallTimeout, h.o.Progress.Probe, work)

@@ -28,7 +28,7 @@ type pc struct {
 	uptime    time.Duration
 	onSleep   func(d time.Duration) // called after the clock has advanced; may be nil
 	busy      func() bool
-inUse func() bool
+	inUse     func() bool
 }
 
 func newPC() *pc {

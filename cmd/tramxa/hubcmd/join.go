@@ -19,6 +19,7 @@ import (
 
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/register"
 	"tramxa/cmd/internal/cli"
 	"tramxa/replication/enrolment"
@@ -164,9 +165,26 @@ func (s *server) prepareFolders() (problems []string, _ error) {
 // joinRetry is how long a server keeps asking a hub that cannot add it.
 const joinRetry = 2 * time.Minute
 
-// becomeMember asks the hub to add the running node until that votes. It asks the node first, because a hub of
-// two cannot answer until the second has started.
+// becomeMember calls askToJoin, and gives up if the node stops receiving the hub's data.
 func (s *server) becomeMember(ctx context.Context, node *control.Client, code setup.Code, claim []byte) (status hubnode.SetupStatus, _ error) {
+	var last hubnode.SetupStatus
+	probe := func(ctx context.Context) uint64 {
+		_ = node.Get(ctx, hubnode.SetupPath, nil, &last) // a failure counts as no progress
+		return last.Progress
+	}
+	err := stall.Do(ctx, hubnode.OpenTimeout, probe, func(ctx context.Context) (err error) {
+		status, err = s.askToJoin(ctx, node, code, claim)
+		return err
+	})
+	if errors.Is(err, stall.ErrStalled) {
+		err = cliout.UnreachableError(errors.New("no data is arriving from the hub"), "check the connection between the servers, and run this command again")
+	}
+	return status, err
+}
+
+// askToJoin asks the hub to add the running node until that votes. It asks the node first, because a hub of
+// two cannot answer until the second has started.
+func (s *server) askToJoin(ctx context.Context, node *control.Client, code setup.Code, claim []byte) (status hubnode.SetupStatus, _ error) {
 	for progress := time.Now(); ; {
 		status = hubnode.SetupStatus{} // a response omits an empty Risk, so decoding would keep the previous one
 		if err := node.Get(ctx, hubnode.SetupPath, nil, &status); err != nil || status.Member {

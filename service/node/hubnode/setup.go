@@ -57,10 +57,12 @@ type SetupStatus struct {
 	Member  bool      `json:"member"`  // it votes
 	Voters  int       `json:"voters"`
 	Risk    i18n.Text `json:"risk,omitzero"` // see servers.Risk
+
+	Progress uint64 `json:"progress,omitempty"` // see hub.Hub.Progress
 }
 
 func (n *Node) setupStatus() SetupStatus {
-	s := SetupStatus{Serving: n.pages.Load() != nil, Member: n.IsVoter(n.Config.ID)}
+	s := SetupStatus{Serving: n.pages.Load() != nil, Member: n.IsVoter(n.Config.ID), Progress: n.Progress()}
 	for _, p := range n.Peers() {
 		if n.IsVoter(p.ID) {
 			s.Voters++

@@ -33,8 +33,8 @@ func TestNightlyJobsOnOfficeHours(t *testing.T) {
 	}
 	_, err := config.InitStation(dir, config.Station{Key: dir + ".key", Listen: "127.0.0.1:0", Reserve: 1, Backup: []string{t.TempDir()}}, 8, 8, "23764")
 	must(err)
-	year, month, day := time.Now().In(clock.Country).Date() // the station is created by the real clock
-day += 7 - int(time.Date(year, month, day, 0, 0, 0, 0, clock.Country).Weekday()) // day 1 is a Monday
+	year, month, day := time.Now().In(clock.Country).Date()                          // the station is created by the real clock
+	day += 7 - int(time.Date(year, month, day, 0, 0, 0, 0, clock.Country).Weekday()) // day 1 is a Monday
 	var now atomic.Int64
 	var got []string
 	for _, start := range []struct{ day, hour int }{{1, 8}, {1, 13}, {2, 8}} {
@@ -53,13 +53,13 @@ day += 7 - int(time.Date(year, month, day, 0, 0, 0, 0, clock.Country).Weekday())
 		must(err)
 		s, end := n.scheduler(), read().Add(time.Hour)
 		s.Jobs = slices.DeleteFunc(s.Jobs, func(j schedule.Job) bool { return j.Name == "machine" }) // it probes the real disk
-for i, j := range n.checkJobs() {
-s.Jobs[i].Run = func(ctx context.Context) error {
-must(j.Run(ctx))
-note(j.Name)
-return nil
-}
-}
+		for i, j := range n.checkJobs() {
+			s.Jobs[i].Run = func(ctx context.Context) error {
+				must(j.Run(ctx))
+				note(j.Name)
+				return nil
+			}
+		}
 		s.Sleep = func(_ context.Context, d time.Duration) bool {
 			if b, ok := n.Maintenance.Backups.Status().MostCompleteTarget(); ok && b.Made.Equal(read()) {
 				note("backup")
@@ -69,11 +69,11 @@ return nil
 		}
 		must(errors.Join(s.Run(ctx), n.Close()))
 	}
-want := []string{
-"day 1 08:05 check", "day 1 08:06 backup", "day 1 08:20 refold", "day 1 08:21 recount",
-"day 2 08:05 check", "day 2 08:06 backup", "day 2 08:20 recount",
-}
-if !slices.Equal(got, want) {
+	want := []string{
+		"day 1 08:05 check", "day 1 08:06 backup", "day 1 08:20 refold", "day 1 08:21 recount",
+		"day 2 08:05 check", "day 2 08:06 backup", "day 2 08:20 recount",
+	}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if inventory.KindOf(schedule.FileName) == nil {
