@@ -86,6 +86,14 @@ func (c *Cache) SetLoader(load func() *Facts) {
 	c.load = load
 }
 
+// Unload empties c, and then acts like SetLoader.
+func (c *Cache) Unload(load func() *Facts) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.set(nil)
+	c.load = load
+}
+
 func (c *Cache) set(f *Facts) {
 	c.updates, c.load, c.folded = nil, nil, false
 	c.latest.Store(f)

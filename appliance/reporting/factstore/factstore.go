@@ -236,7 +236,7 @@ func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) 
 				s.log.Warn("cannot update the facts; will retry after the next change", "error", err)
 			}
 		}
-		if f := s.latest(); f == nil || f.Size() < largeFacts {
+		if !s.Large() {
 			endRaise()
 		}
 		updated = head
@@ -254,6 +254,28 @@ func (s *Store) latest() (f *facts.Facts) {
 		return nil
 	})
 	return f
+}
+
+// Large reports whether the facts in memory leave no room for a second register.
+func (s *Store) Large() bool {
+	f := s.latest()
+	return f != nil && f.Size() >= largeFacts
+}
+
+// Unload moves the facts from memory to their file, if that can be written, until a view needs them or
+// reload is called.
+func (s *Store) Unload(ctx context.Context) (reload func()) {
+	if f := s.latest(); f != nil && s.hasSpace(f.Size()) && s.write(f, 0) == nil {
+		_ = s.view(ctx, func(_ *register.View, c *facts.Cache) error { // without a view there are no facts
+			c.Unload(s.load)
+			return nil
+		})
+	}
+	return func() {
+		if err := s.Update(ctx); err != nil && ctx.Err() == nil {
+			s.log.Warn("cannot load the facts; the next page will retry", "error", err)
+		}
+	}
 }
 
 // Verify derives the facts from scratch and compares them with those in use. If they differ, it logs that

@@ -172,3 +172,23 @@ func TestFileIsEncryptedAndRarelyWritten(t *testing.T) {
 		}
 	}
 }
+
+func TestUnloadedFactsComeFromTheFile(t *testing.T) {
+	t.Parallel()
+	s := open(t, create(t), "1")
+	s.write(muddletest.New(1, mint, 6).Opening()...)
+	s.spoil() // so that they differ from derived ones
+	latest := func() (f *facts.Facts) {
+		s.View(func(v *register.View) { f = facts.CacheOf(v).Latest() })
+		return f
+	}
+	want := latest()
+	reload := s.facts.Unload(t.Context())
+	if latest() != nil {
+		t.Error("after Unload: got facts in memory, want none")
+	}
+	reload()
+	if got := latest(); got == nil || !got.Equal(want) {
+		t.Error("after reload: got other facts, want those that were unloaded")
+	}
+}

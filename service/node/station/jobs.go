@@ -30,6 +30,10 @@ func (n *Node) checkJobs() []schedule.Job {
 
 // refold calls Refold, and slows it down while a user opens pages.
 func (n *Node) refold(ctx context.Context) error {
+	if n.facts.Large() {
+		reload := n.facts.Unload(ctx)
+		defer reload()
+	}
 	return n.Refold(ctx, func() {
 		if n.Auth.ActiveWithin(3 * time.Second) {
 			ctxtime.Sleep(ctx, 250*time.Millisecond)
