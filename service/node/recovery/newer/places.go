@@ -87,7 +87,7 @@ func standalone(root string, g journal.Genesis) (list []backups.Backup) {
 }
 
 // ScanDistrict is like Scan, but first downloads what the district's backups have that differs from the book.
-// It fails unless it has seen them all.
+// It fails if the district says that it hides some.
 func (j *Judge) ScanDistrict(ctx context.Context) error {
 	c, err := j.District()
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 const (
 	scanEvery     = 5 * time.Minute // another drive may appear under the same path
 	districtEvery = 24 * time.Hour
+	firstRetry    = 10 * time.Second
 )
 
 // Wake makes Watch scan at once.
@@ -60,10 +61,12 @@ func (j *Judge) Watch(ctx context.Context, backUp func()) (reopen bool) {
 }
 
 func (j *Judge) watchDistrict(ctx context.Context) {
-	for retry := 10 * time.Second; ; {
+	for retry := firstRetry; ; {
 		pause := districtEvery
 		if err := j.ScanDistrict(ctx); err != nil { // being offline is no fault
 			pause, retry = retry, min(2*retry, time.Hour)
+		} else {
+			retry = firstRetry
 		}
 		if len(j.Findings()) > 0 {
 			j.Wake()
