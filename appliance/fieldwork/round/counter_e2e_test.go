@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -17,6 +20,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/query"
+	"tramxa/appliance/store/inventory"
 	"tramxa/appliance/synthetic/appliancetest"
 )
 
@@ -148,6 +152,87 @@ func testSeededChanges(t *testing.T, rnd *rand.Rand) {
 	}
 	if len(kinds) != 9 {
 		t.Errorf("got entries of the kinds %v, want 9 kinds", kinds)
+	}
+	testFork(t, f.world)
+}
+
+// testFork continues two copies of a station with different answers. The second gets the stored rolls of the first,
+// which have the same key and the same number of records.
+func testFork(t *testing.T, w *world) {
+	w.open(weightRound("fork"))
+	roll, _ := w.count(w.Rolls, "fork", nil)
+	first, second := w.Options, w.Options
+	second.Dir = t.TempDir()
+	must(0, w.App.Close())
+	must(0, os.CopyFS(second.Dir, os.DirFS(first.Dir)))
+	answer := func(kg float64) uint64 {
+		seq := w.WriteUnchecked(0, population.RoundAnswered{Round: "fork", Person: roll.Areas[0].Subjects[0].ID, State: Answered, Date: today,
+			Values: []population.RoundValue{{Question: "kg", Value: fmt.Sprint(kg)}}})
+		w.restart()
+		_, res := w.count(w.Rolls, "fork", nil)
+		if got := res.Total.Questions["kg"].Mean().Value; got != kg {
+			t.Errorf("got %v kg, want %v", got, kg)
+		}
+		w.Rolls.save(&w.Rolls.cache[0])
+		return seq
+	}
+	w.Station = appliancetest.Open(t, first)
+	want := answer(50)
+	file := filepath.Join(inventory.FactsDir, fileName("fork"))
+	must(0, os.WriteFile(filepath.Join(second.Dir, file), must(os.ReadFile(filepath.Join(first.Dir, file))), 0o600))
+	w.Station = appliancetest.Open(t, second)
+	if got := answer(70); got != want {
+		t.Errorf("got %d records in the fork, want %d", got, want)
+	}
+}
+
+func TestHouseholdMergesNeedNoRebuild(t *testing.T) {
+	var merged int
+	for seed := range uint64(6) {
+		w, d, rnd := newWorld(t, 8), weightRound("homes"), rand.New(rand.NewPCG(seed, 74))
+		d.Question, d.Households = "subject=households", true
+		w.restart()
+		w.open(d)
+		for i, home := range w.homes[:4] {
+			w.record(Batch{Round: d.ID, Answers: []Answer{visit(home, values{"kg": fmt.Sprint(i)})}}, Recorded)
+		}
+		if seed%2 == 0 {
+			must(0, w.Actions.Close(t.Context(), w.officer, d.ID))
+		}
+		w.count(w.Rolls, d.ID, nil)
+		var written []uint64
+		for step := range 150 {
+			kept, other := pick(rnd, w.homes), pick(rnd, w.homes)
+			same := population.SamePerson{Canonical: kept + 1, Other: other + 1, Date: today}
+			join := population.HouseholdJoined{From: other, Into: kept, Persons: []population.MemberRelation{{Person: other + 1, Relation: population.RelOther}}, Date: today}
+			end := population.HouseholdChanged{Household: other, Closed: true, Date: today}
+			entries := pick(rnd, [][]population.Entry{{join, same}, {same, end}, {same}, {join}, {end}})
+			if n := len(written) - 1; n >= 0 && rnd.IntN(3) == 0 {
+				entries = []population.Entry{population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: written[n], Last: written[n]}}
+				written = written[:n]
+			}
+			res := w.Submit(2, registrar.Command{Entries: entries, ConfirmAll: "thử"}) // the rules may refuse
+			if res.Status == registrar.StatusRecorded && entries[0].Kind() != population.KindAnnulment {
+				written = append(written, res.Seqs...)
+			}
+			if rnd.IntN(3) == 0 {
+				continue
+			}
+			w.Station.View(func(v *register.View) {
+				got, want := must(w.Rolls.Peek(t.Context(), v, d.ID, today)), must((&Rolls{Ask: query.SubjectIDs}).Of(t.Context(), v, d.ID, today))
+				if got == nil || !reflect.DeepEqual(got.Areas, want.Areas) {
+					t.Fatalf("seed %d, step %d: got %+v, want %+v", seed, step, got, want)
+				}
+				merged = max(merged, len(want.merged))
+			})
+			if step%10 == 0 {
+				w.Rolls.save(&w.Rolls.cache[0])
+				w.restart()
+			}
+		}
+	}
+	if merged < 5 {
+		t.Errorf("got at most %d merged households, want 5 or more", merged)
 	}
 }
 

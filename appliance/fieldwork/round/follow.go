@@ -17,9 +17,12 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 	changed, homes := make(map[population.ID]bool), make(map[population.ID]*population.Household)
 	rebuild, reselect, plain := old.ended != old.hasEnded(today), earlier(old.day, old.Closes) != earlier(today, old.Closes) || old.opened != v.Opening(), old.isPlain()
 	var persons []population.ID // whose own entries have changed
-	var reorder bool
+	var reorder, remerge bool
 	err := v.ChangesSince(old.seq, func(ch register.Change) bool {
-		rebuild = rebuild || old.Households && mayMergeHouseholds(v, ch)
+		if old.Households && mayMergeHouseholds(v, ch) {
+			remerge = true
+			markLinkedHouseholds(v, ch, changed)
+		}
 		var inRound bool
 		for _, seq := range ch.Affected {
 			// Such a merge does not refer to the record that remains.
@@ -57,6 +60,11 @@ func (c *Rolls) follow(ctx context.Context, v *register.View, old cachedRoll, to
 	})
 	if err = cmp.Or(err, ctx.Err()); err != nil || rebuild {
 		return nil, err
+	}
+	if remerge { // v does not show the merges that were undone
+		for _, id := range old.merged {
+			changed[id], changed[canonical(v, id)] = true, true
+		}
 	}
 	next := *old.Roll
 	if err := v.ExtendSpan(&next.span); err != nil {
@@ -177,6 +185,7 @@ func (r *Roll) reread(v *register.View, changed map[population.ID]bool) {
 	reader, shared := r.in(v), r.columns
 	r.columns = make(columns, len(shared))
 	maps.Copy(r.columns, shared)
+	r.merged = slices.Clone(r.merged)
 	fresh := make(map[population.ID][]Subject) // by area
 	for id := range changed {
 		if s := r.find(id); s != nil {

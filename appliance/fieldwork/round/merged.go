@@ -142,3 +142,32 @@ func mayMergeHouseholds(v *register.View, ch register.Change) bool {
 		return ref.Type == population.TypePerson && otherRecords(v, ref.ID) != nil
 	})
 }
+
+// markLinkedHouseholds adds to changed the households that ch may have merged: those in which any record of its persons has stayed.
+func markLinkedHouseholds(v *register.View, ch register.Change, changed map[population.ID]bool) {
+	var persons []population.ID
+	for _, ref := range ch.Refs {
+		switch ref.Type {
+		case population.TypePerson:
+			persons = append(persons, ref.ID)
+		case population.TypeHousehold:
+			persons = append(persons, namedPersons(v, ref.ID)...)
+		}
+	}
+	for _, id := range persons {
+		for _, p := range append(otherRecords(v, id), cmp.Or(v.Person(id), new(population.Person))) {
+			for _, stay := range p.Stays {
+				changed[stay.Household], changed[canonical(v, stay.Household)] = true, true
+			}
+		}
+	}
+}
+
+// noteMerged adds households to r.merged.
+func (r *Roll) noteMerged(ids []population.ID) {
+	for _, id := range ids {
+		if i, found := slices.BinarySearch(r.merged, id); !found {
+			r.merged = slices.Insert(r.merged, i, id)
+		}
+	}
+}

@@ -125,7 +125,8 @@ type Roll struct {
 
 	span       register.RoundSpan
 	columns    columns
-	registered registrations // only in a sample
+	registered registrations   // only in a sample
+	merged     []population.ID // sorted; the households that are or were on either side of a merge
 	counter    *counter
 }
 

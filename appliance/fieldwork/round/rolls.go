@@ -26,12 +26,12 @@ type Rolls struct {
 	OneJournal bool
 
 	mu    sync.Mutex
-	cache []cachedRoll // least recently used first
+	slot  *register.Slot // identifies the rows that the cache and the files come from
+	cache []cachedRoll   // least recently used first
 }
 
 type cachedRoll struct {
 	*Roll
-	slot   *register.Slot // identifies the journal
 	level  uint8
 	seq    uint64
 	saved  uint64 // seq of the roll in the file
@@ -101,7 +101,8 @@ func (c *Rolls) get(ctx context.Context, v *register.View, id string, today popu
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	whole, bad := v.Whole(), badblocks.Count()
-	now := cachedRoll{slot: whole.Slot(), level: whole.Level(), seq: whole.NewestSeq(), day: today, opened: whole.Opening()}
+	now := cachedRoll{level: whole.Level(), seq: whole.NewestSeq(), day: today, opened: whole.Opening()}
+	c.attach(whole)
 	old, loaded := c.lookup(whole, id)
 	var span register.RoundSpan
 	if old.Roll != nil && old.level == now.level {
@@ -120,7 +121,7 @@ func (c *Rolls) get(ctx context.Context, v *register.View, id string, today popu
 	if badblocks.Count() != bad {
 		return nil, errBadBlock
 	}
-	if now.slot != nil && now.seq >= old.seq { // neither a transaction nor an older view may replace the roll
+	if whole.Slot() != nil && now.seq >= old.seq { // neither a transaction nor an older view may replace the roll
 		if rebuild || loaded && now.seq > now.saved+maxUnsaved {
 			c.save(&now)
 		}
@@ -129,10 +130,49 @@ func (c *Rolls) get(ctx context.Context, v *register.View, id string, today popu
 	return now.within(v), nil
 }
 
+// attach discards the rolls if v has other rows than the previous view. A station replaces rows that were wrong, and
+// the files cannot tell, because the journal is the same.
+func (c *Rolls) attach(v *register.View) {
+	if c.OneJournal || v.Slot() == nil {
+		return
+	}
+	if c.slot != nil && c.slot != v.Slot() {
+		c.discard(v)
+	}
+	c.slot = v.Slot()
+}
+
+// Discard drops the cached and stored rolls of v. Call it when they may come from wrong facts.
+func (c *Rolls) Discard(v *register.View) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.discard(v)
+}
+
+func (c *Rolls) discard(v *register.View) {
+	if c.cache = nil; c.Files == nil {
+		return
+	}
+	rounds, _ := List(v)
+	for _, r := range rounds {
+		_ = c.Files.Put(fileName(r.ID), v.NewestSeq(), nil) // a station removes the old file even if it cannot write
+	}
+}
+
+// Size estimates the memory of the cached rolls, in bytes.
+func (c *Rolls) Size() (size int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, r := range c.cache {
+		size += r.bytes
+	}
+	return size
+}
+
 // lookup returns the latest roll of a round in v's journal, if any, and reports whether it had to try the file.
 func (c *Rolls) lookup(v *register.View, id string) (r cachedRoll, loaded bool) {
 	for _, r := range c.cache {
-		if r.ID == id && (c.OneJournal || r.slot == v.Slot()) {
+		if r.ID == id && v.Slot() != nil {
 			return r, false
 		}
 	}
@@ -165,7 +205,7 @@ func (c *Rolls) Save() {
 // import or a start has little to read.
 func (c *Rolls) Update(ctx context.Context, v *register.View, today population.Date) {
 	c.mu.Lock()
-	c.cache = slices.DeleteFunc(c.cache, func(r cachedRoll) bool { return !c.OneJournal && r.slot != v.Slot() })
+	c.attach(v)
 	cached := slices.Clone(c.cache)
 	c.mu.Unlock()
 	for _, r := range cached {
@@ -288,6 +328,9 @@ func (r *Roll) subject(v *register.View, reader *Round, records []population.ID,
 		s.State = Gone
 	}
 	merged := v.MergedInto(s.ID) != 0 || p == nil && h.closed && canonical(v, s.ID) != s.ID
+	if p == nil && (merged || len(records) > 1) {
+		r.noteMerged(records)
+	}
 	return s, s.flags&(wasListed|isSelected|hasAnswers) != 0 && !merged
 }
 

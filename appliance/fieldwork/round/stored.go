@@ -34,6 +34,7 @@ type storedRoll struct {
 	Ended   bool
 
 	Opening, Selected []population.ID
+	Merged            []population.ID
 	Columns           columns
 	Registered        registrations
 	Areas             int
@@ -57,11 +58,17 @@ func (c *Rolls) save(r *cachedRoll) {
 	if r.saved = r.seq; c.Files == nil {
 		return
 	}
+	if data, err := r.encode(); err == nil {
+		_ = c.Files.Put(fileName(r.ID), r.seq, data)
+	}
+}
+
+func (r *cachedRoll) encode() ([]byte, error) {
 	var b bytes.Buffer
 	enc := gob.NewEncoder(&b)
 	err := enc.Encode(storedRoll{
 		Version: storedVersion, Level: r.level, Day: r.day, Opened: r.opened, Span: r.span, Steps: r.steps(), Ended: r.ended,
-		Opening: r.opening, Selected: r.selected, Columns: r.columns, Registered: r.registered, Areas: len(r.all),
+		Opening: r.opening, Selected: r.selected, Merged: r.merged, Columns: r.columns, Registered: r.registered, Areas: len(r.all),
 	})
 	var list []storedSubject
 	for _, a := range r.all {
@@ -71,9 +78,7 @@ func (c *Rolls) save(r *cachedRoll) {
 		}
 		err = cmp.Or(err, enc.Encode(storedArea{a.ID, list}))
 	}
-	if err == nil {
-		_ = c.Files.Put(fileName(r.ID), r.seq, b.Bytes())
-	}
+	return b.Bytes(), err
 }
 
 // load returns the stored roll of a round, or the zero cachedRoll if none is usable.
@@ -105,7 +110,7 @@ func readRoll(file io.Reader, round *Round) (cachedRoll, error) {
 	// If the round has changed since, the old steps make follow ask for a rebuild, which reuses the span.
 	round.openSeq, round.closeSeq, round.correctionSeq = head.Steps[0], head.Steps[1], head.Steps[2]
 	r := &Roll{
-		Round: round, opening: head.Opening, selected: head.Selected, ended: head.Ended,
+		Round: round, opening: head.Opening, selected: head.Selected, merged: head.Merged, ended: head.Ended,
 		span: head.Span, columns: head.Columns, registered: head.Registered, counter: new(counter),
 	}
 	for range head.Areas {

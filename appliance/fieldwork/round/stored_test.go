@@ -2,6 +2,7 @@ package round
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"log/slog"
 	"os"
@@ -99,4 +100,54 @@ func TestCorrectedNumberLeavesNoTrace(t *testing.T) {
 	if got := res.Total.Questions["kg"].Mean().Value; got != 0.1 {
 		t.Errorf("got %v kg, want 0.1", got)
 	}
+}
+
+func TestRepairDiscardsStoredRoll(t *testing.T) {
+	w, _ := weighedWorld(t, "50")
+	for name, repair := range map[string]func(*register.View){
+		"facts": func(v *register.View) { w.Rolls.Discard(v) },
+		"rows": func(v *register.View) {
+			v.UseSlot(new(register.Slot))
+			w.Rolls.Update(t.Context(), v, today)
+		},
+	} {
+		w.count(w.Rolls, "a", nil)
+		w.Station.View(repair)
+		w.restart()
+		w.Station.View(func(v *register.View) {
+			if must(w.Rolls.Peek(t.Context(), v, "a", today)) != nil {
+				t.Errorf("got a stored roll after a repair of the %s, want none", name)
+			}
+		})
+	}
+}
+
+const goldenRoll = "testdata/roll-v1.gob"
+
+// The test compares decoded rolls, because gob's bytes depend on the types that the process has encoded before.
+func TestStoredRollFormat(t *testing.T) {
+	w, _ := weighedWorld(t, "61.25")
+	built := w.Rolls.cache[0]
+	stored := must(readRoll(bytes.NewReader(must(os.ReadFile(goldenRoll))), &Round{Definition: built.Definition}))
+	if !bytes.Equal(must(stored.encode()), must(built.encode())) {
+		t.Errorf("got %+v, want %+v; if rolls have changed, raise storedVersion and replace the file", *built.Roll, *stored.Roll)
+	}
+}
+
+func FuzzReadRoll(f *testing.F) {
+	f.Add(must(os.ReadFile(goldenRoll)))
+	d := weightRound("a")
+	f.Fuzz(func(t *testing.T, data []byte) {
+		r, err := readRoll(bytes.NewReader(data), &Round{Definition: d})
+		if err != nil {
+			return
+		}
+		for _, id := range r.opening {
+			r.find(id)
+		}
+		for _, a := range r.Areas {
+			r.counter.replace(r.Roll, countedArea{}, countedArea{subjects: a.Subjects})
+		}
+		must(json.Marshal(r.counter.total.tally()))
+	})
 }
