@@ -12,9 +12,11 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
@@ -89,6 +91,32 @@ func TestHubShowsWaitingAnswers(t *testing.T) {
 	record.Data = health.Record{Held: []string{order.ID}}.Marshal()
 	must(0, docstore.Write(t.Context(), w.Hub, hub.HealthRecords.Set(hub.StationKey(1), record)))
 	o.says(t, "/dot/"+order.ID, "0 trong 1 xã", "Còn câu trả lời chờ ở trạm (1)")
+}
+
+func TestHubShowsLastCount(t *testing.T) {
+	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 1, Persons: 100, Months: 1, Signed: -1, Punctual: true})
+	o, d := newFixture(t, w), round.Template(round.OlderNeeds, 2026)
+	d.Sample = 20
+	must(submissions.PublishRound(t.Context(), w.Hub, staff.AtConsole, *d))
+	order := must(downlink.Rounds.Collection.Read(w.Hub, hub.StationDocumentKey)).Value[0]
+	answerSample(w, 1, order, 90, 18)
+	other := population.RoundAnswered{Round: "khac", State: round.Absent, Date: w.Today}
+	must(0, w.Hub.Register(1, func(v *register.View) error {
+		other.Person = v.PersonIDs()[0]
+		return nil
+	}))
+	writeMany := func() { // more than a page reads
+		for range 10 {
+			w.Write(1, slices.Repeat([]population.Entry{other}, 300)...)
+		}
+	}
+	at := "/dot/" + order.ID
+	writeMany()
+	o.says(t, at, "Đang đếm. Tải lại trang sau ít phút.", "Đang đếm (1)")
+	o.get(t, at+"?tep=xlsx") // a download waits for the count
+	o.says(t, at, "1 trong 1 xã")
+	writeMany()
+	o.says(t, at, "Số đếm lúc "+w.Now().In(clock.Country).Format("15:04 02/01/2006"), "Đang đếm (1)", "0 trong 1 xã")
 }
 
 func TestRoundOfUnlikeProvinces(t *testing.T) {

@@ -48,6 +48,7 @@ type Facts struct {
 // book holds the facts of one register.
 type book struct {
 	indexes atomic.Pointer[indexes]
+	repairs atomic.Uint32
 
 	mu    sync.Mutex
 	fold  uint32       // of cache
@@ -384,7 +385,8 @@ func (f *Facts) Verify(ctx context.Context, state State) (differing []journal.St
 		})
 		if failed == nil && !same {
 			differing = append(differing, s)
-			_ = vfs.OS.Remove(f.dir.File(factsFile(s))) // in case the new file cannot be written
+			f.dir.removeFilesOf(s) // other results may come from the wrong facts
+			f.book(s).repairs.Add(1)
 		}
 		if failed == nil {
 			failed = f.save(state, s, func(saved, seq uint64) bool { return !same || seq > saved })
@@ -398,6 +400,9 @@ func (f *Facts) Verify(ctx context.Context, state State) (differing []journal.St
 	}
 	return differing, cmp.Or(err, ctx.Err())
 }
+
+// Repairs returns how often Verify has replaced a station's facts.
+func (f *Facts) Repairs(s journal.Station) uint32 { return f.book(s).repairs.Load() }
 
 // Problem describes the differences that the last Verify found, or returns "".
 func (f *Facts) Problem() string {

@@ -199,11 +199,15 @@ func TestVerifyRepairsAndReportsADifference(t *testing.T) {
 	n.update()
 	n.plantError()
 	n.restart(dir)
+	n.check(os.WriteFile(dir.File("1.count-a"), nil, 0o600))
 	if got := must(n.Facts.Verify(t.Context(), n.FSM)); !slices.Equal(got, []journal.Station{1}) || !strings.Contains(n.Problem(), "[1]") {
 		t.Errorf("stations %v, problem %q", got, n.Problem())
 	}
 	if _, right := n.read(); !right {
 		t.Error("the facts in memory were not repaired")
+	}
+	if _, err := os.Stat(dir.File("1.count-a")); err == nil || n.Repairs(1) != 1 {
+		t.Errorf("got %v and %d repairs, want a removed count and 1", err, n.Repairs(1))
 	}
 	if got := must(n.Facts.Verify(t.Context(), n.FSM)); len(got) > 0 || n.Problem() != "" {
 		t.Errorf("the next night: stations %v, problem %q", got, n.Problem())

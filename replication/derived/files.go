@@ -8,8 +8,10 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
 
@@ -61,4 +63,14 @@ func (f StationFiles) Get(name string, read func(io.Reader) error) error {
 		return errStale
 	}
 	return read(bytes.NewReader(data[n:]))
+}
+
+// removeFilesOf removes a station's facts and StationFiles, as far as it can.
+func (d Dir) removeFilesOf(s journal.Station) {
+	files, _ := os.ReadDir(d.Path)
+	for _, file := range files {
+		if strings.HasPrefix(file.Name(), fmt.Sprintf("%d.", uint32(s))) {
+			_ = vfs.OS.Remove(d.File(file.Name()))
+		}
+	}
 }

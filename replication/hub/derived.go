@@ -38,6 +38,9 @@ func (s *meteredState) View(fn func(*fsm.View) error) error {
 	return s.FSM.View(fn)
 }
 
+// FactRepairs returns how often VerifyFacts has repaired a station's facts.
+func (h *Hub) FactRepairs(s journal.Station) uint32 { return h.facts.Repairs(s) }
+
 // Rebuilding reports whether figures would take long because this node is deriving its facts again, as after an
 // update, and how many percent are done.
 func (h *Hub) Rebuilding() (percent int, rebuilding bool) { return h.facts.Rebuilding(h.fsm) }

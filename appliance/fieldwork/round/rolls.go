@@ -94,8 +94,8 @@ func (c *Rolls) Peek(ctx context.Context, v *register.View, id string, today pop
 	return c.get(ctx, v, id, today, false)
 }
 
-// errBadBlock means that rows may have been missed.
-var errBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
+// ErrBadBlock means that rows may have been missed.
+var ErrBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
 
 func (c *Rolls) get(ctx context.Context, v *register.View, id string, today population.Date, wait bool) (_ *Roll, err error) {
 	c.mu.Lock()
@@ -119,7 +119,7 @@ func (c *Rolls) get(ctx context.Context, v *register.View, id string, today popu
 		return nil, err
 	}
 	if badblocks.Count() != bad {
-		return nil, errBadBlock
+		return nil, ErrBadBlock
 	}
 	if whole.Slot() != nil && now.seq >= old.seq { // neither a transaction nor an older view may replace the roll
 		if rebuild || loaded && now.seq > now.saved+maxUnsaved {

@@ -101,7 +101,7 @@ var Kinds = []*Kind{
 	{ID: "journal-branch", Class: Durable, Patterns: []string{"journal/e*/lane?.branch-*/"}},
 	{ID: "keys", Class: Durable}, // the key file is outside the directory
 	{ID: "view", Class: Derived, Scratch: true, Patterns: []string{"view/", "view.bad-*/"}},
-	{ID: "facts", Class: Derived, Scratch: true, Patterns: []string{FactsDir + "/"}}, // the facts and the work lists; see package factstore
+	{ID: "facts", Class: Derived, Scratch: true, Patterns: []string{FactsDir + "/"}}, // the facts, work lists and rolls; see package factstore
 	{ID: "checkpoint", Class: Derived, Patterns: []string{"checkpoints/"}},
 	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", BranchesName, "schedule.json", "checks.json", "safety.json", "head*.txw", NewerName, LostName}},
 

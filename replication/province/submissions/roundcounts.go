@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"maps"
 	"slices"
@@ -38,12 +39,14 @@ type bookID struct {
 	station journal.Station
 	epoch   journal.Epoch
 	fold    uint32
+	repairs uint32 // see hub.Hub.FactRepairs
 }
 
 // bookRounds is the part of a roundCache for one register.
 type bookRounds struct {
 	counting  sync.Mutex   // held while counting; pages read the other fields without it
 	rolls     *round.Rolls // guarded by roundCache.mu
+	size      int          // of rolls, in bytes; guarded by roundCache.mu
 	listed    atomic.Pointer[roundList]
 	counts    sync.Map // *storedCount by the round's id
 	requested sync.Map // the ids of the rounds that a page has left to the background
@@ -75,6 +78,8 @@ func (b *bookRounds) list(book *register.View) ([]round.Report, error) {
 
 // A storedCount is a station's result with the inputs of the count. It does not change.
 type storedCount struct {
+	Version int
+
 	Seq   journal.Seq
 	Day   int
 	Share string // borders.Assignment.Stamp
@@ -84,13 +89,27 @@ type storedCount struct {
 	Communes map[string]*round.Tally
 }
 
+// countVersion must rise when the contents of a count change, because the files cannot tell development builds apart.
+const countVersion = 1
+
+func (c *storedCount) read(r io.Reader) error {
+	if err := json.NewDecoder(r).Decode(c); err != nil {
+		return err
+	}
+	if c.Version != countVersion {
+		return errors.New("unknown version of a stored count")
+	}
+	return nil
+}
+
 // covers reports whether c is current for a reader with the inputs of want. Another reader may have had a newer view.
 func (c *storedCount) covers(want storedCount) bool {
 	return c.Seq >= want.Seq && c.Day == want.Day && c.Share == want.Share
 }
 
 const (
-	maxBooksWithRolls = 24 // each takes about 2 MB for a round of 27,000 persons
+	maxRollBytes      = 64 << 20 // of all registers; a round of 27,000 persons takes about 2 MB
+	maxBooksWithRolls = 24       // bounds the memory that round.Rolls.Size omits
 
 	pageBudget = 3000 // the records that one page may read to bring counts up to date
 	rollCost   = 200  // the cost of loading a roll, in records
@@ -100,33 +119,43 @@ func roundCacheOf(h *hub.Hub) *roundCache {
 	return h.RoundCache.Get(func() any { return &roundCache{books: make(map[bookID]*bookRounds)} }).(*roundCache)
 }
 
-func (c *roundCache) book(v *fsm.View, s fsm.StationRow) (*bookRounds, error) {
-	fold, err := v.FoldVersion()
+func (r *hubReader) bookRounds(s fsm.StationRow) (*bookRounds, error) {
+	fold, err := r.v.FoldVersion()
 	if err != nil {
 		return nil, err
 	}
+	c, id := roundCacheOf(r.h), bookID{s.Station, s.Epoch, fold, r.h.FactRepairs(s.Station)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	id := bookID{s.Station, s.Epoch, fold}
 	if c.books[id] == nil {
+		maps.DeleteFunc(c.books, func(old bookID, _ *bookRounds) bool { return old.station == s.Station })
 		c.books[id] = new(bookRounds)
 	}
 	return c.books[id], nil
 }
 
-// rollsOf returns the rolls of b, and evicts those of the register that was counted longest ago.
+// rollsOf returns the rolls of b, or empty ones. The caller passes them to keep after use.
 func (c *roundCache) rollsOf(b *bookRounds) *round.Rolls {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return cmp.Or(b.rolls, &round.Rolls{Ask: query.SubjectIDs, OneJournal: true})
+}
+
+// keep caches the rolls of b, which take size bytes, and evicts those of the registers that were counted longest ago.
+func (c *roundCache) keep(b *bookRounds, rolls *round.Rolls, size int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	b.rolls, b.size = rolls, size
 	c.recent = append(slices.DeleteFunc(c.recent, func(o *bookRounds) bool { return o == b }), b)
-	if len(c.recent) > maxBooksWithRolls {
+	var total int
+	for _, o := range c.recent {
+		total += o.size
+	}
+	for total > maxRollBytes || len(c.recent) > maxBooksWithRolls {
+		total -= c.recent[0].size
 		c.recent[0].rolls = nil
 		c.recent = slices.Delete(c.recent, 0, 1)
 	}
-	if b.rolls == nil {
-		b.rolls = &round.Rolls{Ask: query.SubjectIDs, OneJournal: true}
-	}
-	return b.rolls
 }
 
 func countFile(id string) string { return "count-" + id }
@@ -136,7 +165,7 @@ func (b *bookRounds) last(files round.Files, id string) *storedCount {
 	c, ok := b.counts.Load(id)
 	if !ok {
 		stored := new(storedCount)
-		if files.Get(countFile(id), func(r io.Reader) error { return json.NewDecoder(r).Decode(stored) }) != nil {
+		if files.Get(countFile(id), stored.read) != nil {
 			stored = new(storedCount)
 		}
 		c, _ = b.counts.LoadOrStore(id, stored)
@@ -150,12 +179,12 @@ func (r *hubReader) filesOf(row fsm.StationRow) round.Files {
 
 func (r *hubReader) countRound(ctx context.Context, k *summary.Station, one round.Report, share borders.Assignment) (roundCount, error) {
 	d, row, cache := one.Definition, r.rows[k.Station], roundCacheOf(r.h)
-	b, err := cache.book(r.v, row)
+	b, err := r.bookRounds(row)
 	if err != nil {
 		return roundCount{}, err
 	}
 	day := min(r.today().Days(), d.Closes.Days()+1) // later days do not change a roll
-	want := storedCount{Seq: row.Lane[journal.LaneRegister].Seq, Day: day, Share: share.Stamp, At: r.h.Now()}
+	want := storedCount{Version: countVersion, Seq: row.Lane[journal.LaneRegister].Seq, Day: day, Share: share.Stamp, At: r.h.Now()}
 	c := b.last(r.filesOf(row), d.ID)
 	if !c.covers(want) {
 		if c, err = r.updateCount(ctx, b, row, d.ID, share, want); err != nil {
@@ -202,7 +231,9 @@ func (r *hubReader) updateCount(ctx context.Context, b *bookRounds, row fsm.Stat
 	rolls.Files = files
 	defer func() { rolls.Files = nil }() // files is valid only as long as the view
 	roll, err := read(rolls, ctx, book, id, r.today())
+	roundCacheOf(r.h).keep(b, rolls, rolls.Size())
 	switch {
+	case errors.Is(err, round.ErrBadBlock): // the next attempt may succeed, so the failure is not cached
 	case err != nil: // a faulty roll is missing; it must not hide the others
 		err = cmp.Or(ctx.Err(), book.Err())
 	case roll == nil:
@@ -247,6 +278,16 @@ type roundUpdater struct {
 	marks    map[journal.Station]journal.Seq // watermarks at the previous step
 	done     position                        // last position at which all was counted
 	requests uint64                          // roundCache.requests at that time
+	inputs   map[journal.Station]countInputs // of each station's last complete count
+}
+
+// countInputs holds all that can make a station's rounds due. Most of the log, such as stations' health, changes none of it.
+type countInputs struct {
+	book     *bookRounds
+	seq      journal.Seq
+	day      population.Date
+	share    string
+	requests uint64
 }
 
 func (u *roundUpdater) step(ctx context.Context) error {
@@ -273,7 +314,7 @@ func (u *roundUpdater) step(ctx context.Context) error {
 		}
 		for i, k := range stations {
 			if u.marks[k.Station] == before[k.Station] && ctx.Err() == nil { // otherwise the station is still sending
-				err = cmp.Or(err, r.precountRounds(ctx, &stations[i], land))
+				err = cmp.Or(err, u.update(ctx, r, &stations[i], land.Of(k.Station), requests))
 			}
 		}
 		if err == nil && maps.Equal(before, u.marks) {
@@ -283,18 +324,27 @@ func (u *roundUpdater) step(ctx context.Context) error {
 	})
 }
 
-func (r *hubReader) precountRounds(ctx context.Context, k *summary.Station, land *borders.Map) error {
-	all, err1 := r.roundsOf(k)
-	b, err2 := roundCacheOf(r.h).book(r.v, r.rows[k.Station])
-	if err := cmp.Or(err1, err2); err != nil {
+// update counts the rounds of one station that are due.
+func (u *roundUpdater) update(ctx context.Context, r *hubReader, k *summary.Station, share borders.Assignment, requests uint64) error {
+	b, err := r.bookRounds(r.rows[k.Station])
+	inputs := countInputs{b, u.marks[k.Station], r.today(), share.Stamp, requests}
+	if err != nil || u.inputs[k.Station] == inputs {
+		return err
+	}
+	all, err := r.roundsOf(k)
+	if err != nil {
 		return err
 	}
 	for _, one := range all.List {
 		if _, requested := b.requested.LoadAndDelete(one.Definition.ID); requested || one.Definition.IsReported(r.today()) {
-			if _, err := r.countRound(ctx, k, one, land.Of(k.Station)); err != nil {
+			if _, err := r.countRound(ctx, k, one, share); err != nil {
 				return err
 			}
 		}
 	}
+	if u.inputs == nil {
+		u.inputs = make(map[journal.Station]countInputs)
+	}
+	u.inputs[k.Station] = inputs
 	return nil
 }

@@ -1,8 +1,10 @@
 package submissions
 
 import (
+	"encoding/json"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,6 +63,10 @@ func TestPageDoesNotWaitForCount(t *testing.T) {
 	must(t, updater.step(t.Context()))
 	page("counted in the background", 1, false, time.Time{})
 	restart()
+	must(t, updater.step(t.Context()))
+	if n := len(roundCacheOf(w.Hub).books); n != 0 {
+		t.Errorf("got %d visited registers although nothing has changed, want 0", n)
+	}
 	answer(1)
 	page("one answer after a restart", 2, false, time.Time{})
 
@@ -88,4 +94,41 @@ func TestPageDoesNotWaitForCount(t *testing.T) {
 		restart()
 		page(when, unknown, true, time.Time{})
 	}
+}
+
+func TestRollsOfAllCommunesAreBounded(t *testing.T) {
+	var c roundCache
+	books := make([]bookRounds, 135)
+	for i := range books {
+		c.keep(&books[i], c.rollsOf(&books[i]), 20<<20) // ten rounds of 27,000 persons
+	}
+	for i := range books {
+		if got, want := books[i].rolls != nil, i >= 132; got != want {
+			t.Errorf("commune %d: got cached %v, want %v", i, got, want)
+		}
+	}
+}
+
+const goldenCount = `{"Version":1,"Seq":7,"Day":9,"Share":"23764","At":"2026-10-20T03:00:00Z",` +
+	`"Whole":{"frame":3,"covered":3,"total":{"states":[2,1,0,0,0]}},"Communes":{"23764":{"states":[2,1,0,0,0]}}}`
+
+func TestStoredCountFormat(t *testing.T) {
+	var c storedCount
+	must(t, c.read(strings.NewReader(goldenCount)))
+	if got, err := json.Marshal(c); err != nil || string(got) != goldenCount {
+		t.Errorf("got %s and %v, want %s", got, err, goldenCount)
+	}
+	if c.read(strings.NewReader(`{"Version":2}`)) == nil {
+		t.Error("got no error for version 2, want one")
+	}
+}
+
+func FuzzStoredCount(f *testing.F) {
+	f.Add(goldenCount)
+	f.Fuzz(func(t *testing.T, text string) {
+		var c storedCount
+		if c.read(strings.NewReader(text)) == nil && c.Whole != nil {
+			new(round.Result).Add(c.Whole)
+		}
+	})
 }

@@ -42,7 +42,7 @@ func (r *hubReader) rounds(ctx context.Context, count func(*Round) bool) ([]*Rou
 
 func (r *hubReader) roundsOf(k *summary.Station) (all round.Reports, err error) {
 	row := r.rows[k.Station]
-	b, err := roundCacheOf(r.h).book(r.v, row)
+	b, err := r.bookRounds(row)
 	if err == nil {
 		all.List, err = hub.CachedResult(r.h, r.v, row, roundsKey{}, b.list)
 	}

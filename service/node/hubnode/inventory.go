@@ -97,7 +97,7 @@ var FileKinds = []*inventory.Kind{
 	{ID: "database", Class: derived, Patterns: []string{"data/state/state-*/", "data/state/DIVERGED"}},
 	{ID: "database-name", Class: derived, Patterns: []string{"data/state/CURRENT"}},
 
-	{ID: "facts", Class: derived, Patterns: []string{"data/derived/*.facts"}},
+	{ID: "facts", Class: derived, Patterns: []string{"data/derived/*.facts", "data/derived/*.roll-*", "data/derived/*.count-*"}},
 	{ID: "possible-matches", Class: derived, Patterns: []string{"data/derived/movers"}},
 
 	{ID: "lineage", Class: derived, Patterns: []string{"data/LINEAGE"}},

@@ -54,3 +54,11 @@ func TestHubKindsCoverTheSource(t *testing.T) {
 		}
 	}
 }
+
+func TestRoundFilesAreDerived(t *testing.T) {
+	for _, name := range []string{"data/derived/1.roll-tinh-a", "data/derived/135.count-tinh-a"} {
+		if k := KindOf(FileKinds, name); k == nil || k.Class != inventory.Derived || k.Backup {
+			t.Errorf("%s: got %+v, want a derived kind that is not in backups", name, k)
+		}
+	}
+}
