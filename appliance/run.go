@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"time"
-
-	"tramxa/appliance/store"
 )
 
 const watchEvery = time.Minute
@@ -37,11 +35,16 @@ func (s *Station) watchDisk(was bool) (full bool) {
 	return st.Full
 }
 
-// OnNight makes VerifyDerived call check after the view has been verified. It must be called before the first run.
-func (s *Station) OnNight(check func(context.Context) error) { s.nightly = check }
+// Derived is data that is computed from the register. Its checks repair the differences that they find.
+type Derived interface {
+	Verify(context.Context) error                 // computes all of it again
+	SpotCheck(ctx context.Context, day int) error // computes the part that package spotcheck chooses
+}
 
-// VerifyFiles verifies what a backup copies: the journal, the newest checkpoint and the inventory's items.
-// It replaces a damaged checkpoint.
+// AddDerived makes VerifyDerived and Refold check d. It must be called before their first run.
+func (s *Station) AddDerived(d ...Derived) { s.derived = append(s.derived, d...) }
+
+// VerifyFiles verifies the journal, the checkpoints and the inventory's items. It replaces a damaged checkpoint.
 func (s *Station) VerifyFiles(ctx context.Context) error {
 	r, err := s.store.VerifyFiles(ctx)
 	if len(r.Bad) > 0 {
@@ -50,22 +53,31 @@ func (s *Station) VerifyFiles(ctx context.Context) error {
 	return err
 }
 
-// VerifyDerived verifies the checkpoints, the view's checksum and what is computed from the view. It also writes a checkpoint.
-func (s *Station) VerifyDerived(ctx context.Context) error {
-	if _, _, err := s.store.State(ctx); err != nil {
+// VerifyDerived verifies the view's checksum, and spot-checks the derived data.
+func (s *Station) VerifyDerived(ctx context.Context) (err error) {
+	if err := s.store.VerifyView(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(s.store.RepairCheckpoints(ctx), s.store.Checkpoint(ctx)); err != nil || s.nightly == nil {
-		return err
+	now, _ := s.Clock().Time()
+	for _, d := range s.derived {
+		err = errors.Join(err, d.SpotCheck(ctx, now.YearDay()))
 	}
-	return s.nightly(ctx)
+	return err
 }
 
-// Refold rebuilds the register from the whole journal, and replaces the view if it differs. It calls
-// yield between steps of the work.
-func (s *Station) Refold(ctx context.Context, yield func()) error {
+// Refold rebuilds the register from the whole journal, and the derived data from the register. It replaces
+// whatever differs, and writes a checkpoint.
+func (s *Station) Refold(ctx context.Context) error {
+	err := errors.Join(s.store.RepairCheckpoints(ctx), s.verifyFold(ctx))
+	for _, d := range s.derived { // also if the disk has no space for a second view
+		err = errors.Join(err, d.Verify(ctx))
+	}
+	return err
+}
+
+func (s *Station) verifyFold(ctx context.Context) error {
 	begin := time.Now()
-	r, err := s.store.VerifyFold(ctx, func(store.Progress) { yield() })
+	r, err := s.store.VerifyFold(ctx)
 	if err := errors.Join(err, s.store.Checkpoint(ctx)); err != nil { // replacing the view removes the checkpoints
 		return err
 	}

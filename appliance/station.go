@@ -61,7 +61,7 @@ type Station struct {
 	log       *slog.Logger
 	pages     pageLog
 	closing   sync.Once
-	nightly   func(context.Context) error // see OnNight; may be nil
+	derived   []Derived
 }
 
 // Open opens the station in o.Dir, recovering from a crash if necessary; see store.Open.

@@ -161,7 +161,7 @@ func TestNightlyVerification(t *testing.T) {
 	o := options(t, at(begun))
 	s := open(t, o)
 	firstUser(t, s, 0)
-	if err := s.VerifyDerived(context.Background()); err != nil {
+	if err := s.Refold(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if st := s.Status(); st.Checkpoint != 1 {
@@ -209,7 +209,7 @@ func TestLogContainsNoNames(t *testing.T) {
 	o.Log = textLog(&log)
 	s := open(t, o)
 	firstUser(t, s, 0)
-	if err := s.Refold(context.Background(), func() {}); err != nil {
+	if err := s.Refold(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Close(); err != nil {

@@ -1,9 +1,12 @@
 package journal
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"tramxa/appliance/lib/verifycache"
 )
@@ -90,31 +93,43 @@ func (s *survey) segment(ctx context.Context, name string, newest bool) error {
 	return nil
 }
 
-// intactSegments saves Verify from decrypting and hashing the same bytes for each check and each backup.
-var intactSegments verifycache.Cache[inspection]
+// An intactSegment is the cached result of inspecting a segment without damage.
+type intactSegment struct {
+	Last         Seq
+	End, FrameAt int64
+	Hash         Hash
+}
 
-// inspect inspects the segment in s.buf. The result of a full survey has no marks, which only Open needs.
+// inspect inspects the segment in s.buf. A full survey does not decrypt and chain bytes that it has seen
+// before, so its result may lack the marks, which only Open needs.
 func (s *survey) inspect(ctx context.Context, h header, fc *frameCipher) (*inspection, error) {
 	if !s.full {
 		return inspect(ctx, s.buf, h, fc, s.o.Secret)
 	}
-	type inputs struct {
-		header header
-		key    Key
-		secret Secret
-	}
-	id := verifycache.KeyOf(s.buf, inputs{h, s.o.Key, s.o.Secret})
-	if in, ok := intactSegments.Get(id); ok {
-		return &in, nil
-	}
-	in, err := inspect(ctx, s.buf, h, fc, s.o.Secret)
+	id, err := verifycache.ReadKey(bytes.NewReader(s.buf), slices.Concat(h.marshal(), s.o.Key.Bytes[:], s.o.Secret[:]))
 	if err != nil {
 		return nil, err
 	}
-	if in.marks = nil; len(in.damage) == 0 {
-		intactSegments.Put(id, *in)
+	result, ok := verifycache.Get(id)
+	if ok {
+		var was intactSegment
+		_, err := binary.Decode(result[:], binary.BigEndian, &was)
+		in := &inspection{
+			segment: segment{header: h, last: was.Last, end: was.End},
+			chain:   Chain{Secret: s.o.Secret, Lane: h.origin.Lane, Seq: was.Last, Hash: was.Hash},
+			known:   true, records: uint64(was.Last + 1 - h.first), frameAt: int(was.FrameAt),
+		}
+		in.ending, in.trailer = classifyEnd(s.buf, int(was.End), was.Last+1)
+		return in, err
 	}
-	return in, nil
+	in, err := inspect(ctx, s.buf, h, fc, s.o.Secret)
+	if err != nil || len(in.damage) > 0 || in.ending == endTorn {
+		return in, err
+	}
+	if _, err = binary.Encode(result[:], binary.BigEndian, intactSegment{in.last, in.end, int64(in.frameAt), in.chain.Hash}); err == nil {
+		verifycache.Put(id, result)
+	}
+	return in, err
 }
 
 // link records damage unless the segment with header h starts where the previous segment ended.

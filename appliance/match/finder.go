@@ -96,6 +96,27 @@ func (f *Finder) Digest() (total uint64) {
 	return total
 }
 
+// Matches reports whether f has searched the given persons with the details that they have in v.
+func (f *Finder) Matches(v *register.View, persons map[population.ID]bool) bool {
+	searched := make(map[population.ID]uint32)
+	for row, id := range f.IDs {
+		if persons[id] {
+			searched[id] = f.Sums[row]
+		}
+	}
+	u := update{f, v, make(map[population.ID]*Person), make(map[population.ID]*population.Person)}
+	for id := range persons {
+		var want uint32
+		if p := u.person(id); p != nil {
+			want = p.sum()
+		}
+		if searched[id] != want {
+			return false
+		}
+	}
+	return true
+}
+
 // Update searches again around the given persons and households, which must include all that have changed
 // since f last saw the register. It keeps the model, so the similarities differ a little from those of a new
 // Finder. A small register, in which every person changes the model, is searched whole. After an error f

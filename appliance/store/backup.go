@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/kv"
+	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
@@ -35,7 +36,7 @@ type Sink interface {
 }
 
 // Backup backs the station up to the folder to, which must be empty or absent. It writes a
-// fresh checkpoint, both journals, the cursor, the inventory's items and, last, a manifest with
+// recent checkpoint, both journals, the cursor, the inventory's items and, last, a manifest with
 // the hash of every file. It then verifies the backup as a restore would. Writes are blocked
 // only while the newest segments are copied.
 //
@@ -83,7 +84,7 @@ func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) 
 	if err := s.runInWriter(ctx, func() error { return b.copyTail(ctx) }); err != nil {
 		return Manifest{}, State{}, err
 	}
-	state, err := b.state()
+	state, err := b.state(ctx)
 	if err != nil {
 		return Manifest{}, State{}, err
 	}
@@ -166,6 +167,9 @@ func (b *backup) copy(name string) error {
 func (b *backup) checkpoint(ctx context.Context) error {
 	b.s.checkpointing.Lock() // so that it is not removed meanwhile
 	defer b.s.checkpointing.Unlock()
+	if name, ok := b.s.recentCheckpoint(ctx); ok {
+		return b.copy(name)
+	}
 	seq, err := b.s.checkpoint(ctx)
 	if err != nil || seq == 0 {
 		return err
@@ -248,8 +252,8 @@ func (b *backup) snapshot() error {
 	return nil
 }
 
-func (b *backup) state() (State, error) {
-	state, err := b.view.state(b.txn, b.seq, b.s.origin.Station)
+func (b *backup) state(ctx context.Context) (State, error) {
+	state, err := b.view.state(ctx, b.txn, b.seq, b.s.origin.Station)
 	if err != nil {
 		b.s.suspect(b.view, err)
 	}
@@ -297,7 +301,7 @@ func (b *backup) manifest() Manifest {
 // its checkpoints. If lenient is set, it does not read the access log's records.
 func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys Keys, lenient bool) error {
 	for _, f := range m.Files {
-		if err := ctx.Err(); err != nil {
+		if err := pace.Yield(ctx); err != nil {
 			return err
 		}
 		if err := verifyFile(fsys, dir, f); err != nil {

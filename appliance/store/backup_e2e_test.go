@@ -4,6 +4,7 @@ package store_test
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -38,4 +39,37 @@ func TestBackupDuringWrites(t *testing.T) {
 			closeStore(t, r)
 		}
 	})
+}
+
+func TestBackupReusesARecentCheckpoint(t *testing.T) {
+	o := onDisk(t)
+	o.Level, o.CheckpointEvery = 1, 1<<20
+	s := open(t, o)
+	const saves = 5000
+	mustSave(t, s, 1, 1, saves)
+	if err := s.Checkpoint(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	old := s.Status().Checkpoint
+	mustSave(t, s, 1, saves+1, saves+1)
+	for _, damaged := range []bool{false, true} {
+		if damaged {
+			names, _ := filepath.Glob(filepath.Join(o.Dir, "checkpoints", "*.txc"))
+			if err := os.Truncate(names[len(names)-1], 1000); err != nil {
+				t.Fatal(err)
+			}
+		}
+		to, restored := t.TempDir(), o
+		restored.Dir = filepath.Join(t.TempDir(), "station")
+		if _, err := s.Backup(t.Context(), to); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Status().Checkpoint != old; got != damaged {
+			t.Errorf("got a new checkpoint: %t, want %t", got, damaged)
+		}
+		if _, err := store.Restore(t.Context(), to, restored); err != nil {
+			t.Fatal(err)
+		}
+		checkIntact(t, open(t, restored), 1, saves+1)
+	}
 }

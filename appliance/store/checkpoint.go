@@ -110,7 +110,7 @@ func (s *Store) saveRows(ctx context.Context, v *view, txn kv.Txn, seq journal.S
 	err = vfs.WriteAtomic(s.fs, name, 0o600, func(w io.Writer) error {
 		_, rows, err = writeCheckpoint(w, info, s.keys.Data, salt, func(row func(k, v []byte) error) error {
 			n := 0
-			return v.rows(txn, seq, s.origin.Station, func(key, val []byte) error {
+			return v.rows(ctx, txn, seq, s.origin.Station, func(key, val []byte) error {
 				if n++; n%1024 == 0 && ctx.Err() != nil {
 					return ctx.Err()
 				}
@@ -180,6 +180,18 @@ func (s *Store) newestCheckpoint() (journal.Seq, error) {
 		}
 	}
 	return 0, nil
+}
+
+// recentCheckpoint returns the newest checkpoint if it is intact and lacks less than a thousandth of the records,
+// which a restore replays. It must be of the current level, by which older versions refuse a backup.
+func (s *Store) recentCheckpoint(ctx context.Context) (name string, ok bool) {
+	seq, err := s.newestCheckpoint()
+	if head, _ := s.Head(); err != nil || head-seq >= head/1000 {
+		return "", false
+	}
+	name = ckptPath(s.dir, seq)
+	info, err := readCheckpointInfo(s.fs, name)
+	return name, err == nil && info.Fold >= uint32(s.Level()) && verifyCheckpoint(ctx, s.fs, name, s.keys.Data) == nil
 }
 
 // forgetCheckpoint forces the next Checkpoint call to write a file even if there are no new records.

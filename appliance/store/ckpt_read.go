@@ -15,6 +15,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/aesgcm"
+	"tramxa/appliance/lib/pace"
 )
 
 // readCheckpoint strictly decodes a checkpoint and calls row for each row in order; the slices
@@ -39,7 +40,7 @@ func readCheckpoint(ctx context.Context, r io.Reader, key journal.Key, accept fu
 	if err != nil {
 		return journal.Hash{}, 0, err
 	}
-	chunks := aesgcm.NewReader(contextReader{ctx, io.TeeReader(in, sum)}, c, ErrBadCheckpoint)
+	chunks := aesgcm.NewReader(pace.Reader(ctx, io.TeeReader(in, sum)), c, ErrBadCheckpoint)
 	z, err := zstd.NewReader(chunks, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
 		zstd.WithDecoderMaxWindow(ckptWindow), zstd.WithDecoderMaxMemory(64<<30))
 	if err != nil {
@@ -71,18 +72,6 @@ func endOfFile(in io.Reader, want []byte) error {
 		return fmt.Errorf("%w: file hash mismatch", ErrBadCheckpoint)
 	}
 	return nil
-}
-
-type contextReader struct {
-	ctx context.Context
-	r   io.Reader
-}
-
-func (c contextReader) Read(p []byte) (int, error) {
-	if err := c.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return c.r.Read(p)
 }
 
 // rowReader decodes the decrypted, decompressed stream of rows.

@@ -26,7 +26,7 @@ func (s *Store) State(ctx context.Context) (journal.Seq, State, error) {
 	}
 	txn, seq, done := v.read()
 	defer done()
-	state, err := v.state(txn, seq, s.origin.Station)
+	state, err := v.state(ctx, txn, seq, s.origin.Station)
 	if err != nil {
 		s.suspect(v, err)
 	}

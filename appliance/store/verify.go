@@ -9,8 +9,11 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/filehash"
+	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/lib/pagecache"
 	"tramxa/appliance/lib/verifycache"
 	"tramxa/appliance/lib/vfs"
@@ -43,14 +46,25 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 	return s.verify(ctx, progress, true)
 }
 
-// VerifyFiles is like Verify, but leaves out the view and all checkpoints but the newest.
+// VerifyFiles is like Verify, but leaves out the view, and checks only the file hashes of the checkpoints.
 func (s *Store) VerifyFiles(ctx context.Context) (Verification, error) {
 	return s.verify(ctx, func(Progress) {}, false)
 }
 
+// VerifyView verifies the checksum of the view's rows, unless a backup or a checkpoint has just done so.
+func (s *Store) VerifyView(ctx context.Context) (err error) {
+	s.viewMu.RLock()
+	fresh := s.view != nil && time.Since(time.Unix(s.view.scanned.Load(), 0)).Abs() < time.Hour
+	s.viewMu.RUnlock()
+	if !fresh {
+		_, _, err = s.State(ctx)
+	}
+	return err
+}
+
 // VerifyFold is the part of Verify that compares the view with the journal.
-func (s *Store) VerifyFold(ctx context.Context, progress func(Progress)) (r Verification, err error) {
-	err = s.compareFold(ctx, &r, progress)
+func (s *Store) VerifyFold(ctx context.Context) (r Verification, err error) {
+	err = s.compareFold(ctx, &r, func(Progress) {})
 	return r, err
 }
 
@@ -133,19 +147,21 @@ func (s *Store) RepairCheckpoints(ctx context.Context) error {
 	return s.Checkpoint(ctx)
 }
 
-func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, all bool, note func(error) error) error {
+func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, decode bool, note func(error) error) error {
 	s.checkpointing.Lock() // prevents pruning
 	defer s.checkpointing.Unlock()
 	seqs, err := checkpoints(s.fs, s.dir)
 	if err != nil {
 		return err
 	}
-	if !all {
-		seqs = seqs[:min(1, len(seqs))]
-	}
 	for _, seq := range seqs {
 		r.Checkpoints = append(r.Checkpoints, seq)
-		if err := verifyCheckpoint(ctx, pagecache.UncachedFS{FS: s.fs}, ckptPath(s.dir, seq), s.keys.Data); err != nil {
+		if disk, name := (pagecache.UncachedFS{FS: s.fs}), ckptPath(s.dir, seq); decode {
+			err = verifyCheckpoint(ctx, disk, name, s.keys.Data)
+		} else if err = filehash.VerifyTrailer(disk, name); err != nil {
+			err = fmt.Errorf("%w: %w", ErrBadCheckpoint, err)
+		}
+		if err != nil {
 			r.Bad = append(r.Bad, seq)
 			s.forgetCheckpoint()
 			if err := note(fmt.Errorf("checkpoint %d: %w", seq, err)); err != nil {
@@ -184,7 +200,10 @@ func verifyLane(ctx context.Context, o Options, keys Keys, lane journal.Lane, he
 	if err != nil {
 		return journal.VerifyReport{}, err
 	}
-	r, err := journal.Verify(ctx, jo, func(done, total int64) { progress(Progress{Stage: StageJournal, Done: done, Total: total}) })
+	r, err := journal.Verify(ctx, jo, func(done, total int64) {
+		progress(Progress{Stage: StageJournal, Done: done, Total: total})
+		_ = pace.Yield(ctx) // Verify checks ctx
+	})
 	if err != nil {
 		return r, err
 	}
@@ -271,7 +290,7 @@ func (s *Store) foldInto(ctx context.Context, dir string, seq journal.Seq, progr
 		if rec.Seq%1024 == 0 {
 			progress(Progress{Stage: StageReplay, Done: int64(rec.Seq), Total: int64(seq)})
 		}
-		return f.fold(rec)
+		return cmp.Or(pace.Yield(ctx), f.fold(rec))
 	})
 	if err != nil && !errors.Is(err, errStopRead) {
 		return h, err
@@ -281,12 +300,9 @@ func (s *Store) foldInto(ctx context.Context, dir string, seq journal.Seq, progr
 	}
 	txn, _, done := v.read()
 	defer done()
-	state, err := v.state(txn, seq, s.origin.Station)
+	state, err := v.state(ctx, txn, seq, s.origin.Station)
 	return state.Hash, err
 }
-
-// intactCheckpoints saves decoding a checkpoint again for each backup of it.
-var intactCheckpoints verifycache.Cache[struct{}]
 
 // verifyCheckpoint decrypts and verifies a checkpoint file without loading its rows.
 func verifyCheckpoint(ctx context.Context, fsys vfs.FS, name string, key journal.Key) error {
@@ -295,14 +311,14 @@ func verifyCheckpoint(ctx context.Context, fsys vfs.FS, name string, key journal
 		return err
 	}
 	defer f.Close()
-	id, err := verifycache.ReadKey(contextReader{ctx, io.NewSectionReader(f, 0, math.MaxInt64)}, key)
-	if _, ok := intactCheckpoints.Get(id); ok && err == nil {
+	id, err := verifycache.ReadKey(pace.Reader(ctx, io.NewSectionReader(f, 0, math.MaxInt64)), fmt.Appendf(nil, "checkpoint %d %x", key.ID, key.Bytes))
+	if _, ok := verifycache.Get(id); ok && err == nil {
 		return nil
 	}
 	complete := err == nil
 	_, _, err = readCheckpoint(ctx, f, key, func(CheckpointInfo) error { return nil }, func(_, _ []byte) error { return nil })
 	if err == nil && complete {
-		intactCheckpoints.Put(id, struct{}{})
+		verifycache.Put(id, verifycache.Result{})
 	}
 	return err
 }

@@ -31,6 +31,7 @@ type view struct {
 	lookups       register.LookupCache // used by the writer during an import
 	upkeep        *badgerext.Upkeep    // must be told of reads and writes
 	badBlocksSeen atomic.Uint64        // value of badblocks.Count when the rows were last known to be intact
+	scanned       atomic.Int64         // Unix time at which the rows last matched their checksum
 
 	// The readers share these caches. A rebuilt view starts with empty ones.
 	derived   register.Slot

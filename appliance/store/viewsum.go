@@ -1,14 +1,17 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/kv"
+	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/badgerext"
@@ -61,7 +64,7 @@ func (v *view) sumAt(txn kv.Txn, seq journal.Seq) (rowsum.Sum, error) {
 
 // rows calls fn, in key order, for each row of the register in txn, which is at sequence seq.
 // It returns errBadView if the rows do not match their checksum.
-func (v *view) rows(txn kv.Txn, seq journal.Seq, station journal.Station, fn func(key, val []byte) error) (err error) {
+func (v *view) rows(ctx context.Context, txn kv.Txn, seq journal.Seq, station journal.Station, fn func(key, val []byte) error) (err error) {
 	defer recoverBadView(&err)
 	met := badblocks.Count()
 	want, err := v.sumAt(txn, seq)
@@ -70,7 +73,9 @@ func (v *view) rows(txn kv.Txn, seq journal.Seq, station journal.Station, fn fun
 	}
 	var got rowsum.Sum
 	err = register.EachRow(txn, station, func(key, val []byte) error {
-		got.Add(key, val)
+		if got.Add(key, val); got.Rows%1024 == 0 {
+			_ = pace.Yield(ctx) // an error here would count as damage
+		}
 		return fn(key, val)
 	})
 	if err != nil {
@@ -83,17 +88,18 @@ func (v *view) rows(txn kv.Txn, seq journal.Seq, station journal.Station, fn fun
 		return fmt.Errorf("%w: %w", errBadView, err)
 	}
 	v.badBlocksSeen.Store(met)
+	v.scanned.Store(time.Now().Unix())
 	return nil
 }
 
 func (v *view) verify(station journal.Station) error {
 	txn, seq, done := v.read()
 	defer done()
-	return v.rows(txn, seq, station, func(_, _ []byte) error { return nil })
+	return v.rows(context.Background(), txn, seq, station, func(_, _ []byte) error { return nil })
 }
 
-func (v *view) state(txn kv.Txn, seq journal.Seq, station journal.Station) (State, error) {
-	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(txn, seq, station, row) })
+func (v *view) state(ctx context.Context, txn kv.Txn, seq journal.Seq, station journal.Station) (State, error) {
+	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(ctx, txn, seq, station, row) })
 	if err != nil {
 		return State{}, fmt.Errorf("%w: %w", errBadView, err)
 	}

@@ -380,7 +380,7 @@ func (f *Facts) Verify(ctx context.Context, state State) (differing []journal.St
 		f.book(s).indexes.Store(nil) // the comparison must not rely on them
 		same := true
 		failed := f.withCache(state, s, func(c *facts.Cache, r *register.View) (err error) {
-			same, err = c.Verify(r)
+			same, err = c.Verify(ctx, r)
 			return err
 		})
 		if failed == nil && !same {

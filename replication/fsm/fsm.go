@@ -43,7 +43,7 @@ type Options struct {
 	CheckSpace func() error
 	// OnRegister, if not nil, is called with each register that a reader's View returns.
 	OnRegister func(*View, *register.View)
-	// Progress, if not nil, advances while the whole state is read or restored.
+	// Progress, if not nil, advances while the whole state is read or restored, and with each part of a long command.
 	Progress *stall.Meter
 	Log      *slog.Logger // nil: discarded
 

@@ -69,6 +69,7 @@ func (w *writeTxn) complete(a AppliedPosition) error {
 
 // commitPart commits the transaction without marking the current command as applied.
 func (w *writeTxn) commitPart() error {
+	w.f.o.Progress.Step()
 	w.ts++
 	return w.write()
 }

@@ -234,7 +234,7 @@ func (h *Hub) addNonvoter(ctx context.Context, p Peer) error {
 		return nil
 	}
 	var progress stall.Meter
-	return stall.Do(ctx, StallTimeout, progress.Probe, func(ctx context.Context) error { return h.awaitCatchUp(ctx, p, &progress) })
+	return stall.Do(ctx, h.o.Timeouts.Stall, progress.Probe, func(ctx context.Context) error { return h.awaitCatchUp(ctx, p, &progress) })
 }
 
 // awaitCatchUp waits until p has applied all that this node has applied so far.

@@ -20,7 +20,7 @@ func (h *Hub) Derived() derived.Dir {
 // and returns their stations, which Status also reports. A node calls it every night.
 func (h *Hub) VerifyFacts(ctx context.Context) (differing []journal.Station, err error) {
 	state := &meteredState{FSM: h.fsm}
-	err = stall.Do(ctx, StallTimeout, state.views.Probe, func(ctx context.Context) (err error) {
+	err = stall.Do(ctx, h.o.Timeouts.Stall, state.views.Probe, func(ctx context.Context) (err error) {
 		differing, err = h.facts.Verify(ctx, state)
 		return err
 	})

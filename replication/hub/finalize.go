@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/register"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -21,7 +22,7 @@ type Slots interface {
 	Finalize(level int) error
 }
 
-// finalizeTimeout bounds the wait for the leader to raise the fold version.
+// finalizeTimeout is how long raising the fold version may show no progress.
 const finalizeTimeout = 5 * time.Minute
 
 // finalizeRequests is the collection that records the data level to which stations must finalize.
@@ -134,17 +135,20 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, finalizeTimeout)
-	defer cancel()
+	return stall.Do(ctx, finalizeTimeout, h.o.Progress.Probe, func(ctx context.Context) error { return h.awaitLevel(ctx, l.Newest) })
+}
+
+// awaitLevel finalizes every node, and waits until this one has raised its fold version.
+func (h *Hub) awaitLevel(ctx context.Context, level uint8) error {
 	// The first round finalizes the nodes. Later rounds make the leader check them again.
 	for {
-		if err := h.allowAll(ctx, l.Newest); err != nil {
+		if err := h.allowAll(ctx, level); err != nil {
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 		}
 		if !ctxtime.Sleep(ctx, changePause) {
 			return fmt.Errorf("%w: the nodes are finalized, but the hub's data level has not risen yet: %w", ErrUnknownOutcome, ctx.Err())
 		}
-		if l, err = h.Levels(); err != nil || l.Final() {
+		if l, err := h.Levels(); err != nil || l.Final() {
 			return err
 		}
 	}

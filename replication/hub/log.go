@@ -115,7 +115,7 @@ func (h *Hub) newRaft(conf *raft.Config) (r *raft.Raft, err error) {
 			err = fmt.Errorf("%w: a raft log entry is damaged: %v", ErrLogLost, p)
 		}
 	}()
-	snapshots := snapsend.Sender{Config: h.transportConfig(conf), MaxTimeout: StallTimeout, Progress: h.progressOf}
+	snapshots := snapsend.Sender{Config: h.transportConfig(conf), MaxTimeout: h.o.Timeouts.Stall, Progress: h.progressOf}
 	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, throttledTransport{h.trans, h.calls, snapshots})
 }
 

@@ -33,6 +33,8 @@ type Peer struct {
 // database writes tables. No response depends on the lease.
 type Timeouts struct {
 	Heartbeat, Election, Lease, Commit time.Duration
+
+	Stall time.Duration // 0: StallTimeout
 }
 
 // Options configure a node.
@@ -134,6 +136,7 @@ func (o Options) withDefaults() (Options, error) {
 	t.Heartbeat = or(t.Heartbeat, 4*time.Second)
 	t.Election = or(t.Election, t.Heartbeat)
 	t.Lease = or(t.Lease, t.Heartbeat)
+	t.Stall = or(t.Stall, StallTimeout)
 	t.Commit = or(t.Commit, 50*time.Millisecond)
 	o.Level = min(or(o.Level, register.MaxLevel()), register.MaxLevel())
 	o.Reserve = or(o.Reserve, max(1<<30, diskspace.Reserve(o.Dir)))

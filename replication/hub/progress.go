@@ -19,7 +19,7 @@ func (h *Hub) Progress() uint64 { return h.o.Progress.Steps() + h.fsm.Applied().
 
 // untilStalled calls work, and cancels it if this node makes no progress.
 func (h *Hub) untilStalled(ctx context.Context, work func(context.Context) error) error {
-	return stall.Do(ctx, StallTimeout, h.o.Progress.Probe, work)
+	return stall.Do(ctx, h.o.Timeouts.Stall, h.o.Progress.Probe, work)
 }
 
 // progressOf returns another node's nodeInfo.Progress.

@@ -96,7 +96,7 @@ func (h *Hub) awaitSnapshot(c net.Conn, p Peer) (l snapshotMeta, err error) {
 		}
 		return last
 	}
-	err = stall.Do(context.Background(), StallTimeout, probe, func(ctx context.Context) error {
+	err = stall.Do(context.Background(), h.o.Timeouts.Stall, probe, func(ctx context.Context) error {
 		defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 		return readFrame(c, &l)
 	})

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/schedule"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -125,8 +126,8 @@ func (h *Hub) NightlyJob() schedule.Job {
 }
 
 func (h *Hub) runNightly(ctx context.Context) error {
-	if err := h.Verify(); err != nil {
-		return fmt.Errorf("verify the state: %w", err) // watch stops this node
+	if err := h.untilStalled(ctx, stall.Abandon(h.Verify)); err != nil {
+		return fmt.Errorf("verify the state: %w", err) // watch stops a damaged node
 	}
 	err := h.Snapshot(ctx)
 	if h.IsLeader() {

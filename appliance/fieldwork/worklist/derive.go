@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/exchange/overwritten"
 	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/kin"
 	"tramxa/appliance/register"
@@ -25,7 +26,7 @@ func derive(ctx context.Context, v *register.View) (tables, error) {
 	}
 	homesErr := v.Households(func(h *population.Household) bool {
 		t.addHousehold(v, h)
-		return ctx.Err() == nil
+		return pace.Yield(ctx) == nil
 	})
 	personsErr := v.PersonSummaries(func(p *population.Person) bool {
 		t.addVisitor(p)

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/match"
 	"tramxa/appliance/register"
@@ -133,7 +134,7 @@ func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {
 			defer k.slow.Store(false)
 		}
 		k.drop()
-		fresh, finder, err := compute(ctx, v)
+		fresh, finder, err := compute(pace.With(ctx, nil), v) // pages may be waiting for k.mu
 		if err != nil {
 			return nil, err
 		}

@@ -42,7 +42,7 @@ func open(t testing.TB, o appliance.Options, program string) *station {
 	s := &station{Station: appliancetest.Open(t, o)}
 	log := slog.New(slog.NewTextHandler(&s.log, nil))
 	s.keeper = worklist.NewKeeper(s.App, factstore.Open(context.Background(), s.App.Store(), o.Dir, program, log), log)
-	s.App.OnNight(s.keeper.Verify)
+	s.App.AddDerived(s.keeper)
 	return s
 }
 

@@ -22,6 +22,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/vfs"
 )
@@ -77,6 +78,9 @@ type Scheduler struct {
 	Jobs  []Job       // if several are due, the first runs first
 	Busy  func() bool // no job starts while it returns true; may be nil
 	InUse func() bool // reports whether a user is at work; may be nil
+
+	// Active reports whether a user is opening pages right now, which slows down a job that Run has started. It may be nil.
+	Active func() bool
 
 	FS    vfs.FS                                    // nil: vfs.OS
 	Sleep func(context.Context, time.Duration) bool // nil: ctxtime.Sleep
@@ -178,7 +182,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 		}
 		wait = tick
 		if j := s.next(now, trusted); j != nil && (s.Busy == nil || !s.Busy()) {
-			s.run(ctx, j)
+			s.run(pace.With(ctx, s.Active), j)
 		}
 	}
 	return ctx.Err()

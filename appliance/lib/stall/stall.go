@@ -39,6 +39,21 @@ func Do(ctx context.Context, timeout time.Duration, probe Probe, work func(conte
 	return err
 }
 
+// Abandon adapts work that cannot be canceled, such as a read from a hung disk. Once ctx is done, the
+// returned function leaves work running in the background.
+func Abandon(work func() error) func(ctx context.Context) error {
+	return func(ctx context.Context) error {
+		done := make(chan error, 1)
+		runner.Go(func() { done <- runner.Do(work) })
+		select {
+		case err := <-done:
+			return err
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
 // stalls returns true once probe's result stops changing, or false when ctx is done.
 func stalls(ctx context.Context, interval time.Duration, probe Probe) bool {
 	tick := time.NewTicker(interval)

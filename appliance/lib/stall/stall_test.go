@@ -26,3 +26,12 @@ func TestDo(t *testing.T) {
 		})
 	}
 }
+
+func TestHungWorkIsAbandoned(t *testing.T) {
+	hung := make(chan error)
+	defer close(hung)
+	err := Do(t.Context(), 20*time.Millisecond, new(Meter).Probe, Abandon(func() error { return <-hung }))
+	if !errors.Is(err, ErrStalled) {
+		t.Errorf("got %v, want %v", err, ErrStalled)
+	}
+}

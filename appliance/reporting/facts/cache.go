@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"sync"
@@ -193,12 +194,12 @@ func (c *Cache) rewind(v *register.View, latest *Facts) (*Facts, error) {
 
 // Verify derives the facts of v from scratch and reports whether the cached ones are equal. If they are
 // not, it replaces them.
-func (c *Cache) Verify(v *register.View) (equal bool, err error) {
+func (c *Cache) Verify(ctx context.Context, v *register.View) (equal bool, err error) {
 	cached, err := c.Facts(v)
 	if err != nil {
 		return false, err
 	}
-	if equal, err = intact(func() (bool, error) { return cached.matches(v) }); err != nil {
+	if equal, err = intact(func() (bool, error) { return cached.matches(ctx, v) }); err != nil {
 		return false, err
 	}
 	if cached.memos != nil {

@@ -139,7 +139,7 @@ func TestVerifyRepairsTheCache(t *testing.T) {
 	t.Parallel()
 	b, _ := muddled(t, 3, 5, 2)
 	v, cache := b.view(), new(facts.Cache)
-	if !must(cache.Verify(v)) {
+	if !must(cache.Verify(t.Context(), v)) {
 		t.Fatal("fresh facts differ from themselves")
 	}
 	good := cache.Latest()
@@ -147,7 +147,7 @@ func TestVerifyRepairsTheCache(t *testing.T) {
 	bad.Residents = slices.Clone(good.Residents)
 	bad.Residents[3].Ethnicity++
 	cache.Set(&bad)
-	if must(cache.Verify(v)) || !must(cache.Facts(v)).Equal(good) {
+	if must(cache.Verify(t.Context(), v)) || !must(cache.Facts(v)).Equal(good) {
 		t.Error("a wrong spell was not found or not repaired")
 	}
 }

@@ -28,7 +28,7 @@ func TestYearlyChecksEqualDerived(t *testing.T) {
 			t.Fatalf("record %d: got digest %x, want %x", v.NewestSeq(), got, want)
 		}
 	}
-	if !must(cache.Verify(b.view())) {
+	if !must(cache.Verify(t.Context(), b.view())) {
 		t.Error("Verify: got a difference, want none")
 	}
 }
@@ -63,8 +63,15 @@ func TestVerifyInParts(t *testing.T) {
 		f := *good
 		f.Events = slices.Clone(f.Events)
 		damage(&f)
+		equal := true
+		for day := range len(f.Persons)/500 + 1 {
+			equal = equal && must(f.SpotCheck(t.Context(), v, day))
+		}
+		if want := name == "nothing"; equal != want {
+			t.Errorf("%s: got equal %t from a cycle of spot checks, want %t", name, equal, want)
+		}
 		cache.Set(&f)
-		if got, want := must(cache.Verify(v)), name == "nothing"; got != want || !cache.Latest().Equal(good) {
+		if got, want := must(cache.Verify(t.Context(), v)), name == "nothing"; got != want || !cache.Latest().Equal(good) {
 			t.Errorf("%s: got equal %t, want %t and the derived facts", name, got, want)
 		}
 	}

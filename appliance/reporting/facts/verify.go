@@ -1,8 +1,14 @@
 package facts
 
 import (
+	"cmp"
+	"context"
+	"maps"
 	"slices"
 
+	"tramxa/appliance/lib/pace"
+	"tramxa/appliance/lib/spotcheck"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
 
@@ -11,7 +17,7 @@ const verifiedAtOnce = 2048
 
 // matches reports whether f equals the result of Derive. It compares a few persons at a time, because a ward's
 // station has no memory for a second copy of its facts.
-func (f *Facts) matches(v *register.View) (bool, error) {
+func (f *Facts) matches(ctx context.Context, v *register.View) (bool, error) {
 	if f.Opening != v.Opening() || !f.valid() || !f.canonical() {
 		return false, v.Err()
 	}
@@ -23,22 +29,62 @@ func (f *Facts) matches(v *register.View) (bool, error) {
 	d, compared := newDeriver(v, men), 0
 	var recorded Recorded
 	for part := range slices.Chunk(ids, verifiedAtOnce) {
-		if err := d.addPersons(part); err != nil {
+		fresh, err := f.matchingRows(ctx, d, part)
+		if fresh == nil {
 			return false, err
-		}
-		set := make([]bool, len(f.Persons))
-		for _, id := range part {
-			set[f.PersonIndex(id)] = true
-		}
-		stored := f.rowsOf(set, empty(), new(positions))
-		fresh := merge(empty(), d.takeRows(), nil)
-		if !fresh.Equal(merge(empty(), stored, nil)) {
-			return false, nil
 		}
 		compared += fresh.numRows()
 		recorded |= fresh.Recorded
 	}
 	return compared == f.numRows() && recorded == f.Recorded, nil
+}
+
+// matchingRows derives the rows of the given persons, and returns them if f has the same.
+func (f *Facts) matchingRows(ctx context.Context, d *deriver, ids []population.ID) (*Facts, error) {
+	for part := range slices.Chunk(ids, 128) {
+		if err := cmp.Or(pace.Yield(ctx), d.addPersons(part)); err != nil {
+			return nil, err
+		}
+	}
+	set := make([]bool, len(f.Persons))
+	for _, id := range ids {
+		set[f.PersonIndex(id)] = true
+	}
+	stored := f.rowsOf(set, empty(), new(positions))
+	fresh := merge(empty(), d.takeRows(), nil)
+	if !fresh.Equal(merge(empty(), stored, nil)) {
+		return nil, nil
+	}
+	return fresh, nil
+}
+
+// SpotCheck reports whether f, the facts of v, has the right rows for the recently changed persons, their
+// families, and the day's share of the others.
+func (f *Facts) SpotCheck(ctx context.Context, v *register.View, day int) (bool, error) {
+	if f.Opening != v.Opening() || !f.valid() || !f.canonical() {
+		return false, v.Err()
+	}
+	defer v.EndBulk()
+	t, err := touchedSince(v, spotcheck.RecentAfter(f.Seq))
+	if err := cmp.Or(err, v.BeginBulk(false)); err != nil {
+		return false, err
+	}
+	g, changed, homes := newGraph(v, f, t)
+	ids := slices.Concat(g.persons.ids(g.step(changed, homes)), slices.Collect(maps.Keys(t.checked)), spotcheck.Share(v.PersonIDs(), day))
+	slices.Sort(ids)
+	var men []population.ID
+	for _, r := range f.recorded {
+		if r.Has(recordedManMethod) {
+			men = append(men, f.Persons[r.Person])
+		}
+	}
+	d := newDeriver(v, men)
+	for part := range slices.Chunk(slices.Compact(ids), verifiedAtOnce) {
+		if fresh, err := f.matchingRows(ctx, d, part); fresh == nil {
+			return false, err
+		}
+	}
+	return true, v.Err()
 }
 
 func (f *Facts) numRows() int {

@@ -24,6 +24,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/memlimit"
 	"tramxa/appliance/lib/runner"
+	"tramxa/appliance/lib/verifycache"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
@@ -35,8 +36,14 @@ import (
 // fileName is the name of the file in inventory.FactsDir.
 const fileName = "facts"
 
+// verifiedName is the file that keeps package verifycache between runs, since most PCs are off at night.
+const verifiedName = "verified"
+
 // A Store holds the facts of one open station. It is safe for concurrent use.
 type Store struct {
+	// OnRepair, if not nil, is called after wrong facts were replaced. It must be set before the first check.
+	OnRepair func(*register.View)
+
 	station *store.Store
 	dir     string
 	program string
@@ -54,6 +61,7 @@ type Store struct {
 // a view needs them. program identifies the running binary.
 func Open(ctx context.Context, station *store.Store, dir, program string, log *slog.Logger) *Store {
 	s := &Store{station: station, dir: filepath.Join(dir, inventory.FactsDir), program: program, log: log}
+	_ = s.Get(verifiedName, verifycache.Load) // without it, the next check decodes the whole journal
 	// If this fails, the view is being rebuilt, and the facts are derived from the new one.
 	_ = station.View(ctx, func(v *register.View) error {
 		facts.CacheOf(v).SetLoader(s.load)
@@ -285,7 +293,9 @@ func (s *Store) Verify(ctx context.Context) error {
 	var equal bool
 	var seq uint64
 	err := s.view(ctx, func(v *register.View, c *facts.Cache) (err error) {
-		equal, err = c.Verify(v)
+		if equal, err = c.Verify(ctx, v); err == nil && !equal && s.OnRepair != nil {
+			s.OnRepair(v)
+		}
 		f, seq = c.Latest(), v.NewestSeq()
 		return err
 	})
@@ -303,6 +313,26 @@ func (s *Store) Verify(ctx context.Context) error {
 		s.writing.Unlock()
 	}
 	return s.write(f, 0)
+}
+
+// SpotCheck is like Verify, but derives all facts only if [facts.Facts.SpotCheck] finds a difference.
+// It also stores which contents the checks and backups before it have verified.
+func (s *Store) SpotCheck(ctx context.Context, day int) error {
+	var f *facts.Facts
+	var equal bool
+	err := s.view(ctx, func(v *register.View, c *facts.Cache) (err error) {
+		if f, err = c.Facts(v); err == nil {
+			equal, err = f.SpotCheck(ctx, v, day)
+		}
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("check the facts: %w", err)
+	}
+	if !equal {
+		return s.Verify(ctx)
+	}
+	return errors.Join(s.write(f, 0), s.Put(verifiedName, f.Seq, verifycache.Marshal()))
 }
 
 // Repaired reports whether the last Verify found a difference.

@@ -46,7 +46,7 @@ func create(t testing.TB) appliance.Options {
 func open(t testing.TB, o appliance.Options, program string) *station {
 	s := &station{Station: appliancetest.Open(t, o)}
 	s.facts = factstore.Open(context.Background(), s.App.Store(), o.Dir, program, slog.New(slog.NewTextHandler(&s.log, nil)))
-	s.App.OnNight(s.facts.Verify)
+	s.App.AddDerived(s.facts)
 	return s
 }
 
@@ -137,6 +137,12 @@ func TestNightlyCheckRepairsTheFacts(t *testing.T) {
 	must(0, s.App.VerifyDerived(context.Background()))
 	if !s.right() || !s.facts.Repaired() || !strings.Contains(s.log.String(), "level=ERROR") {
 		t.Errorf("the difference was not repaired, shown and logged: %s", &s.log)
+	}
+	if must(0, s.App.VerifyDerived(t.Context())); !s.facts.Repaired() {
+		t.Error("got no warning after a spot check, want it kept until all facts are verified")
+	}
+	if must(0, s.App.Refold(t.Context())); s.facts.Repaired() {
+		t.Error("got a warning after the weekly check, want none")
 	}
 	must(0, s.App.Close())
 

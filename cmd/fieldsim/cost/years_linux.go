@@ -184,9 +184,5 @@ func writeYears(out io.Writer, runs []*run, ages int) error {
 	}
 	limit("peak memory of all steps, MB", 256, func(_, r *run) float64 { return r.peak() })
 	fmt.Fprintln(w)
-	day := func(r *run) float64 { return r.cpu(morningKind) + r.cpu(lateJobs) }
-	if last := runs[len(runs)-1]; last != baseline && day(last) > 0 {
-		fmt.Fprintf(w, "\nWith the %s, the morning's ratio is %s.\n", lateJobs, number(day(last)/day(baseline)))
-	}
 	return w.Flush()
 }

@@ -20,7 +20,6 @@ import (
 const (
 	householdPage     = "household page"
 	resultAfterAnswer = "round's result after one more answer"
-	lateJobs          = "daily jobs that wait until after the morning"
 	idleSecond        = "an idle second"
 
 	everyday    = "everyday" // must not grow with the years
@@ -28,7 +27,7 @@ const (
 )
 
 // dailyJobs are the jobs that must run on an ordinary morning.
-var dailyJobs = []string{"check", "backup", "machine"}
+var dailyJobs = []string{"check", "backup", size.RecountJob, "machine"}
 
 func resultPath(year int) string { return "/dot/" + history.RoundID(year) + "/ket-qua" }
 
@@ -122,7 +121,10 @@ func (r *run) saveAdults(name, kind string, first, n int) {
 	var form url.Values
 	open := func(i int) { form = formValues(r.open(changePath+"?nguoi="+r.sample.Adults[first+i].ID, nil)) }
 	r.stepAfter(name, kind, n, open, func(i int) { r.save(form, first+i) })
-	r.step("+ after the saves", "", 1, func(int) { r.settle(background) })
+	if kind == everyday { // that limit is on what the user waits for
+		kind = ""
+	}
+	r.step("+ after the saves", kind, 1, func(int) { r.settle(background) })
 }
 
 func (r *run) saves() { r.saveAdults("save, with its confirmation", everyday, 0, 30) }
@@ -135,7 +137,7 @@ func (r *run) idle() {
 const firstJobs = "daily checks and first backup, with its test restore"
 
 func (r *run) allJobs() {
-	r.runJobs(firstJobs, "check", size.LateJob, "backup")
+	r.runJobs(firstJobs, "check", size.RecountJob, "backup")
 	r.runJobs("weekly check, if the program has one", size.WeeklyJob)
 }
 
@@ -159,7 +161,7 @@ func (r *run) awaitJobs(since time.Time, jobs []string) (runs map[string]size.Jo
 		runs, r.err = size.ReadJobRuns(filepath.Join(r.dir, "xa"))
 		last, exists := runs[jobs[0]]
 		switch ran := last.Began.After(since); {
-		case ran && last.Done, !exists && (jobs[0] == size.WeeklyJob || jobs[0] == size.LateJob):
+		case ran && last.Done, !exists && (jobs[0] == size.WeeklyJob || jobs[0] == size.RecountJob):
 			jobs = jobs[1:]
 		case last.Failed(), time.Now().After(limit), !ctxtime.Sleep(r.ctx, time.Second):
 			r.fail("job %s: got %+v, want a success after %v", jobs[0], last, since.UTC())
@@ -172,7 +174,7 @@ func (r *run) awaitJobs(since time.Time, jobs []string) (runs map[string]size.Jo
 // the daily jobs are due and the weekly ones are not.
 func (r *run) morning() {
 	if r.cpu(firstJobs) == 0 {
-		r.runJobs(firstJobs, "check", size.LateJob, "backup")
+		r.runJobs(firstJobs, "check", size.RecountJob, "backup")
 	}
 	r.saveAdults("a save on the day before", "", 30, 20)
 	tomorrow := time.Now().In(clock.Country).AddDate(0, 0, 1).Truncate(time.Minute)
@@ -187,14 +189,14 @@ func (r *run) morning() {
 		r.launch("xa")
 		r.firstPages()
 	})
+	r.saveAdults("morning: a save, so that the jobs find a changed book", morningKind, 50, 1)
 	for _, minute := range []int{4, 15} { // the jobs begin after five minutes
 		r.step(fmt.Sprint("morning: until minute ", minute), morningKind, 1, func(int) {
 			ctxtime.Sleep(r.ctx, time.Duration(minute)*time.Minute-time.Since(began))
 		})
 	}
-	r.step("morning: until check and backup have succeeded", morningKind, 1, func(int) { r.awaitJobs(tomorrow, dailyJobs) })
-	r.step(lateJobs, "", 1, func(int) {
-		if weekly := r.awaitJobs(tomorrow, []string{size.LateJob})[size.WeeklyJob]; weekly.Began.After(tomorrow) {
+	r.step("morning: until all daily jobs have succeeded", morningKind, 1, func(int) {
+		if weekly := r.awaitJobs(tomorrow, dailyJobs)[size.WeeklyJob]; weekly.Began.After(tomorrow) {
 			r.fail("got a run of the weekly job at %v, want none", weekly.Began)
 		}
 	})

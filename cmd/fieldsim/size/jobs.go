@@ -13,8 +13,8 @@ import (
 
 // Jobs of a station that releases up to 0.5.0 lack. Their job "check" does this work.
 const (
-	WeeklyJob = "refold"
-	LateJob   = "recount" // daily, but not in the first 15 minutes
+	WeeklyJob  = "refold"
+	RecountJob = "recount"
 )
 
 // A JobRun is the last run of a scheduled job.
@@ -38,7 +38,7 @@ type scheduleFile struct {
 // would run five minutes after the start, during some other step. 'station check' repeats the failed jobs at once.
 func MarkNightlyDone(dir string, at time.Time, failed ...string) error {
 	done := JobRun{Began: at.UTC(), Done: true}
-	runs := map[string]JobRun{"check": done, "backup": done, "machine": done, WeeklyJob: done, LateJob: done}
+	runs := map[string]JobRun{"check": done, "backup": done, "machine": done, WeeklyJob: done, RecountJob: done}
 	for _, name := range failed {
 		runs[name] = JobRun{Began: at.UTC(), Error: markedError}
 	}

@@ -25,6 +25,9 @@ var YearSteps = []string{"load", "restart", "round", "backup", "join", "nightly"
 // oneAnswer is the row of the step round that has a limit.
 const oneAnswer = "one more answer and the round's page"
 
+// nextSecond follows oneAnswer, whose page need not wait for the count.
+const nextSecond = "+ the next second"
+
 // CostOfYears is like Cost for hubs with one year and with o.Books.Years. The first program loads them, o.Dir keeps
 // them, and each program runs on copies. Only the last program has to meet the limits, and runs the steps without
 // one. household returns the CPU seconds of a household's page at a station.
@@ -60,6 +63,7 @@ func CostOfYears(ctx context.Context, o Options, programs []string, household fu
 				return err
 			}
 			t.check(fmt.Sprintf("%s, in household pages of %.1f ms", oneAnswer, unit*1e3), median(t.cpu[[2]string{"round", oneAnswer}])/unit, 10)
+			fmt.Fprintf(w, "The next second, with any counting in the background, costs %.1f household pages.\n", median(t.cpu[[2]string{"round", nextSecond}])/unit)
 		}
 		missed = t.missed
 	}
@@ -138,7 +142,7 @@ func (c *cluster) answerRound(ctx context.Context) error {
 		send := func(conn *link.Conn) error { return l.send(ctx, conn, book{Batches: [][]byte{raw}}) }
 		actions = append(actions,
 			action{oneAnswer, func() error { return cmp.Or(c.connect(ctx, sender(1), send), open()) }},
-			action{"+ the next second", func() error { ctxtime.Sleep(ctx, time.Second); return ctx.Err() }})
+			action{nextSecond, func() error { ctxtime.Sleep(ctx, time.Second); return ctx.Err() }})
 	}
 	return c.measureEach("round", append(actions, action{"+ until the counts have changed", func() error {
 		return retry(ctx, func() error {

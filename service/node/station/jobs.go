@@ -6,45 +6,26 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/schedule"
-)
-
-// The names of the jobs whose work 'tramxa doctor' also does.
-const (
-	checkJob  = "check"
-	refoldJob = "refold"
 )
 
 // checkJobs returns the jobs that verify the book. They are separate so that one's success does not clear another's failure.
 func (n *Node) checkJobs() []schedule.Job {
 	const at = 2 * time.Hour
 	return []schedule.Job{
-		{Name: checkJob, Title: i18n.Text{Vi: "Kiểm tra sổ hằng đêm", En: "Nightly check of the book"}, At: at, Run: n.verifyAndRestoreFiles},
-		{Name: refoldJob, Title: i18n.Text{Vi: "Kiểm tra sổ hằng tuần", En: "Weekly check of the book"}, At: at, Weekly: true, Heavy: true, Run: n.refold},
-		{Name: "recount", Title: i18n.Text{Vi: "Kiểm tra số liệu hằng đêm", En: "Nightly check of the figures"}, At: at, Heavy: true, Run: n.VerifyDerived},
+		{Name: "check", Title: i18n.Text{Vi: "Kiểm tra sổ hằng đêm", En: "Nightly check of the book"}, At: at, Run: n.verifyAndRestoreFiles},
+		{Name: "refold", Title: i18n.Text{Vi: "Kiểm tra sổ hằng tuần", En: "Weekly check of the book"}, At: at, Weekly: true, Heavy: true, Run: n.Refold},
+		{Name: "recount", Title: i18n.Text{Vi: "Kiểm tra số liệu hằng đêm", En: "Nightly check of the figures"}, At: at + 90*time.Minute, Run: n.VerifyDerived},
 	}
-}
-
-// refold calls Refold, and slows it down while a user opens pages.
-func (n *Node) refold(ctx context.Context) error {
-	if n.facts.Large() {
-		reload := n.facts.Unload(ctx)
-		defer reload()
-	}
-	return n.Refold(ctx, func() {
-		if n.Auth.ActiveWithin(3 * time.Second) {
-			ctxtime.Sleep(ctx, 250*time.Millisecond)
-		}
-	})
 }
 
 // onIntact clears the failures that a full verification of the store has disproved.
 func (n *Node) onIntact() {
-	n.jobs().Succeeded(checkJob)
-	n.jobs().Succeeded(refoldJob)
+	for _, j := range n.checkJobs() {
+		n.jobs().Succeeded(j.Name)
+	}
 }
 
 // jobs returns the station's scheduler. That of a station that is open for one command runs jobs only on request.
@@ -59,7 +40,7 @@ func (n *Node) jobs() *schedule.Scheduler {
 func (n *Node) scheduler() *schedule.Scheduler {
 	jobs := n.checkJobs()
 	if c := n.Maintenance; c != nil && !n.Practice { // the demo needs no backup, and must not measure the machine
-		jobs = append(jobs, c.backupJobs()...)
+		jobs = slices.Insert(jobs, 1, c.backupJobs()...) // before the recount, which then need not read the view again
 		jobs = append(jobs, c.sendBackupJob())
 		jobs = append(jobs, c.pc.MeasureJob(func() (free, reserve uint64) { st := n.Status(); return st.Free, st.Reserve }))
 	}
@@ -78,5 +59,6 @@ func (n *Node) scheduler() *schedule.Scheduler {
 		}
 	}
 	return &schedule.Scheduler{Dir: n.Dir, Now: n.Clock().Time, Log: n.log.For("schedule", n.Dir), Jobs: jobs, Busy: n.Tasks.Busy,
-		InUse: func() bool { return n.Auth.ActiveWithin(2 * time.Minute) }}
+		InUse:  func() bool { return n.Auth.ActiveWithin(2 * time.Minute) },
+		Active: func() bool { return n.Auth.ActiveWithin(3 * time.Second) }}
 }

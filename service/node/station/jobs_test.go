@@ -21,7 +21,7 @@ import (
 )
 
 // TestNightlyJobsOnOfficeHours runs a station that is off at night. Its check and its backup must
-// run once each day, in that order, soon after the first start. The heavy checks follow later.
+// run once each day, in that order, soon after the first start. The weekly check follows later.
 func TestNightlyJobsOnOfficeHours(t *testing.T) {
 	t.Parallel()
 	ctx, dir := t.Context(), filepath.Join(t.TempDir(), "station")
@@ -53,7 +53,8 @@ func TestNightlyJobsOnOfficeHours(t *testing.T) {
 		must(err)
 		s, end := n.scheduler(), read().Add(time.Hour)
 		s.Jobs = slices.DeleteFunc(s.Jobs, func(j schedule.Job) bool { return j.Name == "machine" }) // it probes the real disk
-		for i, j := range n.checkJobs() {
+		for _, j := range n.checkJobs() {
+			i := slices.IndexFunc(s.Jobs, func(o schedule.Job) bool { return o.Name == j.Name })
 			s.Jobs[i].Run = func(ctx context.Context) error {
 				must(j.Run(ctx))
 				note(j.Name)
@@ -70,8 +71,8 @@ func TestNightlyJobsOnOfficeHours(t *testing.T) {
 		must(errors.Join(s.Run(ctx), n.Close()))
 	}
 	want := []string{
-		"day 1 08:05 check", "day 1 08:06 backup", "day 1 08:20 refold", "day 1 08:21 recount",
-		"day 2 08:05 check", "day 2 08:06 backup", "day 2 08:20 recount",
+		"day 1 08:05 check", "day 1 08:06 backup", "day 1 08:08 recount", "day 1 08:21 refold",
+		"day 2 08:05 check", "day 2 08:06 backup", "day 2 08:08 recount",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -65,15 +65,3 @@ func (n *Node) runFacts(ctx context.Context) error {
 		return errors.Join(err, n.facts.IndexMonths(ctx, today))
 	})
 }
-
-// verifyFacts checks and repairs the facts and what is derived from them.
-func (n *Node) verifyFacts(ctx context.Context) error {
-	err := n.facts.Verify(ctx)
-	if n.facts.Repaired() { // the facts select a roll's subjects
-		err = errors.Join(err, n.View(ctx, func(v *register.View) error {
-			n.Rolls.Discard(v)
-			return nil
-		}))
-	}
-	return errors.Join(err, n.worklists.Verify(ctx))
-}

@@ -135,8 +135,9 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	version := cliout.ReadVersion()
 	stored := factstore.Open(ctx, s.Store(), dir, version.Version+" "+version.Commit, log.For("facts", dir))
 	work := worklist.NewKeeper(s, stored, log.For("facts", dir))
+	s.AddDerived(stored, work)
 	n := &Node{Station: s, facts: stored, worklists: work, Dir: dir, Config: c, Auth: a, headReset: &headreset.Resetter{Station: s, Auth: a, Dir: dir}, Notices: board, log: log}
-	s.OnNight(n.verifyFacts)
+	stored.OnRepair = n.Rolls.Discard // the facts select a roll's subjects
 	n.pause = make(chan struct{}, 1)
 	s.Registrar().OnUndo(n.reopenRepeats)
 	n.Rolls.Ask, n.Rolls.Files = query.SubjectIDs, stored
