@@ -50,6 +50,9 @@ type Options struct {
 	// records or files that the station lacks is never pruned.
 	Verdict func(Mark) (keep, known bool)
 
+	// FreeMemory is that of VerifyOptions.
+	FreeMemory func(context.Context) (undo func())
+
 	Keep    RetentionPolicy          // zero: DefaultPolicy
 	Reserve uint64                   // bytes to leave free on Local targets; 0: 1 GiB
 	Now     func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted

@@ -54,7 +54,7 @@ func (r *run) verifyOnce(ctx context.Context, c Backup, restore bool) (Verificat
 }
 
 func (n *Scheduler) verifyOptions() VerifyOptions {
-	return VerifyOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
+	return VerifyOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log, FreeMemory: n.o.FreeMemory}
 }
 
 func (n *Scheduler) readBack(ctx context.Context, c Backup) error {

@@ -23,6 +23,9 @@ type VerifyOptions struct {
 	Work     string // parent of the temporary folder "proof"
 	Log      *slog.Logger
 	Progress func(store.Progress)
+
+	// FreeMemory, if not nil, makes room for a second register until undo is called.
+	FreeMemory func(context.Context) (undo func())
 }
 
 // A VerifyResult is the result of VerifyByRestore.
@@ -50,6 +53,10 @@ func VerifyByRestore(ctx context.Context, c Backup, o VerifyOptions) (p VerifyRe
 		return p, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if o.FreeMemory != nil {
+undo := o.FreeMemory(ctx)
+defer undo()
+}
 	so := store.Options{Dir: dir, KeyFile: o.KeyFile, Log: o.Log, Reserve: 1, Ballast: -1, Progress: o.Progress}
 	src, from := c.FS()
 	m, err := store.RestoreFrom(ctx, src, from, so)

@@ -55,6 +55,7 @@ type Store struct {
 	saved    uint64 // the newest record in the file; 0 if there is no valid file
 	level    uint8  // of the file; the cache rejects facts of another level
 	repaired bool
+	cache *facts.Cache // of the view from which the file was derived
 }
 
 // Open makes the views of the station in dir start from the stored facts. It does not read the file until
@@ -64,7 +65,8 @@ func Open(ctx context.Context, station *store.Store, dir, program string, log *s
 	_ = s.Get(verifiedName, verifycache.Load) // without it, the next check decodes the whole journal
 	// If this fails, the view is being rebuilt, and the facts are derived from the new one.
 	_ = station.View(ctx, func(v *register.View) error {
-		facts.CacheOf(v).SetLoader(s.load)
+		s.cache = facts.CacheOf(v)
+		s.cache.SetLoader(s.load)
 		return nil
 	})
 	return s
@@ -180,8 +182,24 @@ const (
 // block, fails only this call.
 func (s *Store) view(ctx context.Context, fn func(*register.View, *facts.Cache) error) error {
 	return runner.Do(func() error {
-		return s.station.View(ctx, func(v *register.View) error { return fn(v, facts.CacheOf(v)) })
+		return s.station.View(ctx, func(v *register.View) error {
+			c := facts.CacheOf(v)
+			s.mu.Lock()
+			rebuilt := c != s.cache
+			s.cache = c
+			s.mu.Unlock()
+			if rebuilt { // the file may come from damaged rows, which its stamp does not show
+				s.discard()
+			}
+			return fn(v, c)
+		})
 	})
+}
+
+// discard removes the file at once, in case a new one cannot be written.
+func (s *Store) discard() {
+	s.setSaved(0, 0)
+	_ = os.Remove(filepath.Join(s.dir, fileName)) // on failure, the next write replaces it
 }
 
 // Update brings the facts up to date, and writes them if the file is missing or much older.
@@ -308,8 +326,7 @@ func (s *Store) Verify(ctx context.Context) error {
 	if !equal {
 		s.log.Error("the facts differed from the register and were derived again; reports since the last check may have been wrong", "sequence", seq)
 		s.writing.Lock()
-		s.setSaved(0, 0)
-		_ = os.Remove(filepath.Join(s.dir, fileName)) // in case the new file cannot be written
+		s.discard()
 		s.writing.Unlock()
 	}
 	return s.write(f, 0)

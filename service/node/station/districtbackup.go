@@ -32,7 +32,7 @@ func (n *Node) newBackups(base installdir.Base) (*backups.Scheduler, error) {
 		return list
 	}
 	return backups.New(backups.Options{
-		Station: n.Store(), KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo,
+		Station: n.Store(), KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo, FreeMemory: n.unloadLargeFacts,
 		Verdict: n.newer.Verdict, Targets: targets, Remote: n.districtTarget, Home: home, Now: n.Clock().Time, Running: n.onBackup(), Log: n.log.For("backups", n.Dir),
 	})
 }

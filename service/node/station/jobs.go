@@ -16,9 +16,24 @@ func (n *Node) checkJobs() []schedule.Job {
 	const at = 2 * time.Hour
 	return []schedule.Job{
 		{Name: "check", Title: i18n.Text{Vi: "Kiểm tra sổ hằng đêm", En: "Nightly check of the book"}, At: at, Run: n.verifyAndRestoreFiles},
-		{Name: "refold", Title: i18n.Text{Vi: "Kiểm tra sổ hằng tuần", En: "Weekly check of the book"}, At: at, Weekly: true, Heavy: true, Run: n.Refold},
+		{Name: "refold", Title: i18n.Text{Vi: "Kiểm tra sổ hằng tuần", En: "Weekly check of the book"}, At: at, Weekly: true, Heavy: true, Run: n.refold},
 		{Name: "recount", Title: i18n.Text{Vi: "Kiểm tra số liệu hằng đêm", En: "Nightly check of the figures"}, At: at + 90*time.Minute, Run: n.VerifyDerived},
 	}
+}
+
+// refold calls Refold without a ward's facts in memory.
+func (n *Node) refold(ctx context.Context) error {
+	reload := n.unloadLargeFacts(ctx)
+	defer reload()
+	return n.Refold(ctx)
+}
+
+// unloadLargeFacts makes room for a second register in a ward's memory.
+func (n *Node) unloadLargeFacts(ctx context.Context) (reload func()) {
+	if !n.facts.Large() {
+		return func() {}
+	}
+	return n.facts.Unload(ctx)
 }
 
 // onIntact clears the failures that a full verification of the store has disproved.
