@@ -86,7 +86,7 @@ func countEvents(f *facts.Facts, area population.ID, this population.Period) map
 			continue
 		}
 		var counts [4]int
-		for _, e := range f.During(month, month) {
+		for e := range f.During(month, month).All() {
 			if i := slices.Index(kinds, e.Kind); i >= 0 && f.Areas[e.Area] == area {
 				counts[i]++
 			}

@@ -54,9 +54,9 @@ func VerifyByRestore(ctx context.Context, c Backup, o VerifyOptions) (p VerifyRe
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if o.FreeMemory != nil {
-undo := o.FreeMemory(ctx)
-defer undo()
-}
+		undo := o.FreeMemory(ctx)
+		defer undo()
+	}
 	so := store.Options{Dir: dir, KeyFile: o.KeyFile, Log: o.Log, Reserve: 1, Ballast: -1, Progress: o.Progress}
 	src, from := c.FS()
 	m, err := store.RestoreFrom(ctx, src, from, so)

@@ -80,8 +80,8 @@ func Count(book *register.View, from, to population.Period, in func(household, a
 	if closed == 0 { // no event can be late, so the share is unknown
 		return c, book.Err()
 	}
-	for _, e := range f.During(from, min(to, closed.Next())) {
-		if isVital(&e) && e.Date.Month != 0 && !e.Marks.Has(facts.Backlog) && !f.Opening.IsAfter(e.Date) && (in == nil || in(f.Households[e.Household], f.Areas[e.Area])) {
+	for e := range f.During(from, min(to, closed.Next())).All() {
+		if isVital(e) && e.Date.Month != 0 && !e.Marks.Has(facts.Backlog) && !f.Opening.IsAfter(e.Date) && (in == nil || in(f.Households[e.Household], f.Areas[e.Area])) {
 			c.Late.tally(true, population.PeriodOf(e.Date) < e.Period)
 		}
 	}

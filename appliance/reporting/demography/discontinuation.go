@@ -42,8 +42,7 @@ func (t *tally) addEpisodes(b *Book, m report.Months) {
 		}
 	}
 	events := b.Facts.During(max(m.From-13, b.Span.First()), max(b.Span.Last, b.Until))
-	for i := range events {
-		e := &events[i]
+	for e := range events.All() {
 		start, d := using[e.Person], &b.Facts.Details[e.Detail]
 		switch {
 		case start != nil && e.Marks.Has(facts.Leaves):

@@ -48,8 +48,8 @@ func (t *tally) addBirths(f *facts.Facts, births []*facts.Event) {
 		}
 	}
 	duplicate := make(map[uint32]bool)
-	for i := range f.Events {
-		switch e := &f.Events[i]; {
+	for e := range f.Events.All() {
+		switch {
 		case e.Mother != 0 && children[e.Mother] != nil:
 			children[e.Mother][e.Person] = e.Born
 		case e.Kind == facts.Duplicate:

@@ -29,8 +29,8 @@ func (b *Book) Events(m report.Months) iter.Seq[*facts.Event] {
 	return func(yield func(*facts.Event) bool) {
 		for first, last := range b.Span.Runs(m.From, m.To) {
 			events := b.Facts.During(first, last)
-			for i := range events {
-				if e := &events[i]; !e.Marks.Has(facts.Backlog) && b.contains(e.Household, e.Area) && !yield(e) {
+			for e := range events.All() {
+				if !e.Marks.Has(facts.Backlog) && b.contains(e.Household, e.Area) && !yield(e) {
 					return
 				}
 			}

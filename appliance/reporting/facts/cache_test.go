@@ -64,7 +64,7 @@ func TestOlderViewGetsItsOwnFacts(t *testing.T) {
 	}
 }
 
-// TestSharedEventsStayApart continues the same facts with two journals. Only the first may append in place.
+// TestSharedEventsStayApart continues the same facts with two journals.
 func TestSharedEventsStayApart(t *testing.T) {
 	t.Parallel()
 	var common *facts.Facts
@@ -90,9 +90,6 @@ func TestSharedEventsStayApart(t *testing.T) {
 	for branch, f := range got {
 		if !f.Equal(want[branch]) {
 			t.Errorf("branch %d: got other facts than those derived, want equal ones", branch)
-		}
-		if got, want := &f.Events[0] == &common.Events[0], branch == 0; got != want {
-			t.Errorf("branch %d: got shared events: %t, want %t", branch, got, want)
 		}
 	}
 }
@@ -162,8 +159,8 @@ func TestOverlappingAndDuring(t *testing.T) {
 			if got := slices.Concat(slices.Collect(f.Residents.Overlapping(first, last))...); !slices.Equal(got, want) {
 				t.Errorf("%s to %s: got %d spells, want %d", first, last, len(got), len(want))
 			}
-			events := slices.DeleteFunc(slices.Clone(f.Events), func(e facts.Event) bool { return e.Period < first || e.Period > last })
-			if got := f.During(first, last); !slices.Equal(got, events) {
+			events := slices.DeleteFunc(slices.Concat(f.Events...), func(e facts.Event) bool { return e.Period < first || e.Period > last })
+			if got := slices.Concat(f.During(first, last)...); !slices.Equal(got, events) {
 				t.Errorf("%s to %s: got %d events, want %d", first, last, len(got), len(events))
 			}
 		}

@@ -85,10 +85,10 @@ func (d *deriver) addPersons(ids []population.ID) error {
 		if d.person(id); d.v.Err() != nil {
 			break
 		}
-		if len(d.rows.Residents)+len(d.rows.Events) >= blockRows {
+		if len(d.rows.Residents)+len(d.newEvents) >= blockRows {
 			d.spellBlocks = append(d.spellBlocks, slices.Clone(d.rows.Residents))
-			d.eventBlocks = append(d.eventBlocks, slices.Clone(d.rows.Events))
-			d.rows.Residents, d.rows.Events = d.rows.Residents[:0], d.rows.Events[:0]
+			d.eventBlocks = append(d.eventBlocks, slices.Clone(d.newEvents))
+			d.rows.Residents, d.newEvents = d.rows.Residents[:0], d.newEvents[:0]
 		}
 	}
 	return cmp.Or(d.timelines.Err(), d.byDate.Err())
@@ -100,23 +100,15 @@ func (d *deriver) takeRows() *Facts {
 	f.Persons, f.Households, f.Areas, f.Details = d.persons.take(), d.households.take(), d.areas.take(), d.details.take()
 	d.rows = Facts{Seq: f.Seq, Level: f.Level, Opening: f.Opening}
 	clear(d.homes)
-	f.Residents, d.spellBlocks = joinBlocks(append(d.spellBlocks, f.Residents)), nil
-	f.Events, d.eventBlocks = joinBlocks(append(d.eventBlocks, f.Events)), nil
+	size := len(f.Residents)
+	for _, block := range d.spellBlocks {
+		size += len(block)
+	}
+	memlimit.MakeRoom[Spell](size)
+	f.Residents, d.spellBlocks = slices.Concat(append(d.spellBlocks, f.Residents)...), nil
+	d.eventBlocks = append(d.eventBlocks, d.newEvents)
+	f.Events, d.eventBlocks, d.newEvents = groupEvents(d.eventBlocks), nil, nil
 	return &f
-}
-
-// joinBlocks returns the rows of all blocks, with spare capacity.
-func joinBlocks[S ~[]T, T any](blocks []S) S {
-	size := 0
-	for _, b := range blocks {
-		size += len(b)
-	}
-	memlimit.MakeRoom[T](size)
-	rows := make(S, 0, size+size/spareShare)
-	for _, b := range blocks {
-		rows = append(rows, b...)
-	}
-	return rows
 }
 
 // A deriver appends the rows of one person at a time. Its tables and rows are not sorted.
@@ -129,7 +121,8 @@ type deriver struct {
 
 	rows                       Facts
 	spellBlocks                []Spells  // these precede rows.Residents
-	eventBlocks                [][]Event // these precede rows.Events
+	eventBlocks                [][]Event // these precede newEvents
+	newEvents                  []Event
 	persons, households, areas interner[population.ID]
 	details                    interner[Detail]
 

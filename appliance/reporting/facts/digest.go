@@ -46,7 +46,8 @@ func (f *Facts) hashRows(last population.Period) (sum uint64) {
 		}
 	}
 	details := make([]uint64, len(f.Details))
-	for _, e := range f.During(0, last) {
+	for event := range f.During(0, last).All() {
+		e := *event
 		if details[e.Detail] == 0 {
 			details[e.Detail] = maphash.Comparable(digestSeed, f.Details[e.Detail])
 		}

@@ -16,11 +16,11 @@ import (
 // remains after all merges.
 func (d *deriver) events(r *record) {
 	// Transitions come first. A birth is both a transition and an entry, and entry must find it to count it once.
-	first := len(d.rows.Events)
+	first := len(d.newEvents)
 	for _, t := range r.history {
 		d.transition(r, t)
 	}
-	transitions := len(d.rows.Events)
+	transitions := len(d.newEvents)
 
 	// Add the entries of r and of the duplicates that were merged into it.
 	for _, id := range timeline.MergedIDs(d.v, r.ID) {
@@ -32,7 +32,7 @@ func (d *deriver) events(r *record) {
 			of = d.record(id)
 		}
 		for _, l := range of.live {
-			d.entry(r, of, l, d.rows.Events[first:transitions])
+			d.entry(r, of, l, d.newEvents[first:transitions])
 		}
 		for _, t := range []population.EntityType{population.TypeHealth, population.TypeChildren} {
 			for _, l := range d.v.LiveEntries(population.Ref{Type: t, ID: id}) {
@@ -85,7 +85,7 @@ func (d *deriver) transition(r *record, t Transition) {
 		d.addMother(r, &e, &detail)
 	}
 	e.Detail = d.details.number(detail)
-	d.rows.Events = append(d.rows.Events, e)
+	d.newEvents = append(d.newEvents, e)
 }
 
 // addMother adds what is known of the mother to an event by which child enters the population.
@@ -149,7 +149,7 @@ func (d *deriver) entry(r, of *record, l population.LiveEntry, transitions []Eve
 		}
 	}
 	e.Detail = d.details.number(detail)
-	d.rows.Events = append(d.rows.Events, e)
+	d.newEvents = append(d.newEvents, e)
 }
 
 // partnerMark returns FirstPartner if id is the first counted partner in the marriage or divorce l. The entry names a first.

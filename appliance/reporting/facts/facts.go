@@ -21,19 +21,18 @@ type Facts struct {
 	Persons, Households, Areas []population.ID
 	Details                    []Detail
 
-	Residents Spells  // usual residents: the population
-	Visitors  Spells  // registered persons whom reports do not count
-	Events    []Event // of residents only, sorted by period, sequence number and person
+	Residents Spells // usual residents: the population
+	Visitors  Spells // registered persons whom reports do not count
+	Events    Events // of residents only
 
 	// These rows are sorted by person.
 	recorded  []personRecorded
 	revisions []revision
 	links     [linkKinds][]link
 
-	rowCounts   []int32 // by person: the number of spells and events; nil in facts that were read from a file
-	spareEvents spare
-	places      *placesCache
-	memos       memoMap // see Memo
+	rowCounts []int32 // by person: the number of spells and events; nil in facts that were read from a file
+	places    *placesCache
+	memos     memoMap // see Memo
 }
 
 type personRecorded struct {
@@ -312,12 +311,6 @@ func (s *Screening) Tested(disease population.Code) bool {
 	return s.Diseases[disease/8]&(1<<(disease%8)) != 0
 }
 
-// During returns the events that count in the months from first through last.
-func (f *Facts) During(first, last population.Period) []Event {
-	rest := f.Events[sort.Search(len(f.Events), func(i int) bool { return f.Events[i].Period >= first }):]
-	return rest[:sort.Search(len(rest), func(i int) bool { return rest[i].Period > last })]
-}
-
 // PersonIndex returns the index of a person in f.Persons, or 0.
 func (f *Facts) PersonIndex(id population.ID) uint32 {
 	if i, ok := slices.BinarySearch(f.Persons, id); ok {
@@ -331,6 +324,6 @@ func (f *Facts) Equal(o *Facts) bool {
 	return f.Seq == o.Seq && f.Level == o.Level && f.Opening == o.Opening && f.Recorded == o.Recorded &&
 		slices.Equal(f.Persons, o.Persons) && slices.Equal(f.Households, o.Households) && slices.Equal(f.Areas, o.Areas) &&
 		slices.Equal(f.Details, o.Details) && slices.Equal(f.Residents, o.Residents) && slices.Equal(f.Visitors, o.Visitors) &&
-		slices.Equal(f.Events, o.Events) && slices.Equal(f.recorded, o.recorded) && slices.Equal(f.revisions, o.revisions) &&
+		slices.EqualFunc(f.Events, o.Events, slices.Equal) && slices.Equal(f.recorded, o.recorded) && slices.Equal(f.revisions, o.revisions) &&
 		slices.EqualFunc(f.links[:], o.links[:], slices.Equal) && (f.rowCounts == nil || o.rowCounts == nil || slices.Equal(f.rowCounts, o.rowCounts))
 }

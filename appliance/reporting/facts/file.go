@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"slices"
 	"sync"
 	"unsafe"
 
@@ -15,7 +16,7 @@ import (
 
 // Version identifies the layout and the meaning of the rows. It must change whenever the same register
 // would give other facts, so that stored ones are derived again.
-const Version = 6
+const Version = 7
 
 // ErrFile means that stored facts are damaged or of another version, and must be derived again.
 var ErrFile = errors.New("stored facts are damaged or of another version")
@@ -39,31 +40,73 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// A section is one slice of a Facts, as bytes.
+// A section is one list of a Facts, as bytes.
 type section interface {
-	bytes() []byte
-	// allocate makes the slice size bytes long. It reports whether that is a whole number of elements.
-	allocate(size uint64) bool
+	parts() [][]byte
+	// load fills the list with size bytes from read. It reports whether that is a whole number of elements.
+	load(size uint64, read func([]byte)) bool
+}
+
+func sizeOf(s section) (size uint64) {
+	for _, b := range s.parts() {
+		size += uint64(len(b))
+	}
+	return size
+}
+
+// sliceBytes returns the memory of s, which must hold no pointers.
+func sliceBytes[T any](s []T) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(s))), uintptr(len(s))*unsafe.Sizeof(*new(T)))
 }
 
 type sliceSection[S ~[]T, T any] struct{ slice *S }
 
 func sectionOf[S ~[]T, T any](slice *S) section { return sliceSection[S, T]{slice} }
 
-func (s sliceSection[S, T]) bytes() []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(*s.slice))), uintptr(len(*s.slice))*unsafe.Sizeof(*new(T)))
-}
+func (s sliceSection[S, T]) parts() [][]byte { return [][]byte{sliceBytes(*s.slice)} }
 
-func (s sliceSection[S, T]) allocate(size uint64) bool {
+func (s sliceSection[S, T]) load(size uint64, read func([]byte)) bool {
 	each := uint64(unsafe.Sizeof(*new(T)))
 	*s.slice = make(S, size/each)
+	read(sliceBytes(*s.slice))
+	return size%each == 0
+}
+
+type eventSection struct{ events *Events }
+
+func (s eventSection) parts() (parts [][]byte) {
+	for _, block := range *s.events {
+		parts = append(parts, sliceBytes(block))
+	}
+	return parts
+}
+
+// load gives each block its own array, so that a replaced block can be freed.
+func (s eventSection) load(size uint64, read func([]byte)) bool {
+	const each = uint64(unsafe.Sizeof(Event{}))
+	var buffer []Event
+	for left := size / each; left > 0; {
+		kept := len(buffer)
+		n := int(min(left, uint64(max(kept, blockRows))))
+		buffer = slices.Grow(buffer, n)[:kept+n]
+		read(sliceBytes(buffer[kept:]))
+		blocks := EventsOf(buffer)
+		var unfinished []Event
+		if left -= uint64(n); left > 0 {
+			blocks, unfinished = blocks[:len(blocks)-1], blocks[len(blocks)-1]
+		}
+		for _, block := range blocks {
+			*s.events = append(*s.events, slices.Clone(block))
+		}
+		buffer = append(buffer[:0], unfinished...)
+	}
 	return size%each == 0
 }
 
 func (f *Facts) sections() [sections]section {
 	return [...]section{
 		sectionOf(&f.Persons), sectionOf(&f.Households), sectionOf(&f.Areas), sectionOf(&f.Details),
-		sectionOf(&f.Residents), sectionOf(&f.Visitors), sectionOf(&f.Events), sectionOf(&f.recorded), sectionOf(&f.revisions),
+		sectionOf(&f.Residents), sectionOf(&f.Visitors), eventSection{&f.Events}, sectionOf(&f.recorded), sectionOf(&f.revisions),
 		sectionOf(&f.links[toHousehold]), sectionOf(&f.links[toRelative]), sectionOf(&f.links[toDuplicate]),
 	}
 }
@@ -75,7 +118,7 @@ func bytesOf[T any](p *T) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(p)
 func (f *Facts) Size() int64 {
 	size := int64(unsafe.Sizeof(header{}) + crc32.Size)
 	for _, s := range f.sections() {
-		size += int64(len(s.bytes()))
+		size += int64(sizeOf(s))
 	}
 	return size
 }
@@ -88,7 +131,7 @@ func Write(w io.Writer, f *Facts, chain journal.Hash) error {
 	}
 	parts := [][]byte{bytesOf(&h)}
 	for i, s := range f.sections() {
-		h.Sizes[i], parts = uint64(len(s.bytes())), append(parts, s.bytes())
+		h.Sizes[i], parts = sizeOf(s), append(parts, s.parts()...)
 	}
 	var sum uint32
 	for _, b := range parts {
@@ -102,7 +145,7 @@ func Write(w io.Writer, f *Facts, chain journal.Hash) error {
 	return nil
 }
 
-// Read reads what Write wrote, allocating at most size bytes. The caller must check that chain is its
+// Read reads what Write wrote, allocating about size bytes. The caller must check that chain is its
 // journal's hash after record f.Seq. Any error wraps ErrFile.
 func Read(r io.Reader, size int64) (f *Facts, chain journal.Hash, err error) {
 	var h header
@@ -120,11 +163,10 @@ func Read(r io.Reader, size int64) (f *Facts, chain journal.Hash, err error) {
 	f.places, f.memos = new(placesCache), new(sync.Map)
 	left := uint64(max(size, 0))
 	for i, s := range f.sections() {
-		if err == nil && (h.Sizes[i] > left || !s.allocate(h.Sizes[i])) {
+		if err == nil && (h.Sizes[i] > left || !s.load(h.Sizes[i], read)) {
 			return nil, chain, ErrFile
 		}
 		left -= h.Sizes[i]
-		read(s.bytes())
 	}
 	want := sum
 	if read(bytesOf(&stored)); err != nil {
@@ -151,12 +193,10 @@ func (f *Facts) valid() bool {
 			last = key
 		}
 	}
-	var last population.Period
-	for i := range f.Events {
-		e := &f.Events[i]
-		ok = ok && e.Period >= last && max(e.Person, e.Mother) < persons && max(e.Household, e.FromHousehold) < households &&
+	ok = ok && f.Events.ordered()
+	for e := range f.Events.All() {
+		ok = ok && max(e.Person, e.Mother) < persons && max(e.Household, e.FromHousehold) < households &&
 			int(max(e.Area, e.FromArea)) < areas && e.Detail < uint32(len(f.Details)) && e.Sex <= population.Female && e.Kind <= Other
-		last = e.Period
 	}
 	for _, r := range f.recorded {
 		ok = ok && r.Person < persons

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 	"testing"
 
 	"tramxa/appliance/journal"
@@ -45,7 +46,7 @@ func TestVersionIdentifiesTheFacts(t *testing.T) {
 	t.Parallel()
 	b, _ := muddled(t, 6, 30, 24)
 	f := must(facts.Of(b.view()))
-	rows := fmt.Appendf(nil, "%+v", []any{f.Recorded, f.Persons, f.Households, f.Areas, f.Details, f.Residents, f.Visitors, f.Events, f.Size(), f.Revised(300, muddletest.Start+9, true)})
+	rows := fmt.Appendf(nil, "%+v", []any{f.Recorded, f.Persons, f.Households, f.Areas, f.Details, f.Residents, f.Visitors, slices.Concat(f.Events...), f.Size(), f.Revised(300, muddletest.Start+9, true)})
 	got := fmt.Sprintf("version %d, checksum %08x", facts.Version, crc32.ChecksumIEEE(rows))
 	if want := "version 6, checksum 621312bc"; got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -72,7 +73,7 @@ func FuzzRead(f *testing.F) {
 				_, _, _ = got.Persons[s.Person], got.Households[s.Household], got.Areas[s.Area]
 			}
 		}
-		for _, e := range got.During(0, facts.Open) {
+		for e := range got.During(0, facts.Open).All() {
 			_, _, _ = got.Persons[e.Mother], got.Details[e.Detail], got.Areas[e.FromArea]
 		}
 		got.Revised(0, muddletest.Start, true)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sort"
 	"sync"
-	"sync/atomic"
 	"unsafe"
 
 	"tramxa/appliance/lib/memlimit"
@@ -51,9 +50,8 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 		m.old.others, m.fresh.others = o.linked(kind), n.linked(kind)
 		f.links[kind] = mergeRows(m, old.links[kind], fresh.links[kind], gone.links[kind])
 	}
-	f.spareEvents = old.spareEvents
-	m.same, m.spare = m.same && isIdentity(o.details), &f.spareEvents
-	f.Events = mergeRows(m, old.Events, fresh.Events, gone.events)
+	m.same = m.same && isIdentity(o.details)
+	f.Events = mergeEvents(m, old.Events, fresh.Events, gone.events)
 	if f.rowCounts = make([]int32, len(f.Persons)); old.rowCounts != nil && isIdentity(o.persons) {
 		copy(f.rowCounts, old.rowCounts)
 		removed.countRows(f.rowCounts, -1)
@@ -72,11 +70,26 @@ func (f *Facts) sumRecorded() {
 	}
 }
 
-// compareDetails orders details by their bytes. All fields but the first are made of single bytes, so
+// compareDetails orders details by rank and then by their bytes. All fields but the first are made of single bytes, so
 // there is no padding before the end of the last.
 func compareDetails(a, b *Detail) int {
+	if c := cmp.Compare(a.rank(), b.rank()); c != 0 {
+		return c
+	}
 	const size = unsafe.Offsetof(a.After) + unsafe.Sizeof(a.After)
 	return bytes.Compare((*[size]byte)(unsafe.Pointer(a))[:], (*[size]byte)(unsafe.Pointer(b))[:])
+}
+
+// rank puts the yearly checks just after the zero value. They are most of an old book's events, and a new detail
+// before theirs, such as a birth's weight, would renumber them all.
+func (d *Detail) rank() int {
+	switch {
+	case d.Entry == 0:
+		return 0
+	case d.What >= CheckElderly:
+		return 1
+	}
+	return 2
 }
 
 // indexMaps maps the indexes into the tables of one Facts to those of another.
@@ -109,8 +122,8 @@ func (m *indexMaps) markUsed(f *Facts, drop []bool) {
 			}
 		}
 	}
-	for i := range f.Events {
-		if e := &f.Events[i]; !drop[e.Person] {
+	for e := range f.Events.All() {
+		if !drop[e.Person] {
 			m.persons[e.Person], m.persons[e.Mother], m.details[e.Detail] = 1, 1, 1
 			m.households[e.Household], m.households[e.FromHousehold], m.areas[e.Area], m.areas[e.FromArea] = 1, 1, 1, 1
 		}
@@ -243,25 +256,6 @@ type rowMerger struct {
 	old, fresh     *indexMaps
 	oldIDs, newIDs []population.ID // the tables of persons before and after the merge
 	same           bool            // old changes no index in the rows
-	spare          *spare          // if set, new last rows may go into the capacity of the old ones
-}
-
-// A new array of events has 1/spareShare of spare capacity.
-const spareShare = 256
-
-// A spare guards the unused capacity of an array that several Facts share. Most saves only add the newest
-// events, and appending them spares a copy of all the others.
-type spare struct{ used *atomic.Int64 }
-
-// claim reports whether the elements [from, to) were unused, and takes them.
-func (s *spare) claim(from, to int) bool {
-	return s.used != nil && s.used.CompareAndSwap(int64(from), int64(to))
-}
-
-// renew makes s guard a new array with n used elements.
-func (s *spare) renew(n int) {
-	s.used = new(atomic.Int64)
-	s.used.Store(int64(n))
 }
 
 // mergeRows returns the renumbered rows of old, except those at the indexes gone, and of fresh, sorted by key.
@@ -272,9 +266,6 @@ func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone [
 	}
 	order := sortedKeys[S, T, P](fresh)
 	if len(old) == 0 && len(fresh) > 0 { // a ward has no memory for a sorted copy
-		if m.spare != nil {
-			m.spare.renew(len(fresh))
-		}
 		permute(fresh, order)
 		return fresh
 	}
@@ -298,20 +289,12 @@ func mergeRows[S ~[]T, T comparable, P row[T]](m rowMerger, old, fresh S, gone [
 	if len(order) > 0 {
 		next = min(next, place(0, order[0]))
 	}
-	rows := old[:next]
-	if !m.same || next < len(old) || size > cap(old) || m.spare == nil || !m.spare.claim(len(old), size) {
-		capacity := size
-		if m.spare != nil {
-			capacity += size / spareShare
-			m.spare.renew(size)
-		}
-		memlimit.MakeRoom[T](capacity)
-		// In this form, the compiler does not first clear the part that it copies.
-		kept := old[:next]
-		copied := make(S, capacity)
-		copy(copied, kept)
-		rows = copied[:next]
-	}
+	memlimit.MakeRoom[T](size)
+	// In this form, the compiler does not first clear the part that it copies.
+	kept := old[:next]
+	rows := make(S, size)
+	copy(rows, kept)
+	rows = rows[:next]
 	for i := 0; i < next && !m.same; i++ {
 		P(&rows[i]).renumber(m.old)
 	}

@@ -1,6 +1,7 @@
 package facts_test
 
 import (
+	"bytes"
 	"slices"
 	"testing"
 
@@ -53,15 +54,14 @@ func TestVerifyInParts(t *testing.T) {
 	good := must(facts.Derive(v))
 	for name, damage := range map[string]func(*facts.Facts){
 		"nothing":       func(*facts.Facts) {},
-		"missing event": func(f *facts.Facts) { f.Events = f.Events[1:] },
-		"order":         func(f *facts.Facts) { slices.Reverse(f.Events[:2]) },
+		"missing event": func(f *facts.Facts) { f.Events[0] = f.Events[0][1:] },
+		"order":         func(f *facts.Facts) { slices.Reverse(f.Events[0][:2]) },
 		"last person": func(f *facts.Facts) {
-			last := slices.MaxFunc(f.Events, func(a, b facts.Event) int { return int(a.Person) - int(b.Person) })
-			f.Events[slices.Index(f.Events, last)].Education++
+			slices.MaxFunc(slices.Collect(f.Events.All()), func(a, b *facts.Event) int { return int(a.Person) - int(b.Person) }).Education++
 		},
 	} {
 		f := *good
-		f.Events = slices.Clone(f.Events)
+		f.Events = facts.EventsOf(slices.Concat(f.Events...))
 		damage(&f)
 		equal := true
 		for day := range len(f.Persons)/500 + 1 {
@@ -74,5 +74,45 @@ func TestVerifyInParts(t *testing.T) {
 		if got, want := must(cache.Verify(t.Context(), v)), name == "nothing"; got != want || !cache.Latest().Equal(good) {
 			t.Errorf("%s: got equal %t, want %t and the derived facts", name, got, want)
 		}
+	}
+}
+
+// TestSaveSharesOldChecks has several blocks in a month, and more events than Read takes at a time.
+func TestSaveSharesOldChecks(t *testing.T) {
+	t.Parallel()
+	b, per := newBook(t), muddletest.Start
+	var homes, checks []population.Entry
+	member := func(serial uint32) population.Member {
+		return population.Member{ID: population.NewID(mint, serial), Facts: population.Facts{Name: "An"}}
+	}
+	for i := range uint32(4200) {
+		m := member(2*i + 2)
+		homes = append(homes, population.HouseholdOpened{ID: population.NewID(mint, 2*i+1), Date: per.First(), Period: per, Members: []population.Member{m}})
+		checks = append(checks, population.HealthChecked{Person: m.ID, What: facts.CheckElderly, Date: (per + 1).First(), Period: per + 1})
+	}
+	for part := range slices.Chunk(append(homes, checks...), 500) {
+		b.write(part...)
+	}
+	file := encode(must(facts.Derive(b.view())))
+	before, _, err := facts.Read(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cache, child := new(facts.Cache), member(9000)
+	cache.Set(before)
+	child.Born = (per + 2).First()
+	b.write(population.Birth{Household: population.NewID(mint, 1), Child: child, Weight: 3100, Period: per + 2})
+	must(cache.Facts(b.view()))
+	b.write(population.Annulment{First: 4300, Last: 4300})
+	after := must(cache.Facts(b.view()))
+	if !after.Equal(must(facts.Derive(b.view()))) {
+		t.Fatal("got other facts than those derived, want equal ones")
+	}
+	var shared []bool
+	for i, block := range after.During(per+1, per+1) {
+		shared = append(shared, &block[0] == &before.During(per+1, per+1)[i][0])
+	}
+	if want := []bool{false, true, true}; !slices.Equal(shared, want) {
+		t.Errorf("got the shared blocks %v, want %v", shared, want)
 	}
 }

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sort"
 	"unsafe"
@@ -11,20 +12,29 @@ import (
 
 // positions holds the ascending indexes of some rows of a Facts.
 type positions struct {
-	residents, visitors, events, recorded, revisions []int
-	links                                            [linkKinds][]int
+	residents, visitors, recorded, revisions []int
+	events                                   map[int][]int // by the index of the block
+	links                                    [linkKinds][]int
 }
 
 // rowsOf returns the tables of f with only the rows of a set of persons, and stores their indexes in at.
 // It is fast if like, which has other tables, holds a later version of these persons' spells and events.
 func (f *Facts) rowsOf(set []bool, like *Facts, at *positions) *Facts {
 	part := f.tables()
+	at.events = make(map[int][]int)
 	if f.findLike(like, set, at) {
-		part.Residents, part.Visitors, part.Events = rowsAt(f.Residents, at.residents), rowsAt(f.Visitors, at.visitors), rowsAt(f.Events, at.events)
+		part.Residents, part.Visitors = rowsAt(f.Residents, at.residents), rowsAt(f.Visitors, at.visitors)
 	} else {
 		part.Residents, at.residents = selectRows(f.Residents, set)
 		part.Visitors, at.visitors = selectRows(f.Visitors, set)
-		part.Events, at.events = selectRows(f.Events, set)
+		for n, block := range f.Events {
+			_, at.events[n] = selectRows(block, set)
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(at.events)) {
+		if len(at.events[n]) > 0 {
+			part.Events = append(part.Events, rowsAt(f.Events[n], at.events[n]))
+		}
 	}
 	part.recorded, at.recorded = searchRows(f.recorded, set)
 	part.revisions, at.revisions = searchRows(f.revisions, set)
@@ -40,10 +50,10 @@ const maxLike = 2000
 // findLike stores in at the indexes of the spells and events of a set of persons that sort where those of like do,
 // or would if the spells had not ended. It reports whether these persons have no others.
 func (f *Facts) findLike(like *Facts, set []bool, at *positions) bool {
-	if f.rowCounts == nil || len(like.Residents)+len(like.Visitors)+len(like.Events) > maxLike {
+	if f.rowCounts == nil || len(like.Residents)+len(like.Visitors)+like.Events.len() > maxLike {
 		return false
 	}
-	var spells, events []sortKey
+	var spells []sortKey
 	add := func(keys *[]sortKey, major uint64, person uint32) {
 		if person = f.PersonIndex(like.Persons[person]); set[person] {
 			*keys = append(*keys, sortKey{major: major, person: person})
@@ -55,16 +65,26 @@ func (f *Facts) findLike(like *Facts, set []bool, at *positions) bool {
 			add(&spells, major, person)
 		}
 	}
-	for i := range like.Events {
-		major, person := like.Events[i].key()
-		add(&events, major, person)
+	at.residents, at.visitors = findKeys(f.Residents, spells), findKeys(f.Visitors, spells)
+	found := len(at.residents) + len(at.visitors)
+	for _, block := range like.Events {
+		n, ok := f.Events.search(block[0].block())
+		if !ok {
+			continue
+		}
+		var events []sortKey
+		for i := range block {
+			major, person := block[i].key()
+			add(&events, major, person)
+		}
+		at.events[n] = findKeys(f.Events[n], events)
+		found += len(at.events[n])
 	}
-	at.residents, at.visitors, at.events = findKeys(f.Residents, spells), findKeys(f.Visitors, spells), findKeys(f.Events, events)
 	want := 0
 	for person := range members(set) {
 		want += int(f.rowCounts[person])
 	}
-	return len(at.residents)+len(at.visitors)+len(at.events) == want
+	return found == want
 }
 
 // findKeys returns the ascending indexes of the sorted rows that have one of the keys.
@@ -96,8 +116,8 @@ func (f *Facts) countRows(counts []int32, n int32) {
 			counts[spells[i].Person] += n
 		}
 	}
-	for i := range f.Events {
-		counts[f.Events[i].Person] += n
+	for e := range f.Events.All() {
+		counts[e.Person] += n
 	}
 }
 

@@ -46,7 +46,10 @@ func (f *Facts) inheritTallies(old, removed, fresh *Facts) {
 		}
 		if c.Added == nil {
 			c.Added = f.tables()
-			c.Added.Residents, c.Added.Visitors, c.Added.Events = sortedRows(fresh.Residents), sortedRows(fresh.Visitors), sortedRows(fresh.Events)
+			c.Added.Residents, c.Added.Visitors = sortedRows(fresh.Residents), sortedRows(fresh.Visitors)
+			for _, block := range fresh.Events {
+				c.Added.Events = append(c.Added.Events, sortedRows(block))
+			}
 		}
 		if t := value.(Tally).Update(c); t != nil {
 			f.memos.Store(key, t)

@@ -88,7 +88,7 @@ func (f *Facts) SpotCheck(ctx context.Context, v *register.View, day int) (bool,
 }
 
 func (f *Facts) numRows() int {
-	n := len(f.Residents) + len(f.Visitors) + len(f.Events) + len(f.recorded) + len(f.revisions)
+	n := len(f.Residents) + len(f.Visitors) + f.Events.len() + len(f.recorded) + len(f.revisions)
 	for _, links := range f.links {
 		n += len(links)
 	}
@@ -108,7 +108,7 @@ func (f *Facts) canonical() bool {
 	counts := make([]int32, len(f.Persons))
 	f.countRows(counts, 1)
 	return (f.rowCounts == nil || slices.Equal(f.rowCounts, counts)) &&
-		isSorted(f.Residents) && isSorted(f.Visitors) && isSorted(f.Events) &&
+		isSorted(f.Residents) && isSorted(f.Visitors) && !slices.ContainsFunc(f.Events, func(block []Event) bool { return !isSorted(block) }) &&
 		slices.IsSorted(f.Persons) && slices.IsSorted(f.Households) && slices.IsSorted(f.Areas)
 }
 

@@ -55,7 +55,7 @@ type Store struct {
 	saved    uint64 // the newest record in the file; 0 if there is no valid file
 	level    uint8  // of the file; the cache rejects facts of another level
 	repaired bool
-	cache *facts.Cache // of the view from which the file was derived
+	cache    *facts.Cache // of the view from which the file was derived
 }
 
 // Open makes the views of the station in dir start from the stored facts. It does not read the file until

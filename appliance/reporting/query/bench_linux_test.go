@@ -142,7 +142,7 @@ func runDuckDB(b *testing.B, f *facts.Facts, years []int) (results []duckResult)
 		}
 		fmt.Fprintf(&spells, "%d,%d,%d,%d,%d,%d,%d,%d\n", s.Household, s.From, min(s.To, math.MaxInt16), population.PeriodOf(s.Born.First()), s.Sex, s.Ethnicity, s.Marital, daughters)
 	}
-	for _, e := range f.Events {
+	for e := range f.Events.All() {
 		fmt.Fprintf(&events, "%d,%d,%d\n", e.Period, e.Kind, e.Sex)
 	}
 	script.WriteString("SET threads = 1;\n")

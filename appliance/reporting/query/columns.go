@@ -78,21 +78,26 @@ func runsAt(f *facts.Facts, month population.Period) []run {
 
 // An eventList holds the events of the kinds that questions count.
 type eventList struct {
-	indexes []uint32 // into Facts.Events
+	indexes []eventIndex
 	months  []population.Period
 	marks   []facts.Marks
 }
 
+// An eventIndex is a position in Facts.Events.
+type eventIndex struct{ block, row uint32 }
+
 func eventListOf(f *facts.Facts) eventList {
 	return facts.Memo(f, eventListKey{}, func() (list eventList) {
 		n := 0
-		for i := range f.Events {
-			n += int(min(eventCodes[f.Events[i].Kind], 1))
+		for e := range f.Events.All() {
+			n += int(min(eventCodes[e.Kind], 1))
 		}
-		list = eventList{make([]uint32, 0, n), make([]population.Period, 0, n), make([]facts.Marks, 0, n)}
-		for i := range f.Events {
-			if e := &f.Events[i]; eventCodes[e.Kind] != 0 {
-				list = eventList{append(list.indexes, uint32(i)), append(list.months, e.Period), append(list.marks, e.Marks)}
+		list = eventList{make([]eventIndex, 0, n), make([]population.Period, 0, n), make([]facts.Marks, 0, n)}
+		for b, block := range f.Events {
+			for i := range block {
+				if e := &block[i]; eventCodes[e.Kind] != 0 {
+					list = eventList{append(list.indexes, eventIndex{uint32(b), uint32(i)}), append(list.months, e.Period), append(list.marks, e.Marks)}
+				}
 			}
 		}
 		return list
@@ -105,7 +110,8 @@ func eventColumn(f *facts.Facts, c column) []uint16 {
 		indexes := eventListOf(f).indexes
 		s, values := &scanner{facts: f}, make([]uint16, len(indexes))
 		for j, i := range indexes {
-			s.event, s.month = &f.Events[i], f.Events[i].Period
+			s.event = &f.Events[i.block][i.row]
+			s.month = s.event.Period
 			values[j] = uint16(c.read(s, &s.event.Traits))
 		}
 		return values

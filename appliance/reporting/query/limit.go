@@ -25,8 +25,7 @@ func newLimit(v *register.View, f *facts.Facts, from, to population.Period) (*li
 				fn(s.Person, s.Household, s.Area, s.From <= to && to < s.To)
 			}
 		}
-		for i := range f.Events {
-			e := &f.Events[i]
+		for e := range f.Events.All() {
 			fn(e.Person, e.Household, e.Area, from <= e.Period && e.Period <= to)
 		}
 	}

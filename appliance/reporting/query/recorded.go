@@ -78,11 +78,13 @@ func (b *bookPlan) unrecorded(kinds facts.Recorded) facts.Recorded {
 	if f.Recorded.Has(facts.RecordedPregnancyAtOpening) {
 		sought &^= facts.RecordedPregnancy
 	}
-	events := f.During(0, b.last)
+	blocks := f.During(0, b.last)
 	// Search backward, so that the cost does not usually grow with the age of the book.
-	for i := len(events) - 1; i >= 0 && sought != 0; i-- {
-		if e := &events[i]; e.Kind >= facts.MethodStarted {
-			sought &^= recordedBy(e.Kind, f.Details[e.Detail].What)
+	for n := len(blocks) - 1; n >= 0 && sought != 0; n-- {
+		for i := range blocks[n] {
+			if e := &blocks[n][i]; e.Kind >= facts.MethodStarted {
+				sought &^= recordedBy(e.Kind, f.Details[e.Detail].What)
+			}
 		}
 	}
 	if sought == 0 {

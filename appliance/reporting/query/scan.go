@@ -178,7 +178,7 @@ func (s *scanner) scanEvents() {
 		return
 	}
 	for _, i := range list.indexes[start:end] {
-		e := &s.facts.Events[i]
+		e := &s.facts.Events[i.block][i.row]
 		s.event, s.month, s.person, s.household = e, e.Period, e.Person, e.Household
 		if s.count(&e.Traits, e.Area) && e.Marks.Has(facts.Backlog) {
 			s.backlog++

@@ -29,8 +29,7 @@ func (t *tally) classifyEvent(what term, e *facts.Event, yes bool, why gap) {
 // countEvents counts the increases and decreases of the population, and the built-in terms for births and marriages.
 func (t *tally) countEvents() {
 	events := t.f.During(t.span.from, t.span.to)
-	for i := range events {
-		e := &events[i]
+	for e := range events.All() {
 		if e.Kind > facts.Marriage {
 			continue
 		}
@@ -79,8 +78,7 @@ func (t *tally) countMarriage(e *facts.Event) {
 func (t *tally) countEntries(s *sieve) {
 	m, events := newMatcher(s, t.f, t.shared.details[s]), t.f.During(t.span.from, t.span.to)
 	t.shared.details[s] = m.details
-	for i := range events {
-		e := &events[i]
+	for e := range events.All() {
 		open := m.candidates(e)
 		if open == 0 {
 			continue

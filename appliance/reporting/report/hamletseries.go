@@ -136,8 +136,8 @@ func (t *hamletTally) add(f *facts.Facts, sign int32, own map[string]bool) {
 			byArea[run[i].Area]++
 		}
 	}
-	for events, i := f.During(t.months.From, t.months.To), 0; i < len(events); i++ {
-		byArea[events[i].Area]++
+	for e := range f.During(t.months.From, t.months.To).All() {
+		byArea[e.Area]++
 	}
 	for area, n := range byArea {
 		if n > 0 {
@@ -182,8 +182,8 @@ func (t *hamletTally) Update(c facts.Change) facts.Tally {
 func withTwins(c facts.Change) (removed, added *facts.Facts) {
 	homes := make(map[population.Period]map[population.ID]bool)
 	for _, f := range []*facts.Facts{c.Removed, c.Added} {
-		for i := range f.Events {
-			if e := &f.Events[i]; e.Kind == facts.Birth {
+		for e := range f.Events.All() {
+			if e.Kind == facts.Birth {
 				if homes[e.Period] == nil {
 					homes[e.Period] = make(map[population.ID]bool)
 				}
@@ -193,15 +193,16 @@ func withTwins(c facts.Change) (removed, added *facts.Facts) {
 	}
 	extend := func(part facts.Facts, all *facts.Facts) *facts.Facts {
 		// The births of part are among those that are added again.
-		part.Events = slices.DeleteFunc(slices.Clone(part.Events), func(e facts.Event) bool { return e.Kind == facts.Birth })
+		events := slices.DeleteFunc(slices.Concat(part.Events...), func(e facts.Event) bool { return e.Kind == facts.Birth })
 		for per, set := range homes {
-			for events, i := all.During(per, per), 0; i < len(events); i++ {
-				if e := &events[i]; e.Kind == facts.Birth && set[all.Households[e.Household]] {
-					part.Events = append(part.Events, *e)
+			for e := range all.During(per, per).All() {
+				if e.Kind == facts.Birth && set[all.Households[e.Household]] {
+					events = append(events, *e)
 				}
 			}
 		}
-		slices.SortStableFunc(part.Events, func(a, b facts.Event) int { return cmp.Compare(a.Period, b.Period) })
+		slices.SortStableFunc(events, func(a, b facts.Event) int { return cmp.Compare(a.Period, b.Period) })
+		part.Events = facts.EventsOf(events)
 		return &part
 	}
 	return extend(*c.Removed, c.Before), extend(*c.Added, c.After)

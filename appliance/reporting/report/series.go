@@ -49,8 +49,8 @@ func newSeriesCounter(f *facts.Facts, m Months) *seriesCounter {
 
 // seriesMonths returns the months of the series that end with last.
 func seriesMonths(f *facts.Facts, last population.Period) Months {
-	for i := range f.Events {
-		if e := &f.Events[i]; e.Marks.Has(facts.Enters) {
+	for e := range f.Events.All() {
+		if e.Marks.Has(facts.Enters) {
 			return Months{max(min(last, e.Period), population.MonthPeriod(last.Year()-seriesYears, 1)), last}
 		}
 	}

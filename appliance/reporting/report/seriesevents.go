@@ -42,8 +42,7 @@ func (c *seriesCounter) countEvents() {
 		clear(entries.counted)
 		deliveries := make(deliverySet)
 		events := c.f.During(max(year.From, c.first), min(year.To, c.last))
-		for i := range events {
-			e := &events[i]
+		for e := range events.All() {
 			m, d := &c.months.at(e.Household, e.Area)[e.Period-c.first], &c.f.Details[e.Detail]
 			if e.Marks.Has(facts.Backlog) {
 				m.Events[indicator.Backlog]++

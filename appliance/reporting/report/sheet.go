@@ -112,7 +112,7 @@ func splitByHamlet(f *facts.Facts, land *territory.Map, m Months) (hamlets []*te
 	parts = make(map[*territory.Hamlet]sheetPart)
 	for i, h := range append([]*territory.Hamlet{nil}, hamlets...) {
 		part := *f
-		part.Residents, part.Visitors, part.Events = residents[i], visitors[i], events[i]
+		part.Residents, part.Visitors, part.Events = residents[i], visitors[i], facts.EventsOf(events[i])
 		parts[h] = sheetPart{&part, newByPlace(f, false, func(_, area population.ID) bool { return ofArea[area] == i })}
 	}
 	return hamlets, parts
@@ -137,13 +137,13 @@ func splitSpells(all facts.Spells, m Months, byArea []int, n int) []facts.Spells
 }
 
 // splitEvents is like splitSpells. A move between two parts is in both.
-func splitEvents(all []facts.Event, byArea []int, n int) [][]facts.Event {
+func splitEvents(all facts.Events, byArea []int, n int) [][]facts.Event {
 	sizes := make([]int, n)
 	each := func(fn func(part int, e *facts.Event)) {
-		for i := range all {
-			to, from := byArea[all[i].Area], byArea[all[i].FromArea]
-			if fn(to, &all[i]); from != to && from != 0 {
-				fn(from, &all[i])
+		for e := range all.All() {
+			to, from := byArea[e.Area], byArea[e.FromArea]
+			if fn(to, e); from != to && from != 0 {
+				fn(from, e)
 			}
 		}
 	}

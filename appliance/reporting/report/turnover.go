@@ -19,8 +19,8 @@ func MonthlyEventCounts(v *register.View) (map[population.Period]EventCounts, er
 		return nil, err
 	}
 	all := make(map[population.Period]EventCounts)
-	for i := range f.Events {
-		if e := &f.Events[i]; e.Kind < facts.Moved && termsByKind[e.Kind] <= termDepartures {
+	for e := range f.Events.All() {
+		if e.Kind < facts.Moved && termsByKind[e.Kind] <= termDepartures {
 			counts := all[e.Period]
 			counts[termsByKind[e.Kind]-termBirths]++
 			all[e.Period] = counts

@@ -83,7 +83,7 @@ func count(f *facts.Facts, span coverage.Span, from, to population.Period) (area
 			}
 		}
 	}
-	for _, e := range f.During(from, facts.Open) {
+	for e := range f.During(from, facts.Open).All() {
 		// A late entry counts when it happened, so recording what a round finds clears the area at once.
 		month := e.Period
 		if e.Date.Month != 0 {

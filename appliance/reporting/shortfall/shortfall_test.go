@@ -57,14 +57,14 @@ func (w world) commune(r *rand.Rand, faulty []bool) (*facts.Facts, coverage.Span
 		happen := func(kind facts.Kind, yearly float64) {
 			for at := r.ExpFloat64() / yearly; at < float64(w.years); at += r.ExpFloat64() / yearly {
 				if month := first + population.Period(12*at); !bad || int(now-month) > w.since || r.Float64() < w.reports {
-					f.Events = append(f.Events, facts.Event{Kind: kind, Area: area, Period: month, Date: month.First()})
+					f.Events = append(f.Events, []facts.Event{{Kind: kind, Area: area, Period: month, Date: month.First()}})
 				}
 			}
 		}
 		happen(facts.Birth, born*children*vary(w.spread))
 		happen(facts.Death, died*frailty*vary(w.spread))
 	}
-	slices.SortFunc(f.Events, func(a, b facts.Event) int { return int(a.Period) - int(b.Period) })
+	slices.SortFunc(f.Events, func(a, b []facts.Event) int { return int(a[0].Period) - int(b[0].Period) })
 	return f, coverage.Span{Opened: first.First(), Last: now - 1, Closed: now - 1, Today: today}
 }
 

@@ -189,7 +189,8 @@ func (c *counter) inputs(options string) ([]uint64, error) {
 		list[min(max(month, c.first), c.last)-c.first] += hash
 	}
 	add(0, maphash.String(seed, fmt.Sprint(options, c.Today, c.Layouts, f.Opening, f.Recorded, report.ReadCarriedTotals(c.v))))
-	for _, e := range f.Events {
+	for event := range f.Events.All() {
+		e := *event
 		detail := f.Details[e.Detail]
 		e.Detail = 0
 		add(e.Period, maphash.Comparable(seed, e)*(maphash.Comparable(seed, detail)|1))
