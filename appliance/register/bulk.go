@@ -43,10 +43,7 @@ func (v *View) BeginBulk(all bool) error {
 		return err
 	}
 	b.kinLinks = make(map[population.ID][]kin.DatedLink)
-	if b.inForce == 0 {
-		b.cache.vals, b.cache.recycles = make(map[string][]byte), true
-		b.liveLists = make(map[population.Ref][]population.LiveEntry)
-	}
+	v.CacheRows()
 	if !all {
 		return nil
 	}
@@ -54,6 +51,15 @@ func (v *View) BeginBulk(all bool) error {
 		return err
 	}
 	return b.loadRecords()
+}
+
+// CacheRows makes a read-only view remember the rows that it has read lately. It suits a caller that asks several
+// questions about the same persons.
+func (v *View) CacheRows() {
+	if b := v.book; b.inForce == 0 {
+		b.cache.vals, b.cache.recycles = make(map[string][]byte), true
+		b.liveLists = make(map[population.Ref][]population.LiveEntry)
+	}
 }
 
 // maxLoadedRecords bounds the bytes that loadRecords loads. The households of the largest ward fit.

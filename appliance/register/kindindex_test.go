@@ -56,3 +56,18 @@ func TestKindIndexEqualsScan(t *testing.T) {
 		compare(old, 1000)
 	}
 }
+
+func TestRangeOfEntriesIsNotCachedAsAll(t *testing.T) {
+	t.Parallel()
+	s, per := newTestJournal(t), month("2026-02")
+	check := population.HealthChecked{Person: id(11), What: 4, Date: per.First(), Period: per}
+	s.enter(append(village(), check, check, check)...)
+	txn := s.db.NewTransactionAt(s.at, false)
+	defer txn.Discard()
+	v, ref := register.NewView(txn, station), population.Ref{Type: population.TypeHealth, ID: id(11)}
+	v.CacheRows()
+	some := v.LiveEntriesIn(ref, register.SeqRange{First: v.NewestSeq() - 1, Last: v.NewestSeq()})
+	if all := v.LiveEntries(ref); len(some) != 2 || len(all) != 3 {
+		t.Errorf("got %d of %d entries, want 2 of 3", len(some), len(all))
+	}
+}

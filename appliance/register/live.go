@@ -28,7 +28,7 @@ type book struct {
 	territories *TerritoryCache // may be nil
 	slot        *Slot
 	kinLinks    map[population.ID][]kin.DatedLink         // by household; nil except after BeginBulk
-	liveLists   map[population.Ref][]population.LiveEntry // likewise, and nil in a Tx
+	liveLists   map[population.Ref][]population.LiveEntry // nil except after CacheRows
 }
 
 // written returns entry seq as originally written. It returns nil if the record is missing or
@@ -146,7 +146,15 @@ func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveE
 	if err != nil {
 		return nil, err
 	}
-	return b.liveAmong(seqs, ref, known)
+	out, err := b.liveAmong(seqs, ref, known)
+	// A bulk reader asks for a person's entries again for each month of the history.
+	if err == nil && b.liveLists != nil && known == latest && len(seqs) > 1 {
+		if len(b.liveLists) == maxDecoded {
+			clear(b.liveLists)
+		}
+		b.liveLists[ref] = slices.Clone(out)
+	}
+	return out, err
 }
 
 // liveAmong is like liveEntries for some of the entity's entries.
@@ -160,13 +168,6 @@ func (b *book) liveAmong(seqs []uint64, ref population.Ref, known uint64) ([]pop
 		if s.live() && concerns(seq, s.entry, ref) {
 			out = append(out, population.LiveEntry{Seq: seq, Entry: s.entry})
 		}
-	}
-	// A bulk reader asks for a person's entries again for each month of the history.
-	if b.liveLists != nil && known == latest && len(seqs) > 1 {
-		if len(b.liveLists) == maxDecoded {
-			clear(b.liveLists)
-		}
-		b.liveLists[ref] = slices.Clone(out)
 	}
 	return out, nil
 }

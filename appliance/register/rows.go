@@ -46,7 +46,7 @@ type rows struct {
 	refolding bool         // a refold is in progress, so rows may exist beyond known and the highest serials
 	lazyFold  func() error // updates the folded tables; nil if they are current
 	reads     int          // rows looked up or scanned
-	cache     readCache    // used by a Tx, and after View.BeginBulk
+	cache     readCache    // used by a Tx, and after View.CacheRows
 	lookups   *LookupCache // may be nil
 	first     string       // the first key of tabCounted, or "" if it is not known; see View.Opening
 

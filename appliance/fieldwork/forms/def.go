@@ -83,21 +83,23 @@ type Form struct {
 // BySlug returns all forms, keyed by the last element of their URL path. The caller must not modify them.
 func BySlug() map[string]*Form { return bySlug() }
 
+var sharedForms = sync.OnceValue(All)
+
 var bySlug = sync.OnceValue(func() map[string]*Form {
 	m := make(map[string]*Form)
-	for _, f := range All() {
+	for _, f := range sharedForms() {
 		m[f.Slug] = f
 	}
 	return m
 })
 
-// ForEntry returns the form for amending e, or nil if there is none.
+// ForEntry returns the form for amending e, or nil if there is none. The caller must not modify it.
 func ForEntry(e population.Entry) *Form {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone:
 		return nil // each is reverted by the other
 	}
-	for _, f := range All() {
+	for _, f := range sharedForms() {
 		if f.Kind != e.Kind() {
 			continue
 		}

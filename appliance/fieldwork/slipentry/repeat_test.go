@@ -247,3 +247,18 @@ func TestUndoReopensRepeatsOfAnOldSlip(t *testing.T) {
 		t.Errorf("got the unbooked rows %v and the error %v, want 1", now.Unrecorded(), err)
 	}
 }
+
+// A person dies once, so a slip repeats a list's death even if the list has a wrong year.
+func TestUndoReopensARepeatThatIsYearsApart(t *testing.T) {
+	o := newOffice(t)
+	o.MustConfirm(1, "khóa sổ", population.PeriodClosed{Period: o.key.Month})
+	op := o.recordAsList(row("a", 3, "ho=12|nguoi=Nguyễn Thị Chi|date=5/12/2026"))
+	old := slip.Key{Area: o.key.Area, Month: population.MonthPeriod(2023, 12)}
+	o.approveRows(old, row("a", 3, "ho=12|nguoi=Nguyễn Thị Chi|date=5/12/2023"))
+	if res, err := o.desk.Registrar.UndoOperation(t.Context(), 2, op, nil); err != nil || len(res.Findings) > 0 {
+		t.Fatalf("got the findings %v and the error %v, want an undo", res.Findings, err)
+	}
+	if now, err := o.desk.Slips.Get(old); err != nil || len(now.Unrecorded()) != 1 {
+		t.Errorf("got the unbooked rows %v and the error %v, want 1", now.Unrecorded(), err)
+	}
+}

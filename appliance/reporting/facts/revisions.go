@@ -23,14 +23,12 @@ func (f *Facts) Revised(seq uint64, per population.Period, stated bool) (ids []p
 			ids = append(ids, f.Persons[r.Person])
 		}
 	}
-	for rest := f.During(0, per); len(rest) > 0; {
-		month := f.During(rest[0].Period, rest[0].Period)
-		for i := len(month) - 1; i >= 0 && uint64(month[i].Seq) > seq; i-- {
-			if month[i].Marks.Has(Enters | Leaves) {
-				ids = append(ids, f.Persons[month[i].Person])
+	for _, block := range f.During(0, per) {
+		for i := len(block) - 1; i >= 0 && uint64(block[i].Seq) > seq; i-- {
+			if block[i].Marks.Has(Enters | Leaves) {
+				ids = append(ids, f.Persons[block[i].Person])
 			}
 		}
-		rest = rest[len(month):]
 	}
 	slices.Sort(ids)
 	return slices.Compact(ids)

@@ -198,3 +198,27 @@ func TestUnloadedFactsComeFromTheFile(t *testing.T) {
 		t.Error("after reload: got other facts, want those that were unloaded")
 	}
 }
+
+func TestRebuiltViewDropsTheFile(t *testing.T) {
+	t.Parallel()
+	o, _ := spoiled(t, 1, 10)
+	s := open(t, o, "1")
+	if s.right() {
+		t.Fatal("got derived facts, want those of the file")
+	}
+	var damaged *facts.Cache
+	for rebuilt := false; !rebuilt; time.Sleep(time.Millisecond) {
+		_ = s.App.Store().View(t.Context(), func(v *register.View) error { // it fails until the view is rebuilt
+			if damaged == nil {
+				damaged = facts.CacheOf(v)
+				return register.ErrRow
+			}
+			rebuilt = facts.CacheOf(v) != damaged
+			return nil
+		})
+	}
+	must(0, s.facts.Update(t.Context()))
+	if s.facts.Unload(t.Context())(); !s.right() {
+		t.Error("got the facts of the damaged view, want those of the new one")
+	}
+}

@@ -69,6 +69,7 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
+		book.CacheRows() // the sheet, the health summary and the history read the same entries
 		h := book.Household(id)
 		if h == nil || !h.Exists() {
 			return localui.ErrNotFound

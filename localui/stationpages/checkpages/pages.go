@@ -25,6 +25,7 @@ type Pages struct {
 
 	reviewing sync.Map   // user number → reviewPlace
 	sampling  sync.Mutex // held while a sample is changed
+	unnamed   unnamedBirths
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"sync"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -22,19 +23,15 @@ const unnamedMonths = 18
 // placeholder name.
 func (s *Pages) UnnamedTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	today, n, first := s.Status().Today, 0, ""
+	born, err := s.unnamed.children(book.Whole(), population.PeriodOf(today))
+	if err != nil {
+		return nil, err
+	}
 	ids := slices.Concat(book.PersonsByName(population.PlainNameKey(population.Placeholder(population.Female))),
 		book.PersonsByName(population.PlainNameKey(population.Placeholder(population.Male))))
-	// Commands and earlier releases store other placeholders, which no index has.
-	// The months are read one by one, because the view caches each month's births.
-	for month := population.PeriodOf(today) - unnamedMonths + 1; month <= population.PeriodOf(today).Next(); month++ {
-		err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
-			if e, ok := l.Entry.(population.Birth); ok && population.IsUnnamed(e.Child.Name) && !slices.Contains(ids, e.Child.ID) {
-				ids = append(ids, e.Child.ID)
-			}
-			return true
-		}, population.KindBirth)
-		if err != nil {
-			return nil, err
+	for _, id := range born {
+		if !slices.Contains(ids, id) {
+			ids = append(ids, id)
 		}
 	}
 	for _, id := range ids {
@@ -47,4 +44,54 @@ func (s *Pages) UnnamedTodos(v *localui.Visit, book *register.View) ([]pagekit.T
 		return nil, book.Err()
 	}
 	return []pagekit.Todo{{Text: v.Text("todo.unnamed", "n", strconv.Itoa(n)), Href: "/tim?q=" + url.QueryEscape(first)}}, book.Err()
+}
+
+// unnamedBirths caches the recent births without a name. Commands and earlier releases store placeholders that no index has.
+type unnamedBirths struct {
+	mu    sync.Mutex
+	slot  *register.Slot // changes when the store rebuilds its view
+	level uint8
+	month population.Period
+	seq   uint64
+	ids   []population.ID
+}
+
+// children returns the children of those births in the unnamedMonths up to now. The caller must not modify the result.
+func (c *unnamedBirths) children(book *register.View, now population.Period) (ids []population.ID, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.slot != nil && c.slot == book.Slot() && c.level == book.Level() && c.month == now && !birthsChanged(book, c.seq) {
+		c.seq = book.NewestSeq()
+		return c.ids, nil
+	}
+	// The months are read one by one, because the view caches each month's births.
+	for month := now - unnamedMonths + 1; month <= now.Next(); month++ {
+		err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
+			if e, ok := l.Entry.(population.Birth); ok && population.IsUnnamed(e.Child.Name) {
+				ids = append(ids, e.Child.ID)
+			}
+			return true
+		}, population.KindBirth)
+		if err != nil {
+			return nil, err
+		}
+	}
+	c.slot, c.level, c.month, c.seq, c.ids = book.Slot(), book.Level(), now, book.NewestSeq(), ids
+	return ids, nil
+}
+
+// birthsChanged reports whether the births of book may differ from those at record seq.
+func birthsChanged(book *register.View, seq uint64) bool {
+	const maxRecords = 300 // about the number of births that would be read instead
+	last := book.NewestSeq()
+	if last < seq || last > seq+maxRecords {
+		return true
+	}
+	for ; last > seq; last-- {
+		switch m, _ := book.Meta(last); population.Kind(m.Envelope.Kind) {
+		case population.KindBirth, population.KindAmendment, population.KindAnnulment:
+			return true
+		}
+	}
+	return false
 }
