@@ -87,7 +87,7 @@ func firstRepeatMonth(v *register.View, op uint64) (population.Period, error) {
 		case nil, population.OperationEnded:
 		case population.Annulment, population.Amendment, population.SamePerson, population.ScopeCorrection: // these concern older events
 			first = 0
-		case population.Death, population.Marriage, population.Divorce: // a report with any date may repeat these
+		case population.Marriage, population.Divorce: // a report of the same couple repeats these at any date
 			first = 0
 		default:
 			first = min(first, population.PeriodOf(e.When().First()))

@@ -248,13 +248,13 @@ func TestUndoReopensRepeatsOfAnOldSlip(t *testing.T) {
 	}
 }
 
-// A person dies once, so a slip repeats a list's death even if the list has a wrong year.
+// A certificate may follow the feast by years, and both are one wedding.
 func TestUndoReopensARepeatThatIsYearsApart(t *testing.T) {
 	o := newOffice(t)
 	o.MustConfirm(1, "khóa sổ", population.PeriodClosed{Period: o.key.Month})
-	op := o.recordAsList(row("a", 3, "ho=12|nguoi=Nguyễn Thị Chi|date=5/12/2026"))
+	op := o.recordAsList(row("a", 6, "ho=13|nguoi=1|what=ket-hon|value=Sầm Thị Dịu|date=5/12/2026"))
 	old := slip.Key{Area: o.key.Area, Month: population.MonthPeriod(2023, 12)}
-	o.approveRows(old, row("a", 3, "ho=12|nguoi=Nguyễn Thị Chi|date=5/12/2023"))
+	o.approveRows(old, row("a", 6, "ho=13|nguoi=1|what=ket-hon|value=Sầm Thị Dịu|date=5/12/2023"))
 	if res, err := o.desk.Registrar.UndoOperation(t.Context(), 2, op, nil); err != nil || len(res.Findings) > 0 {
 		t.Fatalf("got the findings %v and the error %v, want an undo", res.Findings, err)
 	}

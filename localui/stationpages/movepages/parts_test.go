@@ -76,7 +76,7 @@ func TestArrivalFromAnotherStationOfTheCommune(t *testing.T) {
 
 				w.View(func(v *register.View) {
 					moves, all := 0, must(facts.Of(v))
-					for _, e := range all.Events {
+					for e := range all.Events.All() {
 						switch {
 						case all.Persons[e.Person] != her.ID:
 						case e.Kind == facts.Moved && e.Method == her.Method && e.Flags.Has(facts.Pregnant) == (her.Method == 0):

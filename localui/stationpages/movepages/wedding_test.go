@@ -66,7 +66,7 @@ func TestBrideArrivesAfterTheWedding(t *testing.T) {
 					t.Fatal(err)
 				}
 				var persons, couples int
-				for _, e := range f.Events {
+				for e := range f.Events.All() {
 					if e.Kind == facts.Marriage {
 						persons++
 					}

@@ -176,7 +176,7 @@ func TestCoupleCountsOnceAfterItsNoteIsEdited(t *testing.T) {
 			t.Fatal(err)
 		}
 		couples := 0
-		for _, e := range f.Events {
+		for e := range f.Events.All() {
 			if e.Marks.Has(facts.FirstPartner) {
 				couples++
 			}

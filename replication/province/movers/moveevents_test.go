@@ -182,7 +182,7 @@ func (s *scenario) settleEvents(at journal.Station, record func(journal.Station)
 func (s *scenario) countEvents(at journal.Station, id population.ID, kind facts.Kind, marks facts.Marks) (n int) {
 	s.view(at, func(v *register.View) {
 		f := must(facts.Of(v))
-		for _, e := range f.Events {
+		for e := range f.Events.All() {
 			if f.Persons[e.Person] == id && e.Kind == kind && e.Marks&marks == marks && f.Details[e.Detail].How != timeline.HowInUse {
 				n++
 			}
