@@ -43,7 +43,7 @@ func TestBackupDuringWrites(t *testing.T) {
 
 func TestBackupReusesARecentCheckpoint(t *testing.T) {
 	o := onDisk(t)
-	o.Level, o.CheckpointEvery = 1, 1<<20
+	o.Level, o.CheckpointEvery = 7, 1<<20 // the records need a lower level than is allowed
 	s := open(t, o)
 	const saves = 5000
 	mustSave(t, s, 1, 1, saves)

@@ -183,7 +183,7 @@ func (s *Store) newestCheckpoint() (journal.Seq, error) {
 }
 
 // recentCheckpoint returns the newest checkpoint if it is intact and lacks less than a thousandth of the records,
-// which a restore replays. It must be of the current level, by which older versions refuse a backup.
+// which a restore replays. It must be of the register's level, by which older versions refuse a backup.
 func (s *Store) recentCheckpoint(ctx context.Context) (name string, ok bool) {
 	seq, err := s.newestCheckpoint()
 	if head, _ := s.Head(); err != nil || head-seq >= head/1000 {
@@ -191,7 +191,11 @@ func (s *Store) recentCheckpoint(ctx context.Context) (name string, ok bool) {
 	}
 	name = ckptPath(s.dir, seq)
 	info, err := readCheckpointInfo(s.fs, name)
-	return name, err == nil && info.Fold >= uint32(s.Level()) && verifyCheckpoint(ctx, s.fs, name, s.keys.Data) == nil
+	err = errors.Join(err, s.View(ctx, func(v *register.View) error {
+		ok = info.Fold == uint32(v.Level())
+		return nil
+	}))
+	return name, ok && err == nil && verifyCheckpoint(ctx, s.fs, name, s.keys.Data) == nil
 }
 
 // forgetCheckpoint forces the next Checkpoint call to write a file even if there are no new records.
