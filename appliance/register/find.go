@@ -76,7 +76,7 @@ func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 	return found, cut, v.Err()
 }
 
-// sheets returns the households with number n in the areas with the given number or paper number, or in
+// sheets returns the households that have or had number n in the areas with the given number or paper number, or in
 // all areas if area is 0. A zero n.Sheet matches every sheet.
 func (v *View) sheets(area uint32, n population.HouseholdNumber) ([]population.ID, error) {
 	var ids []population.ID
@@ -99,7 +99,7 @@ func (v *View) sheets(area uint32, n population.HouseholdNumber) ([]population.I
 			return nil, err
 		}
 	}
-	return ids, nil
+	return v.withFormerSheets(ids, area, n), nil
 }
 
 // bornIn returns the persons whose birth date is compatible with d, including those with only a

@@ -26,6 +26,7 @@ type book struct {
 
 	duplicates  duplicates
 	territories *TerritoryCache // may be nil
+	moved       *movedIndex     // see View.movedHouseholds
 	slot        *Slot
 	kinLinks    map[population.ID][]kin.DatedLink         // by household; nil except after BeginBulk
 	liveLists   map[population.Ref][]population.LiveEntry // nil except after CacheRows

@@ -39,6 +39,7 @@ func (v *View) Territory() *territory.Map {
 // pages of a ward. The zero value is empty.
 type TerritoryCache struct {
 	latest atomic.Pointer[foldedTerritory]
+	moved  atomic.Pointer[movedIndex]
 }
 
 // UseTerritoryCache makes Territory use c. If v belongs to a Tx, that must have begun at the newest record.

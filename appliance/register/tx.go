@@ -75,7 +75,7 @@ func (t *Tx) foldTouched() { t.view.setErr(t.book.ready(nil)) }
 // if no savepoint is open.
 func (t *Tx) Rollback() error {
 	t.book.decoded, t.book.duplicates.index = nil, nil
-	t.book.territory = nil
+	t.book.territory, t.book.moved = nil, nil
 	t.book.clearTouched()
 	return t.book.rollback()
 }

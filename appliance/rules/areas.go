@@ -5,7 +5,7 @@ import (
 )
 
 // ruleAreaNumberFree (E01, G01) checks that an area has a commune, a hamlet and a number that
-// is unique in the station.
+// no other open area has.
 func ruleAreaNumberFree(x *Validation) {
 	a, ok := x.e.(population.AreaDefined)
 	if !ok {
@@ -23,8 +23,8 @@ func ruleAreaNumberFree(x *Validation) {
 	if a.Unit == 0 || a.Unit > 99999 {
 		x.add("G01", "unit", nil)
 	}
-	if other := x.v.AreaByNumber(a.Number); other != 0 && other != a.ID && !a.Closed {
-		x.add("E01", "number", nil, other)
+	if other := x.v.Area(x.v.AreaByNumber(a.Number)); other != nil && other.ID != a.ID && !other.Closed && !a.Closed {
+		x.add("E01", "number", nil, other.ID)
 	}
 }
 
@@ -66,10 +66,24 @@ func ruleClockTrusted(x *Validation) {
 // areaViolations (A04) checks that an area with open households is open.
 func (x *Validation) areaViolations(id population.ID) []violation {
 	if a := x.v.Area(id); a != nil && !a.Closed {
-		return nil
+		return x.sharedAreaNumber(a)
 	}
 	if len(x.v.HouseholdsOf(id)) == 0 {
 		return nil
 	}
 	return []violation{{violationKey: violationKey{rule: "A04", id: id}, about: []population.ID{id}}}
+}
+
+// sharedAreaNumber (E01) checks that an annulment does not reopen an area whose number has been reused.
+func (x *Validation) sharedAreaNumber(a *population.Area) []violation {
+	book, ok := x.v.(interface{ Areas() []*population.Area })
+	if _, annuls := x.e.(population.Annulment); !ok || !annuls {
+		return nil
+	}
+	for _, listed := range book.Areas() {
+		if other := x.v.Area(listed.ID); other != nil && other.ID != a.ID && other.Number == a.Number && !other.Closed {
+			return []violation{{violationKey: violationKey{rule: "E01", id: a.ID}, about: []population.ID{other.ID}}}
+		}
+	}
+	return nil
 }

@@ -318,15 +318,15 @@ func (c *comparer) onceByName(it *Item) {
 
 // householdOf returns the open household that a row gives by its number, its head or the father, or 0.
 func (c *comparer) householdOf(it *Item, f found) population.ID {
-	areas := it.Areas
-	if it.Area != 0 {
-		areas = []population.ID{c.v.AreaByNumber(it.Area)}
-	}
-	if len(areas) == 1 && !it.House.IsZero() && it.Head == "" {
-		return c.v.HouseholdAt(areas[0], it.House)
+	switch {
+	case it.House.IsZero() || it.Head != "":
+	case it.Area != 0:
+		return c.v.ListedHousehold(it.Area, it.House)
+	case len(it.Areas) == 1 && len(c.v.HouseholdsNamedIn(it.Areas[0], it.House)) <= 1:
+		return c.v.HouseholdAt(it.Areas[0], it.House)
 	}
 	if it.Kind == Arrival && it.hasOnlyHouseNumber() {
-		if id := c.houses()[it.House]; id != 0 {
+		if id := c.houses()[it.House]; id != 0 && len(c.v.HouseholdsNamedIn(c.v.Household(id).Area, it.House)) == 1 {
 			return id
 		}
 	}

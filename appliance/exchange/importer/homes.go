@@ -91,8 +91,8 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 		}
 		// Rows without a head are new members of the household that has their number.
 		if len(list) == 0 && h.Members[0].Relation != population.RelHead && !h.headGone && !h.Renumber && a.known() {
-			if id := v.HouseholdAt(a.id, h.Number); id != 0 {
-				bids = append(bids, bid{i, &rowmatch.Household{ID: id, Area: a.id, Number: h.Number}, 0})
+			if have := numberedHousehold(v, a.id, r.book.Areas[h.Area].Number, h.Number); have != nil {
+				bids = append(bids, bid{i, &rowmatch.Household{ID: have.ID, Area: a.id, Number: have.Number}, 0})
 			}
 		}
 	}
@@ -127,6 +127,18 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 		r.homes[i].unit = root(i)
 	}
 	r.numberHomes(v, found)
+}
+
+// numberedHousehold returns the household of an area that the file's area and household number mean beyond doubt, or nil.
+func numberedHousehold(v *register.View, area population.ID, fileArea uint32, n population.HouseholdNumber) *population.Household {
+	ids := v.HouseholdsNamedIn(area, n)
+	if listed := v.ListedHousehold(fileArea, n); slices.Contains(ids, listed) && v.Household(listed).Area == area {
+		return v.Household(listed)
+	}
+	if len(ids) != 1 {
+		return nil
+	}
+	return v.Household(v.HouseholdAt(area, n))
 }
 
 // reopened returns the last household of the head of the file's household i, if she had left and the

@@ -180,11 +180,14 @@ func (rd *Parser) value(fd Field, name string) (v any, ok bool) {
 		}
 		return id.String(), true
 	case TypeHome:
-		id := rd.sub.findHousehold(raw)
-		if id == 0 {
+		ids := rd.sub.FindHouseholds(raw)
+		if len(ids) == 0 {
 			return bad("fault.household")
 		}
-		return id.String(), true
+		if len(ids) > 1 {
+			return bad(WhichHousehold)
+		}
+		return ids[0].String(), true
 	case TypeWord:
 		if !slices.ContainsFunc(fd.Words, func(w Option) bool { return w.Value == raw }) {
 			return bad("fault.malformed")
@@ -239,34 +242,6 @@ func (rd *Parser) personValue(name string) (any, bool) {
 		rd.fail(name, "fault.persons")
 	}
 	return nil, false
-}
-
-// findHousehold resolves an ID, a household number in the same area, or an area and household
-// number such as 3-12.
-func (s *Subject) findHousehold(raw string) population.ID {
-	raw = strings.Fields(raw)[0]
-	if id, err := population.ParseID(raw); err == nil && s.V.Household(id) != nil {
-		return id
-	}
-	area, number, both := strings.Cut(raw, "-")
-	if !both {
-		number = area
-	}
-	n, err := population.ParseHouseholdNumber(number)
-	if err != nil || n.IsZero() {
-		return 0
-	}
-	if both {
-		k, err := strconv.ParseUint(area, 10, 32)
-		if err != nil {
-			return 0
-		}
-		return s.V.HouseholdAt(s.V.AreaByNumber(uint32(k)), n)
-	}
-	if s.Area == nil {
-		return 0
-	}
-	return s.V.HouseholdAt(s.Area.ID, n)
 }
 
 // setPath sets the value at a dotted path such as "child.born".

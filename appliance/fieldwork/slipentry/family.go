@@ -28,7 +28,11 @@ type family struct {
 
 // forRow returns b for reading r. If r is about a new family, its number then means only that family.
 func (b Book) forRow(k slip.Key, r slip.Row) Book {
-	number := cell(r, ColHome)
+	number, area := cell(r, ColHome), b.V.Area(k.Area)
+	t, _ := TableByNumber(r.Table)
+	_, adds := t.Column(colName)
+	b.fromDevice = writer(r) != ""
+	b.mayBeNew = adds && (isHead(r) || area != nil && !area.Closed && !strings.Contains(b.inArea(k, number), "-"))
 	n, err := population.ParseHouseholdNumber(number)
 	if err != nil || n.IsZero() || number == b.family.number {
 		return b

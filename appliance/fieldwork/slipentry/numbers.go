@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 )
@@ -65,8 +66,30 @@ func (s *resolver) line(home population.ID, n int, name string) population.ID {
 }
 
 // homes returns the households that raw, an ID or a household number in k's area, may refer to. sure is
-// false if another household had the number in k's month or since; the officer must then choose.
+// false if the officer must choose. raw may begin with the number of k's area, or of one that was merged into it.
 func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
+	number := b.inArea(k, raw)
+	list, sure = b.holders(k, number)
+	_, whole := b.V.(archive)
+	if _, err := population.ParseID(raw); err == nil || !whole || b.fromDevice && !sure || b.arrives(number) || number == b.family.number {
+		return list, sure
+	}
+	named := forms.HouseholdsNamed(b.V, k.Area, raw)
+	here := func(id population.ID) bool { return b.V.Household(id).Area == k.Area }
+	if strings.Contains(number, "-") && !slices.ContainsFunc(named, here) {
+		return nil, false // the row belongs on another slip
+	}
+	for _, id := range named {
+		if !slices.Contains(list, id) {
+			list = append(list, id)
+		}
+	}
+	return list, len(list) == 1 && (sure || !b.mayBeNew && !b.V.Household(list[0]).Closed)
+}
+
+// holders returns the household with the ID raw, or those that had the number raw in k's area in k's month
+// or since. sure is true if there is one, and it still has the number.
+func (b Book) holders(k slip.Key, raw string) (list []population.ID, sure bool) {
 	if id, err := population.ParseID(raw); err == nil {
 		if b.V.Household(id) == nil {
 			return nil, false
@@ -139,10 +162,10 @@ func (b Book) home(k slip.Key, raw string) population.ID {
 	return 0
 }
 
-// Renumbered reports whether a household number on the slip has been reassigned since the slip's month,
+// Renumbered reports whether a household number on the slip has been reassigned,
 // so that the officer must choose the household.
 func (b Book) Renumbered(k slip.Key, number string) bool {
-	list, sure := b.homes(k, b.inArea(k, strings.TrimSpace(number)))
+	list, sure := b.homes(k, strings.TrimSpace(number))
 	return len(list) > 0 && !sure
 }
 

@@ -20,6 +20,9 @@ type Book struct {
 	refused []slip.Row // earlier rows that an approval leaves out
 	family  family     // see forRow
 	doubted string     // a number that may not mean its holder; see forRow
+
+	fromDevice bool // a device names known households by ID, so its free numbers never mean a former holder
+	mayBeNew   bool // a free number may mean a new family rather than its former holder
 }
 
 // Resolve returns r with household and line numbers replaced by IDs, since the numbers may
@@ -52,8 +55,8 @@ func (s *resolver) resolve(k slip.Key, r slip.Row) slip.Row {
 			r.Values[name] = []string{value}
 		}
 	}
-	set(ColHome, b.inArea(k, get(ColHome)))
 	home := b.home(k, get(ColHome))
+	set(ColHome, b.inArea(k, get(ColHome)))
 	for _, c := range t.Columns {
 		raw := get(c.Name)
 		switch c.Kind {

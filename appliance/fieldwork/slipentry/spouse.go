@@ -30,9 +30,9 @@ func (s *resolver) spouses(k slip.Key, raw string) (list []population.ID, sure b
 		return []population.ID{id}, true
 	}
 	home = strings.TrimSpace(home)
-	if area, number, ok := strings.Cut(home, "-"); ok {
+	if area, _, ok := strings.Cut(home, "-"); ok {
 		n, _ := strconv.ParseUint(area, 10, 32) // no area has the number 0
-		k.Area, home = s.V.AreaByNumber(uint32(n)), number
+		k.Area, home = s.V.AreaByNumber(uint32(n)), strings.TrimLeft(home, "0")
 	}
 	homes, sure := s.homes(k, home)
 	for _, h := range homes {

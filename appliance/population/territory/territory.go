@@ -180,6 +180,11 @@ func (m *Map) Areas(on population.Date) []Area {
 	return list
 }
 
+// HasClosedArea reports whether any area is closed.
+func (m *Map) HasClosedArea() bool {
+	return slices.ContainsFunc(m.order, func(a *area) bool { return a.defs[len(a.defs)-1].Closed })
+}
+
 // LastChangeSeq returns the sequence of the newest entry that changed an area, its hamlet's
 // name or its collaborator, or 0 if the book has no such area.
 func (m *Map) LastChangeSeq(id population.ID) (seq uint64) {

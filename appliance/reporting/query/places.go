@@ -118,6 +118,11 @@ func (p *plan) placeOf(s *slot, f *Field) (v Value, name string) {
 		if n := s.area.PaperNumber; n != 0 {
 			v.Label = i18n.Sprintf("%s (số cũ %d)", "%s (formerly %d)", v.Label, n)
 		}
+		reuses := func(a territory.Area) bool { return a.Number == s.area.Number && a.ID != s.area.ID }
+		if s.area.Closed && slices.ContainsFunc(s.book.Territory.Areas(territory.Now), reuses) {
+			name += " (đã đóng)"
+			v.Key, v.Label = s.area.ID.String(), i18n.Sprintf("%s (đã đóng)", "%s (closed)", v.Label)
+		}
 	case f.Code == "former-commune" && s.area.Former != "":
 		name = s.area.Former
 		v = Value{Key: name, Label: text(name, name)}

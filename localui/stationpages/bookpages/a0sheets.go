@@ -232,7 +232,7 @@ func (s *a0Source) place(area population.ID) a0.Place {
 }
 
 func (s *a0Source) household(h *population.Household) a0.Household {
-	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, OldNumber: review.OldNumber(s.book, h.ID).String()}
+	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, OldNumber: oldNumber(s.book, h)}
 	out.LastUsedSheet = s.sheets[h.Number.Number]
 	lines, people := s.lines(h.ID)
 	out.People = lines

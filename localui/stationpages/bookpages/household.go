@@ -30,7 +30,7 @@ type HouseholdBody struct {
 	Others   []localui.Link
 	CanWrite bool
 	Paper    bool           // for printing, with unmasked numbers
-	Old      string         // household number before the last renumbering
+	Old      string         // see oldNumber
 	Had      []localui.Link // households that had this number before the renumbering
 	Review   any            // set by the review pages; nil elsewhere
 	Health   *healthSummary // part II; nil if hidden from this user
@@ -100,7 +100,7 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 func (s *Pages) HouseholdData(book *register.View, v *localui.Visit, h *population.Household, paper bool) (HouseholdBody, error) {
 	today := s.Status().Today
 	b := HouseholdBody{HouseholdLine: v.HouseholdLine(book, h), Opened: v.Date(h.Opened), CanWrite: pagekit.MayWrite(v.User), Paper: paper}
-	b.Old = review.OldNumber(book, h.ID).String()
+	b.Old = oldNumber(book, h)
 	had, err := s.oldNumbers.Find(book, h.Area, h.Number)
 	if err != nil {
 		return b, err
@@ -260,4 +260,22 @@ func neighbors(book *register.View, h *population.Household) (prev, next *localu
 		next = at(list[i+1])
 	}
 	return prev, next
+}
+
+// oldNumber returns a household's number before the last renumbering, or else its formerLabel.
+func oldNumber(book *register.View, h *population.Household) string {
+	if n := review.OldNumber(book, h.ID); !n.IsZero() {
+		return n.String()
+	}
+	return formerLabel(book, h)
+}
+
+// formerLabel returns a household's area and number before it last changed areas, such as 3-12, or "".
+func formerLabel(book *register.View, h *population.Household) string {
+	list := book.FormerNumbers(h)
+	if len(list) == 0 {
+		return ""
+	}
+	last := list[len(list)-1]
+	return localui.HouseholdLabel(book, &population.Household{Area: last.Area, Number: last.Number})
 }

@@ -153,6 +153,9 @@ func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody,
 			for _, id := range ids {
 				if h := book.Household(id); h != nil && h.Exists() && !h.Closed {
 					l := v.HouseholdLine(book, h)
+					if old := formerLabel(book, h); old != "" {
+						l.Area += " · " + v.Text("review.old", "n", old)
+					}
 					body.Homes = append(body.Homes, localui.Link{Href: home + l.ID, Label: strings.Join([]string{v.Text("household.title", "n", localui.HouseholdLabel(book, h)), l.Head, l.Area}, " · ")})
 				}
 			}
@@ -182,6 +185,9 @@ func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody,
 func (s *Pages) onlyCandidate(r *http.Request, text string, f *forms.Form) (found population.ID, err error) {
 	today := s.Status().Today
 	err = s.View(r.Context(), func(book *register.View) error {
+		if area, n, ok := register.ParseHouseholdQuery(text); ok && len(book.HouseholdsNamed(area, n)) > 1 {
+			return nil // the user must choose the household
+		}
 		hits, more, err := book.Search(register.Query{Text: text, Active: true, Limit: hitsPerPage})
 		if err != nil || more {
 			return err

@@ -30,7 +30,14 @@ func (sh *formRenderer) placeFindings(book *register.View, rd *forms.Parser, lis
 		home = sh.sub.Household.ID
 	}
 	for _, f := range rd.Faults {
-		sh.findings = append(sh.findings, pagekit.Finding{Hard: true, Text: sh.Text(f.Key), Name: f.Name, ID: pagekit.ElementID(f.Name), Label: labels[f.Name]})
+		text := sh.Text(f.Key)
+		if f.Key == forms.WhichHousehold {
+			for _, id := range sh.sub.FindHouseholds(sh.values.Get(f.Name)) {
+				h := book.Household(id)
+				text += " “" + localui.HouseholdLabel(book, h) + " " + sh.HouseholdLine(book, h).Head + "”"
+			}
+		}
+		sh.findings = append(sh.findings, pagekit.Finding{Hard: true, Text: text, Name: f.Name, ID: pagekit.ElementID(f.Name), Label: labels[f.Name]})
 	}
 	for _, f := range list {
 		name := rd.InputOf(f.Field, n)

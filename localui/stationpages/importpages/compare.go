@@ -249,7 +249,7 @@ func (c *comparison) home(book *register.View, l *listLine) (home population.ID,
 		return p.Household(), p
 	}
 	if l.Area != 0 && l.Number.Number != 0 {
-		home = book.HouseholdAt(book.AreaByNumber(l.Area), l.Number)
+		home = book.ListedHousehold(l.Area, l.Number)
 	}
 	return home, nil
 }

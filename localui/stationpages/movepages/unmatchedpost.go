@@ -97,12 +97,13 @@ func parseAcceptForm(book *register.View, it unmatched.Item, f url.Values, today
 	w.Date, _ = population.ParseViDateNear(strings.TrimSpace(f.Get("ngay")), today)
 	w.Area, _ = population.ParseID(f.Get("diaban"))
 	home := strings.TrimSpace(f.Get("ho"))
-	if area, n, ok := register.ParseHouseholdQuery(home); ok && area != 0 {
-		w.Household = book.HouseholdAt(book.AreaByNumber(area), n)
-	} else if ok {
-		w.Household = book.HouseholdAt(w.Area, n)
+	homes := forms.FindHouseholds(book, w.Area, strings.TrimLeftFunc(home, func(r rune) bool { return r < '0' || r > '9' })) // "hộ 12"
+	if len(homes) == 1 {
+		w.Household = homes[0]
 	}
 	switch {
+	case len(homes) > 1:
+		return w, forms.WhichHousehold
 	case len(w.Relations) == 0:
 		return w, "suspense.bad_nobody"
 	case w.Date.IsZero():

@@ -69,7 +69,7 @@ func (c *Change) readList(v *fsm.View, o Request, before *Map) error {
 // addItem adds a hamlet, area or household to those that c moves, and returns the open households in it.
 func (c *Change) addItem(book *register.View, areas []*population.Area, item string) (homes []population.ID, ok bool) {
 	if area, n, is := register.ParseHouseholdQuery(item); is && area != 0 {
-		id := book.HouseholdAt(book.AreaByNumber(area), n)
+		id := book.ListedHousehold(area, n)
 		c.Households = append(c.Households, id)
 		return []population.ID{id}, id != 0
 	}
@@ -91,7 +91,8 @@ func (c *Change) addItem(book *register.View, areas []*population.Area, item str
 	}
 	inHamlet := c.hamletAreas(book, item)
 	for _, a := range areas {
-		if fmt.Sprint(a.Number) != strings.TrimLeft(item, "0") && !slices.Contains(inHamlet, a.ID) {
+		numbered := fmt.Sprint(a.Number) == strings.TrimLeft(item, "0") && book.AreaByNumber(a.Number) == a.ID // a closed area's number may be reused
+		if !numbered && !slices.Contains(inHamlet, a.ID) {
 			continue
 		}
 		if ok = true; !slices.Contains(c.Areas, a.ID) {

@@ -39,7 +39,9 @@ func (c *Change) translateList(v *fsm.View, book *register.View) error {
 	}
 	same := make(map[population.ID]population.ID)
 	for _, a := range old.Areas() {
-		same[a.ID] = byNumber[a.Number]
+		if old.AreaByNumber(a.Number) == a.ID { // a closed area's number may be reused
+			same[a.ID] = byNumber[a.Number]
+		}
 	}
 	var areas, homes []population.ID
 	for _, id := range c.Areas {

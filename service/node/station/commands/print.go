@@ -109,7 +109,13 @@ func householdNamed(v *register.View, s string) (population.ID, error) {
 		area, number, _ := strings.Cut(s, "-")
 		if n, err := population.ParseHouseholdNumber(number); err == nil && !n.IsZero() {
 			if a, err := areaNamed(v, area); err == nil {
-				id = v.HouseholdAt(a, n)
+				ids := v.HouseholdsNamed(v.Area(a).Number, n)
+				if len(ids) > 1 {
+					return 0, cliout.Refusedf("several households are or were called %s; give one of the ids %v", s, ids)
+				}
+				if len(ids) == 1 {
+					id = ids[0]
+				}
 			}
 		}
 	}
