@@ -86,6 +86,49 @@ func (m Manager) Add(ctx context.Context, by access.Caller, q New) (u population
 	return u, r, hint.Wrap(err, "the user is in the book; give the password with 'tramxa station user reset "+q.Login+"'")
 }
 
+// WithoutUser returns the collaborators who have an open area but no user, which a phone needs.
+func WithoutUser(t *territory.Map) []territory.Collaborator {
+	open := func(id population.ID) bool { return !t.Area(id, territory.Now).Closed }
+	return slices.DeleteFunc(t.Collaborators(), func(c territory.Collaborator) bool {
+		return c.User != 0 || !slices.ContainsFunc(t.AreasOf(c.Number), open)
+	})
+}
+
+// AddCollaborators records a user for each collaborator of [WithoutUser]. They get no passwords, so they can
+// pair phones but cannot log in. After an error, calling it again adds the rest.
+func (m Manager) AddCollaborators(ctx context.Context, by access.Caller) error {
+	var entries []population.Entry
+	accounts := m.Auth.Logins() // a restored book may lack the user of an account
+	err := m.Read(ctx, by, access.Head, func(v *register.View) error {
+		t, number, serial := v.Territory(), uint32(len(v.Users())), 0
+		for _, c := range WithoutUser(t) {
+			var login string
+			for login == "" || v.UserByLogin(login) != 0 || accounts[login] != 0 {
+				serial++
+				login = fmt.Sprint("ctv", serial)
+			}
+			number++
+			c.User = number
+			user := population.UserCreated{Number: number, Login: login, Name: c.Name, Role: population.RoleCollaborator, Areas: t.AreasOf(c.Number)}
+			entries = append(entries, population.Normalize(user), population.Normalize(c.Entry(m.Today)))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for batch := range slices.Chunk(entries, registrar.MaxEntries/2*2) { // a collaborator's two entries stay in one command
+		r, err := m.Registrar.Record(ctx, by.Number, registrar.Command{Entries: batch, ConfirmAll: "mời dùng điện thoại"})
+		if err != nil {
+			return err
+		}
+		if r.Status != registrar.StatusRecorded {
+			return fmt.Errorf("cannot add users for the collaborators: %+v", r.Findings)
+		}
+	}
+	return nil
+}
+
 // entries returns the entries that create a user. They link her to q.Collaborator, or else to a
 // collaborator without a login who has the same name and one of her areas.
 func (m Manager) entries(v *register.View, q New) []population.Entry {

@@ -94,6 +94,9 @@ func (p *Syncer) Deliver(ctx context.Context, m Mail) (put int, err error) {
 			continue
 		}
 		n, err := 0, p.syncMailbox(ctx, m, phone)
+		if errors.Is(err, ErrBoxFull) { // many invitations can fill a courier file; the next one takes the rest
+			continue
+		}
 		if err == nil {
 			n, err = p.deliver(ctx, m, phone)
 		}

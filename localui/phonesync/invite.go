@@ -19,7 +19,9 @@ const (
 	// InvitationDays is the number of days that an invitation is valid.
 	InvitationDays = 7
 
-	maxWaiting = 200 // limit on unused invitations
+	// maxWaiting limits the valid invitations. A large ward has 300 collaborators. Each takes two of the
+	// station's 1,000 mailboxes at the hub until her code expires.
+	maxWaiting = 400
 )
 
 // Invite creates an invitation for user's phone. It returns a *registrar.LevelError if the station
@@ -45,11 +47,53 @@ func (p *Syncer) Invite(ctx context.Context, by access.Caller, user uint32, heal
 	return p.addInvitation(phones.Phone{User: user, Health: health, By: by.Number, UserSeq: seq})
 }
 
+// IsInvited reports whether phone is an invitation that can still be used.
+func (p *Syncer) IsInvited(phone phones.Phone) bool {
+	now := p.o.Now()
+	return phone.Number == 0 && !phone.Closed && phonemsg.UnixDay(now) <= phone.Until && !phone.InvitedInFuture(now) && !p.o.Keys.IsOutdated(phone.ID())
+}
+
+// Uninvited returns the collaborators' users who have an open area, but neither a phone nor a valid invitation.
+func (p *Syncer) Uninvited(v *register.View) (users []uint32) {
+	served := make(map[uint32]bool)
+	for _, phone := range p.o.Phones.List() {
+		paired := phone.Number != 0 && !phone.Closed && !p.o.Keys.IsOutdated(phone.ID())
+		if phone.Post == 0 && (paired || p.IsInvited(phone)) {
+			served[phone.User] = true
+		}
+	}
+	for _, u := range v.Users() {
+		if roleFits(u, 0) && !served[u.Number] && len(AssignedAreas(v, u.Number)) > 0 {
+			users = append(users, u.Number)
+		}
+	}
+	return users
+}
+
+// InviteAll invites the users that Uninvited returns. After an error, calling it again invites the rest.
+func (p *Syncer) InviteAll(ctx context.Context, by access.Caller, health bool) error {
+	if err := by.Require(access.Write); err != nil {
+		return err
+	}
+	p.inviteMu.Lock()
+	defer p.inviteMu.Unlock()
+	var users []uint32
+	if err := p.view(ctx, func(v *register.View) error { users = p.Uninvited(v); return nil }); err != nil {
+		return err
+	}
+	for _, user := range users {
+		if _, err := p.Invite(ctx, by, user, health); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // addInvitation stores phone with a new mailbox and pairing code.
 func (p *Syncer) addInvitation(phone phones.Phone) (phones.Phone, error) {
 	waiting := 0
 	for _, phone := range p.o.Phones.List() {
-		if phone.Number == 0 && !phone.Closed {
+		if p.IsInvited(phone) {
 			waiting++
 		}
 	}
@@ -79,7 +123,7 @@ func (p *Syncer) Invitation(ctx context.Context, id phonemsg.MailboxID) (i Invit
 	switch {
 	case !ok:
 		return i, phones.ErrNotFound
-	case phone.Number != 0 || phone.Closed || phonemsg.UnixDay(p.o.Now()) > phone.Until || phone.InvitedInFuture(p.o.Now()) || p.o.Keys.IsOutdated(id):
+	case !p.IsInvited(phone):
 		return i, ErrInvitationExpired
 	}
 	if i.Code, err = phonemsg.ParseCode(phone.Code); err != nil {

@@ -42,6 +42,7 @@ type Syncer struct {
 	o          Options
 	applyMu    sync.Mutex // one message at a time
 	exchangeMu sync.Mutex // one exchange at a time
+	inviteMu   sync.Mutex // one InviteAll at a time
 	closeMu    sync.Mutex // one RevokePhone at a time
 
 	// retryAt holds when to try again for a post whose mailbox is missing or full, because each attempt

@@ -162,6 +162,8 @@ function revealInput() {
   document.activeElement.closest("tbody.new")?.querySelector(".home").scrollIntoView({ block: "nearest" });
 }
 new ResizeObserver(setScrollPadding).observe($(".slip-foot"));
+// autofocus would scroll the area's name out of view.
+if (document.activeElement === document.body) $("[data-start]")?.focus({ preventScroll: true });
 
 // --- keys --------------------------------------------------------------------
 for (const form of rows) {

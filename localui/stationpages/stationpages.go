@@ -89,7 +89,7 @@ func New(o Options) (http.Handler, error) {
 	territory := &territorypages.Pages{Station: kit}
 	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Unmatched: o.Unmatched}
 	checks := &checkpages.Pages{Station: kit, BookPages: book}
-	slips := &slippages.Pages{Station: kit, Slips: o.Slips, Phones: o.Phones}
+	slips := &slippages.Pages{Station: kit, TerritoryPages: territory, Slips: o.Slips, Phones: o.Phones}
 	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves, SlipPages: slips}
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
 		Uplink: o.Uplink, Leftovers: o.Leftovers, Newer: o.Newer, Losses: o.Losses, Lock: o.Lock, Checker: o.Checker, Changed: o.Changed}

@@ -48,6 +48,20 @@ func IsBlank(now slip.Slip) bool {
 	return len(now.Rows) == 0 || late > 0 && own == 0 && len(now.Unrecorded()) == 0
 }
 
+// HasNothingToRead reports whether a slip was handed in without rows, a note or a sign that rows are missing.
+// It can be approved unopened.
+func HasNothingToRead(v *register.View, now slip.Slip) bool {
+	if now.State() != slip.HandedIn || len(now.Rows) > 0 || now.Torn || now.Lost > 0 || now.Steps[len(now.Steps)-1].Note != "" {
+		return false
+	}
+	for _, rows := range now.Paper {
+		if rows > 0 {
+			return false
+		}
+	}
+	return UntrackedOp(v, now) == 0
+}
+
 // recordsOnly reports whether an approval must leave the slip a draft, because its rows do not show that the area has
 // reported the month. Late rows say nothing about it, and devices send their rows one by one while it runs.
 func (d Approver) recordsOnly(now slip.Slip) bool {

@@ -236,11 +236,11 @@ func (s *Pages) LacksPasswords(ctx context.Context) (lacks bool) {
 	return err == nil && lacks
 }
 
-// missingPasswords returns the number of enabled users who have no password.
+// missingPasswords returns the number of enabled users who have no password. A collaborator needs none for her phone.
 func (s *Pages) missingPasswords(book *register.View) (n int) {
 	accounts := s.Auth.Logins()
 	for _, u := range book.Users() {
-		if !u.Disabled && accounts[auth.NormalizeLogin(u.Login)] == 0 {
+		if !u.Disabled && u.Role != population.RoleCollaborator && accounts[auth.NormalizeLogin(u.Login)] == 0 {
 			n++
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/territorypages"
 )
 
 //go:embed templates/*.html locale
@@ -18,8 +19,9 @@ func init() { localui.RegisterTemplates(files) }
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
 	*pagekit.Station
-	Slips  *slip.Store
-	Phones *Phones
+	TerritoryPages *territorypages.Pages
+	Slips          *slip.Store
+	Phones         *Phones
 
 	slips slipSessions
 }

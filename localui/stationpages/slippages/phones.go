@@ -54,6 +54,7 @@ func (s *Pages) phoneRoutes() {
 		return s.phonesShow(w, r, v, phonesBody{})
 	})
 	s.Handle("POST "+pagekit.PhonesPath, access.Write, s.phoneInvite)
+	s.Handle("GET "+pagekit.PhonesPath+"/giay-moi", access.Write, s.printInvitations)
 	s.Handle("POST "+localui.PhoneMessagesPath, access.Write, s.phoneMessages)
 	s.Handle("POST "+localui.ScanQRPath, access.Write, readPicture)
 	s.Handle("GET "+pagekit.PhonesPath+"/{id}", access.Write, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -73,6 +74,7 @@ type phonesBody struct {
 
 	Corrections []phoneCorrection
 
+	Counts  phoneCounts
 	People  []phonePerson
 	Posts   []phoneLine // the browsers of health posts
 	Closed  []phoneLine
@@ -87,13 +89,6 @@ type phonesBody struct {
 	Said    []string // results of the messages just imported
 	Codes   string   // QR codes scanned so far, one per line
 	Missing string   // numbers of the codes still to scan
-}
-
-type phonePerson struct {
-	Number uint32
-	Name   string
-	Areas  string
-	Phones []phoneLine
 }
 
 type phoneLine struct {
@@ -130,23 +125,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		for _, u := range book.Users() {
-			if u.Role != population.RoleCollaborator || u.Disabled {
-				continue
-			}
-			p := phonePerson{Number: u.Number, Name: u.Name}
-			var areas []string
-			for _, a := range phonesync.AssignedAreas(book, u.Number) {
-				areas = append(areas, v.AreaName(a))
-			}
-			p.Areas = strings.Join(areas, ", ")
-			for _, one := range list {
-				if one.User == u.Number && one.Post == 0 && !one.Closed {
-					p.Phones = append(p.Phones, s.phoneLine(v, book, one))
-				}
-			}
-			b.People = append(b.People, p)
-		}
+		s.addPeople(&b, v, book, list)
 		for _, one := range list {
 			if one.Post != 0 && !one.Closed {
 				b.Posts = append(b.Posts, s.phoneLine(v, book, one))
@@ -231,14 +210,25 @@ func phoneMissing(w localui.Localizer, one phones.Phone) (months []string) {
 }
 
 func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if r.PostForm.Get("viec") == "nhan" {
+	switch r.PostForm.Get("viec") {
+	case "nhan":
 		return s.phoneFetch(w, r, v)
+	case "moi-tat-ca":
+		return s.inviteAll(w, r, v)
 	}
 	user, err := strconv.ParseUint(r.PostForm.Get("nguoi"), 10, 32)
 	if err != nil {
 		return localui.ErrBadInput
 	}
 	one, err := s.Phones.Post.Invite(r.Context(), v.Caller(), uint32(user), r.PostForm.Get("suc-khoe") != "")
+	if err != nil {
+		return s.inviteFailed(w, r, v, err)
+	}
+	return s.openInvitation(w, r, one)
+}
+
+// inviteFailed explains an error of Invite, or returns it.
+func (s *Pages) inviteFailed(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
 	switch {
 	case errors.As(err, new(*registrar.LevelError)):
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.not_yet") + " " + s.DataLevelMessage(v.Localizer)})
@@ -248,10 +238,8 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.too_many")})
 	case errors.Is(err, phonesync.ErrNotCollaborator):
 		return localui.ErrBadInput
-	case err != nil:
-		return err
 	}
-	return s.openInvitation(w, r, one)
+	return err
 }
 
 // openInvitation redirects to the page of a new invitation.
@@ -380,11 +368,7 @@ func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b := phoneBody{Post: phoneHref(one), Health: one.Health, App: one.App, Site: s.Phones.Site(), Open: !one.Closed, Paired: one.Number != 0, Wrong: wrong, Reasons: pagekit.CodeOptions(v.Localizer, codelist.PhoneClosed)}
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.phoneLine = s.phoneLine(v, book, one)
-		var areas []string
-		for _, a := range phonesync.DeviceAreas(book, one) {
-			areas = append(areas, v.AreaName(a))
-		}
-		b.Areas = strings.Join(areas, ", ")
+		b.Areas = areaNames(v.Localizer, phonesync.DeviceAreas(book, one))
 		for _, sl := range slices.Backward(one.Slips) {
 			if a := book.Area(sl.Area); a != nil {
 				b.Slips = append(b.Slips, phoneSlip{localui.Link{Href: pagekit.SlipURL(sl.Key()), Label: v.AreaName(a) + " · " + v.Period(sl.Month)}, len(sl.Refs), sl.Known > sl.Last, sl.Done})

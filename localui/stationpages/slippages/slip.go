@@ -25,6 +25,7 @@ func (s *Pages) slipRoutes() {
 	}
 	s.slips.Approver = slipentry.Approver{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today, OwnYear: true} // previews show the preselected choice
 	s.Handle("GET "+pagekit.SlipPath, access.Write, s.slipList)
+	s.Handle("POST "+pagekit.SlipPath, access.Write, s.approveEmptySlips)
 	s.Handle("GET "+ReportsPath, access.Write, s.reportList)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", access.Write, s.meetingPage)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", access.Write, s.blankSlips)
@@ -123,6 +124,11 @@ type slipListBody struct {
 	Areas    []slipLine
 	Approved localui.Link // the slip that the user has just approved
 	Sign     string       // URL of the signing page, once all slips are approved
+
+	Period                 population.Period
+	Empty                  []population.ID // areas whose slips can be approved together
+	ToRead                 []string        // URLs of the other slips that were handed in
+	ApprovedEmpty, Changed int             // the result of approveEmptySlips
 }
 
 type slipLine struct {
@@ -132,9 +138,15 @@ type slipLine struct {
 	Rows         int
 	Reports      int  // open ones
 	First        bool // gets the initial focus
+
+	area     population.ID
+	handedIn bool
+	empty    bool // see isPlainEmpty
 }
 
 func (l slipLine) unfinished() bool { return l.State.Class != "good" }
+
+func (l slipLine) toRead() bool { return l.handedIn && !l.empty }
 
 type slipState struct{ Class, Text string }
 
@@ -176,7 +188,7 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		working := min(s.WorkingMonth(book).Month, now)
 		month = cmp.Or(month, working)
 		at := pagekit.SlipPath + "/" + month.String()
-		b = slipListBody{Month: v.Period(month), Deadline: s.DeadlineOf(book, month), Round: at + "/giao-ban", Blank: at + "/in"}
+		b = slipListBody{Period: month, Month: v.Period(month), Deadline: s.DeadlineOf(book, month), Round: at + "/giao-ban", Blank: at + "/in"}
 		for p := last; p > 0 && (p > now-monthsBack || p >= working); p-- {
 			b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
 		}
@@ -186,8 +198,17 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
+	b.ApprovedEmpty, _ = strconv.Atoi(r.URL.Query().Get(emptyParam)) // 0 if absent
+	b.Changed, _ = strconv.Atoi(r.URL.Query().Get(changedParam))
+	for _, l := range b.Areas {
+		if l.empty {
+			b.Empty = append(b.Empty, l.area)
+		} else if l.toRead() {
+			b.ToRead = append(b.ToRead, l.Href)
+		}
+	}
 	if i := slices.IndexFunc(b.Areas, slipLine.unfinished); i >= 0 {
-		b.Areas[i].First = true
+		b.Areas[i].First = len(b.Empty)+len(b.ToRead)+b.Changed == 0 // the focus would scroll the buttons out of view
 	} else if month < now && !b.Deadline.Due.IsZero() {
 		b.Sign = "/thang/khoa?ky=" + month.String()
 	}
@@ -207,6 +228,7 @@ func (s *Pages) slipLines(w localui.Localizer, book *register.View, month popula
 			s.Log.Error("localui: cannot read a slip", "error", err)
 			l.State = slipState{"bad", w.Text("slip.unreadable")}
 		}
+		l.area, l.handedIn, l.empty = a.ID, now.State() == slip.HandedIn, err == nil && s.isPlainEmpty(w, book, now)
 		l.Reports = len(openReports(book, now))
 		if text := s.awaitedWriters(w, book, now); text != "" {
 			l.State = slipState{"warn", l.State.Text + " · " + text}

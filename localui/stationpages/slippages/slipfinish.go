@@ -94,6 +94,7 @@ func (s *Pages) slipFinish(r *http.Request, v *localui.Visit, k slip.Key, reason
 	if err != nil {
 		return "", err
 	}
+	reading := now.State() == slip.HandedIn
 	// The form may be sent twice. A refusal would then lead the user to the button that declares a draft complete.
 	lines, _, _ := strings.Cut(r.PostForm.Get("da-xem"), ".")
 	if done := now.State() == slip.Approved || isRecordedDraft(now) && lines != strconv.Itoa(now.Lines); !done {
@@ -121,7 +122,11 @@ func (s *Pages) slipFinish(r *http.Request, v *localui.Visit, k slip.Key, reason
 	err = s.View(r.Context(), func(book *register.View) error {
 		lines := s.slipLines(v.Localizer, book, k.Month)
 		lines = lines[1+slices.IndexFunc(lines, func(l slipLine) bool { return l.Href == pagekit.SlipURL(k) }):]
-		if i := slices.IndexFunc(lines, slipLine.unfinished); i >= 0 {
+		i := slices.IndexFunc(lines, slipLine.toRead)
+		if i < 0 || !reading { // the user types paper slips in order
+			i = slices.IndexFunc(lines, func(l slipLine) bool { return l.unfinished() && !l.empty })
+		}
+		if i >= 0 {
 			next = lines[i].Href + "?"
 		}
 		return nil

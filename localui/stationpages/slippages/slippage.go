@@ -71,6 +71,7 @@ type slipTable struct {
 	Says    string // heading for the entered household's members
 	Members []string
 	Focus   bool
+	Chosen  bool // by the user, so the page may scroll to it
 }
 
 // InUse reports whether the table is visible when the page opens.

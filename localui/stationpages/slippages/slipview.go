@@ -260,7 +260,8 @@ func (sv slipView) input(b *slipBody, r *http.Request, again *rowInput) {
 	for i := range b.Tables {
 		t := &b.Tables[i]
 		t.Ref = stamp + "-" + strconv.Itoa(i)
-		t.Focus = b.Open && (t.No == at || at == 0 && i == first && !b.Next && !b.Done)
+		t.Chosen = t.No == at
+		t.Focus = b.Open && (t.Chosen || at == 0 && i == first && !b.Next && !b.Done)
 		var row slip.Row
 		if again != nil && again.row.Table == t.No {
 			row = again.row

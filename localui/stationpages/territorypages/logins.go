@@ -67,3 +67,10 @@ func (s *Pages) AddUser(ctx context.Context, m users.Manager, by access.Caller, 
 	_, r, err := m.Add(ctx, by, q)
 	return r, err
 }
+
+// AddCollaboratorUsers calls users.Manager.AddCollaborators, and blocks other changes to hamlets and areas meanwhile.
+func (s *Pages) AddCollaboratorUsers(ctx context.Context, v *localui.Visit) error {
+	s.territoryMu.Lock()
+	defer s.territoryMu.Unlock()
+	return users.Manager{Station: s.Actions(v), Registrar: s.Registrar, Auth: s.Auth}.AddCollaborators(ctx, v.Caller())
+}

@@ -29,6 +29,7 @@ type staffListBody struct {
 	Changes              bool
 	AskOrder, MonthFirst bool // of day and month in the dates
 	Done                 bool
+	Phones               bool // the user can invite phones
 }
 
 type staffRow struct {
@@ -62,7 +63,7 @@ func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil {
 		return err
 	}
-	b := staffListBody{Form: f, List: f.Values.Get("list")}
+	b := staffListBody{Form: f, List: f.Values.Get("list"), Phones: s.MayOpen(v, pagekit.PhonesPath)}
 	list := new(stafflist.List)
 	if b.List == "" {
 		var problem string
