@@ -65,9 +65,12 @@ func (s *Pages) periodTasks(v *localui.Visit, book *register.View, m report.Mont
 	left, err := s.ReportPages.MissingFigureTodos(v, book, m)
 	early := !book.PeriodClosed(m.To)
 	add("figures", pagekit.FiguresURL(report.QuarterOf(m.To)), early, left)
-	sign := taskStep{Name: "report", Href: "/thang/khoa?ky=" + m.String(), State: pagekit.StepOpen, Optional: early}
+	sign := taskStep{Name: "report", Href: pagekit.SignURL(m), State: pagekit.StepOpen, Optional: early}
 	if early {
-		sign.Href, sign.Details = pagekit.ReportURL(m, ""), []pagekit.Todo{{Text: v.Text("steps.sign_after", "period", v.Period(m.To))}}
+		sign.Href, sign.Details = pagekit.ReportURL(m, ""), []pagekit.Todo{{Text: v.Text("steps.sign_with", "period", v.Period(m.To))}}
+		if m.To < s.ThisMonth() {
+			sign.Href = pagekit.SignURL(report.Months{From: m.To, To: m.To})
+		}
 	}
 	list.Steps = append(list.Steps, sign, sendStep)
 	return list, err

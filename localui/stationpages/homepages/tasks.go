@@ -189,7 +189,7 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 	if err != nil {
 		return nil, err
 	}
-	checks := taskStep{Name: "checks", Href: "/thang/khoa?ky=" + month.String(), State: pagekit.StepOpen}
+	checks := taskStep{Name: "checks", Href: pagekit.SignURL(report.Months{From: month, To: month}), State: pagekit.StepOpen}
 	sign := taskStep{Name: "sign", Href: checks.Href, State: pagekit.StepOpen}
 	// These lines can make a month's report wrong and need no scan of the book.
 	doubts, err := pagekit.CollectTodos(v, book, s.IncompleteTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.UnnamedTodos,

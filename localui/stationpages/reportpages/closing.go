@@ -3,6 +3,7 @@ package reportpages
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"tramxa/appliance/population"
@@ -25,6 +26,8 @@ type closeBody struct {
 	Issue    int // issue number; 0 if the data level allows closing but not signing
 	Bars     []pagekit.Todo
 	Doubts   []pagekit.Todo
+	Longer   []longerView // the quarter and year that the form signs too
+	Offer    localui.Link // to the form that signs them, if this one does not
 }
 
 func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -37,7 +40,21 @@ func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 
 // closeShow renders the page for signing a report. The caller sets only the user's input and the error in b.
 func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, m report.Months, b closeBody) error {
-	p, err := s.propose(r.Context(), v, s.reportPlanner(m), b.declined)
+	longer, signed, err := s.unsignedLonger(r.Context(), m)
+	if err != nil {
+		return err
+	}
+	switch together := r.FormValue(pagekit.TogetherField) != ""; {
+	case len(longer) == 0:
+	case together && signed:
+		m, longer = longer[0], longer[1:]
+	case signed:
+		longer = nil
+	case !together:
+		b.Offer = localui.Link{Href: pagekit.SignURL(m), Label: v.Text("close.offer", "reports", periodNames(v.Localizer, longer, nil))}
+		longer = nil
+	}
+	p, err := s.propose(r.Context(), v, s.reportPlanner(m, longer), b.declined)
 	if err != nil {
 		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
 	}
@@ -47,6 +64,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		b.Fill(v.Localizer, p.report, "")
+		b.Longer = longerViews(v.Localizer, p.longer)
 		b.Ky, b.Period = m.String(), reports.PeriodName(v.Localizer, m)
 		b.Issue, b.Bars, b.Deadline = s.issueOf(book, m), s.blockers(v.Localizer, book, m), s.ReportDeadline(book, m)
 		if pagekit.ClosesMonth(book, m) {
@@ -78,11 +96,14 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		for _, part := range []func(*localui.Visit, *register.View, report.Months) ([]pagekit.Todo, error){
 			s.SlipPages.MissingSlipTodos, s.SlipPages.PendingRowTodos, s.MissingFigureTodos, s.missingTotalTodos, s.ListTodos,
 		} {
-			lines, err := part(v, book, m)
-			if err != nil {
-				return err
+			for _, period := range append([]report.Months{m}, longer...) {
+				lines, err := part(v, book, period)
+				if err != nil {
+					return err
+				}
+				lines = slices.DeleteFunc(lines, func(l pagekit.Todo) bool { return slices.Contains(b.Doubts, l) })
+				b.Doubts = append(b.Doubts, lines...)
 			}
-			b.Doubts = append(b.Doubts, lines...)
 		}
 		return nil
 	})
@@ -92,9 +113,13 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "close", v.Text("close.title"), b)
 }
 
-// reportPlanner returns the planner of the form that signs the report for m. A quarter or year takes the earlier
-// due editions along, so that it agrees with its months.
-func (s *Pages) reportPlanner(m report.Months) planner {
+// reportPlanner returns the planner of the form that signs the report for m, and the first editions of the
+// longer periods. A quarter or year takes the earlier due editions along, so that it agrees with its months.
+func (s *Pages) reportPlanner(m report.Months, longer []report.Months) planner {
+	last := m
+	if len(longer) > 0 {
+		last = longer[len(longer)-1]
+	}
 	level := s.Registrar.Level()
 	return func(book *register.View) (g signing, err error) {
 		layout, err := report.LayoutOf(book, m)
@@ -106,11 +131,22 @@ func (s *Pages) reportPlanner(m report.Months) planner {
 			return g, err
 		}
 		for _, d := range due {
-			if m.From != m.To && d.Compare(m) < 0 {
+			if last.From != last.To && d.Compare(last) < 0 {
 				g.with = append(g.with, d)
 			} else {
 				g.left = append(g.left, d.Months)
 			}
+		}
+		for _, l := range longer {
+			layout, err := report.LayoutOf(book, l)
+			if err != nil {
+				return g, err
+			}
+			rep, err := report.ComputeAfter(book, l, layout, g.with, level)
+			if err != nil {
+				return g, err
+			}
+			g.longer = append(g.longer, rep)
 		}
 		g.report, err = report.ComputeAfter(book, m, layout, g.with, level)
 		return g, err
@@ -179,7 +215,14 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil || m.Form() == "" {
 		return localui.ErrBadInput
 	}
-	typed, err := s.sign(r, v, s.reportPlanner(m), func(book *register.View, typed *signingForm) bool {
+	together := r.PostForm.Get(pagekit.TogetherField) != ""
+	var longer []report.Months
+	if together {
+		if longer, _, err = s.unsignedLonger(r.Context(), m); err != nil {
+			return err
+		}
+	}
+	typed, err := s.sign(r, v, s.reportPlanner(m, longer), func(book *register.View, typed *signingForm) bool {
 		if seen := r.PostForm.Get("lan"); seen != "" && seen != strconv.Itoa(s.issueOf(book, m)) { // already signed from another page
 			return false
 		}
@@ -191,8 +234,18 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return err
 	}
+	next := pagekit.ReportURL(m, "")
+	if together && typed.Error == "" {
+		if longer, _, err = s.unsignedLonger(r.Context(), m); err != nil {
+			return err
+		}
+		if len(longer) > 0 { // another page has signed m without them
+			typed.Error = v.Text("close.partly", "period", reports.PeriodName(v.Localizer, m))
+		}
+		next += "&" + pagekit.TogetherField + "=1"
+	}
 	if typed.Error != "" {
 		return s.closeShow(w, r, v, http.StatusUnprocessableEntity, m, closeBody{signingForm: typed})
 	}
-	return localui.Redirect(w, r, pagekit.ReportURL(m, ""))
+	return localui.Redirect(w, r, next)
 }

@@ -112,6 +112,7 @@ type figuresBody struct {
 	Findings   []pagekit.Finding
 	Unasked    []localui.HiddenField
 	Back       string
+	Sign       string // the signing page, if it is the next step
 }
 
 type figuresTable struct {
@@ -172,6 +173,8 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	err = s.View(r.Context(), func(book *register.View) error {
 		if e, _ := book.Entry(b.Saved); e == nil || e.Kind() != population.KindFiguresGiven {
 			b.Saved = 0 // report only entries that exist as saved
+		} else {
+			b.Sign = s.nextSigning(v.Localizer, book, quarter)
 		}
 		parts, err := figuresOf(book, quarter)
 		if err != nil {

@@ -42,7 +42,8 @@ type monthBody struct {
 	Close    *localui.Link // the button that signs the report
 	Resign   bool          // no edition is due, but the user may sign one, for example with other signers
 	Signed   *signedView
-	Code     string // the row whose persons are listed
+	Longer   []localui.Link // the reports that were just signed with this one
+	Code     string         // the row whose persons are listed
 	What     string
 	People   *pagekit.ListView
 	Download *pagekit.DownloadButton
@@ -114,6 +115,9 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		if b.Signed, err = s.signedView(r.Context(), book, v, rep, &b.View); err != nil {
 			return err
+		}
+		if r.URL.Query().Has(pagekit.TogetherField) {
+			b.Longer = signedLonger(v.Localizer, book, m)
 		}
 		if key := documentFaults[r.URL.Query().Get("loi")]; key != "" && b.Signed != nil {
 			b.Signed.Wrong = v.Text(key)

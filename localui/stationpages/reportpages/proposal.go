@@ -19,6 +19,7 @@ import (
 // A signing is what one form signs.
 type signing struct {
 	report *report.Report      // nil on the page of due editions
+	longer []*report.Report    // the first editions of the quarter and year that end with report
 	with   []report.DueEdition // the editions that the form reissues
 	left   []report.Months     // the other due editions
 }
@@ -41,8 +42,11 @@ func (g signing) reissued(book *register.View) (list []report.Months) {
 
 // finalizeTodos returns a warning if the station's data level makes a report of g omit corrected persons.
 func (g signing) finalizeTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
-	omits := func(d report.DueEdition) bool { return report.OmitsCorrected(book, d.Now) }
-	if !report.OmitsCorrected(book, g.report) && !slices.ContainsFunc(g.with, omits) {
+	all := append([]*report.Report{g.report}, g.longer...)
+	for _, d := range g.with {
+		all = append(all, d.Now)
+	}
+	if !slices.ContainsFunc(all, func(r *report.Report) bool { return report.OmitsCorrected(book, r) }) {
 		return nil, nil
 	}
 	return []pagekit.Todo{{Text: v.Text("reissue.finalize_first"), Href: pagekit.FinalizePath}}, nil

@@ -154,7 +154,7 @@ func TestHomeLeadsThroughTheYearsEnd(t *testing.T) {
 		figures.Figures = append(figures.Figures, population.Figure{What: what + 1})
 	}
 	c.RecordConfirmed(figures)
-	b.Get("/").MustContain(next + `/thang/khoa?ky=2026-Q4"`)
+	b.Get("/").MustContain(next + `/thang/khoa?ky=2026-Q4&amp;ky-chung=1"`)
 	c.sign("2026-Q4")
 	b.Get("/").MustContain(next+`/thang/khoa?ky=2026"`, "Báo cáo chưa tới tỉnh: Quý 4/2026")
 	b.Get("/thang?ky=2026").MustContain("21/01/2027, đã quá hạn")

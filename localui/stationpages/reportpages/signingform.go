@@ -69,6 +69,9 @@ func (g signing) digest() string {
 	if rep := g.report; rep != nil {
 		shown = append(shown, rep.Rows, rep.Balance)
 	}
+	for _, rep := range g.longer {
+		shown = append(shown, rep.Form, rep.Rows, rep.Balance)
+	}
 	for _, d := range g.with {
 		shown = append(shown, d.Signed.Signed.Record, d.Changes())
 	}
@@ -114,7 +117,8 @@ func (s *Pages) sign(r *http.Request, v *localui.Visit, plan planner, allowed fu
 	})
 	for err == nil && typed.Error == "" && len(entries) > 0 {
 		var a registrar.Result
-		n := min(len(entries), registrar.MaxEntries)
+		// The short command comes first, so that the last one has the closing and all first editions.
+		n := (len(entries)-1)%registrar.MaxEntries + 1
 		if n == len(entries) { // the form's key marks the whole form as recorded
 			a, err = s.Record(r, v, entries...)
 		} else {
@@ -141,6 +145,9 @@ func (s *Pages) entriesOf(g signing, book *register.View, user uint32, typed *si
 	}
 	if issue := s.issueOf(book, m); issue > 0 {
 		entries = append(entries, s.signed(g.report, issue, user, typed))
+	}
+	for _, rep := range g.longer {
+		entries = append(entries, s.signed(rep, 1, user, typed))
 	}
 	return entries
 }

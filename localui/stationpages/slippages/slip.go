@@ -210,7 +210,7 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if i := slices.IndexFunc(b.Areas, slipLine.unfinished); i >= 0 {
 		b.Areas[i].First = len(b.Empty)+len(b.ToRead)+b.Changed == 0 // the focus would scroll the buttons out of view
 	} else if month < now && !b.Deadline.Due.IsZero() {
-		b.Sign = "/thang/khoa?ky=" + month.String()
+		b.Sign = pagekit.SignURL(report.Months{From: month, To: month})
 	}
 	return s.Show(w, v, http.StatusOK, "slips", v.Text("slip.title"), b)
 }

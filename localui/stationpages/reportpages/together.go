@@ -1,0 +1,65 @@
+package reportpages
+
+import (
+	"context"
+	"slices"
+
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// A longerView shows a quarter or year that is signed together with a shorter period.
+type longerView struct {
+	reports.View
+	Notes []string // the View's caveats, whose element may occur only once in a page
+}
+
+func longerViews(w localui.Localizer, longer []*report.Report) (list []longerView) {
+	for _, rep := range longer {
+		var l longerView
+		l.Fill(w, rep, "")
+		m := report.Months{From: rep.From, To: rep.To}
+		l.Ky, l.Period = m.String(), reports.PeriodName(w, m)
+		l.Notes, l.Caveats = l.Caveats, nil
+		list = append(list, l)
+	}
+	return list
+}
+
+func isSigned(book *register.View, m report.Months) bool {
+	return report.SignedReport(book, m.Form(), m) != nil
+}
+
+// unsignedLonger returns the longer periods that end with m and are still to be signed, and whether m is signed.
+func (s *Pages) unsignedLonger(ctx context.Context, m report.Months) (longer []report.Months, signed bool, err error) {
+	err = s.View(ctx, func(book *register.View) error {
+		longer = slices.DeleteFunc(pagekit.LongerPeriods(m), func(l report.Months) bool { return !s.Owes(book, l) })
+		signed = isSigned(book, m)
+		return nil
+	})
+	return longer, signed, err
+}
+
+// signedLonger returns links to the signed reports of the longer periods that end with m.
+func signedLonger(w localui.Localizer, book *register.View, m report.Months) (links []localui.Link) {
+	for _, l := range pagekit.LongerPeriods(m) {
+		if isSigned(book, l) {
+			links = append(links, localui.Link{Href: pagekit.ReportURL(l, ""), Label: reports.PeriodName(w, l)})
+		}
+	}
+	return links
+}
+
+// nextSigning returns the address of the page that signs what is due at the end of a quarter, or "".
+func (s *Pages) nextSigning(w localui.Localizer, book *register.View, quarter report.Months) string {
+	month := report.Months{From: quarter.To, To: quarter.To}
+	for _, m := range append([]report.Months{month}, pagekit.LongerPeriods(month)...) {
+		if s.Owes(book, m) && len(s.blockers(w, book, m)) == 0 {
+			return pagekit.SignURL(m)
+		}
+	}
+	return ""
+}
