@@ -89,7 +89,10 @@ func TestSetupWithLock(t *testing.T) {
 	wantOnPage(t, login("minh", password), "Lê Văn Minh")
 	c.try("/khoa-may", url.Values{"do": {"off"}, "password": {password}}) // only the head may
 	login("huong", "con mèo ăn khế")
+	const succession = "/ban-giao?nguoi-giao=minh&nguoi-nhan=huong"
+	wantOnPage(t, c.get(succession), "Lê Văn Minh vẫn mở được")
 	submit("/nguoi-dung/2", url.Values{"name": {"Lê Văn Minh"}, "role": {"2"}, "disabled": {"1"}})
+	wantOnPage(t, c.get(succession), "Lê Văn Minh hết mở được")
 
 	reboot()
 	wantOnPage(t, login("minh", password), "không mở khóa được")
@@ -113,6 +116,12 @@ func TestSetupWithLock(t *testing.T) {
 	c.post("/bat-dau", first)
 	reboot()
 	wantOnPage(t, login("huong", password), head)
+
+	// The old sheet was confirmed after Minh left, but only a new one ends the succession.
+	wantOnPage(t, c.get(succession), "có thể biết mã cũ")
+	fresh := regexp.MustCompile(`name="new_code" value="([^"]+)"`).FindStringSubmatch(c.get("/phieu-khoi-phuc"))[1]
+	c.post("/phieu-khoi-phuc", url.Values{"new_code": {fresh}, "typed": {fresh}, "password": {password}})
+	wantOnPage(t, c.get(succession), "Đã bàn giao xong")
 	f.end()
 }
 

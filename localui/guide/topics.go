@@ -64,6 +64,7 @@ var topics = map[string]topic{
 	"/so-danh-sach":   {"vien-chuc/viec-khac", "Đối chiếu biến động với công an, tư pháp, biên phòng"},
 	"/mau-moi":        {"vien-chuc/viec-khac", "Áp dụng mẫu biểu mới"},
 	"/ho-so-du-lieu":  {"vien-chuc/viec-khac", "Trả lời người hỏi về dữ liệu của mình"},
+	"/ban-giao":       {"vien-chuc/viec-khac", "Bàn giao trạm"},
 	"/tai-khoan":      {"vien-chuc/viec-khac", "Đổi mật khẩu"},
 
 	"/trang-thai/dia-chi":  {"vien-chuc/viec-khac", "Mở trạm từ máy khác"},

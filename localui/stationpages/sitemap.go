@@ -106,6 +106,7 @@ func (s *station) settingPages(v *localui.Visit) []page {
 		under("index.accounts",
 			page{href: pagekit.PasswordPath, label: "account.password", off: s.InPractice},
 			page{href: "/nguoi-dung", label: "menu.users"},
+			page{href: pagekit.SuccessionPath, label: "succession.title"},
 			page{href: adminpages.LockPath, label: "lock.title", off: s.o.Lock == nil},
 			page{href: adminpages.ConfirmSheetPath, label: "confirmsheet.title", off: s.o.Lock == nil},
 			page{href: adminpages.NewSheetPath, label: "newsheet.title", off: s.o.Lock == nil},

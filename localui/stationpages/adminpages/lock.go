@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
@@ -28,6 +29,8 @@ type Lock interface {
 	ConfirmSheet(ctx context.Context, by access.Caller, code string) error
 	// SheetDue reports whether no user has typed the sheet's code for a year.
 	SheetDue() bool
+	// SheetMade returns the user who last called ReplaceSheet, and when. The time is zero if it is unknown.
+	SheetMade(ctx context.Context) (by uint32, at time.Time, err error)
 }
 
 // LockStatus describes a Lock.

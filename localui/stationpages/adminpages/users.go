@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"tramxa/appliance/access"
@@ -134,11 +135,20 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	case err != nil:
 		return err
 	case a.Status == registrar.StatusRecorded:
-		return localui.Redirect(w, r, "/nguoi-dung?xong=1")
+		return localui.Redirect(w, r, afterUserSaved(f))
 	default:
 		b.Error = pagekit.FindingsText(a.Findings, v.Lang)
 	}
 	return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
+}
+
+// afterUserSaved returns the page that posted f. The succession page's forms name the leaver.
+func afterUserSaved(f url.Values) string {
+	if !f.Has("nguoi-giao") {
+		return "/nguoi-dung?xong=1"
+	}
+	q := url.Values{"nguoi-giao": f["nguoi-giao"], "nguoi-nhan": {cmp.Or(f.Get("nguoi-nhan"), f.Get("login"))}}
+	return pagekit.SuccessionPath + "?" + q.Encode()
 }
 
 // userChange updates a user's name, role, areas and disabled flag, and ends the user's sessions
@@ -173,7 +183,7 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			s.Log.Error("localui: the user's phones will be closed at the next exchange", "error", err)
 		}
 	}
-	return localui.Redirect(w, r, "/nguoi-dung?xong=1")
+	return localui.Redirect(w, r, afterUserSaved(r.PostForm))
 }
 
 // userPassword sets a user's password, also for a user who has no account on this machine

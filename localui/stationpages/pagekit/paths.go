@@ -35,6 +35,7 @@ const (
 	ReturnPath        = "/nguoi-tro-lai"  // finding a former resident who returns
 	ReviewPath        = "/ra-soat"        // reviewing the book
 	RoundsPath        = "/dot"            // rounds
+	SuccessionPath    = "/ban-giao"       // hands the station to a new officer or head
 	SignerPath        = "/nguoi-ky"       // the job title of the reports' signer
 	SlipPath          = "/phieu-thu-tin"  // the collaborators' monthly slips
 	UnmatchedPath     = "/di-den"         // moves that no other commune has matched

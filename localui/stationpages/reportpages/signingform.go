@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"net/http"
-	"slices"
 	"strings"
 
 	"tramxa/appliance/population"
@@ -40,27 +39,11 @@ type signingForm struct {
 
 // fillSigners gives f a new key, and proposes the signers of the report for m whom the user has not named.
 func (s *Pages) fillSigners(f *signingForm, v *localui.Visit, book *register.View, m report.Months) (err error) {
-	names := lastSigners(book, m)
-	f.Maker, f.Head = cmp.Or(f.Maker, names[signerMaker], v.User.Name), cmp.Or(f.Head, names[signerHead], headName(book))
+	maker, head := proposedSigners(book, m, &v.User)
+	f.Maker, f.Head = cmp.Or(f.Maker, maker), cmp.Or(f.Head, head)
 	f.HeadTitle = signerTitle(book, book.NewestSeq())
 	f.Key, err = s.NewFormKey(v)
 	return err
-}
-
-// lastSigners returns the signers' names, by role, of the previous issue of the report for m or,
-// if there is none, of the last report of the last closed month.
-func lastSigners(book *register.View, m report.Months) map[population.Code]string {
-	signed := book.Month(book.LastClosed()).Reports
-	if previous := report.SignedReport(book, m.Form(), m); previous != nil {
-		signed = append(slices.Clip(signed), *previous)
-	}
-	names := make(map[population.Code]string)
-	for _, r := range signed {
-		for _, signer := range r.Signers {
-			names[signer.As] = signer.Name
-		}
-	}
-	return names
 }
 
 // digest returns a short hash of the numbers in g. It ensures that the signer saw the numbers being signed.
