@@ -70,7 +70,7 @@ func TestSetupWithLock(t *testing.T) {
 	login := func(name, password string) string {
 		return c.try("/dang-nhap", url.Values{"_login": {name}, "_password": {password}})
 	}
-	const locked, head, password = "sổ đang khóa", "Nguyễn Thị Hương", "gạo trắng nước trong"
+	const locked, head, password = "trạm đang khóa", "Nguyễn Thị Hương", "gạo trắng nước trong"
 
 	reboot()
 	for _, path := range []string{"/", "/bat-dau", "/cai-dat/ngon-ngu", "/nguoi-dung", "/ky-thuat/chan-doan.zip"} {
@@ -169,7 +169,7 @@ func TestLockedStationIsUpdated(t *testing.T) {
 		keylock.Forget(settings.Key)
 		s.start()
 		s.runs(testTimeout, "two")
-		wantOnPage(t, s.browser("/dang-nhap").get("/"), "sổ đang khóa")
+		wantOnPage(t, s.browser("/dang-nhap").get("/"), "trạm đang khóa")
 	}
 	var logins sync.WaitGroup
 	for range 8 {

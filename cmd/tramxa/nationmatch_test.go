@@ -218,7 +218,7 @@ func (c *nationRun) matchProvinces() {
 	defer c.halt(c.worker)()
 	c.nation.expect(cliout.ExitFailed, "(?s)Gia Lai .*unavailable, as of .*provinces 04 52 could not be read", "nation match", "")
 	c.find("Lần này không đọc được sổ của: Cao Bằng, Gia Lai", c.user.page(http.StatusOK, "/di-cu"))
-	c.find("Trừ ghi trùng: chưa rõ", c.user.page(http.StatusOK, "/thong-ke?ky="+c.period()))
+	c.find("Trừ trùng, còn: chưa rõ", c.user.page(http.StatusOK, "/thong-ke?ky="+c.period()))
 }
 
 // nationalPages checks the pages, downloads and commands while the planted cases are open.
@@ -228,7 +228,7 @@ func (m *nationMatch) nationalPages(double plantedWoman) {
 		m.t.Errorf("the overview has a name, or hides that provinces are missing:\n%s", page)
 	}
 	if !long() { // the released hub of a long run sends no summary, so the figure is unknown
-		want := fmt.Sprintf("Trừ ghi trùng: %d<", m.residents-1) // one is on her way
+		want := fmt.Sprintf("Trừ trùng, còn: %d<", m.residents-1) // one is on her way
 		m.until(want, func() bool { return strings.Contains(m.user.page(http.StatusOK, "/thong-ke?ky="+m.period()), want) })
 		m.find(want, m.user.page(http.StatusOK, "/thong-ke?don-vi=vung&ky="+m.period()))
 	}

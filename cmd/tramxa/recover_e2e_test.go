@@ -114,13 +114,13 @@ func TestRecoverCombinesCopies(t *testing.T) {
 	if strings.Contains(refusal, " người") {
 		t.Errorf("got a number of persons without a secret, want none:\n%s", refusal)
 	}
-	wantOnPage(t, pc.recoverBook(0, damagePassword+"\n", disk, usb), "Bản sao lưu: 2 người", "của trạm khác", "Sổ có 3 người", "Sổ khóa khi tắt máy")
+	wantOnPage(t, pc.recoverBook(0, damagePassword+"\n", disk, usb), "Bản sao lưu: 2 người", "của trạm khác", "Sổ có 3 người", "Khóa chống trộm đang bật")
 	pc.wantPersons(3)
 
 	// Nothing fills the gap, so the rest of the disk is a known loss. The backup is older than the lock.
 	pc = blankPC(t)
 	const password = "con mèo đen ngủ say"
-	wantOnPage(t, pc.recoverBook(1, code+"\n"+password+"\n"+password+"\n", disk, early), "Sổ có 1 người", "ít nhất 2 bản ghi", "Sổ khóa khi tắt máy")
+	wantOnPage(t, pc.recoverBook(1, code+"\n"+password+"\n"+password+"\n", disk, early), "Sổ có 1 người", "ít nhất 2 bản ghi", "Khóa chống trộm đang bật")
 	keylock.Forget(pc.dir + ".key")
 	n := startDamagedStation(t, pc.dir, false)
 	n.page()

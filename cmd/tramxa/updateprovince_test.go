@@ -430,7 +430,7 @@ func (c *workingCommune) lockAndReboot() {
 	keylock.Forget(settings.Key)
 	c.start()
 	c.runs(testTimeout, "two")
-	wantText(c.t, c.browser("/dang-nhap").get("/"), "sổ đang khóa")
+	wantText(c.t, c.browser("/dang-nhap").get("/"), "đang khóa. Trưởng trạm")
 	_, err = c.try("station", "export", "--out", filepath.Join(c.t.TempDir(), "book.csv"), "--dir", c.dir)
 	wantText(c.t, fmt.Sprint(err), "the station is locked")
 	c.page()

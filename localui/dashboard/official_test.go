@@ -104,7 +104,7 @@ func TestHubWithOnlyPaper(t *testing.T) {
 	}
 	o := newFixture(t, w)
 	page := o.get(t, "/thong-ke?ky=2026", "<b>110,4</b>", "12,3", "Có nơi báo chưa đủ") // the second form lacks boys and girls
-	for _, text := range []string{"Trừ ghi trùng", "Đã báo cáo <b>"} {
+	for _, text := range []string{"Trừ trùng, còn", "Đã báo cáo <b>"} {
 		if strings.Contains(page, text) {
 			t.Errorf("got %q, want no such line", text)
 		}

@@ -215,11 +215,18 @@ func FleetExports(read func(*http.Request) ([]fleet.Station, error), now func() 
 	return pages
 }
 
+// releasedWords maps the lock's labels to those of the released export, which scripts may read.
+var releasedWords = map[string]string{
+	"Khóa chống trộm":      "Khóa sổ khi tắt máy",
+	"có khóa chống trộm":   "có khóa sổ",
+	"chưa khóa chống trộm": "chưa khóa sổ",
+}
+
 func writeFleet(table tablewriter.Writer, w localui.Localizer, lines []FleetLine) error {
 	heads := []string{w.Text("sheet.station"), w.Text("tram.name"), w.Text("tram.unit"), w.Text("districts.district"), w.Text("tram.state"),
 		w.Text("fleet.findings"), w.Text("fleet.advice"), w.Text("due.whom"), w.Text("fleet.phone"), w.Text("tram.contact")}
 	for _, fact := range healthFacts(w, fleet.Station{}) {
-		heads = append(heads, fact.Label)
+		heads = append(heads, cmp.Or(releasedWords[fact.Label], fact.Label))
 	}
 	if numbers, ok := table.(tablewriter.NumberWriter); ok {
 		numbers.SetNumericColumns(0, 14, 16, 17, 18)
@@ -237,7 +244,7 @@ func writeFleet(table tablewriter.Writer, w localui.Localizer, lines []FleetLine
 		row := []string{fmt.Sprint(l.Station.Station), l.Title, l.Unit, l.DistrictName, w.Text("fleet.level." + string(l.Level)),
 			strings.Join(labels, "; "), strings.Join(advice, " "), l.Call.Name, l.Call.Phone, contact}
 		for _, fact := range l.Facts {
-			row = append(row, fact.Value)
+			row = append(row, cmp.Or(releasedWords[fact.Value], fact.Value))
 		}
 		err = cmp.Or(err, table.Row(row...))
 	}

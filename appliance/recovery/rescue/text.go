@@ -29,7 +29,7 @@ var (
 	sayFetched   = i18n.Text{Vi: "  quyển %d: lấy về %d bản ghi", En: "  lane %d: %d records fetched"}
 	sayInPlace   = i18n.Text{Vi: "xong: trạm %d ở %s", En: "done: station %d is at %s"}
 	sayNextHub   = i18n.Text{Vi: "lần liên lạc tới, tỉnh sẽ nhận ra đây là bản khác của trạm và hỏi lại trước khi nhận tiếp", En: "at the next contact, the province will detect a new copy of the station and ask for confirmation before it accepts more records"}
-	sayNoLock    = i18n.Text{Vi: "sổ chưa khóa; nếu máy cũ có khóa, hãy bật lại", En: "the station has no lock; if the old PC had one, switch it on again"}
+	sayNoLock    = i18n.Text{Vi: "chưa có khóa chống trộm; nếu máy cũ có, hãy bật lại", En: "the station has no lock; if the old PC had one, switch it on again"}
 	sayFailed    = i18n.Text{Vi: "KHÔNG XONG: %v. Nơi cũ không bị thay đổi", En: "NOT DONE: %v. The source is unchanged"}
 	sayKeyCopied = i18n.Text{Vi: "tệp khóa được chép kèm: ai có USB này đọc được sổ", En: "the key file is copied too: anyone with this USB drive can read the register"}
 )

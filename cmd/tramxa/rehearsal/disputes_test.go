@@ -126,7 +126,7 @@ func (p *province) dispute(t *testing.T) {
 	b.sync()
 }
 
-var withoutDuplicates = regexp.MustCompile(`ghi trùng(?: đã biết)?: (\d[\d.]*\d)`)
+var withoutDuplicates = regexp.MustCompile(`(?:Trừ trùng, còn|ghi trùng đã biết): (\d[\d.]*\d)`)
 
 // compareDistinct checks the population without duplicates, and the cases that the dispute has left open.
 func (p *province) compareDistinct(t *testing.T) {

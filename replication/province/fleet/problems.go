@@ -234,7 +234,7 @@ func (s *Station) Advice(p Problem) i18n.Text {
 				"The station keeps its book, and types the invitation in “Replace the station's keys”."}
 	}
 	if s.Lock == LockOn && (p == Quiet || p == Problem(stations.Silent)) {
-		return i18n.Sprintf("%s Trạm có khóa sổ: bật máy xong, trưởng trạm hoặc viên chức phải đăng nhập thì trạm mới gửi.",
+		return i18n.Sprintf("%s Trạm có khóa chống trộm: bật máy xong, trưởng trạm hoặc viên chức phải đăng nhập thì trạm mới gửi.",
 			"%s The station has a lock: after power-on it sends nothing until the head or an officer logs in.", kinds[i].advice)
 	}
 	fill := strings.NewReplacer("{old}", fmt.Sprint(s.Predecessor.Old), "{new}", fmt.Sprint(s.Successor.New), "{month}", s.Successor.From.Vi(),

@@ -125,7 +125,7 @@ func (t Theft) Facts() (list []Fact) {
 		lock = i18n.Text{Vi: "có; không bảo vệ nếu máy bị lấy lúc đang bật, hoặc mất cùng phiếu hay mật khẩu",
 			En: "yes; it does not protect a PC that was taken while on, or with the sheet or a password"}
 	}
-	add("Khóa bằng mật khẩu", "Lock", t.Locked != nil, lock)
+	add("Khóa chống trộm", "Lock", t.Locked != nil, lock)
 	count := func(vi, en string, n int) { add(vi, en, t.Exposed != nil, i18n.Sprintf("%d", "%d", n)) }
 	e := cmp.Or(t.Exposed, &Exposure{})
 	count("Số người trong sổ, kể cả đã đi, đã chết", "Persons, including former residents", e.Persons)

@@ -103,7 +103,7 @@ func (r Result) Back() []i18n.Text {
 		list = append(list, i18n.Sprintf("Sổ cũ được giữ ở %s.", "The former book is kept in %s.", r.Aside[0]))
 	}
 	if r.Lock {
-		list = append(list, i18n.Text{Vi: "Sổ khóa khi tắt máy.", En: "The book locks at power-off."})
+		list = append(list, i18n.Text{Vi: "Khóa chống trộm đang bật.", En: "The book locks at power-off."})
 	}
 	if len(r.Drives) > 0 {
 		list = append(list, i18n.Sprintf("Sao lưu hằng đêm vào %s.", "Nightly backups go to %s.", strings.Join(r.Drives, ", ")))
@@ -139,7 +139,7 @@ func (r Result) ToDo() []i18n.Text {
 		add("Trưởng trạm cấp lại mật khẩu cho người khác.", "The head gives the other users new passwords.")
 	}
 	if r.Installed && !r.Lock {
-		add("Sổ chưa khóa. Trưởng trạm bật ở Cài đặt → Khóa sổ khi tắt máy.", "The book has no lock. The head switches it on in the settings.")
+		add("Chưa có khóa chống trộm. Trưởng trạm bật ở Cài đặt → Khóa chống trộm.", "The book has no lock. The head switches it on in the settings.")
 	}
 	if len(r.Drives) == 0 {
 		add("Cắm USB sao lưu.", "Plug in a backup drive.")

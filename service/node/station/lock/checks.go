@@ -31,7 +31,7 @@ func (k *Keeper) Checks(now time.Time, hasLauncher bool) check.List {
 
 // lockChecks returns nothing for a station that has no lock and is not asked for one.
 func (k *Keeper) lockChecks(now time.Time, hasLauncher bool) check.List {
-	c := check.Check{Name: health.LockCheck, Title: i18n.Text{Vi: "Khóa sổ khi tắt máy", En: "Lock"}, Link: adminpages.LockPath}
+	c := check.Check{Name: health.LockCheck, Title: i18n.Text{Vi: "Khóa chống trộm", En: "Lock"}, Link: adminpages.LockPath}
 	if !k.on.Load() {
 		if k.Settings()[orders.Lock].Value != "yes" {
 			return nil
@@ -53,7 +53,7 @@ func (k *Keeper) lockChecks(now time.Time, hasLauncher bool) check.List {
 			i18n.Text{Vi: "Nhờ kỹ thuật viên chạy “powercfg /hibernate off”.", En: "Have an administrator run 'powercfg /hibernate off'."})
 	}
 	if hasLauncher && OldService() {
-		fail("service", i18n.Text{Vi: "Sổ cũng khóa lại mỗi khi dịch vụ dừng.", En: "The station also locks whenever its service stops."},
+		fail("service", i18n.Text{Vi: "Trạm cũng khóa lại mỗi khi dịch vụ dừng.", En: "The station also locks whenever its service stops."},
 			i18n.Text{Vi: "Nhờ kỹ thuật viên cài đè bộ cài mới, hoặc cập nhật hệ điều hành của trạm.", En: "Run the current installer, or update the image's system."})
 	}
 	if k.untidy.Load() {

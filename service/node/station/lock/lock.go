@@ -67,7 +67,7 @@ type Keeper struct {
 
 // Errors of SwitchLockOn.
 var (
-	errLockLevel = i18n.NewError("Hãy hoàn tất cập nhật trước: bản cũ không mở được sổ có khóa.",
+	errLockLevel = i18n.NewError("Hãy hoàn tất cập nhật trước: bản cũ không mở được trạm có khóa chống trộm.",
 		"Finalize first, with 'tramxa update finalize': the previous version cannot open a locked station.")
 	errLockSheet = i18n.NewError("Trạm chưa có phiếu khôi phục. Trưởng trạm lập ở trang “Phiếu khôi phục mới”.",
 		"The station has no recovery code. Run 'tramxa backup code' first.")

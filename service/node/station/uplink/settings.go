@@ -97,7 +97,7 @@ func (u *Uplink) Choose(by access.Caller, name, text string) error {
 		return err
 	}
 	if name == orders.Lock {
-		return i18n.NewError("Trưởng trạm bật khóa ở trang “Khóa sổ khi tắt máy”.", "Only the province sets this. Use 'tramxa station lock on' or 'off'.")
+		return i18n.NewError("Trưởng trạm bật khóa ở trang “Khóa chống trộm”.", "Only the province sets this. Use 'tramxa station lock on' or 'off'.")
 	}
 	if env := map[string]string{orders.Metered: "TRAMXA_METERED", orders.Send: "TRAMXA_GATHER"}[name]; os.Getenv(env) != "" {
 		return i18n.NewError("Kỹ thuật viên đã đặt sẵn điều này cho máy ("+env+"). Hãy hỏi kỹ thuật viên.",
