@@ -75,6 +75,7 @@ func (l *listWriter) Close() error {
 	filter := ""
 	if l.x.rows > 1 && l.columns > 0 {
 		filter = fmt.Sprintf(`<autoFilter ref="A1:%s%d"/>`, column(l.columns), l.x.rows)
+		l.x.book.Filter = fmt.Sprintf("$A$1:$%s$%d", column(l.columns), l.x.rows)
 	}
 	l.x.endSheet(filter)
 	return l.x.close()

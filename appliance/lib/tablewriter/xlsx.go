@@ -47,6 +47,8 @@ type workbook struct {
 	Sheets []sheet
 	// TextFormat gives cells the format "Text", so that an ID typed in later keeps its leading zero.
 	TextFormat bool
+	// Filter is the absolute range of the first sheet's filter, if it has one.
+	Filter string
 }
 
 // sheet describes a worksheet and its chart, if Plotted > 0.
@@ -60,6 +62,7 @@ type sheet struct {
 // xlsxWriter streams a workbook one row at a time. After the first error
 // it writes nothing more, and close returns that error.
 type xlsxWriter struct {
+	book workbook
 	zip  *zip.Writer
 	buf  *bufio.Writer // the current part
 	rows int           // rows written to the current sheet
@@ -69,10 +72,10 @@ type xlsxWriter struct {
 	columns []string // names of the columns
 }
 
-// newXLSX writes every part of book except the worksheets. The caller then writes each
+// newXLSX writes every part of book except the worksheets and their list. The caller then writes each
 // sheet with beginSheet, writeRow and endSheet.
 func newXLSX(w io.Writer, book workbook) *xlsxWriter {
-	x := &xlsxWriter{zip: zip.NewWriter(w), buf: bufio.NewWriterSize(io.Discard, 32<<10)}
+	x := &xlsxWriter{book: book, zip: zip.NewWriter(w), buf: bufio.NewWriterSize(io.Discard, 32<<10)}
 	// For a large sheet this takes a fifth of the time of the standard compressor.
 	// The parts are written one after another, so they can share its tables.
 	deflater, _ := flate.NewWriter(nil, 2) // the level is valid
@@ -80,7 +83,7 @@ func newXLSX(w io.Writer, book workbook) *xlsxWriter {
 		deflater.Reset(w)
 		return deflater, nil
 	})
-	for _, name := range []string{"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/styles.xml"} {
+	for _, name := range []string{"[Content_Types].xml", "_rels/.rels", "xl/_rels/workbook.xml.rels", "xl/styles.xml"} {
 		x.writePart(name, name, book)
 	}
 	for _, s := range book.Sheets {
@@ -157,6 +160,8 @@ func appendAll(b []byte, texts ...string) []byte {
 func (x *xlsxWriter) endSheet(trailer string) { x.write("</sheetData>" + trailer + "</worksheet>") }
 
 func (x *xlsxWriter) close() error {
+	// This part comes last because the range of the filter depends on the number of rows.
+	x.writePart("xl/workbook.xml", "xl/workbook.xml", x.book)
 	if x.err != nil {
 		return x.err
 	}
