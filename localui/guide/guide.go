@@ -11,6 +11,7 @@ import (
 	"path"
 	"strings"
 
+	"tramxa/appliance/lib/mediatype"
 	"tramxa/docs"
 )
 
@@ -59,9 +60,9 @@ func (b *Book) Handler(asset func(name string) string) http.Handler {
 		case name == "":
 			http.Redirect(w, r, b.parts[0].Href, http.StatusSeeOther)
 		case name == "guide.css":
-			http.ServeFileFS(w, r, files, name)
+			mediatype.ServeFile(w, r, files, name)
 		case path.Ext(name) == ".png":
-			http.ServeFileFS(w, r, docs.Guide, name)
+			mediatype.ServeFile(w, r, docs.Guide, name)
 		default:
 			b.servePage(w, name, asset)
 		}

@@ -2,7 +2,6 @@ package phonesite
 
 import (
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
 	"embed"
@@ -13,13 +12,14 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"mime"
 	"net/http"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/mediatype"
 )
 
 //go:embed app
@@ -117,12 +117,6 @@ func release(files map[string][]byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// kinds maps file extensions to MIME types that the operating system's table may lack.
-var kinds = map[string]string{
-	".js": "text/javascript; charset=utf-8", ".wasm": "application/wasm", ".webmanifest": "application/manifest+json", ".json": "application/json",
-	".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8",
-}
-
 func (s *Site) add(name string, b []byte) {
 	encoding := map[string]string{".br": "br", ".gz": "gzip"}[path.Ext(name)]
 	if encoding != "" {
@@ -130,8 +124,7 @@ func (s *Site) add(name string, b []byte) {
 	}
 	f := s.files["/"+name]
 	if f == nil {
-		f = &file{kind: kinds[path.Ext(name)], compressed: make(map[string][]byte)}
-		f.kind = cmp.Or(f.kind, mime.TypeByExtension(path.Ext(name)))
+		f = &file{kind: mediatype.Of(name), compressed: make(map[string][]byte)}
 		s.files["/"+name] = f
 	}
 	if encoding == "" {

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+
+	"tramxa/appliance/lib/mediatype"
 )
 
 // This file serves what a phone needs to install a page and to open it offline.
@@ -33,7 +35,9 @@ var assetsPath = sync.OnceValue(func() string {
 })
 
 func (s *site) addAssets() {
-	serve := func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, app, "app/"+r.PathValue("file")) }
+	serve := func(w http.ResponseWriter, r *http.Request) {
+		mediatype.ServeFile(w, r, app, "app/"+r.PathValue("file"))
+	}
 	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), s.pages.Assets))
 	s.mux.HandleFunc("GET "+Path+"{file}", serve)
 	s.mux.HandleFunc("GET "+assetsPath()+"{file}", func(w http.ResponseWriter, r *http.Request) {
