@@ -3,7 +3,6 @@ package localui
 import (
 	"cmp"
 	"context"
-	"crypto/subtle"
 	"errors"
 	"net"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/localui/formguard"
 )
 
@@ -187,7 +187,7 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 	case errors.Is(cause, auth.ErrNoSlot):
 		status, body.Error = http.StatusForbidden, l.Text("unlock.no_slot")
 	case errors.Is(cause, auth.ErrBadCredentials):
-		body.Error = l.Text(s.key("login.wrong"))
+		body.Error = l.Text(s.key("login.wrong")) + " " + l.Text("login.input_method")
 		// The hint is the same for every login, so that it reveals no account. A locked station cannot read its users.
 		if body.Locked || s.LacksPasswords != nil && s.LacksPasswords(r.Context()) {
 			body.Error += " " + l.Text("login.cleared")
@@ -321,8 +321,7 @@ func (s *Site) mayCreateFirstAccount(r *http.Request) bool {
 	if isLocal(r) {
 		return true
 	}
-	given := strings.TrimSpace(r.PostForm.Get("code"))
-	return s.code != "" && subtle.ConstantTimeCompare([]byte(given), []byte(s.code)) == 1
+	return typedcode.Matches(r.PostForm.Get("code"), s.code)
 }
 
 // UserError is an error with a localized message for the user.

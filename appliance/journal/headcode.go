@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"tramxa/appliance/lib/typedcode"
 )
 
 // headLetters is the base32 encoding of a HeadCode. It omits the easily confused I, L, O and U.
@@ -32,13 +34,18 @@ func (j *Journal) HeadCodeAt(seq Seq) (string, error) {
 func (j *Journal) CheckHeadCode(code string) (seq Seq, ok bool, err error) {
 	number, mark, _ := strings.Cut(strings.TrimSpace(code), "-")
 	n, err := strconv.ParseUint(number, 10, 64)
-	mark = strings.NewReplacer("O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(mark))
-	if b, berr := headLetters.DecodeString(mark); err != nil || berr != nil || len(b) != 5 {
+	if err != nil {
 		return 0, false, fmt.Errorf("%w: %q", ErrHeadCode, code)
 	}
-	have, err := j.HeadCodeAt(Seq(n))
-	if errors.Is(err, ErrNotFound) {
-		return Seq(n), false, nil
+	h, err := j.HashAt(Seq(n))
+	if err == nil && typedcode.Matches(mark, headLetters.EncodeToString(h[:5])) {
+		return Seq(n), true, nil
 	}
-	return Seq(n), err == nil && have == strconv.FormatUint(n, 10)+"-"+mark, err
+	if b, err := headLetters.DecodeString(typedcode.Crockford(mark)); err != nil || len(b) != 5 {
+		return 0, false, fmt.Errorf("%w: %q; %s", ErrHeadCode, code, typedcode.Advice)
+	}
+	if errors.Is(err, ErrNotFound) {
+		err = nil
+	}
+	return Seq(n), false, err
 }

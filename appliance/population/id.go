@@ -71,6 +71,11 @@ func (id ID) String() string {
 
 // ParseID parses the format of [ID.String] and verifies the check letter, which may be in lower case.
 func ParseID(s string) (ID, error) {
+	for _, w := range [...]string{"-Ư", "-ư"} { // what Telex makes of the check letter W
+		if number, ok := strings.CutSuffix(s, w); ok {
+			s = number + "-W"
+		}
+	}
 	i := strings.LastIndexByte(s, '-')
 	if i < 0 || i != len(s)-2 {
 		return 0, ErrID

@@ -76,6 +76,8 @@ type Command struct {
 	// AskPlace makes rules.MoveInsideRule need a confirmation. Otherwise its finding is only reported, because
 	// scripts and replayed commands of earlier releases cannot answer it.
 	AskPlace bool
+	// AskYear is like AskPlace for rules.LastJanuaryRule.
+	AskYear bool
 	// CompleteBirths applies entail.Birth, for callers that have no form to propose its values.
 	// If the rules object to the result, the births are taken as given.
 	CompleteBirths bool

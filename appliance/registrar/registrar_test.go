@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
@@ -464,5 +465,20 @@ func TestEntryAboveDataLevelIsRejected(t *testing.T) {
 	}
 	if after, _ := s.store.Head(); after != before {
 		t.Error("the journal has grown")
+	}
+}
+
+// Scripts of earlier releases cannot answer the question about last January.
+func TestLastJanuary(t *testing.T) {
+	s := newStation(t).withOfficer()
+	child := s.MustRecord(2, family(population.NewID(mint, 1), 1)).IDs[3]
+	s.now = time.Date(2027, 1, 10, 9, 0, 0, 0, time.UTC)
+	cmd := registrar.Command{Entries: []population.Entry{population.Death{Person: child, Date: day(2026, 1, 20)}}, AskYear: true}
+	if got := s.Submit(2, cmd); got.Status != registrar.StatusAsk || got.Findings[0].Rule != "D08" {
+		t.Errorf("form: got %+v, want the question D08", got)
+	}
+	cmd.AskYear = false
+	if got := s.Submit(2, cmd); got.Status != registrar.StatusRecorded || len(got.Findings) != 1 {
+		t.Errorf("script: got %+v, want a record with one finding", got)
 	}
 }

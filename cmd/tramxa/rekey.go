@@ -79,7 +79,7 @@ func (k *rekeyFlag) newCode() (backups.RecoveryCode, error) {
 		return code, nil
 	}
 	if typed, _ := backups.ParseRecoveryCode(line.Text()); typed != code {
-		return code, cliout.Usagef("that is not the new code; the keys are unchanged, so discard it and try again")
+		return code, cliout.Usagef("that is not the new code; the keys are unchanged, so discard it and try again with UniKey off")
 	}
 	k.typedBack = true
 	return code, nil

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
@@ -25,8 +26,8 @@ type Form struct {
 	Confirmed                  bool // the user has typed NewCode
 }
 
-var errTyped = i18n.NewError("Mã chưa đúng. Gõ lại đủ năm nhóm trên phiếu vừa in. Phiếu in ở lần mở trang trước không dùng được, phải in lại.",
-	"That is not the code. Type all five groups from the new sheet. A sheet from an earlier visit to this page does not work; print it again.")
+var errTyped = &i18n.Error{Text: typedcode.WithAdvice("Mã chưa đúng. Gõ lại đủ năm nhóm trên phiếu vừa in. Phiếu in ở lần mở trang trước không dùng được, phải in lại.",
+	"That is not the code. Type all five groups from the new sheet. A sheet from an earlier visit to this page does not work; print it again.")}
 
 // Read returns the form of a parsed request.
 func Read(r *http.Request) Form {

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
-	"crypto/subtle"
 	"encoding/hex"
 	"net"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
 	"tramxa/appliance/lib/evidence"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/localui"
 	"tramxa/localui/formguard"
 )
@@ -71,7 +70,7 @@ func (d *remoteAccess) try(code, from string, now time.Time) (token string, wait
 	if now.Before(w.until) {
 		return "", w.until.Sub(now)
 	}
-	if d.code != "" && subtle.ConstantTimeCompare([]byte(normalizeCode(code)), []byte(normalizeCode(d.code))) == 1 && len(d.tokens) < maxTokens {
+	if typedcode.Matches(code, d.code) && len(d.tokens) < maxTokens {
 		delete(d.wrong, from)
 		token = rand.Text()
 		d.tokens[sha256.Sum256([]byte(token))] = true
@@ -93,15 +92,6 @@ func (d *remoteAccess) count(from string, w wrongCodes, now time.Time) {
 		d.hour = wrongCodes{until: now.Add(time.Hour)}
 	}
 	d.hour.n++
-}
-
-func normalizeCode(code string) string {
-	return strings.Map(func(r rune) rune {
-		if r == ' ' || r == '-' || r == '\t' {
-			return -1
-		}
-		return r
-	}, strings.ToUpper(strings.TrimSpace(code)))
 }
 
 // clientKey returns the client's IPv4 address, or its /64 prefix for IPv6, where one machine

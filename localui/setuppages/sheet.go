@@ -4,8 +4,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"strings"
 
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 )
@@ -85,7 +85,7 @@ func postSheet(s *setup, v *setupVisit) error {
 		switch got := v.sent(groupField(i)); {
 		case got == "":
 			v.fieldError(groupField(i), "setup.sheet.missing")
-		case !sameGroup(got, groups[g]):
+		case !typedcode.Matches(got, groups[g]):
 			v.fieldError(groupField(i), "setup.sheet.wrong")
 		}
 	}
@@ -93,12 +93,6 @@ func postSheet(s *setup, v *setupVisit) error {
 		s.state.Sheet = codeHash(r.Code)
 	}
 	return nil
-}
-
-// sameGroup compares two parts of a recovery code, ignoring case and reading O as 0 and I or L as 1.
-func sameGroup(a, b string) bool {
-	read := strings.NewReplacer("O", "0", "I", "1", "L", "1")
-	return read.Replace(normalizeCode(a)) == read.Replace(normalizeCode(b))
 }
 
 // sheetPDF serves the recovery sheet, the only place where the code appears.

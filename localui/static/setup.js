@@ -34,7 +34,9 @@ if (proof && sheet) {
   for (const [i, box] of boxes.entries()) {
     box.addEventListener("input", (e) => {
       const next = boxes[i + 1], all = signs(box.value);
-      if (e.isComposing || !next || all.length < size) return;
+      // An input method makes one letter of several keys: DD is Đ and AS is Á, but Ư is usually W alone.
+      const keys = all.normalize("NFD").replace(/\u031b/g, "").replace(/đ/gi, "dd");
+      if (e.isComposing || !next || keys.length < size) return;
       if (all.length > size && !next.value) {
         box.value = all.slice(0, size);
         next.value = all.slice(size);

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/spare"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
@@ -159,7 +160,8 @@ func explainJoin(err error) error {
 	var text i18n.Text
 	switch why {
 	case enrolment.ErrCode:
-		text = i18n.Text{Vi: "Đây không phải mã mời của khu vực. Mã có dạng KV3-ABCD-EFGH-JKMN.", En: "this is not a district's invitation, which looks like KV3-ABCD-EFGH-JKMN"}
+		text = typedcode.WithAdvice("Đây không phải mã mời của khu vực. Mã có dạng KV3-ABCD-EFGH-JKMN.",
+			"this is not a district's invitation, which looks like KV3-ABCD-EFGH-JKMN")
 	case enrolment.ErrAddress:
 		text = i18n.Text{Vi: "Thiếu hoặc sai địa chỉ của tỉnh. Viết như MÃ@10.52.0.11:8492.", En: "the hub's address is missing or invalid; write CODE@HOST:PORT"}
 	case enrolment.ErrProof:

@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/replication/identity"
 	"tramxa/replication/tunnel"
 )
@@ -93,7 +94,7 @@ func ParseInvitation(text string) (i Invitation, err error) {
 	}
 	text, pin, _ := strings.Cut(text, "#")
 	code, hub, _ := strings.Cut(text, "@")
-	code = strings.Map(normalizeRune, code)
+	code = typedcode.Crockford(code)
 	cut := len(code) - secretSize
 	if cut < 1 || strings.Trim(code, alphabet) != "" {
 		return i, ErrCode
@@ -116,25 +117,13 @@ func ParseDistrictInvitation(text string) (Invitation, error) {
 	if at := strings.IndexAny(text, "@#"); at >= 0 {
 		code, rest = text[:at], text[at:]
 	}
-	code, ok := strings.CutPrefix(strings.Map(normalizeRune, code), districtPrefix)
+	code, ok := strings.CutPrefix(typedcode.Crockford(code), districtPrefix)
 	if !ok {
 		return Invitation{}, ErrCode
 	}
 	i, err := ParseInvitation(code + rest)
 	i.Station, i.District = 0, identity.District(i.Station)
 	return i, err
-}
-
-func normalizeRune(r rune) rune {
-	switch r = unicode.ToUpper(r); {
-	case unicode.IsSpace(r) || strings.ContainsRune("-–—._\ufeff", r):
-		return -1
-	case r == 'O':
-		return '0'
-	case r == 'I' || r == 'L':
-		return '1'
-	}
-	return r
 }
 
 var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$`)

@@ -1,6 +1,7 @@
 package forms
 
 import (
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -17,9 +18,18 @@ import (
 //     and today. The rules then reject a future date, which would otherwise be silently recorded a year
 //     earlier.
 //   - A day alone is in the slip's month. In a form it is the latest such day up to today.
+//   - Six digits are a month and a year if the middle two are a century: 031950.
+//   - An event date such as 2012 is an error, because it may be a year or the 20th of December. Stored rows and
+//     older phones have both meanings. See [Form.CompleteDay] and [FormatDate].
 func ParseDate(raw, path string, month population.Period, today population.Date) (population.Date, error) {
 	raw = strings.TrimSpace(raw)
-	if strings.HasSuffix(path, "born") && path != "child.born" {
+	if len(raw) == 6 && strings.Trim(raw, "0123456789") == "" && (raw[2:4] == "19" || raw[2:4] == "20") {
+		raw = raw[:2] + "/" + raw[2:]
+	}
+	if isDayOrYear(raw, path) {
+		return population.Date{}, population.ErrViDate
+	}
+	if needsYear(path) {
 		return population.ParseViDateNear(raw, today)
 	}
 	day, err := strconv.ParseUint(raw, 10, 8)
@@ -56,12 +66,59 @@ func ParseDate(raw, path string, month population.Period, today population.Date)
 	return best, nil
 }
 
-// dayMonth parses a day and a month: 28/11, or 2811 if that cannot be a year.
+// needsYear reports whether the field is a date of birth other than a newborn's.
+func needsYear(path string) bool { return strings.HasSuffix(path, "born") && path != "child.born" }
+
+// isDayOrYear reports whether raw can be both a year and a day with its month in the given field.
+func isDayOrYear(raw, path string) bool {
+	n, _ := strconv.Atoi(raw) // 0 for other text
+	day, month := n/100, n%100
+	return len(raw) == 4 && (day == 19 || day == 20) && month >= 1 && month <= 12 && !needsYear(path) && path != "due"
+}
+
+// DateFault returns the locale key that explains why ParseDate has rejected raw.
+func DateFault(raw, path string) string {
+	if isDayOrYear(raw, path) {
+		return "fault.day_or_year"
+	}
+	return "fault.date"
+}
+
+// FormatDate returns the text that ParseDate reads as d. Every release reads 00/00/2012 as a year.
+func FormatDate(d population.Date, path string) string {
+	if isDayOrYear(d.Vi(), path) {
+		return "00/00/" + d.Vi()
+	}
+	return d.Vi()
+}
+
+// CompleteDay replaces a date such as 2012 that a user has just typed by the day, if that is the only plausible
+// meaning: the event is of a kind that is reported promptly, and the day is at most two months before month.
+// The phone's readNewDate does the same.
+func (f *Form) CompleteDay(values url.Values, month population.Period, today population.Date) {
+	path := "date"
+	switch f.Kind {
+	case population.KindBirth:
+		path = "child.born"
+	case population.KindDeath, population.KindArrival, population.KindDeparture:
+	default:
+		return
+	}
+	raw := strings.TrimSpace(values.Get(path))
+	if !isDayOrYear(raw, path) {
+		return
+	}
+	if d, err := ParseDate(raw[:2]+"/"+raw[2:], path, month, today); err == nil && population.PeriodOf(d) >= month-2 {
+		values.Set(path, d.Vi())
+	}
+}
+
+// dayMonth parses a day and a month: 28/11, or 2811.
 func dayMonth(raw string) (day, month int, ok bool) {
 	var first, second string
 	if at := strings.IndexAny(raw, "/. -"); at >= 0 {
 		first, second = raw[:at], raw[at+1:]
-	} else if len(raw) == 4 && (raw < "1880" || raw > "2100") {
+	} else if len(raw) == 4 && (raw < "1880" || raw > "2100" || isDayOrYear(raw, "date")) {
 		first, second = raw[:2], raw[2:]
 	}
 	d, err := strconv.ParseUint(first, 10, 8)

@@ -51,7 +51,7 @@ func flattenInto(out map[string]string, path string, v any) {
 	case string:
 		if strings.HasSuffix(path, "date") || strings.HasSuffix(path, "born") || path == "due" {
 			if d, err := population.ParseDate(v); err == nil {
-				v = d.Vi()
+				v = FormatDate(d, path)
 			}
 		}
 		if v != "" {

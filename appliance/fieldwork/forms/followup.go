@@ -32,7 +32,7 @@ func fillMove(sub *Subject, set func(string, string)) {
 		return
 	}
 	set("into", spouse.Household().String())
-	set("date", m.Date.Vi())
+	set("date", FormatDate(m.Date, "date"))
 	set("persons.rel."+sub.Person.ID.String(), FormatCode(marriedTo(spouse)))
 }
 
@@ -48,7 +48,7 @@ func fillArrival(sub *Subject, set func(string, string)) {
 	if !ok || m.OtherName == "" {
 		return
 	}
-	set("date", m.Date.Vi())
+	set("date", FormatDate(m.Date, "date"))
 	set("reason", reasonMarriage)
 	set("member.name", m.OtherName)
 	set("member.sex", map[population.Sex]string{population.Male: "female", population.Female: "male"}[one.Sex])

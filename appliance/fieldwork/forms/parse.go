@@ -154,7 +154,7 @@ func (rd *Parser) value(fd Field, name string) (v any, ok bool) {
 	case typeDate:
 		d, err := ParseDate(raw, fd.Path, 0, rd.sub.Today)
 		if err != nil {
-			return bad("fault.date")
+			return bad(DateFault(raw, fd.Path))
 		}
 		if d.IsZero() {
 			return nil, true

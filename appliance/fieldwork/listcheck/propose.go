@@ -112,7 +112,7 @@ func FillForm(r eventlist.Row, slug string, source eventlist.Source, values url.
 		}
 	}
 	set("note", strings.TrimSuffix(eventlist.NotePrefix+": "+source.Label().Vi, ": "))
-	set("date", r.Date.Vi())
+	set("date", forms.FormatDate(r.Date, "date"))
 	prefix := map[string]string{"sinh": "child.", "chuyen-den": "member.", "bo-sot": "member.", "ho-den": "members[0].", "mo-ho": "members[0]."}[slug]
 	if prefix != "" && values.Get(prefix+"id") == "" { // a returning resident keeps the register's values
 		for path, value := range forms.ValuesOf(population.PersonRegistered{Member: population.Member{Facts: r.Person.Facts}}) {

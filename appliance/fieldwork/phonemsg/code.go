@@ -7,9 +7,9 @@ import (
 	"crypto/sha256"
 	"encoding/base32"
 	"fmt"
-	"strings"
 
 	"tramxa/appliance/lib/aesgcm"
+	"tramxa/appliance/lib/typedcode"
 )
 
 // A PairingCode is 16 letters and digits that a user types if the phone cannot scan an invitation. The
@@ -46,17 +46,7 @@ func NewCode() (PairingCode, error) {
 // ParseCode parses a typed pairing code. It ignores case, spaces and hyphens, and accepts O for
 // 0 and I or L for 1.
 func ParseCode(typed string) (PairingCode, error) {
-	text := strings.Map(func(r rune) rune {
-		switch r {
-		case ' ', '-', '\u00a0', '\t', '\n', '\r':
-			return -1
-		case 'O':
-			return '0'
-		case 'I', 'L':
-			return '1'
-		}
-		return r
-	}, strings.ToUpper(typed))
+	text := typedcode.Crockford(typed)
 	if b, err := crockford.DecodeString(text); err != nil || len(b) != codeBytes {
 		return PairingCode{}, fmt.Errorf("%w: a pairing code must have 16 letters and digits", ErrFormat)
 	}

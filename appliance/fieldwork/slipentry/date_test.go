@@ -6,7 +6,10 @@ import (
 	"testing"
 
 	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 )
 
 // The phone's TestShortDates runs the same cases.
@@ -37,5 +40,39 @@ func TestShortDates(t *testing.T) {
 		if got.Vi() != c.Want || (err != nil) != (c.Want == "") {
 			t.Errorf("%+v: got %q, %v", c, got.Vi(), err)
 		}
+	}
+}
+
+func TestDayOrYear(t *testing.T) {
+	o := newOffice(t)
+	k := slip.Key{Area: o.key.Area, Month: population.PeriodOf(day(2026, 12, 1))}
+	for _, tt := range []struct {
+		name        string
+		table       int
+		stored      bool
+		typed, want string
+	}{
+		{"new death", 3, false, "2012", "2026-12-20"},
+		{"death of a released phone", 3, true, "2012", "fault.day_or_year"},
+		{"death in May or in 2005", 3, false, "2005", "fault.day_or_year"},
+		{"death in a year", 3, false, "00002012", "2012"},
+		{"method", 7, false, "2012", "fault.day_or_year"},
+	} {
+		o.View(func(v *register.View) {
+			b, r := slipentry.Book{V: v, Today: day(2027, 1, 4)}, row("a", tt.table, "ho=12|nguoi=2|method=1|date="+tt.typed)
+			if tt.stored {
+				b.Rows = []slip.Row{r}
+			}
+			b.CompleteDay(k, r)
+			var got string
+			if parsed := b.Parse(k, b.Resolve(k, r)); len(parsed.Faults) > 0 {
+				got = parsed.Faults[0].Key
+			} else {
+				got = parsed.Entries[0].When().String()
+			}
+			if got != tt.want {
+				t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
+			}
+		})
 	}
 }

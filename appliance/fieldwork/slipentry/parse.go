@@ -165,7 +165,7 @@ func (r *row) checkReport() {
 			}
 		case c.Kind == Day:
 			if _, err := forms.ParseDate(value, c.Name, r.key.Month, r.Today); err != nil {
-				r.fail(c.Name, "fault.date")
+				r.fail(c.Name, forms.DateFault(value, c.Name))
 			}
 		case c.Kind == Person, c.Kind == Persons && value != All:
 			if slices.ContainsFunc(strings.Fields(value), notID) {

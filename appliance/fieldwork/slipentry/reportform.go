@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
@@ -80,7 +81,7 @@ func (f reportFiller) form(slug, subject string, id population.ID) ReportForm {
 	if day.IsZero() {
 		day = f.foundOn()
 	}
-	return ReportForm{Slug: slug, Subject: url.Values{subject: {id.String()}}, Values: url.Values{"date": {day.Vi()}}}
+	return ReportForm{Slug: slug, Subject: url.Values{subject: {id.String()}}, Values: url.Values{"date": {forms.FormatDate(day, "date")}}}
 }
 
 // foundOn proposes the date of a correction. A missed person enters as early in the slip's month as possible and

@@ -2,6 +2,7 @@ package slipentry
 
 import (
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,6 +32,16 @@ type Book struct {
 func (b Book) Resolve(k slip.Key, r slip.Row) slip.Row {
 	s := resolver{Book: b.forRow(k, r), keyed: len(r.Values[colKeyed]) > 0}
 	return s.resolve(k, r)
+}
+
+// CompleteDay applies forms.Form.CompleteDay to the values of a row that a user has just typed. It leaves
+// a date that the slip already stores, because editing another cell does not say what that date meant.
+func (b Book) CompleteDay(k slip.Key, r slip.Row) {
+	stored := slices.ContainsFunc(b.Rows, func(old slip.Row) bool { return old.Ref == r.Ref && sameValues(old, r, "date", "child.born") })
+	t, _ := TableByNumber(r.Table)
+	if f := forms.BySlug()[t.Form]; f != nil && !stored {
+		f.CompleteDay(r.Values, k.Month, b.Today)
+	}
 }
 
 type resolver struct {
@@ -76,7 +87,7 @@ func (s *resolver) resolve(k slip.Key, r slip.Row) slip.Row {
 			raw = s.several(home, raw)
 		case Day:
 			if d, err := forms.ParseDate(raw, c.Name, k.Month, b.Today); err == nil && !d.IsZero() {
-				raw = d.Vi()
+				raw = forms.FormatDate(d, c.Name)
 			}
 		}
 		if c.Name == colValue && get(colWhat) == marriage {

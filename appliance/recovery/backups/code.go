@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/typedcode"
 )
 
 // The characters of a recovery code: no 0, O, 1 and I, which people confuse.
@@ -32,9 +33,9 @@ func (e *CodeError) Error() string { return e.Unwrap().Error() }
 
 func (e *CodeError) Unwrap() error {
 	if e.Group == 0 {
-		return hint.Wrap(fmt.Errorf("%w: %s", ErrBadCode, e.What), "it has five groups of five characters, as the recovery sheet shows")
+		return hint.Wrap(fmt.Errorf("%w: %s", ErrBadCode, e.What), "it has five groups of five characters, as the recovery sheet shows; "+typedcode.Advice)
 	}
-	return hint.Wrap(fmt.Errorf("%w: group %d: %s", ErrBadCode, e.Group, e.What), "compare that group with the recovery sheet")
+	return hint.Wrap(fmt.Errorf("%w: group %d: %s", ErrBadCode, e.Group, e.What), "compare that group with the recovery sheet; "+typedcode.Advice)
 }
 
 // A RecoveryCode decrypts a station's keys after its machine is lost. It has 100 random bits in
@@ -71,17 +72,22 @@ func checkValue(group int, vals [groupSize - 1]byte) byte {
 }
 
 // ParseRecoveryCode parses a typed code, ignoring case, spaces and separators such as dashes.
-// Any error is a *CodeError.
+// It undoes Telex and VNI if the check characters leave one reading. Any error is a *CodeError.
 func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	if len(s) > 1024 {
 		return RecoveryCode{}, &CodeError{What: "far too long"}
 	}
+	keys, _ := typedcode.Undo(s, func(keys string) bool {
+		_, err := checkCode(keys)
+		return err == nil
+	})
+	return checkCode(keys)
+}
+
+// checkCode verifies the characters of a code in the form of typedcode.Clean.
+func checkCode(keys string) (RecoveryCode, error) {
 	var text []byte
-	for _, r := range s {
-		if unicode.IsSpace(r) || strings.ContainsRune("-–—._,:;/|", r) {
-			continue
-		}
-		r = unicode.ToUpper(r)
+	for _, r := range keys {
 		if r > unicode.MaxASCII || strings.IndexByte(codeAlphabet, byte(r)) < 0 {
 			e := &CodeError{Group: len(text)/groupSize + 1, What: "invalid character (a code never contains 0, O, 1 or I)"}
 			if e.Group > codeGroups {

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/spare"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
@@ -29,8 +30,8 @@ import (
 var (
 	ErrRemote    = i18n.NewError("Chỉ làm được ngay tại máy của trạm.", "This works only at the station's own PC.")
 	ErrNoSheet   = i18n.NewError("Trạm không có phiếu khôi phục dùng được. Hãy nhờ kỹ thuật viên chạy 'tramxa station user reset'.", "The station has no usable recovery sheet. A technician can run 'tramxa station user reset'.")
-	ErrMistyped  = i18n.NewError("Mã gõ chưa đúng. Hãy so lại năm nhóm, mỗi nhóm năm ký tự.", "The code is mistyped. Compare its five groups of five characters.")
-	ErrWrongCode = i18n.NewError("Đây không phải mã của phiếu khôi phục mới nhất của trạm này.", "This is not the code of this station's newest recovery sheet.")
+	ErrMistyped  = &i18n.Error{Text: typedcode.WithAdvice("Mã gõ chưa đúng. Hãy so lại năm nhóm, mỗi nhóm năm ký tự.", "The code is mistyped. Compare its five groups of five characters.")}
+	ErrWrongCode = &i18n.Error{Text: typedcode.WithAdvice("Đây không phải mã của phiếu khôi phục mới nhất của trạm này.", "This is not the code of this station's newest recovery sheet.")}
 	ErrNotHead   = i18n.NewError("Tên đăng nhập này không phải của trưởng trạm.", "This is not the login of the station's head.")
 )
 

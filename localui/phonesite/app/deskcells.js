@@ -1,7 +1,8 @@
 // Converts between the cells of a paper slip (household numbers, line numbers, codes and short
 // dates) and a row's values. The notation is that of the station's slip page.
-import {age, ageText, fold, parseDate, readDate, showDate} from './dom.js';
+import {age, ageText, dateCell, fold, isDayOrYear, parseDate, readDate} from './dom.js';
 import {withFounder} from './family.js';
+import {readNewDate, withSlashes} from './keypad.js';
 import {cellOf, everyone, isID, joins, MARRIED, memberOf, splitPersons, T} from './overlay.js';
 import {valueText} from './rows.js';
 
@@ -9,6 +10,9 @@ import {valueText} from './rows.js';
 /** @typedef {{value: string, text: string, problem?: string}} Cell the stored value, and its text on the screen */
 /** @typedef {Record<string, string>} Texts by column name */
 /** @typedef {{work: any, area: any, month: string}} Paper the slip that is being typed */
+
+/** @param {Column} column a date; the only one that table 6 changes is that of birth */
+const dateName = (column) => (column.by ? 'member.born' : column.name);
 
 /**
  * personText includes the name and age, so that the typist notices a wrong line number.
@@ -150,18 +154,12 @@ export class Reading {
         return (all.find((c) => c.code === input || fold(c.word) === input) || only(all.filter((c) => fold(c.word).startsWith(input))))?.value ?? text;
       }
       case 'date': {
-        const date = this.date(column, text);
-        return date ? showDate(date) : text;
+        const date = readNewDate(text, this.paper.month, this.work.today(), dateName(column), this.table.no);
+        return date ? dateCell(date, dateName(column)) : text;
       }
     }
     return text;
   }
-
-  /**
-   * @param {Column} column
-   * @param {string} text
-   */
-  date(column, text) { return readDate(text, this.paper.month, this.work.today(), column.by ? 'member.born' : column.name); }
 
   /** @param {string} value an id, or the name of a person whom the station does not have yet */
   person(value) { return this.work.people.get(value) || memberOf(this.home, value); }
@@ -192,7 +190,9 @@ export class Reading {
         const choice = codes(work, column).find((c) => c.value === value);
         return choice ? {text: `${choice.code} · ${choice.word}`} : {text: value, problem: 'không có mã này'};
       }
-      case 'date': return {text: value, problem: this.date(column, value) ? '' : 'không đọc được ngày'};
+      case 'date':
+        if (isDayOrYear(value, dateName(column))) return {text: value, problem: `ngày thì ghi ${withSlashes(value)}, năm thì ghi 00/00/${value}`};
+        return {text: value, problem: readDate(value, this.paper.month, work.today(), dateName(column)) ? '' : 'không đọc được ngày'};
     }
     return {text: value};
   }

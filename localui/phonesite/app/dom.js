@@ -40,15 +40,22 @@ export const showDate = ({d, m, y}) => (d ? two(d) + '/' : '') + (m ? two(m) + '
 export function asDate(now) { return {d: now.getDate(), m: now.getMonth() + 1, y: now.getFullYear()}; }
 const real = ({d, m, y}) => !d || new Date(Date.UTC(y, m - 1, d)).getUTCDate() === d;
 
+// isDayOrYear reports whether four digits, such as 2012, can be both a year and a day with its month in a column.
+export const isDayOrYear = (text, column) => /^(19|20)(0[1-9]|1[0-2])$/.test(text.trim()) && !/^member\.|^due$/.test(column);
+// dateCell returns the text that readDate and every release of the station read as date.
+export const dateCell = (date, column) => (isDayOrYear(showDate(date), column) ? '00/00/' : '') + showDate(date);
+
 // readDate reads a day as people write it: 5/12, 05122026, 5.12.26, 12/2026, 1950. What
 // is left out is of the month of the slip; null is what is no date.
 export function readDate(text, month, today, column = 'date') {
   const s = text.trim();
+  if (!/^\d[\d/.\-\s]*$/.test(s) || isDayOrYear(s, column)) return null;
   let parts = s.split(/[/.\-\s]+/);
-  if (parts.length > 3 || !/^\d[\d/.\-\s]*$/.test(s)) return null;
-  if (parts.length === 1 && /^\d{8}$/.test(s)) parts = [s.slice(0, 2), s.slice(2, 4), s.slice(4)];
-  else if (parts.length === 1 && /^\d{6}$/.test(s)) parts = [s.slice(0, 2), s.slice(2, 4), s.slice(4)];
-  else if (parts.length === 1 && /^\d{4}$/.test(s) && (s < '1880' || s > '2100')) parts = [s.slice(0, 2), s.slice(2)];
+  const dayAndMonth = /^\d{4}$/.test(s) && (s < '1880' || s > '2100' || column === 'due' && isDayOrYear(s, 'date'));
+  if (dayAndMonth || /^\d\d(19|20)\d\d$/.test(s)) parts = [s.slice(0, 2), s.slice(2)];
+  else if (/^(\d{6}|\d{8})$/.test(s)) parts = [s.slice(0, 2), s.slice(2, 4), s.slice(4)];
+  if (parts.length > 3 || parts.length === 3 && ![2, 4].includes(parts[2].length)) return null;
+  while (parts[0] === '00' && parts[parts.length - 1].length === 4) parts.shift(); // an unknown day or month
   const n = parts.map(Number), [y0, m0] = month.split('-').map(Number);
   const born = /^member\./.test(column), due = column === 'due', days = ({d, m, y}) => Date.UTC(y, m - 1, d) / 864e5;
   if (n[n.length - 1] < 100 && (born ? n.length < 3 : due && n.length < 2)) return null;

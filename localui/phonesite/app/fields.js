@@ -1,7 +1,8 @@
 // The fields of a form, made from forms.json. Each is {el, get, set, wants}: wants says
 // what is wrong with what stands there, '' nothing.
-import {age, ageText, asDate, fold, h, previousMonth, readDate, showDate} from './dom.js';
+import {age, ageText, asDate, dateCell, fold, h, isDayOrYear, previousMonth, readDate, showDate} from './dom.js';
 import {fits} from './home.js';
+import {fillButton, insertSlashes, readNewDate, withSlashes} from './keypad.js';
 import {cellOf, everyone, isID, memberOf, splitPersons, T} from './overlay.js';
 import {valueText} from './rows.js';
 
@@ -23,27 +24,37 @@ function text(col, {digits} = {}) {
 }
 
 const weekdays = ['Chủ Nhật', 'Thứ Hai', 'Thứ Ba', 'Thứ Tư', 'Thứ Năm', 'Thứ Sáu', 'Thứ Bảy'];
+function dateInWords({d, m, y}) {
+  if (d) return `${weekdays[new Date(y, m - 1, d).getDay()]}, ngày ${d} tháng ${m} năm ${y}`;
+  return m ? `Tháng ${m} năm ${y}` : `Năm ${y}`;
+}
+
 // day takes a date as people write it, and shows how it was understood.
 function day(col, ctx) {
   const input = h('input', {type: 'text', inputMode: 'numeric', autocomplete: 'off', placeholder: 'ngày/tháng/năm'}), read = h('p.soft', {role: 'status'});
   const born = /^member\./.test(col.name), today = ctx.work.today(), present = ctx.work.thisMonth();
   // A day without a month is the latest such day: on the 2nd, "28" is of last month.
   const value = () => readDate(input.value, /^\d\d?$/.test(input.value.trim()) && input.value > today.d ? previousMonth(present) : present, today, col.name);
+  const meanings = h('div.quick', {});
+  const offer = (d) => fillButton(input, dateInWords(d), () => dateCell(d, col.name));
   const echo = () => {
-    const d = input.value && value();
-    read.textContent = d ? (d.d ? weekdays[new Date(d.y, d.m - 1, d.d).getDay()] + ', ' : '') + showDate(d) : '';
+    const typed = input.value.trim(), d = value();
+    read.textContent = d ? dateInWords(d) : '';
+    meanings.replaceChildren();
+    if (!isDayOrYear(typed, col.name)) return;
+    read.textContent = 'Ngày hay năm?';
+    meanings.append(offer(readDate(withSlashes(typed), present, today, col.name)));
+    if (ctx.table) meanings.append(offer({d: 0, m: 0, y: Number(typed)})); // a round takes only whole dates
   };
-  const put = (back) => () => {
-    const d = new Date(today.y, today.m - 1, today.d - back);
-    input.value = showDate(asDate(d));
-    input.dispatchEvent(new Event('input', {bubbles: true}));
-  };
+  const daysAgo = (n) => () => showDate(asDate(new Date(today.y, today.m - 1, today.d - n)));
+  insertSlashes(input, (digits) => readNewDate(digits, present, today, col.name, ctx.table?.no)?.d > 0);
   input.addEventListener('input', echo);
-  const quick = !born && col.name !== 'due' && h('div.quick', {}, h('button.button', {type: 'button', onclick: put(0)}, 'Hôm nay'), h('button.button', {type: 'button', onclick: put(1)}, 'Hôm qua'));
+  const quick = !born && col.name !== 'due' && h('div.quick', {}, fillButton(input, 'Hôm nay', daysAgo(0)), fillButton(input, 'Hôm qua', daysAgo(1)));
   return {
-    el: line(col, input, read, quick), get: () => { const d = value(); return d ? showDate(d) : input.value.trim(); }, set: (v) => { input.value = v; echo(); },
+    el: line(col, input, read, meanings, quick), get: () => { const d = value(); return d ? dateCell(d, col.name) : input.value.trim(); }, set: (v) => { input.value = v; echo(); },
     wants: () => {
       if (!input.value) return '';
+      if (isDayOrYear(input.value, col.name)) return 'Chọn ngày hay năm';
       const d = value();
       if (!d) return 'Không đọc được ngày này. Ví dụ: 5/12/2026, 12/2026 hoặc 1950';
       const later = d.y * 10000 + d.m * 100 + d.d > today.y * 10000 + today.m * 100 + today.d;

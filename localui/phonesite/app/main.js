@@ -89,6 +89,8 @@ const app = {
     this.vault = await store.read(this.db, 'meta', 'vault');
     const key = await store.unlock(this.vault, pin);
     if (!key) return false;
+    // Chrome agrees only after a bookmark or installation, so every unlock asks.
+    navigator.storage?.persist?.(); // Firefox asks the user, who may never answer
     const phone = await Phone.open(this.db, key, this.forms), lost = await phone.repair().catch(() => 0); // a full phone repairs at the next opening
     if (lost) this.tell(`Bộ nhớ máy bị hỏng ở ${lost} lần ghi. Trạm sẽ gửi lại những dòng ấy; sau lần gửi nhận tới, hãy xem lại Phiếu.`);
     this.phone = phone;

@@ -2,6 +2,7 @@
 import {dateText, h, parseDate} from './dom.js';
 import {field, tiles} from './fields.js';
 import {Interview, isQuestion} from './interview.js';
+import {addSignButton} from './keypad.js';
 
 /** @typedef {import('./interview.js').Item} Item */
 /** @typedef {{el: HTMLElement, get: () => string, set: (value: string) => void, offer?: (choices: import('./interview.js').Choice[]) => void}} Input */
@@ -48,7 +49,11 @@ export function numberText(type, s) {
 /** @type {(work: any, item: Item) => Input} typed returns a field that converts Vietnamese dates and numbers, as Form.Parse does. */
 function typed(work, {type}) {
   const f = field({name: '', kind: type}, {work}), numeric = type === 'integer' || type === 'decimal';
-  if (numeric) f.el.querySelector('input').inputMode = 'decimal';
+  if (numeric) {
+    const input = f.el.querySelector('input');
+    input.inputMode = 'decimal';
+    addSignButton(input);
+  }
   const get = () => {
     const s = f.get(), date = type === 'date' && parseDate(s);
     if (!numeric) return date && date.d ? isoDate(date) : s;

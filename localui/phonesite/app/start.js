@@ -28,7 +28,7 @@ export function invitationForm(app) {
     button.textContent = 'Đang lấy giấy mời …';
     try {
       const link = /#([0-9A-Za-z_-]{200,})$/.exec(code.value.trim()), read = !link && await readCode(code.value);
-      if (!link && !read) failed(why, 'Mã có 16 chữ và số. Xem lại từng nhóm bốn.');
+      if (!link && !read) failed(why, 'Mã có 16 chữ và số. Xem lại từng nhóm bốn. Tắt bộ gõ tiếng Việt (Telex, UniKey) rồi gõ lại.');
       else {
         const invitation = link ? readInvitation(link[1]) : await fetchInvitation(read);
         if (invitation) await app.invited(invitation);
@@ -67,7 +67,6 @@ export function pair(app, invitation) {
     button.textContent = 'Đang chuẩn bị …';
     try {
       await Phone.pair(app.db, invitation, pin);
-      navigator.storage?.persist?.(); // Firefox asks the user, who may never answer
       return await app.unlock(pin);
     } catch (err) {
       button.disabled = false;

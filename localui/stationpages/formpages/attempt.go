@@ -118,7 +118,10 @@ func (s *Pages) parse(ctx context.Context, v *localui.Visit, f *forms.Form, targ
 	if err != nil {
 		return nil, errors.Join(localui.ErrBadInput, err)
 	}
-	at := &attempt{cmd: registrar.Command{Key: key, AskPlace: true}}
+	at := &attempt{cmd: registrar.Command{Key: key, AskPlace: true, AskYear: true}}
+	if target == 0 {
+		f.CompleteDay(values, population.PeriodOf(s.Today()), s.Today())
+	}
 	var replaced []uint64
 	err = s.View(ctx, func(book *register.View) error {
 		sub, err := s.postedSubject(book, f, values, target)

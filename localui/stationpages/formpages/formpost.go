@@ -56,7 +56,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		}
 		s.SlipPages.SkipWaitingNumbers(book, values)
 		if day := previousDate(book, v.User.Number, f, r.URL.Query().Get("nguoi")); !day.IsZero() {
-			values.Set("date", day.Vi())
+			values.Set("date", forms.FormatDate(day, "date"))
 		}
 		if f.Slug == "dia-ban" {
 			fillArea(sub, book.Territory(), r.URL.Query().Get("diaban"), s.Status().Unit, values.Set)

@@ -129,7 +129,7 @@ func (s *Pages) unmatchedPost(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	var card unmatchedCard
 	var done []uint64
-	cmd, problem := registrar.Command{Key: key, OwnYear: pagekit.OwnYear(f)}, &unmatchedProblem{Reason: localui.CleanLine(f.Get("ly-do"))}
+	cmd, problem := registrar.Command{Key: key, OwnYear: pagekit.OwnYear(f), AskYear: true}, &unmatchedProblem{Reason: localui.CleanLine(f.Get("ly-do"))}
 	err = s.View(r.Context(), func(book *register.View) (err error) {
 		done, _ = book.LookupKey(key.Device, key.Seq)
 		if card, _ = s.unmatchedCardOf(book, f.Get("so")); card.Number != 0 && card.Answer == 0 && done == nil {

@@ -165,6 +165,7 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k, at slip.Key, r
 			row = b.ApplyEdit(old, row)
 		}
 		row = slipentry.MarkSheetNumbering(row)
+		b.CompleteDay(k, row)
 		if alone {
 			_, fill := b.ProposeDefaults(k, row)
 			for name, value := range fill {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/hubbackup"
@@ -151,11 +152,12 @@ func (s *Service) ConfirmSheet(ctx context.Context, by staff.Actor, typed string
 	case sheet == nil:
 		return i18n.NewError("Không có phiếu nào đang chờ. Hãy bỏ phiếu vừa in và tạo phiếu mới.", "No sheet is waiting. Discard the one that you printed, and make a new one.")
 	case errors.As(err, &typo) && typo.Group > 0:
-		return i18n.Errorf("Nhóm thứ %d gõ chưa đúng. Hãy so lại với phiếu.", "Group %d is mistyped. Compare it with the sheet.", typo.Group)
+		text := i18n.Sprintf("Nhóm thứ %d gõ chưa đúng. Hãy so lại với phiếu.", "Group %d is mistyped. Compare it with the sheet.", typo.Group)
+		return &i18n.Error{Text: typedcode.WithAdvice(text.Vi, text.En)}
 	case err != nil:
-		return i18n.NewError("Mã gõ chưa đúng. Mã có năm nhóm, mỗi nhóm năm ký tự.", "The code is mistyped. It has five groups of five characters.")
+		return &i18n.Error{Text: typedcode.WithAdvice("Mã gõ chưa đúng. Mã có năm nhóm, mỗi nhóm năm ký tự.", "The code is mistyped. It has five groups of five characters.")}
 	case !hmac.Equal(digest([]byte(code.Reveal())), sheet.code):
-		return i18n.NewError("Đây là mã của một phiếu khác. Hãy gõ mã của phiếu tạo sau cùng.", "This is the code of another sheet. Type that of the newest one.")
+		return &i18n.Error{Text: typedcode.WithAdvice("Đây là mã của một phiếu khác. Hãy gõ mã của phiếu tạo sau cùng.", "This is the code of another sheet. Type that of the newest one.")}
 	}
 	if err := s.update(func(st *State) { st.OwnKey, st.OwnKeyFor = sheet.own, digest(sheet.shared) }); err != nil {
 		return err

@@ -15,6 +15,8 @@ import (
 	"strings"
 
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -31,7 +33,7 @@ type Code struct {
 }
 
 // ErrCode means that a text is not a join code.
-var ErrCode = errors.New("this is not a join code, or it is mistyped")
+var ErrCode = hint.New("this is not a join code, or it is mistyped", typedcode.Advice)
 
 var (
 	codeText = regexp.MustCompile(`^(n[0-9]{1,6})\.([a-z2-7]{48})@(\S{1,260})$`)
@@ -55,8 +57,19 @@ func (c Code) Text() string {
 	return c.Node + "." + strings.ToLower(base32.StdEncoding.EncodeToString(c.data())) + "@" + c.Address
 }
 
-// ParseCode parses the result of Code.Text, ignoring case and surrounding space.
+// ParseCode parses the result of Code.Text, ignoring case and surrounding space. It undoes Telex and VNI
+// in the part that has a checksum.
 func ParseCode(text string) (Code, error) {
+	node, rest, _ := strings.Cut(text, ".")
+	data, address, _ := strings.Cut(rest, "@")
+	data, _ = typedcode.Undo(data, func(keys string) bool {
+		_, err := parseCode(node + "." + keys + "@" + address)
+		return err == nil
+	})
+	return parseCode(node + "." + data + "@" + address)
+}
+
+func parseCode(text string) (Code, error) {
 	m := codeText.FindStringSubmatch(strings.ToLower(strings.TrimSpace(text)))
 	if m == nil {
 		return Code{}, ErrCode

@@ -44,3 +44,10 @@ func FuzzParseCode(f *testing.F) {
 		}
 	})
 }
+
+func TestCodeTypedWithTelex(t *testing.T) {
+	const want = "n2.wsbk3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3whg@10.52.0.11:8492"
+	if got, err := ParseCode("n2.ứbk3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3k3whg@10.52.0.11:8492"); got.Text() != want {
+		t.Errorf("got %s, %v, want %s", got.Text(), err, want)
+	}
+}

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/spare"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
@@ -77,7 +78,7 @@ func (p *Plan) acceptLockKey(lockKey []byte) (opened bool) {
 	return opened
 }
 
-var invitationStart = regexp.MustCompile(`^\s*\d+([- ]\w{4}){3}\s*($|[@#])`)
+var invitationStart = regexp.MustCompile(`^\s*\d+([- ](\w{4}|\w{0,3}[À-ỹ][\wÀ-ỹ]{0,3})){3}\s*($|[@#])`)
 
 // IsInvitation reports whether a secret has the form of an invitation. It belongs in Request.Rekey, and not in Unlock.
 func IsInvitation(secret string) bool {
@@ -125,8 +126,9 @@ func (p *Plan) unlockWithSheet(code backups.RecoveryCode) bool {
 	return false
 }
 
-// codeShape tells a mistyped recovery code from a password.
-var codeShape = regexp.MustCompile(`^\s*(\w{4,6}[- ]*){5}$`)
+// codeShape tells a mistyped recovery code from a password. Groups that an input method has changed need
+// their dashes, because five words of Vietnamese are a likely password.
+var codeShape = regexp.MustCompile(`^\s*((\w{4,6}[- ]*){5}|([\pL\d]{2,6}-){4}[\pL\d]{2,6}\s*)$`)
 
 // Mistyped reports whether no place could be tried because the recovery code has a typo.
 func (p *Plan) Mistyped() bool {
@@ -147,7 +149,7 @@ func (p *Plan) secretError() error {
 		return join.ExplainError(err)
 	}
 	return &cliout.ExitError{Code: cliout.ExitRefused,
-		Err: i18n.NewError("Mã hoặc mật khẩu chưa đúng. Mật khẩu chỉ mở được ổ đĩa cũ.", "the code or password is wrong. A password opens only an old disk.")}
+		Err: &i18n.Error{Text: typedcode.WithAdvice("Mã hoặc mật khẩu chưa đúng. Mật khẩu chỉ mở được ổ đĩa cũ.", "the code or password is wrong. A password opens only an old disk.")}}
 }
 
 // PutKeys makes keyFile open the station in dir. It keeps an existing file that does not, which may be another station's.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/district"
 	"tramxa/replication/enrolment"
@@ -18,14 +19,14 @@ import (
 )
 
 var messages = map[enrolment.Error]i18n.Text{
-	enrolment.ErrCode: {Vi: "Mã mời gồm số trạm và ba nhóm bốn ký tự, ví dụ 7-K3QD-9XMA-T2WF. Xem lại trên giấy mời.",
-		En: "An invitation's code is the station's number and three groups of four characters, such as 7-K3QD-9XMA-T2WF. Look at the invitation again."},
+	enrolment.ErrCode: typedcode.WithAdvice("Mã mời gồm số trạm và ba nhóm bốn ký tự, ví dụ 7-K3QD-9XMA-T2WF. Xem lại trên giấy mời.",
+		"An invitation's code is the station's number and three groups of four characters, such as 7-K3QD-9XMA-T2WF. Look at the invitation again."),
 	enrolment.ErrAddress: {Vi: "Cần địa chỉ máy chủ tỉnh kèm cổng, ví dụ 10.0.0.1:8492. Trên giấy không có thì hỏi tỉnh.",
 		En: "The address of the province's server is needed, with its port, such as 10.0.0.1:8492. If the printout has none, ask the province."},
 	enrolment.ErrUnreachable: {Vi: "Không gọi được máy chủ tỉnh. Xem lại địa chỉ và đường mạng, rồi thử lại.",
 		En: "The province's server cannot be reached. Check the address and the network, then try again."},
-	enrolment.ErrProof: {Vi: "Mã không khớp với máy chủ ở địa chỉ này. Xem lại từng ký tự và địa chỉ; nếu tỉnh đã cấp mã mới thì dùng mã mới.",
-		En: "The code does not fit the server at this address. Check each character and the address; if the province has made a newer code, use that."},
+	enrolment.ErrProof: typedcode.WithAdvice("Mã không khớp với máy chủ ở địa chỉ này. Xem lại từng ký tự và địa chỉ; nếu tỉnh đã cấp mã mới thì dùng mã mới.",
+		"The code does not fit the server at this address. Check each character and the address; if the province has made a newer code, use that."),
 	enrolment.ErrNotInvited: {Vi: "Tỉnh không có giấy mời cho số trạm này, hoặc đã thu hồi. Xem lại số ở đầu mã, hoặc xin tỉnh giấy mời mới.",
 		En: "The province has no invitation for this station number, or has withdrawn it. Check the number that the code begins with, or ask for a new one."},
 	enrolment.ErrUsed: {Vi: "Một máy khác đã dùng giấy mời này. Hãy báo tỉnh ngay và xin giấy mời mới.",
@@ -66,12 +67,12 @@ func ExplainError(err error) error {
 	var text i18n.Text
 	switch {
 	case errors.As(err, &typo) && typo.Group == 0:
-		text = i18n.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu.", En: typo.Error()}
+		text = i18n.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu." + " " + typedcode.AdviceVi, En: typo.Error()}
 	case typo != nil:
-		text = i18n.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", typo.Group), En: typo.Error()}
+		text = i18n.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", typo.Group) + " " + typedcode.AdviceVi, En: typo.Error()}
 	case errors.Is(err, backups.ErrWrongCode):
-		text = i18n.Text{Vi: "Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
-			En: backups.ErrWrongCode.Error()}
+		text = typedcode.WithAdvice("Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
+			backups.ErrWrongCode.Error())
 	case errors.Is(err, spoke.ErrRevoked):
 		text = messages[enrolment.ErrRevoked]
 	case errors.Is(err, spoke.ErrFenced):
