@@ -77,7 +77,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 				if first < m.To.Prev() {
 					months += " – " + v.Period(m.To.Prev())
 				}
-				b.Earlier = localui.Link{Href: "/thang/khoa?ky=" + first.String(), Label: v.Text("close.earlier", "months", months, "first", v.Period(first))}
+				b.Earlier = localui.Link{Href: pagekit.SignURL(report.Months{From: first, To: first}), Label: v.Text("close.earlier", "months", months, "first", v.Period(first))}
 			}
 		}
 		if err := s.fillSigners(&b.signingForm, v, book, m); err != nil {
@@ -205,7 +205,7 @@ func (s *Pages) blockers(w localui.Localizer, book *register.View, m report.Mont
 		if book.LastClosed() == 0 {
 			open = m.To
 		}
-		return []pagekit.Todo{{Text: w.Text("close.first", "period", w.Period(open)), Href: "/thang/khoa?ky=" + open.String()}}
+		return []pagekit.Todo{{Text: w.Text("close.first", "period", w.Period(open)), Href: pagekit.SignURL(report.Months{From: open, To: open})}}
 	}
 	return nil
 }

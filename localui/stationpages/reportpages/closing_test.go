@@ -40,7 +40,7 @@ func TestClosingNeedsAMonth(t *testing.T) {
 func TestEarliestUnsignedMonthComesFirst(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 12, 1))
 	b := w.Login("nam")
-	const link = `href="/thang/khoa?ky=2026-12"`
+	const link = `href="/thang/khoa?ky=2026-12&amp;ky-chung=1"`
 	b.Get("/").MustContain("Tháng 12/2026 chưa chốt", link)
 	b.Get("/thang/khoa?ky=2027-01").MustContain("chốt luôn tháng 12/2026 mà", link)
 	b.Get("/thang/khoa?ky=2027-02").MustContain("chốt luôn tháng 12/2026 – 01/2027 mà", link)

@@ -103,7 +103,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 
 // closeButton returns the button that closes, signs or reissues a report, or nil if none of that is due.
 func (s *Pages) closeButton(w localui.Localizer, book *register.View, m report.Months, signed *signedView) *localui.Link {
-	href := "/thang/khoa?ky=" + m.String()
+	href := pagekit.SignURL(m)
 	switch {
 	case signed != nil && signed.Due:
 		return &localui.Link{Href: pagekit.ReissuePath, Label: w.Text("close.again")}

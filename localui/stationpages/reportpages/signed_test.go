@@ -36,7 +36,7 @@ func TestSignedMonthDoesNotChange(t *testing.T) {
 	b.Get("/thang/khoa?ky=2027-Q1").Is(http.StatusOK).MustContain("Quý 1/2027 chưa hết")
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour)) // 9 April
 	b = w.Login("nam")
-	b.Get("/thang/khoa?ky=2027-Q1").Is(http.StatusOK).MustContain("Tháng 03/2027 chưa chốt", `href="/thang/khoa?ky=2027-03"`)
+	b.Get("/thang/khoa?ky=2027-Q1").Is(http.StatusOK).MustContain("Tháng 03/2027 chưa chốt", `href="/thang/khoa?ky=2027-03&amp;ky-chung=1"`)
 	early := b.Get("/thang/khoa?ky=2027-03").Is(http.StatusOK).HiddenFields()
 	early.Set("ky", "2027-Q1")
 	b.Post("/thang/khoa", early).Is(http.StatusUnprocessableEntity).MustContain("Tháng 03/2027 chưa chốt")

@@ -59,6 +59,13 @@ func TestYearIsSignedInFiveClicks(t *testing.T) {
 	c.wantFirstEditions(2, "2026-12", "2026-Q4", "2026")
 }
 
+func TestReportPagesLeadToSigningTogether(t *testing.T) {
+	c, _ := atDecember(t)
+	for _, path := range []string{"/thang?ky=2026-12", "/thang/khoa?ky=2026-Q4", "/thang/khoa?ky=2026"} {
+		c.officer.Get(path).MustContain(`href="/thang/khoa?ky=2026-12&amp;ky-chung=1"`)
+	}
+}
+
 func TestQuarterIsSignedWithItsLastMonth(t *testing.T) {
 	c := newCommune(t, pagetest.Day(2026, 8, 1))
 	c.sign("2026-08")
