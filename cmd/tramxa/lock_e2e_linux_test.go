@@ -92,7 +92,7 @@ func TestSetupWithLock(t *testing.T) {
 	const succession = "/ban-giao?nguoi-giao=minh&nguoi-nhan=huong"
 	wantOnPage(t, c.get(succession), "Lê Văn Minh vẫn mở được")
 	submit("/nguoi-dung/2", url.Values{"name": {"Lê Văn Minh"}, "role": {"2"}, "disabled": {"1"}})
-	wantOnPage(t, c.get(succession), "Lê Văn Minh hết mở được")
+	wantOnPage(t, c.get(succession), "Lê Văn Minh không mở được nữa")
 
 	reboot()
 	wantOnPage(t, login("minh", password), "không mở khóa được")
@@ -122,6 +122,8 @@ func TestSetupWithLock(t *testing.T) {
 	fresh := regexp.MustCompile(`name="new_code" value="([^"]+)"`).FindStringSubmatch(c.get("/phieu-khoi-phuc"))[1]
 	c.post("/phieu-khoi-phuc", url.Values{"new_code": {fresh}, "typed": {fresh}, "password": {password}})
 	wantOnPage(t, c.get(succession), "Đã bàn giao xong")
+	c.post("/khoa-may", url.Values{"do": {"off"}, "password": {password}})
+	wantOnPage(t, c.get(succession), "Không bắt buộc", "Đã bàn giao xong")
 	f.end()
 }
 

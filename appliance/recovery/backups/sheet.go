@@ -24,6 +24,9 @@ type Sheet struct {
 type SheetStatus struct {
 	Unconfirmed bool      `json:"unconfirmed,omitempty"` // the sheet was replaced, and no user has typed the new code
 	Since       time.Time `json:"since,omitzero"`        // the first trusted time after the sheet was made or last confirmed
+
+	// After is the register's last record when the head chose the code, or 0 if that is unknown.
+	After journal.Seq `json:"after,omitempty"`
 }
 
 // Due reports whether a year has passed since a user last had the sheet in hand.
@@ -91,10 +94,19 @@ func (s Sheet) Issued() bool {
 
 // Replace puts other encrypted keys in force. confirmed says that a user is known to have their code.
 func (s Sheet) Replace(keys []byte, confirmed bool) error {
+	return s.replace(keys, SheetStatus{Unconfirmed: !confirmed})
+}
+
+// ReplaceAfter is like Replace for a confirmed code, and also records [SheetStatus.After].
+func (s Sheet) ReplaceAfter(keys []byte, after journal.Seq) error {
+	return s.replace(keys, SheetStatus{After: after})
+}
+
+func (s Sheet) replace(keys []byte, status SheetStatus) error {
 	sheetMu.Lock()
 	defer sheetMu.Unlock()
 	// The record comes first, so that Heal never brings back the replaced sheet.
-	if err := s.writeRecord(keys, SheetStatus{Unconfirmed: !confirmed}, nil); err != nil {
+	if err := s.writeRecord(keys, status, nil); err != nil {
 		return err
 	}
 	return s.writeKeys(keys)
@@ -107,7 +119,8 @@ func (s Sheet) Confirm(keys []byte) error {
 	if current, err := s.Keys(); err != nil || !bytes.Equal(current, keys) {
 		return errors.Join(ErrWrongCode, err)
 	}
-	return s.writeRecord(keys, SheetStatus{}, nil)
+	status, _ := s.status(keys)
+	return s.writeRecord(keys, SheetStatus{After: status.After}, nil)
 }
 
 // Doubt records that the head may hold the sheet of other instead of that of keys, which are in force.

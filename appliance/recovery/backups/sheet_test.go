@@ -51,6 +51,20 @@ func TestSheetIsDueAfterAYear(t *testing.T) {
 	want("a year later", sheetDay.AddDate(3, 0, 0), true)
 }
 
+func TestSheetKeepsItsPlaceInTheRegister(t *testing.T) {
+	_, s, keys := releasedSheet(t)
+	noError(t, s.ReplaceAfter(keys, 7))
+	noError(t, s.Keep(sheetDay, true))
+	noError(t, s.Confirm(keys))
+	if got := s.Status().After; got != 7 {
+		t.Errorf("confirmed: got record %d, want 7", got)
+	}
+	noError(t, s.Replace(keys, true))
+	if got := s.Status().After; got != 0 {
+		t.Errorf("replaced by a sheet of unknown age: got record %d, want 0", got)
+	}
+}
+
 func TestPowerCutWhileReplacingSheet(t *testing.T) {
 	next, err := backups.SealKeys(fixedKeys(t), fixedCode(t), rand.Reader)
 	noError(t, err)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"time"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
@@ -29,8 +28,8 @@ type Lock interface {
 	ConfirmSheet(ctx context.Context, by access.Caller, code string) error
 	// SheetDue reports whether no user has typed the sheet's code for a year.
 	SheetDue() bool
-	// SheetMade returns the user who last called ReplaceSheet, and when. The time is zero if it is unknown.
-	SheetMade(ctx context.Context) (by uint32, at time.Time, err error)
+	// SheetMadeAfter reports whether the recovery code is known to be newer than the register's record seq.
+	SheetMadeAfter(seq uint64) bool
 }
 
 // LockStatus describes a Lock.

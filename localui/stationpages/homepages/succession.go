@@ -1,7 +1,6 @@
 package homepages
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -31,6 +30,7 @@ type successionBody struct {
 type successionStep struct {
 	Name, Label, Href, Detail string
 	Done                      bool
+	Optional                  bool // the handover is complete without it
 	Disables                  bool // has the button that disables the leaver
 }
 
@@ -40,12 +40,10 @@ func (s *Pages) successionPage(w http.ResponseWriter, r *http.Request, v *localu
 		return err
 	}
 	b := successionBody{Key: key, MinPassword: auth.MinPassword}
-	var disabled register.RecordMeta
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.choose(v.Localizer, book, r.FormValue("nguoi-giao"), r.FormValue("nguoi-nhan"))
 		if b.Leaver != nil && b.Successor != nil {
 			b.Steps = s.accountSteps(v, book, b.Leaver, b.Successor)
-			disabled, _ = book.Meta(b.Leaver.Last)
 		}
 		return book.Err()
 	})
@@ -53,9 +51,9 @@ func (s *Pages) successionPage(w http.ResponseWriter, r *http.Request, v *localu
 		return err
 	}
 	if b.Steps != nil && s.AdminPages.Lock != nil { // the lock opens a view of its own
-		b.Steps = append(b.Steps, s.lockStep(v, b.Leaver, b.Successor), s.sheetStep(r.Context(), v, b.Leaver, disabled))
+		b.Steps = append(b.Steps, s.lockStep(v, b.Leaver, b.Successor), s.sheetStep(v, b.Leaver))
 	}
-	b.Done = b.Steps != nil && !slices.ContainsFunc(b.Steps, func(step successionStep) bool { return !step.Done })
+	b.Done = b.Steps != nil && !slices.ContainsFunc(b.Steps, func(step successionStep) bool { return !step.Done && !step.Optional })
 	return s.Show(w, v, http.StatusOK, "succession", v.Text("succession.title"), b)
 }
 
@@ -121,8 +119,10 @@ func (s *Pages) lockStep(v *localui.Visit, leaver, successor *population.User) s
 	status := s.AdminPages.Lock.LockStatus()
 	unlocks := func(u *population.User) bool { return slices.Contains(status.Logins, auth.NormalizeLogin(u.Login)) }
 	switch {
+	case !status.On && status.Asked:
+		step.Detail = v.Text("lock.is_off") + " " + v.Text("lock.asked")
 	case !status.On:
-		step.Detail = v.Text("lock.is_off")
+		step.Optional, step.Detail = true, v.Text("lock.is_off")+" "+v.Text("succession.optional")
 	case !unlocks(successor):
 		step.Detail = v.Text("succession.log_in", "name", successor.Name)
 	case unlocks(leaver) || !leaver.Disabled: // an enabled account gets a slot at its next login
@@ -135,19 +135,9 @@ func (s *Pages) lockStep(v *localui.Visit, leaver, successor *population.User) s
 
 // sheetStep is done when the recovery sheet is newer than the record that disabled the leaver. Confirming the old
 // sheet is not enough: the leaver may know its code, which unlocks the station and resets the head's password.
-func (s *Pages) sheetStep(ctx context.Context, v *localui.Visit, leaver *population.User, disabled register.RecordMeta) successionStep {
+func (s *Pages) sheetStep(v *localui.Visit, leaver *population.User) successionStep {
 	step := successionStep{Name: "sheet", Label: v.Text("newsheet.title"), Href: adminpages.NewSheetPath, Detail: v.Text("succession.old_sheet")}
-	if !leaver.Disabled {
-		return step
-	}
-	by, at, err := s.AdminPages.Lock.SheetMade(ctx)
-	switch {
-	case err != nil:
-		s.Log.Error("localui: cannot find the recovery sheet in the access log", "error", err)
-		step.Detail = v.Text("succession.sheet_unknown")
-	case !disabled.Envelope.Trusted:
-		step.Detail = v.Text("succession.sheet_unknown")
-	case by != leaver.Number && at.Unix() >= disabled.Envelope.At:
+	if leaver.Disabled && s.AdminPages.Lock.SheetMadeAfter(leaver.Last) {
 		step.Done, step.Detail = true, v.Text("succession.new_sheet")
 	}
 	return step

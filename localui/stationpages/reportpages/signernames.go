@@ -30,7 +30,8 @@ func proposedSigners(book *register.View, m report.Months, user *population.User
 
 // hasLeft reports whether the accounts show that signer no longer has the job. A signer needs no account.
 func hasLeft(book *register.View, signer population.Signer) bool {
-	if u := book.User(signer.User); u != nil && u.Disabled {
+	// The user may have typed a colleague's name.
+	if u := book.User(signer.User); u != nil && u.Disabled && !namesEnabledUser(book, signer.Name) {
 		return true
 	}
 	return lostRole(book, signer.Name, population.RoleOfficer, population.RoleHead) ||
@@ -64,6 +65,10 @@ func isNameOf(typed, name string) bool {
 	return strings.HasSuffix(words(typed), words(name))
 }
 
+func namesEnabledUser(book *register.View, typed string) bool {
+	return slices.ContainsFunc(book.Users(), func(u *population.User) bool { return !u.Disabled && isNameOf(typed, u.Name) })
+}
+
 // SignersAfter returns the names that successor finds in the next signing form. replaced reports whether neither
 // is the leaver's, and the one for the leaver's job belongs to an enabled account.
 func SignersAfter(book *register.View, leaver, successor *population.User) (maker, head string, replaced bool) {
@@ -72,6 +77,8 @@ func SignersAfter(book *register.View, leaver, successor *population.User) (make
 	if leaver.Role == population.RoleHead {
 		name = head
 	}
-	known := slices.ContainsFunc(book.Users(), func(u *population.User) bool { return !u.Disabled && isNameOf(name, u.Name) })
-	return maker, head, known && !isNameOf(maker, leaver.Name) && !isNameOf(head, leaver.Name)
+	isLeaver := func(typed string) bool {
+		return isNameOf(typed, leaver.Name) && !(leaver.Disabled && namesEnabledUser(book, typed)) // a colleague may have the same name
+	}
+	return maker, head, namesEnabledUser(book, name) && !isLeaver(maker) && !isLeaver(head)
 }

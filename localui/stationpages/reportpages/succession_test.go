@@ -51,3 +51,21 @@ func TestHeadHandsOver(t *testing.T) {
 	openSuccession(c.Login("son"), "huong", "son").Press("Khóa tài khoản").MustContain("Đã bàn giao xong")
 	c.officer.Get("/thang/khoa?ky=2026-12").MustContain(`name="nguoi-lap" value="Trần Văn Nam"`, `name="truong-tram" value="Đỗ Văn Sơn"`)
 }
+
+func TestSuccessorHasTheLeaversName(t *testing.T) {
+	c := newCommune(t, pagetest.Day(2026, 11, 1))
+	c.sign("2026-11")
+	m := openSuccession(c.Login("huong"), "nam", "")
+	m.Press("Tạo tài khoản", "name", "Trần Văn Nam", "login", "nam2", "password", pagetest.Password)
+	m.Press("Khóa tài khoản").MustContain("Đã bàn giao xong")
+}
+
+func TestMakerStaysWhenTheSigningHeadLeaves(t *testing.T) {
+	c := newCommune(t, pagetest.Day(2026, 11, 1))
+	head := c.Login("huong")
+	form := asProposed(head.Get("/thang/khoa?ky=2026-11"))
+	form.Set("nguoi-lap", "Trần Văn Nam")
+	head.Post("/thang/khoa", form).Is(http.StatusOK)
+	openSuccession(head, "huong", "").Press("Tạo tài khoản", "name", "Đỗ Văn Sơn", "login", "son", "password", pagetest.Password)
+	openSuccession(c.Login("son"), "huong", "son").Press("Khóa tài khoản").MustContain("Người lập: Trần Văn Nam. Người ký: Đỗ Văn Sơn.")
+}

@@ -74,3 +74,25 @@ func TestHeadReplacesALostSheet(t *testing.T) {
 		return c.Result == check.Good
 	})
 }
+
+// Typing the code of a sheet that the disk has forgotten puts it in force again, but must not complete a handover.
+func TestForgottenSheetIsNotNew(t *testing.T) {
+	t.Parallel()
+	s := newCheckedStation(t, config.Station{Backup: []string{t.TempDir()}})
+	replace := func() (string, []byte) {
+		code, err := backups.NewRecoveryCode(rand.Reader)
+		noError(t, err, s.Lock.ReplaceSheet(t.Context(), access.Console, code.Reveal()))
+		keys, err := s.Lock.Sheet().Keys()
+		noError(t, err)
+		return code.Reveal(), keys
+	}
+	code, forgotten := replace()
+	_, current := replace()
+	if !s.Lock.SheetMadeAfter(1) {
+		t.Error("after a replacement: got a sheet of unknown age, want a new one")
+	}
+	noError(t, s.Lock.Sheet().Doubt(current, forgotten), s.Lock.ConfirmSheet(t.Context(), access.Console, code))
+	if s.Lock.SheetMadeAfter(1) {
+		t.Error("after the forgotten code: got a new sheet, want one of unknown age")
+	}
+}

@@ -58,7 +58,7 @@ func (k *Keeper) ConfirmSheet(ctx context.Context, by access.Caller, typed strin
 	}
 	if err := k.Files.CheckSheet(ctx, typed, k.Keys()); err != nil {
 		if k.opensOtherSheet(typed) {
-			return k.ReplaceSheet(ctx, by, typed)
+			return k.replaceSheet(ctx, by, typed, 0) // the code is not new, so a former user may know it
 		}
 		return err
 	}

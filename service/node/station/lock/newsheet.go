@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"time"
 
 	"tramxa/appliance"
 	"tramxa/appliance/access"
@@ -26,25 +25,20 @@ func (k *Keeper) SheetFacts() printout.RecoveryData {
 		Hub: k.HubAddresses(), District: k.StoredDistrict().Address, Date: k.Status().Today, Fingerprint: printout.KeyFingerprint(g.Key)}
 }
 
-// SheetMade implements adminpages.Lock. It reads the access log, because the sheet's own record does not tell a
-// new sheet from a confirmed one.
-func (k *Keeper) SheetMade(ctx context.Context) (by uint32, at time.Time, err error) {
-	var last journal.Envelope
-	err = k.Store().AccessLog().Read(ctx, 1, func(r journal.Record) (err error) {
-		if event, _ := appliance.ParseAccessEvent(r.Body); event.What == kindNewSheet { // other records do not matter
-			last, err = r.Envelope()
-		}
-		return err
-	})
-	// The log's entry precedes the replacement, which may have failed.
-	if status := k.Sheet().Status(); err != nil || !last.Trusted || status.Unconfirmed || status.Since.Unix() < last.At {
-		return 0, time.Time{}, err
-	}
-	return last.Actor, time.Unix(last.At, 0), nil
+// SheetMadeAfter implements adminpages.Lock.
+func (k *Keeper) SheetMadeAfter(seq uint64) bool {
+	after := k.Sheet().Status().After
+	last, _ := k.Store().Head()
+	return journal.Seq(seq) <= after && after <= last // a register that lost its end uses the numbers again
 }
 
 // ReplaceSheet implements adminpages.Lock. It starts a backup, because the earlier ones need the old sheet.
 func (k *Keeper) ReplaceSheet(ctx context.Context, by access.Caller, typed string) error {
+	last, _ := k.Store().Head()
+	return k.replaceSheet(ctx, by, typed, last)
+}
+
+func (k *Keeper) replaceSheet(ctx context.Context, by access.Caller, typed string, after journal.Seq) error {
 	code, err := backups.ParseRecoveryCode(typed)
 	if err := cmp.Or(by.Require(access.Head), err); err != nil { // the sheet resets the head's password
 		return err
@@ -57,7 +51,7 @@ func (k *Keeper) ReplaceSheet(ctx context.Context, by access.Caller, typed strin
 		err = k.LogAccess(ctx, by.Number, appliance.AccessEvent{What: kindNewSheet})
 	}
 	if err == nil {
-		err = k.Sheet().Replace(sealed, true)
+		err = k.Sheet().ReplaceAfter(sealed, after)
 		k.KeepSheet()
 	}
 	if err == nil {
