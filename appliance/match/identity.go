@@ -43,3 +43,14 @@ func IsSamePerson(a, b population.Facts) bool {
 	}
 	return name && a.Born.Year == b.Born.Year && a.Born.Before(b.Born) != population.Yes && b.Born.Before(a.Born) != population.Yes
 }
+
+// IsProven reports whether a and b describe one person so surely that a user need not compare them. Namesakes may
+// share a birthday, and a clerk may copy one twin's number to the other, so both a number and the name must be equal.
+func IsProven(a, b population.Facts) bool {
+	number := a.Insurance != "" && a.Insurance == b.Insurance
+	if a.Number != "" && b.Number != "" {
+		number = a.Number == b.Number
+	}
+	born := !a.Born.IsZero() && a.Born.Year == b.Born.Year && a.Born.Before(b.Born) != population.Yes && b.Born.Before(a.Born) != population.Yes
+	return number && born && a.Sex == b.Sex && population.StrictNameKey(a.Name) == population.StrictNameKey(b.Name)
+}

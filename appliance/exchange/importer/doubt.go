@@ -37,6 +37,8 @@ type Candidate struct {
 	Number population.HouseholdNumber
 	Head   string // name of the head of the household
 	Gone   bool   // she has died or left
+
+	Relation population.Code `json:"-"` // to the head; 0 if the same file adds her
 }
 
 // withFirst returns ids with id in front, unless id is 0.
@@ -69,7 +71,7 @@ func (r *run) candidate(v *register.View, id population.ID) Candidate {
 		}
 		return c
 	}
-	c := Candidate{Ref: id.String(), Name: p.Name, Born: p.Born, Gone: !p.Active()}
+	c := Candidate{Ref: id.String(), Name: p.Name, Born: p.Born, Gone: !p.Active(), Relation: p.Relation}
 	if h := v.Household(p.Stays[len(p.Stays)-1].Household); h != nil {
 		c.Number = h.Number
 		if a := v.Area(h.Area); a != nil {

@@ -18,6 +18,7 @@ type Twice struct {
 	Index    int                 // of the person in Members
 	Proposed Choice              // Undecided if nothing tells where she lives
 	Why      string              // see match.Ties.Compare
+	Sure     bool                // the proposal may be accepted together with others
 }
 
 // awayNote begins the note that records a decision of KindTwice. The name of a member of the household in
@@ -108,7 +109,7 @@ func (u *unit) proposeMove(f *family, movers []*member, usual Kind) *Item {
 	if kind != KindTwice {
 		return it
 	}
-	if it.Twice = u.compareHomes(f, m); it.Choice == Reject {
+	if it.Twice = u.compareHomes(f, m, len(movers) == 1); it.Choice == Reject {
 		stays := f.members[max(0, slices.IndexFunc(f.members, func(o *member) bool { return o.p == nil || o.p.Household() != m.p.Household() }))]
 		for _, m := range movers {
 			u.noteAway(m, stays.Name)
@@ -117,15 +118,24 @@ func (u *unit) proposeMove(f *family, movers []*member, usual Kind) *Item {
 	return it
 }
 
-// compareHomes proposes where m lives, by the rule that the register uses for duplicates.
-func (u *unit) compareHomes(f *family, m *member) *Twice {
+// compareHomes proposes where m lives, by the rule that the register uses for duplicates. single reports
+// whether the decision concerns only m.
+func (u *unit) compareHomes(f *family, m *member, single bool) *Twice {
 	have := match.TiesOf(u.v, m.p)
 	listed := match.Ties{Head: m == f.head() && len(f.members) > 1, Spouses: count(f.kin()[m.index].Spouse != 0), Since: cmp.Or(u.book.options.Date, have.Since)}
 	for _, o := range f.kin() {
 		listed.Children += count(o.Mother == m.id)
 	}
+	row := f.Members[m.index]
+	listed.Dependent = match.IsDependent(row, listed.Since)
 	order, why := listed.Compare(have)
-	return &Twice{Members: f.Members, Index: m.index, Proposed: [...]Choice{Reject, Undecided, Accept}[order+1], Why: why}
+	// Relatives who are in both households must be decided alike, and a wife may have gone back to her parents.
+	accompanied := slices.ContainsFunc(f.members, func(o *member) bool { return o != m && o.p != nil && o.p.Household() == m.p.Household() })
+	parted := slices.ContainsFunc([]population.Code{population.Divorced, population.Separated, population.Widowed}, func(c population.Code) bool {
+		return c == row.Marital || c == m.p.Marital
+	})
+	sure := single && !accompanied && !parted && match.IsProven(row.Facts, m.p.Facts) && (listed.Outweighs(have) || have.Outweighs(listed))
+	return &Twice{Members: f.Members, Index: m.index, Proposed: [...]Choice{Reject, Undecided, Accept}[order+1], Why: why, Sure: sure}
 }
 
 // noteAway plans the entry that says that m does not live with the named person. It restates her relation

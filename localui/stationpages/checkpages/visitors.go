@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/fieldwork/worklist"
@@ -102,18 +103,32 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 
 var visitorAnswers = map[string]population.Code{"lau-dai": population.ResLongTerm, "khach": population.ResVisitor}
 
-// visitorsPost records the same answer for the selected persons, or for the whole list.
+// visitorsPost records the same answer for the selected persons, or for the whole list. The field "con-lai" lists the
+// persons on the page, if those who are not selected get the other answer.
 func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	code, ok := visitorAnswers[r.PostForm.Get("la")]
 	if !ok {
 		return localui.ErrBadInput
+	}
+	selected := func(id population.ID) bool {
+		return r.PostForm.Get("tat-ca") != "" || slices.Contains(r.PostForm["nguoi"], id.String())
+	}
+	var rest []string
+	if r.PostForm.Has("nguoi") { // otherwise everybody would get the opposite of the button
+		rest = strings.Fields(r.PostForm.Get("con-lai"))
+	}
+	answer := func(p *population.Person) population.Entry {
+		if selected(p.ID) == (code == population.ResLongTerm) {
+			return s.residenceAnswer(p, population.ResLongTerm)
+		}
+		return s.residenceAnswer(p, population.ResVisitor)
 	}
 	var list []*population.Person
 	err := s.View(r.Context(), func(book *register.View) error {
 		lists, err := s.Worklists.Lists(book)
 		if err == nil {
 			list = personsOf(book, slices.DeleteFunc(s.undecidedVisitors(lists), func(id population.ID) bool {
-				return r.PostForm.Get("tat-ca") == "" && !slices.Contains(r.PostForm["nguoi"], id.String())
+				return !selected(id) && !slices.Contains(rest, id.String())
 			}))
 		}
 		return err
@@ -123,7 +138,7 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	var commands [][]population.Entry
 	for _, p := range list {
-		commands = append(commands, []population.Entry{s.residenceAnswer(p, code)})
+		commands = append(commands, []population.Entry{answer(p)})
 	}
 	if asked, err := s.AskAboutChanges(w, r, v, v.Text("form.save"), pagekit.TryCommands(commands...)); asked || err != nil {
 		return err
@@ -135,7 +150,7 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 		var wg runner.Group
 		for i, p := range batch {
 			wg.Go(func() {
-				answers[i], errs[i] = s.RecordConfirmed(r.Context(), v, "xác định thời gian tạm trú", s.residenceAnswer(p, code))
+				answers[i], errs[i] = s.RecordConfirmed(r.Context(), v, "xác định thời gian tạm trú", answer(p))
 			})
 		}
 		wg.Wait()

@@ -155,7 +155,10 @@ func TestCorrectionAsksOnlyIfASignedFigureChanges(t *testing.T) {
 	c.send(c.Get("/dinh-chinh/"+seq), "nguoi~", "Không Có Ai").Is(http.StatusUnprocessableEntity)
 	c.Get("/huy/"+seq).MustContain(`id="so-doi"`, "1 → 0")
 
-	page := c.send(c.Get("/dinh-chinh/"+seq), "date", "10/12/2026").Is(http.StatusUnprocessableEntity).MustContain("1 → 0", "0 → 1")
+	page := c.send(c.Get("/dinh-chinh/"+seq), "date", "10/12/2026").Is(http.StatusUnprocessableEntity).MustContain("1 → 0", "0 → 1", "Chưa lưu", `name="reason.A09"`)
+	if got := strings.Count(page.Text(), "phát hành lại"); got != 1 {
+		t.Errorf("got %d warnings about a new edition, want 1:\n%s", got, page.Text())
+	}
 	page = c.send(page, "date", "10/01/2027").Is(http.StatusUnprocessableEntity).MustContain("Chưa lưu") // other figures than she saw
 	c.wantCounts("deaths", "[1 0 0]")
 	c.send(page).Is(http.StatusOK)

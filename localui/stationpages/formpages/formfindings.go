@@ -82,3 +82,15 @@ func (sh *formRenderer) labels() map[string]string {
 	}
 	return out
 }
+
+// setFindings sets b.Summary. It omits signedRule if b.Changes gives the same warning with the figures.
+func (b *formBody) setFindings(list []pagekit.Finding) {
+	for _, f := range list {
+		switch {
+		case b.Changes == nil || f.Rule != signedRule || f.Name != "":
+			b.Summary = append(b.Summary, f)
+		case f.Asks:
+			b.Reason = &f
+		}
+	}
+}

@@ -134,7 +134,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 		}
 	}
 	body.Counted = body.Amends == 0 && addsPersons(sh.form) && (s.Province.Online() || s.MovePages.Unmatched != nil)
-	body.Summary = sh.findings
+	body.setFindings(sh.findings)
 	body.Slug = sh.form.Slug
 	body.Returns = sh.returning()
 	body.Title = v.Text(sh.form.Label)

@@ -192,6 +192,25 @@ func (s *Pages) previewImport(ctx context.Context, v intakeView, progress localu
 	return s.previewBook(ctx, v, f, progress)
 }
 
+// formerQuestion returns the *importer.FormerQuestion of a list that has other open questions, or nil, so that one
+// form asks them all. It discards the preview, which rests on missing answers.
+func (s *Pages) formerQuestion(ctx context.Context, v intakeView, progress localui.Progress) (any, error) {
+	// A question without choices asks for the names or places, on which this one depends.
+	needless := v.Mapping.Answers[columnmap.AskFormer] != "" || slices.ContainsFunc(v.Plan.Questions, func(q columnmap.Question) bool { return len(q.Choices) == 0 })
+	err := s.View(ctx, func(b *register.View) error {
+		needless = needless || b.Opening().Period == 0
+		return nil
+	})
+	if err != nil || needless || v.Plan.OnlyHealthLists() {
+		return nil, err
+	}
+	found, err := s.previewImport(ctx, v, progress)
+	if f, ok := found.(*preview); ok && err == nil && f.result.Former != nil {
+		return f.result.Former, nil
+	}
+	return nil, ctx.Err() // the preview after the answers reports any other error
+}
+
 // previewBook returns a new preview of the list in from, which was assembled from v.Plan.
 func (s *Pages) previewBook(ctx context.Context, v intakeView, from *preview, progress localui.Progress) (*preview, error) {
 	book, labels, first := from.book, from.labels, from.first
@@ -209,7 +228,7 @@ func (s *Pages) previewBook(ctx context.Context, v intakeView, from *preview, pr
 		return nil, err
 	}
 	f := &preview{book: book, labels: labels, first: first, level: level, seq: from.seq, today: from.today,
-		result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(book.Lines, labels, res.Doubts)}
+		result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(book, labels, res.Doubts)}
 	if res.Known == 0 { // otherwise the groups show what changes
 		f.sample = slices.DeleteFunc(homes, func(h importer.Household) bool {
 			_, refused := slices.BinarySearchFunc(res.Refused, h.Lines[0], func(r importer.Refusal, line int) int { return cmp.Compare(r.Line, line) })

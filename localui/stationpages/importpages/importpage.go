@@ -31,7 +31,8 @@ func (s *Pages) importRoutes() {
 	if s.Lists == nil {
 		return
 	}
-	s.imports = &intake{kind: "import", title: "import.title", path: localui.ImportPath, o: s.Lists, today: s.Today, options: s.readingOptions, analyze: s.previewImport, log: s.Log}
+	s.imports = &intake{kind: "import", title: "import.title", path: localui.ImportPath, o: s.Lists, today: s.Today, options: s.readingOptions,
+		analyze: s.previewImport, askMore: s.formerQuestion, log: s.Log}
 	s.intakeRoutes(s.imports)
 	s.Handle("GET "+localui.ImportPath, access.Write, s.importPage)
 	s.handleForm(s.imports, "/vao", s.importPost)
@@ -62,6 +63,7 @@ type importBody struct {
 	Titled  bool   // the date comes from the title of the file
 	Month   string // the first month in which the file counts
 	Doubts  []uncertainRowView
+	Settled []uncertainRowView
 	Doubted int
 	Asks    bool // some of the Doubts have no answer
 	Sample  []sampleHome
@@ -80,6 +82,7 @@ type importBody struct {
 	Places    []placeView
 	Moved     bool         // some of the Places differ in the book
 	Groups    []*groupView // the overview
+	Twice     *groupView   // the one among Groups that lists persons in two households, or nil
 	Group     *groupView   // the group whose rows are listed
 }
 
@@ -130,6 +133,9 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if err := cmp.Or(s.logReview(r, v, &b), s.addOutlook(r.Context(), v, &b, f.result)); err != nil {
 			return err
 		}
+	}
+	if former, ok := now.Found.(*importer.FormerQuestion); ok {
+		b.Reading.Former = viewOfFormer(v.Localizer, former, now.Mapping)
 	}
 	_, b.Events = now.Found.(*eventFile)
 	var o outcome
@@ -211,7 +217,8 @@ func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview
 	if f.Refused.N+f.Lost.N > 0 {
 		b.Reading.Complete = false
 	}
-	b.Doubts, b.Doubted = uncertainRowViews(w, f.doubts), len(f.result.Doubts)
+	b.Doubts, b.Settled = uncertainRowViews(w, f.doubts)
+	b.Doubted = len(f.result.Doubts)
 	b.Asks = slices.ContainsFunc(f.doubts, func(d uncertainRow) bool { return !d.answered() })
 	b.Places, b.Moved = placeViews(w, f.result.Places)
 	if f.cause != nil && !now.Begun {
@@ -220,8 +227,11 @@ func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview
 	if !f.first || f.Written < len(f.result.Items) {
 		b.Groups = groupOverview(w, f, now.Decisions, importer.Kind(q.Get(focusParam)))
 	}
+	if len(b.Groups) > 0 && b.Groups[0].Kind == importer.KindTwice {
+		b.Twice = b.Groups[0]
+	}
 	b.Focused = slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Focus })
-	choice := slices.IndexFunc(f.doubts, func(d uncertainRow) bool { return !d.answered() && len(d.Candidates) > 0 })
+	choice := slices.IndexFunc(b.Doubts, func(d uncertainRowView) bool { return !d.answered() && len(d.Candidates) > 0 })
 	if choice >= 0 && !b.Focused && !now.Begun {
 		b.Doubts[choice].Focus = true
 	}

@@ -43,6 +43,11 @@ type groupView struct {
 	Span, Prev, Next  string
 	Following         *localui.Link // the next group that has open items
 	showsBook, health bool          // what Items disclose
+
+	// Only in the overview of importer.KindTwice:
+	Sure                 []itemView
+	Accepted             int    // sure proposals in force
+	SureIDs, AcceptedIDs string // see acceptSureField
 }
 
 type itemView struct {
@@ -107,6 +112,10 @@ func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, i
 // first group with open items, starting from the given one.
 func groupOverview(w localui.Localizer, f *preview, d importer.Decisions, focus importer.Kind) (list []*groupView) {
 	for _, g := range f.groups {
+		if g.Kind == importer.KindTwice {
+			list = append(list, twiceOverview(w, f.book.Lines, g, d))
+			continue
+		}
 		n := min(len(g.Items), sampleItems)
 		if g.Kind.Adds() {
 			n = 0
@@ -163,7 +172,7 @@ func groupPage(w localui.Localizer, f *preview, d importer.Decisions, q url.Valu
 
 // logReview records in the access log what the page discloses from the book.
 func (s *Pages) logReview(r *http.Request, v *localui.Visit, b *importBody) error {
-	book, health := len(b.Doubts) > 0, false
+	book, health := b.Doubted > 0, false
 	for _, g := range append(slices.Clone(b.Groups), b.Group) {
 		if g != nil {
 			book, health = book || g.showsBook, health || g.showsBook && g.health
@@ -209,6 +218,9 @@ func (s *Pages) decidePost(r *http.Request, _ *localui.Visit, now intakeView) (n
 	d, kind, err := withChoices(now.Decisions, r.PostForm)
 	if err != nil {
 		return "", localui.ErrBadInput
+	}
+	if f, ok := now.Found.(*preview); ok {
+		f.applySure(d, r.PostForm)
 	}
 	next = localui.ImportPath + "?" + focusParam + "=" + kind
 	if k := importer.Kind(r.PostForm.Get(groupParam)); slices.Contains(importer.Kinds(), k) {

@@ -47,3 +47,78 @@ func TestUntouchedRowStaysOnTheDuplicatesPage(t *testing.T) {
 		})
 	}
 }
+
+// Hoa is listed as a daughter in one file and as a wife in the other.
+const (
+	brideAtParents = listHeader + "7;Làng Kép;1;Mai Văn Tám;Chủ hộ;Nam;22/03/1965;Góa;\n7;Làng Kép;1;Mai Thị Hoa;Con;Nữ;21/07/1998;Chưa kết hôn;064198000111\n"
+	brideAtHusband = listHeader + "8;Thôn Trà Vi;5;Lê Công Lâm;Chủ hộ;Nam;15/01/1996;Có vợ;\n8;Thôn Trà Vi;5;Mai Thị Hoa;Vợ;Nữ;21/07/1998;Có chồng;064198000111\n"
+)
+
+func (o *officer) wantTogether(name, head string) {
+	o.t.Helper()
+	all := o.present()
+	if p, h := all[name], all[head]; p.Household() != h.Household() {
+		o.t.Errorf("got %s in household %s, want %s, that of %s", name, p.Household(), h.Household(), head)
+	}
+}
+
+func TestSureProposalsAreAcceptedAndUndoneTogether(t *testing.T) {
+	t.Parallel()
+	parents := brideAtParents + "7;Làng Kép;2;Vũ Văn Sơn;Chủ hộ;Nam;20/10/1989;;\n7;Làng Kép;2;Vũ Thị Én;Con;Nữ;16/05/2018;;064318000222\n"
+	husband := brideAtHusband + "8;Thôn Trà Vi;6;Hà Thị Mận;Chủ hộ;Nữ;15/03/1958;Góa;\n8;Thôn Trà Vi;6;Vũ Thị Én;Cháu;Nữ;16/05/2018;;064318000222\n"
+	for first, second := range map[string]string{parents: husband, husband: parents} {
+		const both = "twice:3 twice:5"
+		o := newOfficer(t, first)
+		page := o.preview(second).MustContain(`name="nhan" value="` + both)
+		page = o.submit(page, "quyet-dinh", "nhan", both).MustContain(`name="rut" value="` + both)
+		page = o.submit(page, "quyet-dinh", "rut", both).MustContain("Nhận 2 đề xuất")
+		page = o.submit(page, "quyet-dinh", "nhan", "twice:3").MustContain(`name="nhan" value="twice:5"`)
+		o.submit(o.submit(page, "quyet-dinh", "nhan", "twice:5"), "vao").MustContain("Đã nhập vào sổ")
+		o.wantPeople(6)
+		o.wantTogether("Mai Thị Hoa", "Lê Công Lâm")
+		o.wantTogether("Vũ Thị Én", "Vũ Văn Sơn")
+	}
+}
+
+func TestDoubtfulProposalsAreNotSure(t *testing.T) {
+	t.Parallel()
+	o := newOfficer(t, brideAtHusband)
+	for name, edit := range map[string][2]string{
+		"namesake":                  {"064198000111", ""},
+		"namesake with a number":    {"064198000111", "064198000112"},
+		"twin with a copied number": {"Hoa", "Hòa"},
+		"divorced":                  {"Chưa kết hôn", "Ly hôn"},
+		"wife in both":              {"Con;Nữ;21/07/1998;Chưa kết hôn", "Vợ;Nữ;21/07/1998;Có chồng"},
+	} {
+		page := o.preview(strings.NewReplacer(edit[0], edit[1], "Góa", "Có vợ").Replace(brideAtParents))
+		if strings.Contains(page.Body, "chac-chan") {
+			t.Errorf("%s: got a sure proposal, want none", name)
+		}
+	}
+}
+
+func TestOneAnswerSaysWhoAndWhere(t *testing.T) {
+	t.Parallel()
+	for choice, head := range map[string]string{"accept": "Lê Công Lâm", "reject": "Mai Văn Tám"} {
+		o := newOfficer(t, brideAtParents)
+		answer := o.present()["Mai Thị Hoa"].ID.String() + "@" + choice
+		page := o.preview(strings.Replace(brideAtHusband, "064198000111", "", 1)).MustContain(answer)
+		page = o.submit(page, "cot", "tung-dong", "1", "hoi.line-3", answer)
+		o.wantChoices(o.Get("/nhap?nhom=twice"), "twice:3="+choice)
+		o.submit(page, "vao").MustContain("Đã nhập vào sổ")
+		o.wantPeople(3)
+		o.wantTogether("Mai Thị Hoa", head)
+	}
+}
+
+func TestOneFormAsksAboutLodgersAndTheFormerCommune(t *testing.T) {
+	t.Parallel()
+	o := newOfficer(t, firstList)
+	page := o.preview(strings.Replace(listHeader, "Số định danh", "Cư trú", 1) +
+		"7;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;Góa;Thường trú\n7;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;Góa;Tạm trú\n")
+	page.MustContain(`name="hoi.temporary"`, `name="hoi.former"`)
+	o.Post("/nhap/vao", nil)
+	o.wantPeople(4)
+	o.submit(o.submit(page, "cot", "dong-y", "1", "hoi.temporary", "long", "hoi.former", "Ia Dêr"), "vao").MustContain("Đã nhập vào sổ")
+	o.wantPeople(6)
+}

@@ -1,12 +1,14 @@
 package importpages
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/population"
 	"tramxa/localui"
 )
 
@@ -17,10 +19,16 @@ type uncertainRow struct {
 	Row    int
 	Name   string
 	Listed string // the other facts of the row that identify the person
+
+	relation population.Code
+	head     string // of her household in the file; "" if she is the head, or the list has no households
 }
 
 // isOpen reports whether the row is neither matched, added nor skipped.
 func isOpen(d importer.UncertainMatch) bool { return d.Chosen == "" && d.Reason != importer.Skipped }
+
+// isDeferred reports whether the row is added, and left to the search for duplicates.
+func isDeferred(d importer.UncertainMatch) bool { return d.Chosen == importer.NewRow && !d.Distinct }
 
 // answered reports whether the user has decided the row.
 func (d uncertainRow) answered() bool {
@@ -29,7 +37,7 @@ func (d uncertainRow) answered() bool {
 
 // uncertainRows describes the first maxUncertainRows doubtful rows: the open ones, then those with a
 // default, then the decided ones.
-func uncertainRows(lines columnmap.Lines, labels *rowLabels, list []importer.UncertainMatch) []uncertainRow {
+func uncertainRows(book *importer.Book, labels *rowLabels, list []importer.UncertainMatch) []uncertainRow {
 	rank := func(d importer.UncertainMatch) int {
 		switch {
 		case isOpen(d) && len(d.Candidates) > 0:
@@ -38,17 +46,30 @@ func uncertainRows(lines columnmap.Lines, labels *rowLabels, list []importer.Unc
 			return 1
 		case d.Reason != importer.Chosen && d.Reason != importer.Skipped:
 			return 2
+		case isDeferred(d):
+			return 3
 		}
-		return 3
+		return 4
 	}
 	list = slices.Clone(list)
-	slices.SortStableFunc(list, func(a, b importer.UncertainMatch) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(list, func(a, b importer.UncertainMatch) int {
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(a.Reason, b.Reason))
+	})
 	out := make([]uncertainRow, min(len(list), maxUncertainRows))
+	byLine := make(map[int]*uncertainRow)
 	for i := range out {
 		v := &out[i]
 		v.UncertainMatch = list[i]
-		v.Sheet, v.Row = lines.Locate(v.Line)
+		v.Sheet, v.Row = book.Lines.Locate(v.Line)
 		v.Name, v.Listed = labels.of(v.Line)
+		byLine[v.Line] = v
+	}
+	for _, h := range book.Households {
+		for k, line := range h.Lines {
+			if v := byLine[line]; v != nil && k > 0 {
+				v.relation, v.head = h.Members[k].Relation, h.Members[0].Name
+			}
+		}
 	}
 	return out
 }
@@ -60,7 +81,8 @@ func joinFilled(parts ...string) string {
 type uncertainRowView struct {
 	uncertainRow
 	Field   string
-	Why     string
+	Why     string // "" if it is that of the row above
+	InBook  string // the only candidate, or ""
 	Focus   bool
 	Open    bool // the row is neither matched nor skipped
 	Options []localui.OptionView
@@ -70,8 +92,8 @@ type uncertainRowView struct {
 // next ones.
 const maxUncertainRows = 100
 
-func uncertainRowViews(w localui.Localizer, list []uncertainRow) []uncertainRowView {
-	var out []uncertainRowView
+// uncertainRowViews returns the rows that the page displays, and those that it folds because they are settled.
+func uncertainRowViews(w localui.Localizer, list []uncertainRow) (shown, settled []uncertainRowView) {
 	for _, d := range list {
 		v := uncertainRowView{uncertainRow: d, Field: "hoi." + columnmap.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),
 			Open: isOpen(d.UncertainMatch)}
@@ -82,13 +104,33 @@ func uncertainRowViews(w localui.Localizer, list []uncertainRow) []uncertainRowV
 			}
 			v.Options = append(v.Options, localui.OptionView{Value: c.Ref, Label: joinFilled(c.Name, c.Born.Vi(), c.Hamlet, house, c.Head), On: c.Ref == d.Chosen})
 		}
+		if d.head != "" {
+			v.Listed = joinFilled(d.Listed, d.head, w.Code("relation", d.relation))
+		}
+		if len(d.Candidates) == 1 {
+			c := d.Candidates[0]
+			v.InBook = joinFilled(v.Options[0].Label, w.Code("relation", c.Relation))
+			// A head is asked about separately, because that decision moves the whole household.
+			if d.MayAdd && d.head != "" && !c.Gone && c.Head != d.head {
+				v.Options = append(v.Options,
+					localui.OptionView{Value: c.Ref + homeSeparator + string(importer.Accept), Label: w.Text("import.one_in_file")},
+					localui.OptionView{Value: c.Ref + homeSeparator + string(importer.Reject), Label: w.Text("import.one_in_book")})
+			}
+		}
 		if d.MayAdd { // the form submits untouched rows too, so NewRow must never be the default
 			v.Options = append(v.Options,
-				localui.OptionView{Value: importer.DeferRow, Label: w.Text("import.defer_row"), On: d.Chosen == importer.NewRow && !d.Distinct},
+				localui.OptionView{Value: importer.DeferRow, Label: w.Text("import.defer_row"), On: isDeferred(d.UncertainMatch)},
 				localui.OptionView{Value: importer.NewRow, Label: w.Text("import.new_row"), On: d.Distinct})
 		}
 		v.Options = append(v.Options, localui.OptionView{Value: importer.SkipRow, Label: w.Text("import.skip_row"), On: d.Reason == importer.Skipped})
-		out = append(out, v)
+		to := &shown
+		if d.answered() && !isDeferred(d.UncertainMatch) {
+			to = &settled
+		}
+		if n := len(*to); n > 0 && (*to)[n-1].Reason == d.Reason {
+			v.Why = ""
+		}
+		*to = append(*to, v)
 	}
-	return out
+	return shown, settled
 }

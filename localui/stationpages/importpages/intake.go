@@ -38,6 +38,8 @@ type intake struct {
 	options func(ctx context.Context, t *tablereader.Table, o *columnmap.Options, said columnmap.Mapping) error
 	// analyze computes the preview or comparison once the plan has no open questions.
 	analyze func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
+	// askMore, if not nil, runs instead of analyze while the list has open questions.
+	askMore func(context.Context, intakeView, localui.Progress) (any, error)
 	// preview, if not nil, replaces the parsing of persons and events.
 	preview func(ctx context.Context, t *tablereader.Table, k intakeState) (any, error)
 
@@ -49,7 +51,7 @@ type intake struct {
 	loaded bool // state has been loaded
 	state  intakeState
 	plan   *columnmap.Plan
-	found  any // result of analyze, or an *eventFile or *answerFile, which have no plan
+	found  any // result of analyze or askMore, or an *eventFile or *answerFile, which have no plan
 	seen   time.Time
 }
 
@@ -239,6 +241,10 @@ func (in *intake) process(ctx context.Context, progress localui.Progress) (err e
 		}
 		if err := in.o.Memory.Save(v.Plan.Shape, v.Plan.Mapping()); err != nil {
 			in.log.Warn("localui: cannot save the column mapping", "error", err)
+		}
+	} else if v.Plan != nil && in.askMore != nil {
+		if v.Found, err = in.askMore(ctx, v, progress); err != nil {
+			return err
 		}
 	}
 	in.cache(v)

@@ -45,6 +45,9 @@ func (s *Pages) intakeRoutes(in *intake) {
 			now.Mapping = now.Mapping.With(read.corrections(r.PostForm))
 			return s.setKind(in, now, kind, v.User.Number)
 		}
+		if in.imports() && r.PostForm.Has(rowsField) {
+			return at + "?" + focusParam + "=", s.answerRows(now, read.corrections(r.PostForm), r.PostForm)
+		}
 		next := at
 		if r.PostForm.Has("dong-y") && !r.PostForm.Has("doc-lai") {
 			next += "?" + confirmedParam + "=1"
@@ -55,10 +58,11 @@ func (s *Pages) intakeRoutes(in *intake) {
 }
 
 const (
-	stampField     = "ban"     // the form field that holds intakeState.stamp, and after a dot the preview's fingerprint
-	occupiedParam  = "do-dang" // tells the page of errOccupied
-	staleParam     = "cu"      // tells the page that a form was not applied
-	confirmedParam = "da-gui"  // tells the page that the user has tried to continue
+	stampField     = "ban"       // the form field that holds intakeState.stamp, and after a dot the preview's fingerprint
+	rowsField      = "tung-dong" // the button of the form about single rows
+	occupiedParam  = "do-dang"   // tells the page of errOccupied
+	staleParam     = "cu"        // tells the page that a form was not applied
+	confirmedParam = "da-gui"    // tells the page that the user has tried to continue
 
 	// formWait bounds the time that a form waits for the background task, so that a quick one shows no
 	// progress page.

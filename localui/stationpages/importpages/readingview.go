@@ -28,6 +28,7 @@ type readingView struct {
 	Asks      bool     // the user has something to answer or confirm
 	Left      []string // what is still open after the user has tried to continue
 	Questions []questionView
+	Former    *formerView // asked with the Questions; may be nil
 	Defaults  []questionView
 	Losses    []string
 	Check     []columnView // the unread and guessed columns that wait for confirmation

@@ -51,5 +51,6 @@ func SideBySide(w localui.Localizer, book *register.View, a, b *population.Perso
 
 // ProposalText returns the sentence for a reason of match.Ties.Compare.
 func ProposalText(w localui.Localizer, why string) string {
-	return w.Text(map[string]string{"head": "join.why_head", "spouse": "join.why_spouse", "children": "join.why_children", "newer": "join.why_newer"}[why])
+	return w.Text(map[string]string{"head": "join.why_head", "spouse": "join.why_spouse", "children": "join.why_children",
+		"parents": "join.why_parents", "newer": "join.why_newer"}[why])
 }
