@@ -24,9 +24,14 @@ func (v *View) HouseholdsNamedIn(area population.ID, n population.HouseholdNumbe
 	if a == nil {
 		return nil
 	}
-	return v.withMerged(v.HouseholdAt(v.AreaByNumber(a.Number), n), n, func(f FormerNumber) bool {
-		return v.Area(f.Area).Number == a.Number || !f.renumbered && v.Household(f.household).Area == area
+	holder := v.HouseholdAt(v.AreaByNumber(a.Number), n)
+	ids := v.withMerged(holder, n, func(f FormerNumber) bool {
+		return v.Area(f.Area).Number == a.Number || !f.Renumbered && v.Household(f.household).Area == area
 	})
+	if a.Closed && len(ids) == 1 && ids[0] == holder {
+		return nil // the holder is in the area that reuses the number, and was never in this one
+	}
+	return ids
 }
 
 // ListedHousehold returns the household that a list's area and household number mean beyond doubt, or 0.
@@ -86,11 +91,11 @@ func (v *View) appendFormer(ids []population.ID, number uint32, match func(Forme
 
 // A FormerNumber is the number that a household had when it left an area.
 type FormerNumber struct {
-	Area   population.ID
-	Number population.HouseholdNumber
+	Area       population.ID
+	Number     population.HouseholdNumber
+	Renumbered bool // within a later area, which then has a new paper book
 
-	household  population.ID
-	renumbered bool // within a later area, which then has a new paper book
+	household population.ID
 }
 
 // FormerNumbers returns a household's numbers in the areas that it has left, oldest first. h may be nil.
@@ -109,11 +114,23 @@ func (v *View) FormerNumbers(h *population.Household) (list []FormerNumber) {
 			list = append(list, FormerNumber{Area: was.Area, Number: was.Number, household: h.ID})
 		case !e.Number.IsZero() && e.Number != was.Number:
 			for j := range list {
-				list[j].renumbered = true
+				list[j].Renumbered = true
 			}
 		}
 	}
 	return list
+}
+
+// MergedNumbers returns a household's FormerNumbers in areas that are closed.
+func (v *View) MergedNumbers(h *population.Household) []FormerNumber {
+	isClosed := func(id population.ID) bool {
+		a := v.Area(id)
+		return a != nil && a.Closed
+	}
+	if h == nil || len(h.Moves) < 2 || !v.Territory().HasClosedArea() {
+		return nil
+	}
+	return slices.DeleteFunc(v.FormerNumbers(h), func(f FormerNumber) bool { return !isClosed(f.Area) })
 }
 
 // A movedIndex holds the FormerNumbers of all households at record seq. It is immutable.

@@ -195,7 +195,7 @@ func (o *outlook) areaConflicts(id population.ID, defined bool) bool {
 	if a == nil || a.Closed {
 		return a != nil && (!defined && o.touched[id] || defined && o.settled[id])
 	}
-	return slices.ContainsFunc(o.areas, func(other *population.Area) bool { return other.ID != id && !other.Closed && other.Number == a.Number })
+	return slices.ContainsFunc(o.areas, func(other *population.Area) bool { return other.ID != id && other.Number == a.Number })
 }
 
 // sheetTaken reports whether e places or reopens a household where the undo puts another.

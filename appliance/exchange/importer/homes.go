@@ -138,6 +138,10 @@ func numberedHousehold(v *register.View, area population.ID, fileArea uint32, n 
 	if len(ids) != 1 {
 		return nil
 	}
+	merged := func(a *population.Area) bool { return a.Closed && a.Number == fileArea }
+	if a := v.Area(area); fileArea != 0 && fileArea != a.Number && fileArea != a.PaperNumber && slices.ContainsFunc(v.Areas(), merged) {
+		return nil // the number is from the merged area's paper book, so it does not mean its holder in this one
+	}
 	return v.Household(v.HouseholdAt(area, n))
 }
 

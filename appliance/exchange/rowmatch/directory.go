@@ -38,7 +38,33 @@ type record struct {
 
 type house struct {
 	Household
-	area int32
+	area   int32
+	former []formerNumber // in merged areas, which lists keep using
+}
+
+type formerNumber struct {
+	area   int32
+	number population.HouseholdNumber
+}
+
+// placeVote returns the best of a row's placeVotes for the areas that h is or was in.
+func (h *house) placeVote(votes []vote) vote {
+	best := votes[h.area]
+	for _, f := range h.former {
+		best = max(best, votes[f.area])
+	}
+	return best
+}
+
+// isAddressed reports whether h has or had a row's household number in a place with at least the given vote.
+func (h *house) isAddressed(r *Row, votes []vote, least vote) bool {
+	same := func(n population.HouseholdNumber) bool {
+		return n == r.House || r.Group == 0 && n.Number == r.House.Number
+	}
+	here := votes[h.area] >= least
+	return here && same(h.Number) || slices.ContainsFunc(h.former, func(f formerNumber) bool {
+		return same(f.number) && (votes[f.area] >= least || here && r.Area == 0) // a list may have the new hamlet and the old number
+	})
 }
 
 // A Household holds what matching knows about a household of the register.
@@ -98,7 +124,13 @@ func newDirectory(v *register.View) (*Directory, map[population.ID]int32) {
 func (d *Directory) addHouse(h *population.Household, areas, houses map[population.ID]int32) {
 	if at, ok := areas[h.Area]; ok {
 		houses[h.ID] = int32(len(d.houses))
-		d.houses = append(d.houses, house{Household{ID: h.ID, Area: h.Area, Head: h.Head, Number: h.Number, Closed: h.Closed}, at})
+		var former []formerNumber
+		for _, f := range d.v.MergedNumbers(h) {
+			if was, ok := areas[f.Area]; ok {
+				former = append(former, formerNumber{was, f.Number})
+			}
+		}
+		d.houses = append(d.houses, house{Household{ID: h.ID, Area: h.Area, Head: h.Head, Number: h.Number, Closed: h.Closed}, at, former})
 	}
 }
 
@@ -132,7 +164,7 @@ func (d *Directory) AddHousehold(number uint32, hamlet string, n population.Hous
 	if at < 0 {
 		at, d.areas = len(d.areas), append(d.areas, area{[2]uint32{number}, []territory.HamletName{name}})
 	}
-	d.houses = append(d.houses, house{Household{Number: n}, int32(at)})
+	d.houses = append(d.houses, house{Household{Number: n}, int32(at), nil})
 	for i := range members {
 		m := &members[i]
 		d.added[m.ID] = m
@@ -193,6 +225,11 @@ func (d *Directory) sort() {
 	d.housesByNumber, d.places = make(map[uint32][]int32), make(map[place][]vote)
 	for i, h := range d.houses {
 		d.housesByNumber[h.Number.Number] = append(d.housesByNumber[h.Number.Number], int32(i))
+		for _, f := range h.former {
+			if list := d.housesByNumber[f.number.Number]; !slices.Contains(list, int32(i)) {
+				d.housesByNumber[f.number.Number] = append(list, int32(i))
+			}
+		}
 	}
 }
 
@@ -260,14 +297,14 @@ func (d *Directory) placeVotes(r *Row) []vote {
 	return votes
 }
 
-// addressed returns the households that have a row's household number in a place with at least the given vote.
+// addressed returns the households that have or had a row's household number in a place with at least the given vote.
 func (d *Directory) addressed(r *Row, least vote) (list []int32) {
 	if r.House.Number == 0 {
 		return nil
 	}
 	votes := d.placeVotes(r)
 	for _, h := range d.housesByNumber[r.House.Number] {
-		if votes[d.houses[h].area] >= least && (r.Group == 0 || d.houses[h].Number == r.House) {
+		if d.houses[h].isAddressed(r, votes, least) {
 			list = append(list, h)
 		}
 	}

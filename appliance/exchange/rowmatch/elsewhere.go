@@ -89,10 +89,10 @@ func (m *matching) matchElsewhere(ctx context.Context, families []family) error 
 				alone := f.to-f.from == 1 && h.Size == int32(count(!p.gone)) && (!p.gone || len(m.members(p.houses[0])) == 1)
 				b := bid{row: int32(i), at: at, score: int32(8*e.weight() + 4*count(here) + 2*count(missed) + count(e.spelling))}
 				switch {
-				case e.day == agrees && e.spelling && (missed || here || alone || votes[h.area] == agrees || m.relatives(&r, at) == agrees),
+				case e.day == agrees && e.spelling && (missed || here || alone || h.placeVote(votes) == agrees || m.relatives(&r, at) == agrees),
 					e.born == agrees && e.spelling && here && alone:
 					b.verdict = Sure
-				case e.day == agrees && (p.gone || missed || here), e.born == agrees && (missed || here || alone && !foreign && votes[h.area] != against && len(families) < maxNamesakes), here && alone:
+				case e.day == agrees && (p.gone || missed || here), e.born == agrees && (missed || here || alone && !foreign && h.placeVote(votes) != against && len(families) < maxNamesakes), here && alone:
 					b.verdict = Likely
 				case e.day == agrees:
 					namesakes = append(namesakes, b)

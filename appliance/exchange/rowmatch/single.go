@@ -130,8 +130,8 @@ func (m *matching) candidates(i int, similar *similarity) []evidence {
 			continue
 		}
 		h := m.houses[p.houses[0]]
-		e.place = places[h.area]
-		e.house = voteOf(r.House.Number != 0, r.House.Number == h.Number.Number && e.place != against)
+		e.place = h.placeVote(places)
+		e.house = voteOf(r.House.Number != 0, h.isAddressed(&r, places, silent))
 		if similar != nil || e.born != against || e.house == agrees || len(near) <= maxNamesakes {
 			e.kin = m.relatives(&r, at)
 		}

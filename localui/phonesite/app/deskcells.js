@@ -81,6 +81,19 @@ export class Reading {
     // A new book may give a waiting family's number to another household while its members are being typed.
     this.home = number === saved?.ho?.[0] ? this.work.homeOf(paper.area.id, {table: table.no, values: saved})
       : joins.includes(table.no) && this.work.overlay.waitingHomes(key).pop() || this.work.home(key);
+    const named = this.home?.added ? [] : this.registered(number);
+    this.rivals = named.length > 1 ? named : [];
+    if (this.rivals.length) this.home = undefined; // the number is sent as typed, and the station asks the officer
+    else if (number.includes('-') && named[0]?.area.id === paper.area.id) this.home ??= named[0];
+  }
+
+  /**
+   * registered returns the register's households that a number on the paper may mean.
+   * @param {string} number
+   * @returns {any[]}
+   */
+  registered(number) {
+    return this.work.overlay.named(number, this.paper.area).filter((/** @type {any} */ home) => !home.added);
   }
 
   /** @returns {Column[]} */
@@ -138,6 +151,7 @@ export class Reading {
       case 'home': return named(this.home);
       case 'person': return named(findMember(this.home, text));
       case 'spouse': {
+        if (this.registered(text.split('/')[0]).length > 1) return text;
         const [, number = this.paper.area.number, home, line] = /^(?:(\d+)-)?([\d.]+)\/(.+)/.exec(text) || [];
         const area = this.work.book.areas.find((/** @type {any} */ a) => a.number === Number(number));
         return named(area && line && findMember(this.work.home(`${area.id}~${home}`), line));
@@ -173,6 +187,7 @@ export class Reading {
     const {work} = this;
     switch (column.kind) {
       case 'home':
+        if (this.rivals.length) return {text: value, problem: 'trùng số cũ của hộ khác'};
         return {text: valueText(work, column, value), problem: this.home || isID(value) || joins.includes(this.table.no) ? '' : 'địa bàn không có hộ này'};
       case 'person': case 'persons': {
         if (value === '*') return {text: ['* · cả hộ', ...memberTexts(work, this.home)].join(', ')};

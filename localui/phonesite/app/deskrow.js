@@ -77,7 +77,9 @@ export class InputRow {
       this.hint.replaceChildren(hint, ...codes(work, column).map(({code, word}) => h('span', {}, h('b', {}, code), ' ', word)));
     }
     const number = reading.cell('ho').text;
-    const title = home ? [`Hộ ${home.no}`, home.address].filter(Boolean).join(' · ') : number && `Địa bàn này chưa có hộ ${number}.`;
+    const rivals = reading.rivals.map((one) => `${one.area.number}-${one.no} ${work.nameOf(one.head) ?? ''}`).join(' hay ');
+    const unknown = rivals ? `Hộ nào: ${rivals}? Gõ kèm số địa bàn, hoặc để trạm chọn.` : `Địa bàn này chưa có hộ ${number}.`;
+    const title = home ? [`Hộ ${home.no}`, home.address].filter(Boolean).join(' · ') : number && unknown;
     const lines = [h('b', {}, title), ...memberTexts(work, home).map((text) => h('span', {}, text))];
     // A screen reader would repeat the household after each key.
     if (this.members.textContent !== lines.map((el) => el.textContent).join('')) this.members.replaceChildren(...lines);

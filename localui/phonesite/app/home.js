@@ -23,6 +23,7 @@ export function homes(app, q) {
       h('b.no', {}, home.no),
       h('span.who', {}, h('b', {}, head ? head.name : 'Chưa có ai'),
         h('small', {}, met ? `có ${met.name}` : [`${home.members.length} người`, home.address].filter(Boolean).join(' · ')),
+        words && home.former && h('small', {}, `số cũ ${home.former.join(', ')}`),
         words && work.book.areas.length > 1 && h('small', {}, `địa bàn ${home.area.number}`), waitingTag(everyone(home).find((p) => p.waiting)?.waiting)));
   };
   const fill = (text) => {

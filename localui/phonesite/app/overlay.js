@@ -19,6 +19,7 @@ import {fold, parseDate} from './dom.js';
  * @typedef {object} Home
  * @property {string} id
  * @property {string} no
+ * @property {string[]} [former] numbers in merged areas, such as 3-12
  * @property {Area} area
  * @property {Person[]} members
  * @property {Person[]} [left] members who died or left according to a waiting row
@@ -147,6 +148,21 @@ export class Overlay {
   /** @param {string} id a household's id, or "area~number" */
   home(id) {
     return this.homes.get(this.numbers.get(id) ?? id) ?? this.waitingHomes(id).pop();
+  }
+
+  /**
+   * named returns the households that have a number, such as 12 or 3-12, or had it in a merged area.
+   * @param {string} text
+   * @param {{id: string, number: number}} [area] where the number was written; any area if omitted
+   */
+  named(text, area) {
+    const [, prefix, no] = /^(?:0*(\d+)-)?0*([\d.]+)$/.exec(text.trim()) ?? [];
+    if (!no) return [];
+    const full = `${prefix ?? area?.number}-${no}`;
+    return [...this.homes.values()].filter((home) => {
+      const here = !prefix && (!area || home.area.id === area.id);
+      return [`${home.area.number}-${home.no}`, ...home.former ?? []].some((label) => label === full || here && label.endsWith(`-${no}`));
+    });
   }
 
   /** @param {string} number "area~number" */

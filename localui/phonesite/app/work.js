@@ -111,8 +111,10 @@ export class Work {
   find(text) {
     const words = fold(text).split(' ').filter(Boolean), all = [...this.homes.values()];
     if (!words.length) return all;
+    const named = this.overlay.named(text);
+    if (named.length && text.includes('-')) return named;
     if (words.length === 1 && /^\d/.test(words[0])) {
-      const found = all.filter((home) => home.no.startsWith(words[0]));
+      const found = [...new Set([...named, ...all.filter((home) => home.no.startsWith(words[0]))])];
       if (found.length) return found.sort((a, b) => (b.no === words[0]) - (a.no === words[0]));
     }
     return all.filter((home) => words.every((w) => home.key.includes(' ' + w)));

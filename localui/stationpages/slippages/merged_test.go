@@ -83,6 +83,17 @@ func TestSlipAfterAMerger(t *testing.T) {
 	}
 }
 
+func TestClosedAreaDoesNotNameItsSuccessorsHouseholds(t *testing.T) {
+	m, n := newMergedBook(t), population.HouseholdNumber{Number: 20}
+	m.RecordConfirmed(population.HouseholdOpened{Type: population.KindFamily, Area: addArea(m.Station, 3), Number: n, Date: pagetest.Day(2027, 1, 1),
+		Members: []population.Member{pagetest.Resident("Hồ Văn An", population.RelHead, population.Male, 1950)}})
+	m.View(func(v *register.View) {
+		if got := v.HouseholdsNamedIn(m.closed, n); len(got) != 0 {
+			t.Errorf("got households %v for a number that the closed area never had, want none", got)
+		}
+	})
+}
+
 func TestReusedAreaNumber(t *testing.T) {
 	m := newMergedBook(t)
 	wantListed := func(want population.ID) {

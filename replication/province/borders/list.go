@@ -80,8 +80,10 @@ func (c *Change) addItem(book *register.View, areas []*population.Area, item str
 			if err != nil || n.Number == 0 {
 				continue
 			}
-			if id := book.HouseholdAt(area, n); id != 0 {
-				homes = append(homes, id)
+			for _, id := range book.HouseholdsNamedIn(area, n) {
+				if !slices.Contains(homes, id) {
+					homes = append(homes, id)
+				}
 			}
 		}
 		if len(homes) > 0 {
