@@ -113,7 +113,7 @@ func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, i
 func groupOverview(w localui.Localizer, f *preview, d importer.Decisions, focus importer.Kind) (list []*groupView) {
 	for _, g := range f.groups {
 		if g.Kind == importer.KindTwice {
-			list = append(list, twiceOverview(w, f.book.Lines, g, d))
+			list = append(list, twiceOverview(w, f, g, d))
 			continue
 		}
 		n := min(len(g.Items), sampleItems)

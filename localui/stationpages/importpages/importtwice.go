@@ -87,7 +87,11 @@ const maxTwice = 200
 func isSure(it *importer.Item) bool { return it.Twice != nil && it.Twice.Sure }
 
 // twiceOverview returns the open items of g, the group of importer.KindTwice, with the sure proposals apart.
-func twiceOverview(w localui.Localizer, lines columnmap.Lines, g importer.Group, d importer.Decisions) *groupView {
+func twiceOverview(w localui.Localizer, f *preview, g importer.Group, d importer.Decisions) *groupView {
+	doubted := make(map[int]bool) // the answer about such a row also says where she lives
+	for _, row := range f.result.Doubts {
+		doubted[row.Line] = row.Reason != importer.Chosen
+	}
 	var sure, unsure []*importer.Item
 	var offered, accepted []string
 	for _, it := range g.Items {
@@ -96,11 +100,11 @@ func twiceOverview(w localui.Localizer, lines columnmap.Lines, g importer.Group,
 			accepted = append(accepted, it.ID())
 		case it.Open() && isSure(it) && len(sure) < maxTwice:
 			sure, offered = append(sure, it), append(offered, it.ID())
-		case it.Open() && !isSure(it) && len(unsure) < maxTwice:
+		case it.Open() && !isSure(it) && !doubted[it.Line] && len(unsure) < maxTwice:
 			unsure = append(unsure, it)
 		}
 	}
-	b := viewOfGroup(w, lines, g, slices.Concat(sure, unsure), d[string(g.Kind)])
+	b := viewOfGroup(w, f.book.Lines, g, slices.Concat(sure, unsure), d[string(g.Kind)])
 	b.Sure, b.Items = b.Items[:len(sure)], b.Items[len(sure):]
 	b.SureIDs, b.AcceptedIDs, b.Accepted = strings.Join(offered, " "), strings.Join(accepted, " "), len(accepted)
 	return b
