@@ -110,6 +110,7 @@ type figuresBody struct {
 	Again      bool   // the page redisplays a submitted form
 	Message    string
 	Findings   []pagekit.Finding
+	Changes    *pagekit.SignedChanges // replaces the text of the only finding; may be nil
 	Unasked    []localui.HiddenField
 	Back       string
 	Sign       string // the signing page, if it is the next step

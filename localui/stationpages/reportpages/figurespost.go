@@ -18,6 +18,9 @@ import (
 
 const maxTyped = 1_000_000_000_000
 
+// closedRule asks for the reason for changing the figures of a closed period.
+const closedRule = "A06"
+
 // figuresPost records all changed hand-entered report figures in one entry.
 func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	quarter, err := s.requestedQuarter(r)
@@ -56,8 +59,8 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	if b.Message != "" {
 		return s.figuresShow(w, r, v, http.StatusUnprocessableEntity, b, faults)
 	}
-	if reason := strings.TrimSpace(r.PostForm.Get("reason.A06")); reason != "" {
-		cmd.Confirm = []population.Confirmation{{Rule: "A06", Reason: reason}}
+	if reason := strings.TrimSpace(r.PostForm.Get("reason." + closedRule)); reason != "" {
+		cmd.Confirm = []population.Confirmation{{Rule: closedRule, Reason: reason}}
 	}
 	cmd.Entries = []population.Entry{population.Normalize(entry)}
 	return s.figuresRecord(w, r, v, quarter, cmd, b)
@@ -115,6 +118,11 @@ func (s *Pages) figuresRecord(w http.ResponseWriter, r *http.Request, v *localui
 		}
 		if b.Message = v.Text("form.ask"); a.Status == registrar.StatusRefused {
 			b.Message = v.Text("form.refused")
+		} else if len(a.Findings) == 1 && a.Findings[0].Rule == closedRule {
+			// Showing the figures with the question saves a second warning.
+			if b.Changes, err = s.SignedChanges(r.Context(), v, pagekit.TryCommands(cmd.Entries)); err != nil {
+				return err
+			}
 		}
 	}
 	return s.figuresShow(w, r, v, status, b, nil)

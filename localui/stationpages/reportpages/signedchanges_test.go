@@ -67,6 +67,15 @@ func TestPagesShowSignedChangesBeforeSaving(t *testing.T) {
 			t.Errorf("%s: got no record after the confirmation, want some", c.path)
 		}
 	}
+
+	// One warning shows the figures and asks for the reason.
+	const path = "/so-lieu?ky=2026-Q4"
+	_, form := figures(b, "2026-Q4")
+	form.Set("so.2", "7")
+	page := b.Post(path, form).Is(http.StatusUnprocessableEntity).MustContain("→ 7", `name="reason.A06"`)
+	form.Set("da-xem", page.HiddenFields().Get("da-xem"))
+	form.Set("reason.A06", "sót")
+	b.Post(path, form).Is(http.StatusOK).MustContain("Đã lưu")
 }
 
 func TestOnlyAYearWithAFormTakesLateEvents(t *testing.T) {
