@@ -1,9 +1,13 @@
 package importpages_test
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/html"
 
 	"tramxa/appliance/match"
 	"tramxa/appliance/register"
@@ -121,4 +125,51 @@ func TestOneFormAsksAboutLodgersAndTheFormerCommune(t *testing.T) {
 	o.wantPeople(4)
 	o.submit(o.submit(page, "cot", "dong-y", "1", "hoi.temporary", "long", "hoi.former", "Ia Dêr"), "vao").MustContain("Đã nhập vào sổ")
 	o.wantPeople(6)
+}
+
+// displayedWords counts the words under n, without those in closed details and unselected options.
+func displayedWords(n *html.Node) (words int) {
+	has := func(key string) bool {
+		return slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == key })
+	}
+	if n.Type == html.TextNode {
+		return len(strings.Fields(n.Data))
+	}
+	if has("hidden") || n.Data == "dialog" || n.Data == "option" && !has("selected") {
+		return 0
+	}
+	for c := n.FirstChild; c != nil; c = c.NextSibling {
+		if n.Data != "details" || has("open") || c.Data == "summary" {
+			words += displayedWords(c)
+		}
+	}
+	return words
+}
+
+func TestPreviewOfFourBridesIsShort(t *testing.T) {
+	t.Parallel()
+	const maxWords = 1099 / 2 // half of the preview of 0.5.0
+	parents, husbands := listHeader, listHeader
+	for i, names := range [][3]string{
+		{"Mai Thị Hoa", "Mai Văn Tám", "Lê Công Lâm"},
+		{"Vũ Thị Én", "Vũ Văn Sơn", "Hà Minh Khoa"},
+		{"Cao Thị Phúc", "Cao Xuân Kiên", "Tô Công Toàn"},
+		{"Đỗ Thị Tươi", "Đỗ Hữu Giang", "Lý Văn Bảo"},
+	} {
+		house := fmt.Sprintf(";%d;", i+1)
+		r := strings.NewReplacer(listHeader, "", "Mai Thị Hoa", names[0], "Mai Văn Tám", names[1], "Lê Công Lâm", names[2],
+			";1;", house, ";5;", house, "000111", fmt.Sprint("00011", i))
+		parents += r.Replace(brideAtParents)
+		husbands += r.Replace(brideAtHusband)
+	}
+	page := newOfficer(t, parents).preview(husbands).MustContain("Nhận 4 đề xuất")
+	doc, err := html.Parse(strings.NewReader(regexp.MustCompile(`(?s)<main.*</main>`).FindString(page.Body)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := displayedWords(doc)
+	t.Logf("%d words", got)
+	if got == 0 || got > maxWords {
+		t.Errorf("got %d words, want 1 to %d", got, maxWords)
+	}
 }
