@@ -36,6 +36,7 @@ type duplicatesBody struct {
 	CanWrite bool
 	Said     *answeredLine // the last decision, which can be undone
 	Refused  string
+	Sure     sureView
 }
 
 // duplicateCard shows two possibly duplicate persons side by side.
@@ -80,6 +81,9 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	err := match.Review(r.Context(), s.Actions(v), v.Caller(), func(book *register.View) (bool, error) {
 		lists, err := s.Worklists.Peek(book)
 		if b.Unknown = lists == nil; b.Unknown {
+			if b.CanWrite { // the undo must not wait for the search
+				b.Sure = viewOfSure(v.Localizer, book, nil, q.Get(acceptedParam))
+			}
 			return false, err
 		}
 		open, others := lists.Duplicates(b.LessSure), lists.Duplicates(!b.LessSure)
@@ -99,7 +103,10 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 		if n, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
 			b.Said = decisionAt(v.Localizer, book, n)
 		}
-		return len(b.Pairs) > 0, nil
+		if b.CanWrite && !b.LessSure {
+			b.Sure = viewOfSure(v.Localizer, book, sureProposals(book, lists), q.Get(acceptedParam))
+		}
+		return len(b.Pairs)+len(b.Sure.Lines) > 0, nil
 	})
 	if err == nil && b.Said != nil {
 		b.Said.Key, err = s.NewFormKey(v)
@@ -231,6 +238,12 @@ func similarityKey(p float64) string {
 // duplicatesPost records whether two possible duplicates are one person or two.
 func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
+	switch {
+	case f.Has(acceptSureField):
+		return s.acceptSure(w, r, v)
+	case f.Has(undoSureField):
+		return s.undoSure(w, r, v)
+	}
 	if title := map[string]string{"mot": "doubles.same", "rut": "doubles.take_back"}[f.Get("la")]; title != "" {
 		if asked, err := s.AskAboutChanges(w, r, v, v.Text(title), tryDuplicate(f, s.Today())); asked || err != nil {
 			return err

@@ -24,6 +24,7 @@ type Pages struct {
 	BookPages *bookpages.Pages
 
 	reviewing sync.Map   // user number → reviewPlace
+	deciding  sync.Mutex // held while sure proposals are accepted or undone
 	sampling  sync.Mutex // held while a sample is changed
 	unnamed   unnamedBirths
 }
