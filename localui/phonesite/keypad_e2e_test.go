@@ -5,6 +5,8 @@ package phonesite_test
 import (
 	"fmt"
 	"net/http/httptest"
+	"os"
+	"strings"
 	"testing"
 
 	"tramxa/localui/phonesite"
@@ -30,6 +32,20 @@ const keypadScript = `(async () => {
 		press(questions.el, keys, button);
 		return questions.inputs().q;
 	};
+	const {tables} = await (await fetch('/forms.json')).json(), {invitationForm} = await import('/start.js');
+	window.typeEverywhere = (kind, keys) => {
+		const values = tables.flatMap((table) => table.columns.filter((c) => c.kind === kind).map((column) => {
+			const f = field(column, {work, table});
+			press(f.el, keys);
+			return f.wants() ? 'refused in table ' + table.no + ', ' + column.name : f.get();
+		}));
+		return [...new Set(values)].join('; ');
+	};
+	window.typeCode = (keys) => new Promise((resolve) => {
+		const form = invitationForm({}), alert = form.querySelector('[role=alert]');
+		new MutationObserver(() => resolve(alert.textContent)).observe(alert, {childList: true});
+		press(form, keys, 'Mở giấy mời');
+	});
 	return '';
 })()`
 
@@ -78,6 +94,26 @@ func TestKeypadOfDigits(t *testing.T) {
 		call := fmt.Sprintf("typeAnswer(%q, %q, %q)", tt.kind, tt.keys, tt.button)
 		if got := tab.Eval(call); got != tt.want {
 			t.Errorf("%s: got %q, want %q", call, got, tt.want)
+		}
+	}
+	for _, tt := range []struct{ kind, keys, want string }{
+		{"date", "20122026", "20/12/2026"},
+		{"date", "122026", "12/2026"},
+		{"number", "052184000123", "052184000123"},
+	} {
+		call := fmt.Sprintf("typeEverywhere(%q, %q)", tt.kind, tt.keys)
+		if got := tab.Eval(call); got != tt.want {
+			t.Errorf("%s: got %q, want %q", call, got, tt.want)
+		}
+	}
+	vectors, err := os.ReadFile("../../appliance/fieldwork/phonemsg/testdata/unikey.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(vectors)) {
+		call := fmt.Sprintf("typeCode(%q)", strings.Fields(line)[1])
+		if got := tab.Eval(call); !strings.Contains(got, "UniKey") {
+			t.Errorf("%s: got %q, want advice about UniKey", call, got)
 		}
 	}
 }

@@ -6,6 +6,14 @@ const body = document.body;
 const user = body.dataset.user;
 const form = $("#form"); // form.js works it
 
+// style.css hides an earlier "saved" beside a refusal. It needs classes, because Firefox 115 lacks :has().
+function markRefusals() {
+  body.classList.toggle("input-refused", !!$("#form .finding.hard, [data-too-large]:not([hidden])"));
+  body.classList.toggle("shows-error", !!$(".finding.hard, .note.bad[role=alert]:not([hidden])"));
+}
+markRefusals();
+new MutationObserver(markRefusals).observe(body, { subtree: true, childList: true, attributeFilter: ["hidden"] });
+
 // --- the pill, kept live ---------------------------------------------------
 function live(wait) {
   const ws = new WebSocket((location.protocol === "https:" ? "wss://" : "ws://") + location.host + body.dataset.live);

@@ -165,7 +165,8 @@ func explainJoin(err error) error {
 	case enrolment.ErrAddress:
 		text = i18n.Text{Vi: "Thiếu hoặc sai địa chỉ của tỉnh. Viết như MÃ@10.52.0.11:8492.", En: "the hub's address is missing or invalid; write CODE@HOST:PORT"}
 	case enrolment.ErrProof:
-		text = i18n.Text{Vi: "Mã mời không đúng. Xem lại từng ký tự; nếu gõ đúng thì xin tỉnh giấy mời mới.", En: "the invitation code is wrong; check every character, or ask the province for a new invitation"}
+		text = typedcode.WithAdvice("Mã mời không đúng. Xem lại từng ký tự; nếu gõ đúng thì xin tỉnh giấy mời mới.",
+			"the invitation code is wrong; check every character, or ask the province for a new invitation")
 	case enrolment.ErrUnreachable:
 		text = ErrUnreachable.Text
 		if e, ok := errors.AsType[*tunnel.Error](err); ok && e.Cause != tunnel.ErrNoAnswer {

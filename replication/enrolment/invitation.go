@@ -94,6 +94,9 @@ func ParseInvitation(text string) (i Invitation, err error) {
 	}
 	text, pin, _ := strings.Cut(text, "#")
 	code, hub, _ := strings.Cut(text, "@")
+	if hasShortGroup(code) {
+		return i, ErrCode
+	}
 	code = typedcode.Crockford(code)
 	cut := len(code) - secretSize
 	if cut < 1 || strings.Trim(code, alphabet) != "" {
@@ -117,6 +120,9 @@ func ParseDistrictInvitation(text string) (Invitation, error) {
 	if at := strings.IndexAny(text, "@#"); at >= 0 {
 		code, rest = text[:at], text[at:]
 	}
+	if hasShortGroup(code) {
+		return Invitation{}, ErrCode
+	}
 	code, ok := strings.CutPrefix(typedcode.Crockford(code), districtPrefix)
 	if !ok {
 		return Invitation{}, ErrCode
@@ -124,6 +130,15 @@ func ParseDistrictInvitation(text string) (Invitation, error) {
 	i, err := ParseInvitation(code + rest)
 	i.Station, i.District = 0, identity.District(i.Station)
 	return i, err
+}
+
+var groupedCode = regexp.MustCompile(`(?i)^\s*(?:KV)?\d+((?:[- ]+\w{1,4}){3})\s*$`)
+
+// hasShortGroup reports whether a code lacks a character after its number, as when Telex makes W of WW.
+// The number's last digit would otherwise fill the gap, and the code would name another station.
+func hasShortGroup(code string) bool {
+	m := groupedCode.FindStringSubmatch(code)
+	return m != nil && len(typedcode.Clean(m[1])) < secretSize
 }
 
 var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$`)

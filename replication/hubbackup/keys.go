@@ -14,6 +14,7 @@ import (
 
 	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/identity"
@@ -37,7 +38,7 @@ const (
 // Errors about the backup key file and the recovery code.
 var (
 	ErrBadKeys   = errors.New("hub backup key file is damaged or not a tramxa file")
-	ErrWrongCode = hint.New("recovery code does not open this backup", "it is the code of another hub or node, or an older one")
+	ErrWrongCode = hint.New("recovery code does not open this backup", "it is the code of another hub or node, or an older one; otherwise "+typedcode.Advice)
 	ErrWrongKey  = hint.New("this key does not open this backup", "it is the key of another hub or node, or a later one; the recovery code of that time opens it")
 )
 

@@ -3,11 +3,12 @@ package identity
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"regexp"
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/typedcode"
 )
 
 // An UnlockRequest carries a locked station's second recovery code to the hub's authority. The station is named inside
@@ -26,7 +27,7 @@ const (
 )
 
 // ErrUnlockRequest is returned for a request that does not decrypt.
-var ErrUnlockRequest = errors.New("the request is mistyped, or is not for this hub's authority key")
+var ErrUnlockRequest = hint.New("the request is mistyped, or is not for this hub's authority key", typedcode.Advice)
 
 var requestGroups = regexp.MustCompile(`.{1,6}`)
 

@@ -73,6 +73,9 @@ func checkValue(group int, vals [groupSize - 1]byte) byte {
 
 // ParseRecoveryCode parses a typed code, ignoring case, spaces and separators such as dashes.
 // It undoes Telex and VNI if the check characters leave one reading. Any error is a *CodeError.
+//
+// If the input method has dropped a key, that reading may be another valid code. Callers must therefore compare the
+// result with a known code or decrypt with it before they store it, and give [typedcode.Advice] if that fails.
 func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	if len(s) > 1024 {
 		return RecoveryCode{}, &CodeError{What: "far too long"}

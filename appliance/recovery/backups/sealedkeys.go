@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/aesgcm"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/store"
 )
 
@@ -35,7 +36,7 @@ const (
 // Errors returned by OpenKeys.
 var (
 	ErrBadKeysFile = errors.New("encrypted keys file is damaged or has an unknown format")
-	ErrWrongCode   = errors.New("recovery code does not open these keys; hint: it is the sheet of another station, or an older one")
+	ErrWrongCode   = errors.New("recovery code does not open these keys; hint: it is the sheet of another station, or an older one; otherwise " + typedcode.Advice)
 )
 
 // KeysInfo is the unencrypted part of the encrypted keys file. It is authenticated only once

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"time"
 
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/province/staff"
@@ -33,7 +34,7 @@ func confirmCode(dir string, asJSON bool, std cliout.Stdio) error {
 	}
 	switch err := hubbackup.Confirm(dir, code); {
 	case errors.Is(err, hubbackup.ErrWrongCode), errors.Is(err, fs.ErrNotExist):
-		return cliout.Refusedf("this is not the node's newest recovery code; 'tramxa hub backup code --ca FILE' makes another")
+		return cliout.Refusedf("this is not the node's newest recovery code; %s, or make another with 'tramxa hub backup code --ca FILE'", typedcode.Advice)
 	case err != nil:
 		return err
 	}

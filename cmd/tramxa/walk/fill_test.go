@@ -135,7 +135,7 @@ func (w *walker) guess(field *html.Node) string {
 	switch {
 	case strings.HasSuffix(nameOf(field), "~"): // the alternative to a list of persons
 		return ""
-	case browser.Has(field, "inputmode"):
+	case browser.Has(field, "inputmode"), strings.HasPrefix(nameOf(field), "so."): // a household number has no keypad
 		return "2"
 	case field.Data == "textarea":
 		return "Thử " + givenName(w.fills) + "\nDòng hai"

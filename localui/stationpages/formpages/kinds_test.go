@@ -29,7 +29,7 @@ func fillEmpty(page pagetest.Response, f url.Values) {
 		case f.Get(m[1]) != "" || m[1] == "daughters": // one child cannot be a son and a daughter
 		case strings.HasSuffix(m[1], "date") || strings.HasSuffix(m[1], "born") || m[1] == "due":
 			f.Set(m[1], "15/03/2027")
-		case strings.Contains(m[0], `inputmode="numeric"`):
+		case strings.Contains(m[0], `inputmode="numeric"`), strings.Contains(m[0], `autocapitalize="none"`):
 			f.Set(m[1], "1")
 		default:
 			f.Set(m[1], "Trạm xá")

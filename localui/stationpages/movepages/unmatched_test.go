@@ -97,9 +97,12 @@ func TestLateArrivalShowsTheSignedFiguresFirst(t *testing.T) {
 	b, before := w.Login("nam"), w.CountPersons()
 	b.SignReport("2026-12").Is(http.StatusOK)
 	form := b.Get("/di-den").HiddenFields()
-	for name, value := range map[string]string{"la": "nhan", "nam": "cu", "ho": "1-1", "ngay": "20/12/2026", "qh." + man.ID.String(): "8"} {
+	for name, value := range map[string]string{"la": "nhan", "nam": "cu", "ho": "1-1", "qh." + man.ID.String(): "8"} {
 		form.Set(name, value)
 	}
+	form.Set("ngay", "2012") // on a keypad of digits, the day looks like a year
+	b.Post("/di-den", form).MustContain("Ngày đến chưa đúng")
+	form.Set("ngay", "20122026")
 	page := b.Post("/di-den", form).MustContain("0 → 1")
 	if got := w.CountPersons(); got != before {
 		t.Errorf("got %d persons before the confirmation, want %d", got, before)

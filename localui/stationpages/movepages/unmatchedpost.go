@@ -45,7 +45,7 @@ func (s *Pages) acceptFormOf(w localui.Localizer, book *register.View, it unmatc
 	today := s.Today()
 	areas := slices.DeleteFunc(book.Areas(), func(a *population.Area) bool { return a.Closed })
 	if len(typed) == 0 {
-		typed = url.Values{"ngay": {cmp.Or(it.Date, today).Vi()}, "diaban": {areaNamed(areas, it.To).String()}}
+		typed = url.Values{"ngay": {forms.FormatDate(cmp.Or(it.Date, today), "date")}, "diaban": {areaNamed(areas, it.To).String()}}
 		for _, p := range it.Theirs {
 			typed.Set(relationField(p), forms.FormatCode(cmp.Or(p.Relation, population.RelOther)))
 		}
@@ -94,7 +94,7 @@ func parseAcceptForm(book *register.View, it unmatched.Item, f url.Values, today
 			}
 		}
 	}
-	w.Date, _ = population.ParseViDateNear(strings.TrimSpace(f.Get("ngay")), today)
+	w.Date, _ = forms.ParseDate(f.Get("ngay"), "date", 0, today) // refuses 2012, which may be a day
 	w.Area, _ = population.ParseID(f.Get("diaban"))
 	home := strings.TrimSpace(f.Get("ho"))
 	homes := forms.FindHouseholds(book, w.Area, strings.TrimLeftFunc(home, func(r rune) bool { return r < '0' || r > '9' })) // "hộ 12"

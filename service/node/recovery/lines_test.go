@@ -41,7 +41,7 @@ func TestRefusalOfAClosedCopy(t *testing.T) {
 		refused, _ := errors.AsType[*i18n.Error](p.refusal())
 		return refused.Vi
 	}
-	if got, want := refusal("0AAAA-AAAAA-AAAAA-AAAAA-AAAAA"), "Mã khôi phục chưa đúng (nhóm 1). Xem lại trên phiếu."; got != want {
+	if got, want := refusal("0AAAA-AAAAA-AAAAA-AAAAA-AAAAA"), "Mã khôi phục chưa đúng (nhóm 1). Xem lại trên phiếu. Tắt bộ gõ (UniKey) rồi gõ lại."; got != want {
 		t.Errorf("with a typo: got %q, want %q", got, want)
 	}
 	if got := refusal(""); !strings.Contains(got, path) || strings.Contains(got, "usb: không thấy") {

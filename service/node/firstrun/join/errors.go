@@ -27,8 +27,8 @@ var messages = map[enrolment.Error]i18n.Text{
 		En: "The province's server cannot be reached. Check the address and the network, then try again."},
 	enrolment.ErrProof: typedcode.WithAdvice("Mã không khớp với máy chủ ở địa chỉ này. Xem lại từng ký tự và địa chỉ; nếu tỉnh đã cấp mã mới thì dùng mã mới.",
 		"The code does not fit the server at this address. Check each character and the address; if the province has made a newer code, use that."),
-	enrolment.ErrNotInvited: {Vi: "Tỉnh không có giấy mời cho số trạm này, hoặc đã thu hồi. Xem lại số ở đầu mã, hoặc xin tỉnh giấy mời mới.",
-		En: "The province has no invitation for this station number, or has withdrawn it. Check the number that the code begins with, or ask for a new one."},
+	enrolment.ErrNotInvited: typedcode.WithAdvice("Tỉnh không có giấy mời cho số trạm này, hoặc đã thu hồi. Xem lại số ở đầu mã, hoặc xin tỉnh giấy mời mới.",
+		"The province has no invitation for this station number, or has withdrawn it. Check the number that the code begins with, or ask for a new one."),
 	enrolment.ErrUsed: {Vi: "Một máy khác đã dùng giấy mời này. Hãy báo tỉnh ngay và xin giấy mời mới.",
 		En: "Another PC has used this invitation. Tell the province at once and ask for a new one."},
 	enrolment.ErrExpired: {Vi: "Giấy mời đã hết hạn. Đề nghị tỉnh bấm “Cấp lại” ở trang Trạm và đọc mã mới.",
@@ -67,12 +67,12 @@ func ExplainError(err error) error {
 	var text i18n.Text
 	switch {
 	case errors.As(err, &typo) && typo.Group == 0:
-		text = i18n.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu." + " " + typedcode.AdviceVi, En: typo.Error()}
+		text = i18n.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu. " + typedcode.AdviceVi, En: typo.Error()}
 	case typo != nil:
-		text = i18n.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", typo.Group) + " " + typedcode.AdviceVi, En: typo.Error()}
+		text = i18n.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu. %s", typo.Group, typedcode.AdviceVi), En: typo.Error()}
 	case errors.Is(err, backups.ErrWrongCode):
-		text = typedcode.WithAdvice("Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
-			backups.ErrWrongCode.Error())
+		text = i18n.Text{Vi: "Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất. " + typedcode.AdviceVi,
+			En: backups.ErrWrongCode.Error()}
 	case errors.Is(err, spoke.ErrRevoked):
 		text = messages[enrolment.ErrRevoked]
 	case errors.Is(err, spoke.ErrFenced):

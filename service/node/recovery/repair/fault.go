@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/typedcode"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/headreset"
@@ -131,7 +132,7 @@ func (o Options) writeDefaults(_ context.Context, _ string) error {
 	return config.Replace(o.Dir, text)
 }
 
-var errWrongCode = i18n.NewError("Mã khôi phục chưa đúng. Xem lại trên phiếu mới nhất.", "The recovery code is wrong. Check the newest sheet.")
+var errWrongCode = &i18n.Error{Text: typedcode.WithAdvice("Mã khôi phục chưa đúng. Xem lại trên phiếu mới nhất.", "The recovery code is wrong. Check the newest sheet.")}
 
 // unseal decrypts the station's keys with a recovery code.
 func (o Options) unseal(typed string) (store.Keys, error) {
