@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
+	"tramxa/appliance/store/inventory"
 )
 
 // ViewState describes how the current view was obtained, at startup or by the last rebuild.
@@ -204,6 +205,9 @@ func (s *Store) finish(ctx context.Context, v *view, state ViewState) (*view, er
 // setAside renames the view's folder and removes any that was set aside earlier. An unencrypted
 // view is deleted instead. had is false if there was no view.
 func (s *Store) setAside(key []byte) (name string, had bool, err error) {
+	if err := inventory.RemoveRolls(s.dir); err != nil {
+		s.log.Warn("store: cannot remove the rolls of the old view", "cause", err)
+	}
 	dir := s.o.ViewDir
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return "", false, nil

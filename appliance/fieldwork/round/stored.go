@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/store/inventory"
 )
 
 // Files stores files that are derived from one journal, and detects damage to them.
@@ -21,7 +22,7 @@ type Files interface {
 // storedVersion must rise when the contents of a roll change, because Files cannot tell development builds apart.
 const storedVersion = 1
 
-func fileName(id string) string { return "roll-" + id }
+func fileName(id string) string { return inventory.RollPrefix + id }
 
 // A storedRoll begins the gob stream of a roll's file. A storedArea follows for each area.
 type storedRoll struct {

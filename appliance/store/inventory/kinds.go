@@ -60,6 +60,7 @@ const (
 
 	ResetsName       = "resets.json" // see package headreset
 	FactsDir         = "facts"
+	RollPrefix       = "roll-" // in FactsDir; the id of a round follows
 	SignerRootsName  = "signer-roots.json"
 	CommunesName     = "communes-imported.json"
 	ChoicesName      = "choices.json"
