@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/questionnaire"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -150,4 +151,44 @@ func FuzzReadRoll(f *testing.F) {
 		}
 		must(json.Marshal(r.counter.total.tally()))
 	})
+}
+
+func TestRebuildAtStartRemovesStoredRolls(t *testing.T) {
+	w, file := weighedWorld(t, "50")
+	must(0, w.App.Close())
+	for _, rebuild := range []bool{false, true} {
+		if rebuild {
+			must(0, os.RemoveAll(filepath.Join(w.Options.Dir, "view")))
+		}
+		must(0, must(appliance.Open(t.Context(), w.Options)).Close())
+		if _, err := os.Stat(file); os.IsNotExist(err) != rebuild {
+			t.Errorf("rebuild %v: got %v for the roll's file, want it removed only by a rebuild", rebuild, err)
+		}
+	}
+}
+
+func TestSpanHasChecksBeforeTheOpening(t *testing.T) {
+	for _, check := range []population.HealthChecked{
+		{Date: population.Date{Year: 2026}},                                          // as imported
+		{Date: population.Date{Year: 2027}, Period: population.MonthPeriod(2027, 3)}, // the clock is a year behind
+		{Date: population.Date{Year: 2027, Month: 2}},
+	} {
+		year := check.Date.Year
+		for _, annul := range []bool{false, true} {
+			w := newWorld(t, 1)
+			check.Person, check.What = w.homes[0]+1, generalCheck
+			w.WriteUnchecked(0, check)
+			head, _ := w.App.Store().Head()
+			want := register.SeqRange{First: uint64(head), Last: uint64(head)}
+			if annul {
+				w.WriteUnchecked(0, population.Annulment{First: want.First, Last: want.Last})
+			}
+			w.WriteUnchecked(0, population.RoundChanged{Round: "a", Step: population.RoundOpened, Date: population.Date{Year: year, Month: 6, Day: 1}})
+			span := register.RoundSpan{Round: "a", CheckYear: int(year)}
+			w.Station.View(func(v *register.View) { must(0, v.ExtendSpan(&span)) })
+			if span.Checks != want {
+				t.Errorf("%v, annulled %v: got the checks %v, want %v", check.Date, annul, span.Checks, want)
+			}
+		}
+	}
 }
