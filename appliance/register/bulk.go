@@ -122,6 +122,9 @@ func (b *book) load(prefixes ...[]byte) error {
 	return nil
 }
 
+// UnloadTables releases the rows that BeginBulk(true) has loaded. The bulk read continues with lookups.
+func (v *View) UnloadTables() { v.book.cache.loaded = nil }
+
 // EndBulk releases the memory of BeginBulk.
 func (v *View) EndBulk() {
 	b := v.book

@@ -24,6 +24,8 @@ type Rolls struct {
 	Files Files
 	// OneJournal says that all views are of one growing journal, although they share no register.Slot.
 	OneJournal bool
+	// MakeRoom, if not nil, frees memory before the whole register is read.
+	MakeRoom func(*register.View)
 
 	mu    sync.Mutex
 	slot  *register.Slot // identifies the rows that the cache and the files come from
@@ -244,6 +246,9 @@ func (c *Rolls) build(ctx context.Context, v *register.View, id string, today po
 		if r.selected, err = c.Select(ctx, v, round.Definition, today); err != nil {
 			return nil, err
 		}
+	}
+	if c.MakeRoom != nil {
+		c.MakeRoom(v)
 	}
 	if err := v.ExtendSpan(&r.span); err != nil {
 		return nil, err

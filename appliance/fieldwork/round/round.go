@@ -219,5 +219,5 @@ func listed(v *register.View, seq uint64) (ids []population.ID) {
 		}
 	}
 	slices.Sort(ids)
-	return ids
+	return slices.Clone(ids) // without the spare capacity
 }

@@ -20,6 +20,9 @@ import (
 
 // A Keeper keeps the lists of one station up to date. It is safe for concurrent use.
 type Keeper struct {
+	// KeepRoom, if not nil, keeps memory free while the whole register is read. It must be set before the first use.
+	KeepRoom func(*register.View) (done func())
+
 	book  match.Viewer
 	files Files
 	log   *slog.Logger
@@ -134,7 +137,7 @@ func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {
 			defer k.slow.Store(false)
 		}
 		k.drop()
-		fresh, finder, err := compute(pace.With(ctx, nil), v) // pages may be waiting for k.mu
+		fresh, finder, err := k.compute(pace.With(ctx, nil), v) // pages may be waiting for k.mu
 		if err != nil {
 			return nil, err
 		}
@@ -160,7 +163,11 @@ func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {
 }
 
 // compute computes the lists of v from scratch.
-func compute(ctx context.Context, v *register.View) (*Lists, *match.Finder, error) {
+func (k *Keeper) compute(ctx context.Context, v *register.View) (*Lists, *match.Finder, error) {
+	if k.KeepRoom != nil {
+		done := k.KeepRoom(v)
+		defer done()
+	}
 	bad := badblocks.Count()
 	finder, err := match.NewFinder(ctx, v)
 	if err != nil {
@@ -224,7 +231,7 @@ func (k *Keeper) Verify(ctx context.Context) error {
 		fresh, finder, err := func() (*Lists, *match.Finder, error) {
 			k.mu.Unlock()
 			defer k.mu.Lock()
-			return compute(ctx, v)
+			return k.compute(ctx, v)
 		}()
 		if err != nil {
 			return fmt.Errorf("verify the work lists: %w", err)

@@ -15,7 +15,7 @@ const (
 	// percent is GOGC during Override. An import allocates kilobytes for each row, so the limit should start
 	// collections, not the small live heap.
 	percent = 200
-	// maxRaised is the highest limit that keeps a ward's station below 256 MB of resident memory.
+	// maxRaised is the highest limit that keeps a ward's station below 256 MB of resident memory during a large job.
 	maxRaised = 160 << 20
 )
 
@@ -85,6 +85,9 @@ func MakeRoom[T any](n int) {
 		debug.FreeOSMemory()
 	}
 }
+
+// Crowds reports whether size bytes take more than a quarter of the limit.
+func Crowds(size int64) bool { return size > debug.SetMemoryLimit(-1)/4 }
 
 // Reserve adds n bytes to the configured limit. A negative n releases them.
 func Reserve(n int64) { adjust(n, 0) }

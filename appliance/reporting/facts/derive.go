@@ -81,6 +81,7 @@ const blockRows = 1 << 13
 
 // addPersons appends the rows of the given persons.
 func (d *deriver) addPersons(ids []population.ID) error {
+	size := 0
 	for _, id := range ids {
 		if d.person(id); d.v.Err() != nil {
 			break
@@ -88,7 +89,11 @@ func (d *deriver) addPersons(ids []population.ID) error {
 		if len(d.rows.Residents)+len(d.newEvents) >= blockRows {
 			d.spellBlocks = append(d.spellBlocks, slices.Clone(d.rows.Residents))
 			d.eventBlocks = append(d.eventBlocks, slices.Clone(d.newEvents))
+			size += len(sliceBytes(d.rows.Residents)) + len(sliceBytes(d.newEvents))
 			d.rows.Residents, d.newEvents = d.rows.Residents[:0], d.newEvents[:0]
+			if memlimit.Crowds(int64(size)) { // an old ward's rows do not fit beside the loaded register
+				d.v.UnloadTables()
+			}
 		}
 	}
 	return cmp.Or(d.timelines.Err(), d.byDate.Err())

@@ -50,11 +50,13 @@ type Store struct {
 	log     *slog.Logger
 
 	writing sync.Mutex // serializes changes to the file
+	room    sync.Mutex // see KeepRoom; locked only within a view, which a rebuild waits for
 
 	mu       sync.Mutex
 	saved    uint64 // the newest record in the file; 0 if there is no valid file
 	level    uint8  // of the file; the cache rejects facts of another level
 	repaired bool
+	reserved int64        // see reserve
 	cache    *facts.Cache // of the view from which the file was derived
 }
 
@@ -95,6 +97,7 @@ func (s *Store) load() *facts.Facts {
 		return nil
 	}
 	s.setSaved(f.Seq, f.Level)
+	s.reserve(f.Size())
 	return f
 }
 
@@ -206,12 +209,15 @@ func (s *Store) discard() {
 func (s *Store) Update(ctx context.Context) error {
 	var f *facts.Facts
 	err := s.view(ctx, func(v *register.View, c *facts.Cache) (err error) {
+		s.room.Lock()
+		defer s.room.Unlock()
 		f, err = c.Facts(v)
 		return err
 	})
 	if err != nil {
 		return err
 	}
+	s.reserve(f.Size())
 	return s.write(f, staleShare)
 }
 
@@ -230,6 +236,24 @@ const settleTime = 3 * time.Second
 
 // largeFacts is the size in bytes from which the facts nearly fill the heap even between updates.
 const largeFacts = 32 << 20
+
+// maxReserved keeps a station with the settings for 2 GB below 256 MB of resident memory.
+const maxReserved = 52 << 20
+
+// reserve adapts the memory limit to facts of the given size. Those of an old ward would otherwise make the garbage
+// collector run without pause.
+func (s *Store) reserve(size int64) {
+	var n int64
+	if size >= largeFacts {
+		n = min(size*3/4, maxReserved)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if n != s.reserved {
+		memlimit.Reserve(n - s.reserved)
+		s.reserved = n
+	}
+}
 
 // Run calls Update whenever the register has changed and settled, so that pages rarely wait for the facts.
 // It then calls the given updates of other derived data. It returns ctx's error.
@@ -271,7 +295,10 @@ func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) 
 
 // Save writes the facts in memory if the file is missing or much older. It derives nothing. Call it before
 // closing the station.
-func (s *Store) Save() error { return s.write(s.latest(), staleShare) }
+func (s *Store) Save() error {
+	defer s.reserve(0)
+	return s.write(s.latest(), staleShare)
+}
 
 // latest returns the facts in memory, or nil.
 func (s *Store) latest() (f *facts.Facts) {
@@ -282,26 +309,65 @@ func (s *Store) latest() (f *facts.Facts) {
 	return f
 }
 
-// Large reports whether the facts in memory leave no room for a second register.
+// Large reports whether the facts, or the memory reserved for them, leave no room for a second register.
 func (s *Store) Large() bool {
 	f := s.latest()
-	return f != nil && f.Size() >= largeFacts
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.reserved > 0 || f != nil && f.Size() >= largeFacts
 }
 
 // Unload moves the facts from memory to their file, if that can be written, until a view needs them or
 // reload is called.
 func (s *Store) Unload(ctx context.Context) (reload func()) {
-	if f := s.latest(); f != nil && s.hasSpace(f.Size()) && s.write(f, 0) == nil {
-		_ = s.view(ctx, func(_ *register.View, c *facts.Cache) error { // without a view there are no facts
-			c.Unload(s.load)
-			return nil
-		})
-	}
+	_ = s.view(ctx, func(_ *register.View, c *facts.Cache) error { // without a view there are no facts
+		if s.unload(c) {
+			s.reserve(0) // the files of a second register are resident too
+		}
+		return nil
+	})
 	return func() {
 		if err := s.Update(ctx); err != nil && ctx.Err() == nil {
 			s.log.Warn("cannot load the facts; the next page will retry", "error", err)
 		}
 	}
+}
+
+// unload reports whether c is empty afterwards.
+func (s *Store) unload(c *facts.Cache) bool {
+	if f := c.Latest(); f != nil && s.hasSpace(f.Size()) && s.write(f, 0) == nil {
+		c.Unload(s.load)
+	}
+	return c.Latest() == nil
+}
+
+// MakeRoom unloads facts that would crowd a job that reads all of v. The next view that needs them loads them.
+func (s *Store) MakeRoom(v *register.View) {
+	c := facts.CacheOf(v)
+	s.mu.Lock()
+	current := c != nil && c == s.cache
+	s.mu.Unlock()
+	if !current {
+		return
+	}
+	if f := c.Latest(); f != nil && f.Size() >= largeFacts && memlimit.Crowds(f.Size()) {
+		s.unload(c)
+	}
+}
+
+// recordSize estimates the bytes of facts for each record of an old book.
+const recordSize = 46
+
+// KeepRoom is like MakeRoom. If the book is too large for two jobs at once, it also waits for Update, and delays the
+// next one until done is called.
+func (s *Store) KeepRoom(v *register.View) (done func()) {
+	s.MakeRoom(v)
+	if !memlimit.Crowds(int64(v.NewestSeq()) * recordSize) {
+		return func() {}
+	}
+	s.room.Lock()
+	s.MakeRoom(v) // Update may have loaded them meanwhile
+	return s.room.Unlock
 }
 
 // Verify derives the facts from scratch and compares them with those in use. If they differ, it logs that

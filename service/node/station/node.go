@@ -141,6 +141,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	n.pause = make(chan struct{}, 1)
 	s.Registrar().OnUndo(n.reopenRepeats)
 	n.Rolls.Ask, n.Rolls.Files = query.SubjectIDs, stored
+	n.Rolls.MakeRoom, work.KeepRoom = stored.MakeRoom, stored.KeepRoom
 	n.probe = pc.NewWriteProbe(o.FS, dir, "lock", "journal")
 	replayer := n.newReplayer()
 	isPractice := func() bool { return n.Practice }
