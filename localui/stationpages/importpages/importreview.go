@@ -219,9 +219,6 @@ func (s *Pages) decidePost(r *http.Request, _ *localui.Visit, now intakeView) (n
 	if err != nil {
 		return "", localui.ErrBadInput
 	}
-	if f, ok := now.Found.(*preview); ok {
-		f.applySure(d, r.PostForm)
-	}
 	next = localui.ImportPath + "?" + focusParam + "=" + kind
 	if k := importer.Kind(r.PostForm.Get(groupParam)); slices.Contains(importer.Kinds(), k) {
 		page, _ := strconv.Atoi(r.PostForm.Get(pagekit.PageParam)) // the first page by default

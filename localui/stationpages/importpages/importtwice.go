@@ -137,6 +137,9 @@ func (s *Pages) answerRows(now intakeView, said columnmap.Mapping, form url.Valu
 	if err != nil {
 		return localui.ErrBadInput
 	}
+	if f, ok := now.Found.(*preview); ok {
+		f.applySure(d, form)
+	}
 	for id, answer := range said.Answers {
 		line, ok := strings.CutPrefix(id, columnmap.AskLine)
 		person, home, both := strings.Cut(answer, homeSeparator)

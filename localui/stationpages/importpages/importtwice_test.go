@@ -74,10 +74,10 @@ func TestSureProposalsAreAcceptedAndUndoneTogether(t *testing.T) {
 		const both = "twice:3 twice:5"
 		o := newOfficer(t, first)
 		page := o.preview(second).MustContain(`name="nhan" value="` + both)
-		page = o.submit(page, "quyet-dinh", "nhan", both).MustContain(`name="rut" value="` + both)
-		page = o.submit(page, "quyet-dinh", "rut", both).MustContain("Nhận 2 đề xuất")
-		page = o.submit(page, "quyet-dinh", "nhan", "twice:3").MustContain(`name="nhan" value="twice:5"`)
-		o.submit(o.submit(page, "quyet-dinh", "nhan", "twice:5"), "vao").MustContain("Đã nhập vào sổ")
+		page = o.submit(page, "cot", "nhan", both).MustContain(`name="rut" value="` + both)
+		page = o.submit(page, "cot", "rut", both).MustContain("Nhận 2 đề xuất")
+		page = o.submit(page, "cot", "nhan", "twice:3").MustContain(`name="nhan" value="twice:5"`)
+		o.submit(o.submit(page, "cot", "nhan", "twice:5"), "vao").MustContain("Đã nhập vào sổ")
 		o.wantPeople(6)
 		o.wantTogether("Mai Thị Hoa", "Lê Công Lâm")
 		o.wantTogether("Vũ Thị Én", "Vũ Văn Sơn")
@@ -172,4 +172,20 @@ func TestPreviewOfFourBridesIsShort(t *testing.T) {
 	if got == 0 || got > maxWords {
 		t.Errorf("got %d words, want 1 to %d", got, maxWords)
 	}
+}
+
+func TestAcceptingProposalsKeepsOtherChoices(t *testing.T) {
+	t.Parallel()
+	other := strings.NewReplacer(listHeader, "", "Mai Thị Hoa", "Vũ Thị Én", "Mai Văn Tám", "Vũ Văn Sơn", "Lê Công Lâm", "Hà Minh Khoa",
+		";1;", ";2;", ";5;", ";6;", "21/07", "05/09", "064198000111", "")
+	o := newOfficer(t, brideAtParents+other.Replace(brideAtParents))
+	page := o.preview(brideAtHusband + other.Replace(brideAtHusband))
+	if form := regexp.MustCompile(`(?s)name="nhan".*?</form>`).FindString(page.Body); !strings.Contains(form, "hoi.line-5") {
+		t.Fatalf("got the form %s, want the question about line 5 in it", form)
+	}
+	page = o.submit(page, "cot", "nhan", "twice:3", "hoi.line-5", o.present()["Vũ Thị Én"].ID.String()+"@accept")
+	o.submit(page, "vao").MustContain("Đã nhập vào sổ")
+	o.wantPeople(6)
+	o.wantTogether("Mai Thị Hoa", "Lê Công Lâm")
+	o.wantTogether("Vũ Thị Én", "Hà Minh Khoa")
 }

@@ -45,7 +45,7 @@ func (s *Pages) intakeRoutes(in *intake) {
 			now.Mapping = now.Mapping.With(read.corrections(r.PostForm))
 			return s.setKind(in, now, kind, v.User.Number)
 		}
-		if in.imports() && r.PostForm.Has(rowsField) {
+		if in.imports() && (r.PostForm.Has(rowsField) || r.PostForm.Has(acceptSureField) || r.PostForm.Has(undoSureField)) {
 			return at + "?" + focusParam + "=", s.answerRows(now, read.corrections(r.PostForm), r.PostForm)
 		}
 		next := at
