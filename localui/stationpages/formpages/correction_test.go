@@ -306,3 +306,13 @@ func TestCorrectionOfAnAnnulledEntry(t *testing.T) {
 	c.send(c.Get("/huy/"+right), "reason", "ghi nhầm").Is(http.StatusOK)
 	c.Get("/dinh-chinh/"+right).Is(http.StatusOK).MustContain("Việc này đã hủy rồi", "Hà Thị Đào", "Khôi phục")
 }
+
+func TestCorrectionOutOfASignedYearWarnsOnce(t *testing.T) {
+	c := newClerk(t)
+	seq := c.save(c.form("chet", "Đào"), "date", "20/12/2026")
+	c.sign("2026-11", "2026-12", "2026-Q4")
+	page := c.send(c.Get("/dinh-chinh/"+seq), "date", "0101").Is(http.StatusUnprocessableEntity).MustContain("Chưa lưu", `name="reason.A09"`)
+	if got := strings.Count(page.Text(), "phát hành lại"); got != 1 {
+		t.Errorf("got %d warnings about a new edition, want 1:\n%s", got, page.Text())
+	}
+}

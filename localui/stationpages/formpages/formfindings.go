@@ -87,7 +87,7 @@ func (sh *formRenderer) labels() map[string]string {
 func (b *formBody) setFindings(list []pagekit.Finding) {
 	for _, f := range list {
 		switch {
-		case b.Changes == nil || f.Rule != signedRule || f.Name != "":
+		case b.Changes == nil || f.Rule != signedRule:
 			b.Summary = append(b.Summary, f)
 		case f.Asks:
 			b.Reason = &f

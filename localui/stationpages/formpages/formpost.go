@@ -125,6 +125,8 @@ func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (
 // showForm completes body and renders the form. It issues the idempotency key, which stays the
 // same until an entry is recorded.
 func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh *formRenderer, body formBody) error {
+	body.setFindings(sh.findings)
+	sh.findings = body.Summary // no field may repeat the warning in body.Changes
 	body.Fields, body.Year = sh.fields(), sh.sub.Today.Year
 	rememberPlace(sh.form, sh.values)
 	for i, fv := range body.Fields {
@@ -134,7 +136,6 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 		}
 	}
 	body.Counted = body.Amends == 0 && addsPersons(sh.form) && (s.Province.Online() || s.MovePages.Unmatched != nil)
-	body.setFindings(sh.findings)
 	body.Slug = sh.form.Slug
 	body.Returns = sh.returning()
 	body.Title = v.Text(sh.form.Label)
