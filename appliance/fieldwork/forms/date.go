@@ -113,6 +113,29 @@ func (f *Form) CompleteDay(values url.Values, month population.Period, today pop
 	}
 }
 
+// WithYear completes a day and a month, such as 15/12 or 1512, for a field that needs a full date near today.
+// It takes digits that may be a year, such as 2012, only for a day in the last two months or later.
+// It only trims other input.
+func WithYear(raw string, today population.Date) string {
+	raw = strings.TrimSpace(raw)
+	day, month, ok := dayMonth(raw)
+	if !ok {
+		return raw
+	}
+	short := strconv.Itoa(day) + "/" + strconv.Itoa(month)
+	d, err := ParseDate(short, "", 0, today)
+	switch {
+	case err != nil:
+		return short + "/" + strconv.Itoa(int(today.Year)) // so that 31/02 is refused as impossible
+	case MayBeYear(raw) && population.PeriodOf(d) < population.PeriodOf(today)-2:
+		return raw
+	}
+	return d.Vi()
+}
+
+// MayBeYear reports whether raw is a day and a month that also reads as a year, like 2012.
+func MayBeYear(raw string) bool { return isDayOrYear(raw, "") }
+
 // dayMonth parses a day and a month: 28/11, or 2811.
 func dayMonth(raw string) (day, month int, ok bool) {
 	var first, second string

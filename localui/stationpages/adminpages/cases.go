@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -180,7 +181,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	e := population.CaseNoted{What: codeIn(r, "viec"), Step: codeIn(r, "buoc"), Text: strings.TrimSpace(r.PostForm.Get("noi-dung"))}
 	e.Person, _ = population.ParseID(r.PostForm.Get("nguoi"))
 	b := casesBody{Person: e.Person, Text: e.Text}
-	if e.Date, err = population.ParseViDate(r.PostForm.Get("ngay")); err != nil || !e.Date.Exact() || e.Date.Days() > s.Today().Days() {
+	if e.Date, err = population.ParseViDate(forms.WithYear(r.PostForm.Get("ngay"), s.Today())); err != nil || !e.Date.Exact() || e.Date.Days() > s.Today().Days() {
 		b.Wrong = v.Text("cases.date_wrong")
 		return s.casesShow(w, r, v, b)
 	}

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/runner"
@@ -241,7 +242,7 @@ func (s *Pages) printOptions(v *localui.Visit, f url.Values) (o A0Options, fault
 	case printAll:
 		o.Covers = true
 	case printNew:
-		if o.Since, err = population.ParseViDate(f.Get("tu-ngay")); err != nil || !o.Since.Exact() {
+		if o.Since, err = population.ParseViDate(forms.WithYear(f.Get("tu-ngay"), s.Today())); err != nil || !o.Since.Exact() {
 			fault = v.Text("print.since_wrong")
 		}
 	case printBlank:

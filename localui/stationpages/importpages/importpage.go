@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -266,7 +267,7 @@ func (s *Pages) formDate(r *http.Request) (date population.Date, ok bool) {
 	if text == "" {
 		return date, true
 	}
-	date, err := importer.ParseDate(text, s.Today())
+	date, err := importer.ParseDate(forms.WithYear(text, s.Today()), s.Today())
 	return date, err == nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -40,7 +41,7 @@ type agencyLine struct {
 func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	day, b := s.Today(), agencyBody{Date: r.URL.Query().Get("ngay")}
 	if b.Date != "" {
-		if typed, err := population.ParseViDate(b.Date); err == nil && typed.Exact() {
+		if typed, err := population.ParseViDate(forms.WithYear(b.Date, day)); err == nil && typed.Exact() {
 			day = typed
 		} else {
 			b.Wrong = true

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -98,7 +99,7 @@ func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	b := openingBody{Typed: localui.CleanLine(r.PostForm.Get("ngay"))}
 	var moved int
-	date, err := population.ParseViDateNear(b.Typed, s.Today())
+	date, err := population.ParseViDateNear(forms.WithYear(b.Typed, s.Today()), s.Today())
 	if err != nil || int(date.Year)+openingYears < int(s.Today().Year) {
 		err = registrar.ErrOpeningDate
 	} else { // closing the tab must not leave the book half moved

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -166,7 +165,7 @@ func (s *Pages) typingPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	batch := round.Batch{Round: r.PathValue("round")}
 	var b *typingBody
 	var sent []*typedRow
-	dayText := withYear(form.Get("ngay"), today)
+	dayText := forms.WithYear(form.Get("ngay"), today)
 	day, badDay := population.ParseViDateNear(dayText, today)
 	err := s.viewRoll(r.Context(), batch.Round, func(book *register.View, roll *round.Roll) (err error) {
 		if b, err = newTypingBody(v.Localizer, roll, r); err != nil {
@@ -244,8 +243,8 @@ func readRow(w localui.Localizer, row *typedRow, f *questionnaire.Form, form url
 	for i, text := range form["o-"+row.ID.String()] {
 		c := &row.Cells[i]
 		if c.Value = strings.TrimSpace(text); c.Question != nil && c.Value != "" {
-			if c.Question.Type == questionnaire.Date {
-				text = withYear(text, today)
+			if c.Question.Type == questionnaire.Date && !forms.MayBeYear(c.Value) { // a question may be about the distant past
+				text = forms.WithYear(text, today)
 			}
 			a.Values[c.Question.Name] = f.Parse(c.Question.Item, text, today)
 		}
@@ -276,20 +275,6 @@ func (t *typedRow) letterInFirstAnswer(f *questionnaire.Form) (round.State, bool
 	state := round.State(max(0, slices.Index(roundfile.StateLetters[:], strings.ToUpper(c.Value))))
 	_, isChoice := f.FindChoice(c.Question.Item, c.Value)
 	return state, !isChoice && (state == round.Absent || state == round.Refused)
-}
-
-var dayAndMonth = regexp.MustCompile(`^\d\d?([/. -])\d\d?$`)
-
-// withYear completes a day and a month, such as 15/12, as other pages do. It leaves other input as it is.
-func withYear(s string, today population.Date) string {
-	s = strings.TrimSpace(s)
-	m := dayAndMonth.FindStringSubmatch(s)
-	if m == nil {
-		return s
-	} else if d, err := forms.ParseDate(s, "", 0, today); err == nil {
-		return d.Vi()
-	}
-	return s + m[1] + strconv.Itoa(int(today.Year)) // so that 31/02 is refused as impossible
 }
 
 func (t *typedRow) reject(w localui.Localizer, problems []questionnaire.Problem) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -51,7 +52,7 @@ func (f *changeForm) status() int {
 
 // day parses the form's date. If the date is invalid, day sets f.Error.
 func (f *changeForm) day(w localui.Localizer, today population.Date) population.Date {
-	d, err := population.ParseViDateNear(strings.TrimSpace(f.Date), today)
+	d, err := population.ParseViDateNear(forms.WithYear(f.Date, today), today)
 	if err != nil || !d.Exact() {
 		f.Error = w.Text("territory.bad_date")
 	}
