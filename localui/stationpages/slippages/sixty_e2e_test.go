@@ -148,4 +148,8 @@ func TestSlipFitsTheScreen(t *testing.T) {
 	if clipped != "" {
 		t.Errorf("got clipped tables %s, want none", clipped)
 	}
+	narrow := h.Eval(`[...document.querySelectorAll("#b4 select")].filter((e) => e.offsetWidth < 100).map((e) => e.name).join()`)
+	if narrow != "" {
+		t.Errorf("got selects %s under 100 pixels, want none", narrow)
+	}
 }
