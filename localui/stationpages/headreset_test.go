@@ -123,6 +123,9 @@ func TestHeadResetIsLimitedAcrossRestarts(t *testing.T) {
 	}
 	for range auth.FreeAttempts {
 		try(old, headreset.ErrWrongCode)
+		if got, want := headreset.ErrWrongCode.Vi, "Hãy dùng phiếu mới nhất"; !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q in it", got, want)
+		}
 	}
 	try(code, auth.ErrLocked)
 	w.NewBrowser().Post(resetPath, resetForm("huong", code, newPassword)).Is(http.StatusTooManyRequests)

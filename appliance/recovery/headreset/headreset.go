@@ -31,8 +31,9 @@ var (
 	ErrRemote    = i18n.NewError("Chỉ làm được ngay tại máy của trạm.", "This works only at the station's own PC.")
 	ErrNoSheet   = i18n.NewError("Trạm không có phiếu khôi phục dùng được. Hãy nhờ kỹ thuật viên chạy 'tramxa station user reset'.", "The station has no usable recovery sheet. A technician can run 'tramxa station user reset'.")
 	ErrMistyped  = &i18n.Error{Text: typedcode.WithAdvice("Mã gõ chưa đúng. Hãy so lại năm nhóm, mỗi nhóm năm ký tự.", "The code is mistyped. Compare its five groups of five characters.")}
-	ErrWrongCode = &i18n.Error{Text: typedcode.WithAdvice("Đây không phải mã của phiếu khôi phục mới nhất của trạm này.", "This is not the code of this station's newest recovery sheet.")}
-	ErrNotHead   = i18n.NewError("Tên đăng nhập này không phải của trưởng trạm.", "This is not the login of the station's head.")
+	ErrWrongCode = &i18n.Error{Text: typedcode.WithAdvice("Đây không phải mã của phiếu khôi phục mới nhất của trạm này. Hãy dùng phiếu mới nhất.",
+		"This is not the code of this station's newest recovery sheet. Use the newest sheet.")}
+	ErrNotHead = i18n.NewError("Tên đăng nhập này không phải của trưởng trạm.", "This is not the login of the station's head.")
 )
 
 // kindProvinceReset is like access.KindSheetReset for the province's code.
