@@ -60,7 +60,7 @@ func (c *Rolls) Select(ctx context.Context, v *register.View, d *Definition, tod
 		ids = found[0].Persons
 	} else {
 		var households bool
-		if ids, households, err = c.Ask(ctx, v.Whole(), d.Question, day); err == nil && households != d.Households {
+		if ids, households, err = c.Ask(ctx, v.Whole(), pinAreas(v.Whole(), d), day); err == nil && households != d.Households {
 			err = i18n.NewError("Điều kiện chọn không khớp với đối tượng của đợt.", "The roll's question is not about the round's kind of subject.")
 		}
 	}

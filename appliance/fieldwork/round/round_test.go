@@ -460,3 +460,24 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestReusedAreaNumberJoinsOnlyLaterRounds(t *testing.T) {
+	w := newWorld(t, 1)
+	open := func(id string) {
+		d := *Template(HealthCheck, 2026)
+		d.ID, d.List, d.Question = id, "", "area=1&area=2"
+		w.open(&d)
+	}
+	open("before")
+	w.write(population.AreaDefined{ID: w.areas[1], Number: 2, Unit: 23764, Hamlet: "Thôn Hai", Date: today, Closed: true})
+	area := w.write(population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn Ba", Date: today}).IDs[0]
+	head := appliancetest.Member("Hà Văn Tư", population.RelHead, population.Male, population.Date{Year: 1950, Month: 5, Day: 6}, 1)
+	w.write(population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 1},
+		Date: today, Members: []population.Member{head}})
+	open("after")
+	for id, want := range map[string]States{"before": {Open: 1}, "after": {Open: 2}} {
+		if roll, _ := w.count(w.Rolls, id, nil); roll.States() != want {
+			t.Errorf("%s: got %v, want %v", id, roll.States(), want)
+		}
+	}
+}

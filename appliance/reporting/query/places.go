@@ -153,6 +153,8 @@ func matchPlace(input, folded string, s *slot, f *Field, name string) int {
 		return 0
 	case population.StrictNameKey(input) == population.StrictNameKey(name):
 		return 4
+	case f.Code == "area" && input == s.area.ID.String():
+		return 4
 	case folded == fold(name):
 		return 3
 	case f.Code == "hamlet" && slices.ContainsFunc(s.book.Territory.HamletNames(s.area.Hamlet), func(n string) bool { return fold(n) == folded }):
