@@ -175,7 +175,13 @@ func TestHerMonth(t *testing.T) {
 	h.about(w, youngWife, "Đổi thông tin")
 	h.tap("Học vấn")
 	h.tap("Đại học")
+	h.fill("Từ ngày", (this + 2).First().Vi())
+	h.tap("Lưu")
+	h.shows("Ngày này chưa đến")
 	h.fill("Từ ngày", earlier)
+	if got := h.text(); strings.Contains(got, "Ngày này chưa đến") {
+		t.Errorf("got %q, want no warning about the retyped date", got)
+	}
 	h.save()
 	w.byHub(h)
 	w.wantRows(this, "nguoi date", "9 "+youngWife+" "+today, "11 "+grandmother+" "+today)

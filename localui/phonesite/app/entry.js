@@ -182,9 +182,21 @@ class Entry {
     this.shape();
     this.warned = false;
     this.errors.querySelector('.confirm')?.remove();
+    if (e.type === 'input') this.clearWarning(e.target);
     this.button.textContent = 'Lưu';
     clearTimeout(this.late);
     this.late = setTimeout(() => this.keep(), 400);
+  }
+  /**
+   * clearWarning removes the warning about a field's earlier value. The next save checks the new one.
+   * @param {Node} input
+   */
+  clearWarning(input) {
+    const why = [...this.fields.values()].find((f) => f.el.contains(input))?.why;
+    if (!why?.textContent) return;
+    [...this.errors.querySelectorAll('li')].find((li) => li.textContent === why.textContent)?.remove();
+    if (!this.errors.querySelector('li')) this.errors.querySelector('.warn')?.remove();
+    why.textContent = '';
   }
   // keep writes the draft, one after the other: a save must not be followed by an old one.
   keep() {
