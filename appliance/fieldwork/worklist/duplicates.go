@@ -19,6 +19,12 @@ type pairState struct {
 	Heads        bool             // both persons head a household that has other members
 	Homes, Areas [2]population.ID // the last ones
 	Active       bool             // both persons are residents
+	Namesakes    bool             // see match.AreNamesakes
+}
+
+// homes returns the two households in ascending order.
+func (s pairState) homes() [2]population.ID {
+	return [2]population.ID{min(s.Homes[0], s.Homes[1]), max(s.Homes[0], s.Homes[1])}
 }
 
 func stateOf(v *register.View, d match.Duplicate) (s pairState) {
@@ -34,6 +40,7 @@ func stateOf(v *register.View, d match.Duplicate) (s pairState) {
 	}
 	s.Active = a.Active() && b.Active()
 	s.Heads = s.Active && s.Homes[0] != s.Homes[1] && !MayLeave(v, a) && !MayLeave(v, b)
+	s.Namesakes = match.AreNamesakes(v, a, b)
 	return s
 }
 
@@ -73,17 +80,14 @@ type Group struct {
 // as a whole, so their pairs form one group.
 func (l *Lists) Duplicates(lessSure bool) (groups []Group) {
 	open := slices.DeleteFunc(slices.Clone(l.pairs), func(p pair) bool { return !p.State.Open || p.BelowThreshold() != lessSure })
-	homes := func(s pairState) [2]population.ID {
-		return [2]population.ID{min(s.Homes[0], s.Homes[1]), max(s.Homes[0], s.Homes[1])}
-	}
 	with := make(map[[2]population.ID][]match.Duplicate)
 	for _, p := range open {
 		if p.State.Heads {
-			with[homes(p.State)] = []match.Duplicate{}
+			with[p.State.homes()] = []match.Duplicate{}
 		}
 	}
 	open = slices.DeleteFunc(open, func(p pair) bool {
-		h := homes(p.State)
+		h := p.State.homes()
 		joins := with[h] != nil && p.State.Active && !p.State.Heads
 		if joins {
 			with[h] = append(with[h], p.Duplicate)
@@ -93,11 +97,28 @@ func (l *Lists) Duplicates(lessSure bool) (groups []Group) {
 	for _, p := range open {
 		g := Group{Duplicate: p.Duplicate}
 		if p.State.Heads {
-			g.With = with[homes(p.State)]
+			g.With = with[p.State.homes()]
 		}
 		groups = append(groups, g)
 	}
 	return groups
+}
+
+// Namesakes returns the undecided likely pairs that are evidently two persons.
+func (l *Lists) Namesakes() (list []match.Duplicate) {
+	shared := make(map[[2]population.ID]int)
+	for _, p := range l.pairs {
+		if p.State.Open && !p.BelowThreshold() {
+			shared[p.State.homes()]++
+		}
+	}
+	for _, p := range l.pairs {
+		// A second pair in the same two households suggests one family that is listed twice.
+		if p.State.Namesakes && !p.BelowThreshold() && shared[p.State.homes()] == 1 {
+			list = append(list, p.Duplicate)
+		}
+	}
+	return list
 }
 
 // DuplicatesIn returns the undecided likely pairs of which a person lives, or last lived, in an area.

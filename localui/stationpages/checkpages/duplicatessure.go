@@ -29,25 +29,9 @@ func pairID(d match.Duplicate) string { return d.A.String() + "_" + d.B.String()
 
 // sureProposals returns the likely pairs of lists that are evidently two persons. No merge is sure, because
 // only a number proves one, and the rules let no two residents share a number.
-func sureProposals(book *register.View, lists *worklist.Lists) (out []match.Duplicate) {
-	open := lists.Duplicates(false)
-	shared := make(map[[2]population.ID]int)
-	homes := func(a, b *population.Person) [2]population.ID {
-		return [2]population.ID{min(a.Household(), b.Household()), max(a.Household(), b.Household())}
-	}
-	open = slices.DeleteFunc(open, func(g worklist.Group) bool { // the lists may be newer than book
-		return match.UnresolvedDuplicates(book, []match.Duplicate{g.Duplicate}) == nil
-	})
-	for _, g := range open {
-		shared[homes(book.Person(g.A), book.Person(g.B))] += 1 + len(g.With)
-	}
-	for _, g := range open {
-		// A second pair in the same two households suggests one family that is listed twice.
-		if a, b := book.Person(g.A), book.Person(g.B); shared[homes(a, b)] == 1 && match.AreNamesakes(book, a, b) {
-			out = append(out, g.Duplicate)
-		}
-	}
-	return out
+func sureProposals(book *register.View, lists *worklist.Lists) []match.Duplicate {
+	list := lists.Namesakes()
+	return match.UnresolvedDuplicates(book, list[:min(len(list), maxSure)]) // the lists may be newer than book
 }
 
 // sureView holds the proposals of the page, and the decisions that the user has just accepted.
@@ -69,7 +53,7 @@ func viewOfSure(w localui.Localizer, book *register.View, list []match.Duplicate
 		return v
 	}
 	var ids []string
-	for _, p := range list[:min(len(list), maxSure)] {
+	for _, p := range list {
 		a, b := book.Person(p.A), book.Person(p.B)
 		v.Lines = append(v.Lines, sureLine{a.Name, w.Date(a.Born), w.Date(b.Born), pagekit.SideBySide(w, book, a, b)})
 		ids = append(ids, pairID(p))
