@@ -37,6 +37,7 @@ var plainWrites = map[string]string{
 	"images/rootfs.go":            "intermediate files of a build",
 	"images/pack/authenticode.go": "intermediate files of a build",
 
+	"cmd/fieldsim/history/keep.go":           "renames the directory of a finished synthetic book",
 	"cmd/fieldsim/phones":                    "simulation in a scratch directory",
 	"cmd/fieldsim/quickclock":                "simulation in a scratch directory",
 	"cmd/fieldsim/sim":                       "simulates faults of a disk",

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/lib/stall"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/hub"
 	"tramxa/service"
 	"tramxa/service/node/process/cliout"
@@ -38,7 +39,7 @@ func (l Supervision) ReportStartup(ctx context.Context, dir string, progress *st
 			if !ctxtime.Sleep(ctx, 15*time.Second) {
 				return nil
 			}
-			_ = os.WriteFile(name, fmt.Append(nil, progress.Steps()), 0o600) // at worst, a command stops waiting
+			_ = vfs.WriteFileAtomic(vfs.OS, name, fmt.Append(nil, progress.Steps()), 0o600) // at worst, a command stops waiting
 		}
 	}
 	return runner.Start(ctx, func(ctx context.Context) { _ = stall.Do(ctx, OpenTimeout, progress.Probe, report) })
