@@ -165,6 +165,7 @@ func (o *officer) monthEnd() {
 	o.open("/thang?ky=2026-12")
 	o.shot("bao-cao", "Chốt báo cáo", "main .head-row", "table.lines tbody tr:nth-child(5)")
 	o.click("Chốt báo cáo")
+	o.click("Chỉ ký") // the pictures show an ordinary month, without its quarter and year
 	o.fill("nguoi-lap", "Phạm Thị Mai", "truong-tram", "Trần Thị Lan")
 	o.shot("chot", "Chốt và ký", "h1", "main form.card")
 	o.click("Chốt và ký")

@@ -50,6 +50,7 @@ func TestImportByHand(t *testing.T) {
 	shot("import-2-preview")
 	for _, meaning := range []string{"skip", "name"} {
 		h.Eval(`document.querySelector("#cot-0").value = "` + meaning + `"`)
+		h.Eval(`String(document.querySelector("#cot-0").dispatchEvent(new Event("change", {bubbles: true})))`) // as a user's choice does
 		if got, want := h.Eval(`String(document.querySelector(".coming").checkVisibility())`) == "true", meaning == "name"; got != want {
 			t.Errorf("names set to %s: the button is visible: got %v, want %v", meaning, got, want)
 		}
