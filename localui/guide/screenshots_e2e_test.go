@@ -180,13 +180,13 @@ func (o *officer) yearEnd() {
 	o.shot("so-lieu", "", "main .head-row", "table.figures tbody tr:nth-child(4)")
 	o.Eval(`document.querySelectorAll("table.figures input[type=text]").forEach(e => e.value ||= "0")`)
 	o.click("Lưu")
+	o.open("/thang?ky=2026")
+	o.shot("bao-cao-nam", "Ký báo cáo", "main .head-row", "table.lines tbody tr:nth-child(4)")
+	o.open("/thang?ky=2026-Q4") // a period is signed with the longer ones that it ends
+	o.click("Ký báo cáo")
+	o.click("Chốt và ký tất cả")
 	for _, period := range []string{"2026-Q4", "2026"} {
 		o.open("/thang?ky=" + period)
-		if period == "2026" {
-			o.shot("bao-cao-nam", "Ký báo cáo", "main .head-row", "table.lines tbody tr:nth-child(4)")
-		}
-		o.click("Ký báo cáo")
-		o.click("Chốt và ký")
 		o.Until(`document.querySelector("h1").innerText`, "đã ký, lần 1")
 	}
 	o.click("Công văn")
