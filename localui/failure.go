@@ -7,10 +7,10 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
-	"syscall"
 
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
 )
 
 // StatusDiskFull is the status of a request that was refused for lack of disk space. It is no server
@@ -36,7 +36,7 @@ func (w Localizer) ErrorMessage(err error) string {
 	switch {
 	case diskspace.IsFull(err):
 		key = "failure.disk_full"
-	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
+	case vfs.IsProtected(err):
 		key = "failure.permission"
 	case errors.Is(err, fs.ErrNotExist):
 		key = "failure.not_found"

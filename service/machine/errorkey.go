@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"slices"
 	"syscall"
+
+	"tramxa/appliance/lib/vfs"
 )
 
 // Reasons why a hardware fact is unavailable although no system call failed.
@@ -34,9 +36,9 @@ func errorKey(err error) string {
 		{is(exec.ErrNotFound), "unread.notool"},
 		{is(os.ErrDeadlineExceeded, context.DeadlineExceeded, errLate) || slices.Contains(errnoLate, no), "unread.late"},
 		{is(context.Canceled), "unread.stopped"},
-		{slices.Contains(errnoFull, no), "unread.full"},
-		{slices.Contains(errnoReadOnly, no), "unread.readonly"},
-		{slices.Contains(errnoBroken, no), "unread.broken"},
+		{vfs.IsNoSpace(err), "unread.full"},
+		{vfs.IsProtected(err), "unread.readonly"},
+		{vfs.IsIOError(err), "unread.broken"},
 		{slices.Contains(errnoNoDevice, no), "unread.nodevice"},
 		{is(errors.ErrUnsupported, errNotHere) || slices.Contains(errnoUnsupported, no), "unread.unsupported"},
 		{is(fs.ErrNotExist), "unread.missing"},

@@ -37,7 +37,7 @@ func causes(t *testing.T) map[string][]error {
 		"unread.silent":      {tree{fstest.MapFS{"proc/meminfo": {}}}.memory(&Memory{})},
 	}
 	for key, list := range map[string][]syscall.Errno{
-		"unread.late": errnoLate, "unread.full": errnoFull, "unread.readonly": errnoReadOnly, "unread.broken": errnoBroken,
+		"unread.late": errnoLate, "unread.full": {syscall.ENOSPC, syscall.EDQUOT}, "unread.readonly": {syscall.EROFS}, "unread.broken": {syscall.EIO},
 		"unread.nodevice": errnoNoDevice, "unread.unsupported": errnoUnsupported,
 	} {
 		for _, no := range list {

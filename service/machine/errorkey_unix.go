@@ -7,9 +7,6 @@ import "syscall"
 // Unix error numbers, grouped by the message that a technician sees for them.
 var (
 	errnoLate        = []syscall.Errno{syscall.ETIMEDOUT}
-	errnoFull        = []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}
-	errnoReadOnly    = []syscall.Errno{syscall.EROFS}
-	errnoBroken      = []syscall.Errno{syscall.EIO}
 	errnoNoDevice    = []syscall.Errno{syscall.ENXIO, syscall.ENODEV}
 	errnoUnsupported = []syscall.Errno{syscall.ENOTTY}
 )

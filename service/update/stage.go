@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"syscall"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
@@ -97,7 +96,7 @@ func (s *Store) Stage(ctx context.Context, r Release, c InstallOptions, open Par
 
 // stageError converts a full disk or a bundle read error into a *Refusal.
 func (s *Store) stageError(err error) error {
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+	if vfs.IsNoSpace(err) {
 		free, _ := s.fs.Free(s.o.Dir) // 0 on error is good enough
 		no := errDiskFull(margin, int64(free))
 		no.Err = err

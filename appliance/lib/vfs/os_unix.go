@@ -21,4 +21,5 @@ func rename(oldname, newname string) error { return os.Rename(oldname, newname) 
 // isBusy returns false: Unix can rename and remove open files.
 func isBusy(error) bool { return false }
 
-func isNoSpaceOS(error) bool { return false }
+// Only Windows has error codes of its own.
+var noSpaceErrors, protectedErrors, ioErrors []error

@@ -45,6 +45,8 @@ func freeBytes(dir string) (uint64, error) {
 	return free, nil
 }
 
-func isNoSpaceOS(err error) bool {
-	return errors.Is(err, windows.ERROR_DISK_FULL) || errors.Is(err, windows.ERROR_HANDLE_DISK_FULL)
-}
+var (
+	noSpaceErrors   = []error{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL, windows.ERROR_DISK_QUOTA_EXCEEDED}
+	protectedErrors = []error{windows.ERROR_WRITE_PROTECT}
+	ioErrors        = []error{windows.ERROR_IO_DEVICE, windows.ERROR_CRC, windows.ERROR_SECTOR_NOT_FOUND, windows.ERROR_GEN_FAILURE}
+)

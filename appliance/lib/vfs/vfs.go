@@ -10,11 +10,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 )
 
 // An FS is a writable file system.
-// Its errors match fs.ErrNotExist, fs.ErrExist and syscall.ENOSPC with errors.Is.
+// Its errors match fs.ErrNotExist and fs.ErrExist with errors.Is. [IsNoSpace], [IsProtected] and [IsIOError] classify others.
 type FS interface {
 	// OpenFile is like os.OpenFile, but does not support os.O_APPEND.
 	OpenFile(name string, flag int, perm fs.FileMode) (File, error)
@@ -50,11 +49,6 @@ type File interface {
 
 // ErrTooLarge is returned when a file exceeds its size limit.
 var ErrTooLarge = errors.New("file too large")
-
-// IsNoSpace reports whether err means that the disk is full or the user's quota is exhausted.
-func IsNoSpace(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || isNoSpaceOS(err)
-}
 
 // ReadFile returns the content of the named file, or ErrTooLarge if it exceeds max bytes.
 func ReadFile(fsys FS, name string, max int64) ([]byte, error) {

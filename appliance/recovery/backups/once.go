@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -318,14 +317,14 @@ func problemOf(err error, t Target) Problem {
 	switch {
 	case errors.Is(err, errNoRestoreSpace):
 		return NotTestRestored
-	case errors.Is(err, ErrNoSpace), errors.Is(err, syscall.ENOSPC):
+	case errors.Is(err, ErrNoSpace), vfs.IsNoSpace(err):
 		return NoSpace
-	case errors.Is(err, syscall.EROFS), errors.Is(err, fs.ErrPermission):
+	case vfs.IsProtected(err):
 		return ReadOnly
 	case errors.Is(err, store.ErrBadBackup), errors.Is(err, ErrDiffers), errors.Is(err, journal.ErrDamaged):
 		return Damaged
 	}
-	if _, serr := os.Stat(t.Dir); serr != nil || errors.Is(err, syscall.EIO) {
+	if _, serr := os.Stat(t.Dir); serr != nil || vfs.IsIOError(err) {
 		return Gone
 	}
 	return Failed

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"tramxa/appliance/lib/hint"
@@ -257,7 +256,7 @@ func ExplainBackupError(err error) error {
 		return hint.Wrap(err, "nothing was backed up; restart this node to rebuild it from its snapshot and the other nodes; meanwhile back up another node")
 	case errors.Is(err, fsm.ErrNewer):
 		return hint.Wrap(err, "a newer tramxa made this backup: restore it with that version or a later one; nothing was changed")
-	case errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EROFS):
+	case vfs.IsProtected(err):
 		return hint.Wrap(err, "the service may write below /mnt, /media and its own directory; mount the disk there, writable for its user")
 	case errors.Is(err, hubbackup.ErrDamaged), errors.Is(err, hubbackup.ErrMismatch):
 		return hint.Wrap(err, "this backup cannot be relied on; make a new one on another disk, and try the older ones")

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 
 	"github.com/pelletier/go-toml/v2"
 
@@ -51,7 +50,7 @@ func (o Options) diagnose(cause, failed error) *fault {
 		f.Kind = "newer"
 	case errors.Is(cause, store.ErrFull), vfs.IsNoSpace(cause), errors.Is(failed, store.ErrFull):
 		f.Kind = "full"
-	case errors.Is(cause, fs.ErrPermission), errors.Is(cause, syscall.EROFS):
+	case vfs.IsProtected(cause):
 		f.Kind = "permission"
 	case invalid != nil && invalid.Line > 0 && config.Spare(o.Dir).Copy() != nil:
 		f.Kind, f.Line = "typo", invalid.Line
