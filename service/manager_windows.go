@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"strings"
 	"syscall"
 	"time"
@@ -23,7 +22,7 @@ func (m *Manager) settings() (*kardianos.Config, error) {
 	w := Windows(m.config)
 	return &kardianos.Config{Name: w.Name, DisplayName: w.DisplayName, Description: w.Description,
 		Executable: w.Program, Arguments: w.Arguments, UserName: w.Account,
-		Option: kardianos.KeyValue{kardianos.StartType: kardianos.ServiceStartAutomatic, "DelayedAutoStart": true}}, nil
+		Option: kardianos.KeyValue{kardianos.StartType: kardianos.ServiceStartAutomatic, "DelayedAutoStart": w.StartType == startDelayed}}, nil
 }
 
 func (m *Manager) print() (string, error) { return Windows(m.config).String(), nil }
@@ -69,13 +68,11 @@ func (m *Manager) install(context.Context) (Change, error) {
 }
 
 func (m *Manager) installNew(c *mgr.Mgr) error {
-	if !m.config.Hub && volatile.Hibernates() { // the setup recommends the lock, and lacks the right to do this
-		if err := exec.Command("powercfg", "/hibernate", "off").Run(); err != nil {
-			fmt.Fprintln(os.Stderr, "tramxa: cannot turn hibernation off:", err)
-		}
-	}
 	if err := m.sys.Install(); err != nil {
 		return m.explain(err)
+	}
+	if err := m.disableHibernation(); err != nil { // a health check warns while it is on
+		fmt.Fprintln(os.Stderr, "tramxa: cannot turn hibernation off:", err)
 	}
 	s, err := c.OpenService(m.config.Name())
 	if err != nil {
@@ -92,10 +89,11 @@ func (m *Manager) update(s *mgr.Service) (Change, error) {
 	if err != nil {
 		return "", err
 	}
+	losesDelay := w.StartType != startDelayed && m.registryFlag("DelayedAutostart")
 	if err := writeRegistered(s, w); err != nil {
 		return "", m.explain(err)
 	}
-	if old != w.wanted() {
+	if old != w.wanted() || losesDelay {
 		return Updated, setRecovery(s, w)
 	}
 	return Unchanged, setRecovery(s, w)
@@ -153,6 +151,9 @@ func (m *Manager) uninstall(ctx context.Context) error {
 	}
 	if err := m.Stop(ctx); err != nil {
 		return fmt.Errorf("cannot stop the service, so it stays installed: %w", err)
+	}
+	if err := m.restoreHibernation(); err != nil {
+		fmt.Fprintln(os.Stderr, "tramxa: cannot turn hibernation back on:", err)
 	}
 	return errors.Join(m.explain(m.sys.Uninstall()), m.setPath(false))
 }

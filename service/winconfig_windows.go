@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/windows"
+	"golang.org/x/sys/windows/registry"
 	"golang.org/x/sys/windows/svc/mgr"
 )
 
@@ -57,8 +58,22 @@ func writeRegistered(s *mgr.Service, w WindowsSettings) error {
 		return err
 	}
 	description := windows.SERVICE_DESCRIPTION{Description: texts[4]}
-	delayed := windows.SERVICE_DELAYED_AUTO_START_INFO{IsDelayedAutoStartUp: 1}
+	var delayed windows.SERVICE_DELAYED_AUTO_START_INFO // zero clears the delay that an older version set
+	if w.StartType == startDelayed {
+		delayed.IsDelayedAutoStartUp = 1
+	}
 	return errors.Join(
 		windows.ChangeServiceConfig2(s.Handle, windows.SERVICE_CONFIG_DESCRIPTION, (*byte)(unsafe.Pointer(&description))),
 		windows.ChangeServiceConfig2(s.Handle, windows.SERVICE_CONFIG_DELAYED_AUTO_START_INFO, (*byte)(unsafe.Pointer(&delayed))))
+}
+
+// registryFlag reports whether the named value in the service's registry key is 1.
+func (m *Manager) registryFlag(name string) bool {
+	k, err := registry.OpenKey(registry.LOCAL_MACHINE, servicesKey+m.config.Name(), registry.QUERY_VALUE)
+	if err != nil {
+		return false
+	}
+	defer k.Close()
+	value, _, err := k.GetIntegerValue(name)
+	return err == nil && value == 1
 }

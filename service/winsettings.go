@@ -10,8 +10,7 @@ import (
 )
 
 // WindowsSettings is the service definition that Install registers on Windows. It has no
-// dependencies: a delayed start already follows all other services, and a missing dependency
-// would prevent the start.
+// dependencies: a station works without a network, and a missing dependency would prevent the start.
 type WindowsSettings struct {
 	Name         string        `json:"name"`
 	DisplayName  string        `json:"display_name"`
@@ -27,8 +26,18 @@ type WindowsSettings struct {
 	Access       string        `json:"access"`      // ACL of these directories, as SDDL
 }
 
+// Values of WindowsSettings.StartType.
+const (
+	startAtOnce  = "automatic"
+	startDelayed = "automatic, delayed"
+)
+
 // Windows returns the settings that Install registers on Windows. It has no side effects.
 func Windows(c Config) WindowsSettings {
+	start := startAtOnce
+	if c.Hub { // a hub node is of no use before the network is up
+		start = startDelayed
+	}
 	return WindowsSettings{
 		Name:         c.Name(),
 		DisplayName:  c.title(),
@@ -36,7 +45,7 @@ func Windows(c Config) WindowsSettings {
 		Program:      c.Program,
 		Arguments:    c.launcherArgs(true),
 		Account:      `NT SERVICE\` + c.Name(),
-		StartType:    "automatic, delayed",
+		StartType:    start,
 		RestartAfter: 2 * time.Second,
 		ResetAfter:   24 * time.Hour,
 		PreShutdown:  30 * time.Second,

@@ -1,6 +1,7 @@
 package volatile
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"syscall"
@@ -35,6 +36,14 @@ func Prepare(sddl string) error {
 		return err
 	}
 	return key.Close()
+}
+
+// Clear removes all secrets below the key that Prepare created.
+func Clear() error {
+	if err := registry.DeleteKey(registry.LOCAL_MACHINE, memoryKey); !errors.Is(err, registry.ErrNotExist) {
+		return err
+	}
+	return nil
 }
 
 func create(root registry.Key, name string, options uintptr, attributes *windows.SecurityAttributes) (key registry.Key, err error) {
