@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -27,6 +28,8 @@ type releaseOptions struct {
 	keys, passphrases string   // directory from 'keys make'; file of passphrases
 	chain             string   // chain file, if the release is signed later
 	cert, certKey     string   // Authenticode
+	signCommand       string   // alternative to cert
+	timestamp         string   // URL of an RFC 3161 server
 	plan              string   // plan of the bootable image; "" for no image
 	older             []string // directories of earlier releases
 	channel           string
@@ -50,6 +53,8 @@ func releaseCommand(out io.Writer) *cobra.Command {
 	f.StringVar(&o.chain, "chain", "", "chain.json, if the key holders sign later with 'keys sign'")
 	f.StringVar(&o.cert, "cert", "", "Authenticode certificate for the Windows programs")
 	f.StringVar(&o.certKey, "cert-key", "", "key of that certificate")
+	f.StringVar(&o.signCommand, "sign-command", "", "instead of --cert: program that signs the Windows file named by its argument in place")
+	f.StringVar(&o.timestamp, "timestamp", "", "URL of an RFC 3161 server that timestamps the Windows signatures")
 	f.StringVar(&o.plan, "plan", "", "also build the bootable image from this plan")
 	f.StringArrayVar(&o.older, "older", nil, "directory of an earlier release to update from; may be repeated")
 	f.BoolVar(&o.programOnly, "program-only", false, "build only the programs and their bundle: no packages, and no image even with --plan")
@@ -82,6 +87,12 @@ func (o *releaseOptions) complete(version string) error {
 		return fmt.Errorf("%w: --keys needs --passphrases, a file with one line for each key (- reads the standard input)", errUsage)
 	case (o.cert == "") != (o.certKey == ""):
 		return fmt.Errorf("%w: --cert and --cert-key go together", errUsage)
+	case o.cert != "" && o.signCommand != "":
+		return fmt.Errorf("%w: use --cert or --sign-command, not both", errUsage)
+	case o.timestamp != "" && o.cert == "" && o.signCommand == "":
+		return fmt.Errorf("%w: --timestamp needs --sign-command or --cert", errUsage)
+	case o.timestamp != "" && !strings.HasPrefix(o.timestamp, "http://") && !strings.HasPrefix(o.timestamp, "https://"):
+		return fmt.Errorf("%w: --timestamp must start with http:// or https://", errUsage)
 	}
 	for _, name := range o.platforms {
 		if !slices.ContainsFunc(pack.Targets, func(t pack.Target) bool { return t.String() == name }) {
@@ -94,6 +105,14 @@ func (o *releaseOptions) complete(version string) error {
 	var err error
 	if o.version, err = pack.ParseVersion(version); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
+	}
+	for _, path := range []*string{&o.cert, &o.certKey, &o.signCommand} {
+		if *path == "" {
+			continue
+		}
+		if *path, err = filepath.Abs(*path); err != nil {
+			return err
+		}
 	}
 	o.out, err = filepath.Abs(cmp.Or(o.out, filepath.Join("dist", version)))
 	return err
@@ -230,10 +249,10 @@ func (r *release) phoneApp(context.Context) error {
 }
 
 func (r *release) authenticode() *pack.Authenticode {
-	if r.cert == "" {
+	if r.cert == "" && r.signCommand == "" {
 		return nil
 	}
-	return &pack.Authenticode{Cert: r.cert, Key: r.certKey, At: r.at}
+	return &pack.Authenticode{Cert: r.cert, Key: r.certKey, At: r.at, Command: r.signCommand, Timestamp: r.timestamp}
 }
 
 // write creates one file of the release and prints its size.

@@ -192,6 +192,10 @@ func TestReleaseValidatesBeforeBuilding(t *testing.T) {
 	refused(t, 2, "linux/arm64", release("--platform", "image/amd64")...)
 	refused(t, 1, "come from the release", release("--plan", "../../images/plans/pc.toml")...)
 	refused(t, 1, "--cert and --cert-key", release("--cert", none, "--cert-key", one)...)
+	refused(t, 1, "executable file", release("--sign-command", one)...)
+	refused(t, 2, "not both", release("--sign-command", one, "--cert", one, "--cert-key", one)...)
+	refused(t, 2, "--timestamp needs", release("--timestamp", "http://127.0.0.1")...)
+	refused(t, 2, "must start with", release("--sign-command", one, "--timestamp", "127.0.0.1")...)
 	if left, err := filepath.Glob(filepath.Join(dir, ".release-*")); len(left) != 0 || err != nil {
 		t.Errorf("got temporary directories %v and error %v, want none", left, err)
 	}

@@ -30,6 +30,11 @@ func (r *release) checkInputs(context.Context) error {
 			}
 		}
 	}
+	if r.signCommand != "" {
+		if _, err := exec.LookPath(r.signCommand); err != nil {
+			return hint.Wrap(err, "--sign-command is the path of an executable file; put its arguments into a script")
+		}
+	}
 	if r.plan == "" {
 		return nil
 	}
@@ -49,7 +54,7 @@ func (r *release) checkTools(context.Context) error {
 	if _, err := exec.LookPath("makensis"); err != nil && r.all && r.packages(windowsTarget) {
 		missing = append(missing, "nsis")
 	}
-	if _, err := exec.LookPath("osslsigncode"); err != nil && r.cert != "" && slices.Contains(r.targets(), windowsTarget) {
+	if _, err := exec.LookPath("osslsigncode"); err != nil && r.authenticode() != nil && slices.Contains(r.targets(), windowsTarget) {
 		missing = append(missing, "osslsigncode")
 	}
 	if len(missing) == 0 {

@@ -35,7 +35,6 @@ var plainWrites = map[string]string{
 	"images/diskimage.go":         "intermediate files of a build",
 	"images/overlay.go":           "intermediate files of a build",
 	"images/rootfs.go":            "intermediate files of a build",
-	"images/pack/authenticode.go": "intermediate files of a build",
 
 	"cmd/fieldsim/history/keep.go":           "renames the directory of a finished synthetic book",
 	"cmd/fieldsim/phones":                    "simulation in a scratch directory",

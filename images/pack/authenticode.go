@@ -3,32 +3,44 @@ package pack
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
-	"strconv"
+	"strings"
 	"time"
 )
 
-// Authenticode signs Windows executables with a code-signing certificate, using osslsigncode.
+// Authenticode signs Windows executables, with either PEM files or a command. It needs osslsigncode.
 // Windows still shows a warning unless the certificate is from a public authority or its root
-// is installed.
+// is installed. Paths must be absolute, because makensis runs in another directory.
 type Authenticode struct {
-	Cert, Key string // PEM files
-	At        time.Time
+	Cert, Key string    // PEM files
+	At        time.Time // signing time with PEM files, so that an RSA key gives reproducible output
+	Command   string    // program that signs its one argument in place, for a key in hardware
+	Timestamp string    // URL of an RFC 3161 server; "" adds no timestamp
 }
 
-// args returns the arguments that sign the file in and write out. The signing time is At, so
-// that a deterministic key (RSA) gives reproducible output.
-func (a Authenticode) args(in, out string) []string {
-	return []string{"sign", "-certs", a.Cert, "-key", a.Key, "-h", "sha256", "-n", "tramxa", "-time", strconv.FormatInt(a.At.Unix(), 10), "-in", in, "-out", out}
+// script returns a shell script that signs the file $1 in place. Only makensis can pass the
+// uninstaller to a signer, and a script lets it take the same steps as Sign.
+func (a Authenticode) script() string {
+	const inPlace = ` -in "$1" -out "$1.signed"` + "\n" + `mv "$1.signed" "$1"`
+	lines := []string{"set -e", `trap 'rm -f "$1.signed" "$1.signature"' EXIT`}
+	if a.Command != "" {
+		lines = append(lines, shellQuote(a.Command)+` "$1"`,
+			`osslsigncode extract-signature -in "$1" -out "$1.signature" || { echo "the signing command left the file unsigned"; exit 1; }`)
+	} else {
+		lines = append(lines, fmt.Sprintf("osslsigncode sign -certs %s -key %s -h sha256 -n tramxa -time %d", shellQuote(a.Cert), shellQuote(a.Key), a.At.Unix())+inPlace)
+	}
+	if a.Timestamp != "" {
+		lines = append(lines, "osslsigncode add -h sha256 -ts "+shellQuote(a.Timestamp)+inPlace)
+	}
+	return strings.Join(lines, "\n") + "\n"
 }
+
+func shellQuote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 
 // Sign signs the file in place.
 func (a Authenticode) Sign(ctx context.Context, file string) error {
-	out := file + ".signed"
-	if said, err := exec.CommandContext(ctx, "osslsigncode", a.args(file, out)...).CombinedOutput(); err != nil {
-		_ = os.Remove(out)
-		return fmt.Errorf("sign %s: %w\n%s", file, err, said)
+	if out, err := exec.CommandContext(ctx, "sh", "-c", a.script(), "sign", file).CombinedOutput(); err != nil {
+		return fmt.Errorf("sign %s: %w\n%s", file, err, out)
 	}
-	return os.Rename(out, file)
+	return nil
 }

@@ -53,8 +53,15 @@ func (x Windows) Setup(ctx context.Context, out string, sign *Authenticode, at t
 // stage writes the input files for makensis. It sets their modification times, which the
 // installer stores.
 func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
+	var finalize string
+	if sign != nil {
+		finalize = `!uninstfinalize 'sh sign.sh "%1"' = 0`
+		if err := vfs.WriteOutputFile(filepath.Join(dir, "sign.sh"), []byte(sign.script()), 0o600); err != nil {
+			return err
+		}
+	}
 	v := x.Version.String()
-	script := strings.NewReplacer("@VERSION@", v, "@NUMBERS@", x.Version.Windows(), "@SHA256@", fmt.Sprintf("%x", sha256.Sum256(x.Program)), "@OUT@", "tramxa-setup.exe", "@SIGN@", finalize(sign)).
+	script := strings.NewReplacer("@VERSION@", v, "@NUMBERS@", x.Version.Windows(), "@SHA256@", fmt.Sprintf("%x", sha256.Sum256(x.Program)), "@OUT@", "tramxa-setup.exe", "@SIGN@", finalize).
 		Replace(text("windows/setup.nsi", v))
 	for name, content := range map[string][]byte{
 		"setup.nsi":       []byte(script),
@@ -62,6 +69,7 @@ func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
 		"tramxa.ico":      Icon(),
 		"bringback.cmd":   crlf(text("windows/bringback.cmd", v)),
 		"bringback.xml":   crlf(text("windows/bringback.xml", v)),
+		"start.xml":       crlf(text("windows/start.xml", v)),
 		"LICENSE.txt":     crlf(string(x.License)),
 		"tramxa.cdx.json": x.SBOM,
 	} {
@@ -71,18 +79,6 @@ func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
 		}
 	}
 	return nil
-}
-
-// finalize returns the NSIS directive that signs the uninstaller.
-func finalize(sign *Authenticode) string {
-	if sign == nil {
-		return ""
-	}
-	words := append([]string{"osslsigncode"}, sign.args("%1", "%1.signed")...)
-	for i, w := range words {
-		words[i] = `"` + w + `"`
-	}
-	return `!uninstfinalize '` + strings.Join(words, " ") + ` && mv "%1.signed" "%1"' = 0`
 }
 
 // needs returns an error that names the Debian package to install if program is missing.

@@ -58,7 +58,7 @@ func unshared(t *testing.T) bool {
 }
 
 // programs builds the product twice, as the versions 1.0.0 and 1.1.0 of a
-// release.
+// release. With the release's toolchain, it reuses what TestReleaseIsReproducible has compiled.
 func programs(t *testing.T, target Target) (older, newer []byte) {
 	t.Helper()
 	root, err := filepath.Abs("../..")
@@ -68,7 +68,7 @@ func programs(t *testing.T, target Target) (older, newer []byte) {
 	var both [2][]byte
 	for i, v := range []string{"1.0.0", "1.1.0"} {
 		file := filepath.Join(t.TempDir(), target.Program())
-		if err := (Build{Root: root, Set: map[string]string{"main.version": v}}).Program(t.Context(), target, file); err != nil {
+		if err := (Build{Root: root, Toolchain: Toolchain, Set: map[string]string{"main.version": v}}).Program(t.Context(), target, file); err != nil {
 			t.Fatal(err)
 		}
 		if both[i], err = os.ReadFile(file); err != nil {

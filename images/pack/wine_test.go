@@ -208,6 +208,10 @@ func TestInstallerUnderWine(t *testing.T) {
 		dir = t.TempDir()
 		t.Setenv(inside+"_DIR", dir)
 		installerFor(t, root)
+		powercfg := Build{Root: ".", Package: "./testdata/powercfg", Toolchain: Toolchain}
+		if err := powercfg.Program(t.Context(), Target{"windows", "amd64"}, filepath.Join(dir, "powercfg.exe")); err != nil {
+			t.Fatal(err)
+		}
 		older, newer := programs(t, Target{"windows", "amd64"})
 		for name, file := range map[string]string{"older.exe": setup(t, "1.0.0", older, nil), "newer.exe": setup(t, "1.1.0", newer, nil)} {
 			must(t, exec.Command("mv", file, filepath.Join(dir, name)))
@@ -241,12 +245,17 @@ func TestInstallerUnderWine(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	hiberfil := enableHibernation(t, w)
+
 	// Installed: files, registry, service, shortcuts, the page.
 	if code, said = w.setup(older); code != 0 {
 		t.Fatalf("install: code %d\n%s", code, said)
 	}
 	t.Log(said)
-	contains(t, "the installer", said, "1.0.0 đang chạy: http://127.0.0.1:8480/")
+	contains(t, "the installer", said, "1.0.0 đang chạy: http://127.0.0.1:8480/", "Đã tắt Fast Startup")
+	if exists(hiberfil) {
+		t.Error("after installing: got hibernation on, want off")
+	}
 	if !answers() {
 		t.Error("the page does not answer")
 	}
@@ -260,6 +269,9 @@ func TestInstallerUnderWine(t *testing.T) {
 	contains(t, "the registry", said, "1.0.0", `uninstall.exe" /S`)
 	_, said = w.run("reg", "query", `HKLM\SYSTEM\CurrentControlSet\Services\tramxa`)
 	contains(t, "the service", said, `"C:\Program Files\tramxa\tramxa.exe" service run`)
+	if strings.Contains(strings.ToLower(said), "delayedautostart    reg_dword    0x1") {
+		t.Errorf("got a delayed start, want none:\n%s", said)
+	}
 
 	// Data that must outlive everything below.
 	if err := os.WriteFile(w.c("ProgramData", "tramxa", "so"), []byte("x"), 0o600); err != nil {
@@ -276,6 +288,9 @@ func TestInstallerUnderWine(t *testing.T) {
 		t.Error("after the removal: program, page or shortcut are there, or the data are not")
 	}
 	wantPath(path)
+	if err := os.Remove(hiberfil); err != nil {
+		t.Errorf("after uninstalling: got %v, want hibernation on", err)
+	}
 	// Installed anew it goes on; removed with the word typed, the data go too.
 	if code, said = w.setup(older); code != 0 || !answers() {
 		t.Errorf("install again: code %d\n%s", code, said)
@@ -284,6 +299,19 @@ func TestInstallerUnderWine(t *testing.T) {
 	if exists(w.c("ProgramData", "tramxa")) || exists(w.c("ProgramData", "tramxa-keys")) {
 		t.Error("the data are still there")
 	}
+	if exists(hiberfil) {
+		t.Error("got hibernation on, want it off as before the second installation")
+	}
+}
+
+// enableHibernation installs a substitute for powercfg, which Wine lacks. It creates the hibernation file and returns its path.
+func enableHibernation(t *testing.T, w *wine) string {
+	t.Helper()
+	must(t, exec.Command("cp", filepath.Join(os.Getenv(inside+"_DIR"), "powercfg.exe"), w.c("windows", "system32")))
+	if err := os.WriteFile(w.c("hiberfil.sys"), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return w.c("hiberfil.sys")
 }
 
 // value returns the type and data of a registry value.

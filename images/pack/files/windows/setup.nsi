@@ -23,6 +23,7 @@ CRCCheck force
 !define SERVICE "SYSTEM\CurrentControlSet\Services\tramxa"
 !define PAGE "http://127.0.0.1:8480/"
 !define TASK "tramxa\bringback"
+!define START_TASK "tramxa\start"
 !define RESCUE "$SMPROGRAMS\Trạm xã\Cứu dữ liệu Trạm xã.lnk"
 !define KEEP "tramxa-@SHA256@.copy"
 
@@ -57,8 +58,8 @@ VIAddVersionKey /LANG=0 "LegalCopyright" "Apache-2.0"
 !insertmacro MUI_LANGUAGE "Vietnamese"
 !insertmacro MUI_LANGUAGE "English"
 
-LangString welcome ${LANG_VIETNAMESE} "Cài Trạm xã @VERSION@: sổ dân cư của xã trên máy này.$\r$\n$\r$\nTrạm sẽ tự chạy mỗi khi bật máy. Nếu máy đã có Trạm xã, chương trình được thay bằng bản này và sổ dân cư giữ nguyên."
-LangString welcome ${LANG_ENGLISH} "Installs Trạm xã @VERSION@: the population register of the commune on this PC.$\r$\n$\r$\nThe station starts with the PC. Where it is installed already, the program is replaced and the register stays as it is."
+LangString welcome ${LANG_VIETNAMESE} "Cài Trạm xã @VERSION@: sổ dân cư của xã trên máy này.$\r$\n$\r$\nTrạm sẽ tự chạy mỗi khi bật máy. Nếu máy đã có Trạm xã, chương trình được thay bằng bản này và sổ dân cư giữ nguyên.$\r$\n$\r$\nĐể bảo vệ sổ, lần cài đầu tắt Fast Startup và ngủ đông. Gỡ cài đặt sẽ bật lại."
+LangString welcome ${LANG_ENGLISH} "Installs Trạm xã @VERSION@: the population register of the commune on this PC.$\r$\n$\r$\nThe station starts with the PC. Where it is installed already, the program is replaced and the register stays as it is.$\r$\n$\r$\nTo protect the register, a first installation turns off Fast Startup and hibernation. Uninstalling restores them."
 LangString open ${LANG_VIETNAMESE} "Mở trang Trạm xã"
 LangString open ${LANG_ENGLISH} "Open the page of the station"
 LangString partProgram ${LANG_VIETNAMESE} "Chương trình và dịch vụ"
@@ -265,6 +266,7 @@ Section "$(partProgram)" secProgram
 	FindClose $0
 	File bringback.cmd
 	File bringback.xml
+	File start.xml
 	File tramxa.ico
 	File LICENSE.txt
 	File tramxa.cdx.json
@@ -328,6 +330,15 @@ Section "$(partProgram)" secProgram
 		${Say} "Không đăng ký được dịch vụ Trạm xã (mã $0). Chương trình đã ở $INSTDIR, sổ dân cư không bị đụng tới. Cách làm: khởi động lại máy rồi chạy lại bộ cài." "The service could not be installed (code $0). The program is in $INSTDIR, no register was touched. The way: restart the PC and run this setup again."
 		Abort
 	${EndIf}
+	ReadRegDWORD $0 HKLM "${SERVICE}" "HibernationWasOn"
+	${If} $0 = 1
+		Push "Đã tắt Fast Startup và ngủ đông; gỡ cài đặt sẽ bật lại. / Fast Startup and hibernation are off until you uninstall."
+		Call Note
+	${EndIf}
+	; Windows gives a service 30 s to start and does not try again. A hard disk can be slower than that during boot.
+	Push '"$SYSDIR\schtasks.exe" /create /f /tn "${START_TASK}" /xml "$INSTDIR\start.xml"'
+	Call Do
+	Pop $0
 	; 'service install' has added the program to PATH.
 	SendMessage ${HWND_BROADCAST} ${WM_SETTINGCHANGE} 0 "STR:Environment" /TIMEOUT=5000
 	; bringback.cmd repeats this once the setup pages have chosen the role.
@@ -420,7 +431,7 @@ FunctionEnd
 !insertmacro Exclude "un."
 
 ; Shortcut makes the icon whose name, without an extension, is on the stack. The icon waits
-; for the service, which starts some minutes after Windows.
+; for the service, which may still be starting.
 Function Shortcut
 	Exch $0
 	Delete "$0.url"
@@ -466,10 +477,21 @@ Section "Uninstall"
 		Pop $0
 	${EndIf}
 	${If} $0 != 0
+		; The program is missing or has failed, so this repeats its restoreHibernation.
+		ReadRegDWORD $0 HKLM "${SERVICE}" "HibernationWasOn"
+		${If} $0 = 1
+			DeleteRegKey HKLM "Software\tramxa-keys\volatile"
+			Push '"$SYSDIR\powercfg.exe" /hibernate on'
+			Call un.Do
+			Pop $0
+		${EndIf}
 		Push '"$SYSDIR\sc.exe" delete tramxa'
 		Call un.Do
 		Pop $0
 	${EndIf}
+	Push '"$SYSDIR\schtasks.exe" /delete /f /tn "${START_TASK}"'
+	Call un.Do
+	Pop $0
 	Push '"$SYSDIR\schtasks.exe" /delete /f /tn "${TASK}"'
 	Call un.Do
 	Pop $0
@@ -496,6 +518,7 @@ Section "Uninstall"
 	Delete "$INSTDIR\tramxa-*.copy"
 	Delete "$INSTDIR\bringback.cmd"
 	Delete "$INSTDIR\bringback.xml"
+	Delete "$INSTDIR\start.xml"
 	Delete "$INSTDIR\tramxa.ico"
 	Delete "$INSTDIR\LICENSE.txt"
 	Delete "$INSTDIR\tramxa.cdx.json"
