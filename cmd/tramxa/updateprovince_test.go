@@ -47,9 +47,9 @@ func TestUpdateOfWorkingProvince(t *testing.T) {
 	r.tramxa(t, "two", 2)
 	bundle := r.bundle(t, 2, filepath.Join(r.dir, "two"))
 
-	p := installWorkingProvince(t, r, old)
+	p := installWorkingProvince(t, r, old, 6)
 	for _, c := range p.communes {
-		c.recordAndSign()
+		c.recordAndSign(3) // release 0.4.0 publishes the sum of six, which later releases would hide
 	}
 	for _, period := range publishedPeriods {
 		p.nodes[0].enter("", "hub opendata publish --incomplete "+period)
@@ -63,6 +63,7 @@ func TestUpdateOfWorkingProvince(t *testing.T) {
 	addArrival(phone.Phone, slip, 1, arrivals[1])
 	addArrival(phone.Phone, slip, 2, arrivals[2])
 	before := p.documents()
+	wantText(t, before[publishedMarch], ",births,6,exact")
 
 	p.update(bundle)
 	p.checkDocuments("after the update", before)
@@ -78,37 +79,101 @@ func TestUpdateOfWorkingProvince(t *testing.T) {
 	addArrival(post.Phone, postSlip, 3, arrivals[3])
 	postSlip.Done = true
 	post.sendSlip(postSlip)
-	wantText(t, remote.page().post(fmt.Sprintf("/phieu-thu-tin/%s/%s", slip.Month, slip.Area), url.Values{"viec": {"duyet"}}), "Đã duyệt")
-	phone.await("the approval", func() bool { return phone.Status(slip.Area, slip.Month).State == phonemsg.Approved })
-	phone.sendSlip(slip)
+	phone.approveAndResend(slip)
 
 	for _, c := range p.communes {
-		c.lockAndReboot()
+		c.lock()
+		c.rebootLocked()
 	}
-	file := filepath.Join(t.TempDir(), "book.csv")
-	remote.enter("", "station export --out", file)
-	book, err := os.ReadFile(file)
-	noError(t, err)
-	for _, name := range arrivals {
-		if got := strings.Count(string(book), name); got != 1 {
-			t.Errorf("got %s %d times in the book, want once", name, got)
-		}
-	}
+	remote.wantOnce(arrivals)
 
-	p.runRound(post, 2*2*len(givenNames)+len(arrivals)) // births and deaths cancel out
+	p.openRound()
+	post.answerRound()
+	p.collectRound(post, openingResidents+len(arrivals))
 	p.checkDocuments("after using the new features", before)
 }
+
+// TestUpdateOfProvinceDuringRound updates a province of release 0.5.0 that has a locked station, an open
+// round, and a phone with unsent rows and an unsent answer. It then recovers a station and takes a paper
+// report. None of that may change a signed report or a published file.
+//
+//ci:versions
+//ci:history
+func TestUpdateOfProvinceDuringRound(t *testing.T) {
+	longOnly(t)
+	r := newReleases(t)
+	old := r.earlier(t, "cf1fd5e5")
+	r.tramxa(t, "two", 2)
+	bundle := r.bundle(t, 2, filepath.Join(r.dir, "two"))
+
+	p := installWorkingProvince(t, r, old, 7)
+	hub, locked, remote := p.nodes[0], p.communes[0], p.communes[1]
+	hub.enter("", "hub units import", hub.file("communes.csv", "province_code,province,commune_code,kind,name\n"+
+		"52,Gia Lai,23764,Xã,Ia Grai\n52,Gia Lai,23767,Xã,Ia Hrung\n52,Gia Lai,23768,Xã,Ia Krái\n"))
+	p.district.enter("", "district sync")
+	for _, c := range p.communes {
+		c.sync()
+		c.recordAndSign(5) // the sum of ten is neither hidden nor changed by rounding
+	}
+	for _, period := range publishedPeriods {
+		hub.enter("", "hub opendata publish --incomplete "+period)
+	}
+	locked.lock()
+	p.openRound()
+	phone := p.pair(remote, "station phone invite blin", false)
+	slip := phone.Slip(phone.Book.Areas[0].ID, phone.Book.Month)
+	arrivals := []string{"Lò Văn Khoa", "Vi Đức Toàn", "Hà Minh Quang"}
+	addArrival(phone.Phone, slip, 0, arrivals[0])
+	phone.sendSlip(slip)
+	phone.answerRound()
+	addArrival(phone.Phone, slip, 1, arrivals[1])
+	addArrival(phone.Phone, slip, 2, arrivals[2])
+	before := p.documents()
+	wantText(t, before[publishedMarch], ",births,10,")
+
+	p.update(bundle)
+	locked.rebootLocked()
+	p.checkDocuments("after the update", before)
+
+	slip.Done = true
+	phone.sendSlip(slip)
+	phone.approveAndResend(slip)
+	remote.wantOnce(arrivals)
+	p.collectRound(phone, openingResidents+len(arrivals))
+
+	book := locked.export()
+	locked.replacePC()
+	if got := locked.export(); got != book {
+		t.Errorf("the recovered book: got\n%s\nwant\n%s", got, book)
+	}
+	locked.rebootLocked()
+	p.checkDocuments("after the recovery", before)
+
+	// The third commune adds nine births to the stations' ten.
+	hub.enter("", "hub paper enter 23768 1=9 1.1=5 --period 2026-03")
+	for _, n := range p.nodes {
+		n.awaitOutput("hub figures --period 2026-03", `(?m)Births; in the report: 19$`)
+	}
+	p.checkDocuments("after the paper report", before)
+}
+
+const (
+	publishedMarch = "node 1: /chia-se/du-lieu-mo/2026-03.csv" // a key in the result of documents
+	waterRound     = "tinh-nuoc"
+)
 
 var (
 	signedPeriods    = []string{"2025-12", "2026-03", "2026-Q1"} // the layout changes in 2026
 	publishedPeriods = []string{"2025", "2026-03", "2026-Q1"}
 	givenNames       = strings.Fields("An Bình Châu Dương Giang Hải Khánh Linh Minh Ngọc Phương Thanh")
+	openingResidents = 2 * 2 * len(givenNames) // of both communes, whose births and deaths cancel out
 )
 
 // A workingProvince has three hub nodes, a district and two communes, each under its own launcher.
 // The second commune reaches only the district.
 type workingProvince struct {
 	t        *testing.T
+	level    uint8 // data level before the update
 	nodes    []*installed
 	pages    []string // the nodes' addresses
 	district *installed
@@ -122,11 +187,12 @@ type workingCommune struct {
 	province           *workingProvince
 	number             int
 	unit, recoveryCode string
+	server             string // an address through which it joined
 }
 
-func installWorkingProvince(t *testing.T, r *releases, program string) *workingProvince {
+func installWorkingProvince(t *testing.T, r *releases, program string, level uint8) *workingProvince {
 	free := func() string { return replicationtest.FreeAddress(t) }
-	p := &workingProvince{t: t, pages: []string{free(), free(), free()}}
+	p := &workingProvince{t: t, level: level, pages: []string{free(), free(), free()}}
 	authority, links, phones, port := filepath.Join(t.TempDir(), "authority.key"), []string{free(), free(), free()}, free(), free()
 	var peers string
 	for i, link := range links {
@@ -144,7 +210,7 @@ func installWorkingProvince(t *testing.T, r *releases, program string) *workingP
 	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("tcp", phones) }
 	p.site = phonetest.Site{URL: "https://" + publicName,
 		Client: &http.Client{Transport: &http.Transport{DialContext: dial, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}}
-	releasedProvince{nodes: p.nodes}.awaitLevel(6)
+	releasedProvince{nodes: p.nodes}.awaitLevel(p.level)
 	hub := p.nodes[0]
 	hub.enter("", "hub backup code --ca", authority)
 
@@ -164,6 +230,7 @@ func installWorkingProvince(t *testing.T, r *releases, program string) *workingP
 		var joined commands.JoinResponse
 		c.decode(&joined, fmt.Sprintf("station join %s --hub %s --listen 127.0.0.1:0", invitation.Code, through))
 		c.recoveryCode = joined.RecoveryCode
+		c.server, _, _ = strings.Cut(through, ",")
 		c.enter(relayPassword, "station user add lan --name Lan --role head")
 		c.enter(relayPassword, "station user add blin --name Blin --role collaborator")
 		c.start()
@@ -233,9 +300,9 @@ func (c *workingCommune) sync() {
 	}
 }
 
-// recordAndSign opens a book with a woman and her father in each household, records three births and three
-// deaths, and signs a quarter. Release 0.4.0 publishes the province's six of each, which later releases would hide.
-func (c *workingCommune) recordAndSign() {
+// recordAndSign opens a book with a woman and her father in each household, records n births and n deaths,
+// and signs a quarter.
+func (c *workingCommune) recordAndSign(n int) {
 	record := func(format string, args ...any) []population.ID {
 		var result commands.RecordResult
 		line := `{"entry":{` + fmt.Sprintf(format, args...) + `},"confirm":[{"rule":"D04","reason":"sổ cũ"}]}`
@@ -250,7 +317,7 @@ func (c *workingCommune) recordAndSign() {
 			`{"relation":1,"name":"%s Thị %s","sex":"female","born":"%d-04-02","ethnicity":1,"marital":4,"residence":1},`+
 			`{"relation":4,"name":"%[3]s Văn %s","sex":"male","born":"%[6]d-06-09","ethnicity":1,"marital":4,"residence":1}]`, area, i+1, family, name, 1990+i, 1955+i))
 	}
-	for i, ids := range households[:3] {
+	for i, ids := range households[:n] {
 		record(`"kind":"birth","household":"%s","order":1,"place":1,"weight":3100,`+
 			`"child":{"relation":3,"name":"%s Gia %s","sex":"male","born":"2026-03-1%d","ethnicity":1,"residence":1,"mother":"%s"}`, ids[0], family, givenNames[i], i, ids[1])
 		record(`"kind":"death","person":"%s","date":"2026-03-20","place":1`, ids[2])
@@ -265,8 +332,8 @@ func (c *workingCommune) recordAndSign() {
 		wantText(c.t, c.enter("", "station report --period "+period), "Đã ký, lần 1")
 	}
 	c.sync()
-	for _, n := range c.province.nodes { // a follower may lag
-		n.awaitOutput(fmt.Sprint("hub report --period 2026-Q1 --station ", c.number), "Đã ký, lần 1")
+	for _, node := range c.province.nodes { // a follower may lag
+		node.awaitOutput(fmt.Sprint("hub report --period 2026-Q1 --station ", c.number), "Đã ký, lần 1")
 	}
 }
 
@@ -292,7 +359,6 @@ func (p *workingProvince) documents() map[string]string {
 			all[fmt.Sprintf("node %d: %s", i+1, path)] = public.get(path)
 		}
 	}
-	wantText(p.t, all["node 1: /chia-se/du-lieu-mo/2026-03.csv"], ",births,6,exact")
 	return all
 }
 
@@ -313,7 +379,7 @@ func (p *workingProvince) update(bundle string) {
 	hub.do("update", "check", "--from", bundle, "--base", string(hub.base))
 	for _, n := range p.nodes {
 		n.update(bundle)
-		releasedProvince{nodes: p.nodes}.awaitLevel(6)
+		releasedProvince{nodes: p.nodes}.awaitLevel(p.level)
 	}
 	hub.enter("", "hub finalize")
 	releasedProvince{nodes: p.nodes}.awaitLevel(register.MaxLevel())
@@ -330,7 +396,7 @@ func (p *workingProvince) update(bundle string) {
 	for i, c := range p.communes {
 		c.updateOnPage(heads[i])
 		c.sync()
-		c.waitForLevel(6, "ready")
+		c.waitForLevel(p.level, "ready")
 	}
 	hub.enter("", "hub finalize --stations")
 	p.district.enter("", "district sync")
@@ -413,61 +479,113 @@ func (d pairedDevice) sendSlip(s *phonetest.Slip) {
 	})
 }
 
+// approveAndResend approves s at the station and sends it again, as an app does that missed the receipt.
+func (d pairedDevice) approveAndResend(s *phonetest.Slip) {
+	c := d.commune
+	wantText(c.t, c.page().post(fmt.Sprintf("/phieu-thu-tin/%s/%s", s.Month, s.Area), url.Values{"viec": {"duyet"}}), "Đã duyệt")
+	d.await("the approval", func() bool { return d.Status(s.Area, s.Month).State == phonemsg.Approved })
+	d.sendSlip(s)
+}
+
 // addArrival adds a row for a man who joins the household with index i.
 func addArrival(p *phonetest.Phone, s *phonetest.Slip, i int, name string) {
 	p.Put(s, fmt.Sprint("row", i), 4, url.Values{"ho": {fmt.Sprint(i + 1)}, "date": {"1"}, "member.name": {name}, "member.relation": {"8"},
 		"member.sex": {"male"}, "member.born": {fmt.Sprint("15/03/", 1980+3*i)}, "member.ethnicity": {"1"}, "member.marital": {"1"}})
 }
 
-// lockAndReboot locks the register with the recovery code from 0.4.0. After a power cut, the password
-// from 0.4.0 must open it.
-func (c *workingCommune) lockAndReboot() {
+// export returns the book as CSV.
+func (c *workingCommune) export() string {
+	file := filepath.Join(c.t.TempDir(), "book.csv")
+	c.enter("", "station export --out", file)
+	book, err := os.ReadFile(file)
+	noError(c.t, err)
+	return string(book)
+}
+
+func (c *workingCommune) wantOnce(names []string) {
+	c.t.Helper()
+	book := c.export()
+	for _, name := range names {
+		if got := strings.Count(book, name); got != 1 {
+			c.t.Errorf("got %s %d times in the book, want once", name, got)
+		}
+	}
+}
+
+// replacePC recovers the station on a blank PC, from only the hub and the earlier release's recovery code.
+func (c *workingCommune) replacePC() {
+	c.sync()
+	c.powerCut()
+	keylock.Forget(c.keyFile())
+	c.province.nodes[0].enter("", fmt.Sprintf("hub station new-pc %d --stolen no", c.number))
+
+	c.installed = c.releases.machine(c.t, filepath.Join(c.releases.dir, "two"), false)
+	password := strings.TrimSpace(relayPassword)
+	c.enter(c.recoveryCode+"\n"+password+"\n"+password, fmt.Sprintf("recover --station %d --hub %s --listen 127.0.0.1:0", c.number, c.server))
+	key := c.keyFile()
+	c.t.Cleanup(func() { keylock.Forget(key) })
+	c.start()
+	c.page()
+	c.sync()
+}
+
+func (c *workingCommune) keyFile() string {
 	settings, err := config.ReadStation(c.dir)
 	noError(c.t, err)
-	c.t.Cleanup(func() { keylock.Forget(settings.Key) })
+	return settings.Key
+}
+
+// lock locks the register with the earlier release's recovery code.
+func (c *workingCommune) lock() {
+	key := c.keyFile()
+	c.t.Cleanup(func() { keylock.Forget(key) })
 	c.enter(c.recoveryCode, "station lock on --same-disk")
+}
+
+// rebootLocked checks that the register is locked after a power cut, and that the head's password opens it.
+func (c *workingCommune) rebootLocked() {
 	c.powerCut()
-	keylock.Forget(settings.Key)
+	keylock.Forget(c.keyFile())
 	c.start()
 	c.runs(testTimeout, "two")
 	wantText(c.t, c.browser("/dang-nhap").get("/"), "đang khóa. Trưởng trạm")
-	_, err = c.try("station", "export", "--out", filepath.Join(c.t.TempDir(), "book.csv"), "--dir", c.dir)
+	_, err := c.try("station", "export", "--out", filepath.Join(c.t.TempDir(), "book.csv"), "--dir", c.dir)
 	wantText(c.t, fmt.Sprint(err), "the station is locked")
 	c.page()
 	c.sync()
 	c.province.nodes[0].awaitOutput(fmt.Sprint("hub station --json ", c.number), `"lock":"on"`)
 }
 
-// runRound asks all residents one question. Two answer in a file at the first commune, and one at the post.
-func (p *workingProvince) runRound(post pairedDevice, residents int) {
-	const id = "tinh-nuoc"
+// openRound asks all residents one question. Two answer in a file at the first commune.
+func (p *workingProvince) openRound() {
 	hub, direct := p.nodes[0], p.communes[0]
 	hub.enter("", "hub round publish-form --title Nước --question subject=persons --closes 31/12/2099 nuoc",
 		hub.file("form.csv", "type,name,label\ninteger,lit,Mỗi ngày dùng mấy lít?\n"))
 	direct.sync()
-	direct.awaitOutput("station round list", id)
-	direct.enter("", "station round import "+id,
+	direct.awaitOutput("station round list", waterRound)
+	direct.enter("", "station round import "+waterRound,
 		direct.file("answers.csv", "Họ và tên,Giới tính,Ngày sinh,lit\nTrần Thị An,Nữ,02/04/1990,10\nTrần Thị Bình,Nữ,02/04/1991,20\n"))
 	direct.sync()
-
 	p.district.enter("", "district sync")
-	post.await("the roll", func() bool { return len(post.Book.Areas[0].Rolls[id]) > 0 })
-	today, err := population.ParseDate(post.Book.Made)
+}
+
+// answerRound saves one answer on the device without sending it.
+func (d pairedDevice) answerRound() {
+	d.await("the roll", func() bool { return len(d.Book.Areas[0].Rolls[waterRound]) > 0 })
+	today, err := population.ParseDate(d.Book.Made)
+	noError(d.commune.t, err)
+	d.Answer(waterRound, phonemsg.Answer{Subject: d.Book.Areas[0].Households[0].Head, State: population.StateAnswered, Day: today,
+		Values: map[string]string{"lit": "60"}})
+}
+
+// collectRound sends the device's answer, and waits until every node counts all three answers.
+func (p *workingProvince) collectRound(d pairedDevice, residents int) {
+	messages, err := d.SendAnswers()
 	noError(p.t, err)
-	post.Answer(id, phonemsg.Answer{Subject: post.Book.Areas[0].Households[0].Head, State: population.StateAnswered, Day: today, Values: map[string]string{"lit": "60"}})
-	messages, err := post.SendAnswers()
-	noError(p.t, err)
-	post.send(messages[0], nil)
-	post.await("the answer's receipt", func() bool { return len(post.Receipts) > 0 })
-	head, held := post.commune.page(), url.Values{}
-	for _, m := range regexp.MustCompile(`name="nhom" value="([^"]+)"`).FindAllStringSubmatch(head.get("/dot/cho-nhan"), -1) {
-		held.Set("nhom", html.UnescapeString(m[1]))
-	}
-	if len(held) > 0 { // release 0.5.0 holds clean answers too
-		head.post("/dot/cho-nhan", held)
-	}
-	post.commune.sync()
+	d.send(messages[0], nil)
+	d.await("the answer's receipt", func() bool { return len(d.Receipts) > 0 })
+	d.commune.sync()
 	for _, n := range p.nodes {
-		n.awaitOutput("hub round show "+id, fmt.Sprintf(`(?ms)^Total +3 +90 +30\.00$.*^Total +%d +%d +3 `, residents, residents-3))
+		n.awaitOutput("hub round show "+waterRound, fmt.Sprintf(`(?ms)^Total +3 +90 +30\.00$.*^Total +%d +%d +3 `, residents, residents-3))
 	}
 }
