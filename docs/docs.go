@@ -6,7 +6,7 @@ import (
 	"io/fs"
 )
 
-//go:embed vi/vien-chuc.md vi/vien-chuc vi/cach-tinh.md vi/cong-tac-vien.md vi/diem-tram.md vi/ky-thuat.md vi/ky-thuat
+//go:embed vi/vien-chuc.md vi/vien-chuc vi/cach-tinh.md vi/cong-tac-vien.md vi/cong-tac-vien vi/diem-tram.md vi/ky-thuat.md vi/ky-thuat
 //go:embed vi/tinh.md vi/tinh vi/khu-vuc.md vi/trung-uong.md
 var files embed.FS
 

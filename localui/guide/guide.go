@@ -38,7 +38,8 @@ var Station = &Book{parts, topics}
 
 // parts are the pages in the menu of the officer's guide.
 var parts = []link{
-	{Prefix + index, "Mục lục"},
+	{Prefix + index, "Một tháng, hai trang"},
+	{Prefix + index + "/muc-luc", "Mục lục"},
 	{Prefix + index + "/ngay-dau", "Ngày đầu tiên"},
 	{Prefix + index + "/doc-tep", "Đọc tệp"},
 	{Prefix + index + "/nhap-them", "Nhập thêm tệp"},
@@ -73,7 +74,7 @@ func (b *Book) servePage(w http.ResponseWriter, name string, asset func(string) 
 	status := http.StatusOK
 	source, err := fs.ReadFile(docs.Guide, name+".md")
 	if err != nil {
-		status, source = http.StatusNotFound, []byte("# Không có trang này\n\nHãy tìm trong [mục lục]("+b.parts[0].Href+").\n")
+		status, source = http.StatusNotFound, []byte("# Không có trang này\n\nHãy về [trang đầu]("+b.parts[0].Href+").\n")
 	}
 	var page bytes.Buffer
 	doc, err := render(source, path.Dir(name))

@@ -177,6 +177,8 @@ func TestLinksOutOfTheGuide(t *testing.T) {
 	}
 }
 
+var bold = regexp.MustCompile(`\*\*([^*]+)\*\*`)
+
 // TestLabels checks that the product has every label that the officer's and the technician's guides print in bold.
 // In a label, "→" separates the steps of a path and "…" or a final number stands for a variable part.
 func TestLabels(t *testing.T) {
@@ -196,7 +198,7 @@ func TestLabels(t *testing.T) {
 	}
 	product := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(texts.String(), "…")
 
-	bold, number, checked := regexp.MustCompile(`\*\*([^*]+)\*\*`), regexp.MustCompile(`\d+$`), 0
+	number, checked := regexp.MustCompile(`\d+$`), 0
 	for name, b := range readFiles(t, docs.Guide, regexp.MustCompile(`^(vien-chuc|ky-thuat).*\.md$`)) {
 		for _, m := range bold.FindAllSubmatch(b, -1) {
 			for label := range strings.SplitSeq(string(m[1]), " → ") {
@@ -209,6 +211,23 @@ func TestLabels(t *testing.T) {
 	}
 	if checked < 100 {
 		t.Errorf("found only %d labels in the guide", checked)
+	}
+}
+
+// TestPhoneLabels checks that the phone app has every label that the collaborator's page prints in bold.
+func TestPhoneLabels(t *testing.T) {
+	var app []byte
+	for _, b := range readFiles(t, os.DirFS("../phonesite/app"), regexp.MustCompile(`\.(js|html)$`)) {
+		app = append(app, b...)
+	}
+	page, err := fs.ReadFile(docs.Guide, "cong-tac-vien.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range bold.FindAllSubmatch(page, -1) {
+		if !bytes.Contains(app, m[1]) {
+			t.Errorf("got the label %q, want one that the app has", m[1])
+		}
 	}
 }
 
