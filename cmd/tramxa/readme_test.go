@@ -49,7 +49,7 @@ func leaves() (all []string) {
 	return all
 }
 
-// TestPromisesNameExistingTests looks up the tests and fields named in the tables of docs/promises.md.
+// TestPromisesNameExistingTests looks up the tests, tiers and fields named in the tables of docs/promises.md.
 func TestPromisesNameExistingTests(t *testing.T) {
 	t.Parallel()
 	root := moduleRoot(t)
@@ -59,7 +59,7 @@ func TestPromisesNameExistingTests(t *testing.T) {
 		t.Errorf("docs/promises.md has only %d guarantees", len(rows))
 	}
 	// A test follows its package, or another test of that package in the same cell.
-	test := regexp.MustCompile("(?:`([a-z0-9/]+)` )?\\b(Test[A-Z]\\w+)(?:/\\w+)?( \\((?:e2e|release|campaign)\\))?")
+	test := regexp.MustCompile("(?:`([a-z0-9/]+)` )?\\b(Test[A-Z]\\w+)(?:/\\w+)?(?: \\((e2e|release|campaign)\\))?")
 	checked := 0
 	for _, row := range rows {
 		guarantee, cell := row[1], row[2]
@@ -71,17 +71,11 @@ func TestPromisesNameExistingTests(t *testing.T) {
 		var dir string
 		for _, m := range tests {
 			dir = cmp.Or(m[1], dir)
-			names, err := filepath.Glob(filepath.Join(root, dir, "*_test.go"))
-			noError(t, err)
-			var source []byte
-			found := slices.ContainsFunc(names, func(name string) bool {
-				source, err = os.ReadFile(name)
-				return err == nil && bytes.Contains(source, []byte("func "+m[2]+"("))
-			})
-			if !found {
+			want := manual.Tier(t, filepath.Join(root, dir), m[2])
+			if want == "" {
 				t.Errorf("docs/promises.md names %s, which package %q does not have", m[2], dir)
-			} else if marked, tagged := m[3] != "", bytes.HasPrefix(source, []byte("//go:build e2e")); marked != tagged {
-				t.Errorf("docs/promises.md names the wrong tier for %s: write (e2e), (release) or (campaign) after a test with the e2e tag, and no other", m[2])
+			} else if got := cmp.Or(m[3], "default"); got != want {
+				t.Errorf("docs/promises.md: %s: got tier %s, want %s", m[2], got, want)
 			}
 		}
 	}
