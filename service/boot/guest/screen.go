@@ -51,7 +51,7 @@ func (v View) Text() string {
 		line("")
 		line("Mã thiết lập / setup code:    %s", v.Station.Code)
 	case v.Station.Stage == "locked":
-		line("SỔ ĐANG KHÓA: HÃY ĐĂNG NHẬP / THE STATION IS LOCKED: LOG IN")
+		line("ĐANG KHÓA CHỐNG TRỘM: HÃY ĐĂNG NHẬP / THE STATION IS LOCKED: LOG IN")
 		v.where(line)
 	case v.Station.Stage != "":
 		line("TRẠM ĐANG CHẠY / THE STATION IS RUNNING")
