@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -72,7 +71,7 @@ func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, erro
 	p := b.plan
 	m := Manifest{Version: ManifestVersion, Name: p.Name, Release: p.Release, Time: p.Time.UTC(), Suite: p.Suite, Mirror: p.Mirror, Security: p.securityArchive(), SeedAt: seedAt, SeedSize: SeedSize}
 	var err error
-	if m.Packages, err = parsePackages(slices.Concat(o["packages.tsv"], o["loader.tsv"])); err != nil { // the loaders are not installed as packages
+	if m.Packages, err = o.packages(); err != nil {
 		return m, err
 	}
 	img := filepath.Join(b.out, p.Name+".img")
@@ -84,7 +83,7 @@ func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, erro
 	if err := add(&m.Files, p.path(p.Program), programFile); err != nil {
 		return m, err
 	}
-	if err := b.contents(&m); err != nil {
+	if err := b.contents(&m, o); err != nil {
 		return m, err
 	}
 	for _, name := range []string{"boot.img", "core.img", "BOOTX64.EFI", "grubx64.efi", "mmx64.efi", "BOOTIA32.EFI", "unicode.pf2"} {
@@ -106,8 +105,8 @@ func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, erro
 }
 
 // contents writes NAME.cdx.json and adds it to the manifest.
-func (b *builder) contents(m *Manifest) error {
-	list, err := contents(*m)
+func (b *builder) contents(m *Manifest, o outputs) error {
+	list, err := contents(*m, o)
 	if err != nil {
 		return err
 	}

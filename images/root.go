@@ -75,7 +75,7 @@ var emptied = []overlayEntry{
 	{path: "var/lib/systemd", dir: true, mode: 0o755}, {path: "var/lib/dpkg/info", dir: true, mode: 0o755},
 }
 
-// outputs holds the files that the build script produced, by name.
+// outputs holds the files that the build script produced, by name, and Debian's copyright files as PACKAGE/copyright.
 type outputs map[string][]byte
 
 // maxOutput is the maximum size of one output file.
@@ -87,11 +87,17 @@ var outputNames = strings.Fields("vmlinuz initrd.img core.img BOOTX64.EFI grubx6
 func readOutputs(base string) (outputs, error) {
 	out := outputs{}
 	err := eachEntry(base, func(h *tar.Header, name string, r io.Reader) error {
-		if path.Dir(name) != buildDir || h.Typeflag != tar.TypeReg {
+		key := path.Base(name)
+		if m := copyrightPath.FindStringSubmatch(name); m != nil {
+			key = m[1]
+		} else if path.Dir(name) != buildDir {
+			return nil
+		}
+		if h.Typeflag != tar.TypeReg {
 			return nil
 		}
 		b, err := io.ReadAll(io.LimitReader(r, maxOutput))
-		out[path.Base(name)] = b
+		out[key] = b
 		return err
 	})
 	if err != nil {
@@ -136,6 +142,11 @@ func writeRoot(w io.Writer, base string, out outputs, p Plan) error {
 	add = append(add, overlayEntry{path: "var/lib/dpkg/status", data: out["status"], mode: 0o644},
 		overlayEntry{path: "usr/share/tramxa/packages.tsv", data: out["packages.tsv"], mode: 0o644})
 	add = append(add, loaderEntries(p, out)...)
+	texts, err := licenseEntries(out)
+	if err != nil {
+		return err
+	}
+	add = append(add, texts...)
 	replaced, listed := map[string]bool{}, map[string]bool{}
 	for _, a := range add {
 		replaced[a.path] = true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"tramxa/images/sbom"
+	"tramxa/service/licenses"
 )
 
 // imageArch is the image's architecture, as both Debian and Go name it.
@@ -14,7 +15,7 @@ const programFile = "usr/lib/tramxa/tramxa"
 
 // contents returns the image's SBOM in CycloneDX 1.5, for vulnerability scanners. It lists the
 // Debian packages and the binary from the manifest.
-func contents(m Manifest) ([]byte, error) {
+func contents(m Manifest, o outputs) ([]byte, error) {
 	image, err := m.file(m.Name + ".img")
 	if err != nil {
 		return nil, err
@@ -24,8 +25,10 @@ func contents(m Manifest) ([]byte, error) {
 		return nil, err
 	}
 	parts := []sbom.Component{sbom.Program(m.Release, "linux", imageArch, program.SHA256)}
+	parts[0].Licenses = []sbom.LicenseChoice{{Expression: licenses.Program}}
 	for _, p := range m.Packages {
 		c := sbom.Part("library", p.Name, p.Version, sbom.Debian(p.Name, p.Version, p.Architecture, m.Suite))
+		c.Licenses = debianLicenses(o.copyright(p, m.Packages))
 		// Debian tracks vulnerabilities by source package.
 		c.Properties = []sbom.Property{{Name: "deb:architecture", Value: p.Architecture}, {Name: "deb:source", Value: p.Source}, {Name: "deb:source-version", Value: p.SourceVersion}}
 		parts = append(parts, c)

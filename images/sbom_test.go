@@ -73,18 +73,18 @@ func checkSBOM(t *testing.T, m Manifest, b sbom.BOM) {
 
 func TestContents(t *testing.T) {
 	m := listed(t)
-	one, err := contents(m)
+	one, err := contents(m, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "contents.cdx.json", string(one))
 	checkSBOM(t, m, readList(t, one))
 	slices.Reverse(m.Packages)
-	if two, err := contents(m); err != nil || !bytes.Equal(one, two) {
+	if two, err := contents(m, nil); err != nil || !bytes.Equal(one, two) {
 		t.Errorf("the same packages give two lists, %v", err)
 	}
 	m.Packages[0].Version += "1"
-	other, err := contents(m)
+	other, err := contents(m, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestContents(t *testing.T) {
 		t.Error("another package, the same serial number")
 	}
 	m.Files = m.Files[:1]
-	if _, err := contents(m); err == nil || !strings.Contains(err.Error(), programFile) {
+	if _, err := contents(m, nil); err == nil || !strings.Contains(err.Error(), programFile) {
 		t.Errorf("a list without the program: %v", err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/service/licenses"
 	"tramxa/service/node/process/cliout"
 )
 
@@ -22,7 +23,15 @@ func versionCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("version", "Print this program's version and hash", "--json")
 	asJSON := jsonFlag(f)
 	is := f.String("is", "", "exit with 3 unless the SHA-256 of this program is `HASH`")
+	showLicenses := f.Bool("licenses", false, "print the licenses and sources of the third-party works in this program")
 	return cli.Run(cmd, func(_ context.Context, _ []string) error {
+		if *showLicenses {
+			if *asJSON || *is != "" {
+				return cliout.Usagef("--licenses takes no other flag")
+			}
+			_, err := fmt.Fprint(std.Out, licenses.Text)
+			return err
+		}
 		v, err := cliout.ReadBuild()
 		if err != nil && *is != "" {
 			return err

@@ -38,6 +38,11 @@ func TestSBOMListsEveryModule(t *testing.T) {
 	if len(b.Components) != len(b.Dependencies[0].DependsOn) || b.Components[0].Ref == "" {
 		t.Errorf("components and dependencies differ: %+v", b)
 	}
+	for _, c := range append(b.Components, b.Metadata.Component) {
+		if len(c.Licenses) != 1 || c.Licenses[0].Expression == "" {
+			t.Errorf("%s: got licenses %v, want one expression", c.Name, c.Licenses)
+		}
+	}
 	if _, err := SBOM(filepath.Join("testdata", "none"), v, Targets[0], day); err == nil {
 		t.Error("a list of no program")
 	}

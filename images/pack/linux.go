@@ -4,6 +4,8 @@ import (
 	"io"
 	"io/fs"
 	"time"
+
+	"tramxa/service/licenses"
 )
 
 // Linux holds the inputs of the Linux packages for one architecture.
@@ -39,6 +41,7 @@ func (l Linux) Deb(w io.Writer, at time.Time) error {
 		file("usr/share/man/man1/tramxa.1.gz", string(manual)),
 		file(doc+"README.Debian", text("deb/README.Debian", v)),
 		file(doc+"copyright", text("deb/copyright", v)),
+		file(doc+licenses.FileName, licenses.Text),
 		file(doc+"tramxa.cdx.json", string(l.SBOM)),
 	}
 	for _, page := range l.Docs {
@@ -71,6 +74,7 @@ func (l Linux) TarGz(w io.Writer, at time.Time) error {
 	return TarGz(w, "tramxa-"+v, append(Tree{
 		{Path: "tramxa", Mode: 0o755, Data: l.Program},
 		{Path: "LICENSE", Mode: 0o644, Data: l.License},
+		file(licenses.FileName, licenses.Text),
 		file("README.txt", text("linux/README.txt", v)),
 		file("tramxa.cdx.json", string(l.SBOM)),
 	}, l.Docs...), at)

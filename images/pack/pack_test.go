@@ -129,7 +129,7 @@ func TestDpkgReadsThePackage(t *testing.T) {
 		want []string
 	}{
 		{[]string{"--field", file}, []string{"Package: tramxa\n", "Version: 1.2.3~rc.1\n", "Architecture: arm64\n", "Maintainer: Trạm xã <tramxa@example.org>\n"}},
-		{[]string{"--contents", file}, []string{"./usr/lib/tramxa/tramxa\n", "./usr/bin/tramxa -> ../lib/tramxa/tramxa\n", "./usr/lib/systemd/system/tramxa-hub.service\n", "root/root", "2026-11-22 03:04", "./usr/share/doc/tramxa/copyright\n", "./usr/share/doc/tramxa/docs/formats.md\n"}},
+		{[]string{"--contents", file}, []string{"./usr/lib/tramxa/tramxa\n", "./usr/bin/tramxa -> ../lib/tramxa/tramxa\n", "./usr/lib/systemd/system/tramxa-hub.service\n", "root/root", "2026-11-22 03:04", "./usr/share/doc/tramxa/copyright\n", "./usr/share/doc/tramxa/THIRD-PARTY.txt\n", "./usr/share/doc/tramxa/docs/formats.md\n"}},
 		{[]string{"--info", file}, []string{"postinst", "prerm", "postrm", "preinst", "md5sums"}},
 	} {
 		out, err := utc(exec.Command("dpkg-deb", ask.args...)).CombinedOutput()
@@ -176,6 +176,9 @@ func TestArchivesUnpack(t *testing.T) {
 	if modes["tramxa-1.2.3/tramxa"] != 0o755 || modes["tramxa-1.2.3/README.txt"] != 0o644 || modes["tramxa-1.2.3/docs/formats.md"] != 0o644 || modes["tramxa-1.2.3/"] != fs.ModeDir|0o755 {
 		t.Errorf("the archive has %v", modes)
 	}
+	if got := modes["tramxa-1.2.3/THIRD-PARTY.txt"]; got != 0o644 {
+		t.Errorf("THIRD-PARTY.txt: got mode %o, want 644", got)
+	}
 
 	b := bytesOf(t, func(w io.Writer) error {
 		return Windows{Version: l.Version, Program: []byte("MZ"), License: []byte("free\n")}.Zip(w, day)
@@ -183,6 +186,9 @@ func TestArchivesUnpack(t *testing.T) {
 	zr, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
 		t.Fatal(err)
+	}
+	if got, err := fs.ReadFile(zr, "tramxa-1.2.3/THIRD-PARTY.txt"); !bytes.Contains(got, []byte("SIL OPEN FONT LICENSE")) {
+		t.Errorf("THIRD-PARTY.txt: got %d bytes, %v, want the fonts' license", len(got), err)
 	}
 	readme, err := fs.ReadFile(zr, "tramxa-1.2.3/README.txt")
 	if err != nil || !bytes.Contains(readme, []byte("tramxa-1.2.3-setup.exe")) || bytes.Count(readme, []byte("\n")) != bytes.Count(readme, []byte("\r\n")) {

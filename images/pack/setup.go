@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/vfs"
+	"tramxa/service/licenses"
 )
 
 // ErrNoTool is wrapped when a required packaging tool is not installed.
@@ -71,6 +72,7 @@ func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
 		"bringback.xml":   crlf(text("windows/bringback.xml", v)),
 		"start.xml":       crlf(text("windows/start.xml", v)),
 		"LICENSE.txt":     crlf(string(x.License)),
+		licenses.FileName: crlf(licenses.Text),
 		"tramxa.cdx.json": x.SBOM,
 	} {
 		path := filepath.Join(dir, name)

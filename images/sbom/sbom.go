@@ -30,13 +30,25 @@ type Metadata struct {
 
 // Component is a piece of software: the subject of a BOM or one of its parts.
 type Component struct {
-	Type       string     `json:"type"`    // application, library, operating-system …
-	Ref        string     `json:"bom-ref"` // unique within a BOM
-	Name       string     `json:"name"`
-	Version    string     `json:"version"`
-	Purl       string     `json:"purl,omitempty"`
-	Hashes     []Hash     `json:"hashes,omitempty"`
-	Properties []Property `json:"properties,omitempty"`
+	Type       string          `json:"type"`    // application, library, operating-system …
+	Ref        string          `json:"bom-ref"` // unique within a BOM
+	Name       string          `json:"name"`
+	Version    string          `json:"version"`
+	Purl       string          `json:"purl,omitempty"`
+	Hashes     []Hash          `json:"hashes,omitempty"`
+	Licenses   []LicenseChoice `json:"licenses,omitempty"`
+	Properties []Property      `json:"properties,omitempty"`
+}
+
+// LicenseChoice is either a named license or an SPDX expression, which must be alone in its list.
+type LicenseChoice struct {
+	License    License `json:"license,omitzero"`
+	Expression string  `json:"expression,omitempty"`
+}
+
+// License is a license whose name need not be an SPDX identifier.
+type License struct {
+	Name string `json:"name"`
 }
 
 // Hash is a checksum in hexadecimal.

@@ -269,6 +269,7 @@ Section "$(partProgram)" secProgram
 	File start.xml
 	File tramxa.ico
 	File LICENSE.txt
+	File THIRD-PARTY.txt
 	File tramxa.cdx.json
 	WriteUninstaller "$INSTDIR\uninstall.exe"
 
@@ -521,6 +522,7 @@ Section "Uninstall"
 	Delete "$INSTDIR\start.xml"
 	Delete "$INSTDIR\tramxa.ico"
 	Delete "$INSTDIR\LICENSE.txt"
+	Delete "$INSTDIR\THIRD-PARTY.txt"
 	Delete "$INSTDIR\tramxa.cdx.json"
 	Delete /REBOOTOK "$INSTDIR\uninstall.exe"
 	RMDir "$INSTDIR"
