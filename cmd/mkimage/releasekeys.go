@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/service/node/process/cliout"
 	"tramxa/service/update"
 )
 
@@ -106,6 +107,7 @@ func readPassphrases(name string) ([]string, error) {
 		defer f.Close()
 		in = f
 	}
+	cliout.Stdio{In: in, Err: os.Stderr}.Prompt("type one passphrase per line, then Ctrl-D:")
 	var lines []string
 	s := bufio.NewScanner(in)
 	for s.Scan() {

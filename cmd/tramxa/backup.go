@@ -43,7 +43,7 @@ func backupCommand(std cliout.Stdio) *cobra.Command {
 	cli.LimitFlagsTo(f, "verify", "key", "code", "copy")
 	cli.AddSubcommand(cmd, "verify FROM", "Verify a backup by restoring it to a temporary folder",
 		"/media/usb/backup --dir station", func(ctx context.Context, args []string) error {
-			return verifyBackup(ctx, args[0], *number, recovery.KeySource{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
+			return verifyBackup(ctx, args[0], *number, recovery.KeySource{File: *key, Code: *code, Dir: *dir, Std: std}, *asJSON, std)
 		})
 	cli.AddSubcommand(cmd, "code", "Create a new recovery code for the station's keys and print it once; a station with a lock needs it typed back",
 		"--dir station", func(_ context.Context, _ []string) error {

@@ -48,7 +48,8 @@ func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
 	return g
 }
 
-func readLine(std cliout.Stdio) string {
+func readLine(std cliout.Stdio, prompt string) string {
+	std.Prompt(prompt)
 	s := bufio.NewScanner(textenc.NewReader(io.LimitReader(std.In, 8<<10)))
 	s.Scan()
 	return s.Text()
@@ -62,7 +63,7 @@ If CODE is -, it is read from standard input.`
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		text, redeem := args[0], g.joinNew
 		if text == "-" {
-			text = readLine(std)
+			text = readLine(std, "mã mời của tỉnh / the province's invitation code:")
 			var letter struct{ Text string } // the output of 'hub invite --json'
 			if json.Unmarshal([]byte(text), &letter) == nil {
 				text = letter.Text
@@ -143,7 +144,7 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := recovery.RecoverySheet{Station: journal.Station(*number), Code: readLine(std), Addresses: g.hub, Rekey: invited}
+		sheet := recovery.RecoverySheet{Station: journal.Station(*number), Code: readLine(std, cliout.PromptRecoveryCode), Addresses: g.hub, Rekey: invited}
 		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 		s, err := sheet.Restore(ctx, withLAN(g.config, dir), t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 		if err != nil {

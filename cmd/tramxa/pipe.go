@@ -36,6 +36,9 @@ type pipeWriter struct {
 	cancel context.CancelCauseFunc
 }
 
+// Unwrap lets cliout.IsTerminal examine the stream.
+func (p pipeWriter) Unwrap() io.Writer { return p.w }
+
 func (p pipeWriter) Write(b []byte) (int, error) {
 	n, err := p.w.Write(b)
 	if errors.Is(err, syscall.EPIPE) {

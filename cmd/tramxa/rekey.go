@@ -5,8 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -70,12 +68,12 @@ func (k *rekeyFlag) newCode() (backups.RecoveryCode, error) {
 	}
 	k.code = code.Reveal()
 	_, err = fmt.Fprintf(k.std.Err, "new recovery code: %s\nhint: write it on paper now. Keep the old sheet until every drive has a new backup\n", k.code)
-	if err != nil || !isCharDevice(k.std.In) {
+	if err != nil || !cliout.IsTerminal(k.std.In) {
 		return code, err
 	}
 	fmt.Fprintln(k.std.Err, typeBackPrompt)
 	line := bufio.NewScanner(k.std.In)
-	if !line.Scan() { // the null device of a script
+	if !line.Scan() { // no input is no confirmation
 		return code, nil
 	}
 	if typed, _ := backups.ParseRecoveryCode(line.Text()); typed != code {
@@ -83,15 +81,6 @@ func (k *rekeyFlag) newCode() (backups.RecoveryCode, error) {
 	}
 	k.typedBack = true
 	return code, nil
-}
-
-func isCharDevice(in io.Reader) bool {
-	f, ok := in.(*os.File)
-	if !ok {
-		return false
-	}
-	info, err := f.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }
 
 // withCode adds the new recovery code, if there is one, to a command's JSON.

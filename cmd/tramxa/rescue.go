@@ -20,7 +20,7 @@ import (
 func rescueCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("rescue", "Find, verify, save and move stations and backups on any disk", "--lang en")
 	cmd.Long = `Without a subcommand, it starts an interactive dialog.`
-	c := rescuedialog.Command{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: recovery.KeySource{In: std.In}, Volume: rescuedialog.RemovableVolumes}
+	c := rescuedialog.Command{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: recovery.KeySource{Std: std}, Volume: rescuedialog.RemovableVolumes}
 	c.LookupRekey = (&rekeyFlag{std: std}).lookupText
 	base := f.String("base", string(installdir.Default()), "installation directory on this PC")
 	roots := f.String("roots", "", "comma-separated folders to search (default: all disks)")

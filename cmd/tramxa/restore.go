@@ -44,7 +44,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
 	cmd.Long = `Backups hold no passwords. Set them again with 'tramxa station user reset'.`
 	dir := nodecli.DirFlag(f, "new station")
-	r := restoreOptions{keys: recovery.KeySource{In: std.In}, rekey: newRekeyFlag(f, std)}
+	r := restoreOptions{keys: recovery.KeySource{Std: std}, rekey: newRekeyFlag(f, std)}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")
 	f.BoolVar(&r.keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
 	f.IntVar(&r.copy, "copy", 0, "number of the backup (default: the newest)")

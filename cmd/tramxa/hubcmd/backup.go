@@ -122,15 +122,15 @@ func showHubCode(code backups.RecoveryCode, authority, asJSON bool, out io.Write
 type hubBackupKey struct {
 	number int
 	file   string
-	code   bool   // read the recovery code from in
+	code   bool   // read the recovery code from std
 	dir    string // node directory with the default key file
-	in     io.Reader
+	std    cliout.Stdio
 
 	typed *backups.RecoveryCode // the code that open has read
 }
 
 func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubBackupKey {
-	k := &hubBackupKey{in: std.In}
+	k := &hubBackupKey{std: std}
 	f.IntVar(&k.number, "copy", 0, "number of the backup (default: the newest)")
 	f.StringVar(&k.file, "key", "", "the file "+hubbackup.KeyName+" of the node that made the backup")
 	f.BoolVar(&k.code, "code", false, "read the recovery code from standard input and decrypt the backup with it")
@@ -146,7 +146,8 @@ func (k *hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 		return nil, err
 	}
 	if k.code {
-		code, err := readCode(k.in)
+		k.std.Prompt(cliout.PromptRecoveryCode)
+		code, err := readCode(k.std.In)
 		if err != nil {
 			return nil, err
 		}

@@ -21,7 +21,7 @@ func confirmCode(dir string, asJSON bool, std cliout.Stdio) error {
 	if err != nil {
 		return err
 	}
-	typed, err := cliout.ReadSecret(std.In)
+	typed, err := std.AskSecret(cliout.PromptRecoveryCode)
 	if err != nil {
 		return cliout.Usagef("expected the recovery code on standard input")
 	}

@@ -34,7 +34,7 @@ func (s *server) restoreFirst(ctx context.Context, from, caFile string, q hubnod
 	if _, err := os.Stat(from); errors.Is(err, fs.ErrNotExist) {
 		return nil, hint.New("không thấy thư mục / there is no folder "+from, "mount the backup disk, and run this command again")
 	}
-	fmt.Fprintln(s.std.Err, "gõ mã trên phiếu khôi phục / type the code on the recovery sheet:")
+	fmt.Fprintln(s.std.Err, cliout.PromptRecoveryCode)
 	code, err := readCode(s.std.In)
 	if err != nil {
 		return nil, err

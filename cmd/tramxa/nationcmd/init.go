@@ -26,11 +26,11 @@ const urlForms = "; - reads it from standard input and @FILE from a file, which 
 
 // A urlReader resolves the values of URL flags.
 type urlReader struct {
-	in   *bufio.Scanner
-	warn io.Writer
+	in  *bufio.Scanner
+	std cliout.Stdio
 }
 
-func newURLReader(std cliout.Stdio) urlReader { return urlReader{bufio.NewScanner(std.In), std.Err} }
+func newURLReader(std cliout.Stdio) urlReader { return urlReader{bufio.NewScanner(std.In), std} }
 
 // read returns the URL that a flag's value stands for. Each "-" reads the next line of standard input.
 func (r urlReader) read(flag, value string) (string, error) {
@@ -47,9 +47,11 @@ func (r urlReader) read(flag, value string) (string, error) {
 		lines = bufio.NewScanner(file)
 	case value != "-":
 		if postgres.Password(value) != "" {
-			fmt.Fprintf(r.warn, "warning: other users of this machine can see the password in --%s; prefer --%[1]s @FILE\n", flag)
+			fmt.Fprintf(r.std.Err, "warning: other users of this machine can see the password in --%s; prefer --%[1]s @FILE\n", flag)
 		}
 		return value, nil
+	default:
+		r.std.Prompt("địa chỉ cơ sở dữ liệu / database URL (--" + flag + "):")
 	}
 	lines.Scan() // an error leaves the text empty
 	url := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))

@@ -131,7 +131,8 @@ func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, o o
 	if err := node.Call(ctx, m.Method, m.Path, m.Query, m.Body, &response); err != nil {
 		return err
 	}
-	if o.Show != nil && (!*c.JSON || o.ShowJSON) {
+	asJSON := *c.JSON || o.PipesJSON && !cliout.IsTerminal(c.Out)
+	if o.Show != nil && (!asJSON || o.ShowJSON) {
 		return o.Show(op.Output{Writer: c.Out, Err: c.std.Err, Request: m.Request}, response.Bytes())
 	}
 	if _, err := c.Out.Write(response.Bytes()); err != nil || o.Show == nil || m.Method != http.MethodPost && !o.JSONFails {

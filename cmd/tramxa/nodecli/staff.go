@@ -51,8 +51,8 @@ func Operator(std cliout.Stdio, level string, open func(dir string) control.Open
 
 func sendOperator(ctx context.Context, c *control.Client, q staffctl.OperatorRequest, asJSON bool, std cliout.Stdio) (err error) {
 	if q.Do == "add" || q.Do == "reset" {
-		if !asJSON {
-			fmt.Fprintln(std.Err, "(tắt UniKey / turn off UniKey) mật khẩu mới / new password:")
+		if !asJSON || cliout.IsTerminal(std.In) {
+			fmt.Fprintln(std.Err, cliout.PromptNewPassword)
 		}
 		if q.Password, err = cliout.ReadSecret(std.In); err != nil {
 			return err

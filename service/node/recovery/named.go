@@ -112,16 +112,17 @@ func checkSingleStation(place string) error {
 // KeySource specifies where the keys of a backup come from.
 type KeySource struct {
 	File string
-	Code bool   // read the recovery code from In
+	Code bool   // read the recovery code from Std
 	Dir  string // a local station whose key file is the default; may be ""
-	In   io.Reader
+	Std  cliout.Stdio
 }
 
 // Open returns the keys of backup f, using the recovery code, k.File, or the key file of the station in k.Dir.
 func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 	switch {
 	case k.Code:
-		s := bufio.NewScanner(io.LimitReader(k.In, 4<<10))
+		k.Std.Prompt(cliout.PromptRecoveryCode)
+		s := bufio.NewScanner(io.LimitReader(k.Std.In, 4<<10))
 		if !s.Scan() {
 			return store.Keys{}, cliout.Usagef("expected the recovery code on standard input")
 		}

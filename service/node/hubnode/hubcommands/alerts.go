@@ -58,7 +58,7 @@ type emailRequest struct {
 func (q *emailRequest) Prepare(c op.Client) (err error) {
 	q.Body.Email = &monitor.Email{Server: q.Server, From: q.From, To: slices.DeleteFunc(q.To, func(s string) bool { return s == "" }), User: q.User, TLS: q.TLS}
 	if q.User != "" {
-		q.Body.Email.Password, err = cliout.ReadSecret(c.In)
+		q.Body.Email.Password, err = c.AskSecret("mật khẩu hộp thư / mail password:")
 	}
 	return err
 }
@@ -70,7 +70,7 @@ type webhookRequest struct {
 
 func (q *webhookRequest) Prepare(c op.Client) error {
 	if q.URL == "-" {
-		line, _ := cliout.ReadSecret(c.In) // the node rejects an empty URL
+		line, _ := c.AskSecret("địa chỉ webhook / webhook URL:") // the node rejects an empty URL
 		q.URL = strings.TrimSpace(line)
 	}
 	q.Body.Webhook = monitor.Webhook(q.URL)

@@ -76,7 +76,7 @@ type pushRequest struct {
 }
 
 func (q *pushRequest) Prepare(c op.Client) (err error) {
-	if !c.JSON {
+	if !c.JSON || cliout.IsTerminal(c.In) {
 		fmt.Fprintln(c.Err, "mã truy cập DHIS2 / token or user:password:")
 	}
 	q.Address = q.To

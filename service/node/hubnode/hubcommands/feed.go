@@ -44,6 +44,7 @@ func (q *feedTarget) Prepare(c op.Client) error {
 		return cliout.Usagef("--province must be the code of the province, such as 52 or 08")
 	}
 	if q.URL = q.To; q.To == "-" {
+		c.Prompt("địa chỉ cơ sở dữ liệu / database URL:")
 		line := bufio.NewScanner(c.In)
 		line.Scan()
 		if q.URL = strings.TrimSpace(line.Text()); q.URL == "" {

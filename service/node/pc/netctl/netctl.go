@@ -73,7 +73,7 @@ func (q *proxyRequest) Prepare(c op.Client) (err error) {
 		return &cliout.ExitError{Err: err, Code: cliout.ExitUsage}
 	}
 	if q.User != "" {
-		q.Password, err = cliout.ReadSecret(c.In)
+		q.Password, err = c.AskSecret("mật khẩu proxy / proxy password:")
 	}
 	return err
 }

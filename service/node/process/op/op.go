@@ -51,6 +51,7 @@ type Op struct {
 	Read      Action // serves ReadRoute, if Action cannot tell from the request that it must only read
 	JSONBody  bool   // the whole request is sent as JSON
 	ShowJSON  bool   // Show writes JSON itself, so --json changes nothing
+	PipesJSON bool   // Show runs only for a terminal, because scripts rely on JSON without --json
 	JSONFails bool   // an error from Show counts with --json, as it does after every POST
 
 	// Audit is the action that the server records in its audit log when Route succeeds. It is

@@ -19,7 +19,7 @@ type confirmSheetRequest struct{ Code string }
 
 // Prepare reads the code.
 func (q *confirmSheetRequest) Prepare(c op.Client) (err error) {
-	if q.Code, err = cliout.ReadSecret(c.In); err != nil {
+	if q.Code, err = c.AskSecret(cliout.PromptRecoveryCode); err != nil {
 		return cliout.Usagef("expected the recovery code on standard input")
 	}
 	return nil

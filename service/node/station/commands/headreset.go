@@ -16,7 +16,7 @@ import (
 
 var recoverCommand = op.Op{
 	Use: "recover LOGIN", Short: "Set the head's password with the recovery sheet; reads the code and the password from standard input, one line each",
-	Example: "lan --dir station", Route: "POST /v1/password/recover", JSONBody: true, Action: op.Do(Users.recoverPassword, nil),
+	Example: "lan --dir station", Route: "POST /v1/password/recover", JSONBody: true, PipesJSON: true, Action: op.Do(Users.recoverPassword, showPasswordSet),
 }
 
 type recoverRequest struct {
@@ -25,6 +25,7 @@ type recoverRequest struct {
 }
 
 func (q *recoverRequest) Prepare(c op.Client) (err error) {
+	c.Prompt(cliout.PromptRecoveryCode)
 	var b [1]byte // unbuffered, so that the password stays in c.In
 	for len(q.Code) < 1<<10 && !strings.HasSuffix(q.Code, "\n") {
 		if _, err := io.ReadFull(c.In, b[:]); err != nil {
@@ -32,7 +33,7 @@ func (q *recoverRequest) Prepare(c op.Client) (err error) {
 		}
 		q.Code += string(b[:])
 	}
-	if q.Password, err = cliout.ReadSecret(c.In); err != nil || !config.HasLock(c.Dir) {
+	if q.Password, err = c.AskSecret(cliout.PromptNewPassword); err != nil || !config.HasLock(c.Dir) {
 		return err
 	}
 	l, err := healedLock(c)

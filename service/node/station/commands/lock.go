@@ -54,7 +54,7 @@ type lockRequest struct {
 
 // Prepare reads the code.
 func (q *lockRequest) Prepare(c op.Client) (err error) {
-	if q.Code, err = cliout.ReadSecret(c.In); err != nil {
+	if q.Code, err = c.AskSecret(cliout.PromptRecoveryCode); err != nil {
 		return cliout.Usagef("expected the recovery code on standard input")
 	}
 	return nil
@@ -115,7 +115,11 @@ func unlock(c op.Client, q unlockRequest) error {
 		}
 		return c.Print(map[string]bool{"unlocked": true}, "the station is not locked\n")
 	}
-	secret, err := cliout.ReadSecret(c.In)
+	prompt := "mã khôi phục hoặc mã của tỉnh / recovery code or the province's code:"
+	if len(q.Login) > 0 {
+		prompt = "(tắt UniKey / turn off UniKey) mật khẩu / password:"
+	}
+	secret, err := c.AskSecret(prompt)
 	if err == nil {
 		err = lock.UnlockAndWait(l, strings.Join(q.Login, ""), secret)
 	}

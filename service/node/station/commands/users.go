@@ -26,16 +26,16 @@ type Users struct {
 
 // userCommand is 'station user'.
 var userCommand = op.Op{Use: "user", Short: "Manage the station's users",
-	Long: "add and reset read the password from standard input and print JSON. Common passwords are rejected.",
+	Long: "add and reset read the password from standard input and print JSON, except to a terminal. Common passwords are rejected.",
 	Sub: []op.Op{{
 		Use: "list", Short: "List the users", Example: "--dir station", Route: "GET /v1/users",
 		Action: op.Do(Users.listUsers, op.Table(showUsers)),
 	}, {
 		Use: "add LOGIN", Short: "Add a user; reads the password from standard input", Example: "lan --name 'Trần Thị Lan' --role head --dir station < password.txt",
-		Route: "POST /v1/users", JSONBody: true, Action: op.Do(Users.addUser, nil),
+		Route: "POST /v1/users", JSONBody: true, PipesJSON: true, Action: op.Do(Users.addUser, showUserAdded),
 	}, {
 		Use: "reset LOGIN", Short: "Set a new password, read from standard input", Example: "lan --dir station",
-		Route: "POST /v1/password", JSONBody: true, Action: op.Do(Users.resetPassword, nil),
+		Route: "POST /v1/password", JSONBody: true, PipesJSON: true, Action: op.Do(Users.resetPassword, showPasswordSet),
 	}, recoverCommand}}
 
 var roleNames = map[string]population.Role{
@@ -106,7 +106,7 @@ type UserRequest struct {
 
 // Prepare implements op.Preparer.
 func (q *UserRequest) Prepare(c op.Client) (err error) {
-	q.Password, err = cliout.ReadSecret(c.In)
+	q.Password, err = c.AskSecret(cliout.PromptNewPassword)
 	return err
 }
 
@@ -124,6 +124,11 @@ func (h Users) addUser(ctx context.Context, q UserRequest) (map[string]any, erro
 	}
 	u, err := h.Add(ctx, q, role)
 	return map[string]any{"number": u.Number, "login": u.Login}, err
+}
+
+func showUserAdded(w io.Writer, user map[string]any) error {
+	_, err := fmt.Fprintf(w, "Đã thêm người dùng %s.\nuser %[1]s was added.\n", user["login"])
+	return err
 }
 
 // Add adds a user on behalf of q.As, which a station without users ignores.
@@ -152,12 +157,17 @@ type passwordRequest struct {
 }
 
 func (q *passwordRequest) Prepare(c op.Client) (err error) {
-	q.Password, err = cliout.ReadSecret(c.In)
+	q.Password, err = c.AskSecret(cliout.PromptNewPassword)
 	return err
 }
 
 func (h Users) resetPassword(ctx context.Context, q passwordRequest) (map[string]string, error) {
 	return map[string]string{"login": auth.NormalizeLogin(q.Login)}, h.SetPassword(ctx, UserRequest{Login: q.Login, Password: q.Password, As: q.As})
+}
+
+func showPasswordSet(w io.Writer, user map[string]string) error {
+	_, err := fmt.Fprintf(w, "Đã đặt mật khẩu mới cho %s.\n%[1]s has a new password.\n", user["login"])
+	return err
 }
 
 // SetPassword sets a user's password on behalf of q.As or the console.
