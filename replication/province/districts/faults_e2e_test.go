@@ -392,24 +392,31 @@ func resume(t *testing.T, p *province) {
 	f := s.file(0, head, 1<<20)
 	const limit = 200 << 10
 	s.line.limit.Store(limit)
-	err := s.upload(f)
+	// If the district has read nothing before the cut, there is nothing to resume, and a station uploads the file again.
+	send := func() error {
+		if _, err := s.client.Contact(t.Context(), 0); err != nil || d.Status().Files > 0 {
+			return err
+		}
+		return s.upload(f)
+	}
+	err := send()
 	for tries := 0; d.Status().Files == 0; tries++ {
 		if tries == 100 {
-			t.Fatal(err)
+			t.Fatalf("got no file after %d connections, want one; last error: %v", tries, err)
 		}
 		// A cut connection loses the bytes that a busy district has not read yet, so the station keeps sending.
 		eventually(t, "the district does not store the first bytes", func() bool {
 			if d.bytesOnDisk() > limit/2 || d.Status().Files > 0 {
 				return true
 			}
-			_, err = s.client.Contact(t.Context(), 0)
+			err = send()
 			return false
 		})
 		if tries == 1 { // a restart keeps them too
 			d.stop()
 			d.start()
 		}
-		_, err = s.client.Contact(t.Context(), 0)
+		err = send()
 	}
 	d.uplink.limit.Store(limit)
 	before, small := d.uplink.BytesSent(), other.write(5)
