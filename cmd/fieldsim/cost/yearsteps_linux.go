@@ -153,11 +153,12 @@ func (r *run) runJobs(name string, jobs ...string) {
 		_ = cmd.Run() // it fails for any problem, such as a backup on the same disk; the schedule has the results
 		r.awaitJobs(began, jobs)
 	})
+	r.login() // the jobs can outlast an idle login
 }
 
 // awaitJobs waits until the named jobs have succeeded since the given time, and returns the runs of all jobs.
 func (r *run) awaitJobs(since time.Time, jobs []string) (runs map[string]size.JobRun) {
-	for limit := time.Now().Add(15 * time.Minute); r.err == nil && len(jobs) > 0; {
+	for limit := time.Now().Add(time.Hour); r.err == nil && len(jobs) > 0; {
 		runs, r.err = size.ReadJobRuns(filepath.Join(r.dir, "xa"))
 		last, exists := runs[jobs[0]]
 		switch ran := last.Began.After(since); {
