@@ -136,3 +136,47 @@ func TestReusedAreaNumber(t *testing.T) {
 		t.Errorf("got %+v, %v for reopening the old area 3, want E01", r.Findings, err)
 	}
 }
+
+func TestOldNumberOfAnOpenArea(t *testing.T) {
+	for _, change := range []string{"split", "move"} {
+		t.Run(change, func(t *testing.T) {
+			w := pagetest.New(t, pagetest.WithPhones).WithUsers().Finalize()
+			officer, from, twelve := w.Login("nam"), addArea(w, 3), population.HouseholdNumber{Number: 12}
+			stayed, moved := addTwelve(w, w.AreaID(1), "Lê"), addTwelve(w, from, "Võ")
+			to := w.AreaID(1)
+			if change == "split" {
+				to = addArea(w, 4)
+			}
+			wantNamed := func(area population.ID, want ...population.ID) {
+				t.Helper()
+				w.View(func(v *register.View) {
+					if got := v.HouseholdsNamedIn(area, twelve); !slices.Equal(got, want) {
+						t.Errorf("got households %v for number 12 in area %v, want %v", got, area, want)
+					}
+				})
+			}
+			officer.Post("/dia-ban/"+from.String()+"/chuyen", url.Values{"to": {to.String()}, "numbers": {"12"}, "date": {"02/03/2027"}}).MustContain("Đã chuyển 1 hộ")
+			wantNamed(from, moved[0])
+			wantNamed(w.AreaID(1), stayed[0])
+
+			at := "/phieu-thu-tin/2027-03/" + to.String()
+			officer.Post(at, pagetest.SlipRow("3", "a", "ho", "3-12", "nguoi", "2", "date", "7")).Is(200)
+			officer.ApproveSlip(at)
+			if got := dead(w, slices.Concat(stayed, moved)...); !slices.Equal(got, []string{"Võ Thị Bé"}) {
+				t.Errorf("got the deaths of %q, want that of Võ Thị Bé", got)
+			}
+
+			newer := addTwelve(w, from, "Hồ")
+			wantNamed(from, newer[0], moved[0])
+			officer.Get("/tim?q=3-12").MustContain("Võ Văn An", "Hồ Văn An", "số cũ 3-12")
+			w.MustRecord(1, population.UserCreated{Login: "djan", Name: "Ksor Djan", Role: population.RoleCollaborator, Areas: []population.ID{from}})
+			count(t, w.Login("djan").Get("/tim?q=3-12").MustContain("Hồ Văn An"), "Võ Văn An", 0)
+
+			// A renumbered area has a new paper book.
+			for _, n := range []population.HouseholdNumber{{Number: 20}, twelve} {
+				w.RecordConfirmed(population.HouseholdChanged{Household: newer[0], Number: n, Date: pagetest.Day(2027, 3, 10)})
+			}
+			wantNamed(from, newer[0])
+		})
+	}
+}
