@@ -234,11 +234,14 @@ func writer(v *register.View, by uint32, roles []population.Role) uint32 {
 	return by
 }
 
-// List returns the station's phones and invitations.
+// List returns the station's phones and invitations. It waits for InviteAll, so that a reloaded page
+// does not print only some of the invitations.
 func (p *Syncer) List(by access.Caller) ([]phones.Phone, error) {
 	if err := by.Require(access.Write); err != nil {
 		return nil, err
 	}
+	p.inviteMu.Lock()
+	defer p.inviteMu.Unlock()
 	return p.o.Phones.List(), nil
 }
 

@@ -1,0 +1,60 @@
+package slippages_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"sync"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/formguard"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+func TestReloadWhileInvitingAll(t *testing.T) {
+	hub := make(chan struct{}) // closed when the slow hub answers
+	w := pagetest.New(t, pagetest.WithPhones, func(_ *pagetest.Station, o *stationpages.Options) {
+		o.Phones.Fetch = func(context.Context) error {
+			<-hub
+			return nil
+		}
+	}).WithUsers().Finalize()
+	for n := range uint32(5) {
+		w.MustRecord(1, population.UserCreated{Login: fmt.Sprint("ctv", n), Name: "Siu Blin", Role: population.RoleCollaborator, Areas: []population.ID{addArea(w, n+2)}})
+	}
+	b := w.Login("nam")
+	page := b.Get(phonesPath).MustContain("Mời tất cả (5)", "Bấm rồi chờ")
+	stamp := page.StampedFields().Get(formguard.StampField)
+
+	answer := sync.OnceFunc(func() { close(hub) })
+	defer answer()
+	pressed := make(chan error, 1)
+	go func() {
+		res, err := b.Client.PostForm(w.Server.URL+phonesPath, url.Values{"viec": {"moi-tat-ca"}, formguard.StampField: {stamp}})
+		if err == nil {
+			_, err = io.Copy(io.Discard, res.Body)
+			res.Body.Close()
+		}
+		pressed <- err
+	}()
+	const pdf = phonesPath + "/giay-moi"
+	for !strings.Contains(page.Body, pdf) && len(pressed) == 0 {
+		page = b.Get(phonesPath).Is(200)
+	}
+	page.MustContain("In 5 giấy mời")
+	b.Get(formguard.ProgressPath + "?form=" + strings.Split(stamp, ".")[1]).MustContain(`"running":true`) // the page says "Xin chờ…"
+	want := pagetest.PDFText(t, []byte(b.Get(pdf).Body))
+	answer()
+	if err := <-pressed; err != nil {
+		t.Fatal(err)
+	}
+
+	b.Post(phonesPath, url.Values{"viec": {"moi-tat-ca"}}).Is(200)
+	if got := pagetest.PDFText(t, []byte(b.Get(pdf).Body)); got != want {
+		t.Errorf("got invitations %q after a second click, want %q", got, want)
+	}
+}
