@@ -28,6 +28,9 @@ type closeBody struct {
 	Doubts   []pagekit.Todo
 	Longer   []longerView // the quarter and year that the form signs too
 	Offer    localui.Link // to the form that signs them, if this one does not
+
+	Shown   string        // see encodeShown
+	Changed []editionView // since the refused form was shown
 }
 
 func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -65,6 +68,8 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		b.Fill(v.Localizer, p.report, "")
 		b.Longer = longerViews(v.Localizer, p.longer)
+		all := append([]*report.Report{p.report}, p.longer...)
+		b.Shown, b.Changed = encodeShown(all), changedSince(v.Localizer, r.PostForm.Get("so-da-xem"), all)
 		b.Ky, b.Period = m.String(), reports.PeriodName(v.Localizer, m)
 		b.Issue, b.Bars, b.Deadline = s.issueOf(book, m), s.blockers(v.Localizer, book, m), s.ReportDeadline(book, m)
 		if pagekit.ClosesMonth(book, m) {

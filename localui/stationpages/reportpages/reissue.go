@@ -22,13 +22,15 @@ type editionView struct {
 
 type changedRow struct{ Name, Was, Is string }
 
-func editionViews(w localui.Localizer, due []report.DueEdition) (list []editionView) {
-	number := func(cell string) string {
-		if n, err := strconv.Atoi(cell); err == nil {
-			return w.Num(n)
-		}
-		return "–"
+// cellText formats a report's cell, which may be blank.
+func cellText(w localui.Localizer, cell string) string {
+	if n, err := strconv.Atoi(cell); err == nil {
+		return w.Num(n)
 	}
+	return "–"
+}
+
+func editionViews(w localui.Localizer, due []report.DueEdition) (list []editionView) {
 	for _, d := range due {
 		e := editionView{Name: reports.PeriodName(w, d.Months), Href: pagekit.ReportURL(d.Months, ""), Issue: d.Signed.Signed.Issue + 1}
 		e.KeepsPrint = report.SameForm(d.Signed, d.Now)
@@ -37,7 +39,7 @@ func editionViews(w localui.Localizer, due []report.DueEdition) (list []editionV
 			if c.Code != "" {
 				name = c.Code + " · " + name
 			}
-			e.Rows = append(e.Rows, changedRow{name, number(c.Was), number(c.Is)})
+			e.Rows = append(e.Rows, changedRow{name, cellText(w, c.Was), cellText(w, c.Is)})
 		}
 		list = append(list, e)
 	}

@@ -129,3 +129,11 @@ func TestClosingAndFirstEditionsAreOneCommand(t *testing.T) {
 		}
 	})
 }
+
+func TestRefusalNamesTheChangedFigures(t *testing.T) {
+	c, m := atDecember(t)
+	omits(m.Page, t, "số vừa đổi")
+	c.annulDeath()
+	m.Press(signAll).Is(http.StatusUnprocessableEntity).
+		MustContain("Chưa ký.", "ký lại", "<summary>Quý 4/2026: ", "<summary>Năm 2026: ", ": 1 → <b>0</b>", ": 2 → <b>3</b>")
+}
