@@ -91,7 +91,7 @@ func TestSetupWithLock(t *testing.T) {
 	login("huong", "con mèo ăn khế")
 	const succession = "/ban-giao?nguoi-giao=minh&nguoi-nhan=huong"
 	wantOnPage(t, c.get(succession), "Lê Văn Minh vẫn mở được")
-	submit("/nguoi-dung/2", url.Values{"name": {"Lê Văn Minh"}, "role": {"2"}, "disabled": {"1"}})
+	submit("/nguoi-dung/2", url.Values{"name": {"Lê Văn Minh"}, "role": {"2"}, "disabled": {"1"}, "nguoi-giao": {"minh"}, "nguoi-nhan": {"huong"}})
 	wantOnPage(t, c.get(succession), "Lê Văn Minh không mở được nữa")
 
 	reboot()
@@ -119,6 +119,7 @@ func TestSetupWithLock(t *testing.T) {
 
 	// The old sheet was confirmed after Minh left, but only a new one ends the succession.
 	wantOnPage(t, c.get(succession), "có thể biết mã cũ")
+	wantOnPage(t, c.get("/"), "Bàn giao chưa xong: Phiếu khôi phục mới")
 	fresh := regexp.MustCompile(`name="new_code" value="([^"]+)"`).FindStringSubmatch(c.get("/phieu-khoi-phuc"))[1]
 	c.post("/phieu-khoi-phuc", url.Values{"new_code": {fresh}, "typed": {fresh}, "password": {password}})
 	wantOnPage(t, c.get(succession), "Đã bàn giao xong")

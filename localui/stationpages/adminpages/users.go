@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
-	"net/url"
 	"strconv"
 
 	"tramxa/appliance/access"
@@ -135,20 +135,40 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	case err != nil:
 		return err
 	case a.Status == registrar.StatusRecorded:
-		return localui.Redirect(w, r, afterUserSaved(f))
+		return s.afterUserSaved(w, r, v)
 	default:
 		b.Error = pagekit.FindingsText(a.Findings, v.Lang)
 	}
 	return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
 }
 
-// afterUserSaved returns the page that posted f. The succession page's forms name the leaver.
-func afterUserSaved(f url.Values) string {
+// afterUserSaved redirects to the page that posted r. The succession page's forms name the leaver, and their
+// handover is recorded so that the home page can remind the head of it.
+func (s *Pages) afterUserSaved(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
 	if !f.Has("nguoi-giao") {
-		return "/nguoi-dung?xong=1"
+		return localui.Redirect(w, r, "/nguoi-dung?xong=1")
 	}
-	q := url.Values{"nguoi-giao": f["nguoi-giao"], "nguoi-nhan": {cmp.Or(f.Get("nguoi-nhan"), f.Get("login"))}}
-	return pagekit.SuccessionPath + "?" + q.Encode()
+	leaver, successor := auth.NormalizeLogin(f.Get("nguoi-giao")), auth.NormalizeLogin(cmp.Or(f.Get("nguoi-nhan"), f.Get("login")))
+	var from, to *population.User
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, u := range book.Users() {
+			switch auth.NormalizeLogin(u.Login) {
+			case leaver:
+				from = u
+			case successor:
+				to = u
+			}
+		}
+		return nil
+	})
+	if err == nil && from != nil && to != nil && s.CanRecord(population.KindSettingChanged) {
+		err = s.SetSetting(r.Context(), v.User.Number, fmt.Sprint(pagekit.SuccessionSetting, from.Number), to.Login)
+	}
+	if err != nil { // the account is saved, so the page must not report a failure
+		s.Log.Error("localui: the home page will not remind the head of the handover", "error", err)
+	}
+	return localui.Redirect(w, r, pagekit.SuccessionURL(leaver, successor))
 }
 
 // userChange updates a user's name, role, areas and disabled flag, and ends the user's sessions
@@ -183,7 +203,7 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			s.Log.Error("localui: the user's phones will be closed at the next exchange", "error", err)
 		}
 	}
-	return localui.Redirect(w, r, afterUserSaved(r.PostForm))
+	return s.afterUserSaved(w, r, v)
 }
 
 // userPassword sets a user's password, also for a user who has no account on this machine

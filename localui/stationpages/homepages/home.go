@@ -157,5 +157,5 @@ func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, err
 		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos, s.RoundPages.Todos,
 		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.CheckPages.CoupleTodos, s.ReportPages.FigureTodos, s.listTodos,
 		s.CheckPages.UnnamedTodos, s.CheckPages.OverdueTodos, s.CheckPages.OverwrittenTodos, s.CheckPages.DuplicateTodos, s.CheckPages.KinTodos,
-		s.MovePages.UnmatchedTodos, s.ImportPages.MissingValueTodos, s.AdminPages.PasswordTodos, s.AdminPages.SheetTodos)
+		s.MovePages.UnmatchedTodos, s.ImportPages.MissingValueTodos, s.AdminPages.PasswordTodos, s.AdminPages.SheetTodos, s.successionTodos)
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // successionBody is the data of the page that hands the station to a new officer or head.
-// The page stores nothing: each step is done when the station's state shows it.
+// Each step is done when the station's state shows it.
 type successionBody struct {
 	Leavers, Successors []localui.OptionView
 	Leaver, Successor   *population.User // nil until chosen
@@ -141,4 +141,35 @@ func (s *Pages) sheetStep(v *localui.Visit, leaver *population.User) successionS
 		step.Done, step.Detail = true, v.Text("succession.new_sheet")
 	}
 	return step
+}
+
+// successionTodos reminds the head of each handover whose leaver can still log in or may know the recovery code.
+func (s *Pages) successionTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
+	if !v.Caller().May(access.Head) {
+		return nil, nil
+	}
+	settings := book.Settings(book.NewestSeq())
+	for _, leaver := range book.Users() {
+		name := fmt.Sprint(pagekit.SuccessionSetting, leaver.Number)
+		login := settings[name]
+		if login == "" {
+			continue
+		}
+		if successor := book.User(book.UserByLogin(login)); successor == nil || successor.Disabled {
+			continue
+		}
+		// An account that was saved as enabled after the handover began belongs to a user who stays or has returned.
+		stays := book.Settings(leaver.Last)[name] == login
+		var step string
+		switch {
+		case !leaver.Disabled && !stays:
+			step = v.Text("succession.leaver", "name", leaver.Name)
+		case leaver.Disabled && s.AdminPages.Lock != nil && !s.sheetStep(v, leaver).Done:
+			step = v.Text("newsheet.title")
+		default:
+			continue
+		}
+		lines = append(lines, pagekit.Todo{Text: v.Text("succession.todo", "step", step), Href: pagekit.SuccessionURL(leaver.Login, login), Warn: true})
+	}
+	return lines, nil
 }

@@ -179,6 +179,8 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 	case population.SettingChanged:
 		if e.Name == SignerSetting {
 			add(w.Text("signer.title") + ": " + cmp.Or(e.Value, dsx.DefaultTitle))
+		} else if strings.HasPrefix(e.Name, SuccessionSetting) {
+			add(w.Text("succession.title") + ": " + e.Value)
 		} else if communepart.IsSetting(e) {
 			add(w.Text("place.parts"))
 		} else if name := strings.TrimPrefix(e.Name, StepSetting); StepMarks[name] != "" {

@@ -2,6 +2,7 @@ package pagekit
 
 import (
 	"context"
+	"net/url"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -14,6 +15,15 @@ const SignerSetting = "signer_title"
 
 // StepSetting is the name prefix of the settings that store the marks on a new station's checklist.
 const StepSetting = "step."
+
+// SuccessionSetting is the name prefix of the settings that record the start of a handover. The name ends with
+// the leaver's user number, and the value is the successor's login.
+const SuccessionSetting = "succession."
+
+// SuccessionURL returns the address of the handover between two logins.
+func SuccessionURL(leaver, successor string) string {
+	return SuccessionPath + "?" + url.Values{"nguoi-giao": {leaver}, "nguoi-nhan": {successor}}.Encode()
+}
 
 // States of a step in a home page checklist. Each has a label with the locale key "step.is.STATE".
 const (

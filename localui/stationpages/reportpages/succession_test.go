@@ -69,3 +69,21 @@ func TestMakerStaysWhenTheSigningHeadLeaves(t *testing.T) {
 	openSuccession(head, "huong", "").Press("Tạo tài khoản", "name", "Đỗ Văn Sơn", "login", "son", "password", pagetest.Password)
 	openSuccession(c.Login("son"), "huong", "son").Press("Khóa tài khoản").MustContain("Người lập: Trần Văn Nam. Người ký: Đỗ Văn Sơn.")
 }
+
+func TestHomeRemindsOfAHandover(t *testing.T) {
+	const reminder = "Bàn giao chưa xong"
+	c := newCommune(t, pagetest.Day(2026, 11, 1))
+	head := c.Login("huong")
+	m := openSuccession(head, "nam", "")
+	omits(head.Get("/"), t, reminder)
+	m.Press("Tạo tài khoản", "name", "Võ Thị Thu", "login", "thu", "password", pagetest.Password)
+	omits(c.officer.Get("/"), t, reminder) // only the head can open the page
+
+	m = head.Mouse()
+	m.Follow(reminder + ": Khóa tài khoản của Trần Văn Nam")
+	m.Press("Khóa tài khoản").MustContain("Đã bàn giao xong")
+	omits(head.Get("/"), t, reminder)
+
+	c.MustRecord(1, population.UserChanged{Number: 2, Name: "Trần Văn Nam", Role: population.RoleOfficer}) // he returns
+	omits(head.Get("/"), t, reminder)
+}
