@@ -229,6 +229,10 @@ func TestPhoneLabels(t *testing.T) {
 			t.Errorf("got the label %q, want one that the app has", m[1])
 		}
 	}
+	// "Xong phiếu" only reveals this button. A collaborator who stops there has not handed in the slip.
+	if want := "**Đúng, nộp phiếu**"; !bytes.Contains(page, []byte(want)) {
+		t.Errorf("got a page without the last step of handing in, want %s", want)
+	}
 }
 
 // readFiles returns the contents of the files whose path matches pattern.
