@@ -72,7 +72,8 @@ func TestCostOfYears(t *testing.T) {
 	})
 	t.Run("station", func(t *testing.T) {
 		t.Parallel()
-		const flags = "cost --persons 500 --settle 100ms --idle 1s "
+		// An idle station may use no CPU for two seconds, and the table has no ratio for zero.
+		const flags = "cost --persons 500 --settle 100ms --idle 5s "
 		work := t.TempDir()
 		measure(t, flags+"--years 2 --steps pages,round,save,facts,rebuild,jobs", []string{"--work", work, program},
 			`year 2 ÷ year 1: home page +≤ 1.5 +\d`, `year 2 ÷ year 1: save.* ≤ 1.5 +\d`, `÷ household page +≤ 8 +\d`, `MB +≤ 256 +\d`)

@@ -23,9 +23,20 @@ func (r *run) addBackupFolder() {
 
 func (r *run) dailyBackup() {
 	r.open("/ky-thuat/sao-luu", url.Values{"go": {"1"}})
+	r.awaitBackupFiles()
 	r.settle(3)
-	if files, _ := os.ReadDir(filepath.Join(r.dir, "daily")); len(files) == 0 {
-		r.fail("the daily backup wrote nothing")
+}
+
+// awaitBackupFiles waits until the folder of the daily backups is not empty. With a short Settle, a station that
+// waits for a core or the disk looks idle before its backup has begun.
+func (r *run) awaitBackupFiles() {
+	for limit := time.Now().Add(15 * time.Minute); r.err == nil; {
+		if files, _ := os.ReadDir(filepath.Join(r.dir, "daily")); len(files) > 0 {
+			return
+		}
+		if time.Now().After(limit) || !ctxtime.Sleep(r.ctx, 50*time.Millisecond) {
+			r.fail("got no files, want a daily backup")
+		}
 	}
 }
 
