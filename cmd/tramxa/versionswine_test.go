@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"tramxa/appliance/recovery/backups"
@@ -37,11 +38,16 @@ func newWine(t *testing.T) *wine {
 	return w
 }
 
-// compile runs the go command for Windows.
+// compileMu lets parallel tests find each other's packages in the build cache.
+var compileMu sync.Mutex
+
+// compile runs the go command for Windows, with flags that share the cache of CI's build step.
 func (w *wine) compile(args ...string) {
 	w.t.Helper()
+	compileMu.Lock()
+	defer compileMu.Unlock()
 	cmd := exec.Command("go", args...)
-	cmd.Env = append(os.Environ(), "GOPROXY=off", "GOOS=windows", "GOARCH=amd64")
+	cmd.Env = append(os.Environ(), "GOPROXY=off", "GOOS=windows", "GOARCH=amd64", "GOFLAGS=-trimpath -buildvcs=false -vet=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		w.t.Fatalf("go %s: %v\n%s", args[0], err, out)
 	}

@@ -260,7 +260,7 @@ func TestInstallerUnderWine(t *testing.T) {
 		t.Error("the page does not answer")
 	}
 	for _, name := range []string{setupDir + "/tramxa.exe", setupDir + "/uninstall.exe", setupDir + "/bringback.cmd", setupDir + "/tramxa.cdx.json",
-		desktopIcon + ".lnk", startMenu + "/Trạm xã.lnk", "ProgramData/tramxa"} {
+		setupDir + "/THIRD-PARTY.txt", setupDir + "/start.xml", desktopIcon + ".lnk", startMenu + "/Trạm xã.lnk", "ProgramData/tramxa"} {
 		if !exists(w.c(name)) {
 			t.Errorf("%s is missing", name)
 		}

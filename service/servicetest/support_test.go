@@ -73,6 +73,9 @@ func build(t *testing.T, goos string) string {
 	}
 	cmd := exec.Command("go", "build", "-o", out, "tramxa/cmd/tramxa")
 	cmd.Env = append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "CGO_ENABLED=0", "GOPROXY=off")
+	if goos == "windows" {
+		cmd.Env = append(cmd.Env, "GOFLAGS=-trimpath -buildvcs=false") // shares the cache of CI's build step
+	}
 	must(t, cmd)
 	return out
 }
