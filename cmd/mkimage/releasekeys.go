@@ -107,13 +107,39 @@ func readPassphrases(name string) ([]string, error) {
 		defer f.Close()
 		in = f
 	}
-	cliout.Stdio{In: in, Err: os.Stderr}.Prompt("type one passphrase per line, then Ctrl-D:")
+	if cliout.IsTerminal(in) {
+		return askPassphrases(cliout.Stdio{In: in, Err: os.Stderr})
+	}
 	var lines []string
 	s := bufio.NewScanner(in)
 	for s.Scan() {
 		lines = append(lines, strings.TrimRight(s.Text(), "\r"))
 	}
 	return lines, s.Err()
+}
+
+// askPassphrases reads passphrases from a terminal until the input ends.
+func askPassphrases(std cliout.Stdio) (lines []string, err error) {
+	for {
+		in, err := std.Ask(fmt.Sprintf("passphrase %d, or Ctrl+D after the last:", len(lines)+1), cliout.Hidden)
+		if err != nil {
+			return nil, err
+		}
+		line := bufio.NewScanner(in)
+		if !line.Scan() {
+			return lines, line.Err()
+		}
+		// A mistake that the user cannot see would make a new key useless.
+		again, err := std.AskSecret("type it again:", cliout.Hidden)
+		if err != nil {
+			return nil, err
+		}
+		if again != line.Text() {
+			fmt.Fprintln(std.Err, "the passphrases differ")
+			continue
+		}
+		lines = append(lines, again)
+	}
 }
 
 // sealKey encrypts a key under a passphrase. Tests replace it with a cheap one.

@@ -111,7 +111,7 @@ func newCode(dir string, std cliout.Stdio) (code backups.RecoveryCode, err error
 	}
 	if keys.Locked {
 		fmt.Fprintf(std.Err, "new recovery code: %s\n%s\n", code.Reveal(), typeBackPrompt)
-		line, _ := cliout.ReadSecret(std.In) // no input is no confirmation
+		line, _ := std.AskRecoveryCode("") // no input is no confirmation
 		if typed, _ := backups.ParseRecoveryCode(line); typed != code {
 			return code, cliout.Refusedf("the new code was not typed back, so the old sheet stays valid; discard the new code and try again with UniKey off")
 		}

@@ -48,11 +48,14 @@ func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
 	return g
 }
 
-func readLine(std cliout.Stdio, prompt string) string {
-	std.Prompt(prompt)
-	s := bufio.NewScanner(textenc.NewReader(io.LimitReader(std.In, 8<<10)))
+func readLine(std cliout.Stdio, prompt string) (string, error) {
+	in, err := std.Ask(prompt, cliout.Shown)
+	if err != nil {
+		return "", err
+	}
+	s := bufio.NewScanner(textenc.NewReader(io.LimitReader(in, 8<<10)))
 	s.Scan()
-	return s.Text()
+	return s.Text(), nil
 }
 
 func stationJoinCommand(std cliout.Stdio) *cobra.Command {
@@ -63,7 +66,10 @@ If CODE is -, it is read from standard input.`
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		text, redeem := args[0], g.joinNew
 		if text == "-" {
-			text = readLine(std, "mã mời của tỉnh / the province's invitation code:")
+			var err error
+			if text, err = readLine(std, "mã mời của tỉnh / the province's invitation code:"); err != nil {
+				return err
+			}
 			var letter struct{ Text string } // the output of 'hub invite --json'
 			if json.Unmarshal([]byte(text), &letter) == nil {
 				text = letter.Text
@@ -144,7 +150,11 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := recovery.RecoverySheet{Station: journal.Station(*number), Code: readLine(std, cliout.PromptRecoveryCode), Addresses: g.hub, Rekey: invited}
+		code, err := readLine(std, "")
+		if err != nil {
+			return err
+		}
+		sheet := recovery.RecoverySheet{Station: journal.Station(*number), Code: code, Addresses: g.hub, Rekey: invited}
 		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 		s, err := sheet.Restore(ctx, withLAN(g.config, dir), t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 		if err != nil {

@@ -44,7 +44,11 @@ func stationRebuildCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := recovery.RecoverySheet{Station: journal.Station(*number), Code: readLine(std, cliout.PromptRecoveryCode), Addresses: *address, Rekey: invited}
+		code, err := readLine(std, "")
+		if err != nil {
+			return err
+		}
+		sheet := recovery.RecoverySheet{Station: journal.Station(*number), Code: code, Addresses: *address, Rekey: invited}
 		s, err := sheet.Rebuild(ctx, withLAN(c, dir), rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})})
 		if err != nil {
 			return err

@@ -71,8 +71,11 @@ func (k *rekeyFlag) newCode() (backups.RecoveryCode, error) {
 	if err != nil || !cliout.IsTerminal(k.std.In) {
 		return code, err
 	}
-	fmt.Fprintln(k.std.Err, typeBackPrompt)
-	line := bufio.NewScanner(k.std.In)
+	in, err := k.std.Ask(typeBackPrompt, cliout.Shown)
+	if err != nil {
+		return code, err
+	}
+	line := bufio.NewScanner(in)
 	if !line.Scan() { // no input is no confirmation
 		return code, nil
 	}

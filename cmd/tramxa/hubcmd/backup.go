@@ -1,7 +1,6 @@
 package hubcmd
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"crypto/ed25519"
@@ -146,8 +145,7 @@ func (k *hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 		return nil, err
 	}
 	if k.code {
-		k.std.Prompt(cliout.PromptRecoveryCode)
-		code, err := readCode(k.std.In)
+		code, err := readCode(k.std, cliout.PromptRecoveryCode)
 		if err != nil {
 			return nil, err
 		}
@@ -162,12 +160,12 @@ func (k *hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 	return hubbackup.Open(path, keys)
 }
 
-func readCode(in io.Reader) (code backups.RecoveryCode, _ error) {
-	s := bufio.NewScanner(io.LimitReader(in, 4<<10))
-	if !s.Scan() {
-		return code, cliout.Usagef("expected the recovery code on standard input")
+func readCode(std cliout.Stdio, prompt string) (code backups.RecoveryCode, _ error) {
+	typed, err := std.AskRecoveryCode(prompt)
+	if err != nil {
+		return code, err
 	}
-	return backups.ParseRecoveryCode(s.Text())
+	return backups.ParseRecoveryCode(typed)
 }
 
 func verifyHubBackup(ctx context.Context, from string, want hubBackupKey, asJSON bool, std cliout.Stdio) error {

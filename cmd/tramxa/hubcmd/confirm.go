@@ -21,9 +21,9 @@ func confirmCode(dir string, asJSON bool, std cliout.Stdio) error {
 	if err != nil {
 		return err
 	}
-	typed, err := std.AskSecret(cliout.PromptRecoveryCode)
+	typed, err := std.AskRecoveryCode(cliout.PromptRecoveryCode)
 	if err != nil {
-		return cliout.Usagef("expected the recovery code on standard input")
+		return err
 	}
 	code, err := backups.ParseRecoveryCode(typed)
 	if err != nil {

@@ -35,7 +35,7 @@ func (s *server) restoreFirst(ctx context.Context, from, caFile string, q hubnod
 		return nil, hint.New("không thấy thư mục / there is no folder "+from, "mount the backup disk, and run this command again")
 	}
 	fmt.Fprintln(s.std.Err, cliout.PromptRecoveryCode)
-	code, err := readCode(s.std.In)
+	code, err := readCode(s.std, "")
 	if err != nil {
 		return nil, err
 	}

@@ -50,8 +50,12 @@ func (r urlReader) read(flag, value string) (string, error) {
 			fmt.Fprintf(r.std.Err, "warning: other users of this machine can see the password in --%s; prefer --%[1]s @FILE\n", flag)
 		}
 		return value, nil
-	default:
-		r.std.Prompt("địa chỉ cơ sở dữ liệu / database URL (--" + flag + "):")
+	case cliout.IsTerminal(r.std.In):
+		in, err := r.std.Ask("địa chỉ cơ sở dữ liệu / database URL (--"+flag+"):", cliout.Hidden)
+		if err != nil {
+			return "", err
+		}
+		lines = bufio.NewScanner(in)
 	}
 	lines.Scan() // an error leaves the text empty
 	url := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))

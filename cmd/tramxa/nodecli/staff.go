@@ -51,10 +51,10 @@ func Operator(std cliout.Stdio, level string, open func(dir string) control.Open
 
 func sendOperator(ctx context.Context, c *control.Client, q staffctl.OperatorRequest, asJSON bool, std cliout.Stdio) (err error) {
 	if q.Do == "add" || q.Do == "reset" {
-		if !asJSON || cliout.IsTerminal(std.In) {
+		if !asJSON && !cliout.IsTerminal(std.In) { // released versions prompt a pipe too
 			fmt.Fprintln(std.Err, cliout.PromptNewPassword)
 		}
-		if q.Password, err = cliout.ReadSecret(std.In); err != nil {
+		if q.Password, err = std.AskNewPassword(); err != nil {
 			return err
 		}
 	}

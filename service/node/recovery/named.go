@@ -1,11 +1,9 @@
 package recovery
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -121,12 +119,11 @@ type KeySource struct {
 func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 	switch {
 	case k.Code:
-		k.Std.Prompt(cliout.PromptRecoveryCode)
-		s := bufio.NewScanner(io.LimitReader(k.Std.In, 4<<10))
-		if !s.Scan() {
-			return store.Keys{}, cliout.Usagef("expected the recovery code on standard input")
+		typed, err := k.Std.AskRecoveryCode(cliout.PromptRecoveryCode)
+		if err != nil {
+			return store.Keys{}, err
 		}
-		return DecryptKeys(f, s.Text())
+		return DecryptKeys(f, typed)
 	case k.File == "":
 		c, err := config.ReadStation(k.Dir)
 		if err != nil {

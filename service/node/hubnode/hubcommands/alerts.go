@@ -58,7 +58,7 @@ type emailRequest struct {
 func (q *emailRequest) Prepare(c op.Client) (err error) {
 	q.Body.Email = &monitor.Email{Server: q.Server, From: q.From, To: slices.DeleteFunc(q.To, func(s string) bool { return s == "" }), User: q.User, TLS: q.TLS}
 	if q.User != "" {
-		q.Body.Email.Password, err = c.AskSecret("mật khẩu hộp thư / mail password:")
+		q.Body.Email.Password, err = c.AskSecret("mật khẩu hộp thư / mail password:", cliout.Hidden)
 	}
 	return err
 }
@@ -70,7 +70,10 @@ type webhookRequest struct {
 
 func (q *webhookRequest) Prepare(c op.Client) error {
 	if q.URL == "-" {
-		line, _ := c.AskSecret("địa chỉ webhook / webhook URL:") // the node rejects an empty URL
+		line, err := c.AskSecret("địa chỉ webhook / webhook URL:", cliout.Hidden)
+		if err != nil && cliout.ExitCode(err) != cliout.ExitUsage { // the node rejects an empty URL
+			return err
+		}
 		q.URL = strings.TrimSpace(line)
 	}
 	q.Body.Webhook = monitor.Webhook(q.URL)

@@ -76,11 +76,12 @@ type pushRequest struct {
 }
 
 func (q *pushRequest) Prepare(c op.Client) (err error) {
-	if !c.JSON || cliout.IsTerminal(c.In) {
-		fmt.Fprintln(c.Err, "mã truy cập DHIS2 / token or user:password:")
+	const prompt = "mã truy cập DHIS2 / token or user:password:"
+	if !c.JSON && !cliout.IsTerminal(c.In) { // released versions prompt a pipe too
+		fmt.Fprintln(c.Err, prompt)
 	}
 	q.Address = q.To
-	q.Secret, err = cliout.ReadSecret(c.In)
+	q.Secret, err = c.AskSecret(prompt, cliout.Hidden)
 	return err
 }
 

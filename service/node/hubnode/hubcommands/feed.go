@@ -44,8 +44,11 @@ func (q *feedTarget) Prepare(c op.Client) error {
 		return cliout.Usagef("--province must be the code of the province, such as 52 or 08")
 	}
 	if q.URL = q.To; q.To == "-" {
-		c.Prompt("địa chỉ cơ sở dữ liệu / database URL:")
-		line := bufio.NewScanner(c.In)
+		in, err := c.Ask("địa chỉ cơ sở dữ liệu / database URL:", cliout.Hidden)
+		if err != nil {
+			return err
+		}
+		line := bufio.NewScanner(in)
 		line.Scan()
 		if q.URL = strings.TrimSpace(line.Text()); q.URL == "" {
 			return cliout.Usagef("--to - needs the address on the standard input")

@@ -73,7 +73,7 @@ func (q *proxyRequest) Prepare(c op.Client) (err error) {
 		return &cliout.ExitError{Err: err, Code: cliout.ExitUsage}
 	}
 	if q.User != "" {
-		q.Password, err = c.AskSecret("mật khẩu proxy / proxy password:")
+		q.Password, err = c.AskSecret("mật khẩu proxy / proxy password:", cliout.Hidden)
 	}
 	return err
 }

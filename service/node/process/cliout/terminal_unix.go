@@ -8,8 +8,19 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// isTerminal asks for the window size, because that request has one name on every Unix.
 func isTerminal(f *os.File) bool {
-	_, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ)
+	_, err := unix.IoctlGetTermios(int(f.Fd()), getTermios)
 	return err == nil
+}
+
+func disableEcho(f *os.File) (restore func(), err error) {
+	fd := int(f.Fd())
+	old, err := unix.IoctlGetTermios(fd, getTermios)
+	if err != nil {
+		return nil, err
+	}
+	hidden := *old
+	hidden.Lflag &^= unix.ECHO
+	restore = func() { _ = unix.IoctlSetTermios(fd, setTermios, old) } // fails only if the terminal is gone
+	return restore, unix.IoctlSetTermios(fd, setTermios, &hidden)
 }

@@ -290,15 +290,15 @@ func (m *Menu) newPassword(ctx context.Context) error {
 		return err
 	}
 	for {
-		once, err := m.ask(rtNew)
+		once, err := m.askPassword(rtNew)
 		if err != nil {
 			return err
 		}
-		again, err := m.ask(rtAgain)
+		again, err := m.askPassword(rtAgain)
 		if err != nil {
 			return err
 		}
-		if once != again {
+		if once = strings.TrimSpace(once); once != strings.TrimSpace(again) {
 			m.say(rtDiffer)
 			continue
 		}

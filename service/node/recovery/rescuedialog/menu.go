@@ -54,6 +54,18 @@ func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	return strings.TrimSpace(line), err
 }
 
+// askPassword is like askVerbatim but hides the input at a terminal.
+func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
+	if !cliout.IsTerminal(m.Std.In) {
+		return m.askVerbatim(t, args...)
+	}
+	password, err := cliout.Stdio{In: m.Std.In, Err: m.Out}.AskSecret(m.textf(t, args...), cliout.Hidden)
+	if err != nil {
+		return "", errEndOfInput
+	}
+	return password, nil
+}
+
 // askVerbatim is like ask but keeps spaces, which may be part of a password.
 func (m *Menu) askVerbatim(t i18n.Text, args ...any) (string, error) {
 	fmt.Fprint(m.Out, m.textf(t, args...))

@@ -150,18 +150,22 @@ func (m *Menu) askHeadPassword(ctx context.Context, p *recovery.Plan, r recovery
 		if len(r.Heads) > 1 {
 			login, _ = m.ask(rtWhichHead, strings.Join(r.Heads, ", "))
 		}
-		password, _ := m.askVerbatim(rtHeadPassword, login)
+		password, _ := m.askPassword(rtHeadPassword, login)
 		if password == "" {
 			return false
 		}
 		if _, err := backups.ParseRecoveryCode(password); err == nil || recovery.IsInvitation(password) { // a script has sent a code that was not needed
 			continue
 		}
-		if again, _ := m.askVerbatim(rtAgain); again != password {
+		again, err := m.askPassword(rtAgain)
+		if err != nil && cliout.IsTerminal(m.Std.In) { // after an interrupt, the terminal cannot be read again
+			return false
+		}
+		if again != password {
 			m.say(rtDiffer)
 			continue
 		}
-		err := station.SetHeadPassword(ctx, p.Dir, p.Log, r, login, password)
+		err = station.SetHeadPassword(ctx, p.Dir, p.Log, r, login, password)
 		if err == nil {
 			return true
 		}

@@ -69,7 +69,7 @@ Use a newer rescue USB drive. This backup ends at record %d; later records will 
 	rtHub      = i18n.Text{Vi: "Địa chỉ máy chủ tỉnh (máy:cổng), Enter để dùng %q: ", En: "Address of the province's server (host:port), Enter for %q: "}
 	rtPin      = i18n.Text{Vi: "Mã của máy chủ tỉnh (txhub1-...), Enter để dùng %q: ", En: "Public key of the province's server (txhub1-...), Enter for %q: "}
 	rtPassword = i18n.Text{Vi: "Mật khẩu không nằm trong bản sao lưu. Chọn người được đặt mật khẩu mới:", En: "Backups contain no passwords. Choose who gets a new one:"}
-	rtNew      = i18n.Text{Vi: "Mật khẩu mới (hiện trên màn hình): ", En: "New password (it shows on the screen): "}
+	rtNew      = i18n.Text{Vi: "Mật khẩu mới (không hiện khi gõ): ", En: "New password (hidden as you type): "}
 	rtAgain    = i18n.Text{Vi: "Gõ lại lần nữa: ", En: "Type it once more: "}
 	rtDiffer   = i18n.Text{Vi: "Hai lần gõ khác nhau.", En: "The two differ."}
 	rtStart    = i18n.Text{Vi: "Khởi động lại máy không có USB cứu hộ, hoặc bật dịch vụ: tramxa service start", En: "Start the PC without the rescue USB drive, or start the service: tramxa service start"}
@@ -84,7 +84,7 @@ var (
 	rtSheetStation = i18n.Text{Vi: "Số trạm trên phiếu: ", En: "Station number on the sheet: "}
 	rtSheetServer  = i18n.Text{Vi: "Địa chỉ của tỉnh hoặc khu vực (máy:cổng): ", En: "Address of the province or the district (host:port): "}
 	rtWhichHead    = i18n.Text{Vi: "Trưởng trạm nào (%s): ", En: "Which head (%s): "}
-	rtHeadPassword = i18n.Text{Vi: "Mật khẩu mới của %s (hiện trên màn hình; Enter để bỏ qua): ", En: "New password of %s (it shows on the screen; Enter to skip): "}
+	rtHeadPassword = i18n.Text{Vi: "Mật khẩu mới của %s (không hiện khi gõ; Enter để bỏ qua): ", En: "New password of %s (hidden as you type; Enter to skip): "}
 	rtNoPassword   = i18n.Text{Vi: "Trưởng trạm mở trang của trạm và đặt mật khẩu.", En: "The head opens the station's page and sets a password."}
 	rtCameBack     = i18n.Text{Vi: "Đã lấy lại:", En: "What came back:"}
 	rtToDo         = i18n.Text{Vi: "Còn phải làm:", En: "What is left to do:"}

@@ -19,10 +19,8 @@ type confirmSheetRequest struct{ Code string }
 
 // Prepare reads the code.
 func (q *confirmSheetRequest) Prepare(c op.Client) (err error) {
-	if q.Code, err = c.AskSecret(cliout.PromptRecoveryCode); err != nil {
-		return cliout.Usagef("expected the recovery code on standard input")
-	}
-	return nil
+	q.Code, err = c.AskRecoveryCode(cliout.PromptRecoveryCode)
+	return err
 }
 
 type confirmSheetResponse struct {

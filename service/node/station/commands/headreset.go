@@ -25,15 +25,18 @@ type recoverRequest struct {
 }
 
 func (q *recoverRequest) Prepare(c op.Client) (err error) {
-	c.Prompt(cliout.PromptRecoveryCode)
+	in, err := c.Ask(cliout.PromptRecoveryCode, cliout.Shown)
+	if err != nil {
+		return err
+	}
 	var b [1]byte // unbuffered, so that the password stays in c.In
 	for len(q.Code) < 1<<10 && !strings.HasSuffix(q.Code, "\n") {
-		if _, err := io.ReadFull(c.In, b[:]); err != nil {
+		if _, err := io.ReadFull(in, b[:]); err != nil {
 			return cliout.Usagef("expected the recovery code and a new password on standard input, one line each")
 		}
 		q.Code += string(b[:])
 	}
-	if q.Password, err = c.AskSecret(cliout.PromptNewPassword); err != nil || !config.HasLock(c.Dir) {
+	if q.Password, err = c.AskNewPassword(); err != nil || !config.HasLock(c.Dir) {
 		return err
 	}
 	l, err := healedLock(c)

@@ -54,10 +54,8 @@ type lockRequest struct {
 
 // Prepare reads the code.
 func (q *lockRequest) Prepare(c op.Client) (err error) {
-	if q.Code, err = c.AskSecret(cliout.PromptRecoveryCode); err != nil {
-		return cliout.Usagef("expected the recovery code on standard input")
-	}
-	return nil
+	q.Code, err = c.AskRecoveryCode(cliout.PromptRecoveryCode)
+	return err
 }
 
 func (h Lock) lockOn(ctx context.Context, q lockRequest) (adminpages.LockStatus, error) {
@@ -115,11 +113,11 @@ func unlock(c op.Client, q unlockRequest) error {
 		}
 		return c.Print(map[string]bool{"unlocked": true}, "the station is not locked\n")
 	}
-	prompt := "mã khôi phục hoặc mã của tỉnh / recovery code or the province's code:"
+	prompt, echo := "mã khôi phục hoặc mã của tỉnh / recovery code or the province's code:", cliout.Shown
 	if len(q.Login) > 0 {
-		prompt = "(tắt UniKey / turn off UniKey) mật khẩu / password:"
+		prompt, echo = "(tắt UniKey / turn off UniKey) mật khẩu / password:", cliout.Hidden
 	}
-	secret, err := c.AskSecret(prompt)
+	secret, err := c.AskSecret(prompt, echo)
 	if err == nil {
 		err = lock.UnlockAndWait(l, strings.Join(q.Login, ""), secret)
 	}

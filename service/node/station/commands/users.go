@@ -106,7 +106,7 @@ type UserRequest struct {
 
 // Prepare implements op.Preparer.
 func (q *UserRequest) Prepare(c op.Client) (err error) {
-	q.Password, err = c.AskSecret(cliout.PromptNewPassword)
+	q.Password, err = c.AskNewPassword()
 	return err
 }
 
@@ -157,7 +157,7 @@ type passwordRequest struct {
 }
 
 func (q *passwordRequest) Prepare(c op.Client) (err error) {
-	q.Password, err = c.AskSecret(cliout.PromptNewPassword)
+	q.Password, err = c.AskNewPassword()
 	return err
 }
 
