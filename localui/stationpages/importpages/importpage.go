@@ -74,6 +74,9 @@ type importBody struct {
 	Save    *pagekit.DownloadButton
 	Out     *pagekit.DownloadButton // exports the whole book
 
+	RowsForm bool // the page has the form about single rows
+	Deferred int  // rows that would be added although they may be in the book
+
 	Outdated  bool // the import was not started, because the book has changed
 	CanImport bool
 	Leads     bool // the import button is the next step
@@ -213,7 +216,11 @@ func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview
 	if b.Group = groupPage(w, f, now.Decisions, q); b.Group != nil {
 		return
 	}
-	b.Coming, b.Sample, b.CanImport = &f.outcome, sample(w, f), f.canImport(now.Begun)
+	coming := f.outcome
+	if !now.Begun {
+		b.Deferred, coming.Doubles = f.splitDuplicates()
+	}
+	b.Coming, b.Sample, b.CanImport = &coming, sample(w, f), f.canImport(now.Begun)
 	b.First, b.Month, b.Titled = f.first, w.Period(population.PeriodOf(f.Date)), now.Plan.TitleDate == f.Date
 	if f.Refused.N+f.Lost.N > 0 {
 		b.Reading.Complete = false
@@ -230,6 +237,10 @@ func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview
 	}
 	if len(b.Groups) > 0 && b.Groups[0].Kind == importer.KindTwice {
 		b.Twice = b.Groups[0]
+	}
+	b.RowsForm = b.Doubted > 0 || b.Twice != nil && len(b.Twice.Items)+len(b.Twice.Sure)+b.Twice.Accepted > 0
+	for _, g := range b.Groups {
+		g.SubmitsRows = b.RowsForm
 	}
 	b.Focused = slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Focus })
 	choice := slices.IndexFunc(b.Doubts, func(d uncertainRowView) bool { return !d.answered() && len(d.Candidates) > 0 })

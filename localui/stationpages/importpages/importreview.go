@@ -37,6 +37,7 @@ type groupView struct {
 	Rejected          int
 	More              int // items that the overview omits
 	Adds, Focus       bool
+	SubmitsRows       bool                 // the buttons submit the form about rows, so that its choices are not lost
 	Choices           []localui.OptionView // for the whole group
 	Items             []itemView
 	Page, NextPage    int // NextPage is 0 on the last page
@@ -199,8 +200,11 @@ func withChoices(d importer.Decisions, form url.Values) (_ importer.Decisions, k
 		if !ok {
 			continue
 		}
-		var row bool
-		if kind, _, row = strings.Cut(id, ":"); !row {
+		group, _, row := strings.Cut(id, ":")
+		if kind == "" || !row {
+			kind = group
+		}
+		if !row {
 			maps.DeleteFunc(out, func(old string, _ importer.Choice) bool { return strings.HasPrefix(old, id+":") })
 		}
 		if err := out.Set(id, importer.Choice(form.Get(name))); err != nil {
@@ -223,6 +227,9 @@ func (s *Pages) decidePost(r *http.Request, _ *localui.Visit, now intakeView) (n
 	if k := importer.Kind(r.PostForm.Get(groupParam)); slices.Contains(importer.Kinds(), k) {
 		page, _ := strconv.Atoi(r.PostForm.Get(pagekit.PageParam)) // the first page by default
 		next = groupURL(k, page)
+	}
+	if _, ok := now.Found.(*preview); ok && now.Plan != nil { // a group's button also submits the form about rows
+		return next, s.answerRows(now, s.imports.readingOf(now).corrections(r.PostForm), r.PostForm)
 	}
 	return next, s.decide(now, d)
 }

@@ -138,6 +138,9 @@ func (s *Pages) answerRows(now intakeView, said columnmap.Mapping, form url.Valu
 		return localui.ErrBadInput
 	}
 	if f, ok := now.Found.(*preview); ok {
+		if !form.Has(rowsField) { // only that button confirms the defaults
+			f.dropUntouched(said)
+		}
 		f.applySure(d, form)
 	}
 	for id, answer := range said.Answers {

@@ -176,10 +176,8 @@ func TestPreviewOfFourBridesIsShort(t *testing.T) {
 
 func TestAcceptingProposalsKeepsOtherChoices(t *testing.T) {
 	t.Parallel()
-	other := strings.NewReplacer(listHeader, "", "Mai Thị Hoa", "Vũ Thị Én", "Mai Văn Tám", "Vũ Văn Sơn", "Lê Công Lâm", "Hà Minh Khoa",
-		";1;", ";2;", ";5;", ";6;", "21/07", "05/09", "064198000111", "")
-	o := newOfficer(t, brideAtParents+other.Replace(brideAtParents))
-	page := o.preview(brideAtHusband + other.Replace(brideAtHusband))
+	o := newOfficer(t, brideAtParents+secondBride.Replace(brideAtParents))
+	page := o.preview(brideAtHusband + secondBride.Replace(brideAtHusband))
 	if form := regexp.MustCompile(`(?s)name="nhan".*?</form>`).FindString(page.Body); !strings.Contains(form, "hoi.line-5") {
 		t.Fatalf("got the form %s, want the question about line 5 in it", form)
 	}
@@ -188,4 +186,29 @@ func TestAcceptingProposalsKeepsOtherChoices(t *testing.T) {
 	o.wantPeople(6)
 	o.wantTogether("Mai Thị Hoa", "Lê Công Lâm")
 	o.wantTogether("Vũ Thị Én", "Hà Minh Khoa")
+}
+
+// secondBride turns brideAtParents and brideAtHusband into the rows of another bride, who has no number.
+var secondBride = strings.NewReplacer(listHeader, "", "Mai Thị Hoa", "Vũ Thị Én", "Mai Văn Tám", "Vũ Văn Sơn", "Lê Công Lâm", "Hà Minh Khoa",
+	";1;", ";2;", ";5;", ";6;", "21/07", "05/09", "064198000111", "")
+
+func TestGroupButtonKeepsUnsavedChoices(t *testing.T) {
+	t.Parallel()
+	o := newOfficer(t, brideAtParents+secondBride.Replace(brideAtParents))
+	page := o.preview(brideAtHusband + secondBride.Replace(brideAtHusband))
+	page.MustContain(`id="cac-dong"`, `name="qd.twice" value="accept" form="cac-dong" formaction="/nhap/quyet-dinh"`)
+	page = o.submit(page, "quyet-dinh", "qd.twice", "accept", "hoi.line-5", o.present()["Vũ Thị Én"].ID.String()+"@reject")
+	o.submit(page, "vao").MustContain("Đã nhập vào sổ")
+	o.wantPeople(6)
+	o.wantTogether("Mai Thị Hoa", "Lê Công Lâm")
+	o.wantTogether("Vũ Thị Én", "Vũ Văn Sơn")
+}
+
+func TestPreviewDefersADuplicateOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	const consent = `name="xet-sau" required`
+	o := newOfficer(t, firstList)
+	page := o.preview(namesake).MustContain(consent, "1 người chưa xét trùng")
+	o.wantNone(page, "trang Người ghi trùng")
+	o.wantNone(o.submit(page, "cot", "tung-dong", "1", "hoi.line-3", "new"), consent)
 }

@@ -30,6 +30,43 @@ func isOpen(d importer.UncertainMatch) bool { return d.Chosen == "" && d.Reason 
 // isDeferred reports whether the row is added, and left to the search for duplicates.
 func isDeferred(d importer.UncertainMatch) bool { return d.Chosen == importer.NewRow && !d.Distinct }
 
+// questionOf returns the ID of the question about who the row is.
+func questionOf(d importer.UncertainMatch) string { return columnmap.AskLine + strconv.Itoa(d.Line) }
+
+// dropUntouched removes from said the answers that the form had preselected.
+func (f *preview) dropUntouched(said columnmap.Mapping) {
+	for _, row := range f.result.Doubts {
+		shown := row.Chosen
+		if isDeferred(row) {
+			shown = importer.DeferRow
+		}
+		if id := questionOf(row); said.Answers[id] == shown {
+			delete(said.Answers, id)
+		}
+	}
+}
+
+// splitDuplicates counts the possible duplicates that the preview asks about, and lists those that only the
+// page of duplicates can decide.
+func (f *preview) splitDuplicates() (asked int, others issueList) {
+	lines := make(map[int]bool)
+	for _, row := range f.result.Doubts {
+		if isDeferred(row) && len(row.Candidates) > 0 {
+			lines[row.Line] = true
+		}
+	}
+	for i, d := range f.result.Duplicates {
+		switch {
+		case d.Other != 0 && lines[d.Line]:
+		case i < len(f.Doubles.Lines):
+			others.add(f.Doubles.Lines[i])
+		default:
+			others.N++
+		}
+	}
+	return len(lines), others
+}
+
 // answered reports whether the user has decided the row.
 func (d uncertainRow) answered() bool {
 	return d.Reason == importer.Chosen || d.Reason == importer.Skipped
@@ -95,7 +132,7 @@ const maxUncertainRows = 100
 // uncertainRowViews returns the rows that the page displays, and those that it folds because they are settled.
 func uncertainRowViews(w localui.Localizer, list []uncertainRow) (shown, settled []uncertainRowView) {
 	for _, d := range list {
-		v := uncertainRowView{uncertainRow: d, Field: "hoi." + columnmap.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),
+		v := uncertainRowView{uncertainRow: d, Field: "hoi." + questionOf(d.UncertainMatch), Why: importer.ReasonText(d.Reason, w.Lang),
 			Open: isOpen(d.UncertainMatch)}
 		for _, c := range d.Candidates {
 			house := ""
