@@ -8,13 +8,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Paper books and lists keep a household's number long after it has left the area. This file decides which
+// Paper books and lists keep the numbers of an area long after it was merged into another. This file decides which
 // households a written number may mean. HouseholdAt says only who holds a number today.
 
 // HouseholdsNamed returns the open households that an area and household number, such as 3-12, may mean: first its
-// holder, then those that had it when they left the area. If there are several, the user must choose.
+// holder, then those that had it in a closed area. If there are several, the user must choose.
 func (v *View) HouseholdsNamed(area uint32, n population.HouseholdNumber) []population.ID {
-	return v.withFormer(v.HouseholdAt(v.AreaByNumber(area), n), n, func(f FormerNumber) bool { return v.Area(f.Area).Number == area })
+	return v.withMerged(v.HouseholdAt(v.AreaByNumber(area), n), n, func(f FormerNumber) bool { return v.Area(f.Area).Number == area })
 }
 
 // HouseholdsNamedIn is like HouseholdsNamed for a number that was written in an area without the area's own number.
@@ -25,8 +25,8 @@ func (v *View) HouseholdsNamedIn(area population.ID, n population.HouseholdNumbe
 		return nil
 	}
 	holder := v.HouseholdAt(v.AreaByNumber(a.Number), n)
-	ids := v.withFormer(holder, n, func(f FormerNumber) bool {
-		return v.Area(f.Area).Number == a.Number || v.Area(f.Area).Closed && !f.Renumbered && v.Household(f.household).Area == area
+	ids := v.withMerged(holder, n, func(f FormerNumber) bool {
+		return v.Area(f.Area).Number == a.Number || !f.Renumbered && v.Household(f.household).Area == area
 	})
 	if a.Closed && len(ids) == 1 && ids[0] == holder {
 		return nil // the holder is in the area that reuses the number, and was never in this one
@@ -47,12 +47,38 @@ func (v *View) ListedHousehold(area uint32, n population.HouseholdNumber) popula
 	return ids[0]
 }
 
-// withFormer returns holder, unless it is 0, and the matching households that left an area with the number n.
-func (v *View) withFormer(holder population.ID, n population.HouseholdNumber, match func(FormerNumber) bool) (ids []population.ID) {
+// withMerged returns holder, unless it is 0, and the matching households that had the number n in a closed area.
+func (v *View) withMerged(holder population.ID, n population.HouseholdNumber, match func(FormerNumber) bool) (ids []population.ID) {
 	if holder != 0 {
 		ids = append(ids, holder)
 	}
-	return v.appendFormer(ids, n.Number, func(f FormerNumber) bool { return f.Number == n && match(f) && v.inUse(f) })
+	if !v.Territory().HasClosedArea() {
+		return ids
+	}
+	return v.appendFormer(ids, n.Number, func(f FormerNumber) bool { return f.Number == n && v.Area(f.Area).Closed && match(f) })
+}
+
+// HouseholdsMovedFrom returns the households that left an open area with the number n. That area's paper book goes
+// on and may give the number to a new family, so they are only candidates for the user to choose from.
+func (v *View) HouseholdsMovedFrom(area uint32, n population.HouseholdNumber) []population.ID {
+	return v.appendFormer(nil, n.Number, func(f FormerNumber) bool {
+		a := v.Area(f.Area)
+		return f.Number == n && a.Number == area && !a.Closed && !v.superseded(f)
+	})
+}
+
+// superseded reports whether f's household has the number again, or a renumbering of the area has given
+// it to another. A renumbered area has a new paper book.
+func (v *View) superseded(f FormerNumber) bool {
+	holder := v.HouseholdAt(f.Area, f.Number)
+	if holder == 0 {
+		return false
+	}
+	renumbers := func(l population.LiveEntry) bool {
+		e, ok := l.Entry.(population.HouseholdChanged)
+		return ok && e.Area == 0 && e.Number == f.Number
+	}
+	return holder == f.household || slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: holder}), renumbers)
 }
 
 // withFormerSheets adds the former holders of a number to ids, which a search has found. A household that has
@@ -63,7 +89,8 @@ func (v *View) withFormerSheets(ids []population.ID, area uint32, n population.H
 	}
 	return v.appendFormer(ids, n.Number, func(f FormerNumber) bool {
 		a := v.Area(f.Area)
-		return (a.Closed || area != 0 && v.inUse(f)) && (area == 0 || a.Number == area || a.PaperNumber == area) && (n.Sheet == 0 || f.Number == n)
+		named := (area == 0 || a.Number == area || a.PaperNumber == area) && (n.Sheet == 0 || f.Number == n)
+		return named && (a.Closed || area != 0 && !v.superseded(f))
 	})
 }
 
@@ -117,23 +144,16 @@ func (v *View) FormerNumbers(h *population.Household) (list []FormerNumber) {
 	return list
 }
 
-// NumbersInUse returns those of a household's FormerNumbers that paper books and lists may still use.
-func (v *View) NumbersInUse(h *population.Household) []FormerNumber {
-	return slices.DeleteFunc(v.FormerNumbers(h), func(f FormerNumber) bool { return !v.inUse(f) })
-}
-
-// inUse reports whether f may still mean its household. It does not once a renumbering of the area has given
-// the number to another, because the area then has a new paper book.
-func (v *View) inUse(f FormerNumber) bool {
-	holder := v.HouseholdAt(f.Area, f.Number)
-	if holder == 0 {
-		return v.Area(f.Area) != nil
+// MergedNumbers returns a household's FormerNumbers in areas that are closed.
+func (v *View) MergedNumbers(h *population.Household) []FormerNumber {
+	isClosed := func(id population.ID) bool {
+		a := v.Area(id)
+		return a != nil && a.Closed
 	}
-	renumbers := func(l population.LiveEntry) bool {
-		e, ok := l.Entry.(population.HouseholdChanged)
-		return ok && e.Area == 0 && e.Number == f.Number
+	if h == nil || len(h.Moves) < 2 || !v.Territory().HasClosedArea() {
+		return nil
 	}
-	return holder != f.household && !slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: holder}), renumbers)
+	return slices.DeleteFunc(v.FormerNumbers(h), func(f FormerNumber) bool { return !isClosed(f.Area) })
 }
 
 // A movedIndex holds the FormerNumbers of all households at record seq. It is immutable.

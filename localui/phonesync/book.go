@@ -98,7 +98,7 @@ func countEvents(f *facts.Facts, area population.ID, this population.Period) map
 
 func household(v *register.View, timelines *timeline.Reader, h *population.Household, health bool, today population.Date) phonemsg.Household {
 	out := phonemsg.Household{ID: h.ID, No: h.Number.String(), Address: h.Address, Kind: population.Code(h.Type), Head: h.Head, Members: []phonemsg.Member{}}
-	for _, f := range v.NumbersInUse(h) {
+	for _, f := range v.MergedNumbers(h) {
 		if !f.Renumbered {
 			out.Former = append(out.Former, localui.HouseholdLabel(v, &population.Household{Area: f.Area, Number: f.Number}))
 		}

@@ -41,7 +41,7 @@ func TestPhoneLearnsFormerNumbers(t *testing.T) {
 	o.MustConfirm(officer, "test", population.HouseholdChanged{Household: o.home, Area: target, Number: population.HouseholdNumber{Number: 5}, Date: date}, area)
 	p := o.phone(hnhan, false)
 	o.tell(p)
-	if got, want := p.Book.Areas[0].Households[0].Former, []string{"1-12", "3-4"}; !slices.Equal(got, want) {
+	if got, want := p.Book.Areas[0].Households[0].Former, []string{"3-4"}; !slices.Equal(got, want) {
 		t.Errorf("got former numbers %q, want %q", got, want)
 	}
 }

@@ -125,7 +125,7 @@ func (d *Directory) addHouse(h *population.Household, areas, houses map[populati
 	if at, ok := areas[h.Area]; ok {
 		houses[h.ID] = int32(len(d.houses))
 		var former []formerNumber
-		for _, f := range d.v.NumbersInUse(h) {
+		for _, f := range d.v.MergedNumbers(h) {
 			if was, ok := areas[f.Area]; ok {
 				former = append(former, formerNumber{was, f.Number})
 			}

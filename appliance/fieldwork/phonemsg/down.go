@@ -74,7 +74,7 @@ type Area struct {
 type Household struct {
 	ID      population.ID   `json:"id"`
 	No      string          `json:"no"`
-	Former  []string        `json:"former,omitempty"` // numbers in former areas, such as 3-12
+	Former  []string        `json:"former,omitempty"` // numbers in merged areas, such as 3-12
 	Address string          `json:"address,omitempty"`
 	Kind    population.Code `json:"kind,omitempty"`
 	Head    population.ID   `json:"head,omitempty"`

@@ -14,6 +14,7 @@ import (
 // lacks them, but a phone refers to households and persons by ID.
 type archive interface {
 	SheetLines(household population.ID) []population.ID
+	HouseholdsMovedFrom(area uint32, n population.HouseholdNumber) []population.ID
 	EntriesOfPeriod(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error
 }
 
@@ -66,18 +67,18 @@ func (s *resolver) line(home population.ID, n int, name string) population.ID {
 }
 
 // homes returns the households that raw, an ID or a household number in k's area, may refer to. sure is
-// false if the officer must choose. raw may begin with the number of k's area, or of one that was merged into it.
+// false if the officer must choose. raw may begin with the number of k's area, or of one that the household has left.
 func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 	number := b.inArea(k, raw)
 	list, sure = b.holders(k, number)
-	_, whole := b.V.(archive)
+	a, whole := b.V.(archive)
 	if _, err := population.ParseID(raw); err == nil || !whole || b.fromDevice && !sure || b.arrives(number) || number == b.family.number {
 		return list, sure
 	}
 	named := forms.HouseholdsNamed(b.V, k.Area, raw)
 	here := func(id population.ID) bool { return b.V.Household(id).Area == k.Area }
 	if strings.Contains(number, "-") && !slices.ContainsFunc(named, here) {
-		return nil, false // the row belongs on another slip
+		return b.movedInto(a, k.Area, number), false // if there is none, the row belongs on another slip
 	}
 	for _, id := range named {
 		if !slices.Contains(list, id) {
@@ -85,6 +86,17 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 		}
 	}
 	return list, len(list) == 1 && (sure || !b.mayBeNew && !b.V.Household(list[0]).Closed)
+}
+
+// movedInto returns the households of an area that had a number such as 3-12 in another open area.
+func (b Book) movedInto(a archive, area population.ID, raw string) []population.ID {
+	prefix, number, _ := strings.Cut(raw, "-")
+	from, err1 := strconv.ParseUint(prefix, 10, 32)
+	n, err2 := population.ParseHouseholdNumber(number)
+	if err1 != nil || err2 != nil {
+		return nil
+	}
+	return slices.DeleteFunc(a.HouseholdsMovedFrom(uint32(from), n), func(id population.ID) bool { return b.V.Household(id).Area != area })
 }
 
 // holders returns the household with the ID raw, or those that had the number raw in k's area in k's month

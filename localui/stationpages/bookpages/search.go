@@ -185,7 +185,8 @@ func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody,
 func (s *Pages) onlyCandidate(r *http.Request, text string, f *forms.Form) (found population.ID, err error) {
 	today := s.Status().Today
 	err = s.View(r.Context(), func(book *register.View) error {
-		if area, n, ok := register.ParseHouseholdQuery(text); ok && len(book.HouseholdsNamed(area, n)) > 1 {
+		area, n, ok := register.ParseHouseholdQuery(text)
+		if ok && area != 0 && (len(book.HouseholdsNamed(area, n)) > 1 || len(book.HouseholdsMovedFrom(area, n)) > 0) {
 			return nil // the user must choose the household
 		}
 		hits, more, err := book.Search(register.Query{Text: text, Active: true, Limit: hitsPerPage})

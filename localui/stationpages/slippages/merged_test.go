@@ -155,19 +155,23 @@ func TestOldNumberOfAnOpenArea(t *testing.T) {
 					}
 				})
 			}
-			officer.Post("/dia-ban/"+from.String()+"/chuyen", url.Values{"to": {to.String()}, "numbers": {"12"}, "date": {"02/03/2027"}}).MustContain("Đã chuyển 1 hộ")
-			wantNamed(from, moved[0])
+			officer.Post("/dia-ban/"+from.String()+"/chuyen", url.Values{"to": {to.String()}, "numbers": {"12"}, "date": {"02/02/2027"}}).MustContain("Đã chuyển 1 hộ")
+			wantNamed(from) // the number may mean a new family
 			wantNamed(w.AreaID(1), stayed[0])
 
+			old := officer.Post("/phieu-thu-tin/2027-03/"+from.String(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "1", "date", "7"))
+			count(t, old.Is(200), "Võ Văn An", 0)
+
 			at := "/phieu-thu-tin/2027-03/" + to.String()
-			officer.Post(at, pagetest.SlipRow("3", "a", "ho", "3-12", "nguoi", "2", "date", "7")).Is(200)
+			page := officer.Post(at, pagetest.SlipRow("3", "b", "ho", "3-12", "nguoi", "2", "date", "7"))
+			press(officer, page.MustContain("của hộ nào?"), "Võ Văn An")
 			officer.ApproveSlip(at)
 			if got := dead(w, slices.Concat(stayed, moved)...); !slices.Equal(got, []string{"Võ Thị Bé"}) {
 				t.Errorf("got the deaths of %q, want that of Võ Thị Bé", got)
 			}
 
 			newer := addTwelve(w, from, "Hồ")
-			wantNamed(from, newer[0], moved[0])
+			wantNamed(from, newer[0])
 			officer.Get("/tim?q=3-12").MustContain("Võ Văn An", "Hồ Văn An", "số cũ 3-12")
 			w.MustRecord(1, population.UserCreated{Login: "djan", Name: "Ksor Djan", Role: population.RoleCollaborator, Areas: []population.ID{from}})
 			count(t, w.Login("djan").Get("/tim?q=3-12").MustContain("Hồ Văn An"), "Võ Văn An", 0)
@@ -176,7 +180,7 @@ func TestOldNumberOfAnOpenArea(t *testing.T) {
 			for _, n := range []population.HouseholdNumber{{Number: 20}, twelve} {
 				w.RecordConfirmed(population.HouseholdChanged{Household: newer[0], Number: n, Date: pagetest.Day(2027, 3, 10)})
 			}
-			wantNamed(from, newer[0])
+			count(t, officer.Get("/tim?q=3-12").MustContain("Hồ Văn An"), "Võ Văn An", 0)
 		})
 	}
 }
