@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
 )
 
@@ -70,4 +71,14 @@ func Seal(b []byte) []byte {
 func ReadSnapshot(r io.Reader, row func(key, value []byte) error) error {
 	_, err := readSnapshot(r, row)
 	return err
+}
+
+// DropStationRow deletes a station's row without updating the row sum. Only a scan of all rows finds that.
+func (f *FSM) DropStationRow(s journal.Station) error {
+	w := f.begin()
+	defer w.discard()
+	if err := w.txn.Delete(stationKey(s)); err != nil {
+		return err
+	}
+	return w.complete(f.Applied())
 }

@@ -35,6 +35,8 @@ type Options struct {
 	BlockCache   int64  // bytes; 0: 128 MiB
 	IndexCache   int64  // bytes; 0: 64 MiB
 	ValueLogFile int64  // size of a badger value log file in bytes; 0: 256 MiB
+	// Program identifies this binary. Open scans all rows of a state that another program closed.
+	Program string
 	// LogType returns the type of a raft log entry, so that the FSM can check that it missed no
 	// command. It must return LogNoop for an index that was compacted into a snapshot. If nil,
 	// there is no check.
@@ -146,6 +148,7 @@ func (f *FSM) checkFoldVersion() error {
 
 func (f *FSM) load(name string) error {
 	dir := filepath.Join(f.o.Dir, name)
+	clean := consumeCleanStop(dir, f.o)
 	if err := verifyTables(dir, f.o); err != nil {
 		return err
 	}
@@ -153,7 +156,7 @@ func (f *FSM) load(name string) error {
 	if err != nil {
 		return err
 	}
-	applied, tip, err := loadPosition(db, f.o.Progress)
+	applied, tip, err := loadPosition(db, f.o.Progress, clean)
 	if err != nil {
 		db.close()
 		return err
@@ -248,6 +251,7 @@ func (p *pinned) release() {
 // Close waits for readers and closes the database. Raft must have been shut down.
 func (f *FSM) Close() error {
 	f.mu.Lock()
+	wasClosed := f.closed
 	f.closed = true
 	db := f.db
 	f.mu.Unlock()
@@ -255,5 +259,11 @@ func (f *FSM) Close() error {
 	db.close()
 	<-db.done
 	f.sweeping.Wait()
+	if wasClosed {
+		return nil
+	}
+	if err := f.recordCleanStop(db); err != nil {
+		f.o.Log.Warn("cannot record the clean stop; the next start will take longer", "error", err)
+	}
 	return nil
 }

@@ -35,7 +35,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	if err != nil {
 		return err
 	}
-	applied, tip, err := loadPosition(db, f.o.Progress)
+	applied, tip, err := loadPosition(db, f.o.Progress, false)
 	if err == nil {
 		err = setCurrent(f.o.Dir, name)
 	}
@@ -69,7 +69,7 @@ func TrialRestore(o Options, from io.Reader, fn func(*View) error) error {
 		return err
 	}
 	defer db.close()
-	applied, _, err := loadPosition(db, o.Progress)
+	applied, _, err := loadPosition(db, o.Progress, false)
 	if err != nil {
 		return err
 	}

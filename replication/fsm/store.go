@@ -52,6 +52,8 @@ type database struct {
 	closed bool           // no new readers; the last reader closes badger
 	top    uint64         // versions older than this may be discarded
 	done   chan struct{}  // closed when badger is closed
+
+	closeErr error // valid once done is closed
 }
 
 func badgerOptions(dir string, o Options, sync bool) badger.Options {
@@ -158,7 +160,7 @@ func (d *database) close() {
 }
 
 func (d *database) shut() {
-	_ = d.Close() // every commit was synced; Close only speeds up the next start
+	d.closeErr = d.Close() // every commit was synced; Close only speeds up the next start
 	close(d.done)
 }
 

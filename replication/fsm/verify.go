@@ -67,8 +67,8 @@ func compareSums(got, want rowsum.Sum) error {
 }
 
 // loadPosition reads a database's last applied command and last transaction, and verifies that no
-// transaction or row is missing.
-func loadPosition(db *database, progress *stall.Meter) (a AppliedPosition, t tip, err error) {
+// transaction or row is missing. After a clean stop between two commands, it trusts the stored sum of the rows.
+func loadPosition(db *database, progress *stall.Meter, clean bool) (a AppliedPosition, t tip, err error) {
 	defer recoverDamage(&err)
 	txn := kv.Begin(db.DB, math.MaxUint64, false)
 	defer txn.Discard()
@@ -83,7 +83,7 @@ func loadPosition(db *database, progress *stall.Meter) (a AppliedPosition, t tip
 	if err != nil {
 		return a, t, err
 	}
-	if t.rows, err = v.verifyRows(db, t.ledger.at); err != nil {
+	if t.rows, err = v.verifyRows(db, t.ledger.at, clean && t.ledger.at == a.at); err != nil {
 		return a, t, err
 	}
 	a.rows = t.rows
@@ -101,8 +101,8 @@ func countAt(db *database, at uint64, progress *stall.Meter) (rowsum.Sum, error)
 
 // verifyRows compares the checksum of all rows with the one stored by the newest transaction. Older
 // versions stored none, or a stale one. In that case verifyRows checks only badger's table checksums,
-// and the computed checksum is used from then on.
-func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err error) {
+// and the computed checksum is used from then on. If trust is set, a current stored checksum is returned without a scan.
+func (v *View) verifyRows(db *database, newest uint64, trust bool) (got rowsum.Sum, err error) {
 	b, ok, err := v.get(nodeKey(nodeRows))
 	if err != nil {
 		return got, fmt.Errorf("%w: %w", ErrDamaged, err)
@@ -114,6 +114,10 @@ func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err erro
 			return got, fmt.Errorf("%w: %w", ErrDamaged, err)
 		}
 	}
+	known := ok && at == newest
+	if known && trust {
+		return want, nil
+	}
 	met := badblocks.Count()
 	if got, err = v.count(skipRow); err != nil {
 		return got, err
@@ -121,7 +125,6 @@ func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err erro
 	if newest == 0 && got.Rows > 0 {
 		return got, fmt.Errorf("%w: the database has rows but no transaction history", ErrDamaged)
 	}
-	known := ok && at == newest
 	if !known || badblocks.Count() != met {
 		if err := verifyChecksums(db.DB); err != nil {
 			return got, err
