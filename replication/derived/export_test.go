@@ -20,3 +20,6 @@ func (f *Facts) Saved(s journal.Station) uint64 {
 
 // SetMaxWait replaces maxWaitRecords.
 func (f *Facts) SetMaxWait(records journal.Seq) { f.maxWait = records }
+
+// Paused reports whether Sleep would keep waiting.
+func (p *Pacer) Paused() bool { return p.paused() }

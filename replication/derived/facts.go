@@ -17,7 +17,6 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
@@ -173,13 +172,13 @@ func (f *Facts) read(v *fsm.View, s fsm.StationRow) (*facts.Facts, error) {
 	return stored, nil
 }
 
-// settleTime is how long a register must stay unchanged before Run updates its facts, so that a first
-// sync is derived once and not after every batch.
+// settleTime is how long a register must stay unchanged before Run updates its facts, so that
+// several batches in a row are derived once.
 const settleTime = 3 * time.Second
 
 // Run keeps the facts up to date in the background until ctx is canceled, so that requests rarely wait
 // for them. It passes the result of each update to report.
-func (f *Facts) Run(ctx context.Context, state State, report func(error)) {
+func (f *Facts) Run(ctx context.Context, state State, pacer *Pacer, report func(error)) {
 	var previous map[journal.Station]journal.Seq
 	for logged := ""; ; {
 		var err error
@@ -188,7 +187,7 @@ func (f *Facts) Run(ctx context.Context, state State, report func(error)) {
 			f.log.Warn("cannot update the facts; will retry", "error", err)
 		}
 		report(err)
-		if !ctxtime.Sleep(ctx, settleTime) {
+		if !pacer.Sleep(ctx, settleTime) {
 			return
 		}
 	}

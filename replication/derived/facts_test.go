@@ -241,3 +241,28 @@ func TestRebuildingLastsUntilTheFactsAreDerived(t *testing.T) {
 	n.update()
 	check("after the next pass", false)
 }
+
+func TestReadersGetCurrentFactsDuringALoad(t *testing.T) {
+	n := newNode(t, 1, derived.Dir{Path: t.TempDir(), Program: "1"})
+	n.update()
+	pacer := &derived.Pacer{State: n.FSM, Behind: func() bool { return false }}
+	if pacer.Paused() {
+		t.Error("at the start: got a pause, want none")
+	}
+	other := replicationtest.NewStation(2, 1)
+	n.check(other.AppendSynthetic(1000))
+	n.apply(fsm.RegisterStation{Genesis: other.Genesis.Marshal(), Secret: other.Secret})
+	for sent := journal.Seq(0); sent < 1000; {
+		raw, last, err := other.Batch(journal.LaneRegister, sent+1, 0)
+		n.check(err)
+		n.apply(fsm.SubmitBatch{At: 1, Batch: raw})
+		sent = last
+	}
+	n.sendMonths(3)
+	if !pacer.Paused() {
+		t.Error("during a first sync: got no pause, want one")
+	}
+	if _, right := n.read(); !right {
+		t.Error("got outdated facts, want current ones")
+	}
+}

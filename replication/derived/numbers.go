@@ -10,7 +10,6 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
@@ -143,8 +142,8 @@ func (x *Numbers) entriesAt(v *fsm.View, s fsm.StationRow) ([]numberEntry, error
 
 // Run keeps the index up to date until ctx is canceled, so that Find rarely waits. It passes the result of each
 // update to report.
-func (x *Numbers) Run(ctx context.Context, state State, report func(error)) {
-	for ctxtime.Sleep(ctx, settleTime) {
+func (x *Numbers) Run(ctx context.Context, state State, pacer *Pacer, report func(error)) {
+	for pacer.Sleep(ctx, settleTime) {
 		report(state.View(func(v *fsm.View) error {
 			return v.Stations(func(s fsm.StationRow) error {
 				_, err := x.entriesAt(v, s)

@@ -16,6 +16,15 @@ func (h *Hub) Derived() derived.Dir {
 	return derived.Dir{Path: filepath.Join(h.o.Dir, "derived"), Program: h.o.Program, CheckSpace: h.disk.Check}
 }
 
+// Pacer returns the pacer with which background jobs that read the registers must sleep.
+func (h *Hub) Pacer() *derived.Pacer { return h.pacer }
+
+// farBehind reports whether this node is replaying the log.
+func (h *Hub) farBehind() bool {
+	const slack = 16 // commands in flight, and raft's own entries, which the state never sees
+	return !h.IsLeader() && h.raft.CommitIndex() > h.fsm.Applied().Index+slack
+}
+
 // VerifyFacts compares the facts of every register with a fresh derivation. It repairs those that differ
 // and returns their stations, which Status also reports. A node calls it every night.
 func (h *Hub) VerifyFacts(ctx context.Context) (differing []journal.Station, err error) {
@@ -50,14 +59,14 @@ func (h *Hub) Numbers() *derived.Numbers { return &h.numbers }
 
 // maintainNumbers updates the index of numbers until ctx is done.
 func (h *Hub) maintainNumbers(ctx context.Context) {
-	h.numbers.Run(ctx, h.fsm, func(err error) {
+	h.numbers.Run(ctx, h.fsm, h.pacer, func(err error) {
 		h.NoteJob("numbers", i18n.Text{Vi: "Lập chỉ mục số định danh", En: "Indexing personal numbers"}, err)
 	})
 }
 
 // maintainFacts updates the facts until ctx is done.
 func (h *Hub) maintainFacts(ctx context.Context) {
-	h.facts.Run(ctx, h.fsm, func(err error) {
+	h.facts.Run(ctx, h.fsm, h.pacer, func(err error) {
 		h.NoteJob("facts", i18n.Text{Vi: "Cập nhật số liệu", En: "Updating the facts"}, err)
 	})
 }

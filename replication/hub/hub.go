@@ -56,6 +56,7 @@ type Hub struct {
 	fsm     *fsm.FSM
 	facts   *derived.Facts
 	numbers derived.Numbers
+	pacer   *derived.Pacer
 	logs    *raftStore
 	snaps   *raft.FileSnapshotStore
 	seen    *seenNodes
@@ -123,6 +124,7 @@ func prepare(o Options) (*Hub, error) {
 	if err := h.open(); err != nil {
 		return nil, errors.Join(err, h.closeResources())
 	}
+	h.pacer = &derived.Pacer{State: h.fsm, Behind: h.farBehind}
 	h.shut = sync.OnceValue(h.raft.Shutdown)
 	return h, nil
 }
@@ -208,7 +210,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 	if err := vfs.OS.MkdirAll(raftDir, 0o700); err != nil {
 		return err
 	}
-	h.fsm, err = fsm.Open(fsm.Options{Dir: filepath.Join(o.Dir, "state"), BlockCache: o.BlockCache, IndexCache: o.IndexCache,
+	h.fsm, err = fsm.Open(fsm.Options{Dir: filepath.Join(o.Dir, "state"), Program: o.Program, BlockCache: o.BlockCache, IndexCache: o.IndexCache,
 		ValueLogFile: o.ValueLogFile, LogType: h.logType, CheckSpace: h.mayApply, OnRegister: h.facts.Attach, Progress: o.Progress, Log: o.Log})
 	if err != nil {
 		return err

@@ -15,7 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/demography"
@@ -108,7 +107,7 @@ func Read(ctx context.Context, s submissions.Source, today, day population.Date,
 // ingesting batches has priority. Pages recount any register that changed since the last pass.
 func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slog.Logger) {
 	const every = 5 * time.Second
-	for rest := every; ctxtime.Sleep(ctx, rest); {
+	for rest := every; h.Pacer().Sleep(ctx, rest); {
 		began := time.Now()
 		_, err := ProvinceTotals(ctx, submissions.FromHub(h), today(), today())
 		h.NoteJob("figures", i18n.Text{Vi: "Tính số liệu thống kê", En: "Computing the figures"}, err)

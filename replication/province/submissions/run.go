@@ -24,8 +24,8 @@ const every = 2 * time.Second
 // Run replicates the stations' health, counts the rounds and precomputes the month board until ctx is canceled. Every
 // node runs it.
 func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger) {
-	repeat := func(ctx context.Context, name string, title i18n.Text, job func() error) {
-		for said := ""; ctxtime.Sleep(ctx, every); {
+	repeat := func(ctx context.Context, sleep func(context.Context, time.Duration) bool, name string, title i18n.Text, job func() error) {
+		for said := ""; sleep(ctx, every); {
 			err := runner.Do(job)
 			if h.NoteJob(name, title, err); err != nil && ctx.Err() == nil && !errors.Is(err, hub.ErrOldNodes) && err.Error() != said {
 				said = err.Error()
@@ -35,15 +35,15 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 	}
 	a := precomputer{h: h}
 	stop := runner.Start(ctx, func(ctx context.Context) {
-		repeat(ctx, "health", i18n.Text{Vi: "Lưu tình trạng các trạm", En: "Storing station health"}, func() error { return ReplicateHealth(ctx, h, now()) })
+		repeat(ctx, ctxtime.Sleep, "health", i18n.Text{Vi: "Lưu tình trạng các trạm", En: "Storing station health"}, func() error { return ReplicateHealth(ctx, h, now()) })
 	})
 	defer stop()
 	rounds := roundUpdater{h: h}
 	stopRounds := runner.Start(ctx, func(ctx context.Context) {
-		repeat(ctx, "counts", i18n.Text{Vi: "Đếm kết quả các đợt", En: "Counting the rounds"}, func() error { return rounds.step(ctx) })
+		repeat(ctx, h.Pacer().Sleep, "counts", i18n.Text{Vi: "Đếm kết quả các đợt", En: "Counting the rounds"}, func() error { return rounds.step(ctx) })
 	})
 	defer stopRounds()
-	repeat(ctx, "months", i18n.Text{Vi: "Tính bảng báo cáo tháng", En: "Computing the month board"}, func() error { return a.step(ctx, DueMonth(now())) })
+	repeat(ctx, h.Pacer().Sleep, "months", i18n.Text{Vi: "Tính bảng báo cáo tháng", En: "Computing the month board"}, func() error { return a.step(ctx, DueMonth(now())) })
 }
 
 // A precomputer caches what the month board shows for the month that is due: each register's report,
