@@ -108,7 +108,7 @@ func readPassphrases(name string) ([]string, error) {
 		in = f
 	}
 	if cliout.IsTerminal(in) {
-		return askPassphrases(cliout.Stdio{In: in, Err: os.Stderr})
+		fmt.Fprintln(os.Stderr, "type one passphrase per line, then Ctrl+D:")
 	}
 	var lines []string
 	s := bufio.NewScanner(in)
@@ -116,30 +116,6 @@ func readPassphrases(name string) ([]string, error) {
 		lines = append(lines, strings.TrimRight(s.Text(), "\r"))
 	}
 	return lines, s.Err()
-}
-
-// askPassphrases reads passphrases from a terminal until the input ends.
-func askPassphrases(std cliout.Stdio) (lines []string, err error) {
-	for {
-		in, err := std.Ask(fmt.Sprintf("passphrase %d, or Ctrl+D after the last:", len(lines)+1), cliout.Hidden)
-		if err != nil {
-			return nil, err
-		}
-		line := bufio.NewScanner(in)
-		if !line.Scan() {
-			return lines, line.Err()
-		}
-		// A mistake that the user cannot see would make a new key useless.
-		again, err := std.AskSecret("type it again:", cliout.Hidden)
-		if err != nil {
-			return nil, err
-		}
-		if again != line.Text() {
-			fmt.Fprintln(std.Err, "the passphrases differ")
-			continue
-		}
-		lines = append(lines, again)
-	}
 }
 
 // sealKey encrypts a key under a passphrase. Tests replace it with a cheap one.

@@ -85,17 +85,10 @@ func (s Stdio) AskRecoveryCode(prompt string) (string, error) {
 	return s.askLine(prompt, Shown, "the recovery code", 4<<10)
 }
 
-// AskNewPassword is like AskSecret, but asks twice at a terminal, where the user cannot see a mistake.
+// AskNewPassword is like AskSecret for a new password. It asks once, because a script that
+// runs under a terminal, as with ssh -t, sends one line.
 func (s Stdio) AskNewPassword() (string, error) {
-	password, err := s.AskSecret(PromptNewPassword, Hidden)
-	if err != nil || !IsTerminal(s.In) {
-		return password, err
-	}
-	again, err := s.AskSecret("gõ lại lần nữa / type it again:", Hidden)
-	if err == nil && again != password {
-		return "", Usagef("hai mật khẩu khác nhau, hãy làm lại / the passwords differ; try again")
-	}
-	return again, err
+	return s.AskSecret(PromptNewPassword, Hidden)
 }
 
 func (s Stdio) askLine(prompt string, echo Echo, what string, limit int64) (string, error) {

@@ -65,10 +65,8 @@ func TestAskAtTerminal(t *testing.T) {
 	}{
 		{"code", "code", []string{"lúa\r"}, `"lúa", <nil>`, true},
 		{"interrupted code", "code", []string{"\x03"}, "interrupted", false},
-		{"password", "password", []string{"lúa xanh \r", "lúa xanh \r"}, `"lúa xanh ", <nil>`, false},
-		{"mistyped password", "password", []string{"lúa xanh\r", "lúa xnah\r"}, "the passwords differ", false},
+		{"password", "password", []string{"lúa xanh \r"}, `"lúa xanh ", <nil>`, false},
 		{"interrupted password", "password", []string{"lúa\x03"}, "interrupted", false},
-		{"interrupted repetition", "password", []string{"lúa\r", "\x03"}, "interrupted", false},
 		{"end of input", "password", []string{"\x04"}, "expected a password", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
