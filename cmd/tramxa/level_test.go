@@ -20,7 +20,7 @@ import (
 func TestDataLevelCoversEntryKinds(t *testing.T) {
 	t.Parallel()
 	// lastKind[n-1] is the highest kind of released level n. A release appends its level.
-	lastKind := []population.Kind{25, 42, 42, 42, 49, 51, 54}
+	lastKind := []population.Kind{25, 42, 42, 42, 49, 51, 54, 54}
 	f := update.ThisFormats
 	if f.Reads[1] != register.FoldVersion || f.Writes > f.Reads[1] || f.Reads[1] > len(lastKind)+1 || population.Version != 1 {
 		t.Errorf("formats %+v do not match fold version %d, entry version %d and %d released levels", f, register.FoldVersion, population.Version, len(lastKind))

@@ -15,11 +15,35 @@ import (
 	"tramxa/replication/postgres/pgtemp"
 )
 
-// TestReleasedNationOpens upgrades a national database of release 0.5.0, and expects the output of that release.
-//
-// The database is that of 'demo --communes 2 --provinces 2 --persons 50 --months 4', after a change of region V4.
-// The file has its roles, without passwords, and the output of 'pg_dump --inserts'. Never regenerate it.
+// TestReleasedNationOpens upgrades the national database of each release, and expects the output of that release.
+// Each file has the roles, without passwords, and the output of 'pg_dump --inserts'. Never regenerate one.
 func TestReleasedNationOpens(t *testing.T) {
+	t.Parallel()
+	// The database is that of 'demo --communes 2 --provinces 2 --persons 50 --months 4', after a change of region V4.
+	t.Run("0.5.0", func(t *testing.T) {
+		testReleasedNation(t, "0.5.0", "251", []releasedOutput{
+			{"report --period 2026-11 --csv", `(?s)pregnant women,người,3,.*at the end,người,246,122,124,0.*Complete: 2 of 2 provinces`},
+			{"report --period 2026-10 --region V4 --csv", `at the end,người,246,122,124,0`},
+			{"report --period 2026-11 --region V4 --csv", `at the end,người,114,57,57,0`},
+			{"board --period 2026-11", `Đắk Lắk +signed`},
+			{"operator list", `truongtram +Người dùng thử +operator +password alone`},
+			{"migration --year 2027 --json", `"total":243.*"moves":\{"number":2\}`},
+			{"migration --list --province 52 --why test", `double +Nguyễn Thị Phương Hiền +2006-05-23`},
+		})
+	})
+	// The hub of testdata/script/released_level8.txtar fed the database.
+	t.Run("0.6.0", func(t *testing.T) {
+		testReleasedNation(t, "0.6.0", "4", []releasedOutput{
+			{"report --period 2026-11 --csv", `(?s)children born,người,9,.*boys,người,5,.*at the end,người,3,1,2,0.*Communes on paper: 1\.`},
+			{"operator list", `minh +Lê Văn Minh +operator +password alone`},
+		})
+	})
+}
+
+// A releasedOutput is a command of the nation and a pattern for its output.
+type releasedOutput struct{ command, want string }
+
+func testReleasedNation(t *testing.T, release, persons string, steps []releasedOutput) {
 	t.Parallel()
 	server, err := pgtemp.Start(t.Context(), pgtemp.Options{Passwords: true, Settings: []string{"fsync=off"}})
 	if errors.Is(err, pgtemp.ErrNotInstalled) {
@@ -28,7 +52,7 @@ func TestReleasedNationOpens(t *testing.T) {
 	noError(t, err)
 	t.Cleanup(func() { noError(t, server.Stop()) })
 	c, url := &nationRun{chapter: readChapterOf(t)}, server.URL("postgres")
-	loadDump(t, url, "testdata/released/0.5.0-nation.sql.gz")
+	loadDump(t, url, "testdata/released/"+release+"-nation.sql.gz")
 	columns := func(url string) []string {
 		return strings.Fields(c.sql(url, `SELECT concat_ws('.', table_schema, table_name, column_name, udt_name)
 			FROM information_schema.columns WHERE table_schema LIKE 'tramxa%'`))
@@ -37,19 +61,11 @@ func TestReleasedNationOpens(t *testing.T) {
 
 	node := c.pc("nation")
 	node.expect(0, `"issued":\[\]`, "nation init --to - --json", url) // the hubs keep their URLs
-	for _, step := range []struct{ command, want string }{
-		{"report --period 2026-11 --csv", `(?s)pregnant women,người,3,.*at the end,người,246,122,124,0.*Complete: 2 of 2 provinces`},
-		{"report --period 2026-10 --region V4 --csv", `at the end,người,246,122,124,0`},
-		{"report --period 2026-11 --region V4 --csv", `at the end,người,114,57,57,0`},
-		{"board --period 2026-11", `Đắk Lắk +signed`},
-		{"operator list", `truongtram +Người dùng thử +operator +password alone`},
-		{"migration --year 2027 --json", `"total":243.*"moves":\{"number":2\}`},
-		{"migration --list --province 52 --why test", `double +Nguyễn Thị Phương Hiền +2006-05-23`},
-	} {
+	for _, step := range steps {
 		node.expect(0, step.want, "nation "+step.command, "")
 	}
-	if got := c.sql(url, "SELECT count(*) FROM tramxa.person"); got != "251" {
-		t.Errorf("got %s persons, want 251", got)
+	if got := c.sql(url, "SELECT count(*) FROM tramxa.person"); got != persons {
+		t.Errorf("got %s persons, want %s", got, persons)
 	}
 
 	// Released hubs write these columns, and analysts read them.
