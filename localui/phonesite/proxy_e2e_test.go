@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/formbody"
 )
 
@@ -163,5 +164,24 @@ func startFirewall(t *testing.T, site string) string {
 			check(c.Close())
 			return fmt.Sprint("http://localhost:", l.Addr().(*net.TCPAddr).Port)
 		}
+	}
+}
+
+func TestAnEmptySlipWaitsAndSendsItself(t *testing.T) {
+	w, h := pairedPhone(t)
+	w.byHub(h)
+	w.network(false)
+	h.handIn(w.slip().Key.Month)
+	h.tap("Gửi")
+	h.shows("Chưa có mạng")
+	const waiting = `document.querySelector(".places li:nth-child(2) b").textContent`
+	h.Until(waiting, "1 thay đổi")
+
+	w.network(true)
+	h.Eval(`dispatchEvent(new Event("online")), ""`)
+	h.Until(waiting, "không có")
+	w.exchange()
+	if got := w.slip().State(); got != slip.HandedIn {
+		t.Errorf("got the state %v at the station, want %v", got, slip.HandedIn)
 	}
 }

@@ -166,8 +166,32 @@ new ResizeObserver(setScrollPadding).observe($(".slip-foot"));
 if (document.activeElement === document.body) $("[data-start]")?.focus({ preventScroll: true });
 
 // --- keys --------------------------------------------------------------------
+/**
+ * Lets the user type an option's whole name. Browsers match only the label's start, which is its number.
+ * @param {HTMLSelectElement} select
+ */
+function acceptNames(select) {
+  const names = [...select.options].map((o) => o.text.match(/^\d+ (\D.*)/)?.[1].toLowerCase());
+  let typed = "", lastKey = 0;
+  select.addEventListener("blur", () => { typed = ""; });
+  // UniKey adds an accent by erasing the letter and typing another.
+  select.addEventListener("keydown", (e) => { if (e.key === "Backspace") typed = typed.slice(0, -1); });
+  select.addEventListener("keypress", (e) => {
+    if (e.key.length > 1 || e.ctrlKey) return;
+    if (e.timeStamp - lastKey > 2000) typed = "";
+    lastKey = e.timeStamp;
+    const matched = names.includes(typed.trim());
+    typed = (typed + e.key).normalize("NFC").toLowerCase();
+    if (names.some((name) => name?.startsWith(typed))) e.preventDefault(); // a space would open the list
+    const i = names.indexOf(typed.trim());
+    if (i < 0 && !matched) return;
+    select.selectedIndex = Math.max(i, 0); // a longer text must not keep the option that its start named
+    select.dataset.typed = "1";
+  });
+}
 for (const form of rows) {
   for (const f of fields(form)) {
+    if (f.options) acceptNames(f);
     f.addEventListener("input", () => { f.dataset.typed = "1"; });
     f.addEventListener("change", () => { if (f.name === "ho" || f.name === "nguoi") ask(form); });
     f.addEventListener("blur", async () => named(f, await homes.get(form)));

@@ -170,7 +170,11 @@ export class Phone extends Work {
     if (letter.length >= MAX_FORMER) throw new Error('the part is too large to forward');
     return {number, letter, part, round, last, saved: at, sent: false};
   }
-  waiting() { return super.waiting() + countAnswers(this, 'waits'); }
+  // waiting also counts an unsent slip that was handed in, unless its rows already count.
+  waiting() {
+    const handedIn = this.unsent().filter(([id]) => this.marks.done[id]).map(([id]) => this.slip(...id.split(' ')));
+    return super.waiting() + countAnswers(this, 'waits') + handedIn.filter((slip) => slip.last <= this.away(slip)).length;
+  }
 
   // mark changes what she ticked off; a slip that is handed in goes anew.
   mark(change, slip) {

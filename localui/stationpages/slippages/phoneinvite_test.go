@@ -58,3 +58,8 @@ func TestReloadWhileInvitingAll(t *testing.T) {
 		t.Errorf("got invitations %q after a second click, want %q", got, want)
 	}
 }
+
+func TestEmptyPhonesPageLinksToCollaborators(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithPhones).WithUsers().Finalize()
+	w.Login("huong").Get(phonesPath).Is(200).MustContain(`<a href="/cong-tac-vien">Chưa có cộng tác viên`)
+}

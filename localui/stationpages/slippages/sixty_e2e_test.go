@@ -33,6 +33,10 @@ func (c *clicker) click(label string) pagetest.Response {
 	button := regexp.MustCompile(`(?s)action="([^"]*)".*<button class="[^"]*"(?: name="([^"]*)" value="([^"]*)")?[^>]*>` + label)
 	for _, form := range regexp.MustCompile(`(?s)<form .*?</form>`).FindAllString(c.page.Body, -1) {
 		if m := button.FindStringSubmatch(form); m != nil {
+			if strings.Contains(form, `method="get"`) {
+				c.page = c.Get(m[1]).Is(200)
+				return c.page
+			}
 			values := pagetest.Response{Body: form}.StampedFields()
 			if m[2] != "" {
 				values.Set(m[2], m[3])
@@ -113,6 +117,12 @@ func TestSixtyCollaborators(t *testing.T) {
 
 	officer.page = officer.Get("/")
 	officer.click("Phiếu thu tin")
+	above, _, _ := strings.Cut(officer.page.Body, "<table")
+	for text, want := range map[string]int{"Duyệt 40 phiếu": 1, "Xem 20 phiếu": 1, `href="/phieu-thu-tin/2027-02/`: 0} {
+		if got := strings.Count(above, text); got != want {
+			t.Errorf("got %q %d times above the table, want %d", text, got, want)
+		}
+	}
 	officer.click("Duyệt 40 phiếu không có biến động")
 	officer.click("Xem 20 phiếu chờ duyệt")
 	for officer.clicks <= 25 && strings.Contains(officer.page.Body, "Thị Bé") {
@@ -151,5 +161,18 @@ func TestSlipFitsTheScreen(t *testing.T) {
 	narrow := h.Eval(`[...document.querySelectorAll("#b4 select")].filter((e) => e.offsetWidth < 100).map((e) => e.name).join()`)
 	if narrow != "" {
 		t.Errorf("got selects %s under 100 pixels, want none", narrow)
+	}
+}
+
+func TestChoiceIsTypedByName(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	h, _ := openAsOfficer(t, w, w.SlipURL())
+	h.WaitFocus("[form=f1][name=ho]")
+	h.Press("Tab", "Tab", "N", "A", "M")
+	h.Until(`document.activeElement.selectedOptions[0].text`, "1 Nam")
+	h.Press("X")
+	if got := h.Eval(`document.activeElement.value`); got != "" {
+		t.Errorf("got %q after typing NAMX, want no choice", got)
 	}
 }
