@@ -21,6 +21,8 @@ type Drives interface {
 	UseDrive(ctx context.Context, by access.Caller, id string) error
 	// HasDrive reports whether a backup drive is plugged in.
 	HasDrive() bool
+	// ProbeDrive looks for a backup drive. It is slower than HasDrive, whose answer may be a minute old.
+	ProbeDrive() bool
 	// LacksDrive reports whether the station was restored and has since backed up only to its own disk.
 	LacksDrive() bool
 	// Flaw returns what the station's checks hold against the backup in a target, or "".

@@ -59,7 +59,21 @@ type updateView struct {
 }
 
 func (s *Pages) maintenancePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := maintenanceBody{Done: doneText(v, r.URL.Query().Get("xong"))}
+	what := r.URL.Query().Get("xong")
+	b := maintenanceBody{Done: doneText(v, what)}
+	if c := s.Maintenance.Backups; c != nil && (what == "sao-luu" || what == "thieu-usb") {
+		next := "/ky-thuat"
+		if !c.ProbeDrive() && !c.DistrictBackup() {
+			b.Error = v.Text("backup.no_drive")
+			next = "/ky-thuat?xong=thieu-usb" // the verdict must outlast the reload
+		}
+		if c.Status().Running {
+			next = "/ky-thuat?xong=sao-luu"
+		}
+		if what == "sao-luu" { // reload until the requested backup has ended
+			w.Header().Set("Refresh", "3; url="+next)
+		}
+	}
 	return s.maintenanceShow(w, r, v, http.StatusOK, b)
 }
 
@@ -72,13 +86,6 @@ func doneText(v *localui.Visit, what string) string {
 }
 
 func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
-	if r.URL.Query().Get("xong") == "sao-luu" && s.Maintenance.Backups != nil { // reload until the requested backup has ended
-		next := "/ky-thuat"
-		if s.Maintenance.Backups.Status().Running {
-			next += "?xong=sao-luu"
-		}
-		w.Header().Set("Refresh", "3; url="+next)
-	}
 	st := s.Status()
 	b.Checks = s.checksCard(v, "/ky-thuat")
 	if s.FinalizeState() != pagekit.FinalizeDone {

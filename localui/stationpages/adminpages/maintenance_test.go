@@ -52,6 +52,32 @@ func TestRunningBackupHasNoTick(t *testing.T) {
 	}
 }
 
+type placedBackups struct {
+	pagetest.FakeBackups
+	drive, district bool
+}
+
+func (placedBackups) BackupNow()             {}
+func (b placedBackups) ProbeDrive() bool     { return b.drive }
+func (b placedBackups) DistrictBackup() bool { return b.district }
+
+func TestBackupWithoutDriveSaysSo(t *testing.T) {
+	for _, c := range []placedBackups{{}, {drive: true}, {district: true}} {
+		tech := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Maintenance.Backups = c }).WithUsers().Login("tho")
+		first := tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusOK)
+		_, next, _ := strings.Cut(first.Header.Get("Refresh"), "url=")
+		last := tech.Get(next).Is(http.StatusOK)
+		for _, page := range []pagetest.Response{first, last} {
+			if got, want := strings.Contains(page.Body, "Chưa sao lưu ra USB"), !c.drive && !c.district; got != want {
+				t.Errorf("%s with drive %v, district %v: got failure %v, want %v", page.Path, c.drive, c.district, got, want)
+			}
+		}
+		if got := last.Header.Get("Refresh"); got != "" {
+			t.Errorf("%s: got Refresh %q, want none", next, got)
+		}
+	}
+}
+
 // While a restart is pending, the page shows the reason and the longest wait, and offers no
 // update actions.
 func TestPendingRestartIsShown(t *testing.T) {

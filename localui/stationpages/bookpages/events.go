@@ -22,6 +22,8 @@ type eventsBody struct {
 	Ky, Period string
 	Prev, Next string
 	Kinds      []pagekit.CountTab
+	Health     []pagekit.CountTab // kinds that the unfiltered list omits
+	Months     []localui.Link     // offered if this month is empty
 	Kind       string
 	Entries    []pagekit.EntryLine
 	Total      int
@@ -79,6 +81,14 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if err != nil {
 			return err
 		}
+		if len(counts) == 0 {
+			// Signing advances the working month, so an entry to correct is often in the last signed one.
+			for _, month := range []population.Period{book.LastClosed(), s.WorkingMonth(book).Month} {
+				if month != 0 && month != o.From {
+					b.Months = append(b.Months, localui.Link{Href: "/bien-dong?ky=" + month.String(), Label: v.Text("events.see", "period", v.Period(month))})
+				}
+			}
+		}
 		slices.Reverse(list)
 		list = pagekit.OnePerCommand(book, list)
 		b.Total = len(list)
@@ -113,7 +123,12 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	}
 	for _, k := range pagekit.EventKinds() {
 		if counts[k] > 0 {
-			b.Kinds = append(b.Kinds, pagekit.CountTab{Label: v.Text("kind." + k.String()), Href: "/bien-dong?ky=" + b.Ky + "&loai=" + k.String(), N: counts[k], On: k == only})
+			tab := pagekit.CountTab{Label: v.Text("kind." + k.String()), Href: "/bien-dong?ky=" + b.Ky + "&loai=" + k.String(), N: counts[k], On: k == only}
+			if only == 0 && k.Group() == population.Health {
+				b.Health = append(b.Health, tab)
+			} else {
+				b.Kinds = append(b.Kinds, tab)
+			}
 		}
 	}
 	if only != 0 {

@@ -68,6 +68,8 @@ func (b FakeBackups) BackupNow()                                  { *b.asked = a
 func (FakeBackups) Inventory() *inventory.Inventory               { return nil }
 func (FakeBackups) NewDrives(context.Context) []adminpages.Drive  { return nil }
 func (FakeBackups) HasDrive() bool                                { return false }
+func (FakeBackups) ProbeDrive() bool                              { return false }
+func (FakeBackups) DistrictBackup() bool                          { return false }
 func (FakeBackups) LacksDrive() bool                              { return false }
 func (b FakeBackups) Flaw(p backups.TargetStatus) adminpages.Flaw { return b.Flaws[p.Label] }
 func (FakeBackups) Repaired() bool                                { return false }

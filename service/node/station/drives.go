@@ -55,6 +55,10 @@ func (p backupPages) HasBackupDrive() bool {
 	return len(stationbackup.Own(p.c.n.Store().Genesis(), drives, p.c.n.log)) > 0
 }
 
+func (p backupPages) ProbeDrive() bool {
+	return slices.ContainsFunc(p.c.targets(), func(t backups.Target) bool { return t.Kind != backups.Local })
+}
+
 func (p backupPages) LacksDrive() bool {
 	return stationbackup.Origin(p.c.n.Dir).Kind != "" && !p.HasDrive() && !p.DistrictBackup() &&
 		!slices.ContainsFunc(p.Status().Places, func(t backups.TargetStatus) bool { return t.Kind != backups.Local })
