@@ -89,7 +89,7 @@ func TestUpdateOfWorkingProvince(t *testing.T) {
 
 	p.openRound()
 	post.answerRound()
-	p.collectRound(post, openingResidents+len(arrivals))
+	p.collectRound(post, "Total", openingResidents+len(arrivals))
 	p.checkDocuments("after using the new features", before)
 }
 
@@ -139,7 +139,7 @@ func TestUpdateOfProvinceDuringRound(t *testing.T) {
 	phone.sendSlip(slip)
 	phone.approveAndResend(slip)
 	remote.wantOnce(arrivals)
-	p.collectRound(phone, openingResidents+len(arrivals))
+	p.collectRound(phone, "Total *", openingResidents+len(arrivals)) // the third commune has no station
 
 	book := locked.export()
 	locked.replacePC()
@@ -578,14 +578,15 @@ func (d pairedDevice) answerRound() {
 		Values: map[string]string{"lit": "60"}})
 }
 
-// collectRound sends the device's answer, and waits until every node counts all three answers.
-func (p *workingProvince) collectRound(d pairedDevice, residents int) {
+// collectRound sends the device's answer, and waits until every node counts all three answers in the rows with the label.
+func (p *workingProvince) collectRound(d pairedDevice, label string, residents int) {
 	messages, err := d.SendAnswers()
 	noError(p.t, err)
 	d.send(messages[0], nil)
 	d.await("the answer's receipt", func() bool { return len(d.Receipts) > 0 })
 	d.commune.sync()
 	for _, n := range p.nodes {
-		n.awaitOutput("hub round show "+waterRound, fmt.Sprintf(`(?ms)^Total +3 +90 +30\.00$.*^Total +%d +%d +3 `, residents, residents-3))
+		want := fmt.Sprintf(`(?ms)^%s +3 +90 +30\.00$.*^%[1]s +%d +%d +3 `, regexp.QuoteMeta(label), residents, residents-3)
+		n.awaitOutput("hub round show "+waterRound, want)
 	}
 }
