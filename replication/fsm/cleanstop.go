@@ -30,7 +30,7 @@ func (f *FSM) recordCleanStop(db *database) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(db.dir, cleanFile), sum, 0o600) // a torn file only causes a scan
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(db.dir, cleanFile), sum, 0o600)
 }
 
 // consumeCleanStop reports whether the database in dir is unchanged since this program closed it cleanly.
