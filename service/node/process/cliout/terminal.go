@@ -9,6 +9,8 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+
+	"tramxa/appliance/lib/runner"
 )
 
 // Prompts that several commands share.
@@ -62,11 +64,11 @@ func (s Stdio) Ask(prompt string, echo Echo) (io.Reader, error) {
 		fmt.Fprintln(s.Err, prompt)
 	}
 	typed := make(chan string, 1)
-	go func() {
+	runner.Go(func() {
 		// A terminal returns one line per read, so the buffer takes nothing from the next prompt.
 		line, _ := bufio.NewReader(f).ReadString('\n') // the caller reports missing input
 		typed <- line
-	}()
+	})
 	select {
 	case line := <-typed:
 		return strings.NewReader(line), nil
