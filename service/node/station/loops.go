@@ -3,6 +3,7 @@ package station
 import (
 	"context"
 	"errors"
+	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/register"
@@ -58,10 +59,25 @@ func (n *Node) runFacts(ctx context.Context) error {
 		}
 		n.updateFacts(ctx, updateLists)
 		today, _ := n.Clock().Today()
-		err := n.View(ctx, func(v *register.View) error {
-			n.Rolls.Update(ctx, v, today)
-			return nil
-		})
-		return errors.Join(err, n.facts.IndexMonths(ctx, today))
+		return errors.Join(n.updateRolls(ctx), n.facts.IndexMonths(ctx, today))
 	})
+}
+
+// updateRolls brings the files of the rolls in memory up to date.
+func (n *Node) updateRolls(ctx context.Context) error {
+	today, _ := n.Clock().Today()
+	return n.View(ctx, func(v *register.View) error {
+		n.Rolls.Update(ctx, v, today)
+		return nil
+	})
+}
+
+// saveRolls is updateRolls for a station that stops, perhaps before runFacts has seen the last answers.
+func (n *Node) saveRolls() error {
+	if n.Rolls.Size() == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second) // the PC may be shutting down
+	defer cancel()
+	return n.updateRolls(ctx)
 }
