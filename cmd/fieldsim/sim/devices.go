@@ -38,6 +38,17 @@ func (c *commune) servesDevices(level int) bool {
 	return c.reachable() && int(c.status().Level) >= level
 }
 
+// awaitMail syncs until problem returns "". Each sync may take longer than the last, because a canceled one
+// loses its work, and a busy machine needs seconds to derive an invitation's key.
+func (c *commune) awaitMail(problem func() string) {
+	var limit time.Duration
+	c.w.await(ruleStuck, func() string {
+		limit += syncTime
+		c.syncWithin(limit)
+		return problem()
+	})
+}
+
 // pair pairs a new post with all areas, or a new phone of an area's collaborator. It opens that area's slip for the month of a day.
 func (c *commune) pair(post bool, area int, day time.Time) *device {
 	w, d := c.w, &device{c: c}
@@ -54,8 +65,7 @@ func (c *commune) pair(post bool, area int, day time.Time) *device {
 	d.ref = "r" + w.serial() // a new phone inherits the rows of her earlier ones
 	handler := must(phonesite.New(phonesite.Options{Mailboxes: w.leader().node.Mail}))
 	d.site = phonetest.Site{Client: &http.Client{Transport: control.HandlerTransport{H: handler}}, URL: "https://phones.invalid"}
-	w.await(ruleStuck, func() string {
-		c.sync()
+	c.awaitMail(func() string {
 		i, err := d.site.FetchInvitation(w.ctx, invitation.Code)
 		if err == nil {
 			d.Phone = must(phonetest.New(i))
@@ -109,8 +119,7 @@ func (d *device) upload(message []byte) {
 
 // await exchanges messages until ok is true.
 func (d *device) await(want string, ok func() bool) {
-	d.c.w.await(ruleStuck, func() string {
-		d.c.sync()
+	d.c.awaitMail(func() string {
 		if _, err := d.site.Fetch(d.c.w.ctx, d.Phone); err != nil || ok() {
 			return errText(err)
 		}

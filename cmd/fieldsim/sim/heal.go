@@ -13,9 +13,15 @@ import (
 )
 
 // sync runs 'station sync' once, and 'district sync' meanwhile. It returns what keeps records from the hub, or "".
-func (c *commune) sync() string {
+func (c *commune) sync() string { return c.syncWithin(syncTime) }
+
+// syncTime is short, because a sync over a cut line takes all of it.
+const syncTime = 3 * time.Second
+
+// syncWithin is like sync, but cancels the command after limit.
+func (c *commune) syncWithin(limit time.Duration) string {
 	w := c.w
-	ctx, cancel := context.WithTimeout(w.ctx, min(w.Timeout, 3*time.Second))
+	ctx, cancel := context.WithTimeout(w.ctx, min(w.Timeout, limit))
 	defer cancel()
 	done := make(chan error, 1)
 	go func() { _, err := command(ctx, c.dir, "POST /v1/sync", nil); done <- err }()
