@@ -33,10 +33,6 @@ func (c *clicker) click(label string) pagetest.Response {
 	button := regexp.MustCompile(`(?s)action="([^"]*)".*<button class="[^"]*"(?: name="([^"]*)" value="([^"]*)")?[^>]*>` + label)
 	for _, form := range regexp.MustCompile(`(?s)<form .*?</form>`).FindAllString(c.page.Body, -1) {
 		if m := button.FindStringSubmatch(form); m != nil {
-			if strings.Contains(form, `method="get"`) {
-				c.page = c.Get(m[1]).Is(200)
-				return c.page
-			}
 			values := pagetest.Response{Body: form}.StampedFields()
 			if m[2] != "" {
 				values.Set(m[2], m[3])
@@ -46,6 +42,9 @@ func (c *clicker) click(label string) pagetest.Response {
 		}
 	}
 	m := regexp.MustCompile(`href="([^"]*)"[^>]*>` + label).FindStringSubmatch(c.page.Body)
+	if owner := regexp.MustCompile(`<button form="([\w-]+)"[^>]*>` + label).FindStringSubmatch(c.page.Body); owner != nil {
+		m = regexp.MustCompile(`<form id="` + owner[1] + `" method="get" action="([^"]*)"`).FindStringSubmatch(c.page.Body)
+	}
 	if m == nil {
 		c.Station.T.Fatalf("got no button or link, want %q:\n%s", label, c.page.Text())
 	}
@@ -118,7 +117,7 @@ func TestSixtyCollaborators(t *testing.T) {
 	officer.page = officer.Get("/")
 	officer.click("Phiếu thu tin")
 	above, _, _ := strings.Cut(officer.page.Body, "<table")
-	for text, want := range map[string]int{"Duyệt 40 phiếu": 1, "Xem 20 phiếu": 1, `href="/phieu-thu-tin/2027-02/`: 0} {
+	for text, want := range map[string]int{"Duyệt 40 phiếu": 1, "Xem 20 phiếu": 1, "/phieu-thu-tin/2027-02/": 0} {
 		if got := strings.Count(above, text); got != want {
 			t.Errorf("got %q %d times above the table, want %d", text, got, want)
 		}
