@@ -54,12 +54,15 @@ func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	return strings.TrimSpace(line), err
 }
 
-// askPassword is like askVerbatim but hides the input at a terminal.
+// askPassword is like askVerbatim but hides the input at a terminal, where it may also return cliout.ErrInterrupted.
 func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
 	if !cliout.IsTerminal(m.Std.In) {
 		return m.askVerbatim(t, args...)
 	}
 	password, err := cliout.Stdio{In: m.Std.In, Err: m.Out}.AskSecret(m.textf(t, args...), cliout.Hidden)
+	if errors.Is(err, cliout.ErrInterrupted) {
+		return "", err
+	}
 	if err != nil {
 		return "", errEndOfInput
 	}
@@ -136,8 +139,8 @@ func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 	before := len(m.Log.Text())
 	err := fn(ctx)
 	switch {
-	case errors.Is(err, errEndOfInput):
-		return err
+	case errors.Is(err, errEndOfInput), errors.Is(err, cliout.ErrInterrupted):
+		return errEndOfInput
 	case errors.Is(err, ErrBack):
 		return nil
 	case err != nil:

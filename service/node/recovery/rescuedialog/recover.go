@@ -75,9 +75,15 @@ func (m *Menu) showCopies(p *recovery.Plan) {
 }
 
 // askSecret asks until a secret opens a copy or is worth trying at a server. After an empty line, Apply explains what is missing.
-func (m *Menu) askSecret(ctx context.Context, p *recovery.Plan) (err error) {
+func (m *Menu) askSecret(ctx context.Context, p *recovery.Plan) error {
+	if cliout.IsTerminal(m.Std.In) {
+		m.say(rtSecretHidden) // other prompts show a code
+	}
 	for {
-		secret, _ := m.askVerbatim(rtSecret)
+		secret, err := m.askPassword(rtSecret)
+		if errors.Is(err, cliout.ErrInterrupted) { // the end of the input counts as an empty line
+			return err
+		}
 		fmt.Fprintln(m.Out)
 		_, notCode := backups.ParseRecoveryCode(secret)
 		switch {

@@ -80,6 +80,7 @@ Use a newer rescue USB drive. This backup ends at record %d; later records will 
 // Messages of the recovery.
 var (
 	rtSecret       = i18n.Text{Vi: "Mã khôi phục, mã của tỉnh, hoặc mật khẩu ở ổ đĩa cũ: ", En: "Recovery code, the province's code, or a password of the old disk: "}
+	rtSecretHidden = i18n.Text{Vi: "Tắt UniKey. Chữ gõ vào sẽ không hiện.", En: "Turn off UniKey. Your input is hidden."}
 	rtSecretWrong  = i18n.Text{Vi: "Chưa đúng. Gõ lại, hoặc bấm Enter để thôi.", En: "That opens no copy. Try again, or press Enter to stop."}
 	rtSheetStation = i18n.Text{Vi: "Số trạm trên phiếu: ", En: "Station number on the sheet: "}
 	rtSheetServer  = i18n.Text{Vi: "Địa chỉ của tỉnh hoặc khu vực (máy:cổng): ", En: "Address of the province or the district (host:port): "}
