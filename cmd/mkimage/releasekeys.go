@@ -96,8 +96,13 @@ func openKeys(dir, passphrases string) ([]*update.PrivateKey, error) {
 	return keys, nil
 }
 
-// readPassphrases reads one passphrase per line. The name "-" means standard input.
+// readPassphrases reads the passphrases of existing keys, and hides them at a terminal.
 func readPassphrases(name string) ([]string, error) {
+	return scanPassphrases(name, cliout.Hidden)
+}
+
+// scanPassphrases reads one passphrase per line. The name "-" means standard input.
+func scanPassphrases(name string, echo cliout.Echo) ([]string, error) {
 	var in io.Reader = os.Stdin
 	if name != "-" {
 		f, err := os.Open(name)
@@ -108,7 +113,7 @@ func readPassphrases(name string) ([]string, error) {
 		in = f
 	}
 	if cliout.IsTerminal(in) {
-		fmt.Fprintln(os.Stderr, "type one passphrase per line, then Ctrl+D:")
+		return askPassphrases(cliout.Stdio{In: in, Err: os.Stderr}, echo)
 	}
 	var lines []string
 	s := bufio.NewScanner(in)
@@ -118,12 +123,29 @@ func readPassphrases(name string) ([]string, error) {
 	return lines, s.Err()
 }
 
+// askPassphrases reads passphrases from a terminal until the input ends.
+func askPassphrases(std cliout.Stdio, echo cliout.Echo) ([]string, error) {
+	var lines []string
+	for {
+		in, err := std.Ask(fmt.Sprintf("passphrase %d, or Ctrl+D after the last:", len(lines)+1), echo)
+		if err != nil {
+			return nil, err
+		}
+		line := bufio.NewScanner(in)
+		if !line.Scan() {
+			return lines, line.Err()
+		}
+		lines = append(lines, line.Text())
+	}
+}
+
 // sealKey encrypts a key under a passphrase. Tests replace it with a cheap one.
 var sealKey = (*update.PrivateKey).Seal
 
 // makeKeys writes n encrypted keys and a new chain to dir, which must not exist.
 func makeKeys(dir, passphrases string, n, threshold int) (update.Chain, error) {
-	lines, err := readPassphrases(passphrases)
+	// A mistake that the user cannot see would make a new key useless.
+	lines, err := scanPassphrases(passphrases, cliout.Shown)
 	if err != nil {
 		return nil, err
 	}
