@@ -13,11 +13,11 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
+	"tramxa/service/node/process/config"
 )
 
-// TestStopSavesRolls stops a station before its background work has seen many answers.
-func TestStopSavesRolls(t *testing.T) {
-	s := newImagedStation(t)
+// outdateRoll records many answers that no background work sees, and returns the name of their roll's file.
+func outdateRoll(t *testing.T, s *imagedStation) string {
 	rounds, head := s.Rounds(), access.As(population.User{Number: 1, Role: population.RoleHead})
 	d := round.Template("kham", int(rounds.Today.Year))
 	d.List, d.Question = "", "subject=persons"
@@ -39,13 +39,38 @@ func TestStopSavesRolls(t *testing.T) {
 			}
 		}
 	}
-	name := filepath.Join(s.Dir, inventory.FactsDir, inventory.RollPrefix+d.ID)
-	before, err := os.ReadFile(name)
-	noError(t, err)
+	return filepath.Join(s.Dir, inventory.FactsDir, inventory.RollPrefix+d.ID)
+}
+
+func TestStopSavesRolls(t *testing.T) {
+	s := newImagedStation(t)
+	name := outdateRoll(t, s)
+	read := func() []byte {
+		b, err := os.ReadFile(name)
+		noError(t, err)
+		return b
+	}
+	before := read()
+	head, _ := s.Store().Head()
+	noError(t, s.saveRolls(head-1))
+	if !bytes.Equal(read(), before) {
+		t.Error("a book above the limit: got a newer file, want the old one")
+	}
 	s.stop()
-	after, err := os.ReadFile(name)
-	noError(t, err)
-	if bytes.Equal(after, before) {
+	if bytes.Equal(read(), before) {
 		t.Error("got the roll's file of before the answers, want a newer one")
+	}
+}
+
+// TestStopSurvivesPanicInRolls is not parallel, because all stations of a process record a panic.
+func TestStopSurvivesPanicInRolls(t *testing.T) {
+	s := newImagedStationWith(t, config.Station{}, func(*imagedStation) {})
+	outdateRoll(t, s)
+	want, _ := s.Store().Head()
+	s.Rolls.Files = struct{ round.Files }{} // its methods panic
+	s.stop()
+	s.start()
+	if got, _ := s.Store().Head(); got != want {
+		t.Errorf("got %d records after the restart, want %d", got, want)
 	}
 }
