@@ -7,13 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"golang.org/x/sys/unix"
+	"tramxa/appliance/lib/terminaltest"
 )
 
 func TestPassphrasesAtTerminal(t *testing.T) {
-	user, program := openTerminal(t)
+	user, program := terminaltest.Open(t)
 	stdin, stderr := os.Stdin, os.Stderr
 	t.Cleanup(func() { os.Stdin, os.Stderr = stdin, stderr })
 	os.Stdin, os.Stderr = program, program
@@ -36,27 +35,4 @@ func TestPassphrasesAtTerminal(t *testing.T) {
 	if err := <-done; err != nil || !slices.Equal(lines, want) {
 		t.Errorf("got %q, %v, want %q", lines, err, want)
 	}
-}
-
-// openTerminal returns the user's and the program's end of a pseudo-terminal.
-func openTerminal(t *testing.T) (user, program *os.File) {
-	t.Helper()
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
-	check(err)
-	user = os.NewFile(uintptr(fd), "ptmx")
-	t.Cleanup(func() { user.Close() })
-	check(user.SetDeadline(time.Now().Add(time.Minute)))
-	check(unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetUint32(fd, unix.TIOCGPTN)
-	check(err)
-	program, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	check(err)
-	t.Cleanup(func() { program.Close() })
-	return user, program
 }

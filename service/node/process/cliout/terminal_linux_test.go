@@ -9,9 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
-	"golang.org/x/sys/unix"
+	"tramxa/appliance/lib/terminaltest"
 )
 
 // envAsk makes the test binary ask for a code or a password.
@@ -39,23 +38,6 @@ func noError(t *testing.T, err error) {
 	}
 }
 
-// openTerminal returns the user's and the program's end of a pseudo-terminal.
-func openTerminal(t *testing.T) (user, program *os.File) {
-	t.Helper()
-	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
-	noError(t, err)
-	user = os.NewFile(uintptr(fd), "ptmx")
-	t.Cleanup(func() { user.Close() })
-	noError(t, user.SetDeadline(time.Now().Add(time.Minute)))
-	noError(t, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetUint32(fd, unix.TIOCGPTN)
-	noError(t, err)
-	program, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	noError(t, err)
-	t.Cleanup(func() { program.Close() })
-	return user, program
-}
-
 func TestAskAtTerminal(t *testing.T) {
 	for _, c := range []struct {
 		name, ask string
@@ -70,7 +52,7 @@ func TestAskAtTerminal(t *testing.T) {
 		{"end of input", "password", []string{"\x04"}, "expected a password", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			user, program := openTerminal(t)
+			user, program := terminaltest.Open(t)
 			var result, screen strings.Builder
 			cmd := exec.CommandContext(t.Context(), os.Args[0])
 			cmd.Env = append(os.Environ(), envAsk+"="+c.ask)
