@@ -233,10 +233,11 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := m.newPassword(ctx); err != nil && !errors.Is(err, ErrBack) {
-		return err
+	if err = m.newPassword(ctx); errors.Is(err, ErrBack) {
+		err = nil
 	}
-	return m.finishInstall(nil)
+	// The book is restored even without a password, so the service must own its files.
+	return errors.Join(err, m.finishInstall(nil))
 }
 
 // CheckVersion rejects a station or backup that a newer version of tramxa wrote. If f is an older
