@@ -10,8 +10,12 @@ import (
 	"tramxa/appliance/journal"
 )
 
+// maxRowsAtClose is the size of the largest view that Close scans and checkpoints. An old PC would not finish
+// a larger one before the launcher kills the process, and would then rebuild the view every morning.
+const maxRowsAtClose = 1_000_000
+
 // Close shuts the store down. Queued commands that have not started fail with ErrClosed. Close
-// writes a checkpoint, closes all files and, last, writes the clean marker, which lets the next
+// verifies the view, closes all files and, last, writes the clean marker, which lets the next
 // Open reuse the view. If Close fails, no acknowledged record is lost; the next Open only takes
 // longer. Later calls return the first call's result.
 func (s *Store) Close() error {
@@ -25,10 +29,11 @@ func (s *Store) close() error {
 	s.checkpointer.Wait()
 	var errs []error
 	failed := s.failure()
-	closed := s.closeView()
+	v, closed := s.closeView()
 	var m cleanMarker
 	if failed == nil && closed == nil {
-		m, closed = s.finalCheck()
+		// A compaction that meets a bad block drops rows, which only a scan can notice.
+		m, closed = s.finalCheck(v.sum.Rows <= s.rowsAtClose || v.checkBadBlocks() != nil)
 	}
 	lanes := s.closeLanes()
 	errs = append(errs, closed, lanes)
@@ -44,25 +49,25 @@ func (s *Store) close() error {
 
 // closeView waits for readers and closes the view. On a full disk, where badger would crash, it
 // leaves the view unclosed; the next start rebuilds it.
-func (s *Store) closeView() error {
+func (s *Store) closeView() (*view, error) {
 	s.viewMu.Lock()
 	defer s.viewMu.Unlock()
 	if s.view == nil {
-		return errBadView
+		return nil, errBadView
 	}
 	v := s.view
 	s.view = nil
 	if err := s.ensureSpace(viewHeadroom); err != nil {
-		return err
+		return nil, err
 	}
-	return v.close()
+	return v, v.close()
 }
 
-// finalCheck reads the whole closed view, writes a checkpoint if there are new records, and
+// finalCheck verifies the closed view, with finalCheckpoint if scan is set, and
 // returns the clean marker. The tables are checksummed before they are read, so that a bit flip
 // at any moment is detected now or at the next start. If both m and err are set, the view is
 // intact but the checkpoint failed.
-func (s *Store) finalCheck() (m cleanMarker, err error) {
+func (s *Store) finalCheck(scan bool) (m cleanMarker, err error) {
 	tables, err := sumFiles(s.o.ViewDir, func(int64) {})
 	if err != nil {
 		return m, err
@@ -76,8 +81,10 @@ func (s *Store) finalCheck() (m cleanMarker, err error) {
 		return m, fmt.Errorf("%w: %w", errBadView, err)
 	}
 	var missed error
-	if err = v.loadState(s.origin.Station); err == nil {
+	if err = v.loadState(s.origin.Station); err == nil && scan {
 		missed, err = s.finalCheckpoint(v)
+	} else if err == nil {
+		err = v.verifyBlocks()
 	}
 	seq, level := v.seq(), uint32(0)
 	if err == nil {

@@ -19,6 +19,12 @@ import (
 // Queued returns the number of queued commands.
 func (s *Store) Queued() int { return len(s.requests) }
 
+// CloseAsLarge closes the store as if its view were too large to scan.
+func (s *Store) CloseAsLarge() error {
+	s.rowsAtClose = 0
+	return s.Close()
+}
+
 // CompareFold is the part of Verify that is about the view.
 func (s *Store) CompareFold(ctx context.Context) (view, fold journal.Hash, err error) {
 	var r Verification

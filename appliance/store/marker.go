@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
@@ -34,10 +35,10 @@ type viewFile struct {
 
 const cleanVersion = 1
 
-// stillValid reports whether the clean marker can be trusted: badger's files survive a reboot on this
-// system, or there has been no reboot.
-func (m cleanMarker) stillValid() bool {
-	return survivesReboot || m.Boot != "" && m.Boot == bootID()
+// bootID identifies the current boot of Linux. It returns "" on other systems.
+func bootID() string {
+	b, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	return strings.TrimSpace(string(b))
 }
 
 func writeMarker(fsys vfs.FS, dir string, m cleanMarker) error {

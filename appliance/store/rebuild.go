@@ -75,8 +75,6 @@ func (s *Store) openTrusted(key []byte) (*view, error) {
 	switch {
 	case !ok:
 		return nil, fmt.Errorf("%w: there was no clean shutdown", errNotTrusted)
-	case !m.stillValid():
-		return nil, fmt.Errorf("%w: the operating system was restarted after the clean marker was written", errNotTrusted)
 	case m.Fold < 1 || m.Fold > uint32(register.MaxLevel()):
 		return nil, fmt.Errorf("%w: the view has data level %d, but this program supports up to %d", errNotTrusted, m.Fold, register.MaxLevel())
 	}
@@ -106,7 +104,8 @@ func (s *Store) openTrusted(key []byte) (*view, error) {
 	return v, nil
 }
 
-// compareFiles verifies the checksum of every file of the view before badger opens it.
+// compareFiles verifies the checksum of every file of the view before badger opens it. It also detects
+// writes that never reached the disk, as on Windows, where badger syncs nothing.
 func (s *Store) compareFiles(want []viewFile) error {
 	var done, total int64
 	for _, f := range want {

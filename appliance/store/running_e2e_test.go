@@ -127,6 +127,63 @@ func TestFlippedBitInOpenViewLosesNoRows(t *testing.T) {
 	t.Logf("%d flips: %v", flips, count)
 }
 
+// TestStopOfLargeView stops a station without a scan of its rows. The next start must reuse the view only
+// if it is whole. The test is not parallel, because a bad block in any view of the process forces a scan.
+func TestStopOfLargeView(t *testing.T) {
+	o := inRoot(quickDir(t))
+	initStation(t, o)
+	s := open(t, o)
+	for n := uint64(1); n <= crowds; n++ {
+		if err := crowd(s, n); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := stateOf(t, s)
+	restart := func(after string, trusted bool) {
+		t.Helper()
+		s = open(t, o)
+		if got := s.Status().View; got.Trusted != trusted {
+			t.Fatalf("after %s: got %+v, want trusted = %t", after, got, trusted)
+		}
+		if got := stateOf(t, s); got != want {
+			t.Fatalf("after %s: got %+v, want %+v", after, got, want)
+		}
+	}
+	stop := func() {
+		t.Helper()
+		if err := s.CloseAsLarge(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stop()
+	if got, _ := filepath.Glob(filepath.Join(o.Dir, "checkpoints", "*")); len(got) != 0 {
+		t.Errorf("got checkpoints %v, want none", got)
+	}
+	restart("a clean stop", true)
+
+	rng := rand.New(rand.NewPCG(23, 24))
+	for range 6 {
+		name := flipTable(t, rng, o)
+		if err := s.CloseAsLarge(); err == nil {
+			t.Fatalf("got no error for a flipped bit in %s, want one", name)
+		}
+		restart("a flipped bit in "+name, false)
+		stop()
+		restart("the rebuild", true)
+	}
+
+	// After a power cut, Windows may show zeros for the pages of a table that it had not written yet.
+	stop()
+	tables, _ := filepath.Glob(filepath.Join(o.Dir, "view", "*.sst"))
+	b, err := os.ReadFile(tables[0])
+	clear(b[len(b)/2:])
+	if err := errors.Join(err, os.WriteFile(tables[0], b, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	restart("lost writes", false)
+	stop()
+}
+
 // flipTable flips a bit in a table of an open view, larger tables more often.
 func flipTable(t *testing.T, rng *rand.Rand, o store.Options) string {
 	t.Helper()

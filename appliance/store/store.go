@@ -74,8 +74,9 @@ type Store struct {
 	failed        error         // not nil: no more writes
 	changed       chan struct{} // closed at the next change
 
-	closing sync.Once
-	closed  error
+	closing     sync.Once
+	closed      error
+	rowsAtClose uint64 // maxRowsAtClose, except in tests
 }
 
 // Open opens the station in o.Dir. It takes the lock, verifies the journal, rebuilds the view
@@ -90,7 +91,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{
-		o: o, fs: o.FS, dir: o.Dir, log: o.Log, recent: new(recentRecords),
+		o: o, fs: o.FS, dir: o.Dir, log: o.Log, recent: new(recentRecords), rowsAtClose: maxRowsAtClose,
 		space:    diskspace.Guard{FS: o.FS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast},
 		requests: make(chan *request, journal.MaxGroup), calls: make(chan func()),
 		damaged: make(chan viewDamage, 1), ended: make(chan struct{}), due: make(chan struct{}, 1), changed: make(chan struct{}),

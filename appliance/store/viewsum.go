@@ -98,6 +98,14 @@ func (v *view) verify(station journal.Station) error {
 	return v.rows(context.Background(), txn, seq, station, func(_, _ []byte) error { return nil })
 }
 
+// verifyBlocks verifies the checksum of every table block, without decoding the rows.
+func (v *view) verifyBlocks() (err error) {
+	defer recoverBadView(&err)
+	_, _, done := v.read() // keeps the mapped tables from filling the memory
+	defer done()
+	return v.db.VerifyChecksum()
+}
+
 func (v *view) state(ctx context.Context, txn kv.Txn, seq journal.Seq, station journal.Station) (State, error) {
 	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(ctx, txn, seq, station, row) })
 	if err != nil {

@@ -111,6 +111,11 @@ func TestBackupsRestoreAcrossSystems(t *testing.T) {
 		t.Errorf("Windows restored %+v, the station had %d rows, %s", there, v.state.Rows, want)
 	}
 	w.tramxa("", "backup", `Z:\mnt\by-windows`, "--dir", `C:\tramxa\station`)
+	// A rebuild at every start would cost more with every year.
+	w.tramxa("", "station", "status", "--dir", `C:\tramxa\station`)
+	if files := w.run("", "wine", "cmd", "/c", "dir", "/b", `C:\tramxa\station`); !bytes.Contains(files, []byte("clean.json")) || bytes.Contains(files, []byte("view.bad")) {
+		t.Errorf("got these files after two clean stops, want a marker and no discarded view:\n%s", files)
+	}
 	manifest, err := os.ReadFile(filepath.Join(w.shared, "by-windows", "manifest.json"))
 	noError(t, err)
 	if bytes.Contains(manifest, []byte(`\\`)) || !bytes.Contains(manifest, []byte(`"journal/e1/lane0/genesis.txg"`)) {
