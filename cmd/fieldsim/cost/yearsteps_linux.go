@@ -127,7 +127,11 @@ func (r *run) saveAdults(name, kind string, first, n int) {
 	r.step("+ after the saves", kind, 1, func(int) { r.settle(background) })
 }
 
-func (r *run) saves() { r.saveAdults("save, with its confirmation", everyday, 0, 30) }
+func (r *run) saves() {
+	r.saveAdults("save, with its confirmation", everyday, 0, 30)
+	r.step("stop after the saves", "", 1, func(int) { r.stop(syscall.SIGTERM) })
+	r.restart("start after that, until idle")
+}
 
 func (r *run) idle() {
 	r.settle(background)
