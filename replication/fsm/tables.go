@@ -33,6 +33,7 @@ func verifyTables(dir string, o Options) error {
 		if err := verifyTable(dir, id, how); err != nil {
 			return fmt.Errorf("%w: table %d: %w", ErrDamaged, id, err)
 		}
+		o.Progress.Step()
 	}
 	return nil
 }

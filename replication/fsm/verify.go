@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/lib/kv"
 	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/lib/stall"
+	"tramxa/appliance/store/badgerext"
 )
 
 // Badger treats an unreadable block as the end of its table. Rows then go missing without an
@@ -126,7 +127,7 @@ func (v *View) verifyRows(db *database, newest uint64, trust bool) (got rowsum.S
 		return got, fmt.Errorf("%w: the database has rows but no transaction history", ErrDamaged)
 	}
 	if !known || badblocks.Count() != met {
-		if err := verifyChecksums(db.DB); err != nil {
+		if err := verifyChecksums(db.DB, v.progress); err != nil {
 			return got, err
 		}
 	}
@@ -136,9 +137,9 @@ func (v *View) verifyRows(db *database, newest uint64, trust bool) (got rowsum.S
 	return got, err
 }
 
-func verifyChecksums(db kv.DB) (err error) {
+func verifyChecksums(db kv.DB, progress *stall.Meter) (err error) {
 	defer recoverDamage(&err)
-	if err := db.VerifyChecksum(); err != nil {
+	if err := badgerext.VerifyBlocks(db, progress.Step); err != nil {
 		return fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return nil
@@ -205,7 +206,7 @@ func (f *FSM) verify() error {
 		return err
 	}
 	defer p.release()
-	if err = verifyChecksums(p.db.DB); err == nil {
+	if err = verifyChecksums(p.db.DB, f.o.Progress); err == nil {
 		err = p.all(skipRow)
 	}
 	return f.stopIfDamaged(err)

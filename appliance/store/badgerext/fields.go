@@ -34,13 +34,39 @@ func FreeIdleBuffers(db kv.DB) {
 // tables but works on decrypted copies of their blocks, so a scan or a compaction makes the whole view
 // resident. The pages stay in the page cache until the system needs the memory.
 func ReleaseTables(db kv.DB) {
+	eachTable(db, func(t *table.Table) { pagecache.Release(t.Data) })
+}
+
+// VerifyBlocks is like badger's VerifyChecksum, but calls progress after each table. It may panic on a corrupt block.
+func VerifyBlocks(db kv.DB, progress func()) error {
+	var tables []*table.Table
+	eachTable(db, func(t *table.Table) {
+		t.IncrRef()
+		tables = append(tables, t)
+	})
+	defer func() {
+		for _, t := range tables {
+			_ = t.DecrRef() // if a compacted table cannot be deleted, the next start deletes it
+		}
+	}()
+	for _, t := range tables {
+		if err := t.VerifyChecksum(); err != nil {
+			return err
+		}
+		progress()
+	}
+	return nil
+}
+
+// eachTable calls fn for every table, with the table's level locked.
+func eachTable(db kv.DB, fn func(*table.Table)) {
 	levels := reflect.ValueOf(db).Elem().FieldByName("lc").Elem().FieldByName("levels")
 	for i := range levels.Len() {
 		level := levels.Index(i).Elem()
 		mu := field[sync.RWMutex](level, "RWMutex")
 		mu.RLock() // a table stays mapped while it is in a level
 		for _, t := range *field[[]*table.Table](level, "tables") {
-			pagecache.Release(t.Data)
+			fn(t)
 		}
 		mu.RUnlock()
 	}
