@@ -133,6 +133,11 @@ function openTable(form) {
 }
 /** Focuses the approval, or its warnings if there are any, so that one Enter cannot confirm them. */
 function focusEnd() { ($("#ly-do") || $("#s-warnings") || $("#s-end .btn")).focus(); }
+// The fields of table 4 have their own labels, so only its rows need the headings.
+if ($("#f4")) {
+  const table = $("#b4 table");
+  new MutationObserver(() => { table.tHead.hidden = !hasRows($("#f4")); }).observe(table, { childList: true, subtree: true });
+}
 const jumps = all(".jump a");
 rows.forEach((form, i) => {
   jumps[i].addEventListener("click", (e) => { e.preventDefault(); openTable(form); });

@@ -175,3 +175,18 @@ func TestChoiceIsTypedByName(t *testing.T) {
 		t.Errorf("got %q after typing NAMX, want no choice", got)
 	}
 }
+
+func TestArrivalsHaveHeadingsOnlyAboveRows(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	h, _ := openAsOfficer(t, w, w.SlipURL())
+	h.WaitFocus("[form=f1][name=ho]")
+	h.Click(".jump a[href$='bang=4']")
+	h.WaitFocus("[form=f4][name=ho]")
+	const shown = `String(document.querySelector("#b4 thead").offsetHeight > 0)`
+	h.Until(shown, "false")
+
+	h.Eval(`document.forms.f4.elements.ho.value = "12", document.forms.f4.requestSubmit(), ""`)
+	h.Until(`String(document.querySelector("#r4").rows.length > 0)`, "true")
+	h.Until(shown, "true")
+}
