@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"strconv"
 
@@ -150,24 +149,7 @@ func (s *Pages) afterUserSaved(w http.ResponseWriter, r *http.Request, v *localu
 		return localui.Redirect(w, r, "/nguoi-dung?xong=1")
 	}
 	leaver, successor := auth.NormalizeLogin(f.Get("nguoi-giao")), auth.NormalizeLogin(cmp.Or(f.Get("nguoi-nhan"), f.Get("login")))
-	var from, to *population.User
-	err := s.View(r.Context(), func(book *register.View) error {
-		for _, u := range book.Users() {
-			switch auth.NormalizeLogin(u.Login) {
-			case leaver:
-				from = u
-			case successor:
-				to = u
-			}
-		}
-		return nil
-	})
-	if err == nil && from != nil && to != nil && s.CanRecord(population.KindSettingChanged) {
-		err = s.SetSetting(r.Context(), v.User.Number, fmt.Sprint(pagekit.SuccessionSetting, from.Number), to.Login)
-	}
-	if err != nil { // the account is saved, so the page must not report a failure
-		s.Log.Error("localui: the home page will not remind the head of the handover", "error", err)
-	}
+	s.BeginSuccession(r.Context(), v.User.Number, leaver, successor)
 	return localui.Redirect(w, r, pagekit.SuccessionURL(leaver, successor))
 }
 

@@ -45,6 +45,7 @@ func (s *Pages) Routes() {
 	s.Handle("GET "+RecentPath, access.WholeBook, s.recentPage)
 	s.Handle("POST "+stepsPath, access.Write, s.stepPost)
 	s.Handle("GET "+pagekit.SuccessionPath, access.Head, s.successionPage)
+	s.Handle("POST "+pagekit.SuccessionPath, access.Head, s.successionPost)
 	s.Handle("POST "+lossPath, access.Write, s.lossPost)
 	s.noticeRoutes()
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/auth"
@@ -57,6 +58,24 @@ func (s *Pages) successionPage(w http.ResponseWriter, r *http.Request, v *localu
 	return s.Show(w, v, http.StatusOK, "succession", v.Text("succession.title"), b)
 }
 
+// successionPost begins a handover. If the successor has an account, no other form is posted before
+// the leaver is disabled.
+func (s *Pages) successionPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	leaver, successor := r.PostForm.Get("nguoi-giao"), r.PostForm.Get("nguoi-nhan")
+	var b successionBody
+	err := s.View(r.Context(), func(book *register.View) error {
+		b.choose(v.Localizer, book, leaver, successor)
+		return book.Err()
+	})
+	if err != nil {
+		return err
+	}
+	if b.Leaver != nil && b.Successor != nil {
+		s.BeginSuccession(r.Context(), v.User.Number, leaver, successor)
+	}
+	return localui.Redirect(w, r, pagekit.SuccessionURL(leaver, successor))
+}
+
 // choose lists the users who can leave or succeed, and finds the two with the given logins.
 func (b *successionBody) choose(w localui.Localizer, book *register.View, leaver, successor string) {
 	for _, u := range book.Users() {
@@ -99,6 +118,9 @@ func (s *Pages) accountSteps(v *localui.Visit, book *register.View, leaver, succ
 		leave.Detail = v.Text("succession.by_successor", "name", successor.Name)
 	} else {
 		leave.Disables = account.Done && !leave.Done
+	}
+	if !leave.Done {
+		leave.Detail = strings.TrimSpace(leave.Detail + " " + v.Text("succession.stays"))
 	}
 
 	maker, head, replaced := reportpages.SignersAfter(book, leaver, successor)
@@ -148,23 +170,20 @@ func (s *Pages) successionTodos(v *localui.Visit, book *register.View) (lines []
 	if !v.Caller().May(access.Head) {
 		return nil, nil
 	}
-	settings := book.Settings(book.NewestSeq())
+	successors := pagekit.Successors(book)
 	for _, leaver := range book.Users() {
-		name := fmt.Sprint(pagekit.SuccessionSetting, leaver.Number)
-		login := settings[name]
+		login := successors[leaver.Number]
 		if login == "" {
 			continue
 		}
 		if successor := book.User(book.UserByLogin(login)); successor == nil || successor.Disabled {
 			continue
 		}
-		// An account that was saved as enabled after the handover began belongs to a user who stays or has returned.
-		stays := book.Settings(leaver.Last)[name] == login
 		var step string
 		switch {
-		case !leaver.Disabled && !stays:
+		case !leaver.Disabled:
 			step = v.Text("succession.leaver", "name", leaver.Name)
-		case leaver.Disabled && s.AdminPages.Lock != nil && !s.sheetStep(v, leaver).Done:
+		case s.AdminPages.Lock != nil && !s.sheetStep(v, leaver).Done:
 			step = v.Text("newsheet.title")
 		default:
 			continue

@@ -2,7 +2,6 @@ package pagekit
 
 import (
 	"context"
-	"net/url"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -15,15 +14,6 @@ const SignerSetting = "signer_title"
 
 // StepSetting is the name prefix of the settings that store the marks on a new station's checklist.
 const StepSetting = "step."
-
-// SuccessionSetting is the name prefix of the settings that record the start of a handover. The name ends with
-// the leaver's user number, and the value is the successor's login.
-const SuccessionSetting = "succession."
-
-// SuccessionURL returns the address of the handover between two logins.
-func SuccessionURL(leaver, successor string) string {
-	return SuccessionPath + "?" + url.Values{"nguoi-giao": {leaver}, "nguoi-nhan": {successor}}.Encode()
-}
 
 // States of a step in a home page checklist. Each has a label with the locale key "step.is.STATE".
 const (
@@ -44,6 +34,10 @@ func (s *Station) SetSetting(ctx context.Context, user uint32, name, value strin
 	if err != nil || same {
 		return err
 	}
+	return s.recordSetting(ctx, user, name, value)
+}
+
+func (s *Station) recordSetting(ctx context.Context, user uint32, name, value string) error {
 	a, err := s.Registrar.Record(ctx, user, registrar.Command{Entries: []population.Entry{population.Normalize(population.SettingChanged{Name: name, Value: value})}})
 	if err == nil && a.Status != registrar.StatusRecorded {
 		return localui.ErrBadInput

@@ -2,6 +2,7 @@ package reportpages_test
 
 import (
 	"net/http"
+	"net/url"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -14,7 +15,7 @@ func openSuccession(b *pagetest.Browser, leaver, successor string) *pagetest.Mou
 	m := b.Mouse()
 	m.Follow("Cài đặt")
 	m.Follow("Bàn giao trạm")
-	m.Press("Xem các bước", "nguoi-giao", leaver, "nguoi-nhan", successor).Is(http.StatusOK)
+	m.Press("Bắt đầu bàn giao", "nguoi-giao", leaver, "nguoi-nhan", successor).Is(http.StatusOK)
 	return m
 }
 
@@ -85,5 +86,26 @@ func TestHomeRemindsOfAHandover(t *testing.T) {
 	omits(head.Get("/"), t, reminder)
 
 	c.MustRecord(1, population.UserChanged{Number: 2, Name: "Trần Văn Nam", Role: population.RoleOfficer}) // he returns
+	omits(head.Get("/"), t, reminder)
+
+	m = openSuccession(head, "nam", "thu") // he leaves again
+	head.Get("/").MustContain(reminder + ": Khóa tài khoản của Trần Văn Nam")
+	m.Press("Khóa tài khoản").MustContain("Đã bàn giao xong")
+	omits(head.Get("/"), t, reminder)
+}
+
+func TestHomeRemindsOfAHandoverToAColleague(t *testing.T) {
+	const reminder = "Bàn giao chưa xong"
+	c := newCommune(t, pagetest.Day(2026, 11, 1))
+	head := c.Login("huong")
+	c.officer.Post("/ban-giao", url.Values{"nguoi-giao": {"huong"}, "nguoi-nhan": {"nam"}}).Is(http.StatusForbidden)
+	openSuccession(head, "nam", "nam")
+	omits(head.Get("/"), t, reminder)
+
+	m := openSuccession(head, "nam", "huong")
+	head.Get("/").MustContain(reminder)
+
+	key := m.Page.MustContain("Nếu người giao ở lại").HiddenFields().Get("key")
+	head.Post("/nguoi-dung/2", url.Values{"key": {key}, "name": {"Trần Văn Nam"}, "role": {"2"}}).Is(http.StatusOK)
 	omits(head.Get("/"), t, reminder)
 }
