@@ -32,8 +32,9 @@ func (s *Store) close() error {
 	v, closed := s.closeView()
 	var m cleanMarker
 	if failed == nil && closed == nil {
-		// A compaction that meets a bad block drops rows, which only a scan can notice.
-		m, closed = s.finalCheck(v.sum.Rows <= s.rowsAtClose || v.checkBadBlocks() != nil)
+		// A compaction that meets a bad block drops rows, which only a scan can notice. The stopped writer
+		// may also have left a reader's report of damage.
+		m, closed = s.finalCheck(v.sum.Rows <= s.rowsAtClose || v.checkBadBlocks() != nil || len(s.damaged) > 0)
 	}
 	lanes := s.closeLanes()
 	errs = append(errs, closed, lanes)
@@ -109,8 +110,10 @@ func (s *Store) finalCheck(scan bool) (m cleanMarker, err error) {
 	return cleanMarker{Seq: seq, Chain: hexHash(chain), Fold: level, Files: files}, missed
 }
 
+// onlyTables omits empty tables too. On Windows, a compaction can only truncate an old table that a virus scanner or
+// VerifyIndexes has open, and badger deletes it when it next opens the view.
 func onlyTables(files []viewFile) []viewFile {
-	return slices.DeleteFunc(slices.Clone(files), func(f viewFile) bool { return filepath.Ext(f.Name) != ".sst" })
+	return slices.DeleteFunc(slices.Clone(files), func(f viewFile) bool { return filepath.Ext(f.Name) != ".sst" || f.Size == 0 })
 }
 
 // finalCheckpoint verifies every row of v at shutdown and writes a checkpoint if there are new records.

@@ -25,6 +25,13 @@ func (s *Store) CloseAsLarge() error {
 	return s.Close()
 }
 
+// SuspectWhileClosing stops the writer and then reports damage, like a reader that Close waits for.
+func (s *Store) SuspectWhileClosing() {
+	s.cancel()
+	<-s.ended
+	s.suspect(s.view, errBadView)
+}
+
 // CompareFold is the part of Verify that is about the view.
 func (s *Store) CompareFold(ctx context.Context) (view, fold journal.Hash, err error) {
 	var r Verification

@@ -161,20 +161,37 @@ func TestStopOfLargeView(t *testing.T) {
 	}
 	restart("a clean stop", true)
 
-	rng := rand.New(rand.NewPCG(23, 24))
-	for range 6 {
-		name := flipTable(t, rng, o)
-		if err := s.CloseAsLarge(); err == nil {
-			t.Fatalf("got no error for a flipped bit in %s, want one", name)
-		}
-		restart("a flipped bit in "+name, false)
-		stop()
-		restart("the rebuild", true)
+	if err := os.WriteFile(filepath.Join(o.Dir, "view", "999999.sst"), nil, 0o600); err != nil {
+		t.Fatal(err)
 	}
+	stop()
+	restart("a table that Windows could not delete", true)
+
+	// One flipped bit would not do: a compressed block may still decode to the same bytes.
+	tables, _ := filepath.Glob(filepath.Join(o.Dir, "view", "*.sst"))
+	f, err := os.OpenFile(tables[0], os.O_WRONLY, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = f.WriteAt(make([]byte, 64), 100)
+	if err := errors.Join(err, f.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.CloseAsLarge(); err == nil {
+		t.Fatal("got no error for a damaged block, want one")
+	}
+	restart("a damaged block", false)
+
+	s.SuspectWhileClosing()
+	stop()
+	if got, _ := filepath.Glob(filepath.Join(o.Dir, "checkpoints", "*")); len(got) != 1 {
+		t.Errorf("got checkpoints %v after a report of damage, want the one of a full scan", got)
+	}
+	restart("a false report of damage", true)
 
 	// After a power cut, Windows may show zeros for the pages of a table that it had not written yet.
 	stop()
-	tables, _ := filepath.Glob(filepath.Join(o.Dir, "view", "*.sst"))
+	tables, _ = filepath.Glob(filepath.Join(o.Dir, "view", "*.sst"))
 	b, err := os.ReadFile(tables[0])
 	clear(b[len(b)/2:])
 	if err := errors.Join(err, os.WriteFile(tables[0], b, 0o600)); err != nil {
