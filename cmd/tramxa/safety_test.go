@@ -192,9 +192,17 @@ func TestDamagedBookWithoutCopy(t *testing.T) {
 	const segment = "journal/e1/lane0/00000002.txj" // has the household
 	usb := filepath.Join(t.TempDir(), "usb")
 	s.do("", "backup", usb)
+	checkpoints := func() []string {
+		names, _ := filepath.Glob(s.path("checkpoints/*.txc"))
+		return names
+	}
+	for _, name := range checkpoints() {
+		noError(t, os.RemoveAll(name))
+	}
 	flipByte(t, s.path(segment), len(s.read(segment))/2)
 	s.wantResults("check", "journal=bad")
 	waitUntil(t, "the search for a source", func() bool { return strings.Contains(n.log(), "cannot be repaired yet") })
+	waitUntil(t, "a checkpoint that covers the damage", func() bool { return len(checkpoints()) > 0 })
 	s.do(`{"entry":{"kind":"household_opened","area":"1-1-H","number":"2","type":"family","date":"2026-03-01","members":[{"relation":1,"name":"Siu Blin","sex":"male","born":"1970","ethnicity":10,"marital":1,"residence":1}]}}`,
 		"station", "record", "--as", "lan")
 	n.logsIn(damagePassword)

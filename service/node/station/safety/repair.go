@@ -77,13 +77,16 @@ func (m *Monitor) FindPatch(ctx context.Context) *store.Patch {
 // AwaitPatch returns a patch once the journal is damaged and can be repaired, or nil when ctx is done.
 // It searches again when a drive appears, and at growing intervals for the network's sake.
 func (m *Monitor) AwaitPatch(ctx context.Context) *store.Patch {
-	for pause := pollEvery; ; {
+	for pause, covered := pollEvery, false; ; {
 		if m.get().JournalError == "" {
-			pause = pollEvery
+			pause, covered = pollEvery, false
 		} else {
 			if patch := m.FindPatch(ctx); patch != nil {
 				return patch
 			}
+			// Only the view may still have the damaged records, and a power cut would discard it.
+			// Backups refuse a damaged register, and a large book writes no checkpoint when it stops.
+			covered = covered || m.store.Checkpoint(ctx) == nil
 			if pause = min(2*pause, 6*time.Hour); !m.Metered() {
 				pause = min(pause, 15*time.Minute)
 			}
