@@ -206,7 +206,7 @@ func importRules() []importRule {
 		from: []string{"service/node/hubnode"}, deny: []string{"service/node/station"},
 		reason: "a hub node and a station communicate only over the network",
 	}, {
-		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "localui/stationpages/pagetest", "github.com/chromedp", "appliance/lib/testfiles",
+		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "localui/stationpages/pagetest", "github.com/chromedp", "appliance/lib/testfiles", "appliance/lib/terminaltest",
 			"appliance/synthetic/appliancetest", "appliance/synthetic/testenv", "service/node/office/audittest", "appliance/reporting/geo/geotest", "service/update/updatetest"},
 		reason: "the product links no test support",
 	}, {
