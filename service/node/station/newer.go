@@ -41,7 +41,8 @@ const compareTimeout = time.Minute
 func (r *Process) openComplete(ctx context.Context, open func(context.Context) (*Node, error)) (*Node, error) {
 	n, err := open(ctx)
 	for err == nil {
-		e := n.findExtension(ctx)
+		var e *newer.Extension
+		r.slowStep(ctx, "comparing the backups", func() { e = n.findExtension(ctx) })
 		if e == nil {
 			break
 		}

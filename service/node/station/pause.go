@@ -85,7 +85,8 @@ func (r *Process) servePause(ctx context.Context) (d *httpserver.StationServer) 
 	if c, err := config.ReadStation(r.Dir); err == nil { // reopening reports the errors
 		if d, _ = httpserver.Open(c, r.Dir, c.Name, r.Log, r.Out); d != nil {
 			d.SetHandler(pausePage)
-			defer r.keepAlive(ctx, d)()
+			// The command may work or wait for its user for any time.
+			defer runner.Start(ctx, func(ctx context.Context) { r.reportHealth(ctx, d) })()
 		}
 	}
 	paused, resume := context.WithCancel(ctx)

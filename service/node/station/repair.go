@@ -54,12 +54,14 @@ func (r *Process) openRepairing(ctx context.Context) (*Node, error) {
 	// A lost tail is left to RepairTail, because a copy may have records beyond the last stored hash.
 	if errors.Is(err, journal.ErrDamaged) && !errors.Is(err, store.ErrLostTail) {
 		// Without a repair, the book must still be readable and exportable. The running station goes on searching.
-		r.patchStopped(ctx) // it may repair only the access log
+		r.slowStep(ctx, "repairing the journal", func() { r.patchStopped(ctx) }) // it may repair only the access log
 		n, err = Open(ctx, r.Dir, r.Log, func(o *appliance.Options) { r.Tune(o); o.AllowGap = true })
 	}
 	if errors.Is(err, store.ErrLostTail) {
 		r.Log.Error("repairing the journal", "error", err)
-		if err := recovery.RepairTail(ctx, r.Dir, r.Log, func(p store.Progress) { r.Report.Starting(fmt.Sprintf("%s %d/%d", p.Stage, p.Done, p.Total)) }); err != nil {
+		progress := func(p store.Progress) { r.Report.Starting(fmt.Sprintf("%s %d/%d", p.Stage, p.Done, p.Total)) }
+		r.slowStep(ctx, "repairing the journal", func() { err = recovery.RepairTail(ctx, r.Dir, r.Log, progress) })
+		if err != nil {
 			return nil, err
 		}
 		n, err = Open(ctx, r.Dir, r.Log, r.Tune)

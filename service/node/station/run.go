@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"net/http"
 	"os"
 	"runtime/debug"
@@ -15,6 +14,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/runner"
+	"tramxa/appliance/lib/stall"
 	"tramxa/appliance/store"
 	"tramxa/service"
 	"tramxa/service/installdir"
@@ -52,6 +52,7 @@ type Process struct {
 	repairAfter time.Time // and of the next repair
 	repairedAt  time.Time // end of the last repair
 	repairs     int
+	progress    stall.Meter // of the store; see untilStalled
 }
 
 // UseInstalledPaths defaults Dir and Key to their locations in the installation directory.
@@ -81,6 +82,7 @@ func (r *Process) Tune(o *appliance.Options) {
 	o.View = store.ViewOptions{BlockCache: p.BlockCache, IndexCache: p.IndexCache, MemTable: p.MemTable}
 	o.CheckpointEvery = p.CheckpointEvery
 	o.Progress = func(p store.Progress) {
+		r.progress.Step()
 		r.Report.Starting(fmt.Sprintf("%s %d/%d", p.Stage, p.Done, p.Total))
 	}
 	if r.Adjust != nil {
@@ -155,25 +157,6 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 		damaged.patch = n.safety.patch.Swap(nil)
 	}
 	return err
-}
-
-// openTimeout is how long a station may take to open before the launcher considers it hung.
-const openTimeout = 10 * time.Minute
-
-// keepAlive sends health reports to the launcher until opened is called. The launcher expects
-// them once setup has reported ready, and opening a restored station can take minutes.
-func (r *Process) keepAlive(ctx context.Context, d *httpserver.StationServer) (opened func()) {
-	if d == nil || r.Report == nil {
-		return func() {}
-	}
-	ctx, stop := context.WithTimeout(ctx, openTimeout)
-	done := make(chan struct{})
-	runner.Go(func() {
-		defer close(done)
-		o := service.HealthOptions{Rounds: math.MaxInt, Log: r.Log.For("health", r.Dir)} // only an open station passes a trial
-		r.Report.Health(ctx, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(d.Page)}}, o)
-	})
-	return func() { stop(); <-done }
 }
 
 // DiskFullRetry is the interval between attempts to open a station whose disk is full. Tests
