@@ -76,3 +76,18 @@ func TestDayOrYear(t *testing.T) {
 		})
 	}
 }
+
+func TestImpossibleDayIsRejected(t *testing.T) {
+	o := newOffice(t)
+	k := slip.Key{Area: o.key.Area, Month: population.MonthPeriod(2026, 11)}
+	o.View(func(v *register.View) {
+		for _, today := range []population.Date{day(2026, 11, 28), day(2026, 12, 3), day(2026, 12, 31), day(2027, 1, 2)} {
+			for _, table := range []int{3, 7} {
+				got := slipentry.Book{V: v, Today: today}.Parse(k, row("a", table, "ho=12|nguoi=2|method=1|date=31"))
+				if len(got.Entries) > 0 || len(got.Faults) != 1 || got.Faults[0].Key != "fault.date" {
+					t.Errorf("table %d on %v: got %v and faults %+v, want only fault.date", table, today, got.Entries, got.Faults)
+				}
+			}
+		}
+	})
+}

@@ -130,9 +130,27 @@ func (b Book) Parse(k slip.Key, typed slip.Row) *ParsedRow {
 	if t.No == Arrivals {
 		r.joinFamily(typed)
 	}
+	if r.checkDays(); len(out.Faults) > 0 {
+		return out
+	}
 	r.read()
 	r.findRepeat(typed)
 	return out
+}
+
+// checkDays rejects a partial date that is impossible near the slip's month, such as 31 in November.
+// The form knows only today, and would move it to another month. It reports other bad dates itself.
+func (r *row) checkDays() {
+	for _, c := range r.out.table.Columns {
+		if c.Kind != Day {
+			continue
+		}
+		value := r.get(c.Name)
+		_, slipErr := forms.ParseDate(value, c.Name, r.key.Month, r.Today)
+		if _, formErr := forms.ParseDate(value, c.Name, 0, r.Today); slipErr != nil && formErr == nil {
+			r.fail(c.Name, forms.DateFault(value, c.Name))
+		}
+	}
 }
 
 // joinFamily completes the arrival of a new household's member from the other members' rows.
