@@ -143,16 +143,25 @@ rows.forEach((form, i) => {
   jumps[i].addEventListener("click", (e) => { e.preventDefault(); openTable(form); });
   form.closest("section").addEventListener("focusin", () => jumps.forEach((a, j) => i === j ? a.setAttribute("aria-current", "true") : a.removeAttribute("aria-current")));
 });
+/** @param {HTMLFormElement} form The input row that must be saved or emptied first. */
+function showUnsaved(form) {
+  Object.assign($("#s-message"), { textContent: slip.dataset.unsaved, hidden: false });
+  $("#s-approved").replaceChildren();
+  openTable(form);
+}
+// A saved row's links and buttons load another page, which would lose a new row that is being typed.
+slip.addEventListener("click", (e) => {
+  const unsaved = rows.find((form) => hasInput(form) && form.elements.thay.value === "0");
+  if (!unsaved || !e.target.closest("tbody[id] a, tbody[id] button")) return;
+  e.preventDefault();
+  showUnsaved(unsaved);
+});
 slip.addEventListener("submit", async (e) => {
   if (e.target.id !== "s-approve") return;
   const unsaved = rows.find((form) => hasInput(form) || $(".lost", form.closest("section")));
   if (!unsaved && !waiting) return;
   e.preventDefault();
-  if (unsaved) {
-    Object.assign($("#s-message"), { textContent: slip.dataset.unsaved, hidden: false });
-    $("#s-approved").replaceChildren();
-    return openTable(unsaved);
-  }
+  if (unsaved) return showUnsaved(unsaved);
   await queue; // the last row may bring a warning, a question or an error
   if (!$("#s-warnings, #s-approve .note, [name=nam]") && $("#s-message").hidden) $("#s-approve button")?.click();
 });

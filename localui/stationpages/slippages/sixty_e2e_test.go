@@ -190,3 +190,15 @@ func TestArrivalsHaveHeadingsOnlyAboveRows(t *testing.T) {
 	h.Until(`String(document.querySelector("#r4").rows.length > 0)`, "true")
 	h.Until(shown, "true")
 }
+
+func TestEditingKeepsUnsavedRow(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	h, _ := openAsOfficer(t, w, w.SlipURL())
+	h.WaitFocus("[form=f1][name=ho]")
+	h.Eval(`document.forms.f1.elements.ho.value = document.forms.f3.elements.ho.value = "12", document.forms.f3.requestSubmit(), ""`)
+	h.Until(`String(document.querySelector("#r3").rows.length > 0)`, "true")
+	h.Click("#r3 a[href*='sua=']")
+	h.Until(`String(document.querySelector("#s-message").hidden)`, "false")
+	h.Until(`document.forms.f1.elements.ho.value`, "12")
+}
