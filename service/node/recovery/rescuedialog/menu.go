@@ -29,6 +29,9 @@ type Menu struct {
 	In      *bufio.Reader
 	Out     io.Writer
 	logName string // one log file for the whole dialog
+
+	// An interrupt leaves a read pending, so all later prompts must fail too.
+	interrupted bool
 }
 
 // ErrBack returns to the main menu. errEndOfInput ends the dialog.
@@ -48,19 +51,21 @@ func (m *Menu) textf(t i18n.Text, args ...any) string {
 	return fmt.Sprintf(m.text(t), args...)
 }
 
-// ask prints a prompt and reads a line. It returns errEndOfInput if the input has ended.
+// ask prints a prompt and reads a line. It returns errEndOfInput if the input has ended,
+// and cliout.ErrInterrupted after Ctrl+C at a terminal.
 func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	line, err := m.askVerbatim(t, args...)
 	return strings.TrimSpace(line), err
 }
 
-// askPassword is like askVerbatim but hides the input at a terminal, where it may also return cliout.ErrInterrupted.
+// askPassword is like askVerbatim but hides the input at a terminal.
 func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
-	if !cliout.IsTerminal(m.Std.In) {
+	if m.interrupted || !cliout.IsTerminal(m.Std.In) {
 		return m.askVerbatim(t, args...)
 	}
 	password, err := cliout.Stdio{In: m.Std.In, Err: m.Out}.AskSecret(m.textf(t, args...), cliout.Hidden)
 	if errors.Is(err, cliout.ErrInterrupted) {
+		m.interrupted = true
 		return "", err
 	}
 	if err != nil {
@@ -71,8 +76,21 @@ func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
 
 // askVerbatim is like ask but keeps spaces, which may be part of a password.
 func (m *Menu) askVerbatim(t i18n.Text, args ...any) (string, error) {
+	if m.interrupted {
+		return "", cliout.ErrInterrupted
+	}
 	fmt.Fprint(m.Out, m.textf(t, args...))
-	line, err := m.In.ReadString('\n')
+	in := m.In
+	if cliout.IsTerminal(m.Std.In) {
+		typed, err := m.Std.Ask("", cliout.Shown) // Ask would end the prompt's line
+		if err != nil {
+			m.interrupted = true
+			fmt.Fprintln(m.Out)
+			return "", err
+		}
+		in = bufio.NewReader(typed)
+	}
+	line, err := in.ReadString('\n')
 	if err != nil && line == "" {
 		return "", errEndOfInput
 	}
@@ -128,13 +146,13 @@ func (m *Menu) run(ctx context.Context) error {
 			err = m.act(ctx, acts[n-1])
 		}
 		if err != nil {
-			return nil // the input has ended
+			return nil // the input has ended, or the user has interrupted it
 		}
 	}
 	return ctx.Err()
 }
 
-// act runs a menu item, prints its error and saves the log. It returns only errEndOfInput.
+// act runs a menu item, prints its error and saves the log. It fails only if the dialog must end.
 func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 	before := len(m.Log.Text())
 	err := fn(ctx)

@@ -98,16 +98,15 @@ func (m *Menu) askSecret(ctx context.Context, p *recovery.Plan) error {
 		case secret == "", p.Unlock(ctx, secret) && !p.NeedsSecret():
 			return nil
 		case notCode == nil:
-			m.askServer(p)
-			return nil
+			return m.askServer(p)
 		default:
 			m.say(rtSecretWrong)
 		}
 	}
 }
 
-// askServer asks for the lines of the recovery sheet that no copy supplies.
-func (m *Menu) askServer(p *recovery.Plan) {
+// askServer asks for the lines of the recovery sheet that no copy supplies. They are optional, so only an interrupt is an error.
+func (m *Menu) askServer(p *recovery.Plan) error {
 	if !p.KnowsServer() && p.Station == 0 {
 		typed, _ := m.ask(rtSheetStation)
 		if n, err := strconv.ParseUint(typed, 10, 32); err == nil {
@@ -117,6 +116,10 @@ func (m *Menu) askServer(p *recovery.Plan) {
 	if !p.KnowsServer() && p.Station != 0 {
 		p.Server, _ = m.ask(rtSheetServer)
 	}
+	if m.interrupted {
+		return cliout.ErrInterrupted
+	}
+	return nil
 }
 
 // Apply carries out p, asks for the head's password if she has none, and prints the result.

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/signal"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -36,5 +38,38 @@ func TestSecretAtTerminal(t *testing.T) {
 	}
 	if err := <-done; !errors.Is(err, cliout.ErrInterrupted) {
 		t.Errorf("got %v, want %v", err, cliout.ErrInterrupted)
+	}
+}
+
+func TestInterruptAtVisiblePrompt(t *testing.T) {
+	// The program catches interrupts too.
+	caught := make(chan os.Signal, 1)
+	signal.Notify(caught, os.Interrupt)
+	defer signal.Stop(caught)
+
+	user, program := terminaltest.Open(t)
+	m := &Menu{Command: &Command{Lang: "en", Std: cliout.Stdio{In: program}}, In: bufio.NewReader(program), Out: program}
+	fmt.Fprint(user, "9\r2\r")
+	if got, err := m.number(5); got != 2 || err != nil {
+		t.Fatalf("got %d, %v, want 2", got, err)
+	}
+
+	done := make(chan error, 1)
+	go func() { done <- m.askServer(new(recovery.Plan)) }()
+	// The prompt appears before the read starts, so the first signal may come too early.
+	for end := time.Now().Add(time.Minute); len(done) == 0; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("got a prompt that still waits, want it to end at an interrupt")
+		}
+		if err := unix.Kill(os.Getpid(), unix.SIGINT); err != nil {
+			t.Fatal(err)
+		}
+		<-caught
+	}
+	if err := <-done; !errors.Is(err, cliout.ErrInterrupted) {
+		t.Fatalf("got %v, want %v", err, cliout.ErrInterrupted)
+	}
+	if _, err := m.askPassword(rtAgain); !errors.Is(err, cliout.ErrInterrupted) {
+		t.Errorf("next prompt: got %v, want %v", err, cliout.ErrInterrupted)
 	}
 }
