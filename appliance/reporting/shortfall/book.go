@@ -2,6 +2,7 @@ package shortfall
 
 import (
 	"cmp"
+	"math/bits"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -57,31 +58,42 @@ func assess(f *facts.Facts, span coverage.Span) (areas []Area) {
 // count returns, by index in f.Areas, the events of the months within [from, to], those that
 // national rates give, and the number of those months in which the area had residents. It leaves out
 // collective households, such as barracks, whose members report their events elsewhere.
+// The range must not exceed 64 months.
 func count(f *facts.Facts, span coverage.Span, from, to population.Period) (areas []counts, months []int) {
 	areas, months = make([]counts, len(f.Areas)), make([]int, len(f.Areas))
-	rates, seen := forecast.NationalRates(), make([]population.Period, len(f.Areas))
-	for month := from; month <= to; month++ {
-		years := span.Years(month)
-		if years == 0 {
-			continue
+	if from > to {
+		return areas, months
+	}
+	// Bit i of covered and of inhabited stands for the month from+i.
+	var covered uint64
+	years, inhabited := make([]float64, to+1-from), make([]uint64, len(f.Areas))
+	for i := range years {
+		if years[i] = span.Years(from + population.Period(i)); years[i] != 0 {
+			covered |= 1 << i
 		}
-		for run := range f.Residents.At(month) {
-			for i := range run {
-				s := &run[i]
-				if seen[s.Area] != month {
-					seen[s.Area] = month
-					months[s.Area]++
-				}
-				switch c, age := &areas[s.Area], min(facts.Age(s.Born, month), indicator.OldestAge); {
-				case age < 0 || s.Flags.Has(facts.Collective):
-				case s.Sex == population.Female:
-					c[births].Expected += years * rates.Fertility[age]
-					c[deaths].Expected += years * rates.Death[1][age]
-				default:
-					c[deaths].Expected += years * rates.Death[0][age]
-				}
+	}
+	// Each spell is read once, because reading a ward's residents for each month is too slow for a page.
+	rates, cohorts := forecast.NationalRates(), make(map[cohort][][2]float64)
+	for run := range f.Residents.Overlapping(from, to) {
+		for i := range run {
+			s := &run[i]
+			first, end := max(s.From, from)-from, min(s.To, to+1)-from
+			inhabited[s.Area] |= 1<<end - 1<<first
+			if s.Flags.Has(facts.Collective) {
+				continue
 			}
+			c := cohortOf(s)
+			sums := cohorts[c]
+			if sums == nil {
+				sums = c.expected(&rates, from, years)
+				cohorts[c] = sums
+			}
+			areas[s.Area][births].Expected += sums[end][births] - sums[first][births]
+			areas[s.Area][deaths].Expected += sums[end][deaths] - sums[first][deaths]
 		}
+	}
+	for i := range months {
+		months[i] = bits.OnesCount64(inhabited[i] & covered)
 	}
 	for e := range f.During(from, facts.Open).All() {
 		// A late entry counts when it happened, so recording what a round finds clears the area at once.
@@ -98,4 +110,37 @@ func count(f *facts.Facts, span coverage.Span, from, to population.Period) (area
 		}
 	}
 	return areas, months
+}
+
+// A cohort is the persons of one sex who have the same age at the end of every month.
+type cohort struct {
+	born population.Date
+	sex  population.Sex
+}
+
+func cohortOf(s *facts.Spell) cohort {
+	c := cohort{s.Born, s.Sex}
+	if c.born.Month != 2 || c.born.Day != 29 { // only this birthday can move to another month
+		c.born.Day = 0
+	}
+	return c
+}
+
+// expected returns, at index n, the births and deaths that rates give for one member of c in the
+// first n months. The months begin with from, and years holds their lengths.
+func (c cohort) expected(rates *forecast.Rates, from population.Period, years []float64) [][2]float64 {
+	sums := make([][2]float64, len(years)+1)
+	for i, length := range years {
+		sum := sums[i]
+		switch age := min(facts.Age(c.born, from+population.Period(i)), indicator.OldestAge); {
+		case age < 0:
+		case c.sex == population.Female:
+			sum[births] += length * rates.Fertility[age]
+			sum[deaths] += length * rates.Death[1][age]
+		default:
+			sum[deaths] += length * rates.Death[0][age]
+		}
+		sums[i+1] = sum
+	}
+	return sums
 }
