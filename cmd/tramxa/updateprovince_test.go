@@ -405,6 +405,11 @@ func (p *workingProvince) update(bundle string) {
 		c.waitForLevel(register.MaxLevel(), "")
 		wantText(p.t, c.page().get("/tinh-hai-lan"), "Các báo cáo đã ký khớp với sổ")
 	}
+	var district commands.FinalizeResponse
+	noError(p.t, json.Unmarshal(p.district.do("update", "finalize", "--json", "--base", string(p.district.base)), &district))
+	if district.Level != register.MaxLevel() {
+		p.t.Errorf("the district's level: got %d, want %d", district.Level, register.MaxLevel())
+	}
 }
 
 // updateOnPage presses the two update buttons until the hub's release runs, and confirms it.
