@@ -80,6 +80,30 @@ async function post(form, data, tr) {
   if (res?.status === 401) dispatchEvent(new Event("login-ended"));
 }
 
+/** @param {HTMLFormElement} form A table's count of rows on paper. */
+function saveTotal(form) {
+  const field = form.elements.giay, body = new URLSearchParams(new FormData(form));
+  delete field.dataset.unsent;
+  enqueue(async () => {
+    // The click that left the field may also leave the page.
+    const res = await fetch(at, { method: "POST", body, keepalive: true }).catch(() => null);
+    // A button that is replaced while it is pressed gets no click.
+    for (let i = 0; i < 40 && $(":is(a, button, summary):active", slip); i++) {
+      await new Promise((resolve) => { setTimeout(resolve, 50); });
+    }
+    if (!res?.ok) {
+      field.dataset.unsent = "1";
+      Object.assign($("#s-message"), { textContent: slip.dataset.lost, hidden: false });
+    }
+    if (res?.status === 401) dispatchEvent(new Event("login-ended"));
+    else if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"), true);
+  });
+}
+for (const field of all("[data-total] [name=giay]")) {
+  field.addEventListener("input", () => { field.dataset.unsent = "1"; });
+  field.addEventListener("blur", () => { if (field.dataset.unsent) saveTotal(field.form); });
+}
+
 // --- what others typed, and what was saved -----------------------------------
 /**
  * Shows the rows and warnings of a newer page. Only the response to the user's own input renews
@@ -93,6 +117,7 @@ function renew(page, own) {
   for (const name of own ? ["#ly-do"] : ["#ly-do", "[name=da-xem]"]) if ($(name, page)) $(name, page).value = $(name)?.value ?? "";
   const year = $("[name=nam]:checked")?.value;
   if (year) for (const radio of all("[name=nam]", page)) radio.checked = radio.value === year;
+  $("#s-end .more", page).open = $("#s-end .more").open;
   const atEnd = own && $("#s-end").contains(document.activeElement);
   if (atEnd) document.activeElement.blur();
   for (const part of all("tbody[id], span[id^=n], .jump b, #s-state, #s-message, #s-end, #s-approved, #s-reports", page)) {
@@ -100,7 +125,9 @@ function renew(page, own) {
     if (old && !old.contains(document.activeElement)) old.replaceWith(document.adoptNode(part));
   }
   for (const form of rows) if (inUse(form)) form.closest("section").hidden = false;
-  if (atEnd) focusEnd(); else if (own) revealInput();
+  if (atEnd && $("#s-end .more").open) $("#s-end .more summary").focus();
+  else if (atEnd) focusEnd();
+  else if (own) revealInput();
 }
 async function load() {
   const res = await fetch(at).catch(() => null);
@@ -236,13 +263,8 @@ document.addEventListener("keydown", (e) => {
     else { if (e.target.name === "ho" || e.target.name === "nguoi") ask(form); send(form); }
   } else if (form.dataset.total !== undefined) {
     e.preventDefault();
-    const data = new FormData(form);
+    saveTotal(form);
     if (e.ctrlKey) focusEnd(); else nextTable();
-    enqueue(async () => {
-      const res = await fetch(at, { method: "POST", body: new URLSearchParams(data) }).catch(() => null);
-      if (res?.status === 401) dispatchEvent(new Event("login-ended"));
-      else if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"), true);
-    });
   }
 });
 addEventListener("beforeunload", (e) => { if ($(".pending tr")) e.preventDefault(); });

@@ -35,6 +35,8 @@ func TestASlipWithoutScript(t *testing.T) {
 		MustContain("Nguyễn Văn Dũng", "05/02/2027", "Trần Thị Bình", "đã lưu")
 	b.Post(at, pagetest.SlipRow("3", "b", "ho", "12", "nguoi", "9", "date", "6")).Is(200).MustContain("Chưa thấy người này trong hộ")
 	b.Post(at, pagetest.SlipRow("3", "c", "ho", "77", "nguoi", "1", "date", "6")).Is(200).MustContain("không có hộ số đó")
+	b.Get(at + "/ho?bang=4&so=77").MustContain("Hộ mới, số 77")
+	b.Get(at + "/ho?bang=7&so=77").MustContain("Sổ chưa có hộ 77")
 	b.Post(at, pagetest.SlipRow("1", "a", "ho", "12", "child.name", "Khác")).Is(409).MustContain("Người khác vừa sửa dòng này", `value="Khác"`)
 	b.Post(at, url.Values{"viec": {"tong"}, "bang": {"1"}, "giay": {"2"}}).Is(200).MustContain("Bảng 1: trên giấy 2 dòng, đã gõ 1")
 	b.Post(at, url.Values{"viec": {"tong"}, "bang": {"1"}, "giay": {"hai"}}).Is(422).MustContain("Trạm không nhận")

@@ -156,6 +156,39 @@ func TestScriptDoesNotConfirmUnseenWarnings(t *testing.T) {
 	h.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
 }
 
+func TestPaperTotalIsSavedWithoutEnter(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	head, at := w.Login("huong"), w.SlipURL()
+	head.Post(at, birthRow("a")).Is(200)
+	h, posts := openAsOfficer(t, w, at)
+	h.WaitFocus("[form=f1][name=ho]")
+	records := w.LastSeq()
+	typeAndClick := func(total, target string) {
+		posts.Lock()
+		defer posts.Unlock()
+		h.Click("#g1")
+		h.Eval(`document.activeElement.value = ""`)
+		h.Write(total)
+		h.Click(target)
+	}
+
+	typeAndClick("3", "#s-end summary")
+	h.Until(`document.querySelector("#s-end").innerText`, "trên giấy 3 dòng")
+	h.Until(`document.querySelector("#s-end").innerText`, "Nộp phiếu")
+	h.Click("#s-end summary")
+
+	typeAndClick("2", "#s-approve button")
+	h.Until(`document.querySelector("#s-end").innerText`, "trên giấy 2 dòng")
+	if got := w.LastSeq(); got != records {
+		t.Fatalf("with a row missing: got %d new records, want 0", got-records)
+	}
+
+	typeAndClick("1", "#s-approve button")
+	h.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
+	head.Get(at).MustContain(`id="g1" name="giay" value="1"`)
+}
+
 // On a slow PC, the clerk can send a form before its page has finished loading.
 func TestApprovalSurvivesTheEndOfLoading(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()

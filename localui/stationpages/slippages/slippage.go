@@ -333,6 +333,8 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			out.Says = v.Text("slip.no_home", "n", r.FormValue("so"))
 			if sv.book.Renumbered(k, r.FormValue("so")) {
 				out.Says = v.Text("slip.renumbered", "n", r.FormValue("so"))
+			} else if no == slipentry.Arrivals {
+				out.Says = v.Text("slip.new_home", "n", r.FormValue("so"))
 			}
 		}
 		return nil
