@@ -151,6 +151,7 @@ func TestUndoKeepsWhatAnotherSlipReports(t *testing.T) {
 			for range 2 {
 				pagetest.CheckPage(t, b.Post(first, undo).Is(http.StatusOK).MustContain("vẫn ở trong sổ"), "vi")
 				check("undoing the first slip", 1, 0)
+				count(t, b.Get(first), "Việc này đang có trong sổ", 1)
 				b.ApproveSlip(first)
 				check("approving it again", 1, 1)
 			}

@@ -147,6 +147,9 @@ func (p *slipSessions) cached(stamp previewStamp, k slip.Key) slipPreview {
 // previewNotes returns the notes about r, a row of the group that is being previewed.
 func (sv slipView) previewNotes(r slip.Row, checked slipentry.CheckedRow, group []slip.Row) []rowNote {
 	if checked.LeftOut {
+		if _, annulled := slipentry.EntriesOfRow(sv.view, sv.now, r); annulled == 0 {
+			return []rowNote{{"waits", pagekit.Finding{Text: sv.Text("slip.still_recorded")}}}
+		}
 		return []rowNote{{"waits", pagekit.Finding{Text: sv.Text("slip.left_out")}}}
 	}
 	notes := append(sv.repeated(r, checked.ParsedRow), sv.notes(r, checked)...)
