@@ -153,6 +153,8 @@ func (m *Menu) showList(title i18n.Text, list []i18n.Text) {
 	}
 }
 
+var rtNotPassword = i18n.Text{Vi: "Không cần mã nữa. Hãy gõ mật khẩu mới.", En: "No code is needed here. Type a new password."}
+
 // askHeadPassword reports whether it has set a password.
 func (m *Menu) askHeadPassword(ctx context.Context, p *recovery.Plan, r recovery.Result) bool {
 	for login := r.Heads[0]; ; {
@@ -164,6 +166,7 @@ func (m *Menu) askHeadPassword(ctx context.Context, p *recovery.Plan, r recovery
 			return false
 		}
 		if _, err := backups.ParseRecoveryCode(password); err == nil || recovery.IsInvitation(password) { // a script has sent a code that was not needed
+			m.say(rtNotPassword)
 			continue
 		}
 		again, err := m.askPassword(rtAgain)
