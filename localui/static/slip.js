@@ -80,8 +80,13 @@ async function post(form, data, tr) {
   if (res?.status === 401) dispatchEvent(new Event("login-ended"));
 }
 
-/** @param {HTMLFormElement} form A table's count of rows on paper. */
-function saveTotal(form) {
+/** @param {Document} page Its digest is the slip's version, which a count raises, followed by those of the rows. */
+const rowDigests = (page) => $("[name=da-xem]", page)?.value.replace(/^\d+/, "");
+/**
+ * @param {HTMLFormElement} form A table's count of rows on paper.
+ * @param {boolean} [byKey] If false, a click on approval may be waiting, and must not approve rows that came meanwhile.
+ */
+function saveTotal(form, byKey) {
   const field = form.elements.giay, body = new URLSearchParams(new FormData(form));
   delete field.dataset.unsent;
   enqueue(async () => {
@@ -96,7 +101,10 @@ function saveTotal(form) {
       Object.assign($("#s-message"), { textContent: slip.dataset.lost, hidden: false });
     }
     if (res?.status === 401) dispatchEvent(new Event("login-ended"));
-    else if (res && res.headers.get("Content-Type").startsWith("text/html")) renew(new DOMParser().parseFromString(await res.text(), "text/html"), true);
+    else if (res && res.headers.get("Content-Type").startsWith("text/html")) {
+      const page = new DOMParser().parseFromString(await res.text(), "text/html");
+      renew(page, byKey || rowDigests(page) === rowDigests(document));
+    }
   });
 }
 for (const field of all("[data-total] [name=giay]")) {
@@ -185,6 +193,7 @@ slip.addEventListener("click", (e) => {
 });
 slip.addEventListener("submit", async (e) => {
   if (e.target.id !== "s-approve") return;
+  for (const field of all("[data-unsent]", slip)) saveTotal(field.form);
   const unsaved = rows.find((form) => hasInput(form) || $(".lost", form.closest("section")));
   if (!unsaved && !waiting) return;
   e.preventDefault();
@@ -263,7 +272,7 @@ document.addEventListener("keydown", (e) => {
     else { if (e.target.name === "ho" || e.target.name === "nguoi") ask(form); send(form); }
   } else if (form.dataset.total !== undefined) {
     e.preventDefault();
-    saveTotal(form);
+    saveTotal(form, true);
     if (e.ctrlKey) focusEnd(); else nextTable();
   }
 });

@@ -189,6 +189,26 @@ func TestPaperTotalIsSavedWithoutEnter(t *testing.T) {
 	head.Get(at).MustContain(`id="g1" name="giay" value="1"`)
 }
 
+func TestPaperTotalApprovesNoUnseenRow(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	head, at := w.Login("huong"), w.SlipURL()
+	head.Post(at, birthRow("a")).Is(200)
+	h, _ := openAsOfficer(t, w, at)
+	h.WaitFocus("[form=f1][name=ho]")
+	records := w.LastSeq()
+
+	head.Post(at, pagetest.SlipRow("7", "b", "ho", "12", "nguoi", "2", "method", "1", "date", "27")).Is(200)
+	h.Until(`document.querySelector("#b7").innerText`, "27/02/2027") // or the button might move during the click
+	h.Click("#g1")
+	h.Write("1")
+	h.Click("#s-approve button")
+	h.Until(`document.querySelector("#s-message").innerText`, "Chưa duyệt")
+	if got := w.LastSeq(); got != records {
+		t.Errorf("got %d new records, want 0", got-records)
+	}
+}
+
 // On a slow PC, the clerk can send a form before its page has finished loading.
 func TestApprovalSurvivesTheEndOfLoading(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
