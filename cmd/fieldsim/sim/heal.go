@@ -106,7 +106,7 @@ func (c *commune) reachHub() (inherited uint64) {
 	return inherited
 }
 
-// admit lets a restored PC replace the lost one, and updates the model: what the old PC never sent is gone,
+// admit lets a restored PC replace the lost one, and updates the model: what the old PC neither sent nor backed up is gone,
 // and so is what the new one lists as not recorded again.
 func (c *commune) admit() {
 	w, old := c.w, c.replaced
@@ -118,7 +118,7 @@ func (c *commune) admit() {
 	if kept < old.acked && w.hub.era == old.era {
 		violate(ruleSaved, "%s: got %d records at the hub, want the %d that the lost PC showed as received", c, kept, old.acked)
 	}
-	kept = max(kept, c.reachHub()) // a restored hub may admit the lost PC first, by a file at the district
+	kept = max(kept, old.onDrive, c.reachHub()) // a restored hub may admit the lost PC first, by a file at the district
 	branch := slices.Clone(c.Entries[old.entries:])
 	c.Entries = append(slices.DeleteFunc(c.Entries[:old.entries], func(e *model.Entry) bool { return e.Saved > kept }), branch...)
 	newSheet := c.newSheet

@@ -84,6 +84,7 @@ type commune struct {
 type replacement struct {
 	era     int      // of the hub when the old PC last delivered
 	acked   uint64   // what the old PC showed as received by the hub
+	onDrive uint64   // the records on the backup drive, which moves to the new PC
 	entries int      // the length of the book
 	courier [][]byte // the old PC's files
 }
@@ -284,13 +285,13 @@ func (c *commune) backUp() {
 	c.command("POST /v1/backup?to="+c.backup, nil)
 }
 
-// restore replaces the PC by a new one, and does there what 'tramxa restore --key' does with the last backup.
+// restore replaces the PC by a new one, and installs the last backup there. The station takes later saves from its drive.
 func (c *commune) restore() {
-	c.replaced = &replacement{era: c.era, acked: c.status().Acked, entries: len(c.Entries), courier: c.courier}
+	c.replaced = &replacement{era: c.era, acked: c.status().Acked, onDrive: c.driveSaved, entries: len(c.Entries), courier: c.courier}
 	c.kill()
 	c.w.ahead.Add(int64(30 * time.Second)) // the hub tells the two PCs' files apart by their times
 	for _, e := range c.Entries {
-		e.Hidden = e.Saved > c.backupSaved
+		e.Hidden = e.Saved > max(c.backupSaved, c.driveSaved)
 	}
 	keys := must(store.ReadKeys(vfs.OS, c.config.Key))
 	c.dir, c.skew, c.courier, c.sessions = c.w.newNodePath(fmt.Sprint("station", c.number)), 0, nil, make(map[string]*session)
