@@ -287,11 +287,12 @@ func (c *commune) backUp() {
 
 // restore replaces the PC by a new one, and installs the last backup there. The station takes later saves from its drive.
 func (c *commune) restore() {
-	c.replaced = &replacement{era: c.era, acked: c.status().Acked, onDrive: c.driveSaved, entries: len(c.Entries), courier: c.courier}
+	c.replaced = &replacement{era: c.era, acked: c.status().Acked, entries: len(c.Entries), courier: c.courier}
 	c.kill()
+	c.replaced.onDrive = c.recordsOnDrive()
 	c.w.ahead.Add(int64(30 * time.Second)) // the hub tells the two PCs' files apart by their times
 	for _, e := range c.Entries {
-		e.Hidden = e.Saved > max(c.backupSaved, c.driveSaved)
+		e.Hidden = e.Saved > max(c.backupSaved, c.replaced.onDrive)
 	}
 	keys := must(store.ReadKeys(vfs.OS, c.config.Key))
 	c.dir, c.skew, c.courier, c.sessions = c.w.newNodePath(fmt.Sprint("station", c.number)), 0, nil, make(map[string]*session)

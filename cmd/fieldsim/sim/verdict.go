@@ -154,13 +154,26 @@ func (c *commune) unsound() error {
 	return nil
 }
 
-// restoreFromDrive uses only the backup drive and the recovery sheet.
-func (c *commune) restoreFromDrive(dir string) error {
+func (c *commune) newestOnDrive() (rescue.Found, error) {
 	folders := must(filepath.Glob(filepath.Join(c.drive(), "*")))
 	if len(folders) == 0 {
-		return fs.ErrNotExist
+		return rescue.Found{}, fs.ErrNotExist
 	}
-	found, err := recovery.FindBackup(folders[0], 0)
+	return recovery.FindBackup(folders[0], 0)
+}
+
+// recordsOnDrive may exceed c.driveSaved, because a backup that fails at the district still reaches the drive.
+func (c *commune) recordsOnDrive() uint64 {
+	found, err := c.newestOnDrive()
+	if err != nil {
+		return 0
+	}
+	return uint64(found.Backup.Manifest.Seq)
+}
+
+// restoreFromDrive uses only the backup drive and the recovery sheet.
+func (c *commune) restoreFromDrive(dir string) error {
+	found, err := c.newestOnDrive()
 	if err != nil {
 		return err
 	}
