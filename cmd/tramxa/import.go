@@ -17,7 +17,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"tramxa/appliance/exchange/columnmap"
-	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
@@ -165,10 +164,7 @@ func (s *importOutput) Write(b []byte) (int, error) {
 			return
 		}
 		if stage := s.last.Stage; stage != "" {
-			if stage == importer.StageHouseholds {
-				stage = "persons" // the stage counts persons, but its name in JSON is released
-			}
-			s.progress.Show(stage, int64(s.last.Done), int64(s.last.Total))
+			s.progress.Show(importapi.StageLabel(stage), int64(s.last.Done), int64(s.last.Total))
 		}
 		importapi.ShowColumns(s.out, s.last.Columns, s.in)
 		importapi.ShowQuestions(s.out, s.last.Questions, s.in)

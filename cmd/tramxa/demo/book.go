@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
 	"tramxa/service/node/process/cliout"
+	"tramxa/service/node/station/importapi"
 )
 
 // formerCommunes are two of the communes that became Ia Grai in 2025.
@@ -91,7 +92,7 @@ func (d *Demo) importFormer(ctx context.Context, n int, areas []population.AreaD
 	}
 	show := &cliout.ProgressPrinter{W: d.out}
 	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.Station.Registrar(), Store: d.Station.Store(), Actor: 1, Source: fmt.Sprintf("so-a0-%d.csv", n+1), Unit: 23764,
-		Progress: func(stage string, done, total int) { show.Show(stage, int64(done), int64(total)) }})
+		Progress: func(stage string, done, total int) { show.Show(importapi.StageLabel(stage), int64(done), int64(total)) }})
 	if err != nil {
 		return err
 	}

@@ -213,3 +213,11 @@ func ShowQuestions(w io.Writer, list []questionLine, in Language) {
 		}
 	}
 }
+
+// StageLabel returns the word that a line of progress shows for an import's stage.
+func StageLabel(stage string) string {
+	if stage == importer.StageHouseholds {
+		return "persons" // the stage counts persons, but its name in JSON is released
+	}
+	return stage
+}
