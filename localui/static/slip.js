@@ -6,6 +6,7 @@ const slip = $(".slip"), at = slip.dataset.at;
 const fields = (form) => [...form.elements].filter((el) => el.matches("input:not([type=hidden]), select"));
 const rows = all("form[data-row]");
 let lines = Number(slip.dataset.lines), queue = Promise.resolve(), made = 0, waiting = 0;
+let approvals = 0; // those that wait for the queue
 /** @param {() => Promise<void>} request Runs after the earlier requests. */
 function enqueue(request) {
   waiting++;
@@ -69,7 +70,7 @@ async function post(form, data, tr) {
   last.textContent = slip.dataset.saving;
   const res = await fetch(at, { method: "POST", body: new URLSearchParams(data) }).catch(() => null);
   const page = res && res.headers.get("Content-Type").startsWith("text/html") ? new DOMParser().parseFromString(await res.text(), "text/html") : null;
-  if (res && res.ok && page && $(".slip", page)) { tr.remove(); return renew(page, true); }
+  if (res && res.ok && page && $(".slip", page)) { tr.remove(); return showSaved(page, data.get("thay") === "0" ? 1 : 2); }
   // Nothing is shown as saved that is not: the row waits here with what was typed.
   const why = page && $("#s-message", page) ? $("#s-message", page).textContent : "";
   const button = (text, fn) => Object.assign(document.createElement("button"), { type: "button", className: "linkish", textContent: text, onclick: fn });
@@ -81,12 +82,19 @@ async function post(form, data, tr) {
 }
 
 /** @param {Document} page Its digest is the slip's version, which a count raises, followed by those of the rows. */
-const rowDigests = (page) => $("[name=da-xem]", page)?.value.replace(/^\d+/, "");
+const rowDigests = (page) => $("[name=da-xem]", page)?.value.split(".").slice(1) ?? [];
 /**
- * @param {HTMLFormElement} form A table's count of rows on paper.
- * @param {boolean} [byKey] If false, a click on approval may be waiting, and must not approve rows that came meanwhile.
+ * Shows the response to the user's input. An approval that waits for it must not cover what others changed.
+ * @param {Document} page
+ * @param {number} changes How many row versions the input adds and removes.
  */
-function saveTotal(form, byKey) {
+function showSaved(page, changes) {
+  const before = rowDigests(document), after = rowDigests(page);
+  const changed = [...before, ...after].filter((digest) => before.includes(digest) !== after.includes(digest));
+  renew(page, !approvals || changed.length <= changes);
+}
+/** @param {HTMLFormElement} form A table's count of rows on paper. */
+function saveTotal(form) {
   const field = form.elements.giay, body = new URLSearchParams(new FormData(form));
   delete field.dataset.unsent;
   enqueue(async () => {
@@ -102,8 +110,7 @@ function saveTotal(form, byKey) {
     }
     if (res?.status === 401) dispatchEvent(new Event("login-ended"));
     else if (res && res.headers.get("Content-Type").startsWith("text/html")) {
-      const page = new DOMParser().parseFromString(await res.text(), "text/html");
-      renew(page, byKey || rowDigests(page) === rowDigests(document));
+      showSaved(new DOMParser().parseFromString(await res.text(), "text/html"), 0);
     }
   });
 }
@@ -198,7 +205,9 @@ slip.addEventListener("submit", async (e) => {
   if (!unsaved && !waiting) return;
   e.preventDefault();
   if (unsaved) return showUnsaved(unsaved);
+  approvals++;
   await queue; // the last row may bring a warning, a question or an error
+  approvals--;
   if (!$("#s-warnings, #s-approve .note, [name=nam]") && $("#s-message").hidden) $("#s-approve button")?.click();
 });
 /** Makes scrolling stop between the jump bar and the footer. */
@@ -272,7 +281,7 @@ document.addEventListener("keydown", (e) => {
     else { if (e.target.name === "ho" || e.target.name === "nguoi") ask(form); send(form); }
   } else if (form.dataset.total !== undefined) {
     e.preventDefault();
-    saveTotal(form, true);
+    saveTotal(form);
     if (e.ctrlKey) focusEnd(); else nextTable();
   }
 });

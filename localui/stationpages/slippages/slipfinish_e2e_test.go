@@ -5,6 +5,7 @@ package slippages_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -189,23 +190,62 @@ func TestPaperTotalIsSavedWithoutEnter(t *testing.T) {
 	head.Get(at).MustContain(`id="g1" name="giay" value="1"`)
 }
 
-func TestPaperTotalApprovesNoUnseenRow(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
-	w.AddFamily()
-	head, at := w.Login("huong"), w.SlipURL()
-	head.Post(at, birthRow("a")).Is(200)
-	h, _ := openAsOfficer(t, w, at)
-	h.WaitFocus("[form=f1][name=ho]")
-	records := w.LastSeq()
-
-	head.Post(at, pagetest.SlipRow("7", "b", "ho", "12", "nguoi", "2", "method", "1", "date", "27")).Is(200)
-	h.Until(`document.querySelector("#b7").innerText`, "27/02/2027") // or the button might move during the click
-	h.Click("#g1")
-	h.Write("1")
-	h.Click("#s-approve button")
-	h.Until(`document.querySelector("#s-message").innerText`, "Chưa duyệt")
-	if got := w.LastSeq(); got != records {
-		t.Errorf("got %d new records, want 0", got-records)
+// An approval that waits for the clerk's last input covers that input, and nothing that another user saved.
+func TestWaitingApprovalCoversNoUnseenRow(t *testing.T) {
+	countAndClick := func(h *browsertest.Tab) {
+		h.Click("#g1")
+		h.Write("1")
+		h.Click("#s-approve button")
+	}
+	countAndEnter := func(h *browsertest.Tab) {
+		h.Click("#g1")
+		h.Write("1")
+		h.Press("Ctrl+Enter", "Enter")
+	}
+	rowAndEnter := func(h *browsertest.Tab) {
+		typeTable(h, "12|Lê Tuệ Nhi|#2|13")
+		h.Press("Ctrl+Enter", "Enter")
+	}
+	birth, method := birthRow("a"), pagetest.SlipRow("7", "b", "ho", "12", "nguoi", "2", "method", "1", "date", "27")
+	for _, c := range []struct {
+		name         string
+		seen, unseen url.Values
+		approve      func(*browsertest.Tab)
+	}{
+		{"count and click", birth, method, countAndClick},
+		{"count and Enter", birth, method, countAndEnter},
+		{"row and Enter", nil, method, rowAndEnter},
+		{"no other user", nil, nil, rowAndEnter},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+			w.AddFamily()
+			head, at := w.Login("huong"), w.SlipURL()
+			if c.seen != nil {
+				head.Post(at, c.seen).Is(200)
+			}
+			h, posts := openAsOfficer(t, w, at)
+			h.WaitFocus("[form=f1][name=ho]")
+			records := w.LastSeq()
+			if c.unseen != nil {
+				head.Post(at, c.unseen).Is(200)
+				h.Until(`document.querySelector("#b7").innerText`, "27/02/2027") // or the button might move during the click
+			}
+			func() {
+				posts.Lock()
+				defer posts.Unlock()
+				c.approve(h)
+			}()
+			if c.unseen != nil {
+				h.Until(`document.querySelector("#s-message").innerText`, "Chưa duyệt")
+				if got := w.LastSeq(); got != records {
+					t.Fatalf("got %d new records, want 0", got-records)
+				}
+				h.WaitLoaded()
+				h.Click("#s-approve button")
+			}
+			h.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
+		})
 	}
 }
 
