@@ -66,6 +66,7 @@ func (t *turn) damageDrive() string {
 	}
 	t.checkVerdict()
 	check(errors.Join(os.RemoveAll(t.drive()), os.Mkdir(t.drive(), 0o700)))
+	t.driveSaved = 0 // the first backup to the new drive may fail
 	t.backUpToDrive()
 	return result
 }

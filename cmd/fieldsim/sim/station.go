@@ -289,7 +289,9 @@ func (c *commune) backUp() {
 func (c *commune) restore() {
 	c.replaced = &replacement{era: c.era, acked: c.status().Acked, entries: len(c.Entries), courier: c.courier}
 	c.kill()
-	c.replaced.onDrive = c.recordsOnDrive()
+	if c.replaced.onDrive = c.recordsOnDrive(); c.replaced.onDrive < c.driveSaved {
+		violate(ruleSaved, "%s: got %d records on its drive, want the %d of its last backup", c, c.replaced.onDrive, c.driveSaved)
+	}
 	c.w.ahead.Add(int64(30 * time.Second)) // the hub tells the two PCs' files apart by their times
 	for _, e := range c.Entries {
 		e.Hidden = e.Saved > max(c.backupSaved, c.replaced.onDrive)
