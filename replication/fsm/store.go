@@ -45,7 +45,8 @@ const (
 // database is an open badger database that tracks its readers.
 type database struct {
 	kv.DB
-	dir string
+	dir    string
+	unlock func() error
 
 	mu     sync.Mutex
 	pins   map[uint64]int // read timestamp → readers
@@ -58,7 +59,7 @@ type database struct {
 
 func badgerOptions(dir string, o Options, sync bool) badger.Options {
 	b := badger.DefaultOptions(dir).
-		WithSyncWrites(sync).
+		WithSyncWrites(sync).WithBypassLockGuard(ownLock).
 		WithMemTableSize(memTable).WithNumMemtables(memTables).
 		WithNumCompactors(2).WithNumLevelZeroTables(5).
 		WithValueThreshold(valueThreshold).WithValueLogFileSize(o.ValueLogFile).
@@ -73,20 +74,28 @@ func badgerOptions(dir string, o Options, sync bool) badger.Options {
 	return b
 }
 
-// openDatabase opens badger and converts its panics on damaged files into errors.
+// openDatabase locks dir, opens badger and converts its panics on damaged files into errors.
 //
 // Badger 4.9.6 creates a memtable file and then sets its size. A kill in between leaves an empty file.
 // The next open sizes that file but fails, and the open after that removes it. So openDatabase retries.
 // It never touches the file itself, because another process may be creating it. This hides no data
 // loss: readTxnHistory detects a missing transaction.
 func openDatabase(dir string, o Options, sync bool) (db *database, err error) {
+	unlock, err := lockDatabase(dir)
+	if err != nil {
+		return nil, err
+	}
 	for range memTables + 1 { // a kill leaves one empty file, a power loss at most one per memtable
 		if db, err = tryDatabase(dir, o, sync); err == nil || !strings.Contains(err.Error(), z.NewFile.Error()) {
 			break
 		}
 		o.Log.Warn("found an incomplete memtable file; retrying", "database", dir)
 	}
-	return db, err
+	if err != nil {
+		return nil, errors.Join(err, unlock())
+	}
+	db.unlock = unlock
+	return db, nil
 }
 
 func tryDatabase(dir string, o Options, sync bool) (db *database, err error) {
@@ -97,7 +106,7 @@ func tryDatabase(dir string, o Options, sync bool) (db *database, err error) {
 	}()
 	b, err := badger.OpenManaged(badgerOptions(dir, o, sync))
 	if err != nil {
-		if strings.Contains(err.Error(), "directory lock") {
+		if strings.Contains(err.Error(), "Another process is using") { // badger's lock on Windows
 			return nil, fmt.Errorf("%w: %s", ErrInUse, dir)
 		}
 		return nil, err
@@ -158,6 +167,9 @@ func (d *database) close() {
 		d.shut()
 	}
 }
+
+// Close closes badger at once, and releases the lock.
+func (d *database) Close() error { return errors.Join(d.DB.Close(), d.unlock()) }
 
 func (d *database) shut() {
 	d.closeErr = d.Close() // every commit was synced; Close only speeds up the next start
