@@ -124,10 +124,15 @@ func fillDatabase(db *badger.DB, from io.Reader) error {
 		buf.Reset()
 		return err
 	}
+	var writeErr error
 	_, err = readSnapshot(r, func(key, value []byte) error {
 		rows.Add(key, value)
-		return put(key, value)
+		writeErr = put(key, value)
+		return writeErr
 	})
+	if writeErr != nil {
+		err = writeErr // readSnapshot would blame the snapshot
+	}
 	if err == nil {
 		a := AppliedPosition{Index: head.Index, Term: head.Term, at: at}
 		l := ledgerEntry{number: 1, at: at}

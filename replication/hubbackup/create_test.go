@@ -163,6 +163,23 @@ func TestVerifyStopsOnFullDisk(t *testing.T) {
 	}
 }
 
+// TestUnusableWorkDirIsNotDamage checks that Verify does not blame the backup for a fault of the node's own disk.
+func TestUnusableWorkDirIsNotDamage(t *testing.T) {
+	f, _ := state(t, 12)
+	k, _ := testKeys(t, nil)
+	c := take(t, options(t, f, k))
+	work := t.TempDir()
+	err := c.VerifyOn(t.Context(), work, func(string) (uint64, error) {
+		return 1 << 40, os.WriteFile(filepath.Join(work, "proof"), nil, 0o600) // takes the place of the database
+	})
+	if err == nil || errors.Is(err, hubbackup.ErrDamaged) {
+		t.Errorf("got %v, want an error other than ErrDamaged", err)
+	}
+	if err := c.Verify(t.Context(), work, nil); err != nil {
+		t.Errorf("the next Verify: got %v, want no error", err)
+	}
+}
+
 // TestPowerCutKeepsEarlierBackups cuts the power at every write. Complete backups must stay
 // intact, and the next backup must succeed.
 func TestPowerCutKeepsEarlierBackups(t *testing.T) {

@@ -26,7 +26,7 @@ var (
 
 // Verify restores the backup into a temporary directory under work and compares the result with
 // the manifest. It does not modify the backup. Errors include ErrMismatch, ErrDamaged,
-// ErrNoSpace and ctx.Err().
+// ErrNoSpace, fsm.ErrNewer and ctx.Err().
 func (c *Backup) Verify(ctx context.Context, work string, log *slog.Logger) error {
 	return c.verify(ctx, work, log, vfs.OS.Free)
 }
@@ -65,12 +65,15 @@ func (c *Backup) verify(ctx context.Context, work string, log *slog.Logger, free
 			return c.checkState(ctx, v)
 		})
 	switch {
-	case err == nil, restored, errors.Is(err, ErrNoSpace): // these errors do not mean that the file is damaged
+	case err == nil, restored, errors.Is(err, ErrNoSpace), errors.Is(err, fsm.ErrNewer): // these errors do not mean that the file is damaged
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case errors.Is(err, fsm.ErrSnapshot):
+		return fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
-	return fmt.Errorf("%w: %w", ErrDamaged, err)
+	// The cause is not wrapped, because callers take fsm.ErrDamaged to describe the node's own state.
+	return hint.New(fmt.Sprintf("cannot test the backup in %s: %v", work, err), "the backup may be intact; check the disk of that folder, and try again")
 }
 
 // A freeSpace returns the free bytes on the disk of dir. Tests replace vfs.FS.Free with it.
