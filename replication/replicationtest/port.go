@@ -6,7 +6,9 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"runtime"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -80,6 +82,11 @@ func FreeAddress(t testing.TB) string {
 
 func freeAddr(t testing.TB, host string) string {
 	t.Helper()
+	// A child that is forked during the probe would hold the port until it calls exec.
+	if runtime.GOOS == "linux" { // elsewhere package net may take this lock itself
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	l, err := listen(host)
 	if err != nil {
 		t.Fatal(err)
