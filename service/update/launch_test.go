@@ -206,10 +206,11 @@ func TestBadVersionsRollBack(t *testing.T) {
 	}
 	for _, behaviour := range []string{"crashes", "cannot-read", "hangs", "goes-silent"} {
 		t.Run(behaviour, func(t *testing.T) {
-			t.Parallel()
 			p := newPC(t)
 			p.run(limits, most, func(s []string) bool { return len(s) == 1 })
 			must(t, p.store().StageBundle(context.Background(), p.bundle(2, behaviour), update.InstallOptions{}))
+			// The programs are written first: a child forked during a write would hold the file open, so that it could not be run.
+			t.Parallel()
 			starts, took := p.run(limits, most, func(s []string) bool { return len(s) > 2 && strings.HasPrefix(last(s), "v1 ") })
 			if took == 0 {
 				t.Fatalf("not left in %v: %q", most, starts)
