@@ -53,7 +53,7 @@ func TestBackupsAreNumberedAndPruned(t *testing.T) {
 	}
 }
 
-// TestDamagedBackupsAreDetected opens, verifies and restores corrupt, truncated and missing files.
+// TestDamagedBackupsAreDetected opens and restores corrupt, truncated and missing files.
 func TestDamagedBackupsAreDetected(t *testing.T) {
 	f, _ := state(t, 40)
 	ca, _ := authority()
@@ -87,6 +87,28 @@ func TestDamagedBackupsAreDetected(t *testing.T) {
 	try("longer", append(bytes.Clone(whole), 0))
 	if _, err := hubbackup.Open(filepath.Join(t.TempDir(), "gone"), k); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a file that is gone: %v", err)
+	}
+}
+
+// TestVerifyReportsDamage damages the last of several chunks, which Open does not read.
+func TestVerifyReportsDamage(t *testing.T) {
+	f, _ := state(t, 1500)
+	k, _ := testKeys(t, nil)
+	path := take(t, options(t, f, k)).Path()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b[len(b)-1] ^= 1
+	if err := os.WriteFile(path, b, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c, err := hubbackup.Open(path, k)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Verify(t.Context(), t.TempDir(), nil); !errors.Is(err, hubbackup.ErrDamaged) {
+		t.Errorf("got %v, want ErrDamaged", err)
 	}
 }
 
@@ -174,6 +196,16 @@ func TestUnusableWorkDirIsNotDamage(t *testing.T) {
 	})
 	if err == nil || errors.Is(err, hubbackup.ErrDamaged) {
 		t.Errorf("got %v, want an error other than ErrDamaged", err)
+	}
+	looks := 0
+	err = c.VerifyOn(t.Context(), work, func(string) (uint64, error) {
+		if looks++; looks > 1 {
+			return 0, fs.ErrPermission
+		}
+		return 1 << 40, nil
+	})
+	if err == nil || errors.Is(err, hubbackup.ErrDamaged) {
+		t.Errorf("unknown free space: got %v, want an error other than ErrDamaged", err)
 	}
 	if err := c.Verify(t.Context(), work, nil); err != nil {
 		t.Errorf("the next Verify: got %v, want no error", err)

@@ -69,7 +69,7 @@ func (c *Backup) verify(ctx context.Context, work string, log *slog.Logger, free
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case errors.Is(err, fsm.ErrSnapshot):
+	case errors.Is(err, fsm.ErrSnapshot) && !errors.Is(err, errSpaceUnknown):
 		return fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	// The cause is not wrapped, because callers take fsm.ErrDamaged to describe the node's own state.
@@ -85,6 +85,9 @@ const verifyReserve = 256 << 20
 
 // verifyCheckBytes is how much of a backup is read between disk space checks. It expands several times.
 const verifyCheckBytes = 1 << 20
+
+// errSpaceUnknown marks an error of a spaceCheckReader that says nothing about the backup.
+var errSpaceUnknown = errors.New("cannot check free disk space")
 
 // spaceCheckReader fails when ctx is done or the disk of dir has less than verifyReserve free.
 type spaceCheckReader struct {
@@ -102,7 +105,7 @@ func (r *spaceCheckReader) Read(p []byte) (int, error) {
 	if r.left <= 0 {
 		free, err := r.free(r.dir)
 		if err != nil {
-			return 0, fmt.Errorf("check free disk space: %w", err)
+			return 0, fmt.Errorf("%w: %w", errSpaceUnknown, err)
 		}
 		if free < verifyReserve {
 			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB must stay free", ErrNoSpace, free>>20, r.dir, verifyReserve>>20), "free some space there")
