@@ -178,7 +178,7 @@ func eachRow(t *testing.T, dir string, fn func(key, value []byte)) {
 	if err != nil || len(all) != 1 {
 		t.Fatal(all, err)
 	}
-	db, err := badger.OpenManaged(badger.DefaultOptions(all[0]).WithLogger(nil))
+	db, err := badger.OpenManaged(badger.DefaultOptions(all[0]).WithLogger(nil).WithBypassLockGuard(true)) // a forked child can prolong the lock
 	if err != nil {
 		t.Fatal(err)
 	}
