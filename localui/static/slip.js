@@ -70,7 +70,7 @@ async function post(form, data, tr) {
   last.textContent = slip.dataset.saving;
   const res = await fetch(at, { method: "POST", body: new URLSearchParams(data) }).catch(() => null);
   const page = res && res.headers.get("Content-Type").startsWith("text/html") ? new DOMParser().parseFromString(await res.text(), "text/html") : null;
-  if (res && res.ok && page && $(".slip", page)) { tr.remove(); return showSaved(page, data.get("thay") === "0" ? 1 : 2); }
+  if (res && res.ok && page && $(".slip", page)) { tr.remove(); return showSaved(page, data.get("ten")); }
   // Nothing is shown as saved that is not: the row waits here with what was typed.
   const why = page && $("#s-message", page) ? $("#s-message", page).textContent : "";
   const button = (text, fn) => Object.assign(document.createElement("button"), { type: "button", className: "linkish", textContent: text, onclick: fn });
@@ -86,12 +86,13 @@ const rowDigests = (page) => $("[name=da-xem]", page)?.value.split(".").slice(1)
 /**
  * Shows the response to the user's input. An approval that waits for it must not cover what others changed.
  * @param {Document} page
- * @param {number} changes How many row versions the input adds and removes.
+ * @param {string} [ref] The row that the user saved.
  */
-function showSaved(page, changes) {
+function showSaved(page, ref) {
   const before = rowDigests(document), after = rowDigests(page);
   const changed = [...before, ...after].filter((digest) => before.includes(digest) !== after.includes(digest));
-  renew(page, !approvals || changed.length <= changes);
+  const saved = [document, page].map((root) => all("tr[data-ref]", root).find((tr) => tr.dataset.ref === ref)?.dataset.digest);
+  renew(page, !approvals || changed.every((digest) => saved.includes(digest)));
 }
 /** @param {HTMLFormElement} form A table's count of rows on paper. */
 function saveTotal(form) {
@@ -110,7 +111,7 @@ function saveTotal(form) {
     }
     if (res?.status === 401) dispatchEvent(new Event("login-ended"));
     else if (res && res.headers.get("Content-Type").startsWith("text/html")) {
-      showSaved(new DOMParser().parseFromString(await res.text(), "text/html"), 0);
+      showSaved(new DOMParser().parseFromString(await res.text(), "text/html"));
     }
   });
 }

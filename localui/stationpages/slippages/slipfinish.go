@@ -69,7 +69,7 @@ func (b *slipBody) addWarnings(w localui.Localizer, held int) {
 func (p slipPreview) digest(now slip.Slip) string {
 	parts := []string{strconv.Itoa(now.Lines)}
 	for _, r := range now.Rows {
-		parts = append(parts, p.rows[versionOf(now, r)].digest)
+		parts = append(parts, p.rows[versionOf(now, r)].Digest)
 	}
 	return strings.Join(parts, ".")
 }

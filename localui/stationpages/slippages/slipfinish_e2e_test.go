@@ -262,3 +262,43 @@ func TestApprovalSurvivesTheEndOfLoading(t *testing.T) {
 	h.Eval(`document.querySelector("#s-approve button").click(), dispatchEvent(new PageTransitionEvent("pageshow"))`)
 	h.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
 }
+
+// Saving an edit that changes nothing must not let a waiting approval cover another user's row instead.
+func TestWaitingApprovalAfterEdit(t *testing.T) {
+	for name, other := range map[string]bool{"unchanged, with another user": true, "changed, alone": false} {
+		t.Run(name, func(t *testing.T) {
+			w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+			w.AddFamily()
+			head, at := w.Login("huong"), w.SlipURL()
+			h, posts := openAsOfficer(t, w, at)
+			h.WaitFocus("[form=f1][name=ho]")
+			typeTable(h, "12|Lê Tuệ Nhi|#2|13")
+			h.Until(`String(!!document.querySelector("#b1 tbody[id] a[href*=sua]"))`, "true")
+			h.Click("#b1 tbody[id] a[href*=sua]")
+			h.Until(`location.search`, "sua")
+			h.WaitLoaded()
+			h.Click(`[form=f1][name="child.name"]`)
+			if other {
+				head.Post(at, pagetest.SlipRow("7", "b", "ho", "12", "nguoi", "2", "method", "1", "date", "27")).Is(200)
+			} else {
+				h.Press("Shift+Tab", "Tab") // selects the text
+				h.Write("Lê Tuệ Nhiên")
+			}
+			records := w.LastSeq()
+			func() {
+				posts.Lock()
+				defer posts.Unlock()
+				h.Press("Ctrl+Enter", "Ctrl+Enter", "Enter")
+			}()
+			if !other {
+				h.Until(`document.querySelector(".note.good").innerText`, "Đã duyệt")
+				head.Get(at).MustContain("Lê Tuệ Nhiên")
+				return
+			}
+			h.Until(`document.querySelector("#s-message").innerText`, "Chưa duyệt")
+			if got := w.LastSeq(); got != records {
+				t.Errorf("got %d new records, want 0", got-records)
+			}
+		})
+	}
+}

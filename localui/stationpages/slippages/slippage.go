@@ -109,6 +109,7 @@ type slipRow struct {
 	Doubts []rowNote
 	Ref    string
 	Seen   int
+	Digest string // see rowDigest
 
 	Correction uint64 // the entry of a taken row that was corrected or annulled later
 	Annulled   string // says that entries of a taken row were annulled later
@@ -189,7 +190,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	seen := r.PostForm.Get("da-xem")
 	display := func(r slip.Row) slipRow {
 		row := preview.rows[versionOf(now, r)]
-		row.Changed = seen != "" && !strings.Contains(seen, row.digest)
+		row.Changed = seen != "" && !strings.Contains(seen, row.Digest)
 		return row.slipRow
 	}
 	err = s.View(r.Context(), func(book *register.View) error {

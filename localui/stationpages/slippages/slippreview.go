@@ -26,9 +26,8 @@ type slipPreview struct {
 
 type previewRow struct {
 	slipRow
-	digest string // see rowDigest
-	links  []string
-	group  []rowVersion // the rows that it was previewed with; nil if it must be previewed again
+	links []string
+	group []rowVersion // the rows that it was previewed with; nil if it must be previewed again
 }
 
 // rowVersion identifies the content of a row, also after the slip's file is restored.
@@ -74,12 +73,12 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 				if row.slipRow = sv.row(r); !row.Taken {
 					row.links = sv.book.Links(now.Key, r)
 				}
-				row.digest = rowDigest(versionOf(now, r), row.Doubts)
+				row.Digest = rowDigest(versionOf(now, r), row.Doubts)
 			}
 			row.Duplicate = nil
 			if o, ok := duplicates[r.Ref]; ok {
 				row.Duplicate, row.Doubts, row.group, row.period, row.december = sv.duplicate(o), nil, nil, 0, 0
-				row.digest = rowDigest(versionOf(now, r), []rowNote{{"hard", pagekit.Finding{Text: row.Duplicate.Text}}})
+				row.Digest = rowDigest(versionOf(now, r), []rowNote{{"hard", pagekit.Finding{Text: row.Duplicate.Text}}})
 			}
 			is.rows[versionOf(now, r)] = row
 		}
@@ -107,7 +106,7 @@ func (p *slipSessions) preview(ctx context.Context, user uint32, sv slipView) (s
 			if row.Doubts, row.group = sv.in(v).previewNotes(r, checked, rows), group; checked.Unchecked != nil {
 				row.group = nil
 			}
-			row.digest = rowDigest(versionOf(now, r), row.Doubts)
+			row.Digest = rowDigest(versionOf(now, r), row.Doubts)
 			is.rows[versionOf(now, r)] = row
 		})
 		if err != nil {
