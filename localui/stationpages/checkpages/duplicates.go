@@ -86,6 +86,7 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 			}
 			return false, err
 		}
+		book.CacheRows() // each pair's persons are read several times, and pairs share areas
 		open, others := lists.Duplicates(b.LessSure), lists.Duplicates(!b.LessSure)
 		b.Total, b.Others = len(open), len(others)
 		b.Page = min(max(page, 0), max(len(open)-1, 0)/duplicatesPerPage)

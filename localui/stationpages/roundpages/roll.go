@@ -327,6 +327,7 @@ func (s *Pages) subjectsPage(w http.ResponseWriter, r *http.Request, v *localui.
 		if answers {
 			l.Columns = append(l.Columns, pagekit.Column{Label: "rounds.answers"}, pagekit.Column{})
 		}
+		book.CacheRows() // adjacent rows share a household
 		areas := make(map[population.ID]string)
 		l.Row = func(i int) []pagekit.Cell {
 			one := subjects[i]
