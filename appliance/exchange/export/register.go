@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/memlimit"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -72,6 +73,7 @@ func spouses(v *register.View) extra {
 }
 
 func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons int, heads []string, err error) {
+	defer memlimit.Raise()()
 	defer v.EndBulk()
 	if err := v.BeginBulkStates(); err != nil {
 		return 0, nil, err
