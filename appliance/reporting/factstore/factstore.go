@@ -240,13 +240,19 @@ const largeFacts = 32 << 20
 // maxReserved keeps a station with the settings for 2 GB below 256 MB of resident memory.
 const maxReserved = 52 << 20
 
+// unreservedFacts is the size in bytes up to which the facts leave room for the work lists and a round's roll.
+const unreservedFacts = 16 << 20
+
+// reservation returns the bytes that facts of the given size add to the memory limit. It rises steadily to three
+// quarters of that size, because a book just below a step would have no free heap.
+func reservation(size int64) int64 {
+	return max(0, min(2*(size-unreservedFacts), size*3/4, maxReserved))
+}
+
 // reserve adapts the memory limit to facts of the given size. Those of an old ward would otherwise make the garbage
 // collector run without pause.
 func (s *Store) reserve(size int64) {
-	var n int64
-	if size >= largeFacts {
-		n = min(size*3/4, maxReserved)
-	}
+	n := reservation(size)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if n != s.reserved {
@@ -314,7 +320,7 @@ func (s *Store) Large() bool {
 	f := s.latest()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.reserved > 0 || f != nil && f.Size() >= largeFacts
+	return s.reserved >= reservation(largeFacts) || f != nil && f.Size() >= largeFacts
 }
 
 // Unload moves the facts from memory to their file, if that can be written, until a view needs them or
