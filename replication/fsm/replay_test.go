@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/iotest"
 
 	"github.com/hashicorp/raft"
 
@@ -358,5 +359,18 @@ func TestDamagedCommandStopsTheNode(t *testing.T) {
 	}
 	if r, bad := m.Apply(m.entry(fsm.MarkState{At: 1})).(error); !bad || !errors.Is(r, fsm.ErrStopped) {
 		t.Fatal("a stopped machine went on")
+	}
+}
+
+// Callers tell a damaged snapshot from a failed disk by the reader's error.
+func TestSnapshotKeepsReadError(t *testing.T) {
+	m := open(t, t.TempDir())
+	m.register(grown(t, 7, 3))
+	b, want := m.snapshot(), errors.New("the disk failed")
+	for n := range len(b) + 1 {
+		r := io.MultiReader(bytes.NewReader(b[:n]), iotest.ErrReader(want))
+		if err := fsm.ReadSnapshot(r, func(_, _ []byte) error { return nil }); !errors.Is(err, want) {
+			t.Errorf("after %d of %d bytes: got %v, want %v", n, len(b), err, want)
+		}
 	}
 }

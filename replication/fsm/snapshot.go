@@ -281,8 +281,10 @@ func (s *snapshotReader) end() error {
 	if binary.BigEndian.Uint64(tail) != s.rows || string(tail[8:]) != string(s.sum.Sum(nil)) {
 		return errors.New("row count or hash mismatch in the trailer")
 	}
-	if n, err := s.r.Read(make([]byte, 1)); n != 0 || !errors.Is(err, io.EOF) {
+	if n, err := s.r.Read(make([]byte, 1)); n != 0 || err == nil {
 		return errors.New("snapshot has trailing data")
+	} else if !errors.Is(err, io.EOF) {
+		return err
 	}
 	return nil
 }
