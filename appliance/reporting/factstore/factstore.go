@@ -292,7 +292,7 @@ func (s *Store) Run(ctx context.Context, others ...func(context.Context) error) 
 				s.log.Warn("cannot update the facts; will retry after the next change", "error", err)
 			}
 		}
-		if !s.Large() {
+		if f := s.latest(); f == nil || f.Size() < largeFacts {
 			endRaise()
 		}
 		updated = head
@@ -320,7 +320,7 @@ func (s *Store) Large() bool {
 	f := s.latest()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.reserved >= reservation(largeFacts) || f != nil && f.Size() >= largeFacts
+	return s.reserved > 0 || f != nil && f.Size() > unreservedFacts
 }
 
 // Unload moves the facts from memory to their file, if that can be written, until a view needs them or
