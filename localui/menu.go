@@ -1,15 +1,19 @@
 package localui
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
-// MenuItem is a menu entry for a page or a group of pages.
+// MenuItem is a node of a site's map: a page or a group of pages.
 type MenuItem struct {
 	Href, Label string
 	Here        bool
 	Tab         bool       // among the tabs at the bottom of a phone
 	Pages       []MenuItem // of a group, whose Href is that of the first
-	Children    []Link     // pages below the item, which only the list of all pages shows
+	Children    []MenuItem // pages below the item, which the menu does not show
 	Also        []string   // other paths that belong to the item
+	Periods     Periods    // what the page can show; its link keeps the period that the user chose on another page
 }
 
 // AddGroup adds a group of pages to the menu. It links to its first page. A group of one page takes
@@ -19,33 +23,58 @@ func (f *Frame) AddGroup(label string, tab bool, pages ...MenuItem) {
 		return
 	}
 	g := pages[0]
-	g.Tab = tab
 	if len(pages) > 1 {
-		g.Label, g.Pages = label, pages
+		g = MenuItem{Href: g.Href, Label: label, Pages: pages, Periods: g.Periods}
 	}
+	g.Tab = tab
 	f.Menu = append(f.Menu, g)
 }
 
-// MarkMenu highlights the menu item whose URL is the longest prefix of path, and that item's group.
+// MarkMenu finds the item whose path is the longest prefix of path. It highlights that item and those above
+// it, and sets p.Crumbs.
 func (p *Page) MarkMenu(path string) {
-	var group, page *MenuItem
+	var trail []*MenuItem
 	longest := 0
-	try := func(g, item *MenuItem) {
-		item.Here = false
-		for _, href := range append([]string{item.Href}, item.Also...) {
-			if len(href) >= longest && (path == href || href != "/" && strings.HasPrefix(path, href+"/")) {
-				group, page, longest = g, item, len(href)
+	var visit func(items []MenuItem, above []*MenuItem)
+	visit = func(items []MenuItem, above []*MenuItem) {
+		for i := range items {
+			item := &items[i]
+			item.Here = false
+			here := append(slices.Clip(above), item)
+			for _, href := range append([]string{pathOf(item.Href)}, item.Also...) {
+				if len(href) >= longest && (path == href || href != "/" && strings.HasPrefix(path, href+"/")) {
+					trail, longest = here, len(href)
+				}
 			}
+			visit(item.Pages, here)
+			visit(item.Children, here)
 		}
 	}
-	for i := range p.Menu {
-		g := &p.Menu[i]
-		try(g, g)
-		for j := range g.Pages {
-			try(g, &g.Pages[j])
+	visit(p.Menu, nil)
+
+	p.Crumbs = nil
+	for _, item := range trail {
+		item.Here = true
+		if pathOf(item.Href) == path {
+			continue
 		}
+		link := Link{Href: p.Picker.keptBy(*item), Label: item.Label}
+		if n := len(p.Crumbs); n > 0 && p.Crumbs[n-1].Href == link.Href { // a group and its first page
+			p.Crumbs = p.Crumbs[:n-1]
+		}
+		p.Crumbs = append(p.Crumbs, link)
 	}
-	if group != nil {
-		group.Here, page.Here = true, true
+}
+
+// keepPeriod adds the period that the user chose to the links of the items that can show it.
+func keepPeriod(items []MenuItem, chosen *PeriodPicker) {
+	for i := range items {
+		items[i].Href = chosen.keptBy(items[i])
+		keepPeriod(items[i].Pages, chosen)
 	}
+}
+
+func pathOf(href string) string {
+	path, _, _ := strings.Cut(href, "?")
+	return path
 }

@@ -62,6 +62,8 @@ type Page struct {
 	Live                      bool   // the script keeps the pill up to date
 	Guide                     string // URL of the guide's section on this page, if the site has a guide
 	Scope                     Scope
+	Crumbs                    []Link // the pages above this one in the site map
+	Picker                    *PeriodPicker
 	Body                      any
 
 	draftSecret []byte    // see DraftKey

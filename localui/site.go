@@ -112,7 +112,8 @@ type Visit struct {
 	Token   string
 	Session auth.Session
 	User    population.User
-	Scope   Scope // set by the pages that can show one of several territories
+	Scope   Scope         // set by the pages that can show one of several territories
+	Picker  *PeriodPicker // set by the pages that can show one of several periods
 
 	renderer *Renderer // set by Reword
 }
@@ -265,7 +266,9 @@ func (s *Site) Page(v *Visit, title string, body any) Page {
 	p.renderer, p.Scope, p.draftSecret = v.renderer, v.Scope, s.DraftSecret
 	f := s.Frame(v)
 	p.Office, p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Office, f.Menu, f.Search, f.Pill, f.Live, f.Alert
+	p.Picker = v.Picker
 	p.MarkMenu(v.r.URL.Path)
+	keepPeriod(p.Menu, v.Picker)
 	p.More = slices.ContainsFunc(p.Menu, func(item MenuItem) bool { return !item.Tab })
 	return p
 }

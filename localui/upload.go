@@ -17,37 +17,42 @@ import (
 
 // An upload describes the files that one URL path accepts.
 type upload struct {
-	file   int64  // bytes of one file: the smallest limit on its way
-	total  int64  // bytes of all files, if the form takes several
-	advice string // locale key of the next step after a refusal; "" for "file.check"
+	file    int64  // bytes of one file: the smallest limit on its way
+	total   int64  // bytes of all files, if that exceeds file
+	several bool   // the form takes several files
+	accept  string // the extensions that the file dialog offers; "" for all
+	advice  string // locale key of the next step after a refusal; "" for "file.check"
 }
 
-var tableUpload = upload{file: tablereader.MaxFile, advice: "file.split"}
+// tableFiles lists the extensions of the files that package tablereader reads.
+const tableFiles = ".xlsx,.xlsm,.xls,.ods,.docx,.csv,.tsv,.txt,.html,.htm,.xml"
+
+var tableUpload = upload{file: tablereader.MaxFile, accept: tableFiles, advice: "file.split"}
 
 // uploads lists every URL path that accepts a file. A number repeats the limit of a package that
 // localui does not import; TestUploadLimits compares the two.
 var uploads = map[string]upload{
 	"/dia-gioi":             tableUpload,
 	"/nhap/tep":             tableUpload,
-	"/so-lieu-truoc/tep":    tableUpload,
+	"/so-lieu-truoc/tep":    {file: tablereader.MaxFile, several: true, accept: tableFiles + ",.zip", advice: "file.split"},
 	"/so-danh-sach/tep":     tableUpload,
-	"/dot/mau":              tableUpload,
-	"/dot/nhap":             tableUpload,
-	"/dot/nhap/tep":         tableUpload,
+	"/dot/mau":              {file: tablereader.MaxFile, accept: ".xlsx,.xls,.ods", advice: "file.split"},
+	"/dot/nhap":             {file: tablereader.MaxFile, advice: "file.split"},
+	"/dot/nhap/tep":         {file: tablereader.MaxFile, advice: "file.split"},
 	StaffListPath:           tableUpload,
-	CommunesPath:            {file: 16 << 20, advice: "file.split"},
-	SignedReportPath:        {file: inventory.MaxSignedPDF, advice: "file.rescan"},
-	VitalPath:               {file: 16 << 20, total: 64 << 20, advice: "file.batches"},
-	OutlinesPath:            {file: 32 << 20, total: 64 << 20, advice: "file.batches"},
-	"/bao-cao-giay/tep":     {file: 32 << 20, total: 32 << 20, advice: "file.batches"},
-	CourierReplyPath:        {file: 64 << 20},
-	CourierUploadPath:       {file: 64 << 20},
-	PhoneMessagesPath:       {file: 2 << 20},
+	CommunesPath:            {file: 16 << 20, accept: tableFiles, advice: "file.split"},
+	SignedReportPath:        {file: inventory.MaxSignedPDF, accept: ".pdf", advice: "file.rescan"},
+	VitalPath:               {file: 16 << 20, total: 64 << 20, several: true, accept: ".xml,.zip", advice: "file.batches"},
+	OutlinesPath:            {file: 32 << 20, total: 64 << 20, several: true, accept: ".json,.geojson,.topojson,.zip", advice: "file.batches"},
+	"/bao-cao-giay/tep":     {file: 32 << 20, total: 32 << 20, several: true, accept: tableFiles + ",.zip", advice: "file.batches"},
+	CourierReplyPath:        {file: 64 << 20, accept: ".tramxa-thu"},
+	CourierUploadPath:       {file: 64 << 20, accept: ".tramxa-thu,.tramxa-goi"},
+	PhoneMessagesPath:       {file: 2 << 20, accept: ".txt"},
 	ScanQRPath:              {file: 4 << 20},
 	DHIS2MappingPath:        {file: 1 << 20},
-	SignersPath:             {file: 60_000},
-	"/mau-moi":              {file: 60_000},
-	InvitationPath:          {file: 64 << 20},
+	SignersPath:             {file: 60_000, accept: ".cer,.crt,.pem,.der,.p7b"},
+	"/mau-moi":              {file: 60_000, accept: ".tramxa-tt"},
+	InvitationPath:          {file: 64 << 20, accept: ".png,.jpg,.jpeg"},
 	"/cai-dat/khu-vuc":      {file: MaxBody},
 	"/cai-dat/noi-tinh/tep": {file: MaxBody},
 }

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
-	"tramxa/localui/reports"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/submissions"
 )
@@ -66,7 +65,7 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 	smallsort.Func(list, func(a, b submissions.CommuneCoverage) int {
 		return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name))
 	})
-	b := coverageBody{Title: v.Text("coverage.title", "period", reports.PeriodName(v.Localizer, m)), Months: m.String(), Board: h.may(v, seeWork),
+	b := coverageBody{Title: v.Text("coverage.title", "period", v.PeriodName(m)), Months: m.String(), Board: h.may(v, seeWork),
 		Provinces: scope.Level.OfProvinces(), scope: scope}
 	counts := coverage.Counts{Level: scope.Level}
 	for _, g := range coverageGroups {

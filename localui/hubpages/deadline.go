@@ -61,7 +61,7 @@ func (h *hubPages) deadlineShow(w http.ResponseWriter, v *localui.Visit, status 
 	}
 	for _, d := range coming {
 		for _, m := range d.Periods() {
-			b.Rows = append(b.Rows, deadlineRow{d, m.String(), reports.PeriodName(v.Localizer, m)})
+			b.Rows = append(b.Rows, deadlineRow{d, m.String(), v.PeriodName(m)})
 		}
 	}
 	b.Days, b.From, b.May = cmp.Or(b.Days, strconv.Itoa(coming[0].Days)), cmp.Or(b.From, coming[0].Month.Vi()), h.may(v, manage)

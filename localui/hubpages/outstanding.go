@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
-	"tramxa/localui/reports"
 	"tramxa/replication/province/submissions"
 )
 
@@ -91,7 +90,7 @@ func boardHref(v *localui.Visit, period, filter string) string {
 
 // periodInText returns the name of a period for use within a sentence.
 func periodInText(w localui.Localizer, m report.Months) string {
-	return strings.ToLower(reports.PeriodName(w, m))
+	return strings.ToLower(w.PeriodName(m))
 }
 
 // periodTabs links to the boards of the last month, quarter and year that end by the month due. The tab of
@@ -104,7 +103,7 @@ func periodTabs(v *localui.Visit, shown report.Months, due population.Period) (t
 			m = m.Step(-1)
 		}
 		if submissions.HasBoard(m) {
-			tabs = append(tabs, localui.OptionView{Value: boardHref(v, m.String(), ""), Label: reports.PeriodName(v.Localizer, m), On: m == shown})
+			tabs = append(tabs, localui.OptionView{Value: boardHref(v, m.String(), ""), Label: v.PeriodName(m), On: m == shown})
 		}
 	}
 	return tabs

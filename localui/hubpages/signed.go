@@ -53,7 +53,7 @@ func (h *hubPages) signedOf(r *http.Request, v *localui.Visit) (b signedBody, er
 	list, unread := h.o.Hub.Stations()
 	for _, s := range list {
 		if s.Station == b.Station {
-			b.Title = cmp.Or(s.Name, s.UnitName, v.Text("board.station", "n", n)) + " · " + reports.PeriodName(v.Localizer, b.Months)
+			b.Title = cmp.Or(s.Name, s.UnitName, v.Text("board.station", "n", n)) + " · " + v.PeriodName(b.Months)
 		}
 	}
 	return b, cmp.Or(err, unread)

@@ -121,7 +121,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	default:
 		return err
 	}
-	b.Ky, b.Period = a.Months.String(), reports.PeriodName(v.Localizer, a.Months)
+	b.Ky, b.Period = a.Months.String(), v.PeriodName(a.Months)
 	b.Prev, b.Next = b.periodHref(r.Context(), a, -1), b.periodHref(r.Context(), a, 1)
 	b.Periods = periodsOffered(v.Localizer, a.Months, h.newestMonth())
 	if err := b.offerPlaces(r.Context(), v.Localizer, a); err != nil {
@@ -185,7 +185,7 @@ func periodsOffered(w localui.Localizer, asked report.Months, now population.Per
 		list = slices.Insert(list, 0, asked)
 	}
 	for _, m := range list {
-		out = append(out, localui.OptionView{Value: m.String(), Label: cmp.Or(labels[m], reports.PeriodName(w, m)), On: m == asked})
+		out = append(out, localui.OptionView{Value: m.String(), Label: cmp.Or(labels[m], w.PeriodName(m)), On: m == asked})
 	}
 	return out
 }

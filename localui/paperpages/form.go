@@ -8,7 +8,6 @@ import (
 
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
@@ -45,7 +44,7 @@ func number(w localui.Localizer, n *int) string {
 }
 
 func newFormBody(w localui.Localizer, f paperentry.Form, m report.Months) formBody {
-	b := formBody{Form: f, PeriodName: reports.PeriodName(w, m)}
+	b := formBody{Form: f, PeriodName: w.PeriodName(m)}
 	if f.Report != nil {
 		b.Received, b.Revision = f.Report.Received.Vi(), strconv.Itoa(f.Report.Revision)
 	}

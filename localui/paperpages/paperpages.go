@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
@@ -74,7 +73,7 @@ func (p *Pages) periods(w localui.Localizer, chosen report.Months) (options []lo
 		all = append(all, chosen)
 	}
 	for _, m := range all {
-		options = append(options, localui.OptionView{Value: m.String(), Label: reports.PeriodName(w, m), On: m == chosen})
+		options = append(options, localui.OptionView{Value: m.String(), Label: w.PeriodName(m), On: m == chosen})
 	}
 	return options
 }
@@ -109,7 +108,7 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	b := listBody{Period: m.String(), PeriodName: reports.PeriodName(v.Localizer, m), Periods: p.periods(v.Localizer, m),
+	b := listBody{Period: m.String(), PeriodName: v.PeriodName(m), Periods: p.periods(v.Localizer, m),
 		MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message}
 	if b.Lines, err = paperentry.List(p.Hub, m); err != nil {
 		return err

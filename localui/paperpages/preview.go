@@ -179,7 +179,7 @@ func (b *previewBody) addLines(w localui.Localizer, results []paperentry.Result,
 			l := previewLine{Result: r, Label: count.Label, Class: count.Class, Answer: answer(r.ID),
 				TypedCommune: b.Form.Get("xa." + r.ID), TypedPeriod: b.Form.Get("ky." + r.ID)}
 			if r.Period != "" {
-				l.PeriodName = reports.PeriodName(w, r.Months)
+				l.PeriodName = w.PeriodName(r.Months)
 			}
 			b.Lines = append(b.Lines, l)
 			count.N++

@@ -3,28 +3,12 @@ package reports
 import (
 	"cmp"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
-	"tramxa/localui"
 )
-
-// PeriodName returns the localized name of a reporting period.
-func PeriodName(w localui.Localizer, m report.Months) string {
-	year := strconv.Itoa(m.From.Year())
-	switch m.Form() {
-	case report.Form01DSX:
-		return w.Text("months.month", "period", w.Period(m.From))
-	case report.Form02DSX:
-		return w.Text("months.quarter", "n", m.From.Month()/3+1, "year", year)
-	case report.Form03DSX:
-		return w.Text("months.year", "year", year)
-	}
-	return w.Text("months.span", "from", w.Period(m.From), "to", w.Period(m.To))
-}
 
 // ParseMonth parses a month such as 3/2026, 03-2026 or 2026-03. It returns 0 for invalid input.
 func ParseMonth(s string) population.Period {

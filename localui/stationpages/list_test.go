@@ -15,19 +15,19 @@ import (
 
 // numbered returns a list of households 1-1 to 1-n. Every tenth has no number, and the odd ones
 // are in Làng Kép.
-func numbered(n int) *pagekit.List {
+func numbered(n int) *localui.List {
 	home := func(i int) string {
 		if i%10 == 9 {
 			return ""
 		}
 		return fmt.Sprintf("1-%d", i+1)
 	}
-	return &pagekit.List{Count: n, Columns: []pagekit.Column{
+	return &localui.List{Count: n, Columns: []localui.Column{
 		{Label: "f.household_number", Name: "ho", Order: func(i int) string { return localui.SortKey(home(i)) }}, {Label: "f.hamlet"}, {},
-	}, Row: func(i int) []pagekit.Cell {
-		return []pagekit.Cell{{Text: home(i)}, {Text: hamlet(i)}, {Text: "Mở", Href: "/x", Button: true}}
+	}, Row: func(i int) []localui.Cell {
+		return []localui.Cell{{Text: home(i)}, {Text: hamlet(i)}, {Text: "Mở", Href: "/x", Button: true}}
 	},
-		Filters: []pagekit.Filter{{Name: "thon", Label: "f.hamlet", Of: hamlet}}}
+		Filters: []localui.Filter{{Name: "thon", Label: "f.hamlet", Of: hamlet}}}
 }
 
 func hamlet(i int) string { return []string{"Làng Dút", "Làng Kép"}[i%2] }
@@ -40,14 +40,14 @@ func TestListSortFilterAndPaging(t *testing.T) {
 	w, l := localui.Localizer{Locale: all["vi"], Lang: "vi"}, numbered(27_000)
 	of := url.Values{"ky": {"2027-01"}}
 	first := l.View(w, "/x", of, url.Values{"xep": {"-ho"}, "thon": {"Làng Dút"}, "other": {"1"}}, "#ds")
-	if len(first.Rows) != pagekit.RowsPerPage || first.Total != 13_500 || first.Span != "1–300 trong 13.500" || first.Prev != "" {
-		t.Fatalf("%d rows of %d, %q", len(first.Rows), first.Total, first.Span)
+	if len(first.Rows) != localui.RowsPerPage || first.Total != 13_500 || first.Pager.Span != "1–300 trong 13.500" || first.Pager.Prev != "" {
+		t.Fatalf("%d rows of %d, %q", len(first.Rows), first.Total, first.Pager.Span)
 	}
 	if got := first.Rows[0][0].Text + " " + first.Rows[1][0].Text; got != "1-26999 1-26997" {
 		t.Errorf("the last household is not first: %s", got)
 	}
-	if want := "/x?ky=2027-01&thon=L%C3%A0ng+D%C3%BAt&trang=1&xep=-ho#ds"; first.Next != want {
-		t.Errorf("the next page is %s, want %s", first.Next, want)
+	if want := "/x?ky=2027-01&thon=L%C3%A0ng+D%C3%BAt&trang=1&xep=-ho#ds"; first.Pager.Next != want {
+		t.Errorf("the next page is %s, want %s", first.Pager.Next, want)
 	}
 	if h := first.Heads[0]; h.Sorted != "descending" || h.Href != "/x?ky=2027-01&thon=L%C3%A0ng+D%C3%BAt&xep=ho#ds" || first.Heads[1].Href != "" {
 		t.Errorf("heading %+v", h)
@@ -59,16 +59,16 @@ func TestListSortFilterAndPaging(t *testing.T) {
 		t.Errorf("offered %+v", o)
 	}
 
-	last := l.View(w, "/x", of, url.Values{"xep": {"-ho"}, pagekit.PageParam: {"99999"}}, "")
-	if n := len(last.Rows); last.Next != "" || last.Rows[n-1][0].Text != "" || !strings.Contains(last.Prev, "trang=88&") {
-		t.Errorf("what has no number is not last, or the last page is not: %q %q", last.Prev, last.Next)
+	last := l.View(w, "/x", of, url.Values{"xep": {"-ho"}, localui.PageParam: {"99999"}}, "")
+	if n := len(last.Rows); last.Pager.Next != "" || last.Rows[n-1][0].Text != "" || !strings.Contains(last.Pager.Prev, "trang=88&") {
+		t.Errorf("what has no number is not last, or the last page is not: %q %q", last.Pager.Prev, last.Pager.Next)
 	}
-	for _, bad := range []url.Values{{"xep": {"x"}}, {"xep": {""}}, {pagekit.PageParam: {"-1"}}, {pagekit.PageParam: {"x"}}} {
+	for _, bad := range []url.Values{{"xep": {"x"}}, {"xep": {""}}, {localui.PageParam: {"-1"}}, {localui.PageParam: {"x"}}} {
 		if got := l.View(w, "/x", nil, bad, "").Rows[1][0].Text; got != "1-2" {
 			t.Errorf("%v: the second row is %s", bad, got)
 		}
 	}
-	if none := l.View(w, "/x", nil, url.Values{"thon": {"x"}}, ""); none.Total != 0 || none.Next != "" {
+	if none := l.View(w, "/x", nil, url.Values{"thon": {"x"}}, ""); none.Total != 0 || none.Pager.Next != "" {
 		t.Errorf("%+v", none)
 	}
 }

@@ -20,8 +20,7 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 	for _, p := range pages(v) {
 		item := localui.MenuItem{Href: p.href, Label: v.Text(p.label), Tab: p.tab, Also: p.also}
 		for _, c := range p.children {
-			item.Also = append(item.Also, c.href)
-			item.Children = append(item.Children, localui.Link{Href: c.href, Label: v.Text(c.label)})
+			item.Children = append(item.Children, localui.MenuItem{Href: c.href, Label: v.Text(c.label)})
 		}
 		f.Menu = append(f.Menu, item)
 	}

@@ -19,7 +19,6 @@ import (
 	"tramxa/localui/dashboard"
 	"tramxa/localui/guide"
 	"tramxa/localui/pagesearch"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -161,7 +160,7 @@ func (s *station) recentReports(v *localui.Visit) (pages []pagesearch.Page) {
 			}
 			words := searchWords().Keywords
 			pages = slices.Insert(pages, at, pagesearch.Page{Href: pagekit.ReportURL(m, ""), Series: reportsPath,
-				Label:    v.Text("search.report", "period", strings.ToLower(reports.PeriodName(v.Localizer, m))),
+				Label:    v.Text("search.report", "period", strings.ToLower(v.PeriodName(m))),
 				Keywords: words[kind.name] + "," + words[fmt.Sprint(kind.name, "-", back)]})
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"tramxa/localui/guide"
 	"tramxa/localui/pagesearch"
 	"tramxa/localui/querypages"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -27,7 +26,7 @@ func (s *station) withPeriod(v *localui.Visit, page pagesearch.Page, p query.Per
 		return page
 	}
 	page.Href = u.String()
-	name := reports.PeriodName(v.Localizer, report.Months{From: p.From, To: p.To})
+	name := v.PeriodName(report.Months{From: p.From, To: p.To})
 	switch {
 	case u.Path == reportsPath:
 		page.Label = v.Text("search.report", "period", strings.ToLower(name))

@@ -22,7 +22,7 @@ import (
 // is older than the cache, in a limited view, and in another book with the same ids, as after a restore.
 func TestSortKeysAreNeverStale(t *testing.T) {
 	want := map[pagekit.PersonKey]func(*register.View, *population.Person) string{
-		pagekit.ByName:  func(_ *register.View, p *population.Person) string { return pagekit.NameSortKey(p.Name) },
+		pagekit.ByName:  func(_ *register.View, p *population.Person) string { return localui.NameSortKey(p.Name) },
 		pagekit.ByBirth: func(_ *register.View, p *population.Person) string { return p.Born.String() },
 		pagekit.ByHousehold: func(v *register.View, p *population.Person) string {
 			return localui.SortKey(pagekit.HouseholdName(v, p))
@@ -30,7 +30,7 @@ func TestSortKeysAreNeverStale(t *testing.T) {
 	}
 	stations := map[pagekit.PersonKey]*pagekit.Station{pagekit.ByName: {}, pagekit.ByBirth: {}, pagekit.ByHousehold: {}}
 	id := func(i int) population.ID { return population.NewID(12, uint32(i+1)) } // also of households and of future persons
-	const count = pagekit.RowsPerPage + 1
+	const count = localui.RowsPerPage + 1
 	check := func(book *register.View) {
 		t.Helper()
 		for by, s := range stations {
@@ -112,16 +112,16 @@ func checkAreas(t *testing.T, book *register.View) {
 
 // The pages of a list with equal and empty keys add up to its stable order.
 func TestPagesAreCutFromOneOrder(t *testing.T) {
-	rng, keys := rand.New(rand.NewPCG(1, 55)), make([]string, 3*pagekit.RowsPerPage+1)
+	rng, keys := rand.New(rand.NewPCG(1, 55)), make([]string, 3*localui.RowsPerPage+1)
 	for i := range keys {
 		keys[i] = []string{"", "a", "b", strconv.Itoa(i)}[rng.IntN(4)]
 	}
-	l := &pagekit.List{Count: len(keys), Columns: []pagekit.Column{{Name: "k", Order: func(i int) string { return keys[i] }}},
-		Row: func(i int) []pagekit.Cell { return []pagekit.Cell{{Text: strconv.Itoa(i)}} }}
+	l := &localui.List{Count: len(keys), Columns: []localui.Column{{Name: "k", Order: func(i int) string { return keys[i] }}},
+		Row: func(i int) []localui.Cell { return []localui.Cell{{Text: strconv.Itoa(i)}} }}
 	for by, sign := range map[string]int{"k": 1, "-k": -1} {
 		var got, want, empty []int
 		for page := range 4 {
-			for _, row := range l.View(localui.Localizer{}, "/", nil, url.Values{"xep": {by}, pagekit.PageParam: {strconv.Itoa(page)}}, "").Rows {
+			for _, row := range l.View(localui.Localizer{}, "/", nil, url.Values{"xep": {by}, localui.PageParam: {strconv.Itoa(page)}}, "").Rows {
 				i, _ := strconv.Atoi(row[0].Text)
 				got = append(got, i)
 			}

@@ -14,7 +14,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -177,7 +176,7 @@ func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.P
 		var m report.Months
 		from, to, _ := strings.Cut(strings.TrimPrefix(base, inventory.LetterPrefix), "_")
 		if m.From.UnmarshalText([]byte(from)) == nil && m.To.UnmarshalText([]byte(to)) == nil {
-			l.Title, l.Href = l.Title+": "+reports.PeriodName(v.Localizer, m), pagekit.LetterURL(m)
+			l.Title, l.Href = l.Title+": "+v.PeriodName(m), pagekit.LetterURL(m)
 		}
 	case inventory.HamletPoints:
 		l.Href = pagekit.PointsPath

@@ -19,7 +19,6 @@ import (
 	"tramxa/appliance/reporting/query"
 	"tramxa/localui"
 	"tramxa/localui/querypages"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // LogPath is the URL path of the page on which the head reads who asked what.
@@ -132,9 +131,9 @@ func (s *Pages) logPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	}
 	slices.SortStableFunc(asked, func(a, b appliance.AccessRecord) int { return a.At.Compare(b.At) })
 	slices.Reverse(asked)
-	list := pagekit.List{Count: len(asked),
-		Columns: []pagekit.Column{{Label: "asklog.when", Class: "mono"}, {Label: "asklog.who", Class: "lead"}, {Label: "asklog.action"}, {Label: "asklog.question"}, {Label: "asklog.fields"}},
-		Row: func(i int) []pagekit.Cell {
+	list := localui.List{Count: len(asked),
+		Columns: []localui.Column{{Label: "asklog.when", Class: "mono"}, {Label: "asklog.who", Class: "lead"}, {Label: "asklog.action"}, {Label: "asklog.question"}, {Label: "asklog.fields"}},
+		Row: func(i int) []localui.Cell {
 			return logRow(v.Localizer, asked[i], cmp.Or(names[asked[i].Actor], v.Text("asklog.command")))
 		}}
 	return s.Show(w, v, http.StatusOK, "ask-log", v.Text("asklog.title"), list.View(v.Localizer, LogPath, url.Values{}, r.URL.Query(), ""))
@@ -172,7 +171,7 @@ func listName(w localui.Localizer, name string) string {
 }
 
 // logRow returns the cells of an access record: the time, the user, the action, its detail or question, and the columns read.
-func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit.Cell {
+func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []localui.Cell {
 	if text := readText(w, r.What); text != "" {
 		var detail string
 		if _, views, ok := access.ParsePage(r.What); ok {
@@ -182,7 +181,7 @@ func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit
 		} else if r.What == access.KindList {
 			detail = w.Text("asklog.named_list")
 		}
-		return []pagekit.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: text}, {Text: detail}, {}}
+		return []localui.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: text}, {Text: detail}, {}}
 	}
 	// The remaining records are questions.
 	var parts [4]string
@@ -197,7 +196,7 @@ func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit
 	} else if kind != "" {
 		action = w.Text("asklog.table_download")
 	}
-	question := pagekit.Cell{Text: "–"}
+	question := localui.Cell{Text: "–"}
 	if q, err := query.ParseQuery(encoded); err == nil && encoded != "" {
 		if day, err := population.ParseDate(r.At.In(clock.Country).Format(time.DateOnly)); err == nil {
 			question.Text = q.Sentence(day).In(w.Lang)
@@ -218,5 +217,5 @@ func logRow(w localui.Localizer, r appliance.AccessRecord, who string) []pagekit
 		}
 		labels = append(labels, cmp.Or(details[code], code))
 	}
-	return []pagekit.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: action}, question, {Text: strings.Join(labels, "; ")}}
+	return []localui.Cell{{Text: w.Clock(r.At, time.Time{})}, {Text: who}, {Text: action}, question, {Text: strings.Join(labels, "; ")}}
 }

@@ -16,7 +16,7 @@ import (
 type column struct {
 	code, label, class string
 	field              *query.Field
-	cell               func(query.Item) pagekit.Cell // if field is nil
+	cell               func(query.Item) localui.Cell // if field is nil
 	by                 pagekit.PersonKey             // sorts the column, if it is not 0
 	order              func(query.Item) string       // likewise; without either, the cell's text does
 }
@@ -34,18 +34,18 @@ type registerColumns struct {
 	health *timeline.Reader  // nil until it is needed
 }
 
-func (c *registerColumns) name(id population.ID) pagekit.Cell {
+func (c *registerColumns) name(id population.ID) localui.Cell {
 	p := c.book.Person(id)
 	switch {
 	case p == nil:
-		return pagekit.Cell{Text: "–"}
+		return localui.Cell{Text: "–"}
 	case c.mask:
-		return pagekit.Cell{Text: localui.MaskName(p.Name), Href: "/nguoi/" + id.String()}
+		return localui.Cell{Text: localui.MaskName(p.Name), Href: "/nguoi/" + id.String()}
 	}
-	return pagekit.Cell{Text: p.Name, Href: "/nguoi/" + id.String()}
+	return localui.Cell{Text: p.Name, Href: "/nguoi/" + id.String()}
 }
 
-func (c *registerColumns) mother(it query.Item) pagekit.Cell {
+func (c *registerColumns) mother(it query.Item) localui.Cell {
 	id, name := query.Mother(c.book, c.book.Person(it.Person))
 	switch {
 	case id != 0 || name == "":
@@ -53,7 +53,7 @@ func (c *registerColumns) mother(it query.Item) pagekit.Cell {
 	case c.mask:
 		name = localui.MaskName(name)
 	}
-	return pagekit.Cell{Text: name}
+	return localui.Cell{Text: name}
 }
 
 // pregnancy returns the pregnancy of a person in the month of the question, or nil.
@@ -68,14 +68,14 @@ func (c *registerColumns) pregnancy(it query.Item) *timeline.Pregnancy {
 	return c.health.StatusIn(p, c.month).Pregnancy
 }
 
-func (c *registerColumns) due(it query.Item) pagekit.Cell {
+func (c *registerColumns) due(it query.Item) localui.Cell {
 	switch g := c.pregnancy(it); {
 	case g == nil:
-		return pagekit.Cell{}
+		return localui.Cell{}
 	case g.Due.IsZero():
-		return pagekit.Cell{Text: c.Text("asklist.no_due")}
+		return localui.Cell{Text: c.Text("asklist.no_due")}
 	default:
-		return pagekit.Cell{Text: g.Due.Vi()}
+		return localui.Cell{Text: g.Due.Vi()}
 	}
 }
 
@@ -86,8 +86,8 @@ func (c *registerColumns) dueOrder(it query.Item) string {
 	return "9999" // after every date
 }
 
-func (c *registerColumns) ofPerson(text func(*population.Person) string) func(query.Item) pagekit.Cell {
-	return func(it query.Item) (cell pagekit.Cell) {
+func (c *registerColumns) ofPerson(text func(*population.Person) string) func(query.Item) localui.Cell {
+	return func(it query.Item) (cell localui.Cell) {
 		if p := c.book.Person(it.Person); p != nil {
 			cell.Text = text(p)
 		}
@@ -95,33 +95,33 @@ func (c *registerColumns) ofPerson(text func(*population.Person) string) func(qu
 	}
 }
 
-func (c *registerColumns) ofHousehold(cell func(*population.Household) pagekit.Cell) func(query.Item) pagekit.Cell {
-	return func(it query.Item) pagekit.Cell {
+func (c *registerColumns) ofHousehold(cell func(*population.Household) localui.Cell) func(query.Item) localui.Cell {
+	return func(it query.Item) localui.Cell {
 		if h := c.book.Household(it.Household); h != nil {
 			return cell(h)
 		}
-		return pagekit.Cell{}
+		return localui.Cell{}
 	}
 }
 
 // all returns every column of a subject's list. The first is always shown.
 func (c *registerColumns) all(subject query.Subject) []column {
-	name := column{code: "name", label: c.Text("f.name"), class: "lead", cell: func(it query.Item) pagekit.Cell { return c.name(it.Person) }, by: pagekit.ByName}
+	name := column{code: "name", label: c.Text("f.name"), class: "lead", cell: func(it query.Item) localui.Cell { return c.name(it.Person) }, by: pagekit.ByName}
 	if subject == query.Households {
 		name.label = c.Text("asklist.head")
 	}
 	columns := []column{name,
 		{code: "born", label: c.Text("f.born"), class: "mono", cell: c.ofPerson(func(p *population.Person) string { return p.Born.Vi() }),
 			by: pagekit.ByBirth},
-		{code: "household", label: c.Text("f.household_number"), class: "mono", cell: c.ofHousehold(func(h *population.Household) pagekit.Cell {
-			return pagekit.Cell{Text: localui.HouseholdLabel(c.book, h), Href: "/ho/" + h.ID.String()}
+		{code: "household", label: c.Text("f.household_number"), class: "mono", cell: c.ofHousehold(func(h *population.Household) localui.Cell {
+			return localui.Cell{Text: localui.HouseholdLabel(c.book, h), Href: "/ho/" + h.ID.String()}
 		})},
-		{code: "address", label: c.Text("f.address"), cell: c.ofHousehold(func(h *population.Household) pagekit.Cell { return pagekit.Cell{Text: h.Address} })},
+		{code: "address", label: c.Text("f.address"), cell: c.ofHousehold(func(h *population.Household) localui.Cell { return localui.Cell{Text: h.Address} })},
 		{code: "number", label: c.Text("f.number"), class: "mono", cell: c.ofPerson(func(p *population.Person) string { return localui.Mask(p.Number) })},
 	}
 	if subject != query.Households {
 		columns = append(columns,
-			column{code: "head-name", label: c.Text("asklist.head"), cell: c.ofHousehold(func(h *population.Household) pagekit.Cell { return c.name(h.Head) })},
+			column{code: "head-name", label: c.Text("asklist.head"), cell: c.ofHousehold(func(h *population.Household) localui.Cell { return c.name(h.Head) })},
 			column{code: "mother", label: c.Text("asklist.mother"), cell: c.mother},
 			column{code: "relation", label: c.Text("f.relation"), cell: c.ofPerson(func(p *population.Person) string { return c.Code("relation", p.Relation) })})
 	}
@@ -130,7 +130,7 @@ func (c *registerColumns) all(subject query.Subject) []column {
 	}
 	if subject == query.Events {
 		columns = append(columns, column{code: "date", label: c.Text("asklist.date"), class: "mono",
-			cell: func(it query.Item) pagekit.Cell { return pagekit.Cell{Text: it.Date.Vi()} }, order: func(it query.Item) string { return it.Date.String() }})
+			cell: func(it query.Item) localui.Cell { return localui.Cell{Text: it.Date.Vi()} }, order: func(it query.Item) string { return it.Date.String() }})
 	}
 	for _, f := range query.Fields(subject) {
 		if !slices.Contains([]string{"commune", "urban", "quarter", "year", "relation"}, f.Code) { // the same in every row, or shown by another column
@@ -142,11 +142,11 @@ func (c *registerColumns) all(subject query.Subject) []column {
 
 // remarkColumn returns the column that marks the persons whose age is uncertain.
 func remarkColumn(w localui.Localizer) column {
-	return column{code: "remark", label: w.Text("asklist.remark"), cell: func(it query.Item) pagekit.Cell {
+	return column{code: "remark", label: w.Text("asklist.remark"), cell: func(it query.Item) localui.Cell {
 		if !it.Undecided {
-			return pagekit.Cell{}
+			return localui.Cell{}
 		}
-		return pagekit.Cell{Text: w.Text("asklist.maybe"), Tag: true}
+		return localui.Cell{Text: w.Text("asklist.maybe"), Tag: true}
 	}}
 }
 

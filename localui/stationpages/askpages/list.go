@@ -25,11 +25,11 @@ const (
 	purposeParam = "muc-dich"
 )
 
-var listParams = slices.Concat(querypages.CellParams, []string{columnsParam, sortParam, pagekit.PageParam, "lang"})
+var listParams = slices.Concat(querypages.CellParams, []string{columnsParam, sortParam, localui.PageParam, "lang"})
 
 // A listing is the list behind a cell, with the columns that the user chose.
 type listing struct {
-	pagekit.List
+	localui.List
 	question  query.Question
 	table     *query.Table
 	cell      string         // the cell in words; "" for the total
@@ -76,7 +76,7 @@ func (s *Pages) listing(ctx context.Context, v *localui.Visit, params url.Values
 		}
 		if c.field != nil {
 			at := len(codes)
-			c.cell = func(it query.Item) pagekit.Cell { return pagekit.Cell{Text: it.Values[at].Label.In(v.Lang)} }
+			c.cell = func(it query.Item) localui.Cell { return localui.Cell{Text: it.Values[at].Label.In(v.Lang)} }
 			l.fields = append(l.fields, c.field)
 			codes = append(codes, c.code)
 		} else {
@@ -135,7 +135,7 @@ func (l *listing) fill(columns []column, items *query.Selection) {
 	l.Count = items.Len()
 	for _, c := range columns {
 		// A label that is not a locale key is shown as it is.
-		l.Columns = append(l.Columns, pagekit.Column{Label: c.label, Class: c.class, Name: c.code, Order: func(i int) string {
+		l.Columns = append(l.Columns, localui.Column{Label: c.label, Class: c.class, Name: c.code, Order: func(i int) string {
 			if c.order != nil {
 				return c.order(items.At(i))
 			}
@@ -145,7 +145,7 @@ func (l *listing) fill(columns []column, items *query.Selection) {
 			return localui.SortKey(c.cell(items.At(i)).Text)
 		}})
 	}
-	l.Row = func(i int) (cells []pagekit.Cell) {
+	l.Row = func(i int) (cells []localui.Cell) {
 		item := items.At(i)
 		l.shown = append(l.shown, shownRow{item.Person, item.Values[len(l.fields)], item.Undecided && !l.undecided})
 		for _, c := range columns {
@@ -244,7 +244,7 @@ type listBody struct {
 	Back, Title, Question, Cell string
 	Caveat                      string
 	Undecided                   localui.Link
-	List                        *pagekit.ListView
+	List                        *localui.ListView
 	Health                      bool
 	Scope                       *scopeForm
 	Notes                       []string
@@ -261,7 +261,7 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	params := r.URL.Query()
 	b := listBody{Download: querypages.ListPath + "?" + params.Encode(), Tap: s.InPractice}
 	kept := maps.Clone(params)
-	for _, name := range []string{sortParam, pagekit.PageParam, "lang"} {
+	for _, name := range []string{sortParam, localui.PageParam, "lang"} {
 		kept.Del(name)
 	}
 	l, err := s.listing(r.Context(), v, params, Access{}, func(l *listing) error {

@@ -148,7 +148,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 type areasBody struct {
 	Areas     []areaLine
 	Open      *areaLine
-	Homes     *pagekit.ListView
+	Homes     *localui.ListView
 	CanWrite  bool
 	HasFormer bool // an area has a former commune
 }
@@ -160,14 +160,14 @@ type areaLine struct {
 	Closed                         bool
 }
 
-func homesList(w localui.Localizer, book *register.View, homes []*population.Household) *pagekit.List {
-	return &pagekit.List{Count: len(homes), Columns: []pagekit.Column{
+func homesList(w localui.Localizer, book *register.View, homes []*population.Household) *localui.List {
+	return &localui.List{Count: len(homes), Columns: []localui.Column{
 		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return localui.SortKey(homes[i].Number.String()) }},
-		{Label: "areas.head", Name: "chu-ho", Order: func(i int) string { return pagekit.NameSortKey(w.HouseholdLine(book, homes[i]).Head) }},
+		{Label: "areas.head", Name: "chu-ho", Order: func(i int) string { return localui.NameSortKey(w.HouseholdLine(book, homes[i]).Head) }},
 		{Label: "f.address", Name: "dia-chi", Order: func(i int) string { return localui.SortKey(homes[i].Address) }},
 		{Label: "col.persons", Class: "num", Name: "so-nguoi", Order: func(i int) string { return localui.SortKey(strconv.Itoa(len(book.Members(homes[i].ID)))) }},
-	}, Row: func(i int) []pagekit.Cell {
+	}, Row: func(i int) []localui.Cell {
 		h := w.HouseholdLine(book, homes[i])
-		return []pagekit.Cell{{Text: h.Number, Href: h.Href}, {Text: cmp.Or(h.Head, "–"), Href: h.Href}, {Text: h.Address}, {Text: strconv.Itoa(len(book.Members(homes[i].ID)))}}
+		return []localui.Cell{{Text: h.Number, Href: h.Href}, {Text: cmp.Or(h.Head, "–"), Href: h.Href}, {Text: h.Address}, {Text: strconv.Itoa(len(book.Members(homes[i].ID)))}}
 	}}
 }

@@ -36,7 +36,7 @@ type searchBody struct {
 	From   int
 	Active bool
 	All    string // URL that also finds persons who have left the book
-	Save   *pagekit.DownloadButton
+	Save   *localui.Download
 }
 
 // search lists the persons, households and pages that match the query, or redirects to the only match.

@@ -66,7 +66,7 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 			if err != nil {
 				return err
 			}
-			page, _ := strconv.Atoi(q.Get(pagekit.PageParam))
+			page, _ := strconv.Atoi(q.Get(localui.PageParam))
 			b.Total = lists.CountQuestions(s.Today())
 			b.Page = min(max(page, 0), max(b.Total-1, 0)/kinPerPage)
 			open = lists.Questions(s.Today(), book.Areas(), b.Page*kinPerPage, kinPerPage)
@@ -92,10 +92,10 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		}
 	}
 	if b.Page > 0 {
-		b.Prev = pagekit.KinPath + "?" + pagekit.PageParam + "=" + strconv.Itoa(b.Page-1)
+		b.Prev = pagekit.KinPath + "?" + localui.PageParam + "=" + strconv.Itoa(b.Page-1)
 	}
 	if (b.Page+1)*kinPerPage < b.Total {
-		b.Next = pagekit.KinPath + "?" + pagekit.PageParam + "=" + strconv.Itoa(b.Page+1)
+		b.Next = pagekit.KinPath + "?" + localui.PageParam + "=" + strconv.Itoa(b.Page+1)
 	}
 	if len(b.Cards) > 0 {
 		if err := s.LogAccess(r.Context(), v, access.List("kin"), 0); err != nil {
@@ -185,7 +185,7 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	default:
 		q.Set("ghi", strconv.FormatUint(ans.Seqs[0], 10))
 	}
-	for _, name := range []string{pagekit.PageParam, "nguoi"} {
+	for _, name := range []string{localui.PageParam, "nguoi"} {
 		if value := f.Get(name); value != "" && value != "0" {
 			q.Set(name, value)
 		}

@@ -37,7 +37,7 @@ func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 		if len(found) > 0 {
 			l := overdueList(v.Localizer, book, found)
-			l.MaskNames()
+			pagekit.MaskNames(l)
 			b.List = l.View(v.Localizer, pagekit.OverduePath, nil, r.URL.Query(), "")
 		}
 		return nil
@@ -51,17 +51,17 @@ func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, http.StatusOK, "list", b.Title, b)
 }
 
-func overdueList(w localui.Localizer, book *register.View, found []overduePregnancy) *pagekit.List {
-	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
-		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(found[i].who.Name) }},
+func overdueList(w localui.Localizer, book *register.View, found []overduePregnancy) *localui.List {
+	return &localui.List{Count: len(found), Columns: []localui.Column{
+		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return localui.NameSortKey(found[i].who.Name) }},
 		{Label: "f.born", Class: "mono"},
 		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return localui.SortKey(pagekit.HouseholdName(book, found[i].who)) }},
 		{Label: "f.pregnancy_date", Class: "mono"},
 		{Label: "f.due", Class: "mono", Name: "du-sinh", Order: func(i int) string { return found[i].Due.String() }}, {}, {},
-	}, Row: func(i int) []pagekit.Cell {
+	}, Row: func(i int) []localui.Cell {
 		f, of := found[i], "?nguoi="+found[i].who.ID.String()
-		return []pagekit.Cell{{Text: f.who.Name, Href: "/nguoi/" + f.who.ID.String() + "/suc-khoe"}, {Text: w.Date(f.who.Born)}, {Text: pagekit.HouseholdName(book, f.who)},
+		return []localui.Cell{{Text: f.who.Name, Href: "/nguoi/" + f.who.ID.String() + "/suc-khoe"}, {Text: w.Date(f.who.Born)}, {Text: pagekit.HouseholdName(book, f.who)},
 			{Text: w.Date(f.From)}, {Text: w.Date(f.Due)}, {Text: w.Text("kind.birth"), Href: "/ghi/sinh" + of, Button: true},
 			{Text: w.Text("overdue.ended"), Href: "/ghi/het-thai" + of, Button: true}}
-	}, Filters: []pagekit.Filter{{Name: "diaban", Label: "f.area", Of: func(i int) string { return pagekit.AreaName(book, w, found[i].who) }}}}
+	}, Filters: []localui.Filter{{Name: "diaban", Label: "f.area", Of: func(i int) string { return pagekit.AreaName(book, w, found[i].who) }}}}
 }

@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/localui/stationpages/reportpages"
 )
@@ -47,7 +46,7 @@ func (s *Pages) addReportTasks(b *homeBody, v *localui.Visit, book *register.Vie
 
 // periodTasks returns the checklist of an unsigned quarter or year.
 func (s *Pages) periodTasks(v *localui.Visit, book *register.View, m report.Months) (*taskList, error) {
-	list := &taskList{Title: reports.PeriodName(v.Localizer, m) + " · " + m.Form(), Due: s.ReportDeadline(book, m)}
+	list := &taskList{Title: v.PeriodName(m) + " · " + m.Form(), Due: s.ReportDeadline(book, m)}
 	add := func(name, href string, optional bool, left []pagekit.Todo) {
 		step := taskStep{Name: name, Href: href, State: doneIf(len(left) == 0), Optional: optional}
 		if len(left) > 0 {

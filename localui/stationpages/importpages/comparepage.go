@@ -50,10 +50,10 @@ type compareBody struct {
 	Tab      string
 	Removed  pagekit.UndoEvents
 	Rows     []compareRow
-	People   *pagekit.ListView // persons only in the book
+	People   *localui.ListView // persons only in the book
 	From, To string
 	Next     string // URL of the following rows
-	Save     *pagekit.DownloadButton
+	Save     *localui.Download
 
 	Events  *eventsBody // nil unless the file lists events
 	History []minutesLine
@@ -64,7 +64,7 @@ type compareBody struct {
 func (b *compareBody) paginate(q url.Values, n int) (from, to int) {
 	from, _ = strconv.Atoi(q.Get("sau")) // the first rows by default
 	from = min(max(from, 0), n)
-	if to = min(from+pagekit.RowsPerPage, n); to < n {
+	if to = min(from+localui.RowsPerPage, n); to < n {
 		b.Next = b.At + "?xem=" + b.Tab + "&sau=" + strconv.Itoa(to)
 	}
 	return from, to

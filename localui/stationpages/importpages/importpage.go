@@ -71,8 +71,8 @@ type importBody struct {
 	Done    *outcome
 	Missing int // values still missing from all imports
 	Before  []pastImport
-	Save    *pagekit.DownloadButton
-	Out     *pagekit.DownloadButton // exports the whole book
+	Save    *localui.Download
+	Out     *localui.Download // exports the whole book
 
 	RowsForm bool // the page has the form about single rows
 	Deferred int  // rows that would be added although they may be in the book
@@ -448,22 +448,22 @@ func (s *Pages) missingValues(book *register.View) ([]importer.MissingValue, err
 }
 
 // missingList returns the values that imports rejected and that are still missing.
-func (s *Pages) missingList(book *register.View, w localui.Localizer) (*pagekit.List, error) {
+func (s *Pages) missingList(book *register.View, w localui.Localizer) (*localui.List, error) {
 	found, err := s.missingValues(book)
 	if err != nil {
 		return nil, err
 	}
 	id := func(i int) population.ID { return found[i].Person }
 	person := func(i int) *population.Person { return cmp.Or(book.Person(id(i)), new(population.Person)) }
-	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
+	return &localui.List{Count: len(found), Columns: []localui.Column{
 		{Label: "f.household_number", Class: "mono", Name: "ho", Order: s.PersonOrder(book, pagekit.ByHousehold, len(found), id)},
 		{Label: "f.name", Class: "lead", Name: "ten", Order: s.PersonOrder(book, pagekit.ByName, len(found), id)},
 		{Label: "f.born", Class: "mono"}, {Label: "import.column"}, {Label: "import.written"}, {},
-	}, Row: func(i int) []pagekit.Cell {
+	}, Row: func(i int) []localui.Cell {
 		m, p := found[i], w.PersonLineWithHousehold(book, person(i), s.Today())
-		return []pagekit.Cell{{Text: p.Home, Href: p.HomeHref}, {Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: m.Column.Label(w.Lang)}, {Text: m.Written},
+		return []localui.Cell{{Text: p.Home, Href: p.HomeHref}, {Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: m.Column.Label(w.Lang)}, {Text: m.Written},
 			{Text: w.Text("import.fill_in"), Href: "/ghi/doi-thong-tin?nguoi=" + p.ID, Button: true}}
-	}, Filters: []pagekit.Filter{
+	}, Filters: []localui.Filter{
 		{Name: "diaban", Label: "f.area", Of: func(i int) string { return pagekit.AreaName(book, w, person(i)) }},
 		{Name: "cot", Label: "import.column", Of: func(i int) string { return found[i].Column.Label(w.Lang) }},
 	}}, nil

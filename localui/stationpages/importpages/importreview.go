@@ -13,7 +13,6 @@ import (
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // Names of the review's query parameters and form fields.
@@ -67,7 +66,7 @@ type itemView struct {
 func groupURL(k importer.Kind, page int) string {
 	at := localui.ImportPath + "?" + groupParam + "=" + string(k)
 	if page > 0 {
-		at += "&" + pagekit.PageParam + "=" + strconv.Itoa(page)
+		at += "&" + localui.PageParam + "=" + strconv.Itoa(page)
 	}
 	return at
 }
@@ -141,7 +140,7 @@ func groupPage(w localui.Localizer, f *preview, d importer.Decisions, q url.Valu
 		return nil
 	}
 	g := f.groups[i]
-	page, _ := strconv.Atoi(q.Get(pagekit.PageParam)) // the first page by default
+	page, _ := strconv.Atoi(q.Get(localui.PageParam)) // the first page by default
 	page = min(max(page, 0), (len(g.Items)-1)/itemsPerPage)
 	from, to := page*itemsPerPage, min((page+1)*itemsPerPage, len(g.Items))
 	b := viewOfGroup(w, f.book.Lines, g, g.Items[from:to], d[string(g.Kind)])
@@ -226,7 +225,7 @@ func (s *Pages) decidePost(r *http.Request, _ *localui.Visit, now intakeView) (n
 	}
 	next = localui.ImportPath + "?" + focusParam + "=" + kind
 	if k := importer.Kind(r.PostForm.Get(groupParam)); slices.Contains(importer.Kinds(), k) {
-		page, _ := strconv.Atoi(r.PostForm.Get(pagekit.PageParam)) // the first page by default
+		page, _ := strconv.Atoi(r.PostForm.Get(localui.PageParam)) // the first page by default
 		next = groupURL(k, page)
 	}
 	_, hasPreview := now.Found.(*preview)

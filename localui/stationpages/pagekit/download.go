@@ -16,17 +16,9 @@ import (
 	"tramxa/localui"
 )
 
-// DownloadButton is the data of the template "download": a button that saves a list as a file.
-type DownloadButton struct {
-	Action   string
-	Hidden   []localui.HiddenField
-	Purposes []localui.OptionView
-	Tap      bool // set in the practice commune
-}
-
 // DownloadButton returns a button that downloads the named list, posting the given values as hidden fields.
-func (s *Station) DownloadButton(w localui.Localizer, list string, of url.Values) *DownloadButton {
-	d := &DownloadButton{Action: "/tai-ve/" + list, Tap: s.InPractice}
+func (s *Station) DownloadButton(w localui.Localizer, list string, of url.Values) *localui.Download {
+	d := &localui.Download{Action: "/tai-ve/" + list, Tap: s.InPractice, Files: []localui.DownloadFile{{Format: "xlsx"}, {Format: "csv"}}}
 	for _, name := range slices.Sorted(maps.Keys(of)) {
 		d.Hidden = append(d.Hidden, localui.HiddenField{Name: name, Value: of.Get(name)})
 	}

@@ -21,15 +21,15 @@ type ListPage struct {
 	Sheet string // title in the file
 	File  string // file name, before the date
 	Log   string // name of the list in the access log
-	List  func(book *register.View, w localui.Localizer) (*List, error)
+	List  func(book *register.View, w localui.Localizer) (*localui.List, error)
 }
 
 // ListBody is the data of the page template "list".
 type ListBody struct {
 	Up                  localui.Link
 	Title, About, Empty string
-	List                *ListView
-	Save                *DownloadButton
+	List                *localui.ListView
+	Save                *localui.Download
 }
 
 // HandleList registers a list page and its download for the roles. Both are recorded in the access log.
@@ -44,7 +44,7 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 				return err
 			}
 			b.List = l.View(v.Localizer, p.Path, nil, q, "")
-			b.Save = s.DownloadButton(v.Localizer, file, l.ownParams(q))
+			b.Save = s.DownloadButton(v.Localizer, file, l.Params(q))
 			return nil
 		})
 		if err != nil {

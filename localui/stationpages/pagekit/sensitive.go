@@ -20,9 +20,9 @@ func IsSensitive(book *register.View, seq uint64) (who population.ID, yes bool) 
 }
 
 // MaskNames masks the names in the first column, for lists of health data.
-func (l *List) MaskNames() {
+func MaskNames(l *localui.List) {
 	row := l.Row
-	l.Row = func(i int) []Cell {
+	l.Row = func(i int) []localui.Cell {
 		cells := row(i)
 		if cells != nil {
 			cells[0].Text = localui.MaskName(cells[0].Text)

@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/reporting/facts"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 )
 
 // ChangesField names the hidden input with the Digest of the SignedChanges that the user has seen.
@@ -74,7 +73,7 @@ func (s *Station) SignedChanges(ctx context.Context, v *localui.Visit, save func
 			figures = slices.DeleteFunc(figures, func(f report.ChangedFigure) bool { return slices.Contains(old, f) })
 		}
 		if len(figures) > 0 {
-			c.Reports = append(c.Reports, ChangedReport{reports.PeriodName(v.Localizer, d.Months), figures, v.Lang == "en"})
+			c.Reports = append(c.Reports, ChangedReport{v.PeriodName(d.Months), figures, v.Lang == "en"})
 			fmt.Fprint(hash, d.Months, figures)
 		}
 	}

@@ -26,7 +26,7 @@ func (k PersonKey) of(book *register.View, id population.ID) string {
 	case p == nil:
 		return ""
 	case k == ByName:
-		return NameSortKey(p.Name)
+		return localui.NameSortKey(p.Name)
 	case k == ByBirth:
 		return p.Born.String()
 	}
@@ -37,7 +37,7 @@ func (k PersonKey) of(book *register.View, id population.ID) string {
 // the list is sorted by that column.
 func (s *Station) PersonOrder(book *register.View, by PersonKey, count int, person func(i int) population.ID) func(i int) string {
 	// A short list must not evict the keys of a long one. A limited view must not sort by the keys of persons that it hides.
-	if count <= RowsPerPage || book.OnlyAreas() != nil {
+	if count <= localui.RowsPerPage || book.OnlyAreas() != nil {
 		return func(i int) string { return by.of(book, person(i)) }
 	}
 	keys := sync.OnceValue(func() []string { return s.sortKeys.get(book.Whole(), by, count, person) })

@@ -18,7 +18,7 @@ func TestSortKeysFollowVietnameseOrder(t *testing.T) {
 		{localui.SortKey, "An,Ánh,Ay,Ăn,Ẩn,Én,Êban,Oanh,Ông,Ơn,Út,Uyên,Ưng"},
 		{localui.SortKey, "ma,Mà,mả,Mã,má,Mạ,Mạ An,Ma Bình,mai,mặc,mậu"},
 		{localui.SortKey, "2-9,2-10,10-1,H'Bia,Hoa,Thôn 2,Thôn 10"},
-		{NameSortKey, "Vũ Thị Dịu,Dương Thị Dung,Đỗ Thị Dung,An Văn Dũng,Lê Văn Điệp,Lê Văn Đoàn,An Văn Đức"},
+		{localui.NameSortKey, "Vũ Thị Dịu,Dương Thị Dung,Đỗ Thị Dung,An Văn Dũng,Lê Văn Điệp,Lê Văn Đoàn,An Văn Đức"},
 	} {
 		list := strings.Split(c.sorted, ",")
 		for i, text := range list {

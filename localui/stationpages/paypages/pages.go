@@ -87,7 +87,7 @@ func (s *Pages) compute(r *http.Request, v *localui.Visit, request pay.Request) 
 	}
 	keys := make(map[uint32]string)
 	for _, row := range list.Rows {
-		keys[row.Collaborator.Number] = localui.SortKey(hamletNames(row.Months...)) + "\x00" + pagekit.NameSortKey(row.Collaborator.Name)
+		keys[row.Collaborator.Number] = localui.SortKey(hamletNames(row.Months...)) + "\x00" + localui.NameSortKey(row.Collaborator.Name)
 	}
 	smallsort.StableFunc(list.Rows, func(a, b pay.Row) int {
 		return cmp.Compare(keys[a.Collaborator.Number], keys[b.Collaborator.Number])

@@ -35,8 +35,8 @@ type agencyLine struct {
 	Blank            string // columns that the agency fills in
 	Notes            []string
 	Persons, Unsure  int
-	Doubts           string                  // URL of the uncertain persons
-	Download         *pagekit.DownloadButton // nil if the list is empty
+	Doubts           string            // URL of the uncertain persons
+	Download         *localui.Download // nil if the list is empty
 }
 
 // agencyPage shows the lists for other agencies on a day or, if the query names a list, the persons who may belong on it.
@@ -113,15 +113,15 @@ func (s *Pages) agencyUncertain(book *register.View, w localui.Localizer, l agen
 	id := func(i int) population.ID { return unsure[i].Person }
 	person := func(i int) *population.Person { return cmp.Or(book.Person(id(i)), new(population.Person)) }
 	missing := func(i int) string { return unsure[i].Missing.In(w.Lang) }
-	doubts := &pagekit.List{Count: len(unsure), Columns: []pagekit.Column{
+	doubts := &localui.List{Count: len(unsure), Columns: []localui.Column{
 		{Label: "f.name", Class: "lead", Name: "ten", Order: s.PersonOrder(book, pagekit.ByName, len(unsure), id)},
 		{Label: "f.born", Class: "mono"},
 		{Label: "f.household_number", Class: "mono", Name: "ho", Order: s.PersonOrder(book, pagekit.ByHousehold, len(unsure), id)},
 		{Label: "sector.missing"},
-	}, Row: func(i int) []pagekit.Cell {
+	}, Row: func(i int) []localui.Cell {
 		p := w.PersonLineWithHousehold(book, person(i), s.Today())
-		return []pagekit.Cell{{Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: p.Home, Href: p.HomeHref}, {Text: missing(i)}}
-	}, Filters: []pagekit.Filter{
+		return []localui.Cell{{Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: p.Home, Href: p.HomeHref}, {Text: missing(i)}}
+	}, Filters: []localui.Filter{
 		{Name: "diaban", Label: "f.area", Of: func(i int) string { return pagekit.AreaName(book, w, person(i)) }},
 		{Name: "thieu", Label: "sector.missing", Of: missing},
 	}}

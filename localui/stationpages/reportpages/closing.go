@@ -59,7 +59,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	p, err := s.propose(r.Context(), v, s.reportPlanner(m, longer), b.declined)
 	if err != nil {
-		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
+		return s.noForm(w, v, v.PeriodName(m), err)
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		err := s.fillProposal(r.Context(), &b.signingForm, v, book, p)
@@ -71,7 +71,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		all := append([]*report.Report{p.report}, p.longer...)
 		b.Shown = encodeShown(all)
 		b.Changed = changedSince(v.Localizer, r.PostForm.Get("so-da-xem"), all)
-		b.Ky, b.Period = m.String(), reports.PeriodName(v.Localizer, m)
+		b.Ky, b.Period = m.String(), v.PeriodName(m)
 		b.Issue = s.issueOf(book, m)
 		b.Bars = s.blockers(v.Localizer, book, m)
 		b.Deadline = s.ReportDeadline(book, m)
@@ -121,7 +121,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return nil
 	})
 	if err != nil {
-		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
+		return s.noForm(w, v, v.PeriodName(m), err)
 	}
 	return s.Show(w, v, status, "close", v.Text("close.title"), b)
 }
@@ -180,7 +180,7 @@ func (s *Pages) MissingFigureTodos(v *localui.Visit, book *register.View, m repo
 			return nil, err
 		}
 		if n := missing(parts); n > 0 {
-			lines = append(lines, pagekit.Todo{Text: v.Text("todo.figures", "period", reports.PeriodName(v.Localizer, q), "n", n), Href: pagekit.FiguresURL(q)})
+			lines = append(lines, pagekit.Todo{Text: v.Text("todo.figures", "period", v.PeriodName(q), "n", n), Href: pagekit.FiguresURL(q)})
 		}
 	}
 	return lines, nil
@@ -204,7 +204,7 @@ func (s *Pages) blockers(w localui.Localizer, book *register.View, m report.Mont
 		return []pagekit.Todo{{Text: w.Text("clock.bar"), Href: pagekit.ClockPath}}
 	}
 	if m.To >= s.ThisMonth() {
-		return []pagekit.Todo{{Text: w.Text("close.not_over", "period", reports.PeriodName(w, m)), Href: pagekit.ReportURL(m, "")}}
+		return []pagekit.Todo{{Text: w.Text("close.not_over", "period", w.PeriodName(m)), Href: pagekit.ReportURL(m, "")}}
 	}
 	opening := book.Opening()
 	if bar := openingBlocker(w, opening, m); bar != nil {
@@ -255,7 +255,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		if len(longer) > 0 { // another page has signed m without them
-			typed.Error = v.Text("close.partly", "period", reports.PeriodName(v.Localizer, m))
+			typed.Error = v.Text("close.partly", "period", v.PeriodName(m))
 		}
 		next += "&" + pagekit.TogetherField + "=1"
 	}

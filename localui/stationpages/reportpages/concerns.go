@@ -7,7 +7,6 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/querypages"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -34,7 +33,7 @@ func (s *Pages) dutyConcerns(w localui.Localizer, book *register.View) (list []d
 		m := d.Unsigned[0]
 		due := s.ReportDeadline(book, m)
 		c := dashboard.Concern{Urgency: dashboard.Unreported, Figure: w.Num(len(d.Unsigned)), Text: w.Text("close.concern", "date", w.Date(due.Due)),
-			Action: w.Text("close.concern_action", "period", reports.PeriodName(w, m)), Href: pagekit.ReportURL(m, "")}
+			Action: w.Text("close.concern_action", "period", w.PeriodName(m)), Href: pagekit.ReportURL(m, "")}
 		if due.Overdue {
 			c.Urgency = dashboard.Overdue
 		}

@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/reporting/completeness"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -50,7 +49,7 @@ func (s *Pages) DutyTodos(w localui.Localizer, book *register.View, d Duties) []
 		if due.Overdue {
 			key = "todo.unsigned_overdue"
 		}
-		text := w.Text(key, "period", reports.PeriodName(w, m), "form", m.Form(), "date", w.Date(due.Due))
+		text := w.Text(key, "period", w.PeriodName(m), "form", m.Form(), "date", w.Date(due.Due))
 		lines = append(lines, pagekit.Todo{Text: text, Href: pagekit.ReportURL(m, ""), Warn: due.Overdue && !seen[m.Form()]})
 		seen[m.Form()] = true
 	}
@@ -106,7 +105,7 @@ func periodNames(w localui.Localizer, list []report.Months, latest map[report.Mo
 	const most = 3
 	var names []string
 	for _, m := range list[:min(len(list), most)] {
-		name := reports.PeriodName(w, m)
+		name := w.PeriodName(m)
 		if k := latest[m]; k != nil && k.Issue > 1 {
 			name += " " + w.Text("reissue.issue", "n", int(k.Issue))
 		}

@@ -10,7 +10,6 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -169,7 +168,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 	}
 	b.Unasked = pagekit.UnaskedReasons(r.PostForm, b.Findings)
-	b.Ky, b.Name = quarter.String(), reports.PeriodName(v.Localizer, quarter)
+	b.Ky, b.Name = quarter.String(), v.PeriodName(quarter)
 	b.Prev, b.Next = pagekit.FiguresURL(quarter.Step(-1)), pagekit.FiguresURL(quarter.Step(1))
 	b.Back = pagekit.ReportURL(quarter, "")
 	err = s.View(r.Context(), func(book *register.View) error {
@@ -184,8 +183,8 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 		for _, p := range parts {
 			t := figuresTable{
-				Title:  v.Text("figures.year", "period", reports.PeriodName(v.Localizer, p.months)),
-				Before: reports.PeriodName(v.Localizer, p.months.Step(-1)),
+				Title:  v.Text("figures.year", "period", v.PeriodName(p.months)),
+				Before: v.PeriodName(p.months.Step(-1)),
 			}
 			if p.months == quarter {
 				t.Title = v.Text("figures.quarter", "period", b.Name)

@@ -12,7 +12,6 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -47,7 +46,7 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	})
 	if err != nil {
-		return s.noForm(w, v, reports.PeriodName(v.Localizer, quarter), err)
+		return s.noForm(w, v, v.PeriodName(quarter), err)
 	}
 	for _, fault := range faults {
 		if fault != "" {

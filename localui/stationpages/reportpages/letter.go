@@ -57,7 +57,7 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			return err
 		}
 		m := report.Months{From: rep.From, To: rep.To}
-		b.Ky, b.Period = m.String(), reports.PeriodName(v.Localizer, m)
+		b.Ky, b.Period = m.String(), v.PeriodName(m)
 		b.Back = pagekit.ReportURL(m, "")
 		edited := s.editedSections(m)
 		b.CanSave = s.Documents != nil

@@ -45,8 +45,8 @@ type monthBody struct {
 	Longer   []localui.Link // the reports that were just signed with this one
 	Code     string         // the row whose persons are listed
 	What     string
-	People   *pagekit.ListView
-	Download *pagekit.DownloadButton
+	People   *localui.ListView
+	Download *localui.Download
 }
 
 // Basis says whether the page shows a signed report or a count of today's book.
@@ -65,7 +65,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	m := report.Months{From: o.From, To: o.To}
 	b := monthBody{
-		View: reports.View{Health: pagekit.MayWrite(v.User), Ky: m.String(), Period: reports.PeriodName(v.Localizer, m)},
+		View: reports.View{Health: pagekit.MayWrite(v.User), Ky: m.String(), Period: v.PeriodName(m)},
 		Code: r.URL.Query().Get("so"),
 		Area: scopeName(o.Scope),
 	}
@@ -197,7 +197,7 @@ func (s *Pages) openRow(b *monthBody, book *register.View, w localui.Localizer, 
 	}
 	people := s.PersonList(w, book, ids)
 	if ofHealth(rep, b.Code) {
-		people.MaskNames()
+		pagekit.MaskNames(people)
 	}
 	b.People = people.View(w, "/thang", of, q, "#nguoi")
 	return nil

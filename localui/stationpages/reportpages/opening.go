@@ -13,7 +13,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -42,7 +41,7 @@ func displacedNotes(w localui.Localizer, book *register.View) (notes []displaced
 		} else if d.Split {
 			key = "totals.split"
 		}
-		note := displacedNote{Text: w.Text(key, "period", reports.PeriodName(w, d.Months), "date", book.Opening().Date.Vi())}
+		note := displacedNote{Text: w.Text(key, "period", w.PeriodName(d.Months), "date", book.Opening().Date.Vi())}
 		// Without a layout, the note has no figures.
 		monthly, _ := report.LayoutOf(book, report.Months{From: d.To, To: d.To})
 		quarterly, _ := report.LayoutOf(book, report.QuarterOf(d.To))
@@ -142,7 +141,7 @@ func (s *Pages) missingTotalTodos(v *localui.Visit, book *register.View, m repor
 	if errors.Is(err, report.ErrLayout) || err == nil && report.CarriedTotalsComplete(book, l, m) {
 		return nil, nil
 	}
-	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", reports.PeriodName(v.Localizer, m)), Href: pagekit.TotalsPath}}, err
+	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", v.PeriodName(m)), Href: pagekit.TotalsPath}}, err
 }
 
 // openingBlocker returns the reason why the register's start date prevents signing the report for m, or nil.
@@ -153,7 +152,7 @@ func openingBlocker(w localui.Localizer, o register.Opening, m report.Months) []
 	case o.Moving:
 		return []pagekit.Todo{{Text: w.Text("opening.moving"), Href: pagekit.OpeningPath}}
 	case m.To < o.Period:
-		return []pagekit.Todo{{Text: w.Text("opening.no_data", "period", reports.PeriodName(w, m), "date", o.Date.Vi()), Href: pagekit.OpeningPath}}
+		return []pagekit.Todo{{Text: w.Text("opening.no_data", "period", w.PeriodName(m), "date", o.Date.Vi()), Href: pagekit.OpeningPath}}
 	}
 	return nil
 }

@@ -13,7 +13,6 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -46,7 +45,7 @@ func periodsOffered(w localui.Localizer, m report.Months, first, now population.
 		smallsort.Func(list, func(a, b report.Months) int { return cmp.Or(cmp.Compare(b.To, a.To), cmp.Compare(b.From, a.From)) })
 		g := periodGroup{Label: w.Text(key)}
 		for _, p := range slices.Compact(list) {
-			g.Options = append(g.Options, localui.OptionView{Value: p.String(), Label: reports.PeriodName(w, p), On: p == m})
+			g.Options = append(g.Options, localui.OptionView{Value: p.String(), Label: w.PeriodName(p), On: p == m})
 		}
 		if len(list) > 0 {
 			groups = append(groups, g)
@@ -122,7 +121,7 @@ func (s *Pages) reportFile(format string) localui.Handler {
 		}
 		rep, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, format, true)
 		if err != nil {
-			return s.noForm(w, v, reports.PeriodName(v.Localizer, report.Months{From: o.From, To: o.To}), err)
+			return s.noForm(w, v, v.PeriodName(report.Months{From: o.From, To: o.To}), err)
 		}
 		localui.SetAttachment(w, tablewriter.ContentType(format), rep.Form+"-"+report.Months{From: rep.From, To: rep.To}.String()+"."+format)
 		_, _ = w.Write(file)

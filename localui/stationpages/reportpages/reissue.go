@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -32,7 +31,7 @@ func cellText(w localui.Localizer, cell string) string {
 
 func editionViews(w localui.Localizer, due []report.DueEdition) (list []editionView) {
 	for _, d := range due {
-		e := editionView{Name: reports.PeriodName(w, d.Months), Href: pagekit.ReportURL(d.Months, ""), Issue: d.Signed.Signed.Issue + 1}
+		e := editionView{Name: w.PeriodName(d.Months), Href: pagekit.ReportURL(d.Months, ""), Issue: d.Signed.Signed.Issue + 1}
 		e.KeepsPrint = report.SameForm(d.Signed, d.Now)
 		for _, c := range d.Changes() {
 			name := i18n.Text{Vi: c.Vi, En: c.En}.In(w.Lang)
@@ -75,7 +74,7 @@ func (s *Pages) reissueShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		latest := report.LatestEditions(book)
 		for _, m := range signedAfter(latest, lastClosing(book)) {
 			if k := latest[m]; k.Issue > 1 {
-				label := reports.PeriodName(v.Localizer, m) + ": " + v.Text("signed.tag", "n", int(k.Issue))
+				label := v.PeriodName(m) + ": " + v.Text("signed.tag", "n", int(k.Issue))
 				if report.KeepsPrint(book, k) {
 					label += " · " + v.Text("reissue.keeps_print")
 				}

@@ -14,7 +14,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/printout/dsx"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -109,7 +108,7 @@ func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	m := report.Months{From: o.From, To: o.To}
 	_, file, err := ExportReport(r.Context(), s.Actions(v), v.Caller(), o, "pdf", !o.Scope.Whole())
 	if err != nil {
-		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
+		return s.noForm(w, v, v.PeriodName(m), err)
 	}
 	localui.ServePDF(w, "bao-cao-"+m.String()+".pdf", file)
 	return nil

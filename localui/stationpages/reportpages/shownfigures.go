@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 )
 
 // A signing form carries the figures that it showed, so that a refusal can say which have changed.
@@ -46,7 +45,7 @@ func changedSince(w localui.Localizer, shown string, list []*report.Report) (cha
 		if !found || len(was) != len(cells) {
 			continue
 		}
-		e := editionView{Name: reports.PeriodName(w, report.Months{From: rep.From, To: rep.To})}
+		e := editionView{Name: w.PeriodName(report.Months{From: rep.From, To: rep.To})}
 		for i, is := range cells {
 			if was[i] != is {
 				e.Rows = append(e.Rows, changedRow{names[i].In(w.Lang), cellText(w, was[i]), cellText(w, is)})

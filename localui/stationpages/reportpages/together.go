@@ -22,7 +22,7 @@ func longerViews(w localui.Localizer, longer []*report.Report) (list []longerVie
 		var l longerView
 		l.Fill(w, rep, "")
 		m := report.Months{From: rep.From, To: rep.To}
-		l.Ky, l.Period = m.String(), reports.PeriodName(w, m)
+		l.Ky, l.Period = m.String(), w.PeriodName(m)
 		l.Notes, l.Caveats = l.Caveats, nil
 		list = append(list, l)
 	}
@@ -47,7 +47,7 @@ func (s *Pages) unsignedLonger(ctx context.Context, m report.Months) (longer []r
 func signedLonger(w localui.Localizer, book *register.View, m report.Months) (links []localui.Link) {
 	for _, l := range pagekit.LongerPeriods(m) {
 		if isSigned(book, l) {
-			links = append(links, localui.Link{Href: pagekit.ReportURL(l, ""), Label: reports.PeriodName(w, l)})
+			links = append(links, localui.Link{Href: pagekit.ReportURL(l, ""), Label: w.PeriodName(l)})
 		}
 	}
 	return links

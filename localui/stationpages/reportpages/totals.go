@@ -18,7 +18,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -198,7 +197,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	var shown []report.Months
 	for _, m := range g.periods {
-		b.Periods = append(b.Periods, localui.OptionView{Value: m.String(), Label: reports.PeriodName(v.Localizer, m)})
+		b.Periods = append(b.Periods, localui.OptionView{Value: m.String(), Label: v.PeriodName(m)})
 		inQuarter := m.From == m.To && slices.Contains(g.periods, report.QuarterOf(m.From))
 		used := slices.ContainsFunc(g.rows, func(row formtotals.Row) bool {
 			at := formtotals.Cell{Months: m, Key: row.Key()}
@@ -208,7 +207,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Toggle = b.Toggle || inQuarter
 		if !inQuarter || b.ByMonth || used {
 			shown = append(shown, m)
-			name := reports.PeriodName(v.Localizer, m)
+			name := v.PeriodName(m)
 			if !report.ReportedBeforeOpening(g.opening, m) {
 				name = v.Text("totals.part", "period", name, "date", b.Date)
 			}

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 )
 
 // totalsOf returns the numbers of m by formula: those in input, and the stored ones of the other cells.
@@ -53,7 +52,7 @@ func (g *totalsGrid) periodDoubts(w localui.Localizer, m report.Months, input ma
 		return nil
 	}
 	for _, text := range g.doubts(w, m, input) {
-		list = append(list, reports.PeriodName(w, m)+": "+text)
+		list = append(list, w.PeriodName(m)+": "+text)
 	}
 	return list
 }

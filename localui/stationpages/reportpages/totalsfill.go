@@ -12,7 +12,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 )
 
 // A totalsFill fills the table of totals from the reports in an upload.
@@ -127,11 +126,11 @@ func (f *totalsFill) findPeriod(r *fileReport) {
 		r.Fault = f.w.Text("totals.ask.place")
 	case isOnly && slices.Contains(f.grid.periods, f.upload.period) && own.Months != f.upload.period:
 		r.period = r.sheet.PeriodAs(r.column, f.upload.period)
-		r.Questions = append(r.Questions, f.w.Text("totals.ask.other_period", "period", reports.PeriodName(f.w, f.upload.period)))
+		r.Questions = append(r.Questions, f.w.Text("totals.ask.other_period", "period", f.w.PeriodName(f.upload.period)))
 	case own.Months.To == 0:
 		r.Fault = f.w.Text("totals.ask.period")
 	case !slices.Contains(f.grid.periods, own.Months):
-		r.Fault = f.w.Text("totals.ask.stale", "period", reports.PeriodName(f.w, own.Months))
+		r.Fault = f.w.Text("totals.ask.stale", "period", f.w.PeriodName(own.Months))
 	default:
 		r.period = own
 	}

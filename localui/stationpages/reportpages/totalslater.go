@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 )
 
 // laterField holds the first later period that came from running totals, or the token that says that none did.
@@ -63,7 +62,7 @@ func (g *totalsGrid) laterOptions(w localui.Localizer, values map[formtotals.Cel
 			continue
 		}
 		s := changes[0]
-		label := w.Text("totals.later.subtract", "period", reports.PeriodName(w, m), "row", totalLabel(w, s.row),
+		label := w.Text("totals.later.subtract", "period", w.PeriodName(m), "row", totalLabel(w, s.row),
 			"was", w.Num(g.stored[s.at]), "n", cmp.Or(s.text, "?"))
 		list = append(list, localui.OptionView{Value: m.String(), Label: label})
 	}

@@ -13,7 +13,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 )
 
 // totalsPreview shows what was read from the files, above the table that they fill.
@@ -155,7 +154,7 @@ func (f *totalsFill) periodOptions(r *fileReport) []localui.OptionView {
 		list = append(list, localui.OptionView{Label: f.w.Text("totals.choose_period")})
 	}
 	for _, m := range f.grid.periods {
-		o := localui.OptionView{Value: m.String(), Label: reports.PeriodName(f.w, m), On: m == r.period.Months}
+		o := localui.OptionView{Value: m.String(), Label: f.w.PeriodName(m), On: m == r.period.Months}
 		if o.On && !r.chosen {
 			o.Value = "" // leaving it selected is no answer
 		}

@@ -31,14 +31,14 @@ type roundBody struct {
 	Href, Who, Progress string
 	States              round.States
 	StateNames          []string
-	Areas               *pagekit.ListView
+	Areas               *localui.ListView
 	Legend              *roundview.Legend
 	Reworded            []string
 	Corrected           bool
 	CanWrite, Overdue   bool
 	TakesChecks         bool // from clinics' files
 	Imports             []roundfile.Imported
-	Download            *pagekit.DownloadButton
+	Download            *localui.Download
 
 	Wrong  string
 	Undone bool // an import
@@ -120,27 +120,27 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, page, b.Title, b)
 }
 
-func areaList(w localui.Localizer, book *register.View, roll *round.Roll, typing bool) *pagekit.List {
-	l := &pagekit.List{Count: len(roll.Areas), Columns: []pagekit.Column{{Label: "f.area", Class: "lead"}}}
+func areaList(w localui.Localizer, book *register.View, roll *round.Roll, typing bool) *localui.List {
+	l := &localui.List{Count: len(roll.Areas), Columns: []localui.Column{{Label: "f.area", Class: "lead"}}}
 	for _, name := range round.StateNames {
-		l.Columns = append(l.Columns, pagekit.Column{Label: "rounds.state." + name, Class: "num"})
+		l.Columns = append(l.Columns, localui.Column{Label: "rounds.state." + name, Class: "num"})
 	}
 	if typing {
-		l.Columns = append(l.Columns, pagekit.Column{}, pagekit.Column{})
+		l.Columns = append(l.Columns, localui.Column{}, localui.Column{})
 	}
 	at, print, enter := roundURL(roll.ID), w.Text("rounds.print_short"), w.Text("rounds.type_short")
-	l.Row = func(i int) []pagekit.Cell {
+	l.Row = func(i int) []localui.Cell {
 		a := &roll.Areas[i]
 		of := "?" + areaParam + "=" + a.ID.String()
-		cells := append(make([]pagekit.Cell, 0, len(l.Columns)), pagekit.Cell{Text: areaName(w, book, a.ID), Href: at + "/ds" + of})
+		cells := append(make([]localui.Cell, 0, len(l.Columns)), localui.Cell{Text: areaName(w, book, a.ID), Href: at + "/ds" + of})
 		for state, n := range a.States {
-			cells = append(cells, pagekit.Cell{Text: w.Num(n)})
+			cells = append(cells, localui.Cell{Text: w.Num(n)})
 			if n > 0 {
 				cells[state+1].Href = cells[0].Href + "&" + roundview.StateParam + "=" + round.StateNames[state]
 			}
 		}
 		if typing && a.States.Pending() > 0 {
-			return append(cells, pagekit.Cell{Text: print, Href: at + "/in" + of}, pagekit.Cell{Text: enter, Href: at + "/go" + of})
+			return append(cells, localui.Cell{Text: print, Href: at + "/in" + of}, localui.Cell{Text: enter, Href: at + "/go" + of})
 		}
 		return cells[:len(l.Columns)]
 	}
@@ -349,24 +349,24 @@ func (s *Pages) subjectsPage(w http.ResponseWriter, r *http.Request, v *localui.
 		b.Up = localui.Link{Href: at, Label: roll.Title}
 		b.Title = v.Text("rounds.subjects", "n", v.Num(len(subjects)))
 		b.About = describeFilter(v.Localizer, book, roll, q)
-		l := &pagekit.List{Count: len(subjects), People: true, Columns: []pagekit.Column{
+		l := &localui.List{Count: len(subjects), People: true, Columns: []localui.Column{
 			{Label: "f.name", Class: "lead"}, {Label: "f.born", Class: "mono"}, {Label: "f.area"}, {Label: "f.household_number", Class: "mono"}, {Label: "col.state"}}}
 		if showAnswers {
-			l.Columns = append(l.Columns, pagekit.Column{Label: "rounds.answers"}, pagekit.Column{})
+			l.Columns = append(l.Columns, localui.Column{Label: "rounds.answers"}, localui.Column{})
 		}
 		book.CacheRows() // adjacent rows share a household
 		areas := make(map[population.ID]string)
-		l.Row = func(i int) []pagekit.Cell {
+		l.Row = func(i int) []localui.Cell {
 			subject := subjects[i]
 			name, number := roundfile.Describe(book, *subject)
 			if areas[subject.Area] == "" {
 				areas[subject.Area] = areaName(v.Localizer, book, subject.Area)
 			}
-			cells := make([]pagekit.Cell, len(l.Columns))
+			cells := make([]localui.Cell, len(l.Columns))
 			cells[0].Text = cmp.Or(name, "–")
 			cells[1].Text = subject.Born.Vi()
 			cells[2].Text = areas[subject.Area]
-			cells[3] = pagekit.Cell{Text: number, Href: "/ho/" + subject.Household.String()}
+			cells[3] = localui.Cell{Text: number, Href: "/ho/" + subject.Household.String()}
 			cells[4].Text = v.Text("rounds.state." + round.StateNames[subject.State])
 			if !roll.Households {
 				cells[0].Href = "/nguoi/" + subject.ID.String()
@@ -375,13 +375,13 @@ func (s *Pages) subjectsPage(w http.ResponseWriter, r *http.Request, v *localui.
 				cells[5].Text = answerText(roll, roll.AnswerOf(book, subject.ID))
 			}
 			if showAnswers && roll.IsOpen() && roll.Form.Runs() {
-				cells[6] = pagekit.Cell{Text: v.Text("rounds.type_short"), Href: at + "/go?" + subjectParam + "=" + subject.ID.String()}
+				cells[6] = localui.Cell{Text: v.Text("rounds.type_short"), Href: at + "/go?" + subjectParam + "=" + subject.ID.String()}
 			}
 			return cells
 		}
 		kept := r.URL.Query()
 		if len(subjects) > 0 {
-			kept.Del(pagekit.PageParam)
+			kept.Del(localui.PageParam)
 			b.List = l.View(v.Localizer, at+"/ds", kept, q, "")
 		}
 		return nil

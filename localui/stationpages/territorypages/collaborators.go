@@ -70,7 +70,7 @@ func (s *Pages) collaboratorsShow(w http.ResponseWriter, r *http.Request, v *loc
 			b.People = append(b.People, l)
 		}
 		smallsort.StableFunc(b.People, func(x, y collaboratorLine) int {
-			return strings.Compare(pagekit.NameSortKey(x.Name), pagekit.NameSortKey(y.Name))
+			return strings.Compare(localui.NameSortKey(x.Name), localui.NameSortKey(y.Name))
 		})
 		return nil
 	})

@@ -1,4 +1,4 @@
-package pagekit
+package localui
 
 import (
 	"cmp"
@@ -9,7 +9,6 @@ import (
 
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
-	"tramxa/localui"
 )
 
 // List is a table that the user can sort, filter, page through and download. All of that state is in the
@@ -19,7 +18,8 @@ type List struct {
 	Columns []Column
 	Row     func(i int) []Cell // returns one cell per column, or nil to omit the row
 	Filters []Filter
-	People  bool // on a phone, show a row as a name above a line of text
+	Empty   string // the sentence for a list without rows; "" for a general one
+	People  bool   // on a phone, show a row as a name above a line of text
 }
 
 // Column is a column of a List.
@@ -27,7 +27,7 @@ type Column struct {
 	Label string             // locale key of the heading; "" for a button column, which downloads omit
 	Class string             // CSS class: lead (a card's heading on a phone), num, mono
 	Name  string             // sort value in the URL; "" if not sortable
-	Order func(i int) string // returns the sort key; see Station.PersonOrder, NameSortKey, localui.SortKey
+	Order func(i int) string // returns the sort key; see NameSortKey, SortKey and pagekit.Station.PersonOrder
 }
 
 // Cell is a cell of a List.
@@ -102,8 +102,8 @@ func sortRange(rows []int, from, to int, compare func(a, b int) int) {
 	sortRange(rows[at:], from-at, to-at, compare)
 }
 
-// ownParams returns the sort and filter parameters in q.
-func (l *List) ownParams(q url.Values) url.Values {
+// Params returns the list's sort and filter parameters in q.
+func (l *List) Params(q url.Values) url.Values {
 	own := make(url.Values)
 	for _, name := range l.names() {
 		if q.Get(name) != "" {
@@ -122,7 +122,7 @@ func (l *List) names() []string {
 }
 
 // Write writes the rows that q selects to out, leaving out columns without a heading.
-func (l *List) Write(w localui.Localizer, q url.Values, out tablewriter.Writer) error {
+func (l *List) Write(w Localizer, q url.Values, out tablewriter.Writer) error {
 	row := make([]string, 0, len(l.Columns))
 	for _, c := range l.Columns {
 		if c.Label != "" {
@@ -157,5 +157,5 @@ func NameSortKey(name string) string {
 	if name == "" {
 		return ""
 	}
-	return localui.SortKey(population.GivenName(name)) + "\x00" + localui.SortKey(name)
+	return SortKey(population.GivenName(name)) + "\x00" + SortKey(name)
 }

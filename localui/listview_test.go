@@ -1,4 +1,4 @@
-package pagekit
+package localui
 
 import "testing"
 

@@ -1,4 +1,4 @@
-package pagekit
+package localui
 
 import (
 	"cmp"
@@ -8,22 +8,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"tramxa/localui"
 )
 
 // ListView is the data of the template "list": one page of a List.
 type ListView struct {
-	People     bool
-	Sorts      bool // some column is sortable
-	Heads      []headView
-	Rows       [][]Cell
-	Total      int // rows on all pages
-	Span       string
-	Prev, Next string
+	People bool
+	Sorts  bool // some column is sortable
+	Heads  []headView
+	Rows   [][]Cell
+	Total  int // rows on all pages
+	Empty  string
+	Pager  Pager
 
 	At      string // action of the filter form
-	Kept    []localui.HiddenField
+	Kept    []HiddenField
 	Filters []filterView
 }
 
@@ -35,38 +33,31 @@ type headView struct {
 
 type filterView struct {
 	Name, Label string
-	Options     []localui.OptionView
+	Options     []OptionView
 }
 
 // View returns the page of the list that the query q selects. Its links lead to the given path, with
 // the given extra parameters and URL fragment.
-func (l *List) View(w localui.Localizer, at string, extra, q url.Values, fragment string) *ListView {
+func (l *List) View(w Localizer, at string, extra, q url.Values, fragment string) *ListView {
 	rows, compare := l.pick(q)
-	b := &ListView{People: l.People, Total: len(rows), At: at + fragment}
-	page, _ := strconv.Atoi(q.Get(PageParam))
-	page = min(max(page, 0), max(0, len(rows)-1)/RowsPerPage)
-	from, to := page*RowsPerPage, min((page+1)*RowsPerPage, len(rows))
-	sortRange(rows, from, to, compare)
-	for _, i := range rows[from:to] {
-		if cells := l.Row(i); cells != nil {
-			b.Rows = append(b.Rows, cells)
-		}
+	b := &ListView{People: l.People, Total: len(rows), At: at + fragment, Empty: w.Text("list.none")}
+	if l.Count == 0 && l.Empty != "" {
+		b.Empty = l.Empty
 	}
-	kept := l.ownParams(q)
+	kept := l.Params(q)
 	maps.Copy(kept, extra)
 	href := func(name, value string) string {
 		to := maps.Clone(kept)
 		to.Set(name, value)
 		return at + "?" + to.Encode() + fragment
 	}
-	if page > 0 {
-		b.Prev = href(PageParam, strconv.Itoa(page-1))
-	}
-	if to < len(rows) {
-		b.Next = href(PageParam, strconv.Itoa(page+1))
-	}
-	if len(rows) > RowsPerPage {
-		b.Span = w.Text("list.span", "from", w.Num(from+1), "to", w.Num(to), "of", w.Num(len(rows)))
+	page, _ := strconv.Atoi(q.Get(PageParam))
+	b.Pager = w.Pager(len(rows), RowsPerPage, page, func(n int) string { return href(PageParam, strconv.Itoa(n)) })
+	sortRange(rows, b.Pager.From, b.Pager.To, compare)
+	for _, i := range rows[b.Pager.From:b.Pager.To] {
+		if cells := l.Row(i); cells != nil {
+			b.Rows = append(b.Rows, cells)
+		}
 	}
 	for _, c := range l.Columns {
 		b.Sorts = b.Sorts || c.Name != ""
@@ -77,12 +68,12 @@ func (l *List) View(w localui.Localizer, at string, extra, q url.Values, fragmen
 		kept.Del(f.Name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(kept)) {
-		b.Kept = append(b.Kept, localui.HiddenField{Name: name, Value: kept.Get(name)})
+		b.Kept = append(b.Kept, HiddenField{Name: name, Value: kept.Get(name)})
 	}
 	return b
 }
 
-func (c Column) view(w localui.Localizer, sorted string, href func(name, value string) string) headView {
+func (c Column) view(w Localizer, sorted string, href func(name, value string) string) headView {
 	h := headView{Class: c.Class}
 	if c.Label != "" {
 		h.Label = w.Text(c.Label)
@@ -101,7 +92,7 @@ func (c Column) view(w localui.Localizer, sorted string, href func(name, value s
 }
 
 // filterView returns the filter's distinct values with their row counts.
-func (l *List) filterView(w localui.Localizer, f Filter, on string) filterView {
+func (l *List) filterView(w Localizer, f Filter, on string) filterView {
 	counts := make(map[string]int)
 	for i := range l.Count {
 		counts[f.Of(i)]++
@@ -109,9 +100,9 @@ func (l *List) filterView(w localui.Localizer, f Filter, on string) filterView {
 	delete(counts, "")
 	v := filterView{Name: f.Name, Label: w.Text(f.Label)}
 	for _, value := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
-		return cmp.Or(cmp.Compare(localui.SortKey(a), localui.SortKey(b)), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(SortKey(a), SortKey(b)), cmp.Compare(a, b))
 	}) {
-		v.Options = append(v.Options, localui.OptionView{Value: value, Label: value + " (" + w.Num(counts[value]) + ")", On: value == on})
+		v.Options = append(v.Options, OptionView{Value: value, Label: value + " (" + w.Num(counts[value]) + ")", On: value == on})
 	}
 	return v
 }
