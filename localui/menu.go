@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// morePath is the page that lists the whole map.
+const morePath = "/them"
+
 // MenuItem is a node of a site's map: a page or a group of pages.
 type MenuItem struct {
 	Href, Label string
@@ -13,11 +16,12 @@ type MenuItem struct {
 	Pages       []MenuItem // of a group, whose Href is that of the first
 	Children    []MenuItem // pages below the item, which the menu does not show
 	Also        []string   // other paths that belong to the item
+	Count       int        // of the things that wait on the page; 0 if there are none or the number is unknown
 	Periods     Periods    // what the page can show; its link keeps the period that the user chose on another page
 }
 
-// AddGroup adds a group of pages to the menu. It links to its first page. A group of one page takes
-// that page's label, and an empty group is left out.
+// AddGroup adds a group of pages to the menu. It links to its first page and has the sum of the pages' counts.
+// A group of one page takes that page's label, and an empty group is left out.
 func (f *Frame) AddGroup(label string, tab bool, pages ...MenuItem) {
 	if len(pages) == 0 {
 		return
@@ -25,6 +29,9 @@ func (f *Frame) AddGroup(label string, tab bool, pages ...MenuItem) {
 	g := pages[0]
 	if len(pages) > 1 {
 		g = MenuItem{Href: g.Href, Label: label, Pages: pages, Periods: g.Periods}
+		for _, p := range pages {
+			g.Count += p.Count
+		}
 	}
 	g.Tab = tab
 	f.Menu = append(f.Menu, g)
@@ -52,7 +59,10 @@ func (p *Page) MarkMenu(path string) {
 	}
 	visit(p.Menu, nil)
 
-	p.Crumbs = nil
+	p.Crumbs, p.AtMore = nil, path == morePath
+	for i, tab := range p.Tabs {
+		p.Tabs[i].Here = slices.ContainsFunc(trail, func(item *MenuItem) bool { return item.Pages == nil && pathOf(item.Href) == pathOf(tab.Href) })
+	}
 	for _, item := range trail {
 		item.Here = true
 		if pathOf(item.Href) == path {

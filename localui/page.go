@@ -54,7 +54,9 @@ type Page struct {
 	Entered                   bool // in the practice commune, with a link back to the real register
 	User                      userView
 	Menu                      []MenuItem
-	More                      bool // phones need the page for the rest of the menu
+	Tabs                      []MenuItem // see Frame
+	More                      bool       // phones need the page for the rest of the menu
+	AtMore                    bool       // this is that page
 	Search                    bool
 	Query                     string
 	Pill                      Pill

@@ -62,6 +62,7 @@ type Site struct {
 	HasUsers           func(ctx context.Context) bool                                                  // reports whether the book has users; nil on a hub
 	LacksPasswords     func(ctx context.Context) bool                                                  // reports whether a user has no password; nil on a hub
 	Frame              func(v *Visit) Frame                                                            // returns the menu and status for a page
+	BeforePage         func(r *http.Request, v *Visit)                                                 // runs before each Handler, to prepare what Frame must not compute; may be nil
 	AfterLogin         func(next string) string                                                        // returns the page to open instead of next; may be nil
 
 	QRCode func(text string) (template.HTML, error) // draws the request for the province's code; set at a station
@@ -99,6 +100,7 @@ func (s *Site) key(key string) string {
 type Frame struct {
 	Office string // if set, heads the page instead of the program's name and the site's place
 	Menu   []MenuItem
+	Tabs   []MenuItem // a phone's tabs, if they are not items of Menu's top level
 	Search bool
 	Pill   Pill
 	Alert  Link
@@ -148,7 +150,7 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	s.Mux.HandleFunc("POST /dang-xuat", s.logout)
 	s.Mux.HandleFunc("GET /bat-dau", s.firstPage)
 	s.Mux.HandleFunc("POST /bat-dau", s.firstPost)
-	s.Handle("GET /them", nil, s.more)
+	s.Handle("GET "+morePath, nil, s.more)
 	s.Handle("/", nil, func(http.ResponseWriter, *http.Request, *Visit) error { return ErrNotFound })
 	return s, nil
 }
@@ -222,6 +224,9 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 		}
 		page := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			v.r = r
+			if s.BeforePage != nil {
+				s.BeforePage(r, v)
+			}
 			if err := h(w, r, v); err != nil {
 				s.writeError(w, r, v, lang, err)
 			}
@@ -266,9 +271,10 @@ func (s *Site) Page(v *Visit, title string, body any) Page {
 	p.renderer, p.Scope, p.draftSecret = v.renderer, v.Scope, s.DraftSecret
 	f := s.Frame(v)
 	p.Office, p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Office, f.Menu, f.Search, f.Pill, f.Live, f.Alert
-	p.Picker = v.Picker
+	p.Tabs, p.Picker = f.Tabs, v.Picker
 	p.MarkMenu(v.r.URL.Path)
 	keepPeriod(p.Menu, v.Picker)
+	keepPeriod(p.Tabs, v.Picker)
 	p.More = slices.ContainsFunc(p.Menu, func(item MenuItem) bool { return !item.Tab })
 	return p
 }

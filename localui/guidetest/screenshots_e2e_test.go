@@ -169,7 +169,7 @@ func (o *officer) monthEnd() {
 	o.fill("nguoi-lap", "Phạm Thị Mai", "truong-tram", "Trần Thị Lan")
 	o.shot("chot", "Chốt và ký", "h1", "main form.card")
 	o.click("Chốt và ký")
-	o.shot("da-ky", "In báo cáo", "main .head-row", "main .note.good")
+	o.shot("da-ky", "In", "main .head-row", "main .note.good")
 	o.open("/mang-di")
 	o.shot("gui-usb", "Lưu tệp để mang đi", "h1", "main .card:last-of-type")
 }

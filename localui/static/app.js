@@ -72,7 +72,7 @@ for (const a of all(".quick a, .acts a")) {
   const n = digits.indexOf((a.getAttribute("href").match(/^\/ghi\/([a-z-]+)/) || [])[1]);
   if (n < 0 || numbered[n]) continue;
   numbered[n] = a;
-  a.append(" ", Object.assign(document.createElement("kbd"), { textContent: n }));
+  a.append(" ", Object.assign(document.createElement("kbd"), { textContent: $("#keys").dataset.digit + " " + n }));
   a.setAttribute("aria-keyshortcuts", n);
 }
 function press(sel) { const el = $(sel); if (el) el.click(); return !!el; }

@@ -10,7 +10,6 @@ import (
 
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
-	"tramxa/localui/stationpages/pagekit"
 )
 
 // numbered returns a list of households 1-1 to 1-n. Every tenth has no number, and the odd ones

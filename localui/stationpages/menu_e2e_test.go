@@ -8,10 +8,24 @@ import (
 	"testing"
 
 	"tramxa/appliance/register"
+	"tramxa/localui/browsertest"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 	"tramxa/replication/stationstatus"
 )
+
+func TestMenuFitsWithAnyGroupOpen(t *testing.T) {
+	w, _ := newFullStation(t)
+	browser := browsertest.Start(t, browsertest.Options{})
+	for _, href := range menuLinks(w.Login("huong").Get("/")) {
+		h := openAs(t, browser, w, "huong", href)
+		// The practice commune's banner takes 50 px more.
+		h.Until(`String([...document.querySelectorAll(".menu a")].every(a => a.getBoundingClientRect().bottom <= 600))`, "true")
+		if href == "/kiem-tra-so" { // an open group, and tags
+			h.CheckAccessibility("checks")
+		}
+	}
+}
 
 // TestListedPagesExistAtEveryLevel opens each listed page at stations that have not been finalized.
 func TestListedPagesExistAtEveryLevel(t *testing.T) {

@@ -10,11 +10,14 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/localui"
 	"tramxa/localui/stationpages/pagetest"
 )
 
 var (
 	menuBlock  = regexp.MustCompile(`(?s)<nav class="menu".*?</nav>`)
+	phoneOnly  = regexp.MustCompile(`<a class="more".*?</a>`)
+	wideOnly   = regexp.MustCompile(`(?s)<a href="[^"]*" class="desk".*?</a>|<div class="pages">.*?</div>`)
 	foundBlock = regexp.MustCompile(`(?s)id="trang".*?</ul>`)
 	foldedAway = regexp.MustCompile(`(?s)<details.*?</details>`)
 )
@@ -26,14 +29,17 @@ func linksIn(text string) (hrefs []string) {
 	return hrefs
 }
 
-// menuLinks returns the menu's pages without the phone's link to all pages.
+// menuLinks returns the links of the menu on a wide screen.
 func menuLinks(a pagetest.Response) []string {
-	return slices.DeleteFunc(linksIn(menuBlock.FindString(a.Body)), func(href string) bool { return href == "/them" })
+	return linksIn(phoneOnly.ReplaceAllString(menuBlock.FindString(a.Body), ""))
 }
 
-// withinTwoClicks returns the links that are in plain view on the menu's pages.
+// withinTwoClicks returns the links that are in plain view on the menu's pages, and on those of the home page for recording.
 func withinTwoClicks(b *pagetest.Browser) (hrefs []string) {
-	for _, href := range menuLinks(b.Get("/")) {
+	home := b.Get("/")
+	_, main, _ := strings.Cut(home.Body, "<main")
+	recording := slices.DeleteFunc(linksIn(main), func(href string) bool { return href != "/ghi" && href != "/them-nguoi" })
+	for _, href := range append(menuLinks(home), recording...) {
 		hrefs = append(hrefs, linksIn(foldedAway.ReplaceAllString(b.Get(href).Is(http.StatusOK).Body, ""))...)
 	}
 	return hrefs
@@ -56,15 +62,15 @@ func TestMenu(t *testing.T) {
 		collaborator = "/dia-ban /hoi /trang-thai /tai-khoan"
 		auditor      = collaborator + " /bien-dong /vua-ghi /thon /cong-tac-vien /nguoi-trung /chat-luong /thang /theo-thon /thong-ke"
 		officer      = auditor + ` /ghi /phieu-thu-tin /dien-thoai /in-so /nhap /quan-he /tam-tru /thai-qua-han /so-danh-sach /ra-soat /mo-so /nguoi-ky
-			/hoan-tat /nhan-ho /danh-muc-xa`
+			/hoan-tat /nhan-ho /danh-muc-xa /thu-lao /so-lieu /chi-tieu /nhap/co-quan /nhap/bo-sung`
 	)
 	w, ids := newFullStation(t)
 	for login, pages := range map[string]string{"blin": collaborator, "kiem": auditor, "nam": officer,
 		"huong": officer + " /nguoi-dung /ho-so-du-lieu /hoi/nhat-ky /ky-thuat", "tho": "/trang-thai /ky-thuat /tai-khoan"} {
 		b := w.Login(login)
 		menu, near := menuLinks(b.Get("/")), withinTwoClicks(b)
-		if len(menu) > 15 {
-			t.Errorf("%s: got %d pages in the menu, want at most 15", login, len(menu))
+		if len(menu) > 7 {
+			t.Errorf("%s: got %d pages in the menu, want at most 7", login, len(menu))
 		}
 		_, list, _ := strings.Cut(b.Get("/them").Is(http.StatusOK).Body, `<nav class="form-list"`)
 		list, _, _ = strings.Cut(list, "</nav>")
@@ -75,16 +81,60 @@ func TestMenu(t *testing.T) {
 			}
 		}
 		for _, href := range all {
-			mark := ` aria-current="page"`
-			if slices.Contains(menu, href) {
+			page, mark := b.Get(href).Is(http.StatusOK), ` aria-current="page"`
+			if slices.Contains(menuLinks(page), href) {
 				mark = `href="` + href + `"[^>]*` + mark
 			}
-			if got := menuBlock.FindString(b.Get(href).Is(http.StatusOK).Body); !regexp.MustCompile(mark).MatchString(got) {
+			if got := phoneOnly.ReplaceAllString(menuBlock.FindString(page.Body), ""); !regexp.MustCompile(mark).MatchString(got) {
 				t.Errorf("%s, %s: got menu %s, want %s", login, href, got, mark)
 			}
 		}
 	}
 	w.Login("nam").Get("/ho/" + ids[0].String()).MustContain(`href="/dia-ban" aria-current="page"`)
+}
+
+func TestMenuOfEachRole(t *testing.T) {
+	const officeTabs = "/ /ghi /dia-ban /thang /them"
+	w, _ := newFullStation(t)
+	for _, c := range []struct{ login, entries, tabs string }{
+		{"huong", "Hôm nay Phiếu thu tin Sổ A0 Kiểm tra sổ Báo cáo Số liệu Cài đặt", officeTabs},
+		{"nam", "Hôm nay Phiếu thu tin Sổ A0 Kiểm tra sổ Báo cáo Số liệu Cài đặt", officeTabs},
+		{"kiem", "Hôm nay Phiếu thu tin Sổ A0 Kiểm tra sổ Báo cáo Số liệu Cài đặt", "/ /dia-ban /thang /them"},
+		{"blin", "Hôm nay Hộ dân Hỏi số liệu Đợt rà soát Cài đặt", "/ /dia-ban /them"},
+		{"tho", "Đồng bộ Sao lưu, cập nhật Đổi mật khẩu", "/trang-thai /ky-thuat /tai-khoan"},
+	} {
+		page := w.Login(c.login).Get("/tai-khoan")
+		menu := menuBlock.FindString(page.Body)
+		if got := strings.Join(linksIn(wideOnly.ReplaceAllString(menu, "")), " "); got != c.tabs {
+			t.Errorf("%s: got the tabs %s, want %s", c.login, got, c.tabs)
+		}
+		page.Body = phoneOnly.ReplaceAllString(menu, "")
+		if got := strings.TrimSpace(page.Text()); got != c.entries {
+			t.Errorf("%s: got the entries %q, want %q", c.login, got, c.entries)
+		}
+	}
+}
+
+// TestEveryRouteHasAPlace opens each route as each role. Error pages have the menu too, so no record need exist.
+func TestEveryRouteHasAPlace(t *testing.T) {
+	w, _ := newFullStation(t)
+	// Files, events, and the pages of a lock and a PC that this station lacks.
+	noPage := regexp.MustCompile(`\.|/bien-ban/|^/(live|khoa-may|phieu-khoi-phuc|may-nay)`)
+	wildcard := regexp.MustCompile(`\{[^$]*?\}`)
+	for _, login := range []string{"huong", "kiem", "blin", "tho"} {
+		b := w.Login(login)
+		for _, route := range localui.Routes(w.Pages) {
+			path, ok := strings.CutPrefix(route, "GET ")
+			if !ok || noPage.MatchString(path) {
+				continue
+			}
+			page := b.Get(wildcard.ReplaceAllString(strings.TrimSuffix(path, "{$}"), "1"))
+			menu := menuBlock.FindString(page.Body)
+			if menu != "" && page.Status != http.StatusForbidden && !strings.Contains(menu, "aria-current") {
+				t.Errorf("%s, %s: got no marked entry in the menu, want a place in sitemap.go", login, route)
+			}
+		}
+	}
 }
 
 // TestEverydayTasks reaches each task in two clicks, and as the first result of a search with or without diacritics.

@@ -1,6 +1,7 @@
 package stationpages
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"fmt"
@@ -107,10 +108,19 @@ func (s *station) searchablePages(v *localui.Visit) (pages []pagesearch.Page) {
 	add := func(href, label, section string) {
 		pages = append(pages, pagesearch.Page{Href: href, Label: v.Text(label), Section: v.Locale[section], Keywords: words.Keywords[label], Series: href})
 	}
-	for _, p := range s.siteMap(v) {
-		add(p.href, p.label, "")
-		for _, c := range p.children {
-			add(c.href, c.label, p.label)
+	for _, g := range s.siteMap(v) {
+		for _, p := range g.pages {
+			add(p.href, p.label, "")
+			added := &pages[len(pages)-1]
+			if g.label != p.label {
+				added.Section = v.Text(g.label)
+			}
+			if p.short != "" {
+				added.Keywords += "," + v.Text(p.short)
+			}
+			for _, c := range p.children {
+				add(c.href, c.label, cmp.Or(p.short, p.label))
+			}
 		}
 	}
 	for _, f := range s.OfferedForms(v) {

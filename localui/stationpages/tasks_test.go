@@ -87,9 +87,17 @@ func TestStepsOfAMonth(t *testing.T) {
 	hasSteps(b, "slips=done", "checks=done", "sign=done", "send=open next")
 	acked.Store(w.LastSeq())
 	hasSteps(b, "slips=open next", "sign=open").MustContain("Tỉnh đã nhận 01-DSX tháng 02/2027", "Ký được từ ngày 01/04/2027",
-		"<b>2</b> <span>người, 02/2027", "<b>1</b> <span>hộ", "<b>0</b> <span>sinh", "<b>1</b> <span>chết")
+		`<a href="/thang?ky=2027-02">Tháng 02/2027, đã ký`, "<b>2</b> <span>người", "<b>1</b> <span>hộ", "<b>0</b> <span>sinh", "<b>1</b> <span>chết")
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
 	hasSteps(b, "slips=open next").MustContain("Tháng 03/2027 chưa chốt")
+
+	b.SignReport("2027-03").Is(http.StatusOK)
+	b.SignReport("2027-Q1").Is(http.StatusOK)
+	acked.Store(w.LastSeq())
+	_, main, _ := strings.Cut(b.Get("/").MustContain("Tỉnh đã nhận 01-DSX tháng 03/2027, Quý 1/2027").Body, "<main")
+	if got := strings.Count(main, "Tỉnh đã nhận"); got != 1 {
+		t.Errorf("got %d receipts, want 1", got)
+	}
 }
 
 func TestSlipDoesNotFinishTheHealthStep(t *testing.T) {

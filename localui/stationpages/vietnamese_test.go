@@ -28,7 +28,7 @@ var (
 )
 
 // foreignWords are the names and loanwords that Vietnamese pages may have.
-var foreignWords = strings.Fields(`tramxa english excel word kobo enter ctrl space esc tab canon chrome firefox windows android zalo telex bluetooth wi fi internet proxy web pano txt xlsx xls ods docx csv pdf dpi xml zip
+var foreignWords = strings.Fields(`tramxa english excel word kobo enter ctrl space esc tab canon chrome firefox windows android zalo telex bluetooth wi fi internet proxy web pano txt xlsx xlsm xls tsv htm html ods docx csv pdf dpi xml zip
 	grai pher khmer raglay bru ksor mah hyuk huong kiem lan.nt test vitamin thalassemia down edwards patau poisson student wilson chiang`)
 
 // TestPagesHaveNoEnglish follows every kind of link of a book that has an import with soft

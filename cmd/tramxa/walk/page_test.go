@@ -37,6 +37,12 @@ func (p *page) starting() bool {
 	return p.status == http.StatusServiceUnavailable && bytes.Contains(p.body, []byte("is starting"))
 }
 
+// lacksPlace reports whether p has a menu that marks no entry. A refusal may be of a URL that has no page.
+func (p *page) lacksPlace() bool {
+	menus := p.find(browser.Tag("nav"), browser.Attr("class", "menu"))
+	return p.status == http.StatusOK && len(menus) > 0 && len(browser.FindAll(menus[0], browser.Attr("aria-current", ""))) == 0
+}
+
 // complaints returns the page's error messages. A check is about the machine, not the form.
 func (p *page) complaints() (texts []string) {
 	found := p.find(browser.Attr("class", "note bad"), browser.Attr("role", "alert"))
@@ -69,13 +75,15 @@ func (p *page) String() string {
 // A client is a browser's cookies at one server.
 type client struct {
 	*server
-	http http.Client
+	http      http.Client
+	placeless map[string]bool // the shapes of the paths that were reported for lacking a place
 }
 
 func (s *server) newClient() *client {
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	// A kept connection would break when the server restarts.
-	return &client{s, http.Client{Jar: must(cookiejar.New(nil)), CheckRedirect: stay, Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}}
+	return &client{s, http.Client{Jar: must(cookiejar.New(nil)), CheckRedirect: stay, Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}},
+		make(map[string]bool)}
 }
 
 func (c *client) send(r *http.Request) (*page, error) {
@@ -107,6 +115,10 @@ func (c *client) do(method, target, contentType string, body []byte) (p *page) {
 	})
 	if p.status == http.StatusInternalServerError {
 		c.Errorf("%s %s: got %v, want no internal error\n%.600q", method, target, p, body)
+	}
+	if at := shape(p.url.Path); p.lacksPlace() && !c.placeless[at] {
+		c.placeless[at] = true
+		c.Errorf("%s %s: got no marked entry in the menu, want a place in the site map", method, target)
 	}
 	return p
 }

@@ -1,6 +1,7 @@
 package homepages
 
 import (
+	"cmp"
 	"net/http"
 
 	"tramxa/appliance/population"
@@ -26,7 +27,7 @@ type homeBody struct {
 	Backups  *adminpages.BackupView
 	Drives   []adminpages.DriveOffer
 	Tasks    []*taskList   // the steps to go live, and those of the reports
-	Receipt  *pagekit.Todo // see reportpages.Pages.Receipt
+	Receipt  *pagekit.Todo // what the province has received of the reports signed last
 	Todo     []pagekit.Todo
 	MoreTodo []pagekit.Todo // shown on request
 	Lessons  []lessonLine   // in the practice commune
@@ -117,6 +118,7 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 			return err
 		}
 		b.Tasks = append(b.Tasks, list)
+		b.Receipt = cmp.Or(b.Receipt, list.received)
 	}
 	if book.LastClosed() != 0 && !s.InPractice { // otherwise the page has no column left
 		if err := s.addReportTasks(b, v, book, duties); err != nil {

@@ -19,9 +19,11 @@ import (
 type taskList struct {
 	Title  string
 	Due    pagekit.Deadline // zero unless the list is about an unsigned report
-	Note   *pagekit.Todo
+	Note   *pagekit.Todo    // a warning
 	Steps  []taskStep
 	Signed *report.Report // the last month, whose main figures are shown; may be nil
+
+	received *pagekit.Todo // that the province has the last month; may be nil
 }
 
 type taskStep struct {
@@ -174,9 +176,9 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 		}
 		switch {
 		case st.Acked >= seq:
-			list.Note = &pagekit.Todo{Text: v.Text("steps.received", "period", v.Period(last)), Href: pagekit.ReportURL(signed, "")}
+			list.received = &pagekit.Todo{Text: v.Text("steps.received", "period", v.Period(last)), Href: pagekit.ReportURL(signed, "")}
 		case month < now:
-			list.Note = &pagekit.Todo{Text: unsent, Href: "/trang-thai", Warn: true}
+			list.Note = &pagekit.Todo{Text: unsent, Href: "/trang-thai"}
 		default:
 			list.Title, list.Due = unsent, pagekit.Deadline{}
 			list.Steps = []taskStep{

@@ -71,7 +71,12 @@ func (s *Pages) Receipt(w localui.Localizer, book *register.View, d Duties) *pag
 	if len(recent) == 0 || len(d.Due) > 0 || len(signedAfter(d.Latest, s.Status().Acked)) > 0 {
 		return nil
 	}
-	return &pagekit.Todo{Text: w.Text("todo.received", "reports", periodNames(w, recent, d.Latest)), Href: pagekit.ReportURL(recent[0], "")}
+	names := periodNames(w, recent, d.Latest)
+	text := w.Text("todo.received", "reports", names)
+	if last := book.LastClosed(); recent[0].From != recent[0].To && recent[0].To == last { // they were signed with their last month
+		text = w.Text("steps.received", "period", w.Period(last)) + ", " + names
+	}
+	return &pagekit.Todo{Text: text, Href: pagekit.ReportURL(recent[0], "")}
 }
 
 func dueTodos(w localui.Localizer, due []report.Months) []pagekit.Todo {

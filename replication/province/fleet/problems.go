@@ -142,11 +142,11 @@ var kinds = []kind{
 		Vi: "Nhờ trạm cắm USB sao lưu và để máy bật cho đến khi sao xong.",
 		En: "Ask the station to plug in its backup drive and leave the PC on until a backup has finished."}},
 	{BackupOld, Warn, backupTopic, i18n.Text{Vi: "Bản sao lưu đã cũ", En: "Backup is old"}, i18n.Text{
-		Vi: "Máy vẫn chạy mà không sao lưu được. Nhờ trạm mở trang Kỹ thuật, xem lý do và sao lưu ngay.",
+		Vi: "Máy vẫn chạy mà không sao lưu được. Nhờ trạm mở trang Sao lưu, cập nhật, xem lý do và sao lưu ngay.",
 		En: "The PC runs but makes no backup. Ask the station to look for the reason on its maintenance page and back up now."}},
 	{BackupFailed, Warn, backupTopic, i18n.Text{Vi: "Sao lưu bị lỗi", En: "A backup has failed"}, i18n.Text{
-		Vi: "Nhờ trạm mở trang Kỹ thuật, xem lý do và sao lưu ngay.",
-		En: "Ask the station to read the reason on its technical page and to back up now."}},
+		Vi: "Nhờ trạm mở trang Sao lưu, cập nhật, xem lý do và sao lưu ngay.",
+		En: "Ask the station to read the reason on its Backups page and to back up now."}},
 	{RequestFailed, Warn, stateTopic, i18n.Text{Vi: "Yêu cầu không thành", En: "A request has failed"}, i18n.Text{}},
 	{JobFailed, Warn, machineTopic, i18n.Text{Vi: "Việc định kỳ bị lỗi", En: "A recurring job has failed"}, i18n.Text{}},
 	{DiskLow, Warn, diskTopic, i18n.Text{Vi: "Ổ đĩa sắp đầy", En: "Disk is nearly full"}, i18n.Text{
@@ -172,7 +172,7 @@ var kinds = []kind{
 		En: "Remind its users to shut down properly. Where power often fails, add a UPS."}},
 	{CheckFailed, Warn, machineTopic, i18n.Text{Vi: "Kiểm tra thấy lỗi", En: "A check has failed"}, i18n.Text{}},
 	{Machine, Warn, machineTopic, i18n.Text{Vi: "Máy có cảnh báo", En: "PC has a warning"}, i18n.Text{
-		Vi: "Nhờ mở trang Kỹ thuật trên máy đó và đọc cảnh báo.",
+		Vi: "Nhờ mở trang Sao lưu, cập nhật trên máy đó và đọc cảnh báo.",
 		En: "Ask its users to read you the warning on its maintenance page."}},
 	{BackupLocal, Warn, backupTopic, i18n.Text{Vi: "Chỉ sao lưu trên ổ chính", En: "Backup only on its own disk"}, i18n.Text{
 		Vi: "Ổ hỏng thì mất cả bản sao. Nhờ trạm cắm USB sao lưu.",

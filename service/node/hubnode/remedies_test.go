@@ -136,7 +136,7 @@ func TestRemediesForAnOldStation(t *testing.T) {
 		{"backup", "until a backup has finished", func() { r = health.Record{Smart: "good"} }, backUp},
 		{"backup", "makes no backup", func() { g.ahead.Add(int64(5 * 24 * time.Hour)) }, backUp},
 		{"backup", "would take the backup too", func() { r.External = time.Time{} }, backUp},
-		{"backup", "reason on its technical page", func() { r.Error = "backup.no_space" }, func() { r.Error = "" }},
+		{"backup", "reason on its Backups page", func() { r.Error = "backup.no_space" }, func() { r.Error = "" }},
 		{"disk", "replace the disk", disk("failing"), disk("good")},
 		{"disk", "its cable", warn("disk.cable"), warn()},
 		{"disk", "remove films", warn("space.full"), warn()},

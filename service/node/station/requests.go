@@ -56,9 +56,9 @@ func (n *Node) backUpOnRequest(ctx context.Context) (done bool, _ i18n.Text, _ e
 	st, err := s.RunOnce(ctx)
 	switch {
 	case err != nil && len(st.Places) == 0:
-		return false, i18n.Text{Vi: "Trạm chưa có nơi sao lưu. Hãy cắm USB và chọn ở trang Kỹ thuật.", En: "There is no backup target. Plug in a USB drive and choose it on the Technical page."}, nil
+		return false, i18n.Text{Vi: "Trạm chưa có nơi sao lưu. Hãy cắm USB và chọn ở trang Sao lưu, cập nhật.", En: "There is no backup target. Plug in a USB drive and choose it on the Backups page."}, nil
 	case err != nil:
-		return false, i18n.Text{Vi: "Có nơi chưa sao lưu được. Hãy xem trang Kỹ thuật của trạm.", En: "Not every target has the backup. See the station's technical page."}, err
+		return false, i18n.Text{Vi: "Có nơi chưa sao lưu được. Hãy xem trang Sao lưu, cập nhật của trạm.", En: "Not every target has the backup. See the station's Backups page."}, err
 	case !st.VerifiedOnOtherDrive():
 		return true, i18n.Text{Vi: "Đã sao lưu, nhưng chỉ trên ổ của máy. Hãy cắm USB sao lưu.", En: "Backed up, but only to the PC's own disk. Plug in the USB drive."}, nil
 	}

@@ -38,7 +38,7 @@ func (u *Updater) Checks() (list check.List) {
 		c.Remedy = i18n.Text{Vi: "Nhờ kỹ thuật viên sửa sổ trước.", En: "Have the technician repair the book first."}
 		list = append(list, c.Failed(now, i18n.Text{Vi: "Chưa tự cập nhật vì sổ đang hỏng.", En: "The update waits, because the book is damaged."}))
 	} else if d := s.Waiting; d.Bytes > 0 {
-		c.Remedy = i18n.Text{Vi: "Cho phép tải ở trang Kỹ thuật, hoặc cập nhật bằng USB.", En: "Allow it on the Technical page, or update from a USB drive."}
+		c.Remedy = i18n.Text{Vi: "Cho phép tải ở trang Sao lưu, cập nhật, hoặc cập nhật bằng USB.", En: "Allow it on the Backups page, or update from a USB drive."}
 		if d.Root {
 			c.Subject = "root" // the rollout still expects this station to try new programs
 		}
