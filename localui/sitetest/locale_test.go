@@ -24,7 +24,7 @@ var (
 )
 
 // dynamicKeyPrefixes are the prefixes of locale keys that are built at run time.
-var dynamicKeyPrefixes = []string{"rounds.type.", "rounds.op.", "rounds.fact.", "rounds.state.", "rounds.sex.", "rounds.by.",
+var dynamicKeyPrefixes = []string{"help.title", "rounds.type.", "rounds.op.", "rounds.fact.", "rounds.state.", "rounds.sex.", "rounds.by.",
 	"kind.", "step.", "cause.", "problem.", "role.", "line.", "node.", "state.station.", "f.", "update.stage.", "care.done.", "purpose.", "p0.table.", "slip.table.", "slip.state.", "list.", "look.", "asklog.name.", "lesson.", "cluster.site.", "phone.took.", "phone.why.",
 	"suspense.tab_", "suspense.about_", "suspense.head_", "suspense.no_", "suspense.todo_", "movers.list_", "movers.kind_", "movers.proof_", "audit.", "agency.op.", "token.state.", "restored.kind.", "restored.help.",
 	"servers.is.", "servers.do.", "staff.role.", "staff.may.", "staff.no.", "member.no.", "hindrance.", "first.", "unopened.", "hub.first.", "hub.login.", "hub.problem.", "quality.event.", "quality.source.", "signers.trust.", "signers.state.",

@@ -63,13 +63,32 @@ func TestQueuesHaveTheirCounts(t *testing.T) {
 	wantTag(t, b.Get("/ghi").Body, "/kiem-tra-so", "")
 }
 
+func TestChecksCountRepeatsAndDuplicates(t *testing.T) {
+	w, ids := pagetest.NewOpenedOn(t, pagetest.Day(2027, 1, 1))
+	for _, day := range []int{24, 22} {
+		w.MustRecord(2, population.ContraceptionStarted{Person: ids[2], Date: pagetest.Day(2027, 1, day), Method: 1, How: 1})
+	}
+	twin := pagetest.Resident("Hoàng Xuân Nghiêm", population.RelOther, population.Male, 1981)
+	for range 2 {
+		w.RecordConfirmed(population.PersonRegistered{Household: ids[0], Member: twin, Date: pagetest.Day(2027, 1, 1)})
+	}
+	b := w.Login("nam")
+	page := b.WaitForTask(b.Get("/kiem-tra-so")).Body
+	for href, row := range map[string]string{"/tinh-hai-lan": `name="khac"`, "/nguoi-trung": `class="card double"`} {
+		wantTag(t, page, href, "1")
+		if got := strings.Count(b.Get(href).Body, row); got != 1 {
+			t.Errorf("%s: got %d rows, want 1", href, got)
+		}
+	}
+}
+
 func TestMenuCountsSlipsToApprove(t *testing.T) {
 	w, _ := newFullStation(t)
 	b := w.Login("nam")
 	b.Post(w.SlipURL(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")).Is(http.StatusOK)
 	wantTag(t, b.Get("/").Body, "/phieu-thu-tin", "")
 	b.Post(w.SlipURL(), url.Values{"viec": {"nop"}}).Is(http.StatusOK)
-	wantTag(t, b.Get("/").MustContain("1 phiếu thu tin chờ duyệt").Body, "/phieu-thu-tin", "1")
+	wantTag(t, b.Get("/").MustContain("1 phiếu thu tin chờ duyệt", `href="/dien-thoai"`).Body, "/phieu-thu-tin", "1")
 	b.ApproveSlip(w.SlipURL())
 	wantTag(t, b.Get("/ghi").Body, "/phieu-thu-tin", "")
 	wantTag(t, b.Get("/").Body, "/phieu-thu-tin", "")

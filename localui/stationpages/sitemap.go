@@ -121,7 +121,7 @@ func (s *station) officeMap(v *localui.Visit) []group {
 		}},
 		{label: "menu.data", pages: []page{
 			questionsPage(),
-			{href: dashboard.Path, label: "menu.atlas", children: []page{
+			{href: dashboard.Path, label: "menu.atlas", periods: localui.AllPeriods, children: []page{
 				{href: dashboard.MapPath, label: "atlas.map"},
 				{href: dashboard.ForecastPath, label: "atlas.forecast_title"},
 				{href: dashboard.YearbookPath, label: "atlas.yearbook_title"},

@@ -21,6 +21,7 @@ type taskList struct {
 	Due    pagekit.Deadline // zero unless the list is about an unsigned report
 	Note   *pagekit.Todo    // a warning
 	Steps  []taskStep
+	Phones bool           // link to the page that receives the phones' slips, which is two clicks away in the menu
 	Signed *report.Report // the last month, whose main figures are shown; may be nil
 
 	received *pagekit.Todo // that the province has the last month; may be nil
@@ -226,6 +227,7 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 		sign.Href, sign.Optional = checks.Href, true
 		sign.Details = []pagekit.Todo{{Text: v.Text("steps.sign_from", "date", month.Next().First().Vi())}}
 	}
+	list.Phones = s.MayOpen(v, pagekit.PhonesPath)
 	list.Steps = []taskStep{slips, checks, sign, {Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Optional: true}}
 	return list, nil
 }
