@@ -62,6 +62,8 @@ type station struct {
 	admin *adminpages.Pages
 	ask   *askpages.Pages
 	moves *movepages.Pages
+
+	counter *counter
 }
 
 // New returns the pages of a station; see Options.
@@ -135,12 +137,14 @@ func New(o Options) (http.Handler, error) {
 
 	s := &station{Station: kit, o: o, admin: admin, ask: ask, moves: moves}
 	book.FindPages = s.findPages
-	s.Handle("GET "+checksPath, access.WholeBook, s.indexPage)
-	s.Handle("GET "+settingsPath, access.Read, s.indexPage)
+	s.Handle("GET "+checksPath, access.WholeBook, s.checksPage)
+	s.Handle("GET "+settingsPath, access.Read, s.settingsPage)
 	site.User = s.currentUser
 	site.HasUsers = s.hasUsers
 	site.CreateFirstAccount = s.createFirstAccount
 	site.Frame = s.frameOf
+	s.counter = &counter{Station: kit, checks: checks, moves: moves, reports: reports, slips: slips}
+	site.BeforePage = s.counter.beforePage
 	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
 	site.LacksPasswords = admin.LacksPasswords
 	site.RepairedAt, site.DraftSecret = o.RepairedAt, o.DraftSecret
