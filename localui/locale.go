@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -60,16 +61,36 @@ func (l Locale) add(_ string, data []byte) error {
 }
 
 // Text returns the text for key with each {name} replaced from args, which alternate names and
-// values. If key is missing it returns key.
+// values. It replaces {name|slip|slips} with "slip" if that value is 1, and otherwise with "slips".
+// If key is missing it returns key.
 func (l Locale) Text(key string, args ...any) string {
 	s, ok := l[key]
 	if !ok {
 		return key
 	}
+	if strings.Contains(s, "|") { // first, because a value may be a user's text
+		s = choosePlurals(s, args)
+	}
 	for i := 0; i+1 < len(args); i += 2 {
 		s = strings.ReplaceAll(s, "{"+fmt.Sprint(args[i])+"}", fmt.Sprint(args[i+1]))
 	}
 	return s
+}
+
+var pluralForms = regexp.MustCompile(`\{(\w+)\|([^{|}]*)\|([^{|}]*)\}`)
+
+// choosePlurals replaces each {name|singular|plural} in s. A name that args lacks is left for a script
+// to fill in, and gets the plural.
+func choosePlurals(s string, args []any) string {
+	return pluralForms.ReplaceAllStringFunc(s, func(forms string) string {
+		m := pluralForms.FindStringSubmatch(forms)
+		for i := 0; i+1 < len(args); i += 2 {
+			if args[i] == m[1] && fmt.Sprint(args[i+1]) == "1" {
+				return m[2]
+			}
+		}
+		return m[3]
+	})
 }
 
 // LangCookie is the cookie that stores the user's language.
