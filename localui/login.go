@@ -120,6 +120,39 @@ type loginBody struct {
 	Sheet    bool // offer the reset with the recovery sheet
 	Locked   bool // the login unlocks the station
 	Repaired bool // a repair of the journal ended the session
+
+	Demo *FirstAccount // nil outside the demo
+}
+
+// The account that the demo creates on each of its sites.
+const (
+	DemoLogin    = "truongtram"
+	DemoPassword = "tram-xa-thu-nghiem"
+)
+
+// IsDemo reports whether the site belongs to the demo. A station's practice commune is synthetic too,
+// but has the station's real accounts.
+func (s *Site) IsDemo() bool { return s.Practice && !s.InPractice }
+
+// demoAccount returns the account that the login page displays, or nil.
+func (s *Site) demoAccount() *FirstAccount {
+	if !s.IsDemo() {
+		return nil
+	}
+	return &FirstAccount{Login: DemoLogin, Password: DemoPassword}
+}
+
+// loginURL returns the login page that leads back to page. It takes over the page's language, because a browser
+// that follows another site's link withholds the language cookie, and because the user may switch before she logs in.
+func loginURL(page url.URL) string {
+	login := url.Values{}
+	if q := page.Query(); q.Has("lang") {
+		login.Set("lang", q.Get("lang"))
+		q.Del("lang")
+		page.RawQuery = q.Encode()
+	}
+	login.Set("next", page.RequestURI())
+	return "/dang-nhap?" + login.Encode()
 }
 
 // justRepaired reports whether a repair explains the login. Later the sessions would have expired anyway.
@@ -140,6 +173,7 @@ func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 	}
 	body := loginBody{Hub: s.Accounts != nil, Sheet: s.offersSheet(r), Action: "/dang-nhap", Login: cmp.Or(owner, knownLogin(r)), Covers: owner != "", Next: SafeRedirectPath(r.URL.Query().Get("next"))}
 	body.Repaired, body.Locked = s.justRepaired(), s.unlocker != nil
+	body.Demo = s.demoAccount()
 	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.writeError(w, r, nil, lang, err)
 	}
@@ -177,6 +211,7 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 		Repaired: s.justRepaired(),
 		Locked:   s.unlocker != nil,
 		Covers:   r.URL.Query().Has(coverParam),
+		Demo:     s.demoAccount(),
 	}
 	form := formguard.Of(r)
 	if !strings.HasPrefix(r.URL.Path, "/dang-") { // a login or logout has nothing to keep

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"net/url"
 	"strconv"
 
 	"tramxa/appliance/auth"
@@ -90,7 +89,7 @@ func (s *Site) authenticate(w http.ResponseWriter, r *http.Request, lang string)
 		if r.Method == http.MethodPost {
 			return nil, s.writeLoginPage(w, r, lang, nil)
 		}
-		http.Redirect(w, r, "/dang-nhap?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
+		http.Redirect(w, r, loginURL(*r.URL), http.StatusSeeOther)
 		return nil, nil
 	}
 	v := &Visit{Localizer: Localizer{s.Locales[lang], lang}, r: r, Token: token, Session: sess}

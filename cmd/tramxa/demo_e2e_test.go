@@ -78,25 +78,33 @@ func TestDemoStopsOnInterrupt(t *testing.T) {
 	}
 }
 
-// TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints,
-// and checks that the first screen shows a commune at work and that the portal has figures.
-func TestDemoPrintsWorkingLogins(t *testing.T) {
+// serveDemo runs the demo until the test ends. It returns the output once the hub has the commune's figures.
+func serveDemo(t *testing.T, persons string) string {
 	usePrivateTempDir(t)
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
-	defer cancel()
 	printed := make(chan struct{})
 	says := &watcher{at: "has published", then: func() { close(printed) }}
 	ended := make(chan int)
 	go func() {
-		ended <- run(ctx, []string{"demo", "--persons", "50"}, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says})
+		ended <- run(ctx, []string{"demo", "--persons", persons}, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says})
 	}()
-	defer func() { cancel(); <-ended }()
+	t.Cleanup(func() {
+		cancel()
+		<-ended
+	})
 	select {
 	case <-printed:
 	case <-ctx.Done():
 		t.Fatalf("no addresses: %s", says)
 	}
-	ways := regexp.MustCompile(`http://(\S+) +\(login (\S+), password (\S+)\)`).FindAllStringSubmatch(says.String(), -1)
+	return says.String()
+}
+
+// TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints,
+// and checks that the first screen shows a commune at work and that the portal has figures.
+func TestDemoPrintsWorkingLogins(t *testing.T) {
+	says := serveDemo(t, "50")
+	ways := regexp.MustCompile(`http://(\S+) +\(login (\S+), password (\S+)\)`).FindAllStringSubmatch(says, -1)
 	if len(ways) != 2 {
 		t.Fatalf("not a way to the station and one to the hub: %s", says)
 	}

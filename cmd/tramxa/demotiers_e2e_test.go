@@ -104,6 +104,7 @@ func TestDemoOfAllLevels(t *testing.T) {
 		if clerks[m[1]] == nil {
 			clerks[m[1]] = newClerkAtPC(t, m[1])
 			clerks[m[1]].waitFor("/dang-nhap")
+			clerks[m[1]].waitForText("/dang-nhap", demo.Password)
 			clerks[m[1]].post("/dang-nhap", url.Values{"_login": {demo.Login}, "_password": {demo.Password}})
 		}
 		clerks[m[1]].waitFor(cmp.Or(m[2], "/"))

@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/synthetic"
+	"tramxa/localui"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -33,8 +34,8 @@ import (
 const (
 	StationNumber = 1
 	Unit          = "23764"
-	Login         = "truongtram" // user 1, the commune's head; also the account at the hub
-	Password      = "tram-xa-thu-nghiem"
+	Login         = localui.DemoLogin // user 1, the commune's head; also the account at the hub
+	Password      = localui.DemoPassword
 )
 
 const anyPort = "127.0.0.1:0"

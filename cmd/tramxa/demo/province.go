@@ -60,11 +60,12 @@ func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) 
 		return err
 	case err == nil:
 		first := d.Stations[0].Node
-		if err = errors.Join(setPasswords(ctx, first), handInSlips(ctx, first)); err == nil {
+		_, err = handInSlips(ctx, first)
+		if err = errors.Join(err, setPasswords(ctx, first)); err == nil {
 			err = d.Serve(ctx)
 		}
 		if err == nil {
-			showLogin(d.out, false)
+			d.showLogin()
 			<-ctx.Done()
 		}
 	}
@@ -281,13 +282,6 @@ func (d *Province) Serve(ctx context.Context) error {
 		fmt.Fprintf(t, "\n%s and %s merged into %s on %s\n", m.From[0].Title(), m.From[1].Title(), m.To.Title(), m.Day)
 	}
 	return t.Flush()
-}
-
-func showLogin(w io.Writer, once bool) {
-	fmt.Fprintf(w, "\neverywhere: login %s, password %s\n", Login, Password)
-	if !once {
-		fmt.Fprint(w, thingsToTryInProvince, languageHint)
-	}
 }
 
 // provinceResult is the output of 'demo --communes N --once'.

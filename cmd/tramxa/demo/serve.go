@@ -16,23 +16,7 @@ import (
 	"tramxa/service/node/process/config"
 )
 
-const (
-	portalPath = "/chia-se/du-lieu-mo"
-
-	thingsToTry = `
-Three things to try:
-  1. At the station, open Phiếu thu tin (slips) and approve the slip that is waiting.
-  2. At the hub, open Tổng hợp (roll-up): this month's report has one more birth.
-  3. At the station, open Điện thoại CTV (phones), invite a collaborator, and type the code into the phone app.
-`
-	thingsToTryInProvince = `
-Three things to try:
-  1. On the board, see who has reported, and click the date of a signed report.
-  2. On the dashboard, choose a commune and compare it with the others.
-  3. Open Hỏi số liệu (questions) and count the persons of each commune by age.
-`
-	languageHint = "\nThe pages are in Vietnamese; click English at the bottom of a page to switch. Ctrl-C ends the demo.\n"
-)
+const portalPath = "/chia-se/du-lieu-mo"
 
 // serveHubPages serves every node's pages, and returns those of the first, which has the demo's account.
 func (d *Demo) serveHubPages(ctx context.Context) (*hubnode.Pages, error) {
@@ -76,14 +60,16 @@ func (d *Demo) serve(ctx context.Context) error {
 	if err := d.recordMonths(ctx, first); err != nil {
 		return err
 	}
-	if err := handInSlips(ctx, d.Station); err != nil {
+	births, err := handInSlips(ctx, d.Station)
+	if err != nil {
 		return err
 	}
 	if err := d.startStation(ctx); err != nil {
 		return err
 	}
-	fmt.Fprintf(d.out, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n  phone    %s\n%s",
-		d.Station.PageAddr, Login, Password, pages.Addr, Login, Password, phones, thingsToTry+languageHint)
+	fmt.Fprintf(d.out, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n  phone    %s\n",
+		d.Station.PageAddr, Login, Password, pages.Addr, Login, Password, phones)
+	showSteps(d.out, d.Station.PageAddr, pages.Addr, d.Month.Next(), births)
 
 	// The rest runs while the user logs in.
 	if err := setPasswords(ctx, d.Station); err != nil {

@@ -83,7 +83,7 @@ func (t *Tiers) Start(ctx context.Context) (err error) {
 	if t.Nation != nil {
 		t.showNation()
 	}
-	showLogin(t.out, t.Options.Once)
+	t.Provinces[0].showLogin()
 	return nil
 }
 

@@ -98,11 +98,17 @@ func setPasswords(ctx context.Context, n *station.Node) error {
 	return err
 }
 
+// birthsTable is the number of a slip's table of births.
+const birthsTable = 1
+
+// slipBirths counts the births on this month's slips.
+type slipBirths struct{ approved, all int }
+
 // handInSlips submits this month's slip of each area, and approves all but the first.
-func handInSlips(ctx context.Context, n *station.Node) error {
+func handInSlips(ctx context.Context, n *station.Node) (births slipBirths, _ error) {
 	a, err := n.Approver()
 	if err != nil {
-		return err
+		return births, err
 	}
 	var slips []slip.Slip
 	err = n.View(ctx, func(book *register.View) error {
@@ -112,28 +118,30 @@ func handInSlips(ctx context.Context, n *station.Node) error {
 		return book.Err()
 	})
 	if err != nil {
-		return err
+		return births, err
 	}
 	for i, s := range slips {
 		for _, row := range s.Rows {
 			if _, err := a.Slips.Put(s.Key, officer, row); err != nil {
-				return err
+				return births, err
 			}
 		}
 		if _, err = a.Slips.SetState(s.Key, officer, slip.HandedIn, ""); err == nil && i > 0 {
 			_, err = a.Approve(ctx, officer, s.Key, "demo")
+			births.approved += s.NumRows(birthsTable)
 		}
+		births.all += s.NumRows(birthsTable)
 		if err != nil {
-			return err
+			return births, err
 		}
 	}
-	return nil
+	return births, nil
 }
 
 // newSlip returns an area's slip with two health checks of elderly persons and, if birth is set, a birth.
 // The rows are dated today, because the generator's month has no events yet on its first day.
 func newSlip(b slipentry.Book, area population.ID, birth bool) slip.Slip {
-	const births, elderly = 1, 11 // tables
+	const elderly = 11 // table
 	s := slip.Slip{Key: slip.Key{Area: area, Month: population.PeriodOf(b.Today)}}
 	age := func(p *population.Person) int { return int(b.Today.Year) - int(p.Born.Year) }
 	for _, h := range b.V.HouseholdsOf(area) {
@@ -157,8 +165,8 @@ func newSlip(b slipentry.Book, area population.ID, birth bool) slip.Slip {
 				infant = infant || age(p) < 3
 			}
 		}
-		if birth && wife != nil && !infant && s.NumRows(births) == 0 {
-			add(births, wife, map[string][]string{
+		if birth && wife != nil && !infant && s.NumRows(birthsTable) == 0 {
+			add(birthsTable, wife, map[string][]string{
 				"child.name":      {wife.Name[:strings.LastIndex(wife.Name, " ")+1] + "Nhiên"},
 				"child.sex":       {"female"},
 				"child.born":      {b.Today.Vi()},

@@ -96,7 +96,7 @@ func (s *Pages) Routes() {
 // unlessDemo returns h, or in the demo a page that says so. It is for handlers that change the machine, its
 // drives or the connection: the demo runs on a visitor's PC, and its persons must not reach a real province.
 func (s *Pages) unlessDemo(h localui.Handler) localui.Handler {
-	if !s.Practice || s.InPractice {
+	if !s.IsDemo() {
 		return h
 	}
 	return func(http.ResponseWriter, *http.Request, *localui.Visit) error { return localui.ErrDemo }
