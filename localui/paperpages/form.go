@@ -43,7 +43,12 @@ func number(w localui.Localizer, n *int) string {
 	return w.Num(*n)
 }
 
-func newFormBody(w localui.Localizer, f paperentry.Form, m report.Months) formBody {
+// newFormBody returns the data of a page about one report. The menu keeps the month of a monthly one.
+func newFormBody(v *localui.Visit, f paperentry.Form, m report.Months) formBody {
+	if m.From == m.To {
+		v.KeepMonth(m.From)
+	}
+	w := v.Localizer
 	b := formBody{Form: f, PeriodName: w.PeriodName(m)}
 	if f.Report != nil {
 		b.Received, b.Revision = f.Report.Received.Vi(), strconv.Itoa(f.Report.Revision)
@@ -83,7 +88,7 @@ func (p *Pages) form(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}
-	return p.Site.Show(w, v, http.StatusOK, "paper-form", v.Text("onpaper.title"), newFormBody(v.Localizer, f, m))
+	return p.Site.Show(w, v, http.StatusOK, "paper-form", v.Text("onpaper.title"), newFormBody(v, f, m))
 }
 
 // formPost enters a report from paper. If the user must correct or confirm it, the form is shown again.
@@ -96,7 +101,7 @@ func (p *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}
-	b := newFormBody(v.Localizer, f, m)
+	b := newFormBody(v, f, m)
 	b.Received, b.Revision = r.PostForm.Get("ngay-nhan"), r.PostForm.Get("ban")
 	in := paperentry.Input{
 		Commune:  f.Code,
@@ -168,7 +173,7 @@ func (p *Pages) compare(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}
-	b := newFormBody(v.Localizer, f, m)
+	b := newFormBody(v, f, m)
 	b.MayEnter = p.Actor(r, v).Role.May(staff.EnterReports)
 	return p.Site.Show(w, v, http.StatusOK, "paper-compare", v.Text("onpaper.compare"), b)
 }

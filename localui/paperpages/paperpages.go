@@ -62,11 +62,17 @@ func (p *Pages) months(r *http.Request) (report.Months, error) {
 	return m, nil
 }
 
-// periods returns the periods since January two years ago, newest first, and the chosen one if that is another.
+// offered returns the months whose reports the pages offer: from January two years ago until this month.
+func (p *Pages) offered() (first, last population.Period) {
+	last = population.PeriodOf(submissions.VietnamDate(p.Hub.Now()))
+	return population.MonthPeriod(last.Year()-2, 1), last
+}
+
+// periods returns the periods that an uploaded report may be of, newest first, and the chosen one if that is another.
 func (p *Pages) periods(w localui.Localizer, chosen report.Months) (options []localui.OptionView) {
 	var all []report.Months
-	last := population.PeriodOf(submissions.VietnamDate(p.Hub.Now()))
-	for month := last; month.Year() >= last.Year()-2; month-- {
+	first, last := p.offered()
+	for month := last; month >= first; month-- {
 		all = append(all, summary.Ending(month)...)
 	}
 	if chosen.To != 0 && !slices.Contains(all, chosen) {
@@ -87,15 +93,14 @@ func refusal(w localui.Localizer, err error) (string, error) {
 }
 
 type listBody struct {
-	Period, PeriodName string
-	Periods            []localui.OptionView
-	Lines              []paperentry.Line
-	Entered, Missing   int              // communes with a paper report, and with neither that nor a station
-	Changed            *paperentry.Line // the report that the user has just changed
-	Next               string           // the code of the commune to type next
-	Rechecks           []paperentry.Recheck
-	MayEnter           bool
-	Error              string
+	Period           string
+	Lines            []paperentry.Line
+	Entered, Missing int              // communes with a paper report, and with neither that nor a station
+	Changed          *paperentry.Line // the report that the user has just changed
+	Next             string           // the code of the commune to type next
+	Rechecks         []paperentry.Recheck
+	MayEnter         bool
+	Error            string
 }
 
 func (p *Pages) list(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -108,8 +113,9 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	b := listBody{Period: m.String(), PeriodName: v.PeriodName(m), Periods: p.periods(v.Localizer, m),
-		MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message}
+	first, last := p.offered()
+	v.OfferPeriods(localui.PeriodChoice{Path: Path, Kinds: localui.Months | localui.Quarters | localui.Years, Shown: m, First: first, Last: last})
+	b := listBody{Period: m.String(), MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message}
 	if b.Lines, err = paperentry.List(p.Hub, m); err != nil {
 		return err
 	}

@@ -152,7 +152,8 @@ func (p *Pages) saveUpload(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if formguard.Of(r).Owner() != "" { // after a refusal, formguard would offer to send the form again, which cannot help
 			status = http.StatusOK
 		}
-		return p.Site.Show(w, v, status, "paper-again", v.Text("onpaper.title"), struct{ Answers string }{form.Encode()})
+		b := struct{ Answers, Period string }{form.Encode(), form.Get("ky")}
+		return p.Site.Show(w, v, status, "paper-again", v.Text("onpaper.title"), b)
 	}
 	return p.importFiles(w, r, v, u, form, form.Has("xem") || form.Has(gridButton))
 }

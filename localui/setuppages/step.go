@@ -176,6 +176,14 @@ func (b setupBody) Auto(field string, meant bool) bool {
 	return meant
 }
 
+// FileFocus returns the option of the template function "upload" that focuses the input if it is the first invalid field.
+func (b setupBody) FileFocus(field string) string {
+	if b.Auto(field, false) {
+		return "focus"
+	}
+	return ""
+}
+
 func viewLanguage(s *setup, v *setupVisit) (any, error) {
 	var out []localui.OptionView
 	for _, lang := range localui.Languages {
