@@ -63,7 +63,7 @@ func TestRebuildAtDistrictInBrowser(t *testing.T) {
 
 	pc, rebuilt, _ := emptyPC(t)
 	pc.post("/cai-dat/tu-khu-vuc", "station", "1", "code", sheet, "hub", server.StationsAddr).awaits("/cai-dat/tu-khu-vuc", "Khu vực chưa mở bản sao lưu")
-	operator.post("/sao-luu", "viec", "xoa", "tram", "1", "ban", "1").sees("Chưa xóa")
+	operator.post("/sao-luu", "viec", "xoa", "tram", "1", "ban", "1", "chac", "").sees("Chưa xóa")
 	operator.post("/sao-luu", "viec", "cho", "tram", "1", "ban", "0").sees("bản số 1 lấy được đến")
 	pc.post("/cai-dat/tu-khu-vuc").awaits("/cai-dat/tu-khu-vuc", "Sổ dùng được ngay") // nothing is typed again
 	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
