@@ -31,6 +31,7 @@ function setUp(zone, target) {
     }
   };
 
+  refusal.setAttribute("role", "alert"); // in the markup, it would make every page with an input read as a refusal
   zone.classList.add("quick"); // the label is the button, in the page's language
   input.addEventListener("change", chosen);
   addEventListener("form-unsent", () => zone.classList.remove("sending", "quick")); // shows the file with its button
