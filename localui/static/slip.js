@@ -176,6 +176,18 @@ function openTable(form) {
 }
 /** Focuses the approval, or its warnings if there are any, so that one Enter cannot confirm them. */
 function focusEnd() { ($("#ly-do") || $("#s-warnings") || $("#s-end .btn")).focus(); }
+/** Scrolls the first flagged row and its warnings into view while the user is about to confirm them. */
+function revealWarning() {
+  const link = $("#s-warnings a");
+  if (!link || !document.activeElement.matches("#ly-do, #s-warnings") || getComputedStyle($(".slip-foot")).position !== "sticky") return;
+  setScrollPadding();
+  const row = $(link.hash);
+  let last = row;
+  while (last.nextElementSibling?.matches(".doubts")) last = last.nextElementSibling;
+  for (const tr of [last, row]) tr.scrollIntoView({ block: "nearest" });
+}
+// The browser's own scrolling to the focus comes after the event.
+for (const name of ["focusin", "pageshow"]) addEventListener(name, () => requestAnimationFrame(revealWarning));
 // The fields of table 4 have their own labels, so only its rows need the headings.
 if ($("#f4")) {
   const table = $("#b4 table");

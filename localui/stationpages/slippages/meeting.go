@@ -121,6 +121,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
+	v.KeepMonth(month)
 	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
 }
 

@@ -65,7 +65,7 @@ func (s *Pages) inviteAll(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if s.Phones.Fetch != nil { // inviteTimeout is too short for two requests per code
 		_ = s.Phones.Fetch(r.Context()) // the list reports the codes that the hub lacks
 	}
-	return localui.Redirect(w, r, pagekit.PhonesPath)
+	return localui.Redirect(w, r, pagekit.PhonesPath+"#moi")
 }
 
 // printable returns the newest valid invitation of each collaborator who has an area.

@@ -67,15 +67,16 @@ func TestEmptyPhonesPageLinksToCollaborators(t *testing.T) {
 }
 
 func TestInvitingASecondPhone(t *testing.T) {
-	for old, want := range map[string]string{"retire": "đã thay, chờ gửi nốt", "lost": "1 điện thoại đã đóng", "keep": "Samsung A05</a> <span class=\"tag good\">"} {
+	for old, want := range map[string]string{"retire": "đã thay, chờ gửi nốt", "lost": "1 điện thoại đã đóng", "keep": "Samsung A05 <span class=\"tag good\">"} {
 		t.Run(old, func(t *testing.T) {
 			w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 			w.AddFamily()
 			b := w.Login("nam")
-			count(t, b.Get(phonesPath), "may-cu", 0)
 			paired(b)
-			b.Get(phonesPath).MustContain(`<option value="retire" selected>`)
-			page := b.Post(phonesPath, url.Values{"viec": {"moi"}, "nguoi": {"5"}, "may-cu": {old}}).Is(200)
+			m := b.Mouse()
+			m.Page = b.Get(phonesPath)
+			m.Follow("Blin").MustContain(`<option value="retire" selected>`)
+			page := m.Press("Mời máy khác", "may-cu", old).Is(200)
 			if got, want := strings.Contains(page.Body, "Máy cũ đã đóng"), old == "lost"; got != want {
 				t.Errorf("got a confirmation of the closing %v, want %v", got, want)
 			}
@@ -88,6 +89,15 @@ func TestInvitingASecondPhone(t *testing.T) {
 				t.Fatal(err)
 			}
 			b.PostPhoneMessage(p.Hello("Oppo")).MustContain(want, "Đang dùng: 1")
+
+			// The old phone's page stays within reach.
+			m.Page = b.Get(phonesPath)
+			if old == "lost" {
+				m.Follow("điện thoại đã đóng")
+			} else {
+				m.Follow("Blin").MustContain("· Oppo")
+			}
+			m.Follow("Samsung A05").MustContain("· Samsung A05")
 		})
 	}
 }

@@ -17,8 +17,36 @@ type phonePerson struct {
 	Number uint32 // of her user; 0 if she has none
 	Name   string
 	Areas  string
-	Phones []phoneLine
-	InUse  bool // she has a phone that a new one could replace
+	Phones []phoneLine // newest first
+	Href   string      // of her newest phone or valid invitation; "" if she has none
+	InUse  bool        // she has a phone that a new one could replace
+}
+
+// isInvitable reports whether she needs an invitation and can get one.
+func (p phonePerson) isInvitable() bool { return p.Number != 0 && p.Areas != "" && p.Href == "" }
+
+// phonePerson describes a collaborator who has a user. list has the station's devices, newest first.
+func (s *Pages) phonePerson(v *localui.Visit, book *register.View, u *population.User, list []phones.Phone) phonePerson {
+	p := phonePerson{Number: u.Number, Name: u.Name, Areas: areaNames(v.Localizer, phonesync.AssignedAreas(book, u.Number))}
+	for _, phone := range list {
+		if phone.User != u.Number || phone.Post != 0 || phone.Closed {
+			continue
+		}
+		expired := phone.Number == 0 && !s.Phones.Post.IsInvited(phone)
+		if expired && len(p.Phones) > 0 {
+			continue
+		}
+		if !expired && p.Href == "" {
+			p.Href = phoneHref(phone)
+		}
+		p.Phones = append(p.Phones, s.phoneLine(v, book, phone))
+		p.InUse = p.InUse || phone.IsInUse()
+	}
+	return p
+}
+
+func isActiveCollaborator(u *population.User) bool {
+	return u != nil && u.Role == population.RoleCollaborator && !u.Disabled
 }
 
 // phoneCounts summarizes the list of collaborators.
@@ -35,25 +63,11 @@ type phoneCounts struct {
 func (s *Pages) addPeople(b *phonesBody, v *localui.Visit, book *register.View, list []phones.Phone) {
 	var working, silent, unpaired []phonePerson
 	for _, u := range book.Users() {
-		if u.Role != population.RoleCollaborator || u.Disabled {
+		if !isActiveCollaborator(u) {
 			continue
 		}
-		p := phonePerson{Number: u.Number, Name: u.Name, Areas: areaNames(v.Localizer, phonesync.AssignedAreas(book, u.Number))}
-		var heard bool
-		for _, phone := range list { // newest first
-			if phone.User != u.Number || phone.Post != 0 || phone.Closed {
-				continue
-			}
-			if replaced := phone.Number == 0 && len(p.Phones) > 0 && !s.Phones.Post.IsInvited(phone); replaced {
-				continue
-			}
-			line := s.phoneLine(v, book, phone)
-			p.Phones = append(p.Phones, line)
-			p.InUse = p.InUse || phone.IsInUse()
-			heard = heard || line.State.Class == "good"
-		}
-		switch {
-		case heard:
+		switch p := s.phonePerson(v, book, u, list); {
+		case slices.ContainsFunc(p.Phones, func(l phoneLine) bool { return l.State.Class == "good" }):
 			working = append(working, p)
 		case p.InUse:
 			silent = append(silent, p)
@@ -72,6 +86,7 @@ func (s *Pages) addPeople(b *phonesBody, v *localui.Visit, book *register.View, 
 	} else {
 		b.Counts.NeedHead = len(onPaper)
 	}
+	b.Invites = b.Counts.Uninvited > 0 || slices.ContainsFunc(unpaired, phonePerson.isInvitable)
 	for _, phone := range s.printable(book, list) {
 		b.Counts.Printable++
 		if !phone.Waits {

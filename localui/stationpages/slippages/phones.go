@@ -73,6 +73,7 @@ type phonesBody struct {
 	status int // of the response, if a write has failed
 
 	Corrections []phoneCorrection
+	ListClosed  bool // the user asked for the closed phones
 
 	Counts  phoneCounts
 	People  []phonePerson
@@ -80,7 +81,8 @@ type phonesBody struct {
 	Closed  []phoneLine
 	Late    []phoneLate
 	Odd     []string
-	Alone   int // areas without a collaborator
+	Alone   int  // areas without a collaborator
+	Invites bool // the page has a button that invites
 	Health  bool
 	Fetches bool
 	Unknown bool // the served app cannot be verified
@@ -120,6 +122,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	b.Health = s.SupportsHealthData()
 	b.Fetches = s.Phones.Fetch != nil
 	b.Site = s.Phones.Site()
+	b.ListClosed = r.URL.Query().Has("da-dong")
 	if err := s.LogAccess(r.Context(), v, access.List("phones"), 0); err != nil {
 		return err
 	}
@@ -368,6 +371,10 @@ type phoneBody struct {
 	Wrong    string
 
 	OldClosed bool // the user's earlier phones are all closed
+
+	Others      []phoneLine  // the collaborator's other phones and invitations
+	Owner       *phonePerson // nil if she cannot be invited again
+	OfferHealth bool
 }
 
 type phoneSlip struct {
@@ -385,8 +392,20 @@ func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b := phoneBody{Post: phoneHref(phone), Health: phone.Health, App: phone.App, Site: s.Phones.Site(), Open: !phone.Closed, Paired: phone.Number != 0, Wrong: wrong, Reasons: pagekit.CodeOptions(v.Localizer, codelist.PhoneClosed)}
 	b.Replaces, b.Retiring = phone.Replaces, phone.Retiring
 	b.OldClosed = phone.Post == 0 && allClosed(s.devices(), phone.User)
+	b.OfferHealth = s.SupportsHealthData()
+	list, err := s.Phones.Post.List(v.Caller())
+	if err != nil {
+		return err
+	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.phoneLine = s.phoneLine(v, book, phone)
+		if u := book.User(phone.User); phone.Post == 0 && isActiveCollaborator(u) {
+			owner := s.phonePerson(v, book, u, list)
+			b.Others = slices.DeleteFunc(slices.Clone(owner.Phones), func(l phoneLine) bool { return l.Href == b.Href })
+			if owner.Areas != "" {
+				b.Owner = &owner
+			}
+		}
 		b.Areas = areaNames(v.Localizer, phonesync.DeviceAreas(book, phone))
 		for _, sl := range slices.Backward(phone.Slips) {
 			if a := book.Area(sl.Area); a != nil {

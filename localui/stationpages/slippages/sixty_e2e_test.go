@@ -118,7 +118,7 @@ func TestSixtyCollaborators(t *testing.T) {
 	officer.page = officer.Get("/")
 	officer.click("Phiếu thu tin")
 	above, _, _ := strings.Cut(officer.page.Body, "<table")
-	for text, want := range map[string]int{"Duyệt 40 phiếu": 1, "Xem 20 phiếu": 1, "/phieu-thu-tin/2027-02/": 0} {
+	for text, want := range map[string]int{"Duyệt 40 phiếu": 1, "Xem 20 phiếu": 1, w.SlipURL(): 0} {
 		if got := strings.Count(above, text); got != want {
 			t.Errorf("got %q %d times above the table, want %d", text, got, want)
 		}

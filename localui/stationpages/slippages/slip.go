@@ -120,7 +120,6 @@ type slipListBody struct {
 	Deadline pagekit.Deadline
 	Round    string // URL of the meeting sheets
 	Blank    string // URL of the blank slips
-	Months   []localui.OptionView
 	Areas    []slipLine
 	Approved localui.Link // the slip that the user has just approved
 	Sign     string       // URL of the signing page, once all slips are approved
@@ -169,9 +168,6 @@ func isRecordedDraft(now slip.Slip) bool {
 	return now.State() == slip.Draft && len(now.Taken) > 0 && len(now.Unrecorded()) == 0
 }
 
-// monthsBack is the number of months that the user can choose from, unless older ones are open.
-const monthsBack = 12
-
 // slipList lists the slips of a month, by default the working month.
 func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := s.ThisMonth()
@@ -189,9 +185,13 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		month = cmp.Or(month, working)
 		at := pagekit.SlipPath + "/" + month.String()
 		b = slipListBody{Period: month, Month: v.Period(month), Deadline: s.DeadlineOf(book, month), Round: at + "/giao-ban", Blank: at + "/in"}
-		for p := last; p > 0 && (p > now-monthsBack || p >= working); p-- {
-			b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
-		}
+		v.OfferPeriods(localui.PeriodChoice{
+			Path:  pagekit.SlipPath,
+			Kinds: localui.Months,
+			Shown: report.Months{From: month, To: month},
+			First: min(report.YearOf(now-12).From, working), // last year, or an older month that is still open
+			Last:  last,
+		})
 		b.Areas, b.Approved = s.slipLines(v.Localizer, book, month), s.justApproved(r, v.Localizer, book, month)
 		return nil
 	})

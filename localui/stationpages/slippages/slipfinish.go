@@ -22,49 +22,45 @@ const approvedParam = "da-duyet"
 // reportedField names the answer to the question of slipentry.Approver.AsksIfReported.
 const reportedField = "la-phieu"
 
-// slipWarning is a line beside the button that approves a slip.
-type slipWarning struct {
-	Hard  bool
-	Place localui.Link // the row or table; empty for the whole slip
-	Text  string
+// A flaggedRow is a link, beside the button that approves a slip, to a row that shows an error or a warning.
+type flaggedRow struct {
+	localui.Link
+	Hard bool
 }
 
-// addWarnings lists the errors and warnings of b.Tables, errors first.
+// HasWarnings reports whether the user has something to read before she approves the slip.
+func (b slipBody) HasWarnings() bool { return len(b.Flagged)+len(b.Warnings) > 0 }
+
+// addWarnings flags the rows of b.Tables, those with errors first, and adds the warnings that belong to no row.
 func (b *slipBody) addWarnings(w localui.Localizer, held int) {
-	var hard, soft []slipWarning
+	var hard, soft []flaggedRow
 	for _, t := range b.Tables {
 		for _, row := range t.Rows {
-			place := localui.Link{Href: "#" + row.ID, Label: w.Text("slip.wrong_row", "table", t.No, "row", row.No)}
-			if row.Changed {
-				soft = append(soft, slipWarning{false, place, w.Text("slip.just_changed")})
-			}
-			if row.Duplicate != nil {
-				hard = append(hard, slipWarning{true, place, w.Text("slip.duplicate_short")})
-			}
+			doubts := 0
 			for _, note := range row.Doubts {
-				switch note.Class {
-				case "hard":
-					hard = append(hard, slipWarning{true, place, note.Text})
-				case "soft":
-					soft = append(soft, slipWarning{false, place, note.Text})
-					b.Doubts++
+				if note.Class == "soft" {
+					doubts++
 				}
 			}
+			b.Doubts += doubts
+			link := localui.Link{Href: "#" + row.ID, Label: w.Text("slip.wrong_row", "table", t.No, "row", row.No)}
 			if row.hasError() {
-				b.Wrong++
+				hard = append(hard, flaggedRow{link, true})
+			} else if doubts > 0 || row.Changed {
+				soft = append(soft, flaggedRow{link, false})
 			}
 		}
 		if t.Off {
-			soft = append(soft, slipWarning{Text: w.Text("slip.off", "table", t.No, "paper", t.Paper, "ours", len(t.Rows))})
+			b.Warnings = append(b.Warnings, w.Text("slip.off", "table", t.No, "paper", t.Paper, "ours", len(t.Rows)))
 		}
 	}
+	b.Wrong, b.Flagged = len(hard), slices.Concat(hard, soft)
 	if held > 0 {
-		soft = append(soft, slipWarning{Text: w.Text("slip.held", "n", held)})
+		b.Warnings = append(b.Warnings, w.Text("slip.held", "n", held))
 	}
 	if open := slices.DeleteFunc(slices.Clone(b.Reports), func(r reportView) bool { return r.State != slipentry.ReportOpen }); len(open) > 0 && b.Approve {
-		soft = append(soft, slipWarning{Text: w.Text("slip.report.left", "n", len(open))})
+		b.Warnings = append(b.Warnings, w.Text("slip.report.left", "n", len(open)))
 	}
-	b.Warnings = slices.Concat(hard, b.Warnings, soft)
 }
 
 // digest identifies a slip's version and its warnings, which also depend on the register.

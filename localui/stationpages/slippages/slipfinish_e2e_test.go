@@ -302,3 +302,25 @@ func TestWaitingApprovalAfterEdit(t *testing.T) {
 		})
 	}
 }
+
+// The footer only links to a warning, so the row must be in view when the user gives her reason.
+func TestFinishingScrollsToTheWarning(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	head, at := w.Login("huong"), w.SlipURL()
+	head.Post(at, birthRow("a")).Is(200)
+	head.Post(at, birthRow("b")).Is(200)
+	for _, table := range []string{"2", "3", "5", "6", "7", "8"} {
+		head.Post(at, url.Values{"viec": {"tong"}, "bang": {table}, "giay": {"1"}}).Is(200)
+	}
+	const inView = `String(((box) => box.top >= document.querySelector(".jump").getBoundingClientRect().bottom - 1 &&
+		box.bottom <= document.querySelector(".slip-foot").getBoundingClientRect().top)(document.querySelector("#r1 .finding").getBoundingClientRect()))`
+	h, _ := openAsOfficer(t, w, at+"?bang=8")
+	h.WaitFocus("[form=f8][name=ho]")
+	h.Until(inView, "false")
+	h.Press("Ctrl+Enter")
+	h.WaitFocus("#ly-do")
+	h.Until(inView, "true")
+	h.Write("sinh đôi")
+	h.Until(inView, "true")
+}

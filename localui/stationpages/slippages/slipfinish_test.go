@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -164,4 +165,27 @@ func TestSlipShowsAnEarlierApproval(t *testing.T) {
 		t.Errorf("got the entries %q, want only the birth of Lê Tuệ Nhi", listed)
 	}
 	count(t, page, "đã vào sổ", 0)
+}
+
+func TestWarningIsPrintedOnceAtItsRow(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
+	w.AddFamily()
+	b, at := w.Login("nam"), w.SlipURL()
+	b.Post(at, birthRow("a")).Is(200)
+	b.Post(at, birthRow("b")).Is(200)
+	page := b.Post(at, pagetest.SlipRow("3", "c", "ho", "12", "nguoi", "9", "date", "6")).Is(200)
+	rows, foot, _ := strings.Cut(page.Body, `id="s-end"`)
+	findings := regexp.MustCompile(`<div class="finding (?:soft|hard)"><span>([^<]+)`).FindAllStringSubmatch(rows, -1)
+	if len(findings) < 2 {
+		t.Fatalf("got findings %q, want a warning and an error", findings)
+	}
+	for _, finding := range findings {
+		count(t, page, strings.TrimSpace(finding[1]), 1)
+	}
+	for ref, label := range map[string]string{"b": "⚠ Bảng 1 dòng 2", "c": "✕ Bảng 3 dòng 1"} {
+		id := regexp.MustCompile(`<tr id="(\w+)" data-ref="` + ref + `"`).FindStringSubmatch(rows)[1]
+		if want := `href="#` + id + `">` + label; !strings.Contains(foot, want) {
+			t.Errorf("got the footer %s, want the link %s", foot, want)
+		}
+	}
 }

@@ -41,10 +41,11 @@ type slipBody struct {
 	Note        string              // reason for returning the slip
 	Approved    localui.Link        // the slip that the user approved before this one
 	Late        localui.Link        // the slip that takes new rows instead of this one
-	Warnings    []slipWarning
-	Doubts      int    // warnings that approval confirms
-	Wrong       int    // rows that cannot be recorded
-	Seen        string // see slipPreview.digest
+	Flagged     []flaggedRow
+	Warnings    []string // about the whole slip
+	Doubts      int      // warnings that approval confirms
+	Wrong       int      // rows that cannot be recorded
+	Seen        string   // see slipPreview.digest
 	Steps       []string
 	Outlook     pagekit.Outlook
 
@@ -233,7 +234,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		}
 		b.steps(v.Localizer, book, current)
 		if text := s.awaitedWriters(v.Localizer, book, current); text != "" {
-			b.Warnings = append(b.Warnings, slipWarning{Text: text})
+			b.Warnings = append(b.Warnings, text)
 		}
 		sv := sv.in(book)
 		for _, t := range slipentry.Tables() {
@@ -260,6 +261,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	s.AddChanges(r.Context(), v, &b.Outlook, func(t registrar.Trial) error { return s.slips.Try(t, current) })
 	b.addWarnings(v.Localizer, slipentry.CountHeldRows(current))
+	v.KeepMonth(k.Month)
 	return s.Show(w, v, status, "slip", v.Text("slip.of", "area", b.Area, "month", b.Month), b)
 }
 

@@ -19,6 +19,7 @@ func (s *Pages) undoPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
+	v.KeepMonth(k.Month)
 	at := pagekit.SlipURL(k)
 	p := pagekit.UndoPage{Title: v.Text("slip.undo"), Back: at, Action: at, Name: "viec", Value: "go"}
 	var corrected, kept []pagekit.EntryLine
