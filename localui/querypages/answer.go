@@ -30,7 +30,7 @@ type answer struct {
 	Grid                 *Grid
 	Notes                []string
 	Partial              bool
-	Files                []localui.Link
+	Download             *localui.Download
 }
 
 // maxColumnsBeside is the number of columns, without the total, of the widest table that fits beside a drawing.
@@ -52,10 +52,10 @@ func (a *answerer) answer(ctx context.Context) (*answer, error) {
 		ShareNote: a.shareNote(),
 		Partial:   t.Coverage.Partial+t.Coverage.NotJoined > 0,
 		IsMap:     a.view == mapView,
-		Files: []localui.Link{
-			{Href: a.href(formatParam, "xlsx"), Label: a.Text("ask.xlsx")},
-			{Href: a.href(formatParam, "pdf"), Label: a.Text("ask.pdf")},
-		},
+		Download: &localui.Download{Files: []localui.DownloadFile{
+			{Format: "xlsx", Href: a.href(formatParam, "xlsx")},
+			{Format: "pdf", Href: a.href(formatParam, "pdf")},
+		}},
 	}
 	text := t.Answer.In(a.Lang)
 	total := a.Num(int(t.Total))

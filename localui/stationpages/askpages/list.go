@@ -250,16 +250,14 @@ type listBody struct {
 	Notes                       []string
 	Hidden                      []localui.HiddenField // of the form that chooses columns
 	Columns                     []localui.OptionView
-	Download                    string // URL of the form
-	Purposes                    []localui.OptionView
-	Tap                         bool
-	Round                       string // URL that opens a round on the list, or ""
+	Download                    *localui.Download // nil if the user may not download the list
+	Round                       string            // URL that opens a round on the list, or ""
 }
 
 // listPage lists what a question, or one cell of its table, has counted.
 func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	params := r.URL.Query()
-	b := listBody{Download: querypages.ListPath + "?" + params.Encode(), Tap: s.InPractice}
+	var b listBody
 	kept := maps.Clone(params)
 	for _, name := range []string{sortParam, localui.PageParam, "lang"} {
 		kept.Del(name)
@@ -291,9 +289,7 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	b.Health = l.health()
 	b.Hidden = querypages.HiddenFields(kept)
 	b.Columns = l.choices
-	for _, p := range Purposes(v.Caller(), l.health()) {
-		b.Purposes = append(b.Purposes, localui.OptionView{Value: p, Label: v.Text("purpose." + p)})
-	}
+	b.Download = s.listDownload(v, l, params)
 	return s.Show(w, v, http.StatusOK, "ask-list", b.Title, b)
 }
 

@@ -2,6 +2,7 @@ package askpages
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 
 	"tramxa/appliance/lib/i18n"
@@ -35,6 +36,19 @@ func (f fileRows) Row(texts ...string) error {
 
 func (fileRows) SetNumericColumns(...int) {}
 func (fileRows) Close() error             { return nil }
+
+// listDownload returns the button that downloads the list with the given parameters, or nil if the user may not.
+func (s *Pages) listDownload(v *localui.Visit, l *listing, params url.Values) *localui.Download {
+	d := &localui.Download{Action: querypages.ListPath + "?" + params.Encode(), Tap: s.InPractice}
+	d.Files = []localui.DownloadFile{{Format: "xlsx"}, {Format: "pdf"}, {Format: "pdf", Value: byHamletFormat, Note: v.Text("asklist.by_hamlet")}}
+	for _, p := range Purposes(v.Caller(), l.health()) {
+		d.Purposes = append(d.Purposes, localui.OptionView{Value: p, Label: v.Text("purpose." + p)})
+	}
+	if d.Purposes == nil {
+		return nil
+	}
+	return d
+}
 
 func (s *Pages) downloadList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	params, format, purpose := r.URL.Query(), r.PostForm.Get(formatParam), r.PostForm.Get(purposeParam)

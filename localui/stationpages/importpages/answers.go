@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/sheetgrid"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -30,10 +31,8 @@ type answerFile struct {
 
 type answersBody struct {
 	ID, Round, Href     string
-	Report              *roundfile.Report // nil if no answers were found
-	New                 int
-	Rejected            []roundfile.Rejection // the first ones
-	ByNumber, Replacing []roundfile.Notice    // likewise
+	Report              *roundfile.Report  // nil if no answers were found
+	ByNumber, Replacing []roundfile.Notice // the first ones
 	Notes               []string
 }
 
@@ -93,8 +92,8 @@ func (s *Pages) answersPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		a.Round = f.Round.Title
 		a.Href = pagekit.RoundsPath + "/" + url.PathEscape(upload.Round)
 		if report := &f.report; report.Table.Records > 0 {
-			a.Report, a.New, a.Notes = report, report.Saved(), report.Notes(v.Lang)
-			a.Rejected = report.Rejected[:min(len(report.Rejected), maxAnswerRows)]
+			a.Report, a.Notes = report, report.Notes(v.Lang)
+			b.Preview = answersPreview(v.Localizer, b, report)
 			a.ByNumber = report.ByNumber[:min(len(report.ByNumber), maxAnswerRows)]
 			a.Replacing = report.Replacing[:min(len(report.Replacing), maxAnswerRows)]
 		}
@@ -103,6 +102,19 @@ func (s *Pages) answersPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 	}
 	return s.showList(w, r, v, b)
+}
+
+func answersPreview(w localui.Localizer, b *listBody, report *roundfile.Report) localui.Preview {
+	p := localui.Preview{Rows: b}
+	p.Accepted = w.Text("answers.counts", "n", w.Num(report.Saved()), "same", w.Num(report.Unchanged), "blank", w.Num(report.Blank))
+	for _, r := range report.Rejected[:min(len(report.Rejected), maxAnswerRows)] {
+		p.Refused = append(p.Refused, localui.Refusal{Where: sheetgrid.RowPlace(w, r.Sheet, r.Line), What: r.Name, Why: r.Why.In(w.Lang)})
+	}
+	p.Omitted = len(report.Rejected) - len(p.Refused)
+	if !b.Reading.Asks {
+		p.Verb = w.Text("answers.save")
+	}
+	return p
 }
 
 // IsReviewed reports whether r comes from the review page.

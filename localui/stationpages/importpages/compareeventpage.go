@@ -97,6 +97,7 @@ func (s *Pages) fillEvents(r *http.Request, v *localui.Visit, upload intakeView,
 	clearRows := review.Clear()
 	b.Clear = strings.Trim(fmt.Sprint(clearRows), "[]") // separated by spaces
 	b.NumClear = len(clearRows)
+	page.Preview = localui.Preview{Accepted: b.Summary, Rows: page.listBody, Verb: v.Text("compare.accept", "n", v.Num(b.NumClear)), Focus: page.Reading.Settled()}
 	if n, err := strconv.Atoi(q.Get(recordedParam)); err == nil && n > 0 && b.Accepted != 0 {
 		b.Recorded = v.Text("compare.recorded", "n", min(n, m.Rows[eventlist.Settled]))
 	}
@@ -128,7 +129,7 @@ func (s *Pages) fillEvents(r *http.Request, v *localui.Visit, upload intakeView,
 			}
 		}
 		rows := s.eventRows(v.Localizer, book, review, shown)
-		from, to := page.paginate(q, len(rows))
+		from, to := page.paginate(v.Localizer, q, len(rows))
 		page.Rows = rows[from:to]
 		if slices.ContainsFunc(page.Rows, func(row compareRow) bool { return row.Remark != "" }) {
 			page.Reading.health = true

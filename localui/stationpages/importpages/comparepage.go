@@ -52,22 +52,20 @@ type compareBody struct {
 	Rows     []compareRow
 	People   *localui.ListView // persons only in the book
 	From, To string
-	Next     string // URL of the following rows
-	Save     *localui.Download
+	Pager    localui.Pager
 
 	Events  *eventsBody // nil unless the file lists events
 	History []minutesLine
 	Caveat  string
 }
 
-// paginate returns the bounds of the rows that q selects among n, and sets b.Next.
-func (b *compareBody) paginate(q url.Values, n int) (from, to int) {
-	from, _ = strconv.Atoi(q.Get("sau")) // the first rows by default
-	from = min(max(from, 0), n)
-	if to = min(from+localui.RowsPerPage, n); to < n {
-		b.Next = b.At + "?xem=" + b.Tab + "&sau=" + strconv.Itoa(to)
-	}
-	return from, to
+// paginate returns the bounds of the rows that q selects among n, and sets b.Pager.
+func (b *compareBody) paginate(w localui.Localizer, q url.Values, n int) (from, to int) {
+	skipped, _ := strconv.Atoi(q.Get("sau")) // the first rows by default
+	b.Pager = w.Pager(n, localui.RowsPerPage, skipped/localui.RowsPerPage, func(page int) string {
+		return b.At + "?xem=" + b.Tab + "&sau=" + strconv.Itoa(page*localui.RowsPerPage)
+	})
+	return b.Pager.From, b.Pager.To
 }
 
 // compareRow is a listed person or event, with what the book says about it.
@@ -171,7 +169,7 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, upload intake
 		}
 		return nil
 	}
-	first, end := b.paginate(q, len(rows[shown]))
+	first, end := b.paginate(v.Localizer, q, len(rows[shown]))
 	for _, i := range rows[shown][first:end] {
 		row := rowOfCompare(v.Localizer, book, c, i, s.Today())
 		row.Aside = slices.Contains(upload.Aside, i)

@@ -71,7 +71,6 @@ type importBody struct {
 	Done    *outcome
 	Missing int // values still missing from all imports
 	Before  []pastImport
-	Save    *localui.Download
 	Out     *localui.Download // exports the whole book
 
 	RowsForm bool // the page has the form about single rows
@@ -158,8 +157,12 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	case b.Done == nil:
 		b.Out = s.DownloadButton(v.Localizer, "so", nil)
 	}
-	if b.Coming != nil || b.Done != nil {
+	b.Preview = b.preview(v.Localizer)
+	if b.hasIssues() {
 		b.Save = s.DownloadButton(v.Localizer, "nhap", nil)
+		for i := range b.Save.Files {
+			b.Save.Files[i].Note = v.Text("import.issues")
+		}
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.Before = earlierImports(v.Localizer, book, s.Status())

@@ -40,7 +40,7 @@ type groupView struct {
 	Choices           []localui.OptionView // for the whole group
 	Items             []itemView
 	Page, NextPage    int // NextPage is 0 on the last page
-	Span, Prev, Next  string
+	Pager             localui.Pager
 	Following         *localui.Link // the next group that has open items
 	showsBook, health bool          // what Items disclose
 
@@ -141,26 +141,20 @@ func groupPage(w localui.Localizer, f *preview, d importer.Decisions, q url.Valu
 	}
 	g := f.groups[i]
 	page, _ := strconv.Atoi(q.Get(localui.PageParam)) // the first page by default
-	page = min(max(page, 0), (len(g.Items)-1)/itemsPerPage)
-	from, to := page*itemsPerPage, min((page+1)*itemsPerPage, len(g.Items))
+	pager := w.Pager(len(g.Items), itemsPerPage, page, func(n int) string { return groupURL(g.Kind, n) })
+	from, to := pager.From, pager.To
 	b := viewOfGroup(w, f.book.Lines, g, g.Items[from:to], d[string(g.Kind)])
 	for k := range b.Items {
 		b.Items[k].InForm = true
 	}
-	b.Page = page
-	if page > 0 {
-		b.Prev = groupURL(g.Kind, page-1)
-	}
-	if to < len(g.Items) {
-		b.Next, b.NextPage = groupURL(g.Kind, page+1), page+1
-	}
-	if len(g.Items) > itemsPerPage {
-		b.Span = w.Text("list.span", "from", w.Num(from+1), "to", w.Num(to), "of", w.Num(len(g.Items)))
+	b.Page, b.Pager = from/itemsPerPage, pager
+	if pager.Next != "" {
+		b.NextPage = b.Page + 1
 	}
 	if k := slices.IndexFunc(g.Items[from:to], (*importer.Item).Open); k >= 0 {
 		b.Items[k].Focus = true
 	} else {
-		b.Focus = true
+		b.Focus, b.Pager.Focus = true, b.Open > 0
 	}
 	for _, next := range slices.Concat(f.groups[i+1:], f.groups[:i]) {
 		if next.Open > 0 {

@@ -30,7 +30,7 @@ func (o *officer) wantNone(page pagetest.Response, parts ...string) {
 func TestUndoWarnsOfClosedMonthsAndReportsSuccess(t *testing.T) {
 	const warning, success = `method="get" action="/nhap/lay-lai"`, "Đã lấy lại lần nhập “moi.csv”"
 	o := newOfficer(t, firstList)
-	done := o.Get("/nhap").MustContain(`<details class="undo">`, "Đúng, lấy lại", "Số liệu tính từ ngày 01/01/2026")
+	done := o.Get("/nhap").MustContain(`<details class="confirm">`, "Đúng, lấy lại", "Số liệu tính từ ngày 01/01/2026")
 	o.wantNone(done, warning)
 	o.w.MustRecord(1, population.PeriodClosed{Period: population.PeriodOf(pagetest.Day(2026, 1, 1))})
 	done = o.submit(o.preview(firstList+"7;Làng Kép;1;Lê Văn Cẩn;Bố;Nam;1950;;\n"), "vao")

@@ -24,6 +24,8 @@ type listBody struct {
 	Occupied  bool           // see errOccupied
 	Close     string         // label of the button that drops the list
 	Reading   *readingView   // nil if no list is being reviewed
+	Preview   localui.Preview
+	Save      *localui.Download // of the rows that the page lists
 
 	// One of these is set, unless Task is running.
 	Import  *importBody

@@ -99,7 +99,7 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		if b.CanWrite {
 			b.Imports = roundfile.Imports(book, id)
-			b.Download = s.DownloadButton(v.Localizer, "", nil)
+			b.Download = s.rollDownload(v.Localizer, roll)
 			b.TakesChecks = roll.CheckYear != 0 && roll.IsOpen() && !s.InPractice
 		}
 		return nil
@@ -120,6 +120,17 @@ func (s *Pages) showRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, page, b.Title, b)
 }
 
+// rollDownload returns the buttons that print and download a round's roll.
+func (s *Pages) rollDownload(w localui.Localizer, roll *round.Roll) *localui.Download {
+	d := s.DownloadButton(w, "", nil)
+	d.Action = roundURL(roll.ID) + "/tai-ve"
+	d.Files = []localui.DownloadFile{{Format: "xlsx"}, {Format: "csv", Note: w.Text("rounds.for_odk")}}
+	if roll.IsOpen() && roll.Form.Runs() {
+		d.Print = roundURL(roll.ID) + "/in"
+	}
+	return d
+}
+
 func areaList(w localui.Localizer, book *register.View, roll *round.Roll, typing bool) *localui.List {
 	l := &localui.List{Count: len(roll.Areas), Columns: []localui.Column{{Label: "f.area", Class: "lead"}}}
 	for _, name := range round.StateNames {
@@ -128,7 +139,7 @@ func areaList(w localui.Localizer, book *register.View, roll *round.Roll, typing
 	if typing {
 		l.Columns = append(l.Columns, localui.Column{}, localui.Column{})
 	}
-	at, print, enter := roundURL(roll.ID), w.Text("rounds.print_short"), w.Text("rounds.type_short")
+	at, print, enter := roundURL(roll.ID), w.Text("download.print"), w.Text("rounds.type_short")
 	l.Row = func(i int) []localui.Cell {
 		a := &roll.Areas[i]
 		of := "?" + areaParam + "=" + a.ID.String()

@@ -23,8 +23,10 @@ type staffListBody struct {
 	List                 string // the parsed file, packed, for the next request
 	Used, Unused         string
 	Warnings             []string
-	Rows                 []staffRow
-	Taken, Left          int
+	Rows                 []staffRow // the accepted ones
+	Left                 []localui.Refusal
+	Doubtful             bool // one of the Rows replaces a collaborator or has a namesake
+	Preview              localui.Preview
 	Changes              bool
 	AskOrder, MonthFirst bool // of day and month in the dates
 	Done                 bool
@@ -114,7 +116,21 @@ func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui
 		}
 		b.Done = !f.failed()
 	}
+	b.Preview = b.preview(v.Localizer)
 	return s.Show(w, v, f.status(), "stafflist", v.Text("stafflist.title"), b)
+}
+
+func (b *staffListBody) preview(w localui.Localizer) localui.Preview {
+	p := localui.Preview{Rows: b, Refused: b.Left}
+	if b.Done {
+		return p
+	}
+	p.Accepted = w.Text("stafflist.preview", "n", w.Num(len(b.Rows)), "left", w.Num(len(b.Left)))
+	p.Back = pagekit.CollaboratorsPath
+	if b.Changes {
+		p.Verb, p.Name, p.Value = w.Text("stafflist.save"), "ghi", "1"
+	}
+	return p
 }
 
 // plan compares the uploaded list of collaborators with the book and fills in the preview's rows.
@@ -143,9 +159,8 @@ func (b *staffListBody) plan(w localui.Localizer, book *register.View, list *sta
 	for i, out := range plan.Rows {
 		row := staffRow{Outcome: out, Index: i, Separate: slices.Contains(o.Separate, i)}
 		if out.Reason != "" {
-			row.Result = w.Text(staffReasons[out.Reason], "text", out.Detail)
-			b.Rows = slices.Insert(b.Rows, b.Left, row) // these come first
-			b.Left++
+			why := w.Text(staffReasons[out.Reason], "text", out.Detail)
+			b.Left = append(b.Left, localui.Refusal{Where: sheetgrid.RowPlace(w, out.Sheet, out.Line), What: out.Name, Why: why})
 			continue
 		}
 		var places, replaced []string
@@ -167,7 +182,7 @@ func (b *staffListBody) plan(w localui.Localizer, book *register.View, list *sta
 		default:
 			row.Result = w.Text("stafflist.assigned")
 		}
-		b.Taken++
+		b.Doubtful = b.Doubtful || !out.Known && (len(replaced) > 0 || out.Namesake != 0)
 		b.Rows = append(b.Rows, row)
 	}
 	return plan
