@@ -168,6 +168,9 @@ func isRecordedDraft(now slip.Slip) bool {
 	return now.State() == slip.Draft && len(now.Taken) > 0 && len(now.Unrecorded()) == 0
 }
 
+// monthsBack is the number of months whose slips are searched for unfinished work.
+const monthsBack = 12
+
 // slipList lists the slips of a month, by default the working month.
 func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := s.ThisMonth()
