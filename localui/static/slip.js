@@ -180,11 +180,11 @@ function focusEnd() { ($("#ly-do") || $("#s-warnings") || $("#s-end .btn")).focu
 function revealWarning() {
   const link = $("#s-warnings a");
   if (!link || !document.activeElement.matches("#ly-do, #s-warnings") || getComputedStyle($(".slip-foot")).position !== "sticky") return;
-  setScrollPadding();
   const row = $(link.hash);
   let last = row;
   while (last.nextElementSibling?.matches(".doubts")) last = last.nextElementSibling;
-  for (const tr of [last, row]) tr.scrollIntoView({ block: "nearest" });
+  scrollBy(0, Math.max(0, last.getBoundingClientRect().bottom - $(".slip-foot").getBoundingClientRect().top + 8));
+  row.scrollIntoView({ block: "nearest" });
 }
 // The browser's own scrolling to the focus comes after the event.
 for (const name of ["focusin", "pageshow"]) addEventListener(name, () => requestAnimationFrame(revealWarning));

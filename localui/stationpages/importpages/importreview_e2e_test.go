@@ -68,7 +68,7 @@ func TestReviewByKeyboard(t *testing.T) {
 	check("review-namesake")
 	o.submit(o.Get("/nhap"), "bo")
 	h.Go(srv.URL + "/nhap")
-	h.Click(".undo summary")
+	h.Click("details.confirm summary")
 	check("review-undo")
 
 	o.preview(listHeader + "7;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;Góa;\n7;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;Góa;\n")

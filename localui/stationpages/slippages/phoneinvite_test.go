@@ -94,8 +94,8 @@ func TestInvitingASecondPhone(t *testing.T) {
 			m.Page = b.Get(phonesPath)
 			if old == "lost" {
 				m.Follow("điện thoại đã đóng")
-			} else {
-				m.Follow("Blin").MustContain("· Oppo")
+			} else if !strings.Contains(m.Follow("Blin").MustContain("Oppo").Body, "· Oppo") {
+				m.Follow("Oppo") // both were invited in the same second, so either may come first
 			}
 			m.Follow("Samsung A05").MustContain("· Samsung A05")
 		})
