@@ -61,20 +61,26 @@ func (w Localizer) fileInput(path, label string, options ...string) (*fileInput,
 }
 
 // A Preview is the data of the template "preview": what a file would change, before the user confirms it.
-// The page's template "preview-rows" displays Rows.
+// The page's template "preview-rows" displays Rows, and "preview-actions" may add buttons.
 type Preview struct {
 	Accepted string // a sentence that says what is accepted
 	Rows     any
 	Refused  []Refusal
-	Omitted  int // refusals beyond those in Refused
+	Omitted  int    // refusals beyond those in Refused
+	Advice   string // what to do about the refusals
 
-	Verb        string // of the button that confirms; "" if there is nothing to confirm
-	Name, Value string // of that button
-	Back        string
+	Verb         string // of the button that confirms; "" if there is nothing to confirm
+	Name, Value  string // of that button
+	Quiet, Focus bool   // that button is not the page's next step; it has the focus
+	Back         string
 }
 
 // A Refusal is a file, or a row of one, that is not accepted.
-type Refusal struct{ Where, What, Why string }
+type Refusal struct {
+	Where, What, Why string
+	Href             string // of What
+	Detail           string // the refused value
+}
 
 // RefusedCount returns the number of all refusals.
 func (p Preview) RefusedCount() int { return len(p.Refused) + p.Omitted }
