@@ -22,6 +22,7 @@ type Figure struct {
 	Label string
 	Value string // "3,2%", or the text for unknown
 	Note  string // its interval, or its count and total
+	Href  string // lists the persons whom Note counts; "" if there is no such page
 }
 
 // Percent formats a percentage with one decimal. A value that would round to zero shows as "< 0,1%".
@@ -67,6 +68,7 @@ func Rates(w localui.Localizer, s *sample.Summary) (list []Figure) {
 // A LabeledShare is a share of missing values or late events with its name.
 type LabeledShare struct {
 	Label string
+	Sign  completeness.Sign
 	completeness.Share
 }
 
@@ -76,17 +78,41 @@ func ListShares(w localui.Localizer, c *completeness.Counts) []LabeledShare {
 	if c == nil {
 		c = new(completeness.Counts)
 	}
-	return []LabeledShare{{w.Text("quality.missing"), c.Any}, {w.Text("quality.late"), c.Late}, {w.Text("quality.no_number"), c.Number},
-		{w.Text("quality.no_born"), c.Born}, {w.Text("quality.no_ethnicity"), c.Ethnicity}, {w.Text("quality.no_education"), c.Education},
-		{w.Text("quality.no_marital"), c.Marital}}
+	var list []LabeledShare
+	for _, sign := range []completeness.Sign{completeness.MissingAny, completeness.Late, completeness.MissingNumber, completeness.MissingBorn,
+		completeness.MissingEthnicity, completeness.MissingEducation, completeness.MissingMarital} {
+		list = append(list, LabeledShare{SignName(w, sign), sign, c.Share(sign)})
+	}
+	return list
 }
 
+var signKeys = [...]string{
+	completeness.MissingAny:       "quality.missing",
+	completeness.MissingNumber:    "quality.no_number",
+	completeness.MissingBorn:      "quality.no_born",
+	completeness.MissingEthnicity: "quality.no_ethnicity",
+	completeness.MissingEducation: "quality.no_education",
+	completeness.MissingMarital:   "quality.no_marital",
+	completeness.Late:             "quality.late",
+}
+
+// SignName returns the label of a share.
+func SignName(w localui.Localizer, sign completeness.Sign) string { return w.Text(signKeys[sign]) }
+
 // Shares is like ListShares but formats the shares.
-func Shares(w localui.Localizer, c *completeness.Counts) (list []Figure) {
+func Shares(w localui.Localizer, c *completeness.Counts) []Figure {
+	return LinkedShares(w, c, func(completeness.Sign) string { return "" })
+}
+
+// LinkedShares is like Shares, but links each count above zero to the URL that href returns.
+func LinkedShares(w localui.Localizer, c *completeness.Counts, href func(completeness.Sign) string) (list []Figure) {
 	for _, s := range ListShares(w, c) {
 		f := Figure{Label: s.Label, Value: w.Text("quality.unknown")}
 		if x, ok := s.Percent(); ok {
 			f.Value, f.Note = Percent(w, x), w.Num(s.Count)+"/"+w.Num(s.Of)
+		}
+		if s.Count > 0 {
+			f.Href = href(s.Sign)
 		}
 		list = append(list, f)
 	}

@@ -28,9 +28,10 @@ type ShortfallLine struct {
 	Name, Months, Births, Deaths, Chance, Verdict string
 	Low                                           bool
 	RoundURL                                      string // of the editor of a round for the area, or ""
+	BirthsURL, DeathsURL                          string // of the persons whose events were reported, or ""
 }
 
-// NewShortfall formats a ranking. It passes each line to finish, which may set its RoundURL or change its Name.
+// NewShortfall formats a ranking. It passes each line to finish, which may set its URLs or change its Name.
 func NewShortfall(w localui.Localizer, r shortfall.Ranking, finish func(*ShortfallLine, shortfall.Area)) Shortfall {
 	low, unknown, noSign := r.Verdicts[shortfall.Low], r.Verdicts[shortfall.Unknown], r.Verdicts[shortfall.NoSign]
 	s := Shortfall{Summary: w.Text("shortfall.no_data"), Omitted: len(r.Areas) < low+unknown+noSign}

@@ -52,6 +52,23 @@ func (c *Counts) Add(o Counts) {
 	}
 }
 
+// A Sign names one of the shares of Counts.
+type Sign int
+
+// The signs, in the order of the fields of Counts.
+const (
+	MissingAny Sign = iota
+	MissingNumber
+	MissingBorn
+	MissingEthnicity
+	MissingEducation
+	MissingMarital
+	Late
+)
+
+// Share returns the share of a sign.
+func (c *Counts) Share(s Sign) Share { return *c.shares()[s] }
+
 func (c *Counts) shares() []*Share {
 	return []*Share{&c.Any, &c.Number, &c.Born, &c.Ethnicity, &c.Education, &c.Marital, &c.Late}
 }
@@ -69,16 +86,45 @@ func Count(book *register.View, from, to population.Period, in func(household, a
 	if err != nil {
 		return c, err
 	}
+	c.count(f, from, to, book.LastClosed(), in, func(uint32, uint16, *facts.Event) {})
+	return c, book.Err()
+}
+
+// A Case is a resident who lacks a value, or a late event of a person.
+type Case struct {
+	Person, Area population.ID
+	Event        *facts.Event // nil unless the sign is Late; the caller must not modify it
+}
+
+// Cases returns what Count counts for a sign in the whole register.
+func Cases(book *register.View, from, to population.Period, sign Sign) (cases []Case, err error) {
+	f, err := facts.Of(book)
+	if err != nil {
+		return nil, err
+	}
+	var c Counts
+	share := c.shares()[sign]
+	c.count(f, from, to, book.LastClosed(), nil, func(person uint32, area uint16, e *facts.Event) {
+		if share.Count > len(cases) {
+			cases = append(cases, Case{f.Persons[person], f.Areas[area], e})
+		}
+	})
+	return cases, book.Err()
+}
+
+// count adds the residents and events of f to c, and calls added after each. closed is the last closed month.
+func (c *Counts) count(f *facts.Facts, from, to, closed population.Period, in func(household, area population.ID) bool,
+	added func(person uint32, area uint16, e *facts.Event)) {
 	for run := range f.Residents.At(to) {
 		for i := range run {
 			if s := &run[i]; in == nil || in(f.Households[s.Household], f.Areas[s.Area]) {
 				c.addPerson(&s.Traits, facts.Age(s.Born, to))
+				added(s.Person, s.Area, nil)
 			}
 		}
 	}
-	closed := book.LastClosed()
 	if closed == 0 { // no event can be late, so the share is unknown
-		return c, book.Err()
+		return
 	}
 	for e := range f.During(from, min(to, closed.Next())).All() {
 		if !isVital(e) || e.Date.Month == 0 { // without a month, an event is neither late nor on time
@@ -89,9 +135,9 @@ func Count(book *register.View, from, to population.Period, in func(household, a
 		}
 		if in == nil || in(f.Households[e.Household], f.Areas[e.Area]) {
 			c.Late.tally(true, population.PeriodOf(e.Date) < e.Period)
+			added(e.Person, e.Area, e)
 		}
 	}
-	return c, book.Err()
 }
 
 // addPerson counts the values that a person lacks. Education is required from age 6, marital status from 15.

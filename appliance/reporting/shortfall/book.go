@@ -34,15 +34,36 @@ func Read(book *register.View, today population.Date) ([]Area, error) {
 	return areas, book.Err()
 }
 
-func assess(f *facts.Facts, span coverage.Span) (areas []Area) {
+// Reported returns the persons whose births or deaths Read counts as reported in an area. kind is facts.Birth or facts.Death.
+func Reported(book *register.View, today population.Date, area population.ID, kind facts.Kind) (persons []population.ID, err error) {
+	f, err1 := facts.Of(book)
+	span, err2 := coverage.SpanOf(book, today)
+	if err := cmp.Or(err1, err2); err != nil || span.Opened.IsZero() {
+		return nil, err
+	}
+	from, to := assessedMonths(span)
+	for e := range f.During(from, facts.Open).All() {
+		if e.Kind == kind && f.Areas[e.Area] == area && isCounted(e, span, from, to) {
+			persons = append(persons, f.Persons[e.Person])
+		}
+	}
+	return persons, book.Err()
+}
+
+// assessedMonths returns the months whose events are compared with the expected counts.
+func assessedMonths(span coverage.Span) (from, to population.Period) {
 	now := population.PeriodOf(span.Today)
 	// While a month is open, some areas' slips may still be on their way.
-	to := span.ClosedPart().LastThrough(now - 1)
-	from := max(to+1, now-maxAge+recentMonths) - recentMonths
+	to = span.ClosedPart().LastThrough(now - 1)
+	return max(to+1, now-maxAge+recentMonths) - recentMonths, to
+}
+
+func assess(f *facts.Facts, span coverage.Span) (areas []Area) {
+	from, to := assessedMonths(span)
 	earlier, _ := count(f, span, from-historyMonths, min(to, from-1))
 	recent, months := count(f, span, from, to)
 	inhabited := make([]bool, len(f.Areas))
-	for run := range f.Residents.At(now) {
+	for run := range f.Residents.At(population.PeriodOf(span.Today)) {
 		for i := range run {
 			inhabited[run[i].Area] = true
 		}
@@ -98,14 +119,8 @@ func count(f *facts.Facts, span coverage.Span, from, to population.Period) (area
 		months[i] = bits.OnesCount64(inhabited[i] & covered)
 	}
 	for e := range f.During(from, facts.Open).All() {
-		// A late entry counts when it happened, so recording what a round finds clears the area at once.
-		month := e.Period
-		if e.Date.Month != 0 {
-			month = population.PeriodOf(e.Date)
-		}
 		switch {
-		case month < from, month > to, !span.Contains(month): // outside the covered months
-		case e.Marks.Has(facts.Backlog), e.Flags.Has(facts.Collective): // not in the expected counts
+		case !isCounted(e, span, from, to):
 		case e.Kind == facts.Birth:
 			areas[e.Area][births].Reported++
 		case e.Kind == facts.Death:
@@ -113,6 +128,16 @@ func count(f *facts.Facts, span coverage.Span, from, to population.Period) (area
 		}
 	}
 	return areas, months
+}
+
+// isCounted reports whether e happened in a covered month within [from, to], and the expected counts allow for it.
+func isCounted(e *facts.Event, span coverage.Span, from, to population.Period) bool {
+	// A late entry counts when it happened, so recording what a round finds clears the area at once.
+	month := e.Period
+	if e.Date.Month != 0 {
+		month = population.PeriodOf(e.Date)
+	}
+	return month >= from && month <= to && span.Contains(month) && !e.Marks.Has(facts.Backlog) && !e.Flags.Has(facts.Collective)
 }
 
 // A cohort is the persons of one sex who have the same age at the end of every month.
