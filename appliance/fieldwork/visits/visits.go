@@ -63,7 +63,7 @@ func (q Question) Key() string {
 // Questions returns the questions for an area in a month. It includes those based on health
 // data only if health is true.
 func Questions(v *register.View, area population.ID, month population.Period, health bool) ([]Question, error) {
-	r := round{v: v, month: month, limits: rules.RuleSetOn(population.Date{Year: uint16(month.Year()), Month: uint8(month.Month()), Day: 1}).Limits.Health}
+	r := newRound(v, month)
 	for _, h := range v.HouseholdsOf(area) {
 		doubts := kin.Questions(v, h.ID, nil, month.Last())
 		for _, id := range v.Members(h.ID) {
@@ -88,12 +88,24 @@ func Questions(v *register.View, area population.ID, month population.Period, he
 	return asks, v.Err()
 }
 
+// HealthQuestions returns those of Questions that are based on a resident's health data. Their Household is nil.
+func HealthQuestions(v *register.View, p *population.Person, month population.Period) []Question {
+	r := newRound(v, month)
+	r.about = Question{Person: p}
+	r.askAboutHealth()
+	return r.asks
+}
+
 type round struct {
 	v      *register.View
 	month  population.Period
 	limits rules.HealthLimits
 	about  Question
 	asks   []Question
+}
+
+func newRound(v *register.View, month population.Period) *round {
+	return &round{v: v, month: month, limits: rules.RuleSetOn(month.First()).Limits.Health}
 }
 
 func (r *round) add(a Question) {

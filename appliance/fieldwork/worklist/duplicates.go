@@ -76,6 +76,12 @@ type Group struct {
 	With []match.Duplicate // the other pairs; non-nil if the households are duplicates
 }
 
+// Has reports whether a person is in one of the group's pairs.
+func (g Group) Has(person population.ID) bool {
+	has := func(d match.Duplicate) bool { return d.A == person || d.B == person }
+	return has(g.Duplicate) || slices.ContainsFunc(g.With, has)
+}
+
 // Duplicates returns the undecided duplicates, likeliest first: those below match.DuplicateThreshold if lessSure is
 // set, and otherwise the others. If the heads of two households are the same person, the households must be merged
 // as a whole, so their pairs form one group.
@@ -130,4 +136,18 @@ func (l *Lists) DuplicatesIn(area population.ID) (list []match.Duplicate) {
 		}
 	}
 	return list
+}
+
+// DuplicatesOf returns the other persons of a person's undecided likely pairs.
+func (l *Lists) DuplicatesOf(person population.ID) (others []population.ID) {
+	for i := range l.pairs {
+		switch p := &l.pairs[i]; {
+		case !p.State.Open || p.BelowThreshold():
+		case p.A == person:
+			others = append(others, p.B)
+		case p.B == person:
+			others = append(others, p.A)
+		}
+	}
+	return others
 }
