@@ -13,8 +13,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-const couplesPerPage = 200
-
 // CoupleTodos returns the to-do line for husbands and wives whose marital status is unknown.
 func (s *Pages) CoupleTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	n, err := s.CountWork(book, func(l *worklist.Lists) int { return len(l.UnstatedMarried()) })
@@ -23,7 +21,8 @@ func (s *Pages) CoupleTodos(v *localui.Visit, book *register.View) ([]pagekit.To
 
 type couplesBody struct {
 	Total, Saved int
-	Undo, Next   string
+	Undo         string
+	Pager        localui.Pager
 	Persons      []localui.PersonLine
 }
 
@@ -36,15 +35,8 @@ func (s *Pages) couplesPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 		ids := lists.UnstatedMarried()
-		first, _ := strconv.Atoi(r.URL.Query().Get("tu"))
-		if first < 0 || first >= len(ids) {
-			first = 0
-		}
-		end := min(first+couplesPerPage, len(ids))
-		if b.Total = len(ids); end < b.Total {
-			b.Next = pagekit.CouplesPath + "?tu=" + strconv.Itoa(end)
-		}
-		for _, p := range personsOf(book, ids[first:end]) {
+		b.Total, b.Pager = len(ids), personPager(r, v, pagekit.CouplesPath, len(ids))
+		for _, p := range personsOf(book, ids[b.Pager.From:b.Pager.To]) {
 			b.Persons = append(b.Persons, v.PersonLineWithHousehold(book, p, s.Today()))
 		}
 		return nil

@@ -30,8 +30,8 @@ type duplicatesBody struct {
 	LessSure bool // the page lists the less sure pairs
 	Others   int  // number of pairs in the other list
 	Page     int
-	Prev     string
-	Next     string
+	Pager    localui.Pager
+	OfOne    bool // the page lists only the pairs of one person
 	Unknown  bool // the search has not finished
 	CanWrite bool
 	Said     *answeredLine // the last decision, which can be undone
@@ -78,6 +78,17 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	q := r.URL.Query()
 	b := duplicatesBody{CanWrite: pagekit.MayWrite(v.User), Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
 	page, _ := strconv.Atoi(q.Get("trang"))
+	person, _ := population.ParseID(q.Get("nguoi")) // 0 lists everybody's pairs
+	href := func(page int) string {
+		to := url.Values{"trang": {strconv.Itoa(page)}}
+		if b.LessSure {
+			to.Set("muc", lessSureList)
+		}
+		if b.OfOne {
+			to.Set("nguoi", person.String())
+		}
+		return "/nguoi-trung?" + to.Encode()
+	}
 	err := match.Review(r.Context(), s.Actions(v), v.Caller(), func(book *register.View) (bool, error) {
 		lists, err := s.Worklists.Peek(book)
 		if b.Unknown = lists == nil; b.Unknown {
@@ -88,10 +99,14 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 		}
 		book.CacheRows() // each pair's persons are read several times, and pairs share areas
 		open, others := lists.Duplicates(b.LessSure), lists.Duplicates(!b.LessSure)
+		// Once the person's pairs are decided, an empty page would suggest that all are.
+		if b.OfOne = slices.ContainsFunc(open, func(g worklist.Group) bool { return g.Has(person) }); b.OfOne {
+			open = slices.DeleteFunc(open, func(g worklist.Group) bool { return !g.Has(person) })
+		}
 		b.Total, b.Others = len(open), len(others)
-		b.Page = min(max(page, 0), max(len(open)-1, 0)/duplicatesPerPage)
-		from := b.Page * duplicatesPerPage
-		for _, d := range open[from:min(from+duplicatesPerPage, len(open))] {
+		b.Pager = v.Pager(len(open), duplicatesPerPage, page, href)
+		b.Page = b.Pager.From / duplicatesPerPage
+		for _, d := range open[b.Pager.From:b.Pager.To] {
 			if pairs := append([]match.Duplicate{d.Duplicate}, d.With...); len(match.UnresolvedDuplicates(book, pairs)) < len(pairs) {
 				continue // the lists are newer than book
 			}
@@ -104,7 +119,7 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 		if n, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
 			b.Said = decisionAt(v.Localizer, book, n)
 		}
-		if b.CanWrite && !b.LessSure {
+		if b.CanWrite && !b.LessSure && !b.OfOne {
 			b.Sure = viewOfSure(v.Localizer, book, sureProposals(book, lists), q.Get(acceptedParam))
 		}
 		return len(b.Pairs)+len(b.Sure.Lines) > 0, nil
@@ -115,17 +130,11 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	if err != nil {
 		return err
 	}
-	path := "/nguoi-trung?"
+	title := "doubles.title"
 	if b.LessSure {
-		path += "muc=" + lessSureList + "&"
+		title = "doubles.less_title"
 	}
-	if b.Page > 0 {
-		b.Prev = path + "trang=" + strconv.Itoa(b.Page-1)
-	}
-	if (b.Page+1)*duplicatesPerPage < b.Total {
-		b.Next = path + "trang=" + strconv.Itoa(b.Page+1)
-	}
-	return s.Show(w, v, http.StatusOK, "doubles", v.Text("doubles.title"), b)
+	return s.Show(w, v, http.StatusOK, "doubles", v.Text(title), b)
 }
 
 // DuplicateTodos returns the home page's to-do line for duplicates.

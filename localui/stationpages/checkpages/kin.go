@@ -27,13 +27,13 @@ const minSpouseAge = 13
 var kinFields = map[string]population.Field{"me": population.FieldMother, "vo-chong": population.FieldSpouse, "hon-nhan": population.FieldMarital}
 
 type kinBody struct {
-	Cards      []kinCard
-	Total      int
-	Person     string // set if the page is about one person
-	Page       int
-	Prev, Next string
-	Saved      string // URL of the last saved answer
-	Refused    string
+	Cards   []kinCard
+	Total   int
+	Person  string // set if the page is about one person
+	Page    int
+	Pager   localui.Pager
+	Saved   string // URL of the last saved answer
+	Refused string
 }
 
 // kinCard is a question about a person's mother, spouse or marriage, with a button for each answer.
@@ -68,8 +68,9 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 			}
 			page, _ := strconv.Atoi(q.Get(localui.PageParam))
 			b.Total = lists.CountQuestions(s.Today())
-			b.Page = min(max(page, 0), max(b.Total-1, 0)/kinPerPage)
-			open = lists.Questions(s.Today(), book.Areas(), b.Page*kinPerPage, kinPerPage)
+			b.Pager = v.Pager(b.Total, kinPerPage, page, func(n int) string { return pagekit.KinPath + "?" + localui.PageParam + "=" + strconv.Itoa(n) })
+			b.Page = b.Pager.From / kinPerPage
+			open = lists.Questions(s.Today(), book.Areas(), b.Pager.From, kinPerPage)
 		} else if id, err := population.ParseID(b.Person); err != nil || book.Person(id) == nil {
 			return localui.ErrNotFound
 		} else {
@@ -91,18 +92,16 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 			return err
 		}
 	}
-	if b.Page > 0 {
-		b.Prev = pagekit.KinPath + "?" + localui.PageParam + "=" + strconv.Itoa(b.Page-1)
-	}
-	if (b.Page+1)*kinPerPage < b.Total {
-		b.Next = pagekit.KinPath + "?" + localui.PageParam + "=" + strconv.Itoa(b.Page+1)
-	}
 	if len(b.Cards) > 0 {
 		if err := s.LogAccess(r.Context(), v, access.List("kin"), 0); err != nil {
 			return err
 		}
 	}
-	return s.Show(w, v, http.StatusOK, "kin", v.Text("kin.title"), b)
+	title := "kin.title"
+	if b.Person != "" {
+		title = "kin.of_person"
+	}
+	return s.Show(w, v, http.StatusOK, "kin", v.Text(title), b)
 }
 
 // linksOf returns all of a person's family links as questions, including the certain ones.

@@ -1,6 +1,7 @@
 package checkpages
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -101,7 +102,7 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	return s.Show(w, v, http.StatusOK, "review", v.Text("review.title"), b)
+	return s.Show(w, v, http.StatusOK, "review", cmp.Or(b.Title, v.Text("review.title")), b)
 }
 
 // checkedHouseholds returns the households that a review has checked so far.

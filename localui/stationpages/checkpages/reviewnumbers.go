@@ -17,9 +17,8 @@ import (
 // the review starts a new paper book, the page assigns new numbers once all households are
 // reviewed.
 type reviewAreaBody struct {
-	Title string
-	ID    string
-	Name  string
+	ID   string
+	Name string
 	reviewCount
 	Homes    []reviewHome
 	Next     string // "" if all are reviewed
@@ -61,7 +60,6 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 			return err
 		}
 		b := reviewAreaBody{
-			Title:    reviewTitle(v.Localizer, current),
 			ID:       id.String(),
 			Name:     v.AreaName(area),
 			Numbered: true,

@@ -20,6 +20,8 @@ import (
 func (s *Pages) sampleRoutes() {
 	const one = pagekit.QualityPath + "/{sample}"
 	s.Handle("GET "+pagekit.QualityPath, access.WholeBook, s.qualityPage)
+	s.Handle("GET "+qualityListPath, access.WholeBook, s.qualityListPage)
+	s.Handle("POST /tai-ve/chat-luong", access.WholeBook, s.DownloadHandler("quality", "quality.title", s.writeQualityList))
 	s.Handle("GET "+one, access.Write, s.samplePage)
 	s.Handle("POST "+one+"/in", access.Write, s.samplePrint)
 	s.Handle("POST "+one+"/xong", access.Write, s.sampleFinish)
@@ -134,13 +136,14 @@ func (s *Pages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 		b.Shortfall = qualityview.NewShortfall(v.Localizer, shortfall.Rank(areas), func(l *qualityview.ShortfallLine, a shortfall.Area) {
+			l.BirthsURL, l.DeathsURL = reportedURL("sinh", a.ID, a.Births), reportedURL("chet", a.ID, a.Deaths)
 			if b.CanWrite && a.Unusual() {
 				l.RoundURL = pagekit.RoundsPath + "/moi?" + qualityview.RoundDraft(v.Localizer, a).Encode()
 			}
 		})
 		from, to := completeness.Months(s.Today())
 		counts, err := completeness.Count(book, from, to, nil)
-		b.Shares = qualityview.Shares(v.Localizer, &counts)
+		b.Shares = qualityview.LinkedShares(v.Localizer, &counts, signURL)
 		return err
 	})
 	if err != nil {

@@ -44,4 +44,7 @@ func TestSilentAreaLeadsToRound(t *testing.T) {
 		w.RecordConfirmed(population.Death{Person: id, Date: pagetest.Day(2026, 9, 1)})
 	}
 	b.Get("/chat-luong").MustContain("thấp bất thường: 0. Chưa đủ căn cứ: 1. Chưa thấy bất thường: 1.")
+	if got := followCounts(t, w, b)["chet"]; got != 9 {
+		t.Errorf("got %d reported deaths with links, want 9", got)
+	}
 }

@@ -19,7 +19,12 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-const visitorsPerPage = 200
+// personPager returns the pager of the list of total persons at path. The parameter "tu" holds the page's first row.
+func personPager(r *http.Request, v *localui.Visit, path string, total int) localui.Pager {
+	const perPage = 200
+	first, _ := strconv.Atoi(r.URL.Query().Get("tu"))
+	return v.Pager(total, perPage, first/perPage, func(page int) string { return path + "?tu=" + strconv.Itoa(page*perPage) })
+}
 
 // undecidedVisitors returns the temporary residents whose length of stay is unknown, sorted by
 // household. It includes those who died or left this year or last year, because the reports of
@@ -48,11 +53,11 @@ func (s *Pages) VisitorTodos(v *localui.Visit, book *register.View) ([]pagekit.T
 }
 
 type visitorsBody struct {
-	Total      int
-	Saved      string
-	Errors     []string
-	Prev, Next string
-	Persons    []visitorLine
+	Total   int
+	Saved   string
+	Errors  []string
+	Pager   localui.Pager
+	Persons []visitorLine
 }
 
 type visitorLine struct {
@@ -75,19 +80,8 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 			return err
 		}
 		list := s.undecidedVisitors(lists)
-		b.Total = len(list)
-		first, _ := strconv.Atoi(r.URL.Query().Get("tu"))
-		if first < 0 || first >= len(list) {
-			first = 0
-		}
-		if first > 0 {
-			b.Prev = pagekit.VisitorsPath + "?tu=" + strconv.Itoa(max(0, first-visitorsPerPage))
-		}
-		end := min(first+visitorsPerPage, len(list))
-		if end < len(list) {
-			b.Next = pagekit.VisitorsPath + "?tu=" + strconv.Itoa(end)
-		}
-		for _, p := range personsOf(book, list[first:end]) {
+		b.Total, b.Pager = len(list), personPager(r, v, pagekit.VisitorsPath, len(list))
+		for _, p := range personsOf(book, list[b.Pager.From:b.Pager.To]) {
 			b.Persons = append(b.Persons, visitorLine{v.PersonLineWithHousehold(book, p, s.Today()), p.ID.String(), pagekit.AreaName(book, v.Localizer, p), v.Date(p.Stays[0].From)})
 		}
 		return nil

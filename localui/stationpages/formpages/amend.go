@@ -153,7 +153,11 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			if body.Entry.Annulled == 0 && !body.Restore {
 				return localui.ErrNotFound
 			}
-			return s.Show(w, v, status, "annulled", v.Text("annul.title"), body.Entry)
+			title := "restore.already"
+			if body.Entry.Annulled != 0 {
+				title = "annul.already"
+			}
+			return s.Show(w, v, status, "annulled", v.Text(title), body.Entry)
 		}
 		body.Seq, body.Then = seq, r.FormValue(slippages.MoveParam)
 		if body.Others, err = s.SlipPages.OtherReports(v.Localizer, book, seq, r.Form); err != nil {

@@ -1,6 +1,7 @@
 package formpages
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
 
@@ -19,7 +20,16 @@ type checksBody struct {
 	Facilities          map[string]string // of the ready checks: a description of the signature, by code
 	Places              []questionnaire.Choice
 	Rounds              map[string]string // titles by id
-	Rejected            []roundfile.Check
+	Refused             []localui.Refusal
+}
+
+func (b *checksBody) preview(w localui.Localizer) localui.Preview {
+	p := localui.Preview{Rows: vitalBody{Checks: b}, Refused: b.Refused}
+	p.Accepted = w.Text("vital.checks_count", "n", w.Num(b.Ready), "same", w.Num(b.Known), "wrong", w.Num(len(b.Refused)))
+	if b.Ready > 0 {
+		p.Verb, p.Name, p.Value = w.Text("vital.checks_confirm"), "kham", "1"
+	}
+	return p
 }
 
 // reviewChecks compares the uploaded health checks with the rolls. It records a facility's checks if r says
@@ -49,7 +59,11 @@ func (s *Pages) reviewChecks(r *http.Request, v *localui.Visit) (*checksBody, er
 		case c.Known:
 			b.Known++
 		case !c.IsReady():
-			b.Rejected = append(b.Rejected, c)
+			who := cmp.Or(p.Person.Name, p.Number, "?")
+			if born := p.Person.Born.Vi(); born != "" {
+				who += " (" + born + ")"
+			}
+			b.Refused = append(b.Refused, localui.Refusal{Where: p.Facility, What: p.Date.Vi() + " " + who, Why: c.Why.In(v.Lang)})
 		default:
 			b.Ready++
 			// A signature that is not intact replaces the facility's text, so that a good one cannot hide it.

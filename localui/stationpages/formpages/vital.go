@@ -121,6 +121,8 @@ type vitalBody struct {
 	Wrong        []string
 	Ready, Saved int
 	Outlook      pagekit.Outlook // of the ready certificates
+
+	Preview, ChecksPreview localui.Preview // their Rows are a vitalBody with only the certificates, or only the checks
 }
 
 type vitalLine struct {
@@ -165,6 +167,13 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	smallsort.StableFunc(b.Lines, func(x, y vitalLine) int {
 		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
 	})
+	b.Preview.Rows = vitalBody{Lines: b.Lines, Outlook: b.Outlook}
+	if b.Ready > 0 {
+		b.Preview.Verb = v.Text("vital.confirm")
+	}
+	if b.Checks != nil {
+		b.ChecksPreview = b.Checks.preview(v.Localizer)
+	}
 	if wrong != nil {
 		status = http.StatusUnprocessableEntity
 	}

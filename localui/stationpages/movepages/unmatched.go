@@ -46,6 +46,7 @@ type unmatchedTab struct {
 // unmatchedCard is an unmatched move with its details from the book.
 type unmatchedCard struct {
 	unmatched.Item
+	Heading      string
 	Day, Key     string
 	Within       bool // the move is between two stations of this commune
 	People       []unmatchedPerson
@@ -76,6 +77,22 @@ func (c unmatchedCard) open() bool {
 	return c.Answer == 0 || c.Disputed() || c.NeedsNumber() || c.Kind == unmatched.Lost
 }
 
+// needsAction reports whether c is open and does not merely wait for the other commune.
+func (c unmatchedCard) needsAction() bool {
+	waits := c.Said == 0 && (c.Kind == unmatched.Left || c.Kind == unmatched.Came)
+	return c.open() && !waits
+}
+
+func (c unmatchedCard) heading(w localui.Localizer) string {
+	switch {
+	case c.Dead:
+		return w.Text("suspense.head_dead", "place", c.Place)
+	case c.Unwed:
+		return w.Text("suspense.head_unwed", "place", c.Place)
+	}
+	return w.Text("suspense.head_"+string(c.Kind), "place", c.Place, "date", w.Date(c.Date))
+}
+
 type unmatchedPerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
 
 // unmatchedCards returns the unmatched moves that the book has not resolved, the unanswered first.
@@ -85,14 +102,41 @@ func (s *Pages) unmatchedCards(book *register.View) (cards []unmatchedCard, more
 	}
 	items, more := s.Unmatched.Items()
 	for _, it := range items {
-		if rest, open := it.Remaining(book); open {
-			c := unmatchedCard{Item: rest}
-			c.Answer, c.AnswerAt = unmatched.RecordedAnswer(book, it.Number)
+		if c, ok := remainingCard(book, it); ok {
 			cards = append(cards, c)
 		}
 	}
 	smallsort.StableFunc(cards, func(a, b unmatchedCard) int { return cmp.Compare(a.Answer, b.Answer) })
 	return cards, more
+}
+
+// remainingCard returns the part of an item that the book has not resolved, and false if there is none.
+func remainingCard(book *register.View, it unmatched.Item) (c unmatchedCard, ok bool) {
+	if c.Item, ok = it.Remaining(book); ok {
+		c.Answer, c.AnswerAt = unmatched.RecordedAnswer(book, it.Number)
+	}
+	return c, ok
+}
+
+// PersonTodos returns a line for each unmatched move of a person that this commune must act on. It returns nil
+// for a user who may not open the list of moves.
+func (s *Pages) PersonTodos(v *localui.Visit, book *register.View, person population.ID) (lines []pagekit.Todo) {
+	if s.Unmatched == nil || !pagekit.MayWrite(v.User) {
+		return nil
+	}
+	items, _ := s.Unmatched.Items()
+	for _, it := range items {
+		if !slices.Contains(it.Ours, person) {
+			continue
+		}
+		if c, ok := remainingCard(book, it); ok && c.needsAction() && slices.Contains(c.Ours, person) {
+			lines = append(lines, pagekit.Todo{
+				Text: v.Text("suspense.tab_"+string(c.Kind)) + ": " + c.heading(v.Localizer),
+				Href: pagekit.UnmatchedPath + "?loai=" + string(c.Kind) + "#so-" + strconv.FormatUint(c.Number, 10),
+			})
+		}
+	}
+	return lines
 }
 
 func (s *Pages) unmatchedCardOf(book *register.View, number string) (unmatchedCard, bool) {
@@ -112,8 +156,7 @@ func (s *Pages) UnmatchedTodos(v *localui.Visit, book *register.View) (lines []p
 		n, seen := 0, make(map[population.ID]bool)
 		countsPersons := kind != unmatched.EventTwice && kind != unmatched.Inside
 		for _, c := range cards {
-			needsNoAction := c.Said == 0 && (kind == unmatched.Left || kind == unmatched.Came)
-			if c.Kind == kind && c.open() && !needsNoAction {
+			if c.Kind == kind && c.needsAction() {
 				n += max(len(c.Ours), len(c.Theirs))
 				for _, id := range c.Ours {
 					if countsPersons && seen[id] { // a person has a card for each other commune
@@ -200,7 +243,7 @@ func (b *unmatchedBody) tabs() {
 
 // describe fills in the card's date, the reasons for the match, and the persons of both communes.
 func (c *unmatchedCard) describe(w localui.Localizer, book *register.View) {
-	c.Day = w.Date(c.Date)
+	c.Heading, c.Day = c.heading(w), w.Date(c.Date)
 	switch c.Kind {
 	case unmatched.Coming, unmatched.Claimed, unmatched.Left, unmatched.Came:
 		c.Within = communepart.Read(book, 0).Within(population.Arrival{FromUnit: c.Unit, Date: c.Date})
