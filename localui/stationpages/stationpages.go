@@ -131,6 +131,7 @@ func New(o Options) (http.Handler, error) {
 	kit.DamagedSlipPage = admin.ShowDamagedSlip
 	moves.ShowArrivalForm = entry.ShowArrivalForm
 	book.SlipNote = moves.HouseholdSlipNote
+	book.MoveTodos = moves.PersonTodos
 	for _, pages := range []interface{ Routes() }{book, imports, territory, pay, moves, checks, entry, admin, slips, reports, ask, rounds, home} {
 		pages.Routes()
 	}

@@ -5,11 +5,15 @@ import (
 	"net/url"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
+
+// areaURL returns the URL of an area's households.
+func areaURL(area population.ID) string { return "/dia-ban?mo=" + area.String() + "#ho" }
 
 // areas lists the areas, and the households of the one that the parameter mo names.
 func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

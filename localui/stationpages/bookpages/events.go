@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -19,33 +20,26 @@ const entriesPerPage = 100
 
 // eventsBody is the data of the page that lists the entries counted in a month.
 type eventsBody struct {
-	Ky, Period string
-	Prev, Next string
-	Kinds      []pagekit.CountTab
-	Health     []pagekit.CountTab // kinds that the unfiltered list omits
-	Months     []localui.Link     // offered if this month is empty
-	Kind       string
-	Entries    []pagekit.EntryLine
-	Total      int
-	Late       int
-	Older      string
-	CanWrite   bool
+	Ky       string
+	Kinds    []pagekit.CountTab
+	Health   []pagekit.CountTab // kinds that the unfiltered list omits
+	Months   []localui.Link     // offered if this month is empty
+	Kind     string
+	Entries  []pagekit.EntryLine
+	Total    int
+	Late     int
+	Pager    localui.Pager
+	CanWrite bool
 }
 
 // events lists a month's entries, newest first, with a tab for each kind. Only users who may write see health entries.
 func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
-	o, err := s.ReportOptions(q)
+	month, err := s.offerEventMonths(r, v)
 	if err != nil {
 		return err
 	}
-	b := eventsBody{
-		CanWrite: pagekit.MayWrite(v.User),
-		Ky:       o.From.String(),
-		Period:   v.Period(o.From),
-		Prev:     "/bien-dong?ky=" + o.From.Prev().String(),
-		Next:     "/bien-dong?ky=" + o.From.Next().String(),
-	}
+	b := eventsBody{CanWrite: pagekit.MayWrite(v.User), Ky: month.String()}
 	only, _ := population.ParseKind(q.Get("loai")) // 0 if no tab is selected
 	if only.Group() == population.Health {
 		if !pagekit.MayWrite(v.User) {
@@ -56,13 +50,12 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		}
 	}
 	page, _ := strconv.Atoi(q.Get("trang"))
-	page = min(max(page, 0), 10000)
 	counts := make(map[population.Kind]int)
 	err = s.View(r.Context(), func(book *register.View) error {
 		kinds := pagekit.EventKinds()
 		if only != population.KindHealthChecked { // a round adds a check for everybody, and the page shows only their number
 			kinds = slices.DeleteFunc(slices.Clone(kinds), func(k population.Kind) bool { return k == population.KindHealthChecked })
-			n, err := book.CountOfPeriod(o.From, population.KindHealthChecked)
+			n, err := book.CountOfPeriod(month, population.KindHealthChecked)
 			if err != nil {
 				return err
 			}
@@ -71,7 +64,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 			}
 		}
 		var list []population.LiveEntry
-		err := book.EntriesOfPeriod(o.From, func(l population.LiveEntry) bool {
+		err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
 			if review.IsReviewEntry(book, l) || pagekit.MarksDistinct(book, l.Seq, l.Entry) {
 				return true
 			}
@@ -90,23 +83,28 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		}
 		if len(counts) == 0 {
 			// Signing advances the working month, so an entry to correct is often in the last signed one.
-			for _, month := range []population.Period{book.LastClosed(), s.WorkingMonth(book).Month} {
-				if month != 0 && month != o.From {
-					b.Months = append(b.Months, localui.Link{Href: "/bien-dong?ky=" + month.String(), Label: v.Text("events.see", "period", v.Period(month))})
+			for _, other := range slices.Compact([]population.Period{book.LastClosed(), s.WorkingMonth(book).Month, s.ThisMonth()}) {
+				if other != 0 && other != month {
+					b.Months = append(b.Months, localui.Link{Href: "/bien-dong?ky=" + other.String(), Label: v.Text("events.see", "period", v.Period(other))})
 				}
 			}
 		}
 		slices.Reverse(list)
 		list = pagekit.OnePerCommand(book, list)
 		b.Total = len(list)
-		from := min(page*entriesPerPage, len(list))
-		to := min(from+entriesPerPage, len(list))
+		b.Pager = v.Pager(len(list), entriesPerPage, page, func(n int) string {
+			to := url.Values{"ky": {b.Ky}, "trang": {strconv.Itoa(n)}}
+			if only != 0 {
+				to.Set("loai", only.String())
+			}
+			return "/bien-dong?" + to.Encode()
+		})
 		for _, l := range list {
-			if d := l.Entry.When(); d.Month != 0 && population.PeriodOf(d) < o.From && !pagekit.IsPriorState(book, l.Entry) {
+			if d := l.Entry.When(); d.Month != 0 && population.PeriodOf(d) < month && !pagekit.IsPriorState(book, l.Entry) {
 				b.Late++
 			}
 		}
-		for _, l := range list[from:to] {
+		for _, l := range list[b.Pager.From:b.Pager.To] {
 			line, err := pagekit.DescribeCommand(v.Localizer, book, l.Seq)
 			if err != nil {
 				return err
@@ -116,20 +114,13 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 			}
 			b.Entries = append(b.Entries, line)
 		}
-		if to < len(list) {
-			q := url.Values{"ky": {b.Ky}, "trang": {strconv.Itoa(page + 1)}}
-			if only != 0 {
-				q.Set("loai", only.String())
-			}
-			b.Older = "/bien-dong?" + q.Encode()
-		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	for _, k := range pagekit.EventKinds() {
-		if counts[k] > 0 {
+		if counts[k] > 0 || k == only {
 			tab := pagekit.CountTab{Label: v.Text("kind." + k.String()), Href: "/bien-dong?ky=" + b.Ky + "&loai=" + k.String(), N: counts[k], On: k == only}
 			if only == 0 && k.Group() == population.Health {
 				b.Health = append(b.Health, tab)
@@ -141,7 +132,29 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	if only != 0 {
 		b.Kind = only.String()
 	}
-	return s.Show(w, v, http.StatusOK, "events", v.Text("events.title", "period", b.Period), b)
+	return s.Show(w, v, http.StatusOK, "events", v.Text("events.title"), b)
+}
+
+// offerEventMonths sets the picker of the list of entries. It returns the requested month, by default the working month.
+func (s *Pages) offerEventMonths(r *http.Request, v *localui.Visit) (month population.Period, err error) {
+	q := r.URL.Query()
+	err = s.View(r.Context(), func(book *register.View) error {
+		working := s.WorkingMonth(book).Month
+		q.Set("ky", cmp.Or(q.Get("ky"), working.String()))
+		o, err := s.ReportOptions(q)
+		if err != nil {
+			return err
+		}
+		month = o.From
+		c := localui.PeriodChoice{Path: "/bien-dong", Kinds: localui.Months, Shown: report.Months{From: month, To: month},
+			First: cmp.Or(book.Opening().Period, working), Last: max(working, s.ThisMonth())}
+		if kind := q.Get("loai"); kind != "" {
+			c.Kept = url.Values{"loai": {kind}}
+		}
+		v.OfferPeriods(c)
+		return nil
+	})
+	return month, err
 }
 
 // areasBody is the data of the areas page, with the households of the opened area.

@@ -12,9 +12,19 @@ func TestEmptyMonthOffersWorkingMonth(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily() // opens the book in January
 	b := w.Login("nam")
-	b.Get("/bien-dong").MustContain(`href="/bien-dong?ky=2027-01">Xem tháng 01/2027`)
+	b.Get("/bien-dong?ky=2026-12").MustContain(`href="/bien-dong?ky=2027-01">Xem tháng 01/2027`)
 	w.MustRecord(1, population.PeriodClosed{Period: population.PeriodOf(pagetest.Day(2027, 1, 1))})
-	b.Get("/bien-dong").MustContain("Xem tháng 01/2027", "Xem tháng 02/2027")
+	b.Get("/bien-dong").MustContain("Tháng 02/2027", "Xem tháng 01/2027", "Xem tháng 03/2027")
+}
+
+func TestEventsKeepMonthAndKind(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	w.RecordConfirmed(population.Death{Person: ids[3], Date: pagetest.Day(2027, 2, 1)})
+	b := w.Login("nam")
+	b.Get("/bien-dong?ky=2027-02").MustContain("Tháng 02/2027", `href="/bien-dong?ky=2027-02&amp;loai=death"`)
+	b.Get("/bien-dong?ky=2027-02&loai=death").MustContain("Nguyễn Thị Chi", `rel="prev" href="/bien-dong?ky=2027-01&amp;loai=death"`)
+	b.Get("/bien-dong?ky=2027-01&loai=death").MustContain("Tháng này không có việc loại này")
 }
 
 func TestEventsLinkToHealthEntries(t *testing.T) {

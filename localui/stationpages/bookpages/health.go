@@ -25,8 +25,6 @@ type healthBody struct {
 	Legend   []localui.OptionView
 	People   []healthPerson
 	Years    string // years of the displayed book
-	Before   string // URL of the previous book
-	After    string
 	CanWrite bool
 }
 
@@ -42,10 +40,11 @@ type coupleView struct {
 // healthPerson holds a person's health entries and the applicable forms.
 type healthPerson struct {
 	localui.PersonLine
-	Now      string // current method or pregnancy
-	Children string
-	Entries  []pagekit.EntryLine
-	Forms    []localui.Link
+	Now       string // current method or pregnancy
+	Children  string
+	Questions []string
+	Entries   []pagekit.EntryLine
+	Forms     []localui.Link
 }
 
 func (s *Pages) householdHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -100,12 +99,8 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if y, err := strconv.Atoi(r.URL.Query().Get("tu")); err == nil && y >= population.MinYear && y <= first {
 		first = firstYear(y)
 	}
-	b.Years = strconv.Itoa(first) + "–" + strconv.Itoa(first+bookYears-1)
-	at := func(year int) string { return r.URL.Path + "?tu=" + strconv.Itoa(year) }
-	b.Before = at(first - bookYears)
-	if first < firstYear(int(today.Year)) {
-		b.After = at(first + bookYears)
-	}
+	b.Years = yearsOfBook(first)
+	v.Picker = bookPicker(v.Localizer, r.URL.Path, first, firstYear(int(today.Year)))
 	b.CanWrite = pagekit.MayWrite(v.User)
 	b.Legend = legend(v.Localizer, today)
 	for i := range b.Months {
@@ -122,6 +117,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		person := healthPerson{
 			PersonLine: v.PersonLine(p, today),
 			Now:        statusText(v.Localizer, status),
+			Questions:  healthQuestions(v.Localizer, book, p, population.PeriodOf(today)),
 			Forms:      s.healthForms(v.Localizer, p, today),
 		}
 		hasGrid := len(g.own.Spells) > 0 || s.Forms["tranh-thai"].AppliesTo(p, today)
@@ -136,11 +132,30 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if person.Entries, err = healthHistory(v.Localizer, book, p.ID); err != nil {
 			return err
 		}
-		if len(person.Entries) > 0 || b.CanWrite && len(person.Forms) > 0 {
+		if len(person.Entries)+len(person.Questions) > 0 || b.CanWrite && len(person.Forms) > 0 {
 			b.People = append(b.People, person)
 		}
 	}
 	return s.Show(w, v, http.StatusOK, "health", v.Text("two.title"), b)
+}
+
+func yearsOfBook(first int) string {
+	return strconv.Itoa(first) + "–" + strconv.Itoa(first+bookYears-1)
+}
+
+// bookPicker offers the five-year books up to the one that begins in the year last. Visit.OfferPeriods has no such periods.
+func bookPicker(w localui.Localizer, path string, shown, last int) *localui.PeriodPicker {
+	const listed = 4 // older books are reached by the arrow
+	at := func(first int) string { return path + "?tu=" + strconv.Itoa(first) }
+	p := &localui.PeriodPicker{Label: w.Text("two.book", "years", yearsOfBook(shown)), Prev: at(shown - bookYears)}
+	if shown < last {
+		p.Next = at(shown + bookYears)
+	}
+	for i := range listed {
+		first := last - i*bookYears
+		p.More = append(p.More, localui.MenuItem{Href: at(first), Label: yearsOfBook(first), Here: first == shown})
+	}
+	return p
 }
 
 // healthHistory lists the health entries of a person and the person's duplicates, newest first.

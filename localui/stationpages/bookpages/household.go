@@ -18,6 +18,8 @@ import (
 // HouseholdBody is the template data of a household, laid out like its sheet in the A0 book.
 type HouseholdBody struct {
 	localui.HouseholdLine
+	AreaHref string
+	Download *localui.Download
 	Slip     *pagekit.Note
 	Kind     string
 	Opened   string
@@ -100,7 +102,12 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 func (s *Pages) HouseholdData(book *register.View, v *localui.Visit, h *population.Household, paper bool) (HouseholdBody, error) {
 	today := s.Status().Today
 	b := HouseholdBody{HouseholdLine: v.HouseholdLine(book, h), Opened: v.Date(h.Opened), CanWrite: pagekit.MayWrite(v.User), Paper: paper}
-	b.Old = oldNumber(book, h)
+	b.AreaHref, b.Old = areaURL(h.Area), oldNumber(book, h)
+	b.Download = &localui.Download{Print: b.Href + "/in"}
+	if b.CanWrite {
+		b.Download.Action, b.Download.Tap = pagekit.PrintPath+b.Href, s.InPractice
+		b.Download.Files = []localui.DownloadFile{{Format: "pdf", Note: v.Text("household.sheet")}}
+	}
 	had, err := s.oldNumbers.Find(book, h.Area, h.Number)
 	if err != nil {
 		return b, err

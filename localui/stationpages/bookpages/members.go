@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// healthSummary is the summary of part II on a household or person page. It has health data only after addStates.
+// healthSummary is the summary of part II on a household's page. It has health data only after addStates.
 type healthSummary struct {
 	Href    string
 	Members []member
@@ -26,9 +26,14 @@ type member struct {
 	person *population.Person
 }
 
-// healthSummaryOf returns nil if the user may not read part II or the station records no health data.
+// showsHealth reports whether the user may read part II and the station records health data.
+func (s *Pages) showsHealth(v *localui.Visit) bool {
+	return v.Caller().May(rolesHealth) && s.SupportsHealthData()
+}
+
+// healthSummaryOf returns nil unless showsHealth is true.
 func (s *Pages) healthSummaryOf(v *localui.Visit, page string, people ...*population.Person) *healthSummary {
-	if !v.Caller().May(rolesHealth) || !s.SupportsHealthData() {
+	if !s.showsHealth(v) {
 		return nil
 	}
 	sum, today := &healthSummary{Href: page + "/suc-khoe"}, s.Today()

@@ -27,6 +27,8 @@ type Pages struct {
 	Accesses func(ctx context.Context, of ...population.ID) ([]appliance.AccessRecord, error)
 	// SlipNote returns a warning about the moving slip with which a household arrived, or nil.
 	SlipNote func(w localui.Localizer, book *register.View, household population.ID) *pagekit.Note
+	// MoveTodos returns the unmatched moves of a person that the user can act on.
+	MoveTodos func(v *localui.Visit, book *register.View, person population.ID) []pagekit.Todo
 	// FindPages returns the pages that match a search and that the user may open.
 	FindPages func(ctx context.Context, v *localui.Visit, text string) ([]pagesearch.Match, error)
 

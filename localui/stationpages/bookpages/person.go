@@ -18,16 +18,19 @@ import (
 
 type personBody struct {
 	localui.PersonLine
-	Facts    []pagekit.LabeledValue
-	Kin      []kinLine
-	Life     []pagekit.EntryLine
-	House    *localui.HouseholdLine
-	Same     *localui.Link
-	Died     string
-	Forms    []localui.Link // frequently used forms
-	Others   []localui.Link
-	CanWrite bool
-	Health   *healthSummary
+	Facts     []pagekit.LabeledValue
+	Kin       []kinLine
+	Life      []pagekit.EntryLine
+	House     *localui.HouseholdLine
+	Same      *localui.Link
+	Died      string
+	AreaHref  string
+	Menu      *pagekit.EventMenu // nil unless the user can record events of a resident
+	Others    []localui.Link     // the forms that Menu lacks
+	Button    *localui.Link      // the form beside Menu
+	Questions []pagekit.Todo
+	CanWrite  bool
+	Health    bool // the user may open part II
 }
 
 type kinLine struct {
@@ -53,6 +56,8 @@ func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if err != nil {
 			return err
 		}
+		s.addForms(v, book, p, &body)
+		body.Questions = s.personQuestions(v, book, p)
 		return s.Show(w, v, http.StatusOK, "person", v.Text("person.title"), body)
 	})
 }
@@ -86,7 +91,7 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	if n := len(p.Stays); n > 0 {
 		if h := book.Household(p.Stays[n-1].Household); h != nil {
 			l := v.HouseholdLine(book, h)
-			b.House = &l
+			b.House, b.AreaHref = &l, areaURL(h.Area)
 		}
 	}
 	kin := func(key string, id population.ID, inferred bool) {
@@ -103,19 +108,29 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	for _, child := range timeline.Children(book.Whole(), p.ID) {
 		kin("person.child", child.ID, child.Mother == 0)
 	}
-	if menu := s.EventMenus(v, book)(p); menu != nil {
-		b.Forms = menu.Events
-	}
-	if p.Active() { // the book may be wrong about her, so the unusual forms stay within reach
-		b.Others = slices.DeleteFunc(s.formLinks(v, forms.AboutPerson, b.ID), func(l localui.Link) bool { return slices.Contains(b.Forms, l) })
-	}
-	if p.Same != 0 {
-		b.Forms = []localui.Link{{Href: "/ghi/bo-noi?nguoi=" + b.ID, Label: v.Text("form.same_undone")}}
-	}
-	b.Health = s.healthSummaryOf(v, b.Href, p)
+	b.Health = s.showsHealth(v)
 	var err error
 	b.Life, err = personHistory(v.Localizer, book, p.ID)
 	return b, err
+}
+
+func changeURL(p *population.Person) string { return "/ghi/doi-thong-tin?nguoi=" + p.ID.String() }
+
+// addForms adds the forms that the user can open for p.
+func (s *Pages) addForms(v *localui.Visit, book *register.View, p *population.Person, b *personBody) {
+	switch menu := s.EventMenus(v, book)(p); {
+	case b.CanWrite && p.Same != 0:
+		b.Button = &localui.Link{Href: "/ghi/bo-noi?nguoi=" + b.ID, Label: v.Text("form.same_undone")}
+	case menu == nil:
+	case !p.Active():
+		b.Button = &menu.Events[0] // the return
+	default:
+		// The book may be wrong about the person, so the unusual forms stay within reach.
+		b.Others = slices.DeleteFunc(s.formLinks(v, forms.AboutPerson, b.ID), func(l localui.Link) bool { return slices.Contains(menu.Events, l) })
+		b.Button = &localui.Link{Href: changeURL(p), Label: v.Text("form.information")}
+		menu.Events = slices.DeleteFunc(menu.Events, func(l localui.Link) bool { return l.Href == b.Button.Href })
+		b.Menu = menu
+	}
 }
 
 // personHistory returns the entries about a person and the duplicates merged into that person,

@@ -30,9 +30,7 @@ type searchBody struct {
 	Whole  bool           // a full page, whose first link gets the focus
 	Form   string         // form for which a subject is being chosen, or ""
 	About  forms.SubjectKind
-	Title  string
-	Prev   string
-	Next   string
+	Pager  localui.Pager
 	From   int
 	Active bool
 	All    string // URL that also finds persons who have left the book
@@ -43,8 +41,9 @@ type searchBody struct {
 func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
 	body := searchBody{Text: strings.TrimSpace(q.Get("q")), Form: q.Get("viec"), Active: q.Get("tat-ca") == ""}
+	title := v.Text("search.title")
 	if f := s.Forms[body.Form]; f != nil {
-		body.About, body.Title = f.About, v.Text(f.Label)
+		body.About, title = f.About, v.Text("search.choose", "form", v.Text(f.Label))
 	} else {
 		body.Form = ""
 	}
@@ -89,10 +88,10 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		return "/tim?" + q.Encode()
 	}
 	if page > 0 {
-		body.Prev = to(page-1, !body.Active)
+		body.Pager.Prev = to(page-1, !body.Active)
 	}
 	if more {
-		body.Next = to(page+1, !body.Active)
+		body.Pager.Next = to(page+1, !body.Active)
 	}
 	if body.Active {
 		body.All = to(0, true)
@@ -100,7 +99,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	if len(hits) > 0 && body.Form == "" {
 		body.Save = s.DownloadButton(v.Localizer, "tim", url.Values{"q": {body.Text}, "tat-ca": {q.Get("tat-ca")}})
 	}
-	p := s.Page(v, v.Text("search.title"), body)
+	p := s.Page(v, title, body)
 	p.Query = body.Text
 	if part {
 		return s.WritePart(w, http.StatusOK, "search", "hits", v.Lang, p)
