@@ -46,8 +46,8 @@ func TestClinicsFiles(t *testing.T) {
 	nam.Post("/dot/moi", url.Values{"mau": {"kham"}}).MustContain(`href="/giay-to"`)
 	typeRows(nam, nam.Get(check+"/go"), map[population.ID]string{ids[0]: "|0|||3|4"}).Is(http.StatusOK)
 	w.RecordConfirmed(population.Death{Person: ids[2] + 1, Date: pagetest.Day(2027, 1, 20)})
-	pagetest.CheckPage(t, nam.Get("/giay-to").MustContain("2 hồ sơ ghi được, 1 đã có hoặc trùng, 6 chưa ghi được", "Đinh Văn Lạ (01/01/1940): Không thấy", "Lựu (1952): Không thấy",
-		"(09/05/1983): Không có trong danh sách", "mục NGAY_VAO", "không sau hôm nay", "đã chết trước ngày khám", "Không có chữ ký số"), "vi")
+	pagetest.CheckPage(t, nam.Get("/giay-to").MustContain("2 hồ sơ ghi được, 1 đã có hoặc trùng, 6 chưa ghi được", "Đinh Văn Lạ (01/01/1940)</td><td>Không thấy", "Lựu (1952)</td><td>Không thấy",
+		"(09/05/1983)</td><td>Không có trong danh sách", "mục NGAY_VAO", "không sau hôm nay", "đã chết trước ngày khám", "Không có chữ ký số"), "vi")
 
 	confirm := url.Values{"kham": {"1"}, "noi-64001": {"2"}, "noi-64002": {"0"}}
 	w.Login("kiem").Post("/giay-to", confirm).Is(http.StatusForbidden)
@@ -86,8 +86,8 @@ func TestDoubtfulChecksAreNotRecorded(t *testing.T) {
 	confirm, seq := url.Values{"kham": {"1"}, "noi-64001": {"2"}, "noi-64002": {"2"}}, w.LastSeq()
 	for i, c := range []struct{ file, want string }{
 		{strings.Replace(signed, "64001", "64002", 1), "không khớp với chữ ký số"},
-		{clinicFile("64001", "VŨ THỊ ĐÀO|2|19510809|20270205"), "Đào (09/08/1951): Không thấy"},
-		{clinicFile("64001", "HỒ THỊ LỰU|2|19520101|20270205"), "Lựu (01/01/1952): Không thấy"},
+		{clinicFile("64001", "VŨ THỊ ĐÀO|2|19510809|20270205"), "Đào (09/08/1951)</td><td>Không thấy"},
+		{clinicFile("64001", "HỒ THỊ LỰU|2|19520101|20270205"), "Lựu (01/01/1952)</td><td>Không thấy"},
 		{strings.Replace(clinicFile("64001", "NGÔ THỊ NA|2|19530304|20270205", man), "</HOSO><HOSO>", "", 1), "mục NGAY_SINH"},
 		{clinicFile("64001", "|||"), "HO_TEN"},
 		{clinicFile("64002", "|||"), "HO_TEN"},
