@@ -34,8 +34,8 @@ func TestLessonsOfTheFirstMonth(t *testing.T) {
 	seq := written(1, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: 3,
 		Facts: population.Facts{Name: "Trai", Sex: population.Male, Born: pagetest.Day(2027, 3, 4), Ethnicity: 1, Residence: 1, Mother: ids[2], Father: ids[1]}}})
 	b.Get("/").Is(http.StatusOK).MustContain("đã làm 1 trong 9 việc", "✓ Ghi một trẻ mới sinh", "<b>Ghi một người chuyển đến</b>")
-	b.Get("/bien-dong").Is(http.StatusOK).MustContain(fmt.Sprintf(`href="/dinh-chinh/%d"`, seq), fmt.Sprintf(`href="/huy/%d"`, seq)) // where the lessons send her
-	if page := w.Login("kiem").Get("/bien-dong").Is(http.StatusOK); strings.Contains(page.Body, "/huy/") {
+	b.Get("/bien-dong?ky=2027-03").Is(http.StatusOK).MustContain(fmt.Sprintf(`href="/dinh-chinh/%d"`, seq), fmt.Sprintf(`href="/huy/%d"`, seq)) // where the lessons send her
+	if page := w.Login("kiem").Get("/bien-dong?ky=2027-03").Is(http.StatusOK); strings.Contains(page.Body, "/huy/") {
 		t.Error("an auditor is offered to annul")
 	}
 	written(2, population.Annulment{First: seq, Last: seq})

@@ -26,6 +26,7 @@ import (
 var wholeBookPages = map[string]string{
 	"/phieu-thu-tin/2027-02/giao-ban": "prints the meeting sheet of every area",
 	"/bien-dong?ky=2027-02":           "lists and counts every event of a month",
+	"/bien-dong":                      "does the same for the working month",
 	"/tinh-hai-lan":                   "lists the repeats among all the book's events",
 }
 

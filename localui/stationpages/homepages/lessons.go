@@ -67,6 +67,9 @@ func (s *Pages) lessonsDone(book *register.View) (list []lessonLine, done int) {
 			last := s.ThisMonth().Prev()
 			l.href = pagekit.ReportURL(report.Months{From: last, To: last}, "")
 		}
+		if l.href == "/bien-dong" { // the earlier lessons' entries count in this month, not in the working month
+			l.href += "?ky=" + s.ThisMonth().String()
+		}
 		list = append(list, lessonLine{Name: l.name, Href: l.href, Done: found[i], Next: next && !found[i]})
 		next = next && found[i]
 	}

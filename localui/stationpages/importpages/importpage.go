@@ -44,7 +44,7 @@ func (s *Pages) importRoutes() {
 	s.handleForm(s.imports, "/so-sanh", s.compareInstead, nil)
 	s.Handle("POST "+localui.ImportPath+"/lay-lai", access.Write, s.undoPost)
 	s.Handle("GET "+localui.ImportPath+"/lay-lai", access.Write, s.undoPage)
-	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung", Up: localui.Link{Href: localui.ImportPath, Label: "import.title"},
+	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung",
 		Title: "import.missing", About: "import.missing_about", Empty: "import.nothing_missing",
 		Sheet: "export.missing", File: "can-bo-sung", Log: "missing", List: s.missingList}, access.Write)
 	s.Handle("POST /tai-ve/nhap", access.Write, s.DownloadHandler("import", "export.import", s.writeIssues))

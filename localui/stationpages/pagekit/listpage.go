@@ -14,7 +14,6 @@ import (
 // ListPage describes a page that is a single List, and its download. Its texts are locale keys.
 type ListPage struct {
 	Path  string // path; the download is at /tai-ve/ plus its last element
-	Up    localui.Link
 	Title string
 	About string
 	Empty string // shown if the list has no rows
@@ -26,7 +25,7 @@ type ListPage struct {
 
 // ListBody is the data of the page template "list".
 type ListBody struct {
-	Up                  localui.Link
+	Up                  localui.Link // the page above, if the site map lacks it
 	Title, About, Empty string
 	List                *localui.ListView
 	Save                *localui.Download
@@ -37,7 +36,7 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 	file := path.Base(p.Path)
 	s.Handle("GET "+p.Path, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		q := r.URL.Query()
-		b := ListBody{Up: localui.Link{Href: p.Up.Href, Label: v.Text(p.Up.Label)}, Title: v.Text(p.Title), About: v.Text(p.About), Empty: v.Text(p.Empty)}
+		b := ListBody{Title: v.Text(p.Title), About: v.Text(p.About), Empty: v.Text(p.Empty)}
 		err := s.View(r.Context(), func(book *register.View) error {
 			l, err := p.List(book, v.Localizer)
 			if err != nil || l.Count == 0 {
