@@ -59,7 +59,7 @@ func New(o Options) (_ http.Handler, err error) {
 	machine := adminpages.MachinePages{Maintenance: o.Maintenance, Checks: func() check.List { return o.Status().Checks },
 		Show: p.Show, Now: o.Tier.Now, Log: o.Tier.Log}
 	p.Add(
-		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Menu: "relay.menu", Handler: p.statusPage},
+		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Handler: p.statusPage},
 		hubpages.Page{Pattern: "POST " + statusPath + "/gui", Need: staff.Manage, Handler: p.send},
 		hubpages.Page{Pattern: "GET " + statusPath + netview.Path, Need: staff.Manage, Handler: p.connection},
 		hubpages.Page{Pattern: "POST " + statusPath + netview.Path, Need: staff.Manage, Handler: p.connection},
@@ -70,9 +70,9 @@ func New(o Options) (_ http.Handler, err error) {
 		hubpages.Page{Pattern: "POST " + statusPath + "/bo", Need: staff.Manage, Handler: p.discardRefused},
 		hubpages.Page{Pattern: "POST " + statusPath + "/khoa", Need: staff.Manage, Handler: p.exportKey},
 		hubpages.Page{Pattern: "POST " + statusPath + "/giay-moi", Need: staff.Manage, Handler: p.rejoin},
-		hubpages.Page{Pattern: "GET " + backupsPath, Need: staff.SeeOperations, Menu: "copies.menu", Handler: p.backupsPage},
+		hubpages.Page{Pattern: "GET " + backupsPath, Need: staff.SeeOperations, Handler: p.backupsPage},
 		hubpages.Page{Pattern: "POST " + backupsPath, Need: staff.Manage, Handler: p.changeBackups},
-		hubpages.Page{Pattern: "GET /ky-thuat", Need: staff.Manage, Menu: "menu.care", Handler: machine.Overview},
+		hubpages.Page{Pattern: "GET /ky-thuat", Need: staff.Manage, Handler: machine.Overview},
 		hubpages.Page{Pattern: "POST /ky-thuat/cap-nhat", Need: staff.Manage, Handler: machine.Update},
 	)
 	p.Add(hubpages.FleetExports(func(*http.Request) ([]fleet.Station, error) { return o.Status().Fleet, nil }, o.Tier.Now)...)

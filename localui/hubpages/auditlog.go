@@ -20,11 +20,12 @@ const (
 )
 
 type auditBody struct {
-	Form        url.Values
-	Lines       []auditLine
-	Older, File string
-	Error       string
-	Shared      bool
+	Form   url.Values
+	Lines  []auditLine
+	Pager  localui.Pager
+	File   string
+	Error  string
+	Shared bool
 }
 
 type auditLine struct {
@@ -112,7 +113,7 @@ func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.
 	b.File = auditPath + ".csv?" + b.Form.Encode()
 	err = staff.WalkAuditLog(r.Context(), h.store, q, func(key string, e staff.Entry) bool {
 		if len(b.Lines) == auditPageLines {
-			b.Older = auditPath + "?" + b.Form.Encode()
+			b.Pager.Next = auditPath + "?" + b.Form.Encode()
 			return false
 		}
 		if about := []rune(e.About); len(about) > auditAboutRunes {

@@ -23,6 +23,7 @@ type borderBody struct {
 	Plan      *borders.Change          // preview of the order, awaiting confirmation
 	Review    *tablereader.ListSummary // result of reading the household list
 	Notes     []string                 // Review in the user's language
+	Preview   localui.Preview          // of Plan and Review
 	Changes   []borders.Change
 	Map       *borders.Map
 	Error     string
@@ -49,6 +50,13 @@ func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status in
 		b.Order.Kind, fields = borders.Merge, max(4, len(b.Order.From)+2)
 	}
 	b.Order.From, b.May = append(b.Order.From, make([]string, fields)...)[:fields], h.may(v, manage)
+	if b.Review != nil {
+		b.Preview.Accepted = v.Text("border.rows", "n", v.Num(b.Review.Records), "all", v.Num(b.Review.Rows))
+	}
+	if b.Plan != nil {
+		b.Preview.Verb, b.Preview.Name, b.Preview.Value = v.Text("border.agree"), "ghi", b.Plan.ID
+	}
+	b.Preview.Rows = b
 	return h.Show(w, v, status, "borders", v.Text("border.title"), b)
 }
 

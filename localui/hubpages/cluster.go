@@ -11,6 +11,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/servers"
+	"tramxa/replication/province/setup"
 )
 
 // hubPill returns the badge for the worst of the hub's checks.
@@ -46,6 +47,7 @@ type clusterBody struct {
 	Shown, Passed []localui.CheckLine // the checks that need attention, and the others
 
 	Finalize bool // the finalize page is available
+	Setup    bool // the setup is available
 }
 
 // jobShown is how long the page shows the result of a membership change.
@@ -89,6 +91,7 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Alerts = cardOfAlerts(v.Localizer, m, now)
 	}
 	b.Finalize = h.o.Staff.Finalize != nil && !v.Session.Narrow
+	b.Setup = b.Manage && h.mayOpen(h.roleOf(v), setup.Path)
 	if b.Finalize {
 		if l, err := h.o.Hub.Levels(); err == nil && !l.Final() {
 			b.Notes = append(b.Notes, localui.CheckResult{Class: "warn", Sign: "⚠", Text: v.Text("finalize.hub.wait", "level", l.InForce, "newest", l.Newest)})

@@ -75,7 +75,7 @@ func (h *hubPages) contacts(w http.ResponseWriter, r *http.Request, v *localui.V
 				err = h.record(r, v, "contacts.set", strconv.Itoa(len(changed)))
 			}
 			if err == nil {
-				return localui.Redirect(w, r, "/?lien-he")
+				return localui.Redirect(w, r, "/?lien-he&ky="+period.String())
 			}
 			b.Error, status = h.formError(v, err)
 		}

@@ -17,10 +17,9 @@ import (
 
 // coverageBody is the template data of the list of communes by coverage state.
 type coverageBody struct {
-	Title, Banner, Months string
-	Groups                []coverageGroup
-	Board                 bool // the user may open the board
-	Provinces             bool // the parts are provinces or regions
+	Banner, Months string
+	Groups         []coverageGroup
+	Provinces      bool // the parts are provinces or regions
 
 	scope selection
 }
@@ -52,7 +51,7 @@ var coverageGroups = []coverageGroup{
 
 // coveragePage lists the communes by their coverage of a period, by default the month that is due.
 func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	m, err1 := report.ParseMonths(cmp.Or(r.FormValue("ky"), submissions.DueMonth(h.o.Now()).String()))
+	m, err1 := report.ParseMonths(cmp.Or(r.FormValue("ky"), h.dueMonth().String()))
 	day, err2 := borders.ParseDay(cmp.Or(r.FormValue("dia-gioi"), submissions.VietnamDate(h.o.Now()).String()))
 	if err1 != nil || err2 != nil {
 		return localui.ErrNotFound
@@ -65,8 +64,7 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 	smallsort.Func(list, func(a, b submissions.CommuneCoverage) int {
 		return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name))
 	})
-	b := coverageBody{Title: v.Text("coverage.title", "period", v.PeriodName(m)), Months: m.String(), Board: h.may(v, seeWork),
-		Provinces: scope.Level.OfProvinces(), scope: scope}
+	b := coverageBody{Months: m.String(), Provinces: scope.Level.OfProvinces(), scope: scope}
 	counts := coverage.Counts{Level: scope.Level}
 	for _, g := range coverageGroups {
 		g.Label, g.About = scope.Level.Label(g.State).In(v.Lang), v.Text(g.About)
@@ -81,14 +79,16 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 		}
 	}
 	b.Banner = counts.Banner().In(v.Lang) + " " + v.Text("sum.borders", "date", v.Date(day)) + " " + v.Text("coverage.books_only")
-	return h.Show(w, v, http.StatusOK, "coverage", b.Title, b)
+	v.OfferPeriods(localui.PeriodChoice{Path: dashboard.CoveragePath, Kept: keptParams(r.Form, "dia-gioi"), Kinds: formPeriods, Shown: m,
+		First: firstMonth, Last: h.newestMonth()})
+	return h.Show(w, v, http.StatusOK, "coverage", v.Text("coverage.title", "period", v.PeriodName(m)), b)
 }
 
 // concerns returns the dashboard's concerns about late reports and unmatched moves in the commune
 // with the given code, or in all communes if it is "".
 func (h *hubPages) concerns(ctx context.Context, v *localui.Visit, code string) (list []dashboard.Concern, err error) {
 	scope := selectionOf(ctx)
-	month := submissions.DueMonth(h.o.Now())
+	month := h.dueMonth()
 	b, err := submissions.ReadBoard(ctx, scope.Source, report.Months{From: month, To: month}, h.o.Now())
 	if err != nil {
 		return nil, err

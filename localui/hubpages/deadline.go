@@ -45,17 +45,17 @@ func (h *hubPages) deadline(w http.ResponseWriter, r *http.Request, v *localui.V
 		return text
 	}
 	b := deadlineBody{Holidays: lines(c.Holidays), Workdays: lines(c.Workdays), Done: r.URL.Query().Has("xong")}
-	for _, p := range holidays.Proposed(c, submissions.DueMonth(h.o.Now())) {
+	for _, p := range holidays.Proposed(c, h.dueMonth()) {
 		b.Proposed = append(b.Proposed, proposedHoliday{p.Name.In(v.Lang), strings.Join(strings.Fields(lines(p.Days)), ", ")})
 	}
 	if n := len(c.Rules); n > 0 {
-		b.Days, b.From = strconv.Itoa(c.Rules[n-1].Days), max(c.Rules[n-1].From, submissions.DueMonth(h.o.Now())).Vi()
+		b.Days, b.From = strconv.Itoa(c.Rules[n-1].Days), max(c.Rules[n-1].From, h.dueMonth()).Vi()
 	}
 	return h.deadlineShow(w, v, http.StatusOK, b)
 }
 
 func (h *hubPages) deadlineShow(w http.ResponseWriter, v *localui.Visit, status int, b deadlineBody) error {
-	coming, err := submissions.Deadlines(h.o.Hub, submissions.DueMonth(h.o.Now()), deadlinesShown)
+	coming, err := submissions.Deadlines(h.o.Hub, h.dueMonth(), deadlinesShown)
 	if err != nil {
 		return err
 	}

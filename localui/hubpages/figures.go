@@ -85,5 +85,4 @@ func (h *hubPages) addFigures() {
 	h.handleScoped("GET "+dashboard.CoveragePath, seeFigures, h.coveragePage)
 	h.handle("GET "+localui.OutlinesPath, manage, h.outlines)
 	h.handle("POST "+localui.OutlinesPath, manage, h.outlines)
-	h.addToMenu(dashboard.Path, "menu.atlas", seeFigures)
 }

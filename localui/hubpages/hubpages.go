@@ -20,8 +20,8 @@ import (
 type hubPages struct {
 	*localui.Site
 	o        Options
-	menu     []menuEntry
 	patterns []string
+	needs    map[string]right // of the GET patterns, by path
 	province atomic.Pointer[cachedName]
 
 	// store and scopes are nil on a hub node without the replicated state.
@@ -39,6 +39,8 @@ type hubPages struct {
 type Handler struct {
 	http.Handler
 	Patterns []string // of the pages that need a login
+
+	pages *hubPages
 }
 
 // New returns the Handler for a hub node's pages.
@@ -54,7 +56,7 @@ func New(o Options) (http.Handler, error) {
 		return nil, err
 	}
 	base.ServeGuide(guide.Hub)
-	h := &hubPages{Site: base, o: o}
+	h := &hubPages{Site: base, o: o, needs: make(map[string]right)}
 	if o.Hub != nil {
 		whole := []submissions.Scope{{Source: submissions.FromHub(o.Hub)}}
 		h.store, h.scopes = o.Hub, func(context.Context) ([]submissions.Scope, error) { return whole, nil }
@@ -64,17 +66,14 @@ func New(o Options) (http.Handler, error) {
 	}
 	if o.Hub != nil {
 		(&paperpages.Pages{Site: base, Hub: o.Hub, Actor: actorOf}).Register(h.handle)
-		h.addToMenu(paperpages.Path, "onpaper.title", seeWork)
 	}
 	if o.Courier != nil {
 		h.handle("GET "+localui.CourierUploadPath, manage, h.courierPage)
 		h.handle("POST "+localui.CourierUploadPath, manage, h.courierPost)
-		h.addToMenu(localui.CourierUploadPath, "menu.carried", manage)
 	}
 	if o.Releases != nil {
 		h.handle("GET /phat-hanh", seeWork, h.releases)
 		h.handle("POST /phat-hanh", manage, h.releaseSet)
-		h.addToMenu("/phat-hanh", "menu.releases", seeWork)
 	}
 	if o.Trust != nil {
 		trust, err := o.Trust.Handler()
@@ -84,5 +83,5 @@ func New(o Options) (http.Handler, error) {
 		h.Mux.Handle("GET "+TrustPath, http.StripPrefix(strings.TrimSuffix(TrustPath, "/"), trust))
 	}
 	site := h.withSetup()
-	return Handler{site, h.patterns}, nil
+	return Handler{site, h.patterns, h}, nil
 }

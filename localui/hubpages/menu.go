@@ -3,43 +3,176 @@ package hubpages
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/paperpages"
 	"tramxa/localui/querypages"
+	"tramxa/replication/province/setup"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
-type menuEntry struct {
-	href, key string
-	right     right
+// A mapEntry places a page, and the paths below it, in the site map.
+type mapEntry struct {
+	path, key string // key is the locale key of the label
+	periods   localui.Periods
+	scoped    bool       // the link keeps the nation's scope
+	also      []string   // other paths that belong to the page
+	children  []mapEntry // pages that the entry's page links to
+
+	when func(*hubPages) bool                   // if set, the condition for this place
+	mark func(*hubPages, *localui.Visit) string // if set, returns what follows the label, and the group's
 }
 
-// menuGroups lists the menu's groups, which phones show as tabs, and their pages in order. All other
-// pages form a last group, "menu.system".
-var menuGroups = []struct {
+// siteMap holds the pages of hubs, districts and the nation. A user gets those that the server has and
+// the role may open. A page that is listed twice takes the first place that the user gets.
+var siteMap = []struct {
 	key   string
-	pages []string
+	tab   bool // at the bottom of a phone
+	pages []mapEntry
 }{
-	{"menu.reporting", []string{"/", "/tong-hop", paperpages.Path, roundsPath, querypages.Path, publishedPath, tokensPath, openDataPath}},
-	{"menu.atlas", []string{dashboard.Path}},
-	{"menu.checking", []string{moversPath, migrationPath, "/chuyen-ho", qualityPath}},
-	{"tram.menu", []string{"/tram", localui.CourierUploadPath, "/phat-hanh"}},
+	{"menu.reporting", true, []mapEntry{
+		{path: "/", key: "due.menu", periods: formPeriods, scoped: true, also: []string{"/da-ky"}, children: []mapEntry{coverageEntry}},
+		{path: "/tong-hop", key: "menu.rollup", periods: localui.AllPeriods, scoped: true},
+		{path: paperpages.Path, key: "onpaper.title", periods: formPeriods},
+		{path: roundsPath, key: "rounds.title", scoped: true},
+		{path: "/ke-hoach", key: "yearplan.title", periods: localui.Years},
+		{path: programmePath, key: "programme.menu", periods: localui.Years},
+	}},
+	{"menu.hub_figures", true, []mapEntry{
+		{path: dashboard.Path, key: "menu.atlas", periods: formPeriods, scoped: true, children: []mapEntry{
+			{path: dashboard.MapPath, key: "atlas.map", scoped: true},
+			{path: dashboard.ForecastPath, key: "atlas.forecast", scoped: true},
+			{path: dashboard.YearbookPath, key: "atlas.yearbook", scoped: true},
+			coverageEntry,
+		}},
+		{path: querypages.Path, key: "ask.title", children: []mapEntry{
+			{path: querypages.SavedPath, key: "ask.library", also: []string{publishPath}},
+			{path: publishedPath, key: "ask.published"},
+		}},
+		{path: publishedPath, key: "ask.published"},
+		{path: tokensPath, key: "menu.sharing", children: []mapEntry{
+			{path: openDataPath, key: "open.title"},
+			{path: dhis2Path, key: "dhis2.title"},
+		}},
+		{path: openDataPath, key: "open.title"},
+	}},
+	{"menu.checking", true, []mapEntry{
+		{path: moversPath, key: "menu.movers", mark: (*hubPages).openCasesMark},
+		{path: migrationPath, key: "menu.migration"},
+		{path: "/chuyen-ho", key: "menu.moves"},
+		{path: qualityPath, key: "quality.title"},
+	}},
+	{"tram.menu", true, []mapEntry{
+		{path: "/tram", key: "menu.board", also: []string{"/bang-tram"}, children: []mapEntry{
+			{path: "/tram/thiet-lap", key: "setting.defaults"},
+			{path: districtsPath, key: "districts.title"},
+		}},
+		{path: rolloutPath, key: "rollout.menu"},
+		{path: contactsPath, key: "contacts.link"},
+		{path: localui.CourierUploadPath, key: "menu.carried"},
+		{path: "/phat-hanh", key: "menu.releases"},
+	}},
+	{"menu.system", false, []mapEntry{
+		{path: serversPath, key: "nation.status", when: func(h *hubPages) bool { return h.tier != nil }},
+		{path: serversPath, key: "menu.cluster", children: []mapEntry{
+			{path: setup.Path, key: "hubsetup.menu", also: []string{localui.CommunesPath}},
+			{path: addressesPath, key: "addresses.title"},
+			{path: finalizePath, key: "finalize.title"},
+		}},
+		{path: "/vung", key: "nation.regions"},
+		{path: "/khu-vuc", key: "relay.menu", also: []string{localui.CourierUploadPath}},
+		{path: "/sao-luu", key: "copies.menu"},
+		{path: "/ky-thuat", key: "menu.district_care"},
+		{path: "/dia-gioi", key: "border.title", children: []mapEntry{{path: localui.OutlinesPath, key: "atlas.outlines"}}},
+		{path: "/han-nop", key: "deadline.menu"},
+		{path: localui.SignersPath, key: "signers.link"},
+		{path: restoredPath, key: "restored.title", when: (*hubPages).accessPending, mark: func(*hubPages, *localui.Visit) string { return warningMark }},
+		{path: operatorsPath, key: "menu.operators", children: []mapEntry{{path: restoredPath, key: "restored.title"}}},
+		{path: auditPath, key: "trail.title"},
+		{path: accountPath, key: "account.title", mark: (*hubPages).factorMark},
+	}},
 }
 
-// scopedPages lists the menu items that keep the selected scope.
-var scopedPages = []string{"/", "/tong-hop", roundsPath, dashboard.Path}
+var coverageEntry = mapEntry{path: dashboard.CoveragePath, key: "coverage.menu", periods: formPeriods, scoped: true}
 
-// addToMenu adds a page to the menu. key is the message key of its label.
-func (h *hubPages) addToMenu(href, key string, r right) {
-	h.menu = append(h.menu, menuEntry{href, key, r})
+const warningMark = " ⚠"
+
+// factorMark reminds the user to set up a second factor.
+func (h *hubPages) factorMark(v *localui.Visit) string {
+	a, err := h.o.Staff.Office.SessionAccount(v.Session)
+	if err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.HasDocumentStore() {
+		return warningMark
+	}
+	return ""
 }
 
+// openCasesMark counts the unmatched moves and the duplicates that the last matching found. It is "" before the first.
+func (h *hubPages) openCasesMark(v *localui.Visit) string {
+	r := h.o.Movers.Ledger.Result()
+	if r == nil || len(r.Waiting)+len(r.Doubts) == 0 {
+		return ""
+	}
+	return " (" + v.Num(len(r.Waiting)+len(r.Doubts)) + ")"
+}
+
+// mayOpen reports whether the server has a page at path that admits the role.
+func (h *hubPages) mayOpen(role staff.Role, path string) bool {
+	need, ok := h.needs[path]
+	return ok && role.May(need)
+}
+
+// home returns the first page of a role that may not see the board.
+func (h *hubPages) home(role staff.Role) string {
+	for _, path := range []string{publishedPath, dashboard.Path} {
+		if h.mayOpen(role, path) {
+			return path
+		}
+	}
+	return accountPath
+}
+
+// menuOf returns a frame with the part of the site map that a role gets.
+func (h *hubPages) menuOf(v *localui.Visit, role staff.Role) (f localui.Frame) {
+	placed := make(map[string]bool)
+	var itemsOf func([]mapEntry) ([]localui.MenuItem, string)
+	itemsOf = func(entries []mapEntry) (items []localui.MenuItem, groupMark string) {
+		for _, e := range entries {
+			if placed[e.path] || !h.mayOpen(role, e.path) || e.when != nil && !e.when(h) {
+				continue
+			}
+			placed[e.path] = true
+			item := localui.MenuItem{Href: e.path, Label: v.Text(e.key), Also: e.also, Periods: e.periods}
+			if e.scoped {
+				item.Href = v.Scope.Href(e.path)
+			}
+			if e.mark != nil {
+				mark := e.mark(h, v)
+				item.Label += mark
+				groupMark = cmp.Or(groupMark, mark)
+			}
+			item.Children, _ = itemsOf(e.children)
+			items = append(items, item)
+		}
+		return items, groupMark
+	}
+	for _, g := range siteMap {
+		pages, mark := itemsOf(g.pages)
+		f.AddGroup(v.Text(g.key)+mark, g.tab, pages...)
+	}
+	return f
+}
+
+// frameOf returns the layout's frame. Only a user who may see the operations gets the badge.
 func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
-	f := localui.Frame{Office: cmp.Or(h.provinceName(), h.o.Place)}
+	role := h.roleOf(v)
+	f := h.menuOf(v, role)
+	f.Office = cmp.Or(h.provinceName(), h.o.Place)
+	if !role.May(seeWork) {
+		return f
+	}
 	if h.tier == nil {
 		f.Pill = h.hubPill(v.Localizer)
 	} else if h.tier.Pill != nil {
@@ -48,32 +181,6 @@ func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
 	if h.o.Monitor != nil && !h.Practice {
 		f.Pill = alertsPill(v.Localizer, h.o.Monitor, f.Pill)
 	}
-	var items []localui.MenuItem
-	for _, e := range h.menu {
-		if e.href == publishedPath && h.may(v, seeWork) {
-			continue // the office's own staff reach it from their questions
-		}
-		if h.may(v, e.right) {
-			items = append(items, localui.MenuItem{Href: e.href, Label: v.Text(e.key)})
-		}
-	}
-	for _, g := range menuGroups {
-		var pages []localui.MenuItem
-		for _, href := range g.pages {
-			at := slices.IndexFunc(items, func(item localui.MenuItem) bool { return item.Href == href })
-			if at < 0 {
-				continue
-			}
-			item := items[at]
-			if v.Scope.Code != "" && slices.Contains(scopedPages, href) {
-				item.Href, item.Also = v.Scope.Href(href), []string{href}
-			}
-			pages, items = append(pages, item), slices.Delete(items, at, at+1)
-		}
-		f.AddGroup(v.Text(g.key), true, pages...)
-	}
-	staffPages, warning := h.staffMenu(v)
-	f.AddGroup(v.Text("menu.system")+warning, false, append(items, staffPages...)...)
 	return f
 }
 

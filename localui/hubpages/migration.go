@@ -3,9 +3,9 @@ package hubpages
 import (
 	"cmp"
 	"context"
+	"html/template"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,10 +29,10 @@ type migrationPages struct{ *hubPages }
 func (t *Tier) AddMigration(m *matching.Matcher) {
 	t.h.matcher = m
 	p := migrationPages{t.h}
-	t.Add(Page{"GET " + migrationPath, seeWork, "menu.migration", p.overview},
-		Page{"POST " + migrationPath, manage, "", p.start},
-		Page{"GET " + migrationPath + "/bang/{format}", seeWork, "", p.download},
-		Page{"GET " + migrationPath + "/danh-sach", seePersons, "", p.cases})
+	t.Add(Page{"GET " + migrationPath, seeWork, p.overview},
+		Page{"POST " + migrationPath, manage, p.start},
+		Page{"GET " + migrationPath + "/bang/{format}", seeWork, p.download},
+		Page{"GET " + migrationPath + "/danh-sach", seePersons, p.cases})
 }
 
 // nationalSurplus returns dashboard.Data.Surplus for the nation, by provinces or by regions, whose totals are in s.
@@ -64,12 +64,36 @@ type migrationBody struct {
 	ByRegion       bool
 	Selected       string
 	Ways           moveMatrix
+	Picker         *localui.PeriodPicker
+	Download       *localui.Download
 	Notes          []string // what makes the figures incomplete
 	When           string
 	Lines          []migrationLine
 	Proofs         map[string]int
 	Communes       int
 	Names, Manager bool // the user may open the list of persons, and start a pass
+}
+
+// Query returns the parameters of the table of moves, with the given kind of place.
+func (b migrationBody) Query(byRegion bool) template.URL {
+	q := url.Values{}
+	if b.Migration.Year != 0 {
+		q.Set("nam", strconv.Itoa(b.Migration.Year))
+	}
+	if byRegion {
+		q.Set("theo", "vung")
+	}
+	return template.URL(q.Encode())
+}
+
+// download returns the files of the table that the page shows.
+func (b migrationBody) download(w localui.Localizer) *localui.Download {
+	query := "?" + string(b.Query(b.ByRegion))
+	return &localui.Download{Files: []localui.DownloadFile{
+		{Format: "xlsx", Href: migrationPath + "/bang/xlsx" + query},
+		{Format: "csv", Href: migrationPath + "/bang/csv" + query},
+		{Format: "xlsx", Href: migrationPath + "/bang/xlsx" + query + "&cong-bo", Note: w.Text("migration.publish")},
+	}}
 }
 
 type migrationLine struct {
@@ -87,8 +111,8 @@ func (p migrationPages) read(r *http.Request, v *localui.Visit) (b migrationBody
 	if b.Status, err = p.matcher.Status(r.Context()); err != nil || b.Result == nil {
 		return b, flows, err
 	}
-	year, _ := strconv.Atoi(q.Get("nam"))
-	if q.Get("nam") != "" && !slices.Contains(b.Years(), year) {
+	year, ok := requestedYear(q, b.Years())
+	if !ok {
 		return b, flows, localui.ErrNotFound
 	}
 	if b.Migration, err = p.matcher.Migration(b.Result, year, b.ByRegion); err != nil {
@@ -140,6 +164,8 @@ func (p migrationPages) overview(w http.ResponseWriter, r *http.Request, v *loca
 	b.Names, b.Manager = p.may(v, seePersons), p.may(v, manage)
 	if b.Result != nil {
 		b.Ways, b.Proofs = flows.matrix(v.Localizer, false), make(map[string]int)
+		b.Picker = yearPicker(v, migrationPath, keptParams(r.URL.Query(), "theo", "tinh"), b.Migration.Year, b.Years())
+		b.Download = b.download(v.Localizer)
 		for by, n := range b.Moves {
 			b.Proofs[string(by)], b.Proofs["all"] = n, b.Proofs["all"]+n
 		}
@@ -166,11 +192,11 @@ func (p migrationPages) download(w http.ResponseWriter, r *http.Request, v *loca
 }
 
 type migrationCasesBody struct {
-	Province   *matching.ProvinceResult // nil for all
-	Total      int
-	List       string
-	Rows       []moverRow
-	Prev, Next string
+	Province *matching.ProvinceResult // nil for all
+	Total    int
+	List     string
+	Rows     []moverRow
+	Pager    localui.Pager
 }
 
 // cases shows the persons of the open cases, and logs the access in the audit log.
@@ -185,9 +211,8 @@ func (p migrationPages) cases(w http.ResponseWriter, r *http.Request, v *localui
 		b.Province = s.Province(code)
 		b.Total = b.Province.Open.Sum()
 	}
-	var first int
-	first, b.Prev, b.Next = moversPaging(r, b.Total, url.Values{"tinh": {code}})
-	list, err := p.matcher.Cases(r.Context(), code, first, moversOnPage, func(keys string) error { return p.record(r, v, "movers.abroad", keys) })
+	b.Pager = pagerOf(r, v, b.Total, moversOnPage, url.Values{"tinh": {code}})
+	list, err := p.matcher.Cases(r.Context(), code, b.Pager.From, moversOnPage, func(keys string) error { return p.record(r, v, "movers.abroad", keys) })
 	if err != nil {
 		return err
 	}

@@ -25,8 +25,6 @@ import (
 // dueBody is the template data of the page that shows which communes have submitted a period's report.
 type dueBody struct {
 	*submissions.Board
-	Title         string
-	Tabs          []localui.OptionView
 	Owed          []owedGroup // for other periods
 	Query, Filter string
 	Chips         []dueChip
@@ -130,9 +128,6 @@ func (l *dueLine) describePaper(w localui.Localizer, row submissions.Row) {
 // AnyLate reports whether the deadline has passed and a report is still missing.
 func (b dueBody) AnyLate() bool { return slices.ContainsFunc(b.Rows, isLate) }
 
-// HasPrevious reports whether the previous period has a board.
-func (b dueBody) HasPrevious() bool { return submissions.HasBoard(b.Months.Step(-1)) }
-
 // lacksBook reports whether a commune has joined, but is known to have no book for the month.
 func lacksBook(r submissions.Row) bool {
 	return r.Coverage == coverage.NotJoined && len(r.Stations) > 0 && !slices.Contains(r.Reasons, submissions.NoSummaries)
@@ -174,6 +169,10 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		return h.board(w, r, v)
 	}
 	m, err := h.requestedPeriod(r)
+	if err != nil && m.From != m.To && m.Form() != "" {
+		// The menu keeps the quarter or year of another page, which may be older than its form.
+		return localui.Redirect(w, r, boardHref(v, m.To.String(), ""))
+	}
 	if err != nil {
 		return err
 	}
@@ -239,10 +238,9 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	if b.Manage {
 		b.Remind = b.NumRemindable()
 	}
-	b.Title = v.Text("due.title", "period", periodInText(v.Localizer, m))
-	b.Tabs = periodTabs(v, m, submissions.DueMonth(h.o.Now()))
 	b.Owed = groupOwed(v, otherPeriods(b.Board, b.Outstanding), true)
-	return h.Show(w, v, http.StatusOK, "due", b.Title, b)
+	offerForms(v, "/", m, h.currentMonth())
+	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", periodInText(v.Localizer, m)), b)
 }
 
 // progress counts the parts that have joined, closed the month and signed its report.

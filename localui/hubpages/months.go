@@ -6,11 +6,9 @@ func (h *hubPages) addMonths() {
 		h.handle(p.Pattern, p.Need, p.Handler)
 	}
 	if h.o.Hub == nil { // Options.Board has stations but no communes
-		h.addToMenu("/tong-hop", "menu.rollup", seeWork)
 		h.handle("GET /{$}", seeWork, h.board)
 		h.handle("GET /tong-hop", seeWork, h.rollUp)
 		h.handle("GET /tong-hop.csv", seeWork, h.rollUpCSV)
-		h.addToMenu("/", "menu.board", seeWork)
 		return
 	}
 	h.addReports()
@@ -29,8 +27,6 @@ func (h *hubPages) addMonths() {
 
 // addReports adds the month board and the summed forms.
 func (h *hubPages) addReports() {
-	h.addToMenu("/", "due.menu", seeWork)
-	h.addToMenu("/tong-hop", "menu.rollup", seeWork)
 	h.handleScoped("GET /{$}", seeWork, h.monthBoard)
 	h.handleScoped("GET /tong-hop", seeWork, h.sumPage)
 	for _, ending := range []string{"csv", "xlsx", "pdf"} {

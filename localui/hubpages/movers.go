@@ -3,7 +3,6 @@ package hubpages
 import (
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 
 	"tramxa/appliance/exchange/unmatched"
@@ -24,13 +23,11 @@ const moversPath = "/di-den"
 func (h *hubPages) addMovers() {
 	h.handle("GET /chuyen-ho", seeWork, h.moves)
 	if h.o.Movers.Ledger == nil {
-		h.addToMenu("/chuyen-ho", "menu.moves", seeWork)
 		return
 	}
 	h.handle("GET "+moversPath, seeWork, h.withMovers(h.moversPage))
 	h.handle("GET "+moversPath+"/bang/{format}", seeWork, h.withMovers(matrixFile))
 	h.handle("GET "+moversPath+"/{list}", seePersons, h.withMovers(h.moversList))
-	h.addToMenu(moversPath, "menu.movers", seeWork)
 }
 
 // moversQuery holds the latest matching of moves between communes, and the requested commune and year.
@@ -48,10 +45,11 @@ func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *loc
 		if a.Result == nil {
 			return h.Show(w, v, http.StatusOK, "movers", v.Text("movers.title"), nil)
 		}
-		a.Year, _ = strconv.Atoi(q.Get("nam"))
-		if _, ok := a.Map.Commune(a.Commune); !ok && a.Commune != "" || q.Get("nam") != "" && !slices.Contains(a.Years(), a.Year) {
+		year, offered := requestedYear(q, a.Years())
+		if _, ok := a.Map.Commune(a.Commune); !ok && a.Commune != "" || !offered {
 			return localui.ErrNotFound
 		}
+		a.Year = year
 		return page(w, r, v, a)
 	}
 }
@@ -75,6 +73,7 @@ type moversBody struct {
 	Proofs    map[string]int
 	Lines     []movers.UnansweredCount
 	Ways      moveMatrix
+	Picker    *localui.PeriodPicker
 	Total     string // the name of the total, which says whether it is the whole province
 	Residents int    // the population on the dashboard in Month
 	Month     population.Period
@@ -96,6 +95,7 @@ func (h *hubPages) moversPage(w http.ResponseWriter, r *http.Request, v *localui
 		b.Total = v.Text("movers.total_of", "n", a.Sending())
 	}
 	b.Total = v.Text("movers.total_on", "total", b.Total, "date", v.Date(today))
+	b.Picker = yearPicker(v, moversPath, keptParams(r.URL.Query(), "xa"), a.Year, a.Years())
 	for i := range a.Moved {
 		b.Proofs[string(a.Moved[i].By)]++
 	}
@@ -106,10 +106,10 @@ const moversOnPage = 50
 
 type moversListBody struct {
 	moversQuery
-	List       string
-	Total      int
-	Rows       []moverRow
-	Prev, Next string
+	List  string
+	Total int
+	Rows  []moverRow
+	Pager localui.Pager
 }
 
 type moverRow struct {
@@ -134,10 +134,9 @@ func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui
 	if !ok {
 		return localui.ErrNotFound
 	}
-	var first int
 	b.Total = len(cases)
-	first, b.Prev, b.Next = moversPaging(r, b.Total, url.Values{"xa": {a.Commune}})
-	named, err := h.o.Movers.Ledger.LookUpPersons(cases[first:min(first+moversOnPage, len(cases))],
+	b.Pager = pagerOf(r, v, b.Total, moversOnPage, url.Values{"xa": {a.Commune}})
+	named, err := h.o.Movers.Ledger.LookUpPersons(cases[b.Pager.From:b.Pager.To],
 		func(ids string) error { return h.record(r, v, "movers."+b.List, ids) })
 	if err != nil {
 		return err
@@ -148,19 +147,13 @@ func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui
 	return h.Show(w, v, http.StatusOK, "movers-list", v.Text("movers.list_"+b.List), b)
 }
 
-// moversPaging returns the index of the first case on the requested page, and the links to its neighbors.
-func moversPaging(r *http.Request, total int, query url.Values) (first int, prev, next string) {
-	page, _ := strconv.Atoi(r.URL.Query().Get("trang"))
-	last := max(total-1, 0) / moversOnPage
-	page = min(max(page, 0), last)
-	href := func(n int) string {
-		if n < 0 || n > last {
-			return ""
-		}
-		query.Set("trang", strconv.Itoa(n))
+// pagerOf returns the pager for the requested page of a list. query holds the list's other parameters.
+func pagerOf(r *http.Request, v *localui.Visit, total, perPage int, query url.Values) localui.Pager {
+	page, _ := strconv.Atoi(r.URL.Query().Get(localui.PageParam))
+	return v.Pager(total, perPage, page, func(n int) string {
+		query.Set(localui.PageParam, strconv.Itoa(n))
 		return r.URL.Path + "?" + query.Encode()
-	}
-	return page * moversOnPage, href(page - 1), href(page + 1)
+	})
 }
 
 func moverRowOf(w localui.Localizer, n movers.DetailedCase, from, to string) moverRow {

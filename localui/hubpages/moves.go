@@ -3,6 +3,7 @@ package hubpages
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"tramxa/appliance/journal"
@@ -16,6 +17,11 @@ type moveLine struct {
 	FromName, ToName string
 	GivenOn, TakenOn string
 	localui.CheckResult
+}
+
+type movesBody struct {
+	Lines []moveLine
+	Pager localui.Pager
 }
 
 // moves shows the households that left with a moving slip and where they arrived.
@@ -35,8 +41,8 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, s := range stations {
 		names[s.Station] = stationTitle(v.Localizer, s)
 	}
-	lines := make([]moveLine, len(list))
-	for i, m := range list {
+	b := movesBody{Pager: pagerOf(r, v, len(list), localui.RowsPerPage, url.Values{})}
+	for _, m := range list[b.Pager.From:b.Pager.To] {
 		l := moveLine{Handover: m, FromName: name(m.From), ToName: name(m.To), GivenOn: v.Date(m.Given), TakenOn: v.Date(m.Taken),
 			CheckResult: localui.CheckResult{Class: "good", Sign: "✓", Text: v.Text("moves.arrived")}}
 		if m.Place != "" && m.From == 0 {
@@ -56,7 +62,7 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		case m.Arrived < m.Persons:
 			l.CheckResult = localui.CheckResult{Class: "warn", Sign: "⚠", Text: v.Text("moves.fewer", "n", strconv.Itoa(m.Persons-m.Arrived))}
 		}
-		lines[i] = l
+		b.Lines = append(b.Lines, l)
 	}
-	return h.Show(w, v, http.StatusOK, "moves", v.Text("moves.title"), lines)
+	return h.Show(w, v, http.StatusOK, "moves", v.Text("moves.title"), b)
 }

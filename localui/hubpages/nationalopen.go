@@ -11,6 +11,5 @@ func (h *hubPages) addNationalOpenData() {
 	h.o.Sharing.Public = func() string { return "" }
 	h.handle("GET "+openDataPath, seeWork, h.openDataPage)
 	h.handle("POST "+openDataPath, manage, h.openDataPost)
-	h.addToMenu(openDataPath, "open.title", seeWork)
 	h.Mux.Handle("GET "+sharesite.Path, sharesite.NewOpenData(h.store, h.Renderer, h.Log))
 }

@@ -31,6 +31,7 @@ type outlinesBody struct {
 	Skipped             []skippedOutlines
 	Matches             []geo.Match // by name; they await confirmation
 	Upload              string      // the key of the pending upload
+	Preview             localui.Preview
 }
 
 // A heldFile is a file of a request, held in memory.
@@ -82,6 +83,7 @@ func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 	}
+	b.Preview = localui.Preview{Accepted: v.Text("outlines.by_name", "n", len(b.Matches)), Rows: b.Matches, Verb: v.Text("outlines.confirm"), Back: localui.OutlinesPath}
 	return h.Show(w, v, localui.FormStatus(b.Wrong), "outlines", v.Text("atlas.outlines"), b)
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
@@ -91,20 +90,4 @@ func boardHref(v *localui.Visit, period, filter string) string {
 // periodInText returns the name of a period for use within a sentence.
 func periodInText(w localui.Localizer, m report.Months) string {
 	return strings.ToLower(w.PeriodName(m))
-}
-
-// periodTabs links to the boards of the last month, quarter and year that end by the month due. The tab of
-// the same length as shown links to that period instead.
-func periodTabs(v *localui.Visit, shown report.Months, due population.Period) (tabs []localui.OptionView) {
-	for _, m := range []report.Months{{From: due, To: due}, report.QuarterOf(due), report.YearOf(due)} {
-		if m.Form() == shown.Form() {
-			m = shown
-		} else if m.To > due && submissions.HasBoard(m.Step(-1)) {
-			m = m.Step(-1)
-		}
-		if submissions.HasBoard(m) {
-			tabs = append(tabs, localui.OptionView{Value: boardHref(v, m.String(), ""), Label: v.PeriodName(m), On: m == shown})
-		}
-	}
-	return tabs
 }

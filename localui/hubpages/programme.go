@@ -45,10 +45,9 @@ func shareText(w localui.Localizer, s quality.Share) string {
 
 type programmeBody struct {
 	*quality.Programme
-	Prev, Next int // Next is 0 for the current year
-	Banner     string
-	Measures   []programmeLine
-	Lines      []programmeLine
+	Banner   string
+	Measures []programmeLine
+	Lines    []programmeLine
 }
 
 // programmeLine is a measure or a commune on the page.
@@ -82,10 +81,8 @@ func (h *hubPages) programmePage(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
-	b := programmeBody{Programme: p, Prev: p.Year - 1, Banner: programmeBanner(v.Localizer, p)}
-	if p.Year < int(submissions.VietnamDate(h.o.Hub.Now()).Year) {
-		b.Next = p.Year + 1
-	}
+	b := programmeBody{Programme: p, Banner: programmeBanner(v.Localizer, p)}
+	v.OfferPeriods(localui.PeriodChoice{Path: programmePath, Kinds: localui.Years, Shown: wholeYear(p.Year), First: firstMonth, Last: h.currentMonth()})
 	for _, m := range programmeMeasures(v.Localizer, p) {
 		b.Measures = append(b.Measures, programmeLine{m.Label, shareText(v.Localizer, m.Share), m.Definition, m.Target})
 	}

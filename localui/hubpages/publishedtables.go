@@ -28,7 +28,6 @@ func (q *questionPages) addPublishing() {
 	q.handle("GET "+publishedPath, seeFigures, q.publishedList)
 	q.handle("GET "+publishedPath+"/{id}", seeFigures, q.publishedTable)
 	q.handle("POST "+publishedPath+"/{id}", manage, q.changePublished)
-	q.addToMenu(publishedPath, "ask.published", seeFigures)
 }
 
 // tableBody is the data of the template "published-table": a published table or its preview.

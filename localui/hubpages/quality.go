@@ -30,7 +30,6 @@ func (h *hubPages) addQuality() {
 	if h.o.Hub == nil {
 		return
 	}
-	h.addToMenu(qualityPath, "quality.title", seeWork)
 	h.handle("GET "+qualityPath, seeWork, h.qualityPage)
 	h.handle("GET "+qualityPath+".xlsx", seeWork, h.qualityFile)
 	h.handle("GET "+qualityPath+"/chon-mau", manage, h.orderPage)

@@ -42,7 +42,6 @@ func (h *hubPages) addQuestions() {
 	}
 	h.handle("POST "+sendPath, manage, q.send)
 	h.handle("POST "+recallPath, manage, q.recall)
-	h.addToMenu(querypages.Path, "ask.title", seeWork)
 	q.addPublishing()
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/localui"
@@ -60,6 +61,9 @@ func callOf(r *http.Request) *pageCall {
 // calling record, the request is written to the audit log under its URL path.
 func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 	h.patterns = append(h.patterns, pattern)
+	if path, ok := strings.CutPrefix(pattern, "GET "); ok {
+		h.needs[strings.TrimSuffix(path, "{$}")] = need
+	}
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		elsewhere, err := h.authorize(r, v, need)
 		if elsewhere != "" {
@@ -130,7 +134,7 @@ func (h *hubPages) authorize(r *http.Request, v *localui.Visit, need right) (els
 	case a.Role.May(need):
 		return "", nil
 	case path == "/":
-		return h.Frame(v).Menu[0].Href, nil
+		return h.home(a.Role), nil
 	}
 	h.o.Staff.Office.LogDenied(staff.Entry{Who: a.Login, What: "page.refused", About: r.Pattern, From: localui.ClientIP(r)})
 	return "", localui.ErrForbidden
@@ -157,10 +161,16 @@ func hubErrorText(err error) (status int, key string) {
 	return 0, ""
 }
 
-func (h *hubPages) may(v *localui.Visit, need right) bool {
+// roleOf returns the user's role. If the account cannot be read, it is "", which has no rights.
+func (h *hubPages) roleOf(v *localui.Visit) staff.Role {
 	a, err := h.o.Staff.Office.SessionAccount(v.Session)
-	return err == nil && a.Role.May(need)
+	if err != nil {
+		return ""
+	}
+	return a.Role
 }
+
+func (h *hubPages) may(v *localui.Visit, need right) bool { return h.roleOf(v).May(need) }
 
 // record writes an action or a data access to the audit log, with the reason from the form field "why".
 // If record fails, the page must not show personal data.

@@ -3,7 +3,6 @@ package hubpages
 import (
 	"errors"
 	"net/http"
-	"net/url"
 	"strconv"
 
 	"tramxa/appliance/journal"
@@ -11,7 +10,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/reports"
-	"tramxa/replication/province/submissions"
 )
 
 // rollBody is the template data of the report of one station, or of all stations added up.
@@ -32,8 +30,9 @@ type partLine struct {
 	Change      int
 }
 
-func (h *hubPages) options(q url.Values) (uint32, report.Options, error) {
-	o := report.Options{From: population.PeriodOf(submissions.VietnamDate(h.o.Now()))}
+func (h *hubPages) options(r *http.Request) (uint32, report.Options, error) {
+	q := r.URL.Query()
+	o := report.Options{From: h.defaultMonth(r)}
 	if ky := q.Get("ky"); ky != "" {
 		p, err := population.ParsePeriod(ky)
 		if err != nil {
@@ -56,7 +55,7 @@ func (h *hubPages) options(q url.Values) (uint32, report.Options, error) {
 
 // rollUp shows a month's report of one station, or the sum of all stations.
 func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	station, o, err := h.options(r.URL.Query())
+	station, o, err := h.options(r)
 	if err != nil {
 		return err
 	}
@@ -66,16 +65,14 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b := rollBody{Empty: len(list) == 0}
 	b.Ky, b.Period = o.From.String(), v.Period(o.From)
-	q := url.Values{}
 	if station != 0 {
 		b.Station = strconv.FormatUint(uint64(station), 10)
-		q.Set("tram", b.Station)
 	}
-	href := func(path string, p population.Period) string {
-		q.Set("ky", p.String())
-		return path + "?" + q.Encode()
-	}
-	b.Prev, b.Next, b.CSV = href("/tong-hop", o.From.Prev()), href("/tong-hop", o.From.Next()), href("/tong-hop.csv", o.From)
+	q := keptParams(r.URL.Query(), "tram", "mau")
+	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: q, Kinds: localui.Months, Shown: report.Months{From: o.From, To: o.From},
+		First: firstMonth, Last: h.currentMonth()})
+	q.Set("ky", b.Ky)
+	b.CSV = "/tong-hop.csv?" + q.Encode()
 	names := make(map[journal.Station]string)
 	for _, s := range list {
 		names[s.Station] = stationTitle(v.Localizer, s)
@@ -104,7 +101,7 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 }
 
 func (h *hubPages) rollUpCSV(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	station, o, err := h.options(r.URL.Query())
+	station, o, err := h.options(r)
 	if err != nil {
 		return err
 	}

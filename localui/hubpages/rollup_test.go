@@ -1,6 +1,7 @@
 package hubpages
 
 import (
+	"net/http/httptest"
 	"testing"
 	"time"
 )
@@ -16,7 +17,7 @@ func TestStationReportOpensVietnamsMonth(t *testing.T) {
 			t.Fatal(err)
 		}
 		h := hubPages{o: Options{Now: func() time.Time { return now }}}
-		if _, o, err := h.options(nil); err != nil || o.From.String() != want {
+		if _, o, err := h.options(httptest.NewRequest("GET", "/tong-hop.csv", nil)); err != nil || o.From.String() != want {
 			t.Errorf("at %s: got %s, %v, want %s", at, o.From, err, want)
 		}
 	}

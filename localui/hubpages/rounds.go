@@ -21,7 +21,6 @@ func (h *hubPages) addRounds() {
 	if h.scopes == nil {
 		return
 	}
-	h.addToMenu(roundsPath, "rounds.title", seeWork)
 	h.handleScoped("GET "+roundsPath, seeWork, h.roundsPage)
 	h.handleScoped("GET "+roundsPath+"/{round}", seeWork, h.roundPage)
 	if h.tier == nil {
@@ -156,6 +155,7 @@ type roundBody struct {
 	RoundView
 	By                            string
 	Published, Corrected, MayEdit bool
+	Download                      *localui.Download
 }
 
 // roundPage shows a round's result, or sends it as the file that the parameter "tep" names.
@@ -172,7 +172,7 @@ func (h *hubPages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.
 		return err
 	}
 	v.Scope.Action = roundsPath // another scope may lack this round
-	b := roundBody{RoundView{one, v.Localizer}, q.Get("theo"), q.Has("xong"), q.Has("da-sua"), h.tier == nil && h.may(v, manage)}
+	b := roundBody{RoundView{one, v.Localizer}, q.Get("theo"), q.Has("xong"), q.Has("da-sua"), h.tier == nil && h.may(v, manage), nil}
 	switch name := "ket-qua-" + one.Definition.ID; {
 	case b.By != "" && !slices.Contains(b.Groupings(), b.By):
 		return localui.ErrNotFound
@@ -184,6 +184,14 @@ func (h *hubPages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.
 		vi := RoundView{one, localui.Localizer{Locale: h.Locales["vi"], Lang: "vi"}}
 		localui.SetAttachment(w, document.DOCXType, name+".docx")
 		return vi.Document(b.By, h.sender(), h.provinceName(), submissions.VietnamDate(h.o.Now())).WriteDOCX(w)
+	}
+	if one.Result != nil {
+		file := func(query string) string { return "?tep=" + query + string(v.Scope.Query()) }
+		b.Download = &localui.Download{Files: []localui.DownloadFile{
+			{Format: "xlsx", Href: file("xlsx")},
+			{Format: "docx", Href: file("docx&theo=" + b.By)},
+			{Format: "xlsx", Href: file("cong-bo"), Note: v.Text("migration.publish")},
+		}}
 	}
 	return h.Show(w, v, http.StatusOK, "round-sum", one.Definition.Title, b)
 }

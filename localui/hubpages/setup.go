@@ -5,7 +5,6 @@ import (
 
 	"tramxa/localui"
 	"tramxa/localui/hubsetup"
-	"tramxa/replication/province/setup"
 )
 
 // withSetup adds the pages of package hubsetup, and returns the site's handler.
@@ -16,8 +15,5 @@ func (h *hubPages) withSetup() http.Handler {
 	}
 	p := hubsetup.Pages{Site: h.Site, Setup: s, Place: h.o.Place, Actor: actorOf, AccountFault: accountFault}
 	p.Register(func(pattern string, page localui.Handler) { h.handle(pattern, manage, page) })
-	if s.Guided() {
-		h.addToMenu(setup.Path, "hubsetup.menu", manage)
-	}
 	return p.WithLink(h.o.Hosts, h.Handler())
 }

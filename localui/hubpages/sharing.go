@@ -27,7 +27,6 @@ func (h *hubPages) addSharing() {
 	if h.o.Sharing.Office.Hub == nil {
 		return
 	}
-	h.addToMenu(tokensPath, "menu.sharing", seeWork)
 	h.handle("GET "+tokensPath, seeWork, h.tokensPage)
 	h.handle("GET "+tokensPath+"/cap", manage, h.tokenForm)
 	h.handle("POST "+tokensPath+"/cap", manage, h.tokenIssue)

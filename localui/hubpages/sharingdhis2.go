@@ -8,15 +8,14 @@ import (
 	"strings"
 
 	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/sharesite"
 	"tramxa/replication/province/dhis2"
 )
 
 type dhis2Body struct {
 	dhis2.Export
 	Units, Rows int // in the mapping
-	Periods     []localui.OptionView
 	Address     string
 }
 
@@ -32,10 +31,14 @@ func (h *hubPages) dhis2Show(w http.ResponseWriter, r *http.Request, v *localui.
 	o := h.o.Sharing.Office
 	m, err1 := dhis2.EditableMapping(o)
 	address, err2 := dhis2.LastAddress(o.Hub)
-	b := dhis2Body{Export: e, Periods: sharesite.Periods(v.Localizer, o.Today()), Address: cmp.Or(r.PostForm.Get("address"), address)}
+	b := dhis2Body{Export: e, Address: cmp.Or(r.PostForm.Get("address"), address)}
 	b.Units, b.Rows = m.Filled()
-	for i, p := range b.Periods {
-		b.Periods[i].On = p.Value == r.Form.Get("ky")
+	if b.Units+b.Rows > 0 {
+		shown, err := o.ParsePeriod(r.Form.Get("ky"))
+		if err != nil { // wrong explains it
+			shown = report.Months{From: h.dueMonth(), To: h.dueMonth()}
+		}
+		offerForms(v, dhis2Path, shown, h.dueMonth())
 	}
 	return h.showSharing(w, r, v, "sharing-dhis2", "dhis2.title", b, cmp.Or(err1, err2, wrong))
 }

@@ -39,7 +39,7 @@ const differingShown = 500
 
 func (h *hubPages) signedOf(r *http.Request, v *localui.Visit) (b signedBody, err error) {
 	n, wrong := strconv.ParseUint(r.PathValue("n"), 10, 24)
-	if b.Months, err = report.ParseMonths(cmp.Or(r.URL.Query().Get("ky"), submissions.DueMonth(h.o.Now()).String())); err != nil || wrong != nil {
+	if b.Months, err = report.ParseMonths(cmp.Or(r.URL.Query().Get("ky"), h.dueMonth().String())); err != nil || wrong != nil {
 		return b, localui.ErrNotFound
 	}
 	b.Station, b.May = journal.Station(n), h.may(v, seePersons)
@@ -56,6 +56,8 @@ func (h *hubPages) signedOf(r *http.Request, v *localui.Visit) (b signedBody, er
 			b.Title = cmp.Or(s.Name, s.UnitName, v.Text("board.station", "n", n)) + " · " + v.PeriodName(b.Months)
 		}
 	}
+	v.OfferPeriods(localui.PeriodChoice{Kinds: formPeriods, Shown: b.Months})
+	v.Picker.Label = "" // other periods may be unsigned, so only the menu and the breadcrumbs use the picker
 	return b, cmp.Or(err, unread)
 }
 

@@ -43,7 +43,6 @@ func (h *hubPages) addStaff() {
 	}
 	h.addAccounts()
 	h.handle("GET "+serversPath, seeWork, h.cluster)
-	h.addToMenu(serversPath, "menu.cluster", seeWork)
 	if h.o.Staff.Servers != nil {
 		h.handle("GET "+membersPath, manage, h.memberForm)
 		h.handle("POST "+membersPath, manage, h.memberPost)
@@ -59,7 +58,7 @@ func (h *hubPages) addStaff() {
 
 // addAccounts adds the login, the accounts and the audit log.
 func (h *hubPages) addAccounts() {
-	h.Accounts, h.CreateFirstAccount, h.Frame = officeAccounts{h.o.Staff.Office}, h.createFirstOperator, h.ownFrame
+	h.Accounts, h.CreateFirstAccount, h.Frame = officeAccounts{h.o.Staff.Office}, h.createFirstOperator, h.frameOf
 	h.handle("GET "+operatorsPath, manage, h.operators)
 	h.handle("POST "+operatorsPath, manage, h.operatorAdd)
 	h.handle("POST "+operatorsPath+"/sua", manage, h.operatorChange)
@@ -86,45 +85,6 @@ func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccou
 		return &localui.UserError{In: func(w localui.Localizer) string { return accountFault(w, err) }}
 	}
 	return err
-}
-
-// ownFrame returns the layout's frame, without the badge for a user who may not see it.
-func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
-	f := h.frameOf(v)
-	if !h.may(v, seeWork) {
-		f.Pill = localui.Pill{}
-	}
-	return f
-}
-
-// staffMenu returns the menu items for accounts and the audit log, and the sign to append to the label of
-// their group if one of them needs action.
-func (h *hubPages) staffMenu(v *localui.Visit) (items []localui.MenuItem, warning string) {
-	add := func(href, key string, warn bool) {
-		label := v.Text(key)
-		if warn {
-			warning = " ⚠"
-			label += warning
-		}
-		items = append(items, localui.MenuItem{Href: href, Label: label})
-	}
-	if h.may(v, manage) {
-		if h.accessPending() {
-			add(restoredPath, "restored.title", true)
-		}
-		add(operatorsPath, "menu.operators", false)
-	}
-	if h.may(v, audit) && h.store != nil {
-		add(auditPath, "trail.title", false)
-	}
-	add(accountPath, "account.title", h.lacksFactor(v))
-	return items, warning
-}
-
-// lacksFactor reports whether the user should be reminded to set up a second factor.
-func (h *hubPages) lacksFactor(v *localui.Visit) bool {
-	a, err := h.o.Staff.Office.SessionAccount(v.Session)
-	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.HasDocumentStore()
 }
 
 // actorOf returns the user for a change that writes its own audit entry, and marks the request as audited.

@@ -33,7 +33,6 @@ func (h *hubPages) addStations() {
 	if h.o.Stations.Office == nil {
 		return
 	}
-	h.addToMenu("/tram", "menu.board", seeWork)
 	h.addDistricts()
 	h.handle("GET /tram", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.stationsShow(w, r, v, nil)

@@ -25,7 +25,7 @@ type standingBody struct {
 	stations.Status
 	Line          FleetLine
 	Dismissals    []dismissal
-	Title, Keys   string
+	Keys          string
 	Persons       int
 	Heirs, Months []localui.OptionView // possible successors and starting months
 	Error, Tried  string
@@ -61,7 +61,7 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 	}
 	line := newFleetLine(v.Localizer, all[i], h.o.Now())
 	b := standingBody{
-		Status: s, Line: line, Title: line.Title, Error: text,
+		Status: s, Line: line, Error: text,
 		Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage),
 	}
 	if b.Manages {
@@ -83,7 +83,7 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 	for p := h.o.Stations.Office.CurrentMonth(); len(b.Months) < 12; p = p.Prev() {
 		b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p.String() == from})
 	}
-	return h.Show(w, v, status, "standing", b.Title, b)
+	return h.Show(w, v, status, "standing", line.Title, b)
 }
 
 // successorOptions lists the commune's other open stations, each with its number of persons.

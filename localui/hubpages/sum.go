@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
@@ -31,16 +30,34 @@ import (
 // sumBody is the template data of a report summed over communes, with the selection controls.
 type sumBody struct {
 	reports.View
-	Asked                    url.Values
-	Periods, Borders, Places []localui.OptionView
-	Forms                    []string
-	Sum                      *submissions.Sum // nil if Error is set
-	Error                    string
-	Place                    string // the territory of Sum
-	Notes                    []string
-	Hub                      bool // the hub's own pages are available
+	Asked          url.Values
+	Forms, Borders linkMenu
+	Places         []localui.OptionView
+	Sum            *submissions.Sum // nil if Error is set
+	Error          string
+	Place          string // the territory of Sum
+	Notes          []string
+	Hub            bool // the hub's own pages are available
 
 	scope selection
+}
+
+// A linkMenu chooses a parameter of the report. Its choices are links, so the files always match the page.
+type linkMenu struct {
+	Name, Chosen string
+	Links        []localui.MenuItem
+}
+
+// offer adds the choice that sets the parameter param to value.
+func (b *sumBody) offer(m *linkMenu, param, value, label string, chosen bool) {
+	link := localui.MenuItem{Href: b.At("/tong-hop", param, value), Label: label, Here: chosen}
+	if slices.ContainsFunc(m.Links, func(l localui.MenuItem) bool { return l.Href == link.Href }) {
+		return
+	}
+	m.Links = append(m.Links, link)
+	if chosen {
+		m.Chosen = label
+	}
 }
 
 // PartHref returns the link from a part to its own report.
@@ -48,10 +65,13 @@ func (b sumBody) PartHref(code string) string {
 	return b.scope.partHref("/tong-hop", b.query(), "xa", code)
 }
 
-// At returns the URL of page with the current query and one parameter replaced.
+// At returns the URL of page with the current query and one parameter replaced, or removed if value is "".
 func (b sumBody) At(page, key, value string) string {
 	q := b.query()
 	q.Set(key, value)
+	if value == "" {
+		q.Del(key)
+	}
 	return page + "?" + q.Encode()
 }
 
@@ -63,19 +83,11 @@ func (b sumBody) query() url.Values {
 	return q
 }
 
-// newestMonth returns the latest month that has a form. Provinces send a month to the nation when it has ended.
-func (h *hubPages) newestMonth() population.Period {
-	if h.nation != nil {
-		return submissions.DueMonth(h.o.Now())
-	}
-	return submissions.DueMonth(h.o.Now()).Next()
-}
-
 // sumOf computes the report that the request asks for. The returned query can be displayed even
 // after an error.
 func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, error) {
 	q := r.URL.Query()
-	m, err := reports.MonthsFromQuery(q, h.newestMonth())
+	m, err := reports.MonthsFromQuery(q, h.defaultMonth(r))
 	a := submissions.Query{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
 	if day := q.Get("diagioi"); day != "" && err == nil {
 		a.Borders, err = borders.ParseDay(day)
@@ -97,14 +109,14 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return h.rollUp(w, r, v)
 	}
 	a, sum, err := h.sumOf(r)
-	b := sumBody{Asked: r.URL.Query(), Forms: report.Forms(), Hub: h.tier == nil, scope: selectionOf(r.Context())}
+	b := sumBody{Asked: r.URL.Query(), Hub: h.tier == nil, scope: selectionOf(r.Context())}
 	status := http.StatusNotFound
 	fault, wrongDay := errors.AsType[*borders.Error](err)
 	switch {
 	case err == nil:
 		b.Sum, status = sum, http.StatusOK
 		b.Fill(v.Localizer, sum.Report, "")
-		b.describe(v.Lang, a)
+		b.describe(v.Lang, a, h.provinceName())
 		if h.nation != nil && a.Months.To > h.newestMonth() {
 			b.Notes = append(b.Notes, v.Text("atlas.ended_months"))
 		}
@@ -122,36 +134,50 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	b.Ky, b.Period = a.Months.String(), v.PeriodName(a.Months)
-	b.Prev, b.Next = b.periodHref(r.Context(), a, -1), b.periodHref(r.Context(), a, 1)
-	b.Periods = periodsOffered(v.Localizer, a.Months, h.newestMonth())
+	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: keptParams(b.Asked, "mau", "diagioi", "xa", sheetParam), Kinds: localui.AllPeriods,
+		Shown: a.Months, First: firstMonth, Last: h.newestMonth()})
+	v.Picker.Prev = b.withoutMissingCommunes(r.Context(), a, v.Picker.Prev)
+	v.Picker.Next = b.withoutMissingCommunes(r.Context(), a, v.Picker.Next)
+	if errors.Is(err, report.ErrOptions) {
+		v.Picker.Open, v.Picker.From, v.Picker.To = true, b.Asked.Get("tu"), b.Asked.Get("den")
+	}
+	b.Forms.Name = v.Text("sum.form")
+	for _, form := range append([]string{""}, report.Forms()...) {
+		b.offer(&b.Forms, "mau", form, cmp.Or(form, v.Text("sum.of_period")), form == a.Form)
+	}
 	if err := b.offerPlaces(r.Context(), v.Localizer, a); err != nil {
 		return err
 	}
 	return h.Show(w, v, status, "sum", v.Text("sum.title", "period", b.Period), b)
 }
 
-// periodHref returns the URL of the report that is n periods after a. It leads to the whole territory if a
-// chosen commune does not exist then.
-func (b sumBody) periodHref(ctx context.Context, a submissions.Query, n int) string {
-	q, m := b.query(), a.Months.Step(n)
-	q.Set("ky", m.String())
-	if len(a.Communes) > 0 && a.Borders.IsZero() {
-		land, _, err := submissions.ReadParts(ctx, b.scope.Source, m.To.Last()) // the other page reports an error
-		if err == nil && slices.ContainsFunc(a.Communes, func(code string) bool { _, ok := land.Commune(code); return !ok }) {
-			q.Del("xa")
-		}
+// withoutMissingCommunes returns href, the link to the report of another period. It leads to the whole territory
+// if a chosen commune does not exist then.
+func (b sumBody) withoutMissingCommunes(ctx context.Context, a submissions.Query, href string) string {
+	page, query, _ := strings.Cut(href, "?")
+	q, _ := url.ParseQuery(query) // the picker made it
+	m, err := report.ParseMonths(q.Get("ky"))
+	if err != nil || len(a.Communes) == 0 || !a.Borders.IsZero() {
+		return href
 	}
-	return "/tong-hop?" + q.Encode()
+	land, _, err := submissions.ReadParts(ctx, b.scope.Source, m.To.Last()) // the other page reports an error
+	if err == nil && slices.ContainsFunc(a.Communes, func(code string) bool { _, ok := land.Commune(code); return !ok }) {
+		q.Del("xa")
+	}
+	return page + "?" + q.Encode()
 }
 
 // describe sets the place and the notes of b.Sum.
-func (b *sumBody) describe(lang string, a submissions.Query) {
+func (b *sumBody) describe(lang string, a submissions.Query, province string) {
 	c := b.Sum.Cover
 	for _, n := range c.EditionNotes() {
 		b.Notes = append(b.Notes, i18n.Text{Vi: n.Vi, En: n.En}.In(lang))
 	}
 	b.Place = c.Place
 	if b.Hub {
+		if whole := c.States.Title(province); whole.Vi == c.Place {
+			b.Place = whole.In(lang)
+		}
 		return
 	}
 	if len(a.Communes) == 0 && (c.Communes > 1 || b.scope.Level.OfProvinces()) {
@@ -163,31 +189,6 @@ func (b *sumBody) describe(lang string, a submissions.Query) {
 	if b.scope.Level == coverage.Province && c.Communes > 1 {
 		b.Notes = append(b.Notes, coverage.Province.InnerMoves().In(lang))
 	}
-}
-
-func periodsOffered(w localui.Localizer, asked report.Months, now population.Period) (out []localui.OptionView) {
-	var list []report.Months
-	for i, newest := range []report.Months{{From: now, To: now}, report.QuarterOf(now), report.YearOf(now)} {
-		for back := range [...]int{13, 5, 4}[i] {
-			list = append(list, newest.Step(-back))
-		}
-	}
-	labels := make(map[report.Months]string)
-	for back := range 2 {
-		for _, n := range []population.Period{9, 6} {
-			from := report.YearOf(now).Step(-back).From
-			if m := (report.Months{From: from, To: from + n - 1}); m.To <= now {
-				list, labels[m] = append(list, m), w.Text("sum.first_months", "n", int(n), "year", strconv.Itoa(from.Year()))
-			}
-		}
-	}
-	if !slices.Contains(list, asked) {
-		list = slices.Insert(list, 0, asked)
-	}
-	for _, m := range list {
-		out = append(out, localui.OptionView{Value: m.String(), Label: cmp.Or(labels[m], w.PeriodName(m)), On: m == asked})
-	}
-	return out
 }
 
 // ScopeName returns the name of the selected region or province, or "" for the server's whole territory.
@@ -210,9 +211,14 @@ func (b *sumBody) offerPlaces(ctx context.Context, w localui.Localizer, a submis
 	for _, c := range slices.SortedFunc(slices.Values(land.Communes), byName) {
 		b.Places = append(b.Places, localui.OptionView{Value: c.Code, Label: c.Title(), On: slices.Contains(a.Communes, c.Code)})
 	}
+	if len(changes) == 0 && a.Borders.IsZero() {
+		return nil
+	}
+	b.Borders.Name = w.Text("border.title")
+	b.offer(&b.Borders, "diagioi", "", w.Text("sum.of_period"), a.Borders.IsZero())
 	offer := func(day population.Date, label string) {
-		if !day.IsZero() && !slices.ContainsFunc(b.Borders, func(o localui.OptionView) bool { return o.Value == day.String() }) {
-			b.Borders = append(b.Borders, localui.OptionView{Value: day.String(), Label: label, On: day == a.Borders})
+		if !day.IsZero() {
+			b.offer(&b.Borders, "diagioi", day.String(), label, day == a.Borders)
 		}
 	}
 	for i, c := range slices.Backward(changes) {

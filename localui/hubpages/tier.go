@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
-	"strings"
 	"time"
 
 	"tramxa/appliance/auth"
@@ -42,11 +41,10 @@ type TierOptions struct {
 	Pages []Page                            // the server's own pages; see also Tier.Add
 }
 
-// A Page is a page that a server adds to its Tier.
+// A Page is a page that a server adds to its Tier. Its place in the menu is in siteMap.
 type Page struct {
 	Pattern string // of http.ServeMux, such as "GET /tram"
 	Need    staff.Permission
-	Menu    string // the locale key of its label; "" if it is not in the menu
 	Handler localui.Handler
 }
 
@@ -71,7 +69,8 @@ func NewTier(o TierOptions) (*Tier, error) {
 	}
 	site.Renderer = site.Reworded("tier", string(o.Level))
 	site.HasUsers = func(context.Context) bool { return o.LostAccounts }
-	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff, Access: o.Access}}, store: o.Store, scopes: o.Scopes, tier: &o}
+	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff, Access: o.Access}}, store: o.Store, scopes: o.Scopes, tier: &o,
+		needs: make(map[string]right)}
 	h.addAccounts()
 	h.addRestored()
 	h.addReports()
@@ -92,22 +91,14 @@ func NewTier(o TierOptions) (*Tier, error) {
 func (t *Tier) Add(pages ...Page) {
 	for _, p := range pages {
 		t.h.handle(p.Pattern, p.Need, p.Handler)
-		if p.Menu != "" {
-			t.h.addToMenu(patternPath(p.Pattern), p.Menu, p.Need)
-		}
 	}
 }
 
 // Handler returns the site's handler.
-func (t *Tier) Handler() Handler { return Handler{t.Site.Handler(), t.h.patterns} }
+func (t *Tier) Handler() Handler { return Handler{t.Site.Handler(), t.h.patterns, t.h} }
 
 // May reports whether the user has a permission.
 func (t *Tier) May(v *localui.Visit, need staff.Permission) bool { return t.h.may(v, need) }
 
 // Actor returns the user for an action, which writes the request's audit log entry.
 func (t *Tier) Actor(r *http.Request, v *localui.Visit) staff.Actor { return actorOf(r, v) }
-
-// patternPath returns the path of a pattern such as "GET /tram".
-func patternPath(pattern string) string {
-	return strings.TrimSuffix(pattern[strings.Index(pattern, "/"):], "{$}")
-}

@@ -6,13 +6,11 @@ import (
 	"strconv"
 
 	"tramxa/localui"
-	"tramxa/replication/province/submissions"
 	"tramxa/replication/province/yearplan"
 )
 
 type yearPlanBody struct {
 	Year           int
-	Years          []int
 	Items          []yearplan.Item
 	Input          map[string]string // by the item's code
 	Error, Invalid string            // Invalid is the code of the item that Error is about
@@ -21,7 +19,7 @@ type yearPlanBody struct {
 
 // yearPlan shows and saves the province's targets for a year.
 func (h *hubPages) yearPlan(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := yearPlanBody{Year: int(submissions.VietnamDate(h.o.Now()).Year), Items: yearplan.Items, Input: make(map[string]string),
+	b := yearPlanBody{Year: h.currentMonth().Year(), Items: yearplan.Items, Input: make(map[string]string),
 		Done: r.URL.Query().Has("xong"), May: h.may(v, manage)}
 	if text := r.FormValue("nam"); text != "" {
 		b.Year, _ = strconv.Atoi(text) // Read rejects 0
@@ -32,8 +30,9 @@ func (h *hubPages) yearPlan(w http.ResponseWriter, r *http.Request, v *localui.V
 	} else if err != nil {
 		return err
 	}
-	for year := max(b.Year-1, yearplan.FirstYear); year <= min(b.Year+1, yearplan.LastYear); year++ {
-		b.Years = append(b.Years, year)
+	v.OfferPeriods(localui.PeriodChoice{Path: "/ke-hoach", Kinds: localui.Years, Shown: wholeYear(b.Year), First: firstMonth, Last: h.currentMonth() + 12})
+	if p := v.Picker; b.Year > h.currentMonth().Year() { // no other page can show this year, so the menu must not keep it
+		v.Picker = &localui.PeriodPicker{Label: p.Label, Prev: p.Prev, Next: p.Next, Others: p.Others}
 	}
 	for _, i := range b.Items {
 		b.Input[i.Code] = yearplan.Format(plan.Targets[i.Code], v.Lang)

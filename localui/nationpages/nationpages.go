@@ -45,9 +45,9 @@ const (
 func Add(t *hubpages.Tier, o Options) http.Handler {
 	p := &pages{t, o}
 	t.Add(
-		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Menu: "nation.status", Handler: p.status},
+		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Handler: p.status},
 		hubpages.Page{Pattern: "POST " + statusPath + "/khoa", Need: staff.Manage, Handler: p.acceptKey},
-		hubpages.Page{Pattern: "GET " + regionsPath, Need: staff.SeeOperations, Menu: "nation.regions", Handler: p.regions},
+		hubpages.Page{Pattern: "GET " + regionsPath, Need: staff.SeeOperations, Handler: p.regions},
 		hubpages.Page{Pattern: "POST " + regionsPath, Need: staff.Manage, Handler: p.changeRegion},
 	)
 	frame := t.Frame

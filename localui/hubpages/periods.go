@@ -1,0 +1,106 @@
+package hubpages
+
+import (
+	"net/http"
+	"net/url"
+	"path"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/replication/province/submissions"
+)
+
+// formPeriods are the kinds of period that have an official form.
+const formPeriods = localui.Months | localui.Quarters | localui.Years
+
+// firstMonth is the earliest month on offer: the first that has a form.
+var firstMonth = population.MonthPeriod(2022, 3)
+
+func (h *hubPages) dueMonth() population.Period { return submissions.DueMonth(h.o.Now()) }
+
+func (h *hubPages) currentMonth() population.Period { return h.dueMonth().Next() }
+
+// newestMonth returns the latest month that has a form. Provinces send a month to the nation when it has ended.
+func (h *hubPages) newestMonth() population.Period {
+	if h.nation != nil {
+		return h.dueMonth()
+	}
+	return h.currentMonth()
+}
+
+// defaultMonth returns the month of a request that names none. A page opens on the due month. A file has the newest,
+// because scripts depend on that.
+func (h *hubPages) defaultMonth(r *http.Request) population.Period {
+	if path.Ext(r.URL.Path) != "" {
+		return h.newestMonth()
+	}
+	return h.dueMonth()
+}
+
+// offerForms offers the months up to last, and those of their quarters and years that have a form.
+func offerForms(v *localui.Visit, page string, shown report.Months, last population.Period) {
+	first := firstMonth
+	for shown.From != shown.To && first < last && !submissions.HasBoard(report.YearOf(first)) {
+		first = report.YearOf(first).To.Next()
+	}
+	v.OfferPeriods(localui.PeriodChoice{Path: page, Kinds: formPeriods, Shown: shown, First: first, Last: last})
+	for i, y := range v.Picker.Years {
+		if !submissions.HasBoard(wholeYear(y.Year)) {
+			v.Picker.Years[i].Longer = nil
+		}
+	}
+}
+
+func wholeYear(year int) report.Months { return report.YearOf(population.MonthPeriod(year, 1)) }
+
+// yearPicker returns the picker for the table of moves, which is only a part of its page. It offers the years from
+// the first to the last of years, and all years together, which shown selects with 0.
+func yearPicker(v *localui.Visit, page string, kept url.Values, shown int, years []int) *localui.PeriodPicker {
+	if len(years) == 0 {
+		return nil
+	}
+	c := localui.PeriodChoice{Path: page, Kept: kept, Kinds: localui.Years, First: wholeYear(years[0]).From, Last: wholeYear(years[len(years)-1]).To}
+	if shown != 0 {
+		c.Shown = wholeYear(shown)
+	}
+	v.OfferPeriods(c)
+	p := v.Picker
+	v.Picker = nil // the head and the menu are not about this year
+	all := localui.MenuItem{Href: page + "?" + kept.Encode(), Label: v.Text("movers.all_years"), Here: shown == 0}
+	if all.Here {
+		p.Label = all.Label
+	}
+	p.More = []localui.MenuItem{all}
+	links := []*string{&p.Prev, &p.Next, &p.More[0].Href}
+	for i := range p.Others {
+		links = append(links, &p.Others[i].Href)
+	}
+	for _, href := range links {
+		if *href != "" {
+			*href += "#bang"
+		}
+	}
+	return p
+}
+
+// keptParams returns the named parameters of q that are not empty.
+func keptParams(q url.Values, names ...string) url.Values {
+	kept := url.Values{}
+	for _, name := range names {
+		if q.Get(name) != "" {
+			kept[name] = q[name]
+		}
+	}
+	return kept
+}
+
+// requestedYear returns the parameter "nam", or 0 if there is none. ok reports whether yearPicker offers it.
+func requestedYear(q url.Values, years []int) (year int, ok bool) {
+	if q.Get("nam") == "" {
+		return 0, true
+	}
+	year, _ = strconv.Atoi(q.Get("nam")) // 0 is before every year
+	return year, len(years) > 0 && years[0] <= year && year <= years[len(years)-1]
+}
