@@ -65,7 +65,12 @@ func New(o Options) (http.Handler, error) {
 		add()
 	}
 	if o.Hub != nil {
-		(&paperpages.Pages{Site: base, Hub: o.Hub, Actor: actorOf}).Register(h.handle)
+		(&paperpages.Pages{Site: base, Hub: o.Hub, Actor: actorOf}).Register(func(pattern string, need right, page localui.Handler) {
+			if pattern == "GET "+paperpages.Path {
+				page = orLastMonth(page)
+			}
+			h.handle(pattern, need, page)
+		})
 	}
 	if o.Courier != nil {
 		h.handle("GET "+localui.CourierUploadPath, manage, h.courierPage)

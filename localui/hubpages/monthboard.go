@@ -169,10 +169,6 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		return h.board(w, r, v)
 	}
 	m, err := h.requestedPeriod(r)
-	if err != nil && m.From != m.To && m.Form() != "" {
-		// The menu keeps the quarter or year of another page, which may be older than its form.
-		return localui.Redirect(w, r, boardHref(v, m.To.String(), ""))
-	}
 	if err != nil {
 		return err
 	}

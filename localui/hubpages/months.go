@@ -27,7 +27,7 @@ func (h *hubPages) addMonths() {
 
 // addReports adds the month board and the summed forms.
 func (h *hubPages) addReports() {
-	h.handleScoped("GET /{$}", seeWork, h.monthBoard)
+	h.handleScoped("GET /{$}", seeWork, orLastMonth(h.monthBoard))
 	h.handleScoped("GET /tong-hop", seeWork, h.sumPage)
 	for _, ending := range []string{"csv", "xlsx", "pdf"} {
 		h.handleScoped("GET /tong-hop."+ending, seeWork, h.sumFile)

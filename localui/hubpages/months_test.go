@@ -159,7 +159,7 @@ func TestBoardLeadsToQuartersAndEditions(t *testing.T) {
 	o.open("/nhac", url.Values{"ky": {"2026-Q1"}}, 200, "Báo cáo quý 1/2026", "cho 1 trạm", "Đã nhắc ngày", "(ký muộn)")
 	o.open("/?ky=2026", nil, 200, "Báo cáo năm 2026", "Hạn nộp 21/01/2027", "!Nhắc")
 	o.open("/han-nop", nil, 200, "Quý 2/2026")
-	o.open("/?ky=2025", nil, 404)
+	o.open("/?ky=2025", nil, 200, "Báo cáo tháng 12/2025")
 	o.open("/?ky=2026-01..2026-02", nil, 404)
 	o.Sign(2, q1, q2)
 
@@ -295,8 +295,8 @@ func (o *monthOfficer) entersAMerger() {
 	o.open("/dia-gioi", f, 200, "Đã lưu")
 	o.open("/tong-hop?ky=2026-Q2", nil, 200, "5/7 xã", "Trước 01/06/2026", "!<Mới>")
 	o.open("/tong-hop?ky=2026-Q2&diagioi=2026-05-31", nil, 200, "6/8 xã")
-	o.open("/tong-hop?ky=2026-05&xa=99002", nil, 200, `href="/tong-hop?ky=2026-04&amp;xa=99002">←`, `href="/tong-hop?ky=2026-06">`)
-	o.open("/tong-hop?ky=2026-06&xa=99050", nil, 200, `href="/tong-hop?ky=2026-05">←`, `href="/tong-hop?ky=2026-07&amp;xa=99050">`)
+	o.open("/tong-hop?ky=2026-05&xa=99002", nil, 200, `"prev" href="/tong-hop?ky=2026-04&amp;xa=99002"`, `"next" href="/tong-hop?ky=2026-06"`)
+	o.open("/tong-hop?ky=2026-06&xa=99050", nil, 200, `"prev" href="/tong-hop?ky=2026-05"`, `"next" href="/tong-hop?ky=2026-07&amp;xa=99050"`)
 
 	// A contact can be entered for a commune that has ended, and for one that is newer than the due month.
 	o.open("/?ky=2026-05", nil, 200, "/lien-he?xa=99002&amp;ky=2026-05")

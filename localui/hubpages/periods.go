@@ -53,6 +53,20 @@ func offerForms(v *localui.Visit, page string, shown report.Months, last populat
 	}
 }
 
+// orLastMonth wraps a page that shows only periods with a form. The menu keeps the quarter or year of another page,
+// which may be older than its form. Such a link leads to the period's last month.
+func orLastMonth(page localui.Handler) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		q := r.URL.Query()
+		m, err := report.ParseMonths(q.Get("ky"))
+		if err != nil || m.From == m.To || m.Form() == "" || submissions.HasBoard(m) {
+			return page(w, r, v)
+		}
+		q.Set("ky", m.To.String())
+		return localui.Redirect(w, r, r.URL.Path+"?"+q.Encode())
+	}
+}
+
 func wholeYear(year int) report.Months { return report.YearOf(population.MonthPeriod(year, 1)) }
 
 // yearPicker returns the picker for the table of moves, which is only a part of its page. It offers the years from

@@ -32,7 +32,7 @@ func TestPagesAgreeOnThePeriod(t *testing.T) {
 		`href="/?ky=2026-03"`, `href="/bao-cao-giay?ky=2026-03"`, `href="/ke-hoach?nam=2026"`)
 	o.open("/?ky=2026-03", nil, 200, `href="/tong-hop?ky=2026-03"`, `name="ky" value="2026-03"`)
 	o.open("/chat-luong/chuong-trinh?nam=2025", nil, 200, "chuong-trinh.xlsx?nam=2025", "chuong-trinh.docx?nam=2025")
-	o.open("/tong-hop?lang=en", nil, 200, "All of ", "!Toàn tỉnh")
+	o.open("/tong-hop?lang=en", nil, 200, "2 of 2 communes", "!Toàn tỉnh", "!xã, phường có sổ", "!xã, phường của")
 
 	// Neither the picker nor the menu leads to a period that a page refuses. Forms of quarters and years begin in 2026.
 	seen := make(map[string]bool)

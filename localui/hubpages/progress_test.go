@@ -44,7 +44,7 @@ func TestRolloutProgress(t *testing.T) {
 	o.open("/thong-ke", nil, http.StatusOK, "Xã đã mời <b>5/10", "Đã tham gia <b>3/10", "Đã nhập sổ <b>3/10", "Trạm báo cáo <b>3/10", "Còn 5 xã cần mời")
 	o.open("/thong-ke?noi="+o.Places[0].Code(), nil, http.StatusOK, "!<progress")
 
-	fold := regexp.MustCompile(`(?s)<details class="card coverage">.*?</details>`)
+	fold := regexp.MustCompile(`(?s)<details class="card coverage">.*?</table>`)
 	page := o.open("/tram", nil, http.StatusOK, "Xã chưa tham gia: 7")
 	if got := fold.FindString(page); strings.Count(got, "<li>") != 5 || strings.Count(got, "/tram/thu-hoi") != 2 || strings.Count(page, "/tram/thu-hoi") != 2 {
 		t.Errorf("got the fold %s, want five communes and the page's only two invitations", got)
