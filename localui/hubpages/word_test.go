@@ -72,7 +72,7 @@ func TestWordReports(t *testing.T) {
 	o := officerOf(t, synthetic.ProvinceOptions{Communes: 3, Persons: 500, Months: 31, Signed: 2, Punctual: true, Clean: true})
 	const absent = "Phường A&B <w:p/> {PAGE}"
 	o.must(o.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99100", Kind: "phuong", Name: strings.TrimPrefix(absent, "Phường "), Province: synthetic.ProvinceCode}}))
-	o.open("/tong-hop?ky=2026-Q2", nil, 200, `href="/tong-hop.docx?ky=2026-Q2"`, `value="2026-01..2026-06">6 tháng đầu năm 2026`, "9 tháng đầu năm 2025", "!9 tháng đầu năm 2026")
+	o.open("/tong-hop?ky=2026-Q2", nil, 200, `href="/tong-hop.docx?ky=2026-Q2"`, "?ky=2026-01..2026-06", "?ky=2025-01..2025-09")
 	files, wants := make(map[string]string), make(map[string][]string)
 	for period, name := range map[string]string{"2026-Q2": "quý II năm 2026", "2026-01..2026-06": "6 tháng đầu năm 2026", "2025-01..2025-09": "9 tháng đầu năm 2025", "2025": "năm 2025"} {
 		m := monthsOf(t, period)
