@@ -54,7 +54,7 @@ func TestDistrictsInBrowser(t *testing.T) {
 	office.post("/tram/7", "do", "replace", "sure", "1", "give_up", "1").sees("Chờ máy mới")
 
 	download := func() []byte { return must(base64.StdEncoding.DecodeString(office.sees(`base64,(.*?)" download`))) }
-	office.get(page).post(page, "do", "replace", "district", "1").sees("Chưa làm gì")
+	office.get(page).post(page, "do", "replace", "district", "1", "sure", "").sees("Chưa làm gì")
 	office.post(page, "do", "replace", "district", "1", "sure", "1", "file", "1")
 	must(district.Install(dir, download()))
 	carry := func() *browser {
