@@ -2,6 +2,7 @@ package hubpages
 
 import (
 	"context"
+	"embed"
 	"errors"
 	"net/http"
 	"strings"
@@ -16,6 +17,11 @@ import (
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/submissions"
 )
+
+//go:embed templates/*.html locale
+var pageFiles embed.FS
+
+func init() { localui.RegisterTemplates(pageFiles) }
 
 type hubPages struct {
 	*localui.Site

@@ -86,16 +86,6 @@ func (b migrationBody) Query(byRegion bool) template.URL {
 	return template.URL(q.Encode())
 }
 
-// download returns the files of the table that the page shows.
-func (b migrationBody) download(w localui.Localizer) *localui.Download {
-	query := "?" + string(b.Query(b.ByRegion))
-	return &localui.Download{Files: []localui.DownloadFile{
-		{Format: "xlsx", Href: migrationPath + "/bang/xlsx" + query},
-		{Format: "csv", Href: migrationPath + "/bang/csv" + query},
-		{Format: "xlsx", Href: migrationPath + "/bang/xlsx" + query + "&cong-bo", Note: w.Text("migration.publish")},
-	}}
-}
-
 type migrationLine struct {
 	matching.ProvinceResult
 	Fed string
@@ -165,7 +155,12 @@ func (p migrationPages) overview(w http.ResponseWriter, r *http.Request, v *loca
 	if b.Result != nil {
 		b.Ways, b.Proofs = flows.matrix(v.Localizer, false), make(map[string]int)
 		b.Picker = yearPicker(v, migrationPath, keptParams(r.URL.Query(), "theo", "tinh"), b.Migration.Year, b.Years())
-		b.Download = b.download(v.Localizer)
+		query := "?" + string(b.Query(b.ByRegion))
+		b.Download = &localui.Download{Files: []localui.DownloadFile{
+			{Format: "xlsx", Href: migrationPath + "/bang/xlsx" + query},
+			{Format: "csv", Href: migrationPath + "/bang/csv" + query},
+			{Format: "xlsx", Href: migrationPath + "/bang/xlsx" + query + "&cong-bo", Note: v.Text("migration.publish")},
+		}}
 		for by, n := range b.Moves {
 			b.Proofs[string(by)], b.Proofs["all"] = n, b.Proofs["all"]+n
 		}

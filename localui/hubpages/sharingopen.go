@@ -44,6 +44,15 @@ func (p provincePublisher) Withdraw(ctx context.Context, by string, m report.Mon
 	return opendata.Withdraw(ctx, p.office, by, m)
 }
 
+// addNationalOpenData adds the page that publishes the nation's open data, and the public pages that serve them.
+func (h *hubPages) addNationalOpenData() {
+	h.nation = &opendata.Nation{Store: h.store, Scopes: h.scopes, Now: h.o.Now}
+	h.o.Sharing.Public = func() string { return "" }
+	h.handle("GET "+openDataPath, seeWork, h.openDataPage)
+	h.handle("POST "+openDataPath, manage, h.openDataPost)
+	h.Mux.Handle("GET "+sharesite.Path, sharesite.NewOpenData(h.store, h.Renderer, h.Log))
+}
+
 func (h *hubPages) openData() publisher {
 	if h.nation != nil {
 		return h.nation
