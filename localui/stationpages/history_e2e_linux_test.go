@@ -4,10 +4,16 @@ package stationpages_test
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"syscall"
 	"testing"
@@ -16,12 +22,17 @@ import (
 	"tramxa/appliance/fieldwork/worklist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/factstore"
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
 
-var historyPersons = flag.Int("persons", 27_000, "persons with whom the benchmarks' book opens")
+var (
+	historyPersons = flag.Int("persons", 27_000, "persons with whom the benchmarks' book opens")
+	historyBooks   = flag.String("books", "", "an existing `directory` that keeps the benchmarks' books for later runs")
+	historyPages   = flag.String("pages", "", "a `regexp` for the paths that BenchmarkPagesAfterTenYears visits")
+)
 
 func cpuTime() time.Duration {
 	var u syscall.Rusage
@@ -29,23 +40,61 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// openSynthetic writes the opening households of a synthetic commune, and returns them.
-func openSynthetic(tb *testing.B, start population.Date) (*growingBook, *synthetic.Commune, []population.HouseholdOpened) {
+// openSynthetic opens the book of a synthetic commune that begins on start and has the events of some months.
+// It returns the opening households.
+func openSynthetic(tb *testing.B, start population.Date, months int) (*growingBook, []population.HouseholdOpened) {
+	check := func(err error) {
+		if err != nil {
+			tb.Fatal(err)
+		}
+	}
 	b := new(growingBook)
-	b.Station = pagetest.New(tb, pagetest.WithLists, func(w *pagetest.Station, o *stationpages.Options) {
-		b.work = worklist.NewKeeper(w.App, nil, nil)
+	var stored *factstore.Store
+	withFacts := func(w *pagetest.Station, o *stationpages.Options) {
+		stored = factstore.Open(tb.Context(), w.App.Store(), w.Options.Dir, "benchmark", slog.New(slog.DiscardHandler))
+		b.work = worklist.NewKeeper(w.App, stored, nil)
 		o.Worklists, o.Clock = b.work, w.App
-	})
+	}
+	b.Station = pagetest.New(tb, pagetest.WithLists, withFacts)
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: *historyPersons, Mint: 12, Start: start})
 	b.WriteUnchecked(0, c.SetupEntries()...)
 	homes := slices.Clone(c.Households)
 	b.seq, b.area, b.home, b.person = b.WriteUnchecked(0, homes[0]), homes[0].Area, homes[0].ID, homes[0].Members[0].ID
+
+	dir := filepath.Dir(b.Options.Dir)
+	kept := filepath.Join(cmp.Or(*historyBooks, tb.TempDir()), fmt.Sprint(*historyPersons, "-", start, "-", months))
+	if _, err := os.Stat(kept); err != nil {
+		b.writeSynthetic(c, population.PeriodOf(start), months)
+		b.catchUp()
+		check(errors.Join(stored.Save(), b.work.Close(), b.App.Close()))
+		check(exec.Command("cp", "-aT", dir, kept+".new").Run())
+		check(os.Rename(kept+".new", kept))
+	}
+	check(errors.Join(b.App.Close(), os.RemoveAll(dir)))
+	check(exec.Command("cp", "-aT", kept, dir).Run())
+	b.Reopen(pagetest.WithLists, withFacts)
+	b.catchUp()
+	return b, homes
+}
+
+// writeSynthetic writes c's households except the first, and the events of some months. It closes all but the last.
+func (b *growingBook) writeSynthetic(c *synthetic.Commune, first population.Period, months int) {
 	var entries []population.Entry
-	for _, h := range homes[1:] {
+	for _, h := range c.Households[1:] {
 		entries = append(entries, h)
 	}
 	b.WriteUnchecked(0, append(entries, c.ContraceptionEntries()...)...)
-	return b, c, homes
+	for i := range months {
+		month := first + population.Period(i)
+		entries = nil
+		for _, e := range append(c.GenerateMonth(month), c.HealthEvents(month)...) {
+			entries = append(entries, e.Entry)
+		}
+		if i < months-1 {
+			entries = append(entries, population.PeriodClosed{Period: month})
+		}
+		b.WriteUnchecked(0, entries...)
+	}
 }
 
 func (b *growingBook) loginHead() *pagetest.Browser {
@@ -61,8 +110,7 @@ func median(times []time.Duration) time.Duration {
 // BenchmarkLongLists reports the median CPU time of the list of areas and of a page of the list of all residents,
 // each directly after a name has changed, as a multiple of a household's page.
 func BenchmarkLongLists(tb *testing.B) {
-	b, _, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1))
-	b.catchUp()
+	b, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1), 0)
 	browser, month := b.loginHead(), population.MonthPeriod(2027, 2)
 	const residents = "/thang?ky=2027-02&so=balance.end&trang=7"
 	cost := make(map[string]time.Duration)
@@ -79,7 +127,7 @@ func BenchmarkLongLists(tb *testing.B) {
 				browser.Get(page[1]).Is(http.StatusOK)
 				times = append(times, cpuTime()-before)
 			}
-			cost[page[0]] = median(times)
+			cost[page[0]], cost["first "+page[0]] = median(times), times[0]
 			tb.ReportMetric(float64(cost[page[0]])/float64(cost["household"]), page[0]+"/household")
 		}
 	}
@@ -89,21 +137,11 @@ func BenchmarkLongLists(tb *testing.B) {
 // BenchmarkPagesAfterTenYears visits every GET route directly after a save and once more, in a book with ten years of
 // events. It logs the median CPU time of the slow pages, and reports the slowest as a multiple of a household's page.
 func BenchmarkPagesAfterTenYears(tb *testing.B) {
-	b, c, homes := openSynthetic(tb, pagetest.Day(2017, 3, 1))
-	last := population.MonthPeriod(2027, 2)
-	for month := last - 119; month <= last; month++ {
-		var entries []population.Entry
-		for _, e := range append(c.GenerateMonth(month), c.HealthEvents(month)...) {
-			entries = append(entries, e.Entry)
-		}
-		if month < last {
-			entries = append(entries, population.PeriodClosed{Period: month})
-		}
-		b.WriteUnchecked(0, entries...)
-	}
-	b.catchUp()
-	browser := b.loginHead()
-	afterSave, again := make(map[string]time.Duration), make(map[string]time.Duration)
+	b, homes := openSynthetic(tb, pagetest.Day(2017, 3, 1), 120)
+	browser, last := b.loginHead(), population.MonthPeriod(2027, 2)
+	home, chosen := "/ho/"+b.home.String(), regexp.MustCompile(*historyPages)
+	paths := slices.DeleteFunc(b.paths(), func(path string) bool { return path != home && !chosen.MatchString(path) })
+	cold, afterSave, again := make(map[string]time.Duration), make(map[string]time.Duration), make(map[string]time.Duration)
 	visit := func(path string) time.Duration {
 		before := cpuTime()
 		browser.Get(path)
@@ -112,9 +150,13 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 	// A page's visits are spread over the run, so that one compaction or garbage collection cannot move its median.
 	first, second := make(map[string][]time.Duration), make(map[string][]time.Duration)
 	for tb.Loop() {
-		for _, path := range slices.Repeat(b.paths(), 9) {
+		for _, path := range slices.Repeat(paths, 9) {
+			before := cpuTime()
 			if wholeBookPages[path] != "" || browser.Get(path).Status != http.StatusOK {
 				continue
+			}
+			if first[path] == nil {
+				cold[path] = cpuTime() - before
 			}
 			b.saves++
 			b.WriteUnchecked(0, population.InformationChanged{Person: homes[b.saves*37%len(homes)].Members[0].ID, Changed: []population.Field{population.FieldInsurance},
@@ -128,11 +170,11 @@ func BenchmarkPagesAfterTenYears(tb *testing.B) {
 	}
 	for name, cost := range map[string]map[string]time.Duration{"after-save": afterSave, "again": again} {
 		slowest := slices.SortedFunc(maps.Keys(cost), func(p, q string) int { return cmp.Compare(cost[q], cost[p]) })
-		household := cost["/ho/"+b.home.String()]
+		household := cost[home]
 		report := fmt.Sprintf("%s: %d records, %d pages; a household %v", name, b.LastSeq(), len(cost), household)
 		for _, path := range slowest {
-			if cost[path] > 6*household {
-				report += fmt.Sprintf("; %s %v", path, cost[path].Round(time.Millisecond))
+			if cost[path] > 6*household || *historyPages != "" {
+				report += fmt.Sprintf("; %s %v (first visit %v)", path, cost[path].Round(time.Millisecond), cold[path].Round(time.Millisecond))
 			}
 		}
 		tb.Log(report)

@@ -17,8 +17,7 @@ import (
 // household's page: unchanged, and after an answer, a corrected birth date, a birth, a death and a move.
 // Everybody is on the roll, and half have answered. It also reports what the round adds to the live heap.
 func BenchmarkRoll(tb *testing.B) {
-	b, _, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1))
-	b.catchUp()
+	b, homes := openSynthetic(tb, pagetest.Day(2027, 1, 1), 0)
 	browser, day := b.loginHead(), pagetest.Day(2027, 2, 28)
 	answer := func(id population.ID) population.Entry {
 		return population.RoundAnswered{Round: "kham-2027-b", Person: id, State: population.StateAnswered, Date: day, Values: []population.RoundValue{{Question: "da_kham", Value: "0"}}}

@@ -64,6 +64,21 @@ func start(t testing.TB, number journal.Station, mint population.Mint, level uin
 	w.DiskFree.Store(10 << 30)
 	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: level, Free: w.DiskFree.Load,
 		Now: func() time.Time { return Start.Add(time.Duration(w.ClockOffset.Load())) }, Built: Start.Add(-time.Hour)})
+	w.serve(tune)
+	return w
+}
+
+// Reopen opens the station again after App.Close, with new pages and without accounts.
+func (w *Station) Reopen(tune ...func(*Station, *stationpages.Options)) {
+	w.T.Helper()
+	w.Station = appliancetest.Open(w.T, w.Options)
+	w.serve(tune)
+}
+
+// serve starts the station's pages.
+func (w *Station) serve(tune []func(*Station, *stationpages.Options)) {
+	t := w.T
+	t.Helper()
 	var err error
 	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: func() time.Time { return w.Now }}); err != nil {
 		t.Fatal(err)
@@ -83,7 +98,6 @@ func start(t testing.TB, number journal.Station, mint population.Mint, level uin
 	}
 	w.Server = httptest.NewServer(w.Pages)
 	t.Cleanup(w.Server.Close)
-	return w
 }
 
 // queryLog is the station's access log. It also copies new events to Station.AccessLog.
