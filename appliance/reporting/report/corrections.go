@@ -99,7 +99,7 @@ func (t *tally) correctStart(id population.ID, was, now personState) {
 		was = now
 	}
 	if was.present {
-		t.addStart(population.Sex(sexIndex(was.sex)), ageGroup(was.born, t.span.startDay), ageGroup(was.born, t.span.endDay))
+		t.addStart(population.Sex(sexIndex(was.sex)), ageGroup(was.born, t.span.startDay), ageGroup(was.born, t.span.endDay), 1)
 		t.list(termStart, false, id)
 	}
 	correct := func(what term, p personState) {

@@ -106,22 +106,20 @@ func (g areaGroups) equal(o areaGroups) bool {
 
 func countHamlets(f *facts.Facts, m Months, groups areaGroups) *hamletTally {
 	t := &hamletTally{months: m, groups: groups, rows: make(map[string]int), hamlets: make(map[string]indicator.Series)}
-	t.add(f, 1, make(map[string]bool))
+	t.add(t.count(f, 1), 1, make(map[string]bool))
 	return t
 }
 
-// add adds the rows of f to t, or subtracts them if sign is -1. It first copies each hamlet that is not in own,
-// and adds it there. t must own the series of the whole register.
-func (t *hamletTally) add(f *facts.Facts, sign int32, own map[string]bool) {
-	c := newSeriesCounter(f, t.months)
-	c.count(false, func(_, area population.ID) string { return t.groups.ofArea[area] })
+// add adds the series of some groups to t, or subtracts them if sign is -1. It empties parts. It first copies each
+// hamlet that is not in own, and adds it there. t must own the series of the whole register.
+func (t *hamletTally) add(parts map[string]indicator.Series, sign int32, own map[string]bool) {
 	copyOf := func(s indicator.Series) indicator.Series {
 		months := make([]indicator.Month, t.months.To-t.months.From+1)
 		copy(months, s.Months)
 		return indicator.Series{First: t.months.From, Months: months}
 	}
-	for group, part := range c.parts {
-		delete(c.parts, group)
+	for group, part := range parts {
+		delete(parts, group)
 		if t.whole.Months == nil {
 			t.whole = copyOf(t.whole)
 		}
@@ -133,6 +131,12 @@ func (t *hamletTally) add(f *facts.Facts, sign int32, own map[string]bool) {
 			t.whole.Months[i].AddTimes(&part.Months[i], sign)
 		}
 	}
+}
+
+// count returns the series of each group in f. It adds the number of f's rows to t.rows, or subtracts it if sign is -1.
+func (t *hamletTally) count(f *facts.Facts, sign int) map[string]indicator.Series {
+	c := newSeriesCounter(f, t.months)
+	c.count(false, func(_, area population.ID) string { return t.groups.ofArea[area] })
 	byArea := make([]int, len(f.Areas))
 	for run := range f.Residents.Overlapping(t.months.From, t.months.To) {
 		for i := range run {
@@ -144,9 +148,10 @@ func (t *hamletTally) add(f *facts.Facts, sign int32, own map[string]bool) {
 	}
 	for area, n := range byArea {
 		if n > 0 {
-			t.rows[t.groups.ofArea[f.Areas[area]]] += n * int(sign)
+			t.rows[t.groups.ofArea[f.Areas[area]]] += n * sign
 		}
 	}
+	return c.parts
 }
 
 // clone returns a copy of t that shares only the months of the hamlets.
@@ -163,8 +168,15 @@ func (t *hamletTally) Update(c facts.Change) facts.Tally {
 	}
 	next, own := t.clone(), make(map[string]bool)
 	removed, added := withTwins(c)
-	next.add(removed, -1, own)
-	next.add(added, 1, own)
+	was, now := next.count(removed, -1), next.count(added, 1)
+	for group, part := range now {
+		if slices.Equal(part.Months, was[group].Months) { // as for relatives in other hamlets
+			delete(was, group)
+			delete(now, group)
+		}
+	}
+	next.add(was, -1, own)
+	next.add(now, 1, own)
 	if len(next.hamlets) != len(t.hamlets) {
 		next.places = nil // makes HamletSeries add the targets, which a new series lacks
 	}

@@ -37,8 +37,7 @@ func People(v *register.View, o Options, code string) ([]population.ID, error) {
 	if err := t.countAll(v, &o, Subset{}); err != nil {
 		return nil, err
 	}
-	slices.Sort(t.listed.ids)
-	return t.listed.ids, nil
+	return t.listed.persons(t.f), nil
 }
 
 func termOf(l Layout, code string) (term, bool) {

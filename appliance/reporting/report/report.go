@@ -199,6 +199,7 @@ func ComputeSubset(v *register.View, o Options, layout Layout, p Subset) (*Repor
 		return nil, err
 	}
 	t := newTally(layout)
+	t.keepsCensus = true
 	if err := t.countAll(v, &o, p); err != nil {
 		return nil, err
 	}

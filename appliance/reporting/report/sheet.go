@@ -219,7 +219,9 @@ func (c *sheetCounter) countStock(part sheetPart) *tally {
 	t := c.begin(c.stock, sheetPart{Facts: part.Facts}, c.Month) // the part has only its own spells
 	t.countStocks()
 	if !c.starts {
-		t.countPopulation(nil)
+		t.countAges()
+		t.countHouseholds()
+		t.countVisitors()
 	}
 	return t
 }
@@ -236,11 +238,15 @@ func (c *sheetCounter) count(part sheetPart, h *territory.Hamlet, stock *tally) 
 		t := c.begin(c.flows, part, from)
 		t.addStock(stock)
 		if c.starts {
-			if err := t.countEnds(c.v); err != nil {
+			t.countAges()
+			t.countHouseholds()
+			t.countVisitors()
+			if err := t.correctStarts(c.v); err != nil {
 				return line, err
 			}
 		}
-		t.countFlows(c.v, scope, Subset{})
+		t.countFlows()
+		t.figures(c.v, scope, t.span, true)
 		line.reports[i] = &Report{From: from, To: c.Month, Scope: scope, Rows: rows(c.layout, t)}
 		line.reports[i].finishRows(c.v, t.f.Opening, c.layout, Subset{})
 	}

@@ -4,6 +4,7 @@ import (
 	"math/bits"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
 )
 
@@ -24,87 +25,84 @@ func groupsAt(born population.Date, from, to population.Period) (start, end uint
 	return groupOf(facts.Age(born, from)), groupOf(facts.Age(born, to))
 }
 
-// addStart adds a person with the given age groups at the start and the end to the starting population.
-func (t *tally) addStart(sex population.Sex, start, end uint8) {
-	t.terms[termStart][sex][start]++
+// addStart adds n persons with the given age groups at the start and the end to the starting population.
+func (t *tally) addStart(sex population.Sex, start, end uint8, n int) {
+	t.terms[termStart][sex][start] += n
 	if start != end {
-		t.ageing[sex][start]--
-		t.ageing[sex][end]++
+		t.ageing[sex][start] -= n
+		t.ageing[sex][end] += n
 	}
 }
 
-// countPopulation counts the starting and final population and the final households in one pass. signed holds
-// the persons whom the previous signed report may have counted differently; it is modified.
-func (t *tally) countPopulation(signed map[population.ID]personState) {
-	f := t.f
-	from := t.span.from - 1
-	to := t.span.to
-	var revised []bool
-	if len(signed) > 0 {
-		revised = make([]bool, len(f.Persons))
-		for id := range signed {
-			revised[f.PersonIndex(id)] = true
-		}
-	}
-	areas := make([]areaCount, len(f.Areas))
-	seen := t.shared.seen
+// countAges counts the starting and final population by sex and age, as the register has them today.
+func (t *tally) countAges() {
+	from, to := t.span.from-1, t.span.to
 	final := &t.terms[termEnd]
-	clear(seen)
-	seen[0] = true
-	families := 0
-	var members []*facts.Spell // by household: the head if a resident, or else the first member
-	if t.listed != nil {
-		members = make([]*facts.Spell, len(f.Households))
-	}
-	for run := range f.Residents.Overlapping(from, to) {
+	for run := range t.f.Residents.Overlapping(from, to) {
 		for i := range run {
 			r := &run[i]
 			if !t.whole && !t.in.at(r.Household, r.Area) {
 				continue
 			}
 			start, end := groupsAt(r.Born, from, to)
-			switch {
-			case r.From > from: // not in the starting population
-			case revised != nil && revised[r.Person]:
-				id := f.Persons[r.Person]
+			if r.From <= from {
+				t.addStart(r.Sex, start, end, 1)
+			}
+			if r.To > to {
+				final[r.Sex][end]++
+			}
+		}
+	}
+}
+
+// correctStarts adjusts the result of countAges for the persons whom the previous signed report may have counted
+// differently. It also lists the starting population.
+func (t *tally) correctStarts(v *register.View) (err error) {
+	var signed map[population.ID]personState
+	if t.whole && !t.afterReissue {
+		if signed, err = signedBefore(v, t.f, t.span); err != nil {
+			return err
+		}
+	}
+	listed := t.times(termStart)
+	if len(signed) == 0 && listed == nil {
+		return nil
+	}
+	revised := make([]bool, len(t.f.Persons))
+	for id := range signed {
+		revised[t.f.PersonIndex(id)] = true
+	}
+	from := t.span.from - 1
+	for run := range t.f.Residents.At(from) {
+		for i := range run {
+			switch r := &run[i]; {
+			case revised[r.Person]:
+				start, end := groupsAt(r.Born, from, t.span.to)
+				t.addStart(r.Sex, start, end, -1)
+				id := t.f.Persons[r.Person]
 				t.correctStart(id, signed[id], personState{true, r.Sex, r.Born})
 				delete(signed, id)
-			default:
-				t.addStart(r.Sex, start, end)
-				if t.listed != nil {
-					t.list(termStart, false, f.Persons[r.Person])
-				}
-			}
-			if r.To <= to { // not in the final population
-				continue
-			}
-			final[r.Sex][end]++
-			areas[r.Area].sexes[r.Sex]++
-			if !seen[r.Household] {
-				seen[r.Household] = true
-				areas[r.Area].households++
-				if r.Flags.Has(facts.Family) {
-					families++
-				}
-			}
-			if t.listed != nil {
-				t.list(termEnd, false, f.Persons[r.Person])
-				if representsBetter(r, members[r.Household]) {
-					members[r.Household] = r
-				}
+			case listed != nil && (t.whole || t.in.at(r.Household, r.Area)):
+				listed[r.Person]++
 			}
 		}
 	}
 	for id, was := range signed {
 		t.correctStart(id, was, personState{})
 	}
-	for _, r := range members {
-		if r != nil && r.Household != 0 {
-			t.list(termHouseholds, false, f.Persons[r.Person])
-			if r.Flags.Has(facts.Family) {
-				t.list(termFamilies, false, f.Persons[r.Person])
-			}
-		}
+	return nil
+}
+
+// countHouseholds counts the final households, and the final population of each area. It also lists that population.
+func (t *tally) countHouseholds() {
+	f := t.f
+	areas := make([]areaCount, len(f.Areas))
+	seen := t.shared.seen
+	clear(seen)
+	seen[0] = true
+	families := 0
+	for run := range f.Residents.At(t.span.to) {
+		families += t.addToAreas(run, areas, seen)
 	}
 	t.values[termFamilies] += families
 	for i, a := range areas {
@@ -113,11 +111,64 @@ func (t *tally) countPopulation(signed map[population.ID]personState) {
 			t.values[termHouseholds] += a.households
 		}
 	}
-	for run := range f.Visitors.At(to) {
+}
+
+// countVisitors counts the visitors who may belong to the final population.
+func (t *tally) countVisitors() {
+	for run := range t.f.Visitors.At(t.span.to) {
 		for i := range run {
 			if r := &run[i]; r.Residence == population.ResTemporary && t.in.at(r.Household, r.Area) {
 				t.addUnclassified(termEnd, r.Person, gapResidence)
 			}
+		}
+	}
+}
+
+// addToAreas adds persons to their areas, with the households that are not yet seen. It returns how many of
+// those are families.
+func (t *tally) addToAreas(run []facts.Spell, areas []areaCount, seen []bool) (families int) {
+	listed := t.times(termEnd)
+	for i := range run {
+		r := &run[i]
+		if !t.whole && !t.in.at(r.Household, r.Area) {
+			continue
+		}
+		areas[r.Area].sexes[r.Sex]++
+		if !seen[r.Household] {
+			seen[r.Household] = true
+			areas[r.Area].households++
+			if r.Flags.Has(facts.Family) {
+				families++
+			}
+		}
+		if listed != nil {
+			listed[r.Person]++
+		}
+	}
+	return families
+}
+
+// listHouseholds lists one member of each final household or family: the head if a resident, or else the first.
+func (t *tally) listHouseholds() {
+	households, families := t.times(termHouseholds), t.times(termFamilies)
+	if households == nil && families == nil {
+		return
+	}
+	members := make([]*facts.Spell, len(t.f.Households))
+	for run := range t.f.Residents.At(t.span.to) {
+		for i := range run {
+			if r := &run[i]; t.in.at(r.Household, r.Area) && representsBetter(r, members[r.Household]) {
+				members[r.Household] = r
+			}
+		}
+	}
+	for _, r := range members[1:] {
+		switch {
+		case r == nil:
+		case households != nil:
+			households[r.Person]++
+		case r.Flags.Has(facts.Family):
+			families[r.Person]++
 		}
 	}
 }
@@ -155,15 +206,11 @@ func (t *tally) countStock(s *sieve) {
 			for m := maybe; m != 0; m &= m - 1 {
 				unsure[bits.TrailingZeros64(m)%sieveSize]++
 			}
-			if t.listed != nil {
-				for n, x := range s.formulas {
-					if yes&(1<<n) != 0 {
-						t.list(x.what, false, t.f.Persons[r.Person])
-					}
-					if maybe&(1<<n) != 0 {
-						t.list(x.what, true, t.f.Persons[r.Person])
-					}
+			if l := t.listed; l != nil { // s has only the formulas that the listed row adds up
+				if l.unclassified {
+					yes = maybe
 				}
+				l.times[r.Person] += int32(bits.OnesCount64(yes))
 			}
 		}
 	}

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"slices"
+
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -31,6 +33,7 @@ type tally struct {
 
 	afterReissue bool // the previous report is about to be reissued, so its signed population does not apply
 	asStated     bool // count under statedVersion
+	keepsCensus  bool // the report is likely to be asked for again; see census
 }
 
 // A workspace holds what the tallies of one view can share, if they count one after the other.
@@ -53,12 +56,34 @@ type listing struct {
 	what         term
 	unclassified bool
 	ids          []population.ID
+	times        []int32 // by index: how often a person is listed besides; a whole population is too slow to sort
 }
 
-func newTally(l Layout) *tally {
-	n := int(termsDefined) + len(l.Rows)
+// persons returns the listed persons, sorted by id.
+func (l *listing) persons(f *facts.Facts) []population.ID {
+	n := len(l.ids)
+	for _, times := range l.times {
+		n += int(times)
+	}
+	slices.Sort(l.ids)
+	all, rest := slices.Grow([]population.ID(nil), n), l.ids
+	for i, times := range l.times {
+		for ; len(rest) > 0 && rest[0] < f.Persons[i]; rest = rest[1:] {
+			all = append(all, rest[0])
+		}
+		for range times {
+			all = append(all, f.Persons[i])
+		}
+	}
+	return append(all, rest...)
+}
+
+func newTally(l Layout) *tally { return newTallyOf(planOf(l)) }
+
+func newTallyOf(p *plan) *tally {
+	n := int(termsDefined) + len(p.rowIDs)
 	return &tally{
-		plan: planOf(l), terms: make([]cells, n), values: make([]int, n), unclassified: make([]unclassifiedCount, n),
+		plan: p, terms: make([]cells, n), values: make([]int, n), unclassified: make([]unclassifiedCount, n),
 		figureStatus: make(map[term]*figureStatus), areas: make(map[population.ID]*areaCount),
 	}
 }
@@ -82,6 +107,14 @@ func (t *tally) list(what term, unclassified bool, id population.ID) {
 	if l := t.listed; l != nil && l.what == what && l.unclassified == unclassified {
 		l.ids = append(l.ids, id)
 	}
+}
+
+// times returns listing.times if the persons of what are listed, or else nil.
+func (t *tally) times(what term) []int32 {
+	if l := t.listed; l != nil && l.what == what && !l.unclassified {
+		return l.times
+	}
+	return nil
 }
 
 // addUnclassified counts a person who may or may not belong in a row.
@@ -118,24 +151,35 @@ func (t *tally) countAll(v *register.View, o *Options, p Subset) (err error) {
 	o.Scope = o.Scope.resolve(t.places.Territory, o.To.Last())
 	t.span, t.in = newSpan(o.From, o.To), newFilter(t.places.Territory, t.f, o.Scope, p, o.To)
 	t.whole, t.subset = o.Scope.Whole() && p.Contains == nil, p.Contains != nil
-	if err := t.countEnds(v); err != nil {
+	switch {
+	case t.listed != nil:
+		t.listed.times = make([]int32, len(t.f.Persons))
+		t.listHouseholds()
+		if t.times(termEnd) != nil {
+			t.countHouseholds()
+		}
+		t.countVisitors()
+		t.countStocks()
+		t.countFlows()
+	case t.whole && t.keepsCensus:
+		t.addCensus()
+	default:
+		t.countPersons()
+		t.countHouseholds()
+	}
+	if err := t.correctStarts(v); err != nil {
 		return err
 	}
-	t.countStocks()
-	t.countFlows(v, o.Scope, p)
+	t.figures(v, o.Scope, t.span, p.Contains == nil || p.Main)
 	return v.Err()
 }
 
-// countEnds counts the population at both ends of the span.
-func (t *tally) countEnds(v *register.View) (err error) {
-	var signed map[population.ID]personState
-	if t.whole && !t.afterReissue {
-		if signed, err = signedBefore(v, t.f, t.span); err != nil {
-			return err
-		}
-	}
-	t.countPopulation(signed)
-	return nil
+// countPersons counts all that is a sum over persons, each of whom counts by her own rows alone.
+func (t *tally) countPersons() {
+	t.countAges()
+	t.countVisitors()
+	t.countStocks()
+	t.countFlows()
 }
 
 func (t *tally) countStocks() {
@@ -144,13 +188,12 @@ func (t *tally) countStocks() {
 	}
 }
 
-// countFlows counts the events and the manual figures.
-func (t *tally) countFlows(v *register.View, scope Scope, p Subset) {
+// countFlows counts the events.
+func (t *tally) countFlows() {
 	t.countEvents()
 	for _, s := range t.entries {
 		t.countEntries(s)
 	}
-	t.figures(v, scope, t.span, p.Contains == nil || p.Main)
 }
 
 // reset clears the counts.
