@@ -166,7 +166,7 @@ func TestWomenOfUnknownAgeDoNotRaiseFertility(t *testing.T) {
 	for i := range b.Months {
 		b.Months[i].Persons[population.Female][22], b.Months[i].Persons[population.Female][UnknownAge], b.Months[i].Mothers[4] = 500, 500, 1
 	}
-	if f := fertility(NewPlace("", "", today, b).Sum(january, january+11)); math.Abs(f.Value-5*24/1000.) > 1e-9 || f.Unknown != 12 {
+	if f := fertility(reading{Sum: NewPlace("", "", today, b).Sum(january, january+11)}); math.Abs(f.Value-5*24/1000.) > 1e-9 || f.Unknown != 12 {
 		t.Errorf("got %+v, want 0.12 with 12 unknown mothers", f)
 	}
 }

@@ -131,7 +131,7 @@ func (s *Sum) BirthsByGroup() (births [Groups]float64) {
 
 // fertility returns the total fertility rate. Its relative confidence interval is that of the
 // number of births. Women of unknown age are distributed over the ages of the others.
-func fertility(s *Sum) Figure {
+func fertility(s reading) Figure {
 	scale := s.WomenScale()
 	womenYears := scale * s.PersonYearsBySex(population.Female, 15, 49)
 	f := Rate(s.closedEvents(Births), s.roundYears("", s.End.Of(population.Female, 15, 49), womenYears), 35)

@@ -61,7 +61,7 @@ func TestAnEventInAnOpenMonthChangesNoRate(t *testing.T) {
 		"pool":  NewPlace("", "", today, PooledBook(members, january, months, today)),
 	} {
 		s := after.Sum(december, december)
-		if got, want := crude(Births)(s).Value, 5*365/31.; math.Abs(got-want) > 1e-9 || s.n(Deaths) != 1 {
+		if got, want := crude(Births)(reading{Sum: s}).Value, 5*365/31.; math.Abs(got-want) > 1e-9 || s.n(Deaths) != 1 {
 			t.Errorf("%s: got the birth rate %v and %d deaths, want %v and 1", name, got, s.n(Deaths), want)
 		}
 		for _, code := range []string{"birth_rate", "fertility", "death_rate", "natural_increase", "net_migration", "marriage_rate"} {

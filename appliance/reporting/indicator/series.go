@@ -105,6 +105,7 @@ type Month struct {
 func add(to, from []int32) { addTimes(to, from, 1) }
 
 func addTimes(to, from []int32, times int32) {
+	to = to[:len(from)] // spares the loop its bounds checks
 	for i, n := range from {
 		to[i] += n * times
 	}

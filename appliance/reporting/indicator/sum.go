@@ -20,12 +20,11 @@ type Sum struct {
 	Couples [Methods]int32
 
 	health              [healthTopics]fraction
-	openElderly         fraction  // the part of health[elderly] whose books have closed none of the months
-	registeredLate      int       // persons first registered after their book's opening month
-	baseBoys, baseGirls int       // born in the same months a year earlier; 0 if the range exceeds a year
-	base                Extent    // of those months; a book that opened after them is late
-	countsOnly          bool      // see Place.Counts
-	rounding            *Rounding // see Indicator.OfRounded; a pointer keeps Sum comparable
+	openElderly         fraction // the part of health[elderly] whose books have closed none of the months
+	registeredLate      int      // persons first registered after their book's opening month
+	baseBoys, baseGirls int      // born in the same months a year earlier; 0 if the range exceeds a year
+	base                Extent   // of those months; a book that opened after them is late
+	countsOnly          bool     // see Place.Counts
 }
 
 // Exposure holds the numerators and denominators of rates, which come from the same books and months.
@@ -122,7 +121,7 @@ func (p Place) addTo(s *Sum, from, to population.Period) *Sum {
 // add adds one book's flows in the months [from, to] to s, with its stock at their end.
 // Only closed months add person-years.
 func (s *Sum) add(b *Book, from, to population.Period) {
-	var flows Flows
+	var flows, closedFlows Flows
 	reporting, closed := false, false
 	for per := max(from, b.First); per <= min(to, b.end()-1); per++ {
 		m := b.At(per)
@@ -134,16 +133,20 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 			flows.Events[Registered] += m.Events[Registered]
 			continue
 		}
-		flows.Add(&m.Flows)
 		reporting, s.Extent.Open = true, s.Extent.Open || per > b.Span.Closed
 		if per > b.Span.Closed {
+			flows.Add(&m.Flows)
 			continue
 		}
 		closed = true
-		s.Closed.Add(&m.Flows)
+		closedFlows.Add(&m.Flows)
 		if !s.countsOnly {
 			b.addYears(&s.Years, per)
 		}
+	}
+	if closed {
+		flows.Add(&closedFlows)
+		s.Closed.Add(&closedFlows)
 	}
 	if hasUnclosed(&b.Span, from, min(to, b.end()-1)) {
 		s.Unclosed++
