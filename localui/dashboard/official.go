@@ -99,10 +99,14 @@ const ratioFall = "sex_ratio_at_birth_fall"
 // With paper or carried totals, the fall is unknown unless both reports are complete, because it would
 // compare different communes.
 func (v *view) officialFall(p indicator.Place, m report.Months) (f indicator.Figure, ok bool) {
+	before := report.Months{From: m.From - 12, To: m.To - 12}
+	if v.reportOf(p, before) == nil && v.reportOf(p, m) == nil { // as for a hamlet, whose earlier year need not be summed
+		return f, false
+	}
 	i := named("sex_ratio_at_birth")
 	var ratios []indicator.Figure
 	beyondBooks, complete := false, true
-	for _, months := range []report.Months{{From: m.From - 12, To: m.To - 12}, m} {
+	for _, months := range []report.Months{before, m} {
 		ratio, official := v.officialRatio(i, p, months)
 		if !official {
 			ratio = i.Of(v.sum(p, months))

@@ -74,6 +74,7 @@ type cell struct {
 // TableBody returns the rows as HTML. A template is ten times slower, and a ward's yearbook has 6,000 cells.
 func (p panel) TableBody() template.HTML {
 	var b strings.Builder
+	b.Grow(len(p.Rows) * (100 + 25*len(p.Heads))) // a place's link and some numbers
 	write := func(before, text, after string) {
 		b.WriteString(before)
 		b.WriteString(template.HTMLEscapeString(text))

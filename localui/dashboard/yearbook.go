@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -77,10 +78,12 @@ func (v *view) chapter(key string, places []cell, codes []string, drawings ...pa
 	text := panel{Title: v.Text(key)}
 	table := panel{Title: text.Title + " · " + v.either("atlas.by_commune", "atlas.by_hamlet"), Heads: v.texts("atlas.place"), Note: v.legend()}
 	var hidden []string
-	for _, code := range codes {
+	var columns [][]indicator.Figure // those of the subdivisions
+	for n, code := range codes {
+		columns = append(columns, v.ofParts(named(code)))
 		table.Heads = append(table.Heads, v.heading(named(code)))
 		if f := v.current(named(code)); f.Known {
-			text.Sentences = append(text.Sentences, v.describe(named(code)))
+			text.Sentences = append(text.Sentences, v.describe(named(code), columns[n]))
 			if code == "population" && v.land.Surplus != nil && v.place.Code == "" {
 				text.Sentences = append(text.Sentences, v.distinctText("atlas.say_distinct"))
 			}
@@ -101,18 +104,33 @@ func (v *view) chapter(key string, places []cell, codes []string, drawings ...pa
 	if named(codes[0]).Health && v.hamlets && !v.rule.AllowsSensitive(disclosure.BelowCommune) {
 		return panels
 	}
-	for i, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
-		row := append(make([]cell, 0, 1+len(codes)), places[i])
-		for _, code := range codes {
-			row = append(row, v.figure(named(code), v.of(named(code), p, v.months)))
+	for _, place := range places {
+		table.Rows = append(table.Rows, append(make([]cell, 0, 1+len(codes)), place))
+	}
+	for n, code := range codes {
+		i := named(code)
+		for row, f := range append([]indicator.Figure{v.of(i, v.land.Place, v.months)}, columns[n]...) {
+			table.Rows[row] = append(table.Rows[row], v.figure(i, f))
 		}
-		table.Rows = append(table.Rows, row)
 	}
 	return append(panels, table)
 }
 
+// ofParts returns an indicator for each subdivision, or nil if one of them is selected.
+func (v *view) ofParts(i indicator.Indicator) []indicator.Figure {
+	if v.place.Code != "" {
+		return nil
+	}
+	list := make([]indicator.Figure, len(v.land.Parts))
+	for n, p := range v.land.Parts {
+		list[n] = v.of(i, p, v.months)
+	}
+	return list
+}
+
 // describe describes an indicator in sentences. It does not report a change that chance can explain.
-func (v *view) describe(i indicator.Indicator) string {
+// parts is the result of ofParts.
+func (v *view) describe(i indicator.Indicator, parts []indicator.Figure) string {
 	f := v.current(i)
 	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
 	if c := v.compare(i, v.place, v.yearBefore()); c.narrowed && c.now.Known {
@@ -134,30 +152,37 @@ func (v *view) describe(i indicator.Indicator) string {
 		}
 		said = append(said, v.Text(key, "goal", v.amount(i, i.Goal)))
 	}
-	return strings.TrimSpace(strings.Join(append(said, v.extremes(i)), " "))
+	return strings.TrimSpace(strings.Join(append(said, v.extremes(i, parts)), " "))
 }
 
 // extremes returns a sentence that names the communes or hamlets with the highest and lowest value. It
 // returns "" if the data are incomplete, or either value is tied or based on few cases.
-func (v *view) extremes(i indicator.Indicator) string {
-	hidden := func(p indicator.Place) bool { return v.of(i, p, v.months).Hidden }
+func (v *view) extremes(i indicator.Indicator, parts []indicator.Figure) string {
 	if v.place.Code != "" || v.partial {
 		return ""
 	}
 	lacksData := v.booksArePart() && report.TotalLines[i.Code] == "" // only the books give i
-	if lacksData || slices.ContainsFunc(v.land.Parts, hidden) {
+	if lacksData || slices.ContainsFunc(parts, func(f indicator.Figure) bool { return f.Hidden }) {
 		return ""
 	}
-	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s placeFigure) bool { return !s.Known })
-	if len(list) < 2 {
+	var order []int
+	for n, f := range parts {
+		if f.Known {
+			order = append(order, n)
+		}
+	}
+	if len(order) < 2 {
 		return ""
 	}
-	high, low := list[0], list[len(list)-1]
-	tied := high.Value == list[1].Value || low.Value == list[len(list)-2].Value
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(parts[b].Value, parts[a].Value) })
+	first, last := order[0], order[len(order)-1]
+	high, low := parts[first], parts[last]
+	tied := high.Value == parts[order[1]].Value || low.Value == parts[order[len(order)-2]].Value
 	if high.Small || low.Small || tied {
 		return ""
 	}
-	return v.Text("atlas.say_ends", "high", v.Decimal(high.Value, i.Decimals), "low", v.Decimal(low.Value, i.Decimals), "first", high.Name, "last", low.Name)
+	return v.Text("atlas.say_ends", "high", v.Decimal(high.Value, i.Decimals), "low", v.Decimal(low.Value, i.Decimals),
+		"first", v.land.Parts[first].Name, "last", v.land.Parts[last].Name)
 }
 
 func (v *view) change(i indicator.Indicator, now, before indicator.Figure) string {
