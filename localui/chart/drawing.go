@@ -131,6 +131,7 @@ func (d *Drawing) DropTips() {
 // page must offer the same links in a table.
 func (d *Drawing) SVG() template.HTML {
 	var b strings.Builder
+	b.Grow(250*len(d.shapes) + 80*len(d.labels))
 	fmt.Fprintf(&b, `<div role="figure" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %.0f %.0f" font-size="%d" stroke-linejoin="round" fill-rule="evenodd">`,
 		html.EscapeString(d.Title), d.width(), d.height, fontSize)
 	for _, s := range d.shapes {
@@ -150,7 +151,8 @@ func (d *Drawing) SVG() template.HTML {
 	if d.halo {
 		b.WriteString("</g>")
 	}
-	return template.HTML(b.String() + "</svg></div>")
+	b.WriteString("</svg></div>")
+	return template.HTML(b.String())
 }
 
 func (s shape) svg(b *strings.Builder) {
@@ -159,7 +161,7 @@ func (s shape) svg(b *strings.Builder) {
 		defer b.WriteString("</a>")
 	}
 	b.WriteString(`<path d="`)
-	var d []byte
+	d := make([]byte, 0, 512)
 	for _, path := range s.paths {
 		var at [2]float64 // in tenths, so that the relative steps add up exactly
 		for i, p := range path {

@@ -182,6 +182,7 @@ func (d *Drawing) line(p plot, l Line) key {
 
 func circle(at orb.Point, radius float64) (points []orb.Point) {
 	corners := 8 + int(radius)
+	points = make([]orb.Point, 0, corners+1)
 	for i := range corners + 1 {
 		sin, cos := math.Sincos(2 * math.Pi * float64(i) / float64(corners))
 		points = append(points, orb.Point{at[0] + radius*cos, at[1] + radius*sin})

@@ -39,6 +39,8 @@ type Map struct {
 	None, Absent, Small, Stale string
 	// Width and Height bound the outlines, in units of about one pixel. Zero values fit a phone.
 	Width, Height float64
+
+	largest float64 // of the areas' sizes; set by Layout
 }
 
 var (
@@ -78,6 +80,7 @@ func (m Map) Layout(number NumberFormatter) (d *Drawing, unnamed int) {
 	var placed, rest []Area
 	var all orb.MultiPoint
 	for _, a := range m.Areas {
+		m.largest = max(m.largest, a.Size)
 		switch {
 		case a.Rings != nil && slices.ContainsFunc(archipelagos, func(s archipelago) bool { return s.code == a.Code }):
 		case a.Rings != nil:
@@ -211,6 +214,7 @@ func (d *Drawing) hatch(paths [][]orb.Point) {
 	// In the sheared coordinates (x, x+y), the lines are horizontal.
 	rings := make([]orb.Ring, len(paths))
 	for i, path := range paths {
+		rings[i] = make(orb.Ring, 0, len(path))
 		for _, p := range path {
 			rings[i] = append(rings[i], orb.Point{p[0], p[0] + p[1]})
 		}
@@ -245,8 +249,7 @@ func (m Map) inset(d *Drawing, s archipelago, x, y float64) {
 
 // point draws an area as a circle and returns its radius.
 func (m Map) point(d *Drawing, a Area, at orb.Point) float64 {
-	largest := slices.MaxFunc(m.Areas, func(a, b Area) int { return cmp.Compare(a.Size, b.Size) }).Size
-	radius, paint := max(5, 15*math.Sqrt(a.Size/max(largest, 1))), m.paint(a)
+	radius, paint := max(5, 15*math.Sqrt(a.Size/max(m.largest, 1))), m.paint(a)
 	if a.Marked {
 		paint.Stroke, paint.Width = Vermilion, 2
 	}
