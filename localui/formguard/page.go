@@ -103,6 +103,9 @@ func scan(text []byte, base *url.URL) *page {
 		case html.StartTagToken, html.SelfClosingTagToken:
 			if e := readElement(z, start, end); e != nil {
 				s.open(e)
+			} else if n := plainLength(text[start:], end-start); n > 0 && s.control == nil && s.option == nil {
+				end += n
+				z = html.NewTokenizer(bytes.NewReader(text[end:]))
 			}
 		case html.EndTagToken:
 			name, _ := z.TagName()
@@ -113,6 +116,41 @@ func scan(text []byte, base *url.URL) *page {
 			} else if s.control != nil && s.control.kind == "textarea" {
 				s.control.value = strings.TrimPrefix(string(z.Text()), "\n")
 			}
+		}
+	}
+}
+
+// plainLength returns the length of the content of the table body or drawing whose start tag is text[:n], if it
+// can have no bearing on forms, or else 0. Tokenizing a long list or a yearbook takes as long as rendering it.
+func plainLength(text []byte, n int) int {
+	var endTag string
+	switch {
+	case bytes.HasPrefix(text, []byte("<tbody")):
+		endTag = "</tbody>"
+	case bytes.HasPrefix(text, []byte("<svg")):
+		endTag = "</svg>"
+	default:
+		return 0
+	}
+	for at := n; ; at++ {
+		next := bytes.IndexByte(text[at:], '<') // our templates escape it in text and attributes
+		if next < 0 {
+			return 0
+		}
+		at += next
+		tag := text[at:]
+		if bytes.HasPrefix(tag, []byte(endTag)) {
+			return at - n
+		}
+		name := bytes.TrimPrefix(tag[1:], []byte("/"))
+		size := 0
+		for size < len(name) && name[size] != ' ' && name[size] != '>' {
+			size++
+		}
+		switch string(name[:size]) {
+		case "tr", "td", "th", "a", "b", "span", "div", "g", "path", "text", "title":
+		default:
+			return 0
 		}
 	}
 }
