@@ -28,6 +28,10 @@ type Column struct {
 	Class string             // CSS class: lead (a card's heading on a phone), num, mono
 	Name  string             // sort value in the URL; "" if not sortable
 	Order func(i int) string // returns the sort key; see NameSortKey, SortKey and pagekit.Station.PersonOrder
+
+	// Ranks, if not nil, replaces Order in a long list. It returns for each row the index of its key in a sorted
+	// table of distinct keys that begins with "".
+	Ranks func() []uint32
 }
 
 // Cell is a cell of a List.
@@ -66,6 +70,9 @@ func (l *List) pick(q url.Values) (rows []int, compare func(a, b int) int) {
 	if at < 0 {
 		return rows, nil
 	}
+	if ranks := l.Columns[at].Ranks; ranks != nil {
+		return sortByRank(rows, ranks(), last), nil
+	}
 	keys := make([]string, l.Count)
 	for _, i := range rows {
 		keys[i] = l.Columns[at].Order(i)
@@ -77,6 +84,32 @@ func (l *List) pick(q url.Values) (rows []int, compare func(a, b int) int) {
 		}
 		return cmp.Or(c, a-b) // without ties, every page is cut from the same order
 	}
+}
+
+// sortByRank returns rows in the order that pick gives their keys. It is a counting sort, which compares nothing.
+func sortByRank(rows []int, ranks []uint32, reverse bool) []int {
+	if len(rows) == 0 {
+		return rows
+	}
+	next := make([]int32, slices.Max(ranks)+1) // by rank: first the number of rows, then the place of the next one
+	for _, i := range rows {
+		next[ranks[i]]++
+	}
+	var place int32
+	for n := 1; n < len(next); n++ {
+		rank := n
+		if reverse {
+			rank = len(next) - n
+		}
+		next[rank], place = place, place+next[rank]
+	}
+	next[0] = place // empty keys sort last in both directions
+	sorted := make([]int, len(rows))
+	for _, i := range rows {
+		sorted[next[ranks[i]]] = i
+		next[ranks[i]]++
+	}
+	return sorted
 }
 
 // sortRange puts in rows[from:to] what sorting all rows would put there. It is a quicksort that skips the parts
