@@ -35,6 +35,7 @@ func TestSortKeysAreNeverStale(t *testing.T) {
 		t.Helper()
 		for by, s := range stations {
 			order := s.PersonOrder(book, by, count, id)
+			checkRanks(t, count, order, s.PersonRanks(book, by, count, id))
 			for i := range count {
 				var key string
 				if p := book.Person(id(i)); p != nil {
@@ -95,6 +96,52 @@ func TestSortKeysAreNeverStale(t *testing.T) {
 		for _, by := range slices.Sorted(maps.Keys(stations)) { // one station, by each column in turn
 			stations = map[pagekit.PersonKey]*pagekit.Station{by: s}
 			check(book)
+		}
+	})
+}
+
+// checkRanks checks that ranks, unless it is nil, sorts a list as order does, in both directions and with a filter.
+func checkRanks(t *testing.T, count int, order func(i int) string, ranks func() []uint32) {
+	t.Helper()
+	rows := func(q url.Values, ranks func() []uint32) (got []int) {
+		l := &localui.List{Count: count, Columns: []localui.Column{{Name: "k", Order: order, Ranks: ranks}},
+			Filters: []localui.Filter{{Name: "f", Of: func(i int) string { return strconv.Itoa(i % 2) }}}}
+		l.Row = func(i int) []localui.Cell {
+			got = append(got, i)
+			return nil
+		}
+		l.View(localui.Localizer{}, "/", nil, q, "")
+		return got
+	}
+	for _, q := range []url.Values{{"xep": {"k"}}, {"xep": {"-k"}}, {"xep": {"-k"}, "f": {"1"}}, {"xep": {"k"}, "f": {"none"}}} {
+		if got, want := rows(q, ranks), rows(q, nil); !slices.Equal(got, want) {
+			t.Fatalf("%v: got the rows %v, want %v", q, got, want)
+		}
+	}
+}
+
+// TestScannedSortKeysEqualLookedUp sorts a list that is long enough to be read in one pass. It has persons twice, out of
+// order, and who do not exist.
+func TestScannedSortKeysEqualLookedUp(t *testing.T) {
+	w, m, s := pagetest.New(t), muddletest.New(3, 12, 30), new(pagekit.Station)
+	w.WriteUnchecked(0, m.Opening()...)
+	w.WriteUnchecked(0, m.Month(muddletest.Start, 100)...)
+	const count = 12_000
+	id := func(i int) population.ID { return population.NewID(12, uint32(1+(count-i)%11_900)) }
+	w.View(func(book *register.View) {
+		for _, by := range []pagekit.PersonKey{pagekit.ByName, pagekit.ByBirth, pagekit.ByHousehold} {
+			before := book.RowsRead()
+			scanned := s.PersonOrder(book, by, count, id)
+			scanned(0)
+			if got := book.RowsRead() - before; got > 1000 {
+				t.Errorf("key %d: got %d rows read, want at most 1000", by, got)
+			}
+			lookedUp := s.PersonOrder(book, by, 1, id) // a short list has no cache
+			for i := range count {
+				if got, want := scanned(i), lookedUp(i); got != want {
+					t.Fatalf("key %d of %v: got %q, want %q", by, id(i), got, want)
+				}
+			}
 		}
 	})
 }

@@ -17,18 +17,20 @@ func (s *Station) PersonList(w localui.Localizer, book *register.View, ids []pop
 		}
 		return annulledCells(w, book, ids[i])
 	}}
-	sortBy(l, "f.name", "ten", s.PersonOrder(book, ByName, len(ids), person))
-	sortBy(l, "f.born", "sinh", s.PersonOrder(book, ByBirth, len(ids), person))
-	sortBy(l, "f.household_number", "ho", s.PersonOrder(book, ByHousehold, len(ids), person))
-	return l
-}
-
-func sortBy(l *localui.List, label, name string, order func(i int) string) {
-	for i := range l.Columns {
-		if c := &l.Columns[i]; c.Label == label {
-			c.Name, c.Order = name, order
+	sortBy := func(label, name string, by PersonKey) {
+		for i := range l.Columns {
+			if c := &l.Columns[i]; c.Label == label {
+				c.Name = name
+				c.Order = s.PersonOrder(book, by, len(ids), person)
+				c.Ranks = s.PersonRanks(book, by, len(ids), person)
+			}
 		}
 	}
+	sortBy("f.name", "ten", ByName)
+	sortBy("f.born", "sinh", ByBirth)
+	sortBy("f.household_number", "ho", ByHousehold)
+	book.CacheRows() // many rows share a household or an area
+	return l
 }
 
 func personColumns() []localui.Column {

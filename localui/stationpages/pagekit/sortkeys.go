@@ -1,6 +1,7 @@
 package pagekit
 
 import (
+	"slices"
 	"sync"
 
 	"tramxa/appliance/lib/badblocks"
@@ -19,9 +20,8 @@ const (
 	ByHousehold
 )
 
-// of returns the sort key of a person, or "" if book lacks or hides her.
-func (k PersonKey) of(book *register.View, id population.ID) string {
-	p := book.Person(id)
+// of returns the sort key of p, or "" if p is nil.
+func (k PersonKey) of(book *register.View, p *population.Person) string {
 	switch {
 	case p == nil:
 		return ""
@@ -33,82 +33,160 @@ func (k PersonKey) of(book *register.View, id population.ID) string {
 	return localui.SortKey(HouseholdName(book, p))
 }
 
+// maxLookups is the number of persons above which reading all of a ward in order is faster than looking each up.
+const maxLookups = 10_000
+
+// ofAll returns the sort keys of persons, whose ids are sorted.
+func (k PersonKey) ofAll(book *register.View, ids []population.ID) []string {
+	book.CacheRows()
+	if len(ids) > maxLookups {
+		if keys, err := k.scan(book, ids); err == nil { // after an error, the lookups record it in book
+			return keys
+		}
+	}
+	keys := make([]string, len(ids))
+	for i, id := range ids {
+		keys[i] = k.of(book, book.Person(id))
+	}
+	return keys
+}
+
+// scan is like ofAll, but reads all persons. It computes a key that several share only once.
+func (k PersonKey) scan(book *register.View, ids []population.ID) ([]string, error) {
+	homes := make(map[population.ID]string)
+	if k == ByHousehold {
+		err := book.Households(func(h *population.Household) bool {
+			homes[h.ID] = localui.SortKey(localui.HouseholdLabel(book, h))
+			return true
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	keys, names := make([]string, len(ids)), make(map[string]string)
+	err := book.Persons(func(p *population.Person) bool {
+		i, listed := slices.BinarySearch(ids, p.ID)
+		switch {
+		case !listed:
+		case k == ByHousehold && p.Active():
+			keys[i] = homes[p.Household()]
+		case k == ByName:
+			if keys[i] = names[p.Name]; keys[i] == "" {
+				keys[i] = k.of(book, p)
+				names[p.Name] = keys[i]
+			}
+		default:
+			keys[i] = k.of(book, p)
+		}
+		return true
+	})
+	return keys, err
+}
+
 // PersonOrder returns the Column.Order of a list of count rows, each about one person. It reads nothing until
 // the list is sorted by that column.
 func (s *Station) PersonOrder(book *register.View, by PersonKey, count int, person func(i int) population.ID) func(i int) string {
-	// A short list must not evict the keys of a long one. A limited view must not sort by the keys of persons that it hides.
-	if count <= localui.RowsPerPage || book.OnlyAreas() != nil {
-		return func(i int) string { return by.of(book, person(i)) }
+	if !usesCache(book, count) {
+		return func(i int) string { return by.of(book, book.Person(person(i))) }
 	}
-	keys := sync.OnceValue(func() []string { return s.sortKeys.get(book.Whole(), by, count, person) })
-	return func(i int) string { return keys()[i] }
+	var ranks []uint32
+	var keys []string
+	return func(i int) string {
+		if ranks == nil {
+			ranks, keys = s.sortKeys.get(book.Whole(), by, count, person)
+		}
+		return keys[ranks[i]]
+	}
 }
 
-// A sortKeyCache holds persons' sort keys, so that the next page of a long list reads only its own rows. It holds
-// those of one PersonKey at a time, because a ward's names take over 10 MB.
+// PersonRanks is like PersonOrder for Column.Ranks. It returns nil if the list must be sorted by Column.Order.
+func (s *Station) PersonRanks(book *register.View, by PersonKey, count int, person func(i int) population.ID) func() []uint32 {
+	if !usesCache(book, count) {
+		return nil
+	}
+	return func() []uint32 {
+		ranks, _ := s.sortKeys.get(book.Whole(), by, count, person)
+		return ranks
+	}
+}
+
+// usesCache reports whether a list is long enough for the sortKeyCache. A limited view must not sort by the keys of
+// persons that it hides.
+func usesCache(book *register.View, count int) bool {
+	return count > localui.RowsPerPage && book.OnlyAreas() == nil
+}
+
+// A sortKeyCache holds the sort keys of the persons of long lists, so that a page reads only its own rows and the
+// persons who have changed.
 type sortKeyCache struct {
-	mu   sync.Mutex
-	keys map[population.ID]string
-	of   sortKeySource
-	seq  uint64 // the keys are those after this record
+	mu    sync.Mutex
+	byKey [ByHousehold + 1]*cachedKeys
+}
+
+type cachedKeys struct {
+	*keyTable
+	of  sortKeySource
+	seq uint64 // the keys are those after this record
 }
 
 // A sortKeySource holds what can change the keys without a new record.
 type sortKeySource struct {
-	by        PersonKey
 	slot      *register.Slot // changes when the view is rebuilt or restored
 	level     uint8          // a higher one folds the pending records
 	badBlocks uint64         // a corrupt block looks like a missing person
 }
 
-// get returns the keys of count persons in book.
-func (c *sortKeyCache) get(book *register.View, by PersonKey, count int, person func(i int) population.ID) []string {
+// get returns a sorted table of keys, and the index in it of each of count persons in book. The caller must not
+// modify the table.
+func (c *sortKeyCache) get(book *register.View, by PersonKey, count int, person func(i int) population.ID) (ranks []uint32, keys []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	of, seq := sortKeySource{by, book.Slot(), book.Level(), badblocks.Count()}, book.NewestSeq()
-	known := c.keys
-	c.keys = nil // so that an error or a panic leaves no half-updated keys
-	// c.seq is ahead of a request that began before a save.
-	if known == nil || of != c.of || seq < c.seq || !forgetChanged(known, book, by, c.seq) {
-		known = make(map[population.ID]string, count)
+	of, seq := sortKeySource{book.Slot(), book.Level(), badblocks.Count()}, book.NewestSeq()
+	known := c.byKey[by]
+	c.byKey[by] = nil // so that an error or a panic leaves no half-updated keys
+	t := newKeyTable()
+	read := func(ids []population.ID) {
+		slices.Sort(ids)
+		ids = slices.Compact(ids)
+		t.set(ids, by.ofAll(book, ids))
 	}
-	keys := make([]string, count)
-	for i := range keys {
-		id := person(i)
-		key, ok := known[id]
-		if !ok {
-			key = by.of(book, id)
-			known[id] = key
+	// known.seq is ahead of a request that began before a save.
+	if known != nil && known.of == of && known.seq <= seq {
+		if changed, ok := changedSince(book, by, known.seq, len(known.ids)/4); ok {
+			t = known.keyTable
+			read(changed)
 		}
-		keys[i] = key
+	}
+	ranks = make([]uint32, count)
+	if missing := t.lookUp(ranks, person); missing != nil {
+		read(missing)
+		t.lookUp(ranks, person)
 	}
 	if book.Err() == nil {
-		c.keys, c.of, c.seq = known, of, seq
+		c.byKey[by] = &cachedKeys{t, of, seq}
 	}
-	return keys
+	return ranks, t.keys
 }
 
-// forgetChanged deletes the keys that the records after seq may have changed. It returns false if the caller must
-// discard all keys, which after an import is also faster.
-func forgetChanged(keys map[population.ID]string, book *register.View, by PersonKey, seq uint64) bool {
-	if book.ChangesExceed(seq, len(keys)/4) {
-		return false
+// changedSince returns the persons whose keys the records after seq may have changed. ok is false if the caller
+// must discard all keys, which is also faster if the records affect more than limit entries.
+func changedSince(book *register.View, by PersonKey, seq uint64, limit int) (ids []population.ID, ok bool) {
+	if book.ChangesExceed(seq, limit) {
+		return nil, false
 	}
-	valid := true
+	ok = true
 	err := book.ChangesSince(seq, func(c register.Change) bool {
 		for _, r := range c.Refs {
 			switch {
 			case r.Type == population.TypePerson:
-				delete(keys, r.ID)
+				ids = append(ids, r.ID)
 			case r.Type == population.TypeHousehold && by == ByHousehold: // a new number changes no person
-				for _, id := range book.Members(r.ID) {
-					delete(keys, id)
-				}
+				ids = append(ids, book.Members(r.ID)...)
 			case r.Type == population.TypeArea && by == ByHousehold:
-				valid = false
+				ok = false
 			}
 		}
-		return valid
+		return ok
 	})
-	return valid && err == nil
+	return ids, ok && err == nil
 }
