@@ -1,0 +1,32 @@
+package localui
+
+// A Choice is the data of the template "choice": a menu of what a page can show, such as its hamlets.
+// The options are links, so the page's buttons always act on the one that the menu names.
+type Choice struct {
+	Name   string // the query parameter
+	Label  string
+	Shown  string        // the label of the option that the page shows
+	Groups []OptionGroup // each option's Value is its URL
+	Long   bool          // the options need columns
+}
+
+// NewChoice returns the menu for the query parameter name. href returns the URL for a value of the parameter.
+func NewChoice(name, label string, href func(value string) string, groups ...OptionGroup) Choice {
+	const column = 12
+	c := Choice{Name: name, Label: label}
+	count := 0
+	for _, g := range groups {
+		links := OptionGroup{Label: g.Label}
+		for _, o := range g.Options {
+			if o.On || c.Shown == "" {
+				c.Shown = o.Label
+			}
+			o.Value = href(o.Value)
+			links.Options = append(links.Options, o)
+		}
+		c.Groups = append(c.Groups, links)
+		count += len(g.Options)
+	}
+	c.Long = count > column
+	return c
+}
