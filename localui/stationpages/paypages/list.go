@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/pay"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -13,9 +16,8 @@ import (
 )
 
 type listBody struct {
-	From, To, Part    string // the form's fields
 	Error             string
-	Spans, Parts      []localui.OptionView // Value is the URL
+	Parts             []localui.OptionView // Value is the URL
 	PDF, XLSX, Values string
 
 	Span         string
@@ -34,20 +36,37 @@ type listRow struct {
 }
 
 func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	request := s.request(r)
-	b := listBody{From: v.Period(request.Months.From), To: v.Period(request.Months.To), Part: partWords[request.Part], Values: valuesPath}
-	b.Spans = s.usualSpans(v.Localizer, request.Months)
+	var working, opened population.Period
+	err := s.View(r.Context(), func(book *register.View) error {
+		working, opened = s.WorkingMonth(book).Month, book.Opening().Period
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	q := r.URL.Query()
+	request := parseRequest(q, working)
+	periods := localui.PeriodChoice{Path: pagekit.PayPath, Kinds: localui.AllPeriods, First: report.YearOf(cmp.Or(opened, working)).From, Last: s.ThisMonth()}
+	b := listBody{Values: valuesPath}
 	for _, key := range ruleKeys {
 		b.Rules = append(b.Rules, v.Text(key))
 	}
 	list, err := s.compute(r, v, request)
 	if errors.Is(err, pay.ErrMonths) {
-		b.From, b.To, b.Error = r.URL.Query().Get("tu"), r.URL.Query().Get("den"), errorText(v.Localizer, err)
+		v.OfferPeriods(periods)
+		v.Picker.Label, v.Picker.Open = v.Text("months.kind"), true
+		v.Picker.From, v.Picker.To = q.Get("tu"), q.Get("den")
+		b.Error = errorText(v.Localizer, err)
 		return s.Show(w, v, http.StatusUnprocessableEntity, "pay", v.Text("pay.title"), b)
 	}
 	if err != nil {
 		return err
 	}
+	periods.Shown = request.Months
+	if list.Part != pay.Earned {
+		periods.Kept = url.Values{"phan": {partWords[list.Part]}}
+	}
+	v.OfferPeriods(periods)
 	b.PDF, b.XLSX, b.Values = href(pagekit.PayPath+".pdf", request), href(pagekit.PayPath+".xlsx", request), href(valuesPath, request)
 	if request.Splits() {
 		for part, key := range partKeys {
@@ -62,20 +81,6 @@ func (s *Pages) listPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	b.Steps, b.Cautions = linkedSteps(v.Localizer, request, list.Rows...), cautions(v.Localizer, list)
 	b.Span, b.Total, b.Words = monthsText(v.Localizer, list.Months), amountText(v.Localizer, list.Sum), totalInWords(v.Localizer, list.Sum)
 	return s.Show(w, v, http.StatusOK, "pay", v.Text("pay.title"), b)
-}
-
-// usualSpans returns links to the last month, and to the last and the present quarter and year.
-func (s *Pages) usualSpans(w localui.Localizer, shown report.Months) (links []localui.OptionView) {
-	now := s.ThisMonth()
-	add := func(key string, m report.Months) {
-		links = append(links, localui.OptionView{Value: href(pagekit.PayPath, pay.Request{Months: m}), Label: w.Text(key), On: m == shown})
-	}
-	add("pay.last_month", report.Months{From: now.Prev(), To: now.Prev()})
-	add("pay.last_quarter", report.QuarterOf(now).Step(-1))
-	add("pay.this_quarter", report.QuarterOf(now))
-	add("pay.last_year", report.YearOf(now).Step(-1))
-	add("pay.this_year", report.YearOf(now))
-	return links
 }
 
 // linkedSteps returns the steps that rows need, each with the page on which the user takes it.

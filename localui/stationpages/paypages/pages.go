@@ -57,10 +57,19 @@ func parseMonth(s string) population.Period {
 
 // request returns the list that r's query asks for, by default that of last month.
 func (s *Pages) request(r *http.Request) pay.Request {
-	q := r.URL.Query()
-	from := cmp.Or(q.Get("tu"), q.Get("den"), s.ThisMonth().Prev().Vi())
-	months := report.Months{From: parseMonth(from), To: parseMonth(cmp.Or(q.Get("den"), from))}
-	return pay.Request{Months: months, Part: pay.Part(max(0, slices.Index(partWords, q.Get("phan"))))}
+	return parseRequest(r.URL.Query(), s.ThisMonth().Prev())
+}
+
+// parseRequest returns the list that q asks for, by default that of month. Invalid months are 0, which
+// pay.Compute refuses.
+func parseRequest(q url.Values, month population.Period) pay.Request {
+	r := pay.Request{Part: pay.Part(max(0, slices.Index(partWords, q.Get("phan"))))}
+	if from := cmp.Or(q.Get("tu"), q.Get("den")); from != "" {
+		r.Months = report.Months{From: parseMonth(from), To: parseMonth(cmp.Or(q.Get("den"), from))}
+	} else {
+		r.Months, _ = report.ParseMonths(cmp.Or(q.Get("ky"), month.String()))
+	}
+	return r
 }
 
 // href returns the address of the page at path for a request.

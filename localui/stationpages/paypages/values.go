@@ -22,6 +22,7 @@ import (
 // An editor is what the two pages with forms share.
 type editor struct {
 	Action, Back string
+	Period       string // of the list at Back
 	Error        string
 	Saved        bool
 	CanWrite     bool
@@ -57,6 +58,7 @@ func (s *Pages) newEditor(r *http.Request, v *localui.Visit, refusal error) (e *
 	request := s.request(r)
 	e = &editor{Action: href(r.URL.Path, request), Back: href(pagekit.PayPath, request), Error: errorText(v.Localizer, refusal),
 		Saved: r.URL.Query().Has("da-luu"), CanWrite: pagekit.MayWrite(v.User), Tap: s.InPractice}
+	e.Period = v.PeriodName(request.Months)
 	if !s.CanRecord(population.KindSettingChanged) {
 		e.CanWrite, e.Wait = false, s.DataLevelMessage(v.Localizer)
 	}

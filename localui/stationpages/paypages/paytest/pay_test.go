@@ -202,7 +202,7 @@ func newPaidVillage(t *testing.T) (c *commune, ofLan, ofMai population.ID) {
 func TestMissingValuesAreNotAssumed(t *testing.T) {
 	c, _, _ := newVillage(t)
 	c.officer.Get("/cong-tac-vien").MustContain(`href="/thu-lao"`)
-	c.officer.Get("/thu-lao").MustContain("Ghi lương cơ sở của tháng 02/2027", "Ghi loại thôn từ tháng 02/2027: Làng Kép, Thôn 1", "(viết bằng chữ): Chưa rõ")
+	c.officer.Get("/thu-lao?ky=2027-02").MustContain("Ghi lương cơ sở của tháng 02/2027", "Ghi loại thôn từ tháng 02/2027: Làng Kép, Thôn 1", "(viết bằng chữ): Chưa rõ")
 	c.check(february, lan, unknown, mai, unknown, total, unknown)
 	c.setSalary("01/07/2026", "2.530.000")
 	c.setClass("7/2026", "difficult", "Làng Kép")
@@ -320,7 +320,7 @@ func TestBadInputIsRefused(t *testing.T) {
 	if got := c.LastSeq(); got != before {
 		t.Errorf("got %d new records, want none", got-before)
 	}
-	for _, query := range []string{"tu=13/2026", "tu=03/2027&den=02/2027", "tu=01/2000&den=01/2027"} {
+	for _, query := range []string{"tu=13/2026", "tu=03/2027&den=02/2027", "tu=01/2000&den=01/2027", "ky=2026-13"} {
 		c.officer.Get("/thu-lao?" + query).Is(http.StatusUnprocessableEntity).MustContain("Gõ tháng/năm")
 		c.officer.Get("/thu-lao.pdf?" + query).Is(http.StatusBadRequest)
 	}
