@@ -1,11 +1,11 @@
 package dashboard
 
 import (
+	"maps"
 	"net/url"
 	"slices"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
@@ -15,30 +15,29 @@ type link struct {
 	Here        bool
 }
 
-// filter is the form that selects the place and period of a statistics page.
+// filter holds what selects the content of a statistics page, apart from its period.
 type filter struct {
-	Action            string
-	Scope             localui.Scope
-	Choices           []choice
-	Range, Dated      bool // whether to show the month range fields and the border date field
-	From, To, Borders string
-	Brief             bool // those fields open with an icon
+	Choices []localui.Choice
 
-	Edition, MayBeExact, Exact bool // whether to show the fields of a yearbook, and their values
-	Publisher, UsualPublisher  string
+	// The form for the choices that are typed.
+	Action                    string // "" if the page has none
+	Kept                      []localui.HiddenField
+	Dated, Edition            bool // whether to show the date of the borders and the publisher
+	Borders                   string
+	Publisher, UsualPublisher string
 }
 
-// formerScopeParam holds the scope of the page on which the filter was submitted.
+// formerScopeParam holds the scope of the page on which a released program's filter was submitted.
 const formerScopeParam = "don-vi-cu"
-
-type choice struct {
-	Name, Label string
-	Options     []localui.OptionView
-}
 
 // href returns a link to path that keeps the selected place, period, borders and indicator.
 // more holds name, value pairs that override them.
 func (v *view) href(path string, more ...string) string {
+	return (&url.URL{Path: path, RawQuery: v.kept(more...).Encode()}).String()
+}
+
+// kept returns the query of href.
+func (v *view) kept(more ...string) url.Values {
 	q := url.Values{localui.ScopeParam: {v.scope}}
 	for _, name := range []string{"noi", "ky", "dia-gioi", "chi-so"} {
 		q.Set(name, v.param(name))
@@ -51,7 +50,12 @@ func (v *view) href(path string, more ...string) string {
 			q.Del(name)
 		}
 	}
-	return (&url.URL{Path: path, RawQuery: q.Encode()}).String()
+	return q
+}
+
+// own returns the name, value pairs that only links to the same page keep, followed by more.
+func (v *view) own(more ...string) []string {
+	return append([]string{"so-voi", v.param("so-voi"), exactParam, v.param(exactParam), publisherParam, v.param(publisherParam)}, more...)
 }
 
 func (v *view) link(key, path string, more ...string) link {
@@ -71,11 +75,12 @@ func (v *view) insideLink() link {
 }
 
 // frame returns the page's body: d with the filter, the navigation and the links to its files.
-func (v *view) frame(d *document) body {
+func (v *view) frame(d *document, scope localui.Scope) body {
 	b := body{
 		document:    d,
 		Wrong:       v.problems,
-		Filter:      v.filter(),
+		Filter:      v.filter(scope),
+		HasData:     v.path != definitionsPath,
 		Pairs:       v.isIndicatorPage() || v.path == YearbookPath || v.path == measuresPath,
 		Overview:    v.path == Path,
 		Steps:       v.hamlets,
@@ -86,9 +91,8 @@ func (v *view) frame(d *document) body {
 	if !v.summaries && !v.external {
 		b.Pages = append(b.Pages, v.link("atlas.measures", measuresPath))
 	}
-	for _, f := range [][2]string{{"atlas.pdf", "pdf"}, {"atlas.xlsx", "xlsx"}} {
-		b.Files = append(b.Files, v.link(f[0], v.path,
-			"so-voi", v.param("so-voi"), exactParam, v.param(exactParam), publisherParam, v.param(publisherParam), "tep", f[1]))
+	if len(d.Panels) > 0 {
+		b.PDF, b.XLSX = v.href(v.path, v.own("tep", "pdf")...), v.href(v.path, v.own("tep", "xlsx")...)
 	}
 	if v.isIndicatorPage() && v.path != rankingPath {
 		b.Tabs = v.viewLinks(v.selected.Code)
@@ -100,77 +104,98 @@ func (v *view) isIndicatorPage() bool {
 	return v.path == chartPath || v.path == tablePath || v.path == MapPath || v.path == rankingPath
 }
 
-// filter returns the form with the choices that apply to the current page.
-func (v *view) filter() filter {
+// filter returns the choices that apply to the current page.
+func (v *view) filter(scope localui.Scope) (f filter) {
 	if v.path == definitionsPath {
-		return filter{}
-	}
-	f := filter{
-		Action:  v.path,
-		Brief:   v.path == Path,
-		Range:   v.path != ForecastPath && v.path != YearbookPath,
-		Dated:   v.datedBorders(),
-		From:    v.param("tu"),
-		To:      v.param("den"),
-		Borders: v.param("dia-gioi"),
-		Edition: v.path == YearbookPath,
-	}
-	if f.Edition {
-		f.MayBeExact, f.Exact = !v.external, v.exact()
-		f.Publisher, f.UsualPublisher = v.param(publisherParam), v.land.Publisher
+		return f
 	}
 	add := func(name, key string, options []localui.OptionView) {
-		f.Choices = append(f.Choices, choice{name, v.Text(key), options})
+		href := func(value string) string { return v.href(v.path, v.own(name, value)...) }
+		f.Choices = append(f.Choices, localui.NewChoice(name, v.Text(key), href, localui.OptionGroup{Options: options}))
 	}
-	var places, indicators []localui.OptionView
-	for _, i := range v.shown() {
-		indicators = append(indicators, localui.OptionView{Value: i.Code, Label: i.Name.In(v.Lang), On: i.Code == v.selected.Code})
+	if scope.Groups != nil {
+		href := func(code string) string { return v.href(v.path, v.own(localui.ScopeParam, code, "noi", "")...) }
+		f.Choices = append(f.Choices, localui.NewChoice(localui.ScopeParam, v.Text("scope.label"), href, scope.Groups...))
 	}
-	for _, p := range append([]indicator.Place{v.named(v.land.Place)}, v.land.Parts...) {
-		places = append(places, localui.OptionView{Value: p.Code, Label: p.Name, On: p.Code == v.place.Code})
-	}
-	places[0].Label = v.either("atlas.all_communes", "atlas.all_hamlets")
 	if v.isIndicatorPage() {
+		var indicators []localui.OptionView
+		for _, i := range v.shown() {
+			indicators = append(indicators, localui.OptionView{Value: i.Code, Label: i.Name.In(v.Lang), On: i.Code == v.selected.Code})
+		}
 		add("chi-so", "atlas.indicator", indicators)
 	}
 	if !v.wholeOnly() {
+		places := []localui.OptionView{{Label: v.either("atlas.all_communes", "atlas.all_hamlets"), On: v.place.Code == ""}}
+		for _, p := range v.land.Parts {
+			places = append(places, localui.OptionView{Value: p.Code, Label: p.Name, On: p.Code == v.place.Code})
+		}
 		add("noi", "atlas.place", places)
 	}
-	if v.path != ForecastPath {
-		add("ky", "atlas.period", v.periods(v.months))
-	}
 	if v.path == MapPath {
-		add("so-voi", "atlas.beside", append([]localui.OptionView{{Label: v.Text("atlas.beside") + "…"}}, v.periods(v.compared)...))
+		add("so-voi", "atlas.beside", v.comparable())
+	}
+	f.Dated, f.Edition = v.datedBorders(), v.path == YearbookPath
+	if f.Edition && !v.external {
+		add(exactParam, "atlas.edition", []localui.OptionView{
+			{Label: v.Text("atlas.public"), On: !v.exact()},
+			{Value: "1", Label: v.Text("atlas.exact"), On: v.exact()},
+		})
+	}
+	if f.Dated || f.Edition {
+		f.Action, f.Borders = v.path, v.param("dia-gioi")
+		f.Publisher, f.UsualPublisher = v.param(publisherParam), v.land.Publisher
+		kept := v.kept(v.own("dia-gioi", "", publisherParam, "")...)
+		for _, name := range slices.Sorted(maps.Keys(kept)) {
+			f.Kept = append(f.Kept, localui.HiddenField{Name: name, Value: kept.Get(name)})
+		}
 	}
 	return f
 }
 
-// periods returns options for the years, their first six and nine months, and the quarters and months that have data, newest first.
-func (v *view) periods(chosen report.Months) (options []localui.OptionView) {
-	list, kinds := []report.Months{chosen}, []report.Months{report.YearOf(v.now())}
-	if v.path != YearbookPath {
-		list, kinds = append(list, v.defaultMonths()), append(kinds, report.QuarterOf(v.now()), report.Months{From: v.now(), To: v.now()})
-		if before := v.yearBefore(); before.To >= v.land.First {
-			list = append(list, before)
-		}
+// comparable returns the options for the period of a second map: none, the same months a year before, and the
+// other periods of the selected length, newest first.
+func (v *view) comparable() []localui.OptionView {
+	options := []localui.OptionView{{Label: v.Text("atlas.beside") + "…", On: v.compared.From == 0}}
+	list := []report.Months{v.yearBefore()}
+	m := v.months
+	for m.Step(1).From <= v.now() {
+		m = m.Step(1)
 	}
-	for _, m := range kinds {
-		for ; len(v.land.Months) > 0 && m.To >= v.land.First; m = m.Step(-1) {
-			list = append(list, m)
-			if m != report.YearOf(m.From) || v.path == YearbookPath {
-				continue
-			}
-			for _, to := range []population.Period{m.From + 8, m.From + 5} {
-				if v.land.First <= to && to <= v.now() {
-					list = append(list, report.Months{From: m.From, To: to})
-				}
-			}
-		}
+	for ; m.To >= v.first(); m = m.Step(-1) {
+		list = append(list, m)
 	}
+	list = append(list, v.compared)
 	for i, m := range list {
-		if m.From != 0 && !slices.Contains(list[i+1:], m) {
-			options = append(options, localui.OptionView{Value: m.String(), Label: v.period(m), On: m == chosen})
+		if (m.To >= v.first() && m != v.months || m.From != 0 && m == v.compared) && !slices.Contains(list[:i], m) {
+			options = append(options, localui.OptionView{Value: m.String(), Label: v.period(m), On: m == v.compared})
 		}
 	}
 	return options
+}
+
+// first returns the first month with data, or the current month if there is none.
+func (v *view) first() population.Period {
+	if len(v.land.Months) == 0 {
+		return v.now()
+	}
+	return v.land.First
+}
+
+// offerPeriods sets the visit's period picker, unless the page has no period to choose.
+func (v *view) offerPeriods(visit *localui.Visit) {
+	if v.path == definitionsPath || v.path == ForecastPath {
+		return
+	}
+	c := localui.PeriodChoice{Path: v.path, Kept: v.kept(v.own("ky", "")...), Kinds: localui.AllPeriods, Shown: v.months, First: v.first(), Last: v.now()}
+	if v.path == YearbookPath {
+		c.Kinds = localui.Years
+		visit.OfferPeriods(c)
+		return
+	}
+	visit.OfferPeriods(c)
+	p := visit.Picker
+	p.More = []localui.MenuItem{{Href: v.href(v.path, v.own("ky", "")...), Label: v.Text("atlas.latest"), Here: v.months == v.defaultMonths()}}
+	if v.param("tu")+v.param("den") != "" { // readRange has refused them
+		p.From, p.To, p.Open = v.param("tu"), v.param("den"), true
+	}
 }

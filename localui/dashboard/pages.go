@@ -123,13 +123,14 @@ type body struct {
 	*document
 	Filter      filter
 	Pages, Tabs []link
-	Files       []link
+	PDF, XLSX   string // "" if there is nothing to print
 	Places      link
 	Coverage    link
 	Definitions link
 	Inside      link // to the parts of the selected place
 	Rollout     *rolloutView
 	Wrong       []string
+	HasData     bool // the page shows figures of a place and period
 	Overview    bool // the page is the dashboard
 	Steps       bool // concerns spell out their next step
 	Map         bool // the first panel is a map that fills the screen
@@ -162,7 +163,7 @@ func (o Options) serve(build func(*view) *document) localui.Handler {
 		if v.problems != nil {
 			status = http.StatusUnprocessableEntity
 		}
-		b := v.frame(d)
+		b := v.frame(d, visit.Scope)
 		b.Coverage, b.Inside = v.coverageLink(), v.insideLink()
 		b.Map = len(d.Panels) > 0 && d.Panels[0].Wide != nil
 		if v.path == MapPath && o.CanEditPlaces(visit) {
@@ -171,7 +172,7 @@ func (o Options) serve(build func(*view) *document) localui.Handler {
 		if b.Rollout, err = o.rollout(v, visit, d); err != nil {
 			return err
 		}
-		b.Filter.Scope = visit.Scope
+		v.offerPeriods(visit)
 		page := o.Site.Page(visit, d.Title, b)
 		page.Scope.Groups = nil // the filter has them
 		page.MarkMenu(Path)

@@ -20,14 +20,14 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// visibleWords returns all that a reader sees without scrolling, with header, menu, selected options and the
+// visibleWords returns all that a reader sees without scrolling, with header, menu and the
 // labels of charts. A word is a run of characters that has a letter, so a Vietnamese syllable is one.
 const visibleWords = `(() => {
-	const words = [...document.querySelectorAll("select")].flatMap(s => s.selectedOptions[0].text.split(" "));
+	const words = [];
 	const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = document.createRange();
 	while (walker.nextNode()) {
 		const text = walker.currentNode;
-		if (text.parentElement.closest(".sr, .skip, title, option") || !text.parentElement.checkVisibility()) continue;
+		if (text.parentElement.closest(".sr, .skip, title") || !text.parentElement.checkVisibility()) continue;
 		for (const m of text.data.matchAll(/\S+/g)) {
 			range.setStart(text, m.index);
 			range.setEnd(text, m.index + m[0].length);
@@ -96,7 +96,9 @@ func TestFirstScreen(t *testing.T) {
 				for selector, want := range map[string]string{"svg.chart": "2", ".concerns": "1"} {
 					h.Until(fmt.Sprintf(inView, selector, 250), want)
 				}
-				h.Until(`String(document.querySelectorAll("main form").length)`, "1")
+				h.Until(`String(document.querySelectorAll("main select").length)`, "0")
+				open(1366, 650)
+				h.Until(fmt.Sprintf(inView, ".first .lead, .concerns", 200), "3")
 			}
 			h.Click(".cover summary")
 			h.Until(fmt.Sprintf(inView, ".cover .card", 50), "1")

@@ -96,6 +96,7 @@ func persons(provinces ...*provincetest.Fixture) string {
 var (
 	links   = regexp.MustCompile(`<(?:a[^>]* href|form[^>]* action)="(/[^"#]*)`)
 	markup  = regexp.MustCompile(`(?s)<select [^>]*name="don-vi".*?</select>|<[^>]*>`)
+	scopes  = regexp.MustCompile(`(?s)<details [^>]*id="chon-don-vi".*?</details>`)
 	figured = []string{"/", "/tong-hop", "/pham-vi", "/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"}
 )
 
@@ -105,7 +106,7 @@ func (o fixture) crawl(t *testing.T, scope string, wrong *regexp.Regexp) {
 	seen := map[string]bool{"/dang-xuat": true, "/nguoi-dung/sua": true, "/nguoi-dung/dat-lai": true}
 	for _, lang := range []string{"en", "vi"} {
 		for _, page := range figured {
-			body := o.get(t, page+"?lang="+lang+"&don-vi="+scope)
+			body := scopes.ReplaceAllString(o.get(t, page+"?lang="+lang+"&don-vi="+scope), "")
 			if word := wrong.FindString(html.UnescapeString(markup.ReplaceAllString(body, " "))); word != "" {
 				t.Errorf("%s of %q in %s says %q", page, scope, lang, word)
 			}
@@ -215,7 +216,7 @@ func TestTiers(t *testing.T) {
 			o.get(t, "/thong-ke?"+month+"&don-vi="+scope, want[0], "<b>"+want[1]+"</b>")
 		}
 		o.get(t, "/?"+month, "2/3 tỉnh, thành phố đủ số liệu", "Trong 3 xã, phường: 3 đủ số liệu, 3 đã ký", `href="/?don-vi=52&`)
-		o.get(t, "/thong-ke?don-vi-cu=&don-vi=66&noi=52", "<b>"+persons(second)+"</b>") // the filter moves to another scope
+		o.get(t, "/thong-ke?don-vi-cu=&don-vi=66&noi=52", "<b>"+persons(second)+"</b>") // a bookmark of a released program
 		o.get(t, "/thong-ke?don-vi-cu=&don-vi=&noi=52", "<b>"+persons(first)+"</b>")
 		o.get(t, "/thong-ke?noi=52", "Hạng trong cả nước", "don-vi=52")
 		ranking := markup.ReplaceAllString(o.get(t, "/thong-ke/xep-hang?chi-so=population&"+month), " ")

@@ -54,6 +54,12 @@ func (v *view) addProblem(key, typed string) {
 	v.problems = append(v.problems, v.Text(key, "text", typed))
 }
 
+// refuse reports an invalid parameter and removes it, so that the page's links lead to what it shows instead.
+func (v *view) refuse(key, name string) {
+	v.addProblem(key, v.param(name))
+	v.query.Del(name)
+}
+
 // parseDate parses a day, month or year in ISO or Vietnamese format. It returns the zero date
 // for invalid input.
 func parseDate(text string) population.Date {
@@ -77,7 +83,7 @@ func (v *view) readBorders() {
 		if day := parseDate(text); day.Day != 0 {
 			v.borders = day
 		} else {
-			v.addProblem("atlas.wrong_day", text)
+			v.refuse("atlas.wrong_day", "dia-gioi")
 		}
 	}
 }
@@ -97,12 +103,13 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	}
 	var ok bool
 	if v.place, ok = land.Find(code); !ok {
-		v.addProblem("atlas.wrong_place", v.param("noi"))
+		v.refuse("atlas.wrong_place", "noi")
 	}
 	v.place = v.named(v.place)
 	if v.selected, ok = indicator.ByCode(cmp.Or(v.param("chi-so"), "birth_rate")); !ok || v.hidden(v.selected) {
+		v.refuse("atlas.wrong_indicator", "chi-so")
 		v.selected = indicator.All[0]
-		v.addProblem("atlas.wrong_indicator", v.param("chi-so"))
+		v.query.Set("chi-so", v.selected.Code)
 	}
 	v.readPeriods()
 	if land.PartsIn != nil {
@@ -161,6 +168,9 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 }
 
 func (v *view) readPeriods() {
+	if year := v.param("nam"); year != "" && v.path == YearbookPath { // from the picker
+		v.query.Set("ky", year)
+	}
 	v.months = cmp.Or(v.readRange(), v.readMonths("ky"), v.defaultMonths())
 	switch v.path {
 	case MapPath:
@@ -202,7 +212,7 @@ func (v *view) readMonths(name string) report.Months {
 	}
 	m, err := report.ParseMonths(v.param(name))
 	if err != nil || !v.validMonths(m) {
-		v.addProblem("atlas.wrong_months", v.param(name))
+		v.refuse("atlas.wrong_months", name)
 		return report.Months{}
 	}
 	return m
