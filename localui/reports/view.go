@@ -29,6 +29,7 @@ type View struct {
 	Changed       bool // the current counts differ from the signed ones
 	Compared      bool // the same months of the previous year are shown too
 	NoData        bool // the months are before the book opened
+	Unfolded      bool // the tables of hamlets and ages are open
 	PartOfCommune bool
 	Caveats       []string
 }

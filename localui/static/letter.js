@@ -11,6 +11,6 @@ for (const box of form.querySelectorAll("textarea")) {
     drafts.write(slot, typed);
   });
 }
-form.querySelector("button[value=bo]")?.addEventListener("click", () => {
+document.querySelector("button[value=bo]")?.addEventListener("click", () => {
   drafts.remove(slot);
 });

@@ -42,12 +42,17 @@ func (s *Pages) circularClerk(v *localui.Visit) adopt.Clerk {
 // circularBody is the data of the page that adopts the province's forms and code lists.
 type circularBody struct {
 	Wrong, Detail string // why the file was rejected; Detail is the error text
-	Change        *adopt.Change
-	File, Key     string // posted back to adopt Change
+	Preview       *localui.Preview
+	File, Key     string // posted back to adopt the previewed file
 	Done          string // name of the circular just adopted
 	Adopted       []adoptedLine
 	Waiting       []string // received files not yet adopted
-	Ending        int      // persons who have a code that is being retired
+}
+
+// circularChange is the data of the rows of a circular's preview.
+type circularChange struct {
+	*adopt.Change
+	Ending int // persons who have a code that is being retired
 }
 
 type adoptedLine struct {
@@ -100,10 +105,12 @@ func (s *Pages) circularPreview(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return err
 	}
-	b := circularBody{Change: change, File: pagekit.EncodeHiddenFile(file), Key: key}
+	rows := circularChange{Change: change}
 	for _, c := range change.Codes {
-		b.Ending += c.Records
+		rows.Ending += c.Records
 	}
+	b := circularBody{File: pagekit.EncodeHiddenFile(file), Key: key}
+	b.Preview = &localui.Preview{Accepted: change.Name, Rows: rows, Verb: v.Text("circular.adopt"), Back: pagekit.CircularPath}
 	return s.circularPage(w, r, v, b)
 }
 

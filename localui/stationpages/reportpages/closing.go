@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -26,8 +27,9 @@ type closeBody struct {
 	Issue    int // issue number; 0 if the data level allows closing but not signing
 	Bars     []pagekit.Todo
 	Doubts   []pagekit.Todo
-	Longer   []longerView // the quarter and year that the form signs too
-	Offer    localui.Link // to the form that signs them, if this one does not
+	Longer   []string       // names the quarter and year that the form signs too
+	Offer    localui.Link   // to the form that signs them, if this one does not
+	Folded   []foldedReport // every report that the form signs, unless that is one month's
 
 	Shown   string        // see encodeShown
 	Changed []editionView // since the refused form was shown
@@ -66,9 +68,15 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		b.Fill(v.Localizer, p.report, "")
-		b.Longer = longerViews(v.Localizer, p.longer)
 		all := append([]*report.Report{p.report}, p.longer...)
+		if m.From == m.To && len(longer) == 0 {
+			b.Fill(v.Localizer, p.report, "")
+		} else {
+			b.Folded, b.Caveats = foldReports(v.Localizer, all)
+		}
+		for _, l := range longer {
+			b.Longer = append(b.Longer, v.PeriodName(l))
+		}
 		b.Shown = encodeShown(all)
 		b.Changed = changedSince(v.Localizer, r.PostForm.Get("so-da-xem"), all)
 		b.Ky, b.Period = m.String(), v.PeriodName(m)
@@ -123,7 +131,14 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return s.noForm(w, v, v.PeriodName(m), err)
 	}
-	return s.Show(w, v, status, "close", v.Text("close.title"), b)
+	title := v.Text("close.title")
+	if b.Issue > 1 {
+		title = v.Text("close.again")
+	}
+	if m.From == m.To {
+		v.KeepMonth(m.To)
+	}
+	return s.Show(w, v, status, "close", title+": "+strings.Join(append([]string{b.Period}, b.Longer...), ", "), b)
 }
 
 // reportPlanner returns the planner of the form that signs the report for m, and the first editions of the

@@ -101,7 +101,7 @@ func TestDashboardHasNoRateWithoutAClosedMonth(t *testing.T) {
 	w, ids := pagetest.NewOpenedOn(t, pagetest.Day(2027, 2, 27))
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 2, 28)})
 	b := w.Login("nam")
-	b.Get("/thong-ke/bang?chi-so=death_rate&ky=2027").Is(http.StatusOK).MustContain(`note warn">⚠ Kỳ này chưa chốt tháng nào`)
+	b.Get("/thong-ke/bang?chi-so=death_rate&ky=2027").Is(http.StatusOK).MustContain(`>⚠ Kỳ này chưa chốt tháng nào`)
 	page := b.Get("/thong-ke?ky=2027").Is(http.StatusOK).MustContain("chưa có tỷ suất")
 	if got, want := page.Text(), "Mức sinh – Chưa chốt tháng"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q in it", got, want)
@@ -112,7 +112,7 @@ func TestDashboardOffersItsYearsNewestFirst(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 1, 1))
 	page := w.Login("nam").Get("/thong-ke?ky=2026").Is(http.StatusOK).Body
 	var years []string
-	for _, m := range regexp.MustCompile(`<option value="(20\d\d)"`).FindAllStringSubmatch(page, -1) {
+	for _, m := range regexp.MustCompile(`href="/thong-ke\?ky=(20\d\d)" title`).FindAllStringSubmatch(page, -1) {
 		years = append(years, m[1])
 	}
 	if got, want := strings.Join(years, " "), "2027 2026"; got != want {

@@ -100,19 +100,18 @@ func (s *Pages) figuresLink(v *localui.Visit, book *register.View, m report.Mont
 }
 
 type figuresBody struct {
-	Ky, Name   string
-	Prev, Next string
-	Parts      []figuresTable
-	Proposes   bool
-	Key        string
-	Saved      uint64 // the entry just saved
-	Again      bool   // the page redisplays a submitted form
-	Message    string
-	Findings   []pagekit.Finding
-	Changes    *pagekit.SignedChanges // replaces the text of the only finding; may be nil
-	Unasked    []localui.HiddenField
-	Back       string
-	Sign       string // the signing page, if it is the next step
+	Ky       string
+	Parts    []figuresTable
+	Proposes bool
+	Key      string
+	Saved    uint64 // the entry just saved
+	Again    bool   // the page redisplays a submitted form
+	Message  string
+	Findings []pagekit.Finding
+	Changes  *pagekit.SignedChanges // replaces the text of the only finding; may be nil
+	Unasked  []localui.HiddenField
+	Back     string
+	Sign     string // the signing page, if it is the next step
 }
 
 type figuresTable struct {
@@ -131,11 +130,19 @@ type figureRow struct {
 	Fault            string
 }
 
-// requestedQuarter returns the quarter in the URL, by default the one that contains last month.
+// requestedQuarter returns the quarter in the URL. The default is that of the working month or, because a
+// quarter's figures are entered after its end, that of last month if it is earlier.
 func (s *Pages) requestedQuarter(r *http.Request) (report.Months, error) {
 	ky := r.URL.Query().Get("ky")
 	if ky == "" {
-		return report.QuarterOf(s.ThisMonth().Prev()), nil
+		quarter := report.QuarterOf(s.ThisMonth().Prev())
+		err := s.View(r.Context(), func(book *register.View) error {
+			if working := report.QuarterOf(s.WorkingMonth(book).Month); working.To < quarter.To && s.Owes(book, working) {
+				quarter = working
+			}
+			return nil
+		})
+		return quarter, err
 	}
 	m, err := report.ParseMonths(ky)
 	if err != nil {
@@ -168,10 +175,10 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 	}
 	b.Unasked = pagekit.UnaskedReasons(r.PostForm, b.Findings)
-	b.Ky, b.Name = quarter.String(), v.PeriodName(quarter)
-	b.Prev, b.Next = pagekit.FiguresURL(quarter.Step(-1)), pagekit.FiguresURL(quarter.Step(1))
+	b.Ky = quarter.String()
 	b.Back = pagekit.ReportURL(quarter, "")
 	err = s.View(r.Context(), func(book *register.View) error {
+		v.OfferPeriods(localui.PeriodChoice{Path: pagekit.FiguresPath, Kinds: localui.Quarters, Shown: quarter, First: s.firstOffered(book), Last: s.ThisMonth()})
 		if e, _ := book.Entry(b.Saved); e == nil || e.Kind() != population.KindFiguresGiven {
 			b.Saved = 0 // report only entries that exist as saved
 		} else {
@@ -187,7 +194,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 				Before: v.PeriodName(p.months.Step(-1)),
 			}
 			if p.months == quarter {
-				t.Title = v.Text("figures.quarter", "period", b.Name)
+				t.Title = v.Text("figures.quarter", "period", v.PeriodName(quarter))
 			}
 			for _, wanted := range p.wanted {
 				row := figureOf(v.Localizer, wanted, find(p.before, wanted.What))
@@ -207,9 +214,9 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		return nil
 	})
 	if err != nil {
-		return s.noForm(w, v, b.Name, err)
+		return s.noForm(w, v, v.PeriodName(quarter), err)
 	}
-	return s.Show(w, v, status, "figures", v.Text("figures.title")+" · "+b.Name, b)
+	return s.Show(w, v, status, "figures", v.Text("figures.title"), b)
 }
 
 // figureOf returns the input row of a hand-entered report figure. A figure that describes a state

@@ -82,7 +82,7 @@ func TestLetterOfFirstPeriod(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 1, 1))
 	b := w.Login("nam")
 	for _, period := range []string{"2026-01", "2026-Q1", "2026"} {
-		b.Get("/thang/cong-van?ky="+period).Is(http.StatusOK).MustContain("toàn xã có 1 hộ", "ghi vào sổ lần đầu 3 người", "In công văn")
+		b.Get("/thang/cong-van?ky="+period).Is(http.StatusOK).MustContain("toàn xã có 1 hộ", "ghi vào sổ lần đầu 3 người", ">In</button>")
 		b.Post("/thang/cong-van", url.Values{"ky": {period}}).MustBePDF()
 	}
 }

@@ -74,6 +74,10 @@ func (s *Pages) saveLetter(m report.Months, draft []reports.Section, form url.Va
 	old, edited := s.editedSections(m), make(map[string]editedSection)
 	maps.Copy(edited, old)
 	for _, d := range draft {
+		if form.Get("viec") == "bo" {
+			delete(edited, d.Name)
+			continue
+		}
 		if !form.Has(d.Name) {
 			continue
 		}
@@ -82,8 +86,6 @@ func (s *Pages) saveLetter(m report.Months, draft []reports.Section, form url.Va
 			e.Base = seen
 		}
 		switch {
-		case form.Get("viec") == "bo":
-			delete(edited, d.Name)
 		case textDigest(e.Text) == form.Get("thay."+d.Name): // untouched; a colleague may have saved it since
 		case textDigest(e.Text) == e.Base:
 			delete(edited, d.Name)

@@ -1,7 +1,6 @@
 package reportpages
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -23,24 +22,18 @@ import (
 // population balance.
 type monthBody struct {
 	reports.View
-	Periods  []periodGroup
 	Form     string // "" for the period's default form
-	Forms    []string
-	XLSX     string
-	PDF      string         // "" for an area, which has no PDF
+	Files    *localui.Download
 	Letter   string         // "" for read-only users
-	Word     string         // the letter as a DOCX file
 	Figures  *localui.Link  // link to the manual figures
-	Opening  []localui.Link // links to the opening date and the earlier totals
-	Targets  string         // URL of the year's targets
+	More     []localui.Link // the rarer jobs
 	Area     string
-	Areas    []localui.OptionView
+	Scope    localui.Choice
 	Deadline pagekit.Deadline
 	Closed   bool
 	Unsigned bool          // a part of the commune in signed months, counted from the current book
 	Amended  bool          // Unsigned, and the book was corrected after signing
 	Close    *localui.Link // the button that signs the report
-	Resign   bool          // no edition is due, but the user may sign one, for example with other signers
 	Signed   *signedView
 	Longer   []localui.Link // the reports that were just signed with this one
 	Code     string         // the row whose persons are listed
@@ -69,35 +62,34 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		Code: r.URL.Query().Get("so"),
 		Area: scopeName(o.Scope),
 	}
-	b.Form, b.Forms = otherForm(o), report.Forms()
-	b.Next = pagekit.ReportURL(m.Step(1), b.Area)
+	b.Form = otherForm(o)
 	err = s.View(r.Context(), func(book *register.View) error {
 		rep, err := report.Read(book, o)
 		if err != nil {
 			return err
 		}
-		// The months of the opening year stay reachable, because they may have totals carried in.
-		first := report.YearOf(cmp.Or(book.Opening().Period, s.ThisMonth())).From
-		b.Periods = periodsOffered(v.Localizer, m, first, s.ThisMonth())
-		if prev := m.Step(-1); prev.To >= first {
-			b.Prev = pagekit.ReportURL(prev, b.Area)
-		}
-		base := url.Values{"ky": {b.Ky}}
+		base := url.Values{}
 		if b.Area != "" {
 			base.Set("diaban", b.Area)
 		}
+		v.OfferPeriods(localui.PeriodChoice{Path: "/thang", Kept: base, Kinds: localui.AllPeriods, Shown: m, First: s.firstOffered(book), Last: s.ThisMonth()})
+		base.Set("ky", b.Ky)
 		if b.Form != "" {
 			base.Set("mau", o.Layout)
 		}
 		if o.Issue != 0 {
 			base.Set("lan", strconv.Itoa(o.Issue))
 		}
-		b.CSV, b.XLSX = "/thang.csv?"+base.Encode(), "/thang.xlsx?"+base.Encode()
+		b.Files = &localui.Download{Files: []localui.DownloadFile{
+			{Format: "xlsx", Href: "/thang.xlsx?" + base.Encode()},
+			{Format: "csv", Href: "/thang.csv?" + base.Encode()},
+		}}
 		maySign := pagekit.MayWrite(v.User) && o.Scope.Whole() && b.Form == ""
 		if o.Scope.Area == 0 && o.Layout != report.Overview {
-			b.PDF = "/thang.pdf?" + base.Encode()
+			b.Files.Print = "/thang.pdf?" + base.Encode()
 			if maySign && o.Issue == 0 {
-				b.Letter, b.Word = pagekit.LetterPath+"?"+base.Encode(), pagekit.LetterPath+".docx?"+base.Encode()
+				b.Letter = pagekit.LetterPath + "?" + base.Encode()
+				b.Files.Files = append(b.Files.Files, localui.DownloadFile{Format: "docx", Note: v.Text("letter.short"), Href: pagekit.LetterPath + ".docx?" + base.Encode()})
 			}
 		}
 		b.Fill(v.Localizer, rep, "/thang?"+base.Encode())
@@ -107,13 +99,15 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		b.SetYearBefore(before)
 		if m == report.YearOf(m.From) && pagekit.MayWrite(v.User) && s.CanRecord(population.KindFiguresGiven) {
-			b.Targets = targetsHref(m, "")
+			b.More = append(b.More, localui.Link{Href: targetsHref(m, ""), Label: v.Text("targets.title")})
 		}
 		if b.Figures, err = s.figuresLink(v, book, m); err != nil {
 			return err
 		}
 		if !rep.Opened.IsZero() && pagekit.MayWrite(v.User) {
-			b.Opening = []localui.Link{{Href: pagekit.OpeningPath, Label: v.Text("opening.title")}, {Href: pagekit.TotalsPath, Label: v.Text("totals.link")}}
+			b.More = append(b.More,
+				localui.Link{Href: pagekit.OpeningPath, Label: v.Text("opening.title")},
+				localui.Link{Href: pagekit.TotalsPath, Label: v.Text("totals.link")})
 		}
 		b.Closed = book.PeriodClosed(o.To)
 		b.Deadline = s.ReportDeadline(book, m)
@@ -131,11 +125,14 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		if maySign {
 			b.Close = s.closeButton(v.Localizer, book, m, b.Signed)
-			b.Resign = b.Close == nil && b.Signed != nil && !b.Signed.Replaced
+			if b.Close == nil && b.Signed != nil && !b.Signed.Replaced { // no edition is due, but the signers may be wrong
+				b.More = append(b.More, localui.Link{Href: "/thang/khoa?ky=" + b.Ky, Label: v.Text("signed.resign")})
+			}
 		}
-		b.Areas = scopesOffered(v.Localizer, book, o)
-		if o.Scope.Hamlet != "" && !slices.ContainsFunc(b.Areas, func(a localui.OptionView) bool { return a.On }) {
-			return localui.ErrNotFound
+		b.More = append(b.More, otherFormLinks(v.Localizer, m, b.Area, rep.Form)...)
+		b.Scope, err = scopeChoice(v.Localizer, book, o, rep.PartOfCommune)
+		if err != nil {
+			return err
 		}
 		if b.Code == "" {
 			return nil
@@ -158,7 +155,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return s.noForm(w, v, b.Period, err)
 	}
-	return s.Show(w, v, http.StatusOK, "month", b.Period, b)
+	return s.Show(w, v, http.StatusOK, "month", v.Text("menu.month"), b)
 }
 
 // ofHealth reports whether listing the persons counted in a row reveals health data.

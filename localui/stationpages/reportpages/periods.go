@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -32,43 +31,10 @@ func (s *Pages) pageOptions(r *http.Request) (report.Options, error) {
 	return s.ReportOptions(q)
 }
 
-type periodGroup struct {
-	Label   string
-	Options []localui.OptionView
-}
-
-// periodsOffered lists recent months, quarters and years, newest first, and the year up to the
-// end of m. It always includes m, and the month, quarter and year that m ends in.
-// It omits other periods that end before the month first.
-func periodsOffered(w localui.Localizer, m report.Months, first, now population.Period) (groups []periodGroup) {
-	add := func(key string, list []report.Months) {
-		smallsort.Func(list, func(a, b report.Months) int { return cmp.Or(cmp.Compare(b.To, a.To), cmp.Compare(b.From, a.From)) })
-		g := periodGroup{Label: w.Text(key)}
-		for _, p := range slices.Compact(list) {
-			g.Options = append(g.Options, localui.OptionView{Value: p.String(), Label: w.PeriodName(p), On: p == m})
-		}
-		if len(list) > 0 {
-			groups = append(groups, g)
-		}
-	}
-	recent := func(of func(population.Period) report.Months, n int) []report.Months {
-		list := []report.Months{of(m.To)}
-		if list[0] != m { // fewer of the kinds that are not shown
-			n = max(n/4, 2)
-		}
-		for i := range n {
-			if p := of(now).Step(-i); p.To >= first {
-				list = append(list, p)
-			}
-		}
-		return list
-	}
-	add("months.to_month", recent(func(p population.Period) report.Months { return report.Months{From: p, To: p} }, 24))
-	add("months.to_quarter", recent(report.QuarterOf, 8))
-	add("months.to_year", recent(report.YearOf, 5))
-	others := []report.Months{m, {From: report.YearOf(m.To).From, To: m.To}}
-	add("months.to_date", slices.DeleteFunc(others, func(p report.Months) bool { return p.Form() != "" }))
-	return groups
+// firstOffered returns the first month of the period pickers. The months of the opening year before the
+// book opened are offered too, because they may have totals carried in.
+func (s *Pages) firstOffered(book *register.View) population.Period {
+	return report.YearOf(cmp.Or(book.Opening().Period, s.ThisMonth())).From
 }
 
 // scopeName returns the query parameter value that selects a report's hamlet or area.
@@ -79,17 +45,36 @@ func scopeName(s report.Scope) string {
 	return s.Area.String()
 }
 
-// scopesOffered returns the hamlets and then the areas that exist at the end of a report's period.
-func scopesOffered(w localui.Localizer, book *register.View, o report.Options) []localui.OptionView {
+// scopeChoice returns the menu of the whole book, and of the hamlets and areas that exist at the end of a
+// report's period. The error is localui.ErrNotFound if the book has no such hamlet or area.
+func scopeChoice(w localui.Localizer, book *register.View, o report.Options, partOfCommune bool) (localui.Choice, error) {
 	on := o.To.Last()
-	out := hamletOptions(book, book.Territory().FindHamlet(o.Scope.Hamlet, on), on)
-	for i := range out {
-		out[i].Value = pagekit.HamletScope + out[i].Value
+	options := []localui.OptionView{{Label: w.Text("month.commune"), On: o.Scope.Whole()}}
+	if partOfCommune {
+		options[0].Label = w.Text("month.station")
+	}
+	for _, h := range hamletOptions(book, book.Territory().FindHamlet(o.Scope.Hamlet, on), on) {
+		h.Value = pagekit.HamletScope + h.Value
+		options = append(options, h)
 	}
 	for _, a := range book.Territory().Areas(on) {
-		out = append(out, localui.OptionView{Value: a.ID.String(), Label: pagekit.AreaNameOn(w, book, a.ID, on), On: a.ID == o.Scope.Area})
+		options = append(options, localui.OptionView{Value: a.ID.String(), Label: pagekit.AreaNameOn(w, book, a.ID, on), On: a.ID == o.Scope.Area})
 	}
-	return out
+	if !slices.ContainsFunc(options, func(o localui.OptionView) bool { return o.On }) {
+		return localui.Choice{}, localui.ErrNotFound
+	}
+	href := func(scope string) string { return pagekit.ReportURL(report.Months{From: o.From, To: o.To}, scope) }
+	return localui.NewChoice("diaban", w.Text("month.scope"), href, localui.OptionGroup{Options: options}), nil
+}
+
+// otherFormLinks returns links that show the months m on each form but the one shown.
+func otherFormLinks(w localui.Localizer, m report.Months, scope, shown string) (links []localui.Link) {
+	for _, form := range report.Forms() {
+		if form != shown {
+			links = append(links, localui.Link{Href: pagekit.ReportURL(m, scope) + "&mau=" + form, Label: w.Text("month.on_form", "form", form)})
+		}
+	}
+	return links
 }
 
 // otherForm returns the requested report layout, or "" if it is the default for the period.

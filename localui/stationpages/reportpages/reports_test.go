@@ -73,7 +73,7 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 				links++
 			}
 		}
-		if !strings.Contains(page.Body, `<option value="`+ky+`" selected>`) {
+		if !strings.Contains(page.Body, `/thang.xlsx?ky=`+ky+`"`) {
 			t.Errorf("%s is not the one chosen", ky)
 		}
 		found := opens.FindAllStringSubmatch(page.Body, -1)
@@ -120,11 +120,11 @@ func TestReportShowsPreviousYear(t *testing.T) {
 func TestReportOffersNoYearBeforeTheOpening(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 5, 1))
 	b := w.Login("nam")
-	earlier := regexp.MustCompile(`(ky=|<option value=")202[0-5]`)
+	earlier := regexp.MustCompile(`ky=202[0-5]`)
 	for _, ky := range []string{"2026", "2026-Q1", "2026-01"} {
 		if got := earlier.FindAllString(b.Get("/thang?ky="+ky).Is(http.StatusOK).Body, -1); got != nil {
 			t.Errorf("%s: got %q, want no period before 2026", ky, got)
 		}
 	}
-	b.Get("/thang?ky=2026-Q2").MustContain(`href="/thang?ky=2026-Q1"`, `<option value="2026-Q1"`)
+	b.Get("/thang?ky=2026-Q2").MustContain(`rel="prev" href="/thang?ky=2026-Q1"`)
 }

@@ -3,6 +3,7 @@ package reportpages
 import (
 	"bytes"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"tramxa/appliance/access"
@@ -16,13 +17,10 @@ import (
 
 // sheetBody is the data of the page with the monthly sheet of hamlets.
 type sheetBody struct {
-	Title, Group     string
-	Months           []localui.OptionView
-	Groups           []localui.OptionView // Value is the URL
-	Prev, Next, XLSX string
-	Report, Targets  string // Targets is "" if the user cannot enter them
-	Unassigned       int    // hamlets whose former commune is unknown, if the user can enter it
-	Table            report.SheetTable
+	Groups     []localui.OptionView // Value is the URL
+	XLSX       string
+	Unassigned int // hamlets whose former commune is unknown, if the user can enter it
+	Table      report.SheetTable
 }
 
 func sheetHref(month population.Period) string { return pagekit.SheetPath + "?ky=" + month.String() }
@@ -49,23 +47,17 @@ func (s *Pages) sheetPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	month, tables := sheet.Month, sheet.Tables(v.Lang)
 	n, _ := strconv.Atoi(r.URL.Query().Get("nhom"))
 	n = min(max(n, 1), len(tables))
-	m := report.Months{From: month, To: month}
-	group := "&nhom=" + strconv.Itoa(n)
-	b := sheetBody{
-		Title:  sheet.Title().In(v.Lang),
-		Group:  strconv.Itoa(n),
-		Table:  tables[n-1],
-		Months: periodsOffered(v.Localizer, m, 0, s.ThisMonth())[0].Options,
-		Prev:   sheetHref(month-1) + group,
-		Next:   sheetHref(month+1) + group,
-		XLSX:   pagekit.SheetPath + ".xlsx?ky=" + month.String(),
-		Report: pagekit.ReportURL(m, ""),
+	err = s.View(r.Context(), func(book *register.View) error {
+		v.OfferPeriods(localui.PeriodChoice{Path: pagekit.SheetPath, Kept: url.Values{"nhom": {strconv.Itoa(n)}}, Kinds: localui.Months,
+			Shown: report.Months{From: month, To: month}, First: s.firstOffered(book), Last: s.ThisMonth()})
+		return nil
+	})
+	if err != nil {
+		return err
 	}
+	b := sheetBody{Table: tables[n-1], XLSX: pagekit.SheetPath + ".xlsx?ky=" + month.String()}
 	for i, t := range tables {
 		b.Groups = append(b.Groups, localui.OptionView{Value: sheetHref(month) + "&nhom=" + strconv.Itoa(i+1), Label: t.Title, On: i+1 == n})
-	}
-	if pagekit.MayWrite(v.User) && s.CanRecord(population.KindFiguresGiven) {
-		b.Targets = targetsHref(report.YearOf(month), "")
 	}
 	if unknown, all := sheet.Unassigned(); all > 1 && s.MayOpen(v, "/xa-cu") && s.CanRecord(population.KindAreaOriginSet) {
 		b.Unassigned = unknown
@@ -77,7 +69,7 @@ func (s *Pages) sheetPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			}
 		}
 	}
-	return s.Show(w, v, http.StatusOK, "hamlet-sheet", b.Title, b)
+	return s.Show(w, v, http.StatusOK, "hamlet-sheet", v.Text("hamletsheet.title"), b)
 }
 
 func (s *Pages) sheetFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

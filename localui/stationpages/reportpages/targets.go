@@ -18,14 +18,13 @@ import (
 )
 
 type targetsBody struct {
-	Year, Key  string
-	Prev, Next string
-	Hamlet     string
-	Places     []localui.OptionView
-	Rows       []targetRow
-	Done       bool
-	Gone       bool // the hamlet has no area at the end of the year, so it accepts no targets
-	Wrong      bool // some input is not a number
+	Year, Key string
+	Hamlet    string
+	Places    localui.Choice
+	Rows      []targetRow
+	Done      bool
+	Gone      bool // the hamlet has no area at the end of the year, so it accepts no targets
+	Wrong     bool // some input is not a number
 }
 
 type targetRow struct {
@@ -71,8 +70,7 @@ func (s *Pages) targetsPage(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // targetsShow renders the page. If typed is not nil, it holds a rejected form to show again.
 func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, year report.Months, hamlet string, typed url.Values) error {
-	b := targetsBody{Year: year.String(), Hamlet: hamlet, Prev: targetsHref(year.Step(-1), hamlet), Next: targetsHref(year.Step(1), hamlet),
-		Done: r.URL.Query().Has("xong"), Wrong: typed != nil}
+	b := targetsBody{Year: year.String(), Hamlet: hamlet, Done: r.URL.Query().Has("xong"), Wrong: typed != nil}
 	var err error
 	if b.Key, err = s.NewFormKey(v); err != nil {
 		return err
@@ -105,7 +103,15 @@ func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.V
 			b.Rows = append(b.Rows, line)
 		}
 		b.Gone = h != nil && len(book.Territory().AreasIn(h, year.To.Last())) == 0
-		b.Places = append([]localui.OptionView{{Label: v.Text("month.commune"), On: h == nil}}, hamletOptions(book, h, year.To.Last())...)
+		places := append([]localui.OptionView{{Label: v.Text("month.commune"), On: h == nil}}, hamletOptions(book, h, year.To.Last())...)
+		href := func(hamlet string) string { return targetsHref(year, hamlet) }
+		b.Places = localui.NewChoice("thon", v.Text("month.scope"), href, localui.OptionGroup{Options: places})
+		kept := url.Values{}
+		if hamlet != "" {
+			kept.Set("thon", hamlet)
+		}
+		v.OfferPeriods(localui.PeriodChoice{Path: pagekit.TargetsPath, Kept: kept, Kinds: localui.Years, Shown: year,
+			First: s.firstOffered(book), Last: s.ThisMonth() + 12}) // targets are set before their year
 		return nil
 	})
 	if err != nil {

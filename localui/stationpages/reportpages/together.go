@@ -7,27 +7,8 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/reports"
 	"tramxa/localui/stationpages/pagekit"
 )
-
-// A longerView shows a quarter or year that is signed together with a shorter period.
-type longerView struct {
-	reports.View
-	Notes []string // the View's caveats, whose element may occur only once in a page
-}
-
-func longerViews(w localui.Localizer, longer []*report.Report) (list []longerView) {
-	for _, rep := range longer {
-		var l longerView
-		l.Fill(w, rep, "")
-		m := report.Months{From: rep.From, To: rep.To}
-		l.Ky, l.Period = m.String(), w.PeriodName(m)
-		l.Notes, l.Caveats = l.Caveats, nil
-		list = append(list, l)
-	}
-	return list
-}
 
 func isSigned(book *register.View, m report.Months) bool {
 	return report.SignedReport(book, m.Form(), m) != nil

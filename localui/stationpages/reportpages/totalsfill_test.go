@@ -84,7 +84,7 @@ func TestCarriedRunningTotals(t *testing.T) {
 		return monthlyForm(fmt.Sprintf("TỪ THÁNG 01 ĐẾN THÁNG %d NĂM 2026", month), boys+girls, boys, girls, 40+month)
 	}
 	page := uploadForms(b, until(3, 33, 27), until(1, 11, 9), until(2, 22, 18), until(6, 66, 54), "%PDF-1.4\n").
-		MustContain("còn thiếu: tháng 04/2026, tháng 05/2026", `20 <span class="soft">(20)`, "✕ e.csv")
+		MustContain("còn thiếu: tháng 04/2026, tháng 05/2026", `20 <span class="soft">(20)`, "Không nhận: 1", ">e.csv<")
 	// Correcting January changes February, which the user must see before it is saved.
 	page = submitTotals(b, page, "so.2026-01.4", "21", "so.2026-01.4.1", "12").MustContain("chưa lưu", `19 <span class="soft">(21)`)
 	submitTotals(b, page).MustContain("Đã lưu", "chưa được lấy")

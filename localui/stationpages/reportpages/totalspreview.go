@@ -18,7 +18,7 @@ import (
 // totalsPreview shows what was read from the files, above the table that they fill.
 type totalsPreview struct {
 	ID, Proposal        string
-	Faults              []string // of whole files
+	Faults              []localui.Refusal // of whole files
 	Unclear, Understood []totalsSheetView
 	Lines               []totalsLinesView
 	Reports             []*fileReport
@@ -26,6 +26,9 @@ type totalsPreview struct {
 	DashIsZero          bool
 	Skipped             []string
 }
+
+// Frame returns p as a preview without a button, because the table's own button saves.
+func (p *totalsPreview) Frame() localui.Preview { return localui.Preview{Rows: p, Refused: p.Faults} }
 
 // hasFaults reports whether a file, a sheet or a report could not be filled in.
 func (p *totalsPreview) hasFaults() bool {
@@ -183,7 +186,7 @@ func (f *totalsFill) preview() *totalsPreview {
 	p.Reports = slices.SortedStableFunc(slices.Values(f.reports), func(a, b *fileReport) int { return cmp.Compare(a.rank(), b.rank()) })
 	for _, book := range f.files.books {
 		if !book.Fault.IsZero() {
-			p.Faults = append(p.Faults, book.Name+": "+book.Fault.In(f.w.Lang))
+			p.Faults = append(p.Faults, localui.Refusal{Where: f.w.Text("totals.file"), What: book.Name, Why: book.Fault.In(f.w.Lang)})
 		}
 	}
 	if len(p.Skipped) > maxSkipped {

@@ -1,6 +1,7 @@
 package reportpages_test
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"testing"
@@ -26,12 +27,16 @@ func TestWorkingMonth(t *testing.T) {
 	}).WithUsers()
 	today, trusted = day(2027, 3, 20), true
 	b := w.Login("nam")
-	heading, tags := regexp.MustCompile(`(?s)<h1>(.*)</h1>`), regexp.MustCompile(`<[^>]*>`)
+	head := regexp.MustCompile(`(?s)<h1>(.*)</h1>(?:.*id="period">([^<]*))?`)
+	// check compares the month of a page, in its picker or else its heading, and the deadline in its heading.
 	check := func(path, want string) {
 		t.Helper()
-		got := tags.ReplaceAllString(heading.FindStringSubmatch(b.Get(path).Is(200).Body)[1], "")
-		if got = strings.TrimSpace(strings.Replace(got, " chưa chốt", "", 1)); !strings.HasSuffix(got, want) {
-			t.Errorf("%s on %v: got %q, want it to end in %q", path, today, got, want)
+		found := head.FindStringSubmatch(b.Get(path).Is(200).Body)
+		heading := strings.TrimSpace(pagetest.Tags.ReplaceAllString(found[1], ""))
+		month, deadline, _ := strings.Cut(want, " ")
+		_, due, _ := strings.Cut(heading, "Hạn nộp")
+		if !strings.Contains(cmp.Or(found[2], strings.TrimSuffix(heading, due)), month) || !strings.HasSuffix(heading, deadline) || (due == "") != (deadline == "") {
+			t.Errorf("%s on %v: got %q and %q, want %q", path, today, found[2], heading, want)
 		}
 	}
 	both := func(want string) {
@@ -53,8 +58,10 @@ func TestWorkingMonth(t *testing.T) {
 	today = day(2027, 1, 22)
 	both("12/2026 ⚠ Hạn nộp: 21/01/2027, đã quá hạn")
 	today = day(2028, 6, 1)
-	b.Get("/phieu-thu-tin").MustContain(`<option value="2026-12" selected>`)
-	b.Get("/theo-thon").MustContain(`<option value="2026-12" selected>`)
+	both("12/2026 ⚠ Hạn nộp: 21/01/2027, đã quá hạn")
+	check("/theo-thon", "12/2026")
+	check("/thu-lao", "12/2026")
+	check("/so-lieu", "4/2026")
 	trusted = false
 	both("12/2026 Hạn nộp: 21/01/2027")
 
@@ -69,11 +76,11 @@ func TestWorkingMonth(t *testing.T) {
 
 	today = day(2027, 2, 1) // the clock is behind the book
 	check("/phieu-thu-tin", "02/2027")
-	b.Get("/thang").Is(200).MustContain("<h1>Tháng 03/2027")
+	b.Get("/thang").Is(200).MustContain(`id="period">Tháng 03/2027`)
 }
 
 // A book that opened before the first monthly form starts with that form's first month.
 func TestWorkingMonthHasAForm(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2019, 4, 1))
-	w.Login("nam").Get("/thang").Is(200).MustContain("<h1>Tháng 03/2022")
+	w.Login("nam").Get("/thang").Is(200).MustContain(`id="period">Tháng 03/2022`)
 }
