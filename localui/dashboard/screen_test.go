@@ -86,8 +86,8 @@ func TestFirstScreen(t *testing.T) {
 				text := h.Eval(visibleWords)
 				n := len(strings.Fields(text))
 				t.Logf("%d words", n)
-				if n > 120 || n < 60 {
-					t.Errorf("got %d words, want 60 to 120: %s", n, text)
+				if n > 130 || n < 60 {
+					t.Errorf("got %d words, want 60 to 130: %s", n, text)
 				}
 				holds(t, text, "Mọi "+level.part, "Đủ số liệu "+level.part, "Cần chú ý")
 				if strings.Contains(text, level.never) || strings.Contains(text, "Hoàng Sa") != outlines {

@@ -43,8 +43,8 @@ func TestMonthEndClickBudget(t *testing.T) {
 	h.Click(`#buoc-sign a[href="/thang/khoa?ky=2027-01"]`)
 	h.WaitPage("/thang/khoa", "form[action='/thang/khoa'] button")
 	h.Click("form[action='/thang/khoa'] button")
-	h.WaitPage("/thang", `a[href^="/thang/cong-van"]`)
-	h.Click(`a[href^="/thang/cong-van"]`)
+	h.WaitPage("/thang", `a[href^="/thang/cong-van?"]`)
+	h.Click(`a[href^="/thang/cong-van?"]`)
 	h.WaitPage("/thang/cong-van", "form.letter .main-act")
 	h.Click("form.letter .main-act")
 	if at := <-printed; at != "/thang/cong-van" {
