@@ -28,7 +28,7 @@ func TestFiguresOfAYearByKeyboard(t *testing.T) {
 	}
 	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
-	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/so-lieu")
+	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/so-lieu?ky=2027-Q4")
 	h.WaitPage("/so-lieu", "#form")
 	codes := strings.Split(strings.TrimSpace(h.Eval(`[...document.querySelectorAll("table.figures input[type=text]")].map((i) => i.name.slice(3)).join(" ")`)), " ")
 	if len(codes) != 25 {
