@@ -44,11 +44,11 @@ func TestReportControlsTakeOneRow(t *testing.T) {
 	for _, width := range []int{1280, 360} {
 		h.SetViewport(width, 740)
 		h.Go(origin + "/thang?ky=2027-02")
-		h.WaitPage("/thang", ".report-bar .main-act")
-		h.Until(`(document.querySelector(".report-bar").offsetHeight < 50 && document.documentElement.scrollWidth <= innerWidth) + ""`, "true")
+		h.WaitPage("/thang", ".head .main-act")
+		h.Until(`(document.querySelector(".head .acts").offsetHeight < 50 && document.documentElement.scrollWidth <= innerWidth) + ""`, "true")
 		h.CheckAccessibility("report")
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
-			h.Click(".report-bar summary")
+			h.Click(".download summary")
 			h.Screenshot(filepath.Join(dir, "report-more-"+strconv.Itoa(width)+".png"))
 		}
 	}

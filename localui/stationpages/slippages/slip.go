@@ -250,12 +250,12 @@ func (s *Pages) slipLines(w localui.Localizer, book *register.View, month popula
 }
 
 // MissingSlipTodos returns the signing page's warnings about a month's unfinished or missing
-// slips. It returns none if the month has no slips at all.
+// slips. It returns none if the month has no slips and no area has a collaborator to write one.
 func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report.Months) (lines []pagekit.Todo, err error) {
 	if s.Slips == nil || m.From != m.To {
 		return nil, nil
 	}
-	typing, missing, any := 0, 0, false
+	typing, missing, expected := 0, 0, false
 	for _, a := range book.Areas() {
 		now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: m.To})
 		if errors.Is(err, slip.ErrDamaged) {
@@ -272,9 +272,10 @@ func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report
 		case now.State() == slip.Draft && len(now.Rows) > 0:
 			typing++
 		}
-		any = any || now.Lines > 0
+		area := book.Territory().Area(a.ID, m.To.Last())
+		expected = expected || now.Lines > 0 || !area.Closed && area.Collaborator.Number != 0 && !area.Collaborator.Left
 	}
-	if !any {
+	if !expected {
 		return nil, nil
 	}
 	href := pagekit.SlipPath + "?ky=" + m.To.String()
