@@ -6,7 +6,6 @@ import (
 	"mime"
 	"net/http"
 	"path"
-	"strconv"
 	"strings"
 	"time"
 
@@ -139,9 +138,4 @@ func (w Localizer) Size(n int64) string {
 		return w.Text("size.bytes", "n", w.Num(n))
 	}
 	return bounded.Size(n)
-}
-
-// uploadMB returns the UploadLimit of a path in the unit of filesize.js.
-func uploadMB(path string) string {
-	return strconv.FormatFloat(float64(UploadLimit(path))/(1<<20), 'f', -1, 64)
 }

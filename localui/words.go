@@ -18,7 +18,6 @@ func (l Locale) funcs(lang string) template.FuncMap {
 		"t": l.Text, "num": w.Num, "date": w.Date, "code": w.Code, "period": w.Period, "totalName": w.TotalName,
 		"sex": w.Sex, "clock": w.Clock, "mask": Mask, "signed": w.signed,
 		"note": noteAttributes, "files": downloadLinks, "upload": w.fileInput, "confirm": newConfirm,
-		"uploadMB": uploadMB, "uploadRefusal": w.uploadRefusal, "uploadLimit": func(path string) string { return w.Size(UploadLimit(path)) },
 	}
 }
 

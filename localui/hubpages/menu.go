@@ -22,8 +22,9 @@ type mapEntry struct {
 	also      []string   // other paths that belong to the page
 	children  []mapEntry // pages that the entry's page links to
 
-	when func(*hubPages) bool                   // if set, the condition for this place
-	mark func(*hubPages, *localui.Visit) string // if set, returns what follows the label, and the group's
+	when  func(*hubPages) bool                 // if set, the condition for this place
+	warns func(*hubPages, *localui.Visit) bool // if set, the condition for a warning sign after the label, and the group's
+	count func(*hubPages) int                  // if set, returns MenuItem.Count
 }
 
 // siteMap holds the pages of hubs, districts and the nation. A user gets those that the server has and
@@ -60,7 +61,7 @@ var siteMap = []struct {
 		{path: openDataPath, key: "open.title"},
 	}},
 	{"menu.checking", true, []mapEntry{
-		{path: moversPath, key: "menu.movers", mark: (*hubPages).openCasesMark},
+		{path: moversPath, key: "menu.movers", count: (*hubPages).openCases},
 		{path: migrationPath, key: "menu.migration"},
 		{path: "/chuyen-ho", key: "menu.moves"},
 		{path: qualityPath, key: "quality.title"},
@@ -85,37 +86,32 @@ var siteMap = []struct {
 		{path: "/vung", key: "nation.regions"},
 		{path: "/khu-vuc", key: "relay.menu", also: []string{localui.CourierUploadPath}},
 		{path: "/sao-luu", key: "copies.menu"},
-		{path: "/ky-thuat", key: "menu.district_care"},
+		{path: "/ky-thuat", key: "menu.care"},
 		{path: "/dia-gioi", key: "border.title", children: []mapEntry{{path: localui.OutlinesPath, key: "atlas.outlines"}}},
 		{path: "/han-nop", key: "deadline.menu"},
 		{path: localui.SignersPath, key: "signers.link"},
-		{path: restoredPath, key: "restored.title", when: (*hubPages).accessPending, mark: func(*hubPages, *localui.Visit) string { return warningMark }},
+		{path: restoredPath, key: "restored.title", when: (*hubPages).accessPending, warns: func(*hubPages, *localui.Visit) bool { return true }},
 		{path: operatorsPath, key: "menu.operators", children: []mapEntry{{path: restoredPath, key: "restored.title"}}},
 		{path: auditPath, key: "trail.title"},
-		{path: accountPath, key: "account.title", mark: (*hubPages).factorMark},
+		{path: accountPath, key: "account.title", warns: (*hubPages).lacksFactor},
 	}},
 }
 
 var coverageEntry = mapEntry{path: dashboard.CoveragePath, key: "coverage.menu", periods: formPeriods, scoped: true}
 
-const warningMark = " ⚠"
-
-// factorMark reminds the user to set up a second factor.
-func (h *hubPages) factorMark(v *localui.Visit) string {
+// lacksFactor reports whether the user should set up a second factor.
+func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 	a, err := h.o.Staff.Office.SessionAccount(v.Session)
-	if err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.HasDocumentStore() {
-		return warningMark
-	}
-	return ""
+	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.HasDocumentStore()
 }
 
-// openCasesMark counts the unmatched moves and the duplicates that the last matching found. It is "" before the first.
-func (h *hubPages) openCasesMark(v *localui.Visit) string {
+// openCases counts the unmatched moves and the duplicates that the last matching found. It is 0 before the first.
+func (h *hubPages) openCases() int {
 	r := h.o.Movers.Ledger.Result()
-	if r == nil || len(r.Waiting)+len(r.Doubts) == 0 {
-		return ""
+	if r == nil {
+		return 0
 	}
-	return " (" + v.Num(len(r.Waiting)+len(r.Doubts)) + ")"
+	return len(r.Waiting) + len(r.Doubts)
 }
 
 // mayOpen reports whether the server has a page at path that admits the role.
@@ -148,10 +144,12 @@ func (h *hubPages) menuOf(v *localui.Visit, role staff.Role) (f localui.Frame) {
 			if e.scoped {
 				item.Href = v.Scope.Href(e.path)
 			}
-			if e.mark != nil {
-				mark := e.mark(h, v)
-				item.Label += mark
-				groupMark = cmp.Or(groupMark, mark)
+			if e.count != nil {
+				item.Count = e.count(h)
+			}
+			if e.warns != nil && e.warns(h, v) {
+				groupMark = " ⚠"
+				item.Label += groupMark
 			}
 			item.Children, _ = itemsOf(e.children)
 			items = append(items, item)

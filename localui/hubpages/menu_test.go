@@ -117,7 +117,7 @@ func TestSiteMap(t *testing.T) {
 			{"hub", staff.Operator, "/ban-do/ranh-gioi", "Cài đặt › Địa giới › Nhập ranh giới xã"},
 			{"hub", staff.Agency, "/pham-vi", "Số liệu › Thống kê › Phạm vi số liệu"},
 			{"hub", staff.Agency, "/hoi/cong-bo/7", "Số liệu › Bảng đã công bố"},
-			{"district", staff.Operator, "/ky-thuat/may", "Cài đặt › Kỹ thuật"},
+			{"district", staff.Operator, "/ky-thuat/may", "Cài đặt › Sao lưu, cập nhật"},
 			{"district", staff.Operator, "/mang-den", "Cài đặt › Chuyển lên tỉnh"},
 			{"nation", staff.Analyst, "/trang-thai", "Cài đặt › Trạng thái"},
 			{"nation", staff.Analyst, "/co-quan/du-lieu-mo", "Số liệu › Dữ liệu mở"},

@@ -76,12 +76,8 @@ func (h *hubPages) selectScope(r *http.Request, v *localui.Visit, all []submissi
 	case !inside:
 		return selection{s, all[:1]}, nil
 	}
-	v.Scope = localui.Scope{Code: s.Code, Action: strings.TrimSuffix(r.URL.Path, path.Ext(r.URL.Path)), Kept: make(map[string]string)}
-	for _, name := range []string{"ky", "mau", "chi-so", "so-voi"} {
-		if value := q.Get(name); value != "" {
-			v.Scope.Kept[name] = value
-		}
-	}
+	v.Scope = localui.Scope{Code: s.Code, Action: strings.TrimSuffix(r.URL.Path, path.Ext(r.URL.Path)),
+		Kept: keptParams(q, "ky", "tu", "den", "mau", "chi-so", "so-voi")}
 	for _, o := range all {
 		group, label := v.Text("scope.nation"), o.Name
 		switch o.Level {

@@ -30,34 +30,23 @@ import (
 // sumBody is the template data of a report summed over communes, with the selection controls.
 type sumBody struct {
 	reports.View
-	Asked          url.Values
-	Forms, Borders linkMenu
-	Places         []localui.OptionView
-	Sum            *submissions.Sum // nil if Error is set
-	Error          string
-	Place          string // the territory of Sum
-	Notes          []string
-	Hub            bool // the hub's own pages are available
+	Asked   url.Values
+	Choices []localui.Choice
+	Places  []localui.OptionView
+	Sum     *submissions.Sum // nil if Error is set
+	Error   string
+	Place   string // the territory of Sum
+	Notes   []string
+	Hub     bool // the hub's own pages are available
 
 	scope selection
 }
 
-// A linkMenu chooses a parameter of the report. Its choices are links, so the files always match the page.
-type linkMenu struct {
-	Name, Chosen string
-	Links        []localui.MenuItem
-}
-
-// offer adds the choice that sets the parameter param to value.
-func (b *sumBody) offer(m *linkMenu, param, value, label string, chosen bool) {
-	link := localui.MenuItem{Href: b.At("/tong-hop", param, value), Label: label, Here: chosen}
-	if slices.ContainsFunc(m.Links, func(l localui.MenuItem) bool { return l.Href == link.Href }) {
-		return
-	}
-	m.Links = append(m.Links, link)
-	if chosen {
-		m.Chosen = label
-	}
+// offer adds the menu that sets a parameter of the report.
+func (b *sumBody) offer(param, label string, options []localui.OptionView) {
+	c := localui.NewChoice(param, label, func(value string) string { return b.At("/tong-hop", param, value) }, localui.OptionGroup{Options: options})
+	c.Named = true
+	b.Choices = append(b.Choices, c)
 }
 
 // PartHref returns the link from a part to its own report.
@@ -141,10 +130,11 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if errors.Is(err, report.ErrOptions) {
 		v.Picker.Open, v.Picker.From, v.Picker.To = true, b.Asked.Get("tu"), b.Asked.Get("den")
 	}
-	b.Forms.Name = v.Text("sum.form")
+	var forms []localui.OptionView
 	for _, form := range append([]string{""}, report.Forms()...) {
-		b.offer(&b.Forms, "mau", form, cmp.Or(form, v.Text("sum.of_period")), form == a.Form)
+		forms = append(forms, localui.OptionView{Value: form, Label: cmp.Or(form, v.Text("sum.of_period")), On: form == a.Form})
 	}
+	b.offer("mau", v.Text("sum.form"), forms)
 	if err := b.offerPlaces(r.Context(), v.Localizer, a); err != nil {
 		return err
 	}
@@ -214,11 +204,10 @@ func (b *sumBody) offerPlaces(ctx context.Context, w localui.Localizer, a submis
 	if len(changes) == 0 && a.Borders.IsZero() {
 		return nil
 	}
-	b.Borders.Name = w.Text("border.title")
-	b.offer(&b.Borders, "diagioi", "", w.Text("sum.of_period"), a.Borders.IsZero())
+	days := []localui.OptionView{{Label: w.Text("sum.of_period"), On: a.Borders.IsZero()}}
 	offer := func(day population.Date, label string) {
-		if !day.IsZero() {
-			b.offer(&b.Borders, "diagioi", day.String(), label, day == a.Borders)
+		if !day.IsZero() && !slices.ContainsFunc(days, func(o localui.OptionView) bool { return o.Value == day.String() }) {
+			days = append(days, localui.OptionView{Value: day.String(), Label: label, On: day == a.Borders})
 		}
 	}
 	for i, c := range slices.Backward(changes) {
@@ -228,6 +217,7 @@ func (b *sumBody) offerPlaces(ctx context.Context, w localui.Localizer, a submis
 		}
 	}
 	offer(a.Borders, w.Date(a.Borders))
+	b.offer("diagioi", w.Text("border.title"), days)
 	return nil
 }
 

@@ -30,7 +30,7 @@ var dynamicKeyPrefixes = []string{"help.title", "rounds.type.", "rounds.op.", "r
 	"servers.is.", "servers.do.", "staff.role.", "staff.may.", "staff.no.", "member.no.", "hindrance.", "first.", "unopened.", "hub.first.", "hub.login.", "hub.problem.", "quality.event.", "quality.source.", "signers.trust.", "signers.state.",
 	"hubrounds.state.", "hubrounds.remedy.", "hubrounds.template.", "stafflist.col.",
 	"fleet.level.", "fleet.place.", "fleet.smart.", "fleet.error.", "fleet.way.", "fleet.lock.", "rollout.stage.", "rollout.next.", "request.kind.", "request.outcome.", "setting.name.", "setting.source.", "setting.state.",
-	"slip.report.form.", "slip.report.state.", "pc.done.", "pc.kind.", "pc.security.", "pc.printer.", "index.about."}
+	"slip.report.form.", "slip.report.state.", "pc.done.", "pc.kind.", "pc.security.", "pc.printer.", "index.about.", "download."}
 
 // TestEveryLocaleHasEveryKey checks that every used key exists in every language, that no key
 // is unused, and that translations have the same placeholders.

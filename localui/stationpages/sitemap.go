@@ -107,7 +107,7 @@ func (s *station) officeMap(v *localui.Visit) []group {
 		{label: "menu.checks", pages: []page{
 			{href: checksPath, label: "menu.checks", short: "index.questions", children: queuePages()},
 			{href: pagekit.ComparePath, label: "menu.compare"},
-			{href: pagekit.ReviewPath, label: "review.title", short: "menu.renewal"},
+			{href: pagekit.ReviewPath, label: "review.title"},
 			{href: pagekit.QualityPath, label: "quality.title"},
 		}},
 		{label: "menu.month", pages: []page{

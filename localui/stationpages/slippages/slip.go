@@ -293,9 +293,8 @@ func (s *Pages) SlipTodos(v *localui.Visit, book *register.View) (lines []pageki
 	if s.Slips == nil {
 		return nil, nil
 	}
-	const months = 3 // older slips were left on purpose, and the page must load quickly
-	this := population.PeriodOf(s.Today())
-	keys := s.Slips.Unapproved(book.Areas(), this-months, this)
+	this := s.ThisMonth()
+	keys := s.recentUnapproved(book)
 	count := func(key string, states ...slip.State) {
 		first, n := this, 0
 		for _, k := range keys {
