@@ -97,7 +97,10 @@ func (v *Visit) OfferPeriods(c PeriodChoice) {
 	}
 	c.Kept = kept
 	v.Picker = v.periodPicker(c)
-	if q := v.r.URL.Query(); q.Get("ky")+q.Get("tu")+q.Get("den")+q.Get("nam") != "" {
+	q := v.r.URL.Query()
+	// A search or a bookmark can name a period that is not on offer. Other pages may refuse it, so the menu drops it.
+	remote := c.Last != 0 && !c.offers(c.Shown)
+	if q.Get("ky")+q.Get("tu")+q.Get("den")+q.Get("nam") != "" && !remote {
 		v.Picker.chosen = c.Shown
 	}
 }

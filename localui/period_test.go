@@ -110,6 +110,8 @@ func TestMenuKeepsChosenPeriod(t *testing.T) {
 		{"/p", "2026-12", "[/ /thang /phieu /so-lieu /chi-tieu]"},
 		{"/p?ky=2026-07", "2026-07", "[/ /thang?ky=2026-07 /phieu?ky=2026-07 /so-lieu?ky=2026-Q3 /chi-tieu?nam=2026]"},
 		{"/p?ky=2026-Q2", "2026-Q2", "[/ /thang?ky=2026-Q2 /phieu /so-lieu?ky=2026-Q2 /chi-tieu?nam=2026]"},
+		{"/p?ky=2027-02", "2027-02", "[/ /thang /phieu /so-lieu /chi-tieu]"}, // the month has no slips yet
+		{"/p?ky=2015", "2015", "[/ /thang /phieu /so-lieu /chi-tieu]"},       // the year has no report forms
 		{"/p?tu=11/2025&den=2/2026", "2025-11..2026-02", "[/ /thang?ky=2025-11..2026-02 /phieu /so-lieu /chi-tieu]"},
 	} {
 		v := visitOf(t, tt.target)
