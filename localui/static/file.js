@@ -1,6 +1,12 @@
 // Works the file inputs of the template "file". Without it they are the browser's own.
 
 /**
+ * Reports whether the user drags files. Dragged text is left to the browser, because the page may have fields for it.
+ * @param {Event} event
+ */
+const hasFiles = (event) => event instanceof DragEvent && Boolean(event.dataTransfer?.types.includes("Files"));
+
+/**
  * Sets up one input's zone.
  * @param {HTMLElement} zone
  * @param {EventTarget} target takes dropped files
@@ -37,11 +43,13 @@ function setUp(zone, target) {
   addEventListener("form-unsent", () => zone.classList.remove("sending", "quick")); // shows the file with its button
   addEventListener("pageshow", () => zone.classList.remove("sending"));
   target.addEventListener("dragover", (event) => {
+    if (!hasFiles(event)) return;
     event.preventDefault();
     zone.classList.add("over");
   });
   target.addEventListener("dragleave", () => zone.classList.remove("over"));
   target.addEventListener("drop", (event) => {
+    if (!hasFiles(event)) return;
     event.preventDefault();
     zone.classList.remove("over");
     const files = event instanceof DragEvent ? event.dataTransfer?.files : undefined;
