@@ -7,6 +7,9 @@ type Download struct {
 	Print string // the URL that "In" opens; "" if there is no such button
 	Files []DownloadFile
 
+	// If Button is set, "In" and the files are buttons of the enclosing form, and a file's has this name.
+	Button string
+
 	// A list of persons is requested by a form that asks for the purpose.
 	Action   string
 	Hidden   []HiddenField
@@ -19,7 +22,7 @@ type DownloadFile struct {
 	Format string // xlsx, pdf, docx or csv
 	Note   string // tells apart two files of one format
 	Href   string // of a link
-	Value  string // of a form's field "kieu"; "" for Format
+	Value  string // of a form's field "kieu", or Download.Button; "" for Format
 }
 
 // downloadLinks is the template function "files". Its arguments alternate a format, or "print", and a URL.

@@ -18,7 +18,7 @@ func TestPagesUseSharedParts(t *testing.T) {
 	}{
 		{"templates/_head.html", regexp.MustCompile(`<h1|class="crumbs"`)},
 		{"templates/_period.html", regexp.MustCompile(`"months\.(before|after)"`)},
-		{"templates/_download.html", regexp.MustCompile(`"download\.\w*"`)},
+		{"templates/_download.html", regexp.MustCompile(`"download\.(files|xlsx|pdf|docx|csv)?"`)},
 		{"templates/_list.html", regexp.MustCompile(`class="pager"|"pager\.\w+"`)},
 		{"templates/_file.html", regexp.MustCompile(`type="file"`)},
 		{"templates/_confirm.html", regexp.MustCompile(`btn danger`)},

@@ -20,17 +20,36 @@ const (
 	Months Periods = 1 << iota
 	Quarters
 	Years
-	Ranges // any months, among them the first six and nine of a year
+	YearParts // the first six and nine months of a year
+	Ranges    // any months
 
-	AllPeriods = Months | Quarters | Years | Ranges
+	AllPeriods = Months | Quarters | Years | YearParts | Ranges
 )
 
-// fit returns m if the set has its kind, and otherwise the shortest period of the set that contains m.
+// kindOf returns the kind of m.
+func kindOf(m report.Months) Periods {
+	switch {
+	case m.From == m.To:
+		return Months
+	case m == report.QuarterOf(m.From):
+		return Quarters
+	case m == report.YearOf(m.From):
+		return Years
+	case m.TotalsForm() != "":
+		return YearParts
+	}
+	return Ranges
+}
+
+// fit returns m if the set has its kind. For a page without months it may return the quarter or year that
+// contains m. Any other page would seem to show the months that the user chose.
 func (kinds Periods) fit(m report.Months) (_ report.Months, ok bool) {
 	quarter, year := report.QuarterOf(m.From), report.YearOf(m.From)
 	switch {
-	case kinds&Ranges != 0, kinds&Months != 0 && m.From == m.To:
+	case kinds&kindOf(m) != 0:
 		return m, true
+	case kinds&Months != 0:
+		return m, false
 	case kinds&Quarters != 0 && m.To <= quarter.To:
 		return quarter, true
 	}
@@ -148,7 +167,7 @@ func (c PeriodChoice) offers(m report.Months) bool { return m.To >= c.First && m
 // from those on offer.
 func (c PeriodChoice) step(n int) string {
 	m := c.Shown.Step(n)
-	if c.Shown.Form() == "" && c.Shown.TotalsForm() != "" { // six or nine months are compared year by year
+	if kindOf(c.Shown) == YearParts { // they are compared year by year
 		m = report.Months{From: c.Shown.From + population.Period(12*n), To: c.Shown.To + population.Period(12*n)}
 	}
 	if n < 0 && m.To < c.First || n > 0 && m.From > c.Last {
@@ -183,8 +202,8 @@ func (w Localizer) periodYear(c PeriodChoice, year int) periodYear {
 	for quarter := range 4 {
 		add(&y.Longer, Quarters, 3*quarter, 3, w.Text("period.quarter", "n", quarter+1))
 	}
-	add(&y.Longer, Ranges, 0, 6, w.Text("period.half"))
-	add(&y.Longer, Ranges, 0, 9, w.Text("period.nine"))
+	add(&y.Longer, YearParts, 0, 6, w.Text("period.half"))
+	add(&y.Longer, YearParts, 0, 9, w.Text("period.nine"))
 	add(&y.Longer, Years, 0, 12, w.Text("period.year"))
 	return y
 }
@@ -193,6 +212,9 @@ func (w Localizer) periodYear(c PeriodChoice, year int) periodYear {
 func (v *Visit) KeepMonth(month population.Period) {
 	v.Picker = &PeriodPicker{chosen: report.Months{From: month, To: month}}
 }
+
+// DropFromMenu keeps the shown period out of the menu's links.
+func (p *PeriodPicker) DropFromMenu() { p.chosen = report.Months{} }
 
 // keptBy returns the link of item, with the period that the user chose if the item's page can show it.
 func (p *PeriodPicker) keptBy(item MenuItem) string {

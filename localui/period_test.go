@@ -128,3 +128,20 @@ func TestMenuKeepsChosenPeriod(t *testing.T) {
 		}
 	}
 }
+
+func TestMenuDoesNotWidenAPeriodForAMonthlyPage(t *testing.T) {
+	for _, tt := range []struct {
+		kinds       Periods
+		shown, want string
+	}{
+		{Months | Quarters | Years, "2026-01..2026-06", "/p"},
+		{Months | Quarters | Years | YearParts, "2026-01..2026-06", "/p?ky=2026-01..2026-06"},
+		{Months | Quarters | Years | YearParts, "2026-03..2026-08", "/p"},
+		{Years, "2026-03..2026-08", "/p?nam=2026"},
+	} {
+		p := PeriodPicker{chosen: months(t, tt.shown)}
+		if got := p.keptBy(MenuItem{Href: "/p", Periods: tt.kinds}); got != tt.want {
+			t.Errorf("%s, kinds %b: got link %s, want %s", tt.shown, tt.kinds, got, tt.want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html/template"
 	"maps"
+	"regexp"
 	"strings"
 	"text/template/parse"
 )
@@ -16,6 +17,9 @@ type templateFiles struct {
 	pages  map[string]string      // text by file name, without the extension
 }
 
+// indentation matches the spaces at the start of a template's lines, which a browser does not need.
+var indentation = regexp.MustCompile(`(?m)^ +`)
+
 // readTemplates reads the registered templates and checks their syntax.
 func readTemplates(funcs template.FuncMap) (*templateFiles, error) {
 	f, seen := &templateFiles{make(map[string]*parse.Tree), make(map[string]string)}, make(map[string]bool)
@@ -24,6 +28,7 @@ func readTemplates(funcs template.FuncMap) (*templateFiles, error) {
 			return errors.New("duplicate template name")
 		}
 		seen[name] = true
+		data = indentation.ReplaceAll(data, nil)
 		if name == "layout.html" || strings.HasPrefix(name, "_") {
 			return parseInto(f.shared, name, string(data), funcs)
 		}

@@ -36,14 +36,15 @@ var siteMap = []struct {
 }{
 	{"menu.reporting", true, []mapEntry{
 		{path: "/", key: "due.menu", periods: formPeriods, scoped: true, also: []string{"/da-ky"}, children: []mapEntry{coverageEntry}},
-		{path: "/tong-hop", key: "menu.rollup", periods: localui.AllPeriods, scoped: true},
+		{path: "/tong-hop", key: "menu.rollup", periods: totalsPeriods, scoped: true, when: func(h *hubPages) bool { return h.tier != nil }},
+		{path: "/tong-hop", key: "menu.rollup", periods: localui.AllPeriods},
 		{path: paperpages.Path, key: "onpaper.title", periods: formPeriods},
 		{path: roundsPath, key: "rounds.title", scoped: true},
 		{path: "/ke-hoach", key: "yearplan.title", periods: localui.Years},
 		{path: programmePath, key: "programme.menu", periods: localui.Years},
 	}},
 	{"menu.hub_figures", true, []mapEntry{
-		{path: dashboard.Path, key: "menu.atlas", periods: formPeriods, scoped: true, children: []mapEntry{
+		{path: dashboard.Path, key: "menu.atlas", periods: localui.AllPeriods, scoped: true, children: []mapEntry{
 			{path: dashboard.MapPath, key: "atlas.map", scoped: true},
 			{path: dashboard.ForecastPath, key: "atlas.forecast", scoped: true},
 			{path: dashboard.YearbookPath, key: "atlas.yearbook", scoped: true},

@@ -15,6 +15,9 @@ import (
 // formPeriods are the kinds of period that have an official form.
 const formPeriods = localui.Months | localui.Quarters | localui.Years
 
+// totalsPeriods are those that a district and the nation can add up, because they have only totals.
+const totalsPeriods = formPeriods | localui.YearParts
+
 // firstMonth is the earliest month on offer: the first that has a form.
 var firstMonth = population.MonthPeriod(2022, 3)
 

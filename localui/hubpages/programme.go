@@ -13,7 +13,6 @@ import (
 	"tramxa/localui/printout/document"
 	"tramxa/localui/qualityview"
 	"tramxa/replication/province/quality"
-	"tramxa/replication/province/submissions"
 )
 
 // A programmeMeasure is one of the yearly report's three figures.
@@ -54,7 +53,7 @@ type programmeBody struct {
 type programmeLine struct{ Label, Value, About, Note string }
 
 func (h *hubPages) readProgramme(r *http.Request) (*quality.Programme, error) {
-	year := int(submissions.VietnamDate(h.o.Hub.Now()).Year)
+	year := h.defaultMonth(r).Year()
 	if q := r.URL.Query(); q.Has("nam") {
 		year, _ = strconv.Atoi(q.Get("nam")) // ReadProgramme rejects 0
 	}

@@ -123,7 +123,11 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	b.Ky, b.Period = a.Months.String(), v.PeriodName(a.Months)
-	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: keptParams(b.Asked, "mau", "diagioi", "xa", sheetParam), Kinds: localui.AllPeriods,
+	kinds := localui.AllPeriods
+	if !b.Hub {
+		kinds = totalsPeriods
+	}
+	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: keptParams(b.Asked, "mau", "diagioi", "xa", sheetParam), Kinds: kinds,
 		Shown: a.Months, First: firstMonth, Last: h.newestMonth()})
 	v.Picker.Prev = b.withoutMissingCommunes(r.Context(), a, v.Picker.Prev)
 	v.Picker.Next = b.withoutMissingCommunes(r.Context(), a, v.Picker.Next)

@@ -31,8 +31,8 @@ func (h *hubPages) yearPlan(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	v.OfferPeriods(localui.PeriodChoice{Path: "/ke-hoach", Kinds: localui.Years, Shown: wholeYear(b.Year), First: firstMonth, Last: h.currentMonth() + 12})
-	if p := v.Picker; b.Year > h.currentMonth().Year() { // no other page can show this year, so the menu must not keep it
-		v.Picker = &localui.PeriodPicker{Label: p.Label, Prev: p.Prev, Next: p.Next, Others: p.Others}
+	if b.Year > h.currentMonth().Year() { // no other page can show this year
+		v.Picker.DropFromMenu()
 	}
 	for _, i := range b.Items {
 		b.Input[i.Code] = yearplan.Format(plan.Targets[i.Code], v.Lang)

@@ -19,7 +19,7 @@ func TestEveryFormHasPracticeField(t *testing.T) {
 		"/so-lieu-truoc/tep":    true,                                                                  // not offered there
 		"/dot/nhap?dot={{.ID}}": true, "/dot/nhap/tep?dot={{.ID}}": true, "/dot/mau?ai={{.Who}}": true, // nor are a round's files
 		"/giay-to": true, "/giay-to/tep": true, // nor certificates
-		"/thang/ban-ky?ky={{$.Body.Ky}}&amp;key={{.}}": true} // nor signed reports
+		"/thang/ban-ky?ky={{$.Ky}}&amp;key={{.}}": true} // nor signed reports
 	seen := 0
 	for name, text := range readFiles(t, ".html", "..") {
 		name = strings.TrimPrefix(name, "../")

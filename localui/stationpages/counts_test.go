@@ -37,6 +37,7 @@ func TestQueuesHaveTheirCounts(t *testing.T) {
 	for _, href := range []string{"/nguoi-trung", "/tam-tru", "/thai-qua-han", "/tinh-hai-lan", "/nhap/bo-sung"} {
 		wantTag(t, page, href, "✓ Không có")
 	}
+	wantTag(t, page, "/di-den", "Tỉnh chưa báo")
 
 	lodger := func(name string) population.Member {
 		m := pagetest.Resident(name, population.RelOther, population.Male, 1999)

@@ -97,6 +97,13 @@ func (l *List) Items() (items []Item, more bool) {
 	return items, l.kept.More
 }
 
+// Received reports whether the hub has sent any part of the list.
+func (l *List) Received() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.kept.Pages) > 0
+}
+
 // Slips returns an item for each accepted moving slip whose issuer's record the hub or the nation has
 // found. Its Slip and Digest are those of the HandoverTaken entry. The slip is confirmed unless Altered
 // is set. Only the newest MaxSlips are listed.

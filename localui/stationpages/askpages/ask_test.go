@@ -125,7 +125,7 @@ func TestAsk(t *testing.T) {
 	}
 
 	t.Run("links lead to the chairman's list", func(t *testing.T) {
-		page := click(t, b, b.Get("/"), "Hỏi số liệu", "Giới tính", "Nữ", "Tuổi", "15–49", "Số con gái", "2", "Thôn, tổ dân phố", "Thôn 3")
+		page := click(t, b, b.Get("/"), "Số liệu", "Giới tính", "Nữ", "Tuổi", "15–49", "Số con gái", "2", "Thôn, tổ dân phố", "Thôn 3")
 		wantTotal(t, page.MustContain("phụ nữ từ 15 đến 49 tuổi", "2 con gái", "Thôn 3"), "2")
 		w.AccessLog = nil
 		list := click(t, b, page, "Xem danh sách")

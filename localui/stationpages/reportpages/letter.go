@@ -173,3 +173,8 @@ func (s *Pages) serveLetter(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	return nil
 }
+
+// Download returns the buttons that make the letter's files. They post the form, so the files have its unsaved text.
+func (letterBody) Download() *localui.Download {
+	return &localui.Download{Button: "viec", Files: []localui.DownloadFile{{Format: "docx", Value: "word"}}}
+}
