@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/paperpages"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
@@ -235,7 +236,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		b.Remind = b.NumRemindable()
 	}
 	b.Owed = groupOwed(v, otherPeriods(b.Board, b.Outstanding), true)
-	offerForms(v, "/", m, h.currentMonth())
+	paperpages.OfferForms(v, "/", m, firstMonth, h.currentMonth())
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", periodInText(v.Localizer, m)), b)
 }
 

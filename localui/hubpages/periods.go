@@ -42,20 +42,6 @@ func (h *hubPages) defaultMonth(r *http.Request) population.Period {
 	return h.dueMonth()
 }
 
-// offerForms offers the months up to last, and those of their quarters and years that have a form.
-func offerForms(v *localui.Visit, page string, shown report.Months, last population.Period) {
-	first := firstMonth
-	for shown.From != shown.To && first < last && !submissions.HasBoard(report.YearOf(first)) {
-		first = report.YearOf(first).To.Next()
-	}
-	v.OfferPeriods(localui.PeriodChoice{Path: page, Kinds: formPeriods, Shown: shown, First: first, Last: last})
-	for i, y := range v.Picker.Years {
-		if !submissions.HasBoard(wholeYear(y.Year)) {
-			v.Picker.Years[i].Longer = nil
-		}
-	}
-}
-
 // orLastMonth wraps a page that shows only periods with a form. The menu keeps the quarter or year of another page,
 // which may be older than its form. Such a link leads to the period's last month.
 func orLastMonth(page localui.Handler) localui.Handler {

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/paperpages"
 	"tramxa/replication/province/dhis2"
 )
 
@@ -38,7 +39,7 @@ func (h *hubPages) dhis2Show(w http.ResponseWriter, r *http.Request, v *localui.
 		if err != nil { // wrong explains it
 			shown = report.Months{From: h.dueMonth(), To: h.dueMonth()}
 		}
-		offerForms(v, dhis2Path, shown, h.dueMonth())
+		paperpages.OfferForms(v, dhis2Path, shown, firstMonth, h.dueMonth())
 	}
 	return h.showSharing(w, r, v, "sharing-dhis2", "dhis2.title", b, cmp.Or(err1, err2, wrong))
 }

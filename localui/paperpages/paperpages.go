@@ -68,6 +68,19 @@ func (p *Pages) offered() (first, last population.Period) {
 	return population.MonthPeriod(last.Year()-2, 1), last
 }
 
+// OfferForms offers the months from first to last, and those of their quarters and years that have a form.
+func OfferForms(v *localui.Visit, page string, shown report.Months, first, last population.Period) {
+	for shown.From != shown.To && first < last && !submissions.HasBoard(report.YearOf(first)) {
+		first = report.YearOf(first).To.Next()
+	}
+	v.OfferPeriods(localui.PeriodChoice{Path: page, Kinds: localui.Months | localui.Quarters | localui.Years, Shown: shown, First: first, Last: last})
+	for i, y := range v.Picker.Years {
+		if !submissions.HasBoard(report.YearOf(population.MonthPeriod(y.Year, 1))) {
+			v.Picker.Years[i].Longer = nil
+		}
+	}
+}
+
 // periods returns the periods that an uploaded report may be of, newest first, and the chosen one if that is another.
 func (p *Pages) periods(w localui.Localizer, chosen report.Months) (options []localui.OptionView) {
 	var all []report.Months
@@ -114,7 +127,7 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	first, last := p.offered()
-	v.OfferPeriods(localui.PeriodChoice{Path: Path, Kinds: localui.Months | localui.Quarters | localui.Years, Shown: m, First: first, Last: last})
+	OfferForms(v, Path, m, first, last)
 	b := listBody{Period: m.String(), MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message}
 	if b.Lines, err = paperentry.List(p.Hub, m); err != nil {
 		return err
