@@ -64,15 +64,16 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b.Form = otherForm(o)
 	err = s.View(r.Context(), func(book *register.View) error {
-		rep, err := report.Read(book, o)
-		if err != nil {
-			return err
-		}
 		base := url.Values{}
 		if b.Area != "" {
 			base.Set("diaban", b.Area)
 		}
+		// The picker comes first, because the refusal of a period without a form needs it too.
 		v.OfferPeriods(localui.PeriodChoice{Path: "/thang", Kept: base, Kinds: localui.AllPeriods, Shown: m, First: s.firstOffered(book), Last: s.ThisMonth()})
+		rep, err := report.Read(book, o)
+		if err != nil {
+			return err
+		}
 		base.Set("ky", b.Ky)
 		if b.Form != "" {
 			base.Set("mau", o.Layout)

@@ -100,7 +100,7 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 	}
 	officer.Get("/thang.pdf?ky=2027").Is(http.StatusOK).MustBePDF()
 	officer.Get("/thang.pdf?ky=2024-Q1").Is(http.StatusNotFound)
-	officer.Get("/thang?ky=2024-Q1").MustContain("chương trình biết các mẫu từ năm 2026")
+	officer.Get("/thang?ky=2024-Q1").MustContain("chương trình biết các mẫu từ năm 2026", `href="/thang?ky=2027-Q1"`)
 }
 
 // A report shows the previous year's numbers once the book covers that period.
