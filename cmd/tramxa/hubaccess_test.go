@@ -235,6 +235,8 @@ func TestDistrictAccessAfterRestore(t *testing.T) {
 	m.do("", "access", "confirm", "account", "lan")
 	lan := m.user("lan").logInAt(m.site)
 	lan.find(`(?s)Giấy mời khu vực.*href="/tram/khu-vuc".*Pleiku.*Máy chủ khu vực.*Ia Grai`, lan.page(http.StatusOK, "/sau-khoi-phuc"))
+	// Enter presses a form's first button, unless that is disabled.
+	lan.find(`name="item" value="3">[^\n]*\s*<button hidden disabled>`, lan.page(http.StatusOK, "/sau-khoi-phuc"))
 	lan.page(http.StatusOK, "/sau-khoi-phuc", "do", "revoke", "kind", "district-invitation", "item", "3")
 	lan.page(http.StatusOK, "/sau-khoi-phuc", "do", "confirm", "kind", "districts")
 	join(m, removed.Code, enrolment.ErrNotInvited)
