@@ -95,7 +95,7 @@ func persons(provinces ...*provincetest.Fixture) string {
 
 var (
 	links   = regexp.MustCompile(`<(?:a[^>]* href|form[^>]* action)="(/[^"#]*)`)
-	markup  = regexp.MustCompile(`(?s)<select [^>]*name="don-vi".*?</select>|<[^>]*>`)
+	markup  = regexp.MustCompile(`<[^>]*>`)
 	scopes  = regexp.MustCompile(`(?s)<details [^>]*id="chon-don-vi".*?</details>`)
 	figured = []string{"/", "/tong-hop", "/pham-vi", "/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"}
 )
