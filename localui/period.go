@@ -91,17 +91,13 @@ type PeriodPicker struct {
 	From, To string
 	Open     bool // the page refused the range
 
-	chosen report.Months // zero if the page shows its default
+	chosen    report.Months     // zero if the page shows its default
+	lastMonth population.Period // of chosen, for the pages that cannot show all of it; may be 0
 }
 
 type periodYear struct {
 	Year           int
-	Months, Longer []periodLink
-}
-
-type periodLink struct {
-	MenuItem
-	Name string // Label in full
+	Months, Longer []MenuItem
 }
 
 // maxOtherYears bounds the picker of a page whose URL names a remote year.
@@ -121,6 +117,9 @@ func (v *Visit) OfferPeriods(c PeriodChoice) {
 	remote := c.Last != 0 && !c.offers(c.Shown)
 	if q.Get("ky")+q.Get("tu")+q.Get("den")+q.Get("nam") != "" && !remote {
 		v.Picker.chosen = c.Shown
+		if c.Kinds != Years { // a page of years may offer months that have not begun
+			v.Picker.lastMonth = min(c.Shown.To, c.Last)
+		}
 	}
 }
 
@@ -190,10 +189,10 @@ func (c PeriodChoice) inYear(m report.Months, year int) report.Months {
 func (w Localizer) periodYear(c PeriodChoice, year int) periodYear {
 	y := periodYear{Year: year}
 	january := population.MonthPeriod(year, 1)
-	add := func(links *[]periodLink, kind Periods, first, count int, label string) {
+	add := func(links *[]MenuItem, kind Periods, first, count int, label string) {
 		m := report.Months{From: january + population.Period(first), To: january + population.Period(first+count-1)}
 		if c.Kinds&kind != 0 && c.offers(m) {
-			*links = append(*links, periodLink{MenuItem{Href: c.href(m), Label: label, Here: m == c.Shown}, w.PeriodName(m)})
+			*links = append(*links, MenuItem{Href: c.href(m), Label: label, Here: m == c.Shown})
 		}
 	}
 	for month := range 12 {
@@ -216,12 +215,15 @@ func (v *Visit) KeepMonth(month population.Period) {
 // DropFromMenu keeps the shown period out of the menu's links.
 func (p *PeriodPicker) DropFromMenu() { p.chosen = report.Months{} }
 
-// keptBy returns the link of item, with the period that the user chose if the item's page can show it.
+// keptBy returns the link of item, with the period that the user chose. A monthly page gets its last month.
 func (p *PeriodPicker) keptBy(item MenuItem) string {
 	if p == nil || p.chosen.From == 0 {
 		return item.Href
 	}
 	m, ok := item.Periods.fit(p.chosen)
+	if !ok && item.Periods&Months != 0 && p.lastMonth != 0 {
+		m, ok = report.Months{From: p.lastMonth, To: p.lastMonth}, true
+	}
 	if !ok {
 		return item.Href
 	}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,9 +87,7 @@ func periodLinks(t *testing.T, c PeriodChoice) (all []report.Months) {
 	v.OfferPeriods(c)
 	links := v.Picker.Others
 	for _, year := range v.Picker.Years {
-		for _, link := range append(year.Months, year.Longer...) {
-			links = append(links, link.MenuItem)
-		}
+		links = slices.Concat(links, year.Months, year.Longer)
 	}
 	for _, link := range links {
 		u, err := url.Parse(link.Href)
@@ -109,10 +108,10 @@ func TestMenuKeepsChosenPeriod(t *testing.T) {
 	for _, tt := range []struct{ target, shown, want string }{
 		{"/p", "2026-12", "[/ /thang /phieu /so-lieu /chi-tieu]"},
 		{"/p?ky=2026-07", "2026-07", "[/ /thang?ky=2026-07 /phieu?ky=2026-07 /so-lieu?ky=2026-Q3 /chi-tieu?nam=2026]"},
-		{"/p?ky=2026-Q2", "2026-Q2", "[/ /thang?ky=2026-Q2 /phieu /so-lieu?ky=2026-Q2 /chi-tieu?nam=2026]"},
+		{"/p?ky=2026-Q2", "2026-Q2", "[/ /thang?ky=2026-Q2 /phieu?ky=2026-06 /so-lieu?ky=2026-Q2 /chi-tieu?nam=2026]"},
 		{"/p?ky=2027-02", "2027-02", "[/ /thang /phieu /so-lieu /chi-tieu]"}, // the month has no slips yet
 		{"/p?ky=2015", "2015", "[/ /thang /phieu /so-lieu /chi-tieu]"},       // the year has no report forms
-		{"/p?tu=11/2025&den=2/2026", "2025-11..2026-02", "[/ /thang?ky=2025-11..2026-02 /phieu /so-lieu /chi-tieu]"},
+		{"/p?tu=11/2025&den=2/2026", "2025-11..2026-02", "[/ /thang?ky=2025-11..2026-02 /phieu?ky=2026-02 /so-lieu /chi-tieu]"},
 	} {
 		v := visitOf(t, tt.target)
 		v.OfferPeriods(PeriodChoice{Path: "/p", Kinds: AllPeriods, Shown: months(t, tt.shown), First: population.MonthPeriod(2025, 1), Last: population.MonthPeriod(2027, 1)})

@@ -94,6 +94,9 @@ func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	if !strings.Contains(page, "BẢN TẬP") || !strings.Contains(page, "Xã Tập Làm") || !strings.Contains(page, "Trần Thị Lan") {
 		t.Fatalf("not in the practice commune:\n%s", page)
 	}
+	if report := c.get("/thang"); !strings.Contains(report, `href="/thang/khoa?`) {
+		t.Errorf("got the report %s, want one that the last lesson can close", report)
+	}
 	if found := c.get("/tim?q=nguyen"); !strings.Contains(found, `href="/nguoi/`) {
 		t.Errorf("search in the practice commune: got %s, want some persons", found)
 	}

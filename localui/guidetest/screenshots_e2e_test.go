@@ -194,7 +194,7 @@ func (o *officer) yearEnd() {
 	o.open("/chi-tieu?nam=2027")
 	o.shot("chi-tieu", "", "main .head-row", "table.figures tbody tr:nth-child(3)")
 	o.open("/nhap/co-quan")
-	o.shot("co-quan", "Tải danh sách", "h1", "main tbody tr:nth-child(3)")
+	o.shot("co-quan", "Tải về", "h1", "main tbody tr:nth-child(3)")
 	o.open("/ra-soat")
 	o.click("Bắt đầu Rà soát năm")
 	o.click("Soát tiếp")

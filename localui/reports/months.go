@@ -10,9 +10,9 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// ParseMonth parses a month such as 3/2026, 03-2026 or 2026-03. It returns 0 for invalid input.
+// ParseMonth parses a month such as 3/2026, 03-2026, 032026 or 2026-03. It returns 0 for invalid input.
 func ParseMonth(s string) population.Period {
-	for _, layout := range []string{"1/2006", "1-2006", "1.2006", "2006-1"} {
+	for _, layout := range []string{"1/2006", "1-2006", "1.2006", "012006", "2006-1"} {
 		if t, err := time.Parse(layout, strings.TrimSpace(s)); err == nil {
 			return population.PeriodOf(population.DateOf(t))
 		}

@@ -168,9 +168,11 @@ func (h tab) publishes(office, public string) {
 	h.Go(office + "/co-quan/du-lieu-mo")
 	h.WaitLoaded() // an option that is parsed later would replace the choice
 	h.Until("(document.getElementById('year').value = '2025', document.getElementById('year').value)", "2025")
+	h.Click("#cong-bo summary")
 	h.Click("[value=publish]")
 	h.reads("0 trong 4 xã")
 	h.Click("[name=incomplete]")
+	h.Click("#cong-bo summary")
 	h.Click("[value=publish]")
 	h.reads("không cần đăng nhập")
 	h.checkLayout("publish")

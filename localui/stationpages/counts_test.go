@@ -1,6 +1,7 @@
 package stationpages_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
@@ -29,6 +31,17 @@ func wantTag(t *testing.T, markup, href, want string) {
 	}
 }
 
+func TestUnmatchedMovesHaveNoTickBeforeTheHubAnswers(t *testing.T) {
+	list := unmatched.Open(t.TempDir(), []byte("key"))
+	b := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers().Login("nam")
+	wantTag(t, b.WaitForTask(b.Get("/kiem-tra-so")).Body, "/di-den", "Tỉnh chưa báo")
+	empty, err := unmatched.Message{Pages: map[int][]unmatched.Item{1: {}}}.Marshal()
+	if err = errors.Join(err, list.Apply(empty)); err != nil {
+		t.Fatal(err)
+	}
+	wantTag(t, b.WaitForTask(b.Get("/kiem-tra-so")).Body, "/di-den", "✓ Không có")
+}
+
 func TestQueuesHaveTheirCounts(t *testing.T) {
 	w, ids := newFullStation(t)
 	b := w.Login("nam")
@@ -37,7 +50,6 @@ func TestQueuesHaveTheirCounts(t *testing.T) {
 	for _, href := range []string{"/nguoi-trung", "/tam-tru", "/thai-qua-han", "/tinh-hai-lan", "/nhap/bo-sung"} {
 		wantTag(t, page, href, "✓ Không có")
 	}
-	wantTag(t, page, "/di-den", "Tỉnh chưa báo")
 
 	lodger := func(name string) population.Member {
 		m := pagetest.Resident(name, population.RelOther, population.Male, 1999)

@@ -44,7 +44,7 @@ func (s *station) checksPage(w http.ResponseWriter, r *http.Request, v *localui.
 		case !known:
 			w.Header().Set("Refresh", "3")
 			return localui.Pill{Class: "off", Text: v.Text("index.counting")}
-		case path == pagekit.UnmatchedPath && (s.o.Unmatched == nil || !s.o.Unmatched.Received()): // only the hub can find them
+		case path == pagekit.UnmatchedPath && !s.o.Unmatched.Received(): // only the hub can find them
 			return localui.Pill{Class: "off", Text: v.Text("index.no_hub")}
 		case n == 0:
 			return localui.Pill{Class: "good", Sign: "✓", Text: v.Text("index.none")}

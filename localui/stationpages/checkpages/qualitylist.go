@@ -65,8 +65,8 @@ func (s *Pages) qualityListPage(w http.ResponseWriter, r *http.Request, v *local
 		if q.Has("noi") {
 			which.Set("noi", q.Get("noi"))
 		}
-		b.About = v.Text("qualitylist.count", "n", v.Num(l.Count))
 		b.List = l.View(v.Localizer, qualityListPath, which, q, "")
+		b.About = v.Text("qualitylist.count", "n", v.Num(b.List.Total))
 		for name, values := range l.Params(q) {
 			which[name] = values
 		}

@@ -28,7 +28,7 @@ func (b *importBody) preview(w localui.Localizer) (p localui.Preview) {
 	if b.CanImport {
 		p.Verb = b.verb(w)
 		p.Quiet = !b.Leads || b.Reading.Asks
-		p.Focus = b.Leads && b.Reading.Settled() && !b.Focused
+		p.Focus = b.Leads && b.Reading.Settled() && !b.Focused && b.Undone == "" // the notice of an undo must stay in view
 	}
 	return p
 }

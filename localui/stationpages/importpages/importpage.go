@@ -350,6 +350,9 @@ func (s *Pages) showUndo(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			return localui.ErrNotFound
 		}
 		p.Title, p.About = v.Text(titles[o.What]), o.Source
+		if o.What == "import" {
+			p.About = v.Text("import.undo_all", "file", o.Source)
+		}
 		return nil
 	})
 	if err != nil {

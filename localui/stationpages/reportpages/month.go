@@ -54,6 +54,7 @@ func (b monthBody) Basis() coverage.Basis {
 func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := s.pageOptions(r)
 	if err != nil {
+		s.offerRangeAgain(v, r.URL.Query())
 		return s.noForm(w, v, v.Text("months.kind"), err)
 	}
 	m := report.Months{From: o.From, To: o.To}

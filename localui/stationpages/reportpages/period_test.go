@@ -71,7 +71,7 @@ func TestChosenPeriodIsPrinted(t *testing.T) {
 		wantFiles(b, page, c.files, c.want)
 	}
 	choose(b, b.Get("/thang"), "Tháng 07/2026").MustContain(`href="/thang/khoa?ky=2026-07`, `href="/thang/cong-van?ky=2026-07"`)
-	choose(b, b.Get("/so-lieu"), "Quý 3/2026").MustContain(`action="/so-lieu?ky=2026-Q3"`)
+	choose(b, b.Get("/so-lieu"), "Quý 3").MustContain(`action="/so-lieu?ky=2026-Q3"`)
 	wantFiles(b, choose(b, b.Get("/nien-giam"), "2027"), 2, url.Values{"ky": {"2027"}})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"tramxa/appliance/lib/tablewriter"
@@ -29,6 +30,17 @@ func (s *Pages) pageOptions(r *http.Request) (report.Options, error) {
 		}
 	}
 	return s.ReportOptions(q)
+}
+
+// offerRangeAgain gives the page that refuses a report's range a picker with the user's input.
+func (s *Pages) offerRangeAgain(v *localui.Visit, q url.Values) {
+	now := s.ThisMonth()
+	c := localui.PeriodChoice{Path: "/thang", Kinds: localui.AllPeriods, First: report.YearOf(now.Prev()).From, Last: now}
+	if scope := q.Get("diaban"); scope != "" {
+		c.Kept = url.Values{"diaban": {scope}}
+	}
+	v.OfferPeriods(c)
+	v.Picker.Label, v.Picker.From, v.Picker.To = v.Text("period.again"), q.Get("tu"), q.Get("den")
 }
 
 // firstOffered returns the first month of the period pickers. The months of the opening year before the

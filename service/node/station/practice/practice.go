@@ -221,8 +221,8 @@ func (p *Commune) fill(ctx context.Context, n *Station, dir string) error {
 	if err != nil {
 		return err
 	}
-	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 1, Unit: uint32(unit),
-		Start: population.MonthPeriod(now.Year(), int(now.Month())).First()})
+	opened := population.PeriodOf(population.DateOf(now)).Prev() // one lesson closes last month
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 1, Unit: uint32(unit), Start: opened.First()})
 	if err := Populate(ctx, n.Registrar, c, &cliout.ProgressPrinter{W: io.Discard}); err != nil {
 		return err
 	}
