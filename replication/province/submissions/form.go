@@ -23,6 +23,7 @@ type Query struct {
 	Communes []string        // codes; none: all
 	Borders  population.Date // date of the borders; zero for the last day of Months
 	NoPaper  bool            // sum only the stations
+	Editions bool            // above the province: add the provinces' signed editions where they exist
 }
 
 // Sum is a report aggregated over several communes. Its reports are shared and must not be modified.
@@ -45,6 +46,9 @@ type Line struct {
 	LacksMainRows bool            // it would be Reported, but its forms leave births or population blank
 	Unconfirmed   bool            // see Row.Unconfirmed
 	Communes      coverage.Counts // of a province or region
+
+	Edition     int  // with Query.Editions: the number of the province's edition; 0 if it has none
+	Provisional bool // with Query.Editions: some of its figures are a hub's live sum
 
 	editions editionState
 }
