@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/submissions"
 )
 
@@ -71,7 +72,7 @@ func New(o Options) (http.Handler, error) {
 		add()
 	}
 	if o.Hub != nil {
-		(&paperpages.Pages{Site: base, Hub: o.Hub, Actor: actorOf}).Register(func(pattern string, need right, page localui.Handler) {
+		(&paperpages.Pages{Site: base, Office: paperentry.AtHub(o.Hub), Actor: actorOf}).Register(func(pattern string, need right, page localui.Handler) {
 			if pattern == "GET "+paperpages.Path {
 				page = orLastMonth(page)
 			}

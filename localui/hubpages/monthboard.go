@@ -225,7 +225,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	b.MayEnter = b.Hub && h.may(v, staff.EnterReports)
 	if b.Hub {
-		rechecks, err := paperentry.Rechecks(r.Context(), h.o.Hub, m)
+		rechecks, err := paperentry.Rechecks(r.Context(), paperentry.AtHub(h.o.Hub), m)
 		if err != nil {
 			return err
 		}

@@ -84,7 +84,7 @@ func (p *Pages) form(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	if name := strings.TrimSpace(r.Form.Get("xa-cu")); name != "" {
 		code = paper.PartCode(code, name)
 	}
-	f, err := paperentry.Read(p.Hub, code, m)
+	f, err := paperentry.Read(r.Context(), p.Office, code, m)
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}
@@ -97,7 +97,7 @@ func (p *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	f, err := paperentry.Read(p.Hub, r.Form.Get("xa"), m)
+	f, err := paperentry.Read(r.Context(), p.Office, r.Form.Get("xa"), m)
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}
@@ -117,7 +117,7 @@ func (p *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			in.Values[code] = r.PostForm.Get(name)
 		}
 	}
-	b.Result, err = paperentry.Enter(r.Context(), p.Hub, p.Actor(r, v), in)
+	b.Result, err = paperentry.Enter(r.Context(), p.Office, p.Actor(r, v), in)
 	if err == nil && !b.Result.State.NeedsUser() {
 		return backToList(w, r, m)
 	}
@@ -146,7 +146,7 @@ func (p *Pages) withdraw(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	if err := paperentry.SetWithdrawn(r.Context(), p.Hub, p.Actor(r, v), r.Form.Get("xa"), m, !r.PostForm.Has("lay-lai")); err != nil {
+	if err := paperentry.SetWithdrawn(r.Context(), p.Office, p.Actor(r, v), r.Form.Get("xa"), m, !r.PostForm.Has("lay-lai")); err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}
 	return backToList(w, r, m)
@@ -157,7 +157,7 @@ func (p *Pages) answerRecheck(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil {
 		return err
 	}
-	err = paperentry.AnswerRecheck(r.Context(), p.Hub, p.Actor(r, v), r.Form.Get("xa"), m, r.PostForm.Get("dung"), r.PostForm.Has("giu"))
+	err = paperentry.AnswerRecheck(r.Context(), p.Office, p.Actor(r, v), r.Form.Get("xa"), m, r.PostForm.Get("dung"), r.PostForm.Has("giu"))
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusConflict, err)
 	}
@@ -169,7 +169,7 @@ func (p *Pages) compare(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if err != nil {
 		return err
 	}
-	f, err := paperentry.Compare(r.Context(), p.Hub, r.Form.Get("xa"), m)
+	f, err := paperentry.Compare(r.Context(), p.Office, r.Form.Get("xa"), m)
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusNotFound, err)
 	}

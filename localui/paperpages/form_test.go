@@ -81,9 +81,9 @@ func TestOnlyOperatorsAndAnalystsEnter(t *testing.T) {
 	m := report.Months{From: january, To: january}
 	for role, want := range map[staff.Role]error{staff.Operator: nil, staff.Analyst: nil, staff.Auditor: staff.ErrNotAllowed, staff.Agency: staff.ErrNotAllowed} {
 		by := staff.Actor{Login: "hoa", Role: role}
-		_, enter := paperentry.Enter(t.Context(), w.Hub, by, paperentry.Input{Commune: "99001", Months: m, Values: map[string]string{"1": "3"}})
-		_, upload := paperentry.Import(t.Context(), w.Hub, by, paperentry.Upload{})
-		for _, got := range []error{enter, upload, paperentry.SetWithdrawn(t.Context(), w.Hub, by, "99001", m, true)} {
+		_, enter := paperentry.Enter(t.Context(), paperentry.AtHub(w.Hub), by, paperentry.Input{Commune: "99001", Months: m, Values: map[string]string{"1": "3"}})
+		_, upload := paperentry.Import(t.Context(), paperentry.AtHub(w.Hub), by, paperentry.Upload{})
+		for _, got := range []error{enter, upload, paperentry.SetWithdrawn(t.Context(), paperentry.AtHub(w.Hub), by, "99001", m, true)} {
 			if !errors.Is(got, want) {
 				t.Errorf("%s: got %v, want %v", role, got, want)
 			}

@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/localui"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
@@ -30,11 +29,11 @@ func init() { localui.RegisterTemplates(pageFiles) }
 // Path is the URL path of the list of paper reports.
 const Path = "/bao-cao-giay"
 
-// Pages serves the paper reports on a hub's site.
+// Pages serves the paper reports on the site of a hub or the nation.
 type Pages struct {
-	Site  *localui.Site
-	Hub   *hub.Hub
-	Actor func(*http.Request, *localui.Visit) staff.Actor
+	Site   *localui.Site
+	Office paperentry.Office
+	Actor  func(*http.Request, *localui.Visit) staff.Actor
 
 	uploads uploads
 }
@@ -55,7 +54,7 @@ func (p *Pages) Register(handle func(pattern string, need staff.Permission, h lo
 
 // months returns the period that the request names, or else the month that is due.
 func (p *Pages) months(r *http.Request) (report.Months, error) {
-	m, err := submissions.ParsePeriod(r.Form.Get("ky"), p.Hub.Now())
+	m, err := submissions.ParsePeriod(r.Form.Get("ky"), p.Office.Now())
 	if err != nil {
 		return m, localui.ErrNotFound
 	}
@@ -64,7 +63,7 @@ func (p *Pages) months(r *http.Request) (report.Months, error) {
 
 // offered returns the months whose reports the pages offer: from January two years ago until this month.
 func (p *Pages) offered() (first, last population.Period) {
-	last = population.PeriodOf(submissions.VietnamDate(p.Hub.Now()))
+	last = population.PeriodOf(submissions.VietnamDate(p.Office.Now()))
 	return population.MonthPeriod(last.Year()-2, 1), last
 }
 
@@ -129,10 +128,10 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	first, last := p.offered()
 	OfferForms(v, Path, m, first, last)
 	b := listBody{Period: m.String(), MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message}
-	if b.Lines, err = paperentry.List(p.Hub, m); err != nil {
+	if b.Lines, err = paperentry.List(r.Context(), p.Office, m); err != nil {
 		return err
 	}
-	if b.Rechecks, err = paperentry.Rechecks(r.Context(), p.Hub, m); err != nil {
+	if b.Rechecks, err = paperentry.Rechecks(r.Context(), p.Office, m); err != nil {
 		return err
 	}
 	smallsort.Func(b.Lines, func(a, b paperentry.Line) int { return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name)) })

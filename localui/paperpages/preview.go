@@ -130,7 +130,7 @@ func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.V
 	if !preview && grids.posted() {
 		// The user must see the figures of the columns that she has pointed at before they are saved.
 		in.Preview = true
-		_, err := paperentry.Import(r.Context(), p.Hub, p.Actor(r, v), in)
+		_, err := paperentry.Import(r.Context(), p.Office, p.Actor(r, v), in)
 		in.Preview = err != nil || grids.changed() // the next call reports the error
 	}
 
@@ -139,14 +139,14 @@ func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.V
 		b.Error = v.Text("onpaper.other_files")
 	}
 	status := http.StatusOK
-	results, err := paperentry.Import(r.Context(), p.Hub, p.Actor(r, v), in)
+	results, err := paperentry.Import(r.Context(), p.Office, p.Actor(r, v), in)
 	message, err := refusal(v.Localizer, err)
 	if message != "" { // show the preview again, to keep the answers
 		b.Error = message
 		status = http.StatusUnprocessableEntity
 		in.Received = ""
 		in.Preview = true
-		results, err = paperentry.Import(r.Context(), p.Hub, p.Actor(r, v), in)
+		results, err = paperentry.Import(r.Context(), p.Office, p.Actor(r, v), in)
 	}
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusUnprocessableEntity, err)

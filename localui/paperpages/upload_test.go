@@ -93,7 +93,7 @@ func saveAs(way int, name string, lines [][]string) paperentry.File {
 
 func (c *clerk) wantStored(period string, want map[string]map[string]int) {
 	c.t.Helper()
-	for _, l := range must(paperentry.List(c.Hub, must(report.ParseMonths(period)))) {
+	for _, l := range must(paperentry.List(c.t.Context(), paperentry.AtHub(c.Hub), must(report.ParseMonths(period)))) {
 		var got map[string]int
 		if l.Report != nil {
 			got = l.Report.Totals

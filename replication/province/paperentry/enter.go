@@ -15,7 +15,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/staff"
@@ -40,20 +39,6 @@ func mayEnter(by staff.Actor) error {
 	return by.MayManage()
 }
 
-// paperLevel is the first data level at which every node counts paper reports. An older node would show other
-// totals, and publish permanent open data without them.
-const paperLevel = 8
-
-var errLevel = i18n.NewError("Hãy hoàn tất cập nhật máy chủ tỉnh trước khi nhập báo cáo giấy.", "Finalize the hub's update before entering paper reports.")
-
-func checkLevel(h *hub.Hub) error {
-	l, err := h.Levels()
-	if err == nil && l.InForce < paperLevel {
-		return errLevel
-	}
-	return err
-}
-
 func parseReceived(text string) (population.Date, error) {
 	day, err := borders.ParseDay(text)
 	if err != nil && strings.TrimSpace(text) != "" {
@@ -63,14 +48,14 @@ func parseReceived(text string) (population.Date, error) {
 }
 
 // Enter saves a typed report, unless the result has faults or unconfirmed questions.
-func Enter(ctx context.Context, h *hub.Hub, by staff.Actor, in Input) (Result, error) {
+func Enter(ctx context.Context, o Office, by staff.Actor, in Input) (Result, error) {
 	received, err := parseReceived(in.Received)
-	if err := cmp.Or(mayEnter(by), checkLevel(h), err); err != nil {
+	if err := cmp.Or(mayEnter(by), o.checkLevel(), err); err != nil {
 		return Result{}, err
 	}
 	d := &draft{values: make(map[string]string), received: received, confirm: in.Confirm, asks: in.Ask}
 	d.Commune.Code, d.Months, d.Period = in.Commune, in.Months, in.Months.String()
-	err = view(h, func(p *province) error {
+	err = view(ctx, o, func(p *province) error {
 		layout, err := p.layout(in.Months)
 		if err != nil {
 			return err
@@ -89,20 +74,20 @@ func Enter(ctx context.Context, h *hub.Hub, by staff.Actor, in Input) (Result, e
 		return nil
 	})
 	if err == nil && d.State == Ready {
-		err = d.save(ctx, h, by)
+		err = d.save(ctx, o, by)
 	}
 	if err == nil {
-		err = warnOfRechecks(ctx, h, []*draft{d})
+		err = warnOfRechecks(ctx, o, []*draft{d})
 	}
 	return d.Result, err
 }
 
 // save stores d. The audit log entry of a correction keeps the values that it replaces.
-func (d *draft) save(ctx context.Context, h *hub.Hub, by staff.Actor) error {
+func (d *draft) save(ctx context.Context, o Office, by staff.Actor) error {
 	doc, old := d.old, d.old.Value
 	doc.Value = paper.Report{
 		Commune: d.Commune.Code, From: d.Months.From, To: d.Months.To, Layout: d.layout.ID, Totals: d.totals,
-		Received: cmp.Or(d.received, old.Received, submissions.VietnamDate(h.Now())), File: d.File, Revision: old.Revision,
+		Received: cmp.Or(d.received, old.Received, submissions.VietnamDate(o.Now())), File: d.File, Revision: old.Revision,
 		Excludes: slices.Concat(old.Excludes, d.excludes), Source: cmp.Or(d.source, old.Source),
 		Running: d.running, NotRunning: d.runningAnswer == No,
 	}
@@ -116,7 +101,7 @@ func (d *draft) save(ctx context.Context, h *hub.Hub, by staff.Actor) error {
 	if len(d.excludes) > 0 {
 		detail += " ≠ " + strings.Join(d.excludes, ", ")
 	}
-	switch err := write(ctx, h, by, doc, what, detail); {
+	switch err := write(ctx, o, by, doc, what, detail); {
 	case errors.Is(err, docstore.ErrStale): // an error would discard the typed values, or the rest of an upload
 		d.Questions, d.Token = nil, ""
 		d.refuse("", "Báo cáo này vừa được lưu ở nơi khác. Hãy lưu lại để so hai bản.", "This report has just been saved elsewhere. Save again to compare the two.")
@@ -129,17 +114,17 @@ func (d *draft) save(ctx context.Context, h *hub.Hub, by staff.Actor) error {
 }
 
 // write commits the next revision of a report together with its audit log entry.
-func write(ctx context.Context, h *hub.Hub, by staff.Actor, doc docstore.Doc[paper.Report], what, detail string) error {
+func write(ctx context.Context, o Office, by staff.Actor, doc docstore.Doc[paper.Report], what, detail string) error {
 	r := &doc.Value
-	r.By, r.At, r.Revision = by.Login, h.Now().UTC(), r.Revision+1
+	r.By, r.At, r.Revision = by.Login, o.Now().UTC(), r.Revision+1
 	about := fmt.Sprintf("%s %s %s", r.Commune, r.Months(), detail)
-	return docstore.Write(ctx, h, paper.Reports.Put(doc), by.Entry(r.At, what, about).Edit())
+	return docstore.Write(ctx, o.Store, paper.Reports.Put(doc), by.Entry(r.At, what, about).Edit())
 }
 
 // SetWithdrawn takes a report out of all sums, or puts it back. A withdrawn report keeps its values.
-func SetWithdrawn(ctx context.Context, h *hub.Hub, by staff.Actor, commune string, m report.Months, withdrawn bool) error {
+func SetWithdrawn(ctx context.Context, o Office, by staff.Actor, commune string, m report.Months, withdrawn bool) error {
 	var doc docstore.Doc[paper.Report]
-	err := view(h, func(p *province) error {
+	err := view(ctx, o, func(p *province) error {
 		c, _ := p.commune(commune, m) // a commune that has left the list may have a report
 		doc = p.stored(c.Code, m)
 		return nil
@@ -157,5 +142,5 @@ func SetWithdrawn(ctx context.Context, h *hub.Hub, by staff.Actor, commune strin
 	if withdrawn {
 		what = "paper.withdraw"
 	}
-	return write(ctx, h, by, doc, what, "")
+	return write(ctx, o, by, doc, what, "")
 }

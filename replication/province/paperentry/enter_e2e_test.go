@@ -22,14 +22,14 @@ var firstMonth = population.MonthPeriod(2026, 1)
 func enterRow(t *testing.T, w *provincetest.Fixture, period, formula, value string, want State) {
 	t.Helper()
 	m, err1 := report.ParseMonths(period)
-	form, err2 := Read(w.Hub, "99001", m)
+	form, err2 := Read(t.Context(), AtHub(w.Hub), "99001", m)
 	in := Input{Commune: "99001", Months: m, Values: make(map[string]string)}
 	for _, row := range form.Rows {
 		if row.formula == formula {
 			in.Values[row.Code] = value
 		}
 	}
-	got, err := Enter(t.Context(), w.Hub, staff.AtConsole, in)
+	got, err := Enter(t.Context(), AtHub(w.Hub), staff.AtConsole, in)
 	if err := errors.Join(err1, err2, err); err != nil || got.State != want {
 		t.Fatalf("%s %s=%s: got %+v, %v, want the state %s", period, formula, value, got, err, want)
 	}
@@ -74,8 +74,8 @@ func TestSaveAfterConcurrentChange(t *testing.T) {
 func TestEnterNeedsFinalizedHub(t *testing.T) {
 	t.Cleanup(register.SetLevelsForTest(7, func(k population.Kind) uint8 { return uint8(k.Level()) }))
 	w := provincetest.Empty(t, 1, firstMonth)
-	_, enter := Enter(t.Context(), w.Hub, staff.AtConsole, Input{})
-	_, upload := Import(t.Context(), w.Hub, staff.AtConsole, Upload{})
+	_, enter := Enter(t.Context(), AtHub(w.Hub), staff.AtConsole, Input{})
+	_, upload := Import(t.Context(), AtHub(w.Hub), staff.AtConsole, Upload{})
 	if !errors.Is(enter, errLevel) || !errors.Is(upload, errLevel) {
 		t.Errorf("got %v and %v, want %v", enter, upload, errLevel)
 	}

@@ -10,7 +10,6 @@ import (
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 )
 
@@ -70,13 +69,13 @@ type Upload struct {
 
 // Import reads the reports in the files. Unless u.Preview is set, it saves those that need nothing from the user.
 // Each is saved on its own, so repeating a failed import completes it.
-func Import(ctx context.Context, h *hub.Hub, by staff.Actor, u Upload) ([]Result, error) {
+func Import(ctx context.Context, o Office, by staff.Actor, u Upload) ([]Result, error) {
 	received, err := parseReceived(u.Received)
-	if err := cmp.Or(mayEnter(by), checkLevel(h), err); err != nil {
+	if err := cmp.Or(mayEnter(by), o.checkLevel(), err); err != nil {
 		return nil, err
 	}
 	var drafts []*draft
-	err = view(h, func(p *province) error {
+	err = view(ctx, o, func(p *province) error {
 		in, err := newIntake(p, u)
 		if err != nil {
 			return err
@@ -99,7 +98,7 @@ func Import(ctx context.Context, h *hub.Hub, by staff.Actor, u Upload) ([]Result
 		return nil, err
 	}
 	if !u.Preview {
-		if err := saveAll(ctx, h, by, drafts); err != nil {
+		if err := saveAll(ctx, o, by, drafts); err != nil {
 			return nil, err
 		}
 	}
@@ -111,20 +110,20 @@ func Import(ctx context.Context, h *hub.Hub, by staff.Actor, u Upload) ([]Result
 }
 
 // saveAll saves the ready drafts, earliest first, so that a failure leaves no running total without its earlier months.
-func saveAll(ctx context.Context, h *hub.Hub, by staff.Actor, drafts []*draft) error {
+func saveAll(ctx context.Context, o Office, by staff.Actor, drafts []*draft) error {
 	drafts = slices.Clone(drafts)
 	smallsort.StableFunc(drafts, func(a, b *draft) int { return cmp.Compare(a.Months.To, b.Months.To) })
 	for _, d := range drafts {
 		if d.State == Ready {
-			if err := d.save(ctx, h, by); err != nil {
+			if err := d.save(ctx, o, by); err != nil {
 				return fmt.Errorf("saving %s: %w", d.File, err)
 			}
 		}
 		if d.State == Saved || d.State == Unchanged {
-			if err := d.Origin.remember(ctx, h, by); err != nil {
+			if err := d.Origin.remember(ctx, o, by); err != nil {
 				return fmt.Errorf("saving the layout of %s: %w", d.File, err)
 			}
 		}
 	}
-	return warnOfRechecks(ctx, h, drafts)
+	return warnOfRechecks(ctx, o, drafts)
 }

@@ -9,7 +9,6 @@ import (
 
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/replication/docstore"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 )
 
@@ -84,13 +83,13 @@ func (in *intake) open(index int) ([]*formtotals.Workbook, error) {
 }
 
 // remember stores the layout of s, if the user has pointed at it.
-func (s *Sheet) remember(ctx context.Context, h *hub.Hub, by staff.Actor) error {
+func (s *Sheet) remember(ctx context.Context, o Office, by staff.Actor) error {
 	if s.Memory == nil {
 		return nil
 	}
-	doc, err := layouts.Read(h, s.Key)
+	doc, err := layouts.Read(o.Store, s.Key)
 	if err != nil || maps.Equal(doc.Value, s.Memory) {
 		return err
 	}
-	return docstore.Write(ctx, h, layouts.Set(s.Key, s.Memory), by.Entry(h.Now().UTC(), "paper.layout", s.File).Edit())
+	return docstore.Write(ctx, o.Store, layouts.Set(s.Key, s.Memory), by.Entry(o.Now().UTC(), "paper.layout", s.File).Edit())
 }

@@ -50,8 +50,12 @@ func (p *province) part(code, name string, m report.Months) (Commune, *i18n.Erro
 }
 
 func (p *province) match(r paper.Report) (m submissions.PartMatch) {
+	h, v := submissions.HubOf(p.figures)
+	if h == nil { // only communes have parts
+		return m
+	}
 	if p.matcher == nil && p.err == nil {
-		p.matcher, p.err = submissions.NewPartMatcher(p.h, p.v)
+		p.matcher, p.err = submissions.NewPartMatcher(h, v)
 	}
 	if p.err == nil {
 		m, p.err = p.matcher.Match(r)

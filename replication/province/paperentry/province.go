@@ -16,17 +16,15 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/submissions"
 )
 
-// A province caches what one action reads from the hub's state. After an error, its methods return zero values.
+// A province caches what one action reads from an Office. After an error, its methods return zero values.
 type province struct {
-	h       *hub.Hub
-	v       *fsm.View
+	figures submissions.View
+	v       docstore.Reader
 	today   population.Date
 	adopted []report.Layout
 	changes []borders.Change
@@ -38,15 +36,15 @@ type province struct {
 	err     error
 }
 
-// view calls fn with the hub's current state. An error of reading takes precedence over that of fn.
-func view(h *hub.Hub, fn func(*province) error) error {
-	return h.View(func(v *fsm.View) error {
-		p := &province{h: h, v: v, today: submissions.VietnamDate(h.Now()),
+// view calls fn with the current state of o. An error of reading takes precedence over that of fn.
+func view(ctx context.Context, o Office, fn func(*province) error) error {
+	return o.read(ctx, func(figures submissions.View, v docstore.Reader) error {
+		p := &province{figures: figures, v: v, today: submissions.VietnamDate(o.Now()),
 			maps: make(map[report.Months][]Commune), docs: make(map[string]docstore.Doc[paper.Report]),
 			closed: make(map[string]map[string]int), drafts: make(map[string]*draft)}
-		p.adopted, p.err = submissions.AdoptedLayouts(h, v)
+		p.adopted, p.err = submissions.AdoptedLayouts(figures)
 		if p.err == nil {
-			p.changes, p.err = borders.Changes(v)
+			p.changes, p.err = figures.Changes()
 		}
 		err := fn(p)
 		return cmp.Or(p.err, err)
@@ -68,7 +66,7 @@ func (p *province) communes(m report.Months) []Commune {
 	if list, ok := p.maps[m]; ok {
 		return list
 	}
-	last, err1 := borders.MapOn(p.h, p.v, m.To.Last())
+	last, err1 := p.figures.Map(m.To.Last())
 	parts, err2 := paper.Parts(p.v)
 	if p.err = cmp.Or(p.err, err1, err2); p.err != nil {
 		return nil
@@ -179,7 +177,7 @@ func (p *province) countClosed(ctx context.Context, code string, m report.Months
 	if _, err := p.layout(m); err != nil || len(c.Stations) == 0 {
 		return nil
 	}
-	sum, err := submissions.Official(ctx, submissions.HubView(p.h, p.v), submissions.Query{Months: m, Communes: []string{code}, NoPaper: true})
+	sum, err := submissions.Official(ctx, p.figures, submissions.Query{Months: m, Communes: []string{code}, NoPaper: true})
 	if p.err = cmp.Or(p.err, err); p.err != nil || !sum.Lines[0].Closed {
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/submissions"
@@ -31,9 +30,9 @@ type Line struct {
 
 // List returns the communes of a period. It includes those that have a report but have left the province's list,
 // so that the report can be withdrawn.
-func List(h *hub.Hub, m report.Months) ([]Line, error) {
+func List(ctx context.Context, o Office, m report.Months) ([]Line, error) {
 	lines := []Line{}
-	err := view(h, func(p *province) error {
+	err := view(ctx, o, func(p *province) error {
 		for _, c := range p.communes(m) {
 			lines = append(lines, Line{Commune: c})
 		}
@@ -82,8 +81,8 @@ type Row struct {
 }
 
 // Read returns a commune's form with its paper values, even if they are withdrawn.
-func Read(h *hub.Hub, code string, m report.Months) (f Form, err error) {
-	err = view(h, func(p *province) error {
+func Read(ctx context.Context, o Office, code string, m report.Months) (f Form, err error) {
+	err = view(ctx, o, func(p *province) error {
 		layout, err := p.layout(m)
 		if err != nil {
 			return err
@@ -113,13 +112,13 @@ func Read(h *hub.Hub, code string, m report.Months) (f Form, err error) {
 }
 
 // Compare is like Read, and adds the values of the commune's stations.
-func Compare(ctx context.Context, h *hub.Hub, code string, m report.Months) (Form, error) {
-	f, err := Read(h, code, m)
+func Compare(ctx context.Context, o Office, code string, m report.Months) (Form, error) {
+	f, err := Read(ctx, o, code, m)
 	if err != nil || len(f.Stations) == 0 {
 		return f, err
 	}
 	q := submissions.Query{Months: m, Communes: []string{code}, NoPaper: true}
-	sum, err := submissions.Aggregate(ctx, submissions.FromHub(h), q)
+	sum, err := submissions.Aggregate(ctx, o.Figures, q)
 	if err != nil || sum.Lines[0].Report == nil {
 		return f, err
 	}

@@ -13,7 +13,6 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/staff"
 )
@@ -86,8 +85,8 @@ func (p *province) correctedRunning(ctx context.Context, code string, m report.M
 }
 
 // Rechecks returns the open questions about the reports of the year of m, earliest first.
-func Rechecks(ctx context.Context, h *hub.Hub, m report.Months) (list []Recheck, _ error) {
-	err := view(h, func(p *province) error {
+func Rechecks(ctx context.Context, o Office, m report.Months) (list []Recheck, _ error) {
+	err := view(ctx, o, func(p *province) error {
 		reports, err := paper.WithRunningTotals(p.v, m.To.Year())
 		for _, r := range reports {
 			if q, d := p.recheck(ctx, r.Commune, r.Months()); d != nil {
@@ -100,8 +99,8 @@ func Rechecks(ctx context.Context, h *hub.Hub, m report.Months) (list []Recheck,
 }
 
 // AddRechecks gives each line the open questions about its commune in the year of m.
-func AddRechecks(ctx context.Context, h *hub.Hub, m report.Months, lines []Line) error {
-	list, err := Rechecks(ctx, h, m)
+func AddRechecks(ctx context.Context, o Office, m report.Months, lines []Line) error {
+	list, err := Rechecks(ctx, o, m)
 	for _, q := range list {
 		if i := slices.IndexFunc(lines, func(l Line) bool { return l.Code == q.Commune }); i >= 0 {
 			lines[i].Rechecks = append(lines[i].Rechecks, q)
@@ -119,8 +118,8 @@ func laterPeriods(m report.Months) (list []report.Months) {
 }
 
 // warnOfRechecks adds to each saved draft the questions about its commune's later reports.
-func warnOfRechecks(ctx context.Context, h *hub.Hub, drafts []*draft) error {
-	return view(h, func(p *province) error {
+func warnOfRechecks(ctx context.Context, o Office, drafts []*draft) error {
+	return view(ctx, o, func(p *province) error {
 		seen := make(map[string]bool)
 		for _, d := range drafts {
 			for _, m := range laterPeriods(d.Months) {
@@ -142,12 +141,12 @@ var errNoRecheck = i18n.NewError("Câu hỏi này đã đổi hoặc đã đư�
 
 // AnswerRecheck subtracts the earlier months from a report's running totals again, or with keep accepts its
 // saved values. confirm is a Recheck.Token or ConfirmAll.
-func AnswerRecheck(ctx context.Context, h *hub.Hub, by staff.Actor, code string, m report.Months, confirm string, keep bool) error {
+func AnswerRecheck(ctx context.Context, o Office, by staff.Actor, code string, m report.Months, confirm string, keep bool) error {
 	if err := mayEnter(by); err != nil {
 		return err
 	}
 	var d *draft
-	err := view(h, func(p *province) error {
+	err := view(ctx, o, func(p *province) error {
 		var q Recheck
 		q, d = p.recheck(ctx, code, m)
 		switch {
@@ -164,10 +163,10 @@ func AnswerRecheck(ctx context.Context, h *hub.Hub, by staff.Actor, code string,
 	doc := d.old
 	doc.Value.Running = d.running
 	if keep {
-		err = write(ctx, h, by, doc, "paper.keep", "")
+		err = write(ctx, o, by, doc, "paper.keep", "")
 	} else {
 		doc.Value.Totals = d.totals
-		err = write(ctx, h, by, doc, "paper.correct", d.changes())
+		err = write(ctx, o, by, doc, "paper.correct", d.changes())
 	}
 	if errors.Is(err, docstore.ErrStale) {
 		return errNoRecheck

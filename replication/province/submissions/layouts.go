@@ -1,12 +1,6 @@
 package submissions
 
-import (
-	"tramxa/appliance/reporting/report"
-	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
-)
+import "tramxa/appliance/reporting/report"
 
-// AdoptedLayouts returns the layouts of the stations' circulars, which the province's sums use too.
-func AdoptedLayouts(h *hub.Hub, v *fsm.View) ([]report.Layout, error) {
-	return (&hubReader{h: h, v: v}).layouts()
-}
+// AdoptedLayouts returns the layouts of the stations' circulars, which the sums of v use too.
+func AdoptedLayouts(v View) ([]report.Layout, error) { return v.layouts() }

@@ -84,6 +84,15 @@ func (v *provincesView) Changes() ([]borders.Change, error) { return nil, nil }
 
 func (v *provincesView) Map(day population.Date) (*borders.Map, error) { return v.land(day), nil }
 
+func (v *provincesView) layouts() (adopted []report.Layout, _ error) {
+	for _, part := range v.parts {
+		for _, p := range part.provinces {
+			adopted = append(adopted, p.adopted...)
+		}
+	}
+	return adopted, nil
+}
+
 func (v *provincesView) land(day population.Date) *borders.Map {
 	land := &borders.Map{Day: day.Last(), Province: borders.Province{Name: v.name}, Communes: []borders.Commune{}}
 	for _, part := range v.parts {
@@ -212,12 +221,7 @@ func (row *Row) addProvince(p *provinceReader, b *Board, now time.Time) {
 
 // aggregate adds up the provinces' totals of the report that q selects, with a line for each chosen part.
 func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
-	var adopted []report.Layout
-	for _, part := range v.parts {
-		for _, p := range part.provinces {
-			adopted = append(adopted, p.adopted...)
-		}
-	}
+	adopted, _ := v.layouts() // never fails
 	layout, err := summary.Period{Form: q.Form, Months: q.Months}.Layout(adopted)
 	if err != nil {
 		return nil, err

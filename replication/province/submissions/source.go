@@ -35,6 +35,7 @@ type View interface {
 	// coverage returns the states of the parts of land in the months m.
 	coverage(land *borders.Map, m report.Months) ([]CommuneCoverage, error)
 	level() coverage.Level
+	layouts() ([]report.Layout, error)
 	// rounds lists the province's rounds, and counts those that count selects.
 	rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error)
 }

@@ -125,5 +125,5 @@ func (h Province) importPaper(ctx context.Context, q paperImport) (_ []paperentr
 		answer.Months = u.Months
 	}
 	u.Answer = func(string) paperentry.Answer { return answer }
-	return paperentry.Import(ctx, h.Hub, h.Console, u)
+	return paperentry.Import(ctx, paperentry.AtHub(h.Hub), h.Console, u)
 }
