@@ -2,6 +2,7 @@ package nation
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,10 +11,15 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/docstore"
 	"tramxa/replication/postgres"
 	"tramxa/replication/province/communelist"
+	"tramxa/replication/province/paper"
+	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/submissions"
 )
@@ -42,6 +48,7 @@ type Figures struct {
 func NewFigures(s *Store, now func() time.Time) *Figures {
 	f := &Figures{store: s, now: now, preloaded: make(map[string]preloadResult), invalid: make(map[string]ProvinceStatus), skipped: make(map[string]int)}
 	f.archive = submissions.NewArchive(summaryTables{f}, now)
+	f.archive.Documents = s
 	return f
 }
 
@@ -109,6 +116,7 @@ func (f *Figures) withdraw(p ProvinceStatus, state State, cause error) error {
 }
 
 // Scopes returns the nation, its regions as they were on a day, and its provinces. A day that is zero or in the future means today.
+// Once the nation has a paper report, it has all provinces of the country, so that the missing ones show.
 func (f *Figures) Scopes(day population.Date) ([]submissions.Scope, error) {
 	status, err := f.Status()
 	if err != nil {
@@ -121,10 +129,15 @@ func (f *Figures) Scopes(day population.Date) ([]submissions.Scope, error) {
 	if today := population.DateOf(f.now().In(clock.Country)); day.IsZero() || isoDay(day) > isoDay(today) {
 		day = today
 	}
-	provinces := make([]submissions.Province, len(status.Provinces))
-	for i, p := range status.Provinces {
-		provinces[i] = f.sourceOf(p)
+	var takesPaper bool
+	err = f.store.ViewDocuments(func(v docstore.Reader) (err error) {
+		takesPaper, err = paper.Any(v)
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
+	provinces := f.provinces(status, takesPaper)
 	var regions []submissions.Region
 	others := slices.Clone(provinces)
 	for _, r := range stored {
@@ -144,6 +157,37 @@ func (f *Figures) Scopes(day population.Date) ([]submissions.Scope, error) {
 		regions = append(regions, submissions.Region{Code: "khac", Name: "Chưa xếp vùng", Provinces: others})
 	}
 	return f.archive.Scopes(provinces, regions), nil
+}
+
+// provinces returns those that have a schema in the database. With all, it adds the country's others, which can
+// report only on paper.
+func (f *Figures) provinces(status Status, all bool) (list []submissions.Province) {
+	for _, p := range status.Provinces {
+		list = append(list, f.sourceOf(p))
+	}
+	for _, p := range codelist.Provinces() {
+		if _, ok := status.Province(p.Code); all && !ok {
+			list = append(list, f.sourceOf(ProvinceStatus{Province: Province{Code: p.Code, Name: p.Name}, State: Silent}))
+		}
+	}
+	smallsort.Func(list, func(a, b submissions.Province) int { return cmp.Compare(a.Code, b.Code) })
+	return list
+}
+
+// PaperOffice returns the Office that takes the paper reports of all provinces.
+func (f *Figures) PaperOffice() paperentry.Office {
+	return paperentry.Office{Store: f.store, Figures: hubFigures{f}, Now: f.now}
+}
+
+// hubFigures is the submissions.Source of what the hubs have sent.
+type hubFigures struct{ *Figures }
+
+func (h hubFigures) View(ctx context.Context, fn func(submissions.View) error) error {
+	status, err := h.Status()
+	if err != nil {
+		return err
+	}
+	return h.archive.Hubs(h.provinces(status, true)).View(ctx, fn)
 }
 
 var reasons = map[State]submissions.Reason{
@@ -210,13 +254,16 @@ func (t summaryTables) Load(ctx context.Context, province string, keys []summary
 		return nil, fmt.Errorf("%w: %s", ErrWithdrawn, provinceName(province))
 	}
 	list := make([][]byte, len(keys))
+	var editions []summary.SentEdition
 	for i, k := range keys {
 		list[i] = found[fmt.Sprintf("%d %s", k.Station, k.Month)]
-		verify := summary.VerifySignature
-		if k.Station == 0 { // a malformed total would otherwise fail the pages of the whole nation
-			verify = summary.Verify
+		s, err := summary.VerifySignature(list[i], parseKey(p.Key))
+		if err == nil && k.Station == 0 { // a malformed total would otherwise fail the pages of the whole nation
+			var total *summary.Summary
+			if total, err = s.Decode(); err == nil {
+				editions = append(editions, total.Issued...)
+			}
 		}
-		s, err := verify(list[i], parseKey(p.Key))
 		if err == nil && (s.Province != province || s.Key != k) {
 			err = errors.New("it belongs to another province, station or month")
 		}
@@ -224,5 +271,5 @@ func (t summaryTables) Load(ctx context.Context, province string, keys []summary
 			return nil, t.withdraw(p, Invalid, fmt.Errorf("summary of station %d for %s: %w", k.Station, k.Month, err))
 		}
 	}
-	return list, nil
+	return list, submissions.KeepEditions(ctx, t.store, province, editions)
 }

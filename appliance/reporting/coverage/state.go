@@ -51,6 +51,9 @@ type Counts struct {
 
 	CommunesPaperOnly     int `json:"communes_paper_only,omitempty" hidden:"true"`     // the sum of the provinces' PaperOnly
 	CommunesPaperComplete int `json:"communes_paper_complete,omitempty" hidden:"true"` // the sum of their PaperComplete
+
+	PaperProvinces        int `json:"paper_provinces,omitempty" hidden:"true"`         // provinces whose own paper reports the nation uses
+	PaperProvinceCommunes int `json:"paper_province_communes,omitempty" hidden:"true"` // their communes, which Paper includes
 }
 
 // AddPaper counts the paper reports of a part whose books are in state s. They come from the given number of communes.
@@ -70,12 +73,31 @@ func (c Counts) Reported() int { return c.Closed + c.PaperComplete }
 // WithFigures returns the number of parts that have a book or a paper report.
 func (c Counts) WithFigures() int { return c.Joined() + c.PaperOnly }
 
-// PaperNote returns the sentence that says how many communes are on paper. It is empty if there are none.
+// PaperSenders returns how many provinces and other communes are on paper, such as "32 tỉnh, thành phố và 5 xã, phường".
+func (c Counts) PaperSenders() string {
+	var list []string
+	if c.PaperProvinces > 0 {
+		list = append(list, fmt.Sprint(c.PaperProvinces, " ", Nation.Parts().Vi))
+	}
+	if n := c.Paper - c.PaperProvinceCommunes; n > 0 {
+		list = append(list, fmt.Sprint(n, " ", Province.Parts().Vi))
+	}
+	return strings.Join(list, " và ")
+}
+
+// PaperNote returns the sentence that says how many provinces and communes are on paper. It is empty if there are none.
 func (c Counts) PaperNote() i18n.Text {
 	if c.Paper == 0 {
 		return i18n.Text{}
 	}
-	return i18n.Text{Vi: fmt.Sprintf("Có %d xã, phường báo cáo giấy.", c.Paper), En: fmt.Sprintf("Communes on paper: %d.", c.Paper)}
+	var en []string
+	if c.PaperProvinces > 0 {
+		en = append(en, fmt.Sprintf("Provinces on paper: %d.", c.PaperProvinces))
+	}
+	if n := c.Paper - c.PaperProvinceCommunes; n > 0 {
+		en = append(en, fmt.Sprintf("Communes on paper: %d.", n))
+	}
+	return i18n.Text{Vi: "Có " + c.PaperSenders() + " báo cáo giấy.", En: strings.Join(en, " ")}
 }
 
 // AddCommunes counts the communes of a part that is a province or region.
@@ -83,6 +105,8 @@ func (c *Counts) AddCommunes(of Counts) {
 	c.Communes, c.CommunesJoined, c.CommunesClosed = c.Communes+of.Total(), c.CommunesJoined+of.Joined(), c.CommunesClosed+of.Closed
 	c.CommunesPaperOnly += of.PaperOnly
 	c.CommunesPaperComplete += of.PaperComplete
+	c.PaperProvinces += of.PaperProvinces
+	c.PaperProvinceCommunes += of.PaperProvinceCommunes
 }
 
 // Merge adds the states that o counts.
@@ -93,6 +117,8 @@ func (c *Counts) Merge(o Counts) {
 	c.Paper += o.Paper
 	c.PaperOnly += o.PaperOnly
 	c.PaperComplete += o.PaperComplete
+	c.PaperProvinces += o.PaperProvinces
+	c.PaperProvinceCommunes += o.PaperProvinceCommunes
 }
 
 func (c *Counts) field(s State) *int {

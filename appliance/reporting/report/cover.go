@@ -40,6 +40,12 @@ type Cover struct {
 	// for which the server cannot tell.
 	EditionDue     []Commune `json:"edition_due,omitempty" hidden:"true"`
 	EditionUnknown []Commune `json:"edition_unknown,omitempty" hidden:"true"`
+
+	// Provisional lists the provinces that have signed no edition, in a sum of editions. It has their hubs' live sums.
+	Provisional []Commune `json:"provisional,omitempty" hidden:"true"`
+
+	// PaperUnused lists the provinces whose paper reports gave way to incomplete figures from their hubs.
+	PaperUnused []Commune `json:"paper_unused,omitempty" hidden:"true"`
 }
 
 // Commune holds a commune's code and name, such as "23764" and "Xã Ia Grai".
@@ -134,7 +140,7 @@ func (c Cover) IsUnconfirmed(code string) bool {
 	return slices.ContainsFunc(c.Unconfirmed, func(u Commune) bool { return u.Code == code })
 }
 
-// EditionNotes returns the notes on signed figures in a sum that are outdated, or may be.
+// EditionNotes returns the notes on signed figures in a sum that are outdated or may be, and on unsigned ones.
 func (c Cover) EditionNotes() (notes []Note) {
 	add := func(key string, list []Commune, vi, en string) {
 		names := Cover{Missing: list[:min(len(list), maxNames)]}.Names()
@@ -147,6 +153,8 @@ func (c Cover) EditionNotes() (notes []Note) {
 	}
 	add("edition_due", c.EditionDue, "Sổ đã sửa sau khi ký, tổng còn dùng số cũ. Cần phát hành lại: ", "Corrected after signing; the total has the old figures. New edition due: ")
 	add("edition_unknown", c.EditionUnknown, "Chưa rõ có cần phát hành lại không: ", "Unknown whether a new edition is due: ")
+	add("provisional", c.Provisional, "Tỉnh chưa ký, số liệu tạm tính: ", "Provisional, not signed by the province: ")
+	add("paper_unused", c.PaperUnused, "Dùng số của máy chủ tỉnh dù chưa đủ, không dùng báo cáo giấy: ", "The hub's incomplete figures are used instead of the paper report: ")
 	return notes
 }
 

@@ -38,6 +38,17 @@ func Periods(month population.Period, last bool) []Period {
 	return list
 }
 
+// HubPeriods is like [Periods] for the summaries that a hub sends. Those of June and September also have the
+// year to date in the form that report.Months.TotalsForm names.
+func HubPeriods(month population.Period, last bool) []Period {
+	list := Periods(month, last)
+	toDate := report.Months{From: report.YearOf(month).From, To: month}
+	if form := toDate.TotalsForm(); form != toDate.Form() {
+		list = append(list, Period{form, toDate})
+	}
+	return list
+}
+
 // Layout returns the layout of p among the built-in ones and adopted. An error wraps report.ErrLayout.
 func (p Period) Layout(adopted []report.Layout) (report.Layout, error) {
 	builtIn, err := report.Layouts()
@@ -185,7 +196,11 @@ func (c *counter) finish(s *Summary) error {
 	if c.book.Empty {
 		return nil
 	}
-	for _, p := range Periods(s.Month, s.Month == c.last) {
+	periods := Periods
+	if c.EndedOnly { // a station's slow PC and connection are spared the reports that only the nation needs
+		periods = HubPeriods
+	}
+	for _, p := range periods(s.Month, s.Month == c.last) {
 		layout, err := p.Layout(c.Layouts)
 		if err != nil {
 			continue // the form did not exist yet

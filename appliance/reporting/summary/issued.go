@@ -22,3 +22,9 @@ type Issued struct {
 
 // Months returns the period of the report.
 func (e *Issued) Months() report.Months { return report.Months{From: e.Total.From, To: e.Total.To} }
+
+// A SentEdition is an edition in a province's summary. Only the latest few of a period have Total.Values.
+type SentEdition struct {
+	Issued
+	ID string `json:"id"` // a hash of the whole edition, because a restored hub may use a Number again
+}

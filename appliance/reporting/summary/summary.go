@@ -63,11 +63,15 @@ type Body struct {
 	Land    *Land    `json:"land,omitempty"` // of a province, at the end of the month
 	Due     Due      `json:"due,omitzero"`
 	Filings []Filing `json:"filings,omitempty"`
-	Reports []Report `json:"reports,omitempty"` // see Periods
+	Reports []Report `json:"reports,omitempty"` // see Periods and HubPeriods
 
 	// Paper holds a province's sums that have paper reports. Reports has the same sums without them, because
 	// releases up to 0.5.0 would attribute the figures to the communes that have a book.
 	Paper []PaperSum `json:"paper,omitempty"`
+
+	// Issued holds the editions of a province's own reports that end in the month, oldest first. The newest month
+	// also has those that end later.
+	Issued []SentEdition `json:"issued,omitempty"`
 
 	// These filings are separate, because releases up to 0.4.0 take every element of Filings for the month's.
 	QuarterFilings []Filing `json:"quarter_filings,omitempty"`

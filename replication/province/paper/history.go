@@ -23,6 +23,18 @@ func FirstMonth(v docstore.Reader) (population.Period, error) {
 	return docs[0].Value.To, err
 }
 
+// Any reports whether there is a report that is not withdrawn.
+func Any(v docstore.Reader) (found bool, _ error) {
+	var bad error
+	err := v.Documents(string(Reports)+"/", "", true, func(d fsm.Document) bool {
+		var r Report
+		bad = json.Unmarshal(d.Body, &r)
+		found = bad == nil && !r.Withdrawn
+		return bad == nil && !found
+	})
+	return found, cmp.Or(err, bad)
+}
+
 // ReportedBefore reports whether a commune or one of its parts has a report that ends before the given month.
 func ReportedBefore(v docstore.Reader, commune string, month population.Period) (bool, error) {
 	first, err := FirstMonth(v)

@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/docstore"
 )
 
 // ErrNotSummarized means that only the province can answer a query, because summaries lack its months, form or borders.
@@ -30,6 +31,9 @@ type Store interface {
 // An Archive makes Sources from stored summaries, and caches what they read. It holds the monthly totals of
 // every province, but those of the stations only for a few.
 type Archive struct {
+	// Documents holds the nation's paper reports and the editions that it has kept. It may be nil, and must be set before use.
+	Documents docstore.Store
+
 	store Store
 	now   func() time.Time
 

@@ -70,6 +70,7 @@ type Row struct {
 	Paper *PaperFiling `json:"paper,omitempty"`
 
 	// PaperDue is set if the commune has no book and has not reported, while the province takes paper reports for the period.
+	// At the nation, it says the same of a province without figures from a hub.
 	PaperDue bool `json:"paper_due,omitempty"`
 
 	// Overdue is like Late, but accepts a paper report, and expects one where PaperDue is set.
@@ -89,6 +90,12 @@ type Row struct {
 	Heard        time.Time       `json:"last_contact,omitzero" hidden:"true"` // the earliest Province.Contact
 
 	OverdueCommunes int `json:"communes_overdue,omitempty" hidden:"true"` // like LateCommunes, with the communes on paper
+
+	// Issued lists the reports that the province, or those of the region, have signed for the period.
+	Issued []ProvinceReport `json:"issued,omitempty" hidden:"true"`
+
+	// PaperUnused is set if a province has a paper report at the nation, but its hub's figures are used.
+	PaperUnused bool `json:"paper_unused,omitempty" hidden:"true"`
 }
 
 // A PaperFiling is the state of a Row's paper reports.

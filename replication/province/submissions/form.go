@@ -82,6 +82,11 @@ func (s *Sum) Columns() (beside []report.ComparisonColumn) {
 		} else if !l.Complete {
 			c.Head += " (chưa đủ)"
 		}
+		if l.Provisional {
+			c.Head += " (tạm tính)"
+		} else if l.Edition > 0 {
+			c.Head += fmt.Sprintf(" (bản ký lần %d)", l.Edition)
+		}
 		if l.Unconfirmed {
 			c.Head += " (tỉnh chưa xác nhận)"
 		}
@@ -115,7 +120,7 @@ func Official(ctx context.Context, v View, q Query) (*Sum, error) {
 }
 
 // Totals is like [Official], but chooses the form by [report.Months.TotalsForm]. It falls back to the usual
-// form, because summaries hold no other and the quarterly form begins in 2026.
+// form, because the summaries of districts and older hubs hold no other, and the quarterly form begins in 2026.
 func Totals(ctx context.Context, v View, q Query) (*Sum, error) {
 	if q.Form = q.Months.TotalsForm(); q.Form != q.Months.Form() {
 		sum, err := Official(ctx, v, q)

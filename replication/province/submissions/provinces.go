@@ -5,16 +5,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
-	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/docstore"
 	"tramxa/replication/province/borders"
 )
 
@@ -27,14 +26,19 @@ type Region struct {
 // Nation returns the Source of the whole country, or of the named region. Its parts are the provinces.
 func (a *Archive) Nation(region string, provinces []Province) Source {
 	if region != "" {
-		return a.provinces(coverage.Region, region, singly(provinces))
+		return a.provinces(coverage.Region, region, singly(provinces), a.Documents)
 	}
-	return a.provinces(coverage.Nation, "", singly(provinces))
+	return a.provinces(coverage.Nation, "", singly(provinces), a.Documents)
 }
 
 // Regions returns the Source of the whole country. Its parts are the regions, which must not overlap.
 func (a *Archive) Regions(name string, regions []Region) Source {
-	return a.provinces(coverage.Regions, name, slices.Clone(regions))
+	return a.provinces(coverage.Regions, name, slices.Clone(regions), a.Documents)
+}
+
+// Hubs is like Nation for the whole country, but has only what the hubs send.
+func (a *Archive) Hubs(provinces []Province) Source {
+	return a.provinces(coverage.Nation, "", singly(provinces), nil)
 }
 
 // singly returns a region for each province.
@@ -46,14 +50,14 @@ func singly(provinces []Province) []Region {
 	return list
 }
 
-func (a *Archive) provinces(level coverage.Level, name string, parts []Region) Source {
+func (a *Archive) provinces(level coverage.Level, name string, parts []Region, docs docstore.Store) Source {
 	smallsort.Func(parts, func(a, b Region) int { return cmp.Compare(a.Code, b.Code) })
 	return sourceFunc(func(ctx context.Context) (View, error) {
-		v := &provincesView{kind: level, name: name}
+		v := &provincesView{kind: level, name: name, docs: newNationDocuments(docs)}
 		for _, region := range parts {
 			part := provinceGroup{Commune: borders.Commune{Unit: borders.Unit{Code: region.Code, Name: region.Name}, Stations: []journal.Station{}}}
 			for _, p := range region.Provinces {
-				r, err := a.readProvince(ctx, p)
+				r, err := a.readProvince(ctx, p, v.docs)
 				if err != nil {
 					return nil, fmt.Errorf("province %s: %w", p.Code, err)
 				}
@@ -71,6 +75,7 @@ type provincesView struct {
 	kind  coverage.Level
 	name  string
 	parts []provinceGroup
+	docs  *nationDocuments
 }
 
 // A provinceGroup is one part of a provincesView.
@@ -141,84 +146,6 @@ func (v *provincesView) coverage(land *borders.Map, m report.Months) ([]CommuneC
 	return states, nil
 }
 
-// board gives each part the state of its slowest commune that has a book. Each province has its own deadline;
-// that of the board is the latest.
-func (v *provincesView) board(ctx context.Context, m report.Months, now time.Time) (*Board, error) {
-	b, states, month := newBoard(m, now), v.newStates(), m.To
-	for i, part := range v.parts {
-		row := Row{Unit: part.Unit, State: Signed, Reasons: []Reason{}, Stations: []Station{}}
-		for _, p := range part.provinces {
-			inner, err := communeView{p}.board(ctx, m, now)
-			if err != nil {
-				return nil, fmt.Errorf("province %s: %w", p.Code, err)
-			}
-			if p.head != nil && (b.Month == 0 || inner.Due.Days() > b.Due.Days()) {
-				b.Deadline = inner.Deadline
-			}
-			row.addProvince(p, inner, now)
-			states[i].count(p, inner.Cover.States)
-		}
-		if len(part.provinces) == 0 {
-			row.State = Open
-		}
-		slices.Sort(row.Reasons)
-		row.Reasons, row.Coverage, row.Communes = slices.Compact(row.Reasons), states[i].State, states[i].Communes
-		if states[i].paper > 0 {
-			row.Paper = &PaperFiling{Complete: states[i].reported()}
-		}
-		b.add(row)
-	}
-	if b.Month == 0 {
-		b.Deadline = Deadline{month, defaultDue.Days, calendar.Calendar{}.After(month.Last(), defaultDue.Days)}
-	}
-	b.Cover = coverOf(v.kind, v.land(month.Last()), states, nil)
-	return b, nil
-}
-
-// addProvince adds a province's board to the row of its part.
-func (row *Row) addProvince(p *provinceReader, b *Board, now time.Time) {
-	state, started := Signed, false
-	for i := range b.Rows {
-		c := &b.Rows[i]
-		if c.Overdue && (c.PaperDue || c.Coverage != coverage.NotJoined) {
-			row.OverdueCommunes++
-		}
-		if c.Coverage == coverage.NotJoined {
-			continue
-		}
-		row.EditionDue = row.EditionDue || c.EditionDue
-		row.EditionUnknown = row.EditionUnknown || c.EditionUnknown
-		state = slowest(state, c.State)
-		started = true
-		if c.State == Signed {
-			row.Signed++
-		} else if c.Late {
-			row.LateCommunes++
-		}
-	}
-	if !started {
-		state = Open
-	}
-	isAwaited := func(c Row) bool { return c.Paper == nil || c.Overdue } // an incomplete form has arrived too
-	allIn := b.Cover.Communes > 0 && (b.Cover.Reported() == b.Cover.Communes || !slices.ContainsFunc(b.Rows, isAwaited))
-	overdueUnstarted := !started && b.Overdue() // no commune has joined, and the deadline has passed
-	row.State = slowest(row.State, state)
-	row.Late = row.Late || row.LateCommunes > 0 || overdueUnstarted
-	row.Overdue = row.Overdue || row.OverdueCommunes > 0 || overdueUnstarted && !allIn
-	row.Outstanding = mergeOutstanding(row.Outstanding, b.Outstanding, false)
-	switch {
-	case p.Reason != "":
-		row.Reasons = append(row.Reasons, p.Reason)
-	case p.head == nil:
-		row.Reasons = append(row.Reasons, NoSummaries)
-	case !p.Contact.IsZero() && isSilent(p.Contact.Unix(), p.calendar, now):
-		row.Reasons = append(row.Reasons, Silent)
-	}
-	if !p.Contact.IsZero() && (row.Heard.IsZero() || p.Contact.Before(row.Heard)) {
-		row.Heard = p.Contact.UTC()
-	}
-}
-
 // aggregate adds up the provinces' totals of the report that q selects, with a line for each chosen part.
 func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 	adopted, _ := v.layouts() // never fails
@@ -228,13 +155,14 @@ func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 	}
 	land := v.land(q.Months.To.Last())
 	_, err = report.Empty(layout, q.Months) // validates the months
-	if err := cmp.Or(err, checkSummarized(layout, q.Months, adopted), checkCodes(land, q.Communes)); err != nil {
+	if err := cmp.Or(err, checkSummarized(layout, q.Months, adopted, summary.HubPeriods), checkCodes(land, q.Communes)); err != nil {
 		return nil, err
 	}
 	sum := &Sum{Report: report.Missing(layout, q.Months)}
 	states := v.newStates()
 	var all []*report.Report
 	var basis coverage.Basis
+	var provisional, paperUnused []report.Commune
 	for i, part := range v.parts {
 		if !isChosen(q.Communes, part.Code) {
 			continue
@@ -243,11 +171,22 @@ func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 		received := false
 		var reports []*report.Report
 		for _, p := range part.provinces {
-			t, err := p.totalOf(layout, q, &l.editions)
+			t, err := p.totalOf(layout, q)
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return nil, fmt.Errorf("province %s: %w", p.Code, err)
 			}
 			states[i].count(p, t.communes)
+			l.editions = editionState{l.editions.due || t.editions.due, l.editions.unknown || t.editions.unknown}
+			if v.kind != coverage.Regions {
+				l.Edition = t.edition
+			}
+			if t.provisional {
+				l.Provisional = true
+				provisional = append(provisional, report.Commune{Code: p.Code, Name: p.Name})
+			}
+			if t.paperUnused && !p.coversProvince(t) {
+				paperUnused = append(paperUnused, report.Commune{Code: p.Code, Name: p.Name})
+			}
 			l.Closed = l.Closed && t.closed
 			if t.first != 0 {
 				l.First = min(cmp.Or(l.First, t.first), t.first)
@@ -282,69 +221,33 @@ func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 	}
 	sum.Cover = new(coverOf(v.kind, land, states, q.Communes))
 	sum.Cover.Basis = cmp.Or(basis, coverage.AsKnownNow)
+	sum.Cover.Provisional = provisional
+	sum.Cover.PaperUnused = paperUnused
 	sum.noteEditions()
 	return sum, nil
 }
 
-// A provinceTotal is a province's share of a sum.
-type provinceTotal struct {
-	report   *report.Report // nil if it is missing
-	basis    coverage.Basis
-	communes coverage.Counts
-	first    population.Period // see Line
-	closed   bool
+// oneProvinceView is the View of one province at the nation. Its parts are communes, but an edition or the province's
+// paper reports have none, so a sum of those has the province as its only line.
+type oneProvinceView struct {
+	communeView
+	r *provinceReader
 }
 
-// totalOf returns the province's share of a sum, and adds the state of its signed reports to editions.
-func (r *provinceReader) totalOf(layout report.Layout, q Query, editions *editionState) (t provinceTotal, err error) {
-	m := q.Months
-	c := &aggregator{v: communeView{r}, months: m, layout: layout}
-	if err := c.findBooks(m.To.Last()); err != nil {
-		return t, err
-	}
-	stored, err := r.sum(c)
-	if err != nil {
-		return t, err
-	}
-	if stored != nil {
-		if sum, err := stored.Unpack(layout); err == nil { // an inconsistent sum is missing; it must not hide the others
-			t.report, t.basis = sum, stored.Basis
+func (v oneProvinceView) aggregate(ctx context.Context, q Query) (*Sum, error) {
+	if len(q.Communes) == 0 && q.Borders.IsZero() && (q.Editions || v.r.head == nil) {
+		part := provinceGroup{borders.Commune{Unit: borders.Unit{Code: v.r.Code, Name: v.r.Name}, Stations: []journal.Station{}}, []*provinceReader{v.r}}
+		whole := provincesView{kind: coverage.Nation, parts: []provinceGroup{part}, docs: v.r.docs}
+		sum, err := whole.aggregate(ctx, q)
+		if err != nil || sum.Lines[0].Edition > 0 || sum.Cover.States.PaperProvinces > 0 {
+			return sum, err
 		}
 	}
-	t.closed = t.report != nil
-	signed := t.report != nil && t.basis != coverage.AsKnownNow
-	withPaper, err := r.paperSum(c)
-	if err != nil {
-		return t, err
+	sum, err := v.communeView.aggregate(ctx, q)
+	if err == nil && q.Editions && v.r.head != nil {
+		sum.Cover.Provisional = []report.Commune{{Code: v.r.Code, Name: v.r.Name}}
 	}
-	var paper paperLines
-	if withPaper != nil && !q.NoPaper {
-		if sum, err := withPaper.Unpack(layout); err == nil {
-			t.report, t.basis, paper = sum, withPaper.Basis, withPaper.Lines
-		}
-	}
-	for _, commune := range c.land.Communes {
-		books := c.books[commune.Code]
-		state := stateOf(books)
-		if t.report == nil && state != coverage.NotJoined || paper.lacksPart(commune.Code, state) {
-			state = coverage.Partial
-		}
-		t.communes.Add(state)
-		if line, ok := paper[commune.Code]; ok {
-			t.communes.AddPaper(state, 1, line.Complete)
-		}
-		for _, k := range books {
-			// The hub counts a divided register, or another form, instead of using the signed report.
-			if signed && layout.Form == k.months.Form() && c.land.Of(k.Station).Commune != "" {
-				editions.add(k.Editions, k.months)
-			}
-		}
-		if first, closed := reportedMonths(books); first != 0 {
-			t.first, t.closed = min(cmp.Or(t.first, first), first), t.closed && closed
-		}
-	}
-	t.closed = t.closed && t.first != 0
-	return t, nil
+	return sum, err
 }
 
 func (v *provincesView) Totals(ctx context.Context, _ *borders.Map, today population.Date) (*indicator.Region, error) {

@@ -132,7 +132,15 @@ func (p *publication) addTotals(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	first = min(now, max(cmp.Or(first, now), population.MonthPeriod(now.Year()-summary.MaxYears, 1)))
+	issued, err := editionsToSend(p.r.v, now)
+	if err != nil {
+		return err
+	}
+	first = cmp.Or(first, now)
+	for month := range issued {
+		first = min(first, month)
+	}
+	first = min(now, max(first, population.MonthPeriod(now.Year()-summary.MaxYears, 1)))
 	for i := range p.stations {
 		first = min(first, cmp.Or(p.senders[p.stations[i].Station].First(), now))
 	}
@@ -170,6 +178,7 @@ func (p *publication) addTotals(ctx context.Context) error {
 	for i := range list {
 		s := &list[i]
 		s.Month = first + population.Period(i)
+		s.Issued = issued[s.Month]
 		if err := p.count(ctx, s); err != nil {
 			return fmt.Errorf("total of %s: %w", s.Month, err)
 		}
@@ -226,7 +235,7 @@ func (p *publication) count(ctx context.Context, s *summary.Summary) error {
 	for _, c := range land.Communes {
 		s.Land.Communes = append(s.Land.Communes, summary.Commune{Unit: summary.Unit(c.Unit), Stations: c.Stations})
 	}
-	periods := summary.Periods(s.Month, s.Month == population.PeriodOf(p.today))
+	periods := summary.HubPeriods(s.Month, s.Month == population.PeriodOf(p.today))
 	inputs := fmt.Append(nil, land.Stamp, p.layouts, periods, forms, parts)
 	for i := range p.stations {
 		k := &p.stations[i]

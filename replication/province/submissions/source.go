@@ -40,6 +40,9 @@ type View interface {
 	rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error)
 }
 
+// LevelOf returns the kind of territory that v reads.
+func LevelOf(v View) coverage.Level { return v.level() }
+
 // ReadParts returns the parts of a territory on a day, and the changes of their borders.
 func ReadParts(ctx context.Context, s Source, day population.Date) (land *borders.Map, changes []borders.Change, err error) {
 	err = s.View(ctx, func(v View) (err error) {

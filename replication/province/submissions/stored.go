@@ -102,12 +102,12 @@ func (r *storedReader) summaryOf(station journal.Station, month population.Perio
 }
 
 func (r *storedReader) checkQuery(c *aggregator) error {
-	return checkSummarized(c.layout, c.months, r.adopted)
+	return checkSummarized(c.layout, c.months, r.adopted, summary.Periods)
 }
 
 // checkSummarized returns ErrNotSummarized unless summaries have reports in the layout's form for the months m.
-func checkSummarized(l report.Layout, m report.Months, adopted []report.Layout) error {
-	for _, p := range summary.Periods(m.To, false) {
+func checkSummarized(l report.Layout, m report.Months, adopted []report.Layout, periods func(population.Period, bool) []summary.Period) error {
+	for _, p := range periods(m.To, false) {
 		if usual, err := p.Layout(adopted); err == nil && p.Months == m && usual.ID == l.ID {
 			return nil
 		}
@@ -358,14 +358,14 @@ type Province struct {
 // Province returns the Source of one province at the nation. Its parts are communes.
 func (a *Archive) Province(p Province) Source {
 	return sourceFunc(func(ctx context.Context) (View, error) {
-		r, err := a.readProvince(ctx, p)
+		r, err := a.readProvince(ctx, p, newNationDocuments(a.Documents))
 		if err == nil && r.head != nil {
 			err = r.openBooks()
 		}
 		for i := 0; err == nil && i < len(r.list); i++ {
 			r.limitToReceived(&r.list[i])
 		}
-		return communeView{r}, err
+		return oneProvinceView{communeView{r}, r}, err
 	})
 }
 
@@ -373,13 +373,14 @@ func (a *Archive) Province(p Province) Source {
 type provinceReader struct {
 	storedReader
 	Province
+	docs   *nationDocuments
 	totals *catalog
 	first  population.Period
 	head   *summary.Summary // the newest total; nil if there is none
 }
 
-func (a *Archive) readProvince(ctx context.Context, p Province) (_ *provinceReader, err error) {
-	r := &provinceReader{storedReader: a.newReader(ctx, p.Code, p.Version), Province: p}
+func (a *Archive) readProvince(ctx context.Context, p Province, docs *nationDocuments) (_ *provinceReader, err error) {
+	r := &provinceReader{storedReader: a.newReader(ctx, p.Code, p.Version), Province: p, docs: docs}
 	if p.Reason == Unavailable {
 		return r, nil
 	}
@@ -474,6 +475,22 @@ func (r *provinceReader) filing(k source, m report.Months) (*summary.Filing, err
 // signed cannot tell, because a hub that sends no editions sends no filings of quarters and years either.
 func (r *provinceReader) signed(source, report.Months) (signed, known bool, err error) {
 	return false, false, nil
+}
+
+// checkQuery accepts six and nine months in the quarterly form, unless the hub's release does not send them.
+func (r *provinceReader) checkQuery(c *aggregator) error {
+	if !isLongTotal(c.layout, c.months) {
+		return r.storedReader.checkQuery(c)
+	}
+	books, err1 := r.sum(c)
+	withPaper, err2 := r.paperSum(c)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	if books == nil && withPaper == nil {
+		return ErrNotSummarized
+	}
+	return checkSummarized(c.layout, c.months, r.adopted, summary.HubPeriods)
 }
 
 // sum returns the province's stored sum for c, or nil.
