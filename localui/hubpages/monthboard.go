@@ -38,7 +38,8 @@ type dueBody struct {
 	Manage, Saved bool   // the user may edit the contacts, and has just done so
 	MayEnter      bool   // the user may type paper reports
 	Rechecks      int    // open questions about the running totals of paper reports
-	Hub           bool   // the hub's own pages and actions are available
+	Doubts        []paperpages.DoubtView
+	Hub           bool // the hub's own pages and actions are available
 }
 
 type dueChip struct {
@@ -230,6 +231,11 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 			return err
 		}
 		b.Rechecks = len(rechecks)
+		doubts, err := submissions.OpenDoubts(r.Context(), scope.Source, m)
+		if err != nil {
+			return err
+		}
+		b.Doubts = paperpages.DoubtViews(v.Localizer, doubts, m, b.MayEnter)
 	}
 	b.Manage = b.Hub && h.may(v, manage)
 	if b.Manage {
@@ -293,6 +299,9 @@ func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissi
 	if len(row.Stations) == 0 {
 		lines[0].Why = reasonTags(v.Localizer, row.Reasons)
 	}
+	if row.Postponed {
+		lines[0].Notes = []string{v.Text("onpaper.book_not_counted")}
+	}
 	for _, s := range row.Stations {
 		lines = append(lines, dueLine{
 			Station: s,
@@ -315,6 +324,9 @@ func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissi
 	lines[0].Call, lines[0].Tel = row.Contact, telLink(row.Contact)
 	if slices.Contains(row.Reasons, submissions.PartMissing) {
 		lines[0].Why = append(lines[0].Why, reasonTags(v.Localizer, []submissions.Reason{submissions.PartMissing})...)
+	}
+	if row.Doubted {
+		lines[0].Why = append(lines[0].Why, localui.CheckResult{Class: "warn", Text: v.Text("onpaper.doubted")})
 	}
 	lines[0].Remind = h.tier == nil && h.may(v, manage) && slices.ContainsFunc(row.Stations, b.Remindable)
 	return lines

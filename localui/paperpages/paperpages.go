@@ -46,6 +46,8 @@ func (p *Pages) Register(handle func(pattern string, need staff.Permission, h lo
 	handle("POST "+Path+"/nhap", staff.EnterReports, p.formPost)
 	handle("POST "+Path+"/rut", staff.EnterReports, p.withdraw)
 	handle("POST "+Path+"/luy-ke", staff.EnterReports, p.answerRecheck)
+	handle("GET "+bookStartPath, staff.EnterReports, p.bookStart)
+	handle("POST "+bookStartPath, staff.EnterReports, p.saveBookStart)
 	handle("POST "+Path+"/tep", staff.EnterReports, p.upload)
 	handle("POST "+Path+"/luu", staff.EnterReports, p.saveUpload)
 	handle("GET "+Path+"/tep", staff.EnterReports, p.reopen)
@@ -111,6 +113,9 @@ type listBody struct {
 	Changed          *paperentry.Line // the report that the user has just changed
 	Next             string           // the code of the commune to type next
 	Rechecks         []paperentry.Recheck
+	Doubts           []DoubtView
+	Books            map[string]string // the decisions about books, by commune code
+	Decided          *paperentry.Line  // the commune about whose book the user has just decided
 	MayEnter         bool
 	Error            string
 }
@@ -134,6 +139,13 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if b.Rechecks, err = paperentry.Rechecks(r.Context(), p.Office, m); err != nil {
 		return err
 	}
+	doubts, err1 := paperentry.DoubtsAround(r.Context(), p.Office, m)
+	starts, err2 := paperentry.ListBookStarts(r.Context(), p.Office)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	b.Doubts = DoubtViews(v.Localizer, doubts, m, b.MayEnter)
+	b.Books = bookTags(v.Localizer, starts)
 	smallsort.Func(b.Lines, func(a, b paperentry.Line) int { return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name)) })
 	for _, l := range b.Lines {
 		if l.Report != nil && !l.Report.Withdrawn {
@@ -141,6 +153,9 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		} else if len(l.Stations) == 0 && l.Merged.IsZero() && !l.IsPart() {
 			b.Missing++
 			b.Next = cmp.Or(b.Next, l.Code)
+		}
+		if l.Code == r.Form.Get("da-chon") {
+			b.Decided = &l
 		}
 		if l.Report != nil && l.Code == r.Form.Get("xong") {
 			b.Changed, b.Next = &l, ""

@@ -13,6 +13,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/paperentry"
+	"tramxa/replication/province/submissions"
 )
 
 type previewBody struct {
@@ -22,6 +23,7 @@ type previewBody struct {
 	Error         string
 	Counts        []stateCount
 	Rechecks      []paperentry.Recheck
+	Doubts        []DoubtView
 
 	Fallback   []localui.OptionView // the choices of a period for all files that name none; nil if there are none
 	Dashes     int                  // reports with a dash that may mean zero
@@ -163,6 +165,7 @@ func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	b.addLines(v.Localizer, results, in.Answer)
 	b.addFigures(v.Localizer)
+	b.addDoubts(v.Localizer)
 	b.summarize()
 	p.uploads.setShown(u, form)
 	return p.Site.Show(w, v, status, "paper-preview", v.Text("onpaper.title"), b)
@@ -205,6 +208,23 @@ func (b *previewBody) addFigures(w localui.Localizer) {
 			}
 			b.Lines[i].Cells = append(l.Cells, cell)
 		}
+	}
+}
+
+// addDoubts adds one question for each commune whose book is in doubt. It can be answered once a report is saved.
+func (b *previewBody) addDoubts(w localui.Localizer) {
+	asked := make(map[string]bool)
+	for _, l := range b.Lines {
+		if l.Doubt == nil || asked[l.Commune.Code] {
+			continue
+		}
+		asked[l.Commune.Code] = true
+		saved := l.State == paperentry.Saved || l.State == paperentry.Unchanged
+		view := DoubtViews(w, []submissions.Doubt{*l.Doubt}, l.Months, saved)[0]
+		if !saved {
+			view.Question += " " + w.Text("onpaper.doubt_later")
+		}
+		b.Doubts = append(b.Doubts, view)
 	}
 }
 

@@ -145,11 +145,24 @@ type Station struct {
 	Book
 	Unit   string            `json:"unit,omitempty"` // the commune at registration
 	Name   string            `json:"name,omitempty"`
-	From   population.Period `json:"from,omitempty"` // the first month that counts, if it replaces a station
+	From   population.Period `json:"from,omitempty"` // the first month that counts, if it replaces a station or is Postponed
 	To     population.Period `json:"to,omitempty"`   // the last, if it was replaced
 	Joined population.Period `json:"joined,omitempty"`
 	Fenced bool              `json:"fenced,omitempty"`
 	Status Status            `json:"status,omitzero"`
+
+	// Postponed means that the commune's paper counts before From, which may be in the future. Opened is then the
+	// day on which the register opened, because Span and First begin no earlier than From.
+	Postponed bool            `json:"postponed,omitempty"`
+	Opened    population.Date `json:"opened,omitzero"`
+
+	// Doubted lists, in order, the closed months for which the province must say whether the book or the paper counts.
+	Doubted []population.Period `json:"doubted,omitempty"`
+}
+
+// CountsBy reports whether the station counts in any month up to p.
+func (s *Station) CountsBy(p population.Period) bool {
+	return s.From <= p && (s.To == 0 || s.From <= s.To)
 }
 
 // Status describes a station's connection.

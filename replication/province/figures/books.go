@@ -15,17 +15,17 @@ import (
 
 // booksOf returns the books of a commune, or of the province if code is "".
 func booksOf(h *hub.Hub, v *fsm.View, land *borders.Map, today population.Date, code string) (list []demography.Book, err error) {
-	books, err := hub.AllBooks(v)
+	books, err := submissions.CountedBooks(v)
 	if err != nil {
 		return nil, err
 	}
 	for _, b := range books {
 		share := land.Of(b.Station)
-		if code != "" && !slices.Contains(share.Communes, code) {
+		if !b.CountsBy(population.PeriodOf(today)) || code != "" && !slices.Contains(share.Communes, code) {
 			continue
 		}
 		f, err1 := facts.Of(v.Register(b.Station))
-		span, err2 := submissions.SpanOf(h, v, b, today)
+		span, err2 := submissions.SpanOf(h, v, b.Book, today)
 		if err := cmp.Or(err1, err2); err != nil {
 			return nil, err
 		}

@@ -26,6 +26,9 @@ type Line struct {
 
 	// Rechecks is set by AddRechecks.
 	Rechecks []Recheck `json:"rechecks,omitempty"`
+
+	// Doubt is set by AddDoubts.
+	Doubt *submissions.Doubt `json:"book_doubt,omitempty"`
 }
 
 // List returns the communes of a period. It includes those that have a report but have left the province's list,
@@ -111,14 +114,18 @@ func Read(ctx context.Context, o Office, code string, m report.Months) (f Form, 
 	return f, err
 }
 
-// Compare is like Read, and adds the values of the commune's stations.
+// Compare is like Read, and adds the values of the commune's stations, even if their books do not count yet.
 func Compare(ctx context.Context, o Office, code string, m report.Months) (Form, error) {
 	f, err := Read(ctx, o, code, m)
 	if err != nil || len(f.Stations) == 0 {
 		return f, err
 	}
 	q := submissions.Query{Months: m, Communes: []string{code}, NoPaper: true}
-	sum, err := submissions.Aggregate(ctx, o.Figures, q)
+	var sum *submissions.Sum
+	err = o.Figures.View(ctx, func(v submissions.View) (err error) {
+		sum, err = submissions.Official(ctx, submissions.WithAllBooks(v), q)
+		return err
+	})
 	if err != nil || sum.Lines[0].Report == nil {
 		return f, err
 	}

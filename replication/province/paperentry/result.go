@@ -4,6 +4,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/submissions"
 )
 
 // State is the outcome for one report.
@@ -77,6 +78,9 @@ type Result struct {
 	Unread     int       `json:"unread,omitempty"`     // lines with unknown labels, if the report has blank rows
 	Running    bool      `json:"running,omitempty"`    // the title names a running total
 	Subtracted bool      `json:"subtracted,omitempty"` // the earlier months were subtracted from it
+
+	// Doubt is set if the commune will be incomplete until the user says whether its book or its paper counts.
+	Doubt *submissions.Doubt `json:"book_doubt,omitempty"`
 
 	Origin  *Sheet        `json:"-"` // nil if the report was typed or the file is unreadable
 	Stale   bool          `json:"-"` // the period is older than expected

@@ -112,6 +112,7 @@ func (p *province) review(ctx context.Context, drafts []*draft) {
 			d.setFigures(p.knownTotals(ctx, d.Commune.Code, d.Months.Step(-1), d.Months.To))
 		}
 	}
+	p.addDoubts(drafts)
 }
 
 // decide sets the state of a valid draft.

@@ -52,7 +52,7 @@ func newStationList(province int) (r stationList) {
 
 func readStationList(h *hub.Hub, v *fsm.View, province int, today population.Date) (stationList, error) {
 	r := newStationList(province)
-	books, err1 := hub.AllBooks(v)
+	books, err1 := submissions.CountedBooks(v)
 	changes, err2 := borders.Changes(v)
 	eras, err3 := borders.Eras(h, v)
 	if err := errors.Join(err1, err2, err3); err != nil {
@@ -61,7 +61,7 @@ func readStationList(h *hub.Hub, v *fsm.View, province int, today population.Dat
 	now := population.PeriodOf(today)
 	first := now
 	for _, b := range books {
-		span, err := submissions.SpanOf(h, v, b, today)
+		span, err := submissions.SpanOf(h, v, b.Book, today)
 		if err != nil {
 			return r, err
 		}
@@ -132,11 +132,12 @@ const coverageYears = 20
 // taken in its own borders.
 func (r *stationList) addCoverage(h *hub.Hub, v *fsm.View, eras []borders.Era, first, last population.Period) error {
 	var states []map[string]coverage.State
+	figures := submissions.HubView(h, v)
 	for month := first; month <= last; month++ {
 		for !eras[0].Contains(month.Last()) {
 			eras = eras[1:]
 		}
-		c, err := submissions.Coverage(submissions.HubView(h, v), eras[0].Map, report.Months{From: month, To: month})
+		c, err := submissions.Coverage(figures, eras[0].Map, report.Months{From: month, To: month})
 		if err != nil {
 			return err
 		}

@@ -37,7 +37,7 @@ func load(ctx context.Context, h *hub.Hub, v *fsm.View, m report.Months, today p
 		return nil, err
 	}
 	cover, err1 := submissions.Coverage(submissions.HubView(h, v), land, m)
-	books, err2 := hub.AllBooks(v)
+	books, err2 := submissions.CountedBooks(v)
 	current, err3 := borders.MapOn(h, v, today)
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func load(ctx context.Context, h *hub.Hub, v *fsm.View, m report.Months, today p
 		book := query.Book{Station: uint32(b.Station), From: b.From, To: b.To, Communes: share.Communes, CommuneOf: share.At}
 		var err1, err2 error
 		reg := v.Register(b.Station)
-		book.Span, err1 = submissions.SpanOf(h, v, b, today)
+		book.Span, err1 = submissions.SpanOf(h, v, b.Book, today)
 		if book.Facts, err2 = facts.Of(reg); err2 == nil {
 			book.Territory = book.Facts.Places(reg).Territory
 		}

@@ -73,6 +73,12 @@ type Row struct {
 	// At the nation, it says the same of a province without figures from a hub.
 	PaperDue bool `json:"paper_due,omitempty"`
 
+	// Postponed is set if the commune has a station whose book the province does not count in the period.
+	Postponed bool `json:"book_postponed,omitempty"`
+
+	// Doubted is set until the province has said whether the book or the paper counts; see Doubt.
+	Doubted bool `json:"book_doubted,omitempty"`
+
 	// Overdue is like Late, but accepts a paper report, and expects one where PaperDue is set.
 	Overdue bool `json:"overdue,omitempty"`
 
@@ -244,9 +250,10 @@ func (v communeView) board(ctx context.Context, m report.Months, now time.Time) 
 			late := !line.Received.IsZero() && line.Received.Days() > r.Due.Days()
 			row.Paper = &PaperFiling{Complete: line.Complete, Received: line.Received, ReceivedLate: late}
 		}
-		row.PaperDue = len(paper) > 0 && row.Coverage == coverage.NotJoined && !row.FiledOnPaper()
+		row.Doubted = states[i].Doubted
+		row.PaperDue = (len(paper) > 0 || row.Postponed) && row.Coverage == coverage.NotJoined && !row.FiledOnPaper()
 		// A form with blank main rows is incomplete, but it has arrived.
-		arrived := row.FiledOnPaper() || row.State == Open && paper[c.Code].LacksMainRows
+		arrived := row.FiledOnPaper() || row.State == Open && (paper[c.Code].LacksMainRows || row.Doubted && !paper[c.Code].Received.IsZero())
 		row.Overdue = !arrived && (row.Late || row.PaperDue && r.Overdue())
 		r.add(row)
 	}
@@ -285,7 +292,10 @@ func (r boardReader) row(c borders.Commune, books []source) (Row, error) {
 	if len(books) == 0 {
 		row.State = Open
 		row.Late = r.Overdue()
-		row.Reasons = []Reason{NoStation}
+		row.Postponed = len(c.Stations) > 0 && r.v.level() == coverage.Province
+		if !row.Postponed {
+			row.Reasons = []Reason{NoStation}
+		}
 	} else if books[0].partMissing {
 		row.Reasons = []Reason{PartMissing}
 	}

@@ -23,8 +23,9 @@ type source struct {
 	station     *summary.Station
 	months      report.Months
 	joined      population.Period // when it was registered
-	follows     bool              // it replaces another station after the first requested month
+	follows     bool              // it replaces another station, or paper, after the first requested month
 	partMissing bool              // the commune has absorbed one that has no register
+	doubted     bool              // a Doubt concerns one of its months
 }
 
 // hasReported reports whether the register has reported any of its months.
@@ -40,6 +41,24 @@ func (k source) hasReported() bool {
 // sourcesOf returns the registers of each commune for the months m. It omits stations that
 // joined later or were fenced before their first month, unless the commune has no other.
 func (v communeView) sourcesOf(land *borders.Map, m report.Months) (map[string][]source, error) {
+	of, err := v.registersOf(land, m)
+	if err != nil {
+		return nil, err
+	}
+	for _, books := range of {
+		for i, k := range books {
+			months, err := v.doubtedMonths(k)
+			if err != nil {
+				return nil, err
+			}
+			books[i].doubted = len(months) > 0
+		}
+	}
+	return of, nil
+}
+
+// registersOf is like sourcesOf, but does not look for doubts.
+func (v communeView) registersOf(land *borders.Map, m report.Months) (map[string][]source, error) {
 	stations, err := v.stations(v.today())
 	if err != nil {
 		return nil, err
@@ -82,9 +101,9 @@ func opened(books []source) bool {
 		!slices.ContainsFunc(books, func(k source) bool { return k.partMissing || !k.Begun(max(k.months.From, k.joined)) })
 }
 
-// complete reports whether a commune's registers cover all requested months and have closed them.
+// complete reports whether a commune's registers cover all requested months, have closed them, and are not in doubt.
 func complete(books []source) bool {
-	return opened(books) && !slices.ContainsFunc(books, func(k source) bool { return k.Closed < k.months.To })
+	return opened(books) && !isDoubted(books) && !slices.ContainsFunc(books, func(k source) bool { return k.Closed < k.months.To })
 }
 
 // checkCodes returns ErrCommune unless land has all the given parts.
@@ -148,7 +167,7 @@ func stateOf(books []source) coverage.State {
 		return coverage.NotJoined
 	case complete(books):
 		return coverage.Closed
-	case !opened(books) || slices.ContainsFunc(books, func(k source) bool {
+	case !opened(books) || isDoubted(books) || slices.ContainsFunc(books, func(k source) bool {
 		return k.Span.State(max(k.months.From, k.Span.First()), k.months.To) == coverage.Partial
 	}):
 		return coverage.Partial
@@ -161,6 +180,7 @@ type CommuneCoverage struct {
 	borders.Unit
 	State       coverage.State
 	PartMissing bool            // it has absorbed a commune that has no register
+	Doubted     bool            // see Doubt
 	Unconfirmed bool            // see Row.Unconfirmed
 	Spans       []coverage.Span // of a commune's registers
 	Communes    coverage.Counts // of a province or region
@@ -203,6 +223,7 @@ func (v communeView) statesOf(land *borders.Map, of map[string][]source) ([]Comm
 	for i, c := range land.Communes {
 		state := &list[i]
 		state.Unit, state.State = c.Unit, stateOf(of[c.Code])
+		state.Doubted = isDoubted(of[c.Code])
 		for _, k := range of[c.Code] {
 			state.PartMissing = k.partMissing
 			if k.Peopled {

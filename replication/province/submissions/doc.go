@@ -12,6 +12,8 @@
 //
 // Paper reports supply the months and former communes that the registers lack. linesource.go has the rule
 // that gives each row and span of months one source. Only a hub applies it; the nation receives the results.
+// The province may postpone the month from which a book counts ([CountedBooks]). A book whose population
+// is far from that of a form raises a [Doubt].
 //
 // Only the leader receives the health information in a station's hello. It stores changes in
 // the collection "word", so every node reports the same reasons. The hub cannot distinguish a

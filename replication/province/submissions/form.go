@@ -44,6 +44,7 @@ type Line struct {
 	Report   *report.Report    // nil if the commune has sent nothing
 
 	LacksMainRows bool            // it would be Reported, but its forms leave births or population blank
+	Doubted       bool            // see Doubt
 	Unconfirmed   bool            // see Row.Unconfirmed
 	Communes      coverage.Counts // of a province or region
 
@@ -254,6 +255,7 @@ func (c *aggregator) sum(ctx context.Context, codes []string, paper paperLines) 
 			continue
 		}
 		l := Line{Commune: commune, Complete: complete(c.books[commune.Code]), Unconfirmed: states[i].Unconfirmed}
+		l.Doubted = states[i].Doubted
 		l.First, l.Closed = reportedMonths(c.books[commune.Code])
 		parts, missing, err := c.parts(commune.Code)
 		if line, ok := paper[commune.Code]; ok && err == nil {
@@ -330,6 +332,9 @@ func (c *aggregator) parts(code string) (list []*report.Report, missing int, _ e
 		if r == nil {
 			r, missing = report.Missing(c.layout, c.months), missing+1
 			r.Station, r.Unit = k.Station, code
+		}
+		if k.follows && k.station.Postponed {
+			r = c.withoutFirstMonths(r)
 		}
 		list = append(list, r)
 	}

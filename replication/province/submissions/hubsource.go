@@ -53,11 +53,14 @@ type hubReader struct {
 	// background lifts recountBudget, for work that no user waits for.
 	background bool
 	recounted  uint64 // in the unit of recountBudget
+	// allBooks ignores every paper.BookStart.
+	allBooks bool
 	// noWait accepts a round's last count if a new one would exceed pageBudget.
 	noWait bool
 	spent  journal.Seq // of pageBudget
 
 	rows      map[journal.Station]fsm.StationRow // set by stations
+	accepted  map[journal.Station][]paper.Gap    // set by stations
 	list      []summary.Station
 	listed    population.Date
 	calendar  *calendar.Calendar
@@ -67,6 +70,7 @@ type hubReader struct {
 	parts     []string                         // see partCodes
 	partsRead bool
 	matcher   *PartMatcher
+	doubts    doubtFinder
 }
 
 // Keys of hub.CachedResult.
@@ -107,21 +111,27 @@ func (r *hubReader) stations(today population.Date) ([]summary.Station, error) {
 	if r.list != nil && r.listed == today {
 		return r.list, nil
 	}
-	books, err := hub.AllBooks(r.v)
+	books, err := r.countedBooks()
 	if err != nil {
 		return nil, err
 	}
 	list, rows := make([]summary.Station, len(books)), make(map[journal.Station]fsm.StationRow)
+	r.accepted = make(map[journal.Station][]paper.Gap)
 	for i, b := range books {
 		months, err1 := hub.CachedResult(r.h, r.v, b.StationRow, rangeKey{}, summary.ReadRange)
 		epoch, _, err2 := r.v.Epoch(b.Station, b.Epoch)
-		span, err3 := SpanOf(r.h, r.v, b, today)
+		span, err3 := SpanOf(r.h, r.v, hub.Book{StationRow: b.StationRow}, today)
 		if err := errors.Join(err1, err2, err3); err != nil {
 			return nil, err
 		}
 		rows[b.Station] = b.StationRow
-		list[i] = summary.Station{Book: summary.Book{Station: b.Station, Empty: b.Lane[0].Seq == 0, Range: months, Span: span},
+		r.accepted[b.Station] = b.Start.Value.Accepted
+		list[i] = summary.Station{Book: summary.Book{Station: b.Station, Empty: b.Lane[0].Seq == 0, Range: months, Span: span.Clip(b.From, b.To)},
 			Unit: b.Unit, Name: b.Name, From: b.From, To: b.To, Joined: population.PeriodOf(dayAt(epoch.At)), Fenced: b.Fenced}
+		if b.Postponed {
+			list[i].Postponed, list[i].Opened = true, span.Opened
+			list[i].First = max(months.First, b.From)
+		}
 	}
 	r.list, r.listed, r.rows = list, today, rows
 	return list, nil

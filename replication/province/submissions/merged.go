@@ -1,6 +1,7 @@
 package submissions
 
 import (
+	"cmp"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -103,15 +104,16 @@ func mergedCodes(merger borders.Change) (codes []string) {
 // the others were imported, or 0 if it has always held them.
 func holdsMergerFrom(k source, areas summary.Areas, merger borders.Change) (from population.Period, ok bool) {
 	sinceMerger := func(d population.Date) bool { return d.Last().Days() >= merger.Day.Days() }
+	opened := cmp.Or(k.station.Opened, k.Span.Opened)
 	if k.Station == merger.Station {
 		return 0, true
 	}
-	if k.station.Unit == merger.To.Code && (merger.Founds || sinceMerger(k.Span.Opened)) {
+	if k.station.Unit == merger.To.Code && (merger.Founds || sinceMerger(opened)) {
 		return 0, true
 	}
 	for _, d := range areas.Added {
 		month := population.PeriodOf(d.First())
-		imported := sinceMerger(d) && !sinceMerger(k.Span.Opened)
+		imported := sinceMerger(d) && !sinceMerger(opened)
 		if imported && (!ok || month < from) {
 			from, ok = month, true
 		}

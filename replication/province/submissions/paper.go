@@ -195,6 +195,7 @@ func (c *aggregator) addPaperLine(lines paperLines, t territory, changes []borde
 	end := rule.choose(t, last)
 	line := summary.PaperLine{Complete: !months.pending && !end.pending, Received: ownForm.received, Rows: report.PackRows(books.Rows)}
 	line.LacksMainRows = !line.Complete && !anyForms.pending && !ownForm.pending
+	line.Complete = line.Complete && !isDoubted(t.books)
 	lines[t.code] = line
 	return err
 }

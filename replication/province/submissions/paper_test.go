@@ -80,11 +80,11 @@ func TestEachLineAndSpanHasOneSource(t *testing.T) {
 	file(99002, "2026-Q1", 31, 5, 500, 7)
 	file(99002, "2026-Q2", 20, 4, 516, 8)
 	book(99003, january, 3)
-	file(99003, "2026-Q1", 31, 5, 500, 7)
+	file(99003, "2026-Q1", 31, 5, 12, 7)
 	book(99004, january, 2)
 	book(99005, february, 3)
 	book(99006, february, 3)
-	file(99006, "2026-Q1", 31, 5, 500)
+	file(99006, "2026-Q1", 31, 5, 12)
 	w.Write(book(99007, march, 3).Station, population.TotalsCarried{From: in2026(1), To: in2026(1), Totals: []population.RowTotal{{Formula: "births", Value: 100}}})
 	book(99008, february, 3)
 	file(99008, "2026-Q1", 3, 1, 500)
@@ -115,7 +115,7 @@ func TestEachLineAndSpanHasOneSource(t *testing.T) {
 
 	book(99020, january, 3)
 	book(99021, january, 3)
-	file(99020, "2026-Q1", 50, 9, 900)
+	file(99020, "2026-Q1", 50, 9, 25)
 	merge("99021", "99020", "2026-02-01")
 
 	book(99022, january, 0)

@@ -100,8 +100,12 @@ func (p *publication) addStations(ctx context.Context) error {
 	history := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, changes)))
 	for i := range stations {
 		s := &stations[i]
-		if p.senders[s.Station] == nil {
+		counts := s.CountsBy(population.PeriodOf(p.today))
+		if p.senders[s.Station] == nil || !counts {
 			p.senders[s.Station] = new(summary.Sender)
+		}
+		if !counts {
+			continue // the outbox withdraws the months that the nation has
 		}
 		share := func(day population.Date) (summary.Share, error) {
 			land, err := p.land(day)
@@ -209,11 +213,12 @@ func (p *publication) describe(s *summary.Summary) error {
 	for i := range s.Stations {
 		k := &s.Stations[i]
 		k.Span = k.Span.Clip(0, population.PeriodOf(p.today).Prev())
-		var errs [4]error
+		var errs [5]error
 		k.Areas, errs[0] = p.r.areas(source{Book: k.Book})
 		k.Status, errs[1] = p.r.status(source{Book: k.Book}, p.h.Now())
 		k.Editions, errs[2] = p.r.editions(source{Book: k.Book})
 		k.Methods, errs[3] = p.r.methods(k.Station)
+		k.Doubted, errs[4] = p.r.doubtedMonths(source{Book: k.Book, months: report.Months{From: k.From, To: k.Closed}})
 		if err := errors.Join(errs[:]...); err != nil {
 			return err
 		}
@@ -241,6 +246,8 @@ func (p *publication) count(ctx context.Context, s *summary.Summary) error {
 		k := &p.stations[i]
 		s.Land.Shares = append(s.Land.Shares, shareOf(k.Station, land.Of(k.Station)))
 		inputs = fmt.Append(inputs, k.Station, k.Empty, k.Peopled, k.First, k.Span.Opened, k.From, k.To, k.Joined, k.Fenced, min(k.Closed, s.Month))
+		doubted, _ := slices.BinarySearch(k.Doubted, s.Month+1)
+		inputs = fmt.Append(inputs, k.Postponed, k.Doubted[:doubted])
 		names, err := p.r.formerNames(k.Station) // they decide where the forms of parts count
 		if err != nil {
 			return err

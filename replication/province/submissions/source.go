@@ -65,14 +65,16 @@ type bookReader interface {
 	today() population.Date
 	rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error)
 
-	// stations returns the stations that count in any month, by number. Their spans are limited to those
-	// months. The Areas, Methods, Editions and Status may be unset.
+	// stations returns the stations that count in any month or are postponed, by number. Their spans are limited
+	// to those months. The Areas, Methods, Editions, Status and Doubted may be unset.
 	stations(today population.Date) ([]summary.Station, error)
 	areas(k source) (summary.Areas, error)
 	status(k source, now time.Time) (summary.Status, error)
 	contact(code string, books []source) (Contact, error)
 	// unconfirmed reports whether the figures of k rest on records that the province does not have.
 	unconfirmed(k source) (bool, error)
+	// doubtedMonths returns those of the months of k that a Doubt concerns.
+	doubtedMonths(k source) ([]population.Period, error)
 
 	deadline(month population.Period) (Deadline, error)
 	// filing returns the filing of a month, quarter or year, or nil if the sender's release does not send it.

@@ -22,12 +22,15 @@ func (v communeView) Totals(ctx context.Context, land *borders.Map, today popula
 	var all []indicator.Book
 	for i := range stations {
 		b := &stations[i]
+		if !b.CountsBy(last) {
+			continue
+		}
 		share := land.Of(b.Station)
 		parts, methods, err := v.series(b, share, last)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
-		book := indicator.Book{Span: b.Span, MethodsAtOpening: methods, Successor: b.From != 0}
+		book := indicator.Book{Span: b.Span, MethodsAtOpening: methods, Successor: b.From != 0 && !b.Postponed}
 		var list []indicator.Series
 		for _, code := range slices.Sorted(maps.Keys(parts)) {
 			book.Series = parts[code].Clip(b.From, cmp.Or(b.To, last))

@@ -123,6 +123,8 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Command("POST /v1/paper/subtract?commune=23767&period=2026-06", "", "paper.correct")
 	w.Page("POST /bao-cao-giay/rut", "xa=23767&ky=2026-05", "paper.withdraw")
 	w.Page("POST /bao-cao-giay/luy-ke", "xa=23767&ky=2026-06&dung=all&giu=1", "paper.keep")
+	w.Command("POST /v1/paper/book-from?commune=23767&when=not-yet", "", "paper.book_start")
+	w.Page("POST /bao-cao-giay/tinh-so", "xa=23767&bo=1", "paper.book_start")
 
 	w.Command("POST /v1/defaults?metered=yes&stations=1", "", "station.defaults")
 	w.Page("POST /tram/thiet-lap", "do=all&send=11:00", "station.defaults")

@@ -37,6 +37,9 @@ func showPaperResults(w io.Writer, results []paperentry.Result) error {
 		for _, f := range r.Warnings {
 			fmt.Fprintf(op.Stderr(w), "warning: %s %s, %s: %s\n", r.Commune.Code, r.Commune.Name, r.Period, f.En)
 		}
+		if r.Doubt != nil {
+			hintAtAnswer(w, r.Doubt)
+		}
 		warnOfRechecks(w, r.Rechecks)
 		if r.State.NeedsUser() {
 			open++
