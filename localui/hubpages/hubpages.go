@@ -12,6 +12,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/guide"
 	"tramxa/localui/paperpages"
+	"tramxa/localui/qualitypages"
 	"tramxa/replication/docstore"
 	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/opendata"
@@ -68,7 +69,7 @@ func New(o Options) (http.Handler, error) {
 		whole := []submissions.Scope{{Source: submissions.FromHub(o.Hub)}}
 		h.store, h.scopes = o.Hub, func(context.Context) ([]submissions.Scope, error) { return whole, nil }
 	}
-	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addQuestions, h.addMovers, h.addStations, h.addSharing, h.addSigners, h.addRounds, h.addQuality} {
+	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addQuestions, h.addMovers, h.addStations, h.addSharing, h.addSigners, h.addRounds} {
 		add()
 	}
 	if o.Hub != nil {
@@ -78,6 +79,10 @@ func New(o Options) (http.Handler, error) {
 			}
 			h.handle(pattern, need, page)
 		})
+	}
+	if o.Hub != nil {
+		quality := &qualitypages.Pages{Site: base, Hub: o.Hub, Actor: actorOf, May: h.may, FirstMonth: firstMonth, DefaultMonth: h.defaultMonth}
+		quality.Register(h.handle)
 	}
 	if o.Courier != nil {
 		h.handle("GET "+localui.CourierUploadPath, manage, h.courierPage)

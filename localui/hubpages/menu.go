@@ -8,6 +8,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/paperpages"
+	"tramxa/localui/qualitypages"
 	"tramxa/localui/querypages"
 	"tramxa/replication/province/setup"
 	"tramxa/replication/province/staff"
@@ -41,7 +42,7 @@ var siteMap = []struct {
 		{path: paperpages.Path, key: "onpaper.title", periods: formPeriods},
 		{path: roundsPath, key: "rounds.title", scoped: true},
 		{path: "/ke-hoach", key: "yearplan.title", periods: localui.Years},
-		{path: programmePath, key: "programme.menu", periods: localui.Years},
+		{path: qualitypages.ProgrammePath, key: "programme.menu", periods: localui.Years},
 	}},
 	{"menu.hub_figures", true, []mapEntry{
 		{path: dashboard.Path, key: "menu.atlas", periods: localui.AllPeriods, scoped: true, children: []mapEntry{
@@ -65,7 +66,7 @@ var siteMap = []struct {
 		{path: moversPath, key: "menu.movers", count: (*hubPages).openCases},
 		{path: migrationPath, key: "menu.migration"},
 		{path: "/chuyen-ho", key: "menu.moves"},
-		{path: qualityPath, key: "quality.title"},
+		{path: qualitypages.Path, key: "quality.title"},
 	}},
 	{"tram.menu", true, []mapEntry{
 		{path: "/tram", key: "menu.board", also: []string{"/bang-tram"}, children: []mapEntry{

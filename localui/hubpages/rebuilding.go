@@ -8,12 +8,13 @@ import (
 
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
+	"tramxa/localui/qualitypages"
 	"tramxa/localui/querypages"
 )
 
 // figurePages lists the paths whose pages, and those below them, count the facts of all registers.
 var figurePages = []string{"/", "/tong-hop", dashboard.Path, dashboard.MapPath, dashboard.ForecastPath, dashboard.YearbookPath, dashboard.CoveragePath,
-	querypages.Path, qualityPath, contactsPath, openDataPath, dhis2Path}
+	querypages.Path, qualitypages.Path, contactsPath, openDataPath, dhis2Path}
 
 // unlessRebuilding shows a notice in place of a page with figures while the node rebuilds them, which takes
 // minutes in a large province. Downloads wait instead, so that no program saves the notice as its file.

@@ -177,9 +177,9 @@ func (h *hubPages) roundPage(w http.ResponseWriter, r *http.Request, v *localui.
 	case b.By != "" && !slices.Contains(b.Groupings(), b.By):
 		return localui.ErrNotFound
 	case q.Get("tep") == "xlsx":
-		return serveWorkbook(w, name, b.Workbook(disclosure.None))
+		return localui.ServeWorkbook(w, name, b.Workbook(disclosure.None))
 	case q.Get("tep") == "cong-bo":
-		return serveWorkbook(w, name+"-cong-bo", b.Workbook(disclosure.Public))
+		return localui.ServeWorkbook(w, name+"-cong-bo", b.Workbook(disclosure.Public))
 	case q.Get("tep") == "docx":
 		vi := RoundView{one, localui.Localizer{Locale: h.Locales["vi"], Lang: "vi"}}
 		localui.SetAttachment(w, document.DOCXType, name+".docx")

@@ -190,7 +190,7 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 		if rule.Hides(n) {
 			return tablewriter.Cell{Text: w.Text("hubrounds.hidden")}
 		}
-		return countCell(rule.Count(n).N)
+		return localui.CountCell(rule.Count(n).N)
 	}
 	estimate := func(e round.Estimate, scale float64) (cells []tablewriter.Cell) {
 		for _, x := range []float64{e.Value, e.Low, e.High} {
@@ -201,20 +201,20 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 		return cells
 	}
 	sheet := func(title string, heads []string, rows func(*round.Tally) [][]tablewriter.Cell) tablewriter.Table {
-		t := tablewriter.Table{Title: title, Notes: slices.Clone(notes), Heads: append(texts(w, "rounds.group"), heads...)}
+		t := tablewriter.Table{Title: title, Notes: slices.Clone(notes), Heads: append(w.Texts("rounds.group"), heads...)}
 		for _, g := range groups {
 			if g.Tally == nil {
-				t.Rows = append(t.Rows, append(textCells(g.Label), slices.Repeat(textCells("?"), len(heads))...))
+				t.Rows = append(t.Rows, append(localui.TextCells(g.Label), slices.Repeat(localui.TextCells("?"), len(heads))...))
 				continue
 			}
 			for _, row := range rows(g.Tally) {
-				t.Rows = append(t.Rows, append(textCells(g.Label), row...))
+				t.Rows = append(t.Rows, append(localui.TextCells(g.Label), row...))
 			}
 		}
 		return t
 	}
 
-	heads := texts(w, "rounds.roll")
+	heads := w.Texts("rounds.roll")
 	for _, name := range round.StateNames {
 		heads = append(heads, w.Text("rounds.state."+name))
 	}
@@ -227,7 +227,7 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 			row = append(row, count(n))
 		}
 		if exact && t.States.Total() > t.States[round.Gone] {
-			row = append(row, percentCell(100*t.States.ResponseRate()))
+			row = append(row, localui.DecimalCell(100*t.States.ResponseRate()))
 		}
 		return [][]tablewriter.Cell{row}
 	})}
@@ -244,9 +244,9 @@ func (r RoundView) Workbook(rule disclosure.Rule) []tablewriter.Table {
 		isNumber := it.Type.IsNumber() && exact
 		heads = []string{base}
 		if isNumber {
-			heads = append(heads, texts(w, "rounds.sum", "rounds.mean", "hubrounds.low", "hubrounds.high")[:1+interval]...)
+			heads = append(heads, w.Texts("rounds.sum", "rounds.mean", "hubrounds.low", "hubrounds.high")[:1+interval]...)
 		} else if len(choices) > 0 {
-			heads = append(heads, texts(w, "hubrounds.choice", "hubrounds.count", "hubrounds.share", "hubrounds.low", "hubrounds.high")[:2+interval]...)
+			heads = append(heads, w.Texts("hubrounds.choice", "hubrounds.count", "hubrounds.share", "hubrounds.low", "hubrounds.high")[:2+interval]...)
 		}
 		book = append(book, sheet(roundview.Title(w, it, groups[0].Tally), heads, func(t *round.Tally) (rows [][]tablewriter.Cell) {
 			if n := t.States[round.Answered]; rule.Hides(n) { // a skipped question would reveal the answer that skips it

@@ -18,8 +18,8 @@ import (
 	"tramxa/appliance/reporting/completeness"
 	"tramxa/appliance/reporting/shortfall"
 	"tramxa/localui"
-	"tramxa/localui/hubpages"
 	"tramxa/localui/narrative"
+	"tramxa/localui/qualitypages"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/quality"
 	"tramxa/service/node/process/cliout"
@@ -86,7 +86,7 @@ func (h Province) readQuality(ctx context.Context, q struct {
 	workbookFlag
 }) (any, error) {
 	o, err := quality.Read(ctx, h.Hub, string(q.Round))
-	return withWorkbook(q.workbookFlag, o, err, hubpages.QualityTables)
+	return withWorkbook(q.workbookFlag, o, err, qualitypages.QualityTables)
 }
 
 func (h Province) readProgramme(ctx context.Context, q struct {
@@ -95,7 +95,7 @@ func (h Province) readProgramme(ctx context.Context, q struct {
 }) (any, error) {
 	p, err := quality.ReadProgramme(ctx, h.Hub, numberOr(string(q.Year), int(h.today().Year)))
 	if err != nil || q.Format != "docx" {
-		return withWorkbook(workbookFlag(q.programmeFlag), p, err, hubpages.ProgrammeTables)
+		return withWorkbook(workbookFlag(q.programmeFlag), p, err, qualitypages.ProgrammeTables)
 	}
 	d, err := narrative.Programme(ctx, h.Hub, p)
 	if err != nil {

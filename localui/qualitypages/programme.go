@@ -1,4 +1,4 @@
-package hubpages
+package qualitypages
 
 import (
 	"errors"
@@ -7,12 +7,15 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/narrative"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/qualityview"
 	"tramxa/replication/province/quality"
+	"tramxa/replication/province/submissions"
 )
 
 // A programmeMeasure is one of the yearly report's three figures.
@@ -52,12 +55,12 @@ type programmeBody struct {
 // programmeLine is a measure or a commune on the page.
 type programmeLine struct{ Label, Value, About, Note string }
 
-func (h *hubPages) readProgramme(r *http.Request) (*quality.Programme, error) {
-	year := h.defaultMonth(r).Year()
+func (h *Pages) readProgramme(r *http.Request) (*quality.Programme, error) {
+	year := h.DefaultMonth(r).Year()
 	if q := r.URL.Query(); q.Has("nam") {
 		year, _ = strconv.Atoi(q.Get("nam")) // ReadProgramme rejects 0
 	}
-	p, err := quality.ReadProgramme(r.Context(), h.o.Hub, year)
+	p, err := quality.ReadProgramme(r.Context(), h.Hub, year)
 	if errors.As(err, new(*i18n.Error)) {
 		err = localui.ErrBadInput
 	}
@@ -75,13 +78,14 @@ func yesNo(w localui.Localizer, yes bool) string {
 	return w.Text("programme.no")
 }
 
-func (h *hubPages) programmePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (h *Pages) programmePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	p, err := h.readProgramme(r)
 	if err != nil {
 		return err
 	}
 	b := programmeBody{Programme: p, Banner: programmeBanner(v.Localizer, p)}
-	v.OfferPeriods(localui.PeriodChoice{Path: programmePath, Kinds: localui.Years, Shown: wholeYear(p.Year), First: firstMonth, Last: h.currentMonth()})
+	v.OfferPeriods(localui.PeriodChoice{Path: ProgrammePath, Kinds: localui.Years, Shown: report.YearOf(population.MonthPeriod(p.Year, 1)),
+		First: h.FirstMonth, Last: submissions.DueMonth(h.Hub.Now()).Next()})
 	for _, m := range programmeMeasures(v.Localizer, p) {
 		b.Measures = append(b.Measures, programmeLine{m.Label, shareText(v.Localizer, m.Share), m.Definition, m.Target})
 	}
@@ -90,23 +94,23 @@ func (h *hubPages) programmePage(w http.ResponseWriter, r *http.Request, v *loca
 			b.Lines = append(b.Lines, programmeLine{c.Title(), shareText(v.Localizer, c.Phones), c.State.Label().In(v.Lang), yesNo(v.Localizer, c.Online)})
 		}
 	}
-	return h.Show(w, v, http.StatusOK, "programme", v.Text("programme.title", "year", p.Year), b)
+	return h.Site.Show(w, v, http.StatusOK, "programme", v.Text("programme.title", "year", p.Year), b)
 }
 
-func (h *hubPages) programmeFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (h *Pages) programmeFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	p, err := h.readProgramme(r)
 	if err != nil {
 		return err
 	}
-	return serveWorkbook(w, "bao-cao-chuong-trinh-"+strconv.Itoa(p.Year), ProgrammeTables(v.Localizer, p))
+	return localui.ServeWorkbook(w, "bao-cao-chuong-trinh-"+strconv.Itoa(p.Year), ProgrammeTables(v.Localizer, p))
 }
 
-func (h *hubPages) programmeDOCX(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+func (h *Pages) programmeDOCX(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	p, err := h.readProgramme(r)
 	if err != nil {
 		return err
 	}
-	d, err := narrative.Programme(r.Context(), h.o.Hub, p)
+	d, err := narrative.Programme(r.Context(), h.Hub, p)
 	if err != nil {
 		return err
 	}
@@ -118,32 +122,32 @@ func (h *hubPages) programmeDOCX(w http.ResponseWriter, r *http.Request, _ *loca
 func ProgrammeTables(w localui.Localizer, p *quality.Programme) []tablewriter.Table {
 	cells := func(s quality.Share) []tablewriter.Cell {
 		unknown := w.Text("quality.unknown")
-		row := textCells(unknown, unknown, unknown)
+		row := localui.TextCells(unknown, unknown, unknown)
 		if s.Count != nil {
-			row[0] = countCell(*s.Count)
+			row[0] = localui.CountCell(*s.Count)
 		}
 		if s.Of != nil {
-			row[1] = countCell(*s.Of)
+			row[1] = localui.CountCell(*s.Of)
 		}
 		if s.Percent != nil {
-			row[2] = percentCell(*s.Percent)
+			row[2] = localui.DecimalCell(*s.Percent)
 		}
 		return row
 	}
 	summary := tablewriter.Table{Title: w.Text("programme.title", "year", p.Year), Notes: []string{w.Text("programme.as_of", "date", w.Date(p.AsOf)), programmeBanner(w, p)},
-		Heads: texts(w, "programme.measure", "quality.count", "programme.of", "programme.percent", "programme.target")}
+		Heads: w.Texts("programme.measure", "quality.count", "programme.of", "programme.percent", "programme.target")}
 	for _, m := range programmeMeasures(w, p) {
 		summary.Notes = append(summary.Notes, m.Label+": "+m.Definition)
-		summary.Rows = append(summary.Rows, append(append(textCells(m.Label), cells(m.Share)...), textCells(m.Target)...))
+		summary.Rows = append(summary.Rows, append(append(localui.TextCells(m.Label), cells(m.Share)...), localui.TextCells(m.Target)...))
 	}
 	communes := tablewriter.Table{Title: w.Text("programme.by_commune"),
-		Heads: texts(w, "quality.commune", "quality.code", "programme.state", "programme.online", "programme.phones", "programme.collaborators", "programme.percent")}
+		Heads: w.Texts("quality.commune", "quality.code", "programme.state", "programme.online", "programme.phones", "programme.collaborators", "programme.percent")}
 	for _, c := range p.Communes {
-		communes.Rows = append(communes.Rows, append(textCells(c.Title(), c.Code, c.State.Label().In(w.Lang), yesNo(w, c.Online)), cells(c.Phones)...))
+		communes.Rows = append(communes.Rows, append(localui.TextCells(c.Title(), c.Code, c.State.Label().In(w.Lang), yesNo(w, c.Online)), cells(c.Phones)...))
 	}
-	agencies := tablewriter.Table{Title: w.Text("programme.by_agency"), Heads: texts(w, "programme.agency", "programme.reads")}
+	agencies := tablewriter.Table{Title: w.Text("programme.by_agency"), Heads: w.Texts("programme.agency", "programme.reads")}
 	for _, a := range p.AgencyUse {
-		agencies.Rows = append(agencies.Rows, append(textCells(a.Agency), countCell(a.Reads)))
+		agencies.Rows = append(agencies.Rows, append(localui.TextCells(a.Agency), localui.CountCell(a.Reads)))
 	}
 	return []tablewriter.Table{summary, communes, agencies}
 }

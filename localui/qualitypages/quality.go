@@ -1,7 +1,6 @@
-package hubpages
+package qualitypages
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"net/http"
@@ -12,32 +11,14 @@ import (
 	"tramxa/appliance/fieldwork/sample"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/smallsort"
-	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/shortfall"
 	"tramxa/localui"
 	"tramxa/localui/qualityview"
 	"tramxa/replication/province/quality"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
-
-const (
-	qualityPath   = "/chat-luong"
-	programmePath = qualityPath + "/chuong-trinh"
-)
-
-func (h *hubPages) addQuality() {
-	if h.o.Hub == nil {
-		return
-	}
-	h.handle("GET "+qualityPath, seeWork, h.qualityPage)
-	h.handle("GET "+qualityPath+".xlsx", seeWork, h.qualityFile)
-	h.handle("GET "+qualityPath+"/chon-mau", manage, h.orderPage)
-	h.handle("POST "+qualityPath+"/chon-mau", manage, h.orderPost)
-	h.handle("GET "+programmePath, seeWork, h.programmePage)
-	h.handle("GET "+programmePath+".xlsx", seeWork, h.programmeFile)
-	h.handle("GET "+programmePath+".docx", seeWork, h.programmeDOCX)
-}
 
 type qualityBody struct {
 	*quality.Overview
@@ -61,8 +42,8 @@ type qualityLine struct {
 }
 
 // readQuality returns the overview of the round that the request names.
-func (h *hubPages) readQuality(r *http.Request) (*quality.Overview, error) {
-	o, err := quality.Read(r.Context(), h.o.Hub, r.URL.Query().Get("dot"))
+func (h *Pages) readQuality(r *http.Request) (*quality.Overview, error) {
+	o, err := quality.Read(r.Context(), h.Hub, r.URL.Query().Get("dot"))
 	if errors.As(err, new(*i18n.Error)) {
 		err = localui.ErrNotFound
 	}
@@ -70,12 +51,12 @@ func (h *hubPages) readQuality(r *http.Request) (*quality.Overview, error) {
 }
 
 // qualityPage shows each commune's error rates, missing values, late events and completeness.
-func (h *hubPages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (h *Pages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := h.readQuality(r)
 	if err != nil {
 		return err
 	}
-	b := qualityBody{Overview: o, May: h.may(v, manage), Covers: totalCovers(v.Localizer, o), Joined: joinedText(v.Localizer, o),
+	b := qualityBody{Overview: o, May: h.May(v, staff.Manage), Covers: totalCovers(v.Localizer, o), Joined: joinedText(v.Localizer, o),
 		Rates: qualityview.Rates(v.Localizer, o.Total.Sample), Shares: qualityview.Shares(v.Localizer, o.Total.Completeness)}
 	if o.Total.Sample != nil {
 		b.Caveat = qualityview.Caveat(v.Localizer, o.Total.Sample)
@@ -109,7 +90,7 @@ func (h *hubPages) qualityPage(w http.ResponseWriter, r *http.Request, v *localu
 	b.Areas = qualityview.NewShortfall(v.Localizer, ranking, func(l *qualityview.ShortfallLine, a shortfall.Area) {
 		l.Name += ", " + areaCommune(v.Localizer, o, a)
 	})
-	return h.Show(w, v, http.StatusOK, "quality-board", v.Text("quality.title"), b)
+	return h.Site.Show(w, v, http.StatusOK, "quality-board", v.Text("quality.title"), b)
 }
 
 // maxShortfallLines limits the areas on the page. The workbook has the rest.
@@ -176,22 +157,12 @@ func joinedText(w localui.Localizer, o *quality.Overview) string {
 	return w.Text("quality.joined", "x", w.Num(o.Total.Joined), "y", w.Num(o.Total.Communes), "from", o.From.Vi(), "to", o.To.Vi())
 }
 
-func (h *hubPages) qualityFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (h *Pages) qualityFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := h.readQuality(r)
 	if err != nil {
 		return err
 	}
-	return serveWorkbook(w, "chat-luong-so-"+o.Today.String(), QualityTables(v.Localizer, o))
-}
-
-func serveWorkbook(w http.ResponseWriter, name string, tables []tablewriter.Table) error {
-	var b bytes.Buffer
-	if err := tablewriter.WriteWorkbook(&b, tables); err != nil {
-		return err
-	}
-	localui.SetAttachment(w, tablewriter.ContentType("xlsx"), name+".xlsx")
-	_, _ = b.WriteTo(w) // the client may have gone
-	return nil
+	return localui.ServeWorkbook(w, "chat-luong-so-"+o.Today.String(), QualityTables(v.Localizer, o))
 }
 
 type orderBody struct {
@@ -206,14 +177,14 @@ type orderChoice struct {
 }
 
 // orderPage shows the form that orders a sample.
-func (h *hubPages) orderPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	due := submissions.VietnamDate(h.o.Hub.Now()).AddDays(quality.DefaultDays)
+func (h *Pages) orderPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	due := submissions.VietnamDate(h.Hub.Now()).AddDays(quality.DefaultDays)
 	return h.orderShow(w, r, v, http.StatusOK, orderBody{Round: quality.NewRound(), Due: due.Vi(),
 		Households: strconv.Itoa(sample.DefaultHouseholds), Segments: strconv.Itoa(sample.DefaultSegments)})
 }
 
-func (h *hubPages) orderShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b orderBody) error {
-	o, err := quality.Read(r.Context(), h.o.Hub, "")
+func (h *Pages) orderShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b orderBody) error {
+	o, err := quality.Read(r.Context(), h.Hub, "")
 	if err != nil {
 		return err
 	}
@@ -222,10 +193,10 @@ func (h *hubPages) orderShow(w http.ResponseWriter, r *http.Request, v *localui.
 			b.Communes = append(b.Communes, orderChoice{c.Code, c.Title(), slices.Contains(r.PostForm["xa"], c.Code)})
 		}
 	}
-	return h.Show(w, v, status, "quality-order", v.Text("quality.order"), b)
+	return h.Site.Show(w, v, status, "quality-order", v.Text("quality.order"), b)
 }
 
-func (h *hubPages) orderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (h *Pages) orderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	b := orderBody{Round: f.Get("dot"), Households: f.Get("so-ho"), Segments: f.Get("so-doan"), Due: f.Get("han")}
 	q := quality.Request{Round: b.Round, Communes: f["xa"]}
@@ -236,7 +207,7 @@ func (h *hubPages) orderPost(w http.ResponseWriter, r *http.Request, v *localui.
 		b.Error = v.Text("quality.bad_due")
 		return h.orderShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
-	placed, err := quality.Place(r.Context(), h.o.Hub, actorOf(r, v), q)
+	placed, err := quality.Place(r.Context(), h.Hub, h.Actor(r, v), q)
 	if invalid, ok := errors.AsType[*i18n.Error](err); ok {
 		b.Error = invalid.In(v.Lang)
 		return h.orderShow(w, r, v, http.StatusUnprocessableEntity, b)
@@ -244,5 +215,5 @@ func (h *hubPages) orderPost(w http.ResponseWriter, r *http.Request, v *localui.
 	if err != nil {
 		return err
 	}
-	return localui.Redirect(w, r, qualityPath+"?xong&dot="+placed.Round)
+	return localui.Redirect(w, r, Path+"?xong&dot="+placed.Round)
 }
