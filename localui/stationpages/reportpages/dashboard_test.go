@@ -112,7 +112,7 @@ func TestDashboardOffersItsYearsNewestFirst(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 1, 1))
 	page := w.Login("nam").Get("/thong-ke?ky=2026").Is(http.StatusOK).Body
 	var years []string
-	for _, m := range regexp.MustCompile(`href="/thong-ke\?ky=(20\d\d)" title`).FindAllStringSubmatch(page, -1) {
+	for _, m := range regexp.MustCompile(`href="/thong-ke\?ky=(20\d\d)"[^>]*>Cả năm<`).FindAllStringSubmatch(page, -1) {
 		years = append(years, m[1])
 	}
 	if got, want := strings.Join(years, " "), "2027 2026"; got != want {
