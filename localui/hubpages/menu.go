@@ -7,6 +7,7 @@ import (
 
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
+	"tramxa/localui/editionpages"
 	"tramxa/localui/paperpages"
 	"tramxa/localui/qualitypages"
 	"tramxa/localui/querypages"
@@ -20,6 +21,7 @@ type mapEntry struct {
 	path, key string // key is the locale key of the label
 	periods   localui.Periods
 	scoped    bool       // the link keeps the nation's scope
+	signed    bool       // the link selects editions, if the server has any
 	also      []string   // other paths that belong to the page
 	children  []mapEntry // pages that the entry's page links to
 
@@ -37,8 +39,9 @@ var siteMap = []struct {
 }{
 	{"menu.reporting", true, []mapEntry{
 		{path: "/", key: "due.menu", periods: formPeriods, scoped: true, also: []string{"/da-ky"}, children: []mapEntry{coverageEntry}},
-		{path: "/tong-hop", key: "menu.rollup", periods: totalsPeriods, scoped: true, when: func(h *hubPages) bool { return h.tier != nil }},
-		{path: "/tong-hop", key: "menu.rollup", periods: localui.AllPeriods},
+		{path: "/tong-hop", key: "menu.rollup", periods: totalsPeriods, scoped: true, signed: true, when: func(h *hubPages) bool { return h.tier != nil }},
+		{path: "/tong-hop", key: "menu.rollup", periods: localui.AllPeriods, signed: true},
+		{path: editionpages.ListPath, key: "edition.list", periods: localui.Years},
 		{path: paperpages.Path, key: "onpaper.title", periods: formPeriods},
 		{path: roundsPath, key: "rounds.title", scoped: true},
 		{path: "/ke-hoach", key: "yearplan.title", periods: localui.Years},
@@ -145,6 +148,9 @@ func (h *hubPages) menuOf(v *localui.Visit, role staff.Role) (f localui.Frame) {
 			item := localui.MenuItem{Href: e.path, Label: v.Text(e.key), Also: e.also, Periods: e.periods}
 			if e.scoped {
 				item.Href = v.Scope.Href(e.path)
+			}
+			if e.signed && h.mayOpen(role, editionpages.ListPath) {
+				item.Href = withEditions(item.Href)
 			}
 			if e.count != nil {
 				item.Count = e.count(h)

@@ -33,4 +33,5 @@ func (h *hubPages) addReports() {
 		h.handleScoped("GET /tong-hop."+ending, seeWork, h.sumFile)
 	}
 	h.handleScoped("GET /tong-hop.docx", seeWork, h.sumDOCX)
+	h.addEditions()
 }

@@ -77,7 +77,7 @@ func (h *hubPages) selectScope(r *http.Request, v *localui.Visit, all []submissi
 		return selection{s, all[:1]}, nil
 	}
 	v.Scope = localui.Scope{Code: s.Code, Action: strings.TrimSuffix(r.URL.Path, path.Ext(r.URL.Path)),
-		Kept: keptParams(q, "ky", "tu", "den", "mau", "chi-so", "so-voi")}
+		Kept: keptParams(q, "ky", "tu", "den", "mau", "chi-so", "so-voi", "ban")}
 	for _, o := range all {
 		group, label := v.Text("scope.nation"), o.Name
 		switch o.Level {

@@ -21,7 +21,9 @@ type dhis2Body struct {
 }
 
 func (h *hubPages) dhis2Page(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	e, err := dhis2.BuildExport(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
+	o := h.o.Sharing.Office
+	o.Editions = true // as for the page's buttons
+	e, err := dhis2.BuildExport(r.Context(), o, r.Form.Get("ky"))
 	if e.Period != "" {
 		err = nil // the page lists the omissions
 	}
@@ -45,7 +47,7 @@ func (h *hubPages) dhis2Show(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (h *hubPages) dhis2File(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	e, err := dhis2.BuildExport(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
+	e, err := dhis2.BuildExport(r.Context(), h.sharedBy(r), r.Form.Get("ky"))
 	if err != nil {
 		return h.dhis2Show(w, r, v, e, err)
 	}
@@ -56,7 +58,7 @@ func (h *hubPages) dhis2File(w http.ResponseWriter, r *http.Request, v *localui.
 func (h *hubPages) dhis2Push(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	to := dhis2.Server{Address: f.Get("address"), Secret: strings.TrimSpace(f.Get("password"))}
-	e, err := dhis2.Push(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, f.Get("ky"), to, f.Has("try"))
+	e, err := dhis2.Push(r.Context(), h.sharedBy(r), actorOf(r, v).Login, f.Get("ky"), to, f.Has("try"))
 	return h.dhis2Show(w, r, v, e, err)
 }
 

@@ -53,11 +53,14 @@ func (h *hubPages) addNationalOpenData() {
 	h.Mux.Handle("GET "+sharesite.Path, sharesite.NewOpenData(h.store, h.Renderer, h.Log))
 }
 
-func (h *hubPages) openData() publisher {
+func (h *hubPages) openData(r *http.Request) publisher {
+	office := h.sharedBy(r)
 	if h.nation != nil {
-		return h.nation
+		nation := *h.nation
+		nation.Editions = office.Editions
+		return &nation
 	}
-	return provincePublisher{h.o.Sharing.Office}
+	return provincePublisher{office}
 }
 
 func (h *hubPages) openDataPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -79,7 +82,7 @@ func (h *hubPages) openDataShow(w http.ResponseWriter, r *http.Request, v *local
 }
 
 func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	o, by := h.openData(), actorOf(r, v).Login
+	o, by := h.openData(r), actorOf(r, v).Login
 	m, err := opendata.ParsePeriod(r.PostForm.Get("year"))
 	if err != nil {
 		return h.openDataShow(w, r, v, err)

@@ -19,11 +19,13 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/editionpages"
 	"tramxa/localui/narrative"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/submissions"
 )
 
@@ -39,19 +41,42 @@ type sumBody struct {
 	Notes   []string
 	Hub     bool // the hub's own pages are available
 
+	Edition *editionpages.State // nil unless the server signs such a sum
+
 	scope selection
 }
 
 // offer adds the menu that sets a parameter of the report.
 func (b *sumBody) offer(param, label string, options []localui.OptionView) {
-	c := localui.NewChoice(param, label, func(value string) string { return b.At("/tong-hop", param, value) }, localui.OptionGroup{Options: options})
+	href := func(value string) string { return b.latest().At("/tong-hop", param, value) }
+	c := localui.NewChoice(param, label, href, localui.OptionGroup{Options: options})
 	c.Named = true
 	b.Choices = append(b.Choices, c)
 }
 
+// latest returns b without an edition's number, which means nothing in another period, form or borders.
+func (b sumBody) latest() sumBody {
+	if b.Asked.Has(editionpages.Param) {
+		b.Asked = maps.Clone(b.Asked)
+		b.Asked.Set(editionpages.Param, editionpages.Latest)
+	}
+	return b
+}
+
 // PartHref returns the link from a part to its own report.
 func (b sumBody) PartHref(code string) string {
+	if b.Sum.Cover.Edition != nil { // the part's own scope would show its current figures
+		return b.At("/tong-hop", "xa", code)
+	}
 	return b.scope.partHref("/tong-hop", b.query(), "xa", code)
+}
+
+// Printed returns the URL of the PDF or Word file, which is that of the edition if the period is signed.
+func (b sumBody) Printed(ending string) string {
+	if b.Edition != nil && b.Edition.PrintsSigned {
+		return b.At("/tong-hop."+ending, editionpages.Param, editionpages.Latest)
+	}
+	return b.At("/tong-hop."+ending, "ky", b.Ky)
 }
 
 // At returns the URL of page with the current query and one parameter replaced, or removed if value is "".
@@ -68,6 +93,7 @@ func (b sumBody) query() url.Values {
 	q := maps.Clone(b.Asked)
 	q.Del("tu")
 	q.Del("den")
+	q.Del("xong")
 	q.Set("ky", b.Ky)
 	return q
 }
@@ -87,7 +113,11 @@ func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, 
 	if err != nil {
 		return a, nil, err
 	}
-	sum, err := submissions.Aggregate(r.Context(), selectionOf(r.Context()).Source, a)
+	source, err := h.sumSource(r, a)
+	if err != nil {
+		return a, nil, err
+	}
+	sum, err := submissions.Aggregate(r.Context(), source, a)
 	return a, sum, err
 }
 
@@ -109,6 +139,11 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if h.nation != nil && a.Months.To > h.newestMonth() {
 			b.Notes = append(b.Notes, v.Text("atlas.ended_months"))
 		}
+		if b.Edition, err = h.editionState(r, v, a, sum); err != nil {
+			return err
+		}
+	case errors.Is(err, editions.ErrNoEdition):
+		b.Error = v.Text("edition.not_found")
 	case errors.Is(err, submissions.ErrNotSummarized):
 		b.Error = v.Text("hindrance.not_summarized.hint")
 	case errors.Is(err, report.ErrLayout):
@@ -127,7 +162,8 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if !b.Hub {
 		kinds = totalsPeriods
 	}
-	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: keptParams(b.Asked, "mau", "diagioi", "xa", sheetParam), Kinds: kinds,
+	kept := keptParams(b.latest().Asked, "mau", "diagioi", "xa", sheetParam, editionpages.Param)
+	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: kept, Kinds: kinds,
 		Shown: a.Months, First: firstMonth, Last: h.newestMonth()})
 	v.Picker.Prev = b.withoutMissingCommunes(r.Context(), a, v.Picker.Prev)
 	v.Picker.Next = b.withoutMissingCommunes(r.Context(), a, v.Picker.Next)
@@ -165,7 +201,9 @@ func (b sumBody) withoutMissingCommunes(ctx context.Context, a submissions.Query
 func (b *sumBody) describe(lang string, a submissions.Query, province string) {
 	c := b.Sum.Cover
 	for _, n := range c.EditionNotes() {
-		b.Notes = append(b.Notes, i18n.Text{Vi: n.Vi, En: n.En}.In(lang))
+		if n.Key != "edition" { // it has its own notice
+			b.Notes = append(b.Notes, i18n.Text{Vi: n.Vi, En: n.En}.In(lang))
+		}
 	}
 	b.Place = c.Place
 	if b.Hub {
@@ -248,7 +286,11 @@ func fileName(r *http.Request, a submissions.Query, sum *submissions.Sum) string
 	} else if n > 1 {
 		place = fmt.Sprintf("%d-%s", len(sum.Lines), part)
 	}
-	return fmt.Sprintf("%s-%s-du-%d-tren-%d", a.Months, place, sum.Cover.Reported(), sum.Cover.Communes)
+	name := fmt.Sprintf("%s-%s-du-%d-tren-%d", a.Months, place, sum.Cover.Reported(), sum.Cover.Communes)
+	if e := sum.Cover.Edition; e != nil {
+		name += fmt.Sprintf("-ky-lan-%d", e.Number)
+	}
+	return name
 }
 
 // sender returns the name of the office that issues the server's reports.
@@ -268,7 +310,11 @@ func (h *hubPages) sumDOCX(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return h.sumPage(w, r, v) // the page shows the error
 	}
-	d, err := narrative.Period(r.Context(), selectionOf(r.Context()).Source, a, h.sender(), submissions.VietnamDate(h.o.Now()))
+	source, err := h.sumSource(r, a)
+	if err != nil {
+		return err
+	}
+	d, err := narrative.Period(r.Context(), source, a, h.sender(), submissions.VietnamDate(h.o.Now()))
 	if err != nil {
 		return err
 	}

@@ -46,6 +46,8 @@ type Cover struct {
 
 	// PaperUnused lists the provinces whose paper reports gave way to incomplete figures from their hubs.
 	PaperUnused []Commune `json:"paper_unused,omitempty" hidden:"true"`
+
+	Edition *CoverEdition `json:"edition,omitempty" hidden:"true"` // set if the sum is an office's signed edition
 }
 
 // Commune holds a commune's code and name, such as "23764" and "Xã Ia Grai".
@@ -140,8 +142,9 @@ func (c Cover) IsUnconfirmed(code string) bool {
 	return slices.ContainsFunc(c.Unconfirmed, func(u Commune) bool { return u.Code == code })
 }
 
-// EditionNotes returns the notes on signed figures in a sum that are outdated or may be, and on unsigned ones.
+// EditionNotes returns the notes on the edition of a sum, on signed figures in it that are outdated or may be, and on unsigned ones.
 func (c Cover) EditionNotes() (notes []Note) {
+	notes = c.Edition.notes()
 	add := func(key string, list []Commune, vi, en string) {
 		names := Cover{Missing: list[:min(len(list), maxNames)]}.Names()
 		if len(list) > maxNames {
@@ -215,7 +218,7 @@ func (r *Report) Notes() []Note {
 		notes = append(notes, Note{"missing", "Số liệu tạm tính. " + banner.Vi, "Provisional. " + banner.En})
 	}
 	if c.Basis != "" {
-		notes = append(notes, Note{"basis", "Số liệu " + c.Basis.Label().Vi, "Figures " + c.Basis.Label().En})
+		notes = append(notes, Note{"basis", "Số liệu " + c.BasisLabel().Vi, "Figures " + c.BasisLabel().En})
 	}
 	if c.ChangedSinceSigned {
 		notes = append(notes, Note{"changed_since_signed", "Số liệu tính theo sổ hôm nay. Sổ đã được sửa sau khi ký nên có thể khác báo cáo đã ký của xã.",

@@ -69,6 +69,14 @@ type Signature struct {
 	Legacy  bool            `json:"-"` // signed by an earlier release; must print as it did then
 }
 
+// Name returns the name of the signer with the given role, or "".
+func (s *Signature) Name(as population.Code) string {
+	if i := slices.IndexFunc(s.Signers, func(by Signer) bool { return by.As == as }); i >= 0 {
+		return s.Signers[i].Name
+	}
+	return ""
+}
+
 // Signer is a person who signed a report.
 type Signer struct {
 	As   population.Code `json:"as"` // role, from codelist.Signer

@@ -45,6 +45,9 @@ func (o Office) Report(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("report", short, "--period 2026-03 --commune 23764 --dir "+o.Level,
 		"--period 2026-01..2026-06 --format docx --dir "+o.Level+" > bao-cao.docx")
 	r := nodecli.NewReportFlags(f, o.Node)
+	if o.Level != "district" {
+		queryFlag(f, r.Place, "edition", "print a signed edition: its `number`, or latest (default: the live sum)")
+	}
 	if o.Flags != nil {
 		o.Flags(f, r.Place)
 	}

@@ -14,6 +14,7 @@ import (
 	"tramxa/cmd/tramxa/hubcmd"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/nationnode"
+	"tramxa/service/node/office/officeapi"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/op"
 )
@@ -25,7 +26,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 	return cli.Group("nation", "The server that adds up the provinces, in PostgreSQL", slices.Concat(
 		[]*cobra.Command{initCommand(std), runCommand(std), of(nationnode.StatusCommand)},
 		office.Commands(std),
-		[]*cobra.Command{of(nationnode.MatchCommand), of(nationnode.MigrationCommand), nodecli.Strict(of(nationnode.RegionsCommand))},
+		[]*cobra.Command{nodecli.Strict(of(officeapi.EditionsCommand)), of(nationnode.MatchCommand), of(nationnode.MigrationCommand), nodecli.Strict(of(nationnode.RegionsCommand))},
 		[]*cobra.Command{pagesCommand(std), passwordCommand(std), of(nationnode.AcceptKeyCommand)},
 		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), of(nationnode.AccessCommand), nodecli.Audit(std, "nation", nationnode.Opener)},
 	)...)

@@ -68,7 +68,9 @@ func (p *Document) title() []string {
 	if p.Issue > 1 {
 		lines = append(lines, fmt.Sprintf("(phát hành lần %d)", p.Issue))
 	}
-	if p.Draft {
+	if c := p.Report.Cover; p.Draft && c != nil && c.Edition != nil {
+		lines = append(lines, "(chưa đủ số liệu)")
+	} else if p.Draft {
 		lines = append(lines, "(số liệu tạm tính, chưa chốt)")
 	}
 	return lines

@@ -42,7 +42,7 @@ func printoutOf(book *register.View, rep *report.Report, o PDFOptions) (*dsx.Doc
 	p.Title = signerTitle(book, book.NewestSeq())
 	if s := rep.Signed; s != nil {
 		p.Title = signerTitle(book, s.Record)
-		p.Date, p.Issue, p.Author, p.Head, p.Draft = s.Date, s.Issue, signerOf(s, signerMaker), signerOf(s, signerHead), false
+		p.Date, p.Issue, p.Author, p.Head, p.Draft = s.Date, s.Issue, s.Name(signerMaker), s.Name(signerHead), false
 	}
 	p.Parent, p.Office, p.Town = pagekit.Letterhead(out, o.Place)
 	if o.HeadCode != nil {
@@ -53,15 +53,6 @@ func printoutOf(book *register.View, rep *report.Report, o PDFOptions) (*dsx.Doc
 		p.Footer = "Mã sổ " + code
 	}
 	return p, nil
-}
-
-func signerOf(s *report.Signature, as population.Code) string {
-	for _, by := range s.Signers {
-		if by.As == as {
-			return by.Name
-		}
-	}
-	return ""
 }
 
 func headName(book *register.View) string {

@@ -9,6 +9,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -19,6 +20,17 @@ type Service struct {
 	Now func() time.Time
 
 	OnDenied func(staff.Entry) // logs a rejected token; may be nil
+
+	Editions bool // open data and DHIS2 take a signed period's lines from its latest edition
+}
+
+// Sums returns the source of the sums that are published.
+func (o Service) Sums() submissions.Source {
+	live := submissions.FromHub(o.Hub)
+	if !o.Editions {
+		return live
+	}
+	return editions.Office{Store: o.Hub, Source: live, Now: o.Now}.Signed()
 }
 
 // Today returns the current date in Vietnam.

@@ -128,7 +128,7 @@ func BuildExport(ctx context.Context, o agency.Service, period string) (Export, 
 	if m.Form() == "" {
 		return Export{}, noForm
 	}
-	sum, err := submissions.Aggregate(ctx, submissions.FromHub(o.Hub), submissions.Query{Form: m.Form(), Months: m})
+	sum, err := submissions.Aggregate(ctx, o.Sums(), submissions.Query{Form: m.Form(), Months: m})
 	if errors.Is(err, report.ErrLayout) {
 		err = noForm
 	}

@@ -179,6 +179,9 @@ func periodRows(province unit, p provincePeriod) [][]string {
 				count = disclosure.Public.Total(measure, disclosure.Province, p.sum.total(measure))
 			}
 		case books.Known && p.cover.States.Paper == 0: // with paper, the books' count would pass for the province's
+			if p.cover.Edition != nil {
+				books.Count = p.report.Line(report.TotalLines[measure]).Total
+			}
 			count = disclosure.Public.Total(measure, disclosure.Province, books.Count)
 		}
 		rows = append(rows, province.coveredIf(p.sum.covers(measure)).row(p.months, count, measure))

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -23,6 +24,8 @@ type Nation struct {
 	Store  docstore.Store
 	Scopes func(context.Context) ([]submissions.Scope, error) // see submissions.Archive.Scopes
 	Now    func() time.Time
+
+	Editions bool // take the provinces' totals from the signed reports and forms that have them
 }
 
 // Preview builds the open data file of a past year without publishing it.
@@ -46,6 +49,10 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 	if err := checkYear(year, today); err != nil {
 		return Edition{}, nil, explain(err)
 	}
+	official, err := n.official(ctx, all[0].Source, m)
+	if err != nil {
+		return Edition{}, nil, err
+	}
 	values, states := make(map[string]counts), make(map[string]coverage.Counts)
 	books := make(map[string]coverage.Counts) // states without carried totals and paper
 	for _, s := range all {
@@ -53,18 +60,30 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 			continue
 		}
 		p, err := read(ctx, s.Source, today, m)
-		if errors.As(err, new(*i18n.Error)) { // no commune has figures
-			continue
-		} else if err != nil {
+		if err == nil {
+			values[s.Code], states[s.Code], books[s.Code] = p.sum, p.cover.States, p.books.States
+		} else if !errors.As(err, new(*i18n.Error)) { // otherwise no commune has figures
 			return Edition{}, nil, fmt.Errorf("province %s: %w", s.Code, err)
 		}
-		values[s.Code], states[s.Code] = p.sum, p.cover.States
-		books[s.Code] = p.books.States
+		i := slices.IndexFunc(official.Lines, func(l submissions.Line) bool { return l.Code == s.Code })
+		if i < 0 || official.Lines[i].Provisional && official.Cover.Edition == nil {
+			continue
+		}
+		// The nation has only the total of an edition or of a form.
+		l := official.Lines[i]
+		delete(values, s.Code)
+		if hasFigures(l) {
+			values[s.Code] = communeOf(l, false).counts
+		}
+		states[s.Code] = l.Communes
+		if l.Communes.Closed <= books[s.Code].Closed {
+			books[s.Code] = l.Communes
+		}
 	}
 	if len(values) == 0 {
 		return Edition{}, nil, explain(i18n.Errorf("Chưa tỉnh nào có số liệu năm %d.", "no province has figures of %d", year))
 	}
-	e := Edition{Year: year, Counted: today}
+	e := Edition{Year: year, Counted: today, Signed: official.Cover.Edition.Issue()}
 	rows := [][]string{header}
 	for _, s := range all {
 		if s.Level == coverage.Regions {
@@ -95,6 +114,19 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 	}
 	csv, err := e.encode(rows)
 	return e, csv, err
+}
+
+// official returns the nation's signed or current report for m. It has no lines unless n.Editions is set.
+func (n *Nation) official(ctx context.Context, whole submissions.Source, m report.Months) (*submissions.Sum, error) {
+	none := &submissions.Sum{Report: &report.Report{Cover: new(report.Cover)}}
+	if !n.Editions {
+		return none, nil
+	}
+	sum, err := submissions.Aggregate(ctx, editions.Office{Store: n.Store, Source: whole, Now: n.Now}.Signed(), submissions.Query{Months: m})
+	if errors.Is(err, report.ErrLayout) || err == nil && sum.Form != m.Form() { // the year is older than the forms
+		return none, nil
+	}
+	return sum, err
 }
 
 // statesOf counts the parts of s by state, given the states of each province's communes.

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
@@ -47,6 +48,8 @@ type Edition struct {
 	Missing []report.Commune `json:"missing,omitempty"` // the Open communes
 	Rounded bool             `json:"rounded,omitempty"` // false for the file of a release before disclosure.Public
 
+	Signed int `json:"signed_edition,omitempty"` // the edition of the signed report that supplied the counts
+
 	Suspended bool `json:"suspended,omitempty"` // by a restore of the hub, until it is confirmed
 }
 
@@ -76,8 +79,8 @@ func (e Edition) Months() report.Months {
 }
 
 const (
-	editions docstore.Collection[Edition] = hub.OpenDataCollection
-	files    docstore.Collection[[]byte]  = "open-data-gzip"
+	published docstore.Collection[Edition] = hub.OpenDataCollection
+	files     docstore.Collection[[]byte]  = "open-data-gzip"
 )
 
 // ErrUnpublished means that the period has not been published.
@@ -102,7 +105,7 @@ func Preview(ctx context.Context, o agency.Service, m report.Months) (Edition, [
 	if err != nil {
 		return e, nil, err
 	}
-	src, isYear := submissions.FromHub(o.Hub), m == Year(e.Year)
+	src, isYear := o.Sums(), m == Year(e.Year)
 	p, err := read(ctx, src, e.Counted, m)
 	if err != nil {
 		if isYear {
@@ -110,6 +113,7 @@ func Preview(ctx context.Context, o agency.Service, m report.Months) (Edition, [
 		}
 		return e, nil, err
 	}
+	e.Signed = p.cover.Edition.Issue()
 	e.Place = withoutComma(p.cover.Place)
 	e.Communes = p.cover.Communes
 	e.Complete = p.books.Complete
@@ -199,6 +203,15 @@ func read(ctx context.Context, src submissions.Source, today population.Date, m 
 	p.report = sum.Report
 	p.cover = sum.Cover
 	p.books = books.Cover
+	if sum.Cover.Edition != nil { // a book that closed after the signing is not complete in the edition
+		p.books = &report.Cover{ByCommune: make(map[string]coverage.State)}
+		for _, l := range sum.Lines {
+			closed[l.Code] = closed[l.Code] && l.Complete
+			if closed[l.Code] {
+				p.books.Add(report.Commune{Code: l.Code}, coverage.Closed)
+			}
+		}
+	}
 	for _, l := range sum.Lines {
 		if l.First != 0 && !l.Closed {
 			c := report.Commune{Code: l.Code, Name: l.Title()}
@@ -244,9 +257,9 @@ func Publish(ctx context.Context, o agency.Service, by string, m report.Months, 
 func store(ctx context.Context, h docstore.Store, by staff.Entry, e Edition, csv []byte) error {
 	key := e.Key()
 	by.What, by.About = "open.publish", key+" "+e.SHA256
-	err := docstore.Write(ctx, h, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())
+	err := docstore.Write(ctx, h, published.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())
 	if errors.Is(err, docstore.ErrStale) {
-		if d, _ := editions.Read(h, key); d.Value.Suspended {
+		if d, _ := published.Read(h, key); d.Value.Suspended {
 			return i18n.Errorf("Kỳ %s đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
 				"%s is published and suspended since the restore; see 'tramxa hub access'", key)
 		}
@@ -273,12 +286,12 @@ func remove(ctx context.Context, h docstore.Store, by staff.Entry, m report.Mont
 	key := m.String()
 	by.What, by.About = "open.withdraw", key
 	return docstore.Update(ctx, h, func(v docstore.Reader) ([]docstore.Edit, error) {
-		e, err1 := editions.Get(v, key)
+		e, err1 := published.Get(v, key)
 		f, err2 := files.Get(v, key)
 		if err1 != nil || err2 != nil || !e.Found() {
 			return nil, cmp.Or[error](err1, err2, ErrUnpublished)
 		}
-		return []docstore.Edit{editions.Remove(e), files.Remove(f), by.Edit()}, nil
+		return []docstore.Edit{published.Remove(e), files.Remove(f), by.Edit()}, nil
 	})
 }
 
@@ -291,7 +304,7 @@ func SuspendedEditions(h docstore.Store) ([]Edition, error) { return listEdition
 func listEditions(h docstore.Store, suspended bool) ([]Edition, error) {
 	list := []Edition{}
 	err := h.ViewDocuments(func(v docstore.Reader) error {
-		docs, err := editions.List(v, docstore.Range{})
+		docs, err := published.List(v, docstore.Range{})
 		for _, d := range docs {
 			if d.Value.Suspended == suspended {
 				list = append(list, d.Value)
@@ -307,7 +320,7 @@ func listEditions(h docstore.Store, suspended bool) ([]Edition, error) {
 
 // GzippedCSV returns the gzip-compressed file of a published period, or ErrUnpublished.
 func GzippedCSV(h docstore.Store, m report.Months) ([]byte, error) {
-	e, err1 := editions.Read(h, m.String())
+	e, err1 := published.Read(h, m.String())
 	d, err2 := files.Read(h, m.String())
 	err := cmp.Or(err1, err2)
 	if err == nil && (!d.Found() || e.Value.Suspended) {

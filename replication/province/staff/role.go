@@ -28,11 +28,12 @@ const (
 	Audit                           // read the audit log
 	Analyze                         // ask free questions about sensitive data, and save questions
 	EnterReports                    // enter, correct and withdraw the reports of communes on paper
+	SignReports                     // sign the reports of the province or the nation
 )
 
 var rights = map[Role][]Permission{
-	Operator: {SeeFigures, SeeOperations, SeePersons, Manage, Audit, Analyze, EnterReports},
-	Analyst:  {SeeFigures, SeeOperations, Analyze, EnterReports},
+	Operator: {SeeFigures, SeeOperations, SeePersons, Manage, Audit, Analyze, EnterReports, SignReports},
+	Analyst:  {SeeFigures, SeeOperations, Analyze, EnterReports, SignReports},
 	Auditor:  {SeeFigures, SeeOperations, Audit},
 	Agency:   {SeeFigures},
 }

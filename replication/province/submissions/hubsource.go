@@ -36,6 +36,9 @@ func HubView(h *hub.Hub, v *fsm.View) View { return communeView{&hubReader{h: h,
 
 // HubOf is the inverse of [HubView]. It returns nil if v does not read a hub.
 func HubOf(v View) (*hub.Hub, *fsm.View) {
+	if s, ok := v.(sumsView); ok {
+		return HubOf(s.View)
+	}
 	if c, ok := v.(communeView); ok {
 		if r, ok := c.bookReader.(*hubReader); ok {
 			return r.h, r.v

@@ -1,6 +1,7 @@
 package hubnode
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,6 +12,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/hubpages"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/office/officeapi"
@@ -21,6 +23,9 @@ import (
 func (n *Node) office() officeapi.Office {
 	return officeapi.Office{Level: "hub", Sender: submissions.SenderName, Now: n.Hub.Now, StationReport: n.stationReport,
 		Source: func(*http.Request) (submissions.Source, error) { return submissions.FromHub(n.Hub), nil },
+		Signer: func(context.Context) (editions.Office, error) {
+			return editions.Office{Store: n.Hub, Source: submissions.FromHub(n.Hub), Now: n.Hub.Now}, nil
+		},
 		Dashboard: func(_ *http.Request, land figures.Snapshot) (dashboard.Data, error) {
 			return hubpages.DashboardData(n.Movers(), land), nil
 		}}

@@ -2,6 +2,7 @@ package nationnode
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/dashboard"
 	"tramxa/replication/nation"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/office/officeapi"
@@ -24,6 +26,13 @@ func (n *Node) registerOffice(handle func(string, control.HandlerFunc)) {
 		Source: func(r *http.Request) (submissions.Source, error) {
 			scope, err := n.scopeOf(r)
 			return scope.Source, err
+		},
+		Signer: func(ctx context.Context) (editions.Office, error) {
+			all, err := n.scopes(ctx)
+			if err != nil {
+				return editions.Office{}, err
+			}
+			return editions.Office{Store: n.Store, Source: all[0].Source, Now: n.now}, nil
 		},
 		Dashboard: func(r *http.Request, s figures.Snapshot) (dashboard.Data, error) {
 			scope, err1 := n.scopeOf(r)

@@ -63,13 +63,15 @@ type valueSet struct {
 
 func (h Sharing) exportValues(ctx context.Context, q struct {
 	Period string `body:"" flag:"period" help:"2026-03, 2026-Q1 or 2026 (default: last month)"`
+	Signed bool   `name:"signed" help:"take a signed period's figures from its latest edition (default: the live sum)"`
 }) (valueSet, error) {
-	e, err := dhis2.BuildExport(ctx, h.Agency, q.Period)
+	e, err := dhis2.BuildExport(ctx, h.publishing(q.Signed), q.Period)
 	return valueSet{e, e.Set}, err
 }
 
 type pushRequest struct {
 	dhis2.Server
+	signedFlag
 	To     string `json:"-" flag:"to" help:"HTTPS address of DHIS2 (default: the one used last)"`
 	Period string `json:"period" flag:"period" help:"2026-03, 2026-Q1 or 2026 (default: last month)"`
 	DryRun bool   `json:"dry_run" flag:"dry-run" help:"let DHIS2 validate the values without saving them"`
@@ -86,7 +88,7 @@ func (q *pushRequest) Prepare(c op.Client) (err error) {
 }
 
 func (h Sharing) pushValues(ctx context.Context, q pushRequest) (dhis2.Export, error) {
-	return dhis2.Push(ctx, h.Agency, staff.Console, q.Period, q.Server, q.DryRun)
+	return dhis2.Push(ctx, h.publishing(q.Signed), staff.Console, q.Period, q.Server, q.DryRun)
 }
 
 func showPushed(w io.Writer, e dhis2.Export) error {

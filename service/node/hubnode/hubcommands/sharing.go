@@ -77,24 +77,38 @@ type openDataDraft struct {
 	CSV string `json:"csv"`
 }
 
-func (h Sharing) draftPeriod(ctx context.Context, q periodArg) (openDataDraft, error) {
+// signedFlag is the flag of the commands that publish figures.
+type signedFlag struct {
+	Signed bool `json:"signed,omitempty" flag:"signed" help:"take a signed period's figures from its latest edition (default: the live sum)"`
+}
+
+func (h Sharing) publishing(signed bool) agency.Service {
+	h.Agency.Editions = signed
+	return h.Agency
+}
+
+func (h Sharing) draftPeriod(ctx context.Context, q struct {
+	periodArg
+	signedFlag
+}) (openDataDraft, error) {
 	m, err := q.months()
 	if err != nil {
 		return openDataDraft{}, err
 	}
-	e, csv, err := opendata.Preview(ctx, h.Agency, m)
+	e, csv, err := opendata.Preview(ctx, h.publishing(q.Signed), m)
 	return openDataDraft{e, string(csv)}, err
 }
 
 func (h Sharing) publishPeriod(ctx context.Context, q struct {
 	periodArg
+	signedFlag
 	Incomplete bool `json:"incomplete" flag:"incomplete" help:"publish even if some communes have not closed the whole period; late ones are named as missing"`
 }) ([]opendata.Edition, error) {
 	m, err := q.months()
 	if err != nil {
 		return nil, err
 	}
-	e, err := opendata.Publish(ctx, h.Agency, staff.Console, m, q.Incomplete)
+	e, err := opendata.Publish(ctx, h.publishing(q.Signed), staff.Console, m, q.Incomplete)
 	return []opendata.Edition{e}, err
 }
 

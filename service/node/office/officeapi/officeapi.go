@@ -1,8 +1,9 @@
-// Package officeapi serves the commands 'board', 'report', 'figures', 'forecast' and 'yearbook' on the control
-// port of a hub, district or nation.
+// Package officeapi serves the commands 'board', 'report', 'figures', 'forecast', 'yearbook' and 'editions' on the
+// control port of a hub, district or nation.
 package officeapi
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"net/url"
@@ -16,10 +17,12 @@ import (
 	"tramxa/localui/narrative"
 	"tramxa/localui/printout/dsx"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/control"
+	"tramxa/service/node/process/op"
 )
 
 // An Office holds what the commands need of a server.
@@ -30,6 +33,9 @@ type Office struct {
 	Source    func(*http.Request) (submissions.Source, error)
 	Dashboard func(*http.Request, figures.Snapshot) (dashboard.Data, error)
 
+	// Signer returns the office that signs the server's reports. It is nil at a district.
+	Signer func(context.Context) (editions.Office, error)
+
 	// StationReport counts the register that the parameter "station" names. It is nil above and below the hub.
 	StationReport func(url.Values, report.Options) (*report.Report, error)
 }
@@ -39,6 +45,9 @@ func (o Office) Register(handle func(pattern string, h control.HandlerFunc)) {
 	for path, h := range map[string]control.HandlerFunc{"board": o.serveBoard, "report": o.serveReport,
 		"figures": o.withPlace(serveFigures), "forecast": o.withPlace(serveForecast), "yearbook": o.withPlace(o.serveYearbook)} {
 		handle("GET /v1/"+path, func(w http.ResponseWriter, r *http.Request) error { return o.ExplainError(h(w, r)) })
+	}
+	if o.Signer != nil {
+		op.Server{Node: o, Handle: handle}.Register(EditionsCommand)
 	}
 }
 
@@ -95,6 +104,9 @@ func (o Office) serveReport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if q.Has("edition") && q.Get("station") != "" {
+		return cliout.Usagef("--edition cannot be combined with --station; use --commune")
+	}
 	if q.Get("format") == "docx" {
 		return o.serveNarrative(w, r, options)
 	}
@@ -137,7 +149,7 @@ func (o Office) sumOf(r *http.Request, options report.Options) (*submissions.Sum
 	if err != nil {
 		return nil, err
 	}
-	if a.Form == "" { // a range of months, even one that equals a quarter
+	if a.Form == "" && !r.URL.Query().Has("edition") { // a range of months, even one that equals a quarter
 		a.Form = report.Form01DSX
 	}
 	return submissions.Aggregate(r.Context(), source, a)
@@ -151,6 +163,9 @@ func (o Office) queryOf(r *http.Request, options report.Options) (source submiss
 	a = submissions.Query{Form: options.Layout, Months: report.Months{From: options.From, To: options.To}, Communes: q["commune"]}
 	if source, err = o.Source(r); err == nil && q.Get("borders") != "" {
 		a.Borders, err = borders.ParseDay(q.Get("borders"))
+	}
+	if err == nil {
+		source, err = o.withEdition(r, source, a)
 	}
 	return source, a, err
 }

@@ -1,0 +1,80 @@
+package hubpages
+
+import (
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/localui"
+	"tramxa/localui/editionpages"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/editions"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
+)
+
+// signs reports whether the server signs reports, as a hub and the nation do.
+func (h *hubPages) signs() bool { return h.tier == nil || h.tier.Level == coverage.Nation }
+
+func (h *hubPages) officeOf(whole submissions.Scope) editions.Office {
+	return editions.Office{Store: h.store, Source: whole.Source, Now: h.o.Now}
+}
+
+func (h *hubPages) addEditions() {
+	if !h.signs() {
+		return
+	}
+	office := func(r *http.Request) (editions.Office, error) {
+		all, err := h.scopes(r.Context())
+		if err != nil {
+			return editions.Office{}, err
+		}
+		return h.officeOf(all[0]), nil
+	}
+	(&editionpages.Pages{Site: h.Site, Office: office, Actor: actorOf, May: h.may, FirstMonth: firstMonth}).Register(h.handle)
+}
+
+// withEditions returns href, a link to the page of a sum, with the parameter that selects editions.
+func withEditions(href string) string {
+	separator := "?"
+	if strings.Contains(href, "?") {
+		separator = "&"
+	}
+	return href + separator + editionpages.Param + "=" + editionpages.Latest
+}
+
+// sumSource returns the source of the request's sum: the live one, unless the request selects editions.
+func (h *hubPages) sumSource(r *http.Request, q submissions.Query) (submissions.Source, error) {
+	scope, asked := selectionOf(r.Context()), r.URL.Query().Get(editionpages.Param)
+	if asked == "" || !h.signs() {
+		return scope.Source, nil
+	}
+	if scope.Code != "" { // only the whole territory is signed
+		return editions.Unsigned(scope.Source), nil
+	}
+	number, err := editions.ParseNumber(asked, editionpages.Latest)
+	return h.officeOf(scope.Scope).Select(q.Months, number), err
+}
+
+// editionState returns the state of the signing for the page of a sum, or nil if the sum is not the office's own.
+func (h *hubPages) editionState(r *http.Request, v *localui.Visit, q submissions.Query, sum *submissions.Sum) (*editionpages.State, error) {
+	scope := selectionOf(r.Context())
+	if !h.signs() || scope.Code != "" {
+		return nil, nil
+	}
+	maySign := h.may(v, staff.SignReports) && len(q.Communes) == 0 && editions.HasFigures(sum)
+	justSigned := r.URL.Query().Has("xong")
+	s, err := editionpages.ReadState(r.Context(), v.Localizer, h.officeOf(scope.Scope), q.Months, sum.Report, maySign, justSigned)
+	if s != nil && s.Latest.Number != 0 {
+		isUsual := (q.Form == "" || q.Form == q.Months.TotalsForm()) && q.Borders.IsZero()
+		s.PrintsSigned = isUsual && sum.Cover.Edition == nil
+	}
+	return s, err
+}
+
+// sharedBy returns the service for a request that publishes figures.
+func (h *hubPages) sharedBy(r *http.Request) agency.Service {
+	o := h.o.Sharing.Office
+	o.Editions = r.Form.Get(editionpages.Param) != ""
+	return o
+}
